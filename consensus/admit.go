@@ -197,7 +197,7 @@ func (n *Node) charge(g *tx.Glimpse, raw []byte, perHour int64) error {
 	if err != nil {
 		return err
 	}
-	v, err := n.Ledger().View()
+	v, err := n.Ledger().LogView()
 	if err != nil {
 		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}

@@ -142,7 +142,7 @@ func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receip
 	if n.WaitHeight(ctx, newest) != nil {
 		return nil, fmt.Errorf("%w (%s speaks of height %d, which is not here)", ErrUnknownOutcome, leader, newest)
 	}
-	v, err := n.Ledger().View()
+	v, err := n.Ledger().LogView()
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
 	}

@@ -58,7 +58,7 @@ func (n *Node) keepValidators() {
 
 // listedValidators are the ledger's list, and how many sites it asks for (sites.go).
 func (n *Node) listedValidators() (list []tx.Validator, sites int, err error) {
-	v, err := n.Ledger().View()
+	v, err := n.Ledger().LogView()
 	if err != nil {
 		return nil, 0, err
 	}

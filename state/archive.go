@@ -30,9 +30,9 @@ func (e *ErrArchived) Archived() (index uint64, url string) { return e.Index, e.
 // Archive is the index of the first entry that is still here, 0 where all are, and
 // the URL of the log that has those before.
 func (v *View) Archive() (first uint64, url string, err error) {
-	b, err := v.get([]byte{rule.LocalArchive})
-	if err != nil || b == nil {
-		return 0, "", err
+	b := v.archive
+	if b == nil {
+		return 0, "", nil
 	}
 	if len(b) < 8 {
 		return 0, "", fmt.Errorf("state: the record of the archive has %d bytes", len(b))

@@ -1,13 +1,11 @@
 package state
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 	"hash"
 	"io"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -23,16 +21,19 @@ const runningTag = "carbonledger/running/v1\x00"
 // putTag marks a put among a block's writes; the ledger deletes nothing yet.
 const putTag = 1
 
+// hashedAtOnce bytes of writes stay in the nearest cache of the processor.
+const hashedAtOnce = 2 << 10
+
 // runningHash is hash(h) = SHA-256(tag ‖ hash(h−1) ‖ SHA-256(block) ‖
 // SHA-256(writes in key order)). A write is putTag, the key and the value, each
 // after its length as uvarint. For h = 0 the genesis hash stands for hash(h−1)
 // and no bytes for the block.
 func runningHash(previous tx.ID, block []byte, writes []*rule.Cell) tx.ID {
 	h := sha256.New()
-	var b []byte
+	b := make([]byte, 0, 2*hashedAtOnce)
 	for _, c := range writes {
 		b = proof.AppendPut(append(b, putTag), c.Key, c.Value)
-		if len(b) > rule.ArenaBytes {
+		if len(b) > hashedAtOnce {
 			b = write(h, b)[:0]
 		}
 	}
@@ -89,29 +90,14 @@ func encodeOutcome(x *rule.Tx, r *tx.OutcomeRecord) outcome {
 	return outcome{r, raw, proof.LeafHash(raw)}
 }
 
-// readAhead reads the references of a block's transactions in order of key: one
-// after the other they cost the store a search each.
-func readAhead(x *rule.Tx, w *work) {
-	keys := make([][]byte, 0, len(w.verified))
-	for i := range w.verified {
-		if w.rejection[i] == nil {
-			body := w.verified[i].Body()
-			keys = append(keys, rule.KeyOf2(x.Room(len(body.Party) + len(body.Reference) + 2)[:0], rule.RangeReference, body.Party, body.Reference))
-		}
-	}
-	slices.SortFunc(keys, bytes.Compare)
-	for _, k := range keys {
-		x.At(k)
-	}
-}
-
 // execute runs a block over an overlay. It writes nothing to disk. The
 // outcomes share memory with the receipts.
 func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.Receipt, outcomes []outcome, trace []byte) {
 	x.Height, x.Version, x.LogSize, x.Closed, x.RootAsked = now.height+1, x.Facts.Version, now.size, 0, false
 	x.Before, x.Refounding = now.hash, w.block != nil && w.block.Refounding
 	clear(x.Touched)
-	x.Touched = x.Touched[:0]
+	clear(x.Touches)
+	x.Touched, x.Touches = x.Touched[:0], x.Touches[:0]
 	x.History, x.HistorySize = x.History[:0], now.history
 	before, root := x.Facts, stateRoot(x, now.height)
 	var records []*tx.OutcomeRecord
@@ -136,7 +122,6 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 		x.Facts.Time = x.Chain.Tick(x.Facts.Time, w.block.Stamp)
 		receipts = make([]tx.Receipt, len(w.verified))
 		trace = make([]byte, 0, 8*len(w.verified))
-		readAhead(x, w)
 		for i := range w.verified {
 			r, raw := &receipts[i], w.block.Transactions[i]
 			var recorded bool
@@ -154,6 +139,7 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 	} else {
 		records[0].Records = uint32(len(records))
 	}
+	outcomes = make([]outcome, 0, len(records))
 	for i, r := range records {
 		o := encodeOutcome(x, r)
 		if outcomes = append(outcomes, o); r.Receipt != nil {
@@ -216,9 +202,15 @@ func (l *Ledger) fill(b *pebble.Batch, c *changes) error {
 		{Key: []byte{rule.LocalHead}, Value: rule.AppendNumbers(nil, int64(h))},
 		{Key: []byte{rule.LocalApplied}, Value: rule.AppendNumbers(nil, int64(c.next.index))},
 	}
-	for _, w := range c.writes {
-		if err := b.Set([]byte(w.Key), w.Stored(), nil); err != nil {
-			return err
+	if err := setAll(b, c.writes); err != nil {
+		return err
+	}
+	room := make([]byte, 0, 128)
+	for i := range c.outcomes {
+		if r := c.outcomes[i].record.Receipt; r != nil {
+			for _, p := range loggedRecords(room, r) {
+				l.db.Mark(p.Key, r.Index)
+			}
 		}
 	}
 	for _, p := range local {
@@ -228,6 +220,21 @@ func (l *Ledger) fill(b *pebble.Batch, c *changes) error {
 	}
 	if h > tracedBlocks {
 		return b.Delete(rule.HeightKey(rule.LocalTrace, h-tracedBlocks), nil)
+	}
+	return nil
+}
+
+// setAll puts written records into a batch, but for those that the log has.
+func setAll(b *pebble.Batch, writes []*rule.Cell) error {
+	var both []byte
+	for _, w := range writes {
+		if logged(w.Key[0]) {
+			continue
+		}
+		both = w.AppendStored(append(both[:0], w.Key...))
+		if err := b.Set(both[:len(w.Key)], both[len(w.Key):], nil); err != nil {
+			return err
+		}
 	}
 	return nil
 }

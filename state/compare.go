@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -54,7 +55,43 @@ func (v *View) Suspects(height uint64, wanted []uint32, behind []byte, limit, mo
 	if err := c.want(v, wanted); err != nil {
 		return nil, nil, err
 	}
-	i, err := v.store.NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(behind), 0), UpperBound: []byte{rule.LocalRanges}})
+	if found, next, err = c.walk(behind, limit, most); err != nil {
+		return nil, nil, err
+	}
+	more, err := c.fromLog(behind, next)
+	found = append(found, more...)
+	slices.SortFunc(found, func(a, b tx.ReplicaRecord) int { return bytes.Compare(a.Key, b.Key) })
+	return found, next, err
+}
+
+// fromLog are the wanted records that the block's entries stand for, behind one key and up to
+// another, or to the end where that is nil.
+func (c *comparing) fromLog(behind, last []byte) (found []tx.ReplicaRecord, err error) {
+	if c.height == 0 || len(behind) > 0 && behind[0] > rule.RangeReceipt || last != nil && last[0] < rule.RangeReference {
+		return nil, nil
+	}
+	before, e1 := c.blockEnd(c.height - 1)
+	end, e2 := c.blockEnd(c.height)
+	if err := errors.Join(e1, e2); err != nil {
+		return nil, err
+	}
+	for index := before.size; index < end.size; index++ {
+		r, err := receiptAt(c.store, index)
+		if err != nil {
+			continue // an empty block, or damage: what the others say is still evidence
+		}
+		for _, p := range loggedRecords(nil, &r) {
+			if c.wanted[keyDigest(p.Key)] && bytes.Compare(p.Key, behind) > 0 && (last == nil || bytes.Compare(p.Key, last) <= 0) {
+				found = append(found, tx.ReplicaRecord{Key: p.Key, Value: p.Value})
+			}
+		}
+	}
+	return found, nil
+}
+
+// walk is Suspects for the records in the store.
+func (c *comparing) walk(behind []byte, limit, most int) (found []tx.ReplicaRecord, next []byte, err error) {
+	i, err := c.store.NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(behind), 0), UpperBound: []byte{rule.LocalRanges}})
 	if err != nil {
 		return nil, nil, fmt.Errorf("state: read the records: %w", err)
 	}

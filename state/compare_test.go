@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -80,9 +81,17 @@ func TestSuspects(t *testing.T) {
 	l := openAt(t, fs, made.f, "ledger")
 	defer closeLedger(t, l)
 	var before map[string]string
+	logged := map[string]string{} // the records that the log stands for
 	for i, e := range entriesOf(blocks) {
-		if _, err := l.Apply([]state.Entry{e}); err != nil {
+		applied, err := l.Apply([]state.Entry{e})
+		if err != nil {
 			t.Fatal(err)
+		}
+		for _, r := range applied[0].Receipts {
+			if r.Index != 0 {
+				logged["\x04"+r.Party+"\x00"+r.Reference] = string(r.Id)
+				logged["\x05"+string(r.Id)] = string(binary.BigEndian.AppendUint64(nil, r.Index))
+			}
 		}
 		if i < 25 {
 			continue
@@ -92,6 +101,7 @@ func TestSuspects(t *testing.T) {
 			t.Fatal(err)
 		}
 		now, height := recordsIn(t, fs, dir), l.Head().Height
+		maps.Copy(now, logged)
 		found := map[string]tx.ReplicaRecord{}
 		for _, r := range suspects(t, l, height) {
 			found[string(r.Key)] = r

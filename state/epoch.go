@@ -193,7 +193,7 @@ func eachChosen(x *rule.Tx, yield func(key, value []byte) bool) error {
 	}
 	for _, r := range rule.ChosenRanges {
 		more := true
-		err := scan(x.Store, []byte{r}, func(key, value []byte) bool {
+		err := scan(storeOf(x), []byte{r}, func(key, value []byte) bool {
 			var there bool
 			if there, more = next(key); more && !there {
 				more = yield(key, value)

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"carbonledger/state/book"
+	"carbonledger/state/disk"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,7 +17,7 @@ import (
 func BenchmarkEpoch(b *testing.B) {
 	for _, records := range []int{20_000, 100_000} {
 		b.Run(fmt.Sprint(records), func(b *testing.B) {
-			db, err := pebble.Open("epoch", &pebble.Options{FS: vfs.NewMem()})
+			db, err := disk.Open("epoch", disk.Options{FS: vfs.NewMem()})
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -29,7 +29,7 @@ func BenchmarkEpoch(b *testing.B) {
 					b.Fatal(err)
 				}
 			}
-			if err := batch.Commit(pebble.NoSync); err != nil {
+			if err := db.Commit(batch, false); err != nil {
 				b.Fatal(err)
 			}
 			if err := db.Flush(); err != nil {
@@ -39,7 +39,7 @@ func BenchmarkEpoch(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			x := rule.New(c, db, rule.Facts{Version: 1})
+			x := newTx(c, db, rule.Facts{Version: 1})
 			for _, changed := range []int{0, records / 20} {
 				b.Run(fmt.Sprint("changed ", changed), func(b *testing.B) {
 					newest := &newestTree{written: map[string]struct{}{}}

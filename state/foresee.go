@@ -69,9 +69,6 @@ func (l *Ledger) look(f func(x *rule.Tx)) (err error) {
 func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 	foreseen = make([]Foreseen, len(all))
 	err = l.look(func(x *rule.Tx) {
-		if err := x.Open(); err != nil {
-			panic(rule.Failure{Err: err})
-		}
 		for i := range all {
 			body, id := all[i].Body(), all[i].ID()
 			reference := x.At(rule.KeyOf2(x.Key(), rule.RangeReference, body.Party, body.Reference))

@@ -14,7 +14,7 @@ import (
 // that a crash leaves a founded ledger or an empty directory.
 func (l *Ledger) found() (err error) {
 	defer rule.Recover(&err)
-	x := rule.New(l.chain, l.db, rule.Facts{Time: l.chain.Start, Version: l.chain.ProtocolVersion})
+	x := newTx(l.chain, l.db, rule.Facts{Time: l.chain.Start, Version: l.chain.ProtocolVersion})
 	x.Begin()
 	for i := range l.chain.Parameters {
 		if n := foundParameter(x, &l.chain.Parameters[i]); n != nil {

@@ -16,7 +16,7 @@ import (
 
 const (
 	// cacheBytes of the store's blocks are kept in memory.
-	cacheBytes = 64 << 20
+	cacheBytes = 48 << 20
 	// memTableBytes are written before they go into a table. Every write and read
 	// searches there: in larger ones it misses the processor's caches.
 	memTableBytes = 4 << 20
@@ -120,7 +120,10 @@ func Open(dir string, f tx.Founding, v *tx.Verifier, o Options) (*Ledger, error)
 	if err != nil {
 		return nil, err
 	}
-	db, err := disk.Open(dir, disk.Options{FS: o.FS, DisableWAL: true, ReadOnly: o.ReadOnly, Filters: true, Lazy: true, Tapes: tapes, MemTableBytes: memTableBytes, CacheBytes: cacheBytes, OnFailure: o.OnFailure})
+	db, err := disk.Open(dir, disk.Options{
+		FS: o.FS, ReadOnly: o.ReadOnly, OnFailure: o.OnFailure, DisableWAL: true, Filters: true, Buffered: true, Indexed: true,
+		Tapes: tapes, Apart: []byte{rule.LocalRanges}, MemTableBytes: memTableBytes, CacheBytes: cacheBytes,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("state: open the ledger: %w", err)
 	}
@@ -264,9 +267,6 @@ func (l *Ledger) applyOne(w *work) (a Applied, err error) {
 			ErrVersion, l.now.facts.Version, l.now.height+1, rule.ProtocolVersion)
 	}
 	defer rule.Recover(&err)
-	if err := l.x.Open(); err != nil {
-		return a, err
-	}
 	defer l.x.Reset()
 	receipts, outcomes, trace := execute(l.x, w, &l.now, &l.newest)
 	writes := l.x.Written()
@@ -282,7 +282,6 @@ func (l *Ledger) applyOne(w *work) (a Applied, err error) {
 	if !endsEpoch(l.x) {
 		l.newest.wrote(writes)
 	}
-	l.x.Keep()
 	return Applied{Height: next.height, Hash: next.hash, Time: next.facts.Time, Receipts: receipts}, nil
 }
 

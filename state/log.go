@@ -61,12 +61,6 @@ func decodePlace(b []byte) place {
 	return place{binary.BigEndian.Uint64(b), binary.BigEndian.Uint32(b[8:]), proof.Hash(b[12:])}
 }
 
-// taped is a store, or a view of one, with its tapes.
-type taped interface {
-	pebble.Reader
-	Tape(i int) *disk.Tape
-}
-
 // placesOf reads the places of entries that lie side by side.
 func placesOf(store taped, first uint64, count int) ([]place, error) {
 	b := make([]byte, count*placeBytes)
@@ -146,25 +140,23 @@ func nodesOf(store taped) proof.Nodes {
 			}
 			return all, err
 		}
-		i, err := store.NewIter(&pebble.IterOptions{LowerBound: nodeKey(level, first), UpperBound: nodeKey(level, first+uint64(count))})
-		if err != nil {
-			return nil, fmt.Errorf("state: read the log's tree: %w", err)
-		}
-		for ok := i.First(); ok; ok = i.Next() {
-			v, err := i.ValueAndErr()
+		var h proof.Hash
+		for index := first; index < first+uint64(count); index++ {
+			b, _, err := store.Read(h[:0], nodeKey(level, index), true)
 			if err != nil {
-				break // Close returns it
+				return nil, fmt.Errorf("state: read the log's tree: %w", err)
 			}
-			all = append(all, proof.Hash(v))
-		}
-		if err := i.Close(); err != nil {
-			return nil, fmt.Errorf("state: read the log's tree: %w", err)
-		}
-		if len(all) != count {
-			return nil, fmt.Errorf("state: the log's tree lacks nodes of level %d between %d and %d", level, first, first+uint64(count))
+			if len(b) != len(h) {
+				return nil, lacksNodes(level, first, count)
+			}
+			all = append(all, h)
 		}
 		return all, nil
 	}
+}
+
+func lacksNodes(level uint, first uint64, count int) error {
+	return fmt.Errorf("state: the log's tree lacks nodes of level %d between %d and %d", level, first, first+uint64(count))
 }
 
 // eachEntry calls take with entries from one index up to another, and whether each is what was
@@ -260,19 +252,6 @@ func receiptAt(store taped, index uint64) (r tx.Receipt, err error) {
 	return *record.Receipt, nil
 }
 
-// newTx runs transactions over a store or a view of one.
-func newTx(c *rule.Chain, store taped, f rule.Facts) *rule.Tx {
-	x := rule.New(c, store, f)
-	x.ReceiptAt = func(index uint64) tx.Receipt {
-		r, err := receiptAt(store, index)
-		if err != nil {
-			panic(rule.Failure{Err: err})
-		}
-		return r
-	}
-	return x
-}
-
 func damagedEntry(index uint64) error {
 	return fmt.Errorf("state: the entry %d of the log: %w", index, disk.ErrDamaged)
 }
@@ -313,7 +292,10 @@ func (v *View) LogSize() uint64 { return v.at.size }
 
 // Nodes reads the log's tree (see proof.Nodes).
 func (v *View) Nodes(level uint, first uint64, count int) ([]proof.Hash, error) {
-	return nodesOf(v.store)(level, first, count)
+	if level > 0 && first+uint64(count) > v.at.size>>level {
+		return nil, lacksNodes(level, first, count)
+	}
+	return nodesOf(v.ledger.db)(level, first, count) // no block changes one, and the store has them in memory
 }
 
 // Entries calls take with the log's entries from one index up to another, which

@@ -17,7 +17,7 @@ import (
 // an application belongs to nobody's position.
 func (v *View) Position() (o tx.BringForward, p tx.OpeningPage, err error) {
 	defer rule.Recover(&err)
-	x := rule.New(v.at.chain, v.store, v.at.facts)
+	x := newTx(v.at.chain, v.store, v.at.facts)
 	if day := v.at.facts.OpenDay; day != 0 {
 		return o, p, fmt.Errorf("state: no position while the trading day %s is open: close it first", day)
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"carbonledger/state/book"
-	"carbonledger/state/disk"
 	"carbonledger/state/governance"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -19,7 +18,7 @@ import (
 // reader reads the records of a snapshot: as they are, or as a past block left
 // them. Its queries answer for both.
 type reader struct {
-	store  *disk.Snapshot
+	store  taped
 	past   bool
 	height uint64 // of the past
 	// whose is the filter of Only, nil for none.
@@ -50,15 +49,16 @@ func (r *reader) get(key []byte) ([]byte, error) {
 }
 
 // getFrom reads a copy of a record as it is stored, nil where there is none.
-func getFrom(store pebble.Reader, key []byte) ([]byte, error) {
-	b, closer, err := store.Get(key)
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, nil
-	}
+func getFrom(store taped, key []byte) ([]byte, error) {
+	keep := key[0] == governance.RangeValidators || key[0] == rule.LocalArchive // asked for after each block
+	b, ok, err := ledgerStore{store}.Read([]byte{}, key, keep)
 	if err != nil {
 		return nil, fmt.Errorf("state: read %x: %w", key, err)
 	}
-	return append([]byte{}, b...), closer.Close()
+	if !ok {
+		return nil, nil
+	}
+	return b, nil
 }
 
 // one reads a message, false where there is none.

@@ -121,7 +121,7 @@ func checkKept(x *rule.Tx, o *tx.Refound) *tx.Rejection {
 	}
 	var root []byte
 	if x.Chain.LogOrigin != "" {
-		h, err := proof.Root(x.LogSize, nodesOf(x.Store.(taped)))
+		h, err := proof.Root(x.LogSize, nodesOf(storeOf(x)))
 		if err != nil {
 			panic(rule.Failure{Err: fmt.Errorf("state: the root of the log: %w", err)})
 		}
@@ -170,7 +170,7 @@ func (v *View) Superseded(raw []byte) (without bool, err error) {
 	if number := operations[0].GetRefound().Number; int(number) <= len(all) {
 		return false, rule.Counted(tx.KeptDiffers, "number", int64(len(all)+1), int64(number))
 	}
-	x := rule.New(v.at.chain, v.store, v.at.facts)
+	x := newTx(v.at.chain, v.store, v.at.facts)
 	n := admit(x, verified)
 	if n == nil {
 		n = x.RoleMayAsk(rule.Named["Refound"])

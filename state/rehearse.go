@@ -24,7 +24,7 @@ func (l *Ledger) Rehearse(drill *tx.Founding) (err error) {
 		return ErrClosed
 	}
 	defer l.leave()
-	x := rule.New(l.now.chain, l.db, l.now.facts)
+	x := newTx(l.now.chain, l.db, l.now.facts)
 	x.Height = l.now.height
 	for i := range drill.Parties {
 		o := &drill.Parties[i]
@@ -48,10 +48,7 @@ func (l *Ledger) Rehearse(drill *tx.Founding) (err error) {
 	end, err := endOf(x.Height, l.get)
 	end.history += uint64(len(x.History))
 	err = errors.Join(err, b.Set([]byte{rule.LocalGenesis}, drill.Hash[:], nil), b.Set(rule.HeightKey(rule.LocalEnd, x.Height), end.encode(), nil))
-	for _, w := range writes {
-		err = errors.Join(err, b.Set([]byte(w.Key), w.Stored(), nil))
-	}
-	if err != nil {
+	if err := errors.Join(err, setAll(b, writes)); err != nil {
 		return errors.Join(fmt.Errorf("state: prepare the drill: %w", err), b.Close())
 	}
 	if err := l.db.CommitWithTapes(b); err != nil {

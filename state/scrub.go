@@ -19,18 +19,19 @@ func (v *View) CheckRecord(index uint64, r *tx.OutcomeRecord) error {
 		return err
 	}
 	id := tx.ID(r.Receipt.Id)
-	stored, err := v.get(rule.ReceiptKey(nil, &id))
+	records := loggedRecords(nil, r.Receipt)
+	stored, err := leads(v.store, records[1].Key, index)
 	if err != nil {
 		return err
 	}
-	if rule.Number(stored) != int64(r.Receipt.Index) || r.Receipt.Index != index {
+	if !stored || r.Receipt.Index != index {
 		return fmt.Errorf("state: the receipt of transaction %s is not the one of its entry %d in the log", id, index)
 	}
-	used, err := v.get(rule.KeyOf2(nil, rule.RangeReference, r.Receipt.Party, r.Receipt.Reference))
+	used, err := leads(v.store, records[0].Key, index)
 	if err != nil {
 		return err
 	}
-	if !bytes.Equal(used, id[:]) {
+	if !used {
 		return fmt.Errorf("state: the reference %q of %s does not lead to its transaction %s", r.Receipt.Reference, r.Receipt.Party, id)
 	}
 	return nil

@@ -26,7 +26,7 @@ var statementRecords = []rule.Record{
 // list knows what it wrote. Its entries are made when the block ends: they name the
 // leaves of its records, and the first record says how many there are.
 func touch(x *rule.Tx, asker string) {
-	all := append(make([]rule.Touch, 0, len(x.Undo)+1), rule.Touch{Party: asker})
+	all := append(x.Touches, rule.Touch{Party: asker})
 	for _, u := range x.Undo {
 		if u.Cell.Touched {
 			continue // written more than once
@@ -39,6 +39,7 @@ func touch(x *rule.Tx, asker string) {
 	for _, u := range x.Undo {
 		u.Cell.Touched = false
 	}
+	x.Touches, all = all, all[len(x.Touches):]
 	slices.SortFunc(all, func(a, b rule.Touch) int {
 		return cmp.Or(strings.Compare(a.Party, b.Party), strings.Compare(a.Key, b.Key))
 	})

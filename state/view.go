@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"carbonledger/state/book"
+	"carbonledger/state/disk"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -23,25 +24,44 @@ import (
 // too, unless a key begins with what the filter asks for.
 type View struct {
 	reader
-	ledger *Ledger
-	at     position
-	once   sync.Once
+	ledger   *Ledger
+	at       position
+	archive  []byte         // its record
+	snapshot *disk.Snapshot // nil in a LogView
+	once     sync.Once
 }
 
 // View opens a view of the newest height.
 func (l *Ledger) View() (*View, error) {
-	if !l.enter() {
-		return nil, ErrClosed
-	}
-	l.publish.Lock()
+	l.publish.Lock() // no block comes between the position and the snapshot
 	defer l.publish.Unlock()
-	store, err := l.db.NewSnapshot()
+	v, err := l.LogView()
 	if err != nil {
+		return nil, err
+	}
+	if v.snapshot, err = l.db.NewSnapshot(); err != nil {
 		l.leave()
 		return nil, fmt.Errorf("state: open a view: %w", err)
 	}
-	// Only commit changes it, and commit waits for us.
-	return &View{reader: reader{store: store}, ledger: l, at: l.now}, nil
+	v.store = v.snapshot
+	return v, nil
+}
+
+// LogView opens a view in which only the log and the past stand still. Any other record is read
+// as the newest block has left it, so two of them may be of different heights. It is for those who
+// come after every block: a View makes the store write out its buffer.
+func (l *Ledger) LogView() (*View, error) {
+	if !l.enter() {
+		return nil, ErrClosed
+	}
+	archive, err := l.get([]byte{rule.LocalArchive})
+	if err != nil {
+		l.leave()
+		return nil, err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return &View{reader: reader{store: l.db}, ledger: l, at: l.now, archive: archive}, nil
 }
 
 // Ledger that the view is of: closed once a restore has replaced it.
@@ -50,7 +70,9 @@ func (v *View) Ledger() *Ledger { return v.ledger }
 // Close ends the view. A second call does nothing.
 func (v *View) Close() (err error) {
 	v.once.Do(func() {
-		err = v.store.Close()
+		if v.snapshot != nil {
+			err = v.snapshot.Close()
+		}
 		v.ledger.leave()
 	})
 	return err
@@ -84,12 +106,11 @@ func (v *View) Accounts() (holdings, money uint64, err error) {
 
 // Receipt of a transaction; false: the ledger has not stored one.
 func (v *View) Receipt(id tx.ID) (tx.Receipt, bool, error) {
-	b, err := v.get(rule.ReceiptKey(nil, &id))
-	if err != nil || b == nil {
+	r, value, err := ledgerStore{v.store}.find(rule.ReceiptKey(nil, &id))
+	if value == nil || r.Index >= v.at.size {
 		return tx.Receipt{}, false, err
 	}
-	r, err := receiptAt(v.store, uint64(rule.Number(b)))
-	return r, err == nil, err
+	return r, true, nil
 }
 
 // Block at a height from 1 on, false above the head.

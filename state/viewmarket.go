@@ -73,7 +73,7 @@ func (v *View) eachObligation(year tx.Year, region, after string, err *error) it
 // deadline is compliance.Deadline at the view's height.
 func (v *View) deadline(year tx.Year) (day tx.Day, err error) {
 	defer rule.Recover(&err)
-	return compliance.Deadline(rule.New(v.at.chain, v.store, v.at.facts), year), nil
+	return compliance.Deadline(newTx(v.at.chain, v.store, v.at.facts), year), nil
 }
 
 // obligationState is where an obligation stands (domain 8.2).
@@ -199,7 +199,7 @@ func (v *View) YearObligation(year tx.Year) (tx.YearObligation, bool, error) {
 // Listings are the instruments as the ledger's day finds them.
 func (v *View) Listings() (all []tx.Listing, err error) {
 	defer rule.Recover(&err)
-	x := rule.New(v.at.chain, v.store, v.at.facts)
+	x := newTx(v.at.chain, v.store, v.at.facts)
 	for i := range v.at.chain.Instruments {
 		all = append(all, market.ListingOf(x, &v.at.chain.Instruments[i]))
 	}

@@ -159,14 +159,14 @@ func (v *View) Pledges(party, after string, limit int) ([]tx.PledgeRecord, int, 
 // CarryOver is how much an entity may carry over, and why.
 func (v *View) CarryOver(entity string) (s tx.CarryOverStanding, err error) {
 	defer rule.Recover(&err)
-	x := rule.New(v.at.chain, v.store, v.at.facts)
+	x := newTx(v.at.chain, v.store, v.at.facts)
 	return compliance.CarryStanding(x, entity), nil
 }
 
 // AcknowledgedSites is the parameter sites.acknowledged on the ledger's day.
 func (v *View) AcknowledgedSites() (sites int, err error) {
 	defer rule.Recover(&err)
-	x := rule.New(v.at.chain, v.store, v.at.facts)
+	x := newTx(v.at.chain, v.store, v.at.facts)
 	return int(x.WholeOn(governance.ParameterSites, x.Today())), nil
 }
 
@@ -182,7 +182,7 @@ var DrillKinds = []tx.DrillKind{tx.RestoreDrill, tx.SiteDrill, tx.RefoundDrill}
 // none the days count from the first block.
 func (v *View) DrillStandings() (all []tx.DrillStanding, err error) {
 	defer rule.Recover(&err)
-	x := rule.New(v.at.chain, v.store, v.at.facts)
+	x := newTx(v.at.chain, v.store, v.at.facts)
 	var since tx.Instant
 	if v.at.height > 0 {
 		first, err := v.blockEnd(1)

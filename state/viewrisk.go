@@ -26,7 +26,7 @@ var riskParameters = []*rule.Parameter{
 // (domain 8.3). An entity without an obligation has no risk.
 func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, after string, limit int) (all []tx.Risk, total int, next string, err error) {
 	defer rule.Recover(&err)
-	x := rule.New(v.at.chain, v.store, v.at.facts)
+	x := newTx(v.at.chain, v.store, v.at.facts)
 	deadline, err := v.deadline(year)
 	if err != nil {
 		return nil, notCounted, "", err
@@ -119,7 +119,7 @@ func riskClass(x *rule.Tx, r *tx.Risk, price tx.Fen, deadline tx.Day) tx.RiskCla
 // nothing, or no deadline is set.
 func (v *View) Penalty(entity string, year tx.Year) (p tx.Penalty, found bool, err error) {
 	defer rule.Recover(&err)
-	x := rule.New(v.at.chain, v.store, v.at.facts)
+	x := newTx(v.at.chain, v.store, v.at.facts)
 	a, ok := x.Account(entity)
 	deadline, err := v.deadline(year)
 	if err != nil || !ok || deadline == 0 {

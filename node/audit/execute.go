@@ -202,7 +202,7 @@ func (a *auditor) flush(blocks []block) error {
 	if err != nil {
 		return fmt.Errorf("audit: re-execute from height %d: %w", blocks[0].height, err)
 	}
-	v, err := a.ledger.View()
+	v, err := a.ledger.LogView()
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)
 	}

@@ -167,7 +167,7 @@ func (p *Publisher) answer(q question) (a answer) {
 }
 
 func (p *Publisher) entry(index uint64) (entry []byte, err error) {
-	v, err := p.c.Ledger().View()
+	v, err := p.c.Ledger().LogView()
 	if err != nil {
 		return nil, err
 	}
@@ -201,7 +201,7 @@ func (p *Publisher) cosign(c proof.Checkpoint) ([]byte, error) {
 // viewOf is a view that has so many entries.
 func (p *Publisher) viewOf(size uint64) (*state.View, error) {
 	for end := time.Now().Add(lateness); ; {
-		v, err := p.c.Ledger().View()
+		v, err := p.c.Ledger().LogView()
 		if err != nil {
 			return nil, err
 		}
@@ -370,7 +370,7 @@ func (p *Publisher) tell(signed []byte, validators []tx.Validator) {
 // one of them is among any majority that answers. Of two voters the other one alone
 // can answer, and cosigned all of it. Where there is no other, nobody knows.
 func (p *Publisher) recall() {
-	v, err := p.c.Ledger().View()
+	v, err := p.c.Ledger().LogView()
 	if err != nil {
 		return
 	}

@@ -304,7 +304,7 @@ func (p *Publisher) round() error {
 	if p.contradicted() || p.c.OriginKey == nil {
 		return nil
 	}
-	v, err := p.c.Ledger().View()
+	v, err := p.c.Ledger().LogView()
 	if errors.Is(err, state.ErrClosed) {
 		return nil
 	}
@@ -379,7 +379,7 @@ func PolicyText(origin string, key ed25519.PublicKey, validators []tx.Validator)
 // take makes a checkpoint the published one if it counts and is true of this
 // validator's log. One whose entries are not all here waits.
 func (p *Publisher) take(signed []byte) {
-	v, err := p.c.Ledger().View()
+	v, err := p.c.Ledger().LogView()
 	if err != nil {
 		return
 	}

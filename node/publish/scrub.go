@@ -119,7 +119,7 @@ func (p *Publisher) scrub() {
 			continue
 		case <-time.After(pause):
 		}
-		v, err := p.c.Ledger().View()
+		v, err := p.c.Ledger().LogView()
 		if err != nil {
 			continue
 		}
@@ -171,7 +171,7 @@ type stateLooks struct {
 func (p *Publisher) lookAtState(v *state.View, l *stateLooks) {
 	if p.c.Now().Sub(l.checked) >= l.rest {
 		began := time.Now()
-		p.checkState(v)
+		p.checkState(v.Ledger())
 		l.checked, l.rest = p.c.Now(), max(p.c.Timing.State, scrubShare*time.Since(began))
 	}
 	if p.c.Now().Sub(l.compared) >= p.c.Timing.State && p.compareState(v) {
@@ -231,15 +231,16 @@ func (p *Publisher) scrubBundle(v *state.View, first, size uint64) error {
 
 // checkState reads every record of the store, and with it the checksums of the
 // disk, and lets the ledger compare what it keeps twice (see state.View.CheckState).
-func (p *Publisher) checkState(v *state.View) {
-	err := p.c.Ledger().Scrub()
-	if errors.Is(err, state.ErrClosed) {
-		return
+func (p *Publisher) checkState(l *state.Ledger) {
+	var v *state.View
+	err := l.Scrub()
+	if err == nil {
+		v, err = l.View()
 	}
 	if err == nil {
-		err = v.CheckState()
+		err = errors.Join(v.CheckState(), v.Close())
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, state.ErrClosed) {
 		p.stateDamaged(err)
 	}
 }
@@ -273,7 +274,7 @@ func (p *Publisher) checkIndex(v *state.View, first uint64, width int) error {
 
 // scrubAgain looks at a bundle that was repaired.
 func (p *Publisher) scrubAgain(first uint64) error {
-	v, err := p.c.Ledger().View()
+	v, err := p.c.Ledger().LogView()
 	if err != nil {
 		return err
 	}

@@ -94,7 +94,7 @@ func (p *Publisher) serveKept(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	v, err := p.c.Ledger().View()
+	v, err := p.c.Ledger().LogView()
 	if err != nil {
 		http.Error(w, "this node cannot read it now: ask another one", http.StatusInternalServerError)
 		return
@@ -133,7 +133,7 @@ func (p *Publisher) handOn(ctx context.Context, archive string, t proof.Tile) ([
 }
 
 func (p *Publisher) tile(t proof.Tile) ([]byte, error) {
-	v, err := p.c.Ledger().View()
+	v, err := p.c.Ledger().LogView()
 	if err != nil {
 		return nil, err
 	}

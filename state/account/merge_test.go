@@ -5,18 +5,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/disk"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
 // mergeLedger runs parts of a merger over records that no script writes at once.
 func mergeLedger(t *testing.T, day tx.Day) *rule.Tx {
-	db, err := pebble.Open("merge", &pebble.Options{FS: vfs.NewMem()})
+	db, err := disk.Open("merge", disk.Options{FS: vfs.NewMem()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,11 +1,10 @@
 package disk
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -40,9 +39,14 @@ type Options struct {
 	MemTableBytes uint64
 	// CacheBytes of blocks read; 0 means 16 MiB.
 	CacheBytes int64
-	// Lazy lets many flushed tables lie on one another before they are merged: for stores that
-	// write more than they read what they do not have in memory.
-	Lazy bool
+	// Buffered puts a write-back cache in front of a store without a write-ahead log. Its batches
+	// set and delete single keys.
+	Buffered bool
+	// Indexed gives the store an index (Mark, Find), which takes the keys from 0xfd on.
+	Indexed bool
+	// Apart are first bytes of keys at which a new table begins, in order. What changes often then
+	// does not make Pebble write again what lies beside it and never changes.
+	Apart []byte
 	// Filters keeps a Bloom filter of each table's keys, for stores that are asked
 	// for many keys that they do not have.
 	Filters bool
@@ -67,6 +71,8 @@ type DB struct {
 	// tapes are there once the store is open: it writes its first manifest before.
 	tapes    atomic.Pointer[[]*Tape]
 	readOnly bool
+	buffer   *buffer // nil for none
+	index    *index  // nil for none
 
 	failure atomic.Pointer[error]
 	failed  chan struct{}
@@ -131,9 +137,7 @@ func (d *DB) open(o Options) error {
 			FlushEnd:        d.flushEnds,
 		},
 	}
-	if o.Lazy {
-		options.L0CompactionThreshold, options.L0StopWritesThreshold = 10, 40
-	}
+	options.Experimental.SpanPolicyFunc = o.tableEnd
 	if o.Filters {
 		options.Levels[0].FilterPolicy = bloom.FilterPolicy(10)
 	}
@@ -156,6 +160,14 @@ func (d *DB) open(o Options) error {
 	if err := d.openTapes(o.Tapes); err != nil {
 		return errors.Join(err, d.db.Close())
 	}
+	if o.Buffered {
+		d.buffer = &buffer{mostUnwritten: unwrittenBytes, mostKept: bufferBytes}
+	}
+	if o.Indexed {
+		if d.index, err = openIndex(d.db); err != nil {
+			return errors.Join(err, d.db.Close(), d.eachTape((*Tape).close))
+		}
+	}
 	if o.DisableWAL || was.Exists && was.FormatMajorVersion == pebble.FormatNewest {
 		return nil
 	}
@@ -167,6 +179,18 @@ func (d *DB) open(o Options) error {
 	}
 	d.db, err = pebble.Open(d.dir, options)
 	return err
+}
+
+// tableEnd is the key before which a table ends that begins with first, nil for any.
+func (o *Options) tableEnd(first []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
+	apart := o.Apart
+	if o.Indexed {
+		apart = append(slices.Clip(apart), rangePage)
+	}
+	if i := slices.IndexFunc(apart, func(r byte) bool { return len(first) == 0 || r > first[0] }); i >= 0 {
+		end = apart[i : i+1]
+	}
+	return pebble.SpanPolicy{}, end, nil
 }
 
 func (d *DB) openTapes(names []string) error {
@@ -249,7 +273,7 @@ func (d *DB) Commit(b *pebble.Batch, sync bool) error {
 	if sync {
 		o = pebble.Sync
 	}
-	return d.bounded("commit", func() error { return commit(b, o) })
+	return d.bounded("commit", func() error { return d.commit(b, o) })
 }
 
 // CommitWithTapes is Commit, without sync, of a batch that belongs to what was appended to tapes:
@@ -259,7 +283,30 @@ func (d *DB) CommitWithTapes(b *pebble.Batch) error {
 		if err := d.eachTape((*Tape).write); err != nil {
 			return err
 		}
-		return commit(b, pebble.NoSync)
+		if d.index != nil && len(d.index.waiting) > 0 {
+			return d.commitMarked(b)
+		}
+		return d.commit(b, pebble.NoSync)
+	})
+}
+
+func (d *DB) commit(b *pebble.Batch, o *pebble.WriteOptions) error {
+	if d.buffer == nil {
+		return commit(b, o)
+	}
+	if full, err := d.buffer.take(b); err != nil || !full {
+		return err
+	}
+	return d.buffer.drain(d.db)
+}
+
+// drained is bounded for an operation that needs every commit so far in Pebble.
+func (d *DB) drained(what string, operation func() error) error {
+	return d.bounded(what, func() error {
+		if err := d.buffer.drain(d.db); err != nil {
+			return err
+		}
+		return operation()
 	})
 }
 
@@ -271,7 +318,7 @@ func commit(b *pebble.Batch, o *pebble.WriteOptions) error {
 }
 
 // Flush returns after everything committed is in tables on the disk.
-func (d *DB) Flush() error { return d.bounded("flush", d.db.Flush) }
+func (d *DB) Flush() error { return d.drained("flush", d.db.Flush) }
 
 // Checkpoint writes a store of its own to dir, which must not exist, with all
 // that is in tables and in the synced log. A crash before it returns leaves a
@@ -291,49 +338,6 @@ func (d *DB) Checkpoint(dir string) error {
 		return errors.Join(made.Sync(), made.Close())
 	})
 }
-
-// Get is pebble.Reader's.
-func (d *DB) Get(key []byte) ([]byte, io.Closer, error) {
-	if err := d.Err(); err != nil {
-		return nil, nil, err
-	}
-	return d.db.Get(key)
-}
-
-// NewIter is pebble.Reader's.
-func (d *DB) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
-	return d.NewIterWithContext(context.Background(), o)
-}
-
-// NewIterWithContext is pebble.Reader's.
-func (d *DB) NewIterWithContext(ctx context.Context, o *pebble.IterOptions) (*pebble.Iterator, error) {
-	if err := d.Err(); err != nil {
-		return nil, err
-	}
-	return d.db.NewIterWithContext(ctx, o)
-}
-
-// Tape is the store's: it has what the view has, and more behind it.
-func (s *Snapshot) Tape(i int) *Tape { return s.db.Tape(i) }
-
-// Snapshot is a view that later commits do not change.
-type Snapshot struct {
-	*pebble.Snapshot
-	db *DB
-}
-
-// NewSnapshot opens a view, which the caller closes before the store. Pebble
-// takes its lock here, which a failed flush keeps for ever.
-func (d *DB) NewSnapshot() (*Snapshot, error) {
-	var s *pebble.Snapshot
-	if err := d.bounded("snapshot", func() error { s = d.db.NewSnapshot(); return nil }); err != nil {
-		return nil, err
-	}
-	return &Snapshot{s, d}, nil
-}
-
-// Close ends the view.
-func (s *Snapshot) Close() error { return s.db.bounded("close a snapshot", s.Snapshot.Close) }
 
 // Bytes that the store takes on the disk, 0 for a failed one.
 func (d *DB) Bytes() uint64 {

@@ -12,7 +12,7 @@ const (
 	rangeParty     byte = 0x02
 	rangeKey       byte = 0x03
 	RangeReference byte = 0x04
-	rangeReceipt   byte = 0x05
+	RangeReceipt   byte = 0x05
 	rangeDocument  byte = 0x0c
 )
 
@@ -20,7 +20,7 @@ var accountRecords = []Record{
 	{Range: rangeParty, Name: "party", Key: "party", Owner: "party", Past: KeptAndProven, Message: A[tx.Party]},
 	{Range: rangeKey, Name: "key", Key: "bytes", Value: "whose the key is and what it may"}, // scheme, public key
 	{Range: RangeReference, Name: "reference", Key: "party reference", Value: "transaction id"},
-	{Range: rangeReceipt, Name: "receipt", Key: "id", Numbers: "index"}, // of the log's entry with it
+	{Range: RangeReceipt, Name: "receipt", Key: "id", Numbers: "index"}, // of the log's entry with it
 	{Range: rangeDocument, Name: "document", Key: "party instrument document from", Value: "nothing"},
 }
 

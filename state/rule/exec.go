@@ -5,8 +5,6 @@ package rule
 
 import (
 	"carbonledger/tx"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // Tx runs transactions, one at a time, over an overlay.
@@ -49,12 +47,13 @@ type Tx struct {
 	// Touched has whom each recorded transaction of the block touched. History is what the
 	// block adds to the history, which had HistorySize bytes before.
 	Touched     [][]Touch
-	Entry       []byte // a buffer in which entries of statements are made
+	Touches     []Touch // a buffer in which Touched lie
+	Entry       []byte  // a buffer in which entries of statements are made
 	History     []byte
 	HistorySize uint64
 }
 
-func New(c *Chain, store pebble.Reader, f Facts) *Tx {
+func New(c *Chain, store Store, f Facts) *Tx {
 	return &Tx{Overlay: newOverlay(store), Chain: c, Facts: f, Version: f.Version, Accounts: newAccountCache()}
 }
 

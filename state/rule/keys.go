@@ -8,7 +8,8 @@ import (
 )
 
 // The running hash covers every put in a range that a subject declares. What lies at or above
-// LocalRanges is this node's own: it follows from the blocks, or from Raft.
+// LocalRanges is this node's own: it follows from the blocks, or from Raft. From 0xfd on lies the
+// index of package disk.
 const (
 	LocalRanges   byte = 0x80
 	LocalFormat   byte = 0x80 // → format of the key space, 8 bytes
@@ -21,7 +22,7 @@ const (
 	LocalKept     byte = 0x8a // day → the published checkpoint that was kept for it
 	LocalArchive  byte = 0x8b // → index of the first entry that is still here, 8 bytes, URL of the log with those before
 	LocalReceipt  byte = 0x8c // index → the receipt of an entry that is not here any more
-	FormatVersion      = 5
+	FormatVersion      = 6
 )
 
 // Every function of this file appends to b, so that a hot path brings its own
@@ -44,7 +45,7 @@ func PublicKeyKey(b []byte, k *tx.PublicKey) []byte {
 	return append(append(b, rangeKey, byte(k.Scheme)), k.Key...)
 }
 
-func ReceiptKey(b []byte, id *tx.ID) []byte { return append(append(b, rangeReceipt), id[:]...) }
+func ReceiptKey(b []byte, id *tx.ID) []byte { return append(append(b, RangeReceipt), id[:]...) }
 
 // DocumentKey marks a document as used: for an issue, or a transfer from a party. One document may do
 // both, where a province's account receives what it then releases.

@@ -1,14 +1,13 @@
 package rule
 
 import (
+	"cmp"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // Failure is an error of this machine on its way up through the rules, which
@@ -34,32 +33,31 @@ type Cell struct {
 	dirty bool   // to be written when the block is committed
 	// Touched is set for the time in which intoStatements looks at the cell.
 	Touched bool
-	// stored is the record as the store has it, and trail its trail once somebody asked.
+	// stored is the record as the store has it, until somebody asks for its trail.
 	stored []byte
-	trail  *Trail
+	trail  Trail
 }
 
 func (c *Cell) Exists() bool { return c.Value != nil }
 
 // Trail of a record whose past is kept: whoever adds a node changes it.
 func (c *Cell) Trail() *Trail {
-	if c.trail == nil {
-		t, err := TrailOf(c.Key[0], c.stored)
-		if err != nil {
+	if c.stored != nil {
+		var err error
+		if c.trail, err = TrailOf(c.Key[0], c.stored); err != nil {
 			panic(Failure{err})
 		}
-		c.trail = &t
+		c.stored = nil
 	}
-	return c.trail
+	return &c.trail
 }
 
-// Stored is what the store gets of a written record.
-func (c *Cell) Stored() []byte {
+// AppendStored appends what the store gets of a written record.
+func (c *Cell) AppendStored(b []byte) []byte {
 	if Versioned(c.Key[0]) {
-		c.stored = c.Trail().Join(make([]byte, 0, len(c.Value)+32), c.Value)
-		return c.stored
+		return c.Trail().Join(b, c.Value)
 	}
-	return c.Value
+	return append(b, c.Value...)
 }
 
 // Number is the value of a record that holds one number; 0 if there is none.
@@ -79,18 +77,24 @@ type undo struct {
 	dirty bool
 }
 
+// Store has the records that earlier blocks left.
+type Store interface {
+	// Read appends a record to into; ok is false where there is none. keep says that it will be
+	// asked for again.
+	Read(into, key []byte, keep bool) (stored []byte, ok bool, err error)
+}
+
 // Overlay is what a block reads and writes over the store. Nothing is ever
 // deleted from the ledger, so it knows puts only.
 type Overlay struct {
-	Store  pebble.Reader
-	reads  *pebble.Iterator // over the store, for one block; nil: it is asked key by key
-	cells  map[string]*Cell
-	hot    lately[[]byte] // committed records: see Keep
-	slab   []Cell
-	all    []*Cell // every cell of the block, in the order of first use
-	Undo   []undo  // of the transaction
-	arena  []byte
-	keyBuf [256]byte
+	Store Store
+	cells map[string]*Cell
+	// asked and found are buffers for the store.
+	asked, found []byte
+	all          []*Cell // every cell of the block, in the order of first use; free ones up to its capacity
+	Undo         []undo  // of the transaction
+	arena        []byte
+	keyBuf       [256]byte
 	// Trace hashes the writes of the transaction in their order.
 	Trace xxhash.Digest
 }
@@ -99,45 +103,31 @@ type Overlay struct {
 type Put struct{ Key, Value []byte }
 
 const (
-	slabCells = 512
-	// fewCells are cheaper to forget one by one than with all the room for others.
+	// manyCells are more than a full block of transfers has: the room for them is not kept.
+	manyCells = 1 << 15
+	// fewCells are made at once. Where less than one in so many is used, they are forgotten one by one.
 	fewCells   = 64
-	ArenaBytes = 64 << 10
+	arenaBytes = 64 << 10
 )
 
-func newOverlay(store pebble.Reader) *Overlay {
-	return &Overlay{Store: store, cells: make(map[string]*Cell, 4096), hot: lately[[]byte]{most: hotRecords}}
-}
+func newOverlay(store Store) *Overlay { return &Overlay{Store: store, cells: map[string]*Cell{}} }
 
-// Open makes the block's reads cheap: one iterator, which asks the tables' filters,
-// for all of them. Most are of references, which are not there.
-func (o *Overlay) Open() (err error) {
-	if o.reads, err = o.Store.NewIter(&pebble.IterOptions{UpperBound: []byte{LocalRanges}, UseL6Filters: true}); err != nil {
-		return fmt.Errorf("state: read the store: %w", err)
-	}
-	return nil
-}
-
-// close ends the reads of the store.
-func (o *Overlay) close() {
-	if o.reads != nil {
-		_ = o.reads.Close() // each read has returned its own error
-		o.reads = nil
-	}
-}
-
-// Reset forgets the block. The arena is left to those who hold values of it.
+// Reset forgets the block, and takes its cells for the next one. Their keys and values are left to
+// those who hold them.
 func (o *Overlay) Reset() {
-	o.close()
-	if len(o.all) < fewCells {
-		for _, c := range o.all {
+	if len(o.all) > manyCells {
+		*o = *newOverlay(o.Store)
+		return
+	}
+	few := len(o.all) < cap(o.all)/fewCells
+	for _, c := range o.all {
+		if few {
 			delete(o.cells, c.Key)
 		}
-	} else {
-		clear(o.cells)
+		*c = Cell{}
 	}
-	clear(o.all)
-	o.all, o.slab, o.arena, o.Undo = o.all[:0], nil, nil, o.Undo[:0]
+	clear(o.cells)
+	o.all, o.Undo = o.all[:0], o.Undo[:0]
 }
 
 // Key is a buffer for one key, good until the next call.
@@ -145,11 +135,11 @@ func (o *Overlay) Key() []byte { return o.keyBuf[:0] }
 
 // Room is n bytes that live as long as someone holds them.
 func (o *Overlay) Room(n int) []byte {
-	if n > len(o.arena) {
-		if n > ArenaBytes/4 {
+	if n >= len(o.arena) {
+		if n > arenaBytes/4 {
 			return make([]byte, n)
 		}
-		o.arena = make([]byte, ArenaBytes)
+		o.arena = make([]byte, arenaBytes)
 	}
 	b := o.arena[:n:n]
 	o.arena = o.arena[n:]
@@ -161,40 +151,23 @@ func (o *Overlay) At(key []byte) *Cell {
 	if c, ok := o.cells[string(key)]; ok {
 		return c
 	}
-	if value, ok := o.hot.get(key); ok {
-		return o.cell(key, append(o.Room(len(value))[:0], value...))
-	}
 	return o.cell(key, o.read(key))
 }
 
-// hotRecords of a generation are kept between blocks: some 150 bytes each.
-const hotRecords = 1 << 17
-
-// Keep remembers, once the store has the block, the records whose past is kept: those of
-// accounts, which later blocks change again. They are copies, changed in place.
-func (o *Overlay) Keep() {
-	for _, c := range o.all {
-		if !Versioned(c.Key[0]) || c.stored == nil {
-			continue
-		}
-		if kept, ok := o.hot.get([]byte(c.Key)); ok && len(kept) == len(c.stored) {
-			copy(kept, c.stored)
-			continue
-		}
-		o.hot.put(c.Key, append([]byte(nil), c.stored...))
-	}
-}
-
 func (o *Overlay) cell(key, stored []byte) *Cell {
-	if len(o.slab) == 0 {
-		o.slab = make([]Cell, slabCells)
+	if len(o.all) == cap(o.all) {
+		o.all = slices.Grow(o.all, fewCells)
+		more := o.all[len(o.all):cap(o.all)]
+		slab := make([]Cell, len(more))
+		for i := range more {
+			more[i] = &slab[i]
+		}
 	}
-	c := &o.slab[0]
-	o.slab = o.slab[1:]
+	o.all = o.all[:len(o.all)+1]
+	c := o.all[len(o.all)-1]
 	c.Key, c.stored = string(key), stored
 	c.Value, _ = Split(key[0], stored)
 	o.cells[c.Key] = c
-	o.all = append(o.all, c)
 	return c
 }
 
@@ -207,39 +180,19 @@ func (o *Overlay) Fresh(key []byte) *Cell {
 	return o.cell(key, nil)
 }
 
+// read copies a record into the arena, nil where there is none.
 func (o *Overlay) read(key []byte) []byte {
-	if o.reads != nil {
-		return o.seek(key)
+	// Of accounts and keys the accountCache keeps what is needed.
+	keep := key[0] != rangeParty && key[0] != rangeKey
+	o.asked = append(o.asked[:0], key...)
+	b, ok, err := o.Store.Read(o.found[:0], o.asked, keep)
+	if err != nil {
+		panic(Failure{fmt.Errorf("state: read %x: %w", o.asked, err)})
 	}
-	b, closer, err := o.Store.Get(key)
-	if errors.Is(err, pebble.ErrNotFound) {
+	if o.found = b; !ok {
 		return nil
 	}
-	if err != nil {
-		panic(Failure{fmt.Errorf("state: read %x: %w", key, err)})
-	}
-	value := o.Room(len(b))
-	copy(value, b)
-	if err := closer.Close(); err != nil {
-		panic(Failure{fmt.Errorf("state: read %x: %w", key, err)})
-	}
-	return value
-}
-
-func (o *Overlay) seek(key []byte) []byte {
-	if !o.reads.SeekPrefixGE(key) {
-		if err := o.reads.Error(); err != nil {
-			panic(Failure{fmt.Errorf("state: read %x: %w", key, err)})
-		}
-		return nil
-	}
-	b, err := o.reads.ValueAndErr()
-	if err != nil {
-		panic(Failure{fmt.Errorf("state: read %x: %w", key, err)})
-	}
-	value := o.Room(len(b))
-	copy(value, b)
-	return value
+	return append(o.Room(len(b))[:0], b...)
 }
 
 // Set writes a record. The value belongs to the overlay from now on.
@@ -283,12 +236,28 @@ func (o *Overlay) rollBack() {
 
 // Written are the block's writes in key order.
 func (o *Overlay) Written() []*Cell {
-	var all []*Cell
-	for _, c := range o.all {
+	// Most keys differ in their first bytes: as a number these are compared where they lie.
+	type write struct {
+		begins uint64
+		at     int
+	}
+	order := make([]write, 0, len(o.all))
+	for i, c := range o.all {
 		if c.dirty {
-			all = append(all, c)
+			var begins [8]byte
+			copy(begins[:], c.Key)
+			order = append(order, write{binary.BigEndian.Uint64(begins[:]), i})
 		}
 	}
-	slices.SortFunc(all, func(a, b *Cell) int { return strings.Compare(a.Key, b.Key) })
+	slices.SortFunc(order, func(a, b write) int {
+		if a.begins != b.begins {
+			return cmp.Compare(a.begins, b.begins)
+		}
+		return strings.Compare(o.all[a.at].Key, o.all[b.at].Key)
+	})
+	all := make([]*Cell, len(order))
+	for i, w := range order {
+		all[i] = o.all[w.at]
+	}
 	return all
 }

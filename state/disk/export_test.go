@@ -1,0 +1,18 @@
+package disk
+
+// Shrink makes a test reach with hundreds of records what takes a ledger hundreds of thousands.
+func (d *DB) Shrink(marks, unwritten, kept int) {
+	d.index.most, d.buffer.mostUnwritten, d.buffer.mostKept = marks, unwritten, kept
+}
+
+// Buffered is how many bytes the buffer holds, and how often it forgot some.
+func (d *DB) Buffered() (bytes, sweeps int) { return d.buffer.bytes, d.buffer.sweeps }
+
+// Passes reports whether a key gets past the filters of the index.
+func (d *DB) Passes(key []byte) bool {
+	f := d.index.fingerprint(key)
+	return d.index.buckets[bucketOf(f)].mayHave(f)
+}
+
+// FlushPebble flushes what Pebble has, and leaves the buffer as it is.
+func (d *DB) FlushPebble() error { return d.db.Flush() }

@@ -1,0 +1,261 @@
+package disk_test
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"carbonledger/state/disk"
+	"carbonledger/state/disk/disktest"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+)
+
+// openLedger opens a store as a ledger has it, with small bounds.
+func openLedger(t *testing.T, fs vfs.FS) *store {
+	s := open(t, fs, disk.Options{DisableWAL: true, Buffered: true, Indexed: true, Tapes: []string{"tape"}, MemTableBytes: 256 << 10})
+	s.Shrink(10, 1<<10, 4<<10)
+	return s
+}
+
+func (s *store) must(errs ...error) {
+	s.t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// TestBufferCannotBeSeen: whatever it holds, every way to read answers as a map does.
+func TestBufferCannotBeSeen(t *testing.T) {
+	s, r, model := openLedger(t, vfs.NewMem()), rand.New(rand.NewPCG(1, 2)), map[string]string{}
+	anyKey := func() []byte { return []byte{byte(1 + r.IntN(4)), byte(r.IntN(40))} }
+	compare := func(from pebble.Reader, want map[string]string, lower, upper []byte) {
+		i, err := from.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+		s.must(err)
+		got := map[string]string{}
+		for ok := i.First(); ok; ok = i.Next() {
+			got[string(i.Key())] = string(i.Value())
+		}
+		s.must(i.Close())
+		maps.DeleteFunc(want, func(k, _ string) bool { return k < string(lower) || k >= string(upper) })
+		if !maps.Equal(got, want) {
+			t.Fatalf("from %x to %x: %q, want %q", lower, upper, got, want)
+		}
+	}
+	write := func() {
+		b := s.NewBatch()
+		for range 1 + r.IntN(3) {
+			k, v := anyKey(), bytes.Repeat([]byte{byte(r.Int())}, r.IntN(90))
+			if model[string(k)] = string(v); r.IntN(6) > 0 {
+				s.must(b.Set(k, v, nil))
+				continue
+			}
+			delete(model, string(k))
+			s.must(b.Delete(k, nil))
+		}
+		s.must(s.Commit(b, false))
+	}
+	for range 10_000 {
+		write()
+		k := anyKey()
+		got, ok, err := s.Read([]byte("before"), k, r.IntN(3) > 0)
+		if want, there := model[string(k)]; err != nil || ok != there || string(got) != "before"+want {
+			t.Fatalf("%x is %q, %v, %v; want %q, %v", k, got, ok, err, want, there)
+		}
+		switch r.IntN(40) {
+		case 0:
+			compare(s.DB, maps.Clone(model), k[:1], k)
+		case 1:
+			compare(s.DB, maps.Clone(model), k, []byte{k[0] + 1})
+		case 2:
+			view, err := s.NewSnapshot()
+			s.must(err)
+			then := maps.Clone(model)
+			write()
+			compare(view, then, []byte{0}, []byte{9})
+			s.must(view.Close())
+		}
+	}
+	if held, sweeps := s.Buffered(); held > 12<<10 || sweeps < 10 {
+		t.Errorf("the buffer holds %d bytes after %d sweeps", held, sweeps)
+	}
+	s.must(s.Close())
+}
+
+// A block of these tests is its number: in the head, in one of some accounts, on the tape, and marked.
+const accounts = 97
+
+var head = []byte("head")
+
+func (s *store) block(n int) {
+	b := s.NewBatch()
+	s.Tape(0).Append(key(n))
+	s.Mark(key(n), uint64(n))
+	s.must(b.Set(head, key(n), nil), b.Set(key(n%accounts), key(n), nil), s.CommitWithTapes(b))
+}
+
+func (s *store) number(of []byte) int {
+	b, ok, err := s.Read(nil, of, true)
+	if err != nil {
+		s.t.Error(err)
+	}
+	if !ok {
+		return 0
+	}
+	return int(binary.BigEndian.Uint64(b))
+}
+
+func (s *store) marked(n int) bool {
+	found, err := s.Find(key(n))
+	if err != nil {
+		s.t.Error(err)
+	}
+	return slices.Equal(found, []uint64{uint64(n)})
+}
+
+// whole checks that tape, records and index have the blocks up to the head, and no later one.
+func (s *store) whole(most int) {
+	height := s.number(head)
+	for n := 1; n <= most; n++ {
+		there, onTape := n <= height, make([]byte, 8)
+		err := s.Tape(0).Read(onTape, uint64(8*(n-1)))
+		if s.marked(n) != there || (s.number(key(n%accounts)) == n) != there || (err == nil && bytes.Equal(onTape, key(n))) != there {
+			s.t.Fatalf("the head is %d; block %d: marked %v, its account %d, on the tape %x, %v", height, n, s.marked(n), s.number(key(n%accounts)), onTape, err)
+		}
+	}
+}
+
+// TestCrashAnywhere cuts the power before every write. Each file loses what was not synced, or a
+// part of that, or nothing. What was flushed is there, every block is whole, and the store goes on.
+func TestCrashAnywhere(t *testing.T) {
+	const blocks = 45
+	type crash struct {
+		fs      vfs.FS
+		flushed int
+		before  string
+	}
+	var (
+		mu      sync.Mutex
+		crashes []crash
+		flushed atomic.Int64
+	)
+	mem, r := disktest.NewMem(), rand.New(rand.NewPCG(3, 4))
+	s := openLedger(t, errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind.ReadOrWrite() != errorfs.OpIsWrite {
+			return nil
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		for _, kept := range []int{0, 50, 100} {
+			promised := int(flushed.Load())
+			crashes = append(crashes, crash{mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: kept, RNG: r}), promised, op.Path})
+		}
+		return nil
+	})))
+	for n := 1; n <= blocks; n++ {
+		if s.block(n); n%13 == 0 {
+			s.must(s.Flush())
+			flushed.Store(int64(n))
+		}
+		if n%10 == 1 { // as Pebble does by itself, here behind new pages of the index
+			s.must(s.FlushPebble())
+		}
+		if n == 26 {
+			s.must(s.Checkpoint("copy"))
+		}
+	}
+	s.must(s.Close())
+	heights := map[int]bool{}
+	for _, c := range crashes {
+		s := openLedger(t, c.fs)
+		height := s.number(head)
+		if heights[height] = true; height < c.flushed {
+			t.Fatalf("before a write to %s: the head is %d, flushed was %d", c.before, height, c.flushed)
+		}
+		s.must(s.Tape(0).SetSize(uint64(8 * height)))
+		s.whole(blocks)
+		for n := height + 1; n <= blocks; n++ {
+			s.block(n)
+		}
+		s.whole(blocks)
+		s.must(s.Close())
+	}
+	seen := fmt.Sprintf("%d crashes left the heights %v", len(crashes), slices.Sorted(maps.Keys(heights)))
+	if t.Log(seen); len(heights) < 8 {
+		t.Error(seen)
+	}
+}
+
+// TestReadersBesideCommits: what was committed is never missed, while the buffer drains and forgets
+// and the index makes pages. A view finds nothing that came later.
+func TestReadersBesideCommits(t *testing.T) {
+	const blocks = 3000
+	s := openLedger(t, vfs.NewMem())
+	s.Shrink(100, 1<<10, 1<<10)
+	s.block(1)
+	view, err := s.NewSnapshot()
+	s.must(err)
+	var done atomic.Int64
+	done.Store(1)
+	var readers sync.WaitGroup
+	for range 2 {
+		readers.Go(func() {
+			for newest := 1; newest < blocks && !t.Failed(); newest = int(done.Load()) {
+				if n := max(1, newest-rand.IntN(accounts)); !s.marked(n) || s.number(key(n%accounts)) < n {
+					t.Errorf("block %d is missed", n)
+				}
+			}
+		})
+	}
+	for n := 2; n <= blocks; n++ {
+		s.block(n)
+		done.Store(int64(n))
+	}
+	readers.Wait()
+	first, e1 := view.Find(key(1))
+	later, e2 := view.Find(key(2))
+	if len(first) != 1 || len(later) != 0 {
+		t.Errorf("a view of block 1 finds %v and %v", first, later)
+	}
+	s.must(e1, e2, view.Close(), s.Close())
+}
+
+// TestIndexGrows: its filters grow with it, before a restart and after one.
+func TestIndexGrows(t *testing.T) {
+	const marks, strangers = 400_000, 20_000
+	fs := vfs.NewMem()
+	s := open(t, fs, disk.Options{DisableWAL: true, Buffered: true, Indexed: true})
+	for n := 1; n <= marks; n++ {
+		if s.Mark(key(n), uint64(n)); n%1000 == 0 {
+			s.must(s.CommitWithTapes(s.NewBatch()))
+		}
+	}
+	for range 2 {
+		for n := 1; n <= marks; n++ {
+			if !s.Passes(key(n)) || n%101 == 0 && !s.marked(n) {
+				t.Fatalf("key %d is not found", n)
+			}
+		}
+		passed := 0
+		for n := range strangers {
+			if s.Passes(key(marks + 1 + n)) {
+				passed++
+			}
+		}
+		if passed > strangers/100 {
+			t.Errorf("%d of %d keys that are not there pass the filters", passed, strangers)
+		}
+		s.must(s.Flush(), s.Close())
+		s = openLedger(t, fs)
+	}
+	s.must(s.Close())
+}

@@ -1,0 +1,87 @@
+package state
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"carbonledger/state/disk"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// taped is a store, or a snapshot of one, with its tapes and its index.
+type taped interface {
+	pebble.Reader
+	Read(into, key []byte, keep bool) (value []byte, ok bool, err error)
+	Find(key []byte) ([]uint64, error)
+	Tape(i int) *disk.Tape
+}
+
+// ledgerStore reads all records of the ledger. Two of each transaction, the use of its reference
+// and the index of its receipt, say nothing that its entry in the log does not. The store has
+// only marks that lead there (ADR 021).
+type ledgerStore struct{ taped }
+
+// logged reports whether the records of a range are read from the log.
+func logged(r byte) bool { return r == rule.RangeReference || r == rule.RangeReceipt }
+
+// loggedRecords are the two of a receipt. Their bytes are appended to b.
+func loggedRecords(b []byte, r *tx.Receipt) [2]rule.Put {
+	reference := rule.KeyOf2(b, rule.RangeReference, r.Party, r.Reference)
+	receipt := rule.ReceiptKey(reference[len(reference):], (*tx.ID)(r.Id))
+	return [2]rule.Put{{Key: reference, Value: r.Id}, {Key: receipt, Value: rule.AppendNumbers(receipt[len(receipt):], int64(r.Index))}}
+}
+
+// Read is rule.Store's.
+func (s ledgerStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
+	if !logged(key[0]) {
+		return s.taped.Read(into, key, keep)
+	}
+	_, value, err := s.find(key)
+	return append(into, value...), value != nil, err
+}
+
+// find is the value of a record that is read from the log, nil for none, and the receipt that has it.
+func (s ledgerStore) find(key []byte) (_ tx.Receipt, value []byte, _ error) {
+	indices, err := s.Find(key)
+	if err != nil {
+		return tx.Receipt{}, nil, fmt.Errorf("state: look for %x: %w", key, err)
+	}
+	for _, index := range indices {
+		r, err := receiptAt(s.taped, index)
+		if err != nil {
+			return r, nil, err
+		}
+		for _, p := range loggedRecords(nil, &r) {
+			if bytes.Equal(p.Key, key) {
+				return r, p.Value, nil
+			}
+		}
+	}
+	return tx.Receipt{}, nil, nil
+}
+
+// leads reports whether a key leads to an entry of the log.
+func leads(store taped, key []byte, index uint64) (bool, error) {
+	indices, err := store.Find(key)
+	return slices.Contains(indices, index), err
+}
+
+// newTx runs transactions over a store or a snapshot of one.
+func newTx(c *rule.Chain, store taped, f rule.Facts) *rule.Tx {
+	x := rule.New(c, ledgerStore{store}, f)
+	x.ReceiptAt = func(index uint64) tx.Receipt {
+		r, err := receiptAt(store, index)
+		if err != nil {
+			panic(rule.Failure{Err: err})
+		}
+		return r
+	}
+	return x
+}
+
+// storeOf is what newTx was given.
+func storeOf(x *rule.Tx) taped { return x.Store.(ledgerStore).taped }
