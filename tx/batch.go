@@ -23,8 +23,8 @@ var zip215 = &ed25519.Options{Verify: ed25519.VerifyOptionsZIP_215}
 // holds for signatures that hold, and else by a chance of 2⁻¹²⁵. The terms of one key are
 // one term: its numbers z·h are added up first.
 const (
-	// batchSignatures is how many are in one equation; beyond a few hundred the gain is small.
-	batchSignatures = 1024
+	// batchSignatures is how many are in one equation; the more there are, the more share a key.
+	batchSignatures = 4096
 	// batchParts is into how many a batch is cut that holds a false signature, to find it.
 	batchParts = 8
 	// randomBytes of z for each signature.

@@ -3,6 +3,8 @@ package tx
 import (
 	"bytes"
 	"reflect"
+	"slices"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -67,12 +69,18 @@ type encoded interface {
 	MarshalToSizedBuffer([]byte) (int, error)
 }
 
+// rooms are buffers for same: it is asked of everything that comes in.
+var rooms = sync.Pool{New: func() any { return new([]byte) }}
+
 // same reports whether m encodes to exactly raw.
 func same(m encoded, raw []byte) bool {
 	if m.Size() != len(raw) {
 		return false
 	}
-	b := make([]byte, len(raw))
+	room := rooms.Get().(*[]byte)
+	defer rooms.Put(room)
+	*room = slices.Grow(*room, len(raw))
+	b := (*room)[:len(raw)]
 	n, err := m.MarshalToSizedBuffer(b)
 	return err == nil && n == len(raw) && bytes.Equal(b, raw)
 }

@@ -1,7 +1,6 @@
 package tx
 
 import (
-	"crypto/sha256"
 	"slices"
 )
 
@@ -40,7 +39,7 @@ const (
 func (v *Verifier) Recall(raws [][]byte) []Verified {
 	known := make([]Verified, len(raws))
 	for i, raw := range raws {
-		known[i], _ = v.recall(sha256.Sum256(raw), true)
+		known[i], _ = v.recall(raw, true)
 	}
 	return known
 }
@@ -83,7 +82,7 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 		v.gate.large <- struct{}{}
 		defer func() { <-v.gate.large }()
 	}
-	var claims []claim
+	claims := make([]claim, 0, len(raws))
 	for i, raw := range raws {
 		var t Transaction
 		if len(raw) > MaxTransactionBytes || t.Unmarshal(raw) != nil {
@@ -121,7 +120,7 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 	}
 	for i := range all {
 		if tag == transactionTag { // a dry run must not pass for one
-			v.remember(sha256.Sum256(raws[i]), all[i])
+			v.remember(all[i])
 		}
 	}
 	return all, 0, nil

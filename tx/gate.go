@@ -44,6 +44,9 @@ func (v *Verifier) together(claims []claim) []bool {
 	v.gate.work.Lock()
 	defer v.gate.work.Unlock()
 	for !c.done {
+		for range yields {
+			runtime.Gosched()
+		}
 		v.checkCallers(v.gate.next())
 	}
 	return c.holds
@@ -66,7 +69,7 @@ func (g *gate) next() []*caller {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	n, signatures := 0, 0
-	for n < len(g.waiting) && signatures < batchSignatures*runtime.GOMAXPROCS(0) {
+	for n < len(g.waiting) && signatures < gateSignatures*runtime.GOMAXPROCS(0) {
 		signatures += len(g.waiting[n].claims)
 		n++
 	}
@@ -94,3 +97,10 @@ func (v *Verifier) checkCallers(callers []*caller) {
 		c.holds, c.done, holds = holds[:n:n], true, holds[n:]
 	}
 }
+
+// yields is how often who verifies lets others run first. On busy processors they have not come to
+// the gate yet, and each would be verified alone; on idle ones it costs nothing.
+const yields = 3
+
+// gateSignatures for each core are verified before the next callers have their turn.
+const gateSignatures = 1024

@@ -1,9 +1,12 @@
 package tx
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"crypto/sha512"
+	"hash/maphash"
 	"runtime"
+	"slices"
 	"sync"
 
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
@@ -67,15 +70,17 @@ type Verifier struct {
 	keys   points
 	gate   gate
 
+	// What is remembered is found by a short hash of its bytes, and then compared with them.
+	seed     maphash.Seed
 	mu       sync.Mutex
-	young    map[ID]Verified
-	old      map[ID]Verified
+	young    map[uint64]Verified
+	old      map[uint64]Verified
 	youngLen int
 }
 
 // NewVerifier makes a verifier of the chain with this genesis hash.
 func NewVerifier(d Domain) *Verifier {
-	return &Verifier{domain: d, young: map[ID]Verified{}, gate: gate{large: make(chan struct{}, runtime.GOMAXPROCS(0))}}
+	return &Verifier{domain: d, seed: maphash.MakeSeed(), young: map[uint64]Verified{}, gate: gate{large: make(chan struct{}, runtime.GOMAXPROCS(0))}}
 }
 
 // Domain is the genesis hash that signatures must carry.
@@ -106,11 +111,9 @@ func (v *Verifier) VerifyBlock(raws [][]byte) ([]Verified, []error) { return v.v
 
 func (v *Verifier) verifyAll(raws [][]byte, keep bool) ([]Verified, []error) {
 	out, errs := make([]Verified, len(raws)), make([]error, len(raws))
-	sums := make([]ID, len(raws))
 	var claims []claim
 	for i, raw := range raws {
-		sums[i] = sha256.Sum256(raw)
-		if known, ok := v.recall(sums[i], keep); ok {
+		if known, ok := v.recall(raw, keep); ok {
 			out[i] = known
 			continue
 		}
@@ -119,8 +122,9 @@ func (v *Verifier) verifyAll(raws [][]byte, keep bool) ([]Verified, []error) {
 			errs[i] = err
 			continue
 		}
-		out[i] = Verified{d: d, raw: raw, id: bodyID(v.domain, d.Transaction.Body)}
-		claims = v.claims(claims, i, d)
+		own := message(transactionTag, v.domain, d.Transaction.Body)
+		out[i] = Verified{d: d, raw: raw, id: sha256.Sum256(own)}
+		claims = v.claims(slices.Grow(claims, len(raws)-i), i, d, own)
 	}
 	for i, ok := range v.check(claims) {
 		c := &claims[i]
@@ -133,15 +137,14 @@ func (v *Verifier) verifyAll(raws [][]byte, keep bool) ([]Verified, []error) {
 		case errs[i] != nil:
 			out[i] = Verified{}
 		case keep:
-			v.remember(sums[i], out[i])
+			v.remember(out[i])
 		}
 	}
 	return out, errs
 }
 
 // claims appends the signatures of a transaction, its own and the nested ones.
-func (v *Verifier) claims(all []claim, i int, d *Decoded) []claim {
-	own := message(transactionTag, v.domain, d.Transaction.Body)
+func (v *Verifier) claims(all []claim, i int, d *Decoded, own []byte) []claim {
 	for _, s := range d.Transaction.Signatures {
 		all = append(all, claim{i, 0, s.Key, own, s.Signature, BadSignature})
 	}
@@ -179,7 +182,8 @@ func (v *Verifier) nested(all []claim, i, op int, party string, o *Operation) []
 // check verifies claims in batches, on all cores where there are enough for more than one.
 func (v *Verifier) check(claims []claim) []bool {
 	holds := make([]bool, len(claims))
-	size := min(batchSignatures, max(leastBatch, (len(claims)+runtime.GOMAXPROCS(0)-1)/runtime.GOMAXPROCS(0)))
+	batches := max(1, min(runtime.GOMAXPROCS(0), len(claims)/leastBatch), (len(claims)+batchSignatures-1)/batchSignatures)
+	size := (len(claims) + batches - 1) / batches
 	var wg sync.WaitGroup
 	for from := 0; from < len(claims); from += size {
 		to := min(from+size, len(claims))
@@ -195,7 +199,7 @@ func (v *Verifier) check(claims []claim) []bool {
 
 // leastBatch is how many signatures are not worth a second core: in smaller batches each
 // costs more.
-const leastBatch = 128
+const leastBatch = 512
 
 func (v *Verifier) checkBatch(claims []claim, holds []bool) {
 	var all []signature
@@ -231,15 +235,16 @@ func verifyOne(key PublicKey, message, sig []byte) bool {
 }
 
 // recall returns what was verified lately, and forgets it unless it is kept.
-func (v *Verifier) recall(sum ID, keep bool) (Verified, bool) {
+func (v *Verifier) recall(raw []byte, keep bool) (Verified, bool) {
+	sum := maphash.Bytes(v.seed, raw)
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	t, young := v.young[sum]
 	if !young {
-		var ok bool
-		if t, ok = v.old[sum]; !ok {
-			return t, false
-		}
+		t = v.old[sum]
+	}
+	if t.d == nil || !bytes.Equal(t.raw, raw) {
+		return Verified{}, false
 	}
 	if !keep {
 		delete(v.old, sum)
@@ -263,7 +268,8 @@ func (v Verified) size() int {
 }
 
 // remember keeps a verified transaction for one to two generations.
-func (v *Verifier) remember(sum ID, t Verified) {
+func (v *Verifier) remember(t Verified) {
+	sum := maphash.Bytes(v.seed, t.raw)
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if _, ok := v.young[sum]; ok {
@@ -271,7 +277,7 @@ func (v *Verifier) remember(sum ID, t Verified) {
 	}
 	size := t.size()
 	if v.youngLen += size; v.youngLen > verifiedBytes {
-		v.old, v.young, v.youngLen = v.young, map[ID]Verified{}, size
+		v.old, v.young, v.youngLen = v.young, map[uint64]Verified{}, size
 	}
 	v.young[sum] = t
 }

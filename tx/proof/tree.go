@@ -13,10 +13,20 @@ import (
 // Hash is a node of a tree: SHA-256.
 type Hash = [sha256.Size]byte
 
-var factory = compact.RangeFactory{Hash: rfc6962.DefaultHasher.HashChildren}
+var factory = compact.RangeFactory{Hash: func(left, right []byte) []byte {
+	h := nodeHash(Hash(left), Hash(right))
+	return h[:]
+}}
 
 // LeafHash is SHA-256(0x00 ‖ data), RFC 6962 section 2.1.
-func LeafHash(data []byte) Hash { return Hash(rfc6962.DefaultHasher.HashLeaf(data)) }
+func LeafHash(data []byte) Hash {
+	var leaf Hash
+	h := sha256.New()
+	_, _ = h.Write([]byte{rfc6962.RFC6962LeafHashPrefix})
+	_, _ = h.Write(data)
+	h.Sum(leaf[:0])
+	return leaf
+}
 
 // TileHeight is how many levels of the tree a tile holds, and TileWidth how many
 // hashes (c2sp.org/tlog-tiles).
