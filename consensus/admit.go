@@ -242,7 +242,7 @@ func (n *Node) checkAhead(raws [][]byte) error {
 		n.forget(e)
 		return nil
 	}
-	if r, ok := err.(*Refused); ok && unknownSender(r.Rejection.Reason) && !n.Leads() || errors.Is(err, ErrNoLeader) {
+	if r, ok := err.(*Refused); ok && unknownSender(r.Rejection.Reason) || errors.Is(err, ErrNoLeader) {
 		return nil
 	}
 	return err
@@ -265,8 +265,7 @@ func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 		return nil, fmt.Errorf("consensus: look at transactions before a block: %w", err)
 	}
 	for i := range foreseen {
-		g := glimpseOf(e.verified[i])
-		if r := foreseen[i].Refused; r != nil && n.openings.by(&g) == "" {
+		if r := foreseen[i].Refused; r != nil && n.openings.by(new(glimpseOf(e.verified[i]))) == "" {
 			return nil, &Refused{i, r}
 		}
 	}
@@ -276,6 +275,10 @@ func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 // submitHere answers what is on the ledger with its first receipts, and puts the
 // rest into blocks: this node is the leader.
 func (n *Node) submitHere(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
+	// A new leader has not executed its log yet: it would call a stranger whom that makes known.
+	if err := n.pool.refusal(); err != nil {
+		return nil, err
+	}
 	e, err := n.enter(raws)
 	if err != nil {
 		return nil, err

@@ -210,6 +210,13 @@ func (p *pool) shut(err error) {
 	p.waiting, p.turns, p.bytes = map[string]*queue{}, nil, 0
 }
 
+// refusal is why no request is let in, nil while a leader works here.
+func (p *pool) refusal() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.closed
+}
+
 // size is how many transactions wait.
 func (p *pool) size() int {
 	p.mu.Lock()
