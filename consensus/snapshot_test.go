@@ -3,6 +3,7 @@ package consensus
 import (
 	"archive/tar"
 	"bytes"
+	"carbonledger/state/disk/disktest"
 	"encoding/json"
 	"errors"
 	"io"
@@ -67,7 +68,7 @@ func comeBack(fs vfs.FS, h *history, logged uint64) error {
 func TestCrashAnywhere(t *testing.T) {
 	h := newHistory(t, 64)
 	other := leaders(t, h, 50)
-	disk, r := vfs.NewCrashableMem(), rand.New(rand.NewPCG(1, 2))
+	disk, r := disktest.NewMem(), rand.New(rand.NewPCG(1, 2))
 	type crash struct {
 		what   string
 		fs     vfs.FS
@@ -107,7 +108,7 @@ func TestFailAnywhere(t *testing.T) {
 	h := newHistory(t, 64)
 	other := leaders(t, h, 50)
 	for n := 0; ; n++ {
-		disk := vfs.NewCrashableMem()
+		disk := disktest.NewMem()
 		var logged uint64
 		var mu sync.Mutex
 		count, failed := 0, ""

@@ -122,7 +122,7 @@ func Open(dir string, f tx.Founding, v *tx.Verifier, o Options) (*Ledger, error)
 	}
 	db, err := disk.Open(dir, disk.Options{
 		FS: o.FS, ReadOnly: o.ReadOnly, OnFailure: o.OnFailure, DisableWAL: true, Filters: true, Buffered: true, Indexed: true,
-		Tapes: tapes, Apart: []byte{rule.LocalRanges}, MemTableBytes: memTableBytes, CacheBytes: cacheBytes,
+		Tapes: tapes, Apart: []byte{rule.RangeReference, rule.LocalRanges}, MemTableBytes: memTableBytes, CacheBytes: cacheBytes,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("state: open the ledger: %w", err)

@@ -62,18 +62,19 @@ func intoStatements(x *rule.Tx, touches []rule.Touch, index uint64, leaf proof.H
 // intoStatement appends an entry to the statement of one party. The history gets the head that
 // it leads to, and what it wrote.
 func intoStatement(x *rule.Tx, touches []rule.Touch, index uint64, leaf proof.Hash) {
-	puts := x.Entry[:0]
+	entry := append(x.Entry[:0], make([]byte, hashBytes)...)
 	for _, t := range touches {
 		if t.Key != "" {
-			puts = proof.AppendPut(puts, t.Key, t.Value)
+			entry = proof.AppendPut(entry, t.Key, t.Value)
 		}
 	}
-	x.Entry = puts
+	x.Entry = entry
 	c := x.At(rule.KeyOf1(x.Key(), rangeStatement, touches[0].Party))
 	size, head := decodeStatement(c.Value)
-	head = proof.StatementHead(head, proof.StatementEntry{Index: index, Leaf: leaf, Puts: puts})
+	head = proof.StatementHead(head, proof.StatementEntry{Index: index, Leaf: leaf, Puts: entry[hashBytes:]})
 	x.Set(c, append(binary.BigEndian.AppendUint64(x.Room(statementBytes)[:0], size+1), head[:]...))
-	addNode(x, c.Trail(), index, head[:], puts)
+	copy(entry, head[:])
+	addNode(x, c.Trail(), index, entry)
 }
 
 // statementBytes is the size of a statement's record: its size and its head.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
 
 	"carbonledger/state/disk"
 	"carbonledger/state/rule"
@@ -14,7 +15,7 @@ import (
 // block's height and the value, and one for each entry of a statement, with the entry's index, the head
 // that it leads to and what it wrote. A node is
 //
-//	uvarint stamp ‖ the trail before it ‖ uvarint length ‖ payload ‖ CRC-32C of all that, 4 bytes
+//	uvarint stamp ‖ the trail before it ‖ uvarint length ‖ payload, packed ‖ CRC-32C of all that, 4 bytes
 //
 // and is found by the trail of its record (rule.Trail).
 
@@ -34,18 +35,45 @@ type node struct {
 func (n *node) number() uint64 { return n.before.Nodes + 1 }
 
 // addNode appends a node to what a block adds to the history, and takes it into its trail.
-func addNode(x *rule.Tx, t *rule.Trail, stamp uint64, payload ...[]byte) {
-	start, length := len(x.History), 0
-	for _, p := range payload {
-		length += len(p)
-	}
+func addNode(x *rule.Tx, t *rule.Trail, stamp uint64, payload []byte) {
+	start := len(x.History)
 	b := binary.AppendUvarint(x.History, stamp)
-	b = binary.AppendUvarint(t.Append(b), uint64(length))
-	for _, p := range payload {
-		b = append(b, p...)
-	}
+	b = pack(binary.AppendUvarint(t.Append(b), uint64(len(payload))), payload)
 	x.History = binary.BigEndian.AppendUint32(b, crc32.Checksum(b[start:], castagnoli))
 	t.Add(x.HistorySize + uint64(start))
+}
+
+// pack appends a payload without its zero bytes, which are most of a balance. Before each eight
+// stands a byte whose bits say which of them follow, the lowest for the first.
+func pack(b, payload []byte) []byte {
+	for eight := range slices.Chunk(payload, 8) {
+		bits := len(b)
+		if b = append(b, 0); len(eight) == 8 && binary.LittleEndian.Uint64(eight) == 0 {
+			continue
+		}
+		for i, c := range eight {
+			if c != 0 {
+				b = append(b, c)
+				b[bits] |= 1 << i
+			}
+		}
+	}
+	return b
+}
+
+// unpack reads a payload of a length, and returns what is behind it: nothing where b is too short.
+func unpack(b []byte, length int) (payload, rest []byte) {
+	payload = make([]byte, length)
+	var bits byte
+	for i := range payload {
+		if i%8 == 0 && len(b) > 0 {
+			bits, b = b[0], b[1:]
+		}
+		if bits>>(i%8)&1 != 0 && len(b) > 0 {
+			payload[i], b = b[0], b[1:]
+		}
+	}
+	return payload, b
 }
 
 const (
@@ -78,18 +106,19 @@ func readNode(store taped, place uint64) (n node, err error) {
 		return n, damaged
 	}
 	start := len(b) - len(rest) + used
-	if whole := start + int(length) + 4; whole > len(b) {
-		more := make([]byte, whole-len(b))
+	if most := min(uint64(start)+length+length/8+1+4, tape.Written()-place); most > uint64(len(b)) {
+		more := make([]byte, most-uint64(len(b)))
 		if err := tape.Read(more, place+uint64(len(b))); err != nil {
 			return n, errors.Join(damaged, err)
 		}
 		b = append(b, more...)
 	}
-	end := start + int(length)
-	if crc32.Checksum(b[:end], castagnoli) != binary.BigEndian.Uint32(b[end:]) {
+	payload, rest := unpack(b[start:], int(length))
+	end := len(b) - len(rest)
+	if len(rest) < 4 || crc32.Checksum(b[:end], castagnoli) != binary.BigEndian.Uint32(rest) {
 		return n, damaged
 	}
-	return node{stamp, before, b[start:end:end], place + uint64(end) + 4}, nil
+	return node{stamp, before, payload, place + uint64(end) + 4}, nil
 }
 
 // newest is the newest node of a trail that is old enough; what is before such a node is too. ok

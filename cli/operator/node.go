@@ -160,9 +160,9 @@ func untilEnd(ctx context.Context, log *slog.Logger, n *node.Node) error {
 const (
 	// garbage is what may lie about before it is collected, however much less is in use:
 	// somebody who sends large requests makes a lot of it.
-	garbage = 192 << 20
+	garbage = 224 << 20
 	// garbageEvery is how often it is looked how much is in use.
-	garbageEvery = 5 * time.Second
+	garbageEvery = time.Second
 )
 
 // boundGarbage keeps the process below a bound that grows with what it uses. One that did
@@ -177,7 +177,8 @@ func boundGarbage(ctx context.Context) {
 	defer tick.Stop()
 	for {
 		metrics.Read(live)
-		debug.SetMemoryLimit(garbage + 2*int64(live[0].Value.Uint64()))
+		used := int64(live[0].Value.Uint64())
+		debug.SetMemoryLimit(used + max(garbage, used))
 		select {
 		case <-ctx.Done():
 			return

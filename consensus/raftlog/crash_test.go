@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"carbonledger/consensus/raftlog"
+	"carbonledger/state/disk/disktest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -103,7 +104,7 @@ func (m *image) differs(fs vfs.FS, size int) string {
 // progress, or after it, and nothing else.
 func TestCrashAnywhere(t *testing.T) {
 	const size = 300
-	disk, r := vfs.NewCrashableMem(), rand.New(rand.NewPCG(4, 2))
+	disk, r := disktest.NewMem(), rand.New(rand.NewPCG(4, 2))
 	type crash struct {
 		fs            vfs.FS
 		before, after image
@@ -153,7 +154,7 @@ func TestCrashAnywhere(t *testing.T) {
 // a table and edits its manifest, beside appends.
 func TestCrashWhileFlushing(t *testing.T) {
 	const size, count = 256 << 10, 300 // more than one memtable
-	disk := vfs.NewCrashableMem()
+	disk := disktest.NewMem()
 	var stored, tried atomic.Uint64
 	var mu sync.Mutex
 	var crashed int
@@ -204,7 +205,7 @@ func TestCrashWhileFlushing(t *testing.T) {
 // TestFailedSync: after a sync that failed nothing is believed any more.
 func TestFailedSync(t *testing.T) {
 	errEIO := errors.New("injected: input/output error")
-	disk := vfs.NewCrashableMem()
+	disk := disktest.NewMem()
 	var broken atomic.Bool
 	fs := errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		sync := op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData || op.Kind == errorfs.OpFileSyncTo

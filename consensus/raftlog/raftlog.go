@@ -38,6 +38,10 @@ const (
 	stableRange byte = 's' // Raft's key → value
 )
 
+// memTableBytes are flushed at a time. All validators flush at the same entry, and the next sync
+// waits for it: it must be short.
+const memTableBytes = 4 << 20
+
 // Store implements raft.LogStore and raft.StableStore. Writes are synced and
 // follow one another: what a crash tears can then be told from damage.
 type Store struct {
@@ -57,7 +61,7 @@ type Store struct {
 // Open opens the log in dir, or makes an empty one, and reads every entry once.
 // An error that wraps ErrDamaged says that an entry is missing or unreadable.
 func Open(dir string, o Options) (*Store, error) {
-	db, err := disk.Open(dir, disk.Options{FS: o.FS, Synced: true, OnFailure: o.OnFailure, Logger: o.Logger})
+	db, err := disk.Open(dir, disk.Options{FS: o.FS, Synced: true, Queue: true, MemTableBytes: memTableBytes, Apart: []byte{stableRange}, OnFailure: o.OnFailure, Logger: o.Logger})
 	if err != nil {
 		return nil, fmt.Errorf("raftlog: %w", named(err))
 	}

@@ -149,6 +149,8 @@ func writeFile(ctx context.Context, fs vfs.FS, name string, content io.Reader) e
 	if err != nil {
 		return err
 	}
+	// In small parts: Raft's log would wait behind one large sync.
+	out = vfs.NewSyncingFile(out, vfs.SyncingFileOptions{BytesPerSync: 512 << 10})
 	_, err = io.Copy(&writerUntil{ctx, out}, content)
 	return errors.Join(err, out.Sync(), out.Close())
 }

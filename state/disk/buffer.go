@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// unwrittenBytes of records wait in a buffer before Pebble gets them.
+	// unwrittenBytes of records, about, wait in a buffer before Pebble gets them.
 	unwrittenBytes = 4 << 20
 	// bufferBytes is the most that a buffer keeps of records that were read.
 	bufferBytes = 64 << 20
@@ -44,13 +44,15 @@ type buffer struct {
 
 // table holds records without a pointer for each, so that the garbage collector passes them by.
 type table struct {
-	// slots are found by the hash of a key, or by the next number where another key has that.
-	slots  map[uint64]slot
+	// slots are a hash table, at most half full: a key is in the first one from its hash on that was free.
+	slots  []slot
+	used   int
 	chunks [][]byte
 	bytes  int
 }
 
-type slot struct{ chunk, at uint32 }
+// slot says where a record lies. A free one has the hash 0.
+type slot struct{ hash, chunk, at uint32 }
 
 var seed = maphash.MakeSeed()
 
@@ -80,38 +82,58 @@ func (h held) set(flags byte, value []byte) {
 
 func (t *table) at(s slot) held { return t.chunks[s.chunk][s.at:] }
 
-// find is the record of a key, nil for none, and the number under which it is or belongs.
-func (t *table) find(key []byte) (held, slot, uint64) {
-	for number := maphash.Bytes(seed, key); ; number++ {
-		s, ok := t.slots[number]
-		if !ok {
-			return nil, s, number
+// find is the record of a key, nil for none, and the slot in which it is or belongs.
+func (t *table) find(key []byte) (held, *slot) {
+	if 2*t.used >= len(t.slots) {
+		t.grow()
+	}
+	hash := hashOf(key)
+	for i := hash; ; i++ {
+		s := t.slot(i)
+		if s.hash == 0 {
+			return nil, s
 		}
-		if h := t.at(s); bytes.Equal(h.key(), key) {
-			return h, s, number
+		if s.hash == hash && bytes.Equal(t.at(*s).key(), key) {
+			return t.at(*s), s
+		}
+	}
+}
+
+func hashOf(key []byte) uint32 { return uint32(maphash.Bytes(seed, key)) | 1<<31 }
+
+func (t *table) slot(i uint32) *slot { return &t.slots[i&uint32(len(t.slots)-1)] }
+
+func (t *table) grow() {
+	old := t.slots
+	t.slots = make([]slot, max(64, 2*len(old)))
+	for _, s := range old {
+		for i := s.hash; s.hash != 0; i++ {
+			if free := t.slot(i); free.hash == 0 {
+				*free = s
+				break
+			}
 		}
 	}
 }
 
 // add makes a record, with room for its value to grow a little.
-func (t *table) add(number uint64, flags byte, key, value []byte) slot {
+func (t *table) add(s *slot, flags byte, key, value []byte) {
 	room := len(value) + 8
 	size, last := heldHead+len(key)+room, len(t.chunks)-1
 	if last < 0 || len(t.chunks[last])+size > cap(t.chunks[last]) {
 		t.chunks, last = append(t.chunks, make([]byte, 0, max(chunkBytes, size))), last+1
 	}
-	s := slot{uint32(last), uint32(len(t.chunks[last]))}
+	if s.hash == 0 {
+		t.used++
+	}
+	*s = slot{hashOf(key), uint32(last), uint32(len(t.chunks[last]))}
 	t.chunks[last] = t.chunks[last][:int(s.at)+size]
-	h := t.at(s)
+	h := t.at(*s)
 	binary.LittleEndian.PutUint32(h[1:], uint32(len(key)))
 	binary.LittleEndian.PutUint32(h[9:], uint32(room))
 	copy(h.key(), key)
 	h.set(flags, value)
-	if t.slots == nil {
-		t.slots = map[uint64]slot{}
-	}
-	t.slots[number], t.bytes = s, t.bytes+size
-	return s
+	t.bytes += size
 }
 
 // take puts a batch into the buffer. Readers see all of it or nothing.
@@ -134,27 +156,27 @@ func (b *buffer) take(batch *pebble.Batch) (full bool, err error) {
 }
 
 func (b *buffer) put(flags byte, key, value []byte) {
-	h, s, number := b.find(key)
+	h, s := b.find(key)
 	var was byte
 	switch {
 	case h == nil:
-		s = b.add(number, flags, key, value)
+		b.add(s, flags, key, value)
 	case len(value) <= h.room():
 		was = h[0]
 		h.set(flags|was&wasRead, value)
 	default:
-		s = b.add(number, flags|h[0]&wasRead, key, value)
+		b.add(s, flags|h[0]&wasRead, key, value)
 		h[0] = 0 // neither a drain nor a sweep takes it
 	}
 	if flags&^was&isUnwritten != 0 {
-		b.unwritten, b.waiting, b.ranges[key[0]] = append(b.unwritten, s), b.waiting+len(key)+len(value), true
+		b.unwritten, b.waiting, b.ranges[key[0]] = append(b.unwritten, *s), b.waiting+len(key)+len(value), true
 	}
 }
 
 // read appends the value of a key to into. With keep the next read of it does not ask Pebble.
 func (b *buffer) read(db *pebble.DB, into, key []byte, keep bool) (value []byte, ok bool, err error) {
 	b.mu.Lock()
-	if h, _, _ := b.find(key); h != nil {
+	if h, _ := b.find(key); h != nil {
 		if keep {
 			h[0] |= wasRead
 		}
@@ -170,12 +192,12 @@ func (b *buffer) read(db *pebble.DB, into, key []byte, keep bool) (value []byte,
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	// A commit in between has left its record here, unless a sweep came too.
-	if h, _, number := b.find(key); h == nil && sweeps == b.sweeps && b.bytes < 2*b.mostKept {
+	if h, s := b.find(key); h == nil && sweeps == b.sweeps && b.bytes < 2*b.mostKept {
 		flags := byte(wasRead)
 		if !ok {
 			flags |= isAbsent
 		}
-		b.add(number, flags, key, value[len(into):])
+		b.add(s, flags, key, value[len(into):])
 	}
 	return value, ok, nil
 }

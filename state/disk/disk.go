@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -39,6 +40,9 @@ type Options struct {
 	MemTableBytes uint64
 	// CacheBytes of blocks read; 0 means 16 MiB.
 	CacheBytes int64
+	// Queue is for records that come in order of key and are soon deleted in that order: they are not
+	// compressed, and their tables are dropped whole before they are merged.
+	Queue bool
 	// Buffered puts a write-back cache in front of a store without a write-ahead log. Its batches
 	// set and delete single keys.
 	Buffered bool
@@ -138,6 +142,13 @@ func (d *DB) open(o Options) error {
 		},
 	}
 	options.Experimental.SpanPolicyFunc = o.tableEnd
+	if o.Buffered { // few reads come to the tables: many may lie on one another before they are merged
+		options.L0CompactionThreshold, options.L0StopWritesThreshold = 16, 40
+	}
+	if o.Queue {
+		options.L0CompactionThreshold, options.L0StopWritesThreshold = 200, 1000
+		options.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionNone })
+	}
 	if o.Filters {
 		options.Levels[0].FilterPolicy = bloom.FilterPolicy(10)
 	}
@@ -161,7 +172,8 @@ func (d *DB) open(o Options) error {
 		return errors.Join(err, d.db.Close())
 	}
 	if o.Buffered {
-		d.buffer = &buffer{mostUnwritten: unwrittenBytes, mostKept: bufferBytes}
+		// Replicas write the same bytes: with the same bound they would all drain at once.
+		d.buffer = &buffer{mostUnwritten: unwrittenBytes/2 + rand.IntN(unwrittenBytes), mostKept: bufferBytes}
 	}
 	if o.Indexed {
 		if d.index, err = openIndex(d.db); err != nil {

@@ -130,15 +130,18 @@ func openIndex(db *pebble.DB) (*index, error) {
 		x.below = max(x.below, number+1)
 	})
 	for i := range x.buckets {
-		x.buckets[i] = roomFor(x.buckets[i].marks)
+		x.buckets[i] = roomFor(i, x.buckets[i].marks)
 	}
 	return x, errors.Join(err,
 		eachStored(db, []byte{rangePage}, nil, func(f, _ uint64) { x.buckets[bucketOf(f)].add(f) }),
 		eachStored(db, []byte{rangeJournal}, []byte{rangePage}, x.add))
 }
 
-// roomFor is an empty bucket for twice so many marks.
-func roomFor(marks int) bucket { return bucket{filter: make([]uint64, max(8, 2*marks/wordMarks))} }
+// roomFor is bucket i, empty, with room for about twice so many marks. Buckets fill alike: with
+// the same room they would all be widened in the same second.
+func roomFor(i, marks int) bucket {
+	return bucket{filter: make([]uint64, max(16, marks)*(24+i%16)/16/wordMarks)}
+}
 
 func (x *index) add(fingerprint, number uint64) {
 	b := &x.buckets[bucketOf(fingerprint)]
@@ -193,7 +196,7 @@ func (d *DB) commitMarked(b *pebble.Batch) error {
 
 // widen gives a bucket a larger filter.
 func (x *index) widen(db *pebble.DB, i uint16) error {
-	wide := roomFor(x.buckets[i].marks)
+	wide := roomFor(int(i), x.buckets[i].marks)
 	wide.open = x.buckets[i].open
 	add := func(f, _ uint64) { wide.add(f) }
 	if err := errors.Join(eachStored(db, pagesOf(i), pagesOf(i+1), add), eachMark(wide.open, add)); err != nil {

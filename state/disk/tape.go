@@ -41,6 +41,10 @@ type Tape struct {
 	out vfs.File
 }
 
+// trickleBytes are handed to the disk at a time, without waiting. Else the next sync brings tens
+// of megabytes at once, and Raft's log waits behind them.
+const trickleBytes = 512 << 10
+
 type part struct {
 	start uint64
 	file  vfs.File
@@ -137,7 +141,9 @@ func (t *Tape) write() error {
 		return err
 	}
 	t.size.Add(uint64(len(t.waiting)))
-	t.waiting = t.waiting[:0]
+	if t.waiting = t.waiting[:0]; cap(t.waiting) > 4<<20 { // more than a block needs: the founding
+		t.waiting = nil
+	}
 	return nil
 }
 
@@ -165,7 +171,7 @@ func (t *Tape) begin() error {
 	t.mu.Unlock()
 	t.syncing.Lock()
 	defer t.syncing.Unlock()
-	t.out = out
+	t.out = vfs.NewSyncingFile(out, vfs.SyncingFileOptions{BytesPerSync: trickleBytes})
 	return nil
 }
 

@@ -75,7 +75,7 @@ type accountCache struct {
 	Changes uint64
 }
 
-const cachedAccounts = 1 << 16
+const cachedAccounts = 1 << 17
 
 func newAccountCache() accountCache {
 	return accountCache{accounts: lately[Account]{most: cachedAccounts}, keys: lately[KeyFacts]{most: cachedAccounts}}

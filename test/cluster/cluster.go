@@ -19,6 +19,7 @@ import (
 	"carbonledger/consensus"
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
+	"carbonledger/state/disk/disktest"
 	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -60,7 +61,7 @@ type Cluster struct {
 type Node struct {
 	*consensus.Node
 	Name       string
-	FS         *vfs.MemFS
+	FS         *disktest.Mem
 	Generation int
 	// Introduced are the validators that a file introduces to it; none for no file.
 	Introduced []tx.Validator
@@ -136,7 +137,7 @@ func New(t testing.TB, o Options) *Cluster {
 
 // Add makes an empty disk for a node, without starting it.
 func (c *Cluster) Add(name string, generation int) *Node {
-	n := &Node{Name: name, FS: vfs.NewCrashableMem(), Generation: generation}
+	n := &Node{Name: name, FS: disktest.NewMem(), Generation: generation}
 	if c.Nodes[name] == nil {
 		c.Names = append(c.Names, name)
 	}
