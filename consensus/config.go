@@ -57,7 +57,7 @@ type Timing struct {
 	// write plus a full queue of blocks), because heartbeats are answered
 	// there: see docs/adr/001.
 	Lease time.Duration
-	// Commit is how long a follower may be left without news of commits.
+	// Commit is how long a follower may be left without news of commits. Receipts do not wait for it: see announce.
 	Commit time.Duration
 	// Idle is how long a leader of a wall-clock network waits before it
 	// proposes an empty block, so that ledger time moves.
@@ -66,8 +66,8 @@ type Timing struct {
 
 // DefaultTiming is for sites in several cities; LoopbackTiming for one machine.
 var (
-	DefaultTiming  = Timing{Lease: time.Second, Commit: 20 * time.Millisecond, Idle: time.Minute}
-	LoopbackTiming = Timing{Lease: 400 * time.Millisecond, Commit: 10 * time.Millisecond, Idle: time.Minute}
+	DefaultTiming  = Timing{Lease: time.Second, Commit: 100 * time.Millisecond, Idle: time.Minute}
+	LoopbackTiming = Timing{Lease: 400 * time.Millisecond, Commit: 100 * time.Millisecond, Idle: time.Minute}
 )
 
 // Config says who this node is and what it stands on. Log, Snapshots and

@@ -43,6 +43,12 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if len(entries) == 0 {
 		return answers
 	}
+	if entries[len(entries)-1].Index == f.n.newestBlock.Load() {
+		select {
+		case f.n.allCommitted <- struct{}{}:
+		default:
+		}
+	}
 	began := time.Now()
 	applied, err := f.apply(entries)
 	for n, i := range at {

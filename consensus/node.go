@@ -71,6 +71,9 @@ type Node struct {
 	unfit      atomic.Pointer[string]
 	// snapshotting: one snapshot is enough at a time.
 	snapshotting atomic.Bool
+	// newestBlock is the index of the last one in the log; allCommitted tells that it is committed.
+	newestBlock  atomic.Uint64
+	allCommitted chan struct{}
 	// keptLog is the size of the log when it was last cut.
 	keptLog atomic.Uint64
 
@@ -100,7 +103,7 @@ func Start(cfg Config) (*Node, error) {
 		return nil, errors.New("consensus: no network is given")
 	}
 	n := &Node{
-		cfg: cfg, pool: newPool(cfg.PoolBytes), agreement: newAgreement(),
+		cfg: cfg, pool: newPool(cfg.PoolBytes), agreement: newAgreement(), allCommitted: make(chan struct{}, 1),
 		started: make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
 	}
 	n.gate = newGate(n)
@@ -230,7 +233,13 @@ func (n *Node) takePart(ctx context.Context) {
 		return
 	}
 	log := &watchedLog{n.cfg.Log, n}
-	r, err := raft.NewRaft(n.cfg.raftConfig(), &fsm{n: n, handed: label}, log, log, n.cfg.Snapshots, n.transport)
+	// Raft reads each of the newest entries several times, and each read would copy a block.
+	newest, err := raft.NewLogCache(2*maxInFlight, log)
+	if err != nil {
+		n.fail(err)
+		return
+	}
+	r, err := raft.NewRaft(n.cfg.raftConfig(), &fsm{n: n, handed: label}, newest, log, n.cfg.Snapshots, n.transport)
 	if err != nil {
 		n.fail(fmt.Errorf("consensus: start Raft: %w", err))
 		return

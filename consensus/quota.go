@@ -29,6 +29,8 @@ func (l *Later) RetryAfter() time.Duration { return l.After }
 type quotas struct {
 	mu    sync.Mutex
 	spent map[string]spent
+	// left is how many forget kept: it walks over all again only when they are far more.
+	left int
 }
 
 // spent is how many bytes a party had in use at a time.
@@ -54,7 +56,7 @@ func (q *quotas) charge(party string, bytes int, perHour int64) error {
 	if over := s.bytes + float64(bytes) - float64(perHour); over > 0 && s.bytes > 0 {
 		return &Later{party, time.Duration(min(over, s.bytes) / rate * float64(time.Second))}
 	}
-	if q.spent == nil || len(q.spent) > keptQuotas {
+	if q.spent == nil || len(q.spent) > keptQuotas+2*q.left {
 		q.forget(now, rate)
 	}
 	q.spent[party] = spent{s.bytes + float64(bytes), now}
@@ -70,5 +72,5 @@ func (q *quotas) forget(now time.Time, rate float64) {
 			left[party] = s
 		}
 	}
-	q.spent = left
+	q.spent, q.left = left, len(left)
 }

@@ -45,12 +45,16 @@ type transport struct {
 	limit  *rate.Limiter
 	ctx    context.Context
 	hangUp context.CancelFunc
+
+	mu sync.Mutex
+	// trips are how long the last heartbeat to each peer took.
+	trips map[raft.ServerAddress]time.Duration
 }
 
 func newTransport(n *Node) *transport {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &transport{
-		ctx: ctx, hangUp: cancel, n: n,
+		ctx: ctx, hangUp: cancel, n: n, trips: map[raft.ServerAddress]time.Duration{},
 		NetworkTransport: newNetworkTransport(&n.cfg, &dialer{newOneStream(n.cfg.Name, nil), n.cfg.Network, ctx}),
 		limit:            rate.NewLimiter(rate.Limit(n.cfg.SnapshotBytesPerSecond), 256<<10),
 	}
@@ -70,10 +74,26 @@ func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // AppendEntries counts an answer only as far as its sender may say it.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	began := time.Now()
 	if err := t.NetworkTransport.AppendEntries(id, target, args, resp); err != nil {
 		return err
 	}
+	if len(args.Entries) == 0 {
+		t.mu.Lock()
+		t.trips[target] = time.Since(began)
+		t.mu.Unlock()
+	}
 	return t.answered(id, target, args.Term, resp.Term)
+}
+
+// roundTrip is the time to the farthest voter and back.
+func (t *transport) roundTrip() (longest time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, v := range t.n.voters() {
+		longest = max(longest, t.trips[raft.ServerAddress(v.Name)])
+	}
+	return longest
 }
 
 // RequestVote is as AppendEntries.

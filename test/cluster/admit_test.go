@@ -2,8 +2,11 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
+	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"carbonledger/consensus"
 	"carbonledger/tx"
@@ -65,6 +68,47 @@ func TestStrangersMakeNoBlocks(t *testing.T) {
 		c.must(err)
 		if receipts[0].Reason != tx.Accepted || receipts[1].Reason != tx.NoObligation {
 			t.Errorf("an account and its first transaction: %v", receipts)
+		}
+	})
+}
+
+// TestNewLeaderKnowsEverybody: a leader that has yet to execute its log calls nobody a stranger.
+func TestNewLeaderKnowsEverybody(t *testing.T) {
+	c := New(t, Options{Voters: 1, Entities: 2, ScriptClock: true})
+	c.Leader()
+	proven, err := tx.ProveKey(c.Domain, "e9", c.Key("e9"))
+	c.must(err)
+	_, err = c.Submit("n1", c.Sign("registry", "open", tx.Operation{Operation: &tx.Operation_OpenAccount{OpenAccount: &tx.OpenAccount{
+		Id: "e9", Role: tx.KeyEmittingEntity, Name: "nine", Region: "hubei", USCC: tx.PracticeUSCC(900), Keys: []tx.ProvenKey{proven}}}}))
+	c.must(err)
+	c.Crash("n1")
+	c.Start("n1")
+	c.Nodes["n1"].Slow.Store(int64(100 * time.Millisecond)) // so long it leads, and has committed nothing
+	for !c.Nodes["n1"].Leads() {
+		time.Sleep(time.Millisecond)
+	}
+	if _, err := c.Submit("n1", c.SignBy("e9", "first", []tx.PrivateKey{c.Key("e9")}, deposit(1))); err != nil {
+		t.Error(err)
+	}
+}
+
+// TestReceiptWaitsForNoTimer: where network and disks take no time, a receipt takes none.
+func TestReceiptWaitsForNoTimer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})
+		c.must(c.Lead("n1"))
+		c.pay("n1", "first")
+		time.Sleep(time.Second)
+		began := time.Now()
+		for round := range 20 {
+			var clerks sync.WaitGroup
+			for i := range 1 + round%4 {
+				clerks.Go(func() { c.pay(c.Names[i%3], fmt.Sprint(round, "-", i)) })
+			}
+			clerks.Wait()
+		}
+		if took := time.Since(began); took > 0 {
+			t.Errorf("the receipts took %v", took)
 		}
 	})
 }
