@@ -124,6 +124,8 @@ func NewClient(c ClientConfig) (*Client, error) {
 				MinConnectTimeout: 2 * time.Second,
 			}),
 			grpc.WithDisableServiceConfig(),
+			// With a window that adapts itself, each answer costs both sides a ping.
+			grpc.WithStaticStreamWindowSize(connectionBytes), grpc.WithStaticConnWindowSize(connectionBytes),
 		)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("api: node %q: %w", address, err), cl.Close())

@@ -10,6 +10,9 @@ const (
 	connections = 4096
 	// streamsPerConnection bounds what one connection may have in the air.
 	streamsPerConnection = 64
+	// workers are goroutines that take one call after the other: a new one would grow its stack
+	// again. Calls beyond them get their own.
+	workers = 256
 	// openCalls: an office that comes all at once waits for milliseconds in place of being
 	// refused, so one address may have openShare times what it leaves free, 1,024.
 	openCalls, openShare = 1280, 4

@@ -120,6 +120,7 @@ func (s *Server) options() []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.ForceServerCodecV2(codec{}),
 		grpc.MaxRecvMsgSize(s.cfg.MaxRequestBytes),
+		grpc.NumStreamWorkers(workers),
 		grpc.MaxConcurrentStreams(streamsPerConnection),
 		grpc.StaticStreamWindowSize(unreadBytes),
 		grpc.StaticConnWindowSize(connectionBytes),

@@ -202,12 +202,10 @@ func (s service) answerAll(stream Ledger_SubmitStreamServer, q *submissions, all
 // submitEach submits requests in their order: all in one go, and where one of them is
 // refused, each half for itself.
 func (s service) submitEach(ctx context.Context, all []*SubmitRequest, answer func(*SubmitRequest, *SubmitResponse) error) error {
-	together := &SubmitRequest{Transactions: all[0].Transactions}
+	together := &SubmitRequest{}
 	var err error
-	for i, in := range all {
-		if i > 0 {
-			together.Transactions = append(together.Transactions[:len(together.Transactions):len(together.Transactions)], in.Transactions...)
-		}
+	for _, in := range all {
+		together.Transactions = append(together.Transactions, in.Transactions...)
 		if err == nil {
 			err = wantTransactions(in)
 		}
