@@ -97,7 +97,7 @@ func TestStrangers(t *testing.T) {
 		t.Fatal(err)
 	}
 	hash := command(t, "config", "check", "--genesis", file).must(t).field(t, "genesis hash")
-	odd := n.add("odd-"+v.name, v.site, filepath.Join(t.TempDir(), "odd"), v.peer, freePorts(t, 2))
+	odd := n.add("odd-"+v.name, v.site, filepath.Join(t.TempDir(), "odd"), v.peer, freePorts(t, 3))
 	odd.flags, odd.domain = []string{"--genesis", file}, sha256.Sum256([]byte(changed))
 	copyOf(t, v.dir, odd.dir)
 	for _, old := range []string{"raft", "state", "snapshots"} {
@@ -120,7 +120,7 @@ func TestStrangers(t *testing.T) {
 	n.awaitServing(v)
 
 	// A validator whose line the ministry never admitted.
-	port, dir := freePorts(t, 3), filepath.Join(t.TempDir(), "stranger")
+	port, dir := freePorts(t, 4), filepath.Join(t.TempDir(), "stranger")
 	secret := secretFile(t)
 	command(t, "init", "node", "--dir", dir, "--name", "stranger", "--site", "Nowhere", "--p2p", "/ip4/127.0.0.1/tcp/"+strconv.Itoa(port),
 		"--passphrase-file", secret, "--work-factor", "10").must(t)
