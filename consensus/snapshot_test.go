@@ -327,7 +327,7 @@ func TestFlippedSnapshot(t *testing.T) {
 			_ = m.close()
 			continue
 		}
-		must(t, m.wantHead(h, 50), m.Ledger().Scrub())
+		must(t, m.wantHead(h, 50), m.Ledger().Scrub(nil))
 		m.hand(h, 51, 64)
 		must(t, m.wantHead(h, 64), m.close())
 	}

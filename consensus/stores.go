@@ -248,7 +248,7 @@ func (s *stores) unpack(head snapshotHead, from io.Reader) (*state.Ledger, error
 		return nil, errors.Join(fmt.Errorf("consensus: the snapshot says height %d and hash %x, its content is at height %d with hash %x",
 			head.Height, head.Hash, h.Height, h.Hash), fresh.Close())
 	}
-	if err := fresh.Scrub(); err != nil {
+	if err := fresh.Scrub(nil); err != nil {
 		return nil, errors.Join(fmt.Errorf("consensus: the snapshot is damaged, probably where it was taken: %w: take a new one there, or rejoin from another node", err), fresh.Close())
 	}
 	return fresh, nil

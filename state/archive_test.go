@@ -109,7 +109,7 @@ func TestDropEntries(t *testing.T) {
 	s.must(s.ledger.Close())
 	s.open()
 	look(s.ledger)
-	s.must(s.ledger.Scrub())
+	s.must(s.ledger.Scrub(nil))
 	deposits(1)
 }
 

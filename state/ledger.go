@@ -348,33 +348,6 @@ func (l *Ledger) HashAt(height uint64) (tx.ID, bool, error) {
 	return end.hash, err == nil, err
 }
 
-// Scrub reads every record and the whole history, and so checks the checksum of every
-// block of every table, and of every node. An error says that this store is damaged.
-func (l *Ledger) Scrub() (err error) {
-	if !l.enter() {
-		return ErrClosed
-	}
-	defer l.leave()
-	i, err := l.db.NewIter(nil)
-	if err != nil {
-		return fmt.Errorf("state: read the store: %w", err)
-	}
-	records := 0
-	for ok := i.First(); ok; ok = i.Next() {
-		if _, err := i.ValueAndErr(); err != nil {
-			return errors.Join(fmt.Errorf("state: after %d records: %w", records, err), i.Close())
-		}
-		records++
-	}
-	if err := i.Close(); err != nil {
-		return fmt.Errorf("state: after %d records: %w", records, err)
-	}
-	l.mu.Lock()
-	size := l.now.history
-	l.mu.Unlock()
-	return scrubHistory(l.db, size)
-}
-
 // Flush puts everything applied so far on the disk: for ledgers that no Raft log
 // replays.
 func (l *Ledger) Flush() error {

@@ -167,20 +167,26 @@ func (p *page[T]) add(cursor string, make func() T) bool {
 		return true
 	}
 	p.next = p.last
-	return p.after == ""
+	return p.counts()
 }
+
+// mostCounted items are read for a total: more than the market has holdings. Lists that grow for
+// ever, such as orders, would else make a first page slower each day.
+const mostCounted = 50_000
+
+func (p *page[T]) counts() bool { return p.after == "" && (p.next == "" || p.total <= mostCounted) }
 
 func (p *page[T]) result(err error) ([]T, int, string, error) {
 	if err != nil {
 		return nil, notCounted, "", err
 	}
-	if p.after != "" {
+	if !p.counts() {
 		p.total = notCounted
 	}
 	return p.items, p.total, p.next, nil
 }
 
-// notCounted is the total behind a cursor: no number of items, so that who takes it
+// notCounted is the total behind a cursor, and of a long list: no number of items, so that who takes it
 // for one sees it.
 const notCounted = -1
 

@@ -275,8 +275,11 @@ func (s *script) receipt(r *tx.Receipt) string {
 	if r.Have != 0 || r.Want != 0 {
 		line += fmt.Sprintf(" have %d want %d", r.Have, r.Want)
 	}
+	if r.FirstId == nil {
+		return line + "\n"
+	}
 	for name, raw := range s.raws {
-		if id, err := tx.TransactionID(s.f.Hash, raw); err == nil && r.FirstId != nil && bytes.Equal(id[:], r.FirstId) {
+		if id, err := tx.TransactionID(s.f.Hash, raw); err == nil && bytes.Equal(id[:], r.FirstId) {
 			line += " first was " + name
 		}
 	}

@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +12,43 @@ import (
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
+
+// Rest is called between the steps of a check that reads the whole history. It may take its time,
+// and its error ends the check. nil never rests.
+type Rest func() error
+
+// step rests, unless the ledger waits to be closed.
+func (l *Ledger) step(rest Rest) error {
+	if !l.enter() {
+		return ErrClosed
+	}
+	if l.leave(); rest == nil {
+		return nil
+	}
+	return rest()
+}
+
+// Scrub reads every record, every block of every table and every node of the history, and so their
+// checksums. An error that is not rest's or ErrClosed says that this store is damaged.
+func (l *Ledger) Scrub(rest Rest) error {
+	v, err := l.LogView()
+	if err != nil {
+		return err
+	}
+	defer v.Close()
+	err = scanStored(l.db, nil, nil, func(_, _ []byte) bool { return true })
+	if err := cmp.Or(err, l.db.CheckTables()); err != nil {
+		return fmt.Errorf("state: read the store: %w", err)
+	}
+	for place := uint64(len(historyBegins)); place < v.at.history; {
+		n, err := readNode(l.db, place)
+		if err := cmp.Or(err, l.step(rest)); err != nil {
+			return err
+		}
+		place = n.next
+	}
+	return nil
+}
 
 // CheckRecord compares what the ledger would answer about an entry of its log,
 // its block, its receipt and the use of its reference, with the entry itself.
@@ -62,7 +100,7 @@ func (v *View) checkEnds(index uint64, r *tx.OutcomeRecord) error {
 
 // checkStatements compares the entries of each statement with its head, which is state,
 // and what they wrote with the versions that are kept for queries of the past.
-func (v *View) checkStatements() (err error) {
+func (v *View) checkStatements(rest Rest) (err error) {
 	for party, value := range v.each([]byte{rangeStatement}, &err) {
 		size, head := decodeStatement(value)
 		var is proof.Hash
@@ -74,7 +112,7 @@ func (v *View) checkStatements() (err error) {
 			}
 			is, after = proof.StatementHead(is, s.Entries...), after+uint64(len(s.Entries))
 			for i := range s.Entries {
-				if err := past.add(&s.Entries[i]); err != nil {
+				if err := cmp.Or(past.add(&s.Entries[i]), v.ledger.step(rest)); err != nil {
 					return err
 				}
 			}
@@ -158,7 +196,7 @@ func (w *writtenBlock) check() error {
 // CheckState compares each record of the chosen ranges with its newest version, the
 // versions with the root of the newest epoch, which is in the log, and statements with
 // their entries.
-func (v *View) CheckState() (err error) {
+func (v *View) CheckState(rest Rest) (err error) {
 	var differs error
 	for _, r := range rule.ChosenRanges {
 		err := scanStored(v.store, []byte{r}, []byte{r}, func(key, stored []byte) bool {
@@ -167,14 +205,14 @@ func (v *View) CheckState() (err error) {
 			if err == nil && !bytes.Equal(last, value) {
 				err = fmt.Errorf("state: the record %x is not the one that was written last", key)
 			}
-			differs = err
-			return err == nil
+			differs = cmp.Or(err, v.ledger.step(rest))
+			return differs == nil
 		})
 		if err := errors.Join(err, differs); err != nil {
 			return err
 		}
 	}
-	if err := v.checkStatements(); err != nil {
+	if err := v.checkStatements(rest); err != nil {
 		return err
 	}
 	e, ok, err := v.EpochAt(v.at.height)

@@ -34,7 +34,7 @@ func TestScrubOfIndexes(t *testing.T) {
 			s.must(err)
 			return v.CheckRecord(index, r)
 		})
-		return errors.Join(err, v.CheckState(), s.ledger.Scrub())
+		return errors.Join(err, v.CheckState(nil), s.ledger.Scrub(nil))
 	}
 	s.must(look())
 	flip := func(key []byte, at int) {
@@ -109,5 +109,29 @@ func TestWritesBesideBlocks(t *testing.T) {
 	s.must(<-ended)
 	v, err := s.ledger.View()
 	s.must(err)
-	s.must(errors.Join(s.ledger.Scrub(), v.CheckState(), v.Entries(0, v.LogSize(), func(uint64, []byte) error { return nil }), v.Close(), s.ledger.Close()))
+	s.must(errors.Join(s.ledger.Scrub(nil), v.CheckState(nil), v.Entries(0, v.LogSize(), func(uint64, []byte) error { return nil }), v.Close(), s.ledger.Close()))
+}
+
+// TestScrubRests: both checks let their caller rest all along, and end when it says so.
+func TestScrubRests(t *testing.T) {
+	s, blocks := history(t, 11, 20)
+	s.open()
+	_, err := s.ledger.Apply(entriesOf(blocks))
+	s.must(err)
+	v, err := s.ledger.View()
+	s.must(err)
+	enough := errors.New("enough")
+	for _, check := range []func(state.Rest) error{s.ledger.Scrub, v.CheckState} {
+		left := v.Head().Transactions
+		err := check(func() error {
+			if left--; left == 0 {
+				return enough
+			}
+			return nil
+		})
+		if !errors.Is(err, enough) || left != 0 {
+			t.Errorf("%v, with %d rests to come", err, left)
+		}
+	}
+	s.must(errors.Join(v.Close(), s.ledger.Close()))
 }

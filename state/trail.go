@@ -145,18 +145,6 @@ func newest(store taped, t rule.Trail, old func(*node) bool) (n node, ok bool, e
 	return n, false, nil
 }
 
-// scrubHistory reads every node up to a place, and so its checksum.
-func scrubHistory(store taped, size uint64) error {
-	for place := uint64(len(historyBegins)); place < size; {
-		n, err := readNode(store, place)
-		if err != nil {
-			return err
-		}
-		place = n.next
-	}
-	return nil
-}
-
 // keepVersions adds what a block leaves of each record whose past is kept to the history. The
 // records of statements have their trail already, which leads to their entries.
 func keepVersions(x *rule.Tx, writes []*rule.Cell, height uint64) {

@@ -60,7 +60,7 @@ func (q *querying) command() *cobra.Command {
 		Short: "Ask what the ledger holds",
 		Long: `Ask what the ledger holds. Every answer says at which height it was true, every
 list also whether it is complete, and its total, which a page behind --cursor does
-not have.
+not have, nor a list of more than 50,000.
 
 What a party holds, asks for or signs is not for everybody: it needs --party, --key
 and --genesis, with a key that has the right to view. A list then has what the party

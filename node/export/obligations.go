@@ -46,10 +46,7 @@ func (e *export) obligations() error {
 	}
 	return writeTable(e, "obligations", of, func(take func(obligation) error) error {
 		for _, year := range years {
-			all := list[tx.Obligation](func(after string, limit int) ([]tx.Obligation, int, string, error) {
-				return e.v.Obligations(year, "", "", after, limit)
-			})
-			err := all.each(func(o *tx.Obligation) error {
+			err := e.obligationsOf(year).each(func(o *tx.Obligation) error {
 				p := e.named[o.Entity]
 				e.lookAtObligation(o)
 				return take(obligation{
@@ -66,12 +63,19 @@ func (e *export) obligations() error {
 	})
 }
 
+func (e *export) obligationsOf(year tx.Year) list[tx.Obligation] {
+	return func(after string, limit int) ([]tx.Obligation, int, string, error) {
+		return e.v.Obligations(year, "", "", after, limit)
+	}
+}
+
 // years are those with obligations, and how many these are. Emissions are owed for a
 // year that is over, at the founding for earlier ones too.
 func (e *export) years() (years []tx.Year, obligations uint64, err error) {
 	const first = 2013 // of the pilots, before any allowance of this market
 	for year := tx.Year(first); year <= e.v.Head().Day.Year(); year++ {
-		_, total, _, err := e.v.Obligations(year, "", "", "", 1)
+		total := 0
+		err := e.obligationsOf(year).each(func(*tx.Obligation) error { total++; return nil })
 		if err != nil {
 			return nil, 0, err
 		}

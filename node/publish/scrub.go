@@ -233,15 +233,30 @@ func (p *Publisher) scrubBundle(v *state.View, first, size uint64) error {
 // disk, and lets the ledger compare what it keeps twice (see state.View.CheckState).
 func (p *Publisher) checkState(l *state.Ledger) {
 	var v *state.View
-	err := l.Scrub()
+	rest := p.rests()
+	err := l.Scrub(rest)
 	if err == nil {
 		v, err = l.View()
 	}
 	if err == nil {
-		err = errors.Join(v.CheckState(), v.Close())
+		err = errors.Join(v.CheckState(rest), v.Close())
 	}
-	if err != nil && !errors.Is(err, state.ErrClosed) {
+	if err != nil && p.ctx.Err() == nil && !errors.Is(err, state.ErrClosed) {
 		p.stateDamaged(err)
+	}
+}
+
+// rests lets a look at the whole state take a quarter of a core: with a long history it lasts for
+// minutes. It hurries while damage waits to be repaired, and ends with the publisher.
+func (p *Publisher) rests() state.Rest {
+	const work = 10 * time.Millisecond
+	since := time.Now()
+	return func() error {
+		if time.Since(since) >= work && len(p.alarm) == 0 {
+			time.Sleep(3 * work)
+			since = time.Now()
+		}
+		return p.ctx.Err()
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
@@ -75,6 +76,7 @@ type DB struct {
 	// tapes are there once the store is open: it writes its first manifest before.
 	tapes    atomic.Pointer[[]*Tape]
 	readOnly bool
+	reading  sstable.ReaderOptions
 	buffer   *buffer // nil for none
 	index    *index  // nil for none
 
@@ -164,7 +166,9 @@ func (d *DB) open(o Options) error {
 			return err
 		}
 	}
-	d.fs, d.readOnly = options.FS, o.ReadOnly
+	defaults := options.Clone()
+	defaults.EnsureDefaults()
+	d.fs, d.readOnly, d.reading = options.FS, o.ReadOnly, defaults.MakeReaderOptions()
 	if d.db, err = pebble.Open(d.dir, options); err != nil {
 		return err
 	}

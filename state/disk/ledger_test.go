@@ -259,3 +259,23 @@ func TestIndexGrows(t *testing.T) {
 	}
 	s.must(s.Close())
 }
+
+// TestCheckTables: a changed bit is found wherever it is in a table, also where no record is.
+func TestCheckTables(t *testing.T) {
+	fs := vfs.NewMem()
+	s := open(t, fs, disk.Options{DisableWAL: true, Filters: true})
+	s.must(s.commits(20, 10, false), s.Flush(), s.CheckTables())
+	names, err := fs.List("db")
+	s.must(err)
+	table, err := fs.UnsafeGetFileDataBuffer("db/" + names[slices.IndexFunc(names, suffix(".sst"))])
+	s.must(err, s.Close())
+	s = open(t, fs, disk.Options{DisableWAL: true, Filters: true, ReadOnly: true}) // nobody else reads
+	for at := range table {
+		table[at] ^= 0x40
+		if s.CheckTables() == nil {
+			t.Errorf("byte %d of %d: nothing is found", at, len(table))
+		}
+		table[at] ^= 0x40
+	}
+	s.must(s.CheckTables(), s.Close())
+}

@@ -2,9 +2,14 @@ package disk
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
+	"os"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/sstable"
 )
 
 // Read appends the value of a key to into; ok is false where there is none. With keep a buffered
@@ -80,4 +85,36 @@ func (s *Snapshot) Close() error { return s.db.bounded("close a snapshot", s.Sna
 // Read is as the store's, and keeps nothing.
 func (s *Snapshot) Read(into, key []byte, _ bool) ([]byte, bool, error) {
 	return get(s.Snapshot, into, key)
+}
+
+// CheckTables reads every block of every table from the disk, and so its checksum. A walk over the
+// records does not: it takes what is cached, and passes filters and properties by.
+func (d *DB) CheckTables() error {
+	var levels [][]pebble.SSTableInfo
+	if err := d.bounded("list the tables", func() (err error) { levels, err = d.db.SSTables(); return err }); err != nil {
+		return err
+	}
+	for _, t := range slices.Concat(levels...) {
+		name := d.fs.PathJoin(d.dir, t.BackingSSTNum.String()+".sst")
+		if err := d.checkTable(name); err != nil && !errors.Is(err, os.ErrNotExist) { // merged meanwhile
+			return fmt.Errorf("disk: check %s: %w", name, err)
+		}
+	}
+	return d.Err()
+}
+
+func (d *DB) checkTable(name string) error {
+	f, err := d.fs.Open(name)
+	if err != nil {
+		return err
+	}
+	readable, err := sstable.NewSimpleReadable(f)
+	if err != nil {
+		return errors.Join(err, f.Close())
+	}
+	r, err := sstable.NewReader(context.Background(), readable, d.reading)
+	if err != nil {
+		return errors.Join(err, f.Close())
+	}
+	return errors.Join(r.ValidateBlockChecksums(), r.Close())
 }

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -378,7 +379,38 @@ func flipByte(t *testing.T, fs vfs.FS, key []byte) {
 		}
 		return
 	}
+	if key[0] == rule.RangeReference || key[0] == rule.RangeReceipt {
+		alterMark(t, fs, dir, key)
+		return
+	}
 	alterRecord(t, fs, dir, key)
+}
+
+// alterMark lets a key of the index lead to the entry beside its own.
+func alterMark(t *testing.T, fs vfs.FS, dir string, key []byte) {
+	t.Helper()
+	var fingerprint []byte
+	alter(t, fs, dir, func(k, value []byte) int {
+		if k[0] == 0xfd { // the secret, which comes before all marks
+			sum := sha256.Sum256(slices.Concat(value, key))
+			fingerprint = sum[:8]
+		} else if at := bytes.Index(value, fingerprint); fingerprint != nil && at >= 0 {
+			return at + len(fingerprint)
+		}
+		return -1
+	})
+}
+
+// packed is a value as the history has it: of each eight bytes which are not zero, and those.
+func packed(value []byte) (all []byte) {
+	for eight := range slices.Chunk(value, 8) {
+		bits := byte(0)
+		for i, b := range eight {
+			bits |= min(b, 1) << i
+		}
+		all = append(append(all, bits), bytes.ReplaceAll(eight, []byte{0}, nil)...)
+	}
+	return all
 }
 
 // forge changes a record, and what the history says that it was, with good checksums.
@@ -391,15 +423,15 @@ func forge(t *testing.T, fs vfs.FS, key []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node, err := disktest.Read(fs, dir, "history", trail.Last[0], len(value)+64)
+	node, err := disktest.Read(fs, dir, "history", trail.Last[0], len(packed(value))+64)
 	if err != nil {
 		t.Fatal(err)
 	}
-	at := bytes.Index(node, value)
+	at := bytes.Index(node, packed(value))
 	if at < 0 {
 		t.Fatalf("the history has another %x", key)
 	}
-	node = append(node[:at], is[:len(value)]...)
+	node = append(node[:at], packed(is[:len(value)])...)
 	node = binary.BigEndian.AppendUint32(node, crc32.Checksum(node, crc32.MakeTable(crc32.Castagnoli)))
 	if err := disktest.Write(fs, dir, "history", trail.Last[0], node); err != nil {
 		t.Fatal(err)
@@ -409,6 +441,17 @@ func forge(t *testing.T, fs vfs.FS, key []byte) {
 // alterRecord changes a byte in the middle of a record, and returns what was stored and what is.
 func alterRecord(t *testing.T, fs vfs.FS, dir string, key []byte) (was, is []byte) {
 	t.Helper()
+	return alter(t, fs, dir, func(k, value []byte) int {
+		if !bytes.Equal(k, key) {
+			return -1
+		}
+		return len(value) / 2
+	})
+}
+
+// alter changes a byte of the first record in which where finds one.
+func alter(t *testing.T, fs vfs.FS, dir string, where func(key, value []byte) int) (was, is []byte) {
+	t.Helper()
 	db, err := disk.Open(dir, disk.Options{FS: fs, DisableWAL: true})
 	if err != nil {
 		t.Fatal(err)
@@ -417,11 +460,15 @@ func alterRecord(t *testing.T, fs vfs.FS, dir string, key []byte) (was, is []byt
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !i.SeekGE(key) || !bytes.Equal(i.Key(), key) {
-		t.Fatalf("no record %x", key)
+	for i.First(); i.Valid() && where(i.Key(), i.Value()) < 0; {
+		i.Next()
 	}
+	if !i.Valid() {
+		t.Fatal("no such record")
+	}
+	key := slices.Clone(i.Key())
 	was, is = slices.Clone(i.Value()), slices.Clone(i.Value())
-	is[len(is)/2] ^= 1
+	is[where(key, was)] ^= 1
 	b := db.NewBatch()
 	if err := errors.Join(i.Close(), b.Set(key, is, nil), db.Commit(b, false), db.Flush(), db.Close()); err != nil {
 		t.Fatal(err)

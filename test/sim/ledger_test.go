@@ -135,7 +135,7 @@ func (p *play) checkState() {
 	p.t.Helper()
 	v, err := p.ledger.View()
 	p.must(err)
-	p.must(errors.Join(v.CheckState(), v.Close()))
+	p.must(errors.Join(v.CheckState(nil), v.Close()))
 }
 
 func (p *play) must(err error) {
