@@ -177,14 +177,12 @@ func (c *Config) setDefaults() error {
 	return nil
 }
 
-// raftConfig sets in bytes what Raft counts in entries: an entry is a block of
-// at most 512 KiB, so seven make a message below maxRequestBytes.
 func (c *Config) raftConfig() *raft.Config {
 	r := raft.DefaultConfig()
 	r.LocalID = c.serverID()
 	r.HeartbeatTimeout, r.ElectionTimeout, r.LeaderLeaseTimeout = c.Timing.Lease, c.Timing.Lease, c.Timing.Lease
 	r.CommitTimeout = c.Timing.Commit
-	r.MaxAppendEntries = 7
+	r.MaxAppendEntries = 32 // their bytes are bounded by atOnce
 	r.BatchApplyCh = true
 	r.TrailingLogs = c.TrailingLogs
 	// Snapshots are triggered by the size of the log, not by Raft's counting.

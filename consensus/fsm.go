@@ -32,6 +32,9 @@ func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 // ApplyBatch executes blocks. The answer to each is a state.Applied, or an
 // error where this machine failed. Entries that are no blocks are Raft's own.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
+	if n := atOnce(logs); n < len(logs) {
+		return append(f.ApplyBatch(logs[:n]), f.ApplyBatch(logs[n:])...)
+	}
 	answers := make([]any, len(logs))
 	entries, at := make([]state.Entry, 0, len(logs)), make([]int, 0, len(logs))
 	for i, l := range logs {

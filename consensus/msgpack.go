@@ -24,7 +24,7 @@ const (
 	ofEntries             // a map's, each with a key
 )
 
-// maxValues of one message: eight entries have some hundred.
+// maxValues of one message: 32 entries have some hundred.
 const maxValues = 10_000
 
 // begin is a new message of one value.

@@ -15,7 +15,7 @@ import (
 )
 
 // unhurried is how far apart blocks are while a validator that is heard has not caught up.
-// Raft sends it seven at a time and waits for the answer: a leader that makes many small ones
+// Raft sends it a few at a time and waits for the answer: a leader that makes many small ones
 // would keep it behind for ever. They are fewer then, and larger.
 const unhurried = 20 * time.Millisecond
 

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"carbonledger/tx"
 	"context"
 	"errors"
 	"fmt"
@@ -72,8 +73,33 @@ func (t *transport) Consumer() <-chan raft.RPC { return t.n.gate.passed }
 // SetHeartbeatHandler ignores the fast path, as raft.Transport allows.
 func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// AppendEntries counts an answer only as far as its sender may say it.
+// AppendEntries sends entries in as many messages as their bytes need. Raft bounds only their
+// number: were that small enough for full blocks, a validator would catch up slowly with small ones.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	for part, rest := *args, args.Entries; ; {
+		n := atOnce(rest)
+		part.Entries, rest, *resp = rest[:n], rest[n:], raft.AppendEntriesResponse{}
+		if err := t.appendPart(id, target, &part, resp); err != nil || !resp.Success || len(rest) == 0 {
+			return err
+		}
+		part.PrevLogEntry, part.PrevLogTerm = part.Entries[n-1].Index, part.Entries[n-1].Term
+	}
+}
+
+// atOnce is how many of the first entries are sent or executed together: the bytes of seven full
+// blocks, which make a message below maxRequestBytes.
+func atOnce(entries []*raft.Log) int {
+	size := 0
+	for i, e := range entries {
+		if size += len(e.Data); i > 0 && size > 7*tx.MaxBlockBytes {
+			return i
+		}
+	}
+	return len(entries)
+}
+
+// appendPart counts an answer only as far as its sender may say it.
+func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	began := time.Now()
 	if err := t.NetworkTransport.AppendEntries(id, target, args, resp); err != nil {
 		return err
@@ -96,7 +122,7 @@ func (t *transport) roundTrip() (longest time.Duration) {
 	return longest
 }
 
-// RequestVote is as AppendEntries.
+// RequestVote is as appendPart.
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	if err := t.NetworkTransport.RequestVote(id, target, args, resp); err != nil {
 		return err
@@ -104,7 +130,7 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	return t.answered(id, target, args.Term, resp.Term)
 }
 
-// RequestPreVote is as AppendEntries.
+// RequestPreVote is as appendPart.
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	if err := t.NetworkTransport.RequestPreVote(id, target, args, resp); err != nil {
 		return err

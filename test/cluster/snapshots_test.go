@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"runtime"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -261,6 +264,30 @@ func TestSnapshotThatFitsNowhere(t *testing.T) {
 			if sent > minFreeDisk/3 {
 				t.Errorf("a snapshot of %d bytes is taken in", size)
 			}
+		}
+	})
+}
+
+// TestCatchesUpWithFullBlocks: what a validator has missed is more than one message may hold.
+func TestCatchesUpWithFullBlocks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})
+		c.must(c.Lead("n1"))
+		c.Stop("n3")
+		large := slices.Repeat([]tx.Operation{{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: strings.Repeat("x", 250), Amount: 1}}}}, 220)
+		const blocks = 12
+		for block := range blocks {
+			var raws [][]byte
+			for i := range 8 {
+				raws = append(raws, c.Sign("bank", fmt.Sprint(block, "-", i), large...))
+			}
+			_, err := c.Submit("n1", raws...)
+			c.must(err)
+		}
+		c.Start("n3")
+		c.Level(blocks)
+		if first, _ := c.LogRange("n3"); first != 1 {
+			t.Errorf("it got a snapshot: its log begins at %d", first)
 		}
 	})
 }
