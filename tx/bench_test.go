@@ -4,7 +4,7 @@ import "testing"
 
 // forget empties what a verifier remembers of transactions, and keeps its
 // expanded keys: the state in which a block of new transactions meets it.
-func (v *Verifier) forget() { v.young, v.old, v.youngLen = map[ID]Verified{}, nil, 0 }
+func (v *Verifier) forget() { v.young, v.old, v.youngLen = map[uint64]Verified{}, nil, 0 }
 
 func benchTransfers(b *testing.B, n int) [][]byte {
 	k := testKey(b, Ed25519, "a")

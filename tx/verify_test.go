@@ -149,7 +149,7 @@ func TestCacheIsBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		kept := 0
-		for _, generation := range []map[ID]Verified{v.young, v.old} {
+		for _, generation := range []map[uint64]Verified{v.young, v.old} {
 			for _, r := range generation {
 				kept += len(r.raw)
 			}

@@ -69,11 +69,10 @@ func (n *network) begin(at ...*validator) *load {
 	bank, began := n.keys("bank"), time.Now().UnixMilli()
 	for place, v := range at {
 		for i := range payers {
-			c := n.client("bank", v)
-			l.work.Go(func() {
-				for k := 0; l.ctx.Err() == nil; k++ {
-					l.pay(c, v, n.sign("bank", fmt.Sprintf("%x-%d-%d-%x", began, place, i, k), bank, deposit("entity-1", 1)))
-				}
+			c, k := n.client("bank", v), 0
+			l.every(20*time.Millisecond, func() {
+				l.pay(c, v, n.sign("bank", fmt.Sprintf("%x-%d-%d-%x", began, place, i, k), bank, deposit("entity-1", 1)))
+				k++
 			})
 		}
 		reader, follower := n.client("auditor", v), n.client("auditor", v)

@@ -33,7 +33,8 @@ func run(m *testing.M, program *string, flags []string) (code int, err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	*program = filepath.Join(dir, "carbonledger")
-	args := append(append([]string{"build", "-ldflags=-w", "-o", *program}, flags...), "carbonledger") // no debugger: links in half the time
+	// "go run" keeps what it links in the build cache, "go build" does not. In place of running it, it is copied.
+	args := append(append([]string{"run", "-exec=cp"}, flags...), "carbonledger", *program)
 	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
 		return 1, fmt.Errorf("build the program: %w\n%s", err, out)
 	}

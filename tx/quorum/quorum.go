@@ -4,7 +4,6 @@ package quorum
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 )
 
@@ -34,41 +33,44 @@ type Losses struct {
 // up, at as many sites as must have what is acknowledged, which is one or two. Names are in
 // order.
 func Bearable(all []Member, sites int) (l Losses) {
-	voters, up := 0, 0
-	here := map[string]int{} // votes of each site that has something to lose
-	votes := map[string]int{}
+	type count struct {
+		votes, up int
+		there     bool // it has something to lose
+	}
+	named := names(all)
+	counts := make([]count, len(named))
+	voters, up, largest := 0, 0, 0
 	for _, m := range all {
-		if m.Up {
-			here[m.Site] += 0
-		}
+		c := &counts[slices.Index(named, m.Site)]
+		c.there = c.there || m.Up
 		if m.Voter {
 			voters++
-			votes[m.Site]++
+			c.votes++
 		}
 		if m.Voter && m.Up {
 			up++
-			here[m.Site]++
+			c.up++
+			largest = max(largest, c.up)
 		}
 	}
 	goesOn := func(lost ...string) bool {
 		left, at := 0, 0
-		for site, n := range here {
-			if n > 0 && !slices.Contains(lost, site) {
-				left, at = left+n, at+1
+		for i, c := range counts {
+			if c.up > 0 && !slices.Contains(lost, named[i]) {
+				left, at = left+c.up, at+1
 			}
 		}
 		return left > voters/2 && at >= sites
 	}
 	l.Voters = up - (voters/2 + 1)
 	if sites > 1 && up > 0 { // the largest site must not be all that is left
-		l.Voters = min(l.Voters, up-slices.Max(slices.Collect(maps.Values(here)))-1)
+		l.Voters = min(l.Voters, up-largest-1)
 	}
-	for _, site := range names(all) {
-		_, there := here[site]
-		switch {
-		case goesOn(site) && there:
+	for i, site := range named {
+		switch goes := goesOn(site); {
+		case goes && counts[i].there:
 			l.Sites = append(l.Sites, site)
-		case !goesOn(site) && votes[site] > 0:
+		case !goes && counts[i].votes > 0:
 			l.Critical = append(l.Critical, site)
 		}
 	}
@@ -89,7 +91,8 @@ func NewlyCritical(before, after []Member, sites int) []string {
 }
 
 // names are those of the sites, in order.
-func names(all []Member) (sites []string) {
+func names(all []Member) []string {
+	sites := make([]string, 0, len(all))
 	for _, m := range all {
 		sites = append(sites, m.Site)
 	}

@@ -3,6 +3,7 @@ package quorum
 import (
 	"fmt"
 	"math/bits"
+	"reflect"
 	"slices"
 	"testing"
 )
@@ -98,7 +99,7 @@ func compareLosses(t *testing.T, all []Member, sites int) {
 	}
 	got := Bearable(all, sites)
 	got.Voters = max(got.Voters, -1) // how many are missing is no loss
-	if fmt.Sprint(got) != fmt.Sprint(want) {
+	if !reflect.DeepEqual(got, want) {
 		t.Fatalf("%+v:\n%+v, all losses say\n%+v", all, got, want)
 	}
 	if voters == upVoters {
