@@ -56,6 +56,8 @@ type result struct {
 	// AtStart is signed_tx_per_s before the history, and HistoryRatio what is left of it.
 	AtStart      float64 `json:"at_start_tx_per_s,omitempty"`
 	HistoryRatio float64 `json:"history_ratio,omitempty"`
+	// Way is how fast the history was submitted, part by part.
+	Way []step `json:"way,omitempty"`
 	// WithoutLog is signed_tx_per_s of the networks without a log that ran in turn
 	// with those that published one, and LogRatio the ratio of the two means.
 	WithoutLog float64 `json:"without_log_tx_per_s,omitempty"`
@@ -68,6 +70,11 @@ type result struct {
 	AuditSignatures float64 `json:"audit_signatures_per_s,omitempty"`
 	AuditLimit      float64 `json:"audit_limit_per_s,omitempty"`
 	AuditRatio      float64 `json:"audit_ratio,omitempty"`
+}
+
+type step struct {
+	Done      int     `json:"transactions"`
+	PerSecond float64 `json:"signed_tx_per_s"`
 }
 
 type options struct {

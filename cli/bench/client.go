@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -24,7 +25,8 @@ import (
 type client struct {
 	*load
 	api, validators []string
-	leader          string
+	// connections to the leader: one for each stream, or each call on its way.
+	connections []*api.Client
 }
 
 // NewClientCommand is the hidden command of the client process.
@@ -61,7 +63,12 @@ const preparedRate = 40_000
 func (c *client) run(cmd *cobra.Command) (r result, err error) {
 	ctx := cmd.Context()
 	say := func(format string, a ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", a...) }
-	if c.leader, err = c.findLeader(ctx); err != nil {
+	defer func() {
+		for _, to := range c.connections {
+			_ = to.Close()
+		}
+	}()
+	if err := c.connect(ctx); err != nil {
 		return r, err
 	}
 	if err := c.open(ctx); err != nil {
@@ -72,19 +79,26 @@ func (c *client) run(cmd *cobra.Command) (r result, err error) {
 	}
 	say("bench: %.0f a second; submitting %d for a history", r.SignedTxPerSecond, c.History)
 	const atOnce = 200_000
+	before, done := measure(c.validators), 0
+	var way []step
 	for left := c.History; left > 0; left -= atOnce {
 		requests, err := c.requests(min(left, atOnce))
 		if err != nil {
 			return r, err
 		}
-		if _, err := c.drive(ctx, requests, 0, time.Time{}); err != nil {
+		part, err := c.drive(ctx, requests, 0, time.Time{})
+		if err != nil {
 			return r, err
 		}
-		say("bench: %d to go", max(0, left-atOnce))
+		done += part.Transactions
+		way = append(way, step{done, part.SignedTxPerSecond})
+		say("bench: %.0f a second, %d to go", part.SignedTxPerSecond, max(0, left-atOnce))
 	}
 	start := r.SignedTxPerSecond
 	r, err = c.measured(ctx, say)
-	r.AtStart = start
+	r.AtStart, r.Way = start, way
+	// Some seconds may have a snapshot or none: the long run has them all.
+	r.WrittenBytes = float64(measure(c.validators).written-before.written) / float64(done+r.Transactions)
 	return r, err
 }
 
@@ -111,6 +125,25 @@ func (c *client) measured(ctx context.Context, say func(string, ...any)) (r resu
 	return r, nil
 }
 
+// connect opens the connections before any clock runs, as an institution has them open.
+func (c *client) connect(ctx context.Context) error {
+	leader, err := c.findLeader(ctx)
+	if err != nil {
+		return err
+	}
+	for range cmp.Or(c.Streams, c.InFlight) {
+		to, err := api.NewClient(api.ClientConfig{Addresses: []string{leader}})
+		if err != nil {
+			return err
+		}
+		c.connections = append(c.connections, to)
+		if _, err := to.ListValidators(ctx, &api.ListValidatorsRequest{}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // findLeader spares the followers the forwarding: the leader is what an institution
 // near it would use.
 func (c *client) findLeader(ctx context.Context) (string, error) {
@@ -135,13 +168,8 @@ func (c *client) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	to, err := api.NewClient(api.ClientConfig{Addresses: []string{c.leader}})
-	if err != nil {
-		return err
-	}
-	defer to.Close()
 	for some := range slices.Chunk(all, 8) {
-		receipts, err := to.Submit(ctx, some)
+		receipts, err := c.connections[0].Submit(ctx, some)
 		if err != nil {
 			return err
 		}
@@ -214,14 +242,12 @@ func (c *client) drive(ctx context.Context, requests [][][]byte, rate int, end t
 	s := &source{requests: requests, rate: rate, began: time.Now(), end: end}
 	var t tally
 	var wg sync.WaitGroup
+	send := c.calls
 	if c.Streams > 0 {
-		for range c.Streams {
-			wg.Go(func() { c.stream(ctx, s, &t) })
-		}
-	} else {
-		for range c.InFlight {
-			wg.Go(func() { c.calls(ctx, s, &t) })
-		}
+		send = c.stream
+	}
+	for _, to := range c.connections {
+		wg.Go(func() { send(ctx, to, s, &t) })
 	}
 	wg.Wait()
 	if t.failed != nil {
@@ -261,13 +287,7 @@ func (t *tally) at(share float64) float64 {
 }
 
 // calls submits one request after the other, each by a call.
-func (c *client) calls(ctx context.Context, s *source, t *tally) {
-	to, err := api.NewClient(api.ClientConfig{Addresses: []string{c.leader}})
-	if err != nil {
-		t.add(0, nil, err)
-		return
-	}
-	defer to.Close()
+func (c *client) calls(ctx context.Context, to *api.Client, s *source, t *tally) {
 	for {
 		raws, since := s.take()
 		if raws == nil {
@@ -282,13 +302,7 @@ func (c *client) calls(ctx context.Context, s *source, t *tally) {
 }
 
 // stream keeps its part of the requests on their way over one open stream.
-func (c *client) stream(ctx context.Context, s *source, t *tally) {
-	to, err := api.NewClient(api.ClientConfig{Addresses: []string{c.leader}})
-	if err != nil {
-		t.add(0, nil, err)
-		return
-	}
-	defer to.Close()
+func (c *client) stream(ctx context.Context, to *api.Client, s *source, t *tally) {
 	stream, err := to.SubmitStream(ctx)
 	if err != nil {
 		t.add(0, nil, err)

@@ -2,10 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"image/color"
+	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"time"
 
 	"gonum.org/v1/plot"
@@ -23,46 +27,77 @@ var curves = []struct {
 	logarithmic    bool
 }{
 	{"accounts.svg", "Signed transfers a second, three validators", "accounts", "accounts", []int{100, 1000, 10_000, 100_000}, nil, speed, true},
-	{"execution.svg", "Executed transfers a second, one process", "accounts", "accounts", []int{100, 1000, 10_000, 100_000, 1_000_000}, []string{"--execution"}, "executed_tx_per_s", true},
-	{"latency.svg", "Milliseconds until 99 of 100 transfers have a receipt", "transfers a second that are due", "rate", []int{1000, 2000, 4000, 6000, 8000, 10_000}, []string{"--per-request=16"}, "p99_ms", false},
+	{"execution.svg", "Executed transfers a second, one process", "accounts", "accounts", []int{1000, 10_000, 100_000, 1_000_000}, []string{"--execution"}, "executed_tx_per_s", true},
+	{"latency.svg", "Milliseconds until 99 of 100 transfers have a receipt", "transfers a second that are due", "rate", []int{1000, 3000, 5000, 7000, 9000}, []string{"--per-request=16", "--in-flight=256"}, "p99_ms", false},
 }
 
-// draw measures each point so often, and draws the medians.
-func draw(ctx context.Context, rounds int, length time.Duration, dir string) error {
+// points are the runs at each place of a curve.
+type points map[int][]float64
+
+// draw measures each point once a round.
+func draw(ctx context.Context, rounds int, length time.Duration, only *regexp.Regexp, dir string) error {
 	for _, c := range curves {
-		var line plotter.XYs
-		for _, value := range c.values {
-			var all []float64
-			for range rounds {
-				one := fmt.Sprintf("--%s=%d", c.flag, value)
-				f, err := inDirectory(ctx, c.file+" "+one, register(append(slices.Clone(c.with), one)...), length)
-				if err != nil {
-					return err
-				}
-				all = append(all, f[c.figure])
-			}
-			slices.Sort(all)
-			line = append(line, plotter.XY{X: float64(value), Y: all[len(all)/2]})
+		if !only.MatchString(c.file) {
+			continue
 		}
-		if err := save(filepath.Join(dir, c.file), c.title, c.x, line, c.logarithmic); err != nil {
+		all := points{}
+		for _, value := range slices.Repeat(c.values, rounds) {
+			one := fmt.Sprintf("--%s=%d", c.flag, value)
+			f, err := inDirectory(ctx, c.file+" "+one, register(append(slices.Clone(c.with), one)...), length)
+			if err != nil {
+				return err
+			}
+			all[value] = append(all[value], f[c.figure])
+		}
+		if err := save(filepath.Join(dir, c.file), c.title, c.x, all, c.logarithmic); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func save(file, title, x string, points plotter.XYs, logarithmic bool) error {
+// drawHistory draws how fast the table's long runs were on their way.
+func drawHistory(dir string, runs []figures) error {
+	all := points{}
+	for _, f := range runs {
+		for name, value := range f {
+			var done int
+			if _, err := fmt.Sscanf(name, speedAfter, &done); err == nil {
+				all[done/1000] = append(all[done/1000], value)
+			}
+		}
+	}
+	return save(filepath.Join(dir, "history.svg"), "Signed transfers a second as the ledger grows", "thousands of transactions", all, false)
+}
+
+// save draws a dot for each run, and a line through the medians.
+func save(file, title, x string, all points, logarithmic bool) error {
+	var medians, runs plotter.XYs
+	var ticks plot.ConstantTicks
+	for _, at := range slices.Sorted(maps.Keys(all)) {
+		medians = append(medians, plotter.XY{X: float64(at), Y: median(all[at])})
+		ticks = append(ticks, plot.Tick{Value: float64(at), Label: strconv.Itoa(at)})
+		for _, y := range all[at] {
+			runs = append(runs, plotter.XY{X: float64(at), Y: y})
+		}
+	}
+	line, e1 := plotter.NewLine(medians)
+	dots, e2 := plotter.NewScatter(runs)
+	if err := errors.Join(e1, e2); err != nil {
+		return err
+	}
+	line.Color, line.Width, dots.Color, dots.Radius = color.RGBA{R: 0x1f, G: 0x6f, B: 0x5c, A: 0xff}, 2, color.Gray{Y: 0x70}, 1.5
+	grid := plotter.NewGrid()
+	grid.Vertical.Color, grid.Horizontal.Color = color.Gray{Y: 0xdd}, color.Gray{Y: 0xdd}
 	p := plot.New()
 	p.Title.Text, p.X.Label.Text = title, x
 	if logarithmic {
-		p.X.Scale, p.X.Tick.Marker = plot.LogScale{}, plot.LogTicks{Prec: -1}
+		p.X.Scale = plot.LogScale{}
 	}
-	line, dots, err := plotter.NewLinePoints(points)
-	if err != nil {
-		return err
+	if len(ticks) < 10 {
+		p.X.Tick.Marker = ticks
 	}
-	line.Color, dots.Color = color.RGBA{R: 0x1f, G: 0x6f, B: 0x5c, A: 0xff}, color.RGBA{R: 0x1f, G: 0x6f, B: 0x5c, A: 0xff}
-	p.Add(plotter.NewGrid(), line, dots)
-	p.Y.Min = 0
+	p.Add(grid, dots, line)
+	p.Y.Min, p.Y.Max = 0, 1.1*p.Y.Max
 	return p.Save(16*vg.Centimeter, 8*vg.Centimeter, file)
 }

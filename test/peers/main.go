@@ -33,8 +33,8 @@ const accounts = 3700
 func main() {
 	rounds := flag.Int("rounds", 5, "measure each so often, in turn")
 	length := flag.Duration("length", 10*time.Second, "how long each works in a round")
-	only := flag.String("rows", "", "only the rows that match this regular expression")
-	curves := flag.String("curves", "", "draw the curves into this directory, in place of the table")
+	only := flag.String("rows", "", "only the rows, and the files of curves, that match this regular expression")
+	curves := flag.String("curves", "", "also draw curves, into this directory")
 	flag.Usage = func() {
 		fmt.Fprintf(flag.CommandLine.Output(), `Measure the register on this machine, and etcd, CometBFT and PostgreSQL in turn with it.
 
@@ -65,9 +65,14 @@ func run(ctx context.Context, rounds int, length time.Duration, rows, curves str
 		return errors.New("use --rounds from 1 and --length from 1s")
 	}
 	if curves != "" {
-		return draw(ctx, rounds, length, curves)
+		if err := os.MkdirAll(curves, 0o755); err != nil {
+			return err
+		}
 	}
-	return table(ctx, rounds, length, only)
+	if err := table(ctx, rounds, length, only, curves); err != nil || curves == "" {
+		return err
+	}
+	return draw(ctx, rounds, length, only, curves)
 }
 
 // inDirectory measures in an empty directory, and says on the error output what came of it.
@@ -119,14 +124,22 @@ func register(arguments ...string) measure {
 				f[name] = n
 			}
 		}
-		return f, nil
+		var history struct{ Way []figures }
+		err = json.Unmarshal(out, &history)
+		for _, step := range history.Way {
+			f[fmt.Sprintf(speedAfter, int(step["transactions"]))] = step[speed]
+		}
+		return f, err
 	}
 }
+
+// speedAfter names the speed of the part of a history that ends with so many transactions.
+const speedAfter = "after %d"
 
 // build makes the program of a package that the module in a directory names.
 func build(ctx context.Context, dir, module, pkg string) (string, error) {
 	program := filepath.Join(dir, "program")
-	cmd := exec.CommandContext(ctx, "go", "build", "-C", module, "-o", program, pkg)
+	cmd := exec.CommandContext(ctx, "go", "run", "-C", module, "-exec=cp", pkg, program) // linked once, unlike by "go build"
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build %s: %w\n%s", pkg, err, out)
 	}
