@@ -3,13 +3,20 @@ package consensus
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"io"
+	"log/slog"
 	"math"
+	"net"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"carbonledger/tx"
+
+	"github.com/hashicorp/raft"
 )
 
 func TestList(t *testing.T) {
@@ -127,4 +134,25 @@ func TestCheckSizes(t *testing.T) {
 	if err := checkSizes(make([][]byte, maxRequestBytes/8+1)); !errors.Is(err, ErrOverloaded) {
 		t.Errorf("too many transactions: %v", err)
 	}
+}
+
+// deafPeers take streams and read nothing, as one does that has refused a snapshot.
+type deafPeers struct{ Network }
+
+func (deafPeers) Dial(context.Context, string, string) (net.Conn, error) {
+	ours, _ := net.Pipe()
+	return ours, nil
+}
+
+// TestUnreadSnapshot: Raft gives a gigabyte eleven hours, and sends that peer nothing else meanwhile.
+func TestUnreadSnapshot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		to := newTransport(&Node{cfg: Config{Network: deafPeers{}, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler)}})
+		defer to.Close()
+		began := time.Now()
+		err := to.InstallSnapshot("n2", "n2", &raft.InstallSnapshotRequest{Size: 1 << 30}, &raft.InstallSnapshotResponse{}, bytes.NewReader(make([]byte, 1<<20)))
+		if took := time.Since(began); err == nil || took > 2*rpcTimeout {
+			t.Errorf("after %v: %v", took, err)
+		}
+	})
 }

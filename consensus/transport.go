@@ -231,6 +231,13 @@ type tiedConn struct {
 	untie func() bool
 }
 
+// Write gives up on a peer that reads no more, such as one that has refused a snapshot. Raft's own
+// deadline grows with the snapshot, to hours.
+func (c *tiedConn) Write(b []byte) (int, error) {
+	_ = c.SetWriteDeadline(time.Now().Add(rpcTimeout))
+	return c.Conn.Write(b)
+}
+
 func (c *tiedConn) Close() error {
 	c.untie()
 	return c.Conn.Close()
