@@ -248,7 +248,10 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 		if err := g.n.skipStored(m); err != nil {
 			return false, err
 		}
-		return g.entries(m)
+		held, err := g.entries(m)
+		// Raft would commit up to the end of the log here, also what this message has not compared.
+		m.LeaderCommitIndex = min(m.LeaderCommitIndex, m.PrevLogEntry+uint64(len(m.Entries)))
+		return held, err
 	}
 	return false, fmt.Errorf("%T is no request of Raft's", rpc.Command)
 }

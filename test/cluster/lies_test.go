@@ -332,3 +332,28 @@ func TestDisputesOfANonVoter(t *testing.T) {
 		}
 	})
 }
+
+// TestCommitEndsWithTheMessage: what lies in a follower's log behind a leader's message may be of
+// an earlier leader. It is not executed, however far this one has committed.
+func TestCommitEndsWithTheMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
+		c.must(c.Lead("n1"))
+		c.pay("n1", "r0")
+		time.Sleep(time.Second)
+		term := c.Nodes["n1"].Status().Term
+		_, last := c.LogRange("n2")
+		c.Crash("n3")
+		c.Crash("n1")
+		l := c.Liar("n1")
+		defer l.Leave()
+		l.lead("n2", term, last, last, &raft.Log{Term: term, Type: raft.LogCommand, Data: []byte("never committed")})
+		for more, want := range []uint64{1, 2} {
+			l.lead("n2", term, last+uint64(more), last+1)
+			synctest.Wait()
+			if height := c.Nodes["n2"].Ledger().Head().Height; height != want {
+				t.Errorf("with %d more entries compared: height %d, want %d", more, height, want)
+			}
+		}
+	})
+}
