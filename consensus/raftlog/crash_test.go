@@ -349,3 +349,43 @@ func count(fs vfs.FS, size int) (n uint64, err error) {
 	}
 	return last, nil
 }
+
+// TestCutFreesTheDisk: tables of entries that were cut off are removed, and a crash at any write of
+// that leaves the whole log or the cut one.
+func TestCutFreesTheDisk(t *testing.T) {
+	const size, count, cut = 256 << 10, 40, 38
+	disk := disktest.NewMem()
+	var cutting atomic.Bool
+	s := open(t, errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if !cutting.Load() || op.Kind.ReadOrWrite() != errorfs.OpIsWrite || op.Kind == errorfs.OpFileWrite && strings.HasSuffix(op.Path, ".sst") {
+			return nil
+		}
+		s, err := raftlog.Open(dir, raftlog.Options{FS: disk.CrashClone(vfs.CrashCloneCfg{})})
+		if err != nil {
+			t.Errorf("%s %d: %v", op.Path, op.Kind, err)
+			return nil
+		}
+		first, _ := s.FirstIndex()
+		if last, _ := s.LastIndex(); s.Close() != nil || last != count || first != 1 && first != cut+1 {
+			t.Errorf("%s %d: the log has %d to %d", op.Path, op.Kind, first, last)
+		}
+		return nil
+	})))
+	for i := uint64(1); i <= count; i++ {
+		must(t, s.StoreLog(entry(i, 1, size)))
+	}
+	cutting.Store(true)
+	must(t, s.DeleteRange(1, cut))
+	must(t, s.Close())
+	names, err := disk.List(dir)
+	must(t, err)
+	tables := int64(0)
+	for _, name := range names {
+		if info, err := disk.Stat(disk.PathJoin(dir, name)); err == nil && strings.HasSuffix(name, ".sst") {
+			tables += info.Size()
+		}
+	}
+	if tables > size*count/2 {
+		t.Errorf("tables of %d bytes are left for %d entries", tables, count-cut)
+	}
+}

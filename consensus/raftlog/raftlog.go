@@ -238,6 +238,18 @@ func (s *Store) DeleteRange(from, to uint64) error {
 	if err := s.sync(b); err != nil {
 		return fmt.Errorf("raftlog: remove entries %d to %d: %w", from, to, err)
 	}
+	oldest, before := from == s.first, s.bytes
+	if s.forget(from, to); !oldest || before-s.bytes < memTableBytes {
+		return nil
+	}
+	if err := s.db.Reclaim(entryKey(0), entryKey(to+1)); err != nil {
+		return fmt.Errorf("raftlog: free the space of entries up to %d: %w", to, err)
+	}
+	return nil
+}
+
+// forget takes entries that were removed out of the count.
+func (s *Store) forget(from, to uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, n := range s.sizes[from-s.first : to-s.first+1] {
@@ -251,7 +263,6 @@ func (s *Store) DeleteRange(from, to uint64) error {
 	if len(s.sizes) == 0 {
 		s.first = 0
 	}
-	return nil
 }
 
 func (s *Store) sync(b *pebble.Batch) error {

@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -42,7 +43,7 @@ type Options struct {
 	// CacheBytes of blocks read; 0 means 16 MiB.
 	CacheBytes int64
 	// Queue is for records that come in order of key and are soon deleted in that order: they are not
-	// compressed, and their tables are dropped whole before they are merged.
+	// compressed, and their tables are seldom merged: see Reclaim.
 	Queue bool
 	// Buffered puts a write-back cache in front of a store without a write-ahead log. Its batches
 	// set and delete single keys.
@@ -335,6 +336,17 @@ func commit(b *pebble.Batch, o *pebble.WriteOptions) error {
 
 // Flush returns after everything committed is in tables on the disk.
 func (d *DB) Flush() error { return d.drained("flush", d.db.Flush) }
+
+// Reclaim removes the tables of a range of keys that were deleted. Pebble by itself waits until it
+// merges them. A crash in between leaves them, and the keys deleted.
+func (d *DB) Reclaim(from, to []byte) error {
+	return d.drained("reclaim", func() error {
+		if err := d.db.Flush(); err != nil {
+			return err
+		}
+		return d.db.Excise(context.Background(), pebble.KeyRange{Start: from, End: to})
+	})
+}
 
 // Checkpoint writes a store of its own to dir, which must not exist, with all
 // that is in tables and in the synced log. A crash before it returns leaves a
