@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"sync"
 
 	"carbonledger/state/rule"
@@ -20,7 +21,8 @@ var quotaParameters = []*rule.Parameter{
 // Foreseen is what the ledger can say of a transaction before any block holds
 // it. The zero value says that it belongs into a block.
 type Foreseen struct {
-	// First is the receipt that the ledger has of it already.
+	// First is the receipt that the ledger has of it already, or the answer that another one has
+	// used its reference. No block can change either.
 	First *tx.Receipt
 	// Refused says why it would leave no record (see the frame, 3): another
 	// chain, a party or key that does not exist, a key that may not act for it.
@@ -55,7 +57,7 @@ func (l *Ledger) look(f func(x *rule.Tx)) (err error) {
 		x = newTx(now.chain, l.db, now.facts)
 		l.ahead.x, l.ahead.accounts = x, now.accounts
 	}
-	x.Chain, x.Facts = now.chain, now.facts
+	x.Chain, x.Facts, x.Height = now.chain, now.facts, now.height
 	defer rule.Recover(&err)
 	defer x.Reset()
 	f(x)
@@ -67,17 +69,34 @@ func (l *Ledger) look(f func(x *rule.Tx)) (err error) {
 // blocks, and so off every disk, what anybody can make in anybody's name, and what is there
 // already.
 func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
+	if !l.enter() {
+		return nil, ErrClosed
+	}
+	defer l.leave()
 	foreseen = make([]Foreseen, len(all))
+	var key []byte
+	for i := range all { // before look, where others would wait for the disk too
+		key = rule.KeyOf2(key[:0], rule.RangeReference, all[i].Body().Party, all[i].Body().Reference)
+		first, id, err := ledgerStore{l.db}.find(key)
+		if err != nil {
+			return nil, err
+		}
+		if id != nil {
+			foreseen[i].First = new(first)
+		}
+	}
 	err = l.look(func(x *rule.Tx) {
 		for i := range all {
-			body, id := all[i].Body(), all[i].ID()
-			reference := x.At(rule.KeyOf2(x.Key(), rule.RangeReference, body.Party, body.Reference))
-			if string(reference.Value) == string(id[:]) {
-				r := x.ReceiptAt(x.IndexOf(&id))
-				foreseen[i].First = &r
+			first, id := foreseen[i].First, all[i].ID()
+			if first != nil && tx.ID(first.Id) == id {
 				continue
 			}
-			foreseen[i].Refused = admit(x, all[i])
+			if foreseen[i] = (Foreseen{Refused: admit(x, all[i])}); first != nil && foreseen[i].Refused == nil {
+				foreseen[i].First = &tx.Receipt{
+					Id: bytes.Clone(id[:]), Party: first.Party, Reference: first.Reference, Reason: tx.ReferenceReused, FirstId: first.Id,
+					Height: max(x.Height, first.Height), Time: x.Facts.Time, ScriptClock: x.Chain.ScriptClock,
+				}
+			}
 		}
 	})
 	return foreseen, err

@@ -91,3 +91,23 @@ func TestForesee(t *testing.T) {
 		t.Errorf("a recovery of keys opens the way for %v", parties)
 	}
 }
+
+// TestForeseeReusedReference: it is answered as a block would, and needs none.
+func TestForeseeReusedReference(t *testing.T) {
+	s := newScript(t)
+	s.open()
+	defer s.close()
+	s.apply(benchBlockOf(s, []string{"bank b1: deposit to=e0 fen=7"}))
+	raw := s.transaction(&datadriven.TestData{}, "bank b1: deposit to=e0 fen=8")
+	all, _ := tx.NewVerifier(s.f.Hash).VerifyAll([][]byte{raw})
+	foreseen, err := s.ledger.Foresee(all)
+	s.must(err)
+	v, err := s.ledger.View()
+	s.must(err)
+	defer v.Close()
+	want, err := v.CheckBooked(raw)
+	s.must(err)
+	if want.Height--; want.Reason != tx.ReferenceReused || !want.Equal(foreseen[0].First) {
+		t.Errorf("foreseen %v, want %v", foreseen[0].First, &want)
+	}
+}

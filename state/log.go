@@ -236,8 +236,10 @@ func receiptAt(store taped, index uint64) (r tx.Receipt, err error) {
 	b, closer, err := store.Get(rule.HeightKey(rule.LocalReceipt, index))
 	switch {
 	case err == nil:
-		rule.Decode(b, &r)
-		return r, closer.Close()
+		if r.Unmarshal(b) != nil || len(r.Id) != len(tx.ID{}) || r.Index != index {
+			err = damagedEntry(index)
+		}
+		return r, errors.Join(err, closer.Close())
 	case !errors.Is(err, pebble.ErrNotFound):
 		return r, fmt.Errorf("state: read the receipt of entry %d: %w", index, err)
 	}

@@ -62,7 +62,11 @@ func (v *View) CheckRecord(index uint64, r *tx.OutcomeRecord) error {
 	if err != nil {
 		return err
 	}
-	if !stored || r.Receipt.Index != index {
+	kept, err := v.get(rule.HeightKey(rule.LocalReceipt, index)) // it would be read in place of the entry
+	if err != nil {
+		return err
+	}
+	if !stored || kept != nil && !bytes.Equal(kept, rule.Encode(nil, r.Receipt)) || r.Receipt.Index != index {
 		return fmt.Errorf("state: the receipt of transaction %s is not the one of its entry %d in the log", id, index)
 	}
 	used, err := leads(v.store, records[0].Key, index)

@@ -9,6 +9,7 @@ import (
 	"carbonledger/state"
 	"carbonledger/state/disk"
 	"carbonledger/state/disk/disktest"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -80,6 +81,15 @@ func TestScrubOfIndexes(t *testing.T) {
 		s.must(disktest.Flip(s.fs, s.dir, "history", place))
 	}
 	s.must(look())
+	// A receipt in the store takes the place of the log's: a false one would free a reference.
+	db, err := disk.Open(s.dir, disk.Options{FS: s.fs, DisableWAL: true})
+	s.must(err)
+	b := db.NewBatch()
+	s.must(b.Set(rule.HeightKey(rule.LocalReceipt, 2), rule.Encode(nil, &tx.Receipt{Id: make([]byte, 32), Index: 2, Reference: "another"}), nil))
+	s.must(errors.Join(db.Commit(b, false), db.Flush(), db.Close()))
+	if look() == nil {
+		t.Error("a false receipt: nothing is found")
+	}
 }
 
 // TestWritesBesideBlocks: what others keep in the store while blocks are applied takes nothing of

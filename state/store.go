@@ -40,6 +40,13 @@ func (s ledgerStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	if !logged(key[0]) {
 		return s.taped.Read(into, key, keep)
 	}
+	if key[0] == rule.RangeReceipt {
+		// Rules ask only for that of a transaction which has one, so a single mark is its own. An
+		// approval then needs no old entry, which may be damaged here.
+		if indices, err := s.Find(key); err == nil && len(indices) == 1 {
+			return rule.AppendNumbers(into, int64(indices[0])), true, nil
+		}
+	}
 	_, value, err := s.find(key)
 	return append(into, value...), value != nil, err
 }

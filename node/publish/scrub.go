@@ -101,6 +101,9 @@ func (p *Publisher) rememberFork() error {
 // fiftieth of a core from the node's other work at most, even on a busy machine.
 const scrubShare = 49
 
+// stateShare: while it looks at the whole state it takes one part in so many.
+const stateShare = 4
+
 // scrub re-reads the log in the background, bundle by bundle, for ever.
 func (p *Publisher) scrub() {
 	next, pause := uint64(0), p.c.Timing.Scrub
@@ -134,6 +137,10 @@ func (p *Publisher) scrub() {
 			p.lookAtState(v, &looks)
 			p.setDamage("") // else the pass would not have come to its end
 			next = 0        // a pass ends with the newest entry, the last tile need not be full
+			_ = v.Close()   // entries may have gone to the archive during the look
+			if v, err = v.Ledger().LogView(); err != nil {
+				continue
+			}
 		}
 		began := time.Now()
 		if err = p.scrubBundle(v, next, size); err == nil {
@@ -172,7 +179,7 @@ func (p *Publisher) lookAtState(v *state.View, l *stateLooks) {
 	if p.c.Now().Sub(l.checked) >= l.rest {
 		began := time.Now()
 		p.checkState(v.Ledger())
-		l.checked, l.rest = p.c.Now(), max(p.c.Timing.State, scrubShare*time.Since(began))
+		l.checked, l.rest = p.c.Now(), max(p.c.Timing.State, scrubShare*time.Since(began)/stateShare)
 	}
 	if p.c.Now().Sub(l.compared) >= p.c.Timing.State && p.compareState(v) {
 		l.compared = p.c.Now()
@@ -253,7 +260,7 @@ func (p *Publisher) rests() state.Rest {
 	since := time.Now()
 	return func() error {
 		if time.Since(since) >= work && len(p.alarm) == 0 {
-			time.Sleep(3 * work)
+			time.Sleep((stateShare - 1) * work)
 			since = time.Now()
 		}
 		return p.ctx.Err()
