@@ -242,7 +242,7 @@ func once(ctx context.Context, cmd *cobra.Command, o options) (r result, err err
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	say := func(format string, a ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", a...) }
 	say("bench: measuring signatures")
-	limit, err := verifyLimit(o.Nodes)
+	limit, err := verifyLimit(o.Nodes, o.Seconds)
 	if err != nil {
 		return r, err
 	}
@@ -291,7 +291,7 @@ func auditCopy(cmd *cobra.Command, n *localnet.Network, r *result) error {
 		return err
 	}
 	n.Stop()
-	if r.AuditLimit, err = verifyLimit(1); err != nil {
+	if r.AuditLimit, err = verifyLimit(1, r.Seconds); err != nil {
 		return err
 	}
 	o.Save, o.AtLeast = "", 0

@@ -100,12 +100,10 @@ func founding(o *options) *tx.Founding {
 	}
 }
 
-// limitTime is how long signatures are verified to learn what one costs.
-const limitTime = 2 * time.Second
-
 // verifyLimit is cores ÷ (nodes × cost of one signature in the library's own batch of 512),
-// on all cores together, as the nodes will be.
-func verifyLimit(nodes int) (float64, error) {
+// on all cores together, as the nodes will be. It takes a third of the seconds that they get.
+func verifyLimit(nodes, seconds int) (float64, error) {
+	limitTime := time.Duration(seconds) * time.Second / 3
 	const batch = 512
 	cores := runtime.NumCPU()
 	counts := make(chan int, cores)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -43,7 +44,8 @@ func TestMutants(t *testing.T) {
 	}
 	var caught, next atomic.Int64
 	var work sync.WaitGroup
-	dir := t.TempDir()
+	dir, trusted := t.TempDir(), policy(t)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as the command has it
 	for range runtime.NumCPU() {
 		work.Go(func() {
 			for i := next.Add(1) - 1; int(i) < len(all); i = next.Add(1) - 1 {
@@ -52,7 +54,7 @@ func TestMutants(t *testing.T) {
 				if m.entry < last {
 					told.note = told.checkpoint("n1", "n2", "n3", "observer")
 				}
-				_, err := audit.Run(t.Context(), []audit.Log{told}, audit.Options{Founding: h.f, Policy: policy(t), Dir: dir, Store: state.Options{FS: vfs.NewMem()}})
+				_, err := audit.Run(t.Context(), []audit.Log{told}, audit.Options{Founding: h.f, Policy: trusted, Dir: dir, Store: state.Options{FS: vfs.NewMem()}})
 				if err == nil {
 					t.Errorf("entry %d, %s: the audit passed", m.entry, m.what)
 					continue

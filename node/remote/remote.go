@@ -85,7 +85,8 @@ func (l *Log) get(ctx context.Context, path string) (b []byte, again bool, err e
 	}
 	got, err := l.Client.Do(r)
 	if err != nil {
-		return nil, ctx.Err() == nil && !os.IsTimeout(err) && !permanent(err), fmt.Errorf("remote: %w%s", err, remedy(err))
+		// With an error there is an answer only where the client refused to follow it.
+		return nil, got == nil && ctx.Err() == nil && !os.IsTimeout(err) && !permanent(err), fmt.Errorf("remote: %w%s", err, remedy(err))
 	}
 	defer got.Body.Close()
 	if l.Check != nil {

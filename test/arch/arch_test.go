@@ -137,6 +137,9 @@ type file struct {
 
 func sources(t *testing.T) []file {
 	t.Helper()
+	if parsed != nil {
+		return parsed
+	}
 	root := filepath.Join("..", "..")
 	var files []file
 	err := filepath.WalkDir(root, func(p string, d fs.DirEntry, err error) error {
@@ -179,8 +182,12 @@ func sources(t *testing.T) []file {
 	if len(files) < 50 {
 		t.Fatalf("read only %d source files: the test looks in the wrong place", len(files))
 	}
+	parsed = files
 	return files
 }
+
+// parsed are the sources, once a test has asked for them.
+var parsed []file
 
 // helpsTests: a package such as cli/clitest is for the tests of others.
 func helpsTests(pkg string) bool { return strings.HasSuffix(pkg, "test") }

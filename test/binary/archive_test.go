@@ -124,7 +124,7 @@ func receiptsOfLogs(t *testing.T, n *network, dir, number string) {
 	restore := flip(t, file, size(t, file)/2)
 	damaged := 0
 	for i := range 256 {
-		if r := command(t, "receipt", "get", fmt.Sprint(i), "--log", dir); r.code != 0 {
+		if r := command(t, "receipt", "get", fmt.Sprint((120+i)%256), "--log", dir); r.code != 0 { // the damage is near the middle
 			r.want(t, 1, dir)
 			damaged++
 			break

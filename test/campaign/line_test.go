@@ -57,15 +57,15 @@ func (l *lines) open(to *validator) error {
 
 func (l *lines) carry(near net.Conn, to *validator) {
 	defer near.Close()
-	from := l.dialler(near)
-	if from == nil {
-		return // it has hung up, or its process has ended
-	}
 	far, err := net.Dial("tcp", loopback(to.peer))
 	if err != nil {
 		return
 	}
 	defer far.Close()
+	from := l.dialler(near) // second: it is dear, and one that is down is dialled again and again
+	if from == nil {
+		return // it has hung up, or its process has ended
+	}
 	ended := make(chan struct{}, 2)
 	for _, way := range [][2]net.Conn{{near, far}, {far, near}} {
 		go func() {

@@ -15,6 +15,7 @@ import (
 // TestStrangersMakeNoBlocks: what anybody can make in anybody's name, and what the
 // ledger has already, reaches no disk, whichever node is asked.
 func TestStrangersMakeNoBlocks(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -74,6 +75,7 @@ func TestStrangersMakeNoBlocks(t *testing.T) {
 
 // TestNewLeaderKnowsEverybody: a leader that has yet to execute its log calls nobody a stranger.
 func TestNewLeaderKnowsEverybody(t *testing.T) {
+	t.Parallel()
 	c := New(t, Options{Voters: 1, Entities: 2, ScriptClock: true})
 	c.Leader()
 	proven, err := tx.ProveKey(c.Domain, "e9", c.Key("e9"))
@@ -94,6 +96,7 @@ func TestNewLeaderKnowsEverybody(t *testing.T) {
 
 // TestReceiptWaitsForNoTimer: where network and disks take no time, a receipt takes none.
 func TestReceiptWaitsForNoTimer(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})
 		c.must(c.Lead("n1"))

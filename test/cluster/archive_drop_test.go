@@ -22,6 +22,7 @@ import (
 // under a checkpoint that counts and is of its history, and nothing else; it says
 // where the entries are, goes on cosigning and looks after what it kept.
 func TestDropArchived(t *testing.T) {
+	t.Parallel()
 	l := publishingBy(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 	l.Leader()
 	l.day(20240101, 2600)
@@ -156,6 +157,7 @@ func (l *logs) noArchive(name, archive string) {
 // TestRepairFromArchive: an entry that is damaged here, and that no peer has any
 // more, comes from the archive; only then it is dropped here too.
 func TestRepairFromArchive(t *testing.T) {
+	t.Parallel()
 	l := publishingBy(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 	l.Leader()
 	l.day(20240101, 2600)

@@ -108,6 +108,7 @@ func (l *logs) archived(dir string, until tx.Day, from ...audit.Log) *audit.Arch
 // continued, and of which an archive of an earlier day can be made. What a log or
 // the directory has wrong is named, and nothing is written over.
 func TestArchive(t *testing.T) {
+	t.Parallel()
 	l := publishingBy(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 	l.Leader()
 	l.day(20240101, 300)
@@ -211,6 +212,7 @@ func (b *bad) Get(ctx context.Context, path string) ([]byte, error) {
 // TestArchiveFromOthers: a log whose kept checkpoint does not count, or that does not
 // give a file, is passed over for the next; if none serves, each has its reason.
 func TestArchiveFromOthers(t *testing.T) {
+	t.Parallel()
 	l := publishingBy(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 	l.Leader()
 	l.day(20240101, 300)

@@ -45,6 +45,7 @@ func (c *Cluster) lag(name string) time.Duration {
 // TestWrongClock: a leader whose clock is more than two seconds off hands over
 // to one that is right, and ledger time follows neither back nor ahead for long.
 func TestWrongClock(t *testing.T) {
+	t.Parallel()
 	for _, test := range []struct {
 		name     string
 		clocks   []time.Duration
@@ -85,6 +86,7 @@ func TestWrongClock(t *testing.T) {
 // TestIdle: ledger time goes on, a block a minute, when nobody asks for
 // anything.
 func TestIdle(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})
 		c.must(c.Lead("n2"))
@@ -106,6 +108,7 @@ func TestIdle(t *testing.T) {
 // TestScriptClockIsNotIdle: where time is set by transactions no empty block is
 // needed.
 func TestScriptClockIsNotIdle(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		before := c.pay("n1", "last").Height
@@ -119,6 +122,7 @@ func TestScriptClockIsNotIdle(t *testing.T) {
 // TestOutage: after hours without a quorum the leader closes the gap of ledger
 // time with empty blocks, ten minutes each.
 func TestOutage(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})
 		before := c.pay("n1", "before").Height
@@ -150,6 +154,7 @@ func TestOutage(t *testing.T) {
 // TestSlowQuorum: a leader that hears of nobody who executed its blocks alike
 // goes some blocks ahead, twelve at most, and no further, and goes on when it hears of them.
 func TestSlowQuorum(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -179,6 +184,7 @@ func TestSlowQuorum(t *testing.T) {
 // TestHandOverFails: while Raft hands over it refuses blocks; where that fails
 // the old leader leads on, and serves.
 func TestHandOverFails(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -205,6 +211,7 @@ func TestHandOverFails(t *testing.T) {
 // TestStopUnderLoad: a leader that is stopped in the midst of work leaves
 // nobody waiting: everyone is answered, once, and nothing is left running.
 func TestStopUnderLoad(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, Seed: 3})
 		const asked = 60
@@ -260,6 +267,7 @@ func TestStopUnderLoad(t *testing.T) {
 // TestRemoveOneOfTwo: the one that stays goes on alone, and its streams to the
 // other are closed.
 func TestRemoveOneOfTwo(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 2, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -283,6 +291,7 @@ func TestRemoveOneOfTwo(t *testing.T) {
 // TestTwoRemovedAtOnce: while Raft takes one after the other out of its configuration,
 // the vote of the other may be needed for it, as it is where one more of five is down.
 func TestTwoRemovedAtOnce(t *testing.T) {
+	t.Parallel()
 	for _, leader := range []string{"n1", "n3"} {
 		synctest.Test(t, func(t *testing.T) {
 			c := New(t, Options{Voters: 5, Entities: 1, ScriptClock: true})
@@ -316,6 +325,7 @@ func TestTwoRemovedAtOnce(t *testing.T) {
 // knows genesis alone: only one is left who could tell them who leads now. Both say
 // what helps, and it does.
 func TestOutdatedList(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -362,6 +372,7 @@ func TestOutdatedList(t *testing.T) {
 // TestSnapshotsAreRare: what stays in the log behind a snapshot is no reason for
 // the next one.
 func TestSnapshotsAreRare(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 1, Entities: 1, ScriptClock: true, SnapshotLogBytes: 11 << 10, TrailingLogs: 60})
 		c.Leader()
@@ -385,6 +396,7 @@ func TestSnapshotsAreRare(t *testing.T) {
 // TestPrimarySite: the leader of another site hands over once a voter of the
 // primary site can lead.
 func TestPrimarySite(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 5, Entities: 1, ScriptClock: true, PrimarySite: "Shanghai"})
 		time.Sleep(30 * time.Second)
@@ -408,6 +420,7 @@ func TestPrimarySite(t *testing.T) {
 // its last call hanging, as Pebble demands, and a bubble would wait for it. The
 // node stops, says why, and panics nowhere; the others go on.
 func TestDiskFails(t *testing.T) {
+	t.Parallel()
 	for _, victim := range []string{"n1", "n2"} { // the leader, a follower
 		t.Run(victim, func(t *testing.T) {
 			c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})

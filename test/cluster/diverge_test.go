@@ -162,6 +162,7 @@ func (w *twins) wants(d *diverge.Report, height uint64, id []byte, what string, 
 // are found: of a versioned range, of one without versions, and where a damaged
 // record changed an outcome.
 func TestDivergeFinds(t *testing.T) {
+	t.Parallel()
 	w := newTwins(t)
 	for i := range 40 {
 		w.block(w.deposit(fmt.Sprint("d", i), 10))
@@ -217,6 +218,7 @@ func TestDivergeFinds(t *testing.T) {
 // TestDivergeWithoutTraces: more than a thousand blocks later the traces are gone;
 // height and versioned records are found all the same.
 func TestDivergeWithoutTraces(t *testing.T) {
+	t.Parallel()
 	w := newTwins(t)
 	w.block(w.deposit("d", 10))
 	w.damage("\x07e0", lowest)
@@ -239,6 +241,7 @@ func TestDivergeWithoutTraces(t *testing.T) {
 // that differs, its height and its records are found, and the transaction by the
 // hashes and the traces: its id where a replica has the entry.
 func TestDivergeDropped(t *testing.T) {
+	t.Parallel()
 	const gone = "https://archive.test"
 	for _, dropped := range [][2]string{{gone, ""}, {"", gone}, {gone, gone}} {
 		differing := func(amount tx.Fen) (*diverge.Report, []tx.Receipt, *twins) {

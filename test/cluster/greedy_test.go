@@ -19,6 +19,7 @@ func (c *Cluster) give(party string, i int) []byte {
 // TestNobodyBesideAnOpening: while an account is being opened, transactions by others that
 // do not exist reach no log, nor does a stranger open the way for himself.
 func TestNobodyBesideAnOpening(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -60,6 +61,7 @@ func TestNobodyBesideAnOpening(t *testing.T) {
 // TestQuotaOnce: an entity that asks every validator has its quota once, and is told when to
 // come again; others notice nothing.
 func TestQuotaOnce(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const quota = 8 << 10
 		c := New(t, Options{Voters: 5, Entities: 1, Found: func(f *tx.Founding) {
@@ -103,6 +105,7 @@ func TestQuotaOnce(t *testing.T) {
 // TestOthersTurn: with 10,000 transactions of one entity waiting, another party's stands in
 // one of the next two blocks that are packed.
 func TestOthersTurn(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, NoConservation: true})
 		c.must(c.Lead("n1"))

@@ -97,6 +97,7 @@ func TestSlowLeader(t *testing.T) {
 // every status names both histories and the liar, and what had a receipt stands. Which
 // history goes on is for the operators to decide (docs/operators/trouble.md).
 func TestTwoHistories(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 5, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -142,6 +143,7 @@ func TestTwoHistories(t *testing.T) {
 // TestMisledNode: a leader that lies to one validator alone parts it from the others. They go
 // on; it says that its history is the false one, and how to come back.
 func TestMisledNode(t *testing.T) {
+	t.Parallel()
 	for _, restarted := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			c := New(t, Options{Voters: 5, Entities: 1, ScriptClock: true})

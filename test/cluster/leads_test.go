@@ -8,6 +8,7 @@ import (
 // TestLeads: the narrow question that publication asks has the answer of the whole
 // status: one node leads, and another one once leadership went to it.
 func TestLeads(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})
 		for _, leader := range []string{"n2", "n3"} {

@@ -80,6 +80,7 @@ func (c *Cluster) read(name, snapshot string) []byte {
 // TestNonVoterIsNotHeard: a validator without a vote, which every stream is open to,
 // changes nothing by what it asks and by what it answers, now or after a restart.
 func TestNonVoterIsNotHeard(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, Found: func(f *tx.Founding) {
 			f.Validators = append(f.Validators, Parties{}.Validator("n4", "Beijing", 1, false))
@@ -157,6 +158,7 @@ func TestNonVoterIsNotHeard(t *testing.T) {
 // TestVoterUndoesNothing: a voter that lies undoes no receipt that was given before, and
 // without it the register goes on at once, after a power cut too.
 func TestVoterUndoesNothing(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -205,6 +207,7 @@ func TestVoterUndoesNothing(t *testing.T) {
 // TestClockOfALiar: a leader that stamps its blocks 40 years ahead moves ledger time by ten
 // seconds at most, and is not heard any more.
 func TestClockOfALiar(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})
 		c.must(c.Lead("n1"))
@@ -252,6 +255,7 @@ func TestClockOfALiar(t *testing.T) {
 // TestMemoryOfALiar: "I have seen your start number 2^40" bars nobody; a directory that was
 // rolled back is found out beside the same liar.
 func TestMemoryOfALiar(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 5, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -295,6 +299,7 @@ func TestMemoryOfALiar(t *testing.T) {
 // TestGreedyPeer: of one peer at most 16 requests are read at a time, each of 4 MiB at
 // most, and none for longer than ten seconds.
 func TestGreedyPeer(t *testing.T) {
+	t.Parallel()
 	for _, test := range []struct {
 		stream string
 		// begin is the beginning of a request, more what may follow for ever.

@@ -63,6 +63,7 @@ func (l *Liar) lead(to string, term, behind, commit uint64, entries ...*raft.Log
 // TestReceiptsOfTheLastSecond: a liar that speaks first after a power cut replaces nothing
 // that had a receipt, however short before.
 func TestReceiptsOfTheLastSecond(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n2"))
@@ -93,6 +94,7 @@ func TestReceiptsOfTheLastSecond(t *testing.T) {
 // TestTermsOfOne: a liar that raises the term of one honest voter alone does not part it
 // from the others for good.
 func TestTermsOfOne(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -112,6 +114,7 @@ func TestTermsOfOne(t *testing.T) {
 // TestLeaderTakesBack: a leader that replaces what it sent itself in the same term makes
 // no voter look as if its disk had been rolled back, which bars it for good.
 func TestLeaderTakesBack(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -141,6 +144,7 @@ func TestLeaderTakesBack(t *testing.T) {
 // else the honest are no majority of it, and has the bytes that Raft gives it, else nobody
 // signs a snapshot's label any more.
 func TestConfigurationOfALiar(t *testing.T) {
+	t.Parallel()
 	for name, change := range map[string]func(c raft.Configuration) []byte{
 		"one voter five times": func(c raft.Configuration) []byte {
 			return raft.EncodeConfiguration(raft.Configuration{Servers: append(c.Servers, c.Servers[2], c.Servers[2], c.Servers[2], c.Servers[2])})
@@ -175,6 +179,7 @@ func TestConfigurationOfALiar(t *testing.T) {
 // TestLongEntries: no validator takes an entry that it could not send on: with the next
 // ones it would make a message that is too long for everybody.
 func TestLongEntries(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -195,6 +200,7 @@ func TestLongEntries(t *testing.T) {
 
 // TestIntroducedByOne: one liar does not introduce a stranger by naming it several times.
 func TestIntroducedByOne(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -215,6 +221,7 @@ func TestIntroducedByOne(t *testing.T) {
 // TestReceiptOfALiar: an honest validator hands on no receipt for what its own ledger does
 // not show.
 func TestReceiptOfALiar(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -248,6 +255,7 @@ func TestReceiptOfALiar(t *testing.T) {
 // TestUnreadAnswers: who does not read its answers keeps no more of them waiting than it
 // may have requests unfinished.
 func TestUnreadAnswers(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -300,6 +308,7 @@ func TestEntriesInMemory(t *testing.T) {
 // TestDisputesOfANonVoter: a validator without a vote holds up no receipt by signing false
 // hashes.
 func TestDisputesOfANonVoter(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, Found: func(f *tx.Founding) {
 			f.Validators = append(f.Validators, Parties{}.Validator("n4", "Beijing", 1, false))
@@ -336,6 +345,7 @@ func TestDisputesOfANonVoter(t *testing.T) {
 // TestCommitEndsWithTheMessage: what lies in a follower's log behind a leader's message may be of
 // an earlier leader. It is not executed, however far this one has committed.
 func TestCommitEndsWithTheMessage(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))

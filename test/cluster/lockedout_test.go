@@ -23,6 +23,7 @@ func (c *Cluster) returns(name string, height uint64) {
 // TestClockJumps: a leader whose clock jumps for half a second, while one of three voters
 // is down, leaves no block in its log that the other one never takes: neither could lead.
 func TestClockJumps(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})
 		c.must(c.Lead("n1"))
@@ -43,6 +44,7 @@ func TestClockJumps(t *testing.T) {
 // TestReturnsWithSlowClock: a validator whose clock is a minute behind judges no stamp
 // before it has heard the clocks of the others.
 func TestReturnsWithSlowClock(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})
 		c.must(c.Lead("n1"))
@@ -56,6 +58,7 @@ func TestReturnsWithSlowClock(t *testing.T) {
 // TestReturnsAfterWrongClocks: a validator that was away takes the blocks of a time when
 // all clocks were wrong: they stand in the ledger.
 func TestReturnsAfterWrongClocks(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})
 		c.must(c.Lead("n1"))
@@ -76,6 +79,7 @@ func TestReturnsAfterWrongClocks(t *testing.T) {
 // snapshot of a leader that it knows, though it knows only one of those who signed it: the
 // voters that it does know can tell who the others are.
 func TestReturnsAmongOthers(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, TrailingLogs: 1})
 		c.must(c.Lead("n1"))

@@ -27,6 +27,7 @@ import (
 // TestLogGoesOn: every node publishes the same log; any of them may be lost, the
 // leader too, and what comes back goes on. A quiet log has a heartbeat.
 func TestLogGoesOn(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := publishing(t, 3)
 		l.Leader()
@@ -51,6 +52,7 @@ func TestLogGoesOn(t *testing.T) {
 
 // TestToldAgain: who missed a checkpoint gets it before the next one.
 func TestToldAgain(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := publishing(t, 3)
 		leader := l.Leader()
@@ -74,6 +76,7 @@ func TestToldAgain(t *testing.T) {
 // TestSignerLost: a validator without its signer file cosigns nothing until a
 // majority of its peers told it what they cosigned last.
 func TestSignerLost(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := publishing(t, 3)
 		l.Leader()
@@ -98,6 +101,7 @@ func TestSignerLost(t *testing.T) {
 // TestSignerLostOfTwo: of two voters the other one tells it. One alone has nobody to ask,
 // and cosigns nothing.
 func TestSignerLostOfTwo(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := publishing(t, 2)
 		l.Leader()
@@ -131,6 +135,7 @@ func TestSignerLostOfTwo(t *testing.T) {
 // its log is there again. A signer file of another history stops it for good, and
 // the evidence is kept.
 func TestSignerAhead(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := publishing(t, 3)
 		l.Leader()
@@ -181,6 +186,7 @@ func TestSignerAhead(t *testing.T) {
 // TestContradictedLeader: a leader whose signer file is of another history hands over,
 // so that those whose log is not contradicted go on with the publication.
 func TestContradictedLeader(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := publishing(t, 3)
 		l.Leader()
@@ -205,6 +211,7 @@ func TestContradictedLeader(t *testing.T) {
 // TestLeaderWithoutKey: a validator that has no origin.key, as a new one to which nobody
 // gave it, says so, cosigns, and leaves the lead to one that can publish.
 func TestLeaderWithoutKey(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := publishing(t, 3)
 		l.Leader()
@@ -243,6 +250,7 @@ func damagedLeader(t *testing.T) *logs {
 // TestFlippedByteOnLeader: an entry is damaged on the node that leads then: it
 // repairs itself, and the log goes on.
 func TestFlippedByteOnLeader(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := damagedLeader(t)
 		l.publish("n3")
@@ -255,6 +263,7 @@ func TestFlippedByteOnLeader(t *testing.T) {
 // TestUnfitLeader: a leader with a damaged entry that nobody can give it hands over,
 // and says in its status why as long as that is so.
 func TestUnfitLeader(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		l := damagedLeader(t)
 		l.silence("n1")
@@ -276,6 +285,7 @@ func TestUnfitLeader(t *testing.T) {
 // that node repairs itself or stops, and says so; the others' checkpoints count
 // all the time.
 func TestFlippedByte(t *testing.T) {
+	t.Parallel()
 	for _, test := range []struct {
 		what  string
 		key   func(id tx.ID) []byte

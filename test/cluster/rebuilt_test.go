@@ -17,6 +17,7 @@ import (
 // no second log, whose first blocks would pass for those that they have: nothing is
 // acknowledged and lost.
 func TestRebuiltFounders(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		for i := range 5 {

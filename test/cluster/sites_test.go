@@ -54,6 +54,7 @@ func (c *Cluster) shown(at string, height uint64) error {
 
 // TestOneSiteAcknowledges: three of five voters are a majority, at one site or not.
 func TestOneSiteAcknowledges(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := twoSites(t, "1")
 		c.cutSites()
@@ -67,6 +68,7 @@ func TestOneSiteAcknowledges(t *testing.T) {
 // TestTwoSitesAcknowledge: nobody is told what only the site of the majority has, until the
 // other one has it too.
 func TestTwoSitesAcknowledge(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := twoSites(t, "2")
 		before, _ := c.Level(1)
@@ -113,6 +115,7 @@ func TestTwoSitesAcknowledge(t *testing.T) {
 
 // TestTwoSitesOfThree: where no site has a majority by itself, whatever is committed is at two.
 func TestTwoSitesOfThree(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 5, Entities: 1, Found: func(f *tx.Founding) {
 			f.Parameters = append(f.Parameters, tx.SetParameter{Name: "sites.acknowledged", From: 20000101, Value: "2"})
@@ -130,6 +133,7 @@ func TestTwoSitesOfThree(t *testing.T) {
 // TestCheckpointOfTwoSites: three cosigners in Beijing are a majority, and publish nothing
 // without one in Shanghai where the ledger asks for two sites.
 func TestCheckpointOfTwoSites(t *testing.T) {
+	t.Parallel()
 	for _, asked := range []string{"1", "2"} {
 		synctest.Test(t, func(t *testing.T) {
 			l := publishingBy(t, inTwoSites(asked))

@@ -45,6 +45,7 @@ func (l *Liar) install(to string, m *raft.InstallSnapshotRequest, content io.Rea
 // nothing from that log: Raft would go on behind a gap, and could send nobody the entries
 // before it.
 func TestSnapshotWithinTheLog(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -71,6 +72,7 @@ func TestSnapshotWithinTheLog(t *testing.T) {
 // TestOldSnapshotAfterPowerCut: after a power cut the state is behind the log, which holds
 // what had receipts. A genuine snapshot between the two takes the place of neither.
 func TestOldSnapshotAfterPowerCut(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -103,6 +105,7 @@ func TestOldSnapshotAfterPowerCut(t *testing.T) {
 // TestSnapshotVersion: nobody signs the list of peers that a snapshot of version 0 has in
 // the place of its configuration.
 func TestSnapshotVersion(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -126,6 +129,7 @@ func TestSnapshotVersion(t *testing.T) {
 // TestFalseLabels: nobody signs a label that skips blocks, or names an entry that is to
 // come: whoever installs such a snapshot never executes the entries between.
 func TestFalseLabels(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -240,6 +244,7 @@ func TestSnapshotsAtOnce(t *testing.T) {
 
 // TestSnapshotThatFitsNowhere: no size passes for one that the disk has room for.
 func TestSnapshotThatFitsNowhere(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 		c.must(c.Lead("n1"))
@@ -270,6 +275,7 @@ func TestSnapshotThatFitsNowhere(t *testing.T) {
 
 // TestCatchesUpWithFullBlocks: what a validator has missed is more than one message may hold.
 func TestCatchesUpWithFullBlocks(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})
 		c.must(c.Lead("n1"))

@@ -19,8 +19,8 @@ import (
 )
 
 // guides are the documents that are run. One with a directory of its name is a menu of pages, which
-// are run one after the other in one terminal, in the menu's order.
-var guides = []string{"../README.md", "failures.md", "majority.md", "drills.md", "operators.md", "institutions.md", "auditors.md", "takeover.md", "programs.md", "site.md"}
+// are run one after the other in one terminal, in the menu's order. The longest begins first.
+var guides = []string{"auditors.md", "../README.md", "failures.md", "majority.md", "drills.md", "operators.md", "institutions.md", "takeover.md", "programs.md", "site.md"}
 
 func TestGuides(t *testing.T) {
 	for _, name := range guides {
