@@ -106,7 +106,7 @@ var onlyHome = map[string][]string{
 	"github.com/libp2p/":                      {"p2p"},
 	"github.com/multiformats/":                {"p2p"},
 	"github.com/hashicorp/raft":               {"consensus", "consensus/raftlog", "consensus/snapshots"},
-	"github.com/cockroachdb/pebble":           {"state", "state/rule", "state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
+	"github.com/cockroachdb/pebble":           {"state", "state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
 	"github.com/cosmos/gogoproto":             {"tx", "node/api", "node/api/asjson"},
 	"github.com/oasisprotocol/curve25519-voi": {"tx"},
 	"github.com/emmansun/gmsm":                {"tx"},
