@@ -24,7 +24,7 @@ func execute(ctx context.Context, cmd *cobra.Command, o options) (r result, err 
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	f := founding(&o)
-	for _, p := range parties(o.Accounts) {
+	for _, p := range parties(&o) {
 		a := tx.OpenAccount{Id: p.ID, Role: p.Role, Name: p.Name, Region: p.Region, USCC: p.USCC}
 		for _, key := range p.Keys {
 			a.Keys = append(a.Keys, tx.ProvenKey{Key: key.Public()})

@@ -52,7 +52,7 @@ func (l *load) opening() (all [][]byte, err error) {
 		return all, err
 	}
 	for i := range min(traders, l.Accounts) {
-		add(l.sign("bank", "deposit"+strconv.Itoa(i), []tx.Operation{{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: entity(i), Amount: 1_000_000_000_000}}}}, keyOf("bank")))
+		add(l.sign("bank", "deposit"+strconv.Itoa(i), []tx.Operation{{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: entity(i), Amount: 1_000_000_000_000}}}}, keyOf("bank"), keyOf("bank-2")))
 		add(l.sign(entity(i), "move", []tx.Operation{{Operation: &tx.Operation_MoveHolding{MoveHolding: &tx.MoveHolding{Instrument: instrument, Tonnes: 500_000_000, To: tx.TradingAvailable}}}}, l.entities[i]))
 	}
 	add(l.sign("exchange", "open", []tx.Operation{{Operation: &tx.Operation_OpenDay{OpenDay: &tx.OpenDay{Day: tradingDay}}}}, l.exchange))

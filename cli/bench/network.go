@@ -44,7 +44,7 @@ func keyOf(name string) tx.PrivateKey {
 }
 
 // parties of the network, and their keys.
-func parties(accounts int) []localnet.Party {
+func parties(o *options) []localnet.Party {
 	all := []localnet.Party{
 		{ID: "ministry", Role: tx.Ministry, Name: "Ministry"},
 		{ID: "region", Role: tx.RegionDepartment, Name: "Region"},
@@ -52,7 +52,10 @@ func parties(accounts int) []localnet.Party {
 		{ID: "exchange", Role: tx.Exchange, Name: "Exchange"},
 		{ID: "bank", Role: tx.SettlementBank, Name: "Bank"},
 	}
-	for i := range accounts {
+	if o.Trades > 0 { // a script clock has one
+		all = append(all, localnet.Party{ID: "timekeeper", Role: tx.Timekeeper, Name: "Timekeeper"})
+	}
+	for i := range o.Accounts {
 		all = append(all, localnet.Party{ID: entity(i), Role: tx.KeyEmittingEntity, Name: "Entity " + strconv.Itoa(i), Region: "region", USCC: tx.PracticeUSCC(i)})
 	}
 	for i := range all {
@@ -73,7 +76,7 @@ func found(dir string, o *options) (*localnet.Network, error) {
 	}
 	f := founding(o)
 	n, err := localnet.Found(localnet.Options{
-		Dir: dir, P2PPorts: ports, Sites: localnet.Sites(o.Nodes), ChainID: f.ChainID, FreeTransfers: f.FreeTransfers, Parties: parties(o.Accounts), NoLog: o.NoLog,
+		Dir: dir, P2PPorts: ports, Sites: localnet.Sites(o.Nodes), ChainID: f.ChainID, FreeTransfers: f.FreeTransfers, Parties: parties(o), NoLog: o.NoLog,
 		Instruments: f.Instruments, Start: f.Start, ScriptClock: f.ScriptClock, Parameters: f.Parameters,
 	})
 	if err != nil {
@@ -84,12 +87,12 @@ func found(dir string, o *options) (*localnet.Network, error) {
 
 // founding is what the networks have in common, without parties.
 func founding(o *options) *tx.Founding {
-	start := tx.Instant(time.Now().UnixMilli())
+	chain, start := "bench", tx.Instant(time.Now().UnixMilli())
 	if o.Trades > 0 {
-		start = tradingDay.Start() + tx.Instant(tradingHours.Milliseconds())
+		chain, start = "script-bench", tradingDay.Start()+tx.Instant(tradingHours.Milliseconds())
 	}
 	return &tx.Founding{
-		ChainID: "bench", ProtocolVersion: 1, FreeTransfers: true, Start: start, ScriptClock: o.Trades > 0,
+		ChainID: chain, ProtocolVersion: 1, FreeTransfers: true, Start: start, ScriptClock: o.Trades > 0,
 		Instruments: []tx.Instrument{{Code: instrument, Vintage: 2022, ReferencePrice: price}},
 		Parameters: []tx.SetParameter{
 			// Nobody's emissions are verified here, and every entity gets more than it can move.
