@@ -240,13 +240,12 @@ func once(ctx context.Context, cmd *cobra.Command, o options) (r result, err err
 		return r, fmt.Errorf("make a directory for the network: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	say := func(format string, a ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", a...) }
-	say("bench: measuring signatures")
+	say(cmd, "measuring signatures")
 	limit, err := verifyLimit(o.Nodes, o.Seconds)
 	if err != nil {
 		return r, err
 	}
-	say("bench: %d validators in %s, %d accounts", o.Nodes, dir, o.Accounts)
+	say(cmd, "%d validators in %s, %d accounts", o.Nodes, dir, o.Accounts)
 	n, err := found(dir, &o)
 	if err != nil {
 		return r, err
@@ -269,7 +268,7 @@ func once(ctx context.Context, cmd *cobra.Command, o options) (r result, err err
 			return r, err
 		}
 	}
-	say("bench: %.0f transactions a second, log: %v", r.SignedTxPerSecond, !o.NoLog)
+	say(cmd, "%.0f transactions a second, log: %v", r.SignedTxPerSecond, !o.NoLog)
 	return r, nil
 }
 
@@ -303,4 +302,9 @@ func auditCopy(cmd *cobra.Command, n *localnet.Network, r *result) error {
 	r.AuditSignatures = float64(report.Signatures) / time.Since(began).Seconds()
 	r.AuditRatio = r.AuditSignatures / r.AuditLimit
 	return nil
+}
+
+// say tells whoever waits what happens. The standard output has the result alone.
+func say(cmd *cobra.Command, format string, a ...any) {
+	fmt.Fprintf(cmd.ErrOrStderr(), "bench: "+format+"\n", a...)
 }

@@ -62,7 +62,6 @@ const preparedRate = 40_000
 
 func (c *client) run(cmd *cobra.Command) (r result, err error) {
 	ctx := cmd.Context()
-	say := func(format string, a ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", a...) }
 	defer func() {
 		for _, to := range c.connections {
 			_ = to.Close()
@@ -74,10 +73,10 @@ func (c *client) run(cmd *cobra.Command) (r result, err error) {
 	if err := c.open(ctx); err != nil {
 		return r, err
 	}
-	if r, err = c.measured(ctx, say); err != nil || c.History == 0 {
+	if r, err = c.measured(cmd); err != nil || c.History == 0 {
 		return r, err
 	}
-	say("bench: %.0f a second; submitting %d for a history", r.SignedTxPerSecond, c.History)
+	say(cmd, "%.0f a second; submitting %d for a history", r.SignedTxPerSecond, c.History)
 	const atOnce = 200_000
 	before, done := measure(c.validators), 0
 	var way []step
@@ -92,10 +91,10 @@ func (c *client) run(cmd *cobra.Command) (r result, err error) {
 		}
 		done += part.Transactions
 		way = append(way, step{done, part.SignedTxPerSecond})
-		say("bench: %.0f a second, %d to go", part.SignedTxPerSecond, max(0, left-atOnce))
+		say(cmd, "%.0f a second, %d to go", part.SignedTxPerSecond, max(0, left-atOnce))
 	}
 	start := r.SignedTxPerSecond
-	r, err = c.measured(ctx, say)
+	r, err = c.measured(cmd)
 	r.AtStart, r.Way = start, way
 	// Some seconds may have a snapshot or none: the long run has them all.
 	r.WrittenBytes = float64(measure(c.validators).written-before.written) / float64(done+r.Transactions)
@@ -103,19 +102,19 @@ func (c *client) run(cmd *cobra.Command) (r result, err error) {
 }
 
 // measured signs what a measurement needs, and submits it.
-func (c *client) measured(ctx context.Context, say func(string, ...any)) (r result, err error) {
+func (c *client) measured(cmd *cobra.Command) (r result, err error) {
 	count := c.Seconds * c.Rate
 	if c.Rate == 0 {
 		count = max(c.Seconds*preparedRate/c.Ops, 2*c.InFlight*max(1, c.PerRequest/c.Ops))
 	}
-	say("bench: signing %d transactions", count)
+	say(cmd, "signing %d transactions", count)
 	requests, err := c.requests(count)
 	if err != nil {
 		return r, err
 	}
-	say("bench: submitting for %d seconds", c.Seconds)
+	say(cmd, "submitting for %d seconds", c.Seconds)
 	before := measure(c.validators)
-	if r, err = c.drive(ctx, requests, c.Rate, time.Now().Add(time.Duration(c.Seconds)*time.Second)); err != nil {
+	if r, err = c.drive(cmd.Context(), requests, c.Rate, time.Now().Add(time.Duration(c.Seconds)*time.Second)); err != nil {
 		return r, err
 	}
 	after := measure(c.validators)

@@ -16,13 +16,14 @@ import (
 const executedBlock = 256
 
 // execute measures a ledger in this process: blocks whose signatures are verified before, so
-// that only their execution and its writes count.
+// that only their execution and its writes count. What Pebble merges between two blocks is not timed.
 func execute(ctx context.Context, cmd *cobra.Command, o options) (r result, err error) {
 	dir, err := os.MkdirTemp("", "carbonledger-bench-")
 	if err != nil {
 		return r, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	say(cmd, "making keys for %d accounts", o.Accounts)
 	f := founding(&o)
 	for _, p := range parties(&o) {
 		a := tx.OpenAccount{Id: p.ID, Role: p.Role, Name: p.Name, Region: p.Region, USCC: p.USCC}
@@ -34,6 +35,7 @@ func execute(ctx context.Context, cmd *cobra.Command, o options) (r result, err 
 	f.Hash = tx.Domain{1}
 	l := newLoad(o, *f)
 	verifier := tx.NewVerifier(l.founding.Hash)
+	say(cmd, "founding a ledger in %s", dir)
 	ledger, err := state.Open(dir+"/state", l.founding, verifier, state.Options{})
 	if err != nil {
 		return r, err
@@ -61,15 +63,20 @@ func execute(ctx context.Context, cmd *cobra.Command, o options) (r result, err 
 		}
 		return took, err
 	}
+	say(cmd, "issuing allowances")
 	opening, err := l.opening()
 	if err != nil {
 		return r, err
 	}
 	for _, raw := range opening {
+		if err := ctx.Err(); err != nil {
+			return r, err
+		}
 		if _, err := apply([][]byte{raw}); err != nil {
 			return r, err
 		}
 	}
+	say(cmd, "executing for %d seconds, and signing in between", o.Seconds)
 	l.PerRequest = executedBlock
 	var spent time.Duration
 	for spent < time.Duration(o.Seconds)*time.Second && ctx.Err() == nil {
