@@ -89,8 +89,10 @@ func save(file, title, x string, all points, logarithmic bool) error {
 	line.Color, line.Width, dots.Color, dots.Radius = color.RGBA{R: 0x1f, G: 0x6f, B: 0x5c, A: 0xff}, 2, color.Gray{Y: 0x70}, 1.5
 	grid := plotter.NewGrid()
 	grid.Vertical.Color, grid.Horizontal.Color = color.Gray{Y: 0xdd}, color.Gray{Y: 0xdd}
+	plot.DefaultFont.Variant = "Sans"
 	p := plot.New()
 	p.Title.Text, p.X.Label.Text = title, x
+	p.Y.Tick.Color = color.Transparent // the grid says the same
 	if logarithmic {
 		p.X.Scale = plot.LogScale{}
 	}
@@ -98,6 +100,7 @@ func save(file, title, x string, all points, logarithmic bool) error {
 		p.X.Tick.Marker = ticks
 	}
 	p.Add(grid, dots, line)
+	p.X.Max *= 1.03 // room for the last label in a font that is wider
 	p.Y.Min, p.Y.Max = 0, 1.1*p.Y.Max
 	return p.Save(16*vg.Centimeter, 8*vg.Centimeter, file)
 }

@@ -61,6 +61,9 @@ func run(ctx context.Context, rounds int, length time.Duration, rows, curves str
 	if err != nil {
 		return fmt.Errorf("--rows: %w", err)
 	}
+	if !matches(only, curves != "") {
+		return fmt.Errorf("--rows: %q matches no row of docs/performance.md; a curve needs --curves", rows)
+	}
 	if rounds < 1 || length < time.Second {
 		return errors.New("use --rounds from 1 and --length from 1s")
 	}
@@ -73,6 +76,17 @@ func run(ctx context.Context, rounds int, length time.Duration, rows, curves str
 		return err
 	}
 	return draw(ctx, rounds, length, only, curves)
+}
+
+// matches reports whether there is anything to measure.
+func matches(only *regexp.Regexp, draws bool) (found bool) {
+	for _, r := range rows {
+		found = found || only.MatchString(r.name)
+	}
+	for _, c := range curves {
+		found = found || draws && only.MatchString(c.file)
+	}
+	return found
 }
 
 // inDirectory measures in an empty directory, and says on the error output what came of it.

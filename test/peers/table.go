@@ -106,7 +106,9 @@ func table(ctx context.Context, rounds int, length time.Duration, only *regexp.R
 			histories = append(histories, f)
 		}
 	}
-	printTable(rounds, all, absent)
+	if len(absent) > 0 || len(slices.Concat(all...)) > 0 {
+		printTable(rounds, all, absent)
+	}
 	if dir == "" || histories == nil {
 		return nil
 	}
