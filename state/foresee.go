@@ -21,8 +21,8 @@ var quotaParameters = []*rule.Parameter{
 // Foreseen is what the ledger can say of a transaction before any block holds
 // it. The zero value says that it belongs into a block.
 type Foreseen struct {
-	// First is the receipt that the ledger has of it already, or the answer that another one has
-	// used its reference. No block can change either.
+	// First is the receipt that the ledger has of it already, or its refusal where another one has
+	// used its reference. No block could record it, whatever that opens.
 	First *tx.Receipt
 	// Refused says why it would leave no record (see the frame, 3): another
 	// chain, a party or key that does not exist, a key that may not act for it.
@@ -91,12 +91,20 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 			if first != nil && tx.ID(first.Id) == id {
 				continue
 			}
-			if foreseen[i] = (Foreseen{Refused: admit(x, all[i])}); first != nil && foreseen[i].Refused == nil {
-				foreseen[i].First = &tx.Receipt{
-					Id: bytes.Clone(id[:]), Party: first.Party, Reference: first.Reference, Reason: tx.ReferenceReused, FirstId: first.Id,
-					Height: max(x.Height, first.Height), Time: x.Facts.Time, ScriptClock: x.Chain.ScriptClock,
-				}
+			refused := admit(x, all[i])
+			if foreseen[i] = (Foreseen{Refused: refused}); first == nil {
+				continue
 			}
+			r := &tx.Receipt{
+				Id: bytes.Clone(id[:]), Party: first.Party, Reference: first.Reference,
+				Height: max(x.Height, first.Height), Time: x.Facts.Time, ScriptClock: x.Chain.ScriptClock,
+			}
+			if refused != nil { // who may not act for the party is not told what used the reference
+				refuse(r, refused)
+			} else {
+				r.Reason, r.FirstId = tx.ReferenceReused, first.Id
+			}
+			foreseen[i].First = r
 		}
 	})
 	return foreseen, err

@@ -58,6 +58,28 @@ func TestNobodyBesideAnOpening(t *testing.T) {
 	})
 }
 
+// TestReusedBehindAnOpening: a new key opens no way for another party's used reference. In a block
+// it would make every replica read that old entry, and stop those on which it is damaged.
+func TestReusedBehindAnOpening(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})
+		c.must(c.Lead("n1"))
+		used, err := c.Submit("n1", c.give("e0", 1))
+		c.must(err)
+		key := c.Key("e1/new")
+		proven, err := tx.ProveKey(c.Domain, "e1", key)
+		c.must(err)
+		add := tx.Operation{Operation: &tx.Operation_AddKey{AddKey: &tx.AddKey{Key: proven}}}
+		other := tx.Operation{Operation: &tx.Operation_Surrender{Surrender: &tx.Surrender{Instrument: "CEA22", Tonnes: 2, Year: 2023, Application: "b"}}}
+		r, err := c.Submit("n2", c.Sign("e1", "more", add), c.SignBy("e0", used[0].Reference, []tx.PrivateKey{key}, other))
+		c.must(err)
+		if r[1].Height >= r[0].Height || r[1].Reason != tx.UnknownKey || len(r[1].FirstId) > 0 {
+			t.Errorf("the key came in block %d, and the stranger is answered %v", r[0].Height, &r[1])
+		}
+	})
+}
+
 // TestQuotaOnce: an entity that asks every validator has its quota once, and is told when to
 // come again; others notice nothing.
 func TestQuotaOnce(t *testing.T) {
