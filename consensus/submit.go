@@ -152,7 +152,7 @@ func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receip
 		if err != nil {
 			return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
 		}
-		own, recorded, err := v.Receipt(id)
+		own, recorded, err := v.ReceiptSaidAt(id, receipts[i].Index)
 		if err != nil || !recorded && receipts[i].Reason == tx.Accepted {
 			return nil, fmt.Errorf("%w (%s answers %s with a receipt that is not here: %v)", ErrUnknownOutcome, leader, id, err)
 		}

@@ -111,3 +111,25 @@ func TestForeseeReusedReference(t *testing.T) {
 		t.Errorf("foreseen %v, want %v", foreseen[0].First, &want)
 	}
 }
+
+// TestReceiptSaidAt: whatever entry a leader names, the receipt is the ledger's own.
+func TestReceiptSaidAt(t *testing.T) {
+	s := newScript(t)
+	s.open()
+	defer s.close()
+	const deposit = "bank b1: deposit to=e0 fen=7"
+	s.apply(benchBlockOf(s, []string{deposit, "bank b2: deposit to=e0 fen=8"}))
+	id, err := tx.TransactionID(s.f.Hash, s.transaction(&datadriven.TestData{}, deposit))
+	s.must(err)
+	v, err := s.ledger.LogView()
+	s.must(err)
+	defer v.Close()
+	for _, index := range []uint64{0, 1, 2, 3, 1<<64 - 1} {
+		if r, ok, err := v.ReceiptSaidAt(id, index); err != nil || !ok || r.Reference != "b1" || r.Index != 1 {
+			t.Errorf("said at %d: %v, %v, %v", index, &r, ok, err)
+		}
+		if r, ok, err := v.ReceiptSaidAt(tx.ID{1}, index); err != nil || ok {
+			t.Errorf("what is not there, said at %d: %v, %v", index, &r, err)
+		}
+	}
+}

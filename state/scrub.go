@@ -58,7 +58,7 @@ func (v *View) CheckRecord(index uint64, r *tx.OutcomeRecord) error {
 	}
 	id := tx.ID(r.Receipt.Id)
 	records := loggedRecords(nil, r.Receipt)
-	stored, err := leads(v.store, records[1].Key, index)
+	stored, err := v.store.Leads(records[1].Key, index)
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (v *View) CheckRecord(index uint64, r *tx.OutcomeRecord) error {
 	if !stored || kept != nil && !bytes.Equal(kept, rule.Encode(nil, r.Receipt)) || r.Receipt.Index != index {
 		return fmt.Errorf("state: the receipt of transaction %s is not the one of its entry %d in the log", id, index)
 	}
-	used, err := leads(v.store, records[0].Key, index)
+	used, err := v.store.Leads(records[0].Key, index)
 	if err != nil {
 		return err
 	}

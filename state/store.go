@@ -3,7 +3,6 @@ package state
 import (
 	"bytes"
 	"fmt"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -17,6 +16,7 @@ type taped interface {
 	pebble.Reader
 	Read(into, key []byte, keep bool) (value []byte, ok bool, err error)
 	Find(key []byte) ([]uint64, error)
+	Leads(key []byte, index uint64) (bool, error)
 	Tape(i int) *disk.Tape
 }
 
@@ -69,12 +69,6 @@ func (s ledgerStore) find(key []byte) (_ tx.Receipt, value []byte, _ error) {
 		}
 	}
 	return tx.Receipt{}, nil, nil
-}
-
-// leads reports whether a key leads to an entry of the log.
-func leads(store taped, key []byte, index uint64) (bool, error) {
-	indices, err := store.Find(key)
-	return slices.Contains(indices, index), err
 }
 
 // newTx runs transactions over a store or a snapshot of one.

@@ -114,6 +114,17 @@ func (v *View) Receipt(id tx.ID) (tx.Receipt, bool, error) {
 	return r, true, nil
 }
 
+// ReceiptSaidAt is Receipt for a caller who was told the transaction's entry. That spares the
+// search where it is true, and changes nothing where it is not.
+func (v *View) ReceiptSaidAt(id tx.ID, index uint64) (tx.Receipt, bool, error) {
+	if leads, err := v.store.Leads(rule.ReceiptKey(nil, &id), index); err == nil && leads && index < v.at.size {
+		if r, err := receiptAt(v.store, index); err == nil && tx.ID(r.Id) == id {
+			return r, true, nil
+		}
+	}
+	return v.Receipt(id)
+}
+
 // Block at a height from 1 on, false above the head.
 func (v *View) Block(height uint64) (tx.BlockRecord, bool, error) {
 	if height == 0 || height > v.at.height {

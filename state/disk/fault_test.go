@@ -65,11 +65,11 @@ var (
 // store is an open store with the failures that it told.
 type store struct {
 	*disk.DB
-	t    *testing.T
+	t    testing.TB
 	told chan error
 }
 
-func open(t *testing.T, fs vfs.FS, o disk.Options) *store {
+func open(t testing.TB, fs vfs.FS, o disk.Options) *store {
 	t.Helper()
 	s := &store{t: t, told: make(chan error, 16)}
 	o.FS = fs
@@ -103,7 +103,7 @@ func (s *store) commits(n, size int, sync bool) error {
 }
 
 // soon fails the test where f hangs.
-func soon(t *testing.T, what string, f func() error) error {
+func soon(t testing.TB, what string, f func() error) error {
 	t.Helper()
 	done := make(chan error, 1)
 	go func() { done <- f() }()

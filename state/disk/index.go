@@ -35,7 +35,7 @@ const (
 // has its marks in one record of the journal. From time to time the journal is sorted into a page
 // for each bucket. A bucket's Bloom filter, in memory, answers for most keys that are not there.
 type index struct {
-	// secret keeps anybody from choosing keys that fall into one bucket.
+	// secret keeps a party from choosing keys that fall into one bucket.
 	secret []byte
 	most   int // open marks
 
@@ -245,17 +245,54 @@ func (d *DB) Find(key []byte) (numbers []uint64, err error) {
 			numbers = append(numbers, number)
 		}
 	}
-	i := bucketOf(wanted)
-	x.mu.RLock()
-	may := x.buckets[i].mayHave(wanted)
-	if may {
-		err = eachMark(x.buckets[i].open, take)
-	}
-	x.mu.RUnlock()
-	if may && err == nil { // pages second: what is sealed meanwhile is seen twice, not missed
+	may, err := x.eachOpen(wanted, take)
+	if i := bucketOf(wanted); may && err == nil {
 		err = eachStored(d.db, pagesOf(i), pagesOf(i+1), take)
 	}
 	return numbers, err
+}
+
+// Leads reports whether Find would return a number for a key. It reads one page at most, however
+// long the history is: a page's key ends with the last number that it can have.
+func (d *DB) Leads(key []byte, number uint64) (found bool, err error) {
+	if err := d.Err(); err != nil {
+		return false, err
+	}
+	wanted := d.index.fingerprint(key)
+	take := func(f, n uint64) { found = found || f == wanted && n == number }
+	if may, err := d.index.eachOpen(wanted, take); found || !may || err != nil {
+		return found, err
+	}
+	i := bucketOf(wanted)
+	pages, err := d.db.NewIter(&pebble.IterOptions{LowerBound: binary.BigEndian.AppendUint64(pagesOf(i), number), UpperBound: pagesOf(i + 1)})
+	if err != nil {
+		return false, err
+	}
+	if pages.First() {
+		var marks []byte
+		if marks, err = pages.ValueAndErr(); err == nil {
+			err = eachMark(marks, take)
+		}
+	}
+	return found, errors.Join(err, pages.Close())
+}
+
+// eachOpen reads the open marks of a fingerprint's bucket, if its filter says that it may be there.
+// Read pages after it: what is sealed meanwhile is then seen twice, not missed.
+func (x *index) eachOpen(wanted uint64, take func(fingerprint, number uint64)) (may bool, err error) {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	b := &x.buckets[bucketOf(wanted)]
+	if !b.mayHave(wanted) {
+		return false, nil
+	}
+	return true, eachMark(b.open, take)
+}
+
+// Leads is the store's, without what was marked after the view was opened.
+func (s *Snapshot) Leads(key []byte, number uint64) (bool, error) {
+	found, err := s.db.Leads(key, number)
+	return found && number < s.below, err
 }
 
 // Find is the store's, without what was marked after the view was opened.

@@ -119,7 +119,13 @@ func (s *store) marked(n int) bool {
 	if err != nil {
 		s.t.Error(err)
 	}
-	return slices.Equal(found, []uint64{uint64(n)})
+	there := slices.Equal(found, []uint64{uint64(n)})
+	own, e1 := s.Leads(key(n), uint64(n))
+	other, e2 := s.Leads(key(n), uint64(n-1))
+	if own != there || other || e1 != nil || e2 != nil {
+		s.t.Errorf("key %d finds %v; it leads to its number: %v, %v; to another: %v, %v", n, found, own, e1, other, e2)
+	}
+	return there
 }
 
 // whole checks that tape, records and index have the blocks up to the head, and no later one.
@@ -256,6 +262,36 @@ func TestIndexGrows(t *testing.T) {
 		}
 		s.must(s.Flush(), s.Close())
 		s = openLedger(t, fs)
+	}
+	s.must(s.Close())
+}
+
+// BenchmarkIndex asks for keys that are there, in the order of the log, as a scrub does. Find costs
+// more as the index grows; Leads should not.
+func BenchmarkIndex(b *testing.B) {
+	s := open(b, vfs.NewMem(), disk.Options{DisableWAL: true, Buffered: true, Indexed: true, MemTableBytes: 4 << 20, CacheBytes: 48 << 20})
+	n := 0
+	for _, marks := range []int{1_000_000, 8_000_000} {
+		for n < marks {
+			n++
+			if s.Mark(key(n), uint64(n)); n%1000 == 0 {
+				s.must(s.CommitWithTapes(s.NewBatch()))
+			}
+		}
+		b.Run(fmt.Sprint("Find/", marks), func(b *testing.B) {
+			for i := 1; b.Loop(); i = i%marks + 1 {
+				if found, err := s.Find(key(i)); len(found) == 0 {
+					b.Fatal(i, err)
+				}
+			}
+		})
+		b.Run(fmt.Sprint("Leads/", marks), func(b *testing.B) {
+			for i := 1; b.Loop(); i = i%marks + 1 {
+				if found, err := s.Leads(key(i), uint64(i)); !found {
+					b.Fatal(i, err)
+				}
+			}
+		})
 	}
 	s.must(s.Close())
 }
