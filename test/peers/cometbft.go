@@ -78,6 +78,9 @@ func send(ctx context.Context, clients []*http.HTTP, length time.Duration) (floa
 	var height, total int64
 	return rate(ctx, length, failed, func(ctx context.Context) (int64, error) {
 		s, err := clients[0].Status(ctx)
+		if err != nil { // it closes a connection that was idle for ten seconds, maybe just now
+			s, err = clients[0].Status(ctx)
+		}
 		if err != nil {
 			return 0, err
 		}
