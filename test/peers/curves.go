@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"image/color"
 	"maps"
+	"math"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -93,14 +94,27 @@ func save(file, title, x string, all points, logarithmic bool) error {
 	p := plot.New()
 	p.Title.Text, p.X.Label.Text = title, x
 	p.Y.Tick.Color = color.Transparent // the grid says the same
-	if logarithmic {
-		p.X.Scale = plot.LogScale{}
-	}
+	p.Y.Tick.Marker = plot.TickerFunc(roundTicks)
 	if len(ticks) < 10 {
 		p.X.Tick.Marker = ticks
 	}
 	p.Add(grid, dots, line)
 	p.X.Max *= 1.03 // room for the last label in a font that is wider
+	if logarithmic {
+		p.X.Scale, p.X.Max = plot.LogScale{}, 1.6*p.X.Max
+	}
 	p.Y.Min, p.Y.Max = 0, 1.1*p.Y.Max
 	return p.Save(16*vg.Centimeter, 8*vg.Centimeter, file)
+}
+
+// roundTicks are round numbers from zero on. The library's own may be only two.
+func roundTicks(_, most float64) (ticks []plot.Tick) {
+	step := math.Pow(10, math.Floor(math.Log10(max(10, most))))
+	if most < 3*step {
+		step /= 4
+	}
+	for at := 0.0; at <= most; at += step {
+		ticks = append(ticks, plot.Tick{Value: at, Label: strconv.FormatFloat(at, 'f', -1, 64)})
+	}
+	return ticks
 }
