@@ -3,5 +3,5 @@ package docs
 
 import "embed"
 
-//go:embed *.md */*.md
+//go:embed *.md */*.md */*.svg
 var Files embed.FS

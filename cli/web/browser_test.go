@@ -118,6 +118,7 @@ func TestPages(t *testing.T) {
 		{"/log", "条目数"},
 		{"/guides/institutions.md", "Sign with several persons"},
 		{"/guides/institutions/trading-day.md", "carbonledger query bulletin"},
+		{"/guides/performance.md", "How fast is it?"},
 		{"/nothing", "没有这个页面"},
 	} {
 		for _, lang := range []string{"", "/en"} {
@@ -210,12 +211,14 @@ func look(t *testing.T, ctx context.Context, page, axe, picture string) (text st
 			Over    int
 			Hosts   []string
 			Against []string
+			Broken  []string
 		}](axe+`;(async () => {
 	const found = await axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'best-practice'] });
 	return {
 		Text: document.body.innerText,
 		Over: document.documentElement.scrollWidth - innerWidth,
 		Hosts: performance.getEntriesByType('resource').map(e => new URL(e.name).origin).filter(o => o !== location.origin),
+		Broken: [...document.images].filter(i => !i.naturalWidth).map(i => i.src),
 		Against: found.violations.map(v => v.id + ': ' + v.nodes.slice(0, 3).map(n => n.html.slice(0, 120)).join(' | ')),
 	};
 })()`, chromedp.EvalAwaitPromise))
@@ -224,6 +227,9 @@ func look(t *testing.T, ctx context.Context, page, axe, picture string) (text st
 		}
 		if seen.Over > 0 || len(seen.Hosts) > 0 || len(seen.Against) > 0 {
 			t.Errorf("%s at %d: %d pixels too wide, asks %v, axe: %s", page, width, seen.Over, seen.Hosts, strings.Join(seen.Against, "\n"))
+		}
+		if len(seen.Broken) > 0 {
+			t.Errorf("%s lacks its pictures %v", page, seen.Broken)
 		}
 		text = seen.Text
 	}

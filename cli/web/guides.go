@@ -5,6 +5,7 @@ import (
 	"context"
 	"html/template"
 	"io/fs"
+	"net/http"
 	"path"
 	"regexp"
 	"strings"
@@ -53,4 +54,19 @@ func (s *Site) guide(_ context.Context, a *asked) (any, error) {
 	}
 	g.Text = template.HTML(b.String())
 	return g, nil
+}
+
+// servePictures puts the pictures of the guides where the guides' links expect them.
+func servePictures(mux *http.ServeMux, prefix string) {
+	names, err := fs.Glob(docs.Files, "*/*.svg")
+	if err != nil {
+		panic(err) // the pattern is well formed
+	}
+	for _, name := range names {
+		mux.HandleFunc("GET "+prefix+name, func(w http.ResponseWriter, r *http.Request) {
+			// A picture carries its colours in itself. It may load and run nothing.
+			w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
+			http.ServeFileFS(w, r, docs.Files, name)
+		})
+	}
 }

@@ -85,6 +85,7 @@ func (s *Site) Handler() http.Handler {
 		for i := range pages {
 			mux.HandleFunc("GET "+l.prefix+pages[i].path, func(w http.ResponseWriter, r *http.Request) { s.show(w, r, l, &pages[i]) })
 		}
+		servePictures(mux, l.prefix+"/guides/")
 	}
 	files, err := fs.Sub(static, "static")
 	if err != nil {
