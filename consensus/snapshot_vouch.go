@@ -46,11 +46,11 @@ func (n *Node) vouchers(ctx context.Context, label tx.Snapshot) (map[string][]by
 			}()
 		}
 		count, found := 0, map[string][]byte{}
-		why = nil
+		var refusals error
 		for range voters {
 			v := <-votes
 			if v.err != nil {
-				why = errors.Join(why, v.err)
+				refusals = errors.Join(refusals, v.err)
 				continue
 			}
 			count++
@@ -58,6 +58,10 @@ func (n *Node) vouchers(ctx context.Context, label tx.Snapshot) (map[string][]by
 		}
 		if signed = found; count > len(voters)/2 {
 			return signed, nil
+		}
+		// A round that the deadline cut short would hide what the voters answered before.
+		if deadline, _ := ctx.Deadline(); why == nil || time.Now().Before(deadline) {
+			why = refusals
 		}
 		select {
 		case <-ctx.Done():
