@@ -92,6 +92,7 @@ func TestNonVoterIsNotHeard(t *testing.T) {
 		for i := range 12 {
 			last = c.pay(leader, fmt.Sprint("r", i))
 		}
+		time.Sleep(time.Second) // all catch up: nobody signs an entry that is cut off
 		for _, name := range voters {
 			c.must(c.Nodes[name].Snapshot())
 		}
@@ -165,6 +166,7 @@ func TestVoterUndoesNothing(t *testing.T) {
 		var given []tx.Receipt
 		for i := range 20 {
 			if i == 12 {
+				time.Sleep(time.Second) // all catch up: nobody signs an entry that is cut off
 				for _, name := range c.Names {
 					c.must(c.Nodes[name].Snapshot())
 				}

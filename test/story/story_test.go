@@ -89,6 +89,7 @@ func (s *story) run(d *datadriven.TestData) string {
 	case "streams":
 		out = s.streams(arg(d, "node"))
 	case "snapshot":
+		time.Sleep(time.Second) // the node catches up: its peers sign no entry that they have cut off
 		err = s.c.Nodes[arg(d, "node")].Snapshot()
 	case "log":
 		first, last := s.c.LogRange(arg(d, "node"))
