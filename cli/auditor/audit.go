@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"syscall"
 	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/heap"
 	"carbonledger/cli/terminal"
 	"carbonledger/node/audit"
 	"carbonledger/node/remote"
@@ -183,8 +183,7 @@ func (a *auditing) once(cmd *cobra.Command, g *access.Flags, logs []audit.Log, o
 
 // Run audits and shows how far it is.
 func Run(cmd *cobra.Command, bar *terminal.Progress, logs []audit.Log, o audit.Options) (*audit.Report, error) {
-	// As for a validator: blocks are short-lived garbage.
-	debug.SetGCPercent(400)
+	heap.CollectRarely()
 	defer bar.End()
 	o.Progress = bar.Set
 	return audit.Run(cmd.Context(), logs, o)

@@ -3,11 +3,11 @@ package auditor
 import (
 	"errors"
 	"fmt"
-	"runtime/debug"
 	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/heap"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
 	"carbonledger/node"
@@ -43,7 +43,7 @@ at the first thing in the archive that is wrong: then no node is made of it.`,
 				return err
 			}
 			began := time.Now()
-			debug.SetGCPercent(400)
+			heap.CollectRarely()
 			bar := terminal.NewProgress(cmd, "rebuild")
 			defer bar.End()
 			report, err := node.Rebuild(cmd.Context(), node.RebuildConfig{Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: logs[0], Progress: bar.Set})

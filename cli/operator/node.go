@@ -10,13 +10,11 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
-	"runtime/debug"
-	"runtime/metrics"
 	"syscall"
-	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/heap"
 	"carbonledger/cli/local"
 	"carbonledger/cli/output"
 	"carbonledger/node"
@@ -118,10 +116,8 @@ func runNode(cmd *cobra.Command, c node.Config, withStdin bool) error {
 	if err != nil {
 		return err
 	}
-	// Blocks are short-lived garbage: collecting less often costs memory that
-	// a validator has, and saves time that it needs. But not without bound.
-	debug.SetGCPercent(400)
-	go boundGarbage(ctx)
+	heap.CollectRarely()
+	go heap.Bound(ctx)
 	fmt.Fprintf(cmd.OutOrStdout(), "%s: peers %s, API %s, metrics %s, HTTP %s\n", n.Name(), n.P2PAddress(), n.APIAddress(), output.OrDash(n.MetricsAddress()), output.OrDash(n.HTTPAddress()))
 	// Where a service manager waits for it, as "carbonledger config unit" asks for.
 	if _, err := daemon.SdNotify(false, daemon.SdNotifyReady); err != nil {
@@ -155,34 +151,4 @@ func untilEnd(ctx context.Context, log *slog.Logger, n *node.Node) error {
 	}
 	log.Info("has stopped")
 	return nil
-}
-
-const (
-	// garbage is what may lie about before it is collected, however much less is in use:
-	// somebody who sends large requests makes a lot of it.
-	garbage = 224 << 20
-	// garbageEvery is how often it is looked how much is in use.
-	garbageEvery = time.Second
-)
-
-// boundGarbage keeps the process below a bound that grows with what it uses. One that did
-// not grow would leave a large ledger no time for anything but collecting. GOMEMLIMIT, where
-// an operator sets it, rules alone.
-func boundGarbage(ctx context.Context) {
-	if os.Getenv("GOMEMLIMIT") != "" {
-		return
-	}
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	tick := time.NewTicker(garbageEvery)
-	defer tick.Stop()
-	for {
-		metrics.Read(live)
-		used := int64(live[0].Value.Uint64())
-		debug.SetMemoryLimit(used + max(garbage, used))
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-	}
 }

@@ -1,0 +1,65 @@
+// Package heap says when the program collects garbage.
+package heap
+
+import (
+	"context"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"sync"
+	"time"
+)
+
+// settled is done once the start is over, or a command has chosen its own pace.
+var settled sync.Once
+
+// The first collection waits for 32 MB, where Go waits for 4: most commands end before that, and
+// would spend a third of their time collecting. It is too late for this in main, because the
+// libraries fill their tables before. This package imports none of them, so it comes early.
+func init() {
+	if os.Getenv("GOGC") != "" {
+		return
+	}
+	usual := debug.SetGCPercent(800)
+	runtime.AddCleanup(new([32]byte), func(percent int) {
+		settled.Do(func() { debug.SetGCPercent(percent) })
+	}, usual)
+}
+
+// CollectRarely is for commands that execute blocks, which are short-lived garbage. It saves time
+// and costs memory.
+func CollectRarely() {
+	settled.Do(func() {})
+	debug.SetGCPercent(400)
+}
+
+const (
+	// garbage is what may lie about before it is collected, however much less is in use:
+	// somebody who sends large requests makes a lot of it.
+	garbage = 224 << 20
+	// garbageEvery is how often it is looked how much is in use.
+	garbageEvery = time.Second
+)
+
+// Bound keeps the process below a bound that grows with what it uses. One that did
+// not grow would leave a large ledger no time for anything but collecting. GOMEMLIMIT, where
+// an operator sets it, rules alone.
+func Bound(ctx context.Context) {
+	if os.Getenv("GOMEMLIMIT") != "" {
+		return
+	}
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	tick := time.NewTicker(garbageEvery)
+	defer tick.Stop()
+	for {
+		metrics.Read(live)
+		used := int64(live[0].Value.Uint64())
+		debug.SetMemoryLimit(used + max(garbage, used))
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
