@@ -2,6 +2,7 @@ package web_test
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"html"
 	"io"
@@ -97,6 +98,7 @@ func siteOf(t *testing.T, s *clitest.Solo, published *atomic.Value) string {
 // (axe), nothing is asked of another host, nothing must be scrolled sideways, and the figures that were
 // published stand there. Screenshots go to -artifacts.
 func TestPages(t *testing.T) {
+	t.Parallel()
 	url := site(t, clitest.Played(t, "2024"))
 	t.Run("questions", func(t *testing.T) { questions(t, url) })
 	ctx := browser(t)
@@ -195,25 +197,22 @@ func look(t *testing.T, ctx context.Context, page, axe, picture string) (text st
 	if err := chromedp.Do(ctx, chromedp.Navigate(page)); err != nil {
 		t.Fatal(page, err)
 	}
+	if _, err := chromedp.Run(ctx, chromedp.Evaluate[string](axe+";axe.version")); err != nil {
+		t.Fatal(page, err)
+	}
 	for _, width := range []int64{1280, 390} {
 		if err := chromedp.Do(ctx, chromedp.EmulateViewport(width, 900)); err != nil {
 			t.Fatal(page, err)
 		}
-		shot, err := chromedp.Run(ctx, chromedp.FullScreenshot(100))
-		if err == nil {
-			err = os.WriteFile(fmt.Sprintf("%s at %d.png", picture, width), shot, 0o644)
-		}
-		if err != nil {
-			t.Fatal(page, err)
-		}
+		screenshot(t, ctx, fmt.Sprintf("%s at %d.png", picture, width))
 		seen, err := chromedp.Run(ctx, chromedp.Evaluate[struct {
 			Text    string
 			Over    int
 			Hosts   []string
 			Against []string
 			Broken  []string
-		}](axe+`;(async () => {
-	const found = await axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'best-practice'] });
+		}](`(async () => {
+	const found = await axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'best-practice'], resultTypes: ['violations'] });
 	return {
 		Text: document.body.innerText,
 		Over: document.documentElement.scrollWidth - innerWidth,
@@ -236,8 +235,24 @@ func look(t *testing.T, ctx context.Context, page, axe, picture string) (text st
 	return text
 }
 
+// screenshot is for people, and is taken only where -artifacts keeps it for them.
+func screenshot(t *testing.T, ctx context.Context, file string) {
+	t.Helper()
+	if flag.Lookup("test.artifacts").Value.String() != "true" {
+		return
+	}
+	shot, err := chromedp.Run(ctx, chromedp.FullScreenshot(100))
+	if err == nil {
+		err = os.WriteFile(file, shot, 0o644)
+	}
+	if err != nil {
+		t.Fatal(file, err)
+	}
+}
+
 // TestNoNode: where no node answers, visitors are told so in their language, and what was made stays.
 func TestNoNode(t *testing.T) {
+	t.Parallel()
 	s := clitest.Traded(t)
 	url := site(t, s)
 	if code, page := get(t, url+"/"); code != http.StatusOK || !strings.Contains(page, "80.00") {

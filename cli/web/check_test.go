@@ -22,6 +22,7 @@ import (
 
 // TestVerifier: the verifier of the site judges the test vectors in a real browser as the program does.
 func TestVerifier(t *testing.T) {
+	t.Parallel()
 	ctx := browser(t)
 	url := site(t, clitest.NewSolo(t))
 	driver, err := os.ReadFile("testdata/vectors.js")
@@ -56,6 +57,7 @@ func TestVerifier(t *testing.T) {
 // TestCheckPage drops files on the page, and changes bytes of them: a true receipt turns it green, any
 // change red, with the reason.
 func TestCheckPage(t *testing.T) {
+	t.Parallel()
 	ctx := browser(t)
 	s := clitest.Traded(t)
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "5,000")
@@ -135,6 +137,7 @@ func TestCheckPage(t *testing.T) {
 
 // TestCertificates: the browser finds nothing wrong with a true certificate, whatever it is about.
 func TestCertificates(t *testing.T) {
+	t.Parallel()
 	ctx := browser(t)
 	url := site(t, clitest.Traded(t))
 	raw, err := os.ReadFile("../../testdata/vectors/signed-messages.json")
@@ -204,6 +207,7 @@ func TestCertificates(t *testing.T) {
 
 // TestMemory: a browser that has seen the log finds out when it is shown another one.
 func TestMemory(t *testing.T) {
+	t.Parallel()
 	ctx := browser(t)
 	s := clitest.Traded(t)
 	var published atomic.Value
