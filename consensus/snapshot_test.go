@@ -66,6 +66,7 @@ func comeBack(fs vfs.FS, h *history, logged uint64) error {
 // TestCrashAnywhere crashes before every write of a life, and compares height
 // and running hash after the replay.
 func TestCrashAnywhere(t *testing.T) {
+	t.Parallel()
 	h := newHistory(t, 64)
 	other := leaders(t, h, 50)
 	disk, r := disktest.NewMem(), rand.New(rand.NewPCG(1, 2))
@@ -104,6 +105,7 @@ func TestCrashAnywhere(t *testing.T) {
 // TestFailAnywhere fails every write of a life in turn: the replica stops with
 // that error, and what is on the disk is good for the next start.
 func TestFailAnywhere(t *testing.T) {
+	t.Parallel()
 	errEIO := errors.New("injected: input/output error")
 	h := newHistory(t, 64)
 	other := leaders(t, h, 50)

@@ -12,6 +12,7 @@ import (
 )
 
 func TestAudit(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	s := clitest.Traded(t)
 	copied := s.Publish()
 	audit := []string{"audit", copied, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt")}

@@ -243,6 +243,7 @@ func TestAuditTimes(t *testing.T) {
 // TestReportOfDifference: what the report says of size and height is before the
 // difference.
 func TestReportOfDifference(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	s := clitest.Traded(t)
 	copied := s.Publish()
 	bundle, err := filepath.Glob(filepath.Join(copied, "tile", "entries", "*", "*"))

@@ -220,6 +220,7 @@ func requireOrder(t *testing.T, shown string, texts ...string) {
 }
 
 func TestReport(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	s := clitest.Traded(t)
 	s.Does("auditor", "take-state-root")
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1234567.89")

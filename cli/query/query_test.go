@@ -14,6 +14,7 @@ import (
 )
 
 func TestQueries(t *testing.T) {
+	t.Parallel()
 	s := clitest.Traded(t)
 	for command, want := range map[string]string{
 		"party entity-1":                     `"role":"entity","name":"Entity 1","region":"region"`,
@@ -136,6 +137,7 @@ func TestQueryPages(t *testing.T) {
 }
 
 func TestQueryRefuses(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewSolo(t)
 	for command, want := range map[string]string{
 		"party nobody":              "party nobody has no account (at height 0)",

@@ -63,6 +63,7 @@ func awaitBreaks(s *clitest.Solo) {
 // TestReadsNameWhoIsMissing: a validator that does not answer, or whose record was changed,
 // may have shown more.
 func TestReadsNameWhoIsMissing(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewSolo(t)
 	clitest.MustRun(t, s.As("region", "query", "holdings", "entity-1")...)
 	query := append(s.As("auditor", "reads", "--entity", "entity-1", "--timeout", "5s"), "--api", s.Address+",127.0.0.1:1")

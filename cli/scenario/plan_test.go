@@ -40,6 +40,7 @@ func TestSeed(t *testing.T) {
 // TestOneFigureOff: a ledger that is off by one unit of a figure's last digit
 // does not pass for equal, whichever figure it is.
 func TestOneFigureOff(t *testing.T) {
+	t.Parallel()
 	f := year(t, "2024")
 	p, err := Generate(f, 1, nil)
 	if err != nil {

@@ -188,6 +188,7 @@ func allEqual(t *testing.T, seed uint64, files []*File, rows ...int) ([]*Answers
 }
 
 func TestYears(t *testing.T) {
+	t.Parallel()
 	for _, seed := range []uint64{1, 20240716} {
 		files := []*File{year(t, "2024"), year(t, "2025")}
 		all, _ := allEqual(t, seed, files, 59, 17)

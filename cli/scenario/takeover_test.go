@@ -18,6 +18,7 @@ import (
 // opens its books with them. Both give the same answers: who holds, owes, pledged and may carry over
 // what, and what was traded.
 func TestTakeover(t *testing.T) {
+	t.Parallel()
 	p, err := Generate(year(t, "2024"), 1, nil)
 	if err != nil {
 		t.Fatal(err)

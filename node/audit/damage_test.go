@@ -13,6 +13,7 @@ import (
 // TestChangedCopy: a file of a copy that was changed or is missing is named, whichever it is,
 // and is not taken for a lie of the validators.
 func TestChangedCopy(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	h := long(t, 700)
 	log, _ := h.upTo(t, len(h.entries)-1)
 	dir := string(log.(audit.Directory))

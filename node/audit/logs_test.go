@@ -69,6 +69,7 @@ func long(t *testing.T, transfers int) *history {
 // TestUnreachable: a log that does not answer leaves the verdict to the others, and is
 // named. One that gives its checkpoint alone is compared all the same.
 func TestUnreachable(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	h := honest(t)
 	dead := &served{Log: h, name: "dead", fails: always}
 	mute := &served{Log: h, name: "mute", fails: entriesOnly}

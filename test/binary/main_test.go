@@ -62,7 +62,7 @@ func finish(ctx context.Context, t *testing.T, c *exec.Cmd, dir string) result {
 	t.Helper()
 	var out, errOut bytes.Buffer
 	c.Dir, c.Stdout, c.Stderr = dir, &out, &errOut
-	c.Env = []string{"PATH=" + filepath.Dir(program) + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + dir, "TMPDIR=" + os.TempDir()}
+	c.Env = []string{"PATH=" + filepath.Dir(program) + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + dir, "TMPDIR=" + t.TempDir()}
 	err := c.Run()
 	r := result{line: strings.Join(c.Args[1:], " "), code: c.ProcessState.ExitCode(), out: out.String(), errOut: errOut.String()}
 	var exit *exec.ExitError

@@ -3,6 +3,7 @@
 package campaign
 
 import (
+	"bufio"
 	"fmt"
 	"io"
 	"net"
@@ -87,11 +88,11 @@ func (l *lines) pass(to io.Writer, from io.Reader, near, far string) {
 	way := make(chan piece, 1024)
 	go func() {
 		defer close(way)
+		b := make([]byte, 32<<10)
 		for {
-			b := make([]byte, 32<<10)
 			n, err := from.Read(b)
 			if n > 0 {
-				p := piece{b[:n], time.Now()}
+				p := piece{slices.Clone(b[:n]), time.Now()}
 				if near != far {
 					p.due = p.due.Add(oneWay)
 				}
@@ -118,17 +119,12 @@ func (l *lines) pass(to io.Writer, from io.Reader, near, far string) {
 // dialler is the validator whose process has the other end of a connection: all of them
 // come from the loopback address, and only the system knows whose port it is.
 func (l *lines) dialler(conn net.Conn) *validator {
-	near, far := conn.LocalAddr().(*net.TCPAddr).Port, conn.RemoteAddr().(*net.TCPAddr).Port
-	table, err := os.ReadFile("/proc/net/tcp")
+	socket, err := farSocket(conn)
 	if err != nil {
 		l.n.t.Errorf("whose connection is it: %v", err)
-		return nil
 	}
-	socket, ends := "", fmt.Sprintf(" 0100007F:%04X 0100007F:%04X ", far, near)
-	for line := range strings.Lines(string(table)) {
-		if strings.Contains(line, ends) {
-			socket = "socket:[" + strings.Fields(line)[9] + "]"
-		}
+	if socket == "" {
+		return nil
 	}
 	l.mu.Lock()
 	known := slices.Clone(l.known)
@@ -145,4 +141,22 @@ func (l *lines) dialler(conn net.Conn) *validator {
 		}
 	}
 	return nil
+}
+
+// farSocket is the system's name for the other end of a connection; empty where that is gone.
+// The system makes its table while it is read, which is slow: no more is read than needed.
+func farSocket(conn net.Conn) (string, error) {
+	table, err := os.Open("/proc/net/tcp")
+	if err != nil {
+		return "", err
+	}
+	defer table.Close()
+	ends := fmt.Sprintf(" 0100007F:%04X 0100007F:%04X ", conn.RemoteAddr().(*net.TCPAddr).Port, conn.LocalAddr().(*net.TCPAddr).Port)
+	rows := bufio.NewScanner(table)
+	for rows.Scan() {
+		if strings.Contains(rows.Text(), ends) {
+			return "socket:[" + strings.Fields(rows.Text())[9] + "]", nil
+		}
+	}
+	return "", rows.Err()
 }

@@ -23,6 +23,7 @@ import (
 var guides = []string{"auditors.md", "../README.md", "failures.md", "majority.md", "drills.md", "operators.md", "institutions.md", "takeover.md", "programs.md", "site.md"}
 
 func TestGuides(t *testing.T) {
+	t.Parallel()
 	for _, name := range guides {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".md"), func(t *testing.T) {
 			t.Parallel()
@@ -110,6 +111,7 @@ func (s *guideShell) runPage(p page) error {
 
 // TestBadGuides: a guide that is not true is found out.
 func TestBadGuides(t *testing.T) {
+	t.Parallel()
 	small, err := filepath.Abs("../../cli/scenario/testdata/small.toml")
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ package guides
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +20,7 @@ import (
 	"time"
 
 	"carbonledger/cli/local"
+	"carbonledger/node/api"
 	"carbonledger/test/process"
 )
 
@@ -88,7 +90,7 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 	s.shell.Dir, s.shell.ExtraFiles = s.dir, []*os.File{alive}
 	s.shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	s.shell.Env = []string{
-		"PATH=" + s.records + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "TMPDIR=" + os.TempDir(),
+		"PATH=" + s.records + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "TMPDIR=" + t.TempDir(),
 		"GUIDE_PROGRAM=" + program, "GUIDE_RECORDS=" + s.records,
 		// A test need not make guesses of its passphrase slow, nor fill the disk.
 		"CARBONLEDGER_WORK_FACTOR=10", "CARBONLEDGER_MIN_FREE_DISK=64",
@@ -306,17 +308,24 @@ func (s *guideShell) awaitNodes(started int) error {
 		return nil // they are no majority, and the guide shows what they say
 	}
 	for pid, args := range s.nodes {
-		status := []string{"status", "--timeout", "5s", "--api", s.setting(args, "api-listen")}
-		serves := func() bool {
-			c := exec.Command(program, status...)
-			c.Dir = s.dir
-			return !runsNow(pid) || c.Run() == nil
-		}
-		if !s.await(serves) {
+		if !s.await(func() bool { return !runsNow(pid) || serves(s.setting(args, "api-listen")) }) {
 			return fmt.Errorf("carbonledger %s: does not serve after %s", args, process.Patience)
 		}
 	}
 	return nil
+}
+
+// serves asks a validator once, as a stranger.
+func serves(address string) bool {
+	c, err := api.NewClient(api.ClientConfig{Addresses: []string{address}})
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	status, err := c.Status(ctx, &api.StatusRequest{})
+	return err == nil && status.Serving
 }
 
 // setting is a flag of a validator, from its arguments or its file.

@@ -28,6 +28,7 @@ const (
 // TestLedger plays seeded operations on one ledger and compares every receipt at
 // once with the model, and every balance now and then.
 func TestLedger(t *testing.T) {
+	t.Parallel()
 	p := newPlay(t, *first)
 	begin, asked, accepted := time.Now(), 0, 0
 	kinds, reasons, pairs := map[string][2]int{}, map[tx.Reason]int{}, map[string]int{}

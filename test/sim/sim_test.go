@@ -26,8 +26,10 @@ var (
 // that they answer with the model. A seed fixes business and faults, but not how
 // goroutines take turns: a rare failure may need several runs to come back.
 func TestSim(t *testing.T) {
+	t.Parallel()
 	for seed := *first; seed < *first+uint64(*seeds); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
 			t.Cleanup(func() {
 				if t.Failed() {
 					t.Logf("to repeat: go test ./test/sim -run TestSim -sim.seed=%d -sim.seeds=1 -sim.steps=%d -sim.minutes=%d (more than once, with -count)", seed, *steps, *long)

@@ -66,6 +66,7 @@ func reordered(a, b []byte) bool {
 // TestAlteredReceipts: of all files one step away none verifies but those with
 // their signature lines in another order, which prove the same.
 func TestAlteredReceipts(t *testing.T) {
+	t.Parallel()
 	l, p := newTestLog(t), testPolicy(t, 2, "a", "b")
 	file := l.receipt(3, "a", "b").Encode()
 	want, err := verifyFile(file, p)
@@ -104,6 +105,7 @@ func TestAlteredReceipts(t *testing.T) {
 // TestSpareCosignature: where one more has cosigned than the policy asks for, an
 // altered file may verify without that one; it proves the same.
 func TestSpareCosignature(t *testing.T) {
+	t.Parallel()
 	l, p := newTestLog(t), testPolicy(t, 1, "a", "b")
 	file := l.receipt(3, "a", "b").Encode()
 	want, err := verifyFile(file, p)

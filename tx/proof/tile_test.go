@@ -102,6 +102,7 @@ func filesOf(size int) map[string]bool {
 // TestTilesOfGrowth: from one size to another a log gains the files that it has
 // at the second and did not have at the first.
 func TestTilesOfGrowth(t *testing.T) {
+	t.Parallel()
 	const most = 1_100
 	files := make([]map[string]bool, most+1)
 	for size := range files {

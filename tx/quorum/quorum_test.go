@@ -41,13 +41,17 @@ func layouts(someDown bool, f func([]Member)) {
 
 // TestBearable compares with all losses: each set of validators is lost once.
 func TestBearable(t *testing.T) {
+	t.Parallel()
 	for sites := 1; sites <= 2; sites++ {
-		count := 0
-		layouts(true, func(all []Member) {
-			count++
-			compareLosses(t, all, sites)
+		t.Run(fmt.Sprint("acknowledged at ", sites), func(t *testing.T) {
+			t.Parallel()
+			count := 0
+			layouts(true, func(all []Member) {
+				count++
+				compareLosses(t, all, sites)
+			})
+			t.Log(count, "layouts")
 		})
-		t.Log(count, "layouts, acknowledged at", sites)
 	}
 }
 
@@ -121,6 +125,7 @@ func compareLosses(t *testing.T, all []Member, sites int) {
 // TestNext follows the advice from every layout whose voters are up: no step makes anything
 // worse, and the last one leaves no critical site.
 func TestNext(t *testing.T) {
+	t.Parallel()
 	for sites := 1; sites <= 2; sites++ {
 		layouts(false, func(all []Member) {
 			began := all
