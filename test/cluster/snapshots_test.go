@@ -69,6 +69,27 @@ func TestSnapshotWithinTheLog(t *testing.T) {
 	})
 }
 
+// TestSnapshotBehindTheOthers: voters that have cut an entry cannot sign a snapshot of it. The
+// error gives their reason, also where the last question gets no answer in time.
+func TestSnapshotBehindTheOthers(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, TrailingLogs: 2})
+		c.must(c.Lead("n1"))
+		given := c.pays("n1", nil, 5)
+		c.Level(5)
+		c.Wire.Cut("n3", "n1", "n2")
+		c.pays("n1", given, 10)
+		c.Level(15, "n1", "n2")
+		c.must(errors.Join(c.Nodes["n1"].Snapshot(), c.Nodes["n2"].Snapshot()))
+		c.Wire.Mute("raft", true)
+		c.Wire.Heal()
+		if err := c.Nodes["n3"].Snapshot(); err == nil || !strings.Contains(err.Error(), "n1 does not sign") {
+			t.Errorf("the snapshot ends with %v", err)
+		}
+	})
+}
+
 // TestOldSnapshotAfterPowerCut: after a power cut the state is behind the log, which holds
 // what had receipts. A genuine snapshot between the two takes the place of neither.
 func TestOldSnapshotAfterPowerCut(t *testing.T) {
