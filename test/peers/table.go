@@ -63,12 +63,14 @@ var rows = []struct {
 	{name: "bytes written for a transaction, 4 million", work: "4 million before", figure: "written_bytes_per_tx", goal: 1000, most: true},
 }
 
-// table measures what the rows need, once a round, and prints their medians.
+// table measures what the rows need, once a round, and prints their medians. Where a measurement
+// fails or is interrupted, it prints those of the rounds before: they may have taken an hour.
 func table(ctx context.Context, rounds int, length time.Duration, only *regexp.Regexp, dir string) error {
 	var histories []figures
 	absent := map[string]error{}
 	all := make([][]float64, len(rows))
-	for range rounds {
+	for done := range rounds {
+		before := slices.Clone(all)
 		round := map[string]figures{}
 		figure := func(work, name string) (float64, error) {
 			if _, ok := round[work]; !ok && absent[work] == nil {
@@ -76,7 +78,10 @@ func table(ctx context.Context, rounds int, length time.Duration, only *regexp.R
 				if errors.Is(err, errAbsent) {
 					absent[work] = err
 				} else if err != nil {
-					return 0, err
+					if done > 0 {
+						printTable(done, before, absent)
+					}
+					return 0, fmt.Errorf("round %d of %d: %w", done+1, rounds, err)
 				}
 				round[work] = f
 			}
