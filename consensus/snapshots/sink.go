@@ -60,7 +60,7 @@ func (k *Sink) Write(b []byte) (int, error) {
 			return 0, err
 		}
 	}
-	n, err := k.out.Write(b)
+	n, err := k.out.Write(bytes.Clone(b)) // a vfs.File may overwrite what it is given, an io.Writer must not
 	k.Meta.Size += int64(n)
 	return n, err
 }
