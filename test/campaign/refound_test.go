@@ -182,9 +182,10 @@ func twoSitesBurn(t *testing.T) {
 	applied := time.Now()
 	n.start(left)
 	n.takes(left, "after-the-fire")
-	t.Logf("%d transactions: plan and signatures %v, apply %v, writing %v after apply began; %d payments with a journal",
-		*records, began.Sub(planned), applied.Sub(began), time.Since(began), len(clerk.ids))
+	t.Logf("%d transactions: plan and signatures %v, apply %v, writing %v after apply began",
+		*records, began.Sub(planned), applied.Sub(began), time.Since(began))
 	clerk.settle(left)
+	t.Logf("%d payments with a journal", len(clerk.ids))
 	after := l.compare(n.left(left))
 	for _, kind := range kinds {
 		// The clerk's journal sends again what was lost, so that some answers come true after all.
