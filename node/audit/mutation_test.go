@@ -46,7 +46,7 @@ func TestMutants(t *testing.T) {
 	var work sync.WaitGroup
 	dir, trusted := t.TempDir(), policy(t)
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as the command has it
-	for range 2 * runtime.NumCPU() { // each waits for the disk when it keeps its evidence
+	for range 2 * runtime.NumCPU() {                  // each waits for the disk when it keeps its evidence
 		work.Go(func() {
 			for i := next.Add(1) - 1; int(i) < len(all); i = next.Add(1) - 1 {
 				m := all[i]
