@@ -351,12 +351,14 @@ func (n *network) learnPolicy() string {
 	path := filepath.Join(n.dir, "policy.txt")
 	text := n.command("query", "policy", "--api", n.nodes[0].api, "--genesis", filepath.Join(n.dir, "genesis.toml")) + "\n"
 	err := os.WriteFile(path, []byte(text), 0o644)
+	var policy *proof.Policy
 	if err == nil {
-		n.policy, err = proof.ParsePolicy(text)
+		policy, err = proof.ParsePolicy(text)
 	}
 	if err != nil {
 		n.t.Fatal(err)
 	}
+	n.policy.Store(policy)
 	return path
 }
 

@@ -32,7 +32,7 @@ type network struct {
 	t        *testing.T
 	dir      string
 	founding tx.Founding
-	policy   *proof.Policy
+	policy   atomic.Pointer[proof.Policy] // clients read it while it changes
 	nodes    []*validator
 	lines    *lines
 	// refoundings so far.
@@ -78,12 +78,14 @@ func found(t *testing.T, sites ...string) *network {
 	}
 	n.founding = d.Founding()
 	text, err := os.ReadFile(filepath.Join(n.dir, "policy.txt"))
+	var policy *proof.Policy
 	if err == nil {
-		n.policy, err = proof.ParsePolicy(string(text))
+		policy, err = proof.ParsePolicy(string(text))
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
+	n.policy.Store(policy)
 	n.lines = &lines{n: n}
 	for i, v := range n.founding.Validators {
 		port := base + count + 3*i
@@ -265,6 +267,6 @@ func (n *network) checkpoint(ctx context.Context, of *validator) (c proof.Checkp
 	if err != nil || got.StatusCode != http.StatusOK {
 		return c, errors.Join(err, errors.New(got.Status))
 	}
-	c, _, err = n.policy.Open(signed)
+	c, _, err = n.policy.Load().Open(signed)
 	return c, err
 }
