@@ -140,17 +140,6 @@ func (n *network) start(v *validator) {
 	}
 }
 
-// whyEnded is where a log says why its process crashed: its end has other goroutines.
-func whyEnded(log string) string {
-	at := len(log)
-	for _, begins := range []string{"panic: ", "fatal error: ", "DATA RACE", "\ngoroutine "} {
-		if i := strings.Index(log, begins); i >= 0 {
-			at = min(at, i)
-		}
-	}
-	return log[max(0, at-500):min(len(log), at+5000)]
-}
-
 // end kills what runs, and fails the test if any process panicked.
 func (n *network) end() {
 	for _, v := range n.nodes {
@@ -162,7 +151,7 @@ func (n *network) end() {
 		v.process.Kill()
 		log, err := os.ReadFile(v.process.Log)
 		if err != nil || strings.Contains(string(log), "\ngoroutine ") || strings.Contains(string(log), "DATA RACE") {
-			n.t.Errorf("%s panicked or raced (%v):\n%s", v.name, err, whyEnded(string(log)))
+			n.t.Errorf("%s panicked or raced (%v):\n%s", v.name, err, process.WhyEnded(string(log)))
 		}
 		if n.t.Failed() {
 			n.t.Logf("the end of the log of %s:\n%s", v.name, v.process.Tail())

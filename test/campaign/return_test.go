@@ -5,6 +5,7 @@ package campaign
 import (
 	"context"
 	"fmt"
+	"os"
 	"testing"
 	"time"
 
@@ -90,7 +91,11 @@ func (n *network) majorityReturns(t *testing.T, old []*validator, pause time.Dur
 	}
 	for _, v := range old {
 		if !v.process.Running() {
-			t.Errorf("%s does not stay to answer with the news:\n%s", v.name, v.process.Tail())
+			log, err := os.ReadFile(v.process.Log)
+			if err != nil {
+				t.Error(err)
+			}
+			t.Errorf("%s does not stay to answer with the news:\n%s", v.name, process.WhyEnded(string(log)))
 		}
 	}
 }

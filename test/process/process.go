@@ -111,3 +111,14 @@ func PlainSpaces(s string) string {
 	}
 	return all.String()
 }
+
+// WhyEnded is where a log says why its process crashed: its end has other goroutines.
+func WhyEnded(log string) string {
+	at := len(log)
+	for _, begins := range []string{"panic: ", "fatal error: ", "DATA RACE", "\ngoroutine "} {
+		if i := strings.Index(log, begins); i >= 0 {
+			at = min(at, i)
+		}
+	}
+	return log[max(0, at-500):min(len(log), at+5000)]
+}
