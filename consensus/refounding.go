@@ -179,8 +179,11 @@ func (n *Node) supersede(how string) {
 func (n *Node) Supersede(how string) {
 	n.supersede(how)
 	n.fail(fmt.Errorf("%w: %s", errOver, how))
-	if r := n.running(); r != nil {
-		r.Shutdown() // who waits for Raft waits for the end of the node as well
+	// Raft is cut off, and runs on until Shutdown. Ended here, it would leave its queues
+	// unanswered, and a second call to end it would not wait before the stores are closed.
+	n.cancel()
+	if n.transport != nil {
+		n.transport.hangUp()
 	}
 }
 

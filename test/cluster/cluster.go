@@ -24,6 +24,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+	"github.com/hashicorp/raft"
 )
 
 // Options of a cluster.
@@ -76,6 +77,9 @@ type Node struct {
 	// Slow is how long a sync of its Raft log takes more, in nanoseconds. Outside of a
 	// synctest bubble only: whoever waits for the log holds up fake time.
 	Slow atomic.Int64
+	// Executing and Storing are how long Raft waits for a processor, in nanoseconds: after it
+	// has executed blocks, and before it stores entries.
+	Executing, Storing atomic.Int64
 
 	log       *raftlog.Store
 	snapshots *snapshots.Store
@@ -99,6 +103,17 @@ func (n *Node) disk() vfs.FS {
 		}
 		return nil
 	}))
+}
+
+// lateLog is the node's Raft log, which waits for Storing.
+type lateLog struct {
+	*raftlog.Store
+	n *Node
+}
+
+func (l lateLog) StoreLogs(entries []*raft.Log) error {
+	time.Sleep(time.Duration(l.n.Storing.Load()))
+	return l.Store.StoreLogs(entries)
 }
 
 func (n *Node) now() time.Time { return time.Now().Add(time.Duration(n.Clock.Load())) }
@@ -175,13 +190,14 @@ func (c *Cluster) TryStart(name string) error {
 	node, err := consensus.Start(consensus.Config{
 		Name: name, Incarnation: Incarnation(name, n.Generation), Key: c.Key("node/" + name),
 		Founding: c.Founding, Verifier: tx.NewVerifier(c.Domain),
-		StateDir: "state", FS: disk, Log: log, Snapshots: kept, Network: c.Wire.At(name),
+		StateDir: "state", FS: disk, Log: lateLog{log, n}, Snapshots: kept, Network: c.Wire.At(name),
 		Timing: consensus.LoopbackTiming, PrimarySite: c.options.PrimarySite,
 		Now: n.now, FreeDisk: n.freeDisk, MinFreeDisk: minFreeDisk,
 		Introduce:        n.introduce(),
 		OnValidators:     func(all, introduced []tx.Validator) { c.Wire.admit(name, all, introduced) },
 		SnapshotLogBytes: c.options.SnapshotLogBytes, TrailingLogs: c.options.TrailingLogs,
 		CheckConservation: !c.options.NoConservation, Logger: logger,
+		Observer: consensus.Observer{Applied: func(int, int, []tx.Reason, time.Duration) { time.Sleep(time.Duration(n.Executing.Load())) }},
 	})
 	if err != nil {
 		return errors.Join(err, log.Close())
