@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"syscall"
 	"time"
 )
@@ -22,7 +23,7 @@ type Process struct {
 
 	command *exec.Cmd
 	stdin   io.WriteCloser
-	log     *os.File
+	logged  int64 // the size of the log before this child
 	done    chan struct{}
 	err     error
 }
@@ -37,6 +38,10 @@ func Start(name, program string, args []string, environment []string, log string
 	if err != nil {
 		return nil, fmt.Errorf("local: %w", err)
 	}
+	logged, err := out.Seek(0, io.SeekEnd)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("local: %w", err), out.Close())
+	}
 	c := exec.Command(program, args...)
 	c.Stdout, c.Stderr = out, out
 	c.Env = append(os.Environ(), environment...)
@@ -48,7 +53,7 @@ func Start(name, program string, args []string, environment []string, log string
 	if err := c.Start(); err != nil {
 		return nil, errors.Join(fmt.Errorf("local: start %s: %w", name, err), out.Close())
 	}
-	p := &Process{Name: name, Log: log, command: c, stdin: stdin, log: out, done: make(chan struct{})}
+	p := &Process{Name: name, Log: log, command: c, stdin: stdin, logged: logged, done: make(chan struct{})}
 	go func() {
 		defer close(p.done)
 		p.err = c.Wait()
@@ -109,11 +114,24 @@ func StopAll(processes []*Process, within time.Duration) {
 	}
 }
 
-// Tail is the end of the child's output, for an error message.
+// Tail is what the child said last, for an error message. Of a crash it is the beginning: the
+// end has goroutines that are not to blame.
 func (p *Process) Tail() string {
 	b, err := os.ReadFile(p.Log)
 	if err != nil {
 		return err.Error()
 	}
+	if crash := Crash(b[min(p.logged, int64(len(b))):]); crash != "" {
+		return crash
+	}
 	return string(b[max(0, len(b)-2000):])
+}
+
+// Crash is the part of a log where its first panic, fatal error or data race begins; empty for none.
+func Crash(log []byte) string {
+	at := regexp.MustCompile(`(?m)^(panic: |fatal error: |WARNING: DATA RACE|goroutine )`).FindIndex(log)
+	if at == nil {
+		return ""
+	}
+	return string(log[max(0, at[0]-500):min(len(log), at[0]+5000)])
 }

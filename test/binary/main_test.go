@@ -6,8 +6,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,14 +18,7 @@ import (
 // program is the file of the program, built once for all tests.
 var program string
 
-// raceProgram costs four times the time, so that it is not tied to go test's
-// own -race.
-var raceProgram = flag.Bool("race-program", false, "build the program with the race detector, and fail where it finds a race")
-
-func TestMain(m *testing.M) {
-	flag.Parse()
-	os.Exit(process.Main(m, &program, fmt.Sprintf("-race=%v", *raceProgram)))
-}
+func TestMain(m *testing.M) { os.Exit(process.Main(m, &program)) }
 
 // result is what a command left behind.
 type result struct {

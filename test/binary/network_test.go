@@ -149,10 +149,7 @@ func (n *network) end() {
 		// A stopped process does not hear that its input ends.
 		_ = syscall.Kill(v.process.PID(), syscall.SIGCONT)
 		v.process.Kill()
-		log, err := os.ReadFile(v.process.Log)
-		if err != nil || strings.Contains(string(log), "\ngoroutine ") || strings.Contains(string(log), "DATA RACE") {
-			n.t.Errorf("%s panicked or raced (%v):\n%s", v.name, err, process.WhyEnded(string(log)))
-		}
+		process.NoCrash(n.t, v.process)
 		if n.t.Failed() {
 			n.t.Logf("the end of the log of %s:\n%s", v.name, v.process.Tail())
 		}

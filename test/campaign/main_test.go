@@ -25,7 +25,6 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	flag.Parse()
 	os.Exit(process.Main(m, &program))
 }
 

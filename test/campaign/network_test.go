@@ -101,7 +101,11 @@ func found(t *testing.T, sites ...string) *network {
 	t.Cleanup(func() {
 		n.kill(n.nodes...)
 		for _, v := range n.nodes {
-			if t.Failed() && v.process != nil {
+			if v.process == nil {
+				continue
+			}
+			process.NoCrash(t, v.process)
+			if t.Failed() {
 				t.Logf("%s said at last:\n%s", v.name, v.process.Tail())
 			}
 		}

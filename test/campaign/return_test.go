@@ -5,7 +5,6 @@ package campaign
 import (
 	"context"
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
@@ -91,11 +90,7 @@ func (n *network) majorityReturns(t *testing.T, old []*validator, pause time.Dur
 	}
 	for _, v := range old {
 		if !v.process.Running() {
-			log, err := os.ReadFile(v.process.Log)
-			if err != nil {
-				t.Error(err)
-			}
-			t.Errorf("%s does not stay to answer with the news:\n%s", v.name, process.WhyEnded(string(log)))
+			t.Errorf("%s does not stay to answer with the news:\n%s", v.name, v.process.Tail())
 		}
 	}
 }

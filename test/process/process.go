@@ -14,11 +14,17 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"carbonledger/cli/local"
 )
 
+// raceProgram costs four times the time, so that it is not tied to go test's own -race.
+var raceProgram = flag.Bool("race-program", false, "build the program with the race detector, and fail where it finds a race")
+
 // Main builds the program, says where it is, and runs the tests. It returns their exit code.
-func Main(m *testing.M, program *string, flags ...string) int {
-	code, err := run(m, program, flags)
+func Main(m *testing.M, program *string) int {
+	flag.Parse()
+	code, err := run(m, program)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
@@ -26,7 +32,7 @@ func Main(m *testing.M, program *string, flags ...string) int {
 	return code
 }
 
-func run(m *testing.M, program *string, flags []string) (code int, err error) {
+func run(m *testing.M, program *string) (code int, err error) {
 	dir, err := os.MkdirTemp("", "carbonledger-test-")
 	if err != nil {
 		return 1, err
@@ -34,7 +40,7 @@ func run(m *testing.M, program *string, flags []string) (code int, err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	*program = filepath.Join(dir, "carbonledger")
 	// "go run" keeps what it links in the build cache, "go build" does not. In place of running it, it is copied.
-	args := append(append([]string{"run", "-exec=cp"}, flags...), "carbonledger", *program)
+	args := []string{"run", "-exec=cp", fmt.Sprint("-race=", *raceProgram), "carbonledger", *program}
 	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
 		return 1, fmt.Errorf("build the program: %w\n%s", err, out)
 	}
@@ -112,13 +118,11 @@ func PlainSpaces(s string) string {
 	return all.String()
 }
 
-// WhyEnded is where a log says why its process crashed: its end has other goroutines.
-func WhyEnded(log string) string {
-	at := len(log)
-	for _, begins := range []string{"panic: ", "fatal error: ", "DATA RACE", "\ngoroutine "} {
-		if i := strings.Index(log, begins); i >= 0 {
-			at = min(at, i)
-		}
+// NoCrash fails the test where this process, or an earlier one with its log, panicked or raced.
+func NoCrash(t *testing.T, p *local.Process) {
+	t.Helper()
+	log, err := os.ReadFile(p.Log)
+	if crash := local.Crash(log); err != nil || crash != "" {
+		t.Errorf("%s panicked or raced (%v):\n%s", p.Name, err, crash)
 	}
-	return log[max(0, at-500):min(len(log), at+5000)]
 }
