@@ -23,7 +23,7 @@ func (n *Node) openHTTP() (err error) {
 
 // startPublisher begins this validator's part in the log.
 func (n *Node) startPublisher(founding *tx.Founding) (err error) {
-	if n.superseded != nil {
+	if n.superseded.Load() != nil {
 		return nil
 	}
 	f := n.refounding.At(*founding)

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -57,8 +58,9 @@ type Node struct {
 
 	// refounding is the newest one of this network, superseded the one by which it went on
 	// without this node; nil for none.
-	refounding, superseded *genesis.Refounding
-	hearing                sync.Mutex
+	refounding *genesis.Refounding
+	superseded atomic.Pointer[genesis.Refounding]
+	hearing    sync.Mutex
 
 	// failed is closed when the node cannot go on; failure then says why.
 	failed   chan struct{}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -23,14 +24,16 @@ func (n *Node) readRefounding(f *tx.Founding) (err error) {
 		return fmt.Errorf("node: a refounding was begun in %s and is not done: run \"carbonledger recover apply %s --data %s\"",
 			n.dir.Path(), datadir.BegunFile(n.dir.Path()), n.dir.Path())
 	}
+	var without *genesis.Refounding
 	for _, r := range []struct {
 		path string
 		into **genesis.Refounding
-	}{{datadir.RefoundingFile(n.dir.Path()), &n.refounding}, {datadir.SupersededFile(n.dir.Path()), &n.superseded}} {
+	}{{datadir.RefoundingFile(n.dir.Path()), &n.refounding}, {datadir.SupersededFile(n.dir.Path()), &without}} {
 		if *r.into, err = genesis.ReadRefounding(r.path, f.Hash); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("node: %w", err)
 		}
 	}
+	n.superseded.Store(without)
 	return nil
 }
 
@@ -44,20 +47,17 @@ func (n *Node) network(f *tx.Founding) [32]byte {
 
 // news is what everybody is told who meets this node: the newest refounding that it knows.
 func (n *Node) news() []byte {
-	switch {
-	case n.superseded != nil:
-		return n.superseded.Raw
-	case n.refounding != nil:
-		return n.refounding.Raw
+	if r := cmp.Or(n.superseded.Load(), n.refounding); r != nil {
+		return r.Raw
 	}
 	return nil
 }
 
 func (n *Node) supersededBy() string {
-	if n.superseded == nil {
-		return ""
+	if r := n.superseded.Load(); r != nil {
+		return superseded(r)
 	}
-	return superseded(n.superseded)
+	return ""
 }
 
 // superseded says it to people.
@@ -81,7 +81,7 @@ func (n *Node) hearNews(raw []byte) error {
 	if n.consensus == nil {
 		return errors.New("node: it is starting: tell it again")
 	}
-	if n.superseded != nil || n.refounding != nil && string(n.refounding.Raw) == string(raw) {
+	if n.superseded.Load() != nil || n.refounding != nil && string(n.refounding.Raw) == string(raw) {
 		return nil
 	}
 	v, err := n.consensus.Ledger().View()
@@ -103,7 +103,7 @@ func (n *Node) hearNews(raw []byte) error {
 	if err := durable.Replace(datadir.SupersededFile(n.dir.Path()), raw, 0o600); err != nil {
 		return fmt.Errorf("node: write the refounding down: %w", err)
 	}
-	n.superseded = r
+	n.superseded.Store(r)
 	n.log.Error("node: takes no part any more", "because", superseded(r))
 	n.fail(fmt.Errorf("%w: refounding %d", ErrSuperseded, r.Number))
 	n.consensus.Supersede(superseded(r))
