@@ -101,6 +101,9 @@ func (p *Publisher) rememberFork() error {
 // fiftieth of a core from the node's other work at most, even on a busy machine.
 const scrubShare = 49
 
+// shortestPass keeps a short log that is sound from being read many times a second.
+const shortestPass = time.Second
+
 // stateShare: while it looks at the whole state it takes one part in so many.
 const stateShare = 4
 
@@ -129,8 +132,9 @@ func (p *Publisher) scrub() {
 		if p.lookAfterRestore(v, &looks) {
 			next = 0
 		}
-		size := v.LogSize()
+		size, least := v.LogSize(), p.c.Timing.Scrub
 		if next >= size {
+			least = max(least, shortestPass)
 			p.mu.Lock()
 			p.passed = p.c.Now()
 			p.mu.Unlock()
@@ -151,7 +155,7 @@ func (p *Publisher) scrub() {
 		} else if err != nil && p.ctx.Err() == nil {
 			p.damaged(fmt.Errorf("from entry %d on: %w", next, err))
 		}
-		pause = max(p.c.Timing.Scrub, scrubShare*time.Since(began))
+		pause = max(least, scrubShare*time.Since(began))
 		p.mu.Lock()
 		if err != nil || p.repaired != whole.repaired { // it waited for peers or the archive
 			pause = p.c.Timing.Scrub
