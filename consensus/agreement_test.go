@@ -63,7 +63,7 @@ func TestAgreedHeight(t *testing.T) {
 }
 
 // attest is what a peer reports of a height with a hash, and of what it has stored.
-func attest(name string, height uint64, hash []byte, stored ...tx.Stored) report {
+func attest(name string, height uint64, hash []byte, stored ...tx.Stored) tx.PeerReport {
 	a := tx.Attestation{Validator: name, Height: height, Hash: hash}
 	for _, s := range stored {
 		a.Stored = s
@@ -72,7 +72,7 @@ func attest(name string, height uint64, hash []byte, stored ...tx.Stored) report
 	if a.Signature, err = testKey("node/" + name).Sign(tx.AttestMessage(testFounding.Hash, &a)); err != nil {
 		panic(err)
 	}
-	return report{Attestation: a, Clock: time.Now().UnixMilli()}
+	return tx.PeerReport{Attestation: a, Clock: time.Now().UnixMilli()}
 }
 
 // TestHear: a report counts at the height that this replica has reached too,
@@ -103,7 +103,7 @@ func TestHear(t *testing.T) {
 	// Forged: another's key, another's name, nobody's.
 	height, hash = at(9)
 	forged := attest("n2", height+5, hash)
-	for from, r := range map[string]report{"n3": attest("n2", height, hash), "stranger": attest("stranger", height, hash)} {
+	for from, r := range map[string]tx.PeerReport{"n3": attest("n2", height, hash), "stranger": attest("stranger", height, hash)} {
 		n.hear(from, r)
 	}
 	forged.Attestation.Validator = "n3"

@@ -1,9 +1,10 @@
 package consensus
 
 import (
+	"bufio"
 	"bytes"
 	"context"
-	"encoding/json"
+	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -12,22 +13,6 @@ import (
 
 	"carbonledger/tx"
 )
-
-// report is what every validator keeps telling every other: the newest height
-// and running hash that it executed and what its log holds, signed with its node key;
-// and, by the stream that it comes on, its clock, its disk and whom it follows.
-type report struct {
-	Attestation tx.Attestation `json:"attestation"`
-	Clock       int64          `json:"clock"`
-	// Unfit: it could vote, but should not lead.
-	Unfit bool `json:"unfit,omitempty"`
-	// Sync is how long its log takes for a write, in nanoseconds.
-	Sync time.Duration `json:"sync,omitempty"`
-	// Leader whom it follows, or itself; empty for none.
-	Leader string `json:"leader,omitempty"`
-	// Known is up to which version its program knows the rules of the ledger.
-	Known tx.KnownVersion `json:"known"`
-}
 
 // maxReportBytes bounds what a peer can make this node read for one report.
 const maxReportBytes = 16 << 10
@@ -181,7 +166,7 @@ func (n *Node) signed(v tx.Validator, a *tx.Attestation) bool {
 }
 
 // hear takes a peer's report.
-func (n *Node) hear(from string, r report) {
+func (n *Node) hear(from string, r tx.PeerReport) {
 	v, ok := n.known(from)
 	if !ok {
 		return
@@ -205,7 +190,7 @@ func (n *Node) hear(from string, r report) {
 	p := a.peer(from)
 	p.known = r.Known
 	p.heard, p.offset, p.unfit = time.Now(), time.UnixMilli(r.Clock).Sub(n.cfg.Now()), r.Unfit
-	p.sync, p.leader, p.said = r.Sync, r.Leader, r.Attestation
+	p.sync, p.leader, p.said = time.Duration(r.Sync), r.Leader, r.Attestation
 	if last := len(p.waiting); r.Attestation.Height < p.height || last > 0 && p.waiting[last-1].Height >= r.Attestation.Height {
 		return
 	}
@@ -303,22 +288,29 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 	// Nothing comes back but the end: a peer that stood still for long hangs up, and a
 	// write does not notice until the peer's window is full, a minute later.
 	n.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
-	to, tick := json.NewEncoder(conn), time.NewTicker(n.cfg.Timing.Lease/4)
+	to, every := bufio.NewWriter(conn), n.cfg.Timing.Lease/4
+	tick := time.NewTimer(every)
 	defer tick.Stop()
 	for moved := true; ; {
-		if !moved { // what is stored may be more than the last head says
-			if err := n.attest(); err != nil {
+		if !moved {
+			// All peers are due at the same moments: to wake up costs more than a report.
+			now := time.Now()
+			tick.Reset(every - now.Sub(now.Truncate(every)))
+			if err := n.attest(); err != nil { // what is stored may be more than the last head says
 				n.fail(err)
 				return
 			}
 		}
 		own := n.attested()
 		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))
-		err := to.Encode(report{
+		raw, err := (&tx.PeerReport{
 			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.diskFull() != nil || n.unfitness() != "",
-			Sync: n.syncs.usual(), Leader: n.leader(), Known: n.knows,
-		})
+			Sync: int64(n.syncs.usual()), Leader: n.leader(), Known: n.knows,
+		}).Marshal()
 		if err != nil {
+			panic(fmt.Sprintf("consensus: encode a report: %v", err))
+		}
+		if writeList(to, [][]byte{raw}); to.Flush() != nil {
 			return
 		}
 		if moved = n.waitOwnMove(ctx, own.Height, tick.C); ctx.Err() != nil {
@@ -350,12 +342,12 @@ func (n *Node) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.
 func (n *Node) hearReports(conn net.Conn) {
 	defer conn.Close()
 	limited := &io.LimitedReader{R: conn}
-	from := json.NewDecoder(limited)
+	from := bufio.NewReader(limited)
 	for {
 		limited.N = maxReportBytes
 		_ = conn.SetReadDeadline(time.Now().Add(8 * n.cfg.Timing.Lease))
-		var r report
-		if err := from.Decode(&r); err != nil {
+		var r tx.PeerReport
+		if list, err := readList(from); err != nil || len(list) != 1 || r.Unmarshal(list[0]) != nil {
 			return
 		}
 		n.hear(conn.RemoteAddr().String(), r)

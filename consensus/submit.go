@@ -280,7 +280,7 @@ func writeList(to *bufio.Writer, list [][]byte) {
 	}
 }
 
-var errTooMuch = errors.New("consensus: a forwarded request is too large")
+var errTooMuch = errors.New("consensus: a peer's message is too large")
 
 func readList(from *bufio.Reader) ([][]byte, error) {
 	var n [4]byte

@@ -2,14 +2,17 @@ package cluster
 
 import (
 	"bytes"
-	"encoding/json"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"carbonledger/consensus"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -328,7 +331,10 @@ func TestDisputesOfANonVoter(t *testing.T) {
 			} {
 				a.Signature, err = c.Key("node/n4").Sign(tx.AttestMessage(c.Domain, &a))
 				c.must(err)
-				c.must(json.NewEncoder(conn).Encode(map[string]any{"attestation": a}))
+				raw, err := (&tx.PeerReport{Attestation: a}).Marshal()
+				c.must(err)
+				_, err = conn.Write(append(listHead(1, len(raw)), raw...))
+				c.must(err)
 			}
 			time.Sleep(10 * time.Millisecond)
 			began := time.Now()
@@ -336,8 +342,45 @@ func TestDisputesOfANonVoter(t *testing.T) {
 			took += time.Since(began)
 			c.pay("n1", fmt.Sprint("s", i))
 		}
+		if !slices.ContainsFunc(c.Nodes["n1"].Status().Peers, func(p consensus.PeerStatus) bool { return p.Name == "n4" && !p.Agrees }) {
+			t.Error("the false hashes were not heard")
+		}
 		if took > 10*100*time.Millisecond {
 			t.Errorf("a receipt takes %v", took/10)
+		}
+	})
+}
+
+// listHead begins a list of so many pieces, the first of this size.
+func listHead(pieces, size int) []byte {
+	return binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(pieces)), uint32(size))
+}
+
+// TestBadReports: what is no report ends its stream at once, and nothing else.
+func TestBadReports(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
+		c.must(c.Lead("n1"))
+		c.Stop("n3")
+		long, err := (&tx.PeerReport{Leader: strings.Repeat("x", 17<<10)}).Marshal()
+		c.must(err)
+		for name, sent := range map[string][]byte{
+			"none":    listHead(0, 0),
+			"many":    listHead(1<<30, 0),
+			"huge":    listHead(1, 1<<30),
+			"long":    append(listHead(1, len(long)), long...),
+			"garbage": append(listHead(1, 2), 0xff, 0xff),
+		} {
+			conn, err := c.Wire.At("n3").Dial(t.Context(), "n1", "report")
+			c.must(err)
+			began := time.Now()
+			_, _ = conn.Write(sent) // it may be cut off
+			if _, err := conn.Read(make([]byte, 1)); err == nil || time.Since(began) > time.Second {
+				t.Errorf("%s: %v after %v", name, err, time.Since(began))
+			}
+			conn.Close()
+			c.pay("n1", name)
 		}
 	})
 }
