@@ -78,7 +78,11 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 		s.ports[port], free = strconv.Itoa(free[0]), free[1:]
 	}
 	for name, script := range map[string]string{"carbonledger": guideWrapper, "go": guideBuild} {
-		if err := os.WriteFile(filepath.Join(s.records, name), []byte(script), 0o700); err != nil {
+		// A child that another test forks now would hold the script open: "Text file busy" (golang/go#22315).
+		syscall.ForkLock.RLock()
+		err := os.WriteFile(filepath.Join(s.records, name), []byte(script), 0o700)
+		syscall.ForkLock.RUnlock()
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -4,7 +4,6 @@
 package guides
 
 import (
-	"flag"
 	"os"
 	"testing"
 
@@ -15,6 +14,5 @@ import (
 var program string
 
 func TestMain(m *testing.M) {
-	flag.Parse()
 	os.Exit(process.Main(m, &program))
 }
