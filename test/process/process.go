@@ -44,16 +44,12 @@ func run(m *testing.M, program *string) (code int, err error) {
 	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
 		return 1, fmt.Errorf("build the program: %w\n%s", err, out)
 	}
-	return RunMany(m), nil
-}
-
-// RunMany runs tests that wait more than they work: more of them at once than there are processors.
-func RunMany(m *testing.M) int {
-	flag.Parse()
-	if err := flag.Set("test.parallel", "4"); err != nil {
-		panic(err)
+	// These tests wait much, so more run at once than CI has processors. With still more, each
+	// network lives longer, and its heartbeats take what is won.
+	if err := flag.Set("test.parallel", "3"); err != nil {
+		return 1, err
 	}
-	return m.Run()
+	return m.Run(), nil
 }
 
 // Patience bounds every wait: what takes longer has failed.
