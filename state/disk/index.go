@@ -52,8 +52,8 @@ type index struct {
 }
 
 type bucket struct {
-	filter []uint64
-	open   []byte // marks that no page has
+	filter []uint64 // nil until its first mark
+	open   []byte   // marks that no page has
 	marks  int
 }
 
@@ -71,6 +71,9 @@ func (b *bucket) bits(f uint64) (word *uint64, bits uint64) {
 }
 
 func (b *bucket) mayHave(fingerprint uint64) bool {
+	if b.filter == nil {
+		return false
+	}
 	word, bits := b.bits(fingerprint)
 	return *word&bits == bits
 }
@@ -130,7 +133,9 @@ func openIndex(db *pebble.DB) (*index, error) {
 		x.below = max(x.below, number+1)
 	})
 	for i := range x.buckets {
-		x.buckets[i] = roomFor(i, x.buckets[i].marks)
+		if marks := x.buckets[i].marks; marks > 0 {
+			x.buckets[i] = roomFor(i, marks)
+		}
 	}
 	return x, errors.Join(err,
 		eachStored(db, []byte{rangePage}, nil, func(f, _ uint64) { x.buckets[bucketOf(f)].add(f) }),
@@ -145,6 +150,9 @@ func roomFor(i, marks int) bucket {
 
 func (x *index) add(fingerprint, number uint64) {
 	b := &x.buckets[bucketOf(fingerprint)]
+	if b.filter == nil {
+		*b = roomFor(int(bucketOf(fingerprint)), 0)
+	}
 	b.add(fingerprint)
 	b.open = appendMark(b.open, fingerprint, number)
 	x.open, x.below = x.open+1, max(x.below, number+1)
