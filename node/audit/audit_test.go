@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -98,10 +99,16 @@ func (h *history) clone() *history {
 	return &history{f: h.f, entries: slices.Clone(h.entries), note: h.note}
 }
 
-// logKey signs for the log, and each validator with its cosigning key.
+// logKeys are kept by name: each of thousands of mutants is signed with five.
+var logKeys sync.Map
+
 func logKey(name string) ed25519.PrivateKey {
-	seed := sha256.Sum256([]byte("audit log key of " + name))
-	return ed25519.NewKeyFromSeed(seed[:])
+	key, ok := logKeys.Load(name)
+	if !ok {
+		seed := sha256.Sum256([]byte("audit log key of " + name))
+		key, _ = logKeys.LoadOrStore(name, ed25519.NewKeyFromSeed(seed[:]))
+	}
+	return key.(ed25519.PrivateKey)
 }
 
 // checkpoint of the entries, signed by the log and these validators: what a
