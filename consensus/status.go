@@ -210,6 +210,7 @@ func (n *Node) watchLeaders() {
 	var all []string
 	for leader, names := range by {
 		slices.Sort(names)
+		leader = strings.Trim(fmt.Sprintf("%.64q", leader), `"`) // a peer may send any bytes
 		all = append(all, fmt.Sprintf("%s, say %s", leader, strings.Join(names, " and ")))
 	}
 	slices.Sort(all)

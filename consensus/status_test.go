@@ -94,6 +94,9 @@ func TestTwoLeaders(t *testing.T) {
 		if got, want := says("n2", "n4", "n4"), "two leaders: n2, say n2; n4, say n3 and n4"; got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
+		if got, want := says("n2", "n2", "\xff\n\x1b[2J"), `two leaders: \xff\n\x1b[2J, say n4; n2, say n2 and n3`; got != want {
+			t.Errorf("with a liar's bytes for a name: %q, want %q", got, want)
+		}
 		if got := says("n4", "n4", "n4"); got != "" {
 			t.Errorf("one leader again: %q", got)
 		}
