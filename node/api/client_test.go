@@ -103,7 +103,7 @@ func TestUnknownOutcomeIsLearntElsewhere(t *testing.T) {
 	t.Parallel()
 	for _, others := range []int{0, 1} {
 		s := newSolo(t, 1)
-		s.hold, s.held = make(chan struct{}), make(chan struct{}, 2)
+		s.hold, s.held = make(chan struct{}), make(chan struct{}, 1)
 		dying := start(t, s, Config{})
 		addresses := []string{dying.Address()}
 		if others > 0 {
@@ -126,7 +126,6 @@ func TestUnknownOutcomeIsLearntElsewhere(t *testing.T) {
 		cut, stop := context.WithCancel(t.Context())
 		stop()
 		_ = dying.Shutdown(cut)
-		s.set(func() { close(s.hold); s.hold = nil })
 		got := <-answers
 		switch {
 		case others == 0 && !errors.Is(got.err, ErrUnknownOutcome):

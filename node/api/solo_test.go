@@ -173,6 +173,7 @@ func (s *solo) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) 
 		select {
 		case <-s.hold:
 		case <-ctx.Done():
+			s.hold = nil // who was cut off and comes again is answered
 			return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, ctx.Err())
 		}
 	}
