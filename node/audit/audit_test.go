@@ -102,6 +102,7 @@ func (h *history) clone() *history {
 // logKeys are kept by name: each of thousands of mutants is signed with five.
 var logKeys sync.Map
 
+// logKey signs for the log, and each validator with its cosigning key.
 func logKey(name string) ed25519.PrivateKey {
 	key, ok := logKeys.Load(name)
 	if !ok {
