@@ -28,8 +28,11 @@ func init() {
 }
 
 // CollectRarely is for commands that execute blocks, which are short-lived garbage. It saves time
-// and costs memory.
+// and costs memory. GOGC, where an operator sets it, rules alone.
 func CollectRarely() {
+	if os.Getenv("GOGC") != "" {
+		return
+	}
 	settled.Do(func() {})
 	debug.SetGCPercent(400)
 }

@@ -35,6 +35,7 @@ func TestPace(t *testing.T) {
 		"usual":    {"", false, 800, 100},
 		"rarely":   {"", true, 400, 400},
 		"operator": {"50", false, 50, 50},
+		"both":     {"50", true, 50, 50},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if os.Getenv("HEAP_TEST_CHILD") == "" {
