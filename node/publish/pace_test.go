@@ -126,3 +126,28 @@ func TestUnrepairedDamage(t *testing.T) {
 		}
 	})
 }
+
+// TestShortLogRests: however fast the scrub may go, it reads a sound log once a second.
+func TestShortLogRests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := publisherOf(t, logOf(t, 10))
+		p.c.Timing = Timing{Ask: time.Second, Scrub: 20 * time.Millisecond, State: time.Hour}
+		p.c.Network = &peers{}
+		p.work.Go(p.scrub)
+		defer p.work.Wait()
+		defer p.cancel()
+		ends := map[time.Time]bool{}
+		for range 10 * time.Second / p.c.Timing.Scrub {
+			time.Sleep(p.c.Timing.Scrub)
+			synctest.Wait()
+			p.mu.Lock()
+			if !p.passed.IsZero() {
+				ends[p.passed] = true
+			}
+			p.mu.Unlock()
+		}
+		if len(ends) != 10 {
+			t.Errorf("%d passes in ten seconds", len(ends))
+		}
+	})
+}
