@@ -290,7 +290,7 @@ func (c *Cluster) Submit(at string, raws ...[]byte) ([]tx.Receipt, error) {
 
 // Level waits until the named nodes (all that are up, where none are named)
 // have executed the same height with the same running hash, at least the
-// given one, and returns it.
+// given one, and returns it. Their reports of it may still be on the way.
 func (c *Cluster) Level(least uint64, names ...string) (uint64, tx.ID) {
 	c.t.Helper()
 	if len(names) == 0 {

@@ -72,6 +72,7 @@ func TestTwoSitesAcknowledge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := twoSites(t, "2")
 		before, _ := c.Level(1)
+		synctest.Wait() // until all of Beijing has heard how far Shanghai is
 		c.cutSites()
 		// Nobody knows yet that the line is cut: it is committed, and not acknowledged.
 		if err := c.within(500*time.Millisecond, "n1", "cut"); !errors.Is(err, consensus.ErrUnknownOutcome) {
