@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"sync"
 	"time"
 
@@ -51,6 +52,10 @@ type Store struct {
 	// writing is held during a write. mu is not, so that a slow disk does not
 	// hold up who asks how long the log is.
 	writing sync.Mutex
+
+	// reading is shared by those who read an entry, and guards closed.
+	reading sync.RWMutex
+	closed  bool
 
 	mu    sync.RWMutex
 	first uint64   // 0: the log is empty
@@ -121,8 +126,14 @@ func (s *Store) add(size int) {
 	s.bytes += uint64(size)
 }
 
-// Close closes the store.
+// Close closes the store. GetLog may still be called: a leader's Raft reads the oldest entry
+// every ten seconds for a metric, and does not wait for that when it shuts down.
 func (s *Store) Close() error {
+	if s.db.Err() == nil { // a failed store stays open, and its readers may never come back
+		s.reading.Lock()
+		s.closed = true
+		s.reading.Unlock()
+	}
 	if err := s.db.Close(); err != nil {
 		return fmt.Errorf("raftlog: %w", err)
 	}
@@ -165,6 +176,11 @@ func (s *Store) last() uint64 {
 
 // GetLog reads an entry, or returns raft.ErrLogNotFound.
 func (s *Store) GetLog(index uint64, l *raft.Log) error {
+	s.reading.RLock()
+	defer s.reading.RUnlock()
+	if s.closed {
+		return fmt.Errorf("raftlog: read entry %d: %w", index, os.ErrClosed)
+	}
 	value, closer, err := s.db.Get(entryKey(index))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return raft.ErrLogNotFound

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"os"
+	"sync"
 	"testing"
 	"time"
 
@@ -217,4 +219,28 @@ func TestAnyEntry(t *testing.T) {
 		}
 	}
 	must(t, s.Close())
+}
+
+// TestCloseUnderReader: a reader that outlives Raft gets an error, and spoils no stop.
+func TestCloseUnderReader(t *testing.T) {
+	for range 20 {
+		s := open(t, vfs.NewMem())
+		must(t, s.StoreLog(entry(1, 1, 64<<10)))
+		reading := make(chan struct{})
+		var reader sync.WaitGroup
+		reader.Go(func() {
+			close(reading)
+			var err error
+			for err == nil {
+				err = s.GetLog(1, new(raft.Log))
+			}
+			if !errors.Is(err, os.ErrClosed) {
+				t.Errorf("the last read: %v", err)
+			}
+		})
+		<-reading
+		err := s.Close()
+		reader.Wait()
+		must(t, err)
+	}
 }
