@@ -190,6 +190,9 @@ func (c *Config) raftConfig() *raft.Config {
 	// Raft would restore its newest snapshot over a newer state; the adapter
 	// compares and decides itself (fsm.go).
 	r.NoSnapshotRestoreOnStart = true
+	// A leader that loses its vote goes on as a follower. Only Shutdown ends Raft, and so
+	// can wait for it.
+	r.ShutdownOnRemove = false
 	r.NoLegacyTelemetry = true
 	r.Logger = newRaftLogger(c.Logger)
 	return r
