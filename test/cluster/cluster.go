@@ -234,10 +234,11 @@ func (c *Cluster) Stop(name string) {
 func (c *Cluster) Crash(name string) {
 	n := c.Nodes[name]
 	n.Up = false
-	after := n.FS.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: c.random})
 	// The process is gone; what it still does as it is taken down reaches
-	// neither the wire nor the disk that the next one starts from.
+	// neither the wire nor the disk that the next one starts from. The wire goes
+	// first, or the node could acknowledge what that disk does not have.
 	c.Wire.Cut(name, c.Names...)
+	after := n.FS.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: c.random})
 	_ = errors.Join(n.Shutdown(expired()), n.log.Close())
 	c.Wire.Leave(name)
 	c.Wire.join(name, c.Names...)
