@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -141,32 +140,6 @@ func copyFile(ctx context.Context, fs vfs.FS, from, to, before string) error {
 		return fs.Link(before, to)
 	}
 	return writeFile(ctx, fs, to, f)
-}
-
-// writeFile writes a file, and syncs it.
-func writeFile(ctx context.Context, fs vfs.FS, name string, content io.Reader) error {
-	out, err := fs.Create(name, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	// In small parts: Raft's log would wait behind one large sync.
-	out = vfs.NewSyncingFile(out, vfs.SyncingFileOptions{BytesPerSync: 512 << 10})
-	_, err = io.Copy(&writerUntil{ctx, out}, content)
-	return errors.Join(err, out.Sync(), out.Close())
-}
-
-// writerUntil fails once its context has ended, so that nobody waits at the end
-// of a node for a long snapshot.
-type writerUntil struct {
-	ctx context.Context
-	to  io.Writer
-}
-
-func (w *writerUntil) Write(b []byte) (int, error) {
-	if err := w.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return w.to.Write(b)
 }
 
 // Close puts the snapshot in its place. Before the rename a crash leaves none, after the sync a
