@@ -3,6 +3,7 @@ package tx
 import (
 	"crypto/sha256"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 
@@ -23,7 +24,7 @@ func checkOperation(o *Operation) bool {
 	case *Operation_WithdrawPrepared:
 		return len(o.WithdrawPrepared.Prepared) == sha256.Size
 	}
-	return checkMessage(reflect.ValueOf(o.Operation).Elem().Field(0).Elem())
+	return checkOrderForm(o) && checkMessage(reflect.ValueOf(o.Operation).Elem().Field(0).Elem())
 }
 
 // Name of what is asked for: that of its message, as in the table of rules.
@@ -67,6 +68,10 @@ func checkMessage(m reflect.Value) bool {
 		return ok
 	case *SetParameter:
 		return text(m.Name) && len(m.Value) <= maxValueBytes && shows(m.Value)
+	case *PublishNotice:
+		// Paragraphs may be longer than other texts. The rule bounds them, so that its refusal can name the limit.
+		_, known := NoticeKind_name[int32(m.Kind)]
+		return known && text(m.Document, m.Title, m.Replaces) && !slices.ContainsFunc(m.Paragraphs, func(p string) bool { return !shows(p) })
 	}
 	for _, f := range checkedFields()[m.Type()] {
 		if !f.check(m.Field(f.index)) {

@@ -24,6 +24,16 @@ type Founding struct {
 	// costs.
 	LogOrigin string
 	LogKey    []byte
+	// Accounts are further settings of some of the Parties.
+	Accounts []AccountSettings
+}
+
+// AccountSettings are what a migrated account had set on its earlier ledger.
+type AccountSettings struct {
+	Party       string
+	Contact     string
+	Restriction Restriction
+	Policies    []Policy
 }
 
 // Instrument is a vintage of allowances.

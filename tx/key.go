@@ -2,7 +2,9 @@ package tx
 
 import (
 	"bytes"
+	"crypto"
 	"crypto/ecdsa"
+	stded25519 "crypto/ed25519"
 	"crypto/elliptic"
 	"crypto/rand"
 	"encoding/hex"
@@ -11,6 +13,7 @@ import (
 	"io"
 	"math/big"
 	"strings"
+	"sync"
 
 	"github.com/emmansun/gmsm/sm2"
 	"github.com/oasisprotocol/curve25519-voi/curve"
@@ -33,7 +36,66 @@ type PrivateKey struct {
 	secret  []byte
 	ed25519 ed25519.PrivateKey
 	sm2     *sm2.PrivateKey
+	// external is set, and the fields above except public are not, if the secret is outside this process.
+	external *externalKey
 }
+
+// ErrSigner matches every error of a key that signs outside this process. The key may work again later.
+var ErrSigner = errors.New("the signer failed")
+
+type externalKey struct {
+	sign func(message []byte) ([]byte, error)
+
+	mu         sync.Mutex
+	saltSecret []byte
+}
+
+// NewExternalKey returns a key whose secret is elsewhere, such as in a hardware security module. sign must return
+// 64 bytes and be safe for concurrent use. The key verifies each signature before it returns it.
+func NewExternalKey(public PublicKey, sign func(message []byte) ([]byte, error)) (PrivateKey, error) {
+	if err := public.Validate(); err != nil {
+		return PrivateKey{}, fmt.Errorf("tx: %w", err)
+	}
+	return PrivateKey{public: public, external: &externalKey{sign: sign}}, nil
+}
+
+// External reports whether the key is from NewExternalKey. Such a key has no Secret.
+func (k PrivateKey) External() bool { return k.external != nil }
+
+func (k PrivateKey) signExternally(message []byte) ([]byte, error) {
+	signature, err := k.external.sign(message)
+	switch {
+	case errors.Is(err, ErrSigner):
+		return nil, err
+	case err != nil:
+		return nil, fmt.Errorf("%w: %w", ErrSigner, err)
+	case !k.public.Verify(message, signature):
+		return nil, fmt.Errorf("%w: its signature is not valid for %s", ErrSigner, k.public.String())
+	}
+	return signature, nil
+}
+
+// Signer adapts an Ed25519 key to crypto.Signer. It returns nil for any other key.
+func (k PrivateKey) Signer() crypto.Signer {
+	if k.public.Scheme != Ed25519 {
+		return nil
+	}
+	return ed25519Signer{k}
+}
+
+type ed25519Signer struct{ key PrivateKey }
+
+func (s ed25519Signer) Public() crypto.PublicKey { return stded25519.PublicKey(s.key.public.Key) }
+
+func (s ed25519Signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]byte, error) {
+	if opts.HashFunc() != 0 {
+		return nil, errors.New("tx: Ed25519 signs the message, not its hash")
+	}
+	return s.key.Sign(message)
+}
+
+// Verify reports whether signature is this key's signature of message, by the ledger's rules.
+func (m PublicKey) Verify(message, signature []byte) bool { return verifyOne(m, message, signature) }
 
 // GenerateKey makes a key from 32 random bytes of r.
 func GenerateKey(scheme KeyScheme, r io.Reader) (PrivateKey, error) {
@@ -83,7 +145,7 @@ func NewPrivateKey(scheme KeyScheme, secret []byte) (PrivateKey, error) {
 // Scheme of the key.
 func (k PrivateKey) Scheme() KeyScheme { return k.public.Scheme }
 
-// Secret is a copy of the 32 bytes that NewPrivateKey takes.
+// Secret is a copy of the 32 bytes that NewPrivateKey takes, or nil for an external key.
 func (k PrivateKey) Secret() []byte { return bytes.Clone(k.secret) }
 
 // Public is the public half.
@@ -93,6 +155,9 @@ func (k PrivateKey) Public() PublicKey { return k.public }
 // outside this package put a domain-tagged message together with AttestMessage
 // or use NewTransaction, NewOrder and ProveKey.
 func (k PrivateKey) Sign(message []byte) ([]byte, error) {
+	if k.external != nil {
+		return k.signExternally(message)
+	}
 	switch k.public.Scheme {
 	case Ed25519:
 		return ed25519.Sign(k.ed25519, message), nil

@@ -123,6 +123,8 @@ const (
 	VersionNotKnown  Reason = 136
 	NoRecovery       Reason = 137
 	BadDrill         Reason = 138
+	// UnsafeValidatorChange is never recorded: the leader refuses with it before it proposes.
+	UnsafeValidatorChange Reason = 139
 
 	// More on accounts.
 	BadUSCC           Reason = 140
@@ -218,6 +220,26 @@ const (
 	BadInstrument    Reason = 240
 	InstrumentExists Reason = 241
 	BadCalendar      Reason = 242
+
+	// Corporate groups.
+	BadGroup Reason = 243
+
+	// Matching on the ledger.
+	WrongEngine       Reason = 250
+	BetterPriceStands Reason = 251
+	BadPicks          Reason = 252
+	TermsDiffer       Reason = 253
+	SameGroup         Reason = 254
+	NotAddressed      Reason = 255
+	HoldingLimit      Reason = 256
+	TooMany           Reason = 257
+	BidOverShare      Reason = 258
+
+	// Formulas and the values that they read.
+	BadFormula    Reason = 280
+	FormulaFailed Reason = 281
+	BadValue      Reason = 282
+	ValueMissing  Reason = 283
 )
 
 // What the numbers of a rejection count; "" are mere numbers.
@@ -260,7 +282,7 @@ var reasons = map[Reason][5]string{
 	ReferenceReused:       {"REFERENCE_REUSED", "the party used this reference for another transaction", "该方已将此参考号用于另一笔交易"},
 	MissingCosignature:    {"MISSING_COSIGNATURE", "a second party must sign too", "须有另一方共同签名"},
 	WrongRole:             {"WRONG_ROLE", "the party's role may not do this", "该角色无权进行此项操作"},
-	OperationNotInVersion: {"OPERATION_NOT_IN_VERSION", "the ledger's protocol version lacks this operation", "账本的协议版本没有此项操作"},
+	OperationNotInVersion: {"OPERATION_NOT_IN_VERSION", "the ledger's protocol version lacks this operation", "账本的协议版本没有此项操作", "", "the ledger follows version {have}, and the transaction needs version {want}"},
 	AmountNotPositive:     {"AMOUNT_NOT_POSITIVE", "an amount must be greater than zero", "数量须大于零", InTonnes, "the amount is {want}"},
 	AmountOverflow:        {"AMOUNT_OVERFLOW", "an amount is too large to be booked", "数量过大，无法入账"},
 	UnknownInstrument:     {"UNKNOWN_INSTRUMENT", "the instrument does not exist", "没有此交易品种"},
@@ -323,6 +345,7 @@ var reasons = map[Reason][5]string{
 	VersionNotKnown:       {"VERSION_NOT_KNOWN", "a voter's program does not know this version, or has not said so", "有投票节点的程序不支持该版本或未予确认"},
 	NoRecovery:            {"NO_RECOVERY", "no recovery of these keys waits", "没有待生效的公钥重置"},
 	BadDrill:              {"BAD_DRILL", "the drill cannot have been as the record says", "演练记录与账本不符"},
+	UnsafeValidatorChange: {"UNSAFE_VALIDATOR_CHANGE", "the change could stop the ledger and was not submitted", "该变更可能导致账本停止运行，未予提交"},
 	RootTooSoon:           {"ROOT_TOO_SOON", "the last root that was asked for is too young for another", "距上次请求状态根的时间过短"},
 	VersionNotNewer:       {"VERSION_NOT_NEWER", "the protocol version goes up by one", "协议版本每次只能加一"},
 	KeyNotValid:           {"KEY_NOT_VALID", "a signing key is not valid at the ledger's time", "签名公钥在账本时间不在有效期内"},
@@ -403,7 +426,22 @@ var reasons = map[Reason][5]string{
 	BadInstrument:         {"BAD_INSTRUMENT", "an instrument has a code of 1 to 24 letters, digits or hyphens, a vintage, a first day, and a price that can be; there are 64 at most", "品种须有1至24个字母、数字或连字符的代码、年度、首个交易日及有效价格；至多64个品种"},
 	InstrumentExists:      {"INSTRUMENT_EXISTS", "an instrument has this code or this vintage", "该代码或该年度已有品种"},
 	BadCalendar:           {"BAD_CALENDAR", "a calendar names weekdays that are closed and weekends on which people work, of one year, in order", "日历须按顺序列出同一年度的休市工作日和调休周末"},
+	BadGroup:              {"BAD_GROUP", "a group name has at most 64 characters and no space at either end", "集团名称最多64个字符，首尾不得有空格"},
 	DutyFirst:             {"DUTY_FIRST", "the units are needed for the obligation", "该配额须用于履行清缴义务", InTonnes, tooMuch},
+	WrongEngine:           {"WRONG_ENGINE", "the other engine, exchange or ledger, does this on that day: see the engine parameters", "该日此项业务由另一方（交易机构或账本）办理，见engine参数"},
+	BetterPriceStands:     {"BETTER_PRICE_STANDS", "an order at this or a better price is in the book: take it first", "存在价格相同或更优的挂牌申报，须先摘牌", InFen, "the best price is {have}, asked for {want}"},
+	BadPicks:              {"BAD_PICKS", "pick 1 to 50 different orders at no more than five prices", "须选择1至50笔不同的申报，且不超过五个价位"},
+	TermsDiffer:           {"TERMS_DIFFER", "the standing order has another price or quantity", "价格或数量与对方申报不符", InTonnes, "the order has {have}, asked for {want}"},
+	SameGroup:             {"SAME_GROUP", "both sides belong to one corporate group", "双方属于同一企业集团"},
+	NotAddressed:          {"NOT_ADDRESSED", "the offer is addressed to another party", "该报价是向另一方发出的"},
+	HoldingLimit:          {"HOLDING_LIMIT", "the purchase would exceed the buyer's holding limit", "买入后将超过最大持仓量", InTonnes, tooMuch},
+	TooMany:               {"TOO_MANY", "there would be more bids, sessions, reports or other items than the limit allows", "申报、场次、报告或其他项目的数量将超过上限", "", "the limit is {have}"},
+	BidOverShare:          {"BID_OVER_SHARE", "the party's bids would exceed its share of the auction", "该方申报总量将超过本场拍卖的规定比例", InTonnes, tooMuch},
+
+	BadFormula:    {"BAD_FORMULA", "a formula does not parse or uses an undeclared name, or the published set is incomplete", "公式无法解析或使用了未声明的名称，或所发布内容不完整"},
+	FormulaFailed: {"FORMULA_FAILED", "a formula cannot be computed from these values", "无法根据这些数值计算公式"},
+	BadValue:      {"BAD_VALUE", "a value is not valid for its field", "数值不符合该字段的要求"},
+	ValueMissing:  {"VALUE_MISSING", "a required value is missing", "缺少必填数值"},
 }
 
 // String is the reason's stable name, such as INSUFFICIENT_HOLDING.

@@ -7,7 +7,11 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"unicode"
@@ -50,19 +54,33 @@ func TestReasonsGolden(t *testing.T) {
 // TestReasonsComplete: every constant has a name that follows from its own,
 // and a sentence; no two share a number, a name or a sentence.
 func TestReasonsComplete(t *testing.T) {
-	file, err := parser.ParseFile(token.NewFileSet(), "reason.go", nil, 0)
+	paths, err := filepath.Glob("reason*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var constants []string
-	ast.Inspect(file, func(n ast.Node) bool {
-		if v, ok := n.(*ast.ValueSpec); ok {
-			if typ, ok := v.Type.(*ast.Ident); ok && typ.Name == "Reason" {
-				constants = append(constants, v.Names[0].Name)
-			}
+	byNumber := map[int]string{}
+	for _, path := range paths {
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
+		if err != nil {
+			t.Fatal(err)
 		}
-		return true
-	})
+		ast.Inspect(file, func(n ast.Node) bool {
+			if v, ok := n.(*ast.ValueSpec); ok {
+				if typ, ok := v.Type.(*ast.Ident); ok && typ.Name == "Reason" {
+					number, err := strconv.Atoi(v.Values[0].(*ast.BasicLit).Value)
+					if err != nil || byNumber[number] != "" {
+						t.Fatalf("%s has no number of its own", v.Names[0].Name)
+					}
+					byNumber[number] = v.Names[0].Name
+				}
+			}
+			return true
+		})
+	}
+	var constants []string
+	for _, number := range slices.Sorted(maps.Keys(byNumber)) {
+		constants = append(constants, byNumber[number])
+	}
 	all := Reasons()
 	if len(constants) != len(all) {
 		t.Fatalf("%d constants, %d with a text", len(constants), len(all))

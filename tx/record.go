@@ -42,7 +42,9 @@ func DecodeRecord(raw []byte) (*OutcomeRecord, error) {
 		return nil, fmt.Errorf("tx: an outcome record whose receipt says what none in the log says: reason %s, an id of %d bytes, subject %.64q", r.Receipt.Reason, len(r.Receipt.Id), r.Receipt.Subject)
 	case len(r.CarriedOut) > 0 && (r.Receipt == nil || r.Receipt.Reason != Accepted):
 		return nil, fmt.Errorf("tx: an outcome record carries out what was prepared without being accepted")
-	case (r.Records > 0) != (r.Receipt != nil && r.Head != nil):
+	case r.Work != nil && (r.Receipt != nil || r.Head == nil || r.Head.Refounding || !r.Work.formed()):
+		return nil, fmt.Errorf("tx: an outcome record with due work that is malformed or not alone at the start of a block")
+	case (r.Records > 0) != (r.Head != nil && (r.Receipt != nil || r.Work != nil)):
 		return nil, fmt.Errorf("tx: an outcome record counts the records of its block, and is not the first of them, or does not count them")
 	case r.Head != nil && !r.Head.formed(r.Height):
 		return nil, fmt.Errorf("tx: an outcome record whose block's head names its proposer in what is no text, or no running hash of a height before %d", r.Height)
@@ -75,7 +77,7 @@ func (r *Receipt) formed() bool {
 			return false
 		}
 	case Malformed, TooLarge, UnknownOperation, BadSignature, WrongChain, BadReference, NoOperations, NoSignature, BadProof, BadSalt,
-		UnknownParty, NotSignedByParty, ReferenceReused, KeyNotValid: // which leave no record
+		OperationNotInVersion, UnknownParty, NotSignedByParty, ReferenceReused, KeyNotValid: // which leave no record
 		return false
 	case Expired:
 		if r.Have == 0 || r.Have >= r.Want || r.Want != int64(r.Time) {
@@ -174,6 +176,8 @@ func JoinBlock(records []*OutcomeRecord) (b *Block, ok bool, err error) {
 		switch {
 		case r.Height != first.Height || string(r.PreviousHash) != string(first.PreviousHash):
 			return nil, false, fmt.Errorf("tx: record %d of block %d is of another block", i, first.Height)
+		case i == 0 && r.Work != nil:
+			continue
 		case r.Receipt == nil && len(records) > 1:
 			return nil, false, fmt.Errorf("tx: record %d of block %d has no transaction", i, first.Height)
 		case r.Receipt == nil:

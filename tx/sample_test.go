@@ -94,6 +94,12 @@ func filledUp(samples []isOperation_Operation) []isOperation_Operation {
 		if !slices.ContainsFunc(samples, func(o isOperation_Operation) bool { return reflect.TypeOf(o) == kind }) {
 			sample := reflect.New(kind.Elem())
 			fill(sample.Elem())
+			if o, ok := sample.Interface().(*Operation_OfferBlock); ok {
+				o.OfferBlock.Answers = 0 // it has an addressee
+			}
+			if o, ok := sample.Interface().(*Operation_RecordCCERTrade); ok {
+				o.RecordCCERTrade.Method = Listed // no trade method has the number 1
+			}
 			samples = append(samples, sample.Interface().(isOperation_Operation))
 		}
 	}

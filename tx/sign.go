@@ -2,6 +2,7 @@ package tx
 
 import (
 	"crypto/hmac"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -48,7 +49,11 @@ func salted(d Domain, body *Body, keys []PrivateKey) ([]byte, error) {
 	}
 	b := *body
 	if len(b.Salt) == 0 {
-		b.Salt = keys[0].salt(d, b.Party, b.Reference)
+		secret, err := keys[0].saltSecret()
+		if err != nil {
+			return nil, err
+		}
+		b.Salt = salt(secret, d, b.Party, b.Reference)
 	}
 	raw, err := b.Marshal()
 	if err != nil {
@@ -59,10 +64,29 @@ func salted(d Domain, body *Body, keys []PrivateKey) ([]byte, error) {
 
 // salt is what nobody without the key can guess, and the same each time: so the same
 // request is the same transaction again.
-func (k PrivateKey) salt(d Domain, party, reference string) []byte {
-	h := hmac.New(sha256.New, k.secret)
+func salt(secret []byte, d Domain, party, reference string) []byte {
+	h := hmac.New(sha256.New, secret)
 	h.Write(message(saltTag, d, []byte(party+"\x00"+reference)))
 	return h.Sum(nil)[:SaltBytes]
+}
+
+// saltSecret is the key of salts. For an external key it is a signature that never leaves this process. Ed25519 gives
+// the same one each time. SM2 signatures are random, so salts repeat only while the process runs, and random bytes do.
+func (k PrivateKey) saltSecret() (secret []byte, err error) {
+	e := k.external
+	if e == nil {
+		return k.secret, nil
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	switch {
+	case e.saltSecret != nil:
+	case k.public.Scheme == Ed25519:
+		e.saltSecret, err = k.Sign([]byte(saltTag))
+	default:
+		e.saltSecret = []byte(rand.Text())
+	}
+	return e.saltSecret, err
 }
 
 // SignBody adds signatures to the exact bytes of a body, for keys that are not

@@ -84,6 +84,14 @@ const (
 	Court Role = 12
 	// 其他交易主体; admitted only where the parameter other.institutions is "on".
 	OtherInstitution Role = 13
+	// 市级生态环境主管部门: reviews monthly evidence first. Its region is its province.
+	CityDepartment Role = 14
+	// A project owner or CCER trader that takes no part in the allowance market.
+	CCERParticipant Role = 15
+	// 市场监管部门: approves validation and verification bodies.
+	MarketRegulator Role = 16
+	// 绿证核发机构: reports green electricity certificates.
+	CertificateCentre Role = 17
 )
 
 var Role_name = map[int32]string{
@@ -101,23 +109,31 @@ var Role_name = map[int32]string{
 	11: "ROLE_VERIFIER",
 	12: "ROLE_COURT",
 	13: "ROLE_OTHER",
+	14: "ROLE_CITY",
+	15: "ROLE_CCER_PARTICIPANT",
+	16: "ROLE_MARKET_REGULATOR",
+	17: "ROLE_CERTIFICATE_CENTRE",
 }
 
 var Role_value = map[string]int32{
-	"ROLE_UNSPECIFIED":   0,
-	"ROLE_MINISTRY":      1,
-	"ROLE_REGION":        2,
-	"ROLE_REGISTRY":      3,
-	"ROLE_EXCHANGE":      4,
-	"ROLE_BANK":          5,
-	"ROLE_ENTITY":        6,
-	"ROLE_AUDITOR":       7,
-	"ROLE_TIMEKEEPER":    8,
-	"ROLE_CCER_REGISTRY": 9,
-	"ROLE_CCER_EXCHANGE": 10,
-	"ROLE_VERIFIER":      11,
-	"ROLE_COURT":         12,
-	"ROLE_OTHER":         13,
+	"ROLE_UNSPECIFIED":        0,
+	"ROLE_MINISTRY":           1,
+	"ROLE_REGION":             2,
+	"ROLE_REGISTRY":           3,
+	"ROLE_EXCHANGE":           4,
+	"ROLE_BANK":               5,
+	"ROLE_ENTITY":             6,
+	"ROLE_AUDITOR":            7,
+	"ROLE_TIMEKEEPER":         8,
+	"ROLE_CCER_REGISTRY":      9,
+	"ROLE_CCER_EXCHANGE":      10,
+	"ROLE_VERIFIER":           11,
+	"ROLE_COURT":              12,
+	"ROLE_OTHER":              13,
+	"ROLE_CITY":               14,
+	"ROLE_CCER_PARTICIPANT":   15,
+	"ROLE_MARKET_REGULATOR":   16,
+	"ROLE_CERTIFICATE_CENTRE": 17,
 }
 
 func (x Role) String() string {
@@ -167,6 +183,129 @@ func (Sector) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_b5815910ba6acdb7, []int{2}
 }
 
+// BodyKind is a kind of technical service body.
+type BodyKind int32
+
+const (
+	BodyKindUnspecified BodyKind = 0
+	VerifyingBody       BodyKind = 1
+	ConsultingBody      BodyKind = 2
+	TestingBody         BodyKind = 3
+)
+
+var BodyKind_name = map[int32]string{
+	0: "BODY_KIND_UNSPECIFIED",
+	1: "BODY_KIND_VERIFIER",
+	2: "BODY_KIND_CONSULTANT",
+	3: "BODY_KIND_LABORATORY",
+}
+
+var BodyKind_value = map[string]int32{
+	"BODY_KIND_UNSPECIFIED": 0,
+	"BODY_KIND_VERIFIER":    1,
+	"BODY_KIND_CONSULTANT":  2,
+	"BODY_KIND_LABORATORY":  3,
+}
+
+func (x BodyKind) String() string {
+	return proto.EnumName(BodyKind_name, int32(x))
+}
+
+func (BodyKind) EnumDescriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{3}
+}
+
+type BodyGrade int32
+
+const (
+	BodyGradeUnspecified BodyGrade = 0
+	GradeGood            BodyGrade = 1
+	GradeAdequate        BodyGrade = 2
+	GradeInadequate      BodyGrade = 3
+)
+
+var BodyGrade_name = map[int32]string{
+	0: "BODY_GRADE_UNSPECIFIED",
+	1: "BODY_GRADE_GOOD",
+	2: "BODY_GRADE_ADEQUATE",
+	3: "BODY_GRADE_INADEQUATE",
+}
+
+var BodyGrade_value = map[string]int32{
+	"BODY_GRADE_UNSPECIFIED": 0,
+	"BODY_GRADE_GOOD":        1,
+	"BODY_GRADE_ADEQUATE":    2,
+	"BODY_GRADE_INADEQUATE":  3,
+}
+
+func (x BodyGrade) String() string {
+	return proto.EnumName(BodyGrade_name, int32(x))
+}
+
+func (BodyGrade) EnumDescriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{4}
+}
+
+type BanTerm int32
+
+const (
+	BanTermUnspecified BanTerm = 0
+	BanFiveYears       BanTerm = 1
+	BanPermanent       BanTerm = 2
+	// Ends a ban, for example after an appeal.
+	BanLifted BanTerm = 3
+)
+
+var BanTerm_name = map[int32]string{
+	0: "BAN_TERM_UNSPECIFIED",
+	1: "BAN_TERM_FIVE_YEARS",
+	2: "BAN_TERM_PERMANENT",
+	3: "BAN_TERM_LIFTED",
+}
+
+var BanTerm_value = map[string]int32{
+	"BAN_TERM_UNSPECIFIED": 0,
+	"BAN_TERM_FIVE_YEARS":  1,
+	"BAN_TERM_PERMANENT":   2,
+	"BAN_TERM_LIFTED":      3,
+}
+
+func (x BanTerm) String() string {
+	return proto.EnumName(BanTerm_name, int32(x))
+}
+
+func (BanTerm) EnumDescriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{5}
+}
+
+type Offence int32
+
+const (
+	OffenceUnspecified Offence = 0
+	FalseData          Offence = 1
+	LateSurrender      Offence = 2
+)
+
+var Offence_name = map[int32]string{
+	0: "OFFENCE_UNSPECIFIED",
+	1: "OFFENCE_FALSE_DATA",
+	2: "OFFENCE_LATE_SURRENDER",
+}
+
+var Offence_value = map[string]int32{
+	"OFFENCE_UNSPECIFIED":    0,
+	"OFFENCE_FALSE_DATA":     1,
+	"OFFENCE_LATE_SURRENDER": 2,
+}
+
+func (x Offence) String() string {
+	return proto.EnumName(Offence_name, int32(x))
+}
+
+func (Offence) EnumDescriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{6}
+}
+
 // Stage of an allocation (plan 国环规气候〔2024〕1号, annex 6).
 type Stage int32
 
@@ -199,7 +338,7 @@ func (x Stage) String() string {
 }
 
 func (Stage) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{3}
+	return fileDescriptor_b5815910ba6acdb7, []int{7}
 }
 
 type Side int32
@@ -227,7 +366,7 @@ func (x Side) String() string {
 }
 
 func (Side) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{4}
+	return fileDescriptor_b5815910ba6acdb7, []int{8}
 }
 
 // TradeKind is the exchange's trade method.
@@ -262,7 +401,7 @@ func (x TradeKind) String() string {
 }
 
 func (TradeKind) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{5}
+	return fileDescriptor_b5815910ba6acdb7, []int{9}
 }
 
 type Restriction int32
@@ -292,7 +431,7 @@ func (x Restriction) String() string {
 }
 
 func (Restriction) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{6}
+	return fileDescriptor_b5815910ba6acdb7, []int{10}
 }
 
 type SubBalance int32
@@ -322,7 +461,7 @@ func (x SubBalance) String() string {
 }
 
 func (SubBalance) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{7}
+	return fileDescriptor_b5815910ba6acdb7, []int{11}
 }
 
 type BiddingMode int32
@@ -352,7 +491,7 @@ func (x BiddingMode) String() string {
 }
 
 func (BiddingMode) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{8}
+	return fileDescriptor_b5815910ba6acdb7, []int{12}
 }
 
 type ApplicationKind int32
@@ -389,7 +528,7 @@ func (x ApplicationKind) String() string {
 }
 
 func (ApplicationKind) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{9}
+	return fileDescriptor_b5815910ba6acdb7, []int{13}
 }
 
 // CancellationKind is what units were cancelled for.
@@ -407,6 +546,10 @@ const (
 	CorporateOffset CancellationKind = 4
 	// 自愿注销
 	VoluntaryBenefit CancellationKind = 5
+	// Makes up for false credits.
+	Compensation CancellationKind = 6
+	// For use in another country.
+	TransferAbroad CancellationKind = 7
 )
 
 var CancellationKind_name = map[int32]string{
@@ -416,6 +559,8 @@ var CancellationKind_name = map[int32]string{
 	3: "CANCELLATION_KIND_EVENT",
 	4: "CANCELLATION_KIND_CORPORATE",
 	5: "CANCELLATION_KIND_VOLUNTARY",
+	6: "CANCELLATION_KIND_COMPENSATION",
+	7: "CANCELLATION_KIND_ABROAD",
 }
 
 var CancellationKind_value = map[string]int32{
@@ -425,6 +570,8 @@ var CancellationKind_value = map[string]int32{
 	"CANCELLATION_KIND_EVENT":           3,
 	"CANCELLATION_KIND_CORPORATE":       4,
 	"CANCELLATION_KIND_VOLUNTARY":       5,
+	"CANCELLATION_KIND_COMPENSATION":    6,
+	"CANCELLATION_KIND_ABROAD":          7,
 }
 
 func (x CancellationKind) String() string {
@@ -432,7 +579,83 @@ func (x CancellationKind) String() string {
 }
 
 func (CancellationKind) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{10}
+	return fileDescriptor_b5815910ba6acdb7, []int{14}
+}
+
+// InputSource is where an input of a methodology gets its value.
+type InputSource int32
+
+const (
+	InputSourceUnspecified InputSource = 0
+	// Filed for each year.
+	MonitoredInput InputSource = 1
+	// Filed for each year; a number that is left out is 0.
+	OptionalInput InputSource = 2
+	// Fixed by the methodology.
+	ConstantInput InputSource = 3
+	// om or bm: the operating or build margin of the project's grid.
+	GridInput InputSource = 4
+	// Stated once for the project, or else for each year.
+	FactInput InputSource = 5
+	// Stated for each year, never for the project.
+	YearFactInput InputSource = 6
+)
+
+var InputSource_name = map[int32]string{
+	0: "INPUT_SOURCE_UNSPECIFIED",
+	1: "INPUT_SOURCE_MONITORED",
+	2: "INPUT_SOURCE_OPTIONAL",
+	3: "INPUT_SOURCE_CONSTANT",
+	4: "INPUT_SOURCE_GRID",
+	5: "INPUT_SOURCE_FACT",
+	6: "INPUT_SOURCE_YEAR_FACT",
+}
+
+var InputSource_value = map[string]int32{
+	"INPUT_SOURCE_UNSPECIFIED": 0,
+	"INPUT_SOURCE_MONITORED":   1,
+	"INPUT_SOURCE_OPTIONAL":    2,
+	"INPUT_SOURCE_CONSTANT":    3,
+	"INPUT_SOURCE_GRID":        4,
+	"INPUT_SOURCE_FACT":        5,
+	"INPUT_SOURCE_YEAR_FACT":   6,
+}
+
+func (x InputSource) String() string {
+	return proto.EnumName(InputSource_name, int32(x))
+}
+
+func (InputSource) EnumDescriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{15}
+}
+
+type InputType int32
+
+const (
+	NumberType InputType = 0
+	TextType   InputType = 1
+	// yes or no
+	TruthType InputType = 2
+)
+
+var InputType_name = map[int32]string{
+	0: "INPUT_TYPE_NUMBER",
+	1: "INPUT_TYPE_TEXT",
+	2: "INPUT_TYPE_TRUTH",
+}
+
+var InputType_value = map[string]int32{
+	"INPUT_TYPE_NUMBER": 0,
+	"INPUT_TYPE_TEXT":   1,
+	"INPUT_TYPE_TRUTH":  2,
+}
+
+func (x InputType) String() string {
+	return proto.EnumName(InputType_name, int32(x))
+}
+
+func (InputType) EnumDescriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{16}
 }
 
 // TransferKind is a transfer that the law knows beside trades.
@@ -475,7 +698,7 @@ func (x TransferKind) String() string {
 }
 
 func (TransferKind) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{11}
+	return fileDescriptor_b5815910ba6acdb7, []int{17}
 }
 
 type DrillKind int32
@@ -509,7 +732,45 @@ func (x DrillKind) String() string {
 }
 
 func (DrillKind) EnumDescriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{12}
+	return fileDescriptor_b5815910ba6acdb7, []int{18}
+}
+
+// NoticeKind says what a notice is about.
+type NoticeKind int32
+
+const (
+	NoticeKindUnspecified NoticeKind = 0
+	GeneralNotice         NoticeKind = 1
+	// A new or changed rule.
+	RuleNotice NoticeKind = 2
+	// Trading hours, holidays and auctions.
+	TradingNotice NoticeKind = 3
+	// An outage or another incident.
+	IncidentNotice NoticeKind = 4
+)
+
+var NoticeKind_name = map[int32]string{
+	0: "NOTICE_KIND_UNSPECIFIED",
+	1: "NOTICE_KIND_GENERAL",
+	2: "NOTICE_KIND_RULE",
+	3: "NOTICE_KIND_TRADING",
+	4: "NOTICE_KIND_INCIDENT",
+}
+
+var NoticeKind_value = map[string]int32{
+	"NOTICE_KIND_UNSPECIFIED": 0,
+	"NOTICE_KIND_GENERAL":     1,
+	"NOTICE_KIND_RULE":        2,
+	"NOTICE_KIND_TRADING":     3,
+	"NOTICE_KIND_INCIDENT":    4,
+}
+
+func (x NoticeKind) String() string {
+	return proto.EnumName(NoticeKind_name, int32(x))
+}
+
+func (NoticeKind) EnumDescriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{19}
 }
 
 // PublicKey is 32 bytes for Ed25519 (canonical, not of small order) and 33
@@ -882,6 +1143,60 @@ type Operation struct {
 	//	*Operation_CreateInstrument
 	//	*Operation_SetCalendar
 	//	*Operation_ApplyBidding
+	//	*Operation_SetGroup
+	//	*Operation_PlaceOrder
+	//	*Operation_TakeOrders
+	//	*Operation_OfferBlock
+	//	*Operation_AcceptBlock
+	//	*Operation_ScheduleBidding
+	//	*Operation_Bid
+	//	*Operation_RemoveOrder
+	//	*Operation_AnnounceAuction
+	//	*Operation_AbandonOpening
+	//	*Operation_SetEdition
+	//	*Operation_AddEditionPage
+	//	*Operation_SetEnrolment
+	//	*Operation_SetFacility
+	//	*Operation_FilePlan
+	//	*Operation_FileEvidence
+	//	*Operation_RaiseFinding
+	//	*Operation_AnswerFinding
+	//	*Operation_CloseFinding
+	//	*Operation_FileReport
+	//	*Operation_CommissionBody
+	//	*Operation_SubmitVerification
+	//	*Operation_ConfirmVerification
+	//	*Operation_FileObjection
+	//	*Operation_DecideObjection
+	//	*Operation_FixBalance
+	//	*Operation_DrawTable
+	//	*Operation_IssueTable
+	//	*Operation_EvaluateBody
+	//	*Operation_BanBody
+	//	*Operation_RecordEnforcement
+	//	*Operation_CloseEnforcement
+	//	*Operation_PublishMethodology
+	//	*Operation_SetGridFactor
+	//	*Operation_ApproveBody
+	//	*Operation_WithdrawBody
+	//	*Operation_PublishReport
+	//	*Operation_CommentFile
+	//	*Operation_AnswerComment
+	//	*Operation_AttestFile
+	//	*Operation_ApplyFile
+	//	*Operation_ReviewFile
+	//	*Operation_WithdrawFile
+	//	*Operation_EndProject
+	//	*Operation_ReportCertificates
+	//	*Operation_RecordCCERTrade
+	//	*Operation_SetCCERPrice
+	//	*Operation_RetireCCER
+	//	*Operation_RevokeProject
+	//	*Operation_OrderCompensation
+	//	*Operation_ForceCompensation
+	//	*Operation_PublishProject
+	//	*Operation_PublishNotice
+	//	*Operation_CorrectWriter
 	Operation isOperation_Operation `protobuf_oneof:"operation"`
 }
 
@@ -1111,6 +1426,168 @@ type Operation_SetCalendar struct {
 type Operation_ApplyBidding struct {
 	ApplyBidding *ApplyBidding `protobuf:"bytes,62,opt,name=apply_bidding,json=applyBidding,proto3,oneof" json:"apply_bidding,omitempty"`
 }
+type Operation_SetGroup struct {
+	SetGroup *SetGroup `protobuf:"bytes,63,opt,name=set_group,json=setGroup,proto3,oneof" json:"set_group,omitempty"`
+}
+type Operation_PlaceOrder struct {
+	PlaceOrder *PlaceOrder `protobuf:"bytes,64,opt,name=place_order,json=placeOrder,proto3,oneof" json:"place_order,omitempty"`
+}
+type Operation_TakeOrders struct {
+	TakeOrders *TakeOrders `protobuf:"bytes,65,opt,name=take_orders,json=takeOrders,proto3,oneof" json:"take_orders,omitempty"`
+}
+type Operation_OfferBlock struct {
+	OfferBlock *OfferBlock `protobuf:"bytes,66,opt,name=offer_block,json=offerBlock,proto3,oneof" json:"offer_block,omitempty"`
+}
+type Operation_AcceptBlock struct {
+	AcceptBlock *AcceptBlock `protobuf:"bytes,67,opt,name=accept_block,json=acceptBlock,proto3,oneof" json:"accept_block,omitempty"`
+}
+type Operation_ScheduleBidding struct {
+	ScheduleBidding *ScheduleBidding `protobuf:"bytes,68,opt,name=schedule_bidding,json=scheduleBidding,proto3,oneof" json:"schedule_bidding,omitempty"`
+}
+type Operation_Bid struct {
+	Bid *Bid `protobuf:"bytes,69,opt,name=bid,proto3,oneof" json:"bid,omitempty"`
+}
+type Operation_RemoveOrder struct {
+	RemoveOrder *RemoveOrder `protobuf:"bytes,70,opt,name=remove_order,json=removeOrder,proto3,oneof" json:"remove_order,omitempty"`
+}
+type Operation_AnnounceAuction struct {
+	AnnounceAuction *AnnounceAuction `protobuf:"bytes,71,opt,name=announce_auction,json=announceAuction,proto3,oneof" json:"announce_auction,omitempty"`
+}
+type Operation_AbandonOpening struct {
+	AbandonOpening *AbandonOpening `protobuf:"bytes,72,opt,name=abandon_opening,json=abandonOpening,proto3,oneof" json:"abandon_opening,omitempty"`
+}
+type Operation_SetEdition struct {
+	SetEdition *SetEdition `protobuf:"bytes,73,opt,name=set_edition,json=setEdition,proto3,oneof" json:"set_edition,omitempty"`
+}
+type Operation_AddEditionPage struct {
+	AddEditionPage *AddEditionPage `protobuf:"bytes,74,opt,name=add_edition_page,json=addEditionPage,proto3,oneof" json:"add_edition_page,omitempty"`
+}
+type Operation_SetEnrolment struct {
+	SetEnrolment *SetEnrolment `protobuf:"bytes,75,opt,name=set_enrolment,json=setEnrolment,proto3,oneof" json:"set_enrolment,omitempty"`
+}
+type Operation_SetFacility struct {
+	SetFacility *SetFacility `protobuf:"bytes,76,opt,name=set_facility,json=setFacility,proto3,oneof" json:"set_facility,omitempty"`
+}
+type Operation_FilePlan struct {
+	FilePlan *FilePlan `protobuf:"bytes,77,opt,name=file_plan,json=filePlan,proto3,oneof" json:"file_plan,omitempty"`
+}
+type Operation_FileEvidence struct {
+	FileEvidence *FileEvidence `protobuf:"bytes,78,opt,name=file_evidence,json=fileEvidence,proto3,oneof" json:"file_evidence,omitempty"`
+}
+type Operation_RaiseFinding struct {
+	RaiseFinding *RaiseFinding `protobuf:"bytes,79,opt,name=raise_finding,json=raiseFinding,proto3,oneof" json:"raise_finding,omitempty"`
+}
+type Operation_AnswerFinding struct {
+	AnswerFinding *AnswerFinding `protobuf:"bytes,80,opt,name=answer_finding,json=answerFinding,proto3,oneof" json:"answer_finding,omitempty"`
+}
+type Operation_CloseFinding struct {
+	CloseFinding *CloseFinding `protobuf:"bytes,81,opt,name=close_finding,json=closeFinding,proto3,oneof" json:"close_finding,omitempty"`
+}
+type Operation_FileReport struct {
+	FileReport *FileReport `protobuf:"bytes,82,opt,name=file_report,json=fileReport,proto3,oneof" json:"file_report,omitempty"`
+}
+type Operation_CommissionBody struct {
+	CommissionBody *CommissionBody `protobuf:"bytes,83,opt,name=commission_body,json=commissionBody,proto3,oneof" json:"commission_body,omitempty"`
+}
+type Operation_SubmitVerification struct {
+	SubmitVerification *SubmitVerification `protobuf:"bytes,84,opt,name=submit_verification,json=submitVerification,proto3,oneof" json:"submit_verification,omitempty"`
+}
+type Operation_ConfirmVerification struct {
+	ConfirmVerification *ConfirmVerification `protobuf:"bytes,85,opt,name=confirm_verification,json=confirmVerification,proto3,oneof" json:"confirm_verification,omitempty"`
+}
+type Operation_FileObjection struct {
+	FileObjection *FileObjection `protobuf:"bytes,86,opt,name=file_objection,json=fileObjection,proto3,oneof" json:"file_objection,omitempty"`
+}
+type Operation_DecideObjection struct {
+	DecideObjection *DecideObjection `protobuf:"bytes,87,opt,name=decide_objection,json=decideObjection,proto3,oneof" json:"decide_objection,omitempty"`
+}
+type Operation_FixBalance struct {
+	FixBalance *FixBalance `protobuf:"bytes,88,opt,name=fix_balance,json=fixBalance,proto3,oneof" json:"fix_balance,omitempty"`
+}
+type Operation_DrawTable struct {
+	DrawTable *DrawTable `protobuf:"bytes,89,opt,name=draw_table,json=drawTable,proto3,oneof" json:"draw_table,omitempty"`
+}
+type Operation_IssueTable struct {
+	IssueTable *IssueTable `protobuf:"bytes,90,opt,name=issue_table,json=issueTable,proto3,oneof" json:"issue_table,omitempty"`
+}
+type Operation_EvaluateBody struct {
+	EvaluateBody *EvaluateBody `protobuf:"bytes,91,opt,name=evaluate_body,json=evaluateBody,proto3,oneof" json:"evaluate_body,omitempty"`
+}
+type Operation_BanBody struct {
+	BanBody *BanBody `protobuf:"bytes,92,opt,name=ban_body,json=banBody,proto3,oneof" json:"ban_body,omitempty"`
+}
+type Operation_RecordEnforcement struct {
+	RecordEnforcement *RecordEnforcement `protobuf:"bytes,93,opt,name=record_enforcement,json=recordEnforcement,proto3,oneof" json:"record_enforcement,omitempty"`
+}
+type Operation_CloseEnforcement struct {
+	CloseEnforcement *CloseEnforcement `protobuf:"bytes,94,opt,name=close_enforcement,json=closeEnforcement,proto3,oneof" json:"close_enforcement,omitempty"`
+}
+type Operation_PublishMethodology struct {
+	PublishMethodology *PublishMethodology `protobuf:"bytes,95,opt,name=publish_methodology,json=publishMethodology,proto3,oneof" json:"publish_methodology,omitempty"`
+}
+type Operation_SetGridFactor struct {
+	SetGridFactor *SetGridFactor `protobuf:"bytes,96,opt,name=set_grid_factor,json=setGridFactor,proto3,oneof" json:"set_grid_factor,omitempty"`
+}
+type Operation_ApproveBody struct {
+	ApproveBody *ApproveBody `protobuf:"bytes,97,opt,name=approve_body,json=approveBody,proto3,oneof" json:"approve_body,omitempty"`
+}
+type Operation_WithdrawBody struct {
+	WithdrawBody *WithdrawBody `protobuf:"bytes,98,opt,name=withdraw_body,json=withdrawBody,proto3,oneof" json:"withdraw_body,omitempty"`
+}
+type Operation_PublishReport struct {
+	PublishReport *PublishReport `protobuf:"bytes,100,opt,name=publish_report,json=publishReport,proto3,oneof" json:"publish_report,omitempty"`
+}
+type Operation_CommentFile struct {
+	CommentFile *CommentFile `protobuf:"bytes,101,opt,name=comment_file,json=commentFile,proto3,oneof" json:"comment_file,omitempty"`
+}
+type Operation_AnswerComment struct {
+	AnswerComment *AnswerComment `protobuf:"bytes,102,opt,name=answer_comment,json=answerComment,proto3,oneof" json:"answer_comment,omitempty"`
+}
+type Operation_AttestFile struct {
+	AttestFile *AttestFile `protobuf:"bytes,103,opt,name=attest_file,json=attestFile,proto3,oneof" json:"attest_file,omitempty"`
+}
+type Operation_ApplyFile struct {
+	ApplyFile *ApplyFile `protobuf:"bytes,104,opt,name=apply_file,json=applyFile,proto3,oneof" json:"apply_file,omitempty"`
+}
+type Operation_ReviewFile struct {
+	ReviewFile *ReviewFile `protobuf:"bytes,105,opt,name=review_file,json=reviewFile,proto3,oneof" json:"review_file,omitempty"`
+}
+type Operation_WithdrawFile struct {
+	WithdrawFile *WithdrawFile `protobuf:"bytes,106,opt,name=withdraw_file,json=withdrawFile,proto3,oneof" json:"withdraw_file,omitempty"`
+}
+type Operation_EndProject struct {
+	EndProject *EndProject `protobuf:"bytes,107,opt,name=end_project,json=endProject,proto3,oneof" json:"end_project,omitempty"`
+}
+type Operation_ReportCertificates struct {
+	ReportCertificates *ReportCertificates `protobuf:"bytes,108,opt,name=report_certificates,json=reportCertificates,proto3,oneof" json:"report_certificates,omitempty"`
+}
+type Operation_RecordCCERTrade struct {
+	RecordCCERTrade *RecordCCERTrade `protobuf:"bytes,109,opt,name=record_ccer_trade,json=recordCcerTrade,proto3,oneof" json:"record_ccer_trade,omitempty"`
+}
+type Operation_SetCCERPrice struct {
+	SetCCERPrice *SetCCERPrice `protobuf:"bytes,110,opt,name=set_ccer_price,json=setCcerPrice,proto3,oneof" json:"set_ccer_price,omitempty"`
+}
+type Operation_RetireCCER struct {
+	RetireCCER *RetireCCER `protobuf:"bytes,111,opt,name=retire_ccer,json=retireCcer,proto3,oneof" json:"retire_ccer,omitempty"`
+}
+type Operation_RevokeProject struct {
+	RevokeProject *RevokeProject `protobuf:"bytes,112,opt,name=revoke_project,json=revokeProject,proto3,oneof" json:"revoke_project,omitempty"`
+}
+type Operation_OrderCompensation struct {
+	OrderCompensation *OrderCompensation `protobuf:"bytes,113,opt,name=order_compensation,json=orderCompensation,proto3,oneof" json:"order_compensation,omitempty"`
+}
+type Operation_ForceCompensation struct {
+	ForceCompensation *ForceCompensation `protobuf:"bytes,114,opt,name=force_compensation,json=forceCompensation,proto3,oneof" json:"force_compensation,omitempty"`
+}
+type Operation_PublishProject struct {
+	PublishProject *PublishProject `protobuf:"bytes,115,opt,name=publish_project,json=publishProject,proto3,oneof" json:"publish_project,omitempty"`
+}
+type Operation_PublishNotice struct {
+	PublishNotice *PublishNotice `protobuf:"bytes,116,opt,name=publish_notice,json=publishNotice,proto3,oneof" json:"publish_notice,omitempty"`
+}
+type Operation_CorrectWriter struct {
+	CorrectWriter *CorrectWriter `protobuf:"bytes,117,opt,name=correct_writer,json=correctWriter,proto3,oneof" json:"correct_writer,omitempty"`
+}
 
 func (*Operation_BringForward) isOperation_Operation()        {}
 func (*Operation_BringForwardPage) isOperation_Operation()    {}
@@ -1174,6 +1651,60 @@ func (*Operation_Refound) isOperation_Operation()             {}
 func (*Operation_CreateInstrument) isOperation_Operation()    {}
 func (*Operation_SetCalendar) isOperation_Operation()         {}
 func (*Operation_ApplyBidding) isOperation_Operation()        {}
+func (*Operation_SetGroup) isOperation_Operation()            {}
+func (*Operation_PlaceOrder) isOperation_Operation()          {}
+func (*Operation_TakeOrders) isOperation_Operation()          {}
+func (*Operation_OfferBlock) isOperation_Operation()          {}
+func (*Operation_AcceptBlock) isOperation_Operation()         {}
+func (*Operation_ScheduleBidding) isOperation_Operation()     {}
+func (*Operation_Bid) isOperation_Operation()                 {}
+func (*Operation_RemoveOrder) isOperation_Operation()         {}
+func (*Operation_AnnounceAuction) isOperation_Operation()     {}
+func (*Operation_AbandonOpening) isOperation_Operation()      {}
+func (*Operation_SetEdition) isOperation_Operation()          {}
+func (*Operation_AddEditionPage) isOperation_Operation()      {}
+func (*Operation_SetEnrolment) isOperation_Operation()        {}
+func (*Operation_SetFacility) isOperation_Operation()         {}
+func (*Operation_FilePlan) isOperation_Operation()            {}
+func (*Operation_FileEvidence) isOperation_Operation()        {}
+func (*Operation_RaiseFinding) isOperation_Operation()        {}
+func (*Operation_AnswerFinding) isOperation_Operation()       {}
+func (*Operation_CloseFinding) isOperation_Operation()        {}
+func (*Operation_FileReport) isOperation_Operation()          {}
+func (*Operation_CommissionBody) isOperation_Operation()      {}
+func (*Operation_SubmitVerification) isOperation_Operation()  {}
+func (*Operation_ConfirmVerification) isOperation_Operation() {}
+func (*Operation_FileObjection) isOperation_Operation()       {}
+func (*Operation_DecideObjection) isOperation_Operation()     {}
+func (*Operation_FixBalance) isOperation_Operation()          {}
+func (*Operation_DrawTable) isOperation_Operation()           {}
+func (*Operation_IssueTable) isOperation_Operation()          {}
+func (*Operation_EvaluateBody) isOperation_Operation()        {}
+func (*Operation_BanBody) isOperation_Operation()             {}
+func (*Operation_RecordEnforcement) isOperation_Operation()   {}
+func (*Operation_CloseEnforcement) isOperation_Operation()    {}
+func (*Operation_PublishMethodology) isOperation_Operation()  {}
+func (*Operation_SetGridFactor) isOperation_Operation()       {}
+func (*Operation_ApproveBody) isOperation_Operation()         {}
+func (*Operation_WithdrawBody) isOperation_Operation()        {}
+func (*Operation_PublishReport) isOperation_Operation()       {}
+func (*Operation_CommentFile) isOperation_Operation()         {}
+func (*Operation_AnswerComment) isOperation_Operation()       {}
+func (*Operation_AttestFile) isOperation_Operation()          {}
+func (*Operation_ApplyFile) isOperation_Operation()           {}
+func (*Operation_ReviewFile) isOperation_Operation()          {}
+func (*Operation_WithdrawFile) isOperation_Operation()        {}
+func (*Operation_EndProject) isOperation_Operation()          {}
+func (*Operation_ReportCertificates) isOperation_Operation()  {}
+func (*Operation_RecordCCERTrade) isOperation_Operation()     {}
+func (*Operation_SetCCERPrice) isOperation_Operation()        {}
+func (*Operation_RetireCCER) isOperation_Operation()          {}
+func (*Operation_RevokeProject) isOperation_Operation()       {}
+func (*Operation_OrderCompensation) isOperation_Operation()   {}
+func (*Operation_ForceCompensation) isOperation_Operation()   {}
+func (*Operation_PublishProject) isOperation_Operation()      {}
+func (*Operation_PublishNotice) isOperation_Operation()       {}
+func (*Operation_CorrectWriter) isOperation_Operation()       {}
 
 func (m *Operation) GetOperation() isOperation_Operation {
 	if m != nil {
@@ -1616,6 +2147,384 @@ func (m *Operation) GetApplyBidding() *ApplyBidding {
 	return nil
 }
 
+func (m *Operation) GetSetGroup() *SetGroup {
+	if x, ok := m.GetOperation().(*Operation_SetGroup); ok {
+		return x.SetGroup
+	}
+	return nil
+}
+
+func (m *Operation) GetPlaceOrder() *PlaceOrder {
+	if x, ok := m.GetOperation().(*Operation_PlaceOrder); ok {
+		return x.PlaceOrder
+	}
+	return nil
+}
+
+func (m *Operation) GetTakeOrders() *TakeOrders {
+	if x, ok := m.GetOperation().(*Operation_TakeOrders); ok {
+		return x.TakeOrders
+	}
+	return nil
+}
+
+func (m *Operation) GetOfferBlock() *OfferBlock {
+	if x, ok := m.GetOperation().(*Operation_OfferBlock); ok {
+		return x.OfferBlock
+	}
+	return nil
+}
+
+func (m *Operation) GetAcceptBlock() *AcceptBlock {
+	if x, ok := m.GetOperation().(*Operation_AcceptBlock); ok {
+		return x.AcceptBlock
+	}
+	return nil
+}
+
+func (m *Operation) GetScheduleBidding() *ScheduleBidding {
+	if x, ok := m.GetOperation().(*Operation_ScheduleBidding); ok {
+		return x.ScheduleBidding
+	}
+	return nil
+}
+
+func (m *Operation) GetBid() *Bid {
+	if x, ok := m.GetOperation().(*Operation_Bid); ok {
+		return x.Bid
+	}
+	return nil
+}
+
+func (m *Operation) GetRemoveOrder() *RemoveOrder {
+	if x, ok := m.GetOperation().(*Operation_RemoveOrder); ok {
+		return x.RemoveOrder
+	}
+	return nil
+}
+
+func (m *Operation) GetAnnounceAuction() *AnnounceAuction {
+	if x, ok := m.GetOperation().(*Operation_AnnounceAuction); ok {
+		return x.AnnounceAuction
+	}
+	return nil
+}
+
+func (m *Operation) GetAbandonOpening() *AbandonOpening {
+	if x, ok := m.GetOperation().(*Operation_AbandonOpening); ok {
+		return x.AbandonOpening
+	}
+	return nil
+}
+
+func (m *Operation) GetSetEdition() *SetEdition {
+	if x, ok := m.GetOperation().(*Operation_SetEdition); ok {
+		return x.SetEdition
+	}
+	return nil
+}
+
+func (m *Operation) GetAddEditionPage() *AddEditionPage {
+	if x, ok := m.GetOperation().(*Operation_AddEditionPage); ok {
+		return x.AddEditionPage
+	}
+	return nil
+}
+
+func (m *Operation) GetSetEnrolment() *SetEnrolment {
+	if x, ok := m.GetOperation().(*Operation_SetEnrolment); ok {
+		return x.SetEnrolment
+	}
+	return nil
+}
+
+func (m *Operation) GetSetFacility() *SetFacility {
+	if x, ok := m.GetOperation().(*Operation_SetFacility); ok {
+		return x.SetFacility
+	}
+	return nil
+}
+
+func (m *Operation) GetFilePlan() *FilePlan {
+	if x, ok := m.GetOperation().(*Operation_FilePlan); ok {
+		return x.FilePlan
+	}
+	return nil
+}
+
+func (m *Operation) GetFileEvidence() *FileEvidence {
+	if x, ok := m.GetOperation().(*Operation_FileEvidence); ok {
+		return x.FileEvidence
+	}
+	return nil
+}
+
+func (m *Operation) GetRaiseFinding() *RaiseFinding {
+	if x, ok := m.GetOperation().(*Operation_RaiseFinding); ok {
+		return x.RaiseFinding
+	}
+	return nil
+}
+
+func (m *Operation) GetAnswerFinding() *AnswerFinding {
+	if x, ok := m.GetOperation().(*Operation_AnswerFinding); ok {
+		return x.AnswerFinding
+	}
+	return nil
+}
+
+func (m *Operation) GetCloseFinding() *CloseFinding {
+	if x, ok := m.GetOperation().(*Operation_CloseFinding); ok {
+		return x.CloseFinding
+	}
+	return nil
+}
+
+func (m *Operation) GetFileReport() *FileReport {
+	if x, ok := m.GetOperation().(*Operation_FileReport); ok {
+		return x.FileReport
+	}
+	return nil
+}
+
+func (m *Operation) GetCommissionBody() *CommissionBody {
+	if x, ok := m.GetOperation().(*Operation_CommissionBody); ok {
+		return x.CommissionBody
+	}
+	return nil
+}
+
+func (m *Operation) GetSubmitVerification() *SubmitVerification {
+	if x, ok := m.GetOperation().(*Operation_SubmitVerification); ok {
+		return x.SubmitVerification
+	}
+	return nil
+}
+
+func (m *Operation) GetConfirmVerification() *ConfirmVerification {
+	if x, ok := m.GetOperation().(*Operation_ConfirmVerification); ok {
+		return x.ConfirmVerification
+	}
+	return nil
+}
+
+func (m *Operation) GetFileObjection() *FileObjection {
+	if x, ok := m.GetOperation().(*Operation_FileObjection); ok {
+		return x.FileObjection
+	}
+	return nil
+}
+
+func (m *Operation) GetDecideObjection() *DecideObjection {
+	if x, ok := m.GetOperation().(*Operation_DecideObjection); ok {
+		return x.DecideObjection
+	}
+	return nil
+}
+
+func (m *Operation) GetFixBalance() *FixBalance {
+	if x, ok := m.GetOperation().(*Operation_FixBalance); ok {
+		return x.FixBalance
+	}
+	return nil
+}
+
+func (m *Operation) GetDrawTable() *DrawTable {
+	if x, ok := m.GetOperation().(*Operation_DrawTable); ok {
+		return x.DrawTable
+	}
+	return nil
+}
+
+func (m *Operation) GetIssueTable() *IssueTable {
+	if x, ok := m.GetOperation().(*Operation_IssueTable); ok {
+		return x.IssueTable
+	}
+	return nil
+}
+
+func (m *Operation) GetEvaluateBody() *EvaluateBody {
+	if x, ok := m.GetOperation().(*Operation_EvaluateBody); ok {
+		return x.EvaluateBody
+	}
+	return nil
+}
+
+func (m *Operation) GetBanBody() *BanBody {
+	if x, ok := m.GetOperation().(*Operation_BanBody); ok {
+		return x.BanBody
+	}
+	return nil
+}
+
+func (m *Operation) GetRecordEnforcement() *RecordEnforcement {
+	if x, ok := m.GetOperation().(*Operation_RecordEnforcement); ok {
+		return x.RecordEnforcement
+	}
+	return nil
+}
+
+func (m *Operation) GetCloseEnforcement() *CloseEnforcement {
+	if x, ok := m.GetOperation().(*Operation_CloseEnforcement); ok {
+		return x.CloseEnforcement
+	}
+	return nil
+}
+
+func (m *Operation) GetPublishMethodology() *PublishMethodology {
+	if x, ok := m.GetOperation().(*Operation_PublishMethodology); ok {
+		return x.PublishMethodology
+	}
+	return nil
+}
+
+func (m *Operation) GetSetGridFactor() *SetGridFactor {
+	if x, ok := m.GetOperation().(*Operation_SetGridFactor); ok {
+		return x.SetGridFactor
+	}
+	return nil
+}
+
+func (m *Operation) GetApproveBody() *ApproveBody {
+	if x, ok := m.GetOperation().(*Operation_ApproveBody); ok {
+		return x.ApproveBody
+	}
+	return nil
+}
+
+func (m *Operation) GetWithdrawBody() *WithdrawBody {
+	if x, ok := m.GetOperation().(*Operation_WithdrawBody); ok {
+		return x.WithdrawBody
+	}
+	return nil
+}
+
+func (m *Operation) GetPublishReport() *PublishReport {
+	if x, ok := m.GetOperation().(*Operation_PublishReport); ok {
+		return x.PublishReport
+	}
+	return nil
+}
+
+func (m *Operation) GetCommentFile() *CommentFile {
+	if x, ok := m.GetOperation().(*Operation_CommentFile); ok {
+		return x.CommentFile
+	}
+	return nil
+}
+
+func (m *Operation) GetAnswerComment() *AnswerComment {
+	if x, ok := m.GetOperation().(*Operation_AnswerComment); ok {
+		return x.AnswerComment
+	}
+	return nil
+}
+
+func (m *Operation) GetAttestFile() *AttestFile {
+	if x, ok := m.GetOperation().(*Operation_AttestFile); ok {
+		return x.AttestFile
+	}
+	return nil
+}
+
+func (m *Operation) GetApplyFile() *ApplyFile {
+	if x, ok := m.GetOperation().(*Operation_ApplyFile); ok {
+		return x.ApplyFile
+	}
+	return nil
+}
+
+func (m *Operation) GetReviewFile() *ReviewFile {
+	if x, ok := m.GetOperation().(*Operation_ReviewFile); ok {
+		return x.ReviewFile
+	}
+	return nil
+}
+
+func (m *Operation) GetWithdrawFile() *WithdrawFile {
+	if x, ok := m.GetOperation().(*Operation_WithdrawFile); ok {
+		return x.WithdrawFile
+	}
+	return nil
+}
+
+func (m *Operation) GetEndProject() *EndProject {
+	if x, ok := m.GetOperation().(*Operation_EndProject); ok {
+		return x.EndProject
+	}
+	return nil
+}
+
+func (m *Operation) GetReportCertificates() *ReportCertificates {
+	if x, ok := m.GetOperation().(*Operation_ReportCertificates); ok {
+		return x.ReportCertificates
+	}
+	return nil
+}
+
+func (m *Operation) GetRecordCCERTrade() *RecordCCERTrade {
+	if x, ok := m.GetOperation().(*Operation_RecordCCERTrade); ok {
+		return x.RecordCCERTrade
+	}
+	return nil
+}
+
+func (m *Operation) GetSetCCERPrice() *SetCCERPrice {
+	if x, ok := m.GetOperation().(*Operation_SetCCERPrice); ok {
+		return x.SetCCERPrice
+	}
+	return nil
+}
+
+func (m *Operation) GetRetireCCER() *RetireCCER {
+	if x, ok := m.GetOperation().(*Operation_RetireCCER); ok {
+		return x.RetireCCER
+	}
+	return nil
+}
+
+func (m *Operation) GetRevokeProject() *RevokeProject {
+	if x, ok := m.GetOperation().(*Operation_RevokeProject); ok {
+		return x.RevokeProject
+	}
+	return nil
+}
+
+func (m *Operation) GetOrderCompensation() *OrderCompensation {
+	if x, ok := m.GetOperation().(*Operation_OrderCompensation); ok {
+		return x.OrderCompensation
+	}
+	return nil
+}
+
+func (m *Operation) GetForceCompensation() *ForceCompensation {
+	if x, ok := m.GetOperation().(*Operation_ForceCompensation); ok {
+		return x.ForceCompensation
+	}
+	return nil
+}
+
+func (m *Operation) GetPublishProject() *PublishProject {
+	if x, ok := m.GetOperation().(*Operation_PublishProject); ok {
+		return x.PublishProject
+	}
+	return nil
+}
+
+func (m *Operation) GetPublishNotice() *PublishNotice {
+	if x, ok := m.GetOperation().(*Operation_PublishNotice); ok {
+		return x.PublishNotice
+	}
+	return nil
+}
+
+func (m *Operation) GetCorrectWriter() *CorrectWriter {
+	if x, ok := m.GetOperation().(*Operation_CorrectWriter); ok {
+		return x.CorrectWriter
+	}
+	return nil
+}
+
 // XXX_OneofWrappers is for the internal use of the proto package.
 func (*Operation) XXX_OneofWrappers() []interface{} {
 	return []interface{}{
@@ -1681,6 +2590,60 @@ func (*Operation) XXX_OneofWrappers() []interface{} {
 		(*Operation_CreateInstrument)(nil),
 		(*Operation_SetCalendar)(nil),
 		(*Operation_ApplyBidding)(nil),
+		(*Operation_SetGroup)(nil),
+		(*Operation_PlaceOrder)(nil),
+		(*Operation_TakeOrders)(nil),
+		(*Operation_OfferBlock)(nil),
+		(*Operation_AcceptBlock)(nil),
+		(*Operation_ScheduleBidding)(nil),
+		(*Operation_Bid)(nil),
+		(*Operation_RemoveOrder)(nil),
+		(*Operation_AnnounceAuction)(nil),
+		(*Operation_AbandonOpening)(nil),
+		(*Operation_SetEdition)(nil),
+		(*Operation_AddEditionPage)(nil),
+		(*Operation_SetEnrolment)(nil),
+		(*Operation_SetFacility)(nil),
+		(*Operation_FilePlan)(nil),
+		(*Operation_FileEvidence)(nil),
+		(*Operation_RaiseFinding)(nil),
+		(*Operation_AnswerFinding)(nil),
+		(*Operation_CloseFinding)(nil),
+		(*Operation_FileReport)(nil),
+		(*Operation_CommissionBody)(nil),
+		(*Operation_SubmitVerification)(nil),
+		(*Operation_ConfirmVerification)(nil),
+		(*Operation_FileObjection)(nil),
+		(*Operation_DecideObjection)(nil),
+		(*Operation_FixBalance)(nil),
+		(*Operation_DrawTable)(nil),
+		(*Operation_IssueTable)(nil),
+		(*Operation_EvaluateBody)(nil),
+		(*Operation_BanBody)(nil),
+		(*Operation_RecordEnforcement)(nil),
+		(*Operation_CloseEnforcement)(nil),
+		(*Operation_PublishMethodology)(nil),
+		(*Operation_SetGridFactor)(nil),
+		(*Operation_ApproveBody)(nil),
+		(*Operation_WithdrawBody)(nil),
+		(*Operation_PublishReport)(nil),
+		(*Operation_CommentFile)(nil),
+		(*Operation_AnswerComment)(nil),
+		(*Operation_AttestFile)(nil),
+		(*Operation_ApplyFile)(nil),
+		(*Operation_ReviewFile)(nil),
+		(*Operation_WithdrawFile)(nil),
+		(*Operation_EndProject)(nil),
+		(*Operation_ReportCertificates)(nil),
+		(*Operation_RecordCCERTrade)(nil),
+		(*Operation_SetCCERPrice)(nil),
+		(*Operation_RetireCCER)(nil),
+		(*Operation_RevokeProject)(nil),
+		(*Operation_OrderCompensation)(nil),
+		(*Operation_ForceCompensation)(nil),
+		(*Operation_PublishProject)(nil),
+		(*Operation_PublishNotice)(nil),
+		(*Operation_CorrectWriter)(nil),
 	}
 }
 
@@ -1886,6 +2849,52 @@ func (m *BringForwardPage) GetPage() []byte {
 	return nil
 }
 
+// AbandonOpening removes what an unfinished opening has booked, so that another BringForward can take its place.
+type AbandonOpening struct {
+	// Number of the document that orders it.
+	Document string `protobuf:"bytes,1,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *AbandonOpening) Reset()         { *m = AbandonOpening{} }
+func (m *AbandonOpening) String() string { return proto.CompactTextString(m) }
+func (*AbandonOpening) ProtoMessage()    {}
+func (*AbandonOpening) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{9}
+}
+func (m *AbandonOpening) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *AbandonOpening) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_AbandonOpening.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *AbandonOpening) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_AbandonOpening.Merge(m, src)
+}
+func (m *AbandonOpening) XXX_Size() int {
+	return m.Size()
+}
+func (m *AbandonOpening) XXX_DiscardUnknown() {
+	xxx_messageInfo_AbandonOpening.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_AbandonOpening proto.InternalMessageInfo
+
+func (m *AbandonOpening) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
 // ProvenKey is a public key with a proof that its owner holds the private one:
 // a signature by it over the tag "carbonledger/key/v1", the genesis hash and
 // the party's id.
@@ -1907,7 +2916,7 @@ func (m *ProvenKey) Reset()         { *m = ProvenKey{} }
 func (m *ProvenKey) String() string { return proto.CompactTextString(m) }
 func (*ProvenKey) ProtoMessage()    {}
 func (*ProvenKey) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{9}
+	return fileDescriptor_b5815910ba6acdb7, []int{10}
 }
 func (m *ProvenKey) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2002,7 +3011,7 @@ func (m *OpenAccount) Reset()         { *m = OpenAccount{} }
 func (m *OpenAccount) String() string { return proto.CompactTextString(m) }
 func (*OpenAccount) ProtoMessage()    {}
 func (*OpenAccount) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{10}
+	return fileDescriptor_b5815910ba6acdb7, []int{11}
 }
 func (m *OpenAccount) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2096,7 +3105,7 @@ func (m *AddKey) Reset()         { *m = AddKey{} }
 func (m *AddKey) String() string { return proto.CompactTextString(m) }
 func (*AddKey) ProtoMessage()    {}
 func (*AddKey) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{11}
+	return fileDescriptor_b5815910ba6acdb7, []int{12}
 }
 func (m *AddKey) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2142,7 +3151,7 @@ func (m *RevokeKey) Reset()         { *m = RevokeKey{} }
 func (m *RevokeKey) String() string { return proto.CompactTextString(m) }
 func (*RevokeKey) ProtoMessage()    {}
 func (*RevokeKey) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{12}
+	return fileDescriptor_b5815910ba6acdb7, []int{13}
 }
 func (m *RevokeKey) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2190,7 +3199,7 @@ func (m *SetParameter) Reset()         { *m = SetParameter{} }
 func (m *SetParameter) String() string { return proto.CompactTextString(m) }
 func (*SetParameter) ProtoMessage()    {}
 func (*SetParameter) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{13}
+	return fileDescriptor_b5815910ba6acdb7, []int{14}
 }
 func (m *SetParameter) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2249,7 +3258,7 @@ func (m *SetClock) Reset()         { *m = SetClock{} }
 func (m *SetClock) String() string { return proto.CompactTextString(m) }
 func (*SetClock) ProtoMessage()    {}
 func (*SetClock) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{14}
+	return fileDescriptor_b5815910ba6acdb7, []int{15}
 }
 func (m *SetClock) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2295,7 +3304,7 @@ func (m *Deposit) Reset()         { *m = Deposit{} }
 func (m *Deposit) String() string { return proto.CompactTextString(m) }
 func (*Deposit) ProtoMessage()    {}
 func (*Deposit) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{15}
+	return fileDescriptor_b5815910ba6acdb7, []int{16}
 }
 func (m *Deposit) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2348,7 +3357,7 @@ func (m *Withdraw) Reset()         { *m = Withdraw{} }
 func (m *Withdraw) String() string { return proto.CompactTextString(m) }
 func (*Withdraw) ProtoMessage()    {}
 func (*Withdraw) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{16}
+	return fileDescriptor_b5815910ba6acdb7, []int{17}
 }
 func (m *Withdraw) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2391,6 +3400,2157 @@ func (m *Withdraw) GetAmount() Fen {
 	return 0
 }
 
+// FiledValue is the value of a field of an emission form, as text: a decimal number, a word, a day, yes or no.
+type FiledValue struct {
+	// A field of an item of a list has a path, such as fuels.bituminous.amount.
+	Field string `protobuf:"bytes,1,opt,name=field,proto3" json:"field,omitempty"`
+	Value string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+}
+
+func (m *FiledValue) Reset()         { *m = FiledValue{} }
+func (m *FiledValue) String() string { return proto.CompactTextString(m) }
+func (*FiledValue) ProtoMessage()    {}
+func (*FiledValue) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{18}
+}
+func (m *FiledValue) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FiledValue) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FiledValue.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FiledValue) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FiledValue.Merge(m, src)
+}
+func (m *FiledValue) XXX_Size() int {
+	return m.Size()
+}
+func (m *FiledValue) XXX_DiscardUnknown() {
+	xxx_messageInfo_FiledValue.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FiledValue proto.InternalMessageInfo
+
+func (m *FiledValue) GetField() string {
+	if m != nil {
+		return m.Field
+	}
+	return ""
+}
+
+func (m *FiledValue) GetValue() string {
+	if m != nil {
+		return m.Value
+	}
+	return ""
+}
+
+// FileDigest identifies a file that stays with its owner.
+type FileDigest struct {
+	Name   string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Sha256 []byte `protobuf:"bytes,2,opt,name=sha256,proto3" json:"sha256,omitempty"`
+	// In bytes.
+	Length int64 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`
+}
+
+func (m *FileDigest) Reset()         { *m = FileDigest{} }
+func (m *FileDigest) String() string { return proto.CompactTextString(m) }
+func (*FileDigest) ProtoMessage()    {}
+func (*FileDigest) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{19}
+}
+func (m *FileDigest) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FileDigest) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FileDigest.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FileDigest) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FileDigest.Merge(m, src)
+}
+func (m *FileDigest) XXX_Size() int {
+	return m.Size()
+}
+func (m *FileDigest) XXX_DiscardUnknown() {
+	xxx_messageInfo_FileDigest.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FileDigest proto.InternalMessageInfo
+
+func (m *FileDigest) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *FileDigest) GetSha256() []byte {
+	if m != nil {
+		return m.Sha256
+	}
+	return nil
+}
+
+func (m *FileDigest) GetLength() int64 {
+	if m != nil {
+		return m.Length
+	}
+	return 0
+}
+
+// SetEdition announces the forms, formulas, rules and factors of a data year. They take effect with the last page.
+type SetEdition struct {
+	Year Year `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	// The pages, joined in this order, are an EditionContent.
+	PageSha256 [][]byte `protobuf:"bytes,2,rep,name=page_sha256,json=pageSha256,proto3" json:"page_sha256,omitempty"`
+	Document   string   `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *SetEdition) Reset()         { *m = SetEdition{} }
+func (m *SetEdition) String() string { return proto.CompactTextString(m) }
+func (*SetEdition) ProtoMessage()    {}
+func (*SetEdition) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{20}
+}
+func (m *SetEdition) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *SetEdition) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_SetEdition.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *SetEdition) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_SetEdition.Merge(m, src)
+}
+func (m *SetEdition) XXX_Size() int {
+	return m.Size()
+}
+func (m *SetEdition) XXX_DiscardUnknown() {
+	xxx_messageInfo_SetEdition.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_SetEdition proto.InternalMessageInfo
+
+func (m *SetEdition) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *SetEdition) GetPageSha256() [][]byte {
+	if m != nil {
+		return m.PageSha256
+	}
+	return nil
+}
+
+func (m *SetEdition) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+type AddEditionPage struct {
+	Year Year   `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Page []byte `protobuf:"bytes,2,opt,name=page,proto3" json:"page,omitempty"`
+}
+
+func (m *AddEditionPage) Reset()         { *m = AddEditionPage{} }
+func (m *AddEditionPage) String() string { return proto.CompactTextString(m) }
+func (*AddEditionPage) ProtoMessage()    {}
+func (*AddEditionPage) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{21}
+}
+func (m *AddEditionPage) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *AddEditionPage) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_AddEditionPage.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *AddEditionPage) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_AddEditionPage.Merge(m, src)
+}
+func (m *AddEditionPage) XXX_Size() int {
+	return m.Size()
+}
+func (m *AddEditionPage) XXX_DiscardUnknown() {
+	xxx_messageInfo_AddEditionPage.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_AddEditionPage proto.InternalMessageInfo
+
+func (m *AddEditionPage) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *AddEditionPage) GetPage() []byte {
+	if m != nil {
+		return m.Page
+	}
+	return nil
+}
+
+// SetEnrolment puts a firm on the list of a data year, changes its city department, or ends the enrolment.
+type SetEnrolment struct {
+	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	// The city department that reviews first; empty if the province does.
+	City     string `protobuf:"bytes,3,opt,name=city,proto3" json:"city,omitempty"`
+	Ended    bool   `protobuf:"varint,4,opt,name=ended,proto3" json:"ended,omitempty"`
+	Document string `protobuf:"bytes,5,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *SetEnrolment) Reset()         { *m = SetEnrolment{} }
+func (m *SetEnrolment) String() string { return proto.CompactTextString(m) }
+func (*SetEnrolment) ProtoMessage()    {}
+func (*SetEnrolment) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{22}
+}
+func (m *SetEnrolment) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *SetEnrolment) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_SetEnrolment.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *SetEnrolment) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_SetEnrolment.Merge(m, src)
+}
+func (m *SetEnrolment) XXX_Size() int {
+	return m.Size()
+}
+func (m *SetEnrolment) XXX_DiscardUnknown() {
+	xxx_messageInfo_SetEnrolment.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_SetEnrolment proto.InternalMessageInfo
+
+func (m *SetEnrolment) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *SetEnrolment) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *SetEnrolment) GetCity() string {
+	if m != nil {
+		return m.City
+	}
+	return ""
+}
+
+func (m *SetEnrolment) GetEnded() bool {
+	if m != nil {
+		return m.Ended
+	}
+	return false
+}
+
+func (m *SetEnrolment) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// SetFacility declares a power unit, kiln line, steel enterprise or potline for a data year.
+type SetFacility struct {
+	Year     Year         `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Facility string       `protobuf:"bytes,2,opt,name=facility,proto3" json:"facility,omitempty"`
+	Sector   Sector       `protobuf:"varint,3,opt,name=sector,proto3,enum=carbonledger.tx.v1.Sector" json:"sector,omitempty"`
+	Values   []FiledValue `protobuf:"bytes,4,rep,name=values,proto3" json:"values"`
+}
+
+func (m *SetFacility) Reset()         { *m = SetFacility{} }
+func (m *SetFacility) String() string { return proto.CompactTextString(m) }
+func (*SetFacility) ProtoMessage()    {}
+func (*SetFacility) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{23}
+}
+func (m *SetFacility) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *SetFacility) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_SetFacility.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *SetFacility) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_SetFacility.Merge(m, src)
+}
+func (m *SetFacility) XXX_Size() int {
+	return m.Size()
+}
+func (m *SetFacility) XXX_DiscardUnknown() {
+	xxx_messageInfo_SetFacility.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_SetFacility proto.InternalMessageInfo
+
+func (m *SetFacility) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *SetFacility) GetFacility() string {
+	if m != nil {
+		return m.Facility
+	}
+	return ""
+}
+
+func (m *SetFacility) GetSector() Sector {
+	if m != nil {
+		return m.Sector
+	}
+	return SectorUnspecified
+}
+
+func (m *SetFacility) GetValues() []FiledValue {
+	if m != nil {
+		return m.Values
+	}
+	return nil
+}
+
+// PlanItem says how a parameter is determined.
+type PlanItem struct {
+	// Form and field, such as power.fuel.carbon.
+	Parameter string `protobuf:"bytes,1,opt,name=parameter,proto3" json:"parameter,omitempty"`
+	Source    string `protobuf:"bytes,2,opt,name=source,proto3" json:"source,omitempty"`
+	// The source's place in the guideline's order of priority; 1 is best.
+	Rank uint32 `protobuf:"varint,3,opt,name=rank,proto3" json:"rank,omitempty"`
+	// measured, default, computed or design.
+	Method string `protobuf:"bytes,4,opt,name=method,proto3" json:"method,omitempty"`
+	Meter  string `protobuf:"bytes,5,opt,name=meter,proto3" json:"meter,omitempty"`
+	// What is done when data are missing.
+	MissingRule string `protobuf:"bytes,6,opt,name=missing_rule,json=missingRule,proto3" json:"missing_rule,omitempty"`
+}
+
+func (m *PlanItem) Reset()         { *m = PlanItem{} }
+func (m *PlanItem) String() string { return proto.CompactTextString(m) }
+func (*PlanItem) ProtoMessage()    {}
+func (*PlanItem) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{24}
+}
+func (m *PlanItem) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *PlanItem) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_PlanItem.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *PlanItem) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_PlanItem.Merge(m, src)
+}
+func (m *PlanItem) XXX_Size() int {
+	return m.Size()
+}
+func (m *PlanItem) XXX_DiscardUnknown() {
+	xxx_messageInfo_PlanItem.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_PlanItem proto.InternalMessageInfo
+
+func (m *PlanItem) GetParameter() string {
+	if m != nil {
+		return m.Parameter
+	}
+	return ""
+}
+
+func (m *PlanItem) GetSource() string {
+	if m != nil {
+		return m.Source
+	}
+	return ""
+}
+
+func (m *PlanItem) GetRank() uint32 {
+	if m != nil {
+		return m.Rank
+	}
+	return 0
+}
+
+func (m *PlanItem) GetMethod() string {
+	if m != nil {
+		return m.Method
+	}
+	return ""
+}
+
+func (m *PlanItem) GetMeter() string {
+	if m != nil {
+		return m.Meter
+	}
+	return ""
+}
+
+func (m *PlanItem) GetMissingRule() string {
+	if m != nil {
+		return m.MissingRule
+	}
+	return ""
+}
+
+// FilePlan files or revises a firm's quality-control plan.
+type FilePlan struct {
+	Year  Year       `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Items []PlanItem `protobuf:"bytes,2,rep,name=items,proto3" json:"items"`
+	File  FileDigest `protobuf:"bytes,3,opt,name=file,proto3" json:"file"`
+	// Why the plan is revised.
+	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+}
+
+func (m *FilePlan) Reset()         { *m = FilePlan{} }
+func (m *FilePlan) String() string { return proto.CompactTextString(m) }
+func (*FilePlan) ProtoMessage()    {}
+func (*FilePlan) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{25}
+}
+func (m *FilePlan) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FilePlan) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FilePlan.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FilePlan) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FilePlan.Merge(m, src)
+}
+func (m *FilePlan) XXX_Size() int {
+	return m.Size()
+}
+func (m *FilePlan) XXX_DiscardUnknown() {
+	xxx_messageInfo_FilePlan.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FilePlan proto.InternalMessageInfo
+
+func (m *FilePlan) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *FilePlan) GetItems() []PlanItem {
+	if m != nil {
+		return m.Items
+	}
+	return nil
+}
+
+func (m *FilePlan) GetFile() FileDigest {
+	if m != nil {
+		return m.File
+	}
+	return FileDigest{}
+}
+
+func (m *FilePlan) GetReason() string {
+	if m != nil {
+		return m.Reason
+	}
+	return ""
+}
+
+// Reading is a filed value, and how it was found if it is measured.
+type Reading struct {
+	Field string `protobuf:"bytes,1,opt,name=field,proto3" json:"field,omitempty"`
+	Value string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	// Fields of the form "value", such as method, meter, sampled and calibrated_to.
+	Facts []FiledValue `protobuf:"bytes,3,rep,name=facts,proto3" json:"facts"`
+	Files []FileDigest `protobuf:"bytes,4,rep,name=files,proto3" json:"files"`
+}
+
+func (m *Reading) Reset()         { *m = Reading{} }
+func (m *Reading) String() string { return proto.CompactTextString(m) }
+func (*Reading) ProtoMessage()    {}
+func (*Reading) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{26}
+}
+func (m *Reading) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *Reading) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_Reading.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *Reading) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_Reading.Merge(m, src)
+}
+func (m *Reading) XXX_Size() int {
+	return m.Size()
+}
+func (m *Reading) XXX_DiscardUnknown() {
+	xxx_messageInfo_Reading.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_Reading proto.InternalMessageInfo
+
+func (m *Reading) GetField() string {
+	if m != nil {
+		return m.Field
+	}
+	return ""
+}
+
+func (m *Reading) GetValue() string {
+	if m != nil {
+		return m.Value
+	}
+	return ""
+}
+
+func (m *Reading) GetFacts() []FiledValue {
+	if m != nil {
+		return m.Facts
+	}
+	return nil
+}
+
+func (m *Reading) GetFiles() []FileDigest {
+	if m != nil {
+		return m.Files
+	}
+	return nil
+}
+
+// FileEvidence files or corrects one month of one facility.
+type FileEvidence struct {
+	Year     Year      `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Month    uint32    `protobuf:"varint,2,opt,name=month,proto3" json:"month,omitempty"`
+	Facility string    `protobuf:"bytes,3,opt,name=facility,proto3" json:"facility,omitempty"`
+	Readings []Reading `protobuf:"bytes,4,rep,name=readings,proto3" json:"readings"`
+	// The finding that this filing answers; required after the annual report.
+	Finding uint32 `protobuf:"varint,5,opt,name=finding,proto3" json:"finding,omitempty"`
+}
+
+func (m *FileEvidence) Reset()         { *m = FileEvidence{} }
+func (m *FileEvidence) String() string { return proto.CompactTextString(m) }
+func (*FileEvidence) ProtoMessage()    {}
+func (*FileEvidence) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{27}
+}
+func (m *FileEvidence) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FileEvidence) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FileEvidence.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FileEvidence) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FileEvidence.Merge(m, src)
+}
+func (m *FileEvidence) XXX_Size() int {
+	return m.Size()
+}
+func (m *FileEvidence) XXX_DiscardUnknown() {
+	xxx_messageInfo_FileEvidence.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FileEvidence proto.InternalMessageInfo
+
+func (m *FileEvidence) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *FileEvidence) GetMonth() uint32 {
+	if m != nil {
+		return m.Month
+	}
+	return 0
+}
+
+func (m *FileEvidence) GetFacility() string {
+	if m != nil {
+		return m.Facility
+	}
+	return ""
+}
+
+func (m *FileEvidence) GetReadings() []Reading {
+	if m != nil {
+		return m.Readings
+	}
+	return nil
+}
+
+func (m *FileEvidence) GetFinding() uint32 {
+	if m != nil {
+		return m.Finding
+	}
+	return 0
+}
+
+type RaiseFinding struct {
+	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	// Empty and 0 if the finding is not about one facility or month.
+	Facility string `protobuf:"bytes,3,opt,name=facility,proto3" json:"facility,omitempty"`
+	Month    uint32 `protobuf:"varint,4,opt,name=month,proto3" json:"month,omitempty"`
+	Text     string `protobuf:"bytes,5,opt,name=text,proto3" json:"text,omitempty"`
+}
+
+func (m *RaiseFinding) Reset()         { *m = RaiseFinding{} }
+func (m *RaiseFinding) String() string { return proto.CompactTextString(m) }
+func (*RaiseFinding) ProtoMessage()    {}
+func (*RaiseFinding) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{28}
+}
+func (m *RaiseFinding) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *RaiseFinding) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_RaiseFinding.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *RaiseFinding) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_RaiseFinding.Merge(m, src)
+}
+func (m *RaiseFinding) XXX_Size() int {
+	return m.Size()
+}
+func (m *RaiseFinding) XXX_DiscardUnknown() {
+	xxx_messageInfo_RaiseFinding.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_RaiseFinding proto.InternalMessageInfo
+
+func (m *RaiseFinding) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *RaiseFinding) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *RaiseFinding) GetFacility() string {
+	if m != nil {
+		return m.Facility
+	}
+	return ""
+}
+
+func (m *RaiseFinding) GetMonth() uint32 {
+	if m != nil {
+		return m.Month
+	}
+	return 0
+}
+
+func (m *RaiseFinding) GetText() string {
+	if m != nil {
+		return m.Text
+	}
+	return ""
+}
+
+type AnswerFinding struct {
+	Year    Year         `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Finding uint32       `protobuf:"varint,2,opt,name=finding,proto3" json:"finding,omitempty"`
+	Text    string       `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`
+	Files   []FileDigest `protobuf:"bytes,4,rep,name=files,proto3" json:"files"`
+}
+
+func (m *AnswerFinding) Reset()         { *m = AnswerFinding{} }
+func (m *AnswerFinding) String() string { return proto.CompactTextString(m) }
+func (*AnswerFinding) ProtoMessage()    {}
+func (*AnswerFinding) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{29}
+}
+func (m *AnswerFinding) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *AnswerFinding) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_AnswerFinding.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *AnswerFinding) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_AnswerFinding.Merge(m, src)
+}
+func (m *AnswerFinding) XXX_Size() int {
+	return m.Size()
+}
+func (m *AnswerFinding) XXX_DiscardUnknown() {
+	xxx_messageInfo_AnswerFinding.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_AnswerFinding proto.InternalMessageInfo
+
+func (m *AnswerFinding) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *AnswerFinding) GetFinding() uint32 {
+	if m != nil {
+		return m.Finding
+	}
+	return 0
+}
+
+func (m *AnswerFinding) GetText() string {
+	if m != nil {
+		return m.Text
+	}
+	return ""
+}
+
+func (m *AnswerFinding) GetFiles() []FileDigest {
+	if m != nil {
+		return m.Files
+	}
+	return nil
+}
+
+type CloseFinding struct {
+	Entity  string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year    Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Finding uint32 `protobuf:"varint,3,opt,name=finding,proto3" json:"finding,omitempty"`
+	Text    string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+}
+
+func (m *CloseFinding) Reset()         { *m = CloseFinding{} }
+func (m *CloseFinding) String() string { return proto.CompactTextString(m) }
+func (*CloseFinding) ProtoMessage()    {}
+func (*CloseFinding) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{30}
+}
+func (m *CloseFinding) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *CloseFinding) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_CloseFinding.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *CloseFinding) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_CloseFinding.Merge(m, src)
+}
+func (m *CloseFinding) XXX_Size() int {
+	return m.Size()
+}
+func (m *CloseFinding) XXX_DiscardUnknown() {
+	xxx_messageInfo_CloseFinding.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_CloseFinding proto.InternalMessageInfo
+
+func (m *CloseFinding) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *CloseFinding) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *CloseFinding) GetFinding() uint32 {
+	if m != nil {
+		return m.Finding
+	}
+	return 0
+}
+
+func (m *CloseFinding) GetText() string {
+	if m != nil {
+		return m.Text
+	}
+	return ""
+}
+
+// FacilityValues are values of one facility.
+type FacilityValues struct {
+	Facility string       `protobuf:"bytes,1,opt,name=facility,proto3" json:"facility,omitempty"`
+	Values   []FiledValue `protobuf:"bytes,2,rep,name=values,proto3" json:"values"`
+}
+
+func (m *FacilityValues) Reset()         { *m = FacilityValues{} }
+func (m *FacilityValues) String() string { return proto.CompactTextString(m) }
+func (*FacilityValues) ProtoMessage()    {}
+func (*FacilityValues) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{31}
+}
+func (m *FacilityValues) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FacilityValues) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FacilityValues.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FacilityValues) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FacilityValues.Merge(m, src)
+}
+func (m *FacilityValues) XXX_Size() int {
+	return m.Size()
+}
+func (m *FacilityValues) XXX_DiscardUnknown() {
+	xxx_messageInfo_FacilityValues.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FacilityValues proto.InternalMessageInfo
+
+func (m *FacilityValues) GetFacility() string {
+	if m != nil {
+		return m.Facility
+	}
+	return ""
+}
+
+func (m *FacilityValues) GetValues() []FiledValue {
+	if m != nil {
+		return m.Values
+	}
+	return nil
+}
+
+// FileReport files the annual emission report. The ledger adds up the months.
+type FileReport struct {
+	Year Year `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	// The yearly values that a firm states, such as a unit's share of biomass.
+	Facilities []FacilityValues `protobuf:"bytes,2,rep,name=facilities,proto3" json:"facilities"`
+	// Account id or unified social credit code of the consultant who wrote it; empty if the firm did.
+	Writer string `protobuf:"bytes,3,opt,name=writer,proto3" json:"writer,omitempty"`
+	// Why emissions differ from those of the year before.
+	Explanation string `protobuf:"bytes,4,opt,name=explanation,proto3" json:"explanation,omitempty"`
+	// The firm declares that the report is true and complete.
+	Declared bool       `protobuf:"varint,5,opt,name=declared,proto3" json:"declared,omitempty"`
+	File     FileDigest `protobuf:"bytes,6,opt,name=file,proto3" json:"file"`
+}
+
+func (m *FileReport) Reset()         { *m = FileReport{} }
+func (m *FileReport) String() string { return proto.CompactTextString(m) }
+func (*FileReport) ProtoMessage()    {}
+func (*FileReport) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{32}
+}
+func (m *FileReport) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FileReport) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FileReport.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FileReport) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FileReport.Merge(m, src)
+}
+func (m *FileReport) XXX_Size() int {
+	return m.Size()
+}
+func (m *FileReport) XXX_DiscardUnknown() {
+	xxx_messageInfo_FileReport.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FileReport proto.InternalMessageInfo
+
+func (m *FileReport) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *FileReport) GetFacilities() []FacilityValues {
+	if m != nil {
+		return m.Facilities
+	}
+	return nil
+}
+
+func (m *FileReport) GetWriter() string {
+	if m != nil {
+		return m.Writer
+	}
+	return ""
+}
+
+func (m *FileReport) GetExplanation() string {
+	if m != nil {
+		return m.Explanation
+	}
+	return ""
+}
+
+func (m *FileReport) GetDeclared() bool {
+	if m != nil {
+		return m.Declared
+	}
+	return false
+}
+
+func (m *FileReport) GetFile() FileDigest {
+	if m != nil {
+		return m.File
+	}
+	return FileDigest{}
+}
+
+// CorrectWriter records who wrote a firm's emission report, in place of the firm's own statement.
+type CorrectWriter struct {
+	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	// An account id or a unified social credit code; empty if the firm wrote the report itself.
+	Writer   string `protobuf:"bytes,3,opt,name=writer,proto3" json:"writer,omitempty"`
+	Document string `protobuf:"bytes,4,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *CorrectWriter) Reset()         { *m = CorrectWriter{} }
+func (m *CorrectWriter) String() string { return proto.CompactTextString(m) }
+func (*CorrectWriter) ProtoMessage()    {}
+func (*CorrectWriter) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{33}
+}
+func (m *CorrectWriter) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *CorrectWriter) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_CorrectWriter.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *CorrectWriter) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_CorrectWriter.Merge(m, src)
+}
+func (m *CorrectWriter) XXX_Size() int {
+	return m.Size()
+}
+func (m *CorrectWriter) XXX_DiscardUnknown() {
+	xxx_messageInfo_CorrectWriter.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_CorrectWriter proto.InternalMessageInfo
+
+func (m *CorrectWriter) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *CorrectWriter) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *CorrectWriter) GetWriter() string {
+	if m != nil {
+		return m.Writer
+	}
+	return ""
+}
+
+func (m *CorrectWriter) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// CommissionBody names the verification body for a firm's data year.
+type CommissionBody struct {
+	Entity   string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year     Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Body     string `protobuf:"bytes,3,opt,name=body,proto3" json:"body,omitempty"`
+	Document string `protobuf:"bytes,4,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *CommissionBody) Reset()         { *m = CommissionBody{} }
+func (m *CommissionBody) String() string { return proto.CompactTextString(m) }
+func (*CommissionBody) ProtoMessage()    {}
+func (*CommissionBody) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{34}
+}
+func (m *CommissionBody) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *CommissionBody) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_CommissionBody.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *CommissionBody) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_CommissionBody.Merge(m, src)
+}
+func (m *CommissionBody) XXX_Size() int {
+	return m.Size()
+}
+func (m *CommissionBody) XXX_DiscardUnknown() {
+	xxx_messageInfo_CommissionBody.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_CommissionBody proto.InternalMessageInfo
+
+func (m *CommissionBody) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *CommissionBody) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *CommissionBody) GetBody() string {
+	if m != nil {
+		return m.Body
+	}
+	return ""
+}
+
+func (m *CommissionBody) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// ValueCorrection is a verifier's correction of a filed value.
+type ValueCorrection struct {
+	Facility string `protobuf:"bytes,1,opt,name=facility,proto3" json:"facility,omitempty"`
+	// 0 for a yearly value, or with the prefix "facility." in field for the facility's own data.
+	Month uint32 `protobuf:"varint,2,opt,name=month,proto3" json:"month,omitempty"`
+	Field string `protobuf:"bytes,3,opt,name=field,proto3" json:"field,omitempty"`
+	// Empty removes the value.
+	Value  string `protobuf:"bytes,4,opt,name=value,proto3" json:"value,omitempty"`
+	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+}
+
+func (m *ValueCorrection) Reset()         { *m = ValueCorrection{} }
+func (m *ValueCorrection) String() string { return proto.CompactTextString(m) }
+func (*ValueCorrection) ProtoMessage()    {}
+func (*ValueCorrection) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{35}
+}
+func (m *ValueCorrection) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ValueCorrection) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ValueCorrection.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ValueCorrection) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ValueCorrection.Merge(m, src)
+}
+func (m *ValueCorrection) XXX_Size() int {
+	return m.Size()
+}
+func (m *ValueCorrection) XXX_DiscardUnknown() {
+	xxx_messageInfo_ValueCorrection.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ValueCorrection proto.InternalMessageInfo
+
+func (m *ValueCorrection) GetFacility() string {
+	if m != nil {
+		return m.Facility
+	}
+	return ""
+}
+
+func (m *ValueCorrection) GetMonth() uint32 {
+	if m != nil {
+		return m.Month
+	}
+	return 0
+}
+
+func (m *ValueCorrection) GetField() string {
+	if m != nil {
+		return m.Field
+	}
+	return ""
+}
+
+func (m *ValueCorrection) GetValue() string {
+	if m != nil {
+		return m.Value
+	}
+	return ""
+}
+
+func (m *ValueCorrection) GetReason() string {
+	if m != nil {
+		return m.Reason
+	}
+	return ""
+}
+
+// SubmitVerification submits a body's verification. The ledger recomputes the year with the corrections.
+type SubmitVerification struct {
+	Entity      string            `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year        Year              `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Corrections []ValueCorrection `protobuf:"bytes,3,rep,name=corrections,proto3" json:"corrections"`
+	File        FileDigest        `protobuf:"bytes,4,opt,name=file,proto3" json:"file"`
+}
+
+func (m *SubmitVerification) Reset()         { *m = SubmitVerification{} }
+func (m *SubmitVerification) String() string { return proto.CompactTextString(m) }
+func (*SubmitVerification) ProtoMessage()    {}
+func (*SubmitVerification) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{36}
+}
+func (m *SubmitVerification) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *SubmitVerification) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_SubmitVerification.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *SubmitVerification) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_SubmitVerification.Merge(m, src)
+}
+func (m *SubmitVerification) XXX_Size() int {
+	return m.Size()
+}
+func (m *SubmitVerification) XXX_DiscardUnknown() {
+	xxx_messageInfo_SubmitVerification.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_SubmitVerification proto.InternalMessageInfo
+
+func (m *SubmitVerification) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *SubmitVerification) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *SubmitVerification) GetCorrections() []ValueCorrection {
+	if m != nil {
+		return m.Corrections
+	}
+	return nil
+}
+
+func (m *SubmitVerification) GetFile() FileDigest {
+	if m != nil {
+		return m.File
+	}
+	return FileDigest{}
+}
+
+// ConfirmVerification makes the newest verification binding and public, and sets the obligation.
+type ConfirmVerification struct {
+	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	// The result that the province has seen.
+	Tonnes   Tonnes `protobuf:"varint,3,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+	Document string `protobuf:"bytes,4,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *ConfirmVerification) Reset()         { *m = ConfirmVerification{} }
+func (m *ConfirmVerification) String() string { return proto.CompactTextString(m) }
+func (*ConfirmVerification) ProtoMessage()    {}
+func (*ConfirmVerification) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{37}
+}
+func (m *ConfirmVerification) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ConfirmVerification) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ConfirmVerification.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ConfirmVerification) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ConfirmVerification.Merge(m, src)
+}
+func (m *ConfirmVerification) XXX_Size() int {
+	return m.Size()
+}
+func (m *ConfirmVerification) XXX_DiscardUnknown() {
+	xxx_messageInfo_ConfirmVerification.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ConfirmVerification proto.InternalMessageInfo
+
+func (m *ConfirmVerification) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *ConfirmVerification) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *ConfirmVerification) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+func (m *ConfirmVerification) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+type FileObjection struct {
+	Year  Year         `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Text  string       `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	Files []FileDigest `protobuf:"bytes,3,rep,name=files,proto3" json:"files"`
+}
+
+func (m *FileObjection) Reset()         { *m = FileObjection{} }
+func (m *FileObjection) String() string { return proto.CompactTextString(m) }
+func (*FileObjection) ProtoMessage()    {}
+func (*FileObjection) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{38}
+}
+func (m *FileObjection) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FileObjection) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FileObjection.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FileObjection) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FileObjection.Merge(m, src)
+}
+func (m *FileObjection) XXX_Size() int {
+	return m.Size()
+}
+func (m *FileObjection) XXX_DiscardUnknown() {
+	xxx_messageInfo_FileObjection.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FileObjection proto.InternalMessageInfo
+
+func (m *FileObjection) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *FileObjection) GetText() string {
+	if m != nil {
+		return m.Text
+	}
+	return ""
+}
+
+func (m *FileObjection) GetFiles() []FileDigest {
+	if m != nil {
+		return m.Files
+	}
+	return nil
+}
+
+type DecideObjection struct {
+	Entity   string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year     Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Upheld   bool   `protobuf:"varint,3,opt,name=upheld,proto3" json:"upheld,omitempty"`
+	Text     string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+	Document string `protobuf:"bytes,5,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *DecideObjection) Reset()         { *m = DecideObjection{} }
+func (m *DecideObjection) String() string { return proto.CompactTextString(m) }
+func (*DecideObjection) ProtoMessage()    {}
+func (*DecideObjection) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{39}
+}
+func (m *DecideObjection) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *DecideObjection) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_DecideObjection.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *DecideObjection) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_DecideObjection.Merge(m, src)
+}
+func (m *DecideObjection) XXX_Size() int {
+	return m.Size()
+}
+func (m *DecideObjection) XXX_DiscardUnknown() {
+	xxx_messageInfo_DecideObjection.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_DecideObjection proto.InternalMessageInfo
+
+func (m *DecideObjection) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *DecideObjection) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *DecideObjection) GetUpheld() bool {
+	if m != nil {
+		return m.Upheld
+	}
+	return false
+}
+
+func (m *DecideObjection) GetText() string {
+	if m != nil {
+		return m.Text
+	}
+	return ""
+}
+
+func (m *DecideObjection) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// FixBalance fixes the balance point of steel, cement or aluminium for a data year.
+type FixBalance struct {
+	Year   Year   `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Sector Sector `protobuf:"varint,2,opt,name=sector,proto3,enum=carbonledger.tx.v1.Sector" json:"sector,omitempty"`
+	// Tonnes of CO2 equivalent for a tonne of product, with at most four decimals.
+	Point string `protobuf:"bytes,3,opt,name=point,proto3" json:"point,omitempty"`
+	// The point is given by the document, and the ledger does not compute it.
+	Given    bool   `protobuf:"varint,4,opt,name=given,proto3" json:"given,omitempty"`
+	Document string `protobuf:"bytes,5,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *FixBalance) Reset()         { *m = FixBalance{} }
+func (m *FixBalance) String() string { return proto.CompactTextString(m) }
+func (*FixBalance) ProtoMessage()    {}
+func (*FixBalance) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{40}
+}
+func (m *FixBalance) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FixBalance) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FixBalance.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FixBalance) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FixBalance.Merge(m, src)
+}
+func (m *FixBalance) XXX_Size() int {
+	return m.Size()
+}
+func (m *FixBalance) XXX_DiscardUnknown() {
+	xxx_messageInfo_FixBalance.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FixBalance proto.InternalMessageInfo
+
+func (m *FixBalance) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *FixBalance) GetSector() Sector {
+	if m != nil {
+		return m.Sector
+	}
+	return SectorUnspecified
+}
+
+func (m *FixBalance) GetPoint() string {
+	if m != nil {
+		return m.Point
+	}
+	return ""
+}
+
+func (m *FixBalance) GetGiven() bool {
+	if m != nil {
+		return m.Given
+	}
+	return false
+}
+
+func (m *FixBalance) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// TableEntry names a firm of an allocation table.
+type TableEntry struct {
+	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	// A lower share of pre-allocation, in whole per cent; 0 for the full share.
+	Share uint32 `protobuf:"varint,2,opt,name=share,proto3" json:"share,omitempty"`
+	// The province's account receives the row for the firm.
+	ToProvince bool `protobuf:"varint,3,opt,name=to_province,json=toProvince,proto3" json:"to_province,omitempty"`
+}
+
+func (m *TableEntry) Reset()         { *m = TableEntry{} }
+func (m *TableEntry) String() string { return proto.CompactTextString(m) }
+func (*TableEntry) ProtoMessage()    {}
+func (*TableEntry) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{41}
+}
+func (m *TableEntry) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *TableEntry) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_TableEntry.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *TableEntry) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_TableEntry.Merge(m, src)
+}
+func (m *TableEntry) XXX_Size() int {
+	return m.Size()
+}
+func (m *TableEntry) XXX_DiscardUnknown() {
+	xxx_messageInfo_TableEntry.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_TableEntry proto.InternalMessageInfo
+
+func (m *TableEntry) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *TableEntry) GetShare() uint32 {
+	if m != nil {
+		return m.Share
+	}
+	return 0
+}
+
+func (m *TableEntry) GetToProvince() bool {
+	if m != nil {
+		return m.ToProvince
+	}
+	return false
+}
+
+// DrawTable draws up an allocation table. The ledger computes the rows.
+type DrawTable struct {
+	Year     Year         `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Stage    Stage        `protobuf:"varint,2,opt,name=stage,proto3,enum=carbonledger.tx.v1.Stage" json:"stage,omitempty"`
+	Entries  []TableEntry `protobuf:"bytes,3,rep,name=entries,proto3" json:"entries"`
+	Document string       `protobuf:"bytes,4,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *DrawTable) Reset()         { *m = DrawTable{} }
+func (m *DrawTable) String() string { return proto.CompactTextString(m) }
+func (*DrawTable) ProtoMessage()    {}
+func (*DrawTable) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{42}
+}
+func (m *DrawTable) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *DrawTable) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_DrawTable.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *DrawTable) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_DrawTable.Merge(m, src)
+}
+func (m *DrawTable) XXX_Size() int {
+	return m.Size()
+}
+func (m *DrawTable) XXX_DiscardUnknown() {
+	xxx_messageInfo_DrawTable.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_DrawTable proto.InternalMessageInfo
+
+func (m *DrawTable) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *DrawTable) GetStage() Stage {
+	if m != nil {
+		return m.Stage
+	}
+	return StageUnspecified
+}
+
+func (m *DrawTable) GetEntries() []TableEntry {
+	if m != nil {
+		return m.Entries
+	}
+	return nil
+}
+
+func (m *DrawTable) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// IssueTable issues all rows of an allocation table, or none.
+type IssueTable struct {
+	Year        Year   `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Table       uint32 `protobuf:"varint,2,opt,name=table,proto3" json:"table,omitempty"`
+	TableSha256 []byte `protobuf:"bytes,3,opt,name=table_sha256,json=tableSha256,proto3" json:"table_sha256,omitempty"`
+}
+
+func (m *IssueTable) Reset()         { *m = IssueTable{} }
+func (m *IssueTable) String() string { return proto.CompactTextString(m) }
+func (*IssueTable) ProtoMessage()    {}
+func (*IssueTable) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{43}
+}
+func (m *IssueTable) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *IssueTable) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_IssueTable.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *IssueTable) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_IssueTable.Merge(m, src)
+}
+func (m *IssueTable) XXX_Size() int {
+	return m.Size()
+}
+func (m *IssueTable) XXX_DiscardUnknown() {
+	xxx_messageInfo_IssueTable.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_IssueTable proto.InternalMessageInfo
+
+func (m *IssueTable) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *IssueTable) GetTable() uint32 {
+	if m != nil {
+		return m.Table
+	}
+	return 0
+}
+
+func (m *IssueTable) GetTableSha256() []byte {
+	if m != nil {
+		return m.TableSha256
+	}
+	return nil
+}
+
+// EvaluateBody publishes an evaluation of a body's work for a data year.
+type EvaluateBody struct {
+	// An account id, or the unified social credit code of a body without an account.
+	Body string `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
+	// Required for a body without an account.
+	Name     string    `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Kind     BodyKind  `protobuf:"varint,3,opt,name=kind,proto3,enum=carbonledger.tx.v1.BodyKind" json:"kind,omitempty"`
+	Year     Year      `protobuf:"varint,4,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Grade    BodyGrade `protobuf:"varint,5,opt,name=grade,proto3,enum=carbonledger.tx.v1.BodyGrade" json:"grade,omitempty"`
+	Remark   string    `protobuf:"bytes,6,opt,name=remark,proto3" json:"remark,omitempty"`
+	Document string    `protobuf:"bytes,7,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *EvaluateBody) Reset()         { *m = EvaluateBody{} }
+func (m *EvaluateBody) String() string { return proto.CompactTextString(m) }
+func (*EvaluateBody) ProtoMessage()    {}
+func (*EvaluateBody) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{44}
+}
+func (m *EvaluateBody) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *EvaluateBody) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_EvaluateBody.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *EvaluateBody) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_EvaluateBody.Merge(m, src)
+}
+func (m *EvaluateBody) XXX_Size() int {
+	return m.Size()
+}
+func (m *EvaluateBody) XXX_DiscardUnknown() {
+	xxx_messageInfo_EvaluateBody.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_EvaluateBody proto.InternalMessageInfo
+
+func (m *EvaluateBody) GetBody() string {
+	if m != nil {
+		return m.Body
+	}
+	return ""
+}
+
+func (m *EvaluateBody) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *EvaluateBody) GetKind() BodyKind {
+	if m != nil {
+		return m.Kind
+	}
+	return BodyKindUnspecified
+}
+
+func (m *EvaluateBody) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *EvaluateBody) GetGrade() BodyGrade {
+	if m != nil {
+		return m.Grade
+	}
+	return BodyGradeUnspecified
+}
+
+func (m *EvaluateBody) GetRemark() string {
+	if m != nil {
+		return m.Remark
+	}
+	return ""
+}
+
+func (m *EvaluateBody) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+type BanBody struct {
+	// As in EvaluateBody.
+	Body     string   `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
+	Name     string   `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Kind     BodyKind `protobuf:"varint,3,opt,name=kind,proto3,enum=carbonledger.tx.v1.BodyKind" json:"kind,omitempty"`
+	Term     BanTerm  `protobuf:"varint,4,opt,name=term,proto3,enum=carbonledger.tx.v1.BanTerm" json:"term,omitempty"`
+	Document string   `protobuf:"bytes,5,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *BanBody) Reset()         { *m = BanBody{} }
+func (m *BanBody) String() string { return proto.CompactTextString(m) }
+func (*BanBody) ProtoMessage()    {}
+func (*BanBody) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{45}
+}
+func (m *BanBody) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *BanBody) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_BanBody.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *BanBody) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_BanBody.Merge(m, src)
+}
+func (m *BanBody) XXX_Size() int {
+	return m.Size()
+}
+func (m *BanBody) XXX_DiscardUnknown() {
+	xxx_messageInfo_BanBody.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_BanBody proto.InternalMessageInfo
+
+func (m *BanBody) GetBody() string {
+	if m != nil {
+		return m.Body
+	}
+	return ""
+}
+
+func (m *BanBody) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *BanBody) GetKind() BodyKind {
+	if m != nil {
+		return m.Kind
+	}
+	return BodyKindUnspecified
+}
+
+func (m *BanBody) GetTerm() BanTerm {
+	if m != nil {
+		return m.Term
+	}
+	return BanTermUnspecified
+}
+
+func (m *BanBody) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// RecordEnforcement records a province's decision against a firm: a fine, an order to correct, or both.
+type RecordEnforcement struct {
+	Entity  string  `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	Year    Year    `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Offence Offence `protobuf:"varint,3,opt,name=offence,proto3,enum=carbonledger.tx.v1.Offence" json:"offence,omitempty"`
+	Fine    Fen     `protobuf:"varint,4,opt,name=fine,proto3,casttype=Fen" json:"fine,omitempty"`
+	// What the firm must correct; empty for a fine alone.
+	Order string `protobuf:"bytes,5,opt,name=order,proto3" json:"order,omitempty"`
+	// The last day to pay and to correct.
+	Due      Day    `protobuf:"varint,6,opt,name=due,proto3,casttype=Day" json:"due,omitempty"`
+	Document string `protobuf:"bytes,7,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *RecordEnforcement) Reset()         { *m = RecordEnforcement{} }
+func (m *RecordEnforcement) String() string { return proto.CompactTextString(m) }
+func (*RecordEnforcement) ProtoMessage()    {}
+func (*RecordEnforcement) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{46}
+}
+func (m *RecordEnforcement) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *RecordEnforcement) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_RecordEnforcement.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *RecordEnforcement) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_RecordEnforcement.Merge(m, src)
+}
+func (m *RecordEnforcement) XXX_Size() int {
+	return m.Size()
+}
+func (m *RecordEnforcement) XXX_DiscardUnknown() {
+	xxx_messageInfo_RecordEnforcement.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_RecordEnforcement proto.InternalMessageInfo
+
+func (m *RecordEnforcement) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *RecordEnforcement) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *RecordEnforcement) GetOffence() Offence {
+	if m != nil {
+		return m.Offence
+	}
+	return OffenceUnspecified
+}
+
+func (m *RecordEnforcement) GetFine() Fen {
+	if m != nil {
+		return m.Fine
+	}
+	return 0
+}
+
+func (m *RecordEnforcement) GetOrder() string {
+	if m != nil {
+		return m.Order
+	}
+	return ""
+}
+
+func (m *RecordEnforcement) GetDue() Day {
+	if m != nil {
+		return m.Due
+	}
+	return 0
+}
+
+func (m *RecordEnforcement) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// CloseEnforcement records that a decision was fulfilled, or that it was revoked.
+type CloseEnforcement struct {
+	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
+	// The document of the decision.
+	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
+	Revoked  bool   `protobuf:"varint,3,opt,name=revoked,proto3" json:"revoked,omitempty"`
+	// The day of fulfilment or revocation.
+	Day Day `protobuf:"varint,4,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	// The receipt, inspection record or revoking decision.
+	Document string `protobuf:"bytes,5,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *CloseEnforcement) Reset()         { *m = CloseEnforcement{} }
+func (m *CloseEnforcement) String() string { return proto.CompactTextString(m) }
+func (*CloseEnforcement) ProtoMessage()    {}
+func (*CloseEnforcement) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{47}
+}
+func (m *CloseEnforcement) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *CloseEnforcement) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_CloseEnforcement.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *CloseEnforcement) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_CloseEnforcement.Merge(m, src)
+}
+func (m *CloseEnforcement) XXX_Size() int {
+	return m.Size()
+}
+func (m *CloseEnforcement) XXX_DiscardUnknown() {
+	xxx_messageInfo_CloseEnforcement.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_CloseEnforcement proto.InternalMessageInfo
+
+func (m *CloseEnforcement) GetEntity() string {
+	if m != nil {
+		return m.Entity
+	}
+	return ""
+}
+
+func (m *CloseEnforcement) GetDecision() string {
+	if m != nil {
+		return m.Decision
+	}
+	return ""
+}
+
+func (m *CloseEnforcement) GetRevoked() bool {
+	if m != nil {
+		return m.Revoked
+	}
+	return false
+}
+
+func (m *CloseEnforcement) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *CloseEnforcement) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
 // IssueAllowances carries out an allocation that a province determined. Registry,
 // with the signature of the entity's region.
 type IssueAllowances struct {
@@ -2412,7 +5572,7 @@ func (m *IssueAllowances) Reset()         { *m = IssueAllowances{} }
 func (m *IssueAllowances) String() string { return proto.CompactTextString(m) }
 func (*IssueAllowances) ProtoMessage()    {}
 func (*IssueAllowances) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{17}
+	return fileDescriptor_b5815910ba6acdb7, []int{48}
 }
 func (m *IssueAllowances) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2499,7 +5659,7 @@ func (m *OpenDay) Reset()         { *m = OpenDay{} }
 func (m *OpenDay) String() string { return proto.CompactTextString(m) }
 func (*OpenDay) ProtoMessage()    {}
 func (*OpenDay) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{18}
+	return fileDescriptor_b5815910ba6acdb7, []int{49}
 }
 func (m *OpenDay) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2545,7 +5705,7 @@ func (m *CloseDay) Reset()         { *m = CloseDay{} }
 func (m *CloseDay) String() string { return proto.CompactTextString(m) }
 func (*CloseDay) ProtoMessage()    {}
 func (*CloseDay) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{19}
+	return fileDescriptor_b5815910ba6acdb7, []int{50}
 }
 func (m *CloseDay) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2602,7 +5762,7 @@ func (m *OrderBody) Reset()         { *m = OrderBody{} }
 func (m *OrderBody) String() string { return proto.CompactTextString(m) }
 func (*OrderBody) ProtoMessage()    {}
 func (*OrderBody) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{20}
+	return fileDescriptor_b5815910ba6acdb7, []int{51}
 }
 func (m *OrderBody) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2711,7 +5871,7 @@ func (m *SignedOrder) Reset()         { *m = SignedOrder{} }
 func (m *SignedOrder) String() string { return proto.CompactTextString(m) }
 func (*SignedOrder) ProtoMessage()    {}
 func (*SignedOrder) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{21}
+	return fileDescriptor_b5815910ba6acdb7, []int{52}
 }
 func (m *SignedOrder) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2770,7 +5930,7 @@ func (m *RecordTrade) Reset()         { *m = RecordTrade{} }
 func (m *RecordTrade) String() string { return proto.CompactTextString(m) }
 func (*RecordTrade) ProtoMessage()    {}
 func (*RecordTrade) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{22}
+	return fileDescriptor_b5815910ba6acdb7, []int{53}
 }
 func (m *RecordTrade) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2850,7 +6010,7 @@ func (m *OrderName) Reset()         { *m = OrderName{} }
 func (m *OrderName) String() string { return proto.CompactTextString(m) }
 func (*OrderName) ProtoMessage()    {}
 func (*OrderName) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{23}
+	return fileDescriptor_b5815910ba6acdb7, []int{54}
 }
 func (m *OrderName) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2907,7 +6067,7 @@ func (m *Surrender) Reset()         { *m = Surrender{} }
 func (m *Surrender) String() string { return proto.CompactTextString(m) }
 func (*Surrender) ProtoMessage()    {}
 func (*Surrender) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{24}
+	return fileDescriptor_b5815910ba6acdb7, []int{55}
 }
 func (m *Surrender) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -2979,7 +6139,7 @@ func (m *Offset) Reset()         { *m = Offset{} }
 func (m *Offset) String() string { return proto.CompactTextString(m) }
 func (*Offset) ProtoMessage()    {}
 func (*Offset) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{25}
+	return fileDescriptor_b5815910ba6acdb7, []int{56}
 }
 func (m *Offset) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3055,7 +6215,7 @@ func (m *SetObligation) Reset()         { *m = SetObligation{} }
 func (m *SetObligation) String() string { return proto.CompactTextString(m) }
 func (*SetObligation) ProtoMessage()    {}
 func (*SetObligation) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{26}
+	return fileDescriptor_b5815910ba6acdb7, []int{57}
 }
 func (m *SetObligation) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3114,7 +6274,7 @@ func (m *CloseYear) Reset()         { *m = CloseYear{} }
 func (m *CloseYear) String() string { return proto.CompactTextString(m) }
 func (*CloseYear) ProtoMessage()    {}
 func (*CloseYear) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{27}
+	return fileDescriptor_b5815910ba6acdb7, []int{58}
 }
 func (m *CloseYear) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3162,7 +6322,7 @@ func (m *Transfer) Reset()         { *m = Transfer{} }
 func (m *Transfer) String() string { return proto.CompactTextString(m) }
 func (*Transfer) ProtoMessage()    {}
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{28}
+	return fileDescriptor_b5815910ba6acdb7, []int{59}
 }
 func (m *Transfer) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3234,7 +6394,7 @@ func (m *Validator) Reset()         { *m = Validator{} }
 func (m *Validator) String() string { return proto.CompactTextString(m) }
 func (*Validator) ProtoMessage()    {}
 func (*Validator) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{29}
+	return fileDescriptor_b5815910ba6acdb7, []int{60}
 }
 func (m *Validator) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3328,7 +6488,7 @@ func (m *SetValidator) Reset()         { *m = SetValidator{} }
 func (m *SetValidator) String() string { return proto.CompactTextString(m) }
 func (*SetValidator) ProtoMessage()    {}
 func (*SetValidator) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{30}
+	return fileDescriptor_b5815910ba6acdb7, []int{61}
 }
 func (m *SetValidator) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3373,7 +6533,7 @@ func (m *RemoveValidator) Reset()         { *m = RemoveValidator{} }
 func (m *RemoveValidator) String() string { return proto.CompactTextString(m) }
 func (*RemoveValidator) ProtoMessage()    {}
 func (*RemoveValidator) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{31}
+	return fileDescriptor_b5815910ba6acdb7, []int{62}
 }
 func (m *RemoveValidator) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3425,7 +6585,7 @@ func (m *SetProtocolVersion) Reset()         { *m = SetProtocolVersion{} }
 func (m *SetProtocolVersion) String() string { return proto.CompactTextString(m) }
 func (*SetProtocolVersion) ProtoMessage()    {}
 func (*SetProtocolVersion) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{32}
+	return fileDescriptor_b5815910ba6acdb7, []int{63}
 }
 func (m *SetProtocolVersion) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3494,7 +6654,7 @@ func (m *KnownVersion) Reset()         { *m = KnownVersion{} }
 func (m *KnownVersion) String() string { return proto.CompactTextString(m) }
 func (*KnownVersion) ProtoMessage()    {}
 func (*KnownVersion) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{33}
+	return fileDescriptor_b5815910ba6acdb7, []int{64}
 }
 func (m *KnownVersion) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3557,7 +6717,7 @@ func (m *SetPolicy) Reset()         { *m = SetPolicy{} }
 func (m *SetPolicy) String() string { return proto.CompactTextString(m) }
 func (*SetPolicy) ProtoMessage()    {}
 func (*SetPolicy) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{34}
+	return fileDescriptor_b5815910ba6acdb7, []int{65}
 }
 func (m *SetPolicy) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3610,7 +6770,7 @@ func (m *Prepare) Reset()         { *m = Prepare{} }
 func (m *Prepare) String() string { return proto.CompactTextString(m) }
 func (*Prepare) ProtoMessage()    {}
 func (*Prepare) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{35}
+	return fileDescriptor_b5815910ba6acdb7, []int{66}
 }
 func (m *Prepare) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3657,7 +6817,7 @@ func (m *Approve) Reset()         { *m = Approve{} }
 func (m *Approve) String() string { return proto.CompactTextString(m) }
 func (*Approve) ProtoMessage()    {}
 func (*Approve) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{36}
+	return fileDescriptor_b5815910ba6acdb7, []int{67}
 }
 func (m *Approve) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3702,7 +6862,7 @@ func (m *WithdrawPrepared) Reset()         { *m = WithdrawPrepared{} }
 func (m *WithdrawPrepared) String() string { return proto.CompactTextString(m) }
 func (*WithdrawPrepared) ProtoMessage()    {}
 func (*WithdrawPrepared) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{37}
+	return fileDescriptor_b5815910ba6acdb7, []int{68}
 }
 func (m *WithdrawPrepared) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3752,7 +6912,7 @@ func (m *RecoverKeys) Reset()         { *m = RecoverKeys{} }
 func (m *RecoverKeys) String() string { return proto.CompactTextString(m) }
 func (*RecoverKeys) ProtoMessage()    {}
 func (*RecoverKeys) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{38}
+	return fileDescriptor_b5815910ba6acdb7, []int{69}
 }
 func (m *RecoverKeys) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3811,7 +6971,7 @@ func (m *StopRecovery) Reset()         { *m = StopRecovery{} }
 func (m *StopRecovery) String() string { return proto.CompactTextString(m) }
 func (*StopRecovery) ProtoMessage()    {}
 func (*StopRecovery) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{39}
+	return fileDescriptor_b5815910ba6acdb7, []int{70}
 }
 func (m *StopRecovery) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3858,7 +7018,7 @@ func (m *ChangeAccount) Reset()         { *m = ChangeAccount{} }
 func (m *ChangeAccount) String() string { return proto.CompactTextString(m) }
 func (*ChangeAccount) ProtoMessage()    {}
 func (*ChangeAccount) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{40}
+	return fileDescriptor_b5815910ba6acdb7, []int{71}
 }
 func (m *ChangeAccount) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -3955,7 +7115,7 @@ func (m *RestrictAccount) Reset()         { *m = RestrictAccount{} }
 func (m *RestrictAccount) String() string { return proto.CompactTextString(m) }
 func (*RestrictAccount) ProtoMessage()    {}
 func (*RestrictAccount) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{41}
+	return fileDescriptor_b5815910ba6acdb7, []int{72}
 }
 func (m *RestrictAccount) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4005,6 +7165,68 @@ func (m *RestrictAccount) GetDocument() string {
 	return ""
 }
 
+// SetGroup assigns a trading party to a corporate group. Registry.
+type SetGroup struct {
+	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
+	// At most 64 characters; empty removes the party from its group.
+	Group    string `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	Document string `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *SetGroup) Reset()         { *m = SetGroup{} }
+func (m *SetGroup) String() string { return proto.CompactTextString(m) }
+func (*SetGroup) ProtoMessage()    {}
+func (*SetGroup) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{73}
+}
+func (m *SetGroup) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *SetGroup) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_SetGroup.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *SetGroup) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_SetGroup.Merge(m, src)
+}
+func (m *SetGroup) XXX_Size() int {
+	return m.Size()
+}
+func (m *SetGroup) XXX_DiscardUnknown() {
+	xxx_messageInfo_SetGroup.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_SetGroup proto.InternalMessageInfo
+
+func (m *SetGroup) GetParty() string {
+	if m != nil {
+		return m.Party
+	}
+	return ""
+}
+
+func (m *SetGroup) GetGroup() string {
+	if m != nil {
+		return m.Group
+	}
+	return ""
+}
+
+func (m *SetGroup) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
 // MergeAccounts hands everything of one entity to another, which goes on in its
 // place, and closes the first (Trial Measures, Art. 18). Registry, with the
 // signature of the region of the entity that goes.
@@ -4018,7 +7240,7 @@ func (m *MergeAccounts) Reset()         { *m = MergeAccounts{} }
 func (m *MergeAccounts) String() string { return proto.CompactTextString(m) }
 func (*MergeAccounts) ProtoMessage()    {}
 func (*MergeAccounts) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{42}
+	return fileDescriptor_b5815910ba6acdb7, []int{74}
 }
 func (m *MergeAccounts) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4078,7 +7300,7 @@ func (m *CloseAccount) Reset()         { *m = CloseAccount{} }
 func (m *CloseAccount) String() string { return proto.CompactTextString(m) }
 func (*CloseAccount) ProtoMessage()    {}
 func (*CloseAccount) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{43}
+	return fileDescriptor_b5815910ba6acdb7, []int{75}
 }
 func (m *CloseAccount) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4133,7 +7355,7 @@ func (m *MoveHolding) Reset()         { *m = MoveHolding{} }
 func (m *MoveHolding) String() string { return proto.CompactTextString(m) }
 func (*MoveHolding) ProtoMessage()    {}
 func (*MoveHolding) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{44}
+	return fileDescriptor_b5815910ba6acdb7, []int{76}
 }
 func (m *MoveHolding) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4193,7 +7415,7 @@ func (m *RegisterOrder) Reset()         { *m = RegisterOrder{} }
 func (m *RegisterOrder) String() string { return proto.CompactTextString(m) }
 func (*RegisterOrder) ProtoMessage()    {}
 func (*RegisterOrder) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{45}
+	return fileDescriptor_b5815910ba6acdb7, []int{77}
 }
 func (m *RegisterOrder) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4238,7 +7460,7 @@ func (m *WithdrawOrder) Reset()         { *m = WithdrawOrder{} }
 func (m *WithdrawOrder) String() string { return proto.CompactTextString(m) }
 func (*WithdrawOrder) ProtoMessage()    {}
 func (*WithdrawOrder) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{46}
+	return fileDescriptor_b5815910ba6acdb7, []int{78}
 }
 func (m *WithdrawOrder) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4290,7 +7512,7 @@ func (m *ApplyBidding) Reset()         { *m = ApplyBidding{} }
 func (m *ApplyBidding) String() string { return proto.CompactTextString(m) }
 func (*ApplyBidding) ProtoMessage()    {}
 func (*ApplyBidding) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{47}
+	return fileDescriptor_b5815910ba6acdb7, []int{79}
 }
 func (m *ApplyBidding) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4363,7 +7585,7 @@ func (m *AnnounceBidding) Reset()         { *m = AnnounceBidding{} }
 func (m *AnnounceBidding) String() string { return proto.CompactTextString(m) }
 func (*AnnounceBidding) ProtoMessage()    {}
 func (*AnnounceBidding) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{48}
+	return fileDescriptor_b5815910ba6acdb7, []int{80}
 }
 func (m *AnnounceBidding) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4409,7 +7631,7 @@ func (m *ConcludeBidding) Reset()         { *m = ConcludeBidding{} }
 func (m *ConcludeBidding) String() string { return proto.CompactTextString(m) }
 func (*ConcludeBidding) ProtoMessage()    {}
 func (*ConcludeBidding) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{49}
+	return fileDescriptor_b5815910ba6acdb7, []int{81}
 }
 func (m *ConcludeBidding) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4445,6 +7667,739 @@ func (m *ConcludeBidding) GetSession() string {
 	return ""
 }
 
+// PlaceOrder puts a listed order into the ledger's order book and locks its units or money. It
+// rests there until it is taken or withdrawn, or the day closes. Trader.
+type PlaceOrder struct {
+	// Unique among the party's orders.
+	Reference string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
+	// The trading day for which it is signed.
+	Day        Day    `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	Instrument string `protobuf:"bytes,3,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	Side       Side   `protobuf:"varint,4,opt,name=side,proto3,enum=carbonledger.tx.v1.Side" json:"side,omitempty"`
+	Price      Fen    `protobuf:"varint,5,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	Tonnes     Tonnes `protobuf:"varint,6,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+}
+
+func (m *PlaceOrder) Reset()         { *m = PlaceOrder{} }
+func (m *PlaceOrder) String() string { return proto.CompactTextString(m) }
+func (*PlaceOrder) ProtoMessage()    {}
+func (*PlaceOrder) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{82}
+}
+func (m *PlaceOrder) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *PlaceOrder) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_PlaceOrder.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *PlaceOrder) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_PlaceOrder.Merge(m, src)
+}
+func (m *PlaceOrder) XXX_Size() int {
+	return m.Size()
+}
+func (m *PlaceOrder) XXX_DiscardUnknown() {
+	xxx_messageInfo_PlaceOrder.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_PlaceOrder proto.InternalMessageInfo
+
+func (m *PlaceOrder) GetReference() string {
+	if m != nil {
+		return m.Reference
+	}
+	return ""
+}
+
+func (m *PlaceOrder) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *PlaceOrder) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *PlaceOrder) GetSide() Side {
+	if m != nil {
+		return m.Side
+	}
+	return SideUnspecified
+}
+
+func (m *PlaceOrder) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *PlaceOrder) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+// TakeOrders trades with resting listed orders, each at its own price. Trader.
+type TakeOrders struct {
+	Reference  string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
+	Day        Day    `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	Instrument string `protobuf:"bytes,3,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	// The taker's side.
+	Side Side `protobuf:"varint,4,opt,name=side,proto3,enum=carbonledger.tx.v1.Side" json:"side,omitempty"`
+	// 1 to 50 orders at up to five prices, best price first.
+	Picks []Pick `protobuf:"bytes,5,rep,name=picks,proto3" json:"picks"`
+	// Take what is still available instead of refusing the whole operation.
+	Partial bool `protobuf:"varint,6,opt,name=partial,proto3" json:"partial,omitempty"`
+}
+
+func (m *TakeOrders) Reset()         { *m = TakeOrders{} }
+func (m *TakeOrders) String() string { return proto.CompactTextString(m) }
+func (*TakeOrders) ProtoMessage()    {}
+func (*TakeOrders) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{83}
+}
+func (m *TakeOrders) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *TakeOrders) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_TakeOrders.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *TakeOrders) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_TakeOrders.Merge(m, src)
+}
+func (m *TakeOrders) XXX_Size() int {
+	return m.Size()
+}
+func (m *TakeOrders) XXX_DiscardUnknown() {
+	xxx_messageInfo_TakeOrders.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_TakeOrders proto.InternalMessageInfo
+
+func (m *TakeOrders) GetReference() string {
+	if m != nil {
+		return m.Reference
+	}
+	return ""
+}
+
+func (m *TakeOrders) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *TakeOrders) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *TakeOrders) GetSide() Side {
+	if m != nil {
+		return m.Side
+	}
+	return SideUnspecified
+}
+
+func (m *TakeOrders) GetPicks() []Pick {
+	if m != nil {
+		return m.Picks
+	}
+	return nil
+}
+
+func (m *TakeOrders) GetPartial() bool {
+	if m != nil {
+		return m.Partial
+	}
+	return false
+}
+
+// Pick names a resting order and how much to take from it.
+type Pick struct {
+	// The order's number of the day.
+	Order  int64  `protobuf:"varint,1,opt,name=order,proto3" json:"order,omitempty"`
+	Price  Fen    `protobuf:"varint,2,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	Tonnes Tonnes `protobuf:"varint,3,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+}
+
+func (m *Pick) Reset()         { *m = Pick{} }
+func (m *Pick) String() string { return proto.CompactTextString(m) }
+func (*Pick) ProtoMessage()    {}
+func (*Pick) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{84}
+}
+func (m *Pick) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *Pick) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_Pick.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *Pick) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_Pick.Merge(m, src)
+}
+func (m *Pick) XXX_Size() int {
+	return m.Size()
+}
+func (m *Pick) XXX_DiscardUnknown() {
+	xxx_messageInfo_Pick.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_Pick proto.InternalMessageInfo
+
+func (m *Pick) GetOrder() int64 {
+	if m != nil {
+		return m.Order
+	}
+	return 0
+}
+
+func (m *Pick) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *Pick) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+// OfferBlock offers a bulk agreement and locks its units or money. The offer is public unless
+// one of to and answers is set. Trader.
+type OfferBlock struct {
+	Reference  string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
+	Day        Day    `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	Instrument string `protobuf:"bytes,3,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	Side       Side   `protobuf:"varint,4,opt,name=side,proto3,enum=carbonledger.tx.v1.Side" json:"side,omitempty"`
+	Price      Fen    `protobuf:"varint,5,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	Tonnes     Tonnes `protobuf:"varint,6,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+	// The only party that may accept or answer it.
+	To string `protobuf:"bytes,7,opt,name=to,proto3" json:"to,omitempty"`
+	// The order number of the offer to which this is a counter-offer.
+	Answers int64 `protobuf:"varint,8,opt,name=answers,proto3" json:"answers,omitempty"`
+}
+
+func (m *OfferBlock) Reset()         { *m = OfferBlock{} }
+func (m *OfferBlock) String() string { return proto.CompactTextString(m) }
+func (*OfferBlock) ProtoMessage()    {}
+func (*OfferBlock) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{85}
+}
+func (m *OfferBlock) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *OfferBlock) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_OfferBlock.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *OfferBlock) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_OfferBlock.Merge(m, src)
+}
+func (m *OfferBlock) XXX_Size() int {
+	return m.Size()
+}
+func (m *OfferBlock) XXX_DiscardUnknown() {
+	xxx_messageInfo_OfferBlock.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_OfferBlock proto.InternalMessageInfo
+
+func (m *OfferBlock) GetReference() string {
+	if m != nil {
+		return m.Reference
+	}
+	return ""
+}
+
+func (m *OfferBlock) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *OfferBlock) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *OfferBlock) GetSide() Side {
+	if m != nil {
+		return m.Side
+	}
+	return SideUnspecified
+}
+
+func (m *OfferBlock) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *OfferBlock) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+func (m *OfferBlock) GetTo() string {
+	if m != nil {
+		return m.To
+	}
+	return ""
+}
+
+func (m *OfferBlock) GetAnswers() int64 {
+	if m != nil {
+		return m.Answers
+	}
+	return 0
+}
+
+// AcceptBlock accepts a bulk offer whole. It repeats the terms, so the signer sees them. Trader.
+type AcceptBlock struct {
+	Reference string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
+	Day       Day    `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	// The offer's order number of the day.
+	Order      int64  `protobuf:"varint,3,opt,name=order,proto3" json:"order,omitempty"`
+	Instrument string `protobuf:"bytes,4,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	Price      Fen    `protobuf:"varint,5,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	Tonnes     Tonnes `protobuf:"varint,6,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+}
+
+func (m *AcceptBlock) Reset()         { *m = AcceptBlock{} }
+func (m *AcceptBlock) String() string { return proto.CompactTextString(m) }
+func (*AcceptBlock) ProtoMessage()    {}
+func (*AcceptBlock) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{86}
+}
+func (m *AcceptBlock) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *AcceptBlock) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_AcceptBlock.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *AcceptBlock) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_AcceptBlock.Merge(m, src)
+}
+func (m *AcceptBlock) XXX_Size() int {
+	return m.Size()
+}
+func (m *AcceptBlock) XXX_DiscardUnknown() {
+	xxx_messageInfo_AcceptBlock.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_AcceptBlock proto.InternalMessageInfo
+
+func (m *AcceptBlock) GetReference() string {
+	if m != nil {
+		return m.Reference
+	}
+	return ""
+}
+
+func (m *AcceptBlock) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *AcceptBlock) GetOrder() int64 {
+	if m != nil {
+		return m.Order
+	}
+	return 0
+}
+
+func (m *AcceptBlock) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *AcceptBlock) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *AcceptBlock) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+// ScheduleBidding gives a session that a seller applied for its day and time slot. The ledger
+// then runs it. Exchange.
+type ScheduleBidding struct {
+	Session string `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`
+	Day     Day    `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	// Minutes after midnight in UTC+8; until is exclusive.
+	From  Minute `protobuf:"varint,3,opt,name=from,proto3,casttype=Minute" json:"from,omitempty"`
+	Until Minute `protobuf:"varint,4,opt,name=until,proto3,casttype=Minute" json:"until,omitempty"`
+}
+
+func (m *ScheduleBidding) Reset()         { *m = ScheduleBidding{} }
+func (m *ScheduleBidding) String() string { return proto.CompactTextString(m) }
+func (*ScheduleBidding) ProtoMessage()    {}
+func (*ScheduleBidding) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{87}
+}
+func (m *ScheduleBidding) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ScheduleBidding) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ScheduleBidding.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ScheduleBidding) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ScheduleBidding.Merge(m, src)
+}
+func (m *ScheduleBidding) XXX_Size() int {
+	return m.Size()
+}
+func (m *ScheduleBidding) XXX_DiscardUnknown() {
+	xxx_messageInfo_ScheduleBidding.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ScheduleBidding proto.InternalMessageInfo
+
+func (m *ScheduleBidding) GetSession() string {
+	if m != nil {
+		return m.Session
+	}
+	return ""
+}
+
+func (m *ScheduleBidding) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *ScheduleBidding) GetFrom() Minute {
+	if m != nil {
+		return m.From
+	}
+	return 0
+}
+
+func (m *ScheduleBidding) GetUntil() Minute {
+	if m != nil {
+		return m.Until
+	}
+	return 0
+}
+
+// Bid is a sealed bid in a scheduled session or an auction. It locks its money. Trader.
+type Bid struct {
+	Reference string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
+	Session   string `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
+	Price     Fen    `protobuf:"varint,3,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	Tonnes    Tonnes `protobuf:"varint,4,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+}
+
+func (m *Bid) Reset()         { *m = Bid{} }
+func (m *Bid) String() string { return proto.CompactTextString(m) }
+func (*Bid) ProtoMessage()    {}
+func (*Bid) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{88}
+}
+func (m *Bid) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *Bid) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_Bid.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *Bid) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_Bid.Merge(m, src)
+}
+func (m *Bid) XXX_Size() int {
+	return m.Size()
+}
+func (m *Bid) XXX_DiscardUnknown() {
+	xxx_messageInfo_Bid.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_Bid proto.InternalMessageInfo
+
+func (m *Bid) GetReference() string {
+	if m != nil {
+		return m.Reference
+	}
+	return ""
+}
+
+func (m *Bid) GetSession() string {
+	if m != nil {
+		return m.Session
+	}
+	return ""
+}
+
+func (m *Bid) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *Bid) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+// RemoveOrder withdraws the unfilled part of a trader's order. Exchange.
+type RemoveOrder struct {
+	Party     string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
+	Reference string `protobuf:"bytes,2,opt,name=reference,proto3" json:"reference,omitempty"`
+	Document  string `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *RemoveOrder) Reset()         { *m = RemoveOrder{} }
+func (m *RemoveOrder) String() string { return proto.CompactTextString(m) }
+func (*RemoveOrder) ProtoMessage()    {}
+func (*RemoveOrder) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{89}
+}
+func (m *RemoveOrder) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *RemoveOrder) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_RemoveOrder.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *RemoveOrder) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_RemoveOrder.Merge(m, src)
+}
+func (m *RemoveOrder) XXX_Size() int {
+	return m.Size()
+}
+func (m *RemoveOrder) XXX_DiscardUnknown() {
+	xxx_messageInfo_RemoveOrder.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_RemoveOrder proto.InternalMessageInfo
+
+func (m *RemoveOrder) GetParty() string {
+	if m != nil {
+		return m.Party
+	}
+	return ""
+}
+
+func (m *RemoveOrder) GetReference() string {
+	if m != nil {
+		return m.Reference
+	}
+	return ""
+}
+
+func (m *RemoveOrder) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// AnnounceAuction schedules a paid allocation: one sealed round at a uniform price. Units are
+// issued when a winner pays. Ministry, with the registry.
+type AnnounceAuction struct {
+	Session    string `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`
+	Instrument string `protobuf:"bytes,2,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	Tonnes     Tonnes `protobuf:"varint,3,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+	// The lowest price that may be bid.
+	Reserve Fen `protobuf:"varint,4,opt,name=reserve,proto3,casttype=Fen" json:"reserve,omitempty"`
+	Day     Day `protobuf:"varint,5,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	// Minutes after midnight in UTC+8; until is exclusive.
+	From     Minute `protobuf:"varint,6,opt,name=from,proto3,casttype=Minute" json:"from,omitempty"`
+	Until    Minute `protobuf:"varint,7,opt,name=until,proto3,casttype=Minute" json:"until,omitempty"`
+	Document string `protobuf:"bytes,8,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *AnnounceAuction) Reset()         { *m = AnnounceAuction{} }
+func (m *AnnounceAuction) String() string { return proto.CompactTextString(m) }
+func (*AnnounceAuction) ProtoMessage()    {}
+func (*AnnounceAuction) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{90}
+}
+func (m *AnnounceAuction) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *AnnounceAuction) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_AnnounceAuction.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *AnnounceAuction) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_AnnounceAuction.Merge(m, src)
+}
+func (m *AnnounceAuction) XXX_Size() int {
+	return m.Size()
+}
+func (m *AnnounceAuction) XXX_DiscardUnknown() {
+	xxx_messageInfo_AnnounceAuction.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_AnnounceAuction proto.InternalMessageInfo
+
+func (m *AnnounceAuction) GetSession() string {
+	if m != nil {
+		return m.Session
+	}
+	return ""
+}
+
+func (m *AnnounceAuction) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *AnnounceAuction) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+func (m *AnnounceAuction) GetReserve() Fen {
+	if m != nil {
+		return m.Reserve
+	}
+	return 0
+}
+
+func (m *AnnounceAuction) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *AnnounceAuction) GetFrom() Minute {
+	if m != nil {
+		return m.From
+	}
+	return 0
+}
+
+func (m *AnnounceAuction) GetUntil() Minute {
+	if m != nil {
+		return m.Until
+	}
+	return 0
+}
+
+func (m *AnnounceAuction) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
 // SuspendTrading suspends trading in an instrument or takes it up again. Exchange.
 type SuspendTrading struct {
 	// Empty: in all instruments.
@@ -4457,7 +8412,7 @@ func (m *SuspendTrading) Reset()         { *m = SuspendTrading{} }
 func (m *SuspendTrading) String() string { return proto.CompactTextString(m) }
 func (*SuspendTrading) ProtoMessage()    {}
 func (*SuspendTrading) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{50}
+	return fileDescriptor_b5815910ba6acdb7, []int{91}
 }
 func (m *SuspendTrading) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4525,7 +8480,7 @@ func (m *StateTotals) Reset()         { *m = StateTotals{} }
 func (m *StateTotals) String() string { return proto.CompactTextString(m) }
 func (*StateTotals) ProtoMessage()    {}
 func (*StateTotals) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{51}
+	return fileDescriptor_b5815910ba6acdb7, []int{92}
 }
 func (m *StateTotals) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4605,7 +8560,7 @@ func (m *InstrumentTotal) Reset()         { *m = InstrumentTotal{} }
 func (m *InstrumentTotal) String() string { return proto.CompactTextString(m) }
 func (*InstrumentTotal) ProtoMessage()    {}
 func (*InstrumentTotal) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{52}
+	return fileDescriptor_b5815910ba6acdb7, []int{93}
 }
 func (m *InstrumentTotal) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4658,7 +8613,7 @@ func (m *Reconcile) Reset()         { *m = Reconcile{} }
 func (m *Reconcile) String() string { return proto.CompactTextString(m) }
 func (*Reconcile) ProtoMessage()    {}
 func (*Reconcile) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{53}
+	return fileDescriptor_b5815910ba6acdb7, []int{94}
 }
 func (m *Reconcile) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4705,7 +8660,7 @@ func (m *RepayReceivable) Reset()         { *m = RepayReceivable{} }
 func (m *RepayReceivable) String() string { return proto.CompactTextString(m) }
 func (*RepayReceivable) ProtoMessage()    {}
 func (*RepayReceivable) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{54}
+	return fileDescriptor_b5815910ba6acdb7, []int{95}
 }
 func (m *RepayReceivable) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4762,7 +8717,7 @@ func (m *RecordVerification) Reset()         { *m = RecordVerification{} }
 func (m *RecordVerification) String() string { return proto.CompactTextString(m) }
 func (*RecordVerification) ProtoMessage()    {}
 func (*RecordVerification) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{55}
+	return fileDescriptor_b5815910ba6acdb7, []int{96}
 }
 func (m *RecordVerification) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4832,7 +8787,7 @@ func (m *RecordDeduction) Reset()         { *m = RecordDeduction{} }
 func (m *RecordDeduction) String() string { return proto.CompactTextString(m) }
 func (*RecordDeduction) ProtoMessage()    {}
 func (*RecordDeduction) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{56}
+	return fileDescriptor_b5815910ba6acdb7, []int{97}
 }
 func (m *RecordDeduction) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4896,7 +8851,7 @@ func (m *SurrenderOnBehalf) Reset()         { *m = SurrenderOnBehalf{} }
 func (m *SurrenderOnBehalf) String() string { return proto.CompactTextString(m) }
 func (*SurrenderOnBehalf) ProtoMessage()    {}
 func (*SurrenderOnBehalf) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{57}
+	return fileDescriptor_b5815910ba6acdb7, []int{98}
 }
 func (m *SurrenderOnBehalf) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -4984,7 +8939,7 @@ func (m *DecideApplication) Reset()         { *m = DecideApplication{} }
 func (m *DecideApplication) String() string { return proto.CompactTextString(m) }
 func (*DecideApplication) ProtoMessage()    {}
 func (*DecideApplication) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{58}
+	return fileDescriptor_b5815910ba6acdb7, []int{99}
 }
 func (m *DecideApplication) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5099,7 +9054,7 @@ func (m *WithdrawApplication) Reset()         { *m = WithdrawApplication{} }
 func (m *WithdrawApplication) String() string { return proto.CompactTextString(m) }
 func (*WithdrawApplication) ProtoMessage()    {}
 func (*WithdrawApplication) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{59}
+	return fileDescriptor_b5815910ba6acdb7, []int{100}
 }
 func (m *WithdrawApplication) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5148,7 +9103,7 @@ func (m *ForceSurrender) Reset()         { *m = ForceSurrender{} }
 func (m *ForceSurrender) String() string { return proto.CompactTextString(m) }
 func (*ForceSurrender) ProtoMessage()    {}
 func (*ForceSurrender) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{60}
+	return fileDescriptor_b5815910ba6acdb7, []int{101}
 }
 func (m *ForceSurrender) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5215,7 +9170,7 @@ func (m *RegisterReduction) Reset()         { *m = RegisterReduction{} }
 func (m *RegisterReduction) String() string { return proto.CompactTextString(m) }
 func (*RegisterReduction) ProtoMessage()    {}
 func (*RegisterReduction) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{61}
+	return fileDescriptor_b5815910ba6acdb7, []int{102}
 }
 func (m *RegisterReduction) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5300,7 +9255,7 @@ func (m *TradeCCER) Reset()         { *m = TradeCCER{} }
 func (m *TradeCCER) String() string { return proto.CompactTextString(m) }
 func (*TradeCCER) ProtoMessage()    {}
 func (*TradeCCER) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{62}
+	return fileDescriptor_b5815910ba6acdb7, []int{103}
 }
 func (m *TradeCCER) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5377,7 +9332,7 @@ func (m *CancelCCER) Reset()         { *m = CancelCCER{} }
 func (m *CancelCCER) String() string { return proto.CompactTextString(m) }
 func (*CancelCCER) ProtoMessage()    {}
 func (*CancelCCER) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{63}
+	return fileDescriptor_b5815910ba6acdb7, []int{104}
 }
 func (m *CancelCCER) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5434,6 +9389,2039 @@ func (m *CancelCCER) GetCancellation() string {
 	return ""
 }
 
+// PublishMethodology publishes one version of a CCER methodology. Ministry.
+type PublishMethodology struct {
+	// Such as CCER-01-002 and V01.
+	Code        string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
+	Version     string `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`
+	Name        string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	ChineseName string `protobuf:"bytes,4,opt,name=chinese_name,json=chineseName,proto3" json:"chinese_name,omitempty"`
+	// The field for which a body must be approved, such as 01.
+	Field string `protobuf:"bytes,5,opt,name=field,proto3" json:"field,omitempty"`
+	// First and last day on which projects can be published under it; until is 0 for no end.
+	From  Day `protobuf:"varint,6,opt,name=from,proto3,casttype=Day" json:"from,omitempty"`
+	Until Day `protobuf:"varint,7,opt,name=until,proto3,casttype=Day" json:"until,omitempty"`
+	// An earlier version, which ends on the day before from.
+	Replaces string `protobuf:"bytes,8,opt,name=replaces,proto3" json:"replaces,omitempty"`
+	// Bounds of the crediting period in years; 0 for none.
+	LeastYears uint32 `protobuf:"varint,9,opt,name=least_years,json=leastYears,proto3" json:"least_years,omitempty"`
+	MostYears  uint32 `protobuf:"varint,10,opt,name=most_years,json=mostYears,proto3" json:"most_years,omitempty"`
+	// The monitored input from which MWh sold as green certificates are subtracted; empty for none.
+	CertificateInput string                 `protobuf:"bytes,11,opt,name=certificate_input,json=certificateInput,proto3" json:"certificate_input,omitempty"`
+	Inputs           []MethodologyInput     `protobuf:"bytes,12,rep,name=inputs,proto3" json:"inputs"`
+	Conditions       []MethodologyCondition `protobuf:"bytes,13,rep,name=conditions,proto3" json:"conditions"`
+	// One of them is called reduction. Without steps, the body attests tonnes.
+	Steps []MethodologyStep `protobuf:"bytes,14,rep,name=steps,proto3" json:"steps"`
+	// Of the official text.
+	TextSha256 []byte `protobuf:"bytes,15,opt,name=text_sha256,json=textSha256,proto3" json:"text_sha256,omitempty"`
+	Document   string `protobuf:"bytes,16,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *PublishMethodology) Reset()         { *m = PublishMethodology{} }
+func (m *PublishMethodology) String() string { return proto.CompactTextString(m) }
+func (*PublishMethodology) ProtoMessage()    {}
+func (*PublishMethodology) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{105}
+}
+func (m *PublishMethodology) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *PublishMethodology) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_PublishMethodology.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *PublishMethodology) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_PublishMethodology.Merge(m, src)
+}
+func (m *PublishMethodology) XXX_Size() int {
+	return m.Size()
+}
+func (m *PublishMethodology) XXX_DiscardUnknown() {
+	xxx_messageInfo_PublishMethodology.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_PublishMethodology proto.InternalMessageInfo
+
+func (m *PublishMethodology) GetCode() string {
+	if m != nil {
+		return m.Code
+	}
+	return ""
+}
+
+func (m *PublishMethodology) GetVersion() string {
+	if m != nil {
+		return m.Version
+	}
+	return ""
+}
+
+func (m *PublishMethodology) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *PublishMethodology) GetChineseName() string {
+	if m != nil {
+		return m.ChineseName
+	}
+	return ""
+}
+
+func (m *PublishMethodology) GetField() string {
+	if m != nil {
+		return m.Field
+	}
+	return ""
+}
+
+func (m *PublishMethodology) GetFrom() Day {
+	if m != nil {
+		return m.From
+	}
+	return 0
+}
+
+func (m *PublishMethodology) GetUntil() Day {
+	if m != nil {
+		return m.Until
+	}
+	return 0
+}
+
+func (m *PublishMethodology) GetReplaces() string {
+	if m != nil {
+		return m.Replaces
+	}
+	return ""
+}
+
+func (m *PublishMethodology) GetLeastYears() uint32 {
+	if m != nil {
+		return m.LeastYears
+	}
+	return 0
+}
+
+func (m *PublishMethodology) GetMostYears() uint32 {
+	if m != nil {
+		return m.MostYears
+	}
+	return 0
+}
+
+func (m *PublishMethodology) GetCertificateInput() string {
+	if m != nil {
+		return m.CertificateInput
+	}
+	return ""
+}
+
+func (m *PublishMethodology) GetInputs() []MethodologyInput {
+	if m != nil {
+		return m.Inputs
+	}
+	return nil
+}
+
+func (m *PublishMethodology) GetConditions() []MethodologyCondition {
+	if m != nil {
+		return m.Conditions
+	}
+	return nil
+}
+
+func (m *PublishMethodology) GetSteps() []MethodologyStep {
+	if m != nil {
+		return m.Steps
+	}
+	return nil
+}
+
+func (m *PublishMethodology) GetTextSha256() []byte {
+	if m != nil {
+		return m.TextSha256
+	}
+	return nil
+}
+
+func (m *PublishMethodology) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// MethodologyInput declares a name that formulas may use.
+type MethodologyInput struct {
+	Name   string      `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Source InputSource `protobuf:"varint,2,opt,name=source,proto3,enum=carbonledger.tx.v1.InputSource" json:"source,omitempty"`
+	Type   InputType   `protobuf:"varint,3,opt,name=type,proto3,enum=carbonledger.tx.v1.InputType" json:"type,omitempty"`
+	Unit   string      `protobuf:"bytes,4,opt,name=unit,proto3" json:"unit,omitempty"`
+	// Of a constant.
+	Value string `protobuf:"bytes,5,opt,name=value,proto3" json:"value,omitempty"`
+	// The list whose items have this input, such as fuels; empty for a single value.
+	List    string `protobuf:"bytes,6,opt,name=list,proto3" json:"list,omitempty"`
+	Meaning string `protobuf:"bytes,7,opt,name=meaning,proto3" json:"meaning,omitempty"`
+}
+
+func (m *MethodologyInput) Reset()         { *m = MethodologyInput{} }
+func (m *MethodologyInput) String() string { return proto.CompactTextString(m) }
+func (*MethodologyInput) ProtoMessage()    {}
+func (*MethodologyInput) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{106}
+}
+func (m *MethodologyInput) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *MethodologyInput) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_MethodologyInput.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *MethodologyInput) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_MethodologyInput.Merge(m, src)
+}
+func (m *MethodologyInput) XXX_Size() int {
+	return m.Size()
+}
+func (m *MethodologyInput) XXX_DiscardUnknown() {
+	xxx_messageInfo_MethodologyInput.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_MethodologyInput proto.InternalMessageInfo
+
+func (m *MethodologyInput) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *MethodologyInput) GetSource() InputSource {
+	if m != nil {
+		return m.Source
+	}
+	return InputSourceUnspecified
+}
+
+func (m *MethodologyInput) GetType() InputType {
+	if m != nil {
+		return m.Type
+	}
+	return NumberType
+}
+
+func (m *MethodologyInput) GetUnit() string {
+	if m != nil {
+		return m.Unit
+	}
+	return ""
+}
+
+func (m *MethodologyInput) GetValue() string {
+	if m != nil {
+		return m.Value
+	}
+	return ""
+}
+
+func (m *MethodologyInput) GetList() string {
+	if m != nil {
+		return m.List
+	}
+	return ""
+}
+
+func (m *MethodologyInput) GetMeaning() string {
+	if m != nil {
+		return m.Meaning
+	}
+	return ""
+}
+
+type MethodologyCondition struct {
+	// The subject of a refusal, such as NOT_FAR_ENOUGH_OFFSHORE.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// A formula. Empty: only the body attests the condition.
+	Holds string `protobuf:"bytes,2,opt,name=holds,proto3" json:"holds,omitempty"`
+	// A year that breaks it earns 0 t, and the report is not refused.
+	YearCountsZero bool   `protobuf:"varint,3,opt,name=year_counts_zero,json=yearCountsZero,proto3" json:"year_counts_zero,omitempty"`
+	Text           string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+}
+
+func (m *MethodologyCondition) Reset()         { *m = MethodologyCondition{} }
+func (m *MethodologyCondition) String() string { return proto.CompactTextString(m) }
+func (*MethodologyCondition) ProtoMessage()    {}
+func (*MethodologyCondition) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{107}
+}
+func (m *MethodologyCondition) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *MethodologyCondition) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_MethodologyCondition.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *MethodologyCondition) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_MethodologyCondition.Merge(m, src)
+}
+func (m *MethodologyCondition) XXX_Size() int {
+	return m.Size()
+}
+func (m *MethodologyCondition) XXX_DiscardUnknown() {
+	xxx_messageInfo_MethodologyCondition.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_MethodologyCondition proto.InternalMessageInfo
+
+func (m *MethodologyCondition) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *MethodologyCondition) GetHolds() string {
+	if m != nil {
+		return m.Holds
+	}
+	return ""
+}
+
+func (m *MethodologyCondition) GetYearCountsZero() bool {
+	if m != nil {
+		return m.YearCountsZero
+	}
+	return false
+}
+
+func (m *MethodologyCondition) GetText() string {
+	if m != nil {
+		return m.Text
+	}
+	return ""
+}
+
+type MethodologyStep struct {
+	Name    string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Formula string `protobuf:"bytes,2,opt,name=formula,proto3" json:"formula,omitempty"`
+	Unit    string `protobuf:"bytes,3,opt,name=unit,proto3" json:"unit,omitempty"`
+}
+
+func (m *MethodologyStep) Reset()         { *m = MethodologyStep{} }
+func (m *MethodologyStep) String() string { return proto.CompactTextString(m) }
+func (*MethodologyStep) ProtoMessage()    {}
+func (*MethodologyStep) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{108}
+}
+func (m *MethodologyStep) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *MethodologyStep) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_MethodologyStep.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *MethodologyStep) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_MethodologyStep.Merge(m, src)
+}
+func (m *MethodologyStep) XXX_Size() int {
+	return m.Size()
+}
+func (m *MethodologyStep) XXX_DiscardUnknown() {
+	xxx_messageInfo_MethodologyStep.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_MethodologyStep proto.InternalMessageInfo
+
+func (m *MethodologyStep) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *MethodologyStep) GetFormula() string {
+	if m != nil {
+		return m.Formula
+	}
+	return ""
+}
+
+func (m *MethodologyStep) GetUnit() string {
+	if m != nil {
+		return m.Unit
+	}
+	return ""
+}
+
+// SetGridFactor publishes the emission factors of a regional grid for a year, in tCO2/MWh. Ministry.
+type SetGridFactor struct {
+	Grid            string `protobuf:"bytes,1,opt,name=grid,proto3" json:"grid,omitempty"`
+	Year            Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	OperatingMargin string `protobuf:"bytes,3,opt,name=operating_margin,json=operatingMargin,proto3" json:"operating_margin,omitempty"`
+	BuildMargin     string `protobuf:"bytes,4,opt,name=build_margin,json=buildMargin,proto3" json:"build_margin,omitempty"`
+	Document        string `protobuf:"bytes,5,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *SetGridFactor) Reset()         { *m = SetGridFactor{} }
+func (m *SetGridFactor) String() string { return proto.CompactTextString(m) }
+func (*SetGridFactor) ProtoMessage()    {}
+func (*SetGridFactor) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{109}
+}
+func (m *SetGridFactor) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *SetGridFactor) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_SetGridFactor.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *SetGridFactor) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_SetGridFactor.Merge(m, src)
+}
+func (m *SetGridFactor) XXX_Size() int {
+	return m.Size()
+}
+func (m *SetGridFactor) XXX_DiscardUnknown() {
+	xxx_messageInfo_SetGridFactor.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_SetGridFactor proto.InternalMessageInfo
+
+func (m *SetGridFactor) GetGrid() string {
+	if m != nil {
+		return m.Grid
+	}
+	return ""
+}
+
+func (m *SetGridFactor) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *SetGridFactor) GetOperatingMargin() string {
+	if m != nil {
+		return m.OperatingMargin
+	}
+	return ""
+}
+
+func (m *SetGridFactor) GetBuildMargin() string {
+	if m != nil {
+		return m.BuildMargin
+	}
+	return ""
+}
+
+func (m *SetGridFactor) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// ApproveBody lets a verification body attest CCER files of a field. Market regulator, with the ministry.
+type ApproveBody struct {
+	Body     string `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
+	Field    string `protobuf:"bytes,2,opt,name=field,proto3" json:"field,omitempty"`
+	Document string `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *ApproveBody) Reset()         { *m = ApproveBody{} }
+func (m *ApproveBody) String() string { return proto.CompactTextString(m) }
+func (*ApproveBody) ProtoMessage()    {}
+func (*ApproveBody) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{110}
+}
+func (m *ApproveBody) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ApproveBody) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ApproveBody.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ApproveBody) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ApproveBody.Merge(m, src)
+}
+func (m *ApproveBody) XXX_Size() int {
+	return m.Size()
+}
+func (m *ApproveBody) XXX_DiscardUnknown() {
+	xxx_messageInfo_ApproveBody.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ApproveBody proto.InternalMessageInfo
+
+func (m *ApproveBody) GetBody() string {
+	if m != nil {
+		return m.Body
+	}
+	return ""
+}
+
+func (m *ApproveBody) GetField() string {
+	if m != nil {
+		return m.Field
+	}
+	return ""
+}
+
+func (m *ApproveBody) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// WithdrawBody ends a body's approval. Market regulator, with the ministry.
+type WithdrawBody struct {
+	Body string `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
+	// Empty for all fields.
+	Field    string `protobuf:"bytes,2,opt,name=field,proto3" json:"field,omitempty"`
+	Document string `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *WithdrawBody) Reset()         { *m = WithdrawBody{} }
+func (m *WithdrawBody) String() string { return proto.CompactTextString(m) }
+func (*WithdrawBody) ProtoMessage()    {}
+func (*WithdrawBody) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{111}
+}
+func (m *WithdrawBody) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *WithdrawBody) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_WithdrawBody.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *WithdrawBody) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_WithdrawBody.Merge(m, src)
+}
+func (m *WithdrawBody) XXX_Size() int {
+	return m.Size()
+}
+func (m *WithdrawBody) XXX_DiscardUnknown() {
+	xxx_messageInfo_WithdrawBody.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_WithdrawBody proto.InternalMessageInfo
+
+func (m *WithdrawBody) GetBody() string {
+	if m != nil {
+		return m.Body
+	}
+	return ""
+}
+
+func (m *WithdrawBody) GetField() string {
+	if m != nil {
+		return m.Field
+	}
+	return ""
+}
+
+func (m *WithdrawBody) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// MonitoredValue is a decimal number, a text, or yes or no, as the methodology declares it.
+type MonitoredValue struct {
+	Name  string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Value string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+}
+
+func (m *MonitoredValue) Reset()         { *m = MonitoredValue{} }
+func (m *MonitoredValue) String() string { return proto.CompactTextString(m) }
+func (*MonitoredValue) ProtoMessage()    {}
+func (*MonitoredValue) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{112}
+}
+func (m *MonitoredValue) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *MonitoredValue) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_MonitoredValue.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *MonitoredValue) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_MonitoredValue.Merge(m, src)
+}
+func (m *MonitoredValue) XXX_Size() int {
+	return m.Size()
+}
+func (m *MonitoredValue) XXX_DiscardUnknown() {
+	xxx_messageInfo_MonitoredValue.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_MonitoredValue proto.InternalMessageInfo
+
+func (m *MonitoredValue) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *MonitoredValue) GetValue() string {
+	if m != nil {
+		return m.Value
+	}
+	return ""
+}
+
+// MonitoredItem is one item of a list, such as one fuel.
+type MonitoredItem struct {
+	List   string           `protobuf:"bytes,1,opt,name=list,proto3" json:"list,omitempty"`
+	Values []MonitoredValue `protobuf:"bytes,2,rep,name=values,proto3" json:"values"`
+}
+
+func (m *MonitoredItem) Reset()         { *m = MonitoredItem{} }
+func (m *MonitoredItem) String() string { return proto.CompactTextString(m) }
+func (*MonitoredItem) ProtoMessage()    {}
+func (*MonitoredItem) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{113}
+}
+func (m *MonitoredItem) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *MonitoredItem) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_MonitoredItem.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *MonitoredItem) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_MonitoredItem.Merge(m, src)
+}
+func (m *MonitoredItem) XXX_Size() int {
+	return m.Size()
+}
+func (m *MonitoredItem) XXX_DiscardUnknown() {
+	xxx_messageInfo_MonitoredItem.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_MonitoredItem proto.InternalMessageInfo
+
+func (m *MonitoredItem) GetList() string {
+	if m != nil {
+		return m.List
+	}
+	return ""
+}
+
+func (m *MonitoredItem) GetValues() []MonitoredValue {
+	if m != nil {
+		return m.Values
+	}
+	return nil
+}
+
+// MonitoredYear holds a report's values for one calendar year.
+type MonitoredYear struct {
+	Year   Year             `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
+	Values []MonitoredValue `protobuf:"bytes,2,rep,name=values,proto3" json:"values"`
+	Items  []MonitoredItem  `protobuf:"bytes,3,rep,name=items,proto3" json:"items"`
+	// Only under a methodology without steps.
+	Tonnes Tonnes `protobuf:"varint,4,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+}
+
+func (m *MonitoredYear) Reset()         { *m = MonitoredYear{} }
+func (m *MonitoredYear) String() string { return proto.CompactTextString(m) }
+func (*MonitoredYear) ProtoMessage()    {}
+func (*MonitoredYear) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{114}
+}
+func (m *MonitoredYear) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *MonitoredYear) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_MonitoredYear.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *MonitoredYear) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_MonitoredYear.Merge(m, src)
+}
+func (m *MonitoredYear) XXX_Size() int {
+	return m.Size()
+}
+func (m *MonitoredYear) XXX_DiscardUnknown() {
+	xxx_messageInfo_MonitoredYear.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_MonitoredYear proto.InternalMessageInfo
+
+func (m *MonitoredYear) GetYear() Year {
+	if m != nil {
+		return m.Year
+	}
+	return 0
+}
+
+func (m *MonitoredYear) GetValues() []MonitoredValue {
+	if m != nil {
+		return m.Values
+	}
+	return nil
+}
+
+func (m *MonitoredYear) GetItems() []MonitoredItem {
+	if m != nil {
+		return m.Items
+	}
+	return nil
+}
+
+func (m *MonitoredYear) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+// PublishProject opens a project's design for public comment. The project gets the next number. Owner.
+type PublishProject struct {
+	Name        string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Methodology string `protobuf:"bytes,2,opt,name=methodology,proto3" json:"methodology,omitempty"`
+	Version     string `protobuf:"bytes,3,opt,name=version,proto3" json:"version,omitempty"`
+	// The number of the construction approval. A facility has one project.
+	Facility string `protobuf:"bytes,4,opt,name=facility,proto3" json:"facility,omitempty"`
+	// The account of the province's department.
+	Region string `protobuf:"bytes,5,opt,name=region,proto3" json:"region,omitempty"`
+	// The regional grid, if the methodology uses its factors.
+	Grid string `protobuf:"bytes,6,opt,name=grid,proto3" json:"grid,omitempty"`
+	// The day on which construction began.
+	Built          Day `protobuf:"varint,7,opt,name=built,proto3,casttype=Day" json:"built,omitempty"`
+	CreditingFrom  Day `protobuf:"varint,8,opt,name=crediting_from,json=creditingFrom,proto3,casttype=Day" json:"crediting_from,omitempty"`
+	CreditingUntil Day `protobuf:"varint,9,opt,name=crediting_until,json=creditingUntil,proto3,casttype=Day" json:"crediting_until,omitempty"`
+	// The body that will validate it.
+	Body string `protobuf:"bytes,10,opt,name=body,proto3" json:"body,omitempty"`
+	// The owner's declaration that a law demands the reduction, or that an allowance market covers it.
+	UnderAllowances bool             `protobuf:"varint,11,opt,name=under_allowances,json=underAllowances,proto3" json:"under_allowances,omitempty"`
+	Facts           []MonitoredValue `protobuf:"bytes,12,rep,name=facts,proto3" json:"facts"`
+	DesignSha256    []byte           `protobuf:"bytes,13,opt,name=design_sha256,json=designSha256,proto3" json:"design_sha256,omitempty"`
+}
+
+func (m *PublishProject) Reset()         { *m = PublishProject{} }
+func (m *PublishProject) String() string { return proto.CompactTextString(m) }
+func (*PublishProject) ProtoMessage()    {}
+func (*PublishProject) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{115}
+}
+func (m *PublishProject) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *PublishProject) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_PublishProject.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *PublishProject) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_PublishProject.Merge(m, src)
+}
+func (m *PublishProject) XXX_Size() int {
+	return m.Size()
+}
+func (m *PublishProject) XXX_DiscardUnknown() {
+	xxx_messageInfo_PublishProject.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_PublishProject proto.InternalMessageInfo
+
+func (m *PublishProject) GetName() string {
+	if m != nil {
+		return m.Name
+	}
+	return ""
+}
+
+func (m *PublishProject) GetMethodology() string {
+	if m != nil {
+		return m.Methodology
+	}
+	return ""
+}
+
+func (m *PublishProject) GetVersion() string {
+	if m != nil {
+		return m.Version
+	}
+	return ""
+}
+
+func (m *PublishProject) GetFacility() string {
+	if m != nil {
+		return m.Facility
+	}
+	return ""
+}
+
+func (m *PublishProject) GetRegion() string {
+	if m != nil {
+		return m.Region
+	}
+	return ""
+}
+
+func (m *PublishProject) GetGrid() string {
+	if m != nil {
+		return m.Grid
+	}
+	return ""
+}
+
+func (m *PublishProject) GetBuilt() Day {
+	if m != nil {
+		return m.Built
+	}
+	return 0
+}
+
+func (m *PublishProject) GetCreditingFrom() Day {
+	if m != nil {
+		return m.CreditingFrom
+	}
+	return 0
+}
+
+func (m *PublishProject) GetCreditingUntil() Day {
+	if m != nil {
+		return m.CreditingUntil
+	}
+	return 0
+}
+
+func (m *PublishProject) GetBody() string {
+	if m != nil {
+		return m.Body
+	}
+	return ""
+}
+
+func (m *PublishProject) GetUnderAllowances() bool {
+	if m != nil {
+		return m.UnderAllowances
+	}
+	return false
+}
+
+func (m *PublishProject) GetFacts() []MonitoredValue {
+	if m != nil {
+		return m.Facts
+	}
+	return nil
+}
+
+func (m *PublishProject) GetDesignSha256() []byte {
+	if m != nil {
+		return m.DesignSha256
+	}
+	return nil
+}
+
+// PublishReport opens a monitoring report for public comment. It gets the project's next report number. Owner.
+type PublishReport struct {
+	Project ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	From    Day           `protobuf:"varint,2,opt,name=from,proto3,casttype=Day" json:"from,omitempty"`
+	Until   Day           `protobuf:"varint,3,opt,name=until,proto3,casttype=Day" json:"until,omitempty"`
+	// The body that will verify it.
+	Body string `protobuf:"bytes,4,opt,name=body,proto3" json:"body,omitempty"`
+	// One for each calendar year of the period, in order.
+	Years        []MonitoredYear `protobuf:"bytes,5,rep,name=years,proto3" json:"years"`
+	ReportSha256 []byte          `protobuf:"bytes,6,opt,name=report_sha256,json=reportSha256,proto3" json:"report_sha256,omitempty"`
+}
+
+func (m *PublishReport) Reset()         { *m = PublishReport{} }
+func (m *PublishReport) String() string { return proto.CompactTextString(m) }
+func (*PublishReport) ProtoMessage()    {}
+func (*PublishReport) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{116}
+}
+func (m *PublishReport) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *PublishReport) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_PublishReport.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *PublishReport) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_PublishReport.Merge(m, src)
+}
+func (m *PublishReport) XXX_Size() int {
+	return m.Size()
+}
+func (m *PublishReport) XXX_DiscardUnknown() {
+	xxx_messageInfo_PublishReport.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_PublishReport proto.InternalMessageInfo
+
+func (m *PublishReport) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *PublishReport) GetFrom() Day {
+	if m != nil {
+		return m.From
+	}
+	return 0
+}
+
+func (m *PublishReport) GetUntil() Day {
+	if m != nil {
+		return m.Until
+	}
+	return 0
+}
+
+func (m *PublishReport) GetBody() string {
+	if m != nil {
+		return m.Body
+	}
+	return ""
+}
+
+func (m *PublishReport) GetYears() []MonitoredYear {
+	if m != nil {
+		return m.Years
+	}
+	return nil
+}
+
+func (m *PublishReport) GetReportSha256() []byte {
+	if m != nil {
+		return m.ReportSha256
+	}
+	return nil
+}
+
+// CommentFile comments on a file: a project's design (report 0) or one of its reports. Any party.
+// The CCER registry files the comments of the public.
+type CommentFile struct {
+	Project       ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Report        uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
+	CommentSha256 []byte        `protobuf:"bytes,3,opt,name=comment_sha256,json=commentSha256,proto3" json:"comment_sha256,omitempty"`
+}
+
+func (m *CommentFile) Reset()         { *m = CommentFile{} }
+func (m *CommentFile) String() string { return proto.CompactTextString(m) }
+func (*CommentFile) ProtoMessage()    {}
+func (*CommentFile) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{117}
+}
+func (m *CommentFile) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *CommentFile) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_CommentFile.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *CommentFile) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_CommentFile.Merge(m, src)
+}
+func (m *CommentFile) XXX_Size() int {
+	return m.Size()
+}
+func (m *CommentFile) XXX_DiscardUnknown() {
+	xxx_messageInfo_CommentFile.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_CommentFile proto.InternalMessageInfo
+
+func (m *CommentFile) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *CommentFile) GetReport() uint32 {
+	if m != nil {
+		return m.Report
+	}
+	return 0
+}
+
+func (m *CommentFile) GetCommentSha256() []byte {
+	if m != nil {
+		return m.CommentSha256
+	}
+	return nil
+}
+
+// AnswerComment answers a comment by its number. Owner.
+type AnswerComment struct {
+	Project      ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Report       uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
+	Comment      uint32        `protobuf:"varint,3,opt,name=comment,proto3" json:"comment,omitempty"`
+	AnswerSha256 []byte        `protobuf:"bytes,4,opt,name=answer_sha256,json=answerSha256,proto3" json:"answer_sha256,omitempty"`
+}
+
+func (m *AnswerComment) Reset()         { *m = AnswerComment{} }
+func (m *AnswerComment) String() string { return proto.CompactTextString(m) }
+func (*AnswerComment) ProtoMessage()    {}
+func (*AnswerComment) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{118}
+}
+func (m *AnswerComment) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *AnswerComment) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_AnswerComment.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *AnswerComment) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_AnswerComment.Merge(m, src)
+}
+func (m *AnswerComment) XXX_Size() int {
+	return m.Size()
+}
+func (m *AnswerComment) XXX_DiscardUnknown() {
+	xxx_messageInfo_AnswerComment.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_AnswerComment proto.InternalMessageInfo
+
+func (m *AnswerComment) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *AnswerComment) GetReport() uint32 {
+	if m != nil {
+		return m.Report
+	}
+	return 0
+}
+
+func (m *AnswerComment) GetComment() uint32 {
+	if m != nil {
+		return m.Comment
+	}
+	return 0
+}
+
+func (m *AnswerComment) GetAnswerSha256() []byte {
+	if m != nil {
+		return m.AnswerSha256
+	}
+	return nil
+}
+
+// AttestFile records a validation or verification. Three persons of the file's body sign.
+type AttestFile struct {
+	Project ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Report  uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
+	// The opinion is negative, and the file ends.
+	Negative bool `protobuf:"varint,3,opt,name=negative,proto3" json:"negative,omitempty"`
+	// These replace all published facts of a project, or all years of a report. Empty confirms them.
+	Facts            []MonitoredValue `protobuf:"bytes,4,rep,name=facts,proto3" json:"facts"`
+	Years            []MonitoredYear  `protobuf:"bytes,5,rep,name=years,proto3" json:"years"`
+	OpinionSha256    []byte           `protobuf:"bytes,6,opt,name=opinion_sha256,json=opinionSha256,proto3" json:"opinion_sha256,omitempty"`
+	CommitmentSha256 []byte           `protobuf:"bytes,7,opt,name=commitment_sha256,json=commitmentSha256,proto3" json:"commitment_sha256,omitempty"`
+	// Days lost by the owner, which do not count against the body's deadline.
+	OwnerDays uint32 `protobuf:"varint,8,opt,name=owner_days,json=ownerDays,proto3" json:"owner_days,omitempty"`
+}
+
+func (m *AttestFile) Reset()         { *m = AttestFile{} }
+func (m *AttestFile) String() string { return proto.CompactTextString(m) }
+func (*AttestFile) ProtoMessage()    {}
+func (*AttestFile) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{119}
+}
+func (m *AttestFile) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *AttestFile) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_AttestFile.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *AttestFile) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_AttestFile.Merge(m, src)
+}
+func (m *AttestFile) XXX_Size() int {
+	return m.Size()
+}
+func (m *AttestFile) XXX_DiscardUnknown() {
+	xxx_messageInfo_AttestFile.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_AttestFile proto.InternalMessageInfo
+
+func (m *AttestFile) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *AttestFile) GetReport() uint32 {
+	if m != nil {
+		return m.Report
+	}
+	return 0
+}
+
+func (m *AttestFile) GetNegative() bool {
+	if m != nil {
+		return m.Negative
+	}
+	return false
+}
+
+func (m *AttestFile) GetFacts() []MonitoredValue {
+	if m != nil {
+		return m.Facts
+	}
+	return nil
+}
+
+func (m *AttestFile) GetYears() []MonitoredYear {
+	if m != nil {
+		return m.Years
+	}
+	return nil
+}
+
+func (m *AttestFile) GetOpinionSha256() []byte {
+	if m != nil {
+		return m.OpinionSha256
+	}
+	return nil
+}
+
+func (m *AttestFile) GetCommitmentSha256() []byte {
+	if m != nil {
+		return m.CommitmentSha256
+	}
+	return nil
+}
+
+func (m *AttestFile) GetOwnerDays() uint32 {
+	if m != nil {
+		return m.OwnerDays
+	}
+	return 0
+}
+
+// ApplyFile applies for the registration of an attested or returned file. Owner.
+type ApplyFile struct {
+	Project          ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Report           uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
+	CommitmentSha256 []byte        `protobuf:"bytes,3,opt,name=commitment_sha256,json=commitmentSha256,proto3" json:"commitment_sha256,omitempty"`
+}
+
+func (m *ApplyFile) Reset()         { *m = ApplyFile{} }
+func (m *ApplyFile) String() string { return proto.CompactTextString(m) }
+func (*ApplyFile) ProtoMessage()    {}
+func (*ApplyFile) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{120}
+}
+func (m *ApplyFile) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ApplyFile) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ApplyFile.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ApplyFile) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ApplyFile.Merge(m, src)
+}
+func (m *ApplyFile) XXX_Size() int {
+	return m.Size()
+}
+func (m *ApplyFile) XXX_DiscardUnknown() {
+	xxx_messageInfo_ApplyFile.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ApplyFile proto.InternalMessageInfo
+
+func (m *ApplyFile) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *ApplyFile) GetReport() uint32 {
+	if m != nil {
+		return m.Report
+	}
+	return 0
+}
+
+func (m *ApplyFile) GetCommitmentSha256() []byte {
+	if m != nil {
+		return m.CommitmentSha256
+	}
+	return nil
+}
+
+// ReviewFile records one of three reviews. The third registers a project or issues a report's tonnes.
+// CCER registry.
+type ReviewFile struct {
+	Project ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Report  uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
+	// 1, 2 or 3.
+	Review uint32 `protobuf:"varint,3,opt,name=review,proto3" json:"review,omitempty"`
+	// The file goes back to its owner.
+	Returned bool `protobuf:"varint,4,opt,name=returned,proto3" json:"returned,omitempty"`
+	// In the third review of a report: what is issued.
+	Tonnes   Tonnes `protobuf:"varint,5,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+	Document string `protobuf:"bytes,6,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *ReviewFile) Reset()         { *m = ReviewFile{} }
+func (m *ReviewFile) String() string { return proto.CompactTextString(m) }
+func (*ReviewFile) ProtoMessage()    {}
+func (*ReviewFile) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{121}
+}
+func (m *ReviewFile) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ReviewFile) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ReviewFile.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ReviewFile) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ReviewFile.Merge(m, src)
+}
+func (m *ReviewFile) XXX_Size() int {
+	return m.Size()
+}
+func (m *ReviewFile) XXX_DiscardUnknown() {
+	xxx_messageInfo_ReviewFile.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ReviewFile proto.InternalMessageInfo
+
+func (m *ReviewFile) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *ReviewFile) GetReport() uint32 {
+	if m != nil {
+		return m.Report
+	}
+	return 0
+}
+
+func (m *ReviewFile) GetReview() uint32 {
+	if m != nil {
+		return m.Review
+	}
+	return 0
+}
+
+func (m *ReviewFile) GetReturned() bool {
+	if m != nil {
+		return m.Returned
+	}
+	return false
+}
+
+func (m *ReviewFile) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+func (m *ReviewFile) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// WithdrawFile withdraws a file that is not registered. Owner.
+type WithdrawFile struct {
+	Project ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Report  uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
+}
+
+func (m *WithdrawFile) Reset()         { *m = WithdrawFile{} }
+func (m *WithdrawFile) String() string { return proto.CompactTextString(m) }
+func (*WithdrawFile) ProtoMessage()    {}
+func (*WithdrawFile) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{122}
+}
+func (m *WithdrawFile) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *WithdrawFile) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_WithdrawFile.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *WithdrawFile) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_WithdrawFile.Merge(m, src)
+}
+func (m *WithdrawFile) XXX_Size() int {
+	return m.Size()
+}
+func (m *WithdrawFile) XXX_DiscardUnknown() {
+	xxx_messageInfo_WithdrawFile.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_WithdrawFile proto.InternalMessageInfo
+
+func (m *WithdrawFile) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *WithdrawFile) GetReport() uint32 {
+	if m != nil {
+		return m.Report
+	}
+	return 0
+}
+
+// EndProject ends a project permanently. Owner, or the CCER registry with a document.
+type EndProject struct {
+	Project  ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Document string        `protobuf:"bytes,2,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *EndProject) Reset()         { *m = EndProject{} }
+func (m *EndProject) String() string { return proto.CompactTextString(m) }
+func (*EndProject) ProtoMessage()    {}
+func (*EndProject) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{123}
+}
+func (m *EndProject) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *EndProject) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_EndProject.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *EndProject) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_EndProject.Merge(m, src)
+}
+func (m *EndProject) XXX_Size() int {
+	return m.Size()
+}
+func (m *EndProject) XXX_DiscardUnknown() {
+	xxx_messageInfo_EndProject.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_EndProject proto.InternalMessageInfo
+
+func (m *EndProject) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *EndProject) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// ReportCertificates states the green certificates of a project's month, as totals in MWh. Certificate centre.
+type ReportCertificates struct {
+	// The centre's own number for this message.
+	Message string        `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	Project ProjectNumber `protobuf:"varint,2,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	// Such as 2024-03.
+	Month     string `protobuf:"bytes,3,opt,name=month,proto3" json:"month,omitempty"`
+	SoldMwh   int64  `protobuf:"varint,4,opt,name=sold_mwh,json=soldMwh,proto3" json:"sold_mwh,omitempty"`
+	FrozenMwh int64  `protobuf:"varint,5,opt,name=frozen_mwh,json=frozenMwh,proto3" json:"frozen_mwh,omitempty"`
+	// Of those that are frozen.
+	CancelledMwh int64 `protobuf:"varint,6,opt,name=cancelled_mwh,json=cancelledMwh,proto3" json:"cancelled_mwh,omitempty"`
+}
+
+func (m *ReportCertificates) Reset()         { *m = ReportCertificates{} }
+func (m *ReportCertificates) String() string { return proto.CompactTextString(m) }
+func (*ReportCertificates) ProtoMessage()    {}
+func (*ReportCertificates) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{124}
+}
+func (m *ReportCertificates) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ReportCertificates) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ReportCertificates.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ReportCertificates) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ReportCertificates.Merge(m, src)
+}
+func (m *ReportCertificates) XXX_Size() int {
+	return m.Size()
+}
+func (m *ReportCertificates) XXX_DiscardUnknown() {
+	xxx_messageInfo_ReportCertificates.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ReportCertificates proto.InternalMessageInfo
+
+func (m *ReportCertificates) GetMessage() string {
+	if m != nil {
+		return m.Message
+	}
+	return ""
+}
+
+func (m *ReportCertificates) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *ReportCertificates) GetMonth() string {
+	if m != nil {
+		return m.Month
+	}
+	return ""
+}
+
+func (m *ReportCertificates) GetSoldMwh() int64 {
+	if m != nil {
+		return m.SoldMwh
+	}
+	return 0
+}
+
+func (m *ReportCertificates) GetFrozenMwh() int64 {
+	if m != nil {
+		return m.FrozenMwh
+	}
+	return 0
+}
+
+func (m *ReportCertificates) GetCancelledMwh() int64 {
+	if m != nil {
+		return m.CancelledMwh
+	}
+	return 0
+}
+
+// RecordCCERTrade is TradeCCER with a trading method. CCER exchange, with seller and buyer.
+type RecordCCERTrade struct {
+	Batch  string `protobuf:"bytes,1,opt,name=batch,proto3" json:"batch,omitempty"`
+	Seller string `protobuf:"bytes,2,opt,name=seller,proto3" json:"seller,omitempty"`
+	Buyer  string `protobuf:"bytes,3,opt,name=buyer,proto3" json:"buyer,omitempty"`
+	Tonnes Tonnes `protobuf:"varint,4,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+	Price  Fen    `protobuf:"varint,5,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	// Listed or block.
+	Method TradeKind `protobuf:"varint,6,opt,name=method,proto3,enum=carbonledger.tx.v1.TradeKind" json:"method,omitempty"`
+}
+
+func (m *RecordCCERTrade) Reset()         { *m = RecordCCERTrade{} }
+func (m *RecordCCERTrade) String() string { return proto.CompactTextString(m) }
+func (*RecordCCERTrade) ProtoMessage()    {}
+func (*RecordCCERTrade) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{125}
+}
+func (m *RecordCCERTrade) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *RecordCCERTrade) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_RecordCCERTrade.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *RecordCCERTrade) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_RecordCCERTrade.Merge(m, src)
+}
+func (m *RecordCCERTrade) XXX_Size() int {
+	return m.Size()
+}
+func (m *RecordCCERTrade) XXX_DiscardUnknown() {
+	xxx_messageInfo_RecordCCERTrade.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_RecordCCERTrade proto.InternalMessageInfo
+
+func (m *RecordCCERTrade) GetBatch() string {
+	if m != nil {
+		return m.Batch
+	}
+	return ""
+}
+
+func (m *RecordCCERTrade) GetSeller() string {
+	if m != nil {
+		return m.Seller
+	}
+	return ""
+}
+
+func (m *RecordCCERTrade) GetBuyer() string {
+	if m != nil {
+		return m.Buyer
+	}
+	return ""
+}
+
+func (m *RecordCCERTrade) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+func (m *RecordCCERTrade) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *RecordCCERTrade) GetMethod() TradeKind {
+	if m != nil {
+		return m.Method
+	}
+	return TradeKindUnspecified
+}
+
+// SetCCERPrice sets a product's first base price, which holds from the next trading day. CCER exchange.
+type SetCCERPrice struct {
+	Batch    string `protobuf:"bytes,1,opt,name=batch,proto3" json:"batch,omitempty"`
+	Price    Fen    `protobuf:"varint,2,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	Document string `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *SetCCERPrice) Reset()         { *m = SetCCERPrice{} }
+func (m *SetCCERPrice) String() string { return proto.CompactTextString(m) }
+func (*SetCCERPrice) ProtoMessage()    {}
+func (*SetCCERPrice) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{126}
+}
+func (m *SetCCERPrice) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *SetCCERPrice) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_SetCCERPrice.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *SetCCERPrice) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_SetCCERPrice.Merge(m, src)
+}
+func (m *SetCCERPrice) XXX_Size() int {
+	return m.Size()
+}
+func (m *SetCCERPrice) XXX_DiscardUnknown() {
+	xxx_messageInfo_SetCCERPrice.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_SetCCERPrice proto.InternalMessageInfo
+
+func (m *SetCCERPrice) GetBatch() string {
+	if m != nil {
+		return m.Batch
+	}
+	return ""
+}
+
+func (m *SetCCERPrice) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *SetCCERPrice) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// RetireCCER is CancelCCER with a beneficiary and a purpose. Holder.
+type RetireCCER struct {
+	Batch  string           `protobuf:"bytes,1,opt,name=batch,proto3" json:"batch,omitempty"`
+	Tonnes Tonnes           `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+	Kind   CancellationKind `protobuf:"varint,3,opt,name=kind,proto3,enum=carbonledger.tx.v1.CancellationKind" json:"kind,omitempty"`
+	// Unique on the ledger.
+	Cancellation string `protobuf:"bytes,4,opt,name=cancellation,proto3" json:"cancellation,omitempty"`
+	// Published. Empty for the holder itself.
+	Beneficiary string `protobuf:"bytes,5,opt,name=beneficiary,proto3" json:"beneficiary,omitempty"`
+	Purpose     string `protobuf:"bytes,6,opt,name=purpose,proto3" json:"purpose,omitempty"`
+	// Only for a transfer abroad: the ISO 3166-1 code of the country, the authorising document, and whether the
+	// corresponding adjustment is already made.
+	Country       string `protobuf:"bytes,7,opt,name=country,proto3" json:"country,omitempty"`
+	Authorisation string `protobuf:"bytes,8,opt,name=authorisation,proto3" json:"authorisation,omitempty"`
+	Adjusted      bool   `protobuf:"varint,9,opt,name=adjusted,proto3" json:"adjusted,omitempty"`
+}
+
+func (m *RetireCCER) Reset()         { *m = RetireCCER{} }
+func (m *RetireCCER) String() string { return proto.CompactTextString(m) }
+func (*RetireCCER) ProtoMessage()    {}
+func (*RetireCCER) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{127}
+}
+func (m *RetireCCER) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *RetireCCER) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_RetireCCER.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *RetireCCER) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_RetireCCER.Merge(m, src)
+}
+func (m *RetireCCER) XXX_Size() int {
+	return m.Size()
+}
+func (m *RetireCCER) XXX_DiscardUnknown() {
+	xxx_messageInfo_RetireCCER.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_RetireCCER proto.InternalMessageInfo
+
+func (m *RetireCCER) GetBatch() string {
+	if m != nil {
+		return m.Batch
+	}
+	return ""
+}
+
+func (m *RetireCCER) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+func (m *RetireCCER) GetKind() CancellationKind {
+	if m != nil {
+		return m.Kind
+	}
+	return CancellationKindUnspecified
+}
+
+func (m *RetireCCER) GetCancellation() string {
+	if m != nil {
+		return m.Cancellation
+	}
+	return ""
+}
+
+func (m *RetireCCER) GetBeneficiary() string {
+	if m != nil {
+		return m.Beneficiary
+	}
+	return ""
+}
+
+func (m *RetireCCER) GetPurpose() string {
+	if m != nil {
+		return m.Purpose
+	}
+	return ""
+}
+
+func (m *RetireCCER) GetCountry() string {
+	if m != nil {
+		return m.Country
+	}
+	return ""
+}
+
+func (m *RetireCCER) GetAuthorisation() string {
+	if m != nil {
+		return m.Authorisation
+	}
+	return ""
+}
+
+func (m *RetireCCER) GetAdjusted() bool {
+	if m != nil {
+		return m.Adjusted
+	}
+	return false
+}
+
+// RevokeProject ends a project for forged data and bans its owner. CCER registry, with the province or ministry.
+type RevokeProject struct {
+	Project  ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Document string        `protobuf:"bytes,2,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *RevokeProject) Reset()         { *m = RevokeProject{} }
+func (m *RevokeProject) String() string { return proto.CompactTextString(m) }
+func (*RevokeProject) ProtoMessage()    {}
+func (*RevokeProject) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{128}
+}
+func (m *RevokeProject) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *RevokeProject) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_RevokeProject.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *RevokeProject) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_RevokeProject.Merge(m, src)
+}
+func (m *RevokeProject) XXX_Size() int {
+	return m.Size()
+}
+func (m *RevokeProject) XXX_DiscardUnknown() {
+	xxx_messageInfo_RevokeProject.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_RevokeProject proto.InternalMessageInfo
+
+func (m *RevokeProject) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *RevokeProject) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// OrderCompensation obliges a project's owner to retire tonnes for false credits. Signed like RevokeProject.
+type OrderCompensation struct {
+	Project ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
+	Tonnes  Tonnes        `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+	// The last day for it.
+	Deadline Day    `protobuf:"varint,3,opt,name=deadline,proto3,casttype=Day" json:"deadline,omitempty"`
+	Document string `protobuf:"bytes,4,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *OrderCompensation) Reset()         { *m = OrderCompensation{} }
+func (m *OrderCompensation) String() string { return proto.CompactTextString(m) }
+func (*OrderCompensation) ProtoMessage()    {}
+func (*OrderCompensation) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{129}
+}
+func (m *OrderCompensation) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *OrderCompensation) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_OrderCompensation.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *OrderCompensation) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_OrderCompensation.Merge(m, src)
+}
+func (m *OrderCompensation) XXX_Size() int {
+	return m.Size()
+}
+func (m *OrderCompensation) XXX_DiscardUnknown() {
+	xxx_messageInfo_OrderCompensation.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_OrderCompensation proto.InternalMessageInfo
+
+func (m *OrderCompensation) GetProject() ProjectNumber {
+	if m != nil {
+		return m.Project
+	}
+	return 0
+}
+
+func (m *OrderCompensation) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+func (m *OrderCompensation) GetDeadline() Day {
+	if m != nil {
+		return m.Deadline
+	}
+	return 0
+}
+
+func (m *OrderCompensation) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+// ForceCompensation cancels an owner's units after the deadline, up to what it owes. CCER registry.
+type ForceCompensation struct {
+	Owner string `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
+	// In the order in which they are taken.
+	Batches  []string `protobuf:"bytes,2,rep,name=batches,proto3" json:"batches,omitempty"`
+	Document string   `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"`
+}
+
+func (m *ForceCompensation) Reset()         { *m = ForceCompensation{} }
+func (m *ForceCompensation) String() string { return proto.CompactTextString(m) }
+func (*ForceCompensation) ProtoMessage()    {}
+func (*ForceCompensation) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{130}
+}
+func (m *ForceCompensation) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ForceCompensation) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ForceCompensation.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ForceCompensation) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ForceCompensation.Merge(m, src)
+}
+func (m *ForceCompensation) XXX_Size() int {
+	return m.Size()
+}
+func (m *ForceCompensation) XXX_DiscardUnknown() {
+	xxx_messageInfo_ForceCompensation.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ForceCompensation proto.InternalMessageInfo
+
+func (m *ForceCompensation) GetOwner() string {
+	if m != nil {
+		return m.Owner
+	}
+	return ""
+}
+
+func (m *ForceCompensation) GetBatches() []string {
+	if m != nil {
+		return m.Batches
+	}
+	return nil
+}
+
+func (m *ForceCompensation) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
 // CancelVoluntarily applies to cancel allowances for the public benefit, for ever
 // (Trial Measures, Art. 19). The registry decides.
 type CancelVoluntarily struct {
@@ -5448,7 +11436,7 @@ func (m *CancelVoluntarily) Reset()         { *m = CancelVoluntarily{} }
 func (m *CancelVoluntarily) String() string { return proto.CompactTextString(m) }
 func (*CancelVoluntarily) ProtoMessage()    {}
 func (*CancelVoluntarily) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{64}
+	return fileDescriptor_b5815910ba6acdb7, []int{131}
 }
 func (m *CancelVoluntarily) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5519,7 +11507,7 @@ func (m *ApplyCarryOver) Reset()         { *m = ApplyCarryOver{} }
 func (m *ApplyCarryOver) String() string { return proto.CompactTextString(m) }
 func (*ApplyCarryOver) ProtoMessage()    {}
 func (*ApplyCarryOver) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{65}
+	return fileDescriptor_b5815910ba6acdb7, []int{132}
 }
 func (m *ApplyCarryOver) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5596,7 +11584,7 @@ func (m *TransferByLaw) Reset()         { *m = TransferByLaw{} }
 func (m *TransferByLaw) String() string { return proto.CompactTextString(m) }
 func (*TransferByLaw) ProtoMessage()    {}
 func (*TransferByLaw) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{66}
+	return fileDescriptor_b5815910ba6acdb7, []int{133}
 }
 func (m *TransferByLaw) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5694,7 +11682,7 @@ func (m *Freeze) Reset()         { *m = Freeze{} }
 func (m *Freeze) String() string { return proto.CompactTextString(m) }
 func (*Freeze) ProtoMessage()    {}
 func (*Freeze) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{67}
+	return fileDescriptor_b5815910ba6acdb7, []int{134}
 }
 func (m *Freeze) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5762,7 +11750,7 @@ func (m *Unfreeze) Reset()         { *m = Unfreeze{} }
 func (m *Unfreeze) String() string { return proto.CompactTextString(m) }
 func (*Unfreeze) ProtoMessage()    {}
 func (*Unfreeze) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{68}
+	return fileDescriptor_b5815910ba6acdb7, []int{135}
 }
 func (m *Unfreeze) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5819,7 +11807,7 @@ func (m *Pledge) Reset()         { *m = Pledge{} }
 func (m *Pledge) String() string { return proto.CompactTextString(m) }
 func (*Pledge) ProtoMessage()    {}
 func (*Pledge) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{69}
+	return fileDescriptor_b5815910ba6acdb7, []int{136}
 }
 func (m *Pledge) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5892,7 +11880,7 @@ func (m *ReleasePledge) Reset()         { *m = ReleasePledge{} }
 func (m *ReleasePledge) String() string { return proto.CompactTextString(m) }
 func (*ReleasePledge) ProtoMessage()    {}
 func (*ReleasePledge) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{70}
+	return fileDescriptor_b5815910ba6acdb7, []int{137}
 }
 func (m *ReleasePledge) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5937,7 +11925,7 @@ func (m *TakeStateRoot) Reset()         { *m = TakeStateRoot{} }
 func (m *TakeStateRoot) String() string { return proto.CompactTextString(m) }
 func (*TakeStateRoot) ProtoMessage()    {}
 func (*TakeStateRoot) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{71}
+	return fileDescriptor_b5815910ba6acdb7, []int{138}
 }
 func (m *TakeStateRoot) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -5988,7 +11976,7 @@ func (m *RecordDrill) Reset()         { *m = RecordDrill{} }
 func (m *RecordDrill) String() string { return proto.CompactTextString(m) }
 func (*RecordDrill) ProtoMessage()    {}
 func (*RecordDrill) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{72}
+	return fileDescriptor_b5815910ba6acdb7, []int{139}
 }
 func (m *RecordDrill) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -6099,7 +12087,7 @@ func (m *Refound) Reset()         { *m = Refound{} }
 func (m *Refound) String() string { return proto.CompactTextString(m) }
 func (*Refound) ProtoMessage()    {}
 func (*Refound) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{73}
+	return fileDescriptor_b5815910ba6acdb7, []int{140}
 }
 func (m *Refound) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -6198,7 +12186,7 @@ func (m *Kept) Reset()         { *m = Kept{} }
 func (m *Kept) String() string { return proto.CompactTextString(m) }
 func (*Kept) ProtoMessage()    {}
 func (*Kept) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{74}
+	return fileDescriptor_b5815910ba6acdb7, []int{141}
 }
 func (m *Kept) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -6270,7 +12258,7 @@ func (m *CreateInstrument) Reset()         { *m = CreateInstrument{} }
 func (m *CreateInstrument) String() string { return proto.CompactTextString(m) }
 func (*CreateInstrument) ProtoMessage()    {}
 func (*CreateInstrument) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{75}
+	return fileDescriptor_b5815910ba6acdb7, []int{142}
 }
 func (m *CreateInstrument) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -6341,7 +12329,7 @@ func (m *SetCalendar) Reset()         { *m = SetCalendar{} }
 func (m *SetCalendar) String() string { return proto.CompactTextString(m) }
 func (*SetCalendar) ProtoMessage()    {}
 func (*SetCalendar) Descriptor() ([]byte, []int) {
-	return fileDescriptor_b5815910ba6acdb7, []int{76}
+	return fileDescriptor_b5815910ba6acdb7, []int{143}
 }
 func (m *SetCalendar) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -6391,10 +12379,215 @@ func (m *SetCalendar) GetWorking() []Day {
 	return nil
 }
 
+// PublishNotice publishes a notice. Ministry, registry or exchange.
+type PublishNotice struct {
+	// The notice's document number, which a publisher uses once.
+	Document string     `protobuf:"bytes,1,opt,name=document,proto3" json:"document,omitempty"`
+	Kind     NoticeKind `protobuf:"varint,2,opt,name=kind,proto3,enum=carbonledger.tx.v1.NoticeKind" json:"kind,omitempty"`
+	Title    string     `protobuf:"bytes,3,opt,name=title,proto3" json:"title,omitempty"`
+	// Plain text: at most 100 paragraphs, and 16,000 bytes in all.
+	Paragraphs []string `protobuf:"bytes,4,rep,name=paragraphs,proto3" json:"paragraphs,omitempty"`
+	// When an incident began and ended. Ended is 0 while it lasts. Other notices have neither.
+	Began Instant `protobuf:"varint,5,opt,name=began,proto3,casttype=Instant" json:"began,omitempty"`
+	Ended Instant `protobuf:"varint,6,opt,name=ended,proto3,casttype=Instant" json:"ended,omitempty"`
+	// The document number of the publisher's earlier notice that this one updates or corrects.
+	Replaces string `protobuf:"bytes,7,opt,name=replaces,proto3" json:"replaces,omitempty"`
+}
+
+func (m *PublishNotice) Reset()         { *m = PublishNotice{} }
+func (m *PublishNotice) String() string { return proto.CompactTextString(m) }
+func (*PublishNotice) ProtoMessage()    {}
+func (*PublishNotice) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{144}
+}
+func (m *PublishNotice) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *PublishNotice) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_PublishNotice.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *PublishNotice) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_PublishNotice.Merge(m, src)
+}
+func (m *PublishNotice) XXX_Size() int {
+	return m.Size()
+}
+func (m *PublishNotice) XXX_DiscardUnknown() {
+	xxx_messageInfo_PublishNotice.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_PublishNotice proto.InternalMessageInfo
+
+func (m *PublishNotice) GetDocument() string {
+	if m != nil {
+		return m.Document
+	}
+	return ""
+}
+
+func (m *PublishNotice) GetKind() NoticeKind {
+	if m != nil {
+		return m.Kind
+	}
+	return NoticeKindUnspecified
+}
+
+func (m *PublishNotice) GetTitle() string {
+	if m != nil {
+		return m.Title
+	}
+	return ""
+}
+
+func (m *PublishNotice) GetParagraphs() []string {
+	if m != nil {
+		return m.Paragraphs
+	}
+	return nil
+}
+
+func (m *PublishNotice) GetBegan() Instant {
+	if m != nil {
+		return m.Began
+	}
+	return 0
+}
+
+func (m *PublishNotice) GetEnded() Instant {
+	if m != nil {
+		return m.Ended
+	}
+	return 0
+}
+
+func (m *PublishNotice) GetReplaces() string {
+	if m != nil {
+		return m.Replaces
+	}
+	return ""
+}
+
+// Notice is a published notice. It is never removed, and only replaced_by changes.
+type Notice struct {
+	// Notices are numbered from 1, in the order of publication.
+	Number    uint32        `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Content   PublishNotice `protobuf:"bytes,2,opt,name=content,proto3" json:"content"`
+	Publisher string        `protobuf:"bytes,3,opt,name=publisher,proto3" json:"publisher,omitempty"`
+	Role      Role          `protobuf:"varint,4,opt,name=role,proto3,enum=carbonledger.tx.v1.Role" json:"role,omitempty"`
+	Published Instant       `protobuf:"varint,5,opt,name=published,proto3,casttype=Instant" json:"published,omitempty"`
+	// The id of the transaction that published it.
+	Transaction []byte `protobuf:"bytes,6,opt,name=transaction,proto3" json:"transaction,omitempty"`
+	// The numbers of the notices before and after it in a series of updates; 0 for none.
+	Replaces   uint32 `protobuf:"varint,7,opt,name=replaces,proto3" json:"replaces,omitempty"`
+	ReplacedBy uint32 `protobuf:"varint,8,opt,name=replaced_by,json=replacedBy,proto3" json:"replaced_by,omitempty"`
+}
+
+func (m *Notice) Reset()         { *m = Notice{} }
+func (m *Notice) String() string { return proto.CompactTextString(m) }
+func (*Notice) ProtoMessage()    {}
+func (*Notice) Descriptor() ([]byte, []int) {
+	return fileDescriptor_b5815910ba6acdb7, []int{145}
+}
+func (m *Notice) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *Notice) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_Notice.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *Notice) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_Notice.Merge(m, src)
+}
+func (m *Notice) XXX_Size() int {
+	return m.Size()
+}
+func (m *Notice) XXX_DiscardUnknown() {
+	xxx_messageInfo_Notice.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_Notice proto.InternalMessageInfo
+
+func (m *Notice) GetNumber() uint32 {
+	if m != nil {
+		return m.Number
+	}
+	return 0
+}
+
+func (m *Notice) GetContent() PublishNotice {
+	if m != nil {
+		return m.Content
+	}
+	return PublishNotice{}
+}
+
+func (m *Notice) GetPublisher() string {
+	if m != nil {
+		return m.Publisher
+	}
+	return ""
+}
+
+func (m *Notice) GetRole() Role {
+	if m != nil {
+		return m.Role
+	}
+	return RoleUnspecified
+}
+
+func (m *Notice) GetPublished() Instant {
+	if m != nil {
+		return m.Published
+	}
+	return 0
+}
+
+func (m *Notice) GetTransaction() []byte {
+	if m != nil {
+		return m.Transaction
+	}
+	return nil
+}
+
+func (m *Notice) GetReplaces() uint32 {
+	if m != nil {
+		return m.Replaces
+	}
+	return 0
+}
+
+func (m *Notice) GetReplacedBy() uint32 {
+	if m != nil {
+		return m.ReplacedBy
+	}
+	return 0
+}
+
 func init() {
 	proto.RegisterEnum("carbonledger.tx.v1.KeyScheme", KeyScheme_name, KeyScheme_value)
 	proto.RegisterEnum("carbonledger.tx.v1.Role", Role_name, Role_value)
 	proto.RegisterEnum("carbonledger.tx.v1.Sector", Sector_name, Sector_value)
+	proto.RegisterEnum("carbonledger.tx.v1.BodyKind", BodyKind_name, BodyKind_value)
+	proto.RegisterEnum("carbonledger.tx.v1.BodyGrade", BodyGrade_name, BodyGrade_value)
+	proto.RegisterEnum("carbonledger.tx.v1.BanTerm", BanTerm_name, BanTerm_value)
+	proto.RegisterEnum("carbonledger.tx.v1.Offence", Offence_name, Offence_value)
 	proto.RegisterEnum("carbonledger.tx.v1.Stage", Stage_name, Stage_value)
 	proto.RegisterEnum("carbonledger.tx.v1.Side", Side_name, Side_value)
 	proto.RegisterEnum("carbonledger.tx.v1.TradeKind", TradeKind_name, TradeKind_value)
@@ -6403,8 +12596,11 @@ func init() {
 	proto.RegisterEnum("carbonledger.tx.v1.BiddingMode", BiddingMode_name, BiddingMode_value)
 	proto.RegisterEnum("carbonledger.tx.v1.ApplicationKind", ApplicationKind_name, ApplicationKind_value)
 	proto.RegisterEnum("carbonledger.tx.v1.CancellationKind", CancellationKind_name, CancellationKind_value)
+	proto.RegisterEnum("carbonledger.tx.v1.InputSource", InputSource_name, InputSource_value)
+	proto.RegisterEnum("carbonledger.tx.v1.InputType", InputType_name, InputType_value)
 	proto.RegisterEnum("carbonledger.tx.v1.TransferKind", TransferKind_name, TransferKind_value)
 	proto.RegisterEnum("carbonledger.tx.v1.DrillKind", DrillKind_name, DrillKind_value)
+	proto.RegisterEnum("carbonledger.tx.v1.NoticeKind", NoticeKind_name, NoticeKind_value)
 	proto.RegisterType((*PublicKey)(nil), "carbonledger.tx.v1.PublicKey")
 	proto.RegisterType((*Signature)(nil), "carbonledger.tx.v1.Signature")
 	proto.RegisterType((*Transaction)(nil), "carbonledger.tx.v1.Transaction")
@@ -6414,6 +12610,7 @@ func init() {
 	proto.RegisterType((*BringForward)(nil), "carbonledger.tx.v1.BringForward")
 	proto.RegisterType((*InstrumentPosition)(nil), "carbonledger.tx.v1.InstrumentPosition")
 	proto.RegisterType((*BringForwardPage)(nil), "carbonledger.tx.v1.BringForwardPage")
+	proto.RegisterType((*AbandonOpening)(nil), "carbonledger.tx.v1.AbandonOpening")
 	proto.RegisterType((*ProvenKey)(nil), "carbonledger.tx.v1.ProvenKey")
 	proto.RegisterType((*OpenAccount)(nil), "carbonledger.tx.v1.OpenAccount")
 	proto.RegisterType((*AddKey)(nil), "carbonledger.tx.v1.AddKey")
@@ -6422,6 +12619,36 @@ func init() {
 	proto.RegisterType((*SetClock)(nil), "carbonledger.tx.v1.SetClock")
 	proto.RegisterType((*Deposit)(nil), "carbonledger.tx.v1.Deposit")
 	proto.RegisterType((*Withdraw)(nil), "carbonledger.tx.v1.Withdraw")
+	proto.RegisterType((*FiledValue)(nil), "carbonledger.tx.v1.FiledValue")
+	proto.RegisterType((*FileDigest)(nil), "carbonledger.tx.v1.FileDigest")
+	proto.RegisterType((*SetEdition)(nil), "carbonledger.tx.v1.SetEdition")
+	proto.RegisterType((*AddEditionPage)(nil), "carbonledger.tx.v1.AddEditionPage")
+	proto.RegisterType((*SetEnrolment)(nil), "carbonledger.tx.v1.SetEnrolment")
+	proto.RegisterType((*SetFacility)(nil), "carbonledger.tx.v1.SetFacility")
+	proto.RegisterType((*PlanItem)(nil), "carbonledger.tx.v1.PlanItem")
+	proto.RegisterType((*FilePlan)(nil), "carbonledger.tx.v1.FilePlan")
+	proto.RegisterType((*Reading)(nil), "carbonledger.tx.v1.Reading")
+	proto.RegisterType((*FileEvidence)(nil), "carbonledger.tx.v1.FileEvidence")
+	proto.RegisterType((*RaiseFinding)(nil), "carbonledger.tx.v1.RaiseFinding")
+	proto.RegisterType((*AnswerFinding)(nil), "carbonledger.tx.v1.AnswerFinding")
+	proto.RegisterType((*CloseFinding)(nil), "carbonledger.tx.v1.CloseFinding")
+	proto.RegisterType((*FacilityValues)(nil), "carbonledger.tx.v1.FacilityValues")
+	proto.RegisterType((*FileReport)(nil), "carbonledger.tx.v1.FileReport")
+	proto.RegisterType((*CorrectWriter)(nil), "carbonledger.tx.v1.CorrectWriter")
+	proto.RegisterType((*CommissionBody)(nil), "carbonledger.tx.v1.CommissionBody")
+	proto.RegisterType((*ValueCorrection)(nil), "carbonledger.tx.v1.ValueCorrection")
+	proto.RegisterType((*SubmitVerification)(nil), "carbonledger.tx.v1.SubmitVerification")
+	proto.RegisterType((*ConfirmVerification)(nil), "carbonledger.tx.v1.ConfirmVerification")
+	proto.RegisterType((*FileObjection)(nil), "carbonledger.tx.v1.FileObjection")
+	proto.RegisterType((*DecideObjection)(nil), "carbonledger.tx.v1.DecideObjection")
+	proto.RegisterType((*FixBalance)(nil), "carbonledger.tx.v1.FixBalance")
+	proto.RegisterType((*TableEntry)(nil), "carbonledger.tx.v1.TableEntry")
+	proto.RegisterType((*DrawTable)(nil), "carbonledger.tx.v1.DrawTable")
+	proto.RegisterType((*IssueTable)(nil), "carbonledger.tx.v1.IssueTable")
+	proto.RegisterType((*EvaluateBody)(nil), "carbonledger.tx.v1.EvaluateBody")
+	proto.RegisterType((*BanBody)(nil), "carbonledger.tx.v1.BanBody")
+	proto.RegisterType((*RecordEnforcement)(nil), "carbonledger.tx.v1.RecordEnforcement")
+	proto.RegisterType((*CloseEnforcement)(nil), "carbonledger.tx.v1.CloseEnforcement")
 	proto.RegisterType((*IssueAllowances)(nil), "carbonledger.tx.v1.IssueAllowances")
 	proto.RegisterType((*OpenDay)(nil), "carbonledger.tx.v1.OpenDay")
 	proto.RegisterType((*CloseDay)(nil), "carbonledger.tx.v1.CloseDay")
@@ -6447,6 +12674,7 @@ func init() {
 	proto.RegisterType((*StopRecovery)(nil), "carbonledger.tx.v1.StopRecovery")
 	proto.RegisterType((*ChangeAccount)(nil), "carbonledger.tx.v1.ChangeAccount")
 	proto.RegisterType((*RestrictAccount)(nil), "carbonledger.tx.v1.RestrictAccount")
+	proto.RegisterType((*SetGroup)(nil), "carbonledger.tx.v1.SetGroup")
 	proto.RegisterType((*MergeAccounts)(nil), "carbonledger.tx.v1.MergeAccounts")
 	proto.RegisterType((*CloseAccount)(nil), "carbonledger.tx.v1.CloseAccount")
 	proto.RegisterType((*MoveHolding)(nil), "carbonledger.tx.v1.MoveHolding")
@@ -6455,6 +12683,15 @@ func init() {
 	proto.RegisterType((*ApplyBidding)(nil), "carbonledger.tx.v1.ApplyBidding")
 	proto.RegisterType((*AnnounceBidding)(nil), "carbonledger.tx.v1.AnnounceBidding")
 	proto.RegisterType((*ConcludeBidding)(nil), "carbonledger.tx.v1.ConcludeBidding")
+	proto.RegisterType((*PlaceOrder)(nil), "carbonledger.tx.v1.PlaceOrder")
+	proto.RegisterType((*TakeOrders)(nil), "carbonledger.tx.v1.TakeOrders")
+	proto.RegisterType((*Pick)(nil), "carbonledger.tx.v1.Pick")
+	proto.RegisterType((*OfferBlock)(nil), "carbonledger.tx.v1.OfferBlock")
+	proto.RegisterType((*AcceptBlock)(nil), "carbonledger.tx.v1.AcceptBlock")
+	proto.RegisterType((*ScheduleBidding)(nil), "carbonledger.tx.v1.ScheduleBidding")
+	proto.RegisterType((*Bid)(nil), "carbonledger.tx.v1.Bid")
+	proto.RegisterType((*RemoveOrder)(nil), "carbonledger.tx.v1.RemoveOrder")
+	proto.RegisterType((*AnnounceAuction)(nil), "carbonledger.tx.v1.AnnounceAuction")
 	proto.RegisterType((*SuspendTrading)(nil), "carbonledger.tx.v1.SuspendTrading")
 	proto.RegisterType((*StateTotals)(nil), "carbonledger.tx.v1.StateTotals")
 	proto.RegisterType((*InstrumentTotal)(nil), "carbonledger.tx.v1.InstrumentTotal")
@@ -6469,6 +12706,32 @@ func init() {
 	proto.RegisterType((*RegisterReduction)(nil), "carbonledger.tx.v1.RegisterReduction")
 	proto.RegisterType((*TradeCCER)(nil), "carbonledger.tx.v1.TradeCCER")
 	proto.RegisterType((*CancelCCER)(nil), "carbonledger.tx.v1.CancelCCER")
+	proto.RegisterType((*PublishMethodology)(nil), "carbonledger.tx.v1.PublishMethodology")
+	proto.RegisterType((*MethodologyInput)(nil), "carbonledger.tx.v1.MethodologyInput")
+	proto.RegisterType((*MethodologyCondition)(nil), "carbonledger.tx.v1.MethodologyCondition")
+	proto.RegisterType((*MethodologyStep)(nil), "carbonledger.tx.v1.MethodologyStep")
+	proto.RegisterType((*SetGridFactor)(nil), "carbonledger.tx.v1.SetGridFactor")
+	proto.RegisterType((*ApproveBody)(nil), "carbonledger.tx.v1.ApproveBody")
+	proto.RegisterType((*WithdrawBody)(nil), "carbonledger.tx.v1.WithdrawBody")
+	proto.RegisterType((*MonitoredValue)(nil), "carbonledger.tx.v1.MonitoredValue")
+	proto.RegisterType((*MonitoredItem)(nil), "carbonledger.tx.v1.MonitoredItem")
+	proto.RegisterType((*MonitoredYear)(nil), "carbonledger.tx.v1.MonitoredYear")
+	proto.RegisterType((*PublishProject)(nil), "carbonledger.tx.v1.PublishProject")
+	proto.RegisterType((*PublishReport)(nil), "carbonledger.tx.v1.PublishReport")
+	proto.RegisterType((*CommentFile)(nil), "carbonledger.tx.v1.CommentFile")
+	proto.RegisterType((*AnswerComment)(nil), "carbonledger.tx.v1.AnswerComment")
+	proto.RegisterType((*AttestFile)(nil), "carbonledger.tx.v1.AttestFile")
+	proto.RegisterType((*ApplyFile)(nil), "carbonledger.tx.v1.ApplyFile")
+	proto.RegisterType((*ReviewFile)(nil), "carbonledger.tx.v1.ReviewFile")
+	proto.RegisterType((*WithdrawFile)(nil), "carbonledger.tx.v1.WithdrawFile")
+	proto.RegisterType((*EndProject)(nil), "carbonledger.tx.v1.EndProject")
+	proto.RegisterType((*ReportCertificates)(nil), "carbonledger.tx.v1.ReportCertificates")
+	proto.RegisterType((*RecordCCERTrade)(nil), "carbonledger.tx.v1.RecordCCERTrade")
+	proto.RegisterType((*SetCCERPrice)(nil), "carbonledger.tx.v1.SetCCERPrice")
+	proto.RegisterType((*RetireCCER)(nil), "carbonledger.tx.v1.RetireCCER")
+	proto.RegisterType((*RevokeProject)(nil), "carbonledger.tx.v1.RevokeProject")
+	proto.RegisterType((*OrderCompensation)(nil), "carbonledger.tx.v1.OrderCompensation")
+	proto.RegisterType((*ForceCompensation)(nil), "carbonledger.tx.v1.ForceCompensation")
 	proto.RegisterType((*CancelVoluntarily)(nil), "carbonledger.tx.v1.CancelVoluntarily")
 	proto.RegisterType((*ApplyCarryOver)(nil), "carbonledger.tx.v1.ApplyCarryOver")
 	proto.RegisterType((*TransferByLaw)(nil), "carbonledger.tx.v1.TransferByLaw")
@@ -6482,365 +12745,646 @@ func init() {
 	proto.RegisterType((*Kept)(nil), "carbonledger.tx.v1.Kept")
 	proto.RegisterType((*CreateInstrument)(nil), "carbonledger.tx.v1.CreateInstrument")
 	proto.RegisterType((*SetCalendar)(nil), "carbonledger.tx.v1.SetCalendar")
+	proto.RegisterType((*PublishNotice)(nil), "carbonledger.tx.v1.PublishNotice")
+	proto.RegisterType((*Notice)(nil), "carbonledger.tx.v1.Notice")
 }
 
 func init() { proto.RegisterFile("carbonledger/tx/v1/tx.proto", fileDescriptor_b5815910ba6acdb7) }
 
 var fileDescriptor_b5815910ba6acdb7 = []byte{
-	// 5645 bytes of a gzipped FileDescriptorProto
-	0x1f, 0x8b, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0xff, 0xbc, 0x5c, 0x4d, 0x6c, 0x1b, 0x49,
-	0x76, 0x56, 0xf3, 0x47, 0x22, 0x1f, 0x29, 0x89, 0x2a, 0x7b, 0xc6, 0x6d, 0xd9, 0x96, 0xe8, 0xb6,
-	0xc7, 0xeb, 0xd1, 0xcc, 0xd8, 0x3b, 0x9e, 0xf1, 0xce, 0xdf, 0xfe, 0x91, 0x14, 0x35, 0xe2, 0x48,
-	0x22, 0xb5, 0x4d, 0xca, 0x1b, 0x2f, 0x82, 0x30, 0xad, 0xee, 0x92, 0xd4, 0xab, 0x56, 0x37, 0x53,
-	0xdd, 0x94, 0xcc, 0x05, 0x12, 0x20, 0x08, 0x10, 0x04, 0x3a, 0x24, 0x41, 0x36, 0x87, 0x05, 0x02,
-	0x05, 0xc1, 0x26, 0x01, 0x16, 0x08, 0x82, 0x9c, 0x72, 0xd8, 0x4b, 0x80, 0xbd, 0xed, 0x71, 0x81,
-	0x5c, 0x72, 0x32, 0x12, 0x2f, 0x72, 0xca, 0x2d, 0x48, 0x10, 0x60, 0x80, 0x00, 0x41, 0xfd, 0x74,
-	0xb3, 0x9a, 0x64, 0xd3, 0xda, 0x59, 0x4f, 0x6e, 0xac, 0xd7, 0x5f, 0xbd, 0xaa, 0x7a, 0xf5, 0xde,
-	0xab, 0x57, 0xef, 0x95, 0x04, 0x37, 0x4c, 0x83, 0xec, 0x7b, 0xae, 0x83, 0xad, 0x43, 0x4c, 0x1e,
-	0x06, 0xcf, 0x1e, 0x9e, 0xbe, 0xfb, 0x30, 0x78, 0xf6, 0xa0, 0x47, 0xbc, 0xc0, 0x43, 0x48, 0xfe,
-	0xf8, 0x20, 0x78, 0xf6, 0xe0, 0xf4, 0xdd, 0xe5, 0xab, 0x87, 0xde, 0xa1, 0xc7, 0x3e, 0x3f, 0xa4,
-	0xbf, 0x38, 0x52, 0xfb, 0x1e, 0xe4, 0x77, 0xfb, 0xfb, 0x8e, 0x6d, 0x6e, 0xe1, 0x01, 0x7a, 0x0c,
-	0xb3, 0xbe, 0x79, 0x84, 0x4f, 0xb0, 0xaa, 0x94, 0x95, 0xfb, 0x0b, 0x8f, 0x6e, 0x3d, 0x18, 0xe7,
-	0xf3, 0x60, 0x0b, 0x0f, 0xda, 0x0c, 0xa4, 0x0b, 0x30, 0x2a, 0x41, 0xfa, 0x18, 0x0f, 0xd4, 0x54,
-	0x59, 0xb9, 0x5f, 0xd4, 0xe9, 0xcf, 0x8f, 0x33, 0x3f, 0xfa, 0xab, 0xd5, 0x19, 0xed, 0xb7, 0x21,
-	0xdf, 0xb6, 0x0f, 0x5d, 0x23, 0xe8, 0x13, 0x8c, 0x1e, 0x73, 0x10, 0x65, 0x5c, 0x98, 0xcc, 0x38,
-	0x9a, 0x47, 0x35, 0xf3, 0xf3, 0xe7, 0xab, 0x33, 0x8c, 0x13, 0xba, 0x09, 0x79, 0x3f, 0xe4, 0x21,
-	0x46, 0x18, 0x12, 0xb4, 0x03, 0x28, 0x74, 0x88, 0xe1, 0xfa, 0x86, 0x19, 0xd8, 0x9e, 0x8b, 0x10,
-	0x64, 0xf6, 0x3d, 0x8b, 0x0f, 0x52, 0xd4, 0xd9, 0x6f, 0x54, 0x03, 0x88, 0xf0, 0xbe, 0x9a, 0x2a,
-	0xa7, 0x93, 0x86, 0x8f, 0xa6, 0x2a, 0x86, 0x97, 0xba, 0x69, 0xff, 0xac, 0x40, 0xa6, 0x4a, 0xb9,
-	0x5d, 0x87, 0x9c, 0x79, 0x64, 0xd8, 0x6e, 0xd7, 0xb6, 0xd8, 0x28, 0x79, 0x7d, 0x8e, 0xb5, 0x1b,
-	0x16, 0xba, 0x0a, 0xd9, 0x9e, 0x41, 0x02, 0x2e, 0x87, 0xbc, 0xce, 0x1b, 0x74, 0xfe, 0x04, 0x1f,
-	0x60, 0x82, 0x5d, 0x13, 0xab, 0x69, 0xf6, 0x65, 0x48, 0x40, 0x77, 0x60, 0x16, 0x3f, 0xeb, 0xd9,
-	0x64, 0xa0, 0x66, 0xca, 0xca, 0xfd, 0x74, 0xb5, 0xf0, 0xf9, 0xf3, 0xd5, 0xb9, 0x86, 0xeb, 0x07,
-	0x86, 0x1b, 0xe8, 0xe2, 0x13, 0x5d, 0x81, 0xd7, 0xc3, 0xc4, 0xa0, 0x4b, 0xf4, 0xd5, 0x6c, 0xf2,
-	0x0a, 0x5a, 0x21, 0x2a, 0x5c, 0xc1, 0xb0, 0x1b, 0x15, 0x8d, 0x6f, 0x38, 0x81, 0x3a, 0xcb, 0x45,
-	0x43, 0x7f, 0x6b, 0x9f, 0x40, 0x8e, 0x2e, 0x6a, 0x13, 0x1b, 0xd6, 0xaf, 0xbc, 0x30, 0xed, 0x67,
-	0x77, 0x20, 0x1f, 0x0d, 0x88, 0x3e, 0x85, 0xf9, 0x7d, 0x62, 0xbb, 0x87, 0xdd, 0x03, 0x8f, 0x9c,
-	0x19, 0xc4, 0x12, 0xfb, 0x5c, 0x9e, 0x34, 0xcd, 0x2a, 0x05, 0x6e, 0x70, 0xdc, 0xe6, 0x8c, 0x5e,
-	0xdc, 0x97, 0xda, 0xa8, 0x03, 0x28, 0xc6, 0xa8, 0xdb, 0x33, 0x0e, 0xf9, 0xc6, 0x17, 0x1e, 0xdd,
-	0x7d, 0x19, 0xb7, 0x5d, 0xe3, 0x10, 0x6f, 0xce, 0xe8, 0xa5, 0xfd, 0x11, 0x1a, 0x5a, 0x87, 0xa2,
-	0xd7, 0xc3, 0x6e, 0xd7, 0x30, 0x4d, 0xaf, 0xef, 0x06, 0x6c, 0x23, 0x0a, 0x8f, 0x56, 0x13, 0x84,
-	0xe8, 0x56, 0x38, 0x6c, 0x73, 0x46, 0x2f, 0x78, 0xc3, 0x26, 0x7a, 0x0c, 0x73, 0x86, 0x65, 0x75,
-	0xa9, 0x1a, 0x67, 0x18, 0x83, 0xe5, 0x49, 0x0c, 0x2a, 0x96, 0xb5, 0x85, 0x07, 0x9b, 0x33, 0xfa,
-	0xac, 0xc1, 0x7e, 0xa1, 0x6f, 0x02, 0x10, 0x7c, 0xea, 0x1d, 0x63, 0xd6, 0x33, 0x9b, 0x6c, 0x00,
-	0x3a, 0x43, 0xf1, 0xce, 0x79, 0x12, 0x36, 0xa8, 0x6c, 0x7d, 0x1c, 0x74, 0x7b, 0x06, 0x31, 0x4e,
-	0x70, 0x80, 0x09, 0xdb, 0xc3, 0x04, 0xd9, 0xb6, 0x71, 0xb0, 0x1b, 0xe2, 0xa8, 0x6c, 0x7d, 0xa9,
-	0x8d, 0x3e, 0x81, 0x3c, 0x65, 0x64, 0x3a, 0x9e, 0x79, 0xac, 0xce, 0x31, 0x26, 0x37, 0x13, 0x98,
-	0xd4, 0x28, 0x66, 0x73, 0x46, 0xcf, 0xf9, 0xe2, 0x37, 0xfa, 0x00, 0xe6, 0x2c, 0xdc, 0xf3, 0x7c,
-	0x3b, 0x50, 0x73, 0xac, 0xeb, 0x8d, 0x49, 0x5d, 0xd7, 0x39, 0x64, 0x73, 0x46, 0x0f, 0xd1, 0xe8,
-	0x63, 0xc8, 0x9d, 0xd9, 0xc1, 0x91, 0x45, 0x8c, 0x33, 0x35, 0x9f, 0x3c, 0xe8, 0x77, 0x05, 0x86,
-	0x0e, 0x1a, 0xe2, 0xd1, 0x2e, 0x94, 0x6c, 0xdf, 0xef, 0xe3, 0xae, 0xe1, 0x38, 0xde, 0x99, 0xe1,
-	0x9a, 0xd8, 0x57, 0x81, 0xf1, 0xb8, 0x33, 0x89, 0x47, 0x83, 0x62, 0x2b, 0x11, 0x74, 0x73, 0x46,
-	0x5f, 0xb4, 0xe3, 0x24, 0xf4, 0x21, 0xe4, 0x98, 0x26, 0x58, 0xc6, 0x40, 0x2d, 0x24, 0xaf, 0x83,
-	0x6a, 0xc1, 0xba, 0x41, 0x37, 0x62, 0xce, 0xe3, 0x3f, 0xa9, 0xf4, 0x4c, 0xc7, 0xf3, 0x31, 0xeb,
-	0x5a, 0x4c, 0x5e, 0x48, 0x8d, 0x82, 0x78, 0xdf, 0x9c, 0x29, 0x7e, 0x53, 0x05, 0x24, 0xd8, 0xf4,
-	0x88, 0xd5, 0x0d, 0x88, 0x61, 0x61, 0x75, 0x3e, 0x59, 0x01, 0x75, 0x86, 0xeb, 0x50, 0x18, 0x55,
-	0x40, 0x32, 0x6c, 0xa2, 0x6f, 0x40, 0xde, 0xef, 0x13, 0x82, 0x5d, 0x0b, 0x13, 0x75, 0x21, 0x59,
-	0x91, 0xda, 0x21, 0x88, 0x2a, 0x52, 0xd4, 0x03, 0xbd, 0x0f, 0xb3, 0xde, 0xc1, 0x81, 0x8f, 0x03,
-	0x75, 0x31, 0x59, 0x7d, 0x5b, 0x0c, 0x41, 0xd5, 0x97, 0x63, 0xd1, 0x67, 0xb0, 0x40, 0xb5, 0xc6,
-	0xdb, 0x77, 0xec, 0x43, 0x66, 0xec, 0x6a, 0x89, 0xf5, 0xbe, 0x9d, 0xa0, 0x3a, 0xad, 0x08, 0xb8,
-	0x39, 0xa3, 0x53, 0xcd, 0x1d, 0x12, 0xa8, 0x29, 0x70, 0x19, 0x0e, 0xb0, 0x41, 0xd4, 0xa5, 0xe4,
-	0x15, 0x30, 0x21, 0x3e, 0xc5, 0x06, 0x5b, 0x81, 0x19, 0x36, 0xa8, 0x2e, 0x05, 0xd4, 0xdf, 0x1f,
-	0x60, 0xa2, 0xa2, 0xe4, 0x2d, 0xe8, 0x08, 0x0c, 0xdd, 0x82, 0x10, 0x1f, 0x9a, 0xd1, 0xa9, 0xe1,
-	0xd8, 0x96, 0x11, 0x78, 0x44, 0xbd, 0x32, 0xd5, 0x8c, 0x9e, 0x84, 0x38, 0x61, 0x46, 0x51, 0x9b,
-	0x2a, 0x25, 0xc1, 0x27, 0xde, 0x29, 0x96, 0x78, 0x5d, 0x4d, 0x56, 0x4a, 0x9d, 0x61, 0x65, 0x76,
-	0x8b, 0x24, 0x4e, 0x42, 0xdf, 0x83, 0xab, 0xcc, 0xc2, 0xe9, 0x89, 0x6c, 0x7a, 0x4e, 0xf7, 0x14,
-	0x13, 0x9f, 0x0a, 0xfa, 0x35, 0xc6, 0xf5, 0x5e, 0x92, 0xa1, 0x0b, 0xf8, 0x13, 0x8e, 0xde, 0x9c,
-	0xd1, 0x91, 0x3f, 0x46, 0xa5, 0x22, 0x67, 0xbc, 0x3d, 0xc7, 0x36, 0x07, 0xea, 0xeb, 0x53, 0x94,
-	0x06, 0x07, 0xbb, 0x0c, 0xc4, 0x94, 0x26, 0x6c, 0x50, 0xbb, 0xef, 0x11, 0xdc, 0x33, 0x08, 0x56,
-	0xaf, 0x25, 0xdb, 0xcb, 0x2e, 0x87, 0x50, 0x7b, 0x11, 0x68, 0xda, 0xd1, 0xe8, 0xf5, 0x88, 0x77,
-	0x8a, 0x55, 0x35, 0xb9, 0x63, 0x85, 0x43, 0x68, 0x47, 0x81, 0x46, 0x6d, 0x58, 0x0a, 0x1d, 0x40,
-	0x57, 0x30, 0xb3, 0xd4, 0xeb, 0xc9, 0x27, 0x40, 0xe8, 0x39, 0xc4, 0x1c, 0xe8, 0x99, 0x52, 0x3a,
-	0x1b, 0xa1, 0x85, 0x06, 0x78, 0x8a, 0x09, 0xf5, 0xc2, 0xbe, 0xba, 0x3c, 0xdd, 0x00, 0x4f, 0x31,
-	0xd9, 0xc2, 0x03, 0x3f, 0x34, 0x40, 0xd1, 0xa4, 0xb6, 0x60, 0x1e, 0x19, 0xee, 0x21, 0x8e, 0x4e,
-	0x92, 0x1b, 0xc9, 0xb6, 0x50, 0x63, 0xc8, 0xe1, 0x59, 0x32, 0x6f, 0xca, 0x04, 0xae, 0x46, 0x7e,
-	0x40, 0x6c, 0x33, 0x88, 0xb8, 0xdd, 0x9c, 0xa6, 0x46, 0x1c, 0x3b, 0xe4, 0xb7, 0x48, 0xe2, 0x24,
-	0x3a, 0xbb, 0x13, 0x4c, 0x86, 0x93, 0xf3, 0xd5, 0x5b, 0xc9, 0xb3, 0xdb, 0xa1, 0x48, 0xd1, 0x93,
-	0xae, 0x73, 0xfe, 0x44, 0x26, 0x50, 0x6b, 0xe1, 0x96, 0x1a, 0x4e, 0x6d, 0x25, 0xd9, 0x5a, 0x98,
-	0xb1, 0x0e, 0xe7, 0x55, 0x34, 0xa5, 0x36, 0x15, 0x3c, 0xb3, 0x95, 0x23, 0xcf, 0xb1, 0x6c, 0xf7,
-	0x50, 0x5d, 0x4d, 0x16, 0xfc, 0x0e, 0x55, 0x04, 0x0e, 0xa3, 0x82, 0x3f, 0x19, 0x36, 0xe9, 0xd2,
-	0x08, 0x3e, 0xb4, 0xfd, 0x00, 0x93, 0xae, 0x47, 0xa8, 0xfb, 0x2b, 0x27, 0x2f, 0x4d, 0x17, 0xc8,
-	0x16, 0xe1, 0x2e, 0x70, 0x9e, 0xc8, 0x04, 0xca, 0x2b, 0xd2, 0x2f, 0xce, 0xeb, 0x76, 0x32, 0xaf,
-	0x50, 0xb9, 0x22, 0x5e, 0x67, 0x32, 0x81, 0x6e, 0xa2, 0xe1, 0xba, 0x5e, 0xdf, 0x35, 0x71, 0x77,
-	0xdf, 0xb6, 0xd8, 0x0a, 0xb5, 0xe4, 0x4d, 0xac, 0x08, 0x6c, 0x95, 0x43, 0xe9, 0x26, 0x1a, 0x71,
-	0x12, 0xe5, 0x68, 0x7a, 0xae, 0xe9, 0xf4, 0xad, 0x21, 0xc7, 0x3b, 0xc9, 0x1c, 0x6b, 0x02, 0x2b,
-	0x71, 0x34, 0xe3, 0x24, 0xb4, 0x03, 0x8b, 0x7e, 0xdf, 0xef, 0x61, 0x97, 0x1f, 0x3e, 0x94, 0xe1,
-	0x5d, 0xc6, 0x50, 0x9b, 0x7c, 0x76, 0x30, 0x68, 0x87, 0x23, 0x37, 0x67, 0xf4, 0x05, 0x3f, 0x46,
-	0xa1, 0x1b, 0xea, 0x07, 0x46, 0x80, 0xbb, 0x81, 0x17, 0x18, 0x8e, 0xaf, 0xbe, 0x91, 0xbc, 0xa1,
-	0x6d, 0x8a, 0xeb, 0x30, 0x18, 0xdd, 0x50, 0x7f, 0xd8, 0xa4, 0x47, 0x19, 0x35, 0x2c, 0xd7, 0xb4,
-	0x1d, 0xac, 0xde, 0x9b, 0x16, 0x13, 0x09, 0x10, 0x8f, 0x89, 0x44, 0x83, 0x1b, 0x4f, 0xcf, 0x18,
-	0x74, 0x09, 0x36, 0xb1, 0x7d, 0x6a, 0xec, 0x3b, 0x58, 0xfd, 0xca, 0x34, 0xe3, 0xe9, 0x19, 0x03,
-	0x3d, 0x82, 0x72, 0xe3, 0x89, 0x91, 0xd0, 0x53, 0xb8, 0x22, 0x4e, 0xe8, 0x53, 0x4c, 0xec, 0x03,
-	0xdb, 0xe4, 0x67, 0xdd, 0xfd, 0x64, 0x17, 0xcc, 0x0f, 0xea, 0x27, 0x12, 0x9a, 0xba, 0x60, 0x32,
-	0x46, 0xe5, 0x93, 0x65, 0xac, 0x2d, 0x6c, 0xf5, 0xd9, 0x55, 0x45, 0x7d, 0x73, 0xda, 0x64, 0x29,
-	0x76, 0x3d, 0x84, 0xf2, 0xc9, 0xc6, 0x48, 0xe8, 0xbb, 0x70, 0x25, 0x3a, 0xd6, 0xbb, 0x9e, 0xdb,
-	0xdd, 0xc7, 0x47, 0x86, 0x73, 0xa0, 0xae, 0x31, 0xa6, 0x6f, 0x4c, 0x0d, 0x09, 0x5a, 0x6e, 0x95,
-	0x81, 0x37, 0x67, 0xf4, 0x25, 0x7f, 0x94, 0x88, 0x9e, 0x00, 0xb2, 0xb0, 0x69, 0x5b, 0xb8, 0x6b,
-	0xf4, 0x7a, 0x4e, 0x28, 0x84, 0xb7, 0x92, 0xf9, 0xae, 0x33, 0x74, 0x65, 0x08, 0xa6, 0x7c, 0xad,
-	0x51, 0x22, 0xfa, 0x4d, 0xb8, 0x1a, 0xd9, 0x9c, 0xcc, 0xf9, 0x6d, 0xc6, 0xf9, 0x2b, 0xd3, 0x2c,
-	0x2f, 0xce, 0xfb, 0xca, 0xd9, 0x38, 0x99, 0x6a, 0xf8, 0x81, 0x47, 0x4c, 0xdc, 0x1d, 0x46, 0x47,
-	0xef, 0x24, 0x6b, 0xf8, 0x06, 0x85, 0xca, 0x21, 0xd2, 0xc2, 0x41, 0x8c, 0x42, 0x85, 0x10, 0x39,
-	0x1b, 0x12, 0xed, 0xd8, 0x83, 0x64, 0x21, 0x84, 0x0e, 0x47, 0x97, 0xf6, 0x6c, 0x89, 0x8c, 0x12,
-	0xd1, 0x0e, 0x00, 0x8b, 0xfe, 0xba, 0xa6, 0x89, 0x89, 0xfa, 0x30, 0x59, 0xe9, 0x59, 0xb4, 0x57,
-	0xab, 0xd5, 0xf5, 0xea, 0xfc, 0x8b, 0xe7, 0xab, 0xf9, 0xa8, 0x49, 0x6d, 0x80, 0x71, 0xa8, 0x99,
-	0x98, 0xa0, 0xef, 0x40, 0xc1, 0xa4, 0x41, 0xad, 0xc3, 0xf9, 0x7d, 0x95, 0xf1, 0x5b, 0x99, 0xe8,
-	0x24, 0x18, 0x8c, 0x31, 0x5c, 0x78, 0xf1, 0x7c, 0x15, 0x86, 0xed, 0xcd, 0x19, 0x1d, 0x38, 0x13,
-	0xc6, 0xf2, 0x09, 0x20, 0xc1, 0xf2, 0xd4, 0x73, 0xfa, 0x6e, 0x60, 0x10, 0xdb, 0x19, 0xa8, 0xef,
-	0x26, 0xaf, 0x9c, 0x73, 0x7a, 0x32, 0x04, 0xd3, 0x95, 0x9b, 0xa3, 0x44, 0xd4, 0x84, 0x12, 0xdd,
-	0xf5, 0x41, 0xd7, 0x34, 0x08, 0x19, 0x74, 0xe9, 0x79, 0xaa, 0x3e, 0x4a, 0xde, 0x21, 0xba, 0xb7,
-	0x83, 0x1a, 0x85, 0xb6, 0x4e, 0xf9, 0x0e, 0x19, 0x31, 0x0a, 0xda, 0x82, 0xc5, 0x30, 0xae, 0xeb,
-	0xee, 0x0f, 0xba, 0x8e, 0x71, 0xa6, 0xbe, 0x97, 0xec, 0xc3, 0xc3, 0x70, 0xb0, 0x3a, 0xd8, 0x66,
-	0xf7, 0x8b, 0xf9, 0x40, 0x26, 0xd0, 0xb0, 0xf8, 0x80, 0x60, 0xfc, 0x03, 0xac, 0xbe, 0x9f, 0x1c,
-	0x16, 0x6f, 0x30, 0x04, 0x0d, 0x8b, 0x39, 0x96, 0x86, 0xa2, 0x7d, 0x57, 0xf4, 0x7b, 0x9c, 0x1c,
-	0x8a, 0xee, 0x09, 0x0c, 0x0d, 0x45, 0x43, 0x3c, 0x1d, 0xb1, 0xc7, 0x50, 0xea, 0xd7, 0x92, 0x47,
-	0xdc, 0x65, 0x2d, 0x3a, 0x22, 0xc7, 0xf2, 0x33, 0xd0, 0xc1, 0x86, 0x8f, 0xbb, 0xa2, 0xf7, 0x07,
-	0xd3, 0xce, 0x40, 0x86, 0x8c, 0x98, 0xcc, 0x13, 0x99, 0xc0, 0x04, 0x68, 0x1c, 0xe3, 0x2e, 0xf7,
-	0xe4, 0xc4, 0xf3, 0x02, 0xf5, 0xc3, 0x29, 0x02, 0x34, 0x8e, 0x31, 0xf3, 0xe5, 0xba, 0xe7, 0xb1,
-	0x48, 0x26, 0x90, 0x09, 0x2c, 0xb2, 0x0e, 0xbc, 0x5e, 0x57, 0x44, 0x4a, 0x03, 0xf5, 0xa3, 0x29,
-	0x91, 0x75, 0xe0, 0xf5, 0x44, 0x80, 0x35, 0x60, 0x91, 0xb5, 0xd4, 0x96, 0x6e, 0x49, 0x16, 0xb1,
-	0x1d, 0x47, 0xfd, 0xf8, 0x65, 0xb7, 0xa4, 0x75, 0x0a, 0x1b, 0xde, 0x92, 0x58, 0x93, 0x06, 0x9e,
-	0x04, 0x1f, 0x78, 0x7d, 0xd7, 0x52, 0x3f, 0x49, 0x0e, 0x3c, 0x75, 0x0e, 0xa1, 0x81, 0xa7, 0x40,
-	0xd3, 0xc0, 0xd3, 0x24, 0x98, 0x0a, 0xc4, 0x76, 0xfd, 0x80, 0xf4, 0x4f, 0xb0, 0x1b, 0xa8, 0x5f,
-	0x4f, 0x0e, 0x3c, 0x6b, 0x0c, 0xdc, 0x88, 0xb0, 0x34, 0xf0, 0x34, 0x47, 0x68, 0xec, 0xb8, 0xa4,
-	0x97, 0x6e, 0xc3, 0xc1, 0xae, 0x65, 0x10, 0xf5, 0x1b, 0x53, 0x8e, 0x4b, 0x1c, 0xd4, 0x04, 0x8c,
-	0x1d, 0x97, 0xc3, 0x26, 0x15, 0x31, 0x37, 0xa0, 0x30, 0x24, 0xf8, 0x66, 0xb2, 0x88, 0x99, 0xf5,
-	0x0c, 0xe3, 0x81, 0xa2, 0x21, 0xb5, 0xab, 0x05, 0xc8, 0x47, 0x59, 0x21, 0xed, 0xef, 0x52, 0x50,
-	0x94, 0xf3, 0x27, 0xe8, 0x26, 0x64, 0x0d, 0xbf, 0xeb, 0x1d, 0xb0, 0xf4, 0x4d, 0xb6, 0x3a, 0xf7,
-	0xf9, 0xf3, 0xd5, 0xf4, 0xba, 0x31, 0xd0, 0x33, 0x86, 0xdf, 0x3a, 0x40, 0x4d, 0x28, 0x0c, 0x05,
-	0x13, 0xe6, 0xd2, 0x26, 0x1e, 0x8d, 0xc3, 0xf5, 0xef, 0x7a, 0xbe, 0x2d, 0xa5, 0xa4, 0x64, 0x06,
-	0xe8, 0x16, 0x64, 0x4f, 0x3c, 0x17, 0x0f, 0x58, 0x3a, 0x26, 0xcd, 0x47, 0xdb, 0xc0, 0xae, 0xce,
-	0xa9, 0xe8, 0x03, 0x58, 0x32, 0xfb, 0x27, 0x7d, 0xc7, 0x08, 0xec, 0x53, 0x1a, 0x6d, 0xb8, 0x2e,
-	0xf6, 0x45, 0x9e, 0x0c, 0x3e, 0x7f, 0xbe, 0x3a, 0xdb, 0x61, 0x14, 0xbd, 0x34, 0x04, 0x71, 0x0a,
-	0x7a, 0x3f, 0xd6, 0xd1, 0x38, 0x61, 0xf1, 0x6b, 0x36, 0x3e, 0x86, 0xd4, 0xab, 0xc2, 0x00, 0x68,
-	0x15, 0x0a, 0x3d, 0xe3, 0x10, 0x77, 0xfd, 0x23, 0xe3, 0xd1, 0xe3, 0xaf, 0xa9, 0xb3, 0xe5, 0xf4,
-	0xfd, 0xa2, 0x0e, 0x94, 0xd4, 0x66, 0x14, 0xed, 0x0c, 0xd0, 0xf8, 0xba, 0xd0, 0x0a, 0x80, 0xa4,
-	0x2d, 0x3c, 0x75, 0x26, 0x51, 0x90, 0x06, 0xb3, 0x62, 0xea, 0xa9, 0xb1, 0xa9, 0x8b, 0x2f, 0x54,
-	0x10, 0x2c, 0x66, 0x1e, 0x13, 0x04, 0xa3, 0x6a, 0xf7, 0xa0, 0x34, 0x9a, 0xe5, 0x42, 0x08, 0x32,
-	0x2c, 0x33, 0x26, 0x52, 0x9d, 0xf4, 0xb7, 0xf6, 0x42, 0x81, 0xfc, 0x2e, 0xbd, 0x42, 0xb9, 0x3c,
-	0x99, 0xfb, 0x85, 0x12, 0xae, 0x57, 0x21, 0xdb, 0x23, 0x9e, 0x77, 0x20, 0x92, 0xad, 0xbc, 0x81,
-	0x5e, 0x87, 0x59, 0x62, 0x1f, 0x1e, 0x05, 0x3e, 0x9b, 0xe2, 0xbc, 0x2e, 0x5a, 0x94, 0xde, 0xc3,
-	0xc4, 0xf7, 0x5c, 0xb6, 0x31, 0x79, 0x5d, 0xb4, 0xd0, 0x1a, 0x00, 0xbb, 0x1c, 0x77, 0x0f, 0x88,
-	0x77, 0x22, 0x64, 0x1f, 0x4b, 0x6e, 0xe6, 0xd9, 0xe7, 0x0d, 0xe2, 0x9d, 0xa0, 0xb7, 0xa1, 0xc0,
-	0xb1, 0x7d, 0x37, 0xb0, 0x1d, 0x96, 0xdd, 0x1a, 0x01, 0x73, 0x5e, 0x7b, 0xf4, 0xb3, 0xf6, 0xb3,
-	0x14, 0x14, 0xa4, 0x1c, 0x1d, 0x5a, 0x80, 0x54, 0x94, 0xb2, 0x4c, 0xd9, 0x16, 0x7a, 0x1b, 0x32,
-	0xc4, 0x73, 0x78, 0xca, 0x70, 0xe1, 0x91, 0x3a, 0xd1, 0xf4, 0x3d, 0x07, 0xeb, 0x0c, 0x45, 0xc5,
-	0xe8, 0x1a, 0x27, 0x61, 0x66, 0x96, 0xfd, 0x66, 0x6b, 0xc5, 0x87, 0xf6, 0x70, 0x4d, 0xbc, 0x85,
-	0x3e, 0x80, 0x0c, 0xbb, 0x3a, 0x4e, 0xc9, 0xc0, 0x46, 0xd2, 0x17, 0x12, 0x65, 0x1d, 0xd0, 0x4d,
-	0xc8, 0xf4, 0x7d, 0xd3, 0x64, 0x2b, 0xcb, 0x57, 0x73, 0x2f, 0x9e, 0xaf, 0x66, 0xf6, 0xda, 0xb5,
-	0x9a, 0xce, 0xa8, 0xe8, 0x11, 0xcc, 0xfa, 0xd8, 0x0c, 0x3c, 0xc2, 0x52, 0x72, 0x0b, 0x93, 0x0f,
-	0x83, 0x36, 0x43, 0xe8, 0x02, 0x89, 0xbe, 0x41, 0x2f, 0x55, 0x04, 0x77, 0x79, 0xd3, 0x57, 0x73,
-	0xe5, 0xf4, 0x4b, 0x7a, 0x16, 0x28, 0x9e, 0xff, 0xf6, 0xb5, 0x6f, 0xc1, 0x2c, 0xcf, 0x52, 0x5e,
-	0x46, 0x49, 0x46, 0x96, 0x44, 0xf1, 0x5a, 0x15, 0xf2, 0x51, 0xb2, 0xf2, 0x0b, 0x2a, 0x9a, 0xb6,
-	0x07, 0x45, 0x39, 0x5b, 0x19, 0x6d, 0x85, 0x22, 0x6d, 0xc5, 0x0d, 0xc8, 0x30, 0x05, 0x4a, 0x8d,
-	0xb8, 0x23, 0x4a, 0xa4, 0x9a, 0x7a, 0x6a, 0x38, 0xfd, 0x70, 0xf3, 0x78, 0x43, 0x7b, 0x0b, 0x72,
-	0x61, 0xfe, 0x12, 0xad, 0x42, 0x26, 0xb0, 0x05, 0xcb, 0x11, 0x95, 0x62, 0x1f, 0xb4, 0x6f, 0xc3,
-	0x9c, 0xc8, 0x58, 0x0e, 0xb3, 0xdc, 0x8a, 0x9c, 0xbe, 0x5f, 0x85, 0x59, 0xe1, 0x3f, 0x52, 0x71,
-	0xd3, 0x14, 0x64, 0xad, 0x02, 0xb9, 0x30, 0x50, 0xfd, 0xa2, 0x2c, 0xfe, 0x47, 0x81, 0xc5, 0x91,
-	0xcc, 0x25, 0xd5, 0xea, 0xc0, 0x0b, 0xb5, 0x3a, 0xf0, 0x46, 0xbc, 0x4c, 0x6a, 0x8a, 0x97, 0x49,
-	0x27, 0x7a, 0x99, 0x65, 0xc8, 0x59, 0x9e, 0xc9, 0x39, 0x70, 0xcd, 0x8e, 0xda, 0xe8, 0x21, 0x64,
-	0xfd, 0x80, 0xfa, 0x93, 0x2c, 0xd3, 0xc1, 0xeb, 0x09, 0xb7, 0xb9, 0x43, 0xac, 0x73, 0x1c, 0xba,
-	0x0d, 0xc5, 0x80, 0xde, 0x9b, 0x86, 0xee, 0x92, 0x7a, 0x8b, 0x02, 0xa3, 0x71, 0x7f, 0x89, 0xca,
-	0x50, 0xd8, 0xc7, 0x2e, 0x3e, 0xb0, 0x4d, 0xdb, 0x20, 0x03, 0xa6, 0xdd, 0x79, 0x5d, 0x26, 0x69,
-	0x77, 0x61, 0x4e, 0x24, 0x5a, 0xd1, 0x75, 0x48, 0x5b, 0xc6, 0x60, 0xf4, 0xdc, 0xa1, 0x34, 0xed,
-	0x0d, 0xc8, 0x85, 0x39, 0xd5, 0x69, 0xb0, 0x17, 0x29, 0xc8, 0xb3, 0x4b, 0xf9, 0x97, 0x51, 0xa8,
-	0x89, 0xcb, 0x3f, 0x33, 0x26, 0xff, 0xb7, 0x21, 0xe3, 0xdb, 0x56, 0x28, 0x3e, 0x75, 0x72, 0x7d,
-	0xc9, 0xc2, 0x3a, 0x43, 0xa1, 0xfb, 0x50, 0x70, 0xec, 0x13, 0x3b, 0xe8, 0xf6, 0x88, 0x6d, 0x62,
-	0xe1, 0xf1, 0x22, 0xbd, 0x00, 0xf6, 0x6d, 0x97, 0x7e, 0x42, 0xf7, 0x20, 0xf7, 0x3b, 0x7d, 0xc3,
-	0x0d, 0xec, 0x80, 0x0b, 0x30, 0xbe, 0xb3, 0xd1, 0xb7, 0x50, 0x2e, 0xb9, 0x71, 0xb9, 0xa0, 0x77,
-	0x21, 0x73, 0x6c, 0xbb, 0x16, 0xcb, 0xbd, 0x2f, 0x4c, 0xb9, 0x6f, 0x6c, 0xd9, 0xae, 0xa5, 0x33,
-	0x28, 0x52, 0x61, 0xce, 0xc7, 0x3e, 0x4b, 0x41, 0x02, 0x97, 0x9d, 0x68, 0x6a, 0x16, 0x14, 0xda,
-	0xf6, 0xa1, 0x8b, 0x2d, 0x9e, 0xfe, 0x98, 0x54, 0x70, 0xab, 0x8c, 0x56, 0xec, 0x2e, 0x59, 0x6f,
-	0x93, 0xca, 0x7a, 0x3f, 0x4c, 0x41, 0x41, 0x4a, 0x83, 0x47, 0x4b, 0x50, 0x2e, 0xbf, 0x84, 0x97,
-	0x19, 0xcc, 0x2d, 0x7a, 0xcc, 0xd9, 0xe6, 0xf8, 0x91, 0xcb, 0xa8, 0x92, 0x3d, 0x65, 0x12, 0xed,
-	0xe9, 0x31, 0xa4, 0xf7, 0xfb, 0x53, 0x0b, 0x3a, 0x4c, 0x48, 0x4d, 0xe3, 0x24, 0x5c, 0x22, 0xc5,
-	0xd3, 0x63, 0xc4, 0xc7, 0x8e, 0x23, 0xaa, 0x38, 0x97, 0xea, 0xc7, 0x3a, 0x68, 0xdf, 0x12, 0xfa,
-	0x4d, 0x3f, 0x24, 0xf8, 0x9a, 0x98, 0x12, 0xa7, 0x46, 0x94, 0x58, 0xfb, 0x13, 0x05, 0xf2, 0xc3,
-	0x5b, 0xee, 0xab, 0x08, 0x5c, 0x6e, 0x42, 0x86, 0x65, 0xf2, 0xd3, 0x4c, 0xef, 0x72, 0x9f, 0x3f,
-	0x5f, 0xcd, 0x3c, 0xc5, 0x06, 0xd1, 0x19, 0x95, 0x3a, 0x00, 0xf9, 0xae, 0xcf, 0xad, 0x46, 0x26,
-	0x69, 0x7f, 0xa1, 0xc0, 0x2c, 0x2f, 0x38, 0xd0, 0x05, 0xed, 0x1b, 0x81, 0x79, 0x14, 0x2e, 0x88,
-	0x35, 0xfe, 0x3f, 0x26, 0x81, 0xae, 0xc1, 0x9c, 0x47, 0x2f, 0xfa, 0x3e, 0x0f, 0x12, 0x73, 0xfa,
-	0xac, 0x47, 0x74, 0xec, 0x07, 0x9a, 0x0d, 0xf3, 0xb1, 0x7a, 0x06, 0x8d, 0x0c, 0x30, 0xb7, 0x45,
-	0x3e, 0x49, 0xd1, 0x8a, 0x66, 0x90, 0x9a, 0x38, 0x83, 0x4b, 0xf8, 0x66, 0xed, 0x4d, 0xc8, 0x47,
-	0x25, 0x8f, 0x88, 0x9d, 0x32, 0x89, 0x9d, 0xf6, 0x5b, 0x90, 0x0b, 0x2f, 0xb4, 0x5f, 0xc6, 0x31,
-	0xa1, 0xfd, 0xa7, 0x02, 0xf9, 0x61, 0x69, 0x62, 0xd2, 0xa9, 0x8c, 0xa8, 0xb3, 0x0b, 0x42, 0x05,
-	0x63, 0xbf, 0xa9, 0xcb, 0x30, 0x2c, 0x8b, 0x60, 0xdf, 0x17, 0xce, 0x33, 0x6c, 0x52, 0x4f, 0xec,
-	0x7a, 0x16, 0x8e, 0xca, 0xa6, 0x45, 0x7d, 0x8e, 0xb6, 0x69, 0xe4, 0x70, 0x0b, 0xc0, 0xf4, 0xa8,
-	0xd9, 0x47, 0x95, 0xd1, 0xa2, 0x9e, 0xe7, 0x14, 0xfa, 0xf9, 0x1d, 0x40, 0xb6, 0x6b, 0x1a, 0xc4,
-	0x65, 0xd2, 0x8f, 0x9f, 0x34, 0x4b, 0xd2, 0x17, 0x71, 0xde, 0xd0, 0x78, 0xc0, 0x0b, 0x30, 0x8f,
-	0xa3, 0x72, 0x3a, 0x6f, 0xa0, 0xbb, 0xb0, 0x10, 0x38, 0x3e, 0x1d, 0x20, 0x64, 0x90, 0x63, 0x0c,
-	0x8a, 0x81, 0xe3, 0x6f, 0xe1, 0x81, 0x88, 0xed, 0xbf, 0xc3, 0x82, 0x91, 0xe1, 0xb2, 0x2b, 0x90,
-	0x1f, 0x16, 0x77, 0xa6, 0x44, 0x36, 0x51, 0x8f, 0xd0, 0x89, 0x45, 0xbd, 0xb4, 0x37, 0x60, 0x71,
-	0xa4, 0xf4, 0x33, 0x49, 0x98, 0xda, 0x5f, 0x2b, 0x80, 0xc6, 0x8b, 0x39, 0x54, 0x9e, 0x61, 0x15,
-	0x48, 0x61, 0x11, 0x77, 0xd8, 0x9c, 0x1e, 0x13, 0x7d, 0x1d, 0xb2, 0xc7, 0xae, 0x77, 0xe6, 0xaa,
-	0x69, 0x16, 0xa4, 0x4e, 0xbc, 0x1f, 0x6e, 0x51, 0x80, 0x18, 0x47, 0x4c, 0x9b, 0x77, 0xa2, 0x83,
-	0x9e, 0xd9, 0xc1, 0x91, 0xd7, 0xa7, 0x47, 0x5c, 0x9a, 0x6e, 0xa2, 0x68, 0x6a, 0x16, 0x14, 0xe5,
-	0x6e, 0xd4, 0xd1, 0xc4, 0xe5, 0x93, 0x97, 0x96, 0x2e, 0x4f, 0x3e, 0x15, 0x9f, 0x7c, 0xec, 0x39,
-	0x47, 0x7a, 0xf4, 0x39, 0x47, 0x0d, 0xf2, 0x51, 0x15, 0x8a, 0x42, 0xa3, 0x9b, 0x6a, 0x38, 0x44,
-	0x44, 0xa0, 0x43, 0xf0, 0xab, 0x86, 0x1f, 0x0e, 0x21, 0x9a, 0x5a, 0x13, 0xe6, 0x44, 0xd5, 0x67,
-	0xe4, 0xe5, 0x84, 0xf2, 0x85, 0x5e, 0x4e, 0x68, 0x6f, 0xc0, 0x9c, 0x28, 0x52, 0xd1, 0x08, 0x2a,
-	0x2a, 0x48, 0xf1, 0x23, 0x2f, 0x6a, 0x6b, 0x0f, 0xa0, 0x34, 0x5a, 0x88, 0x9a, 0x8a, 0x7f, 0xc6,
-	0x8f, 0xb8, 0xb0, 0xb2, 0x34, 0xd9, 0x9f, 0x87, 0x57, 0x8e, 0xd4, 0xaf, 0x7a, 0xe5, 0x90, 0x63,
-	0xbd, 0x74, 0x3c, 0xd6, 0xd3, 0x16, 0xa0, 0x28, 0x67, 0x61, 0xb4, 0x1f, 0xa5, 0x60, 0x3e, 0x56,
-	0xab, 0x4a, 0x98, 0x4c, 0xa8, 0xbd, 0xa9, 0x89, 0x77, 0xa5, 0x74, 0xec, 0xae, 0x14, 0x5e, 0x79,
-	0x32, 0x2f, 0xb9, 0xf2, 0x64, 0x2f, 0x7d, 0xe5, 0x51, 0x61, 0xce, 0xf4, 0xdc, 0xc0, 0x30, 0xf9,
-	0x1b, 0x16, 0x1a, 0xcf, 0xf1, 0x66, 0x6c, 0xad, 0x73, 0x23, 0x71, 0xed, 0xaf, 0x79, 0x51, 0xfa,
-	0x43, 0x85, 0x1a, 0x71, 0xbc, 0xca, 0x36, 0x59, 0x38, 0x15, 0x28, 0x84, 0xe5, 0xb8, 0x50, 0xed,
-	0x17, 0x92, 0x32, 0x57, 0x11, 0x4c, 0x97, 0xfb, 0x4c, 0xdd, 0xb3, 0x16, 0xcc, 0xc7, 0x0a, 0x76,
-	0x74, 0x33, 0x98, 0x17, 0x10, 0xae, 0x84, 0x19, 0x3f, 0x3f, 0x0d, 0x52, 0xd1, 0x69, 0x30, 0x8d,
-	0xe1, 0xb7, 0xa1, 0x28, 0x97, 0xed, 0x12, 0x56, 0x25, 0x73, 0x48, 0x8d, 0x70, 0xf8, 0x7d, 0x05,
-	0x0a, 0x52, 0xc5, 0xee, 0x95, 0xc4, 0x13, 0x0f, 0xd8, 0x0a, 0xd2, 0x4c, 0x78, 0x2b, 0x93, 0xcb,
-	0x18, 0xfb, 0x55, 0xc3, 0xa1, 0x77, 0x24, 0xba, 0x42, 0x6d, 0x1b, 0xe6, 0x63, 0xc5, 0x3e, 0xf4,
-	0x09, 0x64, 0x79, 0x49, 0x4f, 0x99, 0x92, 0x66, 0x1b, 0x06, 0xb0, 0xa1, 0xfb, 0x63, 0x7d, 0xb4,
-	0x77, 0x60, 0x3e, 0x56, 0xee, 0x8b, 0x87, 0x53, 0xca, 0x68, 0x38, 0xf5, 0x4f, 0x0a, 0x14, 0xe5,
-	0x5c, 0x9b, 0x1c, 0x36, 0x2b, 0xb1, 0xb0, 0xf9, 0x95, 0x5c, 0xdf, 0xde, 0x83, 0xcc, 0x89, 0x67,
-	0x61, 0x66, 0x52, 0x09, 0xaa, 0x25, 0x26, 0xb2, 0xe3, 0xd1, 0x9b, 0x06, 0x05, 0xa3, 0x1b, 0x90,
-	0x77, 0xbc, 0xb3, 0xee, 0x81, 0xe3, 0x09, 0x63, 0xcb, 0xe9, 0x39, 0xc7, 0x3b, 0xdb, 0xa0, 0x6d,
-	0xed, 0x2d, 0x58, 0x1c, 0x29, 0x48, 0x26, 0x2f, 0x81, 0x82, 0x47, 0x6a, 0x8d, 0x53, 0xc0, 0xdf,
-	0x87, 0x85, 0x78, 0x1d, 0xf1, 0xa5, 0xda, 0x41, 0x0f, 0x06, 0xde, 0x03, 0x5b, 0x4c, 0x40, 0x39,
-	0x7d, 0x48, 0x98, 0xaa, 0xc9, 0xff, 0xa1, 0x40, 0x41, 0x2a, 0x34, 0x4e, 0xb9, 0x22, 0x52, 0x6f,
-	0xc5, 0xca, 0x27, 0x42, 0x05, 0x75, 0xd1, 0xba, 0x94, 0xf8, 0x87, 0xd7, 0xf8, 0xcc, 0xc4, 0x6b,
-	0x3c, 0xaa, 0xb3, 0xb7, 0x29, 0x16, 0x2b, 0x45, 0xf2, 0x14, 0xd1, 0x9d, 0xe9, 0xa9, 0x51, 0x36,
-	0x5f, 0xa1, 0x81, 0x51, 0xd7, 0x61, 0x52, 0x74, 0x76, 0x52, 0x52, 0x54, 0xdb, 0x83, 0xc5, 0x11,
-	0x0e, 0xaf, 0xc2, 0xf0, 0xb4, 0x7b, 0x90, 0x8f, 0x2a, 0xad, 0xd3, 0x2e, 0xd9, 0x7b, 0xd4, 0x1f,
-	0xc6, 0x0b, 0xa7, 0xaf, 0x62, 0xf8, 0x1f, 0x2a, 0x80, 0xc6, 0xcb, 0xa9, 0x5f, 0x5e, 0xbc, 0x8d,
-	0xee, 0xc0, 0x3c, 0xc1, 0x3d, 0x8f, 0x04, 0x61, 0x50, 0xc8, 0x23, 0xd3, 0x22, 0x27, 0x8a, 0xa0,
-	0xd0, 0xa4, 0x8b, 0x8d, 0x17, 0x5e, 0xbf, 0xd8, 0x8c, 0xa6, 0xa9, 0xef, 0x4f, 0x15, 0x58, 0x1a,
-	0x2b, 0xce, 0x8e, 0xe6, 0x4e, 0x94, 0xb1, 0xdc, 0xc9, 0x2b, 0x71, 0x29, 0xe1, 0xac, 0x33, 0x97,
-	0xb9, 0x39, 0x65, 0xc7, 0xaf, 0x6f, 0xff, 0x95, 0x82, 0xa5, 0xb1, 0x02, 0x30, 0x35, 0x65, 0x01,
-	0x8a, 0xf4, 0x61, 0x48, 0x18, 0xe5, 0x9a, 0x1a, 0xbf, 0x8f, 0x2d, 0x43, 0x4e, 0x3c, 0x05, 0xb2,
-	0xd8, 0xdc, 0x73, 0x7a, 0xd4, 0x66, 0x01, 0x91, 0xed, 0x5a, 0xc2, 0x09, 0xde, 0x49, 0x2a, 0x7f,
-	0x08, 0x56, 0x89, 0xf9, 0x80, 0xec, 0x14, 0x71, 0xcd, 0x26, 0x8a, 0xeb, 0xa5, 0x09, 0xad, 0x48,
-	0xa0, 0xb9, 0x89, 0x02, 0xa5, 0x31, 0x6b, 0x9f, 0xf4, 0x3c, 0x1f, 0xb3, 0x64, 0x4c, 0x5e, 0x0f,
-	0x9b, 0x3c, 0x8c, 0x3a, 0x31, 0xc8, 0xb1, 0xc8, 0xb7, 0x88, 0xd6, 0xf0, 0x52, 0x5c, 0x90, 0x2e,
-	0xc5, 0xda, 0x07, 0x70, 0x65, 0x42, 0x71, 0x7c, 0x54, 0xb2, 0xca, 0xf8, 0x7e, 0xed, 0xc3, 0x42,
-	0xbc, 0xf8, 0xfd, 0x25, 0xe8, 0xf3, 0xdf, 0x2a, 0xb0, 0x34, 0x56, 0x0f, 0x4f, 0xb8, 0xdd, 0x53,
-	0x81, 0x10, 0xef, 0xfb, 0xd8, 0x0c, 0x15, 0x38, 0x6c, 0x8a, 0x50, 0x26, 0x1d, 0x85, 0x32, 0x97,
-	0xc9, 0xc7, 0xc8, 0xb3, 0xca, 0x8e, 0xc4, 0x81, 0x25, 0x48, 0x7b, 0x8e, 0xc5, 0xf6, 0x36, 0xa7,
-	0xd3, 0x9f, 0xda, 0x9f, 0x29, 0x30, 0x2c, 0xac, 0x27, 0xcc, 0xef, 0x75, 0x1a, 0xa7, 0x3a, 0x0e,
-	0x26, 0x62, 0x7a, 0xa2, 0xc5, 0xd0, 0xfd, 0x01, 0x26, 0x61, 0xe6, 0x99, 0x35, 0x2e, 0x35, 0xc7,
-	0x28, 0xed, 0x94, 0x9d, 0x94, 0x76, 0xd2, 0xfe, 0x46, 0x01, 0xa9, 0x38, 0xff, 0x6b, 0xe4, 0x44,
-	0x3e, 0x14, 0x76, 0xc2, 0x43, 0xa9, 0xbb, 0xc9, 0xa5, 0x7b, 0x67, 0xd4, 0x50, 0x34, 0x28, 0x9a,
-	0xd2, 0x17, 0x91, 0x30, 0x89, 0xd1, 0xa8, 0xbb, 0x5e, 0x1a, 0xab, 0xfc, 0xbf, 0x92, 0x00, 0x50,
-	0x32, 0x91, 0x74, 0xdc, 0x44, 0x5e, 0x9e, 0x4c, 0xfa, 0x63, 0x05, 0x16, 0xe2, 0x2f, 0x07, 0x5e,
-	0xc9, 0x94, 0x46, 0x06, 0x4e, 0x8f, 0x3b, 0xac, 0xd7, 0xa3, 0x07, 0x04, 0xa2, 0x60, 0xc4, 0x5b,
-	0xda, 0xff, 0x2a, 0x30, 0xdf, 0x19, 0x79, 0x6a, 0x20, 0x27, 0x32, 0xcb, 0xd3, 0x1e, 0x2b, 0x48,
-	0x5b, 0x82, 0xa4, 0x1b, 0x7f, 0x3c, 0xd6, 0x4f, 0x27, 0x64, 0x7e, 0x32, 0x53, 0x56, 0x9a, 0xbd,
-	0x94, 0x01, 0xcd, 0x8e, 0x18, 0xd0, 0x32, 0xe4, 0x4c, 0x8f, 0x10, 0x6c, 0x06, 0x3e, 0x73, 0x7c,
-	0x45, 0x3d, 0x6a, 0x4b, 0xeb, 0xcf, 0xc5, 0xd6, 0xff, 0x7b, 0x30, 0xcb, 0x9f, 0x4d, 0x24, 0xdc,
-	0x2e, 0xbe, 0xe4, 0xa2, 0x86, 0xb6, 0x01, 0xb9, 0xf0, 0xf9, 0x85, 0x34, 0x47, 0x45, 0x9e, 0xe3,
-	0xa5, 0xa2, 0x93, 0x9f, 0x28, 0x30, 0x2b, 0xde, 0x4d, 0x50, 0xfd, 0x64, 0xbf, 0x42, 0x3e, 0x61,
-	0xf3, 0x95, 0x2c, 0x46, 0x83, 0x22, 0x7f, 0x35, 0x44, 0x62, 0xb6, 0x27, 0xd3, 0xe8, 0xe9, 0x6a,
-	0x7a, 0xae, 0x65, 0x4b, 0x67, 0xf2, 0x90, 0xa0, 0xbd, 0x47, 0x2f, 0x44, 0xf2, 0x43, 0x8f, 0x51,
-	0x96, 0xca, 0x38, 0x4b, 0x6d, 0x11, 0xe6, 0x63, 0x2f, 0x3c, 0xb4, 0xbf, 0x8f, 0xf2, 0xef, 0xfc,
-	0x45, 0xc5, 0x25, 0xf2, 0xef, 0x0c, 0x18, 0xd7, 0xd9, 0xb1, 0x1c, 0xe1, 0x6d, 0xc8, 0xee, 0xe3,
-	0x43, 0xc3, 0x15, 0x12, 0x88, 0xd5, 0xe3, 0xf8, 0x17, 0x0a, 0xe1, 0x57, 0x80, 0x09, 0x7f, 0x0f,
-	0xc3, 0xbf, 0xa0, 0xbb, 0x30, 0x4b, 0x02, 0xaf, 0x7b, 0xc2, 0x35, 0x39, 0xc3, 0x9f, 0x48, 0xe9,
-	0x9d, 0xd6, 0x8e, 0xed, 0x38, 0xb6, 0xaf, 0x67, 0x49, 0xe0, 0xed, 0xf8, 0xe8, 0x21, 0x14, 0x48,
-	0xcf, 0xeb, 0xf2, 0x77, 0x21, 0xfc, 0x50, 0xcf, 0xf0, 0xc7, 0x4f, 0xfa, 0x6e, 0x8b, 0xaf, 0xcd,
-	0xd7, 0x81, 0xf4, 0x3c, 0xf1, 0x9b, 0xee, 0x9f, 0x79, 0x84, 0xcd, 0xe3, 0x9e, 0x67, 0x8b, 0x3c,
-	0x42, 0x46, 0x97, 0x28, 0x31, 0x45, 0xcb, 0x8d, 0x28, 0xda, 0x9f, 0xa7, 0x60, 0x4e, 0xbc, 0x27,
-	0xa1, 0x8a, 0xe6, 0xf6, 0x4f, 0xf6, 0xc5, 0x15, 0x74, 0x5e, 0x17, 0xad, 0x69, 0x57, 0x69, 0xf4,
-	0x08, 0x32, 0xc7, 0xb8, 0x17, 0xfe, 0x59, 0x8a, 0x3a, 0xf9, 0xaf, 0xae, 0x7a, 0xc1, 0x30, 0xc3,
-	0xd3, 0x0b, 0xd0, 0x2d, 0x00, 0xc7, 0x3b, 0xec, 0x7a, 0xc4, 0x3e, 0xb4, 0x43, 0x4d, 0xc9, 0x3b,
-	0xde, 0x61, 0x8b, 0x11, 0xd0, 0x35, 0x98, 0xa3, 0x9f, 0x87, 0x79, 0xd5, 0x59, 0xc7, 0x3b, 0xdc,
-	0xc2, 0xec, 0xaf, 0x89, 0xa2, 0x44, 0x9d, 0xcf, 0x5e, 0x39, 0x5c, 0x32, 0xb5, 0x29, 0x75, 0xa3,
-	0xbb, 0xeb, 0x78, 0x3e, 0x15, 0x53, 0x9a, 0xee, 0x2e, 0xfd, 0xcd, 0x8e, 0xd8, 0x83, 0x03, 0x21,
-	0x1b, 0xfa, 0x53, 0x33, 0x20, 0x43, 0xa7, 0x4d, 0x45, 0x72, 0x84, 0xed, 0xc3, 0x23, 0xee, 0x81,
-	0x33, 0xba, 0x68, 0x51, 0x2e, 0x47, 0x86, 0x7f, 0x24, 0x5e, 0x1a, 0xb0, 0xdf, 0xe8, 0x3a, 0xe4,
-	0xe8, 0xbc, 0x7d, 0xfb, 0x07, 0xfc, 0x04, 0xc8, 0xe8, 0x74, 0x1d, 0x6d, 0xfb, 0x07, 0x2c, 0xed,
-	0xcc, 0x1e, 0x2a, 0xf1, 0x50, 0x9d, 0xfd, 0xa6, 0xa7, 0x78, 0x69, 0xf4, 0x19, 0xce, 0x25, 0xbc,
-	0xfe, 0xdc, 0xa9, 0xed, 0x06, 0xe1, 0x1f, 0x16, 0xc9, 0xf1, 0x4d, 0xf8, 0xe1, 0x65, 0xf5, 0xa1,
-	0x30, 0x09, 0x9b, 0x99, 0x90, 0x84, 0xd5, 0x3c, 0x28, 0x48, 0x4f, 0x79, 0xa6, 0xa7, 0xf3, 0xe9,
-	0xbd, 0x92, 0xbd, 0xf2, 0xb0, 0x58, 0x92, 0x4f, 0xe2, 0x25, 0xc8, 0xe8, 0x36, 0xcc, 0x9d, 0x79,
-	0xe4, 0xd8, 0x76, 0x0f, 0x59, 0x52, 0x57, 0x42, 0x84, 0xf4, 0xb5, 0x3f, 0x50, 0x20, 0x1f, 0xfd,
-	0x59, 0x1e, 0x7a, 0x1f, 0x5e, 0xdf, 0xaa, 0x3f, 0xed, 0xb6, 0x6b, 0x9b, 0xf5, 0x9d, 0x7a, 0x77,
-	0xaf, 0xd9, 0xde, 0xad, 0xd7, 0x1a, 0x1b, 0x8d, 0xfa, 0x7a, 0x69, 0x66, 0x59, 0x3d, 0xbf, 0x28,
-	0x5f, 0x8d, 0xa0, 0x7b, 0xae, 0xdf, 0xc3, 0xa6, 0x7d, 0x60, 0x63, 0x0b, 0xdd, 0x01, 0x24, 0xf5,
-	0xaa, 0xaf, 0x3f, 0x7a, 0xfc, 0xf8, 0xdd, 0x8f, 0x4a, 0xca, 0x72, 0xe1, 0xfc, 0xa2, 0x3c, 0x57,
-	0xb7, 0x58, 0x13, 0xdd, 0x80, 0x05, 0x09, 0xd4, 0xde, 0x79, 0x54, 0x4a, 0x2d, 0xcf, 0x9d, 0x5f,
-	0x94, 0xd3, 0xed, 0x9d, 0x47, 0x6b, 0x7f, 0x94, 0x81, 0x8c, 0xee, 0x39, 0x18, 0xbd, 0x09, 0x25,
-	0xbd, 0xb5, 0x3d, 0x3a, 0xf4, 0x95, 0xf3, 0x8b, 0xf2, 0x22, 0xfd, 0x2e, 0x8f, 0xba, 0x0a, 0xf3,
-	0x0c, 0xba, 0xd3, 0x68, 0x36, 0xda, 0x1d, 0xfd, 0x69, 0x49, 0x59, 0x2e, 0x9e, 0x5f, 0x94, 0x73,
-	0x3b, 0xb6, 0x4b, 0xfd, 0xd3, 0x00, 0xbd, 0x01, 0x05, 0x06, 0xd0, 0xeb, 0x9f, 0x36, 0x5a, 0xcd,
-	0x52, 0x6a, 0xf9, 0xea, 0xf9, 0x45, 0xb9, 0xa4, 0xb3, 0x2c, 0xe3, 0x3a, 0xa6, 0xe7, 0x08, 0xdb,
-	0xd2, 0x90, 0x0f, 0x85, 0x31, 0x3e, 0x69, 0xce, 0x87, 0x47, 0xa2, 0x64, 0x10, 0x01, 0xea, 0xbf,
-	0x51, 0xdb, 0xac, 0x34, 0x3f, 0xad, 0x97, 0x32, 0x1c, 0x50, 0x7f, 0xc6, 0x5f, 0xe5, 0xa3, 0xdb,
-	0x90, 0x67, 0x80, 0x6a, 0xa5, 0xb9, 0x55, 0xca, 0x2e, 0xa3, 0xf3, 0x8b, 0xf2, 0x42, 0x1b, 0x07,
-	0x81, 0x83, 0xe9, 0x00, 0x55, 0xc3, 0x3d, 0x46, 0xf7, 0xc4, 0x5c, 0xea, 0xcd, 0x4e, 0xa3, 0xf3,
-	0xb4, 0x34, 0xbb, 0xfc, 0xda, 0xf9, 0x45, 0x79, 0x69, 0x0b, 0x0f, 0xea, 0x27, 0x76, 0x10, 0xd8,
-	0xee, 0x61, 0x9d, 0x07, 0xcf, 0xb7, 0xa0, 0xc8, 0x70, 0x95, 0xbd, 0xf5, 0x46, 0xa7, 0xa5, 0x97,
-	0xe6, 0xb8, 0x10, 0x2b, 0x7d, 0xcb, 0x0e, 0x3c, 0x82, 0xee, 0xc0, 0x22, 0xfb, 0xdc, 0x69, 0xec,
-	0xd4, 0xb7, 0xea, 0xf5, 0xdd, 0xba, 0x5e, 0xca, 0x2d, 0x2f, 0x9c, 0x5f, 0x94, 0xa1, 0x63, 0x9f,
-	0xe0, 0x63, 0x8c, 0x7b, 0x98, 0xa0, 0xfb, 0x80, 0x18, 0x88, 0xc6, 0x81, 0xc3, 0x55, 0xe5, 0x97,
-	0x4b, 0xe7, 0x17, 0xe5, 0x22, 0x25, 0x46, 0x2b, 0x8b, 0x21, 0xa3, 0xe5, 0xc1, 0x10, 0x19, 0x2d,
-	0xf1, 0x2b, 0x42, 0x06, 0x4f, 0xea, 0x3a, 0xdd, 0x14, 0xbd, 0x54, 0xe0, 0xd2, 0x94, 0xef, 0xdc,
-	0xa2, 0x78, 0x0e, 0x9c, 0x65, 0x6b, 0x4f, 0xef, 0x94, 0x8a, 0xcb, 0xf9, 0xf3, 0x8b, 0x72, 0xb6,
-	0xe6, 0xf5, 0x49, 0x80, 0xee, 0x8a, 0x4f, 0xad, 0xce, 0x66, 0x5d, 0x2f, 0xcd, 0x73, 0x06, 0xad,
-	0xe0, 0x08, 0x13, 0x6a, 0x80, 0x76, 0xd0, 0xa7, 0x4c, 0xd6, 0xfe, 0x51, 0x81, 0x59, 0x9e, 0x43,
-	0x45, 0xef, 0x00, 0x6a, 0xd7, 0x6b, 0x9d, 0x96, 0x3e, 0xa2, 0x0e, 0x4c, 0x76, 0x1c, 0x23, 0x2b,
-	0xc4, 0x0d, 0x28, 0x0a, 0xf8, 0x6e, 0xeb, 0xbb, 0x75, 0xbd, 0xa4, 0xf0, 0xc1, 0x77, 0xbd, 0x33,
-	0x4c, 0xa4, 0x8f, 0xed, 0x4e, 0xbd, 0xbe, 0x5d, 0x4a, 0xf1, 0x8f, 0xed, 0x00, 0x63, 0x07, 0xdd,
-	0x82, 0x79, 0xf1, 0xb1, 0x56, 0xdf, 0xa9, 0x37, 0x3b, 0xa5, 0xf4, 0x32, 0x9c, 0x5f, 0x94, 0x67,
-	0x6b, 0x6c, 0x03, 0xd1, 0x1d, 0x28, 0x89, 0xcf, 0x95, 0xed, 0x3d, 0xaa, 0x6e, 0x7b, 0x3b, 0xa5,
-	0xcc, 0xf2, 0xfc, 0xf9, 0x45, 0x39, 0x5f, 0x71, 0xfa, 0x27, 0xb6, 0x6b, 0xf7, 0x4f, 0xd6, 0x7e,
-	0xac, 0x40, 0x96, 0x3d, 0x73, 0x40, 0x6f, 0xc1, 0x52, 0xbb, 0x53, 0xf9, 0x74, 0x54, 0x89, 0xd9,
-	0x72, 0x19, 0x42, 0x9e, 0x74, 0x19, 0xf2, 0x1c, 0xbc, 0xab, 0xd7, 0x4b, 0xca, 0xf2, 0xd2, 0xf9,
-	0x45, 0x79, 0x7e, 0x97, 0xb0, 0xf7, 0x1c, 0x22, 0x44, 0xbc, 0x0b, 0x05, 0x8e, 0xd8, 0x68, 0x34,
-	0x2b, 0x74, 0xe2, 0xcc, 0x1a, 0x36, 0x6c, 0xd7, 0x70, 0x62, 0xa8, 0x12, 0x47, 0x55, 0xd6, 0x3f,
-	0xdb, 0x6b, 0x77, 0xc4, 0x2a, 0x98, 0x6a, 0x54, 0xac, 0xef, 0xf7, 0x7d, 0xa6, 0xeb, 0x6b, 0x06,
-	0x64, 0xda, 0xb6, 0xc5, 0xcc, 0xac, 0xdd, 0x58, 0x9f, 0x68, 0x66, 0xf4, 0xbb, 0x3c, 0xc1, 0xd7,
-	0x20, 0xc7, 0xa0, 0xd5, 0x3d, 0x6a, 0x61, 0xcc, 0x62, 0xab, 0xfd, 0x01, 0xba, 0x06, 0x79, 0x46,
-	0x6e, 0xd7, 0xb7, 0xe9, 0x9c, 0x72, 0xe7, 0x17, 0xe5, 0x4c, 0x1b, 0x3b, 0xce, 0xda, 0x3f, 0x84,
-	0x97, 0x23, 0x7a, 0xa2, 0x53, 0x87, 0xd2, 0xd1, 0x2b, 0xeb, 0xf5, 0xee, 0x56, 0xa3, 0xb9, 0x3e,
-	0xc9, 0xa1, 0x44, 0x50, 0x79, 0xcc, 0xdb, 0xb0, 0x24, 0xf5, 0xda, 0x6e, 0xb4, 0x3b, 0xf5, 0xf5,
-	0x12, 0xf0, 0x3d, 0xd9, 0xa6, 0xd7, 0x43, 0x7a, 0x94, 0x97, 0x24, 0x48, 0x75, 0xbb, 0x55, 0xdb,
-	0x2a, 0x5d, 0xe5, 0xeb, 0xad, 0x3a, 0x9e, 0x79, 0xcc, 0xab, 0xff, 0x77, 0x00, 0xc9, 0xa8, 0xc6,
-	0xfa, 0x7a, 0xa3, 0xf9, 0x69, 0xe9, 0x35, 0x6e, 0x54, 0x22, 0x17, 0xb9, 0xf6, 0xbb, 0x34, 0x62,
-	0x19, 0xe6, 0xd2, 0xef, 0x41, 0x49, 0xaf, 0xb7, 0x3b, 0x7a, 0xa3, 0xd6, 0x69, 0xb4, 0x9a, 0xdd,
-	0x66, 0xab, 0x59, 0x2f, 0xcd, 0x70, 0x93, 0xd8, 0x73, 0xc3, 0xa4, 0x3b, 0xb6, 0xd0, 0x3d, 0xb8,
-	0x22, 0xe3, 0xe8, 0x38, 0x94, 0xb9, 0xc2, 0x15, 0xa3, 0xe9, 0x0d, 0xd3, 0x97, 0x8b, 0x32, 0x6e,
-	0xaf, 0x5d, 0x0f, 0x95, 0xaf, 0xe9, 0xed, 0xf9, 0x78, 0x8d, 0x5e, 0xdc, 0x86, 0xb9, 0x69, 0xf4,
-	0x35, 0xb8, 0xd6, 0xde, 0xab, 0x76, 0xab, 0x95, 0xed, 0x4a, 0xb3, 0x36, 0xba, 0x43, 0xd7, 0xcf,
-	0x2f, 0xca, 0xaf, 0x0d, 0xc1, 0xb2, 0xcc, 0x1e, 0xc2, 0x55, 0xb9, 0x5f, 0x64, 0xf7, 0x0a, 0x37,
-	0x97, 0xd0, 0xe6, 0x2b, 0xa7, 0x86, 0xed, 0xb0, 0xe4, 0xdb, 0x3b, 0x70, 0x45, 0xee, 0x10, 0xce,
-	0x5f, 0xb8, 0x49, 0x31, 0xfb, 0x08, 0xbe, 0xf6, 0x97, 0x0a, 0x14, 0xa4, 0x24, 0x31, 0xfa, 0x10,
-	0x54, 0x21, 0xcf, 0xee, 0x4e, 0x6b, 0x4c, 0x95, 0x96, 0xcf, 0x2f, 0xca, 0xaf, 0x4b, 0x70, 0x79,
-	0xa6, 0x6b, 0x70, 0x75, 0xa4, 0x67, 0x63, 0xa3, 0xa5, 0xef, 0x94, 0x94, 0x50, 0xc8, 0xf6, 0x81,
-	0x47, 0x4e, 0xf8, 0x23, 0x96, 0x37, 0xe1, 0x5a, 0x0c, 0xbb, 0x5b, 0x79, 0xda, 0xad, 0xb4, 0xe9,
-	0x4e, 0x96, 0x52, 0xdc, 0x0b, 0xef, 0x1a, 0x83, 0x8a, 0x5f, 0xb5, 0xad, 0xb5, 0xff, 0x4e, 0xc1,
-	0xe2, 0x48, 0x02, 0x07, 0x7d, 0x1b, 0x6e, 0x56, 0x76, 0x77, 0xb7, 0x1b, 0xb5, 0x0a, 0x93, 0xfd,
-	0x04, 0x25, 0x5c, 0x39, 0xbf, 0x28, 0x2f, 0x8f, 0x74, 0x93, 0x27, 0xfb, 0x21, 0x2c, 0x8f, 0x71,
-	0x68, 0xef, 0xe9, 0x7a, 0xbd, 0xb9, 0xce, 0x5c, 0x0c, 0x53, 0xe2, 0x28, 0x29, 0x22, 0xe7, 0x54,
-	0x3e, 0x98, 0xd0, 0xb3, 0xd5, 0xec, 0x56, 0xeb, 0x9b, 0x95, 0xed, 0x8d, 0x52, 0x6a, 0xf9, 0xda,
-	0xf9, 0x45, 0xf9, 0x4a, 0x98, 0xb5, 0x93, 0x3b, 0x7e, 0x13, 0x6e, 0x8d, 0x75, 0xac, 0xd1, 0x3d,
-	0xda, 0xde, 0x66, 0x94, 0x52, 0x7a, 0xf9, 0xc6, 0xf9, 0x45, 0xf9, 0x9a, 0x7c, 0x0b, 0x97, 0xfb,
-	0x7f, 0x04, 0x37, 0x26, 0xf4, 0xd7, 0xf5, 0xa7, 0xdd, 0xd6, 0x93, 0xba, 0x5e, 0xca, 0xf0, 0x39,
-	0x47, 0x37, 0x5d, 0xb9, 0xeb, 0x23, 0xb8, 0x36, 0x3e, 0xe7, 0x8d, 0x8d, 0x76, 0xbd, 0x53, 0xca,
-	0x72, 0x3d, 0xe2, 0x4f, 0x2e, 0xa4, 0x3e, 0x6b, 0xff, 0x9e, 0x82, 0xd2, 0x68, 0x42, 0x00, 0x55,
-	0xe1, 0x96, 0x3c, 0xe5, 0x49, 0x92, 0x5f, 0x3d, 0xbf, 0x28, 0xdf, 0x18, 0xed, 0x28, 0x8b, 0xfe,
-	0x23, 0xb8, 0x3d, 0xce, 0xa3, 0xc9, 0x7e, 0x57, 0xb6, 0xc3, 0x69, 0x29, 0xfc, 0xb8, 0x6d, 0x32,
-	0x0e, 0x86, 0x23, 0x5e, 0x84, 0xbc, 0x07, 0x2b, 0xe3, 0x5d, 0xb7, 0x5b, 0xb5, 0x61, 0xbf, 0xd4,
-	0xf2, 0xe2, 0xf9, 0x45, 0xb9, 0xb0, 0xed, 0x99, 0x51, 0xa7, 0xaf, 0xc2, 0xb5, 0xf1, 0x4e, 0xf5,
-	0x27, 0xdc, 0x93, 0x32, 0xdf, 0x58, 0x3f, 0xc5, 0x6e, 0xd0, 0xc4, 0xfd, 0x80, 0x18, 0x0e, 0x3d,
-	0xad, 0xdf, 0x87, 0x1b, 0xe3, 0x3d, 0x6a, 0x2d, 0x7a, 0x4d, 0xa8, 0x74, 0x68, 0x9c, 0xc0, 0x7a,
-	0xd5, 0x3c, 0xd2, 0xf3, 0x88, 0x11, 0x60, 0x31, 0xce, 0xe3, 0x49, 0xbd, 0x9e, 0xb4, 0xb6, 0xf7,
-	0x9a, 0x9d, 0x8a, 0xfe, 0xb4, 0x94, 0x15, 0x27, 0xab, 0x48, 0x8f, 0x0c, 0xaa, 0x2c, 0x49, 0x18,
-	0xac, 0xfd, 0x38, 0x05, 0x45, 0xf9, 0x86, 0x8f, 0x3e, 0x86, 0xeb, 0x1d, 0xbd, 0xd2, 0x6c, 0x6f,
-	0xd4, 0xf5, 0x49, 0xf2, 0x65, 0x3a, 0x22, 0x77, 0x90, 0x65, 0xfb, 0x36, 0xa8, 0xf1, 0xbe, 0xed,
-	0xbd, 0x5a, 0xad, 0xde, 0x6e, 0x53, 0xf5, 0x52, 0xb8, 0x1b, 0x6d, 0xf7, 0x4d, 0x53, 0xd4, 0xa0,
-	0xee, 0x33, 0x2f, 0x2e, 0xa1, 0xd7, 0x1b, 0x4f, 0x1a, 0x6d, 0x1e, 0x54, 0x31, 0x23, 0x5c, 0xb7,
-	0x4f, 0xed, 0xc9, 0xc8, 0xcf, 0xf6, 0xd6, 0x1b, 0xb5, 0x46, 0x65, 0x3b, 0x8c, 0xaa, 0x3e, 0xeb,
-	0x5b, 0xb6, 0x69, 0x1b, 0x0e, 0xba, 0x07, 0xaf, 0xc5, 0x91, 0x7a, 0x7d, 0xbb, 0x5e, 0x69, 0x53,
-	0xa9, 0x31, 0xef, 0x2c, 0xee, 0xa2, 0xe3, 0x33, 0xad, 0xb5, 0x74, 0xbd, 0xce, 0x7c, 0x69, 0x29,
-	0xcb, 0x67, 0x5a, 0xe3, 0xd9, 0x04, 0xaa, 0x8c, 0x3f, 0x55, 0x20, 0x1f, 0xdd, 0x27, 0xe9, 0xe9,
-	0xb3, 0xae, 0x37, 0xb6, 0xb7, 0x13, 0x4f, 0x9f, 0x08, 0x2a, 0xcb, 0xe6, 0x3e, 0x20, 0xa9, 0x17,
-	0xf5, 0xdd, 0x2d, 0x76, 0x36, 0x33, 0xef, 0x44, 0x4f, 0x0a, 0x8f, 0x60, 0x7e, 0xb9, 0xd5, 0x60,
-	0x51, 0x42, 0xb6, 0x1b, 0x1d, 0xea, 0xda, 0x99, 0xfb, 0x6f, 0xdb, 0x81, 0xc0, 0x8c, 0x72, 0xdb,
-	0x68, 0xed, 0x35, 0xd7, 0x4b, 0xe9, 0x90, 0x1b, 0xbb, 0xf9, 0x31, 0x64, 0xf5, 0xdd, 0x5f, 0xfc,
-	0xdb, 0xca, 0xcc, 0x4f, 0x5e, 0xac, 0x28, 0x3f, 0x7f, 0xb1, 0xa2, 0xfc, 0xe2, 0xc5, 0x8a, 0xf2,
-	0xaf, 0x2f, 0x56, 0x94, 0x3f, 0xfd, 0xe5, 0xca, 0xcc, 0x2f, 0x7e, 0xb9, 0x32, 0xf3, 0x2f, 0xbf,
-	0x5c, 0x99, 0xf9, 0xde, 0xe2, 0xc8, 0x3f, 0xee, 0xd8, 0x9f, 0x65, 0x7f, 0xf7, 0xfb, 0xde, 0xff,
-	0x05, 0x00, 0x00, 0xff, 0xff, 0xfe, 0xfb, 0xa1, 0xc6, 0xd2, 0x43, 0x00, 0x00,
+	// 10102 bytes of a gzipped FileDescriptorProto
+	0x1f, 0x8b, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0xff, 0xdc, 0xbd, 0x6d, 0x6c, 0x1b, 0x49,
+	0x9a, 0x1f, 0xae, 0xe6, 0x9b, 0xc8, 0x87, 0xa2, 0x44, 0xb7, 0x3d, 0x36, 0x47, 0x1e, 0x5b, 0x32,
+	0xed, 0x99, 0xf3, 0x68, 0xde, 0x3d, 0x33, 0x37, 0xb3, 0xb3, 0x3b, 0xb3, 0x4b, 0x51, 0x94, 0xcd,
+	0xb1, 0x44, 0x6a, 0x9b, 0x94, 0x77, 0x3d, 0xf7, 0xc2, 0x6b, 0x75, 0x97, 0xa4, 0x5e, 0x37, 0xbb,
+	0xb9, 0xdd, 0x4d, 0xc9, 0x1c, 0x60, 0x0f, 0xf7, 0xc7, 0x3f, 0x48, 0x02, 0x1d, 0x90, 0x1c, 0x6e,
+	0x03, 0xdc, 0x21, 0x81, 0x82, 0xe0, 0x72, 0x1b, 0x1c, 0x70, 0x38, 0x24, 0x1f, 0x2e, 0x09, 0x16,
+	0x08, 0x72, 0xb8, 0x00, 0x01, 0xee, 0xcb, 0x25, 0x9b, 0x04, 0x08, 0xf2, 0xc9, 0x49, 0xbc, 0x40,
+	0x3e, 0x24, 0x1f, 0x72, 0x08, 0x12, 0x1c, 0xb0, 0x40, 0x80, 0xa0, 0x9e, 0xaa, 0xea, 0xae, 0x26,
+	0xd9, 0x94, 0xc6, 0xe3, 0x09, 0x16, 0xf9, 0xc6, 0x7a, 0xfa, 0x57, 0x4f, 0x55, 0x3d, 0xf5, 0xd4,
+	0x53, 0x4f, 0x3d, 0xf5, 0x42, 0xb8, 0x6a, 0xe8, 0xde, 0x9e, 0xeb, 0xd8, 0xc4, 0x3c, 0x20, 0xde,
+	0x5b, 0xc1, 0xe3, 0xb7, 0x8e, 0xde, 0x79, 0x2b, 0x78, 0xfc, 0xe6, 0xc0, 0x73, 0x03, 0x57, 0x55,
+	0xe5, 0x8f, 0x6f, 0x06, 0x8f, 0xdf, 0x3c, 0x7a, 0x67, 0xf9, 0xd2, 0x81, 0x7b, 0xe0, 0xe2, 0xe7,
+	0xb7, 0xe8, 0x2f, 0x86, 0xac, 0x7e, 0x06, 0x85, 0x9d, 0xe1, 0x9e, 0x6d, 0x19, 0xf7, 0xc9, 0x48,
+	0x7d, 0x1f, 0x72, 0xbe, 0x71, 0x48, 0xfa, 0xa4, 0xa2, 0xac, 0x2a, 0xb7, 0x17, 0xef, 0x5c, 0x7b,
+	0x73, 0x92, 0xcf, 0x9b, 0xf7, 0xc9, 0xa8, 0x83, 0x20, 0x8d, 0x83, 0xd5, 0x32, 0xa4, 0x1f, 0x91,
+	0x51, 0x25, 0xb5, 0xaa, 0xdc, 0x5e, 0xd0, 0xe8, 0xcf, 0x8f, 0x32, 0xbf, 0xfb, 0xf7, 0x56, 0xe6,
+	0xaa, 0xbf, 0x06, 0x85, 0x8e, 0x75, 0xe0, 0xe8, 0xc1, 0xd0, 0x23, 0xea, 0xfb, 0x0c, 0x44, 0x19,
+	0x17, 0xa7, 0x33, 0x0e, 0xeb, 0xb1, 0x9e, 0xf9, 0xb3, 0x27, 0x2b, 0x73, 0xc8, 0x49, 0x7d, 0x09,
+	0x0a, 0xbe, 0xe0, 0xc1, 0x4b, 0x88, 0x08, 0xd5, 0x7d, 0x28, 0x76, 0x3d, 0xdd, 0xf1, 0x75, 0x23,
+	0xb0, 0x5c, 0x47, 0x55, 0x21, 0xb3, 0xe7, 0x9a, 0xac, 0x90, 0x05, 0x0d, 0x7f, 0xab, 0x75, 0x80,
+	0x10, 0xef, 0x57, 0x52, 0xab, 0xe9, 0xa4, 0xe2, 0xc3, 0xaa, 0xf2, 0xe2, 0xa5, 0x6c, 0xd5, 0x7f,
+	0xa7, 0x40, 0x66, 0x9d, 0x72, 0x7b, 0x11, 0xf2, 0xc6, 0xa1, 0x6e, 0x39, 0x3d, 0xcb, 0xc4, 0x52,
+	0x0a, 0xda, 0x3c, 0xa6, 0x9b, 0xa6, 0x7a, 0x09, 0xb2, 0x03, 0xdd, 0x0b, 0x98, 0x1c, 0x0a, 0x1a,
+	0x4b, 0xd0, 0xfa, 0x7b, 0x64, 0x9f, 0x78, 0xc4, 0x31, 0x48, 0x25, 0x8d, 0x5f, 0x22, 0x82, 0x7a,
+	0x13, 0x72, 0xe4, 0xf1, 0xc0, 0xf2, 0x46, 0x95, 0xcc, 0xaa, 0x72, 0x3b, 0xbd, 0x5e, 0xfc, 0xd9,
+	0x93, 0x95, 0xf9, 0xa6, 0xe3, 0x07, 0xba, 0x13, 0x68, 0xfc, 0x13, 0x6d, 0x81, 0x3b, 0x20, 0x9e,
+	0x4e, 0x9b, 0xe8, 0x57, 0xb2, 0xc9, 0x2d, 0x68, 0x0b, 0x94, 0x68, 0x41, 0x94, 0x8d, 0x8a, 0xc6,
+	0xd7, 0xed, 0xa0, 0x92, 0x63, 0xa2, 0xa1, 0xbf, 0xab, 0x5f, 0x87, 0x3c, 0x6d, 0xd4, 0x3d, 0xa2,
+	0x9b, 0x5f, 0xb8, 0x61, 0xd5, 0xbf, 0x5d, 0x87, 0x42, 0x58, 0xa0, 0x7a, 0x17, 0x4a, 0x7b, 0x9e,
+	0xe5, 0x1c, 0xf4, 0xf6, 0x5d, 0xef, 0x58, 0xf7, 0x4c, 0xde, 0xcf, 0xab, 0xd3, 0xaa, 0xb9, 0x4e,
+	0x81, 0x9b, 0x0c, 0x77, 0x6f, 0x4e, 0x5b, 0xd8, 0x93, 0xd2, 0x6a, 0x17, 0xd4, 0x18, 0xa3, 0xde,
+	0x40, 0x3f, 0x60, 0x1d, 0x5f, 0xbc, 0x73, 0xeb, 0x2c, 0x6e, 0x3b, 0xfa, 0x01, 0xb9, 0x37, 0xa7,
+	0x95, 0xf7, 0xc6, 0x68, 0xea, 0x06, 0x2c, 0xb8, 0x03, 0xe2, 0xf4, 0x74, 0xc3, 0x70, 0x87, 0x4e,
+	0x80, 0x1d, 0x51, 0xbc, 0xb3, 0x92, 0x20, 0x44, 0xa7, 0xc6, 0x60, 0xf7, 0xe6, 0xb4, 0xa2, 0x1b,
+	0x25, 0xd5, 0xf7, 0x61, 0x5e, 0x37, 0xcd, 0x1e, 0x55, 0xe3, 0x0c, 0x32, 0x58, 0x9e, 0xc6, 0xa0,
+	0x66, 0x9a, 0xf7, 0xc9, 0xe8, 0xde, 0x9c, 0x96, 0xd3, 0xf1, 0x97, 0xfa, 0x09, 0x80, 0x47, 0x8e,
+	0xdc, 0x47, 0x04, 0x73, 0x66, 0x93, 0x07, 0x80, 0x86, 0x28, 0x96, 0xb9, 0xe0, 0x89, 0x04, 0x95,
+	0xad, 0x4f, 0x82, 0xde, 0x40, 0xf7, 0xf4, 0x3e, 0x09, 0x88, 0x87, 0x7d, 0x98, 0x20, 0xdb, 0x0e,
+	0x09, 0x76, 0x04, 0x8e, 0xca, 0xd6, 0x97, 0xd2, 0xea, 0xd7, 0xa1, 0x40, 0x19, 0x19, 0xb6, 0x6b,
+	0x3c, 0xaa, 0xcc, 0x23, 0x93, 0x97, 0x12, 0x98, 0xd4, 0x29, 0xe6, 0xde, 0x9c, 0x96, 0xf7, 0xf9,
+	0x6f, 0xf5, 0x03, 0x98, 0x37, 0xc9, 0xc0, 0xf5, 0xad, 0xa0, 0x92, 0xc7, 0xac, 0x57, 0xa7, 0x65,
+	0xdd, 0x60, 0x90, 0x7b, 0x73, 0x9a, 0x40, 0xab, 0x1f, 0x41, 0xfe, 0xd8, 0x0a, 0x0e, 0x4d, 0x4f,
+	0x3f, 0xae, 0x14, 0x92, 0x0b, 0xfd, 0x0e, 0xc7, 0xd0, 0x42, 0x05, 0x5e, 0xdd, 0x81, 0xb2, 0xe5,
+	0xfb, 0x43, 0xd2, 0xd3, 0x6d, 0xdb, 0x3d, 0xd6, 0x1d, 0x83, 0xf8, 0x15, 0x40, 0x1e, 0x37, 0xa7,
+	0xf1, 0x68, 0x52, 0x6c, 0x2d, 0x84, 0xde, 0x9b, 0xd3, 0x96, 0xac, 0x38, 0x49, 0xfd, 0x10, 0xf2,
+	0xa8, 0x09, 0xa6, 0x3e, 0xaa, 0x14, 0x93, 0xdb, 0x41, 0xb5, 0x60, 0x43, 0xa7, 0x1d, 0x31, 0xef,
+	0xb2, 0x9f, 0x54, 0x7a, 0x86, 0xed, 0xfa, 0x04, 0xb3, 0x2e, 0x24, 0x37, 0xa4, 0x4e, 0x41, 0x2c,
+	0x6f, 0xde, 0xe0, 0xbf, 0xa9, 0x02, 0x7a, 0xc4, 0x70, 0x3d, 0xb3, 0x17, 0x78, 0xba, 0x49, 0x2a,
+	0xa5, 0x64, 0x05, 0xd4, 0x10, 0xd7, 0xa5, 0x30, 0xaa, 0x80, 0x5e, 0x94, 0x54, 0x3f, 0x86, 0x82,
+	0x3f, 0xf4, 0x3c, 0xe2, 0x98, 0xc4, 0xab, 0x2c, 0x26, 0x2b, 0x52, 0x47, 0x80, 0xa8, 0x22, 0x85,
+	0x39, 0xd4, 0xf7, 0x20, 0xe7, 0xee, 0xef, 0xfb, 0x24, 0xa8, 0x2c, 0x25, 0xab, 0x6f, 0x1b, 0x11,
+	0x54, 0x7d, 0x19, 0x56, 0xfd, 0x14, 0x16, 0xa9, 0xd6, 0xb8, 0x7b, 0xb6, 0x75, 0x80, 0x83, 0xbd,
+	0x52, 0xc6, 0xdc, 0x37, 0x12, 0x54, 0xa7, 0x1d, 0x02, 0xef, 0xcd, 0x69, 0x54, 0x73, 0x23, 0x02,
+	0x1d, 0x0a, 0x4c, 0x86, 0x23, 0xa2, 0x7b, 0x95, 0x0b, 0xc9, 0x2d, 0x40, 0x21, 0x3e, 0x24, 0x3a,
+	0xb6, 0xc0, 0x10, 0x09, 0xaa, 0x4b, 0x01, 0xb5, 0xf7, 0xfb, 0xc4, 0xab, 0xa8, 0xc9, 0x5d, 0xd0,
+	0xe5, 0x18, 0xda, 0x05, 0x02, 0x2f, 0x86, 0xd1, 0x91, 0x6e, 0x5b, 0xa6, 0x1e, 0xb8, 0x5e, 0xe5,
+	0xe2, 0xcc, 0x61, 0xf4, 0x40, 0xe0, 0xf8, 0x30, 0x0a, 0xd3, 0x54, 0x29, 0x3d, 0xd2, 0x77, 0x8f,
+	0x88, 0xc4, 0xeb, 0x52, 0xb2, 0x52, 0x6a, 0x88, 0x95, 0xd9, 0x2d, 0x79, 0x71, 0x92, 0xfa, 0x19,
+	0x5c, 0xc2, 0x11, 0x4e, 0x67, 0x64, 0xc3, 0xb5, 0x7b, 0x47, 0xc4, 0xf3, 0xa9, 0xa0, 0x5f, 0x40,
+	0xae, 0xaf, 0x24, 0x0d, 0x74, 0x0e, 0x7f, 0xc0, 0xd0, 0xf7, 0xe6, 0x34, 0xd5, 0x9f, 0xa0, 0x52,
+	0x91, 0x23, 0x6f, 0xd7, 0xb6, 0x8c, 0x51, 0xe5, 0xf2, 0x0c, 0xa5, 0x21, 0xc1, 0x0e, 0x82, 0x50,
+	0x69, 0x44, 0x82, 0x8e, 0xfb, 0x81, 0x47, 0x06, 0xba, 0x47, 0x2a, 0x57, 0x92, 0xc7, 0xcb, 0x0e,
+	0x83, 0xd0, 0xf1, 0xc2, 0xd1, 0x34, 0xa3, 0x3e, 0x18, 0x78, 0xee, 0x11, 0xa9, 0x54, 0x92, 0x33,
+	0xd6, 0x18, 0x84, 0x66, 0xe4, 0x68, 0xb5, 0x03, 0x17, 0x84, 0x01, 0xe8, 0x71, 0x66, 0x66, 0xe5,
+	0xc5, 0xe4, 0x19, 0x40, 0x58, 0x0e, 0x5e, 0x07, 0x3a, 0xa7, 0x94, 0x8f, 0xc7, 0x68, 0x62, 0x00,
+	0x1e, 0x11, 0x8f, 0x5a, 0x61, 0xbf, 0xb2, 0x3c, 0x7b, 0x00, 0x1e, 0x11, 0xef, 0x3e, 0x19, 0xf9,
+	0x62, 0x00, 0xf2, 0x24, 0x1d, 0x0b, 0xc6, 0xa1, 0xee, 0x1c, 0x90, 0x70, 0x26, 0xb9, 0x9a, 0x3c,
+	0x16, 0xea, 0x88, 0x8c, 0xe6, 0x92, 0x92, 0x21, 0x13, 0x98, 0x1a, 0xf9, 0x81, 0x67, 0x19, 0x41,
+	0xc8, 0xed, 0xa5, 0x59, 0x6a, 0xc4, 0xb0, 0x11, 0xbf, 0x25, 0x2f, 0x4e, 0xa2, 0xb5, 0xeb, 0x13,
+	0x2f, 0xaa, 0x9c, 0x5f, 0xb9, 0x96, 0x5c, 0xbb, 0x6d, 0x8a, 0xe4, 0x39, 0x69, 0x3b, 0x4b, 0x7d,
+	0x99, 0x40, 0x47, 0x0b, 0x1b, 0xa9, 0xa2, 0x6a, 0xd7, 0x93, 0x47, 0x0b, 0x0e, 0xd6, 0xa8, 0x5e,
+	0x0b, 0x86, 0x94, 0xa6, 0x82, 0xc7, 0xb1, 0x72, 0xe8, 0xda, 0xa6, 0xe5, 0x1c, 0x54, 0x56, 0x92,
+	0x05, 0xbf, 0x4d, 0x15, 0x81, 0xc1, 0xa8, 0xe0, 0xfb, 0x51, 0x92, 0x36, 0xcd, 0x23, 0x07, 0x96,
+	0x1f, 0x10, 0xaf, 0xe7, 0x7a, 0xd4, 0xfc, 0xad, 0x26, 0x37, 0x4d, 0xe3, 0xc8, 0xb6, 0xc7, 0x4c,
+	0x60, 0xc9, 0x93, 0x09, 0x94, 0x57, 0xa8, 0x5f, 0x8c, 0xd7, 0x8d, 0x64, 0x5e, 0x42, 0xb9, 0x42,
+	0x5e, 0xc7, 0x32, 0x81, 0x76, 0xa2, 0xee, 0x38, 0xee, 0xd0, 0x31, 0x48, 0x6f, 0xcf, 0x32, 0xb1,
+	0x85, 0xd5, 0xe4, 0x4e, 0xac, 0x71, 0xec, 0x3a, 0x83, 0xd2, 0x4e, 0xd4, 0xe3, 0x24, 0xca, 0xd1,
+	0x70, 0x1d, 0xc3, 0x1e, 0x9a, 0x11, 0xc7, 0x9b, 0xc9, 0x1c, 0xeb, 0x1c, 0x2b, 0x71, 0x34, 0xe2,
+	0x24, 0x75, 0x1b, 0x96, 0xfc, 0xa1, 0x3f, 0x20, 0x0e, 0x9b, 0x7c, 0x28, 0xc3, 0x5b, 0xc8, 0xb0,
+	0x3a, 0x7d, 0xee, 0x40, 0x68, 0x97, 0x21, 0xef, 0xcd, 0x69, 0x8b, 0x7e, 0x8c, 0x42, 0x3b, 0xd4,
+	0x0f, 0xf4, 0x80, 0xf4, 0x02, 0x37, 0xd0, 0x6d, 0xbf, 0xf2, 0x72, 0x72, 0x87, 0x76, 0x28, 0xae,
+	0x8b, 0x30, 0xda, 0xa1, 0x7e, 0x94, 0xa4, 0x53, 0x19, 0x1d, 0x58, 0x8e, 0x61, 0xd9, 0xa4, 0xf2,
+	0xca, 0x2c, 0x9f, 0x88, 0x83, 0x98, 0x4f, 0xc4, 0x13, 0x6c, 0xf0, 0x0c, 0xf4, 0x51, 0xcf, 0x23,
+	0x06, 0xb1, 0x8e, 0xf4, 0x3d, 0x9b, 0x54, 0x7e, 0x61, 0xd6, 0xe0, 0x19, 0xe8, 0x23, 0x2d, 0x84,
+	0xb2, 0xc1, 0x13, 0x23, 0xa9, 0x0f, 0xe1, 0x22, 0x9f, 0xa1, 0x8f, 0x88, 0x67, 0xed, 0x5b, 0x06,
+	0x9b, 0xeb, 0x6e, 0x27, 0x9b, 0x60, 0x36, 0x51, 0x3f, 0x90, 0xd0, 0xd4, 0x04, 0x7b, 0x13, 0x54,
+	0x56, 0x59, 0x64, 0x6d, 0x12, 0x73, 0x88, 0x4b, 0x95, 0xca, 0xab, 0xb3, 0x2a, 0x4b, 0xb1, 0x1b,
+	0x02, 0xca, 0x2a, 0x1b, 0x23, 0xa9, 0xdf, 0x81, 0x8b, 0xe1, 0xb4, 0xde, 0x73, 0x9d, 0xde, 0x1e,
+	0x39, 0xd4, 0xed, 0xfd, 0xca, 0x1a, 0x32, 0x7d, 0x79, 0xa6, 0x4b, 0xd0, 0x76, 0xd6, 0x11, 0x7c,
+	0x6f, 0x4e, 0xbb, 0xe0, 0x8f, 0x13, 0xd5, 0x07, 0xa0, 0x9a, 0xc4, 0xb0, 0x4c, 0xd2, 0xd3, 0x07,
+	0x03, 0x5b, 0x08, 0xe1, 0xb5, 0x64, 0xbe, 0x1b, 0x88, 0xae, 0x45, 0x60, 0xca, 0xd7, 0x1c, 0x27,
+	0xaa, 0xbf, 0x0c, 0x97, 0xc2, 0x31, 0x27, 0x73, 0x7e, 0x1d, 0x39, 0xff, 0xc2, 0xac, 0x91, 0x17,
+	0xe7, 0x7d, 0xf1, 0x78, 0x92, 0x4c, 0x35, 0x7c, 0xdf, 0xf5, 0x0c, 0xd2, 0x8b, 0xbc, 0xa3, 0x37,
+	0x92, 0x35, 0x7c, 0x93, 0x42, 0x65, 0x17, 0x69, 0x71, 0x3f, 0x46, 0xa1, 0x42, 0x08, 0x8d, 0x8d,
+	0x17, 0xf6, 0xd8, 0x9b, 0xc9, 0x42, 0x10, 0x06, 0x47, 0x93, 0xfa, 0xec, 0x82, 0x37, 0x4e, 0x54,
+	0xb7, 0x01, 0xd0, 0xfb, 0xeb, 0x19, 0x06, 0xf1, 0x2a, 0x6f, 0x25, 0x2b, 0x3d, 0x7a, 0x7b, 0xf5,
+	0x7a, 0x43, 0x5b, 0x2f, 0x3d, 0x7d, 0xb2, 0x52, 0x08, 0x93, 0x74, 0x0c, 0x20, 0x87, 0xba, 0x41,
+	0x3c, 0xf5, 0xdb, 0x50, 0x34, 0xa8, 0x53, 0x6b, 0x33, 0x7e, 0x6f, 0x23, 0xbf, 0xeb, 0x53, 0x8d,
+	0x04, 0xc2, 0x90, 0xe1, 0xe2, 0xd3, 0x27, 0x2b, 0x10, 0xa5, 0xef, 0xcd, 0x69, 0xc0, 0x98, 0x20,
+	0xcb, 0x07, 0xa0, 0x72, 0x96, 0x47, 0xae, 0x3d, 0x74, 0x02, 0xdd, 0xb3, 0xec, 0x51, 0xe5, 0x9d,
+	0xe4, 0x96, 0x33, 0x4e, 0x0f, 0x22, 0x30, 0x6d, 0xb9, 0x31, 0x4e, 0x54, 0x5b, 0x50, 0xa6, 0xbd,
+	0x3e, 0xea, 0x19, 0xba, 0xe7, 0x8d, 0x7a, 0x74, 0x3e, 0xad, 0xdc, 0x49, 0xee, 0x21, 0xda, 0xb7,
+	0xa3, 0x3a, 0x85, 0xb6, 0x8f, 0x58, 0x0f, 0xe9, 0x31, 0x8a, 0x7a, 0x1f, 0x96, 0x84, 0x5f, 0xd7,
+	0xdb, 0x1b, 0xf5, 0x6c, 0xfd, 0xb8, 0xf2, 0x6e, 0xb2, 0x0d, 0x17, 0xee, 0xe0, 0xfa, 0x68, 0x0b,
+	0xd7, 0x17, 0xa5, 0x40, 0x26, 0x50, 0xb7, 0x78, 0xdf, 0x23, 0xe4, 0x73, 0x52, 0x79, 0x2f, 0xd9,
+	0x2d, 0xde, 0x44, 0x04, 0x75, 0x8b, 0x19, 0x96, 0xba, 0xa2, 0x43, 0x87, 0xe7, 0x7b, 0x3f, 0xd9,
+	0x15, 0xdd, 0xe5, 0x18, 0xea, 0x8a, 0x0a, 0x3c, 0x2d, 0x71, 0x80, 0xa8, 0xca, 0x2f, 0x26, 0x97,
+	0xb8, 0x83, 0x29, 0x5a, 0x22, 0xc3, 0xb2, 0x39, 0xd0, 0x26, 0xba, 0x4f, 0x7a, 0x3c, 0xf7, 0x07,
+	0xb3, 0xe6, 0x40, 0x44, 0x86, 0x4c, 0x4a, 0x9e, 0x4c, 0x40, 0x01, 0xea, 0x8f, 0x48, 0x8f, 0x59,
+	0x72, 0xcf, 0x75, 0x83, 0xca, 0x87, 0x33, 0x04, 0xa8, 0x3f, 0x22, 0x68, 0xcb, 0x35, 0xd7, 0x45,
+	0x4f, 0x26, 0x90, 0x09, 0xe8, 0x59, 0x07, 0xee, 0xa0, 0xc7, 0x3d, 0xa5, 0x51, 0xe5, 0x6b, 0x33,
+	0x3c, 0xeb, 0xc0, 0x1d, 0x70, 0x07, 0x6b, 0x84, 0x9e, 0xb5, 0x94, 0x96, 0x56, 0x49, 0xa6, 0x67,
+	0xd9, 0x76, 0xe5, 0xa3, 0xb3, 0x56, 0x49, 0x1b, 0x14, 0x16, 0xad, 0x92, 0x30, 0x49, 0x1d, 0x4f,
+	0x8f, 0xec, 0xbb, 0x43, 0xc7, 0xac, 0x7c, 0x3d, 0xd9, 0xf1, 0xd4, 0x18, 0x84, 0x3a, 0x9e, 0x1c,
+	0x4d, 0x1d, 0x4f, 0xc3, 0x23, 0x54, 0x20, 0x96, 0xe3, 0x07, 0xde, 0xb0, 0x4f, 0x9c, 0xa0, 0xf2,
+	0x8d, 0x64, 0xc7, 0xb3, 0x8e, 0xe0, 0x66, 0x88, 0xa5, 0x8e, 0xa7, 0x31, 0x46, 0xc3, 0xe9, 0x92,
+	0x2e, 0xba, 0x75, 0x9b, 0x38, 0xa6, 0xee, 0x55, 0x3e, 0x9e, 0x31, 0x5d, 0x92, 0xa0, 0xce, 0x61,
+	0x38, 0x5d, 0x46, 0x49, 0x2a, 0x62, 0x36, 0x80, 0x84, 0x4b, 0xf0, 0x49, 0xb2, 0x88, 0x71, 0xf4,
+	0x44, 0xfe, 0xc0, 0x82, 0x2e, 0xa5, 0x45, 0x0c, 0xe0, 0xc0, 0x73, 0x87, 0x83, 0xca, 0x37, 0x67,
+	0xc6, 0x00, 0xee, 0x52, 0x0c, 0x8f, 0x01, 0xe0, 0x6f, 0xb5, 0x06, 0xc5, 0x81, 0xad, 0x1b, 0x84,
+	0xbb, 0x4d, 0xdf, 0x4a, 0xb6, 0x38, 0x3b, 0x14, 0x26, 0x7c, 0x26, 0x18, 0x84, 0x29, 0xca, 0x02,
+	0x15, 0x0f, 0x39, 0xf8, 0x95, 0x5a, 0x32, 0x0b, 0xaa, 0x74, 0x98, 0x87, 0xfa, 0x0e, 0x10, 0x84,
+	0x29, 0xca, 0xc2, 0xdd, 0xc7, 0x91, 0x8f, 0x81, 0x8c, 0xf5, 0x64, 0x16, 0x6d, 0x0a, 0x5b, 0xe7,
+	0xa1, 0x0c, 0x70, 0xc3, 0x14, 0xed, 0x14, 0xdd, 0x30, 0xc8, 0x20, 0xe0, 0x3c, 0xea, 0xc9, 0x9d,
+	0x52, 0x43, 0x9c, 0x60, 0x52, 0xd4, 0xa3, 0x24, 0x9d, 0xd7, 0x7d, 0xe3, 0x90, 0x98, 0x43, 0x3b,
+	0x72, 0xd5, 0x36, 0x92, 0xe7, 0xf5, 0x0e, 0xc7, 0x4a, 0xae, 0x9a, 0x1f, 0x27, 0xa9, 0xaf, 0x41,
+	0x7a, 0xcf, 0x32, 0x2b, 0x0d, 0x64, 0x72, 0x65, 0x6a, 0xb8, 0xcb, 0xa2, 0x2a, 0x4b, 0x51, 0x6c,
+	0xb4, 0xa0, 0x6f, 0xcd, 0xba, 0x63, 0x73, 0xd6, 0x68, 0xa1, 0x38, 0xd1, 0x1f, 0x45, 0x2f, 0x4a,
+	0xc6, 0x3c, 0x58, 0x9d, 0x4f, 0x75, 0x77, 0xcf, 0xf6, 0x60, 0x6b, 0x91, 0x73, 0xa2, 0xc7, 0x49,
+	0x74, 0x36, 0xd6, 0xf7, 0x74, 0xc7, 0x74, 0x9d, 0x9e, 0x3b, 0x20, 0x0e, 0x95, 0xca, 0xbd, 0x19,
+	0xb6, 0x9e, 0x41, 0xdb, 0x0c, 0x89, 0xb6, 0x3e, 0x46, 0xa1, 0xdd, 0x4d, 0x35, 0x96, 0x98, 0x16,
+	0xd6, 0xad, 0x99, 0xdc, 0xdd, 0x1d, 0x12, 0x34, 0x18, 0x8a, 0x76, 0xb7, 0x1f, 0xa6, 0x70, 0xfa,
+	0x31, 0x4d, 0xc1, 0x82, 0x85, 0x14, 0x3f, 0x9d, 0x51, 0x25, 0xd3, 0xe4, 0x39, 0x79, 0x40, 0x71,
+	0x51, 0x8f, 0x51, 0x44, 0x28, 0x81, 0x38, 0x9e, 0x6b, 0xa3, 0x91, 0xb8, 0x3f, 0x33, 0x94, 0xd0,
+	0x10, 0x38, 0x1e, 0x4a, 0x08, 0xd3, 0xc2, 0x38, 0xec, 0xeb, 0x86, 0x65, 0x5b, 0xc1, 0xa8, 0xb2,
+	0x35, 0xd3, 0x38, 0x6c, 0x72, 0x18, 0x37, 0x0e, 0x22, 0x49, 0xc7, 0xf4, 0xbe, 0x65, 0xd3, 0x59,
+	0x41, 0x77, 0x2a, 0xdb, 0xc9, 0x63, 0x7a, 0xd3, 0xb2, 0xc9, 0x8e, 0xad, 0x53, 0xe9, 0xe4, 0xf7,
+	0xf9, 0x6f, 0xda, 0x16, 0xcc, 0x4c, 0x8e, 0x2c, 0x13, 0x83, 0xd4, 0xad, 0xe4, 0xb6, 0x50, 0x06,
+	0x0d, 0x8e, 0xa3, 0x6d, 0xd9, 0x97, 0xd2, 0x94, 0x91, 0xa7, 0x5b, 0x3e, 0xe9, 0xed, 0x5b, 0x0e,
+	0x0e, 0x85, 0x76, 0x32, 0x23, 0x8d, 0x02, 0x37, 0x19, 0x8e, 0x32, 0xf2, 0xa4, 0x34, 0x9d, 0xe7,
+	0x74, 0xc7, 0x3f, 0x26, 0x5e, 0xc8, 0x69, 0x27, 0x79, 0x6a, 0xaa, 0x21, 0x32, 0x62, 0x55, 0xd2,
+	0x65, 0x42, 0xb4, 0x8c, 0x15, 0xac, 0xbe, 0x7d, 0xc6, 0x32, 0x56, 0xaa, 0x94, 0x21, 0xa5, 0xa9,
+	0x16, 0xa2, 0x98, 0x3c, 0x32, 0x70, 0xbd, 0xa0, 0xa2, 0x25, 0x6b, 0x21, 0x15, 0x92, 0x86, 0x28,
+	0xaa, 0x85, 0xfb, 0x61, 0x8a, 0x8e, 0x0b, 0xc3, 0xed, 0xf7, 0x2d, 0xdf, 0xa7, 0x4a, 0x88, 0x1b,
+	0x15, 0x9d, 0x64, 0x25, 0xac, 0x87, 0x50, 0x8c, 0xd1, 0xcf, 0x69, 0x8b, 0x46, 0x8c, 0x42, 0x17,
+	0x2c, 0xfe, 0x70, 0xaf, 0x6f, 0x05, 0xf1, 0x05, 0x4b, 0x77, 0x46, 0xcc, 0x08, 0xe1, 0xe3, 0x0b,
+	0x16, 0x7f, 0x82, 0x4a, 0xbd, 0x75, 0xc3, 0x75, 0xf6, 0x2d, 0xaf, 0x1f, 0xe7, 0xbd, 0x9b, 0xec,
+	0xad, 0xd7, 0x19, 0x7e, 0x8c, 0xf9, 0x45, 0x63, 0x92, 0x4c, 0xfb, 0x17, 0x45, 0xe9, 0xee, 0x7d,
+	0x8f, 0x30, 0x7b, 0xf3, 0x20, 0xb9, 0x7f, 0xa9, 0x34, 0xdb, 0x02, 0x48, 0xfb, 0x77, 0x5f, 0x26,
+	0x50, 0xeb, 0xc5, 0xd7, 0x2b, 0x11, 0xb7, 0xef, 0x24, 0x5b, 0x2f, 0xb6, 0x5a, 0x91, 0xf9, 0x2d,
+	0x99, 0x71, 0x12, 0xeb, 0xe8, 0xc7, 0xbd, 0x3d, 0xdd, 0xa6, 0x5e, 0x6c, 0xe5, 0xbb, 0xb3, 0x3a,
+	0xfa, 0xf1, 0x3a, 0x43, 0xb1, 0x8e, 0x16, 0x29, 0xf5, 0x13, 0x00, 0x5c, 0xe8, 0x04, 0xb8, 0x2c,
+	0x7d, 0x98, 0xec, 0xe7, 0x6f, 0x78, 0xfa, 0x71, 0x97, 0x2f, 0x48, 0x0b, 0xa6, 0x48, 0xd0, 0x2a,
+	0xb0, 0xa8, 0x37, 0x63, 0xf0, 0x59, 0x72, 0x15, 0x30, 0xe0, 0x2d, 0x38, 0x80, 0x15, 0xa6, 0xa8,
+	0xde, 0x93, 0x23, 0xdd, 0x1e, 0x52, 0x67, 0x06, 0x35, 0xed, 0x97, 0x92, 0xf5, 0xbe, 0xc1, 0x81,
+	0x5c, 0xcf, 0x16, 0x88, 0x94, 0x56, 0x3f, 0x84, 0xfc, 0x9e, 0xce, 0xb5, 0xf5, 0x97, 0x93, 0xbd,
+	0xa9, 0x75, 0x5d, 0xa8, 0xe9, 0xfc, 0x1e, 0xfb, 0xc9, 0x56, 0x51, 0xe8, 0xcc, 0x11, 0x07, 0x17,
+	0x58, 0x68, 0x29, 0x7f, 0x65, 0xd6, 0x2a, 0x8a, 0xa2, 0x1b, 0x11, 0x98, 0xad, 0xa2, 0xc6, 0x88,
+	0xe8, 0xa5, 0xe1, 0x90, 0x96, 0xd9, 0xfe, 0xea, 0x0c, 0x2f, 0x8d, 0x82, 0xe3, 0x5c, 0xcb, 0xc6,
+	0x18, 0x8d, 0x0e, 0xa6, 0xc1, 0x70, 0xcf, 0xb6, 0xfc, 0xc3, 0x5e, 0x9f, 0x04, 0x87, 0xae, 0xe9,
+	0xda, 0xee, 0xc1, 0xa8, 0xd2, 0x4b, 0x1e, 0x4c, 0x3b, 0x0c, 0xbe, 0x1d, 0xa1, 0xe9, 0x60, 0x1a,
+	0x4c, 0x50, 0xa9, 0xab, 0xcd, 0x3c, 0x2e, 0xcb, 0xa4, 0x86, 0x3e, 0x70, 0xbd, 0xca, 0xaf, 0xcd,
+	0x0c, 0xa0, 0xdf, 0xf5, 0x2c, 0x73, 0x13, 0x81, 0x3c, 0x80, 0x1e, 0x11, 0xd0, 0x71, 0x61, 0x61,
+	0x52, 0xd6, 0x25, 0xfa, 0x0c, 0xc7, 0x85, 0xe1, 0x78, 0xb7, 0x14, 0xf5, 0x28, 0x49, 0xb5, 0x23,
+	0x5c, 0x8d, 0x23, 0x9b, 0xbd, 0x64, 0xed, 0x10, 0xcb, 0x70, 0xa1, 0x1d, 0xc7, 0x52, 0x9a, 0x0e,
+	0x65, 0x21, 0x36, 0x6e, 0x18, 0xcd, 0xe4, 0xa6, 0x71, 0x89, 0x85, 0xb6, 0xb1, 0x34, 0x90, 0x09,
+	0xb4, 0x69, 0xd4, 0xc2, 0x11, 0x27, 0xe8, 0xd1, 0x31, 0x5e, 0x21, 0xc9, 0x4d, 0xab, 0x33, 0xdc,
+	0x26, 0x0b, 0x0b, 0x15, 0x8d, 0x28, 0x29, 0x4d, 0x1e, 0x9c, 0x5a, 0xd9, 0x3f, 0x6b, 0xf2, 0xe0,
+	0xdc, 0xa2, 0xc9, 0x83, 0x13, 0xe8, 0x38, 0xd4, 0x83, 0x80, 0xf8, 0xbc, 0x42, 0x07, 0xc9, 0xe3,
+	0xb0, 0x86, 0x30, 0x5e, 0x1f, 0xd0, 0xc3, 0x14, 0x35, 0x05, 0xcc, 0x6f, 0x47, 0x0e, 0x87, 0xc9,
+	0xa6, 0x00, 0x9d, 0x76, 0xce, 0xa0, 0xa0, 0x8b, 0x04, 0xad, 0x82, 0x47, 0x8e, 0x2c, 0x72, 0xcc,
+	0x18, 0x58, 0xc9, 0x55, 0xd0, 0x10, 0x26, 0xaa, 0xe0, 0x85, 0xa9, 0x58, 0x67, 0x23, 0x93, 0xef,
+	0x9d, 0xdd, 0xd9, 0x9c, 0x4d, 0xd8, 0xd9, 0xa2, 0x2e, 0xc4, 0x31, 0x7b, 0x03, 0xcf, 0xa5, 0xb6,
+	0xb2, 0xf2, 0x28, 0xb9, 0x2e, 0x0d, 0xc7, 0xdc, 0x61, 0x28, 0x5a, 0x17, 0x12, 0xa6, 0x58, 0x90,
+	0x8d, 0xf6, 0x76, 0xcf, 0x20, 0x5e, 0xc0, 0xa6, 0x04, 0xe2, 0x57, 0xec, 0x59, 0x41, 0x36, 0x0a,
+	0xaf, 0x4b, 0x68, 0x16, 0x64, 0x1b, 0xa7, 0xaa, 0xfb, 0xc0, 0x6d, 0x05, 0x46, 0x43, 0xf8, 0x36,
+	0x5b, 0xff, 0xac, 0x28, 0x5b, 0xbd, 0xde, 0xd0, 0x30, 0xbc, 0xb2, 0x7e, 0xf1, 0xe9, 0x93, 0x95,
+	0xa5, 0x31, 0x62, 0x14, 0x7a, 0xab, 0x1b, 0xc4, 0x63, 0x7b, 0x70, 0x9f, 0xb1, 0xed, 0x30, 0x2c,
+	0x64, 0xe0, 0x59, 0x06, 0xa9, 0x38, 0x33, 0x9d, 0x3f, 0xca, 0x6c, 0x87, 0xe2, 0xd6, 0xcb, 0x4f,
+	0x9f, 0xac, 0x2c, 0xc8, 0x14, 0xee, 0x0e, 0x52, 0xde, 0x98, 0x56, 0xbf, 0x4d, 0x7b, 0x3b, 0xb0,
+	0x3c, 0x1e, 0x21, 0x72, 0x67, 0xf5, 0x36, 0x85, 0x45, 0x11, 0x9d, 0x28, 0xcd, 0x7a, 0x1f, 0x53,
+	0x06, 0x0b, 0x76, 0xf3, 0xcd, 0x67, 0xd1, 0x6f, 0x83, 0x59, 0x41, 0x03, 0x8a, 0x8c, 0xba, 0xae,
+	0xe4, 0xc9, 0x04, 0x6a, 0xd1, 0x71, 0xa5, 0x41, 0x87, 0xd6, 0x80, 0x38, 0x3e, 0x73, 0x0a, 0xbe,
+	0x9f, 0x6c, 0xd1, 0x71, 0x85, 0x51, 0x97, 0xc0, 0xd4, 0xa2, 0xbb, 0xe3, 0x44, 0xca, 0x97, 0x85,
+	0xef, 0x62, 0x7c, 0xbd, 0x64, 0xbe, 0x18, 0xc1, 0x1b, 0xe7, 0xbb, 0x3f, 0x4e, 0xa4, 0x0e, 0x97,
+	0xb0, 0x4e, 0xa2, 0xf1, 0x7e, 0xb2, 0xc3, 0xc5, 0xcd, 0x53, 0xd4, 0x7a, 0x61, 0xda, 0x44, 0xf3,
+	0x25, 0x63, 0xe7, 0xb8, 0x01, 0xed, 0xf9, 0xe0, 0x4c, 0x63, 0xd7, 0x42, 0xa0, 0x64, 0xec, 0x18,
+	0x01, 0x37, 0x92, 0x5c, 0xcf, 0x23, 0x46, 0xd0, 0x3b, 0xf6, 0xac, 0x80, 0x78, 0x95, 0xe1, 0x8c,
+	0x8d, 0x24, 0x86, 0xfc, 0x0e, 0x02, 0x71, 0x23, 0x49, 0x26, 0xac, 0x17, 0xa1, 0x10, 0x1e, 0xf4,
+	0xf8, 0x34, 0x93, 0x37, 0xca, 0x66, 0xf5, 0x0f, 0x53, 0xb0, 0x20, 0x1f, 0x8c, 0x50, 0x5f, 0x82,
+	0xac, 0xee, 0xf7, 0xdc, 0x7d, 0x3c, 0x97, 0x91, 0x5d, 0x9f, 0xff, 0xd9, 0x93, 0x95, 0xf4, 0x86,
+	0x3e, 0xd2, 0x32, 0xba, 0xdf, 0xde, 0x57, 0x5b, 0x50, 0x8c, 0x22, 0x1e, 0xe2, 0x90, 0xcc, 0xd4,
+	0xe1, 0x18, 0x05, 0x36, 0x76, 0x5c, 0xdf, 0x92, 0xce, 0x9a, 0xc8, 0x0c, 0xd4, 0x6b, 0x90, 0xed,
+	0xbb, 0x0e, 0x19, 0xe1, 0x39, 0x8b, 0x34, 0x2b, 0x6d, 0x93, 0x38, 0x1a, 0xa3, 0xaa, 0x1f, 0xc0,
+	0x05, 0x63, 0xd8, 0x1f, 0xda, 0x7a, 0x60, 0x1d, 0x91, 0x5e, 0xe0, 0x3a, 0x0e, 0xf1, 0xf9, 0x01,
+	0x18, 0xf8, 0xd9, 0x93, 0x95, 0x5c, 0x17, 0x29, 0x5a, 0x39, 0x02, 0x31, 0x8a, 0xfa, 0x5e, 0x2c,
+	0xa3, 0xde, 0xc7, 0x8d, 0xa9, 0x6c, 0xbc, 0x0c, 0x29, 0x57, 0x0d, 0x01, 0xea, 0x0a, 0x14, 0xe9,
+	0x8a, 0xaf, 0xe7, 0x1f, 0xea, 0x77, 0xde, 0xff, 0xc5, 0x4a, 0x6e, 0x35, 0x7d, 0x7b, 0x41, 0x03,
+	0x4a, 0xea, 0x20, 0xa5, 0x7a, 0x0c, 0xea, 0x64, 0xbb, 0xd4, 0xeb, 0x00, 0x52, 0x18, 0x88, 0x9d,
+	0x89, 0x91, 0x28, 0x6a, 0x15, 0x72, 0xbc, 0xea, 0xa9, 0x89, 0xaa, 0xf3, 0x2f, 0x54, 0x10, 0xe8,
+	0x6a, 0x4c, 0x08, 0x02, 0xa9, 0xd5, 0x57, 0xa0, 0x3c, 0x7e, 0x7c, 0x45, 0x55, 0x21, 0x83, 0xeb,
+	0x53, 0x7e, 0x86, 0x89, 0xfe, 0xae, 0xbe, 0x0e, 0x8b, 0xf1, 0x65, 0xb2, 0xba, 0x0c, 0x79, 0xd3,
+	0x35, 0xe4, 0xaa, 0x85, 0xe9, 0xea, 0x53, 0x05, 0x0a, 0x3b, 0x74, 0xae, 0x77, 0xd8, 0x99, 0xae,
+	0x67, 0x3a, 0x77, 0x75, 0x09, 0xb2, 0x03, 0xcf, 0x75, 0xf7, 0xf9, 0x99, 0x2b, 0x96, 0x50, 0x2f,
+	0x43, 0xce, 0xb3, 0x0e, 0x0e, 0x03, 0x1f, 0x1b, 0x54, 0xd2, 0x78, 0x8a, 0xd2, 0x07, 0xc4, 0xf3,
+	0x5d, 0x07, 0xbb, 0xb1, 0xa0, 0xf1, 0x94, 0xba, 0x06, 0x80, 0x7b, 0xe4, 0xbd, 0x7d, 0xcf, 0xed,
+	0xf3, 0x9e, 0x8a, 0x9d, 0x71, 0x2a, 0xe0, 0xe7, 0x4d, 0xcf, 0xed, 0xab, 0xaf, 0x43, 0x91, 0x61,
+	0x87, 0x4e, 0x60, 0xd9, 0x78, 0xc8, 0x65, 0x0c, 0xcc, 0x78, 0xed, 0xd2, 0xcf, 0xd5, 0x3f, 0x4d,
+	0x41, 0x51, 0x3a, 0xaa, 0xa3, 0x2e, 0x42, 0x2a, 0x3c, 0xb9, 0x94, 0xb2, 0x4c, 0xf5, 0x75, 0xc8,
+	0x78, 0xae, 0xcd, 0x4e, 0x0e, 0x2d, 0xde, 0xa9, 0x4c, 0xb5, 0x76, 0xae, 0x4d, 0x34, 0x44, 0x51,
+	0xa1, 0x3b, 0x7a, 0x5f, 0x1c, 0xd0, 0xc2, 0xdf, 0xd8, 0x56, 0x72, 0x60, 0x45, 0x6d, 0x62, 0x29,
+	0xf5, 0x03, 0xc8, 0xe0, 0x0e, 0xf2, 0x8c, 0x83, 0x58, 0xa1, 0xf4, 0xb9, 0x44, 0x31, 0x83, 0xfa,
+	0x12, 0x64, 0x86, 0xbe, 0x61, 0x60, 0xcb, 0x0a, 0xeb, 0xf9, 0xa7, 0x4f, 0x56, 0x32, 0xbb, 0x9d,
+	0x7a, 0x5d, 0x43, 0xaa, 0x7a, 0x07, 0x72, 0x3e, 0x41, 0xef, 0x70, 0x1e, 0xab, 0xbc, 0x3c, 0x7d,
+	0x3e, 0xa1, 0x08, 0x8d, 0x23, 0xd5, 0x8f, 0x61, 0xa1, 0xef, 0x7a, 0xa4, 0xc7, 0x92, 0x7e, 0x25,
+	0xbf, 0x9a, 0x3e, 0x23, 0x67, 0x91, 0xe2, 0xd9, 0x6f, 0xbf, 0xfa, 0x4d, 0xc8, 0xb1, 0xc3, 0x4a,
+	0xe7, 0x51, 0x92, 0xb1, 0x26, 0x51, 0x7c, 0x75, 0x1d, 0x0a, 0xe1, 0x99, 0xa5, 0x67, 0x54, 0xb4,
+	0xea, 0x2e, 0x2c, 0xc8, 0x87, 0x96, 0xc2, 0xae, 0x50, 0xa4, 0xae, 0xb8, 0x0a, 0x19, 0x54, 0xa0,
+	0xd4, 0x98, 0xf1, 0xa2, 0x44, 0xaa, 0xa9, 0x74, 0xc1, 0x22, 0x3a, 0x8f, 0x25, 0xaa, 0xaf, 0x41,
+	0x5e, 0x1c, 0x63, 0x52, 0x57, 0x20, 0x13, 0x58, 0x9c, 0xe5, 0x98, 0x4a, 0xe1, 0x87, 0xea, 0xb7,
+	0x60, 0x9e, 0x1f, 0x5c, 0x8a, 0x0e, 0xbb, 0x29, 0xf2, 0x29, 0xbe, 0x15, 0xc8, 0x71, 0x6b, 0x93,
+	0x8a, 0x0f, 0x64, 0x4e, 0xae, 0xd6, 0x20, 0x2f, 0x7c, 0xa7, 0x67, 0x65, 0xf1, 0x21, 0x00, 0x75,
+	0xb3, 0xcc, 0x07, 0xb4, 0xfe, 0x94, 0xc9, 0xbe, 0x45, 0x6c, 0xa1, 0xd2, 0x2c, 0x11, 0xb5, 0x35,
+	0x25, 0xb7, 0xf5, 0xbb, 0x2c, 0xe7, 0x86, 0x75, 0x40, 0xfc, 0x60, 0xaa, 0x00, 0x2f, 0x43, 0x8e,
+	0x5b, 0x3f, 0x36, 0x9c, 0x79, 0x4a, 0xbd, 0x0e, 0x19, 0xdf, 0xfa, 0x5c, 0x98, 0x27, 0x78, 0xfa,
+	0x64, 0x25, 0xb7, 0x45, 0x9c, 0x83, 0xe0, 0x50, 0x43, 0x7a, 0xf5, 0x00, 0x20, 0x0a, 0xaa, 0x51,
+	0x05, 0xc6, 0x73, 0x3b, 0x6c, 0x0e, 0xc9, 0xff, 0xec, 0xc9, 0x4a, 0xe6, 0x21, 0xd1, 0x3d, 0x0d,
+	0xa9, 0xe3, 0x66, 0x36, 0x35, 0x6e, 0x66, 0x63, 0x36, 0x2b, 0x3d, 0x66, 0xb3, 0xd6, 0x61, 0x31,
+	0x1e, 0x75, 0x3b, 0xa3, 0x30, 0x61, 0x25, 0x53, 0x92, 0x95, 0x3c, 0x51, 0x50, 0x95, 0xa2, 0xe8,
+	0xda, 0x65, 0xc8, 0x11, 0x27, 0xb0, 0xc2, 0x9e, 0xe0, 0xa9, 0x90, 0x75, 0x2a, 0x89, 0xb5, 0x41,
+	0xf3, 0x70, 0x5b, 0x40, 0x7f, 0x53, 0xb9, 0x13, 0xc7, 0x24, 0x26, 0x9a, 0x82, 0xbc, 0xc6, 0x12,
+	0xb1, 0x06, 0x65, 0xc7, 0x1a, 0xf4, 0x63, 0x05, 0x8a, 0x52, 0xc8, 0xee, 0x8c, 0xe6, 0x2c, 0x43,
+	0x3e, 0x8c, 0x01, 0xb2, 0xae, 0x0d, 0xd3, 0x92, 0x61, 0x48, 0x9f, 0xdb, 0x30, 0x7c, 0x03, 0x72,
+	0xa8, 0x1a, 0x74, 0x5a, 0x4d, 0xcf, 0x0a, 0x54, 0x31, 0x6d, 0xe3, 0xe3, 0x91, 0xe7, 0xa9, 0xfe,
+	0x48, 0x81, 0xfc, 0x8e, 0xad, 0x3b, 0xcd, 0x80, 0xf4, 0xd5, 0x97, 0xa0, 0x10, 0x9d, 0x3c, 0x64,
+	0x72, 0x8c, 0x08, 0xa8, 0x58, 0xee, 0xd0, 0x33, 0x84, 0x46, 0xf2, 0x14, 0x15, 0xa2, 0xa7, 0x3b,
+	0x8f, 0xf8, 0x34, 0x81, 0xbf, 0x29, 0x96, 0xad, 0xad, 0x85, 0x41, 0x65, 0x29, 0x2a, 0x5c, 0xc6,
+	0x9d, 0xc9, 0x90, 0x25, 0xd4, 0x1b, 0xb0, 0x80, 0xd1, 0x2e, 0xe7, 0xa0, 0xe7, 0x0d, 0x6d, 0xc2,
+	0xac, 0xa6, 0x56, 0xe4, 0x34, 0x6d, 0x68, 0x93, 0xea, 0x1f, 0x2b, 0x90, 0x17, 0x31, 0xcd, 0x33,
+	0x04, 0xfc, 0x21, 0x64, 0xad, 0x80, 0xf4, 0x85, 0x6f, 0xf3, 0x52, 0xc2, 0x9e, 0x05, 0x36, 0x99,
+	0x4b, 0x83, 0x65, 0x50, 0x3f, 0x84, 0x0c, 0xae, 0x9a, 0xd2, 0xb3, 0x23, 0x7e, 0x6c, 0xf0, 0x09,
+	0x7b, 0x4f, 0x73, 0xb0, 0x09, 0x44, 0xf7, 0xe5, 0x09, 0x84, 0xa6, 0xaa, 0x7f, 0xa4, 0xc0, 0xbc,
+	0x46, 0xd8, 0x61, 0x8a, 0x2f, 0x30, 0xcc, 0xd5, 0x8f, 0x20, 0xbb, 0xaf, 0x1b, 0x38, 0xf7, 0x9e,
+	0xbf, 0x4f, 0x59, 0x16, 0xcc, 0x6b, 0xd9, 0x67, 0xeb, 0x43, 0xac, 0x19, 0x2c, 0x4b, 0xf5, 0x9f,
+	0x2a, 0xb0, 0x20, 0x47, 0x7e, 0xcf, 0x10, 0xf5, 0x25, 0x74, 0xfe, 0x82, 0x43, 0xac, 0x7c, 0x49,
+	0x63, 0x89, 0x98, 0x86, 0xa7, 0xc7, 0x34, 0xfc, 0x63, 0xc8, 0x7b, 0x4c, 0x1e, 0xa2, 0x7e, 0x09,
+	0x3b, 0x76, 0x88, 0xe1, 0x95, 0x0b, 0xb3, 0xa8, 0x15, 0x98, 0x17, 0xd1, 0xdd, 0x2c, 0x16, 0x29,
+	0x92, 0x68, 0x11, 0xe4, 0x50, 0xf3, 0x33, 0x5a, 0x84, 0x59, 0x75, 0x0f, 0x5b, 0x9b, 0x91, 0x5b,
+	0xab, 0x42, 0x26, 0x20, 0x8f, 0x85, 0x55, 0xc0, 0xdf, 0xd5, 0xdf, 0x51, 0xa0, 0x14, 0x8b, 0x56,
+	0x9f, 0x21, 0x47, 0xa9, 0x59, 0xa9, 0x58, 0xb3, 0x42, 0xee, 0xe9, 0x88, 0xfb, 0x97, 0xea, 0x60,
+	0x0f, 0x16, 0xe4, 0xd8, 0xf7, 0x33, 0x4a, 0x49, 0xaa, 0x6f, 0x7a, 0x7a, 0x7d, 0x33, 0x92, 0x34,
+	0xbe, 0x07, 0x8b, 0xc2, 0x36, 0xa2, 0xba, 0xfa, 0x31, 0x29, 0x2b, 0x63, 0x52, 0x8e, 0xec, 0x59,
+	0xea, 0x19, 0xec, 0xd9, 0x5f, 0x49, 0xb1, 0x09, 0x92, 0x07, 0x9a, 0x66, 0x8b, 0xfd, 0x1e, 0x00,
+	0x2f, 0xd6, 0x0a, 0x8b, 0x9b, 0x7e, 0x8c, 0x24, 0x56, 0x7d, 0x71, 0xe4, 0x3e, 0xca, 0x4b, 0xc5,
+	0xc8, 0xd7, 0x76, 0xac, 0xa3, 0x78, 0x4a, 0x5d, 0x85, 0x22, 0x79, 0x3c, 0xb0, 0x75, 0x87, 0xad,
+	0x73, 0x99, 0x54, 0x64, 0x12, 0x4e, 0x2c, 0xc4, 0xb0, 0xf1, 0xe0, 0x63, 0x16, 0x67, 0x9c, 0x30,
+	0x1d, 0xda, 0xa3, 0xdc, 0x17, 0xb5, 0x47, 0xd5, 0x11, 0x94, 0x62, 0x2b, 0xc9, 0x67, 0xec, 0xe7,
+	0xa4, 0x66, 0xc9, 0xb3, 0x61, 0x66, 0x6c, 0x36, 0x3c, 0x82, 0xc5, 0xf8, 0x7e, 0xc6, 0xb3, 0xcf,
+	0xcd, 0x18, 0xaf, 0xe4, 0x9a, 0x8f, 0x17, 0x3c, 0x66, 0x95, 0xfb, 0xd7, 0x14, 0x58, 0xc2, 0xfe,
+	0xe1, 0x0d, 0xe7, 0xc2, 0x4d, 0xd4, 0xb3, 0xe9, 0xb6, 0x2b, 0x34, 0xd2, 0xe9, 0xa9, 0x46, 0x3a,
+	0x23, 0x1b, 0xe9, 0xc8, 0xe8, 0x67, 0x63, 0x46, 0xff, 0xdf, 0x28, 0xa0, 0x4e, 0xee, 0xbf, 0x3c,
+	0xa3, 0x18, 0xee, 0x43, 0xd1, 0x08, 0x1b, 0x24, 0xe6, 0x83, 0xa9, 0x51, 0xae, 0xb1, 0xc6, 0x8b,
+	0xc5, 0xba, 0x94, 0x3b, 0x54, 0xa8, 0xcc, 0x17, 0x56, 0xa8, 0xdf, 0x54, 0xe0, 0xe2, 0x94, 0x7d,
+	0x9f, 0x67, 0x6c, 0x54, 0xb4, 0x9e, 0x4e, 0x27, 0xae, 0xa7, 0x67, 0xf5, 0xf5, 0x0f, 0xa0, 0x14,
+	0xdb, 0x2c, 0x3a, 0xdb, 0x83, 0x44, 0xa3, 0x94, 0x9a, 0x66, 0x44, 0xd3, 0x5f, 0xdc, 0x88, 0xfe,
+	0x4d, 0x05, 0x96, 0xc6, 0xb6, 0x97, 0x9e, 0x7d, 0x80, 0x0d, 0x07, 0x87, 0x42, 0xdf, 0xf2, 0x1a,
+	0x4f, 0x4d, 0x33, 0xa3, 0x33, 0x5d, 0xd0, 0x7f, 0xa0, 0x50, 0xb3, 0x17, 0xee, 0x4a, 0xcd, 0x16,
+	0x47, 0xe4, 0x65, 0xa6, 0xce, 0xed, 0x65, 0xd2, 0x85, 0x8e, 0x6b, 0x85, 0xde, 0x3c, 0x4b, 0x50,
+	0xea, 0x81, 0x75, 0x44, 0x1c, 0xe1, 0x2b, 0x63, 0x62, 0x66, 0x45, 0x7f, 0x09, 0x00, 0x77, 0xad,
+	0x1a, 0x4e, 0xe0, 0x25, 0x5b, 0x86, 0x4b, 0x90, 0xf5, 0x0f, 0x75, 0x7e, 0x0b, 0xac, 0xa4, 0xb1,
+	0x04, 0x5d, 0x75, 0x04, 0x6e, 0x6f, 0xe0, 0xb9, 0x47, 0x96, 0xb8, 0x61, 0x95, 0xd7, 0x20, 0x70,
+	0x77, 0x38, 0xa5, 0xfa, 0x4f, 0x14, 0x28, 0x84, 0xfb, 0x6c, 0x67, 0x08, 0xe1, 0x2d, 0xc8, 0xfa,
+	0x81, 0x58, 0x56, 0x2c, 0xde, 0x79, 0x31, 0xe1, 0x4c, 0xeb, 0x01, 0xd1, 0x18, 0x4e, 0xfd, 0x04,
+	0xe6, 0x89, 0x13, 0x78, 0xd6, 0x6c, 0x95, 0x89, 0x1a, 0xc7, 0x55, 0x46, 0x64, 0x9a, 0xa9, 0xcf,
+	0x06, 0x40, 0xb4, 0xbd, 0x77, 0xb6, 0xcf, 0xc5, 0xf6, 0x0a, 0xb9, 0x6c, 0x30, 0x41, 0x5d, 0x68,
+	0xfc, 0x21, 0x96, 0x64, 0x69, 0x5c, 0x2c, 0x15, 0x91, 0xc6, 0x43, 0x5f, 0xff, 0x5d, 0x81, 0x05,
+	0x79, 0xff, 0x2f, 0x76, 0x85, 0x4e, 0x58, 0x58, 0xb1, 0xa2, 0x4c, 0x49, 0x2b, 0xca, 0xb7, 0x21,
+	0xf3, 0xc8, 0x72, 0x4c, 0xbe, 0x26, 0x99, 0xea, 0x4f, 0x53, 0x7e, 0xf7, 0x2d, 0xc7, 0xd4, 0x10,
+	0x19, 0xb6, 0x20, 0x33, 0xb5, 0x05, 0xef, 0x42, 0xf6, 0x00, 0x43, 0xf6, 0xd9, 0xe4, 0x9b, 0x87,
+	0x94, 0xe1, 0x5d, 0x0a, 0xd2, 0x18, 0x96, 0x19, 0xdb, 0xbe, 0xee, 0x3d, 0xe2, 0xab, 0x03, 0x9e,
+	0x8a, 0x89, 0x75, 0x7e, 0x4c, 0xac, 0xff, 0x48, 0x81, 0x79, 0xbe, 0x5b, 0xf9, 0x15, 0x36, 0xf6,
+	0x2d, 0x3a, 0x56, 0xbd, 0x3e, 0x36, 0x76, 0x31, 0x71, 0xcb, 0xb4, 0x4b, 0xbc, 0xbe, 0x86, 0xc0,
+	0x99, 0xe3, 0xe3, 0xbf, 0x2a, 0x70, 0x61, 0x62, 0x73, 0xf4, 0x19, 0x8d, 0xcb, 0xfb, 0x30, 0xef,
+	0xee, 0xef, 0x87, 0xb7, 0x11, 0x13, 0xea, 0xd6, 0x66, 0x10, 0x4d, 0x60, 0x31, 0x02, 0x63, 0x39,
+	0x84, 0x47, 0x69, 0xc3, 0xd8, 0x05, 0x12, 0xa9, 0xf6, 0xb1, 0x13, 0x48, 0x7c, 0x01, 0x87, 0x09,
+	0xf5, 0x45, 0x48, 0x9b, 0x43, 0xe6, 0xa7, 0x48, 0x31, 0x1b, 0x4a, 0x9b, 0xd9, 0x3f, 0xbf, 0xa3,
+	0x40, 0x79, 0x7c, 0xcb, 0x36, 0xb1, 0xad, 0xcc, 0x51, 0xb2, 0xf0, 0xb2, 0x0c, 0x5f, 0x37, 0x8b,
+	0x34, 0xf5, 0x47, 0xd9, 0xf6, 0x85, 0xb0, 0xa3, 0x22, 0x89, 0x35, 0xd3, 0x47, 0x5c, 0x11, 0xa5,
+	0x9a, 0xe9, 0xa3, 0x99, 0xdd, 0xf0, 0x97, 0x0a, 0x2c, 0x8d, 0xdd, 0x30, 0x53, 0x17, 0x21, 0x15,
+	0xb8, 0x22, 0xec, 0x18, 0xb8, 0x63, 0x41, 0xe3, 0xd4, 0x8c, 0xa0, 0xf1, 0x33, 0x4d, 0x72, 0x91,
+	0x85, 0xca, 0x9e, 0xd3, 0x42, 0x8d, 0xdb, 0x80, 0xdc, 0x84, 0x0d, 0xa0, 0xfe, 0xe8, 0x1e, 0x71,
+	0xc8, 0xbe, 0x65, 0x58, 0xba, 0x37, 0xe2, 0x1d, 0x22, 0x93, 0xaa, 0xb7, 0x60, 0x9e, 0x5f, 0x88,
+	0x13, 0xb2, 0x53, 0x26, 0x65, 0x57, 0x7d, 0x19, 0xf2, 0xe2, 0xee, 0xdb, 0x2c, 0xd8, 0xd3, 0x14,
+	0x14, 0x70, 0x63, 0xe8, 0xab, 0xb8, 0x50, 0x1b, 0x97, 0x7f, 0x66, 0x42, 0xfe, 0xaf, 0x43, 0xc6,
+	0xb7, 0x42, 0x2b, 0x53, 0x99, 0x7e, 0x0f, 0xd8, 0x24, 0x1a, 0xa2, 0xd4, 0xdb, 0x50, 0xb4, 0xad,
+	0xbe, 0x15, 0xf0, 0x8d, 0xbe, 0x5c, 0x5c, 0xf9, 0x01, 0xbf, 0xb1, 0x9d, 0xbb, 0x57, 0x20, 0xff,
+	0xfd, 0xa1, 0xce, 0x54, 0x74, 0x7e, 0xa2, 0x67, 0xc3, 0x6f, 0x42, 0x2e, 0xf9, 0x29, 0xaa, 0xf7,
+	0x0e, 0x37, 0x32, 0x85, 0x64, 0x03, 0x88, 0x3b, 0x90, 0x92, 0x95, 0xa9, 0xc0, 0xbc, 0x4f, 0xd0,
+	0xa7, 0xc6, 0x5b, 0x91, 0x05, 0x4d, 0x24, 0xab, 0x26, 0x14, 0x3b, 0xd6, 0x81, 0x43, 0x4c, 0x76,
+	0xc8, 0x6f, 0xda, 0xc5, 0xe8, 0xda, 0xf8, 0xcd, 0xea, 0x73, 0xde, 0x8b, 0x96, 0xae, 0x5f, 0xff,
+	0x30, 0x05, 0x45, 0xe9, 0xba, 0x62, 0xd8, 0x04, 0xe5, 0xfc, 0x4d, 0x38, 0x6b, 0xc0, 0x5c, 0x83,
+	0x2c, 0x13, 0xfe, 0xf8, 0x0e, 0x0a, 0x52, 0xa5, 0xf1, 0x94, 0x49, 0x1c, 0x4f, 0xef, 0x43, 0x7a,
+	0x6f, 0x38, 0xf3, 0xe2, 0x2d, 0x0a, 0xa9, 0xa5, 0xf7, 0x45, 0x13, 0x29, 0x5e, 0xfd, 0x00, 0x32,
+	0x3e, 0xb1, 0x6d, 0xbe, 0xd0, 0x3a, 0x57, 0x3e, 0xcc, 0x50, 0xfd, 0x26, 0xd7, 0x6f, 0xfa, 0x21,
+	0x21, 0x18, 0x1c, 0x53, 0xe2, 0xd4, 0x98, 0x12, 0x53, 0x57, 0xb2, 0x10, 0xdd, 0x46, 0x78, 0x1e,
+	0xfb, 0x50, 0x62, 0x4e, 0x48, 0x4f, 0x9d, 0x13, 0x56, 0xa1, 0x28, 0xdf, 0xc9, 0xe0, 0x0b, 0x52,
+	0x89, 0x54, 0xfd, 0x3b, 0x0a, 0xe4, 0xd8, 0xc5, 0x50, 0xda, 0xa0, 0x3d, 0x3d, 0x30, 0x0e, 0x45,
+	0x83, 0x30, 0xf1, 0x7f, 0xa3, 0x12, 0xea, 0x15, 0x98, 0x77, 0xbd, 0x9e, 0x47, 0xfc, 0x80, 0x2f,
+	0x8a, 0x73, 0xae, 0xa7, 0x11, 0x3f, 0xa8, 0x5a, 0x50, 0x8a, 0xdd, 0x3b, 0xfd, 0xea, 0x16, 0x20,
+	0xd5, 0x57, 0xa1, 0x10, 0x5e, 0x4d, 0x9d, 0xed, 0x93, 0x55, 0x7f, 0x15, 0xf2, 0xe2, 0xe2, 0xc1,
+	0x57, 0x31, 0x4d, 0x54, 0xff, 0x87, 0x02, 0x85, 0xe8, 0x0a, 0xe9, 0xb4, 0xa8, 0xbf, 0x4a, 0x8d,
+	0x5d, 0x10, 0xba, 0x32, 0xf4, 0x37, 0x35, 0x19, 0xba, 0x69, 0x7a, 0xc4, 0xf7, 0xb9, 0xf1, 0x14,
+	0x49, 0x6a, 0x89, 0x1d, 0xd7, 0x24, 0xe1, 0xf5, 0xf6, 0x05, 0x6d, 0x9e, 0xa6, 0xef, 0x93, 0x91,
+	0x7a, 0x0d, 0xc0, 0x70, 0xe9, 0xb0, 0x0f, 0x6f, 0xb0, 0x2f, 0x68, 0x05, 0x46, 0xa1, 0x9f, 0xdf,
+	0x00, 0xd5, 0x72, 0x0c, 0xdd, 0x63, 0xd1, 0x8b, 0xf8, 0x4c, 0x73, 0x41, 0xfa, 0xc2, 0xe7, 0x1b,
+	0xba, 0x70, 0x76, 0x03, 0xc2, 0x36, 0xba, 0xf2, 0x1a, 0x4b, 0xa8, 0xb7, 0x60, 0x31, 0xb0, 0x7d,
+	0x5a, 0x80, 0x60, 0x90, 0x47, 0x06, 0x0b, 0x81, 0xed, 0xdf, 0x27, 0x23, 0xee, 0xaf, 0x7e, 0x1b,
+	0x43, 0xfc, 0x51, 0xb3, 0x6b, 0x50, 0x88, 0x2e, 0xe1, 0xce, 0xd8, 0x7a, 0x0a, 0x73, 0x08, 0x23,
+	0x16, 0xe6, 0xaa, 0xbe, 0x0c, 0x4b, 0x63, 0x57, 0x74, 0xa7, 0x09, 0xb3, 0xfa, 0xf7, 0xe9, 0x02,
+	0x7e, 0xf2, 0x7a, 0x6d, 0x05, 0xe6, 0xc5, 0x6d, 0x5d, 0x85, 0x45, 0xbd, 0x78, 0x72, 0xf6, 0xa6,
+	0xd5, 0x37, 0x20, 0xfb, 0xc8, 0x71, 0x8f, 0x1d, 0xbe, 0x6c, 0x98, 0x7a, 0x78, 0xe4, 0x3e, 0x05,
+	0xf0, 0x72, 0xc4, 0x5a, 0x13, 0x33, 0xd1, 0x42, 0x8f, 0xad, 0xe0, 0xd0, 0x1d, 0x06, 0x18, 0xee,
+	0x2b, 0x68, 0x22, 0x59, 0x35, 0x61, 0x41, 0xce, 0x46, 0x0d, 0x4d, 0x5c, 0x3e, 0x05, 0xa9, 0xe9,
+	0x72, 0xe5, 0x53, 0xf1, 0xca, 0xc7, 0x9e, 0xdd, 0x48, 0x8f, 0x3f, 0xbb, 0x51, 0x87, 0x42, 0x78,
+	0x5b, 0x98, 0x42, 0xc3, 0xe3, 0x07, 0xa2, 0x88, 0x90, 0x40, 0x8b, 0x60, 0x7b, 0xc1, 0xbe, 0x28,
+	0x82, 0x27, 0xab, 0x2d, 0x98, 0xe7, 0xb7, 0x73, 0xc7, 0x5e, 0xb8, 0x50, 0x9e, 0xe9, 0x85, 0x8b,
+	0xea, 0xcb, 0x30, 0xcf, 0x8f, 0xbc, 0x51, 0x0f, 0x2a, 0xbc, 0x38, 0xcc, 0xa6, 0xbc, 0x30, 0x5d,
+	0x7d, 0x13, 0xca, 0xe3, 0x17, 0x86, 0x67, 0xe2, 0x1f, 0xb3, 0x29, 0x4e, 0xdc, 0x00, 0x9e, 0x6e,
+	0xcf, 0xc5, 0x9e, 0x70, 0xea, 0x8b, 0xee, 0x09, 0xcf, 0xda, 0x13, 0x5b, 0x84, 0x05, 0xf9, 0xb6,
+	0x4c, 0xf5, 0x77, 0x53, 0x50, 0x8a, 0xdd, 0x29, 0x4e, 0xa8, 0xcc, 0xb4, 0x15, 0x4c, 0xb4, 0x99,
+	0x9d, 0x8e, 0x6d, 0x66, 0x8b, 0x3d, 0xe9, 0xcc, 0x19, 0x7b, 0xd2, 0xd9, 0x73, 0x07, 0x05, 0x2a,
+	0x30, 0x6f, 0xb8, 0x4e, 0xa0, 0x1b, 0x01, 0x5f, 0x94, 0x89, 0xe4, 0x2c, 0xaf, 0xff, 0xcb, 0xee,
+	0x64, 0xff, 0x55, 0x85, 0x0e, 0xe2, 0xf8, 0x6d, 0xe8, 0xe9, 0xc2, 0xc1, 0x03, 0x75, 0x0c, 0x28,
+	0xd4, 0x7e, 0x31, 0xe9, 0xce, 0x44, 0x08, 0xd3, 0xe4, 0x3c, 0x33, 0xfb, 0x4c, 0xc3, 0x6d, 0x67,
+	0x76, 0x5b, 0x66, 0x7a, 0x05, 0x2e, 0xd1, 0x85, 0xae, 0x3b, 0x1c, 0x08, 0xaf, 0x16, 0x13, 0x33,
+	0x79, 0xb6, 0xa1, 0x14, 0xbb, 0xac, 0x4d, 0x3b, 0x18, 0x2d, 0x0b, 0x37, 0x4f, 0x68, 0x50, 0xd8,
+	0x0c, 0x93, 0x0a, 0x67, 0x98, 0x59, 0x0c, 0xbf, 0xc5, 0xe3, 0xfd, 0xb3, 0x25, 0x25, 0x73, 0x48,
+	0x8d, 0x71, 0xf8, 0xff, 0x14, 0x28, 0x4a, 0xb7, 0xb5, 0x9f, 0x8b, 0x8f, 0xf2, 0x26, 0xb6, 0x80,
+	0x2d, 0x4a, 0xaf, 0x27, 0x1c, 0x5f, 0xe7, 0xb1, 0x2c, 0xda, 0xc2, 0xea, 0x16, 0x94, 0x62, 0x17,
+	0xbd, 0xd5, 0xaf, 0x8b, 0x65, 0xa8, 0x32, 0xe3, 0x16, 0x45, 0xe4, 0x14, 0x0b, 0x93, 0x8a, 0x79,
+	0xaa, 0x6f, 0x40, 0x29, 0x76, 0xd5, 0x3b, 0xee, 0xa2, 0x29, 0xe3, 0x2e, 0xda, 0x3f, 0x57, 0x60,
+	0x41, 0xbe, 0x67, 0x25, 0xbb, 0xe2, 0x4a, 0xcc, 0x15, 0x7f, 0x2e, 0x4b, 0xc2, 0x77, 0x21, 0xd3,
+	0x77, 0x4d, 0xc2, 0xc3, 0x09, 0x2b, 0x09, 0x17, 0x83, 0x68, 0x45, 0xb6, 0x5d, 0xba, 0x7a, 0xa1,
+	0x60, 0xf5, 0x2a, 0x14, 0x6c, 0xf7, 0xb8, 0xb7, 0x6f, 0xbb, 0x7c, 0x00, 0xe7, 0xb5, 0xbc, 0xed,
+	0x1e, 0x6f, 0xd2, 0x74, 0xf5, 0x35, 0x58, 0x1a, 0xbb, 0x8c, 0x9e, 0xdc, 0x04, 0x0a, 0x1e, 0xbb,
+	0x67, 0x3e, 0x03, 0xfc, 0xef, 0x15, 0x80, 0xe8, 0xfa, 0xd7, 0x6c, 0x39, 0x8a, 0xf5, 0x50, 0x6a,
+	0xca, 0x7a, 0x28, 0x2e, 0xb7, 0x74, 0xe2, 0x52, 0x2e, 0x73, 0xae, 0xa5, 0x5c, 0xb8, 0x8e, 0xc8,
+	0x9e, 0xb1, 0x8e, 0xc8, 0x25, 0x3a, 0x5c, 0x3f, 0x55, 0x00, 0xa2, 0x4b, 0x69, 0x3f, 0x2f, 0x0d,
+	0x7b, 0x0f, 0xb2, 0x03, 0xcb, 0x78, 0x24, 0xce, 0x23, 0x4d, 0x85, 0xef, 0x58, 0xc6, 0x23, 0xa1,
+	0xee, 0x08, 0xc6, 0x69, 0x59, 0xf7, 0x02, 0x4b, 0x67, 0xeb, 0x9b, 0xbc, 0x26, 0x92, 0xd5, 0x1e,
+	0x64, 0x28, 0x3c, 0x0a, 0xea, 0xe0, 0xa9, 0x19, 0x11, 0xd4, 0x09, 0xc5, 0x98, 0x3a, 0x43, 0x8c,
+	0xc9, 0x7e, 0xeb, 0x6f, 0xa4, 0x00, 0xa2, 0x8b, 0x79, 0xff, 0xef, 0xe8, 0x07, 0x37, 0xc1, 0xf3,
+	0xa1, 0x09, 0xa6, 0xae, 0x36, 0xee, 0xf7, 0xfa, 0xe8, 0xca, 0xa6, 0x35, 0x91, 0xac, 0xfe, 0x89,
+	0x02, 0x45, 0xe9, 0x5e, 0xe1, 0xb3, 0xcb, 0x20, 0xec, 0xa4, 0xb4, 0xdc, 0x49, 0x67, 0x05, 0x41,
+	0x9e, 0xc3, 0x58, 0xf8, 0xeb, 0x0a, 0x2c, 0x8d, 0xdd, 0x67, 0x9c, 0x61, 0x02, 0x67, 0xf6, 0x22,
+	0x9b, 0xcb, 0xd8, 0xa2, 0x10, 0x8b, 0xda, 0xb6, 0x9c, 0x61, 0x40, 0xf8, 0xbc, 0xb6, 0x0a, 0x59,
+	0x76, 0x1e, 0x30, 0x33, 0x01, 0x60, 0x1f, 0xaa, 0xbf, 0xa1, 0x40, 0x7a, 0xdd, 0x32, 0xcf, 0x10,
+	0xa2, 0x54, 0xb9, 0x54, 0xbc, 0x72, 0x5f, 0x3e, 0xc2, 0x50, 0xfd, 0x15, 0xea, 0x23, 0x46, 0x57,
+	0x2a, 0x9f, 0x61, 0xcd, 0x3f, 0x73, 0xbe, 0xfe, 0xcd, 0x54, 0x64, 0xac, 0xc5, 0x25, 0xcb, 0xaf,
+	0x76, 0xbe, 0xb9, 0x01, 0xf3, 0x1e, 0xf1, 0x89, 0x77, 0x34, 0x11, 0xf1, 0x15, 0x74, 0xd1, 0xa7,
+	0xd9, 0x19, 0x7d, 0x9a, 0x3b, 0xab, 0x4f, 0xe7, 0x13, 0xfa, 0x34, 0x26, 0x8d, 0xfc, 0x98, 0x34,
+	0xbe, 0x07, 0x8b, 0xf1, 0x37, 0x4a, 0xce, 0xf4, 0x3e, 0xe8, 0x62, 0x86, 0xe5, 0x20, 0x26, 0x0a,
+	0x24, 0xaf, 0x45, 0x84, 0x99, 0x92, 0xff, 0x6f, 0x0a, 0x14, 0xa5, 0x47, 0x4c, 0x66, 0x84, 0x35,
+	0xa9, 0x87, 0x8d, 0x77, 0x0e, 0xb8, 0x8b, 0xa3, 0xf1, 0xd4, 0xb9, 0xc4, 0x1d, 0x9d, 0x0d, 0xcc,
+	0x4c, 0x3d, 0x1b, 0xa8, 0x36, 0xf0, 0xdd, 0x2b, 0x13, 0xb7, 0x78, 0xb2, 0xc9, 0xbb, 0xbd, 0xd1,
+	0x29, 0x66, 0xac, 0xaf, 0x38, 0x29, 0x23, 0xb2, 0x46, 0xe7, 0xb2, 0x73, 0xd3, 0xce, 0x65, 0x57,
+	0x77, 0x61, 0x69, 0x8c, 0xc3, 0xf3, 0x70, 0xec, 0xaa, 0xaf, 0x40, 0x21, 0x7c, 0xc5, 0x65, 0x56,
+	0x60, 0x78, 0x97, 0xfa, 0xf0, 0xf1, 0x47, 0x59, 0x9e, 0x47, 0xf1, 0x3f, 0x54, 0x40, 0x9d, 0x7c,
+	0xaa, 0xe5, 0x2b, 0xdc, 0xa4, 0xbe, 0x09, 0x25, 0x7e, 0xc9, 0x85, 0x07, 0x32, 0x58, 0x34, 0x65,
+	0x81, 0x11, 0x79, 0x20, 0xc3, 0x80, 0xa5, 0xb1, 0x77, 0x5e, 0x9e, 0xfd, 0x70, 0x52, 0xa2, 0xfa,
+	0xfe, 0x58, 0x81, 0x0b, 0x13, 0x0f, 0xbf, 0x8c, 0xc7, 0xfb, 0x95, 0x89, 0x78, 0xff, 0x73, 0x31,
+	0x21, 0xb3, 0xb7, 0xfb, 0xc6, 0xa2, 0x7d, 0xd9, 0xc9, 0x90, 0xe3, 0xff, 0x4c, 0xc1, 0x85, 0x89,
+	0xc7, 0x65, 0xe8, 0x50, 0xe6, 0xa0, 0x50, 0x1f, 0x22, 0xc2, 0x38, 0xd7, 0xd4, 0x64, 0x0c, 0x71,
+	0x19, 0xf2, 0xfc, 0x22, 0x9c, 0xd8, 0x15, 0x0a, 0xd3, 0xb8, 0x88, 0xb7, 0x1c, 0x93, 0x3b, 0x0c,
+	0x37, 0x93, 0x6e, 0x69, 0x71, 0x56, 0x89, 0x31, 0xec, 0xec, 0x0c, 0x71, 0x25, 0x3b, 0x0f, 0x67,
+	0x6e, 0xc2, 0x84, 0x02, 0xcd, 0x27, 0x9d, 0xbe, 0x1a, 0x0c, 0xbd, 0x81, 0xeb, 0x13, 0xdc, 0x40,
+	0x28, 0x68, 0x22, 0x29, 0x6d, 0x92, 0x42, 0x6c, 0x93, 0x34, 0x0c, 0xe4, 0x16, 0xa5, 0x40, 0x6e,
+	0xf5, 0x03, 0xb8, 0x38, 0xe5, 0xe1, 0x9d, 0x71, 0xc9, 0x2a, 0x93, 0xfd, 0xb5, 0x07, 0x8b, 0xf1,
+	0x87, 0x75, 0xbe, 0x02, 0x7d, 0xfe, 0x11, 0x6e, 0x84, 0x8e, 0x3f, 0xab, 0x33, 0x3d, 0x22, 0x4d,
+	0x05, 0xc2, 0x2f, 0xfd, 0xf0, 0x09, 0x9f, 0x27, 0xb9, 0x9f, 0x96, 0x0e, 0xfd, 0xb4, 0xf3, 0xec,
+	0x21, 0xcc, 0xd8, 0x17, 0x54, 0xcb, 0x90, 0x76, 0x6d, 0x93, 0xfb, 0xd1, 0xf4, 0x67, 0xf5, 0xb7,
+	0x15, 0x88, 0x1e, 0xed, 0x49, 0xa8, 0xdf, 0x65, 0xc8, 0xf9, 0xc4, 0xb6, 0x89, 0x17, 0x9e, 0x9c,
+	0xc5, 0x14, 0xa2, 0x87, 0xa3, 0xf0, 0x74, 0x15, 0x4b, 0x9c, 0xab, 0x8e, 0xb3, 0xdd, 0xba, 0xea,
+	0xef, 0x2b, 0x20, 0x3d, 0xfc, 0xf3, 0x25, 0xe2, 0xf8, 0x1f, 0xc6, 0x76, 0xc3, 0x6f, 0x25, 0x3f,
+	0x0b, 0x64, 0x8f, 0x0f, 0x94, 0x2a, 0x2c, 0x18, 0xd2, 0x17, 0xee, 0x9a, 0xc6, 0x68, 0xd5, 0xff,
+	0x92, 0x01, 0x75, 0xf2, 0x6e, 0x2d, 0x9e, 0xca, 0xa6, 0x2b, 0x60, 0x1e, 0xf3, 0xa0, 0xbf, 0xc7,
+	0xc3, 0x97, 0x85, 0x28, 0x7c, 0x39, 0xed, 0x3e, 0xc7, 0x0d, 0x58, 0x30, 0x0e, 0x2d, 0x87, 0xf8,
+	0xa4, 0x87, 0xdf, 0xf8, 0x0e, 0x03, 0xa7, 0x89, 0xcd, 0x1a, 0x76, 0xd0, 0x2b, 0x2b, 0x1f, 0xf4,
+	0xba, 0x1a, 0x73, 0x67, 0xc6, 0x02, 0xb9, 0xd7, 0xe2, 0xbe, 0x4c, 0xf8, 0x35, 0x72, 0x64, 0x3c,
+	0x82, 0xcf, 0x9f, 0xf8, 0xc2, 0x91, 0x11, 0x69, 0x75, 0x05, 0x8a, 0x36, 0xd1, 0xfd, 0x00, 0x1f,
+	0xc3, 0xf4, 0x71, 0xd8, 0x96, 0x34, 0x40, 0x12, 0x1d, 0x0f, 0xb4, 0x43, 0xa1, 0xef, 0x86, 0xdf,
+	0x01, 0xbf, 0x17, 0x28, 0x85, 0x7d, 0x7e, 0x0d, 0x2e, 0x48, 0xb7, 0x28, 0x7b, 0x96, 0x33, 0x18,
+	0x06, 0x7c, 0x30, 0x97, 0xa5, 0x0f, 0x4d, 0x4a, 0x57, 0xd7, 0x21, 0x87, 0x00, 0xbf, 0xb2, 0x80,
+	0xfe, 0xc3, 0xad, 0xe9, 0x6f, 0x02, 0x86, 0x02, 0xc7, 0x5c, 0xe2, 0x1c, 0x25, 0xcb, 0xa9, 0xb6,
+	0x00, 0x0c, 0xd7, 0x61, 0x67, 0xf4, 0xfd, 0x4a, 0x09, 0xf9, 0xdc, 0x3e, 0x83, 0x4f, 0x5d, 0x64,
+	0x10, 0x11, 0xdb, 0x88, 0x83, 0xfa, 0x4d, 0xc8, 0xfa, 0x01, 0x19, 0xf8, 0x95, 0xc5, 0x64, 0x97,
+	0x46, 0x62, 0xd5, 0x09, 0xc8, 0x40, 0xac, 0x62, 0x31, 0x1f, 0x1e, 0xfe, 0x21, 0x8f, 0xc3, 0x79,
+	0x76, 0x09, 0xe7, 0x59, 0xa0, 0xa4, 0x29, 0x57, 0x0e, 0xca, 0x93, 0xa7, 0x2a, 0xca, 0xe3, 0x0d,
+	0x9e, 0xba, 0x8d, 0xf2, 0x41, 0xec, 0x8c, 0x7b, 0x42, 0xf8, 0x05, 0xb3, 0x77, 0x10, 0x16, 0x1e,
+	0x82, 0x7f, 0x07, 0x32, 0xc1, 0x68, 0x20, 0x0e, 0x5a, 0x5c, 0x4b, 0xcc, 0xd6, 0x1d, 0x0d, 0x88,
+	0x86, 0x50, 0x5a, 0xfe, 0xd0, 0xb1, 0xc2, 0x33, 0x5e, 0xf4, 0x77, 0x74, 0xd0, 0x30, 0x2b, 0x1f,
+	0x34, 0x54, 0x21, 0x63, 0x5b, 0xbe, 0x08, 0xb2, 0xe2, 0x6f, 0x3a, 0x20, 0xfa, 0x44, 0xc7, 0x17,
+	0x57, 0xd8, 0x04, 0x22, 0x92, 0xd5, 0x5f, 0x87, 0x4b, 0xd3, 0x3a, 0x65, 0x6a, 0x7b, 0x2f, 0x41,
+	0xf6, 0xd0, 0xb5, 0x4d, 0x5f, 0x44, 0x28, 0x31, 0xa1, 0xde, 0x86, 0x32, 0xd5, 0xc3, 0x1e, 0x8b,
+	0x41, 0xf6, 0x3e, 0x27, 0x9e, 0xcb, 0x67, 0xd0, 0x45, 0x4a, 0xaf, 0x23, 0xf9, 0x33, 0xe2, 0xb9,
+	0x53, 0x8f, 0xfb, 0x76, 0x60, 0x69, 0xac, 0x27, 0xa7, 0x16, 0x5d, 0x81, 0xf9, 0x7d, 0xd7, 0xeb,
+	0x0f, 0x6d, 0x5d, 0x8c, 0x68, 0x9e, 0x0c, 0x05, 0x93, 0x8e, 0x04, 0x53, 0xfd, 0x43, 0x05, 0x37,
+	0xfe, 0xa4, 0xeb, 0xf1, 0x2a, 0x64, 0x0e, 0xbc, 0xf0, 0x24, 0x01, 0xfe, 0x3e, 0x63, 0xba, 0x79,
+	0x15, 0xca, 0x7c, 0x0f, 0xc1, 0x39, 0xe8, 0xf5, 0x75, 0xef, 0xc0, 0x12, 0x21, 0xf2, 0xa5, 0x90,
+	0xbe, 0x8d, 0x64, 0x6a, 0x40, 0xf6, 0x86, 0x96, 0x6d, 0x0a, 0x18, 0x37, 0x20, 0x48, 0xe3, 0x90,
+	0x59, 0xc7, 0x47, 0x3a, 0x50, 0x94, 0xae, 0xe4, 0x4f, 0x3d, 0x7b, 0x14, 0xda, 0x9f, 0x94, 0x6c,
+	0x7f, 0x66, 0xcd, 0x88, 0x5d, 0x58, 0x90, 0x2f, 0xe8, 0x3f, 0x27, 0xae, 0x1f, 0xc1, 0xe2, 0xb6,
+	0xeb, 0x58, 0x81, 0xeb, 0x89, 0xeb, 0x48, 0x09, 0x7a, 0x32, 0xe5, 0x32, 0x12, 0x81, 0x52, 0x98,
+	0x17, 0x2f, 0x90, 0x08, 0x45, 0x55, 0x24, 0x45, 0xfd, 0xd6, 0xd8, 0x79, 0xee, 0xea, 0xf4, 0xe7,
+	0x40, 0xe5, 0x2a, 0x8c, 0x9d, 0xe9, 0xfe, 0xb7, 0x8a, 0x54, 0xce, 0xd9, 0xbb, 0xb1, 0x5f, 0xbe,
+	0x44, 0xf5, 0x63, 0x71, 0x85, 0x84, 0x6d, 0xd9, 0xdd, 0x98, 0xc9, 0x60, 0xf2, 0x1e, 0xc9, 0x79,
+	0xe2, 0x08, 0x7f, 0x9e, 0x86, 0xc5, 0xf8, 0x35, 0xe4, 0xa9, 0x82, 0x5f, 0x85, 0xa2, 0xfc, 0x48,
+	0x05, 0x77, 0x73, 0x25, 0x92, 0x3c, 0x33, 0xa6, 0xe3, 0x33, 0xa3, 0x7c, 0xfa, 0x39, 0x33, 0x76,
+	0xfa, 0x39, 0xda, 0x24, 0xca, 0xc6, 0x36, 0x89, 0xc4, 0xa8, 0xca, 0x49, 0xa3, 0xea, 0x1a, 0x75,
+	0x53, 0x2c, 0x3b, 0x98, 0x98, 0xf7, 0x90, 0xaa, 0xbe, 0x09, 0x8b, 0x86, 0x87, 0xef, 0x2d, 0x39,
+	0x07, 0xec, 0xf2, 0xe7, 0xd8, 0x91, 0x97, 0x52, 0xf8, 0x19, 0x2f, 0x7f, 0xbe, 0x0d, 0x4b, 0x11,
+	0x9e, 0x4d, 0xa8, 0x85, 0x78, 0x86, 0x88, 0x1f, 0x5e, 0x00, 0x0d, 0x35, 0x1d, 0x24, 0x4d, 0x7f,
+	0x15, 0xca, 0x43, 0x7c, 0x12, 0x53, 0x7a, 0x2e, 0xbc, 0x88, 0x36, 0x6a, 0x09, 0xe9, 0xd2, 0xc1,
+	0xad, 0x4f, 0xc4, 0x65, 0x9a, 0x85, 0x2f, 0xa8, 0x0e, 0xfc, 0x42, 0xcd, 0x4d, 0x28, 0x99, 0x04,
+	0xb7, 0xc4, 0xf9, 0xe4, 0x53, 0x62, 0x8b, 0x3c, 0x46, 0xe4, 0x8b, 0xbc, 0xbf, 0x50, 0xa0, 0x14,
+	0x7b, 0xf5, 0x42, 0x7d, 0x2d, 0xf2, 0x4a, 0x71, 0xbb, 0x78, 0xfd, 0xc2, 0xcf, 0x9e, 0xac, 0x94,
+	0x78, 0x67, 0xb7, 0x86, 0xfd, 0x3d, 0xe2, 0x45, 0x8e, 0xea, 0xcc, 0x1d, 0xe4, 0xd0, 0xf1, 0x48,
+	0x4f, 0x75, 0x3c, 0x84, 0x78, 0x32, 0x92, 0x78, 0x3e, 0x86, 0x2c, 0x73, 0x25, 0xb2, 0xe7, 0xd0,
+	0x60, 0x3a, 0x76, 0x44, 0x93, 0x31, 0xd7, 0xe4, 0xba, 0x36, 0x37, 0x65, 0x5d, 0x3b, 0x82, 0xa2,
+	0xf4, 0x3a, 0xc7, 0x17, 0x6b, 0x2f, 0xea, 0x1f, 0xbe, 0x22, 0x92, 0xe2, 0xb7, 0x8b, 0x99, 0xd0,
+	0x5e, 0x86, 0x45, 0xf1, 0x32, 0x48, 0xec, 0x24, 0x6b, 0x89, 0x53, 0x79, 0xd1, 0x3f, 0x0c, 0x2f,
+	0xd8, 0x88, 0x07, 0x3c, 0x9e, 0x4b, 0xe9, 0xb8, 0xa1, 0xd9, 0x0f, 0xed, 0x64, 0x49, 0x13, 0x49,
+	0x2a, 0x10, 0xfe, 0xd6, 0x48, 0x7c, 0xa1, 0xcf, 0x88, 0xbc, 0x56, 0xff, 0x31, 0x05, 0x10, 0x3d,
+	0x0f, 0xf2, 0x7c, 0xaa, 0xb4, 0x0c, 0x79, 0x87, 0x1c, 0xe0, 0x1d, 0x77, 0xb1, 0x8a, 0x15, 0xe9,
+	0x48, 0xb1, 0x33, 0xcf, 0xa6, 0xd8, 0x5f, 0x52, 0x49, 0x5e, 0x86, 0x45, 0x77, 0x60, 0x39, 0x13,
+	0xe7, 0x40, 0x4a, 0x9c, 0xca, 0x1d, 0x33, 0xea, 0xbb, 0xba, 0xfd, 0xbe, 0x15, 0xc8, 0xbd, 0x3a,
+	0x8f, 0xc8, 0x72, 0xf4, 0x81, 0x83, 0xaf, 0x01, 0xb8, 0xc7, 0x0e, 0xf1, 0x7a, 0xa6, 0x3e, 0x62,
+	0x6e, 0x74, 0x49, 0x2b, 0x20, 0x65, 0x43, 0x1f, 0xf9, 0xd5, 0x1f, 0x40, 0x21, 0x7c, 0x3d, 0xe5,
+	0xf9, 0xc8, 0x77, 0x6a, 0xed, 0xd2, 0xd3, 0x6b, 0x57, 0xfd, 0x97, 0x0a, 0x40, 0xf4, 0xf8, 0xca,
+	0xf3, 0xa9, 0x00, 0xd2, 0x29, 0xcb, 0xf0, 0x9e, 0x3d, 0xa6, 0xd8, 0x72, 0x22, 0x18, 0x7a, 0x4e,
+	0x78, 0x15, 0x35, 0x4c, 0x4b, 0x13, 0x4c, 0xf6, 0x5c, 0xcb, 0xd8, 0xdc, 0x84, 0x7f, 0xb2, 0x20,
+	0x3f, 0xff, 0xf2, 0x5c, 0x1a, 0x52, 0xdd, 0x05, 0x88, 0x1e, 0x83, 0xf9, 0x62, 0x2c, 0x67, 0xed,
+	0x3f, 0xff, 0x04, 0x63, 0x7a, 0x13, 0x6f, 0xc0, 0xa0, 0xff, 0xeb, 0xfb, 0xe2, 0xf9, 0x04, 0xf4,
+	0x7f, 0x31, 0x29, 0x97, 0x9c, 0x3a, 0xb3, 0xe4, 0xf0, 0x16, 0x10, 0x5f, 0x82, 0xb3, 0x5b, 0x40,
+	0x2f, 0x42, 0xde, 0x77, 0xa9, 0xf7, 0x77, 0xcc, 0x2e, 0xfb, 0xa5, 0xb5, 0x79, 0x9a, 0xde, 0x3e,
+	0x3e, 0xa4, 0x0a, 0xba, 0xef, 0xb9, 0x9f, 0x13, 0x07, 0x3f, 0xa2, 0xf8, 0xb5, 0x02, 0xa3, 0xd0,
+	0xcf, 0x37, 0xa1, 0xc4, 0x97, 0xb8, 0x84, 0x65, 0xc7, 0x30, 0x50, 0xb8, 0xee, 0x25, 0x94, 0x47,
+	0xf5, 0x5f, 0x2b, 0x30, 0xfe, 0xfc, 0xcc, 0xcf, 0x49, 0xe4, 0x40, 0x7d, 0x3f, 0xbc, 0xb8, 0x9b,
+	0x3b, 0xcf, 0xc1, 0x4e, 0x0e, 0xae, 0xf6, 0x20, 0xf6, 0xda, 0x4d, 0x42, 0x6b, 0xce, 0xd8, 0x51,
+	0x9c, 0xe5, 0xa6, 0xfe, 0xb3, 0x14, 0x48, 0x0f, 0xdf, 0xfc, 0xbc, 0x46, 0x34, 0xc6, 0x43, 0x7b,
+	0xd9, 0xc9, 0xd0, 0x9e, 0x14, 0xbc, 0xcb, 0xc5, 0x83, 0x77, 0x38, 0xf9, 0x0c, 0x9d, 0x20, 0x0c,
+	0x09, 0x8a, 0xa4, 0x7a, 0x0b, 0x4a, 0xfa, 0x30, 0x38, 0x74, 0x3d, 0x8b, 0xbf, 0x97, 0xc3, 0xc2,
+	0x0b, 0x71, 0x22, 0xc6, 0x3b, 0xcd, 0xef, 0x0d, 0xfd, 0x80, 0xb0, 0x83, 0xc5, 0x79, 0x2d, 0x4c,
+	0x57, 0xbf, 0x0b, 0xa5, 0xd8, 0x83, 0x3f, 0xcf, 0x6f, 0x78, 0xfe, 0x48, 0x81, 0x0b, 0x13, 0x6f,
+	0xff, 0x7c, 0x31, 0xf6, 0xe7, 0xe9, 0xb6, 0x9b, 0x90, 0x37, 0x89, 0x6e, 0xda, 0x96, 0x43, 0xc6,
+	0xbd, 0xa0, 0xf0, 0xc3, 0xcc, 0x2b, 0x36, 0x3d, 0xb8, 0x30, 0xf1, 0x94, 0x10, 0xee, 0xa9, 0xd2,
+	0xb9, 0x45, 0xa8, 0x11, 0x26, 0x68, 0x47, 0xa0, 0x3e, 0xf1, 0x05, 0x44, 0x41, 0x13, 0xc9, 0x99,
+	0x1a, 0xfa, 0x43, 0x05, 0x2e, 0x4c, 0x3c, 0x91, 0xfd, 0x5c, 0x4e, 0xcb, 0x48, 0x2a, 0x93, 0x8e,
+	0xab, 0xcc, 0xd9, 0xa7, 0x79, 0xff, 0x86, 0x02, 0x8b, 0xf1, 0x27, 0xb6, 0x9f, 0x4b, 0x95, 0xc6,
+	0x0a, 0x4e, 0x4f, 0x46, 0xdf, 0x2f, 0x87, 0x2f, 0x6d, 0xf3, 0x1b, 0xf1, 0x2c, 0x55, 0xfd, 0xdf,
+	0x0a, 0x94, 0xba, 0x63, 0x6f, 0x72, 0xcb, 0x27, 0xc9, 0x57, 0x67, 0xbd, 0xea, 0x2d, 0x8d, 0x46,
+	0x55, 0x72, 0x98, 0xe3, 0x07, 0xa3, 0xd2, 0x09, 0x47, 0x6f, 0x33, 0x33, 0x5a, 0xfa, 0x4c, 0xd3,
+	0x28, 0xfd, 0xc6, 0x6f, 0x57, 0xfa, 0xdc, 0xa1, 0x09, 0xd3, 0x52, 0xfb, 0xf3, 0xb1, 0xf6, 0xff,
+	0x3a, 0xe4, 0xd8, 0xfb, 0xe2, 0x09, 0x5b, 0xc7, 0x5f, 0xf1, 0xad, 0x92, 0xea, 0x26, 0xe4, 0xc5,
+	0x3b, 0xe5, 0x52, 0x1d, 0x15, 0xb9, 0x8e, 0xe7, 0xda, 0x6a, 0xfb, 0x03, 0x05, 0x72, 0xfc, 0x81,
+	0x71, 0xaa, 0x9f, 0xf8, 0x2b, 0x9c, 0x8a, 0x79, 0xf2, 0xb9, 0x34, 0xa6, 0x0a, 0x0b, 0xec, 0x79,
+	0x7d, 0x2f, 0x66, 0x76, 0x65, 0x9a, 0xfa, 0x12, 0x14, 0xc2, 0x58, 0x23, 0x37, 0xba, 0x11, 0xa1,
+	0xfa, 0x2e, 0x35, 0x7e, 0xf2, 0x8b, 0xe8, 0xe3, 0x2c, 0x95, 0x49, 0x96, 0xd5, 0x25, 0x28, 0xc5,
+	0x9e, 0x42, 0xaf, 0xfe, 0x51, 0x78, 0x01, 0x82, 0x3d, 0x3d, 0x7e, 0x8e, 0x0b, 0x10, 0x08, 0x8c,
+	0xeb, 0xec, 0xc4, 0x21, 0xed, 0x1b, 0x90, 0xdd, 0x23, 0x07, 0xba, 0xc3, 0x25, 0x10, 0x7b, 0xb1,
+	0x86, 0x7d, 0xa1, 0x90, 0xe8, 0x45, 0x92, 0x71, 0x08, 0xdb, 0xd8, 0xbe, 0x05, 0x39, 0x2f, 0x70,
+	0x7b, 0x7d, 0xa6, 0xc9, 0x19, 0xf6, 0x5f, 0x02, 0x5a, 0xb7, 0xbd, 0x6d, 0xd9, 0xb6, 0xe5, 0x6b,
+	0x59, 0x2f, 0x70, 0xb7, 0x7d, 0xf5, 0x2d, 0x28, 0x7a, 0x03, 0xb7, 0xc7, 0x9e, 0xb9, 0x63, 0x3b,
+	0x54, 0x19, 0xfe, 0xa6, 0xdc, 0x4e, 0x9b, 0xb5, 0xcd, 0xd7, 0xc0, 0x1b, 0xb8, 0xfc, 0x37, 0xed,
+	0x3f, 0xe3, 0x90, 0x18, 0x8f, 0xd8, 0xd5, 0x4f, 0xaa, 0xe2, 0x19, 0x4d, 0xa2, 0xcc, 0xdc, 0xbb,
+	0xff, 0x5b, 0x29, 0x98, 0xe7, 0x0f, 0xaf, 0x53, 0x45, 0x73, 0xd0, 0xe8, 0xf3, 0x83, 0xd3, 0x3c,
+	0x35, 0x6b, 0x62, 0x51, 0xef, 0x40, 0xe6, 0x11, 0x19, 0x88, 0xff, 0x6f, 0xab, 0x4c, 0xff, 0x7b,
+	0xc2, 0x41, 0x10, 0x1d, 0xb1, 0x1d, 0x04, 0xd4, 0x39, 0xb3, 0xdd, 0x83, 0x9e, 0xeb, 0x59, 0x51,
+	0xd0, 0xae, 0x60, 0xbb, 0x07, 0x6d, 0x24, 0xa8, 0x57, 0x60, 0x9e, 0x7e, 0x8e, 0x0e, 0xb6, 0xe7,
+	0x6c, 0xf7, 0xe0, 0x3e, 0xc1, 0xbf, 0xdd, 0x0b, 0x4f, 0x4a, 0xfb, 0xf8, 0x6a, 0xd8, 0x39, 0xcf,
+	0x96, 0x4b, 0xd9, 0x30, 0xf8, 0xe5, 0xfa, 0x54, 0x4c, 0x69, 0x0c, 0x7e, 0xb9, 0x3e, 0xdb, 0x2f,
+	0xda, 0xdf, 0xe7, 0xb2, 0xa1, 0x3f, 0xab, 0x3a, 0x64, 0x68, 0xb5, 0xa9, 0x48, 0x0e, 0x89, 0x75,
+	0x70, 0xc8, 0x2c, 0x70, 0x46, 0xe3, 0x29, 0xca, 0xe5, 0x50, 0xf7, 0x0f, 0xc5, 0x6b, 0x37, 0xf4,
+	0x37, 0x75, 0x47, 0x69, 0xbd, 0xc3, 0xe7, 0x7b, 0x32, 0x1a, 0x6d, 0x47, 0xc7, 0xfa, 0x9c, 0x3d,
+	0xbe, 0xe2, 0xba, 0x01, 0x5f, 0x8e, 0xe2, 0xef, 0xea, 0x6f, 0x2b, 0x50, 0x1e, 0x7f, 0xaf, 0xfe,
+	0x1c, 0x56, 0x7f, 0xfe, 0xc8, 0x72, 0xc2, 0x1b, 0xb1, 0x72, 0x54, 0x4d, 0x7c, 0x38, 0xeb, 0xf8,
+	0x8c, 0x88, 0x61, 0x64, 0xa6, 0xc4, 0x30, 0xaa, 0x2e, 0xbe, 0x91, 0x13, 0x3e, 0x72, 0x7f, 0xd6,
+	0xfb, 0x42, 0x39, 0x7c, 0x35, 0xcd, 0xc4, 0x09, 0x58, 0xe2, 0xc5, 0xc9, 0xea, 0x0d, 0x98, 0x3f,
+	0x76, 0xbd, 0x47, 0xec, 0x01, 0x8a, 0x18, 0x42, 0xd0, 0xab, 0x7f, 0x19, 0x05, 0x64, 0xf8, 0x43,
+	0x7c, 0x33, 0x1e, 0x52, 0x43, 0x6d, 0xa3, 0xa3, 0x39, 0x95, 0x7c, 0x26, 0x95, 0x71, 0x91, 0x86,
+	0xf3, 0x25, 0xc8, 0x06, 0x56, 0x60, 0x87, 0xaf, 0x51, 0x61, 0x82, 0x0a, 0x7a, 0xa0, 0x7b, 0xfa,
+	0x81, 0xa7, 0x0f, 0x0e, 0x7d, 0x7e, 0x66, 0x5f, 0xa2, 0x44, 0x03, 0x3e, 0x7b, 0xf6, 0x80, 0xcf,
+	0x25, 0x0e, 0x78, 0x79, 0xb3, 0x69, 0x3e, 0xbe, 0xd9, 0x54, 0xfd, 0x71, 0x0a, 0x72, 0xbc, 0xc9,
+	0x49, 0x03, 0xaf, 0xc6, 0x4e, 0x6e, 0x8b, 0x71, 0x77, 0x9e, 0x87, 0x0d, 0xc5, 0x7d, 0x66, 0x9e,
+	0x0f, 0x1f, 0x0b, 0x62, 0xdf, 0xc3, 0x65, 0x48, 0x44, 0x08, 0xdf, 0x64, 0xcb, 0x9c, 0xeb, 0x4d,
+	0xb6, 0x57, 0x23, 0x5e, 0xe6, 0xd4, 0xa7, 0xe3, 0xc2, 0xaf, 0xd4, 0xf3, 0x08, 0xa2, 0xbf, 0x01,
+	0x0d, 0xef, 0x38, 0x4a, 0xff, 0x0c, 0x3a, 0x2e, 0x9a, 0x52, 0x7c, 0x1f, 0x8e, 0xff, 0x36, 0x7b,
+	0x7b, 0x23, 0x1e, 0x5f, 0x00, 0x41, 0x5a, 0x1f, 0xad, 0xfd, 0xff, 0x0a, 0x14, 0xc2, 0x7f, 0x3d,
+	0x55, 0xdf, 0x83, 0xcb, 0xf7, 0x1b, 0x0f, 0x7b, 0x9d, 0xfa, 0xbd, 0xc6, 0x76, 0xa3, 0xb7, 0xdb,
+	0xea, 0xec, 0x34, 0xea, 0xcd, 0xcd, 0x66, 0x63, 0xa3, 0x3c, 0xb7, 0x5c, 0x39, 0x39, 0x5d, 0xbd,
+	0x14, 0x42, 0x77, 0x1d, 0x7f, 0x40, 0x0c, 0x6b, 0xdf, 0x22, 0xa6, 0x7a, 0x13, 0x54, 0x29, 0x57,
+	0x63, 0xe3, 0xce, 0xfb, 0xef, 0xbf, 0xf3, 0xb5, 0xb2, 0xb2, 0x5c, 0x3c, 0x39, 0x5d, 0x9d, 0x6f,
+	0x98, 0x98, 0x54, 0xaf, 0xc2, 0xa2, 0x04, 0xea, 0x6c, 0xdf, 0x29, 0xa7, 0x96, 0xe7, 0x4f, 0x4e,
+	0x57, 0xd3, 0x9d, 0xed, 0x3b, 0x6b, 0x7f, 0x92, 0x85, 0x8c, 0xc6, 0x04, 0x53, 0xd6, 0xda, 0x5b,
+	0xe3, 0x45, 0x5f, 0x3c, 0x39, 0x5d, 0x5d, 0xa2, 0xdf, 0xe5, 0x52, 0x57, 0xa0, 0x84, 0xd0, 0xed,
+	0x66, 0xab, 0xd9, 0xe9, 0x6a, 0x0f, 0xcb, 0xca, 0xf2, 0xc2, 0xc9, 0xe9, 0x6a, 0x7e, 0xdb, 0x72,
+	0xe8, 0xac, 0x36, 0x52, 0x5f, 0x86, 0x22, 0x02, 0xb4, 0xc6, 0xdd, 0x66, 0xbb, 0x55, 0x4e, 0x2d,
+	0x5f, 0x3a, 0x39, 0x5d, 0x2d, 0x6b, 0x18, 0xf7, 0xdd, 0x20, 0xd4, 0xfb, 0xc0, 0x91, 0x20, 0xf8,
+	0x50, 0x18, 0xf2, 0x49, 0x33, 0x3e, 0x6c, 0x33, 0xde, 0x1b, 0x85, 0x80, 0xc6, 0x77, 0xeb, 0xf7,
+	0x6a, 0xad, 0xbb, 0x8d, 0x72, 0x86, 0x01, 0x1a, 0x8f, 0xd9, 0x9f, 0x9e, 0xa9, 0x37, 0xa0, 0x80,
+	0x80, 0xf5, 0x5a, 0xeb, 0x7e, 0x39, 0xbb, 0xac, 0x9e, 0x9c, 0xae, 0x2e, 0x76, 0x48, 0x10, 0xd8,
+	0x78, 0xc1, 0x77, 0x5d, 0x77, 0x1e, 0xa9, 0xaf, 0xf0, 0xba, 0x34, 0x5a, 0xdd, 0x66, 0xf7, 0x61,
+	0x39, 0xb7, 0xfc, 0xc2, 0xc9, 0xe9, 0xea, 0x85, 0xfb, 0x64, 0xd4, 0xe8, 0x5b, 0x41, 0x60, 0x39,
+	0x07, 0x0d, 0x76, 0x7e, 0xe0, 0x1a, 0x2c, 0x20, 0xae, 0xb6, 0xbb, 0xd1, 0xec, 0xb6, 0xb5, 0xf2,
+	0x3c, 0x13, 0x62, 0x6d, 0x68, 0x5a, 0x81, 0xeb, 0xa9, 0x37, 0x61, 0x09, 0x3f, 0x77, 0x9b, 0xdb,
+	0x8d, 0xfb, 0x8d, 0xc6, 0x4e, 0x43, 0x2b, 0xe7, 0x97, 0x17, 0x4f, 0x4e, 0x57, 0xa1, 0x6b, 0xf5,
+	0xc9, 0x23, 0x42, 0x06, 0xc4, 0x53, 0x6f, 0x83, 0x8a, 0x20, 0xba, 0x70, 0x8c, 0x5a, 0x55, 0x58,
+	0x2e, 0x9f, 0x9c, 0xae, 0x2e, 0x50, 0x62, 0xd8, 0xb2, 0x18, 0x32, 0x6c, 0x1e, 0x44, 0xc8, 0xb0,
+	0x89, 0xbf, 0xc0, 0x65, 0xf0, 0xa0, 0xa1, 0xd1, 0x4e, 0xd1, 0xca, 0x45, 0x26, 0x4d, 0xf9, 0xd8,
+	0x11, 0xbf, 0xf3, 0x0a, 0x8c, 0x65, 0x7b, 0x57, 0xeb, 0x96, 0x17, 0x96, 0x0b, 0x27, 0xa7, 0xab,
+	0xd9, 0xba, 0x3b, 0xf4, 0x02, 0xf5, 0x16, 0xff, 0xd4, 0xee, 0xde, 0x6b, 0x68, 0xe5, 0x12, 0x63,
+	0xd0, 0x0e, 0x0e, 0x89, 0x47, 0xd5, 0xde, 0x0a, 0x86, 0xa8, 0xcd, 0x42, 0x98, 0x75, 0x2a, 0xa7,
+	0x45, 0x26, 0xcc, 0xba, 0x15, 0x8c, 0xa4, 0x1e, 0x7b, 0x13, 0x5e, 0x88, 0xaa, 0xbd, 0x53, 0xd3,
+	0xba, 0xcd, 0x7a, 0x73, 0xa7, 0xd6, 0xea, 0x96, 0x97, 0x98, 0xa6, 0xe0, 0xb2, 0x5c, 0xf7, 0x02,
+	0xcb, 0xb0, 0x06, 0xba, 0x84, 0xdf, 0xae, 0x69, 0xf7, 0x1b, 0x5d, 0x2a, 0x92, 0xdd, 0xad, 0x1a,
+	0x95, 0x6e, 0x99, 0xe1, 0xb7, 0x75, 0xef, 0x11, 0x09, 0x34, 0x72, 0x30, 0xb4, 0xf1, 0xea, 0xd0,
+	0x1d, 0xb8, 0xc2, 0xf8, 0x37, 0xb4, 0x6e, 0x73, 0xb3, 0x59, 0xaf, 0x75, 0xe9, 0xef, 0x56, 0x57,
+	0x6b, 0x94, 0x2f, 0xb0, 0x8e, 0x93, 0x22, 0x33, 0x75, 0xe2, 0x04, 0x1e, 0x59, 0xfb, 0xc7, 0x0a,
+	0xe4, 0xd8, 0x8d, 0x0d, 0xf5, 0x0d, 0x50, 0x3b, 0x8d, 0x7a, 0xb7, 0xad, 0x8d, 0x69, 0x31, 0xe6,
+	0x64, 0x18, 0x59, 0x8f, 0xaf, 0xc2, 0x02, 0x87, 0xef, 0xb4, 0xbf, 0xd3, 0xd0, 0xca, 0x0a, 0x93,
+	0xd9, 0x8e, 0x7b, 0x4c, 0x3c, 0xe9, 0x63, 0xa7, 0xdb, 0x68, 0x6c, 0x95, 0x53, 0xec, 0x63, 0x27,
+	0x20, 0xc4, 0x56, 0xaf, 0x41, 0x89, 0x7f, 0xac, 0x37, 0xb6, 0x1b, 0xad, 0x6e, 0x39, 0xbd, 0x0c,
+	0x27, 0xa7, 0xab, 0xb9, 0x3a, 0xe1, 0x21, 0xdc, 0x32, 0xff, 0x5c, 0xdb, 0xda, 0xa5, 0xa3, 0x64,
+	0x77, 0xbb, 0x9c, 0x59, 0x2e, 0x9d, 0x9c, 0xae, 0x16, 0x6a, 0xf6, 0xb0, 0x6f, 0x39, 0xd6, 0xb0,
+	0xbf, 0xf6, 0x2f, 0x14, 0xf6, 0x47, 0xb9, 0xd4, 0xcc, 0xab, 0x77, 0xe0, 0x85, 0xf5, 0xf6, 0xc6,
+	0xc3, 0xde, 0xfd, 0x66, 0x6b, 0x63, 0xac, 0xf2, 0x57, 0x4e, 0x4e, 0x57, 0x2f, 0x0a, 0xa0, 0x5c,
+	0xfd, 0x57, 0x41, 0x8d, 0xf2, 0x84, 0xea, 0xa1, 0x2c, 0x5f, 0x38, 0x39, 0x5d, 0x2d, 0xa1, 0x7a,
+	0x8c, 0x2c, 0xe7, 0x00, 0x75, 0xe3, 0x75, 0xb8, 0x14, 0x41, 0xeb, 0xed, 0x56, 0x67, 0x77, 0xab,
+	0x4b, 0xbb, 0x2d, 0xc5, 0x7b, 0xd9, 0x75, 0xfc, 0xa1, 0x1d, 0x08, 0xf4, 0xab, 0x32, 0x7a, 0xab,
+	0xb6, 0xde, 0xd6, 0x68, 0x9f, 0xd1, 0xe1, 0xb9, 0x74, 0x72, 0xba, 0x5a, 0xec, 0x12, 0x5f, 0x40,
+	0xd7, 0xfe, 0x54, 0x81, 0x42, 0xf8, 0x80, 0x02, 0x35, 0x62, 0x98, 0xf1, 0xae, 0x56, 0xdb, 0x98,
+	0x6a, 0xc4, 0x42, 0xa8, 0xdc, 0x8e, 0x2a, 0x2c, 0x49, 0xb9, 0xee, 0xb6, 0xdb, 0x1b, 0x65, 0x85,
+	0x09, 0x0b, 0xa1, 0x77, 0x5d, 0xd7, 0x54, 0xd7, 0xe0, 0xa2, 0x84, 0xa9, 0x6d, 0x34, 0xbe, 0xbd,
+	0x5b, 0xeb, 0x36, 0xca, 0x29, 0xd6, 0x58, 0xc4, 0xd5, 0x4c, 0xf2, 0xfd, 0xa1, 0x1e, 0x10, 0xaa,
+	0x74, 0x12, 0xb6, 0xd9, 0x0a, 0xd1, 0x69, 0xa6, 0x74, 0x88, 0x6e, 0x3a, 0x3a, 0xc7, 0xaf, 0xfd,
+	0x31, 0x7b, 0xbb, 0xa1, 0x4b, 0xbc, 0xbe, 0xfa, 0x36, 0x5c, 0x5a, 0xaf, 0xb5, 0x7a, 0xdd, 0x86,
+	0xb6, 0x3d, 0x56, 0xff, 0xcb, 0x27, 0xa7, 0xab, 0x2a, 0x87, 0xc5, 0x7b, 0xe1, 0x62, 0x98, 0x63,
+	0xb3, 0xf9, 0xa0, 0xd1, 0x7b, 0xd8, 0xa8, 0x69, 0x9d, 0xb2, 0xc2, 0x86, 0xf2, 0xba, 0xee, 0x6c,
+	0x5a, 0x47, 0x84, 0x1d, 0xad, 0xb8, 0x0d, 0x6a, 0x08, 0xdd, 0x69, 0x68, 0xdb, 0xb5, 0x56, 0x03,
+	0xfb, 0x40, 0x20, 0x77, 0x88, 0xd7, 0xd7, 0x1d, 0xe6, 0x22, 0x2d, 0x85, 0xc8, 0xad, 0xe6, 0x66,
+	0xb7, 0xb1, 0x51, 0x4e, 0x33, 0x91, 0xac, 0xeb, 0xce, 0x96, 0xb5, 0x1f, 0x10, 0x73, 0xed, 0xb7,
+	0x14, 0x98, 0xe7, 0x2f, 0x2a, 0xa8, 0x6f, 0xc1, 0xc5, 0xf6, 0xe6, 0x66, 0xa3, 0x55, 0x6f, 0x4c,
+	0xab, 0x35, 0x47, 0xc9, 0xb5, 0x7e, 0x19, 0x54, 0x91, 0x61, 0xb3, 0xb6, 0xd5, 0x69, 0xf4, 0x36,
+	0x6a, 0xdd, 0x9a, 0x10, 0xfb, 0xa6, 0x6e, 0xfb, 0x64, 0x43, 0x0f, 0x74, 0xf5, 0x0d, 0xb8, 0x2c,
+	0x60, 0x5b, 0x74, 0x2c, 0x76, 0x76, 0x35, 0xad, 0xd1, 0xda, 0x68, 0x68, 0x42, 0xf2, 0x5b, 0x7a,
+	0x10, 0x9d, 0xcd, 0x5a, 0xfb, 0x3d, 0x05, 0xb2, 0xf8, 0x4e, 0x80, 0xfa, 0x1a, 0x5c, 0xe8, 0x74,
+	0x6b, 0x77, 0xc7, 0xab, 0x83, 0x86, 0x07, 0x11, 0x72, 0x65, 0x56, 0xa1, 0xc0, 0xc0, 0x3b, 0x5a,
+	0x43, 0xe8, 0xef, 0x8e, 0x87, 0x0f, 0x22, 0xf0, 0x25, 0xfe, 0x2d, 0x28, 0x32, 0xc4, 0x66, 0xb3,
+	0x55, 0xa3, 0x63, 0x11, 0x3b, 0x72, 0xd3, 0x72, 0x74, 0x3b, 0x86, 0x2a, 0x33, 0x54, 0x6d, 0xe3,
+	0xd3, 0xdd, 0x4e, 0x97, 0x0f, 0x4c, 0x34, 0xd2, 0x35, 0x0c, 0x4f, 0xd1, 0xc1, 0xb9, 0xa6, 0x43,
+	0xa6, 0x63, 0x99, 0x38, 0xe1, 0x75, 0x9a, 0x1b, 0x53, 0x27, 0x3c, 0xfa, 0x5d, 0xae, 0xe0, 0x0b,
+	0x90, 0x47, 0xe8, 0xfa, 0x2e, 0x9d, 0xeb, 0x70, 0xee, 0x5c, 0x1f, 0x8e, 0xd4, 0x2b, 0x50, 0x40,
+	0x72, 0xa7, 0xb1, 0x45, 0xeb, 0x94, 0x3f, 0x39, 0x5d, 0xcd, 0x74, 0x88, 0x6d, 0xaf, 0xfd, 0x43,
+	0x71, 0x52, 0x0b, 0xc7, 0xf6, 0x7b, 0x70, 0xb9, 0x8b, 0xaa, 0x38, 0x65, 0x70, 0xe3, 0xa8, 0x08,
+	0xa1, 0x72, 0x99, 0x37, 0xe0, 0x82, 0x94, 0x6b, 0xab, 0xd9, 0xa1, 0x4a, 0x00, 0xcc, 0xcc, 0x6c,
+	0x59, 0x7e, 0x80, 0x4b, 0xb1, 0xb2, 0x04, 0x59, 0xdf, 0x6a, 0xd7, 0xef, 0x97, 0x2f, 0xb1, 0xf6,
+	0xe2, 0x0d, 0x00, 0x16, 0xee, 0xbd, 0x09, 0xaa, 0x8c, 0x6a, 0x6e, 0x6c, 0x34, 0x5b, 0x77, 0xcb,
+	0x2f, 0xb0, 0xe9, 0x8d, 0x9f, 0xb2, 0x5f, 0xfb, 0x01, 0x5d, 0x71, 0x46, 0x97, 0xd1, 0x5e, 0x81,
+	0xb2, 0xd6, 0xe8, 0x74, 0xb5, 0x66, 0xbd, 0xdb, 0x6c, 0xb7, 0x7a, 0xad, 0x76, 0xab, 0x51, 0x9e,
+	0x63, 0x7a, 0xba, 0xeb, 0x88, 0x5b, 0x6b, 0xc4, 0x54, 0x5f, 0x81, 0x8b, 0x32, 0x8e, 0x96, 0x43,
+	0x99, 0x73, 0x3d, 0x6a, 0xb9, 0xd1, 0x59, 0xea, 0x25, 0x19, 0xb7, 0xdb, 0x69, 0x08, 0x7b, 0xda,
+	0x72, 0x77, 0x7d, 0xb2, 0xf6, 0xfb, 0x0a, 0x40, 0x74, 0x11, 0x4b, 0xfd, 0x45, 0xb8, 0xd2, 0xd9,
+	0x5d, 0xef, 0xad, 0xd7, 0xb6, 0x6a, 0x93, 0x2a, 0xfd, 0xe2, 0xc9, 0xe9, 0xea, 0x0b, 0x11, 0x58,
+	0x96, 0xd9, 0x5b, 0x70, 0x49, 0xce, 0x17, 0xce, 0xc0, 0x0a, 0x9b, 0x01, 0xc4, 0xec, 0x5b, 0x3b,
+	0xd2, 0x2d, 0x1b, 0x4f, 0x02, 0xbf, 0x01, 0x17, 0xe5, 0x0c, 0xa2, 0xfe, 0xdc, 0x61, 0xe1, 0xb5,
+	0x0f, 0xe1, 0x6b, 0x7f, 0x57, 0x81, 0xa2, 0x74, 0x23, 0x4a, 0xfd, 0x10, 0x2a, 0x5c, 0x9e, 0xbd,
+	0xed, 0xf6, 0x84, 0x2a, 0x2d, 0x9f, 0x9c, 0xae, 0x5e, 0x96, 0xe0, 0x72, 0x4d, 0xd7, 0xe0, 0xd2,
+	0x58, 0xce, 0xe6, 0x66, 0x5b, 0xdb, 0x16, 0x66, 0x63, 0xd7, 0xb1, 0xf6, 0x5d, 0xaf, 0xcf, 0x22,
+	0xdc, 0xaf, 0xc2, 0x95, 0x18, 0x76, 0xa7, 0xf6, 0xb0, 0x57, 0xeb, 0xd0, 0x9e, 0x2c, 0xa7, 0x98,
+	0x3f, 0xb4, 0xa3, 0x8f, 0x6a, 0xfe, 0xba, 0x65, 0xae, 0xfd, 0xaf, 0x14, 0x2c, 0x8d, 0x9d, 0x26,
+	0x55, 0xbf, 0x05, 0x2f, 0xd5, 0x76, 0x76, 0xb6, 0xe8, 0x64, 0x4a, 0x65, 0x3f, 0x45, 0x09, 0xaf,
+	0x9f, 0x9c, 0xae, 0x2e, 0x8f, 0x65, 0x93, 0x2b, 0xfb, 0x21, 0x2c, 0x4f, 0x70, 0x88, 0x2c, 0x81,
+	0xc2, 0x94, 0x38, 0xb4, 0x02, 0xf2, 0x01, 0xcf, 0x0f, 0xa6, 0xe4, 0x6c, 0xb7, 0x7a, 0xeb, 0x8d,
+	0x7b, 0xb5, 0xad, 0xcd, 0x72, 0x8a, 0xcd, 0x6d, 0xe2, 0x08, 0xb1, 0x9c, 0xf1, 0x13, 0xb8, 0x36,
+	0x91, 0xb1, 0x4e, 0xfb, 0x68, 0x6b, 0x0b, 0x29, 0xe5, 0xf4, 0xf2, 0xd5, 0x93, 0xd3, 0xd5, 0x2b,
+	0x72, 0x00, 0x5d, 0xce, 0xff, 0x35, 0xb8, 0x3a, 0x25, 0xbf, 0xa6, 0x3d, 0xec, 0xb5, 0x1f, 0x34,
+	0xb4, 0x72, 0x86, 0xd5, 0x39, 0x8c, 0x54, 0xca, 0x59, 0xef, 0xc0, 0x95, 0xc9, 0x3a, 0x6f, 0x6e,
+	0x76, 0x1a, 0xdd, 0x72, 0x96, 0xe9, 0x11, 0x7b, 0xb3, 0x40, 0xca, 0xb3, 0xf6, 0xe7, 0x69, 0x28,
+	0x8f, 0xc7, 0xf2, 0xd5, 0x75, 0xb8, 0x26, 0x57, 0x79, 0x9a, 0xe4, 0x57, 0x4e, 0x4e, 0x57, 0xaf,
+	0x8e, 0x67, 0x94, 0x45, 0xff, 0x35, 0xb8, 0x31, 0xc9, 0xa3, 0x85, 0xbf, 0x6b, 0x5b, 0xa2, 0x5a,
+	0x0a, 0x9b, 0xc5, 0x5b, 0xc8, 0x41, 0xb7, 0xf9, 0x93, 0x0a, 0xef, 0xc2, 0xf5, 0xc9, 0xac, 0x5b,
+	0xed, 0x7a, 0x94, 0x2f, 0xc5, 0xe6, 0xf3, 0x2d, 0xd7, 0x08, 0x33, 0xbd, 0x0d, 0x57, 0x26, 0x33,
+	0x35, 0x1e, 0x30, 0x4b, 0x8a, 0xb6, 0xb1, 0x71, 0x44, 0x9c, 0xa0, 0x45, 0x86, 0x81, 0xa7, 0xe3,
+	0xf1, 0x8e, 0xf7, 0xe0, 0xea, 0x64, 0x8e, 0x7a, 0x5b, 0xdb, 0xa1, 0x5e, 0x03, 0xf5, 0xd8, 0x99,
+	0x63, 0xe8, 0x7a, 0x03, 0xd7, 0xd3, 0x03, 0xc2, 0xcb, 0x79, 0x7f, 0x5a, 0xae, 0x07, 0xed, 0xad,
+	0xdd, 0x56, 0xb7, 0xa6, 0x3d, 0x2c, 0x67, 0xb9, 0x8f, 0xcb, 0xc3, 0xdb, 0xa3, 0x75, 0xdc, 0xd6,
+	0x08, 0xd4, 0xf7, 0xa6, 0xb5, 0xa9, 0xde, 0xde, 0xde, 0x69, 0xb4, 0x3a, 0x4c, 0x2f, 0x72, 0xdc,
+	0x85, 0x96, 0x63, 0xef, 0x6f, 0x43, 0x65, 0x32, 0x57, 0x6d, 0x5d, 0x6b, 0xd7, 0x36, 0xca, 0xf3,
+	0x4c, 0x76, 0x22, 0xec, 0x5b, 0xdb, 0xf3, 0x5c, 0xdd, 0x5c, 0xfb, 0x57, 0x29, 0x28, 0x4a, 0x67,
+	0xef, 0xe8, 0x40, 0x6f, 0xb6, 0x76, 0x76, 0xbb, 0xbd, 0x4e, 0x7b, 0x57, 0xab, 0x4f, 0x1d, 0xe8,
+	0x12, 0x5c, 0xee, 0xc0, 0x37, 0xe1, 0x72, 0x2c, 0xe7, 0x76, 0xbb, 0x45, 0x97, 0x17, 0x8d, 0x0d,
+	0xd1, 0x6b, 0xd1, 0xe1, 0x1e, 0x3c, 0x2a, 0xf8, 0x3a, 0xbc, 0x10, 0xc3, 0xb7, 0x77, 0x58, 0x5f,
+	0x8b, 0x09, 0xb7, 0x3d, 0x60, 0x9d, 0x3c, 0x1d, 0x4d, 0x5d, 0x3b, 0x74, 0xec, 0xd2, 0x0c, 0x4d,
+	0x1d, 0x3b, 0xba, 0xac, 0x65, 0xe8, 0x5b, 0x70, 0x21, 0x86, 0xbe, 0xab, 0x35, 0x37, 0x84, 0x5f,
+	0x7a, 0xd7, 0xb3, 0xcc, 0xe9, 0xa8, 0xcd, 0x5a, 0x9d, 0x6a, 0x3e, 0xf7, 0x0c, 0x0c, 0xce, 0xeb,
+	0x8d, 0xb1, 0x76, 0x51, 0xaf, 0x87, 0x41, 0x73, 0xac, 0x68, 0xea, 0xf2, 0x84, 0xf0, 0xb5, 0xcf,
+	0xa1, 0x10, 0x1e, 0x4a, 0x54, 0x5f, 0x16, 0x25, 0x74, 0x1f, 0xee, 0x34, 0x7a, 0xad, 0xdd, 0xed,
+	0xf5, 0x86, 0x56, 0x9e, 0x63, 0x13, 0x17, 0xdb, 0xb1, 0x41, 0xd8, 0x0d, 0x58, 0x92, 0x60, 0xdd,
+	0xc6, 0x77, 0xbb, 0x62, 0xa1, 0xd9, 0x25, 0x8f, 0x19, 0xa7, 0x9b, 0x50, 0x96, 0x21, 0xda, 0x6e,
+	0xf7, 0x5e, 0x39, 0xc5, 0xaa, 0xda, 0xf5, 0x86, 0xc1, 0x21, 0x05, 0xad, 0xfd, 0x5e, 0x0a, 0x16,
+	0xe4, 0xb0, 0xbe, 0xfa, 0x11, 0xbc, 0xd8, 0xd5, 0x6a, 0xad, 0xce, 0x66, 0x43, 0x9b, 0x36, 0x28,
+	0xd1, 0xb0, 0xc8, 0x19, 0xe4, 0xfe, 0x7c, 0x1d, 0x2a, 0xf1, 0xbc, 0x9d, 0xdd, 0x7a, 0xbd, 0xd1,
+	0xe9, 0x50, 0xdd, 0x53, 0x58, 0x13, 0x3a, 0x43, 0xc3, 0xe0, 0xb7, 0xa6, 0x6e, 0xe3, 0xd4, 0x2f,
+	0xa1, 0x37, 0x9a, 0x0f, 0x9a, 0x1d, 0xb6, 0x26, 0xc6, 0x96, 0x6c, 0x58, 0x47, 0xd6, 0x74, 0xe4,
+	0xa7, 0xbb, 0x1b, 0xcd, 0x7a, 0xb3, 0xb6, 0x25, 0x16, 0xc5, 0x9f, 0x0e, 0x4d, 0xcb, 0xb0, 0x74,
+	0x5b, 0x7d, 0x05, 0x5e, 0x88, 0x23, 0xb5, 0xc6, 0x56, 0xa3, 0xd6, 0xa1, 0x43, 0x0d, 0xa7, 0x74,
+	0x1e, 0x80, 0x9e, 0xac, 0x69, 0xbd, 0xad, 0x69, 0x0d, 0x9c, 0x80, 0xcb, 0x59, 0x56, 0xd3, 0xe8,
+	0x09, 0xc7, 0xb5, 0x1f, 0xe3, 0x83, 0x76, 0x3c, 0x88, 0x4c, 0x5d, 0x96, 0x0d, 0xad, 0xb9, 0xb5,
+	0x95, 0xe8, 0xb2, 0x84, 0x50, 0x59, 0x36, 0xb7, 0x41, 0x95, 0x72, 0xd1, 0x09, 0xbf, 0x8d, 0x0e,
+	0x1d, 0x8e, 0x48, 0xea, 0x5e, 0xb8, 0x1e, 0x61, 0x11, 0xed, 0x2a, 0x2c, 0x49, 0xc8, 0x4e, 0x13,
+	0x5d, 0x79, 0xec, 0xb6, 0x8e, 0x15, 0x70, 0xcc, 0x38, 0xb7, 0xcd, 0xf6, 0x6e, 0x8b, 0xba, 0xc1,
+	0x9c, 0x1b, 0x86, 0x7b, 0x11, 0xb9, 0xf6, 0x17, 0x0a, 0x40, 0x14, 0x32, 0xa3, 0xde, 0x43, 0xab,
+	0xdd, 0x6d, 0xd6, 0xa7, 0x3a, 0x5c, 0xe8, 0x3d, 0x44, 0xe0, 0xf8, 0x9c, 0x7c, 0x51, 0xce, 0x77,
+	0xb7, 0xd1, 0x6a, 0x68, 0xb5, 0x2d, 0xe1, 0x90, 0xde, 0x25, 0x0e, 0xf1, 0x74, 0x9b, 0x47, 0xbb,
+	0x6e, 0x41, 0x59, 0xc6, 0x6a, 0xbb, 0x5b, 0xb4, 0x05, 0x28, 0x54, 0x6d, 0x68, 0x13, 0x8e, 0x1a,
+	0xe3, 0x28, 0xdc, 0x0b, 0x3e, 0x38, 0xb9, 0x7b, 0xc1, 0xb1, 0xaf, 0xc3, 0x25, 0x19, 0xdb, 0x6c,
+	0xd5, 0x9b, 0x1b, 0xd4, 0xec, 0x66, 0x98, 0x99, 0x68, 0x3a, 0x86, 0x65, 0x52, 0xcb, 0xcb, 0x22,
+	0x64, 0xef, 0xfc, 0xe4, 0x3f, 0x5f, 0x9f, 0xfb, 0x83, 0xa7, 0xd7, 0x95, 0x3f, 0x7b, 0x7a, 0x5d,
+	0xf9, 0xc9, 0xd3, 0xeb, 0xca, 0x7f, 0x7a, 0x7a, 0x5d, 0xf9, 0xad, 0x9f, 0x5e, 0x9f, 0xfb, 0xc9,
+	0x4f, 0xaf, 0xcf, 0xfd, 0x87, 0x9f, 0x5e, 0x9f, 0xfb, 0x6c, 0x49, 0x8e, 0x83, 0xbd, 0x15, 0x3c,
+	0xde, 0xcb, 0x0d, 0x3c, 0x37, 0x70, 0xdf, 0xfd, 0x3f, 0x01, 0x00, 0x00, 0xff, 0xff, 0xaf, 0xda,
+	0x85, 0xe2, 0xe3, 0x87, 0x00, 0x00,
 }
 
 func (this *PublicKey) Equal(that interface{}) bool {
@@ -8518,6 +15062,1302 @@ func (this *Operation_ApplyBidding) Equal(that interface{}) bool {
 	}
 	return true
 }
+func (this *Operation_SetGroup) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_SetGroup)
+	if !ok {
+		that2, ok := that.(Operation_SetGroup)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.SetGroup.Equal(that1.SetGroup) {
+		return false
+	}
+	return true
+}
+func (this *Operation_PlaceOrder) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_PlaceOrder)
+	if !ok {
+		that2, ok := that.(Operation_PlaceOrder)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.PlaceOrder.Equal(that1.PlaceOrder) {
+		return false
+	}
+	return true
+}
+func (this *Operation_TakeOrders) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_TakeOrders)
+	if !ok {
+		that2, ok := that.(Operation_TakeOrders)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.TakeOrders.Equal(that1.TakeOrders) {
+		return false
+	}
+	return true
+}
+func (this *Operation_OfferBlock) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_OfferBlock)
+	if !ok {
+		that2, ok := that.(Operation_OfferBlock)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.OfferBlock.Equal(that1.OfferBlock) {
+		return false
+	}
+	return true
+}
+func (this *Operation_AcceptBlock) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_AcceptBlock)
+	if !ok {
+		that2, ok := that.(Operation_AcceptBlock)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.AcceptBlock.Equal(that1.AcceptBlock) {
+		return false
+	}
+	return true
+}
+func (this *Operation_ScheduleBidding) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_ScheduleBidding)
+	if !ok {
+		that2, ok := that.(Operation_ScheduleBidding)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.ScheduleBidding.Equal(that1.ScheduleBidding) {
+		return false
+	}
+	return true
+}
+func (this *Operation_Bid) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_Bid)
+	if !ok {
+		that2, ok := that.(Operation_Bid)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.Bid.Equal(that1.Bid) {
+		return false
+	}
+	return true
+}
+func (this *Operation_RemoveOrder) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_RemoveOrder)
+	if !ok {
+		that2, ok := that.(Operation_RemoveOrder)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.RemoveOrder.Equal(that1.RemoveOrder) {
+		return false
+	}
+	return true
+}
+func (this *Operation_AnnounceAuction) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_AnnounceAuction)
+	if !ok {
+		that2, ok := that.(Operation_AnnounceAuction)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.AnnounceAuction.Equal(that1.AnnounceAuction) {
+		return false
+	}
+	return true
+}
+func (this *Operation_AbandonOpening) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_AbandonOpening)
+	if !ok {
+		that2, ok := that.(Operation_AbandonOpening)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.AbandonOpening.Equal(that1.AbandonOpening) {
+		return false
+	}
+	return true
+}
+func (this *Operation_SetEdition) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_SetEdition)
+	if !ok {
+		that2, ok := that.(Operation_SetEdition)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.SetEdition.Equal(that1.SetEdition) {
+		return false
+	}
+	return true
+}
+func (this *Operation_AddEditionPage) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_AddEditionPage)
+	if !ok {
+		that2, ok := that.(Operation_AddEditionPage)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.AddEditionPage.Equal(that1.AddEditionPage) {
+		return false
+	}
+	return true
+}
+func (this *Operation_SetEnrolment) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_SetEnrolment)
+	if !ok {
+		that2, ok := that.(Operation_SetEnrolment)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.SetEnrolment.Equal(that1.SetEnrolment) {
+		return false
+	}
+	return true
+}
+func (this *Operation_SetFacility) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_SetFacility)
+	if !ok {
+		that2, ok := that.(Operation_SetFacility)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.SetFacility.Equal(that1.SetFacility) {
+		return false
+	}
+	return true
+}
+func (this *Operation_FilePlan) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_FilePlan)
+	if !ok {
+		that2, ok := that.(Operation_FilePlan)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.FilePlan.Equal(that1.FilePlan) {
+		return false
+	}
+	return true
+}
+func (this *Operation_FileEvidence) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_FileEvidence)
+	if !ok {
+		that2, ok := that.(Operation_FileEvidence)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.FileEvidence.Equal(that1.FileEvidence) {
+		return false
+	}
+	return true
+}
+func (this *Operation_RaiseFinding) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_RaiseFinding)
+	if !ok {
+		that2, ok := that.(Operation_RaiseFinding)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.RaiseFinding.Equal(that1.RaiseFinding) {
+		return false
+	}
+	return true
+}
+func (this *Operation_AnswerFinding) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_AnswerFinding)
+	if !ok {
+		that2, ok := that.(Operation_AnswerFinding)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.AnswerFinding.Equal(that1.AnswerFinding) {
+		return false
+	}
+	return true
+}
+func (this *Operation_CloseFinding) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_CloseFinding)
+	if !ok {
+		that2, ok := that.(Operation_CloseFinding)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.CloseFinding.Equal(that1.CloseFinding) {
+		return false
+	}
+	return true
+}
+func (this *Operation_FileReport) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_FileReport)
+	if !ok {
+		that2, ok := that.(Operation_FileReport)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.FileReport.Equal(that1.FileReport) {
+		return false
+	}
+	return true
+}
+func (this *Operation_CommissionBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_CommissionBody)
+	if !ok {
+		that2, ok := that.(Operation_CommissionBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.CommissionBody.Equal(that1.CommissionBody) {
+		return false
+	}
+	return true
+}
+func (this *Operation_SubmitVerification) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_SubmitVerification)
+	if !ok {
+		that2, ok := that.(Operation_SubmitVerification)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.SubmitVerification.Equal(that1.SubmitVerification) {
+		return false
+	}
+	return true
+}
+func (this *Operation_ConfirmVerification) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_ConfirmVerification)
+	if !ok {
+		that2, ok := that.(Operation_ConfirmVerification)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.ConfirmVerification.Equal(that1.ConfirmVerification) {
+		return false
+	}
+	return true
+}
+func (this *Operation_FileObjection) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_FileObjection)
+	if !ok {
+		that2, ok := that.(Operation_FileObjection)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.FileObjection.Equal(that1.FileObjection) {
+		return false
+	}
+	return true
+}
+func (this *Operation_DecideObjection) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_DecideObjection)
+	if !ok {
+		that2, ok := that.(Operation_DecideObjection)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.DecideObjection.Equal(that1.DecideObjection) {
+		return false
+	}
+	return true
+}
+func (this *Operation_FixBalance) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_FixBalance)
+	if !ok {
+		that2, ok := that.(Operation_FixBalance)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.FixBalance.Equal(that1.FixBalance) {
+		return false
+	}
+	return true
+}
+func (this *Operation_DrawTable) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_DrawTable)
+	if !ok {
+		that2, ok := that.(Operation_DrawTable)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.DrawTable.Equal(that1.DrawTable) {
+		return false
+	}
+	return true
+}
+func (this *Operation_IssueTable) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_IssueTable)
+	if !ok {
+		that2, ok := that.(Operation_IssueTable)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.IssueTable.Equal(that1.IssueTable) {
+		return false
+	}
+	return true
+}
+func (this *Operation_EvaluateBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_EvaluateBody)
+	if !ok {
+		that2, ok := that.(Operation_EvaluateBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.EvaluateBody.Equal(that1.EvaluateBody) {
+		return false
+	}
+	return true
+}
+func (this *Operation_BanBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_BanBody)
+	if !ok {
+		that2, ok := that.(Operation_BanBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.BanBody.Equal(that1.BanBody) {
+		return false
+	}
+	return true
+}
+func (this *Operation_RecordEnforcement) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_RecordEnforcement)
+	if !ok {
+		that2, ok := that.(Operation_RecordEnforcement)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.RecordEnforcement.Equal(that1.RecordEnforcement) {
+		return false
+	}
+	return true
+}
+func (this *Operation_CloseEnforcement) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_CloseEnforcement)
+	if !ok {
+		that2, ok := that.(Operation_CloseEnforcement)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.CloseEnforcement.Equal(that1.CloseEnforcement) {
+		return false
+	}
+	return true
+}
+func (this *Operation_PublishMethodology) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_PublishMethodology)
+	if !ok {
+		that2, ok := that.(Operation_PublishMethodology)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.PublishMethodology.Equal(that1.PublishMethodology) {
+		return false
+	}
+	return true
+}
+func (this *Operation_SetGridFactor) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_SetGridFactor)
+	if !ok {
+		that2, ok := that.(Operation_SetGridFactor)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.SetGridFactor.Equal(that1.SetGridFactor) {
+		return false
+	}
+	return true
+}
+func (this *Operation_ApproveBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_ApproveBody)
+	if !ok {
+		that2, ok := that.(Operation_ApproveBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.ApproveBody.Equal(that1.ApproveBody) {
+		return false
+	}
+	return true
+}
+func (this *Operation_WithdrawBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_WithdrawBody)
+	if !ok {
+		that2, ok := that.(Operation_WithdrawBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.WithdrawBody.Equal(that1.WithdrawBody) {
+		return false
+	}
+	return true
+}
+func (this *Operation_PublishReport) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_PublishReport)
+	if !ok {
+		that2, ok := that.(Operation_PublishReport)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.PublishReport.Equal(that1.PublishReport) {
+		return false
+	}
+	return true
+}
+func (this *Operation_CommentFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_CommentFile)
+	if !ok {
+		that2, ok := that.(Operation_CommentFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.CommentFile.Equal(that1.CommentFile) {
+		return false
+	}
+	return true
+}
+func (this *Operation_AnswerComment) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_AnswerComment)
+	if !ok {
+		that2, ok := that.(Operation_AnswerComment)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.AnswerComment.Equal(that1.AnswerComment) {
+		return false
+	}
+	return true
+}
+func (this *Operation_AttestFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_AttestFile)
+	if !ok {
+		that2, ok := that.(Operation_AttestFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.AttestFile.Equal(that1.AttestFile) {
+		return false
+	}
+	return true
+}
+func (this *Operation_ApplyFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_ApplyFile)
+	if !ok {
+		that2, ok := that.(Operation_ApplyFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.ApplyFile.Equal(that1.ApplyFile) {
+		return false
+	}
+	return true
+}
+func (this *Operation_ReviewFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_ReviewFile)
+	if !ok {
+		that2, ok := that.(Operation_ReviewFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.ReviewFile.Equal(that1.ReviewFile) {
+		return false
+	}
+	return true
+}
+func (this *Operation_WithdrawFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_WithdrawFile)
+	if !ok {
+		that2, ok := that.(Operation_WithdrawFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.WithdrawFile.Equal(that1.WithdrawFile) {
+		return false
+	}
+	return true
+}
+func (this *Operation_EndProject) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_EndProject)
+	if !ok {
+		that2, ok := that.(Operation_EndProject)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.EndProject.Equal(that1.EndProject) {
+		return false
+	}
+	return true
+}
+func (this *Operation_ReportCertificates) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_ReportCertificates)
+	if !ok {
+		that2, ok := that.(Operation_ReportCertificates)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.ReportCertificates.Equal(that1.ReportCertificates) {
+		return false
+	}
+	return true
+}
+func (this *Operation_RecordCCERTrade) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_RecordCCERTrade)
+	if !ok {
+		that2, ok := that.(Operation_RecordCCERTrade)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.RecordCCERTrade.Equal(that1.RecordCCERTrade) {
+		return false
+	}
+	return true
+}
+func (this *Operation_SetCCERPrice) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_SetCCERPrice)
+	if !ok {
+		that2, ok := that.(Operation_SetCCERPrice)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.SetCCERPrice.Equal(that1.SetCCERPrice) {
+		return false
+	}
+	return true
+}
+func (this *Operation_RetireCCER) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_RetireCCER)
+	if !ok {
+		that2, ok := that.(Operation_RetireCCER)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.RetireCCER.Equal(that1.RetireCCER) {
+		return false
+	}
+	return true
+}
+func (this *Operation_RevokeProject) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_RevokeProject)
+	if !ok {
+		that2, ok := that.(Operation_RevokeProject)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.RevokeProject.Equal(that1.RevokeProject) {
+		return false
+	}
+	return true
+}
+func (this *Operation_OrderCompensation) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_OrderCompensation)
+	if !ok {
+		that2, ok := that.(Operation_OrderCompensation)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.OrderCompensation.Equal(that1.OrderCompensation) {
+		return false
+	}
+	return true
+}
+func (this *Operation_ForceCompensation) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_ForceCompensation)
+	if !ok {
+		that2, ok := that.(Operation_ForceCompensation)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.ForceCompensation.Equal(that1.ForceCompensation) {
+		return false
+	}
+	return true
+}
+func (this *Operation_PublishProject) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_PublishProject)
+	if !ok {
+		that2, ok := that.(Operation_PublishProject)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.PublishProject.Equal(that1.PublishProject) {
+		return false
+	}
+	return true
+}
+func (this *Operation_PublishNotice) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_PublishNotice)
+	if !ok {
+		that2, ok := that.(Operation_PublishNotice)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.PublishNotice.Equal(that1.PublishNotice) {
+		return false
+	}
+	return true
+}
+func (this *Operation_CorrectWriter) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Operation_CorrectWriter)
+	if !ok {
+		that2, ok := that.(Operation_CorrectWriter)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if !this.CorrectWriter.Equal(that1.CorrectWriter) {
+		return false
+	}
+	return true
+}
 func (this *BringForward) Equal(that interface{}) bool {
 	if that == nil {
 		return this == nil
@@ -8617,6 +16457,30 @@ func (this *BringForwardPage) Equal(that interface{}) bool {
 		return false
 	}
 	if !bytes.Equal(this.Page, that1.Page) {
+		return false
+	}
+	return true
+}
+func (this *AbandonOpening) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*AbandonOpening)
+	if !ok {
+		that2, ok := that.(AbandonOpening)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Document != that1.Document {
 		return false
 	}
 	return true
@@ -8867,6 +16731,1077 @@ func (this *Withdraw) Equal(that interface{}) bool {
 		return false
 	}
 	if this.Amount != that1.Amount {
+		return false
+	}
+	return true
+}
+func (this *FiledValue) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FiledValue)
+	if !ok {
+		that2, ok := that.(FiledValue)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Field != that1.Field {
+		return false
+	}
+	if this.Value != that1.Value {
+		return false
+	}
+	return true
+}
+func (this *FileDigest) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FileDigest)
+	if !ok {
+		that2, ok := that.(FileDigest)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if !bytes.Equal(this.Sha256, that1.Sha256) {
+		return false
+	}
+	if this.Length != that1.Length {
+		return false
+	}
+	return true
+}
+func (this *SetEdition) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*SetEdition)
+	if !ok {
+		that2, ok := that.(SetEdition)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if len(this.PageSha256) != len(that1.PageSha256) {
+		return false
+	}
+	for i := range this.PageSha256 {
+		if !bytes.Equal(this.PageSha256[i], that1.PageSha256[i]) {
+			return false
+		}
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *AddEditionPage) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*AddEditionPage)
+	if !ok {
+		that2, ok := that.(AddEditionPage)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if !bytes.Equal(this.Page, that1.Page) {
+		return false
+	}
+	return true
+}
+func (this *SetEnrolment) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*SetEnrolment)
+	if !ok {
+		that2, ok := that.(SetEnrolment)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.City != that1.City {
+		return false
+	}
+	if this.Ended != that1.Ended {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *SetFacility) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*SetFacility)
+	if !ok {
+		that2, ok := that.(SetFacility)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Facility != that1.Facility {
+		return false
+	}
+	if this.Sector != that1.Sector {
+		return false
+	}
+	if len(this.Values) != len(that1.Values) {
+		return false
+	}
+	for i := range this.Values {
+		if !this.Values[i].Equal(&that1.Values[i]) {
+			return false
+		}
+	}
+	return true
+}
+func (this *PlanItem) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*PlanItem)
+	if !ok {
+		that2, ok := that.(PlanItem)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Parameter != that1.Parameter {
+		return false
+	}
+	if this.Source != that1.Source {
+		return false
+	}
+	if this.Rank != that1.Rank {
+		return false
+	}
+	if this.Method != that1.Method {
+		return false
+	}
+	if this.Meter != that1.Meter {
+		return false
+	}
+	if this.MissingRule != that1.MissingRule {
+		return false
+	}
+	return true
+}
+func (this *FilePlan) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FilePlan)
+	if !ok {
+		that2, ok := that.(FilePlan)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if len(this.Items) != len(that1.Items) {
+		return false
+	}
+	for i := range this.Items {
+		if !this.Items[i].Equal(&that1.Items[i]) {
+			return false
+		}
+	}
+	if !this.File.Equal(&that1.File) {
+		return false
+	}
+	if this.Reason != that1.Reason {
+		return false
+	}
+	return true
+}
+func (this *Reading) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Reading)
+	if !ok {
+		that2, ok := that.(Reading)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Field != that1.Field {
+		return false
+	}
+	if this.Value != that1.Value {
+		return false
+	}
+	if len(this.Facts) != len(that1.Facts) {
+		return false
+	}
+	for i := range this.Facts {
+		if !this.Facts[i].Equal(&that1.Facts[i]) {
+			return false
+		}
+	}
+	if len(this.Files) != len(that1.Files) {
+		return false
+	}
+	for i := range this.Files {
+		if !this.Files[i].Equal(&that1.Files[i]) {
+			return false
+		}
+	}
+	return true
+}
+func (this *FileEvidence) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FileEvidence)
+	if !ok {
+		that2, ok := that.(FileEvidence)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Month != that1.Month {
+		return false
+	}
+	if this.Facility != that1.Facility {
+		return false
+	}
+	if len(this.Readings) != len(that1.Readings) {
+		return false
+	}
+	for i := range this.Readings {
+		if !this.Readings[i].Equal(&that1.Readings[i]) {
+			return false
+		}
+	}
+	if this.Finding != that1.Finding {
+		return false
+	}
+	return true
+}
+func (this *RaiseFinding) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*RaiseFinding)
+	if !ok {
+		that2, ok := that.(RaiseFinding)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Facility != that1.Facility {
+		return false
+	}
+	if this.Month != that1.Month {
+		return false
+	}
+	if this.Text != that1.Text {
+		return false
+	}
+	return true
+}
+func (this *AnswerFinding) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*AnswerFinding)
+	if !ok {
+		that2, ok := that.(AnswerFinding)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Finding != that1.Finding {
+		return false
+	}
+	if this.Text != that1.Text {
+		return false
+	}
+	if len(this.Files) != len(that1.Files) {
+		return false
+	}
+	for i := range this.Files {
+		if !this.Files[i].Equal(&that1.Files[i]) {
+			return false
+		}
+	}
+	return true
+}
+func (this *CloseFinding) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*CloseFinding)
+	if !ok {
+		that2, ok := that.(CloseFinding)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Finding != that1.Finding {
+		return false
+	}
+	if this.Text != that1.Text {
+		return false
+	}
+	return true
+}
+func (this *FacilityValues) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FacilityValues)
+	if !ok {
+		that2, ok := that.(FacilityValues)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Facility != that1.Facility {
+		return false
+	}
+	if len(this.Values) != len(that1.Values) {
+		return false
+	}
+	for i := range this.Values {
+		if !this.Values[i].Equal(&that1.Values[i]) {
+			return false
+		}
+	}
+	return true
+}
+func (this *FileReport) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FileReport)
+	if !ok {
+		that2, ok := that.(FileReport)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if len(this.Facilities) != len(that1.Facilities) {
+		return false
+	}
+	for i := range this.Facilities {
+		if !this.Facilities[i].Equal(&that1.Facilities[i]) {
+			return false
+		}
+	}
+	if this.Writer != that1.Writer {
+		return false
+	}
+	if this.Explanation != that1.Explanation {
+		return false
+	}
+	if this.Declared != that1.Declared {
+		return false
+	}
+	if !this.File.Equal(&that1.File) {
+		return false
+	}
+	return true
+}
+func (this *CorrectWriter) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*CorrectWriter)
+	if !ok {
+		that2, ok := that.(CorrectWriter)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Writer != that1.Writer {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *CommissionBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*CommissionBody)
+	if !ok {
+		that2, ok := that.(CommissionBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Body != that1.Body {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *ValueCorrection) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*ValueCorrection)
+	if !ok {
+		that2, ok := that.(ValueCorrection)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Facility != that1.Facility {
+		return false
+	}
+	if this.Month != that1.Month {
+		return false
+	}
+	if this.Field != that1.Field {
+		return false
+	}
+	if this.Value != that1.Value {
+		return false
+	}
+	if this.Reason != that1.Reason {
+		return false
+	}
+	return true
+}
+func (this *SubmitVerification) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*SubmitVerification)
+	if !ok {
+		that2, ok := that.(SubmitVerification)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if len(this.Corrections) != len(that1.Corrections) {
+		return false
+	}
+	for i := range this.Corrections {
+		if !this.Corrections[i].Equal(&that1.Corrections[i]) {
+			return false
+		}
+	}
+	if !this.File.Equal(&that1.File) {
+		return false
+	}
+	return true
+}
+func (this *ConfirmVerification) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*ConfirmVerification)
+	if !ok {
+		that2, ok := that.(ConfirmVerification)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *FileObjection) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FileObjection)
+	if !ok {
+		that2, ok := that.(FileObjection)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Text != that1.Text {
+		return false
+	}
+	if len(this.Files) != len(that1.Files) {
+		return false
+	}
+	for i := range this.Files {
+		if !this.Files[i].Equal(&that1.Files[i]) {
+			return false
+		}
+	}
+	return true
+}
+func (this *DecideObjection) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*DecideObjection)
+	if !ok {
+		that2, ok := that.(DecideObjection)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Upheld != that1.Upheld {
+		return false
+	}
+	if this.Text != that1.Text {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *FixBalance) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FixBalance)
+	if !ok {
+		that2, ok := that.(FixBalance)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Sector != that1.Sector {
+		return false
+	}
+	if this.Point != that1.Point {
+		return false
+	}
+	if this.Given != that1.Given {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *TableEntry) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*TableEntry)
+	if !ok {
+		that2, ok := that.(TableEntry)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Share != that1.Share {
+		return false
+	}
+	if this.ToProvince != that1.ToProvince {
+		return false
+	}
+	return true
+}
+func (this *DrawTable) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*DrawTable)
+	if !ok {
+		that2, ok := that.(DrawTable)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Stage != that1.Stage {
+		return false
+	}
+	if len(this.Entries) != len(that1.Entries) {
+		return false
+	}
+	for i := range this.Entries {
+		if !this.Entries[i].Equal(&that1.Entries[i]) {
+			return false
+		}
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *IssueTable) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*IssueTable)
+	if !ok {
+		that2, ok := that.(IssueTable)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Table != that1.Table {
+		return false
+	}
+	if !bytes.Equal(this.TableSha256, that1.TableSha256) {
+		return false
+	}
+	return true
+}
+func (this *EvaluateBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*EvaluateBody)
+	if !ok {
+		that2, ok := that.(EvaluateBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Body != that1.Body {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if this.Kind != that1.Kind {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Grade != that1.Grade {
+		return false
+	}
+	if this.Remark != that1.Remark {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *BanBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*BanBody)
+	if !ok {
+		that2, ok := that.(BanBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Body != that1.Body {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if this.Kind != that1.Kind {
+		return false
+	}
+	if this.Term != that1.Term {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *RecordEnforcement) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*RecordEnforcement)
+	if !ok {
+		that2, ok := that.(RecordEnforcement)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.Offence != that1.Offence {
+		return false
+	}
+	if this.Fine != that1.Fine {
+		return false
+	}
+	if this.Order != that1.Order {
+		return false
+	}
+	if this.Due != that1.Due {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *CloseEnforcement) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*CloseEnforcement)
+	if !ok {
+		that2, ok := that.(CloseEnforcement)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Entity != that1.Entity {
+		return false
+	}
+	if this.Decision != that1.Decision {
+		return false
+	}
+	if this.Revoked != that1.Revoked {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.Document != that1.Document {
 		return false
 	}
 	return true
@@ -9664,6 +18599,36 @@ func (this *RestrictAccount) Equal(that interface{}) bool {
 	}
 	return true
 }
+func (this *SetGroup) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*SetGroup)
+	if !ok {
+		that2, ok := that.(SetGroup)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Party != that1.Party {
+		return false
+	}
+	if this.Group != that1.Group {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
 func (this *MergeAccounts) Equal(that interface{}) bool {
 	if that == nil {
 		return this == nil
@@ -9879,6 +18844,344 @@ func (this *ConcludeBidding) Equal(that interface{}) bool {
 		return false
 	}
 	if this.Session != that1.Session {
+		return false
+	}
+	return true
+}
+func (this *PlaceOrder) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*PlaceOrder)
+	if !ok {
+		that2, ok := that.(PlaceOrder)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Reference != that1.Reference {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.Instrument != that1.Instrument {
+		return false
+	}
+	if this.Side != that1.Side {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	return true
+}
+func (this *TakeOrders) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*TakeOrders)
+	if !ok {
+		that2, ok := that.(TakeOrders)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Reference != that1.Reference {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.Instrument != that1.Instrument {
+		return false
+	}
+	if this.Side != that1.Side {
+		return false
+	}
+	if len(this.Picks) != len(that1.Picks) {
+		return false
+	}
+	for i := range this.Picks {
+		if !this.Picks[i].Equal(&that1.Picks[i]) {
+			return false
+		}
+	}
+	if this.Partial != that1.Partial {
+		return false
+	}
+	return true
+}
+func (this *Pick) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Pick)
+	if !ok {
+		that2, ok := that.(Pick)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Order != that1.Order {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	return true
+}
+func (this *OfferBlock) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*OfferBlock)
+	if !ok {
+		that2, ok := that.(OfferBlock)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Reference != that1.Reference {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.Instrument != that1.Instrument {
+		return false
+	}
+	if this.Side != that1.Side {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	if this.To != that1.To {
+		return false
+	}
+	if this.Answers != that1.Answers {
+		return false
+	}
+	return true
+}
+func (this *AcceptBlock) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*AcceptBlock)
+	if !ok {
+		that2, ok := that.(AcceptBlock)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Reference != that1.Reference {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.Order != that1.Order {
+		return false
+	}
+	if this.Instrument != that1.Instrument {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	return true
+}
+func (this *ScheduleBidding) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*ScheduleBidding)
+	if !ok {
+		that2, ok := that.(ScheduleBidding)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Session != that1.Session {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.From != that1.From {
+		return false
+	}
+	if this.Until != that1.Until {
+		return false
+	}
+	return true
+}
+func (this *Bid) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Bid)
+	if !ok {
+		that2, ok := that.(Bid)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Reference != that1.Reference {
+		return false
+	}
+	if this.Session != that1.Session {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	return true
+}
+func (this *RemoveOrder) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*RemoveOrder)
+	if !ok {
+		that2, ok := that.(RemoveOrder)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Party != that1.Party {
+		return false
+	}
+	if this.Reference != that1.Reference {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *AnnounceAuction) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*AnnounceAuction)
+	if !ok {
+		that2, ok := that.(AnnounceAuction)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Session != that1.Session {
+		return false
+	}
+	if this.Instrument != that1.Instrument {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	if this.Reserve != that1.Reserve {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.From != that1.From {
+		return false
+	}
+	if this.Until != that1.Until {
+		return false
+	}
+	if this.Document != that1.Document {
 		return false
 	}
 	return true
@@ -10350,6 +19653,994 @@ func (this *CancelCCER) Equal(that interface{}) bool {
 	}
 	return true
 }
+func (this *PublishMethodology) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*PublishMethodology)
+	if !ok {
+		that2, ok := that.(PublishMethodology)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Code != that1.Code {
+		return false
+	}
+	if this.Version != that1.Version {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if this.ChineseName != that1.ChineseName {
+		return false
+	}
+	if this.Field != that1.Field {
+		return false
+	}
+	if this.From != that1.From {
+		return false
+	}
+	if this.Until != that1.Until {
+		return false
+	}
+	if this.Replaces != that1.Replaces {
+		return false
+	}
+	if this.LeastYears != that1.LeastYears {
+		return false
+	}
+	if this.MostYears != that1.MostYears {
+		return false
+	}
+	if this.CertificateInput != that1.CertificateInput {
+		return false
+	}
+	if len(this.Inputs) != len(that1.Inputs) {
+		return false
+	}
+	for i := range this.Inputs {
+		if !this.Inputs[i].Equal(&that1.Inputs[i]) {
+			return false
+		}
+	}
+	if len(this.Conditions) != len(that1.Conditions) {
+		return false
+	}
+	for i := range this.Conditions {
+		if !this.Conditions[i].Equal(&that1.Conditions[i]) {
+			return false
+		}
+	}
+	if len(this.Steps) != len(that1.Steps) {
+		return false
+	}
+	for i := range this.Steps {
+		if !this.Steps[i].Equal(&that1.Steps[i]) {
+			return false
+		}
+	}
+	if !bytes.Equal(this.TextSha256, that1.TextSha256) {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *MethodologyInput) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*MethodologyInput)
+	if !ok {
+		that2, ok := that.(MethodologyInput)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if this.Source != that1.Source {
+		return false
+	}
+	if this.Type != that1.Type {
+		return false
+	}
+	if this.Unit != that1.Unit {
+		return false
+	}
+	if this.Value != that1.Value {
+		return false
+	}
+	if this.List != that1.List {
+		return false
+	}
+	if this.Meaning != that1.Meaning {
+		return false
+	}
+	return true
+}
+func (this *MethodologyCondition) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*MethodologyCondition)
+	if !ok {
+		that2, ok := that.(MethodologyCondition)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if this.Holds != that1.Holds {
+		return false
+	}
+	if this.YearCountsZero != that1.YearCountsZero {
+		return false
+	}
+	if this.Text != that1.Text {
+		return false
+	}
+	return true
+}
+func (this *MethodologyStep) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*MethodologyStep)
+	if !ok {
+		that2, ok := that.(MethodologyStep)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if this.Formula != that1.Formula {
+		return false
+	}
+	if this.Unit != that1.Unit {
+		return false
+	}
+	return true
+}
+func (this *SetGridFactor) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*SetGridFactor)
+	if !ok {
+		that2, ok := that.(SetGridFactor)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Grid != that1.Grid {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if this.OperatingMargin != that1.OperatingMargin {
+		return false
+	}
+	if this.BuildMargin != that1.BuildMargin {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *ApproveBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*ApproveBody)
+	if !ok {
+		that2, ok := that.(ApproveBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Body != that1.Body {
+		return false
+	}
+	if this.Field != that1.Field {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *WithdrawBody) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*WithdrawBody)
+	if !ok {
+		that2, ok := that.(WithdrawBody)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Body != that1.Body {
+		return false
+	}
+	if this.Field != that1.Field {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *MonitoredValue) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*MonitoredValue)
+	if !ok {
+		that2, ok := that.(MonitoredValue)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if this.Value != that1.Value {
+		return false
+	}
+	return true
+}
+func (this *MonitoredItem) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*MonitoredItem)
+	if !ok {
+		that2, ok := that.(MonitoredItem)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.List != that1.List {
+		return false
+	}
+	if len(this.Values) != len(that1.Values) {
+		return false
+	}
+	for i := range this.Values {
+		if !this.Values[i].Equal(&that1.Values[i]) {
+			return false
+		}
+	}
+	return true
+}
+func (this *MonitoredYear) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*MonitoredYear)
+	if !ok {
+		that2, ok := that.(MonitoredYear)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Year != that1.Year {
+		return false
+	}
+	if len(this.Values) != len(that1.Values) {
+		return false
+	}
+	for i := range this.Values {
+		if !this.Values[i].Equal(&that1.Values[i]) {
+			return false
+		}
+	}
+	if len(this.Items) != len(that1.Items) {
+		return false
+	}
+	for i := range this.Items {
+		if !this.Items[i].Equal(&that1.Items[i]) {
+			return false
+		}
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	return true
+}
+func (this *PublishProject) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*PublishProject)
+	if !ok {
+		that2, ok := that.(PublishProject)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Name != that1.Name {
+		return false
+	}
+	if this.Methodology != that1.Methodology {
+		return false
+	}
+	if this.Version != that1.Version {
+		return false
+	}
+	if this.Facility != that1.Facility {
+		return false
+	}
+	if this.Region != that1.Region {
+		return false
+	}
+	if this.Grid != that1.Grid {
+		return false
+	}
+	if this.Built != that1.Built {
+		return false
+	}
+	if this.CreditingFrom != that1.CreditingFrom {
+		return false
+	}
+	if this.CreditingUntil != that1.CreditingUntil {
+		return false
+	}
+	if this.Body != that1.Body {
+		return false
+	}
+	if this.UnderAllowances != that1.UnderAllowances {
+		return false
+	}
+	if len(this.Facts) != len(that1.Facts) {
+		return false
+	}
+	for i := range this.Facts {
+		if !this.Facts[i].Equal(&that1.Facts[i]) {
+			return false
+		}
+	}
+	if !bytes.Equal(this.DesignSha256, that1.DesignSha256) {
+		return false
+	}
+	return true
+}
+func (this *PublishReport) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*PublishReport)
+	if !ok {
+		that2, ok := that.(PublishReport)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.From != that1.From {
+		return false
+	}
+	if this.Until != that1.Until {
+		return false
+	}
+	if this.Body != that1.Body {
+		return false
+	}
+	if len(this.Years) != len(that1.Years) {
+		return false
+	}
+	for i := range this.Years {
+		if !this.Years[i].Equal(&that1.Years[i]) {
+			return false
+		}
+	}
+	if !bytes.Equal(this.ReportSha256, that1.ReportSha256) {
+		return false
+	}
+	return true
+}
+func (this *CommentFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*CommentFile)
+	if !ok {
+		that2, ok := that.(CommentFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Report != that1.Report {
+		return false
+	}
+	if !bytes.Equal(this.CommentSha256, that1.CommentSha256) {
+		return false
+	}
+	return true
+}
+func (this *AnswerComment) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*AnswerComment)
+	if !ok {
+		that2, ok := that.(AnswerComment)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Report != that1.Report {
+		return false
+	}
+	if this.Comment != that1.Comment {
+		return false
+	}
+	if !bytes.Equal(this.AnswerSha256, that1.AnswerSha256) {
+		return false
+	}
+	return true
+}
+func (this *AttestFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*AttestFile)
+	if !ok {
+		that2, ok := that.(AttestFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Report != that1.Report {
+		return false
+	}
+	if this.Negative != that1.Negative {
+		return false
+	}
+	if len(this.Facts) != len(that1.Facts) {
+		return false
+	}
+	for i := range this.Facts {
+		if !this.Facts[i].Equal(&that1.Facts[i]) {
+			return false
+		}
+	}
+	if len(this.Years) != len(that1.Years) {
+		return false
+	}
+	for i := range this.Years {
+		if !this.Years[i].Equal(&that1.Years[i]) {
+			return false
+		}
+	}
+	if !bytes.Equal(this.OpinionSha256, that1.OpinionSha256) {
+		return false
+	}
+	if !bytes.Equal(this.CommitmentSha256, that1.CommitmentSha256) {
+		return false
+	}
+	if this.OwnerDays != that1.OwnerDays {
+		return false
+	}
+	return true
+}
+func (this *ApplyFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*ApplyFile)
+	if !ok {
+		that2, ok := that.(ApplyFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Report != that1.Report {
+		return false
+	}
+	if !bytes.Equal(this.CommitmentSha256, that1.CommitmentSha256) {
+		return false
+	}
+	return true
+}
+func (this *ReviewFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*ReviewFile)
+	if !ok {
+		that2, ok := that.(ReviewFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Report != that1.Report {
+		return false
+	}
+	if this.Review != that1.Review {
+		return false
+	}
+	if this.Returned != that1.Returned {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *WithdrawFile) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*WithdrawFile)
+	if !ok {
+		that2, ok := that.(WithdrawFile)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Report != that1.Report {
+		return false
+	}
+	return true
+}
+func (this *EndProject) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*EndProject)
+	if !ok {
+		that2, ok := that.(EndProject)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *ReportCertificates) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*ReportCertificates)
+	if !ok {
+		that2, ok := that.(ReportCertificates)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Message != that1.Message {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Month != that1.Month {
+		return false
+	}
+	if this.SoldMwh != that1.SoldMwh {
+		return false
+	}
+	if this.FrozenMwh != that1.FrozenMwh {
+		return false
+	}
+	if this.CancelledMwh != that1.CancelledMwh {
+		return false
+	}
+	return true
+}
+func (this *RecordCCERTrade) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*RecordCCERTrade)
+	if !ok {
+		that2, ok := that.(RecordCCERTrade)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Batch != that1.Batch {
+		return false
+	}
+	if this.Seller != that1.Seller {
+		return false
+	}
+	if this.Buyer != that1.Buyer {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Method != that1.Method {
+		return false
+	}
+	return true
+}
+func (this *SetCCERPrice) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*SetCCERPrice)
+	if !ok {
+		that2, ok := that.(SetCCERPrice)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Batch != that1.Batch {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *RetireCCER) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*RetireCCER)
+	if !ok {
+		that2, ok := that.(RetireCCER)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Batch != that1.Batch {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	if this.Kind != that1.Kind {
+		return false
+	}
+	if this.Cancellation != that1.Cancellation {
+		return false
+	}
+	if this.Beneficiary != that1.Beneficiary {
+		return false
+	}
+	if this.Purpose != that1.Purpose {
+		return false
+	}
+	if this.Country != that1.Country {
+		return false
+	}
+	if this.Authorisation != that1.Authorisation {
+		return false
+	}
+	if this.Adjusted != that1.Adjusted {
+		return false
+	}
+	return true
+}
+func (this *RevokeProject) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*RevokeProject)
+	if !ok {
+		that2, ok := that.(RevokeProject)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *OrderCompensation) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*OrderCompensation)
+	if !ok {
+		that2, ok := that.(OrderCompensation)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Project != that1.Project {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	if this.Deadline != that1.Deadline {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
+func (this *ForceCompensation) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*ForceCompensation)
+	if !ok {
+		that2, ok := that.(ForceCompensation)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Owner != that1.Owner {
+		return false
+	}
+	if len(this.Batches) != len(that1.Batches) {
+		return false
+	}
+	for i := range this.Batches {
+		if this.Batches[i] != that1.Batches[i] {
+			return false
+		}
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	return true
+}
 func (this *CancelVoluntarily) Equal(that interface{}) bool {
 	if that == nil {
 		return this == nil
@@ -10805,6 +21096,98 @@ func (this *SetCalendar) Equal(that interface{}) bool {
 		if this.Working[i] != that1.Working[i] {
 			return false
 		}
+	}
+	return true
+}
+func (this *PublishNotice) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*PublishNotice)
+	if !ok {
+		that2, ok := that.(PublishNotice)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Document != that1.Document {
+		return false
+	}
+	if this.Kind != that1.Kind {
+		return false
+	}
+	if this.Title != that1.Title {
+		return false
+	}
+	if len(this.Paragraphs) != len(that1.Paragraphs) {
+		return false
+	}
+	for i := range this.Paragraphs {
+		if this.Paragraphs[i] != that1.Paragraphs[i] {
+			return false
+		}
+	}
+	if this.Began != that1.Began {
+		return false
+	}
+	if this.Ended != that1.Ended {
+		return false
+	}
+	if this.Replaces != that1.Replaces {
+		return false
+	}
+	return true
+}
+func (this *Notice) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*Notice)
+	if !ok {
+		that2, ok := that.(Notice)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Number != that1.Number {
+		return false
+	}
+	if !this.Content.Equal(&that1.Content) {
+		return false
+	}
+	if this.Publisher != that1.Publisher {
+		return false
+	}
+	if this.Role != that1.Role {
+		return false
+	}
+	if this.Published != that1.Published {
+		return false
+	}
+	if !bytes.Equal(this.Transaction, that1.Transaction) {
+		return false
+	}
+	if this.Replaces != that1.Replaces {
+		return false
+	}
+	if this.ReplacedBy != that1.ReplacedBy {
+		return false
 	}
 	return true
 }
@@ -12462,6 +22845,1248 @@ func (m *Operation_ApplyBidding) MarshalToSizedBuffer(dAtA []byte) (int, error) 
 	}
 	return len(dAtA) - i, nil
 }
+func (m *Operation_SetGroup) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_SetGroup) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.SetGroup != nil {
+		{
+			size, err := m.SetGroup.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x3
+		i--
+		dAtA[i] = 0xfa
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_PlaceOrder) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_PlaceOrder) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.PlaceOrder != nil {
+		{
+			size, err := m.PlaceOrder.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0x82
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_TakeOrders) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_TakeOrders) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.TakeOrders != nil {
+		{
+			size, err := m.TakeOrders.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0x8a
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_OfferBlock) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_OfferBlock) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.OfferBlock != nil {
+		{
+			size, err := m.OfferBlock.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0x92
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_AcceptBlock) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_AcceptBlock) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.AcceptBlock != nil {
+		{
+			size, err := m.AcceptBlock.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0x9a
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_ScheduleBidding) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_ScheduleBidding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.ScheduleBidding != nil {
+		{
+			size, err := m.ScheduleBidding.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xa2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_Bid) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_Bid) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.Bid != nil {
+		{
+			size, err := m.Bid.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xaa
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_RemoveOrder) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_RemoveOrder) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.RemoveOrder != nil {
+		{
+			size, err := m.RemoveOrder.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xb2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_AnnounceAuction) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_AnnounceAuction) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.AnnounceAuction != nil {
+		{
+			size, err := m.AnnounceAuction.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xba
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_AbandonOpening) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_AbandonOpening) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.AbandonOpening != nil {
+		{
+			size, err := m.AbandonOpening.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xc2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_SetEdition) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_SetEdition) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.SetEdition != nil {
+		{
+			size, err := m.SetEdition.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xca
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_AddEditionPage) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_AddEditionPage) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.AddEditionPage != nil {
+		{
+			size, err := m.AddEditionPage.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xd2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_SetEnrolment) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_SetEnrolment) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.SetEnrolment != nil {
+		{
+			size, err := m.SetEnrolment.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xda
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_SetFacility) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_SetFacility) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.SetFacility != nil {
+		{
+			size, err := m.SetFacility.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xe2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_FilePlan) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_FilePlan) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.FilePlan != nil {
+		{
+			size, err := m.FilePlan.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xea
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_FileEvidence) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_FileEvidence) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.FileEvidence != nil {
+		{
+			size, err := m.FileEvidence.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xf2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_RaiseFinding) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_RaiseFinding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.RaiseFinding != nil {
+		{
+			size, err := m.RaiseFinding.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x4
+		i--
+		dAtA[i] = 0xfa
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_AnswerFinding) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_AnswerFinding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.AnswerFinding != nil {
+		{
+			size, err := m.AnswerFinding.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0x82
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_CloseFinding) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_CloseFinding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.CloseFinding != nil {
+		{
+			size, err := m.CloseFinding.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0x8a
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_FileReport) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_FileReport) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.FileReport != nil {
+		{
+			size, err := m.FileReport.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0x92
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_CommissionBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_CommissionBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.CommissionBody != nil {
+		{
+			size, err := m.CommissionBody.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0x9a
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_SubmitVerification) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_SubmitVerification) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.SubmitVerification != nil {
+		{
+			size, err := m.SubmitVerification.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xa2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_ConfirmVerification) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_ConfirmVerification) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.ConfirmVerification != nil {
+		{
+			size, err := m.ConfirmVerification.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xaa
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_FileObjection) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_FileObjection) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.FileObjection != nil {
+		{
+			size, err := m.FileObjection.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xb2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_DecideObjection) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_DecideObjection) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.DecideObjection != nil {
+		{
+			size, err := m.DecideObjection.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xba
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_FixBalance) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_FixBalance) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.FixBalance != nil {
+		{
+			size, err := m.FixBalance.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xc2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_DrawTable) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_DrawTable) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.DrawTable != nil {
+		{
+			size, err := m.DrawTable.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xca
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_IssueTable) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_IssueTable) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.IssueTable != nil {
+		{
+			size, err := m.IssueTable.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xd2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_EvaluateBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_EvaluateBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.EvaluateBody != nil {
+		{
+			size, err := m.EvaluateBody.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xda
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_BanBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_BanBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.BanBody != nil {
+		{
+			size, err := m.BanBody.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xe2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_RecordEnforcement) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_RecordEnforcement) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.RecordEnforcement != nil {
+		{
+			size, err := m.RecordEnforcement.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xea
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_CloseEnforcement) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_CloseEnforcement) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.CloseEnforcement != nil {
+		{
+			size, err := m.CloseEnforcement.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xf2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_PublishMethodology) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_PublishMethodology) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.PublishMethodology != nil {
+		{
+			size, err := m.PublishMethodology.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x5
+		i--
+		dAtA[i] = 0xfa
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_SetGridFactor) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_SetGridFactor) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.SetGridFactor != nil {
+		{
+			size, err := m.SetGridFactor.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0x82
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_ApproveBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_ApproveBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.ApproveBody != nil {
+		{
+			size, err := m.ApproveBody.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0x8a
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_WithdrawBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_WithdrawBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.WithdrawBody != nil {
+		{
+			size, err := m.WithdrawBody.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0x92
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_PublishReport) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_PublishReport) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.PublishReport != nil {
+		{
+			size, err := m.PublishReport.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xa2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_CommentFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_CommentFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.CommentFile != nil {
+		{
+			size, err := m.CommentFile.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xaa
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_AnswerComment) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_AnswerComment) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.AnswerComment != nil {
+		{
+			size, err := m.AnswerComment.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xb2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_AttestFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_AttestFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.AttestFile != nil {
+		{
+			size, err := m.AttestFile.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xba
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_ApplyFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_ApplyFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.ApplyFile != nil {
+		{
+			size, err := m.ApplyFile.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xc2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_ReviewFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_ReviewFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.ReviewFile != nil {
+		{
+			size, err := m.ReviewFile.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xca
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_WithdrawFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_WithdrawFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.WithdrawFile != nil {
+		{
+			size, err := m.WithdrawFile.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xd2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_EndProject) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_EndProject) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.EndProject != nil {
+		{
+			size, err := m.EndProject.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xda
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_ReportCertificates) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_ReportCertificates) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.ReportCertificates != nil {
+		{
+			size, err := m.ReportCertificates.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xe2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_RecordCCERTrade) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_RecordCCERTrade) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.RecordCCERTrade != nil {
+		{
+			size, err := m.RecordCCERTrade.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xea
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_SetCCERPrice) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_SetCCERPrice) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.SetCCERPrice != nil {
+		{
+			size, err := m.SetCCERPrice.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xf2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_RetireCCER) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_RetireCCER) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.RetireCCER != nil {
+		{
+			size, err := m.RetireCCER.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x6
+		i--
+		dAtA[i] = 0xfa
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_RevokeProject) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_RevokeProject) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.RevokeProject != nil {
+		{
+			size, err := m.RevokeProject.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x7
+		i--
+		dAtA[i] = 0x82
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_OrderCompensation) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_OrderCompensation) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.OrderCompensation != nil {
+		{
+			size, err := m.OrderCompensation.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x7
+		i--
+		dAtA[i] = 0x8a
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_ForceCompensation) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_ForceCompensation) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.ForceCompensation != nil {
+		{
+			size, err := m.ForceCompensation.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x7
+		i--
+		dAtA[i] = 0x92
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_PublishProject) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_PublishProject) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.PublishProject != nil {
+		{
+			size, err := m.PublishProject.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x7
+		i--
+		dAtA[i] = 0x9a
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_PublishNotice) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_PublishNotice) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.PublishNotice != nil {
+		{
+			size, err := m.PublishNotice.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x7
+		i--
+		dAtA[i] = 0xa2
+	}
+	return len(dAtA) - i, nil
+}
+func (m *Operation_CorrectWriter) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Operation_CorrectWriter) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.CorrectWriter != nil {
+		{
+			size, err := m.CorrectWriter.MarshalToSizedBuffer(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = encodeVarintTx(dAtA, i, uint64(size))
+		}
+		i--
+		dAtA[i] = 0x7
+		i--
+		dAtA[i] = 0xaa
+	}
+	return len(dAtA) - i, nil
+}
 func (m *BringForward) Marshal() (dAtA []byte, err error) {
 	size := m.Size()
 	dAtA = make([]byte, size)
@@ -12598,6 +24223,36 @@ func (m *BringForwardPage) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 	return len(dAtA) - i, nil
 }
 
+func (m *AbandonOpening) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *AbandonOpening) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *AbandonOpening) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
 func (m *ProvenKey) Marshal() (dAtA []byte, err error) {
 	size := m.Size()
 	dAtA = make([]byte, size)
@@ -12681,20 +24336,20 @@ func (m *OpenAccount) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 	var l int
 	_ = l
 	if len(m.MoreSectors) > 0 {
-		dAtA66 := make([]byte, len(m.MoreSectors)*10)
-		var j65 int
+		dAtA120 := make([]byte, len(m.MoreSectors)*10)
+		var j119 int
 		for _, num := range m.MoreSectors {
 			for num >= 1<<7 {
-				dAtA66[j65] = uint8(uint64(num)&0x7f | 0x80)
+				dAtA120[j119] = uint8(uint64(num)&0x7f | 0x80)
 				num >>= 7
-				j65++
+				j119++
 			}
-			dAtA66[j65] = uint8(num)
-			j65++
+			dAtA120[j119] = uint8(num)
+			j119++
 		}
-		i -= j65
-		copy(dAtA[i:], dAtA66[:j65])
-		i = encodeVarintTx(dAtA, i, uint64(j65))
+		i -= j119
+		copy(dAtA[i:], dAtA120[:j119])
+		i = encodeVarintTx(dAtA, i, uint64(j119))
 		i--
 		dAtA[i] = 0x42
 	}
@@ -12953,6 +24608,1605 @@ func (m *Withdraw) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 		i -= len(m.Party)
 		copy(dAtA[i:], m.Party)
 		i = encodeVarintTx(dAtA, i, uint64(len(m.Party)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FiledValue) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FiledValue) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FiledValue) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Value) > 0 {
+		i -= len(m.Value)
+		copy(dAtA[i:], m.Value)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Value)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Field) > 0 {
+		i -= len(m.Field)
+		copy(dAtA[i:], m.Field)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Field)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FileDigest) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FileDigest) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FileDigest) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Length != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Length))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Sha256) > 0 {
+		i -= len(m.Sha256)
+		copy(dAtA[i:], m.Sha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Sha256)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *SetEdition) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *SetEdition) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *SetEdition) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.PageSha256) > 0 {
+		for iNdEx := len(m.PageSha256) - 1; iNdEx >= 0; iNdEx-- {
+			i -= len(m.PageSha256[iNdEx])
+			copy(dAtA[i:], m.PageSha256[iNdEx])
+			i = encodeVarintTx(dAtA, i, uint64(len(m.PageSha256[iNdEx])))
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *AddEditionPage) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *AddEditionPage) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *AddEditionPage) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Page) > 0 {
+		i -= len(m.Page)
+		copy(dAtA[i:], m.Page)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Page)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *SetEnrolment) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *SetEnrolment) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *SetEnrolment) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if m.Ended {
+		i--
+		if m.Ended {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.City) > 0 {
+		i -= len(m.City)
+		copy(dAtA[i:], m.City)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.City)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *SetFacility) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *SetFacility) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *SetFacility) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Values) > 0 {
+		for iNdEx := len(m.Values) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Values[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x22
+		}
+	}
+	if m.Sector != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Sector))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Facility) > 0 {
+		i -= len(m.Facility)
+		copy(dAtA[i:], m.Facility)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Facility)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *PlanItem) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *PlanItem) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *PlanItem) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.MissingRule) > 0 {
+		i -= len(m.MissingRule)
+		copy(dAtA[i:], m.MissingRule)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.MissingRule)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if len(m.Meter) > 0 {
+		i -= len(m.Meter)
+		copy(dAtA[i:], m.Meter)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Meter)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.Method) > 0 {
+		i -= len(m.Method)
+		copy(dAtA[i:], m.Method)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Method)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Rank != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Rank))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Source) > 0 {
+		i -= len(m.Source)
+		copy(dAtA[i:], m.Source)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Source)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Parameter) > 0 {
+		i -= len(m.Parameter)
+		copy(dAtA[i:], m.Parameter)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Parameter)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FilePlan) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FilePlan) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FilePlan) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Reason) > 0 {
+		i -= len(m.Reason)
+		copy(dAtA[i:], m.Reason)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Reason)))
+		i--
+		dAtA[i] = 0x22
+	}
+	{
+		size, err := m.File.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintTx(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0x1a
+	if len(m.Items) > 0 {
+		for iNdEx := len(m.Items) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Items[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *Reading) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *Reading) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Reading) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Files) > 0 {
+		for iNdEx := len(m.Files) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Files[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x22
+		}
+	}
+	if len(m.Facts) > 0 {
+		for iNdEx := len(m.Facts) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Facts[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x1a
+		}
+	}
+	if len(m.Value) > 0 {
+		i -= len(m.Value)
+		copy(dAtA[i:], m.Value)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Value)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Field) > 0 {
+		i -= len(m.Field)
+		copy(dAtA[i:], m.Field)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Field)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FileEvidence) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FileEvidence) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FileEvidence) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Finding != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Finding))
+		i--
+		dAtA[i] = 0x28
+	}
+	if len(m.Readings) > 0 {
+		for iNdEx := len(m.Readings) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Readings[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x22
+		}
+	}
+	if len(m.Facility) > 0 {
+		i -= len(m.Facility)
+		copy(dAtA[i:], m.Facility)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Facility)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Month != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Month))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *RaiseFinding) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *RaiseFinding) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *RaiseFinding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Text) > 0 {
+		i -= len(m.Text)
+		copy(dAtA[i:], m.Text)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Text)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if m.Month != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Month))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Facility) > 0 {
+		i -= len(m.Facility)
+		copy(dAtA[i:], m.Facility)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Facility)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *AnswerFinding) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *AnswerFinding) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *AnswerFinding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Files) > 0 {
+		for iNdEx := len(m.Files) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Files[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x22
+		}
+	}
+	if len(m.Text) > 0 {
+		i -= len(m.Text)
+		copy(dAtA[i:], m.Text)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Text)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Finding != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Finding))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *CloseFinding) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *CloseFinding) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *CloseFinding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Text) > 0 {
+		i -= len(m.Text)
+		copy(dAtA[i:], m.Text)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Text)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Finding != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Finding))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FacilityValues) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FacilityValues) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FacilityValues) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Values) > 0 {
+		for iNdEx := len(m.Values) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Values[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	if len(m.Facility) > 0 {
+		i -= len(m.Facility)
+		copy(dAtA[i:], m.Facility)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Facility)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FileReport) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FileReport) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FileReport) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	{
+		size, err := m.File.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintTx(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0x32
+	if m.Declared {
+		i--
+		if m.Declared {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x28
+	}
+	if len(m.Explanation) > 0 {
+		i -= len(m.Explanation)
+		copy(dAtA[i:], m.Explanation)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Explanation)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.Writer) > 0 {
+		i -= len(m.Writer)
+		copy(dAtA[i:], m.Writer)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Writer)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Facilities) > 0 {
+		for iNdEx := len(m.Facilities) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Facilities[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *CorrectWriter) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *CorrectWriter) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *CorrectWriter) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.Writer) > 0 {
+		i -= len(m.Writer)
+		copy(dAtA[i:], m.Writer)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Writer)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *CommissionBody) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *CommissionBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *CommissionBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.Body) > 0 {
+		i -= len(m.Body)
+		copy(dAtA[i:], m.Body)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Body)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ValueCorrection) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ValueCorrection) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ValueCorrection) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Reason) > 0 {
+		i -= len(m.Reason)
+		copy(dAtA[i:], m.Reason)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Reason)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.Value) > 0 {
+		i -= len(m.Value)
+		copy(dAtA[i:], m.Value)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Value)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.Field) > 0 {
+		i -= len(m.Field)
+		copy(dAtA[i:], m.Field)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Field)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Month != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Month))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Facility) > 0 {
+		i -= len(m.Facility)
+		copy(dAtA[i:], m.Facility)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Facility)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *SubmitVerification) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *SubmitVerification) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *SubmitVerification) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	{
+		size, err := m.File.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintTx(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0x22
+	if len(m.Corrections) > 0 {
+		for iNdEx := len(m.Corrections) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Corrections[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x1a
+		}
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ConfirmVerification) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ConfirmVerification) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ConfirmVerification) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FileObjection) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FileObjection) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FileObjection) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Files) > 0 {
+		for iNdEx := len(m.Files) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Files[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x1a
+		}
+	}
+	if len(m.Text) > 0 {
+		i -= len(m.Text)
+		copy(dAtA[i:], m.Text)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Text)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *DecideObjection) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *DecideObjection) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *DecideObjection) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.Text) > 0 {
+		i -= len(m.Text)
+		copy(dAtA[i:], m.Text)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Text)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Upheld {
+		i--
+		if m.Upheld {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FixBalance) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FixBalance) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FixBalance) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if m.Given {
+		i--
+		if m.Given {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Point) > 0 {
+		i -= len(m.Point)
+		copy(dAtA[i:], m.Point)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Point)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Sector != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Sector))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *TableEntry) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *TableEntry) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *TableEntry) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.ToProvince {
+		i--
+		if m.ToProvince {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Share != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Share))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *DrawTable) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *DrawTable) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *DrawTable) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.Entries) > 0 {
+		for iNdEx := len(m.Entries) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Entries[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x1a
+		}
+	}
+	if m.Stage != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Stage))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *IssueTable) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *IssueTable) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *IssueTable) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.TableSha256) > 0 {
+		i -= len(m.TableSha256)
+		copy(dAtA[i:], m.TableSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.TableSha256)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Table != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Table))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *EvaluateBody) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *EvaluateBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *EvaluateBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x3a
+	}
+	if len(m.Remark) > 0 {
+		i -= len(m.Remark)
+		copy(dAtA[i:], m.Remark)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Remark)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if m.Grade != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Grade))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Kind != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Kind))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Body) > 0 {
+		i -= len(m.Body)
+		copy(dAtA[i:], m.Body)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Body)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *BanBody) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *BanBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *BanBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if m.Term != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Term))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Kind != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Kind))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Body) > 0 {
+		i -= len(m.Body)
+		copy(dAtA[i:], m.Body)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Body)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *RecordEnforcement) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *RecordEnforcement) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *RecordEnforcement) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x3a
+	}
+	if m.Due != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Due))
+		i--
+		dAtA[i] = 0x30
+	}
+	if len(m.Order) > 0 {
+		i -= len(m.Order)
+		copy(dAtA[i:], m.Order)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Order)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if m.Fine != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Fine))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Offence != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Offence))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *CloseEnforcement) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *CloseEnforcement) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *CloseEnforcement) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if m.Day != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Revoked {
+		i--
+		if m.Revoked {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Decision) > 0 {
+		i -= len(m.Decision)
+		copy(dAtA[i:], m.Decision)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Decision)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Entity) > 0 {
+		i -= len(m.Entity)
+		copy(dAtA[i:], m.Entity)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Entity)))
 		i--
 		dAtA[i] = 0xa
 	}
@@ -13992,20 +27246,20 @@ func (m *ChangeAccount) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 	var l int
 	_ = l
 	if len(m.MoreSectors) > 0 {
-		dAtA74 := make([]byte, len(m.MoreSectors)*10)
-		var j73 int
+		dAtA131 := make([]byte, len(m.MoreSectors)*10)
+		var j130 int
 		for _, num := range m.MoreSectors {
 			for num >= 1<<7 {
-				dAtA74[j73] = uint8(uint64(num)&0x7f | 0x80)
+				dAtA131[j130] = uint8(uint64(num)&0x7f | 0x80)
 				num >>= 7
-				j73++
+				j130++
 			}
-			dAtA74[j73] = uint8(num)
-			j73++
+			dAtA131[j130] = uint8(num)
+			j130++
 		}
-		i -= j73
-		copy(dAtA[i:], dAtA74[:j73])
-		i = encodeVarintTx(dAtA, i, uint64(j73))
+		i -= j130
+		copy(dAtA[i:], dAtA131[:j130])
+		i = encodeVarintTx(dAtA, i, uint64(j130))
 		i--
 		dAtA[i] = 0x42
 	}
@@ -14090,6 +27344,50 @@ func (m *RestrictAccount) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 		i = encodeVarintTx(dAtA, i, uint64(m.Restriction))
 		i--
 		dAtA[i] = 0x10
+	}
+	if len(m.Party) > 0 {
+		i -= len(m.Party)
+		copy(dAtA[i:], m.Party)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Party)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *SetGroup) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *SetGroup) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *SetGroup) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Group) > 0 {
+		i -= len(m.Group)
+		copy(dAtA[i:], m.Group)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Group)))
+		i--
+		dAtA[i] = 0x12
 	}
 	if len(m.Party) > 0 {
 		i -= len(m.Party)
@@ -14392,6 +27690,503 @@ func (m *ConcludeBidding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 	_ = i
 	var l int
 	_ = l
+	if len(m.Session) > 0 {
+		i -= len(m.Session)
+		copy(dAtA[i:], m.Session)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Session)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *PlaceOrder) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *PlaceOrder) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *PlaceOrder) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.Price != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Side != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Side))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Day != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Reference) > 0 {
+		i -= len(m.Reference)
+		copy(dAtA[i:], m.Reference)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Reference)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *TakeOrders) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *TakeOrders) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *TakeOrders) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Partial {
+		i--
+		if m.Partial {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x30
+	}
+	if len(m.Picks) > 0 {
+		for iNdEx := len(m.Picks) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Picks[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x2a
+		}
+	}
+	if m.Side != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Side))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Day != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Reference) > 0 {
+		i -= len(m.Reference)
+		copy(dAtA[i:], m.Reference)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Reference)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *Pick) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *Pick) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Pick) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Price != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Order != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Order))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *OfferBlock) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *OfferBlock) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *OfferBlock) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Answers != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Answers))
+		i--
+		dAtA[i] = 0x40
+	}
+	if len(m.To) > 0 {
+		i -= len(m.To)
+		copy(dAtA[i:], m.To)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.To)))
+		i--
+		dAtA[i] = 0x3a
+	}
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.Price != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Side != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Side))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Day != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Reference) > 0 {
+		i -= len(m.Reference)
+		copy(dAtA[i:], m.Reference)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Reference)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *AcceptBlock) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *AcceptBlock) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *AcceptBlock) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.Price != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x28
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Order != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Order))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Day != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Reference) > 0 {
+		i -= len(m.Reference)
+		copy(dAtA[i:], m.Reference)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Reference)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ScheduleBidding) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ScheduleBidding) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ScheduleBidding) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Until != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Until))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.From != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.From))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Day != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Session) > 0 {
+		i -= len(m.Session)
+		copy(dAtA[i:], m.Session)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Session)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *Bid) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *Bid) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Bid) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Price != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Session) > 0 {
+		i -= len(m.Session)
+		copy(dAtA[i:], m.Session)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Session)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Reference) > 0 {
+		i -= len(m.Reference)
+		copy(dAtA[i:], m.Reference)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Reference)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *RemoveOrder) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *RemoveOrder) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *RemoveOrder) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Reference) > 0 {
+		i -= len(m.Reference)
+		copy(dAtA[i:], m.Reference)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Reference)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Party) > 0 {
+		i -= len(m.Party)
+		copy(dAtA[i:], m.Party)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Party)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *AnnounceAuction) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *AnnounceAuction) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *AnnounceAuction) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x42
+	}
+	if m.Until != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Until))
+		i--
+		dAtA[i] = 0x38
+	}
+	if m.From != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.From))
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.Day != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Reserve != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Reserve))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0x12
+	}
 	if len(m.Session) > 0 {
 		i -= len(m.Session)
 		copy(dAtA[i:], m.Session)
@@ -15088,6 +28883,1504 @@ func (m *CancelCCER) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 	return len(dAtA) - i, nil
 }
 
+func (m *PublishMethodology) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *PublishMethodology) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *PublishMethodology) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x82
+	}
+	if len(m.TextSha256) > 0 {
+		i -= len(m.TextSha256)
+		copy(dAtA[i:], m.TextSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.TextSha256)))
+		i--
+		dAtA[i] = 0x7a
+	}
+	if len(m.Steps) > 0 {
+		for iNdEx := len(m.Steps) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Steps[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x72
+		}
+	}
+	if len(m.Conditions) > 0 {
+		for iNdEx := len(m.Conditions) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Conditions[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x6a
+		}
+	}
+	if len(m.Inputs) > 0 {
+		for iNdEx := len(m.Inputs) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Inputs[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x62
+		}
+	}
+	if len(m.CertificateInput) > 0 {
+		i -= len(m.CertificateInput)
+		copy(dAtA[i:], m.CertificateInput)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.CertificateInput)))
+		i--
+		dAtA[i] = 0x5a
+	}
+	if m.MostYears != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.MostYears))
+		i--
+		dAtA[i] = 0x50
+	}
+	if m.LeastYears != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.LeastYears))
+		i--
+		dAtA[i] = 0x48
+	}
+	if len(m.Replaces) > 0 {
+		i -= len(m.Replaces)
+		copy(dAtA[i:], m.Replaces)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Replaces)))
+		i--
+		dAtA[i] = 0x42
+	}
+	if m.Until != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Until))
+		i--
+		dAtA[i] = 0x38
+	}
+	if m.From != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.From))
+		i--
+		dAtA[i] = 0x30
+	}
+	if len(m.Field) > 0 {
+		i -= len(m.Field)
+		copy(dAtA[i:], m.Field)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Field)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.ChineseName) > 0 {
+		i -= len(m.ChineseName)
+		copy(dAtA[i:], m.ChineseName)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.ChineseName)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Version) > 0 {
+		i -= len(m.Version)
+		copy(dAtA[i:], m.Version)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Version)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Code) > 0 {
+		i -= len(m.Code)
+		copy(dAtA[i:], m.Code)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Code)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *MethodologyInput) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *MethodologyInput) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *MethodologyInput) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Meaning) > 0 {
+		i -= len(m.Meaning)
+		copy(dAtA[i:], m.Meaning)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Meaning)))
+		i--
+		dAtA[i] = 0x3a
+	}
+	if len(m.List) > 0 {
+		i -= len(m.List)
+		copy(dAtA[i:], m.List)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.List)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if len(m.Value) > 0 {
+		i -= len(m.Value)
+		copy(dAtA[i:], m.Value)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Value)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.Unit) > 0 {
+		i -= len(m.Unit)
+		copy(dAtA[i:], m.Unit)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Unit)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Type != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Type))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Source != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Source))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *MethodologyCondition) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *MethodologyCondition) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *MethodologyCondition) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Text) > 0 {
+		i -= len(m.Text)
+		copy(dAtA[i:], m.Text)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Text)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.YearCountsZero {
+		i--
+		if m.YearCountsZero {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Holds) > 0 {
+		i -= len(m.Holds)
+		copy(dAtA[i:], m.Holds)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Holds)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *MethodologyStep) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *MethodologyStep) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *MethodologyStep) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Unit) > 0 {
+		i -= len(m.Unit)
+		copy(dAtA[i:], m.Unit)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Unit)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Formula) > 0 {
+		i -= len(m.Formula)
+		copy(dAtA[i:], m.Formula)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Formula)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *SetGridFactor) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *SetGridFactor) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *SetGridFactor) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.BuildMargin) > 0 {
+		i -= len(m.BuildMargin)
+		copy(dAtA[i:], m.BuildMargin)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.BuildMargin)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.OperatingMargin) > 0 {
+		i -= len(m.OperatingMargin)
+		copy(dAtA[i:], m.OperatingMargin)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.OperatingMargin)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Grid) > 0 {
+		i -= len(m.Grid)
+		copy(dAtA[i:], m.Grid)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Grid)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ApproveBody) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ApproveBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ApproveBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Field) > 0 {
+		i -= len(m.Field)
+		copy(dAtA[i:], m.Field)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Field)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Body) > 0 {
+		i -= len(m.Body)
+		copy(dAtA[i:], m.Body)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Body)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *WithdrawBody) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *WithdrawBody) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *WithdrawBody) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Field) > 0 {
+		i -= len(m.Field)
+		copy(dAtA[i:], m.Field)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Field)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Body) > 0 {
+		i -= len(m.Body)
+		copy(dAtA[i:], m.Body)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Body)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *MonitoredValue) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *MonitoredValue) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *MonitoredValue) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Value) > 0 {
+		i -= len(m.Value)
+		copy(dAtA[i:], m.Value)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Value)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *MonitoredItem) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *MonitoredItem) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *MonitoredItem) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Values) > 0 {
+		for iNdEx := len(m.Values) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Values[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	if len(m.List) > 0 {
+		i -= len(m.List)
+		copy(dAtA[i:], m.List)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.List)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *MonitoredYear) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *MonitoredYear) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *MonitoredYear) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Items) > 0 {
+		for iNdEx := len(m.Items) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Items[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x1a
+		}
+	}
+	if len(m.Values) > 0 {
+		for iNdEx := len(m.Values) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Values[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	if m.Year != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *PublishProject) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *PublishProject) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *PublishProject) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.DesignSha256) > 0 {
+		i -= len(m.DesignSha256)
+		copy(dAtA[i:], m.DesignSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.DesignSha256)))
+		i--
+		dAtA[i] = 0x6a
+	}
+	if len(m.Facts) > 0 {
+		for iNdEx := len(m.Facts) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Facts[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x62
+		}
+	}
+	if m.UnderAllowances {
+		i--
+		if m.UnderAllowances {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x58
+	}
+	if len(m.Body) > 0 {
+		i -= len(m.Body)
+		copy(dAtA[i:], m.Body)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Body)))
+		i--
+		dAtA[i] = 0x52
+	}
+	if m.CreditingUntil != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.CreditingUntil))
+		i--
+		dAtA[i] = 0x48
+	}
+	if m.CreditingFrom != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.CreditingFrom))
+		i--
+		dAtA[i] = 0x40
+	}
+	if m.Built != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Built))
+		i--
+		dAtA[i] = 0x38
+	}
+	if len(m.Grid) > 0 {
+		i -= len(m.Grid)
+		copy(dAtA[i:], m.Grid)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Grid)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if len(m.Region) > 0 {
+		i -= len(m.Region)
+		copy(dAtA[i:], m.Region)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Region)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.Facility) > 0 {
+		i -= len(m.Facility)
+		copy(dAtA[i:], m.Facility)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Facility)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.Version) > 0 {
+		i -= len(m.Version)
+		copy(dAtA[i:], m.Version)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Version)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Methodology) > 0 {
+		i -= len(m.Methodology)
+		copy(dAtA[i:], m.Methodology)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Methodology)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Name) > 0 {
+		i -= len(m.Name)
+		copy(dAtA[i:], m.Name)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Name)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *PublishReport) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *PublishReport) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *PublishReport) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.ReportSha256) > 0 {
+		i -= len(m.ReportSha256)
+		copy(dAtA[i:], m.ReportSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.ReportSha256)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if len(m.Years) > 0 {
+		for iNdEx := len(m.Years) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Years[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x2a
+		}
+	}
+	if len(m.Body) > 0 {
+		i -= len(m.Body)
+		copy(dAtA[i:], m.Body)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Body)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Until != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Until))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.From != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.From))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *CommentFile) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *CommentFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *CommentFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.CommentSha256) > 0 {
+		i -= len(m.CommentSha256)
+		copy(dAtA[i:], m.CommentSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.CommentSha256)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Report != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Report))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *AnswerComment) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *AnswerComment) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *AnswerComment) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.AnswerSha256) > 0 {
+		i -= len(m.AnswerSha256)
+		copy(dAtA[i:], m.AnswerSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.AnswerSha256)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Comment != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Comment))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Report != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Report))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *AttestFile) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *AttestFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *AttestFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.OwnerDays != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.OwnerDays))
+		i--
+		dAtA[i] = 0x40
+	}
+	if len(m.CommitmentSha256) > 0 {
+		i -= len(m.CommitmentSha256)
+		copy(dAtA[i:], m.CommitmentSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.CommitmentSha256)))
+		i--
+		dAtA[i] = 0x3a
+	}
+	if len(m.OpinionSha256) > 0 {
+		i -= len(m.OpinionSha256)
+		copy(dAtA[i:], m.OpinionSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.OpinionSha256)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if len(m.Years) > 0 {
+		for iNdEx := len(m.Years) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Years[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x2a
+		}
+	}
+	if len(m.Facts) > 0 {
+		for iNdEx := len(m.Facts) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Facts[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintTx(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x22
+		}
+	}
+	if m.Negative {
+		i--
+		if m.Negative {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Report != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Report))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ApplyFile) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ApplyFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ApplyFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.CommitmentSha256) > 0 {
+		i -= len(m.CommitmentSha256)
+		copy(dAtA[i:], m.CommitmentSha256)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.CommitmentSha256)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Report != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Report))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ReviewFile) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ReviewFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ReviewFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Returned {
+		i--
+		if m.Returned {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Review != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Review))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Report != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Report))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *WithdrawFile) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *WithdrawFile) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *WithdrawFile) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Report != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Report))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *EndProject) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *EndProject) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *EndProject) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ReportCertificates) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ReportCertificates) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ReportCertificates) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.CancelledMwh != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.CancelledMwh))
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.FrozenMwh != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.FrozenMwh))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.SoldMwh != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.SoldMwh))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Month) > 0 {
+		i -= len(m.Month)
+		copy(dAtA[i:], m.Month)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Month)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Message) > 0 {
+		i -= len(m.Message)
+		copy(dAtA[i:], m.Message)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Message)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *RecordCCERTrade) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *RecordCCERTrade) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *RecordCCERTrade) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Method != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Method))
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.Price != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Buyer) > 0 {
+		i -= len(m.Buyer)
+		copy(dAtA[i:], m.Buyer)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Buyer)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Seller) > 0 {
+		i -= len(m.Seller)
+		copy(dAtA[i:], m.Seller)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Seller)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Batch) > 0 {
+		i -= len(m.Batch)
+		copy(dAtA[i:], m.Batch)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Batch)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *SetCCERPrice) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *SetCCERPrice) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *SetCCERPrice) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Price != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Batch) > 0 {
+		i -= len(m.Batch)
+		copy(dAtA[i:], m.Batch)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Batch)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *RetireCCER) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *RetireCCER) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *RetireCCER) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Adjusted {
+		i--
+		if m.Adjusted {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x48
+	}
+	if len(m.Authorisation) > 0 {
+		i -= len(m.Authorisation)
+		copy(dAtA[i:], m.Authorisation)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Authorisation)))
+		i--
+		dAtA[i] = 0x42
+	}
+	if len(m.Country) > 0 {
+		i -= len(m.Country)
+		copy(dAtA[i:], m.Country)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Country)))
+		i--
+		dAtA[i] = 0x3a
+	}
+	if len(m.Purpose) > 0 {
+		i -= len(m.Purpose)
+		copy(dAtA[i:], m.Purpose)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Purpose)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if len(m.Beneficiary) > 0 {
+		i -= len(m.Beneficiary)
+		copy(dAtA[i:], m.Beneficiary)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Beneficiary)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.Cancellation) > 0 {
+		i -= len(m.Cancellation)
+		copy(dAtA[i:], m.Cancellation)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Cancellation)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Kind != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Kind))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Batch) > 0 {
+		i -= len(m.Batch)
+		copy(dAtA[i:], m.Batch)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Batch)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *RevokeProject) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *RevokeProject) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *RevokeProject) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *OrderCompensation) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *OrderCompensation) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *OrderCompensation) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if m.Deadline != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Deadline))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Tonnes != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Project != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Project))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ForceCompensation) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ForceCompensation) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ForceCompensation) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Batches) > 0 {
+		for iNdEx := len(m.Batches) - 1; iNdEx >= 0; iNdEx-- {
+			i -= len(m.Batches[iNdEx])
+			copy(dAtA[i:], m.Batches[iNdEx])
+			i = encodeVarintTx(dAtA, i, uint64(len(m.Batches[iNdEx])))
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	if len(m.Owner) > 0 {
+		i -= len(m.Owner)
+		copy(dAtA[i:], m.Owner)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Owner)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
 func (m *CancelVoluntarily) Marshal() (dAtA []byte, err error) {
 	size := m.Size()
 	dAtA = make([]byte, size)
@@ -15723,45 +31016,185 @@ func (m *SetCalendar) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 	var l int
 	_ = l
 	if len(m.Working) > 0 {
-		dAtA78 := make([]byte, len(m.Working)*10)
-		var j77 int
+		dAtA135 := make([]byte, len(m.Working)*10)
+		var j134 int
 		for _, num1 := range m.Working {
 			num := uint64(num1)
 			for num >= 1<<7 {
-				dAtA78[j77] = uint8(uint64(num)&0x7f | 0x80)
+				dAtA135[j134] = uint8(uint64(num)&0x7f | 0x80)
 				num >>= 7
-				j77++
+				j134++
 			}
-			dAtA78[j77] = uint8(num)
-			j77++
+			dAtA135[j134] = uint8(num)
+			j134++
 		}
-		i -= j77
-		copy(dAtA[i:], dAtA78[:j77])
-		i = encodeVarintTx(dAtA, i, uint64(j77))
+		i -= j134
+		copy(dAtA[i:], dAtA135[:j134])
+		i = encodeVarintTx(dAtA, i, uint64(j134))
 		i--
 		dAtA[i] = 0x1a
 	}
 	if len(m.Closed) > 0 {
-		dAtA80 := make([]byte, len(m.Closed)*10)
-		var j79 int
+		dAtA137 := make([]byte, len(m.Closed)*10)
+		var j136 int
 		for _, num1 := range m.Closed {
 			num := uint64(num1)
 			for num >= 1<<7 {
-				dAtA80[j79] = uint8(uint64(num)&0x7f | 0x80)
+				dAtA137[j136] = uint8(uint64(num)&0x7f | 0x80)
 				num >>= 7
-				j79++
+				j136++
 			}
-			dAtA80[j79] = uint8(num)
-			j79++
+			dAtA137[j136] = uint8(num)
+			j136++
 		}
-		i -= j79
-		copy(dAtA[i:], dAtA80[:j79])
-		i = encodeVarintTx(dAtA, i, uint64(j79))
+		i -= j136
+		copy(dAtA[i:], dAtA137[:j136])
+		i = encodeVarintTx(dAtA, i, uint64(j136))
 		i--
 		dAtA[i] = 0x12
 	}
 	if m.Year != 0 {
 		i = encodeVarintTx(dAtA, i, uint64(m.Year))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *PublishNotice) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *PublishNotice) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *PublishNotice) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Replaces) > 0 {
+		i -= len(m.Replaces)
+		copy(dAtA[i:], m.Replaces)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Replaces)))
+		i--
+		dAtA[i] = 0x3a
+	}
+	if m.Ended != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Ended))
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.Began != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Began))
+		i--
+		dAtA[i] = 0x28
+	}
+	if len(m.Paragraphs) > 0 {
+		for iNdEx := len(m.Paragraphs) - 1; iNdEx >= 0; iNdEx-- {
+			i -= len(m.Paragraphs[iNdEx])
+			copy(dAtA[i:], m.Paragraphs[iNdEx])
+			i = encodeVarintTx(dAtA, i, uint64(len(m.Paragraphs[iNdEx])))
+			i--
+			dAtA[i] = 0x22
+		}
+	}
+	if len(m.Title) > 0 {
+		i -= len(m.Title)
+		copy(dAtA[i:], m.Title)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Title)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if m.Kind != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Kind))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Document) > 0 {
+		i -= len(m.Document)
+		copy(dAtA[i:], m.Document)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Document)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *Notice) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *Notice) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *Notice) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.ReplacedBy != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.ReplacedBy))
+		i--
+		dAtA[i] = 0x40
+	}
+	if m.Replaces != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Replaces))
+		i--
+		dAtA[i] = 0x38
+	}
+	if len(m.Transaction) > 0 {
+		i -= len(m.Transaction)
+		copy(dAtA[i:], m.Transaction)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Transaction)))
+		i--
+		dAtA[i] = 0x32
+	}
+	if m.Published != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Published))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Role != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Role))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Publisher) > 0 {
+		i -= len(m.Publisher)
+		copy(dAtA[i:], m.Publisher)
+		i = encodeVarintTx(dAtA, i, uint64(len(m.Publisher)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	{
+		size, err := m.Content.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintTx(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0x12
+	if m.Number != 0 {
+		i = encodeVarintTx(dAtA, i, uint64(m.Number))
 		i--
 		dAtA[i] = 0x8
 	}
@@ -16636,6 +32069,654 @@ func (m *Operation_ApplyBidding) Size() (n int) {
 	}
 	return n
 }
+func (m *Operation_SetGroup) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.SetGroup != nil {
+		l = m.SetGroup.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_PlaceOrder) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.PlaceOrder != nil {
+		l = m.PlaceOrder.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_TakeOrders) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.TakeOrders != nil {
+		l = m.TakeOrders.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_OfferBlock) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.OfferBlock != nil {
+		l = m.OfferBlock.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_AcceptBlock) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.AcceptBlock != nil {
+		l = m.AcceptBlock.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_ScheduleBidding) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.ScheduleBidding != nil {
+		l = m.ScheduleBidding.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_Bid) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Bid != nil {
+		l = m.Bid.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_RemoveOrder) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.RemoveOrder != nil {
+		l = m.RemoveOrder.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_AnnounceAuction) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.AnnounceAuction != nil {
+		l = m.AnnounceAuction.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_AbandonOpening) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.AbandonOpening != nil {
+		l = m.AbandonOpening.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_SetEdition) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.SetEdition != nil {
+		l = m.SetEdition.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_AddEditionPage) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.AddEditionPage != nil {
+		l = m.AddEditionPage.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_SetEnrolment) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.SetEnrolment != nil {
+		l = m.SetEnrolment.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_SetFacility) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.SetFacility != nil {
+		l = m.SetFacility.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_FilePlan) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.FilePlan != nil {
+		l = m.FilePlan.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_FileEvidence) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.FileEvidence != nil {
+		l = m.FileEvidence.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_RaiseFinding) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.RaiseFinding != nil {
+		l = m.RaiseFinding.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_AnswerFinding) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.AnswerFinding != nil {
+		l = m.AnswerFinding.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_CloseFinding) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.CloseFinding != nil {
+		l = m.CloseFinding.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_FileReport) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.FileReport != nil {
+		l = m.FileReport.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_CommissionBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.CommissionBody != nil {
+		l = m.CommissionBody.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_SubmitVerification) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.SubmitVerification != nil {
+		l = m.SubmitVerification.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_ConfirmVerification) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.ConfirmVerification != nil {
+		l = m.ConfirmVerification.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_FileObjection) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.FileObjection != nil {
+		l = m.FileObjection.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_DecideObjection) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.DecideObjection != nil {
+		l = m.DecideObjection.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_FixBalance) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.FixBalance != nil {
+		l = m.FixBalance.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_DrawTable) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.DrawTable != nil {
+		l = m.DrawTable.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_IssueTable) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.IssueTable != nil {
+		l = m.IssueTable.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_EvaluateBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.EvaluateBody != nil {
+		l = m.EvaluateBody.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_BanBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.BanBody != nil {
+		l = m.BanBody.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_RecordEnforcement) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.RecordEnforcement != nil {
+		l = m.RecordEnforcement.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_CloseEnforcement) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.CloseEnforcement != nil {
+		l = m.CloseEnforcement.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_PublishMethodology) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.PublishMethodology != nil {
+		l = m.PublishMethodology.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_SetGridFactor) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.SetGridFactor != nil {
+		l = m.SetGridFactor.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_ApproveBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.ApproveBody != nil {
+		l = m.ApproveBody.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_WithdrawBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.WithdrawBody != nil {
+		l = m.WithdrawBody.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_PublishReport) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.PublishReport != nil {
+		l = m.PublishReport.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_CommentFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.CommentFile != nil {
+		l = m.CommentFile.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_AnswerComment) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.AnswerComment != nil {
+		l = m.AnswerComment.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_AttestFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.AttestFile != nil {
+		l = m.AttestFile.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_ApplyFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.ApplyFile != nil {
+		l = m.ApplyFile.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_ReviewFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.ReviewFile != nil {
+		l = m.ReviewFile.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_WithdrawFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.WithdrawFile != nil {
+		l = m.WithdrawFile.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_EndProject) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.EndProject != nil {
+		l = m.EndProject.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_ReportCertificates) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.ReportCertificates != nil {
+		l = m.ReportCertificates.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_RecordCCERTrade) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.RecordCCERTrade != nil {
+		l = m.RecordCCERTrade.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_SetCCERPrice) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.SetCCERPrice != nil {
+		l = m.SetCCERPrice.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_RetireCCER) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.RetireCCER != nil {
+		l = m.RetireCCER.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_RevokeProject) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.RevokeProject != nil {
+		l = m.RevokeProject.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_OrderCompensation) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.OrderCompensation != nil {
+		l = m.OrderCompensation.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_ForceCompensation) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.ForceCompensation != nil {
+		l = m.ForceCompensation.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_PublishProject) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.PublishProject != nil {
+		l = m.PublishProject.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_PublishNotice) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.PublishNotice != nil {
+		l = m.PublishNotice.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+func (m *Operation_CorrectWriter) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.CorrectWriter != nil {
+		l = m.CorrectWriter.Size()
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
 func (m *BringForward) Size() (n int) {
 	if m == nil {
 		return 0
@@ -16695,6 +32776,19 @@ func (m *BringForwardPage) Size() (n int) {
 	var l int
 	_ = l
 	l = len(m.Page)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *AbandonOpening) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Document)
 	if l > 0 {
 		n += 1 + l + sovTx(uint64(l))
 	}
@@ -16855,6 +32949,753 @@ func (m *Withdraw) Size() (n int) {
 	}
 	if m.Amount != 0 {
 		n += 1 + sovTx(uint64(m.Amount))
+	}
+	return n
+}
+
+func (m *FiledValue) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Field)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Value)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *FileDigest) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Sha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Length != 0 {
+		n += 1 + sovTx(uint64(m.Length))
+	}
+	return n
+}
+
+func (m *SetEdition) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if len(m.PageSha256) > 0 {
+		for _, b := range m.PageSha256 {
+			l = len(b)
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *AddEditionPage) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	l = len(m.Page)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *SetEnrolment) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	l = len(m.City)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Ended {
+		n += 2
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *SetFacility) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	l = len(m.Facility)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Sector != 0 {
+		n += 1 + sovTx(uint64(m.Sector))
+	}
+	if len(m.Values) > 0 {
+		for _, e := range m.Values {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *PlanItem) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Parameter)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Source)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Rank != 0 {
+		n += 1 + sovTx(uint64(m.Rank))
+	}
+	l = len(m.Method)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Meter)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.MissingRule)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *FilePlan) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if len(m.Items) > 0 {
+		for _, e := range m.Items {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = m.File.Size()
+	n += 1 + l + sovTx(uint64(l))
+	l = len(m.Reason)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *Reading) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Field)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Value)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Facts) > 0 {
+		for _, e := range m.Facts {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if len(m.Files) > 0 {
+		for _, e := range m.Files {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *FileEvidence) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Month != 0 {
+		n += 1 + sovTx(uint64(m.Month))
+	}
+	l = len(m.Facility)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Readings) > 0 {
+		for _, e := range m.Readings {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if m.Finding != 0 {
+		n += 1 + sovTx(uint64(m.Finding))
+	}
+	return n
+}
+
+func (m *RaiseFinding) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	l = len(m.Facility)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Month != 0 {
+		n += 1 + sovTx(uint64(m.Month))
+	}
+	l = len(m.Text)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *AnswerFinding) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Finding != 0 {
+		n += 1 + sovTx(uint64(m.Finding))
+	}
+	l = len(m.Text)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Files) > 0 {
+		for _, e := range m.Files {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *CloseFinding) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Finding != 0 {
+		n += 1 + sovTx(uint64(m.Finding))
+	}
+	l = len(m.Text)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *FacilityValues) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Facility)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Values) > 0 {
+		for _, e := range m.Values {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *FileReport) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if len(m.Facilities) > 0 {
+		for _, e := range m.Facilities {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = len(m.Writer)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Explanation)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Declared {
+		n += 2
+	}
+	l = m.File.Size()
+	n += 1 + l + sovTx(uint64(l))
+	return n
+}
+
+func (m *CorrectWriter) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	l = len(m.Writer)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *CommissionBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	l = len(m.Body)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *ValueCorrection) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Facility)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Month != 0 {
+		n += 1 + sovTx(uint64(m.Month))
+	}
+	l = len(m.Field)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Value)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Reason)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *SubmitVerification) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if len(m.Corrections) > 0 {
+		for _, e := range m.Corrections {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = m.File.Size()
+	n += 1 + l + sovTx(uint64(l))
+	return n
+}
+
+func (m *ConfirmVerification) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *FileObjection) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	l = len(m.Text)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Files) > 0 {
+		for _, e := range m.Files {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *DecideObjection) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Upheld {
+		n += 2
+	}
+	l = len(m.Text)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *FixBalance) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Sector != 0 {
+		n += 1 + sovTx(uint64(m.Sector))
+	}
+	l = len(m.Point)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Given {
+		n += 2
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *TableEntry) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Share != 0 {
+		n += 1 + sovTx(uint64(m.Share))
+	}
+	if m.ToProvince {
+		n += 2
+	}
+	return n
+}
+
+func (m *DrawTable) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Stage != 0 {
+		n += 1 + sovTx(uint64(m.Stage))
+	}
+	if len(m.Entries) > 0 {
+		for _, e := range m.Entries {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *IssueTable) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Table != 0 {
+		n += 1 + sovTx(uint64(m.Table))
+	}
+	l = len(m.TableSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *EvaluateBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Body)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Kind != 0 {
+		n += 1 + sovTx(uint64(m.Kind))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Grade != 0 {
+		n += 1 + sovTx(uint64(m.Grade))
+	}
+	l = len(m.Remark)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *BanBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Body)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Kind != 0 {
+		n += 1 + sovTx(uint64(m.Kind))
+	}
+	if m.Term != 0 {
+		n += 1 + sovTx(uint64(m.Term))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *RecordEnforcement) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if m.Offence != 0 {
+		n += 1 + sovTx(uint64(m.Offence))
+	}
+	if m.Fine != 0 {
+		n += 1 + sovTx(uint64(m.Fine))
+	}
+	l = len(m.Order)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Due != 0 {
+		n += 1 + sovTx(uint64(m.Due))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *CloseEnforcement) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Entity)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Decision)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Revoked {
+		n += 2
+	}
+	if m.Day != 0 {
+		n += 1 + sovTx(uint64(m.Day))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
 	}
 	return n
 }
@@ -17383,6 +34224,27 @@ func (m *RestrictAccount) Size() (n int) {
 	return n
 }
 
+func (m *SetGroup) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Party)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Group)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
 func (m *MergeAccounts) Size() (n int) {
 	if m == nil {
 		return 0
@@ -17510,6 +34372,252 @@ func (m *ConcludeBidding) Size() (n int) {
 	var l int
 	_ = l
 	l = len(m.Session)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *PlaceOrder) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Reference)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Day != 0 {
+		n += 1 + sovTx(uint64(m.Day))
+	}
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Side != 0 {
+		n += 1 + sovTx(uint64(m.Side))
+	}
+	if m.Price != 0 {
+		n += 1 + sovTx(uint64(m.Price))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	return n
+}
+
+func (m *TakeOrders) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Reference)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Day != 0 {
+		n += 1 + sovTx(uint64(m.Day))
+	}
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Side != 0 {
+		n += 1 + sovTx(uint64(m.Side))
+	}
+	if len(m.Picks) > 0 {
+		for _, e := range m.Picks {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if m.Partial {
+		n += 2
+	}
+	return n
+}
+
+func (m *Pick) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Order != 0 {
+		n += 1 + sovTx(uint64(m.Order))
+	}
+	if m.Price != 0 {
+		n += 1 + sovTx(uint64(m.Price))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	return n
+}
+
+func (m *OfferBlock) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Reference)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Day != 0 {
+		n += 1 + sovTx(uint64(m.Day))
+	}
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Side != 0 {
+		n += 1 + sovTx(uint64(m.Side))
+	}
+	if m.Price != 0 {
+		n += 1 + sovTx(uint64(m.Price))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	l = len(m.To)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Answers != 0 {
+		n += 1 + sovTx(uint64(m.Answers))
+	}
+	return n
+}
+
+func (m *AcceptBlock) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Reference)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Day != 0 {
+		n += 1 + sovTx(uint64(m.Day))
+	}
+	if m.Order != 0 {
+		n += 1 + sovTx(uint64(m.Order))
+	}
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Price != 0 {
+		n += 1 + sovTx(uint64(m.Price))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	return n
+}
+
+func (m *ScheduleBidding) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Session)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Day != 0 {
+		n += 1 + sovTx(uint64(m.Day))
+	}
+	if m.From != 0 {
+		n += 1 + sovTx(uint64(m.From))
+	}
+	if m.Until != 0 {
+		n += 1 + sovTx(uint64(m.Until))
+	}
+	return n
+}
+
+func (m *Bid) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Reference)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Session)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Price != 0 {
+		n += 1 + sovTx(uint64(m.Price))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	return n
+}
+
+func (m *RemoveOrder) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Party)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Reference)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *AnnounceAuction) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Session)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	if m.Reserve != 0 {
+		n += 1 + sovTx(uint64(m.Reserve))
+	}
+	if m.Day != 0 {
+		n += 1 + sovTx(uint64(m.Day))
+	}
+	if m.From != 0 {
+		n += 1 + sovTx(uint64(m.From))
+	}
+	if m.Until != 0 {
+		n += 1 + sovTx(uint64(m.Until))
+	}
+	l = len(m.Document)
 	if l > 0 {
 		n += 1 + l + sovTx(uint64(l))
 	}
@@ -17843,6 +34951,727 @@ func (m *CancelCCER) Size() (n int) {
 	return n
 }
 
+func (m *PublishMethodology) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Code)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Version)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.ChineseName)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Field)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.From != 0 {
+		n += 1 + sovTx(uint64(m.From))
+	}
+	if m.Until != 0 {
+		n += 1 + sovTx(uint64(m.Until))
+	}
+	l = len(m.Replaces)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.LeastYears != 0 {
+		n += 1 + sovTx(uint64(m.LeastYears))
+	}
+	if m.MostYears != 0 {
+		n += 1 + sovTx(uint64(m.MostYears))
+	}
+	l = len(m.CertificateInput)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Inputs) > 0 {
+		for _, e := range m.Inputs {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if len(m.Conditions) > 0 {
+		for _, e := range m.Conditions {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if len(m.Steps) > 0 {
+		for _, e := range m.Steps {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = len(m.TextSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 2 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *MethodologyInput) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Source != 0 {
+		n += 1 + sovTx(uint64(m.Source))
+	}
+	if m.Type != 0 {
+		n += 1 + sovTx(uint64(m.Type))
+	}
+	l = len(m.Unit)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Value)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.List)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Meaning)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *MethodologyCondition) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Holds)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.YearCountsZero {
+		n += 2
+	}
+	l = len(m.Text)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *MethodologyStep) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Formula)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Unit)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *SetGridFactor) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Grid)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	l = len(m.OperatingMargin)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.BuildMargin)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *ApproveBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Body)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Field)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *WithdrawBody) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Body)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Field)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *MonitoredValue) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Value)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *MonitoredItem) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.List)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Values) > 0 {
+		for _, e := range m.Values {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *MonitoredYear) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Year != 0 {
+		n += 1 + sovTx(uint64(m.Year))
+	}
+	if len(m.Values) > 0 {
+		for _, e := range m.Values {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if len(m.Items) > 0 {
+		for _, e := range m.Items {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	return n
+}
+
+func (m *PublishProject) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Name)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Methodology)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Version)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Facility)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Region)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Grid)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Built != 0 {
+		n += 1 + sovTx(uint64(m.Built))
+	}
+	if m.CreditingFrom != 0 {
+		n += 1 + sovTx(uint64(m.CreditingFrom))
+	}
+	if m.CreditingUntil != 0 {
+		n += 1 + sovTx(uint64(m.CreditingUntil))
+	}
+	l = len(m.Body)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.UnderAllowances {
+		n += 2
+	}
+	if len(m.Facts) > 0 {
+		for _, e := range m.Facts {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = len(m.DesignSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *PublishReport) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	if m.From != 0 {
+		n += 1 + sovTx(uint64(m.From))
+	}
+	if m.Until != 0 {
+		n += 1 + sovTx(uint64(m.Until))
+	}
+	l = len(m.Body)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Years) > 0 {
+		for _, e := range m.Years {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = len(m.ReportSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *CommentFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	if m.Report != 0 {
+		n += 1 + sovTx(uint64(m.Report))
+	}
+	l = len(m.CommentSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *AnswerComment) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	if m.Report != 0 {
+		n += 1 + sovTx(uint64(m.Report))
+	}
+	if m.Comment != 0 {
+		n += 1 + sovTx(uint64(m.Comment))
+	}
+	l = len(m.AnswerSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *AttestFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	if m.Report != 0 {
+		n += 1 + sovTx(uint64(m.Report))
+	}
+	if m.Negative {
+		n += 2
+	}
+	if len(m.Facts) > 0 {
+		for _, e := range m.Facts {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if len(m.Years) > 0 {
+		for _, e := range m.Years {
+			l = e.Size()
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = len(m.OpinionSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.CommitmentSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.OwnerDays != 0 {
+		n += 1 + sovTx(uint64(m.OwnerDays))
+	}
+	return n
+}
+
+func (m *ApplyFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	if m.Report != 0 {
+		n += 1 + sovTx(uint64(m.Report))
+	}
+	l = len(m.CommitmentSha256)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *ReviewFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	if m.Report != 0 {
+		n += 1 + sovTx(uint64(m.Report))
+	}
+	if m.Review != 0 {
+		n += 1 + sovTx(uint64(m.Review))
+	}
+	if m.Returned {
+		n += 2
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *WithdrawFile) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	if m.Report != 0 {
+		n += 1 + sovTx(uint64(m.Report))
+	}
+	return n
+}
+
+func (m *EndProject) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *ReportCertificates) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Message)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	l = len(m.Month)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.SoldMwh != 0 {
+		n += 1 + sovTx(uint64(m.SoldMwh))
+	}
+	if m.FrozenMwh != 0 {
+		n += 1 + sovTx(uint64(m.FrozenMwh))
+	}
+	if m.CancelledMwh != 0 {
+		n += 1 + sovTx(uint64(m.CancelledMwh))
+	}
+	return n
+}
+
+func (m *RecordCCERTrade) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Batch)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Seller)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Buyer)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	if m.Price != 0 {
+		n += 1 + sovTx(uint64(m.Price))
+	}
+	if m.Method != 0 {
+		n += 1 + sovTx(uint64(m.Method))
+	}
+	return n
+}
+
+func (m *SetCCERPrice) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Batch)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Price != 0 {
+		n += 1 + sovTx(uint64(m.Price))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *RetireCCER) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Batch)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	if m.Kind != 0 {
+		n += 1 + sovTx(uint64(m.Kind))
+	}
+	l = len(m.Cancellation)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Beneficiary)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Purpose)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Country)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	l = len(m.Authorisation)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Adjusted {
+		n += 2
+	}
+	return n
+}
+
+func (m *RevokeProject) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *OrderCompensation) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Project != 0 {
+		n += 1 + sovTx(uint64(m.Project))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovTx(uint64(m.Tonnes))
+	}
+	if m.Deadline != 0 {
+		n += 1 + sovTx(uint64(m.Deadline))
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *ForceCompensation) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Owner)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Batches) > 0 {
+		for _, s := range m.Batches {
+			l = len(s)
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
 func (m *CancelVoluntarily) Size() (n int) {
 	if m == nil {
 		return 0
@@ -18164,6 +35993,76 @@ func (m *SetCalendar) Size() (n int) {
 			l += sovTx(uint64(e))
 		}
 		n += 1 + sovTx(uint64(l)) + l
+	}
+	return n
+}
+
+func (m *PublishNotice) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Document)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Kind != 0 {
+		n += 1 + sovTx(uint64(m.Kind))
+	}
+	l = len(m.Title)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if len(m.Paragraphs) > 0 {
+		for _, s := range m.Paragraphs {
+			l = len(s)
+			n += 1 + l + sovTx(uint64(l))
+		}
+	}
+	if m.Began != 0 {
+		n += 1 + sovTx(uint64(m.Began))
+	}
+	if m.Ended != 0 {
+		n += 1 + sovTx(uint64(m.Ended))
+	}
+	l = len(m.Replaces)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	return n
+}
+
+func (m *Notice) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Number != 0 {
+		n += 1 + sovTx(uint64(m.Number))
+	}
+	l = m.Content.Size()
+	n += 1 + l + sovTx(uint64(l))
+	l = len(m.Publisher)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Role != 0 {
+		n += 1 + sovTx(uint64(m.Role))
+	}
+	if m.Published != 0 {
+		n += 1 + sovTx(uint64(m.Published))
+	}
+	l = len(m.Transaction)
+	if l > 0 {
+		n += 1 + l + sovTx(uint64(l))
+	}
+	if m.Replaces != 0 {
+		n += 1 + sovTx(uint64(m.Replaces))
+	}
+	if m.ReplacedBy != 0 {
+		n += 1 + sovTx(uint64(m.ReplacedBy))
 	}
 	return n
 }
@@ -21058,6 +38957,1896 @@ func (m *Operation) Unmarshal(dAtA []byte) error {
 			}
 			m.Operation = &Operation_ApplyBidding{v}
 			iNdEx = postIndex
+		case 63:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SetGroup", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &SetGroup{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_SetGroup{v}
+			iNdEx = postIndex
+		case 64:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field PlaceOrder", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &PlaceOrder{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_PlaceOrder{v}
+			iNdEx = postIndex
+		case 65:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field TakeOrders", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &TakeOrders{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_TakeOrders{v}
+			iNdEx = postIndex
+		case 66:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field OfferBlock", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &OfferBlock{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_OfferBlock{v}
+			iNdEx = postIndex
+		case 67:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AcceptBlock", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &AcceptBlock{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_AcceptBlock{v}
+			iNdEx = postIndex
+		case 68:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ScheduleBidding", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &ScheduleBidding{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_ScheduleBidding{v}
+			iNdEx = postIndex
+		case 69:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Bid", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &Bid{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_Bid{v}
+			iNdEx = postIndex
+		case 70:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RemoveOrder", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &RemoveOrder{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_RemoveOrder{v}
+			iNdEx = postIndex
+		case 71:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AnnounceAuction", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &AnnounceAuction{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_AnnounceAuction{v}
+			iNdEx = postIndex
+		case 72:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AbandonOpening", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &AbandonOpening{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_AbandonOpening{v}
+			iNdEx = postIndex
+		case 73:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SetEdition", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &SetEdition{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_SetEdition{v}
+			iNdEx = postIndex
+		case 74:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AddEditionPage", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &AddEditionPage{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_AddEditionPage{v}
+			iNdEx = postIndex
+		case 75:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SetEnrolment", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &SetEnrolment{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_SetEnrolment{v}
+			iNdEx = postIndex
+		case 76:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SetFacility", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &SetFacility{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_SetFacility{v}
+			iNdEx = postIndex
+		case 77:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FilePlan", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &FilePlan{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_FilePlan{v}
+			iNdEx = postIndex
+		case 78:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FileEvidence", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &FileEvidence{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_FileEvidence{v}
+			iNdEx = postIndex
+		case 79:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RaiseFinding", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &RaiseFinding{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_RaiseFinding{v}
+			iNdEx = postIndex
+		case 80:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AnswerFinding", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &AnswerFinding{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_AnswerFinding{v}
+			iNdEx = postIndex
+		case 81:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CloseFinding", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &CloseFinding{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_CloseFinding{v}
+			iNdEx = postIndex
+		case 82:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FileReport", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &FileReport{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_FileReport{v}
+			iNdEx = postIndex
+		case 83:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CommissionBody", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &CommissionBody{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_CommissionBody{v}
+			iNdEx = postIndex
+		case 84:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SubmitVerification", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &SubmitVerification{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_SubmitVerification{v}
+			iNdEx = postIndex
+		case 85:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ConfirmVerification", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &ConfirmVerification{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_ConfirmVerification{v}
+			iNdEx = postIndex
+		case 86:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FileObjection", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &FileObjection{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_FileObjection{v}
+			iNdEx = postIndex
+		case 87:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field DecideObjection", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &DecideObjection{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_DecideObjection{v}
+			iNdEx = postIndex
+		case 88:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FixBalance", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &FixBalance{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_FixBalance{v}
+			iNdEx = postIndex
+		case 89:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field DrawTable", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &DrawTable{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_DrawTable{v}
+			iNdEx = postIndex
+		case 90:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IssueTable", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &IssueTable{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_IssueTable{v}
+			iNdEx = postIndex
+		case 91:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field EvaluateBody", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &EvaluateBody{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_EvaluateBody{v}
+			iNdEx = postIndex
+		case 92:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field BanBody", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &BanBody{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_BanBody{v}
+			iNdEx = postIndex
+		case 93:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RecordEnforcement", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &RecordEnforcement{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_RecordEnforcement{v}
+			iNdEx = postIndex
+		case 94:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CloseEnforcement", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &CloseEnforcement{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_CloseEnforcement{v}
+			iNdEx = postIndex
+		case 95:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field PublishMethodology", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &PublishMethodology{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_PublishMethodology{v}
+			iNdEx = postIndex
+		case 96:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SetGridFactor", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &SetGridFactor{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_SetGridFactor{v}
+			iNdEx = postIndex
+		case 97:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ApproveBody", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &ApproveBody{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_ApproveBody{v}
+			iNdEx = postIndex
+		case 98:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field WithdrawBody", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &WithdrawBody{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_WithdrawBody{v}
+			iNdEx = postIndex
+		case 100:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field PublishReport", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &PublishReport{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_PublishReport{v}
+			iNdEx = postIndex
+		case 101:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CommentFile", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &CommentFile{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_CommentFile{v}
+			iNdEx = postIndex
+		case 102:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AnswerComment", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &AnswerComment{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_AnswerComment{v}
+			iNdEx = postIndex
+		case 103:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AttestFile", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &AttestFile{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_AttestFile{v}
+			iNdEx = postIndex
+		case 104:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ApplyFile", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &ApplyFile{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_ApplyFile{v}
+			iNdEx = postIndex
+		case 105:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ReviewFile", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &ReviewFile{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_ReviewFile{v}
+			iNdEx = postIndex
+		case 106:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field WithdrawFile", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &WithdrawFile{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_WithdrawFile{v}
+			iNdEx = postIndex
+		case 107:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field EndProject", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &EndProject{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_EndProject{v}
+			iNdEx = postIndex
+		case 108:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ReportCertificates", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &ReportCertificates{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_ReportCertificates{v}
+			iNdEx = postIndex
+		case 109:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RecordCCERTrade", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &RecordCCERTrade{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_RecordCCERTrade{v}
+			iNdEx = postIndex
+		case 110:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SetCCERPrice", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &SetCCERPrice{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_SetCCERPrice{v}
+			iNdEx = postIndex
+		case 111:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RetireCCER", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &RetireCCER{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_RetireCCER{v}
+			iNdEx = postIndex
+		case 112:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RevokeProject", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &RevokeProject{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_RevokeProject{v}
+			iNdEx = postIndex
+		case 113:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field OrderCompensation", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &OrderCompensation{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_OrderCompensation{v}
+			iNdEx = postIndex
+		case 114:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ForceCompensation", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &ForceCompensation{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_ForceCompensation{v}
+			iNdEx = postIndex
+		case 115:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field PublishProject", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &PublishProject{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_PublishProject{v}
+			iNdEx = postIndex
+		case 116:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field PublishNotice", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &PublishNotice{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_PublishNotice{v}
+			iNdEx = postIndex
+		case 117:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CorrectWriter", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			v := &CorrectWriter{}
+			if err := v.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			m.Operation = &Operation_CorrectWriter{v}
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := skipTx(dAtA[iNdEx:])
@@ -21453,6 +41242,88 @@ func (m *BringForwardPage) Unmarshal(dAtA []byte) error {
 			if m.Page == nil {
 				m.Page = []byte{}
 			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *AbandonOpening) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: AbandonOpening: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: AbandonOpening: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
@@ -22549,6 +42420,4970 @@ func (m *Withdraw) Unmarshal(dAtA []byte) error {
 					break
 				}
 			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FiledValue) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FiledValue: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FiledValue: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Field", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Field = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Value", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Value = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FileDigest) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FileDigest: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FileDigest: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Sha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Sha256 = append(m.Sha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.Sha256 == nil {
+				m.Sha256 = []byte{}
+			}
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Length", wireType)
+			}
+			m.Length = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Length |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *SetEdition) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: SetEdition: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: SetEdition: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field PageSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.PageSha256 = append(m.PageSha256, make([]byte, postIndex-iNdEx))
+			copy(m.PageSha256[len(m.PageSha256)-1], dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *AddEditionPage) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: AddEditionPage: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: AddEditionPage: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Page", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Page = append(m.Page[:0], dAtA[iNdEx:postIndex]...)
+			if m.Page == nil {
+				m.Page = []byte{}
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *SetEnrolment) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: SetEnrolment: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: SetEnrolment: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field City", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.City = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Ended", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Ended = bool(v != 0)
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *SetFacility) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: SetFacility: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: SetFacility: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facility", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facility = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Sector", wireType)
+			}
+			m.Sector = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Sector |= Sector(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Values", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Values = append(m.Values, FiledValue{})
+			if err := m.Values[len(m.Values)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *PlanItem) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: PlanItem: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: PlanItem: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Parameter", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Parameter = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Source", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Source = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Rank", wireType)
+			}
+			m.Rank = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Rank |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Method", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Method = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Meter", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Meter = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MissingRule", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.MissingRule = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FilePlan) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FilePlan: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FilePlan: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Items", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Items = append(m.Items, PlanItem{})
+			if err := m.Items[len(m.Items)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field File", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.File.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reason", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reason = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *Reading) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: Reading: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: Reading: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Field", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Field = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Value", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Value = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facts", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facts = append(m.Facts, FiledValue{})
+			if err := m.Facts[len(m.Facts)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Files", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Files = append(m.Files, FileDigest{})
+			if err := m.Files[len(m.Files)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FileEvidence) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FileEvidence: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FileEvidence: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Month", wireType)
+			}
+			m.Month = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Month |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facility", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facility = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Readings", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Readings = append(m.Readings, Reading{})
+			if err := m.Readings[len(m.Readings)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Finding", wireType)
+			}
+			m.Finding = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Finding |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *RaiseFinding) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: RaiseFinding: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: RaiseFinding: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facility", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facility = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Month", wireType)
+			}
+			m.Month = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Month |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Text", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Text = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *AnswerFinding) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: AnswerFinding: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: AnswerFinding: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Finding", wireType)
+			}
+			m.Finding = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Finding |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Text", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Text = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Files", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Files = append(m.Files, FileDigest{})
+			if err := m.Files[len(m.Files)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *CloseFinding) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: CloseFinding: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: CloseFinding: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Finding", wireType)
+			}
+			m.Finding = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Finding |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Text", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Text = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FacilityValues) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FacilityValues: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FacilityValues: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facility", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facility = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Values", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Values = append(m.Values, FiledValue{})
+			if err := m.Values[len(m.Values)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FileReport) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FileReport: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FileReport: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facilities", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facilities = append(m.Facilities, FacilityValues{})
+			if err := m.Facilities[len(m.Facilities)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Writer", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Writer = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Explanation", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Explanation = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Declared", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Declared = bool(v != 0)
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field File", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.File.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *CorrectWriter) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: CorrectWriter: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: CorrectWriter: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Writer", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Writer = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *CommissionBody) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: CommissionBody: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: CommissionBody: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Body", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Body = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ValueCorrection) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ValueCorrection: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ValueCorrection: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facility", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facility = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Month", wireType)
+			}
+			m.Month = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Month |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Field", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Field = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Value", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Value = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reason", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reason = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *SubmitVerification) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: SubmitVerification: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: SubmitVerification: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Corrections", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Corrections = append(m.Corrections, ValueCorrection{})
+			if err := m.Corrections[len(m.Corrections)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field File", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.File.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ConfirmVerification) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ConfirmVerification: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ConfirmVerification: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FileObjection) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FileObjection: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FileObjection: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Text", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Text = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Files", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Files = append(m.Files, FileDigest{})
+			if err := m.Files[len(m.Files)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *DecideObjection) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: DecideObjection: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: DecideObjection: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Upheld", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Upheld = bool(v != 0)
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Text", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Text = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FixBalance) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FixBalance: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FixBalance: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Sector", wireType)
+			}
+			m.Sector = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Sector |= Sector(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Point", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Point = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Given", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Given = bool(v != 0)
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *TableEntry) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: TableEntry: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: TableEntry: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Share", wireType)
+			}
+			m.Share = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Share |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ToProvince", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.ToProvince = bool(v != 0)
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *DrawTable) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: DrawTable: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: DrawTable: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Stage", wireType)
+			}
+			m.Stage = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Stage |= Stage(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entries", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entries = append(m.Entries, TableEntry{})
+			if err := m.Entries[len(m.Entries)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *IssueTable) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: IssueTable: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: IssueTable: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Table", wireType)
+			}
+			m.Table = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Table |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field TableSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.TableSha256 = append(m.TableSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.TableSha256 == nil {
+				m.TableSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *EvaluateBody) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: EvaluateBody: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: EvaluateBody: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Body", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Body = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Kind", wireType)
+			}
+			m.Kind = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Kind |= BodyKind(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Grade", wireType)
+			}
+			m.Grade = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Grade |= BodyGrade(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Remark", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Remark = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 7:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *BanBody) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: BanBody: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: BanBody: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Body", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Body = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Kind", wireType)
+			}
+			m.Kind = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Kind |= BodyKind(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Term", wireType)
+			}
+			m.Term = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Term |= BanTerm(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *RecordEnforcement) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: RecordEnforcement: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: RecordEnforcement: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Offence", wireType)
+			}
+			m.Offence = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Offence |= Offence(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Fine", wireType)
+			}
+			m.Fine = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Fine |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Order", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Order = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Due", wireType)
+			}
+			m.Due = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Due |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 7:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *CloseEnforcement) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: CloseEnforcement: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: CloseEnforcement: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Entity", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Entity = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Decision", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Decision = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Revoked", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Revoked = bool(v != 0)
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := skipTx(dAtA[iNdEx:])
@@ -26115,6 +50950,152 @@ func (m *RestrictAccount) Unmarshal(dAtA []byte) error {
 	}
 	return nil
 }
+func (m *SetGroup) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: SetGroup: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: SetGroup: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Party", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Party = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Group", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Group = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
 func (m *MergeAccounts) Unmarshal(dAtA []byte) error {
 	l := len(dAtA)
 	iNdEx := 0
@@ -26974,6 +51955,1618 @@ func (m *ConcludeBidding) Unmarshal(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			m.Session = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *PlaceOrder) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: PlaceOrder: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: PlaceOrder: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reference", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reference = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Side", wireType)
+			}
+			m.Side = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Side |= Side(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *TakeOrders) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: TakeOrders: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: TakeOrders: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reference", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reference = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Side", wireType)
+			}
+			m.Side = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Side |= Side(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Picks", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Picks = append(m.Picks, Pick{})
+			if err := m.Picks[len(m.Picks)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Partial", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Partial = bool(v != 0)
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *Pick) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: Pick: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: Pick: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Order", wireType)
+			}
+			m.Order = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Order |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *OfferBlock) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: OfferBlock: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: OfferBlock: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reference", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reference = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Side", wireType)
+			}
+			m.Side = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Side |= Side(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 7:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field To", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.To = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 8:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Answers", wireType)
+			}
+			m.Answers = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Answers |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *AcceptBlock) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: AcceptBlock: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: AcceptBlock: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reference", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reference = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Order", wireType)
+			}
+			m.Order = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Order |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ScheduleBidding) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ScheduleBidding: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ScheduleBidding: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Session", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Session = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field From", wireType)
+			}
+			m.From = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.From |= Minute(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Until", wireType)
+			}
+			m.Until = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Until |= Minute(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *Bid) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: Bid: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: Bid: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reference", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reference = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Session", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Session = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *RemoveOrder) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: RemoveOrder: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: RemoveOrder: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Party", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Party = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reference", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reference = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *AnnounceAuction) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: AnnounceAuction: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: AnnounceAuction: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Session", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Session = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reserve", wireType)
+			}
+			m.Reserve = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Reserve |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field From", wireType)
+			}
+			m.From = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.From |= Minute(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 7:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Until", wireType)
+			}
+			m.Until = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Until |= Minute(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 8:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
@@ -29148,6 +55741,4812 @@ func (m *CancelCCER) Unmarshal(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			m.Cancellation = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *PublishMethodology) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: PublishMethodology: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: PublishMethodology: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Code", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Code = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Version", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Version = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ChineseName", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.ChineseName = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Field", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Field = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field From", wireType)
+			}
+			m.From = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.From |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 7:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Until", wireType)
+			}
+			m.Until = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Until |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 8:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Replaces", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Replaces = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 9:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field LeastYears", wireType)
+			}
+			m.LeastYears = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.LeastYears |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 10:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MostYears", wireType)
+			}
+			m.MostYears = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.MostYears |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 11:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CertificateInput", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.CertificateInput = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 12:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Inputs", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Inputs = append(m.Inputs, MethodologyInput{})
+			if err := m.Inputs[len(m.Inputs)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 13:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Conditions", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Conditions = append(m.Conditions, MethodologyCondition{})
+			if err := m.Conditions[len(m.Conditions)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 14:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Steps", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Steps = append(m.Steps, MethodologyStep{})
+			if err := m.Steps[len(m.Steps)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 15:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field TextSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.TextSha256 = append(m.TextSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.TextSha256 == nil {
+				m.TextSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		case 16:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *MethodologyInput) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: MethodologyInput: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: MethodologyInput: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Source", wireType)
+			}
+			m.Source = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Source |= InputSource(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Type", wireType)
+			}
+			m.Type = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Type |= InputType(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Unit", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Unit = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Value", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Value = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field List", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.List = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 7:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Meaning", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Meaning = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *MethodologyCondition) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: MethodologyCondition: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: MethodologyCondition: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Holds", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Holds = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field YearCountsZero", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.YearCountsZero = bool(v != 0)
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Text", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Text = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *MethodologyStep) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: MethodologyStep: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: MethodologyStep: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Formula", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Formula = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Unit", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Unit = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *SetGridFactor) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: SetGridFactor: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: SetGridFactor: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Grid", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Grid = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field OperatingMargin", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.OperatingMargin = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field BuildMargin", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.BuildMargin = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ApproveBody) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ApproveBody: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ApproveBody: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Body", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Body = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Field", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Field = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *WithdrawBody) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: WithdrawBody: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: WithdrawBody: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Body", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Body = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Field", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Field = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *MonitoredValue) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: MonitoredValue: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: MonitoredValue: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Value", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Value = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *MonitoredItem) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: MonitoredItem: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: MonitoredItem: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field List", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.List = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Values", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Values = append(m.Values, MonitoredValue{})
+			if err := m.Values[len(m.Values)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *MonitoredYear) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: MonitoredYear: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: MonitoredYear: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Year", wireType)
+			}
+			m.Year = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Year |= Year(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Values", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Values = append(m.Values, MonitoredValue{})
+			if err := m.Values[len(m.Values)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Items", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Items = append(m.Items, MonitoredItem{})
+			if err := m.Items[len(m.Items)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *PublishProject) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: PublishProject: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: PublishProject: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Name", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Name = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Methodology", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Methodology = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Version", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Version = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facility", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facility = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Region", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Region = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Grid", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Grid = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 7:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Built", wireType)
+			}
+			m.Built = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Built |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 8:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CreditingFrom", wireType)
+			}
+			m.CreditingFrom = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.CreditingFrom |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 9:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CreditingUntil", wireType)
+			}
+			m.CreditingUntil = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.CreditingUntil |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 10:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Body", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Body = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 11:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field UnderAllowances", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.UnderAllowances = bool(v != 0)
+		case 12:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facts", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facts = append(m.Facts, MonitoredValue{})
+			if err := m.Facts[len(m.Facts)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 13:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field DesignSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.DesignSha256 = append(m.DesignSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.DesignSha256 == nil {
+				m.DesignSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *PublishReport) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: PublishReport: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: PublishReport: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field From", wireType)
+			}
+			m.From = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.From |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Until", wireType)
+			}
+			m.Until = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Until |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Body", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Body = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Years", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Years = append(m.Years, MonitoredYear{})
+			if err := m.Years[len(m.Years)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ReportSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.ReportSha256 = append(m.ReportSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.ReportSha256 == nil {
+				m.ReportSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *CommentFile) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: CommentFile: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: CommentFile: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Report", wireType)
+			}
+			m.Report = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Report |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CommentSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.CommentSha256 = append(m.CommentSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.CommentSha256 == nil {
+				m.CommentSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *AnswerComment) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: AnswerComment: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: AnswerComment: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Report", wireType)
+			}
+			m.Report = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Report |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Comment", wireType)
+			}
+			m.Comment = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Comment |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AnswerSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.AnswerSha256 = append(m.AnswerSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.AnswerSha256 == nil {
+				m.AnswerSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *AttestFile) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: AttestFile: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: AttestFile: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Report", wireType)
+			}
+			m.Report = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Report |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Negative", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Negative = bool(v != 0)
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Facts", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Facts = append(m.Facts, MonitoredValue{})
+			if err := m.Facts[len(m.Facts)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Years", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Years = append(m.Years, MonitoredYear{})
+			if err := m.Years[len(m.Years)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field OpinionSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.OpinionSha256 = append(m.OpinionSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.OpinionSha256 == nil {
+				m.OpinionSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		case 7:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CommitmentSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.CommitmentSha256 = append(m.CommitmentSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.CommitmentSha256 == nil {
+				m.CommitmentSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		case 8:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field OwnerDays", wireType)
+			}
+			m.OwnerDays = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.OwnerDays |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ApplyFile) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ApplyFile: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ApplyFile: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Report", wireType)
+			}
+			m.Report = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Report |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CommitmentSha256", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.CommitmentSha256 = append(m.CommitmentSha256[:0], dAtA[iNdEx:postIndex]...)
+			if m.CommitmentSha256 == nil {
+				m.CommitmentSha256 = []byte{}
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ReviewFile) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ReviewFile: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ReviewFile: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Report", wireType)
+			}
+			m.Report = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Report |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Review", wireType)
+			}
+			m.Review = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Review |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Returned", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Returned = bool(v != 0)
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *WithdrawFile) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: WithdrawFile: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: WithdrawFile: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Report", wireType)
+			}
+			m.Report = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Report |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *EndProject) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: EndProject: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: EndProject: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ReportCertificates) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ReportCertificates: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ReportCertificates: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Message", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Message = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Month", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Month = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SoldMwh", wireType)
+			}
+			m.SoldMwh = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.SoldMwh |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FrozenMwh", wireType)
+			}
+			m.FrozenMwh = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.FrozenMwh |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CancelledMwh", wireType)
+			}
+			m.CancelledMwh = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.CancelledMwh |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *RecordCCERTrade) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: RecordCCERTrade: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: RecordCCERTrade: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Batch", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Batch = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Seller", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Seller = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Buyer", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Buyer = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Method", wireType)
+			}
+			m.Method = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Method |= TradeKind(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *SetCCERPrice) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: SetCCERPrice: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: SetCCERPrice: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Batch", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Batch = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *RetireCCER) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: RetireCCER: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: RetireCCER: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Batch", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Batch = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Kind", wireType)
+			}
+			m.Kind = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Kind |= CancellationKind(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Cancellation", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Cancellation = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Beneficiary", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Beneficiary = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Purpose", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Purpose = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 7:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Country", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Country = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 8:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Authorisation", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Authorisation = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 9:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Adjusted", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Adjusted = bool(v != 0)
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *RevokeProject) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: RevokeProject: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: RevokeProject: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *OrderCompensation) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: OrderCompensation: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: OrderCompensation: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Project", wireType)
+			}
+			m.Project = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Project |= ProjectNumber(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Deadline", wireType)
+			}
+			m.Deadline = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Deadline |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ForceCompensation) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ForceCompensation: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ForceCompensation: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Owner", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Owner = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Batches", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Batches = append(m.Batches, string(dAtA[iNdEx:postIndex]))
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
@@ -31397,6 +62796,485 @@ func (m *SetCalendar) Unmarshal(dAtA []byte) error {
 				}
 			} else {
 				return fmt.Errorf("proto: wrong wireType = %d for field Working", wireType)
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *PublishNotice) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: PublishNotice: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: PublishNotice: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Document", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Document = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Kind", wireType)
+			}
+			m.Kind = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Kind |= NoticeKind(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Title", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Title = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Paragraphs", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Paragraphs = append(m.Paragraphs, string(dAtA[iNdEx:postIndex]))
+			iNdEx = postIndex
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Began", wireType)
+			}
+			m.Began = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Began |= Instant(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Ended", wireType)
+			}
+			m.Ended = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Ended |= Instant(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 7:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Replaces", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Replaces = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipTx(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthTx
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *Notice) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowTx
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: Notice: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: Notice: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Number", wireType)
+			}
+			m.Number = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Number |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Content", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.Content.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Publisher", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Publisher = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Role", wireType)
+			}
+			m.Role = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Role |= Role(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Published", wireType)
+			}
+			m.Published = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Published |= Instant(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Transaction", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return ErrInvalidLengthTx
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return ErrInvalidLengthTx
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Transaction = append(m.Transaction[:0], dAtA[iNdEx:postIndex]...)
+			if m.Transaction == nil {
+				m.Transaction = []byte{}
+			}
+			iNdEx = postIndex
+		case 7:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Replaces", wireType)
+			}
+			m.Replaces = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Replaces |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 8:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ReplacedBy", wireType)
+			}
+			m.ReplacedBy = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowTx
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.ReplacedBy |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
 			}
 		default:
 			iNdEx = preIndex

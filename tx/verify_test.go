@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 // manyTransfers signs n transactions, each with a reference of its own, by a
@@ -133,6 +135,7 @@ func TestCacheCountsPrepared(t *testing.T) {
 
 // TestCacheIsBounded: two generations at most, and right answers after them.
 func TestCacheIsBounded(t *testing.T) {
+	longtest.Slow(t)
 	v := NewVerifier(testDomain)
 	k := testKey(t, Ed25519, "a")
 	page := &BringForwardPage{Page: make([]byte, MaxTransactionBytes-300)}

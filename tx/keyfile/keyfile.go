@@ -12,6 +12,7 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
 
@@ -32,6 +33,7 @@ const (
 	protectedField  = "protected: "
 	byPassphrase    = "passphrase"
 	notAtAll        = "no"
+	bySigner        = "signer"
 	keyMode         = 0o600
 	maxFileBytes    = 16 << 10
 	maxWorkFactor   = 22
@@ -49,7 +51,11 @@ type Options struct {
 // Write stores a key in a new file, and returns after it is on the disk. It
 // never overwrites. A crash right here leaves no file, a whole one, or the
 // beginning of one, which Read refuses with ErrNoKey and which is to be removed.
+// For an external key it writes a link: see Open.
 func Write(path string, key tx.PrivateKey, passphrase string, o Options) error {
+	if key.External() {
+		return writeNew(path, encodeLink(key.Public()))
+	}
 	return WriteSecret(path, key.Public().String(), key.Secret(), passphrase, o)
 }
 
@@ -133,6 +139,7 @@ func writeNew(path string, content []byte) error {
 type file struct {
 	public    string
 	protected bool
+	link      bool
 	rest      string
 }
 
@@ -153,16 +160,17 @@ func open(path string) (file, error) {
 	if err != nil {
 		return f, fmt.Errorf("keyfile: %w", err)
 	}
-	lines := strings.SplitN(string(content), "\n", 4)
+	lines := strings.SplitN(string(textfile.Tidy(textfile.DecodeIfText(content))), "\n", 4)
 	if len(lines) != 4 || lines[0] != firstLine {
 		return f, fmt.Errorf("keyfile: %s: %w", path, ErrNoKey)
 	}
 	public, ok1 := strings.CutPrefix(lines[1], publicField)
 	protected, ok2 := strings.CutPrefix(lines[2], protectedField)
-	if !ok1 || !ok2 || protected != byPassphrase && protected != notAtAll {
+	if !ok1 || !ok2 || protected != byPassphrase && protected != notAtAll && protected != bySigner {
 		return f, fmt.Errorf("keyfile: %s: %w", path, ErrNoKey)
 	}
 	f.public, f.protected, f.rest = public, protected == byPassphrase, lines[3]
+	f.link = protected == bySigner
 	return f, nil
 }
 
@@ -215,6 +223,9 @@ func ReadSecret(path, passphrase string) (public string, secret []byte, err erro
 	f, err := open(path)
 	if err != nil {
 		return "", nil, err
+	}
+	if f.link {
+		return "", nil, fmt.Errorf("keyfile: %s: %w", path, ErrLink)
 	}
 	text := f.rest
 	if f.protected {

@@ -2,6 +2,7 @@ package proof
 
 import (
 	"bytes"
+	"crypto"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/base64"
@@ -119,14 +120,14 @@ func keyID(name string, kind byte, key ed25519.PublicKey) uint32 {
 type signer struct {
 	name string
 	id   uint32
-	sign func(text []byte) []byte
+	sign func(text []byte) ([]byte, error)
 }
 
-func (s signer) Name() string                         { return s.name }
-func (s signer) KeyHash() uint32                      { return s.id }
-func (s signer) Sign(text []byte) ([]byte, error)     { return s.sign(text), nil }
-func (s signer) line(text string) ([]byte, error)     { return signLine(text, s) }
-func publicOf(k ed25519.PrivateKey) ed25519.PublicKey { return k.Public().(ed25519.PublicKey) }
+func (s signer) Name() string                     { return s.name }
+func (s signer) KeyHash() uint32                  { return s.id }
+func (s signer) Sign(text []byte) ([]byte, error) { return s.sign(text) }
+func (s signer) line(text string) ([]byte, error) { return signLine(text, s) }
+func publicOf(k crypto.Signer) ed25519.PublicKey  { return k.Public().(ed25519.PublicKey) }
 
 // signLine is the line of one signature, with its newline.
 func signLine(text string, s note.Signer) ([]byte, error) {
@@ -139,17 +140,27 @@ func signLine(text string, s note.Signer) ([]byte, error) {
 
 // SignOrigin is the log's own signature line. Ed25519 is deterministic: the same
 // checkpoint has the same line.
-func (c *Checkpoint) SignOrigin(key ed25519.PrivateKey) ([]byte, error) {
-	s := signer{c.Origin, keyID(c.Origin, typeEd25519, publicOf(key)), func(text []byte) []byte { return ed25519.Sign(key, text) }}
+func (c *Checkpoint) SignOrigin(key ed25519.PrivateKey) ([]byte, error) { return c.SignOriginWith(key) }
+
+// SignOriginWith is SignOrigin for any signer with an Ed25519 key.
+func (c *Checkpoint) SignOriginWith(key crypto.Signer) ([]byte, error) {
+	s := signer{c.Origin, keyID(c.Origin, typeEd25519, publicOf(key)), func(text []byte) ([]byte, error) {
+		return key.Sign(nil, text, crypto.Hash(0))
+	}}
 	return s.line(c.Text())
 }
 
 // Cosign is a cosigner's signature line, which says that it saw the checkpoint
 // at unix seconds and has seen no other history (c2sp.org/tlog-cosignature).
 func (c *Checkpoint) Cosign(name string, key ed25519.PrivateKey, unix uint64) ([]byte, error) {
-	s := signer{name, keyID(name, typeCosignature, publicOf(key)), func(text []byte) []byte {
-		message := fmt.Sprintf("cosignature/v1\ntime %d\n%s", unix, text)
-		return append(binary.BigEndian.AppendUint64(nil, unix), ed25519.Sign(key, []byte(message))...)
+	return c.CosignWith(name, key, unix)
+}
+
+// CosignWith is Cosign for any signer with an Ed25519 key.
+func (c *Checkpoint) CosignWith(name string, key crypto.Signer, unix uint64) ([]byte, error) {
+	s := signer{name, keyID(name, typeCosignature, publicOf(key)), func(text []byte) ([]byte, error) {
+		signature, err := key.Sign(nil, fmt.Appendf(nil, "cosignature/v1\ntime %d\n%s", unix, text), crypto.Hash(0))
+		return append(binary.BigEndian.AppendUint64(nil, unix), signature...), err
 	}}
 	return s.line(c.Text())
 }

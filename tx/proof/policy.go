@@ -20,6 +20,8 @@ type Policy struct {
 	keys      map[string]bool // of witnesses
 	quorum    string
 	text      string
+	// witnessKeys are the witnesses' public keys, by name.
+	witnessKeys map[string]string
 }
 
 type group struct {
@@ -40,6 +42,7 @@ func ParsePolicy(text string) (*Policy, error) {
 		return nil, fmt.Errorf("proof: a policy has no control characters but tab and newline")
 	}
 	p := &Policy{text: text, witnesses: map[string]note.Verifier{}, groups: map[string]group{}, members: map[string]bool{}, keys: map[string]bool{}}
+	p.witnessKeys = map[string]string{}
 	for i, line := range strings.Split(text, "\n") {
 		words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
@@ -76,7 +79,7 @@ func (p *Policy) line(words []string) (err error) {
 		if err := p.free(words[1]); err != nil {
 			return err
 		}
-		p.witnesses[words[1]], p.keys[key] = v, true
+		p.witnesses[words[1]], p.keys[key], p.witnessKeys[words[1]] = v, true, key
 		return nil
 	case kind == "group" && n >= 4:
 		return p.group(words[1], words[2], words[3:])

@@ -22,8 +22,8 @@ type Receipt struct {
 	Index      uint64
 	Path       []Hash
 	Checkpoint []byte
-	// Record is the encoded outcome record; empty where it is too long to stand
-	// in the file: then it travels beside it.
+	// Record is the encoded outcome record, or a signed extract of it (see IsExtract). It is
+	// empty where it is too long for the file: then it travels beside it.
 	Record []byte
 }
 
@@ -57,6 +57,10 @@ type Proven struct {
 	Record       *tx.OutcomeRecord
 	Checkpoint   Checkpoint
 	Cosignatures []Cosignature
+	// Extract is set if the receipt holds an extract. Record then has no transaction, and
+	// ExtractSigners are the validators that vouch for the extract.
+	Extract        *tx.Extract
+	ExtractSigners []string
 }
 
 // Verify checks everything that a policy asks for, offline.
@@ -67,6 +71,9 @@ func (r *Receipt) Verify(p *Policy) (*Proven, error) {
 	c, all, err := p.Open(r.Checkpoint)
 	if err != nil {
 		return nil, err
+	}
+	if IsExtract(r.Record) {
+		return r.verifyExtract(p, c, all)
 	}
 	if err := VerifyInclusion(r.Index, c.Size, LeafHash(r.Record), r.Path, c.Root); err != nil {
 		return nil, err
@@ -83,5 +90,5 @@ func (r *Receipt) Verify(p *Policy) (*Proven, error) {
 	case record.Receipt != nil && record.Receipt.Index != r.Index:
 		return nil, fmt.Errorf("proof: the record says that it is number %d, it is the log's number %d", record.Receipt.Index, r.Index)
 	}
-	return &Proven{record, c, all}, nil
+	return &Proven{Record: record, Checkpoint: c, Cosignatures: all}, nil
 }

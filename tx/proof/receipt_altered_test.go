@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 // alterations calls try with every file that is one small step from this one.
@@ -66,6 +68,7 @@ func reordered(a, b []byte) bool {
 // TestAlteredReceipts: of all files one step away none verifies but those with
 // their signature lines in another order, which prove the same.
 func TestAlteredReceipts(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	l, p := newTestLog(t), testPolicy(t, 2, "a", "b")
 	file := l.receipt(3, "a", "b").Encode()

@@ -105,6 +105,7 @@ const (
 	rangeHolding    = 0x06
 	rangeObligation = 0x15
 	rangeStatement  = 0x31
+	rangeSerial     = 0x58
 )
 
 // HoldingKey takes the key of a holding apart.
@@ -130,6 +131,18 @@ func DecodeObligation(key, value []byte) (o tx.Obligation, ok bool, err error) {
 	return o, true, nil
 }
 
+// DecodeSerialRange reads the record of a CCER retirement. It returns nil for another kind of record, or for none.
+func DecodeSerialRange(key, value []byte) (*tx.SerialRange, error) {
+	if len(key) == 0 || key[0] != rangeSerial || len(value) == 0 {
+		return nil, nil
+	}
+	r := new(tx.SerialRange)
+	if err := r.Unmarshal(value); err != nil {
+		return nil, fmt.Errorf("proof: the record is not a serial range: %w", err)
+	}
+	return r, nil
+}
+
 // StatementKey takes the key of a statement apart.
 func StatementKey(key []byte) (party string, ok bool) {
 	if len(key) == 0 || key[0] != rangeStatement {
@@ -142,10 +155,12 @@ func StatementKey(key []byte) (party string, ok bool) {
 // years, each a number of 8 bytes, big endian.
 func DecodeHolding(key, value []byte) (h tx.Holding, err error) {
 	party, instrument, ok := HoldingKey(key)
-	if !ok || len(value) != 8*8 {
+	if !ok || len(value) != 8*8 && len(value) != 0 {
 		return h, fmt.Errorf("proof: the record is no holding")
 	}
-	h.Party, h.Instrument = party, instrument
+	if h.Party, h.Instrument = party, instrument; len(value) == 0 { // removed with an abandoned opening
+		return h, nil
+	}
 	for i, into := range []*tx.Tonnes{&h.RegistryAvailable, &h.TradingAvailable, &h.Locked, &h.Pending, &h.Pledged, &h.Frozen} {
 		*into = tx.Tonnes(binary.BigEndian.Uint64(value[8*i:]))
 		h.Tonnes += *into
@@ -167,8 +182,8 @@ type StatementFile struct {
 // Statement is one entry of a file.
 type Statement struct {
 	Index uint64 `json:"index"`
-	// Record is the encoded outcome record, Puts the party's own records that the
-	// transaction wrote.
+	// Record is the encoded outcome record or the party's signed extract of it, Puts the
+	// party's own records that the transaction wrote.
 	Record []byte `json:"record"`
 	Puts   []byte `json:"puts"`
 }
@@ -224,6 +239,9 @@ type StatementProven struct {
 	To     *StateProven
 	// Records of the entries, in order.
 	Records []*tx.OutcomeRecord
+	// Extracts has an element for each entry: nil where the file holds the whole record.
+	// The record of an extract has no transaction.
+	Extracts []*tx.Extract
 }
 
 // Verify checks both ends by a policy, and that the entries lead from one to the
@@ -262,12 +280,12 @@ func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 		return nil, fmt.Errorf("proof: the statement of %s has %d entries, the file holds those from %d to %d", s.Party, size, out.Before+1, out.Before+uint64(len(s.Entries)))
 	}
 	for i, e := range s.Entries {
-		r, err := tx.DecodeRecord(e.Record)
+		r, extract, leaf, err := e.open(p, s.Party)
 		if err != nil {
 			return nil, fmt.Errorf("proof: entry %d of the statement: %w", out.Before+uint64(i)+1, err)
 		}
-		head = StatementHead(head, StatementEntry{Index: e.Index, Leaf: LeafHash(e.Record), Puts: e.Puts})
-		out.Records = append(out.Records, r)
+		head = StatementHead(head, StatementEntry{Index: e.Index, Leaf: leaf, Puts: e.Puts})
+		out.Records, out.Extracts = append(out.Records, r), append(out.Extracts, extract)
 	}
 	if head != want {
 		return nil, fmt.Errorf("proof: the entries do not lead to the head of the statement of %s: one is missing, added, altered or out of order", s.Party)

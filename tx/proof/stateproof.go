@@ -58,6 +58,8 @@ var hashOfNothing = sha256.Sum256(nil)
 type StateTree struct {
 	keys   [][]byte
 	levels [][]Hash // from the leaves to the root
+	// blinding is nil in a plain tree.
+	blinding *blinding
 }
 
 // BuildStateTree makes a tree of each record's key and the SHA-256 of its value.
@@ -69,12 +71,9 @@ func BuildStateTree(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
 }
 
 // With is the tree once these records are added or have these values. It is the one that
-// BuildStateTree makes of all records, for the work of those that changed.
+// BuildStateTree makes of all records, for the work of those that changed. It is never blinded.
 func (t *StateTree) With(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
-	var old []Hash // leaves
-	if len(t.levels) > 0 {
-		old = t.levels[0]
-	}
+	old := t.plainLeaves()
 	keys, leaves := make([][]byte, 0, len(t.keys)), make([]Hash, 0, len(old))
 	at, last := 0, []byte(nil) // of t, up to at, all stands in keys
 	for key, valueHash := range records {
@@ -96,7 +95,7 @@ func (t *StateTree) With(records iter.Seq2[[]byte, Hash]) (*StateTree, error) {
 		keys, leaves = append(keys, last), append(leaves, recordHash(key, valueHash))
 	}
 	keys, leaves = append(keys, t.keys[at:]...), append(leaves, old[at:]...)
-	return &StateTree{keys, t.above(leaves)}, nil
+	return &StateTree{keys: keys, levels: t.above(leaves)}, nil
 }
 
 // above makes all levels over these leaves, with the nodes of t where both nodes below are the same.
@@ -159,8 +158,8 @@ func (t *StateTree) Root() Hash {
 
 // Prove encodes the proof that a record with this key exists, or that none does,
 // as a cosmos.ics23.v1.CommitmentProof. It asks value for what is stored under a
-// key of the tree: the key itself, or its neighbours, whose keys and values are
-// in a proof of absence for all to read. An error is value's own, or says that a
+// key of the tree: the key itself, or its neighbours, whose keys are in a proof of
+// absence for all to read, and so are their values unless the tree is blinded. An error is value's own, or says that a
 // value is not the one in the tree, that the proof would be larger than
 // MaxStateProofBytes, or that ICS-23 has none: for no key, or in an empty tree.
 func (t *StateTree) Prove(key []byte, value func(key []byte) ([]byte, error)) ([]byte, error) {
@@ -174,7 +173,9 @@ func (t *StateTree) Prove(key []byte, value func(key []byte) ([]byte, error)) ([
 		if err != nil {
 			return nil, err
 		}
-		b = appendField(nil, proofExist, e.encode())
+		if b = appendField(nil, proofExist, e.encode()); e.opening != nil {
+			b = appendField(b, proofOpening, e.opening)
+		}
 	} else {
 		a, err := t.absence(at, key, value)
 		if err != nil {
@@ -196,6 +197,9 @@ func (t *StateTree) existence(at int, value func([]byte) ([]byte, error)) (*exis
 		return nil, fmt.Errorf("state proof: read %x: %w", key, err)
 	}
 	e := &existence{key: key, value: v}
+	if t.blinding != nil {
+		t.blinding.commit(e)
+	}
 	if e.leaf() != t.levels[0][at] {
 		return nil, fmt.Errorf("state proof: the value of %x is not the one in the tree", key)
 	}
@@ -252,7 +256,10 @@ func verifyState(root Hash, proof, key []byte) ([]byte, error) {
 	if !bytes.Equal(exist.key, key) {
 		return nil, fmt.Errorf("it is about key %.64x", exist.key)
 	}
-	return exist.value, exist.check(root)
+	if err := exist.check(root); err != nil {
+		return nil, err
+	}
+	return exist.open()
 }
 
 // existence is an ExistenceProof: a record, and what stands beside its way from
@@ -260,6 +267,7 @@ func verifyState(root Hash, proof, key []byte) ([]byte, error) {
 type existence struct {
 	key, value []byte
 	path       []sibling
+	opening    []byte // salt and value, if value is a commitment
 }
 
 // sibling is an InnerOp.
@@ -400,6 +408,10 @@ func decodeStateProof(b []byte) (*existence, *absence, error) {
 	}
 	exist, rest, exists := cutField(b, proofExist)
 	nonexist, rest, absent := cutField(rest, proofNonexist)
+	var opening []byte
+	if exists {
+		opening, rest, _ = cutField(rest, proofOpening)
+	}
 	switch {
 	case exists == absent:
 		return nil, nil, errors.New("it does not begin with one proof, of existence or of absence")
@@ -410,6 +422,9 @@ func decodeStateProof(b []byte) (*existence, *absence, error) {
 		return nil, a, err
 	}
 	e, err := decodeExistence(exist)
+	if err == nil {
+		e.opening = opening
+	}
 	return e, nil, err
 }
 

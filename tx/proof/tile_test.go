@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 // TestTilePaths: the format's own examples, and the limits.
@@ -102,6 +104,7 @@ func filesOf(size int) map[string]bool {
 // TestTilesOfGrowth: from one size to another a log gains the files that it has
 // at the second and did not have at the first.
 func TestTilesOfGrowth(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	const most = 1_100
 	files := make([]map[string]bool, most+1)

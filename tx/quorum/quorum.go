@@ -12,7 +12,7 @@ type Member struct {
 	Name, Site string
 	Voter      bool
 	Up         bool
-	// Behind: it is up, and has not caught up yet.
+	// Behind: it is up, and has not caught up yet, so its vote cannot be relied on.
 	Behind bool
 }
 
@@ -47,7 +47,7 @@ func Bearable(all []Member, sites int) (l Losses) {
 			voters++
 			c.votes++
 		}
-		if m.Voter && m.Up {
+		if m.Voter && m.Up && !m.Behind {
 			up++
 			c.up++
 			largest = max(largest, c.up)
@@ -135,6 +135,9 @@ func Next(all []Member, sites int) Step {
 			}
 		}
 		return step
+	}
+	if i := slices.IndexFunc(all, func(m Member) bool { return m.Voter && m.Behind }); i >= 0 {
+		return Step{Do: Await, Names: []string{all[i].Name}}
 	}
 	if len(now.Critical) > 0 {
 		return another(all, now.Critical)

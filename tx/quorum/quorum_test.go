@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 var places = []string{"A", "B", "C", "D"}
@@ -125,6 +127,7 @@ func compareLosses(t *testing.T, all []Member, sites int) {
 // TestNext follows the advice from every layout whose voters are up: no step makes anything
 // worse, and the last one leaves no critical site.
 func TestNext(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for sites := 1; sites <= 2; sites++ {
 		layouts(false, func(all []Member) {

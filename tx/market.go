@@ -1,0 +1,91 @@
+package tx
+
+import (
+	"fmt"
+	"strconv"
+)
+
+// Limits of TakeOrders.
+const (
+	// MaxPicks is the most orders that one TakeOrders names.
+	MaxPicks = 50
+	// MaxPickedPrices is the most distinct prices among them, and the depth of the public board.
+	MaxPickedPrices = 5
+)
+
+// Minute is a time of day in minutes after midnight, UTC+8.
+type Minute int32
+
+// String shows the time as 09:30.
+func (m Minute) String() string {
+	if m < 0 {
+		return strconv.Itoa(int(m))
+	}
+	return fmt.Sprintf("%02d:%02d", m/60, m%60)
+}
+
+// ParseMinute reads a time from 00:00 to 24:00.
+func ParseMinute(s string) (Minute, error) {
+	var hour, minute Minute
+	_, err := fmt.Sscanf(s, "%d:%d", &hour, &minute)
+	if m := hour*60 + minute; err == nil && m >= 0 && m <= 24*60 && m.String() == s {
+		return m, nil
+	}
+	return 0, fmt.Errorf("%q is not a time of day in the form 09:30", s)
+}
+
+// At is the instant at which a minute of the day begins.
+func (d Day) At(m Minute) Instant { return d.Start() + Instant(m)*60_000 }
+
+// Opposite is the side of the counterparty.
+func (s Side) Opposite() Side {
+	if s == Buy {
+		return Sell
+	}
+	return Buy
+}
+
+// OrderReference points to the reference of the order that an operation creates in the ledger's own
+// matching. It is nil for every other operation.
+func (m *Operation) OrderReference() *string {
+	switch o := m.Operation.(type) {
+	case *Operation_PlaceOrder:
+		return &o.PlaceOrder.Reference
+	case *Operation_TakeOrders:
+		return &o.TakeOrders.Reference
+	case *Operation_OfferBlock:
+		return &o.OfferBlock.Reference
+	case *Operation_AcceptBlock:
+		return &o.AcceptBlock.Reference
+	case *Operation_Bid:
+		return &o.Bid.Reference
+	}
+	return nil
+}
+
+// checkOrderForm holds a direct order to the form of a signed one: a valid reference and a side.
+// A bulk offer names an addressee or answers an offer, never both.
+func checkOrderForm(m *Operation) bool {
+	if reference := m.OrderReference(); reference != nil && !ValidReference(*reference) {
+		return false
+	}
+	switch o := m.Operation.(type) {
+	case *Operation_PlaceOrder:
+		return o.PlaceOrder.Side != SideUnspecified
+	case *Operation_TakeOrders:
+		return o.TakeOrders.Side != SideUnspecified
+	case *Operation_OfferBlock:
+		return o.OfferBlock.Side != SideUnspecified && (o.OfferBlock.To == "" || o.OfferBlock.Answers == 0)
+	}
+	return true
+}
+
+// formed reports whether due work has a time and names only kinds that exist.
+func (w *DueWork) formed() bool {
+	for _, s := range w.Steps {
+		if _, known := WorkKind_name[int32(s.Kind)]; !known || s.Kind == WorkKindUnspecified || !s.Day.Valid() {
+			return false
+		}
+	}
+	return w.Time >= 0 && len(w.Steps) > 0
+}

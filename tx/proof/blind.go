@@ -1,0 +1,112 @@
+package proof
+
+import (
+	"bytes"
+	"crypto/hmac"
+	"crypto/sha256"
+	"errors"
+	"hash"
+
+	"google.golang.org/protobuf/encoding/protowire"
+)
+
+// A balance has few possible values, so its plain leaf hash can be reversed by trying them all. From protocol
+// version 2 on, a state tree therefore holds a salted commitment in place of each value, and a proof opens only the
+// commitment of the record that it is about.
+
+// commitmentTag begins a commitment. No record's value has this prefix and length, so a blinded proof cannot pass for
+// a plain one, or the reverse.
+const commitmentTag = "\x00blinded\x00"
+
+// proofOpening is the field that follows a blinded existence proof: the salt, then the value. ICS-23 libraries skip
+// it as an unknown field.
+const proofOpening protowire.Number = 15
+
+// blinding is what a blinded tree needs to open its commitments.
+type blinding struct {
+	secret Hash
+	plain  []Hash // leaves of the plain tree
+}
+
+// Blind returns the tree over commitments to t's records. The salt of a record is HMAC-SHA-256(secret, key).
+// Use a new secret for each root, or two proofs show which other records changed between them.
+func (t *StateTree) Blind(secret Hash) *StateTree {
+	plain := t.plainLeaves()
+	leaves, mac := make([]Hash, len(plain)), hmac.New(sha256.New, secret[:])
+	var salt, value []byte
+	for i, key := range t.keys {
+		salt = appendSalt(salt[:0], mac, key)
+		value = appendCommitment(value[:0], Hash(salt), plain[i])
+		leaves[i] = recordHash(key, sha256.Sum256(value))
+	}
+	return &StateTree{keys: t.keys, levels: new(StateTree).above(leaves), blinding: &blinding{secret, plain}}
+}
+
+// Digest is the SHA-256 of all plain leaves. Unlike the root, it cannot be computed from a proof.
+func (t *StateTree) Digest() Hash {
+	h, leaves := sha256.New(), t.plainLeaves()
+	for i := range leaves {
+		_, _ = h.Write(leaves[i][:])
+	}
+	return Hash(h.Sum(nil))
+}
+
+func (t *StateTree) plainLeaves() []Hash {
+	switch {
+	case t.blinding != nil:
+		return t.blinding.plain
+	case len(t.levels) == 0:
+		return nil
+	}
+	return t.levels[0]
+}
+
+func appendSalt(b []byte, mac hash.Hash, key []byte) []byte {
+	mac.Reset()
+	_, _ = mac.Write(key)
+	return mac.Sum(b)
+}
+
+// appendCommitment appends commitmentTag ‖ SHA-256(salt ‖ plain leaf hash).
+func appendCommitment(b []byte, salt, leaf Hash) []byte {
+	var both [2 * sha256.Size]byte
+	copy(both[:], salt[:])
+	copy(both[sha256.Size:], leaf[:])
+	sum := sha256.Sum256(both[:])
+	return append(append(b, commitmentTag...), sum[:]...)
+}
+
+// commit replaces the value of e by its commitment, and keeps the opening.
+func (b *blinding) commit(e *existence) {
+	salt := appendSalt(nil, hmac.New(sha256.New, b.secret[:]), e.key)
+	commitment := appendCommitment(nil, Hash(salt), e.leaf())
+	e.opening, e.value = append(salt, e.value...), commitment
+}
+
+// open returns the record's value: that of the opening if the leaf holds a commitment, else the leaf's own.
+func (e *existence) open() ([]byte, error) {
+	blinded := len(e.value) == len(commitmentTag)+sha256.Size && bytes.HasPrefix(e.value, []byte(commitmentTag))
+	switch {
+	case !blinded && e.opening == nil:
+		return e.value, nil
+	case !blinded:
+		return nil, errors.New("it has an opening, but the record is not blinded")
+	case len(e.opening) <= sha256.Size:
+		return nil, errors.New("the record is blinded, but its salt or value is missing")
+	}
+	salt, value := Hash(e.opening), e.opening[sha256.Size:]
+	if !bytes.Equal(appendCommitment(nil, salt, recordHash(e.key, sha256.Sum256(value))), e.value) {
+		return nil, errors.New("salt and value do not match the commitment")
+	}
+	return value, nil
+}
+
+// LeafValue returns the value that an ICS-23 library must be given for a proof of existence: the commitment if the
+// tree is blinded, else the record's value. It returns nil for a proof of absence, and verifies nothing.
+func LeafValue(stateProof []byte) ([]byte, error) {
+	e, _, err := decodeStateProof(stateProof)
+	if err != nil || e == nil {
+		return nil, err
+	}
+	return e.value, nil
+}

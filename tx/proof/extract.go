@@ -1,0 +1,122 @@
+package proof
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"strings"
+
+	"carbonledger/tx"
+)
+
+// A party that may not read a whole log record gets an extract of it instead: its own operations and the record's
+// leaf hash, signed by a majority of the validators. A signed extract can stand wherever a file holds a record.
+
+// extractTag begins the message that validators sign.
+const extractTag = "carbonledger/extract/v1\x00"
+
+// extractPrefix is the tag of SignedExtract's first field. No OutcomeRecord begins with it.
+const extractPrefix = "\xa2\x06"
+
+// MaxExtractBytes bounds an encoded SignedExtract.
+const MaxExtractBytes = 128 << 10
+
+// IsExtract reports whether the bytes in a record's place are a signed extract.
+func IsExtract(record []byte) bool { return bytes.HasPrefix(record, []byte(extractPrefix)) }
+
+// ExtractMessage returns what a validator of the log origin signs for an encoded Extract.
+func ExtractMessage(origin string, extract []byte) []byte {
+	return append([]byte(extractTag+origin+"\x00"), extract...)
+}
+
+// DecodeExtract decodes a signed extract without verifying its signatures: use Policy.OpenExtract for that.
+func DecodeExtract(record []byte) (*tx.Extract, error) {
+	e, _, err := decodeExtract(record)
+	return e, err
+}
+
+func decodeExtract(record []byte) (*tx.Extract, *tx.SignedExtract, error) {
+	if len(record) > MaxExtractBytes {
+		return nil, nil, fmt.Errorf("proof: an extract of %d bytes: the limit is %d", len(record), MaxExtractBytes)
+	}
+	signed := new(tx.SignedExtract)
+	if signed.Unmarshal(record) != nil {
+		return nil, nil, errors.New("proof: the extract cannot be decoded")
+	}
+	if again, err := signed.Marshal(); err != nil || !bytes.Equal(again, record) {
+		return nil, nil, errors.New("proof: the extract is not in canonical encoding")
+	}
+	e, err := tx.DecodeExtract(signed.Extract)
+	return e, signed, err
+}
+
+// OpenExtract verifies a signed extract, and returns it with the names of the validators that signed it. More than
+// half of the policy's validators must have signed, and they must satisfy its quorum. External witnesses cannot read
+// the log and count as present here: they vouch for the checkpoint that covers the extract's leaf.
+func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
+	e, signed, err := decodeExtract(record)
+	if err != nil {
+		return nil, nil, err
+	}
+	present, validators := map[string]bool{}, map[string][]string{} // by the policy's names; those by validator
+	count := 0
+	for name, v := range p.witnesses {
+		validator, ours := strings.CutPrefix(v.Name(), p.Origin()+"/")
+		if present[name] = !ours; ours {
+			validators[validator] = append(validators[validator], name)
+			count++
+		}
+	}
+	var signers []string
+	message := ExtractMessage(p.Origin(), signed.Extract)
+	for _, s := range signed.Signatures {
+		names, holds := validators[s.Validator], false
+		for _, name := range names {
+			key := p.witnessKeys[name]
+			if !present[name] && len(key) == ed25519.PublicKeySize && ed25519.Verify([]byte(key), message, s.Signature) {
+				present[name], holds = true, true
+				signers = append(signers, CosignerName(p.Origin(), s.Validator))
+			}
+		}
+		if len(names) > 0 && !holds {
+			return nil, nil, fmt.Errorf("proof: the extract of entry %d has an invalid or repeated signature of %s", e.Index, s.Validator)
+		}
+	}
+	if len(signers) <= count/2 || p.quorum != "none" && !p.satisfied(p.quorum, present) {
+		return nil, nil, fmt.Errorf("proof: the extract of entry %d %w: %d of the policy's %d validators signed it",
+			e.Index, ErrLacking, len(signers), count)
+	}
+	return e, signers, nil
+}
+
+// verifyExtract is Verify for a receipt that holds an extract, under a checkpoint that was verified.
+func (r *Receipt) verifyExtract(p *Policy, c Checkpoint, cosignatures []Cosignature) (*Proven, error) {
+	e, signers, err := p.OpenExtract(r.Record)
+	if err != nil {
+		return nil, err
+	}
+	if e.Index != r.Index {
+		return nil, fmt.Errorf("proof: the extract is of entry %d, the receipt of entry %d", e.Index, r.Index)
+	}
+	if err := VerifyInclusion(r.Index, c.Size, Hash(e.Leaf), r.Path, c.Root); err != nil {
+		return nil, err
+	}
+	return &Proven{Record: e.Record(), Checkpoint: c, Cosignatures: cosignatures, Extract: e, ExtractSigners: signers}, nil
+}
+
+// open returns the record of a statement's entry and its leaf hash; for an extract, also the extract.
+func (s *Statement) open(p *Policy, party string) (*tx.OutcomeRecord, *tx.Extract, Hash, error) {
+	if !IsExtract(s.Record) {
+		r, err := tx.DecodeRecord(s.Record)
+		return r, nil, LeafHash(s.Record), err
+	}
+	e, _, err := p.OpenExtract(s.Record)
+	if err != nil {
+		return nil, nil, Hash{}, err
+	}
+	if e.Party != party || e.Index != s.Index {
+		return nil, nil, Hash{}, fmt.Errorf("it holds the extract of log entry %d for %q, not of %d for %q", e.Index, e.Party, s.Index, party)
+	}
+	return e.Record(), e, Hash(e.Leaf), nil
+}

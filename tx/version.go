@@ -1,0 +1,156 @@
+package tx
+
+import (
+	"maps"
+	"reflect"
+	"strings"
+	"sync"
+
+	gogoproto "github.com/cosmos/gogoproto/proto"
+)
+
+// additions is the version table: what each protocol version added to the messages and enumerations of version 1.
+// An operation is listed by its message ("SetGroup"), a field as "Message.field_name" and an enumeration value as
+// "Enum.VALUE_NAME". A new message or enumeration needs no entry, because only a listed name can lead to it.
+//
+// The entries of a released version never change.
+var additions = map[string]uint32{
+	"SetGroup": 2, "AbandonOpening": 2, "PublishNotice": 2,
+
+	"PlaceOrder": 2, "TakeOrders": 2, "OfferBlock": 2, "AcceptBlock": 2,
+	"ScheduleBidding": 2, "Bid": 2, "RemoveOrder": 2, "AnnounceAuction": 2,
+
+	"PublishMethodology": 2, "SetGridFactor": 2, "ApproveBody": 2, "WithdrawBody": 2, "PublishProject": 2,
+	"PublishReport": 2, "CommentFile": 2, "AnswerComment": 2, "AttestFile": 2, "ApplyFile": 2, "ReviewFile": 2,
+	"WithdrawFile": 2, "EndProject": 2, "ReportCertificates": 2, "RecordCCERTrade": 2, "SetCCERPrice": 2,
+	"RetireCCER": 2, "RevokeProject": 2, "OrderCompensation": 2, "ForceCompensation": 2,
+	"Role.ROLE_CCER_PARTICIPANT": 2, "Role.ROLE_MARKET_REGULATOR": 2, "Role.ROLE_CERTIFICATE_CENTRE": 2,
+	"CancellationKind.CANCELLATION_KIND_COMPENSATION": 2, "CancellationKind.CANCELLATION_KIND_ABROAD": 2,
+}
+
+// Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")
+// and enumeration value ("Enum.VALUE_NAME") that version 1 lacks.
+func Additions() map[string]uint32 { return maps.Clone(additions) }
+
+// RequiredVersion returns the oldest protocol version whose programs can decode the operation, including the
+// operations that it prepares and the order that it carries.
+//
+// The content of an opening page does not count: every version accepts a page as bytes, and records its refusal.
+func (m *Operation) RequiredVersion() uint32 { return versionGate().operation(m) }
+
+var versionGate = sync.OnceValue(func() *versionTable { return newVersionTable(additions) })
+
+// versionTable finds the newest name that a decoded message uses.
+type versionTable struct {
+	added map[string]uint32
+	// messages holds, for each message type, the fields that can require more than version 1.
+	messages map[reflect.Type][]versionedField
+	// operations holds the version of each operation, by the type of its oneof wrapper.
+	operations map[reflect.Type]uint32
+}
+
+type versionedField struct {
+	index int
+	// since is the version that added the field; 0 for a field of version 1.
+	since uint32
+	// item returns the version that one value of the field requires; nil if no value requires any.
+	item func(reflect.Value) uint32
+}
+
+func newVersionTable(added map[string]uint32) *versionTable {
+	t := &versionTable{added: added, messages: map[reflect.Type][]versionedField{}, operations: map[reflect.Type]uint32{}}
+	for _, w := range (*Operation)(nil).XXX_OneofWrappers() {
+		message := reflect.TypeOf(w).Elem().Field(0).Type.Elem()
+		t.operations[reflect.TypeOf(w)] = max(1, added[message.Name()])
+		t.plan(message)
+	}
+	t.plan(reflect.TypeFor[OrderBody]())
+	return t
+}
+
+// plan records the fields of a message type that need a look.
+func (t *versionTable) plan(message reflect.Type) {
+	if _, done := t.messages[message]; done {
+		return
+	}
+	t.messages[message] = nil
+	var fields []versionedField
+	for i := range message.NumField() {
+		f := message.Field(i)
+		tag := f.Tag.Get("protobuf")
+		field := versionedField{index: i, since: t.added[message.Name()+"."+tagOption(tag, "name")]}
+		item := f.Type
+		for item.Kind() == reflect.Slice || item.Kind() == reflect.Pointer {
+			item = item.Elem()
+		}
+		if item.Kind() == reflect.Struct {
+			t.plan(item)
+			field.item = t.message
+		} else if enum := tagOption(tag, "enum"); enum != "" {
+			field.item = t.enumeration(enum)
+		}
+		if field.since > 0 || field.item != nil {
+			fields = append(fields, field)
+		}
+	}
+	t.messages[message] = fields
+}
+
+// tagOption returns the value of key in a protobuf struct tag, or "".
+func tagOption(tag, key string) string {
+	_, value, _ := strings.Cut(tag, ","+key+"=")
+	value, _, _ = strings.Cut(value, ",")
+	return value
+}
+
+// enumeration returns the version lookup for the values of an enumeration, or nil if all are of version 1.
+func (t *versionTable) enumeration(fullName string) func(reflect.Value) uint32 {
+	name := fullName[strings.LastIndexByte(fullName, '.')+1:]
+	since := map[int64]uint32{}
+	for value, number := range gogoproto.EnumValueMap(fullName) {
+		if version := t.added[name+"."+value]; version > 0 {
+			since[int64(number)] = version
+		}
+	}
+	if len(since) == 0 {
+		return nil
+	}
+	return func(v reflect.Value) uint32 { return since[v.Int()] }
+}
+
+func (t *versionTable) operation(o *Operation) uint32 {
+	if o.Operation == nil {
+		return 1
+	}
+	wrapper := reflect.ValueOf(o.Operation)
+	return max(t.operations[wrapper.Type()], t.message(wrapper.Elem().Field(0)))
+}
+
+func (t *versionTable) message(m reflect.Value) (version uint32) {
+	if m = reflect.Indirect(m); !m.IsValid() {
+		return 0
+	}
+	switch m := m.Addr().Interface().(type) {
+	case *Operation:
+		return t.operation(m)
+	case *SignedOrder:
+		order, _ := m.Read() // Decode has refused an order that cannot be read
+		version = t.message(reflect.ValueOf(&order))
+	}
+	for _, f := range t.messages[m.Type()] {
+		value := m.Field(f.index)
+		if !value.IsZero() {
+			version = max(version, f.since)
+		}
+		switch {
+		case f.item == nil:
+		case value.Kind() == reflect.Slice:
+			for i := range value.Len() {
+				version = max(version, f.item(value.Index(i)))
+			}
+		default:
+			version = max(version, f.item(value))
+		}
+	}
+	return version
+}

@@ -1,0 +1,13 @@
+package tx
+
+// The operations of emission reporting, and the role of the city departments that review it.
+func init() {
+	for _, name := range []string{
+		"SetEdition", "AddEditionPage", "SetEnrolment", "SetFacility", "FilePlan", "FileEvidence", "RaiseFinding", "AnswerFinding",
+		"CloseFinding", "FileReport", "CommissionBody", "SubmitVerification", "ConfirmVerification", "FileObjection",
+		"DecideObjection", "FixBalance", "DrawTable", "IssueTable", "EvaluateBody", "BanBody", "RecordEnforcement",
+		"CloseEnforcement", "CorrectWriter", "Role.ROLE_CITY",
+	} {
+		additions[name] = 2
+	}
+}
