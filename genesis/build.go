@@ -84,6 +84,7 @@ func (d *Document) build(b *builder, hash tx.Domain) error {
 	f.Start = tx.Instant(start.UnixMilli())
 	f.Validators = b.validators("validators", d.Validators)
 	b.parties(d, f)
+	b.accounts(d, f)
 	b.instruments(d, f)
 	b.calendar(d, f)
 	b.parameters(d, f)
@@ -170,13 +171,16 @@ var roles = map[string]tx.Role{
 	"ministry": tx.Ministry, "region": tx.RegionDepartment, "registry": tx.Registry, "exchange": tx.Exchange,
 	"bank": tx.SettlementBank, "entity": tx.KeyEmittingEntity, "auditor": tx.Auditor, "timekeeper": tx.Timekeeper,
 	"ccer-registry": tx.CCERRegistry, "ccer-exchange": tx.CCERExchange, "verifier": tx.VerificationBody, "court": tx.Court, "other": tx.OtherInstitution,
+	"city": tx.CityDepartment, "ccer-participant": tx.CCERParticipant, "regulator": tx.MarketRegulator,
+	"certificate-centre": tx.CertificateCentre,
 }
 
 // ParseRole reads a role's name.
 func ParseRole(s string) (tx.Role, error) {
 	r, ok := roles[s]
 	if !ok {
-		return 0, fmt.Errorf("%q is no role: use ministry, region, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, verifier, court, other or timekeeper", s)
+		return 0, fmt.Errorf("%q is no role: use ministry, region, city, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, "+
+			"ccer-participant, regulator, certificate-centre, verifier, court, other or timekeeper", s)
 	}
 	return r, nil
 }
@@ -255,8 +259,8 @@ func (b *builder) parties(d *Document, f *tx.Founding) {
 		if a.Role == tx.Timekeeper && d.Clock != ScriptClock {
 			b.bad(at("role"), "a timekeeper needs clock = %q", ScriptClock)
 		}
-		if a.Role == tx.KeyEmittingEntity && !regions[p.Region] || a.Role != tx.KeyEmittingEntity && p.Region != "" {
-			b.bad(at("region"), "%q: an entity, and only an entity, names the id of a party with the role region, which comes before it", p.Region)
+		if regional := a.Role == tx.KeyEmittingEntity || a.Role == tx.CityDepartment; regional && !regions[p.Region] || !regional && p.Region != "" {
+			b.bad(at("region"), "%q: only an entity or a city department names the id of a party with the role region, which comes before it", p.Region)
 		}
 		if a.Role.Institution() && len(a.Keys) == 1 && !d.onePerson() {
 			b.bad(at("keys"), "one key: an institution has two persons at least, each with a key, so that no single one acts for it")

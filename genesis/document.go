@@ -5,7 +5,12 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
+	"unicode/utf8"
 
+	"carbonledger/internal/legacy"
+	"carbonledger/internal/textfile"
+	"carbonledger/internal/tomlfile"
 	"carbonledger/tx"
 	"carbonledger/tx/limited"
 
@@ -36,6 +41,7 @@ type Document struct {
 	Instruments []Instrument `toml:"instruments" comment:"Vintages of allowances, in the order of lists. The vintage is the (last) year of the allowances;\nthe reference price, in yuan a tonne, stands for the close until the first one."`
 	Calendar    Calendar     `toml:"calendar" comment:"The weekdays without trading; Saturdays and Sundays never are trading days."`
 	Parameters  []Parameter  `toml:"parameters,omitempty" comment:"Parameters of the market, each from a day on."`
+	Accounts    []Account    `toml:"accounts,omitempty" comment:"Limits on parties' keys, and settings that their accounts had on an earlier ledger."`
 
 	founding tx.Founding
 }
@@ -100,9 +106,9 @@ const maxBytes = 64 << 20
 
 // Read reads the document at path. Its error names file, line and field.
 func Read(path string) (*Document, error) {
-	content, err := readFile(path)
+	content, err := limited.ReadFile(path, maxBytes)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("genesis: %w", err)
 	}
 	d, err := Parse(content)
 	if err != nil {
@@ -123,10 +129,8 @@ func ReadParties(path string) ([]tx.OpenAccount, error) {
 	var part struct {
 		Parties []Party `toml:"parties"`
 	}
-	decoder := toml.NewDecoder(bytes.NewReader(content))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&part); err != nil {
-		return nil, fmt.Errorf("genesis: %s:%w", path, syntaxError(err))
+	if err := decodeTOML(content, &part); err != nil {
+		return nil, fmt.Errorf("genesis: %s:%w", path, err)
 	}
 	b := newBuilder(content)
 	var all []tx.OpenAccount
@@ -139,8 +143,9 @@ func ReadParties(path string) ([]tx.OpenAccount, error) {
 	return all, nil
 }
 
+// readFile reads a file whose exact bytes do not matter.
 func readFile(path string) ([]byte, error) {
-	content, err := limited.ReadFile(path, maxBytes)
+	content, err := textfile.ReadFile(path, maxBytes)
 	if err != nil {
 		return nil, fmt.Errorf("genesis: %w", err)
 	}
@@ -151,7 +156,14 @@ func readFile(path string) ([]byte, error) {
 func Parse(content []byte) (*Document, error) {
 	d := &Document{}
 	if err := decodeTOML(content, d); err != nil {
+		if changes := textfile.Changes(content); changes != "" && (!utf8.Valid(content) || bytes.HasPrefix(content, []byte(textfile.BOM))) {
+			return nil, &Error{Line: 1, What: "the file has " + changes + ", but its exact bytes identify the network: " +
+				"copy the original again, or before the founding save it as UTF-8 without a BOM"}
+		}
 		return nil, err
+	}
+	if line := d.olderRelease(content); line > 0 {
+		return nil, &Error{Line: line, What: "no validator has a tls_key_sha256, so this is " + legacy.Genesis.Explanation()}
 	}
 	if err := d.build(newBuilder(content), sha256.Sum256(content)); err != nil {
 		return nil, err
@@ -159,30 +171,45 @@ func Parse(content []byte) (*Document, error) {
 	return d, nil
 }
 
+// olderRelease is the line of the first validator if release f66bc66 wrote the document, else 0.
+func (d *Document) olderRelease(content []byte) int {
+	if len(d.Validators) == 0 || slices.ContainsFunc(d.Validators, func(v Validator) bool { return v.TLSKey != "" || v.Incarnation == "" }) {
+		return 0
+	}
+	return locate(content).of("validators[0]")
+}
+
 // decodeTOML reads a file of ours, with no field that it does not have. Its error
 // is an *Error.
 func decodeTOML(content []byte, into any) error {
+	if line, key := tomlfile.ManyUnknown(content, into, 20); line > 0 {
+		return unknownField(line, key)
+	}
 	decoder := toml.NewDecoder(bytes.NewReader(content))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(into); err != nil {
-		return syntaxError(err)
+		return syntaxError(content, err)
 	}
 	return nil
 }
 
 // syntaxError names the line of what is no TOML, or no field of ours.
-func syntaxError(err error) error {
+func syntaxError(content []byte, err error) error {
 	var unknown *toml.StrictMissingError
 	if errors.As(err, &unknown) && len(unknown.Errors) > 0 {
 		line, _ := unknown.Errors[0].Position()
-		return &Error{Line: line, Field: fieldName(unknown.Errors[0].Key()), What: "there is no such field: remove it, or see the names in docs/operators/genesis.md"}
+		return unknownField(line, unknown.Errors[0].Key())
 	}
 	var wrong *toml.DecodeError
 	if errors.As(err, &wrong) {
 		line, _ := wrong.Position()
-		return &Error{Line: line, Field: fieldName(wrong.Key()), What: wrong.Error()}
+		return &Error{Line: line, Field: fieldName(wrong.Key()), What: wrong.Error() + tomlfile.Hint(content, line)}
 	}
 	return &Error{Line: 1, What: err.Error()}
+}
+
+func unknownField(line int, key []string) error {
+	return &Error{Line: line, Field: fieldName(key), What: "there is no such field: remove it, or see the names in docs/operators/deploy.md"}
 }
 
 // Error is what is wrong with a document.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"carbonledger/tx"
 
@@ -23,9 +22,14 @@ const header = `# The founding document of a carbonledger network. Every operato
 // Encode writes a founding as a document that Parse reads back. The hash of the
 // founding is not looked at. Its error names the field.
 func Encode(f *tx.Founding) ([]byte, error) {
+	for _, a := range f.Accounts {
+		if a.Restriction < 0 || int(a.Restriction) >= len(restrictions) {
+			return nil, fmt.Errorf("genesis: account %s: %d is not a restriction", a.Party, a.Restriction)
+		}
+	}
 	d := Document{
 		ChainID: f.ChainID, ProtocolVersion: f.ProtocolVersion, Clock: WallClock, FreeTransfers: f.FreeTransfers,
-		Start: time.UnixMilli(int64(f.Start)).In(time.FixedZone("UTC+8", 8*60*60)).Format("2006-01-02T15:04:05.999Z07:00"),
+		Start: writtenTime(f.Start), Accounts: writtenAccounts(f),
 	}
 	if f.ScriptClock {
 		d.Clock = ScriptClock

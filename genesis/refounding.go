@@ -16,9 +16,12 @@ type Refounding struct {
 	// ID of the transaction names the network among validators, as the genesis hash did.
 	ID  tx.ID
 	Raw []byte
+	// Applied proves that the refounding was applied, and not only signed. It is nil without such proof.
+	Applied []byte
 }
 
-// ReadRefounding reads a file. What its signatures are worth only a ledger says.
+// ReadRefounding reads a file, and the proof of application beside it if there is one. Only a ledger can
+// check who signed it.
 func ReadRefounding(path string, d tx.Domain) (*Refounding, error) {
 	raw, err := limited.ReadFile(path, tx.MaxTransactionBytes)
 	if err != nil {
@@ -28,17 +31,17 @@ func ReadRefounding(path string, d tx.Domain) (*Refounding, error) {
 	if err != nil {
 		return nil, fmt.Errorf("genesis: %s: %w", path, err)
 	}
-	return r, nil
+	return r, r.readApplied(path)
 }
 
 // DecodeRefounding reads the transaction with a refounding.
 func DecodeRefounding(raw []byte, d tx.Domain) (*Refounding, error) {
 	t, err := tx.Decode(raw)
 	if err != nil {
-		return nil, fmt.Errorf("it is no signed refounding: %w", err)
+		return nil, fmt.Errorf("not a signed refounding: %w", err)
 	}
 	if len(t.Body.Operations) != 1 || t.Body.Operations[0].GetRefound() == nil {
-		return nil, errors.New("it is a transaction, but no refounding: give the file that \"carbonledger recover plan\" wrote and all have signed")
+		return nil, errors.New("the transaction is not a refounding: give the file that \"carbonledger recover plan\" wrote and all have signed")
 	}
 	id, err := tx.TransactionID(d, raw)
 	return &Refounding{Refound: t.Body.Operations[0].GetRefound(), ID: id, Raw: raw}, err

@@ -18,7 +18,7 @@ import (
 // runningTag begins what the running hash hashes.
 const runningTag = "carbonledger/running/v1\x00"
 
-// putTag marks a put among a block's writes; the ledger deletes nothing yet.
+// putTag marks a put among a block's writes. A removal is a put of an empty value.
 const putTag = 1
 
 // hashedAtOnce bytes of writes stay in the nearest cache of the processor.
@@ -122,6 +122,12 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 		x.Facts.Time = x.Chain.Tick(x.Facts.Time, w.block.Stamp)
 		receipts = make([]tx.Receipt, len(w.verified))
 		trace = make([]byte, 0, 8*len(w.verified))
+		if work := runDueWork(x); work != nil {
+			record(nil, nil)
+			records[0].Work = work
+			touch(x, "")
+			trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
+		}
 		for i := range w.verified {
 			r, raw := &receipts[i], w.block.Transactions[i]
 			var recorded bool
@@ -142,8 +148,8 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 	outcomes = make([]outcome, 0, len(records))
 	for i, r := range records {
 		o := encodeOutcome(x, r)
-		if outcomes = append(outcomes, o); r.Receipt != nil {
-			intoStatements(x, x.Touched[i], r.Receipt.Index, o.leaf)
+		if outcomes = append(outcomes, o); r.Receipt != nil || r.Work != nil {
+			intoStatements(x, x.Touched[i], now.size+uint64(i), o.leaf)
 		}
 	}
 	governance.VersionBegins(&x.Facts)
@@ -155,6 +161,32 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 	}
 	x.Accounts.BlockEnds()
 	return receipts, outcomes, trace
+}
+
+// runDueWork runs time-driven work at the start of a block, and returns nil if none was due. The block of a
+// refounding holds nothing else, so its work waits for the next block.
+func runDueWork(x *rule.Tx) *tx.DueWork {
+	if x.Refounding {
+		return nil
+	}
+	x.Begin()
+	x.CarriedOut = nil
+	steps := x.RunDueWork()
+	if len(steps) == 0 {
+		return nil
+	}
+	return &tx.DueWork{Time: x.Facts.Time, Steps: steps}
+}
+
+// NextWork is the ledger time from which a block has time-driven work to do; false if none is in sight. It is a
+// hint for the leader: a block that is being applied meanwhile may be seen in part.
+func (l *Ledger) NextWork() (at tx.Instant, ok bool, err error) {
+	at = rule.Never
+	err = l.look(func(x *rule.Tx) {
+		x.Version = x.Facts.Version
+		at = x.NextWork()
+	})
+	return at, err == nil && at != rule.Never, err
 }
 
 // history is what the history keeps of a block's bytes, and the running hash
@@ -229,6 +261,12 @@ func setAll(b *pebble.Batch, writes []*rule.Cell) error {
 	var both []byte
 	for _, w := range writes {
 		if logged(w.Key[0]) {
+			continue
+		}
+		if !w.Exists() && !rule.Versioned(w.Key[0]) {
+			if err := b.Delete([]byte(w.Key), nil); err != nil {
+				return err
+			}
 			continue
 		}
 		both = w.AppendStored(append(both[:0], w.Key...))

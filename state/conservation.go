@@ -14,7 +14,7 @@ import (
 // instrument, brought forward + issued = held + clawed back + surrendered +
 // cancelled + carried over; in CCER, registered = held + submitted + cancelled; in money,
 // brought forward + deposited = held + withdrawn; and what was surrendered for
-// obligations is what left the holdings (domain 3.10).
+// obligations is what left the holdings.
 func (v *View) Conservation() (tx.Conservation, error) {
 	c := tx.Conservation{Height: v.at.height}
 	broken := func(format string, args ...any) { c.Breaks = append(c.Breaks, fmt.Sprintf(format, args...)) }
@@ -80,7 +80,7 @@ func (v *View) Conservation() (tx.Conservation, error) {
 
 // conserveCompliance compares what left the holdings with what the obligations
 // count, by vintage too, and every offset tonne with the CCER cancellation that
-// it stands for (domain 3.10). What an earlier register surrendered and offset left no holding here.
+// it stands for. What an earlier register surrendered and offset left no holding here.
 func (v *View) conserveCompliance(surrendered tx.Tonnes, broken func(string, ...any)) (err error) {
 	var counted, offset, byVintage, booked, submitted, waiting, before tx.Tonnes
 	for _, value := range v.each([]byte{rule.RangeOf[tx.Obligation]()}, &err) {

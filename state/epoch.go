@@ -54,14 +54,14 @@ const (
 	rangeRootAsked byte = 0x33
 )
 
-var epochRecords = []rule.Record{
+var epochRecords = append([]rule.Record{
 	{Range: rangeEpoch, Name: "epoch", Key: "height", Value: "day, 4 bytes, number of records, 8 bytes, root"},
 	{Range: rangeRootAsked, Name: "newest request for a state root", Numbers: "time"}, // of the newest TakeStateRoot
-}
+}, blindRecords...)
 
 // Epoch is a block that closed a business day, or in which a root was asked for,
 // with the root of the state that it left: the tree of proof.BuildStateTree over all
-// records of the chosen ranges.
+// records of the chosen ranges, blinded from protocol version 2 on.
 type Epoch struct {
 	Height  uint64
 	Day     tx.Day // that it closed, the last one of several; 0 where it closed none
@@ -155,7 +155,7 @@ func endEpoch(x *rule.Tx, t *newestTree) {
 		panic(fmt.Sprintf("state: %v", err))
 	}
 	t.written = map[string]struct{}{}
-	e := Epoch{Day: x.Closed, Records: uint64(t.Records()), Root: t.Root()}
+	e := Epoch{Day: x.Closed, Records: uint64(t.Records()), Root: blind(x, t.StateTree).Root()}
 	x.Set(x.At(rule.HeightKey(rangeEpoch, x.Height)), e.encode())
 }
 
@@ -185,7 +185,7 @@ func eachChosen(x *rule.Tx, yield func(key, value []byte) bool) error {
 				continue
 			}
 			there = c.Key == string(key)
-			if !yield([]byte(c.Key), c.Value) {
+			if c.Exists() && !yield([]byte(c.Key), c.Value) {
 				return there, false
 			}
 		}
@@ -305,7 +305,10 @@ func (v *View) StateRoot(height uint64) (proof.Hash, error) {
 func (p *Past) build() (*proof.StateTree, error) {
 	var scanErr error
 	tree, err := proof.BuildStateTree(p.chosen(&scanErr))
-	return tree, errors.Join(scanErr, err)
+	if err := errors.Join(scanErr, err); err != nil {
+		return nil, err
+	}
+	return p.blinded(tree)
 }
 
 // tree over the past of an epoch, whose root must be the epoch's.

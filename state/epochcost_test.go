@@ -39,7 +39,7 @@ func BenchmarkEpoch(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			x := newTx(c, db, rule.Facts{Version: 1})
+			x := newTx(c, db, rule.Facts{Version: ProtocolVersion})
 			for _, changed := range []int{0, records / 20} {
 				b.Run(fmt.Sprint("changed ", changed), func(b *testing.B) {
 					newest := &newestTree{written: map[string]struct{}{}}

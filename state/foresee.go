@@ -24,7 +24,7 @@ type Foreseen struct {
 	// First is the receipt that the ledger has of it already, or its refusal where another one has
 	// used its reference. No block could record it, whatever that opens.
 	First *tx.Receipt
-	// Refused says why it would leave no record (see the frame, 3): another
+	// Refused says why it would leave no record (see the frame, 1 and 3): a newer protocol version, another
 	// chain, a party or key that does not exist, a key that may not act for it.
 	// What comes before it in a block may change that, if it opens an account or
 	// adds a key.
@@ -57,7 +57,7 @@ func (l *Ledger) look(f func(x *rule.Tx)) (err error) {
 		x = newTx(now.chain, l.db, now.facts)
 		l.ahead.x, l.ahead.accounts = x, now.accounts
 	}
-	x.Chain, x.Facts, x.Height = now.chain, now.facts, now.height
+	x.Chain, x.Facts, x.Version, x.Height = now.chain, now.facts, now.facts.Version, now.height
 	defer rule.Recover(&err)
 	defer x.Reset()
 	f(x)
@@ -142,7 +142,7 @@ func quota(x *rule.Tx, r tx.Role) int64 {
 		return 0
 	case r == tx.Registry, r == tx.Exchange, r == tx.CCERRegistry, r == tx.CCERExchange:
 		return 0
-	case r == tx.KeyEmittingEntity:
+	case r == tx.KeyEmittingEntity, r == tx.CCERParticipant:
 		return x.WholeOn(parameterEntityQuota, x.Today()) << 10
 	}
 	return x.WholeOn(parameterOfficeQuota, x.Today()) << 10

@@ -3,6 +3,8 @@ package state
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"carbonledger/state/governance"
 	"carbonledger/state/party"
@@ -25,6 +27,9 @@ func (l *Ledger) found() (err error) {
 		if n := foundParty(x, &l.chain.Parties[i]); n != nil {
 			return fmt.Errorf("state: genesis: party %q: %w", l.chain.Parties[i].Id, n)
 		}
+	}
+	if err := foundAccounts(x, l.chain.Accounts); err != nil {
+		return err
 	}
 	for i := range l.chain.Validators {
 		if n := foundValidator(x, &l.chain.Validators[i]); n != nil {
@@ -59,7 +64,7 @@ func (l *Ledger) found() (err error) {
 // foundParty opens an account that genesis names, of any role. Its keys need no
 // proof: the document's hash is part of every signature.
 func foundParty(x *rule.Tx, o *tx.OpenAccount) *tx.Rejection {
-	if o.Role < tx.Ministry || o.Role > tx.OtherInstitution {
+	if !slices.Contains(tx.Roles(), o.Role) || o.Role.Since() > x.Version {
 		return rule.About(tx.RoleNotOpenable, o.Role.String())
 	}
 	if n := party.CheckAccount(x, o); n != nil {
@@ -91,5 +96,42 @@ func foundParameter(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 		return n
 	}
 	x.PutParameter(o)
+	return nil
+}
+
+// foundAccounts applies the genesis document's account settings, within the limits of the operations that
+// otherwise make them.
+func foundAccounts(x *rule.Tx, all []tx.AccountSettings) error {
+	for i := range all {
+		if n := foundAccount(x, &all[i]); n != nil {
+			return fmt.Errorf("state: genesis: account %q: %w", all[i].Party, n)
+		}
+	}
+	return nil
+}
+
+func foundAccount(x *rule.Tx, s *tx.AccountSettings) *tx.Rejection {
+	const maxContact = 200
+	a, ok := x.Account(s.Party)
+	switch {
+	case !ok, s.Restriction != tx.Unrestricted && !slices.Contains(rule.Traders, a.Role):
+		return rule.About(tx.UnknownCounterparty, s.Party)
+	case s.Contact != "" && !rule.PrintableText(s.Contact, maxContact):
+		return rule.Counted(tx.BadContact, s.Party, maxContact, len(s.Contact))
+	}
+	for _, policy := range s.Policies {
+		r := rule.Named[policy.Operation]
+		if r == nil || r.Since > x.Facts.Version || policy.Persons < 1 || policy.Persons > rule.MaxPersons {
+			return rule.About(tx.BadPolicy, policy.Operation)
+		}
+	}
+	p := x.Party(s.Party)
+	p.Contact, p.Restriction = s.Contact, s.Restriction
+	p.Policies = slices.SortedFunc(slices.Values(s.Policies), func(a, b tx.Policy) int { return strings.Compare(a.Operation, b.Operation) })
+	a.Policies = p.Policies
+	if n := x.CheckPersonsFor(&a, p.Keys, x.Strictest(&a)); n != nil {
+		return n
+	}
+	x.PutParty(&p)
 	return nil
 }

@@ -11,7 +11,8 @@ import (
 // The frame is what every transaction passes before its operations' rules, in
 // this order, which is part of the protocol (DESIGN.md):
 //
-//  1. Encoding and signatures hold.
+//  1. Encoding and signatures hold, and the block's protocol version has everything that the
+//     transaction contains.
 //  2. The same body has a receipt: that is the answer, for ever.
 //  3. Chain, party, keys: may these keys act for this party?
 //  4. The reference is free.
@@ -21,7 +22,7 @@ import (
 // here on the outcome is stored and the reference is used up:
 //
 //  5. The expiry has not passed.
-//  6. Each operation, in order: version, opening position, role, right of the
+//  6. Each operation, in order: opening position, role, right of the
 //     signing keys, number of persons, its rule.
 
 // run executes one transaction of a block, with what the block has recorded so
@@ -89,8 +90,25 @@ func unverified(x *rule.Tx, r *tx.Receipt, verifyError error, raw []byte) {
 	}
 }
 
-// admit checks whether the signing keys may act for the asking party.
+// checkVersion is the version gate. A program that does not know an operation, field or enumeration value cannot
+// decode the transaction and records nothing, so no newer program may record anything before the version begins.
+func checkVersion(x *rule.Tx, body *tx.Body) *tx.Rejection {
+	if x.Version == rule.ProtocolVersion {
+		return nil
+	}
+	for i := range body.Operations {
+		if required := body.Operations[i].RequiredVersion(); required > x.Version {
+			return &tx.Rejection{Reason: tx.OperationNotInVersion, Operation: uint32(i), Have: int64(x.Version), Want: int64(required)}
+		}
+	}
+	return nil
+}
+
+// admit checks the protocol version, and whether the signing keys may act for the asking party.
 func admit(x *rule.Tx, v tx.Verified) *tx.Rejection {
+	if n := checkVersion(x, v.Body()); n != nil {
+		return n
+	}
 	return admitBy(x, v.Body().ChainId, v.Body().Party, v.Signers())
 }
 

@@ -26,14 +26,14 @@ var keysOfRole = []string{"first", "second", "first-again", "view"}
 func newFrameLedger(t *testing.T, all asked) *frameLedger {
 	s := &frameLedger{script: newScript(t)}
 	s.asked = all
-	s.f.Parties, s.f.Parameters = nil, nil
-	for role := tx.Ministry; role <= tx.OtherInstitution; role++ {
+	s.f.ProtocolVersion, s.f.Parties, s.f.Parameters = state.ProtocolVersion, nil, nil
+	for _, role := range tx.Roles() {
 		o := tx.OpenAccount{Id: roleParty(role), Role: role, Name: role.String()}
 		switch role {
 		case tx.KeyEmittingEntity, tx.OtherInstitution:
 			o.USCC = tx.PracticeUSCC(int(role))
 		}
-		if role == tx.KeyEmittingEntity {
+		if role == tx.KeyEmittingEntity || role == tx.CityDepartment {
 			o.Region = roleParty(tx.RegionDepartment)
 		}
 		for i, name := range keysOfRole {
@@ -55,7 +55,7 @@ func (s *frameLedger) twoPersonsEach() {
 	for _, r := range state.Rules() {
 		policies = append(policies, op(&tx.Operation_SetPolicy{SetPolicy: &tx.SetPolicy{Operation: r.Operation, Persons: 2}}))
 	}
-	for role := tx.Ministry; role <= tx.OtherInstitution; role++ {
+	for _, role := range tx.Roles() {
 		s.expect(tx.Accepted, role, policies, "first", "second")
 	}
 }
@@ -106,6 +106,8 @@ func (s *frameLedger) smallest(wrapper any, role tx.Role) tx.Operation {
 		switch f := m.Elem().Field(i).Addr().Interface().(type) {
 		case *[]byte: // an id or a page: as many as an id has
 			*f = bytes.Repeat([]byte{1}, sha256.Size)
+		case *tx.Side:
+			*f = tx.Buy
 		case *tx.ProvenKey:
 			*f = fresh
 		case *tx.PublicKey:
@@ -117,7 +119,11 @@ func (s *frameLedger) smallest(wrapper any, role tx.Role) tx.Operation {
 			*f = o
 		}
 	}
-	return op(v.Interface())
+	o := op(v.Interface())
+	if reference := o.OrderReference(); reference != nil {
+		*reference = "frame"
+	}
+	return o
 }
 
 // wrapperOf finds the kind of an operation by its name.
@@ -148,8 +154,8 @@ func showFrame(t *testing.T, all asked) {
 		}
 		s.expect(tx.SamePerson, role, o, "first", "first-again")
 		s.expect(tx.MissingSecondPerson, role, o, "first")
-		for other := tx.Ministry; r.Roles != nil && other <= tx.OtherInstitution; other++ {
-			if !slices.Contains(r.Roles, other) {
+		for _, other := range tx.Roles() {
+			if r.Roles != nil && !slices.Contains(r.Roles, other) {
 				s.expect(tx.WrongRole, other, []tx.Operation{s.smallest(wrapperOf(r.Operation), other)}, "first", "second")
 			}
 		}

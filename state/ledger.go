@@ -120,6 +120,9 @@ func Open(dir string, f tx.Founding, v *tx.Verifier, o Options) (*Ledger, error)
 	if err != nil {
 		return nil, err
 	}
+	if err := checkFormat(o.FS, dir); err != nil {
+		return nil, err
+	}
 	db, err := disk.Open(dir, disk.Options{
 		FS: o.FS, ReadOnly: o.ReadOnly, OnFailure: o.OnFailure, DisableWAL: true, Filters: true, Buffered: true, Indexed: true,
 		Tapes: tapes, Apart: []byte{rule.RangeReference, rule.LocalRanges}, MemTableBytes: memTableBytes, CacheBytes: cacheBytes,
@@ -137,6 +140,28 @@ func Open(dir string, f tx.Founding, v *tx.Verifier, o Options) (*Ledger, error)
 	}
 	l.x = newTx(l.now.chain, db, l.now.facts)
 	return l, nil
+}
+
+// CheckFormat returns an error that wraps disk.ErrNewerFormat if a newer release wrote the store in dir. It
+// writes nothing, and leaves every other problem for Open to report.
+func CheckFormat(dir string) error { return checkFormat(nil, dir) }
+
+func checkFormat(fs vfs.FS, dir string) error {
+	if err := disk.CheckFormat(fs, dir); err != nil {
+		return fmt.Errorf("state: %s: %w", dir, err)
+	}
+	if format := disk.Peek(fs, dir, []byte{rule.LocalFormat}); len(format) == 8 && rule.Number(format) > rule.FormatVersion {
+		return formatError(dir, rule.Number(format))
+	}
+	return nil
+}
+
+func formatError(dir string, format int64) error {
+	if format > rule.FormatVersion {
+		return fmt.Errorf("state: %s has format %d and this program reads up to %d, so it was %w", dir, format, rule.FormatVersion, disk.ErrNewerFormat)
+	}
+	return fmt.Errorf("state: %s has format %d and this program reads format %d, so an older release wrote it: keep it, and see "+
+		"docs/operators/migrate-f66bc66.md", dir, format, rule.FormatVersion)
 }
 
 // start reads where the ledger stands, or founds it.
@@ -157,7 +182,7 @@ func (l *Ledger) start(dir string) error {
 		return l.found()
 	}
 	if n := rule.Number(format); n != rule.FormatVersion {
-		return fmt.Errorf("state: %s has format %d, this program reads format %d: use the program that wrote it, or remove the directory and catch up from the other nodes", dir, n, rule.FormatVersion)
+		return formatError(dir, n)
 	}
 	genesis, err := l.get([]byte{rule.LocalGenesis})
 	if err != nil {
@@ -415,4 +440,17 @@ func (l *Ledger) leave() {
 	if l.users--; l.users == 0 {
 		l.quiet.Broadcast()
 	}
+}
+
+// Foresee is Ledger.Foresee, at the ledger's current height.
+//
+// Deprecated: use Ledger.Foresee.
+func (v *View) Foresee(all []tx.Verified) ([]Foreseen, error) { return v.ledger.Foresee(all) }
+
+// MakesSigners reports whether a transaction opens an account or adds keys to one.
+//
+// Deprecated: use Openings.
+func MakesSigners(v tx.Verified) bool {
+	parties, _ := Openings(v)
+	return len(parties) > 0
 }

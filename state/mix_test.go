@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -160,6 +161,7 @@ func hashOf(l *state.Ledger) string {
 // TestBatching: however the log arrives, and whatever crashes lose, the ledger
 // ends the same.
 func TestBatching(t *testing.T) {
+	longtest.Slow(t)
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s, blocks := history(t, seed, 120)

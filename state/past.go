@@ -21,7 +21,7 @@ func (r *reader) version(key, stored []byte, height uint64) (value []byte, at ui
 		panic(fmt.Sprintf("state: the past of %x is not kept", key))
 	}
 	if stored == nil {
-		return nil, 0, false, nil // nothing is ever deleted
+		return nil, 0, false, nil // a removed record would have left its trail
 	}
 	trail, err := rule.TrailOf(key[0], stored)
 	if err != nil {
@@ -34,7 +34,7 @@ func (r *reader) version(key, stored []byte, height uint64) (value []byte, at ui
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("state: read the past of %x: %w", key, err)
 	}
-	if !ok {
+	if !ok || len(n.payload) == 0 { // not written yet, or removed
 		return nil, 0, false, nil
 	}
 	return n.payload, n.stamp, true, nil

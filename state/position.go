@@ -51,7 +51,7 @@ func (v *View) positionOfUnits(x *rule.Tx, o *tx.BringForward, p *tx.OpeningPage
 		// Who carries over afterwards is asked what it held when the last year ended.
 		last := x.Today().Year() - 1
 		a, _ := x.Account(party)
-		if end := book.EndOfYear(x, party, instrument, last); end.All() > 0 && last >= rule.FirstYear && !a.Closed {
+		if end := book.EndOfYear(x, party, instrument, last); end.All() > end.Of[book.Pledged] && last >= rule.FirstYear && !a.Closed {
 			p.YearEnds = append(p.YearEnds, tx.OpeningYearEnd{Party: party, Instrument: instrument, Year: last, Tonnes: end.All() - end.Of[book.Pledged]})
 		}
 	}
@@ -120,8 +120,9 @@ func (v *View) positionOfDuties(x *rule.Tx, _ *tx.BringForward, p *tx.OpeningPag
 	for _, value := range v.each([]byte{rule.RangeOf[tx.Verification]()}, &err) {
 		var r tx.Verification
 		rule.Decode(value, &r)
-		r.Height = 0
-		p.Verifications = append(p.Verifications, r)
+		if r.Height = 0; r.Tonnes > 0 { // a computed result can be 0 t
+			p.Verifications = append(p.Verifications, r)
+		}
 	}
 	for _, value := range v.each([]byte{rule.RangeOf[tx.Allocation]()}, &err) {
 		var a tx.Allocation

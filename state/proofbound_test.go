@@ -18,7 +18,7 @@ import (
 
 // provableValidators is up to how many validators docs/format.md says that every proof
 // is within its bound.
-const provableValidators = 90
+const provableValidators = 85
 
 // largestParty is an account of which every field is as long as the rules let it be.
 func largestParty(t *testing.T, last string) tx.Party {

@@ -106,7 +106,7 @@ func scan(store pebble.Reader, prefix []byte, yield func(key, value []byte) bool
 func scanFrom(store pebble.Reader, prefix, from []byte, yield func(key, value []byte) bool) error {
 	return scanStored(store, prefix, from, func(key, stored []byte) bool {
 		value, _ := rule.Split(key[0], stored)
-		return yield(key, value)
+		return value == nil && rule.Versioned(key[0]) || yield(key, value)
 	})
 }
 
@@ -132,7 +132,7 @@ func scanStored(store pebble.Reader, prefix, from []byte, yield func(key, value 
 	return nil
 }
 
-// scanPast is scan in the past: a key is never deleted, so that every key of the
+// scanPast is scan in the past: the key of a record whose past is kept stays in the store, so that every key of the
 // past is among today's.
 func (r *reader) scanPast(store pebble.Reader, prefix, from []byte, yield func(key, value []byte) bool) error {
 	var failed error

@@ -2,9 +2,11 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/ed25519"
 	"fmt"
 	"slices"
+	"strings"
 
 	"carbonledger/state/governance"
 	"carbonledger/state/rule"
@@ -145,10 +147,9 @@ func checkRefounding(x *rule.Tx, o *tx.Refound) *tx.Rejection {
 	return nil
 }
 
-// Superseded says whether a transaction proves that the register went on without this ledger: a
-// refounding does that those have signed who may, unless it is one of this ledger's own. What
-// proves nothing is an error. Where its history ends is not asked: this ledger may have another
-// end.
+// Superseded reports whether a transaction is a validly signed refounding that comes after all of this ledger's
+// own. Anything else but one of its own is an error. Histories are not compared, since this ledger may end
+// differently. The caller must still establish that the refounding was applied.
 func (v *View) Superseded(raw []byte) (without bool, err error) {
 	defer rule.Recover(&err)
 	verified, err := v.ledger.verifier.Verify(raw)
@@ -171,17 +172,7 @@ func (v *View) Superseded(raw []byte) (without bool, err error) {
 		return false, rule.Counted(tx.KeptDiffers, "number", int64(len(all)+1), int64(number))
 	}
 	x := newTx(v.at.chain, v.store, v.at.facts)
-	n := admit(x, verified)
-	if n == nil {
-		n = x.RoleMayAsk(rule.Named["Refound"])
-	}
-	if n == nil {
-		n = x.SignedBy(rule.Named["Refound"])
-	}
-	if n == nil {
-		n = agreedRefounding(x)
-	}
-	if n != nil {
+	if n := authorizeRefounding(x, verified.Body().ChainId, verified.Body().Party, verified.Signers()); n != nil {
 		return false, n
 	}
 	return true, nil
@@ -212,4 +203,107 @@ func (l *Ledger) Refound(index uint64, proposer string, stamp tx.Instant, raw []
 		return tx.Receipt{}, err
 	}
 	return applied[0].Receipts[0], nil
+}
+
+// VerifyRefounding checks that a transaction is a refounding, signed by enough persons of the ministry, a
+// registry and an auditor as this ledger knows them. It does not compare histories, and the signatures do not
+// show that the refounding was ever applied.
+func (v *View) VerifyRefounding(raw []byte) (err error) {
+	defer rule.Recover(&err)
+	verified, err := v.ledger.verifier.Verify(raw)
+	if err != nil {
+		return err
+	}
+	if operations := verified.Body().Operations; len(operations) != 1 || operations[0].GetRefound() == nil {
+		return rule.No(tx.NotARefounding)
+	}
+	if n := authorizeRefounding(newTx(v.at.chain, v.store, v.at.facts), verified.Body().ChainId, verified.Body().Party, verified.Signers()); n != nil {
+		return n
+	}
+	return nil
+}
+
+// authorizeRefounding checks that these keys may decide a refounding in the name of a party.
+func authorizeRefounding(x *rule.Tx, chain, party string, signers []tx.PublicKey) *tx.Rejection {
+	if n := admitBy(x, chain, party, signers); n != nil {
+		return n
+	}
+	if n := x.RoleMayAsk(rule.Named["Refound"]); n != nil {
+		return n
+	}
+	if n := x.SignedBy(rule.Named["Refound"]); n != nil {
+		return n
+	}
+	return agreedRefounding(x)
+}
+
+// RefoundingSigner is a party that can sign a refounding, and how many of its persons must sign.
+type RefoundingSigner struct {
+	Party   string
+	Role    tx.Role
+	Persons int
+}
+
+// maxSigningParties bounds how many parties of one role PlanRefounding considers.
+const maxSigningParties = 1000
+
+// PlanRefounding checks an unsigned refounding against the ledger, as if it were the next block at the given
+// ledger time. It returns every party whose valid keys suffice to sign it: ministries first, then registries,
+// then auditors. The error names the first obstacle, and wraps a *tx.Rejection.
+func (v *View) PlanRefounding(o *tx.Refound, at tx.Instant) (signers []RefoundingSigner, err error) {
+	defer rule.Recover(&err)
+	x := newTx(v.at.chain, v.store, v.at.facts)
+	x.Height, x.LogSize, x.Facts.Time = v.at.height+1, v.at.size, max(at, x.Facts.Time)
+	if n := cmp.Or(rule.ValidDocument(o.Document), checkRefounding(x, o), checkSuccessors(x, o.Validators)); n != nil {
+		return nil, n
+	}
+	for _, role := range []tx.Role{tx.Ministry, tx.Registry, tx.Auditor} {
+		parties, _, _, err := v.Parties(role, "", "", maxSigningParties)
+		if err != nil {
+			return nil, err
+		}
+		found, obstacle := len(signers), rule.About(tx.MissingCosignature, role.String())
+		for i := range parties {
+			persons, n := canSignRefounding(x, &parties[i])
+			if n == nil {
+				signers = append(signers, RefoundingSigner{Party: parties[i].Id, Role: role, Persons: persons})
+			} else {
+				obstacle = n
+			}
+		}
+		if len(signers) == found {
+			return nil, fmt.Errorf("no party with the role %s has valid keys of enough persons to sign: %w",
+				strings.Map(lowerASCII, strings.TrimPrefix(role.String(), "ROLE_")), obstacle)
+		}
+	}
+	return signers, nil
+}
+
+// canSignRefounding checks whether all valid keys of a party together meet its policy for a refounding.
+func canSignRefounding(x *rule.Tx, p *tx.Party) (persons int, n *tx.Rejection) {
+	var keys []tx.PublicKey
+	for i := range p.Keys {
+		keys = append(keys, p.Keys[i].Key)
+	}
+	keys = slices.DeleteFunc(keys, func(key tx.PublicKey) bool {
+		k, ok := x.KeyOwner(&key)
+		return !ok || k.Revoked != 0 || !k.Valid(x.Facts.Time)
+	})
+	if n := admitBy(x, x.Chain.ChainID, p.Id, keys); n != nil {
+		return 0, n
+	}
+	r := rule.Named["Refound"]
+	if p.Role == tx.Ministry {
+		return x.Needed(r, &x.Asker), x.SignedBy(r)
+	}
+	x.Others = append(x.Others, x.Own...)
+	return x.Needed(r, &x.Asker), x.Agrees(p.Id, r.Operation, rule.Consenting)
+}
+
+// lowerASCII does not depend on the Unicode tables of a Go release.
+func lowerASCII(r rune) rune {
+	if r >= 'A' && r <= 'Z' {
+		return r - 'A' + 'a'
+	}
+	return r
 }

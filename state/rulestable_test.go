@@ -72,9 +72,6 @@ func refuser(s *script, o *tx.Operation, subject string) string {
 // frameOf are the reasons that an operation has from its row of the table.
 func frameOf(r *state.Rule) []tx.Reason {
 	var all []tx.Reason
-	if r.Since > 1 { // no ledger follows an earlier version
-		all = append(all, tx.OperationNotInVersion)
-	}
 	if !r.Opening {
 		all = append(all, tx.OpeningIncomplete)
 	}
@@ -139,6 +136,9 @@ var roleNames = map[tx.Role][2]string{
 	tx.Auditor: {"auditor", "审计人"}, tx.Timekeeper: {"timekeeper (script networks)", "时钟设定人（脚本网络）"},
 	tx.CCERRegistry: {"CCER registration institution", "温室气体自愿减排注册登记机构"}, tx.CCERExchange: {"CCER trading institution", "温室气体自愿减排交易机构"},
 	tx.VerificationBody: {"verification body", "核查技术服务机构"}, tx.Court: {"court", "人民法院"}, tx.OtherInstitution: {"other institution", "其他交易主体"},
+	tx.CCERParticipant: {"CCER participant", "自愿减排市场参与方"}, tx.MarketRegulator: {"market regulator", "市场监管部门"},
+	tx.CertificateCentre: {"green certificate centre", "绿证核发机构"},
+	tx.CityDepartment:    {"city department", "市级生态环境主管部门"},
 }
 
 func roleList(roles []tx.Role) string {
@@ -168,6 +168,9 @@ func personsText(r *state.Rule) string {
 	if slices.Contains(keyRules, r.Operation) {
 		return "as many as the party's strictest operation asks for"
 	}
+	if r.InstitutionPairSince != 0 {
+		return fmt.Sprintf("%d; from version %d on, 2 of an institution", r.Persons, r.InstitutionPairSince)
+	}
 	return fmt.Sprint(r.Persons)
 }
 
@@ -187,7 +190,7 @@ func document() string {
 	say := func(format string, a ...any) { fmt.Fprintf(&b, format+"\n", a...) }
 	say("# The rules\n\nWritten from the rows above the rules in `state/` and from `tx/reason.go` by `go test ./state -run RulesDocument -rewrite`: do not edit.\n")
 	say("## Roles\n\n| role | 角色 | account opened by | may ask for |\n|---|---|---|---|")
-	for role := tx.Ministry; role <= tx.OtherInstitution; role++ {
+	for _, role := range tx.Roles() {
 		by := roleList(state.Openers(role))
 		if by == "" {
 			by = "the genesis document alone"
@@ -198,7 +201,7 @@ func document() string {
 				may = append(may, r.Operation)
 			}
 		}
-		for opened := tx.Ministry; opened <= tx.OtherInstitution; opened++ {
+		for _, opened := range tx.Roles() {
 			if slices.Contains(state.Openers(opened), role) && !slices.Contains(may, "OpenAccount") {
 				may = append(may, "OpenAccount")
 			}
@@ -218,12 +221,13 @@ func document() string {
 		"Keys and policies change with as many persons as the strictest operation of the party asks for, of an institution two at least, and never so\n" +
 		"that too few would be left. The persons sign one transaction, or one of them prepares it on the ledger and the others approve. A network with a\n" +
 		"script clock may do without second persons: the parameter `one.person` says so for everybody to see.\n")
-	say("## Before any operation\n\nIn this order. The first three leave no record and use no reference; the last uses the reference.\n\n| | reasons |\n|---|---|")
+	say("## Before any operation\n\nIn this order. All but the last leave no record and use no reference; the last uses the reference.\n\n| | reasons |\n|---|---|")
 	for _, f := range []struct {
 		what    string
 		reasons []tx.Reason
 	}{
 		{"encoding and signatures", []tx.Reason{tx.Malformed, tx.TooLarge, tx.UnknownOperation, tx.NoOperations, tx.NoSignature, tx.BadReference, tx.BadSalt, tx.BadSignature, tx.BadProof}},
+		{"protocol version", []tx.Reason{tx.OperationNotInVersion}},
 		{"chain, party, keys", []tx.Reason{tx.WrongChain, tx.UnknownParty, tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid, tx.NotSignedByParty}},
 		{"reference", []tx.Reason{tx.ReferenceReused}},
 		{"expiry", []tx.Reason{tx.Expired}},
@@ -235,13 +239,13 @@ func document() string {
 		say("| %s | %s |", f.what, strings.Join(names, ", "))
 	}
 	say("\n## Parameters\n\nA value holds from a day on, never from one that is past or open. Capitals stand for what the parameter is of: `obligation.deadline.2024`.\n\n" +
-		"| parameter | | takes | if nothing is set | set by | source |\n|---|---|---|---|---|---|")
+		"| parameter | | takes | if nothing is set | set by | since version | source |\n|---|---|---|---|---|---|---|")
 	for _, p := range state.Parameters() {
 		by := tx.Ministry
 		if p.Exchange {
 			by = tx.Exchange
 		}
-		say("| `%s` | %s | %s | %s | %s | %s |", p.Name, p.Means, p.Takes(), defaults(&p), roleNames[by][0], p.Source)
+		say("| `%s` | %s | %s | %s | %s | %d | %s |", p.Name, p.Means, p.Takes(), defaults(&p), roleNames[by][0], max(1, p.Since), p.Source)
 	}
 	say("\n## Records\n\nThe key space: a byte, and behind it what is named, as [format.md](format.md#5-blocks-running-hash-time) hashes it. A year and a day are 4 bytes and a number 8, big endian;\n" +
 		"texts have a zero byte between them.\n\n| | record | key | value | proofs |\n|---|---|---|---|---|")
@@ -257,7 +261,7 @@ func document() string {
 		}
 		say("| `%02x` | %s | %s | %s | %s |", r.Range, r.Name, strings.ReplaceAll(r.Key, " ", ", "), value, proven)
 	}
-	say("\n## Operations\n\nEach checks its row of the table first (protocol version, opening position, role, right, persons), then its rule in the\norder of the reasons below. The operations of a transaction succeed or fail together.")
+	say("\n## Operations\n\nEach checks its row of the table first (opening position, role, right, persons), then its rule in the\norder of the reasons below. The operations of a transaction succeed or fail together.")
 	for _, r := range state.Rules() {
 		who := roleList(r.Roles)
 		if who == "" {
@@ -317,6 +321,9 @@ func defaults(p *state.Parameter) string {
 	text := p.Default
 	for _, later := range p.Later {
 		text += fmt.Sprintf("; from %s on %s", later.From, later.Value)
+	}
+	for _, r := range p.Revisions {
+		text += fmt.Sprintf("; from version %d on %s", r.Since, defaults(&state.Parameter{Default: r.Default, Later: r.Later}))
 	}
 	return text
 }

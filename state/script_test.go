@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"flag"
 	"fmt"
 	"slices"
 	"strconv"
@@ -91,7 +92,7 @@ func newScript(t testing.TB) *script {
 
 // institutions have two persons: each has a second key, of another person, PARTY/2, and
 // both sign unless a line says otherwise.
-var institutions = []string{"ministry", "registry", "exchange", "bank", "hubei", "hunan", "ccer-registry", "ccer-exchange", "verifier", "court", "court2", "auditor"}
+var institutions = []string{"ministry", "registry", "exchange", "bank", "hubei", "hunan", "ccer-registry", "ccer-exchange", "verifier", "court", "court2", "auditor", "regulator", "centre"}
 
 func (s *script) keysOf(party string) []tx.PrivateKey {
 	keys := []tx.PrivateKey{s.key(party)}
@@ -162,6 +163,10 @@ func (s *script) run(d *datadriven.TestData) string {
 		a, err := s.ledger.Apply([]state.Entry{{Index: s.index, Block: nil}})
 		s.must(err)
 		return fmt.Sprintf("skipped %v, height %d\n", a[0].Skipped, s.ledger.Head().Height)
+	case "edition":
+		return s.edition(d)
+	case "firm":
+		return s.firm(d)
 	case "page":
 		return s.page(d)
 	case "show":
@@ -174,6 +179,8 @@ func (s *script) run(d *datadriven.TestData) string {
 func (s *script) found(d *datadriven.TestData) {
 	for _, a := range d.CmdArgs {
 		switch a.Key {
+		case "version":
+			s.f.ProtocolVersion = uint32(whole(a.Vals[0]))
 		case "wall":
 			s.f.ScriptClock = false
 		case "carry": // vintages up to the one that old ones are exchanged for
@@ -345,8 +352,10 @@ func (s *script) transaction(d *datadriven.TestData, line string) []byte {
 		}
 	}
 	for op := range strings.SplitSeq(tail, " ; ") {
-		if op = strings.TrimSpace(op); op != "" {
-			body.Operations = append(body.Operations, s.operation(d, body.Party, op))
+		for _, op := range repeated(strings.TrimSpace(op)) {
+			if op != "" {
+				body.Operations = append(body.Operations, s.operation(d, body.Party, op))
+			}
 		}
 	}
 	raw, err := tx.NewTransaction(s.f.Hash, body, keys...)
@@ -376,9 +385,9 @@ func whole(s string) int64 {
 // Rules whose reasons have a place elsewhere.
 var elsewhere = map[tx.Reason]string{
 	tx.TooLarge:              "FuzzApply's seeds and TestTooLarge: 60,001 bytes are no readable test data",
+	tx.UnsafeValidatorChange: "test/cluster: the leader refuses with it before any block",
 	tx.TooManyKeys:           "showTooManyKeys: 65 keys are no readable test data",
 	tx.PreparedTooLarge:      "showPreparedTooLarge: 50,001 bytes are no readable test data",
-	tx.OperationNotInVersion: "no operation is newer than version 1: the frame's test comes with the first that is",
 }
 
 func TestRules(t *testing.T) {
@@ -397,7 +406,11 @@ func TestRules(t *testing.T) {
 	})
 	t.Run("rows of the table", func(t *testing.T) { showFrame(t, all) })
 	t.Run("rows with too many keys", func(t *testing.T) { showTooManyKeys(t, all) })
+	t.Run("rows with too many sessions", func(t *testing.T) { showTooManySessions(t, all) })
 	t.Run("rows with too much prepared", func(t *testing.T) { showPreparedTooLarge(t, all) })
+	if strings.Contains(flag.Lookup("test.run").Value.String(), "/") {
+		return // only some files ran, so they cannot show every reason
+	}
 	for _, r := range tx.Reasons() {
 		if _, there := elsewhere[r]; !given[r] && !there {
 			t.Errorf("no file of testdata/rules shows %s", r)

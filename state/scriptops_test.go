@@ -49,6 +49,9 @@ func (s *script) operation(d *datadriven.TestData, asker, text string) tx.Operat
 	if name == "none" {
 		return tx.Operation{}
 	}
+	if o, invented := s.emissionOperation(name, a); invented {
+		return o
+	}
 	if o, rare := s.rarer(d, asker, name, a, text); rare {
 		return o
 	}
@@ -60,6 +63,7 @@ func (s *script) operation(d *datadriven.TestData, asker, text string) tx.Operat
 		v := reflect.New(t)
 		m := reflect.New(t.Field(0).Type.Elem())
 		v.Elem().Field(0).Set(m)
+		s.ccerDefaults(m.Interface(), a)
 		for field, value := range a {
 			s.setField(d, m.Elem(), field, value)
 		}
@@ -90,6 +94,18 @@ func (s *script) setField(d *datadriven.TestData, m reflect.Value, field, value 
 			continue
 		}
 		f := m.Field(i)
+		if field == "paragraphs" { // TEXT|TEXT, where N*TEXT repeats a text
+			for part := range strings.SplitSeq(strings.ReplaceAll(value, "_", " "), "|") {
+				if count, text, repeats := strings.Cut(part, "*"); repeats {
+					part = strings.Repeat(text, int(whole(count)))
+				}
+				f.Set(reflect.Append(f, reflect.ValueOf(part)))
+			}
+			return
+		}
+		if setEmissionField(f.Addr().Interface(), value) || setCCERField(f.Addr().Interface(), value) {
+			return
+		}
 		switch f.Kind() {
 		case reflect.String:
 			f.SetString(strings.ReplaceAll(value, "_", " "))
@@ -141,6 +157,13 @@ func (s *script) setSlice(d *datadriven.TestData, f reflect.Value, value string)
 		for part := range strings.SplitSeq(value, ",") {
 			code, n, _ := strings.Cut(part, ":")
 			*totals = append(*totals, tx.InstrumentTotal{Instrument: code, Tonnes: tx.Tonnes(whole(n))})
+		}
+		return
+	}
+	if picks, is := f.Addr().Interface().(*[]tx.Pick); is { // ORDER:PRICE:TONNES
+		for part := range strings.SplitSeq(value, ",") {
+			n := strings.Split(part, ":")
+			*picks = append(*picks, tx.Pick{Order: whole(n[0]), Price: tx.Fen(whole(n[1])), Tonnes: tx.Tonnes(whole(n[2]))})
 		}
 		return
 	}

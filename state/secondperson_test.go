@@ -11,8 +11,10 @@ import (
 // validators and versions, or freeze and close for good.
 var stakes = []string{
 	"OpenAccount", "AddKey", "RevokeKey", "SetPolicy", "RecoverKeys", "CloseAccount", "MergeAccounts", "RestrictAccount",
-	"Deposit", "Withdraw", "BringForward", "IssueAllowances", "RegisterReduction", "TransferByLaw", "ForceSurrender", "DecideApplication",
+	"Deposit", "Withdraw", "BringForward", "AbandonOpening", "IssueAllowances", "RegisterReduction", "TransferByLaw", "ForceSurrender", "DecideApplication",
 	"SetParameter", "SetValidator", "RemoveValidator", "SetProtocolVersion", "Freeze", "Unfreeze", "CloseDay", "CloseYear", "Reconcile",
+	"SetEdition", "SetEnrolment", "CommissionBody", "SubmitVerification", "FixBalance", "DrawTable", "IssueTable", "BanBody", "RecordEnforcement",
+	"CorrectWriter", "PublishNotice",
 }
 
 // TestSecondPerson: no institution does any of these by one person, whatever its policies
@@ -27,8 +29,8 @@ func TestSecondPerson(t *testing.T) {
 	for _, operation := range stakes {
 		r := rows[operation]
 		roles := r.Roles
-		for role := tx.Ministry; r.Roles == nil && role <= tx.OtherInstitution; role++ {
-			if role.Institution() {
+		for _, role := range tx.Roles() {
+			if r.Roles == nil && role.Institution() {
 				roles = append(roles, role)
 			}
 		}

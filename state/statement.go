@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"carbonledger/state/rule"
+	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
 
@@ -24,9 +25,14 @@ var statementRecords = []rule.Record{
 
 // touch remembers whom the transaction that has just ended touched, of which the undo
 // list knows what it wrote. Its entries are made when the block ends: they name the
-// leaves of its records, and the first record says how many there are.
+// leaves of its records, and the first record says how many there are. asker is empty
+// for a record without a transaction.
 func touch(x *rule.Tx, asker string) {
-	all := append(x.Touches, rule.Touch{Party: asker})
+	all := x.Touches
+	if asker != "" {
+		mixSalt(x, x.Verified.Body().Salt)
+		all = append(all, rule.Touch{Party: asker})
+	}
 	for _, u := range x.Undo {
 		if u.Cell.Touched {
 			continue // written more than once
@@ -154,4 +160,27 @@ func (r *reader) Statement(party string, after uint64, limit int) (s Statement, 
 	}
 	slices.Reverse(s.Entries)
 	return s, nil
+}
+
+// FreezeHolder returns the party whose allowances the freeze with this document number holds; "" if there is none.
+func (v *View) FreezeHolder(document string) (string, error) {
+	var r tx.FreezeRecord
+	err := v.lookUp(&r, document)
+	return r.Party, err
+}
+
+// Pledgor returns the party that made the pledge with this registration number; "" if there is none.
+func (v *View) Pledgor(registration string) (string, error) {
+	var r tx.PledgeRecord
+	err := v.lookUp(&r, registration)
+	return r.Pledgor, err
+}
+
+// lookUp decodes the record of a message's range whose key is name. It leaves the message empty if there is none.
+func (v *View) lookUp(into rule.Message, name string) error {
+	b, err := v.get(rule.KeyOf1(nil, rule.RangeOfMessage(into), name))
+	if err != nil {
+		return err
+	}
+	return into.Unmarshal(b)
 }

@@ -51,6 +51,11 @@ func (s ledgerStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	return append(into, value...), value != nil, err
 }
 
+// Keys implements rule.Lister.
+func (s ledgerStore) Keys(r byte, yield func(key []byte) bool) error {
+	return scan(s.taped, []byte{r}, func(key, _ []byte) bool { return yield(key) })
+}
+
 // find is the value of a record that is read from the log, nil for none, and the receipt that has it.
 func (s ledgerStore) find(key []byte) (_ tx.Receipt, value []byte, _ error) {
 	indices, err := s.Find(key)

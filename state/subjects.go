@@ -7,9 +7,11 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/ccer"
 	"carbonledger/state/compliance"
+	"carbonledger/state/emission"
 	"carbonledger/state/governance"
 	"carbonledger/state/holding"
 	"carbonledger/state/market"
+	"carbonledger/state/notice"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -52,5 +54,6 @@ func Describe(key, value []byte) (name, parts, text string) { return rule.Descri
 
 // The list of subjects, in the order in which docs/rules.md has their parameters.
 func init() {
-	rule.Declare(ledgerSubject, book.Subject, governance.Subject, party.Subject, account.Subject, holding.Subject, market.Subject, compliance.Subject, ccer.Subject)
+	rule.Declare(ledgerSubject, book.Subject, governance.Subject, party.Subject, account.Subject, holding.Subject, market.Subject, compliance.Subject, ccer.Subject,
+		emission.Subject, notice.Subject)
 }

@@ -8,7 +8,9 @@ import (
 	"sync"
 
 	"carbonledger/state/book"
+	"carbonledger/state/ccer"
 	"carbonledger/state/disk"
+	"carbonledger/state/notice"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -64,6 +66,39 @@ func (l *Ledger) LogView() (*View, error) {
 	defer l.mu.Unlock()
 	return &View{reader: reader{store: l.db}, ledger: l, at: l.now, archive: archive}, nil
 }
+
+// Source lets a module's queries read the view.
+func (v *View) Source() rule.Source {
+	must := func(err error) {
+		if err != nil {
+			panic(rule.Failure{Err: err})
+		}
+	}
+	return rule.Source{
+		Tx: newTx(v.at.chain, v.store, v.at.facts),
+		Scan: func(prefix, from []byte, yield func(value []byte) bool) {
+			must(scanFrom(v.store, prefix, from, func(_, value []byte) bool { return yield(value) }))
+		},
+		Page: func(prefix []byte, after string, limit int, keep func([]byte) bool) ([][]byte, int, string) {
+			p := page[[]byte]{after: after, limit: limit}
+			var err error
+			for cursor, value := range v.list(prefix, "", after, &err) {
+				if (keep == nil || keep(value)) && !p.add(cursor, func() []byte { return bytes.Clone(value) }) {
+					break
+				}
+			}
+			values, total, next, err := p.result(err)
+			must(err)
+			return values, total, next
+		},
+	}
+}
+
+// CCER returns the queries of the voluntary market, for one goroutine.
+func (v *View) CCER() ccer.Queries { return ccer.Queries{Source: v.Source()} }
+
+// Notices returns the queries of published notices, for one goroutine.
+func (v *View) Notices() notice.Queries { return notice.Queries{Source: v.Source()} }
 
 // Ledger that the view is of: closed once a restore has replaced it.
 func (v *View) Ledger() *Ledger { return v.ledger }
@@ -186,10 +221,14 @@ func (v *View) Parameters() ([]tx.ParameterValue, error) {
 	}
 	first, set := v.at.chain.Start.Day(), all
 	for name, p := range rule.ParametersByName {
-		if p.Default != "" && !slices.ContainsFunc(set, func(p tx.ParameterValue) bool { return p.Name == name && p.From <= first }) {
-			all = append(all, tx.ParameterValue{Name: name, From: first, Value: p.Default})
+		if p.Since > v.at.facts.Version {
+			continue
 		}
-		for _, later := range p.Later {
+		value, dated := p.Defaults(v.at.facts.Version)
+		if value != "" && !slices.ContainsFunc(set, func(p tx.ParameterValue) bool { return p.Name == name && p.From <= first }) {
+			all = append(all, tx.ParameterValue{Name: name, From: first, Value: value})
+		}
+		for _, later := range dated {
 			if !slices.ContainsFunc(set, func(p tx.ParameterValue) bool { return p.Name == name && p.From <= later.From }) {
 				all = append(all, tx.ParameterValue{Name: name, From: later.From, Value: later.Value})
 			}
@@ -202,7 +241,7 @@ func (v *View) Parameters() ([]tx.ParameterValue, error) {
 }
 
 // Check says what a transaction would answer if it were the only one of the
-// next block, in which no time passes. Nothing is written. It is signed as a dry run
+// next block, in which no time passes but due work runs. Nothing is written. It is signed as a dry run
 // (tx.NewDryRun); who sends it is looked at before what it costs to verify.
 func (v *View) Check(raw []byte) (tx.Receipt, error) {
 	g, err := tx.Glance(raw)
@@ -231,6 +270,7 @@ func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Rece
 	defer rule.Recover(&err)
 	x := newTx(v.at.chain, v.store, v.at.facts)
 	x.Height, x.LogSize = v.at.height+1, v.at.size
+	runDueWork(x)
 	r, _ = run(x, verified, failed, raw, 0)
 	return r, nil
 }

@@ -76,7 +76,7 @@ func (v *View) deadline(year tx.Year) (day tx.Day, err error) {
 	return compliance.Deadline(newTx(v.at.chain, v.store, v.at.facts), year), nil
 }
 
-// obligationState is where an obligation stands (domain 8.2).
+// obligationState is where an obligation stands.
 func obligationState(o *tx.Obligation, closed bool, deadline tx.Day) tx.ObligationState {
 	switch {
 	case o.Deducted > 0:
@@ -217,4 +217,76 @@ func (v *View) Volumes(year tx.Year) (all []tx.Volume, err error) {
 		all = append(all, m)
 	}
 	return all, err
+}
+
+// marketData runs a query of market data. A failure of the store is its error.
+func (v *View) marketData(query func(market.Data)) (err error) {
+	defer rule.Recover(&err)
+	query(market.Data{
+		X:    newTx(v.at.chain, v.store, v.at.facts),
+		Scan: func(prefix, from []byte) iter.Seq2[[]byte, []byte] { return v.eachFrom(prefix, from, &err) },
+	})
+	return err
+}
+
+// MarketEvents are the events of the market feed behind a number, and the number of the newest. A LogView suffices.
+func (v *View) MarketEvents(after uint64, limit int) (all []tx.MarketEvent, newest uint64, err error) {
+	err = v.marketData(func(d market.Data) { all, newest = d.Events(after, limit), d.FeedSize() })
+	return all, newest, err
+}
+
+// Board is the top of an instrument's order book; false for an unknown instrument.
+func (v *View) Board(instrument string) (b tx.Board, ok bool, err error) {
+	i, ok := v.at.chain.Instrument[instrument]
+	if ok {
+		err = v.marketData(func(d market.Data) { b = d.Board(&i) })
+	}
+	return b, ok, err
+}
+
+// Tape lists a clock day's trades behind a number, without their parties. An empty instrument stands for all.
+func (v *View) Tape(day tx.Day, instrument string, after int64, limit int) (all []tx.TapeTrade, more bool, err error) {
+	err = v.marketData(func(d market.Data) { all, more = d.Tape(day, instrument, after, limit) })
+	return all, more, err
+}
+
+// TradeCount is the number of a day's trades.
+func (v *View) TradeCount(day tx.Day) (n int64, err error) {
+	err = v.marketData(func(d market.Data) { n = d.TradeCount(day) })
+	return n, err
+}
+
+// SessionPrices are the lowest and the highest price that the winners of a session pay, and the sum.
+func (v *View) SessionPrices(session string) (lowest, highest, amount tx.Fen, err error) {
+	err = v.marketData(func(d market.Data) { lowest, highest, amount = d.SessionPrices(session) })
+	return lowest, highest, amount, err
+}
+
+// Candles sums the listed trades of a clock day in intervals of so many milliseconds, which must be positive.
+func (v *View) Candles(day tx.Day, instrument string, every tx.Instant) (all []tx.Candle, err error) {
+	err = v.marketData(func(d market.Data) { all = d.Candles(day, instrument, every) })
+	return all, err
+}
+
+// Offers lists open bulk offers behind an order number: the public ones without their parties, or else those from or
+// to a party of Only.
+func (v *View) Offers(instrument string, public bool, after int64, limit int) (all []tx.BulkOffer, more bool, err error) {
+	var mayRead func(string) bool
+	if !public {
+		mayRead = func(party string) bool { return v.shows(party) }
+	}
+	err = v.marketData(func(d market.Data) { all, more = d.Offers(instrument, mayRead, after, limit) })
+	return all, more, err
+}
+
+// Sessions lists the sessions and auctions that the ledger runs or ran, by name, without sellers and bids.
+func (v *View) Sessions(after string, limit int) (all []tx.BiddingSession, more bool, err error) {
+	err = v.marketData(func(d market.Data) { all, more = d.Sessions(after, limit) })
+	return all, more, err
+}
+
+// Alerts are a day's surveillance alerts. After Only, they are those about at least one of its parties.
+func (v *View) Alerts(day tx.Day) (all []tx.Alert, err error) {
+	err = v.marketData(func(d market.Data) { all = d.Alerts(day) })
+	return slices.DeleteFunc(all, func(a tx.Alert) bool { return !v.shows(a.Parties...) }), err
 }

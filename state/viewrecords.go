@@ -82,9 +82,13 @@ func (v *View) Trades(day tx.Day, after string, limit int) ([]tx.TradeRecord, in
 	return records(&v.reader, rule.DayKey(nil, rule.RangeOf[tx.TradeRecord](), day), "", after, limit, where(v.whose != nil, func(t *tx.TradeRecord) bool { return v.shows(t.Buy.Party, t.Sell.Party) }))
 }
 
-// Session is a bidding session.
+// Session is a bidding session. Sealed bids are counted only once it is over.
 func (v *View) Session(name string) (tx.BiddingSession, bool, error) {
-	return one[tx.BiddingSession](&v.reader, rule.KeyOf1(nil, rule.RangeOf[tx.BiddingSession](), name))
+	s, ok, err := one[tx.BiddingSession](&v.reader, rule.KeyOf1(nil, rule.RangeOf[tx.BiddingSession](), name))
+	if s.State == tx.SessionOpen {
+		s.Orders = 0
+	}
+	return s, ok, err
 }
 
 // Lots lists issues in order of their numbers, for one entity (received or held at

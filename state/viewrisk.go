@@ -2,7 +2,10 @@ package state
 
 import (
 	"errors"
+	"iter"
+	"maps"
 	"math/big"
+	"slices"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
@@ -22,8 +25,8 @@ var riskParameters = []*rule.Parameter{
 }
 
 // Risks lists where a year's obligations stand, by region and entity, of one
-// region or entity unless these are empty, and of one standing unless it is unspecified
-// (domain 8.3). An entity without an obligation has no risk.
+// region or entity unless these are empty, and of one standing unless it is unspecified.
+// An entity without an obligation has no risk.
 func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, after string, limit int) (all []tx.Risk, total int, next string, err error) {
 	defer rule.Recover(&err)
 	x := newTx(v.at.chain, v.store, v.at.facts)
@@ -131,8 +134,12 @@ func (v *View) Penalty(entity string, year tx.Year) (p tx.Penalty, found bool, e
 		return p, false, nil
 	}
 	first, last := monthBefore(deadline)
-	p, e1 := v.penalty(first, last, missing)
-	other, e2 := v.penalty(monthUntil(deadline), deadline, missing)
+	var opening tx.BringForward
+	if c := x.At([]byte{rule.RangeOf[tx.BringForward]()}); c.Exists() {
+		rule.Decode(c.Value, &opening)
+	}
+	p, e1 := v.penalty(first, last, opening.AsOf, missing)
+	other, e2 := v.penalty(monthUntil(deadline), deadline, opening.AsOf, missing)
 	if x.Parameter(parameterFineWindow, deadline) == "until-deadline" {
 		p, other = other, p
 	}
@@ -140,9 +147,15 @@ func (v *View) Penalty(entity string, year tx.Year) (p tx.Penalty, found bool, e
 	return p, true, errors.Join(e1, e2)
 }
 
-// penalty by the prices of some days.
-func (v *View) penalty(first, last tx.Day, missing tx.Tonnes) (tx.Penalty, error) {
+// penalty by the prices of some days. The price is unknown, and MonthTonnes 0, if nothing was traded on them or if
+// one of them is a business day up to opened, the day of the opening position, whose trades the ledger does not have.
+func (v *View) penalty(first, last, opened tx.Day, missing tx.Tonnes) (tx.Penalty, error) {
 	p := tx.Penalty{Unsurrendered: missing, First: first, Last: last}
+	for day := first; day <= min(last, opened); day = day.Next() {
+		if v.at.chain.BusinessDay(day) {
+			return p, nil
+		}
+	}
 	bulletins, _, _, err := v.Bulletins(first, last, 0, 31)
 	for i := range bulletins {
 		q := &bulletins[i].Composite
@@ -188,4 +201,62 @@ func monthUntil(d tx.Day) tx.Day {
 		return same.Next()
 	}
 	return d - d%100 + 1
+}
+
+// eachMember yields, by party, the open accounts that belong to a corporate group and that the reader may see.
+func (v *View) eachMember(x *rule.Tx, group, after string, err *error) iter.Seq2[rule.Account, tx.GroupMembership] {
+	return func(yield func(rule.Account, tx.GroupMembership) bool) {
+		for party, value := range v.list([]byte{rule.RangeOf[tx.GroupMembership]()}, "", after, err) {
+			var m tx.GroupMembership
+			if rule.Decode(value, &m); m.Group == "" || !of(group, m.Group) || !v.shows(party) {
+				continue
+			}
+			if a, ok := x.Account(party); ok && !a.Closed && !yield(a, m) {
+				return
+			}
+		}
+	}
+}
+
+// GroupMembers lists the members of corporate groups by party. A group or party that is not empty filters the list.
+func (v *View) GroupMembers(group, party, after string, limit int) (all []tx.GroupMembership, total int, next string, err error) {
+	defer rule.Recover(&err)
+	p := page[tx.GroupMembership]{after: after, limit: limit}
+	for _, m := range v.eachMember(newTx(v.at.chain, v.store, v.at.facts), group, after, &err) {
+		if of(party, m.Party) && !p.add(m.Party, func() tx.GroupMembership { return m }) {
+			break
+		}
+	}
+	return p.result(err)
+}
+
+// GroupPositions lists, by name, the surplus and deficit of corporate groups for a compliance year. It sums the
+// members that the reader may see, with the figures of Risks. A member without an obligation adds only surplus.
+func (v *View) GroupPositions(year tx.Year, group, after string, limit int) (all []tx.GroupPosition, total int, next string, err error) {
+	defer rule.Recover(&err)
+	x := newTx(v.at.chain, v.store, v.at.facts)
+	members := map[string][]rule.Account{}
+	for a, m := range v.eachMember(x, group, "", &err) {
+		members[m.Group] = append(members[m.Group], a)
+	}
+	p := page[tx.GroupPosition]{after: after, limit: limit}
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		if !p.add(name, func() tx.GroupPosition { return groupPosition(x, year, name, members[name]) }) {
+			break
+		}
+	}
+	return p.result(err)
+}
+
+func groupPosition(x *rule.Tx, year tx.Year, name string, members []rule.Account) tx.GroupPosition {
+	g := tx.GroupPosition{Group: name, Members: uint32(len(members))}
+	for _, a := range members {
+		_, o := compliance.ObligationOf(x, year, a)
+		r := risk(x, &o, 0)
+		g.Due, g.Covered, g.Usable = book.Capped(g.Due, r.Due), book.Capped(g.Covered, r.Covered), book.Capped(g.Usable, r.Usable)
+		g.Surplus = book.Capped(g.Surplus, max(0, r.Usable-max(0, r.Due-r.Covered)))
+		g.Deficit = book.Capped(g.Deficit, r.Gap)
+	}
+	g.Net = g.Surplus - g.Deficit
+	return g
 }

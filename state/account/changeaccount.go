@@ -12,12 +12,12 @@ import (
 var changeAccountRules = []*rule.Rule{
 	{
 		Operation: "ChangeAccount", Chinese: "账户信息变更", English: "change of an account",
-		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Roles: nil, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 2, Since: 1, Preparable: true,
 		Says:        "change the account {Party}[ by document {Document}][\nname: {\"Name\"}][\nregion: {\"Region\"}][\nunified social credit code: {\"USCC\"}][\nsector: {\"Sector\"}][\nfurther sectors: {MoreSectors}][\ncontact: {\"Contact\"}]",
 		SaysChinese: "变更账户{Party}[（文件{Document}）][，名称{\"Name\"}][，地区{Region}][，统一社会信用代码{USCC}][，行业{Sector}][，另有{MoreSectors}][，联系方式{\"Contact\"}]",
 		Source:      "Trial Measures, Art. 18; registration rules: changes",
 		Promise: "A party changes its own contact; the registry changes name, region, code and sector by a document. Empty fields stay. An entity's obligations of all " +
-			"years go with it to another region; both regions sign.",
+			"years go with it to another region; both regions sign. From version 2 on its region also signs a change of sectors.",
 		Reasons: []tx.Reason{
 			tx.UnknownCounterparty, tx.WrongRole, tx.BadContact, tx.BadDocument, tx.NothingChanged, tx.BadName, tx.UnknownRegion, tx.BadUSCC,
 			tx.USCCInUse, tx.BadSector, tx.MissingCosignature, tx.OpenBusiness,
@@ -100,18 +100,29 @@ func checkChange(x *rule.Tx, o *tx.ChangeAccount, a *rule.Account) *tx.Rejection
 	if n := party.CheckSectors(a.Id, a.Role, o.Sector, o.MoreSectors); n != nil {
 		return n
 	}
+	// The sectors decide the allocation and the carry-over maximum.
+	if sectors := append([]tx.Sector{o.Sector}, o.MoreSectors...); x.Version >= 2 && o.Sector != tx.SectorUnspecified && !slices.Equal(sectors, a.Sectors) {
+		if n := regionAgrees(x, a.Region); n != nil {
+			return n
+		}
+	}
 	if o.Region == "" || o.Region == a.Region {
 		return nil
 	}
 	for _, region := range []string{a.Region, o.Region} {
-		if r, ok := x.Account(region); !ok || r.Closed {
-			continue // it can no longer agree
-		}
-		if n := x.Agrees(region, "ChangeAccount", rule.Consenting); n != nil {
+		if n := regionAgrees(x, region); n != nil {
 			return n
 		}
 	}
 	return checkNothingAtRegion(x, a)
+}
+
+// regionAgrees checks that a region signed the change, unless its account is closed and it no longer can.
+func regionAgrees(x *rule.Tx, region string) *tx.Rejection {
+	if r, ok := x.Account(region); !ok || r.Closed {
+		return nil
+	}
+	return x.Agrees(region, "ChangeAccount", rule.Consenting)
 }
 
 // checkNothingAtRegion refuses while the region holds units for the entity, or

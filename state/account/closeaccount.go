@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/ccer"
 	"carbonledger/state/compliance"
 	"carbonledger/state/holding"
 	"carbonledger/state/party"
@@ -19,7 +20,7 @@ var closeAccountRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}永久注销账户{Party}",
 		Command: rule.Command{
 			Use:     "account close {Party|ID} --document {Document|number of the document that closes it}",
-			Short:   "Close an account without open business, for ever (registry)",
+			Short:   "Permanently close an account that has no open business (registry)",
 			Example: "mill --document HB-2024-41 --cosign registry-2.key",
 			By:      "registry",
 		},
@@ -110,5 +111,25 @@ func checkUnencumbered(x *rule.Tx, a *rule.Account) *tx.Rejection {
 	if t := book.ReductionTotal(x, a.Id).Number(); t > 0 {
 		return rule.Counted(tx.OpenBusiness, "CCER of "+a.Id, t, 0)
 	}
-	return checkNothingAtRegion(x, a)
+	if n := checkNothingAtRegion(x, a); n != nil {
+		return n
+	}
+	if n := ccer.CheckNoProjects(x, a.Id); n != nil {
+		return n
+	}
+	return checkNotEnrolled(x, a)
+}
+
+// checkNotEnrolled refuses while the account is enrolled for a data year that is not finally allocated.
+func checkNotEnrolled(x *rule.Tx, a *rule.Account) *tx.Rejection {
+	for year := rule.FirstYear; year <= x.Today().Year()+1; year++ {
+		allocated := func(i tx.Instrument) bool {
+			_, allocation := compliance.AllocationOf(x, a.Id, i.Code)
+			return i.Vintage == year && allocation.Final
+		}
+		if book.Enrolled(x, year, a.Id) && !slices.ContainsFunc(x.Chain.Instruments, allocated) {
+			return rule.About(tx.OpenBusiness, "enrolment "+rule.YearName(year)+" of "+a.Id)
+		}
+	}
+	return nil
 }

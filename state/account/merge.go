@@ -15,10 +15,10 @@ var mergeRules = []*rule.Rule{
 		Says:        "hand everything of {From} to {To}, and close {From} for ever, by document {Document}",
 		SaysChinese: "依据文件{Document}将{From}的全部权利义务转入{To}，并永久注销{From}",
 		Command: rule.Command{
-			Use:   "account merge --from {From|id of the entity that goes} --to {To|id of the entity that goes on} --document {Document|number of the document that merges them}",
-			Short: "Hand everything of one entity to another and close the first (registry, with the region)",
-			Long: `Hand everything of an entity without open business to another, which goes on in its
-place, and close the first. The region of the one that goes signs too (--cosign).`,
+			Use:   "account merge --from {From|ID of the entity to close} --to {To|ID of the successor} --document {Document|number of the document that merges them}",
+			Short: "Merge one entity into another (registry, with the region)",
+			Long: `Transfer everything from an entity that has no open business to its successor, and close
+its account. The region of the closed entity also signs (--cosign).`,
 			Example: "--from mill --to plant --document HB-2024-40 --cosign registry-2.key --cosign hubei.key",
 			By:      "registry",
 		},

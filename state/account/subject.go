@@ -10,6 +10,6 @@ import (
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules:   slices.Concat(openingRules, changeAccountRules, mergeRules, closeAccountRules),
+	Rules:   slices.Concat(openingRules, abandonRules, changeAccountRules, mergeRules, closeAccountRules),
 	Records: openingRecords,
 }

@@ -72,7 +72,8 @@ func openMoney(x *rule.Tx, m *tx.OpeningMoney) *tx.Rejection {
 	if m.Amount <= 0 {
 		return rule.Counted(tx.AmountNotPositive, "fen", 0, m.Amount)
 	}
-	if _, n := x.Trader(m.Party); n != nil {
+	// The ministry's money record holds the proceeds of auctions.
+	if a, n := x.Trader(m.Party); n != nil && (x.Version < 2 || a.Role != tx.Ministry) {
 		return n
 	}
 	c, s := MoneySupplyOf(x)
@@ -119,7 +120,8 @@ func openYearEnd(x *rule.Tx, e *tx.OpeningYearEnd) *tx.Rejection {
 
 // openBatch begins a batch of CCER with its cancelled units; its holders add theirs.
 func openBatch(x *rule.Tx, b *tx.OpeningBatch) *tx.Rejection {
-	if !rule.ValidID(b.Batch) || !rule.PrintableText(b.Project, rule.MaxDocument) {
+	project, _, product := tx.ParseProductName(b.Batch)
+	if !(rule.ValidID(b.Batch) || product && x.Version >= 2) || !rule.PrintableText(b.Project, rule.MaxDocument) {
 		return rule.About(tx.BadBatch, b.Batch)
 	}
 	c, _ := ReductionNamed(x, b.Batch)
@@ -134,12 +136,15 @@ func openBatch(x *rule.Tx, b *tx.OpeningBatch) *tx.Rejection {
 	}
 	s.Registered, s.Cancelled = s.Registered+int64(b.Cancelled), s.Cancelled+int64(b.Cancelled)
 	SetReductionSupply(x, supplyCell, s)
+	if count := ProjectCount(x); product && int64(project) > count.Number() { // no new project may get its name
+		x.SetNumber(count, int64(project))
+	}
 	x.SetMessage(c, &tx.Reduction{Batch: b.Batch, Project: b.Project, Document: b.Document, Old: b.Old, Tonnes: b.Cancelled, Cancelled: b.Cancelled})
 	return nil
 }
 
 func openReduction(x *rule.Tx, h *tx.ReductionHolding) *tx.Rejection {
-	if _, n := x.Trader(h.Party); n != nil {
+	if _, n := x.CCERHolder(h.Party); n != nil {
 		return n
 	}
 	c, r := ReductionNamed(x, h.Batch)

@@ -69,10 +69,18 @@ func CancellationNamed(x *rule.Tx, number string) *rule.Cell {
 }
 
 // CancelReduction ends units for ever, which the caller has taken from their holder.
-func CancelReduction(x *rule.Tx, k *tx.Cancellation) {
+func CancelReduction(x *rule.Tx, k *tx.Cancellation) { RetireReduction(x, k, tx.SerialRange{}) }
+
+// RetireReduction is CancelReduction with a beneficiary, a purpose or a destination. From protocol version 2 on, the
+// units get the next serial numbers of their batch.
+func RetireReduction(x *rule.Tx, k *tx.Cancellation, stated tx.SerialRange) {
 	k.Day = x.Today()
-	x.SetMessage(CancellationNamed(x, k.Cancellation), k)
 	c, r := ReductionNamed(x, k.Batch)
+	if x.Version >= 2 {
+		k.FirstSerial = int64(r.Cancelled) + 1
+		putSerials(x, k, &r, stated)
+	}
+	x.SetMessage(CancellationNamed(x, k.Cancellation), k)
 	r.Cancelled += k.Tonnes
 	x.SetMessage(c, &r)
 	c, s := ReductionSupplyOf(x)

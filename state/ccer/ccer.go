@@ -1,8 +1,6 @@
 package ccer
 
 import (
-	"strings"
-
 	"carbonledger/state/book"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -33,35 +31,35 @@ var rules = []*rule.Rule{
 		Says:        "hand {Tonnes} of CCER of batch {Batch} from {Seller} to {Buyer} at {Price} a tonne",
 		SaysChinese: "{Seller}向{Buyer}转让CCER批次{Batch} {Tonnes}，每吨{Price}",
 		Command: rule.Command{
-			Use:     "ccer trade {Batch} --seller {Seller|id of the seller} --buyer {Buyer|id of the buyer} --tonnes {Tonnes} --price {Price|price in yuan a tonne}",
-			Short:   "Hand CCER of a batch from seller to buyer, who both sign (CCER exchange)",
-			Long:    "Hand CCER of a batch from seller to buyer, who both sign with a key that may trade (--cosign, or cosign on their own machines). The CCER exchange settles the money.",
+			Use:   "ccer trade {Batch} --seller {Seller|id of the seller} --buyer {Buyer|id of the buyer} --tonnes {Tonnes} --price {Price|price in yuan a tonne}",
+			Short: "Record a CCER trade that seller and buyer both sign (CCER exchange)",
+			Long: `Record a CCER trade. Seller and buyer both sign, each with a key that has the trade right
+(--cosign, or "cosign" on their own machines). The CCER exchange settles the money.`,
 			Example: "CCER-0017-2024 --seller plant --buyer mill --tonnes 500 --price 85.00 --cosign plant.key --cosign mill.key",
 			By:      "ccer-exchange",
 		},
 		Source:  "Measures Order 31",
-		Promise: "Hands units of a batch from seller to buyer, both of whom sign with a key that may trade; the CCER exchange settles the money.",
-		Reasons: []tx.Reason{
-			tx.UnknownBatch, tx.AmountNotPositive, tx.SameParty, tx.NotTrader, tx.MissingCosignature, tx.AccountRestricted, tx.InsufficientHolding,
-		},
-		Run: rule.By((*tx.Operation).GetTradeCCER, tradeCCER),
+		Promise: "Hands units of a batch from seller to buyer, both of whom sign with a key that may trade; the CCER exchange settles the money. For a product it is a block trade, as in RecordCCERTrade.",
+		Reasons: tradeReasons,
+		Run:     rule.By((*tx.Operation).GetTradeCCER, tradeCCER),
 	},
 	{
 		Operation: "CancelCCER", Chinese: "CCER注销", English: "cancellation of CCER",
-		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
 		Says:        "cancel {Tonnes} of CCER of batch {Batch} of {party} for ever, for {Kind}, as cancellation {Cancellation}",
 		SaysChinese: "永久注销{party}的CCER批次{Batch} {Tonnes}，用于{Kind}，注销编号{Cancellation}",
 		Command: rule.Command{
-			Use:     "ccer cancel {Cancellation|NUMBER} --batch {Batch|name of the batch} --tonnes {Tonnes} --for {Kind}",
-			Short:   "Cancel CCER of a batch, for ever (holder)",
-			Long:    "Cancel CCER of a batch for a use, for ever. NUMBER names the cancellation and is used once on the ledger. For one's own obligation there is \"offset apply\", which cancels only what counts.",
+			Use:   "ccer cancel {Cancellation|NUMBER} --batch {Batch|name of the batch} --tonnes {Tonnes} --for {Kind}",
+			Short: "Cancel CCER permanently (holder)",
+			Long: `Cancel CCER permanently. NUMBER identifies the cancellation and can be used once. To cover
+your own obligation, use "offset apply", which cancels only what counts towards it.`,
 			Example: "CCER-2024-88 --batch CCER-0017-2024 --tonnes 4,000 --for event",
 			By:      "plant",
 		},
 		Source:  "Measures Order 31; domain of cancellations",
 		Promise: "Cancels units of a batch for a kind of use, for ever, under a number that is used once. For an obligation there is Offset.",
 		Reasons: []tx.Reason{
-			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding,
+			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding, tx.CompensationOwed,
 		},
 		Run: rule.By((*tx.Operation).GetCancelCCER, cancelCCER),
 	},
@@ -82,7 +80,7 @@ func registerReduction(x *rule.Tx, o *tx.RegisterReduction) *tx.Rejection {
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
 	}
-	if _, n := x.Trader(o.To); n != nil {
+	if _, n := x.CCERHolder(o.To); n != nil {
 		return n
 	}
 	supplyCell, s := book.ReductionSupplyOf(x)
@@ -108,8 +106,14 @@ func batchAmount(x *rule.Tx, batch string, t tx.Tonnes) *tx.Rejection {
 	return nil
 }
 
-// tradeCCER hands CCER from a seller to a buyer, both of whom sign.
+// tradeCCER is a block trade.
 func tradeCCER(x *rule.Tx, o *tx.TradeCCER) *tx.Rejection {
+	block := &tx.RecordCCERTrade{Batch: o.Batch, Seller: o.Seller, Buyer: o.Buyer, Tonnes: o.Tonnes, Price: o.Price, Method: tx.BlockTrade}
+	return trade(x, block, "TradeCCER")
+}
+
+// checkTrade checks what every trade of CCER needs.
+func checkTrade(x *rule.Tx, o *tx.RecordCCERTrade, operation string) *tx.Rejection {
 	if n := batchAmount(x, o.Batch, o.Tonnes); n != nil {
 		return n
 	}
@@ -119,8 +123,8 @@ func tradeCCER(x *rule.Tx, o *tx.TradeCCER) *tx.Rejection {
 	if o.Seller == o.Buyer {
 		return rule.About(tx.SameParty, o.Seller)
 	}
-	seller, n1 := x.Trader(o.Seller)
-	buyer, n2 := x.Trader(o.Buyer)
+	seller, n1 := x.CCERHolder(o.Seller)
+	buyer, n2 := x.CCERHolder(o.Buyer)
 	if n1 != nil {
 		return rule.About(tx.NotTrader, o.Seller)
 	}
@@ -128,7 +132,7 @@ func tradeCCER(x *rule.Tx, o *tx.TradeCCER) *tx.Rejection {
 		return rule.About(tx.NotTrader, o.Buyer)
 	}
 	for _, party := range []*rule.Account{&seller, &buyer} {
-		if n := x.Agrees(party.Id, "TradeCCER", tx.RightTrade); n != nil {
+		if n := x.Agrees(party.Id, operation, tx.RightTrade); n != nil {
 			return n
 		}
 	}
@@ -140,29 +144,20 @@ func tradeCCER(x *rule.Tx, o *tx.TradeCCER) *tx.Rejection {
 	if have := book.ReductionHeld(x, o.Seller, o.Batch).Number(); have < int64(o.Tonnes) {
 		return rule.Counted(tx.InsufficientHolding, o.Batch+" of "+o.Seller, have, int64(o.Tonnes))
 	}
-	// Past this point the units change hands.
-	book.ChangeReduction(x, o.Seller, o.Batch, -o.Tonnes)
-	book.ChangeReduction(x, o.Buyer, o.Batch, o.Tonnes)
 	return nil
 }
 
 // cancelCCER cancels CCER of the asking holder, for ever.
 func cancelCCER(x *rule.Tx, o *tx.CancelCCER) *tx.Rejection {
-	if n := batchAmount(x, o.Batch, o.Tonnes); n != nil {
+	k := &tx.Cancellation{Cancellation: o.Cancellation, Owner: x.Asker.Id, Batch: o.Batch, Tonnes: o.Tonnes, Kind: o.Kind}
+	if n := checkCancellation(x, k, o.Kind != tx.Compensation && o.Kind != tx.TransferAbroad); n != nil {
 		return n
 	}
-	// An offset is an application, and its cancellation has a number with a slash.
-	if o.Kind == tx.CancellationKindUnspecified || o.Kind == tx.NationalOffset || strings.Contains(o.Cancellation, "/") || !rule.PrintableText(o.Cancellation, rule.MaxDocument) {
-		return rule.About(tx.BadCancellation, o.Cancellation)
-	}
-	if book.CancellationNamed(x, o.Cancellation).Exists() {
-		return rule.About(tx.CancellationUsed, o.Cancellation)
-	}
-	if have := book.ReductionHeld(x, x.Asker.Id, o.Batch).Number(); have < int64(o.Tonnes) {
-		return rule.Counted(tx.InsufficientHolding, o.Batch+" of "+x.Asker.Id, have, int64(o.Tonnes))
+	if n := book.CheckNoCompensation(x, k.Owner); n != nil {
+		return n
 	}
 	// Past this point the units are cancelled.
 	book.ChangeReduction(x, x.Asker.Id, o.Batch, -o.Tonnes)
-	book.CancelReduction(x, &tx.Cancellation{Cancellation: o.Cancellation, Owner: x.Asker.Id, Batch: o.Batch, Tonnes: o.Tonnes, Kind: o.Kind})
+	book.CancelReduction(x, k)
 	return nil
 }

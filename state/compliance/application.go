@@ -25,7 +25,7 @@ var applicationRules = []*rule.Rule{
 		SaysChinese: "撤回{party}的申请{Application}",
 		Command: rule.Command{
 			Use:     "application withdraw {Application|NUMBER}",
-			Short:   "Take back an undecided application of the asking party",
+			Short:   "Withdraw an application that has not been decided",
 			Example: "S-1",
 			By:      "plant",
 		},

@@ -13,9 +13,10 @@ var cancellationRules = []*rule.Rule{
 		Says:        "apply to cancel {Tonnes} of {Instrument} of {party} for ever, for {\"Purpose\"}, which is published (application {Application})",
 		SaysChinese: "申请永久注销{party}的{Instrument} {Tonnes}，用途{\"Purpose\"}（将予公开；申请号{Application}）",
 		Command: rule.Command{
-			Use:     "cancel --instrument {Instrument} --tonnes {Tonnes} --purpose {Purpose|what for; published} --application {Application}",
-			Short:   "Apply to cancel allowances for the public benefit, for ever (holder)",
-			Long:    "Apply to cancel allowances of the registry holding for the public benefit, for ever. The registry decides; cancellations are published with their purpose.",
+			Use:   "cancel --instrument {Instrument} --tonnes {Tonnes} --purpose {Purpose|purpose, which is published} --application {Application}",
+			Short: "Apply to cancel allowances voluntarily (holder)",
+			Long: `Apply to permanently cancel allowances from the registry holding for the public benefit.
+The registry decides. Cancellations are published with their purpose.`,
 			Example: "--instrument CEA22 --tonnes 100 --purpose 'Carbon neutral meeting' --application C-1",
 			By:      "plant",
 		},

@@ -16,7 +16,7 @@ var carryOverRules = []*rule.Rule{
 		SaysChinese: "申请将{party}的{Instrument} {Tonnes}结转为新年度配额（申请号{Application}）[，冻结{Freeze}已解除]",
 		Command: rule.Command{
 			Use:   "carryover apply --instrument {Instrument|old vintage, such as CEA22} --tonnes {Tonnes} --application {Application} [--freeze {Freeze|after the last day: document of the freeze that the court has lifted since}]",
-			Short: "Apply to exchange an old vintage for that of the carry-over (entity)",
+			Short: "Apply to carry an old vintage over (entity)",
 			Long: `Apply to exchange units of an old vintage for the vintage of the parameter
 carryover.year. "query carry-over" shows how much is possible, and why; the registry
 decides.`,
@@ -25,7 +25,7 @@ decides.`,
 		},
 		Source: "plan 国环规气候〔2024〕1号, annex 5",
 		Promise: "Applies to exchange old vintages for that of carryover.year: at most floor(bases of its sectors + rate × net sales), and what was held when that year " +
-			"ended. Only for who covered every obligation since carryover.duties.since on time. After the last day only for units that a court froze and has returned.",
+			"ended. Only for who covered every obligation since carryover.duties.since on time. After the last day only for units that a court froze and has returned; a freeze ordered under version 2 must have begun by the last day.",
 		Reasons: []tx.Reason{
 			tx.CarryOverNotOpen, tx.UnknownInstrument, tx.AmountNotPositive, tx.VintageNotCarried, tx.CarryOverTooLate, tx.BadApplication,
 			tx.ApplicationExists, tx.AccountRestricted, tx.ReceivableOutstanding, tx.ObligationNotInTime, tx.CarryOverOverMaximum, tx.InsufficientHolding,
@@ -220,6 +220,9 @@ func inTime(x *rule.Tx, o *tx.ApplyCarryOver, until tx.Day) (*rule.Cell, tx.Free
 	c, r := freezeNamed(x, o.Freeze)
 	if x.Today() <= until {
 		return c, r, nil
+	}
+	if began := tx.Day(book.FreezeDay(x, o.Freeze).Number()); began > until { // recorded from version 2 on
+		return c, r, rule.Counted(tx.CarryOverTooLate, o.Freeze, until, x.Today())
 	}
 	var returned tx.Tonnes
 	for _, l := range r.Lifts {

@@ -16,7 +16,7 @@ var complianceRules = []*rule.Rule{
 		SaysChinese: "核定{Entity} {Year}年度的应清缴量为{Tonnes}",
 		Command: rule.Command{
 			Use:     "obligation set --entity {Entity} --year {Year} --tonnes {Tonnes|whole tonnes, as the verification body recorded them}",
-			Short:   "Set an entity's verified emissions of a year, which it must cover (its region)",
+			Short:   "Set the tonnes that an entity must cover for a year (its region)",
 			Example: "--entity plant --year 2023 --tonnes 85,000",
 			By:      "hubei",
 		},
@@ -34,9 +34,10 @@ var complianceRules = []*rule.Rule{
 		Says:        "close the obligation year {Year}: who was on time stands for ever; who was not still owes",
 		SaysChinese: "关闭{Year}履约年度：是否按时履约不再变更，未清缴的仍须清缴",
 		Command: rule.Command{
-			Use:     "year close {Year}",
-			Short:   "Close an obligation year after its deadline (registry)",
-			Long:    "Close an obligation year after its deadline: who was on time stands for ever. Who was not still owes, and can surrender. No application may wait for the year.",
+			Use:   "year close {Year}",
+			Short: "Close an obligation year after its deadline (registry)",
+			Long: `Close an obligation year after its deadline. This permanently records who complied on time.
+Overdue obligations can still be surrendered. All applications for the year must be decided first.`,
 			Example: "2023",
 			By:      "registry",
 		},
@@ -118,6 +119,11 @@ func setObligation(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 	if n := x.CheckYear(o.Year); n != nil {
 		return n
 	}
+	return setDue(x, o)
+}
+
+// setDue is setObligation for any amount from 0 on.
+func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 	e, n := x.Entity(o.Entity)
 	if n != nil {
 		return n

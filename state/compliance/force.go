@@ -16,11 +16,11 @@ var forceRules = []*rule.Rule{
 		Says:        "surrender what there is of {Entity} for its obligation of {Year}, up to what is due, for ever, by document {Document}",
 		SaysChinese: "依据文件{Document}，以{Entity}现有配额强制清缴其{Year}年度应清缴量，以尚未清缴的数量为限，不可撤回",
 		Command: rule.Command{
-			Use:   "force-surrender --entity {Entity} --year {Year} --document {Document|number of the entrustment}",
-			Short: "Surrender what an entity and its region have, up to what is due (registry, with the region)",
-			Long: `Surrender what the region holds for an entity, then what the entity has, up to what
-is due; what the region still holds is released to the entity. On the entrustment
-that the region signs (--cosign).`,
+			Use:   "force-surrender --entity {Entity} --year {Year} --document {Document|document number of the region's mandate}",
+			Short: "Force an entity's surrender, up to the amount due (registry, with the region)",
+			Long: `Surrender what the region holds for an entity, then the entity's own allowances, up to the
+amount due. Whatever the region still holds is released to the entity. The region signs
+the mandate (--cosign).`,
 			Example: "--entity plant --year 2023 --document HB-2024-99 --cosign registry-2.key --cosign hubei.key",
 			By:      "registry",
 		},
@@ -135,7 +135,7 @@ func forceFrom(x *rule.Tx, e *rule.Account, o *tx.Obligation, code string, atReg
 		a.AtRegion -= taken
 		x.SetMessage(c, &a)
 	}
-	if !atRegion || !asVerified(x, x.Chain.Instrument[code].Vintage, e.Sectors) {
+	if !atRegion || !book.AsVerified(x, x.Chain.Instrument[code].Vintage, e.Sectors) {
 		o.Forced += taken
 	}
 	cover(x, o, code, taken, x.Today())

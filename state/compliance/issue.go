@@ -2,7 +2,6 @@ package compliance
 
 import (
 	"crypto/sha256"
-	"slices"
 
 	"carbonledger/state/book"
 	"carbonledger/state/rule"
@@ -18,10 +17,10 @@ var issueRules = []*rule.Rule{
 			"the pre-allocation on, and what is left of it waits for the next year. The final amount less what came before is issued into the registry holding or, " +
 			"where negative, taken back from registry-available, then trading-available units; what is missing becomes a receivable. No stage gives more than the share " +
 			"of the verified emissions that allocation.pre.SECTOR and allocation.final.SECTOR allow, or allocation.unverified where there are none. Where the allocation is differentiated the province's account receives it for the entity, " +
-			"without pre-allocation. From the vintage allocation.province.since on that account receives all, and releases them. Sectors of the parameter allocation.verified.YEAR get exactly their verified emissions and no pre-allocation.",
+			"without pre-allocation. From the vintage allocation.province.since on that account receives all, and releases them. Sectors of the parameter allocation.verified.YEAR get exactly their verified emissions and no pre-allocation; from version 2 on only the province's account receives them.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.BadStage, tx.AmountNotPositive, tx.BadDocument, tx.BadTable, tx.UnknownCounterparty, tx.NotThroughProvince, tx.NotOwnEntity,
-			tx.MissingCosignature, tx.IssuedBefore, tx.NoPreAllocation, tx.DiffersFromVerified, tx.AllocationOverMost, tx.DocumentUsed, tx.AmountOverflow,
+			tx.EntityEnrolled, tx.MissingCosignature, tx.IssuedBefore, tx.NoPreAllocation, tx.DiffersFromVerified, tx.AllocationOverMost, tx.DocumentUsed, tx.AmountOverflow,
 		},
 		Run: rule.By((*tx.Operation).GetIssueAllowances, issueAllowances),
 	},
@@ -32,7 +31,7 @@ var issueRules = []*rule.Rule{
 		SaysChinese: "{party}退回多发的{Instrument} {Tonnes}",
 		Command: rule.Command{
 			Use:     "receivable repay --instrument {Instrument|vintage, such as CEA23} --tonnes {Tonnes}",
-			Short:   "Hand in units that were issued in excess and could not be taken back (holder)",
+			Short:   "Return allowances that were issued in excess (holder)",
 			Example: "--instrument CEA23 --tonnes 200",
 			By:      "plant",
 		},
@@ -46,7 +45,7 @@ var issueRules = []*rule.Rule{
 }
 
 const (
-	parameterVerified = "allocation.verified." // + year
+	parameterVerified = book.ParameterVerified
 	parameterProvince = "allocation.province.since"
 
 	parameterPre        = "allocation.pre."   // + sector
@@ -125,14 +124,22 @@ func issueAllowances(x *rule.Tx, o *tx.IssueAllowances) *tx.Rejection {
 	if n != nil {
 		return n
 	}
+	if book.Enrolled(x, i.Vintage, e.Id) {
+		return rule.About(tx.EntityEnrolled, e.Id)
+	}
 	if n := x.Agrees(e.Region, "IssueAllowances", rule.Consenting); n != nil {
 		return n
 	}
+	return issue(x, o, &e, i.Vintage)
+}
+
+// issue books one stage of an entity's allocation.
+func issue(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, vintage tx.Year) *tx.Rejection {
 	allocationCell, allocation := AllocationOf(x, e.Id, o.Instrument)
-	if n := checkStage(x, o, &e, &allocation, i.Vintage); n != nil {
+	if n := checkStage(x, o, e, &allocation, vintage); n != nil {
 		return n
 	}
-	if n := checkMost(x, o, &e, &allocation, i.Vintage); n != nil {
+	if n := checkMost(x, o, e, &allocation, vintage); n != nil {
 		return n
 	}
 	// One document allocates to many entities, and their province receives it for all of them.
@@ -140,7 +147,7 @@ func issueAllowances(x *rule.Tx, o *tx.IssueAllowances) *tx.Rejection {
 	if document.Exists() {
 		return rule.About(tx.DocumentUsed, o.Document+" for "+o.Instrument+" of "+e.Id)
 	}
-	delta, n := allotted(x, o, &e, &allocation, i.Vintage)
+	delta, n := allotted(x, o, e, &allocation, vintage)
 	if n != nil {
 		return n
 	}
@@ -148,10 +155,10 @@ func issueAllowances(x *rule.Tx, o *tx.IssueAllowances) *tx.Rejection {
 	x.Set(document, rule.Mark)
 	switch o.Stage {
 	case tx.PreAllocation:
-		allocation.Pre, allocation.PreTonnes, allocation.SetOff = true, o.Tonnes, setOff(x, o, e.Id, i.Vintage)
+		allocation.Pre, allocation.PreTonnes, allocation.SetOff = true, o.Tonnes, setOff(x, o, e.Id, vintage)
 	case tx.FinalAllocation:
-		allocation.Final, allocation.FinalTonnes, allocation.SetOff = true, o.Tonnes, setOff(x, o, e.Id, i.Vintage)
-		waitOn(x, e.Id, i.Vintage, allocation.SetOff)
+		allocation.Final, allocation.FinalTonnes, allocation.SetOff = true, o.Tonnes, setOff(x, o, e.Id, vintage)
+		waitOn(x, e.Id, vintage, allocation.SetOff)
 	case tx.Adjustment:
 		allocation.Adjusted += o.Tonnes
 	}
@@ -164,7 +171,7 @@ func issueAllowances(x *rule.Tx, o *tx.IssueAllowances) *tx.Rejection {
 			allocation.AtRegion += delta
 		}
 	} else if delta < 0 {
-		takeBack(x, o, &e, &allocation, -delta)
+		takeBack(x, o, e, &allocation, -delta)
 	}
 	x.SetMessage(allocationCell, &allocation)
 	putLot(x, &tx.Lot{
@@ -232,7 +239,7 @@ func nextAllocation(x *rule.Tx, entity string, year tx.Year) tx.Year {
 func allottee(x *rule.Tx, o *tx.IssueAllowances, vintage tx.Year) (rule.Account, *tx.Rejection) {
 	if o.Beneficiary == "" {
 		e, n := x.Entity(o.To)
-		if n == nil && throughProvince(x, vintage) {
+		if n == nil && (throughProvince(x, vintage) || o.Tonnes > 0 && book.StaysAtProvince(x, &e, vintage)) {
 			n = rule.About(tx.NotThroughProvince, o.Instrument+" of "+e.Id)
 		}
 		return e, n
@@ -266,7 +273,7 @@ func checkStage(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Alloca
 	if a.Final || a.Pre && o.Stage == tx.PreAllocation {
 		return rule.About(tx.IssuedBefore, o.Instrument+" of "+e.Id)
 	}
-	verified := asVerified(x, year, e.Sectors)
+	verified := book.AsVerified(x, year, e.Sectors)
 	if o.Stage == tx.PreAllocation {
 		if verified || o.To != e.Id && !throughProvince(x, year) {
 			return rule.About(tx.NoPreAllocation, o.Instrument+" of "+e.Id)
@@ -302,20 +309,6 @@ func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocat
 		return rule.Counted(tx.AllocationOverMost, o.Instrument+" of "+e.Id, most, all)
 	}
 	return nil
-}
-
-// asVerified says that all of an entity's sectors get exactly their verified emissions of a year. They
-// stay in the province's account, and are surrendered from there.
-func asVerified(x *rule.Tx, year tx.Year, of []tx.Sector) bool {
-	s := x.Parameter(parameterVerified+rule.YearName(year), x.Facts.Day())
-	if s == "" {
-		return false
-	}
-	sectors, ok := rule.ParseSectors(s)
-	if !ok {
-		panic("state: the sectors of " + rule.YearName(year) + " do not parse")
-	}
-	return !slices.ContainsFunc(of, func(s tx.Sector) bool { return !slices.Contains(sectors, s) })
 }
 
 // takeBack takes issued units back: from what the region holds for the entity,

@@ -15,10 +15,9 @@ var offsetRules = []*rule.Rule{
 		Command: rule.Command{
 			Use: "offset apply --batch {Batch|batch of CCER} --tonnes {Tonnes} --year {Year} --application {Application} " +
 				"[--or-rest {OrRest|where less than that is possible, cover what is}]",
-			Short: "Apply to cover a part of an obligation with CCER (entity)",
-			Long: `Apply to cover a part of the asking entity's obligation with CCER: 5 % of it at most.
-They wait until the province decides. Approved, they are cancelled and counted in one
-step; refused, they return whole.`,
+			Short: "Apply to cover part of an obligation with CCER (entity)",
+			Long: `Apply to cover up to 5% of your obligation with CCER. The units are pending until the
+province decides. On approval they are cancelled and counted; on refusal they are returned.`,
 			Example: "--batch CCER-0017-2024 --tonnes 4,000 --year 2023 --application O-1",
 			By:      "plant",
 		},
@@ -26,7 +25,7 @@ step; refused, they return whole.`,
 		Promise: "Applies to cover an obligation with CCER: in sum at most the share offset.share of what is due, rounded down. The province decides; only then they are cancelled, and count.",
 		Reasons: []tx.Reason{
 			tx.UnknownBatch, tx.AmountNotPositive, tx.BadApplication, tx.ApplicationExists, tx.NoObligation, tx.ReductionTooOld, tx.OffsetOverLimit,
-			tx.SurrenderOverDue, tx.InsufficientHolding,
+			tx.SurrenderOverDue, tx.InsufficientHolding, tx.CompensationOwed,
 		},
 		Run: rule.By((*tx.Operation).GetOffset, offset),
 	},
@@ -75,6 +74,9 @@ func offset(x *rule.Tx, o *tx.Offset) *tx.Rejection {
 		return rule.Counted(tx.SurrenderOverDue, x.Asker.Id, due, tonnes)
 	case tonnes > held:
 		return rule.Counted(tx.InsufficientHolding, o.Batch+" of "+x.Asker.Id, held, tonnes)
+	}
+	if n := book.CheckNoCompensation(x, x.Asker.Id); n != nil {
+		return n
 	}
 	// Past this point the application is submitted, and its units wait with it.
 	book.ChangeReduction(x, x.Asker.Id, o.Batch, -tonnes)

@@ -15,10 +15,9 @@ var surrenderRules = []*rule.Rule{
 		Command: rule.Command{
 			Use:   "surrender --instrument {Instrument} --tonnes {Tonnes} --year {Year} --application {Application}",
 			Short: "Apply to surrender allowances for an obligation year (entity)",
-			Long: `Apply to hand allowances of the asking entity in for its obligation of a year. They
-are pending until the province decides; approved, they never come back. Which
-vintages cover which year says the parameter obligation.vintages. Units come from the
-registry holding. What is overdue can be surrendered too.`,
+			Long: `Apply to surrender allowances from your registry holding for an obligation year. They are
+pending until the province decides, and approval is final. The parameter
+obligation.vintages says which vintages cover which year. What is overdue can be surrendered too.`,
 			Example: "--instrument CEA22 --tonnes 85,000 --year 2023 --application S-1",
 			By:      "plant",
 		},
@@ -37,8 +36,8 @@ registry holding. What is overdue can be surrendered too.`,
 		SaysChinese: "申请以{party}的{Instrument} {Tonnes}代{Beneficiary}清缴其{Year}年度应清缴量，不收取价款，批准后不可撤回（申请号{Application}）",
 		Command: rule.Command{
 			Use:     "surrender-on-behalf --beneficiary {Beneficiary|id of the entity whose obligation it is} --instrument {Instrument} --tonnes {Tonnes} --year {Year} --application {Application}",
-			Short:   "Apply to surrender one's own allowances for another entity's obligation (entity)",
-			Long:    "Apply to hand the asking entity's allowances in for another entity's obligation: no trade, no price. The beneficiary's region decides.",
+			Short:   "Apply to surrender allowances for another entity's obligation (entity)",
+			Long:    "Apply to surrender your allowances for another entity's obligation, without a trade. Its region decides.",
 			Example: "--beneficiary mill --instrument CEA22 --tonnes 1,000 --year 2023 --application H-1",
 			By:      "plant",
 		},

@@ -3,6 +3,7 @@ package compliance
 import (
 	"crypto/sha256"
 
+	"carbonledger/state/book"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,7 +17,7 @@ var verificationRules = []*rule.Rule{
 		Source:      "Interim Regulations, Art. 12",
 		Promise:     "Records an entity's verified emissions and the hash of the report; a later record takes the place of an earlier one until the year is closed.",
 		Reasons: []tx.Reason{
-			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.BadTable, tx.YearClosed,
+			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.BadTable, tx.YearClosed, tx.EntityEnrolled, tx.BodyBanned,
 		},
 		Run: rule.By((*tx.Operation).GetRecordVerification, recordVerification),
 	},
@@ -27,7 +28,7 @@ var verificationRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}，在{Entity}下一次核定分配中等量核减其{Year}年度未清缴的部分",
 		Command: rule.Command{
 			Use:     "deduction record --entity {Entity} --year {Year|the closed year that is incomplete} --document {Document|number of the decision}",
-			Short:   "Take what an entity did not surrender from its next year's final allocation (its region)",
+			Short:   "Deduct an entity's shortfall from its next final allocation (its region)",
 			Example: "--entity plant --year 2023 --document HB-2025-004 --cosign hubei-2.key",
 			By:      "hubei",
 		},
@@ -81,6 +82,12 @@ func recordVerification(x *rule.Tx, o *tx.RecordVerification) *tx.Rejection {
 	}
 	if _, y := YearOf(x, o.Year); y.Closed != 0 {
 		return rule.About(tx.YearClosed, rule.YearName(o.Year))
+	}
+	if book.Enrolled(x, o.Year, o.Entity) {
+		return rule.About(tx.EntityEnrolled, o.Entity)
+	}
+	if book.Banned(x, x.Asker.Id) {
+		return rule.About(tx.BodyBanned, x.Asker.Id)
 	}
 	// Past this point the verification is recorded.
 	c, _ := verification(x, o.Year, o.Entity)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state/disk"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -94,6 +95,7 @@ func readAll(t *testing.T, fs vfs.FS, size int) (n int, err error) {
 // TestDamagedLog: a bit that flips in a log is an error, wherever it is. Only
 // where it hits the very last record does it look like a torn write.
 func TestDamagedLog(t *testing.T) {
+	longtest.Slow(t)
 	for _, size := range []int{300, 3000, 100_000} {
 		fs := vfs.NewCrashableMem()
 		s := open(t, fs, disk.Options{Synced: true})

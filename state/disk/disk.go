@@ -15,6 +15,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"carbonledger/internal/fdlimit"
 )
 
 // DefaultSlow is how long one disk operation may take before the store counts
@@ -88,9 +90,8 @@ type DB struct {
 	flushes map[int]*time.Timer // by Pebble's job
 }
 
-// Open opens the store in dir or makes an empty one. The format is the newest
-// that Pebble knows: older ones drop what follows a damaged record of the
-// write-ahead log without a word.
+// Open opens the store in dir or makes an empty one. A store in a newer format is
+// refused with ErrNewerFormat before anything is written.
 func Open(dir string, o Options) (*DB, error) {
 	if o.FS == nil {
 		o.FS = vfs.Default
@@ -134,8 +135,9 @@ func (d *DB) open(o Options) error {
 		Cache:              cache,
 		DisableWAL:         o.DisableWAL,
 		ReadOnly:           o.ReadOnly,
+		MaxOpenFiles:       fdlimit.StoreFiles(),
 		MemTableSize:       o.MemTableBytes,
-		FormatMajorVersion: pebble.FormatNewest,
+		FormatMajorVersion: pebbleFormat,
 		Logger:             pebbleLogger{d, o.Logger},
 		EventListener: &pebble.EventListener{
 			BackgroundError: d.backgroundError,
@@ -157,6 +159,9 @@ func (d *DB) open(o Options) error {
 	}
 	if o.ReadOnly {
 		options.FS = strictFS{readOnlyFS{o.FS}, d}
+	}
+	if err := CheckFormat(o.FS, d.dir); err != nil {
+		return err
 	}
 	was, err := peek(o.FS, d.dir)
 	if err != nil {
@@ -185,7 +190,7 @@ func (d *DB) open(o Options) error {
 			return errors.Join(err, d.db.Close(), d.eachTape((*Tape).close))
 		}
 	}
-	if o.DisableWAL || was.Exists && was.FormatMajorVersion == pebble.FormatNewest {
+	if o.DisableWAL || was.Exists && was.FormatMajorVersion == pebbleFormat {
 		return nil
 	}
 	// Pebble begins the first log of a new store before it raises the format:

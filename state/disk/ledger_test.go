@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state/disk"
 	"carbonledger/state/disk/disktest"
 
@@ -143,6 +144,7 @@ func (s *store) whole(most int) {
 // TestCrashAnywhere cuts the power before every write. Each file loses what was not synced, or a
 // part of that, or nothing. What was flushed is there, every block is whole, and the store goes on.
 func TestCrashAnywhere(t *testing.T) {
+	longtest.Slow(t)
 	const blocks = 45
 	type crash struct {
 		fs      vfs.FS
@@ -237,6 +239,7 @@ func TestReadersBesideCommits(t *testing.T) {
 
 // TestIndexGrows: its filters grow with it, before a restart and after one.
 func TestIndexGrows(t *testing.T) {
+	longtest.Slow(t)
 	const marks, strangers = 400_000, 20_000
 	fs := vfs.NewMem()
 	s := open(t, fs, disk.Options{DisableWAL: true, Buffered: true, Indexed: true})

@@ -39,11 +39,21 @@ type Tape struct {
 	synced  uint64
 	// out is the end of the newest part; nil: the next write begins one.
 	out vfs.File
+
+	// writingBack is the goroutine that hands the newest part to the disk; busy is set while it runs.
+	writingBack sync.WaitGroup
+	busy        atomic.Bool
+	// written is the length of the newest part, handed how much of it was handed to the disk. Both are the appender's.
+	written, handed int64
 }
 
-// trickleBytes are handed to the disk at a time, without waiting. Else the next sync brings tens
-// of megabytes at once, and Raft's log waits behind them.
-const trickleBytes = 512 << 10
+const (
+	// trickleBytes are handed to the disk at a time. Otherwise the next sync writes tens of megabytes at once, and
+	// Raft's log waits behind them.
+	trickleBytes = 512 << 10
+	// hotBytes at the end of a part are left alone: a write can block on a page that is being written back.
+	hotBytes = 1 << 20
+)
 
 type part struct {
 	start uint64
@@ -141,10 +151,26 @@ func (t *Tape) write() error {
 		return err
 	}
 	t.size.Add(uint64(len(t.waiting)))
+	t.written += int64(len(t.waiting))
+	t.writeBack()
 	if t.waiting = t.waiting[:0]; cap(t.waiting) > 4<<20 { // more than a block needs: the founding
 		t.waiting = nil
 	}
 	return nil
+}
+
+// writeBack hands what was written to the disk, on another goroutine: only on ext2, ext3 and ext4 does SyncTo return
+// without waiting for the disk. A failure stops the store (strictFile).
+func (t *Tape) writeBack() {
+	out, upTo := t.out, t.written-hotBytes
+	if upTo-t.handed < trickleBytes || t.busy.Swap(true) {
+		return
+	}
+	t.handed = upTo
+	t.writingBack.Go(func() {
+		defer t.busy.Store(false)
+		_, _ = out.SyncTo(upTo)
+	})
 }
 
 // begin makes a part at the tape's end. A crash behind it leaves an empty one, which the next
@@ -171,7 +197,7 @@ func (t *Tape) begin() error {
 	t.mu.Unlock()
 	t.syncing.Lock()
 	defer t.syncing.Unlock()
-	t.out = vfs.NewSyncingFile(out, vfs.SyncingFileOptions{BytesPerSync: trickleBytes})
+	t.out, t.written, t.handed = out, 0, 0
 	return nil
 }
 
@@ -196,6 +222,7 @@ func (t *Tape) syncHeld() error {
 
 // end closes the newest part for good.
 func (t *Tape) end() error {
+	t.writingBack.Wait()
 	t.syncing.Lock()
 	defer t.syncing.Unlock()
 	if t.out == nil {
@@ -212,7 +239,7 @@ func (t *Tape) link(dir string) error {
 	defer t.mu.RUnlock()
 	for _, p := range t.parts {
 		from := t.path(p.start)
-		if err := t.d.fs.Link(from, t.d.fs.PathJoin(dir, t.d.fs.PathBase(from))); err != nil {
+		if err := vfs.LinkOrCopy(t.d.fs, from, t.d.fs.PathJoin(dir, t.d.fs.PathBase(from))); err != nil {
 			return err
 		}
 	}
@@ -307,10 +334,7 @@ func (t *Tape) bytes() uint64 {
 }
 
 func (t *Tape) close() error {
-	var err error
-	if t.out != nil {
-		err = t.out.Close()
-	}
+	err := t.end()
 	for _, p := range t.parts {
 		err = errors.Join(err, p.file.Close())
 	}

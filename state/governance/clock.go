@@ -18,7 +18,7 @@ var clockRules = []*rule.Rule{
 			By:      "timekeeper",
 		},
 		Source:  "design: script networks only",
-		Promise: "Moves ledger time forwards.",
+		Promise: "Moves ledger time forwards, and runs the time-driven work that is then due.",
 		Reasons: []tx.Reason{
 			tx.NotScriptClock, tx.ClockBackwards, tx.BadParameterValue,
 		},
@@ -38,5 +38,6 @@ func setClock(x *rule.Tx, o *tx.SetClock) *tx.Rejection {
 		return rule.Counted(tx.BadParameterValue, "time", rule.MaxInstant, o.Time)
 	}
 	x.Facts.Time = o.Time
+	x.RunDueWork()
 	return nil
 }

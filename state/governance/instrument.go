@@ -14,10 +14,11 @@ var instrumentRules = []*rule.Rule{
 		Says:        "create the instrument {Instrument} for allowances of {Vintage}, traded from {From} on[, at first from the price {Price} a tonne]",
 		SaysChinese: "新增{Vintage}年度配额品种{Instrument}，自{From}起交易[，初始参考价每吨{Price}]",
 		Command: rule.Command{
-			Use: "instrument create {Instrument|code, such as CEA24} --vintage {Vintage|year of the allowances} --from {From|first day on which it is traded, a later one than today} " +
+			Use: "instrument create {Instrument|code, such as CEA24} --vintage {Vintage|year of the allowances} --from {From|first trading day, after today} " +
 				"[--price {Price|yuan a tonne: stands for the close until the first one}]",
-			Short:   "Create the instrument of a new vintage (registry, with the ministry)",
-			Long:    "Create the instrument of a new vintage of allowances. They can be issued from now on, and are traded from a later day on. The ministry signs too (--cosign).",
+			Short: "Create the instrument of a new vintage (registry, with the ministry)",
+			Long: `Create the instrument of a new vintage. It can be issued at once, and traded from a later
+day. The ministry also signs (--cosign).`,
 			Example: "CEA24 --vintage 2024 --from 2025-01-02 --price 97.49 --cosign registry-2.key --cosign ministry.key --cosign ministry-2.key",
 			By:      "registry",
 		},
@@ -32,10 +33,10 @@ var instrumentRules = []*rule.Rule{
 		Says:        "set the calendar of {Year}\nclosed: {Closed?|no weekday}\nweekends on which people work: {Working?|none}",
 		SaysChinese: "设置{Year}年日历\n休市日：{Closed?|无}\n调休工作日：{Working?|无}",
 		Command: rule.Command{
-			Use: "calendar set {Year} [--closed {Closed|weekdays without trade and work: 2025-01-01,2025-01-28..2025-02-04; of a span its Mondays to Fridays}] " +
+			Use: "calendar set {Year} [--closed {Closed|weekdays without trade and work: 2025-01-01,2025-01-28..2025-02-04; a range means its weekdays}] " +
 				"[--working {Working|Saturdays and Sundays on which people work, such as 2025-01-26,2025-02-08}]",
 			Short:   "Set the holidays and working weekends of a year (ministry)",
-			Long:    "Set the holidays and working weekends of a year, in place of those that were set before. Days that have come keep what they were.",
+			Long:    "Replace the holidays and working weekends of a year. Today and earlier days do not change.",
 			Example: "2025 --closed 2025-01-01,2025-01-28..2025-02-04 --working 2025-01-26,2025-02-08 --cosign ministry-2.key",
 			By:      "ministry",
 		},

@@ -14,12 +14,12 @@ var parameterRules = []*rule.Rule{
 		Says:        "set the parameter {Name} to {\"Value\"} from {From} on",
 		SaysChinese: "自{From}起将参数{Name}设为{\"Value\"}",
 		Command: rule.Command{
-			Use:   "parameter set {Name} {Value} --from {From|first day on which it holds; not before the ledger's day}",
-			Short: "Set a parameter of the market from a day on (ministry; exchange for prices, weights and hours)",
-			Long: `Set a parameter of the market from a day on, such as price.limit.listed (10/100),
+			Use:   "parameter set {Name} {Value} --from {From|first day on which it applies; not before the ledger's day}",
+			Short: "Set a market parameter from a given day (ministry; exchange for prices, weights and hours)",
+			Long: `Set a market parameter from a given day, such as price.limit.listed (10/100),
 offset.share (5/100), persons.OPERATION (2) or obligation.deadline.YEAR (2024-12-31).
 composite.weights ("CEA21:2 CEA22:3"), price.reference.INSTRUMENT (79.42) and
-hours.KIND ("09:30-11:30 13:00-15:00") are the exchange's. "query parameters" lists
+hours.KIND ("09:30-11:30 13:00-15:00") are set by the exchange. "query parameters" lists
 all of them.`,
 			Example: "obligation.deadline.2023 2024-12-31 --from 2024-01-02 --cosign ministry-2.key",
 			By:      "ministry",

@@ -18,10 +18,10 @@ var byLawRules = []*rule.Rule{
 		Source:      "Trial Measures, Art. 18 and 23; registration rules: other changes",
 		Promise: "Moves units for a reason that the law knows, into the registry holding. Succession, division and correction take registry-available units, judicial " +
 			"ones frozen units, a release what a region holds for the entity. A correction names the transaction that it corrects and moves at most as much back; " +
-			"the original stays visible.",
+			"the original stays visible. From version 2 on, units of the sectors in allocation.verified.YEAR are released only once that year's obligation is covered.",
 		Reasons: []tx.Reason{
 			tx.BadTransferKind, tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.SameParty, tx.UnknownCounterparty, tx.NotOwnEntity,
-			tx.UnknownFreeze, tx.MissingCosignature, tx.UnknownTransfer, tx.DocumentUsed, tx.InsufficientHolding,
+			tx.UnknownFreeze, tx.MissingCosignature, tx.DutyFirst, tx.UnknownTransfer, tx.DocumentUsed, tx.InsufficientHolding,
 		},
 		Run: rule.By((*tx.Operation).GetTransferByLaw, transferByLaw),
 	},
@@ -133,6 +133,9 @@ func checkTransfer(x *rule.Tx, o *tx.TransferByLaw, from, to *rule.Account) *tx.
 			return n
 		}
 	}
+	if o.Kind == tx.Release {
+		return checkRelease(x, to, o.Instrument)
+	}
 	if o.Kind != tx.Correction {
 		return nil
 	}
@@ -141,6 +144,19 @@ func checkTransfer(x *rule.Tx, o *tx.TransferByLaw, from, to *rule.Account) *tx.
 	}
 	if left := byLaw(x, o.Corrects, to.Id, from.Id, o.Instrument).Number(); left < int64(o.Tonnes) {
 		return rule.Counted(tx.UnknownTransfer, o.Instrument, left, int64(o.Tonnes))
+	}
+	return nil
+}
+
+// checkRelease refuses to hand an entity units that stay in the province's account until its obligation for their
+// year is set and covered.
+func checkRelease(x *rule.Tx, e *rule.Account, instrument string) *tx.Rejection {
+	vintage := x.Chain.Instrument[instrument].Vintage
+	if !book.StaysAtProvince(x, e, vintage) {
+		return nil
+	}
+	if _, o := compliance.ObligationOf(x, vintage, *e); o.Due == 0 || compliance.StillDue(&o) > 0 {
+		return rule.About(tx.DutyFirst, instrument+" of "+e.Id)
 	}
 	return nil
 }

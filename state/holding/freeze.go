@@ -14,7 +14,7 @@ var freezeRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}冻结{Party}的{Instrument} {Tonnes}",
 		Command: rule.Command{
 			Use:     "freeze {Document} --holder {Party|id of the holder} --instrument {Instrument} --tonnes {Tonnes}",
-			Short:   "Freeze units of a holder on a court's document, which names the freeze (court)",
+			Short:   "Freeze allowances by court order (court)",
 			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500",
 			By:      "court",
 		},
@@ -32,7 +32,7 @@ var freezeRules = []*rule.Rule{
 		SaysChinese: "解除冻结{Freeze}中的{Tonnes}",
 		Command: rule.Command{
 			Use:     "unfreeze {Freeze|DOCUMENT} --tonnes {Tonnes}",
-			Short:   "Lift a freeze, or a part of it (the court that froze)",
+			Short:   "Lift all or part of a freeze (the court that ordered it)",
 			Example: "E-01-2024-77 --tonnes 500",
 			By:      "court",
 		},
@@ -49,6 +49,7 @@ const rangeFreeze byte = 0x2a
 
 var freezeRecords = []rule.Record{
 	{Range: rangeFreeze, Name: "freeze", Key: "document", Message: rule.A[tx.FreezeRecord]},
+	{Range: book.RangeFreezeDay, Name: "day of a freeze", Key: "document", Numbers: "day"},
 }
 
 func frozenBy(x *rule.Tx, document string) (*rule.Cell, tx.FreezeRecord) {
@@ -82,6 +83,9 @@ func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 		return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, have, o.Tonnes)
 	}
 	seize(x, c, &tx.FreezeRecord{Document: o.Document, Party: o.Party, Instrument: o.Instrument, Tonnes: o.Tonnes, Court: x.Asker.Id})
+	if x.Version >= 2 {
+		x.SetNumber(book.FreezeDay(x, o.Document), int64(x.Today()))
+	}
 	return nil
 }
 

@@ -15,7 +15,7 @@ var moveHoldingRules = []*rule.Rule{
 		Command: rule.Command{
 			Use:     "holding move --instrument {Instrument} --tonnes {Tonnes} --to {To}",
 			Short:   "Move units between registry holding and trading holding (holder)",
-			Long:    "Move units of the asking party between its registry holding, from which it surrenders, and its trading holding, from which it sells.",
+			Long:    "Move allowances between your registry holding, used for surrender, and your trading holding, used for selling.",
 			Example: "--instrument CEA22 --tonnes 20,000 --to trading",
 			By:      "plant",
 		},

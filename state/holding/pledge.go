@@ -17,9 +17,10 @@ var pledgeRules = []*rule.Rule{
 		Says:        "pledge {Tonnes} of {Instrument} of {party} to {Pledgee}, registered as {Registration}[\ncondition: {Condition}]",
 		SaysChinese: "将{party}的{Instrument} {Tonnes}质押给{Pledgee}，登记编号{Registration}[，条件{\"Condition\"}]",
 		Command: rule.Command{
-			Use:     "pledge create {Registration} --pledgee {Pledgee|id of the creditor} --instrument {Instrument} --tonnes {Tonnes} [--condition {Condition|what it secures}]",
-			Short:   "Encumber units for a creditor; they stay the holder's (holder)",
-			Long:    "Encumber units of the asking party for a creditor. REGISTRATION is the number in the register of movables; it names the pledge.",
+			Use:   "pledge create {Registration} --pledgee {Pledgee|id of the creditor} --instrument {Instrument} --tonnes {Tonnes} [--condition {Condition|what it secures}]",
+			Short: "Pledge allowances to a creditor (holder)",
+			Long: `Pledge allowances to a creditor. You remain their holder. REGISTRATION is the pledge's number
+in the register of movable property.`,
 			Example: "2024-0815 --pledgee bank --instrument CEA22 --tonnes 10,000 --condition 'loan L-7'",
 			By:      "plant",
 		},
@@ -39,7 +40,7 @@ var pledgeRules = []*rule.Rule{
 		SaysChinese: "永久解除质押{Registration}：{party}不再对该配额享有权利",
 		Command: rule.Command{
 			Use:     "pledge release {Registration}",
-			Short:   "End a pledge (the creditor alone)",
+			Short:   "Release a pledge (creditor)",
 			Example: "2024-0815",
 			By:      "bank",
 		},

@@ -13,9 +13,9 @@ var transferRules = []*rule.Rule{
 		Says:        "transfer {Tonnes} of {Instrument} from {party} to {To}, without a payment",
 		SaysChinese: "将{Instrument} {Tonnes}由{party}划转至{To}，不收付价款",
 		Command: rule.Command{
-			Use:     "transfer --to {To|id of the entity that gets them} --instrument {Instrument} --tonnes {Tonnes}",
+			Use:     "transfer --to {To|ID of the receiving entity} --instrument {Instrument} --tonnes {Tonnes}",
 			Short:   "Transfer allowances without a trade (test networks only)",
-			Long:    "Transfer allowances to another entity without a trade. Only networks whose genesis document says free_transfers = true know this; no real one does.",
+			Long:    "Transfer allowances without a trade. This needs free_transfers = true in the genesis document, which is for tests only.",
 			Example: "--to mill --instrument CEA22 --tonnes 10",
 			By:      "plant",
 		},

@@ -37,7 +37,7 @@ var moneyRules = []*rule.Rule{
 			By:      "bank",
 		},
 		Source:  "Settlement Rules: as Deposit",
-		Promise: "Records money paid out. What buy orders and unsettled purchases lock, and the proceeds of unsettled sales, cannot be withdrawn.",
+		Promise: "Records money paid out. What buy orders and unsettled purchases lock, and the proceeds of unsettled sales, cannot be withdrawn. From version 2 on, the ministry's auction proceeds are paid out the same way.",
 		Reasons: []tx.Reason{
 			tx.AmountNotPositive, tx.UnknownCounterparty, tx.InsufficientMoney,
 		},
@@ -70,7 +70,8 @@ func withdraw(x *rule.Tx, o *tx.Withdraw) *tx.Rejection {
 	if o.Amount <= 0 {
 		return rule.Counted(tx.AmountNotPositive, "fen", 0, o.Amount)
 	}
-	if _, n := x.Trader(o.Party); n != nil {
+	// The ministry's money record holds the proceeds of auctions.
+	if a, n := x.Trader(o.Party); n != nil && (x.Version < 2 || a.Role != tx.Ministry) {
 		return n
 	}
 	from := book.MoneyOf(x, o.Party)

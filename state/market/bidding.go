@@ -20,7 +20,7 @@ var biddingRules = []*rule.Rule{
 			Use: "bidding apply {Session|name for it} --instrument {Instrument} --tonnes {Tonnes} --mode {Mode} " +
 				"[--low-floor {LowFloor|floor below the previous close, by the parameter price.limit.bidding}]",
 			Short:   "Ask the exchange for a one-way bidding session (seller)",
-			Long:    "Ask the exchange for a session in which the asking party sells to the highest bids. The exchange announces it, at least as many working days later as the parameter bidding.notice says.",
+			Long:    "Apply for a session in which the party sells to the highest bids. The exchange announces or schedules it, at least bidding.notice working days later.",
 			Example: "D-2024-7 --instrument CEA22 --tonnes 120,000 --mode uniform",
 			By:      "plant",
 		},
@@ -44,9 +44,10 @@ var biddingRules = []*rule.Rule{
 		},
 		Source: "exchange's notice 2025-23: one-way bidding",
 		Promise: "Opens a session on the open day, bidding.notice working days or more after its seller applied. The floor is the previous close, or as far below it " +
-			"as the ceiling is above it: see price.limit.bidding.",
+			"as the ceiling is above it: see price.limit.bidding. From version 2 on, the seller must have the units available in its registry and trading holdings.",
 		Reasons: []tx.Reason{
-			tx.UnknownSession, tx.SessionConcluded, tx.DayNotOpen, tx.NotLedgerDay, tx.NotTrader, tx.BiddingTooSoon, tx.PriceOutOfLimit,
+			tx.WrongEngine, tx.UnknownSession, tx.SessionConcluded, tx.DayNotOpen, tx.NotLedgerDay, tx.NotTrader, tx.BiddingTooSoon, tx.PriceOutOfLimit,
+			tx.InsufficientHolding,
 		},
 		Run: rule.By((*tx.Operation).GetAnnounceBidding, announceBidding),
 	},
@@ -57,7 +58,7 @@ var biddingRules = []*rule.Rule{
 		SaysChinese: "由账本确定单向竞价{Session}的成交结果",
 		Command: rule.Command{
 			Use:     "bidding conclude {Session}",
-			Short:   "Let the ledger pick the winners of a bidding session, by price and then by time (exchange)",
+			Short:   "Conclude a bidding session; bids win by price, then by time (exchange)",
 			Example: "D-2024-7",
 			By:      "exchange",
 		},
@@ -65,7 +66,7 @@ var biddingRules = []*rule.Rule{
 		Promise: "Picks the winners among the session's bids: the highest first, at one price the earliest first, the last one in part. Uniform: all pay the lowest " +
 			"winning bid; else each its own. Losing bids and what is unsold are unlocked.",
 		Reasons: []tx.Reason{
-			tx.UnknownSession, tx.SessionConcluded, tx.TradingSuspended, tx.UnknownOrder, tx.AmountOverflow,
+			tx.WrongEngine, tx.UnknownSession, tx.SessionConcluded, tx.TradingSuspended, tx.UnknownOrder, tx.AmountOverflow,
 		},
 		Run: rule.By((*tx.Operation).GetConcludeBidding, concludeBidding),
 	},
@@ -139,6 +140,9 @@ func applyBidding(x *rule.Tx, o *tx.ApplyBidding) *tx.Rejection {
 // below it as the ceiling is above.
 func announceBidding(x *rule.Tx, o *tx.AnnounceBidding) *tx.Rejection {
 	c, s := session(x, o.Session)
+	if n := exchangeRuns(x, &s); n != nil {
+		return n
+	}
 	switch {
 	case !c.Exists():
 		return rule.About(tx.UnknownSession, o.Session)
@@ -151,27 +155,56 @@ func announceBidding(x *rule.Tx, o *tx.AnnounceBidding) *tx.Rejection {
 	if _, n := x.Trader(s.Seller); n != nil {
 		return rule.About(tx.NotTrader, s.Seller)
 	}
-	notice, passed := x.WholeOn(parameterBiddingNotice, x.Facts.OpenDay), int64(0)
-	for d := s.Applied; d < x.Facts.OpenDay && passed < notice; {
-		if d = d.Next(); x.Chain.WorkingDay(d) {
-			passed++
-		}
-	}
-	if passed < notice {
-		return rule.Counted(tx.BiddingTooSoon, o.Session, passed, notice)
+	if n := checkNotice(x, o.Session, s.Applied, x.Facts.OpenDay, x.WholeOn(parameterBiddingNotice, x.Facts.OpenDay)); n != nil {
+		return n
 	}
 	previous := openedAt(x, s.Instrument)
 	if previous == 0 {
 		return rule.About(tx.PriceOutOfLimit, s.Instrument+" has no reference price")
 	}
+	_, h := book.HoldingOf(x, s.Seller, s.Instrument)
+	if have := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable]; x.Version >= 2 && have < s.Tonnes {
+		return rule.Counted(tx.InsufficientHolding, s.Instrument+" of "+s.Seller, have, s.Tonnes)
+	}
 	// Past this point the session is announced.
-	away := tx.Fen(x.ShareOn(parameterBiddingLimit, x.Facts.OpenDay).Of(int64(previous)))
-	s.Day, s.Floor, s.Ceiling = x.Facts.OpenDay, previous, previous+away
+	s.Day = x.Facts.OpenDay
+	fixPrices(x, &s, previous)
+	x.SetMessage(c, &s)
+	return nil
+}
+
+// exchangeRuns refuses the outside exchange's operations on a session that is the ledger's to run.
+func exchangeRuns(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
+	if s.State != tx.SessionStateUnspecified {
+		return rule.About(tx.WrongEngine, s.Session)
+	}
+	return exchangeMatches(x, tx.Bidding)
+}
+
+// workingDays counts those after first, up to and including last. It stops counting at most.
+func workingDays(x *rule.Tx, first, last tx.Day, most int64) (n int64) {
+	for d := first; d < last && n < most; {
+		if d = d.Next(); x.Chain.WorkingDay(d) {
+			n++
+		}
+	}
+	return n
+}
+
+func checkNotice(x *rule.Tx, session string, first, last tx.Day, notice int64) *tx.Rejection {
+	if passed := workingDays(x, first, last, notice); passed < notice {
+		return rule.Counted(tx.BiddingTooSoon, session, passed, notice)
+	}
+	return nil
+}
+
+// fixPrices sets a session's floor and ceiling from the previous close.
+func fixPrices(x *rule.Tx, s *tx.BiddingSession, previous tx.Fen) {
+	away := tx.Fen(x.ShareOn(parameterBiddingLimit, s.Day).Of(int64(previous)))
+	s.Floor, s.Ceiling = previous, previous+away
 	if s.LowFloor {
 		s.Floor = max(1, previous-away)
 	}
-	x.SetMessage(c, &s)
-	return nil
 }
 
 // checkSessionOrder checks an order against the session that it names.
@@ -180,6 +213,8 @@ func checkSessionOrder(x *rule.Tx, o *tx.Order) (*tx.BiddingSession, *tx.Rejecti
 	switch {
 	case !c.Exists():
 		return nil, rule.About(tx.UnknownSession, o.Session)
+	case s.State != tx.SessionStateUnspecified:
+		return nil, rule.About(tx.WrongEngine, o.Session)
 	case s.Concluded || s.Day == 0 || s.Day != x.Facts.OpenDay:
 		return nil, rule.About(tx.SessionConcluded, o.Session)
 	case o.Instrument != s.Instrument,
@@ -190,15 +225,12 @@ func checkSessionOrder(x *rule.Tx, o *tx.Order) (*tx.BiddingSession, *tx.Rejecti
 	return &s, nil
 }
 
-// bid is an open bid of a session with its record.
-type bid struct {
-	cell  *rule.Cell
-	order tx.OrderRecord
-}
-
 // concludeBidding lets the highest bids win, at one price the earliest.
 func concludeBidding(x *rule.Tx, o *tx.ConcludeBidding) *tx.Rejection {
 	c, s := session(x, o.Session)
+	if n := exchangeRuns(x, &s); n != nil {
+		return n
+	}
 	if !c.Exists() {
 		return rule.About(tx.UnknownSession, o.Session)
 	}
@@ -222,11 +254,7 @@ func concludeBidding(x *rule.Tx, o *tx.ConcludeBidding) *tx.Rejection {
 		conclude(x, &trades[i], bids[i].cell, &bids[i].order, sellCell, &sell)
 		s.Sold += trades[i].Tonnes
 	}
-	for i := range bids {
-		if bids[i].order.State == tx.OrderOpen {
-			release(x, bids[i].cell, &bids[i].order, tx.OrderLapsed)
-		}
-	}
+	lapse(x, bids)
 	if sell.State == tx.OrderOpen {
 		release(x, sellCell, &sell, tx.OrderLapsed)
 	}
@@ -235,23 +263,32 @@ func concludeBidding(x *rule.Tx, o *tx.ConcludeBidding) *tx.Rejection {
 	return nil
 }
 
+// lapse ends the bids that are still open.
+func lapse(x *rule.Tx, bids []storedOrder) {
+	for i := range bids {
+		if bids[i].order.State == tx.OrderOpen {
+			release(x, bids[i].cell, &bids[i].order, tx.OrderLapsed)
+		}
+	}
+}
+
 // bids are a session's open bids, the winning ones first.
-func bids(x *rule.Tx, s *tx.BiddingSession) []bid {
-	var all []bid
+func bids(x *rule.Tx, s *tx.BiddingSession) []storedOrder {
+	var all []storedOrder
 	for n := int64(1); n <= s.Orders; n++ {
 		c, r := orderNamed(x, sessionOrderKey(x.Key(), s.Session, n))
 		if r.Side == tx.Buy && r.State == tx.OrderOpen {
-			all = append(all, bid{c, r})
+			all = append(all, storedOrder{c, r})
 		}
 	}
-	slices.SortFunc(all, func(a, b bid) int {
+	slices.SortFunc(all, func(a, b storedOrder) int {
 		return cmp.Or(cmp.Compare(b.order.LimitPrice, a.order.LimitPrice), cmp.Compare(a.order.Number, b.order.Number))
 	})
 	return all
 }
 
 // winners are the trades of the first bids, until nothing is left to sell.
-func winners(s *tx.BiddingSession, bids []bid) []tx.TradeRecord {
+func winners(s *tx.BiddingSession, bids []storedOrder) []tx.TradeRecord {
 	var all []tx.TradeRecord
 	for left, i := s.Tonnes, 0; left > 0 && i < len(bids); i++ {
 		r := &bids[i].order

@@ -21,20 +21,32 @@ var hoursParameters = []*rule.Parameter{
 // hoursOf names a trade method in the parameters of hours.
 var hoursOf = map[tx.TradeKind]string{tx.Listed: hoursListed, tx.BlockTrade: hoursBlock, tx.Bidding: hoursBidding}
 
+// period is a part of a day; until is exclusive.
+type period struct{ from, until tx.Minute }
+
+// periods are the hours of a trade method on a day, in order. There is at least one.
+func periods(x *rule.Tx, method string, day tx.Day) []period {
+	parsed, ok := rule.ParseHours(x.Parameter(parameterHours+method, day))
+	if !ok {
+		panic("state: the hours of " + method + " do not parse")
+	}
+	all := make([]period, len(parsed))
+	for i, p := range parsed {
+		all[i] = period{tx.Minute(p.From), tx.Minute(p.To)}
+	}
+	return all
+}
+
 // tradable refuses what falls outside the hours of a trade method, or into a
 // suspension. An unknown trade method has no hours: its rule refuses it afterwards.
 func tradable(x *rule.Tx, kind tx.TradeKind, instrument string) *tx.Rejection {
 	if hoursOf[kind] == "" {
 		return notSuspended(x, instrument)
 	}
-	periods, ok := rule.ParseHours(x.Parameter(parameterHours+hoursOf[kind], x.Facts.OpenDay))
-	if !ok {
-		panic("state: the hours of " + hoursOf[kind] + " do not parse")
-	}
-	minute := int(int64(x.Facts.Time-x.Facts.OpenDay.Start()) / time.Minute.Milliseconds())
+	minute := int64(x.Facts.Time-x.Facts.OpenDay.Start()) / time.Minute.Milliseconds()
 	inside := false
-	for _, p := range periods {
-		inside = inside || minute >= p.From && minute < p.To
+	for _, p := range periods(x, hoursOf[kind], x.Facts.OpenDay) {
+		inside = inside || minute >= int64(p.from) && minute < int64(p.until)
 	}
 	if !inside {
 		return rule.About(tx.OutsideHours, hoursOf[kind])

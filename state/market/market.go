@@ -15,7 +15,7 @@ var marketRules = []*rule.Rule{
 		Source:      "exchange's trading rules: calendar; Settlement Rules: reconciliation",
 		Promise:     "Opens trading on the ledger's day, each business day once, when the last one is reconciled without a break.",
 		Reasons: []tx.Reason{
-			tx.DayOpen, tx.NotLedgerDay, tx.NotBusinessDay, tx.DayAlreadyClosed, tx.DayNotReconciled,
+			tx.WrongEngine, tx.DayOpen, tx.NotLedgerDay, tx.NotBusinessDay, tx.DayAlreadyClosed, tx.DayNotReconciled,
 		},
 		Run: rule.By((*tx.Operation).GetOpenDay, openDay),
 	},
@@ -28,7 +28,7 @@ var marketRules = []*rule.Rule{
 		Promise: "Computes the closes: the volume-weighted mean of the day's listed trades. Settles the day's trades one by one in the order in which they were " +
 			"recorded, units against money; a trade whose units or money are no longer there becomes an exception. Open orders lapse and unlock.",
 		Reasons: []tx.Reason{
-			tx.DayNotOpen,
+			tx.WrongEngine, tx.DayNotOpen,
 		},
 		Run: rule.By((*tx.Operation).GetCloseDay, closeDay),
 	},
@@ -123,6 +123,8 @@ func yearTotals(x *rule.Tx, year tx.Year) (*rule.Cell, tx.YearTotals) {
 // openDay begins trading. A day is opened once, and days only go up.
 func openDay(x *rule.Tx, o *tx.OpenDay) *tx.Rejection {
 	switch {
+	case clockDay(x, o.Day):
+		return rule.About(tx.WrongEngine, parameterEngineDay)
 	case x.Facts.OpenDay != 0:
 		return rule.About(tx.DayOpen, x.Facts.OpenDay.String())
 	case o.Day != x.Facts.Day():
@@ -138,40 +140,57 @@ func openDay(x *rule.Tx, o *tx.OpenDay) *tx.Rejection {
 		}
 	}
 	// Past this point the day is open.
+	beginDay(x, o.Day)
+	return nil
+}
+
+// beginDay opens a day and starts its bulletin.
+func beginDay(x *rule.Tx, day tx.Day) {
 	x.Facts.Orders, x.Facts.Trades, x.Facts.Ordered = 0, 0, 0
 	all := Turnover(x)
-	totalsCell, totals := yearTotals(x, o.Day.Year())
+	totalsCell, totals := yearTotals(x, day.Year())
 	b := tx.Bulletin{
-		Day: o.Day, YearTonnes: totals.ListedTonnes + totals.BlockTonnes + totals.BiddingTonnes,
+		Day: day, YearTonnes: totals.ListedTonnes + totals.BlockTonnes + totals.BiddingTonnes,
 		YearAmount:       totals.ListedAmount + totals.BlockAmount + totals.BiddingAmount,
 		CumulativeTonnes: all.Tonnes, CumulativeAmount: all.Amount,
 	}
 	for i := range x.Chain.Instruments {
-		if x.Chain.Instruments[i].From > o.Day {
+		if x.Chain.Instruments[i].From > day {
 			continue
 		}
-		p := PreviousClose(x, &x.Chain.Instruments[i], o.Day)
+		p := PreviousClose(x, &x.Chain.Instruments[i], day)
 		b.Instruments = append(b.Instruments, tx.Quote{Instrument: x.Chain.Instruments[i].Code, Close: p, PreviousClose: p})
 	}
 	price := compositeOf(x, &b)
 	b.Composite = tx.Quote{Instrument: composite, Close: price, PreviousClose: price}
-	x.SetMessage(x.At(rule.DayKey(x.Key(), rangeBulletin, o.Day)), &b)
+	x.SetMessage(x.At(rule.DayKey(x.Key(), rangeBulletin, day)), &b)
 	totals.TradingDays++
 	totals.CumulativeTonnes, totals.CumulativeAmount = all.Tonnes, all.Amount
 	x.SetMessage(totalsCell, &totals)
-	x.Facts.OpenDay, x.Facts.LastDay = o.Day, o.Day
-	return nil
+	x.Facts.OpenDay, x.Facts.LastDay = day, day
 }
 
-// closeDay ends trading, computes closes and settles the day. An instrument's close
-// is the volume-weighted mean of the day's listed trades, half up to a fen, or
-// the previous close where there were none.
+// closeDay ends trading, computes closes and settles the day.
 func closeDay(x *rule.Tx, o *tx.CloseDay) *tx.Rejection {
+	if clockDay(x, o.Day) {
+		return rule.About(tx.WrongEngine, parameterEngineDay)
+	}
 	if x.Facts.OpenDay == 0 || o.Day != x.Facts.OpenDay {
 		return rule.About(tx.DayNotOpen, o.Day.String())
 	}
 	// Past this point the day is closed.
 	c, b := bulletin(x, o.Day)
+	fixCloses(x, &b)
+	x.SetMessage(c, &b)
+	bookVolumes(x, &b)
+	x.Facts.OpenDay = 0
+	settle(x, o.Day)
+	return nil
+}
+
+// fixCloses completes a day's bulletin. An instrument's close is the volume-weighted mean of the day's listed
+// trades, half up to a fen, or the previous close where there were none.
+func fixCloses(x *rule.Tx, b *tx.Bulletin) {
 	for i := range b.Instruments {
 		q := &b.Instruments[i]
 		q.Close = q.PreviousClose
@@ -182,13 +201,8 @@ func closeDay(x *rule.Tx, o *tx.CloseDay) *tx.Rejection {
 			x.SetNumber(closeOf(x, q.Instrument), int64(q.Close))
 		}
 	}
-	b.Composite.Close = compositeOf(x, &b)
+	b.Composite.Close = compositeOf(x, b)
 	b.Closed = true
-	x.SetMessage(c, &b)
-	bookVolumes(x, &b)
-	settle(x, o.Day)
-	x.Facts.OpenDay, x.Closed = 0, o.Day
-	return nil
 }
 
 // bookVolumes adds a closed day to the published statistics of its quarter and year.

@@ -14,7 +14,7 @@ var orderRules = []*rule.Rule{
 		Promise: "Locks trading-available units, or money at the limit price, for an order that its trader signed. The parameters " +
 			"order.* say how large a listed and a block trade may be, price.limit.* how far from the previous close. Bids lie between the session's floor and ceiling. A party with a receivable does not sell.",
 		Reasons: []tx.Reason{
-			tx.DayNotOpen, tx.NotLedgerDay, tx.OrderWrongChain, tx.UnknownInstrument, tx.AmountNotPositive, tx.OrderWrongDay, tx.OutsideHours,
+			tx.WrongEngine, tx.DayNotOpen, tx.NotLedgerDay, tx.OrderWrongChain, tx.UnknownInstrument, tx.AmountNotPositive, tx.OrderWrongDay, tx.OutsideHours,
 			tx.TradingSuspended, tx.NotTrader, tx.OrderKeyUnknown, tx.OrderKeyRevoked, tx.OrderKeyRight, tx.AccountRestricted, tx.ReceivableOutstanding,
 			tx.ListedTooLarge, tx.BlockTooSmall, tx.UnknownSession, tx.SessionConcluded, tx.BadSession, tx.PriceOutOfLimit, tx.AmountOverflow,
 			tx.OrderReferenceReused, tx.InsufficientHolding, tx.InsufficientMoney,
@@ -38,6 +38,24 @@ var orderRules = []*rule.Rule{
 			tx.UnknownOrder, tx.OrderNotOpen,
 		},
 		Run: rule.By((*tx.Operation).GetWithdrawOrder, withdrawOrder),
+	},
+	{
+		Operation: "RemoveOrder", Chinese: "撤销申报", English: "removal of an order",
+		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says:        "remove what is unfilled of order {Reference} of {Party}, by document {Document}",
+		SaysChinese: "依据文件{Document}撤销{Party}申报{Reference}的未成交部分",
+		Command: rule.Command{
+			Use:     "order remove {Reference} --trader {Party|id of the party whose order it is} --document {Document|number of the decision}",
+			Short:   "Remove the unfilled part of a trader's order (exchange)",
+			Example: "B-17 --trader plant --document T-2025-4",
+			By:      "exchange",
+		},
+		Source:  assumed,
+		Promise: "Withdraws an open order in its trader's place, and unlocks what is unfilled.",
+		Reasons: []tx.Reason{
+			tx.BadDocument, tx.UnknownOrder, tx.OrderNotOpen,
+		},
+		Run: rule.By((*tx.Operation).GetRemoveOrder, removeOrder),
 	},
 }
 
@@ -81,11 +99,38 @@ func orderNamed(x *rule.Tx, key []byte) (*rule.Cell, tx.OrderRecord) {
 	return order(x, party, reference)
 }
 
+func orderOfDay(x *rule.Tx, day tx.Day, number int64) (*rule.Cell, tx.OrderRecord) {
+	return orderNamed(x, rule.NumberKey(x.Key(), rangeDayOrder, day, number))
+}
+
+// storedOrder is an order and the place of its record.
+type storedOrder struct {
+	cell  *rule.Cell
+	order tx.OrderRecord
+}
+
+// addOrder gives an order whose cover is locked the next number of the day, and records it.
+func addOrder(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord) {
+	x.Facts.Orders++
+	if r.Kind == tx.Listed {
+		x.Facts.Ordered += int64(r.Quantity)
+	}
+	r.Number, r.Time = x.Facts.Orders, clockTime(x)
+	x.SetMessage(c, r)
+	x.Set(x.At(rule.NumberKey(x.Key(), rangeDayOrder, r.Day, r.Number)), []byte(c.Key[1:]))
+	if r.Time != 0 {
+		countBuying(x, r, r.Quantity)
+	}
+}
+
 // registerOrder locks what an order may cost (exchange's trading rules; Trial
 // Measures, Art. 23): trading-available units, or money at the limit price.
 func registerOrder(x *rule.Tx, _ *tx.RegisterOrder) *tx.Rejection {
 	o := x.Verified.Order(x.Chain.Hash, x.Op)
 	name := o.Reference + " of " + o.Party
+	if n := exchangeMatches(x, o.Kind); n != nil {
+		return n
+	}
 	if n := dayRuns(x); n != nil {
 		return n
 	}
@@ -107,7 +152,7 @@ func registerOrder(x *rule.Tx, _ *tx.RegisterOrder) *tx.Rejection {
 	if n := checkTrader(x, &o, name); n != nil {
 		return n
 	}
-	if n := checkSize(x, &o); n != nil {
+	if n := checkSize(x, o.Kind, o.Instrument, o.Quantity); n != nil {
 		return n
 	}
 	session, n := checkOrderPrice(x, &o)
@@ -122,27 +167,21 @@ func registerOrder(x *rule.Tx, _ *tx.RegisterOrder) *tx.Rejection {
 	if c.Exists() {
 		return rule.About(tx.OrderReferenceReused, name)
 	}
-	if n := lockFor(x, &o, amount); n != nil {
+	r := tx.OrderRecord{
+		Party: o.Party, Reference: o.Reference, OrderId: o.ID[:], Quantity: o.Quantity, Instrument: o.Instrument, Side: o.Side,
+		LimitPrice: o.LimitPrice, Day: o.Day, Kind: o.Kind, Session: o.Session, State: tx.OrderOpen, Key: o.Key,
+	}
+	if n := lockFor(x, &r, amount); n != nil {
 		return n
 	}
 	// Past this point the order is registered.
-	x.Facts.Orders++
-	if o.Kind == tx.Listed {
-		x.Facts.Ordered += int64(o.Quantity)
-	}
-	r := tx.OrderRecord{
-		Party: o.Party, Reference: o.Reference, OrderId: o.ID[:], Quantity: o.Quantity, Instrument: o.Instrument, Side: o.Side,
-		LimitPrice: o.LimitPrice, Day: o.Day, Kind: o.Kind, Session: o.Session, State: tx.OrderOpen, Number: x.Facts.Orders, Key: o.Key,
-	}
-	x.SetMessage(c, &r)
-	key := []byte(c.Key[1:])
-	x.Set(x.At(rule.NumberKey(x.Key(), rangeDayOrder, o.Day, r.Number)), key)
+	addOrder(x, c, &r)
 	if session != nil {
 		session.Orders++
 		if o.Side == tx.Sell {
 			session.SellReference = o.Reference
 		}
-		x.Set(x.At(sessionOrderKey(x.Key(), session.Session, session.Orders)), key)
+		x.Set(x.At(sessionOrderKey(x.Key(), session.Session, session.Orders)), []byte(c.Key[1:]))
 		x.SetMessage(x.At(rule.KeyOf1(x.Key(), rangeSession, session.Session)), session)
 	}
 	return nil
@@ -172,15 +211,15 @@ func checkTrader(x *rule.Tx, o *tx.Order, name string) *tx.Rejection {
 }
 
 // checkSize: listed orders are smaller than block orders (exchange's rules).
-func checkSize(x *rule.Tx, o *tx.Order) *tx.Rejection {
-	switch o.Kind {
+func checkSize(x *rule.Tx, kind tx.TradeKind, instrument string, tonnes tx.Tonnes) *tx.Rejection {
+	switch kind {
 	case tx.Listed:
-		if below := x.WholeOn(parameterListedBelow, x.Facts.OpenDay); int64(o.Quantity) >= below {
-			return rule.Counted(tx.ListedTooLarge, o.Instrument, below-1, int64(o.Quantity))
+		if below := x.WholeOn(parameterListedBelow, x.Facts.OpenDay); int64(tonnes) >= below {
+			return rule.Counted(tx.ListedTooLarge, instrument, below-1, int64(tonnes))
 		}
 	case tx.BlockTrade:
-		if least := x.WholeOn(parameterBlockLeast, x.Facts.OpenDay); int64(o.Quantity) < least {
-			return rule.Counted(tx.BlockTooSmall, o.Instrument, least, int64(o.Quantity))
+		if least := x.WholeOn(parameterBlockLeast, x.Facts.OpenDay); int64(tonnes) < least {
+			return rule.Counted(tx.BlockTooSmall, instrument, least, int64(tonnes))
 		}
 	}
 	return nil
@@ -189,7 +228,6 @@ func checkSize(x *rule.Tx, o *tx.Order) *tx.Rejection {
 // checkOrderPrice checks the limit price against the day's limits or the bidding
 // session's, and returns the session.
 func checkOrderPrice(x *rule.Tx, o *tx.Order) (*tx.BiddingSession, *tx.Rejection) {
-	previous := openedAt(x, o.Instrument)
 	if o.Kind == tx.Bidding {
 		s, n := checkSessionOrder(x, o)
 		if n != nil {
@@ -206,17 +244,23 @@ func checkOrderPrice(x *rule.Tx, o *tx.Order) (*tx.BiddingSession, *tx.Rejection
 	if o.Session != "" {
 		return nil, rule.About(tx.BadSession, o.Session)
 	}
+	return nil, checkLimit(x, o.Kind, o.Instrument, o.LimitPrice)
+}
+
+// checkLimit checks a price against the open day's limits for listed or bulk trading.
+func checkLimit(x *rule.Tx, kind tx.TradeKind, instrument string, price tx.Fen) *tx.Rejection {
 	limit := parameterListedLimit
-	if o.Kind == tx.BlockTrade {
+	if kind == tx.BlockTrade {
 		limit = parameterBlockLimit
 	}
+	previous := openedAt(x, instrument)
 	if previous == 0 {
-		return nil, rule.Counted(tx.PriceOutOfLimit, o.Instrument+" has no reference price", previous, o.LimitPrice)
+		return rule.Counted(tx.PriceOutOfLimit, instrument+" has no reference price", previous, price)
 	}
-	if !within(o.LimitPrice, previous, x.ShareOn(limit, x.Facts.OpenDay)) {
-		return nil, rule.Counted(tx.PriceOutOfLimit, o.Instrument, previous, o.LimitPrice)
+	if !within(price, previous, x.ShareOn(limit, x.Facts.OpenDay)) {
+		return rule.Counted(tx.PriceOutOfLimit, instrument, previous, price)
 	}
-	return nil, nil
+	return nil
 }
 
 // within: |price − previous| ÷ previous is at most the share, exactly.
@@ -237,7 +281,7 @@ func openedAt(x *rule.Tx, instrument string) tx.Fen {
 }
 
 // lockFor checks and locks units to sell or money to buy; it is the last check.
-func lockFor(x *rule.Tx, o *tx.Order, amount tx.Fen) *tx.Rejection {
+func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen) *tx.Rejection {
 	if o.Side == tx.Sell {
 		if _, h := book.HoldingOf(x, o.Party, o.Instrument); h.Of[book.TradingAvailable] < o.Quantity {
 			return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, h.Of[book.TradingAvailable], o.Quantity)
@@ -259,25 +303,43 @@ func release(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, state tx.OrderState) {
 	rest := r.Quantity - r.Filled
 	r.State = state
 	x.SetMessage(c, r)
+	if r.Time != 0 && r.Day == x.Facts.OpenDay {
+		leaveMarket(x, r, rest)
+	}
 	if r.Side == tx.Buy {
 		m := book.MoneyOf(x, r.Party)
 		m.Locked -= tx.Fen(int64(rest) * int64(r.LimitPrice))
 		book.SetMoney(x, m)
 		return
 	}
-	// A freeze may have taken locked units.
-	_, h := book.HoldingOf(x, r.Party, r.Instrument)
-	book.Shift(x, r.Party, r.Instrument, book.Locked, book.TradingAvailable, min(rest, h.Of[book.Locked]))
+	unlockUnits(x, r.Party, r.Instrument, rest)
+}
+
+// unlockUnits returns locked units to the trading holding. A freeze may have taken some of them.
+func unlockUnits(x *rule.Tx, party, instrument string, tonnes tx.Tonnes) {
+	_, h := book.HoldingOf(x, party, instrument)
+	book.Shift(x, party, instrument, book.Locked, book.TradingAvailable, min(tonnes, h.Of[book.Locked]))
 }
 
 // withdrawOrder takes an open order of the asking trader back.
 func withdrawOrder(x *rule.Tx, o *tx.WithdrawOrder) *tx.Rejection {
-	c, r := order(x, x.Asker.Id, o.Reference)
-	name := o.Reference + " of " + x.Asker.Id
+	return withdraw(x, x.Asker.Id, o.Reference)
+}
+
+func removeOrder(x *rule.Tx, o *tx.RemoveOrder) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	return withdraw(x, o.Party, o.Reference)
+}
+
+func withdraw(x *rule.Tx, party, reference string) *tx.Rejection {
+	c, r := order(x, party, reference)
+	name := reference + " of " + party
 	if !c.Exists() {
 		return rule.About(tx.UnknownOrder, name)
 	}
-	if r.State != tx.OrderOpen {
+	if r.State != tx.OrderOpen || r.Day != x.Facts.OpenDay { // after the close it only waits to lapse
 		return rule.About(tx.OrderNotOpen, name)
 	}
 	// Past this point the order is withdrawn.

@@ -6,10 +6,14 @@ import (
 	"carbonledger/tx"
 )
 
-const rangeSettlement byte = 0x1d
+const (
+	rangeSettlement byte = 0x1d
+	rangeCursor     byte = 0x40
+)
 
 var settlementRecords = []rule.Record{
 	{Range: rangeSettlement, Name: "settlement", Key: "day", Message: rule.A[tx.DaySettlement]},
+	{Range: rangeCursor, Name: "settlement in progress", Numbers: "day trades orders tonnes fen exceptions"},
 }
 
 func settlement(x *rule.Tx, day tx.Day) (*rule.Cell, tx.DaySettlement) {
@@ -21,26 +25,81 @@ func settlement(x *rule.Tx, day tx.Day) (*rule.Cell, tx.DaySettlement) {
 	return c, d
 }
 
-// settle delivers the day's trades one by one in the order of recording, units
-// against money (Settlement Rules: gross, trade by trade, delivery versus
-// payment), lets the open orders lapse, and writes the day's settlement.
+// One block settles at most so many trades of a clock day, and looks at so many of its order numbers.
+const (
+	tradesPerPart = 1000
+	ordersPerPart = 4000
+)
+
+// cursor is how far the settlement of a day has come. Its day is 0 once it is complete.
+type cursor struct {
+	day                                        tx.Day
+	trades, orders, tonnes, amount, exceptions int64
+}
+
+func cursorOf(x *rule.Tx) (c cursor) {
+	var day int64
+	rule.Numbers(x.At(append(x.Key(), rangeCursor)).Value, &day, &c.trades, &c.orders, &c.tonnes, &c.amount, &c.exceptions)
+	c.day = tx.Day(day)
+	return c
+}
+
+func setCursor(x *rule.Tx, c *cursor) {
+	value := rule.AppendNumbers(nil, int64(c.day), c.trades, c.orders, c.tonnes, c.amount, c.exceptions)
+	x.Set(x.At(append(x.Key(), rangeCursor)), value)
+}
+
+// settling reports whether a clock day has closed and is not fully settled.
+func settling(x *rule.Tx) bool { return x.Facts.OpenDay == 0 && cursorOf(x).day != 0 }
+
+// settle settles a day that the exchange closed, all at once.
 func settle(x *rule.Tx, day tx.Day) {
-	d := tx.DaySettlement{Day: day, Trades: x.Facts.Trades}
-	for n := int64(1); n <= x.Facts.Trades; n++ {
-		c := x.At(rule.NumberKey(x.Key(), rangeTrade, day, n))
-		var t tx.TradeRecord
-		rule.Decode(c.Value, &t)
-		d.Tonnes, d.Amount = d.Tonnes+t.Tonnes, d.Amount+t.Amount
+	c := cursor{day: day}
+	c.advance(x, x.Facts.Trades, x.Facts.Orders)
+	c.finish(x)
+}
+
+// settlePart settles the next part of a clock day, and reports whether it was the last.
+func settlePart(x *rule.Tx) (last bool) {
+	c := cursorOf(x)
+	if last = c.advance(x, tradesPerPart, ordersPerPart); last {
+		c.finish(x)
+		publish(x, tx.MarketEvent{Kind: tx.FeedPhase, Day: c.day, Phase: tx.PhaseSettled})
+		c = cursor{}
+	}
+	setCursor(x, &c)
+	return last
+}
+
+// advance delivers trades one by one in the order of recording, units against money (Settlement Rules: gross, trade
+// by trade, delivery versus payment). After the last trade, open orders lapse. It reports whether all is done.
+func (c *cursor) advance(x *rule.Tx, trades, orders int64) bool {
+	for end := min(x.Facts.Trades, c.trades+trades); c.trades < end; {
+		c.trades++
+		cell, t := tradeOfDay(x, c.day, c.trades)
+		c.tonnes, c.amount = c.tonnes+int64(t.Tonnes), c.amount+int64(t.Amount)
 		if t.State = tx.TradeSettled; !deliver(x, &t) {
 			t.State = tx.TradeException
-			d.Exceptions++
+			c.exceptions++
 		}
-		x.SetMessage(c, &t)
+		x.SetMessage(cell, &t)
 	}
-	for n := int64(1); n <= x.Facts.Orders; n++ {
-		if c, r := orderNamed(x, rule.NumberKey(x.Key(), rangeDayOrder, day, n)); r.State == tx.OrderOpen {
-			release(x, c, &r, tx.OrderLapsed)
+	if c.trades < x.Facts.Trades {
+		return false
+	}
+	for end := min(x.Facts.Orders, c.orders+orders); c.orders < end; {
+		c.orders++
+		if cell, r := orderOfDay(x, c.day, c.orders); r.State == tx.OrderOpen {
+			release(x, cell, &r, tx.OrderLapsed)
 		}
+	}
+	return c.orders == x.Facts.Orders
+}
+
+// finish writes the day's settlement, and has the block leave a state root.
+func (c *cursor) finish(x *rule.Tx) {
+	d := tx.DaySettlement{
+		Day: c.day, Trades: c.trades, Tonnes: tx.Tonnes(c.tonnes), Amount: tx.Fen(c.amount), Exceptions: c.exceptions,
 	}
 	for i := range x.Chain.Instruments {
 		_, s := book.SupplyOf(x, x.Chain.Instruments[i].Code)
@@ -48,13 +107,17 @@ func settle(x *rule.Tx, day tx.Day) {
 	}
 	_, m := book.MoneySupplyOf(x)
 	d.Money = tx.Fen(m.BroughtForward + m.Deposited - m.Withdrawn)
-	c, _ := settlement(x, day)
-	x.SetMessage(c, &d)
+	cell, _ := settlement(x, c.day)
+	x.SetMessage(cell, &d)
+	x.Closed = c.day
 }
 
 // deliver moves a trade's units and money, both or neither. Both sides' claims
 // on each other end in either case.
 func deliver(x *rule.Tx, t *tx.TradeRecord) bool {
+	if t.Auction {
+		return deliverAuctioned(x, t)
+	}
 	_, units := book.HoldingOf(x, t.Sell.Party, t.Instrument)
 	buyer, seller := book.MoneyOf(x, t.Buy.Party), book.MoneyOf(x, t.Sell.Party)
 	delivered := units.Of[book.Locked] >= t.Tonnes && buyer.Balance >= t.Amount

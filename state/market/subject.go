@@ -1,5 +1,5 @@
-// Package market is the trading day: orders, trades, bidding sessions, suspensions, and
-// settlement at the close.
+// Package market is the trading day: orders, trades, bidding sessions, suspensions, and settlement at the close.
+// An outside exchange can match and report trades, or the ledger matches them itself: see engine.go.
 package market
 
 import (
@@ -10,8 +10,11 @@ import (
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules:      slices.Concat(marketRules, orderRules, tradeRules, biddingRules, suspendRules, reconcileRules),
-	Parameters: slices.Concat(orderParameters, biddingParameters, marketParameters, hoursParameters),
-	Records:    slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords),
-	Open:       open, Opened: opened,
+	Rules: slices.Concat(marketRules, orderRules, tradeRules, biddingRules, suspendRules, reconcileRules,
+		listedRules, bulkRules, scheduleRules, bidRules, auctionRules),
+	Parameters: slices.Concat(orderParameters, biddingParameters, marketParameters, hoursParameters,
+		engineParameters, directParameters, listedParameters, scheduleParameters, auctionParameters, alertParameters),
+	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
+		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords),
+	Open: open, Opened: opened, Timer: timer,
 }

@@ -14,7 +14,7 @@ var tradeRules = []*rule.Rule{
 		Promise: "Records a matched trade of two registered orders, at a price within both limits; a listed one at that of the order that stood first. Nothing changes hands before the close; what the buyer pays less than " +
 			"its limit is unlocked, and the seller may buy with the proceeds at once.",
 		Reasons: []tx.Reason{
-			tx.UnknownInstrument, tx.AmountNotPositive, tx.DayNotOpen, tx.NotLedgerDay, tx.OutsideHours, tx.TradingSuspended, tx.UnknownOrder,
+			tx.WrongEngine, tx.UnknownInstrument, tx.AmountNotPositive, tx.DayNotOpen, tx.NotLedgerDay, tx.OutsideHours, tx.TradingSuspended, tx.UnknownOrder,
 			tx.OrderNotOpen, tx.OrderWrongSide, tx.OrderWrongInstrument, tx.OrderWrongKind, tx.OrderPrice, tx.OrderOverfilled, tx.SameParty,
 			tx.AmountOverflow,
 		},
@@ -28,9 +28,19 @@ var tradeRecords = []rule.Record{
 	{Range: rangeTrade, Name: "trade", Key: "day number", Message: rule.A[tx.TradeRecord]},
 }
 
+func tradeOfDay(x *rule.Tx, day tx.Day, number int64) (*rule.Cell, tx.TradeRecord) {
+	var t tx.TradeRecord
+	c := x.At(rule.NumberKey(x.Key(), rangeTrade, day, number))
+	rule.Decode(c.Value, &t)
+	return c, t
+}
+
 // recordTrade records a matched trade of two registered orders (Trial Measures,
 // Art. 23). It is final; units and money change hands at the close.
 func recordTrade(x *rule.Tx, o *tx.RecordTrade) *tx.Rejection {
+	if n := exchangeMatches(x, o.Kind); n != nil {
+		return n
+	}
 	if _, n := book.InstrumentAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
 	}
@@ -108,9 +118,11 @@ func checkOrder(t *tx.RecordTrade, r *tx.OrderRecord, side tx.Side) *tx.Rejectio
 }
 
 // fitting computes the trades' amounts, if they and the market's sums fit into 63
-// bits. The market's turnover is the greatest of all sums of tonnes and of fen.
+// bits. The market's turnover plus what was auctioned is the greatest of all sums of tonnes and of fen.
 func fitting(x *rule.Tx, trades []tx.TradeRecord) *tx.Rejection {
 	all := Turnover(x)
+	_, sold := auctioned(x)
+	all.Tonnes, all.Amount = all.Tonnes+sold.Tonnes, all.Amount+sold.Amount
 	for i := range trades {
 		t := &trades[i]
 		amount, ok := tx.Amount(t.Tonnes, t.Price)
@@ -122,26 +134,56 @@ func fitting(x *rule.Tx, trades []tx.TradeRecord) *tx.Rejection {
 	return nil
 }
 
-// conclude books a trade: the buyer's money above the price is free again, the
-// seller may buy with the proceeds.
+// conclude books a trade of two open orders.
 func conclude(x *rule.Tx, t *tx.TradeRecord, buyCell *rule.Cell, buy *tx.OrderRecord, sellCell *rule.Cell, sell *tx.OrderRecord) {
-	x.Facts.Trades++
-	t.Number = x.Facts.Trades
-	x.SetMessage(x.At(rule.NumberKey(x.Key(), rangeTrade, t.Day, t.Number)), t)
-	for _, side := range []struct {
-		c *rule.Cell
-		r *tx.OrderRecord
-	}{{buyCell, buy}, {sellCell, sell}} {
-		if side.r.Filled += t.Tonnes; side.r.Filled == side.r.Quantity {
-			side.r.State = tx.OrderFilled
-		}
-		x.SetMessage(side.c, side.r)
+	numberTrade(x, t)
+	fill(x, buyCell, buy, t.Tonnes)
+	fill(x, sellCell, sell, t.Tonnes)
+	refund(x, t, buy)
+	creditTrade(x, t)
+}
+
+// fill counts traded tonnes against an order.
+func fill(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, tonnes tx.Tonnes) {
+	if r.Filled += tonnes; r.Filled == r.Quantity {
+		r.State = tx.OrderFilled
 	}
+	x.SetMessage(c, r)
+}
+
+// refund unlocks what a buyer pays less than the limit at which its money was locked.
+func refund(x *rule.Tx, t *tx.TradeRecord, buy *tx.OrderRecord) {
 	m := book.MoneyOf(x, buy.Party)
 	m.Locked -= tx.Fen(int64(t.Tonnes) * int64(buy.LimitPrice-t.Price))
 	book.SetMoney(x, m)
-	m = book.MoneyOf(x, sell.Party)
+}
+
+// addTrade books a trade that passed fitting, but not the orders that it fills.
+func addTrade(x *rule.Tx, t *tx.TradeRecord) {
+	numberTrade(x, t)
+	creditTrade(x, t)
+}
+
+func numberTrade(x *rule.Tx, t *tx.TradeRecord) {
+	x.Facts.Trades++
+	t.Number, t.Time = x.Facts.Trades, clockTime(x)
+	x.SetMessage(x.At(rule.NumberKey(x.Key(), rangeTrade, t.Day, t.Number)), t)
+}
+
+// creditTrade lets the seller buy with the proceeds at once, and enters the trade into statistics and feed.
+func creditTrade(x *rule.Tx, t *tx.TradeRecord) {
+	m := book.MoneyOf(x, t.Sell.Party)
 	m.Proceeds += t.Amount
 	book.SetMoney(x, m)
-	bookTrade(x, t)
+	if t.Auction {
+		countAuctioned(x, t)
+	} else {
+		bookTrade(x, t)
+	}
+	if t.Time != 0 {
+		publish(x, tx.MarketEvent{
+			Kind: tx.FeedTrade, Day: t.Day, Instrument: t.Instrument, Trade: t.Number, Method: t.Kind, Price: t.Price,
+			Tonnes: t.Tonnes, Auction: t.Auction,
+		})
+	}
 }

@@ -10,7 +10,8 @@ import (
 var openAccountRules = []*rule.Rule{
 	{
 		Operation: "OpenAccount", Chinese: "开户", English: "opening of an account",
-		Roles: []tx.Role{tx.Ministry, tx.Registry}, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.CCERRegistry}, RolesSince: map[tx.Role]uint32{tx.CCERRegistry: 2},
+		Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
 		Says:        "open the account {Id} for {\"Name\"} as {Role}[ in the region {Region}][, unified social credit code {USCC}][, sector {Sector}][, also {MoreSectors}]",
 		SaysChinese: "为{\"Name\"}开立账户{Id}（{Role}）[，地区{Region}][，统一社会信用代码{USCC}][，行业{Sector}][，另有{MoreSectors}]",
 		Source:      "Interim Regulations, Art. 5; GB 32100-2015 for the code",
@@ -44,6 +45,10 @@ var opener = map[tx.Role][]tx.Role{
 	tx.VerificationBody:  {tx.Ministry},
 	tx.Court:             {tx.Ministry},
 	tx.OtherInstitution:  {tx.Registry},
+	tx.CCERParticipant:   {tx.CCERRegistry},
+	tx.MarketRegulator:   {tx.Ministry},
+	tx.CertificateCentre: {tx.Ministry},
+	tx.CityDepartment:    {tx.Ministry},
 }
 
 const RangeUSCC byte = 0x19
@@ -150,9 +155,9 @@ func checkKeys(x *rule.Tx, a *rule.Account, keys []tx.ProvenKey, had int) *tx.Re
 	return checkPersons(x, a, records)
 }
 
-// CheckRegion: an entity needs its region's department; others may name one.
+// CheckRegion: an entity and a city department need their province's department; others may name one.
 func CheckRegion(x *rule.Tx, o *tx.OpenAccount) *tx.Rejection {
-	if o.Region == "" && o.Role != tx.KeyEmittingEntity {
+	if o.Region == "" && o.Role != tx.KeyEmittingEntity && o.Role != tx.CityDepartment {
 		return nil
 	}
 	if r, ok := x.Account(o.Region); !ok || r.Closed || r.Role != tx.RegionDepartment {

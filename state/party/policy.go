@@ -16,10 +16,9 @@ var policyRules = []*rule.Rule{
 		SaysChinese: "{party}的每项{Operation}须由{Persons}签署",
 		Command: rule.Command{
 			Use:   "policy set {Operation} --persons {Persons|1 to 16}",
-			Short: "Ask for signatures of several persons of the asking party on an operation",
-			Long: `Ask for signatures of so many persons of the asking party on an operation, such as
-Surrender or RegisterOrder (the names are those of docs/rules.md). What the ledger
-itself asks for stays the least.`,
+			Short: "Require several persons of your party to sign an operation",
+			Long: `Require a number of your party's persons to sign an operation, such as Surrender or
+RegisterOrder (docs/rules.md lists the names). The ledger's own requirement is the minimum.`,
 			Example: "Surrender --persons 2 --cosign plant-2.key",
 			By:      "plant",
 		},
@@ -37,7 +36,7 @@ itself asks for stays the least.`,
 // posts, two-level review). A policy that the party's own persons cannot keep to
 // is refused: the party would be locked out.
 func setPolicy(x *rule.Tx, o *tx.SetPolicy) *tx.Rejection {
-	if rule.Named[o.Operation] == nil {
+	if rule.InVersion(o.Operation, x.Version) == nil {
 		return rule.About(tx.BadPolicy, o.Operation)
 	}
 	if o.Persons < 1 || o.Persons > rule.MaxPersons {

@@ -40,7 +40,7 @@ var preparedRules = []*rule.Rule{
 		SaysChinese: "撤回{party}在交易{Prepared}中提交的制单内容",
 		Command: rule.Command{
 			Use:     "prepared withdraw {Prepared|ID}",
-			Short:   "Take back what a person of the asking party prepared",
+			Short:   "Withdraw a prepared transaction of your party",
 			Example: "3f60…",
 			By:      "hubei",
 		},

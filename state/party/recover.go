@@ -29,10 +29,10 @@ var recoveryRules = []*rule.Rule{
 		SaysChinese: "保留{party}的公钥：公钥并未遗失",
 		Command: rule.Command{
 			Use:   "key keep",
-			Short: "Stop a recovery of the ministry's keys: they were not lost (any key of the ministry)",
-			Long: `Stop a recovery of the ministry's keys, which registry, exchange and an auditor asked
-for: they were not lost. Any one key of the ministry is enough, for 14 days after the
-request. "query party" shows it: keys that end, and keys that are to come.`,
+			Short: "Stop a recovery of the ministry's keys (any key of the ministry)",
+			Long: `Stop a recovery of the ministry's keys that were not lost. Any one key of the ministry can
+do this within 14 days of the request. "query party" shows a pending recovery as keys that
+expire and keys that are not yet valid.`,
 			By: "ministry",
 		},
 		Source:  "design: the ministry's keys were not lost",

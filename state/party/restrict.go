@@ -12,8 +12,8 @@ var restrictRules = []*rule.Rule{
 		Command: rule.Command{
 			Use:   "account restrict {Party|ID} --restriction {Restriction} --document {Document|number of the document that orders it}",
 			Short: "Restrict an account, or lift a restriction (registry; exchange: trading)",
-			Long: `Restrict an account: trading (no orders), use (nothing leaves it but for its
-obligation), or none. The exchange sets and lifts the first alone.`,
+			Long: `Set an account's restriction: trading (no orders), use (allowances leave only to cover its
+obligation) or none. The exchange can set and lift only the trading restriction.`,
 			Example: "plant --restriction trading --document CD-2024-9",
 			By:      "registry",
 		},
@@ -32,7 +32,7 @@ func restrictAccount(x *rule.Tx, o *tx.RestrictAccount) *tx.Rejection {
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
 	}
-	a, n := x.Trader(o.Party)
+	a, n := x.CCERHolder(o.Party)
 	switch {
 	case n != nil:
 		return n

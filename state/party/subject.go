@@ -10,7 +10,7 @@ import (
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules:      slices.Concat(openAccountRules, restrictRules, partyKeyRules, policyRules, preparedRules, recoveryRules),
+	Rules:      slices.Concat(openAccountRules, restrictRules, partyKeyRules, policyRules, preparedRules, recoveryRules, groupRules),
 	Parameters: slices.Concat(openAccountParameters, preparedParameters),
-	Records:    slices.Concat(openAccountRecords, preparedRecords),
+	Records:    slices.Concat(openAccountRecords, preparedRecords, groupRecords),
 }

@@ -152,6 +152,15 @@ func (x *Tx) Trader(id string) (Account, *tx.Rejection) {
 	return a, nil
 }
 
+// CCERHolder is an open account that can own projects and hold CCER.
+func (x *Tx) CCERHolder(id string) (Account, *tx.Rejection) {
+	a, ok := x.Account(id)
+	if !ok || a.Closed || !a.Role.HoldsCCER() {
+		return a, About(tx.UnknownCounterparty, id)
+	}
+	return a, nil
+}
+
 // Unrestricted refuses what a restriction of the account forbids: NoTrading
 // forbids orders, NoUse all that leaves the account but for its obligation.
 func Unrestricted(a *Account, from tx.Restriction) *tx.Rejection {

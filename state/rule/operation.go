@@ -33,7 +33,7 @@ func (x *Tx) RoleMayAsk(r *Rule) *tx.Rejection {
 	switch {
 	case x.Version < r.Since:
 		return No(tx.OperationNotInVersion)
-	case r.Roles != nil && !slices.Contains(r.Roles, x.Asker.Role):
+	case r.Roles != nil && !slices.Contains(r.Roles, x.Asker.Role), x.Version < r.RolesSince[x.Asker.Role]:
 		return About(tx.WrongRole, x.Asker.Role.String()+" "+x.Asker.Id)
 	}
 	return nil

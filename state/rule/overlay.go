@@ -84,8 +84,8 @@ type Store interface {
 	Read(into, key []byte, keep bool) (stored []byte, ok bool, err error)
 }
 
-// Overlay is what a block reads and writes over the store. Nothing is ever
-// deleted from the ledger, so it knows puts only.
+// Overlay is what a block reads and writes over the store. Only an abandoned opening removes
+// records: see RemoveAll.
 type Overlay struct {
 	Store Store
 	cells map[string]*Cell

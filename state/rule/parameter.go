@@ -24,6 +24,11 @@ type Parameter struct {
 	Default string
 	// Later are defaults of later days, for plans that come into force.
 	Later []tx.ParameterValue
+	// Since is the first protocol version that knows the parameter; 0 means version 1.
+	Since uint32
+	// Revisions replace Default and Later from a protocol version on, oldest first. A default that a released
+	// version has never changes, because old blocks are replayed with it.
+	Revisions []Revision
 	// Exchange says that the exchange sets it, and not the ministry.
 	Exchange bool
 	// Means is what it does, for people; Source says who decided on the default.
@@ -32,6 +37,24 @@ type Parameter struct {
 	// Of says what may stand for the capitals; nil where there are none.
 	Of     func(c *Chain, what string) bool
 	Values values
+}
+
+// Revision holds the defaults of a parameter from a protocol version on.
+type Revision struct {
+	Since   uint32
+	Default string
+	Later   []tx.ParameterValue
+}
+
+// Defaults returns the default value and its dated successors under a protocol version.
+func (p *Parameter) Defaults(version uint32) (first string, later []tx.ParameterValue) {
+	first, later = p.Default, p.Later
+	for _, r := range p.Revisions {
+		if r.Since <= version {
+			first, later = r.Default, r.Later
+		}
+	}
+	return first, later
 }
 
 // Takes says in words what a value looks like.
@@ -55,13 +78,16 @@ func Parameters() []Parameter {
 	return all
 }
 
-// parameterNamed finds a parameter, and what it is of.
-func (c *Chain) parameterNamed(name string) (p *Parameter, of string) {
-	if p = ParametersByName[name]; p != nil && p.Of == nil {
+// parameterNamed finds a parameter that a protocol version knows, and what it is of.
+func (c *Chain) parameterNamed(name string, version uint32) (p *Parameter, of string) {
+	if p = ParametersByName[name]; p != nil && p.Since <= version && p.Of == nil {
 		return p, ""
 	}
+	if operation, ok := strings.CutPrefix(name, ParameterPersons); ok && InVersion(operation, version) == nil {
+		return nil, ""
+	}
 	end := strings.LastIndexByte(name, '.') + 1
-	if p = ParametersByName[name[:end]]; p != nil && p.Of != nil && p.Of(c, name[end:]) {
+	if p = ParametersByName[name[:end]]; p != nil && p.Since <= version && p.Of != nil && p.Of(c, name[end:]) {
 		return p, name[end:]
 	}
 	return nil, ""
@@ -74,8 +100,12 @@ func CheckParameter(f *tx.Founding, name, value string) (wrongName, wrongValue e
 	for _, i := range f.Instruments {
 		c.Instrument[i.Code] = i
 	}
-	p, of := c.parameterNamed(name)
+	p, of := c.parameterNamed(name, max(1, f.ProtocolVersion))
 	if p == nil {
+		if newer, _ := c.parameterNamed(name, ProtocolVersion); newer != nil {
+			return fmt.Errorf("%q is not in protocol version %d: set protocol_version = %d, or remove it",
+				name, f.ProtocolVersion, ProtocolVersion), nil
+		}
 		return fmt.Errorf("%q is no parameter: docs/rules.md lists them", name), nil
 	}
 	if !p.takes(c, of, value) {
@@ -89,7 +119,7 @@ func (x *Tx) CheckParameter(o *tx.SetParameter) (*Parameter, *tx.Rejection) {
 	if !o.From.Valid() {
 		return nil, About(tx.BadParameterValue, "day "+strconv.Itoa(int(o.From)))
 	}
-	p, of := x.Chain.parameterNamed(o.Name)
+	p, of := x.Chain.parameterNamed(o.Name, x.Version)
 	if p == nil {
 		return nil, About(tx.UnknownParameter, o.Name)
 	}
@@ -116,8 +146,9 @@ func (x *Tx) PutParameter(o *tx.SetParameter) {
 func (x *Tx) Parameter(name string, day tx.Day) string {
 	value := ""
 	if p := ParametersByName[name]; p != nil {
-		value = p.Default
-		for _, later := range p.Later {
+		var dated []tx.ParameterValue
+		value, dated = p.Defaults(x.Version)
+		for _, later := range dated {
 			if later.From <= day {
 				value = later.Value
 			}

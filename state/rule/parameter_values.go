@@ -28,6 +28,14 @@ func Words(all ...string) values {
 	return values{strings.Join(all, " or "), func(_ *Chain, _, value string) bool { return slices.Contains(all, value) }}
 }
 
+// UpTo are the whole numbers from 1 to most.
+func UpTo(most int64) values {
+	return read("a whole number from 1 to "+strconv.FormatInt(most, 10), func(s string) (int64, bool) {
+		n, ok := ParseWhole(s)
+		return n, ok && n >= 1 && n <= most
+	})
+}
+
 var (
 	AShare   = read("a share such as 10/100 with terms up to 10000", parseShare)
 	ANumber  = read("a whole number such as 100000", func(s string) (int64, bool) { n, ok := ParseWhole(s); return n, ok && n <= maxWhole })

@@ -23,6 +23,9 @@ const MaxPersons = 16
 // ledger asks for, or the party's own policy where that asks for more.
 func (x *Tx) persons(r *Rule, a *Account) int {
 	n := r.Persons
+	if r.InstitutionPairSince != 0 && x.Version >= r.InstitutionPairSince && a.Role.Institution() {
+		n = max(n, 2)
+	}
 	if n > 1 && x.onePerson() {
 		n = 1
 	}
@@ -55,7 +58,7 @@ func (x *Tx) Strictest(a *Account) int {
 		n = 2
 	}
 	for _, r := range tableOfRules {
-		if MayEverAsk(r, a.Role) {
+		if max(r.Since, r.RolesSince[a.Role]) <= x.Version && MayEverAsk(r, a.Role) {
 			n = max(n, x.persons(r, a))
 		}
 	}

@@ -24,11 +24,16 @@ type Rule struct {
 	Command Command
 	// Roles that may ask; nil: any, and the rule itself says who may ask for what.
 	Roles []tx.Role
+	// RolesSince holds the protocol version from which one of Roles may ask, if both are older than that.
+	RolesSince map[tx.Role]uint32
 	// Right that the key of the one who asks needs.
 	Right tx.Right
 	// Persons of the asking party that sign at least; the parameter
 	// persons.OPERATION sets another number, and the party's own policy a greater.
 	Persons int
+	// InstitutionPairSince is the protocol version from which an institution signs with at least two persons,
+	// whether it asks or agrees; 0 means never.
+	InstitutionPairSince uint32
 	// Since is the first protocol version that knows it.
 	Since uint32
 	// Opening says that it is possible while pages of the opening position are
@@ -88,6 +93,8 @@ type Subject struct {
 	Open func(*Tx, *tx.OpeningPage) *tx.Rejection
 	// Opened ends the opening when all pages are booked: they add up to what was signed.
 	Opened func(*Tx, *tx.BringForward) *tx.Rejection
+	// Timer is the subject's time-driven work; nil: it has none.
+	Timer *Timer
 }
 
 // tableOfRules is in the order of the operations' numbers; Named finds a row by the
@@ -120,6 +127,9 @@ func Declare(subjects ...Subject) {
 		}
 		if s.Open != nil {
 			openers = append(openers, s.Open)
+		}
+		if s.Timer != nil {
+			timers = append(timers, s.Timer)
 		}
 		if s.Opened != nil {
 			opened = append(opened, s.Opened)
@@ -176,6 +186,14 @@ func For(o *tx.Operation) *Rule {
 		return r
 	}
 	return unknown
+}
+
+// InVersion returns the rule of an operation by name, or nil if the protocol version does not have it.
+func InVersion(operation string, version uint32) *Rule {
+	if r := Named[operation]; r != nil && r.Since <= version {
+		return r
+	}
+	return nil
 }
 
 // Rules is the whole table.

@@ -72,6 +72,9 @@ func Split(r byte, stored []byte) (value, trail []byte) {
 	if start < 0 {
 		panic(Failure{errTrail})
 	}
+	if start == 0 { // removed
+		return nil, stored[:end]
+	}
 	return stored[:start:start], stored[start:end]
 }
 

@@ -1,0 +1,229 @@
+// Package editionfile builds an edition from JSON files: the bundled ones, or a draft that the ministry has edited.
+// Validators never run it: they get the result as pages. docs/reference/editions.md describes the files.
+package editionfile
+
+import (
+	"crypto/sha256"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"carbonledger/state/edition"
+	"carbonledger/state/formula"
+	"carbonledger/tx"
+)
+
+//go:embed data/*.json
+var bundled embed.FS
+
+// Bundled returns the files that come with the program. They cover the data years 2023 to 2026.
+func Bundled() fs.FS {
+	files, _ := fs.Sub(bundled, "data")
+	return files
+}
+
+const (
+	maxFileBytes = 4 << 20
+	// pageBytes keeps a page's transaction small enough for a receipt file.
+	pageBytes = 36_000
+)
+
+type field struct {
+	ID, Unit, How, Need, En, Zh string
+	Decimals                    uint32
+	Priority                    []string
+}
+
+type form struct {
+	ID     string
+	Key    []string
+	Fields []field
+}
+
+type factor struct {
+	ID       string
+	Value    any
+	From, To tx.Year
+}
+
+type steps struct {
+	Lists        map[string]string
+	Ledger, Told []string
+	Steps        []tx.EditionStep
+}
+
+type check struct {
+	ID, Record, When, Holds, Severity, En, Zh string
+	Passes, Fails                             map[string]any
+}
+
+// Source is the content of the five files.
+type Source struct {
+	forms   struct{ Records []form }
+	steps   struct{ Records map[string]steps }
+	factors struct {
+		Factors  []factor
+		Calendar []struct {
+			DataYear            tx.Year `json:"data_year"`
+			Sector, Step, Until string
+		}
+	}
+	checks struct {
+		Parameters map[string]struct{ Default string }
+		Rules      []check
+	}
+	additions struct {
+		Factors []factor
+		Records []form
+		Words   map[string][]string
+	}
+}
+
+// Read reads forms.json, steps.json, factors.json, checks.json and additions.json.
+func Read(files fs.FS) (*Source, error) {
+	s := new(Source)
+	return s, errors.Join(
+		read(files, "forms.json", &s.forms), read(files, "steps.json", &s.steps), read(files, "factors.json", &s.factors),
+		read(files, "checks.json", &s.checks), read(files, "additions.json", &s.additions))
+}
+
+func read(files fs.FS, name string, into any) error {
+	if info, err := fs.Stat(files, name); err != nil {
+		return err
+	} else if !info.Mode().IsRegular() || info.Size() > maxFileBytes {
+		return fmt.Errorf("%s is not a regular file of at most %d MiB", name, maxFileBytes>>20)
+	}
+	raw, err := fs.ReadFile(files, name)
+	if err != nil {
+		return err
+	}
+	d := json.NewDecoder(strings.NewReader(strings.TrimPrefix(string(raw), "\ufeff")))
+	d.UseNumber()
+	if err := d.Decode(into); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	if _, err := d.Token(); err != io.EOF {
+		return fmt.Errorf("%s: more text follows the JSON document", name)
+	}
+	return nil
+}
+
+// Build reads the files and returns the edition of a data year.
+func Build(files fs.FS, year tx.Year) (*edition.Edition, error) {
+	s, err := Read(files)
+	if err != nil {
+		return nil, err
+	}
+	return s.Edition(year)
+}
+
+// Edition returns the edition of a data year.
+func (s *Source) Edition(year tx.Year) (*edition.Edition, error) {
+	c := &tx.EditionContent{Year: year}
+	for _, f := range slices.Concat(s.factors.Factors, s.additions.Factors) {
+		text := fmt.Sprint(f.Value)
+		if _, ok := formula.ParseNumber(text); ok {
+			c.Factors = append(c.Factors, tx.FiledValue{Field: f.ID, Value: text})
+		} else if !slices.Contains([]string{"peak.classes", "cap.gas.unit"}, f.ID) && !strings.HasPrefix(f.ID, "peak.formula.") {
+			return nil, fmt.Errorf("factors.json: the value of %s is not a decimal number or a fraction", f.ID)
+		}
+	}
+	for _, name := range sortedKeys(s.checks.Parameters) {
+		c.Limits = append(c.Limits, tx.FiledValue{Field: strings.TrimPrefix(name, "limit."), Value: s.checks.Parameters[name].Default})
+	}
+	var peakErr, deadlineErr, formErr error
+	c.Peak, peakErr = s.peakTable(year)
+	c.Deadlines, deadlineErr = s.deadlines(year)
+	c.Forms, formErr = s.buildForms()
+	if err := errors.Join(peakErr, deadlineErr, formErr); err != nil {
+		return nil, err
+	}
+	return edition.Compile(c)
+}
+
+// deadlines takes the calendar's days, and for a step that it lacks the usual ones.
+func (s *Source) deadlines(year tx.Year) (all []tx.EditionDeadline, err error) {
+	start := tx.Day(year) * 10000
+	for sector := tx.Power; sector <= tx.Aluminium; sector++ {
+		verification := start + 1_07_31
+		if sector == tx.Power {
+			verification = start + 1_06_30
+		}
+		for _, d := range []struct {
+			step, inCalendar string
+			day              tx.Day
+		}{{"plan", "quality-control plan", start - 1_00_00 + 12_31}, {"report", "report", start + 1_03_31}, {"verification", "verification told", verification}} {
+			for _, c := range s.factors.Calendar {
+				if c.DataYear == year && c.Step == d.inCalendar && (c.Sector == "all" || strings.Contains(c.Sector, edition.SectorName(sector))) {
+					if d.day, err = tx.ParseDay(c.Until); err != nil {
+						return nil, fmt.Errorf("factors.json: calendar: %w", err)
+					}
+				}
+			}
+			all = append(all, tx.EditionDeadline{Step: d.step, Sector: sector, Day: d.day})
+		}
+	}
+	return all, nil
+}
+
+// RunExamples runs each rule on its two records, and returns how many rules there are.
+func (s *Source) RunExamples(e *edition.Edition) (int, error) {
+	var all []error
+	for _, c := range s.checks.Rules {
+		if ran, broken := e.TryRule(c.ID, Record(c.Passes)); !ran || broken {
+			all = append(all, fmt.Errorf("checks.json: rule %s does not hold on its record \"passes\"", c.ID))
+		}
+		if _, broken := e.TryRule(c.ID, Record(c.Fails)); !broken {
+			all = append(all, fmt.Errorf("checks.json: rule %s is not broken by its record \"fails\"", c.ID))
+		}
+	}
+	return len(s.checks.Rules), errors.Join(all...)
+}
+
+// Record converts a JSON object that was decoded with UseNumber. A string that looks like a number is one.
+func Record(object map[string]any) formula.Record {
+	r := formula.Record{}
+	for name, v := range object {
+		switch v := v.(type) {
+		case json.Number, string:
+			text := fmt.Sprint(v)
+			if n, ok := formula.ParseNumber(text); ok {
+				r[formulaName(name)] = n
+			} else {
+				r[formulaName(name)] = text
+			}
+		case bool:
+			r[name] = v
+		case map[string]any:
+			r[name] = Record(v)
+		case []any:
+			items := []formula.Record{}
+			for _, item := range v {
+				object, _ := item.(map[string]any)
+				items = append(items, Record(object))
+			}
+			r[name] = items
+		}
+	}
+	return r
+}
+
+// Publish returns the operations that publish an edition: the announcement, and a page each.
+func Publish(e *edition.Edition, document string) (*tx.SetEdition, []*tx.AddEditionPage, error) {
+	raw, err := e.Content.Marshal()
+	if err != nil {
+		return nil, nil, err
+	}
+	set := &tx.SetEdition{Year: e.Content.Year, Document: document}
+	var pages []*tx.AddEditionPage
+	for page := range slices.Chunk(raw, pageBytes) {
+		sum := sha256.Sum256(page)
+		set.PageSha256, pages = append(set.PageSha256, sum[:]), append(pages, &tx.AddEditionPage{Year: set.Year, Page: page})
+	}
+	return set, pages, nil
+}

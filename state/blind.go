@@ -1,0 +1,65 @@
+package state
+
+import (
+	"crypto/sha256"
+
+	"carbonledger/state/rule"
+	"carbonledger/tx/proof"
+)
+
+// Blinding a state root needs a secret that all replicas share, and the ledger has no randomness. It takes the secret
+// from its users: every transaction has a random salt, which only its signers and the readers of the whole log know.
+// See docs/adr/026-blinded-state-roots.md.
+
+// blindedSince is the first protocol version whose state roots are blinded.
+const blindedSince = 2
+
+const (
+	rangeSeed       byte = 0x3e
+	rangeRootSecret byte = 0x3f
+)
+
+var blindRecords = []rule.Record{
+	{Range: rangeSeed, Name: "blinding seed", Value: "hash over the salts of all transactions since version 2"},
+	{Range: rangeRootSecret, Name: "secret of a state root", Key: "height", Value: "32 bytes"},
+}
+
+const (
+	seedTag       = "carbonledger/seed\x00"
+	rootSecretTag = "carbonledger/root-secret\x00"
+)
+
+// mixSalt adds the salt of a recorded transaction to the seed.
+func mixSalt(x *rule.Tx, salt []byte) {
+	if x.Version < blindedSince {
+		return
+	}
+	c := x.At(append(x.Key(), rangeSeed))
+	var room [128]byte
+	seed := sha256.Sum256(append(append(append(room[:0], seedTag...), c.Value...), salt...))
+	x.Set(c, append(x.Room(len(seed))[:0], seed[:]...))
+}
+
+// blind returns the tree whose root this block publishes, and stores its secret. The secret also covers the whole
+// state, because just after an upgrade one party may have sent every transaction that the seed has seen.
+func blind(x *rule.Tx, plain *proof.StateTree) *proof.StateTree {
+	if x.Version < blindedSince {
+		return plain
+	}
+	digest := plain.Digest()
+	b := append(rule.AppendNumbers([]byte(rootSecretTag), int64(x.Height)), digest[:]...)
+	secret := sha256.Sum256(append(b, x.At(append(x.Key(), rangeSeed)).Value...))
+	x.Set(x.At(rule.HeightKey(rangeRootSecret, x.Height)), secret[:])
+	return plain.Blind(secret)
+}
+
+// blinded returns the tree as the block of p published it: blinded if that block stored a secret, else as it is.
+func (p *Past) blinded(plain *proof.StateTree) (*proof.StateTree, error) {
+	secret, err := getFrom(p.store, rule.HeightKey(rangeRootSecret, p.height))
+	if err != nil || secret == nil {
+		return plain, err
+	}
+	var s proof.Hash
+	copy(s[:], secret) // a damaged secret gives another root, which the caller reports
+	return plain.Blind(s), nil
+}

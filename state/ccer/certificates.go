@@ -1,0 +1,102 @@
+package ccer
+
+import (
+	"iter"
+
+	"carbonledger/state/book"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var certificateRules = []*rule.Rule{
+	{
+		Operation: "ReportCertificates", Chinese: "绿证数据报送", English: "report of green certificates",
+		Roles: []tx.Role{tx.CertificateCentre}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says: "report the green certificates of project {Project} for {Month}: {SoldMwh} MWh sold, {FrozenMwh} MWh frozen, " +
+			"of which {CancelledMwh} MWh cancelled (message {Message})",
+		SaysChinese: "报送项目{Project} {Month}的绿证：已售{SoldMwh} MWh，冻结{FrozenMwh} MWh，其中已注销{CancelledMwh} MWh（报文{Message}）",
+		Command: rule.Command{
+			Use: "ccer report-certificates {Project} --month {Month|such as 2024-03} --message {Message|the centre's number for this message} " +
+				"[--sold {SoldMwh|MWh sold as certificates}] [--frozen {FrozenMwh|MWh frozen}] " +
+				"[--cancelled {CancelledMwh|MWh of the frozen ones that are cancelled}]",
+			Short:   "Report a project's green certificates for a month (certificate centre)",
+			Example: "000002 --month 2024-03 --message G-1 --sold 1200 --frozen 70000 --cosign centre-2.key",
+			By:      "centre",
+		},
+		Source: "国能综通新能〔2024〕124号",
+		Promise: "States a month's totals, replacing earlier ones. MWh sold as certificates earn no CCER, and once CCER are issued for " +
+			"a month no more can be sold. The same message again changes nothing.",
+		Reasons: []tx.Reason{tx.UnknownProject, tx.BadValue, tx.MessageDiffers, tx.AlreadyCredited},
+		Run:     rule.By((*tx.Operation).GetReportCertificates, reportCertificates),
+	},
+}
+
+func certificatesAt(x *rule.Tx, project tx.ProjectNumber, month string) (*rule.Cell, *tx.CertificateMonth) {
+	return rule.Read[tx.CertificateMonth](x, append(projectKey(rangeCertificates, project), month...))
+}
+
+func reportCertificates(x *rule.Tx, o *tx.ReportCertificates) *tx.Rejection {
+	if c, _ := projectAt(x, o.Project); !c.Exists() {
+		return rule.About(tx.UnknownProject, o.Project.String())
+	}
+	switch first, err := tx.ParseDay(o.Month + "-01"); {
+	case !rule.PrintableText(o.Message, rule.MaxDocument):
+		return rule.About(tx.BadValue, "message")
+	case err != nil || first/100 >= x.Today()/100:
+		return rule.About(tx.BadValue, "month")
+	case o.SoldMwh < 0 || o.CancelledMwh < 0 || o.FrozenMwh < o.CancelledMwh:
+		return rule.About(tx.BadValue, "MWh")
+	}
+	message, earlier := rule.Read[tx.ReportCertificates](x, rule.KeyOf2(x.Key(), rangeMessage, x.Asker.Id, o.Message))
+	if message.Exists() {
+		if !earlier.Equal(o) {
+			return rule.About(tx.MessageDiffers, o.Message)
+		}
+		return nil
+	}
+	c, month := certificatesAt(x, o.Project, o.Month)
+	if month.Credited != 0 && o.SoldMwh > month.Stated.SoldMwh {
+		return rule.Counted(tx.AlreadyCredited, o.Month, month.Stated.SoldMwh, o.SoldMwh)
+	}
+	// Past this point the month is stated.
+	month.Stated, month.Day = *o, x.Today()
+	x.SetMessage(c, month)
+	x.SetMessage(message, o)
+	return nil
+}
+
+// certificateMonths yields the months of a report to which green certificates apply. A month that the report covers
+// in part counts whole.
+func certificateMonths(x *rule.Tx, terms *tx.PublishMethodology, f *tx.ProjectFile) iter.Seq2[tx.Year, string] {
+	return func(yield func(tx.Year, string) bool) {
+		last := min(f.Until, dayParameter(x, parameterCertificates))
+		for first := f.From/100*100 + 1; terms.CertificateInput != "" && first <= last; first = addDays(first, 31)/100*100 + 1 {
+			if !yield(first.Year(), first.String()[:len("2024-03")]) {
+				return
+			}
+		}
+	}
+}
+
+// soldCertificates returns the MWh sold in each year of a report, and the first month that is not reported.
+func soldCertificates(x *rule.Tx, terms *tx.PublishMethodology, f *tx.ProjectFile) (sold []int64, missing string) {
+	sold = make([]int64, f.Until.Year()-f.From.Year()+1)
+	for year, name := range certificateMonths(x, terms, f) {
+		c, month := certificatesAt(x, f.Project, name)
+		if !c.Exists() && missing == "" {
+			missing = name
+		}
+		i := year - f.From.Year()
+		sold[i] = int64(book.Capped(tx.Tonnes(sold[i]), tx.Tonnes(month.Stated.SoldMwh)))
+	}
+	return sold, missing
+}
+
+func markCredited(x *rule.Tx, terms *tx.PublishMethodology, f *tx.ProjectFile) {
+	for _, name := range certificateMonths(x, terms, f) {
+		if c, month := certificatesAt(x, f.Project, name); month.Credited == 0 {
+			month.Credited = x.Today()
+			x.SetMessage(c, month)
+		}
+	}
+}

@@ -1,0 +1,56 @@
+package ccer
+
+import (
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// dayParameter reads a parameter that holds a day. Its value was checked when it was set.
+func dayParameter(x *rule.Tx, name string) tx.Day {
+	day, _ := tx.ParseDay(x.Parameter(name, x.Today()))
+	return day
+}
+
+func addDays(day tx.Day, n int64) tx.Day { return (day.Start() + tx.Instant(n)*rule.DayLength).Day() }
+
+// addYears returns the same date in another year. 29 February becomes 1 March.
+func addYears(day tx.Day, n int64) tx.Day {
+	if day += tx.Day(n * 10000); day%10000 == 229 && !day.Valid() {
+		return day - 229 + 301
+	}
+	return day
+}
+
+// lastCommentDay is the last of so many working days, counting the day of publication.
+func lastCommentDay(c *rule.Chain, published tx.Day, days uint32) tx.Day {
+	return c.WorkingDaysAfter(addDays(published, -1), int(days))
+}
+
+// tradingDaysAfter returns the nth trading day after a day.
+func tradingDaysAfter(c *rule.Chain, day tx.Day, n int64) tx.Day {
+	for n > 0 {
+		if day = day.Next(); c.BusinessDay(day) {
+			n--
+		}
+	}
+	return day
+}
+
+func checkBuilt(x *rule.Tx, built tx.Day) *tx.Rejection {
+	if after := dayParameter(x, parameterBuiltAfter); built <= after {
+		return rule.Counted(tx.BuiltTooEarly, "", after, built)
+	}
+	return nil
+}
+
+// checkProduced checks the first day of a report. applied is the day of its application, or 0 before that.
+func checkProduced(x *rule.Tx, from, applied tx.Day) *tx.Rejection {
+	earliest := dayParameter(x, parameterProducedAfter).Next()
+	if applied != 0 {
+		earliest = max(earliest, addYears(applied, -x.WholeOn(parameterAgeYears, x.Today())))
+	}
+	if from < earliest {
+		return rule.Counted(tx.ProducedTooEarly, "", earliest, from)
+	}
+	return nil
+}

@@ -1,0 +1,228 @@
+package ccer
+
+import (
+	"cmp"
+
+	"carbonledger/state/book"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// Queries reads the voluntary market at one height. Everything that it returns is public. Lists take a cursor and a
+// limit, and return their items, a total and the next cursor, like those of state.View.
+type Queries struct{ rule.Source }
+
+// list returns a page of the messages below a prefix. keep may complete a message; nil keeps all as they are.
+func list[M any, P interface {
+	*M
+	rule.Message
+}](q Queries, prefix []byte, after string, limit int, keep func(*M) bool) (items []M, total int, next string, err error) {
+	defer rule.Recover(&err)
+	read := func(value []byte) (m M, kept bool) {
+		rule.Decode(value, P(&m))
+		return m, keep == nil || keep(&m)
+	}
+	var filter func([]byte) bool
+	if keep != nil {
+		filter = func(value []byte) bool { _, kept := read(value); return kept }
+	}
+	values, total, next := q.Page(prefix, after, limit, filter)
+	for _, value := range values {
+		m, _ := read(value)
+		items = append(items, m)
+	}
+	return items, total, next, nil
+}
+
+// each calls take with the messages of a range from a key on, until it returns false.
+func each[M any, P interface {
+	*M
+	rule.Message
+}](q Queries, from []byte, take func(*M) bool) {
+	q.Scan(from[:1], from, func(value []byte) bool {
+		var m M
+		rule.Decode(value, P(&m))
+		return take(&m)
+	})
+}
+
+// ofProject is the prefix of a project's records in a range, or of all for project 0.
+func ofProject(r byte, project tx.ProjectNumber) []byte {
+	if project == 0 {
+		return []byte{r}
+	}
+	return projectKey(r, project)
+}
+
+// matches reports whether a filter is unset or is the value.
+func matches[T comparable](filter, value T) bool {
+	var unset T
+	return filter == unset || filter == value
+}
+
+// within reports whether a day is set and lies in a period. A bound of 0 is none.
+func within(day, from, to tx.Day) bool { return day != 0 && from <= day && (to == 0 || day <= to) }
+
+// Methodologies lists methodologies, of one code and in force on one day unless these are unset.
+func (q Queries) Methodologies(code string, on tx.Day, after string, limit int) ([]tx.Methodology, int, string, error) {
+	return list(q, []byte{rangeMethodology}, after, limit, func(m *tx.Methodology) bool {
+		return matches(code, m.Terms.Code) && (on == 0 || inForce(m, on))
+	})
+}
+
+// GridFactors lists grid factors by year and grid.
+func (q Queries) GridFactors(after string, limit int) ([]tx.SetGridFactor, int, string, error) {
+	return list[tx.SetGridFactor](q, []byte{rangeGridFactor}, after, limit, nil)
+}
+
+// Approvals lists the approvals of bodies, including withdrawn ones.
+func (q Queries) Approvals(after string, limit int) ([]tx.BodyApproval, int, string, error) {
+	return list[tx.BodyApproval](q, []byte{rangeApproval}, after, limit, nil)
+}
+
+// Projects lists the projects that keep accepts.
+func (q Queries) Projects(keep func(*tx.Project) bool, after string, limit int) ([]tx.Project, int, string, error) {
+	return list(q, []byte{rangeProject}, after, limit, keep)
+}
+
+// Project returns a project and its methodology, or nil.
+func (q Queries) Project(number tx.ProjectNumber) (p *tx.Project, m *tx.Methodology, err error) {
+	defer rule.Recover(&err)
+	c, p := projectAt(q.Tx, number)
+	if !c.Exists() {
+		return nil, nil, nil
+	}
+	_, m = methodologyAt(q.Tx, p.Design.Methodology, p.Design.Version)
+	return p, m, nil
+}
+
+// Files lists designs and reports. Each argument that is set filters the list; party is an owner or a body.
+func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn, late bool, after string, limit int,
+) (files []tx.ProjectFile, total int, next string, err error) {
+	defer rule.Recover(&err)
+	files, total, next, err = list(q, ofProject(rangeFile, project), after, limit, func(f *tx.ProjectFile) bool {
+		if !matches(party, f.Owner) && party != f.Body {
+			return false
+		}
+		if turn == tx.NobodysTurn && !late {
+			return true
+		}
+		if f.Closed != 0 {
+			return false
+		}
+		seen := *f
+		q.complete(&seen)
+		return matches(turn, seen.Turn) && matches(late, seen.Late)
+	})
+	for i := range files {
+		q.complete(&files[i])
+	}
+	return files, total, next, err
+}
+
+// complete computes whose turn it is and whether they are late.
+func (q Queries) complete(f *tx.ProjectFile) {
+	_, p := projectAt(q.Tx, f.Project)
+	today := q.Today()
+	f.ProjectName, f.CommentsUntil = p.Design.Name, lastCommentDay(q.Chain, f.Published, f.CommentDays)
+	switch {
+	case f.Closed != 0 || p.Ended != 0:
+	case f.State == tx.FilePublished && today <= f.CommentsUntil:
+		f.Turn, f.Due = tx.PublicsTurn, f.CommentsUntil
+	case f.State == tx.FilePublished && f.Unanswered == 0:
+		f.Turn, f.Due = tx.BodysTurn, addDays(f.Published, q.WholeOn(parameterAttestDays, f.Published))
+	case f.State == tx.FilePublished, f.State == tx.FileAttested, f.State == tx.FileReturned:
+		f.Turn = tx.OwnersTurn
+	default:
+		f.Turn, f.Due = tx.RegistrysTurn, q.Chain.WorkingDaysAfter(f.Applied, int(q.WholeOn(parameterReviewDays, f.Applied)))
+	}
+	f.Late = f.Due != 0 && today > f.Due
+}
+
+// File returns a file, or nil, and the computation of a report. Until its issue, the certificates sold so far count.
+func (q Queries) File(project tx.ProjectNumber, report uint32) (f *tx.ProjectFile, years []tx.ComputedYear, err error) {
+	defer rule.Recover(&err)
+	c, f := fileAt(q.Tx, project, report)
+	if !c.Exists() {
+		return nil, nil, nil
+	}
+	if q.complete(f); report == 0 {
+		return f, nil, nil
+	}
+	_, p := projectAt(q.Tx, project)
+	_, values := valuesAt(q.Tx, f)
+	if f.State != tx.FileRegistered {
+		terms, _ := methodologyOf(q.Tx, &p.Design)
+		values.SoldMwh, _ = soldCertificates(q.Tx, terms, f)
+	}
+	// If later factors or certificates make the computation fail, the next operation on the file names the reason.
+	years, _ = compute(q.Tx, p, f, values, true)
+	return f, years, nil
+}
+
+// Comments lists the comments on a file.
+func (q Queries) Comments(project tx.ProjectNumber, report uint32, after string, limit int) ([]tx.FileComment, int, string, error) {
+	return list[tx.FileComment](q, projectKey(rangeComment, project, report), after, limit, nil)
+}
+
+// Issues lists the issues of a period, of one project unless it is 0.
+func (q Queries) Issues(project tx.ProjectNumber, from, to tx.Day, after string, limit int) ([]tx.ProductIssue, int, string, error) {
+	return list(q, []byte{rangeIssue}, after, limit, func(i *tx.ProductIssue) bool {
+		return matches(project, i.Project) && within(i.Day, from, to)
+	})
+}
+
+// CertificateMonths lists green certificates, of one project unless it is 0.
+func (q Queries) CertificateMonths(project tx.ProjectNumber, uncancelled bool, after string, limit int) ([]tx.CertificateMonth, int, string, error) {
+	return list(q, ofProject(rangeCertificates, project), after, limit, func(m *tx.CertificateMonth) bool {
+		open := m.Credited != 0 && m.Stated.CancelledMwh < m.Stated.FrozenMwh
+		if open {
+			m.AgeDays = int64((q.Today().Start() - m.Credited.Start()) / rule.DayLength)
+		}
+		return open || !uncancelled
+	})
+}
+
+// Sanctions lists the owners that were banned or ordered to compensate.
+func (q Queries) Sanctions(after string, limit int) ([]tx.OwnerStanding, int, string, error) {
+	return list(q, []byte{rule.RangeOf[tx.OwnerStanding]()}, after, limit, func(s *tx.OwnerStanding) bool {
+		return s.BannedUntil != 0 || s.Document != ""
+	})
+}
+
+// Totals counts the projects, issues and trades of a period, and the accounts that were open at a height.
+func (q Queries) Totals(from, to tx.Day, height uint64) (t tx.CCERTotals, err error) {
+	defer rule.Recover(&err)
+	each(q, []byte{rangeProject}, func(p *tx.Project) bool {
+		if within(p.Published, from, to) {
+			t.ProjectsPublished++
+		}
+		if within(p.Registered, from, to) {
+			t.ProjectsRegistered++
+		}
+		return true
+	})
+	credited := map[tx.ProjectNumber]bool{}
+	each(q, rule.DayKey(nil, rangeIssue, from), func(i *tx.ProductIssue) bool {
+		if within(i.Day, from, to) {
+			credited[i.Project], t.Issued = true, t.Issued+i.Tonnes()
+		}
+		return within(i.Day, from, to)
+	})
+	t.ProjectsCredited = int64(len(credited))
+	each(q, rule.DayKey(nil, rangeBulletin, from), func(b *tx.CCERBulletin) bool {
+		if b.Batch == "" && within(b.Day, from, to) {
+			t.Trades, t.NewTraders = t.Trades+b.Trades, t.NewTraders+b.NewTraders
+			t.Traded, t.SoldByOwners = book.Capped(t.Traded, b.ListedTonnes, b.BlockTonnes), book.Capped(t.SoldByOwners, b.SoldByOwners)
+			t.Amount = capped(capped(t.Amount, b.ListedAmount), b.BlockAmount)
+		}
+		return within(b.Day, from, to)
+	})
+	each(q, []byte{rule.RangeOf[tx.Party]()}, func(p *tx.Party) bool {
+		if p.Role.HoldsCCER() && p.OpenedHeight <= height && height < cmp.Or(p.ClosedHeight, height+1) {
+			t.Accounts++
+		}
+		return true
+	})
+	return t, nil
+}

@@ -1,0 +1,78 @@
+package ccer
+
+import (
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+const (
+	rangeMethodology  byte = 0x4c
+	rangeGridFactor   byte = 0x4d
+	rangeApproval     byte = 0x4e
+	rangeProject      byte = 0x50
+	rangeFacility     byte = 0x51
+	rangeFile         byte = 0x52
+	rangeFileValues   byte = 0x53
+	rangeApprovals    byte = 0x54
+	rangeComment      byte = 0x55
+	rangeCommentCount byte = 0x56
+	rangeIssue        byte = 0x5a
+	rangeTurn         byte = 0x5c
+	rangeBulletin     byte = 0x5d
+	rangeCertificates byte = 0x5e
+	rangeMessage      byte = 0x5f
+)
+
+var records = []rule.Record{
+	{Range: rangeMethodology, Name: "methodology", Key: "code version", Message: rule.A[tx.Methodology]},
+	{Range: rangeGridFactor, Name: "grid factor", Key: "year grid", Message: rule.A[tx.SetGridFactor]},
+	{Range: rangeApproval, Name: "approval of a body", Key: "party field", Owner: "party", Message: rule.A[tx.BodyApproval]},
+	{Range: rangeApprovals, Name: "fields of a body", Key: "party", Value: "fields, with a space after each"},
+	{Range: rangeProject, Name: "CCER project", Key: "number", Message: rule.A[tx.Project]},
+	{Range: rangeFacility, Name: "project of a facility", Key: "facility", Numbers: "project"},
+	{Range: rangeFile, Name: "project file", Key: "number number", Message: rule.A[tx.ProjectFile]},
+	{Range: rangeFileValues, Name: "values of a project file", Key: "number number", Message: rule.A[tx.FileValues]},
+	{Range: rangeComment, Name: "comment on a file", Key: "number number number", Message: rule.A[tx.FileComment]},
+	{Range: rangeCommentCount, Name: "comments of a party on a file", Key: "number number party", Numbers: "comments"},
+	{Range: rangeIssue, Name: "issue of a product", Key: "day batch number", Message: rule.A[tx.ProductIssue]},
+	// With an empty batch, the record says that the party has traded CCER.
+	{Range: rangeTurn, Name: "last CCER trades", Key: "party batch", Owner: "party", Numbers: "bought sold"},
+	{Range: rangeBulletin, Name: "CCER bulletin", Key: "day batch", Message: rule.A[tx.CCERBulletin]},
+	{Range: rangeCertificates, Name: "green certificates", Key: "number month", Message: rule.A[tx.CertificateMonth]},
+	{Range: rangeMessage, Name: "message of a certificate centre", Key: "party message", Message: rule.A[tx.ReportCertificates]},
+}
+
+// projectKey is a range, a project and further numbers.
+func projectKey(r byte, project tx.ProjectNumber, more ...uint32) []byte {
+	key := rule.AppendNumbers([]byte{r}, int64(project))
+	for _, n := range more {
+		key = rule.AppendNumbers(key, int64(n))
+	}
+	return key
+}
+
+func methodologyAt(x *rule.Tx, code, version string) (*rule.Cell, *tx.Methodology) {
+	return rule.Read[tx.Methodology](x, rule.KeyOf2(x.Key(), rangeMethodology, code, version))
+}
+
+func projectAt(x *rule.Tx, number tx.ProjectNumber) (*rule.Cell, *tx.Project) {
+	return rule.Read[tx.Project](x, projectKey(rangeProject, number))
+}
+
+func putProject(x *rule.Tx, p *tx.Project) { x.SetMessage(x.At(projectKey(rangeProject, p.Number)), p) }
+
+func facilityAt(x *rule.Tx, facility string) *rule.Cell {
+	return x.At(rule.KeyOf1(x.Key(), rangeFacility, facility))
+}
+
+func fileAt(x *rule.Tx, project tx.ProjectNumber, report uint32) (*rule.Cell, *tx.ProjectFile) {
+	return rule.Read[tx.ProjectFile](x, projectKey(rangeFile, project, report))
+}
+
+func putFile(x *rule.Tx, f *tx.ProjectFile) {
+	x.SetMessage(x.At(projectKey(rangeFile, f.Project, f.Report)), f)
+}
+
+func valuesAt(x *rule.Tx, f *tx.ProjectFile) (*rule.Cell, *tx.FileValues) {
+	return rule.Read[tx.FileValues](x, projectKey(rangeFileValues, f.Project, f.Report))
+}

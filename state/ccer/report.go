@@ -1,0 +1,146 @@
+package ccer
+
+import (
+	"fmt"
+
+	"carbonledger/state/book"
+	"carbonledger/state/methodology"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var reportRules = []*rule.Rule{
+	{
+		Operation: "PublishReport", Chinese: "减排量公示", English: "publication of a monitoring report",
+		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says:        "publish the report {ReportSha256} of project {Project} for {From} to {Until}, to be verified by {Body}{Years}",
+		SaysChinese: "公示项目{Project}自{From}至{Until}的减排量核算报告{ReportSha256}，由{Body}核查{Years}",
+		Source:      measures + ", Art. 17 to 19",
+		Promise: "Opens the monitored values of a past period for comments, and computes their tonnes for each calendar year. " +
+			"A project has at most 200 reports, whose periods never overlap.",
+		Reasons: []tx.Reason{
+			tx.OwnerBanned, tx.CompensationOwed, tx.UnknownProject, tx.NotOwnFile, tx.ProjectEnded, tx.FileMissing, tx.BadValue,
+			tx.ProducedTooEarly, tx.NotCredited, tx.PeriodOverlaps, tx.TooMany, tx.BodyNotApproved, tx.SameBody,
+			tx.ValueMissing, tx.ConditionNotMet, tx.FormulaFailed,
+		},
+		Run: rule.By((*tx.Operation).GetPublishReport, publishReport),
+	},
+}
+
+const maxReports = 200
+
+func publishReport(x *rule.Tx, o *tx.PublishReport) *tx.Rejection {
+	if n := checkOwner(x, x.Asker.Id); n != nil {
+		return n
+	}
+	_, p := projectAt(x, o.Project)
+	switch {
+	case p.Registered == 0:
+		return rule.About(tx.UnknownProject, o.Project.String())
+	case p.Owner != x.Asker.Id:
+		return rule.About(tx.NotOwnFile, o.Project.String())
+	case p.Ended != 0:
+		return rule.About(tx.ProjectEnded, o.Project.String())
+	}
+	if n := needHash(o.ReportSha256, "monitoring report"); n != nil {
+		return n
+	}
+	if n := checkPeriod(x, p, o.From, o.Until); n != nil {
+		return n
+	}
+	terms, _ := methodologyOf(x, &p.Design)
+	if n := checkBody(x, o.Body, terms.Field); n != nil {
+		return n
+	}
+	if o.Body == p.Design.Body {
+		return rule.About(tx.SameBody, o.Body)
+	}
+	f := newFile(x, o.Project, p.Reports+1, o.Body, o.ReportSha256)
+	f.From, f.Until = o.From, o.Until
+	values := &tx.FileValues{Years: o.Years}
+	years, n := compute(x, p, f, values, false)
+	if n != nil {
+		return n
+	}
+	// Past this point the report is published.
+	f.Tonnes, p.Reports = sum(years), f.Report
+	p.Periods = append(p.Periods, tx.ProjectPeriod{Report: f.Report, From: f.From, Until: f.Until})
+	c, _ := valuesAt(x, f)
+	x.SetMessage(c, values)
+	putProject(x, p)
+	putFile(x, f)
+	return nil
+}
+
+func checkPeriod(x *rule.Tx, p *tx.Project, from, until tx.Day) *tx.Rejection {
+	if !from.Valid() || !until.Valid() || until < from || until >= x.Today() {
+		return rule.About(tx.BadValue, "period")
+	}
+	if n := checkProduced(x, from, 0); n != nil {
+		return n
+	}
+	if from < p.Design.CreditingFrom || until > p.Design.CreditingUntil {
+		return rule.About(tx.NotCredited, p.Design.CreditingFrom.String()+" to "+p.Design.CreditingUntil.String())
+	}
+	for _, other := range p.Periods {
+		if from <= other.Until && other.From <= until {
+			return rule.About(tx.PeriodOverlaps, fmt.Sprint("report ", other.Report))
+		}
+	}
+	if len(p.Periods) == maxReports {
+		return rule.Counted(tx.TooMany, "reports", maxReports, maxReports+1)
+	}
+	return nil
+}
+
+// currentGridFactors returns today's grid factors for each year of a report, or none if the project has no grid.
+func currentGridFactors(x *rule.Tx, p *tx.Project, f *tx.ProjectFile) (all []tx.SetGridFactor, n *tx.Rejection) {
+	for year := f.From.Year(); p.Design.Grid != "" && year <= f.Until.Year(); year++ {
+		factor := gridFactor(x, p.Design.Grid, year)
+		if factor == nil {
+			return nil, rule.About(tx.ValueMissing, "grid factors for "+rule.YearName(year))
+		}
+		all = append(all, *factor)
+	}
+	return all, nil
+}
+
+// compute computes every year of a report. Until the values hold grid factors, today's count.
+func compute(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, v *tx.FileValues, explain bool) (years []tx.ComputedYear, n *tx.Rejection) {
+	first := f.From.Year()
+	if len(v.Years) != int(f.Until.Year()-first)+1 {
+		return nil, rule.About(tx.BadValue, "years")
+	}
+	factors := v.GridFactors
+	if len(factors) == 0 {
+		if factors, n = currentGridFactors(x, p, f); n != nil {
+			return nil, n
+		}
+	}
+	_, m := methodologyOf(x, &p.Design)
+	for i := range v.Years {
+		if v.Years[i].Year != first+tx.Year(i) {
+			return nil, rule.About(tx.BadValue, "years")
+		}
+		in := methodology.Year{Facts: p.Design.Facts, Filed: &v.Years[i], Explain: explain}
+		if len(factors) > 0 {
+			in.Grid = &factors[i]
+		}
+		if len(v.SoldMwh) > 0 {
+			in.SoldMWh = v.SoldMwh[i]
+		}
+		year, n := m.Compute(in)
+		if n != nil {
+			return nil, n
+		}
+		years = append(years, year)
+	}
+	return years, nil
+}
+
+func sum(years []tx.ComputedYear) (tonnes tx.Tonnes) {
+	for i := range years {
+		tonnes = book.Capped(tonnes, years[i].Tonnes)
+	}
+	return tonnes
+}

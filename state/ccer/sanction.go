@@ -1,0 +1,171 @@
+package ccer
+
+import (
+	"fmt"
+
+	"carbonledger/state/book"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+const sanctionExample = " --cosign ccer-registry-2.key --cosign region.key --cosign region-2.key"
+
+var sanctionRules = []*rule.Rule{
+	{
+		Operation: "RevokeProject", Chinese: "撤销项目登记", English: "revocation of a project",
+		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "revoke the project {Project} and ban its owner from applying, by document {Document}",
+		SaysChinese: "依据文件{Document}撤销项目{Project}的登记，并禁止其业主提出申请",
+		Command: rule.Command{
+			Use:     "ccer revoke {Project} --document {Document|number of the decision}",
+			Short:   "Revoke a project for forged data (CCER registry, with the province or ministry)",
+			Example: "000002 --document S-1" + sanctionExample,
+			By:      "ccer-registry",
+		},
+		Source: measures + ", Art. 43",
+		Promise: "Ends a project, also one that its owner has ended, and bans the owner for ccer.ban.years. Buyers keep their units, " +
+			"and offsets stand. The project's province or the ministry agrees.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.UnknownProject, tx.MissingCosignature, tx.ProjectEnded},
+		Run:     rule.By((*tx.Operation).GetRevokeProject, revokeProject),
+	},
+	{
+		Operation: "OrderCompensation", Chinese: "责令等量注销", English: "order to compensate for false credits",
+		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "order the owner of project {Project} to retire {Tonnes} as compensation by {Deadline}, by document {Document}",
+		SaysChinese: "依据文件{Document}责令项目{Project}的业主于{Deadline}前（含当日）等量注销{Tonnes}",
+		Command: rule.Command{
+			Use: "ccer order-compensation {Project} --tonnes {Tonnes} --by {Deadline|last day to retire them} " +
+				"--document {Document|number of the decision}",
+			Short:   "Order an owner to make up for false credits (CCER registry, with the province or ministry)",
+			Example: "000002 --tonnes 5,000 --by 2026-03-31 --document S-2" + sanctionExample,
+			By:      "ccer-registry",
+		},
+		Source: measures + ", Art. 43",
+		Promise: "Makes the owner owe tonnes, at most those that the project was issued. Until they are paid, it can only buy CCER or " +
+			"retire them as compensation. The project's province or the ministry agrees.",
+		Reasons: []tx.Reason{
+			tx.BadDocument, tx.UnknownProject, tx.MissingCosignature, tx.AmountNotPositive, tx.MoreThanOwed, tx.BadValue, tx.DocumentUsed,
+		},
+		Run: rule.By((*tx.Operation).GetOrderCompensation, orderCompensation),
+	},
+	{
+		Operation: "ForceCompensation", Chinese: "强制注销", English: "forced compensation",
+		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "ban {Owner} permanently[, and cancel its units of {Batches} up to what it owes], by document {Document}",
+		SaysChinese: "依据文件{Document}永久禁止{Owner}提出申请[，并在其应补偿数量内强制注销其持有的{Batches}]",
+		Command: rule.Command{
+			Use: "ccer force-compensation {Owner} [--batch {Batches|batch to take units from; repeat it, in order}] " +
+				"--document {Document|number of the decision}",
+			Short:   "Cancel an owner's units for overdue compensation (CCER registry)",
+			Example: "owner --batch CCER.000002.2022 --document S-3 --cosign ccer-registry-2.key",
+			By:      "ccer-registry",
+		},
+		Source: measures + ", Art. 43",
+		Promise: "After the deadline, cancels the owner's units of up to 100 batches, up to what it owes, and bans it permanently. " +
+			"The rest stays a public debt.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.CompensationNotDue, tx.TooMany, tx.UnknownBatch},
+		Run:     rule.By((*tx.Operation).GetForceCompensation, forceCompensation),
+	},
+}
+
+const maxForcedBatches = 100
+
+// sanctioned returns a project if its province or the ministry agrees to the operation.
+func sanctioned(x *rule.Tx, number tx.ProjectNumber, document, operation string) (*tx.Project, *tx.Rejection) {
+	if n := rule.ValidDocument(document); n != nil {
+		return nil, n
+	}
+	c, p := projectAt(x, number)
+	if !c.Exists() {
+		return nil, rule.About(tx.UnknownProject, number.String())
+	}
+	if n := x.Agrees(p.Design.Region, operation, rule.Consenting); n != nil && x.AgreesByRole(tx.Ministry, operation) != nil {
+		return nil, n
+	}
+	return p, nil
+}
+
+func revokeProject(x *rule.Tx, o *tx.RevokeProject) *tx.Rejection {
+	p, n := sanctioned(x, o.Project, o.Document, "RevokeProject")
+	if n != nil {
+		return n
+	}
+	if p.Revoked {
+		return rule.About(tx.ProjectEnded, o.Project.String())
+	}
+	// Past this point the project is revoked.
+	if p.Ended == 0 {
+		closeProject(x, p, o.Document)
+	}
+	p.Revoked, p.EndDocument = true, o.Document
+	putProject(x, p)
+	c, s := book.StandingOf(x, x.Successor(p.Owner))
+	s.BannedUntil = max(s.BannedUntil, addYears(x.Today(), x.WholeOn(parameterBanYears, x.Today())))
+	x.SetMessage(c, s)
+	return nil
+}
+
+func orderCompensation(x *rule.Tx, o *tx.OrderCompensation) *tx.Rejection {
+	p, n := sanctioned(x, o.Project, o.Document, "OrderCompensation")
+	if n != nil {
+		return n
+	}
+	used := x.At(rule.DocumentKey(nil, p.Owner, "CCER."+p.Number.String(), o.Document, ""))
+	switch {
+	case o.Tonnes <= 0:
+		return rule.Counted(tx.AmountNotPositive, "tonnes", 0, o.Tonnes)
+	case o.Tonnes > p.Issued-p.Ordered:
+		return rule.Counted(tx.MoreThanOwed, o.Project.String(), p.Issued-p.Ordered, o.Tonnes)
+	case !o.Deadline.Valid() || o.Deadline < x.Today():
+		return rule.About(tx.BadValue, "deadline")
+	case used.Exists():
+		return rule.About(tx.DocumentUsed, o.Document)
+	}
+	// Past this point the owner owes.
+	x.Set(used, rule.Mark)
+	p.Ordered += o.Tonnes
+	putProject(x, p)
+	c, s := book.StandingOf(x, x.Successor(p.Owner))
+	if s.Owed == 0 || s.Deadline < o.Deadline {
+		s.Deadline = o.Deadline
+	}
+	s.Owed, s.Document = s.Owed+o.Tonnes, o.Document
+	x.SetMessage(c, s)
+	return nil
+}
+
+func forceCompensation(x *rule.Tx, o *tx.ForceCompensation) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	c, s := book.StandingOf(x, o.Owner)
+	switch {
+	case s.Owed == 0:
+		return rule.About(tx.CompensationNotDue, o.Owner)
+	case x.Today() <= s.Deadline:
+		return rule.Counted(tx.CompensationNotDue, o.Owner, s.Deadline, x.Today())
+	case len(o.Batches) > maxForcedBatches:
+		return rule.Counted(tx.TooMany, "batches", maxForcedBatches, len(o.Batches))
+	}
+	for _, batch := range o.Batches {
+		if known, _ := book.ReductionNamed(x, batch); !known.Exists() {
+			return rule.About(tx.UnknownBatch, batch)
+		}
+	}
+	// Past this point the units are taken.
+	for _, batch := range o.Batches {
+		tonnes := min(s.Owed, tx.Tonnes(book.ReductionHeld(x, o.Owner, batch).Number()))
+		if tonnes == 0 {
+			continue
+		}
+		s.Owed, s.Forced = s.Owed-tonnes, s.Forced+tonnes
+		book.ChangeReduction(x, o.Owner, batch, -tonnes)
+		// The total only grows, and no party's id has a point, so the number is unique.
+		number := fmt.Sprintf("forced.%s/%d", o.Owner, s.Forced)
+		book.RetireReduction(x, &tx.Cancellation{Cancellation: number, Owner: o.Owner, Batch: batch, Tonnes: tonnes, Kind: tx.Compensation},
+			tx.SerialRange{Purpose: o.Document})
+	}
+	s.BannedPermanently = true
+	x.SetMessage(c, s)
+	return nil
+}

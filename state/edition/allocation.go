@@ -1,0 +1,152 @@
+package edition
+
+import (
+	"math/big"
+	"slices"
+
+	"carbonledger/state/formula"
+	"carbonledger/tx"
+)
+
+// allocationRecord fills a form of the allocation from a facility's yearly values.
+func (e *Edition) allocationRecord(id string, result *tx.FacilityYear) (r, year *record) {
+	r, year = e.newRecord(id, result.Facility+"."), e.restoreAll(sectorNames[result.Sector]+".year", result.Values)
+	year.values["verified"] = whole(result.Tonnes)
+	for _, field := range r.form.Fields {
+		if v := year.values[field.Id]; v != nil && field.Origin == tx.OriginLedger {
+			r.values[field.Id] = v
+		}
+	}
+	return r, year
+}
+
+// Allocate returns a firm's final allocation: the sum over its sectors. point returns a sector's balance point, or "".
+func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) string) (sum tx.Tonnes, no *Refusal) {
+	var units []formula.Record
+	var verified tx.Tonnes
+	for i := range results {
+		result, id := &results[i], "allocation.line"
+		if result.Sector == tx.Power {
+			id = "allocation.unit"
+		}
+		r, year := e.allocationRecord(id, result)
+		if balance, ok := formula.ParseNumber(point(result.Sector)); ok {
+			r.values["balance"] = balance
+		}
+		if no := e.compute(r, nil, nil); no != nil {
+			return 0, no
+		}
+		if result.Sector != tx.Power && r.values["approved"] == nil && r.values["balance"] == nil {
+			return 0, refuse(tx.ResultMissing, "balance point of %s", sectorNames[result.Sector])
+		}
+		approved, no := r.tonnes("approved")
+		if no == nil {
+			no = e.checkRow(result, formula.Record{
+				"emission": whole(result.Tonnes), "due": whole(result.Tonnes), "approved": whole(approved), "special": year.values["special"],
+			})
+		}
+		if no != nil {
+			return 0, no
+		}
+		if result.Sector == tx.Power {
+			units, verified = append(units, r.values), verified+result.Tonnes
+		} else {
+			sum += approved
+		}
+	}
+	if units == nil {
+		return sum, nil
+	}
+	power := e.newRecord("allocation.power", "power.")
+	power.values["units"], power.values["verified"] = units, whole(verified)
+	if no := e.runSteps(power); no != nil {
+		return 0, no
+	}
+	approved, no := power.tonnes("approved")
+	return sum + approved, no
+}
+
+// checkRow runs the rules of the form allocation that stop.
+func (e *Edition) checkRow(result *tx.FacilityYear, values formula.Record) *Refusal {
+	r := e.adopt("allocation", values)
+	r.path, r.values["sector"] = result.Facility+".", sectorNames[result.Sector]
+	return e.check(r, nil)
+}
+
+// PreAllocate returns a firm's pre-allocation from its results of the year before. limit returns the share of a sector
+// in per cent; lowered is the province's lower share, or 0.
+func (e *Edition) PreAllocate(before []tx.FacilityYear, limit func(tx.Sector) *big.Rat, lowered uint32) (tx.Tonnes, *Refusal) {
+	facilities, allowed := []formula.Record{}, lowered == 0
+	for i := range before {
+		most := limit(before[i].Sector)
+		share := most
+		if lowered > 0 && whole(lowered).Cmp(most) <= 0 {
+			share, allowed = whole(lowered), true
+		}
+		values := formula.Record{"last_emission": whole(before[i].Tonnes), "pre_share": share, "pre_limit": most}
+		if no := e.checkRow(&before[i], values); no != nil {
+			return 0, no
+		}
+		facilities = append(facilities, values)
+	}
+	if !allowed {
+		return 0, refuse(tx.ShareTooHigh, "%d %%", lowered)
+	}
+	r := e.newRecord("allocation.pre", "")
+	r.values["facilities"] = facilities
+	if no := e.runSteps(r); no != nil {
+		return 0, no
+	}
+	return r.tonnes("pre")
+}
+
+// line is a facility that counts for the balance point. It gets the least at or below its lower edge, and the most at
+// or above its upper edge.
+type line struct{ emission, weighted, lower, upper *big.Rat }
+
+// Balance returns the least intensity at which the facilities' allowances equal their emissions before rounding: exact,
+// and rounded half up to four decimals. count is how many facilities it rests on; with none there is no point.
+func (e *Edition) Balance(results []tx.FacilityYear) (exact *big.Rat, point string, count int) {
+	slope, limit := e.table["intensity.slope"], e.table["intensity.cap"]
+	band := new(big.Rat).Quo(limit, slope)
+	above, below := new(big.Rat).Add(whole(1), band), new(big.Rat).Sub(whole(1), band)
+	var lines []line
+	var edges []*big.Rat
+	for _, r := range results {
+		intensity, ok := formula.ParseNumber(ValueOf(r.Values, "intensity"))
+		if !ok || intensity.Sign() <= 0 || r.Tonnes <= 0 || ValueOf(r.Values, "special") == "yes" {
+			continue
+		}
+		l := line{whole(r.Tonnes), new(big.Rat), new(big.Rat).Quo(intensity, above), new(big.Rat).Quo(intensity, below)}
+		l.weighted.Mul(l.emission, intensity)
+		lines, edges = append(lines, l), append(edges, l.lower, l.upper)
+	}
+	if len(lines) == 0 {
+		return nil, "", 0
+	}
+	slices.SortFunc(edges, (*big.Rat).Cmp)
+	// Just below a point p, allowances less emissions are b - a/p. They are continuous and never fall as p rises.
+	terms := func(p *big.Rat) (a, b *big.Rat) {
+		weighted, inside, outside := new(big.Rat), new(big.Rat), new(big.Rat)
+		for _, l := range lines {
+			switch {
+			case p.Cmp(l.lower) <= 0:
+				outside.Sub(outside, l.emission)
+			case p.Cmp(l.upper) > 0:
+				outside.Add(outside, l.emission)
+			default:
+				weighted.Add(weighted, l.weighted)
+				inside.Add(inside, l.emission)
+			}
+		}
+		return weighted.Mul(weighted, slope), inside.Add(inside.Mul(inside, slope), outside.Mul(outside, limit))
+	}
+	first, _ := slices.BinarySearchFunc(edges, 0, func(edge *big.Rat, _ int) int {
+		a, b := terms(edge)
+		return b.Cmp(a.Quo(a, edge))
+	})
+	// The difference is negative at the edge before and not at this one, so some line is inside and b is above 0.
+	a, b := terms(edges[first])
+	exact = a.Quo(a, b)
+	return exact, exact.FloatString(4), len(lines)
+}

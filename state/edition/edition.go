@@ -1,0 +1,291 @@
+// Package edition computes emissions and allocations with the forms, formulas, rules and factors of a data year.
+// It reads no ledger, so validators, "emission trial" and "emission why" all run the same code. Its results are part
+// of the protocol.
+package edition
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math/big"
+	"reflect"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"carbonledger/state/formula"
+	"carbonledger/tx"
+)
+
+// Limits of an edition and of a filing. They bound the work of one operation.
+const (
+	maxForms    = 64
+	maxFormSize = 100 // fields, steps or rules of one form
+	maxText     = 400 // bytes
+	maxItems    = 30  // of one list
+	maxReadings = 400
+	maxFiles    = 10 // of one value
+)
+
+// Edition is a compiled edition. It is immutable and safe for concurrent use.
+type Edition struct {
+	Content *tx.EditionContent
+	forms   map[string]*form
+	table   formula.Table
+	limits  formula.Record
+	year    *big.Rat
+	trace   func(Line)
+}
+
+type form struct {
+	*tx.EditionForm
+	fields map[string]*tx.EditionField
+	// lists are the fields that hold items, in the order in which they are computed.
+	lists []*tx.EditionField
+	steps []formula.Step
+	rules []formula.Rule
+}
+
+// Line is a step that gave a value, for people to read.
+type Line struct {
+	// Path is that of the record or item; it is empty at the top of a month.
+	Form, Path, Name string
+	// Formula is the step as published, and Numbers the same with its values.
+	Formula, Numbers, Value string
+}
+
+// Refusal says why a computation failed. The rejection quotes no filed value, because it goes into the log.
+type Refusal struct {
+	tx.Rejection
+	// Detail is the broken rule with its numbers, for a computation on the firm's own machine.
+	Detail string
+}
+
+func refuse(reason tx.Reason, format string, args ...any) *Refusal {
+	return &Refusal{Rejection: tx.Rejection{Reason: reason, Subject: fmt.Sprintf(format, args...)}}
+}
+
+var sectorNames = map[tx.Sector]string{tx.Power: "power", tx.Steel: "steel", tx.Cement: "cement", tx.Aluminium: "aluminium"}
+
+var facilityForms = map[tx.Sector]string{
+	tx.Power: "power.unit", tx.Steel: "steel.enterprise", tx.Cement: "cement.line", tx.Aluminium: "aluminium.potline",
+}
+
+// SectorName returns the name with which a sector's forms begin, such as power; "" for no sector.
+func SectorName(s tx.Sector) string { return sectorNames[s] }
+
+// Forms returns the forms of a sector's facilities, months and years.
+func (e *Edition) Forms(s tx.Sector) (facility, month, year *tx.EditionForm) {
+	return e.Form(facilityForms[s]), e.Form(sectorNames[s] + ".month"), e.Form(sectorNames[s] + ".year")
+}
+
+// Form returns a form by its id, or nil.
+func (e *Edition) Form(id string) *tx.EditionForm {
+	if f := e.forms[id]; f != nil {
+		return f.EditionForm
+	}
+	return nil
+}
+
+// Rule returns a rule by its id, or nil.
+func (e *Edition) Rule(id string) *tx.EditionRule {
+	for i := range e.Content.Forms {
+		rules := e.Content.Forms[i].Rules
+		if k := slices.IndexFunc(rules, func(r tx.EditionRule) bool { return r.Id == id }); k >= 0 {
+			return &rules[k]
+		}
+	}
+	return nil
+}
+
+// Traced returns the edition with a function that is called for each step that gives a value.
+func (e *Edition) Traced(trace func(Line)) *Edition {
+	traced := *e
+	traced.trace = trace
+	return &traced
+}
+
+// Decode compiles the joined pages of an edition, which must be in their canonical encoding.
+func Decode(raw []byte) (*Edition, error) {
+	content := new(tx.EditionContent)
+	if content.Unmarshal(raw) != nil {
+		return nil, errors.New("the pages are not an edition")
+	}
+	if again, err := content.Marshal(); err != nil || !bytes.Equal(again, raw) {
+		return nil, errors.New("the pages are not in their canonical encoding")
+	}
+	return Compile(content)
+}
+
+// Compile parses an edition's formulas, and checks that it has all that the ledger needs.
+func Compile(content *tx.EditionContent) (*Edition, error) {
+	if !printable(reflect.ValueOf(content).Elem()) {
+		return nil, fmt.Errorf("a text has an invisible character or more than %d bytes", maxText)
+	}
+	if len(content.Forms) > maxForms {
+		return nil, fmt.Errorf("more than %d forms", maxForms)
+	}
+	e := &Edition{
+		Content: content, forms: map[string]*form{}, table: formula.Table{}, limits: formula.Record{}, year: whole(content.Year),
+	}
+	for _, f := range content.Factors {
+		n, ok := formula.ParseNumber(f.Value)
+		if !ok || e.table[f.Field] != nil {
+			return nil, fmt.Errorf("factor %s: not a number, or given twice", f.Field)
+		}
+		e.table[f.Field] = n
+	}
+	limits := formula.Names{}
+	for _, l := range content.Limits {
+		n, ok := formula.ParseNumber(l.Value)
+		if !ok || e.limits[l.Field] != nil {
+			return nil, fmt.Errorf("limit %s: not a number, or given twice", l.Field)
+		}
+		e.limits[l.Field], limits[l.Field] = n, nil
+	}
+	for i := range content.Forms {
+		if err := e.declare(&content.Forms[i]); err != nil {
+			return nil, fmt.Errorf("form %s: %w", content.Forms[i].Id, err)
+		}
+	}
+	for i := range content.Forms {
+		if err := e.compile(e.forms[content.Forms[i].Id], limits); err != nil {
+			return nil, fmt.Errorf("form %s: %w", content.Forms[i].Id, err)
+		}
+	}
+	if err := e.checkComplete(); err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+func printable(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.String:
+		s := v.String()
+		return len(s) <= maxText && utf8.ValidString(s) && !strings.ContainsFunc(s, func(r rune) bool { return !tx.Shows(r) })
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if !printable(v.Field(i)) {
+				return false
+			}
+		}
+	case reflect.Slice:
+		for i := range v.Len() {
+			if !printable(v.Index(i)) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// sharedNames are the names that every record has.
+var sharedNames = []string{"year", "limit", "last_month", "last_year"}
+
+// declare adds a form. The form of a list's items must come before it, so lists cannot form a cycle.
+func (e *Edition) declare(source *tx.EditionForm) error {
+	if e.forms[source.Id] != nil {
+		return errors.New("given twice")
+	}
+	if max(len(source.Fields), len(source.Steps), len(source.Rules)) > maxFormSize {
+		return fmt.Errorf("more than %d fields, steps or rules", maxFormSize)
+	}
+	f := &form{EditionForm: source, fields: map[string]*tx.EditionField{}}
+	for i := range source.Fields {
+		field := &source.Fields[i]
+		switch {
+		case !formula.IsName(field.Id) || f.fields[field.Id] != nil || slices.Contains(sharedNames, field.Id):
+			return fmt.Errorf("field %s: not a name, reserved, or given twice", field.Id)
+		case field.Type < 0 || field.Type > tx.ListField || field.Origin < 0 || field.Origin > tx.OriginMeasured || field.Decimals > 6:
+			return fmt.Errorf("field %s: unknown type or origin, or more than 6 decimals", field.Id)
+		case field.Type == tx.ListField && e.forms[field.Items] == nil:
+			return fmt.Errorf("field %s: the form of its items must come first", field.Id)
+		case field.Type == tx.ListField && field.Origin != tx.OriginLedger:
+			f.lists = append(f.lists, field)
+		}
+		f.fields[field.Id] = field
+	}
+	for _, key := range source.Key {
+		if field := f.fields[key]; field == nil || field.Type != tx.TextField {
+			return fmt.Errorf("key %s: not a text field", key)
+		}
+	}
+	e.forms[source.Id] = f
+	return nil
+}
+
+// names declares a form's fields and steps, and with items those of its lists.
+func (e *Edition) names(f *form, items bool) formula.Names {
+	names := formula.Names{"year": nil}
+	for _, s := range f.Steps {
+		names[s.Name] = nil
+	}
+	for _, field := range f.Fields {
+		if names[field.Id] = nil; items && field.Type == tx.ListField {
+			names[field.Id] = e.names(e.forms[field.Items], false)
+		}
+	}
+	return names
+}
+
+func (e *Edition) compile(f *form, limits formula.Names) error {
+	names, own := e.names(f, true), e.names(f, false)
+	names["limit"], names["last_month"], names["last_year"] = limits, own, own
+	for _, s := range f.Steps {
+		step, err := names.Step(s.Name, s.When, s.Is)
+		if err == nil && slices.Contains(sharedNames, s.Name) {
+			err = errors.New("the name is reserved")
+		}
+		if err != nil {
+			return fmt.Errorf("step %s: %w", s.Name, err)
+		}
+		f.steps = append(f.steps, step)
+	}
+	for i := range f.Rules {
+		r := &f.Rules[i]
+		rule, err := names.Rule(r.When, r.Holds)
+		if err == nil && (r.Id == "" || e.Rule(r.Id) != r || r.Severity < 0 || r.Severity > tx.SeverityStop) {
+			err = errors.New("the id is empty or given twice, or the severity is unknown")
+		}
+		if err != nil {
+			return fmt.Errorf("rule %s: %w", r.Id, err)
+		}
+		f.rules = append(f.rules, rule)
+	}
+	return nil
+}
+
+// periods are the factors that the ledger reads as numbers of days.
+var periods = []string{
+	"evidence.days", "objection.days", "decision.days", "review.days.city", "review.days.province", "review.days.ministry",
+}
+
+func (e *Edition) checkComplete() error {
+	needed := []string{"value", "plan", "report", "allocation", "allocation.pre", "allocation.unit", "allocation.power", "allocation.line"}
+	for s := tx.Power; s <= tx.Aluminium; s++ {
+		needed = append(needed, facilityForms[s], sectorNames[s]+".month", sectorNames[s]+".year")
+		for _, step := range []string{"plan", "report", "verification"} {
+			if !e.Deadline(step, []tx.Sector{s}).Valid() {
+				return fmt.Errorf("the deadline of the %s of %s is missing", step, sectorNames[s])
+			}
+		}
+	}
+	for _, id := range needed {
+		if e.forms[id] == nil {
+			return fmt.Errorf("form %s is missing", id)
+		}
+	}
+	for _, id := range periods {
+		if n := e.table[id]; n == nil || !n.IsInt() || n.Sign() <= 0 || n.Cmp(whole(366)) > 0 {
+			return fmt.Errorf("factor %s must be 1 to 366 days", id)
+		}
+	}
+	slope, limit := e.table["intensity.slope"], e.table["intensity.cap"]
+	if slope == nil || limit == nil || limit.Sign() <= 0 || limit.Cmp(slope) >= 0 {
+		return errors.New("factor intensity.cap must be above 0 and below intensity.slope")
+	}
+	return nil
+}
+
+func whole[N ~int | ~int32 | ~int64 | ~uint32](n N) *big.Rat { return new(big.Rat).SetInt64(int64(n)) }

@@ -1,0 +1,247 @@
+package edition
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math/big"
+	"slices"
+	"strconv"
+	"strings"
+
+	"carbonledger/state/formula"
+	"carbonledger/tx"
+)
+
+// record is a filled form with the items of its lists.
+type record struct {
+	form *form
+	// path is empty for the top, and else ends with a point: "fuels.bituminous.".
+	path   string
+	values formula.Record
+	// given are the names that were filed or that follow from the path.
+	given []string
+	items map[string][]*record
+}
+
+func (e *Edition) newRecord(id, path string) *record {
+	return &record{form: e.forms[id], path: path, values: formula.Record{"year": e.year, "limit": e.limits}}
+}
+
+// where names the record in a message.
+func (r *record) where() string { return strings.TrimSuffix(r.path, ".") }
+
+// each visits the items in the order of computation, and then the record.
+func (r *record) each(visit func(*record) *Refusal) *Refusal {
+	for _, list := range r.form.lists {
+		for _, item := range r.items[list.Id] {
+			if no := item.each(visit); no != nil {
+				return no
+			}
+		}
+	}
+	return visit(r)
+}
+
+// find returns the record or item with a path, or nil.
+func (r *record) find(path string) *record {
+	if r == nil || r.path == path {
+		return r
+	}
+	list, _, _ := strings.Cut(strings.TrimPrefix(path, r.path), ".")
+	for _, item := range r.items[list] {
+		if strings.HasPrefix(path, item.path) {
+			return item.find(path)
+		}
+	}
+	return nil
+}
+
+// locate returns the item that a path such as fuels.bituminous.amount leads to, and the name in it. It adds the
+// items that are not there yet.
+func (e *Edition) locate(r *record, path string) (*record, string, error) {
+	for {
+		name, rest, nested := strings.Cut(path, ".")
+		if !nested {
+			if name == "in" {
+				name = "in_" // "in" is a keyword of formulas
+			}
+			return r, name, nil
+		}
+		label, rest, ok := strings.Cut(rest, ".")
+		list := r.form.fields[name]
+		if !ok || !slices.Contains(r.form.lists, list) {
+			return nil, "", errors.New("the form has no such field")
+		}
+		itemPath := r.path + name + "." + label + "."
+		item := r.find(itemPath)
+		if item == nil {
+			var err error
+			if item, err = e.addItem(r, list, label, itemPath); err != nil {
+				return nil, "", err
+			}
+		}
+		r, path = item, rest
+	}
+}
+
+// addItem adds an item. Its key comes from the parent where that has the same key field, and else from the label.
+func (e *Edition) addItem(r *record, list *tx.EditionField, label, path string) (*record, error) {
+	if len(r.items[list.Id]) == maxItems {
+		return nil, fmt.Errorf("a list has at most %d items", maxItems)
+	}
+	item, parts := e.newRecord(list.Items, path), strings.Split(label, "/")
+	for _, key := range item.form.Key {
+		switch {
+		case slices.Contains(r.form.Key, key):
+			item.values[key] = r.values[key]
+		case len(parts) == 0 || parts[0] == "":
+			return nil, fmt.Errorf("the item's name lacks its %s", key)
+		default:
+			v, err := parseValue(item.form.fields[key], parts[0])
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", key, err)
+			}
+			item.values[key], parts = v, parts[1:]
+		}
+		item.given = append(item.given, key)
+	}
+	if len(parts) > 0 {
+		return nil, errors.New("the item's name has too many parts")
+	}
+	if r.items == nil {
+		r.items = map[string][]*record{}
+	}
+	r.items[list.Id] = append(r.items[list.Id], item)
+	return item, nil
+}
+
+// file sets a value that a firm files, and returns its item and field.
+func (e *Edition) file(r *record, path, text string) (*record, *tx.EditionField, *Refusal) {
+	item, name, err := e.locate(r, path)
+	if err != nil {
+		return nil, nil, refuse(tx.BadValue, "%s: %v", path, err)
+	}
+	field := item.form.fields[name]
+	switch {
+	case field == nil || field.Type == tx.ListField:
+		err = errors.New("the form has no such field")
+	case field.Origin < tx.OriginStated:
+		err = errors.New("the ledger computes this field")
+	case item.values[name] != nil:
+		err = errors.New("given twice")
+	default:
+		item.values[name], err = parseValue(field, text)
+	}
+	if err != nil {
+		return nil, nil, refuse(tx.BadValue, "%s: %v", path, err)
+	}
+	item.given = append(item.given, name)
+	return item, field, nil
+}
+
+func (e *Edition) fileAll(r *record, values []tx.FiledValue) *Refusal {
+	for _, v := range values {
+		if _, _, no := e.file(r, v.Field, v.Value); no != nil {
+			return no
+		}
+	}
+	return nil
+}
+
+// parseValue reads a filed text. An error does not repeat it.
+func parseValue(field *tx.EditionField, text string) (formula.Value, error) {
+	switch field.Type {
+	case tx.NumberField:
+		n, err := formula.ParseFiled(text)
+		if _, fraction, _ := strings.Cut(text, "."); err == nil && len(strings.TrimRight(fraction, "0")) > int(field.Decimals) {
+			err = fmt.Errorf("more than %d decimals", field.Decimals)
+		}
+		return n, err
+	case tx.TruthField:
+		if text != "yes" && text != "no" {
+			return nil, errors.New("use yes or no")
+		}
+		return text == "yes", nil
+	case tx.DayField:
+		n, err := strconv.ParseUint(strings.ReplaceAll(text, "-", ""), 10, 31)
+		if day := tx.Day(n); err != nil || day < 1000_01_01 || !day.Valid() || day.String() != text {
+			return nil, errors.New("use a day such as 2026-03-12")
+		}
+	default:
+		if text == "" {
+			return nil, errors.New("the text is empty")
+		}
+		if len(field.Words) > 0 && !slices.Contains(field.Words, text) {
+			return nil, errors.New("use one of " + strings.Join(field.Words, ", "))
+		}
+	}
+	return text, nil
+}
+
+// restore sets a value that the ledger stored. It leaves out what this edition's forms cannot hold.
+func (e *Edition) restore(r *record, path, text string) {
+	item, name, err := e.locate(r, path)
+	if err != nil || slices.Contains(sharedNames, name) {
+		return
+	}
+	field := item.form.fields[name]
+	isText := field != nil && (field.Type == tx.TextField || field.Type == tx.DayField)
+	if n, ok := formula.ParseNumber(text); ok && !isText {
+		item.values[name] = n
+	} else if (text == "yes" || text == "no") && !isText {
+		item.values[name] = text == "yes"
+	} else {
+		item.values[name] = text
+	}
+}
+
+func (e *Edition) restoreAll(id string, lists ...[]tx.FiledValue) *record {
+	r := e.newRecord(id, "")
+	for _, values := range lists {
+		for _, v := range values {
+			e.restore(r, v.Field, v.Value)
+		}
+	}
+	return r
+}
+
+// flatten returns the values that were computed or supplied, and with given also those that were filed.
+func (r *record) flatten(given bool) (all []tx.FiledValue) {
+	r.each(func(item *record) *Refusal {
+		for _, name := range slices.Sorted(maps.Keys(item.values)) {
+			if name == "year" || !given && slices.Contains(item.given, name) {
+				continue
+			}
+			if text := formula.Format(item.values[name]); text != "" {
+				all = append(all, tx.FiledValue{Field: item.path + name, Value: text})
+			}
+		}
+		return nil
+	})
+	return all
+}
+
+// ValueOf returns the value of a field, or "".
+func ValueOf(values []tx.FiledValue, field string) string {
+	for _, v := range values {
+		if v.Field == field {
+			return v.Value
+		}
+	}
+	return ""
+}
+
+var mostTonnes = whole(1_000_000_000_000)
+
+// tonnes reads a result that must be a whole number of tonnes.
+func (r *record) tonnes(name string) (tx.Tonnes, *Refusal) {
+	n, ok := r.values[name].(*big.Rat)
+	switch {
+	case r.values[name] == nil:
+		return 0, refuse(tx.ValueMissing, "%s%s of %s", r.path, name, r.form.Id)
+	case !ok || !n.IsInt() || n.Sign() < 0 || n.Cmp(mostTonnes) > 0:
+		return 0, refuse(tx.BadValue, "%s%s of %s: not 0 to 10^12 whole tonnes", r.path, name, r.form.Id)
+	}
+	return tx.Tonnes(n.Num().Int64()), nil
+}

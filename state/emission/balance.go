@@ -1,0 +1,88 @@
+package emission
+
+import (
+	"math/big"
+
+	"carbonledger/state/edition"
+	"carbonledger/state/formula"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var balanceRules = []*rule.Rule{
+	{
+		Operation: "FixBalance", Chinese: "确定行业平衡值", English: "balance point of a sector",
+		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "fix the balance point of {Sector} for {Year} permanently at {Point}, {Given?as given|as the ledger computes it,} by document {Document}",
+		SaysChinese: "依据文件{Document}将{Sector}行业{Year}年度的平衡值确定为{Point}（{Given?文件给定|账本计算}），此后不再变更",
+		Source:      "plans 国环规气候〔2025〕2号 and 〔2026〕1号",
+		Promise: "Fixes the intensity at which a sector's allowances equal its emissions. Unless the point is given, every enrolled firm of the sector needs a confirmed result, " +
+			"and the ledger must compute the same point. A later correction changes a firm's row, not the point.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.BadValue, tx.BalanceFixed, tx.NoEdition, tx.ResultMissing, tx.BalanceDiffers},
+		Run:     rule.By((*tx.Operation).GetFixBalance, fixBalance),
+	},
+}
+
+func balanceKey(year tx.Year, s tx.Sector) []byte {
+	return key(rangeBalance, year, edition.SectorName(s))
+}
+
+// ComputeBalance returns the balance point that follows from the confirmed results of a sector's enrolled firms.
+func ComputeBalance(x *rule.Tx, year tx.Year, s tx.Sector) (*tx.BalancePoint, *tx.Rejection) {
+	e, _, n := newestEdition(x, year)
+	if n != nil {
+		return nil, n
+	}
+	sector := edition.SectorName(s)
+	var lines []tx.FacilityYear
+	for i := range uint32(x.At(key(rangeSectorCount, year, sector)).Number()) {
+		f := loadFirm(x, year, string(x.At(key(rangeSectorMember, year, sector, i+1)).Value))
+		if f.enrolment.Ended {
+			continue
+		}
+		if f.Confirmed == 0 {
+			return nil, rule.About(tx.ResultMissing, "confirmed emissions of "+f.Entity)
+		}
+		for _, result := range f.verification(f.Confirmed).Results {
+			if result.Sector == s {
+				lines = append(lines, result)
+			}
+		}
+	}
+	_, point, count := e.Balance(lines)
+	if count == 0 {
+		return nil, rule.About(tx.ResultMissing, "no facility of "+sector+" has an intensity")
+	}
+	return &tx.BalancePoint{Year: year, Sector: s, Point: point, Lines: uint32(count)}, nil
+}
+
+func fixBalance(x *rule.Tx, o *tx.FixBalance) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	if n := x.CheckYear(o.Year); n != nil {
+		return n
+	}
+	point, err := formula.ParseFiled(o.Point)
+	switch {
+	case o.Sector == tx.SectorUnspecified || o.Sector == tx.Power:
+		return rule.About(tx.BadValue, "sector: use steel, cement or aluminium")
+	case err != nil || point.Sign() <= 0 || !new(big.Rat).Mul(point, big.NewRat(10_000, 1)).IsInt():
+		return rule.About(tx.BadValue, "point: use a number above 0 with at most 4 decimals")
+	case x.At(balanceKey(o.Year, o.Sector)).Exists():
+		return rule.About(tx.BalanceFixed, edition.SectorName(o.Sector))
+	}
+	fixed := &tx.BalancePoint{Year: o.Year, Sector: o.Sector, Point: point.FloatString(4), Given: o.Given, Document: o.Document}
+	if !o.Given {
+		computed, n := ComputeBalance(x, o.Year, o.Sector)
+		if n != nil {
+			return n
+		}
+		if computed.Point != fixed.Point {
+			return rule.About(tx.BalanceDiffers, "the ledger computes "+computed.Point)
+		}
+		fixed.Lines = computed.Lines
+	}
+	put(x, balanceKey(o.Year, o.Sector), fixed)
+	return nil
+}

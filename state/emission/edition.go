@@ -1,0 +1,158 @@
+package emission
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"sync"
+
+	"carbonledger/state/edition"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var editionRules = []*rule.Rule{
+	{
+		Operation: "SetEdition", Chinese: "发布核算规则版本", English: "announcement of an edition",
+		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "announce by document {Document} a new edition of the forms, factors and rules of the data year {Year}{PageSha256}",
+		SaysChinese: "依据文件{Document}发布{Year}年度的表单、参数及校验规则的新版本",
+		Source:      "accounting and reporting guidelines CETS-AG-01 to 04; allocation plans",
+		Promise: "Announces the hashes of an edition's 1 to 16 pages. It replaces the year's edition when its last page arrives. " +
+			"Filed months keep their results; verification and tables use the newest edition.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.FileMissing},
+		Run:     rule.By((*tx.Operation).GetSetEdition, setEdition),
+	},
+	{
+		Operation: "AddEditionPage", Chinese: "提交核算规则版本分页", English: "page of an edition",
+		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 1, Since: 2,
+		Says:        "deliver the next page of the announced edition of {Year}",
+		SaysChinese: "提交{Year}年度已发布版本的下一分页",
+		Source:      "design: an edition is larger than a transaction",
+		Promise:     "Delivers the next page of the year's newest announcement. With the last one, every formula must parse and use only declared names.",
+		Reasons:     []tx.Reason{tx.PageNotExpected, tx.BadFormula},
+		Run:         rule.By((*tx.Operation).GetAddEditionPage, addEditionPage),
+	},
+}
+
+const maxEditionPages = 16
+
+// checkDataYear also accepts next year: firms are listed, and file their plans, before a data year begins.
+func checkDataYear(x *rule.Tx, year tx.Year) *tx.Rejection {
+	if year == x.Today().Year()+1 {
+		return nil
+	}
+	return x.CheckYear(year)
+}
+
+func editionCount(x *rule.Tx, year tx.Year) (c *rule.Cell, announced, effective int64) {
+	c = x.At(key(rangeEditionCount, year))
+	rule.Numbers(c.Value, &announced, &effective)
+	return c, announced, effective
+}
+
+func setEdition(x *rule.Tx, o *tx.SetEdition) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	if n := checkDataYear(x, o.Year); n != nil {
+		return n
+	}
+	if n := len(o.PageSha256); n == 0 || n > maxEditionPages || slices.ContainsFunc(o.PageSha256, func(h []byte) bool { return len(h) != sha256.Size }) {
+		return rule.About(tx.FileMissing, fmt.Sprintf("an edition has 1 to %d pages", maxEditionPages))
+	}
+	c, announced, effective := editionCount(x, o.Year)
+	x.Set(c, rule.AppendNumbers(nil, announced+1, effective))
+	number := uint32(announced + 1)
+	put(x, key(rangeEdition, o.Year, number), &tx.Edition{Year: o.Year, Number: number, Document: o.Document, PageSha256: o.PageSha256})
+	return nil
+}
+
+func pageCell(x *rule.Tx, hash []byte) *rule.Cell {
+	return x.At(append(append(x.Key(), rangeEditionPage), hash...))
+}
+
+func addEditionPage(x *rule.Tx, o *tx.AddEditionPage) *tx.Rejection {
+	c, announced, _ := editionCount(x, o.Year)
+	at, hash := key(rangeEdition, o.Year, uint32(announced)), sha256.Sum256(o.Page)
+	record := get[tx.Edition](x, at)
+	if record == nil || record.Sha256 != nil || len(o.Page) == 0 || !bytes.Equal(record.PageSha256[record.PagesReceived], hash[:]) {
+		return rule.About(tx.PageNotExpected, "edition of "+rule.YearName(o.Year))
+	}
+	x.Set(pageCell(x, hash[:]), bytes.Clone(o.Page))
+	if record.PagesReceived++; int(record.PagesReceived) == len(record.PageSha256) {
+		content := joinPages(x, record)
+		e, err := edition.Decode(content)
+		if err == nil && e.Content.Year != o.Year {
+			err = fmt.Errorf("the edition is for %d", e.Content.Year)
+		}
+		if err != nil {
+			return rule.About(tx.BadFormula, err.Error())
+		}
+		hash := sha256.Sum256(content)
+		record.Sha256, record.Height = hash[:], x.Height
+		x.Set(c, rule.AppendNumbers(nil, announced, announced))
+	}
+	put(x, at, record)
+	return nil
+}
+
+func joinPages(x *rule.Tx, record *tx.Edition) (content []byte) {
+	for _, hash := range record.PageSha256 {
+		content = append(content, pageCell(x, hash).Value...)
+	}
+	return content
+}
+
+// EditionOf returns an edition in effect and its content; number 0 is the newest. It returns nil if there is none.
+func EditionOf(x *rule.Tx, year tx.Year, number uint32) (*tx.Edition, []byte) {
+	if number == 0 {
+		_, _, effective := editionCount(x, year)
+		number = uint32(effective)
+	}
+	record := get[tx.Edition](x, key(rangeEdition, year, number))
+	if record == nil || record.Sha256 == nil {
+		return nil, nil
+	}
+	return record, joinPages(x, record)
+}
+
+// compiled caches editions by the hash of their content, so it cannot answer differently from the store.
+var compiled = struct {
+	sync.Mutex
+	byHash map[string]*edition.Edition
+}{byHash: map[string]*edition.Edition{}}
+
+const maxCompiled = 16
+
+// newestEdition returns the edition in effect for a year, and its number.
+func newestEdition(x *rule.Tx, year tx.Year) (*edition.Edition, uint32, *tx.Rejection) {
+	_, _, effective := editionCount(x, year)
+	record := get[tx.Edition](x, key(rangeEdition, year, uint32(effective)))
+	if record == nil {
+		return nil, 0, rule.About(tx.NoEdition, rule.YearName(year))
+	}
+	compiled.Lock()
+	defer compiled.Unlock()
+	e := compiled.byHash[string(record.Sha256)]
+	if e == nil {
+		var err error
+		if e, err = edition.Decode(joinPages(x, record)); err != nil {
+			panic(fmt.Sprintf("state: edition %d of %d no longer compiles: %v", record.Number, year, err))
+		}
+		if len(compiled.byHash) == maxCompiled {
+			clear(compiled.byHash)
+		}
+		compiled.byHash[string(record.Sha256)] = e
+	}
+	return e, record.Number, nil
+}
+
+// rejection is the part of a refusal that may go into the log.
+func rejection(r *edition.Refusal) *tx.Rejection {
+	if r == nil {
+		return nil
+	}
+	return &r.Rejection
+}

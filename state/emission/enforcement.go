@@ -1,0 +1,73 @@
+package emission
+
+import (
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var enforcementRules = []*rule.Rule{
+	{
+		Operation: "RecordEnforcement", Chinese: "登记处理决定", English: "enforcement decision",
+		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "publish the decision {Document} against {Entity} for {Offence} in {Year}, due by {Due}[\nfine: {Fine}][\norder to correct: {\"Order\"}]",
+		SaysChinese: "公布因{Year}年度{Offence}对{Entity}作出的决定{Document}，履行期限{Due}[\n罚款：{Fine}][\n责令改正：{\"Order\"}]",
+		Source:      "Interim Regulations, Art. 21, 22 and 24",
+		Promise:     "Publishes a fine, an order to correct, or both, for false data or late surrender. It moves no money and no units. The firm need not be enrolled.",
+		Reasons:     []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.BadValue, tx.DocumentUsed},
+		Run:         rule.By((*tx.Operation).GetRecordEnforcement, recordEnforcement),
+	},
+	{
+		Operation: "CloseEnforcement", Chinese: "登记处理决定的履行或撤销", English: "fulfilment or revocation of an enforcement decision",
+		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "publish by document {Document} that the decision {Decision} against {Entity} was {Revoked?revoked|fulfilled} on {Day}",
+		SaysChinese: "依据文件{Document}公布：对{Entity}的决定{Decision}已于{Day}{Revoked?撤销|履行}",
+		Source:      "Interim Regulations, Art. 21, 22 and 24",
+		Promise:     "Records that a decision of the province was fulfilled or revoked. A fulfilled decision can still be revoked.",
+		Reasons:     []tx.Reason{tx.BadDocument, tx.UnknownDecision, tx.NotOwnEntity, tx.BadValue},
+		Run:         rule.By((*tx.Operation).GetCloseEnforcement, closeEnforcement),
+	},
+}
+
+func recordEnforcement(x *rule.Tx, o *tx.RecordEnforcement) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	if n := x.CheckYear(o.Year); n != nil {
+		return n
+	}
+	if _, n := ownEntity(x, o.Entity); n != nil {
+		return n
+	}
+	at := rule.KeyOf2(nil, rangeEnforcement, o.Entity, o.Document)
+	switch {
+	case o.Offence == tx.OffenceUnspecified:
+		return rule.About(tx.BadValue, "offence: use false-data or late-surrender")
+	case o.Fine < 0 || o.Fine == 0 && o.Order == "":
+		return rule.About(tx.BadValue, "a decision has a fine above 0, an order to correct, or both")
+	case !o.Due.Valid() || o.Due.Year() < o.Year:
+		return rule.About(tx.BadValue, "due: use a day from the data year on")
+	case x.At(at).Exists():
+		return rule.About(tx.DocumentUsed, o.Document)
+	}
+	put(x, at, &tx.Enforcement{Decision: *o, Region: x.Asker.Id, Recorded: x.Today()})
+	return nil
+}
+
+func closeEnforcement(x *rule.Tx, o *tx.CloseEnforcement) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	at := rule.KeyOf2(nil, rangeEnforcement, o.Entity, o.Decision)
+	e := get[tx.Enforcement](x, at)
+	switch {
+	case e == nil || e.Revoked || e.Closed != 0 && !o.Revoked:
+		return rule.About(tx.UnknownDecision, o.Decision)
+	case e.Region != x.Asker.Id:
+		return rule.About(tx.NotOwnEntity, "a decision of "+e.Region)
+	case !o.Day.Valid() || o.Day > x.Today() || o.Day.Year() < e.Decision.Year:
+		return rule.About(tx.BadValue, "day: use one from the data year until today")
+	}
+	e.Closed, e.Revoked, e.ClosingDocument = o.Day, o.Revoked, o.Document
+	put(x, at, e)
+	return nil
+}

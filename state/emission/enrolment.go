@@ -1,0 +1,170 @@
+package emission
+
+import (
+	"slices"
+
+	"carbonledger/state/book"
+	"carbonledger/state/compliance"
+	"carbonledger/state/edition"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var enrolmentRules = []*rule.Rule{
+	{
+		Operation: "SetEnrolment", Chinese: "列入重点排放单位名录", English: "enrolment for a data year",
+		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says: "{Ended?end the enrolment of|enrol} {Entity} for the data year {Year} by document {Document}[, with first review by {City}]" +
+			"{Ended?.|: every validator will store its monthly values unencrypted and permanently.}",
+		SaysChinese: "依据文件{Document}将{Entity}{Ended?移出|列入}{Year}年度名录[，由{City}初审]{Ended?。|：其月度数据将以明文永久存于各验证节点。}",
+		Source:      "Interim Regulations, Art. 8",
+		Promise: "Puts a firm on the public list of a data year, changes its city department, or ends the enrolment. " +
+			"While it is enrolled, the ledger computes its verified emissions and its allocation, and refuses typed ones.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.NotEnrolled, tx.AlreadyVerified},
+		Run:     rule.By((*tx.Operation).GetSetEnrolment, setEnrolment),
+	},
+}
+
+// ownEntity returns an open firm of the asking province.
+func ownEntity(x *rule.Tx, id string) (rule.Account, *tx.Rejection) {
+	e, n := x.Entity(id)
+	if n == nil && e.Region != x.Asker.Id {
+		n = rule.About(tx.NotOwnEntity, e.Id+" of "+e.Region)
+	}
+	return e, n
+}
+
+// instrumentOf returns the code of a vintage's allowances, or "".
+func instrumentOf(x *rule.Tx, year tx.Year) string {
+	if i := slices.IndexFunc(x.Chain.Instruments, func(i tx.Instrument) bool { return i.Vintage == year }); i >= 0 {
+		return x.Chain.Instruments[i].Code
+	}
+	return ""
+}
+
+func allocationOf(x *rule.Tx, year tx.Year, entity string) tx.Allocation {
+	_, a := compliance.AllocationOf(x, entity, instrumentOf(x, year))
+	return a
+}
+
+// publicVerification returns the verified emissions that were typed or confirmed, or nil.
+func publicVerification(x *rule.Tx, year tx.Year, entity string) *tx.Verification {
+	return get[tx.Verification](x, key(rule.RangeOf[tx.Verification](), year, entity))
+}
+
+func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	if n := checkDataYear(x, o.Year); n != nil {
+		return n
+	}
+	e, n := ownEntity(x, o.Entity)
+	if n != nil {
+		return n
+	}
+	if city, ok := x.Account(o.City); o.City != "" && (!ok || city.Closed || city.Role != tx.CityDepartment || city.Region != e.Region) {
+		return rule.About(tx.UnknownCounterparty, o.City)
+	}
+	c, enrolment := book.EnrolmentOf(x, o.Year, e.Id)
+	switch enrolled := c.Exists() && !enrolment.Ended; {
+	case o.Ended && !enrolled:
+		return rule.About(tx.NotEnrolled, e.Id)
+	case !enrolled && (publicVerification(x, o.Year, e.Id) != nil || allocationOf(x, o.Year, e.Id).Final):
+		return rule.About(tx.AlreadyVerified, e.Id)
+	case !c.Exists():
+		enrolment = tx.Enrolment{Entity: e.Id, Year: o.Year, Day: x.Today()}
+	}
+	for _, s := range e.Sectors {
+		if sector := edition.SectorName(s); !slices.Contains(enrolment.Sectors, s) {
+			enrolment.Sectors = append(enrolment.Sectors, s)
+			x.Set(x.At(key(rangeSectorMember, o.Year, sector, next(x, key(rangeSectorCount, o.Year, sector)))), []byte(e.Id))
+		}
+	}
+	enrolment.Region, enrolment.City, enrolment.Ended, enrolment.Document = e.Region, o.City, o.Ended, o.Document
+	x.SetMessage(c, &enrolment)
+	return nil
+}
+
+// firm is a firm's data year while a rule or a query works on it.
+type firm struct {
+	x *rule.Tx
+	tx.FirmYear
+	enrolment tx.Enrolment
+	// The newest edition and its number, after withEdition.
+	edition *edition.Edition
+	number  uint32
+}
+
+// loadFirm also loads a firm that is not enrolled; all its records are then absent.
+func loadFirm(x *rule.Tx, year tx.Year, entity string) *firm {
+	f := &firm{x: x, FirmYear: tx.FirmYear{Entity: entity, Year: year}}
+	_, f.enrolment = book.EnrolmentOf(x, year, entity)
+	if stored := get[tx.FirmYear](x, f.key(rangeFirmYear)); stored != nil {
+		f.FirmYear = *stored
+	}
+	return f
+}
+
+func enrolledFirm(x *rule.Tx, year tx.Year, entity string) (*firm, *tx.Rejection) {
+	f := loadFirm(x, year, entity)
+	if a, _ := x.Account(entity); f.enrolment.Entity == "" || f.enrolment.Ended || a.Closed {
+		return nil, rule.About(tx.NotEnrolled, entity)
+	}
+	return f, nil
+}
+
+// supervisedFirm returns an enrolled firm of the asking city or province. The ministry supervises all.
+func supervisedFirm(x *rule.Tx, year tx.Year, entity string) (*firm, *tx.Rejection) {
+	f, n := enrolledFirm(x, year, entity)
+	if n != nil {
+		return nil, n
+	}
+	e, _ := x.Account(entity)
+	if x.Asker.Role != tx.Ministry && x.Asker.Id != e.Region && (x.Asker.Id != f.enrolment.City || x.Asker.Region != e.Region) {
+		return nil, rule.About(tx.NotOwnEntity, e.Id+" of "+e.Region)
+	}
+	return f, nil
+}
+
+// filingFirm returns the asking firm, with the year's edition.
+func filingFirm(x *rule.Tx, year tx.Year) (*firm, *tx.Rejection) {
+	f, n := enrolledFirm(x, year, x.Asker.Id)
+	if n != nil {
+		return nil, n
+	}
+	return f, f.withEdition()
+}
+
+func (f *firm) withEdition() (n *tx.Rejection) {
+	f.edition, f.number, n = newestEdition(f.x, f.Year)
+	return n
+}
+
+func (f *firm) key(r byte, parts ...any) []byte {
+	return key(r, f.Year, append([]any{f.Entity}, parts...)...)
+}
+func (f *firm) save()                      { put(f.x, f.key(rangeFirmYear), &f.FirmYear) }
+func (f *firm) plan() *tx.QualityPlan      { return get[tx.QualityPlan](f.x, f.key(rangePlan)) }
+func (f *firm) report() *tx.EmissionReport { return get[tx.EmissionReport](f.x, f.key(rangeReport)) }
+func (f *firm) hasReport() bool            { return f.x.At(f.key(rangeReport)).Exists() }
+
+func (f *firm) facility(id string) *tx.Facility {
+	return get[tx.Facility](f.x, f.key(rangeFacility, id))
+}
+
+func (f *firm) evidence(year tx.Year, facility string, month uint32) *tx.Evidence {
+	return get[tx.Evidence](f.x, key(rangeEvidence, year, f.Entity, facility, monthName(month)))
+}
+
+func (f *firm) verification(number uint32) *tx.VerificationReport {
+	return get[tx.VerificationReport](f.x, f.key(rangeVerification, number))
+}
+
+// months returns a facility's entry in the firm's list, or nil.
+func (f *firm) months(facility string) *tx.FacilityMonths {
+	if i := slices.IndexFunc(f.Facilities, func(m tx.FacilityMonths) bool { return m.Facility == facility }); i >= 0 {
+		return &f.Facilities[i]
+	}
+	return nil
+}

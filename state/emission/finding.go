@@ -1,0 +1,203 @@
+package emission
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"carbonledger/state/edition"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var reviewers = []tx.Role{tx.CityDepartment, tx.RegionDepartment, tx.Ministry}
+
+const sourceOfReview = "the three-tier review of monthly evidence; its deadlines are assumed"
+
+var findingRules = []*rule.Rule{
+	{
+		Operation: "RaiseFinding", Chinese: "提出问题", English: "finding of a reviewer",
+		Roles: reviewers, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says:        "raise a finding about {Entity} for {Year}[, facility {Facility}][, month {Month}]: {\"Text\"}",
+		SaysChinese: "就{Entity} {Year}年度[的设施{Facility}][ {Month}月]提出问题：{\"Text\"}",
+		Source:      sourceOfReview,
+		Promise:     "Opens a finding at the reviewer's tier. An unanswered finding moves up one tier when its deadline passes.",
+		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NotOwnEntity, tx.NoEdition, tx.UnknownFacility, tx.BadValue, tx.ReasonMissing},
+		Run:         rule.By((*tx.Operation).GetRaiseFinding, raiseFinding),
+	},
+	{
+		Operation: "AnswerFinding", Chinese: "答复问题", English: "answer to a finding",
+		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says:        "answer finding {Finding} of {party} for {Year}: {\"Text\"}{Files}",
+		SaysChinese: "答复{party} {Year}年度的问题{Finding}：{\"Text\"}",
+		Source:      sourceOfReview,
+		Promise:     "Answers a finding with an explanation, files or both. FileEvidence answers one with a corrected month.",
+		Reasons:     []tx.Reason{tx.NotEnrolled, tx.UnknownFinding, tx.FindingClosed, tx.ReasonMissing, tx.BadValue, tx.FileMissing},
+		Run:         rule.By((*tx.Operation).GetAnswerFinding, answerFinding),
+	},
+	{
+		Operation: "CloseFinding", Chinese: "关闭问题", English: "closing of a finding",
+		Roles: reviewers, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says:        "close finding {Finding} of {Entity} for {Year}: {\"Text\"}",
+		SaysChinese: "关闭{Entity} {Year}年度的问题{Finding}：{\"Text\"}",
+		Source:      sourceOfReview,
+		Promise:     "Closes a finding with a conclusion. The tier that raised it, or a higher one, closes it.",
+		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NotOwnEntity, tx.UnknownFinding, tx.FindingClosed, tx.NotDecider, tx.ReasonMissing},
+		Run:         rule.By((*tx.Operation).GetCloseFinding, closeFinding),
+	},
+}
+
+var tiers = map[tx.Role]tx.ReviewTier{
+	tx.CityDepartment: tx.CityTier, tx.RegionDepartment: tx.ProvinceTier, tx.Ministry: tx.MinistryTier,
+}
+
+var reviewPeriods = map[tx.ReviewTier]string{
+	tx.CityTier: "review.days.city", tx.ProvinceTier: "review.days.province", tx.MinistryTier: "review.days.ministry",
+}
+
+// TierOn returns the tier that a finding has reached on a day. It stops moving up with its first answer.
+func TierOn(f *tx.Finding, day tx.Day) tx.ReviewTier {
+	tier := f.Tier
+	for _, deadline := range f.Deadlines {
+		if cmp.Or(f.Answered, f.Closed, day) > deadline && tier < tx.MinistryTier {
+			tier++
+		}
+	}
+	return tier
+}
+
+// open numbers and stores a new finding.
+func (f *firm) open(finding *tx.Finding) uint32 {
+	f.Findings++
+	f.FindingsOpen++
+	finding.Entity, finding.Year, finding.Number, finding.Raised = f.Entity, f.Year, f.Findings, f.x.Today()
+	for tier, day := finding.Tier, finding.Raised; tier <= tx.MinistryTier; tier++ {
+		day = f.edition.After(day, reviewPeriods[tier])
+		finding.Deadlines = append(finding.Deadlines, day)
+	}
+	put(f.x, f.key(rangeFinding, finding.Number), finding)
+	return finding.Number
+}
+
+// openFindings opens one finding for each broken rule of a filing, and returns the flags with their numbers. A corrected
+// filing keeps the finding that a rule opened before, unless that is closed and the rule now breaks on other numbers.
+func (f *firm) openFindings(flags, before []tx.RuleFlag, facility string, month uint32) []tx.RuleFlag {
+	for i := range flags {
+		flag := &flags[i]
+		if flag.Severity != tx.SeverityFinding {
+			continue
+		}
+		sameRule := func(other tx.RuleFlag) bool { return other.Rule == flag.Rule && other.Finding != 0 }
+		unchanged := func(other tx.RuleFlag) bool {
+			return sameRule(other) && other.Path == flag.Path && other.Detail == flag.Detail
+		}
+		stillOpen := func(other tx.RuleFlag) bool {
+			return sameRule(other) && get[tx.Finding](f.x, f.key(rangeFinding, other.Finding)).Closed == 0
+		}
+		if k := slices.IndexFunc(before, unchanged); k >= 0 {
+			flag.Finding = before[k].Finding
+		} else if earlier := slices.Concat(before, flags[:i]); slices.ContainsFunc(earlier, stillOpen) {
+			flag.Finding = earlier[slices.IndexFunc(earlier, stillOpen)].Finding
+		} else {
+			finding := &tx.Finding{Facility: facility, Month: month, Rule: flag.Rule, Tier: tx.CityTier}
+			finding.Text = cmp.Or(f.edition.Rule(flag.Rule), &bannedLaboratory).English
+			if f.enrolment.City == "" {
+				finding.Tier = tx.ProvinceTier
+			}
+			flag.Finding = f.open(finding)
+		}
+	}
+	return flags
+}
+
+func (f *firm) unclosedFinding(number uint32) (*tx.Finding, *tx.Rejection) {
+	finding := get[tx.Finding](f.x, f.key(rangeFinding, number))
+	switch {
+	case finding == nil:
+		return nil, rule.About(tx.UnknownFinding, fmt.Sprint(number))
+	case finding.Closed != 0:
+		return nil, rule.About(tx.FindingClosed, fmt.Sprint(number))
+	}
+	return finding, nil
+}
+
+func raiseFinding(x *rule.Tx, o *tx.RaiseFinding) *tx.Rejection {
+	f, n := supervisedFirm(x, o.Year, o.Entity)
+	if n == nil {
+		n = f.withEdition()
+	}
+	switch {
+	case n != nil:
+		return n
+	case o.Facility != "" && f.months(o.Facility) == nil:
+		return rule.About(tx.UnknownFacility, o.Facility)
+	case o.Month > 12:
+		return rule.About(tx.BadValue, "month: use 1 to 12")
+	case o.Text == "":
+		return rule.About(tx.ReasonMissing, "finding")
+	}
+	f.open(&tx.Finding{Facility: o.Facility, Month: o.Month, Reviewer: x.Asker.Id, Text: o.Text, Tier: tiers[x.Asker.Role]})
+	f.save()
+	return nil
+}
+
+func (f *firm) answer(finding *tx.Finding, text string, files []tx.FileDigest) {
+	finding.Answered, finding.Answer, finding.Files = cmp.Or(finding.Answered, f.x.Today()), text, files
+	put(f.x, f.key(rangeFinding, finding.Number), finding)
+}
+
+func answerFinding(x *rule.Tx, o *tx.AnswerFinding) *tx.Rejection {
+	f, n := enrolledFirm(x, o.Year, x.Asker.Id)
+	if n != nil {
+		return n
+	}
+	finding, n := f.unclosedFinding(o.Finding)
+	if n != nil {
+		return n
+	}
+	if o.Text == "" && len(o.Files) == 0 {
+		return rule.About(tx.ReasonMissing, "answer")
+	}
+	if no := edition.CheckFiles("answer", o.Files...); no != nil {
+		return rejection(no)
+	}
+	f.answer(finding, o.Text, o.Files)
+	return nil
+}
+
+// answerByFiling marks the finding that a filing names as answered.
+func (f *firm) answerByFiling(o *tx.FileEvidence) *tx.Rejection {
+	if o.Finding == 0 {
+		return nil
+	}
+	finding, n := f.unclosedFinding(o.Finding)
+	if n != nil {
+		return n
+	}
+	if cmp.Or(finding.Facility, o.Facility) != o.Facility || cmp.Or(finding.Month, o.Month) != o.Month {
+		return rule.About(tx.UnknownFinding, fmt.Sprint(o.Finding))
+	}
+	f.answer(finding, fmt.Sprintf("corrected %s month %d", o.Facility, o.Month), nil)
+	return nil
+}
+
+func closeFinding(x *rule.Tx, o *tx.CloseFinding) *tx.Rejection {
+	f, n := supervisedFirm(x, o.Year, o.Entity)
+	if n != nil {
+		return n
+	}
+	finding, n := f.unclosedFinding(o.Finding)
+	switch {
+	case n != nil:
+		return n
+	case tiers[x.Asker.Role] < finding.Tier:
+		return rule.About(tx.NotDecider, fmt.Sprintf("finding %d was raised at a higher tier", o.Finding))
+	case o.Text == "":
+		return rule.About(tx.ReasonMissing, "conclusion")
+	}
+	finding.Closed, finding.ClosedBy, finding.Conclusion = x.Today(), x.Asker.Id, o.Text
+	put(x, f.key(rangeFinding, o.Finding), finding)
+	f.FindingsOpen--
+	f.save()
+	return nil
+}

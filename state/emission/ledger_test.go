@@ -1,0 +1,179 @@
+package emission_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// ledger drives a real ledger with signed transactions. Its one firm is "firm", of the province "province".
+type ledger struct {
+	*state.Ledger
+	t        testing.TB
+	founding tx.Founding
+	keys     map[string][]tx.PrivateKey
+	sent     int
+}
+
+var someHash = make([]byte, sha256.Size)
+
+func newLedger(t testing.TB, start tx.Day, sectors ...tx.Sector) *ledger {
+	l := &ledger{t: t, keys: map[string][]tx.PrivateKey{}}
+	hash := sha256.Sum256([]byte("emission"))
+	key := func(name string) tx.PrivateKey {
+		seed := sha256.Sum256([]byte(name))
+		k, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
+		must(t, err)
+		return k
+	}
+	l.founding = tx.Founding{
+		ChainID: "emission", LogOrigin: "log.test/emission", Hash: hash, ProtocolVersion: 2, ScriptClock: true, Start: start.Start(),
+		Instruments: []tx.Instrument{{Code: "CEA23", Vintage: 2023}, {Code: "CEA25", Vintage: 2025}, {Code: "CEA26", Vintage: 2026}},
+		Validators: []tx.Validator{{
+			Name: "n1", Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: true, IncarnationSha256: hash[:],
+			TlsKeySha256: hash[:], NodeKey: key("node").Public().Key, CosignKey: key("cosign").Public().Key,
+		}},
+	}
+	firm := tx.OpenAccount{Id: "firm", Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(1)}
+	if len(sectors) > 0 {
+		firm.Sector, firm.MoreSectors = sectors[0], sectors[1:]
+	}
+	for _, o := range []tx.OpenAccount{
+		{Id: "ministry", Role: tx.Ministry}, {Id: "registry", Role: tx.Registry}, {Id: "timekeeper", Role: tx.Timekeeper},
+		{Id: "province", Role: tx.RegionDepartment}, {Id: "body", Role: tx.VerificationBody}, {Id: "ccer", Role: tx.CCERRegistry}, firm,
+	} {
+		o.Name = o.Id
+		for person := range 3 {
+			k := key(fmt.Sprint(o.Id, person))
+			l.keys[o.Id], o.Keys = append(l.keys[o.Id], k), append(o.Keys, tx.ProvenKey{Key: k.Public()})
+		}
+		l.founding.Parties = append(l.founding.Parties, o)
+	}
+	var err error
+	l.Ledger, err = state.Open("ledger", l.founding, tx.NewVerifier(hash), state.Options{FS: vfs.NewMem(), CheckConservation: true})
+	must(t, err)
+	t.Cleanup(func() { must(t, l.Close()) })
+	return l
+}
+
+// send commits a transaction of the first of the signers: "registry+province".
+func (l *ledger) send(signers string, messages ...any) tx.Receipt {
+	l.t.Helper()
+	l.sent++
+	party, _, _ := strings.Cut(signers, "+")
+	body := &tx.Body{ChainId: l.founding.ChainID, Party: party, Reference: fmt.Sprint("t", l.sent)}
+	for _, m := range messages {
+		o, message := tx.NewOperation(reflect.TypeOf(m).Elem().Name())
+		message.Set(reflect.ValueOf(m).Elem())
+		body.Operations = append(body.Operations, o)
+	}
+	var keys []tx.PrivateKey
+	for signer := range strings.SplitSeq(signers, "+") {
+		keys = append(keys, l.keys[signer]...)
+	}
+	signed, err := tx.NewTransaction(l.founding.Hash, body, keys...)
+	must(l.t, err)
+	head := l.Head()
+	raw, err := (&tx.Block{Proposer: "n1", AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: [][]byte{signed}}).Marshal()
+	must(l.t, err)
+	applied, err := l.Apply([]state.Entry{{Index: head.Height + 1, Block: raw}})
+	must(l.t, err)
+	return applied[0].Receipts[0]
+}
+
+func (l *ledger) accept(signers string, messages ...any) {
+	l.t.Helper()
+	if r := l.send(signers, messages...); r.Reason != tx.Accepted {
+		l.t.Fatalf("%T of %s: %v", messages[r.Operation], signers, r.Rejection())
+	}
+}
+
+func read[T any](l *ledger, query func(*state.View) (T, error)) T {
+	l.t.Helper()
+	v, err := l.View()
+	must(l.t, err)
+	defer func() { must(l.t, v.Close()) }()
+	answer, err := query(v)
+	must(l.t, err)
+	return answer
+}
+
+func (l *ledger) position() tx.OpeningPage {
+	return read(l, func(v *state.View) (tx.OpeningPage, error) {
+		_, page, err := v.Position()
+		return page, err
+	})
+}
+
+// held is what the firm holds of all vintages.
+func (l *ledger) held() (sum int64) {
+	for _, h := range l.position().Holdings {
+		if h.Party == "firm" {
+			sum += int64(h.Tonnes)
+		}
+	}
+	return sum
+}
+
+func trueUp(t *testing.T, c *call) map[string]any {
+	l, out := newLedger(t, 2024_06_03), map[string]any{}
+	if arrears := c.tonnes(t, "arrears"); arrears > 0 {
+		page, err := (&tx.OpeningPage{Deductions: []tx.OpeningDeduction{{Entity: "firm", Year: 2023, Tonnes: arrears}}}).Marshal()
+		must(t, err)
+		hash := sha256.Sum256(page)
+		l.accept("registry+ministry", &tx.BringForward{AsOf: 2024_05_31, PageSha256: [][]byte{hash[:]}})
+		l.accept("registry", &tx.BringForwardPage{Page: page})
+	}
+	for i, name := range []string{"pre", "final"} {
+		before := l.held()
+		if tonnes := c.tonnes(t, name); tonnes != 0 {
+			l.accept("registry+province", &tx.IssueAllowances{
+				To: "firm", Instrument: "CEA23", Tonnes: tonnes, Stage: tx.PreAllocation + tx.Stage(i), Document: name, TableSha256: someHash,
+			})
+		}
+		out[name+"_issued"] = l.held() - before
+	}
+	out["waiting"] = 0
+	for _, d := range l.position().Deductions {
+		if d.Year > 2023 {
+			out["waiting"] = int64(d.Tonnes)
+		}
+	}
+	return out
+}
+
+func (l *ledger) oblige(due tx.Tonnes) {
+	l.accept("body", &tx.RecordVerification{Entity: "firm", Year: 2025, Tonnes: due, ReportSha256: someHash})
+	l.accept("province", &tx.SetObligation{Entity: "firm", Year: 2025, Tonnes: due})
+}
+
+func release(t *testing.T, c *call) map[string]any {
+	l := newLedger(t, 2026_06_03)
+	l.accept("registry+province", &tx.IssueAllowances{
+		To: "province", Beneficiary: "firm", Instrument: "CEA25", Tonnes: c.tonnes(t, "issued"), Stage: tx.FinalAllocation,
+		Document: "d", TableSha256: someHash,
+	})
+	l.oblige(c.tonnes(t, "due"))
+	l.accept("registry+province", &tx.ForceSurrender{Entity: "firm", Year: 2025, Document: "f"})
+	o := l.position().Obligations[0]
+	return map[string]any{"surrendered": int64(o.Surrendered), "released": l.held(), "missing": int64(o.Due - o.Surrendered)}
+}
+
+// offsetLimit offers CCER for the whole obligation, and reads the limit from the refusal.
+func offsetLimit(t *testing.T, c *call) map[string]any {
+	l, due := newLedger(t, 2026_06_03), c.tonnes(t, "due")
+	l.oblige(due)
+	l.accept("ccer", &tx.RegisterReduction{Batch: "b", Project: "wind", To: "firm", Tonnes: due, Document: "d"})
+	r := l.send("firm", &tx.Offset{Batch: "b", Tonnes: due, Year: 2025, Application: "a"})
+	if r.Reason != tx.OffsetOverLimit {
+		t.Fatalf("an offset of the whole obligation: %s", r.Reason)
+	}
+	return map[string]any{"limit": r.Have}
+}

@@ -1,0 +1,91 @@
+package emission
+
+import (
+	"slices"
+
+	"carbonledger/state/edition"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var objectionRules = []*rule.Rule{
+	{
+		Operation: "FileObjection", Chinese: "申请复核", English: "objection to a verified result",
+		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says:        "object to the confirmed emissions of {party} for {Year}: {\"Text\"}{Files}",
+		SaysChinese: "对{party} {Year}年度的核查结果申请复核：{\"Text\"}",
+		Source:      "Trial Measures, Art. 27",
+		Promise:     "Objects to a confirmed result, once, within the edition's objection.days working days. The obligation stands meanwhile.",
+		Reasons:     []tx.Reason{tx.NotEnrolled, tx.ResultMissing, tx.NothingChanged, tx.TooLate, tx.ReasonMissing, tx.BadValue, tx.FileMissing},
+		Run:         rule.By((*tx.Operation).GetFileObjection, fileObjection),
+	},
+	{
+		Operation: "DecideObjection", Chinese: "作出复核决定", English: "decision on an objection",
+		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says:        "{Upheld?uphold|dismiss} by document {Document} the objection of {Entity} for {Year}: {\"Text\"}",
+		SaysChinese: "依据文件{Document}{Upheld?支持|驳回}{Entity} {Year}年度的复核申请：{\"Text\"}",
+		Source:      "Trial Measures, Art. 27; the second person is assumed",
+		Promise:     "Decides an objection. A person who did not confirm the result must sign. An upheld objection calls for a new verification.",
+		Reasons:     []tx.Reason{tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.NoObjection, tx.SamePerson, tx.ReasonMissing},
+		Run:         rule.By((*tx.Operation).GetDecideObjection, decideObjection),
+	},
+}
+
+func objectionOpen(v *tx.VerificationReport) bool {
+	return v.GetObjection() != nil && v.Objection.Decided == 0
+}
+
+func fileObjection(x *rule.Tx, o *tx.FileObjection) *tx.Rejection {
+	f, n := enrolledFirm(x, o.Year, x.Asker.Id)
+	if n != nil {
+		return n
+	}
+	v := f.verification(f.Confirmed)
+	if v == nil || v.Revision != f.Revision {
+		return rule.About(tx.ResultMissing, "confirmed emissions of "+f.Entity)
+	}
+	if n := f.withEdition(); n != nil {
+		return n
+	}
+	switch last := x.Chain.WorkingDaysAfter(v.Confirmed, f.edition.Days("objection.days")); {
+	case v.Objection != nil:
+		return rule.About(tx.NothingChanged, "this result has had its objection")
+	case x.Today() > last:
+		return rule.Counted(tx.TooLate, f.Entity, last, x.Today())
+	case o.Text == "":
+		return rule.About(tx.ReasonMissing, "objection")
+	}
+	if no := edition.CheckFiles("objection", o.Files...); no != nil {
+		return rejection(no)
+	}
+	due := x.Chain.WorkingDaysAfter(x.Today(), f.edition.Days("decision.days"))
+	v.Objection = &tx.Objection{Text: o.Text, Files: o.Files, Filed: x.Today(), Due: due}
+	put(x, f.key(rangeVerification, v.Number), v)
+	return nil
+}
+
+func decideObjection(x *rule.Tx, o *tx.DecideObjection) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	f, n := supervisedFirm(x, o.Year, o.Entity)
+	if n != nil {
+		return n
+	}
+	v := f.verification(f.Confirmed)
+	switch {
+	case !objectionOpen(v):
+		return rule.About(tx.NoObjection, f.Entity)
+	case !x.OnePerson() && !slices.ContainsFunc(x.SigningPersons(), func(p string) bool { return !slices.Contains(v.ConfirmedBy, p) }):
+		return rule.About(tx.SamePerson, "a person who did not confirm the result must decide")
+	case o.Text == "":
+		return rule.About(tx.ReasonMissing, "decision")
+	}
+	v.Objection.Decided, v.Objection.Upheld, v.Objection.Decision, v.Objection.Document = x.Today(), o.Upheld, o.Text, o.Document
+	put(x, f.key(rangeVerification, v.Number), v)
+	if o.Upheld {
+		f.Revision++
+		f.save()
+	}
+	return nil
+}

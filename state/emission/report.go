@@ -1,0 +1,164 @@
+package emission
+
+import (
+	"fmt"
+	"math/big"
+	"math/bits"
+	"slices"
+
+	"carbonledger/state/book"
+	"carbonledger/state/edition"
+	"carbonledger/state/formula"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var reportRules = []*rule.Rule{
+	{
+		Operation: "FileReport", Chinese: "提交年度排放报告", English: "annual emission report",
+		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says: "file the emission report of {party} for {Year}[, written by {Writer}], {Declared?and declare|without declaring} that it is true and complete" +
+			"[\nexplanation: {\"Explanation\"}]{Facilities}{File}",
+		SaysChinese: "提交{party} {Year}年度的排放报告[，由{Writer}编制]，{Declared?并声明|未声明}其真实、完整[\n说明：{\"Explanation\"}]",
+		Source:      "Interim Regulations, Art. 11",
+		Promise: "Adds up the months of every facility. All months must be filed and all findings closed. A late report opens a finding. " +
+			"The firm can file up to 20 versions, until the first verification is submitted.",
+		Reasons: []tx.Reason{
+			tx.NotEnrolled, tx.NoEdition, tx.AlreadyVerified, tx.FileMissing, tx.MonthMissing, tx.FindingOpen, tx.UnknownFacility, tx.BadValue, tx.BodyBanned,
+			tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken,
+		},
+		Run: rule.By((*tx.Operation).GetFileReport, fileReport),
+	},
+}
+
+// maxReports bounds the work of a transaction: a report is small, but reads all of a firm's months.
+const maxReports = 20
+
+func fileReport(x *rule.Tx, o *tx.FileReport) *tx.Rejection {
+	f, n := filingFirm(x, o.Year)
+	if n == nil {
+		n = f.checkReport(o)
+	}
+	if n != nil {
+		return n
+	}
+	report := f.report()
+	if report == nil {
+		report = &tx.EmissionReport{Entity: f.Entity, Year: f.Year, Filed: x.Today()}
+	}
+	countWriter(x, report, -1)
+	report.Version, report.Filing, report.Edition = report.Version+1, *o, f.number
+	report.Results, report.Tonnes, report.Region = nil, 0, x.Asker.Region
+	if report.WriterCorrection == nil {
+		report.WriterKey = book.BodyKey(x, o.Writer)
+	}
+	countWriter(x, report, 1)
+	before := loadFirm(x, f.Year-1, f.Entity)
+	lastYear := before.verification(before.Confirmed).GetResults()
+	var flags []tx.RuleFlag
+	for _, in := range f.annuals(o) {
+		if i := slices.IndexFunc(lastYear, func(r tx.FacilityYear) bool { return r.Facility == in.Facility.Id }); i >= 0 {
+			in.LastYear = lastYear[i].Values
+		}
+		result, broken, no := f.edition.Year(in)
+		if no != nil {
+			return rejection(no)
+		}
+		report.Results, report.Tonnes, flags = append(report.Results, result), report.Tonnes+result.Tonnes, append(flags, broken...)
+	}
+	broken, no := f.edition.Check("report", f.reportValues(report))
+	if no != nil {
+		return rejection(no)
+	}
+	report.Flags = f.openFindings(append(flags, broken...), report.Flags, "", 0)
+	f.Revision++
+	put(x, f.key(rangeReport), report)
+	f.save()
+	return nil
+}
+
+func (f *firm) checkReport(o *tx.FileReport) *tx.Rejection {
+	if f.Verifications > 0 {
+		return rule.About(tx.AlreadyVerified, f.Entity)
+	}
+	if f.report().GetVersion() == maxReports {
+		return rule.About(tx.BadValue, fmt.Sprintf("a report has at most %d versions", maxReports))
+	}
+	if no := edition.CheckFiles("report", o.File); no != nil {
+		return rejection(no)
+	}
+	for _, m := range f.Facilities {
+		if missing := m.Due &^ m.Filed; missing != 0 {
+			return rule.About(tx.MonthMissing, fmt.Sprintf("%s month %d", m.Facility, bits.TrailingZeros32(missing)+1))
+		}
+	}
+	if _, filed := f.countMonths(); filed == 0 {
+		return rule.About(tx.MonthMissing, "no month is filed")
+	}
+	if f.FindingsOpen > 0 {
+		return rule.Counted(tx.FindingOpen, f.Entity, f.FindingsOpen, 0)
+	}
+	for i, stated := range o.Facilities {
+		if f.months(stated.Facility).GetFiled() == 0 {
+			return rule.About(tx.UnknownFacility, stated.Facility)
+		}
+		if slices.ContainsFunc(o.Facilities[:i], func(v tx.FacilityValues) bool { return v.Facility == stated.Facility }) {
+			return rule.About(tx.BadValue, stated.Facility+": given twice")
+		}
+	}
+	if n := validWriter(f.x, o.Writer); n != nil {
+		return n
+	}
+	if o.Writer != "" && book.Banned(f.x, o.Writer) {
+		return rule.About(tx.BodyBanned, o.Writer)
+	}
+	return nil
+}
+
+// countMonths counts a month that was filed as due, also if the facility's dates have changed since.
+func (f *firm) countMonths() (due, filed uint32) {
+	for _, m := range f.Facilities {
+		due, filed = due+uint32(bits.OnesCount32(m.Due|m.Filed)), filed+uint32(bits.OnesCount32(m.Filed))
+	}
+	return due, filed
+}
+
+// annuals returns the filed year of each facility that has a month.
+func (f *firm) annuals(report *tx.FileReport) (all []*edition.Annual) {
+	for _, m := range f.Facilities {
+		if m.Filed == 0 {
+			continue
+		}
+		in := &edition.Annual{Facility: f.facility(m.Facility)}
+		for i := range in.Months {
+			in.Months[i] = f.evidence(f.Year, m.Facility, uint32(i+1))
+		}
+		if i := slices.IndexFunc(report.Facilities, func(v tx.FacilityValues) bool { return v.Facility == m.Facility }); i >= 0 {
+			in.Stated = report.Facilities[i].Values
+		}
+		all = append(all, in)
+	}
+	return all
+}
+
+// reportValues fills the form "report".
+func (f *firm) reportValues(report *tx.EmissionReport) formula.Record {
+	number := func(n int64) *big.Rat { return big.NewRat(n, 1) }
+	due, filed := f.countMonths()
+	values := formula.Record{
+		"filed": report.Filed.String(), "due": f.edition.Deadline("report", f.enrolment.Sectors).String(),
+		"emission": number(int64(report.Tonnes)), "explained": report.Filing.Explanation != "", "signed": report.Filing.Declared,
+		"months_filed": number(int64(filed)), "months_due": number(int64(due)), "findings_open": number(int64(f.FindingsOpen)),
+		"facilities": number(int64(len(f.Facilities))), "facilities_planned": number(int64(f.plan().Facilities)),
+	}
+	if last := publicVerification(f.x, f.Year-1, f.Entity); last != nil {
+		values["last_emission"] = number(int64(last.Tonnes))
+	}
+	if report.WriterKey != "" {
+		values["writer"] = report.WriterKey
+	}
+	if f.enrolment.Body != "" {
+		values["verifier"] = book.BodyKey(f.x, f.enrolment.Body)
+	}
+	return values
+}

@@ -1,0 +1,109 @@
+// Package emission holds the rules that lead from a firm's monthly evidence to its allowances: editions, enrolment,
+// filings, findings, reports, verification, allocation tables, and the supervision of firms and service bodies.
+// Package edition does the arithmetic.
+//
+// A rule may write before its last check, because the engine rolls a refused transaction back.
+package emission
+
+import (
+	"fmt"
+	"slices"
+
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// Subject declares this package's rules and records to the engine.
+var Subject = rule.Subject{
+	Rules: slices.Concat(editionRules, enrolmentRules, filingRules, findingRules, reportRules, writerRules, verificationRules,
+		objectionRules, balanceRules, tableRules, bodyRules, enforcementRules),
+	Records: records,
+}
+
+const (
+	rangeEdition byte = 0x60 + iota
+	rangeEditionCount
+	rangeEditionPage
+	rangeEnrolment
+	rangeSectorCount
+	rangeSectorMember
+	rangeFirmYear
+	rangeFacility
+	rangePlan
+	rangeEvidence
+	rangeFinding
+	rangeReport
+	rangeVerification
+	rangeWriter
+	rangeBalance
+	rangeTableCount
+	rangeTable
+	rangeEvaluation
+	rangeBan
+	rangeEnforcement
+)
+
+var records = []rule.Record{
+	{Range: rangeEdition, Name: "edition", Key: "year number", Message: rule.A[tx.Edition]},
+	{Range: rangeEditionCount, Name: "editions of a year", Key: "year", Numbers: "announced effective"},
+	{Range: rangeEditionPage, Name: "edition page", Key: "id", Value: "the page"},
+	{Range: rangeEnrolment, Name: "enrolment", Key: "year entity", Owner: "entity", Message: rule.A[tx.Enrolment]},
+	{Range: rangeSectorCount, Name: "firms of a sector", Key: "year sector", Numbers: "firms"},
+	{Range: rangeSectorMember, Name: "firm of a sector", Key: "year sector number", Value: "entity"},
+	{Range: rangeFirmYear, Name: "data year of a firm", Key: "year entity", Owner: "entity", Message: rule.A[tx.FirmYear]},
+	{Range: rangeFacility, Name: "facility", Key: "year entity facility", Owner: "entity", Message: rule.A[tx.Facility]},
+	{Range: rangePlan, Name: "quality-control plan", Key: "year entity", Owner: "entity", Message: rule.A[tx.QualityPlan]},
+	{Range: rangeEvidence, Name: "monthly evidence", Key: "year entity facility month", Owner: "entity", Message: rule.A[tx.Evidence]},
+	{Range: rangeFinding, Name: "finding", Key: "year entity number", Owner: "entity", Message: rule.A[tx.Finding]},
+	{Range: rangeReport, Name: "emission report", Key: "year entity", Owner: "entity", Message: rule.A[tx.EmissionReport]},
+	{Range: rangeVerification, Name: "verification report", Key: "year entity number", Owner: "entity", Message: rule.A[tx.VerificationReport]},
+	{Range: rangeWriter, Name: "reports of a consultant", Key: "year region body", Numbers: "reports"},
+	{Range: rangeBalance, Name: "balance point", Key: "year sector", Message: rule.A[tx.BalancePoint]},
+	{Range: rangeTableCount, Name: "allocation tables of a year", Key: "year", Numbers: "tables"},
+	{Range: rangeTable, Name: "allocation table", Key: "year number", Message: rule.A[tx.AllocationTable]},
+	{Range: rangeEvaluation, Name: "evaluation of a body", Key: "year body evaluator kind", Message: rule.A[tx.BodyEvaluation]},
+	{Range: rangeBan, Name: "ban of a body", Key: "body", Message: rule.A[tx.BodyBan]},
+	{Range: rangeEnforcement, Name: "enforcement decision", Key: "entity document", Owner: "entity", Message: rule.A[tx.Enforcement]},
+}
+
+// key returns a range, a year and further parts: texts, and last at most one number.
+func key(r byte, year tx.Year, parts ...any) []byte {
+	b := rule.YearKey(nil, r, year)
+	for i, part := range parts {
+		if i > 0 {
+			b = append(b, 0)
+		}
+		if number, ok := part.(uint32); ok {
+			b = rule.AppendNumbers(b, int64(number))
+		} else {
+			b = append(b, part.(string)...)
+		}
+	}
+	return b
+}
+
+// monthName is a month in the key of its evidence.
+func monthName(month uint32) string { return fmt.Sprintf("%02d", month) }
+
+// get decodes the record with a key; it returns nil if there is none.
+func get[M any, P interface {
+	*M
+	rule.Message
+}](x *rule.Tx, key []byte) P {
+	c := x.At(key)
+	if !c.Exists() {
+		return nil
+	}
+	m := P(new(M))
+	rule.Decode(c.Value, m)
+	return m
+}
+
+func put(x *rule.Tx, key []byte, m rule.Message) { x.SetMessage(x.At(key), m) }
+
+// next counts one more in a record of one number, and returns the count.
+func next(x *rule.Tx, key []byte) uint32 {
+	c := x.At(key)
+	x.SetNumber(c, c.Number()+1)
+	return uint32(c.Number())
+}

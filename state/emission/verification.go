@@ -1,0 +1,175 @@
+package emission
+
+import (
+	"fmt"
+	"slices"
+
+	"carbonledger/state/book"
+	"carbonledger/state/compliance"
+	"carbonledger/state/edition"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var verificationRules = []*rule.Rule{
+	{
+		Operation: "CommissionBody", Chinese: "委托核查机构", English: "commission of a verification body",
+		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "commission {Body} by document {Document} to verify the emissions of {Entity} for {Year}",
+		SaysChinese: "依据文件{Document}委托{Body}核查{Entity} {Year}年度的排放量",
+		Source:      "Interim Regulations, Art. 12 and 13",
+		Promise: "Names the body that verifies a firm's data year, and lets it read that year. The body must not have written reports in the province and year. " +
+			"A new commission calls for a new verification; a confirmed result stands until that is confirmed.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.UnknownCounterparty, tx.BodyBanned, tx.BodyWroteReports, tx.NothingChanged},
+		Run:     rule.By((*tx.Operation).GetCommissionBody, commissionBody),
+	},
+	{
+		Operation: "SubmitVerification", Chinese: "提交核查结论", English: "verification report",
+		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Says:        "submit the verification of {Entity} for {Year}, {Corrections?with these corrections|without corrections}{Corrections}{File}",
+		SaysChinese: "提交{Entity} {Year}年度的核查结论，{Corrections?含更正|无更正}",
+		Source:      "Interim Regulations, Art. 13; verification guideline CETS-VG-01; three persons are assumed",
+		Promise:     "Corrects values, each with a reason, and recomputes the year with the newest edition. Three persons of the body sign. The firm's filings stay as they are.",
+		Reasons: []tx.Reason{
+			tx.NotEnrolled, tx.NotCommissioned, tx.BodyBanned, tx.NoReport, tx.ObjectionOpen, tx.AlreadyVerified, tx.SamePerson, tx.FileMissing,
+			tx.UnknownFacility, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken,
+		},
+		Run: rule.By((*tx.Operation).GetSubmitVerification, submitVerification),
+	},
+	{
+		Operation: "ConfirmVerification", Chinese: "确认核查结果", English: "confirmation of verified emissions",
+		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Says:        "confirm by document {Document} that {Entity} emitted {Tonnes} in {Year}, publish it, and set the obligation",
+		SaysChinese: "依据文件{Document}确认并公开{Entity} {Year}年度的排放量{Tonnes}，并核定应清缴量",
+		Source:      "Interim Regulations, Art. 12",
+		Promise:     "Makes the newest verification binding and public, and sets the obligation unless the result is 0 t. It is refused if the evidence has changed since.",
+		Reasons: []tx.Reason{
+			tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.ResultMissing, tx.AlreadyVerified, tx.BodyBanned, tx.TonnesDiffer,
+			tx.YearClosed, tx.ObligationCovered, tx.OffsetOverLimit, tx.AmountOverflow,
+		},
+		Run: rule.By((*tx.Operation).GetConfirmVerification, confirmVerification),
+	},
+}
+
+const (
+	// verifiers are the team leader, the technical reviewer and the person who decides.
+	verifiers      = 3
+	maxCorrections = 400
+)
+
+func commissionBody(x *rule.Tx, o *tx.CommissionBody) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	f, n := supervisedFirm(x, o.Year, o.Entity)
+	if n != nil {
+		return n
+	}
+	switch body, ok := x.Account(o.Body); {
+	case !ok || body.Closed || body.Role != tx.VerificationBody:
+		return rule.About(tx.UnknownCounterparty, o.Body)
+	case book.Banned(x, o.Body):
+		return rule.About(tx.BodyBanned, o.Body)
+	case writerCell(x, o.Year, x.Asker.Id, book.BodyKey(x, o.Body)).Number() > 0:
+		return rule.About(tx.BodyWroteReports, o.Body)
+	case f.enrolment.Body == o.Body && f.enrolment.Commission == o.Document:
+		return rule.About(tx.NothingChanged, o.Entity)
+	}
+	f.enrolment.Body, f.enrolment.Commission = o.Body, o.Document
+	put(x, f.key(rangeEnrolment), &f.enrolment)
+	f.Revision++
+	f.save()
+	return nil
+}
+
+func submitVerification(x *rule.Tx, o *tx.SubmitVerification) *tx.Rejection {
+	f, n := enrolledFirm(x, o.Year, o.Entity)
+	if n == nil {
+		n = f.checkVerification(o)
+	}
+	if n == nil {
+		n = f.withEdition()
+	}
+	if n != nil {
+		return n
+	}
+	f.Verifications++
+	v := &tx.VerificationReport{
+		Entity: f.Entity, Year: f.Year, Number: f.Verifications, Body: x.Asker.Id, Corrections: o.Corrections, File: o.File,
+		Edition: f.number, Revision: f.Revision, Submitted: x.Today(),
+	}
+	for _, in := range f.annuals(&f.report().Filing) {
+		result, no := f.edition.Verify(in, o.Corrections, f.number)
+		if no != nil {
+			return rejection(no)
+		}
+		v.Results, v.Tonnes = append(v.Results, result), v.Tonnes+result.Tonnes
+	}
+	put(x, f.key(rangeVerification, v.Number), v)
+	f.save()
+	return nil
+}
+
+func (f *firm) checkVerification(o *tx.SubmitVerification) *tx.Rejection {
+	x, binding := f.x, f.verification(f.Confirmed)
+	switch {
+	case f.enrolment.Body != x.Asker.Id:
+		return rule.About(tx.NotCommissioned, x.Asker.Id)
+	case book.Banned(x, x.Asker.Id):
+		return rule.About(tx.BodyBanned, x.Asker.Id)
+	case !f.hasReport():
+		return rule.About(tx.NoReport, f.Entity)
+	case objectionOpen(binding):
+		return rule.About(tx.ObjectionOpen, f.Entity)
+	case binding != nil && binding.Revision == f.Revision:
+		return rule.About(tx.AlreadyVerified, f.Entity)
+	}
+	if n := x.NeedPersons(verifiers); n != nil {
+		return n
+	}
+	if no := edition.CheckFiles("verification report", o.File); no != nil {
+		return rejection(no)
+	}
+	for i, c := range o.Corrections {
+		where := fmt.Sprintf("%s month %d, %s", c.Facility, c.Month, c.Field)
+		same := func(d tx.ValueCorrection) bool {
+			return d.Facility == c.Facility && d.Month == c.Month && d.Field == c.Field
+		}
+		switch {
+		case f.months(c.Facility).GetFiled() == 0:
+			return rule.About(tx.UnknownFacility, c.Facility)
+		case c.Reason == "":
+			return rule.About(tx.ReasonMissing, where)
+		case i == maxCorrections || slices.ContainsFunc(o.Corrections[:i], same):
+			return rule.About(tx.BadValue, fmt.Sprintf("%s: corrected twice, or more than %d corrections", where, maxCorrections))
+		}
+	}
+	return nil
+}
+
+func confirmVerification(x *rule.Tx, o *tx.ConfirmVerification) *tx.Rejection {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return n
+	}
+	f, n := supervisedFirm(x, o.Year, o.Entity)
+	if n != nil {
+		return n
+	}
+	v := f.verification(f.Verifications)
+	switch {
+	case v == nil || v.Revision != f.Revision:
+		return rule.About(tx.ResultMissing, "verification of "+f.Entity)
+	case v.Confirmed != 0:
+		return rule.About(tx.AlreadyVerified, f.Entity)
+	case book.Banned(x, v.Body):
+		return rule.About(tx.BodyBanned, v.Body)
+	case v.Tonnes != o.Tonnes:
+		return rule.Counted(tx.TonnesDiffer, f.Entity, v.Tonnes, o.Tonnes)
+	}
+	v.Confirmed, v.ConfirmedBy, v.Document, f.Confirmed = x.Today(), x.SigningPersons(), o.Document, v.Number
+	put(x, f.key(rangeVerification, v.Number), v)
+	f.save()
+	return compliance.Determine(x, &tx.Verification{
+		Entity: f.Entity, Year: f.Year, Tonnes: v.Tonnes, ReportSha256: v.File.Sha256, Verifier: v.Body, Height: x.Height,
+	})
+}

@@ -1,0 +1,174 @@
+package market
+
+import (
+	"maps"
+	"slices"
+
+	"carbonledger/state/book"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// Alerts are computed when they are asked for. No rule reads them, so they never stop a trade.
+
+const (
+	parameterAlertGroup     = "alert.group"
+	parameterAlertAway      = "alert.away"
+	parameterAlertShare     = "alert.share"
+	parameterAlertWithdrawn = "alert.withdrawn"
+	parameterAlertRound     = "alert.round"
+	parameterAlertHolder    = "alert.holder"
+)
+
+var alertParameters = []*rule.Parameter{
+	{Name: parameterAlertGroup, Since: 2, Exchange: true, Default: "on", Values: rule.Words("on", "off"), Means: "alert: a listed trade within one corporate group", Source: assumed},
+	{Name: parameterAlertAway, Since: 2, Exchange: true, Default: "5/100", Values: rule.AShare, Means: "alert: a listed trade this far from the previous listed price, or farther", Source: assumed},
+	{Name: parameterAlertShare, Since: 2, Exchange: true, Default: "30/100", Values: rule.AShare, Means: "alert: one firm is a side of this share of a day's listed tonnes, from 10 trades on", Source: assumed},
+	{Name: parameterAlertWithdrawn, Since: 2, Exchange: true, Default: "50/100", Values: rule.AShare, Means: "alert: a firm withdrew this share of the tonnes that it ordered, from 10 orders on", Source: assumed},
+	{Name: parameterAlertRound, Since: 2, Exchange: true, Default: "5", Values: rule.ANumber, Means: "alert: two firms sold to each other within so many trading days, 30 at most; 0: off", Source: assumed},
+	{Name: parameterAlertHolder, Since: 2, Exchange: true, Default: "80/100", Values: rule.AShare, Means: "alert: a buyer of the day holds this share of its holding limit", Source: assumed},
+}
+
+const (
+	// fewest is the number of trades or orders below which a share means nothing.
+	fewest = 10
+	// maxRoundDays bounds how many days of trades one query reads.
+	maxRoundDays = 30
+)
+
+// reaches reports whether value is at least a share of base.
+func reaches[N ~int64](value, base N, s rule.Share) bool {
+	if s.Numerator == 0 {
+		return true
+	}
+	// value ≥ base × s exactly when value ÷ s, rounded down, is at least base.
+	return rule.Share{Numerator: s.Denominator, Denominator: s.Numerator}.Of(int64(value)) >= int64(base)
+}
+
+// Alerts lists a day's alerts by kind. Corporate groups and holdings are those of the view's height.
+func (d Data) Alerts(day tx.Day) []tx.Alert {
+	all := slices.Concat(d.listedAlerts(day), d.withdrawalAlerts(day), d.roundAlerts(day), d.holderAlerts(day))
+	for i := range all {
+		all[i].Day = day
+	}
+	slices.SortStableFunc(all, func(a, b tx.Alert) int { return int(a.Kind - b.Kind) })
+	return all
+}
+
+func tradeAlert(kind tx.AlertKind, t *tx.TradeRecord, value, base int64) tx.Alert {
+	return tx.Alert{
+		Kind: kind, Instrument: t.Instrument, Parties: []string{t.Buy.Party, t.Sell.Party}, Trade: t.Number,
+		Value: value, Base: base,
+	}
+}
+
+func (d Data) listedAlerts(day tx.Day) (all []tx.Alert) {
+	x := d.X
+	last := map[string]tx.Fen{}
+	_, b := bulletin(x, day)
+	for _, q := range b.Instruments {
+		last[q.Instrument] = q.PreviousClose
+	}
+	groups, away := x.Parameter(parameterAlertGroup, day) == "on", x.ShareOn(parameterAlertAway, day)
+	var total tx.Tonnes
+	traded, trades := map[string]tx.Tonnes{}, 0
+	for t := range d.trades(day, 0) {
+		if t.Kind != tx.Listed {
+			continue
+		}
+		if groups && sameGroup(x, t.Buy.Party, t.Sell.Party) {
+			all = append(all, tradeAlert(tx.AlertGroup, t, int64(t.Tonnes), 0))
+		}
+		if before := last[t.Instrument]; reaches(max(t.Price-before, before-t.Price), before, away) {
+			all = append(all, tradeAlert(tx.AlertAway, t, int64(t.Price), int64(before)))
+		}
+		last[t.Instrument] = t.Price
+		traded[t.Buy.Party] += t.Tonnes
+		traded[t.Sell.Party] += t.Tonnes
+		total, trades = total+t.Tonnes, trades+1
+	}
+	share := x.ShareOn(parameterAlertShare, day)
+	for _, party := range slices.Sorted(maps.Keys(traded)) {
+		if trades >= fewest && reaches(traded[party], total, share) {
+			all = append(all, tx.Alert{Kind: tx.AlertShare, Parties: []string{party}, Value: int64(traded[party]), Base: int64(total)})
+		}
+	}
+	return all
+}
+
+// withdrawalAlerts leaves bids out: they are sealed from some of those who read alerts.
+func (d Data) withdrawalAlerts(day tx.Day) (all []tx.Alert) {
+	type ordering struct {
+		orders             int
+		ordered, withdrawn tx.Tonnes
+	}
+	firms := map[string]ordering{}
+	prefix := rule.DayKey(nil, rangeDayOrder, day)
+	for _, name := range d.Scan(prefix, prefix) {
+		party, reference := rule.CutKey(string(name))
+		_, r := order(d.X, party, reference)
+		d.X.Reset() // a day can have too many orders to keep
+		if r.Kind == tx.Bidding {
+			continue
+		}
+		f := firms[party]
+		f.orders, f.ordered = f.orders+1, book.Capped(f.ordered, r.Quantity)
+		if r.State == tx.OrderWithdrawn {
+			f.withdrawn = book.Capped(f.withdrawn, r.Quantity-r.Filled)
+		}
+		firms[party] = f
+	}
+	share := d.X.ShareOn(parameterAlertWithdrawn, day)
+	for _, party := range slices.Sorted(maps.Keys(firms)) {
+		if f := firms[party]; f.orders >= fewest && reaches(f.withdrawn, f.ordered, share) {
+			all = append(all, tx.Alert{Kind: tx.AlertWithdrawn, Parties: []string{party}, Value: int64(f.withdrawn), Base: int64(f.ordered)})
+		}
+	}
+	return all
+}
+
+// roundAlerts names, for each pair of firms, the day's first trade that reverses an earlier one.
+func (d Data) roundAlerts(day tx.Day) (all []tx.Alert) {
+	var days []tx.Day
+	for key := range d.Scan([]byte{rangeBulletin}, nil) {
+		if opened := tx.Day(rule.Number(append(make([]byte, 4), key...))); opened <= day {
+			days = append(days, opened)
+		}
+	}
+	window := int(min(d.X.WholeOn(parameterAlertRound, day), maxRoundDays))
+	type pair struct{ seller, buyer string }
+	sold, named := map[pair]tx.Tonnes{}, map[pair]bool{}
+	for _, on := range days[max(0, len(days)-window):] {
+		for t := range d.trades(on, 0) {
+			this, back := pair{t.Sell.Party, t.Buy.Party}, pair{t.Buy.Party, t.Sell.Party}
+			if on == day && sold[back] > 0 && !named[this] {
+				named[this], named[back] = true, true
+				all = append(all, tradeAlert(tx.AlertRound, t, int64(t.Tonnes), int64(sold[back])))
+			}
+			sold[this] += t.Tonnes
+		}
+	}
+	return all
+}
+
+// holderAlerts compares the holdings of the day's buyers, undelivered purchases included, with their limits.
+func (d Data) holderAlerts(day tx.Day) (all []tx.Alert) {
+	undelivered := map[string]tx.Tonnes{}
+	for t := range d.trades(day, 0) {
+		var tonnes tx.Tonnes
+		if t.State == tx.TradeRecorded {
+			tonnes = t.Tonnes
+		}
+		undelivered[t.Buy.Party+"\x00"+t.Instrument] += tonnes
+	}
+	share := d.X.ShareOn(parameterAlertHolder, day)
+	for _, key := range slices.Sorted(maps.Keys(undelivered)) {
+		party, instrument := rule.CutKey(key)
+		limit, set := holdingLimit(d.X, day, party, instrument)
+		_, h := book.HoldingOf(d.X, party, instrument)
+		if held := book.Capped(h.All(), undelivered[key]); set && reaches(held, limit, share) {
+			all = append(all, tx.Alert{Kind: tx.AlertHolder, Instrument: instrument, Parties: []string{party}, Value: int64(held), Base: int64(limit)})
+		}
+	}
+	return all
+}

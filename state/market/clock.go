@@ -1,0 +1,141 @@
+package market
+
+import (
+	"slices"
+
+	"carbonledger/state/book"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// timer runs clock days and scheduled sessions. Its next time is computed, not stored: parameters, calendars and
+// reconciliations all move it.
+var timer = &rule.Timer{Since: 2, Next: nextWork, Run: runWork}
+
+func nextWork(x *rule.Tx) tx.Instant {
+	if settling(x) {
+		return x.Facts.Time
+	}
+	waiting := schedule(x)
+	next := min(closeTime(x), openTime(x), fundingTime(x, waiting))
+	for _, s := range waiting {
+		next = min(next, s.Ends)
+	}
+	return next
+}
+
+// runWork takes the steps of a clock day that are due. Their order is part of the protocol.
+func runWork(x *rule.Tx) (steps []tx.WorkStep) {
+	did := func(kind tx.WorkKind, day tx.Day) { steps = append(steps, tx.WorkStep{Kind: kind, Day: day}) }
+	for _, day := range endSlots(x) {
+		did(tx.WorkEndBidding, day)
+	}
+	if closeTime(x) <= x.Facts.Time {
+		did(tx.WorkCloseDay, x.Facts.OpenDay)
+		closeByClock(x)
+	}
+	if settling(x) {
+		if !settlePart(x) {
+			did(tx.WorkSettlePart, x.Facts.LastDay)
+			return steps
+		}
+		did(tx.WorkSettleDay, x.Facts.LastDay)
+	}
+	if fundSessions(x) {
+		did(tx.WorkFundBidding, x.Today())
+	}
+	if openTime(x) <= x.Facts.Time {
+		did(tx.WorkOpenDay, x.Today())
+		openByClock(x)
+	}
+	return steps
+}
+
+// tradingHours spans the hours of all trade methods on a day.
+func tradingHours(x *rule.Tx, day tx.Day) (from, until tx.Instant) {
+	first, last := tx.Minute(24*60), tx.Minute(0)
+	for _, method := range []string{hoursListed, hoursBlock, hoursBidding} {
+		all := periods(x, method, day)
+		first, last = min(first, all[0].from), max(last, all[len(all)-1].until)
+	}
+	return day.At(first), day.At(last)
+}
+
+// closeTime is when the open clock day closes.
+func closeTime(x *rule.Tx) tx.Instant {
+	if x.Facts.OpenDay == 0 || !clockDay(x, x.Facts.OpenDay) {
+		return rule.Never
+	}
+	_, until := tradingHours(x, x.Facts.OpenDay)
+	return until
+}
+
+// openTime is when a clock day opens, today or tomorrow. It is Never while that waits for a transaction.
+func openTime(x *rule.Tx) tx.Instant {
+	if x.Facts.OpenDay != 0 {
+		return rule.Never
+	}
+	for _, day := range []tx.Day{x.Today(), x.Today().Next()} {
+		if day <= x.Facts.LastDay || !clockDay(x, day) || !x.Chain.BusinessDay(day) {
+			continue
+		}
+		if from, until := tradingHours(x, day); x.Facts.Time < until && readyToOpen(x) {
+			return from
+		}
+	}
+	return rule.Never
+}
+
+// readyToOpen reports whether the previous day is reconciled. The first day waits until the ledger holds units or
+// money, because an opening position cannot be booked once a day has opened.
+func readyToOpen(x *rule.Tx) bool {
+	if x.Facts.LastDay != 0 {
+		_, last := settlement(x, x.Facts.LastDay)
+		return last.Reconciled
+	}
+	if x.Facts.PagesMissing > 0 {
+		return false
+	}
+	money, _ := book.MoneySupplyOf(x)
+	return money.Exists() || slices.ContainsFunc(x.Chain.Instruments, func(i tx.Instrument) bool {
+		units, _ := book.SupplyOf(x, i.Code)
+		return units.Exists()
+	})
+}
+
+func openByClock(x *rule.Tx) {
+	day := x.Today()
+	beginDay(x, day)
+	publish(x, tx.MarketEvent{Kind: tx.FeedPhase, Day: day, Phase: tx.PhaseOpen})
+	for _, waiting := range schedule(x) {
+		if waiting.Day == day {
+			c, s := session(x, waiting.Session)
+			if openSession(x, &s) {
+				putSession(x, c, &s)
+			}
+		}
+	}
+}
+
+// closeByClock fixes the closing prices and empties the book. Open orders lapse during settlement.
+func closeByClock(x *rule.Tx) {
+	day := x.Facts.OpenDay
+	c, b := bulletin(x, day)
+	fixCloses(x, &b)
+	publish(x, tx.MarketEvent{Kind: tx.FeedPhase, Day: day, Phase: tx.PhaseClosed})
+	for i := range b.Instruments {
+		q := &b.Instruments[i]
+		if q.Open == 0 {
+			q.Open = q.PreviousClose
+		}
+		clearBook(x, q.Instrument)
+		publish(x, tx.MarketEvent{Kind: tx.FeedClose, Day: day, Instrument: q.Instrument, Price: q.Close})
+	}
+	if b.Composite.Open == 0 {
+		b.Composite.Open = b.Composite.PreviousClose
+	}
+	x.SetMessage(c, &b)
+	bookVolumes(x, &b)
+	x.Facts.OpenDay = 0
+	setCursor(x, &cursor{day: day})
+}

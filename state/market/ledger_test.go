@@ -1,0 +1,391 @@
+package market_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// trader is what a party has when a test begins. Its units are in the trading holding.
+type trader struct {
+	money            tx.Fen
+	units, allocated map[string]tx.Tonnes
+	group            string
+}
+
+// setup describes a script-clock ledger on which all four engine parameters are "ledger".
+type setup struct {
+	day        tx.Day
+	closes     map[string]tx.Fen
+	traders    map[string]trader
+	parameters map[string]string
+	closed     []tx.Day
+	// unchecked leaves out the conservation check after every block.
+	unchecked bool
+}
+
+// ledger drives a real ledger with signed transactions.
+type ledger struct {
+	*state.Ledger
+	t        testing.TB
+	founding tx.Founding
+	options  state.Options
+	keys     map[string][]tx.PrivateKey
+	sent     int
+	// newest is a view that stays open until the next block.
+	newest *state.View
+}
+
+var institutions = map[string]tx.Role{
+	"ministry": tx.Ministry, "registry": tx.Registry, "exchange": tx.Exchange, "bank": tx.SettlementBank,
+	"timekeeper": tx.Timekeeper, "province": tx.RegionDepartment, "court": tx.Court,
+}
+
+func newLedger(t testing.TB, s setup) *ledger {
+	l := &ledger{t: t, keys: map[string][]tx.PrivateKey{}, options: state.Options{FS: vfs.NewMem(), CheckConservation: !s.unchecked}}
+	hash := sha256.Sum256([]byte("market"))
+	l.founding = tx.Founding{
+		ChainID: "market", LogOrigin: "log.test/market", Hash: hash, ProtocolVersion: 2, ScriptClock: true,
+		Start: s.day.Start(), ClosedDays: s.closed,
+		Validators: []tx.Validator{{
+			Name: "n1", Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: true, IncarnationSha256: hash[:],
+			TlsKeySha256: hash[:], NodeKey: l.key("node").Public().Key, CosignKey: l.key("cosign").Public().Key,
+		}},
+	}
+	for i, code := range slices.Sorted(maps.Keys(s.closes)) {
+		instrument := tx.Instrument{Code: code, Vintage: s.day.Year() - tx.Year(i), ReferencePrice: s.closes[code]}
+		l.founding.Instruments = append(l.founding.Instruments, instrument)
+	}
+	for _, id := range slices.Sorted(maps.Keys(institutions)) {
+		l.found(tx.OpenAccount{Id: id, Role: institutions[id]}, id, id+"/2")
+	}
+	traders := slices.Sorted(maps.Keys(s.traders))
+	for i, id := range traders {
+		l.found(tx.OpenAccount{Id: id, Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(i)}, id)
+	}
+	parameters := map[string]string{"engine.day": "ledger", "engine.listed": "ledger", "engine.block": "ledger", "engine.bidding": "ledger"}
+	maps.Copy(parameters, s.parameters)
+	for _, name := range slices.Sorted(maps.Keys(parameters)) {
+		l.founding.Parameters = append(l.founding.Parameters, tx.SetParameter{Name: name, Value: parameters[name], From: s.day})
+	}
+	l.open("ledger")
+	t.Cleanup(l.close)
+	l.bringForward(s, traders)
+	for _, id := range traders {
+		if group := s.traders[id].group; group != "" {
+			l.accept("registry", &tx.SetGroup{Party: id, Group: group, Document: "group"})
+		}
+	}
+	return l
+}
+
+func (l *ledger) key(name string) tx.PrivateKey {
+	seed := sha256.Sum256([]byte(name))
+	k, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
+	l.must(err)
+	return k
+}
+
+func (l *ledger) found(o tx.OpenAccount, keys ...string) {
+	o.Name = o.Id
+	for _, name := range keys {
+		k := l.key("party " + name)
+		l.keys[o.Id], o.Keys = append(l.keys[o.Id], k), append(o.Keys, tx.ProvenKey{Key: k.Public()})
+	}
+	l.founding.Parties = append(l.founding.Parties, o)
+}
+
+func (l *ledger) open(dir string) {
+	var err error
+	l.Ledger, err = state.Open(dir, l.founding, tx.NewVerifier(l.founding.Hash), l.options)
+	l.must(err)
+}
+
+// bringForward books the traders' units, money and allocations as an opening position.
+func (l *ledger) bringForward(s setup, traders []string) {
+	o := &tx.BringForward{AsOf: s.day}
+	units := map[string]tx.Tonnes{}
+	var pages [][]byte
+	for some := range slices.Chunk(traders, 200) {
+		var page tx.OpeningPage
+		for _, id := range some {
+			has := s.traders[id]
+			if o.Money += has.money; has.money > 0 {
+				page.Money = append(page.Money, tx.OpeningMoney{Party: id, Amount: has.money})
+			}
+			for _, i := range l.founding.Instruments {
+				if n := has.units[i.Code]; n > 0 {
+					units[i.Code] += n
+					page.Holdings = append(page.Holdings, tx.OpeningHolding{Party: id, Instrument: i.Code, Tonnes: n, Trading: n})
+				}
+				if n := has.allocated[i.Code]; n > 0 {
+					page.Allocations = append(page.Allocations, tx.Allocation{Entity: id, Instrument: i.Code, Final: true, FinalTonnes: n})
+				}
+			}
+		}
+		raw, err := page.Marshal()
+		l.must(err)
+		sum := sha256.Sum256(raw)
+		pages, o.PageSha256 = append(pages, raw), append(o.PageSha256, sum[:])
+	}
+	for _, i := range l.founding.Instruments {
+		o.Instruments = append(o.Instruments, tx.InstrumentPosition{Instrument: i.Code, Tonnes: units[i.Code]})
+	}
+	l.accept("registry", o)
+	for _, page := range pages {
+		l.accept("registry", &tx.BringForwardPage{Page: page})
+	}
+}
+
+func (l *ledger) must(err error) {
+	l.t.Helper()
+	if err != nil {
+		l.t.Fatal(err)
+	}
+}
+
+// sign makes a party's transaction of operations' messages, with the cosignatures that they need.
+func (l *ledger) sign(party string, messages ...any) []byte {
+	l.sent++
+	body := &tx.Body{ChainId: l.founding.ChainID, Party: party, Reference: fmt.Sprint("t", l.sent)}
+	keys := l.keys[party]
+	for _, m := range messages {
+		o, message := tx.NewOperation(reflect.TypeOf(m).Elem().Name())
+		message.Set(reflect.ValueOf(m).Elem())
+		body.Operations = append(body.Operations, o)
+	}
+	switch first := body.Operations[0]; {
+	case first.GetBringForward() != nil:
+		keys = slices.Concat(keys, l.keys["ministry"])
+	case first.GetAnnounceAuction() != nil && party != "registry":
+		keys = slices.Concat(keys, l.keys["registry"])
+	}
+	raw, err := tx.NewTransaction(l.founding.Hash, body, keys...)
+	l.must(err)
+	return raw
+}
+
+func (l *ledger) block(transactions ...[]byte) []tx.Receipt {
+	l.t.Helper()
+	l.dropView()
+	head := l.Head()
+	raw, err := (&tx.Block{Proposer: "n1", AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: transactions}).Marshal()
+	l.must(err)
+	applied, err := l.Apply([]state.Entry{{Index: head.Height + 1, Block: raw}})
+	l.must(err)
+	return applied[0].Receipts
+}
+
+func (l *ledger) send(party string, messages ...any) tx.Receipt {
+	l.t.Helper()
+	return l.block(l.sign(party, messages...))[0]
+}
+
+func (l *ledger) expect(want tx.Reason, party string, messages ...any) {
+	l.t.Helper()
+	if r := l.send(party, messages...); r.Reason != want {
+		l.t.Fatalf("%T of %s: got %v, want %s", messages[0], party, r.Rejection(), want)
+	}
+}
+
+func (l *ledger) accept(party string, messages ...any) {
+	l.t.Helper()
+	l.expect(tx.Accepted, party, messages...)
+}
+
+// view reads the newest height.
+func (l *ledger) view(read func(*state.View)) {
+	l.t.Helper()
+	if l.newest == nil {
+		var err error
+		l.newest, err = l.View()
+		l.must(err)
+	}
+	read(l.newest)
+}
+
+func (l *ledger) dropView() {
+	if l.newest != nil {
+		l.must(l.newest.Close())
+		l.newest = nil
+	}
+}
+
+func (l *ledger) close() {
+	l.dropView()
+	l.must(l.Close())
+}
+
+func (l *ledger) due() bool {
+	at, ok, err := l.NextWork()
+	l.must(err)
+	return ok && at <= l.Head().Time
+}
+
+// drain applies empty blocks until no work is due, as a leader does. It returns how many.
+func (l *ledger) drain() (blocks int) {
+	l.t.Helper()
+	for ; l.due(); blocks++ {
+		if l.block(); blocks > 1000 {
+			l.t.Fatal("work stays due")
+		}
+	}
+	return blocks
+}
+
+// moveTo sets the clock and does what follows: due work, the reconciliation of a day that closed, the next opening.
+func (l *ledger) moveTo(at tx.Instant) {
+	l.t.Helper()
+	if at != l.Head().Time {
+		l.accept("timekeeper", &tx.SetClock{Time: at})
+	}
+	if l.drain(); l.Head().OpenDay == 0 {
+		l.reconcile()
+		l.drain()
+	}
+}
+
+// reconcile states the ledger's own totals of the last day and reconciles it, if that is still to do.
+func (l *ledger) reconcile() {
+	l.t.Helper()
+	var d tx.DaySettlement
+	l.view(func(v *state.View) {
+		days, _, _, err := v.Bulletins(0, l.Head().Day, 0, 1<<30)
+		if l.must(err); len(days) > 0 {
+			d, _, err = v.Settlement(days[len(days)-1].Day)
+			l.must(err)
+		}
+	})
+	if d.Day == 0 || d.Reconciled {
+		return
+	}
+	for _, r := range l.block(
+		l.sign("exchange", &tx.StateTotals{Day: d.Day, Trades: d.Trades, Tonnes: d.Tonnes, Amount: d.Amount, Tradable: d.Tradable}),
+		l.sign("bank", &tx.StateTotals{Day: d.Day, Money: d.Money}),
+		l.sign("registry", &tx.Reconcile{Day: d.Day}),
+	) {
+		if r.Reason != tx.Accepted {
+			l.t.Fatalf("reconcile %s: %v", d.Day, r.Rejection())
+		}
+	}
+}
+
+// balances are a party's money (balance, locked, proceeds) and its units (trading, locked, frozen) by instrument.
+// Those that are all zero are left out.
+func (l *ledger) balances(party string) map[string][3]int64 {
+	all := map[string][3]int64{}
+	l.view(func(v *state.View) {
+		money, _, _, err := v.Money(party, "", 1)
+		l.must(err)
+		for _, m := range money {
+			all["money"] = [3]int64{int64(m.Amount), int64(m.Locked), int64(m.Proceeds)}
+		}
+		holdings, _, _, err := v.Holdings(party, "", "", 100)
+		l.must(err)
+		for _, h := range holdings {
+			all[h.Instrument] = [3]int64{int64(h.TradingAvailable), int64(h.Locked), int64(h.Frozen)}
+		}
+	})
+	maps.DeleteFunc(all, func(_ string, n [3]int64) bool { return n == [3]int64{} })
+	return all
+}
+
+func (l *ledger) board(instrument string) (b tx.Board) {
+	l.view(func(v *state.View) {
+		var err error
+		b, _, err = v.Board(instrument)
+		l.must(err)
+	})
+	return b
+}
+
+func (l *ledger) events(after uint64) (all []tx.MarketEvent) {
+	l.view(func(v *state.View) {
+		var err error
+		all, _, err = v.MarketEvents(after, 1<<30)
+		l.must(err)
+	})
+	return all
+}
+
+func (l *ledger) trades(day tx.Day) (all []tx.TradeRecord) {
+	l.view(func(v *state.View) {
+		var err error
+		all, _, _, err = v.Trades(day, "", 1<<30)
+		l.must(err)
+	})
+	return all
+}
+
+func (l *ledger) order(party, reference string) (r tx.OrderRecord) {
+	l.view(func(v *state.View) {
+		var err error
+		r, _, err = v.Order(party, reference)
+		l.must(err)
+	})
+	return r
+}
+
+// feedBook is the order book that a client builds from the feed: instrument, side, price, then tonnes and orders.
+type feedBook map[string]map[string]map[tx.Fen][2]int64
+
+var sideWords = map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}
+
+func (b feedBook) apply(e *tx.MarketEvent) {
+	if e.Phase == tx.PhaseClosed {
+		clear(b)
+	}
+	if e.Kind != tx.FeedOrder {
+		return
+	}
+	if b[e.Instrument] == nil {
+		b[e.Instrument] = map[string]map[tx.Fen][2]int64{"buy": {}, "sell": {}}
+	}
+	side := b[e.Instrument][sideWords[e.Side]]
+	if side[e.Price] = [2]int64{int64(e.LevelTonnes), e.LevelOrders}; e.LevelOrders == 0 {
+		delete(side, e.Price)
+	}
+}
+
+// levels are one side's price, tonnes and orders, best first.
+func (b feedBook) levels(instrument, side string) (all [][3]int64) {
+	for _, price := range slices.Sorted(maps.Keys(b[instrument][side])) {
+		totals := b[instrument][side][price]
+		all = append(all, [3]int64{int64(price), totals[0], totals[1]})
+	}
+	if side == "buy" {
+		slices.Reverse(all)
+	}
+	return all
+}
+
+// checkBoard compares the board query with the top of a book.
+func (l *ledger) checkBoard(book feedBook, instrument string) {
+	l.t.Helper()
+	b := l.board(instrument)
+	for side, levels := range map[string][]tx.PriceLevel{"buy": b.Buy, "sell": b.Sell} {
+		var got [][3]int64
+		for _, level := range levels {
+			got = append(got, [3]int64{int64(level.Price), int64(level.Tonnes), level.Orders})
+			var listed tx.Tonnes
+			for _, o := range level.Oldest {
+				listed += o.Tonnes
+			}
+			if int64(len(level.Oldest)) != min(level.Orders, tx.MaxPicks) || level.Orders <= tx.MaxPicks && listed != level.Tonnes {
+				l.t.Fatalf("the orders of a level do not add up: %v", &level)
+			}
+		}
+		want := book.levels(instrument, side)
+		if want = want[:min(len(want), 5)]; !slices.Equal(got, want) {
+			l.t.Fatalf("%s, %s side: the board has %v, the feed gives %v", instrument, side, got, want)
+		}
+	}
+}

@@ -1,0 +1,34 @@
+package rule
+
+import "carbonledger/tx"
+
+// SigningPersons returns the distinct persons of the sender who signed with the right to prepare or to approve.
+func (x *Tx) SigningPersons() (persons []string) {
+	for i := range x.Own {
+		if x.Own[i].Rights&Consenting != 0 {
+			persons = addOnce(persons, x.Own[i].Person)
+		}
+	}
+	return persons
+}
+
+// OnePerson reports whether this is a practice network that does without second persons.
+func (x *Tx) OnePerson() bool { return x.onePerson() }
+
+// NeedPersons is for a rule that needs more persons than its row may ask for.
+func (x *Tx) NeedPersons(need int) *tx.Rejection {
+	if have := len(x.SigningPersons()); have < need && !x.onePerson() {
+		return Counted(tx.SamePerson, x.Asker.Id, have, need)
+	}
+	return nil
+}
+
+// WorkingDaysAfter returns the last of so many working days after a day.
+func (c *Chain) WorkingDaysAfter(day tx.Day, days int) tx.Day {
+	for days > 0 {
+		if day = day.Next(); c.WorkingDay(day) {
+			days--
+		}
+	}
+	return day
+}

@@ -1,0 +1,93 @@
+package state_test
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"carbonledger/internal/methodfile"
+	"carbonledger/tx"
+)
+
+// repeated expands "3x operation" into three operations, in which {n} counts from 1 and {day} from 2 January 2021.
+func repeated(operation string) (all []string) {
+	count, rest, _ := strings.Cut(operation, "x ")
+	n, err := strconv.Atoi(count)
+	if err != nil {
+		return []string{operation}
+	}
+	day := tx.Day(2021_01_01)
+	for i := range n {
+		day = day.Next()
+		all = append(all, strings.NewReplacer("{n}", fmt.Sprint(i+1), "{day}", fmt.Sprint(int(day))).Replace(rest))
+	}
+	return all
+}
+
+// ccerDefaults fills in what the lines of CCER stories leave out: hashes, a bundled methodology (like=CODE), and the
+// details of a project. An empty value, such as design-sha256=, clears a field.
+func (s *script) ccerDefaults(message any, given map[string]string) {
+	switch o := message.(type) {
+	case *tx.PublishMethodology:
+		bundled, err := methodfile.Bundled().Find(given["like"])
+		s.must(err)
+		*o = *bundled
+		o.From = s.f.Start.Day()
+		if name, ok := given["certificate-input"]; ok { // in other texts an underscore stands for a space
+			o.CertificateInput = name
+		}
+		delete(given, "like")
+		delete(given, "certificate-input")
+	case *tx.PublishProject:
+		*o = tx.PublishProject{
+			Name: "Project", Version: "V01", Region: "hubei", Body: "b1", Built: 2019_12_20, CreditingFrom: 2020_01_01, CreditingUntil: 2029_12_31,
+		}
+	case *tx.PublishReport, *tx.CommentFile, *tx.AnswerComment, *tx.AttestFile, *tx.ApplyFile:
+	default:
+		return
+	}
+	fields := reflect.ValueOf(message).Elem()
+	for i := range fields.NumField() {
+		if strings.HasSuffix(fields.Type().Field(i).Name, "Sha256") {
+			fields.Field(i).SetBytes(slices.Repeat([]byte{byte(i)}, 32))
+		}
+	}
+}
+
+// setCCERField reads the lists of the voluntary market: values as NAME:VALUE,…, years as YEAR/VALUES|… and steps as
+// NAME:FORMULA,…. The value "tonnes" is a year's attested tonnes.
+func setCCERField(field any, text string) bool {
+	values := func(text string) (all []tx.MonitoredValue) {
+		for pair := range strings.SplitSeq(text, ",") {
+			if name, value, ok := strings.Cut(pair, ":"); ok {
+				all = append(all, tx.MonitoredValue{Name: name, Value: value})
+			}
+		}
+		return all
+	}
+	switch to := field.(type) {
+	case *[]tx.MonitoredValue:
+		*to = values(text)
+	case *[]tx.MonitoredYear:
+		for part := range strings.SplitSeq(text, "|") {
+			year, rest, _ := strings.Cut(part, "/")
+			y := tx.MonitoredYear{Year: tx.Year(whole(year)), Values: values(rest)}
+			if len(y.Values) > 0 && y.Values[0].Name == "tonnes" {
+				y.Tonnes, y.Values = tx.Tonnes(whole(y.Values[0].Value)), y.Values[1:]
+			}
+			*to = append(*to, y)
+		}
+	case *[]tx.MethodologyStep:
+		*to = nil
+		for _, v := range values(text) {
+			*to = append(*to, tx.MethodologyStep{Name: v.Name, Formula: v.Value})
+		}
+	case *[]string:
+		*to = strings.Split(text, ",")
+	default:
+		return false
+	}
+	return true
+}

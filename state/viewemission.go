@@ -1,0 +1,124 @@
+package state
+
+import (
+	"carbonledger/state/emission"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// In the lists below, delegate is a reader that may also see the firms whose city department or commissioned body it is.
+
+func yearPrefix[M any](year tx.Year) []byte { return rule.YearKey(nil, rule.RangeOf[M](), year) }
+
+func (v *View) rules() *rule.Tx { return newTx(v.at.chain, v.store, v.at.facts) }
+
+// Editions lists the announced editions of a data year.
+func (v *View) Editions(year tx.Year, after string, limit int) ([]tx.Edition, int, string, error) {
+	return records[tx.Edition](&v.reader, yearPrefix[tx.Edition](year), "", after, limit, nil)
+}
+
+// Edition returns an edition in effect with its encoded content, or nil. Number 0 is the year's newest.
+func (v *View) Edition(year tx.Year, number uint32) (e *tx.Edition, content []byte, err error) {
+	defer rule.Recover(&err)
+	e, content = emission.EditionOf(v.rules(), year, number)
+	return e, content, nil
+}
+
+// Enrolments lists the firms of a data year, of one region unless it is empty.
+func (v *View) Enrolments(year tx.Year, region, after string, limit int) ([]tx.Enrolment, int, string, error) {
+	return records(&v.reader, yearPrefix[tx.Enrolment](year), "", after, limit, where(region != "", func(e *tx.Enrolment) bool { return e.Region == region }))
+}
+
+// IsEmissionDelegate reports whether a reader is a firm's city department or commissioned body for a data year.
+func (v *View) IsEmissionDelegate(year tx.Year, entity, reader string) (is bool, err error) {
+	defer rule.Recover(&err)
+	return emission.IsDelegate(v.rules(), year, entity, reader), nil
+}
+
+// eachEnrolled pages through what item makes of the enrolled firms that the reader may see. It skips a firm for which has is false.
+func eachEnrolled[T any](v *View, year tx.Year, party, delegate, after string, limit int,
+	has func(x *rule.Tx, entity string) bool, item func(x *rule.Tx, entity string) T,
+) (all []T, total int, next string, err error) {
+	defer rule.Recover(&err)
+	x, p := v.rules(), page[T]{after: after, limit: limit}
+	for entity := range v.list(yearPrefix[tx.Enrolment](year), party, after, &err) {
+		shown := of(party, entity) && (v.shows(entity) || emission.IsDelegate(x, year, entity, delegate)) && has(x, entity)
+		if shown && !p.add(entity, func() T { return item(x, entity) }) {
+			break
+		}
+		x.Reset()
+	}
+	return p.result(err)
+}
+
+// EmissionProgress lists where the data year of each firm stands.
+func (v *View) EmissionProgress(year tx.Year, party, delegate, after string, limit int) ([]tx.EmissionProgress, int, string, error) {
+	return eachEnrolled(v, year, party, delegate, after, limit, func(*rule.Tx, string) bool { return true },
+		func(x *rule.Tx, entity string) tx.EmissionProgress { return emission.ProgressOf(x, year, entity) })
+}
+
+// EmissionResults lists the binding verification of each firm that has one.
+func (v *View) EmissionResults(year tx.Year, party, delegate, after string, limit int) ([]tx.VerificationReport, int, string, error) {
+	return eachEnrolled(v, year, party, delegate, after, limit,
+		func(x *rule.Tx, entity string) bool { return emission.BindingResult(x, year, entity) != nil },
+		func(x *rule.Tx, entity string) tx.VerificationReport { return *emission.BindingResult(x, year, entity) })
+}
+
+// EmissionYear returns a firm's data year, or nil if it was never enrolled. The caller checks who reads it.
+func (v *View) EmissionYear(year tx.Year, entity string) (y *tx.EmissionYear, err error) {
+	defer rule.Recover(&err)
+	return emission.YearOf(v.rules(), year, entity), nil
+}
+
+// Evidence lists a firm's months by facility. The caller checks who reads it.
+func (v *View) Evidence(year tx.Year, entity, facility string, month uint32, after string, limit int) ([]tx.Evidence, int, string, error) {
+	return records(&v.reader, yearPrefix[tx.Evidence](year), entity+"\x00"+withinParty(facility), after, limit,
+		where(month != 0, func(e *tx.Evidence) bool { return e.Month == month }))
+}
+
+// Findings lists findings by firm and number; with open only those that are not closed.
+func (v *View) Findings(year tx.Year, party, delegate string, open bool, after string, limit int) (all []tx.Finding, total int, next string, err error) {
+	defer rule.Recover(&err)
+	x := v.rules()
+	all, total, next, err = records(&v.reader, yearPrefix[tx.Finding](year), withinParty(party), after, limit, func(f *tx.Finding) bool {
+		return (!open || f.Closed == 0) && (v.shows(f.Entity) || emission.IsDelegate(x, year, f.Entity, delegate))
+	})
+	for i := range all {
+		all[i].CurrentTier = emission.TierOn(&all[i], x.Today())
+	}
+	return all, total, next, err
+}
+
+// AllocationTables lists the tables of the provinces that the reader may see; only one if its number is not 0.
+func (v *View) AllocationTables(year tx.Year, number uint32, after string, limit int) ([]tx.AllocationTable, int, string, error) {
+	return records(&v.reader, yearPrefix[tx.AllocationTable](year), "", after, limit, func(t *tx.AllocationTable) bool {
+		return (number == 0 || t.Number == number) && v.shows(t.Region)
+	})
+}
+
+// BalancePoints lists the fixed balance points of a data year.
+func (v *View) BalancePoints(year tx.Year, after string, limit int) ([]tx.BalancePoint, int, string, error) {
+	return records[tx.BalancePoint](&v.reader, yearPrefix[tx.BalancePoint](year), "", after, limit, nil)
+}
+
+// ComputeBalance returns the balance point that FixBalance would accept now, or why there is none.
+func (v *View) ComputeBalance(year tx.Year, sector tx.Sector) (point *tx.BalancePoint, no *tx.Rejection, err error) {
+	defer rule.Recover(&err)
+	point, no = emission.ComputeBalance(v.rules(), year, sector)
+	return point, no, nil
+}
+
+// BodyEvaluations lists the evaluations of service bodies by year and body.
+func (v *View) BodyEvaluations(after string, limit int) ([]tx.BodyEvaluation, int, string, error) {
+	return records[tx.BodyEvaluation](&v.reader, []byte{rule.RangeOf[tx.BodyEvaluation]()}, "", after, limit, nil)
+}
+
+// BodyBans lists the newest ban of each service body, also if it has ended.
+func (v *View) BodyBans(after string, limit int) ([]tx.BodyBan, int, string, error) {
+	return records[tx.BodyBan](&v.reader, []byte{rule.RangeOf[tx.BodyBan]()}, "", after, limit, nil)
+}
+
+// Enforcements lists enforcement decisions by firm, of one firm unless it is empty.
+func (v *View) Enforcements(entity, after string, limit int) ([]tx.Enforcement, int, string, error) {
+	return records[tx.Enforcement](&v.reader, []byte{rule.RangeOf[tx.Enforcement]()}, withinParty(entity), after, limit, nil)
+}
