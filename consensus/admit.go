@@ -115,7 +115,7 @@ func (n *Node) sight(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighte
 		return nil, nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("consensus: look at the senders of transactions: %w", err)
+		return nil, nil, fmt.Errorf("consensus: check the senders of transactions: %w", err)
 	}
 	return glimpses, sighted, nil
 }
@@ -138,6 +138,9 @@ func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 		if e.verified[i].Raw() == nil {
 			missing = append(missing, i)
 		}
+	}
+	if err := n.precheck(raws, missing); err != nil {
+		return nil, err
 	}
 	glimpses, sighted, err := n.sight(raws, missing)
 	if err != nil {
@@ -262,7 +265,7 @@ func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("consensus: look at transactions before a block: %w", err)
+		return nil, fmt.Errorf("consensus: pre-check transactions: %w", err)
 	}
 	for i := range foreseen {
 		if r := foreseen[i].Refused; r != nil && n.openings.by(new(glimpseOf(e.verified[i]))) == "" {
@@ -284,6 +287,15 @@ func (n *Node) submitHere(ctx context.Context, raws [][]byte) ([]tx.Receipt, err
 		return nil, err
 	}
 	defer n.forget(e)
+	if n.membershipTransactions(e.verified) != nil {
+		return n.submitMembership(ctx, e)
+	}
+	return n.submitEntered(ctx, e)
+}
+
+// submitEntered is submitHere for a request that has passed enter.
+func (n *Node) submitEntered(ctx context.Context, e *entering) ([]tx.Receipt, error) {
+	raws := e.raws
 	foreseen, err := n.admit(e)
 	if err != nil {
 		return nil, err
@@ -345,4 +357,34 @@ func (n *Node) propose(ctx context.Context, raws [][]byte, carried []int, turn s
 	case <-ctx.Done():
 		return nil, ErrUnknownOutcome
 	}
+}
+
+// precheckBytes is the size of a request above which precheck is worth verifying a signature twice.
+const precheckBytes = 48 << 10
+
+var errSignaturesHold = errors.New("the signatures hold")
+
+// precheck refuses a large request whose first transaction is not signed by a known party, before the senders and
+// signatures of thousands of others are looked at. Without it, a client that has no key could make the node do that
+// work. It refuses only what enter would, and charges no quota. missing are the positions not yet verified.
+func (n *Node) precheck(raws [][]byte, missing []int) error {
+	size := 0
+	for _, i := range missing {
+		size += len(raws[i])
+	}
+	if size <= precheckBytes || missing[0] != 0 || len(missing) == 1 {
+		return nil
+	}
+	glimpses, sighted, err := n.sight(raws, missing[:1])
+	if err != nil {
+		return err
+	}
+	if refused := sighted[0].Refused; refused != nil && n.openings.by(&glimpses[0]) == "" {
+		return &Refused{0, refused}
+	}
+	_, _, err = n.cfg.Verifier.Enter(raws[:1], func(int) error { return errSignaturesHold })
+	if errors.Is(err, errSignaturesHold) {
+		return nil
+	}
+	return refusal(0, err)
 }

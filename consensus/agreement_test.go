@@ -212,6 +212,7 @@ func TestSuccessor(t *testing.T) {
 		{name: "not of the primary site", site: "Beijing", to: "n5", why: "primary site"},
 		{name: "of the primary site", site: "Wuhan"},
 		{name: "the primary site is full", site: "Beijing", peers: func(p map[string]*peer) { p["n5"].unfit = true }, why: "primary site"},
+		{name: "the primary site replays its log", site: "Beijing", peers: func(p map[string]*peer) { p["n5"].said.Height = 73 }, why: "primary site"},
 		{name: "a site that nobody has", site: "Lhasa", why: "primary site"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -220,7 +221,7 @@ func TestSuccessor(t *testing.T) {
 			n.agreement.own.Height = 200
 			for i := range 4 {
 				p := n.agreement.peer(fmt.Sprint("n", i+2))
-				p.heard, p.agreed = time.Now(), 195
+				p.heard, p.agreed, p.said.Height = time.Now(), 195, 195
 				if test.offsets != nil {
 					p.offset = test.offsets[i]
 				}

@@ -97,7 +97,7 @@ func (n *Node) answerQuestions(conn net.Conn) {
 func (n *Node) answer(from string, q question) (a answer) {
 	switch {
 	case q.Seen != "" && !strings.HasPrefix(q.Seen, from+"#"):
-		a.Missing = "what was seen of a voter is told to itself alone"
+		a.Missing = "a voter's peer state is returned only to that voter"
 	case q.Seen != "":
 		if said, ok := n.memory.of(raft.ServerID(q.Seen)); ok {
 			a.Seen = &said

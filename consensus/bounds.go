@@ -94,3 +94,106 @@ func (c *inbound) Close() error {
 	c.once.Do(func() { close(c.closed) })
 	return c.Conn.Close()
 }
+
+// values counts the values of a message to Raft while it arrives. Raft's transport decodes
+// messages as MessagePack, where an empty entry takes a byte on the wire and a hundred in
+// memory: a message of 4 MiB could hold four million.
+type values struct {
+	// left are values to come until the message is whole, seen those that came.
+	left, seen uint64
+	// skip are bytes of a text or of bytes still to come.
+	skip uint64
+	// Of a length that is not whole yet: its beginning, how many bytes it still wants,
+	// and what it counts.
+	length uint64
+	wants  int
+	counts kind
+}
+
+type kind int
+
+const (
+	ofBytes   kind = iota // and the length is followed by so many
+	ofTyped               // by a type and so many
+	ofValues              // an array's
+	ofEntries             // a map's, each with a key
+)
+
+// maxValues of one message: 32 entries have some hundred.
+const maxValues = 10_000
+
+// begin is a new message of one value.
+func (v *values) begin() { *v = values{left: 1} }
+
+// take reads on, and is false where the message has too many values. What follows the
+// message is a snapshot's content.
+func (v *values) take(b []byte) bool {
+	for len(b) > 0 && (v.left > 0 || v.skip > 0 || v.wants > 0) {
+		switch {
+		case v.skip > 0:
+			k := min(v.skip, uint64(len(b)))
+			v.skip, b = v.skip-k, b[k:]
+			continue
+		case v.wants > 0:
+			v.length = v.length<<8 | uint64(b[0])
+			if v.wants--; v.wants == 0 {
+				v.whole()
+			}
+		default:
+			v.left--
+			v.seen++
+			v.head(b[0])
+		}
+		b = b[1:]
+		if v.left > maxValues || v.seen > maxValues {
+			return false
+		}
+	}
+	return true
+}
+
+// whole acts on a length.
+func (v *values) whole() {
+	switch v.counts {
+	case ofBytes:
+		v.skip = v.length
+	case ofTyped:
+		v.skip = v.length + 1
+	case ofValues:
+		v.left += v.length
+	case ofEntries:
+		v.left += 2 * v.length
+	}
+}
+
+// head reads the first byte of a value.
+func (v *values) head(b byte) {
+	long := func(bytes int, of kind) { v.length, v.wants, v.counts = 0, bytes, of }
+	switch {
+	case b <= 0x7f || b >= 0xe0 || b >= 0xc0 && b <= 0xc3: // a small number, nil, a truth
+	case b <= 0x8f:
+		v.left += 2 * uint64(b&0x0f)
+	case b <= 0x9f:
+		v.left += uint64(b & 0x0f)
+	case b <= 0xbf:
+		v.skip = uint64(b & 0x1f)
+	case b <= 0xc6:
+		long(1<<(b-0xc4), ofBytes)
+	case b <= 0xc9:
+		long(1<<(b-0xc7), ofTyped)
+	case b <= 0xcb: // floating point
+		v.skip = 4 << (b - 0xca)
+	case b <= 0xcf: // unsigned
+		v.skip = 1 << (b - 0xcc)
+	case b <= 0xd3: // signed
+		v.skip = 1 << (b - 0xd0)
+	case b <= 0xd8: // of a type, 1 to 16 bytes
+		v.skip = 1 + 1<<(b-0xd4)
+	case b <= 0xdb:
+		long(1<<(b-0xd9), ofBytes)
+	case b <= 0xdd:
+		long(2<<(b-0xdc), ofValues)
+	default:
+		long(2<<(b-0xde), ofEntries)
+	}
+}

@@ -6,12 +6,15 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
+	"strings"
 	"time"
 
 	"carbonledger/consensus/snapshots"
 	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 )
 
@@ -19,7 +22,7 @@ var (
 	// ErrNoLeader: no leader took the transactions; nothing happened.
 	ErrNoLeader = errors.New("no leader is known: nothing was submitted; try again")
 	// ErrOverloaded: this node refuses to take more; nothing happened.
-	ErrOverloaded = errors.New("too much waits already: nothing was submitted; try again later")
+	ErrOverloaded = errors.New("node is overloaded: nothing was submitted; try again later")
 	// ErrDiskFull: this node takes no more until there is room; nothing happened.
 	ErrDiskFull = errors.New("the disk is nearly full: nothing was submitted")
 	// ErrUnknownOutcome: the transactions may or may not have been committed.
@@ -78,7 +81,9 @@ type Config struct {
 	Name        string
 	Incarnation [32]byte
 	// Key signs attestations: the node key that the ledger knows.
-	Key      tx.PrivateKey
+	Key tx.PrivateKey
+	// SignerUp reports whether an external Key can sign now. It may be nil.
+	SignerUp func() bool
 	Founding tx.Founding
 	Verifier *tx.Verifier
 	// PrimarySite is preferred for the leader; empty for no preference.
@@ -204,4 +209,33 @@ func (c *Config) serverID() raft.ServerID { return serverID(c.Name, c.Incarnatio
 
 func serverID(name string, incarnationSHA256 []byte) raft.ServerID {
 	return raft.ServerID(fmt.Sprintf("%s#%x", name, incarnationSHA256[:min(8, len(incarnationSHA256))]))
+}
+
+// newRaftLogger hands Raft's messages to slog. Only what fails on this machine is for
+// operators. Of peers that are gone, elections and retries Raft writes several lines a
+// second; the node itself says once who is gone and who leads.
+func newRaftLogger(to *slog.Logger) hclog.Logger {
+	return hclog.New(&hclog.LoggerOptions{
+		Level: hclog.Info, DisableTime: true, Output: slogWriter{to},
+	})
+}
+
+type slogWriter struct{ to *slog.Logger }
+
+// Write takes one line of hclog's text form, such as "[ERROR] text: k=v".
+func (w slogWriter) Write(line []byte) (int, error) {
+	text, level := strings.TrimSpace(string(line)), slog.LevelDebug
+	if rest, failed := strings.CutPrefix(text, "[ERROR]"); failed && !aboutPeer(rest) {
+		level = slog.LevelError
+	}
+	if _, rest, ok := strings.Cut(text, "]"); ok && strings.HasPrefix(text, "[") {
+		text = strings.TrimSpace(rest)
+	}
+	w.to.Log(context.Background(), level, "raft: "+text)
+	return len(line), nil
+}
+
+// aboutPeer says whether a line is about a connection, or about who is at its other end.
+func aboutPeer(line string) bool {
+	return slices.ContainsFunc([]string{" peer=", " target=", "incoming command", "flush response"}, func(s string) bool { return strings.Contains(line, s) })
 }

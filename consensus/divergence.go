@@ -116,15 +116,15 @@ func (n *Node) diverged(ctx context.Context, height uint64, friend string) {
 		text += ", transaction " + d.Transaction
 	}
 	if err := n.writeDivergence(d); err != nil {
-		n.cfg.Logger.Error("consensus: write what differs", "error", err)
+		n.cfg.Logger.Error("consensus: write the divergence report", "error", err)
 	}
 	// What is not flushed would be gone with the process, and with it the evidence. A
 	// crash here leaves less of it, and the next start finds the difference again.
 	if err := n.Ledger().Flush(); err != nil {
-		n.cfg.Logger.Error("consensus: keep the state that differs", "error", err)
+		n.cfg.Logger.Error("consensus: keep the diverged state", "error", err)
 	}
-	n.fail(fmt.Errorf("consensus: %s: %w: first at %s (%s has %s, here is %s). Its data is kept for inspection "+
-		"(\"carbonledger diverge\" names the record); to rejoin, move its state directory away and start it: it executes its log anew. Where it stops again, its snapshot differs as well: "+
+	n.fail(fmt.Errorf("consensus: %s: %w: first at %s (%s has %s, this node has %s). Its data is kept for inspection "+
+		"(\"carbonledger diverge\" names the record); to rejoin, move its state directory away and start it: it replays its log. If it stops again, its snapshot differs as well: "+
 		"make a new data directory (\"carbonledger init node\")",
 		n.cfg.Name, ErrDiverged, text, d.Peer, d.Theirs, d.Ours))
 }
@@ -200,10 +200,15 @@ func (n *Node) firstTransaction(ctx context.Context, height uint64, friend strin
 			return i, ""
 		}
 		block, ok := tx.DecodeBlock(record.Block, height)
-		if !ok || i >= len(block.Transactions) {
+		if !ok {
 			return i, ""
 		}
-		id, err := tx.TransactionID(n.cfg.Founding.Hash, block.Transactions[i])
+		// Time-driven work has the first trace entry, and no transaction.
+		k := i - max(0, len(own.Transactions)-len(block.Transactions))
+		if k < 0 {
+			return i, ""
+		}
+		id, err := tx.TransactionID(n.cfg.Founding.Hash, block.Transactions[k])
 		if err != nil {
 			return i, ""
 		}
@@ -213,15 +218,35 @@ func (n *Node) firstTransaction(ctx context.Context, height uint64, friend strin
 }
 
 func (n *Node) writeDivergence(d difference) error {
-	b, err := json.MarshalIndent(d, "", "  ")
+	return n.writeJSON(fmt.Sprintf("divergence-%d.json", d.Height), d)
+}
+
+// besideState is the path of a file in the directory that holds the state directory.
+func (n *Node) besideState(name string) string {
+	return n.cfg.FS.PathJoin(n.cfg.FS.PathDir(n.cfg.StateDir), name)
+}
+
+// writeJSON replaces a file beside the state directory, atomically and durably.
+func (n *Node) writeJSON(name string, v any) error {
+	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		return err
 	}
-	fs := n.cfg.FS
-	f, err := fs.Create(fs.PathJoin(fs.PathDir(n.cfg.StateDir), fmt.Sprintf("divergence-%d.json", d.Height)), vfs.WriteCategoryUnspecified)
+	fs, path := n.cfg.FS, n.besideState(name)
+	f, err := fs.Create(path+".tmp", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
 	_, err = f.Write(append(b, '\n'))
-	return errors.Join(err, f.Sync(), f.Close())
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	if err := fs.Rename(path+".tmp", path); err != nil {
+		return err
+	}
+	dir, err := fs.OpenDir(fs.PathDir(path))
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
 }

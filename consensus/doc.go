@@ -9,7 +9,7 @@
 // alike by a majority.
 //
 // What is promised to the caller of Submit: a receipt is final. ErrNoLeader,
-// ErrOverloaded and ErrDiskFull mean that nothing happened. ErrUnknownOutcome means that the
+// ErrOverloaded, ErrDiskFull and a Refused mean that nothing happened. ErrUnknownOutcome means that the
 // transactions may or may not be on the ledger: sending the same bytes again
 // tells which, and is always safe.
 package consensus

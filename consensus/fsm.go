@@ -77,8 +77,13 @@ func (f *fsm) apply(entries []state.Entry) ([]state.Applied, error) {
 	defer f.n.executing.Store(false)
 	applied, err := f.n.Ledger().Apply(entries)
 	if err != nil {
+		err = fmt.Errorf("consensus: apply entries %d to %d: %w", entries[0].Index, entries[len(entries)-1].Index, err)
+	} else {
+		err = f.n.checkLogHashes(entries)
+	}
+	if err != nil {
 		f.failed = err
-		f.n.fail(fmt.Errorf("consensus: apply entries %d to %d: %w", entries[0].Index, entries[len(entries)-1].Index, err))
+		f.n.fail(err)
 	}
 	return applied, err
 }

@@ -83,6 +83,11 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 		if err == nil {
 			file, err = g.n.receive(m, from, rpc.Reader)
 		}
+		if errors.Is(err, errSnapshotHeld) {
+			term := g.n.memory.mine().Term
+			rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: m.ProtocolVersion}, Term: term, Success: m.Term >= term}, nil)
+			return true
+		}
 		if err != nil {
 			g.refuse(from, err)
 			rpc.Respond(nil, err)
@@ -106,6 +111,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 	answer, refused := make(chan raft.RPCResponse, 1), func() {}
 	if m, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && len(m.Entries) > 0 {
 		refused = g.credit(from)
+		defer g.n.coverStaleTail(m.Entries[0].Index)()
 	}
 	select {
 	case g.passed <- raft.RPC{Command: rpc.Command, Reader: rpc.Reader, RespChan: answer}:
@@ -119,7 +125,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 			refused()
 		case ok && held:
 			// Not a no, after which a leader sends older entries: the same again, please.
-			r.Response, r.Error = nil, fmt.Errorf("%s has not executed yet what the configuration in entry %d follows from", g.n.cfg.Name, g.held.entry)
+			r.Response, r.Error = nil, fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d", g.n.cfg.Name, g.held.entry)
 		}
 		rpc.Respond(r.Response, r.Error)
 		return true
@@ -149,7 +155,7 @@ func (g *gate) refuse(from string, why error) {
 	}
 	if now.Sub(g.logged[from]) >= time.Minute {
 		g.logged[from] = now
-		g.n.cfg.Logger.Warn("consensus: refuses a message", "from", from, "because", why)
+		g.n.cfg.Logger.Warn("consensus: message refused", "from", from, "because", why)
 	}
 }
 
@@ -161,7 +167,7 @@ func (g *gate) parted() string {
 	if g.conflict == nil {
 		return ""
 	}
-	return fmt.Sprintf("; what a leader has in entry %d is not what was executed here: if other validators serve, the history here is the false one: rejoin with a new data directory (\"carbonledger init node\")", g.conflict.entry)
+	return fmt.Sprintf("; a leader's entry %d conflicts with the local history: if other validators are ready, the local history is wrong: rejoin with a new data directory (\"carbonledger init node\")", g.conflict.entry)
 }
 
 // credit notes who sent the newest entries, before Raft stores them; the function returned
@@ -212,21 +218,21 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 		return false, err
 	}
 	if g.distrusts(from) {
-		return false, fmt.Errorf("%s distrusts %s for ten minutes after what it sent", g.n.cfg.Name, from)
+		return false, fmt.Errorf("%s ignores %s for ten minutes after a protocol violation", g.n.cfg.Name, from)
 	}
 	if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {
 		if leader := g.n.leader(); from != leader {
-			return false, fmt.Errorf("%s does not lead here: nobody stands for election on its word", from)
+			return false, fmt.Errorf("%s is not the leader and cannot transfer leadership", from)
 		}
 		return false, nil
 	}
 	header, ok := rpc.Command.(raft.WithRPCHeader)
 	if !ok {
-		return false, fmt.Errorf("%T is no message of Raft's", rpc.Command)
+		return false, fmt.Errorf("%T is not a Raft message", rpc.Command)
 	}
 	id := raft.ServerID(header.GetRPCHeader().ID)
 	if string(header.GetRPCHeader().Addr) != from || !g.n.votes(from, id) {
-		return false, fmt.Errorf("%s has no vote here, or speaks for another (%s)", from, id)
+		return false, fmt.Errorf("%s has no vote here, or uses the ID of another (%s)", from, id)
 	}
 	switch m := rpc.Command.(type) {
 	case *raft.RequestVoteRequest:
@@ -235,7 +241,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 		return false, g.n.believes(from, max(m.Term, m.LastLogTerm))
 	case *raft.InstallSnapshotRequest:
 		if m.SnapshotVersion != raft.SnapshotVersionMax {
-			return false, fmt.Errorf("a snapshot of version %d has no configuration that anybody signs", m.SnapshotVersion)
+			return false, fmt.Errorf("a snapshot of version %d has no signed configuration", m.SnapshotVersion)
 		}
 		return false, g.n.believes(from, max(m.Term, m.LastLogTerm))
 	case *raft.AppendEntriesRequest:
@@ -245,15 +251,19 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 		if m.Term < g.n.memory.mine().Term { // Raft says so, and does nothing else
 			return false, nil
 		}
-		if err := g.n.skipStored(m); err != nil {
+		adjoins, err := g.n.skipCut(m)
+		if err != nil {
 			return false, err
 		}
 		held, err := g.entries(m)
 		// Raft would commit up to the end of the log here, also what this message has not compared.
 		m.LeaderCommitIndex = min(m.LeaderCommitIndex, m.PrevLogEntry+uint64(len(m.Entries)))
+		if adjoins { // Raft cannot look that entry up, and skips the comparison for 0
+			m.PrevLogEntry, m.PrevLogTerm = 0, 0
+		}
 		return held, err
 	}
-	return false, fmt.Errorf("%T is no request of Raft's", rpc.Command)
+	return false, fmt.Errorf("%T is not a Raft request", rpc.Command)
 }
 
 // entries judges what a leader wants in the log: entries that follow each other, blocks
@@ -271,7 +281,7 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 			return false, err
 		}
 		if len(e.Data) > tx.MaxBlockBytes || len(e.Extensions) > 0 {
-			return false, lie{fmt.Sprintf("its entry %d of %d bytes could not be sent on", e.Index, len(e.Data))}
+			return false, lie{fmt.Sprintf("its entry %d of %d bytes cannot be forwarded", e.Index, len(e.Data))}
 		}
 		switch e.Type {
 		case raft.LogNoop, raft.LogBarrier:
@@ -284,7 +294,7 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 				if heard {
 					return false, why
 				}
-				return false, fmt.Errorf("%w, and too few others are heard to know whose clock is wrong", why)
+				return false, fmt.Errorf("%w, and too few peers are reachable to know whose clock is wrong", why)
 			}
 		case raft.LogConfiguration:
 			if e.Index <= executed {
@@ -318,7 +328,7 @@ func (g *gate) replaces(m *raft.AppendEntriesRequest, e *raft.Log, executed uint
 	}
 	if own := n.memory.mine(); own.Office == m.Term && own.Entry >= e.Index {
 		if g.sentBy() == string(m.Addr) {
-			return lie{fmt.Sprintf("it takes back the entry %d that it sent itself", e.Index)}
+			return lie{fmt.Sprintf("it retracts its own entry %d", e.Index)}
 		}
 		return conflict{e.Index, e.Term, ours.Term}
 	}
@@ -349,21 +359,6 @@ func (n *Node) majorityHas(entry, term uint64) bool {
 		}
 	}
 	return count > len(voters)/2
-}
-
-// skipStored leaves out entries that stand in the log already, where the one before them
-// does not any more: Raft could not compare that one, would say no, and get its snapshot
-// again, which is older than what was executed since.
-func (n *Node) skipStored(m *raft.AppendEntriesRequest) error {
-	first, err := n.cfg.Log.FirstIndex()
-	for err == nil && len(m.Entries) > 0 && m.Entries[0] != nil && m.PrevLogEntry < first && m.PrevLogEntry > 0 {
-		next, ours := m.Entries[0], raft.Log{}
-		if err = n.cfg.Log.GetLog(next.Index, &ours); errors.Is(err, raft.ErrLogNotFound) || err == nil && ours.Term != next.Term {
-			return nil
-		}
-		m.PrevLogEntry, m.PrevLogTerm, m.Entries = next.Index, next.Term, m.Entries[1:]
-	}
-	return err
 }
 
 // hold lets through only the entries before a configuration that the ledger here does
@@ -446,7 +441,7 @@ const termsPerSecond = 10
 // entered it (docs/adr/010).
 func (n *Node) believes(from string, term uint64) error {
 	if most := termsPerSecond * uint64(max(n.cfg.Now().Unix(), 1<<31)); term > max(most, n.memory.mine().Term+1) {
-		return fmt.Errorf("%s speaks of term %d, which nobody can have reached", from, term)
+		return fmt.Errorf("%s sent the impossible term %d", from, term)
 	}
 	return nil
 }

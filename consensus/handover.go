@@ -55,6 +55,8 @@ func (n *Node) unfitness() string {
 func (n *Node) successor(inOffice time.Duration) (to, why string) {
 	if full := n.diskFull(); full != nil {
 		why = full.Error()
+	} else if n.signerDown() {
+		why = "its signer failed"
 	} else if off := n.clockOffset(); n.clockIsOff(off) {
 		why = fmt.Sprintf("its clock is %v off the median of the voters'", -off)
 	} else {
@@ -158,7 +160,8 @@ func (n *Node) fitVoter(site string, slow bool) string {
 		if v.Name == n.cfg.Name || p == nil || site != "" && v.Site != site || n.gate.distrusts(v.Name) {
 			continue
 		}
-		level := p.differs == 0 && p.agreed+maxInFlight >= n.agreement.own.Height
+		// After a restart a voter replays its log, from below the height that it had agreed on.
+		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= n.agreement.own.Height
 		if level && n.fresh(p) && !p.unfit && !n.clockIsOff(p.offset-median) && (slow || !isSlow(p.sync, usual)) {
 			return v.Name
 		}

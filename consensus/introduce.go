@@ -12,8 +12,9 @@ import (
 )
 
 // IntroducedStreams are the names of the streams that a validator may open here
-// which this node knows by introduction alone: those of blocks and snapshots.
-func IntroducedStreams() []string { return []string{raftStream} }
+// which this node knows by introduction alone: those of blocks and snapshots, and of the questions
+// without whose answers it cannot start.
+func IntroducedStreams() []string { return []string{raftStream, askStream} }
 
 // A node knows the other validators from its own ledger. That list is too old
 // after it was down for long, or, in a new node, is that of genesis: when a
@@ -65,16 +66,38 @@ func (n *Node) list(all []tx.Validator) {
 	n.listing.Lock()
 	defer n.listing.Unlock()
 	if old := n.validators.Load(); old != nil {
-		n.leaving = append(n.leaving, *old...)
+		n.former, n.leaving = unlisted(append(n.former, *old...), all), unlisted(append(n.leaving, *old...), all)
 	}
-	n.leaving = slices.DeleteFunc(n.leaving, func(v tx.Validator) bool {
-		return slices.ContainsFunc(all, func(w tx.Validator) bool { return v.Name == w.Name || string(v.NodeKey) == string(w.NodeKey) })
-	})
 	n.validators.Store(&all)
 	n.tellValidators()
 }
 
-// dismiss ends the acquaintance with those who have left Raft's configuration.
+// unlisted returns the validators whose name and key are not in the list; of several with one name or key, the last.
+func unlisted(validators, list []tx.Validator) (rest []tx.Validator) {
+	for i, v := range validators {
+		same := func(w tx.Validator) bool { return v.Name == w.Name || string(v.NodeKey) == string(w.NodeKey) }
+		if !slices.ContainsFunc(list, same) && !slices.ContainsFunc(validators[i+1:], same) {
+			rest = append(rest, v)
+		}
+	}
+	return rest
+}
+
+// recallFormer finds, at the start, the validators that the ledger listed recently. If the nodes stopped between a
+// removal on the ledger and the one in Raft, no leader can be elected without them.
+func (n *Node) recallFormer() error {
+	lists, err := n.recentLists()
+	if err != nil {
+		return fmt.Errorf("consensus: read the recent lists of validators: %w", err)
+	}
+	n.listing.Lock()
+	defer n.listing.Unlock()
+	n.former = unlisted(slices.Concat(lists...), n.Validators())
+	return nil
+}
+
+// dismiss admits the former validators that Raft's configuration has, and no others. A configuration that a new
+// leader takes back can bring one in again.
 func (n *Node) dismiss() {
 	r := n.running()
 	if r == nil {
@@ -82,18 +105,12 @@ func (n *Node) dismiss() {
 	}
 	n.listing.Lock()
 	defer n.listing.Unlock()
-	if len(n.leaving) == 0 {
-		return
-	}
-	future := r.GetConfiguration()
-	if future.Error() != nil {
-		return
-	}
-	before := len(n.leaving)
-	n.leaving = slices.DeleteFunc(n.leaving, func(v tx.Validator) bool {
-		return !slices.ContainsFunc(future.Configuration().Servers, func(s raft.Server) bool { return s.ID == server(v).ID })
+	servers := r.GetConfiguration().Configuration().Servers
+	leaving := slices.DeleteFunc(slices.Clone(n.former), func(v tx.Validator) bool {
+		return !slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == server(v).ID })
 	})
-	if len(n.leaving) < before {
+	if !slices.EqualFunc(leaving, n.leaving, func(a, b tx.Validator) bool { return a.Equal(&b) }) {
+		n.leaving = leaving
 		n.tellValidators()
 	}
 }
@@ -101,15 +118,18 @@ func (n *Node) dismiss() {
 // tellValidators gives the network the ledger's list and who is introduced
 // beside it, or leaves. Callers hold listing.
 func (n *Node) tellValidators() {
-	listed := n.Validators()
-	fresh := slices.Clone(n.leaving)
+	listed := slices.Clone(n.Validators())
+	fresh := unlisted(n.leaving, n.introduced())
 	for _, v := range n.introduced() {
-		if !slices.ContainsFunc(listed, func(w tx.Validator) bool { return w.Equal(&v) }) {
+		// The introduction may be the older of the two: a listed validator keeps all its streams.
+		if i := slices.IndexFunc(listed, func(w tx.Validator) bool { return w.Name == v.Name && sameDirectory(v, w) }); i >= 0 {
+			listed[i].Address = v.Address
+		} else {
 			fresh = append(fresh, v)
 		}
 	}
 	// An introduced validator takes the place of one that lost its name or key.
-	listed = slices.DeleteFunc(slices.Clone(listed), func(w tx.Validator) bool {
+	listed = slices.DeleteFunc(listed, func(w tx.Validator) bool {
 		return slices.ContainsFunc(fresh, func(v tx.Validator) bool { return v.Name == w.Name || string(v.NodeKey) == string(w.NodeKey) })
 	})
 	n.cfg.OnValidators(listed, fresh)
@@ -166,7 +186,7 @@ func (n *Node) whoLeft() string {
 	case n.isVoter():
 		return ""
 	case len(n.introduced()) > 0:
-		return "; where that one is gone for ever, give this node the ledger before it starts: see \"carbonledger rebuild\""
+		return "; if that one is permanently lost, give this node the ledger before it starts: see \"carbonledger rebuild\""
 	}
 	return "; where validators have left the network, start with --introduce (see \"carbonledger introduction\")"
 }
@@ -231,7 +251,7 @@ func (n *Node) askAround(ctx context.Context) (found []tx.Validator, outdated st
 			}
 		case known:
 		default:
-			outdated = fmt.Sprintf("; %s has been admitted, say %d of the %d voters that are known here, too few to be believed: "+
+			outdated = fmt.Sprintf("; %s was admitted according to %d of the %d voters known here, too few to trust: "+
 				"stop this node and start it with --introduce (see \"carbonledger introduction\")", o.validator.Name, o.count, len(voters))
 		}
 	}

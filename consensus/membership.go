@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 
 	"carbonledger/tx"
@@ -18,44 +19,121 @@ import (
 // the leader moves Raft's configuration after the ledger within seconds.
 const settledBlocks = 4096
 
-// changeMembership moves Raft's configuration one step towards the ledger's
-// list of validators.
+// changeMembership moves Raft's configuration one step towards the ledger's list of validators.
 func (n *Node) changeMembership() {
-	future := n.raft.GetConfiguration()
-	if err := future.Error(); err != nil {
+	have, lease := n.raft.GetConfiguration().Configuration().Servers, n.cfg.Timing.Lease
+	var want []raft.Server
+	for _, v := range n.Validators() {
+		want = append(want, server(v))
+	}
+	running := func(s raft.Server) bool {
+		return s.ID == n.cfg.serverID() || n.transport.followers.reachable(s.Address, lease)
+	}
+	step, ok := nextStep(have, want, n.cfg.serverID(), running)
+	if !ok {
 		return
 	}
-	want := map[raft.ServerID]raft.Server{}
-	for _, v := range n.Validators() {
-		s := server(v)
-		want[s.ID] = s
-	}
-	have := map[raft.ServerID]raft.Server{}
-	for _, s := range future.Configuration().Servers {
-		have[s.ID] = s
-		if _, ok := want[s.ID]; !ok {
-			n.cfg.Logger.Info("consensus: removes a server", "id", s.ID)
-			n.logChange(n.raft.RemoveServer(s.ID, 0, n.cfg.Timing.Lease))
-			return
+	n.cfg.Logger.Info("consensus: changing Raft's configuration", "action", step.action, "id", step.ID)
+	switch step.action {
+	case addNonvoter:
+		n.logChange(n.raft.AddNonvoter(step.ID, step.Address, 0, lease))
+	case addVoter:
+		n.logChange(n.raft.AddVoter(step.ID, step.Address, 0, lease))
+	case demote:
+		n.logChange(n.raft.DemoteVoter(step.ID, 0, lease))
+	case remove:
+		n.logChange(n.raft.RemoveServer(step.ID, 0, lease))
+	case handOver:
+		if err := n.HandOver(string(step.Address)); err != nil {
+			n.cfg.Logger.Warn("consensus: hand over", "error", err)
 		}
 	}
-	for _, v := range n.Validators() {
-		s := server(v)
-		h, known := have[s.ID]
-		if known && h.Suffrage == s.Suffrage {
-			continue
+}
+
+// step is one change of Raft's configuration.
+type step struct {
+	action action
+	raft.Server
+}
+
+type action string
+
+const (
+	addNonvoter action = "add non-voter"
+	addVoter    action = "add voter"
+	demote      action = "demote"
+	remove      action = "remove"
+	handOver    action = "hand over"
+)
+
+// steps returns the changes from one configuration to another that Raft can make now.
+func steps(have, want []raft.Server) (all []step) {
+	for _, h := range have {
+		if !slices.ContainsFunc(want, func(w raft.Server) bool { return w.ID == h.ID }) {
+			all = append(all, step{remove, h})
 		}
-		n.cfg.Logger.Info("consensus: changes a server", "id", s.ID, "to", s.Suffrage)
+	}
+	for _, w := range want {
+		i := slices.IndexFunc(have, func(h raft.Server) bool { return h.Address == w.Address })
 		switch {
-		case s.Suffrage == raft.Voter:
-			n.logChange(n.raft.AddVoter(s.ID, s.Address, 0, n.cfg.Timing.Lease))
-		case known:
-			n.logChange(n.raft.DemoteVoter(s.ID, 0, n.cfg.Timing.Lease))
+		case i >= 0 && (have[i] == w || have[i].ID != w.ID): // done, or another directory has to give up the name first
+		case w.Suffrage == raft.Voter:
+			all = append(all, step{addVoter, w})
+		case i >= 0:
+			all = append(all, step{demote, have[i]})
 		default:
-			n.logChange(n.raft.AddNonvoter(s.ID, s.Address, 0, n.cfg.Timing.Lease))
+			all = append(all, step{addNonvoter, w})
 		}
-		return
 	}
+	return all
+}
+
+// nextStep chooses a step after which a majority of the voters is running, and false if there is none. If the wanted
+// configuration has such a majority, there always is one.
+//
+// A leader hands over before it loses its vote. If it crashed with that change in its log alone, it would neither
+// stand for election nor vote for a node with a shorter log.
+func nextStep(have, want []raft.Server, leader raft.ServerID, running func(raft.Server) bool) (step, bool) {
+	weight := func(s raft.Server) int {
+		switch {
+		case s.Suffrage != raft.Voter:
+			return 0
+		case running(s):
+			return 1
+		}
+		return -1
+	}
+	margin := 0 // running voters less the others
+	for _, s := range have {
+		margin += weight(s)
+	}
+	gain := func(s step) int {
+		if s.action == addVoter {
+			return weight(s.Server)
+		}
+		return -weight(s.Server)
+	}
+	all, leaves := steps(have, want), false
+	slices.SortStableFunc(all, func(a, b step) int { return gain(b) - gain(a) })
+	for _, s := range all {
+		switch {
+		case margin+gain(s) <= 0:
+		case s.ID == leader:
+			leaves = true
+		default:
+			return s, true
+		}
+	}
+	var successors []raft.Server
+	for _, s := range have {
+		if leaves && weight(s) > 0 && slices.Contains(want, s) {
+			successors = append(successors, s)
+		}
+	}
+	if len(successors) == 0 {
+		return step{}, false
+	}
+	return step{handOver, successors[rand.N(len(successors))]}, true // one that lags must not be tried for ever
 }
 
 func (n *Node) logChange(f raft.IndexFuture) {
@@ -83,7 +161,7 @@ func pendingMembership(listed []tx.Validator, servers []raft.Server) (pending []
 		case v.Voter:
 			pending = append(pending, v.Name+" has no vote yet")
 		case known:
-			pending = append(pending, v.Name+" has a vote still")
+			pending = append(pending, v.Name+" still has a vote")
 		default:
 			pending = append(pending, v.Name+" is not admitted yet")
 		}
@@ -106,28 +184,34 @@ func (n *Node) configurationFits(data []byte) (fits bool, err error) {
 	if err != nil {
 		return false, lie{err.Error()}
 	}
-	v, err := n.Ledger().View()
+	lists, err := n.recentLists()
 	if err != nil {
 		return false, err
 	}
+	return follows(servers, lists), nil
+}
+
+// recentLists are the ledger's lists of validators of the last settledBlocks, oldest first.
+func (n *Node) recentLists() ([][]tx.Validator, error) {
+	v, err := n.Ledger().View()
+	if err != nil {
+		return nil, err
+	}
 	height := v.Head().Height
 	lists, err := v.ValidatorsSince(height - min(height, settledBlocks))
-	if err = errors.Join(err, v.Close()); err != nil {
-		return false, err
-	}
-	return follows(servers, lists), nil
+	return lists, errors.Join(err, v.Close())
 }
 
 // decodeServers is raft.DecodeConfiguration, which panics where it cannot.
 func decodeServers(data []byte) (servers []raft.Server, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("it sent a configuration that is none: %v", r)
+			err = fmt.Errorf("it sent an invalid configuration: %v", r)
 		}
 	}()
 	c := raft.DecodeConfiguration(data)
 	if !bytes.Equal(raft.EncodeConfiguration(c), data) {
-		return nil, errors.New("it sent a configuration in another encoding than Raft's")
+		return nil, errors.New("it sent a configuration in a non-canonical encoding")
 	}
 	return c.Servers, nil
 }

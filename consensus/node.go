@@ -37,6 +37,8 @@ type Node struct {
 	executing atomic.Bool
 	// attesting is held while the newest head is signed.
 	attesting sync.Mutex
+	// unattested is set while the newest head is not signed because an external signer failed.
+	unattested atomic.Bool
 
 	// raft is nil until the peers have been asked what they remember.
 	raft    *raft.Raft
@@ -57,9 +59,11 @@ type Node struct {
 	// strangers are introduced; listing guards what the network is told of both.
 	strangers atomic.Pointer[[]tx.Validator]
 	listing   sync.Mutex
-	// leaving are listed no more, and in Raft's configuration still.
-	leaving     []tx.Validator
-	acquainting atomic.Bool
+	// former are validators that the ledger listed recently; leaving are those of them that Raft's configuration still has.
+	former, leaving []tx.Validator
+	// membershipTurn is held by the one request that may change the validators.
+	membershipTurn chan struct{}
+	acquainting    atomic.Bool
 	// unsigned: a snapshot came with too few signatures of those who are known here.
 	unsigned atomic.Bool
 	// outdated says that the list here is old, where too few say so; empty else.
@@ -74,6 +78,12 @@ type Node struct {
 	// newestBlock is the index of the last one in the log; allCommitted tells that it is committed.
 	newestBlock  atomic.Uint64
 	allCommitted chan struct{}
+	// resigning is set during a snapshot that is taken only for the signatures of new voters. It cuts no log.
+	resigning atomic.Bool
+	// unverified is the height of the last snapshot that too few known voters had signed.
+	unverified atomic.Uint64
+	// staleEntry is one that Raft believes to have, and has not: see coverStaleTail.
+	staleEntry atomic.Uint64
 	// keptLog is the size of the log when it was last cut.
 	keptLog atomic.Uint64
 
@@ -104,7 +114,8 @@ func Start(cfg Config) (*Node, error) {
 	}
 	n := &Node{
 		cfg: cfg, pool: newPool(cfg.PoolBytes), agreement: newAgreement(), allCommitted: make(chan struct{}, 1),
-		started: make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
+		membershipTurn: make(chan struct{}, 1),
+		started:        make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
 	}
 	n.gate = newGate(n)
 	n.requests.Most, n.streams.Most, n.arriving.Most = maxUnfinished, maxUnfinished, 1
@@ -143,7 +154,7 @@ func Start(cfg Config) (*Node, error) {
 		n.advanced()
 		return n, nil
 	}
-	if err := n.listen(); err != nil {
+	if err := errors.Join(n.recallFormer(), n.listen()); err != nil {
 		return nil, errors.Join(err, n.end(), n.stores.close())
 	}
 	n.advanced()
@@ -276,7 +287,7 @@ func (n *Node) found() error {
 	}
 	err = raft.BootstrapCluster(n.cfg.raftConfig(), n.cfg.Log, n.cfg.Log, n.cfg.Snapshots, n.transport, raft.Configuration{Servers: servers})
 	if err != nil {
-		return fmt.Errorf("consensus: found the network: %w", err)
+		return fmt.Errorf("consensus: bootstrap the cluster: %w", err)
 	}
 	return nil
 }
@@ -332,7 +343,7 @@ func (n *Node) fail(err error) {
 		if errors.Is(err, ErrStopping) {
 			n.cfg.Logger.Debug("consensus: stopping", "node", n.cfg.Name)
 		} else {
-			n.cfg.Logger.Error("consensus: stops", "node", n.cfg.Name, "error", err)
+			n.cfg.Logger.Error("consensus: stopping", "node", n.cfg.Name, "error", err)
 		}
 		reason := err.Error()
 		n.stoppedProposing.Store(&reason)

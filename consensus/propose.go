@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -116,14 +117,14 @@ func (n *Node) lead(ctx context.Context) {
 		}
 		raws, parts := n.pool.take()
 		if len(raws) == 0 && !n.emptyBlockDue(last) {
-			pace.end(0)
-			select {
-			case <-ctx.Done():
-				return
-			case <-n.pool.arrived:
-			case <-idle.C:
+			// A block on its way may do the due work itself, so that is judged only once all have landed.
+			if wait := n.untilWork(pace.alone()); wait > 0 {
+				pace.release()
+				if !n.awaitBusiness(ctx, pace, idle.C, wait) {
+					return
+				}
+				continue
 			}
-			continue
 		}
 		last = time.Now()
 		f, err := n.proposeBlock(raws, parts)
@@ -138,6 +139,44 @@ func (n *Node) lead(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// noWork is the wait when no time-driven work is in sight.
+const noWork = time.Duration(math.MaxInt64)
+
+// untilWork is how long it is until time-driven work needs an empty block; 0 or less if it does now.
+func (n *Node) untilWork(ask bool) time.Duration {
+	if !ask || n.lacksSite() != nil {
+		return noWork
+	}
+	ledger := n.Ledger()
+	at, ok, err := ledger.NextWork()
+	switch {
+	case err != nil || !ok: // a failing store stops the node when it applies the next block
+		return noWork
+	case at <= ledger.Head().Time:
+		return 0
+	case n.cfg.Founding.ScriptClock:
+		return noWork
+	}
+	return time.UnixMilli(int64(at)).Sub(n.clock.stamp(n.cfg.Now()))
+}
+
+// awaitBusiness waits until there may be a reason for a block. It returns false when the office ends.
+func (n *Node) awaitBusiness(ctx context.Context, pace *pace, idle <-chan time.Time, untilWork time.Duration) bool {
+	var work <-chan time.Time
+	if untilWork != noWork {
+		work = time.After(untilWork)
+	}
+	select {
+	case <-ctx.Done():
+		return false
+	case <-n.pool.arrived:
+	case <-pace.landed:
+	case <-idle:
+	case <-work:
+	}
+	return true
 }
 
 // trailed says whether a validator that is heard has yet to catch up.
@@ -160,12 +199,12 @@ func (n *Node) emptyBlockDue(last time.Time) bool {
 	return time.Since(last) >= n.cfg.Timing.Idle || n.timeGap() > maxGap
 }
 
-// timeGap is how far ledger time is behind the clock; 0 where a script sets it.
+// timeGap is how far ledger time is behind the clock that stamps blocks; 0 where a script sets it.
 func (n *Node) timeGap() time.Duration {
 	if n.cfg.Founding.ScriptClock {
 		return 0
 	}
-	return n.cfg.Now().Sub(time.UnixMilli(int64(n.Ledger().Head().Time)))
+	return n.clock.stamp(n.cfg.Now()).Sub(time.UnixMilli(int64(n.Ledger().Head().Time)))
 }
 
 // steady is the clock that blocks are stamped with. It follows the machine's, unless that
@@ -325,8 +364,21 @@ func (p *pace) begin(manyDue bool) bool {
 	return true
 }
 
-// end gives the place back; took is how long the block was on its way, 0 where it was not
-// one or failed.
+// alone reports whether the caller's place is the only one that is taken.
+func (p *pace) alone() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.onWay == 1
+}
+
+// release gives back a place that was not used.
+func (p *pace) release() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.onWay--
+}
+
+// end gives the place of a block back; took is how long the block was on its way.
 func (p *pace) end(took time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -16,7 +16,7 @@ type Later struct {
 
 // Error names the party and the time.
 func (l *Later) Error() string {
-	return fmt.Sprintf("%s has submitted as much as it may in an hour (the parameters quota.entity and quota.office): nothing was submitted; send it again in %v",
+	return fmt.Sprintf("%s has used up its hourly quota (the parameters quota.entity and quota.office): nothing was submitted; send it again in %v",
 		l.Party, l.After.Round(time.Second))
 }
 

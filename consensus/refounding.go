@@ -151,7 +151,7 @@ func (s *Survivor) Seen() (height uint64, validator string, err error) {
 	}
 	var all saved
 	if err := json.Unmarshal(b, &all); err != nil {
-		return 0, "", fmt.Errorf("consensus: read what was seen of the other voters: %w", err)
+		return 0, "", fmt.Errorf("consensus: read the persisted peer state: %w", err)
 	}
 	for _, a := range all.Known {
 		if a.Height > height || a.Height == height && a.Validator < validator {
@@ -165,7 +165,7 @@ func (s *Survivor) Seen() (height uint64, validator string, err error) {
 // newest entries differ, Raft believes the one with the greater term.
 func (s *Survivor) LastEntry() (term, index uint64) { return s.entryTerm, s.index }
 
-var errOver = errors.New("consensus: takes no part any more")
+var errOver = errors.New("consensus: this node no longer takes part")
 
 // supersede ends this node's part in consensus: the register goes on elsewhere.
 func (n *Node) supersede(how string) {

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -40,6 +41,8 @@ type peer struct {
 	agreed uint64
 	// differs is a height at which it is not; 0 while none is known.
 	differs uint64
+	// backlog is the height here when it last came back: it has caught up once it has executed that.
+	backlog uint64
 	// refuted is when a majority last decided against it.
 	refuted time.Time
 }
@@ -58,6 +61,9 @@ type agreement struct {
 	// leaders are the names by which validators follow different leaders, since when.
 	leaders string
 	since   time.Time
+	// startIndex is the last command that may have been committed before this node started, once startKnown is set.
+	startIndex uint64
+	startKnown bool
 	// served is what Status said last: a node that serves may trail a little, one that does
 	// not must be level first.
 	served  bool
@@ -95,7 +101,9 @@ func (a *agreement) keep(at tx.Attestation) {
 // reported.
 func (n *Node) advanced() {
 	if err := n.attest(); err != nil {
-		n.fail(err)
+		if !errors.Is(err, tx.ErrSigner) { // upkeep tries a signer again
+			n.fail(err)
+		}
 		return
 	}
 	a := n.agreement
@@ -118,7 +126,8 @@ func (n *Node) attest() error {
 		return nil
 	}
 	var err error
-	if own.Signature, err = n.cfg.Key.Sign(tx.AttestMessage(n.cfg.Founding.Hash, &own)); err != nil {
+	own.Signature, err = n.cfg.Key.Sign(tx.AttestMessage(n.cfg.Founding.Hash, &own))
+	if n.unattested.Store(err != nil); err != nil {
 		return err
 	}
 	a := n.agreement
@@ -127,6 +136,15 @@ func (n *Node) attest() error {
 	a.own = own
 	a.keep(own)
 	return nil
+}
+
+// errSigner leaves the cause to the log, because clients see this text.
+var errSigner = fmt.Errorf("%w: this node cannot sign with its key; see its log, and use another node meanwhile", tx.ErrSigner)
+
+// signerDown reports whether this node cannot sign. It then keeps replicating, but sends no reports and accepts no
+// transactions, so that nobody counts on it for an acknowledgement.
+func (n *Node) signerDown() bool {
+	return n.unattested.Load() || n.cfg.SignerUp != nil && !n.cfg.SignerUp()
 }
 
 // attested is what this replica signed last.
@@ -180,7 +198,7 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 	}
 	if !r.Attestation.Equal(&last) {
 		if !n.signed(v, &r.Attestation) {
-			n.cfg.Logger.Warn("consensus: a report whose signature does not fit", "from", from, "height", r.Attestation.Height)
+			n.cfg.Logger.Warn("consensus: peer report has an invalid signature", "from", from, "height", r.Attestation.Height)
 			return
 		}
 		n.memory.remember(server(v).ID, r.Attestation)
@@ -189,6 +207,9 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 	defer a.mu.Unlock()
 	p := a.peer(from)
 	p.known = r.Known
+	if !n.fresh(p) || p.said.Stored.Run != r.Attestation.Stored.Run {
+		p.backlog = a.own.Height
+	}
 	p.heard, p.offset, p.unfit = time.Now(), time.UnixMilli(r.Clock).Sub(n.cfg.Now()), r.Unfit
 	p.sync, p.leader, p.said = time.Duration(r.Sync), r.Leader, r.Attestation
 	if last := len(p.waiting); r.Attestation.Height < p.height || last > 0 && p.waiting[last-1].Height >= r.Attestation.Height {
@@ -265,9 +286,11 @@ func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
 // times a lease.
 func (n *Node) reportTo(ctx context.Context, name string) {
 	for ctx.Err() == nil {
-		if conn, err := n.dial(ctx, name, reportStream); err == nil {
-			n.reportOver(ctx, conn)
-			conn.Close()
+		if !n.signerDown() {
+			if conn, err := n.dial(ctx, name, reportStream); err == nil {
+				n.reportOver(ctx, conn)
+				conn.Close()
+			}
 		}
 		select {
 		case <-ctx.Done():
@@ -296,10 +319,14 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 			// All peers are due at the same moments: to wake up costs more than a report.
 			now := time.Now()
 			tick.Reset(every - now.Sub(now.Truncate(every)))
-			if err := n.attest(); err != nil { // what is stored may be more than the last head says
+			// What is stored may be more than the last head says.
+			if err := n.attest(); err != nil && !errors.Is(err, tx.ErrSigner) {
 				n.fail(err)
 				return
 			}
+		}
+		if n.signerDown() {
+			return
 		}
 		own := n.attested()
 		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))

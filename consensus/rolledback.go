@@ -63,12 +63,12 @@ func newMemory(log Log) (*memory, error) {
 	m := &memory{log: log}
 	b, err := log.Get(memoryKey)
 	if err != nil && !absent(err) {
-		return nil, fmt.Errorf("consensus: read what was seen of the other voters: %w", err)
+		return nil, fmt.Errorf("consensus: read the persisted peer state: %w", err)
 	}
 	s := saved{Known: map[raft.ServerID]tx.Attestation{}}
 	if err == nil {
 		if err := json.Unmarshal(b, &s); err != nil {
-			return nil, fmt.Errorf("consensus: read what was seen of the other voters: %w", err)
+			return nil, fmt.Errorf("consensus: read the persisted peer state: %w", err)
 		}
 	}
 	m.known, m.own.Executed = s.Known, s.Executed
@@ -158,7 +158,7 @@ func (m *memory) save() error {
 		err = m.log.Set(memoryKey, b)
 	}
 	if err != nil {
-		return fmt.Errorf("consensus: save what was seen of the other voters: %w", err)
+		return fmt.Errorf("consensus: save the persisted peer state: %w", err)
 	}
 	return nil
 }
@@ -285,7 +285,7 @@ func (n *Node) recall(ctx context.Context) error {
 			}
 			said, missing, err := n.askForMemory(ctx, v.Name)
 			if err != nil || missing != "" {
-				n.cfg.Logger.Debug("consensus: a peer does not answer yet", "peer", v.Name, "error", err, "answer", missing)
+				n.cfg.Logger.Debug("consensus: peer not reachable yet", "peer", v.Name, "error", err, "answer", missing)
 				if last = v.Name + " " + missing; err != nil {
 					last = err.Error()
 				}
@@ -330,7 +330,7 @@ func (n *Node) notYet(missing, refused, voters int, last string) string {
 }
 
 // afterRemoval is what a removed validator's operator does.
-const afterRemoval = "to take part again make a new data directory under a new name (\"carbonledger init node\") and have it admitted"
+const afterRemoval = "to rejoin, make a new data directory under a new name (\"carbonledger init node\") and have it admitted"
 
 // notAdmitted says whether a peer refused this node because its ledger does not list it.
 func notAdmitted(err error) bool {
@@ -352,7 +352,7 @@ func (n *Node) askForMemory(ctx context.Context, peer string) (said tx.Stored, m
 		return said, "", nil
 	}
 	if a.Seen.Validator != n.cfg.Name || !tx.VerifyAttestation(n.cfg.Founding.Hash, a.Seen, n.cfg.Key.Public().Key) {
-		n.cfg.Logger.Error("consensus: a peer shows a report that this node did not sign: it is damaged, or lies", "peer", peer)
+		n.cfg.Logger.Error("consensus: peer returned a report that this node did not sign; the peer is faulty", "peer", peer)
 		return said, "", nil
 	}
 	return a.Seen.Stored, "", nil

@@ -93,7 +93,7 @@ func (n *Node) secondSite() error {
 		silent = append(silent, v.Site)
 	}
 	slices.Sort(silent)
-	return fmt.Errorf("%w, without which nothing is acknowledged (sites.acknowledged): start the validators in %s, or repair the line from %s",
+	return fmt.Errorf("%w, without which nothing is acknowledged (sites.acknowledged): start the validators in %s, or repair the network link from %s",
 		ErrOneSite, strings.Join(slices.Compact(silent), " or "), site)
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"carbonledger/consensus/snapshots"
@@ -32,14 +33,14 @@ const maxSnapshotHead = 64 << 10
 func readSnapshotHead(from io.Reader) (line []byte, h snapshotHead, err error) {
 	for next := make([]byte, 1); len(line) == 0 || line[len(line)-1] != '\n'; line = append(line, next[0]) {
 		if len(line) == maxSnapshotHead {
-			return nil, h, errors.New("consensus: the snapshot begins with no head")
+			return nil, h, errors.New("consensus: the snapshot has no valid header")
 		}
 		if _, err := io.ReadFull(from, next); err != nil {
 			return nil, h, fmt.Errorf("consensus: read the head of the snapshot: %w", err)
 		}
 	}
 	if err := json.Unmarshal(line, &h); err != nil {
-		return nil, h, fmt.Errorf("consensus: the snapshot begins with no head: %w", err)
+		return nil, h, fmt.Errorf("consensus: the snapshot has no valid header: %w", err)
 	}
 	return line, h, nil
 }
@@ -58,7 +59,7 @@ type checkpoint struct {
 // between the head and the files.
 func newCheckpoint(ctx context.Context, s *snapshots.Store, of *stores) (*checkpoint, error) {
 	l := of.ledger()
-	files, err := s.Freeze(of.path(of.generation), l.Checkpoint)
+	files, err := s.FreezeAt(of.fs.PathJoin(of.dir, frozenDir), of.path(of.generation), l.Checkpoint)
 	if err != nil {
 		return nil, err
 	}
@@ -103,12 +104,16 @@ func (n *Node) snapshotDue() bool {
 	return now-kept > n.cfg.SnapshotLogBytes
 }
 
-// snapshot freezes the state and lets Raft cut its log.
-func (n *Node) snapshot() {
+// snapshot freezes the state and, if cut is set, lets Raft cut its log.
+func (n *Node) snapshot(cut bool) {
+	n.resigning.Store(!cut)
+	defer n.resigning.Store(false)
 	err := n.settled(n.raft.Snapshot())
 	switch {
 	case err == nil, errors.Is(err, raft.ErrNothingNewToSnapshot):
-		n.keptLog.Store(n.cfg.Log.Bytes())
+		if cut {
+			n.keptLog.Store(n.cfg.Log.Bytes())
+		}
 	case n.ctx.Err() != nil, strings.Contains(err.Error(), errReplaying.Error()):
 		// Raft gives the error's text only. It is tried again.
 		n.cfg.Logger.Debug("consensus: no snapshot now", "because", err)
@@ -127,4 +132,58 @@ func (n *Node) Snapshot() error {
 		return fmt.Errorf("consensus: take a snapshot: %w", err)
 	}
 	return nil
+}
+
+// skipCut leaves out the entries of a request that are in the newest snapshot and no longer in the log. They are
+// committed, so the leader has the same. Raft could not compare them, would refuse, and be sent an older snapshot. It
+// reports whether the rest follows on that snapshot, where the log cannot confirm this.
+func (n *Node) skipCut(m *raft.AppendEntriesRequest) (adjoins bool, err error) {
+	first, err := n.cfg.Log.FirstIndex()
+	if err != nil || m.PrevLogEntry == 0 && len(m.Entries) == 0 || first != 0 && m.PrevLogEntry+1 > first {
+		return false, err
+	}
+	term, cut, err := newestSnapshot(n.cfg.Snapshots)
+	if err != nil || cut == 0 || m.PrevLogEntry > cut {
+		return false, err
+	}
+	for len(m.Entries) > 0 && m.Entries[0] != nil && m.Entries[0].Index == m.PrevLogEntry+1 && m.PrevLogEntry < cut {
+		m.PrevLogEntry, m.PrevLogTerm, m.Entries = m.Entries[0].Index, m.Entries[0].Term, m.Entries[1:]
+	}
+	if m.PrevLogEntry < cut {
+		m.LeaderCommitIndex = 0
+		return len(m.Entries) == 0, nil
+	}
+	return m.PrevLogTerm == term, nil
+}
+
+// coverStaleTail works around hashicorp/raft#697. A snapshot empties the log, but Raft still remembers its old end. If
+// that lies beyond the snapshot, Raft looks for the next entry, does not find it, and refuses every append. Until the
+// returned function is called, it finds a conflicting entry instead, which it replaces.
+func (n *Node) coverStaleTail(entry uint64) (done func()) {
+	if last, err := n.cfg.Log.LastIndex(); err == nil && last == 0 && entry <= n.raft.LastIndex() {
+		if _, cut, err := newestSnapshot(n.cfg.Snapshots); err == nil && entry == cut+1 {
+			n.staleEntry.Store(entry)
+		}
+	}
+	return func() { n.staleEntry.Store(0) }
+}
+
+// votersChanged reports whether the newest snapshot was signed by other voters than today's. A node that knows today's
+// would refuse it.
+func (n *Node) votersChanged() bool {
+	all, err := n.cfg.Snapshots.List()
+	if err != nil || len(all) == 0 || !n.hears() {
+		return false
+	}
+	voters := func(servers []raft.Server) (ids []raft.ServerID) {
+		for _, s := range servers {
+			if s.Suffrage == raft.Voter {
+				ids = append(ids, s.ID)
+			}
+		}
+		slices.Sort(ids)
+		return ids
+	}
+	now := n.raft.GetConfiguration().Configuration().Servers
+	return !slices.Equal(voters(all[0].Configuration.Servers), voters(now)) && len(pendingMembership(n.Validators(), now)) == 0 && n.level()
 }

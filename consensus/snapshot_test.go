@@ -3,6 +3,7 @@ package consensus
 import (
 	"archive/tar"
 	"bytes"
+	"carbonledger/internal/longtest"
 	"carbonledger/state/disk/disktest"
 	"encoding/json"
 	"errors"
@@ -66,6 +67,7 @@ func comeBack(fs vfs.FS, h *history, logged uint64) error {
 // TestCrashAnywhere crashes before every write of a life, and compares height
 // and running hash after the replay.
 func TestCrashAnywhere(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	h := newHistory(t, 64)
 	other := leaders(t, h, 50)
@@ -105,6 +107,7 @@ func TestCrashAnywhere(t *testing.T) {
 // TestFailAnywhere fails every write of a life in turn: the replica stops with
 // that error, and what is on the disk is good for the next start.
 func TestFailAnywhere(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	errEIO := errors.New("injected: input/output error")
 	h := newHistory(t, 64)

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -92,11 +93,11 @@ func (n *Node) askToVouch(ctx context.Context, v tx.Validator, label *tx.Snapsho
 func (n *Node) vouch(s *tx.Snapshot) ([]byte, error) {
 	hash, ok, err := n.hashAt(s.Height)
 	if err != nil || !ok || !bytes.Equal(hash[:], s.Hash) {
-		return nil, errors.Join(fmt.Errorf("consensus: the running hash of height %d is not known here, or another", s.Height), err)
+		return nil, errors.Join(fmt.Errorf("consensus: the running hash of height %d is unknown here, or differs", s.Height), err)
 	}
 	r := n.running()
 	if r == nil || !bytes.Equal(raft.EncodeConfiguration(r.GetConfiguration().Configuration()), s.Configuration) {
-		return nil, errors.New("consensus: another configuration of voters stands here")
+		return nil, errors.New("consensus: the local voter configuration differs")
 	}
 	own := raft.SnapshotMeta{}
 	if all, err := n.cfg.Snapshots.List(); err != nil {
@@ -160,6 +161,10 @@ func (n *Node) heightAfter(entry uint64) (height uint64, err error) {
 	return height, nil
 }
 
+// errSnapshotHeld: this node has the snapshot's last entry already. Installing the snapshot would drop the entries after
+// it, and refusing it would make the leader send it for ever, so the answer is success.
+var errSnapshotHeld = errors.New("consensus: the snapshot's last entry is stored here already")
+
 // vouchedFor reads a snapshot's head, and refuses one whose label a majority of voters
 // has not signed, or whose history is not the one that was executed here.
 func (n *Node) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line []byte, head snapshotHead, err error) {
@@ -179,19 +184,23 @@ func (n *Node) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line 
 		}
 	}
 	if count <= len(voters)/2 || head.Index > m.LastLogIndex {
+		n.unverified.Store(head.Height)
 		n.unsigned.Store(true) // there may be others today
 		return nil, head, fmt.Errorf("the snapshot of height %d is signed by %d of the %d voters that are known here", head.Height, count, len(voters))
 	}
-	if term, err := n.termOf(m.LastLogIndex); err != nil || term == m.LastLogTerm {
-		return nil, head, errors.Join(fmt.Errorf("the snapshot ends with entry %d, which stands in the log here", m.LastLogIndex), err)
+	if term, err := n.termOf(m.LastLogIndex); err != nil {
+		return nil, head, err
+	} else if term == m.LastLogTerm {
+		return line, head, errSnapshotHeld
 	}
-	switch own := n.Ledger().Head().Height; {
-	case head.Height < own && n.Ledger().IndexKnown():
-		return nil, head, fmt.Errorf("the snapshot of height %d is older than what was executed here, which is height %d", head.Height, own)
-	case head.Height <= own:
+	own := n.Ledger().Head().Height
+	if head.Height <= own {
 		if own, ok, err := n.hashAt(head.Height); err != nil || !ok || !bytes.Equal(own[:], head.Hash) {
-			return nil, head, errors.Join(fmt.Errorf("the snapshot of height %d is of another history than was executed here", head.Height), err)
+			return nil, head, errors.Join(fmt.Errorf("snapshot at height %d conflicts with the local history", head.Height), err)
 		}
+	}
+	if head.Height < own && n.Ledger().IndexKnown() { // later blocks were executed here
+		return line, head, errSnapshotHeld
 	}
 	return line, head, nil
 }
@@ -201,14 +210,19 @@ func (n *Node) vouchedFor(m *raft.InstallSnapshotRequest, from io.Reader) (line 
 // the state is made of it and checked; a crash before leaves what the next start sweeps.
 func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.Reader) (file io.ReadCloser, err error) {
 	line, head, err := n.vouchedFor(m, content)
-	if err != nil {
+	held := errors.Is(err, errSnapshotHeld)
+	if err != nil && !held {
 		return nil, err
 	}
-	// It is stored here, made a state of, and stored by Raft.
-	if free := n.cfg.FreeDisk; free != nil {
-		if room, err := free(); err != nil || m.Size < 0 || uint64(m.Size) > room/3 {
-			return nil, errors.Join(fmt.Errorf("a snapshot of %d MiB has no room here", m.Size>>20), err)
+	// It is stored here, made a state of, and stored by Raft: the one that is stored already needs no room.
+	if stored, _, _ := n.cfg.Snapshots.Newest(); n.cfg.FreeDisk != nil && (!held || m.Size != stored) {
+		if room, err := n.cfg.FreeDisk(); err != nil || m.Size < 0 || uint64(m.Size) > room/3 {
+			return nil, errors.Join(fmt.Errorf("not enough disk space for a snapshot of %d MiB", m.Size>>20), err)
 		}
+	}
+	if held {
+		_, err := io.Copy(io.Discard, content) // the leader reads the reply only after it has sent everything
+		return nil, cmp.Or(err, errSnapshotHeld)
 	}
 	end, ok := n.arriving.Take(from)
 	if !ok {
@@ -220,7 +234,7 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 		}
 	}()
 	s := n.stores
-	name := s.fs.PathJoin(s.dir, "arriving-"+from)
+	name := s.fs.PathJoin(s.dir, arrivingPrefix+from)
 	f, err := s.fs.Create(name, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -69,7 +70,7 @@ func (n *Node) Status() Status {
 	}
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
-	up := map[string]bool{n.cfg.Name: n.running() != nil}
+	up := map[string]bool{n.cfg.Name: n.running() != nil && !n.signerDown()}
 	for _, v := range n.Validators() {
 		if v.Name == n.cfg.Name {
 			continue
@@ -84,14 +85,23 @@ func (n *Node) Status() Status {
 		s.Problem = n.concern()
 	}
 	s.SitesAcknowledged = n.askedSites.Load()
-	losses := quorum.Bearable(members(n.Validators(), up), int(s.SitesAcknowledged))
+	losses := quorum.Bearable(n.members(up), int(s.SitesAcknowledged))
 	s.SurvivableSites, s.CriticalSites = losses.Sites, losses.Critical
 	return s
 }
 
-func members(validators []tx.Validator, up map[string]bool) (all []quorum.Member) {
-	for _, v := range validators {
-		all = append(all, quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]})
+// members are the validators as their votes count now. A peer that is catching up, or follows no leader, could not
+// take the place of a voter that fails. Callers hold the agreement's lock.
+func (n *Node) members(up map[string]bool) (all []quorum.Member) {
+	own := n.agreement.own.Height
+	for _, v := range n.Validators() {
+		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
+		if p := n.agreement.peer(v.Name); v.Name != n.cfg.Name {
+			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.leader() != ""
+		} else {
+			m.Behind = own+maxLag < n.reached()
+		}
+		all = append(all, m)
 	}
 	return all
 }
@@ -105,6 +115,9 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 	if p := n.problem.Load(); p != nil && *p != "" {
 		return *p
 	}
+	if n.signerDown() {
+		return errSigner.Error()
+	}
 	alive, voters := 0, n.voters()
 	for _, v := range voters {
 		if up[v.Name] {
@@ -116,28 +129,68 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 	case alive <= len(voters)/2 && !listed:
 		return fmt.Sprintf("is not on the ledger's list of height %d: it was removed, or is not admitted yet; once removed, stop it; %s", n.agreement.own.Height, afterRemoval)
 	case alive <= len(voters)/2:
-		return fmt.Sprintf("no quorum: %d of %d voters are heard%s", alive, len(voters), n.whoLeads())
+		return fmt.Sprintf("no quorum: %d of %d voters are reachable%s", alive, len(voters), cmp.Or(n.whoLeads(), n.needsIntroduction()))
 	case s.Leader == "":
 		return "no leader is known" + n.gate.parted() + n.whoLeads()
 	case n.agreement.disputed != 0:
-		return fmt.Sprintf("two histories: replicas differ at height %d and no majority is known%s", n.agreement.disputed, n.whoDiffers())
+		return fmt.Sprintf("fork: replicas differ at height %d and no majority is known%s", n.agreement.disputed, n.whoDiffers())
 	case full != nil:
 		return full.Error()
 	case s.Role == raft.Follower.String() && time.Since(n.raft.LastContact()) > 2*n.cfg.Timing.Lease:
-		return "the leader was not heard within two leases"
+		return "no contact with the leader for two leases"
 	}
 	if lacks := n.secondSite(); lacks != nil {
 		return lacks.Error()
 	}
 	// After a start the newest entries are executed again, once a leader says that they count.
 	if at, was := n.Ledger().AppliedIndex(), n.memory.mine().Executed; at < was {
-		return fmt.Sprintf("catching up: executes its log again, at entry %d of %d", at, was)
+		return fmt.Sprintf("catching up: replaying its log, at entry %d of %d%s", at, was, n.needsIntroduction())
 	}
 	// One that begins to serve is level: it would give the past for an answer.
 	if most := n.reached(); n.agreement.own.Height+maxLag < most || n.agreement.own.Height < most && !n.agreement.served {
-		return fmt.Sprintf("catching up: at height %d of %d", n.agreement.own.Height, most)
+		return fmt.Sprintf("catching up: at height %d of %d%s", n.agreement.own.Height, most, n.needsIntroduction())
+	}
+	if !n.appliedEarlierTerms(s) {
+		return "catching up: waiting for the entries that were committed before this start" + n.needsIntroduction()
 	}
 	return ""
+}
+
+// appliedEarlierTerms reports whether this node has applied everything that was committed before it started. After a
+// power cut every replica may be equally far behind, so heights do not tell. Raft knows the true commit index only once
+// an entry of the current term is committed. Callers hold the agreement's lock.
+func (n *Node) appliedEarlierTerms(s Status) bool {
+	a := n.agreement
+	if !a.startKnown {
+		if s.CommitIndex == 0 {
+			return false
+		}
+		// The ledger sees only commands, so find the last one. Entries that are no longer in the log are in a snapshot.
+		for index := s.CommitIndex; index > 0; index-- {
+			var entry raft.Log
+			if n.cfg.Log.GetLog(index, &entry) != nil {
+				break
+			}
+			if index == s.CommitIndex && entry.Term < s.Term {
+				return false
+			}
+			if entry.Type == raft.LogCommand {
+				a.startIndex = index
+				break
+			}
+		}
+		a.startKnown = true
+	}
+	return n.Ledger().AppliedIndex() >= a.startIndex
+}
+
+// needsIntroduction names the remedy while this node is behind a snapshot that it could not verify. Callers hold the
+// agreement's lock.
+func (n *Node) needsIntroduction() string {
+	if n.unverified.Load() <= n.agreement.own.Height {
+		return ""
+	}
+	return `; too few of the voters known here signed the leader's snapshot: if this lasts, restart with --introduce (see "carbonledger introduction")`
 }
 
 // concern says what is wrong and does not keep this node from serving. Callers hold the
@@ -148,7 +201,7 @@ func (n *Node) concern() string {
 		all = append(all, "two leaders: "+a.leaders)
 	}
 	if liars := n.gate.Distrusted(); len(liars) > 0 {
-		all = append(all, fmt.Sprintf("hears nothing of %s for ten minutes: it sent what no honest validator sends (see the log); look at that machine", strings.Join(liars, ", ")))
+		all = append(all, fmt.Sprintf("ignores %s for ten minutes after a protocol violation (see the log); check that machine", strings.Join(liars, ", ")))
 	}
 	if off := n.medianOffset(); n.clockIsOff(off) {
 		all = append(all, fmt.Sprintf("the clock of this machine is %v off the median of the voters': set it", -off.Round(time.Millisecond)))
@@ -211,7 +264,7 @@ func (n *Node) watchLeaders() {
 	for leader, names := range by {
 		slices.Sort(names)
 		leader = strings.Trim(fmt.Sprintf("%.64q", leader), `"`) // a peer may send any bytes
-		all = append(all, fmt.Sprintf("%s, say %s", leader, strings.Join(names, " and ")))
+		all = append(all, fmt.Sprintf("%s, according to %s", leader, strings.Join(names, " and ")))
 	}
 	slices.Sort(all)
 	if a.leaders = strings.Join(all, "; "); was == "" {
@@ -227,7 +280,7 @@ func (n *Node) whoDiffers() (text string) {
 	}
 	for _, v := range n.Validators() {
 		if p := n.agreement.peer(v.Name); p.differs != 0 {
-			text += fmt.Sprintf("; %s has another at height %d", v.Name, p.differs)
+			text += fmt.Sprintf("; %s has a different hash at height %d", v.Name, p.differs)
 		}
 	}
 	return text

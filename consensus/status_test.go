@@ -29,7 +29,7 @@ func TestPendingMembership(t *testing.T) {
 		{"nothing heard", nil, "[]"},
 		{"all done", done, "[]"},
 		{"none done", []raft.Server{server(v("n1", 1, true)), server(v("n2", 1, false)), server(v("n3", 1, true)), server(v("n4", 1, true))},
-			"[n2 has no vote yet n3 is not admitted yet n3#0101010101010101 is not removed yet n4 has a vote still n5 has no vote yet]"},
+			"[n2 has no vote yet n3 is not admitted yet n3#0101010101010101 is not removed yet n4 still has a vote n5 has no vote yet]"},
 	} {
 		if got := fmt.Sprint(pendingMembership(listed, c.servers)); got != c.want {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
@@ -91,10 +91,10 @@ func TestTwoLeaders(t *testing.T) {
 		if got := says("n2", "n2", ""); got != "" {
 			t.Errorf("one leader: %q", got)
 		}
-		if got, want := says("n2", "n4", "n4"), "two leaders: n2, say n2; n4, say n3 and n4"; got != want {
+		if got, want := says("n2", "n4", "n4"), "two leaders: n2, according to n2; n4, according to n3 and n4"; got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
-		if got, want := says("n2", "n2", "\xff\n\x1b[2J"), `two leaders: \xff\n\x1b[2J, say n4; n2, say n2 and n3`; got != want {
+		if got, want := says("n2", "n2", "\xff\n\x1b[2J"), `two leaders: \xff\n\x1b[2J, according to n4; n2, according to n2 and n3`; got != want {
 			t.Errorf("with a liar's bytes for a name: %q, want %q", got, want)
 		}
 		if got := says("n4", "n4", "n4"); got != "" {
@@ -117,7 +117,7 @@ func TestSlowDisk(t *testing.T) {
 				}
 				for name, sync := range map[string]time.Duration{"n2": n2, "n3": n3} {
 					p := n.agreement.peer(name)
-					p.heard, p.agreed, p.sync = time.Now(), 10, sync
+					p.heard, p.agreed, p.said.Height, p.sync = time.Now(), 10, 10, sync
 				}
 				to, _ = n.successor(time.Hour)
 			}

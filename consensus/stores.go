@@ -35,7 +35,19 @@ type stores struct {
 	ready      *ready
 }
 
-const currentFile = "CURRENT"
+const (
+	currentFile = "CURRENT"
+	// frozenDir holds the checkpoint that a snapshot is copying. It is beside the state, so that it can be hard links.
+	frozenDir = "frozen.tmp"
+	// arrivingPrefix begins the name of a snapshot that is being received.
+	arrivingPrefix = "arriving-"
+)
+
+// sweepable reports whether a name in the state directory is a generation or one of our temporary files.
+func sweepable(name string) bool {
+	generation := len(name) >= 8 && strings.Trim(name, "0123456789") == ""
+	return generation || name == currentFile+".new" || name == frozenDir || strings.HasPrefix(name, arrivingPrefix)
+}
 
 // openStores opens the live generation, or founds the first.
 func openStores(c *Config, fail func(error)) (*stores, error) {
@@ -92,7 +104,7 @@ func (s *stores) readCurrent() (uint64, error) {
 	}
 	n, err := strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("consensus: %s names no generation: %q: remove the directory %s, it is made anew from the snapshot and the log",
+		return 0, fmt.Errorf("consensus: %s names no generation: %q: remove the directory %s, it is rebuilt from the snapshot and the log",
 			s.fs.PathJoin(s.dir, currentFile), b, s.dir)
 	}
 	return n, nil
@@ -166,7 +178,7 @@ func (s *stores) sweep(live uint64) error {
 	}
 	for _, name := range names {
 		path := s.fs.PathJoin(s.dir, name)
-		if name == currentFile || path == s.path(live) {
+		if !sweepable(name) || path == s.path(live) {
 			continue
 		}
 		if err := s.fs.RemoveAll(path); err != nil {
@@ -298,7 +310,7 @@ func (s *stores) takeReady(head snapshotHead) *state.Ledger {
 		return r.ledger
 	}
 	if err := r.ledger.Close(); err != nil {
-		s.fail(fmt.Errorf("consensus: close a snapshot that is not wanted: %w", err))
+		s.fail(fmt.Errorf("consensus: close a discarded snapshot: %w", err))
 	}
 	return nil
 }

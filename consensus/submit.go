@@ -80,12 +80,18 @@ func (n *Node) submitOnce(ctx context.Context, raws [][]byte) ([]tx.Receipt, err
 	if full := n.diskFull(); full != nil {
 		return nil, full
 	}
+	if n.signerDown() {
+		return nil, errSigner
+	}
 	switch leader := n.leader(); leader {
 	case "":
 		return nil, ErrNoLeader
 	case n.cfg.Name:
 		return n.submitHere(ctx, raws)
 	default:
+		if err := n.checkForOlderLeader(ctx, leader, raws); err != nil {
+			return nil, err
+		}
 		return n.forward(ctx, leader, raws)
 	}
 }
@@ -140,7 +146,7 @@ func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receip
 		newest = max(newest, receipts[i].Height)
 	}
 	if n.WaitHeight(ctx, newest) != nil {
-		return nil, fmt.Errorf("%w (%s speaks of height %d, which is not here)", ErrUnknownOutcome, leader, newest)
+		return nil, fmt.Errorf("%w (%s reports height %d, which this node has not reached)", ErrUnknownOutcome, leader, newest)
 	}
 	v, err := n.Ledger().LogView()
 	if err != nil {
@@ -258,7 +264,7 @@ func (n *Node) serveSubmits(ctx context.Context, conn net.Conn) {
 }
 
 func (n *Node) submitForOther(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
-	if n.leader() != n.cfg.Name {
+	if n.leader() != n.cfg.Name || n.signerDown() { // it is about to hand over
 		return nil, ErrNoLeader
 	}
 	if full := n.diskFull(); full != nil {

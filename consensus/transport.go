@@ -47,6 +47,8 @@ type transport struct {
 	ctx    context.Context
 	hangUp context.CancelFunc
 
+	followers followers
+
 	mu sync.Mutex
 	// trips are how long the last heartbeat to each peer took.
 	trips map[raft.ServerAddress]time.Duration
@@ -101,7 +103,8 @@ func atOnce(entries []*raft.Log) int {
 // appendPart counts an answer only as far as its sender may say it.
 func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	began := time.Now()
-	if err := t.NetworkTransport.AppendEntries(id, target, args, resp); err != nil {
+	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
+	if t.followers.appended(target, args, resp, err); err != nil {
 		return err
 	}
 	if len(args.Entries) == 0 {
@@ -138,8 +141,20 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 	return t.answered(id, target, args.Term, resp.Term)
 }
 
-// InstallSnapshot sends a snapshot within the rate limit.
+// InstallSnapshot sends a snapshot within the rate limit, unless the follower has its last entry already. That is so
+// after a lost reply, and a follower of an earlier release would refuse the snapshot for ever.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	defer t.followers.sending(target, args)()
+	var has answer
+	if t.n.ask(t.ctx, string(target), question{Entry: args.LastLogIndex}, &has) == nil && has.Term == args.LastLogTerm {
+		*resp = raft.InstallSnapshotResponse{Term: args.Term, Success: true}
+		// Raft does not back off after a success, and would spin on a follower that goes on to refuse entries.
+		select {
+		case <-t.ctx.Done():
+		case <-time.After(t.n.cfg.Timing.Lease / 4):
+		}
+		return nil
+	}
 	if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, &limitedReader{t.ctx, data, t.limit}); err != nil {
 		return err
 	}
@@ -272,7 +287,7 @@ func (s *oneStream) Close() error   { s.once.Do(func() { close(s.closed) }); ret
 func (s *oneStream) Addr() net.Addr { return nodeAddr(s.name) }
 
 func (s *oneStream) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) {
-	return nil, errors.New("consensus: nobody is dialled from here")
+	return nil, errors.New("consensus: this transport does not dial")
 }
 
 // nodeAddr is a validator's name as a net.Addr.

@@ -22,6 +22,9 @@ func (n *Node) upkeep(ctx context.Context) {
 		case <-tick.C:
 		}
 		n.watchDisk()
+		if n.signerDown() || n.attested().Height < n.Ledger().Head().Height && n.cfg.Key.External() {
+			n.advanced()
+		}
 		n.clock.check(n.cfg.Now(), !n.clockIsOff(n.clockOffset()))
 		if time.Since(saved) >= time.Second {
 			if err := n.memory.save(); err != nil {
@@ -30,8 +33,8 @@ func (n *Node) upkeep(ctx context.Context) {
 			}
 			saved = time.Now()
 		}
-		if n.snapshotDue() && !n.snapshotting.Swap(true) {
-			n.run(func(context.Context) { defer n.snapshotting.Store(false); n.snapshot() })
+		if due := n.snapshotDue(); (due || n.votersChanged()) && !n.snapshotting.Swap(true) {
+			n.run(func(context.Context) { defer n.snapshotting.Store(false); n.snapshot(due) })
 		}
 		n.acquaint(ctx)
 		n.dismiss()
@@ -45,7 +48,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		}
 		n.changeMembership()
 		if to, why := n.successor(time.Since(office)); to != "" {
-			n.cfg.Logger.Warn("consensus: hands over leadership", "to", to, "because", why)
+			n.cfg.Logger.Warn("consensus: handing over leadership", "to", to, "because", why)
 			if err := n.HandOver(to); err != nil {
 				n.cfg.Logger.Warn("consensus: hand over", "error", err)
 			}
@@ -61,7 +64,7 @@ func (n *Node) watchDisk() {
 	}
 	free, err := n.cfg.FreeDisk()
 	if err == nil && free < n.cfg.MinFreeDisk {
-		err = fmt.Errorf("consensus: %w: the data directory of %s has %d MiB free, %d MiB are the least: free some space, or submit to another node",
+		err = fmt.Errorf("consensus: %w: the data directory of %s has %d MiB free, the minimum is %d MiB: free some space, or submit to another node",
 			ErrDiskFull, n.cfg.Name, free>>20, n.cfg.MinFreeDisk>>20)
 	} else if err != nil {
 		err = fmt.Errorf("consensus: %w: the free space of the data directory is not known: %v", ErrDiskFull, err)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 	"sync"
@@ -20,7 +21,7 @@ type watchedLog struct {
 	n *Node
 }
 
-var errHalted = errors.New("consensus: Raft's log failed, and Raft ended with it")
+var errHalted = errors.New("consensus: the Raft log failed; Raft has stopped")
 
 // termKey is the one under which Raft stores its current term.
 var termKey = []byte("CurrentTerm")
@@ -111,7 +112,11 @@ func (s *syncs) usual() time.Duration {
 	return sorted[keptSyncs/2]
 }
 
+// DeleteRange keeps what lagging followers need: see cutUpTo.
 func (l *watchedLog) DeleteRange(from, to uint64) error {
+	if to = l.n.cutUpTo(from, to); to < from {
+		return nil
+	}
 	return l.measured(func() error { return l.Log.DeleteRange(from, to) })
 }
 
@@ -133,6 +138,10 @@ func (l *watchedLog) SetUint64(key []byte, value uint64) error {
 // GetLog does not return where the disk fails: Raft would panic.
 func (l *watchedLog) GetLog(index uint64, e *raft.Log) error {
 	err := l.Log.GetLog(index, e)
+	if errors.Is(err, raft.ErrLogNotFound) && index != 0 && l.n.staleEntry.CompareAndSwap(index, 0) {
+		*e = raft.Log{Index: index, Type: raft.LogNoop} // no real entry has term 0
+		return nil
+	}
 	if err != nil && !errors.Is(err, raft.ErrLogNotFound) {
 		l.n.fail(fmt.Errorf("consensus: Raft's log: %w", err))
 		l.halt()
@@ -155,4 +164,105 @@ func (l *watchedLog) measured(write func() error) error {
 func (l *watchedLog) halt() {
 	l.n.haltOnce.Do(func() { close(l.n.halted) })
 	runtime.Goexit()
+}
+
+// Raft cuts its log after every snapshot, whatever its followers still need. A follower whose snapshot takes longer to
+// arrive than the leader takes to make the next one would never catch up, so the leader keeps the entries that its
+// reachable followers need, within a disk budget (docs/adr/028).
+
+// followers is what the leader has learned of each follower from Raft's replies.
+type followers struct {
+	mu  sync.Mutex
+	all map[raft.ServerAddress]follower
+}
+
+type follower struct {
+	// has is the last entry that it has stored, or will have once a snapshot has arrived; 0 while that is not known.
+	has uint64
+	// replied is the time of its last reply; zero after a request that failed.
+	replied time.Time
+	// receiving is set while a snapshot is on its way.
+	receiving bool
+	// snapshotBytes is the size of the last snapshot that it was sent.
+	snapshotBytes uint64
+}
+
+func (f *followers) update(name raft.ServerAddress, change func(*follower)) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.all == nil {
+		f.all = map[raft.ServerAddress]follower{}
+	}
+	one := f.all[name]
+	change(&one)
+	f.all[name] = one
+}
+
+// appended notes the outcome of a request to append entries, or of a heartbeat.
+func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse, err error) {
+	f.update(name, func(one *follower) {
+		if one.replied = (time.Time{}); err != nil {
+			return
+		}
+		one.replied = time.Now()
+		if last := m.PrevLogEntry + uint64(len(m.Entries)); reply.Success && last > 0 {
+			one.has = last
+		}
+	})
+}
+
+// sending notes that a snapshot is on its way, until the returned function is called.
+func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequest) (done func()) {
+	f.update(name, func(one *follower) { one.has, one.receiving, one.snapshotBytes = m.LastLogIndex, true, uint64(m.Size) })
+	return func() { f.update(name, func(one *follower) { one.receiving = false }) }
+}
+
+// reachable reports whether a follower's last request succeeded, within the given time.
+func (f *followers) reachable(name raft.ServerAddress, within time.Duration) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return time.Since(f.all[name].replied) < within
+}
+
+// needed returns the oldest entry that a reachable follower needs, and the largest snapshot sent to such a follower.
+// One that is before first needs a snapshot anyway.
+func (f *followers) needed(first uint64) (oldest, snapshotBytes uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	oldest = math.MaxUint64
+	for _, one := range f.all {
+		// A follower does not answer heartbeats while it installs a snapshot.
+		if one.has > 0 && one.has+1 >= first && (one.receiving || time.Since(one.replied) < rpcTimeout) {
+			oldest, snapshotBytes = min(oldest, one.has), max(snapshotBytes, one.snapshotBytes)
+		}
+	}
+	return oldest, snapshotBytes
+}
+
+// cutUpTo returns up to which entry to cut the log, where Raft asks for the entries from first to last.
+func (n *Node) cutUpTo(first, last uint64) uint64 {
+	// A node that missed a change of voters cannot verify the new snapshot. Only a cut leaves the log's end alone.
+	if n.resigning.Load() && first > 0 {
+		if end, err := n.cfg.Log.LastIndex(); err == nil && last < end {
+			return first - 1
+		}
+	}
+	if !n.Leads() { // a follower deletes entries that it must not keep
+		return last
+	}
+	needed, snapshotBytes := n.transport.followers.needed(first)
+	if needed > last {
+		return last
+	}
+	size, fits := n.cfg.Log.Bytes(), true
+	if n.cfg.FreeDisk != nil { // the log grows by SnapshotLogBytes before it is cut again
+		free, err := n.cfg.FreeDisk()
+		fits = err == nil && free >= n.cfg.MinFreeDisk+2*n.cfg.SnapshotLogBytes
+	}
+	// A log that outgrows the snapshot means that the follower receives more slowly than the leader writes.
+	if !fits || size > max(8*n.cfg.SnapshotLogBytes, 2*snapshotBytes) {
+		n.cfg.Logger.Warn("consensus: no room to keep the log for a lagging follower; it will need another snapshot", "entry", needed, "log_bytes", size)
+		return last
+	}
+	return needed - 1
 }

@@ -119,14 +119,14 @@ func (h *Host) connect(ctx context.Context, m *member) (network.Conn, error) {
 	return nil, fmt.Errorf("%w at %s: %w: check that it runs, its address, and the network between", ErrUnreachable, m.address, err)
 }
 
-// openStream opens a stream on this very connection and waits until the peer has agreed to the protocol.
-func openStream(ctx context.Context, c network.Conn, proto protocol.ID) (network.Stream, error) {
+// openStream opens a stream on this very connection and waits until the peer has agreed to one of the protocols.
+func openStream(ctx context.Context, c network.Conn, protos ...protocol.ID) (network.Stream, error) {
 	s, err := c.NewStream(ctx)
 	if err != nil {
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { s.Reset() })
-	err = multistream.SelectProtoOrFail(proto, s)
+	proto, err := multistream.SelectOneOf(protos, s)
 	if err == nil {
 		err = s.SetProtocol(proto)
 	}

@@ -5,6 +5,7 @@
 //
 //   - Identity is an Ed25519 key. A connection is TCP with libp2p TLS and yamux; there is no certificate date, no relay,
 //     no discovery, no address exchange: whom we may talk to, and where, comes from [Host.SetPeers] alone.
+//     [Host.Greet] exchanges a hello, and nothing else, with a peer outside that list.
 //   - A stream that [Host.Listen] hands out comes from a peer that stood on the allow list when it was opened, and its
 //     RemoteAddr is the name that the allow list gives this peer. When a peer leaves the list, or its name or key changes,
 //     its connections close, and with them all its streams.

@@ -35,7 +35,7 @@ func (h *Host) offeredTo(m *member) *multistream.MultistreamMuxer[protocol.ID] {
 		return h.inside
 	}
 	offered := multistream.NewMultistreamMuxer[protocol.ID]()
-	offered.AddHandler(helloProtocol, nil)
+	offerHello(offered)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for proto := range h.listeners {
@@ -57,6 +57,8 @@ type stranger struct {
 type gate struct {
 	log  *slog.Logger
 	life time.Duration // of a stranger's connection before its hello: strangerLife
+	// greeting holds the ids of peers outside the allow list that Greet is dialing.
+	greeting sync.Map
 
 	mu        sync.Mutex
 	byID      map[peer.ID]*member
@@ -313,10 +315,15 @@ func keyText(id peer.ID) string {
 	return "ed25519:" + hex.EncodeToString(raw)
 }
 
-// InterceptPeerDial lets us dial admitted peers only.
-func (g *gate) InterceptPeerDial(id peer.ID) bool { return g.memberOf(id) != nil }
+// InterceptPeerDial lets us dial admitted peers, and those that Greet is dialing.
+func (g *gate) InterceptPeerDial(id peer.ID) bool { return g.memberOf(id) != nil || g.greets(id) }
 
-// InterceptAddrDial allows every address: the book has only those of the allow list.
+func (g *gate) greets(id peer.ID) bool {
+	_, ok := g.greeting.Load(id)
+	return ok
+}
+
+// InterceptAddrDial allows every address: the book has only those of the allow list and of Greet.
 func (g *gate) InterceptAddrDial(peer.ID, multiaddr.Multiaddr) bool { return true }
 
 // InterceptAccept allows every connection whose key we do not know yet; newResourceManager bounds their number. Before
@@ -332,7 +339,7 @@ func (g *gate) InterceptAccept(network.ConnMultiaddrs) bool {
 func (g *gate) InterceptSecured(d network.Direction, id peer.ID, _ network.ConnMultiaddrs) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.byID[id] != nil || d == network.DirInbound && len(g.strangers) < maxStrangers
+	return g.byID[id] != nil || (d == network.DirInbound || g.greets(id)) && len(g.strangers) < maxStrangers
 }
 
 // InterceptUpgraded has nothing left to ask.

@@ -1,7 +1,6 @@
 package p2p
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -16,8 +15,12 @@ import (
 // helloProtocol is the one protocol that strangers may speak, and the one without the genesis hash.
 const helloProtocol protocol.ID = "/carbonledger/hello/1"
 
-// maxNews bounds what a hello may bring along.
-const maxNews = 256 << 10
+// provenHelloProtocol is the same hello, except that news are followed by one length byte and a proof. Peers
+// prefer it, and fall back to helloProtocol with earlier releases.
+const provenHelloProtocol protocol.ID = "/carbonledger/hello/2"
+
+// maxNews and maxProof bound what a hello may bring along.
+const maxNews, maxProof = 256 << 10, 255
 
 // helloFormat is the major version of the hello message. Another one is the only version that is refused; what
 // the ledger's protocol version allows is the ledger's own decision. A later hello of format 1 may append bytes,
@@ -33,6 +36,7 @@ type hello struct {
 	version  uint32
 	network  [32]byte
 	news     []byte
+	proof    []byte
 }
 
 func (h hello) encode() []byte {
@@ -61,8 +65,13 @@ func decodeHello(b []byte) (hello, error) {
 
 // sayHello writes our hello.
 func (h *Host) sayHello(s network.Stream, admitted bool) error {
-	ours := hello{admitted: admitted, version: h.config.Version, network: h.config.Network, news: h.toTell()}
-	if _, err := s.Write(ours.encode()); err != nil {
+	ours := hello{admitted: admitted, version: h.config.Version, network: h.config.Network}
+	ours.news, ours.proof = h.toTell()
+	b := ours.encode()
+	if len(ours.news) > 0 && s.Protocol() == provenHelloProtocol {
+		b = append(append(b, byte(len(ours.proof))), ours.proof...)
+	}
+	if _, err := s.Write(b); err != nil {
 		return fmt.Errorf("say hello: %w", err)
 	}
 	return nil
@@ -80,32 +89,17 @@ func (h *Host) hearHello(s network.Stream) (hello, error) {
 		return theirs, err
 	}
 	theirs.news = make([]byte, length)
-	if _, err := io.ReadFull(s, theirs.news); err != nil {
-		return theirs, fmt.Errorf("hear hello: %w", err)
-	}
-	if h.config.OnNews != nil && !bytes.Equal(theirs.news, h.toTell()) {
-		h.config.OnNews(theirs.news)
-	}
-	return theirs, nil
-}
-
-func (h *Host) toTell() []byte {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.news
-}
-
-// Tell makes every hello from now on bring these news, and ends all connections: whoever opens a stream again says
-// hello first where that is refused.
-func (h *Host) Tell(news []byte) {
-	h.mu.Lock()
-	h.news = news
-	h.mu.Unlock()
-	for _, id := range h.swarm.Peers() {
-		if err := h.swarm.ClosePeer(id); err != nil {
-			h.log.Debug("close connections", "error", err)
+	if _, err = io.ReadFull(s, theirs.news); err == nil && s.Protocol() == provenHelloProtocol {
+		if _, err = io.ReadFull(s, b[:1]); err == nil {
+			theirs.proof = make([]byte, b[0])
+			_, err = io.ReadFull(s, theirs.proof)
 		}
 	}
+	if err != nil {
+		return theirs, fmt.Errorf("hear hello: %w", err)
+	}
+	h.deliverNews(s.Conn().RemotePeer(), theirs)
+	return theirs, nil
 }
 
 // answerHello serves one hello stream, whose deadline is set. It hears before it says, because the other side hangs up
@@ -130,31 +124,35 @@ func (h *Host) answerHello(s network.Stream, admitted bool) {
 	}
 }
 
-// askWhy says hello over a connection on which a stream was refused. The error is the peer's reason; nil means
-// that the peer would serve us.
-func (h *Host) askWhy(ctx context.Context, c network.Conn) error {
-	s, err := openStream(ctx, c, helloProtocol)
+// exchangeHellos says hello over a connection and returns the answer.
+func (h *Host) exchangeHellos(ctx context.Context, c network.Conn, admitted bool) (theirs hello, err error) {
+	s, err := openStream(ctx, c, provenHelloProtocol, helloProtocol)
 	if errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}) {
-		return fmt.Errorf("%w: it does not speak %s: run the same release on both", ErrOtherVersion, helloProtocol)
+		return theirs, fmt.Errorf("%w: it does not speak %s: run the same release on both", ErrOtherVersion, helloProtocol)
 	}
 	if err != nil {
-		return err
+		return theirs, err
 	}
 	defer s.Close()
 	stop := context.AfterFunc(ctx, func() { s.Reset() })
-	err = h.sayHello(s, true)
-	var theirs hello
-	if err == nil {
+	if err = h.sayHello(s, admitted); err == nil {
 		theirs, err = h.hearHello(s)
 	}
 	if !stop() {
-		return ctx.Err()
+		return theirs, ctx.Err()
 	}
+	return theirs, err
+}
+
+// askWhy says hello over a connection on which a stream was refused. The error is the peer's reason; nil means
+// that the peer would serve us.
+func (h *Host) askWhy(ctx context.Context, c network.Conn) error {
+	theirs, err := h.exchangeHellos(ctx, c, true)
 	if err != nil {
 		return err
 	}
 	if theirs.network != h.config.Network {
-		return fmt.Errorf("%w (theirs %s, ours %s): ask its operator for the genesis document of this ledger and compare",
+		return fmt.Errorf("%w (theirs %s, ours %s): ask its operator for the genesis document of this ledger and compare, after a forced recovery also refounding.tx",
 			ErrOtherGenesis, short(theirs.network), short(h.config.Network))
 	}
 	if !theirs.admitted {
@@ -162,4 +160,9 @@ func (h *Host) askWhy(ctx context.Context, c network.Conn) error {
 			ErrNotAdmitted, h.config.Name, keyText(c.LocalPeer()))
 	}
 	return nil
+}
+
+func offerHello(m *multistream.MultistreamMuxer[protocol.ID]) {
+	m.AddHandler(helloProtocol, nil)
+	m.AddHandler(provenHelloProtocol, nil)
 }

@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	stdcrypto "crypto"
 	"crypto/ed25519"
 	"encoding/hex"
 	"errors"
@@ -13,7 +14,6 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/peerstore"
@@ -57,6 +57,10 @@ type Config struct {
 	Logger  *slog.Logger       // nil: slog.Default()
 	News    []byte             // what every hello brings along, to strangers too; at most 256 KiB
 	OnNews  func([]byte)       // hears what others' hellos bring: anything, by anybody; nil for nobody
+	// OnReport is like OnNews, with the proof and the sender. It may be nil.
+	OnReport func(Report)
+	// Signer, if not nil, replaces Key. Its key is Ed25519. It signs once, in New: the certificate of a temporary TLS key.
+	Signer stdcrypto.Signer
 }
 
 // A Host is this node's end of the network. Its methods are safe for concurrent use.
@@ -75,6 +79,7 @@ type Host struct {
 	mu        sync.Mutex
 	closed    bool
 	news      []byte
+	proof     []byte
 	listeners map[protocol.ID]*listener
 	handlers  sync.WaitGroup
 	closing   sync.Once
@@ -82,7 +87,7 @@ type Host struct {
 
 // New listens at once, but admits nobody before SetPeers. It fails when any of the addresses cannot be had.
 func New(c Config) (*Host, error) {
-	if len(c.Key) != ed25519.PrivateKeySize {
+	if c.Signer == nil && len(c.Key) != ed25519.PrivateKeySize {
 		return nil, fmt.Errorf("p2p: the key of %s has %d bytes, want an Ed25519 private key of %d", c.Name, len(c.Key), ed25519.PrivateKeySize)
 	}
 	if c.Logger == nil {
@@ -96,8 +101,8 @@ func New(c Config) (*Host, error) {
 		porch:     multistream.NewMultistreamMuxer[protocol.ID](),
 		listeners: make(map[protocol.ID]*listener),
 	}
-	h.inside.AddHandler(helloProtocol, nil)
-	h.porch.AddHandler(helloProtocol, nil)
+	offerHello(h.inside)
+	offerHello(h.porch)
 	h.gate = newGate(c.Logger)
 	if err := h.open(); err != nil {
 		h.Close()
@@ -109,7 +114,7 @@ func New(c Config) (*Host, error) {
 // open builds the libp2p parts by hand instead of through libp2p.New: a swarm without identify, ping, address
 // exchange and NAT services leaves a stranger nothing to talk to, and puts no address into the book but ours.
 func (h *Host) open() error {
-	key, err := crypto.UnmarshalEd25519PrivateKey(h.config.Key)
+	key, err := h.config.identity()
 	if err != nil {
 		return fmt.Errorf("p2p: the key of %s: %w", h.config.Name, err)
 	}

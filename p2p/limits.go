@@ -5,6 +5,8 @@ import (
 	"math"
 	"time"
 
+	"carbonledger/internal/fdlimit"
+
 	"github.com/libp2p/go-libp2p/core/network"
 	rcmgr "github.com/libp2p/go-libp2p/p2p/host/resource-manager"
 	"github.com/libp2p/go-libp2p/p2p/muxer/yamux"
@@ -20,9 +22,8 @@ const (
 	strangerGrace   = time.Second      // to read the answer to a hello
 	strangerStreams = 8                // a stranger's connection may open, all in all
 
-	maxHandshakes    = 128 // inbound connections whose key is not known yet
-	connsPerAddress  = 64  // connections of one IP address; loopback is exempt
-	connRate         = 10  // new connections per second of one IP address, after a burst of connsPerAddress; loopback is exempt
+	connsPerAddress  = 64 // connections of one IP address; loopback is exempt
+	connRate         = 10 // new connections per second of one IP address, after a burst of connsPerAddress; loopback is exempt
 	connsPerPeer     = 16
 	streamsPerPeer   = 1024 // inbound, all connections of a peer together
 	acceptBacklog    = 64   // streams that wait in one listener; more are reset
@@ -35,7 +36,7 @@ const (
 
 func newResourceManager() (network.ResourceManager, error) {
 	limits := rcmgr.PartialLimitConfig{
-		Transient:   rcmgr.ResourceLimits{ConnsInbound: maxHandshakes},
+		Transient:   rcmgr.ResourceLimits{ConnsInbound: rcmgr.LimitVal(fdlimit.Handshakes())},
 		PeerDefault: rcmgr.ResourceLimits{ConnsInbound: connsPerPeer, StreamsInbound: streamsPerPeer},
 	}.Build(rcmgr.InfiniteLimits)
 	pace := rate.Limit{RPS: connRate, Burst: connsPerAddress}

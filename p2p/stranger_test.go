@@ -128,6 +128,7 @@ func TestOtherVersion(t *testing.T) {
 	l := listen(t, b, "other")
 	l.Close()
 
+	b.porch.RemoveHandler(provenHelloProtocol)
 	b.swarm.SetStreamHandler(func(s network.Stream) {
 		if proto, _, err := b.porch.Negotiate(s); err != nil || proto != helloProtocol {
 			s.Reset()

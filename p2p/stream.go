@@ -75,7 +75,7 @@ func (h *Host) handle(s network.Stream) {
 		s.Reset()
 		return
 	}
-	if proto == helloProtocol {
+	if proto == helloProtocol || proto == provenHelloProtocol {
 		h.answerHello(s, from != nil)
 		return
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"carbonledger/consensus/raftlog"
+	"carbonledger/internal/longtest"
 	"carbonledger/state/disk/disktest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -159,6 +160,8 @@ func TestCrashWhileFlushing(t *testing.T) {
 	var mu sync.Mutex
 	var crashed int
 	var busy atomic.Bool
+	var recoveries sync.WaitGroup
+	defer recoveries.Wait()
 	r := rand.New(rand.NewPCG(9, 9))
 	fs := errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if !busy.Load() || op.Kind.ReadOrWrite() != errorfs.OpIsWrite || strings.HasSuffix(op.Path, ".log") && op.Kind != errorfs.OpCreate && op.Kind != errorfs.OpReuseForWrite ||
@@ -174,18 +177,21 @@ func TestCrashWhileFlushing(t *testing.T) {
 		c := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: r})
 		most := tried.Load()
 		crashed++
-		s, err := raftlog.Open(dir, raftlog.Options{FS: c})
-		if err != nil {
-			t.Errorf("%s %d: %v", op.Path, op.Kind, err)
-			return nil
-		}
-		last, _ := s.LastIndex()
-		if last < least || last > most {
-			t.Errorf("%s %d: the log ends at %d; %d entries were stored, %d tried", op.Path, op.Kind, last, least, most)
-		}
-		if err := s.Close(); err != nil {
-			t.Error(err)
-		}
+		// Recovery runs beside the flush. If it held the flush up, the store would take its disk for stalled.
+		recoveries.Go(func() {
+			s, err := raftlog.Open(dir, raftlog.Options{FS: c})
+			if err != nil {
+				t.Errorf("%s %d: %v", op.Path, op.Kind, err)
+				return
+			}
+			last, _ := s.LastIndex()
+			if last < least || last > most {
+				t.Errorf("%s %d: the log ends at %d; %d entries were stored, %d tried", op.Path, op.Kind, last, least, most)
+			}
+			if err := s.Close(); err != nil {
+				t.Error(err)
+			}
+		})
 		return nil
 	}))
 	s := open(t, fs)
@@ -353,6 +359,7 @@ func count(fs vfs.FS, size int) (n uint64, err error) {
 // TestCutFreesTheDisk: tables of entries that were cut off are removed, and a crash at any write of
 // that leaves the whole log or the cut one.
 func TestCutFreesTheDisk(t *testing.T) {
+	longtest.Slow(t)
 	const size, count, cut = 256 << 10, 40, 38
 	disk := disktest.NewMem()
 	var cutting atomic.Bool

@@ -8,6 +8,7 @@ import (
 	"io"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -18,6 +19,12 @@ import (
 // rounded up; two end the archive.
 const tarBlock = 512
 
+// listFiles lists the files of a store, without the hidden ones that file managers and NFS leave.
+func listFiles(fs vfs.FS, dir string) ([]string, error) {
+	names, err := fs.List(dir)
+	return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, ".") }), err
+}
+
 // packedSize is how long packed will be. Raft says it before it sends.
 func packedSize(fs vfs.FS, dir string) (int64, error) {
 	head, err := fs.Stat(fs.PathJoin(dir, headFile))
@@ -26,7 +33,7 @@ func packedSize(fs vfs.FS, dir string) (int64, error) {
 	}
 	size := head.Size() + 2*tarBlock
 	files := fs.PathJoin(dir, filesDir)
-	names, err := fs.List(files)
+	names, err := listFiles(fs, files)
 	for _, name := range names {
 		info, err := fs.Stat(fs.PathJoin(files, name))
 		if err != nil {
@@ -55,7 +62,7 @@ func packed(fs vfs.FS, dir string) (io.ReadCloser, error) {
 }
 
 func pack(fs vfs.FS, dir string, to io.Writer) error {
-	names, err := fs.List(dir)
+	names, err := listFiles(fs, dir)
 	if err != nil {
 		return err
 	}

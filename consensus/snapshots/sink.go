@@ -73,7 +73,13 @@ type Frozen struct {
 // Freeze has a store write its checkpoint. A file that its later checkpoints have under the same
 // name, as long and not written since, is the same file.
 func (s *Store) Freeze(source string, write func(dir string) error) (*Frozen, error) {
-	f := &Frozen{s.fs, s.fs.PathJoin(s.dir, frozen), source}
+	return s.FreezeAt(s.fs.PathJoin(s.dir, frozen), source, write)
+}
+
+// FreezeAt is Freeze into a given directory. On the source's file system a checkpoint needs only hard links, wherever
+// the snapshots are. The caller removes the directory after a crash.
+func (s *Store) FreezeAt(dir, source string, write func(dir string) error) (*Frozen, error) {
+	f := &Frozen{s.fs, dir, source}
 	if err := s.fs.RemoveAll(f.dir); err != nil {
 		return nil, fmt.Errorf("snapshots: remove %s: %w", f.dir, err)
 	}
@@ -110,7 +116,7 @@ func (k *Sink) Keep(ctx context.Context, head []byte, f *Frozen) error {
 // copyFiles copies a directory. What the copy before has under the same name, and as long, is
 // shared with it. Everything is on the disk when it returns.
 func copyFiles(ctx context.Context, fs vfs.FS, from, to, before string) error {
-	names, err := fs.List(from)
+	names, err := listFiles(fs, from)
 	if err == nil {
 		err = fs.MkdirAll(to, 0o700)
 	}
@@ -137,7 +143,9 @@ func copyFile(ctx context.Context, fs vfs.FS, from, to, before string) error {
 	}
 	// A file that was repaired since it was copied is newer than its copy.
 	if was, err := fs.Stat(before); err == nil && !was.IsDir() && was.Size() == info.Size() && !info.ModTime().After(was.ModTime()) {
-		return fs.Link(before, to)
+		if fs.Link(before, to) == nil { // not every file system has hard links
+			return nil
+		}
 	}
 	return writeFile(ctx, fs, to, f)
 }

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -35,6 +36,9 @@ const (
 	// One that a leader sent is a file, as it came.
 	packedFile = "packed"
 )
+
+// isID matches the name of a snapshot. Other names in the directory, such as lost+found, are not ours.
+var isID = regexp.MustCompile(`^\d+-\d+-\d+$`).MatchString
 
 // Store is a raft.SnapshotStore.
 type Store struct {
@@ -61,7 +65,7 @@ func Open(fs vfs.FS, dir string) (*Store, error) {
 	}
 	names, err := fs.List(dir)
 	for _, name := range names {
-		if strings.HasSuffix(name, unfinished) {
+		if id, ok := strings.CutSuffix(name, unfinished); ok && isID(id) || name == frozen {
 			err = errors.Join(err, fs.RemoveAll(fs.PathJoin(dir, name)))
 		}
 	}
@@ -86,7 +90,7 @@ func (s *Store) all() (all []*raft.SnapshotMeta, err error) {
 		return nil, fmt.Errorf("snapshots: list %s: %w", s.dir, err)
 	}
 	for _, name := range names {
-		if strings.HasSuffix(name, unfinished) {
+		if !isID(name) {
 			continue
 		}
 		meta, err := s.label(name)

@@ -168,3 +168,31 @@ func TestHeaderIsOneBlock(t *testing.T) {
 		t.Errorf("it has %d bytes", b.Len())
 	}
 }
+
+// TestForeignNames: a mount point has lost+found, and file managers and operators leave files of their own.
+func TestForeignNames(t *testing.T) {
+	s, err := Open(vfs.NewMem(), "snapshots")
+	must(t, err)
+	id := take(t, s, 1, "x")
+	must(t, s.fs.MkdirAll("snapshots/lost+found", 0o700), s.fs.MkdirAll("snapshots/"+id+".bak", 0o700))
+	for _, name := range []string{".DS_Store", "._" + id, "notes.tmp", id + "/files/.DS_Store"} {
+		must(t, writeFile(t.Context(), s.fs, "snapshots/"+name, bytes.NewReader([]byte("foreign"))))
+	}
+	s, err = Open(s.fs, "snapshots")
+	must(t, err)
+	if all, err := s.List(); err != nil || len(all) != 1 {
+		t.Fatalf("%v, %v", all, err)
+	}
+	meta, content, err := s.Open(id)
+	must(t, err)
+	size, err := io.Copy(io.Discard, content)
+	if must(t, err, content.Close()); size != meta.Size {
+		t.Errorf("%d bytes are sent, %d were announced", size, meta.Size)
+	}
+	for index := range uint64(3) {
+		take(t, s, 2+index, "x")
+	}
+	if all := names(t, s); len(all) != kept+5 {
+		t.Errorf("there are %v", all)
+	}
+}

@@ -1,0 +1,398 @@
+package consensus
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"carbonledger/state"
+	"carbonledger/tx"
+	"carbonledger/tx/quorum"
+)
+
+// A change of validators that leaves no running majority cannot be undone, because nothing commits afterwards. The
+// ledger cannot know who is running, so the leader refuses such a change before Raft (docs/adr/028).
+
+// guardLeases is for how many leases a change waits for validators to report, and then for Raft to follow it.
+const guardLeases = 5
+
+// membershipTransactions returns, by position, the transactions of a request that concern the membership. Only the
+// ministry's count: the ledger rejects those of other parties, who must not learn which validators are down.
+func (n *Node) membershipTransactions(all []tx.Verified) (found map[int]tx.Verified) {
+	for i := range all {
+		body := all[i].Body()
+		if !slices.ContainsFunc(body.Operations, concernsMembership) {
+			continue
+		}
+		if slices.ContainsFunc(n.cfg.Founding.Parties, func(p tx.OpenAccount) bool { return p.Role == tx.Ministry && p.Id == body.Party }) {
+			if found == nil {
+				found = map[int]tx.Verified{}
+			}
+			found[i] = all[i]
+		}
+	}
+	return found
+}
+
+// submitMembership submits a request that concerns the membership. Such requests go one at a time, and each keeps
+// its turn until its outcome is known, also if its caller gives up: the next check must see what it did.
+func (n *Node) submitMembership(ctx context.Context, e *entering) ([]tx.Receipt, error) {
+	select {
+	case n.membershipTurn <- struct{}{}:
+	case <-ctx.Done():
+		return nil, fmt.Errorf("%w (another change of validators is in progress)", ErrOverloaded)
+	}
+	var receipts []tx.Receipt
+	done := make(chan error, 1)
+	begun := n.run(func(life context.Context) {
+		defer func() { <-n.membershipTurn }()
+		// The barrier executes blocks whose outcome was reported as unknown.
+		term := n.raft.CurrentTerm()
+		if n.settled(n.raft.Barrier(0)) != nil {
+			done <- ErrNoLeader
+			return
+		}
+		err := n.checkMembership(ctx, e.verified)
+		if n.raft.CurrentTerm() != term || ctx.Err() != nil && err == nil {
+			err = ErrNoLeader
+		}
+		if err == nil {
+			before := n.validators.Load()
+			if receipts, err = n.submitEntered(life, e); err == nil && n.validators.Load() != before {
+				n.awaitConfiguration(ctx)
+			}
+		}
+		done <- err
+	})
+	if !begun {
+		<-n.membershipTurn
+		return nil, ErrStopping
+	}
+	var err error
+	select {
+	case err = <-done:
+	case <-ctx.Done():
+		select {
+		case err = <-done: // a check or a wait that ctx cut short
+		case <-time.After(retryAfter):
+			return nil, ErrUnknownOutcome
+		}
+	}
+	return receipts, err
+}
+
+// awaitConfiguration gives Raft's configuration time to follow the ledger, so that an operator who has the receipt
+// of a removal can stop the validator.
+func (n *Node) awaitConfiguration(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, guardLeases*n.cfg.Timing.Lease)
+	defer cancel()
+	for n.Leads() && len(pendingMembership(n.Validators(), n.raft.GetConfiguration().Configuration().Servers)) > 0 {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(retryAfter):
+		}
+	}
+	_ = n.settled(n.raft.Barrier(0)) // commits the last step
+}
+
+// checkForOlderLeader checks a request in place of a leader whose release may not. It cannot see other requests.
+func (n *Node) checkForOlderLeader(ctx context.Context, leader string, raws [][]byte) error {
+	n.agreement.mu.Lock()
+	version := n.agreement.peer(leader).known.Version
+	n.agreement.mu.Unlock()
+	if version != 1 {
+		return nil
+	}
+	e, err := n.enter(raws)
+	if err != nil {
+		return nil // the leader knows better
+	}
+	defer n.forget(e)
+	if n.membershipTransactions(e.verified) == nil {
+		return nil
+	}
+	// An approval may refer to a block that is not executed here yet.
+	n.agreement.mu.Lock()
+	height := n.agreement.peer(leader).said.Height
+	n.agreement.mu.Unlock()
+	if err := n.WaitHeight(ctx, height); err != nil {
+		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
+	}
+	return n.checkMembership(ctx, e.verified)
+}
+
+// checkMembership refuses a request that can lead to an unsafe membership. A validator counts as running only once
+// it has reported since the check began, so one that crashed a moment ago does not.
+func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error {
+	all, err := n.outcomesOf(request)
+	refuse := func(position int, why error) error {
+		return &Refused{position, &tx.Rejection{Reason: tx.UnsafeValidatorChange, Subject: why.Error()}}
+	}
+	if errors.Is(err, errTooManyOutcomes) {
+		return refuse(0, err)
+	} else if err != nil {
+		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
+	}
+	now := all[0]
+	for _, then := range all[1:] {
+		if err := checkIdentities(n.cfg.Founding.Validators, now, then); err != nil {
+			return refuse(then.transaction, err)
+		}
+	}
+	began, height := time.Now(), n.Ledger().Head().Height
+	ctx, cancel := context.WithTimeout(ctx, guardLeases*n.cfg.Timing.Lease)
+	defer cancel()
+	for {
+		var refusal error
+		health := n.healthSince(now.validators, began, height)
+		for _, then := range all[1:] {
+			if err := checkRunning(now, then, health); err != nil && refusal == nil {
+				refusal = refuse(then.transaction, err)
+			}
+		}
+		if refusal == nil {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return refusal
+		case <-time.After(retryAfter):
+		}
+	}
+}
+
+// outcomesOf is outcomes for the transactions of a request that the ledger has not answered yet.
+func (n *Node) outcomesOf(request []tx.Verified) ([]membership, error) {
+	foreseen, err := n.Ledger().Foresee(request)
+	if err != nil {
+		return nil, err
+	}
+	transactions := n.membershipTransactions(request)
+	for i := range foreseen {
+		if foreseen[i].First != nil {
+			delete(transactions, i)
+		}
+	}
+	var v *state.View
+	if v, err = n.Ledger().View(); err != nil {
+		return nil, err
+	}
+	all, err := outcomes(v, transactions)
+	return all, errors.Join(err, v.Close())
+}
+
+// healthSince returns, by name, which validators have reported since a moment, and which of these are behind a height.
+func (n *Node) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
+	leader, distrusted := n.leader(), n.gate.Distrusted()
+	n.agreement.mu.Lock()
+	defer n.agreement.mu.Unlock()
+	health := map[string]quorum.Member{}
+	for _, v := range validators {
+		p := n.agreement.peer(v.Name)
+		health[v.Name] = quorum.Member{
+			Up:     p.heard.After(since) && p.differs == 0 && !slices.Contains(distrusted, v.Name),
+			Behind: p.said.Height < height || p.leader != leader,
+		}
+	}
+	health[n.cfg.Name] = quorum.Member{Up: true}
+	return health
+}
+
+func named(all []tx.Validator, name string) (tx.Validator, bool) {
+	if i := slices.IndexFunc(all, func(v tx.Validator) bool { return v.Name == name }); i >= 0 {
+		return all[i], true
+	}
+	return tx.Validator{}, false
+}
+
+func sameDirectory(a, b tx.Validator) bool {
+	return bytes.Equal(a.NodeKey, b.NodeKey) && bytes.Equal(a.IncarnationSha256, b.IncarnationSha256)
+}
+
+// checkIdentities refuses a new data directory under the name of a voter or of a validator of genesis, with which it
+// cannot start, and a vote for a validator that has not followed the ledger without one.
+func checkIdentities(genesis []tx.Validator, now, then membership) error {
+	for _, v := range then.validators {
+		old, listed := named(now.validators, v.Name)
+		if listed && sameDirectory(old, v) {
+			continue
+		}
+		if founder, ok := named(genesis, v.Name); ok && !sameDirectory(founder, v) || old.Voter {
+			return fmt.Errorf(`the name %.64s belongs to another data directory: run "carbonledger init node" with a new name`, v.Name)
+		}
+		if v.Voter {
+			return fmt.Errorf("%.64s is new: admit it without a vote, start it, and give it the vote when it has caught up", v.Name)
+		}
+	}
+	return nil
+}
+
+// checkRunning refuses a vote for a validator that is not running, and a membership whose running voters cannot commit.
+func checkRunning(now, then membership, health map[string]quorum.Member) error {
+	var members []quorum.Member
+	var missing, moved []string
+	for _, v := range votersOf(then.validators) {
+		m := health[v.Name]
+		m.Name, m.Site, m.Voter = v.Name, v.Site, true
+		old, _ := named(now.validators, v.Name)
+		switch {
+		case !old.Voter && !m.Up:
+			return fmt.Errorf("%s is not running: start it, and give it the vote when it has caught up", v.Name)
+		case !old.Voter && m.Behind:
+			return fmt.Errorf(`%s has not caught up: give it the vote when "carbonledger status" shows no lag`, v.Name)
+		case !m.Up || m.Behind:
+			missing = append(missing, v.Name)
+		case old.Address != v.Address:
+			// One wrong address does no harm, because its node still dials the others.
+			moved = append(moved, v.Name)
+			m.Up = len(moved) == 1
+		}
+		members = append(members, m)
+	}
+	if quorum.Bearable(members, then.sites).Voters >= 0 {
+		return nil
+	}
+	if len(moved) > 1 {
+		return fmt.Errorf("%s would all get new addresses: change one address at a time", strings.Join(moved, ", "))
+	}
+	running, lack := len(members)-len(missing), "no majority"
+	if running > len(members)/2 {
+		lack = "not at two sites (" + sitesParameter + ")"
+	}
+	return fmt.Errorf("%d of %d voters would be running, which is %s: first start or remove %s", running, len(members), lack, strings.Join(missing, ", "))
+}
+
+// membership is what decides whether the ledger can commit: the validators, and at how many sites voters must run.
+type membership struct {
+	validators []tx.Validator
+	sites      int
+	// transaction is the position in its request of the last transaction that led here.
+	transaction int
+}
+
+const (
+	// sitesParameter is the ledger's parameter behind membership.sites.
+	sitesParameter = "sites.acknowledged"
+	// maxOutcomes bounds the memberships that one request can lead to. Eight independent changes always fit.
+	maxOutcomes = 256
+)
+
+var errTooManyOutcomes = errors.New("too many changes of validators in one request: submit them one at a time")
+
+func changesMembership(o tx.Operation) bool {
+	return o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetSetParameter().GetName() == sitesParameter
+}
+
+// concernsMembership reports whether an operation changes the membership, or prepares or may approve such a change.
+func concernsMembership(o tx.Operation) bool {
+	return changesMembership(o) || o.GetApprove() != nil || slices.ContainsFunc(o.GetPrepare().GetOperations(), changesMembership)
+}
+
+// after applies operations as the ledger would. It returns false where the ledger is sure to reject them.
+func (m membership) after(operations ...tx.Operation) (membership, bool) {
+	without := func(name string) []tx.Validator {
+		return slices.DeleteFunc(slices.Clone(m.validators), func(v tx.Validator) bool { return v.Name == name })
+	}
+	for _, o := range operations {
+		switch set, remove, parameter := o.GetSetValidator(), o.GetRemoveValidator(), o.GetSetParameter(); {
+		case set != nil:
+			m.validators = append(without(set.Validator.Name), set.Validator)
+		case remove != nil:
+			m.validators = without(remove.Name)
+		case parameter.GetName() == sitesParameter && parameter.Value == "2" && m.votingSites() > 1:
+			m.sites = 2
+		}
+		if m.votingSites() < max(m.sites, 1) {
+			return m, false
+		}
+	}
+	return m, true
+}
+
+func (m membership) votingSites() int {
+	sites := map[string]bool{}
+	for _, v := range votersOf(m.validators) {
+		sites[v.Site] = true
+	}
+	return len(sites)
+}
+
+func (m membership) equal(other membership) bool {
+	return m.sites == other.sites && len(m.validators) == len(other.validators) && !slices.ContainsFunc(m.validators, func(v tx.Validator) bool {
+		return !slices.ContainsFunc(other.validators, func(w tx.Validator) bool { return v.Equal(&w) })
+	})
+}
+
+// merge adds to a set of memberships those that it lacks.
+func merge(set []membership, more ...membership) []membership {
+	for _, m := range more {
+		if !slices.ContainsFunc(set, m.equal) {
+			set = append(set, m)
+		}
+	}
+	return set
+}
+
+// outcomes returns today's membership, followed by every other that the transactions can lead to. Any of them may be
+// rejected or lost with its leader, and an approval may or may not be the last one needed, so no change may rely on an
+// earlier transaction. The map has the transactions by their position in the request.
+func outcomes(v *state.View, transactions map[int]tx.Verified) ([]membership, error) {
+	validators, err1 := v.Validators()
+	sites, err2 := v.AcknowledgedSites()
+	if err := errors.Join(err1, err2); err != nil {
+		return nil, err
+	}
+	all := []membership{{validators: validators, sites: sites}}
+	prepared := map[string][]tx.Operation{}
+	for _, position := range slices.Sorted(maps.Keys(transactions)) {
+		t, reached := transactions[position], slices.Clone(all)
+		for _, o := range t.Body().Operations {
+			operations, next := []tx.Operation{o}, []membership(nil)
+			if p := o.GetPrepare(); p != nil {
+				id := t.ID()
+				prepared[string(id[:])] = p.Operations
+			}
+			if a := o.GetApprove(); a != nil {
+				var err error
+				if operations, err = preparedOperations(v, prepared, a.Prepared); err != nil {
+					return nil, err
+				}
+				next = slices.Clone(reached)
+			}
+			if !slices.ContainsFunc(operations, changesMembership) {
+				continue
+			}
+			for _, m := range reached {
+				if m, ok := m.after(operations...); ok {
+					m.transaction = position
+					next = merge(next, m)
+				}
+			}
+			if reached = next; len(reached) > maxOutcomes {
+				return nil, errTooManyOutcomes
+			}
+		}
+		if all = merge(all, reached...); len(all) > maxOutcomes {
+			return nil, errTooManyOutcomes
+		}
+	}
+	return all, nil
+}
+
+// preparedOperations returns what an approval may carry out: it waits on the ledger, or earlier in the same request.
+func preparedOperations(v *state.View, inRequest map[string][]tx.Operation, id []byte) ([]tx.Operation, error) {
+	if operations, ok := inRequest[string(id)]; ok || len(id) != len(tx.ID{}) {
+		return operations, nil
+	}
+	found, _, _, err := v.Prepared("", string(id), "", 1)
+	if err != nil || len(found) == 0 || found[0].State != tx.PreparedWaiting {
+		return nil, err
+	}
+	return found[0].Operations, nil
+}
