@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"carbonledger/consensus"
 	"carbonledger/node/api"
+	_ "carbonledger/node/api/modules" // served beside the Ledger service
 	"carbonledger/node/readlog"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -24,7 +26,8 @@ func (b *backend) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, erro
 		return receipts, nil
 	case errors.Is(err, consensus.ErrUnknownOutcome):
 		return nil, fmt.Errorf("%w (%w)", api.ErrUnknownOutcome, err)
-	case errors.Is(err, consensus.ErrOverloaded), errors.Is(err, consensus.ErrDiskFull), errors.As(err, &later):
+	case errors.Is(err, consensus.ErrOverloaded), errors.Is(err, consensus.ErrDiskFull), errors.Is(err, tx.ErrSigner),
+		errors.As(err, &later):
 		return nil, fmt.Errorf("%w (%w)", api.ErrOverloaded, err)
 	case errors.Is(err, consensus.ErrNoLeader), errors.Is(err, consensus.ErrOneSite), errors.Is(err, consensus.ErrStopping), errors.Is(err, consensus.ErrSuperseded):
 		return nil, fmt.Errorf("%w (%w)", api.ErrWithoutEffect, err)
@@ -92,6 +95,9 @@ func (b *backend) Status() api.StatusResponse {
 	}
 	r.Log = b.n.logStatus()
 	r.Drills = b.n.drills()
+	if alarm := b.n.forkAlarm(); alarm != "" {
+		r.Problem = strings.TrimSuffix(alarm+"; "+r.Problem, "; ")
+	}
 	for _, p := range s.Peers {
 		r.Peers = append(r.Peers, api.PeerStatus{
 			Name: p.Name, Site: p.Site, Voter: p.Voter, Reachable: p.Reachable, Height: p.Height, Lag: newest - p.Height, Agrees: p.Agrees, Known: p.Known,

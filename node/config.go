@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/forwarded"
 	"carbonledger/node/bucket"
 	"carbonledger/node/datadir"
 	"carbonledger/node/remote"
@@ -32,18 +33,29 @@ type Config struct {
 	Introduce string
 	// Passphrase opens the key files.
 	Passphrase string
+	// Signer is the command line of the program that holds the keys to which the data directory links; empty for none.
+	// SignerTimeout bounds each of its signatures; 0 means 2 seconds.
+	Signer        string
+	SignerTimeout time.Duration
 	// P2PListen are multiaddrs; none: the address that genesis gives.
 	P2PListen []string
 	// APIListen is host:port of the gRPC service.
 	APIListen string
 	// TLSCert and TLSKey are PEM files with a certificate of an authority, for those who
-	// do not know the validators' own keys; empty: the node shows its own.
+	// do not know the validators' own keys; empty: the node shows its own. Renewed files
+	// take effect without a restart.
 	TLSCert, TLSKey string
 	// MetricsListen is host:port of the Prometheus page; empty for none.
 	MetricsListen string
 	// HTTPListen is host:port of the API in JSON and of the transparency log
 	// (c2sp.org/tlog-tiles); empty for none.
 	HTTPListen string
+	// LogListen is used if HTTPListen is empty.
+	//
+	// Deprecated: use HTTPListen.
+	LogListen string
+	// TrustedProxies are the IP addresses or CIDR ranges of reverse proxies whose X-Forwarded-For header is trusted.
+	TrustedProxies []string
 	// Archive is the URL, or the bucket, of a copy of the log (see "carbonledger archive"):
 	// entries that were found there are dropped here; empty: all are kept. ArchiveTokenFile
 	// holds a token for the entries of a URL; empty for none.
@@ -111,6 +123,9 @@ func (c *Config) Check() error {
 	if (c.TLSCert == "") != (c.TLSKey == "") {
 		return errors.New("node: --tls-cert and --tls-key belong together: give both or none")
 	}
+	if _, err := forwarded.Parse(c.TrustedProxies); err != nil {
+		return fmt.Errorf("node: --trusted-proxy: %w", err)
+	}
 	return c.checkArchive()
 }
 
@@ -123,16 +138,16 @@ func (c *Config) checkArchive() error {
 	}
 	if strings.HasPrefix(c.Archive, bucket.Scheme) {
 		if c.ArchiveTokenFile != "" {
-			return fmt.Errorf("node: --archive-token-file is for a web server, and --archive %s is a bucket: its keys stand in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", c.Archive)
+			return fmt.Errorf("node: --archive-token-file is for a web server, and --archive %s is a bucket: set its keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", c.Archive)
 		}
 		return bucket.Check(c.Archive)
 	}
 	u, err := url.Parse(c.Archive)
 	if err != nil || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" || u.Scheme != "https" && u.Scheme != "http" {
-		return fmt.Errorf("node: --archive %q is no http:// or https:// URL of a log, without a password, which everybody would be shown, and no s3://HOST/BUCKET/PREFIX", c.Archive)
+		return fmt.Errorf("node: --archive %q is not valid: give s3://HOST/BUCKET/PREFIX, or an http:// or https:// URL without a password, because clients are shown it", c.Archive)
 	}
 	if u.Scheme == "http" && c.ArchiveTokenFile != "" && !secure.IsLoopback(u.Hostname()) {
-		return fmt.Errorf("node: --archive %s would send the token of --archive-token-file for everybody to read: use https://", c.Archive)
+		return fmt.Errorf("node: --archive %s would send the token of --archive-token-file unencrypted: use https://", c.Archive)
 	}
 	return nil
 }
@@ -156,24 +171,29 @@ func (c *Config) CheckFiles() error {
 	if c.Data == "" {
 		return errors.New("node: no data directory: give --data, as made by \"carbonledger init node\"")
 	}
-	_, err := datadir.ReadLine(c.Data)
-	return err
+	if _, err := datadir.ReadLine(c.Data); err != nil {
+		return err
+	}
+	return c.checkSigner()
 }
 
 // certificate is that of the files, or else the node's own.
-func (c *Config) certificate(own *tls.Certificate) (*tls.Certificate, error) {
+func (c *Config) certificate(own *tls.Certificate) (secure.CertificateFunc, error) {
 	if c.TLSCert == "" {
-		return own, nil
+		return secure.Fixed(own), nil
 	}
-	pair, err := tls.LoadX509KeyPair(c.TLSCert, c.TLSKey)
+	get, err := secure.Reloading(c.TLSCert, c.TLSKey, c.Logger)
 	if err != nil {
-		return nil, fmt.Errorf("node: TLS certificate %q with key %q: %w", c.TLSCert, c.TLSKey, err)
+		return nil, fmt.Errorf("node: %w", err)
 	}
-	return &pair, nil
+	return get, nil
 }
 
-// listen takes a port of HTTP, whose flag is named.
-func listen(flag, address string, certificate *tls.Certificate) (net.Listener, error) {
+// listen opens the HTTP port of a flag. Without protocols it offers HTTP/1.1.
+func listen(flag, address string, certificate secure.CertificateFunc, protocols ...string) (net.Listener, error) {
+	if len(protocols) == 0 {
+		protocols = []string{"http/1.1"}
+	}
 	l, err := net.Listen("tcp", address)
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return nil, fmt.Errorf("node: %s is in use: stop the other program, or choose another address with %s", address, flag)
@@ -181,7 +201,7 @@ func listen(flag, address string, certificate *tls.Certificate) (net.Listener, e
 	if err != nil {
 		return nil, fmt.Errorf("node: listen on %s: %w", address, err)
 	}
-	return secure.Listener(l, certificate, "http/1.1"), nil
+	return secure.Listen(l, certificate, protocols...), nil
 }
 
 // freeDisk is how many bytes an ordinary user may still write below dir.

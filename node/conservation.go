@@ -26,7 +26,7 @@ func (n *Node) watchBooks(every time.Duration) {
 			return
 		case <-tick.C:
 			if err := n.checkBooks(); err != nil && !errors.Is(err, consensus.ErrStopping) {
-				n.log.Error("node: the accounts could not be added up", "error", err)
+				n.log.Error("node: conservation check failed to run", "error", err)
 			}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // openHTTP listens for who reads the log, or asks in JSON.
 func (n *Node) openHTTP() (err error) {
 	if n.config.HTTPListen != "" {
-		n.httpListener, err = listen("--http-listen", n.config.HTTPListen, n.certificate)
+		n.httpListener, err = listen("--http-listen", n.config.HTTPListen, n.certificate, "h2", "http/1.1")
 	}
 	return err
 }
@@ -38,7 +38,8 @@ func (n *Node) startPublisher(founding *tx.Founding) (err error) {
 		timing = publish.LoopbackTiming
 	}
 	n.publisher, err = publish.Start(publish.Config{
-		Name: n.dir.Name(), Origin: f.LogOrigin, LogKey: f.LogKey, OriginKey: n.dir.OriginKey(), CosignKey: n.dir.CosignKey(),
+		Name: n.dir.Name(), Origin: f.LogOrigin, LogKey: f.LogKey,
+		OriginSigner: n.dir.Keys().Origin.Signer(), CosignSigner: n.dir.Keys().Cosign.Signer(),
 		Signer: n.dir.Signer(), Checkpoint: n.dir.Checkpoint(), Evidence: n.dir.Evidence(), StateDir: n.dir.State(),
 		Archive: n.config.Archive, ReadArchive: newArchives(&n.config).read,
 		Network: n.host, Ledger: n.consensus.Ledger, Agreed: n.consensus.AgreedHeight,
@@ -55,26 +56,19 @@ func (n *Node) prepareHTTP() {
 	if n.httpListener == nil {
 		return
 	}
-	mux := http.NewServeMux()
-	asked := n.api.Handler()
-	for _, path := range api.Paths {
-		mux.Handle(path, asked)
-	}
+	var log http.Handler
 	if n.publisher != nil {
-		mux.Handle("/", n.publisher.Handler(n.api.ReadEntries))
+		log = n.publisher.Handler(n.api.ReadEntries)
 	}
-	n.http = &http.Server{
-		Handler:           mux,
-		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, MaxHeaderBytes: 16 << 10, ErrorLog: n.strangersLog(),
-	}
+	n.http = n.api.HTTPServer(log)
 }
 
 func (n *Node) serveHTTP() {
 	if n.http == nil {
 		return
 	}
-	if err := n.http.Serve(n.httpListener); !errors.Is(err, http.ErrServerClosed) {
-		n.log.Error("node: the HTTP server ended", "error", err)
+	if err := n.http.Serve(n.api.LimitListener(n.httpListener)); !errors.Is(err, http.ErrServerClosed) {
+		n.log.Error("node: the HTTP server stopped", "error", err)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -35,8 +36,8 @@ func newMetrics() *metrics {
 		rejections:   prometheus.NewCounterVec(prometheus.CounterOpts{Name: "carbonledger_rejections_total", Help: "Transactions that the ledger refused, by reason."}, []string{"reason"}),
 		apply:        prometheus.NewHistogram(prometheus.HistogramOpts{Name: "carbonledger_apply_seconds", Help: "Time to execute one batch of blocks.", Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14)}),
 		fsync:        prometheus.NewHistogram(prometheus.HistogramOpts{Name: "carbonledger_log_fsync_seconds", Help: "Time to write and sync the Raft log once.", Buckets: prometheus.ExponentialBuckets(0.0001, 2, 16)}),
-		stalls:       prometheus.NewCounterVec(prometheus.CounterOpts{Name: "carbonledger_stalls_total", Help: "Times that the loop which answers heartbeats was held up for more than half the lease: alarm on any."}, []string{"of"}),
-		breaks:       prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_breaks", Help: "Sums that did not balance when every account was last added up, once an hour: alarm on any."}),
+		stalls:       prometheus.NewCounterVec(prometheus.CounterOpts{Name: "carbonledger_stalls_total", Help: "Times that the loop which answers heartbeats was held up for more than half the lease."}, []string{"of"}),
+		breaks:       prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_breaks", Help: "Sums that did not balance when every account was last added up, once an hour."}),
 		booksHeight:  prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_height", Help: "Height at which every account was last added up; 0 before the first time."}),
 	}
 	for _, what := range consensus.Stalls() {
@@ -66,14 +67,14 @@ type statusCollector struct{ n *Node }
 
 var (
 	descLeader  = prometheus.NewDesc("carbonledger_leader", "1 on the leader.", nil, nil)
-	descServing = prometheus.NewDesc("carbonledger_serving", "1 while this node can take part.", nil, nil)
+	descServing = prometheus.NewDesc("carbonledger_serving", "1 while this node is ready.", nil, nil)
 	descTerm    = prometheus.NewDesc("carbonledger_term", "Raft term.", nil, nil)
 	descHeight  = prometheus.NewDesc("carbonledger_height", "Newest block executed.", nil, nil)
 	descIndex   = prometheus.NewDesc("carbonledger_log_index", "Raft log indices.", []string{"which"}, nil)
 	descLag     = prometheus.NewDesc("carbonledger_peer_lag_blocks", "Blocks by which a validator trails the newest height known.", []string{"peer"}, nil)
-	descReach   = prometheus.NewDesc("carbonledger_peer_reachable", "1 while a validator is heard.", []string{"peer"}, nil)
-	descAgrees  = prometheus.NewDesc("carbonledger_peer_agrees", "0 once a validator has reported another running hash than ours: alarm on it.", []string{"peer"}, nil)
-	descSites   = prometheus.NewDesc("carbonledger_critical_sites", "Sites whose loss would stop the register now; where the loss of one validator would, its site is among them: alarm on any.", nil, nil)
+	descReach   = prometheus.NewDesc("carbonledger_peer_reachable", "1 while a validator is reachable.", []string{"peer"}, nil)
+	descAgrees  = prometheus.NewDesc("carbonledger_peer_agrees", "0 once a validator has reported a running hash that differs from this node's.", []string{"peer"}, nil)
+	descSites   = prometheus.NewDesc("carbonledger_critical_sites", "Sites whose loss would stop the ledger now; where the loss of one validator would, its site is among them.", nil, nil)
 	descPool    = prometheus.NewDesc("carbonledger_pool_transactions", "Transactions that wait for a block.", nil, nil)
 	descLog     = prometheus.NewDesc("carbonledger_raft_log_bytes", "Size of the entries in the Raft log.", nil, nil)
 	descLogDisk = prometheus.NewDesc("carbonledger_raft_log_disk_bytes", "What the Raft log takes on the disk.", nil, nil)
@@ -81,22 +82,25 @@ var (
 	descSnap    = prometheus.NewDesc("carbonledger_snapshot_bytes", "Size of the newest snapshot.", nil, nil)
 	descSnapAt  = prometheus.NewDesc("carbonledger_snapshot_timestamp_seconds", "When the newest snapshot was written, in seconds since 1970; absent before the first.", nil, nil)
 	descDisk    = prometheus.NewDesc("carbonledger_disk_free_bytes", "Free space below the data directory.", nil, nil)
+	descBuild   = prometheus.NewDesc("carbonledger_build_info", "Always 1; the labels name this validator and its program's version.", []string{"validator", "version"}, nil)
+	descMember  = prometheus.NewDesc("carbonledger_member_up", "For every validator, this one included: 1 while it takes part, as this node sees it.",
+		[]string{"member", "member_site", "voter"}, nil)
 	// Of the transparency log; absent where the network publishes none.
 	descSize      = prometheus.NewDesc("carbonledger_checkpoint_size", "Entries of the log that the newest published checkpoint covers.", nil, nil)
 	descPublished = prometheus.NewDesc("carbonledger_checkpoint_timestamp_seconds", "When this node took the newest checkpoint, in seconds since 1970; absent before the first.", nil, nil)
 	descTrouble   = prometheus.NewDesc("carbonledger_log_trouble", "1 while this node does not cosign, or nothing is published: status says why.", nil, nil)
 	descFrom      = prometheus.NewDesc("carbonledger_log_entries_from", "The first entry of the log that is still here, 0 where all are: older ones are in the archive.", nil, nil)
 	descArchive   = prometheus.NewDesc("carbonledger_archive_trouble", "1 while no entries are dropped because the archive cannot be read or differs: status says why.", nil, nil)
-	descDiffering = prometheus.NewDesc("carbonledger_state_differing", "Validators whose state root was another one than this node's when the scrub last compared them.", nil, nil)
+	descDiffering = prometheus.NewDesc("carbonledger_state_differing", "Validators whose state root differed from this node's when the scrub last compared them.", nil, nil)
 	descDrill     = prometheus.NewDesc("carbonledger_drill_timestamp_seconds", "When a recovery drill of this kind last ended, in seconds since 1970; absent before the first.", []string{"kind"}, nil)
-	descOverdue   = prometheus.NewDesc("carbonledger_drill_overdue", "1 where the last recovery drill of this kind is longer ago than the parameter drill.days.", []string{"kind"}, nil)
-	descRepaired  = prometheus.NewDesc("carbonledger_log_repaired_total", "Records of the log that this node's disk had damaged and that were repaired: look at the disk.", nil, nil)
+	descOverdue   = prometheus.NewDesc("carbonledger_drill_overdue", "1 where the last recovery drill of this kind is older than the parameter drill.days.", []string{"kind"}, nil)
+	descRepaired  = prometheus.NewDesc("carbonledger_log_repaired_total", "Log records that were corrupt on this node's disk and were repaired: check the disk.", nil, nil)
 )
 
 func (c statusCollector) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		descLeader, descServing, descTerm, descHeight, descIndex, descLag, descReach, descAgrees, descSites, descPool,
-		descLog, descLogDisk, descState, descSnap, descSnapAt, descDisk,
+		descLog, descLogDisk, descState, descSnap, descSnapAt, descDisk, descBuild, descMember,
 		descSize, descPublished, descTrouble, descFrom, descArchive, descRepaired, descDiffering, descDrill, descOverdue,
 	} {
 		to <- d
@@ -120,7 +124,12 @@ func (c statusCollector) Collect(to chan<- prometheus.Metric) {
 	gauge(descIndex, float64(s.LastLogIndex), "last")
 	gauge(descIndex, float64(s.CommitIndex), "commit")
 	gauge(descIndex, float64(s.AppliedIndex), "applied")
+	gauge(descBuild, 1, s.Name, c.n.config.Version)
+	if s.Site != "" { // it is on the ledger's list
+		gauge(descMember, one(s.Serving), s.Name, s.Site, strconv.FormatBool(s.Voter))
+	}
 	for _, p := range s.Peers {
+		gauge(descMember, one(p.Reachable), p.Name, p.Site, strconv.FormatBool(p.Voter))
 		gauge(descLag, float64(newest-p.Height), p.Name)
 		gauge(descReach, one(p.Reachable), p.Name)
 		gauge(descAgrees, one(p.Agrees), p.Name)

@@ -2,9 +2,9 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log"
@@ -21,10 +21,13 @@ import (
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/genesis"
+	"carbonledger/internal/fdlimit"
+	"carbonledger/internal/signer"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
 	"carbonledger/node/publish"
 	"carbonledger/node/readlog"
+	"carbonledger/node/secure"
 	"carbonledger/p2p"
 	"carbonledger/state"
 	"carbonledger/state/disk"
@@ -40,8 +43,10 @@ type Node struct {
 
 	dir   *datadir.Dir
 	reads *readlog.Log
+	// signer is nil if all keys are files.
+	signer *signer.Program
 	// certificate is what everybody sees who asks this node.
-	certificate *tls.Certificate
+	certificate secure.CertificateFunc
 	host        *p2p.Host
 	raftLog     *raftlog.Store
 	snapshots   *snapshots.Store
@@ -61,6 +66,7 @@ type Node struct {
 	refounding *genesis.Refounding
 	superseded atomic.Pointer[genesis.Refounding]
 	hearing    sync.Mutex
+	recovery   recoveryState
 
 	// failed is closed when the node cannot go on; failure then says why.
 	failed   chan struct{}
@@ -73,17 +79,23 @@ type Node struct {
 // Start opens everything in order. What was opened is closed again if a later
 // step fails. The node takes part as soon as its peers let it.
 func Start(c Config) (*Node, error) {
+	c.HTTPListen = cmp.Or(c.HTTPListen, c.LogListen)
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if err := errors.Join(c.Check(), c.CheckFiles()); err != nil {
+	if err := errors.Join(c.Check(), c.CheckFiles(), fdlimit.Check()); err != nil {
 		return nil, err
+	}
+	if fdlimit.Limit() < fdlimit.Ample {
+		c.Logger.Warn("a low limit of open files restricts client connections: raise it to 65536",
+			"limit", fdlimit.Limit(), "connections_per_port", fdlimit.Connections())
 	}
 	n := &Node{config: c, log: c.Logger, failed: make(chan struct{}), stopping: make(chan struct{}), metrics: newMetrics()}
 	if err := n.open(); err != nil {
 		return nil, errors.Join(err, n.abort())
 	}
 	n.run(n.watch)
+	n.run(n.watchRefounding)
 	n.run(func() { n.watchBooks(conservationEvery) })
 	n.run(n.servePages)
 	n.run(n.serveHTTP)
@@ -99,8 +111,8 @@ func Start(c Config) (*Node, error) {
 func (n *Node) open() (err error) {
 	n.hearing.Lock() // news wait until there is a ledger that can judge them
 	defer n.hearing.Unlock()
-	n.log.Info("starts: opens its keys, then the ledger", "data", n.config.Data, "version", n.config.Version)
-	if n.dir, err = datadir.Open(n.config.Data, n.config.Passphrase); err != nil {
+	n.log.Info("starting: opening the keys and the ledger", "data", n.config.Data, "version", n.config.Version)
+	if err := n.openKeys(); err != nil {
 		return err
 	}
 	path := n.config.Genesis
@@ -112,10 +124,10 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	founding := document.Founding()
-	if err := n.readRefounding(&founding); err != nil {
+	if err := n.checkIdentity(&founding); err != nil {
 		return err
 	}
-	if err := n.checkIdentity(&founding); err != nil {
+	if err := n.readRefounding(&founding); err != nil {
 		return err
 	}
 	if err := n.openHost(&founding); err != nil {
@@ -125,7 +137,8 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.api, err = api.NewServer(api.Config{
-		Name: n.dir.Name(), NodeKey: n.nodeKey().Public().Key, Listen: n.config.APIListen, Certificate: n.certificate, Logger: n.log,
+		Name: n.dir.Name(), NodeKey: n.nodeKey().Public().Key, Listen: n.config.APIListen, Certificate: n.dir.Certificate(), Logger: n.log,
+		GetCertificate: n.certificate, MaxConnections: fdlimit.Connections(), TrustedProxies: n.config.TrustedProxies,
 	}, &backend{n})
 	if err != nil {
 		return err
@@ -148,7 +161,10 @@ func (n *Node) open() (err error) {
 	if err := n.startConsensus(founding); err != nil {
 		return err
 	}
-	n.log.Info("has opened the ledger", "height", n.consensus.Ledger().Head().Height)
+	n.log.Info("ledger opened", "height", n.consensus.Ledger().Head().Height)
+	if err := n.checkRefounding(); err != nil {
+		return err
+	}
 	err = n.startPublisher(&founding)
 	n.prepareHTTP()
 	return err
@@ -160,7 +176,7 @@ func (n *Node) checkIdentity(f *tx.Founding) error {
 	incarnation := sha256Of(n.dir.Incarnation())
 	for _, v := range f.Validators {
 		if v.Name == n.dir.Name() && (string(v.NodeKey) != string(n.nodeKey().Public().Key) || string(v.IncarnationSha256) != string(incarnation[:])) {
-			return fmt.Errorf("node: genesis names the validator %s with another node key or incarnation than %s has: use the data directory of that line, or a genesis made with this one's line; after a lost disk make a directory with a new name and have it admitted", v.Name, n.config.Data)
+			return fmt.Errorf("node: genesis names the validator %s with a node key or incarnation that differs from that in %s: use the data directory of that line, or a genesis made with this one's line; after a lost disk make a directory with a new name and have it admitted", v.Name, n.config.Data)
 		}
 	}
 	return nil
@@ -168,13 +184,7 @@ func (n *Node) checkIdentity(f *tx.Founding) error {
 
 func sha256Of(b [32]byte) [32]byte { return sha256.Sum256(b[:]) }
 
-func (n *Node) nodeKey() tx.PrivateKey {
-	k, err := tx.NewPrivateKey(tx.Ed25519, n.dir.NodeKey().Seed())
-	if err != nil {
-		panic(fmt.Sprintf("node: the data directory gave a node key that is none: %v", err))
-	}
-	return k
-}
+func (n *Node) nodeKey() tx.PrivateKey { return n.dir.Keys().Node }
 
 func (n *Node) openHost(f *tx.Founding) (err error) {
 	listen := n.config.P2PListen
@@ -182,12 +192,8 @@ func (n *Node) openHost(f *tx.Founding) (err error) {
 		listen = []string{n.dir.P2PAddress()}
 	}
 	n.host, err = p2p.New(p2p.Config{
-		Name: n.dir.Name(), Key: n.dir.NodeKey(), Listen: listen, Network: n.network(f), Version: state.ProtocolVersion, Logger: n.log,
-		News: n.news(), OnNews: func(raw []byte) {
-			if err := n.hearNews(raw); err != nil {
-				n.log.Debug("node: hears news", "error", err)
-			}
-		},
+		Name: n.dir.Name(), Signer: n.nodeKey().Signer(), Listen: listen, Network: n.network(f), Version: state.ProtocolVersion, Logger: n.log,
+		OnReport: n.hearPeer,
 	})
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return fmt.Errorf("node: %v is in use: stop the other program, or choose another address with --p2p-listen: %w", listen, err)
@@ -208,7 +214,7 @@ func (n *Node) startConsensus(f tx.Founding) error {
 		return err
 	}
 	n.consensus, err = consensus.Start(consensus.Config{
-		Name: n.dir.Name(), Incarnation: sha256Of(n.dir.Incarnation()), Key: n.nodeKey(),
+		Name: n.dir.Name(), Incarnation: sha256Of(n.dir.Incarnation()), Key: n.nodeKey(), SignerUp: n.signerUp,
 		Founding: f, Verifier: tx.NewVerifier(f.Hash), PrimarySite: n.config.PrimarySite,
 		StateDir: n.dir.State(), Log: n.raftLog, Snapshots: n.snapshots, Network: n.host, Timing: timing,
 		CheckConservation: n.config.CheckConservation,
@@ -239,7 +245,7 @@ func (n *Node) roomForReads() error {
 // on. What helps against a damaged Raft log that says itself.
 func (n *Node) remedy(err error) error {
 	if errors.Is(err, disk.ErrDamaged) && strings.Contains(err.Error(), n.dir.State()) {
-		return fmt.Errorf("%w; once the disk is good, move %s away and start: it is made again from the newest snapshot and the Raft log; if the node stops again, its snapshot has the fault: treat the disk as lost", err, n.dir.State())
+		return fmt.Errorf("%w; once the disk is repaired, move %s away and start: it is rebuilt from the newest snapshot and the Raft log; if the node stops again, its snapshot has the fault: treat the disk as lost", err, n.dir.State())
 	}
 	return err
 }
@@ -255,7 +261,7 @@ func (n *Node) setPeers(listed, introduced []tx.Validator) {
 			case v.Name != own.Name:
 				peers = append(peers, p2p.Peer{Name: v.Name, Key: v.NodeKey, Address: v.Address, Streams: streams})
 			case !bytes.Equal(v.TlsKeySha256, own.TlsKeySha256):
-				n.log.Warn("the ledger knows another TLS key of this node: clients will not believe it, unless it shows a certificate of an authority; have this validator's line set again", "line", datadir.FormatLine(own))
+				n.log.Warn("the ledger lists a different TLS key for this node: clients will not trust it without a CA certificate; have the ministry set this validator's line again", "line", datadir.FormatLine(own))
 			}
 		}
 	}
@@ -278,7 +284,7 @@ func (n *Node) introduction(f *tx.Founding) (func([]tx.Validator) ([]tx.Validato
 
 // openPages listens for the Prometheus page.
 func (n *Node) openPages() (err error) {
-	n.metrics.registry.MustRegister(statusCollector{n})
+	n.metrics.registry.MustRegister(statusCollector{n}, ledgerCollector{n})
 	n.metrics.registry.MustRegister(n.api.Collectors()...)
 	if n.config.MetricsListen == "" {
 		return nil
@@ -286,9 +292,13 @@ func (n *Node) openPages() (err error) {
 	if n.pageListener, err = listen("--metrics-listen", n.config.MetricsListen, n.certificate); err != nil {
 		return err
 	}
+	n.pageListener = fdlimit.Listener(n.pageListener, fdlimit.MetricsConnections())
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{}))
-	n.pages = &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second, ErrorLog: n.strangersLog()}
+	n.pages = &http.Server{
+		Handler: mux, ErrorLog: n.strangersLog(),
+		ReadTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 30 * time.Second,
+	}
 	return nil
 }
 
@@ -301,7 +311,7 @@ func (n *Node) servePages() {
 		return
 	}
 	if err := n.pages.Serve(n.pageListener); !errors.Is(err, http.ErrServerClosed) {
-		n.log.Error("node: the metrics page ended", "error", err)
+		n.log.Error("node: the metrics server stopped", "error", err)
 	}
 }
 
@@ -316,11 +326,13 @@ func (n *Node) watch() {
 	tick := time.NewTicker(servingEvery)
 	defer tick.Stop()
 	told := newTold(n.log, time.Now())
+	served := sync.OnceFunc(n.clearDiverged)
 	for {
 		select {
 		case <-n.stopping:
 			return
 		case <-n.consensus.Done():
+			n.noteDiverged(n.consensus.Err())
 			n.fail(n.remedy(n.consensus.Err()))
 			return
 		case <-tick.C:
@@ -328,6 +340,7 @@ func (n *Node) watch() {
 			told.tell(&s, n.consensus.Ledger().Head().Height, time.Now())
 			if s.Serving {
 				s.Problem = "" // it is for operators
+				served()
 			}
 			n.api.SetProblem(s.Problem)
 		}
@@ -394,7 +407,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	case err := <-done:
 		return err
 	case <-ctx.Done():
-		return fmt.Errorf("node: %s did not stop in order in time; what it acknowledged is safe in the Raft log", n.Name())
+		return fmt.Errorf("node: %s did not shut down in time; what it acknowledged is safe in the Raft log", n.Name())
 	}
 }
 
@@ -429,6 +442,9 @@ func (n *Node) close() error {
 	}
 	if n.reads != nil {
 		errs = append(errs, n.reads.Close())
+	}
+	if n.signer != nil {
+		n.signer.Close()
 	}
 	if n.dir != nil {
 		errs = append(errs, n.dir.Close())

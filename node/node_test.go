@@ -281,7 +281,7 @@ func TestAloneItSaysSo(t *testing.T) {
 	key, err := keyfile.Read(filepath.Join(w.dir, "keys", "auditor.key"), "")
 	must(t, err)
 	c, err := api.NewClient(api.ClientConfig{
-		Addresses: []string{n.APIAddress()}, OnProblem: func(_, problem string) { heard = problem },
+		Addresses: []string{n.APIAddress()}, AllowStale: true, OnProblem: func(_, problem string) { heard = problem },
 		Party: "auditor", Key: &key, Domain: w.genesis.Hash(),
 	})
 	must(t, err)
@@ -328,7 +328,7 @@ func TestRefusesToStart(t *testing.T) {
 		{"no such data", func(c *node.Config) { c.Data = filepath.Join(w.dir, "nowhere") }, "init node"},
 		{"profile", func(c *node.Config) { c.Profile = "lan" }, "wan or loopback"},
 		{"lease", func(c *node.Config) { c.Lease = time.Minute }, "--lease 1m0s"},
-		{"genesis of another network", func(c *node.Config) { c.Genesis = filepath.Join(other.dir, "genesis.toml") }, "another node key or incarnation"},
+		{"genesis of another network", func(c *node.Config) { c.Genesis = filepath.Join(other.dir, "genesis.toml") }, "a node key or incarnation that differs"},
 		{"broken genesis", func(c *node.Config) { c.Genesis = broken }, "nonsense"},
 		{"no host", func(c *node.Config) { c.APIListen = "7071" }, "host:port"},
 	} {

@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"carbonledger/consensus"
 	"carbonledger/genesis"
+	"carbonledger/internal/filetree"
 	"carbonledger/node/audit"
 	"carbonledger/node/datadir"
 	"carbonledger/state"
@@ -47,8 +48,8 @@ func Rebuild(ctx context.Context, c RebuildConfig) (report *audit.Report, err er
 		}
 	}
 	for _, dir := range []string{d.State(), d.RaftLog(), d.Snapshots()} {
-		entries, err := os.ReadDir(dir)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		entries, err := filetree.Entries(dir)
+		if err != nil {
 			return nil, fmt.Errorf("node: %w", err)
 		}
 		if len(entries) > 0 {
@@ -64,7 +65,7 @@ func Rebuild(ctx context.Context, c RebuildConfig) (report *audit.Report, err er
 		return report, err
 	}
 	if r := c.Refounding; r != nil { // the node speaks the language of today's validators
-		if err := durable.Replace(datadir.RefoundingFile(c.Data), r.Raw, 0o600); err != nil {
+		if err := r.Write(datadir.RefoundingFile(c.Data)); err != nil {
 			return report, fmt.Errorf("node: %w", err)
 		}
 	}
@@ -97,8 +98,28 @@ func install(d *datadir.Dir, work string, f *tx.Founding) error {
 	if err := durable.Replace(d.Checkpoint(), note, 0o600); err != nil {
 		return fmt.Errorf("node: %w", err)
 	}
-	if err := consensus.InstallState(d.State(), store); err != nil {
+	if err := installState(d.State(), store); err != nil {
 		return err
 	}
 	return os.RemoveAll(work)
+}
+
+// installState moves a store into the state directory, or copies it if that is on another volume.
+func installState(dir, store string) error {
+	if err := consensus.InstallState(dir, store); !errors.Is(err, syscall.EXDEV) {
+		return err
+	}
+	// The name is hidden, so that a crash during the copy leaves a directory that still counts as empty.
+	incoming := filepath.Join(dir, ".incoming")
+	err := os.RemoveAll(incoming)
+	if err == nil {
+		err = filetree.Copy(store, incoming, func(string) bool { return false })
+	}
+	if err == nil {
+		err = filetree.Sync(incoming)
+	}
+	if err != nil {
+		return fmt.Errorf("node: copy the rebuilt state to %s: %w", dir, err)
+	}
+	return consensus.InstallState(dir, incoming)
 }

@@ -33,7 +33,7 @@ const (
 )
 
 func newTold(log *slog.Logger, now time.Time) *told {
-	// Why it does not serve yet is said after two seconds: most begin to serve before.
+	// Why it not ready is said after two seconds: most begin to serve before.
 	return &told{log: log, unheard: map[string]bool{}, differs: map[string]time.Time{}, problemSaid: now.Add(2*time.Second - problemEvery)}
 }
 
@@ -41,10 +41,10 @@ func newTold(log *slog.Logger, now time.Time) *told {
 func (t *told) tell(s *consensus.Status, height uint64, now time.Time) {
 	switch {
 	case s.Serving && !t.serving:
-		t.log.Info("serves", "height", height, "leader", s.Leader)
+		t.log.Info("ready", "height", height, "leader", s.Leader)
 		t.serving, t.leader, t.problem = true, s.Leader, ""
 	case t.held("serving", t.serving && !s.Serving, now):
-		t.log.Warn("does not serve any more", "height", height, "because", s.Problem)
+		t.log.Warn("no longer ready", "height", height, "because", s.Problem)
 		t.serving, t.problem, t.problemSaid = false, s.Problem, now
 	case s.Problem != t.problem && s.Serving == t.serving && now.Sub(t.problemSaid) >= problemEvery:
 		t.tellProblem(s)
@@ -54,7 +54,7 @@ func (t *told) tell(s *consensus.Status, height uint64, now time.Time) {
 		return
 	}
 	if s.Leader != "" && s.Leader != t.leader {
-		t.log.Info("has a new leader", "leader", s.Leader, "height", height)
+		t.log.Info("leader changed", "leader", s.Leader, "height", height)
 		t.leader = s.Leader
 	}
 	for _, p := range s.Peers {
@@ -62,9 +62,9 @@ func (t *told) tell(s *consensus.Status, height uint64, now time.Time) {
 			continue
 		}
 		if t.unheard[p.Name] = !p.Reachable; p.Reachable {
-			t.log.Info("hears a validator again", "validator", p.Name, "site", p.Site)
+			t.log.Info("peer reachable again", "validator", p.Name, "site", p.Site)
 		} else {
-			t.log.Warn("does not hear a validator: it is down, or the network between is", "validator", p.Name, "site", p.Site, "would_stop_the_register", orNone(s.CriticalSites))
+			t.log.Warn("peer unreachable", "validator", p.Name, "site", p.Site, "would_stop_the_register", orNone(s.CriticalSites))
 		}
 	}
 }
@@ -72,11 +72,11 @@ func (t *told) tell(s *consensus.Status, height uint64, now time.Time) {
 func (t *told) tellProblem(s *consensus.Status) {
 	switch {
 	case !s.Serving:
-		t.log.Info("does not serve yet", "because", s.Problem)
+		t.log.Info("not ready", "because", s.Problem)
 	case s.Problem != "":
-		t.log.Warn("serves, with a problem", "problem", s.Problem)
+		t.log.Warn("ready, with a problem", "problem", s.Problem)
 	default:
-		t.log.Info("has no problem any more", "was", t.problem)
+		t.log.Info("problem cleared", "was", t.problem)
 	}
 }
 

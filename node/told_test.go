@@ -30,19 +30,19 @@ func TestTold(t *testing.T) {
 		pass   time.Duration
 		want   string
 	}{
-		{"a start that takes long", func() {}, 5 * time.Second, `INFO msg="does not serve yet" because="no leader is known"`},
-		{"progress", func() { status.Problem = "catching up: at height 5 of 9" }, 12 * time.Second, `INFO msg="does not serve yet" because="catching up: at height 5 of 9"`},
-		{"it serves", func() { status.Serving, status.Problem, status.Leader = true, "", "wuhan-1" }, time.Minute, `INFO msg=serves height=7 leader=wuhan-1`},
+		{"a start that takes long", func() {}, 5 * time.Second, `INFO msg="not ready" because="no leader is known"`},
+		{"progress", func() { status.Problem = "catching up: at height 5 of 9" }, 12 * time.Second, `INFO msg="not ready" because="catching up: at height 5 of 9"`},
+		{"it serves", func() { status.Serving, status.Problem, status.Leader = true, "", "wuhan-1" }, time.Minute, `INFO msg=ready height=7 leader=wuhan-1`},
 		{"an election", func() { status.Serving, status.Problem, status.Leader = false, "no leader is known", "" }, time.Second / 2, ``},
-		{"its end", func() { status.Serving, status.Problem, status.Leader = true, "", "beijing-1" }, time.Second, `INFO msg="has a new leader" leader=beijing-1 height=7`},
+		{"its end", func() { status.Serving, status.Problem, status.Leader = true, "", "beijing-1" }, time.Second, `INFO msg="leader changed" leader=beijing-1 height=7`},
 		{"a peer that is slow once", func() { status.Peers[0].Reachable = false }, time.Second / 2, ``},
 		{"and heard again", func() { status.Peers[0].Reachable = true }, time.Second, ``},
 		{"a dead peer, a day long", func() { status.Peers[0].Reachable = false }, 24 * time.Hour,
-			`WARN msg="does not hear a validator: it is down, or the network between is" validator=wuhan-1 site=Wuhan would_stop_the_register="the loss of Beijing or Shanghai"`},
-		{"it comes back", func() { status.Peers[0].Reachable = true }, time.Minute, `INFO msg="hears a validator again" validator=wuhan-1 site=Wuhan`},
-		{"a problem beside", func() { status.Problem = "the clock is off" }, time.Minute, `WARN msg="serves, with a problem" problem="the clock is off"`},
-		{"its end", func() { status.Problem = "" }, time.Minute, `INFO msg="has no problem any more" was="the clock is off"`},
-		{"no quorum", func() { status.Serving, status.Problem = false, "no quorum" }, time.Minute, `WARN msg="does not serve any more" height=7 because="no quorum"`},
+			`WARN msg="peer unreachable" validator=wuhan-1 site=Wuhan would_stop_the_register="the loss of Beijing or Shanghai"`},
+		{"it comes back", func() { status.Peers[0].Reachable = true }, time.Minute, `INFO msg="peer reachable again" validator=wuhan-1 site=Wuhan`},
+		{"a problem beside", func() { status.Problem = "the clock is off" }, time.Minute, `WARN msg="ready, with a problem" problem="the clock is off"`},
+		{"its end", func() { status.Problem = "" }, time.Minute, `INFO msg="problem cleared" was="the clock is off"`},
+		{"no quorum", func() { status.Serving, status.Problem = false, "no quorum" }, time.Minute, `WARN msg="no longer ready" height=7 because="no quorum"`},
 	} {
 		out.Reset()
 		step.change()

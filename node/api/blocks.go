@@ -19,8 +19,8 @@ const (
 )
 
 // Blocks answers from the first height on, in chunks. Who may read is asked
-// anew for each, so that a revoked key ends the stream.
-func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) error {
+// anew for each, so that a revoked key or an expired token ends the stream.
+func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) (err error) {
 	switch {
 	case in.From == 0:
 		return badRequest("from: heights begin at 1")
@@ -40,6 +40,9 @@ func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) error {
 	defer s.streams.give(c.who, 1)
 	ctx, cancel := s.untilStop(stream.Context())
 	defer cancel()
+	ctx, release := who.untilExpiry(ctx)
+	defer release()
+	defer func() { err = who.expiredOr(err) }()
 	// Nobody waits here for a height who may not read: the slots are few.
 	newest, err := s.readable(ctx, who, 0)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +19,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
@@ -35,6 +38,8 @@ const (
 	// leastTry is what must be left of a call for another attempt, once a node has said why not: one
 	// that is cut off would make a known outcome unknown.
 	leastTry = 50 * time.Millisecond
+	// probeTime bounds the search for a current node after a stale answer.
+	probeTime = time.Second
 	// slowTry is for what adds up the whole ledger.
 	slowTry = 2 * time.Minute
 	// patience is how long a call goes on where ctx has no deadline.
@@ -65,11 +70,20 @@ type ClientConfig struct {
 	// Refounding is the signed transaction of the newest refounding that the caller knows: nodes
 	// from before it are told, and not believed. Nil for none.
 	Refounding []byte
-	// OnProblem hears of every answer to a read that a node gives while it does not
-	// serve, which may be old: the node's address, and what it says, in one line.
-	// Nil hears nothing. It is called before the answer is handed over, and by
-	// several goroutines at once where these read.
+	// RefoundingApplied is the proof that Refounding was applied. With it, validators from before the refounding
+	// retire when they are queried.
+	RefoundingApplied []byte
+	// OnAlarm, if set, is called when a node reports, or is found to be part of, a fork: two different refoundings
+	// with one number.
+	OnAlarm func(address, alarm string)
+	// AllowStale accepts answers from a node that is not current (no quorum, catching up) when no other node is.
+	// Without it such a read fails with an error for which IsNotCurrent is true. See also WithStaleReads.
+	AllowStale bool
+	// OnProblem, if set, is called with the node's address and its problem before a stale answer is returned.
+	// Concurrent reads call it concurrently.
 	OnProblem func(address, problem string)
+	// NoMerging makes every Submit a request of its own, even if many run concurrently.
+	NoMerging bool
 }
 
 // Client asks a network of nodes. It is safe for concurrent use.
@@ -85,6 +99,7 @@ type Client struct {
 	minHeight atomic.Uint64
 	age       atomic.Pointer[age]
 	domain    atomic.Pointer[tx.Domain]
+	merger    merger
 }
 
 type node struct {
@@ -93,6 +108,8 @@ type node struct {
 	ledger  LedgerClient
 	// distrust is why the newest connection was refused; nil after one that was not.
 	distrust atomic.Pointer[error]
+	// proxyFailure is why the newest connection attempt failed at the proxy; nil if it did not.
+	proxyFailure atomic.Pointer[secure.ProxyError]
 	// greeted is when it was told the newest refounding, in nanoseconds.
 	greeted atomic.Int64
 }
@@ -100,7 +117,7 @@ type node struct {
 // NewClient prepares connections; it does not wait for any.
 func NewClient(c ClientConfig) (*Client, error) {
 	if len(c.Addresses) == 0 {
-		return nil, errors.New("api: no node to ask: give at least one address")
+		return nil, errors.New("api: no node address: give at least one address")
 	}
 	cl := &Client{cfg: c}
 	cl.LedgerClient = NewLedgerClient(network{cl})
@@ -115,7 +132,8 @@ func NewClient(c ClientConfig) (*Client, error) {
 	for _, endpoint := range c.Addresses {
 		_, address := secure.Endpoint(endpoint)
 		n := &node{address: address}
-		conn, err := grpc.NewClient(address,
+		conn, err := grpc.NewClient("passthrough:///"+address,
+			grpc.WithContextDialer(n.dial),
 			grpc.WithTransportCredentials(n.credentials(&cl.cfg.Trust, endpoint)),
 			grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxAnswerBytes), grpc.MaxCallSendMsgSize(maxAnswerBytes)),
 			grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
@@ -167,8 +185,13 @@ func (c *Client) saw(receipts ...tx.Receipt) {
 	}
 }
 
-// fullName is the method's name as gRPC sends it.
-func fullName(method string) string { return "/" + serviceName + "/" + method }
+// fullName is the method's name as gRPC sends it. A bare name is a method of the Ledger service.
+func fullName(method string) string {
+	if strings.HasPrefix(method, "/") {
+		return method
+	}
+	return "/" + serviceName + "/" + method
+}
 
 // sign adds the metadata that opens what not everybody may read.
 func (c *Client) sign(ctx context.Context, method string, in gogoproto.Message) (context.Context, error) {
@@ -245,7 +268,7 @@ func oneLine(text string) string {
 // time or rounds left. rounds 0: as long as ctx lasts. f gets the time for one
 // try. A node that says when to come again is left alone until then.
 func (c *Client) each(ctx context.Context, rounds int, f func(context.Context, *node, time.Duration) error) error {
-	pause, try := firstPause, firstTry
+	pause, try, began := firstPause, firstTry, time.Now()
 	var last, told error // told: what a node said, and not only that time ran out
 	rests := make([]time.Time, len(c.nodes))
 	var distrusted []error // why nodes were not believed
@@ -270,7 +293,10 @@ func (c *Client) each(ctx context.Context, rounds int, f func(context.Context, *
 				return nil
 			}
 			last = fmt.Errorf("api: node %s: %w", n.address, err)
-			if infoOf(err) != nil {
+			if why := n.proxyFailure.Load(); why != nil && infoOf(err) == nil {
+				last = fmt.Errorf("api: %w", unreachable{why, status.Code(err)})
+			}
+			if infoOf(err) != nil || status.Code(err) == codes.DataLoss {
 				told = last
 			}
 			if why := n.distrust.Load(); why != nil && infoOf(err) == nil {
@@ -294,7 +320,8 @@ func (c *Client) each(ctx context.Context, rounds int, f func(context.Context, *
 			}
 			rests[i] = time.Now().Add(min(again, longestRest))
 		}
-		if round == rounds {
+		electing := IsNotCurrent(told) && time.Since(began) < electionTime
+		if rounds > 0 && round >= rounds && !electing {
 			return cmp.Or(told, last)
 		}
 		// A part of the pause is by chance, so that clients do not come in step.
@@ -310,18 +337,12 @@ func (c *Client) each(ctx context.Context, rounds int, f func(context.Context, *
 	}
 }
 
-// Submit commits transactions in the given order, with one receipt each. It
-// sends the same bytes to one node after the other until ctx ends, or for 30
-// seconds where ctx has no deadline. Its error is ErrUnknownOutcome as soon as
-// one attempt may have had an effect, and else ErrWithoutEffect; it also wraps
-// the *tx.Rejection of a transaction that no block takes.
-func (c *Client) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
-	ctx, cancel := patient(ctx, patience)
-	defer cancel()
+// submit is Submit in a request of its own, for so many rounds over all nodes; 0 is as long as ctx lasts.
+func (c *Client) submit(ctx context.Context, rounds int, raws [][]byte) ([]tx.Receipt, error) {
 	in := &SubmitRequest{Transactions: raws}
 	var out *SubmitResponse
 	unknown := false
-	err := c.each(ctx, 0, func(ctx context.Context, n *node, limit time.Duration) error {
+	err := c.each(ctx, rounds, func(ctx context.Context, n *node, limit time.Duration) error {
 		try, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		var reached peer.Peer
@@ -343,7 +364,7 @@ func (c *Client) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error
 		return nil, fmt.Errorf("%w (%w)", ErrUnknownOutcome, err)
 	}
 	if r := rejectionOf(err); r != nil {
-		return nil, fmt.Errorf("%w: %w (%w)", ErrWithoutEffect, r, err)
+		return nil, &notAdmitted{r, err}
 	}
 	if status.Code(err) == codes.ResourceExhausted && infoOf(err) == nil {
 		return nil, fmt.Errorf("%w: send fewer transactions in one request (%w)", ErrWithoutEffect, err)
@@ -363,7 +384,7 @@ func (c *Client) fits(raws [][]byte, receipts []tx.Receipt) error {
 	for i, raw := range raws {
 		id, err := tx.TransactionID(*domain, raw)
 		if err != nil {
-			return status.Errorf(codes.DataLoss, "gave a receipt of transaction %d, which no ledger takes: %v", i, err)
+			return status.Errorf(codes.DataLoss, "returned a receipt for transaction %d, which is malformed: %v", i, err)
 		}
 		if !bytes.Equal(receipts[i].Id, id[:]) {
 			return status.Errorf(codes.DataLoss, "answered transaction %s with the receipt of %x: do not trust this node", id, receipts[i].Id)
@@ -406,4 +427,53 @@ func rejectionOf(err error) *tx.Rejection {
 		Reason: tx.Reason(number("reason_number")), Operation: uint32(number("operation")),
 		Subject: info.Metadata["subject"], Have: number("have"), Want: number("want"),
 	}
+}
+
+// dial connects to the node and notes a failure at the proxy, of which gRPC would keep only the text.
+func (n *node) dial(ctx context.Context, address string) (net.Conn, error) {
+	if _, _, err := net.SplitHostPort(address); err != nil {
+		address = net.JoinHostPort(address, "443") // gRPC's default
+	}
+	c, err := secure.DialTCP(ctx, address)
+	failure, _ := errors.AsType[*secure.ProxyError](err)
+	n.proxyFailure.Store(failure)
+	return c, err
+}
+
+// unreachable is a failure at the proxy, with the status code of the call that it ended.
+type unreachable struct {
+	*secure.ProxyError
+	code codes.Code
+}
+
+func (u unreachable) Unwrap() error              { return u.ProxyError }
+func (u unreachable) GRPCStatus() *status.Status { return status.New(u.code, u.Error()) }
+
+// credentials are how a client speaks to a node, and whom it takes for it.
+func (n *node) credentials(t *secure.Trust, endpoint string) credentials.TransportCredentials {
+	if t.Plaintext(endpoint) {
+		return insecure.NewCredentials()
+	}
+	return &judging{credentials.NewTLS(t.Client(endpoint)), n}
+}
+
+// judging notes why a node was not believed: of an error in a handshake gRPC keeps only
+// the text, and tries on.
+type judging struct {
+	credentials.TransportCredentials
+	node *node
+}
+
+func (j *judging) Clone() credentials.TransportCredentials {
+	return &judging{j.TransportCredentials.Clone(), j.node}
+}
+
+func (j *judging) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	c, info, err := j.TransportCredentials.ClientHandshake(ctx, authority, raw)
+	if why := secure.Distrust(j.node.address, err); why != nil {
+		j.node.distrust.Store(&why)
+	} else {
+		j.node.distrust.Store(nil)
+	}
+	return c, info, err
 }

@@ -9,16 +9,21 @@ import (
 
 	gogoproto "github.com/cosmos/gogoproto/proto"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
 )
 
 // network is all nodes of a client as one connection: the generated code asks it.
 type network struct{ *Client }
 
+// Conn returns the nodes as one connection, for the generated clients of further services. Their queries get the
+// same failover, signatures and freshness as those of the Ledger service.
+func (c *Client) Conn() grpc.ClientConnInterface { return network{c} }
+
 // Invoke asks one query, signed where not everybody may read the answer.
 func (n network) Invoke(ctx context.Context, method string, in, out any, _ ...grpc.CallOption) error {
-	name := path.Base(method)
-	return n.ask(ctx, name, rights[name] != forAll, in.(gogoproto.Message), out, nil)
+	return n.ask(ctx, method, rights[path.Base(method)] != forAll, in.(gogoproto.Message), out, nil)
 }
 
 // NewStream is not for streams: each has its own way of going on at another node.
@@ -38,15 +43,22 @@ var slow = map[string]bool{"CheckConservation": true, "ListRisks": true}
 // ask is each for one query. right judges an answer, if it is given: another node is asked
 // for a better one.
 func (c *Client) ask(ctx context.Context, method string, signed bool, in gogoproto.Message, out any, right func() error) error {
-	in = c.floored(in)
+	in, method = c.floored(in), fullName(method)
 	limit := patience
-	if slow[method] {
+	if slow[path.Base(method)] {
 		limit = slowTry
 	}
 	ctx, cancel := patient(ctx, limit)
 	defer cancel()
-	return c.each(ctx, queryRounds, func(ctx context.Context, n *node, limit time.Duration) error {
-		if slow[method] {
+	var current *node // found after a stale answer; it is tried before stale data is accepted
+	probed, skipped := false, 0
+	return c.each(c.consistency(ctx), queryRounds, func(ctx context.Context, n *node, limit time.Duration) error {
+		if current != nil && n != current && skipped < len(c.nodes) {
+			skipped++
+			return errCurrentElsewhere
+		}
+		current = nil
+		if slow[path.Base(method)] {
 			limit = slowTry
 		}
 		try, cancel := context.WithTimeout(ctx, limit)
@@ -58,15 +70,30 @@ func (c *Client) ask(ctx context.Context, method string, signed bool, in gogopro
 			}
 		}
 		var header, trailer metadata.MD
-		err := n.conn.Invoke(try, fullName(method), in, out, grpc.Header(&header), grpc.Trailer(&trailer))
+		err := n.conn.Invoke(try, method, in, out, grpc.Header(&header), grpc.Trailer(&trailer))
 		if err == nil && right != nil {
 			err = right()
 		}
-		err = c.aged(try, n, trailer, err)
-		c.hear(n, header, err)
-		return err
+		err = c.aged(try, n, withStanding(trailer, header, out), err)
+		var refounded *RefoundedError
+		if errors.As(err, &refounded) {
+			return err // reported only once, so nothing may replace it
+		}
+		stale := len(header.Get(metadataProblem)) > 0 && needsCurrent(method) && c.allowsStale(ctx)
+		if s, ok := out.(*StatusResponse); ok && err == nil {
+			stale = !s.Serving
+		}
+		if stale && !probed {
+			probed = true
+			if current = c.currentNode(ctx, n); current != nil {
+				return errCurrentElsewhere
+			}
+		}
+		return c.hear(ctx, n, method, header, err)
 	})
 }
+
+var errCurrentElsewhere = status.Error(codes.Unavailable, "another node is current")
 
 // floored is a query with min_height filled in where the caller left it open: one reads what
 // one wrote.

@@ -84,7 +84,7 @@ func (c *Client) blocksOf(ctx context.Context, n *node, next, to *uint64, follow
 	if err != nil {
 		return err
 	}
-	stream, err := n.ledger.Blocks(ctx, in)
+	stream, err := n.ledger.Blocks(c.consistency(ctx), in)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func (c *Client) blocksOf(ctx context.Context, n *node, next, to *uint64, follow
 		out, err := stream.Recv()
 		if *next == in.From {
 			header, _ := stream.Header() // its error is that of Recv
-			c.hear(n, header, err)
+			err = c.hear(ctx, n, fullName("Blocks"), header, err)
 		}
 		if errors.Is(err, io.EOF) {
 			if !follow && *to != 0 && *next <= *to && *next == in.From {
@@ -141,7 +141,11 @@ func (c *Client) eventsOf(ctx context.Context, n *node, in *EventsRequest, next 
 			return err
 		}
 	}
-	stream, err := n.ledger.Events(ctx, in)
+	stream, err := n.ledger.Events(c.consistency(ctx), in)
+	if err == nil {
+		header, _ := stream.Header() // its error is that of Recv
+		err = c.hear(ctx, n, fullName("Events"), header, nil)
+	}
 	for err == nil {
 		var e *Event
 		if e, err = stream.Recv(); err != nil {

@@ -1,15 +1,17 @@
 package api
 
 import (
-	context "context"
+	"context"
 	"fmt"
 	"runtime"
 	"sync"
 
 	gogoproto "github.com/cosmos/gogoproto/proto"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/mem"
-	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
+
+	"carbonledger/node/api/asjson"
 )
 
 // codec encodes our messages with their generated code and those of health and
@@ -38,16 +40,21 @@ func (codec) Marshal(v any) (mem.BufferSlice, error) {
 	return mem.BufferSlice{mem.SliceBuffer(b)}, nil
 }
 
-// decoding is for large messages, which take three times their size for a moment: no more
-// of them at once than there are processors.
-var decoding = make(chan struct{}, runtime.GOMAXPROCS(0))
+// coding admits one large message for each processor. Converting one briefly takes several times its size.
+var coding = make(chan struct{}, runtime.GOMAXPROCS(0))
+
+// codingTurn waits until a message of this size may be converted, and returns the function that ends the turn.
+func codingTurn(size int) (end func()) {
+	if size <= unreadBytes {
+		return func() {}
+	}
+	coding <- struct{}{}
+	return func() { <-coding }
+}
 
 // Unmarshal copies what it keeps, so that the buffer can be used again.
 func (codec) Unmarshal(data mem.BufferSlice, v any) error {
-	if data.Len() > unreadBytes {
-		decoding <- struct{}{}
-		defer func() { <-decoding }()
-	}
+	defer codingTurn(data.Len())()
 	buffer := data.MaterializeToBuffer(mem.DefaultBufferPool())
 	defer buffer.Free()
 	if m, ok := v.(*message); ok {
@@ -75,22 +82,17 @@ type message struct {
 	err  error
 }
 
-// decode counts before it decodes: of items of two bytes a request holds so many that
-// their places alone would take a hundred times its size.
+// decode checks the request against requestLimits before it builds the message.
 func (m *message) decode(data []byte) error {
-	items := 0
-	for rest := data; len(rest) > 0; items++ {
-		_, _, size := protowire.ConsumeField(rest)
-		if size < 0 {
-			return badRequest("the request is no protobuf message: %v", protowire.ParseError(size))
-		}
-		rest = rest[size:]
+	d, err := asjson.DescriptorOf(m.into)
+	if err != nil {
+		return broken(err)
 	}
-	if items > maxTransactions {
-		return badRequest("items of the request: %d given, at most %d in one request", items, maxTransactions)
+	if err := requestLimits.CheckProto(d, data); err != nil {
+		return badRequest("%v", err)
 	}
 	if err := decode(data, m.into); err != nil {
-		return badRequest("the request is no %T: %v", m.into, err)
+		return badRequest("the request is not a valid %s: %v", d.Name(), err)
 	}
 	return nil
 }
@@ -114,6 +116,12 @@ func (c *call) answer(ctx context.Context, out any) (any, error) {
 		return nil, broken(err)
 	}
 	a := &answer{data: encoded[0].ReadOnlyData()}
+	// JSON is several times larger, so it is the converted answer that counts against the budget.
+	if h, ok := grpc.ServerTransportStreamFromContext(ctx).(*heard); ok && h.encode != nil {
+		if a.data, err = h.encode(a.data); err != nil {
+			return nil, broken(err)
+		}
+	}
 	if mem.IsBelowBufferPoolingThreshold(cap(a.data)) {
 		return a, nil
 	}
@@ -123,7 +131,7 @@ func (c *call) answer(ctx context.Context, out any) (any, error) {
 	// to refuse them would say that nothing was done.
 	if _, submitted := out.(*SubmitResponse); !submitted && size > c.bytes {
 		if !c.memory.take(ctx, c.from, size-c.bytes, queueTime) {
-			return nil, crowded("answers that are not read yet")
+			return nil, crowded("unread answers")
 		}
 		c.bytes = size
 	}

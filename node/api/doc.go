@@ -6,21 +6,22 @@
 //
 // Every answer to a query is true at one height, which it names; a list says
 // whether it is complete, and gives the cursor of the rest. Its first page, the one
-// without a cursor, also gives the exact total; a page behind a cursor has none, so
+// without a cursor, also gives the total of up to 50,000 items; a page behind a cursor has none, so
 // that a walk over all pages does not read the list anew for each. A query with
 // min_height waits until the node has applied that height, at most ten seconds
 // and never past the caller's deadline; one more than 1,000 blocks above the newest
 // height that the node knows of is refused at once with HEIGHT_NOT_KNOWN.
 //
-// A node that is cut off, catches up or knows no leader answers from the state that it
-// has, and says so: answers and refusals, but for those of Status and of submissions,
-// then have the header carbonledger-problem-bin, a line of text with the node and why it
-// does not serve. A stream has it if the node did not serve when it began.
+// A node that is cut off, catching up or without a leader refuses reads with NOT_CURRENT,
+// and the client moves on to another node. A request with the metadata
+// "carbonledger-allow-stale: true" is answered from the state that the node has, with the
+// header carbonledger-problem-bin. Submissions, Status and the diagnostic methods
+// (ListRefoundings, ListAttestations, CompareReplica, ListReads) are never refused for this.
 //
 // # Rights
 //
 // One table, rights, says which role may read what of each method: its own records,
-// those of its region's entities, all, or a part; docs/reading.md shows it. What is not
+// those of its region's entities, all, or a part; docs/reference/read-access.md shows it. What is not
 // for everybody needs four metadata entries, all text, by a key with the right to view:
 //
 //	carbonledger-party      the party that asks, or a validator's name

@@ -2,10 +2,13 @@ package api
 
 import (
 	"context"
+	"runtime/debug"
 	"slices"
+	"strings"
 	"time"
 
 	gogoproto "github.com/cosmos/gogoproto/proto"
+	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -23,24 +26,24 @@ type door struct {
 
 // RegisterService registers a service behind the door.
 func (d *door) RegisterService(service *grpc.ServiceDesc, handler any) {
-	s := *service
+	s, own := *service, ours("/"+service.ServiceName+"/")
 	s.Methods, s.Streams = slices.Clone(s.Methods), slices.Clone(s.Streams)
 	for i := range s.Methods {
 		m := &s.Methods[i]
-		if _, ok := rights[m.MethodName]; !ok && s.ServiceName == serviceName {
+		if _, ok := rights[m.MethodName]; !ok && own {
 			m.Handler = nobodysMethod(m.MethodName)
 		}
 		m.Handler = d.unary("/"+s.ServiceName+"/"+m.MethodName, m.Handler)
 	}
 	for i := range s.Streams {
 		m := &s.Streams[i]
-		if _, ok := rights[m.StreamName]; !ok && s.ServiceName == serviceName {
+		if _, ok := rights[m.StreamName]; !ok && own {
 			m.Handler = nobodysStream(m.StreamName)
 		}
-		m.Handler = d.stream(m.ClientStreams && s.ServiceName == serviceName, m.Handler)
+		m.Handler = d.stream(m.ClientStreams && own, m.Handler)
 	}
-	if s.ServiceName == serviceName {
-		d.methods = handlers(&s, handler, chained(d.interceptors()...))
+	if own {
+		d.addMethods(&s, handler)
 	}
 	d.grpc.RegisterService(&s, handler)
 }
@@ -57,7 +60,7 @@ func nobodysStream(method string) grpc.StreamHandler {
 }
 
 func withoutRow(method string) error {
-	return failure{code: codes.PermissionDenied, reason: reasonNoRight, text: "nobody was given the right to ask " + method + ": this is a bug, report it"}.err()
+	return failure{code: codes.PermissionDenied, reason: reasonNoRight, text: "no read rights are defined for " + method + ": this is a bug, please report it"}.err()
 }
 
 func (d *door) unary(method string, handler grpc.MethodHandler) grpc.MethodHandler {
@@ -135,7 +138,7 @@ func callOf(ctx context.Context) *call {
 }
 
 func (d *door) enter(ctx context.Context) (*call, error) {
-	from := callerOf(ctx)
+	from := d.callerOf(ctx)
 	if !d.calls.try(from, 1) {
 		return nil, crowded("requests")
 	}
@@ -163,10 +166,14 @@ func (c *call) keep(bytes int) {
 func (c *call) receive(ctx context.Context, read func(any) error, in any, limit time.Duration, most int) error {
 	c.keep(0)
 	if !c.memory.take(ctx, c.from, most, queueTime) {
-		return crowded("requests that come in, or large ones,")
+		return crowded("large or incomplete requests")
 	}
 	c.bytes = most
 	m := &message{into: in}
+	if _, overHTTP := grpc.ServerTransportStreamFromContext(ctx).(*heard); overHTTP {
+		// An HTTP read bounds its own time, and must not outlive the memory reserved for it.
+		return c.received(m, read(m))
+	}
 	got := make(chan error, 1)
 	// The end of the call ends this too.
 	go func() { got <- read(m) }()
@@ -174,16 +181,21 @@ func (c *call) receive(ctx context.Context, read func(any) error, in any, limit 
 	defer timer.Stop()
 	select {
 	case err := <-got:
-		if err != nil {
-			return err
-		}
-		c.keep(min(m.size, c.bytes))
-		return m.err
+		return c.received(m, err)
 	case <-timer.C:
-		return overloaded("no whole request for " + limit.String() + ", so that its place is free for others")
+		return overloaded("no whole request for " + limit.String())
 	case <-c.closing.Done():
 		return c.ended(ctx)
 	}
+}
+
+// received gives back the memory that a request turned out not to need.
+func (c *call) received(m *message, err error) error {
+	if err != nil {
+		return err
+	}
+	c.keep(min(m.size, c.bytes))
+	return m.err
 }
 
 // work takes a place among the requests in progress.
@@ -241,4 +253,70 @@ func (s *Server) limitUnary(ctx context.Context, in any, info *grpc.UnaryServerI
 		return nil, err
 	}
 	return c.answer(ctx, out)
+}
+
+type metrics struct {
+	requests   *prometheus.CounterVec
+	seconds    *prometheus.HistogramVec
+	inProgress prometheus.Gauge
+}
+
+func newMetrics() *metrics {
+	return &metrics{
+		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "carbonledger_api_requests_total", Help: "Finished API requests (gRPC and HTTP) by method and gRPC status code.",
+		}, []string{"method", "code"}),
+		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+			Name: "carbonledger_api_request_seconds", Help: "Time to handle an API request, by method. Streams are excluded.",
+			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 16),
+		}, []string{"method"}),
+		inProgress: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "carbonledger_api_requests_in_progress", Help: "API requests and gRPC streams in progress.",
+		}),
+	}
+}
+
+func (m *metrics) collectors() []prometheus.Collector {
+	return []prometheus.Collector{m.requests, m.seconds, m.inProgress}
+}
+
+// ours reports whether a full method name belongs to one of the ledger's services. Health checks and reflection
+// do not: they answer however busy the node is.
+func ours(method string) bool { return strings.HasPrefix(method, "/carbonledger.") }
+
+func (s *Server) measureUnary(ctx context.Context, in any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+	begin := time.Now()
+	s.metrics.inProgress.Inc()
+	out, err := next(ctx, in)
+	s.metrics.inProgress.Dec()
+	s.metrics.requests.WithLabelValues(info.FullMethod, status.Code(err).String()).Inc()
+	s.metrics.seconds.WithLabelValues(info.FullMethod).Observe(time.Since(begin).Seconds())
+	return out, err
+}
+
+func (s *Server) measureStream(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) error {
+	s.metrics.inProgress.Inc()
+	err := next(srv, stream)
+	s.metrics.inProgress.Dec()
+	s.metrics.requests.WithLabelValues(info.FullMethod, status.Code(err).String()).Inc()
+	return err
+}
+
+// survive turns a panic of one request into its failure: the node's other
+// requests did nothing wrong.
+func (s *Server) survive(method string, err *error) {
+	if p := recover(); p != nil {
+		s.log.Error("a request panicked", "method", method, "panic", p, "stack", string(debug.Stack()))
+		*err = failure{code: codes.Internal, reason: reasonFailed, text: "internal error: the node's log has the cause"}.err()
+	}
+}
+
+func (s *Server) recoverUnary(ctx context.Context, in any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (out any, err error) {
+	defer s.survive(info.FullMethod, &err)
+	return next(ctx, in)
+}
+
+func (s *Server) recoverStream(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
+	defer s.survive(info.FullMethod, &err)
+	return next(srv, stream)
 }

@@ -12,18 +12,11 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 
+	"carbonledger/internal/extract"
 	"carbonledger/node/api/asjson"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
-
-// publicOperations show nothing but what everybody may read: markets, rules, validators, and what is
-// public by law (Interim Regulations, Art. 12).
-var publicOperations = map[string]bool{
-	"SetParameter": true, "SetCalendar": true, "CreateInstrument": true, "SetClock": true, "OpenDay": true, "CloseDay": true, "Reconcile": true, "SuspendTrading": true,
-	"AnnounceBidding": true, "ConcludeBidding": true, "SetObligation": true, "RecordVerification": true, "CloseYear": true,
-	"SetValidator": true, "RemoveValidator": true, "SetProtocolVersion": true, "RecordDrill": true, "Refound": true, "TakeStateRoot": true,
-}
 
 func (s service) Events(in *EventsRequest, stream Ledger_EventsServer) error {
 	ctx := stream.Context()
@@ -41,7 +34,7 @@ func (s *Server) follower(ctx context.Context, in *EventsRequest) (*reader, erro
 	method := fullName("Events")
 	switch {
 	case !signs(ctx) && in.Party != "":
-		_, err := refuse(reasonNotSigned, "the events of a party are not for everyone: sign the request, or send a token for ListStatement")
+		_, err := refuse(reasonNotSigned, "a party's events are confidential: sign the request, or send a token for ListStatement")
 		return nil, err
 	case !signs(ctx):
 		return nil, nil
@@ -56,9 +49,9 @@ func (s *Server) follower(ctx context.Context, in *EventsRequest) (*reader, erro
 	return &who, nil
 }
 
-// follow hands over events until the asker goes, the server stops or, with once, all are told. It calls
-// begin when nothing speaks against them.
-func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, begin func() error, send func(*Event) error) error {
+// follow hands over events until the client leaves, its token expires, the server stops or, with once,
+// all are sent. It calls begin once the request is known to be allowed.
+func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, begin func() error, send func(*Event) error) (err error) {
 	c := callOf(asked)
 	if err := mayName("party", in.Party, maxPartyBytes); err != nil {
 		return err
@@ -69,6 +62,9 @@ func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, b
 	defer s.streams.give(c.who, 1)
 	ctx, cancel := s.untilStop(asked)
 	defer cancel()
+	ctx, release := who.untilExpiry(ctx)
+	defer release()
+	defer func() { err = who.expiredOr(err) }()
 	var noted tx.Day
 	for next, height := in.After, uint64(0); ; {
 		events, newest, err := s.eventsBehind(ctx, who, in.Party, next)
@@ -126,7 +122,7 @@ func (s *Server) eventsBehind(ctx context.Context, who *reader, party string, af
 	if err != nil {
 		return nil, newest, err
 	}
-	all, err = ownEvents(v, newest, party, after)
+	all, err = a.ownEvents(newest, party, after)
 	return all, newest, err
 }
 
@@ -141,12 +137,12 @@ func publicEvents(v View, height, after uint64) (all []Event, err error) {
 	for from := after; from < size && len(all) == 0; from += eventsAtOnce { // what has no event is passed over
 		err := v.Entries(from, min(size, from+eventsAtOnce), func(index uint64, b []byte) error {
 			e, record, err := eventOf(index, b)
-			if err != nil || record.Receipt == nil {
+			if err != nil || record.Receipt == nil && record.Work == nil {
 				return err
 			}
 			shown := e.Operations[:0]
 			for _, o := range e.Operations {
-				if publicOperations[o.Name()] && e.Accepted {
+				if extract.Public(o.Name()) && e.Accepted {
 					shown = append(shown, o)
 				}
 			}
@@ -161,7 +157,9 @@ func publicEvents(v View, height, after uint64) (all []Event, err error) {
 	return all, nil
 }
 
-func ownEvents(v View, height uint64, party string, after uint64) (all []Event, err error) {
+// ownEvents returns entries of a party's statement, each reduced to what the reader may read.
+func (a *access) ownEvents(height uint64, party string, after uint64) (all []Event, err error) {
+	v := a.view
 	_, entries, err := v.StatementAt(height, party, after, eventsAtOnce)
 	if err != nil {
 		return nil, broken(err)
@@ -174,6 +172,16 @@ func ownEvents(v View, height uint64, party string, after uint64) (all []Event, 
 				return err
 			}
 			e.Number, e.Receipt = after+uint64(i)+1, record.Receipt
+			own, err := a.extractOf(index, b)
+			if err != nil {
+				return err
+			}
+			if own != nil {
+				e.Receipt, e.Operations, e.Extract = own.Receipt, nil, true
+				for i := range own.Operations {
+					e.Operations = append(e.Operations, own.Operations[i].Operation)
+				}
+			}
 			puts, err := proof.DecodePuts(entry.Puts)
 			for _, p := range puts {
 				if h, err := proof.DecodeHolding(p.Key, p.Value); err == nil {
@@ -195,8 +203,14 @@ func ownEvents(v View, height uint64, party string, after uint64) (all []Event, 
 
 // eventOf reads an entry of the log.
 func eventOf(index uint64, b []byte) (e Event, record *tx.OutcomeRecord, err error) {
-	if record, err = tx.DecodeRecord(b); err != nil || record.Receipt == nil {
+	if record, err = tx.DecodeRecord(b); err != nil {
 		return e, record, err
+	}
+	if record.Work != nil { // time-driven work, such as a settlement: it has no id and no operations
+		return Event{Index: index, Height: record.Height, Time: record.Work.Time, Accepted: true}, record, nil
+	}
+	if record.Receipt == nil {
+		return e, record, nil
 	}
 	d, err := tx.Decode(record.Transaction)
 	if err != nil {
@@ -222,14 +236,15 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	}
 	defer c.leave()
 	ctx = context.WithValue(ctx, callKey{}, c)
-	in := &EventsRequest{Party: r.URL.Query().Get("party"), Once: r.URL.Query().Has("once")}
-	after := r.URL.Query().Get("after")
+	q := r.URL.Query()
+	in := &EventsRequest{Party: q.Get("party"), Once: q.Has("once") && q.Get("once") != "false" && q.Get("once") != "0"}
+	after := q.Get("after")
 	if last := r.Header.Get("Last-Event-ID"); last != "" {
 		after = last
 	}
 	if after != "" {
 		if in.After, err = strconv.ParseUint(after, 10, 64); err != nil {
-			failJSON(w, failure{code: codes.InvalidArgument, reason: reasonBadCursor, text: fmt.Sprintf("after %q is no number of an event", after)}.err())
+			failJSON(w, failure{code: codes.InvalidArgument, reason: reasonBadCursor, text: fmt.Sprintf("after %.64q is not a valid event number", after)}.err())
 			return
 		}
 	}
@@ -276,6 +291,7 @@ func (e *eventWriter) begin() error {
 	}
 	e.w.Header().Set("Content-Type", "text/event-stream")
 	e.w.Header().Set("Cache-Control", "no-store")
+	e.w.Header().Set("X-Accel-Buffering", "no") // nginx would otherwise hold events back until its buffer is full
 	e.w.WriteHeader(http.StatusOK)
 	return e.control.Flush()
 }

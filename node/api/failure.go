@@ -39,6 +39,7 @@ const (
 	reasonStopping         = "STOPPING"
 	reasonFailed           = "NODE_FAILED"
 	reasonArchived         = "ARCHIVED"
+	reasonNotCurrent       = "NOT_CURRENT"
 )
 
 // failure is a gRPC error in the making.
@@ -51,12 +52,38 @@ type failure struct {
 	retry time.Duration
 }
 
+// Errors quote their input, and must stay short whatever it is: maxQuoted bounds one value and maxErrorText the
+// whole message.
+const maxQuoted, maxErrorText = 200, 1500
+
+// shorten cuts the middle out of a long text. The start names the cause and the end the remedy.
+func shorten(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	head, tail := text[:limit/2], text[len(text)-limit/2:]
+	return strings.ToValidUTF8(head, "") + "…" + strings.ToValidUTF8(tail, "")
+}
+
+// describe is fmt.Sprintf with shortened arguments: quoting megabytes would cost more than the request itself.
+func describe(format string, a ...any) string {
+	for i, v := range a {
+		if text, ok := v.(string); ok {
+			a[i] = shorten(text, maxQuoted)
+		}
+	}
+	return fmt.Sprintf(format, a...)
+}
+
 func (f failure) err() error {
+	for name, value := range f.metadata {
+		f.metadata[name] = shorten(value, maxErrorText)
+	}
 	details := []protoadapt.MessageV1{protoadapt.MessageV1Of(&errdetails.ErrorInfo{Reason: f.reason, Domain: errorDomain, Metadata: f.metadata})}
 	if f.retry > 0 {
 		details = append(details, protoadapt.MessageV1Of(&errdetails.RetryInfo{RetryDelay: durationpb.New(f.retry)}))
 	}
-	s := status.New(f.code, strings.ToValidUTF8(f.text, "?"))
+	s := status.New(f.code, strings.ToValidUTF8(shorten(f.text, maxErrorText), "?"))
 	with, err := s.WithDetails(details...)
 	if err != nil {
 		return s.Err()
@@ -65,18 +92,18 @@ func (f failure) err() error {
 }
 
 func badRequest(format string, a ...any) error {
-	return failure{code: codes.InvalidArgument, reason: reasonBadRequest, text: fmt.Sprintf(format, a...)}.err()
+	return failure{code: codes.InvalidArgument, reason: reasonBadRequest, text: describe(format, a...)}.err()
 }
 
 func notFound(height uint64, format string, a ...any) error {
 	return failure{
 		code: codes.NotFound, reason: reasonNotFound, metadata: atHeight(height),
-		text: fmt.Sprintf(format, a...) + fmt.Sprintf(" (at height %d)", height),
+		text: describe(format, a...) + fmt.Sprintf(" (at height %d)", height),
 	}.err()
 }
 
 func overloaded(what string) error {
-	return failure{code: codes.ResourceExhausted, reason: reasonOverloaded, retry: againTime, text: what + ": ask again, or another node"}.err()
+	return failure{code: codes.ResourceExhausted, reason: reasonOverloaded, retry: againTime, text: what + ": retry, or use another node"}.err()
 }
 
 // crowded is overloaded where a budget has no room for one more.
@@ -132,10 +159,10 @@ func viewFailure(ctx context.Context, err error, have, want uint64) error {
 		m["have"], m["want"] = strconv.FormatUint(have, 10), strconv.FormatUint(want, 10)
 		return failure{
 			code: codes.Unavailable, reason: reasonHeightNotReached, metadata: m, retry: 100 * time.Millisecond,
-			text: fmt.Sprintf("this node is at height %d, not yet at %d: ask again, or another node", have, want),
+			text: fmt.Sprintf("this node is at height %d, not yet at %d: retry, or use another node", have, want),
 		}.err()
 	}
-	return failure{code: codes.Unavailable, reason: reasonFailed, text: fmt.Sprintf("this node cannot show its state: %v", err)}.err()
+	return failure{code: codes.Unavailable, reason: reasonFailed, text: fmt.Sprintf("this node cannot read its state: %v", err)}.err()
 }
 
 // tooFar refuses to wait for a height that will not come in time.
@@ -144,7 +171,7 @@ func tooFar(have, want uint64) error {
 	m["have"], m["want"] = strconv.FormatUint(have, 10), strconv.FormatUint(want, 10)
 	return failure{
 		code: codes.OutOfRange, reason: reasonHeightNotKnown, metadata: m,
-		text: fmt.Sprintf("min_height %d is far above %d, the newest height that this node knows of: ask for a height of a receipt or of an answer of this network, or ask another node", want, have),
+		text: fmt.Sprintf("min_height %d is far above %d, the newest height that this node knows of: use a height from this network's receipts or responses, or ask another node", want, have),
 	}.err()
 }
 
@@ -219,3 +246,23 @@ func retryOf(err error) time.Duration {
 
 // IsBadRequest says whether a node refused a question for its form, which no other node would take either.
 func IsBadRequest(err error) bool { return status.Code(err) == codes.InvalidArgument }
+
+// IsDenied reports whether a node refused a query because the reader may not see its answer.
+func IsDenied(err error) bool { return status.Code(err) == codes.PermissionDenied }
+
+// IsUnavailable reports whether a request failed because no node answered it in time, so that trying again may help.
+func IsUnavailable(err error) bool {
+	code := status.Code(err)
+	return code == codes.Unavailable || code == codes.DeadlineExceeded || code == codes.ResourceExhausted ||
+		errors.Is(err, context.DeadlineExceeded)
+}
+
+// notAdmitted is the error of a submission that a node refused before consensus. The node's message already contains
+// the rejection's.
+type notAdmitted struct {
+	rejection *tx.Rejection
+	answer    error
+}
+
+func (e *notAdmitted) Error() string   { return fmt.Sprintf("%v: %v", ErrWithoutEffect, e.answer) }
+func (e *notAdmitted) Unwrap() []error { return []error{ErrWithoutEffect, e.rejection, e.answer} }

@@ -2,55 +2,322 @@ package api
 
 import (
 	"context"
+	"crypto/sha256"
 	_ "embed"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"math"
+	"log/slog"
 	"net"
 	"net/http"
+	"net/netip"
+	"net/url"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
-
-	"carbonledger/node/api/asjson"
-	tx "carbonledger/tx"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
+
+	"carbonledger/internal/connectwire"
+	"carbonledger/node/api/asjson"
+	"carbonledger/tx"
 )
 
-// The same methods as JSON over HTTP: through the same handlers, limits, signatures and metrics as
-// over gRPC.
+// This file serves the gRPC methods over plain HTTP, through the same handlers, limits, signatures and metrics.
 
-// openAPI describes all of it for generators of clients; tools/generate writes it.
+// openAPI describes the routes for client generators; tools/generate writes it.
 //
 //go:embed openapi.json
 var openAPI []byte
 
-// jsonMethod is a unary method as JSON needs it.
+// Paths are the prefixes of the Ledger service's routes in Handler. HTTPServer routes every service.
+var Paths = []string{"/v1/", "/" + serviceName + "/"}
+
+// HTTPServer returns a server for HTTP/1.1 and HTTP/2 that answers the API's routes and passes other requests to
+// rest, which may be nil. Give it a listener from LimitListener.
+func (s *Server) HTTPServer(rest http.Handler) *http.Server {
+	routes, open := s.Handler(), newBudget(openCalls)
+	open.share = openShare
+	server := &http.Server{
+		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if rest == nil || strings.HasPrefix(r.URL.Path, "/v1/") || ours(r.URL.Path) {
+				routes.ServeHTTP(w, r)
+				return
+			}
+			from := s.callerOf(inGRPC(r, &heard{}))
+			if !open.try(from, 1) {
+				failJSON(w, crowded("requests"))
+				return
+			}
+			defer open.give(from, 1)
+			rest.ServeHTTP(w, r)
+		}),
+		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: receiveTime, WriteTimeout: time.Minute,
+		IdleTimeout: httpIdleTime, MaxHeaderBytes: headerBytes,
+		HTTP2: &http.HTTP2Config{
+			MaxConcurrentStreams: streamsPerConnection, MaxReceiveBufferPerStream: unreadBytes,
+			MaxReceiveBufferPerConnection: connectionBytes - 1, MaxReadFrameSize: 16 << 10,
+			SendPingTimeout: 30 * time.Second, WriteByteTimeout: time.Minute,
+		},
+		Protocols: new(http.Protocols),
+		// Any client can provoke connection errors, so they are not warnings.
+		ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
+	}
+	server.Protocols.SetHTTP1(true)
+	// TLS ends in the listener, so net/http sees every connection as unencrypted.
+	server.Protocols.SetUnencryptedHTTP2(true)
+	return server
+}
+
+// Handler serves each unary method by the Connect protocol, and the queries at the paths of asjson.Routes.
+// Any origin may call it: it uses no cookies or other ambient credentials.
+func (s *Server) Handler() http.Handler {
+	mux := http.NewServeMux()
+	for service := range s.grpc.GetServiceInfo() {
+		if ours("/" + service + "/") {
+			mux.HandleFunc("/"+service+"/{method}", s.connect)
+		}
+	}
+	mux.HandleFunc("GET /v1/openapi.json", func(w http.ResponseWriter, r *http.Request) {
+		writeAnswer(w, r, connectwire.JSON, openAPI)
+	})
+	mux.HandleFunc("GET /v1/reasons", func(w http.ResponseWriter, r *http.Request) {
+		writeAnswer(w, r, connectwire.JSON, reasonsJSON())
+	})
+	mux.HandleFunc("GET /v1/events", s.currentEvents)
+	s.handleFeeds(mux)
+	for _, route := range asjson.Routes {
+		m := s.methods[route.Method]
+		mux.HandleFunc("GET "+route.Path, func(w http.ResponseWriter, r *http.Request) {
+			s.answerHTTP(w, r, m, connectwire.JSON, func() ([]byte, error) { return m.FromURL(r) })
+		})
+	}
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		text := fmt.Sprintf("there is nothing at %.20s %.200s: /v1/openapi.json lists what there is", r.Method, r.URL.Path)
+		failJSON(w, failure{code: codes.NotFound, reason: reasonNotFound, text: text}.err())
+	})
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Access-Control-Allow-Origin", "*")
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		if r.Method == http.MethodOptions {
+			w.Header().Set("Access-Control-Allow-Methods", "GET, POST")
+			w.Header().Set("Access-Control-Allow-Headers", "Content-Type, Connect-Protocol-Version, Connect-Timeout-Ms, "+
+				"If-None-Match, Last-Event-ID, "+strings.Join(requestMetadata, ", "))
+			w.Header().Set("Access-Control-Max-Age", "86400")
+			w.WriteHeader(http.StatusNoContent)
+			return
+		}
+		w.Header().Set("Access-Control-Expose-Headers", "Retry-After, ETag, "+headerProblem)
+		r, err := normalizeQuery(r)
+		if err != nil {
+			failJSON(w, err)
+			return
+		}
+		mux.ServeHTTP(w, r)
+	})
+}
+
+// normalizeQuery refuses a query from which URL.Query would silently drop a filter, and turns the parameter
+// allow_stale into the equivalent header.
+func normalizeQuery(r *http.Request) (*http.Request, error) {
+	query, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return nil, badRequest("the query is malformed (%v): separate parameters with & and percent-encode their values", err)
+	}
+	for name, values := range query {
+		if len(values) > 1 {
+			return nil, badRequest("%s is given %d times", name, len(values))
+		}
+	}
+	if !query.Has(asjson.AllowStale) {
+		return r, nil
+	}
+	allow, err := strconv.ParseBool(query.Get(asjson.AllowStale))
+	if err != nil {
+		return nil, badRequest("%s %q: use true or false", asjson.AllowStale, query.Get(asjson.AllowStale))
+	}
+	query.Del(asjson.AllowStale)
+	r = r.Clone(r.Context())
+	r.URL.RawQuery = query.Encode()
+	r.Header.Set(metadataAllowStale, strconv.FormatBool(allow))
+	return r, nil
+}
+
+// connect answers a unary call of the Connect protocol.
+func (s *Server) connect(w http.ResponseWriter, r *http.Request) {
+	m, known := s.methods[r.PathValue("method")]
+	if !known || m.name != r.URL.Path {
+		text := fmt.Sprintf("there is no unary method %.200s: /v1/openapi.json lists them", r.URL.Path)
+		failJSON(w, failure{code: codes.Unimplemented, reason: reasonBadRequest, text: text}.err())
+		return
+	}
+	call, refusal := connectwire.Negotiate(w.Header(), r)
+	if refusal != nil {
+		e := httpError(failure{code: codes.Code(refusal.Code), reason: reasonBadRequest, text: refusal.Message}.err())
+		e.Status = refusal.Status
+		e.Write(w)
+		return
+	}
+	if call.Timeout > 0 {
+		ctx, cancel := context.WithTimeout(r.Context(), call.Timeout)
+		defer cancel()
+		r = r.WithContext(ctx)
+	}
+	s.answerHTTP(w, r, m, call.Codec, func() ([]byte, error) {
+		body, err := s.readBody(w, r)
+		if err != nil || call.Codec == connectwire.Proto {
+			return body, err
+		}
+		defer codingTurn(len(body))()
+		if err := requestLimits.CheckJSON(body); err != nil {
+			return nil, err
+		}
+		return m.FromJSON(body)
+	})
+}
+
+func (s *Server) readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+	running, stop := s.untilStop(r.Context())
+	defer stop()
+	ctx, cancel := context.WithTimeout(running, receiveTime)
+	defer cancel()
+	body, err := connectwire.ReadBody(ctx, w, r, s.cfg.MaxRequestBytes)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		// An interrupted read also cancels the request's context, so only its deadline tells the causes apart.
+		if deadline, ok := r.Context().Deadline(); ok && !time.Now().Before(deadline) {
+			return nil, status.FromContextError(context.DeadlineExceeded).Err()
+		}
+		return nil, s.endedOr(context.Background(), overloaded("no whole request for "+receiveTime.String()))
+	}
+	return body, err
+}
+
+// currentEvents serves the event stream for as long as the node is current.
+func (s *Server) currentEvents(w http.ResponseWriter, r *http.Request) {
+	ctx, stop, err := s.whileCurrent(inGRPC(r, &heard{method: "Events"}), fullName("Events"))
+	if err != nil {
+		failJSON(w, err)
+		return
+	}
+	defer stop()
+	if s.problem.Load().text != "" {
+		w.Header().Set(headerProblem, s.notServing())
+	}
+	s.events(w, r.WithContext(ctx))
+}
+
+// answerHTTP calls a method and writes its answer. read returns the request in its binary encoding; it is called
+// once the call is admitted and has memory reserved.
+func (s *Server) answerHTTP(w http.ResponseWriter, r *http.Request, m *jsonMethod, codec string, read func() ([]byte, error)) {
+	h := &heard{method: m.name}
+	if codec == connectwire.JSON {
+		h.encode = func(data []byte) ([]byte, error) {
+			defer codingTurn(len(data))()
+			text, _, err := m.Answer(data)
+			return text, err
+		}
+	}
+	// The answer may wait for a height, so the time for writing starts when it is ready.
+	control := http.NewResponseController(w)
+	_ = control.SetWriteDeadline(time.Time{}) // fails only for a writer without deadlines
+	out, err := m.call(inGRPC(r, h), func(into any) error {
+		data, err := read()
+		if _, isStatus := status.FromError(err); !isStatus {
+			err = badRequest("%v", err)
+		}
+		if err != nil {
+			return err
+		}
+		defer codingTurn(len(data))()
+		in := into.(*message)
+		in.size, in.err = len(data), in.decode(data)
+		return nil
+	})
+	_ = control.SetWriteDeadline(time.Now().Add(receiveTime))
+	if problem := h.header.Get(metadataProblem); len(problem) > 0 {
+		w.Header().Set(headerProblem, oneLine(problem[0]))
+	}
+	for name, values := range h.trailer {
+		w.Header()[http.CanonicalHeaderKey("trailer-"+name)] = values
+	}
+	if err != nil {
+		failJSON(w, err)
+		return
+	}
+	a := out.(*answer)
+	if a.left != nil {
+		defer a.left()
+	}
+	writeAnswer(w, r, codec, a.data)
+}
+
+// writeAnswer sends a successful response. The ETag is a hash of the body, because the answer at one URL and one
+// height still depends on who asks.
+func writeAnswer(w http.ResponseWriter, r *http.Request, contentType string, body []byte) {
+	h := w.Header()
+	h.Set("Content-Type", contentType)
+	if r.Method != http.MethodPost {
+		sum := sha256.Sum256(body)
+		tag := fmt.Sprintf(`"%x"`, sum[:16])
+		h.Set("ETag", tag)
+		h.Set("Cache-Control", "no-cache")
+		if r.Header.Get(metadataToken) != "" || r.Header.Get(metadataSignature) != "" || h.Get(headerProblem) != "" {
+			h.Set("Cache-Control", "private, no-store")
+		}
+		// The header may list several tags, and a compressing proxy marks ours as weak.
+		if known := strings.Join(r.Header.Values("If-None-Match"), ","); known == "*" || strings.Contains(known, tag) {
+			w.WriteHeader(http.StatusNotModified)
+			return
+		}
+	}
+	h.Set("Content-Length", strconv.Itoa(len(body)))
+	_, _ = w.Write(body) // fails only if the client is gone
+}
+
+// failJSON writes a gRPC error in the Connect protocol's format.
+func failJSON(w http.ResponseWriter, err error) { httpError(err).Write(w) }
+
+func httpError(err error) *connectwire.Error {
+	s := status.Convert(err)
+	e := &connectwire.Error{Code: connectwire.Code(s.Code()), Message: s.Message(), RetryAfter: retryOf(err)}
+	for _, d := range s.Proto().GetDetails() {
+		e.Details = append(e.Details, connectwire.Detail{Type: string(d.MessageName()), Value: d.Value})
+	}
+	if info := infoOf(err); info != nil {
+		e.Reason, e.Metadata = info.Reason, info.Metadata
+	}
+	if e.Reason == reasonArchived {
+		e.Status = http.StatusGone
+	}
+	return e
+}
+
+// jsonMethod is a unary method as HTTP calls it.
 type jsonMethod struct {
 	*asjson.Method
+	// name is the full gRPC name, which is also the path of a Connect call.
 	name string
 	call func(ctx context.Context, read func(any) error) (any, error)
 }
 
-// handlers are the unary methods of the service behind the door.
-func handlers(service *grpc.ServiceDesc, srv any, chain grpc.UnaryServerInterceptor) map[string]*jsonMethod {
-	all := map[string]*jsonMethod{}
-	for i := range service.Methods {
-		m := &service.Methods[i]
-		all[m.MethodName] = &jsonMethod{asjson.MethodOf(service.ServiceName, m.MethodName), m.MethodName, func(ctx context.Context, read func(any) error) (any, error) {
-			return m.Handler(srv, ctx, read, chain)
-		}}
+// addMethods makes the unary methods of a service callable over HTTP.
+func (s *Server) addMethods(service *grpc.ServiceDesc, srv any) {
+	chain := chained(s.interceptors()...)
+	for _, m := range service.Methods {
+		if s.methods[m.MethodName] != nil {
+			panic("api: two services have a method " + m.MethodName + ": routes and read rights need unique names")
+		}
+		s.methods[m.MethodName] = &jsonMethod{
+			Method: asjson.MethodOf(service.ServiceName, m.MethodName), name: "/" + service.ServiceName + "/" + m.MethodName,
+			call: func(ctx context.Context, read func(any) error) (any, error) { return m.Handler(srv, ctx, read, chain) },
+		}
 	}
-	return all
 }
 
 // chained calls interceptors one within the other, the first outermost.
@@ -65,163 +332,46 @@ func chained(all ...grpc.UnaryServerInterceptor) grpc.UnaryServerInterceptor {
 	}
 }
 
-// heard collects the headers that a handler sends.
+// heard stands in for the gRPC transport of an HTTP call, and collects the metadata that the handler sends.
 type heard struct {
 	method string
-	mu     sync.Mutex
-	header metadata.MD
+	// encode converts the binary answer to the call's codec; nil leaves it as it is.
+	encode          func([]byte) ([]byte, error)
+	mu              sync.Mutex
+	header, trailer metadata.MD
 }
 
-func (h *heard) Method() string { return fullName(h.method) }
+func (h *heard) Method() string                  { return fullName(h.method) }
+func (h *heard) SetHeader(md metadata.MD) error  { return h.add(&h.header, md) }
+func (h *heard) SendHeader(md metadata.MD) error { return h.add(&h.header, md) }
+func (h *heard) SetTrailer(md metadata.MD) error { return h.add(&h.trailer, md) }
 
-func (h *heard) SetHeader(md metadata.MD) error {
+func (h *heard) add(to *metadata.MD, md metadata.MD) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.header = metadata.Join(h.header, md)
+	*to = metadata.Join(*to, md)
 	return nil
 }
 
-func (h *heard) SendHeader(md metadata.MD) error { return h.SetHeader(md) }
-func (h *heard) SetTrailer(md metadata.MD) error { return h.SetHeader(md) }
+// requestMetadata are the HTTP headers that handlers see as gRPC metadata.
+var requestMetadata = []string{metadataParty, metadataKey, metadataTime, metadataSignature, metadataToken, metadataAllowStale}
 
-// inGRPC makes a request's context that of a gRPC call: who asks, with which metadata.
+// inGRPC gives an HTTP request the context of a gRPC call, with its peer and metadata.
 func inGRPC(r *http.Request, h *heard) context.Context {
-	md := metadata.MD{}
-	for _, name := range []string{metadataParty, metadataKey, metadataTime, metadataSignature, metadataToken} {
+	md := metadata.MD{metadataForwardedFor: r.Header.Values(metadataForwardedFor)}
+	for _, name := range requestMetadata {
 		if v := r.Header.Get(name); v != "" {
 			md[name] = []string{v}
 		}
 	}
 	ctx := grpc.NewContextWithServerTransportStream(metadata.NewIncomingContext(r.Context(), md), h)
-	if at, err := net.ResolveTCPAddr("tcp", r.RemoteAddr); err == nil {
-		ctx = peer.NewContext(ctx, &peer.Peer{Addr: at})
+	if at, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
+		ctx = peer.NewContext(ctx, &peer.Peer{Addr: net.TCPAddrFromAddrPort(at)})
 	}
 	return ctx
 }
 
-// answerJSON asks a method with the request that read makes, and writes its answer.
-func (s *Server) answerJSON(w http.ResponseWriter, r *http.Request, m *jsonMethod, read func() ([]byte, error)) {
-	h := &heard{method: m.name}
-	out, err := m.call(inGRPC(r, h), func(into any) error {
-		b, err := read()
-		if err != nil {
-			return err
-		}
-		// The whole request is here. Its answer may wait for a height, for which the limits of reading
-		// and writing would be too short.
-		control := http.NewResponseController(w)
-		if err := errors.Join(control.SetReadDeadline(time.Time{}), control.SetWriteDeadline(time.Time{})); err != nil {
-			return broken(err)
-		}
-		in := into.(*message)
-		in.size, in.err = len(b), in.decode(b)
-		return nil
-	})
-	if said := h.header.Get(metadataProblem); len(said) > 0 {
-		w.Header().Set("Carbonledger-Problem", oneLine(said[0]))
-	}
-	if err != nil {
-		failJSON(w, err)
-		return
-	}
-	a := out.(*answer)
-	defer func() {
-		if a.left != nil {
-			a.left()
-		}
-	}()
-	b, at, err := m.Answer(a.data)
-	if err != nil {
-		failJSON(w, broken(err))
-		return
-	}
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(receiveTime)) // who is gone gets nothing anyway
-	w.Header().Set("Content-Type", "application/json")
-	if height := strconv.Quote(strconv.FormatUint(at, 10)); r.Method == http.MethodGet && at > 0 {
-		// What is asked for may change with every block, and with nothing else.
-		w.Header().Set("ETag", height)
-		w.Header().Set("Cache-Control", "no-cache")
-		if r.Header.Get("If-None-Match") == height {
-			w.WriteHeader(http.StatusNotModified)
-			return
-		}
-	}
-	_, _ = w.Write(b)
-}
-
-// httpStatus are the codes that Connect maps to another status than 500.
-var httpStatus = map[codes.Code]int{
-	codes.Canceled: 499, codes.InvalidArgument: 400, codes.DeadlineExceeded: 504, codes.NotFound: 404, codes.AlreadyExists: 409,
-	codes.PermissionDenied: 403, codes.ResourceExhausted: 429, codes.FailedPrecondition: 400, codes.Aborted: 409, codes.OutOfRange: 400,
-	codes.Unimplemented: 501, codes.Unavailable: 503, codes.Unauthenticated: 401,
-}
-
-// failJSON writes an error as the Connect protocol has it, with its reason and numbers in clear.
-func failJSON(w http.ResponseWriter, err error) {
-	s := status.Convert(err)
-	problem := fmt.Sprintf("{\"code\":%q,\"message\":%s", connectCode(s.Code()), quoted(s.Message()))
-	if info := infoOf(err); info != nil {
-		problem += ",\"reason\":" + quoted(info.Reason) + ",\"metadata\":" + quotedMap(info.Metadata)
-	}
-	var details []string
-	for _, d := range s.Proto().GetDetails() {
-		details = append(details, fmt.Sprintf("{\"type\":%s,\"value\":\"%s\"}", quoted(string(d.MessageName())), base64.RawStdEncoding.EncodeToString(d.Value)))
-	}
-	problem += ",\"details\":[" + strings.Join(details, ",") + "]}"
-	if wait := retryOf(err); wait > 0 {
-		w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(wait.Seconds()))))
-	}
-	code, known := httpStatus[s.Code()]
-	if !known {
-		code = http.StatusInternalServerError
-	}
-	if info := infoOf(err); info != nil && info.Reason == reasonArchived {
-		code = http.StatusGone // from here; the metadata say where it is
-	}
-	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(code)
-	_, _ = io.WriteString(w, problem+"\n")
-}
-
-// connectCode is the name of a code: NotFound is not_found.
-func connectCode(c codes.Code) string {
-	var b strings.Builder
-	for i, r := range c.String() {
-		if r >= 'A' && r <= 'Z' && i > 0 {
-			b.WriteByte('_')
-		}
-		b.WriteRune(r)
-	}
-	return strings.ToLower(b.String())
-}
-
-// connect answers a call of the Connect protocol: POST with the request as JSON.
-func (s *Server) connect(w http.ResponseWriter, r *http.Request) {
-	m, known := s.methods[r.PathValue("method")]
-	switch kind, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";"); {
-	case !known:
-		failJSON(w, failure{code: codes.Unimplemented, reason: reasonBadRequest, text: "there is no method " + r.PathValue("method") + " as JSON: openapi.json lists them"}.err())
-	case kind != "application/json":
-		failJSON(w, badRequest("send the request as application/json, not as %q", kind))
-	default:
-		s.answerJSON(w, r, m, func() ([]byte, error) {
-			b, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(s.cfg.MaxRequestBytes)))
-			var large *http.MaxBytesError
-			switch {
-			case errors.As(err, &large):
-				return nil, badRequest("the request has more than %d bytes", large.Limit)
-			case err != nil:
-				return nil, badRequest("the request ended early: %v", err)
-			}
-			if b, err = m.FromJSON(b); err != nil {
-				return nil, badRequest("%v", err)
-			}
-			return b, nil
-		})
-	}
-}
-
-// reasonsJSON are all reasons for which the ledger refuses, in both languages.
+// reasonsJSON lists the ledger's rejection reasons in both languages.
 var reasonsJSON = sync.OnceValue(func() []byte {
 	type reason struct {
 		Number  uint32 `json:"number"`
@@ -235,67 +385,6 @@ var reasonsJSON = sync.OnceValue(func() []byte {
 	for _, r := range tx.Reasons() {
 		all.Reasons = append(all.Reasons, reason{uint32(r), r.String(), r.Text(), r.TextChinese()})
 	}
-	b, _ := json.Marshal(all) // of texts and numbers it never fails
+	b, _ := json.Marshal(all) // cannot fail for strings and numbers
 	return b
 })
-
-// Paths are below which Handler serves.
-var Paths = []string{"/v1/", "/" + serviceName + "/"}
-
-// Handler serves the service as JSON: each unary method by the Connect protocol, and what can be read
-// at the paths of asjson.Routes. Whoever is asked by a page of another site sends no cookie and no password,
-// so that every page may ask.
-func (s *Server) Handler() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("POST /"+serviceName+"/{method}", s.connect)
-	mux.HandleFunc("GET /v1/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		_, _ = w.Write(openAPI)
-	})
-	mux.HandleFunc("GET /v1/events", s.events)
-	mux.HandleFunc("GET /v1/reasons", func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		_, _ = w.Write(reasonsJSON())
-	})
-	for _, route := range asjson.Routes {
-		m := s.methods[route.Method]
-		mux.HandleFunc("GET "+route.Path, func(w http.ResponseWriter, r *http.Request) {
-			s.answerJSON(w, r, m, func() ([]byte, error) {
-				b, err := m.FromURL(r)
-				if err != nil {
-					return nil, badRequest("%v", err)
-				}
-				return b, nil
-			})
-		})
-	}
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		failJSON(w, failure{code: codes.NotFound, reason: reasonNotFound, text: "there is nothing at " + r.Method + " " + r.URL.Path + ": /v1/openapi.json lists what there is"}.err())
-	})
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Access-Control-Allow-Origin", "*")
-		if r.Method == http.MethodOptions {
-			w.Header().Set("Access-Control-Allow-Methods", "GET, POST")
-			w.Header().Set("Access-Control-Allow-Headers", "Authorization, Content-Type, Connect-Protocol-Version, Connect-Timeout-Ms, Last-Event-ID, "+
-				strings.Join([]string{metadataParty, metadataKey, metadataTime, metadataSignature}, ", "))
-			w.Header().Set("Access-Control-Max-Age", "86400")
-			w.WriteHeader(http.StatusNoContent)
-			return
-		}
-		w.Header().Set("Access-Control-Expose-Headers", "Retry-After, ETag, Carbonledger-Problem")
-		mux.ServeHTTP(w, r)
-	})
-}
-
-func quoted(s string) string {
-	b, _ := json.Marshal(s) // of a text it never fails
-	return string(b)
-}
-
-func quotedMap(m map[string]string) string {
-	if m == nil {
-		return "{}"
-	}
-	b, _ := json.Marshal(m)
-	return string(b)
-}

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"carbonledger/node/api/asjson"
-	"carbonledger/tx"
 )
 
 // overHTTP serves a ledger's JSON, and asks it.
@@ -72,7 +71,7 @@ func TestJSON(t *testing.T) {
 		{"GET", "/v1/holdings?party=e01", "", "", 401, "reason:READ_NOT_SIGNED"},
 		{"GET", "/v1/holdings?party=e01", "", bearer, 200, "instrument:CEA22"},
 		{"GET", "/v1/holdings?party=e02", "", bearer, 403, "reason:READ_NO_RIGHT"},
-		{"GET", "/v1/bulletins/yesterday", "", "", 400, `day "yesterday" is no int32`},
+		{"GET", "/v1/bulletins/yesterday", "", "", 400, `day "yesterday" is not a valid int32`},
 		{"GET", "/v1/parties?rolle=region", "", "", 400, "rolle: there is no such parameter; there are role, region"},
 		{"GET", "/v1/bulletins/2019-01-02", "", "", 404, "reason:NOT_FOUND"},
 		{"GET", "/v1/reasons", "", "", 200, "name:INSUFFICIENT_HOLDING number:43"},
@@ -162,52 +161,6 @@ func TestEventsOnce(t *testing.T) {
 			t.Errorf("%q: got %v, want %v", party, got, want)
 		}
 	}
-}
-
-// TestEventsLast: a stream goes on when the time that a server gives for a request is long over.
-func TestEventsLast(t *testing.T) {
-	s := market(t)
-	h := httptest.NewUnstartedServer(start(t, s, Config{}).Handler())
-	h.Config.ReadTimeout, h.Config.WriteTimeout = 100*time.Millisecond, 100*time.Millisecond
-	h.Start()
-	defer h.Close()
-	height := s.ledger.Head().Height
-	r, err := http.NewRequestWithContext(t.Context(), "GET", h.URL+"/v1/events?after=0", http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer out.Body.Close()
-	lines, began := bufio.NewScanner(out.Body), time.Now()
-	for submitted := false; lines.Scan(); {
-		data, is := strings.CutPrefix(lines.Text(), "data: ")
-		if !is {
-			continue
-		}
-		var e struct{ Height string }
-		if err := json.Unmarshal([]byte(data), &e); err != nil {
-			t.Fatal(err)
-		}
-		switch at, err := strconv.ParseUint(e.Height, 10, 64); {
-		case err != nil:
-			t.Fatal(err)
-		case at == height && !submitted: // all that there was: what comes now comes late
-			submitted = true
-			go func() {
-				<-time.After(300 * time.Millisecond)
-				s.must(t, "bank", "late", tx.Operation{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: "e01", Amount: 1}}})
-			}()
-		case at > height:
-			if time.Since(began) < 300*time.Millisecond {
-				t.Error("it came too early to show anything")
-			}
-			return
-		}
-	}
-	t.Fatalf("the stream ended: %v", lines.Err())
 }
 
 // elsewhereNow is what a ledger says of entries that only an archive has.

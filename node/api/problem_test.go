@@ -19,7 +19,7 @@ func hearing(t *testing.T, s *solo, addresses ...string) (c *Client, heard func(
 	var all []string
 	key := keyOf("auditor")
 	c = newClient(t, ClientConfig{
-		Addresses: addresses, Party: "auditor", Key: &key, Domain: s.domain(),
+		Addresses: addresses, Party: "auditor", Key: &key, Domain: s.domain(), AllowStale: true,
 		OnProblem: func(address, problem string) { all = append(all, address+": "+problem) },
 	})
 	return c, func() []string {
@@ -39,9 +39,7 @@ func TestOldAnswersSaySo(t *testing.T) {
 	block := func(*tx.BlockRecord) error { return nil }
 	for _, problem := range []string{"starting", "no quorum: 1 of 3 voters are heard", ""} {
 		var want []string
-		if problem != "starting" {
-			server.SetProblem(problem)
-		}
+		server.SetProblem(problem)
 		if problem != "" {
 			want = []string{server.Address() + ": n1 does not serve: " + problem}
 		}
@@ -50,7 +48,7 @@ func TestOldAnswersSaySo(t *testing.T) {
 			stranger = "n1 does not serve"
 		}
 		var header metadata.MD
-		if _, err := bare.GetBulletin(t.Context(), &GetBulletinRequest{Day: today}, grpc.Header(&header)); strings.Join(header.Get(metadataProblem), "") != stranger {
+		if _, err := bare.GetBulletin(c.consistency(t.Context()), &GetBulletinRequest{Day: today}, grpc.Header(&header)); strings.Join(header.Get(metadataProblem), "") != stranger {
 			t.Errorf("a stranger hears %q (%v)", header, err)
 		}
 		for name, read := range map[string]func() error{
@@ -80,7 +78,9 @@ func TestOldAnswersSaySo(t *testing.T) {
 // would make a refusal without effect an unknown outcome.
 func TestOtherAnswersSayNothing(t *testing.T) {
 	s := newSolo(t, 1)
-	l := NewLedgerClient(dial(t, start(t, s, Config{}).Address(), ourCodec()))
+	server := start(t, s, Config{})
+	server.SetProblem("no quorum")
+	l := NewLedgerClient(dial(t, server.Address(), ourCodec()))
 	var ofStatus, ofSubmit metadata.MD
 	if _, err := l.Status(t.Context(), &StatusRequest{}, grpc.Header(&ofStatus)); err != nil {
 		t.Error(err)
@@ -99,8 +99,8 @@ func TestOtherAnswersSayNothing(t *testing.T) {
 func TestTheAnswerThatCounts(t *testing.T) {
 	s := newSolo(t, 1)
 	lying := start(t, &liar{s, s.must(t, "bank", "other", deposit("e00", 1))}, Config{})
+	lying.SetProblem("no quorum")
 	good := start(t, s, Config{})
-	good.SetProblem("")
 	c, heard := hearing(t, s, lying.Address(), good.Address())
 	own := s.must(t, "bank", "own", deposit("e00", 1))
 	if out, err := c.GetReceipt(t.Context(), &GetReceiptRequest{Id: own.Id}); err != nil || !out.Found || c.healthy.Load() != 1 {

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"strconv"
-	"time"
 
 	"carbonledger/tx"
 )
@@ -44,62 +43,9 @@ func (s service) GetReceipt(ctx context.Context, in *GetReceiptRequest) (*GetRec
 		whole, err := who.whole(r.Party)
 		if whole {
 			out.Receipt, who.subject = &r, who.about(r.Party)
+			err = first(err, who.withhold(&r))
 		}
 		return out, err
-	})
-}
-
-// proofWait bounds how long a proof may wait for its checkpoint.
-const proofWait = 10 * time.Second
-
-func (s service) GetProof(ctx context.Context, in *GetProofRequest) (*GetProofResponse, error) {
-	own, err := s.GetTransaction(ctx, &GetTransactionRequest{Id: in.Id})
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, proofWait)
-	defer cancel()
-	r, err := s.backend.Proof(ctx, own.Receipt.Index)
-	if err != nil {
-		return nil, noProof(err)
-	}
-	return &GetProofResponse{Receipt: r.Encode(), Record: r.Record}, nil
-}
-
-func (s service) GetTransaction(ctx context.Context, in *GetTransactionRequest) (*GetTransactionResponse, error) {
-	id, err := wantID(in.Id)
-	if err != nil {
-		return nil, err
-	}
-	return read(ctx, s.Server, in, in.MinHeight, func(v View, h uint64, who *access) (*GetTransactionResponse, error) {
-		r, ok, err := v.Receipt(id)
-		if err != nil {
-			return nil, err
-		}
-		if ok {
-			who.subject = who.about(r.Party)
-		}
-		sees, err := who.whole(r.Party) // of nobody where there is none
-		if err == nil && !sees && ok {
-			// Its own statement shows the same record.
-			sees, err = v.Touched(who.party, r.Index)
-		}
-		if err != nil {
-			return nil, err
-		}
-		// The same words whether there is one or not: a stranger learns nothing
-		// from asking.
-		if !sees {
-			return nil, who.denied(v, "%s may read only transactions that it asked for or that touched it, and %s is none of them", who.party, id)
-		}
-		raw, stored, err := v.Transaction(id)
-		if err != nil {
-			return nil, err
-		}
-		if !ok || !stored {
-			return nil, notFound(h, "transaction %s is not on the ledger", id)
-		}
-		return &GetTransactionResponse{Height: h, Transaction: raw, Receipt: r}, nil
 	})
 }
 

@@ -1,10 +1,13 @@
 package api
 
 import (
+	"bytes"
 	"context"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
+	"carbonledger/internal/extract"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -36,10 +39,90 @@ func asOf(v View, height uint64, at tx.Instant) (uint64, error) {
 	return head, nil
 }
 
+// proofWait bounds how long a proof may wait for its checkpoint.
+const proofWait = 10 * time.Second
+
+// prove returns the proof that the log has an entry. With an extract, that takes the entry's place.
+func (s *Server) prove(ctx context.Context, index uint64, e *tx.Extract) (*proof.Receipt, error) {
+	waiting, cancel := context.WithTimeout(ctx, proofWait)
+	defer cancel()
+	r, err := s.backend.Proof(waiting, index)
+	if err != nil {
+		return nil, noProof(err)
+	}
+	if e != nil {
+		signed, err := s.signExtracts(ctx, e)
+		if err != nil {
+			return nil, err
+		}
+		r.Record = signed[0]
+	}
+	return r, nil
+}
+
+func (s service) GetProof(ctx context.Context, in *GetProofRequest) (*GetProofResponse, error) {
+	t, err := s.GetTransaction(ctx, &GetTransactionRequest{Id: in.Id})
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.prove(ctx, t.Receipt.Index, t.Extract)
+	if err != nil {
+		return nil, err
+	}
+	return &GetProofResponse{Receipt: r.Encode(), Record: r.Record}, nil
+}
+
+func (s service) GetTransaction(ctx context.Context, in *GetTransactionRequest) (*GetTransactionResponse, error) {
+	id, err := wantID(in.Id)
+	if err != nil {
+		return nil, err
+	}
+	return read(ctx, s.Server, in, in.MinHeight, func(v View, h uint64, who *access) (*GetTransactionResponse, error) {
+		r, ok, err := v.Receipt(id)
+		if err != nil {
+			return nil, err
+		}
+		if ok {
+			who.subject = who.about(r.Party)
+		}
+		sent, err := who.whole(r.Party) // of nobody where there is none
+		touched := false
+		if err == nil && !sent && ok {
+			touched, err = v.Touched(who.party, r.Index)
+		}
+		if err != nil {
+			return nil, err
+		}
+		// The same error whether it exists or not, so that the caller learns nothing from asking.
+		if !sent && !touched {
+			return nil, who.denied(v, "%s may read only transactions that it asked for or that touched it, and %s is none of them", who.party, id)
+		}
+		raw, stored, err := v.Transaction(id)
+		if err != nil {
+			return nil, err
+		}
+		if !ok || !stored {
+			return nil, notFound(h, "transaction %s is not on the ledger", id)
+		}
+		out := &GetTransactionResponse{Height: h, Transaction: raw, Receipt: r}
+		if out.Extract, err = who.extractAt(r.Index); err != nil {
+			return nil, err
+		}
+		if out.Extract != nil {
+			if out.Receipt = *out.Extract.Receipt; !sent {
+				out.Transaction, who.subject = nil, who.party
+			}
+		}
+		return out, nil
+	})
+}
+
 // stateProof is what a query finds before a checkpoint is waited for.
 type stateProof struct {
 	epoch, entry uint64
 	key, proof   []byte
+	// root replaces the log entry that names the state root, if that holds a transaction too.
+	root *tx.Extract
 }
 
 func (s service) GetStateProof(ctx context.Context, in *GetStateProofRequest) (*GetStateProofResponse, error) {
@@ -79,25 +162,76 @@ func (s service) GetStateProof(ctx context.Context, in *GetStateProofRequest) (*
 		if err != nil {
 			return nil, err
 		}
-		// The proof of an absence shows the records beside it, which are others'.
-		if absent, err := proof.Absence(p.proof); err != nil || absent {
-			if err != nil {
-				return nil, err
-			}
-			if who.reach != all {
-				return nil, who.denied(v, "there is no such record of %s, and the proof of that shows others' records: ask an institution or an auditor", in.Party)
-			}
+		if who.reach == all {
+			return p, nil
 		}
-		return p, nil
+		// A proof of absence shows the neighbouring records, which are other parties'.
+		absent, err := proof.Absence(p.proof)
+		if err != nil {
+			return nil, err
+		}
+		if absent {
+			return nil, who.denied(v, "there is no such record of %s, and the proof of that shows others' records: ask an institution or an auditor", in.Party)
+		}
+		return p, p.extractRoot(v)
 	})
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, proofWait)
-	defer cancel()
-	r, err := s.backend.Proof(ctx, p.entry)
+	return s.stateProofFile(ctx, p)
+}
+
+// ProvePublic returns the state proof of a public record at the newest state root. find returns the record's key.
+func ProvePublic[V any](ctx context.Context, s *Server, in Request, find func(view V, height uint64) ([]byte, error),
+) (*GetStateProofResponse, error) {
+	type prover interface {
+		View
+		ProveState(epoch uint64, key []byte) ([]byte, proof.Hash, error)
+	}
+	p, err := Query(ctx, s, in, "", func(v prover, height uint64) (p *stateProof, err error) {
+		view, ok := v.(V)
+		if !ok {
+			return nil, failure{code: codes.Unimplemented, reason: reasonFailed, text: "this server's backend cannot prove this record"}.err()
+		}
+		p = new(stateProof)
+		if p.key, err = find(view, height); err != nil {
+			return nil, err
+		}
+		early := failure{code: codes.FailedPrecondition, reason: reasonFailed, text: "no state root covers this record yet: " +
+			"ask again after the close of the next trading day, or ask the registry to run take-state-root"}.err()
+		// A root is in the log from the next block on.
+		if p.epoch, err = v.EpochHeight(max(height, 1) - 1); err != nil {
+			return nil, early
+		}
+		if p.entry, err = v.RootEntry(p.epoch); err != nil {
+			return nil, noProof(err)
+		}
+		if p.proof, _, err = v.ProveState(p.epoch, p.key); err != nil {
+			return nil, err
+		}
+		if absent, err := proof.Absence(p.proof); err != nil || absent { // such a proof would name its neighbours
+			return nil, first(err, early)
+		}
+		return p, p.extractRoot(v)
+	})
 	if err != nil {
-		return nil, noProof(err)
+		return nil, err
+	}
+	return s.stateProofFile(ctx, p)
+}
+
+// extractRoot keeps the transaction out of the log entry that names the root.
+func (p *stateProof) extractRoot(v View) error {
+	return v.Entries(p.entry, p.entry+1, func(index uint64, entry []byte) (err error) {
+		p.root, err = extract.Make(noDocuments{}, entry, extract.Request{Index: index})
+		return err
+	})
+}
+
+func (s *Server) stateProofFile(ctx context.Context, p *stateProof) (*GetStateProofResponse, error) {
+	r, err := s.prove(ctx, p.entry, p.root)
+	if err != nil {
+		return nil, err
 	}
 	return &GetStateProofResponse{Height: p.epoch, File: (&proof.StateReceipt{Key: p.key, Proof: p.proof, Receipt: r}).Encode()}, nil
 }
@@ -114,7 +248,8 @@ func (s service) ListStatement(ctx context.Context, in *ListStatementRequest) (*
 	if err := first(wantName("party", in.Party, maxPartyBytes), err); err != nil {
 		return nil, err
 	}
-	return read(ctx, s.Server, in, in.AtHeight, func(v View, _ uint64, who *access) (*ListStatementResponse, error) {
+	var extracts []*tx.Extract // of the entries that have no record yet, in order
+	out, err := read(ctx, s.Server, in, in.AtHeight, func(v View, _ uint64, who *access) (*ListStatementResponse, error) {
 		if err := who.may(in.Party); err != nil {
 			return nil, err
 		}
@@ -127,11 +262,11 @@ func (s service) ListStatement(ctx context.Context, in *ListStatementRequest) (*
 		if out.Size_, entries, err = v.StatementAt(height, in.Party, in.After, limit); err != nil {
 			return nil, err
 		}
-		size := 0
+		size := 0 // of whole records, which also bounds the work of the validators that sign extracts
 		for _, e := range entries {
 			one := StatementEntry{Index: e.Index, Puts: e.Puts}
 			err := v.Entries(e.Index, e.Index+1, func(_ uint64, b []byte) error {
-				one.Record = append(one.Record, b...)
+				one.Record = bytes.Clone(b)
 				return nil
 			})
 			if err != nil {
@@ -140,8 +275,28 @@ func (s service) ListStatement(ctx context.Context, in *ListStatementRequest) (*
 			if size += len(one.Record) + len(one.Puts); size > chunkBytes && len(out.Entries) > 0 {
 				break // the rest with the next request
 			}
+			own, err := who.extractOf(e.Index, one.Record)
+			if err != nil {
+				return nil, err
+			}
+			if own != nil {
+				one.Record, extracts = nil, append(extracts, own)
+			}
 			out.Entries = append(out.Entries, one)
 		}
 		return out, nil
 	})
+	if err != nil {
+		return nil, err
+	}
+	signed, err := s.signExtracts(ctx, extracts...)
+	if err != nil {
+		return nil, err
+	}
+	for i := range out.Entries {
+		if e := &out.Entries[i]; e.Record == nil {
+			e.Record, signed = signed[0], signed[1:]
+		}
+	}
+	return out, nil
 }

@@ -35,6 +35,8 @@ type reader struct {
 	key   tx.PublicKey
 	// operator is who has this node's own key, whether the ledger lists the node or not.
 	operator bool
+	// until is the last instant of the reader's token; 0 for a signed request.
+	until tx.Instant
 }
 
 // authenticate checks a request's signature and time, before any of the

@@ -72,12 +72,13 @@ func TestEveryConfidentialReadHasALine(t *testing.T) {
 // TestNoLineNoAnswer: what cannot be written down is not shown, and what everybody may see
 // is.
 func TestNoLineNoAnswer(t *testing.T) {
+	t.Parallel()
 	s := market(t)
 	address := start(t, s, Config{}).Address()
 	s.set(func() { s.unwritten = errors.New("the disk is full") })
 	c := as(t, s, "auditor", address)
 	ctx := brief(t)
-	if out, err := c.ListMoney(ctx, &ListMoneyRequest{}); status.Code(err) != codes.Unavailable || out != nil || !strings.Contains(err.Error(), "cannot write down who reads what") {
+	if out, err := c.ListMoney(ctx, &ListMoneyRequest{}); status.Code(err) != codes.Unavailable || out != nil || !strings.Contains(err.Error(), "cannot write its access log") {
 		t.Errorf("%v, %v", out, err)
 	}
 	if err := c.EachBlock(brief(t), 1, 1, false, func(*tx.BlockRecord) error { t.Error("a block was sent"); return nil }); err == nil {

@@ -66,7 +66,7 @@ var (
 
 // rights say who may read what: one row for each method of the service. A list of a party's
 // records that has none is for the party itself and for who oversees all; any other method
-// without a row is refused. docs/reading.md shows the same, and a test compares.
+// without a row is refused. docs/reference/read-access.md shows the same, and a test compares.
 var rights = map[string]row{
 	//                  anybody  entity  region  registry  exchange  bank  CCER  auditor  validator
 
@@ -216,6 +216,9 @@ func (r *reader) access(v View, method string) (*access, error) {
 	if r == nil {
 		return a, nil
 	}
+	if err := r.expired(); err != nil {
+		return nil, err
+	}
 	a.reader = *r
 	column, known, err := r.column(v)
 	switch {
@@ -224,7 +227,7 @@ func (r *reader) access(v View, method string) (*access, error) {
 	case known:
 		a.column, a.reach = column, rights[method][column]
 	case a.reach == none:
-		return nil, r.denied(v, "the key is not, or no longer, a key of %s that may read", r.party)
+		return nil, r.denied(v, "the key is not a current key of %s with the right to read", r.party)
 	default:
 		a.reader = reader{} // and sees what everybody may
 	}
@@ -281,11 +284,11 @@ func (a *access) may(owner string) error {
 	case sees || a.reach&part != 0:
 		return accounts(a.view, owner)
 	case a.reach == none:
-		return a.denied(a.view, "%s is not for %s to read", a.method, a.party)
+		return a.denied(a.view, "access to %s is denied to %s", a.method, a.party)
 	case owner == "":
 		return nil
 	}
-	return a.denied(a.view, "%s may not read what is %s's", a.party, owner)
+	return a.denied(a.view, "%s may not read the data of %s", a.party, owner)
 }
 
 // about is how the read log names an owner whose records are asked for. Transactions of an
@@ -378,10 +381,10 @@ func (s *Server) note(a *access, height uint64, answer error) error {
 	case errors.As(err, &busy):
 		return broken(err)
 	}
-	s.log.Error("api: who reads what cannot be written down, and so nothing is shown that is not for everybody", "error", err)
+	s.log.Error("api: cannot write the access log; serving public data only", "error", err)
 	return failure{
 		code: codes.Unavailable, reason: reasonFailed, retry: time.Second,
-		text: "this node cannot write down who reads what, and shows nothing without that: ask another node, and tell this one's operator",
+		text: "this node cannot write its access log, so it serves public data only: ask another node, and notify this one's operator",
 	}.err()
 }
 

@@ -550,9 +550,9 @@ func walkList(list listing, c *Client) (all []string, total int, err error) {
 	}
 }
 
-// TestPageOfRights compares docs/reading.md with the table.
+// TestPageOfRights compares docs/reference/read-access.md with the table.
 func TestPageOfRights(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "reading.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "read-access.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -572,6 +572,9 @@ func TestPageOfRights(t *testing.T) {
 			r[i] = reach
 		}
 		for _, method := range strings.Fields(strings.ReplaceAll(cells[columns+1], "`", "")) {
+			if _, ours := rights[method]; !ours {
+				continue // a module's: test/canary compares those
+			}
 			if rights[method] != r || shown[method] {
 				t.Errorf("%s is shown with %v, the table has %v; twice: %v", method, r, rights[method], shown[method])
 			}

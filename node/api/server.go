@@ -1,5 +1,7 @@
 package api
 
+//lint:file-ignore SA1019 the older reflection is what many tools still speak
+
 import (
 	"context"
 	"crypto/tls"
@@ -12,12 +14,17 @@ import (
 	"syscall"
 	"time"
 
+	gogoproto "github.com/cosmos/gogoproto/proto"
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/health"
 	healthv1 "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/reflection"
+	reflectionv1 "google.golang.org/grpc/reflection/grpc_reflection_v1"
+	reflectionv1alpha "google.golang.org/grpc/reflection/grpc_reflection_v1alpha"
 
+	"carbonledger/internal/forwarded"
 	"carbonledger/node/secure"
 	"carbonledger/tx"
 )
@@ -43,6 +50,8 @@ type Config struct {
 	Listen string
 	// Certificate is needed as soon as Listen is not loopback: see package secure.
 	Certificate *tls.Certificate
+	// GetCertificate, if set, is used instead of Certificate for each connection, so that it can be renewed.
+	GetCertificate secure.CertificateFunc
 	// MaxRequestBytes bounds one request message.
 	MaxRequestBytes int
 	// MaxConcurrent bounds the requests in progress and again those that wait
@@ -53,7 +62,13 @@ type Config struct {
 	// SubmitSilence is how long a stream of submissions may send no whole
 	// request before it ends: every request before has its answer by then.
 	SubmitSilence time.Duration
-	Logger        *slog.Logger
+	// MaxConnections bounds the open connections of the gRPC listener, and again those of each listener from
+	// LimitListener. One address gets at most half of them.
+	MaxConnections int
+	// TrustedProxies are IP addresses or CIDR ranges of reverse proxies. A request from one of them counts
+	// against the client that its X-Forwarded-For header names.
+	TrustedProxies []string
+	Logger         *slog.Logger
 }
 
 // Server serves a Backend over gRPC.
@@ -70,13 +85,17 @@ type Server struct {
 	// their own, so that they cannot keep the others out.
 	requests, streams, submits, waits *budget
 	// ledger is the door to our service and to reflection.
-	ledger *door
-	// methods are the unary ones, for JSON.
+	ledger  *door
+	proxies forwarded.Proxies
+	// methods are the unary methods of all our services by their bare names, for HTTP.
 	methods map[string]*jsonMethod
 	// chain is what signed requests must name, once the backend knows it.
 	chain atomic.Pointer[tx.ChainInfo]
-	// problem is why the node does not serve, empty while it does.
-	problem atomic.Pointer[string]
+	// problem is written under problemMu.
+	problem   atomic.Pointer[problem]
+	problemMu sync.Mutex
+	// streamGrace is how long a stream outlasts the node's readiness.
+	streamGrace time.Duration
 
 	// stopping ends streams that would go on for ever.
 	stopping context.Context
@@ -100,6 +119,13 @@ func NewServer(c Config, b Backend) (*Server, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
+	if c.MaxConnections <= 0 {
+		c.MaxConnections = connections
+	}
+	proxies, err := forwarded.Parse(c.TrustedProxies)
+	if err != nil {
+		return nil, fmt.Errorf("api: trusted proxy: %w", err)
+	}
 	listener, err := c.listen()
 	if err != nil {
 		return nil, err
@@ -108,6 +134,7 @@ func NewServer(c Config, b Backend) (*Server, error) {
 		cfg: c, backend: b, listener: listener, log: c.Logger, metrics: newMetrics(), health: health.NewServer(),
 		requests: newBudget(c.MaxConcurrent), waits: newBudget(c.MaxConcurrent),
 		streams: newBudget(c.MaxConcurrent / 4), submits: newBudget(c.MaxConcurrent / 4),
+		proxies: proxies, methods: map[string]*jsonMethod{}, streamGrace: electionTime,
 	}
 	s.stopping, s.stop = context.WithCancel(context.Background())
 	s.grpc = grpc.NewServer(s.options()...)
@@ -129,13 +156,13 @@ func (s *Server) options() []grpc.ServerOption {
 		grpc.KeepaliveParams(keepalive.ServerParameters{MaxConnectionIdle: idleTime, Time: 30 * time.Second, Timeout: 10 * time.Second}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true}),
 		grpc.ChainUnaryInterceptor(s.interceptors()...),
-		grpc.ChainStreamInterceptor(s.measureStream, s.recoverStream),
+		grpc.ChainStreamInterceptor(s.measureStream, s.recoverStream, s.currentStream),
 	}
 }
 
 // interceptors surround every unary call, the first outermost.
 func (s *Server) interceptors() []grpc.UnaryServerInterceptor {
-	return []grpc.UnaryServerInterceptor{s.measureUnary, s.ageUnary, s.recoverUnary, s.limitUnary, s.markUnary}
+	return []grpc.UnaryServerInterceptor{s.measureUnary, s.ageUnary, s.recoverUnary, s.limitUnary, s.currentUnary}
 }
 
 // register adds our service, the standard health service and reflection.
@@ -144,6 +171,9 @@ func (s *Server) register() {
 	open.share = openShare
 	s.ledger = &door{s, open, newBudget(largeRequests * s.cfg.MaxRequestBytes), s.stopping}
 	RegisterLedgerServer(s.ledger, service{s})
+	for _, m := range modules {
+		s.ledger.RegisterService(m.Service, m.Handlers(s))
+	}
 	registerReflection(s.grpc, s.ledger)
 	healthv1.RegisterHealthServer(&door{s, newBudget(healthChecks), newBudget(largeHealthChecks * s.cfg.MaxRequestBytes), context.Background()}, s.health)
 }
@@ -154,7 +184,7 @@ func (c *Config) listen() (net.Listener, error) {
 	if err != nil {
 		return nil, fmt.Errorf("api: listen address %q is not host:port: %w", c.Listen, err)
 	}
-	if c.Certificate == nil && !address.IP.IsLoopback() {
+	if c.Certificate == nil && c.GetCertificate == nil && !address.IP.IsLoopback() {
 		return nil, fmt.Errorf("api: %s can be reached from other machines, which needs a certificate: listen on 127.0.0.1", c.Listen)
 	}
 	l, err := net.Listen("tcp", c.Listen)
@@ -163,6 +193,8 @@ func (c *Config) listen() (net.Listener, error) {
 		return nil, fmt.Errorf("api: %s is in use: stop the other program, or choose another address with --api-listen", c.Listen)
 	case err != nil:
 		return nil, fmt.Errorf("api: listen on %s: %w", c.Listen, err)
+	case c.GetCertificate != nil:
+		return secure.Listen(l, c.GetCertificate, "h2"), nil
 	case c.Certificate == nil:
 		return l, nil
 	}
@@ -174,7 +206,7 @@ func (s *Server) Address() string { return s.listener.Addr().String() }
 
 // Serve answers requests until Shutdown, and then returns nil.
 func (s *Server) Serve() error {
-	err := s.grpc.Serve(listener{s.listener, newBudget(connections)})
+	err := s.grpc.Serve(s.LimitListener(s.listener))
 	if err != nil && !errors.Is(err, grpc.ErrServerStopped) {
 		return fmt.Errorf("api: serve %s: %w", s.Address(), err)
 	}
@@ -230,3 +262,12 @@ func (s *Server) drain(ctx context.Context) error {
 
 // Collectors are the server's Prometheus metrics, for the node's registry.
 func (s *Server) Collectors() []prometheus.Collector { return s.metrics.collectors() }
+
+// registerReflection lets tools such as grpcurl list, describe and call the
+// services, in both versions of the protocol. Descriptors come from gogoproto's
+// registry and the standard one together.
+func registerReflection(g *grpc.Server, at grpc.ServiceRegistrar) {
+	o := reflection.ServerOptions{Services: g, DescriptorResolver: gogoproto.HybridResolver}
+	reflectionv1.RegisterServerReflectionServer(at, reflection.NewServerV1(o))
+	reflectionv1alpha.RegisterServerReflectionServer(at, reflection.NewServer(o))
+}

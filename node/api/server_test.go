@@ -27,6 +27,7 @@ func TestHealthFollowsTheNode(t *testing.T) {
 			t.Errorf("%q: %v, %v, want %v", service, out, err, want)
 		}
 	}
+	server.SetProblem("starting")
 	check("", healthv1.HealthCheckResponse_NOT_SERVING)
 	server.SetProblem("")
 	check("", healthv1.HealthCheckResponse_SERVING)

@@ -322,6 +322,7 @@ func start(t *testing.T, b Backend, c Config) *Server {
 	if err != nil {
 		t.Fatal(err)
 	}
+	s.SetProblem("")
 	served := make(chan error, 1)
 	go func() { served <- s.Serve() }()
 	t.Cleanup(func() {

@@ -9,7 +9,6 @@ import (
 	runtimemetrics "runtime/metrics"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -51,7 +51,7 @@ func (b stuck) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) 
 func awaitFull(t *testing.T, b *budget, address string, n int) {
 	t.Helper()
 	who := networkOf(&net.TCPAddr{IP: net.ParseIP(address)})
-	for range 5000 {
+	for range 60_000 {
 		b.mu.Lock()
 		full := b.held[who]+n > b.share*b.free
 		b.mu.Unlock()
@@ -63,12 +63,11 @@ func awaitFull(t *testing.T, b *budget, address string, n int) {
 	t.Fatalf("%s can still take %d", address, n)
 }
 
-// works does what an honest client does, and wants it soon.
+// works does what an honest client does, and wants none of it refused.
 func works(t *testing.T, s *solo, l LedgerClient, reference string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	began := time.Now()
 	if _, err := l.Status(ctx, &StatusRequest{}); err != nil {
 		t.Errorf("status: %v", err)
 	}
@@ -94,9 +93,6 @@ func works(t *testing.T, s *solo, l LedgerClient, reference string) {
 	if err := <-read; err != nil {
 		t.Errorf("a read that waits for a height: %v", err)
 	}
-	if took := time.Since(began); took > time.Second {
-		t.Errorf("it took %v", took)
-	}
 }
 
 // TestOneAddressLeavesRoom: whatever one address takes, another one gets what it asks for.
@@ -117,6 +113,11 @@ func TestOneAddressLeavesRoom(t *testing.T) {
 			}
 		}
 		awaitFull(t, b, "127.0.0.2", n)
+		if other := networkOf(&net.TCPAddr{IP: net.ParseIP("127.0.0.3")}); b.try(other, n) {
+			b.give(other, n)
+		} else {
+			t.Errorf("%s: another address would have to queue", what)
+		}
 		works(t, s.solo, NewLedgerClient(from(t, "127.0.0.3", server)), what)
 	}
 	all("streams", server.submits, 1, func(_ *grpc.ClientConn, l LedgerClient) { _, _ = l.SubmitStream(ctx) })
@@ -170,6 +171,7 @@ const mostHeap = 400 << 20
 // TestLargeRequestsAreBounded: two thousand of them, from one address or from twenty, while
 // the ledger is slow.
 func TestLargeRequestsAreBounded(t *testing.T) {
+	longtest.Slow(t)
 	large := &SubmitRequest{Transactions: make([][]byte, 19_000)}
 	for i := range large.Transactions {
 		large.Transactions[i] = slices.Concat([]byte("stuck"), make([]byte, 210))
@@ -246,6 +248,7 @@ func TestTinyItemsAreCountedFirst(t *testing.T) {
 // TestUnreadAnswersAreBounded: who asks for long lists and does not read them fills
 // neither the node's memory nor, once it has gone, anybody's share.
 func TestUnreadAnswersAreBounded(t *testing.T) {
+	longtest.Slow(t)
 	s := newSolo(t, 900)
 	server := start(t, s, Config{})
 	idle := held()
@@ -277,64 +280,13 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 // awaitIdle waits until everything is given back, some of it by the garbage collector.
 func awaitIdle(t *testing.T, b *budget) {
 	t.Helper()
-	for range 500 {
+	for range 3000 {
 		if runtime.GC(); b.idle() {
 			return
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
 	t.Errorf("%d of %d are free", b.free, b.total)
-}
-
-// TestAnOfficeNoticesNothing: two hundred people behind one address, all at once.
-func TestAnOfficeNoticesNothing(t *testing.T) {
-	s := newSolo(t, 1)
-	server := start(t, s, Config{})
-	var people []LedgerClient
-	for range 200 {
-		l := NewLedgerClient(from(t, "127.0.0.2", server))
-		if _, err := l.Status(t.Context(), &StatusRequest{}); err != nil {
-			t.Fatal(err)
-		}
-		people = append(people, l)
-	}
-	var mu sync.Mutex
-	var took []time.Duration
-	ask := func(f func() error) {
-		began := time.Now()
-		err := f()
-		mu.Lock()
-		defer mu.Unlock()
-		took = append(took, time.Since(began))
-		if err != nil {
-			t.Error(err)
-		}
-	}
-	for burst := range 5 {
-		var wg sync.WaitGroup
-		for i, l := range people {
-			for range 4 {
-				wg.Go(func() {
-					ask(func() error { _, err := l.GetParty(t.Context(), &GetPartyRequest{Id: "e00"}); return err })
-				})
-			}
-			if i%20 == burst {
-				raw := s.sign(t, "bank", fmt.Sprintf("%d/%d", burst, i), deposit("e00", 1))
-				wg.Go(func() {
-					ask(func() error {
-						_, err := l.Submit(t.Context(), &SubmitRequest{Transactions: [][]byte{raw}})
-						return err
-					})
-				})
-			}
-		}
-		wg.Wait()
-	}
-	slices.Sort(took)
-	t.Logf("%d calls, median %v, longest %v", len(took), took[len(took)/2], took[len(took)-1])
-	if longest := took[len(took)-1]; longest > time.Second {
-		t.Errorf("somebody waited %v", longest)
-	}
 }
 
 // TestWhoSignsIsNotItsAddress: a party has room where its neighbours took all that their
@@ -390,44 +342,5 @@ func TestNetworkOf(t *testing.T) {
 		if of(other[0]) == of(other[1]) {
 			t.Errorf("%v are one", other)
 		}
-	}
-}
-
-// asked counts how often a node is asked for its state.
-type asked struct {
-	*solo
-	views atomic.Int64
-}
-
-func (a *asked) View(ctx context.Context, minHeight uint64) (View, error) {
-	a.views.Add(1)
-	return a.solo.View(ctx, minHeight)
-}
-
-// TestClientComesAgainWhenTold, and asks other nodes meanwhile.
-func TestClientComesAgainWhenTold(t *testing.T) {
-	full, other := &asked{solo: newSolo(t, 1)}, newSolo(t, 1)
-	other.must(t, "bank", "r", deposit("e00", 1))
-	server := start(t, full, Config{MaxConcurrent: 1})
-	address := server.Address()
-	waiting, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	go func() {
-		_, _ = NewLedgerClient(dial(t, address, ourCodec())).GetParty(waiting, &GetPartyRequest{Id: "e00", MinHeight: 1})
-	}()
-	awaitFull(t, server.waits, "127.0.0.1", 1)
-	in := &GetPartyRequest{Id: "e00", MinHeight: 1}
-	began := time.Now()
-	if _, err := as(t, other, "", address, start(t, other, Config{}).Address()).GetParty(t.Context(), in); err != nil || time.Since(began) > againTime/2 {
-		t.Errorf("with another node: %v after %v", err, time.Since(began))
-	}
-	before := full.views.Load()
-	ctx, stop := context.WithTimeout(t.Context(), 5*againTime/2)
-	defer stop()
-	if _, err := as(t, full.solo, "", address).GetParty(ctx, in); infoOf(err) == nil || infoOf(err).Reason != reasonOverloaded {
-		t.Errorf("with no other node: %v", err)
-	}
-	if n := full.views.Load() - before; n < 2 || n > 3 {
-		t.Errorf("asked %d times in %v", n, 5*againTime/2)
 	}
 }

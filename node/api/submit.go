@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	io "io"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -33,6 +32,7 @@ func (s service) Submit(ctx context.Context, in *SubmitRequest) (*SubmitResponse
 	if err != nil {
 		return nil, submitFailure(err)
 	}
+	s.withholdFromSenders(ctx, receipts)
 	return &SubmitResponse{Receipts: receipts}, nil
 }
 
@@ -64,31 +64,18 @@ func (s service) Check(ctx context.Context, in *CheckRequest) (*CheckResponse, e
 	return read(ctx, s.Server, in, in.MinHeight, func(v View, h uint64, who *access) (*CheckResponse, error) {
 		receipt, err := v.Check(in.Transaction)
 		if err == nil {
-			err = who.number(v, &receipt)
+			err = who.dryRun(&receipt)
 		}
 		return &CheckResponse{Height: h, Receipt: receipt}, err
 	})
 }
 
-// number leaves out what a dry run would tell of a holding, or of money, to who may not
-// read these: it can be tried with any amount, and leaves no trace. It is another party's
-// where somebody else signed the dry run, and where that is about a third one, as in
-// "CEA22 of e01" and "money of e01".
-func (a *access) number(v View, r *tx.Receipt) error {
-	what, owner, found := strings.Cut(r.Subject, " of ")
-	if !found {
-		what, owner = "", r.Party
-	}
-	method := "ListHoldings"
-	switch {
-	case strings.Contains(what, "money"):
-		method = "ListMoney"
-	case r.Reason == tx.InsufficientHolding && !v.HasInstrument(what):
-		method = "ListReductionHoldings"
-	}
+// dryRun clears the figures of a dry run that the reader may not read. Anybody who has the signed
+// bytes can repeat it, so the reader must also be entitled to the sender's receipts.
+func (a *access) dryRun(r *tx.Receipt) error {
 	signed, e1 := a.whole(r.Party)
-	sees, e2 := a.sees(method, owner)
-	if !signed || !sees {
+	owner, readable, e2 := a.figures(r)
+	if !signed || !readable {
 		r.Have, r.Want = 0, 0
 	} else if r.Have != 0 || r.Want != 0 {
 		a.subject = a.about(owner)

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/legacy"
 	"carbonledger/tx"
 )
 
@@ -27,6 +28,9 @@ func (s *Server) token(method, authorization string) (reader, error) {
 		return reader{}, err
 	}
 	text, _ := strings.CutPrefix(authorization, "Bearer ")
+	if legacy.IsToken(text) {
+		return refuse(reasonBadToken, "this is %s", legacy.Token.Explanation())
+	}
 	t, err := tx.OpenToken(tx.Domain(chain.GenesisHash), text)
 	if err != nil {
 		return refuse(reasonBadToken, "%v", err)
@@ -34,7 +38,7 @@ func (s *Server) token(method, authorization string) (reader, error) {
 	now := time.Now()
 	switch longest := tx.Instant(now.Add(tx.LongestToken + clockTolerance).UnixMilli()); {
 	case !isName(t.Party, maxPartyBytes):
-		return refuse(reasonBadToken, "the token's party %q is no id", t.Party)
+		return refuse(reasonBadToken, "the token's party %q is not a valid id", t.Party)
 	case t.Until < tx.Instant(now.UnixMilli()):
 		return refuse(reasonBadToken, "the token was good until %s: make a new one", t.Until)
 	case t.Until > longest:
@@ -42,7 +46,37 @@ func (s *Server) token(method, authorization string) (reader, error) {
 	case !t.Opens(method):
 		return refuse(reasonBadToken, "the token is for %s, not for %s", strings.Join(t.Methods, ", "), method)
 	}
-	return s.reader(t.Party, t.Key), nil
+	who := s.reader(t.Party, t.Key)
+	who.until = t.Until
+	return who, nil
+}
+
+// expired returns the error for a reader whose token has run out; else nil, also for no reader.
+func (r *reader) expired() error {
+	if r == nil || r.until == 0 || tx.Instant(time.Now().UnixMilli()) <= r.until {
+		return nil
+	}
+	_, err := refuse(reasonBadToken, "the token expired at %s: make a new one and resume the stream", r.until)
+	return err
+}
+
+// expiredOr is why a stream failed: the token's expiry if it has passed, else err.
+func (r *reader) expiredOr(err error) error {
+	if err == nil {
+		return nil
+	}
+	return first(r.expired(), err)
+}
+
+// untilExpiry is ctx, ended also when the reader's token expires.
+func (r *reader) untilExpiry(ctx context.Context) (context.Context, context.CancelFunc) {
+	if r == nil || r.until == 0 {
+		return ctx, func() {}
+	}
+	// Not a deadline: bounded would shorten the waits before it.
+	ctx, cancel := context.WithCancel(ctx)
+	timer := time.AfterFunc(time.Until(time.UnixMilli(int64(r.until)+1)), cancel)
+	return ctx, func() { timer.Stop(); cancel() }
 }
 
 // ReadEntries lets who has a token read entries of the transparency log, which show what

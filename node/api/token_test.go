@@ -44,7 +44,7 @@ func TestTokens(t *testing.T) {
 		"an auditor's":         {s.tokenOf(t, "auditor", tx.LongestToken), codes.OK, ""},
 		"for this method":      {s.tokenOf(t, "auditor", time.Hour, "Blocks", "ListMoney"), codes.OK, ""},
 		"the party's own":      {s.tokenOf(t, "e01", time.Hour), codes.OK, ""},
-		"another party's":      {s.tokenOf(t, "e02", time.Hour), codes.PermissionDenied, "may not read what is e01's"},
+		"another party's":      {s.tokenOf(t, "e02", time.Hour), codes.PermissionDenied, "may not read the data of e01"},
 		"for another method":   {s.tokenOf(t, "auditor", time.Hour, "ListHoldings"), codes.Unauthenticated, "is for ListHoldings, not for ListMoney"},
 		"one that ended":       {s.tokenOf(t, "auditor", -time.Second), codes.Unauthenticated, "make a new one"},
 		"one for two days":     {s.tokenOf(t, "auditor", 48*time.Hour), codes.Unauthenticated, "more than 24h"},
@@ -79,7 +79,7 @@ func TestTokensOpenEntries(t *testing.T) {
 	server := start(t, s, Config{})
 	for name, c := range map[string]struct{ header, says string }{
 		"the auditor":                {"Bearer " + s.tokenOf(t, "auditor", time.Hour, "Blocks"), ""},
-		"the bank":                   {"Bearer " + s.tokenOf(t, "bank", time.Hour), "is not for bank to read"},
+		"the bank":                   {"Bearer " + s.tokenOf(t, "bank", time.Hour), "is denied to bank"},
 		"a token for something else": {"Bearer " + s.tokenOf(t, "auditor", time.Hour, "ListMoney"), "not for Blocks"},
 		"nobody":                     {"", "carbonledger token"},
 	} {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -60,6 +61,7 @@ func identity(t *testing.T, name string) (tx.Validator, *tls.Certificate) {
 // TestTrust: beyond loopback a client speaks to the validator that it expects, or to
 // whom an authority vouches for, and to nobody else. What is refused is not tried again.
 func TestTrust(t *testing.T) {
+	type validator = node // the name is taken below
 	s := newSolo(t, 1)
 	wuhan, own := identity(t, "wuhan-1")
 	shanghai, others := identity(t, "shanghai-1")
@@ -91,13 +93,19 @@ func TestTrust(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			client := newClient(t, ClientConfig{Addresses: []string{c.address}, Trust: c.trust})
-			began := time.Now()
 			_, err := client.Status(t.Context(), &StatusRequest{})
 			if (err == nil) != (c.refused == "") || err != nil && !strings.Contains(err.Error(), c.refused) {
 				t.Errorf("%v, want %q", err, c.refused)
 			}
-			if took := time.Since(began); took > patience/3 {
-				t.Errorf("it took %s to say so", took)
+			tries := 0
+			_ = client.each(t.Context(), queryRounds, func(ctx context.Context, n *validator, _ time.Duration) error {
+				tries++
+				_, err := n.ledger.Status(ctx, &StatusRequest{})
+				return err
+			})
+			// A node that closes a plaintext connection cannot be told from one that is restarting.
+			if tries != 1 && !c.trust.Insecure {
+				t.Errorf("it was tried %d times", tries)
 			}
 		})
 	}

@@ -109,7 +109,7 @@ func (a *archiver) find(ctx context.Context) error {
 	for range daysBack {
 		for _, log := range slices.Clone(a.logs) {
 			b, err := log.Get(ctx, proof.KeptCheckpointPath(day))
-			if errors.Is(err, fs.ErrNotExist) {
+			if absent(ctx, log, err) {
 				continue
 			}
 			if err != nil {

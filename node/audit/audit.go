@@ -180,6 +180,8 @@ type auditor struct {
 	records []*tx.OutcomeRecord
 	entries [][]byte
 	waiting []block
+	// blockBytes is a lower bound of the encoded size of the block that records belong to.
+	blockBytes int
 	// joined is the height of the newest block that was put together.
 	joined   uint64
 	verifier *tx.Verifier
@@ -453,47 +455,4 @@ func (a *auditor) finish() {
 			a.report.Rejected = append(a.report.Rejected, ReasonCount{reason.String(), n})
 		}
 	}
-}
-
-// keep writes what was verified: the copy if one is wanted, and the checkpoint.
-func (a *auditor) keep(h head) error {
-	var saved error
-	if a.o.Save != "" {
-		saved = a.save(h)
-	}
-	// The ledger first: a crash between the two goes on from an older checkpoint.
-	if a.kept {
-		err := a.ledger.Flush()
-		if err == nil {
-			err = replacePrivate(filepath.Join(a.o.Dir, checkpointFile), h.note)
-		}
-		saved = errors.Join(saved, err)
-	}
-	if saved != nil {
-		return &KeepError{saved}
-	}
-	return nil
-}
-
-// save writes the auditor's own tree, which the log was found equal to.
-func (a *auditor) save(h head) error {
-	v, err := a.ledger.View()
-	if err != nil {
-		return fmt.Errorf("audit: %w", err)
-	}
-	defer v.Close()
-	copied := newStatic(a.o.Save)
-	if err := a.continues(v, copied, h); err != nil {
-		return err
-	}
-	for _, t := range proof.TilesOf(0, h.Size) {
-		b, err := v.Tile(t)
-		if err != nil {
-			return fmt.Errorf("audit: %w", err)
-		}
-		if err := copied.put(t.Path(), b); err != nil {
-			return err
-		}
-	}
-	return copied.publish(h.note)
 }

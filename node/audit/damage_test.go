@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
 )
 
 // TestChangedCopy: a file of a copy that was changed or is missing is named, whichever it is,
 // and is not taken for a lie of the validators.
 func TestChangedCopy(t *testing.T) {
+	longtest.Slow(t)
 	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	h := long(t, 700)
 	log, _ := h.upTo(t, len(h.entries)-1)

@@ -2,6 +2,7 @@ package audit
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 
@@ -10,9 +11,12 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// batch is how many transactions are re-executed at once, so that their signatures
-// are verified together. More cost no less; whoever waits is told after each.
-const batch = 1024
+// A batch is re-executed at once, so that its signatures are verified together. It ends after batch entries, or with
+// the block that takes it past batchBytes: decoded operations take many times their size in memory.
+const (
+	batch      = 1024
+	batchBytes = 512 << 10
+)
 
 // execute fetches what this auditor does not have yet and re-executes it. One
 // goroutine puts blocks together, one checks their signatures, which the ledger's
@@ -66,34 +70,38 @@ func (a *auditor) gather(ctx context.Context, log Log, since, size uint64) <-cha
 	out := make(chan checked, 2)
 	go func() {
 		defer close(out)
-		next, gathered, last := uint64(0), 0, false
-		for got := range bundles(ctx, log, since, size) {
-			err := got.err
-			if err == nil {
-				next = got.tile.Index * proof.TileWidth
-				for _, entry := range got.entries {
-					if err = a.receive(next, since, entry); err != nil {
-						break
-					}
-					gathered++
-					next++
-				}
-			}
-			// A checkpoint ends with a block.
-			if last = err == nil && next == size; last {
-				err = a.join(next)
-			}
-			if gathered < batch && err == nil && !last {
-				continue
-			}
-			c := checked{a.waiting, next, err}
-			a.waiting, gathered = nil, 0
+		var next uint64
+		count, weight := 0, 0
+		// send hands over the complete blocks, and reports whether to continue.
+		send := func(err error) bool {
+			c := checked{a.waiting, next - uint64(len(a.records)), err}
+			a.waiting, count, weight = nil, 0, 0
 			select {
 			case out <- c:
+				return err == nil
 			case <-ctx.Done():
+				return false
+			}
+		}
+		for got := range bundles(ctx, log, since, size) {
+			if got.err != nil {
+				send(got.err)
 				return
 			}
-			if err != nil {
+			next = got.tile.Index * proof.TileWidth
+			for _, entry := range got.entries {
+				if err := a.receive(next, since, entry); err != nil {
+					send(err)
+					return
+				}
+				next, count, weight = next+1, count+1, weight+len(entry)
+				if weight >= batchBytes && len(a.waiting) > 0 && next < size && !send(nil) {
+					return
+				}
+			}
+			if next == size { // a checkpoint ends with a block
+				send(a.join(next))
+			} else if count >= batch && !send(nil) {
 				return
 			}
 		}
@@ -157,6 +165,12 @@ func (a *auditor) take(index uint64, entry []byte) error {
 			return err
 		}
 	}
+	if len(a.records) == 0 {
+		a.blockBytes = 0
+	}
+	if a.blockBytes += 1 + len(r.Transaction); a.blockBytes > tx.MaxBlockBytes {
+		return &Difference{Entry: index, Height: r.Height, Transaction: -1, What: "the block is larger than the protocol allows"}
+	}
 	a.records, a.entries = append(a.records, r), append(a.entries, entry)
 	return nil
 }
@@ -217,8 +231,15 @@ func (a *auditor) flush(blocks []block) error {
 
 // compare checks a block's entries against those that re-execution left.
 func (a *auditor) compare(v *state.View, b *block, re *state.Applied) error {
+	first := 0 // the position of the first transaction
+	if b.records[0].Work != nil {
+		first = 1
+	}
+	if d, err := compareWork(v, b); d != nil || err != nil {
+		return cmp.Or(err, error(d))
+	}
 	for i := range re.Receipts {
-		if d := a.checkReceipt(b, i, &re.Receipts[i]); d != nil {
+		if d := a.checkReceipt(b, first+i, &re.Receipts[i]); d != nil {
 			return d
 		}
 	}
@@ -260,6 +281,21 @@ func (a *auditor) compare(v *state.View, b *block, re *state.Applied) error {
 		}
 	}
 	return nil
+}
+
+// compareWork checks the time-driven work at the start of a block. If it differs, every position behind it does too.
+func compareWork(v *state.View, b *block) (d *Difference, err error) {
+	err = v.Entries(b.first, b.first+1, func(_ uint64, own []byte) error {
+		re, err := tx.DecodeRecord(own)
+		if said := b.records[0].Work; err == nil && !said.Equal(re.Work) {
+			d = &Difference{
+				Entry: b.first, Height: b.height, Transaction: -1,
+				What: fmt.Sprintf("its due work is said to be %v, re-execution gives %v", said, re.Work),
+			}
+		}
+		return err
+	})
+	return d, err
 }
 
 // differs names the first field in which a record is not the re-executed one.

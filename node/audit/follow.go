@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 	"time"
 
 	"carbonledger/tx"
@@ -26,6 +27,11 @@ type Store interface {
 	Tidy(ctx context.Context, full proof.Tile) error
 }
 
+// preparer is a Store that must be checked before its first use.
+type preparer interface {
+	Prepare(ctx context.Context) error
+}
+
 // Follower keeps a copy of a log in a store, seconds behind it. It believes the policy
 // alone: a file is stored after its hashes led to the root of a checkpoint that counts, and
 // the checkpoint after all that it covers. A crash leaves an older checkpoint, and files that
@@ -36,10 +42,12 @@ type Follower struct {
 	To     Store
 
 	have head
-	// opened: have is what the store said, once.
+	// opened is set while have is known to be the store's checkpoint.
 	opened bool
-	// untidy: a round was broken off, and may have left parts of any tile.
+	// untidy is set if an interrupted round may have left partial versions of any tile.
 	untidy bool
+	// tidied is the size up to which partial tiles were removed; 0 before the store was read.
+	tidied uint64
 	// lacking are closed days whose checkpoints no log has kept yet.
 	lacking []tx.Day
 }
@@ -49,12 +57,14 @@ type Followed struct {
 	To string
 	// Size of the copy, Added of that by the last round.
 	Size, Added uint64
+	// Warning tells why superseded partial tiles could not be removed. The copy is complete all the same.
+	Warning error
 }
 
-// Round copies what is new since the last one. Its error leaves the copy as it was: try
+// Round copies what is new since the last one. After an error the copy is still complete up to its checkpoint: try
 // again.
 func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
-	done.To = f.To.Name()
+	done.To, done.Size = f.To.Name(), f.have.Size
 	if err := f.open(ctx); err != nil {
 		return done, err
 	}
@@ -77,11 +87,32 @@ func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
 			f.untidy = true
 			continue
 		}
+		if err := f.To.Publish(ctx, newest.note); err != nil {
+			f.opened = false // only the reply may be lost: the next round reads the checkpoint again
+			return done, err
+		}
 		done.Added, done.Size = newest.Size-f.have.Size, newest.Size
-		f.have, f.untidy = newest, false
+		f.have = newest
+		done.Warning = f.tidy(ctx)
 		return done, nil
 	}
 	return done, failed
+}
+
+// tidy removes the partial versions of tiles that have become full; readers of an older checkpoint take the full
+// tile. What it cannot remove, or a crash leaves, only takes up space, so it is not tried again.
+func (f *Follower) tidy(ctx context.Context) error {
+	from, untidy := f.tidied, f.untidy
+	f.tidied, f.untidy = f.have.Size, false
+	for _, t := range proof.TilesOf(min(from, f.have.Size), f.have.Size) {
+		begun := t.Index == from>>(t.Level*proof.TileHeight)/proof.TileWidth
+		if t.Width == proof.TileWidth && (begun || untidy) {
+			if err := f.To.Tidy(ctx, t); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // open reads how far the store is.
@@ -89,9 +120,15 @@ func (f *Follower) open(ctx context.Context) error {
 	if f.opened {
 		return nil
 	}
+	if store, ok := f.To.(preparer); ok {
+		if err := store.Prepare(ctx); err != nil {
+			return err
+		}
+	}
 	note, err := f.To.Get(ctx, proof.CheckpointPath)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
+		f.have = head{}
 	case err != nil:
 		return err
 	default:
@@ -104,6 +141,9 @@ func (f *Follower) open(ctx context.Context) error {
 		}
 		f.have = head{Checkpoint: c, note: note}
 	}
+	if f.tidied == 0 {
+		f.tidied = f.have.Size
+	}
 	f.opened, f.untidy = true, true
 	return nil
 }
@@ -113,7 +153,7 @@ const grace = 100 * time.Millisecond
 
 // newest is the largest checkpoint that counts, of all logs that answer in time: one that is
 // down must not hold up the copy. It is an error if no log has one.
-func (f *Follower) newest(ctx context.Context) (best head, failed error) {
+func (f *Follower) newest(ctx context.Context) (best head, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type answer struct {
@@ -128,11 +168,12 @@ func (f *Follower) newest(ctx context.Context) (best head, failed error) {
 		}()
 	}
 	var late <-chan time.Time
+	var failed []error
 	for range f.Logs {
 		select {
 		case a := <-answers:
 			if a.err != nil {
-				failed = errors.Join(failed, a.err)
+				failed = append(failed, a.err)
 				continue
 			}
 			if best.log == nil || a.Size > best.Size {
@@ -148,7 +189,9 @@ func (f *Follower) newest(ctx context.Context) (best head, failed error) {
 	if best.log != nil {
 		return best, nil
 	}
-	return best, failed
+	// In a fixed order, so that the caller recognises a problem that it has reported already.
+	slices.SortFunc(failed, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
+	return best, errors.Join(failed...)
 }
 
 func (f *Follower) ask(ctx context.Context, log Log) (h head, err error) {
@@ -173,6 +216,7 @@ type round struct {
 	days   []tx.Day
 }
 
+// copy stores everything but the checkpoint.
 func (r *round) copy(ctx context.Context) error {
 	if err := r.readEdge(ctx); err != nil {
 		return err
@@ -194,23 +238,7 @@ func (r *round) copy(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := r.copyDays(ctx); err != nil {
-		return err
-	}
-	if err := r.f.To.Publish(ctx, r.to.note); err != nil {
-		return err
-	}
-	// A crash right here leaves files that nobody needs. Whoever still reads by an older
-	// checkpoint takes the full tile.
-	for _, t := range proof.TilesOf(r.f.have.Size, r.to.Size) {
-		begun := t.Index == r.f.have.Size>>(t.Level*proof.TileHeight)/proof.TileWidth
-		if t.Width == proof.TileWidth && (begun || r.f.untidy) {
-			if err := r.f.To.Tidy(ctx, t); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return r.copyDays(ctx)
 }
 
 // tile reads a tile of hashes.
@@ -390,22 +418,26 @@ func (r *round) bundle(ctx context.Context, index uint64) (leaves []proof.Hash, 
 // copyDays adds the checkpoints that were kept for closed days. A log has one some seconds
 // after the close: until then the day is asked for again.
 func (r *round) copyDays(ctx context.Context) error {
-	missing := append(slices.Clone(r.f.lacking), r.days...)
-	r.f.lacking = nil
-	for _, day := range missing {
+	var lacking []tx.Day
+	for _, day := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.f.lacking, r.days)))) {
 		name := proof.KeptCheckpointPath(day)
 		b, err := r.log.Get(ctx, name)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		if c, _, counts := r.f.Policy.Open(b); err != nil || counts != nil || c.Size > r.to.Size {
-			r.f.lacking = append(r.f.lacking, day)
+			lacking = append(lacking, day)
 			continue
 		}
 		if err := r.f.To.Create(ctx, name, b); err != nil {
-			return err
+			// Validators may keep different checkpoints for one day, and an interrupted round may have stored one.
+			stored, _ := r.f.To.Get(ctx, name)
+			if c, _, counts := r.f.Policy.Open(stored); counts != nil || c.Size > r.to.Size {
+				return err
+			}
 		}
 	}
+	r.f.lacking = lacking
 	return nil
 }
 

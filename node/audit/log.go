@@ -117,10 +117,10 @@ func split(log Log, t proof.Tile, b []byte) ([][]byte, error) {
 }
 
 // tileOf fetches a tile or bundle. Where a partial one is gone because the full
-// one is there, that is taken and cut.
+// one is there, that is taken and cut. A web server in front of a bucket may report a missing file as forbidden.
 func tileOf(ctx context.Context, log Log, t proof.Tile) ([]byte, error) {
 	b, err := log.Get(ctx, t.Path())
-	if !errors.Is(err, fs.ErrNotExist) {
+	if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, remote.ErrForbidden) {
 		return b, err
 	}
 	full := t
@@ -129,6 +129,9 @@ func tileOf(ctx context.Context, log Log, t proof.Tile) ([]byte, error) {
 	fullErr := err
 	if t.Width < proof.TileWidth {
 		whole, fullErr = log.Get(ctx, full.Path())
+	}
+	if fullErr != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
 	}
 	if fullErr != nil {
 		return nil, fmt.Errorf("%w: its checkpoint covers that file: take it from another copy of the log", err)
@@ -145,4 +148,14 @@ func tileOf(ctx context.Context, log Log, t proof.Tile) ([]byte, error) {
 		b = proof.AppendEntry(b, entry)
 	}
 	return b, nil
+}
+
+// absent reports whether an error of Get means that an optional file is missing. A server's refusal counts as that if
+// its checkpoint can be read.
+func absent(ctx context.Context, log Log, err error) bool {
+	if errors.Is(err, remote.ErrForbidden) {
+		_, err := log.Get(ctx, proof.CheckpointPath)
+		return err == nil
+	}
+	return errors.Is(err, fs.ErrNotExist)
 }

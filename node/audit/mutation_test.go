@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -30,6 +31,7 @@ type mutant struct {
 // conspired: the audit finds each one. What is altered in the last block keeps
 // the true checkpoint: another last block that nobody saw before is no lie.
 func TestMutants(t *testing.T) {
+	longtest.Slow(t)
 	h := small(t)
 	last := 0
 	for last = len(h.entries) - 1; last > 0; last-- {

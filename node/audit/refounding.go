@@ -25,7 +25,7 @@ func (a *auditor) sameLog() error {
 		name, of = r.LogOrigin, "the refounding"
 	}
 	if name == "" || name != a.o.Policy.Origin() {
-		return fmt.Errorf("audit: %s names the log %q, the policy %q: after a refounding both change (--refounding, --policy)", of, name, a.o.Policy.Origin())
+		return fmt.Errorf("audit: %s names the log %q, the policy %q: after a refounding give both its file (--refounding; \"carbonledger query refoundings --out FILE\") and the new policy (--policy; \"carbonledger query policy\")", of, name, a.o.Policy.Origin())
 	}
 	v, err := a.ledger.View()
 	if err != nil {
@@ -35,6 +35,10 @@ func (a *auditor) sameLog() error {
 	known, err := v.Refoundings()
 	if err != nil {
 		return fmt.Errorf("audit: %w", err)
+	}
+	if r != nil && r.Number > 0 && len(known) >= int(r.Number) && !known[r.Number-1].Refound.Equal(r) {
+		return fmt.Errorf("audit: the ledger has forked: the refounding %d (%s) that was verified in %s is not the one given (%s): keep the directory as evidence, and audit into a new one",
+			r.Number, known[r.Number-1].Refound.Document, a.o.Dir, r.Document)
 	}
 	if r == nil || len(known) >= int(r.Number) || v.Head().Height <= r.Kept.Height {
 		return nil

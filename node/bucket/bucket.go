@@ -1,8 +1,9 @@
-// Package bucket keeps the files of a log in an S3-compatible store (audit.Store).
+// Package bucket keeps the files of a log in an S3-compatible store (audit.Store). ADR 033 explains how it adapts to
+// the differences between stores.
 package bucket
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -10,11 +11,11 @@ import (
 	"io"
 	"io/fs"
 	"net"
-	"net/http"
 	"net/url"
 	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/node/remote"
@@ -22,200 +23,199 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
-	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
-// Scheme begins the address of a bucket: s3://HOST[:PORT]/BUCKET[/PREFIX].
-const Scheme = "s3://"
-
-// Bucket is a place in a store. The keys to it come from the environment, as for other
-// programs: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the file ~/.aws/credentials.
+// Bucket is a prefix in a bucket. Its keys come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the file
+// ~/.aws/credentials; an instance metadata service is never asked.
 type Bucket struct {
-	address, name, prefix string
-	client                *minio.Client
+	// address is as it was given, base without its options.
+	address, base string
+	at            location
+	client        *minio.Client
+	virtual       atomic.Bool
+
+	probing sync.Mutex
+	// conditions is what the probe found; nil before it has succeeded.
+	conditions atomic.Pointer[conditions]
 
 	mu sync.Mutex
-	// checkpoint is the tag of the one that was read or stored last, empty for none: nobody
-	// else's is written over.
-	checkpoint string
+	// checkpoint is the one that was last read or stored here. Publish replaces no other.
+	checkpoint *object
 }
 
-// place is what an address says.
-type place struct{ host, name, prefix string }
-
-func parse(address string) (place, error) {
-	u, err := url.Parse(address)
-	if err != nil {
-		return place{}, fmt.Errorf("bucket: %w", err)
-	}
-	name, prefix, _ := strings.Cut(strings.Trim(u.Path, "/"), "/")
-	if u.Scheme+"://" != Scheme || u.Host == "" || name == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return place{}, fmt.Errorf("bucket: %s is no address of a bucket: write s3://HOST/BUCKET/PREFIX; its keys stand in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", u.Redacted())
-	}
-	if err := s3utils.CheckValidBucketNameStrict(name); err != nil {
-		return place{}, fmt.Errorf("bucket: %s: %q is no name of a bucket: %w", address, name, err)
-	}
-	return place{u.Host, name, prefix}, nil
+// object is a stored file. The zero value stands for none.
+type object struct {
+	content []byte
+	etag    string
 }
 
-// Check is an error where an address is none of a bucket.
-func Check(address string) error {
-	_, err := parse(address)
-	return err
+// Options of a connection to a store. The zero value is valid.
+type Options struct {
+	// Authorities are the trusted CAs; nil for the system's.
+	Authorities *x509.CertPool
+	// Dial, if not nil, opens every connection, and no proxy is used.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Timeout bounds the wait for a reply's header. A transfer is abandoned after three times as long without
+	// progress. 0 means 10 seconds.
+	Timeout time.Duration
 }
 
-// After so many attempts of so long whoever waits is told: a copy tries again by itself.
-const attempts, silence = 5, 10 * time.Second
+// attempts is how often a request is sent before its error is returned.
+const attempts = 5
 
-// Open asks nobody yet. Authorities are those that are believed; nil for the machine's.
+// Open is OpenWith for the given CAs; nil for the system's.
 func Open(address string, authorities *x509.CertPool) (*Bucket, error) {
+	return OpenWith(address, Options{Authorities: authorities})
+}
+
+// OpenWith checks the address and finds the keys. It sends no request. Only a loopback host is reached without TLS.
+func OpenWith(address string, o Options) (*Bucket, error) {
 	at, err := parse(address)
 	if err != nil {
 		return nil, err
 	}
 	keys := credentials.NewChainCredentials([]credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}})
-	// Without keys every store would be asked as by a stranger, and some answer.
+	// Without keys the requests would be anonymous, and some stores answer those.
 	if k, err := keys.GetWithContext(nil); err != nil || k.AccessKeyID == "" || k.SecretAccessKey == "" {
 		return nil, errors.Join(err, fmt.Errorf("bucket: there are no keys for %s: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", address))
 	}
-	secure := !thisMachine((&url.URL{Host: at.host}).Hostname()) // everybody on the way could read and change what goes out in plain
+	secure := !at.isLoopback()
 	transport, err := minio.DefaultTransport(secure)
 	if err != nil {
 		return nil, fmt.Errorf("bucket: %s: %w", address, err)
 	}
-	if secure && authorities != nil {
-		transport.TLSClientConfig.RootCAs = authorities
+	if secure && o.Authorities != nil {
+		transport.TLSClientConfig.RootCAs = o.Authorities
 	}
-	transport.ResponseHeaderTimeout = silence
-	client, err := minio.New(at.host, &minio.Options{Creds: keys, Secure: secure, Transport: transport, BucketLookup: minio.BucketLookupPath, MaxRetries: attempts})
+	dial := transport.DialContext
+	if o.Dial != nil {
+		dial, transport.Proxy = o.Dial, nil
+	}
+	transport.ResponseHeaderTimeout = cmp.Or(o.Timeout, 10*time.Second)
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		c, err := dial(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return &stallConn{c, 3 * transport.ResponseHeaderTimeout}, nil
+	}
+	base, _, _ := strings.Cut(address, "?")
+	b := &Bucket{address: strings.TrimRight(address, "/"), base: strings.TrimRight(base, "/"), at: at}
+	b.virtual.Store(at.startsVirtual())
+	b.client, err = minio.New(at.host, &minio.Options{
+		Creds: keys, Secure: secure, Transport: transport, Region: at.region, MaxRetries: attempts,
+		BucketLookupViaURL: func(url.URL, string) minio.BucketLookupType {
+			if b.virtual.Load() {
+				return minio.BucketLookupDNS
+			}
+			return minio.BucketLookupPath
+		},
+	})
 	if err != nil {
 		return nil, fmt.Errorf("bucket: %s: %w", address, err)
 	}
-	return &Bucket{address: strings.TrimRight(address, "/"), name: at.name, prefix: at.prefix, client: client}, nil
+	return b, nil
 }
 
-func thisMachine(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
+// stallConn fails once no byte has moved for a time. net/http has no such limit for bodies.
+type stallConn struct {
+	net.Conn
+	limit time.Duration
+}
+
+func (c *stallConn) Read(b []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(c.limit)) // on a closed connection, Read fails too
+	return c.Conn.Read(b)
+}
+
+func (c *stallConn) Write(b []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(c.limit))
+	return c.Conn.Write(b)
 }
 
 // Name is the address.
 func (b *Bucket) Name() string { return b.address }
 
-func (b *Bucket) key(name string) string { return path.Join(b.prefix, name) }
+func (b *Bucket) key(name string) string { return path.Join(b.at.prefix, name) }
 
-// codeOf is what the store called an error; empty for others.
-func codeOf(err error) string {
-	var answer minio.ErrorResponse
-	errors.As(err, &answer)
-	if answer.StatusCode == http.StatusInsufficientStorage {
-		return full // by whatever name
-	}
-	return answer.Code
-}
-
-// full is what some stores say where no room is left, and overQuota where it is not ours.
-const full, overQuota = "InsufficientStorage", "QuotaExceeded"
-
-// wrong names the file and the place, and wraps fs.ErrNotExist where there is nothing.
-func (b *Bucket) wrong(name string, err error) error {
-	switch codeOf(err) {
-	case minio.NoSuchKey:
-		return fmt.Errorf("bucket: %s/%s: %w", b.address, name, fs.ErrNotExist)
-	case minio.NoSuchBucket:
-		return fmt.Errorf("bucket: %s: there is no bucket %s: make it first", b.address, b.name)
-	case minio.AccessDenied, "InvalidAccessKeyId", "SignatureDoesNotMatch":
-		return fmt.Errorf("bucket: %s/%s: %w: look at AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", b.address, name, err)
-	case full, overQuota:
-		return fmt.Errorf("bucket: %s/%s: %w: the store is full: make room there", b.address, name, err)
-	}
-	return fmt.Errorf("bucket: %s/%s: %w", b.address, name, err)
-}
-
-// Get reads a file of a log, and none that is longer.
-func (b *Bucket) Get(ctx context.Context, name string) ([]byte, error) {
-	o, err := b.client.GetObject(ctx, b.name, b.key(name), minio.GetObjectOptions{})
-	if err != nil {
-		return nil, b.wrong(name, err)
-	}
-	defer o.Close()
-	content, err := io.ReadAll(io.LimitReader(o, remote.MaxFileBytes+1))
-	if err != nil {
-		return nil, b.wrong(name, err)
-	}
-	if len(content) > remote.MaxFileBytes {
-		return nil, b.wrong(name, errors.New("it is longer than any file of a log"))
-	}
-	if name == proof.CheckpointPath {
-		info, err := o.Stat()
-		if err != nil {
-			return nil, b.wrong(name, err)
-		}
-		b.mu.Lock()
-		b.checkpoint = info.ETag
-		b.mu.Unlock()
-	}
-	return content, nil
-}
-
-// Create stores a file that is not there yet.
-func (b *Bucket) Create(ctx context.Context, name string, content []byte) error {
-	o := minio.PutObjectOptions{}
-	o.SetMatchETagExcept("*")
-	_, err := b.put(ctx, name, content, o)
-	if codeOf(err) != minio.PreconditionFailed {
+// send runs a request. If the store demands virtual-hosted style and the address names no style, it switches for good.
+func (b *Bucket) send(request func() error) error {
+	virtual := b.virtual.Load()
+	err := request()
+	if virtual || b.at.style != "" || !b.at.hasDomain() || !demandsVirtual(err) {
 		return err
 	}
-	old, err := b.Get(ctx, name)
-	if err == nil && !bytes.Equal(old, content) {
-		err = b.wrong(name, errors.New("it is another one than the log's: it is of another network, damaged, or one of two histories; it stays as it is: give another place"))
-	}
-	return err
+	b.virtual.Store(true)
+	return request()
 }
 
-// Publish replaces the checkpoint that was read or stored here last. Where somebody else
-// replaced it meanwhile it is an error: two programs would undo each other's work.
-func (b *Bucket) Publish(ctx context.Context, note []byte) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	o := minio.PutObjectOptions{}
-	if b.checkpoint == "" {
-		o.SetMatchETagExcept("*")
-	} else {
-		o.SetMatchETag(b.checkpoint)
+// Get reads a file of a log. Its error wraps fs.ErrNotExist if there is none.
+func (b *Bucket) Get(ctx context.Context, name string) ([]byte, error) {
+	o, err := b.find(ctx, name)
+	if name == proof.CheckpointPath && (err == nil || errors.Is(err, fs.ErrNotExist)) {
+		b.mu.Lock()
+		b.checkpoint = &o
+		b.mu.Unlock()
 	}
-	info, err := b.put(ctx, proof.CheckpointPath, note, o)
-	if codeOf(err) == minio.PreconditionFailed {
-		return fmt.Errorf("bucket: %s: another program keeps a copy there too: give each its own place", b.address)
-	}
+	return o.content, err
+}
+
+// find reads a file that may be missing. To a key without the right to list, S3 reports a missing file as 403. Such a
+// reply counts as "missing" only if the key can read another file at that moment.
+func (b *Bucket) find(ctx context.Context, name string) (object, error) {
+	o, err := b.read(ctx, name)
 	if err == nil {
-		b.checkpoint = info.ETag
+		return o, nil
 	}
-	return err
-}
-
-func (b *Bucket) put(ctx context.Context, name string, content []byte, o minio.PutObjectOptions) (minio.UploadInfo, error) {
-	info, err := b.client.PutObject(ctx, b.name, b.key(name), bytes.NewReader(content), int64(len(content)), o)
-	if err == nil && info.ETag == "" { // a page of a proxy, perhaps: nothing is stored
-		err = errors.New("the answer does not say what was stored: this is no S3 store")
+	known := proof.CheckpointPath
+	if b.conditions.Load() != nil {
+		known = probeName
 	}
-	if err != nil {
-		return info, b.wrong(name, err)
-	}
-	return info, nil
-}
-
-// Tidy removes what was stored of a tile before it was full.
-func (b *Bucket) Tidy(ctx context.Context, full proof.Tile) error {
-	parts := b.key(full.Path()) + ".p/"
-	for part := range b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: parts, Recursive: true}) {
-		err := part.Err
-		if err == nil {
-			err = b.client.RemoveObject(ctx, b.name, part.Key, minio.RemoveObjectOptions{})
+	if codeOf(err) == minio.AccessDenied && name != known {
+		if _, other := b.read(ctx, known); other == nil {
+			return o, fmt.Errorf("bucket: %s/%s: %w (the store replies 403, as it does to keys without s3:ListBucket)",
+				b.base, name, fs.ErrNotExist)
 		}
+	}
+	return o, b.explain(name, needRead, err)
+}
+
+func (b *Bucket) read(ctx context.Context, name string) (o object, err error) {
+	err = b.send(func() error {
+		body, info, _, err := minio.Core{Client: b.client}.GetObject(ctx, b.at.name, b.key(name), minio.GetObjectOptions{})
 		if err != nil {
-			return b.wrong(full.Path(), err)
+			return err
 		}
+		defer body.Close()
+		content, err := io.ReadAll(io.LimitReader(body, remote.MaxFileBytes+1))
+		if err != nil {
+			return err
+		}
+		if len(content) > remote.MaxFileBytes {
+			return errors.New("it is longer than any file of a log")
+		}
+		o = object{content, info.ETag}
+		return nil
+	})
+	return o, err
+}
+
+// Tidy removes the partial versions of a tile that is now full.
+func (b *Bucket) Tidy(ctx context.Context, full proof.Tile) error {
+	options := minio.ListObjectsOptions{Prefix: b.key(full.Path()) + ".p/", Recursive: true}
+	err := b.send(func() error {
+		for part := range b.client.ListObjectsIter(ctx, b.at.name, options) {
+			if part.Err != nil {
+				return part.Err
+			}
+			if err := b.client.RemoveObject(ctx, b.at.name, part.Key, minio.RemoveObjectOptions{}); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return b.explain(full.Path(), needTidy, err)
 	}
 	return nil
 }

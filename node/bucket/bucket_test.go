@@ -22,6 +22,15 @@ func TestAddress(t *testing.T) {
 		"https://store.example/ledger":         "write s3://HOST/BUCKET/PREFIX",
 		"s3://store.example/Ledger/copy":       "Ledger",
 		"s3://store.example/ledger/some/place": "",
+
+		"s3://store.example/ledger/a?style=virtual&region=cn-north-4": "",
+		"s3://store.example/ledger?style=dns":                         "use path or virtual",
+		"s3://store.example/ledger?style=path&style=virtual":          "unknown option",
+		"s3://store.example/ledger?key=secret":                        "unknown option",
+		"s3://store.example/ledger?region=a%0Ab":                      "not a valid region",
+		"s3://127.0.0.1:9000/ledger?style=virtual":                    "needs a domain name",
+		"s3://localhost/ledger?style=virtual":                         "needs a domain name",
+		"s3://me:secret@store.example:port/ledger":                    "invalid address",
 	} {
 		err := Check(address)
 		if (err == nil) != (says == "") || err != nil && (!strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "secret")) {
@@ -90,6 +99,23 @@ func wants(t *testing.T, what string, err error, texts ...string) {
 	for _, text := range texts {
 		if !strings.Contains(err.Error(), text) {
 			t.Errorf("%s: %v; want %q", what, err, text)
+		}
+	}
+}
+
+// TestFirstStyle: stores that are known to refuse path style are never sent it. No request is made.
+func TestFirstStyle(t *testing.T) {
+	for address, virtual := range map[string]bool{
+		"s3://oss-cn-hangzhou.aliyuncs.com/ledger":            true,
+		"s3://cos.ap-guangzhou.myqcloud.com/ledger-125000000": true,
+		"s3://OBS.cn-north-4.myhuaweicloud.com:443/ledger":    true,
+		"s3://oss-cn-hangzhou.aliyuncs.com/ledger?style=path": false,
+		"s3://store.example/ledger?style=virtual":             true,
+		"s3://store.example/ledger":                           false,
+		"s3://192.0.2.1/ledger":                               false,
+	} {
+		if at, err := parse(address); err != nil || at.startsVirtual() != virtual {
+			t.Errorf("%s: virtual-hosted %v, %v", address, at.startsVirtual(), err)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package datadir
 
 import (
-	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/tls"
@@ -11,9 +10,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
+	"carbonledger/internal/filetree"
+	"carbonledger/internal/storeformat"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
 	"carbonledger/tx/keyfile"
@@ -33,6 +35,8 @@ const (
 	refoundingFile  = "refounding.tx"
 	begunFile       = "refounding-begun.tx"
 	supersededFile  = "superseded.tx"
+	conflictFile    = "conflict.tx"
+	withdrawnDir    = "withdrawn"
 )
 
 // Options of Create.
@@ -43,14 +47,21 @@ type Options struct {
 	Passphrase string
 	// Keys says how the key files are protected.
 	Keys keyfile.Options
+	// NodeKey and CosignKey are Ed25519 keys to use instead of new ones, or nil. The directory holds only a link to
+	// an external key.
+	NodeKey, CosignKey *tx.PrivateKey
 }
 
 // Create makes a data directory with a random incarnation and new keys, and
-// returns the validator that it is. The directory must not exist, or be empty.
+// returns the validator that it is. The directory must not exist, or be empty
+// but for names such as lost+found and for empty directories of the stores.
 // A crash before the public line is written leaves a directory that Open
 // refuses and that is to be removed.
 func Create(dir string, o Options) (tx.Validator, error) {
 	v := tx.Validator{Name: o.Name, Site: o.Site, Address: o.P2PAddress}
+	if err := o.checkKeys(); err != nil {
+		return v, err
+	}
 	if err := makeEmpty(dir); err != nil {
 		return v, err
 	}
@@ -66,8 +77,9 @@ func Create(dir string, o Options) (tx.Validator, error) {
 	for _, k := range []struct {
 		file   string
 		public *[]byte
-	}{{nodeKeyFile, &v.NodeKey}, {cosignKeyFile, &v.CosignKey}} {
-		key, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
+		given  *tx.PrivateKey
+	}{{nodeKeyFile, &v.NodeKey, o.NodeKey}, {cosignKeyFile, &v.CosignKey, o.CosignKey}} {
+		key, err := givenOrNew(k.given)
 		if err != nil {
 			return v, err
 		}
@@ -106,12 +118,22 @@ func makeEmpty(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("datadir: %w", err)
 	}
-	entries, err := os.ReadDir(dir)
+	entries, err := filetree.Entries(dir)
 	if err != nil {
 		return fmt.Errorf("datadir: %w", err)
 	}
-	if len(entries) > 0 {
-		return fmt.Errorf("datadir: %s is not empty: a node's identity is never overwritten; choose another directory", dir)
+	for _, e := range entries {
+		// A store may have a volume of its own, mounted or linked before the directory is initialised.
+		if slices.Contains([]string{"state", "raft", "snapshots", "reads"}, e.Name()) {
+			inside, err := filetree.Entries(filepath.Join(dir, e.Name()))
+			if err != nil {
+				return fmt.Errorf("datadir: %w", err)
+			}
+			if len(inside) == 0 {
+				continue
+			}
+		}
+		return fmt.Errorf("datadir: %s is not empty: a node's identity is never overwritten; choose another directory (it contains %s)", dir, e.Name())
 	}
 	// One that was there before may be open to others.
 	if err := os.Chmod(dir, 0o700); err != nil {
@@ -144,21 +166,23 @@ func CosignKeyFile(dir string) string { return filepath.Join(dir, cosignKeyFile)
 func NodeKeyFile(dir string) string { return filepath.Join(dir, nodeKeyFile) }
 
 // Protected reports whether the directory's keys need a passphrase.
-func Protected(dir string) (bool, error) { return keyfile.Protected(filepath.Join(dir, nodeKeyFile)) }
+func Protected(dir string) (bool, error) { return keyfile.Protected(SecretFile(dir)) }
 
 // Dir is a data directory in use. Only one process has it at a time.
 type Dir struct {
-	path         string
-	lock         *os.File
-	validator    tx.Validator
-	incarnation  [32]byte
-	node, cosign ed25519.PrivateKey
-	origin       ed25519.PrivateKey // nil: there is no such file
-	certificate  *tls.Certificate
+	path        string
+	lock        *os.File
+	validator   tx.Validator
+	incarnation [32]byte
+	keys        Keys
+	certificate *tls.Certificate
 }
 
 // Open takes the directory's lock and reads its identity. The caller closes it.
-func Open(dir, passphrase string) (*Dir, error) {
+func Open(dir, passphrase string) (*Dir, error) { return OpenWith(dir, passphrase, nil) }
+
+// OpenWith is Open for a directory whose keys may be links to those of a signer. signer may be nil.
+func OpenWith(dir, passphrase string, signer keyfile.Signer) (*Dir, error) {
 	v, err := ReadLine(dir)
 	if err != nil {
 		return nil, err
@@ -167,7 +191,7 @@ func Open(dir, passphrase string) (*Dir, error) {
 	if err := d.takeLock(); err != nil {
 		return nil, err
 	}
-	if err := d.readIdentity(passphrase); err != nil {
+	if err := d.readIdentity(passphrase, signer); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
 	return d, nil
@@ -185,6 +209,9 @@ func Hold(dir string) (*Dir, error) {
 
 // takeLock holds a lock that ends with the process. The file says whose it is.
 func (d *Dir) takeLock() error {
+	if err := storeformat.Check(d.path); err != nil {
+		return fmt.Errorf("datadir: %w", err)
+	}
 	path := filepath.Join(d.path, lockFile)
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -235,7 +262,7 @@ func writeAt(f *os.File, s string) error {
 	return err
 }
 
-func (d *Dir) readIdentity(passphrase string) error {
+func (d *Dir) readIdentity(passphrase string, signer keyfile.Signer) error {
 	b, err := os.ReadFile(filepath.Join(d.path, incarnationFile))
 	if err != nil {
 		return fmt.Errorf("datadir: %w", err)
@@ -248,23 +275,23 @@ func (d *Dir) readIdentity(passphrase string) error {
 	for _, k := range []struct {
 		file   string
 		public []byte
-		into   *ed25519.PrivateKey
-	}{{nodeKeyFile, d.validator.NodeKey, &d.node}, {cosignKeyFile, d.validator.CosignKey, &d.cosign}} {
+		into   *tx.PrivateKey
+	}{{nodeKeyFile, d.validator.NodeKey, &d.keys.Node}, {cosignKeyFile, d.validator.CosignKey, &d.keys.Cosign}} {
 		path := filepath.Join(d.path, k.file)
-		key, err := keyfile.Read(path, passphrase)
+		key, err := keyfile.Open(path, passphrase, signer)
 		if err != nil {
 			return err
 		}
 		if string(key.Public().Key) != string(k.public) {
 			return fmt.Errorf("datadir: %s is not the key of the public line beside it", path)
 		}
-		*k.into = ed25519.NewKeyFromSeed(key.Secret())
+		*k.into = key
 	}
 	if err := d.readTLS(passphrase); err != nil {
 		return fmt.Errorf("%w; \"carbonledger init tls --dir %s\" makes a new one", err, d.path)
 	}
-	key, err := keyfile.Read(OriginKeyFile(d.path), passphrase)
-	if errors.Is(err, fs.ErrNotExist) {
+	key, err := keyfile.Open(OriginKeyFile(d.path), passphrase, signer)
+	if errors.Is(err, fs.ErrNotExist) && !errors.Is(err, tx.ErrSigner) {
 		return nil
 	}
 	if err != nil {
@@ -273,7 +300,7 @@ func (d *Dir) readIdentity(passphrase string) error {
 	if key.Public().Scheme != tx.Ed25519 {
 		return fmt.Errorf("datadir: %s is no Ed25519 key", OriginKeyFile(d.path))
 	}
-	d.origin = ed25519.NewKeyFromSeed(key.Secret())
+	d.keys.Origin = key
 	return nil
 }
 
@@ -294,15 +321,6 @@ func (d *Dir) Validator() tx.Validator { return d.validator }
 
 // Incarnation is random and secret; its SHA-256 is public.
 func (d *Dir) Incarnation() [32]byte { return d.incarnation }
-
-// NodeKey is the p2p identity and the signer of attestations.
-func (d *Dir) NodeKey() ed25519.PrivateKey { return d.node }
-
-// CosignKey signs checkpoints.
-func (d *Dir) CosignKey() ed25519.PrivateKey { return d.cosign }
-
-// OriginKey is the log's own key, nil where the directory has none.
-func (d *Dir) OriginKey() ed25519.PrivateKey { return d.origin }
 
 // Certificate is the node's own for TLS.
 func (d *Dir) Certificate() *tls.Certificate { return d.certificate }
@@ -331,6 +349,20 @@ func GenesisFile(dir string) string { return filepath.Join(dir, genesisFile) }
 func RefoundingFile(dir string) string { return filepath.Join(dir, refoundingFile) }
 func BegunFile(dir string) string      { return filepath.Join(dir, begunFile) }
 func SupersededFile(dir string) string { return filepath.Join(dir, supersededFile) }
+
+// ConflictFile holds another applied refounding with the same number as the directory's own.
+func ConflictFile(dir string) string { return filepath.Join(dir, conflictFile) }
+
+// WithdrawnFile holds a refounding that the operator has withdrawn in this directory.
+func WithdrawnFile(dir string, id tx.ID) string {
+	return filepath.Join(dir, withdrawnDir, id.String()+".tx")
+}
+
+// Withdrawn reports whether the operator has withdrawn a refounding in this directory.
+func Withdrawn(dir string, id tx.ID) bool {
+	_, err := os.Stat(WithdrawnFile(dir, id))
+	return err == nil
+}
 
 // State, RaftLog and Snapshots are directories of the node's stores.
 func (d *Dir) State() string     { return StateDir(d.path) }

@@ -55,10 +55,13 @@ func RenewTLS(dir, passphrase string, o keyfile.Options) (v tx.Validator, err er
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
 	// All keys of a directory have one passphrase.
-	if _, err := keyfile.Read(filepath.Join(dir, nodeKeyFile), passphrase); err != nil {
-		return v, err
-	}
 	protected, err := Protected(dir)
+	if err == nil {
+		err = CheckPassphrase(dir, passphrase)
+	}
+	if errors.Is(err, fs.ErrNotExist) && SecretFile(dir) == filepath.Join(dir, tlsKeyFile) {
+		protected, err = passphrase != "", nil // all other keys are external, so any passphrase will do
+	}
 	if err != nil {
 		return v, err
 	}

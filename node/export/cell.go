@@ -52,3 +52,11 @@ func dateOf(d tx.Day) *int32 {
 	days := int32((d.Start() + 8*hour) / (24 * hour))
 	return &days
 }
+
+// dayOf is the reverse of dateOf.
+func dayOf(date *int32) tx.Day {
+	if date == nil {
+		return 0
+	}
+	return (tx.Instant(*date) * 24 * 3_600_000).Day()
+}

@@ -73,7 +73,7 @@ var notable = map[string]string{
 	"ForceSurrender": forced, "RecordDeduction": forced,
 	"TransferByLaw": corrected,
 	"Freeze":        frozen, "Unfreeze": frozen,
-	"ChangeAccount": accounts, "RestrictAccount": accounts, "MergeAccounts": accounts, "CloseAccount": accounts,
+	"ChangeAccount": accounts, "RestrictAccount": accounts, "MergeAccounts": accounts, "CloseAccount": accounts, "SetGroup": accounts,
 	"RecoverKeys": keysLost, "StopRecovery": keysLost,
 	"SuspendTrading": suspended,
 	"SetParameter":   rulesChanged, "SetProtocolVersion": rulesChanged, "SetValidator": rulesChanged, "RemoveValidator": rulesChanged,

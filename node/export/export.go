@@ -82,7 +82,7 @@ func Write(ctx context.Context, v *state.View, dir string, o Options) (r Result,
 		return r, err
 	}
 	for _, write := range []func() error{
-		e.trades, e.holdings, e.money, e.obligations, e.transactions, e.exceptions, e.samples, e.parties, e.about,
+		e.trades, e.holdings, e.money, e.obligations, e.transactions, e.exceptions, e.samples, e.parties, e.emissionTables, e.ccer, e.about,
 	} {
 		if err := write(); err != nil {
 			return r, err

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/export"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -386,6 +387,7 @@ func TestRefused(t *testing.T) {
 // TestDamaged: a bit that flips in a table of the store is an error, or hits
 // nothing that is exported. It never leaves a file.
 func TestDamaged(t *testing.T) {
+	longtest.Slow(t)
 	m := trading(t)
 	_, whole := write(t, m.view())
 	fs, found, flips := m.stopped(), 0, 0

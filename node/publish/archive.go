@@ -68,7 +68,7 @@ func (p *Publisher) keep(v *state.View, c proof.Checkpoint, signed []byte) {
 
 func (p *Publisher) complain(err error) {
 	if err != nil && !errors.Is(err, state.ErrClosed) {
-		p.c.Logger.Error("publish: keep the checkpoint of a day", "error", err)
+		p.c.Logger.Error("publish: cannot store the checkpoint of a closed day", "error", err)
 	}
 }
 
@@ -105,7 +105,7 @@ func (p *Publisher) watchArchive() {
 		p.archiveProblem = problem
 		p.mu.Unlock()
 		if news && err != nil {
-			p.c.Logger.Warn("publish: no entries are dropped", "archive", p.c.Archive, "because", err)
+			p.c.Logger.Warn("publish: cannot drop archived entries", "archive", p.c.Archive, "because", err)
 		}
 		if dropped > 0 {
 			p.c.Logger.Info("publish: dropped entries that the archive has", "archive", p.c.Archive, "up to", dropped)

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx/proof"
 )
@@ -72,6 +73,7 @@ func archiveOf(t *testing.T, l *state.Ledger) *archive {
 // next pass goes on where that one ended. What was compared counts no more after a day,
 // or once the archive was found to differ, became shorter, or the ledger here was replaced.
 func TestArchiveGoesOn(t *testing.T) {
+	longtest.Slow(t)
 	const first, last = "tile/entries/000", "tile/entries/003"
 	for _, test := range []struct {
 		what string

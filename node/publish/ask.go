@@ -77,9 +77,15 @@ func (p *Publisher) ask(ctx context.Context, to string, q question) (answer, err
 func (p *Publisher) askPatiently(ctx context.Context, to string, q question, patience time.Duration) (a answer, err error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	conn, err := p.c.Network.Dial(ctx, to, streamName)
+	err = p.exchange(ctx, to, streamName, q, &a)
+	return a, err
+}
+
+// exchange sends one line of JSON to a peer, and decodes its answer. ctx must have a deadline.
+func (p *Publisher) exchange(ctx context.Context, to, stream string, q, a any) error {
+	conn, err := p.c.Network.Dial(ctx, to, stream)
 	if err != nil {
-		return a, fmt.Errorf("publish: ask %s: %w", to, err)
+		return fmt.Errorf("publish: ask %s: %w", to, err)
 	}
 	defer conn.Close()
 	deadline, _ := ctx.Deadline()
@@ -87,21 +93,21 @@ func (p *Publisher) askPatiently(ctx context.Context, to string, q question, pat
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
 	if err := json.NewEncoder(conn).Encode(q); err != nil {
-		return a, fmt.Errorf("publish: ask %s: %w", to, err)
+		return fmt.Errorf("publish: ask %s: %w", to, err)
 	}
-	if err := json.NewDecoder(io.LimitReader(conn, maxAnswerBytes)).Decode(&a); err != nil {
-		return a, fmt.Errorf("publish: answer of %s: %w", to, err)
+	if err := json.NewDecoder(io.LimitReader(conn, maxAnswerBytes)).Decode(a); err != nil {
+		return fmt.Errorf("publish: answer of %s: %w", to, err)
 	}
-	return a, nil
+	return nil
 }
 
 // serve answers peers until the publisher stops.
-func (p *Publisher) serve() {
+func (p *Publisher) serve(l net.Listener, answer func(net.Conn)) {
 	var open sync.WaitGroup
 	defer open.Wait()
 	begun := limited.Turns{Most: maxQuestions}
 	for {
-		conn, err := p.listener.Accept()
+		conn, err := l.Accept()
 		if err != nil {
 			return
 		}
@@ -114,7 +120,7 @@ func (p *Publisher) serve() {
 			defer end()
 			stop := context.AfterFunc(p.ctx, func() { conn.Close() })
 			defer stop()
-			p.answerOne(conn)
+			answer(conn)
 		})
 	}
 }

@@ -14,8 +14,8 @@ func (p *Publisher) damaged(err error) {
 	if p.known() != nil {
 		return
 	}
-	p.c.Logger.Error("publish: the log here is damaged: this validator cosigns nothing until it is repaired", "error", err)
-	p.setDamage("the log here is damaged: " + err.Error())
+	p.c.Logger.Error("publish: local log is damaged; cosigning is suspended until it is repaired", "error", err)
+	p.setDamage("the local log is damaged: " + err.Error())
 	p.raise()
 }
 
@@ -58,7 +58,7 @@ func (p *Publisher) fitness() {
 	switch {
 	case p.fork:
 		why = p.problem
-	case why == "" && p.c.OriginKey == nil:
+	case why == "" && p.c.originSigner() == nil:
 		why = errNoKey.Error()
 	}
 	p.c.Unfit(why)
@@ -98,10 +98,10 @@ func (p *Publisher) scrubAll(whole *passes, next uint64) uint64 {
 		whole.due, whole.rest = nil, 0
 		return next
 	}
-	p.setDamage("the log here is damaged and was not repaired: " + err.Error())
+	p.setDamage("the local log is damaged and was not repaired: " + err.Error())
 	whole.rest = min(max(2*whole.rest, p.c.Timing.Scrub), p.c.Timing.State)
 	whole.due = time.After(whole.rest)
-	p.c.Logger.Error("publish: scrub", "error", err, "next whole pass in", whole.rest)
+	p.c.Logger.Error("publish: scrub failed", "error", err, "next whole pass in", whole.rest)
 	return bad
 }
 

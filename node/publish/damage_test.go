@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -168,6 +169,7 @@ func TestDamageStaysInSight(t *testing.T) {
 // TestNodesFromBelow: a damaged node is made anew from those below it before the one
 // above is compared with it.
 func TestNodesFromBelow(t *testing.T) {
+	longtest.Slow(t)
 	const size = proof.TileWidth*proof.TileWidth + 300
 	l := logOf(t, size-1)
 	want, err := proof.Root(size, viewOf(t, l).Nodes)

@@ -3,6 +3,7 @@ package publish
 import (
 	"cmp"
 	"context"
+	"crypto"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -56,6 +57,8 @@ type Config struct {
 	// OriginKey is the log's own key; nil: this validator cosigns, leads no
 	// publication, and says so.
 	OriginKey, CosignKey ed25519.PrivateKey
+	// OriginSigner and CosignSigner, if not nil, replace OriginKey and CosignKey.
+	OriginSigner, CosignSigner crypto.Signer
 	// LogKey is OriginKey's public half, as the genesis document has it.
 	LogKey ed25519.PublicKey
 	// Signer, Checkpoint and Evidence are paths in the data directory.
@@ -94,6 +97,10 @@ type Publisher struct {
 	work     sync.WaitGroup
 
 	roots stateRoots
+
+	// extracts accepts peers' requests to sign extracts; extracting bounds this validator's own.
+	extracts   net.Listener
+	extracting chan struct{}
 
 	mu sync.Mutex
 	// newest is the published checkpoint, and waiting one whose entries are not
@@ -135,10 +142,10 @@ const streamName = "log"
 
 // Start begins to answer and, while this validator leads, to publish.
 func Start(c Config) (*Publisher, error) {
-	if c.OriginKey != nil && !c.OriginKey.Public().(ed25519.PublicKey).Equal(c.LogKey) {
+	if key := c.originSigner(); key != nil && !key.Public().(ed25519.PublicKey).Equal(c.LogKey) {
 		return nil, errors.New("publish: origin.key in the data directory is not the log's key of the genesis document")
 	}
-	s, err := openSigner(c.Signer, c.Origin, c.Name, c.CosignKey)
+	s, err := openSigner(c.Signer, c.Origin, c.Name, c.cosignSigner())
 	if err != nil {
 		return nil, err
 	}
@@ -150,11 +157,16 @@ func Start(c Config) (*Publisher, error) {
 	if err := p.rememberFork(); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
+	if p.extracts, err = c.Network.Listen(extractStream); err != nil {
+		return nil, errors.Join(fmt.Errorf("publish: %w", err), l.Close())
+	}
+	p.extracting = make(chan struct{}, extractRounds)
 	p.mu.Lock()
 	p.fitness()
 	p.mu.Unlock()
 	p.ctx, p.cancel = context.WithCancel(context.Background())
-	p.work.Go(p.serve)
+	p.work.Go(func() { p.serve(p.listener, p.answerOne) })
+	p.work.Go(func() { p.serve(p.extracts, p.answerExtracts) })
 	p.work.Go(p.run)
 	p.work.Go(p.scrub)
 	if c.Archive != "" {
@@ -167,6 +179,7 @@ func Start(c Config) (*Publisher, error) {
 func (p *Publisher) Stop() {
 	p.cancel()
 	_ = p.listener.Close()
+	_ = p.extracts.Close()
 	p.work.Wait()
 }
 
@@ -206,7 +219,7 @@ func (p *Publisher) Status() Status {
 	if !known && s.Problem == "" {
 		s.Problem = errLost.Error()
 	}
-	if p.c.OriginKey == nil && s.Problem == "" {
+	if p.c.originSigner() == nil && s.Problem == "" {
 		s.Problem = errNoKey.Error()
 	}
 	return s
@@ -301,7 +314,7 @@ func (p *Publisher) due(v *state.View) (c proof.Checkpoint, due bool, err error)
 
 // round publishes one checkpoint if it is due: the leader's part.
 func (p *Publisher) round() error {
-	if p.contradicted() || p.c.OriginKey == nil {
+	if p.contradicted() || p.c.originSigner() == nil {
 		return nil
 	}
 	v, err := p.c.Ledger().LogView()
@@ -343,7 +356,7 @@ func (p *Publisher) round() error {
 // sign adds the log's own signature: the one place that does, and only over
 // cosignatures of more than half of the voters.
 func (p *Publisher) sign(c proof.Checkpoint, lines [][]byte, validators []tx.Validator) ([]byte, error) {
-	own, err := c.SignOrigin(p.c.OriginKey)
+	own, err := c.SignOriginWith(p.c.originSigner())
 	if err != nil {
 		return nil, err
 	}

@@ -60,7 +60,7 @@ func (p *Publisher) forked(why string, evidence []byte) {
 	if !first {
 		return
 	}
-	p.c.Logger.Error("publish: the history is contradicted: nothing is cosigned here any more, the evidence is kept", "why", why, "evidence", p.c.Evidence)
+	p.c.Logger.Error("publish: the history is contradicted: cosigning has stopped and the evidence is saved", "why", why, "evidence", p.c.Evidence)
 	err := os.MkdirAll(p.c.Evidence, 0o700)
 	if err == nil {
 		name := fmt.Sprintf("fork-%d", p.c.Now().UnixMilli())
@@ -72,7 +72,7 @@ func (p *Publisher) forked(why string, evidence []byte) {
 		)
 	}
 	if err != nil {
-		p.c.Logger.Error("publish: keep the evidence", "error", err)
+		p.c.Logger.Error("publish: cannot save the evidence", "error", err)
 	}
 }
 
@@ -278,7 +278,7 @@ func (p *Publisher) stateDamaged(err error) {
 
 // stateDamage says what helps: state is made anew, not mended.
 func (p *Publisher) stateDamage(err error) error {
-	return fmt.Errorf("publish: the scrub found damage: %w: move %s away and start, it is made anew from a snapshot and the Raft log; if the node stops again, its snapshot has the fault: treat the disk as lost", err, p.c.StateDir)
+	return fmt.Errorf("publish: the scrub found damage: %w: move %s away and restart to rebuild it from a snapshot and the Raft log; if the node stops again, the snapshot is damaged too: treat the disk as lost", err, p.c.StateDir)
 }
 
 // checkIndex compares receipts, references and the ends of blocks with the entries that

@@ -45,7 +45,7 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 		if t.Entries {
 			refused, err := open(r.Context(), r.Header.Get("Authorization"))
 			if err != nil {
-				p.c.Logger.Error("publish: no entries are shown", "error", err)
+				p.c.Logger.Error("publish: cannot serve entries", "error", err)
 				w.Header().Set("Cache-Control", "no-store")
 				http.Error(w, "this node can show no entries now: ask another one", http.StatusServiceUnavailable)
 				return
@@ -75,7 +75,7 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 			return
 		}
 		if err != nil {
-			p.c.Logger.Error("publish: serve", "path", t.Path(), "error", err)
+			p.c.Logger.Error("publish: request failed", "path", t.Path(), "error", err)
 			w.Header().Set("Cache-Control", "no-store")
 			http.Error(w, "this node cannot read it: ask another one", http.StatusInternalServerError)
 			return
@@ -101,7 +101,7 @@ func (p *Publisher) serveKept(w http.ResponseWriter, r *http.Request) {
 	}
 	signed, err := v.KeptCheckpoint(day)
 	if err := errors.Join(err, v.Close()); err != nil {
-		p.c.Logger.Error("publish: serve", "path", r.URL.Path, "error", err)
+		p.c.Logger.Error("publish: request failed", "path", r.URL.Path, "error", err)
 		http.Error(w, "this node cannot read it: ask another one", http.StatusInternalServerError)
 		return
 	}

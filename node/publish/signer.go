@@ -1,7 +1,7 @@
 package publish
 
 import (
-	"crypto/ed25519"
+	"crypto"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -18,21 +18,21 @@ import (
 const freshSigner = "new\n"
 
 // errLost: what this validator cosigned last is not known.
-var errLost = errors.New("publish: the signer file is lost: this validator cosigns again once a majority of its peers told what they cosigned last")
+var errLost = errors.New("publish: the signer file is lost: cosigning resumes once a majority of peers have reported their last cosignatures")
 
 // signer cosigns checkpoints and never two that contradict each other. What it
 // signed last is in a file that belongs in no backup; the data directory's lock
 // keeps a second process away.
 type signer struct {
 	path, origin, name string
-	key                ed25519.PrivateKey
+	key                crypto.Signer
 
 	mu   sync.Mutex
 	last proof.Checkpoint // of size 0 before the first
 	lost bool
 }
 
-func openSigner(path, origin, name string, key ed25519.PrivateKey) (*signer, error) {
+func openSigner(path, origin, name string, key crypto.Signer) (*signer, error) {
 	s := &signer{path: path, origin: origin, name: proof.CosignerName(origin, name), key: key, last: proof.Checkpoint{Origin: origin}}
 	b, err := os.ReadFile(path)
 	switch {
@@ -101,7 +101,7 @@ func (s *signer) cosign(c proof.Checkpoint, unix uint64, check func(last proof.C
 		}
 		s.last = c
 	}
-	return c.Cosign(s.name, s.key, unix)
+	return c.CosignWith(s.name, s.key, unix)
 }
 
 // recover takes up what the peers say was cosigned last, and writes it down.
@@ -113,4 +113,19 @@ func (s *signer) recover(c proof.Checkpoint) error {
 	}
 	s.last, s.lost = c, false
 	return nil
+}
+
+// originSigner is nil if this validator does not have the log's key.
+func (c *Config) originSigner() crypto.Signer {
+	if c.OriginSigner == nil && c.OriginKey != nil {
+		return c.OriginKey
+	}
+	return c.OriginSigner
+}
+
+func (c *Config) cosignSigner() crypto.Signer {
+	if c.CosignSigner == nil {
+		return c.CosignKey
+	}
+	return c.CosignSigner
 }

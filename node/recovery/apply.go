@@ -2,16 +2,19 @@ package recovery
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/genesis"
+	"carbonledger/internal/filetree"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -31,6 +34,8 @@ type Application struct {
 	LogKey *tx.PrivateKey
 	// Step is told what comes next, before anything is written for it; nil for silence.
 	Step func(string)
+	// Signer holds the directory's external keys. It is nil if there are none.
+	Signer keyfile.Signer
 }
 
 // The directories of an application, below the data directory: the new stores while they are
@@ -45,14 +50,6 @@ func OldDir(data string, number uint32) string {
 	return filepath.Join(data, fmt.Sprintf("before-refounding-%d", number))
 }
 
-// The files and directories of a data directory that are of one age of the register. Ended
-// ones have no successor: the node makes them. The refounding is the last of the others: once
-// it is there, all is.
-var (
-	ended    = []string{"checkpoint", "evidence"}
-	replaced = []string{stateDir, raftDir, snapshotsDir, "signer", "origin.key", "refounding.tx"}
-)
-
 // Apply lets the register go on from a data directory: what it has is executed in a copy, up
 // to the height that is kept, and the refounding behind it. Then the copy takes the place of
 // what was there, which is kept beside it. A crash at any moment leaves a directory on which
@@ -62,7 +59,7 @@ func Apply(a Application) (r *genesis.Refounding, err error) {
 	if a.Step == nil {
 		a.Step = func(string) {}
 	}
-	d, err := datadir.Open(a.Data, a.Passphrase)
+	d, err := datadir.OpenWith(a.Data, a.Passphrase, a.Signer)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +72,12 @@ func Apply(a Application) (r *genesis.Refounding, err error) {
 	if r, err = genesis.DecodeRefounding(a.Refounding, f.Hash); err != nil {
 		return nil, fmt.Errorf("recovery: %w", err)
 	}
-	if before != nil && bytes.Equal(before.Raw, a.Refounding) {
+	if before != nil && before.ID == r.ID {
+		if !there(OldDir(a.Data, r.Number)) {
+			if err := a.checkApplied(r); err != nil {
+				return nil, err
+			}
+		}
 		return r, a.done()
 	}
 	begun, err := os.ReadFile(datadir.BegunFile(a.Data))
@@ -92,7 +94,7 @@ func Apply(a Application) (r *genesis.Refounding, err error) {
 	case err != nil:
 		return nil, fmt.Errorf("recovery: %w", err)
 	case !bytes.Equal(begun, a.Refounding):
-		return nil, fmt.Errorf("recovery: another refounding was begun in %s: apply that one to its end: %s", a.Data, datadir.BegunFile(a.Data))
+		return nil, fmt.Errorf("recovery: another refounding was started in %s: finish it with \"carbonledger recover apply\", or abandon it with \"carbonledger recover withdraw\"; its file is %s", a.Data, datadir.BegunFile(a.Data))
 	}
 	if _, err := os.Stat(filepath.Join(a.Data, madeDir)); errors.Is(err, fs.ErrNotExist) {
 		if err := a.make(d, f, r); err != nil {
@@ -102,21 +104,39 @@ func Apply(a Application) (r *genesis.Refounding, err error) {
 	return r, a.install(r)
 }
 
+// checkApplied tells a refounding.tx that Apply installed from one that somebody copied into the directory.
+func (a *Application) checkApplied(r *genesis.Refounding) (err error) {
+	o, err := (&Planning{Founding: a.Founding}).read(a.Data)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(o.refoundings, func(own tx.Refounding) bool { return bytes.Equal(own.Id, r.ID[:]) }) {
+		err = fmt.Errorf("recovery: %s was copied there but not applied: move it out of the data directory and run this command again", datadir.RefoundingFile(a.Data))
+	}
+	return errors.Join(err, o.close())
+}
+
 // check refuses before anything is written.
 func (a *Application) check(d *datadir.Dir, r *genesis.Refounding) error {
 	own := d.Validator()
-	at := slices.IndexFunc(r.Validators, func(v tx.Validator) bool { return v.Voter })
-	if at < 0 || r.Validators[at].Name != own.Name || !bytes.Equal(r.Validators[at].IncarnationSha256, own.IncarnationSha256) {
-		name := "nobody"
-		if at >= 0 {
-			name = r.Validators[at].Name
-		}
-		return fmt.Errorf("recovery: the refounding goes on with %s, %s is that of %s: apply it there", name, a.Data, own.Name)
+	if voter, _ := r.Voter(); voter.Name != own.Name || !bytes.Equal(voter.IncarnationSha256, own.IncarnationSha256) {
+		return fmt.Errorf("recovery: the refounding goes on with %s, but %s is the directory of %s: apply it there", cmp.Or(voter.Name, "nobody"), a.Data, own.Name)
 	}
-	if len(r.LogKey) > 0 && (a.LogKey == nil || !bytes.Equal(a.LogKey.Public().Key, r.LogKey)) {
-		return errors.New("recovery: the refounding names another key of the log: give the key file with which the plan was made (--log-key)")
+	if datadir.Withdrawn(a.Data, r.ID) {
+		return fmt.Errorf("recovery: this refounding was withdrawn in %s: make a new plan", a.Data)
 	}
-	return nil
+	t, err := tx.Decode(r.Raw)
+	if err != nil {
+		return fmt.Errorf("recovery: %w", err)
+	}
+	// The ledger checks this too, but a script network's time stands still.
+	if expiry := t.Body.Expiry; expiry != 0 && expiry < tx.Instant(time.Now().UnixMilli()) {
+		return fmt.Errorf("recovery: this refounding expired at %s: make a new plan", expiry)
+	}
+	if err := checkLogKey(r, a.LogKey); err != nil {
+		return err
+	}
+	return a.checkLayout(r)
 }
 
 // giveUp undoes a beginning that failed before anything was replaced: the directory is as it
@@ -133,12 +153,8 @@ func (a *Application) make(d *datadir.Dir, f tx.Founding, r *genesis.Refounding)
 	if err := errors.Join(os.RemoveAll(work), os.MkdirAll(copied, 0o700)); err != nil {
 		return fmt.Errorf("recovery: %w", err)
 	}
-	key, err := tx.NewPrivateKey(tx.Ed25519, d.NodeKey().Seed())
-	if err != nil {
-		return err
-	}
-	a.Step("execute what the log holds")
-	s, err := openSurvivor(a.Data, copied, f, d.Validator(), key)
+	a.Step("execute the Raft log")
+	s, err := openSurvivor(a.Data, copied, f, d.Validator(), d.Keys().Node)
 	if err != nil {
 		return err
 	}
@@ -153,10 +169,10 @@ func (a *Application) make(d *datadir.Dir, f tx.Founding, r *genesis.Refounding)
 	if err := s.close(); err != nil {
 		return err
 	}
-	if err := errors.Join(os.Rename(filepath.Join(copied, stateDir), filepath.Join(work, stateDir)), os.RemoveAll(copied), syncAll(work)); err != nil {
+	if err := errors.Join(os.Rename(filepath.Join(copied, stateDir), filepath.Join(work, stateDir)), os.RemoveAll(copied), filetree.Sync(work)); err != nil {
 		return fmt.Errorf("recovery: %w", err)
 	}
-	a.Step("name the new stores whole")
+	a.Step("mark the new stores complete")
 	if err := errors.Join(os.Rename(work, filepath.Join(a.Data, madeDir)), durable.SyncDirectory(a.Data)); err != nil {
 		return fmt.Errorf("recovery: %w", err)
 	}
@@ -174,6 +190,10 @@ func (a *Application) write(s *survivor, work string, r *genesis.Refounding) err
 		err = s.Refound(r.Raw, log, kept)
 	}
 	if err = errors.Join(err, log.Close()); err != nil {
+		var no *tx.Rejection
+		if errors.As(err, &no) {
+			return fmt.Errorf("recovery: %w; nothing was changed: add the missing signatures, or make a new plan", err)
+		}
 		return fmt.Errorf("recovery: %w", err)
 	}
 	err = errors.Join(
@@ -189,37 +209,6 @@ func (a *Application) write(s *survivor, work string, r *genesis.Refounding) err
 	return nil
 }
 
-// install puts what was made in the place of what was there, name by name. A crash between
-// two leaves the rest to the next call: what was made is moved once, and what was there is
-// moved away before.
-func (a *Application) install(r *genesis.Refounding) error {
-	old, made := OldDir(a.Data, r.Number), filepath.Join(a.Data, madeDir)
-	if err := os.MkdirAll(old, 0o700); err != nil {
-		return fmt.Errorf("recovery: %w", err)
-	}
-	move := func(what, from, to string) error {
-		a.Step(what)
-		if err := errors.Join(os.Rename(from, to), durable.SyncDirectory(old), durable.SyncDirectory(a.Data)); err != nil {
-			return fmt.Errorf("recovery: %w", err)
-		}
-		return nil
-	}
-	for _, name := range slices.Concat(ended, replaced) {
-		at, next := filepath.Join(a.Data, name), filepath.Join(made, name)
-		if there(at) && (there(next) || slices.Contains(ended, name)) {
-			if err := move("keep the old "+name, at, filepath.Join(old, name)); err != nil {
-				return err
-			}
-		}
-		if there(next) {
-			if err := move("install the new "+name, next, at); err != nil {
-				return err
-			}
-		}
-	}
-	return a.done()
-}
-
 // done removes what is left of the work. A crash between its steps: the next call finds the
 // refounding in its place, and comes here again.
 func (a *Application) done() error {
@@ -232,26 +221,4 @@ func (a *Application) done() error {
 		}
 	}
 	return nil
-}
-
-func there(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
-
-// syncAll puts all files below dir on the disk, and their names.
-func syncAll(dir string) error {
-	return filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		if e.IsDir() {
-			return durable.SyncDirectory(path)
-		}
-		f, err := os.OpenFile(path, os.O_RDWR, 0)
-		if err != nil {
-			return err
-		}
-		return errors.Join(f.Sync(), f.Close())
-	})
 }

@@ -63,3 +63,25 @@ func openSurvivor(dir, work string, f tx.Founding, v tx.Validator, key tx.Privat
 }
 
 func (s *survivor) close() error { return errors.Join(s.Survivor.Close(), s.log.Close()) }
+
+// separateStores refuses two directories that share a store. A copy from another machine may contain a symbolic
+// link that leads to this machine's store here.
+func separateStores(dirs []string) error {
+	for _, store := range []string{stateDir, raftDir, snapshotsDir} {
+		for i, a := range dirs {
+			for _, b := range dirs[:i] {
+				if same(filepath.Join(a, store), filepath.Join(b, store)) && !same(a, b) {
+					return fmt.Errorf("recovery: %s and %s are the same directory: copy the validator's directory again, following symbolic links (cp -aL)",
+						filepath.Join(b, store), filepath.Join(a, store))
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func same(a, b string) bool {
+	x, err1 := os.Stat(a)
+	y, err2 := os.Stat(b)
+	return err1 == nil && err2 == nil && os.SameFile(x, y)
+}

@@ -9,7 +9,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
+	"carbonledger/genesis"
 	"carbonledger/node/datadir"
 	"carbonledger/node/publish"
 	"carbonledger/state"
@@ -31,6 +33,8 @@ type Planning struct {
 	LogKey        []byte
 	// AcceptLoss plans also where published entries are missing in all directories.
 	AcceptLoss bool
+	// ValidFor is how long the plan can be applied; 0 means DefaultValidity.
+	ValidFor time.Duration
 	// Progress is told which directory is read; nil for silence.
 	Progress func(what string)
 }
@@ -53,6 +57,8 @@ type Found struct {
 	// Seen is the greatest height that SeenOf, another validator, signed to have.
 	Seen   uint64
 	SeenOf string
+	// RetiredBy is the refounding on which this validator retired, nil if it has not.
+	RetiredBy *genesis.Refounding
 	// validators and refoundings that its ledger has.
 	validators  []tx.Validator
 	refoundings []tx.Refounding
@@ -70,6 +76,9 @@ type Plan struct {
 	// that is gone, and are in none either.
 	LostEntries, LostBlocks uint64
 	Refound                 *tx.Refound
+	// Signers are the parties that can sign it: one of each role must. Expiry is when it can no longer be applied.
+	Signers []state.RefoundingSigner
+	Expiry  tx.Instant
 }
 
 // opened is a directory that is being compared.
@@ -84,7 +93,7 @@ type opened struct {
 // that names them.
 func NewPlan(p Planning) (plan *Plan, err error) {
 	if len(p.Directories) == 0 {
-		return nil, errors.New("recovery: no data directory is given: of an archive alone make one first (\"carbonledger init node\", then \"carbonledger rebuild\")")
+		return nil, errors.New("recovery: no data directory given: if only an archive is left, build one from it first (\"carbonledger init node\", then \"carbonledger rebuild\")")
 	}
 	var all []*opened
 	defer func() {
@@ -92,6 +101,9 @@ func NewPlan(p Planning) (plan *Plan, err error) {
 			err = errors.Join(err, o.close())
 		}
 	}()
+	if err := separateStores(p.Directories); err != nil {
+		return nil, err
+	}
 	shown := slices.Clone(p.Shown)
 	for _, dir := range p.Directories {
 		if p.Progress != nil {
@@ -114,16 +126,31 @@ func NewPlan(p Planning) (plan *Plan, err error) {
 	if err := plan.weigh(&p, all, shown); err != nil {
 		return nil, err
 	}
-	return plan, plan.draft(&p)
+	if err := plan.draft(&p); err != nil {
+		return nil, err
+	}
+	chosen := slices.IndexFunc(all, func(o *opened) bool { return o.Found == plan.Chosen })
+	return plan, plan.check(&p, all[chosen].ledger)
 }
 
-// open executes in a copy what a directory has.
-func (p *Planning) open(dir string) (o *opened, err error) {
-	v, err := datadir.ReadLine(dir)
+// open is read for a directory whose lock the caller does not hold.
+func (p *Planning) open(dir string) (*opened, error) {
+	lock, err := datadir.Inspect(dir)
 	if err != nil {
 		return nil, err
 	}
-	lock, err := datadir.Inspect(dir)
+	o, err := p.read(dir)
+	if err != nil {
+		return nil, errors.Join(err, lock.Close())
+	}
+	closeCopy := o.close
+	o.close = func() error { return errors.Join(closeCopy(), lock.Close()) }
+	return o, nil
+}
+
+// read executes, in a copy, everything that a directory has.
+func (p *Planning) read(dir string) (_ *opened, err error) {
+	v, err := datadir.ReadLine(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -132,14 +159,14 @@ func (p *Planning) open(dir string) (o *opened, err error) {
 		work, err = os.MkdirTemp("", "recover-plan-")
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("recovery: %w", err), lock.Close())
+		return nil, fmt.Errorf("recovery: %w", err)
 	}
-	clean := func() error { return errors.Join(os.RemoveAll(work), lock.Close()) }
+	clean := func() error { return os.RemoveAll(work) }
 	s, err := openSurvivor(dir, work, p.Founding, v, tx.PrivateKey{})
 	if err != nil {
 		return nil, errors.Join(err, clean())
 	}
-	o = &opened{&Found{Path: dir, Validator: v, Head: s.Ledger().Head()}, s.Ledger(), func() error { return errors.Join(s.close(), clean()) }}
+	o := &opened{&Found{Path: dir, Validator: v, Head: s.Ledger().Head()}, s.Ledger(), func() error { return errors.Join(s.close(), clean()) }}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, o.close())
@@ -163,6 +190,9 @@ func (p *Planning) open(dir string) (o *opened, err error) {
 	if o.refoundings, err = view.Refoundings(); err != nil {
 		return nil, err
 	}
+	if r, err := genesis.ReadRefounding(datadir.SupersededFile(dir), p.Founding.Hash); err == nil && int(r.Number) > len(o.refoundings) {
+		o.RetiredBy = r // an unreadable file is no reason to block a recovery
+	}
 	if p.Founding.LogOrigin != "" {
 		root, err := proof.Root(o.LogSize, view.Nodes)
 		if err != nil {
@@ -171,6 +201,11 @@ func (p *Planning) open(dir string) (o *opened, err error) {
 		o.Root = root[:]
 	}
 	return o, nil
+}
+
+// lists reports whether the directory's ledger has a validator with this data directory.
+func (f *Found) lists(v tx.Validator) bool {
+	return slices.ContainsFunc(f.validators, func(o tx.Validator) bool { return bytes.Equal(o.IncarnationSha256, v.IncarnationSha256) })
 }
 
 // log is the name and key of the network's log, as a directory knows it.
@@ -230,7 +265,7 @@ func oneAge(all []*opened) error {
 			case i >= len(o.refoundings):
 				return fmt.Errorf("recovery: %s is from before refounding %d, which %s has: leave it out, and see \"carbonledger recover salvage\" for what only it has", o.Path, i+1, newest.Path)
 			case !bytes.Equal(o.refoundings[i].Id, newest.refoundings[i].Id):
-				return fmt.Errorf("recovery: %s and %s went on by two different refoundings %d: they are two registers: keep both for the auditors, and leave out the one that is wrong", o.Path, newest.Path, i+1)
+				return fmt.Errorf("recovery: %s and %s follow two different refoundings %d: the ledger has forked: keep both for the auditors, and leave out the one that is wrong", o.Path, newest.Path, i+1)
 			}
 		}
 	}
@@ -268,7 +303,7 @@ func (p *Plan) weigh(by *Planning, all []*opened, shown []Shown) error {
 			break
 		}
 		if !counted && by.Founding.LogOrigin != "" {
-			return fmt.Errorf("recovery: the checkpoint of %s does not count for the voters of any time: leave it out, or find out whose it is", s.Name)
+			return fmt.Errorf("recovery: the checkpoint of %s was not cosigned by any past set of voters: leave it out, or find out whose it is", s.Name)
 		}
 	}
 	for _, o := range all {
@@ -316,8 +351,8 @@ func (p *Plan) draft(by *Planning) error {
 		if v.Name == first.Name {
 			continue
 		}
-		if slices.ContainsFunc(chosen.validators, func(old tx.Validator) bool { return bytes.Equal(old.IncarnationSha256, v.IncarnationSha256) }) {
-			return fmt.Errorf("recovery: %s is a data directory from before: only %s goes on as it is; make a new one for every other validator (\"carbonledger init node\"), and keep the old one", v.Name, first.Name)
+		if chosen.lists(v) {
+			return fmt.Errorf("recovery: %s is a data directory from before the refounding: only %s keeps its directory; create a new one for every other validator (\"carbonledger init node\"), and keep the old one", v.Name, first.Name)
 		}
 		v.Voter = false
 		r.Validators = append(r.Validators, v)

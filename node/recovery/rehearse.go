@@ -102,7 +102,7 @@ func newRehearsal(f *tx.Founding, own tx.Validator, l *state.Ledger, document st
 		}
 		at := slices.IndexFunc(all, func(p tx.Party) bool { return p.ClosedHeight == 0 })
 		if at < 0 {
-			return nil, fmt.Errorf("recovery: the register has no party that is %s: no refounding could be signed", role)
+			return nil, fmt.Errorf("recovery: the ledger has no open account with the role %s, so no refounding could be signed: open one", role)
 		}
 		o, s := tx.OpenAccount{Id: all[at].Id, Role: role, Name: all[at].Name}, Signer{Party: all[at].Id}
 		for range persons {
@@ -143,6 +143,6 @@ func (r *Rehearsal) First() ([]byte, error) {
 }
 
 func (r *Rehearsal) transaction(party, reference string, o tx.Operation, keys []tx.PrivateKey) ([]byte, error) {
-	b := &tx.Body{ChainId: r.Founding.ChainID, Party: party, Reference: "drill-" + reference, Operations: []tx.Operation{o}}
+	b := &tx.Body{ChainId: r.Founding.ChainID, Party: party, Reference: newReference("drill-" + reference), Operations: []tx.Operation{o}}
 	return tx.NewTransaction(r.Founding.Hash, b, keys...)
 }

@@ -61,7 +61,7 @@ func (s *Salvaging) Salvage() (found *Salvage, err error) {
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
 	if _, err := os.Stat(datadir.StateDir(s.Dir)); err != nil {
-		return nil, fmt.Errorf("recovery: %s is no data directory of a validator: %w", s.Dir, err)
+		return nil, fmt.Errorf("recovery: %s is not the data directory of a validator: %w", s.Dir, err)
 	}
 	reader := tx.Validator{Name: "salvage", IncarnationSha256: make([]byte, sha256.Size)}
 	disk, err := openSurvivor(s.Dir, s.Work, s.Founding, reader, tx.PrivateKey{})
@@ -95,7 +95,7 @@ func (s *Salvaging) since(v *state.View) (uint64, error) {
 		return 0, err
 	}
 	switch r := s.Refounding; {
-	case int(r.Number) <= len(known):
+	case r.Number > 0 && int(r.Number) <= len(known) && bytes.Equal(known[r.Number-1].Id, r.ID[:]):
 		return 0, fmt.Errorf("recovery: %s went on by refounding %d itself: nothing of it was left behind", s.Dir, r.Number)
 	case int(r.Number) > len(known)+1:
 		return 0, fmt.Errorf("recovery: %s is from before refounding %d: give that one", s.Dir, len(known)+1)
@@ -109,7 +109,7 @@ func (s *Salvaging) since(v *state.View) (uint64, error) {
 		return 0, err
 	}
 	if !ok || !bytes.Equal(b.Hash, kept.Hash) {
-		return 0, fmt.Errorf("recovery: %s does not have the end of the history that was kept, at height %d: where it left that only today's log tells: give --log", s.Dir, kept.Height)
+		return 0, fmt.Errorf("recovery: %s does not contain the end of the kept history at height %d: give --log, so that the current log can show where they part", s.Dir, kept.Height)
 	}
 	return kept.LogSize, nil
 }

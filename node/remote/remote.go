@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"carbonledger/internal/textfile"
 	"carbonledger/tx/limited"
 	"carbonledger/tx/proof"
 )
@@ -31,6 +32,8 @@ type Log struct {
 	Client *http.Client
 	// Check, if not nil, looks at each answer; its error is the fetch's.
 	Check func(*http.Response) error
+	// OnResult, if not nil, is called with the outcome of each Get that was not cancelled.
+	OnResult func(path string, err error)
 }
 
 // Always is one and the same token.
@@ -53,6 +56,9 @@ func (l *Log) Get(ctx context.Context, path string) (b []byte, err error) {
 	for pause := 100 * time.Millisecond; ; pause *= 3 {
 		var again bool
 		if b, again, err = l.get(ctx, path); !again || pause > patience {
+			if l.OnResult != nil && !errors.Is(err, context.Canceled) {
+				l.OnResult(path, err)
+			}
 			return b, err
 		}
 		select {
@@ -65,6 +71,9 @@ func (l *Log) Get(ctx context.Context, path string) (b []byte, err error) {
 
 // ErrUnauthorized: no patience helps, a token does.
 var ErrUnauthorized = errors.New("it does not show entries without an auditor's token")
+
+// ErrForbidden is wrapped by the error for status 403.
+var ErrForbidden = errors.New("access is denied, or the file is missing from a bucket that may not be listed")
 
 func (l *Log) get(ctx context.Context, path string) (b []byte, again bool, err error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimRight(l.URL, "/")+"/"+path, nil)
@@ -104,6 +113,8 @@ func (l *Log) get(ctx context.Context, path string) (b []byte, again bool, err e
 	case got.StatusCode == http.StatusUnauthorized:
 		// A node that has dropped entries sends to an archive, which may be another's.
 		return nil, false, fmt.Errorf("remote: %s answers %s: %w: for a node give --archive-token-file, else give --token-file, or --party and --key", got.Request.URL, answer, ErrUnauthorized)
+	case got.StatusCode == http.StatusForbidden:
+		return nil, false, fmt.Errorf("remote: %s answers %s for %s: %w", l.URL, answer, path, ErrForbidden)
 	case got.StatusCode != http.StatusOK:
 		return nil, got.StatusCode >= 500, fmt.Errorf("remote: %s answers %s for %s", l.URL, answer, path)
 	}
@@ -147,7 +158,7 @@ func remedy(err error) string {
 
 // ReadToken reads a file with a token for a log's entries: one line without spaces.
 func ReadToken(path string) (string, error) {
-	b, err := limited.ReadFile(path, limited.MaxSecretBytes)
+	b, err := textfile.ReadFile(path, limited.MaxSecretBytes)
 	if err != nil {
 		return "", fmt.Errorf("remote: read the token: %w", err)
 	}

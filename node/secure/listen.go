@@ -18,7 +18,12 @@ func IsLoopback(host string) bool {
 // whatever address the node listens on. protocol is what is spoken inside ("h2",
 // "http/1.1").
 func Listener(inner net.Listener, certificate *tls.Certificate, protocol string) net.Listener {
-	return &listener{inner, &tls.Config{Certificates: []tls.Certificate{*certificate}, NextProtos: []string{protocol}, MinVersion: tls.VersionTLS13}}
+	return Listen(inner, Fixed(certificate), protocol)
+}
+
+// Listen is Listener for a certificate that may be renewed, and for several protocols in order of preference.
+func Listen(inner net.Listener, certificate CertificateFunc, protocols ...string) net.Listener {
+	return &listener{inner, &tls.Config{GetCertificate: certificate, NextProtos: protocols, MinVersion: tls.VersionTLS13}}
 }
 
 type listener struct {

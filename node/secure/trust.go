@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 	"carbonledger/tx/limited"
 )
@@ -37,7 +38,7 @@ func ReadAuthorities(file string) (*x509.CertPool, error) {
 		return nil, fmt.Errorf("certificate authorities: %w", err)
 	}
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(pem) {
+	if !pool.AppendCertsFromPEM(textfile.DecodeIfText(pem)) {
 		return nil, fmt.Errorf("%s holds no PEM certificate", file)
 	}
 	return pool, nil
@@ -69,17 +70,28 @@ func (t *Trust) Client(endpoint string) *tls.Config {
 	}
 }
 
-// Dial opens a TLS connection, for http.Transport.DialTLSContext. named are the
+// Dial opens a TLS connection over DialTCP, for http.Transport.DialTLSContext. named are the
 // endpoints that name a validator.
 func (t *Trust) Dial(named []string) func(ctx context.Context, network, address string) (net.Conn, error) {
-	return func(ctx context.Context, network, address string) (net.Conn, error) {
+	return func(ctx context.Context, _, address string) (net.Conn, error) {
 		endpoint := address
 		if i := slices.IndexFunc(named, func(e string) bool { _, at := Endpoint(e); return at == address }); i >= 0 {
 			endpoint = named[i]
 		}
 		c := t.Client(endpoint)
 		c.MinVersion = tls.VersionTLS12 // archives are on anybody's web server
-		return (&tls.Dialer{Config: c}).DialContext(ctx, network, address)
+		raw, err := DialTCP(ctx, address)
+		if err != nil {
+			return nil, err
+		}
+		ctx, cancel := context.WithTimeout(ctx, dialTime)
+		defer cancel()
+		conn := tls.Client(raw, c)
+		if err := conn.HandshakeContext(ctx); err != nil {
+			_ = raw.Close()
+			return nil, err
+		}
+		return conn, nil
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/http"
+	"net/url"
 	"regexp"
 	"strconv"
 	"strings"
@@ -50,11 +51,24 @@ func MethodOf(service, method string) *Method {
 	return &Method{m.Input(), m.Output()}
 }
 
+// DescriptorOf returns the descriptor of a generated message, be it gogoproto's or a standard one.
+func DescriptorOf(message any) (protoreflect.MessageDescriptor, error) {
+	switch m := message.(type) {
+	case proto.Message:
+		return m.ProtoReflect().Descriptor(), nil
+	case gogoproto.Message:
+		if d, err := types().FindMessageByName(protoreflect.FullName(gogoproto.MessageName(m))); err == nil {
+			return d.Descriptor(), nil
+		}
+	}
+	return nil, fmt.Errorf("asjson: %T is not a registered protobuf message", message)
+}
+
 // FromJSON encodes a request that was sent as JSON. An unknown field is an error.
 func (m *Method) FromJSON(text []byte) ([]byte, error) {
 	in := dynamicpb.NewMessage(m.In)
 	if err := (protojson.UnmarshalOptions{Resolver: types()}).Unmarshal(text, in); err != nil {
-		return nil, fmt.Errorf("the request is no %s: %s", m.In.Name(), strings.ReplaceAll(err.Error(), "\u00a0", " "))
+		return nil, fmt.Errorf("the request is not a valid %s: %.300s", m.In.Name(), strings.ReplaceAll(err.Error(), "\u00a0", " "))
 	}
 	return proto.Marshal(in)
 }
@@ -100,21 +114,23 @@ func (m *Method) FromURL(r *http.Request) ([]byte, error) {
 			for i := range d.Fields().Len() {
 				all = append(all, string(d.Fields().Get(i).Name()))
 			}
-			return fmt.Errorf("%s: there is no such parameter; there are %s", name, strings.Join(all, ", "))
+			return fmt.Errorf("%.100s: there is no such parameter; there are %s", name, strings.Join(all, ", "))
 		}
 		v, ok := valueOf(f, text)
 		if !ok {
-			return fmt.Errorf("%s %q is no %s", name, text, f.Kind())
+			return fmt.Errorf("%s %.100q is not a valid %s", name, text, f.Kind())
 		}
 		in.Set(f, v)
 		return nil
 	}
-	for _, part := range pathFields.FindAllStringSubmatch(r.Pattern, -1) {
-		if err := set(part[1], r.PathValue(part[1])); err != nil {
-			return nil, err
-		}
+	query, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return nil, fmt.Errorf("the query is malformed: %w", err)
 	}
-	for name, values := range r.URL.Query() {
+	for _, part := range pathFields.FindAllStringSubmatch(r.Pattern, -1) {
+		query.Add(part[1], r.PathValue(part[1]))
+	}
+	for name, values := range query {
 		if len(values) > 1 {
 			return nil, fmt.Errorf("%s is given %d times", name, len(values))
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path"
 	"regexp"
 	"strings"
 
@@ -16,7 +17,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/descriptorpb"
 
+	"carbonledger/node/api"
 	"carbonledger/node/api/asjson"
+	_ "carbonledger/node/api/modules" // their routes
 )
 
 func main() {
@@ -55,13 +58,24 @@ func write(from io.Reader, to io.Writer) error {
 	if err != nil {
 		return err
 	}
-	found, err := files.FindDescriptorByName("carbonledger.api.v1.Ledger")
-	if err != nil {
-		return err
+	names := []string{"carbonledger.api.v1.Ledger"}
+	for _, m := range api.Modules() {
+		names = append(names, m.Service.ServiceName)
 	}
-	service := found.(protoreflect.ServiceDescriptor)
+	methods := map[string]protoreflect.MethodDescriptor{}
+	for _, name := range names {
+		found, err := files.FindDescriptorByName(protoreflect.FullName(name))
+		if err != nil {
+			return err
+		}
+		all := found.(protoreflect.ServiceDescriptor).Methods()
+		for i := range all.Len() {
+			methods[string(all.Get(i).Name())] = all.Get(i)
+		}
+	}
+	service := methods["Submit"].Parent()
 	d := &document{schemas: object{"Problem": problem}, from: map[string]protoreflect.FullName{}}
-	paths, err := d.paths(service)
+	paths, err := d.paths(methods)
 	if err != nil {
 		return err
 	}
@@ -74,7 +88,9 @@ func write(from io.Reader, to io.Writer) error {
 			"title": "carbonledger", "version": "1", "license": object{"name": "Apache-2.0", "identifier": "Apache-2.0"},
 			"description": said(service) + "\n\nAmounts of money are in fen, allowances in tonnes, instants in milliseconds since 1970, days are numbers such as 20240102. Numbers of 64 bits are strings, as everywhere in protobuf's JSON.",
 		},
-		"paths": paths,
+		// Relative to /v1/openapi.json, so that it also holds behind a proxy that adds a path prefix.
+		"servers": []object{{"url": ".."}},
+		"paths":   paths,
 		"components": object{
 			"schemas":         d.schemas,
 			"securitySchemes": object{"token": object{"type": "http", "scheme": "bearer", "description": "Made by \"carbonledger token\", or by the party's own program: docs/format.md."}},
@@ -99,16 +115,21 @@ var reasons = object{"type": "object", "required": []string{"reasons"}, "propert
 	"properties": object{"number": object{"type": "integer"}, "name": object{"type": "string"}, "en": object{"type": "string"}, "zh": object{"type": "string"}},
 }}}}
 
+var allowStale = object{
+	"name": asjson.AllowStale, "in": "query", "schema": object{"type": "boolean"},
+	"description": "Accept data from a node that is not current. Such an answer has the header Carbonledger-Problem.",
+}
+
 var pathFields = regexp.MustCompile(`\{(\w+)\}`)
 
-func (d *document) paths(service protoreflect.ServiceDescriptor) (object, error) {
+func (d *document) paths(methods map[string]protoreflect.MethodDescriptor) (object, error) {
 	all := object{}
 	for _, r := range asjson.Routes {
-		m := service.Methods().ByName(protoreflect.Name(r.Method))
+		m := methods[r.Method]
 		if m == nil {
 			return nil, fmt.Errorf("%s: there is no method %s", r.Path, r.Method)
 		}
-		var parameters []object
+		parameters := []object{}
 		inPath := map[string]bool{}
 		for _, f := range pathFields.FindAllStringSubmatch(r.Path, -1) {
 			inPath[f[1]] = true
@@ -127,16 +148,16 @@ func (d *document) paths(service protoreflect.ServiceDescriptor) (object, error)
 			}
 			parameters = append(parameters, p)
 		}
+		parameters = append(parameters, allowStale)
 		all[r.Path] = object{"get": object{
 			"operationId": lower(r.Method), "tags": []string{"read"}, "description": said(m), "parameters": parameters, "responses": d.responses(m, "application/json"),
 		}}
 	}
-	for i := range service.Methods().Len() {
-		m := service.Methods().Get(i)
+	for _, m := range methods {
 		if m.IsStreamingClient() || m.IsStreamingServer() {
 			continue
 		}
-		all["/"+string(service.FullName())+"/"+string(m.Name())] = object{"post": object{
+		all["/"+string(m.Parent().FullName())+"/"+string(m.Name())] = object{"post": object{
 			"operationId": "call" + string(m.Name()), "tags": []string{"call"}, "description": said(m),
 			"requestBody": object{"required": true, "content": object{"application/json": object{"schema": d.message(m.Input(), false)}}},
 			"responses":   d.responses(m, "application/json"),
@@ -146,7 +167,7 @@ func (d *document) paths(service protoreflect.ServiceDescriptor) (object, error)
 		"operationId": "reasons", "tags": []string{"read"}, "description": "All reasons for which the ledger refuses a transaction, by the numbers that receipts have.",
 		"responses": object{"200": object{"description": "The answer.", "content": object{"application/json": object{"schema": reasons}}}},
 	}}
-	events := service.Methods().ByName("Events")
+	events := methods["Events"]
 	all["/v1/events"] = object{"get": object{
 		"operationId": "events", "tags": []string{"read"},
 		"description": said(events) + "\n\nServer-sent events: the id of each is its number, its data an Event as JSON.",
@@ -154,10 +175,26 @@ func (d *document) paths(service protoreflect.ServiceDescriptor) (object, error)
 			{"name": "party", "in": "query", "schema": object{"type": "string"}},
 			{"name": "after", "in": "query", "schema": object{"type": "string", "format": "uint64"}},
 			{"name": "once", "in": "query", "schema": object{"type": "boolean"}},
+			allowStale,
 			{"name": "Last-Event-ID", "in": "header", "description": "In place of after: browsers send it when they come back.", "schema": object{"type": "string", "format": "uint64"}},
 		},
 		"responses": d.responses(events, "text/event-stream"),
 	}}
+	for _, f := range api.Feeds() {
+		m := methods[path.Base(f.Method)]
+		number := object{"type": "string", "format": "uint64"}
+		all[f.Route] = object{"get": object{
+			"operationId": lower(string(m.Name())), "tags": []string{"read"},
+			"description": said(m) + "\n\nServer-sent events: the id of each is its number, its data the event as JSON.",
+			"parameters": []object{
+				{"name": "after", "in": "query", "schema": number},
+				{"name": "once", "in": "query", "schema": object{"type": "boolean"}},
+				allowStale,
+				{"name": "Last-Event-ID", "in": "header", "description": "Replaces after. Browsers send it when they reconnect.", "schema": number},
+			},
+			"responses": d.responses(m, "text/event-stream"),
+		}}
+	}
 	return all, nil
 }
 

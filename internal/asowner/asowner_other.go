@@ -1,0 +1,6 @@
+//go:build !unix
+
+package asowner
+
+// Do calls f. On this system new files inherit their access rights from the directory.
+func Do(_ string, f func() error) error { return f() }

@@ -1,0 +1,57 @@
+// Package backupmetrics reports the progress of a continuous backup to Prometheus.
+package backupmetrics
+
+import (
+	"net"
+	"net/http"
+	"time"
+
+	"carbonledger/internal/fdlimit"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+)
+
+// Metrics has one series of each metric for each destination.
+type Metrics struct {
+	registry      *prometheus.Registry
+	size, success *prometheus.GaugeVec
+}
+
+// New returns metrics for destinations that have not succeeded yet.
+func New(destinations []string) *Metrics {
+	m := &Metrics{
+		registry: prometheus.NewRegistry(),
+		size: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "carbonledger_backup_size", Help: "Of a backup: entries of the log that a destination holds.",
+		}, []string{"to"}),
+		success: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "carbonledger_backup_success_timestamp_seconds",
+			Help: "Of a backup: when a destination was last found up to date, in seconds since 1970; 0 before the first time.",
+		}, []string{"to"}),
+	}
+	m.registry.MustRegister(m.size, m.success)
+	for _, to := range destinations {
+		m.success.WithLabelValues(to)
+	}
+	return m
+}
+
+// Succeeded records a round that left a destination up to date.
+func (m *Metrics) Succeeded(to string, size uint64) {
+	m.size.WithLabelValues(to).Set(float64(size))
+	m.success.WithLabelValues(to).SetToCurrentTime()
+}
+
+// Serve answers GET /metrics in plain HTTP until stop is called.
+func (m *Metrics) Serve(address string) (stop func() error, err error) {
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	mux := http.NewServeMux()
+	mux.Handle("GET /metrics", promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{}))
+	server := &http.Server{Handler: mux, ReadTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 30 * time.Second}
+	go func() { _ = server.Serve(fdlimit.Listener(l, fdlimit.MetricsConnections())) }() // a failure shows as a failed scrape
+	return server.Close, nil
+}

@@ -1,0 +1,156 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"carbonledger/tx"
+)
+
+// gated is a backend that holds submissions until its gate opens, and counts them.
+type gated struct {
+	*solo
+	gate  chan struct{}
+	calls atomic.Int32
+}
+
+func (g *gated) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
+	g.calls.Add(1)
+	select {
+	case <-g.gate:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	return g.solo.Submit(ctx, raws)
+}
+
+// congested returns a client with all its direct calls in flight, so that submissions queue until the test ends one.
+func congested(t *testing.T) (*gated, *Client) {
+	g := &gated{solo: newSolo(t, 1), gate: make(chan struct{})}
+	c := newClient(t, ClientConfig{Addresses: []string{start(t, g, Config{}).Address()}, Domain: g.domain()})
+	c.merger.direct = directCalls
+	return g, c
+}
+
+func awaitTrue(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("waited in vain for ", what)
+		}
+	}
+}
+
+func awaitQueued(t *testing.T, c *Client, n int) {
+	t.Helper()
+	awaitTrue(t, "the queue", func() bool {
+		c.merger.mu.Lock()
+		defer c.merger.mu.Unlock()
+		return len(c.merger.queue) == n
+	})
+}
+
+func TestConcurrentSubmissionsShareACall(t *testing.T) {
+	const callers = 40
+	for _, forged := range []bool{false, true} {
+		t.Run(fmt.Sprint("one is forged: ", forged), func(t *testing.T) {
+			g, c := congested(t)
+			close(g.gate)
+			var wg sync.WaitGroup
+			for i := range callers {
+				references := []string{fmt.Sprint("a", i), fmt.Sprint("b", i)}
+				raws := [][]byte{g.sign(t, "bank", references[0], deposit("e00", 1)), g.sign(t, "bank", references[1], deposit("e00", 1))}
+				bad := forged && i == 7
+				if bad {
+					raws[1][len(raws[1])-1] ^= 1
+				}
+				wg.Go(func() {
+					receipts, err := c.Submit(t.Context(), raws)
+					if bad {
+						if r, ok := errors.AsType[*tx.Rejection](err); !ok || r.Reason != tx.BadSignature || !errors.Is(err, ErrWithoutEffect) {
+							t.Errorf("the forged transaction: %v", err)
+						}
+						return
+					}
+					if err != nil || len(receipts) != 2 {
+						t.Errorf("caller %d: %v, %v", i, receipts, err)
+						return
+					}
+					for k, r := range receipts {
+						if r.Reference != references[k] || r.Reason != tx.Accepted {
+							t.Errorf("caller %d got %+v", i, r)
+						}
+					}
+				})
+			}
+			awaitQueued(t, c, callers)
+			c.holdUp(&c.merger.direct)()
+			wg.Wait()
+			if calls := g.calls.Load(); !forged && calls >= callers {
+				t.Errorf("%d callers made %d calls", callers, calls)
+			}
+		})
+	}
+}
+
+func TestLeavingAMergedSubmission(t *testing.T) {
+	g, c := congested(t)
+	submit := func(reference string) (context.CancelFunc, chan error) {
+		ctx, cancel := context.WithCancel(t.Context())
+		raw, failed := g.sign(t, "bank", reference, deposit("e00", 1)), make(chan error, 1)
+		go func() {
+			_, err := c.Submit(ctx, [][]byte{raw})
+			failed <- err
+		}()
+		return cancel, failed
+	}
+	leaveEarly, early := submit("early")
+	leaveLate, late := submit("late")
+	_, stays := submit("stays")
+	awaitQueued(t, c, 3)
+	leaveEarly()
+	if err := <-early; !errors.Is(err, ErrWithoutEffect) || !errors.Is(err, context.Canceled) {
+		t.Errorf("cancelled in the queue: %v", err)
+	}
+	c.holdUp(&c.merger.direct)()
+	awaitTrue(t, "the merged call", func() bool { return g.calls.Load() > 0 })
+	leaveLate()
+	if err := <-late; !errors.Is(err, ErrUnknownOutcome) {
+		t.Errorf("cancelled in flight: %v", err)
+	}
+	close(g.gate)
+	if err := <-stays; err != nil {
+		t.Errorf("the caller that stayed: %v", err)
+	}
+	// Another transaction may use the reference, so the one that left the queue was never sent.
+	g.must(t, "bank", "early", deposit("e00", 2))
+}
+
+func TestACallThatHangsHoldsNobodyUp(t *testing.T) {
+	g, c := congested(t)
+	close(g.gate)
+	defer c.holdUp(&c.merger.direct)()
+	if _, err := c.Submit(t.Context(), [][]byte{g.sign(t, "bank", "d", deposit("e00", 1))}); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAFullCallLeavesAtOnce(t *testing.T) {
+	for size, want := range map[int]int{1: fullTransactions, smallBytes: fullBytes / smallBytes} {
+		m := merger{direct: directCalls}
+		for i := 1; i <= 2*want; i++ {
+			if _, full := m.enter([][]byte{{1}}, size); (i%want == 0) != (len(full) == want) {
+				t.Fatalf("submission %d of %d bytes sends %d", i, size, len(full))
+			}
+		}
+		m.enter([][]byte{{1}}, size)
+		if first, last := m.leave(&m.merged), m.leave(&m.merged); first != nil || len(last) != 1 {
+			t.Errorf("the two calls take %d and %d of the rest", len(first), len(last))
+		}
+	}
+}

@@ -1,0 +1,228 @@
+// Package marketdata serves the order book, the tape, sessions, alerts and the market feed. Clients call
+// NewMarketDataClient with api.Client.Conn for queries, and Follow for the feed.
+package marketdata
+
+import (
+	"context"
+	"errors"
+	"math"
+	"strconv"
+
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// View is what these queries read from the ledger.
+type View interface {
+	Head() tx.Head
+	HasInstrument(code string) bool
+	Board(instrument string) (tx.Board, bool, error)
+	Tape(day tx.Day, instrument string, after int64, limit int) (items []tx.TapeTrade, more bool, err error)
+	Candles(day tx.Day, instrument string, every tx.Instant) ([]tx.Candle, error)
+	Offers(instrument string, public bool, after int64, limit int) (items []tx.BulkOffer, more bool, err error)
+	Sessions(after string, limit int) (items []tx.BiddingSession, more bool, err error)
+	Alerts(day tx.Day) ([]tx.Alert, error)
+	MarketEvents(after uint64, limit int) (events []tx.MarketEvent, newest uint64, err error)
+}
+
+// summaryView is what the newest trades and the results of sessions need beyond View.
+type summaryView interface {
+	View
+	TradeCount(day tx.Day) (int64, error)
+	SessionPrices(session string) (lowest, highest, amount tx.Fen, err error)
+}
+
+const feedMethod = "/carbonledger.api.marketdata.v1.MarketData/MarketFeed"
+
+var feed = &api.Feed{Method: feedMethod, Route: "/v1/market/feed", Read: readFeed}
+
+func init() {
+	api.RegisterFeed(feed)
+	api.Register(api.Module{
+		Service:  &_MarketData_serviceDesc,
+		Handlers: func(s *api.Server) any { return &handlers{server: s} },
+		Methods: []api.Method{
+			{Name: "GetBoard", Route: "/v1/market/board/{instrument}", Read: api.Public()},
+			{Name: "ListTape", Route: "/v1/market/tape", Read: api.Public()},
+			{Name: "GetCandles", Route: "/v1/market/candles/{instrument}", Read: api.Public()},
+			{Name: "ListOffers", Route: "/v1/market/offers", Read: api.Public()},
+			{Name: "ListOwnOffers", Route: "/v1/market/own-offers", Read: api.Rights{
+				Entity: api.ScopeOwn, Registry: api.ScopeAll, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
+			}},
+			{Name: "ListSessions", Route: "/v1/market/sessions", Read: api.Public()},
+			// A firm must not learn that it is being watched.
+			{Name: "ListAlerts", Route: "/v1/market/alerts", Read: api.Rights{
+				Region: api.ScopeRegion, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
+			}},
+			{Name: "MarketFeed", Read: api.Public()},
+		},
+	})
+}
+
+// Follow passes the market's events behind in.After to take, each once and in order, and changes nodes when one
+// fails. It waits for new events unless in.Once is set.
+func Follow(ctx context.Context, c *api.Client, in *MarketFeedRequest, take func(*tx.MarketEvent) error) error {
+	request := func(after uint64) any { return &MarketFeedRequest{After: after, Once: in.Once} }
+	return api.FollowFeed(ctx, c, feedMethod, in.After, in.Once, request, take)
+}
+
+func readFeed(v api.View, after uint64, limit int) ([]api.FeedEvent, error) {
+	view, ok := v.(View)
+	if !ok {
+		return nil, errors.New("this server's backend has no market feed")
+	}
+	events, _, err := view.MarketEvents(after, limit)
+	all := make([]api.FeedEvent, len(events))
+	for i := range events {
+		all[i] = &events[i]
+	}
+	return all, err
+}
+
+type handlers struct {
+	server  *api.Server
+	candles candleCache
+	results resultCache
+}
+
+func (h *handlers) MarketFeed(in *MarketFeedRequest, stream MarketData_MarketFeedServer) error {
+	return feed.Serve(h.server, stream, in.After, in.Once)
+}
+
+func (h *handlers) GetBoard(ctx context.Context, in *GetBoardRequest) (*GetBoardResponse, error) {
+	return api.Query(ctx, h.server, in, "", func(v View, height uint64) (*GetBoardResponse, error) {
+		board, ok, err := v.Board(in.Instrument)
+		if !ok {
+			return nil, noInstrument(v, in.Instrument)
+		}
+		return &GetBoardResponse{Height: height, Board: board}, err
+	})
+}
+
+func (h *handlers) ListTape(ctx context.Context, in *ListTapeRequest) (*ListTapeResponse, error) {
+	trades, page, err := api.List(ctx, h.server, in, "", func(v summaryView, cursor string, limit int) ([]tx.TapeTrade, int, string, error) {
+		day, after, err := checkList(v, in.Day, in.Instrument, cursor)
+		if err != nil {
+			return nil, 0, "", err
+		}
+		if cursor == "" && in.Last > 0 {
+			count, err := v.TradeCount(day)
+			if err != nil {
+				return nil, 0, "", err
+			}
+			after = max(0, count-int64(in.Last))
+		}
+		all, more, err := v.Tape(day, in.Instrument, after, limit)
+		return paged(all, cursor, more, err, func(t *tx.TapeTrade) string { return strconv.FormatInt(t.Number, 10) })
+	})
+	return &ListTapeResponse{Page: page, Trades: trades}, err
+}
+
+func (h *handlers) GetCandles(ctx context.Context, in *GetCandlesRequest) (*GetCandlesResponse, error) {
+	if in.Minutes < 1 || in.Minutes > 24*60 {
+		return nil, api.BadRequest("minutes %d: use 1 to 1440", in.Minutes)
+	}
+	return api.Query(ctx, h.server, in, "", func(v View, height uint64) (*GetCandlesResponse, error) {
+		if !v.HasInstrument(in.Instrument) {
+			return nil, noInstrument(v, in.Instrument)
+		}
+		day, _, err := checkList(v, in.Day, "", "")
+		if err != nil {
+			return nil, err
+		}
+		candles, height, err := h.candles.get(v, height, day, in.Instrument, tx.Instant(in.Minutes)*minute)
+		return &GetCandlesResponse{Height: height, Candles: candles}, err
+	})
+}
+
+func (h *handlers) ListOffers(ctx context.Context, in *ListOffersRequest) (*ListOffersResponse, error) {
+	return h.offers(ctx, in, true)
+}
+
+func (h *handlers) ListOwnOffers(ctx context.Context, in *ListOffersRequest) (*ListOffersResponse, error) {
+	return h.offers(ctx, in, false)
+}
+
+func (h *handlers) offers(ctx context.Context, in *ListOffersRequest, public bool) (*ListOffersResponse, error) {
+	offers, page, err := api.List(ctx, h.server, in, "", func(v View, cursor string, limit int) ([]tx.BulkOffer, int, string, error) {
+		_, after, err := checkList(v, 0, in.Instrument, cursor)
+		if err != nil {
+			return nil, 0, "", err
+		}
+		all, more, err := v.Offers(in.Instrument, public, after, limit)
+		return paged(all, cursor, more, err, func(o *tx.BulkOffer) string { return strconv.FormatInt(o.Order, 10) })
+	})
+	return &ListOffersResponse{Page: page, Offers: offers}, err
+}
+
+func (h *handlers) ListSessions(ctx context.Context, in *ListSessionsRequest) (*ListSessionsResponse, error) {
+	var results []SessionResult
+	sessions, page, err := api.List(ctx, h.server, in, "", func(v summaryView, cursor string, limit int) ([]tx.BiddingSession, int, string, error) {
+		all, more, err := v.Sessions(cursor, limit)
+		if err == nil {
+			results, err = h.results.get(v, all)
+		}
+		return paged(all, cursor, more, err, func(s *tx.BiddingSession) string { return s.Session })
+	})
+	return &ListSessionsResponse{Page: page, Sessions: sessions, Results: results}, err
+}
+
+// Result is the result of one of the listed sessions. It is zero for one that has sold nothing.
+func (m *ListSessionsResponse) Result(session string) SessionResult {
+	for _, r := range m.Results {
+		if r.Session == session {
+			return r
+		}
+	}
+	return SessionResult{}
+}
+
+func (h *handlers) ListAlerts(ctx context.Context, in *ListAlertsRequest) (*ListAlertsResponse, error) {
+	alerts, page, err := api.List(ctx, h.server, in, "", func(v View, cursor string, limit int) ([]tx.Alert, int, string, error) {
+		day, skipped, err := checkList(v, in.Day, "", cursor)
+		if err != nil {
+			return nil, 0, "", err
+		}
+		all, err := v.Alerts(day)
+		rest := all[min(int(skipped), len(all)):]
+		next := func(*tx.Alert) string { return strconv.Itoa(int(skipped) + limit) }
+		return paged(rest[:min(limit, len(rest))], cursor, len(rest) > limit, err, next)
+	})
+	return &ListAlertsResponse{Page: page, Alerts: alerts}, err
+}
+
+func noInstrument(v View, code string) error {
+	return api.NotFound(v.Head().Height, "there is no instrument %.40q", code)
+}
+
+// checkList checks the optional day, instrument and numeric cursor of a request. The day defaults to the ledger's.
+func checkList(v View, day tx.Day, instrument, cursor string) (_ tx.Day, after int64, err error) {
+	if day == 0 {
+		day = v.Head().Day
+	}
+	switch {
+	case !day.Valid():
+		return 0, 0, api.BadRequest("day %d: want a day as YYYYMMDD", day)
+	case instrument != "" && !v.HasInstrument(instrument):
+		return 0, 0, noInstrument(v, instrument)
+	case cursor == "":
+		return day, 0, nil
+	}
+	if after, err = strconv.ParseInt(cursor, 10, 64); err != nil || after < 0 || after > math.MaxInt32 {
+		return 0, 0, api.BadRequest("the cursor is not one of this list: pass the one that the previous page returned")
+	}
+	return day, after, nil
+}
+
+// paged gives a page the form that api.List expects. Only a list that fits on its first page has a total.
+func paged[T any](items []T, cursor string, more bool, err error, position func(*T) string) ([]T, int, string, error) {
+	switch {
+	case err != nil:
+		return nil, 0, "", err
+	case more:
+		return items, -1, position(&items[len(items)-1]), nil
+	case cursor != "":
+		return items, -1, "", nil
+	}
+	return items, len(items), "", nil
+}

@@ -1,0 +1,20 @@
+// Package modules lists the read modules that a validator serves. Importing it registers all of them.
+package modules
+
+import (
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/node/api/emissions"
+	"carbonledger/node/api/groups"
+	"carbonledger/node/api/marketdata"
+	"carbonledger/node/api/notices"
+	"carbonledger/state"
+)
+
+// One line for each module, which also checks that the ledger implements its view.
+var (
+	_ ccerdata.View   = (*state.View)(nil)
+	_ emissions.View  = (*state.View)(nil)
+	_ groups.View     = (*state.View)(nil)
+	_ marketdata.View = (*state.View)(nil)
+	_ notices.View    = (*state.View)(nil)
+)

@@ -1,0 +1,156 @@
+package bucket
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"carbonledger/tx/proof"
+
+	"github.com/minio/minio-go/v7"
+)
+
+// probeName is a small file beside the log, on which Prepare tries conditional writes. It stays: the key may have no
+// right to delete it.
+const probeName = "write-probe"
+
+var probeContent = []byte("carbonledger tests this store's conditional writes on this file. It is not part of the log.\n")
+
+// conditions tells which preconditions of a PUT the store enforces. One that it rejects or ignores is not sent, and
+// the file is read before it is written.
+type conditions struct{ ifNoneMatch, ifMatch bool }
+
+// Prepare checks that the key can write and read, and finds out whether the store enforces conditional writes. Once it
+// has succeeded it does nothing. Create and Publish call it themselves. A writer calls it before its first Get, so
+// that an empty bucket is recognised with a key that has no right to list.
+func (b *Bucket) Prepare(ctx context.Context) error {
+	b.probing.Lock()
+	defer b.probing.Unlock()
+	if b.conditions.Load() != nil {
+		return nil
+	}
+	c, err := b.probe(ctx)
+	if err != nil {
+		return b.explain(probeName, needWrite, err)
+	}
+	if _, err := b.read(ctx, probeName); err != nil {
+		// Not wrapped: that this file is missing does not mean that the caller's is.
+		return errors.New(b.explain(probeName, needReadBack, err).Error())
+	}
+	b.conditions.Store(&c)
+	return nil
+}
+
+func (b *Bucket) probe(ctx context.Context) (c conditions, err error) {
+	// enforced sends a precondition that is false if the file exists.
+	enforced := func(condition minio.PutObjectOptions) (bool, error) {
+		_, err := b.put(ctx, probeName, probeContent, condition)
+		if code := codeOf(err); code == minio.PreconditionFailed || code == minio.NotImplemented {
+			return code == minio.PreconditionFailed, nil
+		}
+		return false, err
+	}
+	if _, err := b.read(ctx, probeName); err != nil {
+		_, err = b.put(ctx, probeName, probeContent, unchanged(""))
+		if codeOf(err) == minio.NotImplemented {
+			_, err = b.put(ctx, probeName, probeContent, minio.PutObjectOptions{})
+		}
+		if err != nil && codeOf(err) != minio.PreconditionFailed {
+			return c, err
+		}
+	}
+	if c.ifNoneMatch, err = enforced(unchanged("")); err != nil {
+		return c, err
+	}
+	c.ifMatch, err = enforced(unchanged("00000000000000000000000000000000"))
+	return c, err
+}
+
+// unchanged is the precondition that a file has this ETag, or for "" that it does not exist.
+func unchanged(etag string) (o minio.PutObjectOptions) {
+	if etag == "" {
+		o.SetMatchETagExcept("*")
+	} else {
+		o.SetMatchETag(etag)
+	}
+	return o
+}
+
+// Create stores a file. If the file exists it stays as it is, and it is an error if its content differs.
+func (b *Bucket) Create(ctx context.Context, name string, content []byte) error {
+	_, err := b.swap(ctx, name, object{}, content)
+	if errors.Is(err, errChanged) {
+		return fmt.Errorf("bucket: %s/%s differs from the log's file and was left as it is: it belongs to another network "+
+			"or to a fork, or is damaged: use another prefix", b.base, name)
+	}
+	return err
+}
+
+// Publish replaces the checkpoint that was last read or stored here. It is an error if another writer has replaced it
+// since. After any error the write may still have happened: Get the checkpoint before publishing again.
+func (b *Bucket) Publish(ctx context.Context, note []byte) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	stored, err := b.swap(ctx, proof.CheckpointPath, *cmp.Or(b.checkpoint, &object{}), note)
+	if errors.Is(err, errChanged) {
+		return fmt.Errorf("bucket: %s: another program keeps a copy there too: give each its own prefix", b.base)
+	}
+	if err == nil {
+		b.checkpoint = &stored
+	}
+	return err
+}
+
+var errChanged = errors.New("the file is neither the expected one nor the new one")
+
+// swap stores content if the file is still old. It also succeeds if the file already has this content, as it does when
+// a request is repeated because its reply was lost.
+func (b *Bucket) swap(ctx context.Context, name string, old object, content []byte) (object, error) {
+	if err := b.Prepare(ctx); err != nil {
+		return object{}, err
+	}
+	c := b.conditions.Load()
+	var condition minio.PutObjectOptions
+	if old.etag == "" && c.ifNoneMatch || old.etag != "" && c.ifMatch {
+		condition = unchanged(old.etag)
+	} else {
+		switch now, err := b.find(ctx, name); {
+		case errors.Is(err, fs.ErrNotExist):
+		case err != nil:
+			return object{}, err
+		case bytes.Equal(now.content, content):
+			return now, nil
+		case old.content == nil || !bytes.Equal(now.content, old.content):
+			return object{}, errChanged
+		}
+	}
+	etag, err := b.put(ctx, name, content, condition)
+	if err == nil {
+		return object{content, etag}, nil
+	}
+	if codeOf(err) != minio.PreconditionFailed {
+		return object{}, b.explain(name, needWrite, err)
+	}
+	now, err := b.find(ctx, name)
+	if err == nil && !bytes.Equal(now.content, content) {
+		err = errChanged
+	}
+	return now, err
+}
+
+func (b *Bucket) put(ctx context.Context, name string, content []byte, o minio.PutObjectOptions) (etag string, err error) {
+	o.SendContentMd5 = true // Object Lock requires a checksum
+	o.DisableMultipart = true
+	err = b.send(func() error {
+		info, err := b.client.PutObject(ctx, b.at.name, b.key(name), bytes.NewReader(content), int64(len(content)), o)
+		etag = info.ETag
+		return err
+	})
+	if err == nil && etag == "" { // perhaps a proxy's login page
+		err = errors.New("the reply has no ETag: this is no S3 store")
+	}
+	return etag, err
+}

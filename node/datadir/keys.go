@@ -1,0 +1,72 @@
+package datadir
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"crypto/rand"
+	"errors"
+	"path/filepath"
+
+	"carbonledger/tx"
+	"carbonledger/tx/keyfile"
+)
+
+// Keys are a validator's signing keys. Each may be external.
+type Keys struct {
+	// Node is the p2p identity and signs attestations. Cosign signs checkpoints and extracts.
+	Node, Cosign tx.PrivateKey
+	// Origin is the log's own key, or the zero value if the directory has none.
+	Origin tx.PrivateKey
+}
+
+// Keys returns the directory's signing keys.
+func (d *Dir) Keys() Keys { return d.keys }
+
+// NodeKey is the secret of Keys().Node, or nil if that key is external.
+func (d *Dir) NodeKey() ed25519.PrivateKey { return secretOf(d.keys.Node) }
+
+// CosignKey is the secret of Keys().Cosign, or nil if that key is external.
+func (d *Dir) CosignKey() ed25519.PrivateKey { return secretOf(d.keys.Cosign) }
+
+// OriginKey is the secret of Keys().Origin, or nil if that key is external or missing.
+func (d *Dir) OriginKey() ed25519.PrivateKey { return secretOf(d.keys.Origin) }
+
+func secretOf(key tx.PrivateKey) ed25519.PrivateKey {
+	if seed := key.Secret(); seed != nil {
+		return ed25519.NewKeyFromSeed(seed)
+	}
+	return nil
+}
+
+// SecretFile is a key file that has the directory's passphrase: the node key, or the TLS key if the node key is external.
+func SecretFile(dir string) string {
+	if keyfile.IsLink(NodeKeyFile(dir)) {
+		return filepath.Join(dir, tlsKeyFile)
+	}
+	return NodeKeyFile(dir)
+}
+
+// CheckPassphrase returns an error unless passphrase opens the directory's key files.
+func CheckPassphrase(dir, passphrase string) error {
+	_, _, err := keyfile.ReadSecret(SecretFile(dir), passphrase)
+	return err
+}
+
+func (o *Options) checkKeys() error {
+	for _, key := range []*tx.PrivateKey{o.NodeKey, o.CosignKey} {
+		if key != nil && key.Scheme() != tx.Ed25519 {
+			return errors.New("datadir: a validator's keys must be Ed25519, not SM2")
+		}
+	}
+	if o.NodeKey != nil && o.CosignKey != nil && bytes.Equal(o.NodeKey.Public().Key, o.CosignKey.Public().Key) {
+		return errors.New("datadir: the node key and the cosigning key are the same: use two keys")
+	}
+	return nil
+}
+
+func givenOrNew(key *tx.PrivateKey) (tx.PrivateKey, error) {
+	if key != nil {
+		return *key, nil
+	}
+	return tx.GenerateKey(tx.Ed25519, rand.Reader)
+}

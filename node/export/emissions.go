@@ -1,0 +1,291 @@
+package export
+
+import (
+	"encoding/hex"
+	"maps"
+	"strings"
+
+	"carbonledger/tx"
+)
+
+func init() {
+	maps.Copy(titles, map[string]string{
+		"entities": "单位名录", "emissions": "核查排放量", "evidence": "月度存证", "findings": "问题", "bodies": "技术服务机构", "enforcement": "处理决定",
+	})
+	maps.Copy(headings, map[string]string{
+		"city": "市级主管部门账户", "enrolled": "列入日期", "ended": "已移出", "document": "文件号", "body": "技术服务机构", "computed": "由账本计算",
+		"facility": "设施", "month": "月份", "field": "字段", "origin": "获取方式", "meter": "计量设备", "files": "文件及SHA-256", "filed": "存证日",
+		"finding": "问题编号", "raised_by": "规则或审核人", "text": "内容", "raised": "提出日期", "answer": "答复", "conclusion": "结论", "closed_on": "关闭日期",
+		"record": "记录类别", "result": "结果", "until": "恢复从业日", "by": "作出机关", "offence": "违法行为", "fine_yuan": "罚款（元）",
+		"order": "责令改正事项", "due_on": "履行期限",
+	})
+}
+
+type entity struct {
+	Year     ordinal `parquet:"year"`
+	Party    string  `parquet:"party"`
+	Name     string  `parquet:"name"`
+	USCC     string  `parquet:"uscc"`
+	Region   string  `parquet:"region,dict"`
+	City     string  `parquet:"city,dict"`
+	Sector   string  `parquet:"sector,dict"`
+	Enrolled *int32  `parquet:"enrolled,optional,date"`
+	Ended    bool    `parquet:"ended"`
+	Document string  `parquet:"document"`
+	Body     string  `parquet:"body,dict"`
+
+	enrolled tx.Day
+}
+
+func (e entity) cells() []any {
+	return []any{e.Year, e.Party, e.Name, e.USCC, e.Region, e.City, e.Sector, e.enrolled, e.Ended, e.Document, e.Body}
+}
+
+// verifiedEmission is a firm's verified emissions of a year, typed or computed.
+type verifiedEmission struct {
+	Year     ordinal   `parquet:"year"`
+	Party    string    `parquet:"party"`
+	Name     string    `parquet:"name"`
+	Province string    `parquet:"province,dict"`
+	Tonnes   tx.Tonnes `parquet:"tonnes"`
+	Body     string    `parquet:"body,dict"`
+	Computed bool      `parquet:"computed"`
+	SHA256   string    `parquet:"sha256"`
+}
+
+func (v verifiedEmission) cells() []any {
+	return []any{v.Year, v.Party, v.Name, v.Province, v.Tonnes, v.Body, v.Computed, v.SHA256}
+}
+
+// evidence is a filed value of a month, or the month's computed emissions.
+type evidence struct {
+	Year     ordinal `parquet:"year"`
+	Party    string  `parquet:"party,dict"`
+	Facility string  `parquet:"facility,dict"`
+	Month    ordinal `parquet:"month"`
+	Field    string  `parquet:"field,dict"`
+	Value    string  `parquet:"value"`
+	Origin   string  `parquet:"origin,dict"`
+	Meter    string  `parquet:"meter,dict"`
+	Files    string  `parquet:"files"`
+	Filed    *int32  `parquet:"filed,optional,date"`
+
+	filed tx.Day
+}
+
+func (e evidence) cells() []any {
+	return []any{e.Year, e.Party, e.Facility, e.Month, e.Field, e.Value, e.Origin, e.Meter, e.Files, e.filed}
+}
+
+type finding struct {
+	Year       ordinal `parquet:"year"`
+	Party      string  `parquet:"party"`
+	Finding    ordinal `parquet:"finding"`
+	Facility   string  `parquet:"facility"`
+	Month      ordinal `parquet:"month"`
+	RaisedBy   string  `parquet:"raised_by,dict"`
+	Text       string  `parquet:"text"`
+	Raised     *int32  `parquet:"raised,optional,date"`
+	Answer     string  `parquet:"answer"`
+	ClosedOn   *int32  `parquet:"closed_on,optional,date"`
+	Conclusion string  `parquet:"conclusion"`
+
+	raised, closed tx.Day
+}
+
+func (f finding) cells() []any {
+	return []any{f.Year, f.Party, f.Finding, f.Facility, f.Month, f.RaisedBy, f.Text, f.raised, f.Answer, f.closed, f.Conclusion}
+}
+
+// bodyRecord is a ban or an evaluation of a service body.
+type bodyRecord struct {
+	Body     string  `parquet:"body"`
+	Name     string  `parquet:"name"`
+	Kind     string  `parquet:"kind,dict"`
+	Record   string  `parquet:"record,dict"`
+	Result   string  `parquet:"result,dict"`
+	Year     ordinal `parquet:"year"`
+	Day      *int32  `parquet:"day,optional,date"`
+	Until    *int32  `parquet:"until,optional,date"`
+	By       string  `parquet:"by,dict"`
+	Document string  `parquet:"document"`
+
+	day, until tx.Day
+}
+
+func (b bodyRecord) cells() []any {
+	return []any{b.Body, b.Name, b.Kind, b.Record, b.Result, b.Year, b.day, b.until, b.By, b.Document}
+}
+
+type enforcement struct {
+	Party    string  `parquet:"party"`
+	Name     string  `parquet:"name"`
+	Year     ordinal `parquet:"year"`
+	Region   string  `parquet:"region,dict"`
+	Document string  `parquet:"document"`
+	Offence  string  `parquet:"offence,dict"`
+	Fine     tx.Fen  `parquet:"fine_yuan,decimal(2:18)"`
+	Order    string  `parquet:"order"`
+	DueOn    *int32  `parquet:"due_on,optional,date"`
+	State    string  `parquet:"state,dict"`
+	ClosedOn *int32  `parquet:"closed_on,optional,date"`
+
+	due, closed tx.Day
+}
+
+func (e enforcement) cells() []any {
+	return []any{e.Party, e.Name, e.Year, e.Region, e.Document, e.Offence, e.Fine, e.Order, e.due, e.State, e.closed}
+}
+
+// enumWord turns BAN_TERM_FIVE_YEARS into five-years.
+func enumWord(value interface{ String() string }, prefix string) string {
+	return strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(value.String(), prefix), "_", "-"))
+}
+
+// writeIfAny counts a table's rows first, because the ledger keeps no count of them. It writes no empty table.
+func writeIfAny[R row](e *export, name string, produce func(take func(R) error) error) error {
+	var rows uint64
+	if err := produce(func(R) error { rows++; return e.ctx.Err() }); err != nil || rows == 0 {
+		return err
+	}
+	return writeTable(e, name, rows, produce)
+}
+
+// eachYear calls take with every item of the lists of all data years.
+func eachYear[T any](e *export, of func(year tx.Year, after string, limit int) ([]T, int, string, error), take func(*T) error) error {
+	for year := tx.Year(2019); year <= e.v.Head().Day.Year()+1; year++ {
+		if err := list[T](func(after string, limit int) ([]T, int, string, error) { return of(year, after, limit) }).each(take); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *export) eachEnrolment(take func(*tx.Enrolment) error) error {
+	return eachYear(e, func(year tx.Year, after string, limit int) ([]tx.Enrolment, int, string, error) {
+		return e.v.Enrolments(year, "", after, limit)
+	}, take)
+}
+
+// emissionTables writes the tables of emission reporting that have rows.
+func (e *export) emissionTables() error {
+	for _, write := range []func() error{e.entities, e.evidence, e.findings, e.bodies, e.enforcement} {
+		if err := write(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// entities writes the yearly lists and, once there is one, all verified emissions.
+func (e *export) entities() error {
+	type firmYear struct {
+		entity string
+		year   tx.Year
+	}
+	enrolled := map[firmYear]bool{}
+	err := writeIfAny(e, "entities", func(take func(entity) error) error {
+		return e.eachEnrolment(func(n *tx.Enrolment) error {
+			p := e.named[n.Entity]
+			enrolled[firmYear{n.Entity, n.Year}] = !n.Ended
+			return take(entity{ordinal(n.Year), n.Entity, p.Name, p.USCC, n.Region, n.City, p.Sector, dateOf(n.Day), n.Ended, n.Document, n.Body, n.Day})
+		})
+	})
+	if err != nil || len(enrolled) == 0 {
+		return err
+	}
+	return writeIfAny(e, "emissions", func(take func(verifiedEmission) error) error {
+		return eachYear(e, func(year tx.Year, after string, limit int) ([]tx.Verification, int, string, error) {
+			return e.v.Verifications(year, "", after, limit)
+		}, func(v *tx.Verification) error {
+			p, computed := e.named[v.Entity], enrolled[firmYear{v.Entity, v.Year}]
+			return take(verifiedEmission{ordinal(v.Year), v.Entity, p.Name, p.Province, v.Tonnes, v.Verifier, computed, hex.EncodeToString(v.ReportSha256)})
+		})
+	})
+}
+
+func valueOf(values []tx.FiledValue, field string) string {
+	for _, v := range values {
+		if v.Field == field {
+			return v.Value
+		}
+	}
+	return ""
+}
+
+func (e *export) evidence() error {
+	return writeIfAny(e, "evidence", func(take func(evidence) error) error {
+		return e.eachEnrolment(func(n *tx.Enrolment) error {
+			return list[tx.Evidence](func(after string, limit int) ([]tx.Evidence, int, string, error) {
+				return e.v.Evidence(n.Year, n.Entity, "", 0, after, limit)
+			}).each(func(month *tx.Evidence) error { return takeMonth(month, take) })
+		})
+	})
+}
+
+func takeMonth(m *tx.Evidence, take func(evidence) error) error {
+	row := evidence{Year: ordinal(m.Year), Party: m.Entity, Facility: m.Facility, Month: ordinal(m.Month), Filed: dateOf(m.Filed), filed: m.Filed}
+	for _, r := range m.Readings {
+		var files []string
+		for _, f := range r.Files {
+			files = append(files, f.Name+" "+hex.EncodeToString(f.Sha256))
+		}
+		row.Field, row.Value, row.Files = r.Field, r.Value, strings.Join(files, "; ")
+		if row.Origin, row.Meter = valueOf(r.Facts, "method"), valueOf(r.Facts, "meter"); row.Origin == "" {
+			row.Origin = "stated"
+		}
+		if err := take(row); err != nil {
+			return err
+		}
+	}
+	row.Field, row.Value, row.Origin, row.Meter, row.Files = "emission", valueOf(m.Computed, "emission"), "computed", "", ""
+	return take(row)
+}
+
+func (e *export) findings() error {
+	return writeIfAny(e, "findings", func(take func(finding) error) error {
+		return eachYear(e, func(year tx.Year, after string, limit int) ([]tx.Finding, int, string, error) {
+			return e.v.Findings(year, "", "", false, after, limit)
+		}, func(f *tx.Finding) error {
+			return take(finding{
+				ordinal(f.Year), f.Entity, ordinal(f.Number), f.Facility, ordinal(f.Month), f.Rule + f.Reviewer, f.Text, dateOf(f.Raised),
+				f.Answer, dateOf(f.Closed), f.Conclusion, f.Raised, f.Closed,
+			})
+		})
+	})
+}
+
+func (e *export) bodies() error {
+	return writeIfAny(e, "bodies", func(take func(bodyRecord) error) error {
+		err := list[tx.BodyBan](e.v.BodyBans).each(func(b *tx.BodyBan) error {
+			return take(bodyRecord{
+				Body: b.Ban.Body, Name: b.Ban.Name, Kind: enumWord(b.Ban.Kind, "BODY_KIND_"), Record: "ban", Result: enumWord(b.Ban.Term, "BAN_TERM_"),
+				Year: ordinal(b.From.Year()), Day: dateOf(b.From), Until: dateOf(b.Until), Document: b.Ban.Document, day: b.From, until: b.Until,
+			})
+		})
+		if err != nil {
+			return err
+		}
+		return list[tx.BodyEvaluation](e.v.BodyEvaluations).each(func(b *tx.BodyEvaluation) error {
+			o := &b.Evaluation
+			return take(bodyRecord{
+				Body: o.Body, Name: o.Name, Kind: enumWord(o.Kind, "BODY_KIND_"), Record: "evaluation", Result: enumWord(o.Grade, "BODY_GRADE_"),
+				Year: ordinal(o.Year), Day: dateOf(b.Day), By: b.By, Document: o.Document, day: b.Day,
+			})
+		})
+	})
+}
+
+func (e *export) enforcement() error {
+	return writeIfAny(e, "enforcement", func(take func(enforcement) error) error {
+		return list[tx.Enforcement](func(after string, limit int) ([]tx.Enforcement, int, string, error) {
+			return e.v.Enforcements("", after, limit)
+		}).each(func(n *tx.Enforcement) error {
+			d := &n.Decision
+			return take(enforcement{
+				d.Entity, e.named[d.Entity].Name, ordinal(d.Year), n.Region, d.Document, enumWord(d.Offence, "OFFENCE_"), d.Fine, d.Order,
+				dateOf(d.Due), n.State(), dateOf(n.Closed), d.Due, n.Closed,
+			})
+		})
+	})
+}

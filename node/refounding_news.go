@@ -1,0 +1,241 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"carbonledger/genesis"
+	"carbonledger/node/api"
+	"carbonledger/node/datadir"
+	"carbonledger/p2p"
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// hearPeer takes the news in a peer's hello.
+func (n *Node) hearPeer(r p2p.Report) {
+	if err := n.hearNews(r); err != nil {
+		n.log.Debug("node: ignored a peer's news", "error", err)
+	}
+}
+
+// hearNews judges a report of a refounding, from anybody. It acts only if the ledger accepts the signatures
+// and the report shows that the refounding was applied. The error is for the sender.
+func (n *Node) hearNews(report p2p.Report) error {
+	n.hearing.Lock()
+	defer n.hearing.Unlock()
+	if !n.recovery.checked {
+		return errors.New("node: still starting: try again")
+	}
+	r, err := genesis.DecodeRefounding(report.News, n.recovery.founding.Hash)
+	if err != nil {
+		return fmt.Errorf("node: %w", err)
+	}
+	if r.VerifyApplied(report.Proof) {
+		r.Applied = report.Proof
+	}
+	own, by := n.refounding, n.superseded.Load()
+	if own != nil && (r.ID == own.ID || r.Number < own.Number) || by != nil && (by.Applied != nil || r.Applied == nil) {
+		return nil
+	}
+	var s ledgerStanding
+	err = n.viewLedger(func(v *state.View, now ledgerStanding) error {
+		s = now
+		return v.VerifyRefounding(r.Raw)
+	})
+	if err != nil {
+		if s.canJoin(r) { // its ledger may be too old to know today's keys
+			n.warnOnce("node: received a refounding that the ledger here cannot verify", "refounding", r.Number,
+				"remedy", "if it is real, "+datadir.RefoundingFile(n.dir.Path())+" is missing or outdated: "+joinRemedy(n.dir.Path()))
+		}
+		return fmt.Errorf("node: not a valid refounding of this ledger: %w", err)
+	}
+	// Earlier releases send no proof. There, the validator that was to apply the refounding shows that it did
+	// by running the network that the refounding names.
+	voter, _ := r.Voter()
+	if r.Applied == nil && (report.Network != r.ID || !bytes.Equal(report.Key, voter.NodeKey)) {
+		n.warnOnce("node: ignored a refounding that is signed but not shown to be applied", "refounding", r.Number, "document", r.Document, "id", r.ID)
+		return nil
+	}
+	switch {
+	case own != nil && r.Number == own.Number && (s.has(own) || own.Applied != nil):
+		return n.noteConflict(r)
+	case s.canJoin(r):
+		n.fail(n.needsFile(r.Number))
+		return nil
+	}
+	return n.retire(r)
+}
+
+func (n *Node) warnOnce(message string, args ...any) {
+	if !n.recovery.warned.Swap(true) {
+		n.log.Warn(message, args...)
+	}
+}
+
+// retire ends this node's part. The refounding is on disk before anybody is told, so a crash changes nothing.
+func (n *Node) retire(r *genesis.Refounding) error {
+	if err := r.Write(datadir.SupersededFile(n.dir.Path())); err != nil {
+		return fmt.Errorf("node: record the refounding: %w", err)
+	}
+	n.host.SetNews(r.Raw, r.Applied)
+	if n.superseded.Swap(r) != nil {
+		return nil // it was retired already, and now has the proof
+	}
+	n.log.Error("node: retired", "because", superseded(r))
+	n.fail(fmt.Errorf("%w: refounding %d", ErrSuperseded, r.Number))
+	n.consensus.Supersede(superseded(r))
+	n.host.Tell(r.Raw)
+	return nil
+}
+
+// noteConflict raises the alarm for a second applied refounding with the number of the node's own. The node
+// keeps serving: only people can decide which side counts, and the other may be gone already.
+func (n *Node) noteConflict(r *genesis.Refounding) error {
+	if n.recovery.conflict.Load() != nil || datadir.Withdrawn(n.dir.Path(), r.ID) {
+		return nil
+	}
+	n.recovery.conflict.Store(r)
+	n.log.Error("node: ALARM", "because", n.forkAlarm())
+	if err := r.Write(datadir.ConflictFile(n.dir.Path())); err != nil {
+		return fmt.Errorf("node: record the conflicting refounding: %w", err)
+	}
+	return nil
+}
+
+// forkAlarm is empty unless the node knows of a fork.
+func (n *Node) forkAlarm() string {
+	other := n.recovery.conflict.Load()
+	if other == nil {
+		return ""
+	}
+	return api.DescribeFork(n.refounding.Refound, n.refounding.ID[:], other.Refound, other.ID[:])
+}
+
+// The pause between two greetings of the former validators doubles from the first to the longest.
+const firstGreetingPause, longestGreetingPause = time.Second, time.Minute
+
+// watchRefounding announces the node's refounding once the ledger has it, and then keeps greeting the
+// validators from before. One that comes back retires; one that applied another refounding raises the alarm.
+func (n *Node) watchRefounding() {
+	if n.refounding == nil || n.superseded.Load() != nil {
+		return
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	n.run(func() {
+		<-n.stopping
+		cancel()
+	})
+	wait := func(d time.Duration) bool {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(d):
+			return true
+		}
+	}
+	var former []tx.Validator
+	for found := false; !found; {
+		err := n.viewLedger(func(v *state.View, s ledgerStanding) (err error) {
+			if s.has(n.refounding) {
+				former, err = n.formerValidators(v)
+				found = err == nil
+			}
+			return err
+		})
+		if err != nil { // a snapshot may be replacing the ledger
+			n.log.Debug("node: look for the refounding in the ledger", "error", err)
+		}
+		if !found && !wait(servingEvery) {
+			return
+		}
+	}
+	n.hearing.Lock()
+	if n.superseded.Load() == nil {
+		n.announce()
+	}
+	n.hearing.Unlock()
+	for pause := firstGreetingPause; ; pause = min(2*pause, longestGreetingPause) {
+		if alarm := n.forkAlarm(); alarm != "" {
+			n.log.Error("node: ALARM", "because", alarm)
+		}
+		n.greet(ctx, former)
+		if !wait(pause) {
+			return
+		}
+	}
+}
+
+// formerValidators are those that the node's refounding removed.
+func (n *Node) formerValidators(v *state.View) ([]tx.Validator, error) {
+	all, err := v.ValidatorsSince(0)
+	if err != nil || len(all) == 0 {
+		return nil, err
+	}
+	// A drill runs a copy of the ledger under its own genesis document, and must not contact the real validators.
+	founder := n.recovery.founding.Validators[0]
+	if !slices.ContainsFunc(all[0], func(o tx.Validator) bool { return bytes.Equal(o.NodeKey, founder.NodeKey) }) {
+		return nil, nil
+	}
+	since, err := v.ValidatorsSince(n.refounding.Kept.Height)
+	if err != nil || len(since) == 0 {
+		return nil, err
+	}
+	return since[0], nil
+}
+
+// greet exchanges news with former validators whose address no current validator has taken over.
+func (n *Node) greet(ctx context.Context, former []tx.Validator) {
+	current := n.consensus.Validators()
+	var all sync.WaitGroup
+	for _, v := range former {
+		if slices.ContainsFunc(current, func(c tx.Validator) bool { return c.Address == v.Address }) {
+			continue
+		}
+		all.Go(func() {
+			if err := n.host.Greet(ctx, p2p.Peer{Name: v.Name, Key: v.NodeKey, Address: v.Address}); err != nil {
+				n.log.Debug("node: former validator unreachable", "error", err)
+			}
+		})
+	}
+	all.Wait()
+}
+
+// Refounding is the number of this network's newest one, and the newest that the node knows.
+func (b *backend) Refounding() (number uint32, newest []byte) {
+	if r := b.n.refounding; r != nil {
+		number, newest = r.Number, r.Raw
+	}
+	if r := b.n.superseded.Load(); r != nil {
+		newest = r.Raw
+	}
+	return number, newest
+}
+
+func (b *backend) Hear(raw []byte) error { return b.HearApplied(raw, nil) }
+
+func (b *backend) HearApplied(raw, proof []byte) error {
+	return b.n.hearNews(p2p.Report{News: raw, Proof: proof})
+}
+
+func (b *backend) Recovery() (s api.RecoveryStatus) {
+	if r := b.n.refounding; r != nil {
+		s.ID = r.ID[:]
+	}
+	if proof := b.n.recovery.applied.Load(); proof != nil {
+		s.Applied = *proof
+	}
+	if r := b.n.superseded.Load(); r != nil {
+		s.Retired, s.Applied = true, r.Applied
+	}
+	if r := b.n.recovery.conflict.Load(); r != nil {
+		s.Conflict = r.Raw
+	}
+	return s
+}
