@@ -1,0 +1,88 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"strings"
+
+	"github.com/miekg/pkcs11"
+	"golang.org/x/term"
+)
+
+const (
+	pinVariable = "CARBONLEDGER_PKCS11_PIN"
+	maxPINBytes = 1024
+)
+
+// readPIN returns the user PIN, or "" for a token with a keypad.
+func readPIN(o options, info pkcs11.TokenInfo) (pin string, err error) {
+	pin, stored := os.LookupEnv(pinVariable)
+	switch {
+	case o.pinFile != "":
+		pin, err = readPINFile(o.pinFile)
+		stored = true
+	case stored:
+	case info.Flags&pkcs11.CKF_PROTECTED_AUTHENTICATION_PATH != 0:
+		return "", nil
+	default:
+		pin, err = askPIN(info.Label)
+	}
+	switch {
+	case err != nil:
+		return "", err
+	case pin == "":
+		return "", errors.New("the PIN is empty")
+	case stored && info.Flags&pkcs11.CKF_USER_PIN_FINAL_TRY != 0:
+		return "", fatal{errors.New("one more wrong PIN would lock the token: log in once with a typed PIN")}
+	}
+	return pin, nil
+}
+
+func readPINFile(path string) (string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", fmt.Errorf("--pin-file: %w", err)
+	}
+	defer f.Close()
+	if info, err := f.Stat(); err == nil && openToAll(info) {
+		return "", fmt.Errorf("every user of this machine can read or change %s: run chmod 600 %s", path, path)
+	}
+	b, err := io.ReadAll(io.LimitReader(f, maxPINBytes+1))
+	if err != nil {
+		return "", fmt.Errorf("--pin-file: %w", err)
+	}
+	// Editors add a byte order mark and line ends. Anything else that is not one line would waste a login attempt.
+	pin := strings.TrimRight(strings.TrimPrefix(string(b), "\ufeff"), "\r\n")
+	if len(b) > maxPINBytes || strings.ContainsAny(pin, "\x00\r\n") {
+		return "", fmt.Errorf("%s is not a PIN file: write the PIN as one line of UTF-8", path)
+	}
+	return pin, nil
+}
+
+func askPIN(label string) (string, error) {
+	tty, err := os.OpenFile(terminalPath, os.O_RDWR, 0)
+	if err != nil {
+		return "", errors.New("the PIN is needed and there is no terminal: give --pin-file, or set " + pinVariable)
+	}
+	defer tty.Close()
+	fd := int(tty.Fd())
+	before, err := term.GetState(fd)
+	if err != nil {
+		return "", fmt.Errorf("read the PIN: %w", err)
+	}
+	interrupted := make(chan os.Signal, 1)
+	signal.Notify(interrupted, os.Interrupt)
+	defer signal.Stop(interrupted)
+	go func() {
+		<-interrupted
+		_ = term.Restore(fd, before)
+		os.Exit(1)
+	}()
+	fmt.Fprintf(os.Stderr, "PIN of the token %q: ", label)
+	pin, err := term.ReadPassword(fd)
+	fmt.Fprintln(os.Stderr)
+	return string(pin), err
+}

@@ -1,0 +1,14 @@
+//go:build !unix
+
+package signer
+
+import (
+	"os"
+	"os/exec"
+)
+
+// Only validators use process groups, and they do not run on these systems.
+
+func ownGroup(*exec.Cmd) {}
+
+func killGroup(*os.Process) {}
