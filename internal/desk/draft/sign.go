@@ -1,0 +1,130 @@
+package draft
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// Why Sign did nothing.
+var (
+	ErrUnknown = errors.New("there is no such draft")
+	ErrExpired = errors.New("the dry run is too old")
+	ErrRefused = errors.New("the dry run was rejected")
+	ErrTwin    = errors.New("an identical draft is signed already")
+	// ErrDone means that an earlier call has finished the draft.
+	ErrDone = errors.New("the draft is signed already")
+)
+
+// SignerError is a failure of the key or of its signing program. Nothing was sent.
+type SignerError struct{ Err error }
+
+func (e *SignerError) Error() string { return "sign: " + e.Err.Error() }
+func (e *SignerError) Unwrap() error { return e.Err }
+
+// Choice holds the signer's answers on the page that showed the draft.
+type Choice struct {
+	// Despite is the ID of the twin that the signer has seen and wants to repeat.
+	Despite string
+	// Circulate chooses that route for an Unchecked draft.
+	Circulate bool
+}
+
+// Sign signs a draft and takes it along its route, or sends an unconfirmed one again. Once begun, it does not depend on
+// the caller staying. A failure to sign or send is not returned but kept in Draft.Failure.
+func (s *Store) Sign(id string, choice Choice) error {
+	s.signing.Lock()
+	defer s.signing.Unlock()
+	d, ok := s.Get(id)
+	switch {
+	case !ok:
+		return ErrUnknown
+	case d.State == Unconfirmed:
+		d.Failure = s.send(&d)
+		s.put(&d)
+		return nil
+	case d.State != Unsigned:
+		return ErrDone
+	case d.Refusal != nil:
+		return ErrRefused
+	case d.Expired():
+		return ErrExpired
+	}
+	if twin, ok := s.Twin(&d); ok && twin.ID != choice.Despite {
+		return ErrTwin
+	}
+	signed := d.clone()
+	if signed.Failure = s.signAndSend(&signed, choice); signed.State == Unsigned {
+		d.Failure = signed.Failure
+		signed = d
+	}
+	s.put(&signed)
+	return nil
+}
+
+// Expired reports whether an unsigned draft needs a new dry run.
+func (d *Draft) Expired() bool { return d.State == Unsigned && time.Since(d.Created) > Lifetime }
+
+// signAndSend leaves the draft's state Unsigned only if nothing can have reached the ledger.
+func (s *Store) signAndSend(d *Draft, choice Choice) error {
+	for i := range d.Parts {
+		p := &d.Parts[i]
+		if p.signedBy(s.Key.Public()) {
+			continue
+		}
+		have := p.signed.Signatures[:len(p.signed.Signatures):len(p.signed.Signatures)]
+		raw, err := tx.SignBody(s.Domain, p.signed.Body, have, s.Key)
+		if err != nil {
+			return &SignerError{err}
+		}
+		p.signed = tx.Transaction{}
+		if err := p.signed.Unmarshal(raw); err != nil {
+			return err
+		}
+	}
+	d.Signed = time.Now()
+	if d.Route == Circulate || d.Route == Unchecked && choice.Circulate {
+		d.State = Circulating
+		return nil
+	}
+	if err := s.keep(d.Parts); err != nil {
+		return errors.Join(err, s.discard(d.Parts))
+	}
+	d.State, d.Failure = Unconfirmed, nil
+	s.put(d)
+	err := s.send(d)
+	if err != nil && d.Parts[0].Receipt == nil && !errors.Is(err, api.ErrUnknownOutcome) {
+		d.State = Unsigned
+		return errors.Join(err, s.discard(d.Parts))
+	}
+	return err
+}
+
+// send submits the parts that have no receipt, up to the first rejection.
+func (s *Store) send(d *Draft) error {
+	for i := range d.Parts {
+		p := &d.Parts[i]
+		if p.Receipt != nil {
+			continue
+		}
+		raw, err := p.signed.Marshal()
+		if err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), s.Timeout)
+		receipts, err := s.Ledger.Submit(ctx, [][]byte{raw})
+		cancel()
+		if err != nil {
+			return err
+		}
+		if p.Receipt = &receipts[0]; p.Receipt.Reason != tx.Accepted {
+			break
+		}
+	}
+	d.State = Answered
+	_ = s.discard(d.Parts) // a file that stays is offered again after a restart, and gets the same receipt
+	return nil
+}

@@ -1,0 +1,71 @@
+package page
+
+import (
+	"net/url"
+	"slices"
+)
+
+// Form is a form that is posted to Action, or to its own page if that is empty.
+type Form struct {
+	Title, Action string
+	// Search sends the form with GET.
+	Search bool
+	// Table has rows to pick from, above the fields.
+	Table   *Table
+	Fields  []Field
+	Buttons []Button
+	// Back is a way out beside the buttons.
+	Back Link
+}
+
+// Control is how a field is entered.
+type Control string
+
+// The controls. The zero value is one line of text.
+const (
+	Short    Control = "short"
+	Lines    Control = "lines"
+	Select   Control = "select"
+	Radios   Control = "radios"
+	Checkbox Control = "checkbox"
+	File     Control = "file"
+	Files    Control = "files"
+	Hidden   Control = "hidden"
+)
+
+// Field is one input. Its name is unique on the page.
+type Field struct {
+	Name, Label, Hint, Unit string
+	Control                 Control
+	Optional                bool
+	// Options are the choices of Select and Radios, or suggestions for a line of text.
+	Options []Option
+	// Value is what is entered. A checkbox is ticked unless it is empty.
+	Value string
+	Error string
+}
+
+// Option is a choice of a field.
+type Option struct{ Value, Label string }
+
+// Button submits a form, with Value as the field "do".
+type Button struct {
+	Label, Value string
+	Secondary    bool
+}
+
+// Fill enters values and errors into the form, by field name.
+func (f *Form) Fill(values url.Values, errors map[string]string) {
+	for i := range f.Fields {
+		field := &f.Fields[i]
+		if values.Has(field.Name) && field.Control != Hidden {
+			field.Value = values.Get(field.Name)
+		}
+		field.Error = errors[field.Name]
+	}
+	if f.Table != nil {
+		for _, row := range f.Table.Rows {
+			row[0].Picked = row[0].Pick != "" && slices.Contains(values["pick"], row[0].Pick)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package page
+
+import (
+	"bytes"
+	"embed"
+	"html/template"
+	"net/http"
+)
+
+// Frame is what surrounds a page.
+type Frame struct {
+	Language Language
+	// Static is the address under which Assets is served, with a final slash.
+	Static string
+	// Home is the link in the header, and Who the line beside it.
+	Home, Who string
+	Menu      []Link
+	// Translation is the same page in the other language.
+	Translation string
+	// Practice marks a network whose records have no legal effect. PracticeLinks are shown with the mark.
+	Practice      bool
+	PracticeLinks []Link
+	Footer        string
+	// Height is the ledger's height when the page was made, and HeightURL answers with the present one.
+	Height    uint64
+	HeightURL string
+}
+
+//go:embed page.html
+var source string
+
+//go:embed static
+var assets embed.FS
+
+var templates = map[Language]*template.Template{Chinese: parse(Chinese), English: parse(English)}
+
+func parse(l Language) *template.Template {
+	return template.Must(template.New("page").Funcs(template.FuncMap{"t": l.T}).Parse(source))
+}
+
+// Protect sets the headers of every answer: a page loads nothing from elsewhere, runs no inline script, cannot be
+// framed or embedded by another site, and is not cached.
+func Protect(h http.Header) {
+	h.Set("Content-Security-Policy", "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; "+
+		"connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
+	h.Set("Cross-Origin-Resource-Policy", "same-origin")
+	h.Set("Cross-Origin-Opener-Policy", "same-origin")
+	h.Set("Referrer-Policy", "same-origin") // with no-referrer, browsers would send "Origin: null"
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Cache-Control", "no-store")
+}
+
+// Assets serves the style sheet, the script and the icon under /static/.
+func Assets() http.Handler { return http.FileServerFS(assets) }
+
+// Write answers a request with a page.
+func Write(w http.ResponseWriter, status int, frame *Frame, p *Page) {
+	var b bytes.Buffer
+	view := struct {
+		*Frame
+		*Page
+	}{frame, p}
+	if err := templates[frame.Language].Execute(&b, view); err != nil {
+		http.Error(w, "cannot render the page: "+err.Error(), http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
+	_, _ = b.WriteTo(w) // the browser has gone
+}

@@ -1,0 +1,76 @@
+// Conveniences of the desk. Every page works without them, and nothing here is needed for safety.
+
+/** How long a visible and a hidden page wait between two looks at the ledger, in milliseconds. */
+const pause = { visible: 1000, hidden: 5000 };
+
+/**
+ * Fetches a text from the desk.
+ * @param {string} url
+ * @returns {Promise<string>}
+ */
+async function fetchText(url) {
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`status ${response.status}`);
+  return response.text();
+}
+
+/**
+ * Replaces the live parts that differ from those of a newer page. A link keeps the keyboard focus.
+ * @param {Document} newer
+ */
+function replaceLiveParts(newer) {
+  for (const part of document.querySelectorAll('[data-live]')) {
+    const next = newer.getElementById(part.id);
+    if (!next || next.isEqualNode(part)) continue;
+    const focused = part.contains(document.activeElement) ? document.activeElement?.getAttribute('href') : null;
+    part.replaceWith(next);
+    [...next.querySelectorAll('a')].find(a => a.getAttribute('href') === focused)?.focus();
+  }
+}
+
+/** Keeps the page's live parts up to date, and shows a warning while it cannot. */
+async function follow() {
+  const { refresh, heightUrl = '' } = document.body.dataset;
+  let shown = document.body.dataset.height;
+  while (refresh) {
+    await new Promise(resolve => setTimeout(resolve, refresh === 'time' ? pause.hidden : pause[document.visibilityState]));
+    let failed = false;
+    try {
+      if (refresh === 'time' || await fetchText(heightUrl) !== shown) {
+        const newer = new DOMParser().parseFromString(await fetchText(location.href), 'text/html');
+        shown = newer.body.dataset.height;
+        replaceLiveParts(newer);
+      }
+    } catch {
+      failed = true;
+    }
+    document.getElementById('offline')?.toggleAttribute('hidden', !failed);
+  }
+}
+
+/**
+ * Shows the buttons that need a script, and gives them their action.
+ * @param {string} selector
+ * @param {(button: Element) => void} action
+ */
+function enable(selector, action) {
+  for (const button of document.querySelectorAll(selector)) {
+    button.removeAttribute('hidden');
+    button.addEventListener('click', () => action(button));
+  }
+}
+
+enable('[data-print]', () => print());
+enable('[data-pick-all]', button => {
+  const boxes = [...button.closest('form')?.querySelectorAll('input') ?? []].filter(input => input.name === 'pick');
+  const check = boxes.some(box => !box.checked);
+  for (const box of boxes) box.checked = check;
+});
+
+// Signing can take a while, for example with a hardware key.
+for (const form of document.forms) {
+  form.addEventListener('submit', () => form.setAttribute('aria-busy', 'true'));
+  addEventListener('pageshow', () => form.removeAttribute('aria-busy'));
+}
+
+follow();

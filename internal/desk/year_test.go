@@ -1,0 +1,177 @@
+package desk_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"carbonledger/cli/clitest"
+)
+
+// dataYear is a network at the start of the data year 2025, whose verifier has three people.
+func dataYear(t *testing.T) *network {
+	n := newNetwork(t, "obligation.deadline.2025=2026-12-31", "--instrument", "CEA25:2025:70.00")
+	n.addKey("verifier", "verifier-3", "all")
+	n.run("ministry emission edition publish --year 2025 --document E-1")
+	return n
+}
+
+const endOfYear = "timekeeper clock set 2026-01-05T09:00:00+08:00"
+
+func yearOnTheCommandLine(t *testing.T, dir string) *network {
+	n, sheet, document := dataYear(t), filepath.Join(dir, "year.csv"), filepath.Join(dir, "report.txt")
+	n.run(
+		"region emission enrol entity-1 --year 2025 --document L-1",
+		"entity-1 emission file facilities "+sheet,
+		"entity-1 emission file plan "+sheet+" --file "+document,
+		endOfYear,
+		"entity-1 emission file month --month 1,2,3,4,5,6,7,8,9,10,11,12 "+sheet,
+		"entity-1 emission finding answer 1 --year 2025 --text Sorry",
+		"region emission finding close entity-1 1 2 3 4 5 6 7 8 9 10 --year 2025 --text Accepted",
+		"entity-1 emission file report --declare "+sheet+" --file "+document,
+		"region emission commission entity-1 --year 2025 --body verifier --document C-1",
+		"verifier emission verify entity-1 --year 2025 --file "+document+" --cosign "+n.keyPath("verifier-3")+" --corrections "+
+			clitest.TextFile(t, "facility,period,field,value,reason\nunit-1,8,fuels.bituminous.amount,110000,Stock count\n"),
+		"region emission confirm entity-1 --year 2025 --tonnes 2,366,974 --document V-1",
+		"region emission draw-table --ready --year 2025 --stage final --document T-1",
+		"registry emission issue-table 1 --year 2025"+n.cosign("region"),
+		"registry transfer-by-law --kind release --from region --to entity-1 --instrument CEA25 --tonnes 2,389,564 --document R-1"+n.cosign("region"),
+		"bank deposit --to entity-1 --yuan 1,250,000",
+		"entity-1 surrender --instrument CEA25 --tonnes 2,366,974 --year 2025 --application S-1",
+		"region application decide entity-1/S-1 --approve",
+	)
+	return n
+}
+
+// TestComplianceYearInABrowser plays a year at nine desks, and compares the ledger with one that got it by command line.
+func TestComplianceYearInABrowser(t *testing.T) {
+	b, dir, n := newBrowser(t), exampleYear(t), dataYear(t)
+	sheet, document := filepath.Join(dir, "year.csv"), filepath.Join(dir, "report.txt")
+	evidence, err := filepath.Glob(filepath.Join(dir, "unit-1-*.txt"))
+	must(t, err)
+	firm, officer, colleague := n.person("entity-1"), n.person("region"), n.person("region-2")
+	registry := []*person{n.person("registry"), n.person("registry-2")}
+
+	submit := func() { b.click("Continue").shows("The dry run passed").click("Sign and submit").shows("Receipt") }
+	approvedBy := func(p *person) {
+		b.click("Sign and send for approval").shows("Sent for approval")
+		b.at(p).click("Approve a colleague's work", "Review and approve",
+			"Sign and submit").shows("Approved", "nothing more to do")
+	}
+	cosignedBy := func(seen string, people ...*person) {
+		for _, p := range people {
+			file := b.click("Sign and pass on").download("Download the file")
+			b.at(p).click("Review", "Sign a file").upload("File", file).click("Continue").shows(seen)
+		}
+		b.shows("The dry run passed").click("Sign and submit").shows("nothing more to do")
+	}
+
+	b.at(officer).click("Emissions", "Enrolment").fill("Firm", "Entity 1", "Year", "2025", "Document", "L-1").click("Continue")
+	approvedBy(colleague)
+	b.at(firm).click("Declare the facilities").upload("Spreadsheet", sheet)
+	submit()
+	b.at(firm).click("File the quality-control plan").upload("Spreadsheet", sheet).upload("The plan's document", document)
+	submit()
+	n.run(endOfYear)
+	b.at(firm).click("File monthly evidence").upload("Spreadsheet", sheet).upload("Evidence files",
+		evidence...).fill("Month", "Every month")
+	b.click("Continue").shows("Opens a finding", "Filed later than 40 days").click("Sign and submit").shows("12 items")
+	b.at(firm).click("Answer the findings", "Answer").fill("Text", "Sorry")
+	submit()
+	b.at(officer).click("Review the findings").selectAll().fill("Conclusion", "Accepted").click("Close the selected",
+		"Sign and submit").shows("10 items")
+	b.at(firm).click("File the annual report").upload("Spreadsheet", sheet).upload("The report's document",
+		document).fill("We declare", "")
+	submit()
+
+	b.at(officer).click("Commission a verifier").fill("Body", "verifier", "Document", "C-1").click("Continue")
+	approvedBy(colleague)
+	b.at(n.person("verifier")).click("Verify the report").upload("Verification report", document)
+	b.fill("Corrections", "unit-1, 8, fuels.bituminous.amount, 110000, Stock count").click("Continue")
+	cosignedBy("Stock count", n.person("verifier-2"), n.person("verifier-3"))
+	b.at(officer).click("Confirm the verified emissions").fill("Document", "V-1")
+	submit()
+
+	b.at(officer).click("Allocate allowances").fill("Document", "T-1").click("Continue")
+	approvedBy(colleague)
+	b.at(officer).click("Issue: Allocation table 1", "Issue this table")
+	cosignedBy("2,389,564", colleague, registry[0], registry[1])
+	b.at(firm).shows("2,389,564 t held by the province")
+	b.at(registry[0]).click("Transfer by law").fill("Kind", "release", "From", "region", "To", "entity-1", "Vintage", "CEA25",
+		"Quantity", "2,389,564", "Document", "R-1").click("Continue")
+	cosignedBy("2,389,564 t", registry[1], officer, colleague)
+	b.at(n.person("bank")).click("Deposit").fill("Account", "entity-1", "Amount", "1,250,000").click("Continue")
+	approvedBy(n.person("bank-2"))
+
+	b.at(firm).click("Surrender 2,366,974 t for 2025")
+	submit()
+	b.at(officer).click("Decide 1 application").shows("cover 2,366,974 t of 2,366,974 t").selectAll().click("Approve the selected")
+	approvedBy(colleague)
+	b.at(firm).click("See and print the compliance certificate").shows("Fulfilled",
+		"2025: 2,366,974 t of 2,366,974 t", "Entity 1")
+	proof := b.download("Download proof")
+	contains(t, clitest.MustRun(t, "receipt", "verify", proof, "--policy", filepath.Join(n.Dir, "policy.txt")), "2,366,974")
+	if pages := b.printedPages(); pages != 1 {
+		t.Errorf("the certificate prints on %d pages", pages)
+	}
+
+	reference, heights := yearOnTheCommandLine(t, dir), regexp.MustCompile(`"height":\d+`)
+	for line, figure := range map[string]string{
+		"query holdings": `"tonnes":22590`, "query money": "1250000.00", "query obligations 2025": `"state":"complete"`,
+		"query year 2025": "2366974", "query allocation entity-1 CEA25": "2389564", "query conservation": "2389564",
+	} {
+		ask := func(n *network) string { return heights.ReplaceAllString(n.query("registry", line+" --json"), "") }
+		got, want := ask(n), ask(reference)
+		if contains(t, got, figure); got != want {
+			t.Errorf("%s differs:\ndesks:        %s\ncommand line: %s", line, got, want)
+		}
+	}
+}
+
+func TestTwoDesksTradeLive(t *testing.T) {
+	buyer := newBrowser(t)
+	n, seller := shortFirm(t), buyer.newTab()
+	for b, name := range map[*tab]string{buyer: "entity-1", seller: "entity-2"} {
+		b.at(n.person(name)).click("Trade").shows("There are no orders")
+	}
+	// stay marks a page, and returns a check that it was never left or reloaded.
+	stay := func(b *tab) func() {
+		b.act("mark the page", `window.marked = true`)
+		return func() { b.act("stay on the page", `window.marked === true`) }
+	}
+	order := func(b *tab, side string, tonnes int, price, outcome string) {
+		b.fill(side, "", "Quantity", fmt.Sprint(tonnes), "Limit price", price).click("Continue",
+			"Sign and submit").shows(outcome).click("Back to trading")
+	}
+
+	stayed := stay(buyer.fill("Quantity", "123"))
+	order(seller, "Sell", 5000, "79.50", "Order placed")
+	buyer.awaitText("For sale 79.50 5,000")
+	stayed()
+	buyer.act("keep what was typed", `document.getElementById('tonnes').value === '123'`)
+
+	stayed = stay(seller)
+	order(buyer, "Buy", 700, "79.00", "Order placed")
+	seller.awaitText("Wanted 79.00 700")
+	order(buyer, "Buy", 5000, "79.50", "397,500.00 yuan in total")
+	seller.awaitText("Sell CEA23 5,000 79.50 397,500.00")
+	stayed()
+
+	must(t, n.Server.Shutdown(t.Context()))
+	seller.awaitText("The connection is lost")
+}
+
+// TestClerkFromShortToSurrendered follows only what each page offers first, and types nothing.
+func TestClerkFromShortToSurrendered(t *testing.T) {
+	b, n := newBrowser(t), shortFirm(t)
+	n.run("entity-2 order place CEA23 sell 3,000 --price 79.45", "entity-2 order place CEA23 sell 9,000 --price 79.50")
+	b.at(n.person("entity-1")).shows("Short by 5,000 t", "Due 2024-01-31, in 29 days")
+	b.click("Buy 5,000 t", "Continue").shows("5,000 t, 397,350.00 yuan in total").click("Sign and submit").shows("Traded")
+	b.click("Go to the home page").shows("Short by 0 t", "5,000 t bought today")
+	n.run("timekeeper clock set 2024-01-02T15:00:00+08:00", "timekeeper clock set 2024-01-02T15:01:00+08:00")
+	b.click("Home", "Surrender 85,000 t for 2023",
+		"Continue").shows("10,000 t (ten thousand tonnes) of CEA22", "2 items, 85,000 t")
+	b.click("Sign and submit").shows("Application submitted")
+	contains(t, n.query("entity-1", "query risks 2023 --json"), `"standing":"applied"`, `"submitted":85000`)
+}
