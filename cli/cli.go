@@ -14,8 +14,11 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/bench"
+	"carbonledger/cli/ccer"
 	"carbonledger/cli/demo"
+	"carbonledger/cli/desk"
 	"carbonledger/cli/drill"
+	"carbonledger/cli/emission"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/operator"
@@ -34,6 +37,8 @@ func Run(args []string, in io.Reader, out, errOut io.Writer) int {
 	defer cancel()
 	// A second Ctrl-C ends what does not heed the first.
 	context.AfterFunc(ctx, cancel)
+	ctx, stopSigners := access.WithSigners(ctx)
+	defer stopSigners()
 	started := false
 	root := newRoot(&started)
 	root.SetArgs(args)
@@ -41,7 +46,9 @@ func Run(args []string, in io.Reader, out, errOut io.Writer) int {
 	show := &terminal.Writer{To: out}
 	root.SetOut(show)
 	root.SetErr(errOut)
+	defer access.FlushService(root)
 	err := root.ExecuteContext(ctx)
+	errOut = root.ErrOrStderr() // a service has replaced it with one that cannot block
 	if unsaid := show.End(); err == nil {
 		err = unsaid
 	}
@@ -60,62 +67,65 @@ func Run(args []string, in io.Reader, out, errOut io.Writer) int {
 	return code
 }
 
+// Commands returns the tree of all commands, for tools that describe it. Use Run to execute one.
+func Commands() *cobra.Command { return newRoot(new(bool)) }
+
 func newRoot(started *bool) *cobra.Command {
 	g := &access.Flags{}
 	c := &configuration{Flags: g}
 	root := &cobra.Command{
 		Use:   "carbonledger",
-		Short: "The register of a national carbon market as a replicated ledger",
-		Long: `carbonledger runs validators of a carbon market's register, signs and submits
-transactions for institutions, and audits the whole history for anybody.
+		Short: "A replicated ledger for a national carbon market",
+		Long: `carbonledger is a replicated ledger for a national carbon market. This one program runs
+validators, signs and submits transactions, queries the ledger and audits its history.
 
-Exit codes: 0 done; 1 failed, surely without effect; 2 wrong usage; 3 rejected by
-the ledger; 4 the outcome is unknown (the message says how to learn it).
-
-Flags may also stand in a configuration file under their names (--config, or
-carbonledger.toml in the current directory), or in the environment as
-CARBONLEDGER_ and the name in capitals, with _ for -.`,
+Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the ledger;
+4 outcome unknown (the message says how to find out).`,
 		SilenceUsage: true, SilenceErrors: true,
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 			if err := c.load(cmd); err != nil {
 				return err
 			}
 			if g.Timeout <= 0 {
-				return exit.Usage(fmt.Errorf("--timeout %s: give a time above 0, such as 30s", g.Timeout))
+				return exit.Usage(fmt.Errorf("--timeout %s: give a positive duration, such as 30s", g.Timeout))
 			}
 			return nil
 		},
 	}
 	f := root.PersistentFlags()
-	f.StringVar(&c.path, "config", "", "configuration `FILE` (default: $CARBONLEDGER_CONFIG, or carbonledger.toml here)")
+	f.StringVar(&c.path, "config", "", "configuration `FILE` (default: $CARBONLEDGER_CONFIG, or ./carbonledger.toml)")
 	g.AddFlags(f)
-	root.AddGroup(
-		&cobra.Group{ID: "network", Title: "Run a network:"},
-		&cobra.Group{ID: "ask", Title: "Ask the ledger for an operation:"},
-		&cobra.Group{ID: "read", Title: "Read:"},
-		&cobra.Group{ID: "tools", Title: "Tools:"},
+	root.AddCommand(operation.Commands(g)...)
+	voluntary, _, _ := root.Find([]string{"ccer"})
+	ccer.Complete(voluntary, g)
+	root.AddCommand(
+		access.NewKeysCommand(g), access.NewTokenCommand(g),
+		auditor.NewAuditCommand(g), auditor.NewArchiveCommand(g), auditor.NewRebuildCommand(g),
+		bench.NewCommand(), bench.NewClientCommand(),
+		demo.NewCommand(g),
+		desk.NewCommand(g),
+		drill.NewCommand(g),
+		emission.NewCommand(g),
+		operation.NewSubmitCommand(g), operation.NewCosignCommand(g),
+		operator.NewInitCommand(g), operator.NewNodeCommand(), operator.NewRecoverCommand(g),
+		operator.NewIntroductionCommand(g), operator.NewDivergeCommand(g),
+		query.NewCommand(g), query.NewReadsCommand(g),
+		receipt.NewCommand(g), receipt.NewShowCommand(g), receipt.NewProveCommand(g), receipt.NewStatementCommand(g),
+		status.NewCommand(g), status.NewMembershipCommand(g),
+		web.NewCommand(g),
+		newConfigCommand(c), newVersionCommand(g),
 	)
-	add := func(group string, all ...*cobra.Command) {
-		for _, c := range all {
-			c.GroupID = group
-			root.AddCommand(c)
-		}
-	}
-	add("network", operator.NewInitCommand(g), operator.NewNodeCommand(), auditor.NewRebuildCommand(g), operator.NewRecoverCommand(g), operator.NewIntroductionCommand(g), status.NewMembershipCommand(g), drill.NewCommand(g), demo.NewCommand(g), bench.NewCommand())
-	add("ask", operation.Commands(g)...)
-	add("ask", operation.NewSubmitCommand(g), receipt.NewShowCommand(g), operation.NewCosignCommand(g))
-	add("read", query.NewCommand(g), receipt.NewCommand(g), receipt.NewProveCommand(g), receipt.NewStatementCommand(g), status.NewCommand(g), query.NewReadsCommand(g), web.NewCommand(g), auditor.NewAuditCommand(g), auditor.NewArchiveCommand(g), operator.NewDivergeCommand(g))
-	add("tools", access.NewKeysCommand(g), access.NewTokenCommand(g), newConfigCommand(c), newVersionCommand(g))
-	root.AddCommand(bench.NewClientCommand())
-	root.SetHelpCommandGroupID("tools")
-	root.SetCompletionCommandGroupID("tools")
+	addHelp(root)
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exit.Usage(err) })
+	addRetired(root)
 	noteStart(root, started)
 	return root
 }
 
-// noteStart notes when a command begins, so that what cobra refuses before is
-// told from what the command says.
+// groupOnly is the annotation of a command that does nothing but hold subcommands.
+const groupOnly = "group-only"
+
+// noteStart records when a command starts, to tell cobra's usage errors from the command's own.
 func noteStart(cmd *cobra.Command, started *bool) {
 	if run := cmd.RunE; run != nil {
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -124,6 +134,10 @@ func noteStart(cmd *cobra.Command, started *bool) {
 		}
 	} else if cmd.HasSubCommands() && cmd.HasParent() {
 		// A group of commands without one named.
+		if cmd.Annotations == nil {
+			cmd.Annotations = map[string]string{}
+		}
+		cmd.Annotations[groupOnly] = "true"
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			*started = true
 			if len(args) > 0 {

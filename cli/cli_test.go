@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -29,9 +30,9 @@ func TestUsageErrors(t *testing.T) {
 		{"give --key", []string{"day", "open", "2024-01-02", "--party", "exchange"}},
 		{"give --genesis", []string{"day", "open", "2024-01-02", "--party", "exchange", "--key", "k"}},
 		{"is not a day", []string{"day", "open", "tomorrow"}},
-		{"is no year", []string{"query", "year", "23"}},
+		{"is not a valid year", []string{"query", "year", "23"}},
 		{"--json or --csv", []string{"query", "parties", "--csv", "--json"}},
-		{"not for everybody", []string{"query", "holdings"}},
+		{"this data is confidential", []string{"query", "holdings"}},
 		{"no such file", []string{"receipt", "abc"}},
 		{"invalid argument \"soon\"", []string{"status", "--timeout", "soon"}},
 		{"\"policy\" not set", []string{"audit", "copy"}},
@@ -47,7 +48,7 @@ func TestHelp(t *testing.T) {
 	root := cli.NewRoot(&started)
 	var walk func(*cobra.Command)
 	walk = func(cmd *cobra.Command) {
-		if cmd.Hidden || cmd.Name() == "help" || cmd.Name() == "completion" {
+		if cmd.Hidden || cmd.IsAdditionalHelpTopicCommand() || cmd.Name() == "help" || cmd.Name() == "completion" {
 			return
 		}
 		if cmd.Short == "" || strings.HasSuffix(cmd.Short, ".") {
@@ -67,6 +68,9 @@ func TestHelp(t *testing.T) {
 	walk(root)
 }
 
+// quoted is one argument of an example, such as the command line of a signer.
+var quoted = regexp.MustCompile(`"[^"$]*"`)
+
 // TestExamplesParse: every flag in an example exists.
 func TestExamplesParse(t *testing.T) {
 	started := false
@@ -74,13 +78,13 @@ func TestExamplesParse(t *testing.T) {
 	var walk func(*cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		for _, line := range strings.Split(strings.ReplaceAll(cmd.Example, "\\\n", ""), "\n") {
-			for _, word := range strings.Fields(line) {
+			for _, word := range strings.Fields(quoted.ReplaceAllString(line, "VALUE")) {
 				name, ok := strings.CutPrefix(word, "--")
 				name, _, _ = strings.Cut(name, "=")
 				if !ok || strings.Contains(line, "$(") {
 					continue
 				}
-				target, _, err := root.Find(strings.Fields(line)[1:])
+				target, _, err := root.Find(strings.Fields(strings.TrimPrefix(strings.TrimSpace(line), "sudo "))[1:])
 				if err != nil || target.Flags().Lookup(name) == nil && target.InheritedFlags().Lookup(name) == nil {
 					t.Errorf("%s: the example %q uses --%s, which does not exist (%v)", cmd.CommandPath(), line, name, err)
 				}
@@ -105,7 +109,7 @@ func TestCompletion(t *testing.T) {
 }
 
 func TestVersion(t *testing.T) {
-	if out := clitest.MustRun(t, "version", "--json"); !strings.Contains(out, `"protocol_version":1`) || !strings.Contains(out, `"go":"go1.`) {
+	if out := clitest.MustRun(t, "version", "--json"); !strings.Contains(out, `"protocol_version":2`) || !strings.Contains(out, `"go":"go1.`) {
 		t.Errorf("version prints %s", out)
 	}
 }

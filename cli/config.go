@@ -10,9 +10,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/textfile"
+	"carbonledger/internal/tomlfile"
 	"carbonledger/tx/limited"
 
 	"github.com/pelletier/go-toml/v2"
@@ -26,6 +29,9 @@ const defaultConfig = "carbonledger.toml"
 // configVariable names the configuration file in the environment.
 const configVariable = "CARBONLEDGER_CONFIG"
 
+// maxSettings is well above the number of flags.
+const maxSettings = 1000
+
 // setting is what a configuration file says of one flag.
 type setting struct {
 	name   string
@@ -37,6 +43,8 @@ type setting struct {
 type settings struct {
 	path string
 	all  []setting
+	// named is false for a file that was only found in the working directory.
+	named bool
 }
 
 func (s *settings) find(name string) (setting, bool) {
@@ -108,6 +116,25 @@ func (c *configuration) load(cmd *cobra.Command) error {
 	if len(problems) > 0 {
 		return exit.Usage(eachOnALine(problems))
 	}
+	return c.chooseKey()
+}
+
+// chooseKey lets --signer stand in for --key, unless a key is given with at least the signer's precedence.
+func (c *configuration) chooseKey() error {
+	if c.Signer == "" {
+		return nil
+	}
+	from := c.sources[access.SignerFlag]
+	if from == fromFile && !c.file.named {
+		// Otherwise any command would run an untrusted program in a directory that the user has only unpacked.
+		return exit.Usage(fmt.Errorf("%s sets signer, which runs a program: if you trust this file, name it with --config or %s",
+			c.file.path, configVariable))
+	}
+	precedence := []source{fromFile, fromEnvironment, fromFlag}
+	overridden := slices.Index(precedence, c.sources["key"]) < slices.Index(precedence, from)
+	if c.Key == "" || overridden && !access.IsExternal(c.Key) {
+		c.Key = access.SignerPrefix
+	}
 	return nil
 }
 
@@ -134,26 +161,29 @@ func readSettings(root *cobra.Command, path string) (*settings, error) {
 			path = defaultConfig
 		}
 	}
-	content, err := limited.ReadFile(path, limited.MaxSettingsBytes)
+	content, err := textfile.ReadFile(path, limited.MaxSettingsBytes)
 	if errors.Is(err, fs.ErrNotExist) && !named {
 		return &settings{}, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("configuration: %w", err)
 	}
+	if line, _ := tomlfile.ManyUnknown(content, struct{}{}, maxSettings); line > 0 {
+		return nil, fmt.Errorf("configuration: %s has more than %d keys: name a configuration file", path, maxSettings)
+	}
 	var values map[string]any
 	if err := toml.NewDecoder(bytes.NewReader(content)).Decode(&values); err != nil {
 		var wrong *toml.DecodeError
 		if errors.As(err, &wrong) {
 			line, _ := wrong.Position()
-			return nil, fmt.Errorf("configuration: %s:%d: %w", path, line, err)
+			return nil, fmt.Errorf("configuration: %s:%d: %w%s", path, line, err, tomlfile.Hint(content, line))
 		}
 		return nil, fmt.Errorf("configuration: %s: %w", path, err)
 	}
 	known := map[string]bool{}
 	flagNames(root, known)
 	dir := filepath.Dir(path)
-	s := &settings{path: path}
+	s := &settings{path: path, named: named}
 	var problems []error
 	for name, value := range values {
 		e := setting{name: name, line: lineOf(content, name)}
@@ -166,7 +196,7 @@ func readSettings(root *cobra.Command, path string) (*settings, error) {
 			problems = append(problems, fmt.Errorf("configuration: %s:%d: %s: %w", path, e.line, name, err))
 		}
 		for i, text := range e.values {
-			if isPath && text != "" && !filepath.IsAbs(text) {
+			if isPath && text != "" && !filepath.IsAbs(text) && !strings.HasPrefix(text, access.SignerPrefix) {
 				e.values[i] = filepath.Join(dir, text)
 			}
 		}
@@ -183,6 +213,9 @@ func readSettings(root *cobra.Command, path string) (*settings, error) {
 func settingTexts(value any) ([]string, error) {
 	switch v := value.(type) {
 	case string:
+		if strings.ContainsFunc(v, unicode.IsControl) {
+			return nil, fmt.Errorf("%q contains a control character; %s", v, tomlfile.BackslashHint)
+		}
 		return []string{v}, nil
 	case bool, int64, toml.LocalDate:
 		return []string{fmt.Sprint(v)}, nil

@@ -121,7 +121,7 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 		"api-listen = 'nonsense'":                                    "--api-listen",
 		"metrics-listen = '1:2:3'":                                   "--metrics-listen",
 		"metrics-listen = '127.0.0.1:port'":                          "--metrics-listen",
-		"archive = 'http://192.0.2.1'\narchive-token-file = 'token'": "for everybody to read",
+		"archive = 'http://192.0.2.1'\narchive-token-file = 'token'": "unencrypted",
 		"tls-cert = 'cert.pem'":                                      "belong together",
 		"min-free-disk = 'much'":                                     "min-free-disk",
 	} {

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/operator"
 	"carbonledger/cli/output"
 	"carbonledger/genesis"
+	"carbonledger/internal/textfile"
 	"carbonledger/node"
 
 	"github.com/spf13/cobra"
@@ -21,15 +22,15 @@ import (
 )
 
 func newConfigCommand(c *configuration) *cobra.Command {
-	cmd := &cobra.Command{Use: "config", Short: "Check configuration files and genesis documents, and make a service of them"}
+	cmd := &cobra.Command{Use: "config", Short: "Check configuration and genesis files, or print a systemd unit"}
 	check := &cobra.Command{
 		Use:   "check [FILE]",
 		Short: "Check a configuration file and the genesis document that it names",
-		Long: `Check a configuration file: the one named here, by --config, or found in its usual
-place. Prints every effective setting and where it comes from (flag before
-environment before file), and what the genesis document of --genesis, or of the
-file, says. Where there are settings of "node" it also checks that a node could
-start with them: addresses, profile, lease, certificate, data directory.`,
+		Long: `Check a configuration file: FILE, the one named by --config, or ./carbonledger.toml.
+Prints every effective setting with its source (flag, environment or file), and a
+summary of the genesis document. If the file has settings for "node", also checks
+that a node could start with them: addresses, profile, lease, certificate and data
+directory.`,
 		Example: "  carbonledger config check /etc/carbonledger.toml\n  carbonledger config check --genesis genesis.toml",
 		Args:    cobra.MaximumNArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
@@ -83,6 +84,10 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 		if err != nil {
 			return err
 		}
+		if raw, err := os.ReadFile(document); err == nil && textfile.Changes(raw) != "" {
+			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s has %s; if it was converted, its hash is no longer the network's\n",
+				document, textfile.Changes(raw))
+		}
 		warnOfStart(cmd.ErrOrStderr(), d, time.Now())
 		r.Add("genesis", operator.FoundingRecord(document, d))
 	}
@@ -101,7 +106,7 @@ func warnOfStart(to io.Writer, d *genesis.Document, now time.Time) {
 	if f.ScriptClock || away.Abs() <= startMargin {
 		return
 	}
-	fmt.Fprintf(to, "carbonledger: warning: the network's start, %s, is more than a day from now; for a network not yet founded write the document anew with the right start\n", f.Start)
+	fmt.Fprintf(to, "carbonledger: warning: the network's start, %s, is more than a day from now; for a network not yet founded write the document again with the right start\n", f.Start)
 }
 
 // checkNode checks the settings of "node" in the file and the environment, if
@@ -128,6 +133,7 @@ func (c *configuration) checkNode(root *cobra.Command) (document string, err err
 	if err = errors.Join(err, n.Check()); err != nil {
 		return "", exit.Usage(fmt.Errorf("configuration: %w", err))
 	}
+	n.Signer = c.Signer
 	if n.Data == "" {
 		return c.Genesis, nil
 	}

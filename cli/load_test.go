@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/cli/access"
+
 	"github.com/spf13/cobra"
 )
 
 // TestSettingsReachTheCommand: not only config check sees them.
 func TestSettingsReachTheCommand(t *testing.T) {
-	c, ran := &configuration{}, false
+	c, ran := &configuration{Flags: &access.Flags{}}, false
 	cmd := &cobra.Command{Use: "x", RunE: func(*cobra.Command, []string) error { ran = true; return nil }}
 	var lists, slices []string
 	var needed string

@@ -27,7 +27,7 @@ func newUnitCommand(c *configuration) *cobra.Command {
 	u := unit{}
 	cmd := &cobra.Command{
 		Use:   "unit FILE",
-		Short: "Print the systemd unit that runs a validator day and night",
+		Short: "Print a systemd unit for a validator",
 		Long: `Print the systemd unit for the validator whose configuration is FILE. It starts with
 the machine, and again after a crash; it may write into the data directory alone.
 
@@ -38,7 +38,7 @@ and the file of the passphrase, and must own the data directory:
   sudo chown -R carbonledger: /var/lib/carbonledger /etc/carbonledger
 
 Then "sudo systemctl enable --now carbonledger" starts it, and "journalctl -u
-carbonledger" shows what it says.`,
+carbonledger" shows its log. The Debian package brings its own unit.`,
 		Example: `  carbonledger config unit /etc/carbonledger/wuhan-1.toml | sudo tee /etc/systemd/system/carbonledger.service`,
 		Args:    cobra.ExactArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
@@ -81,6 +81,9 @@ func (u *unit) fill(file *settings) (err error) {
 	}
 	if _, given := file.find(access.PassphraseFlag); protected && !given {
 		return exit.Usage(fmt.Errorf("the keys in %s have a passphrase, and a service has no terminal: add %s = \"FILE\" to %s", u.Data, access.PassphraseFlag, u.Config))
+	}
+	if _, given := file.find(access.SignerFlag); !given && access.IsExternal(datadir.NodeKeyFile(u.Data)) {
+		return exit.Usage(fmt.Errorf("the keys in %s are external: add signer = \"PROGRAM\" to %s", u.Data, u.Config))
 	}
 	if u.Program == "" {
 		if u.Program, err = os.Executable(); err != nil {

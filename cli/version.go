@@ -13,11 +13,12 @@ import (
 func newVersionCommand(g *access.Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "Print the versions of this program, of Go and of the protocol",
+		Short: "Print the release and commit of this program, and the versions of Go and the protocol",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			r := output.Record{Title: "version"}
 			r.Add("version", output.ProgramVersion())
+			r.Add("commit", output.ProgramCommit())
 			r.Add("go", runtime.Version())
 			r.Add("platform", runtime.GOOS+"/"+runtime.GOARCH)
 			r.Add("protocol_version", audit.ProtocolVersion)

@@ -74,7 +74,7 @@ func (g *Flags) Client(cmd *cobra.Command, a Identity) (*api.Client, error) {
 
 // ClientConfig is that of Client, for who asks each node alone.
 func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, error) {
-	c := api.ClientConfig{Addresses: g.API, OnProblem: g.warnOf(cmd)}
+	c := api.ClientConfig{Addresses: g.API, AllowStale: g.allowStale, OnProblem: g.warnOf(cmd), OnAlarm: g.alarmOf(cmd)}
 	var err error
 	if c.Trust, err = g.APITrust(cmd, g.API); err != nil {
 		return c, err
@@ -82,11 +82,11 @@ func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, 
 	if r, err := g.Refounded(); err != nil {
 		return c, err
 	} else if r != nil {
-		c.Refounding = r.Raw
+		c.Refounding, c.RefoundingApplied = r.Raw, r.Applied
 	}
 	if a == Named || a == Known && g.Party != "" && g.Key != "" && g.Genesis != "" {
 		if g.Party == "" || g.Key == "" {
-			return c, exit.Usage(errors.New("this is not for everybody to read: give --party, --key and --genesis"))
+			return c, exit.Usage(errors.New("this data is confidential: give --party, --key and --genesis"))
 		}
 		f, err := g.Founding()
 		if err != nil {
@@ -114,7 +114,7 @@ func (g *Flags) Trust(withTLS bool) (t secure.Trust, err error) {
 	}
 	if g.Genesis == "" {
 		if g.introduce != "" {
-			return t, exit.Usage(errors.New("--introduce leads from the validators of the genesis document to those of today: give --genesis too"))
+			return t, exit.Usage(errors.New("--introduce updates the validators of the genesis document: give --genesis too"))
 		}
 		return t, nil
 	}
@@ -140,7 +140,7 @@ func (g *Flags) Trust(withTLS bool) (t secure.Trust, err error) {
 func (g *Flags) APITrust(cmd *cobra.Command, endpoints []string) (secure.Trust, error) {
 	t := secure.Trust{Always: g.tls || g.ca != ""}
 	if g.insecure && t.Always {
-		return t, exit.Usage(errors.New("--insecure uses no TLS: leave it out, or --tls and --ca"))
+		return t, exit.Usage(errors.New("--insecure disables TLS and cannot be combined with --tls or --ca"))
 	}
 	remote := slices.DeleteFunc(slices.Clone(endpoints), t.Plaintext)
 	if !g.insecure {
@@ -158,6 +158,15 @@ func (g *Flags) warnOf(cmd *cobra.Command) func(address, problem string) {
 	return func(address, problem string) {
 		if _, said := g.warned.LoadOrStore(address, true); !said {
 			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s: %s: what follows may be old\n", address, terminal.Visible(problem))
+		}
+	}
+}
+
+// alarmOf reports a fork once for each node.
+func (g *Flags) alarmOf(cmd *cobra.Command) func(address, alarm string) {
+	return func(address, alarm string) {
+		if _, said := g.warned.LoadOrStore("alarm "+address, true); !said {
+			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: ALARM: %s: %s\n", address, terminal.Visible(alarm))
 		}
 	}
 }
@@ -185,7 +194,8 @@ func SameChain(ctx context.Context, c *api.Client, f *tx.Founding) error {
 		return err
 	}
 	if string(head.Chain.GenesisHash) != string(f.Hash[:]) {
-		return fmt.Errorf("the node serves chain %s with genesis %x, your document is of chain %s with genesis %s: use the network's own document",
+		return fmt.Errorf("the node serves chain %s with genesis %x, your document is of chain %s with genesis %s: use the network's own document, "+
+			"byte for byte (converting its line endings changes the hash)",
 			head.Chain.ChainId, head.Chain.GenesisHash, f.ChainID, f.Hash)
 	}
 	return nil

@@ -26,8 +26,12 @@ type Flags struct {
 	Genesis string
 	Party   string
 	Key     string
+	// Signer is the command line of a program that holds keys: see OpenKey.
+	Signer  string
 	JSON    bool
 	Timeout time.Duration
+	// allowStale accepts answers from nodes that are not current.
+	allowStale bool
 
 	// keys are those that are open, by their files.
 	keys map[string]tx.PrivateKey
@@ -38,15 +42,18 @@ type Flags struct {
 
 // AddFlags registers them.
 func (g *Flags) AddFlags(f *pflag.FlagSet) {
-	f.StringSliceVar(&g.API, "api", []string{"127.0.0.1:7071"}, "`HOST:PORT` of a node, or NAME=HOST:PORT to say which validator is there; several, with commas: the next is asked when one fails")
-	f.BoolVar(&g.tls, "tls", false, "use TLS on this machine too; other machines are always spoken to by TLS")
-	f.StringVar(&g.ca, "ca", "", "believe the certificate authorities of this PEM `FILE`, beside the validators of --genesis")
-	f.StringVar(&g.introduce, "introduce", "", "`FILE` with an introduction to today's validators, where those of --genesis have changed")
-	f.StringVar(&g.refounding, "refounding", "", "`FILE` with the newest refounding, where the register went on by one")
-	f.BoolVar(&g.insecure, "insecure", false, "use no TLS: anybody on the way can read and change everything")
+	f.StringSliceVar(&g.API, "api", []string{"127.0.0.1:7071"}, "`HOST:PORT` of a node, or NAME=HOST:PORT to name the validator; separate several with commas for failover")
+	f.BoolVar(&g.tls, "tls", false, "use TLS for loopback addresses too; other addresses always use it")
+	f.StringVar(&g.ca, "ca", "", "also trust the CA certificates in this PEM `FILE`, besides the validators in --genesis")
+	f.StringVar(&g.introduce, "introduce", "", "`FILE` with an introduction (signed validator-set update), if the validators have changed since genesis")
+	f.StringVar(&g.refounding, "refounding", "", "`FILE` with the latest refounding (forced recovery), if there has been one")
+	f.BoolVar(&g.insecure, "insecure", false, "disable TLS: anyone on the network path can read and modify the traffic")
 	f.StringVar(&g.Genesis, "genesis", "", "`FILE` with the genesis document")
-	f.StringVar(&g.Party, "party", "", "`ID` of the party that asks")
-	f.StringVar(&g.Key, "key", "", "`FILE` with the key of the party")
+	f.StringVar(&g.Party, "party", "", "`ID` of the party that signs or reads")
+	f.StringVar(&g.Key, "key", "", "`FILE` with the party's private key, or signer:NAME for a key of --signer")
+	f.StringVar(&g.Signer, SignerFlag, "", "`PROGRAM`, with its arguments, that holds keys and signs with them, such as carbonledger-pkcs11")
+	f.Duration(signerTimeoutFlag, 0, "how long --signer may take for a signature (default 1m; for a validator 2s)")
+	f.BoolVar(&g.allowStale, "allow-stale", false, "if no node is current (no quorum, catching up), read possibly outdated data, with a warning")
 	f.BoolVar(&g.JSON, "json", false, "print JSON")
-	f.DurationVar(&g.Timeout, "timeout", 30*time.Second, "how long to try")
+	f.DurationVar(&g.Timeout, "timeout", 30*time.Second, "how long to keep trying")
 }

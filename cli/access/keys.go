@@ -19,14 +19,16 @@ import (
 func NewKeysCommand(g *Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keys",
-		Short: "Make and look at key files",
-		Long: `Make and look at key files. A key file holds one private key, encrypted with a
-passphrase, and begins with its public key for anybody to read.
+		Short: "Create and inspect keys",
+		Long: `Create and inspect keys. A key file holds one private key, encrypted with a passphrase,
+and its public key in plain text. Keys in a hardware security module are used through
+--signer: write signer:NAME wherever a command takes a key file.
 
-A key becomes one of a party by the genesis document, by "account open", or by
-"key add"; the last two ask for the proof that "keys prove" prints.`,
+A key is assigned to a party by the genesis document, "account open" or "key add".
+The last two need the proof that "keys prove" prints.`,
 	}
 	cmd.AddCommand(newKeysNewCommand(g), newKeysShowCommand(g), newKeysProveCommand(g), newKeysPassphraseCommand(g))
+	cmd.AddCommand(newKeysImportCommand(g), newKeysConvertCommand(g), newKeysListCommand(g), newKeysLinkCommand(g))
 	return cmd
 }
 
@@ -67,9 +69,12 @@ func printKey(cmd *cobra.Command, g *Flags, file, public string) error {
 		_, err := fmt.Fprintln(cmd.OutOrStdout(), public)
 		return err
 	}
-	protected, err := keyfile.Protected(file)
-	if err != nil {
-		return err
+	protected := false
+	if _, external := signerKeyName(file); !external {
+		var err error
+		if protected, err = keyfile.Protected(file); err != nil {
+			return err
+		}
 	}
 	r := output.Record{Title: "key"}
 	r.Add("file", file)
@@ -84,7 +89,7 @@ func newKeysShowCommand(g *Flags) *cobra.Command {
 		Short: "Print the public key of a key file; needs no passphrase",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			public, err := keyfile.ReadPublic(args[0])
+			public, err := PublicKey(cmd, args[0])
 			if err != nil {
 				return err
 			}

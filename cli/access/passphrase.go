@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"carbonledger/cli/exit"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
@@ -37,7 +38,7 @@ func ReadPassphrase(cmd *cobra.Command, what string, confirm bool) (string, erro
 
 func readPassphraseFrom(cmd *cobra.Command, flag, variable, what string, confirm bool) (string, error) {
 	if f := cmd.Flags().Lookup(flag); f != nil && f.Value.String() != "" {
-		s, err := passphraseIn(f.Value.String())
+		s, _, err := passphraseIn(f.Value.String())
 		if err != nil {
 			return "", fmt.Errorf("read %s: %w", what, err)
 		}
@@ -67,17 +68,37 @@ func readPassphraseFrom(cmd *cobra.Command, flag, variable, what string, confirm
 }
 
 // passphraseIn reads a file. A group may read it, such as that of a service; not every
-// user of the machine.
-func passphraseIn(path string) (string, error) {
+// user of the machine. It returns the passphrase as one would type it, and the file's own bytes.
+func passphraseIn(path string) (typed, raw string, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return "", err
+		return "", "", err
 	}
 	if mode := info.Mode(); mode.IsRegular() && mode.Perm()&0o007 != 0 && runtime.GOOS != "windows" {
-		return "", fmt.Errorf("%s can be read or changed by every user of this machine (mode %04o): run chmod 600 %s, and if others use the machine, change the passphrase", path, mode.Perm(), path)
+		return "", "", fmt.Errorf("%s can be read or changed by every user of this machine (mode %04o): run chmod 600 %s, and if others use the machine, change the passphrase", path, mode.Perm(), path)
 	}
 	b, err := limited.ReadFile(path, limited.MaxSecretBytes)
-	return strings.TrimRight(string(b), "\r\n"), err
+	return strings.TrimRight(string(textfile.DecodeIfText(b)), " \t\r\n"), strings.TrimRight(string(b), "\r\n"), err
+}
+
+// existingPassphrase returns the passphrase of a key file. Earlier releases encrypted with a passphrase file's own
+// bytes, byte order mark included, so these are used if the text does not open the key.
+func existingPassphrase(cmd *cobra.Command, what, keyFile string) (string, error) {
+	f := cmd.Flags().Lookup(PassphraseFlag)
+	if f == nil || f.Value.String() == "" {
+		return ReadPassphrase(cmd, what, false)
+	}
+	what = "the passphrase of " + what
+	typed, raw, err := passphraseIn(f.Value.String())
+	if err != nil {
+		return "", fmt.Errorf("read %s: %w", what, err)
+	}
+	if typed != raw {
+		if _, _, err := keyfile.ReadSecret(keyFile, typed); errors.Is(err, keyfile.ErrPassphrase) {
+			typed = raw
+		}
+	}
+	return goodEnough(typed, what, false)
 }
 
 // ask reads a line without showing it. Ctrl-C ends it, and leaves the terminal
@@ -121,7 +142,7 @@ func goodEnough(s, what string, isNew bool) (string, error) {
 	case n == 0:
 		return "", exit.Usage(fmt.Errorf("%s is empty", what))
 	case isNew && n < leastPassphrase:
-		return "", exit.Usage(fmt.Errorf("%s has %d characters: give at least %d, such as some words that do not belong together", what, n, leastPassphrase))
+		return "", exit.Usage(fmt.Errorf("%s has %d characters: give at least %d, such as several unrelated words", what, n, leastPassphrase))
 	}
 	return s, nil
 }
@@ -132,13 +153,16 @@ func NodePassphrase(cmd *cobra.Command, dir string) (string, error) {
 		return "", err
 	}
 	protected, err := datadir.Protected(dir)
+	if errors.Is(err, os.ErrNotExist) && datadir.SecretFile(dir) != datadir.NodeKeyFile(dir) {
+		return ReadPassphrase(cmd, "the keys in "+dir, true) // the TLS key is lost, and all others are external
+	}
 	if err != nil || !protected {
 		return "", err
 	}
-	return ReadPassphrase(cmd, "the keys in "+dir, false)
+	return existingPassphrase(cmd, "the keys in "+dir, datadir.SecretFile(dir))
 }
 
-// OpenKey opens each file once: who reads before she signs gives one passphrase.
+// OpenKey opens each key once, so that a command that reads and then signs asks for one passphrase.
 func (g *Flags) OpenKey(cmd *cobra.Command, path string) (key tx.PrivateKey, err error) {
 	if key, open := g.keys[path]; open {
 		return key, nil
@@ -153,13 +177,21 @@ func (g *Flags) OpenKey(cmd *cobra.Command, path string) (key tx.PrivateKey, err
 	return key, nil
 }
 
-// OpenKey reads a key file and asks for its passphrase if it has one.
+// OpenKey reads a key file and asks for its passphrase if it has one. If path is signer:NAME, or a file that links to
+// an external key, the key signs through the program of --signer, which runs until the command ends.
 func OpenKey(cmd *cobra.Command, path string) (key tx.PrivateKey, err error) {
+	if name, ok := signerKeyName(path); ok {
+		return signerKey(cmd, name)
+	}
 	passphrase, err := keyPassphrase(cmd, path)
 	if err != nil {
 		return key, err
 	}
-	return keyfile.Read(path, passphrase)
+	signer, err := Signer(cmd)
+	if err != nil {
+		return key, err
+	}
+	return keyfile.Open(path, passphrase, signer)
 }
 
 // keyPassphrase is empty where the key needs none.
@@ -168,7 +200,7 @@ func keyPassphrase(cmd *cobra.Command, path string) (string, error) {
 	if err != nil || !protected {
 		return "", err
 	}
-	return ReadPassphrase(cmd, path, false)
+	return existingPassphrase(cmd, path, path)
 }
 
 // AddPassphraseFlags are those of a command that writes a protected key.

@@ -16,7 +16,7 @@ func TestOldAnswersSaySo(t *testing.T) {
 		"query parties --all --limit 2", "query parties --all --limit 2 --json", "query party nobody", "query holdings entity-1", "query block 1",
 		"receipt " + strings.Repeat("0", 64),
 	} {
-		args := s.As("auditor", strings.Fields(command)...)
+		args := s.As("auditor", strings.Fields(command+" --allow-stale")...)
 		s.Server.SetProblem("")
 		want := clitest.Run(args...)
 		if strings.Contains(want.Err, "warning") {
@@ -27,6 +27,10 @@ func TestOldAnswersSaySo(t *testing.T) {
 		if got := clitest.Run(args...); got != want {
 			t.Errorf("%s: %+v, want %+v", command, got, want)
 		}
+	}
+	r := clitest.Run(s.As("bank", "query", "money", "entity-1", "--json", "--timeout", "5s")...)
+	if r.Code != 1 || strings.Contains(r.Out, "complete") || !strings.Contains(r.Err+r.Out, "--allow-stale") {
+		t.Errorf("without --allow-stale: %+v", r)
 	}
 	if r := clitest.Run("status", "--api", s.Address); strings.Contains(r.Err, "warning") {
 		t.Errorf("status has a column for it, and says %s", r.Err)

@@ -17,21 +17,22 @@ func NewTokenCommand(g *Flags) *cobra.Command {
 	var methods []string
 	cmd := &cobra.Command{
 		Use:   "token",
-		Short: "Make a token that lets a program read as a party for some hours",
-		Long: `Sign a token with a party's key. Whoever has it reads what the party may read
-(docs/reading.md), for a day at most, where a request cannot be signed: the API takes it
-as "Authorization: Bearer TOKEN", and so do the logs of validators, whose entries show
-everybody's transactions. It submits nothing, and ends at once when the key is revoked.
-It is good on every validator, over TLS or on the same machine.`,
+		Short: "Create a bearer token that lets a program read as a party",
+		Long: `Sign a bearer token with a party's key, for programs that cannot sign each request.
+Anyone who holds it can read what the party may read (docs/reference/read-access.md), for
+at most a day. Send it as "Authorization: Bearer TOKEN" to the API, or to a validator's
+log, whose entries contain everyone's transactions. A token cannot submit transactions,
+and stops working as soon as its key is revoked. Every validator accepts it, over TLS or
+loopback.`,
 		Example: `  carbonledger token --party auditor --key auditor.key --genesis genesis.toml --methods Blocks >token
-  carbonledger audit https://wuhan:7081 --policy policy.txt --token-file token`,
+  carbonledger audit https://wuhan:7091 --policy policy.txt --token-file token`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if g.Party == "" || g.Key == "" {
-				return exit.Usage(errors.New("give --party ID and --key FILE: as whom the token reads"))
+				return exit.Usage(errors.New("give --party ID and --key FILE: the token reads as that party"))
 			}
 			if lasts <= 0 || lasts > tx.LongestToken {
-				return exit.Usage(fmt.Errorf("--for %s: no node takes a token for more than %s", lasts, tx.LongestToken))
+				return exit.Usage(fmt.Errorf("--for %s: a token may be valid for at most %s", lasts, tx.LongestToken))
 			}
 			f, err := g.Founding()
 			if err != nil {
@@ -43,6 +44,9 @@ It is good on every validator, over TLS or on the same machine.`,
 			}
 			until := EndOfToken(lasts)
 			token, err := tx.NewToken(f.Hash, g.Party, key, until, methods...)
+			if errors.Is(err, tx.ErrSigner) {
+				return err
+			}
 			if err != nil {
 				return exit.Usage(err)
 			}

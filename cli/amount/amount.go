@@ -3,13 +3,13 @@
 package amount
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"carbonledger/internal/parse"
 	"carbonledger/tx"
 
 	"github.com/spf13/pflag"
@@ -143,56 +143,11 @@ func YuanInCapitals(f tx.Fen) string {
 	return text + capitalsOf(jiao) + "角" + capitalsOf(fen) + "分"
 }
 
-// ungroup takes separators out of a number: each must stand before a group of
-// three digits, so that a slip such as 1,00 is no number.
-func ungroup(s string) (string, bool) {
-	whole, rest, point := strings.Cut(s, ".")
-	separator := ""
-	for _, c := range []string{",", "_"} {
-		if strings.Contains(whole, c) {
-			if separator != "" {
-				return "", false
-			}
-			separator = c
-		}
-	}
-	if separator != "" {
-		groups := strings.Split(whole, separator)
-		for i, g := range groups {
-			if i > 0 && len(g) != 3 || i == 0 && (len(g) < 1 || len(g) > 3) {
-				return "", false
-			}
-		}
-		whole = strings.Join(groups, "")
-	}
-	if whole == "" || strings.Trim(whole+rest, "0123456789") != "" || point && rest == "" {
-		return "", false
-	}
-	if point {
-		whole += "." + rest
-	}
-	return whole, true
-}
+// ParseTonnes reads whole tonnes, such as 1200, 1_200, 1,200 or 0.12万吨.
+func ParseTonnes(s string) (tx.Tonnes, error) { return parse.Tonnes(s) }
 
-// ParseTonnes reads whole tonnes, such as 1200, 1_200 or 1,200.
-func ParseTonnes(s string) (tx.Tonnes, error) {
-	if digits, ok := ungroup(s); ok {
-		if n, err := strconv.ParseInt(digits, 10, 64); err == nil {
-			return tx.Tonnes(n), nil
-		}
-	}
-	return 0, fmt.Errorf("%q is no number of whole tonnes, such as 1200, 1_200 or 1,200", s)
-}
-
-// ParseYuan reads yuan with at most two decimals, such as 1,234.50.
-func ParseYuan(s string) (tx.Fen, error) {
-	if digits, ok := ungroup(s); ok {
-		if f, err := tx.ParseFen(digits); err == nil {
-			return f, nil
-		}
-	}
-	return 0, fmt.Errorf("%q is no amount of yuan with at most two decimals, such as 79.42 or 1,234.50", s)
-}
+// ParseYuan reads yuan with at most two decimals, such as 1,234.50 or ¥79.42.
+func ParseYuan(s string) (tx.Fen, error) { return parse.Yuan(s) }
 
 // The values of flags, each of which sets what it is given.
 func TonnesFlag(to *tx.Tonnes) pflag.Value { return tonnesFlag{to} }
@@ -222,25 +177,11 @@ func Days(days []tx.Day) string {
 }
 
 func (f daysFlag) Set(s string) error {
-	for part := range strings.SplitSeq(s, ",") {
-		from, to, span := strings.Cut(part, "..")
-		if !span {
-			to = from
-		}
-		first, e1 := tx.ParseDay(from)
-		last, e2 := tx.ParseDay(to)
-		if err := errors.Join(e1, e2); err != nil {
-			return err
-		}
-		if last < first || last.Year() > first.Year()+1 {
-			return fmt.Errorf("%q is no span of days such as 2025-01-28..2025-02-04", part)
-		}
-		for d := first; d <= last; d = d.Next() {
-			if w := d.Weekday(); !span || w != time.Saturday && w != time.Sunday {
-				*f.to = append(*f.to, d)
-			}
-		}
+	days, err := parse.Days(s)
+	if err != nil {
+		return err
 	}
+	*f.to = append(*f.to, days...)
 	slices.Sort(*f.to)
 	*f.to = slices.Compact(*f.to)
 	return nil
@@ -276,28 +217,15 @@ func unlessZero[T comparable](p *T) string {
 func (f signedTonnesFlag) Type() string   { return "tonnes" }
 func (f signedTonnesFlag) String() string { return unlessZero(f.to) }
 
-func (f signedTonnesFlag) Set(s string) error {
-	digits, negative := strings.CutPrefix(s, "-")
-	n, err := ParseTonnes(digits)
-	if *f.to = n; negative {
-		*f.to = -n
-	}
-	return err
-}
+func (f signedTonnesFlag) Set(s string) (err error) { *f.to, err = parse.SignedTonnes(s); return err }
 
 func (f tonnesFlag) Set(s string) (err error) { *f.to, err = ParseTonnes(s); return err }
 func (f yuanFlag) Set(s string) (err error)   { *f.to, err = ParseYuan(s); return err }
-func (f dayFlag) Set(s string) (err error)    { *f.to, err = tx.ParseDay(s); return err }
+func (f dayFlag) Set(s string) (err error)    { *f.to, err = parse.Day(s); return err }
 func (f yearFlag) Set(s string) (err error)   { *f.to, err = ParseYear(s); return err }
 
 // ParseYear reads four digits.
-func ParseYear(s string) (tx.Year, error) {
-	n, err := strconv.ParseUint(s, 10, 16)
-	if err != nil || len(s) != 4 || n == 0 {
-		return 0, fmt.Errorf("%q is no year of four digits", s)
-	}
-	return tx.Year(n), nil
-}
+func ParseYear(s string) (tx.Year, error) { return parse.Year(s) }
 
 // InstantFlag takes a time with its zone, or a day.
 func InstantFlag(to *tx.Instant) pflag.Value { return instantFlag{to} }
@@ -310,11 +238,11 @@ func (f instantFlag) Set(s string) (err error) { *f.to, err = ParseInstant(s); r
 
 // ParseInstant reads a time with its zone, or a day's beginning in UTC+8.
 func ParseInstant(s string) (tx.Instant, error) {
-	if t, err := time.Parse(time.RFC3339, s); err == nil && t.UnixMilli() > 0 {
+	if t, err := time.Parse(time.RFC3339, parse.Fold(s)); err == nil && t.UnixMilli() > 0 {
 		return tx.Instant(t.UnixMilli()), nil
 	}
-	if d, err := tx.ParseDay(s); err == nil {
+	if d, err := parse.Day(s); err == nil {
 		return d.Start(), nil
 	}
-	return 0, fmt.Errorf("%q is no time such as 2024-01-02T09:30:00+08:00, nor a day such as 2024-01-02", s)
+	return 0, fmt.Errorf("%q is not a valid time or day: use a form such as 2024-01-02T09:30:00+08:00 or 2024-01-02", s)
 }

@@ -21,27 +21,28 @@ func NewArchiveCommand(g *access.Flags) *cobra.Command {
 	b := &backup{}
 	cmd := &cobra.Command{
 		Use:   "archive URL|DIR… [DIR]",
-		Short: "Write the log as files that any web server can serve: up to a day, or for ever",
-		Long: `Write the transparency log into the last directory, as it stood when a business day
-was closed: the files of c2sp.org/tlog-tiles. Any web server or object store can
-serve them, audit and this command read them, and a validator that is told where
-they are drops the entries that it finds there (node --archive).
+		Short: "Copy the log to static files: up to a day, or continuously as a backup",
+		Long: `Copy the transparency log into the last directory, as it was when a business day
+closed, in the format of c2sp.org/tlog-tiles. Any web server or object store can serve
+the files. "audit" and this command read them, and a validator started with --archive
+deletes the entries that it finds there.
 
-The checkpoint is the one that a validator kept for the newest closed day that is
-not after --until. It is checked by the policy, every entry is hashed, and every
-hash must lead to the checkpoint's root before a file is written; the checkpoint is
-the last one. Run again with a later date it verifies what is there and adds the
-rest; it never writes over a file that differs.
+The archive ends at the checkpoint of the latest closed day that is not after --until.
+The checkpoint must satisfy the policy, and each file is verified against its root before
+it is written. The checkpoint is written last. With a later date, the command verifies
+the existing files and adds the rest. It never overwrites a file that differs.
 
-With --follow it is a backup that never ends: each directory or bucket of --to is kept as
-far as the newest checkpoint, some seconds behind. It may be stopped and started at any
-time. "audit" and "rebuild" read such a copy as they read a log. The keys of a bucket come
-from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+With --follow it runs as a continuous backup: it keeps each directory or bucket of --to
+up to date with the latest checkpoint. It can be stopped and restarted at any time, and
+ignores SIGHUP. "audit" and "rebuild" read such a copy as they read a log.
 
-The entries are confidential: a validator asks for an auditor's token, and whoever
-serves the archive must ask for one as well.`,
-		Example: `  carbonledger archive https://wuhan:7081 https://shanghai:7081 --until 2026-12-31 --ca ca.pem --policy policy.txt --token-file token archive/
-  carbonledger archive https://wuhan:7081 https://shanghai:7081 --follow 5s --to /backup --to s3://store.example/ledger --policy policy.txt --token-file token`,
+A bucket is s3://HOST/BUCKET/PREFIX, optionally followed by ?style=path|virtual and
+&region=REGION. Its keys come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+
+The entries are confidential: a validator requires an auditor's token, and a server that
+publishes the archive must require one too.`,
+		Example: `  carbonledger archive https://wuhan:7091 https://shanghai:7091 --until 2026-12-31 --ca ca.pem --policy policy.txt --token-file token archive/
+  carbonledger archive https://wuhan:7091 https://shanghai:7091 --follow 5s --to /backup --to s3://store.example/ledger --policy policy.txt --token-file token`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if cmd.Flags().Changed("follow") {
@@ -74,8 +75,9 @@ serves the archive must ask for one as well.`,
 	f.StringVar(&from.Policy, "policy", "", "file with the log's policy, which \"init\" wrote (tlog-policy)")
 	f.StringVar(&from.Token, "token-file", "", "file with a token for the entries; without one --party signs with --key")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
-	f.DurationVar(&b.every, "follow", 0, "never end: look for new entries so often, such as 5s")
+	f.DurationVar(&b.every, "follow", 0, "run continuously and poll for new entries at this interval, such as 5s")
 	f.StringArrayVar(&b.to, "to", nil, "with --follow: `DIR` or s3://HOST/BUCKET/PREFIX for a copy; repeat it")
+	f.StringVar(&b.metrics, "backup-metrics-listen", "", "with --follow: host:port of the backup's Prometheus page, in plain HTTP; empty for none")
 	_ = cmd.MarkFlagRequired("policy")
 	return cmd
 }

@@ -27,6 +27,7 @@ type auditing struct {
 	dir, save string
 	follow    time.Duration
 	tables    exporting
+	files     evidenceFiles
 	// report is a file that gets the report.
 	report string
 }
@@ -35,35 +36,36 @@ func NewAuditCommand(g *access.Flags) *cobra.Command {
 	a := &auditing{}
 	cmd := &cobra.Command{
 		Use:   "audit URL|DIR…",
-		Short: "Verify every signature and re-execute the whole history; take it to Excel",
-		Long: `Fetch the transparency log from a validator, a web server or a directory, verify
-every signature, re-execute everything from the genesis document in a ledger of
-your own, and compare every entry, the tree and the checkpoint. It believes nobody:
-the genesis document and the policy, which are public keys, are all that it takes
-for given. Several logs are compared with each other; one that cannot be read is
-named, and the others are audited.
+		Short: "Verify every signature, re-execute the whole history and export it",
+		Long: `Fetch the transparency log from a validator, web server, bucket or directory. Verify
+every signature, re-execute the history from the genesis document in a local ledger, and
+compare every entry, the tree and the checkpoint. Only the genesis document and the
+policy, which hold public keys, are trusted. Several logs are compared with each other;
+one that cannot be read is reported, and the others are audited.
 
-The entries are confidential: a validator asks for an auditor's token. With --dir
-the audit is kept and goes on from there the next time; with --follow it goes on as
-a monitor until the first lie: a round in which no log can be read is tried again.
-Where every log has less than what was verified, the audit fails after ten seconds,
-and with --follow in the third such round.
+The entries are confidential: a validator requires an auditor's token. With --dir the
+audit keeps its state, and the next one resumes from it. With --follow it runs as a
+monitor until it finds a difference, and retries when no log can be read. If every log
+is shorter than what was already verified, the audit fails after ten seconds, or with
+--follow in the third such round.
 
---export DIR takes everything to Excel: DIR/carbonledger.xlsx has a sheet each for
-trades, holdings, money, obligations, transactions and accounts, and one with what to
-look at first. The CSV files beside it hold the same. --sample 25 --seed TEXT adds
-samples that anybody can take again. --position DIR writes all that another register needs
-to go on from here, while no trading day is open and no application waits.
+--export DIR writes DIR/carbonledger.xlsx, with sheets for trades, holdings, money,
+obligations, transactions, accounts and exceptions, and the same tables as CSV files.
+Open the workbook in Excel, not the CSV files: from CSV, Excel keeps only 15 digits of a
+credit code. --sample 25 --seed TEXT adds reproducible samples. --position DIR writes the
+opening position for another ledger; no trading day may be open and no application pending.
 
---report writes a page for people, in Chinese and English (.html), or the same as
-JSON or text (.json, .txt). It is replaced as a whole, after every round of
---follow, and written too where the audit fails: then it holds the difference.
-An audit that could not be made, because a log did not answer, leaves it as it is.
+--files DIR compares the files under DIR/FIRM/YEAR with the hashes that the firm filed. It
+fails at the first that differs, and lists those that are missing on either side.
 
-Exit code 1, with entry, height, transaction and difference, at the first thing that
-is wrong; also 1 if the checkpoint does not count by the policy, if every log lacks
-what was verified, or if what was to be kept of an audit that passed could not be.`,
-		Example: `  carbonledger audit https://wuhan:7081 https://shanghai:7081 --ca ca.pem --genesis genesis.toml --policy policy.txt --token-file token --dir audit/
+--report writes a report in Chinese and English (.html), or as JSON or text (.json, .txt).
+The file is replaced after every round of --follow. If the audit finds a difference, the
+report describes it. If no log could be read, the file is left as it is.
+
+The exit code is 1 at the first difference, whose entry, height and transaction are
+printed. It is also 1 if the checkpoint does not satisfy the policy, if every log lacks
+what was already verified, or if the results of a passed audit could not be saved.`,
+		Example: `  carbonledger audit https://wuhan:7091 https://shanghai:7091 --ca ca.pem --genesis genesis.toml --policy policy.txt --token-file token --dir audit/
   carbonledger audit copy/ --genesis genesis.toml --policy policy.txt --report audit.html
   carbonledger audit copy/ --genesis genesis.toml --policy policy.txt --export year --sample 25 --seed 2024`,
 		Args: someLogs,
@@ -73,10 +75,11 @@ what was verified, or if what was to be kept of an audit that passed could not b
 	f.StringVar(&a.Policy, "policy", "", "file with the log's policy, which \"init\" wrote (tlog-policy)")
 	f.StringVar(&a.Token, "token-file", "", "file with a token for the entries; without one --party signs with --key")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
-	f.StringVar(&a.dir, "dir", "", "the auditor's directory: what was verified is kept there, and the next audit goes on from it")
+	f.StringVar(&a.dir, "dir", "", "directory that keeps the verified state, from which the next audit resumes")
 	f.StringVar(&a.save, "save", "", "keep a copy of the log in this directory")
-	f.DurationVar(&a.follow, "follow", 0, "go on for ever, and look again after so long")
+	f.DurationVar(&a.follow, "follow", 0, "run continuously and poll for new entries at this interval")
 	a.tables.flags(f)
+	f.StringVar(&a.files.dir, "files", "", "compare the evidence files under `DIR`/FIRM/YEAR with their hashes on the ledger")
 	f.StringVar(&a.report, "report", "", "write a report into this `FILE`, by its ending .html, .json or .txt")
 	_ = cmd.MarkFlagRequired("policy")
 	_ = cmd.MarkFlagFilename("report", "html", "json", "txt")
@@ -96,7 +99,7 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	if cmd.Flags().Changed("follow") && a.follow < shortestFollow {
 		return exit.Usage(fmt.Errorf("--follow %s: give at least %s", a.follow, shortestFollow))
 	}
-	if err := errors.Join(a.tables.check(a.follow != 0), checkReportFile(a.report)); err != nil {
+	if err := errors.Join(a.tables.check(a.follow != 0), checkReportFile(a.report), a.files.check()); err != nil {
 		return err
 	}
 	f, policy, logs, err := a.Given(cmd, g, args)
@@ -108,7 +111,7 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 		return err
 	}
 	o := audit.Options{Founding: f, Policy: policy, Refounding: r.Operation(), Dir: a.dir, Save: a.save}
-	o.Finished = a.tables.finished(cmd)
+	o.Finished = a.files.before(a.tables.finished(cmd))
 	if a.follow == 0 {
 		return a.once(cmd, g, logs, o, false)
 	}
@@ -177,6 +180,7 @@ func (a *auditing) once(cmd *cobra.Command, g *access.Flags, logs []audit.Log, o
 		err = errors.Join(err, writeReport(a.report, f.Whole(logs, o.Policy), report.ScriptClock))
 	}
 	r := f.record(g.JSON)
+	a.files.add(&r)
 	a.tables.add(&r)
 	return errors.Join(r.Print(cmd.OutOrStdout(), g.JSON), err)
 }

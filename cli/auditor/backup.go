@@ -3,6 +3,7 @@ package auditor
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/internal/backupmetrics"
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
 
@@ -20,6 +22,8 @@ import (
 type backup struct {
 	every time.Duration
 	to    []string
+	// metrics is the address of the Prometheus page, or empty.
+	metrics string
 }
 
 // shortestBackup is how often logs may be asked. Checkpoints are a second apart: who asks
@@ -54,16 +58,33 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 		}
 		stores = append(stores, store)
 	}
+	metrics := backupmetrics.New(b.to)
+	if b.metrics != "" {
+		stop, err := metrics.Serve(b.metrics)
+		if err != nil {
+			return fmt.Errorf("--backup-metrics-listen: %w", err)
+		}
+		defer stop()
+	}
+	access.AsService(cmd, slog.LevelInfo, g.JSON)
 	var all sync.WaitGroup
 	var mu sync.Mutex // one line at a time
-	for _, store := range stores {
+	for i, store := range stores {
 		f := &audit.Follower{Policy: policy, Logs: logs, To: store}
-		said := ""
+		said, warned := "", false
 		all.Go(func() {
 			f.FollowEvery(cmd.Context(), b.every, func(done audit.Followed, err error) {
 				mu.Lock()
 				defer mu.Unlock()
-				// A problem is said once, not at each attempt.
+				if err == nil {
+					metrics.Succeeded(b.to[i], done.Size)
+				}
+				if done.Warning != nil && !warned {
+					warned = true
+					fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s is complete, but keeps superseded partial tiles: %s\n",
+						done.To, exit.Message(done.Warning))
+				}
+				// A problem is reported once, not at each attempt.
 				switch {
 				case err != nil && err.Error() != said:
 					said = err.Error()

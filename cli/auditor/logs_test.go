@@ -58,5 +58,5 @@ func TestRedirects(t *testing.T) {
 	get := []string{"receipt", "get", "1", "--log", secret.URL, "--ca", ca, "--token-file", clitest.TextFile(t, "good\n")}
 	clitest.MustFail(t, exit.Failed, "which is not https://", get...)
 	to = secret.URL
-	clitest.MustFail(t, exit.Failed, secret.URL+"/checkpoint sends on and on", get...)
+	clitest.MustFail(t, exit.Failed, secret.URL+"/checkpoint redirects too often", get...)
 }

@@ -235,7 +235,7 @@ func TestAuditTimes(t *testing.T) {
 		clitest.MustFail(t, exit.BadUsage, "give at least 10ms", append(words, "--follow="+follow)...)
 	}
 	for _, timeout := range []string{"-1s", "0s"} {
-		clitest.MustFail(t, exit.BadUsage, "give a time above 0", append(words, "--timeout", timeout)...)
+		clitest.MustFail(t, exit.BadUsage, "give a positive duration", append(words, "--timeout", timeout)...)
 	}
 	clitest.MustFail(t, exit.Failed, "/dev/zero has more than", append(words, "--ca", "/dev/zero")...)
 }

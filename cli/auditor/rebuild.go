@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/heap"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/asowner"
 	"carbonledger/node"
 	"carbonledger/node/audit"
 
@@ -22,15 +23,15 @@ func NewRebuildCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rebuild URL|DIR",
 		Short: "Rebuild a node's state from an archive of the log",
-		Long: `Verify an archive of the transparency log as "audit" does, every signature and every
-entry, and re-execute it into the data directory of a node that has not run yet
-("carbonledger init node"). The node then answers queries, receipts and proofs, and
-serves the log, up to the archive's end, even where no other node is left; it goes
-on from there when it meets the others and the ministry has admitted it.
+		Long: `Verify an archive of the transparency log as "audit" does, and re-execute it into the
+data directory of a node that has not run yet ("carbonledger init node"). The node then
+has the ledger, receipts, proofs and log up to the archive's end, even if no other node
+is left. It catches up once it reaches the other validators and the ministry has
+admitted it.
 
-The genesis document and the policy are all that is taken for given. What was broken
-off goes on with the same command. Exit code 1, with entry, height and transaction,
-at the first thing in the archive that is wrong: then no node is made of it.`,
+Only the genesis document and the policy are trusted. To resume an interrupted rebuild,
+run the same command again. At the first difference in the archive the command prints
+the entry, height and transaction, exits with 1 and creates no node state.`,
 		Example: `  carbonledger rebuild archive/ --data /var/lib/carbonledger --genesis genesis.toml --policy policy.txt`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -46,7 +47,11 @@ at the first thing in the archive that is wrong: then no node is made of it.`,
 			heap.CollectRarely()
 			bar := terminal.NewProgress(cmd, "rebuild")
 			defer bar.End()
-			report, err := node.Rebuild(cmd.Context(), node.RebuildConfig{Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: logs[0], Progress: bar.Set})
+			var report *audit.Report
+			err = asowner.Do(data, func() (err error) {
+				report, err = node.Rebuild(cmd.Context(), node.RebuildConfig{Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: logs[0], Progress: bar.Set})
+				return err
+			})
 			bar.End()
 			var d *audit.Difference
 			switch {

@@ -135,6 +135,7 @@ func Conservation(c *tx.Conservation) output.Record {
 	ccer.Add("cancelled", c.Reductions.Cancelled)
 	ccer.Add("for_national_offset", c.Reductions.NationalOffset)
 	ccer.Add("submitted", c.Reductions.Submitted)
+	ccer.AddJSON("booked", c.Reductions.NationalOffset) // the key of release f66bc66
 	r.Add("ccer", ccer)
 	r.Add("breaks", output.List(c.Breaks))
 	return r

@@ -365,16 +365,16 @@ func TestReportEscapes(t *testing.T) {
 	}
 }
 
-// TestReportSentences: what an audit proves is said as docs/auditors/proves.md says it.
+// TestReportSentences: what an audit proves is said as docs/auditors/audit.md says it.
 func TestReportSentences(t *testing.T) {
-	b, err := os.ReadFile(filepath.Join("..", "..", "docs", "auditors", "proves.md"))
+	b, err := os.ReadFile(filepath.Join("..", "..", "docs", "auditors", "audit.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	guide := strings.Join(strings.Fields(strings.ReplaceAll(string(b), "**", "")), " ")
 	for _, s := range auditor.AuditProves {
 		if !strings.Contains(guide, s.English) {
-			t.Errorf("docs/auditors/proves.md does not say %q", s.English)
+			t.Errorf("docs/auditors/audit.md does not say %q", s.English)
 		}
 	}
 }

@@ -16,7 +16,7 @@ var reportVerdicts = map[string][2]reportWords{
 }
 
 // auditProves says what an audit proves and what it does not, in the words of
-// docs/auditors/proves.md.
+// docs/auditors/audit.md.
 var auditProves = []reportWords{
 	{"审计通过即证明：一切结果均可追溯至当时有权之公钥的签名；", "An audit that passes proves: every effect traces to signatures of keys that might give them at that moment;"},
 	{"每笔交易均遵守规则；", "the rules were kept in every transaction;"},

@@ -7,11 +7,11 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
 	"carbonledger/node/remote"
 	"carbonledger/tx"
-	"carbonledger/tx/limited"
 	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
@@ -46,7 +46,7 @@ func (from *Source) entries(cmd *cobra.Command, g *access.Flags) (func() (string
 
 // Logs are the arguments: URLs, and directories.
 func (from *Source) Logs(cmd *cobra.Command, g *access.Flags, args []string) (all []audit.Log, err error) {
-	client, urls, err := logClient(g, args, from.Token != "")
+	client, urls, err := g.LogClient(args, from.Token != "")
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (from *Source) Logs(cmd *cobra.Command, g *access.Flags, args []string) (al
 	for i, s := range args {
 		if at := urls[i]; at != "" {
 			one := &remote.Log{URL: at, Token: token, Client: client}
-			if from.Token == "" && !staysBetweenUs(at) {
+			if from.Token == "" && !access.Confidential(at) {
 				one.Token = nil // as everybody reads it
 			}
 			all = append(all, one)
@@ -101,7 +101,7 @@ func Cosigners(all []proof.Cosignature) (names []string) {
 
 // ReadPolicy reads the policy of a log.
 func ReadPolicy(path string) (*proof.Policy, error) {
-	text, err := limited.ReadFile(path, proof.MaxPolicyBytes)
+	text, err := textfile.ReadFile(path, proof.MaxPolicyBytes)
 	if err != nil {
 		return nil, err
 	}

@@ -70,6 +70,7 @@ type result struct {
 	AuditSignatures float64 `json:"audit_signatures_per_s,omitempty"`
 	AuditLimit      float64 `json:"audit_limit_per_s,omitempty"`
 	AuditRatio      float64 `json:"audit_ratio,omitempty"`
+	auditTime       time.Duration
 }
 
 type step struct {
@@ -85,6 +86,7 @@ type options struct {
 	PerRequest int  `json:"per_request"`
 	InFlight   int  `json:"in_flight"`
 	Streams    int  `json:"streams"`
+	Clients    int  `json:"clients"`
 	Rate       int  `json:"rate"`
 	Trades     int  `json:"trades_percent"`
 	History    int  `json:"history"`
@@ -94,11 +96,18 @@ type options struct {
 	pairs int
 	// execution alone, without a network.
 	execution bool
+	// marketPart is the part of --market that runs, "" in other measurements. dayTrades sizes its large day.
+	marketPart string
+	dayTrades  int
 }
+
+// scripted reports whether the network trades, and so has a script clock.
+func (o *options) scripted() bool { return o.Trades > 0 || o.marketPart != "" }
 
 // NewCommand is the command "bench".
 func NewCommand() *cobra.Command {
 	var o options
+	var large, market bool
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: "Measure a network on this machine",
@@ -107,18 +116,26 @@ client process that submits transactions signed beforehand.
 
 Prints one JSON line. signed_tx_per_s counts what every replica has executed,
 each of which verified every signature; verify_limit_per_s is what this machine
-could verify if it did nothing else, measured before the validators start.
+could verify if it did nothing else: the best of ten samples before the validators start.
 others_cpu is the share of the processors that something else had meanwhile: a
 run in which it is large is not worth much.
 
 A latency counts from the moment at which a request was due: with --rate so many
 transactions a second are due, whether the network keeps up or not. With --pairs,
 networks with a log and without one take turns, and log_ratio says what the log
-costs.`,
+costs.
+
+--market measures the ledger's own matching, with 1,000 traders by default: orders
+against transfers, the latency of takings at 500 a second, and for one large day the
+end of a bidding slot, the settlement and the audit. Its line lists each goal and
+whether it was met; a missed goal does not change the exit code.`,
 		Example: `  carbonledger bench --nodes 3 --seconds 10
+  carbonledger bench --clients 1 --in-flight 256 --per-request 1
   carbonledger bench --streams 64 --in-flight 2048 --per-request 1
   carbonledger bench --rate 7300 --per-request 16
-  carbonledger bench --seconds 10 --history 1000000`,
+  carbonledger bench --seconds 10 --history 1000000
+  carbonledger bench --market
+  carbonledger bench --large-requests`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := local.ValidatorsRun(); err != nil {
@@ -129,7 +146,19 @@ costs.`,
 			}
 			ctx, cancel := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 			defer cancel()
-			return run(ctx, cmd, o)
+			if large {
+				return largeRequests(ctx, cmd)
+			}
+			if !market {
+				return run(ctx, cmd, o)
+			}
+			if !cmd.Flags().Changed("accounts") {
+				o.Accounts = 1000
+			}
+			if err := o.checkMarket(); err != nil {
+				return exit.Usage(err)
+			}
+			return runMarket(ctx, cmd, o)
 		},
 	}
 	o.flags(cmd)
@@ -137,6 +166,8 @@ costs.`,
 	f.BoolVar(&o.NoLog, "no-log", false, "keep no tree and publish no checkpoints: to measure what these cost")
 	f.IntVar(&o.pairs, "pairs", 0, "measure so many networks with a log, and as many without in turn")
 	f.BoolVar(&o.execution, "execution", false, "no network: execute blocks in this process, their signatures verified before")
+	f.BoolVar(&large, "large-requests", false, "instead of throughput, measure one validator's CPU and memory for the most expensive JSON requests (Linux; other flags do not apply)")
+	f.BoolVar(&market, "market", false, "measure orders, bidding and settlement on the ledger's own matching")
 	f.BoolVar(&o.audit, "audit", false, "then audit the log from a copy, with the validators stopped")
 	return cmd
 }
@@ -151,17 +182,19 @@ func (o *options) flags(cmd *cobra.Command) {
 	f.IntVar(&o.PerRequest, "per-request", 256, "transactions in a request, of one transfer each")
 	f.IntVar(&o.InFlight, "in-flight", 24, "requests on their way at once")
 	f.IntVar(&o.Streams, "streams", 0, "send them over so many open streams, in place of a call each")
+	f.IntVar(&o.Clients, "clients", 0, "share so many Go clients, which merge concurrent requests; 0: a connection for each request in flight")
 	f.IntVar(&o.Rate, "rate", 0, "transactions a second that are due; 0: as many as the network takes")
 	f.IntVar(&o.Trades, "trades", 0, "percent of the transactions that register two orders and their trade")
 	f.IntVar(&o.History, "history", 0, "measure, submit so many transactions, and measure again")
+	f.IntVar(&o.dayTrades, "day-trades", 100_000, "with --market: listed trades of the large day, which has a tenth as many bids")
 }
 
 // arguments are the flags again.
 func (o *options) arguments() []string {
-	var all []string
+	all := []string{"--market-part=" + o.marketPart}
 	for name, n := range map[string]int{
 		"nodes": o.Nodes, "seconds": o.Seconds, "ops": o.Ops, "accounts": o.Accounts, "per-request": o.PerRequest, "in-flight": o.InFlight,
-		"streams": o.Streams, "rate": o.Rate, "trades": o.Trades, "history": o.History,
+		"streams": o.Streams, "clients": o.Clients, "rate": o.Rate, "trades": o.Trades, "history": o.History, "day-trades": o.dayTrades,
 	} {
 		all = append(all, fmt.Sprintf("--%s=%d", name, n))
 	}
@@ -182,6 +215,8 @@ func (o *options) check() error {
 		return errors.New("use --accounts 2 to 200000, with --execution more")
 	case o.Trades < 0 || o.Trades > 100 || o.Trades > 0 && o.Ops > 1:
 		return errors.New("use --trades 0 to 100, without --ops")
+	case o.Clients < 0 || o.Clients > o.InFlight || o.Clients > 0 && o.Streams > 0:
+		return errors.New("use --clients from 0 to --in-flight, without --streams")
 	case o.Streams > o.InFlight:
 		return fmt.Errorf("use --in-flight %d or more: each stream has one request on its way at least", o.Streams)
 	}
@@ -241,7 +276,7 @@ func once(ctx context.Context, cmd *cobra.Command, o options) (r result, err err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	say(cmd, "measuring signatures")
-	limit, err := verifyLimit(o.Nodes, o.Seconds)
+	limit, err := verifyLimit(o.Nodes)
 	if err != nil {
 		return r, err
 	}
@@ -254,7 +289,7 @@ func once(ctx context.Context, cmd *cobra.Command, o options) (r result, err err
 	if err := n.StartAll(ctx); err != nil {
 		return r, err
 	}
-	r, err = runClient(ctx, cmd, n, &o)
+	r, err = runClient[result](ctx, cmd, n, &o)
 	if err != nil {
 		return r, err
 	}
@@ -290,7 +325,7 @@ func auditCopy(cmd *cobra.Command, n *localnet.Network, r *result) error {
 		return err
 	}
 	n.Stop()
-	if r.AuditLimit, err = verifyLimit(1, r.Seconds); err != nil {
+	if r.AuditLimit, err = verifyLimit(1); err != nil {
 		return err
 	}
 	o.Save, o.AtLeast = "", 0
@@ -299,7 +334,8 @@ func auditCopy(cmd *cobra.Command, n *localnet.Network, r *result) error {
 	if err != nil {
 		return err
 	}
-	r.AuditSignatures = float64(report.Signatures) / time.Since(began).Seconds()
+	r.auditTime = time.Since(began)
+	r.AuditSignatures = float64(report.Signatures) / r.auditTime.Seconds()
 	r.AuditRatio = r.AuditSignatures / r.AuditLimit
 	return nil
 }

@@ -25,7 +25,7 @@ import (
 type client struct {
 	*load
 	api, validators []string
-	// connections to the leader: one for each stream, or each call on its way.
+	// connections to the leader: one for each stream, shared client, or call in flight.
 	connections []*api.Client
 }
 
@@ -41,7 +41,12 @@ func NewClientCommand() *cobra.Command {
 				return err
 			}
 			c := &client{load: newLoad(o, document.Founding()), api: strings.Split(addresses, ","), validators: strings.Split(validators, ",")}
-			r, err := c.run(cmd)
+			var r any
+			if o.marketPart != "" {
+				r, err = c.runMarket(cmd)
+			} else {
+				r, err = c.run(cmd)
+			}
 			if err != nil {
 				return err
 			}
@@ -52,6 +57,7 @@ func NewClientCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&addresses, "api", "", "addresses of all nodes")
 	f.StringVar(&genesisFile, "genesis", "", "genesis document")
+	f.StringVar(&o.marketPart, "market-part", "", "part of --market")
 	f.StringVar(&validators, "validators", "", "process ids of the nodes")
 	return cmd
 }
@@ -60,17 +66,13 @@ func NewClientCommand() *cobra.Command {
 // two cores commit, and little enough to hold.
 const preparedRate = 40_000
 
+// requestRate is more requests a second than one caller completes.
+const requestRate = 2_000
+
 func (c *client) run(cmd *cobra.Command) (r result, err error) {
 	ctx := cmd.Context()
-	defer func() {
-		for _, to := range c.connections {
-			_ = to.Close()
-		}
-	}()
-	if err := c.connect(ctx); err != nil {
-		return r, err
-	}
-	if err := c.open(ctx); err != nil {
+	defer c.close()
+	if err := c.prepare(ctx); err != nil {
 		return r, err
 	}
 	if r, err = c.measured(cmd); err != nil || c.History == 0 {
@@ -105,7 +107,8 @@ func (c *client) run(cmd *cobra.Command) (r result, err error) {
 func (c *client) measured(cmd *cobra.Command) (r result, err error) {
 	count := c.Seconds * c.Rate
 	if c.Rate == 0 {
-		count = max(c.Seconds*preparedRate/c.Ops, 2*c.InFlight*max(1, c.PerRequest/c.Ops))
+		perSecond := min(preparedRate, requestRate*c.InFlight*c.PerRequest)
+		count = max(c.Seconds*perSecond/c.Ops, 2*c.InFlight*max(1, c.PerRequest/c.Ops))
 	}
 	say(cmd, "signing %d transactions", count)
 	requests, err := c.requests(count)
@@ -130,7 +133,7 @@ func (c *client) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for range cmp.Or(c.Streams, c.InFlight) {
+	for range cmp.Or(c.Streams, c.Clients, c.InFlight) {
 		to, err := api.NewClient(api.ClientConfig{Addresses: []string{leader}})
 		if err != nil {
 			return err
@@ -162,23 +165,39 @@ func (c *client) findLeader(ctx context.Context) (string, error) {
 	return names[leader], nil
 }
 
-func (c *client) open(ctx context.Context) error {
+// prepare connects, and gives the entities what they need.
+func (c *client) prepare(ctx context.Context) error {
+	if err := c.connect(ctx); err != nil {
+		return err
+	}
 	all, err := c.opening()
 	if err != nil {
 		return err
 	}
 	for some := range slices.Chunk(all, 8) {
-		receipts, err := c.connections[0].Submit(ctx, some)
-		if err != nil {
+		if _, err := c.submitAccepted(ctx, some...); err != nil {
 			return err
-		}
-		for i := range receipts {
-			if r := receipts[i].Rejection(); r != nil {
-				return fmt.Errorf("%s of %s: %w", receipts[i].Reference, receipts[i].Party, r)
-			}
 		}
 	}
 	return nil
+}
+
+func (c *client) close() {
+	for _, to := range c.connections {
+		_ = to.Close()
+	}
+}
+
+// submitAccepted submits transactions that must be accepted, and returns the height of the last.
+func (c *client) submitAccepted(ctx context.Context, raws ...[]byte) (height uint64, err error) {
+	receipts, err := c.connections[0].Submit(ctx, raws)
+	for i := range receipts {
+		if r := receipts[i].Rejection(); r != nil {
+			return 0, fmt.Errorf("%s of %s: %w", receipts[i].Reference, receipts[i].Party, r)
+		}
+		height = receipts[i].Height
+	}
+	return height, err
 }
 
 // tally is what came back.
@@ -208,7 +227,7 @@ func (t *tally) add(took time.Duration, receipts []tx.Receipt, err error) {
 		t.failed = err
 	}
 	if len(receipts) > 0 {
-		t.latencies, t.weights = append(t.latencies, float64(took.Microseconds())/1000), append(t.weights, len(receipts))
+		t.latencies, t.weights = append(t.latencies, milliseconds(took)), append(t.weights, len(receipts))
 	}
 	t.accepted += len(receipts)
 }
@@ -245,8 +264,8 @@ func (c *client) drive(ctx context.Context, requests [][][]byte, rate int, end t
 	if c.Streams > 0 {
 		send = c.stream
 	}
-	for _, to := range c.connections {
-		wg.Go(func() { send(ctx, to, s, &t) })
+	for i := range cmp.Or(c.Streams, c.InFlight) {
+		wg.Go(func() { send(ctx, c.connections[i%len(c.connections)], s, &t) })
 	}
 	wg.Wait()
 	if t.failed != nil {
@@ -307,7 +326,7 @@ func (c *client) stream(ctx context.Context, to *api.Client, s *source, t *tally
 		t.add(0, nil, err)
 		return
 	}
-	onWay := make(chan time.Time, c.InFlight/c.Streams)
+	onWay := make(chan time.Time, c.InFlight/c.Streams-1) // one more is being awaited
 	go func() {
 		defer close(onWay)
 		for {

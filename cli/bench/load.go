@@ -17,13 +17,16 @@ type load struct {
 	entities []tx.PrivateKey
 	// made so far, none twice.
 	made int
+	// kind signs the transaction with a number. first is the number with which the requests being signed begin.
+	kind  func(l *load, number int) ([]byte, error)
+	first int
 }
 
 // traders are the entities that trade, where any do.
 const traders = 64
 
 func newLoad(o options, f tx.Founding) *load {
-	l := &load{options: o, founding: f, exchange: keyOf("exchange")}
+	l := &load{options: o, founding: f, exchange: keyOf("exchange"), kind: (*load).transaction}
 	for i := range o.Accounts {
 		l.entities = append(l.entities, keyOf(entity(i)))
 	}
@@ -48,12 +51,19 @@ func (l *load) opening() (all [][]byte, err error) {
 		}
 		add(l.sign("registry", "issue"+strconv.Itoa(from), issues, persons...))
 	}
-	if l.Trades == 0 {
+	if !l.scripted() {
 		return all, err
 	}
-	for i := range min(traders, l.Accounts) {
+	trading := l.Accounts
+	if l.marketPart == "" {
+		trading = min(traders, l.Accounts)
+	}
+	for i := range trading {
 		add(l.sign("bank", "deposit"+strconv.Itoa(i), []tx.Operation{{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: entity(i), Amount: 1_000_000_000_000}}}}, keyOf("bank"), keyOf("bank-2")))
 		add(l.sign(entity(i), "move", []tx.Operation{{Operation: &tx.Operation_MoveHolding{MoveHolding: &tx.MoveHolding{Instrument: instrument, Tonnes: 500_000_000, To: tx.TradingAvailable}}}}, l.entities[i]))
+	}
+	if l.marketPart != "" { // the clock opens the day
+		return all, err
 	}
 	add(l.sign("exchange", "open", []tx.Operation{{Operation: &tx.Operation_OpenDay{OpenDay: &tx.OpenDay{Day: tradingDay}}}}, l.exchange))
 	return all, err
@@ -63,7 +73,7 @@ func (l *load) opening() (all [][]byte, err error) {
 func (l *load) requests(count int) ([][][]byte, error) {
 	perRequest := max(1, l.PerRequest/l.Ops)
 	all := make([][][]byte, (count+perRequest-1)/perRequest)
-	first := l.made
+	l.first = l.made
 	l.made += len(all) * perRequest
 	errs := make([]error, runtime.NumCPU())
 	var wg sync.WaitGroup
@@ -71,7 +81,7 @@ func (l *load) requests(count int) ([][][]byte, error) {
 		wg.Go(func() {
 			for r := core; r < len(all); r += len(errs) {
 				for i := range perRequest {
-					raw, err := l.transaction(first + r*perRequest + i)
+					raw, err := l.kind(l, l.first+r*perRequest+i)
 					if err != nil {
 						errs[core] = err
 						return

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -16,6 +15,7 @@ import (
 
 	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
+	"carbonledger/state"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -52,7 +52,7 @@ func parties(o *options) []localnet.Party {
 		{ID: "exchange", Role: tx.Exchange, Name: "Exchange"},
 		{ID: "bank", Role: tx.SettlementBank, Name: "Bank"},
 	}
-	if o.Trades > 0 { // a script clock has one
+	if o.scripted() { // a script clock has one
 		all = append(all, localnet.Party{ID: "timekeeper", Role: tx.Timekeeper, Name: "Timekeeper"})
 	}
 	for i := range o.Accounts {
@@ -88,11 +88,11 @@ func found(dir string, o *options) (*localnet.Network, error) {
 // founding is what the networks have in common, without parties.
 func founding(o *options) *tx.Founding {
 	chain, start := "bench", tx.Instant(time.Now().UnixMilli())
-	if o.Trades > 0 {
+	if o.scripted() {
 		chain, start = "script-bench", tradingDay.Start()+tx.Instant(tradingHours.Milliseconds())
 	}
-	return &tx.Founding{
-		ChainID: chain, ProtocolVersion: 1, FreeTransfers: true, Start: start, ScriptClock: o.Trades > 0,
+	f := &tx.Founding{
+		ChainID: chain, ProtocolVersion: state.ProtocolVersion, FreeTransfers: true, Start: start, ScriptClock: o.scripted(),
 		Instruments: []tx.Instrument{{Code: instrument, Vintage: 2022, ReferencePrice: price}},
 		Parameters: []tx.SetParameter{
 			// Nobody's emissions are verified here, and every entity gets more than it can move.
@@ -101,40 +101,18 @@ func founding(o *options) *tx.Founding {
 			{Name: "quota.entity", From: start.Day(), Value: "100000000"},
 		},
 	}
-}
-
-// verifyLimit is cores ÷ (nodes × cost of one signature in the library's own batch of 512),
-// on all cores together, as the nodes will be. It takes a third of the seconds that they get.
-func verifyLimit(nodes, seconds int) (float64, error) {
-	limitTime := time.Duration(seconds) * time.Second / 3
-	const batch = 512
-	cores := runtime.NumCPU()
-	counts := make(chan int, cores)
-	began := time.Now()
-	for range cores {
-		verify, err := tx.PlainBatch(batch)
-		if err != nil {
-			return 0, err
+	if o.marketPart != "" {
+		for _, p := range [][2]string{
+			{"engine.day", "ledger"}, {"engine.listed", "ledger"}, {"engine.bidding", "ledger"}, {"bidding.notice", "0"}, {"bidding.fund", "0"},
+		} {
+			f.Parameters = append(f.Parameters, tx.SetParameter{Name: p[0], From: start.Day(), Value: p[1]})
 		}
-		go func() {
-			n := 0
-			for ; time.Since(began) < limitTime; n += batch {
-				if !verify() {
-					panic("bench: a true signature does not hold")
-				}
-			}
-			counts <- n
-		}()
 	}
-	all := 0
-	for range cores {
-		all += <-counts
-	}
-	return float64(all) / time.Since(began).Seconds() / float64(nodes), nil
+	return f
 }
 
 // runClient runs the client as a process of its own, as institutions are.
-func runClient(ctx context.Context, cmd *cobra.Command, n *localnet.Network, o *options) (r result, err error) {
+func runClient[R any](ctx context.Context, cmd *cobra.Command, n *localnet.Network, o *options) (r R, err error) {
 	var pids []string
 	for _, v := range n.Validators {
 		pids = append(pids, strconv.Itoa(v.Process.Load().PID()))

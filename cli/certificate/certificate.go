@@ -23,9 +23,9 @@ type Sources struct {
 type Registered struct {
 	file   []byte
 	Index  uint64
-	leaf   []byte
+	leaf   proof.Hash
 	Proven *proof.Proven
-	body   *tx.Body
+	chain  string
 	done   []tx.Done
 }
 
@@ -33,12 +33,17 @@ type Registered struct {
 func (r *Registered) Outcome() *tx.Receipt { return r.Proven.Record.Receipt }
 
 // Certify verifies the files. Nothing is taken from elsewhere.
-func (s Sources) Certify(p *proof.Policy) (*Certificate, error) {
+func (s Sources) Certify(p *proof.Policy) (*Certificate, error) { return s.certify(p, newestForm) }
+
+func (s Sources) certify(p *proof.Policy, form int) (*Certificate, error) {
 	main, err := verifyRegistered(s.Receipt, s.Leaf, p)
 	if err != nil {
 		return nil, err
 	}
-	return newCertificate(main), nil
+	if main.Proven.Extract != nil && form < formV2 { // that page could not say that it shows only a part
+		return nil, errCertificateText
+	}
+	return newCertificate(main, form), nil
 }
 
 func verifyRegistered(file, leaf []byte, p *proof.Policy) (*Registered, error) {
@@ -61,6 +66,9 @@ func verifyRegistered(file, leaf []byte, p *proof.Policy) (*Registered, error) {
 	if out == nil {
 		return nil, fmt.Errorf("entry %d of the log holds no transaction", r.Index)
 	}
+	if e := proven.Extract; e != nil {
+		return &Registered{file, r.Index, proof.Hash(e.Leaf), proven, e.ChainId, e.Done()}, nil
+	}
 	d, err := tx.Decode(proven.Record.Transaction)
 	if err != nil {
 		return nil, fmt.Errorf("the transaction of entry %d: %w", r.Index, exit.NotRejected(err))
@@ -72,7 +80,7 @@ func verifyRegistered(file, leaf []byte, p *proof.Policy) (*Registered, error) {
 	if err != nil {
 		return nil, fmt.Errorf("entry %d of the log: %w", r.Index, err)
 	}
-	return &Registered{file, r.Index, r.Record, proven, &d.Body, done}, nil
+	return &Registered{file, r.Index, proof.LeafHash(r.Record), proven, d.Body.ChainId, done}, nil
 }
 
 // applies reports whether an operation makes an application.

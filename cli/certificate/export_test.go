@@ -1,5 +1,7 @@
 package certificate
 
+import "carbonledger/tx/proof"
+
 // What the tests of commands look at.
 const ProofMark = proofMark
 
@@ -8,3 +10,6 @@ var ErrCertificateText = errCertificateText
 var FieldNames = fieldNames
 var OperationFields = operationFields
 var OperationNames = operationNames
+
+// CertifyV1 makes a certificate in the first form.
+func CertifyV1(s Sources, p *proof.Policy) (*Certificate, error) { return s.certify(p, formV1) }

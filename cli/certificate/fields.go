@@ -13,6 +13,7 @@ import (
 // fieldNames are the labels of operations' fields, by MESSAGE.FIELD where a field
 // means something else in one message, or by FIELD.
 var fieldNames = map[string]bilingual{
+	"Group":   {"集团", "Corporate group"},
 	"Address": {"网络地址", "Network address"}, "Amount": {"金额", "Amount"}, "Applicant": {"申请人", "Applicant"},
 	"Application": {"申请号", "Application number"}, "Approved": {"审核结果", "Decision"}, "AsOf": {"余额截止日", "Position at the end of"},
 	"Began": {"开始时间", "Began"}, "Ended": {"结束时间", "Ended"}, "RTOMillis": {"恢复用时（毫秒）", "Away for (RTO, ms)"},

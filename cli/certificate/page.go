@@ -2,7 +2,7 @@ package certificate
 
 import (
 	"bytes"
-	_ "embed"
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -16,15 +16,8 @@ import (
 	"carbonledger/tx/proof"
 )
 
-// certificateForm names the page's form. A page of another form is not written
-// anew to be compared.
-const certificateForm = "carbonledger certificate/v1"
-
 // MaxBytes bounds a page with all its receipts.
 const MaxBytes = 4 << 20
-
-//go:embed certificate.html
-var certificateText string
 
 // Markers of what stands in a page word for word. No other text can hold one:
 // the template escapes all of it.
@@ -33,18 +26,13 @@ const (
 	proofEnd  = `</pre>`
 )
 
-var certificateTemplate = func() *template.Template {
-	t := template.New("page")
-	template.Must(t.New("proof").Parse(proofMark + `{{.}}` + proofEnd))
-	return template.Must(template.Must(t.Parse(certificateText)).Parse(output.PageText))
-}()
-
 // bilingual is a text in both languages of a certificate.
 type bilingual struct{ Chinese, English string }
 
 // Certificate is what a page says.
 type Certificate struct {
 	Main *Registered
+	form int
 
 	Title      bilingual
 	Notes      []bilingual
@@ -66,17 +54,17 @@ type certificateField struct {
 }
 
 // newCertificate says of each operation what its record says.
-func newCertificate(main *Registered) *Certificate {
-	c := &Certificate{Main: main, Title: certificateTitle(main), Notes: certificateNotes(main)}
+func newCertificate(main *Registered, form int) *Certificate {
+	c := &Certificate{Main: main, form: form, Title: certificateTitle(main, form), Notes: certificateNotes(main)}
 	for _, d := range main.done {
-		c.Operations = append(c.Operations, shownOperation(d.Number, d.Operation, main.body.Party))
+		c.Operations = append(c.Operations, shownOperation(d.Number, d.Operation, main.Outcome().Party))
 	}
 	return c
 }
 
 func shownOperation(number string, op *tx.Operation, party string) certificateOperation {
 	name := op.Name()
-	return certificateOperation{Number: number, Name: operationNames[name], Chinese: sentence.Chinese.Describe(op, party), Sentence: sentence.Words.Describe(op, party), Fields: operationFields(op)}
+	return certificateOperation{Number: number, Name: operationNames[name], Chinese: sentence.Chinese.Certified(op, party), Sentence: sentence.Words.Certified(op, party), Fields: operationFields(op)}
 }
 
 type certificateRejection struct {
@@ -102,17 +90,22 @@ type certificateView struct {
 	Proof                             string
 	Download                          template.URL
 	RecordBeside                      bool
+	ExtractFor                        string
+	ExtractSigners                    []string
 }
 
 // Page writes the certificate, and takes its receipts out again to compare.
 func (c *Certificate) Page() ([]byte, error) {
 	out, checkpoint := c.Main.Outcome(), c.Main.Proven.Checkpoint
-	leaf := proof.LeafHash(c.Main.leaf)
+	leaf, form := c.Main.leaf, cmp.Or(c.form, newestForm)
 	v := certificateView{
-		Certificate: c, Form: certificateForm, Index: c.Main.Index, Height: out.Height, Size: checkpoint.Size,
-		ID: fmt.Sprintf("%x", out.Id), Time: out.Time.String(), Party: out.Party, Reference: out.Reference, Chain: c.Main.body.ChainId,
+		Certificate: c, Form: fmt.Sprint(formPrefix, form), Index: c.Main.Index, Height: out.Height, Size: checkpoint.Size,
+		ID: fmt.Sprintf("%x", out.Id), Time: out.Time.String(), Party: out.Party, Reference: out.Reference, Chain: c.Main.chain,
 		Origin: checkpoint.Origin, Root: base64.StdEncoding.EncodeToString(checkpoint.Root[:]), Leaf: base64.StdEncoding.EncodeToString(leaf[:]),
 		Script: out.ScriptClock, Rejection: rejectionShown(out), Proof: string(c.Main.file), Download: downloadOf(c.Main.file),
+	}
+	if e := c.Main.Proven.Extract; e != nil {
+		v.ExtractFor, v.ExtractSigners = e.Party, c.Main.Proven.ExtractSigners
 	}
 	for _, s := range c.Main.Proven.Cosignatures {
 		v.Cosignatures = append(v.Cosignatures, certificateCosignature{s.Name, output.UnixTime(s.Unix)})
@@ -126,7 +119,7 @@ func (c *Certificate) Page() ([]byte, error) {
 		return nil, err
 	}
 	var b bytes.Buffer
-	if err := certificateTemplate.ExecuteTemplate(&b, "page", v); err != nil {
+	if err := forms[form].Execute(&b, v); err != nil {
 		return nil, fmt.Errorf("write the certificate: %w", err)
 	}
 	if b.Len() > MaxBytes {
@@ -175,37 +168,41 @@ func rejectionShown(out *tx.Receipt) *certificateRejection {
 // says nothing about the text around it: Check does.
 func certificateReceipt(page []byte) ([]byte, error) {
 	if n := bytes.Count(page, []byte(proofMark)); n != 1 {
-		return nil, fmt.Errorf("the page is no certificate: it has the marker %s %d times, not once", proofMark, n)
+		return nil, fmt.Errorf("the page is not a valid certificate: it has the marker %s %d times, not once", proofMark, n)
 	}
 	_, rest, _ := bytes.Cut(page, []byte(proofMark))
 	inner, _, ok := bytes.Cut(rest, []byte(proofEnd))
 	if !ok {
-		return nil, fmt.Errorf("the page is no certificate: what begins with %s does not end", proofMark)
+		return nil, fmt.Errorf("the page is not a valid certificate: %s is not closed", proofMark)
 	}
 	text := html.UnescapeString(string(inner))
 	var again bytes.Buffer
-	if err := certificateTemplate.ExecuteTemplate(&again, "proof", text); err != nil {
+	if err := forms[newestForm].ExecuteTemplate(&again, "proof", text); err != nil {
 		return nil, err
 	}
 	if again.String() != proofMark+string(inner)+proofEnd {
-		return nil, fmt.Errorf("the page is no certificate: what stands behind %s is not written as it must be", proofMark)
+		return nil, fmt.Errorf("the page is not a valid certificate: the text after %s is not escaped as required", proofMark)
 	}
 	return []byte(text), nil
 }
 
 // errCertificateText says that a certificate's receipts hold, but not its text.
 var errCertificateText = errors.New("the page is not what this program writes for its receipt with this policy: " +
-	"its text was altered, or another program or policy made it; believe the receipt alone")
+	"its text was altered, or another program or policy made it; trust only the receipt")
 
 // Check verifies a certificate's receipt against a policy, and that
-// all of its text follows from it, by writing it anew. A page of another form
-// or policy fails with errCertificateText.
+// all of its text follows from it, by writing it again in the form that it names. A page
+// made with another policy fails with errCertificateText.
 func Check(page, leaf []byte, p *proof.Policy) (*Certificate, error) {
 	receipt, err := certificateReceipt(page)
 	if err != nil {
 		return nil, err
 	}
-	c, err := Sources{Receipt: receipt, Leaf: leaf}.Certify(p)
+	form, err := formOf(page)
+	if err != nil {
+		return nil, err
+	}
+	c, err := Sources{Receipt: receipt, Leaf: leaf}.certify(p, form)
 	if err != nil {
 		return nil, err
 	}

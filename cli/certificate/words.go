@@ -25,7 +25,7 @@ var approvedTitles = map[tx.ApplicationKind]bilingual{
 }
 
 // certificateTitle says no more than the record.
-func certificateTitle(main *Registered) bilingual {
+func certificateTitle(main *Registered, form int) bilingual {
 	plain := bilingual{"登记证明", "Registration certificate"}
 	if main.Outcome().Reason != tx.Accepted {
 		return plain
@@ -43,6 +43,10 @@ func certificateTitle(main *Registered) bilingual {
 			}
 		case *tx.Operation_ForceSurrender:
 			title = bilingual{"强制履约证明", "Certificate of forced surrender"}
+		case *tx.Operation_IssueAllowances:
+			if form >= formV2 {
+				title = bilingual{"配额发放证明", "Certificate of allocation"}
+			}
 		case *tx.Operation_CancelCCER:
 			title = bilingual{"CCER注销证明", "Certificate of cancellation of CCER"}
 		}
@@ -86,6 +90,13 @@ func certificateNotes(main *Registered) []bilingual {
 	if main.Outcome().Reason != tx.Accepted {
 		notes = nil
 		note("账本未接受该交易：其中任何操作均未执行。", "The ledger rejected the transaction: none of its operations was carried out.")
+	}
+	if e := main.Proven.Extract; e != nil {
+		note("本证明为摘录，仅载明与摘录对象有关的操作和数据行，由下列验证节点签署。",
+			"This is an extract: it shows only the operations and rows that concern the party named above. The validators named below signed it.")
+		if e.FiguresWithheld {
+			note("不予接受的原因所涉数值属于其他方，未予载明。", "The figures of the rejection are another party's, and are left out.")
+		}
 	}
 	note("本证明说明上述记录已登记，不说明其后发生的事项。", "This certificate says that the record above is registered, and nothing about what came after it.")
 	return notes

@@ -93,7 +93,7 @@ func TestCertificateWords(t *testing.T) {
 			return
 		}
 		seen[m] = true
-		if m.Kind() == reflect.Int32 && m.PkgPath() != "" && m != reflect.TypeFor[tx.Day]() && m != reflect.TypeFor[tx.Year]() {
+		if m.Kind() == reflect.Int32 && m.PkgPath() != "" && m != reflect.TypeFor[tx.Day]() && m != reflect.TypeFor[tx.Year]() && m != reflect.TypeFor[tx.Minute]() {
 			for i := range int32(30) {
 				v := reflect.ValueOf(i).Convert(m).Interface()
 				if said := fmt.Sprint(v); sentence.ValueName(v) == said && said != strconv.Itoa(int(i)) {

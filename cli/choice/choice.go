@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"carbonledger/internal/parse"
 	"carbonledger/tx"
 
 	"github.com/spf13/pflag"
@@ -22,13 +23,28 @@ type choice[T comparable] struct {
 
 // Parse reads the value of a flag.
 func (all Of[T]) Parse(flag, s string) (T, error) {
+	value, err := all.Find(s)
+	if err != nil {
+		err = fmt.Errorf("--%s %w", flag, err)
+	}
+	return value, err
+}
+
+// Find reads one of the words in any case, or its Chinese equivalent.
+func (all Of[T]) Find(s string) (none T, err error) {
+	key := parse.Key(s)
 	for _, c := range all {
-		if c.word == s {
+		if c.word == key || c.word == chinese[key] {
 			return c.value, nil
 		}
 	}
-	var none T
-	return none, fmt.Errorf("--%s %q: use %s", flag, s, all)
+	return none, fmt.Errorf("%s: use %s", parse.Quote(s), all)
+}
+
+// chinese has the English word for each Chinese one.
+var chinese = map[string]string{
+	"挂牌": "listed", "大宗": "block", "竞价": "bidding", "买入": "buy", "卖出": "sell",
+	"预分配": "pre", "核定": "final", "最终分配": "final", "调整": "adjustment",
 }
 
 // Word of a value; its number where it has none.
@@ -60,7 +76,7 @@ var (
 	BiddingModes = Of[tx.BiddingMode]{{"uniform", tx.UniformPrice}, {"pay-as-bid", tx.PayAsBid}}
 	CancelKinds  = Of[tx.CancellationKind]{
 		{"national-offset", tx.NationalOffset}, {"local-offset", tx.LocalOffset}, {"event", tx.EventNeutrality},
-		{"corporate", tx.CorporateOffset}, {"voluntary", tx.VoluntaryBenefit},
+		{"corporate", tx.CorporateOffset}, {"voluntary", tx.VoluntaryBenefit}, {"compensation", tx.Compensation}, {"abroad", tx.TransferAbroad},
 	}
 	TransferKinds = Of[tx.TransferKind]{
 		{"succession", tx.Succession}, {"division", tx.Division}, {"judicial", tx.Judicial}, {"release", tx.Release}, {"correction", tx.Correction},
@@ -81,13 +97,21 @@ var (
 	RiskClasses = Of[tx.RiskClass]{{"none", tx.RiskNone}, {"low", tx.RiskLow}, {"medium", tx.RiskMedium}, {"high", tx.RiskHigh}}
 )
 
+// FileTurns are those whom a CCER file can wait for.
+var FileTurns = Of[tx.FileTurn]{{"public", tx.PublicsTurn}, {"owner", tx.OwnersTurn}, {"body", tx.BodysTurn}, {"registry", tx.RegistrysTurn}}
+
 var DrillKinds = Of[tx.DrillKind]{{"restore", tx.RestoreDrill}, {"site", tx.SiteDrill}, {"refound", tx.RefoundDrill}}
+
+// NoticeKinds are the subjects of notices.
+var NoticeKinds = Of[tx.NoticeKind]{
+	{"general", tx.GeneralNotice}, {"rule", tx.RuleNotice}, {"trading", tx.TradingNotice}, {"incident", tx.IncidentNotice},
+}
 
 // Word of any of the ledger's kinds and states; "" for what is none.
 func Word(value any) string {
 	for _, all := range []interface{ wordOf(any) string }{
 		TradeKinds, Sides, Stages, Restrictions, SubBalances, BiddingModes, CancelKinds, TransferKinds, ApplicationKinds, ApplicationStates,
-		OrderStates, TradeStates, PreparedStates, RiskClasses, Standings, DrillKinds,
+		OrderStates, TradeStates, PreparedStates, RiskClasses, Standings, DrillKinds, NoticeKinds,
 	} {
 		if word := all.wordOf(value); word != "" {
 			return word
@@ -115,10 +139,14 @@ func Flag(to any) pflag.Value {
 		return flag[tx.CancellationKind]{CancelKinds, to}
 	case *tx.TransferKind:
 		return flag[tx.TransferKind]{TransferKinds, to}
+	case *tx.TradeKind:
+		return flag[tx.TradeKind]{TradeKinds, to}
 	case *tx.Stage:
 		return flag[tx.Stage]{Stages, to}
 	case *tx.BiddingMode:
 		return flag[tx.BiddingMode]{BiddingModes, to}
+	case *tx.NoticeKind:
+		return flag[tx.NoticeKind]{NoticeKinds, to}
 	}
 	return nil
 }
@@ -142,11 +170,10 @@ func (f flag[T]) String() string {
 }
 
 func (f flag[T]) Set(s string) error {
-	for _, c := range f.all {
-		if c.word == s {
-			*f.to = c.value
-			return nil
-		}
+	value, err := f.all.Find(s)
+	if err != nil {
+		return fmt.Errorf("use %s", f.all)
 	}
-	return fmt.Errorf("use %s", f.all)
+	*f.to = value
+	return nil
 }

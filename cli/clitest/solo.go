@@ -3,6 +3,7 @@ package clitest
 import (
 	"bytes"
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -182,6 +183,23 @@ func (s *Solo) Proof(_ context.Context, index uint64) (*proof.Receipt, error) {
 		r.Record = bytes.Clone(entry)
 		return nil
 	})
+}
+
+// SignExtracts signs as the network's one validator.
+func (s *Solo) SignExtracts(_ context.Context, extracts []*tx.Extract) (all []tx.SignedExtract, err error) {
+	key, err := keyfile.Read(filepath.Join(s.Dir, "nodes", "wuhan-1", "cosign.key"), "")
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range extracts {
+		raw, err := e.Marshal()
+		if err != nil {
+			return nil, err
+		}
+		signature := ed25519.Sign(ed25519.NewKeyFromSeed(key.Secret()), proof.ExtractMessage("carbonledger.test/script-test", raw))
+		all = append(all, tx.SignedExtract{Extract: raw, Signatures: []tx.ExtractSignature{{Validator: "wuhan-1", Signature: signature}}})
+	}
+	return all, nil
 }
 
 // Attestations are signed with the node's key, as a validator does.

@@ -19,6 +19,7 @@ func Played(t *testing.T, year string) *Solo {
 	if err != nil {
 		t.Fatal(err)
 	}
+	p.LedgerMatches = true
 	parties := []localnet.Party{{ID: scenario.Ministry, Role: tx.Ministry}, {ID: scenario.Registry, Role: tx.Registry}, {ID: scenario.Timekeeper, Role: tx.Timekeeper}}
 	for i := range parties {
 		parties[i].Name = parties[i].ID
@@ -35,7 +36,7 @@ func Played(t *testing.T, year string) *Solo {
 	}
 	s := &Solo{T: t, Dir: n.Dir, Genesis: n.Genesis}
 	s.serve(false)
-	for step, err := range p.Steps(n.Document.ChainID, n.Document.Hash()) {
+	for step, err := range p.Batches(n.Document.ChainID, n.Document.Hash()) {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,12 +1,10 @@
-// Package demo plays a year of the market on this machine, and measures how much a network
-// on it can do: the commands demo and bench.
+// Package demo is the command that plays market years on a local network.
 package demo
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -16,6 +14,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/ccerdemo"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
@@ -30,10 +29,14 @@ import (
 // demoNodes play a scenario: Wuhan 2, Shanghai 2, Beijing 1.
 const demoNodes = 5
 
+// The values of --engine.
+const engineLedger, engineExchange = "ledger", "exchange"
+
 // demoOptions are the flags of demo.
 type demoOptions struct {
 	scenarios []string
 	seed      uint64
+	engine    string
 	data      string
 	keep      bool
 	verbose   bool
@@ -45,37 +48,41 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	var o demoOptions
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Play years of the market on five validators, lose a site, and audit them",
-		Long: `Start five validators as processes of their own on this machine (Wuhan 2,
-Shanghai 2, Beijing 1) and play years of the market on them: opening position,
-accounts, verification and issuance in stages with the provinces' signatures,
-every trading day with its signed orders, settlement and reconciliation,
-surrenders that the provinces approve by two persons, offsets by cancelled CCER,
-and one each of a forced surrender, a surrender on behalf of another, a pledge
-and a court's freeze. On one day both machines of the leader's site lose power;
-trading goes on, and they come back later. The next year goes on with the same
-ledger: with a new vintage, its own holidays and new sectors. After each year every
-published figure stands beside the ledger's own; at the end the ledger says how often
-it saw what the figures do not name, every acknowledged transaction is looked for on
-the nodes that were lost, and an auditor re-executes the whole history.
+		Short: "Simulate market years on five validators, lose a site, and audit the log",
+		Long: `Start five validators on this machine (Wuhan 2, Shanghai 2, Beijing 1) and play
+market years on them: the opening position, accounts, verification, allocation,
+every trading day with its orders, settlement and reconciliation, and surrender,
+including offsets, a forced surrender, a pledge and a court's freeze. The ledger
+matches the orders; with --engine exchange an outside exchange does. On one day
+the leader's site loses power. Trading continues, and the site rejoins later.
 
-At a terminal a few lines show how the network stands. At the end they tell how the
-years went; all figures are in demo-YEAR.html in this directory, with a chart. Then a
-key cuts the power of a city, or gives it back, until Ctrl-C. Elsewhere, and with
---verbose, --json or --keep, plain lines and every figure are printed, and it ends.
+After each year, the demo compares the ledger with the published figures. At the
+end it looks up every acknowledged transaction on the validators that failed,
+and audits the whole log.
 
-With --keep the network stays afterwards. Its directory then holds visitor.toml, a
-configuration for whoever asks it, logs.txt with the URLs of its logs, policy.txt,
-and in keys/ those of the institutions and the auditor's token.
+At a terminal it shows the network's state and writes all figures, with a chart,
+to demo-YEAR.html in this directory. Keys then switch a site off and on, until
+Ctrl-C. Elsewhere, and with --verbose, --json or --keep, it prints plain lines
+and a table of all figures.
 
-The years are China's 2024 and 2025, or those that --scenario names: docs/scenario.md.
-Exit code 1 if a figure differs, a day is not reconciled, a transaction is lost,
-or the audit fails.`,
+While it runs on, at a terminal or with --keep, its site links to a desk for each role,
+with practice keys and an open trading day: see "carbonledger desk".
+
+With --keep the network keeps running. Its directory holds visitor.toml (a client
+configuration), logs.txt (the log URLs), policy.txt, and in keys/ the institutions'
+keys and the auditor's token.
+
+The default years are China's 2024 and 2025; docs/reference/scenarios.md describes
+the other scenarios. Exit code 1 means that a figure differs, a day is not
+reconciled, a transaction is lost, or the audit failed.`,
 		Example: "  carbonledger demo\n  carbonledger demo --scenario 2024 --keep\n  carbonledger demo --scenario year.toml --seed 7 --data /tmp/year",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := local.ValidatorsRun(); err != nil {
 				return err
+			}
+			if o.engine != engineLedger && o.engine != engineExchange {
+				return exit.Usage(fmt.Errorf("--engine %q: use %s or %s", o.engine, engineLedger, engineExchange))
 			}
 			ctx, cancel := context.WithCancel(cmd.Context())
 			defer cancel()
@@ -87,11 +94,12 @@ or the audit fails.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringSliceVar(&o.scenarios, "scenario", scenario.Years, "`YEAR` that the program has, or a file; several: one after the other")
-	f.Uint64Var(&o.seed, "seed", 1, "of what the generator draws by lot")
-	f.StringVar(&o.data, "data", "", "empty or new `DIR` for the network, which stays (default: a temporary one)")
+	f.StringSliceVar(&o.scenarios, "scenario", scenario.Years, "`NAME` of a built-in scenario, or a file; several years are played in order")
+	f.Uint64Var(&o.seed, "seed", 1, "seed of the generator")
+	f.StringVar(&o.engine, "engine", engineLedger, "`WHO` matches the orders of market years: ledger or exchange")
+	f.StringVar(&o.data, "data", "", "keep the network's files in this empty or new `DIR` (default: a temporary one)")
 	f.BoolVar(&o.keep, "keep", false, "leave the network running afterwards, until Ctrl-C")
-	f.BoolVar(&o.verbose, "verbose", false, "plain lines, and every figure at the end, at a terminal too")
+	f.BoolVar(&o.verbose, "verbose", false, "print plain lines and all figures, also at a terminal")
 	f.BoolVar(&o.withStdin, "stop-with-stdin", false, "stop when standard input ends: for a parent process")
 	_ = f.MarkHidden("stop-with-stdin")
 	return cmd
@@ -123,6 +131,9 @@ type demo struct {
 	// lights are how the validators stand; site is where to look at all of it.
 	lights *lights
 	site   string
+	// lobby leads to the desks. projects is the sample of CCER projects, if the scenario has one.
+	lobby    *lobby
+	projects *ccerdemo.Play
 	// power is held by who cuts or gives it; busy: nobody may.
 	power sync.Mutex
 	busy  bool
@@ -161,59 +172,59 @@ func (d *demo) progress(what string) *terminal.Progress {
 }
 
 func (d *demo) run(ctx context.Context) (err error) {
-	began := time.Now()
-	if !d.keep && !d.verbose && !d.g.JSON && !d.withStdin {
+	script, err := d.chosenScript()
+	if err != nil {
+		return err
+	}
+	if script == nil && !d.keep && !d.verbose && !d.g.JSON && !d.withStdin {
 		d.screen = newScreen(d.cmd)
 	}
 	// Nothing that was started outlives the run.
 	defer func() {
 		if d.failed = err != nil && ctx.Err() == nil; d.failed && d.lights != nil {
-			err = fmt.Errorf("%w\n%s\nWhat they wrote stays in %s", err, d.lights.stand(), filepath.Join(d.net.Dir, "*.log"))
+			err = fmt.Errorf("%w\n%s\nThe validators' logs are in %s", err, d.lights.stand(), filepath.Join(d.net.Dir, "*.log"))
 		}
 		for i := len(d.closers) - 1; i >= 0; i-- {
 			err = errors.Join(err, d.closers[i]())
 		}
 		if err != nil && ctx.Err() != nil {
-			err = errors.New("stopped before it was over")
+			err = errors.New("interrupted")
 		}
 		if d.screen != nil {
 			d.screen.leave(err)
 		}
 	}()
+	if script != nil {
+		return d.runScript(ctx, script)
+	}
+	return d.runYears(ctx)
+}
+
+// runYears plays the market years, compares their figures and audits the log.
+func (d *demo) runYears(ctx context.Context) error {
+	began := time.Now()
 	if err := d.plans(); err != nil {
 		return err
 	}
-	d.say("plays %s of the carbon market on %d validators on this machine; it takes about a minute", d.span(), demoNodes)
+	d.say("playing %s of the carbon market on %d validators on this machine; it takes a minute or two", d.span(), demoNodes)
 	if d.screen != nil {
-		d.screen.print("", fmt.Sprintf(" The carbon market in %s, on %d validators on this machine.", d.span(), demoNodes), " It takes about a minute. End: Ctrl-C", "")
+		d.screen.print("", fmt.Sprintf(" The carbon market in %s, on %d validators on this machine.", d.span(), demoNodes), " It takes a minute or two. Quit: Ctrl-C", "")
 	}
-	if err := d.prepare(); err != nil {
+	genesis, err := d.genesisOfYears()
+	if err != nil {
 		return err
 	}
-	d.lights = &lights{net: d.net}
-	following, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	wait := d.lights.follow(following)
-	d.closers = append([]func() error{func() error { cancel(); wait(); return nil }}, d.closers...)
-	if err := d.serveSite(ctx); err != nil {
+	auditor, err := d.plan.Keys(scenario.Auditor)
+	if err != nil {
 		return err
 	}
-	d.say("watch it in a browser: %s", d.site)
-	if d.screen != nil {
-		d.screen.print(" Watch it in a browser: "+d.site, "")
-		d.watch(ctx)
-	}
-	d.say("%d validators in %s", len(d.net.Validators), d.net.Dir)
-	d.tell("%d validators start.", len(d.net.Validators))
-	if err := d.net.StartAll(ctx); err != nil {
-		return err
-	}
-	if err := d.connect(); err != nil {
+	if err := d.start(ctx, genesis, auditor[0]); err != nil {
 		return err
 	}
 	for _, year := range d.years {
 		d.say("%s", year.File.Title)
 	}
-	d.tell("The register opens: %s companies, their holdings and their money.", amount.Grouped(int64(len(d.plan.Entities))))
+	d.tell("Importing %s companies with their holdings and money.", amount.Grouped(int64(len(d.plan.Entities))))
 	if err := d.play(ctx); err != nil {
 		return err
 	}
@@ -239,7 +250,7 @@ func (d *demo) run(ctx context.Context) (err error) {
 
 // plans reads the scenarios and makes the years.
 func (d *demo) plans() error {
-	for _, name := range d.scenarios {
+	for _, name := range scenario.WithEarlierYears(d.scenarios) {
 		f, err := scenario.Load(name)
 		if err != nil {
 			return err
@@ -247,6 +258,7 @@ func (d *demo) plans() error {
 		if d.plan, err = scenario.Generate(f, d.seed, d.plan); err != nil {
 			return fmt.Errorf("the scenario %s cannot be played: %w", name, err)
 		}
+		d.plan.LedgerMatches = d.engine == engineLedger
 		d.years = append(d.years, d.plan)
 	}
 	if d.plan == nil {
@@ -264,85 +276,24 @@ func (d *demo) span() string {
 	return strings.Join(all, " and ")
 }
 
-// prepare founds the network; nothing runs yet.
-func (d *demo) prepare() error {
+// genesisOfYears is what the first year needs in the genesis document.
+func (d *demo) genesisOfYears() (o localnet.Options, err error) {
 	first := d.years[0]
-	dir, err := d.directory()
-	if err != nil {
-		return err
+	o = localnet.Options{
+		ChainID:     "script-demo-" + strconv.Itoa(first.File.Calendar.Year),
+		Instruments: first.Instruments(), ClosedDays: first.ClosedDays(), Start: first.Start(),
+		Parties: []localnet.Party{
+			{ID: scenario.Ministry, Role: tx.Ministry, Name: "Ministry"},
+			{ID: scenario.Registry, Role: tx.Registry, Name: "Registry"},
+			{ID: scenario.Timekeeper, Role: tx.Timekeeper, Name: "Timekeeper"},
+		},
 	}
-	ports, err := local.FreePorts(demoNodes)
-	if err != nil {
-		return err
-	}
-	parties := []localnet.Party{
-		{ID: scenario.Ministry, Role: tx.Ministry, Name: "Ministry"},
-		{ID: scenario.Registry, Role: tx.Registry, Name: "Registry"},
-		{ID: scenario.Timekeeper, Role: tx.Timekeeper, Name: "Timekeeper"},
-	}
-	for i := range parties {
-		if parties[i].Keys, err = d.plan.Keys(parties[i].ID); err != nil {
-			return err
+	for i := range o.Parties {
+		if o.Parties[i].Keys, err = d.plan.Keys(o.Parties[i].ID); err != nil {
+			return o, err
 		}
 	}
-	n, err := localnet.Found(localnet.Options{
-		Dir: dir, P2PPorts: ports, Sites: localnet.Sites(demoNodes), ChainID: "script-demo-" + strconv.Itoa(first.File.Calendar.Year), ScriptClock: true,
-		Parties: parties, Instruments: first.Instruments(), ClosedDays: first.ClosedDays(), Start: first.Start(),
-	})
-	if err != nil {
-		return err
-	}
-	if d.net, err = localnet.New(n); err != nil {
-		return err
-	}
-	d.net.PrimarySite = n.Nodes[0].Site
-	d.closers = append(d.closers, func() error { d.net.Stop(); return nil })
-	return nil
-}
-
-// directory is where the network lives. A temporary one is removed at the end, unless the demo
-// failed: the validators' logs say why.
-func (d *demo) directory() (string, error) {
-	if d.data == "" {
-		dir, err := os.MkdirTemp("", "carbonledger-demo-")
-		if err != nil {
-			return "", fmt.Errorf("make a directory for the network: %w", err)
-		}
-		d.closers = append(d.closers, func() error {
-			if d.failed {
-				return nil
-			}
-			return os.RemoveAll(dir)
-		})
-		return dir, nil
-	}
-	if entries, err := os.ReadDir(d.data); err == nil && len(entries) > 0 {
-		return "", exit.Usage(fmt.Errorf("--data %s is not empty: a network is never overwritten; choose another directory", d.data))
-	}
-	if err := os.MkdirAll(d.data, 0o700); err != nil {
-		return "", fmt.Errorf("make the network's directory: %w", err)
-	}
-	return filepath.Abs(d.data)
-}
-
-// connect makes the clients: one for everybody's business, one for the auditor.
-func (d *demo) connect() (err error) {
-	if d.client, err = api.NewClient(api.ClientConfig{Addresses: d.net.Addresses()}); err != nil {
-		return err
-	}
-	d.closers = append(d.closers, d.client.Close)
-	keys, err := d.plan.Keys(scenario.Auditor)
-	if err != nil {
-		return err
-	}
-	d.reader, err = api.NewClient(api.ClientConfig{
-		Addresses: d.net.Addresses(), Party: scenario.Auditor, Key: &keys[0], Domain: d.net.Document.Hash(),
-	})
-	if err != nil {
-		return err
-	}
-	d.closers = append(d.closers, d.reader.Close)
-	return nil
+	return o, nil
 }
 
 // play submits the years, step by step, and asks for the figures of each when it is over.
@@ -354,8 +305,13 @@ func (d *demo) play(ctx context.Context) error {
 		bar = terminal.NewProgress(d.cmd, "demo")
 	}
 	defer bar.End()
+	projects, err := d.sampleProjects()
+	if err != nil {
+		return err
+	}
+	d.projects = projects
 	done, shown := 0, tx.Day(0)
-	for step, err := range d.plan.Steps(d.net.Document.ChainID, d.net.Document.Hash()) {
+	for step, err := range d.plan.Batches(d.net.Document.ChainID, d.net.Document.Hash()) {
 		if err != nil {
 			return err
 		}
@@ -363,7 +319,7 @@ func (d *demo) play(ctx context.Context) error {
 			if err := d.ask(ctx); err != nil {
 				return err
 			}
-			d.tell("%d goes on with the same ledger.", step.Year.File.Calendar.Year)
+			d.tell("%d continues on the same ledger.", step.Year.File.Calendar.Year)
 		}
 		lost, back := step.Year.DayOf(step.Year.File.Invented.SiteLost.Day()), step.Year.DayOf(step.Year.File.Invented.SiteBack.Day())
 		bar.Describe(strings.TrimPrefix(step.Day.String()+" "+step.What, "- "))
@@ -386,10 +342,13 @@ func (d *demo) play(ctx context.Context) error {
 		} else {
 			err = d.submit(ctx, step)
 		}
+		if err == nil && projects != nil {
+			err = d.playProjects(ctx, projects, step.Day)
+		}
 		if err != nil {
 			return err
 		}
-		done++
+		done += step.Count
 		bar.Set(uint64(done), uint64(d.plan.Count()))
 	}
 	return d.ask(ctx)

@@ -39,7 +39,7 @@ func (d *demo) end(ctx context.Context, r *demoResult) error {
 		y := &r.years[i]
 		name := fmt.Sprintf("demo-%d.html", y.plan.File.Calendar.Year)
 		if err := os.WriteFile(name, y.page(d, r), 0o644); err != nil {
-			where = " No page with the figures: " + exit.FirstLine(err)
+			where = " Cannot write the figures: " + exit.FirstLine(err)
 			continue
 		}
 		written = append(written, name)
@@ -51,10 +51,11 @@ func (d *demo) end(ctx context.Context, r *demoResult) error {
 	if d.data != "" {
 		d.screen.left = append(d.screen.left, d.data)
 	}
-	d.screen.print(append(r.story(d), "", fmt.Sprintf("%-50sEverything: --verbose", where), "")...)
+	d.screen.print(append(r.story(d), "", fmt.Sprintf("%-50sDetails: --verbose", where), "")...)
 	if err := r.verdict(); err != nil {
 		return err
 	}
+	d.lobby.open()
 	return d.offer(ctx)
 }
 
@@ -74,7 +75,7 @@ func (r *demoResult) story(d *demo) []string {
 // line is a year at a glance: its figures, what was traded, and the last close.
 func (r *yearResult) line() string {
 	compared, different := r.compared()
-	line := fmt.Sprintf("   %d  %d of %d published figures equal", r.plan.File.Calendar.Year, compared-different, compared)
+	line := fmt.Sprintf("   %d  %d of %d published figures match", r.plan.File.Calendar.Year, compared-different, compared)
 	for _, h := range r.plan.File.Headlines(r.answers)[:2] {
 		line += "   " + h.Ledger
 	}
@@ -84,11 +85,12 @@ func (r *yearResult) line() string {
 // told is what happened on the way, and what became of it.
 func (r *demoResult) told(d *demo) []string {
 	lost := fmt.Sprintf("%d of %s lost", r.lost, amount.Grouped(int64(len(d.played))))
-	power := "Transactions: " + lost
+	var all []string
 	if day, err := time.Parse(time.DateOnly, d.loss.day.String()); err == nil && d.loss.site != "" {
-		power = fmt.Sprintf("%s lost power on %s: %.1f s without a trade, %s", d.loss.site, day.Format("2 January 2006"), d.loss.outage.Seconds(), lost)
+		all = append(all, fmt.Sprintf("%s lost power on %s: writes paused for %.1f s",
+			d.loss.site, day.Format("2 January 2006"), d.loss.outage.Seconds()))
 	}
-	return []string{power, "An auditor executed all of it again from public keys: " + r.auditWord()}
+	return append(all, "Acknowledged transactions: "+lost, "Audit by replaying the whole log: "+r.auditWord())
 }
 
 // offer cuts the power of a city, or gives it back, at a key, until Ctrl-C.
@@ -98,7 +100,7 @@ func (d *demo) offer(ctx context.Context) error {
 		keys = append(keys, siteKey(site))
 	}
 	last := len(keys) - 1
-	d.screen.ask(fmt.Sprintf(" Cut the power of a city: press %s or %s.        End: Ctrl-C", strings.Join(keys[:last], ", "), keys[last]))
+	d.screen.ask(fmt.Sprintf(" Switch a site off or on: press %s or %s.        Quit: Ctrl-C", strings.Join(keys[:last], ", "), keys[last]))
 	select {
 	case <-d.screen.keys: // typed before anybody asked
 	default:
@@ -109,7 +111,7 @@ func (d *demo) offer(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
-			d.tell("The validators stop.")
+			d.tell("Stopping the validators.")
 			return nil
 		case key := <-d.screen.keys:
 			i := slices.Index(keys, strings.ToLower(string(key)))
@@ -147,7 +149,7 @@ func (d *demo) turn(site string) (cut bool, err error) {
 func (d *demo) switchPower(site string) (cut bool, err error) {
 	if d.net.At(site)[0].Running() {
 		killAll(d.net.At(site))
-		d.tell("No power in %s.", site)
+		d.tell("%s is off.", site)
 		return true, nil
 	}
 	for _, n := range d.net.At(site) {
@@ -158,7 +160,7 @@ func (d *demo) switchPower(site string) (cut bool, err error) {
 			return false, err
 		}
 	}
-	d.tell("%s has power again, and fetches what it missed.", site)
+	d.tell("%s is on again and is catching up.", site)
 	return false, nil
 }
 
@@ -176,11 +178,11 @@ func (d *demo) follow(ctx context.Context, site string, cut bool, began time.Tim
 		}
 	}
 	if 2*alive <= len(d.net.Validators) {
-		d.tell("%d of %d validators are no majority: all waits, nothing is lost. Press %s.", alive, len(d.net.Validators), strings.Join(dark, " or "))
+		d.tell("No quorum with %d of %d validators: writes wait, nothing is lost. Press %s.", alive, len(d.net.Validators), strings.Join(dark, " or "))
 	}
 	err := d.deposit(ctx)
 	if err == nil && cut {
-		d.tell("No power in %s: %.1f s later all went on. Press %s to give it back.", site, time.Since(began).Seconds(), siteKey(site))
+		d.tell("%s is off: writes resumed after %.1f s. Press %s to switch it on.", site, time.Since(began).Seconds(), siteKey(site))
 		return
 	}
 	missing := 0

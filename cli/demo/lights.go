@@ -67,11 +67,11 @@ func (l *lights) stand() string {
 		case n.Process.Load() == nil:
 			line += "not started"
 		case !n.Running():
-			line += fmt.Sprintf("ended (%v)", n.Process.Load().Err())
+			line += fmt.Sprintf("exited (%v)", n.Process.Load().Err())
 		case i >= len(said) || said[i] == nil:
-			line += "does not answer"
+			line += "unreachable"
 		default:
-			line += fmt.Sprintf("%s at height %d, term %d, leader %q; %s", said[i].Role, said[i].Head.Height, said[i].Term, said[i].Leader, cmp.Or(said[i].Problem, "serves"))
+			line += fmt.Sprintf("%s at height %d, term %d, leader %q; %s", said[i].Role, said[i].Head.Height, said[i].Term, said[i].Leader, cmp.Or(said[i].Problem, "ready"))
 		}
 		all = append(all, line)
 	}
@@ -125,7 +125,13 @@ func (d *demo) serveSite(ctx context.Context) error {
 		s.Logs = append(s.Logs, &remote.Log{URL: url, Client: &http.Client{Timeout: 2 * time.Second}})
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	server := web.NewServer(s.Handler())
+	handler := s.Handler()
+	if d.plan != nil { // a script has no desks
+		d.lobby = &lobby{demo: d}
+		handler = d.lobby.handler(handler)
+		d.closers = append(d.closers, d.lobby.close)
+	}
+	server := web.NewServer(handler)
 	var all sync.WaitGroup
 	all.Go(func() { s.Follow(ctx) })
 	all.Go(func() { _ = server.Serve(listener) })
@@ -142,7 +148,7 @@ func (d *demo) serveSite(ctx context.Context) error {
 // turnFromPage is what the button of a city does.
 func (d *demo) turnFromPage(city string) error {
 	if len(d.net.At(city)) == 0 {
-		return fmt.Errorf("there is no city %s", city)
+		return fmt.Errorf("there is no site %s", city)
 	}
 	if d.screen != nil && d.screen.press(siteKey(city)) {
 		return nil
@@ -150,11 +156,11 @@ func (d *demo) turnFromPage(city string) error {
 	d.power.Lock()
 	defer d.power.Unlock()
 	if d.busy {
-		return errors.New("the ledger is being looked through: wait a moment")
+		return errors.New("the demo is checking the ledger: try again in a moment")
 	}
 	for _, c := range d.lights.cities() {
 		if c.Name != city && c.Dark && d.net.At(city)[0].Running() && d.playing.Load() {
-			return fmt.Errorf("%s has no power already, and the year goes on: give that city its power back first", c.Name)
+			return fmt.Errorf("%s is already off, and the demo needs a quorum: restore its power first", c.Name)
 		}
 	}
 	_, err := d.switchPower(city)

@@ -62,12 +62,12 @@ func (d *demo) loseSite(ctx context.Context, step scenario.Step) error {
 	d.loss.mu.Lock()
 	d.loss.killed = time.Now()
 	d.loss.mu.Unlock()
-	d.say("%s: %s loses power: %s killed, of which %s led", step.Day, leader.Site, strings.Join(names, " and "), leader.Name)
-	d.tell("%s has no power: %d validators were killed, and one of them led.", leader.Site, len(names))
+	d.say("%s: %s loses power: %s killed; %s was the leader", step.Day, leader.Site, strings.Join(names, " and "), leader.Name)
+	d.tell("%s lost power: %d validators are down, including the leader.", leader.Site, len(names))
 	if err := <-submitted; err != nil {
 		return err
 	}
-	d.tell("Trading goes on after %.1f s, without %s.", d.loss.outage.Seconds(), leader.Site)
+	d.tell("Trading resumed after %.1f s, without %s.", d.loss.outage.Seconds(), leader.Site)
 	return nil
 }
 
@@ -89,7 +89,7 @@ func (d *demo) restoreSite() error {
 	}
 	if len(d.loss.nodes) > 0 {
 		d.say("%s has power again", d.loss.site)
-		d.tell("%s has power again, and fetches what it missed.", d.loss.site)
+		d.tell("%s is on again and is catching up.", d.loss.site)
 	}
 	return nil
 }
@@ -125,7 +125,7 @@ func (d *demo) missingAt(ctx context.Context, n *localnet.Node) (int, error) {
 	c.SetMinHeight(d.client.MinHeight())
 	what := "receipts at " + n.Name
 	if d.screen != nil {
-		what = fmt.Sprintf("Looks for all %s transactions at %s", amount.Grouped(int64(len(d.played))), n.Name)
+		what = fmt.Sprintf("Looking up all %s transactions at %s", amount.Grouped(int64(len(d.played))), n.Name)
 	}
 	bar := d.progress(what)
 	defer bar.End()

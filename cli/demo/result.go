@@ -45,7 +45,9 @@ type demoResult struct {
 	lost    int
 	report  *audit.Report
 	audited error
-	seconds time.Duration
+	// auditTime is a part of seconds.
+	auditTime time.Duration
+	seconds   time.Duration
 }
 
 // conclude asks the ledger for every figure, the lost nodes for every
@@ -70,16 +72,21 @@ func (d *demo) conclude(ctx context.Context) (*demoResult, error) {
 	if r.shown, err = d.countShown(ctx, bulletins); err != nil {
 		return nil, err
 	}
+	return r, d.verify(ctx, r)
+}
+
+// verify looks for lost transactions and audits the log.
+func (d *demo) verify(ctx context.Context, r *demoResult) (err error) {
 	if r.lost, err = d.countLost(ctx); err != nil {
-		return nil, err
+		return err
 	}
-	d.say("audits the whole history")
-	d.reader.SetMinHeight(d.client.MinHeight())
+	d.say("auditing the whole log")
+	began := time.Now()
 	r.report, r.audited = d.audit()
-	if r.report == nil {
-		return nil, r.audited
+	if r.auditTime = time.Since(began); r.report == nil {
+		return r.audited
 	}
-	return r, nil
+	return nil
 }
 
 // audit is what an auditor with a token does: every validator's log is compared.
@@ -95,7 +102,7 @@ func (d *demo) audit() (*audit.Report, error) {
 	}
 	what := "audit"
 	if d.screen != nil {
-		what = "An auditor executes the whole year again, from public keys"
+		what = "Auditing: replaying the whole log"
 	}
 	bar := d.progress(what)
 	report, err := auditor.Run(d.cmd, bar, logs, audit.Options{Founding: d.net.Document.Founding(), Policy: policy, AtLeast: d.logSize})
@@ -110,7 +117,7 @@ func (d *demo) audit() (*audit.Report, error) {
 func (d *demo) ask(ctx context.Context) error {
 	year := d.years[len(d.asked)]
 	f := year.File
-	d.tell("%d is over. The ledger is asked for every figure.", f.Calendar.Year)
+	d.tell("%d is over. Comparing the ledger with the published figures.", f.Calendar.Year)
 	a := &scenario.Answers{Sessions: map[tx.Day]int64{}}
 	first := tx.Day(f.Calendar.Year * 10000)
 	err := pages(func(cursor string) (api.Page, error) {
@@ -209,23 +216,35 @@ func (r *demoResult) verdict() error {
 
 // print shows the table, what the loss of the site cost, and the audit.
 func (r *demoResult) print(d *demo) error {
-	out := d.cmd.OutOrStdout()
 	figures := output.Table{Name: "figures", Columns: []string{"year", "figure", "published", "ledger", "equal"}}
-	var rows []scenario.Row
 	var titles []string
 	for _, y := range r.years {
 		titles = append(titles, y.plan.File.Title)
 		for _, row := range y.rows {
-			equal := output.YesNo(row.Equal)
-			if row.NotCompared != "" {
-				equal = row.NotCompared
-			}
-			figures.Row(y.plan.File.Calendar.Year, row.Name, row.Published, row.Ledger, equal)
-			rows = append(rows, row)
+			figures.Row(y.plan.File.Calendar.Year, row.Name, row.Published, row.Ledger, d.equalCell(row))
 		}
 	}
 	all := output.Record{Title: "demo"}
 	all.Add("scenario", strings.Join(titles, "; "))
+	all.Add("engine", d.engine)
+	r.addChecks(d, &all)
+	r.shown.addTo(&all)
+	return r.printAll(d, &all, &figures)
+}
+
+// equalCell says whether a figure matches, or why it is not compared.
+func (d *demo) equalCell(row scenario.Row) any {
+	switch {
+	case row.NotCompared != "":
+		return row.NotCompared
+	case d.g.JSON:
+		return row.Equal
+	}
+	return output.YesNo(row.Equal)
+}
+
+// addChecks adds what every scenario reports: the run, lost transactions and the audit.
+func (r *demoResult) addChecks(d *demo, all *output.Record) {
 	all.Add("seed", d.seed)
 	all.Add("clock", outcome.Clock(d.net.Document.Founding().ScriptClock))
 	all.Add("transactions", len(d.played))
@@ -239,7 +258,11 @@ func (r *demoResult) print(d *demo) error {
 	all.Add("checkpoint_cosigned_by", output.List(auditor.Cosigners(r.report.Cosigned)))
 	all.Add("logs_compared", 1+len(r.report.Compared))
 	all.Add("signatures_verified", r.report.Signatures)
-	r.shown.addTo(&all)
+}
+
+// printAll prints the table of figures and the summary.
+func (r *demoResult) printAll(d *demo, all *output.Record, figures *output.Table) error {
+	out := d.cmd.OutOrStdout()
 	compared, different := r.compared()
 	all.Add("figures", compared)
 	all.Add("figures_equal", compared-different)
@@ -247,9 +270,6 @@ func (r *demoResult) print(d *demo) error {
 	if d.g.JSON {
 		items := make([]output.Record, len(figures.Rows))
 		for i, row := range figures.Rows {
-			if rows[i].NotCompared == "" {
-				row[4] = rows[i].Equal
-			}
 			items[i] = output.Record{Names: figures.Columns, Values: row}
 		}
 		all.Add("table", items)
@@ -258,7 +278,7 @@ func (r *demoResult) print(d *demo) error {
 	if err := figures.PrintRows(out); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "\nWhat the table does not name, such as who traded and held what, is invented: docs/scenario.md.\n\n")
+	fmt.Fprintf(out, "\nEverything outside the table, such as who traded and held what, is synthetic: docs/reference/scenarios.md.\n\n")
 	return all.Print(out, false)
 }
 

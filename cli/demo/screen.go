@@ -173,7 +173,7 @@ func (s *screen) cities() string {
 			city += map[web.Light]string{web.Serves: " ●", web.Starts: " ○", web.Off: " ✗"}[light]
 		}
 		if c.Leads {
-			city += "  leads"
+			city += "  leader"
 		}
 		fmt.Fprintf(&all, "%-25s", city)
 	}
@@ -236,9 +236,9 @@ func (s *screen) leave(err error) {
 	case err != nil:
 		s.print()
 	case s.left == nil:
-		s.print(" Everything has ended, and nothing is left.")
+		s.print(" The demo has stopped and removed its files.")
 	default:
-		s.print(" Everything has ended. What is left: " + strings.Join(s.left, ", "))
+		s.print(" The demo has stopped. Files kept: " + strings.Join(s.left, ", "))
 	}
 	s.release()
 }

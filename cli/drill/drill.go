@@ -33,11 +33,13 @@ type drilling struct {
 
 func (d *drilling) addFlags(cmd *cobra.Command) {
 	d.Signing.AddFlags(cmd)
-	cmd.Flags().StringVar(&d.document, "document", "", "number of the drill's protocol on paper; it names the drill")
+	cmd.Flags().StringVar(&d.document, "document", "", "reference number of the drill's written report; it names the drill")
 }
 
 // signs says whether the drill is to be recorded by this command.
-func (d *drilling) signs() bool { return d.Flags.Party != "" || d.Flags.Key != "" }
+func (d *drilling) signs() bool {
+	return d.Flags.Party != "" || d.Flags.Key != "" && d.Flags.Key != access.SignerPrefix
+}
 
 // ready finds out before the drill what would keep it from being recorded.
 func (d *drilling) ready(cmd *cobra.Command) error {
@@ -104,8 +106,8 @@ type copyDrill struct {
 func (d *copyDrill) addFlags(cmd *cobra.Command) {
 	d.drilling.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&d.live, "log", "", "`URL` of the register's own log, at any validator")
-	f.StringVar(&d.dir, "dir", "", "where to make the scratch directory (default: the system's directory for such)")
+	f.StringVar(&d.live, "log", "", "`URL` of the live log, at any validator")
+	f.StringVar(&d.dir, "dir", "", "where to make the scratch directory (default: the system's temporary directory)")
 	f.StringVar(&d.from.Policy, "policy", "", "file with the log's policy, for every log that is read (tlog-policy)")
 	f.StringVar(&d.from.Token, "token-file", "", "file with a token for the entries of a SOURCE that is a URL")
 }

@@ -34,19 +34,19 @@ func newDrillRefoundCommand(g *access.Flags) *cobra.Command {
 	d := &refoundDrill{copyDrill{drilling: drilling{Signing: operation.Signing{Flags: g}}}}
 	cmd := &cobra.Command{
 		Use:   "refound SOURCE",
-		Short: "Go on from a copy after the loss of a majority, in a network of its own, and measure",
-		Long: `Practise what docs/majority.md does after a disaster: make a validator of SOURCE, plan the
+		Short: "Force a recovery from a copy in an isolated network, and measure it",
+		Long: `Practise docs/operators/disaster-recovery.md: build a validator from SOURCE, plan the
 refounding, sign it, apply it, start the validator, and let it accept a transaction.
 SOURCE is the data directory of a stopped validator, or a copy of the log: a directory,
 a URL or s3://HOST/BUCKET/PREFIX.
 
-The register cannot be touched. The drill has a genesis document, a validator and keys of
-its own, so that nothing that is signed there is valid here. It runs on this machine
+The live ledger is not touched. The drill has its own genesis document, validator and
+keys, so nothing signed in it is valid on the live ledger. It runs on this machine
 alone, in a scratch directory that is removed.
 
-RTO is the time from the start to the first accepted transaction. People are not in it:
-practise on paper how long it takes until three institutions have signed. RPO is how many
-records of SOURCE are missing afterwards; with --log also those that the register's own
+RTO is the time from the start to the first accepted transaction. It leaves out the
+time that three institutions need to sign; measure that separately. RPO is how many
+records of SOURCE are missing afterwards; with --log also those that the live
 log had beyond SOURCE when the drill began.
 
 With --party and --key the drill is recorded on the ledger. Without them the command
@@ -84,7 +84,7 @@ func (d *refoundDrill) look(cmd *cobra.Command, source string) (b before, err er
 		return b, err
 	}
 	if d.from.Policy == "" {
-		return b, exit.Usage(errors.New("give --policy: it says whose signatures count under a log"))
+		return b, exit.Usage(errors.New("give --policy: it lists the keys that must sign the log"))
 	}
 	f, policy, logs, err := d.from.Given(cmd, d.Flags, names)
 	if err != nil {
@@ -224,7 +224,7 @@ func (d *refoundDrill) accepts(ctx context.Context, r *recovery.Rehearsal, data 
 	}
 	receipts, err := c.Submit(ctx, [][]byte{first})
 	if err != nil {
-		return at, fmt.Errorf("the drill's validator takes no transaction: %w", err)
+		return at, fmt.Errorf("the drill's validator accepts no transaction: %w", err)
 	}
 	if no := receipts[0].Rejection(); no != nil {
 		return at, fmt.Errorf("the drill's validator refuses its first transaction: %w", no)
@@ -234,7 +234,7 @@ func (d *refoundDrill) accepts(ctx context.Context, r *recovery.Rehearsal, data 
 	}
 	got, err := c.GetProof(ctx, &api.GetProofRequest{Id: receipts[0].Id})
 	if err != nil {
-		return at, fmt.Errorf("the drill's log does not go on: %w", err)
+		return at, fmt.Errorf("the drill's log publishes no checkpoint: %w", err)
 	}
 	shown, err := proof.ParseReceipt(got.Receipt)
 	if err != nil {

@@ -31,12 +31,12 @@ func newDrillRestoreCommand(g *access.Flags) *cobra.Command {
 		Use:   "restore SOURCE",
 		Short: "Rebuild the ledger from a copy in a scratch directory, and measure",
 		Long: `Rebuild a node from SOURCE, a directory, a URL or s3://HOST/BUCKET/PREFIX with a copy of
-the log, as "carbonledger rebuild" does after a disaster. The register is not touched,
+the log, as "carbonledger rebuild" does after a disaster. The live ledger is not touched,
 and the scratch directory is removed.
 
-RTO is how long that took. RPO is how many records the register's own log, --log, had
+RTO is how long that took. RPO is how many records the live log, --log, had
 beyond the copy when the drill began. The copy must be the beginning of that log.
-Exit code 1, with the file's name, where the copy is broken.
+Exit code 1, with the file's name, if the copy is damaged.
 
 With --party and --key the drill is recorded on the ledger. Without them the command
 that does it is printed.`,
@@ -63,6 +63,10 @@ func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
 		return err
 	}
 	copied, live := logs[0], logs[1]
+	refounding, err := d.Flags.Refounded()
+	if err != nil {
+		return err
+	}
 	before, err := audit.Newest(cmd.Context(), live, policy)
 	if err != nil {
 		return err
@@ -81,7 +85,7 @@ func (d *restoreDrill) measure(cmd *cobra.Command, source string) (err error) {
 	}
 	bar := terminal.NewProgress(cmd, "drill")
 	defer bar.End()
-	report, err := node.Rebuild(cmd.Context(), node.RebuildConfig{Data: data, Founding: f, Policy: policy, Archive: copied, Progress: bar.Set})
+	report, err := node.Rebuild(cmd.Context(), node.RebuildConfig{Data: data, Founding: f, Policy: policy, Refounding: refounding, Archive: copied, Progress: bar.Set})
 	took := time.Since(began)
 	bar.End()
 	if err != nil {

@@ -42,17 +42,17 @@ func newDrillSiteCommand(g *access.Flags) *cobra.Command {
 	d := &siteDrill{drilling: drilling{Signing: operation.Signing{Flags: g}}}
 	cmd := &cobra.Command{
 		Use:   "site NAME",
-		Short: "Measure how the register goes on while you stop a site (registry)",
+		Short: "Measure how the ledger continues while you stop a site (registry)",
 		Long: `Send a harmless transaction every 50 ms while the site's operators stop its validators.
 The command says when to stop them, sees that they are gone, and ends by itself once the
-register has answered for three seconds without them. Start them again afterwards.
+ledger has answered for three seconds without them. Start them again afterwards.
 
 RTO is the longest time without a receipt. RPO is how many transactions had a receipt and
 are lost: it must be 0, and the exit code is 1 if it is not.
 
-The transactions ask to take back what was never prepared: the ledger refuses that, and
-records it. The validator of --data tells who is up. Where the register could not go on
-without the site, nothing is begun. An auditor who is there signs the record too.`,
+The transactions withdraw something that was never prepared; the ledger records their
+refusal. The validator of --data reports who is up. The drill does not begin if the ledger
+would stop without the site. An auditor who is there signs the record too.`,
 		Example: "  carbonledger drill site Wuhan --config /etc/carbonledger/shanghai-1.toml --api shanghai:7071,beijing:7071,wuhan:7071 --document DR-2026-2 --out drill.tx --cosign registry-2.key" + operation.AsRegistry,
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return d.measure(cmd, args[0]) },

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Exit codes. Programs rely on them: docs/institutions/exit-codes.md.
+// Exit codes. Programs rely on them: docs/reference/exit-codes.md.
 const (
 	Done     = 0
 	Failed   = 1 // and surely without effect

@@ -13,6 +13,9 @@ import (
 // take a port between its choice and its use, or while its node is down.
 const firstPort, lastPort, blockPorts = 10_000, 32_000, 200
 
+// reservedBlock is never given: the stored networks in test/compat have fixed ports in it.
+const reservedBlock = 21_000
+
 // block is the one from which this process gives ports now. The first port of
 // a block is its lock: whoever listens there has the block until the process
 // ends. The listeners are kept for that alone.
@@ -52,6 +55,9 @@ func lockBlock() (err error) {
 	start := rand.IntN(blocks)
 	for i := range blocks {
 		first := firstPort + (start+i)%blocks*blockPorts
+		if first == reservedBlock {
+			continue
+		}
 		var l net.Listener
 		if l, err = listen(first); err == nil {
 			// The ports of a network that outlives its process, as init --all makes one,

@@ -108,7 +108,7 @@ func (n *Founded) WriteKeys(party string, keys []tx.PrivateKey) error {
 func Found(o Options) (*Founded, error) {
 	n := &Founded{Dir: o.Dir, Genesis: filepath.Join(o.Dir, "genesis.toml")}
 	f := tx.Founding{
-		ChainID: o.ChainID, ProtocolVersion: 1, ScriptClock: o.ScriptClock, FreeTransfers: o.FreeTransfers, Start: o.Start,
+		ChainID: o.ChainID, ProtocolVersion: genesis.NewestVersion, ScriptClock: o.ScriptClock, FreeTransfers: o.FreeTransfers, Start: o.Start,
 		Instruments: o.Instruments, ClosedDays: o.ClosedDays, Parameters: o.Parameters,
 	}
 	for i, name := range ValidatorNames(o.Sites) {

@@ -14,7 +14,6 @@ import (
 	"carbonledger/cli/terminal"
 	"carbonledger/node/api"
 	"carbonledger/tx"
-	"carbonledger/tx/keyfile"
 
 	"github.com/spf13/cobra"
 )
@@ -22,12 +21,13 @@ import (
 func newApproveCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "approve [ID|FILE]…",
-		Short: "Approve what another person of the asking party prepared",
-		Long: `Approve what another person of the asking party prepared (--prepare). It is shown
-first, and what the node shows must have the ID, else nothing is signed. With the last
-person that it needs it is carried out. Without an ID the command lists what waits for
-your signature. FILE is the signed transaction that prepared it: "query transaction ID
---out FILE" writes it, for a key on a machine without a network (--out).`,
+		Short: "Approve a transaction that a colleague prepared",
+		Long: `Approve a transaction that another person of your party stored with --prepare. It is
+displayed first, and nothing is signed unless its hash matches the ID. It takes effect
+with the last required approval. Without an ID, lists what is waiting for you.
+
+To approve offline (--out), give the signed FILE that prepared the transaction.
+"query transaction ID --out FILE" fetches it.`,
 		Example: "  carbonledger approve 3f60…" + asParty("hubei"),
 	}
 	cmd.Args = cobra.ArbitraryArgs
@@ -132,7 +132,7 @@ func seeApproved(cmd *cobra.Command, f tx.Founding, b *tx.Body, files []string) 
 
 // waiting lists what the key of --key has not signed yet.
 func (l *looking) waiting(cmd *cobra.Command, g *access.Flags) error {
-	own, err := keyfile.ReadPublic(g.Key)
+	own, err := access.PublicKey(cmd, g.Key)
 	if err != nil {
 		return err
 	}

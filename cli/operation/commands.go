@@ -25,7 +25,7 @@ func Commands(g *access.Flags) []*cobra.Command {
 		cmd.AddCommand(all...)
 		return cmd
 	}
-	return addDeclared(g, []*cobra.Command{
+	return addTables(addDeclared(g, []*cobra.Command{
 		group("account", "Open, change, restrict, merge and close accounts",
 			newAccountOpenCommand(g), newAccountChangeCommand(g)),
 		group("key", "Add, revoke and recover keys of a party", newKeyAddCommand(g), newKeyRevokeCommand(g), newKeyRecoverCommand(g)),
@@ -36,7 +36,11 @@ func Commands(g *access.Flags) []*cobra.Command {
 		group("receivable", "Hand back what was issued in excess"),
 		group("holding", "Move units between registry and trading holding"),
 		group("day", "Open, close, state and reconcile trading days", newDayCommand(g, true), newDayCommand(g, false), newDayStateCommand(g), newDayReconcileCommand(g)),
-		group("order", "Sign, register and withdraw orders", newOrderSignCommand(g), newOrderRegisterCommand(g)),
+		group("order", "Place, take, sign, register and withdraw orders",
+			newOrderPlaceCommand(g), newOrderTakeCommand(g), newOrderSignCommand(g), newOrderRegisterCommand(g)),
+		group("bulk", "Offer and accept bulk agreements", newBulkOfferCommand(g), newBulkAcceptCommand(g)),
+		group("bidding", "Apply for, run and bid in one-way bidding sessions"),
+		group("auction", "Announce auctions of new allowances"),
 		group("trade", "Record matched trades", newTradeRecordCommand(g)),
 		group("trading", "Suspend trading and take it up again", newTradingCommand(g, true), newTradingCommand(g, false)),
 		group("verification", "Record verified emissions", newVerificationRecordCommand(g)),
@@ -44,7 +48,7 @@ func Commands(g *access.Flags) []*cobra.Command {
 		group("application", "Decide and withdraw applications", newApplicationDecideCommand(g)),
 		group("deduction", "Take what was not surrendered from the next allocation"),
 		group("year", "Close obligation years"),
-		group("ccer", "Register, trade and cancel CCER"),
+		group("ccer", "The voluntary market: projects, credits, trades and retirement"),
 		group("offset", "Book CCER offsets"),
 		group("carryover", "Carry old vintages over"),
 		newTransferByLawCommand(g),
@@ -54,7 +58,7 @@ func Commands(g *access.Flags) []*cobra.Command {
 		group("validator", "Admit, change and remove validators", newValidatorSetCommand(g), newValidatorRemoveCommand(g)),
 		group("protocol", "Move to a newer protocol version", newProtocolSetCommand(g)),
 		group("opening", "Bring the position of an earlier register forward", newOpeningCheckCommand(g), newBringForwardCommand(g), newOpeningPageCommand(g)),
-	})
+	}))
 }
 
 const AsRegistry = " --genesis genesis.toml --party registry --key registry.key"

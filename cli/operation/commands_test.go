@@ -124,7 +124,7 @@ func TestVerbsOfTheRegisterRefuse(t *testing.T) {
 		"day state 2024-01-02 --tradable CEA99=one":                                          "--tradable",
 		"key add nothing":                                                                    "is no key with its proof",
 		"approve 12":                                                                         "is not an id",
-		"holding move --instrument CEA22 --tonnes -5 --to trading":                           "no number of whole tonnes",
+		"holding move --instrument CEA22 --tonnes -5 --to trading":                           "not a valid number of whole tonnes",
 		"verification record --entity plant --year 2023 --tonnes 1 --report /no/such":        "no file",
 		"ccer cancel C --batch B --tonnes 1 --for fun":                                       "national-offset",
 		"transfer-by-law --kind gift --from a --to b --instrument c --tonnes 1 --document d": "succession",

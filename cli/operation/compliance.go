@@ -14,22 +14,26 @@ func newIssueCommand(g *access.Flags) *cobra.Command {
 	var stage, table string
 	cmd := &cobra.Command{
 		Use:   "issue",
-		Short: "Carry out an allocation that a province determined (registry, with the region)",
-		Long: `Carry out an allocation by the document that determined it: pre, final (the whole
-year's amount; what was pre-allocated is counted against it) or adjustment (adds, or
-with a negative amount takes back). Two persons of the registry and the entity's
-region sign (--cosign, or cosign on another machine). A document is good for one
-issue of an instrument to a holder.`,
-		Example: "  carbonledger issue --stage final --to plant --instrument CEA23 --tonnes 80_000 --document HB-2024-017 --table table.xlsx --cosign registry-2.key --cosign hubei.key" + AsRegistry,
+		Short: "Issue allowances that a province has allocated (registry, with the region)",
+		Long: `Issue allowances according to an allocation document. The stage is pre, final (the
+whole year's amount, including the pre-allocation) or adjustment (negative to take
+allowances back). Two persons each of the registry and of the entity's region sign,
+with --cosign or with "cosign" on another machine. A document can be used once per
+holder and instrument.
+
+Without --tonnes, all rows of --table are issued. --to then names the region, if it receives
+the allowances on behalf of its entities.`,
+		Example: "  carbonledger issue --stage final --to plant --instrument CEA23 --tonnes 80_000 --document HB-2024-017 --table table.xlsx --cosign registry-2.key --cosign hubei.key" + AsRegistry +
+			"\n  carbonledger issue --stage final --instrument CEA23 --document HB-2024-017 --table table.xlsx --out issue.tx" + AsRegistry,
 	}
 	f := cmd.Flags()
 	f.StringVar(&stage, "stage", "", choice.Stages.String())
-	f.StringVar(&o.To, "to", "", "id of the entity that gets them, or of its region where the allocation is differentiated")
-	f.StringVar(&o.Beneficiary, "beneficiary", "", "the entity for which its region gets them")
+	f.StringVar(&o.To, "to", "", "ID of the receiving entity, or of its region for a differentiated allocation")
+	f.StringVar(&o.Beneficiary, "beneficiary", "", "entity on whose behalf the region receives them")
 	f.StringVar(&o.Instrument, "instrument", "", "vintage, such as CEA23")
 	f.Var(amount.SignedTonnesFlag(&o.Tonnes), "tonnes", "whole tonnes; an adjustment may be negative: --tonnes=-200")
 	f.StringVar(&o.Document, "document", "", "number of the document that determined the allocation")
-	f.StringVar(&table, "table", "", "the platform's data table: its file, or its SHA-256 in hexadecimal")
+	f.StringVar(&table, "table", "", "the allocation table: without --tonnes, the `FILE` whose rows are issued; otherwise a file or its SHA-256, for the record")
 	return verb(g, cmd, []string{"stage", "to", "instrument", "tonnes", "document", "table"}, func([]string) (op tx.Operation, err error) {
 		if o.Stage, err = choice.Stages.Parse("stage", stage); err != nil {
 			return op, err
@@ -44,8 +48,8 @@ func newVerificationRecordCommand(g *access.Flags) *cobra.Command {
 	var report string
 	cmd := &cobra.Command{
 		Use:     "record",
-		Short:   "Record an entity's verified emissions of a year (verification body)",
-		Long:    "Record an entity's verified emissions of a year. A later record takes the place of an earlier one until the year is closed.",
+		Short:   "Record an entity's verified emissions for a year (verification body)",
+		Long:    "Record an entity's verified emissions. Until the year is closed, a later record replaces an earlier one.",
 		Example: "  carbonledger verification record --entity plant --year 2023 --tonnes 85,000 --report report.pdf" + asParty("verifier"),
 	}
 	f := cmd.Flags()
@@ -59,4 +63,4 @@ func newVerificationRecordCommand(g *access.Flags) *cobra.Command {
 	})
 }
 
-const applicationUsage = "the party's own number of the application, never used before"
+const applicationUsage = "your own application number, not used before"

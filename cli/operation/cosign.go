@@ -20,12 +20,13 @@ func NewCosignCommand(g *access.Flags) *cobra.Command {
 	var prepared []string
 	cmd := &cobra.Command{
 		Use:   "cosign FILE",
-		Short: "Add a signature to a signed transaction; needs no network",
-		Long: `Show a signed transaction, and write it with one more signature, by --key, into
-another file: of a second person of the party that asks, or of another party that
-must sign, such as the region of an allocation. The transaction and its id stay the
-same. An approval names an id alone: --prepared gives the signed file of what it approves.
-A file that nobody has signed yet, such as that of "recover plan", gets its first one.`,
+		Short: "Add a signature to a transaction file, offline",
+		Long: `Display a transaction file, add the signature of --key, and write the result to a new
+file. The signer is another person of the same party, or of a party that must agree,
+such as the region of an allocation. The transaction's ID does not change. An unsigned
+file, such as that of "recover plan", gets its first signature this way.
+
+An approval contains only an ID, so give the transaction that it approves with --prepared.`,
 		Example: "  carbonledger cosign opening.tx --out opening-2.tx --genesis genesis.toml --key ministry.key",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return s.addSignature(cmd, args[0], prepared) },
@@ -33,7 +34,7 @@ A file that nobody has signed yet, such as that of "recover plan", gets its firs
 	f := cmd.Flags()
 	f.StringVar(&s.out, "out", "", "new file for the result")
 	f.StringArrayVar(&s.cosign, "cosign", nil, personsUsage)
-	f.StringArrayVar(&prepared, "prepared", nil, "`FILE` with the signed transaction that prepared what is approved; repeat it")
+	f.StringArrayVar(&prepared, "prepared", nil, "`FILE` with the prepared transaction that is being approved (repeatable)")
 	f.BoolVarP(&s.Yes, "yes", "y", false, "do not ask before signing")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	_ = cmd.MarkFlagRequired("out")
@@ -64,7 +65,7 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 		err = errors.Join(t.Unmarshal(raw), body.Unmarshal(t.Body))
 	}
 	if err != nil {
-		return exit.Usage(fmt.Errorf("%s, on chain %s with genesis %s: %w", path, f.ChainID, f.Hash, err))
+		return exit.Usage(fmt.Errorf("%s, on chain %s with genesis %s: %w%s", path, f.ChainID, f.Hash, err, savedAsText(raw)))
 	}
 	if err := seeApproved(cmd, f, body, prepared); err != nil {
 		return err

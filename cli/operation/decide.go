@@ -18,17 +18,17 @@ func newApplicationDecideCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "decide APPLICANT/NUMBER…",
 		Short: "Approve or refuse applications (region: surrenders; registry: cancellations, carry-over)",
-		Long: `Approve or refuse applications, all or none of them. What each is for is shown first and
-is a part of what you sign: the ledger refuses where it holds anything else. Surrenders
-are decided by the region of the entity whose obligation it is, voluntary cancellations
-and carry-over by the registry. Two persons sign: --cosign, or --prepare and approve.`,
+		Long: `Approve or refuse applications, atomically. Their details are displayed and are part of
+what you sign, so the ledger rejects the decision if its own records differ. The
+entity's region decides surrenders. The registry decides voluntary cancellations and
+carry-overs. Two persons sign, with --cosign or with --prepare and "approve".`,
 		Example: "  carbonledger application decide plant/S-1 mill/S-4 --approve --prepare" + asParty("hubei"),
 		Args:    cobra.MinimumNArgs(1),
 	}
 	f := cmd.Flags()
 	f.BoolVar(&approve, "approve", false, "approve them: their units are surrendered, cancelled or exchanged")
-	f.BoolVar(&refuse, "refuse", false, "refuse them: their units return")
-	f.StringVar(&remark, "remark", "", "why; the applicant reads it")
+	f.BoolVar(&refuse, "refuse", false, "refuse them: their units return to the applicant")
+	f.StringVar(&remark, "remark", "", "explanation for the applicant")
 	return verbSeeing(g, cmd, nil, func(cmd *cobra.Command, args []string) (all []tx.Operation, err error) {
 		if approve == refuse {
 			return nil, exit.Usage(errors.New("give --approve or --refuse"))

@@ -5,12 +5,14 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/parse"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -58,6 +60,12 @@ func newDeclaredCommand(g *access.Flags, r *state.Rule) (words []string, cmd *co
 	for _, p := range place.FindAllStringSubmatch(c.Use, -1) {
 		optional, flag, field, text := p[1] != "", p[2], p[3], p[4]
 		to := valueOf(message.FieldByName(field).Addr().Interface())
+		if hash, ok := to.(idFlag); ok && strings.HasSuffix(field, "Sha256") {
+			to = HashFlag(hash.to)
+		}
+		if field == "Paragraphs" {
+			to = &paragraphsFlag{to: message.FieldByName(field).Addr().Interface().(*[]string)}
+		}
 		if flag == "" {
 			if text == "" {
 				text = strings.ToUpper(field)
@@ -114,9 +122,15 @@ func valueOf(field any) pflag.Value {
 		return amount.DaysFlag(to)
 	case *tx.Instant:
 		return amount.InstantFlag(to)
+	case *tx.Minute:
+		return minuteFlag{to}
 	case *[]byte:
 		return idFlag{to}
-	case *string, *bool, *uint32:
+	case *tx.ProjectNumber:
+		return amount.ProjectFlag(to)
+	case *int64:
+		return integerFlag{to}
+	case *string, *bool, *uint32, *[]string:
 		return plainFlag(to)
 	}
 	if v := choice.Flag(field); v != nil {
@@ -135,8 +149,27 @@ func plainFlag(to any) pflag.Value {
 		f.BoolVar(to, "x", false, "")
 	case *uint32:
 		f.Uint32Var(to, "x", 0, "")
+	case *[]string:
+		f.StringArrayVar(to, "x", nil, "")
 	}
 	return f.Lookup("x").Value
+}
+
+// minuteFlag is a time of day.
+type minuteFlag struct{ to *tx.Minute }
+
+func (f minuteFlag) Type() string { return "HH:MM" }
+
+func (f minuteFlag) String() string {
+	if *f.to == 0 {
+		return ""
+	}
+	return f.to.String()
+}
+
+func (f minuteFlag) Set(s string) (err error) {
+	*f.to, err = tx.ParseMinute(s)
+	return err
 }
 
 // idFlag is a transaction's id.
@@ -148,5 +181,29 @@ func (f idFlag) String() string { return fmt.Sprintf("%x", *f.to) }
 func (f idFlag) Set(s string) error {
 	id, err := tx.ParseID(s)
 	*f.to = id[:]
+	return err
+}
+
+// integerFlag is a whole number, as people type it.
+type integerFlag struct{ to *int64 }
+
+func (f integerFlag) Type() string   { return "number" }
+func (f integerFlag) String() string { return strconv.FormatInt(*f.to, 10) }
+
+func (f integerFlag) Set(s string) (err error) {
+	*f.to, err = parse.Integer(s)
+	return err
+}
+
+// HashFlag is a flag that takes a file, or its SHA-256 in hexadecimal.
+func HashFlag(to *[]byte) pflag.Value { return hashFlag{to} }
+
+type hashFlag struct{ to *[]byte }
+
+func (f hashFlag) Type() string   { return "file" }
+func (f hashFlag) String() string { return fmt.Sprintf("%x", *f.to) }
+
+func (f hashFlag) Set(s string) (err error) {
+	*f.to, err = sha256Of(s)
 	return err
 }

@@ -3,6 +3,7 @@ package operation
 import (
 	"bufio"
 	"bytes"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,6 +28,8 @@ type journalEntry struct {
 	Text   string    `json:"outcome,omitempty"`
 	// Refounding is the newest one of the register when the receipt came.
 	Refounding uint32 `json:"refounding,omitempty"`
+	// RefoundingID tells that refounding from another with the same number. Earlier releases left it out.
+	RefoundingID string `json:"refounding_id,omitempty"`
 }
 
 const (
@@ -139,13 +142,15 @@ func (j *journal) note(e journalEntry) {
 	}
 }
 
-// recount forgets receipts that a later refounding has made void: what had them is sent
+// recount forgets receipts that a later refounding made void, or that came from the other side of a fork: what had them is sent
 // again. It returns how many.
 func (j *journal) recount(refoundings []tx.Refounding) (void int) {
 	j.height = 0
 	for id, e := range j.receipts {
 		for i := range refoundings {
-			if r := &refoundings[i].Refound; r.Number > e.Refounding && e.Height > r.Kept.Height {
+			r := &refoundings[i].Refound
+			otherSide := r.Number == e.Refounding && e.RefoundingID != "" && e.RefoundingID != hex.EncodeToString(refoundings[i].Id)
+			if otherSide || r.Number > e.Refounding && e.Height > r.Kept.Height {
 				delete(j.receipts, id)
 				j.sent[id] = true
 				void++

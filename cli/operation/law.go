@@ -16,22 +16,22 @@ func newTransferByLawCommand(g *access.Flags) *cobra.Command {
 	var kind, corrects string
 	cmd := &cobra.Command{
 		Use:   "transfer-by-law",
-		Short: "Move units for a reason that the law knows beside trades (registry)",
-		Long: `Move units for a reason that the law knows beside trades: succession; division and
-release, with the region's signature; judicial, of frozen units, with the court's;
-correction of an earlier transfer, which stays visible. Two persons of the registry
-sign, and the others beside them (--cosign, or cosign on their own machines).`,
+		Short: "Transfer allowances on legal grounds other than a trade (registry)",
+		Long: `Transfer allowances on legal grounds other than a trade. The kinds are succession;
+division and release, which the region also signs; judicial, for frozen units, which
+the court also signs; and correction of an earlier transfer, which remains on record.
+Two persons of the registry sign. Others sign with --cosign or with "cosign".`,
 		Example: "  carbonledger transfer-by-law --kind division --from plant --to mill --instrument CEA22 --tonnes 500 --document HB-2024-61 --cosign registry-2.key --cosign hubei.key" + AsRegistry,
 	}
 	f := cmd.Flags()
 	f.StringVar(&kind, "kind", "", choice.TransferKinds.String())
 	f.StringVar(&o.From, "from", "", "id of the holder")
-	f.StringVar(&o.To, "to", "", "id of the one that gets them")
+	f.StringVar(&o.To, "to", "", "ID of the recipient")
 	f.StringVar(&o.Instrument, "instrument", "", "vintage, such as CEA22")
 	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "whole tonnes")
 	f.StringVar(&o.Document, "document", "", "number of the document that orders it")
-	f.StringVar(&corrects, "corrects", "", "correction: id of the transaction with the transfer that was wrong")
-	f.StringVar(&o.Freeze, "freeze", "", "judicial: the document of the freeze from which it takes")
+	f.StringVar(&corrects, "corrects", "", "for a correction: ID of the transaction to correct")
+	f.StringVar(&o.Freeze, "freeze", "", "for a judicial transfer: document number of the freeze")
 	return verb(g, cmd, []string{"kind", "from", "to", "instrument", "tonnes", "document"}, func([]string) (op tx.Operation, err error) {
 		if o.Kind, err = choice.TransferKinds.Parse("kind", kind); err != nil {
 			return op, err

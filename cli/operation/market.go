@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/status"
+	"carbonledger/internal/parse"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
 	"carbonledger/tx/limited"
@@ -33,7 +34,7 @@ func newDayCommand(g *access.Flags, open bool) *cobra.Command {
 		cmd.Example = strings.Replace(cmd.Example, "day open", "day close", 1)
 	}
 	return verb(g, cmd, nil, func(args []string) (tx.Operation, error) {
-		day, err := tx.ParseDay(args[0])
+		day, err := parse.Day(args[0])
 		if open {
 			return tx.Operation{Operation: &tx.Operation_OpenDay{OpenDay: &tx.OpenDay{Day: day}}}, err
 		}

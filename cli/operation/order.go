@@ -8,6 +8,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
+	"carbonledger/internal/parse"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -97,7 +98,7 @@ holdings of every instrument; a settlement bank the money of all sub-ledgers.`,
 	f.StringArrayVar(&tradable, "tradable", nil, "exchange: units in trading holdings after settlement, as INSTRUMENT=TONNES; one for every instrument")
 	f.Var(amount.YuanFlag(&o.Money), "money", "bank: money of all sub-ledgers after settlement, in yuan")
 	return verb(g, cmd, nil, func(args []string) (op tx.Operation, err error) {
-		if o.Day, err = tx.ParseDay(args[0]); err != nil {
+		if o.Day, err = parse.Day(args[0]); err != nil {
 			return op, err
 		}
 		if o.Tradable, err = instrumentTotals(g, tradable); err != nil {
@@ -147,7 +148,7 @@ the next day may open.`,
 		Args:    cobra.ExactArgs(1),
 	}
 	return verb(g, cmd, nil, func(args []string) (tx.Operation, error) {
-		day, err := tx.ParseDay(args[0])
+		day, err := parse.Day(args[0])
 		return tx.Operation{Operation: &tx.Operation_Reconcile{Reconcile: &tx.Reconcile{Day: day}}}, err
 	})
 }

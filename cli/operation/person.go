@@ -8,7 +8,6 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/tx"
-	"carbonledger/tx/keyfile"
 
 	"github.com/spf13/cobra"
 )
@@ -18,21 +17,20 @@ func newKeyAddCommand(g *access.Flags) *cobra.Command {
 	k := &tx.ProvenKey{}
 	cmd := &cobra.Command{
 		Use:   "add PROVEN",
-		Short: "Let one more key act for the asking party",
-		Long: `Let one more key act for the asking party. PROVEN is the word that the holder of
-the new key got from "carbonledger keys prove NEWKEY --party ID". A key has rights:
-prepare (asks for operations), approve (signs as a second person), trade (signs
-orders), treasury (money), view (reads what is the party's own). Two keys of one
---person count once where two persons are asked for. As many persons sign as the
-party's strictest operation asks for (--cosign).`,
+		Short: "Add a key to your party",
+		Long: `Add a key to your party. PROVEN is the output of "carbonledger keys prove NEWKEY
+--party ID", run by the key's holder. The rights are prepare (request operations),
+approve (sign as a further person), trade (sign orders), treasury (move money) and
+view (read the party's data). Two keys of one --person count as one signer. This needs
+as many signers as the party's strictest operation (--cosign).`,
 		Example: "  carbonledger key add \"$(carbonledger keys prove new.key --genesis genesis.toml --party registry)\" --rights approve,view --person 'Li Wei' --cosign registry-2.key" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
 	f := cmd.Flags()
-	f.StringVar(&rights, "rights", "all", "prepare, approve, trade, treasury and view, with commas between, or all")
-	f.StringVar(&k.Person, "person", "", "who holds it (default: a person whom no other key has)")
+	f.StringVar(&rights, "rights", "all", "all, or a comma-separated list of prepare, approve, trade, treasury and view")
+	f.StringVar(&k.Person, "person", "", "name of the key's holder (default: a new person)")
 	f.StringVar(&from, "from", "", "time from which it is valid (default: now)")
-	f.StringVar(&until, "until", "", "time until which it is valid (default: for ever)")
+	f.StringVar(&until, "until", "", "time until which it is valid (default: no limit)")
 	return verb(g, cmd, nil, func(args []string) (op tx.Operation, err error) {
 		proven, err := access.ParseProvenKey(args[0])
 		if err != nil {
@@ -94,15 +92,15 @@ func parseGrants(all []string) ([]tx.ProvenKey, error) {
 	return keys, nil
 }
 
-const provenUsage = "key with its proof, as \"keys prove\" prints it, and if it has not all rights /RIGHTS or /RIGHTS/PERSON after it; repeat it"
+const provenUsage = "output of \"keys prove\", optionally followed by /RIGHTS or /RIGHTS/PERSON (repeatable)"
 
 func newKeyRevokeCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke KEY",
-		Short: "Revoke a key of the asking party, at once and for ever",
-		Long: `Revoke a key of the asking party, at once and for ever. KEY is a public key or a
-key file. A party keeps as many persons as its strictest operation asks for: add
-another key first.`,
+		Short: "Revoke a key of your party, immediately and permanently",
+		Long: `Revoke a key of your party, immediately and permanently. KEY is a public key or a key
+file. A party must keep as many persons as its strictest operation needs, so add the
+replacement first.`,
 		Example: "  carbonledger key revoke ed25519:5f0c… --cosign registry-2.key" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
@@ -110,7 +108,7 @@ another key first.`,
 		key, err := tx.ParsePublicKey(args[0])
 		if err != nil {
 			var fromFile error
-			if key, fromFile = keyfile.ReadPublic(args[0]); fromFile != nil {
+			if key, fromFile = access.PublicKey(cmd, args[0]); fromFile != nil {
 				return tx.Operation{}, errors.Join(err, fromFile)
 			}
 		}
@@ -123,21 +121,20 @@ func newKeyRecoverCommand(g *access.Flags) *cobra.Command {
 	var proven []string
 	cmd := &cobra.Command{
 		Use:   "recover PARTY",
-		Short: "Revoke all keys of a party that lost them, and give it new ones (registry with the ministry; ministry for the registry)",
-		Long: `Revoke all keys of a party that lost them, and give it new ones, by a document. The
-registry asks with the ministry's signature (--cosign, or cosign on another
-machine), two persons of each; for the registry's own keys the ministry asks. It
-shows for ever.
+		Short: "Replace all keys of a party that lost them (registry and ministry)",
+		Long: `Revoke all keys of a party that lost them and give it new ones, citing a document. The
+registry requests it and the ministry also signs, with two persons each. For the
+registry's own keys, the ministry requests it. The recovery stays on the party's record.
 
-The ministry's own keys: the registry asks, the exchange and an auditor sign too. The
-new keys hold after 14 days, and until then any key of the ministry stops it with
-"key keep".`,
+For the ministry's keys, the registry requests it, and the exchange and an auditor also
+sign. The new keys become valid after 14 days. Until then any key of the ministry can
+stop the recovery with "key keep".`,
 		Example: "  carbonledger key recover plant --document R-2024-3 --proven \"$(cat plant.proof)\" --cosign registry-2.key --cosign ministry.key --cosign ministry-2.key" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&proven, "proven", nil, provenUsage)
-	f.StringVar(&o.Document, "document", "", "number of the document that asks for it")
+	f.StringVar(&o.Document, "document", "", "number of the document that requests the recovery")
 	return verb(g, cmd, []string{"proven", "document"}, func(args []string) (op tx.Operation, err error) {
 		o.Party = args[0]
 		o.Keys, err = parseGrants(proven)

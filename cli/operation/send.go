@@ -93,10 +93,10 @@ func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, aga
 	for i, b := range bodies {
 		at := slices.IndexFunc(waiting, func(w *tx.Body) bool {
 			same := *w
-			same.Expiry, same.Salt = b.Expiry, b.Salt
 			if s.reference == "" {
-				same.Reference = b.Reference
+				same = *withReference(w, b.Reference)
 			}
+			same.Expiry, same.Salt = b.Expiry, b.Salt
 			return same.Equal(b)
 		})
 		if at >= 0 {
@@ -132,6 +132,9 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 		return err
 	}
 	err = outcome.Print(cmd.OutOrStdout(), &receipts[0], s.Flags.JSON)
+	if reference := orderOf(t.raw); reference != "" && s.wait && !s.Flags.JSON && receipts[0].Reason == tx.Accepted {
+		showOrder(ctx, cmd, c, &receipts[0], reference)
+	}
 	if s.prepare && !s.Flags.JSON && receipts[0].Reason == tx.Accepted {
 		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  it waits for another person of %s: carbonledger approve %s\n", receipts[0].Party, t.id)
 		err = errors.Join(err, said)

@@ -36,20 +36,27 @@ type Signing struct {
 	dryRun    bool
 	wait      bool
 	Yes       bool
+
+	// summary is shown last before signing.
+	summary string
+	// skipped transactions of a series were booked earlier, and keep their numbers in references.
+	skipped int
+	// accepted counts the transactions that Run has seen accepted.
+	accepted int
 }
 
 // AddFlags registers them.
 func (s *Signing) AddFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&s.reference, "reference", "", "the party's own name for this transaction, never used before (default: a random one)")
+	f.StringVar(&s.reference, "reference", "", "idempotency key: the party's own name for this transaction, not used before (default: random)")
 	f.StringVar(&s.expiry, "expiry", "", "ledger time after which it must not be booked, such as 2024-01-02T15:00:00+08:00, or 2h from now (default: never)")
 	f.StringVar(&s.out, "out", "", "only sign, into this new file; needs no network")
 	f.StringArrayVar(&s.cosign, "cosign", nil, personsUsage)
-	f.BoolVar(&s.prepare, "prepare", false, "lay it down on the ledger for other persons of the party to approve: see approve")
-	f.BoolVar(&s.dryRun, "dry-run", false, "only ask a node what the ledger would answer now; nobody can book what it gets")
+	f.BoolVar(&s.prepare, "prepare", false, "store it on the ledger for other persons of the party to approve: see approve")
+	f.BoolVar(&s.dryRun, "dry-run", false, "only ask a node what the ledger would answer now; the request cannot be booked")
 	f.BoolVar(&s.wait, "wait", true, "wait for the receipt, at most --timeout; with --wait=false for a second")
 	f.BoolVarP(&s.Yes, "yes", "y", false, "do not ask before signing")
-	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt is here; the same request again is that one")
+	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt arrives; repeating the command resubmits it")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key files")
 }
 
@@ -77,6 +84,9 @@ func verbSeeing(g *access.Flags, cmd *cobra.Command, required []string, operatio
 		cmd.Args = cobra.NoArgs
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if kind := tableKind(cmd); kind != nil {
+			return s.runTable(cmd, kind)
+		}
 		all, err := operations(cmd, args)
 		if err != nil || len(all) == 0 {
 			return err
@@ -105,6 +115,12 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	if err != nil {
 		return err
 	}
+	resolver := s.resolver(cmd, &f)
+	for _, operations := range lists {
+		if err := normalize(cmd, operations, resolver); err != nil {
+			return err
+		}
+	}
 	if s.prepare {
 		for i := range lists {
 			lists[i] = []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: lists[i]}}}}
@@ -122,6 +138,9 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	}
 	for _, b := range bodies {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(b, f.Hash.String())))
+	}
+	if s.summary != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
 	if err := Confirm(cmd, s.Yes); err != nil {
 		return err
@@ -147,9 +166,9 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 func (s *Signing) Check() error {
 	switch {
 	case s.Flags.Party == "":
-		return exit.Usage(errors.New("give --party ID: who asks"))
+		return exit.Usage(errors.New("give --party ID: the party that submits"))
 	case s.Flags.Key == "":
-		return exit.Usage(errors.New("give --key FILE: the key of the party that asks"))
+		return exit.Usage(errors.New("give --key FILE: the key of the party that submits"))
 	case s.out != "" && s.dryRun:
 		return exit.Usage(errors.New("--out only signs and --dry-run only asks: give one of them"))
 	}
@@ -172,10 +191,10 @@ func (s *Signing) bodies(f *tx.Founding, lists [][]tx.Operation) ([]*tx.Body, er
 	var bodies []*tx.Body
 	for i, operations := range lists {
 		b := &tx.Body{ChainId: f.ChainID, Party: s.Flags.Party, Reference: reference, Expiry: expiry, Operations: operations}
-		if len(lists) > 1 {
-			b.Reference = fmt.Sprintf("%s-%d", reference, i+1)
+		if s.skipped+len(lists) > 1 {
+			b.Reference = fmt.Sprintf("%s-%d", reference, s.skipped+i+1)
 		}
-		bodies = append(bodies, b)
+		bodies = append(bodies, withReference(b, b.Reference))
 	}
 	return bodies, nil
 }
@@ -190,7 +209,7 @@ func parseExpiry(s string, now time.Time) (tx.Instant, error) {
 	}
 	t, err := time.Parse(time.RFC3339, s)
 	if err != nil || t.UnixMilli() <= 0 {
-		return 0, fmt.Errorf("--expiry %q: use a time such as 2024-01-02T15:00:00+08:00, or a span from now such as 2h", s)
+		return 0, fmt.Errorf("--expiry %q: use a time such as 2024-01-02T15:00:00+08:00, or a duration such as 2h", s)
 	}
 	return tx.Instant(t.UnixMilli()), nil
 }
@@ -202,7 +221,7 @@ func Confirm(cmd *cobra.Command, yes bool) error {
 	}
 	in, ok := cmd.InOrStdin().(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) {
-		return exit.Usage(errors.New("nothing was signed: there is no terminal to ask on; give --yes if what stands above is right"))
+		return exit.Usage(errors.New("nothing was signed: there is no terminal to ask on; give --yes if the text above is correct"))
 	}
 	fmt.Fprint(cmd.ErrOrStderr(), "Sign this? 是否签署？ [y/N] ")
 	answers := make(chan string, 1)
@@ -280,7 +299,8 @@ func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey,
 	if err != nil {
 		return err
 	}
-	if s.dryRun { // its numbers are for who may see the holding
+	// The numbers of a dry run, and an order that is read back, need the party's key.
+	if s.dryRun || orderOf(all[0].raw) != "" {
 		config.Party, config.Key, config.Domain = s.Flags.Party, &reader, f.Hash
 	}
 	c, err := api.NewClient(config)
@@ -290,7 +310,7 @@ func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey,
 	c.SetDomain(f.Hash)
 	defer func() { err = errors.Join(err, c.Close()) }()
 	ctx, cancel := s.Flags.Patience(cmd)
-	defer cancel()
+	defer func() { cancel() }()
 	if err := access.SameChain(ctx, c, f); err != nil {
 		if i := slices.IndexFunc(all, func(t signed) bool { return t.again }); i >= 0 {
 			return unknown(s.Flags, err, []string{s.pendingFile(all[i].id)}, "--again")
@@ -298,6 +318,10 @@ func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey,
 		return err
 	}
 	for i := range all {
+		if i > 0 { // each transaction has the whole timeout
+			cancel()
+			ctx, cancel = s.Flags.Patience(cmd)
+		}
 		if s.dryRun {
 			err = s.ask(ctx, cmd, c, &all[i])
 		} else {
@@ -306,6 +330,7 @@ func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey,
 		if err != nil {
 			return err
 		}
+		s.accepted++
 	}
 	return nil
 }

@@ -160,14 +160,14 @@ func TestOpening(t *testing.T) {
 	p := position.Position{Signed: tx.BringForward{AsOf: 20231231, CumulativeTonnes: 441_000_000, CumulativeAmount: 2_490_000_000_000}}
 	held := [2]tx.Tonnes{}
 	for i := range 3000 {
-		p.Rows.Holdings = append(p.Rows.Holdings, tx.OpeningHolding{Party: fmt.Sprintf("entity-%d", i), Instrument: fmt.Sprintf("CEA%d", 21+i%2), Tonnes: tx.Tonnes(i + 1)})
+		p.Rows.Holdings = append(p.Rows.Holdings, tx.OpeningHolding{Party: fmt.Sprintf("entity-%d", i), Instrument: fmt.Sprintf("CEA%d", 22+i%2), Tonnes: tx.Tonnes(i + 1)})
 		held[i%2] += tx.Tonnes(i + 1)
 		if i%3 == 0 {
 			p.Rows.Money = append(p.Rows.Money, tx.OpeningMoney{Party: fmt.Sprintf("entity-%d", i), Amount: 1250})
 			p.Signed.Money += 1250
 		}
 	}
-	p.Signed.Instruments = []tx.InstrumentPosition{{Instrument: "CEA21", Tonnes: held[0]}, {Instrument: "CEA22", Tonnes: held[1], Close: 7942}, {Instrument: "CEA19-20", Close: 6000}}
+	p.Signed.Instruments = []tx.InstrumentPosition{{Instrument: "CEA22", Tonnes: held[0]}, {Instrument: "CEA23", Tonnes: held[1], Close: 7942}}
 	register := filepath.Join(t.TempDir(), "register")
 	if err := p.Write(register); err != nil {
 		t.Fatal(err)

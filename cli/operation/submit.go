@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/outcome"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -43,12 +45,11 @@ func NewSubmitCommand(g *access.Flags) *cobra.Command {
 		Use:   "submit FILE…",
 		Short: "Send signed transactions and print their receipts",
 		Long: `Send files with signed transactions, in the given order, and print a receipt for
-each. A directory stands for its files *.tx in order of name. Sending a file again
+each. For a directory, its *.tx files are sent in order of name. Sending a file again
 is always safe: the ledger answers with the first receipt.
 
-With --journal every file is noted on disk before it is sent, and its receipt when
-it is here. The same command after any failure goes on where it ended: what has a
-receipt is not sent again.
+With --journal, every file is recorded on disk before it is sent, and so is its receipt.
+After a failure, the same command resumes: files that have a receipt are not sent again.
 
 Exit code 3 if the ledger rejected any of them, 4 if the outcome of any is unknown.`,
 		Example: "  carbonledger submit signed/ --journal issue-2024.journal --api wuhan:7071,shanghai:7071 --ca ca.pem",
@@ -58,7 +59,7 @@ Exit code 3 if the ledger rejected any of them, 4 if the outcome of any is unkno
 			return s.run(cmd)
 		},
 	}
-	cmd.Flags().StringVar(&s.journal, "journal", "", "file that remembers what was sent and answered")
+	cmd.Flags().StringVar(&s.journal, "journal", "", "file that records what was sent and answered")
 	cmd.Flags().BoolVar(&s.again, "again", false, "the files were sent before: without a receipt their outcome stays unknown, exit code 4")
 	return cmd
 }
@@ -133,7 +134,7 @@ func ServedChain(ctx context.Context, g *access.Flags, c *api.Client) (tx.Domain
 	}
 	chain := &head.Chain
 	if len(chain.GenesisHash) != len(tx.Domain{}) {
-		return tx.Domain{}, "", errors.New("the node does not say which chain it serves: give --genesis FILE")
+		return tx.Domain{}, "", errors.New("the node does not report which chain it serves: give --genesis FILE")
 	}
 	return tx.Domain(chain.GenesisHash), chain.ChainId, nil
 }
@@ -156,7 +157,7 @@ func listFiles(args []string) ([]string, error) {
 		}
 		before := len(files)
 		for _, e := range entries {
-			if !e.IsDir() && strings.HasSuffix(e.Name(), FileSuffix) {
+			if !e.IsDir() && strings.EqualFold(filepath.Ext(e.Name()), FileSuffix) {
 				files = append(files, filepath.Join(path, e.Name()))
 			}
 		}
@@ -185,7 +186,8 @@ func readSigned(files []string, d tx.Domain, chain string) ([]signed, error) {
 		verified, errs := verifier.VerifyAll(raws)
 		for i, path := range part {
 			if errs[i] != nil {
-				return nil, exit.Usage(fmt.Errorf("nothing was sent: %s, on chain %s with genesis %s: %w", path, chain, d, errs[i]))
+				return nil, exit.Usage(fmt.Errorf("nothing was sent: %s, on chain %s with genesis %s: %w%s", path, chain, d, errs[i],
+					savedAsText(raws[i])))
 			}
 			if of := verified[i].Body().ChainId; of != chain {
 				return nil, exit.Usage(fmt.Errorf("nothing was sent: %s is for chain %q, the node serves %q", path, of, chain))
@@ -210,6 +212,23 @@ func ReadTransaction(path string) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	return raw, nil
+}
+
+// savedAsText returns, for an error message, the cause if a transaction was damaged by being handled as text.
+func savedAsText(raw []byte) string {
+	const remedy = ": a transaction is binary, so copy the original file again, without an editor or a shell's >"
+	if _, err := tx.DecodeUnsigned(raw); err == nil {
+		return ""
+	}
+	for _, mark := range []string{textfile.BOM, "\xff\xfe", "\xfe\xff"} {
+		if bytes.HasPrefix(raw, []byte(mark)) {
+			return "; the file was saved as text, with a byte order mark" + remedy
+		}
+	}
+	if bytes.HasPrefix(raw, []byte("\r")) { // every transaction starts with the byte LF
+		return "; the file's line endings were converted" + remedy
+	}
+	return ""
 }
 
 // sending is a run of a submission.
@@ -309,7 +328,7 @@ func (r *sending) batch(ctx context.Context, all []signed) error {
 		return err
 	}
 	for i := range receipts {
-		notes[i].Refounding = r.client.Refounding()
+		notes[i].Refounding, notes[i].RefoundingID = r.client.Refounding(), r.client.RefoundingID()
 		notes[i].State, notes[i].Height, notes[i].Reason, notes[i].Text = entryReceipt, receipts[i].Height, receipts[i].Reason, outcome.Line(&receipts[i])
 	}
 	var unnoted error

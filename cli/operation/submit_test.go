@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/operation"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 )
 
@@ -97,6 +98,7 @@ func TestUnknownOutcome(t *testing.T) {
 // TestSentBeforeStaysUnknown: a second attempt that surely had no effect says
 // nothing about the first one.
 func TestSentBeforeStaysUnknown(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	file, other := s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "5"), s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "6")
@@ -129,6 +131,7 @@ func TestSentBeforeStaysUnknown(t *testing.T) {
 // TestSubmitResumes: after a lost answer the same command goes on, sends only
 // what has no receipt, and books nothing twice.
 func TestSubmitResumes(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	dir := t.TempDir()
@@ -276,6 +279,7 @@ func TestReceipt(t *testing.T) {
 // TestTypedAgain: the same command after a time-out has the first receipt, whatever it
 // says of the expiry, and a new reference makes a new request.
 func TestTypedAgain(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s, pending := clitest.NewSolo(t), t.TempDir()
 	deposit := func(more ...string) clitest.Ran {

@@ -21,19 +21,18 @@ func newProtocolSetCommand(g *access.Flags) *cobra.Command {
 	s, o := &Signing{Flags: g}, &tx.SetProtocolVersion{}
 	cmd := &cobra.Command{
 		Use:   "set VERSION",
-		Short: "Move every replica to the next protocol version from a day on (ministry)",
-		Long: `Move every replica to the next protocol version from a day on. Each voter's program
-has signed which versions it knows; the command asks a node for that and names who
-lacks this one. A voter that is left behind (--without) stops on that day, until it
-has a newer program; a majority must be ready. Until that day, setting the present
-version, without --from, takes it back.`,
+		Short: "Activate the next protocol version from a given day (ministry)",
+		Long: `Activate the next protocol version from a given day. Each voter signs which versions its
+program supports. This command fetches those statements and names the voters that are
+not ready. A majority must be ready. A voter excluded with --without stops on that day
+until it is upgraded. To cancel before that day, set the current version without --from.`,
 		Example: `  carbonledger protocol set 2 --from 2026-03-02 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key
   carbonledger protocol set 1 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key`,
 		Args: cobra.ExactArgs(1),
 	}
 	s.AddFlags(cmd)
-	cmd.Flags().Var(amount.DayFlag(&o.From), "from", "first day on which it holds")
-	cmd.Flags().StringSliceVar(&o.Without, "without", nil, "voters that are left behind")
+	cmd.Flags().Var(amount.DayFlag(&o.From), "from", "first day on which it applies")
+	cmd.Flags().StringSliceVar(&o.Without, "without", nil, "voters to exclude, which will stop until they are upgraded")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		n, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil || n == 0 {

@@ -23,18 +23,17 @@ func NewDivergeCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diverge NODE NODE",
 		Short: "Find where two replicas differ: height, transaction, record",
-		Long: `Compare two replicas of the ledger, and name the first height at which they differ,
-the first transaction there, and the records with both values. The running hashes
-are bisected: a million heights take some twenty comparisons.
+		Long: `Compare two replicas and report the first height at which they differ, the first
+differing transaction, and the records with both values. The search bisects running
+hashes, so a million blocks take about twenty comparisons.
 
-NODE is the data directory of a node that does not run, or a copy of one; it is only
-read and stays as it is. Or it is the HOST:PORT of the API of a node that runs: for
-the ministry and auditors (--party, --key). A node that stops because
-its state differs has flushed it; any other directory shows what was flushed last,
-because the state has no write-ahead log of its own.
+NODE is the data directory of a stopped node, or a copy of one, which is only read. Or
+it is the API address (HOST:PORT) of a running node, which requires the --party and
+--key of the ministry or an auditor. A node that stopped because its state differs has
+flushed that state. Any other directory shows the last flush, because the state has no
+write-ahead log.
 
-Exit code 0 if they agree up to the lower of their heights, 1 if they differ or could
-not be compared.`,
+Exit code 0 if they agree up to the lower height; 1 if they differ or cannot be compared.`,
 		Example: `  carbonledger diverge /var/lib/carbonledger 10.1.2.3:7071 --genesis genesis.toml --party auditor --key auditor.key`,
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -84,7 +83,7 @@ func replicas(g *access.Flags, cmd *cobra.Command, f *tx.Founding, args []string
 			continue
 		}
 		if _, _, err := net.SplitHostPort(name); err != nil {
-			return nil, closers, exit.Usage(fmt.Errorf("%s is no directory and no HOST:PORT of a node's API", name))
+			return nil, closers, exit.Usage(fmt.Errorf("%s is neither a directory nor the HOST:PORT of a node's API", name))
 		}
 		if c == nil {
 			config, err := g.ClientConfig(cmd, access.Named)

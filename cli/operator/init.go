@@ -3,6 +3,7 @@ package operator
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
@@ -22,7 +23,7 @@ func NewInitCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init",
 		Short: "Make a validator's data directory, a genesis document, or a whole network for tests",
-		Long: `Make what a network begins with. For a real one every operator runs "init node"
+		Long: `Create the files that a network starts with. For a real one, every operator runs "init node"
 on the validator's own machine and sends the line that it prints; whoever writes
 the genesis document collects lines and institutions' keys with "init genesis",
 and everybody compares its hash.
@@ -46,7 +47,7 @@ the institutions: for tests and demonstrations only.`,
 }
 
 func newInitNodeCommand(g *access.Flags) *cobra.Command {
-	var dir string
+	var dir, nodeKey, cosignKey string
 	var o datadir.Options
 	cmd := &cobra.Command{
 		Use:   "node",
@@ -54,6 +55,9 @@ func newInitNodeCommand(g *access.Flags) *cobra.Command {
 		Long: `Make a validator's data directory: a random incarnation, and the node key, the
 cosigning key and the TLS key, encrypted with a passphrase. Prints one line for whoever
 writes the genesis document or admits the validator. The line holds no secret.
+
+With --signer, the node key and the cosigning key are Ed25519 keys of that program, and
+the directory holds only their public halves. The TLS key is always a file.
 
 Never copy the directory to a second machine, and never run it from a backup: a
 validator that forgot what it voted would vote twice. Make a new one instead.`,
@@ -69,10 +73,20 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 					return exit.Usage(fmt.Errorf("%s %w", c.flag, c.err))
 				}
 			}
+			if o.NodeKey, err = externalKey(cmd, g, "node-key", nodeKey); err != nil {
+				return err
+			}
+			if o.CosignKey, err = externalKey(cmd, g, "cosign-key", cosignKey); err != nil {
+				return err
+			}
 			if o.Passphrase, err = access.ReadPassphrase(cmd, "the keys in "+dir, true); err != nil {
 				return err
 			}
-			v, err := datadir.Create(dir, o)
+			var v tx.Validator
+			err = asOwner(dir, func(dir string) (err error) {
+				v, err = datadir.Create(dir, o)
+				return err
+			})
 			if err != nil {
 				return err
 			}
@@ -80,10 +94,12 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&dir, "dir", "", "data directory to make; it must not exist, or be empty")
+	f.StringVar(&dir, "dir", "", "data directory to make; it must not exist, or be empty (lost+found is ignored)")
 	f.StringVar(&o.Name, "name", "", "name of the validator, such as wuhan-1")
 	f.StringVar(&o.Site, "site", "", "city of the validator, such as Wuhan: losing a site must not lose the majority")
 	f.StringVar(&o.P2PAddress, "p2p", "", "multiaddr under which the other validators reach this one, such as /ip4/10.1.2.3/tcp/7070")
+	f.StringVar(&nodeKey, "node-key", "node", "`NAME` of the node key in --signer")
+	f.StringVar(&cosignKey, "cosign-key", "cosign", "`NAME` of the cosigning key in --signer")
 	access.AddPassphraseFlags(cmd, &o.Keys)
 	for _, name := range []string{"dir", "name", "site", "p2p"} {
 		_ = cmd.MarkFlagRequired(name)
@@ -91,19 +107,31 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 	return cmd
 }
 
+// externalKey returns the key of --signer that a flag names, or nil if there is no signer.
+func externalKey(cmd *cobra.Command, g *access.Flags, flag, name string) (*tx.PrivateKey, error) {
+	if g.Signer == "" && !cmd.Flags().Changed(flag) {
+		return nil, nil
+	}
+	key, err := access.OpenKey(cmd, access.SignerPrefix+strings.TrimPrefix(name, access.SignerPrefix))
+	if err != nil {
+		return nil, fmt.Errorf("--%s: %w", flag, err)
+	}
+	return &key, nil
+}
+
 func newInitTLSCommand(g *access.Flags) *cobra.Command {
 	var dir string
 	var o keyfile.Options
 	cmd := &cobra.Command{
 		Use:   "tls",
-		Short: "Give a validator a new TLS key, where somebody may have the old one",
-		Long: `Give a validator's data directory a new TLS key, and print its line anew. Stop the
-node before. The ministry sets the line ("carbonledger validator set"); until then, and
-afterwards where clients have an older genesis document without --introduce, they do
-not believe this node, and ask others.
+		Short: "Give a validator a new TLS key, if the old one may be compromised",
+		Long: `Give a validator's data directory a new TLS key, and print its new line. Stop the
+node first. The ministry then sets the line ("carbonledger validator set"). Clients that
+know only the genesis document distrust this node and use others, until they are given
+--introduce.
 
-Who has the TLS key can stand for the node towards clients, and nothing else. If the
-other keys may be known too, make a new directory with a new name.`,
+The TLS key lets its holder impersonate the node to clients, and nothing else. If the
+other keys may be compromised too, make a new directory with a new name.`,
 		Example: "  carbonledger init tls --dir /var/lib/carbonledger",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -111,7 +139,11 @@ other keys may be known too, make a new directory with a new name.`,
 			if err != nil {
 				return err
 			}
-			v, err := datadir.RenewTLS(dir, passphrase, o)
+			var v tx.Validator
+			err = asOwner(dir, func(dir string) (err error) {
+				v, err = datadir.RenewTLS(dir, passphrase, o)
+				return err
+			})
 			if err != nil {
 				return err
 			}

@@ -31,8 +31,8 @@ const maxLocalValidators = 99
 func (o *allOptions) addFlags(cmd *cobra.Command) {
 	o.foundingFlags.addFlags(cmd)
 	f := cmd.Flags()
-	f.IntVar(&o.validators, "all", 0, "make a whole network of so many validators on this machine: for tests and demonstrations")
-	f.StringVar(&o.dir, "dir", "", "directory to make; it gets genesis.toml, policy.txt, a configuration NAME.toml of each validator and visitor.toml, nodes/NAME, keys/PARTY.key, of a second person keys/PARTY-2.key, and an auditor's token")
+	f.IntVar(&o.validators, "all", 0, "create a practice network with this many validators on this machine")
+	f.StringVar(&o.dir, "dir", "", "directory to create, with genesis.toml, policy.txt, NAME.toml and nodes/NAME for each validator, visitor.toml for clients, keys/PARTY.key and keys/PARTY-2.key, and an auditor's token")
 	f.StringSliceVar(&o.sites, "sites", nil, "site of each validator (default for five: Wuhan and Shanghai with two, Beijing with one)")
 	f.IntVar(&o.basePort, "base-port", 0, "p2p port of the first validator on 127.0.0.1, the next ones follow (default: free ports)")
 }

@@ -11,6 +11,8 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
+	"carbonledger/internal/parse"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/datadir"
 	"carbonledger/node/publish"
 	"carbonledger/tx"
@@ -33,18 +35,18 @@ type foundingFlags struct {
 
 func (o *foundingFlags) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.chainID, "chain-id", "", "name of the network: part of every transaction; it begins with script- where --clock is script, and only there")
+	f.StringVar(&o.chainID, "chain-id", "", "name of the network; must begin with script- if and only if --clock is script")
 	f.StringVar(&o.clock, "clock", genesis.WallClock, "wall: ledger time comes from the leader's clock; script: from transactions of the timekeeper")
 	f.BoolVar(&o.freeTransfers, "free-transfers", false, "allow transfers without a trade: bench and test networks only")
 	f.StringVar(&o.start, "start", "", "ledger time at height 0, such as 2024-01-01T00:00:00+08:00 (default: now)")
-	f.StringArrayVar(&o.instruments, "instrument", nil, "CODE:VINTAGE or CODE:VINTAGE:PRICE, such as CEA22:2022:79.42, the reference price in yuan a tonne; repeat it")
-	f.StringSliceVar(&o.closedDays, "closed-day", nil, "weekday without trading, such as 2024-02-09; repeat it, or separate with commas")
-	f.StringArrayVar(&o.parameters, "parameter", nil, "NAME=VALUE from the first day, or NAME@DAY=VALUE, such as obligation.deadline.2023=2024-12-31; repeat it")
+	f.StringArrayVar(&o.instruments, "instrument", nil, "CODE:VINTAGE or CODE:VINTAGE:PRICE, such as CEA22:2022:79.42, the reference price in yuan per tonne (repeatable)")
+	f.StringSliceVar(&o.closedDays, "closed-day", nil, "weekday without trading, such as 2024-02-09 (repeatable or comma-separated)")
+	f.StringArrayVar(&o.parameters, "parameter", nil, "NAME=VALUE from the first day, or NAME@DAY=VALUE, such as obligation.deadline.2023=2024-12-31 (repeatable)")
 }
 
 // founding reads the flags. What the document checks is left to it.
 func (o *foundingFlags) founding() (f tx.Founding, err error) {
-	f = tx.Founding{ChainID: o.chainID, ProtocolVersion: 1, FreeTransfers: o.freeTransfers, ScriptClock: o.clock == genesis.ScriptClock}
+	f = tx.Founding{ChainID: o.chainID, ProtocolVersion: genesis.NewestVersion, FreeTransfers: o.freeTransfers, ScriptClock: o.clock == genesis.ScriptClock}
 	if o.clock != genesis.WallClock && o.clock != genesis.ScriptClock {
 		return f, exit.Usage(fmt.Errorf("--clock %q: use wall or script", o.clock))
 	}
@@ -63,7 +65,7 @@ func (o *foundingFlags) founding() (f tx.Founding, err error) {
 		f.Instruments = append(f.Instruments, i)
 	}
 	for _, s := range o.closedDays {
-		day, err := tx.ParseDay(s)
+		day, err := parse.Day(s)
 		if err != nil {
 			return f, exit.Usage(fmt.Errorf("--closed-day %w", err))
 		}
@@ -87,7 +89,7 @@ func parseInstrument(s string) (tx.Instrument, error) {
 	}
 	year, err := strconv.Atoi(parts[1])
 	if err != nil || year < 0 || year > 9999 {
-		return tx.Instrument{}, fmt.Errorf("--instrument %q: the vintage %q is no year", s, parts[1])
+		return tx.Instrument{}, fmt.Errorf("--instrument %q: the vintage %q is not a valid year", s, parts[1])
 	}
 	i := tx.Instrument{Code: parts[0], Vintage: tx.Year(year)}
 	if len(parts) == 3 {
@@ -106,7 +108,7 @@ func parseParameter(s string, first tx.Day) (tx.SetParameter, error) {
 	}
 	p := tx.SetParameter{Name: name, From: first, Value: value}
 	if name, day, ok := strings.Cut(name, "@"); ok {
-		from, err := tx.ParseDay(day)
+		from, err := parse.Day(day)
 		if err != nil {
 			return p, fmt.Errorf("--parameter %q: %w", s, err)
 		}
@@ -157,7 +159,7 @@ func readLines(args []string) ([]tx.Validator, error) {
 	var words []string
 	for _, a := range args {
 		if path, ok := strings.CutPrefix(a, "@"); ok {
-			b, err := limited.ReadFile(path, limited.MaxSettingsBytes)
+			b, err := textfile.ReadFile(path, limited.MaxSettingsBytes)
 			if err != nil {
 				return nil, fmt.Errorf("read validators' lines: %w", err)
 			}
@@ -207,7 +209,7 @@ func foundedLog(f *tx.Founding, origin, key string) error {
 		return fmt.Errorf("--log-key %w", err)
 	}
 	if public.Scheme != tx.Ed25519 {
-		return errors.New("--log-key: the log's key is an Ed25519 key: the format of checkpoints knows no other")
+		return errors.New("--log-key: the checkpoint format requires an Ed25519 key")
 	}
 	f.LogOrigin, f.LogKey = origin, public.Key
 	return nil
@@ -219,15 +221,15 @@ func newInitGenesisCommand(g *access.Flags) *cobra.Command {
 	var out, origin, logKey, policy string
 	cmd := &cobra.Command{
 		Use:   "genesis LINE…",
-		Short: "Collect validators' lines and institutions' keys into a genesis document",
-		Long: `Collect the lines that "init node" printed, and institutions' public keys, into
-a genesis document. @FILE stands for lines in a file. The document is text that
-may be edited until its hash has been agreed on: "config check" prints the hash.
+		Short: "Write a genesis document from validator descriptors and institutions' keys",
+		Long: `Write a genesis document from the descriptor lines that "init node" printed and from the
+institutions' public keys. @FILE reads lines from a file. The document can be edited
+until its hash is agreed; "config check" prints the hash.
 
---log-origin and --log-key name the transparency log and its public key, of a key
-file that "carbonledger keys new" made and that every validator gets as origin.key
-in its data directory (re-encrypted with that directory's passphrase). --policy is
-where the policy goes, by which anybody tells whether a checkpoint counts.`,
+--log-origin and --log-key are the transparency log's name and public key. Create that key
+with "carbonledger keys new", and give it to every validator as origin.key in its data
+directory, encrypted with that directory's passphrase. The --policy file tells verifiers
+whose signatures make a checkpoint valid.`,
 		Example: `  carbonledger init genesis @lines.txt --chain-id cn-ets --out genesis.toml \
     --party 'mee:ministry:Ministry of Ecology and Environment:ed25519:…' \
     --party 'registry:registry:Carbon Registry:sm2:…,ed25519:…' \
@@ -271,10 +273,10 @@ where the policy goes, by which anybody tells whether a checkpoint counts.`,
 	}
 	o.addFlags(cmd)
 	fl := cmd.Flags()
-	fl.StringArrayVar(&parties, "party", nil, "founding party as ID:ROLE:NAME:KEY[,KEY]; ROLE: ministry, region, registry, exchange, bank, auditor, ccer-registry, ccer-exchange, verifier, court, timekeeper, entity@REGION@USCC, other@@USCC; repeat it. Each key is a person's of its own; an institution has two")
-	fl.StringArrayVar(&files, "parties", nil, "TOML file with [[parties]] as in a genesis document; repeat it")
+	fl.StringArrayVar(&parties, "party", nil, "founding party as ID:ROLE:NAME:KEY[,KEY]; ROLE: ministry, region, registry, exchange, bank, auditor, ccer-registry, ccer-exchange, verifier, court, timekeeper, entity@REGION@USCC, other@@USCC (repeatable). Each key belongs to a different person; an institution needs two")
+	fl.StringArrayVar(&files, "parties", nil, "TOML file with [[parties]] as in a genesis document (repeatable)")
 	fl.StringVar(&out, "out", "genesis.toml", "file to write; it must not exist")
-	fl.StringVar(&origin, "log-origin", "", "name of the transparency log, such as register.example/cn-ets; empty: none is published")
+	fl.StringVar(&origin, "log-origin", "", "name of the transparency log, such as register.example/cn-ets (default: publish no log)")
 	fl.StringVar(&logKey, "log-key", "", "public key of the log, as ed25519:…")
 	fl.StringVar(&policy, "policy", "policy.txt", "file to write the log's policy to; it must not exist")
 	_ = cmd.MarkFlagRequired("chain-id")

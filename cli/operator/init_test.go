@@ -120,7 +120,7 @@ func TestInitGenesisRefuses(t *testing.T) {
 		"unknown clock":          {exit.BadUsage, "--clock", []string{line, "--clock", "sun"}},
 		"start":                  {exit.BadUsage, "--start", []string{line, "--start", "yesterday"}},
 		"instrument":             {exit.BadUsage, "--instrument", []string{line, "--instrument", "CEA22"}},
-		"vintage":                {exit.BadUsage, "is no year", []string{line, "--instrument", "CEA22:last"}},
+		"vintage":                {exit.BadUsage, "is not a valid year", []string{line, "--instrument", "CEA22:last"}},
 		"price":                  {exit.BadUsage, "is none in yuan", []string{line, "--instrument", "CEA22:2022:79.421"}},
 		"closed day":             {exit.BadUsage, "--closed-day", []string{line, "--closed-day", "2024-13-01"}},
 		"parameter":              {exit.BadUsage, "--parameter", []string{line, "--parameter", "offset.share"}},

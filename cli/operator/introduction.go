@@ -21,14 +21,13 @@ import (
 func NewIntroductionCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "introduction",
-		Short: "Introduce today's validators to a node whose own list is too old",
-		Long: `A new node learns of the network from the validators that its genesis document
-names. When so many of them have been replaced that it reaches no majority, an
-introduction leads it to those of today: a file with the validators of now, signed
-with the cosigning keys of a majority of those before. Each change of hands adds a
-list to the file, so keep it, and have it signed before validators leave.
+		Short: "Sign validator-set updates for nodes and clients with an outdated list",
+		Long: `A new node finds the network through the validators in its genesis document. If so many
+have been replaced that it reaches no majority, it needs an introduction: a file that
+lists the current validators, signed by a majority of the previous ones. Each change adds
+a list to the file, so keep it, and have it signed before validators leave.
 
-  carbonledger introduction new FILE      asks a node for the validators of now
+  carbonledger introduction new FILE      fetch the current validators from a node
   carbonledger introduction sign FILE     on each operator's machine
   carbonledger introduction check FILE    anywhere
   carbonledger node --introduce FILE      on the new node, until it has caught up`,
@@ -40,7 +39,7 @@ list to the file, so keep it, and have it signed before validators leave.
 func newIntroductionNewCommand(g *access.Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "new FILE",
-		Short:   "Write the validators of now into a file, or add them to one",
+		Short:   "Write the current validators to a file, or append them to one",
 		Example: "  carbonledger introduction new introduction.toml --api wuhan:7071 --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -114,7 +113,7 @@ validators: compare them with "carbonledger query validators" at your own node.`
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&data, "data", "", "data directory of the validator that vouches")
+	f.StringVar(&data, "data", "", "data directory of the signing validator")
 	f.BoolVarP(&yes, "yes", "y", false, "do not ask before signing")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key files")
 	_ = cmd.MarkFlagRequired("data")

@@ -1,10 +1,13 @@
 package operator
 
 import (
-	"crypto/rand"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
@@ -12,108 +15,161 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/cli/receipt"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
 	"carbonledger/node/recovery"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
-	"carbonledger/tx/limited"
 	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
 )
 
+// NewRecoverCommand groups the commands of a forced recovery.
 func NewRecoverCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recover",
-		Short: "Let the register go on after a majority of its validators is lost for ever",
-		Long: `Let the register go on where a majority of its validators is destroyed. One of the
-others goes on with everything that it has; the rest begin with new directories.
+		Short: "Force a recovery after a majority of the validators is permanently lost",
+		Long: `Continue the ledger after a majority of its validators is destroyed. This forced
+recovery is called a refounding. One surviving validator continues with everything
+it has; all others join with new data directories.
 
-Use it only where the lost ones will never run again. If they may come back, wait:
-then nothing is lost, and nobody has to decide anything. docs/majority.md leads
-through it.
+Use it only if the lost validators will never run again. If they may come back, wait:
+nothing is lost then. The runbook is docs/operators/disaster-recovery.md.
 
-  carbonledger recover plan DIR…     finds the longest history; changes nothing
-  carbonledger cosign refound.tx     ministry, registry and an auditor, two persons each
-  carbonledger recover apply FILE    on the validator that goes on
-  carbonledger recover salvage DIR   takes out what only a disk found later has`,
+  carbonledger recover plan DIR…      find the longest history; change nothing
+  carbonledger cosign refound.tx      ministry, registry and an auditor sign
+  carbonledger recover apply FILE     on the validator that continues
+  carbonledger recover join FILE      on each new validator
+  carbonledger recover withdraw FILE  call off a plan, or clear a fork alarm
+  carbonledger recover salvage DIR    extract what only a disk found later has`,
 	}
-	cmd.AddCommand(newRecoverPlanCommand(g), newRecoverApplyCommand(g), newRecoverSalvageCommand(g))
+	cmd.AddCommand(newRecoverPlanCommand(g), newRecoverApplyCommand(g), newRecoverJoinCommand(g), newRecoverWithdrawCommand(g), newRecoverSalvageCommand(g))
 	return cmd
 }
 
+// planning holds the flags of "recover plan".
+type planning struct {
+	recovery.Planning
+	receipts, lines     []string
+	logKey, out, policy string
+}
+
 func newRecoverPlanCommand(g *access.Flags) *cobra.Command {
-	var p recovery.Planning
-	var receipts, lines []string
-	var logKey, out, policy string
+	p := &planning{}
 	cmd := &cobra.Command{
 		Use:   "plan DIR… [URL|COPY…]",
-		Short: "Find the longest history that is left, and write the refounding for it",
-		Long: `Read what data directories of stopped validators have, and compare it with what people
-were shown: by logs (URL), archives and copies (a directory, or s3://…), and receipts.
-Print what each has and what would be kept, and write the refounding, which nobody has
-signed yet. Nothing else is changed.
+		Short: "Find the longest surviving history and write an unsigned refounding for it",
+		Long: `Read the data directories of stopped validators and compare them with what has been
+published: logs (a URL), archives and copies (a directory, or s3://…), and receipts.
+Print what would be kept and who must sign, and write the unsigned refounding. Nothing
+else is changed. A plan that the ledger would refuse is not written.
 
-Where no validator is left, make a node of a copy first: "init node", then "rebuild".`,
+Make ONE plan, over all surviving directories. Two plans that are both applied fork
+the ledger. A plan has no effect until it is applied, and expires after --valid-for.
+
+If no validator is left, first build one from a copy: "init node", then "rebuild".`,
 		Example: `  carbonledger keys new origin-2.key
   carbonledger recover plan /var/lib/carbonledger /mnt/archive --genesis genesis.toml \
-    --log-key "$(carbonledger keys show origin-2.key)" --validators @new.lines \
+    --log-key "$(carbonledger keys show origin-2.key)" --policy policy-2.txt \
     --document MEE-2026-41 --off "both machine rooms burnt down" --out refound.tx`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if p.Founding, err = g.Founding(); err != nil {
-				return err
-			}
-			if logKey != "" {
-				key, err := tx.ParsePublicKey(logKey)
-				if err != nil || key.Scheme != tx.Ed25519 {
-					return exit.Usage(fmt.Errorf("--log-key %q is no public Ed25519 key: give what \"carbonledger keys show\" prints", logKey))
-				}
-				p.LogKey = key.Key
-			} else if p.Founding.LogOrigin != "" {
-				return exit.Usage(errors.New("give --log-key: the log goes on with a new key, because every lost validator has the old one (\"carbonledger keys new\")"))
-			}
-			if len(lines) > 0 {
-				if p.Validators, err = readLines(lines); err != nil {
-					return err
-				}
-			}
-			if err := planSources(g, cmd, &p, args, receipts); err != nil {
-				return err
-			}
-			bar := terminal.NewProgress(cmd, "recover")
-			defer bar.End()
-			p.Progress = bar.Describe
-			plan, err := recovery.NewPlan(p)
-			bar.End()
-			if err != nil {
-				return err
-			}
-			if err := writeRefounding(g, &p.Founding, plan.Refound, out); err != nil {
-				return err
-			}
-			if policy != "" {
-				if err := durable.Create(policy, []byte(plan.Policy()), 0o644); err != nil {
-					return err
-				}
-			}
-			return printPlan(g, cmd, plan, out)
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return p.run(cmd, g, args) },
 	}
 	f := cmd.Flags()
-	f.StringArrayVar(&receipts, "receipt", nil, "`FILE` with a receipt that somebody has: what it proves must be kept; repeat it")
-	f.StringArrayVar(&lines, "validators", nil, "line of a further validator, or @FILE with lines, each of a new data directory (\"init node\"); repeat it")
-	f.StringVar(&logKey, "log-key", "", "public key of the log from now on, as ed25519:…, of a new key file")
-	f.StringVar(&p.Document, "document", "", "number of the decision to go on")
-	f.StringVar(&p.Off, "off", "", "what makes sure that the lost validators stay off")
-	f.BoolVar(&p.AcceptLoss, "accept-loss", false, "plan also where entries that people were shown are in no directory")
-	f.StringVar(&out, "out", "refound.tx", "new `FILE` for the refounding")
-	f.StringVar(&policy, "policy", "", "new `FILE` for the log's policy from now on")
+	f.StringArrayVar(&p.receipts, "receipt", nil, "`FILE` with a receipt whose entry must be kept; may be repeated")
+	f.StringArrayVar(&p.lines, "validators", nil, "line of a new validator (\"init node\") to admit without a vote, or @FILE with lines; may be repeated")
+	f.StringVar(&p.logKey, "log-key", "", "new public key of the log, as ed25519:…")
+	f.StringVar(&p.Document, "document", "", "reference number of the decision to recover")
+	f.StringVar(&p.Off, "off", "", "what ensures that the lost validators stay off")
+	f.BoolVar(&p.AcceptLoss, "accept-loss", false, "plan even if published entries are in none of the directories")
+	f.DurationVar(&p.ValidFor, "valid-for", recovery.DefaultValidity, "how long the plan can be applied")
+	f.StringVar(&p.out, "out", "refound.tx", "new `FILE` for the refounding")
+	f.StringVar(&p.policy, "policy", "", "new `FILE` for the log's policy after the refounding")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	_ = cmd.MarkFlagRequired("document")
 	_ = cmd.MarkFlagRequired("off")
 	return cmd
+}
+
+// longestValidity keeps a forgotten plan from staying applicable.
+const longestValidity = 90 * 24 * time.Hour
+
+func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err error) {
+	if p.ValidFor <= 0 || p.ValidFor > longestValidity {
+		return exit.Usage(fmt.Errorf("--valid-for %s: give a positive duration of at most %dh", p.ValidFor, longestValidity/time.Hour))
+	}
+	if p.Founding, err = foundingOf(g, args[0]); err != nil {
+		return err
+	}
+	if p.logKey != "" {
+		key, err := tx.ParsePublicKey(p.logKey)
+		if err != nil || key.Scheme != tx.Ed25519 {
+			return exit.Usage(fmt.Errorf("--log-key %q is not a public Ed25519 key: give what \"carbonledger keys show\" prints", p.logKey))
+		}
+		p.LogKey = key.Key
+	} else if p.Founding.LogOrigin != "" {
+		return exit.Usage(errors.New("give --log-key: the log needs a new key, because every lost validator has the old one (\"carbonledger keys new\")"))
+	}
+	if err := p.checkOutputs(); err != nil {
+		return err
+	}
+	if len(p.lines) > 0 {
+		if p.Validators, err = readLines(p.lines); err != nil {
+			return err
+		}
+	}
+	if err := planSources(g, cmd, &p.Planning, args, p.receipts); err != nil {
+		return err
+	}
+	bar := terminal.NewProgress(cmd, "recover")
+	defer bar.End()
+	p.Progress = bar.Describe
+	plan, err := recovery.NewPlan(p.Planning)
+	bar.End()
+	if err != nil {
+		return err
+	}
+	if err := p.write(plan); err != nil {
+		return err
+	}
+	for _, f := range plan.Found {
+		if r := f.RetiredBy; r != nil {
+			voter, _ := r.Voter()
+			fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s has retired on refounding %d (%s), which continues on %s. If that validator or a successor still runs, this plan forks the ledger\n",
+				f.Path, r.Number, terminal.Visible(r.Document), terminal.Visible(voter.Name))
+		}
+	}
+	return printPlan(g, cmd, plan, p.out)
+}
+
+// checkOutputs fails before the directories are read, which can take minutes.
+func (p *planning) checkOutputs() error {
+	if filepath.Clean(p.out) == filepath.Clean(p.policy) {
+		return exit.Usage(errors.New("--out and --policy name the same file: give two names"))
+	}
+	for _, path := range []string{p.out, p.policy} {
+		if _, err := os.Lstat(path); err == nil {
+			return fmt.Errorf("%s: %w, and is not written over: give another name", path, os.ErrExist)
+		}
+	}
+	return nil
+}
+
+// write creates both files or neither, so that a corrected command can be run again.
+func (p *planning) write(plan *recovery.Plan) error {
+	raw, err := plan.Transaction(&p.Founding)
+	if err != nil {
+		return err
+	}
+	if err := durable.Create(p.out, raw, 0o644); err != nil || p.policy == "" {
+		return err
+	}
+	if err := durable.Create(p.policy, []byte(plan.Policy()), 0o644); err != nil {
+		return errors.Join(err, os.Remove(p.out))
+	}
+	return nil
 }
 
 // planSources sorts what the arguments name: validators' directories, and logs, of which the
@@ -141,42 +197,17 @@ func planSources(g *access.Flags, cmd *cobra.Command, p *recovery.Planning, args
 		}
 	}
 	for _, path := range receipts {
-		b, err := limited.ReadFile(path, proof.MaxReceiptBytes)
+		b, err := textfile.ReadFile(path, proof.MaxReceiptBytes)
 		if err != nil {
 			return err
 		}
-		r, err := proof.ParseReceipt(b)
+		r, err := proof.ParseReceipt(textfile.Tidy(b))
 		if err != nil {
 			return receipt.Unreadable("receipt", path, err)
 		}
 		p.Shown = append(p.Shown, recovery.Shown{Name: path, Note: r.Checkpoint})
 	}
 	return nil
-}
-
-// writeRefounding writes it without signatures, for those who decide.
-func writeRefounding(g *access.Flags, f *tx.Founding, r *tx.Refound, path string) error {
-	ministry := ""
-	for i := range f.Parties {
-		if f.Parties[i].Role == tx.Ministry {
-			ministry = f.Parties[i].Id
-		}
-	}
-	body := tx.Body{
-		ChainId: f.ChainID, Party: ministry, Reference: fmt.Sprintf("refounding-%d", r.Number), Salt: make([]byte, tx.SaltBytes),
-		Operations: []tx.Operation{{Operation: &tx.Operation_Refound{Refound: r}}},
-	}
-	if _, err := rand.Read(body.Salt); err != nil {
-		return fmt.Errorf("make a salt: %w", err)
-	}
-	raw, err := body.Marshal()
-	if err == nil {
-		raw, err = tx.SignBody(f.Hash, raw, nil)
-	}
-	if err != nil {
-		return err
-	}
-	return durable.Create(path, raw, 0o644)
 }
 
 func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string) error {
@@ -189,7 +220,22 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 	r.Add("ledger_time", p.Chosen.Head.Time)
 	r.Add("entries_lost", p.LostEntries)
 	r.Add("blocks_lost_at_least", p.LostBlocks)
-	r.Add("lost_validators", output.List(p.Refound.Lost))
+	var lost, replaced []string
+	for _, name := range p.Refound.Lost {
+		if slices.ContainsFunc(p.Found, func(f recovery.Found) bool { return f.Validator.Name == name }) {
+			replaced = append(replaced, name)
+		} else {
+			lost = append(lost, name)
+		}
+	}
+	r.Add("lost_validators", output.List(lost))
+	r.Add("survivors_to_replace", output.List(replaced))
+	var signers output.Lines
+	for _, s := range p.Signers {
+		signers = append(signers, fmt.Sprintf("%s: %d persons of %s", strings.ToLower(strings.TrimPrefix(s.Role.String(), "ROLE_")), s.Persons, s.Party))
+	}
+	r.Add("signers", signers)
+	r.Add("valid_until", p.Expiry)
 	r.Add("refounding", out)
 	sources := []output.Record{}
 	for i := range p.Found {
@@ -208,63 +254,7 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 	if err := r.Print(cmd.OutOrStdout(), g.JSON); err != nil || g.JSON {
 		return err
 	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\nNothing has changed yet. What only the lost validators had is missing: at most what came after %s.\nNow ministry, registry and an auditor sign, two persons each:\n\n  carbonledger cosign %s --out signed.tx --key ministry.key --cosign ministry-2.key\n",
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\nNothing has changed yet. What only the lost validators had is missing: at most what came after %s.\nNow the ministry, the registry and an auditor check it with \"carbonledger show\" and sign:\n\n  carbonledger cosign %s --out signed.tx --key ministry.key --cosign ministry-2.key\n",
 		p.Chosen.Head.Time, out)
 	return err
-}
-
-func newRecoverApplyCommand(g *access.Flags) *cobra.Command {
-	var logKey string
-	a := recovery.Application{}
-	cmd := &cobra.Command{
-		Use:   "apply FILE",
-		Short: "Let the register go on from this data directory, by a signed refounding",
-		Long: `Apply a refounding that ministry, registry and an auditor have signed, on the data
-directory that "recover plan" chose. The validator does not run meanwhile. What was
-there is kept beside it, in before-refounding-N.
-
-Broken off at any moment, the same command goes on to the end; no node starts in the
-directory before that.`,
-		Example: "  carbonledger recover apply refound.tx --data /var/lib/carbonledger --log-key origin-2.key --genesis genesis.toml",
-		Args:    cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if a.Founding, err = g.Founding(); err != nil {
-				return err
-			}
-			if a.Refounding, err = limited.ReadFile(args[0], tx.MaxTransactionBytes); err != nil {
-				return err
-			}
-			if a.Passphrase, err = access.NodePassphrase(cmd, a.Data); err != nil {
-				return err
-			}
-			if logKey != "" {
-				key, err := g.OpenKey(cmd, logKey)
-				if err != nil {
-					return err
-				}
-				a.LogKey = &key
-			}
-			bar := terminal.NewProgress(cmd, "recover")
-			defer bar.End()
-			a.Step = bar.Describe
-			done, err := recovery.Apply(a)
-			bar.End()
-			if err != nil {
-				return err
-			}
-			r := output.Record{Title: "refounding"}
-			r.Add("refounding", done.Number)
-			r.Add("kept_height", done.Kept.Height)
-			r.Add("log", done.LogOrigin)
-			r.Add("old_state", recovery.OldDir(a.Data, done.Number))
-			r.Add("next", "start the node: carbonledger node --data "+a.Data)
-			return r.Print(cmd.OutOrStdout(), g.JSON)
-		},
-	}
-	f := cmd.Flags()
-	f.StringVar(&a.Data, "data", "", "data directory `DIR` of the validator that goes on")
-	f.StringVar(&logKey, "log-key", "", "`FILE` with the log's new key")
-	f.String(access.PassphraseFlag, "", "file with the passphrase of the key files")
-	_ = cmd.MarkFlagRequired("data")
-	return cmd
 }

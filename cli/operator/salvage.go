@@ -31,24 +31,25 @@ func newRecoverSalvageCommand(g *access.Flags) *cobra.Command {
 	s := &salvaging{}
 	cmd := &cobra.Command{
 		Use:   "salvage DIR",
-		Short: "Take out what only a disk has that was found after a refounding",
-		Long: `Write the transactions that a lost validator's data directory has and the register went
-on without, each as the signed file that its party made. Nothing is changed in DIR.
+		Short: "Extract the transactions that only a disk found after a refounding has",
+		Long: `Write the transactions that a data directory has and the refounding did not keep, each
+as the signed file that its party made. DIR is a lost validator's directory, or one from
+the abandoned side of a fork. It is not changed.
 
-Give every party its own files (…-PARTY.tx). Whoever sent them again already may do so
-once more: the register answers with the first receipt, and executes nothing twice.
+Give every party its own files (…-PARTY.tx). Submitting one that was already resent is
+safe: the ledger returns the first receipt and executes nothing twice.
 
-Only what was accepted is written. Validators that were named or removed stay out. Where
-EXECUTED says no, nobody can tell whether the party had a receipt.
+Only accepted transactions are written, and no changes of validators. If EXECUTED is
+no, it is unknown whether the party got a receipt.
 
-Where the disk left the kept history earlier, --log names today's log, or a copy of it.`,
+If the disk diverged before the kept height, give the current log, or a copy, as --log.`,
 		Example: `  carbonledger recover salvage /mnt/found --refounded refound.tx --out found/ --genesis genesis.toml
   carbonledger submit found/`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return s.run(cmd, g, args[0]) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&s.refounded, "refounded", "", "`FILE` with the refounding by which the register went on without this disk")
+	f.StringVar(&s.refounded, "refounded", "", "`FILE` with the refounding that was applied without this disk")
 	f.StringVar(&s.out, "out", "", "new directory `FILES`, on a disk with room for a copy of DIR")
 	f.StringVar(&s.log, "log", "", "`URL` of today's log at any validator, or a directory with a copy")
 	f.StringVar(&s.today.Policy, "policy", "", "file with the policy of today's log, for --log")
@@ -80,7 +81,7 @@ func (s *salvaging) run(cmd *cobra.Command, g *access.Flags, dir string) (err er
 		}
 	}
 	if err := os.Mkdir(s.out, 0o700); err != nil {
-		return fmt.Errorf("--out is to be a new directory: %w", err)
+		return fmt.Errorf("--out must be a new directory: %w", err)
 	}
 	found, err := s.copied(&r)
 	if err != nil {

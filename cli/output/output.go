@@ -11,11 +11,11 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"carbonledger/cli/amount"
+	"carbonledger/internal/table"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
-	"carbonledger/node/export"
 	"carbonledger/tx"
 )
 
@@ -24,6 +24,16 @@ type Record struct {
 	Title  string
 	Names  []string
 	Values []any
+	// jsonOnly has keys that are kept for programs and not shown to people.
+	jsonOnly *Record
+}
+
+// AddJSON adds a key to the JSON form alone, after all others.
+func (r *Record) AddJSON(name string, value any) {
+	if r.jsonOnly == nil {
+		r.jsonOnly = &Record{}
+	}
+	r.jsonOnly.Add(name, value)
 }
 
 // Add puts a value behind the others.
@@ -33,6 +43,9 @@ func (r *Record) Add(name string, value any) {
 
 // MarshalJSON keeps the order of the names.
 func (r Record) MarshalJSON() ([]byte, error) {
+	if r.jsonOnly != nil {
+		r.Names, r.Values = slices.Concat(r.Names, r.jsonOnly.Names), slices.Concat(r.Values, r.jsonOnly.Values)
+	}
 	var b bytes.Buffer
 	b.WriteByte('{')
 	for i, name := range r.Names {
@@ -113,7 +126,7 @@ func (r Record) Print(to io.Writer, asJSON bool) error {
 	if asJSON {
 		return json.NewEncoder(to).Encode(r)
 	}
-	w := tabwriter.NewWriter(to, 0, 4, 2, ' ', 0)
+	w := NewAligner(to)
 	var below []int
 	for i, name := range r.Names {
 		name = Heading(name)
@@ -264,7 +277,7 @@ func (t *Table) Print(to, errTo io.Writer, f Format) error {
 
 // PrintRows writes the table for people, without its page.
 func (t *Table) PrintRows(to io.Writer) error {
-	w := tabwriter.NewWriter(to, 0, 4, 2, ' ', 0)
+	w := NewAligner(to)
 	fmt.Fprintln(w, strings.ToUpper(strings.Join(t.Columns, "\t")))
 	for _, row := range t.Rows {
 		cells := make([]string, len(row))
@@ -315,10 +328,8 @@ func (t *Table) printJSON(to io.Writer) error {
 	return json.NewEncoder(to).Encode(r)
 }
 
-// printCSV writes texts so that no spreadsheet takes them for formulas: whoever submits
-// chooses some of them.
+// printCSV writes a table that Excel opens as UTF-8, and in which it takes no text for a formula.
 func (t *Table) printCSV(to io.Writer) error {
-	w := csv.NewWriter(to)
 	all := [][]string{t.Columns}
 	for _, row := range t.Rows {
 		cells := make([]string, len(row))
@@ -327,12 +338,15 @@ func (t *Table) printCSV(to io.Writer) error {
 			switch v.(type) {
 			case tx.Tonnes, tx.Fen, Price, int64: // which may be negative
 			default:
-				cells[i] = export.Plain(cells[i])
+				cells[i] = table.Escape(cells[i])
 			}
 		}
 		all = append(all, cells)
 	}
-	return w.WriteAll(all)
+	if _, err := io.WriteString(to, textfile.BOM); err != nil {
+		return err
+	}
+	return csv.NewWriter(to).WriteAll(all)
 }
 
 // OrDash is a dash for an empty text.

@@ -2,43 +2,100 @@ package position
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
+	"strings"
 
+	"carbonledger/internal/table"
 	"carbonledger/tx"
 )
 
-// Problems lists what does not add up, in words for who made the files. The ledger checks all of it
-// again, and names the first only.
+// Problems lists what does not add up within the position, up to a limit. Source.Check also applies the ledger's rules.
 func (p *Position) Problems() []string {
 	c := check{p: p}
+	c.consistency()
+	return c.found.Lines()
+}
+
+// Check lists what does not add up and what the ledger's rules would refuse, up to a limit, and counts all of it.
+func (s *Source) Check(n Network) (problems []string, count int) {
+	c := check{p: s.Position, origins: s.origins}
+	c.consistency()
+	c.rehearse(n)
+	return c.found.Lines(), c.found.Count
+}
+
+type check struct {
+	p       *Position
+	origins map[string]origin
+	found   table.Problems
+	// reported has the rows with a problem; sumsWrong is set by a problem that is not one row's.
+	reported  map[rowID]bool
+	sumsWrong bool
+}
+
+type rowID struct {
+	table string
+	index int
+}
+
+func (c *check) consistency() {
+	c.reported = map[rowID]bool{}
+	c.repeats()
 	c.units()
 	c.claims()
 	c.ccer()
 	c.duties()
 	c.market()
-	return c.found
 }
 
-type check struct {
-	p     *Position
-	found []string
+// sum reports a problem that belongs to no single row.
+func (c *check) sum(format string, a ...any) {
+	c.sumsWrong = true
+	c.found.Add(table.Problem{Message: fmt.Sprintf(format, a...)})
 }
 
-func (c *check) say(wrong bool, format string, a ...any) {
-	if wrong {
-		c.found = append(c.found, fmt.Sprintf(format, a...))
+// row reports a problem of one row.
+func (c *check) row(name string, index int, format string, a ...any) {
+	problem := table.Problem{File: name, Row: c.rowNumber(name, index), Message: fmt.Sprintf(format, a...)}
+	if o, ok := c.origins[name]; ok {
+		problem.File, problem.Sheet = o.file, o.sheet
+	}
+	c.reported[rowID{name, index}] = true
+	c.found.Add(problem)
+}
+
+func (c *check) rowNumber(name string, index int) int {
+	if o, ok := c.origins[name]; ok {
+		return o.rows[index]
+	}
+	return index + 1
+}
+
+// repeats reports rows with the same key. An account may have several rows of holdings or money, which the signed
+// totals cover.
+func (c *check) repeats() {
+	for _, l := range c.p.tables() {
+		names := strings.Fields(layouts[l.name].key)
+		key := slices.DeleteFunc(columns(l.rows.Type().Elem()), func(c column) bool { return !slices.Contains(names, c.name) })
+		seen := map[string]int{}
+		for i := 0; i < l.rows.Len() && len(key) > 0; i++ {
+			k := keyOf(l.rows.Index(i), key)
+			if first, again := seen[k]; again {
+				c.row(l.name, i, "%s is in both rows %d and %d: keep one", k, c.rowNumber(l.name, first), c.rowNumber(l.name, i))
+			} else {
+				seen[k] = i
+			}
+		}
 	}
 }
 
-// unique reports keys that two rows have.
-func unique[T any](c *check, table string, rows []T, key func(*T) string) {
-	seen := map[string]int{}
-	for i := range rows {
-		k := key(&rows[i])
-		first, again := seen[k]
-		c.say(again, "%s: %s stands in the rows %d and %d", table, k, first, i+1)
-		seen[k] = i + 1
+func keyOf(row reflect.Value, key []column) string {
+	parts := make([]string, len(key))
+	for i, c := range key {
+		parts[i] = show(row.Field(c.index))
 	}
+	return strings.Join(parts, " / ")
 }
 
 type place struct{ party, instrument string }
@@ -46,146 +103,139 @@ type place struct{ party, instrument string }
 func (p place) String() string { return p.instrument + " of " + p.party }
 
 func (c *check) units() {
-	held, signed := map[string]tx.Tonnes{}, map[string]tx.Tonnes{}
-	unique(c, "instruments", c.p.Signed.Instruments, func(i *tx.InstrumentPosition) string { return i.Instrument })
+	held, signed, owing := map[string]tx.Tonnes{}, map[string]bool{}, map[place]int{}
 	for _, i := range c.p.Signed.Instruments {
-		signed[i.Instrument] = i.Tonnes
+		signed[i.Instrument] = true
 	}
-	var codes []string
-	for _, h := range c.p.Rows.Holdings {
+	for i, h := range c.p.Rows.Holdings {
 		at := place{h.Party, h.Instrument}
-		c.say(h.Tonnes < 0 || h.Receivable < 0 || h.Tonnes+h.Receivable == 0, "holdings: %s: %s t", at, h.Tonnes)
-		c.say(h.Trading < 0 || h.Trading > h.Tonnes, "holdings: %s: %s t of %s t stand in the trading holding", at, h.Trading, h.Tonnes)
-		if _, seen := held[h.Instrument]; !seen {
-			codes = append(codes, h.Instrument)
+		switch first, again := owing[at]; {
+		case h.Tonnes < 0 || h.Receivable < 0 || h.Tonnes == 0 && h.Receivable == 0:
+			c.row("holdings", i, "%s is %s t: leave out a row without units", at, h.Tonnes)
+		case h.Trading < 0 || h.Trading > h.Tonnes:
+			c.row("holdings", i, "%s: %s t of %s t are in the trading holding", at, h.Trading, h.Tonnes)
+		case again && h.Receivable > 0: // no total covers receivables
+			c.row("holdings", i, "%s already has a receivable in row %d: keep one", at, c.rowNumber("holdings", first))
+		}
+		if h.Receivable > 0 {
+			owing[at] = i
+		}
+		if _, seen := held[h.Instrument]; !seen && !signed[h.Instrument] {
+			c.row("holdings", i, "units of %s, which instruments.csv does not name", h.Instrument)
 		}
 		held[h.Instrument] += h.Tonnes
 	}
 	for _, i := range c.p.Signed.Instruments {
-		c.say(held[i.Instrument] != i.Tonnes, "instruments: %s has %s t, the holdings add up to %s t", i.Instrument, i.Tonnes, held[i.Instrument])
-	}
-	for _, code := range codes {
-		_, known := signed[code]
-		c.say(!known, "holdings: %s t of %s, which instruments.csv does not name", held[code], code)
+		if held[i.Instrument] != i.Tonnes {
+			c.sum("instruments: %s has %s t, the holdings add up to %s t", i.Instrument, i.Tonnes, held[i.Instrument])
+		}
 	}
 	var money tx.Fen
-	for _, m := range c.p.Rows.Money {
-		c.say(m.Amount <= 0, "money: %s has %s yuan", m.Party, m.Amount)
-		money += m.Amount
+	for i, m := range c.p.Rows.Money {
+		if money += m.Amount; m.Amount <= 0 {
+			c.row("money", i, "%s has %s yuan: leave out a row without money", m.Party, m.Amount)
+		}
 	}
-	c.say(money != c.p.Signed.Money, "register: the money is %s yuan, the rows add up to %s", c.p.Signed.Money, money)
+	if money != c.p.Signed.Money {
+		c.sum("register: the money is %s yuan, the rows add up to %s", c.p.Signed.Money, money)
+	}
 }
 
-// claims: pledged and frozen units are in the registry holding.
+// claims checks that pledged and frozen units are in the registry holding.
 func (c *check) claims() {
-	free, claimed := map[place]tx.Tonnes{}, map[place]tx.Tonnes{}
+	free, claimed, rows := map[place]tx.Tonnes{}, map[place]tx.Tonnes{}, map[place][]rowID{}
 	for _, h := range c.p.Rows.Holdings {
 		free[place{h.Party, h.Instrument}] += h.Tonnes - h.Trading
 	}
 	var order []place
-	claim := func(party, instrument string, t tx.Tonnes) {
-		at := place{party, instrument}
-		if _, seen := claimed[at]; !seen {
+	claim := func(row rowID, at place, t tx.Tonnes) {
+		if rows[at] == nil {
 			order = append(order, at)
 		}
-		claimed[at] += t
+		claimed[at], rows[at] = claimed[at]+t, append(rows[at], row)
 	}
-	unique(c, "pledges", c.p.Rows.Pledges, func(r *tx.PledgeRecord) string { return r.Registration })
-	for _, r := range c.p.Rows.Pledges {
-		c.say(r.Released, "pledges: %s is released: leave it out", r.Registration)
-		claim(r.Pledgor, r.Instrument, r.Tonnes)
+	for i, r := range c.p.Rows.Pledges {
+		if claim(rowID{"pledges", i}, place{r.Pledgor, r.Instrument}, r.Tonnes); r.Released {
+			c.row("pledges", i, "%s is released: leave it out", r.Registration)
+		}
 	}
-	unique(c, "freezes", c.p.Rows.Freezes, func(r *tx.FreezeRecord) string { return r.Document })
-	for _, r := range c.p.Rows.Freezes {
-		claim(r.Party, r.Instrument, r.Tonnes)
+	for i, r := range c.p.Rows.Freezes {
+		claim(rowID{"freezes", i}, place{r.Party, r.Instrument}, r.Tonnes)
 	}
 	for _, at := range order {
-		c.say(claimed[at] > free[at], "pledges, freezes: %s t of %s are pledged or frozen, %s t are in its registry holding", claimed[at], at, free[at])
+		if claimed[at] > free[at] {
+			c.sum("pledges, freezes: %s t of %s are pledged or frozen, %s t are in its registry holding", claimed[at], at, free[at])
+			for _, row := range rows[at] {
+				c.reported[row] = true
+			}
+		}
 	}
 }
 
 func (c *check) ccer() {
 	batches := map[string]bool{}
 	var cancelled, offset tx.Tonnes
-	unique(c, "ccer_batches", c.p.Rows.CcerBatches, func(b *tx.OpeningBatch) string { return b.Batch })
 	for _, b := range c.p.Rows.CcerBatches {
 		batches[b.Batch] = true
 		cancelled += b.Cancelled
 	}
-	for _, h := range c.p.Rows.CcerHoldings {
-		c.say(!batches[h.Batch], "ccer_holdings: %s has %s t of the batch %s, which ccer_batches.csv does not name", h.Party, h.Tonnes, h.Batch)
+	for i, h := range c.p.Rows.CcerHoldings {
+		if !batches[h.Batch] {
+			c.row("ccer_holdings", i, "%s has %s t of the batch %s, which ccer_batches.csv does not name", h.Party, h.Tonnes, h.Batch)
+		}
 	}
 	for _, o := range c.p.Rows.Obligations {
 		offset += o.Offset
 	}
-	c.say(offset > cancelled, "obligations: %s t were offset, but only %s t of CCER were cancelled", offset, cancelled)
+	if offset > cancelled {
+		c.sum("obligations: %s t were offset, but only %s t of CCER were cancelled", offset, cancelled)
+	}
 }
 
 func (c *check) duties() {
-	name := func(entity string, year tx.Year) string { return fmt.Sprintf("%d of %s", year, entity) }
 	surrendered, years := map[tx.Year]tx.Tonnes{}, map[tx.Year]bool{}
-	unique(c, "verifications", c.p.Rows.Verifications, func(v *tx.Verification) string { return name(v.Entity, v.Year) })
-	unique(c, "allocations", c.p.Rows.Allocations, func(a *tx.Allocation) string { return a.Instrument + " of " + a.Entity })
-	unique(c, "obligations", c.p.Rows.Obligations, func(o *tx.Obligation) string { return name(o.Entity, o.Year) })
-	for _, o := range c.p.Rows.Obligations {
-		of, left := name(o.Entity, o.Year), o.Due-o.Surrendered-o.Offset-o.Deducted
-		c.say(left < 0, "obligations: %s: %s t are due, more is covered", of, o.Due)
-		c.say(left > 0 && o.Completed != 0, "obligations: %s: completed on %s, but %s t are missing", of, o.Completed, left)
-		c.say(left == 0 && o.Deducted == 0 && o.Completed == 0, "obligations: %s: all is covered, but the day of completion is missing", of)
-		c.say(o.Submitted > 0, "obligations: %s: %s t wait in applications: decide them first", of, o.Submitted)
+	for i, o := range c.p.Rows.Obligations {
+		switch left := o.Due - o.Surrendered - o.Offset - o.Deducted; {
+		case o.Due == 0:
+			c.row("obligations", i, "nothing is due from %s for %d: leave the row out", o.Entity, o.Year)
+		case left < 0:
+			c.row("obligations", i, "%s t are due from %s, more is covered", o.Due, o.Entity)
+		case left > 0 && o.Completed != 0:
+			c.row("obligations", i, "completed on %s, but %s t are missing", o.Completed, left)
+		case left == 0 && o.Deducted == 0 && o.Completed == 0:
+			c.row("obligations", i, "all is covered, but the day of completion is missing")
+		case o.Submitted > 0:
+			c.row("obligations", i, "%s t wait in applications: decide them first", o.Submitted)
+		}
 		surrendered[o.Year] += o.Surrendered
 		years[o.Year] = true
 	}
-	for _, y := range c.p.Rows.ObligationYears {
-		c.say(!years[y.Year], "obligation_years: %d has no obligations", y.Year)
-		c.say(y.OwnVintage > surrendered[y.Year], "obligation_years: %d: %s t of its own vintage, but only %s t were surrendered", y.Year, y.OwnVintage, surrendered[y.Year])
+	for i, y := range c.p.Rows.ObligationYears {
+		if !years[y.Year] {
+			c.row("obligation_years", i, "%d has no obligations", y.Year)
+		} else if y.OwnVintage > surrendered[y.Year] {
+			c.row("obligation_years", i, "%s t of its own vintage, but only %s t were surrendered", y.OwnVintage, surrendered[y.Year])
+		}
 	}
 }
 
 func (c *check) market() {
 	var tonnes tx.Tonnes
 	var amount tx.Fen
-	unique(c, "volumes", c.p.Rows.Volumes, func(v *tx.Volume) string {
-		return fmt.Sprintf("%s in quarter %d of %d", v.Instrument, v.Quarter, v.Year)
-	})
 	for _, v := range c.p.Rows.Volumes {
 		tonnes += v.ListedTonnes + v.BlockTonnes + v.BiddingTonnes
 		amount += v.ListedAmount + v.BlockAmount + v.BiddingAmount
 	}
-	s := &c.p.Signed
-	c.say(tonnes > s.CumulativeTonnes || amount > s.CumulativeAmount, "register: %s t were traded for %s yuan, the volumes come to %s t for %s yuan", s.CumulativeTonnes, s.CumulativeAmount, tonnes, amount)
+	if s := &c.p.Signed; tonnes > s.CumulativeTonnes || amount > s.CumulativeAmount {
+		c.sum("register: %s t were traded for %s yuan, the volumes come to %s t for %s yuan",
+			s.CumulativeTonnes, s.CumulativeAmount, tonnes, amount)
+	}
 }
 
-// Parties are all that a row names, in order: each needs an account before its page is booked.
+// Parties returns all parties that a row names, sorted. Each needs an account before its page is booked.
 func (p *Position) Parties() []string {
 	var all []string
-	for _, h := range p.Rows.Holdings {
-		all = append(all, h.Party)
-	}
-	for _, m := range p.Rows.Money {
-		all = append(all, m.Party)
-	}
-	for _, s := range p.Rows.Sales {
-		all = append(all, s.Party)
-	}
-	for _, r := range p.Rows.Pledges {
-		all = append(all, r.Pledgor, r.Pledgee)
-	}
-	for _, r := range p.Rows.Freezes {
-		all = append(all, r.Party, r.Court)
-	}
-	for _, h := range p.Rows.CcerHoldings {
-		all = append(all, h.Party)
-	}
-	for _, v := range p.Rows.Verifications {
-		all = append(all, v.Entity)
-	}
-	for _, a := range p.Rows.Allocations {
-		all = append(all, a.Entity)
-	}
-	for _, o := range p.Rows.Obligations {
-		all = append(all, o.Entity)
-	}
+	p.eachText(partyColumns, func(party *string) { all = append(all, *party) })
 	slices.Sort(all)
 	return slices.Compact(all)
 }

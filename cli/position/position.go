@@ -1,19 +1,18 @@
-// Package position reads and writes the position of a register: a directory with a CSV file for each
-// list of tx.OpeningPage, whose columns are the fields there, beside instruments.csv and register.csv
-// with what the ministry signs. One register writes it, and another opens its books with it.
+// Package position reads, checks and writes the position of a register: a directory with a table for each list of
+// tx.OpeningPage, whose columns are that list's fields, and the tables instruments and register with the totals that
+// the ministry signs.
 package position
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
 
 	"carbonledger/tx"
-	"carbonledger/tx/limited"
 )
 
 // Position of a register at the end of a day.
@@ -24,23 +23,20 @@ type Position struct {
 	Rows tx.OpeningPage
 }
 
-// maxFileBytes bounds a file: millions of rows.
-const maxFileBytes = 256 << 20
-
-// table is a file of the directory.
-type table struct {
+// list is one table of a position.
+type list struct {
 	name string
 	rows reflect.Value // a slice that can be set
 }
 
 // tables are all that there can be, in the order in which their rows are booked.
-func (p *Position) tables() []table {
-	all := []table{{"instruments", reflect.ValueOf(&p.Signed.Instruments).Elem()}}
+func (p *Position) tables() []list {
+	all := []list{{"instruments", reflect.ValueOf(&p.Signed.Instruments).Elem()}}
 	lists := reflect.ValueOf(&p.Rows).Elem()
 	for i := range lists.NumField() {
 		if _, name, found := strings.Cut(lists.Type().Field(i).Tag.Get("protobuf"), "name="); found {
 			name, _, _ = strings.Cut(name, ",")
-			all = append(all, table{name, lists.Field(i)})
+			all = append(all, list{name, lists.Field(i)})
 		}
 	}
 	return all
@@ -56,7 +52,7 @@ func (p *Position) Write(dir string) error {
 		return fmt.Errorf("position: %s is not empty: name a new directory", dir)
 	}
 	register := []tx.BringForward{p.Signed}
-	for _, t := range append(p.tables(), table{"register", reflect.ValueOf(&register).Elem()}) {
+	for _, t := range append(p.tables(), list{"register", reflect.ValueOf(&register).Elem()}) {
 		if t.rows.Len() == 0 {
 			continue
 		}
@@ -69,41 +65,6 @@ func (p *Position) Write(dir string) error {
 		}
 	}
 	return nil
-}
-
-// Read reads the files of a directory. A CSV file of another name is an error: its rows would be missing.
-func Read(dir string) (*Position, error) {
-	files, err := filepath.Glob(filepath.Join(dir, "*.csv"))
-	if err != nil || len(files) == 0 {
-		return nil, fmt.Errorf("position: %s has no CSV files: docs/takeover.md says what they are", dir)
-	}
-	p := &Position{}
-	var register []tx.BringForward
-	all := append(p.tables(), table{"register", reflect.ValueOf(&register).Elem()})
-	for _, path := range files {
-		name := strings.TrimSuffix(filepath.Base(path), ".csv")
-		i := slices.IndexFunc(all, func(t table) bool { return t.name == name })
-		if i < 0 {
-			var names []string
-			for _, t := range all {
-				names = append(names, t.name)
-			}
-			return nil, fmt.Errorf("position: %s is no table of a register; there are %s", path, strings.Join(names, ", "))
-		}
-		content, err := limited.ReadFile(path, maxFileBytes)
-		if err != nil {
-			return nil, fmt.Errorf("position: %w", err)
-		}
-		if err := readTable(bytes.NewReader(content), all[i].rows); err != nil {
-			return nil, fmt.Errorf("position: %s: %w", path, err)
-		}
-	}
-	if len(register) != 1 {
-		return nil, fmt.Errorf("position: %s: register.csv has one row, with as_of, money_yuan, cumulative_tonnes and cumulative_amount_yuan", dir)
-	}
-	register[0].Instruments = p.Signed.Instruments
-	p.Signed = register[0]
-	return p, nil
 }
 
 // pageBytes is what a page may have, so that its transaction is not too large.
@@ -141,4 +102,15 @@ func (p *Position) Pages() ([][]byte, error) {
 	}
 	err := flush()
 	return pages, err
+}
+
+// Totals returns what the registry and the ministry sign: Signed, with the hashes of the pages.
+func (p *Position) Totals(pages [][]byte) *tx.BringForward {
+	signed := p.Signed
+	signed.PageSha256 = nil
+	for _, page := range pages {
+		sum := sha256.Sum256(page)
+		signed.PageSha256 = append(signed.PageSha256, sum[:])
+	}
+	return &signed
 }

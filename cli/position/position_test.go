@@ -1,9 +1,11 @@
 package position
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,7 +19,9 @@ func TestEveryField(t *testing.T) {
 	for _, table := range p.tables() {
 		row := reflect.New(table.rows.Type().Elem()).Elem()
 		for _, c := range columns(row.Type()) {
-			fill(t, row.Field(c.index))
+			if fill(t, row.Field(c.index)); slices.Contains(partyColumns, c.name) {
+				row.Field(c.index).SetString("plant")
+			}
 			fields++
 		}
 		table.rows.Set(reflect.Append(table.rows, row))
@@ -44,11 +48,11 @@ func fill(t *testing.T, v reflect.Value) {
 	case v.Type() == dayType:
 		v.SetInt(20240229)
 	case v.Kind() == reflect.String:
-		v.SetString("a, \"b\"")
+		v.SetString("=a, \"b\"")
 	case v.Kind() == reflect.Bool:
 		v.SetBool(true)
 	case v.Kind() == reflect.Slice:
-		v.SetBytes([]byte{1, 2, 255})
+		v.SetBytes(bytes.Repeat([]byte{0x12}, 32))
 	case v.CanInt():
 		v.SetInt(2031)
 	case v.CanUint():
@@ -62,16 +66,20 @@ func fill(t *testing.T, v reflect.Value) {
 func TestBadFiles(t *testing.T) {
 	register := "as_of,money_yuan\n2024-12-31,0.00\n"
 	for _, c := range []struct{ name, content, want string }{
-		{"register.csv", "", "read the head line"},
-		{"register.csv", "as_of\n", "register.csv has one row"},
-		{"holding.csv", "party\n", "holding.csv is no table of a register; there are instruments, holdings"},
-		{"holdings.csv", "party,instrument,tons\n", "a column \"tons\"; there are party, instrument, tonnes"},
-		{"holdings.csv", "party,tonnes\na,1\nb,x\n", "line 3, tonnes"},
-		{"holdings.csv", "party,tonnes\na,1,2\n", "wrong number of fields"},
-		{"money.csv", "party,amount_yuan\na,1.234\n", "line 2, amount_yuan"},
-		{"freezes.csv", "party,lifts\n", "a column \"lifts\""},
-		{"verifications.csv", "entity,year,report_sha256\na,2023,xy\n", "line 2, report_sha256"},
-		{"obligation_years.csv", "year,closed\n2023,31.12.2024\n", "line 2, closed"},
+		{"register.csv", "", "the file is empty"},
+		{"register.csv", "as_of\n", "register.csv must have one row"},
+		{"holding.csv", "party\n", "holding.csv is not a table of a position; the tables are instruments, holdings"},
+		{"holdings.csv", "party,instrument,tons\n", "column \"tons\"; the columns are party, instrument, tonnes"},
+		{"holdings.csv", "party,instrument,tonnes\na,C,1\nb,C,x\n", "row 3, column C (tonnes)"},
+		{"holdings.csv", "party,instrument,tonnes\na,C,1,2\n", "a column without a header"},
+		{"money.csv", "party,amount_yuan\na,1.234\n", "row 2, column B (amount_yuan)"},
+		{"freezes.csv", "party,lifts\n", "unknown column \"lifts\""},
+		{"verifications.csv", "entity,year,report_sha256\na,2023,xy\n", "row 2, column C (report_sha256)"},
+		{"obligation_years.csv", "year,closed\n2023,31.12.2024\n", "row 2, column B (closed)"},
+		{"pledges.xls", "", "save it as pledges.xlsx"},
+		{"pledges.csv.txt", "", "save it as pledges.xlsx"},
+		{"pledges (1).csv", "", "is not a table"},
+		{"总表.TSV", "", "is the same table"},
 	} {
 		dir := t.TempDir()
 		for name, content := range map[string]string{"register.csv": register, c.name: c.content} {
@@ -113,8 +121,8 @@ func TestProblems(t *testing.T) {
 	for want, change := range map[string]func(*Position){
 		"the holdings add up to 50 t":          func(p *Position) { p.Signed.Instruments[0].Tonnes = 51 },
 		"which instruments.csv does not name":  func(p *Position) { p.Signed.Instruments[0].Instrument = "CEA22" },
-		"stands in the rows 1 and 2":           func(p *Position) { p.Rows.Pledges = append(p.Rows.Pledges, p.Rows.Pledges[0]) },
-		"11 t of 10 t stand in the trading":    func(p *Position) { p.Rows.Holdings[0].Tonnes, p.Rows.Holdings[0].Trading = 10, 11 },
+		"is in both rows 1 and 2":              func(p *Position) { p.Rows.Pledges = append(p.Rows.Pledges, p.Rows.Pledges[0]) },
+		"11 t of 10 t are in the trading":      func(p *Position) { p.Rows.Holdings[0].Tonnes, p.Rows.Holdings[0].Trading = 10, 11 },
 		"the rows add up to 1.00":              func(p *Position) { p.Signed.Money = 99 },
 		"41 t of CEA23 of a are pledged":       func(p *Position) { p.Rows.Freezes[0].Tonnes = 21 },
 		"is released: leave it out":            func(p *Position) { p.Rows.Pledges[0].Released = true },

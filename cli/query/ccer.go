@@ -33,14 +33,14 @@ func (q *querying) cancellations() *cobra.Command {
 
 func (q *querying) reductions() *cobra.Command {
 	cmd := &cobra.Command{Use: "reductions", Short: "Batches of CCER", Args: cobra.NoArgs}
-	columns := []string{"batch", "project", "tonnes", "cancelled", "document", "old"}
+	columns := []string{"batch", "project", "tonnes", "cancelled", "document", "old", "origin"}
 	return q.list(cmd, access.Anonymous, "reductions", columns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListReductions(ctx, &api.ListReductionsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
 		if err != nil {
 			return api.Page{}, err
 		}
 		for _, r := range out.Reductions {
-			t.Row(r.Batch, r.Project, r.Tonnes, r.Cancelled, r.Document, r.Old)
+			t.Row(r.Batch, r.Project, r.Tonnes, r.Cancelled, r.Document, r.Old, origin(r.ProjectNumber))
 		}
 		return out.Page, nil
 	})
@@ -153,7 +153,7 @@ func (q *querying) risks() *cobra.Command {
 func (q *querying) penalty() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "penalty ENTITY YEAR", Short: "The range of the fine for what was not surrendered", Args: cobra.ExactArgs(2),
-		Long: "The range of the fine for what an entity did not surrender: 5 to 10 times the average price of the month before the deadline (Interim Regulations, Art. 24), and what its next allocation may lose. The month can be read in two ways: the parameter fine.window says which holds, the other stands below. The ledger computes; the department decides.",
+		Long: "The range of the fine for what an entity did not surrender: 5 to 10 times the average price of the month before the deadline (Interim Regulations, Art. 24), and what its next allocation may lose. The month can be read in two ways: the parameter fine.window says which holds, the other is shown below. The fine is not known if nothing was traded in that month, or if the month began before the ledger took over from an earlier register. The ledger computes; the department decides.",
 	}
 	return q.one(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		year, err := amount.ParseYear(args[1])
@@ -173,8 +173,7 @@ func (q *querying) penalty() *cobra.Command {
 		r.Add("month_tonnes", p.MonthTonnes)
 		r.Add("month_yuan", p.MonthAmount)
 		r.Add("average_price", output.Price(p.AveragePrice))
-		r.Add("least_yuan", p.Least)
-		r.Add("most_yuan", p.Most)
+		q.addFine(&r, "", p)
 		r.Add("deduction", p.Deduction)
 		r.Add("first", p.First)
 		r.Add("last", p.Last)
@@ -182,9 +181,20 @@ func (q *querying) penalty() *cobra.Command {
 			r.Add("or_first", o.First)
 			r.Add("or_last", o.Last)
 			r.Add("or_average_price", output.Price(o.AveragePrice))
-			r.Add("or_least_yuan", o.Least)
-			r.Add("or_most_yuan", o.Most)
+			q.addFine(&r, "or_", o)
 		}
 		return r, nil
 	})
+}
+
+// addFine adds the range of a fine. Without an average price there is none; in JSON the amounts stay 0.00.
+func (q *querying) addFine(r *output.Record, prefix string, p *tx.Penalty) {
+	var least, most any = p.Least, p.Most
+	known := p.MonthTonnes > 0
+	if !known && !q.g.JSON {
+		least, most = output.Missing("not known: the ledger lacks the trades of those days"), output.Missing("not known")
+	}
+	r.Add(prefix+"least_yuan", least)
+	r.Add(prefix+"most_yuan", most)
+	r.AddJSON(prefix+"known", known)
 }

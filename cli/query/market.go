@@ -11,10 +11,10 @@ import (
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/node/publish"
 	"carbonledger/tx"
-	"carbonledger/tx/durable"
 
 	"github.com/spf13/cobra"
 )
@@ -136,7 +136,7 @@ func quoteRecord(u *tx.Quote) output.Record {
 func (q *querying) bulletin() *cobra.Command {
 	cmd := &cobra.Command{Use: "bulletin DAY", Short: "The exchange's bulletin of a day, as the ledger computed it", Args: cobra.ExactArgs(1)}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
-		day, err := tx.ParseDay(args[0])
+		day, err := parse.Day(args[0])
 		if err != nil {
 			return output.Record{}, exit.Usage(err)
 		}
@@ -392,34 +392,4 @@ func notConserved(c *tx.Conservation) error {
 		return nil
 	}
 	return fmt.Errorf("the accounts do not add up: %s", strings.Join(c.Breaks, "; "))
-}
-
-func (q *querying) refoundings() *cobra.Command {
-	newest := ""
-	cmd := &cobra.Command{
-		Use: "refoundings", Short: "How often the register went on after a lost majority, and what was kept", Args: cobra.NoArgs,
-		Long: `Show by which refoundings the register went on after a majority was lost for ever.
-Receipts above a kept height do not count any more.
-
---out writes the newest one as a signed file. A new validator needs it in its data
-directory, as refounding.tx. A command that is given it by --refounding believes no
-validator from before.`,
-	}
-	cmd.Flags().StringVar(&newest, "out", "", "new `FILE` for the newest one, as it was signed")
-	return q.list(cmd, access.Anonymous, "refoundings", auditor.RefoundingColumns, false, func(ctx context.Context, c *api.Client, _ []string, _ pageRequest, t *output.Table) (api.Page, error) {
-		out, err := c.ListRefoundings(ctx, &api.ListRefoundingsRequest{})
-		if err != nil {
-			return api.Page{}, err
-		}
-		for i := range out.Refoundings {
-			t.Row(auditor.RefoundingRow(&out.Refoundings[i])...)
-		}
-		switch {
-		case newest != "" && len(out.Newest) == 0:
-			return api.Page{}, errors.New("there was no refounding: no file is written")
-		case newest != "":
-			err = durable.Create(newest, out.Newest, 0o644)
-		}
-		return api.Page{Height: out.Height}, err
-	})
 }

@@ -64,7 +64,7 @@ not have, nor a list of more than 50,000.
 
 What a party holds, asks for or signs is not for everybody: it needs --party, --key
 and --genesis, with a key that has the right to view. A list then has what the party
-may see; docs/reading.md says who may see what.`,
+may see; docs/reference/read-access.md says who may see what.`,
 		Example: `  carbonledger query holdings 91420000MA49 --genesis genesis.toml --party 91420000MA49 --key plant.key
   carbonledger query obligations 2023 --region hubei --all --csv
   carbonledger query bulletin 2024-01-02 --json`,
@@ -80,7 +80,9 @@ may see; docs/reading.md says who may see what.`,
 		q.trades(), q.settlement(), q.session(), q.lots(), q.allocation(), q.verifications(), q.applications(), q.voluntary(), q.prepared(),
 		q.cancellations(), q.reductions(), q.ccer(), q.freezes(), q.pledges(), q.drills(), q.refoundings(), q.carryOver(), q.risks(), q.penalty(),
 		q.parameters(), q.volumes(), q.instruments(), q.calendar(), q.validators(), q.policy(), q.conservation(),
+		q.groups(), q.groupMembers(), q.notices(), q.notice(),
 	)
+	cmd.AddCommand(q.marketData()...)
 	q.addDeclared(cmd)
 	return cmd
 }
@@ -89,6 +91,9 @@ may see; docs/reading.md says who may see what.`,
 func (q *querying) one(cmd *cobra.Command, a access.Identity, f func(ctx context.Context, c *api.Client, args []string) (output.Record, error)) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return q.g.Ask(cmd, a, func(ctx context.Context, c *api.Client) error {
+			if err := resolveAccounts(ctx, c, cmd, args); err != nil {
+				return err
+			}
 			r, err := f(ctx, c, args)
 			if err != nil {
 				return err
@@ -151,6 +156,9 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 			return exit.Usage(errors.New("give --json or --csv"))
 		}
 		return q.g.Ask(cmd, a, func(ctx context.Context, c *api.Client) error {
+			if err := resolveAccounts(ctx, c, cmd, args); err != nil {
+				return err
+			}
 			t, err := read(ctx, c, args)
 			if err != nil {
 				return err
@@ -322,6 +330,17 @@ func (q *querying) transaction() *cobra.Command {
 		if err != nil {
 			return output.Record{}, err
 		}
+		r := output.Record{Title: "transaction"}
+		r.Add("height", got.Height)
+		if got.Extract != nil && len(got.Transaction) == 0 {
+			if out != "" {
+				return output.Record{}, fmt.Errorf("transaction %s also concerns other parties, so you may not read its bytes: "+
+					"leave out --out, or fetch a signed extract with \"receipt get\"", id)
+			}
+			receipt.AddExtract(&r, got.Extract, sentence.Figures)
+			r.Add("receipt", outcome.Record(&got.Receipt))
+			return r, nil
+		}
 		d, err := tx.Decode(got.Transaction)
 		if err != nil {
 			return output.Record{}, fmt.Errorf("the node sent a transaction that is none: %w", err)
@@ -331,8 +350,6 @@ func (q *querying) transaction() *cobra.Command {
 				return output.Record{}, err
 			}
 		}
-		r := output.Record{Title: "transaction"}
-		r.Add("height", got.Height)
 		receipt.AddTransaction(&r, d, sentence.Figures)
 		r.Add("receipt", outcome.Record(&got.Receipt))
 		return r, nil

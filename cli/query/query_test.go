@@ -43,7 +43,7 @@ func TestQueries(t *testing.T) {
 		"applications --state approved":      `"total":3,"complete":true,"cursor":"","applications":[{"applicant":"entity-1","application":"S-1"`,
 		"voluntary":                          `"application":"V-1","kind":"cancellation","instrument":"CEA22","tonnes":10,"beneficiary":"","year":"","purpose":"A meeting"`,
 		"cancellations":                      `{"cancellation":"entity-2/O-1","owner":"entity-2","batch":"B-1","tonnes":5,"for":"national-offset","day":"2024-01-02","booked":2023}`,
-		"reductions":                         `{"batch":"B-1","project":"Wind","tonnes":50,"cancelled":5,"document":"R-1","old":false}`,
+		"reductions":                         `{"batch":"B-1","project":"Wind","tonnes":50,"cancelled":5,"document":"R-1","old":false,"origin":"typed"}`,
 		"ccer entity-2":                      `{"party":"entity-2","batch":"B-1","tonnes":45}`,
 		"prepared region":                    `"state":"waiting","signers":1`,
 		"freezes entity-1":                   `{"document":"F-1","party":"entity-1","instrument":"CEA22","tonnes":100,"court":"court"}`,
@@ -155,9 +155,9 @@ func TestQueryRefuses(t *testing.T) {
 	clitest.MustFail(t, exit.Failed, "not yet at 1", s.As("auditor", "query", "block", "1", "--timeout", "2s")...)
 	clitest.MustFail(t, exit.BadUsage, "is no role", "query", "parties", "--role", "boss", "--api", s.Address)
 	clitest.MustFail(t, exit.BadUsage, "is not an id", s.As("auditor", "query", "transaction", "12")...)
-	clitest.MustFail(t, exit.Failed, "may not read what is entity-2's", s.As("entity-1", "query", "money", "entity-2")...)
+	clitest.MustFail(t, exit.Failed, "may not read the data of entity-2", s.As("entity-1", "query", "money", "entity-2")...)
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
-	clitest.MustFail(t, exit.Failed, "Blocks is not for entity-1 to read", s.As("entity-1", "query", "block", "1")...)
+	clitest.MustFail(t, exit.Failed, "Blocks is denied to entity-1", s.As("entity-1", "query", "block", "1")...)
 }
 
 // TestAtADayWithoutHyphens: a height that the ledger has not reached, and that reads as

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -54,6 +55,7 @@ record changed: who it showed something is then not known.`,
 			if err != nil {
 				return err
 			}
+			config.AllowStale = true // each validator has its own log, whether it is current or not
 			ctx, cancel := g.Patience(cmd)
 			defer cancel()
 			found := askReads(ctx, config, &q)
@@ -89,7 +91,7 @@ func readsDays(day, from, to string) (first, last tx.Day, err error) {
 		if s == "" {
 			return today
 		}
-		d, wrong := tx.ParseDay(s)
+		d, wrong := parse.Day(s)
 		err = errors.Join(err, wrong)
 		return d
 	}

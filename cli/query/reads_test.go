@@ -46,7 +46,7 @@ func TestReads(t *testing.T) {
 	if out := clitest.MustRun(t, s.As("entity-1", "reads", "--day", "2024-01-02")...); !strings.Contains(out, "\n0 reads ") {
 		t.Errorf("another day:\n%s", out)
 	}
-	clitest.MustFail(t, exit.Failed, "may not read what is entity-1's", s.As("entity-2", "reads", "--entity", "entity-1")...)
+	clitest.MustFail(t, exit.Failed, "may not read the data of entity-1", s.As("entity-2", "reads", "--entity", "entity-1")...)
 	clitest.MustFail(t, exit.BadUsage, "give --day, or --from", s.As("entity-1", "reads", "--day", day, "--to", day)...)
 	clitest.MustFail(t, exit.BadUsage, "is after --to", s.As("entity-1", "reads", "--from", day, "--to", "2024-01-02")...)
 }

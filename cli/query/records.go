@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
+	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -17,7 +18,7 @@ import (
 )
 
 func (q *querying) order() *cobra.Command {
-	cmd := &cobra.Command{Use: "order PARTY REFERENCE", Short: "A registered order, and how much of it trades have taken", Args: cobra.ExactArgs(2)}
+	cmd := &cobra.Command{Use: "order PARTY REFERENCE", Short: "A registered order and its filled amount", Args: cobra.ExactArgs(2)}
 	return q.one(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		out, err := c.GetOrder(ctx, &api.GetOrderRequest{Party: args[0], Reference: args[1], MinHeight: q.minHeight})
 		if err != nil {
@@ -48,7 +49,7 @@ func (q *querying) trades() *cobra.Command {
 	cmd := &cobra.Command{Use: "trades DAY", Short: "The trades of a day, in the order of their settlement (a party sees its own)", Args: cobra.ExactArgs(1)}
 	columns := []string{"number", "kind", "instrument", "price", "tonnes", "yuan", "buyer", "buy", "seller", "sell", "state"}
 	return q.list(cmd, access.Named, "trades", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
-		day, err := tx.ParseDay(args[0])
+		day, err := parse.Day(args[0])
 		if err != nil {
 			return api.Page{}, exit.Usage(err)
 		}
@@ -64,9 +65,9 @@ func (q *querying) trades() *cobra.Command {
 }
 
 func (q *querying) settlement() *cobra.Command {
-	cmd := &cobra.Command{Use: "settlement DAY", Short: "What a day's close settled, and how it was reconciled", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{Use: "settlement DAY", Short: "The settlement and reconciliation of a day", Args: cobra.ExactArgs(1)}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
-		day, err := tx.ParseDay(args[0])
+		day, err := parse.Day(args[0])
 		if err != nil {
 			return output.Record{}, exit.Usage(err)
 		}
@@ -126,7 +127,7 @@ func (q *querying) session() *cobra.Command {
 
 func (q *querying) lots() *cobra.Command {
 	var instrument string
-	cmd := &cobra.Command{Use: "lots [ENTITY]", Short: "What was issued, by which document; of every entity for those who may", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{Use: "lots [ENTITY]", Short: "Issued allowances and their allocation documents", Args: cobra.MaximumNArgs(1)}
 	cmd.Flags().StringVar(&instrument, "instrument", "", "only this vintage")
 	columns := []string{"number", "to", "beneficiary", "instrument", "tonnes", "stage", "region", "document", "carry_over", "table_sha256", "height"}
 	return q.list(cmd, access.Named, "lots", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
@@ -167,7 +168,7 @@ func (q *querying) allocation() *cobra.Command {
 }
 
 func (q *querying) verifications() *cobra.Command {
-	cmd := &cobra.Command{Use: "verifications YEAR [ENTITY]", Short: "Verified emissions of a year; of every entity for those who may", Args: cobra.RangeArgs(1, 2)}
+	cmd := &cobra.Command{Use: "verifications YEAR [ENTITY]", Short: "Verified emissions of a year", Args: cobra.RangeArgs(1, 2)}
 	columns := []string{"entity", "year", "tonnes", "verifier", "report_sha256", "height"}
 	return q.list(cmd, access.Anonymous, "verifications", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		year, err := amount.ParseYear(args[0])
@@ -198,7 +199,7 @@ func applicationRow(t *output.Table, a *tx.Application) {
 
 func (q *querying) applications() *cobra.Command {
 	var beneficiary, state string
-	cmd := &cobra.Command{Use: "applications [APPLICANT]", Short: "Applications and how they were decided; of every party for those who may", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{Use: "applications [APPLICANT]", Short: "Applications and their decisions", Args: cobra.MaximumNArgs(1)}
 	cmd.Flags().StringVar(&beneficiary, "beneficiary", "", "only surrenders for this entity")
 	cmd.Flags().StringVar(&state, "state", "", "only those "+choice.ApplicationStates.String())
 	return q.list(cmd, access.Named, "applications", applicationColumns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (page api.Page, err error) {
@@ -220,7 +221,7 @@ func (q *querying) applications() *cobra.Command {
 }
 
 func (q *querying) voluntary() *cobra.Command {
-	cmd := &cobra.Command{Use: "voluntary", Short: "Allowances cancelled for the public benefit, and what for", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "voluntary", Short: "Voluntary cancellations and their purposes", Args: cobra.NoArgs}
 	return q.list(cmd, access.Anonymous, "cancellations", applicationColumns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListVoluntaryCancellations(ctx, &api.ListVoluntaryCancellationsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
 		if err != nil {
@@ -234,7 +235,7 @@ func (q *querying) voluntary() *cobra.Command {
 }
 
 func (q *querying) prepared() *cobra.Command {
-	cmd := &cobra.Command{Use: "prepared [PARTY]", Short: "What waits, or waited, for other persons of a party", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{Use: "prepared [PARTY]", Short: "Prepared transactions and their approvals", Args: cobra.MaximumNArgs(1)}
 	columns := []string{"id", "party", "state", "signers", "lapses", "operations"}
 	return q.list(cmd, access.Named, "prepared", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListPrepared(ctx, &api.ListPreparedRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -254,7 +255,7 @@ func (q *querying) prepared() *cobra.Command {
 }
 
 func (q *querying) drills() *cobra.Command {
-	cmd := &cobra.Command{Use: "drills", Short: "Recovery drills: how long the register was away, and what was lost", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "drills", Short: "Recovery drills, with their outage and data loss", Args: cobra.NoArgs}
 	columns := []string{"document", "kind", "site", "began", "ended", "rto_ms", "rpo_records", "checkpoint", "auditor"}
 	return q.list(cmd, access.Anonymous, "drills", columns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListDrills(ctx, &api.ListDrillsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})

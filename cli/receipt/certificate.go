@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
+	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
 	"carbonledger/tx/limited"
@@ -40,11 +41,12 @@ compared with the transaction too.`,
 				return err
 			}
 			var c certificate.Sources
-			if c.Receipt, err = limited.ReadFile(args[0], proof.MaxReceiptBytes); err != nil {
+			if c.Receipt, err = textfile.ReadFile(args[0], proof.MaxReceiptBytes); err != nil {
 				return err
 			}
+			c.Receipt = textfile.Tidy(c.Receipt)
 			if leaf != "" {
-				if c.Leaf, err = limited.ReadFile(leaf, tx.MaxRecordBytes); err != nil {
+				if c.Leaf, err = limited.ReadFile(leaf, proof.MaxExtractBytes); err != nil {
 					return err
 				}
 			}
@@ -54,7 +56,7 @@ compared with the transaction too.`,
 			}
 			check, err := outcomes(g, made.Main.Proven.Checkpoint.Origin)
 			if err == nil {
-				err = check(made.Main.Proven.Record)
+				err = check(made.Main.Proven.Record, made.Main.Proven.Extract)
 			}
 			if err != nil {
 				return fmt.Errorf("no certificate: %w", err)

@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/operation"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
@@ -54,14 +55,16 @@ func newReceiptGetCommand(g *access.Flags) *cobra.Command {
 	var log, token string
 	cmd := &cobra.Command{
 		Use:   "get ID|FILE, or get NUMBER --log URL|DIR",
-		Short: "Fetch the proof of an outcome: a receipt that convinces without a network",
+		Short: "Fetch the proof of an outcome: a receipt that can be verified offline",
 		Long: `Fetch the proof that the outcome of a transaction is in the transparency log, under
 a checkpoint that counts: a file in the format c2sp.org/tlog-proof, which holds the
 transaction and its outcome as well. Waits for a checkpoint.
 
-It shows the transaction: the node asks for the key of its party, or of an
-institution (--party, --key). The rare outcome above 49,146 bytes does not fit the
-format and goes to the file of --leaf.
+It needs the key of the sender, a party that the transaction touched, the registry,
+the ministry or an auditor (--party, --key).
+A party that the transaction only touched gets an
+extract: its own operations, signed by a majority of the validators. A record above
+49,146 bytes does not fit the format and goes to the file of --leaf.
 
 With --log the receipt is made from the log itself, from an archive too, by the
 registration number; entries ask for an auditor's token there. It covers what the
@@ -99,7 +102,7 @@ log has: verify it.`,
 func receiptOfLog(g *access.Flags, cmd *cobra.Command, number, log, token string, to receiptFiles) error {
 	index, err := strconv.ParseUint(number, 10, 64)
 	if err != nil {
-		return exit.Usage(fmt.Errorf("%q is no registration number: a log is not searched for a transaction, its number is in its receipt (\"carbonledger receipt ID\")", number))
+		return exit.Usage(fmt.Errorf("%q is not a valid registration number: a log is not searched for a transaction, its number is in its receipt (\"carbonledger receipt ID\")", number))
 	}
 	logs, err := (&auditor.Source{Token: token}).Logs(cmd, g, []string{log})
 	if err != nil {
@@ -124,7 +127,8 @@ anybody. With --tx also that the receipt is of those signed bytes.
 Id and signatures name the network by its genesis document: with --genesis, which may
 stand in the configuration, they are compared with the transaction in the record, and
 the log with the one that the document names. Without it the output says that this was
-not checked: then it is the cosigners' word alone.
+not checked: then it is the cosigners' word alone. An extract has no transaction; the
+signatures of more than half of the policy's validators are checked instead.
 
 Exit code 0 if everything holds, whatever the outcome was; 1 with the first thing
 that is wrong.`,
@@ -139,14 +143,14 @@ that is wrong.`,
 			if err != nil {
 				return err
 			}
-			if err := errors.Join(sameTransaction(proven.Record, transaction), stands(g, index, proven)); err != nil {
+			if err := errors.Join(sameTransaction(g, proven, transaction), stands(g, index, proven)); err != nil {
 				return err
 			}
 			check, err := outcomes(g, proven.Checkpoint.Origin)
 			if err != nil {
 				return err
 			}
-			if err := check(proven.Record); err != nil {
+			if err := check(proven.Record, proven.Extract); err != nil {
 				return err
 			}
 			return printProven(cmd, g, index, proven)
@@ -163,14 +167,14 @@ that is wrong.`,
 // verifyFile checks a receipt, or a certificate with the receipt in it, whose
 // text must be what follows from that.
 func verifyFile(path, leaf string, p *proof.Policy) (uint64, *proof.Proven, error) {
-	file, err := limited.ReadFile(path, certificate.MaxBytes)
+	file, err := textfile.ReadFile(path, certificate.MaxBytes)
 	if err != nil {
 		return 0, nil, err
 	}
 	if bytes.HasPrefix(file, []byte("<!DOCTYPE html>")) {
 		var record []byte
 		if leaf != "" {
-			if record, err = limited.ReadFile(leaf, tx.MaxRecordBytes); err != nil {
+			if record, err = limited.ReadFile(leaf, proof.MaxExtractBytes); err != nil {
 				return 0, nil, err
 			}
 		}
@@ -190,16 +194,16 @@ func verifyFile(path, leaf string, p *proof.Policy) (uint64, *proof.Proven, erro
 
 // readReceipt reads a receipt's file, and its record from another one if named.
 func readReceipt(path, leaf string) (*proof.Receipt, error) {
-	b, err := limited.ReadFile(path, proof.MaxReceiptBytes)
+	b, err := textfile.ReadFile(path, proof.MaxReceiptBytes)
 	if err != nil {
 		return nil, err
 	}
-	r, err := proof.ParseReceipt(b)
+	r, err := proof.ParseReceipt(textfile.Tidy(b))
 	if err != nil {
 		return nil, Unreadable("receipt", path, err)
 	}
 	if leaf != "" {
-		if r.Record, err = limited.ReadFile(leaf, tx.MaxRecordBytes); err != nil {
+		if r.Record, err = limited.ReadFile(leaf, proof.MaxExtractBytes); err != nil {
 			return nil, err
 		}
 	}
@@ -218,7 +222,7 @@ func stands(g *access.Flags, index uint64, p *proof.Proven) error {
 
 // sameTransaction compares a record with the signed bytes in a file, if there is
 // one.
-func sameTransaction(r *tx.OutcomeRecord, path string) error {
+func sameTransaction(g *access.Flags, p *proof.Proven, path string) error {
 	if path == "" {
 		return nil
 	}
@@ -230,9 +234,27 @@ func sameTransaction(r *tx.OutcomeRecord, path string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, exit.NotRejected(err))
 	}
-	theirs, err := tx.Decode(r.Transaction)
+	if p.Extract != nil {
+		return sameID(g, p.Record.Receipt, raw, path)
+	}
+	theirs, err := tx.Decode(p.Record.Transaction)
 	// Another signature of the same body is the same transaction.
 	if err != nil || string(own.Transaction.Body) != string(theirs.Transaction.Body) {
+		return fmt.Errorf("the receipt is of another transaction than %s", path)
+	}
+	return nil
+}
+
+// sameID compares the id in an extract with that of signed bytes, which depends on the genesis document.
+func sameID(g *access.Flags, r *tx.Receipt, raw []byte, path string) error {
+	if g.Genesis == "" {
+		return exit.Usage(fmt.Errorf("the receipt holds an extract, which has only the transaction's id: give --genesis to compare it with %s", path))
+	}
+	f, err := g.Founding()
+	if err != nil {
+		return err
+	}
+	if id, err := tx.TransactionID(f.Hash, raw); err != nil || !bytes.Equal(id[:], r.GetId()) {
 		return fmt.Errorf("the receipt is of another transaction than %s", path)
 	}
 	return nil
@@ -241,10 +263,14 @@ func sameTransaction(r *tx.OutcomeRecord, path string) error {
 // outcomes returns how records of a log are checked: an outcome is compared with the
 // transaction beside it, in party, reference, and that it carries out nothing but what
 // it approves; and id, signatures and the ids of what was approved where the genesis
-// document is known, without which nobody can tell what they are over.
-func outcomes(g *access.Flags, origin string) (func(*tx.OutcomeRecord) error, error) {
+// document is known, without which nobody can tell what they are over. An extract has no
+// transaction to compare.
+func outcomes(g *access.Flags, origin string) (func(*tx.OutcomeRecord, *tx.Extract) error, error) {
 	if g.Genesis == "" {
-		return func(r *tx.OutcomeRecord) error {
+		return func(r *tx.OutcomeRecord, e *tx.Extract) error {
+			if e != nil {
+				return nil
+			}
 			_, err := ofTransaction(r)
 			return err
 		}, nil
@@ -257,7 +283,10 @@ func outcomes(g *access.Flags, origin string) (func(*tx.OutcomeRecord) error, er
 		return nil, fmt.Errorf("the log is %q, the genesis document names %q", origin, f.LogOrigin)
 	}
 	verifier := tx.NewVerifier(f.Hash)
-	return func(r *tx.OutcomeRecord) error {
+	return func(r *tx.OutcomeRecord, e *tx.Extract) error {
+		if e != nil {
+			return nil
+		}
 		d, err := ofTransaction(r)
 		if err != nil || d == nil {
 			return errors.Join(err, foundedBy(r, f.Hash))
@@ -331,12 +360,18 @@ func printProven(cmd *cobra.Command, g *access.Flags, index uint64, p *proof.Pro
 		by = append(by, c.Name+" at "+time.Unix(int64(c.Unix), 0).UTC().Format(time.RFC3339))
 	}
 	out.Add("cosigned_by", output.Lines(by))
+	checked := signaturesChecked(g)
+	if p.Extract != nil {
+		out.Add("extract_for", p.Extract.Party)
+		out.Add("extract_signed_by", output.Lines(p.ExtractSigners))
+		checked = "not in an extract: the validators that signed it vouch for them"
+	}
 	if p.Record.Receipt == nil {
 		out.Add("record", withoutReceipt(p.Record))
 		return out.Print(cmd.OutOrStdout(), g.JSON)
 	}
-	out.Add("id_and_signatures", signaturesChecked(g))
-	said, err := inSentences(p.Record)
+	out.Add("id_and_signatures", checked)
+	said, err := inSentences(p.Record, p.Extract)
 	if err != nil {
 		return err
 	}

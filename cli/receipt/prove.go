@@ -9,12 +9,13 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/auditor"
+	"carbonledger/cli/ccerview"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
-	"carbonledger/tx/limited"
 	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
@@ -23,7 +24,7 @@ import (
 func NewProveCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prove",
-		Short: "Prove what was held or owed when the log got a root of the state, and check such proofs",
+		Short: "Prove a holding or an obligation at a state root, and verify such proofs",
 	}
 	cmd.AddCommand(newProveHoldingCommand(g), newProveObligationCommand(g), newProveVerifyCommand(g))
 	return cmd
@@ -34,13 +35,14 @@ func newProveHoldingCommand(g *access.Flags) *cobra.Command {
 		Use:   "holding PARTY INSTRUMENT",
 		Short: "Fetch the proof of a holding, or that there was none",
 		Long: `Fetch the proof of what a party held: an ICS-23 proof to a root of the state, and a
-receipt of the log's entry that names the root. It convinces without a network. With
+receipt of the log's entry that names the root. It can be verified offline. With
 --at DAY the root is that of the newest close of a business day up to the end of it;
 with --at HEIGHT the newest one up to there, also one that "take-state-root" asked for.
 
-It shows the holding: the node asks for the key of the party or of an institution.
-That there was no holding is proven to institutions and auditors alone, because the
-proof shows the records beside it.`,
+It needs the key of the party, the registry, the ministry or an auditor. Only the last
+three get a proof that there was no holding, because it names the neighbouring records.
+Their file can also hold another party's transaction: to pass a proof on, use the
+party's own.`,
 		Example: "  carbonledger prove holding plant CEA24 --at 2025-12-31 --party plant --key plant.key --out holding.proof",
 		Args:    cobra.ExactArgs(2),
 	}, func(args []string) (*api.GetStateProofRequest, error) {
@@ -53,8 +55,7 @@ func newProveObligationCommand(g *access.Flags) *cobra.Command {
 		Use:   "obligation ENTITY YEAR",
 		Short: "Fetch the proof of how an entity stood with a year's obligation",
 		Long: `Fetch the proof of what an entity owed for a year and had surrendered: for a bank, a
-customer or a court. It convinces without a network, as "prove holding" does, and shows
-nothing of anybody else.`,
+customer or a court. It can be verified offline, like the file of "prove holding".`,
 		Example: "  carbonledger prove obligation plant 2024 --at 2025-12-31 --party plant --key plant.key --out fulfilled.proof",
 		Args:    cobra.ExactArgs(2),
 	}, func(args []string) (*api.GetStateProofRequest, error) {
@@ -109,7 +110,7 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 	var policy string
 	cmd := &cobra.Command{
 		Use:     "verify FILE",
-		Short:   "Check the proof of a holding or an obligation, without a network",
+		Short:   "Verify the proof of a holding, an obligation or a CCER retirement offline",
 		Example: "  carbonledger prove verify holding.proof --policy policy.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -117,11 +118,11 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			b, err := limited.ReadFile(args[0], proof.MaxStateReceiptBytes)
+			b, err := textfile.ReadFile(args[0], proof.MaxStateReceiptBytes)
 			if err != nil {
 				return err
 			}
-			s, err := proof.ParseStateReceipt(b)
+			s, err := proof.ParseStateReceipt(textfile.Tidy(b))
 			if err != nil {
 				return Unreadable("state proof", args[0], err)
 			}
@@ -155,9 +156,12 @@ func printStateProven(cmd *cobra.Command, asJSON bool, p *proof.StateProven) err
 	r.Add("cosigned_by", output.List(auditor.Cosigners(p.Cosignatures)))
 	party, instrument, holding := proof.HoldingKey(p.Key)
 	o, obligation, err := proof.DecodeObligation(p.Key, p.Value)
+	serials, _ := proof.DecodeSerialRange(p.Key, p.Value) // held has checked it
 	switch {
 	case err != nil:
 		return err
+	case serials != nil:
+		ccerview.AddSerialRange(&r, serials)
 	case obligation:
 		r.Add("party", o.Entity)
 		r.Add("year", o.Year)
@@ -196,7 +200,7 @@ func rootOf(file []byte) (tx.StateRoot, error) {
 	if err != nil {
 		return tx.StateRoot{}, err
 	}
-	r, err := tx.DecodeRecord(s.Receipt.Record)
+	r, _, err := decodeRecord(s.Receipt.Record)
 	if err != nil || r.StateRoot == nil {
 		return tx.StateRoot{}, fmt.Errorf("the node's proof names no root of a state: ask another one")
 	}
@@ -227,7 +231,10 @@ func NewStatementCommand(g *access.Flags) *cobra.Command {
 		Long: `Fetch every recorded transaction that touched a party's account, between the closes
 of two business days, or two heights: what it asked for, and what others did to it. The file holds the
 proofs of both ends, so that "statement verify" finds whatever is missing. With --out
-it says which ends they are: a day that is not closed yet is not in it.`,
+it says which ends they are: a day that is not closed yet is not in it.
+
+Of a transaction that also concerns other parties, the party gets an extract: its own
+operations, signed by a majority of the validators.`,
 		Example: "  carbonledger statement plant --from 2025-01-01 --to 2025-12-31 --party plant --key plant.key --out plant.statement",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -357,7 +364,7 @@ func newStatementVerifyCommand(g *access.Flags) *cobra.Command {
 		Short: "Check that nothing is missing from a statement, without a network, and print it",
 		Long: `Check that both ends of a statement are proven under checkpoints that count by the
 policy, and that the entries lead from one to the other: then none is missing, added
-or altered. Nothing is asked of anybody.
+or altered. It needs no network.
 
 With --genesis, which may stand in the configuration, id and signatures of every
 entry's transaction are checked as well, and the log is compared with the one that the
@@ -372,7 +379,7 @@ Exit code 1 with the first entry that is wrong.`,
 			if err != nil {
 				return err
 			}
-			b, err := limited.ReadFile(args[0], proof.MaxStatementFileBytes)
+			b, err := textfile.ReadFile(args[0], proof.MaxStatementFileBytes)
 			if err != nil {
 				return err
 			}
@@ -389,7 +396,7 @@ Exit code 1 with the first entry that is wrong.`,
 				return err
 			}
 			for i, r := range proven.Records {
-				if err := check(r); err != nil {
+				if err := check(r, proven.Extracts[i]); err != nil {
 					return fmt.Errorf("entry %d of the statement: %w", proven.Before+uint64(i)+1, err)
 				}
 			}
@@ -413,14 +420,13 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 	r.Add("entries_before", p.Before)
 	r.Add("entries", len(p.Records))
 	r.Add("ids_and_signatures", signaturesChecked(g))
+	if n := len(slices.DeleteFunc(slices.Clone(p.Extracts), func(e *tx.Extract) bool { return e == nil })); n > 0 {
+		r.Add("extracts", n)
+	}
 	t := output.Table{Name: "entries", Columns: []string{"number", "index", "time", "by", "reference", "operations", "result", "holdings_after"}}
 	for i, one := range p.Records {
-		d, err := tx.Decode(one.Transaction)
-		if err != nil {
-			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, exit.NotRejected(err))
-		}
 		var operations, after []string
-		all, err := one.Done(&d.Body)
+		all, err := operationsOf(one, p.Extracts[i])
 		if err != nil {
 			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
 		}
@@ -439,7 +445,13 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 				after = append(after, fmt.Sprintf("%s %s", h.Instrument, h.Tonnes))
 			}
 		}
-		t.Row(p.Before+uint64(i)+1, s.Entries[i].Index, one.Receipt.Time, one.Receipt.Party, one.Receipt.Reference, output.List(operations), one.Receipt.Reason.String(), output.List(after))
+		receipt := one.Receipt
+		if one.Work != nil {
+			receipt, operations = &tx.Receipt{Time: one.Work.Time}, dueWork(one.Work)
+		} else if receipt == nil {
+			return fmt.Errorf("entry %d of the statement has neither a transaction nor due work", p.Before+uint64(i)+1)
+		}
+		t.Row(p.Before+uint64(i)+1, s.Entries[i].Index, receipt.Time, receipt.Party, receipt.Reference, output.List(operations), receipt.Reason.String(), output.List(after))
 	}
 	if g.JSON {
 		items := make([]output.Record, len(t.Rows))

@@ -142,7 +142,7 @@ func TestProveObligation(t *testing.T) {
 	if out := prove(); !strings.Contains(out, "At the close of 2024-01-04 entity-1 had fulfilled its obligation for 2023: 5,000 t, the last of them handed in on 2024-01-02\n") {
 		t.Error(out)
 	}
-	clitest.MustFail(t, exit.Failed, "may not read what is entity-1's", s.As("entity-2", "prove", "obligation", "entity-1", "2023")...)
+	clitest.MustFail(t, exit.Failed, "may not read the data of entity-1", s.As("entity-2", "prove", "obligation", "entity-1", "2023")...)
 	clitest.MustFail(t, exit.Failed, "shows others' records", s.As("entity-1", "prove", "obligation", "entity-1", "2022")...)
 	clitest.MustFail(t, exit.BadUsage, "23", s.As("entity-1", "prove", "obligation", "entity-1", "23")...)
 }

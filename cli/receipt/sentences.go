@@ -14,15 +14,39 @@ import (
 // mostSaid is how many operations of a transaction are told one by one.
 const mostSaid = 20
 
-// inSentences says who asked for what, when, and what became of it. What an approval
-// carried out is told too.
-func inSentences(record *tx.OutcomeRecord) (output.Lines, error) {
-	r := record.Receipt
+// operationsOf returns the operations of a record, or those of its extract if there is one.
+func operationsOf(record *tx.OutcomeRecord, e *tx.Extract) ([]tx.Done, error) {
+	switch {
+	case e != nil:
+		return e.Done(), nil
+	case record.Receipt == nil:
+		return nil, nil
+	}
 	d, err := tx.Decode(record.Transaction)
 	if err != nil {
 		return nil, exit.NotRejected(err)
 	}
-	all, err := record.Done(&d.Body)
+	return record.Done(&d.Body)
+}
+
+// AddExtract adds what an extract shows of a transaction to the output.
+func AddExtract(r *output.Record, e *tx.Extract, w sentence.Wording) {
+	r.Add("party", e.Receipt.GetParty())
+	r.Add("reference", e.Receipt.GetReference())
+	r.Add("extract_for", e.Party)
+	operations := output.Lines{}
+	for _, o := range e.Done() {
+		operations = append(operations, w.Describe(o.Operation, e.Receipt.GetParty())...)
+	}
+	r.Add("operations", operations)
+	r.Add("signed_by", output.Lines{})
+}
+
+// inSentences says who asked for what, when, and what became of it. What an approval
+// carried out is told too.
+func inSentences(record *tx.OutcomeRecord, e *tx.Extract) (output.Lines, error) {
+	r := record.Receipt
+	all, err := operationsOf(record, e)
 	if err != nil {
 		return nil, err
 	}
@@ -31,12 +55,18 @@ func inSentences(record *tx.OutcomeRecord) (output.Lines, error) {
 		became = "rejected, nothing was done: " + r.Reason.Text()
 	}
 	said := output.Lines{fmt.Sprintf("On %s %s asked to", r.Time.Day(), r.Party)}
+	if len(all) == 0 && e != nil {
+		said[0] = fmt.Sprintf("On %s another party's transaction changed records of %s", r.Time.Day(), e.Party)
+	}
 	for i, o := range all {
 		if i == mostSaid {
 			said = append(said, fmt.Sprintf("  and %s more", amount.Grouped(int64(len(all)-i))))
 			break
 		}
 		said = append(said, "  "+sentence.Figures.Briefly(o.Operation, r.Party))
+	}
+	if e != nil {
+		said = append(said, fmt.Sprintf("  (extract: only what %s may read)", e.Party))
 	}
 	return append(said, fmt.Sprintf("%s, registration number %d", became, r.Index)), nil
 }
@@ -50,6 +80,9 @@ func held(root tx.StateRoot, key, value []byte) (string, error) {
 	if o, is, err := proof.DecodeObligation(key, value); is || err != nil {
 		return at + " " + owed(&o), err
 	}
+	if r, err := proof.DecodeSerialRange(key, value); r != nil || err != nil {
+		return retired(r), err
+	}
 	party, instrument, ok := proof.HoldingKey(key)
 	switch {
 	case !ok:
@@ -59,6 +92,15 @@ func held(root tx.StateRoot, key, value []byte) (string, error) {
 	}
 	h, err := proof.DecodeHolding(key, value)
 	return fmt.Sprintf("%s %s held %s of %s", at, party, amount.Tonnes(h.Tonnes), instrument), err
+}
+
+// retired describes a retirement of CCER.
+func retired(r *tx.SerialRange) string {
+	if r == nil {
+		return ""
+	}
+	return fmt.Sprintf("On %s %s permanently retired %s of CCER for %q: serial numbers %s",
+		r.Day, r.Owner, amount.Tonnes(r.Tonnes()), r.Beneficiary, r.Serials())
 }
 
 // owed says how an entity stood with a year's obligation.

@@ -56,7 +56,7 @@ func showFile(path string, f *tx.Founding) (output.Record, error) {
 	if err != nil {
 		return r, err
 	}
-	d, err := tx.Decode(raw)
+	d, err := tx.DecodeUnsigned(raw)
 	if err != nil {
 		if o, body, none := operation.ReadOrder(path, tx.SideUnspecified); none == nil {
 			r.Add("chain", body.ChainId)
@@ -70,7 +70,16 @@ func showFile(path string, f *tx.Founding) (output.Record, error) {
 		return r, exit.With(exit.Failed, fmt.Errorf("%s holds neither a transaction, an order nor a proof: %w", path, err))
 	}
 	r.Add("chain", d.Body.ChainId)
-	if f != nil {
+	if len(d.Transaction.Signatures) == 0 {
+		if f != nil {
+			id, err := tx.BodyID(f.Hash, &d.Body)
+			if err != nil {
+				return r, err
+			}
+			r.Add("transaction", id.String())
+		}
+		r.Add("signatures", "none yet: add them with \"carbonledger cosign\"")
+	} else if f != nil {
 		v, err := tx.NewVerifier(f.Hash).Verify(raw)
 		if err != nil {
 			return r, exit.With(exit.Failed, fmt.Errorf("%s, on chain %s with genesis %s: %w", path, f.ChainID, f.Hash, err))

@@ -8,8 +8,8 @@ import (
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/internal/textfile"
 	"carbonledger/tx"
-	"carbonledger/tx/limited"
 	"carbonledger/tx/proof"
 )
 
@@ -29,15 +29,16 @@ var proofKinds = []struct {
 // showProof shows what a file with a proof claims; ok is false for any other file, which
 // begins with the bytes given.
 func showProof(path string, begin []byte) (r output.Record, ok bool, err error) {
+	begin = textfile.Start(begin)
 	for _, k := range proofKinds {
 		if !bytes.HasPrefix(begin, []byte(k.begins)) {
 			continue
 		}
-		file, err := limited.ReadFile(path, k.most)
+		file, err := textfile.ReadFile(path, k.most)
 		if err != nil {
 			return r, true, err
 		}
-		says, err := k.says(file)
+		says, err := k.says(textfile.Tidy(file))
 		if err != nil {
 			return r, true, exit.With(exit.Failed, fmt.Errorf("%s begins as %s, and is damaged: %w", path, k.what, exit.NotRejected(err)))
 		}
@@ -59,14 +60,26 @@ func receiptSays(file []byte) (output.Lines, error) {
 	if len(r.Record) == 0 {
 		return output.Lines{"its transaction is in a file of its own (--leaf)"}, nil
 	}
-	record, err := tx.DecodeRecord(r.Record)
+	record, e, err := decodeRecord(r.Record)
 	if err != nil {
 		return nil, err
 	}
 	if record.Receipt == nil {
 		return output.Lines{withoutReceipt(record)}, nil
 	}
-	return inSentences(record)
+	return inSentences(record, e)
+}
+
+// decodeRecord decodes what a file has in a record's place, without verifying it. e is nil for a whole record.
+func decodeRecord(b []byte) (record *tx.OutcomeRecord, e *tx.Extract, err error) {
+	if !proof.IsExtract(b) {
+		record, err = tx.DecodeRecord(b)
+		return record, nil, err
+	}
+	if e, err = proof.DecodeExtract(b); err != nil {
+		return nil, nil, err
+	}
+	return e.Record(), e, nil
 }
 
 func stateProofSays(file []byte) (output.Lines, error) {

@@ -3,6 +3,7 @@ package receipt
 import (
 	"bytes"
 	"fmt"
+	"strings"
 
 	"carbonledger/tx"
 )
@@ -30,8 +31,23 @@ func foundedBy(r *tx.OutcomeRecord, genesis tx.Domain) error {
 
 // withoutReceipt says what a record without a transaction is.
 func withoutReceipt(r *tx.OutcomeRecord) string {
+	if r.Work != nil {
+		return fmt.Sprintf("work that fell due at %s: %s", r.Work.Time, strings.Join(dueWork(r.Work), ", "))
+	}
+	if r.Head == nil && r.StateRoot != nil {
+		return fmt.Sprintf("an extract with the state root of height %d", r.StateRoot.Height)
+	}
 	if r.Head == nil {
 		return fmt.Sprintf("the founding by the genesis document of hash %x", r.PreviousHash)
 	}
 	return "a block without transactions"
+}
+
+// dueWork names the steps of time-driven work, such as "settle day 2025-01-02".
+func dueWork(w *tx.DueWork) (steps []string) {
+	for _, s := range w.Steps {
+		kind := strings.ToLower(strings.TrimPrefix(s.Kind.String(), "WORK_KIND_"))
+		steps = append(steps, strings.ReplaceAll(kind, "_", " ")+" "+s.Day.String())
+	}
+	return steps
 }

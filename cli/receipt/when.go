@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -28,7 +29,7 @@ func ParseWhen(flag, s string) (w When, err error) {
 	if n, err := strconv.ParseUint(s, 10, 64); err == nil && n > 0 {
 		return When{Height: n, flag: flag}, nil
 	}
-	day, err := tx.ParseDay(s)
+	day, err := parse.Day(s)
 	if err != nil {
 		return w, exit.Usage(fmt.Errorf("--%s %q: use a height such as 4711, or a day such as 2025-06-30, of which the end counts", flag, s))
 	}

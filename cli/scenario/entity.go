@@ -57,7 +57,7 @@ func count(f *Figure, other int64) int {
 func (f *File) entities(random *rand.Rand) ([]Entity, error) {
 	o, t := f.obligation(), f.trading()
 	if o.Entities == nil || t.EntitiesTrading == nil {
-		return nil, fmt.Errorf("obligation.entities, trading.entities_trading: the first year needs them; give them in [invented.obligation] and [invented.trading] if they were not published")
+		return nil, fmt.Errorf("obligation.entities, trading.entities_trading: the first year needs them; give them in [invented.obligation] and [invented.trading] if they were not published, or, if this file continues another, name the year before it too")
 	}
 	all := make([]Entity, count(o.Entities, 0))
 	if err := f.place(all); err != nil {

@@ -72,6 +72,9 @@ func half(v *big.Rat) *big.Rat { return new(big.Rat).Add(v, big.NewRat(1, 2)) }
 // floor is the greatest whole number not above v.
 func floor(v *big.Rat) *big.Int { return new(big.Int).Div(v.Num(), v.Denom()) }
 
+// Holds reports whether a value rounds to the figure.
+func (f *Figure) Holds(v *big.Rat) bool { return f.agrees(v) }
+
 // String shows the figure with its digits in groups, and, where it is rounded
 // to more than ones, by how much the number itself may differ.
 func (f *Figure) String() string {

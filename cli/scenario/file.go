@@ -8,6 +8,9 @@ import (
 	"math/big"
 	"slices"
 
+	"carbonledger/internal/parse"
+	"carbonledger/internal/textfile"
+	"carbonledger/internal/tomlfile"
 	"carbonledger/tx"
 	"carbonledger/tx/limited"
 
@@ -158,6 +161,7 @@ type Invented struct {
 	ListedLot          tx.Tonnes `toml:"listed_lot_tonnes"`
 	BlockLot           tx.Tonnes `toml:"block_lot_tonnes"`
 	PriceJitter        tx.Fen    `toml:"price_jitter_fen"`
+	DailyVariation     tx.Fen    `toml:"daily_variation_fen"`
 	BulletinInstrument string    `toml:"bulletin_instrument"`
 	BiddingInstrument  string    `toml:"bidding_instrument"`
 
@@ -187,6 +191,11 @@ type Invented struct {
 	SiteBack Date `toml:"site_back"`
 
 	Regions []Region `toml:"regions"`
+
+	// BlockInstruments and OwnVintageDailyRise are accepted for files of release f66bc66, and have no effect: block
+	// trades follow each instrument's volume, and the own vintage starts at the composite's price.
+	BlockInstruments    []string `toml:"block_instruments"`
+	OwnVintageDailyRise int64    `toml:"own_vintage_daily_rise_percent"`
 }
 
 // Region is a provincial department with a weight for the number of its
@@ -202,7 +211,7 @@ type Date tx.Day
 
 // UnmarshalText reads 2024-01-02.
 func (d *Date) UnmarshalText(text []byte) error {
-	day, err := tx.ParseDay(string(text))
+	day, err := parse.Day(string(text))
 	*d = Date(day)
 	return err
 }
@@ -216,6 +225,23 @@ var years embed.FS
 // Years are those that the program has, in their order: each goes on where the one before ended.
 var Years = []string{"2024", "2025"}
 
+// WithEarlierYears puts the built-in years that the first one continues in front of a list of scenarios.
+func WithEarlierYears(names []string) []string {
+	if len(names) == 0 {
+		return nil
+	}
+	return slices.Concat(Years[:max(0, slices.Index(Years, names[0]))], names)
+}
+
+// Default is the year 2024.
+func Default() *File {
+	f, err := Load(Years[0])
+	if err != nil {
+		panic(err)
+	}
+	return f
+}
+
 // Load reads one of Years, or the file at path. Its error names the file and the line or field.
 func Load(path string) (*File, error) {
 	var content []byte
@@ -223,7 +249,7 @@ func Load(path string) (*File, error) {
 	if slices.Contains(Years, path) {
 		content, err = years.ReadFile(path + ".toml")
 	} else {
-		content, err = limited.ReadFile(path, limited.MaxSettingsBytes)
+		content, err = textfile.ReadFile(path, limited.MaxSettingsBytes)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("scenario: %w", err)
@@ -239,6 +265,9 @@ func Load(path string) (*File, error) {
 // it can hold at once is found out by Generate.
 func Parse(content []byte) (*File, error) {
 	f := &File{}
+	if line, key := tomlfile.ManyUnknown(content, f, 20); line > 0 {
+		return nil, fmt.Errorf("line %d: there is no field %v", line, key)
+	}
 	decoder := toml.NewDecoder(bytes.NewReader(content))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(f); err != nil {
@@ -250,7 +279,7 @@ func Parse(content []byte) (*File, error) {
 			return nil, fmt.Errorf("line %d: there is no field %v", line, unknown.Errors[0].Key())
 		case errors.As(err, &wrong):
 			line, _ := wrong.Position()
-			return nil, fmt.Errorf("line %d: %w", line, err)
+			return nil, fmt.Errorf("line %d: %w%s", line, err, tomlfile.Hint(content, line))
 		}
 		return nil, err
 	}
@@ -279,6 +308,7 @@ func (f *File) check() error {
 		{!slices.ContainsFunc(append(slices.Clone(i.ListedByMonth), i.BlockByMonth...), func(w int64) bool { return w < 0 || w > 1_000_000 }), "invented.listed_by_month, block_by_month: 0 to 1,000,000"},
 		{i.ListedLot > 0 && i.BlockLot > 0, "invented.listed_lot_tonnes, block_lot_tonnes: more than 0"},
 		{i.PriceJitter >= 0, "invented.price_jitter_fen: not negative"},
+		{i.DailyVariation >= 0 && i.DailyVariation <= 100_000, "invented.daily_variation_fen: 0 to 100,000"},
 		{len(f.Bulletins) == 0 || slices.Contains(f.Instruments, i.BulletinInstrument), "invented.bulletin_instrument: one of the instruments"},
 		{len(f.Bidding) == 0 || slices.Contains(f.Instruments, i.BiddingInstrument), "invented.bidding_instrument: one of the instruments"},
 		{inYear(i.OwnVintageIssued) && inYear(i.OwnVintageListedFrom) && inYear(i.OwnVintageBlockFrom), "invented.own_vintage_issued, own_vintage_listed_from, own_vintage_block_from: days of the year"},

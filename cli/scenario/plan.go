@@ -35,9 +35,13 @@ type Plan struct {
 	Newcomers []Entity
 	// Trades in the order in which they are settled.
 	Trades []Trade
+	// LedgerMatches makes Steps send the orders to the ledger's own matching, in this year and the earlier ones.
+	// Otherwise the exchange matches them and reports the trades. The trades are the same.
+	LedgerMatches bool
 
-	before  *Plan // that the same ledger played; nil where the year opens the books
-	own     int   // the obligation year's own vintage
+	prices  []dayPrice // by day
+	before  *Plan      // that the same ledger played; nil where the year opens the books
+	own     int        // the obligation year's own vintage
 	special special
 	// opening is what was traded before the first year, closes how the last day ended, and end what had
 	// been traded by then, in all and of each instrument. reference is the price with which the own
@@ -80,15 +84,19 @@ func Generate(f *File, seed uint64, before *Plan) (*Plan, error) {
 	if p.Newcomers, err = f.newcomers(); err != nil {
 		return nil, err
 	}
+	if err := p.checkNewcomers(); err != nil {
+		return nil, err
+	}
 	v, err := f.volumes(p.Days, before)
 	if err != nil {
 		return nil, err
 	}
 	p.baseTonnes, p.baseFen, p.opening = v.baseTonnes, v.baseFen, v.before
-	prices, err := f.prices(p.Days, start)
+	prices, err := f.prices(p.Days, start, rand.New(rand.NewPCG(seed, uint64(f.Calendar.Year))))
 	if err != nil {
 		return nil, err
 	}
+	p.prices = prices
 	p.closes, p.reference = prices[len(prices)-1].close, prices[max(0, atOrBefore(p.Days, f.Invented.OwnVintageListedFrom.Day()))].previous[p.own]
 	sides := 0
 	for i := range p.Entities {
@@ -109,6 +117,22 @@ func Generate(f *File, seed uint64, before *Plan) (*Plan, error) {
 	p.special = p.pickSpecial()
 	p.end()
 	return p, nil
+}
+
+// checkNewcomers checks that the accounts of new sectors can be opened.
+func (p *Plan) checkNewcomers() error {
+	if len(p.Newcomers) == 0 {
+		return nil
+	}
+	if from := p.File.Invented.NewSectorsFrom.Day(); p.DayOf(from) == 0 {
+		return fmt.Errorf("invented.new_sectors_from: %s is after the last trading day: choose an earlier day", from)
+	}
+	for _, earlier := range p.before.years() {
+		if len(earlier.Newcomers) > 0 {
+			return fmt.Errorf("new_sectors: they already joined in %d: keep [new_sectors] in one year only", earlier.File.Calendar.Year)
+		}
+	}
+	return nil
 }
 
 // years are the plans that one ledger plays, up to this one.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -40,6 +41,7 @@ func TestSeed(t *testing.T) {
 // TestOneFigureOff: a ledger that is off by one unit of a figure's last digit
 // does not pass for equal, whichever figure it is.
 func TestOneFigureOff(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := year(t, "2024")
 	p, err := Generate(f, 1, nil)
@@ -136,9 +138,9 @@ func TestBadFiles(t *testing.T) {
 	}
 }
 
-// TestGuide: docs/scenario.md names every field of a file.
+// TestGuide: docs/reference/scenarios.md names every field of a file.
 func TestGuide(t *testing.T) {
-	guide, err := os.ReadFile("../../docs/scenario.md")
+	guide, err := os.ReadFile("../../docs/reference/scenarios.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +160,7 @@ func TestGuide(t *testing.T) {
 				continue // inside of a Figure
 			}
 			if !bytes.Contains(guide, []byte(name)) {
-				t.Errorf("docs/scenario.md does not name %q", name)
+				t.Errorf("docs/reference/scenarios.md does not name %q", name)
 			}
 			walk(v.Field(i).Type)
 		}
@@ -166,5 +168,65 @@ func TestGuide(t *testing.T) {
 	walk(reflect.TypeOf(File{}))
 	if len(seen) < 8 {
 		t.Errorf("only %d structures were read", len(seen))
+	}
+}
+
+// TestOlderFiles: the files of release f66bc66 still play.
+func TestOlderFiles(t *testing.T) {
+	for _, path := range []string{"testdata/f66bc66/small.toml", "testdata/f66bc66/2024.toml"} {
+		p, err := Generate(year(t, path), 1, nil)
+		if err != nil {
+			t.Fatalf("%s: %v", path, err)
+		}
+		if strings.Contains(path, "small") {
+			play(t, p)
+		}
+	}
+}
+
+func editedSmall(t *testing.T, published, invented string) *File {
+	t.Helper()
+	small, err := os.ReadFile("testdata/small.toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, err := Parse(bytes.Replace(small, []byte("[invented]\n"), []byte(published+"\n[invented]\n"+invented+"\n"), 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+func TestNewSectorsInTheFirstYear(t *testing.T) {
+	for _, day := range []string{"2031-01-02", "2031-03-05", "2031-03-08"} {
+		f := editedSmall(t, "[new_sectors]\nentities = \"8\"\ntrading_accounts = \"8\"", "new_sectors_from = \""+day+"\"\nnew_sectors = { steel = 1 }")
+		p, err := Generate(f, 3, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, ledger := play(t, p)
+		v, err := ledger.View()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, found, err := v.Party(p.Newcomers[7].ID); !found || err != nil {
+			t.Errorf("from %s: no account of %s: %v", day, p.Newcomers[7].ID, err)
+		}
+		v.Close()
+	}
+}
+
+func TestMissingPartsAreNamed(t *testing.T) {
+	for want, f := range map[string]*File{
+		"add [invented.before_year_tonnes]": editedSmall(t, "[since_start_tonnes]\nCEA29 = \"1238e6\"\nCEA30 = \"2e6\"", ""),
+		"name the year before it too":       year(t, "2025"),
+		"invented.new_sectors_from":         editedSmall(t, "[new_sectors]\nentities = \"8\"", "new_sectors_from = \"2031-12-01\"\nnew_sectors = { steel = 1 }"),
+	} {
+		if _, err := Generate(f, 3, nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+	if got := WithEarlierYears([]string{"2025", "next.toml"}); !reflect.DeepEqual(got, []string{"2024", "2025", "next.toml"}) {
+		t.Errorf("got %v", got)
 	}
 }

@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 
 	"carbonledger/tx"
@@ -44,7 +45,7 @@ type prices struct {
 	eve map[int][2]tx.Fen
 }
 
-func (f *File) prices(days []tx.Day, start []tx.Fen) ([]dayPrice, error) {
+func (f *File) prices(days []tx.Day, start []tx.Fen, random *rand.Rand) ([]dayPrice, error) {
 	p := &prices{f: f, days: days, start: start, path: map[int]tx.Fen{}, eve: map[int][2]tx.Fen{}, all: make([]dayPrice, len(days)), own: f.own(), carrier: -1}
 	older := int64(0)
 	for i, code := range f.Instruments {
@@ -67,7 +68,7 @@ func (f *File) prices(days []tx.Day, start []tx.Fen) ([]dayPrice, error) {
 			return nil, err
 		}
 	}
-	return p.all, p.walk()
+	return p.all, p.walk(random)
 }
 
 func fenOf(f *Figure) tx.Fen { return tx.Fen(f.span(100).middle()) }
@@ -193,9 +194,9 @@ func (p *prices) pin(b *Bulletin) error {
 	return nil
 }
 
-// walk goes through the year: straight lines between the points of the path, and
+// walk goes through the year: straight lines between the points of the path, their daily variation, and
 // for every day the closes that make up the composite.
-func (p *prices) walk() error {
+func (p *prices) walk(random *rand.Rand) error {
 	at, begin := slices.Sorted(maps.Keys(p.path)), p.composite(-1, p.start)
 	composite := func(i int) tx.Fen {
 		k, found := slices.BinarySearch(at, i)
@@ -215,7 +216,11 @@ func (p *prices) walk() error {
 		n, d := int64(i-from), int64(at[k]-from)
 		return halfUp(int64(price)*(d-n)+int64(p.path[at[k]])*n, d)
 	}
-	previous := p.start
+	line := make([]tx.Fen, len(p.days))
+	for i := range line {
+		line[i] = composite(i)
+	}
+	closes, previous := p.vary(line, random), p.start
 	for i := range p.days {
 		d := &p.all[i]
 		d.previous = slices.Clone(previous)
@@ -223,7 +228,7 @@ func (p *prices) walk() error {
 			d.previous[p.own] = p.composite(i-1, previous)
 		}
 		if d.bulletin == nil {
-			p.ordinary(i, d, composite(i))
+			p.ordinary(i, d, closes[i])
 		}
 		if err := p.within(i, d); err != nil {
 			return err
@@ -258,7 +263,7 @@ func (p *prices) within(i int, d *dayPrice) error {
 			least, most = min(least, slices.Min(d.first)), max(most, slices.Max(d.first))
 		}
 		if listed && (listedLimit*(most-previous) > previous || listedLimit*(previous-least) > previous) {
-			return fmt.Errorf("%s: %s would trade at %s to %s after a close of %s, beyond the limits: add a point to invented.path before that day", p.days[i], p.f.Instruments[k], least, most, previous)
+			return fmt.Errorf("%s: %s would trade at %s to %s after a close of %s, beyond the limits: add a point to invented.path before that day, or lower invented.daily_variation_fen", p.days[i], p.f.Instruments[k], least, most, previous)
 		}
 	}
 	return nil

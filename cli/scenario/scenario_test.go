@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -27,7 +28,7 @@ func year(t *testing.T, name string) *File {
 func founding(t *testing.T, p *Plan) tx.Founding {
 	t.Helper()
 	founding := tx.Founding{
-		ChainID: "test", Hash: tx.Domain{7}, ProtocolVersion: 1, ScriptClock: true, Start: p.Start(),
+		ChainID: "test", Hash: tx.Domain{7}, ProtocolVersion: state.ProtocolVersion, ScriptClock: true, Start: p.Start(),
 		Instruments: p.Instruments(), ClosedDays: p.ClosedDays(),
 	}
 	for id, role := range map[string]tx.Role{Ministry: tx.Ministry, Registry: tx.Registry, Timekeeper: tx.Timekeeper} {
@@ -70,7 +71,7 @@ func play(t *testing.T, p *Plan) (all []*Answers, ledger *state.Ledger) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { ledger.Close() })
-	for s, err := range p.Steps(f.ChainID, f.Hash) {
+	for s, err := range p.Batches(f.ChainID, f.Hash) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -155,7 +156,7 @@ func ask(t *testing.T, ledger *state.Ledger, f *File) *Answers {
 }
 
 // allEqual plays files, one year after the other, and wants every row equal and so many of them.
-func allEqual(t *testing.T, seed uint64, files []*File, rows ...int) ([]*Answers, *state.Ledger) {
+func allEqual(t *testing.T, seed uint64, ledgerMatches bool, files []*File, rows ...int) ([]*Answers, *state.Ledger) {
 	t.Helper()
 	var p *Plan
 	for _, f := range files {
@@ -164,6 +165,7 @@ func allEqual(t *testing.T, seed uint64, files []*File, rows ...int) ([]*Answers
 			t.Fatal(err)
 		}
 	}
+	p.LedgerMatches = ledgerMatches
 	all, ledger := play(t, p)
 	for n, a := range all {
 		table, err := files[n].Table(a)
@@ -188,10 +190,11 @@ func allEqual(t *testing.T, seed uint64, files []*File, rows ...int) ([]*Answers
 }
 
 func TestYears(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
-	for _, seed := range []uint64{1, 20240716} {
+	for seed, ledgerMatches := range map[uint64]bool{1: true, 20240716: false} {
 		files := []*File{year(t, "2024"), year(t, "2025")}
-		all, _ := allEqual(t, seed, files, 59, 17)
+		all, _ := allEqual(t, seed, ledgerMatches, files, 59, 17)
 		// 5,244 × 99.98 % − 6.47 − 5,215 Mt can come from older vintages only.
 		if older := all[0].Obligation.SurrenderedOlder; older < 21_000_000 {
 			t.Errorf("seed %d: %d t of older vintages were surrendered", seed, older)
@@ -207,5 +210,7 @@ func TestYears(t *testing.T) {
 func TestAnotherYear(t *testing.T) {
 	// Trading days, volume, turnover, entities trading, two closes, a cumulative
 	// volume and turnover, eight of the bulletin, five of the obligation.
-	allEqual(t, 3, []*File{year(t, "testdata/small.toml")}, 21)
+	for _, ledgerMatches := range []bool{false, true} {
+		allEqual(t, 3, ledgerMatches, []*File{year(t, "testdata/small.toml")}, 21)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"iter"
+	"math/rand/v2"
 	"strings"
 
 	"carbonledger/cli/position"
@@ -17,6 +18,10 @@ type Step struct {
 	Day          tx.Day
 	What         string
 	Transactions [][]byte
+	// Count is how many steps a batch joins.
+	Count int
+	// close is the index of the transaction that closes a clock day.
+	close int
 }
 
 // author signs the transactions of plans, one year after the other, for one chain.
@@ -35,6 +40,14 @@ type author struct {
 	order                int // number of the next order
 	// today is the day on which the author signs now.
 	today tx.Day
+	now   tx.Instant
+
+	// ledgerMatches is that of the plan. The rest is used only with it.
+	ledgerMatches bool
+	random        *rand.Rand
+	dayOrders     int64          // order numbers of the open day
+	rested        map[int]tx.Day // when an entity last placed orders that lapse
+	postponed     [][]byte       // the previous day's close
 }
 
 func newAuthor(p *Plan, chainID string, domain tx.Domain) *author {
@@ -52,6 +65,7 @@ func (p *Plan) Steps(chainID string, domain tx.Domain) iter.Seq2[Step, error] {
 	years := p.years()
 	return func(yield func(Step, error) bool) {
 		a := newAuthor(years[0], chainID, domain)
+		a.ledgerMatches, a.random, a.rested = p.LedgerMatches, rand.New(rand.NewPCG(p.Seed, 0)), map[int]tx.Day{}
 		makers := []func() (Step, error){a.bringForward, a.institutions, a.accounts, a.pages}
 		for n, year := range years {
 			for i := range year.Days {
@@ -275,6 +289,11 @@ func (a *author) institutions() (Step, error) {
 	if err := a.deadline(&s); err != nil {
 		return s, err
 	}
+	if a.ledgerMatches {
+		if err := a.useLedgerEngine(&s); err != nil {
+			return s, err
+		}
+	}
 	return s, a.weights(&s, a.today, false)
 }
 
@@ -306,11 +325,19 @@ func (a *author) openInstitutions(s *Step) error {
 // accounts opens those of the entities.
 func (a *author) accounts() (Step, error) {
 	s := Step{What: "accounts of entities"}
-	return s, a.openEntities(&s, a.p.Entities, 0)
+	return s, a.openEntities(&s, "accounts", a.p.Entities, 0)
+}
+
+// newcomersReference differs from the reference of the other accounts, which only the first year opens.
+func (p *Plan) newcomersReference() string {
+	if p.before == nil {
+		return "new-accounts"
+	}
+	return "accounts"
 }
 
 // openEntities opens accounts, with the credit codes behind the first ones.
-func (a *author) openEntities(s *Step, all []Entity, first int) error {
+func (a *author) openEntities(s *Step, reference string, all []Entity, first int) error {
 	var operations []tx.Operation
 	for i := range all {
 		e := &all[i]
@@ -328,7 +355,7 @@ func (a *author) openEntities(s *Step, all []Entity, first int) error {
 		}
 		operations = append(operations, op)
 	}
-	return a.signMany(s, Registry, a.p.name("accounts"), operations)
+	return a.signMany(s, Registry, a.p.name(reference), operations)
 }
 
 func (a *author) pages() (Step, error) {
@@ -347,7 +374,7 @@ func (a *author) pages() (Step, error) {
 }
 
 func (a *author) clock(s *Step, to tx.Instant) error {
-	a.today = to.Day()
+	a.today, a.now = to.Day(), to
 	return a.sign(s, Timekeeper, fmt.Sprintf("clock-%d", to), []tx.Operation{{Operation: &tx.Operation_SetClock{SetClock: &tx.SetClock{Time: to}}}})
 }
 

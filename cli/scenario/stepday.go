@@ -23,7 +23,7 @@ func (a *author) day(i int) (Step, error) {
 		do    func() error
 	}{
 		{i == 0 || month(a.p.Days[i-1]) != month(day), func() error { return a.deposits(&s, i) }},
-		{i == joined && len(a.p.Newcomers) > 0, func() error { return a.openEntities(&s, a.p.Newcomers, len(a.p.Entities)) }},
+		{i == joined && len(a.p.Newcomers) > 0, func() error { return a.openEntities(&s, a.p.newcomersReference(), a.p.Newcomers, len(a.p.Entities)) }},
 		{i == issued, func() error { return a.create(&s) }},
 		{i == issued, func() error { return a.allocate(&s, tx.PreAllocation) }},
 		{i == final, func() error { return a.verify(&s) }},
@@ -32,18 +32,8 @@ func (a *author) day(i int) (Step, error) {
 		{i == issued+1, func() error { return a.release(&s) }},
 		{true, func() error { return a.applyBidding(&s, i) }},
 		{i == 0 || i == issued, func() error { return a.toTrading(&s, i) }},
-		{true, func() error { return a.clock(&s, at(day, 9, 30)) }},
-		{true, func() error {
-			return a.sign(&s, Exchange, "open-"+day.String(), []tx.Operation{{Operation: &tx.Operation_OpenDay{OpenDay: &tx.OpenDay{Day: day}}}})
-		}},
-		{true, func() error { return a.trade(&s, day, tx.Listed) }},
-		{true, func() error { return a.clock(&s, at(day, 13, 0)) }},
-		{true, func() error { return a.trade(&s, day, tx.BlockTrade) }},
-		{true, func() error { return a.bid(&s, day) }},
-		{true, func() error { return a.clock(&s, at(day, 15, 0)) }},
-		{true, func() error {
-			return a.sign(&s, Exchange, "close-"+day.String(), []tx.Operation{{Operation: &tx.Operation_CloseDay{CloseDay: &tx.CloseDay{Day: day}}}})
-		}},
+		{a.ledgerMatches, func() error { return a.matchDay(&s, i) }},
+		{!a.ledgerMatches, func() error { return a.exchangeDay(&s, day) }},
 		{true, func() error { return a.reconcile(&s, i) }},
 		{true, func() error { return a.surrender(&s, i) }},
 		{i == len(a.p.Days)-1, func() error { return a.withdrawals(&s) }},
@@ -56,7 +46,31 @@ func (a *author) day(i int) (Step, error) {
 			return s, err
 		}
 	}
+	if a.ledgerMatches {
+		a.closeInNextStep(&s, i == len(a.p.Days)-1)
+	}
 	return s, nil
+}
+
+// exchangeDay plays the hours from the opening to the close with an exchange that matches the orders.
+func (a *author) exchangeDay(s *Step, day tx.Day) error {
+	open := tx.Operation{Operation: &tx.Operation_OpenDay{OpenDay: &tx.OpenDay{Day: day}}}
+	end := tx.Operation{Operation: &tx.Operation_CloseDay{CloseDay: &tx.CloseDay{Day: day}}}
+	for _, do := range []func() error{
+		func() error { return a.clock(s, at(day, 9, 30)) },
+		func() error { return a.sign(s, Exchange, "open-"+day.String(), []tx.Operation{open}) },
+		func() error { return a.trade(s, day, tx.Listed) },
+		func() error { return a.clock(s, at(day, 13, 0)) },
+		func() error { return a.trade(s, day, tx.BlockTrade) },
+		func() error { return a.bid(s, day) },
+		func() error { return a.clock(s, at(day, 15, 0)) },
+		func() error { return a.sign(s, Exchange, "close-"+day.String(), []tx.Operation{end}) },
+	} {
+		if err := do(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // dayFrom is the index of the first trading day from a day on.
@@ -186,6 +200,11 @@ func (a *author) applyBidding(s *Step, i int) error {
 		if err := a.sign(s, a.p.Entities[t.Seller].ID, "session-"+t.Session, operations); err != nil {
 			return err
 		}
+		if a.ledgerMatches {
+			if err := a.scheduleBidding(s, t); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
@@ -246,7 +265,7 @@ func (a *author) reconcile(s *Step, i int) error {
 		if k == a.p.own && i < a.p.dayFrom(a.p.File.Invented.OwnVintageIssued) {
 			continue // it does not exist yet
 		}
-		total := tx.InstrumentTotal{Instrument: code}
+		total := tx.InstrumentTotal{Instrument: code, Tonnes: -a.lockedForSessions(i, k)}
 		for e := range a.tradable {
 			total.Tonnes += a.tradable[e][k]
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/position"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -18,6 +19,7 @@ import (
 // opens its books with them. Both give the same answers: who holds, owes, pledged and may carry over
 // what, and what was traded.
 func TestTakeover(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	p, err := Generate(year(t, "2024"), 1, nil)
 	if err != nil {
@@ -109,7 +111,7 @@ func takeOver(t *testing.T, p *Plan, at *position.Position, now tx.Instant) *sta
 	}
 	err1 := a.sign(&opening, Registry, "opening", []tx.Operation{{Operation: &tx.Operation_BringForward{BringForward: &at.Signed}}}, Ministry)
 	err2 := a.openInstitutions(&accounts)
-	err3 := a.openEntities(&accounts, p.Entities, 0)
+	err3 := a.openEntities(&accounts, "accounts", p.Entities, 0)
 	if err1 != nil || err2 != nil || err3 != nil {
 		t.Fatal(err1, err2, err3)
 	}

@@ -207,9 +207,17 @@ func (f *File) solveYear(v *volumes, days []tx.Day, fixed map[int]point, endTonn
 		share = fourthQuarterSpan(t.FourthQuarterPercent, p.tonnes)
 	}
 	instruments, all := f.instrumentSpans(v)
-	tonnes, err := published("the year's volume", spanOf(t.Volume, 1), endTonnes, share, all, span{listed.lo + block.lo + bidding, listed.hi + block.hi + bidding})
+	tonnes, err := published("the year's volume", spanOf(t.Volume, 1), endTonnes, share, span{listed.lo + block.lo + bidding, listed.hi + block.hi + bidding})
 	if err != nil {
 		return err
+	}
+	if tonnes = tonnes.and(all); tonnes.empty() {
+		if v.baseTonnes > 0 && slices.Max(v.before) == 0 {
+			return fmt.Errorf("since_start_tonnes: they include the %d t traded before the year: add [invented.before_year_tonnes] "+
+				"with each instrument's part of those", v.baseTonnes)
+		}
+		return fmt.Errorf("since_start_tonnes: less what was traded before the year they come to between %d and %d t, "+
+			"which is not the year's volume", all.lo, all.hi)
 	}
 	fen, err := published("the year's turnover", spanOf(t.Turnover, 100), endFen)
 	if err != nil {

@@ -238,7 +238,7 @@ func refounding(o *tx.Refound) (lines []string) {
 	for i := range o.Validators {
 		lines = append(lines, Figures.fill("{Name} in {Site} {Voter?goes on|follows}", &o.Validators[i], "")[0])
 	}
-	return append(lines, Figures.fill("lost for ever: {Lost}\nwhat makes sure that they stay off: {Off}\nrefounding {Number}, decision {Document}, the log is now {LogOrigin}", o, "")...)
+	return append(lines, Figures.fill("removed as validators: {Lost}\nany of them that survived can rejoin with a new data directory\nwhat keeps the lost ones off: {Off}\nrefounding {Number}, decision {Document}, the log is now {LogOrigin}", o, "")...)
 }
 
 func keyLines(keys []tx.ProvenKey) (lines []string) {

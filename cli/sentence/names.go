@@ -53,3 +53,6 @@ func ValueName(v any) string {
 	}
 	return fmt.Sprint(v)
 }
+
+// Name is the word for an enumeration value in this wording's language.
+func (w Wording) Name(v any) string { return w.in(valueNames[v].Chinese, valueNames[v].English) }

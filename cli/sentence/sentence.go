@@ -81,6 +81,8 @@ func (w Wording) Briefly(op *tx.Operation, party string) string {
 	switch {
 	case op.GetRecordTrade() != nil:
 		return strings.Join(lines, "; ")
+	case op.GetTakeOrders() != nil:
+		return lines[0] + " " + strings.Join(lines[1:], "; ")
 	case op.GetRegisterOrder() != nil && len(lines) > 1:
 		return "register an order of " + lines[1]
 	}
@@ -155,6 +157,12 @@ func (w Wording) value(name string, v reflect.Value) string {
 		return w.tonnes(x)
 	case tx.Fen:
 		return w.yuan(x)
+	case []tx.Pick:
+		var lines strings.Builder
+		for _, p := range x {
+			fmt.Fprintf(&lines, w.in("\n第%[3]d号申报：%[1]s，每吨%[2]s", "\n%s at %s a tonne from order %d"), w.tonnes(p.Tonnes), w.yuan(p.Price), p.Order)
+		}
+		return lines.String()
 	case []byte:
 		return fmt.Sprintf("%x", x)
 	case []tx.Day:
@@ -191,6 +199,12 @@ func (w Wording) value(name string, v reflect.Value) string {
 			return ruleNamed[x].Chinese
 		}
 		return plainly(x)
+	}
+	if lines, ok := w.ccerLines(v.Interface()); ok {
+		return lines
+	}
+	if lines, ok := emissionLines(v.Interface()); ok {
+		return lines
 	}
 	if named, ok := valueNames[v.Interface()]; ok {
 		if w == Chinese {

@@ -16,8 +16,8 @@ func TestCheck(t *testing.T) {
 	s := clitest.NewSolo(t)
 	data := filepath.Join(s.Dir, "nodes", "wuhan-1")
 	clitest.MustRun(t, "status", "--api", s.Address, "--data", data, "--genesis", s.Genesis)
-	clitest.MustFail(t, exit.Failed, "one more loss would stop the register: Wuhan must not fail now, says wuhan-1", "status", "--check", "--api", s.Address, "--data", data, "--genesis", s.Genesis)
-	clitest.MustFail(t, exit.Failed, "no node says whether", "status", "--check", "--api", s.Address)
+	clitest.MustFail(t, exit.Failed, "one more loss would stop the ledger: Wuhan must not fail now, according to wuhan-1", "status", "--check", "--api", s.Address, "--data", data, "--genesis", s.Genesis)
+	clitest.MustFail(t, exit.Failed, "no node reports whether", "status", "--check", "--api", s.Address)
 }
 
 func TestStatus(t *testing.T) {
@@ -42,7 +42,7 @@ func TestStatus(t *testing.T) {
 		said.Network["leader"] != "wuhan-1" || len(said.Nodes) != 2 || said.Nodes[0]["serving"] != true || said.Nodes[0]["voter"] != true || said.Nodes[1]["error"] == "" {
 		t.Errorf("%+v, %v", said, err)
 	}
-	clitest.MustFail(t, exit.Failed, "no node of --api serves", "status", "--api", "127.0.0.1:1", "--timeout", "2s")
+	clitest.MustFail(t, exit.Failed, "no node of --api is ready", "status", "--api", "127.0.0.1:1", "--timeout", "2s")
 }
 
 // TestStatusForEverybody: a stranger sees how far the network is and that it serves, and
@@ -51,9 +51,9 @@ func TestStatusForEverybody(t *testing.T) {
 	s := clitest.NewSolo(t)
 	data := filepath.Join(s.Dir, "nodes", "wuhan-1")
 	for warning, r := range map[string]clitest.Ran{
-		"":                               clitest.Run("status", "--api", s.Address),
-		"you see what everybody may see": clitest.Run("status", "--api", s.Address, "--data", data), // whose genesis document lies elsewhere
-		"does not fit":                   clitest.Run("status", "--api", s.Address, "--data", data, "--genesis", clitest.NewOffline(t).Genesis),
+		"":                                clitest.Run("status", "--api", s.Address),
+		"showing public information only": clitest.Run("status", "--api", s.Address, "--data", data), // whose genesis document lies elsewhere
+		"does not fit":                    clitest.Run("status", "--api", s.Address, "--data", data, "--genesis", clitest.NewOffline(t).Genesis),
 	} {
 		if r.Code != exit.Done || !strings.Contains(r.Out, s.Address+"  0       yes") || !strings.Contains(r.Out, "Validators see more with --data") || !strings.Contains(r.Err, warning) {
 			t.Errorf("%+v, want the warning %q", r, warning)

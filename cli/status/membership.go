@@ -7,11 +7,11 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
@@ -36,12 +36,12 @@ func newMembershipPlanCommand(g *access.Flags) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "plan",
-		Short: "Show what may fail before and after a change of validators",
+		Short: "Show which failures are survivable before and after a change of validators",
 		Long: `Show which validators and sites, and which two sites at the same time, may fail without
-a stop of the register: now, and after validators are added, removed or given a vote.
+stopping the ledger: now, and after validators are added, removed or given a vote.
 It changes nothing. A validator that is down now counts as down; an added one counts as
 up, and has no vote unless --vote names it. The exit code is 1 if a site that may fail
-before may not fail afterwards, unless --yes says that this is meant.
+before may not fail afterwards, unless --yes confirms that this is intended.
 
 It asks the nodes of --api as "carbonledger status" does: validators with --data DIR,
 the ministry and auditors with --party, --key and --genesis.`,
@@ -62,17 +62,17 @@ the ministry and auditors with --party, --key and --genesis.`,
 				return err
 			}
 			if worse := quorum.NewlyCritical(before, after, sites); len(worse) > 0 && !yes {
-				return fmt.Errorf("%s; give --yes if that is meant", stopsWith(worse))
+				return fmt.Errorf("%s; give --yes if that is intended", stopsWith(worse))
 			}
 			return nil
 		},
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&p.add, "add", nil, "public `LINE` of a validator from \"carbonledger init node\", or @FILE with it")
-	f.StringArrayVar(&p.remove, "remove", nil, "`NAME` of a validator that goes")
+	f.StringArrayVar(&p.remove, "remove", nil, "`NAME` of a validator to remove")
 	f.StringArrayVar(&p.vote, "vote", nil, "`NAME` of a validator that gets a vote")
-	f.StringVar(&data, "data", "", "data directory of a validator, with whose node key to ask")
-	f.BoolVarP(&yes, "yes", "y", false, "exit code 0 also if the change makes a site critical")
+	f.StringVar(&data, "data", "", "data directory of a validator, whose node key signs the request")
+	f.BoolVarP(&yes, "yes", "y", false, "exit with 0 even if the change makes a site critical")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	return cmd
 }
@@ -99,7 +99,7 @@ func Newest(g *access.Flags, cmd *cobra.Command, who api.ClientConfig) (*api.Sta
 	case s == nil:
 		return nil, fmt.Errorf("no node of --api answers: %w", answers[0].err)
 	case s.Node == "":
-		return nil, errors.New("no node tells which validators are up: ask as a validator with --data, or as the ministry or an auditor with --party, --key and --genesis")
+		return nil, errors.New("no node reports which validators are up: ask as a validator with --data, or as the ministry or an auditor with --party, --key and --genesis")
 	}
 	return s, nil
 }
@@ -132,7 +132,7 @@ func (p planned) apply(before []quorum.Member) ([]quorum.Member, error) {
 			return nil, err
 		}
 		if slices.ContainsFunc(before, func(m quorum.Member) bool { return m.Name == v.Name }) {
-			return nil, fmt.Errorf("--add: %s is a validator already", v.Name)
+			return nil, fmt.Errorf("--add: %s is already a validator", v.Name)
 		}
 		after = WithValidator(after, v)
 	}
@@ -175,7 +175,7 @@ func WithValidator(all []quorum.Member, v tx.Validator) []quorum.Member {
 // ValidatorOfLine reads a public line of init node, or @FILE with it.
 func ValidatorOfLine(line string) (v tx.Validator, err error) {
 	if path, ok := strings.CutPrefix(line, "@"); ok {
-		b, err := limited.ReadFile(path, limited.MaxSettingsBytes)
+		b, err := textfile.ReadFile(path, limited.MaxSettingsBytes)
 		if err != nil {
 			return v, err
 		}
@@ -188,7 +188,7 @@ func ValidatorOfLine(line string) (v tx.Validator, err error) {
 }
 
 func stopsWith(critical []string) string {
-	return fmt.Sprintf("afterwards one more loss would stop the register: %s must not fail then", strings.Join(critical, " or "))
+	return fmt.Sprintf("afterwards one more loss would stop the ledger: %s must not fail then", strings.Join(critical, " or "))
 }
 
 func printPlan(to io.Writer, asJSON bool, before, after []quorum.Member, sites int, changes bool) error {
@@ -200,7 +200,7 @@ func printPlan(to io.Writer, asJSON bool, before, after []quorum.Member, sites i
 		r.Add("next", stepText(quorum.Next(after, sites)))
 		return r.Print(to, true)
 	}
-	w := tabwriter.NewWriter(to, 0, 4, 2, ' ', 0)
+	w := output.NewAligner(to)
 	if changes {
 		fmt.Fprintln(w, "\tBEFORE\tAFTER")
 	} else {
@@ -228,7 +228,7 @@ func lossesRecord(all []quorum.Member, sites int) output.Record {
 		if m.Voter {
 			voters++
 		}
-		if m.Voter && m.Up {
+		if m.Voter && m.Up && !m.Behind {
 			up++
 		}
 	}
@@ -274,8 +274,10 @@ func nextStep(s *api.StatusResponse) string {
 	case step.Do == quorum.Start:
 	case len(s.MembershipPending) > 0:
 		return "wait until the change of validators is done"
+	case step.Do == quorum.Nothing && len(s.CriticalSites) > 0:
+		return "wait until every voter has caught up"
 	case step.Do == quorum.Nothing && s.Problem != "":
-		return fmt.Sprintf("look at the problem of %s", s.Node)
+		return fmt.Sprintf("fix the problem of %s", s.Node)
 	}
 	return stepText(step)
 }
@@ -288,11 +290,14 @@ func WarnCritical(g *access.Flags, cmd *cobra.Command, change func([]quorum.Memb
 	}
 	s, err := newestStatus(g, cmd, "")
 	if err != nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: which sites may fail afterwards is not known: %s\n", exit.Message(err))
+		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: cannot tell which sites may fail afterwards: %s\n", exit.Message(err))
 		return
 	}
 	before := Members(s)
-	if worse := quorum.NewlyCritical(before, change(before), int(s.SitesAcknowledged)); len(worse) > 0 {
+	after, sites := change(before), int(s.SitesAcknowledged)
+	if quorum.Bearable(after, sites).Voters < 0 {
+		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning: too few voters would be running afterwards; the leader will refuse this change")
+	} else if worse := quorum.NewlyCritical(before, after, sites); len(worse) > 0 {
 		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s\n", stopsWith(worse))
 	}
 }

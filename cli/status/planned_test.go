@@ -50,12 +50,16 @@ func TestPlanned(t *testing.T) {
 
 // TestNextStep: what is wrong beside votes is not called nothing.
 func TestNextStep(t *testing.T) {
-	s := fiveAnswers("")[0].status
+	s := withoutLag(fiveAnswers(""))[0].status
 	if got := nextStep(s); got != "start beijing-4" {
 		t.Error(got)
 	}
 	s.Peers[4].Reachable = true
-	if got := nextStep(s); got != "look at the problem of wuhan-0" {
+	if got := nextStep(s); got != "wait until every voter has caught up" {
+		t.Error(got)
+	}
+	s.CriticalSites = nil
+	if got := nextStep(s); got != "fix the problem of wuhan-0" {
 		t.Error(got)
 	}
 	s.MembershipPending = []string{"beijing-4 has no vote yet"}

@@ -22,6 +22,7 @@ import (
 	"carbonledger/genesis"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
+	"carbonledger/tx/quorum"
 
 	"github.com/spf13/cobra"
 )
@@ -43,18 +44,18 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	wait, check, again, details := false, false, false, false
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show how the network stands, as every node of --api sees it",
-		Long: `Ask every node of --api how it and the network stand: leader, heights, lag of each
-peer, and which sites can be lost now. Of a validator that is not heard, the height is
-the one that it said last, and ? stands where that tells nothing. Exit code 0 if any
-of them serves, else 1; with --wait that is awaited, for as long as --timeout says.
+		Short: "Show the network's state, as reported by each node of --api",
+		Long: `Query every node of --api for the leader, the heights, each peer's lag, and which sites
+can be lost now. For an unreachable validator the height is the last one it reported,
+or ? if that is unknown. The exit code is 0 if any node is ready, else 1; --wait waits
+for that, up to --timeout.
 
 With --check the exit code is also 1 if the loss of one more validator or site would stop
-the register, or if no node tells. With --watch the answers are shown again when they
+the ledger, or if no node reports it. With --watch the answers are shown again when they
 change, until Ctrl-C: in place at a terminal, else as new lines.
 
-That is for validators, the ministry and auditors: everybody else sees whether a node
-serves, and how far it is. A validator asks with the node key of its data directory
+These details are for validators, the ministry and auditors. Others see only whether a
+node is ready, and its height. A validator asks with the node key of its data directory
 (--data, or the node's own configuration with --config), which may be in use; others
 with --party, --key and --genesis.`,
 		Example: `  carbonledger status --config /etc/carbonledger/wuhan-1.toml --api wuhan:7071,shanghai:7071,beijing:7071
@@ -71,7 +72,7 @@ with --party, --key and --genesis.`,
 			}
 			if err := watch(g, cmd, data, &who); err != nil {
 				// How the network stands matters most when something is wrong.
-				fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s: you see what everybody may see\n", exit.Message(err))
+				fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s: showing public information only\n", exit.Message(err))
 			}
 			if again {
 				return showAgain(g, cmd, who, details)
@@ -85,15 +86,15 @@ with --party, --key and --genesis.`,
 			if err := printStatus(cmd.OutOrStdout(), answers, g.JSON, details, terminal.Of(cmd.OutOrStdout()) != nil); err != nil {
 				return err
 			}
-			return verdict(answers, check)
+			return errors.Join(forks(cmd.Context(), g, who, answers), withDivergence(cmd, data, verdict(answers, check)))
 		},
 	}
-	cmd.Flags().BoolVar(&wait, "wait", false, "wait until a node serves; with --check, until one more loss would not stop the register")
-	cmd.Flags().BoolVar(&check, "check", false, "exit code 1 also if one more loss would stop the register")
+	cmd.Flags().BoolVar(&wait, "wait", false, "wait until a node is ready; with --check, until one more loss would not stop the ledger")
+	cmd.Flags().BoolVar(&check, "check", false, "exit code 1 also if one more loss would stop the ledger")
 	cmd.Flags().BoolVar(&again, "watch", false, "show it again when it changes, until Ctrl-C")
 	cmd.Flags().BoolVar(&details, "details", false, "show each node's leader, term, log and version too")
 	cmd.MarkFlagsMutuallyExclusive("watch", "check")
-	cmd.Flags().StringVar(&data, "data", "", "data directory of a validator, with whose node key to ask")
+	cmd.Flags().StringVar(&data, "data", "", "data directory of a validator, whose node key signs the request")
 	cmd.Flags().String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	return cmd
 }
@@ -116,7 +117,7 @@ func await(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, check bool
 // a critical site is enough for an alarm, and silence is no good news.
 func verdict(answers []nodeAnswer, check bool) error {
 	if !slices.ContainsFunc(answers, nodeAnswer.serves) {
-		return errors.New("no node of --api serves")
+		return errors.New("no node of --api is ready")
 	}
 	told := false
 	for _, a := range answers {
@@ -124,14 +125,32 @@ func verdict(answers []nodeAnswer, check bool) error {
 			continue
 		}
 		told = true
-		if critical := a.status.CriticalSites; len(critical) > 0 {
-			return fmt.Errorf("one more loss would stop the register: %s must not fail now, says %s", strings.Join(critical, " or "), a.status.Node)
+		if critical := criticalSites(a.status, answers); len(critical) > 0 {
+			return fmt.Errorf("one more loss would stop the ledger: %s must not fail now, according to %s", strings.Join(critical, " or "), a.status.Node)
 		}
 	}
 	if check && !told {
-		return errors.New("no node says whether one more loss would stop the register: ask as a validator with --data, or as the ministry or an auditor with --party, --key and --genesis")
+		return errors.New("no node reports whether one more loss would stop the ledger: ask as a validator with --data, or as the ministry or an auditor with --party, --key and --genesis")
 	}
 	return nil
+}
+
+// criticalSites are those that a node reports. If it reports none, the count is repeated without the voters that lag or
+// say themselves that they are not ready: a node of an earlier release counts every voter that it can reach.
+func criticalSites(s *api.StatusResponse, answers []nodeAnswer) []string {
+	if len(s.CriticalSites) > 0 {
+		return s.CriticalSites
+	}
+	members := Members(s)
+	for i, m := range members {
+		members[i].Behind = m.Behind || slices.ContainsFunc(answers, func(a nodeAnswer) bool {
+			return a.err == nil && a.status.Node == m.Name && !a.status.Serving && anotherNetwork(a.status, s) == ""
+		})
+	}
+	if !slices.ContainsFunc(members, func(m quorum.Member) bool { return m.Behind }) {
+		return nil
+	}
+	return quorum.Bearable(members, int(s.SitesAcknowledged)).Critical
 }
 
 // watch signs as the party of --party and --key, or as the validator of a data directory, if
@@ -178,7 +197,7 @@ func askAll(g *access.Flags, ctx context.Context, warnings io.Writer, who api.Cl
 			one.Addresses = []string{address}
 			a.status, a.err = Of(ctx, one)
 			if one.Key != nil && api.NotSigned(a.err) {
-				fmt.Fprintf(warnings, "carbonledger: warning: %s: you see what everybody may see\n", exit.Message(a.err))
+				fmt.Fprintf(warnings, "carbonledger: warning: %s: showing public information only\n", exit.Message(a.err))
 				one.Key = nil
 				a.status, a.err = Of(ctx, one)
 			}

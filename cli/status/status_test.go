@@ -59,9 +59,17 @@ func TestStatusFits(t *testing.T) {
 	}
 }
 
+// withoutLag lets all peers have caught up. The answers share one list of them.
+func withoutLag(answers []nodeAnswer) []nodeAnswer {
+	for i := range answers[0].status.Peers {
+		answers[0].status.Peers[i].Lag = 0
+	}
+	return answers
+}
+
 // TestVerdict: one node that sees a critical site is enough for an alarm.
 func TestVerdict(t *testing.T) {
-	well := fiveAnswers("")[:3]
+	well := withoutLag(fiveAnswers(""))[:3]
 	for i := range well {
 		well[i].status.CriticalSites = nil
 	}

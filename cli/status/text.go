@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"unicode/utf8"
 
 	"carbonledger/cli/exit"
@@ -66,7 +65,7 @@ func writeStatus(to *strings.Builder, answers []nodeAnswer, details bool) error 
 			fmt.Fprintln(to)
 		}
 	}
-	w := tabwriter.NewWriter(to, 0, 4, 2, ' ', 0)
+	w := output.NewAligner(to)
 	everybody := newest != nil && newest.Node == ""
 	if everybody {
 		fmt.Fprintln(w, "ASKED\tHEIGHT\tSERVING")
@@ -100,10 +99,10 @@ func writeStatus(to *strings.Builder, answers []nodeAnswer, details bool) error 
 		printRemarks(to, a, newest)
 	}
 	if newest != nil && newest.Node != "" && newest.Serving {
-		fmt.Fprintln(to, safety(newest.CriticalSites))
+		fmt.Fprintln(to, safety(criticalSites(newest, answers)))
 	}
 	if everybody {
-		fmt.Fprintln(to, "This is what everybody may see. Validators see more with --data DIR, the ministry and auditors with --party, --key and --genesis.")
+		fmt.Fprintln(to, "This is public information only. Validators see more with --data DIR, the ministry and auditors with --party, --key and --genesis.")
 	}
 	return nil
 }
@@ -130,9 +129,9 @@ func withoutSeldom(all output.Record) (r output.Record) {
 // safety says in the last line, where people look, what may fail now.
 func safety(critical []string) string {
 	if len(critical) == 0 {
-		return "Any one site may fail now, and the register goes on."
+		return "Any one site may fail now without stopping the ledger."
 	}
-	return fmt.Sprintf("One more loss would stop the register: %s must not fail now.", strings.Join(critical, " or "))
+	return fmt.Sprintf("One more loss would stop the ledger: %s must not fail now.", strings.Join(critical, " or "))
 }
 
 // whyNot is a failed question in a few words, without gRPC's.
@@ -146,7 +145,7 @@ func whyNot(err error) string {
 
 // printDetails is what is seldom looked for.
 func printDetails(to io.Writer, answers []nodeAnswer) error {
-	w := tabwriter.NewWriter(to, 0, 4, 2, ' ', 0)
+	w := output.NewAligner(to)
 	fmt.Fprintln(w, "\nNODE\tLEADER\tTERM\tLOG\tCOSIGNED\tREPAIRED")
 	for _, a := range answers {
 		if a.err == nil && !a.short() {
@@ -180,21 +179,21 @@ func printRemarks(to io.Writer, a nodeAnswer, newest *api.StatusResponse) {
 	}
 	l := &a.status.Log
 	if l.Repaired > 0 {
-		fmt.Fprintf(to, "%s: its disk damaged records of the log, %d were repaired: replace the disk\n", name, l.Repaired)
+		fmt.Fprintf(to, "%s: %d log records were corrupt on disk and were repaired: replace the disk\n", name, l.Repaired)
 	}
 	if len(l.ComparedDiffering) > 0 {
-		fmt.Fprintf(to, "%s: the state here at height %d is another one than that of %s\n", name, l.ComparedHeight, strings.Join(l.ComparedDiffering, ", "))
+		fmt.Fprintf(to, "%s: its state at height %d differs from that of %s\n", name, l.ComparedHeight, strings.Join(l.ComparedDiffering, ", "))
 	}
 	if l.Archive != "" {
 		fmt.Fprintf(to, "%s: entries from %d, older ones at %s\n", name, l.EntriesFrom, l.Archive)
 	}
 	if l.ArchiveProblem != "" {
-		fmt.Fprintf(to, "%s: no more entries are dropped: %s\n", name, l.ArchiveProblem)
+		fmt.Fprintf(to, "%s: log pruning is paused: %s\n", name, l.ArchiveProblem)
 	}
 }
 
 func printPeers(to io.Writer, s *api.StatusResponse) error {
-	w := tabwriter.NewWriter(to, 0, 4, 2, ' ', 0)
+	w := output.NewAligner(to)
 	fmt.Fprintln(w, "VALIDATOR\tSITE\tVOTER\tREACHABLE\tHEIGHT\tLAG\tAGREES")
 	fmt.Fprintf(w, "%s\t%s\t%s\titself\t%d\t0\t-\n", cut(s.Node, nodeWidth), cut(s.Site, siteWidth), output.YesNo(s.Voter), s.Head.Height)
 	for i := range s.Peers {

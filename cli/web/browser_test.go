@@ -4,7 +4,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"html"
 	"io"
 	"net"
 	"net/http"
@@ -22,6 +21,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/web"
 	"carbonledger/genesis"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/remote"
 
@@ -44,7 +44,7 @@ func browser(t *testing.T) context.Context {
 	if program == "" {
 		t.Skip("no browser: run tools/browser/install")
 	}
-	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.NoSandbox)...)
+	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.Flag("accept-lang", "zh-CN"))...)
 	t.Cleanup(stop)
 	ctx, end := chromedp.NewContext(allocated)
 	t.Cleanup(end)
@@ -98,16 +98,19 @@ func siteOf(t *testing.T, s *clitest.Solo, published *atomic.Value) string {
 // (axe), nothing is asked of another host, nothing must be scrolled sideways, and the figures that were
 // published stand there. Screenshots go to -artifacts.
 func TestPages(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	url := site(t, clitest.Played(t, "2024"))
 	t.Run("questions", func(t *testing.T) { questions(t, url) })
 	ctx := browser(t)
-	axe, err := os.ReadFile(axeFile)
-	if err != nil {
-		t.Skip("axe-core is not installed: run tools/browser/install")
-	}
+	axe := axeSource(t)
 	pictures := t.ArtifactDir()
+	open := site(t, openMarket(t))
+	for _, lang := range []string{"", "/en"} {
+		look(t, ctx, open+lang+"/trading", axe, filepath.Join(pictures, "open market"+strings.ReplaceAll(lang, "/", "_")))
+	}
 	for _, p := range []struct{ path, shows string }{
+		{"/trading", "已收市|最新成交 · 2024-12-31"},
 		{"/", "97.49|188,688,694|105.65|1.89|181.14"},
 		{"/days/2024-12-11", "101.21|全国碳市场综合价格行情为"},
 		{"/compliance", "2023|99.98|2,092|2,096|28"},
@@ -118,14 +121,14 @@ func TestPages(t *testing.T) {
 		{"/data?year=2024", "CSV"},
 		{"/verify", "签名策略"},
 		{"/log", "条目数"},
-		{"/guides/institutions.md", "Sign with several persons"},
-		{"/guides/institutions/trading-day.md", "carbonledger query bulletin"},
-		{"/guides/performance.md", "How fast is it?"},
+		{"/guides/institutions/signing.md", "Sign and submit transactions"},
+		{"/guides/README.md", "Operators"},
+		{"/guides/design/performance.md", "Performance"},
 		{"/nothing", "没有这个页面"},
 	} {
 		for _, lang := range []string{"", "/en"} {
 			picture := filepath.Join(pictures, strings.NewReplacer("/", "_", "?", "_").Replace(lang+p.path))
-			text := look(t, ctx, url+lang+p.path, string(axe), picture)
+			text := look(t, ctx, url+lang+p.path, axe, picture)
 			for _, want := range strings.Split(p.shows, "|") {
 				if lang == "" && !strings.Contains(text, want) {
 					t.Errorf("%s does not show %s", p.path, want)
@@ -181,7 +184,7 @@ func questions(t *testing.T, url string) {
 			if link == nil {
 				t.Fatalf("%s no link %q at %s", q.asks, clicks[0], path)
 			}
-			path = html.UnescapeString(link[1])
+			path = strings.TrimPrefix(resolve(t, url+path, link[1]), url)
 		}
 		if !strings.Contains(page, q.answer) {
 			t.Errorf("%s %s does not answer %q", q.asks, path, q.answer)
@@ -264,7 +267,7 @@ func TestNoNode(t *testing.T) {
 	if code, page := get(t, url+"/"); code != http.StatusOK || !strings.Contains(page, "80.00") {
 		t.Errorf("the page that was there is gone: %d %s", code, page)
 	}
-	for path, says := range map[string]string{"/compliance": "各节点暂时没有应答", "/en/compliance": "The nodes do not answer now"} {
+	for path, says := range map[string]string{"/compliance": "各节点暂时没有应答", "/en/compliance": "No validator is available"} {
 		if code, page := get(t, url+path); code != http.StatusServiceUnavailable || !strings.Contains(page, says) {
 			t.Errorf("%s: %d %s", path, code, page)
 		}

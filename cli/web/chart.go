@@ -13,7 +13,9 @@ type chart struct {
 	Width, Height int
 	Edge          int // where the grid ends and the prices stand
 	Grid          []mark
-	Candles       []candle
+	// Dates label the horizontal axis.
+	Dates   []mark
+	Candles []candle
 	// Title says in words what the picture shows.
 	Title string
 }
@@ -31,6 +33,16 @@ type candle struct {
 	VolumeTop, VolumeTall     int
 	Text                      string
 }
+
+// Sizes of the date axis, in pixels.
+const (
+	dateAxisHeight = 24
+	dateWidth      = 72
+	dateSpacing    = 110
+)
+
+// AxisTop is where the volume bars end and the date axis begins.
+func (c *chart) AxisTop() int { return c.Height - dateAxisHeight }
 
 // newChart draws the last so many days that had a price.
 func newChart(l language, class string, width, height, most int, days []tx.Bulletin) *chart {
@@ -56,7 +68,7 @@ func newChart(l language, class string, width, height, most int, days []tx.Bulle
 	if low == high {
 		high += step
 	}
-	c := &chart{Class: class, Width: width, Height: height, Edge: width - 48}
+	c := &chart{Class: class, Width: width, Height: height + dateAxisHeight, Edge: width - 48}
 	bottom := height * 3 / 4
 	y := func(f tx.Fen) int { return 12 + int((high-f)*tx.Fen(bottom-12)/(high-low)) }
 	for f := low; f <= high; f += step {
@@ -77,10 +89,13 @@ func newChart(l language, class string, width, height, most int, days []tx.Bulle
 		one.VolumeTop = height - one.VolumeTall
 		one.Text = fmt.Sprintf("%s  %s", shown[i].Day, q.Close)
 		c.Candles = append(c.Candles, one)
+		if (i == 0 || one.X >= c.Dates[len(c.Dates)-1].At+dateSpacing) && one.X+dateWidth <= width {
+			c.Dates = append(c.Dates, mark{one.X, shown[i].Day.String()})
+		}
 	}
 	first, last := &shown[0], &shown[len(shown)-1]
 	c.Title = strings.NewReplacer("{from}", first.Day.String(), "{to}", last.Day.String(), "{a}", first.Composite.Close.String(), "{b}", last.Composite.Close.String()).Replace(
-		l.T("{from} 至 {to} 综合价格走势与成交量：收盘价由 {a} 元/吨到 {b} 元/吨", "Composite price and volume from {from} to {to}: the close went from {a} to {b} yuan a tonne"))
+		l.T("{from} 至 {to} 综合价格走势与成交量：收盘价由 {a} 元/吨到 {b} 元/吨", "Composite price and volume from {from} to {to}: the close went from {a} to {b} yuan per tonne"))
 	return c
 }
 

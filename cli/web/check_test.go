@@ -14,6 +14,7 @@ import (
 
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof/prooftest"
 
@@ -22,6 +23,7 @@ import (
 
 // TestVerifier: the verifier of the site judges the test vectors in a real browser as the program does.
 func TestVerifier(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	ctx := browser(t)
 	url := site(t, clitest.NewSolo(t))
@@ -57,6 +59,7 @@ func TestVerifier(t *testing.T) {
 // TestCheckPage drops files on the page, and changes bytes of them: a true receipt turns it green, any
 // change red, with the reason.
 func TestCheckPage(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	ctx := browser(t)
 	s := clitest.Traded(t)
@@ -137,6 +140,7 @@ func TestCheckPage(t *testing.T) {
 
 // TestCertificates: the browser finds nothing wrong with a true certificate, whatever it is about.
 func TestCertificates(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	ctx := browser(t)
 	url := site(t, clitest.Traded(t))

@@ -2,18 +2,24 @@ package web
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
 	"os/signal"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/fdlimit"
 	"carbonledger/node/remote"
+	"carbonledger/node/secure"
+	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
 )
@@ -25,15 +31,17 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "web",
 		Short: "Serve the public site: market, compliance, disclosure, data, and a check of receipts",
-		Long: `Serve the public site of a register, in Chinese and English: prices and volumes, where
-each year's obligation stands, companies, CCER, every list as CSV and JSON, the check of
-receipts in the visitor's own browser, and the log.
+		Long: `Serve the ledger's public site, in Chinese and English: prices and volumes, compliance
+by year, companies, CCER, every list as CSV and JSON, receipt verification in the
+visitor's browser, and the transparency log.
 
-It asks the nodes of --api as any stranger does: it has no key, and keeps nothing. However
-many people look, one request waits at the nodes, and a page is made once for each state.
-With --genesis it also shows the log and checks receipts.
+The site queries the nodes of --api as an unauthenticated client. It has no key and
+stores nothing. It keeps one waiting request at the nodes, however many visitors it has,
+and renders a page once for each ledger state. With --genesis it also shows the log and
+verifies receipts.
 
-Other machines are served over TLS alone: give a certificate, or put a web server before it.`,
+Connections from other machines must use TLS: give a certificate, or run the site behind
+a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is ignored.`,
 		Example: "  carbonledger web --api wuhan-1=10.0.1.1:7071,shanghai-1=10.0.2.1:7071 --genesis genesis.toml \\\n    --log https://register.example:7091 --listen 0.0.0.0:443 --tls-cert site.pem --tls-key site.key",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -45,28 +53,69 @@ Other machines are served over TLS alone: give a certificate, or put a web serve
 				}
 				s.Founding = &f
 			}
-			for _, url := range logs {
-				s.Logs = append(s.Logs, &remote.Log{URL: url, Client: &http.Client{Timeout: 5 * time.Second}})
-			}
+			log := access.AsService(cmd, slog.LevelInfo, false)
 			var err error
+			if s.Logs, err = openLogs(g, logs, log); err != nil {
+				return err
+			}
 			if s.Client, err = g.Client(cmd, access.Anonymous); err != nil {
 				return err
 			}
 			ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, os.Interrupt)
 			defer cancel()
-			return errors.Join(s.run(ctx, cmd, listen, cert, key), s.Client.Close())
+			return errors.Join(s.run(ctx, cmd, log, listen, cert, key), s.Client.Close())
 		},
 	}
 	f := cmd.Flags()
 	f.StringVar(&listen, "listen", "127.0.0.1:8080", "host:port of the site")
-	f.StringSliceVar(&logs, "log", nil, "`URL` of the transparency log (--http-listen of a node); several: the first that answers")
+	f.StringSliceVar(&logs, "log", nil, "`URL` or NAME=URL of the transparency log (a node's --http-listen); of several, the first that answers is used")
 	f.StringVar(&cert, "tls-cert", "", "PEM `FILE` with the site's certificate")
 	f.StringVar(&key, "tls-key", "", "PEM `FILE` with its key")
 	cmd.MarkFlagsRequiredTogether("tls-cert", "tls-key")
 	return cmd
 }
 
-func (s *Site) run(ctx context.Context, cmd *cobra.Command, listen, cert, key string) error {
+// logTimeout bounds one request to a log: a visitor is waiting.
+const logTimeout = 5 * time.Second
+
+// openLogs prepares the logs of --log. It logs when one becomes unreadable, and when it recovers.
+func openLogs(g *access.Flags, args []string, log *slog.Logger) ([]*remote.Log, error) {
+	client, urls, err := g.LogClient(args, false)
+	if err != nil {
+		return nil, err
+	}
+	client.Timeout = logTimeout
+	var logs []*remote.Log
+	for i, url := range urls {
+		if url == "" {
+			return nil, exit.Usage(fmt.Errorf("--log %q: give a URL that begins with http:// or https://", args[i]))
+		}
+		var failing atomic.Bool
+		logs = append(logs, &remote.Log{URL: url, Client: client, OnResult: func(path string, err error) {
+			// Visitors choose the other paths, which need not exist.
+			if path != proof.CheckpointPath || failing.Swap(err != nil) == (err != nil) {
+				return
+			}
+			if err != nil {
+				log.Warn("cannot read the transparency log", "url", url, "error", err)
+			} else {
+				log.Info("the transparency log is readable again", "url", url)
+			}
+		}})
+	}
+	return logs, nil
+}
+
+func (s *Site) run(ctx context.Context, cmd *cobra.Command, log *slog.Logger, listen, cert, key string) error {
+	server := NewServer(s.Handler())
+	server.ErrorLog = slog.NewLogLogger(log.Handler(), slog.LevelWarn)
+	if cert != "" {
+		certificate, err := secure.Reloading(cert, key, log)
+		if err != nil {
+			return err
+		}
+		server.TLSConfig = &tls.Config{GetCertificate: certificate, MinVersion: tls.VersionTLS12}
+	}
 	l, err := net.Listen("tcp", listen)
 	if err != nil {
 		return fmt.Errorf("--listen: %w", err)
@@ -74,7 +123,7 @@ func (s *Site) run(ctx context.Context, cmd *cobra.Command, listen, cert, key st
 	if at := l.Addr().(*net.TCPAddr); cert == "" && !at.IP.IsLoopback() {
 		return errors.Join(exit.Usage(fmt.Errorf("--listen %s: other machines see this site over TLS alone: give --tls-cert and --tls-key, or listen on 127.0.0.1 behind a web server", listen)), l.Close())
 	}
-	server := NewServer(s.Handler())
+	l = fdlimit.Listener(l, fdlimit.SiteConnections())
 	go s.Follow(ctx)
 	go func() {
 		<-ctx.Done()
@@ -86,7 +135,7 @@ func (s *Site) run(ctx context.Context, cmd *cobra.Command, listen, cert, key st
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "%s://%s/\n", scheme, l.Addr())
 	if cert != "" {
-		err = server.ServeTLS(l, cert, key)
+		err = server.ServeTLS(l, "", "")
 	} else {
 		err = server.Serve(l)
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -55,7 +56,8 @@ func (s *Site) compliance(ctx context.Context, a *asked) (any, error) {
 			continue
 		}
 		c.Years = append(c.Years, y)
-		if asked == y || asked == 0 && c.All == nil {
+		// Without a choice, the latest year with surrenders says more than a later one with none.
+		if asked == y || asked == 0 && (c.All == nil || !begun(c.All) && begun(&out.Obligation)) {
 			c.Year, c.All = y, &out.Obligation
 		}
 	}
@@ -91,6 +93,9 @@ func (s *Site) compliance(ctx context.Context, a *asked) (any, error) {
 	}
 	return c, nil
 }
+
+// begun reports whether anything has been surrendered or offset for a year.
+func begun(y *tx.YearObligation) bool { return y.Surrendered+y.Offset > 0 }
 
 // classOf says how dark a tile is. What is missing is marked when nobody can hand it in in time any more.
 func classOf(r *regionRow, closed bool) string {
@@ -200,10 +205,10 @@ func (s *Site) companies(ctx context.Context, a *asked) (any, error) {
 		return nil, err
 	}
 	p.All = len(all)
-	word := strings.ToLower(p.Asked)
+	matches := companyMatcher(p.Asked, p.Regions)
 	for i := range all {
 		c := &all[i]
-		if !strings.Contains(strings.ToLower(c.Name), word) && !strings.Contains(strings.ToLower(c.Id), word) && !strings.Contains(strings.ToLower(c.USCC), word) && c.Region != word {
+		if !matches(c) {
 			continue
 		}
 		if p.More = len(p.Found) == shownCompanies; p.More {
@@ -212,6 +217,24 @@ func (s *Site) companies(ctx context.Context, a *asked) (any, error) {
 		p.Found = append(p.Found, *c)
 	}
 	return p, nil
+}
+
+// companyMatcher finds a part of a name, id or credit code, or a province. regions has the departments' names by id.
+func companyMatcher(query string, regions map[string]string) func(*tx.Party) bool {
+	word := parse.Key(query)
+	if code, err := parse.CreditCode(query); err == nil {
+		word = parse.Key(code)
+	}
+	wanted := map[string]bool{}
+	province, isProvince := parse.Province(query)
+	for id, name := range regions {
+		of, _ := parse.Province(name)
+		wanted[id] = parse.Key(id) == word || isProvince && of == province
+	}
+	contains := func(text string) bool { return strings.Contains(parse.Key(text), word) }
+	return func(c *tx.Party) bool {
+		return wanted[c.Region] || contains(c.Name) || contains(c.Id) || contains(c.USCC)
+	}
 }
 
 func (s *Site) everyCompany(ctx context.Context) ([]tx.Party, error) {
@@ -228,7 +251,9 @@ func (s *Site) everyCompany(ctx context.Context) ([]tx.Party, error) {
 		}
 		all = append(all, out.Parties...)
 		if out.Page.Complete {
-			s.known.all, s.known.at = all, time.Now()
+			if !s.behind.Load() {
+				s.known.all, s.known.at = all, time.Now()
+			}
 			return all, nil
 		}
 		cursor = out.Page.Cursor

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"html/template"
 	"io/fs"
@@ -32,7 +33,7 @@ type guidePage struct {
 var links = regexp.MustCompile(`\[([^\]\n]+)\]\(([^)#:\s]+)(#[^)\s]*)?\)`)
 
 func (s *Site) guide(_ context.Context, a *asked) (any, error) {
-	name := a.get("guide")
+	name := cmp.Or(docs.Moved[a.get("guide")], a.get("guide"), "README.md")
 	text, err := fs.ReadFile(docs.Files, name)
 	if err != nil || path.Ext(name) != ".md" {
 		return nil, errNoPage

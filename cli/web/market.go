@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"carbonledger/cli/query"
+	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -42,8 +43,8 @@ func (a *asked) trading(b *tx.Bulletin) *trading {
 func (a *asked) sentence(t *trading) string {
 	q, day := &t.Composite, t.Day
 	if a.code == "en" {
-		return fmt.Sprintf("National carbon market on %s: open %s, high %s, low %s, close %s yuan a tonne, %s %% against the day before. Listed trades: %s t for %s yuan. "+
-			"Block trades: %s t for %s yuan. Of all allowances %s t were traded for %s yuan; since the market opened, %s t for %s yuan.",
+		return fmt.Sprintf("National carbon market on %s: open %s, high %s, low %s, close %s yuan per tonne, %s %% from the previous close. Listed trades: %s t for %s yuan. "+
+			"Block trades: %s t for %s yuan. Total: %s t for %s yuan; since the market opened, %s t for %s yuan.",
 			day, q.Open, q.High, q.Low, q.Close, q.Change.Text, cell(q.ListedTonnes), cell(q.ListedAmount), cell(q.BlockTonnes), cell(q.BlockAmount),
 			cell(q.Tonnes), cell(q.Amount), cell(t.CumulativeTonnes), cell(t.CumulativeAmount))
 	}
@@ -173,7 +174,7 @@ type dayPage struct {
 }
 
 func (s *Site) day(ctx context.Context, a *asked) (any, error) {
-	day, err := tx.ParseDay(a.get("day"))
+	day, err := parse.Day(a.get("day"))
 	if err != nil {
 		return nil, errNoPage
 	}

@@ -65,15 +65,15 @@ type list struct {
 
 var lists = []list{
 	{"bulletins", "每个交易日的行情，含各年度配额", "Every trading day, with each vintage", false, []string{"--instruments"}},
-	{"volumes", "一年成交量，按季度和标的", "What was traded in a year, by quarter and vintage", true, nil},
+	{"volumes", "一年成交量，按季度和标的", "Trading volume of a year, by quarter and vintage", true, nil},
 	{"obligations", "各企业清缴情况和配额", "Each company's obligation and allocation", true, nil},
 	{"regions", "各省清缴情况", "Obligations by province", true, nil},
 	{"verifications", "各企业经核查的排放量", "Each company's verified emissions", true, nil},
 	{"parties", "全部账户", "All accounts", false, nil},
-	{"reductions", "CCER 批次", "Batches of CCER", false, nil},
-	{"cancellations", "CCER 注销", "Cancellations of CCER", false, nil},
-	{"voluntary", "自愿注销的配额", "Allowances cancelled for the public benefit", false, nil},
-	{"parameters", "规则参数", "Parameters of the rules", false, nil},
+	{"reductions", "CCER 批次", "CCER batches", false, nil},
+	{"cancellations", "CCER 注销", "CCER cancellations", false, nil},
+	{"voluntary", "自愿注销的配额", "Voluntary cancellations of allowances", false, nil},
+	{"parameters", "规则参数", "Rule parameters", false, nil},
 	{"validators", "验证节点", "Validators", false, nil},
 }
 
@@ -136,9 +136,6 @@ func (s *Site) download(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Carbonledger-Height", height)
 	w.Header().Set("Content-Type", map[string]string{"csv": "text/csv; charset=utf-8", "json": "application/json"}[form])
 	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", strings.Join(words, "-")+"-"+height+"."+form))
-	if form == "csv" {
-		_, _ = io.WriteString(w, "\ufeff") // else Excel takes Chinese names for something else
-	}
 	_, _ = w.Write(body)
 }
 
@@ -147,7 +144,7 @@ func (s *Site) file(ctx context.Context, m *made, form string, words []string) (
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	newest := s.height.Load()
-	if m.body != nil && m.height == newest {
+	if m.body != nil && m.height == newest && !s.behind.Load() {
 		return m.body, m.tag, nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
@@ -216,7 +213,7 @@ func (s *Site) log(ctx context.Context, a *asked) (any, error) {
 		p.Address = l.Name()
 		c, cosigned, err := policy.Open(b)
 		if err != nil {
-			p.Why = a.T("该检查点未达到公布的签名策略：", "This checkpoint does not count by the policy: ") + err.Error()
+			p.Why = a.T("该检查点未达到公布的签名策略：", "This checkpoint does not satisfy the policy: ") + err.Error()
 			break
 		}
 		p.Checkpoint, p.Root = &c, fmt.Sprintf("%x", c.Root)
@@ -243,7 +240,7 @@ func (s *Site) handOn(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	http.Error(w, "no log answers", http.StatusServiceUnavailable)
+	http.Error(w, "no log is reachable", http.StatusServiceUnavailable)
 }
 
 // compare reads every word of a certificate that a visitor sends, which a browser cannot: all of its text
@@ -263,12 +260,12 @@ func (s *Site) compare(w http.ResponseWriter, r *http.Request) {
 	defer func() { <-s.making }()
 	p, err := s.proofs(r.Context())
 	if err != nil {
-		answer(http.StatusServiceUnavailable, "the nodes do not answer now")
+		answer(http.StatusServiceUnavailable, "no validator is available right now")
 		return
 	}
 	policy, err := proof.ParsePolicy(p.Policy)
 	if err != nil {
-		answer(http.StatusNotFound, "this site can check nothing")
+		answer(http.StatusNotFound, "this site has no genesis document to verify against")
 		return
 	}
 	if _, err := certificate.Check(page, nil, policy); err != nil {

@@ -106,7 +106,7 @@ var texts embed.FS
 var templates = sync.OnceValue(func() map[string]*template.Template {
 	all := map[string]*template.Template{}
 	for _, l := range languages {
-		layout := template.Must(template.New("layout.html").Funcs(l.words()).ParseFS(texts, "pages/layout.html"))
+		layout := template.Must(template.New("layout.html").Funcs(l.words()).ParseFS(texts, "pages/layout.html", "pages/ccer-parts.html"))
 		for _, file := range append(files(), "refused") {
 			all[l.code+file] = template.Must(template.Must(layout.Clone()).ParseFS(texts, "pages/"+file+".html"))
 		}
@@ -155,7 +155,10 @@ func orNone(is bool, text string) string {
 	return text
 }
 
-var errNoPage = errors.New("there is no such page")
+var (
+	errNoPage     = errors.New("there is no such page")
+	errBadAddress = errors.New("the address is not valid")
+)
 
 // view is what the layout shows around a page.
 type view struct {
@@ -166,6 +169,16 @@ type view struct {
 	Of     any
 	// Problem stands in the place of a page.
 	Problem string
+}
+
+// Practice reports whether the network is for a demonstration or for practice.
+func (v *view) Practice() bool {
+	if v.Head == nil {
+		return v.Cities != nil
+	}
+	// "init --all" and the recovery drill give their networks these ids.
+	chain := &v.Head.Chain
+	return chain.ScriptClock || chain.FreeTransfers || chain.ChainId == "test" || strings.HasPrefix(chain.ChainId, "drill-")
 }
 
 // cache keeps pages that were made, so that a thousand visitors cost no more than one.
@@ -181,6 +194,8 @@ type made struct {
 	at     time.Time
 	body   []byte
 	tag    string
+	// stale is set if body came from a node that was not current, or could not be renewed.
+	stale bool
 	// failed is when it could not be made, and why.
 	failed time.Time
 	why    error
@@ -205,6 +220,9 @@ func (c *cache) of(key string) *made {
 
 // show sends a page, made anew if there are newer blocks.
 func (s *Site) show(w http.ResponseWriter, r *http.Request, l language, p *page) {
+	if redirected(w, r, l) {
+		return
+	}
 	a := &asked{language: l}
 	a.Path = strings.TrimPrefix(r.URL.Path, l.prefix)
 	query := url.Values{}
@@ -227,10 +245,13 @@ func (s *Site) show(w http.ResponseWriter, r *http.Request, l language, p *page)
 		return
 	}
 	m := s.kept.of(l.code + a.Path)
-	body, tag, err := s.newest(r.Context(), m, a, p)
+	body, tag, stale, err := s.newest(r.Context(), m, a, p)
 	if err != nil {
 		s.refuse(w, r, l, err)
 		return
+	}
+	if stale || s.behind.Load() {
+		body, tag = withStaleWarning(body, l), `"stale-`+tag[1:]
 	}
 	w.Header().Set("ETag", tag)
 	w.Header().Set("Cache-Control", "no-cache")
@@ -239,20 +260,20 @@ func (s *Site) show(w http.ResponseWriter, r *http.Request, l language, p *page)
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = w.Write(body)
+	_, _ = w.Write(relativeLinks(body, rootOf(r)))
 }
 
 // newest is a page as it stands now, for the one who asks and for all who wait for the same. It is sent
 // when others can go on: a visitor may read slowly.
-func (s *Site) newest(ctx context.Context, m *made, a *asked, p *page) (body []byte, tag string, err error) {
+func (s *Site) newest(ctx context.Context, m *made, a *asked, p *page) (body []byte, tag string, stale bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.body == nil || time.Since(m.at) > refreshEvery && (m.height != s.height.Load() || s.Cities != nil) {
+	if m.body == nil || time.Since(m.at) > refreshEvery && (m.height != s.height.Load() || m.stale || s.Cities != nil) {
 		if err := s.renew(ctx, m, a, p); err != nil && (m.body == nil || errors.Is(err, errNoPage)) {
-			return nil, "", err
+			return nil, "", false, err
 		}
 	}
-	return m.body, m.tag, nil
+	return m.body, m.tag, m.stale, nil
 }
 
 // renew makes a page anew. Where that just failed, nobody waits for the same again.
@@ -261,10 +282,15 @@ func (s *Site) renew(ctx context.Context, m *made, a *asked, p *page) error {
 		return m.why
 	}
 	newest := s.height.Load()
+	ctx, stale := api.WithStaleReads(ctx)
 	body, err := s.make(ctx, a, p)
-	if err != nil {
+	if m.stale = err != nil || stale.Seen(); err != nil {
 		m.failed, m.why = time.Now(), err
 		return err
+	}
+	if m.stale && m.body != nil && a.Head.Height < m.height { // a node that has restarted may be far behind
+		m.at = time.Now()
+		return nil
 	}
 	m.body, m.height, m.at, m.tag = body, newest, time.Now(), fmt.Sprintf("%q", fmt.Sprintf("%x", sha256.Sum256(body))[:16])
 	return nil
@@ -318,11 +344,11 @@ func (s *Site) refuse(w http.ResponseWriter, r *http.Request, l language, err er
 	case errors.Is(err, errNoPage):
 		code, v.Problem = http.StatusNotFound, l.T("没有这个页面。", "There is no such page.")
 	case api.IsNotFound(err):
-		code, v.Problem = http.StatusNotFound, l.T("登记簿中没有这项记录。", "The register has no such record.")
-	case api.IsBadRequest(err):
-		code, v.Problem = http.StatusBadRequest, l.T("地址有误。", "This address is not right.")
+		code, v.Problem = http.StatusNotFound, l.T("登记簿中没有这项记录。", "The ledger has no such record.")
+	case api.IsBadRequest(err), errors.Is(err, errBadAddress):
+		code, v.Problem = http.StatusBadRequest, l.T("地址有误。", "This address is not valid.")
 	default:
-		v.Problem = l.T("各节点暂时没有应答。数据不会丢失；本页会自动重试。", "The nodes do not answer now. Nothing is lost; this page tries again by itself.")
+		v.Problem = l.T("各节点暂时没有应答。数据不会丢失；本页会自动重试。", "No validator is available right now. No data is lost, and this page retries automatically.")
 		w.Header().Set("Retry-After", "2")
 	}
 	body, err := s.render(v, "refused")
@@ -333,5 +359,5 @@ func (s *Site) refuse(w http.ResponseWriter, r *http.Request, l language, err er
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
 	w.WriteHeader(code)
-	_, _ = w.Write(body)
+	_, _ = w.Write(relativeLinks(body, rootOf(r)))
 }

@@ -8,7 +8,9 @@ import (
 	"io/fs"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -32,10 +34,13 @@ type Site struct {
 
 	// height is the newest that a node has told.
 	height atomic.Uint64
+	// behind is set while no node is current.
+	behind atomic.Bool
 	kept   cache
 	// making has the pages that are being made.
-	making chan struct{}
-	known  companies
+	making    chan struct{}
+	known     companies
+	published noticeCache
 }
 
 // City is a place with validators, and how they are.
@@ -61,6 +66,9 @@ var static embed.FS
 // Follow waits for new blocks until ctx ends. It is the one request that waits at the nodes, however
 // many visitors look.
 func (s *Site) Follow(ctx context.Context) {
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	watcher.Go(func() { s.watchNodes(ctx) })
 	for ctx.Err() == nil {
 		out, err := s.Client.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: s.height.Load() + 1})
 		if err == nil {
@@ -85,8 +93,14 @@ func (s *Site) Handler() http.Handler {
 		for i := range pages {
 			mux.HandleFunc("GET "+l.prefix+pages[i].path, func(w http.ResponseWriter, r *http.Request) { s.show(w, r, l, &pages[i]) })
 		}
+		mux.HandleFunc("GET "+l.prefix+"/guides", func(w http.ResponseWriter, r *http.Request) {
+			redirect(w, r, l.To("/guides/"), http.StatusMovedPermanently)
+		})
+		mux.HandleFunc("GET "+l.prefix+"/notices.atom", func(w http.ResponseWriter, r *http.Request) { s.feed(w, r, l) })
 		servePictures(mux, l.prefix+"/guides/")
 	}
+	// ServeMux would add these slashes with an absolute redirect.
+	mux.HandleFunc("GET /en", func(w http.ResponseWriter, r *http.Request) { redirect(w, r, "/en/", http.StatusMovedPermanently) })
 	files, err := fs.Sub(static, "static")
 	if err != nil {
 		panic(err) // it is embedded
@@ -106,7 +120,11 @@ func (s *Site) Handler() http.Handler {
 		h := w.Header()
 		h.Set("Content-Security-Policy", "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
 		h.Set("X-Content-Type-Options", "nosniff")
-		h.Set("Referrer-Policy", "no-referrer")
+		h.Set("Referrer-Policy", "same-origin")
+		if _, err := url.ParseQuery(r.URL.RawQuery); err != nil { // URL.Query would drop the parameter silently
+			s.refuse(w, r, languageOf(r), errBadAddress)
+			return
+		}
 		mux.ServeHTTP(w, r)
 	})
 }
@@ -116,7 +134,7 @@ func (s *Site) Handler() http.Handler {
 func (s *Site) turn(w http.ResponseWriter, r *http.Request) {
 	host, _, err := net.SplitHostPort(r.Host)
 	if ip := net.ParseIP(host); err != nil || host != "localhost" && (ip == nil || !ip.IsLoopback()) {
-		http.Error(w, "the power of a city is cut from this machine alone", http.StatusForbidden)
+		http.Error(w, "a site can be switched off only from this machine", http.StatusForbidden)
 		return
 	}
 	if err := s.Turn(r.PathValue("city")); err != nil {
@@ -127,5 +145,5 @@ func (s *Site) turn(w http.ResponseWriter, r *http.Request) {
 	if !strings.HasPrefix(back, "/") || strings.HasPrefix(back, "//") || strings.Contains(back, "\\") {
 		back = "/"
 	}
-	http.Redirect(w, r, back, http.StatusSeeOther)
+	redirect(w, r, back, http.StatusSeeOther)
 }

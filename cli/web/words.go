@@ -110,9 +110,9 @@ func share(part, whole tx.Tonnes) string {
 // obligationState is where an entity stands with a year.
 func (l language) obligationState(s tx.ObligationState) string {
 	words := map[tx.ObligationState][2]string{
-		tx.ObligationOpen: {"未清缴", "open"}, tx.ObligationPartly: {"部分清缴", "partly surrendered"}, tx.ObligationComplete: {"已足额清缴", "complete"},
-		tx.ObligationIncomplete: {"未足额清缴", "incomplete"}, tx.ObligationSubmitted: {"已申请，待审", "handed in, not decided"}, tx.ObligationLate: {"逾期清缴", "complete, but late"},
-		tx.ObligationForced: {"强制清缴", "surrendered by force"}, tx.ObligationNoDuty: {"无清缴义务", "nothing due"},
+		tx.ObligationOpen: {"未清缴", "not yet surrendered"}, tx.ObligationPartly: {"部分清缴", "partly surrendered"}, tx.ObligationComplete: {"已足额清缴", "complete"},
+		tx.ObligationIncomplete: {"未足额清缴", "incomplete"}, tx.ObligationSubmitted: {"已申请，待审", "submitted, awaiting approval"}, tx.ObligationLate: {"逾期清缴", "complete, but late"},
+		tx.ObligationForced: {"强制清缴", "enforced surrender"}, tx.ObligationNoDuty: {"无清缴义务", "nothing due"},
 	}
 	if w, ok := words[s]; ok {
 		return l.T(w[0], w[1])

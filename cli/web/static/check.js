@@ -38,7 +38,10 @@ const facts = rows => {
 };
 
 async function receipt(file, p) {
-  const at = await included(file, p), { entry, body, signatures } = await record(at.raw, at.index, unhex(place.dataset.genesis)), r = entry.receipt;
+  const at = await included(file, p), part = at.extract;
+  const { entry, body, signatures } = part ? { entry: part, body: { chain_id: part.chain_id, operations: part.operations.map(o => o.operation) } }
+    : await record(at.raw, at.index, unhex(place.dataset.genesis));
+  const r = entry.receipt;
   const rows = [[t('登记号', 'Registration number'), at.index]];
   if (r) {
     rows.push([t('结果', 'Outcome'), r.reason ? t('不予接受，原因代码 ', 'REJECTED, reason ') + r.reason : t('已接受并登记', 'accepted')],
@@ -46,6 +49,7 @@ async function receipt(file, p) {
       [t('区块高度', 'Height'), r.height], [t('交易标识', 'Transaction id'), hex(r.id)], [t('操作', 'Operations'), shown(body.operations)]);
     if (r.script_clock) rows.push([t('注意', 'Note'), t('脚本时钟：演示网络', 'SCRIPT CLOCK: a network for show')]);
   }
+  if (part) rows.push([t('摘录对象', 'Extract for'), part.party], [t('摘录签署方', 'Extract signed by'), part.signers.join(', ')]);
   rows.push([t('联署方', 'Cosigned by'), at.checkpoint.cosigned.map(c => c.name).join(', ')]);
   return { says: t('回执真实：该记录在日志中。', 'This receipt is true: the record stands in the log.'), rows, at, r, body, entry, signatures };
 }
@@ -108,17 +112,36 @@ function wordByWord(page) {
   button.id = 'words';
   button.addEventListener('click', async () => {
     button.disabled = true;
-    const { problem } = await (await fetch('/verify/certificate', { method: 'POST', body: page })).json();
+    const { problem } = await (await fetch(new URL('../verify/certificate', import.meta.url), { method: 'POST', body: page })).json();
     if (problem) result.className = 'bad';
     button.replaceWith(node('p', problem ? t('文字与回执不符：', 'The words do not follow from the receipt: ') + problem : t('每个字均由回执得出。', 'Every word follows from the receipt.')));
   });
   return button;
 }
 
+/**
+ * What a verified CCER retirement certificate says.
+ * @param {Record<string, any>} r the decoded SerialRange
+ * @returns {{says: string, rows: Array<[string, unknown]>}}
+ */
+function retirement(r) {
+  const uses = ['', t('全国碳市场抵销', 'national offset'), t('地方碳市场抵销', 'local offset'), t('大型活动碳中和', 'event'),
+    t('企业自愿抵销', 'corporate offset'), t('自愿注销', 'voluntary'), t('等量补偿', 'compensation'), t('跨境使用', 'use abroad')];
+  const rows = [
+    [t('序列号', 'Serial numbers'), `${r.batch}:${r.first}-${r.last}`], [t('数量（吨）', 'Tonnes'), (r.last - r.first + 1n).toLocaleString('en')],
+    [t('受益人', 'Beneficiary'), r.beneficiary], [t('目的', 'Purpose'), r.purpose], [t('项目', 'Project'), r.project_name],
+    [t('注销人', 'Retired by'), r.owner], [t('日期', 'Day'), String(r.day).replace(/(\d{4})(\d\d)(\d\d)/, '$1-$2-$3')],
+    [t('用途', 'Use'), uses[r.kind]], [t('转往', 'Transferred to'), r.country], [t('注销编号', 'Cancellation'), r.cancellation],
+    ...r.issues.map(i => [t(`第${i.report}份报告`, `Report ${i.report}`), hex(i.report_sha256)]),
+  ];
+  return { says: t('注销证明真实。', 'This retirement certificate is valid.'), rows: rows.filter(([, value]) => value) };
+}
+
 async function judge(file) {
   const p = await policy(document.getElementById('policy').value), begin = utf8.decode(file.subarray(0, 64));
   if (begin.startsWith('carbonledger/state-proof@v1')) {
     const s = await stateFile(file, p);
+    if (s.key[0] === 0x58 && s.value) return retirement(decode('SerialRange', s.value));
     const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day]];
     if (s.key[0] === 6 && s.value?.length >= 48) {
       const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记可用', 'registry, available'), t('交易可用', 'trading, available'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
@@ -149,7 +172,7 @@ async function check(file) {
   }
 }
 
-learn(await (await fetch('/static/schema.json')).json());
+learn(await (await fetch(new URL('schema.json', import.meta.url))).json());
 document.getElementById('file').addEventListener('change', e => check(e.target.files[0]));
 for (const [event, over] of [['dragover', true], ['dragleave', false], ['drop', false]]) {
   drop.addEventListener(event, e => {

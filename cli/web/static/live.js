@@ -5,7 +5,7 @@ const parts = () => document.querySelectorAll('[data-live]');
 const button = document.createElement('button');
 let paused = false, tag = null;
 
-function name() { button.textContent = paused ? (zh ? '继续更新' : 'Go on') : (zh ? '暂停更新' : 'Pause'); }
+function name() { button.textContent = paused ? (zh ? '继续更新' : 'Resume') : (zh ? '暂停更新' : 'Pause'); }
 
 async function look() {
   if (paused || document.hidden) return;
@@ -25,7 +25,7 @@ async function look() {
   }
 }
 
-if (document.querySelector('main [data-live], .cities')) {
+if (document.querySelector('main [data-live]:not(#stale), #stale:not(:empty), .cities')) {
   button.id = 'live';
   button.type = 'button';
   name();

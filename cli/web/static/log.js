@@ -10,7 +10,7 @@ const place = document.getElementById('memory'), name = 'carbonledger ' + place.
 const files = new Map();
 const node = size => async (height, index) => {
   const level = Math.floor(height / 8), wide = 2 ** (height % 8), first = index * wide, n = Math.floor(first / 256);
-  const width = Math.min(256, Math.floor(size / 256 ** level) - 256 * n), path = `/log/tile/${level}/${digits(n)}${width < 256 ? `.p/${width}` : ''}`;
+  const width = Math.min(256, Math.floor(size / 256 ** level) - 256 * n), path = new URL(`../log/tile/${level}/${digits(n)}${width < 256 ? `.p/${width}` : ''}`, import.meta.url).pathname;
   if (!files.has(path)) files.set(path, fetch(path).then(async r => { if (!r.ok) throw new Error(path); return new Uint8Array(await r.arrayBuffer()); }));
   const all = await files.get(path);
   let row = Array.from({ length: wide }, (_, i) => all.subarray(32 * (first % 256 + i), 32 * (first % 256 + i + 1)));
@@ -37,7 +37,7 @@ function say(kind, text, more) {
 }
 
 async function look() {
-  const note = await (await fetch('/log/checkpoint', { cache: 'no-store' })).text(), own = place.dataset.policy;
+  const note = await (await fetch(new URL('../log/checkpoint', import.meta.url), { cache: 'no-store' })).text(), own = place.dataset.policy;
   const now = await checkpoint(new TextEncoder().encode(note), await policy(own)), before = JSON.parse(localStorage.getItem(name) ?? 'null');
   const keep = () => localStorage.setItem(name, JSON.stringify({ size: String(now.size), root: hex(now.root), note, policy: own, day: new Date().toISOString().slice(0, 10) }));
   const size = now.size.toLocaleString('en');

@@ -144,7 +144,7 @@ export async function transaction(raw, genesis) {
 }
 
 // Entries (4).
-const neverRecorded = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 20, 23, 25, 29]);
+const neverRecorded = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 20, 23, 25, 28, 29]);
 export function shape(raw, index) {
   form(raw.length <= 65535, 'an entry of more than 65,535 bytes');
   const e = decode('OutcomeRecord', raw), { height, head, receipt: r } = e, root = e.state_root;
@@ -160,7 +160,8 @@ export function shape(raw, index) {
     form(r.reason || !r.operation && !r.subject && !r.have && !r.want, 'accepted, but refused');
   }
   form(r || !e.carried_out.length, 'carried out by no transaction');
-  form(e.records > 0 === (r !== null && head !== null), 'a count of records where none stands, or none where it does');
+  form(!e.work || !r && head !== null && !head.refounding && e.work.steps.length > 0, 'due work in another place');
+  form(e.records > 0 === (head !== null && (r !== null || e.work !== null)), 'a count of records where none stands, or none where it does');
   return e;
 }
 
@@ -322,7 +323,29 @@ export async function consistent(old, size, path, first, second) {
   return last === 0n && same(a, first) && same(b, second);
 }
 
-/** A receipt's place in the log (8). */
+// Extracts (8).
+const isExtract = raw => raw[0] === 0xa2 && raw[1] === 0x06;
+
+/** The part of an entry that one party may read, if enough of the policy's validators signed it. */
+async function extract(raw, index, p) {
+  form(raw.length <= 131072, 'an extract of more than 131,072 bytes');
+  const signed = decode('SignedExtract', raw), e = decode('Extract', signed.extract), r = e.receipt, root = e.state_root;
+  form(e.index === index && e.leaf.length === 32, 'an extract of another entry');
+  form(e.party ? r && !root && r.index === index && r.height === e.height && r.id.length === 32
+    : root && !r && !e.operations.length && root.height + 1n === e.height && root.root.length === 32, 'a malformed extract');
+  const message = bytes('carbonledger/extract/v1\0', p.log.name, 0, signed.extract), signers = new Set();
+  const validators = [...p.names.values()].filter(k => k.key && k.name.startsWith(p.log.name + '/'));
+  for (const s of signed.signatures) {
+    const keys = validators.filter(k => k.name === `${p.log.name}/${s.validator}`), before = signers.size;
+    for (const k of keys) if (await ed25519(k.key, message, s.signature)) signers.add(k);
+    need(!keys.length || signers.size > before, `${s.validator} 对摘录的签名不成立`, `the extract has an invalid or repeated signature of ${s.validator}`);
+  }
+  const counts = name => { const one = p.names.get(name); return one.key ? signers.has(one) || !validators.includes(one) : one.of.filter(counts).length >= one.k; };
+  need(2 * signers.size > validators.length && (p.quorum === 'none' || counts(p.quorum)), '签署摘录的验证节点不足', 'too few of the named validators signed the extract');
+  return { ...e, signers: [...signers].map(k => k.name) };
+}
+
+/** A receipt's place in the log (8). If it holds an extract, that is verified too. */
 export async function included(file, p, leaf = null) {
   need(file.length <= 163840, '文件超过 163,840 字节', 'a receipt of more than 163,840 bytes');
   let split = -1;
@@ -337,15 +360,17 @@ export async function included(file, p, leaf = null) {
   need(raw, '记录过长，未载于回执：请用命令行并附上记录文件（--leaf）', 'the record is too long for the receipt: use the command line, with the record beside it (--leaf)');
   form(lines.length && /^index (0|[1-9][0-9]{0,18})$/.test(lines[0]), 'no index');
   const c = await checkpoint(file.subarray(split + 2), p);
-  const index = BigInt(lines[0].slice(6)), path = lines.slice(1).map(s => base64(s)), hash = await sha(0, raw);
+  const index = BigInt(lines[0].slice(6)), path = lines.slice(1).map(s => base64(s));
+  const part = isExtract(raw) ? await extract(raw, index, p) : null, hash = part ? part.leaf : await sha(0, raw);
   form(index < c.size && path.length <= 63 && path.every(x => x.length === 32), 'a path without form');
   const root = await lead(index, c.size, hash, path);
   need(root && same(root, c.root), '记录不在日志中：证明路径不通向检查点的根', "the record is not in the log: the path does not lead to the checkpoint's root");
-  return { index, raw, leaf: hash, checkpoint: c };
+  return { index, raw, leaf: hash, checkpoint: c, extract: part };
 }
 
 // State proofs (9).
 const leafOp = unhex('0801180120012a0100'), rightOp = unhex('08011201011a20'), leftOp = unhex('0801122101');
+const commitmentTag = bytes('\0blinded\0');
 const state = (ok, en) => need(ok, '状态证明不成立（' + en + '）', en);
 const length = b => { const out = []; let n = b.length; for (; n > 127; n >>= 7) out.push(n & 127 | 128); out.push(n); return bytes(Uint8Array.from(out), b); };
 
@@ -382,12 +407,17 @@ async function existence(b) {
 /** The value of a key under a root; null where it is proven that there is none. */
 export async function proven(root, proof, key) {
   state(proof.length && proof.length <= 65536 && key.length, 'no proof, or none about a key');
-  let f = parts(proof, 1, 2, 3);
-  state(!f[3].length && (1 in f) !== (2 in f), 'neither existence nor absence');
+  let f = parts(proof, 1, 2, 15);
+  state(f[15].length <= (1 in f ? 1 : 0) && (1 in f) !== (2 in f), 'neither existence nor absence');
   if (1 in f) {
     const e = await existence(f[1]);
     state(same(e.key, key) && same(e.root, root), 'the proof is about another key or root');
-    return e.value;
+    const opening = f[15][0], blinded = e.value.length === 41 && same(e.value.subarray(0, 9), commitmentTag);
+    state(blinded ? opening?.length > 32 : !opening, 'a commitment without its opening, or the reverse');
+    if (!blinded) return e.value;
+    const value = opening.subarray(32), leaf = await sha(0, length(key), length(await sha(value)));
+    state(same(e.value.subarray(9), await sha(opening.subarray(0, 32), leaf)), 'salt and value do not match the commitment');
+    return value;
   }
   f = parts(f[2], 1, 2, 3);
   state(f[1] && same(f[1], key) && f[3].length <= 1 && (2 in f || f[3].length), 'the absence of another key, or without neighbours');
@@ -412,7 +442,7 @@ export async function stateFile(file, p) {
   const lines = utf8(file.subarray(0, Math.max(split, 0))).split('\n');
   need(lines.length === 3 && lines[0] === 'carbonledger/state-proof@v1' && lines[1].startsWith('key ') && lines[2].startsWith('proof '), '这不是状态证明文件', 'no state proof');
   const key = base64(lines[1].slice(4)), proof = base64(lines[2].slice(6)), at = await included(file.subarray(split + 2), p);
-  const root = shape(at.raw, at.index).state_root;
+  const root = (at.extract ?? shape(at.raw, at.index)).state_root;
   state(root, 'the entry names no root');
   return { key, value: await proven(root.root, proof, key), root, at };
 }
@@ -437,8 +467,10 @@ export async function statement(file, p) {
   let head = from.head;
   for (const e of s.entries) {
     const raw = base64(e.record), puts = base64(e.puts);
-    records.push({ index: BigInt(e.index), entry: decode('OutcomeRecord', raw) });
-    head = await sha('carbonledger/statement/v1\0', head, eight(e.index), await sha(0, raw), await sha(puts));
+    const part = isExtract(raw) ? await extract(raw, BigInt(e.index), p) : null;
+    bad(!part || part.party === s.party, "another party's extract");
+    records.push({ index: BigInt(e.index), entry: part ?? decode('OutcomeRecord', raw) });
+    head = await sha('carbonledger/statement/v1\0', head, eight(e.index), part ? part.leaf : await sha(0, raw), await sha(puts));
   }
   bad(to.count === from.count + BigInt(records.length) && same(head, to.head), 'the entries do not lead from one end to the other');
   return { party: s.party, before: from.count, records, from, to };

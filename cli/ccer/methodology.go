@@ -1,0 +1,229 @@
+package ccer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/amount"
+	"carbonledger/cli/ccerview"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/operation"
+	"carbonledger/cli/output"
+	"carbonledger/internal/methodfile"
+	"carbonledger/internal/table"
+	"carbonledger/internal/textfile"
+	"carbonledger/node/api"
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/state/methodology"
+	"carbonledger/tx"
+	"carbonledger/tx/durable"
+
+	"github.com/spf13/cobra"
+)
+
+const fileUsage = "JSON file of methodologies (default: the 18 that come with the program)"
+
+func readFile(path string) (*methodfile.File, error) {
+	if path == "" {
+		return methodfile.Bundled(), nil
+	}
+	text, err := textfile.ReadFile(path, methodfile.MaxBytes)
+	if err != nil {
+		return nil, err
+	}
+	f, err := methodfile.Parse([]byte(text))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return f, nil
+}
+
+// compile checks a methodology as the ledger does. Its error is no rejection, because nothing was submitted.
+func compile(terms *tx.PublishMethodology) (*methodology.Methodology, error) {
+	m, n := methodology.Compile(terms)
+	if n != nil {
+		return nil, fmt.Errorf("methodology %s: %s: correct it in the file", terms.Code, n.Error())
+	}
+	return m, nil
+}
+
+func publishMethodology(g *access.Flags) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "publish-methodology CODE", Args: cobra.ExactArgs(1), Short: "Publish a methodology (ministry)",
+		Long: `Publish a version of a methodology. Projects can use it from the next block on, without a new
+release. The bundled methodologies are transcribed from public copies: compare their formulas with
+the official text before you sign. docs/reference/methodologies.md has the format of --file.`,
+		Example: "  carbonledger ccer publish-methodology CCER-01-002 --text CCER-01-002.pdf --cosign ministry-2.key \\\n" +
+			"    --genesis genesis.toml --party ministry --key ministry.key",
+	}
+	var given tx.PublishMethodology
+	f := cmd.Flags()
+	path := f.String("file", "", fileUsage)
+	f.Var(operation.HashFlag(&given.TextSha256), "text", "the official text, or its SHA-256")
+	f.StringVar(&given.Replaces, "replaces", "", "earlier version that ends when this one comes into force")
+	f.Var(amount.DayFlag(&given.Until), "until", "last day in force (default: none)")
+	return signed(g, cmd, []string{"text"}, func(args []string) (none tx.Operation, _ error) {
+		file, err := readFile(*path)
+		if err != nil {
+			return none, err
+		}
+		o, err := file.Find(args[0])
+		if err != nil {
+			return none, err
+		}
+		o.TextSha256, o.Replaces, o.Until = given.TextSha256, given.Replaces, given.Until
+		_, err = compile(o)
+		return tx.Operation{Operation: &tx.Operation_PublishMethodology{PublishMethodology: o}}, err
+	})
+}
+
+// source are the flags that say where a methodology and the grid factors come from.
+type source struct {
+	g             *access.Flags
+	path, version string
+	ledger        bool
+}
+
+func (s *source) addFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&s.path, "file", "", fileUsage)
+	cmd.Flags().BoolVar(&s.ledger, "from-ledger", false, "use the methodology and grid factors that are published on the ledger")
+	cmd.Flags().StringVar(&s.version, "version", "", "with --from-ledger: version of the methodology (default: the newest)")
+	cmd.MarkFlagsMutuallyExclusive("file", "from-ledger")
+}
+
+// load returns a methodology and grid factors, oldest first. The factors of a file have no year.
+func (s *source) load(cmd *cobra.Command, code string) (terms *tx.PublishMethodology, factors []tx.SetGridFactor, err error) {
+	if !s.ledger {
+		file, err := readFile(s.path)
+		if err == nil {
+			terms, err = file.Find(code)
+		}
+		if err != nil {
+			return nil, nil, exit.Usage(err)
+		}
+		return terms, file.GridFactors, nil
+	}
+	err = s.g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) (err error) {
+		data := ccerdata.NewCCERDataClient(c.Conn())
+		if terms, err = ccerview.Methodology(ctx, data, code, s.version); err != nil {
+			return err
+		}
+		factors, err = ccerview.All(func(cursor string) ([]tx.SetGridFactor, api.Page, error) {
+			out, err := data.ListGridFactors(ctx, &ccerdata.ListGridFactorsRequest{Cursor: cursor})
+			return out.GetFactors(), out.GetPage(), err
+		})
+		return err
+	})
+	return terms, factors, err
+}
+
+func compute(g *access.Flags) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "compute CODE", Args: cobra.ExactArgs(1), Short: "Compute tonnes from monitored values, without signing",
+		Long: `Compute each year's tonnes as the ledger would, and show every step. It works offline unless you
+give --from-ledger. Conditions whose facts you leave out are skipped; a report needs them all.
+MWh sold as green certificates are not subtracted here.`,
+		Example: "  carbonledger ccer compute CCER-01-002 --grid east --fact distance_km=36 \\\n" +
+			"    --value 2023:exported_mwh=1761020 --value 2023:imported_mwh=0",
+	}
+	from := source{g: g}
+	from.addFlags(cmd)
+	var values monitored
+	values.addFlags(cmd)
+	cmd.MarkFlagsOneRequired("table", "value")
+	grid := cmd.Flags().String("grid", "", "regional grid, such as east")
+	flags := cmd.Flags().StringArray("fact", nil, factUsage)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		facts, factErr := parseFacts(*flags)
+		years, err := values.years(cmd)
+		if err = errors.Join(factErr, err); err != nil {
+			return exit.Usage(err)
+		}
+		terms, factors, err := from.load(cmd, args[0])
+		if err != nil {
+			return err
+		}
+		r, err := trial(terms, facts, years, factors, *grid)
+		if err != nil {
+			return err
+		}
+		return r.Print(cmd.OutOrStdout(), g.JSON)
+	}
+	return cmd
+}
+
+func trial(terms *tx.PublishMethodology, facts []tx.MonitoredValue, years []tx.MonitoredYear, factors []tx.SetGridFactor, grid string,
+) (*output.Record, error) {
+	m, err := compile(terms)
+	if err != nil {
+		return nil, err
+	}
+	var shown []output.Record
+	var total tx.Tonnes
+	for i := range years {
+		in := methodology.Year{Facts: facts, Filed: &years[i], Trial: true, Explain: true}
+		for k := range factors {
+			if factors[k].Grid == grid && factors[k].Year <= years[i].Year {
+				in.Grid = &factors[k]
+			}
+		}
+		if m.UsesGrid() && in.Grid == nil {
+			return nil, exit.Usage(fmt.Errorf("%s needs grid factors for %d: give --grid with a grid that has them, such as east", terms.Code, years[i].Year))
+		}
+		year, n := m.Compute(in)
+		if n != nil {
+			return nil, fmt.Errorf("%d would be refused: %s", years[i].Year, n.Error())
+		}
+		shown, total = append(shown, ccerview.Year(&year)), total+year.Tonnes
+	}
+	if len(shown) == 0 {
+		return nil, exit.Usage(errors.New("the table has no rows: add a row for each value"))
+	}
+	r := &output.Record{Title: "computation"}
+	r.Add("methodology", terms.Code+" "+terms.Version)
+	r.Add("tonnes", total)
+	r.Add("years", shown)
+	return r, nil
+}
+
+func template(g *access.Flags) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "template CODE --year YEAR --out FILE", Args: cobra.ExactArgs(1), Short: "Write an empty table for a report's values",
+		Long: `Write a table with one row for each value of a year. Copy the rows for further years, and those of
+fuels[1] as fuels[2] for a further fuel. Leave optional values empty, and facts that the project states.`,
+		Example: "  carbonledger ccer template CCER-01-002 --year 2023 --out values.xlsx",
+	}
+	from := source{g: g}
+	from.addFlags(cmd)
+	var year tx.Year
+	cmd.Flags().Var(amount.YearFlag(&year), "year", "calendar year")
+	out := cmd.Flags().String("out", "", "new file: .xlsx, or else CSV")
+	_, _ = cmd.MarkFlagRequired("year"), cmd.MarkFlagRequired("out")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		terms, _, err := from.load(cmd, args[0])
+		if err != nil {
+			return err
+		}
+		rows, digits := [][]string{{"year", "name", "value", "unit", "meaning"}}, strconv.Itoa(int(year))
+		for i := range terms.Inputs {
+			if in := &terms.Inputs[i]; in.Source != tx.ConstantInput && in.Source != tx.GridInput {
+				meaning := ccerview.Sources[in.Source].EN + ": " + cmp.Or(in.Meaning, "for a condition")
+				rows = append(rows, []string{digits, ccerview.InputName(in, 1), "", in.Unit, meaning})
+			}
+		}
+		if len(terms.Steps) == 0 {
+			rows = append(rows, []string{digits, tonnesName, "", "t", "the reduction, which the body attests"})
+		}
+		var b bytes.Buffer
+		if err := table.Write(&b, *out, rows); err != nil {
+			return err
+		}
+		return durable.Create(*out, b.Bytes(), 0o644)
+	}
+	return cmd
+}

@@ -1,0 +1,53 @@
+package certificate
+
+import (
+	"bytes"
+	"embed"
+	"fmt"
+	"html/template"
+	"regexp"
+	"strconv"
+)
+
+// A certificate is verified by writing its page again and comparing the bytes. A released form is therefore frozen:
+// its template, its style, and every sentence and label that it prints. TestReleasedFormIsFrozen holds form 1 to what
+// its release wrote. To change the page, add a form and keep the old ones.
+const (
+	formV1 = 1
+	// formV2 can show extracts, and has a title for allocations.
+	formV2     = 2
+	newestForm = formV2
+)
+
+// formPrefix and the number name the form in a page's generator tag.
+const formPrefix = "carbonledger certificate/v"
+
+//go:embed *.html
+var formFiles embed.FS
+
+var forms = map[int]*template.Template{
+	formV1: parseForm("form_v1.html", "style_v1.html"),
+	formV2: parseForm("form_v2.html", "style_v1.html"),
+}
+
+func parseForm(files ...string) *template.Template {
+	t := template.Must(template.ParseFS(formFiles, files...))
+	template.Must(t.New("proof").Parse(proofMark + `{{.}}` + proofEnd))
+	return t
+}
+
+var generatorTag = regexp.MustCompile(`<meta name="generator" content="` + formPrefix + `([1-9][0-9]{0,3})">`)
+
+// formOf returns the form that a page names. A page that names none is compared with the newest, and so fails.
+func formOf(page []byte) (int, error) {
+	head, _, _ := bytes.Cut(page, []byte("</head>"))
+	m := generatorTag.FindSubmatch(head)
+	if m == nil {
+		return newestForm, nil
+	}
+	form, err := strconv.Atoi(string(m[1]))
+	if err != nil || form > newestForm {
+		return 0, fmt.Errorf("the certificate has form %s, and this program knows forms up to %d: use a newer release", m[1], newestForm)
+	}
+	return form, nil
+}

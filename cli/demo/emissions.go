@@ -1,0 +1,23 @@
+package demo
+
+import (
+	"fmt"
+
+	"carbonledger/cli/amount"
+	"carbonledger/cli/emission/yearplay"
+)
+
+func init() {
+	for name, firms := range map[string]int{"emissions": 3500, "emissions-small": 32} {
+		scripts[name] = func(seed uint64) (*script, error) {
+			y, err := yearplay.New(seed, firms)
+			if err != nil {
+				return nil, err
+			}
+			return &script{
+				title:   fmt.Sprintf("the data year 2025 of %s invented firms", amount.Grouped(int64(firms))),
+				genesis: y.Genesis, auditorKey: y.AuditorKey(), steps: y.Steps, count: y.StepCount(), rows: y.Rows,
+			}, nil
+		}
+	}
+}

@@ -1,0 +1,351 @@
+package demo
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"carbonledger/cli/scenario"
+	"carbonledger/internal/desk/form"
+	"carbonledger/internal/editionfile"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// practice continues the ledger after the played years, for visitors at the desks: a new vintage, a few invented firms
+// with an open obligation, and a trading day that stays open until a visitor ends it.
+type practice struct {
+	*demo
+	mu sync.Mutex
+	// done counts the steps of the setup that have succeeded, so that another attempt resumes after a power cut.
+	done int
+
+	province, instrument string
+	year                 tx.Year
+	price                tx.Fen
+}
+
+// practiceFirm is an invented firm. One without emissions is enrolled, and has yet to file them.
+type practiceFirm struct {
+	id, name                    string
+	emitted, allocated, applied tx.Tonnes
+}
+
+const (
+	shortFirm, longFirm, filingFirm = "practice-short", "practice-long", "practice-filing"
+	// marketMaker keeps orders in the book.
+	marketMaker = "practice-maker"
+)
+
+var practiceFirms = []practiceFirm{
+	{shortFirm, "示例东湖热电 (East Lake Power)", 85_000, 80_000, 0},
+	{longFirm, "示例江北能源 (Northbank Energy)", 60_000, 72_000, 0},
+	{filingFirm, "示例青山发电 (Green Hill Power)", 0, 0, 0},
+	{marketMaker, "示例长河电力 (Long River Power)", 2_000_000, 2_400_000, 2_000_000},
+	{"practice-a", "示例南岭热电 (South Ridge Power)", 310_000, 315_000, 310_000},
+	{"practice-b", "示例云溪能源 (Cloud Creek Energy)", 128_400, 120_000, 120_000},
+}
+
+// Times of a practice day, in minutes after midnight. At 13:00 every trade method is open.
+const practiceOpens, practiceCloses tx.Minute = 13 * 60, 15 * 60
+
+// prepare sets the practice up, once.
+func (p *practice) prepare(ctx context.Context) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	steps := []func(context.Context) error{
+		p.closeDay, p.createVintage, p.openDay, p.openFirms, p.publishEdition, p.allocate, p.fund, p.apply,
+		p.publishNotices, p.quote,
+	}
+	for ; p.done < len(steps); p.done++ {
+		if err := steps[p.done](ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// nextDay is what a visitor's "Skip to the next trading day" does.
+func (p *practice) nextDay(ctx context.Context) (height uint64, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, step := range []func(context.Context) error{p.closeDay, p.openDay, p.quote} {
+		if err := step(ctx); err != nil {
+			return 0, err
+		}
+	}
+	return p.client.MinHeight(), nil
+}
+
+// keys returns a party's keys: two for an institution, and one for a firm.
+func (p *practice) keys(party string) ([]tx.PrivateKey, error) {
+	keys, err := p.plan.Keys(party)
+	if err == nil && slices.ContainsFunc(practiceFirms, func(f practiceFirm) bool { return f.id == party }) {
+		keys = keys[:1]
+	}
+	return keys, err
+}
+
+// send books messages for the first party, signed by all people of all the parties. The same messages are the
+// same transaction, so a step that was interrupted can be repeated.
+func (p *practice) send(ctx context.Context, parties []string, messages ...any) error {
+	body := &tx.Body{ChainId: p.net.Document.ChainID, Party: parties[0]}
+	for _, m := range messages {
+		body.Operations = append(body.Operations, form.Wrap(m))
+	}
+	content, err := body.Marshal()
+	if err != nil {
+		return err
+	}
+	body.Reference = fmt.Sprintf("practice-%.10x", sha256.Sum256(content))
+	var signers []tx.PrivateKey
+	for _, party := range parties {
+		keys, err := p.keys(party)
+		if err != nil {
+			return err
+		}
+		signers = append(signers, keys...)
+	}
+	raw, err := tx.NewTransaction(p.net.Document.Hash(), body, signers...)
+	if err != nil {
+		return err
+	}
+	receipts, err := p.client.Submit(ctx, [][]byte{raw})
+	if err != nil {
+		return err
+	}
+	if no := receipts[0].Rejection(); no != nil {
+		return fmt.Errorf("%s of %s: %w", body.Operations[no.Operation].Name(), parties[0], no)
+	}
+	return nil
+}
+
+func by(parties ...string) []string { return parties }
+
+// head returns a head that has everything that was sent. Any query waits for that, except the one for the head.
+func (p *practice) head(ctx context.Context) (*tx.Head, error) {
+	if _, err := p.client.ListInstruments(ctx, &api.ListInstrumentsRequest{}); err != nil {
+		return nil, err
+	}
+	return p.client.Head(ctx)
+}
+
+// setClock moves the clock, and then once more, because work that has become due runs before the next transaction.
+func (p *practice) setClock(ctx context.Context, to tx.Instant) error {
+	if err := p.send(ctx, by(scenario.Timekeeper), &tx.SetClock{Time: to}); err != nil {
+		return err
+	}
+	return p.send(ctx, by(scenario.Timekeeper), &tx.SetClock{Time: to + 1})
+}
+
+// closeDay closes an open day, and does what exchange, bank and registry have to do before the next can open.
+func (p *practice) closeDay(ctx context.Context) error {
+	head, err := p.head(ctx)
+	if err != nil {
+		return err
+	}
+	day := head.Day
+	if head.OpenDay != 0 {
+		day = head.OpenDay
+		if err := p.setClock(ctx, max(day.At(practiceCloses), head.Time+1)); err != nil {
+			return err
+		}
+	}
+	out, err := p.client.GetSettlement(ctx, &api.GetSettlementRequest{Day: day})
+	if api.IsNotFound(err) && head.OpenDay == 0 || err == nil && out.Settlement.Reconciled {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	s := &out.Settlement
+	return errors.Join(
+		p.send(ctx, by(scenario.Exchange),
+			&tx.StateTotals{Day: day, Trades: s.Trades, Tonnes: s.Tonnes, Amount: s.Amount, Tradable: s.Tradable}),
+		p.send(ctx, by(scenario.Bank), &tx.StateTotals{Day: day, Money: s.Money}),
+		p.send(ctx, by(scenario.Registry), &tx.Reconcile{Day: day}))
+}
+
+// openDay moves the clock on from day to day until the market opens.
+func (p *practice) openDay(ctx context.Context) error {
+	const longestHoliday = 15
+	for range longestHoliday {
+		head, err := p.head(ctx)
+		if err != nil || head.OpenDay != 0 {
+			return err
+		}
+		if err := p.setClock(ctx, head.Day.Next().At(practiceOpens)); err != nil {
+			return err
+		}
+	}
+	return errors.New("no trading day opens")
+}
+
+// createVintage adds the vintage after the newest, and sets the rules under which firms can trade and surrender it.
+func (p *practice) createVintage(ctx context.Context) error {
+	head, err := p.head(ctx)
+	if err != nil {
+		return err
+	}
+	out, err := p.client.ListInstruments(ctx, &api.ListInstrumentsRequest{})
+	if err != nil {
+		return err
+	}
+	newest := slices.MaxFunc(out.Instruments, func(a, b tx.Listing) int { return int(a.Vintage - b.Vintage) })
+	p.year, p.price = newest.Vintage+1, max(newest.PreviousClose, 1000)
+	p.instrument = fmt.Sprintf("CEA%02d", p.year%100)
+	from := head.Day.Next()
+	set := func(name, value string) any { return &tx.SetParameter{Name: name, From: from, Value: value} }
+	parameters := []any{
+		set(fmt.Sprint("obligation.deadline.", p.year), p.deadline().String()),
+		set("allocation.province.since", fmt.Sprint(p.year+1)), // so that the firms get this vintage directly
+	}
+	for _, part := range []string{"day", "listed", "block", "bidding"} {
+		parameters = append(parameters, set("engine."+part, engineLedger))
+	}
+	if err := p.send(ctx, by(scenario.Ministry), parameters...); err != nil {
+		return err
+	}
+	return p.send(ctx, by(scenario.Registry, scenario.Ministry),
+		&tx.CreateInstrument{Instrument: p.instrument, Vintage: p.year, Price: p.price, From: from})
+}
+
+func (p *practice) deadline() tx.Day { return tx.Day(p.year+1)*10000 + 1231 }
+
+func (p *practice) openFirms(ctx context.Context) error {
+	const firstCode = 900_000 // beyond those of any scenario's firms
+	var accounts []any
+	for i, f := range practiceFirms {
+		keys, err := p.keys(f.id)
+		if err != nil {
+			return err
+		}
+		proven, err := tx.ProveKey(p.net.Document.Hash(), f.id, keys[0])
+		if err != nil {
+			return err
+		}
+		accounts = append(accounts, &tx.OpenAccount{
+			Id: f.id, Role: tx.KeyEmittingEntity, Name: f.name, Region: p.province, USCC: tx.PracticeUSCC(firstCode + i),
+			Keys: []tx.ProvenKey{proven},
+		})
+	}
+	return p.send(ctx, by(scenario.Registry), accounts...)
+}
+
+// publishEdition publishes the accounting rules of the year and enrols the filing firm, if the program has these rules.
+func (p *practice) publishEdition(ctx context.Context) error {
+	e, err := editionfile.Build(editionfile.Bundled(), p.year)
+	if err != nil {
+		return nil // a scenario of other years has no filing
+	}
+	announcement, pages, err := editionfile.Publish(e, "PRACTICE-EDITION")
+	if err != nil {
+		return err
+	}
+	if err := p.send(ctx, by(scenario.Ministry), announcement); err != nil {
+		return err
+	}
+	for _, page := range pages {
+		if err := p.send(ctx, by(scenario.Ministry), page); err != nil {
+			return err
+		}
+	}
+	return p.send(ctx, by(p.province), &tx.SetEnrolment{Entity: filingFirm, Year: p.year, Document: "PRACTICE-LIST"})
+}
+
+// allocate records the firms' emissions, sets their obligations and issues their allowances.
+func (p *practice) allocate(ctx context.Context) error {
+	hash := sha256.Sum256([]byte("practice"))
+	var verified, due, issued []any
+	for _, f := range practiceFirms {
+		if f.emitted > 0 {
+			verified = append(verified,
+				&tx.RecordVerification{Entity: f.id, Year: p.year, Tonnes: f.emitted, ReportSha256: hash[:]})
+			due = append(due, &tx.SetObligation{Entity: f.id, Year: p.year, Tonnes: f.emitted})
+			issued = append(issued, &tx.IssueAllowances{
+				To: f.id, Instrument: p.instrument, Tonnes: f.allocated, Stage: tx.FinalAllocation,
+				Document: "PRACTICE-ALLOCATION", TableSha256: hash[:],
+			})
+		}
+	}
+	return errors.Join(p.send(ctx, by(scenario.Verifier), verified...), p.send(ctx, by(p.province), due...),
+		p.send(ctx, by(scenario.Registry, p.province), issued...))
+}
+
+func (p *practice) fund(ctx context.Context) error {
+	const yuan = 100
+	return p.send(ctx, by(scenario.Bank), &tx.Deposit{Party: shortFirm, Amount: 1_250_000 * yuan},
+		&tx.Deposit{Party: longFirm, Amount: 500_000 * yuan}, &tx.Deposit{Party: marketMaker, Amount: 50_000_000 * yuan})
+}
+
+// apply gives the province some applications to decide, and puts the market maker's surplus up for sale.
+func (p *practice) apply(ctx context.Context) (err error) {
+	for _, f := range practiceFirms {
+		if f.applied == 0 {
+			continue
+		}
+		messages := []any{&tx.Surrender{Instrument: p.instrument, Tonnes: f.applied, Year: p.year, Application: "S-1"}}
+		if f.id == marketMaker {
+			messages = append(messages,
+				&tx.MoveHolding{Instrument: p.instrument, Tonnes: f.allocated - f.applied, To: tx.TradingAvailable})
+		}
+		err = errors.Join(err, p.send(ctx, by(f.id), messages...))
+	}
+	return err
+}
+
+func (p *practice) publishNotices(ctx context.Context) error {
+	return errors.Join(
+		p.send(ctx, by(scenario.Exchange), &tx.PublishNotice{
+			Document: "PRACTICE-1", Kind: tx.TradingNotice,
+			Title: fmt.Sprintf("%s上市交易 (%[1]s is now traded)", p.instrument),
+			Paragraphs: []string{
+				"挂牌协议交易时间为9:30–11:30、13:00–15:00，当日成交于收市后交收。本公告为演示内容。",
+				"Listed trading runs from 9:30 to 11:30 and from 13:00 to 15:00. Trades settle after the close. This notice is an example.",
+			},
+		}),
+		p.send(ctx, by(scenario.Ministry), &tx.PublishNotice{
+			Document: "PRACTICE-2", Kind: tx.GeneralNotice,
+			Title: fmt.Sprintf("%d年度配额清缴期限 (Surrender deadline for %[1]d)", p.year),
+			Paragraphs: []string{
+				fmt.Sprintf("重点排放单位应于%s前足额清缴%d年度配额。本公告为演示内容。", p.deadline(), p.year),
+				fmt.Sprintf("Firms must surrender their allowances for %d by %s. This notice is an example.",
+					p.year, p.deadline()),
+			},
+		}))
+}
+
+// quote fills the day's book around the previous close.
+func (p *practice) quote(ctx context.Context) error {
+	head, err := p.head(ctx)
+	if err != nil {
+		return err
+	}
+	out, err := p.client.ListInstruments(ctx, &api.ListInstrumentsRequest{})
+	if err != nil {
+		return err
+	}
+	last := out.Instruments[slices.IndexFunc(out.Instruments,
+		func(l tx.Listing) bool { return l.Instrument == p.instrument })].PreviousClose
+	for _, side := range []tx.Side{tx.Sell, tx.Buy} {
+		var orders []any
+		for i, tonnes := range []tx.Tonnes{3_000, 4_000, 10_000} {
+			away := tx.Fen(10 + 25*i)
+			if side == tx.Buy {
+				away = -away
+			}
+			orders = append(orders, &tx.PlaceOrder{
+				Reference: fmt.Sprintf("%d-%d-%d", head.OpenDay, side, i),
+				Day:       head.OpenDay, Instrument: p.instrument, Side: side,
+				Price: last + away, Tonnes: tonnes,
+			})
+		}
+		// Visitors may have bought all that the market maker had, or have been quicker with an order of their own.
+		if err := p.send(ctx, by(marketMaker), orders...); err != nil && !errors.As(err, new(*tx.Rejection)) {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,268 @@
+// Package emission holds the commands under "carbonledger emission": filing from a spreadsheet, review, verification,
+// allocation tables, and tracing an allowance back to its evidence.
+package emission
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/operation"
+	"carbonledger/internal/editionfile"
+	"carbonledger/internal/parse"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+// commands holds the global flags for the constructors of this package's commands.
+type commands struct{ g *access.Flags }
+
+// NewCommand returns the command "emission".
+func NewCommand(g *access.Flags) *cobra.Command {
+	c := commands{g}
+	cmd := &cobra.Command{
+		Use: "emission", Short: "Report and verify emissions, and compute allocations from them",
+		Long: `For a firm that its province has enrolled, the ledger computes emissions from monthly
+evidence, and allowances from the verified emissions. "emission trial" shows the whole
+computation on an invented firm, without a network. "emission status" shows what each
+firm has to do next.`,
+	}
+	for _, g := range []struct {
+		title string
+		all   []*cobra.Command
+	}{
+		{"Firms", []*cobra.Command{c.template(), c.trial(), c.file(), c.object()}},
+		{"Reviewers and verifiers", []*cobra.Command{c.finding(), c.verify()}},
+		{"Provinces and the registry", []*cobra.Command{
+			c.enrol(), c.commission(), c.correctWriter(), c.confirm(), c.decide(), c.drawTable(), c.issueTable(),
+			c.evaluate(), c.enforcement(),
+		}},
+		{"Ministry", []*cobra.Command{c.edition(), c.impact(), c.fixBalance(), c.ban()}},
+		{"Queries", []*cobra.Command{
+			c.status(), c.why(), c.evidence(), c.report(), c.findings(), c.table(), c.balance(), c.entities(), c.bodies(),
+		}},
+	} {
+		cmd.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
+		for _, sub := range g.all {
+			sub.GroupID = g.title
+			cmd.AddCommand(sub)
+		}
+	}
+	return cmd
+}
+
+func group(use, short string, all ...*cobra.Command) *cobra.Command {
+	cmd := &cobra.Command{Use: use, Short: short}
+	cmd.AddCommand(all...)
+	return cmd
+}
+
+// example is a command's example, sent by a party with so many persons.
+func example(line, party string, persons int) string {
+	line = fmt.Sprintf("  carbonledger emission %s --party %s --key %[2]s.key", line, party)
+	for person := 2; person <= persons; person++ {
+		line += fmt.Sprintf(" --cosign %s-%d.key", party, person)
+	}
+	return line
+}
+
+// transactions lists the messages of each transaction to send, such as *tx.FileEvidence.
+type transactions [][]any
+
+func one(message any) transactions { return transactions{{message}} }
+
+// batchSize keeps a transaction of small operations well below the size of a receipt file.
+const batchSize = 200
+
+func batched(messages []any) transactions { return slices.Collect(slices.Chunk(messages, batchSize)) }
+
+// signs completes a command that shows, signs and sends what build returns.
+func (c commands) signs(cmd *cobra.Command, required string, build func(args []string) (transactions, error)) *cobra.Command {
+	s := &operation.Signing{Flags: c.g}
+	s.AddFlags(cmd)
+	for name := range strings.FieldsSeq(required) {
+		_ = cmd.MarkFlagRequired(name)
+	}
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
+		if err := s.Check(); err != nil {
+			return err
+		}
+		all, err := build(args)
+		if err != nil {
+			return err
+		}
+		lists := make([][]tx.Operation, len(all))
+		for i, messages := range all {
+			for _, m := range messages {
+				value := reflect.ValueOf(m).Elem()
+				op, fields := tx.NewOperation(value.Type().Name())
+				fields.Set(value)
+				lists[i] = append(lists[i], op)
+			}
+		}
+		return s.Run(cmd, lists)
+	}
+	return cmd
+}
+
+// offline reports whether a signing command must work without a network.
+func offline(cmd *cobra.Command) bool {
+	out := cmd.Flags().Lookup("out")
+	return out != nil && out.Value.String() != ""
+}
+
+// ledger is a connection for one command's queries.
+type ledger struct {
+	emissions.EmissionsClient
+	ctx context.Context
+}
+
+func (c commands) ask(cmd *cobra.Command, who access.Identity, query func(ledger) error) error {
+	return c.g.Ask(cmd, who, func(ctx context.Context, client *api.Client) error {
+		return query(ledger{emissions.NewEmissionsClient(client.Conn()), ctx})
+	})
+}
+
+// edition reads an edition from the ledger; number 0 is the year's newest.
+func (l ledger) edition(year tx.Year, number uint32) (*edition.Edition, error) {
+	out, err := l.GetEdition(l.ctx, &emissions.GetEditionRequest{Year: year, Edition: number})
+	if err != nil {
+		return nil, err
+	}
+	return edition.Decode(out.Content)
+}
+
+// Values of the flag --edition, apart from a directory.
+const fromLedger, fromBundle = "ledger", "bundled"
+
+// editionFlag adds --edition, and returns the function that loads the chosen edition.
+func (c commands) editionFlag(cmd *cobra.Command, byDefault string) func(tx.Year) (*edition.Edition, error) {
+	usage := "the forms and rules to use: ledger, bundled, or a `DIR` that \"edition export\" wrote"
+	if byDefault == fromLedger {
+		usage += "; bundled with --out"
+	}
+	source := cmd.Flags().String("edition", byDefault, usage)
+	return func(year tx.Year) (e *edition.Edition, err error) {
+		if *source == fromLedger && (!offline(cmd) || cmd.Flags().Changed("edition")) {
+			err = c.ask(cmd, access.Anonymous, func(l ledger) error {
+				e, err = l.edition(year, 0)
+				return err
+			})
+			return e, err
+		}
+		if *source == fromLedger {
+			*source = fromBundle
+		}
+		_, e, err = buildEdition(*source, year)
+		return e, err
+	}
+}
+
+// buildEdition builds an edition from the bundled files or from a directory.
+func buildEdition(from string, year tx.Year) (source *editionfile.Source, e *edition.Edition, err error) {
+	files := editionfile.Bundled()
+	if from != fromBundle {
+		files = os.DirFS(from)
+	}
+	if source, err = editionfile.Read(files); err == nil {
+		e, err = source.Edition(year)
+	}
+	if err != nil {
+		return nil, nil, exit.Usage(fmt.Errorf("edition %s: %w", from, err))
+	}
+	return source, e, nil
+}
+
+// digest hashes a file that stays with its owner. The ledger gets its name without the directory.
+func digest(path string) (tx.FileDigest, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return tx.FileDigest{}, exit.Usage(err)
+	}
+	if !info.Mode().IsRegular() || info.Size() == 0 {
+		return tx.FileDigest{}, exit.Usage(fmt.Errorf("%s is empty or not a regular file", path))
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return tx.FileDigest{}, exit.Usage(err)
+	}
+	hash := sha256.New()
+	size, err := io.Copy(hash, f)
+	return tx.FileDigest{Name: filepath.Base(path), Sha256: hash.Sum(nil), Length: size}, errors.Join(err, f.Close())
+}
+
+func digests(paths []string) (all []tx.FileDigest, err error) {
+	for _, path := range paths {
+		d, err := digest(path)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, d)
+	}
+	return all, nil
+}
+
+// word is how people write a value of an enumeration: BAN_TERM_FIVE_YEARS is five-years.
+func word(value fmt.Stringer) string {
+	name := strings.ToLower(strings.ReplaceAll(value.String(), "_", "-"))
+	for _, prefix := range []string{"sector-", "stage-", "body-kind-", "body-grade-", "ban-term-", "offence-", "review-tier-", "severity-"} {
+		name = strings.TrimPrefix(name, prefix)
+	}
+	return name
+}
+
+type enumeration interface {
+	~int32
+	fmt.Stringer
+}
+
+// enumFlag reads a value of an enumeration, from the first after "unspecified" up to last.
+type enumFlag[E enumeration] struct {
+	to   *E
+	last E
+}
+
+func addEnum[E enumeration](cmd *cobra.Command, name string, to *E, last E) {
+	f := enumFlag[E]{to, last}
+	cmd.Flags().Var(f, name, f.words())
+}
+
+func (f enumFlag[E]) Type() string { return "string" }
+
+func (f enumFlag[E]) String() string {
+	if *f.to == 0 {
+		return ""
+	}
+	return word(*f.to)
+}
+
+func (f enumFlag[E]) words() string {
+	var all []string
+	for value := E(1); value < f.last; value++ {
+		all = append(all, word(value))
+	}
+	return strings.Join(all, ", ") + " or " + word(f.last)
+}
+
+func (f enumFlag[E]) Set(text string) error {
+	for value := E(1); value <= f.last; value++ {
+		if parse.Key(word(value)) == parse.Key(text) {
+			*f.to = value
+			return nil
+		}
+	}
+	return errors.New("use " + f.words())
+}

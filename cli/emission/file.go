@@ -1,0 +1,174 @@
+package emission
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/amount"
+	"carbonledger/cli/exit"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+func (c commands) file() *cobra.Command {
+	return group("file", "File facilities, the plan, months and the annual report from a spreadsheet",
+		c.fileFacilities(), c.filePlan(), c.fileMonth(), c.fileReport())
+}
+
+func noMonth(uint32) bool { return false }
+
+// filesSheet completes a command whose one argument is a sheet.
+func (c commands) filesSheet(cmd *cobra.Command, required string, months func(uint32) bool, build func(*sheet) (transactions, error)) *cobra.Command {
+	cmd.Args = cobra.ExactArgs(1)
+	load := c.editionFlag(cmd, fromLedger)
+	return c.signs(cmd, required, func(args []string) (transactions, error) {
+		s, err := readSheet(args[0], load, months, cmd.ErrOrStderr())
+		if err != nil {
+			return nil, err
+		}
+		return build(s)
+	})
+}
+
+func (c commands) fileFacilities() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "facilities SHEET", Short: "Declare the sheet's facilities",
+		Long: `Declare the sheet's facilities, or change their data. That is possible until the annual report.
+Months are due from a facility's day "started" until its day "closed".`,
+		Example: example("file facilities 2025.xlsx", "plant", 1),
+	}
+	return c.filesSheet(cmd, "", noMonth, func(s *sheet) (transactions, error) {
+		var all []any
+		for _, f := range s.facilities {
+			all = append(all, &f.SetFacility)
+		}
+		if len(all) == 0 {
+			return nil, exit.Usage(fmt.Errorf("%s has no row with the period facility and the field sector", s.path))
+		}
+		return transactions{all}, nil
+	})
+}
+
+func (c commands) filePlan() *cobra.Command {
+	o := &tx.FilePlan{}
+	cmd := &cobra.Command{
+		Use: "plan SHEET", Short: "File or revise the quality-control plan",
+		Long:    "File the sheet's rows of the period \"plan\", and the hash of the plan's document. Declare the facilities first.",
+		Example: example("file plan 2025.xlsx --file plan.pdf", "plant", 1),
+	}
+	file := cmd.Flags().String("file", "", "the plan's document; only its name, size and SHA-256 are filed")
+	cmd.Flags().StringVar(&o.Reason, "reason", "", "why the plan is revised; required for a revision")
+	return c.filesSheet(cmd, "file", noMonth, func(s *sheet) (_ transactions, err error) {
+		o.Year, o.Items = s.year, s.plan
+		o.File, err = digest(*file)
+		return one(o), err
+	})
+}
+
+func (c commands) fileMonth() *cobra.Command {
+	var months []uint
+	cmd := &cobra.Command{
+		Use: "month SHEET", Short: "File or correct the evidence of months",
+		Long: `File months of the sheet, one transaction for each facility and month. The files in the column
+"file" stay with you: the ledger gets their names, sizes and SHA-256. Filing a month again
+corrects it. After the annual report, that needs --finding.
+
+"emission trial" checks the sheet first, and shows a broken rule with your numbers.`,
+		Example: example("file month 2025.xlsx --month 3", "plant", 1),
+	}
+	f := cmd.Flags()
+	f.UintSliceVar(&months, "month", nil, "months to file, such as 3 or 1,2,3")
+	f.Lookup("month").DefValue = ""
+	facility := f.String("facility", "", "only this facility")
+	finding := f.Uint32("finding", 0, "number of the finding that the correction answers")
+	wanted := func(month uint32) bool { return slices.Contains(months, uint(month)) }
+	return c.filesSheet(cmd, "month", wanted, func(s *sheet) (all transactions, err error) {
+		for _, month := range slices.Compact(slices.Sorted(slices.Values(months))) {
+			if month < 1 || month > 12 {
+				return nil, exit.Usage(errors.New("--month: use 1 to 12"))
+			}
+			filings, err := s.evidence(uint32(month), *facility)
+			if err != nil {
+				return nil, exit.Usage(err)
+			}
+			for _, filing := range filings {
+				filing.Finding = *finding
+				all = append(all, []any{filing})
+			}
+		}
+		return all, nil
+	})
+}
+
+// evidence returns the filings of a month: that of one facility, or those of all if none is named.
+func (s *sheet) evidence(month uint32, facility string) (all []*tx.FileEvidence, err error) {
+	for _, f := range s.facilities {
+		if readings := f.months[month-1]; len(readings) > 0 && (facility == "" || facility == f.Facility) {
+			all = append(all, &tx.FileEvidence{Year: s.year, Month: month, Facility: f.Facility, Readings: readings})
+		}
+	}
+	if len(all) == 0 {
+		return nil, errors.New(strings.TrimSpace(fmt.Sprintf("%s has no values for month %d %s", s.path, month, facility)))
+	}
+	return all, nil
+}
+
+// stated returns the values of the period "year".
+func (s *sheet) stated() (all []tx.FacilityValues) {
+	for _, f := range s.facilities {
+		if len(f.stated) > 0 {
+			all = append(all, tx.FacilityValues{Facility: f.Facility, Values: f.stated})
+		}
+	}
+	return all
+}
+
+func (c commands) fileReport() *cobra.Command {
+	o := &tx.FileReport{}
+	cmd := &cobra.Command{
+		Use: "report SHEET", Short: "File the annual emission report",
+		Long: `File the annual report with the sheet's rows of the period "year". The ledger adds up the months
+that are filed. All of them must be there, and every finding must be closed.`,
+		Example: example("file report 2025.xlsx --file report.pdf --declare", "plant", 1),
+	}
+	f := cmd.Flags()
+	file := f.String("file", "", "the report's document; only its name, size and SHA-256 are filed")
+	f.BoolVar(&o.Declared, "declare", false, "declare that the report is true and complete")
+	f.StringVar(&o.Writer, "writer", "", "account id or credit code of the consultant who wrote the report")
+	f.StringVar(&o.Explanation, "explanation", "", "why emissions differ from those of the year before")
+	return c.filesSheet(cmd, "file declare", noMonth, func(s *sheet) (_ transactions, err error) {
+		o.Year, o.Facilities = s.year, s.stated()
+		o.File, err = digest(*file)
+		return one(o), err
+	})
+}
+
+func yearFlag(cmd *cobra.Command, to *tx.Year) {
+	cmd.Flags().Var(amount.YearFlag(to), "year", "data year")
+}
+
+func documentFlag(cmd *cobra.Command, to *string) {
+	cmd.Flags().StringVar(to, "document", "", "number of the official document")
+}
+
+func filesFlag(cmd *cobra.Command) *[]string {
+	return cmd.Flags().StringArray("file", nil, "a supporting file, of which only the name, size and SHA-256 are filed; repeat it")
+}
+
+func (c commands) object() *cobra.Command {
+	o := &tx.FileObjection{}
+	cmd := &cobra.Command{
+		Use: "object", Args: cobra.NoArgs, Short: "Object to the confirmed emissions, within seven working days",
+		Example: example("object --year 2025 --text 'The belt scale was calibrated' --file certificate.pdf", "plant", 1),
+	}
+	yearFlag(cmd, &o.Year)
+	cmd.Flags().StringVar(&o.Text, "text", "", "the grounds, in at most 256 bytes")
+	files := filesFlag(cmd)
+	return c.signs(cmd, "year text", func([]string) (_ transactions, err error) {
+		o.Files, err = digests(*files)
+		return one(o), err
+	})
+}

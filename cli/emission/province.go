@@ -1,0 +1,244 @@
+package emission
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"carbonledger/cli/amount"
+	"carbonledger/cli/exit"
+	"carbonledger/internal/parse"
+	"carbonledger/internal/table"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+const storageWarning = `Every validator stores an enrolled firm's monthly values unencrypted, including the validators
+that the exchange operates, and so does every snapshot and archive of the log. Their operators
+can read them without leaving a trace in the read log, and the values can never be deleted.
+Only contracts and the separation of duties protect against that.`
+
+// firmList adds --table to a command that names firms. The returned function yields each firm with its value of one
+// more column, or with the flag's value where the column has none.
+func firmList(cmd *cobra.Command, column table.Column) func(args []string, flag string) ([][2]string, error) {
+	path := cmd.Flags().String("table", "", fmt.Sprintf("`SHEET` with the columns entity and %s, in place of the arguments", column.Name))
+	return func(args []string, flag string) (all [][2]string, err error) {
+		if (*path == "") == (len(args) == 0) {
+			return nil, exit.Usage(errors.New("name the firms, or give --table"))
+		}
+		for _, firm := range args {
+			all = append(all, [2]string{firm, flag})
+		}
+		if *path == "" {
+			return all, nil
+		}
+		t, err := readTable(*path, []table.Column{
+			{Name: "entity", Aliases: []string{"账户", "firm", "party", "uscc", "统一社会信用代码"}, Required: true}, column,
+			{Name: "name", Aliases: []string{"单位名称", "企业名称"}},
+		}, cmd.ErrOrStderr())
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range t.Rows {
+			firm := table.Value(r, "entity", parse.Party)
+			if firm != "" && slices.ContainsFunc(all, func(row [2]string) bool { return row[0] == firm }) {
+				r.Problem("entity", "%s is listed twice", firm)
+			}
+			all = append(all, [2]string{firm, cmp.Or(r.Text(column.Name), flag)})
+		}
+		if len(all) == 0 {
+			return nil, exit.Usage(fmt.Errorf("%s lists no firm", *path))
+		}
+		if err := t.Err(); err != nil {
+			return nil, exit.Usage(err)
+		}
+		return all, nil
+	}
+}
+
+func (c commands) enrol() *cobra.Command {
+	var o tx.SetEnrolment
+	cmd := &cobra.Command{
+		Use: "enrol [FIRM…]", Args: cobra.ArbitraryArgs, Short: "Put firms on the list of a data year, or end their enrolment (province)",
+		Long: `Enrol firms for a data year. The ledger then computes their verified emissions and allocations,
+and refuses "verification record" and "issue" for them. Enrolling a firm again changes its city.
+
+` + storageWarning,
+		Example: example("enrol plant mill --year 2025 --city wuhan --document HB-2024-31", "hubei", 2),
+	}
+	yearFlag(cmd, &o.Year)
+	documentFlag(cmd, &o.Document)
+	city := cmd.Flags().String("city", "", "id of the city department that reviews first (default: the province does)")
+	cmd.Flags().BoolVar(&o.Ended, "end", false, "end the enrolment; typed amounts are then possible again")
+	firms := firmList(cmd, table.Column{Name: "city", Aliases: []string{"市级主管部门"}})
+	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
+		rows, err := firms(args, *city)
+		var all []any
+		for _, row := range rows {
+			o.Entity, o.City = row[0], row[1]
+			all = append(all, new(o))
+		}
+		if err == nil && !o.Ended {
+			fmt.Fprintln(cmd.ErrOrStderr(), storageWarning)
+		}
+		return batched(all), err
+	})
+}
+
+func (c commands) commission() *cobra.Command {
+	var o tx.CommissionBody
+	cmd := &cobra.Command{
+		Use: "commission [FIRM…]", Args: cobra.ArbitraryArgs, Short: "Name the verification body for firms (province)",
+		Long: `Commission a verification body for firms' data year. The body can then read that year. A new
+commission calls for a new verification, also after a result was confirmed.`,
+		Example: example("commission plant mill --year 2025 --body verifier --document HB-2026-04", "hubei", 2),
+	}
+	yearFlag(cmd, &o.Year)
+	documentFlag(cmd, &o.Document)
+	body := cmd.Flags().String("body", "", "id of the verification body")
+	firms := firmList(cmd, table.Column{Name: "body", Aliases: []string{"核查机构"}})
+	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
+		rows, err := firms(args, *body)
+		var all []any
+		for _, row := range rows {
+			if o.Entity, o.Body = row[0], row[1]; o.Body == "" {
+				return nil, exit.Usage(fmt.Errorf("%s has no body: give --body", o.Entity))
+			}
+			all = append(all, new(o))
+		}
+		return batched(all), err
+	})
+}
+
+func (c commands) correctWriter() *cobra.Command {
+	var o tx.CorrectWriter
+	cmd := &cobra.Command{
+		Use: "correct-writer FIRM", Args: cobra.ExactArgs(1), Short: "Correct who wrote a firm's annual report (province)",
+		Long: `Record who wrote a firm's annual report, in place of the firm's own statement. A body that wrote a
+report in the province cannot be commissioned there for that year. Without --writer, the firm wrote
+the report itself. Later versions of the report keep the correction.`,
+		Example: example("correct-writer plant --year 2025 --document HB-2026-03", "hubei", 2),
+	}
+	yearFlag(cmd, &o.Year)
+	documentFlag(cmd, &o.Document)
+	cmd.Flags().StringVar(&o.Writer, "writer", "", "account id or unified social credit code of the writer")
+	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
+		o.Entity = args[0]
+		return batched([]any{&o}), nil
+	})
+}
+
+func (c commands) confirm() *cobra.Command {
+	var o tx.ConfirmVerification
+	cmd := &cobra.Command{
+		Use: "confirm [FIRM]", Args: cobra.MaximumNArgs(1), Short: "Make verified emissions binding and public, and set the obligation (province)",
+		Long: `Confirm a firm's newest verification. Give the tonnes that "emission status" shows: the ledger
+refuses if it has another result. An objection must later be decided by a person who does not sign here.`,
+		Example: example("confirm plant --year 2025 --tonnes 2,355,364 --document HB-2026-19", "hubei", 1),
+	}
+	yearFlag(cmd, &o.Year)
+	documentFlag(cmd, &o.Document)
+	var tonnes tx.Tonnes
+	cmd.Flags().Var(amount.TonnesFlag(&tonnes), "tonnes", "the verified emissions, in whole tonnes")
+	firms := firmList(cmd, table.Column{Name: "verified", Aliases: []string{"核查排放量", "tonnes"}})
+	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
+		if cmd.Flags().Changed("tonnes") != (len(args) == 1) {
+			return nil, exit.Usage(errors.New("name a firm and give --tonnes, or give --table"))
+		}
+		given := ""
+		if len(args) == 1 {
+			given = tonnes.String()
+		}
+		rows, err := firms(args, given)
+		var all []any
+		for _, row := range rows {
+			if o.Tonnes, err = parse.Tonnes(row[1]); err != nil {
+				return nil, exit.Usage(fmt.Errorf("tonnes of %s: %w", row[0], err))
+			}
+			o.Entity = row[0]
+			all = append(all, new(o))
+		}
+		return batched(all), err
+	})
+}
+
+func (c commands) decide() *cobra.Command {
+	o := &tx.DecideObjection{}
+	cmd := &cobra.Command{
+		Use: "decide FIRM", Args: cobra.ExactArgs(1), Short: "Uphold or dismiss an objection (province)",
+		Long:    "Decide a firm's objection. A person who did not confirm the result must sign. If it is upheld, the body verifies again.",
+		Example: example("decide plant --year 2025 --uphold --text 'The calibration was valid' --document HB-2026-22", "hubei", 2),
+	}
+	yearFlag(cmd, &o.Year)
+	documentFlag(cmd, &o.Document)
+	cmd.Flags().BoolVar(&o.Upheld, "uphold", false, "uphold the objection")
+	dismiss := cmd.Flags().Bool("dismiss", false, "dismiss the objection")
+	cmd.Flags().StringVar(&o.Text, "text", "", "the reasons, in at most 256 bytes")
+	return c.signs(cmd, "year document text", func(args []string) (transactions, error) {
+		if o.Entity = args[0]; o.Upheld == *dismiss {
+			return nil, exit.Usage(errors.New("give --uphold or --dismiss"))
+		}
+		return one(o), nil
+	})
+}
+
+const bodyHelp = "BODY is an account id, or the unified social credit code of a body without an account, which also needs --name."
+
+func (c commands) evaluate() *cobra.Command {
+	o := &tx.EvaluateBody{}
+	cmd := &cobra.Command{
+		Use: "evaluate BODY", Args: cobra.ExactArgs(1), Short: "Publish an evaluation of a verifier, consultant or laboratory (province or ministry)",
+		Long:    "Publish an evaluation of a service body's work for a data year.\n" + bodyHelp,
+		Example: example("evaluate verifier --kind verifier --year 2025 --grade good --document HB-2026-40", "hubei", 2),
+	}
+	yearFlag(cmd, &o.Year)
+	documentFlag(cmd, &o.Document)
+	addEnum(cmd, "kind", &o.Kind, tx.TestingBody)
+	addEnum(cmd, "grade", &o.Grade, tx.GradeInadequate)
+	cmd.Flags().StringVar(&o.Name, "name", "", "name of a body without an account")
+	cmd.Flags().StringVar(&o.Remark, "remark", "", "a remark, which is published")
+	return c.signs(cmd, "year document kind grade", func(args []string) (transactions, error) {
+		o.Body = args[0]
+		return one(o), nil
+	})
+}
+
+func (c commands) enforcement() *cobra.Command {
+	return group("enforcement", "Record and list fines and orders to correct", c.recordEnforcement(), c.closeEnforcement(), c.enforcements())
+}
+
+func (c commands) recordEnforcement() *cobra.Command {
+	o := &tx.RecordEnforcement{}
+	cmd := &cobra.Command{
+		Use: "record FIRM", Args: cobra.ExactArgs(1), Short: "Publish a fine or an order to correct (province)",
+		Long:    "Publish a decision against a firm. It moves no money. \"query penalty\" shows the range of a fine for late surrender.",
+		Example: example("enforcement record plant --year 2025 --offence false-data --fine 500,000.00 --due 2026-12-31 --document HB-2026-51", "hubei", 2),
+	}
+	yearFlag(cmd, &o.Year)
+	documentFlag(cmd, &o.Document)
+	addEnum(cmd, "offence", &o.Offence, tx.LateSurrender)
+	cmd.Flags().Var(amount.YuanFlag(&o.Fine), "fine", "the fine, in yuan")
+	cmd.Flags().StringVar(&o.Order, "order", "", "what the firm must correct; it is published")
+	cmd.Flags().Var(amount.DayFlag(&o.Due), "due", "the last day to pay and to correct")
+	return c.signs(cmd, "year document offence due", func(args []string) (transactions, error) {
+		o.Entity = args[0]
+		return one(o), nil
+	})
+}
+
+func (c commands) closeEnforcement() *cobra.Command {
+	o := &tx.CloseEnforcement{}
+	cmd := &cobra.Command{
+		Use: "close FIRM DECISION", Args: cobra.ExactArgs(2), Short: "Record that a decision was fulfilled or revoked (province)",
+		Example: example("enforcement close plant HB-2026-51 --day 2026-12-10 --document receipt-118", "hubei", 2),
+	}
+	documentFlag(cmd, &o.Document)
+	cmd.Flags().Var(amount.DayFlag(&o.Day), "day", "the day of fulfilment or revocation")
+	cmd.Flags().BoolVar(&o.Revoked, "revoked", false, "the decision was revoked, not fulfilled")
+	return c.signs(cmd, "day document", func(args []string) (transactions, error) {
+		o.Entity, o.Decision = args[0], args[1]
+		return one(o), nil
+	})
+}

@@ -1,0 +1,170 @@
+package emission
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/amount"
+	"carbonledger/cli/exit"
+	"carbonledger/internal/parse"
+	"carbonledger/internal/table"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+func (c commands) finding() *cobra.Command {
+	return group("finding", "Raise, answer and close findings", c.raiseFinding(), c.answerFinding(), c.closeFinding())
+}
+
+func parseNumber(what, text string) (uint32, error) {
+	n, err := strconv.ParseUint(parse.Fold(text), 10, 32)
+	if err != nil || n == 0 {
+		return 0, exit.Usage(fmt.Errorf("%s is not the number of a %s", parse.Quote(text), what))
+	}
+	return uint32(n), nil
+}
+
+func (c commands) raiseFinding() *cobra.Command {
+	o := &tx.RaiseFinding{}
+	cmd := &cobra.Command{
+		Use: "raise FIRM", Args: cobra.ExactArgs(1), Short: "Raise a finding (city, province or ministry)",
+		Example: example("finding raise plant --year 2025 --facility unit-1 --month 3 --text 'Coal differs from the stock count'", "wuhan", 1),
+	}
+	yearFlag(cmd, &o.Year)
+	cmd.Flags().StringVar(&o.Facility, "facility", "", "the facility that it is about")
+	cmd.Flags().Uint32Var(&o.Month, "month", 0, "the month that it is about")
+	cmd.Flags().StringVar(&o.Text, "text", "", "the finding, in at most 256 bytes")
+	return c.signs(cmd, "year text", func(args []string) (transactions, error) {
+		o.Entity = args[0]
+		return one(o), nil
+	})
+}
+
+func (c commands) answerFinding() *cobra.Command {
+	o := &tx.AnswerFinding{}
+	cmd := &cobra.Command{
+		Use: "answer NUMBER", Args: cobra.ExactArgs(1), Short: "Answer a finding with an explanation or files (firm)",
+		Long:    "Answer a finding with an explanation, files or both. To answer with corrected values, use \"file month --finding\".",
+		Example: example("finding answer 1 --year 2025 --text 'The count was late' --file count.pdf", "plant", 1),
+	}
+	yearFlag(cmd, &o.Year)
+	cmd.Flags().StringVar(&o.Text, "text", "", "the explanation, in at most 256 bytes")
+	files := filesFlag(cmd)
+	return c.signs(cmd, "year", func(args []string) (_ transactions, err error) {
+		if o.Finding, err = parseNumber("finding", args[0]); err == nil {
+			o.Files, err = digests(*files)
+		}
+		return one(o), err
+	})
+}
+
+func (c commands) closeFinding() *cobra.Command {
+	var o tx.CloseFinding
+	cmd := &cobra.Command{
+		Use: "close FIRM NUMBER…", Args: cobra.MinimumNArgs(2), Short: "Close findings (the tier that raised them, or a higher one)",
+		Example: example("finding close plant 1 2 --year 2025 --text 'Explained'", "wuhan", 1),
+	}
+	yearFlag(cmd, &o.Year)
+	cmd.Flags().StringVar(&o.Text, "text", "", "the conclusion, in at most 256 bytes")
+	return c.signs(cmd, "year text", func(args []string) (_ transactions, err error) {
+		var all []any
+		for _, arg := range args[1:] {
+			if o.Finding, err = parseNumber("finding", arg); err != nil {
+				return nil, err
+			}
+			o.Entity = args[0]
+			all = append(all, new(o))
+		}
+		return slices.Collect(slices.Chunk(all, batchSize/2)), nil
+	})
+}
+
+func (c commands) verify() *cobra.Command {
+	o := &tx.SubmitVerification{}
+	cmd := &cobra.Command{
+		Use: "verify FIRM", Args: cobra.ExactArgs(1), Short: "Submit a verification with its corrections (commissioned body)",
+		Long: `Submit the verification of a firm's data year. Three persons of the body sign. Unless --out is
+given, the command first shows the result that the ledger will compute.
+
+--corrections is a spreadsheet with the columns facility, period, field, value and reason.
+The period is a month, facility or year, as in the firm's own sheet. The value "remove"
+removes what was filed. A new verification starts again from the firm's filings, so repeat
+the corrections that still hold.`,
+		Example: example("verify plant --year 2025 --file verification.pdf --corrections corrections.csv", "verifier", 3),
+	}
+	yearFlag(cmd, &o.Year)
+	file := cmd.Flags().String("file", "", "the verification report; only its name, size and SHA-256 are filed")
+	corrections := cmd.Flags().String("corrections", "", "`SHEET` of corrected values")
+	load := c.editionFlag(cmd, fromLedger)
+	return c.signs(cmd, "year file", func(args []string) (transactions, error) {
+		o.Entity = args[0]
+		e, err := load(o.Year)
+		if err == nil {
+			o.File, err = digest(*file)
+		}
+		if err == nil && *corrections != "" {
+			o.Corrections, err = readCorrections(*corrections, e, cmd.ErrOrStderr())
+		}
+		if err == nil && !offline(cmd) {
+			err = c.ask(cmd, access.Named, func(l ledger) error { return l.preview(cmd.ErrOrStderr(), e, o) })
+		}
+		return one(o), err
+	})
+}
+
+// preview shows the result of a verification before it is signed.
+func (l ledger) preview(to io.Writer, e *edition.Edition, o *tx.SubmitVerification) error {
+	d, err := l.dossier(o.Entity, o.Year)
+	if err != nil || d.Report == nil {
+		return err // without a report the ledger refuses, and says why
+	}
+	var sum tx.Tonnes
+	for _, in := range d.annuals() {
+		result, no := e.Verify(in, o.Corrections, 0)
+		if no != nil {
+			return exit.Usage(fmt.Errorf("the ledger would refuse this: %s", explain(no)))
+		}
+		sum += result.Tonnes
+	}
+	_, err = fmt.Fprintf(to, "%s reported %s for %d. This verification gives %s.\n", o.Entity, amount.Tonnes(d.Report.Tonnes), o.Year, amount.Tonnes(sum))
+	return err
+}
+
+func readCorrections(path string, e *edition.Edition, notes io.Writer) (all []tx.ValueCorrection, err error) {
+	t, err := readTable(path, append(slices.Clone(valueColumns), table.Column{Name: "reason", Aliases: []string{"理由"}, Required: true}), notes)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range t.Rows {
+		c := tx.ValueCorrection{Facility: r.Text("facility"), Field: fieldName(r), Reason: r.Text("reason")}
+		period := table.Value(r, "period", parsePeriod(e.Content.Year))
+		// A field has the same type in every sector that has it. Only its words and decimals differ, and the ledger checks those.
+		var field *tx.EditionField
+		for sector := tx.Power; sector <= tx.Aluminium && field == nil; sector++ {
+			_, field = findField(e, formOf(e, sector, period), c.Field)
+		}
+		switch {
+		case field == nil || period == periodPlan:
+			r.Problem("field", "%s is not a field that a firm files there", parse.Quote(c.Field))
+		case !r.Has("value"):
+			r.Problem("value", "give the corrected value, or \"remove\"")
+		case parse.Key(r.Cell("value")) != "remove":
+			c.Value = readCell(r, "value", &tx.EditionField{Type: field.Type, Unit: field.Unit, Decimals: 6})
+		}
+		if period == periodFacility {
+			c.Field = "facility." + c.Field
+		}
+		month, _ := strconv.Atoi(period)
+		c.Month = uint32(month)
+		all = append(all, c)
+	}
+	if err := t.Err(); err != nil {
+		return nil, exit.Usage(err)
+	}
+	return all, nil
+}

@@ -1,0 +1,251 @@
+package emission
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/amount"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/output"
+	"carbonledger/state/edition"
+	"carbonledger/state/formula"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+func everyMonth(uint32) bool { return true }
+
+func (c commands) trial() *cobra.Command {
+	sector, year := tx.Power, tx.Year(2025)
+	var points map[string]string
+	cmd := &cobra.Command{
+		Use: "trial [SHEET]", Args: cobra.MaximumNArgs(1),
+		Short: "Compute a year's emissions and allowances on this machine, without signing",
+		Long: `Run the validators' own computation on a spreadsheet, or without one on an invented plant.
+Nothing is signed, and no value leaves this machine. The months are taken as filed in time.
+
+Steel, cement and aluminium need their sector's balance point. Give it with --balance, or
+read it with --edition ledger: the year's point once it is fixed, and until then that of the
+year before. Without a point, the allocation is shown as equal to the emissions.
+
+The exit code is 1 if the ledger would refuse a filing.`,
+		Example: "  carbonledger emission trial\n  carbonledger emission trial --sector cement --balance cement=0.8500\n  carbonledger emission trial 2025.xlsx",
+	}
+	load := c.editionFlag(cmd, fromBundle)
+	addEnum(cmd, "sector", &sector, tx.Aluminium)
+	cmd.Flags().Var(amount.YearFlag(&year), "year", "data year of the invented plant")
+	cmd.Flags().StringToStringVar(&points, "balance", nil, "balance points, such as cement=0.8500")
+	cmd.RunE = func(_ *cobra.Command, args []string) (err error) {
+		t := &trial{points: map[tx.Sector]string{}}
+		if len(args) == 0 {
+			e, err := load(year)
+			if err != nil {
+				return err
+			}
+			t.sheet = exampleSheet(e, sector)
+		} else if cmd.Flags().Changed("sector") || cmd.Flags().Changed("year") {
+			return exit.Usage(errors.New("--sector and --year choose the invented plant: a sheet names its own"))
+		} else if t.sheet, err = readSheet(args[0], load, everyMonth, cmd.ErrOrStderr()); err != nil {
+			return err
+		}
+		for name, point := range points {
+			var s tx.Sector
+			if n, err := formula.ParseFiled(point); (enumFlag[tx.Sector]{&s, tx.Aluminium}).Set(name) != nil || err != nil || n.Sign() <= 0 {
+				return exit.Usage(fmt.Errorf("--balance %s=%s: give a sector and a number above 0, such as cement=0.8500", name, point))
+			}
+			t.points[s] = point
+		}
+		if cmd.Flag("edition").Value.String() == fromLedger {
+			if err := c.ask(cmd, access.Anonymous, t.readPoints); err != nil {
+				return err
+			}
+		}
+		r, err := t.run()
+		if err != nil {
+			return err
+		}
+		return c.print(cmd, r)
+	}
+	return cmd
+}
+
+type trial struct {
+	*sheet
+	points map[tx.Sector]string
+	notes  output.Lines
+	months []output.Record
+	broken []output.Record
+}
+
+func (t *trial) readPoints(l ledger) error {
+	for _, year := range []tx.Year{t.year, t.year - 1} {
+		fixed, err := l.balancePoints(year)
+		if err != nil {
+			return err
+		}
+		for _, f := range t.facilities {
+			if t.points[f.Sector] != "" || fixed[f.Sector] == "" {
+				continue
+			}
+			if t.points[f.Sector] = fixed[f.Sector]; year != t.year {
+				t.notes = append(t.notes, fmt.Sprintf("%s has no balance point for %d yet: this uses %s, that of %d", word(f.Sector), t.year, fixed[f.Sector], year))
+			}
+		}
+	}
+	return nil
+}
+
+func (t *trial) flag(flags []tx.RuleFlag, facility, period string) {
+	for _, f := range flags {
+		r := output.Record{}
+		r.Add("facility", facility)
+		r.Add("period", period)
+		r.Add("rule", f.Rule)
+		r.Add("result", word(f.Severity))
+		r.Add("at", f.Path)
+		r.Add("needs", f.Detail)
+		r.Add("text", t.edition.Rule(f.Rule).GetEnglish())
+		t.broken = append(t.broken, r)
+	}
+}
+
+func (t *trial) run() (r output.Record, err error) {
+	var results []tx.FacilityYear
+	var sectors []tx.Sector
+	var emitted tx.Tonnes
+	for _, f := range t.facilities {
+		result, err := t.runFacility(f)
+		if err != nil {
+			return r, err
+		}
+		if sectors = append(sectors, f.Sector); result != nil {
+			results, emitted = append(results, *result), emitted+result.Tonnes
+		}
+	}
+	if len(results) == 0 {
+		return r, exit.Usage(fmt.Errorf("%s has no month with a value: fill in the column \"value\"", t.path))
+	}
+	if len(t.plan) > 0 {
+		flags, no := t.edition.Plan(&tx.QualityPlan{Version: 1, Items: t.plan, Filed: t.edition.Deadline("plan", sectors)}, sectors)
+		if no != nil {
+			return r, t.refused(no, "", periodPlan)
+		}
+		t.flag(flags, "", periodPlan)
+	}
+	var steps output.Lines
+	allocated, no := t.allocate(results, &steps)
+	if no != nil {
+		return r, t.refused(no, "", periodYear)
+	}
+	r.Title = "trial"
+	r.Add("source", t.path)
+	r.Add("year", t.year)
+	r.Add("emissions", emitted)
+	r.Add("allowances", allocated)
+	r.Add("surplus", allocated-emitted)
+	r.Add("note", t.notes)
+	r.Add("allocation", steps)
+	r.Add("months", t.months)
+	r.Add("broken_rules", t.broken)
+	return r, nil
+}
+
+func (t *trial) allocate(results []tx.FacilityYear, steps *output.Lines) (sum tx.Tonnes, no *edition.Refusal) {
+	var rest []tx.FacilityYear
+	point := func(s tx.Sector) string { return t.points[s] }
+	for _, result := range results {
+		if _, no := t.edition.Allocate([]tx.FacilityYear{result}, point); no == nil || no.Reason != tx.ResultMissing {
+			rest = append(rest, result)
+			continue
+		}
+		sum += result.Tonnes
+		note := fmt.Sprintf("no balance point of %s is known, so its allocation is shown as its emissions: give --balance", word(result.Sector))
+		if !slices.Contains(t.notes, note) {
+			t.notes = append(t.notes, note)
+		}
+	}
+	tonnes, no := t.edition.Traced(func(l edition.Line) { *steps = append(*steps, stepLines(l)...) }).Allocate(rest, point)
+	return sum + tonnes, no
+}
+
+// runFacility returns nil for a facility without months.
+func (t *trial) runFacility(f *sheetFacility) (*tx.FacilityYear, error) {
+	computed, no := t.edition.Facility(f.Sector, f.Values)
+	if no != nil {
+		return nil, t.refused(no, f.Facility, periodFacility)
+	}
+	in := &edition.Annual{Facility: &tx.Facility{Id: f.Facility, Sector: f.Sector, Values: f.Values, Computed: computed}, Stated: f.stated}
+	var missing []string
+	for i, readings := range f.months {
+		month, due := uint32(i+1), t.edition.MonthsDue(in.Facility)&(1<<i) != 0
+		if len(readings) == 0 {
+			if due {
+				missing = append(missing, fmt.Sprint(month))
+			}
+			continue
+		}
+		if !due {
+			return nil, fmt.Errorf("%s: the ledger would refuse month %d of %s: it is before the start or after the closure", t.path, month, f.Facility)
+		}
+		computed, flags, no := t.edition.Month(&edition.Filing{
+			Facility: in.Facility, Month: month, Readings: readings, Plan: t.plan, Filed: edition.MonthEnd(t.year, month).Next(),
+			Other: func(year tx.Year, month uint32) *tx.Evidence {
+				if year != t.year {
+					return nil
+				}
+				return in.Months[month-1]
+			},
+		})
+		if no != nil {
+			return nil, t.refused(no, f.Facility, fmt.Sprint(month))
+		}
+		in.Months[i] = &tx.Evidence{Month: month, Readings: readings, Computed: computed}
+		t.flag(flags, f.Facility, fmt.Sprint(month))
+		row := output.Record{}
+		row.Add("facility", f.Facility)
+		row.Add("month", month)
+		row.Add("emissions", emissionOf(in.Months[i]))
+		t.months = append(t.months, row)
+	}
+	if in.Months == [12]*tx.Evidence{} {
+		return nil, nil
+	}
+	if len(missing) > 0 {
+		t.notes = append(t.notes, fmt.Sprintf("%s has no values for the months %s, so its year is incomplete", f.Facility, strings.Join(missing, ", ")))
+	}
+	result, flags, no := t.edition.Year(in)
+	if no != nil {
+		return nil, t.refused(no, f.Facility, periodYear)
+	}
+	t.flag(flags, f.Facility, periodYear)
+	return &result, nil
+}
+
+// emissionOf returns a month's emissions, in whole tonnes.
+func emissionOf(e *tx.Evidence) tx.Tonnes {
+	n, ok := formula.ParseNumber(edition.ValueOf(e.GetComputed(), "emission"))
+	if !ok {
+		return 0
+	}
+	return tx.Tonnes(n.Num().Int64() / max(1, n.Denom().Int64()))
+}
+
+// stepLines writes a step as "name = formula = numbers = value", in two lines if it is long. A step that only sets a
+// constant has none.
+func stepLines(l edition.Line) []string {
+	if strings.Trim(l.Formula, "'") == l.Value {
+		return nil
+	}
+	first, rest := strings.TrimPrefix(l.Path+"."+l.Name, ".")+" = "+l.Formula, "= "+l.Value
+	if numbers := strings.Trim(l.Numbers, "()"); numbers != l.Value && l.Numbers != l.Formula {
+		rest = "= " + l.Numbers + " " + rest
+	}
+	if len(first)+len(rest) > 100 {
+		return []string{first, "  " + rest}
+	}
+	return []string{first + " " + rest}
+}

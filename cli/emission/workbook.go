@@ -1,0 +1,242 @@
+package emission
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/output"
+	"carbonledger/internal/table"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+)
+
+// Workbook is a firm's spreadsheet of a data year, for programs that get it in memory. It is read as by the commands.
+type Workbook struct {
+	sheet  *sheet
+	ledger ledger
+}
+
+// WorkbookSource is the content of a spreadsheet, and what is to be read of it.
+type WorkbookSource struct {
+	Name    string
+	Content []byte
+	// Months are those whose values are read.
+	Months []uint32
+	// Digest finds a file by the name in the column "file". It is called only for the rows of Months.
+	Digest func(name string) (tx.FileDigest, error)
+}
+
+// ReadWorkbook reads a spreadsheet with the ledger's edition of its data year. Its later queries use ctx too.
+func ReadWorkbook(ctx context.Context, c *api.Client, from WorkbookSource) (*Workbook, error) {
+	t, err := table.Parse(from.Name, from.Content, table.Schema{Columns: sheetColumns})
+	if err != nil {
+		return nil, err
+	}
+	l := ledger{emissions.NewEmissionsClient(c.Conn()), ctx}
+	load := func(year tx.Year) (*edition.Edition, error) { return l.edition(year, 0) }
+	s, err := parseSheet(t, load, func(month uint32) bool { return slices.Contains(from.Months, month) }, from.Digest)
+	if err != nil {
+		return nil, err
+	}
+	return &Workbook{s, l}, nil
+}
+
+// WriteTemplate writes the spreadsheet of "emission template" in the format that name has. With example, it holds an
+// invented plant in place of the facilities.
+func WriteTemplate(w io.Writer, name string, e *edition.Edition, sector tx.Sector, facilities []string, example bool) error {
+	b := &blank{edition: e, sector: sector, items: usualItems[sector], filled: &sheet{}}
+	if example {
+		b.filled = exampleSheet(e, sector)
+	}
+	if example || len(facilities) == 0 {
+		facilities = []string{examplePlant(sector).ID}
+	}
+	if err := b.build(facilities); err != nil {
+		return err
+	}
+	return table.Write(w, name, b.rows)
+}
+
+// Edition returns the forms and rules of the workbook's data year.
+func (w *Workbook) Edition() *edition.Edition { return w.sheet.edition }
+
+// Facilities returns the declarations of the facilities.
+func (w *Workbook) Facilities() (all []*tx.SetFacility) {
+	for _, f := range w.sheet.facilities {
+		all = append(all, &f.SetFacility)
+	}
+	return all
+}
+
+// Plan returns the quality-control plan, without its document.
+func (w *Workbook) Plan() *tx.FilePlan { return &tx.FilePlan{Year: w.sheet.year, Items: w.sheet.plan} }
+
+// Report returns the annual report, without its document and declaration.
+func (w *Workbook) Report() *tx.FileReport {
+	return &tx.FileReport{Year: w.sheet.year, Facilities: w.sheet.stated()}
+}
+
+// Trial computes the year as "emission trial --edition ledger" does, and returns the same record.
+func (w *Workbook) Trial() (output.Record, error) {
+	t := &trial{sheet: w.sheet, points: map[tx.Sector]string{}}
+	if err := t.readPoints(w.ledger); err != nil {
+		return output.Record{}, err
+	}
+	return t.run()
+}
+
+// CheckedMonth is one month of one facility, with what the edition's rules say about it.
+type CheckedMonth struct {
+	Filing    *tx.FileEvidence
+	Emissions tx.Tonnes
+	// Cells are in the order of the filing's readings.
+	Cells []CheckedCell
+	// Results are those that concern no single cell.
+	Results []RuleResult
+	// Refused means that a result has the severity "stop".
+	Refused bool
+}
+
+// CheckedCell is a value of the spreadsheet.
+type CheckedCell struct {
+	Row     int
+	Path    string
+	Field   *tx.EditionField
+	Value   string
+	Results []RuleResult
+}
+
+// RuleResult is a broken rule, or another reason for which the ledger would refuse a filing.
+type RuleResult struct {
+	Severity         tx.Severity
+	English, Chinese string
+	// Detail is the rule's formula with the firm's numbers.
+	Detail string
+}
+
+// CheckMonths runs the rules on months as if a firm filed them, in order, on a day. It takes the facilities, the plan
+// and earlier months from the ledger where that has them, and else from the workbook.
+func (w *Workbook) CheckMonths(firm string, months []uint32, today tx.Day) (all []CheckedMonth, err error) {
+	s, onLedger := w.sheet, tx.EmissionYear{}
+	var filed []tx.Evidence
+	for _, year := range []tx.Year{s.year - 1, s.year} {
+		more, _, err := w.ledger.evidence(emissions.ListEvidenceRequest{Year: year, Party: firm})
+		if filed = append(filed, more...); err != nil && !api.IsNotFound(err) {
+			return nil, err
+		}
+	}
+	if out, err := w.ledger.GetEmissionYear(w.ledger.ctx,
+		&emissions.GetEmissionYearRequest{Year: s.year, Party: firm}); err == nil {
+		onLedger = out.Firm
+	} else if !api.IsNotFound(err) {
+		return nil, err
+	}
+	for _, month := range months {
+		filings, err := s.evidence(month, "")
+		if err != nil {
+			return nil, err
+		}
+		for _, filing := range filings {
+			checked, evidence := s.checkMonth(filing, &onLedger, filed, today)
+			all, filed = append(all, checked), append(filed, evidence)
+		}
+	}
+	return all, nil
+}
+
+// FilledMonths returns the months for which the workbook has a value, of those that were read.
+func (w *Workbook) FilledMonths() (months []uint32) {
+	for i := range uint32(12) {
+		if slices.ContainsFunc(w.sheet.facilities, func(f *sheetFacility) bool { return len(f.months[i]) > 0 }) {
+			months = append(months, i+1)
+		}
+	}
+	return months
+}
+
+func (s *sheet) checkMonth(filing *tx.FileEvidence, onLedger *tx.EmissionYear, filed []tx.Evidence, today tx.Day) (CheckedMonth, tx.Evidence) {
+	declared := s.facility(filing.Facility)
+	m := CheckedMonth{Filing: filing}
+	for _, r := range filing.Readings {
+		_, field := findField(s.edition, formOf(s.edition, declared.Sector, ""), r.Field)
+		row := s.rows[place{filing.Facility, fmt.Sprint(filing.Month), r.Field}]
+		m.Cells = append(m.Cells, CheckedCell{Row: row, Path: r.Field, Field: field, Value: r.Value})
+	}
+	in := &edition.Filing{Month: filing.Month, Readings: filing.Readings, Plan: s.plan, Filed: today}
+	in.Other = func(year tx.Year, month uint32) *tx.Evidence {
+		for i := range slices.Backward(filed) {
+			if e := &filed[i]; e.Facility == filing.Facility && e.Year == year && e.Month == month {
+				return e
+			}
+		}
+		return nil
+	}
+	if earlier := in.Other(s.year, filing.Month); earlier != nil {
+		in.Filed = earlier.Filed
+	}
+	if onLedger.Plan != nil {
+		in.Plan = onLedger.Plan.Items
+	}
+	var no *edition.Refusal
+	if i := slices.IndexFunc(onLedger.Facilities, func(f tx.Facility) bool { return f.Id == filing.Facility }); i >= 0 {
+		in.Facility = &onLedger.Facilities[i]
+	} else {
+		in.Facility = &tx.Facility{Id: filing.Facility, Sector: declared.Sector, Values: declared.Values}
+		in.Facility.Computed, no = s.edition.Facility(declared.Sector, declared.Values)
+	}
+	evidence := tx.Evidence{Year: s.year, Facility: filing.Facility, Month: filing.Month,
+		Readings: filing.Readings, Filed: in.Filed}
+	if no == nil {
+		evidence.Computed, evidence.Flags, no = s.edition.Month(in)
+	}
+	if m.Emissions = emissionOf(&evidence); no != nil {
+		m.addRefusal(s.edition, no)
+	}
+	for _, flag := range evidence.Flags {
+		m.addRule(s.edition.Rule(flag.Rule), flag.Path, flag.Detail)
+	}
+	return m, evidence
+}
+
+func (m *CheckedMonth) addRefusal(e *edition.Edition, no *edition.Refusal) {
+	m.Refused = true
+	where, _, _ := strings.Cut(no.Subject, ":")
+	id, path, _ := strings.Cut(where, " at ")
+	if rule := e.Rule(id); rule != nil {
+		m.addRule(rule, path, no.Detail)
+		return
+	}
+	result := RuleResult{Severity: tx.SeverityStop, English: no.Reason.Text(),
+		Chinese: no.Reason.TextChinese(), Detail: no.Subject}
+	m.attach(result, func(path string) bool { return path == where })
+}
+
+var identifier = regexp.MustCompile(`[a-z_][a-z0-9_.]*`)
+
+// addRule puts a broken rule beside the value that it is about, or beside those that its formula names.
+func (m *CheckedMonth) addRule(rule *tx.EditionRule, at, detail string) {
+	names := identifier.FindAllString(rule.GetWhen()+" "+rule.GetHolds(), -1)
+	m.attach(RuleResult{rule.GetSeverity(), rule.GetEnglish(), rule.GetChinese(), detail}, func(path string) bool {
+		return path == at || slices.ContainsFunc(names, func(name string) bool {
+			return path == strings.TrimPrefix(at+"."+strings.TrimSuffix(name, "_"), ".")
+		})
+	})
+}
+
+func (m *CheckedMonth) attach(result RuleResult, concerns func(path string) bool) {
+	found := false
+	for i := range m.Cells {
+		if c := &m.Cells[i]; concerns(c.Path) {
+			c.Results, found = append(c.Results, result), true
+		}
+	}
+	if !found {
+		m.Results = append(m.Results, result)
+	}
+}

@@ -1,0 +1,311 @@
+package operation
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/amount"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/outcome"
+	"carbonledger/cli/output"
+	"carbonledger/cli/sentence"
+	"carbonledger/internal/bulk"
+	"carbonledger/internal/parse"
+	"carbonledger/internal/table"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// tableKinds are the commands that take their operations from a table.
+var tableKinds = map[string]*bulk.Kind{
+	"account open": bulk.Accounts, "issue": bulk.Issues, "verification record": bulk.Verifications,
+	"obligation set": bulk.Obligations, "application decide": bulk.Decisions,
+}
+
+// tableAnnotation holds a command's key in tableKinds.
+const tableAnnotation = "table"
+
+// addTables gives --table to the commands that take one.
+func addTables(all []*cobra.Command) []*cobra.Command {
+	find := func(name string) *cobra.Command {
+		cmd := &cobra.Command{}
+		for commands, words := all, strings.Fields(name); len(words) > 0; commands, words = cmd.Commands(), words[1:] {
+			cmd = commands[slices.IndexFunc(commands, func(c *cobra.Command) bool { return c.Name() == words[0] })]
+		}
+		return cmd
+	}
+	for name, kind := range tableKinds {
+		addTable(find(name), name, kind)
+	}
+	addHolidays(find("calendar set"))
+	return all
+}
+
+func addTableFlags(cmd *cobra.Command, usage string) {
+	f := cmd.Flags()
+	if f.Lookup("table") == nil {
+		f.String("table", "", usage)
+	}
+	f.String("sheet", "", "`NAME` of the sheet of --table, if several have such a table")
+	f.StringArray("ignore-column", nil, "`HEADER` of a column of --table that is not to be read (repeatable)")
+}
+
+func tableSchema(cmd *cobra.Command, s table.Schema) table.Schema {
+	ignore, _ := cmd.Flags().GetStringArray("ignore-column")
+	s.Sheet, s.Ignore = cmd.Flag("sheet").Value.String(), slices.Concat(s.Ignore, ignore)
+	return s
+}
+
+func addTable(cmd *cobra.Command, name string, kind *bulk.Kind) {
+	var columns []string
+	for _, c := range kind.Columns {
+		columns = append(columns, c.Name)
+	}
+	addTableFlags(cmd, "CSV or .xlsx `FILE` with one row for each operation")
+	cmd.Annotations = map[string]string{tableAnnotation: name}
+	cmd.Long = strings.TrimSpace(fmt.Sprintf(`%s
+
+With --table, each row of a spreadsheet is one operation. All rows are checked and summed,
+then signed together. Rows that are already booked are left out, so the command can be run
+again. The columns are described in docs/institutions/spreadsheets.md:
+%s.`, cmd.Long, strings.Join(columns, ", ")))
+	single := cmd.Args
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if tableKind(cmd) == nil {
+			return single(cmd, args)
+		}
+		if len(args) > 0 {
+			return fmt.Errorf("--table takes the place of the argument %s: give one of the two", parse.Quote(args[0]))
+		}
+		cmd.Flags().VisitAll(func(f *pflag.Flag) { delete(f.Annotations, cobra.BashCompOneRequiredFlag) })
+		return nil
+	}
+}
+
+// tableKind returns nil unless the command line asks for the rows of a table. A single issue names its table too.
+func tableKind(cmd *cobra.Command) *bulk.Kind {
+	kind, f := tableKinds[cmd.Annotations[tableAnnotation]], cmd.Flags()
+	if !f.Changed("table") || kind == bulk.Issues && f.Changed("tonnes") {
+		return nil
+	}
+	return kind
+}
+
+// addHolidays lets "calendar set" fill --closed and --working from a file.
+func addHolidays(cmd *cobra.Command) {
+	addTableFlags(cmd, "holiday `FILE`: a list of days off, or a CSV or .xlsx table with the columns date and type (off or work)")
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if !cmd.Flags().Changed("table") {
+			return run(cmd, args)
+		}
+		year, err := parse.Year(args[0])
+		if err != nil {
+			return exit.Usage(err)
+		}
+		c, notes, err := bulk.Holidays(cmd.Flag("table").Value.String(), tableSchema(cmd, bulk.HolidaySchema), year)
+		if printNotes(cmd, notes); err != nil {
+			return exit.Usage(err)
+		}
+		for flag, days := range map[string][]tx.Day{"closed": c.Closed, "working": c.Working} {
+			if len(days) > 0 {
+				err = errors.Join(err, cmd.Flags().Set(flag, amount.Days(days)))
+			}
+		}
+		if err != nil {
+			return exit.Usage(err)
+		}
+		return run(cmd, args)
+	}
+}
+
+// readInput reads the table and the flags that apply to all of its rows.
+func readInput(cmd *cobra.Command, kind *bulk.Kind) (in bulk.Input, err error) {
+	path, f := cmd.Flag("table").Value.String(), cmd.Flags()
+	in = bulk.Input{Flags: map[string]string{}, ParseKeys: parseGrants}
+	for _, name := range []string{"entity", "beneficiary", "tonnes", "name", "uscc", "proven"} {
+		if f.Changed(name) {
+			return in, fmt.Errorf("--%s is for a single operation: with --table, put it into a column", name)
+		}
+	}
+	for _, name := range kind.Flags {
+		if f.Changed(name) {
+			in.Flags[name] = f.Lookup(name).Value.String()
+		}
+	}
+	for _, word := range []string{"approve", "refuse"} {
+		if in.Flags[word] == "true" && in.Flags["decision"] != "" {
+			return in, errors.New("give --approve or --refuse, not both")
+		} else if in.Flags[word] == "true" {
+			in.Flags["decision"] = word
+		}
+	}
+	in.HashFile = func(s string) ([]byte, error) {
+		if sum, err := parse.SHA256(s); err == nil {
+			return sum, nil
+		}
+		if s != in.Flags["report"] && !filepath.IsAbs(s) { // a cell names a file beside the table
+			s = filepath.Join(filepath.Dir(path), s)
+		}
+		return sha256Of(s)
+	}
+	content, err := table.ReadFile(path)
+	if err != nil {
+		return in, err
+	}
+	sum := sha256.Sum256(content)
+	in.SHA256 = sum[:]
+	in.Table, err = table.Parse(path, content, tableSchema(cmd, table.Schema{Columns: kind.Columns}))
+	if err != nil && strings.Contains(err.Error(), "unknown column") {
+		err = fmt.Errorf("%w\n--ignore-column HEADER skips a column", err)
+	} else if err == nil && len(in.Table.Rows) == 0 {
+		err = fmt.Errorf("%s has no rows below its header", path)
+	}
+	return in, err
+}
+
+// runTable checks all rows of a table, and then signs those that are not booked yet.
+func (s *Signing) runTable(cmd *cobra.Command, kind *bulk.Kind) error {
+	if err := s.Check(); err != nil {
+		return err
+	}
+	in, err := readInput(cmd, kind)
+	if err != nil {
+		return exit.Usage(err)
+	}
+	items, before, err := s.checkTable(cmd, kind, in)
+	if printNotes(cmd, in.Table.Notes); err != nil {
+		return err
+	}
+	if err := in.Table.Err(); err != nil {
+		return fmt.Errorf("nothing was signed: %w", err)
+	}
+	groups := bulk.Transactions(items)
+	var lists [][]tx.Operation
+	for _, group := range groups {
+		lists = append(lists, bulk.Operations(group))
+	}
+	if len(lists) > 0 {
+		s.summary = fmt.Sprintf("%s: %d of %d rows to sign, %d already %s", in.Table.File, len(items), len(in.Table.Rows), before, kind.Done)
+		s.summary = strings.Join(append([]string{s.summary}, sentence.ControlTotal(bulk.Operations(items))...), "; ")
+		if err = s.Run(cmd, lists); err != nil && s.accepted == 0 {
+			return err
+		}
+	}
+	if err == nil {
+		s.accepted = len(groups)
+	}
+	return errors.Join(err, s.printTableResult(cmd, kind, len(in.Table.Rows), before, len(slices.Concat(groups[:s.accepted]...))))
+}
+
+func (s *Signing) printTableResult(cmd *cobra.Command, kind *bulk.Kind, rows, before, now int) error {
+	state := kind.Done
+	switch {
+	case s.dryRun:
+		state = "checked"
+	case s.out != "":
+		state = "signed"
+	case s.prepare:
+		state = "prepared"
+	}
+	if s.Flags.JSON {
+		r := output.Record{Title: "table"}
+		r.Add("rows", rows)
+		r.Add("booked_before", before)
+		r.Add("state", state)
+		r.Add("count", now)
+		return r.Print(cmd.OutOrStdout(), true)
+	}
+	text := fmt.Sprintf("%d of %d %s", now, rows, state)
+	if before > 0 && state == kind.Done {
+		text = fmt.Sprintf("%d of %d %s, %d of them before", before+now, rows, state, before)
+	} else if before > 0 {
+		text += fmt.Sprintf(", %d %s before", before, kind.Done)
+	}
+	_, err := fmt.Fprintln(cmd.OutOrStdout(), text)
+	return err
+}
+
+// checkTable compares the rows with the ledger and tries them in dry runs. It records problems in the table.
+func (s *Signing) checkTable(cmd *cobra.Command, kind *bulk.Kind, in bulk.Input) (items []bulk.Item, before int, err error) {
+	f, err := s.Flags.Founding()
+	if err != nil {
+		return nil, 0, err
+	}
+	keys, err := s.Keys(cmd)
+	if err != nil {
+		return nil, 0, err
+	}
+	err = s.Flags.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
+		if err := access.SameChain(ctx, c, &f); err != nil {
+			return err
+		}
+		if items, before, err = kind.Plan(ctx, c, in); err != nil {
+			return err
+		}
+		for _, group := range bulk.Transactions(items) {
+			if more, err := s.tryRows(cmd, c, &f, keys, in.Table, slices.Clone(group)); err != nil || !more {
+				return err
+			}
+		}
+		return nil
+	})
+	return items, before, err
+}
+
+// signerReasons are refusals that concern the signers, not a row.
+var signerReasons = []tx.Reason{
+	tx.UnknownParty, tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid, tx.NotSignedByParty, tx.WrongRole, tx.OpeningIncomplete,
+	tx.MissingSecondPerson, tx.MissingCosignature, tx.SamePerson,
+}
+
+// tryRows runs rows as one dry run, and again without each row that is refused. It reports whether trying more rows
+// is of use.
+func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, keys []tx.PrivateKey, t *table.Table,
+	items []bulk.Item,
+) (more bool, err error) {
+	for len(items) > 0 && t.Problems.Count < table.MaxProblems {
+		bodies, err := (&Signing{Flags: s.Flags}).bodies(f, [][]tx.Operation{bulk.Operations(items)})
+		if err != nil {
+			return false, err
+		}
+		raw, err := tx.NewDryRun(f.Hash, bodies[0], keys...)
+		if err != nil {
+			return false, err
+		}
+		ctx, cancel := s.Flags.Patience(cmd)
+		out, err := c.Check(ctx, &api.CheckRequest{Transaction: raw})
+		if cancel(); err != nil {
+			return false, err
+		}
+		no := out.Receipt.Rejection()
+		if no == nil {
+			return true, nil
+		}
+		at := min(int(no.Operation), len(items)-1)
+		if (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare) {
+			t.Notes = append(t.Notes, "others have yet to sign, so the rows were compared with the ledger but not tried on it")
+			return false, nil
+		}
+		text := fmt.Sprintf("%s (%s)", no.Reason.Text(), no.Reason)
+		for _, detail := range []string{no.Subject, outcome.Numbers(no)} {
+			if detail != "" {
+				text += ": " + detail
+			}
+		}
+		if items[at].Row.Problem("", "the ledger would refuse it: %s", text); slices.Contains(signerReasons, no.Reason) {
+			return false, nil
+		}
+		items = slices.Delete(items, at, at+1)
+	}
+	return len(items) == 0, nil
+}

@@ -1,0 +1,312 @@
+package operation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/amount"
+	"carbonledger/cli/choice"
+	"carbonledger/cli/exit"
+	"carbonledger/node/api"
+	"carbonledger/node/api/marketdata"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+// The commands with which a trader sends orders to the ledger's own matching. --reference names both the transaction
+// and its order: see withReference.
+
+// terms are the arguments INSTRUMENT SIDE TONNES, and the flag --day.
+type terms struct {
+	instrument string
+	side       tx.Side
+	tonnes     tx.Tonnes
+	day        tx.Day
+}
+
+func (t *terms) addDayFlag(cmd *cobra.Command) {
+	cmd.Flags().Var(amount.DayFlag(&t.day), "day", "trading day on which the order is valid (default: the ledger's day, from a node)")
+}
+
+// addOrderFlags adds the flags of an order with one price.
+func (t *terms) addOrderFlags(cmd *cobra.Command, price *tx.Fen, usage string) {
+	t.addDayFlag(cmd)
+	cmd.Flags().Var(amount.YuanFlag(price), "price", usage)
+}
+
+// read parses the arguments and finds the day.
+func (t *terms) read(g *access.Flags, cmd *cobra.Command, args []string) (err error) {
+	t.instrument = args[0]
+	if t.side, err = choice.Sides.Parse("side", args[1]); err != nil {
+		return exit.Usage(fmt.Errorf("side %q: use %s", args[1], choice.Sides))
+	}
+	if t.tonnes, err = amount.ParseTonnes(args[2]); err != nil {
+		return exit.Usage(err)
+	}
+	return t.findDay(g, cmd)
+}
+
+func (t *terms) findDay(g *access.Flags, cmd *cobra.Command) error {
+	if t.day != 0 {
+		return nil
+	}
+	return g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+		head, err := c.Head(ctx)
+		if err != nil {
+			return fmt.Errorf("ask for the ledger's day (or give --day): %w", err)
+		}
+		t.day = head.Day
+		return nil
+	})
+}
+
+func newOrderPlaceCommand(g *access.Flags) *cobra.Command {
+	var t terms
+	var price tx.Fen
+	cmd := &cobra.Command{
+		Use: "place INSTRUMENT buy|sell TONNES", Args: cobra.ExactArgs(3),
+		Short: "Put a listed order into the ledger's order book (trader)",
+		Long: `Put a listed order into the ledger's order book. Its units or money are locked until it is
+taken or withdrawn, or the day closes. Orders never match by themselves: if the other side
+already has this price or a better one, use "order take". --reference also names the order,
+for "order withdraw".`,
+		Example: "  carbonledger order place CEA23 sell 5,000 --price 70.10 --reference S-4" + asParty("plant"),
+	}
+	t.addOrderFlags(cmd, &price, "price in yuan a tonne")
+	return verbSeeing(g, cmd, []string{"price"}, func(cmd *cobra.Command, args []string) ([]tx.Operation, error) {
+		err := t.read(g, cmd, args)
+		o := &tx.PlaceOrder{Day: t.day, Instrument: t.instrument, Side: t.side, Price: price, Tonnes: t.tonnes}
+		return []tx.Operation{{Operation: &tx.Operation_PlaceOrder{PlaceOrder: o}}}, err
+	})
+}
+
+func newOrderTakeCommand(g *access.Flags) *cobra.Command {
+	var t terms
+	var upTo, downTo tx.Fen
+	var picked []string
+	var partial bool
+	cmd := &cobra.Command{
+		Use: "take INSTRUMENT buy|sell TONNES", Args: cobra.ExactArgs(3),
+		Short: "Trade with listed orders in the book, best price first (trader)",
+		Long: `Trade with listed orders in the book. A buyer gives --up-to, a seller --down-to. The command
+reads the board, picks the oldest orders at the best prices, and shows them before you sign.
+Each trade is at the price of the order that it takes.
+
+The ledger refuses the whole taking if a picked order has gone or shrunk, or a better price
+has appeared. With --partial it takes what is still there. --pick names the orders by hand;
+together with --day it needs no network.`,
+		Example: "  carbonledger order take CEA23 buy 5,000 --up-to 70.10" + asParty("plant") +
+			"\n  carbonledger order take CEA23 sell 300 --pick 17:69.90:300" + asParty("plant"),
+	}
+	t.addDayFlag(cmd)
+	f := cmd.Flags()
+	f.Var(amount.YuanFlag(&upTo), "up-to", "buy: highest price to pay, in yuan a tonne")
+	f.Var(amount.YuanFlag(&downTo), "down-to", "sell: lowest price to accept, in yuan a tonne")
+	f.StringArrayVar(&picked, "pick", nil, "an order to take, as NUMBER:PRICE:TONNES; repeat it, best price first")
+	f.BoolVar(&partial, "partial", false, "accept fewer tonnes if the book does not have all of them")
+	return verbSeeing(g, cmd, nil, func(cmd *cobra.Command, args []string) (_ []tx.Operation, err error) {
+		limit, flag := upTo, "--up-to"
+		if args[1] == "sell" {
+			limit, flag = downTo, "--down-to"
+		}
+		if limit != upTo+downTo || (limit == 0) == (len(picked) == 0) {
+			return nil, exit.Usage(fmt.Errorf("give either %s PRICE or --pick", flag))
+		}
+		if err := t.read(g, cmd, args); err != nil {
+			return nil, err
+		}
+		o := &tx.TakeOrders{Day: t.day, Instrument: t.instrument, Side: t.side, Partial: partial}
+		if limit == 0 {
+			o.Picks, err = parsePicks(picked, t.tonnes)
+		} else {
+			err = g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+				out, err := marketdata.NewMarketDataClient(c.Conn()).GetBoard(ctx, &marketdata.GetBoardRequest{Instrument: t.instrument})
+				if err == nil {
+					o.Picks, err = t.pickFrom(&out.Board, limit, partial)
+				}
+				return err
+			})
+		}
+		return []tx.Operation{{Operation: &tx.Operation_TakeOrders{TakeOrders: o}}}, err
+	})
+}
+
+// pickFrom picks the oldest orders at the best prices within a limit.
+func (t *terms) pickFrom(b *tx.Board, limit tx.Fen, partial bool) (picks []tx.Pick, err error) {
+	if t.tonnes <= 0 {
+		return nil, exit.Usage(errors.New("give at least one tonne"))
+	}
+	if b.Day != t.day {
+		return nil, fmt.Errorf("trading on %s is not open: nothing was signed", t.day)
+	}
+	levels := b.Sell
+	if t.side == tx.Sell {
+		levels = b.Buy
+	}
+	missing := t.tonnes
+	for _, level := range levels {
+		for _, o := range level.Oldest {
+			// The price that is signed is the one to check, whatever else the node says.
+			if within := t.side == tx.Buy && o.Price <= limit || t.side == tx.Sell && o.Price >= limit; within && missing > 0 && len(picks) < tx.MaxPicks {
+				o.Tonnes = min(max(o.Tonnes, 1), missing)
+				picks, missing = append(picks, o), missing-o.Tonnes
+			}
+		}
+	}
+	switch {
+	case len(picks) == 0:
+		return nil, fmt.Errorf("the book has no order at %s or better: nothing was signed; see \"query board %s\", or use \"order place\"", limit, t.instrument)
+	case missing > 0 && !partial:
+		return nil, fmt.Errorf("one taking can get only %s at %s or better: nothing was signed; add --partial to take them",
+			amount.Tonnes(t.tonnes-missing), limit)
+	}
+	return picks, nil
+}
+
+// parsePicks reads NUMBER:PRICE:TONNES. The tonnes must add up to what the trader asked for.
+func parsePicks(texts []string, tonnes tx.Tonnes) (picks []tx.Pick, err error) {
+	var sum tx.Tonnes
+	for _, text := range texts {
+		number, rest, _ := strings.Cut(text, ":")
+		price, quantity, _ := strings.Cut(rest, ":")
+		var p tx.Pick
+		var errs [3]error
+		p.Order, errs[0] = strconv.ParseInt(number, 10, 64)
+		p.Price, errs[1] = amount.ParseYuan(price)
+		p.Tonnes, errs[2] = amount.ParseTonnes(quantity)
+		if errors.Join(errs[:]...) != nil {
+			return nil, exit.Usage(fmt.Errorf("--pick %q: use NUMBER:PRICE:TONNES, such as 17:69.90:300", text))
+		}
+		picks, sum = append(picks, p), sum+p.Tonnes
+	}
+	if sum != tonnes {
+		return nil, exit.Usage(fmt.Errorf("the picks add up to %s, not to %s", amount.Tonnes(sum), amount.Tonnes(tonnes)))
+	}
+	return picks, nil
+}
+
+func newBulkOfferCommand(g *access.Flags) *cobra.Command {
+	var t terms
+	o := &tx.OfferBlock{}
+	cmd := &cobra.Command{
+		Use: "offer INSTRUMENT buy|sell TONNES", Args: cobra.ExactArgs(3),
+		Short: "Offer a bulk agreement, or make a counter-offer (trader)",
+		Long: `Offer a bulk agreement. Its units or money are locked until it is accepted or withdrawn, or
+the day closes. The offer is public unless it has --to or --answers. Answering a counter-offer
+withdraws your own earlier offer. --reference also names the order, for "order withdraw".`,
+		Example: "  carbonledger bulk offer CEA23 sell 200,000 --price 69.00 --reference S-5" + asParty("plant") +
+			"\n  carbonledger bulk offer CEA23 buy 150,000 --price 68.00 --answers 12" + asParty("mill"),
+	}
+	t.addOrderFlags(cmd, &o.Price, "price in yuan a tonne")
+	f := cmd.Flags()
+	f.StringVar(&o.To, "to", "", "id of the only party that may accept or answer it")
+	f.Int64Var(&o.Answers, "answers", 0, "order number of the offer to which this is a counter-offer")
+	return verbSeeing(g, cmd, []string{"price"}, func(cmd *cobra.Command, args []string) ([]tx.Operation, error) {
+		if o.To != "" && o.Answers != 0 {
+			return nil, exit.Usage(errors.New("give --to or --answers, not both: a counter-offer goes to the party that it answers"))
+		}
+		err := t.read(g, cmd, args)
+		o.Day, o.Instrument, o.Side, o.Tonnes = t.day, t.instrument, t.side, t.tonnes
+		return []tx.Operation{{Operation: &tx.Operation_OfferBlock{OfferBlock: o}}}, err
+	})
+}
+
+func newBulkAcceptCommand(g *access.Flags) *cobra.Command {
+	var t terms
+	o := &tx.AcceptBlock{}
+	cmd := &cobra.Command{
+		Use: "accept NUMBER", Args: cobra.ExactArgs(1),
+		Short: "Accept a bulk offer whole (trader)",
+		Long: `Accept the bulk offer with this order number, as "query offers" or "query own-offers" shows it.
+The command looks up its terms and shows them before you sign. Terms that you give are signed
+instead, and the ledger refuses if the offer has others. With all of them and --day it needs
+no network.`,
+		Example: "  carbonledger bulk accept 12" + asParty("mill"),
+	}
+	t.addOrderFlags(cmd, &o.Price, "the offer's price in yuan a tonne")
+	f := cmd.Flags()
+	f.StringVar(&o.Instrument, "instrument", "", "the offer's vintage, such as CEA23")
+	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "the offer's tonnes")
+	return verbSeeing(g, cmd, nil, func(cmd *cobra.Command, args []string) (_ []tx.Operation, err error) {
+		if o.Order, err = strconv.ParseInt(args[0], 10, 64); err != nil {
+			return nil, exit.Usage(fmt.Errorf("%q is not an order number: see \"query offers\"", args[0]))
+		}
+		if o.Instrument == "" || o.Price == 0 || o.Tonnes == 0 {
+			if err := completeTerms(g, cmd, o); err != nil {
+				return nil, err
+			}
+		}
+		err = t.findDay(g, cmd)
+		o.Day = t.day
+		return []tx.Operation{{Operation: &tx.Operation_AcceptBlock{AcceptBlock: o}}}, err
+	})
+}
+
+// completeTerms fills in what the trader left out from the offer. Only an offer that is not public needs the key.
+func completeTerms(g *access.Flags, cmd *cobra.Command, o *tx.AcceptBlock) error {
+	for _, identity := range []access.Identity{access.Anonymous, access.Named} {
+		offer, err := findOffer(g, cmd, identity, o.Order)
+		if err != nil {
+			return err
+		}
+		if offer != nil {
+			o.Instrument, o.Price, o.Tonnes = cmp.Or(o.Instrument, offer.Instrument), cmp.Or(o.Price, offer.Price), cmp.Or(o.Tonnes, offer.Tonnes)
+			fmt.Fprintf(cmd.ErrOrStderr(), "Order %d is an offer to %s, so you %s.\n", o.Order, choice.Sides.Word(offer.Side), choice.Sides.Word(offer.Side.Opposite()))
+			return nil
+		}
+	}
+	return fmt.Errorf("order %d is not an open bulk offer that %s may accept: nothing was signed; see \"query offers\"", o.Order, g.Party)
+}
+
+func findOffer(g *access.Flags, cmd *cobra.Command, identity access.Identity, number int64) (offer *tx.BulkOffer, err error) {
+	list := marketdata.MarketDataClient.ListOffers
+	if identity == access.Named {
+		list = marketdata.MarketDataClient.ListOwnOffers
+	}
+	err = g.Ask(cmd, identity, func(ctx context.Context, c *api.Client) error {
+		for in := (&marketdata.ListOffersRequest{}); ; {
+			out, err := list(marketdata.NewMarketDataClient(c.Conn()), ctx, in)
+			if err != nil {
+				return err
+			}
+			if i := slices.IndexFunc(out.Offers, func(o tx.BulkOffer) bool { return o.Order == number }); i >= 0 {
+				offer = &out.Offers[i]
+			}
+			if offer != nil || out.Page.Complete || out.Page.Cursor == in.Cursor {
+				return nil
+			}
+			in.Cursor = out.Page.Cursor
+		}
+	})
+	return offer, err
+}
+
+// orderOf is the reference of the direct order that a signed transaction makes; "" for none.
+func orderOf(raw []byte) string {
+	if d, err := tx.Decode(raw); err == nil {
+		if reference := d.Body.Operations[0].OrderReference(); reference != nil {
+			return *reference
+		}
+	}
+	return ""
+}
+
+// showOrder tells a trader the number of an accepted order and how much of it was traded. The receipt is already
+// printed and stands, so a failure is only a note.
+func showOrder(ctx context.Context, cmd *cobra.Command, c *api.Client, r *tx.Receipt, reference string) {
+	out, err := c.GetOrder(ctx, &api.GetOrderRequest{Party: r.Party, Reference: reference, MinHeight: r.Height})
+	if err != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: the order was accepted, but reading it back failed: %v\n", err)
+		return
+	}
+	o := &out.Order
+	fmt.Fprintf(cmd.OutOrStdout(), "  order %d (%s) is %s: %s of %s traded\n",
+		o.Number, o.Reference, choice.OrderStates.Word(o.State), amount.Tonnes(o.Filled), amount.Tonnes(o.Quantity))
+}

@@ -1,0 +1,80 @@
+package sentence
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+
+	"carbonledger/tx"
+)
+
+func init() {
+	maps.Copy(valueNames, map[any]wordPair{
+		tx.CCERParticipant: {"自愿减排市场参与方", "CCER participant"}, tx.MarketRegulator: {"市场监管部门", "market regulator"},
+		tx.CertificateCentre: {"绿证核发机构", "green certificate centre"},
+
+		tx.Compensation: {"等量补偿", "compensation"}, tx.TransferAbroad: {"跨境使用", "use abroad"},
+
+		tx.InputSourceUnspecified: {"未指明", "unspecified"}, tx.MonitoredInput: {"监测值", "monitored"},
+		tx.OptionalInput: {"可选监测值", "optional"}, tx.ConstantInput: {"常数", "constant"}, tx.GridInput: {"电网因子", "grid factor"},
+		tx.FactInput: {"项目事实", "fact"}, tx.YearFactInput: {"年度事实", "yearly fact"},
+
+		tx.NumberType: {"数值", "number"}, tx.TextType: {"文本", "text"}, tx.TruthType: {"是否", "yes or no"},
+	})
+}
+
+// ccerLines writes the lists in operations of the voluntary market, each item after a line break. It reports false
+// for any other value.
+func (w Wording) ccerLines(value any) (string, bool) {
+	var b strings.Builder
+	switch all := value.(type) {
+	case []tx.MonitoredValue:
+		for _, v := range all {
+			b.WriteString("\n" + assignments(v))
+		}
+	case []tx.MonitoredYear:
+		for _, y := range all {
+			fmt.Fprintf(&b, "\n%d: %s", y.Year, assignments(y.Values...))
+			if y.Tonnes != 0 {
+				b.WriteString(" " + w.tonnes(y.Tonnes))
+			}
+			for _, item := range y.Items {
+				fmt.Fprintf(&b, "\n%d, %s: %s", y.Year, plainly(item.List), assignments(item.Values...))
+			}
+		}
+	case []tx.MethodologyInput:
+		for _, in := range all {
+			name, source := strings.TrimPrefix(in.List+"."+in.Name, "."), valueNames[in.Source]
+			fmt.Fprintf(&b, "\n%s %s", w.in(source.Chinese, source.English), plainly(name))
+			if in.Value != "" {
+				b.WriteString(" = " + plainly(in.Value))
+			}
+		}
+	case []tx.MethodologyCondition:
+		for _, c := range all {
+			if c.Holds == "" {
+				fmt.Fprintf(&b, w.in("\n由机构确认的条件 %q", "\ncondition that the body attests: %q"), c.Text)
+				continue
+			}
+			fmt.Fprintf(&b, w.in("\n条件 %s: %q", "\ncondition %s: %q"), plainly(c.Name), c.Holds)
+			if c.YearCountsZero {
+				b.WriteString(w.in("，否则该年度为0吨", ", or else the year earns 0 t"))
+			}
+		}
+	case []tx.MethodologyStep:
+		for _, s := range all {
+			fmt.Fprintf(&b, "\n%s = %q", plainly(s.Name), s.Formula)
+		}
+	default:
+		return "", false
+	}
+	return b.String(), true
+}
+
+func assignments(values ...tx.MonitoredValue) string {
+	var all []string
+	for _, v := range values {
+		all = append(all, plainly(v.Name)+" = "+plainly(v.Value))
+	}
+	return strings.Join(all, ", ")
+}

@@ -1,0 +1,27 @@
+package status
+
+import (
+	"fmt"
+
+	"carbonledger/cli/terminal"
+	"carbonledger/node/datadir"
+
+	"github.com/spf13/cobra"
+)
+
+// withDivergence reports that the validator of a data directory has stopped as diverged: as part of a bad verdict, or
+// as a warning beside a good one.
+func withDivergence(cmd *cobra.Command, data string, verdict error) error {
+	if data == "" {
+		return verdict
+	}
+	reason := datadir.Diverged(data)
+	switch {
+	case reason == "":
+	case verdict != nil:
+		return fmt.Errorf("%w; the validator of %s has stopped: %s", verdict, data, reason)
+	default:
+		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: the validator of %s has stopped: %s\n", data, terminal.Visible(reason))
+	}
+	return verdict
+}

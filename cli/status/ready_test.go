@@ -1,0 +1,30 @@
+package status
+
+import (
+	"testing"
+
+	"carbonledger/node/api"
+)
+
+// TestCheckCountsReadyVoters: a node of an earlier release reports no critical site while a peer is catching up.
+func TestCheckCountsReadyVoters(t *testing.T) {
+	for name, test := range map[string]struct {
+		lag          uint64
+		ready, alarm bool
+	}{
+		"all are ready":            {0, true, false},
+		"one says it is not ready": {3, false, true},
+		"one lags":                 {5000, true, true},
+	} {
+		answers := []nodeAnswer{
+			{status: &api.StatusResponse{Node: "wuhan-1", Site: "Wuhan", Voter: true, Serving: true, Peers: []api.PeerStatus{
+				{Name: "shanghai-1", Site: "Shanghai", Voter: true, Reachable: true},
+				{Name: "beijing-1", Site: "Beijing", Voter: true, Reachable: true, Lag: test.lag},
+			}}},
+			{status: &api.StatusResponse{Node: "beijing-1", Site: "Beijing", Voter: true, Serving: test.ready}},
+		}
+		if err := verdict(answers, true); (err != nil) != test.alarm {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package web_test
+
+import (
+	"context"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
+)
+
+var ccerPages = []struct{ path, shows string }{
+	{"/ccer", "106|12,700,000|Past a deadline"},
+	{"/ccer/projects", "000100|Next page"},
+	{"/ccer/projects/000002", "DEMO-000002|the public|Example City Marathon"},
+	{"/ccer/projects/2?report=1", "428,500|net * factor"},
+	{"/ccer/methodologies", "CCER-01-002 V01|0.7703|ccer-body-1"},
+	{"/ccer/methodologies/CCER-10-001/V01", "min(measured, derived)"},
+	{"/ccer/prices", "102.54|typed batch"},
+	{"/ccer/serial?q=CCER.000002.2022:1201", "1201-3200|Business travel|exported_mwh|net * factor"},
+	{"/ccer/serial?q=Example+City+Marathon", "CCER.000002.2022:1-1200"},
+	{"/ccer/serial?q=%3Cb%3E:1", "Nothing was found"},
+}
+
+func TestVoluntaryMarket(t *testing.T) {
+	longtest.Slow(t)
+	t.Parallel()
+	s := clitest.VoluntaryMarket(t)
+	url := site(t, s)
+	for _, p := range ccerPages {
+		code, page := get(t, url+"/en"+p.path)
+		for want := range strings.SplitSeq(p.shows, "|") {
+			if code != http.StatusOK || !strings.Contains(page, want) || strings.Contains(page, "<b>:1") {
+				t.Errorf("%s (%d) does not show %s", p.path, code, want)
+			}
+		}
+	}
+	for _, path := range []string{"/ccer/projects/107", "/ccer/projects/x", "/ccer/projects/2?report=2", "/ccer/methodologies/X/V01"} {
+		if code, _ := get(t, url+path); code != http.StatusNotFound {
+			t.Errorf("%s: status %d", path, code)
+		}
+	}
+	t.Run("in a browser", func(t *testing.T) {
+		ctx, axe, pictures := browser(t), axeSource(t), t.ArtifactDir()
+		for i, p := range ccerPages[:8] {
+			path := []string{"", "/en"}[i%2] + p.path
+			look(t, ctx, url+path, axe, filepath.Join(pictures, strings.NewReplacer("/", "_", "?", "_", ":", "_").Replace(path)))
+		}
+		file := filepath.Join(t.TempDir(), "retirement.proof")
+		clitest.MustRun(t, "ccer", "certificate", "CCER.000002.2022:7", "--out", file, "--api", s.Address)
+		ctx, cancel := context.WithTimeout(ctx, time.Minute)
+		defer cancel()
+		if err := chromedp.Do(ctx, chromedp.Navigate(url+"/en/verify"), chromedp.WaitReady("#check[data-ready]"),
+			chromedp.SetUploadFiles("#file", []string{file}), chromedp.WaitVisible("#result strong")); err != nil {
+			t.Fatal(err)
+		}
+		text, err := chromedp.Run(ctx, chromedp.Evaluate[string](`document.getElementById('result').innerText`))
+		for _, want := range []string{"retirement certificate is valid", "CCER.000002.2022:1-1200", "Example City Marathon", "2025-04-21"} {
+			if err != nil || !strings.Contains(text, want) {
+				t.Errorf("the result lacks %q: %s (%v)", want, text, err)
+			}
+		}
+	})
+}
+
+// axeSource returns the accessibility checker, which tools/browser/install fetches.
+func axeSource(t *testing.T) string {
+	axe, err := os.ReadFile(axeFile)
+	if err != nil {
+		t.Skip("axe-core is not installed: run tools/browser/install")
+	}
+	return string(axe)
+}

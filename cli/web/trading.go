@@ -1,0 +1,186 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"carbonledger/cli/query"
+	"carbonledger/node/api"
+	"carbonledger/node/api/marketdata"
+	"carbonledger/tx"
+)
+
+func init() {
+	addSection(menuEntry{15, "trading", "/trading", "盘口", "Order book"},
+		page{"/trading", "trading", "trading", []string{"instrument"}, (*Site).tradingNow})
+}
+
+// How many rows the page shows, and how many sessions it reads to find the newest.
+const (
+	shownTrades   = 15
+	shownOffers   = 10
+	shownSessions = 15
+	readSessions  = 5000
+)
+
+// tradingPage is the market at this moment.
+type tradingPage struct {
+	Instruments []string
+	Board       *tx.Board
+	// Asks and Bids are in the order in which they are shown: highest price first.
+	Asks, Bids []depthRow
+	Offers     []tx.BulkOffer
+	MoreOffers bool
+	// Trades are the newest of TradeDay, newest first.
+	TradeDay tx.Day
+	Trades   []tx.TapeTrade
+	Sessions []sessionRow
+}
+
+// depthRow is a price level with its size as a percentage of the book's largest.
+type depthRow struct {
+	tx.PriceLevel
+	Percent int
+}
+
+type sessionRow struct {
+	tx.BiddingSession
+	// Price is what the winners paid on average, 0 without winners.
+	Price tx.Fen
+}
+
+func (s *Site) tradingNow(ctx context.Context, a *asked) (any, error) {
+	instruments, err := s.Client.ListInstruments(ctx, &api.ListInstrumentsRequest{})
+	if err != nil {
+		return nil, err
+	}
+	p, market := &tradingPage{}, marketdata.NewMarketDataClient(s.Client.Conn())
+	var newest tx.Listing
+	for _, i := range instruments.Instruments {
+		if p.Instruments = append(p.Instruments, i.Instrument); i.Vintage >= newest.Vintage && i.From <= a.Head.Day {
+			newest = i
+		}
+	}
+	if instrument := cmp.Or(a.get("instrument"), newest.Instrument); instrument != "" {
+		if err := p.readBook(ctx, market, instrument); err != nil {
+			return nil, err
+		}
+	}
+	if p.TradeDay, err = s.lastTradingDay(ctx, a.Head); err != nil {
+		return nil, err
+	}
+	if p.TradeDay != 0 {
+		tape, err := market.ListTape(ctx, &marketdata.ListTapeRequest{Day: p.TradeDay, Last: shownTrades, Limit: shownTrades})
+		if err != nil {
+			return nil, err
+		}
+		p.Trades = tape.Trades
+		slices.Reverse(p.Trades)
+	}
+	p.Sessions, err = newestSessions(ctx, market)
+	return p, err
+}
+
+// lastTradingDay is the open day, or else the last one of the past two months; 0 if there is none.
+func (s *Site) lastTradingDay(ctx context.Context, head *tx.Head) (tx.Day, error) {
+	if head.OpenDay != 0 {
+		return head.OpenDay, nil
+	}
+	const twoMonths = 61 * 24 * time.Hour
+	from := (head.Time - tx.Instant(twoMonths.Milliseconds())).Day()
+	out, err := s.Client.ListBulletins(ctx, &api.ListBulletinsRequest{From: from, To: head.Day, Limit: 100})
+	if err != nil || len(out.Bulletins) == 0 {
+		return 0, err
+	}
+	return out.Bulletins[len(out.Bulletins)-1].Day, nil
+}
+
+// readBook reads an instrument's order book and its public bulk offers.
+func (p *tradingPage) readBook(ctx context.Context, market marketdata.MarketDataClient, instrument string) error {
+	if !slices.Contains(p.Instruments, instrument) {
+		return errNoPage
+	}
+	board, err := market.GetBoard(ctx, &marketdata.GetBoardRequest{Instrument: instrument})
+	if err != nil {
+		return err
+	}
+	offers, err := market.ListOffers(ctx, &marketdata.ListOffersRequest{Instrument: instrument, Limit: shownOffers})
+	if err != nil {
+		return err
+	}
+	p.Board, p.Offers, p.MoreOffers = &board.Board, offers.Offers, !offers.Page.Complete
+	var largest tx.Tonnes
+	for _, level := range slices.Concat(p.Board.Sell, p.Board.Buy) {
+		largest = max(largest, level.Tonnes)
+	}
+	rows := func(levels []tx.PriceLevel) (all []depthRow) {
+		for _, level := range levels {
+			all = append(all, depthRow{level, max(1, int(100*float64(level.Tonnes)/float64(largest)))})
+		}
+		return all
+	}
+	p.Asks, p.Bids = rows(p.Board.Sell), rows(p.Board.Buy)
+	slices.Reverse(p.Asks)
+	return nil
+}
+
+// newestSessions lists the bidding sessions and auctions with the latest slots.
+func newestSessions(ctx context.Context, market marketdata.MarketDataClient) (all []sessionRow, err error) {
+	for in := (&marketdata.ListSessionsRequest{Limit: 500}); len(all) < readSessions; {
+		out, err := market.ListSessions(ctx, in)
+		if err != nil {
+			return nil, err
+		}
+		for _, session := range out.Sessions {
+			all = append(all, sessionRow{session, query.Mean(out.Result(session.Session).Amount, session.Sold)})
+		}
+		if in.Cursor = out.Page.Cursor; out.Page.Complete {
+			break
+		}
+	}
+	slices.SortStableFunc(all, func(a, b sessionRow) int { return cmp.Compare(b.Day.At(b.From), a.Day.At(a.From)) })
+	return all[:min(len(all), shownSessions)], nil
+}
+
+// Clock is a time of day in UTC+8, to the second.
+func (language) Clock(i tx.Instant) string {
+	return i.String()[len("2006-01-02T"):len("2006-01-02T15:04:05")]
+}
+
+// Method names a trade method.
+func (l language) Method(kind tx.TradeKind, auction bool) string {
+	switch {
+	case auction:
+		return l.T("有偿分配", "Auction")
+	case kind == tx.Bidding:
+		return l.T("单向竞价", "Bidding")
+	case kind == tx.BlockTrade:
+		return l.T("大宗", "Bulk")
+	}
+	return l.T("挂牌", "Listed")
+}
+
+// Side names the side of an offer.
+func (l language) Side(side tx.Side) string {
+	if side == tx.Buy {
+		return l.T("买入", "Buy")
+	}
+	return l.T("卖出", "Sell")
+}
+
+// Progress says how far a session has come at a time.
+func (l language) Progress(s sessionRow, now tx.Instant) string {
+	switch {
+	case s.State == tx.SessionWithdrawn:
+		return l.T("已撤销", "Withdrawn")
+	case s.Concluded && s.Sold == 0:
+		return l.T("未成交", "Unsold")
+	case s.Concluded:
+		return l.T("已成交", "Concluded")
+	case s.State == tx.SessionOpen && now >= s.Day.At(s.From):
+		return l.T("竞价中", "Open for bids")
+	}
+	return l.T("已排期", "Scheduled")
+}
