@@ -1,7 +1,9 @@
-// Package docs holds the guides, so that the program can show them.
+// Package docs holds the manual, so that the public site can serve it. Its tests check links, commands and metric names.
 package docs
 
 import "embed"
 
+// Files holds the pages and their charts. README.md is the index.
+//
 //go:embed *.md */*.md */*.svg
 var Files embed.FS
