@@ -1,0 +1,262 @@
+# Alert rules for carbonledger. Each has a section in docs/operators/runbook.md; tools/generate-docs writes
+# docs/reference/alerts.md from this file, and alerts_test.yml tests it.
+#
+# The rules take one Prometheus job to be one network, and expect the job's name to begin with "carbonledger".
+# The name of a backup's job begins with "backup-carbonledger".
+groups:
+  - name: carbonledger
+    rules:
+      # What the nodes that are ready see. A node that is cut off would report everybody else as down.
+      - record: member:carbonledger_member_up:max
+        expr: |
+          max by (job, member, member_site, voter) (
+            carbonledger_member_up and on (job, instance) carbonledger_serving == 1
+          )
+      - record: member_site:carbonledger_voters:count
+        expr: count by (job, member_site) (member:carbonledger_member_up:max{voter="true"})
+      - record: member_site:carbonledger_voters_up:sum
+        expr: sum by (job, member_site) (member:carbonledger_member_up:max{voter="true"})
+      # A node that is starting reports term 0.
+      - record: job:carbonledger_term:max
+        expr: max by (job) (carbonledger_term > 0)
+
+      - alert: CarbonledgerNoQuorum
+        expr: max by (job) (carbonledger_serving or up{job=~"carbonledger.*"} * 0) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No validator is ready, or none can be scraped.
+          description: "No validator of {{ $labels.job }} is known to accept transactions."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgernoquorum"
+
+      # A rolling restart never stops two voters at once.
+      - alert: CarbonledgerSiteLost
+        expr: |
+          member_site:carbonledger_voters_up:sum == 0
+          and member_site:carbonledger_voters:count > 1
+        for: 1m
+        labels: {severity: critical, voters: several}
+        annotations:
+          summary: All voters of a site are down.
+          description: "All voters in {{ $labels.member_site }} are down. Another failure may stop the ledger."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgersitelost"
+
+      # A site with one voter is down whenever that one restarts.
+      - alert: CarbonledgerSiteLost
+        expr: |
+          member_site:carbonledger_voters_up:sum == 0
+          and member_site:carbonledger_voters:count == 1
+        for: 5m
+        labels: {severity: critical, voters: one}
+        annotations:
+          summary: The only voter of a site is down.
+          description: "The only voter in {{ $labels.member_site }} is down. Another failure may stop the ledger."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgersitelost"
+
+      - alert: CarbonledgerValidatorDown
+        expr: |
+          member:carbonledger_member_up:max == 0
+          unless on (job, member_site) member_site:carbonledger_voters_up:sum == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A validator is down while its site is not.
+          description: "{{ $labels.member }} in {{ $labels.member_site }} is unreachable for the other validators."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgervalidatordown"
+
+      - alert: CarbonledgerNotReady
+        expr: |
+          carbonledger_serving == 0
+          and on (job) max by (job) (carbonledger_serving) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A validator runs but is not ready.
+          description: "{{ $labels.instance }} accepts no requests, while other validators do."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgernotready"
+
+      - alert: CarbonledgerNoRedundancy
+        expr: |
+          min by (job) (carbonledger_critical_sites and on (job, instance) carbonledger_serving == 1) > 0
+          unless on (job) member:carbonledger_member_up:max == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: All validators are up, but losing one site would stop the ledger.
+          description: "{{ $labels.job }} depends on {{ $value }} site(s)."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgernoredundancy"
+
+      - alert: CarbonledgerScrapeFailing
+        expr: |
+          count by (job) (up{job=~"carbonledger.*"} == 0)
+          > count by (job) (member:carbonledger_member_up:max) - sum by (job) (member:carbonledger_member_up:max)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A validator works, but Prometheus cannot scrape it.
+          description: "{{ $value }} target(s) of {{ $labels.job }} cannot be scraped, more than the validators that are down."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerscrapefailing"
+
+      - alert: CarbonledgerPeerLagging
+        expr: |
+          min by (job, peer) (
+            carbonledger_peer_lag_blocks and carbonledger_peer_reachable == 1
+          ) > 100
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A reachable validator trails by more than 100 blocks.
+          description: "{{ $labels.peer }} trails by {{ $value }} blocks."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerpeerlagging"
+
+      # A rolling restart may move the leader away from each voter, and back to the primary site.
+      - alert: CarbonledgerFrequentElections
+        expr: |
+          max_over_time(job:carbonledger_term:max[1h]) - min_over_time(job:carbonledger_term:max[1h])
+          > on (job) 2 * sum by (job) (member_site:carbonledger_voters:count)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: There were more than two elections per voter in an hour.
+          description: "{{ $labels.job }} had {{ $value }} elections in the last hour."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerfrequentelections"
+
+      - alert: CarbonledgerSignerDown
+        expr: carbonledger_signer_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A validator cannot sign with its external keys.
+          description: "The signer of {{ $labels.instance }} does not work."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgersignerdown"
+
+      - alert: CarbonledgerSignerUnstable
+        expr: |
+          increase(carbonledger_signer_failures_total[1h]) > 3
+          or histogram_quantile(0.99, rate(carbonledger_signer_seconds_bucket[10m])) > 0.25
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A signer failed more than three times in an hour, or its p99 latency is above 250 ms.
+          description: "The signer of {{ $labels.instance }} is slow or fails repeatedly."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgersignerunstable"
+
+      - alert: CarbonledgerDiskSpaceLow
+        expr: carbonledger_disk_free_bytes < 10e9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Less than 10 GB is free.
+          description: "{{ $labels.instance }} has {{ $value | humanize }}B free."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdiskspacelow"
+
+      # A quarter of the default lease.
+      - alert: CarbonledgerSlowDisk
+        expr: histogram_quantile(0.99, rate(carbonledger_log_fsync_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The p99 time to sync the Raft log is above 250 ms.
+          description: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} to sync its log."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerslowdisk"
+
+      - alert: CarbonledgerStalls
+        expr: sum by (job, instance) (increase(carbonledger_stalls_total[15m])) > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A node stalled for half a lease more than twice in 15 minutes.
+          description: "{{ $labels.instance }} stalls and may cause elections."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerstalls"
+
+      - alert: CarbonledgerLogRepaired
+        expr: carbonledger_log_repaired_total > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The disk damaged log records, which were repaired from peers.
+          description: "{{ $labels.instance }} has repaired {{ $value }} record(s) since it started."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerlogrepaired"
+
+      - alert: CarbonledgerConservationBroken
+        expr: max by (job) (carbonledger_conservation_breaks) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Allowances or money do not add up.
+          description: "{{ $value }} sum(s) of {{ $labels.job }} do not balance."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerconservationbroken"
+
+      - alert: CarbonledgerReplicasDiffer
+        expr: |
+          max by (job) (carbonledger_state_differing) > 0
+          or min by (job) (carbonledger_peer_agrees) == 0
+        labels: {severity: critical}
+        annotations:
+          summary: Validators computed different states.
+          description: "The replicas of {{ $labels.job }} differ."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerreplicasdiffer"
+
+      - alert: CarbonledgerForked
+        expr: max by (job) (carbonledger_refounding_conflict) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Two different forced recoveries were applied.
+          description: "{{ $labels.job }} has forked."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerforked"
+
+      - alert: CarbonledgerCheckpointStale
+        expr: |
+          time() - max by (job) (carbonledger_checkpoint_timestamp_seconds) > 300
+          and on (job) max by (job) (carbonledger_serving) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No checkpoint was published for five minutes.
+          description: "New receipts of {{ $labels.job }} have no proof, and backups do not advance."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgercheckpointstale"
+
+      - alert: CarbonledgerLogTrouble
+        expr: |
+          carbonledger_log_trouble == 1
+          and on (job, instance) carbonledger_serving == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A validator does not cosign or cannot publish.
+          description: "{{ $labels.instance }} has a problem with the transparency log."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerlogtrouble"
+
+      - alert: CarbonledgerArchiveTrouble
+        expr: carbonledger_archive_trouble == 1
+        for: 3h
+        labels: {severity: warning}
+        annotations:
+          summary: Old entries are not being deleted.
+          description: "{{ $labels.instance }} cannot read its archive, or the archive differs from its log."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerarchivetrouble"
+
+      - alert: CarbonledgerBackupStalled
+        expr: time() - carbonledger_backup_success_timestamp_seconds > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A backup has not been up to date for a minute.
+          description: "The copy in {{ $labels.to }} does not advance."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerbackupstalled"
+
+      - alert: CarbonledgerBackupDown
+        expr: up{job=~"backup-carbonledger.*"} == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A backup does not run, or cannot be scraped.
+          description: "The backup at {{ $labels.instance }} does not answer."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerbackupdown"
+
+      - alert: CarbonledgerDrillOverdue
+        expr: max by (job, kind) (carbonledger_drill_overdue) == 1
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: A kind of recovery has not been practised in time.
+          description: "The {{ $labels.kind }} drill of {{ $labels.job }} is overdue."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdrilloverdue"

@@ -1,0 +1,414 @@
+# promtool test rules alerts_test.yml
+#
+# Each check lists all alerts that have fired up to its time.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: a rolling restart, four minutes a validator with no pause and two elections each
+    interval: 1m
+    input_series:
+      - series: 'up{job="carbonledger", instance="wuhan-1"}'
+        values: 1x1 0x3 1x25
+      - series: 'carbonledger_serving{job="carbonledger", instance="wuhan-1"}'
+        values: 1x1 stale _x3 1x25
+      - series: 'up{job="carbonledger", instance="wuhan-2"}'
+        values: 1x5 0x3 1x25
+      - series: 'carbonledger_serving{job="carbonledger", instance="wuhan-2"}'
+        values: 1x5 stale _x3 1x25
+      - series: 'up{job="carbonledger", instance="shanghai-1"}'
+        values: 1x9 0x3 1x25
+      - series: 'carbonledger_serving{job="carbonledger", instance="shanghai-1"}'
+        values: 1x9 stale _x3 1x25
+      - series: 'up{job="carbonledger", instance="shanghai-2"}'
+        values: 1x13 0x3 1x25
+      - series: 'carbonledger_serving{job="carbonledger", instance="shanghai-2"}'
+        values: 1x13 stale _x3 1x25
+      - series: 'up{job="carbonledger", instance="beijing-1"}'
+        values: 1x17 0x3 1x25
+      - series: 'carbonledger_serving{job="carbonledger", instance="beijing-1"}'
+        values: 1x17 stale _x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="wuhan-1", member="wuhan-1", member_site="Wuhan", voter="true"}'
+        values: 1x1 0x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="wuhan-1", member="wuhan-2", member_site="Wuhan", voter="true"}'
+        values: 1x5 0x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="wuhan-1", member="shanghai-1", member_site="Shanghai", voter="true"}'
+        values: 1x9 0x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="wuhan-1", member="shanghai-2", member_site="Shanghai", voter="true"}'
+        values: 1x13 0x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="wuhan-1", member="beijing-1", member_site="Beijing", voter="true"}'
+        values: 1x17 0x3 1x25
+      - series: 'carbonledger_critical_sites{job="carbonledger", instance="wuhan-1"}'
+        values: 0x1 1x19 0x20
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-1", member_site="Wuhan", voter="true"}'
+        values: 1x1 0x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-2", member_site="Wuhan", voter="true"}'
+        values: 1x5 0x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-1", member_site="Shanghai", voter="true"}'
+        values: 1x9 0x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-2", member_site="Shanghai", voter="true"}'
+        values: 1x13 0x3 1x25
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="beijing-1", member_site="Beijing", voter="true"}'
+        values: 1x17 0x3 1x25
+      - series: 'carbonledger_critical_sites{job="carbonledger", instance="shanghai-1"}'
+        values: 0x1 1x19 0x20
+      - series: 'carbonledger_term{job="carbonledger", instance="shanghai-1"}'
+        values: 5x1 7x3 9x3 11x3 13x3 15x20
+      - series: 'carbonledger_term{job="carbonledger", instance="wuhan-1"}'
+        values: 5 5 stale _x2 0 9x3 11x3 13x3 15x20
+    promql_expr_test:
+      - expr: &fired group by (alertname) (last_over_time(ALERTS{alertstate="firing"}[1d]))
+        eval_time: 35m
+        exp_samples: []
+
+  - name: a site of two voters is lost
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_serving{job="carbonledger", instance="shanghai-1"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-1", member_site="Wuhan", voter="true"}'
+        values: 1x1 0x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-2", member_site="Wuhan", voter="true"}'
+        values: 1x1 0x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-1", member_site="Shanghai", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-2", member_site="Shanghai", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="beijing-1", member_site="Beijing", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_critical_sites{job="carbonledger", instance="shanghai-1"}'
+        values: 0x1 2x40
+      - series: 'up{job="carbonledger", instance="wuhan-1"}'
+        values: 1x1 0x40
+      - series: 'up{job="carbonledger", instance="wuhan-2"}'
+        values: 1x1 0x40
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerSiteLost"}', value: 1}
+      - expr: *fired
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerSiteLost"}', value: 1}
+    external_labels: {manual: "https://ledger.example/en/guides"}
+    alert_rule_test:
+      - alertname: CarbonledgerSiteLost
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: carbonledger, member_site: Wuhan, severity: critical, voters: several}
+            exp_annotations:
+              summary: All voters of a site are down.
+              description: All voters in Wuhan are down. Another failure may stop the ledger.
+              runbook_url: https://ledger.example/en/guides/operators/runbook.md#carbonledgersitelost
+
+  - name: a site of one voter is cut off, and Prometheus still reaches it
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_serving{job="carbonledger", instance="shanghai-1"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-1", member_site="Wuhan", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-2", member_site="Wuhan", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-1", member_site="Shanghai", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-2", member_site="Shanghai", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="beijing-1", member_site="Beijing", voter="true"}'
+        values: 0x40
+      - series: 'carbonledger_serving{job="carbonledger", instance="beijing-1"}'
+        values: 0x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="beijing-1", member="beijing-1", member_site="Beijing", voter="true"}'
+        values: 1x40
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 4m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerSiteLost"}', value: 1}
+          - {labels: '{alertname="CarbonledgerNotReady"}', value: 1}
+
+  - name: one validator is down
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_serving{job="carbonledger", instance="shanghai-1"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-1", member_site="Wuhan", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-2", member_site="Wuhan", voter="true"}'
+        values: 0x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-1", member_site="Shanghai", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-2", member_site="Shanghai", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="beijing-1", member_site="Beijing", voter="true"}'
+        values: 1x40
+      - series: 'up{job="carbonledger", instance="wuhan-2"}'
+        values: 0x40
+      - series: 'carbonledger_peer_reachable{job="carbonledger", instance="shanghai-1", peer="wuhan-2"}'
+        values: 0x40
+      - series: 'carbonledger_peer_lag_blocks{job="carbonledger", instance="shanghai-1", peer="wuhan-2"}'
+        values: 500x40
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 4m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerValidatorDown"}', value: 1}
+
+  - name: the quorum is lost
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_serving{job="carbonledger", instance="shanghai-1"}'
+        values: 1x1 0x40
+      - series: 'carbonledger_checkpoint_timestamp_seconds{job="carbonledger", instance="shanghai-1"}'
+        values: 0x40
+      - series: 'up{job="carbonledger", instance="wuhan-1"}'
+        values: 1x1 0x40
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerNoQuorum"}', value: 1}
+
+  - name: no target answers
+    interval: 1m
+    input_series:
+      - series: 'up{job="carbonledger", instance="wuhan-1"}'
+        values: 0x5
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerNoQuorum"}', value: 1}
+
+  - name: all are up, but the cluster is unhealthy
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_serving{job="carbonledger", instance="shanghai-1"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-1", member_site="Wuhan", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="wuhan-2", member_site="Wuhan", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-1", member_site="Shanghai", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="shanghai-2", member_site="Shanghai", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_member_up{job="carbonledger", instance="shanghai-1", member="beijing-1", member_site="Beijing", voter="true"}'
+        values: 1x40
+      - series: 'carbonledger_critical_sites{job="carbonledger", instance="shanghai-1"}'
+        values: 1x40
+      - series: 'up{job="carbonledger", instance="wuhan-2"}'
+        values: 0x40
+      - series: 'carbonledger_term{job="carbonledger", instance="shanghai-1"}'
+        values: 1+1x40
+      - series: 'carbonledger_peer_reachable{job="carbonledger", instance="shanghai-1", peer="wuhan-2"}'
+        values: 1x40
+      - series: 'carbonledger_peer_lag_blocks{job="carbonledger", instance="shanghai-1", peer="wuhan-2"}'
+        values: 101x40
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 4m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerNoRedundancy"}', value: 1}
+          - {labels: '{alertname="CarbonledgerScrapeFailing"}', value: 1}
+          - {labels: '{alertname="CarbonledgerFrequentElections"}', value: 1}
+          - {labels: '{alertname="CarbonledgerPeerLagging"}', value: 1}
+
+  - name: a good disk and signer, with one hiccup each
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_disk_free_bytes{job="carbonledger", instance="shanghai-1"}'
+        values: 11e9x40
+      - series: 'carbonledger_log_fsync_seconds_bucket{job="carbonledger", instance="shanghai-1", le="0.2"}'
+        values: 0+100x40
+      - series: 'carbonledger_log_fsync_seconds_bucket{job="carbonledger", instance="shanghai-1", le="0.4"}'
+        values: 0+100x40
+      - series: 'carbonledger_log_fsync_seconds_bucket{job="carbonledger", instance="shanghai-1", le="+Inf"}'
+        values: 0+100x40
+      - series: 'carbonledger_signer_seconds_bucket{job="carbonledger", instance="shanghai-1", le="0.2"}'
+        values: 0+100x40
+      - series: 'carbonledger_signer_seconds_bucket{job="carbonledger", instance="shanghai-1", le="0.4"}'
+        values: 0+100x40
+      - series: 'carbonledger_signer_seconds_bucket{job="carbonledger", instance="shanghai-1", le="+Inf"}'
+        values: 0+100x40
+      - series: 'carbonledger_stalls_total{job="carbonledger", instance="shanghai-1", of="log"}'
+        values: 0x5 1x34
+      - series: 'carbonledger_signer_up{job="carbonledger", instance="shanghai-1"}'
+        values: 1x5 0 1x34
+      - series: 'carbonledger_signer_failures_total{job="carbonledger", instance="shanghai-1"}'
+        values: 0x5 1x34
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 35m
+        exp_samples: []
+
+  - name: a bad disk
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_disk_free_bytes{job="carbonledger", instance="shanghai-1"}'
+        values: 9e9x40
+      - series: 'carbonledger_log_fsync_seconds_bucket{job="carbonledger", instance="shanghai-1", le="0.2"}'
+        values: 0+50x40
+      - series: 'carbonledger_log_fsync_seconds_bucket{job="carbonledger", instance="shanghai-1", le="0.4"}'
+        values: 0+100x40
+      - series: 'carbonledger_log_fsync_seconds_bucket{job="carbonledger", instance="shanghai-1", le="+Inf"}'
+        values: 0+100x40
+      - series: 'carbonledger_stalls_total{job="carbonledger", instance="shanghai-1", of="log"}'
+        values: 0+1x40
+      - series: 'carbonledger_log_repaired_total{job="carbonledger", instance="shanghai-1"}'
+        values: 0x5 1x34
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDiskSpaceLow"}', value: 1}
+          - {labels: '{alertname="CarbonledgerSlowDisk"}', value: 1}
+          - {labels: '{alertname="CarbonledgerStalls"}', value: 1}
+          - {labels: '{alertname="CarbonledgerLogRepaired"}', value: 1}
+
+  - name: a signer that keeps failing
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_signer_up{job="carbonledger", instance="shanghai-1"}'
+        values: 1x20 0x20
+      - series: 'carbonledger_signer_failures_total{job="carbonledger", instance="shanghai-1"}'
+        values: 0+1x40
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerSignerUnstable"}', value: 1}
+      - expr: *fired
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerSignerUnstable"}', value: 1}
+          - {labels: '{alertname="CarbonledgerSignerDown"}', value: 1}
+
+  - name: a slow signer
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_signer_seconds_bucket{job="carbonledger", instance="shanghai-1", le="0.2"}'
+        values: 0+50x40
+      - series: 'carbonledger_signer_seconds_bucket{job="carbonledger", instance="shanghai-1", le="0.4"}'
+        values: 0+100x40
+      - series: 'carbonledger_signer_seconds_bucket{job="carbonledger", instance="shanghai-1", le="+Inf"}'
+        values: 0+100x40
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerSignerUnstable"}', value: 1}
+
+  - name: integrity failures fire at once
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_conservation_breaks{job="carbonledger", instance="shanghai-1"}'
+        values: 0 1
+      - series: 'carbonledger_peer_agrees{job="carbonledger", instance="shanghai-1", peer="wuhan-2"}'
+        values: 1 0
+      - series: 'carbonledger_refounding_conflict{job="carbonledger", instance="shanghai-1"}'
+        values: 0 1
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 0m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerConservationBroken"}', value: 1}
+          - {labels: '{alertname="CarbonledgerReplicasDiffer"}', value: 1}
+          - {labels: '{alertname="CarbonledgerForked"}', value: 1}
+
+  - name: state roots differ
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_state_differing{job="carbonledger", instance="shanghai-1"}'
+        values: 0 1
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 0m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerReplicasDiffer"}', value: 1}
+
+  - name: checkpoints stop after ten minutes
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_serving{job="carbonledger", instance="shanghai-1"}'
+        values: 1x40
+      - series: 'carbonledger_checkpoint_timestamp_seconds{job="carbonledger", instance="shanghai-1"}'
+        values: 0+60x10 600x30
+      - series: 'carbonledger_log_trouble{job="carbonledger", instance="shanghai-1"}'
+        values: 0x10 1x30
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 14m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerCheckpointStale"}', value: 1}
+          - {labels: '{alertname="CarbonledgerLogTrouble"}', value: 1}
+
+  - name: a backup stalls after ten minutes
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_backup_success_timestamp_seconds{job="backup-carbonledger", instance="backup", to="/backup"}'
+        values: 0+60x10 600x30
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 15m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerBackupStalled"}', value: 1}
+
+  - name: a backup is down
+    interval: 1m
+    input_series:
+      - series: 'up{job="backup-carbonledger", instance="backup"}'
+        values: 0x10
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 4m
+        exp_samples: []
+      - expr: *fired
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerBackupDown"}', value: 1}
+
+  - name: neglect
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_archive_trouble{job="carbonledger", instance="shanghai-1"}'
+        values: 1x200
+      - series: 'carbonledger_drill_overdue{job="carbonledger", instance="shanghai-1", kind="site"}'
+        values: 1x200
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDrillOverdue"}', value: 1}
+      - expr: *fired
+        eval_time: 190m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDrillOverdue"}', value: 1}
+          - {labels: '{alertname="CarbonledgerArchiveTrouble"}', value: 1}

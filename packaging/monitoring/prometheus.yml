@@ -1,0 +1,28 @@
+# A Prometheus configuration for one carbonledger network. Replace the targets and the manual's address.
+global:
+  scrape_interval: 15s
+  evaluation_interval: 15s
+  external_labels:
+    # Alerts link to the runbook here. "carbonledger web" serves the manual at /en/guides.
+    manual: https://ledger.example/en/guides
+
+rule_files:
+  - /usr/share/carbonledger/monitoring/alerts.yml
+
+alerting:
+  alertmanagers:
+    - static_configs:
+        - targets: ["127.0.0.1:9093"]
+
+scrape_configs:
+  - job_name: carbonledger
+    # Validators speak TLS to other machines. This file holds the tls.pem of every validator, one after the other.
+    scheme: https
+    tls_config:
+      ca_file: /etc/prometheus/carbonledger-validators.pem
+    static_configs:
+      - targets: ["10.0.1.1:7081", "10.0.1.2:7081", "10.0.2.1:7081", "10.0.2.2:7081", "10.0.3.1:7081"]
+
+  - job_name: backup-carbonledger
+    static_configs:
+      - targets: ["10.0.9.1:7082"]
