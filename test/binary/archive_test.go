@@ -159,7 +159,7 @@ func drops(t *testing.T, n *network, dir, id string) {
 	n.awaitStatus(v, "is refused by the archive", func(s *api.StatusResponse) bool {
 		return strings.Contains(s.Log.ArchiveProblem, "401 Unauthorized") && s.Log.EntriesFrom == 0
 	})
-	n.status([]*validator{v}).want(t, 0, v.name+": no more entries are dropped: ", "401 Unauthorized")
+	n.status([]*validator{v}).want(t, 0, v.name+": log pruning is paused: ", "401 Unauthorized")
 	n.stop(v)
 	v.flags = []string{"--archive", web.URL, "--archive-token-file", filepath.Join(n.dir, "keys", "auditor.token")}
 	n.start(v)
@@ -192,7 +192,7 @@ func drops(t *testing.T, n *network, dir, id string) {
 	file := filepath.Join(t.TempDir(), "node.toml")
 	for text, says := range map[string]string{
 		`archive = "ftp://elsewhere"`:                         "--archive",
-		`archive = "archive"`:                                 "no http:// or https:// URL",
+		`archive = "archive"`:                                 "an http:// or https:// URL",
 		`archive = "https://me:secret@archive"`:               "without a password",
 		`archive = "s3://archive"`:                            "s3://HOST/BUCKET/PREFIX",
 		"archive = 's3://a/ledger'\narchive-token-file = 'b'": "AWS_ACCESS_KEY_ID",

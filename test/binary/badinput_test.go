@@ -148,10 +148,10 @@ func onePerson(t *testing.T, n *network) {
 	alone("ministry", "validator", "remove", n.nodes[2].name).want(t, 3, missing)
 	alone("registry", "key", "recover", "ministry", "--document", "D", "--proven", n.proven("ministry"), "--cosign", n.key("registry-2"), "--cosign", n.key("ministry")).
 		want(t, 3, "MISSING_COSIGNATURE", "ROLE_EXCHANGE")
-	n.as("ministry", "protocol", "set", "2", "--from", "2099-01-01", "--yes").want(t, 1, "do not know protocol version 2", n.nodes[0].name+" (knows 1)")
+	n.as("ministry", "protocol", "set", "3", "--from", "2099-01-01", "--yes").want(t, 1, "do not know protocol version 3", n.nodes[0].name+" (knows 2)")
 	// Who goes around the command is refused by the ledger.
 	raw, err := tx.NewTransaction(n.domain, &tx.Body{ChainId: n.chain, Party: "ministry", Reference: "v2", Operations: []tx.Operation{
-		{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: &tx.SetProtocolVersion{Version: 2, From: 20990101}}},
+		{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: &tx.SetProtocolVersion{Version: 3, From: 20990101}}},
 	}}, n.persons("ministry")...)
 	if err != nil {
 		t.Fatal(err)
@@ -160,7 +160,7 @@ func onePerson(t *testing.T, n *network) {
 	defer cancel()
 	receipts, err := n.client(n.nodes...).Submit(ctx, [][]byte{raw})
 	if err != nil || receipts[0].Reason != tx.VersionNotKnown {
-		t.Errorf("version 2: %v, %v", receipts, err)
+		t.Errorf("version 3: %v, %v", receipts, err)
 	}
 }
 
@@ -217,8 +217,8 @@ func badRequests(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Field 5 of a body is an operation; this one has a field 100 that no version knows.
-	unknown, err := tx.SignBody(n.domain, append(b, 5<<3|2, 3, 0xa2, 0x06, 0), nil, bank...)
+	// Field 5 of a body is an operation; this one has a field 2000 that no version knows.
+	unknown, err := tx.SignBody(n.domain, append(b, 5<<3|2, 3, 0x82, 0x7d, 0), nil, bank...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -244,7 +244,7 @@ func badRequests(t *testing.T, n *network) {
 		says string
 	}{
 		{nil, "none given"},
-		{copies([]byte("x"), 20_001), "20001 given, at most 20000 in one request"},
+		{copies([]byte("x"), 20_001), "at most 20000 in one request"},
 		{append(copies(make([]byte, tx.MaxTransactionBytes), 100), good), "send fewer transactions in one request"},
 	} {
 		if _, err := submit(c.raws...); !errors.Is(err, api.ErrWithoutEffect) || !strings.Contains(err.Error(), c.says) {

@@ -16,5 +16,31 @@ func TestBench(t *testing.T) {
 	if with, without := r["signed_tx_per_s"].(float64), r["without_log_tx_per_s"].(float64); with <= 0 || without <= 0 || r["log_ratio"].(float64) != with/without {
 		t.Errorf("with a log and without: %v", r)
 	}
+	r = command(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--clients", "1", "--in-flight", "16", "--per-request", "1").
+		want(t, 0).parsed(t)
+	if r["transactions"].(float64) <= 0 || r["clients"] != 1.0 {
+		t.Errorf("with a shared client: %v", r)
+	}
+	command(t, "bench", "--clients", "2", "--in-flight", "1").want(t, 2, "--clients")
 	command(t, "bench", "--pairs", "1", "--no-log").want(t, 2, "--pairs")
+}
+
+// The market's bench trades, bids, settles in several blocks and audits. Whether it meets its goals is not tested.
+func TestBenchMarket(t *testing.T) {
+	r := command(t, "bench", "--market", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--day-trades", "2000").want(t, 0).parsed(t)
+	// 100 of the 200 bids win.
+	if r["bids"] != 200.0 || r["settled_trades"] != 2100.0 || r["settlement_blocks"].(float64) < 3 {
+		t.Errorf("the large day: %v", r)
+	}
+	goals, _ := r["goals"].([]any)
+	for _, g := range goals {
+		if g := g.(map[string]any); g["value"].(float64) <= 0 && g["measure"] != "peak_memory_mb" { // only Linux reports memory
+			t.Errorf("not measured: %v", g)
+		}
+	}
+	if len(goals) != 7 {
+		t.Errorf("%d goals", len(goals))
+	}
+	command(t, "bench", "--market", "--trades", "50").want(t, 2, "--market has its own workload")
+	command(t, "bench", "--market", "--day-trades", "0").want(t, 2, "--day-trades")
 }

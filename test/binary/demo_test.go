@@ -40,7 +40,7 @@ func TestDemoOfAnotherYear(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "demo")
 	r := command(t, "demo", "--scenario", smallScenario(t), "--seed", "5", "--data", dir, "--json").want(t, 0).parsed(t)
 	for name, want := range map[string]any{
-		"figures": 21.0, "figures_equal": 21.0, "transactions_lost": 0.0, "audit": "passed",
+		"figures": 21.0, "figures_equal": 21.0, "transactions_lost": 0.0, "audit": "passed", "engine": "ledger",
 		// 48 entities, of which one is not allocated twice. In 2030 all goes through the provinces.
 		"issues": 95.0, "issues_to_provinces": 95.0, "days_reconciled": 39.0, "trades_not_settled": 0.0,
 		"applications_on_behalf": 1.0, "forced_surrenders": 1.0, "ccer_cancellations": 0.0,
@@ -61,6 +61,7 @@ func TestDemoOfAnotherYear(t *testing.T) {
 	if pids := process.In(t, dir); len(pids) > 0 {
 		t.Errorf("processes %v are left behind", pids)
 	}
+	command(t, "demo", "--engine", "both").want(t, 2, "use ledger or exchange")
 	command(t, "demo", "--data", dir).want(t, 2, dir+" is not empty")
 
 	content, err := os.ReadFile(smallScenario(t))
@@ -74,7 +75,7 @@ func TestDemoOfAnotherYear(t *testing.T) {
 		}
 	}
 	write(`trading_days = "39"`, `trading_days = "40"`)
-	out := command(t, "demo", "--scenario", other).want(t, 1, "1 of 21 figures differ").out
+	out := command(t, "demo", "--scenario", other, "--engine", "exchange").want(t, 1, "1 of 21 figures differ").out
 	for line := range strings.Lines(out) {
 		if strings.Contains(line, "  trading days ") && !strings.HasSuffix(strings.TrimSpace(line), "no") {
 			t.Errorf("the row that differs says %q", line)
@@ -178,6 +179,7 @@ func TestDemoKept(t *testing.T) {
 	t.Parallel()
 	k := awaitKeptDemo(t)
 	k.at(t, "kee-01", "query", "holdings", "kee-01").want(t, 0, "CEA30")
+	k.at(t, "kee-01", "query", "tape", "2031-03-20").want(t, 0, "CEA29") // only matching on the ledger fills the tape
 	k.at(t, "north", "query", "applications", "kee-01").want(t, 0, "approved")
 	said, err := os.ReadFile(k.out.Name())
 	if err != nil {

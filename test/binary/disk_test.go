@@ -218,7 +218,7 @@ func TestRolledBackDirectory(t *testing.T) {
 	command(t, "init", "node", "--dir", v.dir, "--name", v.name, "--site", v.site, "--p2p", "/ip4/127.0.0.1/tcp/"+strings.TrimPrefix(loopback(v.peer), "127.0.0.1:"),
 		"--passphrase-file", secret, "--work-factor", "10").must(t)
 	v.flags = []string{"--passphrase-file", secret}
-	n.refuses(v, "genesis names the validator "+v.name+" with another node key or incarnation", "a directory with a new name")
+	n.refuses(v, "genesis names the validator "+v.name+" with a node key or incarnation that differs", "a directory with a new name")
 
 	// The remedy.
 	n.nodes = rest

@@ -73,6 +73,8 @@ func TestDiverge(t *testing.T) {
 	if said := n.awaitExit(v, 1); !strings.Contains(said, `"carbonledger diverge" names the record`) {
 		t.Errorf("%s does not name the command:\n%s", v.name, said)
 	}
+	command(t, "status", "--data", v.dir, "--api", v.api, "--genesis", n.genesis, "--timeout", "2s").
+		want(t, 1, "has stopped", `"carbonledger diverge" names the record`)
 
 	rest := n.others(v)
 	auditor := func(args ...string) result {
@@ -119,9 +121,9 @@ func TestDiverge(t *testing.T) {
 	})
 	t.Run("usage", func(t *testing.T) {
 		auditor(v.dir).want(t, 2)
-		auditor(v.dir, "nowhere").want(t, 2, "no directory and no HOST:PORT")
+		auditor(v.dir, "nowhere").want(t, 2, "neither a directory nor the HOST:PORT")
 		command(t, "diverge", v.dir, rest[1].api, "--genesis", n.genesis).want(t, 2, "give --party, --key and --genesis")
 		command(t, "diverge", v.dir, rest[1].api).want(t, 2, "--genesis")
-		command(t, "diverge", v.dir, rest[1].api, "--genesis", n.genesis, "--party", "entity-1", "--key", n.key("entity-1")).want(t, 1, "CompareReplica is not for entity-1 to read")
+		command(t, "diverge", v.dir, rest[1].api, "--genesis", n.genesis, "--party", "entity-1", "--key", n.key("entity-1")).want(t, 1, "access to CompareReplica is denied to entity-1")
 	})
 }

@@ -76,7 +76,7 @@ func TestDrillSite(t *testing.T) {
 		t.Fatalf("%v, %v\n%s", err, unread, b)
 	}
 	r.want(t, 0, "accepted at height")
-	// A new leader takes a lease at least, and the limit of docs/failures.md is seconds.
+	// A new leader takes a lease at least, and the limit of docs/design/reliability.md is seconds.
 	away, err := strconv.Atoi(r.field(t, "rto ms"))
 	if err != nil || away < 200 && len(stopped) == 2 || away > 20_000 || r.field(t, "rpo records") != "0" {
 		t.Errorf("RTO %d ms, %v:\n%s", away, err, b)

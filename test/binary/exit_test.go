@@ -38,7 +38,7 @@ func TestExitCodes(t *testing.T) {
 		if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 			t.Errorf("the command left %v (%v)", left, err)
 		}
-		command(t, "status", "--api", nobody.api, "--timeout", "1s").want(t, 1, "no node of --api serves")
+		command(t, "status", "--api", nobody.api, "--timeout", "1s").want(t, 1, "no node of --api is ready")
 	})
 	t.Run("usage", func(t *testing.T) {
 		n.as("registry", "issue", "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "1", "--document", "doc-2").want(t, 2, "nothing was signed", "--yes")
@@ -86,7 +86,7 @@ func outcomeUnknown(t *testing.T, n *network) {
 	}
 
 	awaitHealth(t, leader, healthv1.HealthCheckResponse_NOT_SERVING)
-	n.status([]*validator{leader}, "--timeout", "2s").want(t, 1, "no quorum: 1 of 3 voters are heard", "no node of --api serves")
+	n.status([]*validator{leader}, "--timeout", "2s").want(t, 1, "no quorum: 1 of 3 voters are reachable", "no node of --api is ready")
 	shell(t, dir, again+" --timeout 1s").want(t, 4, again)
 
 	// With one follower back only the old leader, whose log is the longest, can

@@ -18,7 +18,9 @@ import (
 // program is the file of the program, built once for all tests.
 var program string
 
-func TestMain(m *testing.M) { os.Exit(process.Main(m, &program)) }
+func TestMain(m *testing.M) {
+	os.Exit(process.MainWithSmoke(m, &program, "^(TestExitCodes|TestSiteLost|TestCompletion)$"))
+}
 
 // result is what a command left behind.
 type result struct {

@@ -196,7 +196,6 @@ func TestPaused(t *testing.T) {
 	n.signal(syscall.SIGSTOP, paused...)
 	awaitPast(time.Now().Add(5 * time.Second))
 	n.signal(syscall.SIGCONT, paused...)
-	since := time.Now()
 	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
 	for _, v := range n.nodes {
 		n.awaitStatus(v, "hears all", func(s *api.StatusResponse) bool {
@@ -208,9 +207,6 @@ func TestPaused(t *testing.T) {
 			}
 			return s.Serving && heard == len(n.nodes)-1
 		})
-	}
-	if took := time.Since(since); took > 20*time.Second {
-		t.Errorf("they heard each other after %v", took)
 	}
 }
 

@@ -26,9 +26,10 @@ func (n *network) rebuild(v *validator, archive string) result {
 }
 
 // holds compares what a node says of entity-1's allowances.
-func (n *network) holds(v *validator, tonnes int) {
+func (n *network) holds(v *validator, tonnes int, flags ...string) {
 	n.t.Helper()
-	n.asAt([]*validator{v}, "auditor", "query", "holdings", "entity-1", "--json").want(n.t, 0, fmt.Sprintf(`"tonnes":%d,`, tonnes))
+	args := append([]string{"query", "holdings", "entity-1", "--json"}, flags...)
+	n.asAt([]*validator{v}, "auditor", args...).want(n.t, 0, fmt.Sprintf(`"tonnes":%d,`, tonnes))
 }
 
 // answersAlone: with nobody else there, a rebuilt node shows what the archive has.
@@ -39,10 +40,10 @@ func (n *network) answersAlone(v *validator, height uint64, id string, holding i
 		n.t.Error("a node without others says that it serves")
 	}
 	alone := []*validator{v}
-	n.holds(v, holding)
-	command(n.t, "receipt", id, "--api", v.api).want(n.t, 0, "accepted")
+	n.holds(v, holding, "--allow-stale")
+	command(n.t, "receipt", id, "--api", v.api, "--allow-stale").want(n.t, 0, "accepted")
 	proof := filepath.Join(n.t.TempDir(), "r.tlog-proof")
-	n.asAt(alone, "auditor", "receipt", "get", id, "--out", proof).must(n.t)
+	n.asAt(alone, "auditor", "receipt", "get", id, "--out", proof, "--allow-stale").must(n.t)
 	command(n.t, "receipt", "verify", proof, "--policy", filepath.Join(n.dir, "policy.txt")).want(n.t, 0, "verified")
 	n.audit(alone).want(n.t, 0, "passed")
 }

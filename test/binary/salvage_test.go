@@ -96,7 +96,7 @@ func TestSalvage(t *testing.T) {
 	if after := content(t, lost[0].dir); after != before {
 		t.Error("the disk has changed")
 	}
-	r.salvage(lost[0], out).want(t, 1, "--out is to be a new directory")
+	r.salvage(lost[0], out).want(t, 1, "--out must be a new directory")
 	r.salvage(survivor, filepath.Join(t.TempDir(), "f")).want(t, 1, "is in use by process")
 	again := command(t, "submit", out, "--api", survivor.api, "--genesis", n.genesis).want(t, 0, "accepted")
 	if twice := command(t, "submit", out, "--api", survivor.api, "--genesis", n.genesis); twice.out != again.out {

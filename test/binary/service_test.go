@@ -70,8 +70,14 @@ min-free-disk = "64"
 	}()
 	told := make([]byte, 64)
 	_ = manager.SetReadDeadline(time.Now().Add(process.Patience))
-	if size, err := manager.Read(told); err != nil || string(told[:size]) != "READY=1" {
-		t.Fatalf("the manager was told %q, %v", told[:size], err)
+	for extended := false; ; extended = true {
+		size, err := manager.Read(told)
+		if err == nil && extended && string(told[:size]) == "READY=1" {
+			break
+		}
+		if err != nil || !strings.HasPrefix(string(told[:size]), "EXTEND_TIMEOUT_USEC=") {
+			t.Fatalf("the manager got %q, %v; want an extension of the start timeout, then READY=1", told[:size], err)
+		}
 	}
 	command(t, "status", "--wait", "--api", v.api).must(t)
 }
@@ -111,11 +117,11 @@ func TestLogOfAnOperator(t *testing.T) {
 	n.awaitSame(n.nodes...)
 	n.kill(gone)
 	for _, v := range others {
-		n.awaitLogged(v, "does not hear a validator", "validator="+gone.name)
+		n.awaitLogged(v, "peer unreachable", "validator="+gone.name)
 	}
 	n.start(gone)
 	for _, v := range others {
-		n.awaitLogged(v, "hears a validator again", "validator="+gone.name)
+		n.awaitLogged(v, "peer reachable again", "validator="+gone.name)
 	}
 	n.awaitServing(gone)
 	logOf := func(v *validator) string {
@@ -128,7 +134,7 @@ func TestLogOfAnOperator(t *testing.T) {
 	// It executes its log again: until it is as far as the others it would answer with the past.
 	if height := process.Await(t, "the log of "+gone.name, func() (string, error) {
 		log := logOf(gone)
-		serves := regexp.MustCompile(`msg=serves height=(\d+)`).FindStringSubmatch(log[strings.LastIndex(log, "starts: "):])
+		serves := regexp.MustCompile(`msg=ready height=(\d+)`).FindStringSubmatch(log[strings.LastIndex(log, "starting: "):])
 		if serves == nil {
 			return "", errors.New("it does not say that it serves")
 		}
@@ -137,7 +143,7 @@ func TestLogOfAnOperator(t *testing.T) {
 		t.Errorf("%s served before it had caught up:\n%s", gone.name, logOf(gone))
 	}
 	for _, v := range others {
-		if log := logOf(v); strings.Count(log, "does not hear a validator") != 1 || strings.Count(log, "hears a validator again") != 1 {
+		if log := logOf(v); strings.Count(log, "peer unreachable") != 1 || strings.Count(log, "peer reachable again") != 1 {
 			t.Errorf("the log of %s says more than once what happened once:\n%s", v.name, log)
 		}
 	}

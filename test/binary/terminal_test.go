@@ -201,7 +201,7 @@ func (s *terminal) end(t *testing.T, code int, left ...string) {
 }
 
 // figures vary with the year and the machine, and so does who leads.
-var figures = regexp.MustCompile(`on \d+ [A-Z][a-z]+|[0-9][0-9,.]*| leads`)
+var figures = regexp.MustCompile(`on \d+ [A-Z][a-z]+|[0-9][0-9,.]*| leader`)
 
 var lostCity = regexp.MustCompile(`\w+ lost power`)
 
@@ -214,7 +214,7 @@ func masked(screen string) string {
 func TestDemoAtTerminal(t *testing.T) {
 	t.Parallel()
 	s := atTerminal(t, "demo", "--scenario", smallScenario(t))
-	screen := s.await(t, "s or b.        End: Ctrl-C")
+	screen := s.await(t, "s or b.        Quit: Ctrl-C")
 	readme, err := os.ReadFile("../../README.md")
 	if err != nil {
 		t.Fatal(err)
@@ -226,14 +226,14 @@ func TestDemoAtTerminal(t *testing.T) {
 	if _, got, found := strings.Cut(screen, " The market in"); !found || masked(got) != masked(shown) {
 		t.Errorf("the last screen is\n%s\nthe README has\n The market in%s", screen, shown)
 	}
-	leads := regexp.MustCompile(`(\w+)  [●○✗ ]+ leads`).FindStringSubmatch(s.await(t, "leads"))
+	leads := regexp.MustCompile(`(\w+)  [●○✗ ]+ leader`).FindStringSubmatch(s.await(t, "leader"))
 	if leads == nil {
 		t.Fatalf("nobody leads:\n%s", s)
 	}
 	city := leads[1]
 	key := strings.ToLower(city[:1])
 	s.press(t, key)
-	if screen := s.await(t, "later all went on"); !regexp.MustCompile(city + ` ( ✗)+(  |\n)`).MatchString(screen) {
+	if screen := s.await(t, "writes resumed after"); !regexp.MustCompile(city + ` ( ✗)+(  |\n)`).MatchString(screen) {
 		t.Errorf("%s has power:\n%s", city, screen)
 	}
 	s.press(t, key)
@@ -251,7 +251,7 @@ func TestDemoStoppedAtTerminal(t *testing.T) {
 	s := atTerminal(t, "demo", "--scenario", smallScenario(t))
 	s.await(t, "Companies trade.")
 	s.end(t, 1)
-	if screen := s.String(); !strings.Contains(screen, "stopped before it was over") {
+	if screen := s.String(); !strings.Contains(screen, "interrupted") {
 		t.Errorf("it says\n%s", screen)
 	}
 }

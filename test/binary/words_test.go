@@ -14,7 +14,7 @@ import (
 // TestWords: what the program says without any network.
 func TestWords(t *testing.T) {
 	t.Parallel()
-	command(t, "help").want(t, 0, "Run a network:", "Ask the ledger for an operation:", "surrender", "audit", "Exit codes: 0 done; 1 failed")
+	command(t, "help").want(t, 0, "Validator operators:", "Emitters and traders:", "surrender", "audit", "Exit codes: 0 success; 1 failed")
 	command(t, "surrender", "--help").want(t, 0, "--tonnes", "--dry-run", "--expiry", "What is overdue can be surrendered too")
 	command(t, "help", "validator", "set").want(t, 0, "Usage:", "carbonledger validator set")
 	command(t).want(t, 0, "Usage:")
@@ -39,7 +39,7 @@ func TestWords(t *testing.T) {
 		command(t, c.args...).want(t, 2, "carbonledger: ", c.says, "--help")
 	}
 	v := command(t, "version", "--json").want(t, 0).parsed(t)
-	if v["version"] == "" || v["protocol_version"] != float64(1) || !strings.HasPrefix(v["go"].(string), "go1.") || v["platform"] == "" {
+	if v["version"] == "" || v["protocol_version"] != float64(2) || !strings.HasPrefix(v["go"].(string), "go1.") || v["platform"] == "" {
 		t.Errorf("version --json prints %v", v)
 	}
 }

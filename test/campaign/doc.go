@@ -3,8 +3,8 @@
 // are told. Afterwards that is compared with what the survivors have.
 //
 // "go test ./test/campaign" is the short form. The long ones repeat it, or go on for so long,
-// and print a table (docs/reliability.md has the last figures):
+// and print a table (docs/design/reliability.md has the figures):
 //
 //	go test ./test/campaign -v -timeout 2h -runs 20
-//	go test ./test/campaign -v -timeout 2h -run Faults -long 1h
+//	go test ./test/campaign -v -timeout 2h -run Faults -duration 1h
 package campaign

@@ -25,7 +25,8 @@ import (
 )
 
 var (
-	long = flag.Duration("long", 0, "inject faults in any order for so long, instead of a few once")
+	long = flag.Duration("duration", 0, "inject faults in any order for so long, instead of a few once")
+	only = flag.String("fault", "", "inject only the faults whose name contains this text")
 	seed = flag.Uint64("seed", 0, "of the order of faults; 0 for a new one")
 )
 
@@ -40,7 +41,7 @@ type fault struct {
 // away is how long what was broken stays so.
 const away = 4 * time.Second
 
-var faults = []fault{
+var faults = append([]fault{
 	{"power cut of the leader", false, func(n *network) { n.powerCut(n.leader()) }},
 	{"power cut of a site", true, func(n *network) { n.powerCut(n.at(n.leader().site)...) }},
 	{"power cut of all", true, func(n *network) { n.powerCut(n.nodes...) }},
@@ -74,7 +75,7 @@ var faults = []fault{
 		n.vote(fresh)
 		n.ministry("validator", "remove", lost.name)
 	}},
-}
+}, mistakes...)
 
 func (n *network) powerCut(all ...*validator) {
 	n.kill(all...)
@@ -165,15 +166,24 @@ func (n *network) vote(v *validator) {
 // ministry has the ministry ask for something.
 func (n *network) ministry(args ...string) {
 	n.t.Helper()
+	n.command(n.asMinistry(args...)...)
+}
+
+// running are the addresses of the validators that run, for --api.
+func (n *network) running() string {
 	var running []string
 	for _, v := range n.nodes {
-		if v.process.Running() {
+		if v.process != nil && v.process.Running() {
 			running = append(running, v.api)
 		}
 	}
-	args = append(args, "--api", strings.Join(running, ","), "--genesis", filepath.Join(n.dir, "genesis.toml"), "--party", "ministry", "--key", n.keyFile("ministry"),
+	return strings.Join(running, ",")
+}
+
+// asMinistry completes a command with the ministry's signatures.
+func (n *network) asMinistry(args ...string) []string {
+	return append(args, "--api", n.running(), "--genesis", filepath.Join(n.dir, "genesis.toml"), "--party", "ministry", "--key", n.keyFile("ministry"),
 		"--cosign", n.keyFile("ministry-2"), "--yes", "--pending", n.dir)
-	n.command(args...)
 }
 
 // leader is who leads now.
@@ -233,6 +243,9 @@ func TestFaults(t *testing.T) {
 	t.Logf("seed %d", *seed)
 	order, scores := rand.New(rand.NewPCG(*seed, 0)), map[string]*score{}
 	play := func(f fault) {
+		if !strings.Contains(f.name, *only) {
+			return
+		}
 		if scores[f.name] == nil {
 			scores[f.name] = &score{}
 		}
@@ -247,7 +260,7 @@ func TestFaults(t *testing.T) {
 		play(faults[next[0]])
 	}
 	for _, f := range faults {
-		if *long == 0 && f.short {
+		if *long == 0 && (f.short || *only != "") {
 			play(f)
 		}
 	}

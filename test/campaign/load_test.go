@@ -4,6 +4,8 @@ package campaign
 
 import (
 	"context"
+	"errors"
+	"flag"
 	"fmt"
 	"slices"
 	"sync"
@@ -11,6 +13,7 @@ import (
 
 	"carbonledger/node/api"
 	"carbonledger/state"
+	"carbonledger/test/process"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -56,6 +59,8 @@ type moment struct {
 	from *validator
 }
 
+var pause = flag.Duration("pause", 20*time.Millisecond, "time between two payments of one client; readers pause in proportion")
+
 // payers at each validator pay into one account, one fen after the other.
 const payers = 1
 
@@ -70,23 +75,23 @@ func (n *network) begin(at ...*validator) *load {
 	for place, v := range at {
 		for i := range payers {
 			c, k := n.client("bank", v), 0
-			l.every(20*time.Millisecond, func() {
+			l.every(*pause, func() {
 				l.pay(c, v, n.sign("bank", fmt.Sprintf("%x-%d-%d-%x", began, place, i, k), bank, deposit("entity-1", 1)))
 				k++
 			})
 		}
 		reader, follower := n.client("auditor", v), n.client("auditor", v)
-		l.every(50*time.Millisecond, func() { l.ask(reader) })
-		l.every(100*time.Millisecond, func() { l.fetch(v) })
+		l.every(*pause*5/2, func() { l.ask(reader) })
+		l.every(*pause*5, func() { l.fetch(v) })
 		l.work.Go(func() { l.follow(follower) })
 	}
 	return l
 }
 
-func (l *load) every(pause time.Duration, do func()) {
+func (l *load) every(interval time.Duration, do func()) {
 	l.work.Go(func() {
 		for l.ctx.Err() == nil {
-			next := time.Now().Add(pause)
+			next := time.Now().Add(interval)
 			do()
 			awaitPast(next)
 		}
@@ -113,6 +118,37 @@ func (l *load) last() (at time.Time, count int) {
 		at = l.receipted[count-1].at
 	}
 	return at, count
+}
+
+// awaitConfirmed waits for a receipt of a payment that is submitted from now on, from a validator of one of the sites.
+// The arrival time of a receipt would not do: a stalled validator sends receipts long after the commit.
+func (l *load) awaitConfirmed(sites ...string) {
+	l.n.t.Helper()
+	since := time.Now()
+	process.Await(l.n.t, fmt.Sprint("a new receipt from ", sites), func() (any, error) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if !slices.ContainsFunc(l.receipted, func(m moment) bool { return m.at.Add(-m.took).After(since) && slices.Contains(sites, m.from.site) }) {
+			return nil, errors.New("none yet")
+		}
+		return nil, nil
+	})
+}
+
+// awaitReplicated waits until clients were told facts of every kind, and a site has their blocks.
+func (l *load) awaitReplicated(site string) {
+	l.n.t.Helper()
+	process.Await(l.n.t, "facts of every kind", func() (any, error) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		for _, kind := range kinds {
+			if !slices.ContainsFunc(l.facts, func(f fact) bool { return f.kind == kind }) {
+				return nil, fmt.Errorf("no %s yet", kind)
+			}
+		}
+		return nil, nil
+	})
+	l.awaitConfirmed(site)
 }
 
 // stop ends the clients. What they were not told by then they never are.

@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	os.Exit(process.Main(m, &program))
+	os.Exit(process.MainWithSmoke(m, &program, "^TestPrimaryBurns$"))
 }
 
 // awaitPast waits until a moment is over.

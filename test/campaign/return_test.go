@@ -30,6 +30,9 @@ func TestOldMajorityReturns(t *testing.T) {
 	}
 	n.apply(n.plan(on), on)
 	n.start(on)
+	n.awaitServing(on)
+	applied, err := n.asks(on).ListRefoundings(t.Context(), &api.ListRefoundingsRequest{})
+	must(t, err)
 	n.lines.cut(on.site)
 	for run := range *runs {
 		for _, pause := range []time.Duration{0, 500 * time.Millisecond} {
@@ -37,7 +40,7 @@ func TestOldMajorityReturns(t *testing.T) {
 				for i, v := range old {
 					copyDisk(t, disks[i].dir, v.dir)
 				}
-				n.majorityReturns(t, old, pause)
+				n.majorityReturns(t, old, applied, pause)
 				n.kill(old...)
 			})
 		}
@@ -49,7 +52,7 @@ const knows = 2 * time.Second
 
 // majorityReturns starts them with so much time between two. Those that start together first
 // take what they are given; of those that come one by one the first hears the news at once.
-func (n *network) majorityReturns(t *testing.T, old []*validator, pause time.Duration) {
+func (n *network) majorityReturns(t *testing.T, old []*validator, applied *api.ListRefoundingsResponse, pause time.Duration) {
 	known := n.refoundings
 	n.refoundings = nil
 	defer func() { n.refoundings = known }()
@@ -67,7 +70,9 @@ func (n *network) majorityReturns(t *testing.T, old []*validator, pause time.Dur
 		n.start(old[0])
 	}
 	n.refoundings = known
-	teller := n.client("auditor", old[0])
+	teller, err := api.NewClient(api.ClientConfig{Addresses: []string{old[0].api}, Refounding: applied.Newest, RefoundingApplied: applied.Applied})
+	must(t, err)
+	defer teller.Close()
 	told := time.Now()
 	for _, v := range old[1:] {
 		if pause > 0 {

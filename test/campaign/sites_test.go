@@ -3,14 +3,11 @@
 package campaign
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
-
-	"carbonledger/test/process"
 )
 
 // TestPrimaryBurns: three voters are in Beijing, a majority, and two in Shanghai. The line
@@ -70,17 +67,12 @@ func primaryBurns(t *testing.T, sites string) (map[string]count, []time.Duration
 	n.set("sites.acknowledged", sites)
 	l := n.begin(n.nodes...)
 	awaitPast(time.Now().Add(2 * time.Second))
+	l.awaitReplicated("Shanghai")
 	took := l.times("Beijing")
 	n.lines.cut("Beijing")
-	cut := time.Now()
-	awaitPast(cut.Add(time.Second))
-	if sites == "1" { // a slow machine may need longer for what is to be lost
-		process.Await(t, "a receipt behind the cut", func() (any, error) {
-			if last, _ := l.last(); last.Before(cut.Add(200 * time.Millisecond)) {
-				return nil, errors.New("none yet")
-			}
-			return nil, nil
-		})
+	awaitPast(time.Now().Add(time.Second))
+	if sites == "1" {
+		l.awaitConfirmed("Beijing")
 	}
 	n.kill(primary...)
 	l.stop()

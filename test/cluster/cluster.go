@@ -33,6 +33,8 @@ type Options struct {
 	ScriptClock      bool
 	// SnapshotLogBytes and TrailingLogs as in consensus.Config.
 	SnapshotLogBytes, TrailingLogs uint64
+	// SnapshotBytesPerSecond as in consensus.Config.
+	SnapshotBytesPerSecond int
 	// Seed of what a crash loses.
 	Seed uint64
 	// PrimarySite is preferred for the leader; empty for no preference.
@@ -124,7 +126,7 @@ func (n *Node) freeDisk() (uint64, error) {
 	if n.Full.Load() {
 		return minFreeDisk - 1, nil
 	}
-	return minFreeDisk, nil
+	return 2 * minFreeDisk, nil
 }
 
 // New founds a cluster and starts all of it. It is stopped when the test ends.
@@ -196,7 +198,7 @@ func (c *Cluster) TryStart(name string) error {
 		Introduce:        n.introduce(),
 		OnValidators:     func(all, introduced []tx.Validator) { c.Wire.admit(name, all, introduced) },
 		SnapshotLogBytes: c.options.SnapshotLogBytes, TrailingLogs: c.options.TrailingLogs,
-		CheckConservation: !c.options.NoConservation, Logger: logger,
+		SnapshotBytesPerSecond: c.options.SnapshotBytesPerSecond, CheckConservation: !c.options.NoConservation, Logger: logger,
 		Observer: consensus.Observer{Applied: func(int, int, []tx.Reason, time.Duration) { time.Sleep(time.Duration(n.Executing.Load())) }},
 	})
 	if err != nil {

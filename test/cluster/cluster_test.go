@@ -78,6 +78,9 @@ func TestWrongClock(t *testing.T) {
 				if lag := c.lag(leader); lag > time.Minute || lag < -11*time.Minute {
 					t.Errorf("ledger time is %v behind", lag)
 				}
+				if height := c.pay("n2", "last").Height; height > 100 {
+					t.Errorf("%d blocks for three payments", height)
+				}
 			})
 		})
 	}

@@ -95,7 +95,7 @@ func TestSlowLeader(t *testing.T) {
 // TestTwoHistories shows what a lying voter can still do: it leads, and tells one half of
 // the others one block and the other half another. Nothing is acknowledged from then on,
 // every status names both histories and the liar, and what had a receipt stands. Which
-// history goes on is for the operators to decide (docs/operators/trouble.md).
+// history goes on is for the operators to decide (docs/operators/troubleshooting.md).
 func TestTwoHistories(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -127,7 +127,7 @@ func TestTwoHistories(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		for _, name := range honest {
 			s := c.Nodes[name].Status()
-			if s.Serving || !strings.Contains(s.Problem, "two histories") || !strings.Contains(s.Problem, "came from n5") {
+			if s.Serving || !strings.Contains(s.Problem, "fork: ") || !strings.Contains(s.Problem, "came from n5") {
 				t.Errorf("%s says %q", name, s.Problem)
 			}
 			if hash, ok, err := c.Nodes[name].Ledger().HashAt(given.Height); !ok || err != nil || hash == (tx.ID{}) {

@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/publish"
 	"carbonledger/state/disk"
 	"carbonledger/state/disk/disktest"
@@ -285,6 +286,7 @@ func TestUnfitLeader(t *testing.T) {
 // that node repairs itself or stops, and says so; the others' checkpoints count
 // all the time.
 func TestFlippedByte(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, test := range []struct {
 		what  string

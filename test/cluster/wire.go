@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"carbonledger/consensus"
 	"carbonledger/tx"
@@ -24,6 +25,23 @@ type Wire struct {
 	limits map[string]map[string]bool
 	// mute streams carry nothing: see Mute.
 	mute map[string]bool
+	// lose decides which replies are lost: see LoseReplies.
+	lose func(Reply) bool
+}
+
+// Reply describes an answer that a node is about to send.
+type Reply struct {
+	From, To, Stream string
+	// Snapshot is set if it answers a snapshot.
+	Snapshot bool
+}
+
+// LoseReplies breaks a stream whenever lose returns true for a reply on it: the request has had its effect, and its
+// sender does not learn of it. Calls of lose do not overlap. With nil no reply is lost.
+func (w *Wire) LoseReplies(lose func(Reply) bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.lose = lose
 }
 
 // NewWire makes a wire that connects everyone.
@@ -153,7 +171,8 @@ func (p port) Dial(ctx context.Context, to, name string) (net.Conn, error) {
 		return nil, fmt.Errorf("cluster: %s does not listen for %s", to, name)
 	}
 	near, far := net.Pipe()
-	a, b := &conn{near, w, name, p.name, to}, &conn{far, w, name, to, p.name}
+	a := &conn{Conn: near, wire: w, stream: name, local: p.name, remote: to}
+	b := &conn{Conn: far, wire: w, stream: name, local: to, remote: p.name, accepted: true}
 	w.open[a], w.open[b] = true, true
 	w.mu.Unlock()
 	select {
@@ -205,6 +224,34 @@ type conn struct {
 	net.Conn
 	wire                  *Wire
 	stream, local, remote string
+	accepted              bool
+	// request is 1 more than the first byte of the request that awaits a reply, or 0.
+	request atomic.Int32
+}
+
+// installSnapshot is the first byte of a snapshot in Raft's protocol.
+const installSnapshot = 2
+
+func (c *conn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if n > 0 && c.accepted {
+		c.request.CompareAndSwap(0, int32(p[0])+1)
+	}
+	return n, err
+}
+
+func (c *conn) Write(p []byte) (int, error) {
+	if request := c.request.Swap(0); request != 0 {
+		reply := Reply{From: c.local, To: c.remote, Stream: c.stream, Snapshot: c.stream == "raft" && request-1 == installSnapshot}
+		c.wire.mu.Lock()
+		lost := c.wire.lose != nil && c.wire.lose(reply)
+		c.wire.mu.Unlock()
+		if lost {
+			_ = c.Close()
+			return 0, net.ErrClosed
+		}
+	}
+	return c.Conn.Write(p)
 }
 
 func (c *conn) LocalAddr() net.Addr  { return address(c.local) }

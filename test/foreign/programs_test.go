@@ -5,6 +5,7 @@ package foreign
 import (
 	"bytes"
 	"context"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -17,11 +18,15 @@ import (
 	"carbonledger/cli/clitest"
 )
 
-// TestPrograms runs the programs that docs/programs shows, as they stand there: each submits a file,
-// twice with one effect, and then follows the party's events up to it.
+// TestPrograms runs the programs that docs/reference/client-examples.md shows, as they stand there: each submits a file,
+// twice with one effect, and then follows the party's events up to it. The first address that they get is
+// overloaded, and the second has a path prefix.
 func TestPrograms(t *testing.T) {
 	s := clitest.Traded(t)
-	h := httptest.NewServer(s.Server.Handler())
+	mux := http.NewServeMux()
+	mux.Handle("/ledger/", http.StripPrefix("/ledger", s.Server.Handler()))
+	mux.HandleFunc("/busy/", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) })
+	h := httptest.NewServer(mux)
 	defer h.Close()
 	pay, err := os.ReadFile(s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "1"))
 	if err != nil {
@@ -30,18 +35,18 @@ func TestPrograms(t *testing.T) {
 	token := clitest.MustRun(t, s.As("bank", "token")...)
 	height := ""
 	for _, p := range []struct {
-		page string
-		run  []string
+		language string
+		run      []string
 	}{
-		{"python", []string{"python3", "connect.py"}}, {"javascript", []string{"node", "connect.mjs"}}, {"go", []string{"go", "run", "connect.go"}},
+		{"python", []string{"python3", "connect.py"}}, {"js", []string{"node", "connect.mjs"}},
 	} {
-		text, err := os.ReadFile(filepath.Join("..", "..", "docs", "programs", p.page+".md"))
+		text, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "client-examples.md"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		code := regexp.MustCompile("(?s)```(?:python|js|go)\n(.*?)```").FindSubmatch(text)
+		code := regexp.MustCompile("(?s)```" + p.language + "\n(.*?)```").FindSubmatch(text)
 		if code == nil {
-			t.Fatalf("%s shows no program", p.page)
+			t.Fatalf("%s shows no program", p.language)
 		}
 		dir := t.TempDir()
 		for name, content := range map[string][]byte{p.run[len(p.run)-1]: code[1], "token": []byte(token), "pay.tx": pay} {
@@ -50,9 +55,9 @@ func TestPrograms(t *testing.T) {
 			}
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		c := exec.CommandContext(ctx, p.run[0], append(p.run[1:], h.URL)...)
-		var out bytes.Buffer
-		c.Dir, c.Stdout, c.Stderr, c.WaitDelay = dir, &out, &out, 5*time.Second
+		c := exec.CommandContext(ctx, p.run[0], append(p.run[1:], h.URL+"/busy", h.URL+"/ledger/")...)
+		var out, errOut bytes.Buffer
+		c.Dir, c.Stdout, c.Stderr, c.WaitDelay = dir, &out, &errOut, 5*time.Second
 		err = c.Run()
 		cancel()
 		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
@@ -61,7 +66,7 @@ func TestPrograms(t *testing.T) {
 		}
 		if err != nil || !regexp.MustCompile(`^accepted +at height \d+$`).MatchString(lines[0]) || strings.Join(strings.Fields(lines[0]), " ") != strings.Join(strings.Fields(height), " ") ||
 			!strings.Contains(lines[len(lines)-1], "deposit") || len(lines) < 3 {
-			t.Errorf("%s: %v\n%s", p.page, err, out.String())
+			t.Errorf("%s: %v\n%s%s", p.language, err, &out, &errOut)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func newS3(t *testing.T) *s3 {
 
 func (s *s3) start() {
 	s.t.Helper()
-	s.server = exec.Command(buildTool(s.t, versityTool), "--port", s.listen, "--access", s.key, "--secret", s.password, "posix", s.dir)
+	s.server = exec.Command(buildTool(s.t, versityTool), "--port", s.listen, "--access", s.key, "--secret", s.password, "--virtual-domain", vendorDomain, "posix", s.dir)
 	s.server.Stdout, s.server.Stderr = &s.output, &s.output
 	if err := s.server.Start(); err != nil {
 		s.t.Fatal(err)
@@ -89,7 +89,7 @@ func TestBucket(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := b.Create(ctx, "tile/0/000.p/1", []byte("two")); err == nil || !strings.Contains(err.Error(), "another one than the log's") {
+	if err := b.Create(ctx, "tile/0/000.p/1", []byte("two")); err == nil || !strings.Contains(err.Error(), "differs from the log's file") {
 		t.Errorf("another content: %v", err)
 	}
 	if err := b.Publish(ctx, []byte("first")); err != nil {

@@ -120,8 +120,12 @@ func liveICS23(t *testing.T, l *live, held, absent string) {
 			wants = append(wants, want)
 		}
 		if p.Exists {
-			ask("true", s.Key, p.Value)
-			ask("false", s.Key, append([]byte{1}, p.Value...))
+			commitment, err := proof.LeafValue(s.Proof)
+			if err != nil {
+				t.Fatal(err)
+			}
+			ask("true", s.Key, commitment)
+			ask("false", s.Key, append([]byte{1}, commitment...))
 			ask("false", s.Key, nil) // absence of a present key
 			continue
 		}

@@ -34,9 +34,8 @@ type guideShell struct {
 	shell   *exec.Cmd
 
 	ran   int
-	codes map[string]bool // exit codes seen
-	read  map[string]int  // bytes of each record that were looked at
-	nodes map[int]string  // address of the API by process
+	read  map[string]int // bytes of each record that were looked at
+	nodes map[int]string // arguments by process
 }
 
 // guideWrapper stands for the program: it notes exit codes and the processes of
@@ -51,13 +50,14 @@ case " $* " in
 esac
 "$GUIDE_PROGRAM" "$@" 3<&-
 code=$?
-echo "$code $*" >>"$GUIDE_RECORDS/codes"
+[ -n "${GUIDE_MAY_FAIL:-}" ] || echo "$code $*" >>"$GUIDE_RECORDS/codes"
 exit $code
 `
 
 // guideBuild stands for go where the program is built, which it was.
 const guideBuild = `#!/bin/sh
 [ "$*" = "build ." ] && exec ln -s "$GUIDE_RECORDS/carbonledger" carbonledger
+[ "$*" = "install ." ] && exit
 PATH=${PATH#*:} exec go "$@"
 `
 
@@ -66,7 +66,7 @@ var guidePort = regexp.MustCompile(`(127\.0\.0\.1:|/ip4/127\.0\.0\.1/tcp/)(\d+)`
 // newGuideShell starts a shell with free ports for those that the text names.
 func newGuideShell(t *testing.T, text string) *guideShell {
 	t.Helper()
-	s := &guideShell{dir: t.TempDir(), records: t.TempDir(), ports: map[string]string{}, codes: map[string]bool{}, read: map[string]int{}, nodes: map[int]string{}}
+	s := &guideShell{dir: t.TempDir(), records: t.TempDir(), ports: map[string]string{}, read: map[string]int{}, nodes: map[int]string{}}
 	for _, m := range guidePort.FindAllStringSubmatch(text, -1) {
 		s.ports[m[2]] = ""
 	}
@@ -86,6 +86,10 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 			t.Fatal(err)
 		}
 	}
+	repository, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
 	alive, held, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
@@ -95,9 +99,14 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 	s.shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	s.shell.Env = []string{
 		"PATH=" + s.records + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "TMPDIR=" + t.TempDir(),
-		"GUIDE_PROGRAM=" + program, "GUIDE_RECORDS=" + s.records,
+		"GUIDE_PROGRAM=" + program, "GUIDE_RECORDS=" + s.records, "GUIDE_REPOSITORY=" + repository,
 		// A test need not make guesses of its passphrase slow, nor fill the disk.
 		"CARBONLEDGER_WORK_FACTOR=10", "CARBONLEDGER_MIN_FREE_DISK=64",
+	}
+	for _, setting := range os.Environ() {
+		if strings.HasPrefix(setting, "GO") || strings.HasPrefix(setting, "CGO_") { // for pages that build a program
+			s.shell.Env = append(s.shell.Env, setting)
+		}
 	}
 	out, printed, err := os.Pipe()
 	if err != nil {
@@ -115,7 +124,8 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 		s.end(t, held)
 		_ = out.Close()
 	})
-	if err := errors.Join(alive.Close(), printed.Close()); err != nil {
+	_, err = fmt.Fprintln(s.in, `. "$GUIDE_REPOSITORY/test/guides/testdata/lib.sh"`)
+	if err := errors.Join(err, alive.Close(), printed.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -173,19 +183,25 @@ func (s *guideShell) fit(text string) string {
 
 const guideMark = "=== the block has ended ==="
 
+// expectedCode is the comment after a command that is meant to fail. It is replaced by checkCode.
+var expectedCode = regexp.MustCompile(`(?m)[ \t]+# exit code (\d+)\b.*$`)
+
+const checkCode = ` && t_code=0 || t_code=$$?; echo "$$t_code" >>"$$GUIDE_RECORDS/shown"; ` +
+	`[ "$$t_code" = $1 ] || { echo "exit code $$t_code, the page says $1"; exit 1; }`
+
 // run gives a block to the shell and compares what it prints.
 func (s *guideShell) run(commands, pattern string) error {
 	s.ran++
 	file := filepath.Join(s.records, fmt.Sprintf("block-%d", s.ran))
-	if err := os.WriteFile(file, []byte("set -e\n"+s.fit(commands)), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte("set -eu\n"+expectedCode.ReplaceAllString(s.fit(commands), checkCode)), 0o600); err != nil {
 		return err
 	}
 	if _, err := fmt.Fprintf(s.in, ". %s\nprintf '\\n%s\\n'\n", file, guideMark); err != nil {
 		return err
 	}
-	limit := process.Patience
-	if guideDemo.MatchString(commands) {
-		limit *= 10 // it plays a year
+	limit := 3 * process.Patience
+	if guideSlow.MatchString(commands) {
+		limit *= 4
 	}
 	stuck := time.AfterFunc(limit, func() { _ = syscall.Kill(-s.shell.Process.Pid, syscall.SIGKILL) })
 	printed, ended := s.printed()
@@ -193,11 +209,11 @@ func (s *guideShell) run(commands, pattern string) error {
 	if !ended {
 		return fmt.Errorf("a command failed, or has not ended after %s:\n%s", limit, printed)
 	}
-	if err := s.noteCodes(printed); err != nil {
+	if err := s.checkCodes(); err != nil {
 		return fmt.Errorf("%w:\n%s", err, printed)
 	}
 	if pattern != "" && !guideMatches(s.fit(pattern), printed) {
-		return fmt.Errorf("the guide shows\n%s\nthe program prints\n%s", pattern, printed)
+		return fmt.Errorf("the page shows\n%s\nthe program prints\n%s", pattern, printed)
 	}
 	return s.awaitNodes(len(guideStart.FindAllString(commands, -1)))
 }
@@ -229,24 +245,17 @@ func (s *guideShell) record(name string) []string {
 	return strings.Split(strings.TrimSuffix(fresh, "\n"), "\n")
 }
 
-var guideShownCode = regexp.MustCompile(`(?m)^exit code (\d+)$`)
-
-// noteCodes demands that the block shows each exit code that is not 0.
-func (s *guideShell) noteCodes(printed string) error {
-	var shown []string
-	for _, m := range guideShownCode.FindAllStringSubmatch(printed, -1) {
-		shown = append(shown, m[1])
-		s.codes[m[1]] = true
-	}
+// checkCodes demands that the block shows each exit code that is not 0, also inside a pipe.
+func (s *guideShell) checkCodes() error {
+	shown := s.record("shown")
 	for _, line := range s.record("codes") {
 		code, command, _ := strings.Cut(line, " ")
 		if code == "" {
 			continue
 		}
-		s.codes[code] = true
 		i := slices.Index(shown, code)
 		if code != "0" && i < 0 {
-			return fmt.Errorf("carbonledger %s: exit code %s, which the guide does not show", command, code)
+			return fmt.Errorf("carbonledger %s: exit code %s, which the page does not show", command, code)
 		}
 		if i >= 0 {
 			shown = slices.Delete(shown, i, i+1)
@@ -280,7 +289,7 @@ func (s *guideShell) pids() []int {
 
 var (
 	guideStart = regexp.MustCompile(`(?m)^carbonledger node `)
-	guideDemo  = regexp.MustCompile(`(?m)^carbonledger demo `)
+	guideSlow  = regexp.MustCompile(`(?m)^(carbonledger demo|go) `) // it plays a year, or compiles
 )
 
 // awaitNodes waits until the block has started so many validators, and each

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -14,16 +15,16 @@ import (
 	"go.uber.org/zap"
 )
 
-// etcd counts single puts of 200 bytes by 256 clients to three members.
-func etcd(ctx context.Context, dir string, length time.Duration) (perSecond float64, err error) {
+// etcd measures single puts of 200 bytes by so many callers to three members.
+func etcd(ctx context.Context, dir string, length time.Duration, callers int) (f figures, err error) {
 	program, err := build(ctx, dir, ".", "go.etcd.io/etcd/server/v3")
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	const members = 3
 	ports, err := freePorts(2 * members)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	url := func(i int) string { return fmt.Sprintf("http://127.0.0.1:%d", ports[i]) }
 	var all, clients []string
@@ -36,14 +37,14 @@ func etcd(ctx context.Context, dir string, length time.Duration) (perSecond floa
 		if err := c.start(exec.Command(program, "--name", fmt.Sprint("m", i), "--data-dir", fmt.Sprintf("%s/m%d", dir, i), "--log-level", "error",
 			"--listen-client-urls", url(i), "--advertise-client-urls", url(i), "--listen-peer-urls", url(members+i), "--initial-advertise-peer-urls", url(members+i),
 			"--initial-cluster", strings.Join(all, ","))); err != nil {
-			return 0, err
+			return nil, err
 		}
 	}
 	leader, err := leaderOf(ctx, clients)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	return puts(ctx, leader, length)
+	return puts(ctx, leader, length, callers)
 }
 
 // leaderOf is the member that needs no other to take a put.
@@ -68,37 +69,43 @@ func leaderOf(ctx context.Context, members []string) (leader string, err error) 
 	})
 }
 
-func puts(ctx context.Context, leader string, length time.Duration) (float64, error) {
-	const connections, callers = 16, 256
-	clients := make([]*clientv3.Client, connections)
+// puts spreads the callers over at most 16 connections.
+func puts(ctx context.Context, leader string, length time.Duration, callers int) (figures, error) {
+	clients := make([]*clientv3.Client, min(max(1, callers/16), 16))
 	for i := range clients {
 		var err error
 		if clients[i], err = clientv3.New(clientv3.Config{Endpoints: []string{leader}, Logger: zap.NewNop()}); err != nil {
-			return 0, err
+			return nil, err
 		}
 		defer clients[i].Close()
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var done atomic.Int64
+	var counting atomic.Bool
 	var all sync.WaitGroup
-	defer all.Wait()
-	defer cancel()
-	failed := make(chan error, callers)
+	failed, latencies := make(chan error, callers), make([][]float64, callers)
 	value := strings.Repeat("v", 200)
-	for _, c := range clients {
-		for range callers / connections {
-			all.Go(func() {
-				for ctx.Err() == nil {
-					if _, err := c.Put(ctx, fmt.Sprintf("account/%06d", rand.IntN(accounts)), value); err != nil {
-						failed <- err
-						return
-					}
-					done.Add(1)
+	for i := range callers {
+		all.Go(func() {
+			for ctx.Err() == nil {
+				began := time.Now()
+				if _, err := clients[i%len(clients)].Put(ctx, fmt.Sprintf("account/%06d", rand.IntN(accounts)), value); err != nil {
+					failed <- err
+					return
 				}
-			})
-		}
+				if done.Add(1); counting.Load() {
+					latencies[i] = append(latencies[i], time.Since(began).Seconds()*1000)
+				}
+			}
+		})
 	}
-	return rate(ctx, length, failed, func(context.Context) (int64, error) { return done.Load(), nil })
+	perSecond, err := rate(ctx, length, failed, func(context.Context) (int64, error) {
+		counting.Store(true)
+		return done.Load(), nil
+	})
+	cancel()
+	all.Wait()
+	return figures{speed: perSecond, p99: percentile99(slices.Concat(latencies...))}, err
 }
 
 // rate counts for a time, once the load has gone on for two seconds.

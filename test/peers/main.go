@@ -35,12 +35,14 @@ func main() {
 	length := flag.Duration("length", 10*time.Second, "how long each works in a round")
 	only := flag.String("rows", "", "only the rows, and the files of curves, that match this regular expression")
 	curves := flag.String("curves", "", "also draw curves, into this directory")
+	quick := flag.Bool("quick", false, "print the main table in about ten minutes; sets --rounds=3, --length=3s and --rows unless they are given")
 	flag.Usage = func() {
 		fmt.Fprintf(flag.CommandLine.Output(), `Measure the register on this machine, and etcd, CometBFT and PostgreSQL in turn with it.
 
 All sync to the disk. Each validator of the register verifies a signature for each transaction; the
 others are sent unsigned ones. PostgreSQL must be installed; the others are built here.
 
+  go run -C test/peers . --quick
   go run -C test/peers . --rows etcd
   go run -C test/peers . --curves "$PWD/docs/performance"
 
@@ -48,6 +50,10 @@ others are sent unsigned ones. PostgreSQL must be installed; the others are buil
 		flag.PrintDefaults()
 	}
 	flag.Parse()
+	if *quick {
+		*rounds, *length, *only = 3, 3*time.Second, mainPattern()
+		flag.Parse() // flags that are given win
+	}
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()
 	if err := run(ctx, *rounds, *length, *only, *curves); err != nil {
@@ -62,7 +68,7 @@ func run(ctx context.Context, rounds int, length time.Duration, rows, curves str
 		return fmt.Errorf("--rows: %w", err)
 	}
 	if !matches(only, curves != "") {
-		return fmt.Errorf("--rows: %q matches no row of docs/performance.md; a curve needs --curves", rows)
+		return fmt.Errorf("--rows: %q matches no row of the table; a curve needs --curves", rows)
 	}
 	if rounds < 1 || length < time.Second {
 		return errors.New("use --rounds from 1 and --length from 1s")

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,21 +35,36 @@ const load = `
 SELECT transfer(:a, :b, 1);
 `
 
-// postgreSQL counts function calls by 64 clients, each of which a standby has on its disk too.
-func postgreSQL(ctx context.Context, dir string, length time.Duration) (perSecond float64, err error) {
+// maxConnections bounds the server's processes, as a connection pool would. Beyond it, each connection pipelines transactions.
+const maxConnections = 256
+
+// loadScript is the pgbench script that keeps so many transactions in flight on one connection.
+func loadScript(depth int) string {
+	one := fmt.Sprintf(load, accounts)
+	if depth == 1 {
+		return one
+	}
+	return "\\startpipeline\n" + strings.Repeat("BEGIN;"+one+"COMMIT;\n", depth) + "\\endpipeline\n"
+}
+
+// postgreSQL measures so many function calls in flight, each of which a standby has on its disk too.
+func postgreSQL(ctx context.Context, dir string, length time.Duration, inFlight int) (f figures, err error) {
+	clients := min(inFlight, maxConnections)
+	depth := inFlight / clients
 	p, err := findPostgres(dir)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	ports, err := freePorts(2)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	c := cluster{dir: dir}
+	c := cluster{dir: dir, stopSignal: syscall.SIGQUIT}
 	defer c.stop(&err)
 	at := []string{"-h", "127.0.0.1", "-U", "postgres", "-p", strconv.Itoa(ports[0])}
 	serve := func(data string, port int, settings ...string) error {
-		arguments := []string{"-D", filepath.Join(p.data, data), "-p", strconv.Itoa(port), "-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories="}
+		arguments := []string{"-D", filepath.Join(p.data, data), "-p", strconv.Itoa(port), "-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=",
+			"-c", fmt.Sprint("max_connections=", clients+36)}
 		return c.start(p.command(context.Background(), "postgres", append(arguments, settings...)...))
 	}
 	ask := func(sql string) error {
@@ -61,46 +75,75 @@ func postgreSQL(ctx context.Context, dir string, length time.Duration) (perSecon
 		return err
 	}
 	if _, err := p.run(ctx, "initdb", "-D", filepath.Join(p.data, "primary"), "-A", "trust", "-U", "postgres"); err != nil {
-		return 0, err
+		return nil, err
 	}
 	if err := serve("primary", ports[0], "-c", "shared_buffers=1GB", "-c", "max_wal_size=8GB"); err != nil {
-		return 0, err
+		return nil, err
 	}
 	if err := await(ctx, "PostgreSQL answers", func(context.Context) error { return ask("SELECT 1") }); err != nil {
-		return 0, err
+		return nil, err
 	}
 	if err := ask(fmt.Sprintf(schema, accounts)); err != nil {
-		return 0, err
+		return nil, err
 	}
 	if _, err := p.run(ctx, "pg_basebackup", append(slices.Clone(at), "-R", "-D", filepath.Join(p.data, "standby"))...); err != nil {
-		return 0, err
+		return nil, err
 	}
 	if err := serve("standby", ports[1], "-c", "shared_buffers=1GB"); err != nil {
-		return 0, err
+		return nil, err
 	}
 	for _, sql := range []string{"ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()"} {
 		if err := ask(sql); err != nil {
-			return 0, err
+			return nil, err
 		}
 	}
 	if err := await(ctx, "the standby is synchronous", func(context.Context) error {
 		return ask("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'")
 	}); err != nil {
-		return 0, err
+		return nil, err
 	}
 	script := filepath.Join(p.data, "load.sql")
-	if err := os.WriteFile(script, fmt.Appendf(nil, load, accounts), 0o644); err != nil {
-		return 0, err
+	if err := os.WriteFile(script, []byte(loadScript(depth)), 0o644); err != nil {
+		return nil, err
 	}
-	out, err := p.run(ctx, "pgbench", append(slices.Clone(at), "-n", "-M", "prepared", "-c", "64", "-j", "2", "-T", strconv.Itoa(int(length.Seconds())), "-f", script, "postgres")...)
-	if err != nil {
-		return 0, err
+	// pgbench counts connecting as part of its time, and each new server process is slow at first.
+	warmUp := 1 + clients/64
+	if _, err := p.run(ctx, "pgbench", append(slices.Clone(at), "-n", "-M", "prepared", "-c", strconv.Itoa(clients), "-j", strconv.Itoa(min(2, clients)),
+		"-T", strconv.Itoa(warmUp+int(length.Seconds())), "-f", script, "--log", "postgres")...); err != nil {
+		return nil, err
 	}
-	tps := regexp.MustCompile(`tps = ([0-9.]+)`).FindStringSubmatch(out)
-	if tps == nil {
-		return 0, fmt.Errorf("pgbench says no tps:\n%s", out)
+	latencies, err := p.lastLatencies(length)
+	return figures{speed: float64(len(latencies)*depth) / length.Seconds(), p99: percentile99(latencies)}, err
+}
+
+// lastLatencies reads from the logs of pgbench how many milliseconds each script took that ended in the last part of the run.
+func (p *postgres) lastLatencies(part time.Duration) (milliseconds []float64, err error) {
+	type run struct{ ended, took int64 } // microseconds
+	var all []run
+	var end int64
+	logs, _ := filepath.Glob(filepath.Join(p.data, "pgbench_log.*")) // the pattern is well formed
+	for _, name := range logs {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			return nil, err
+		}
+		for line := range strings.Lines(string(text)) {
+			var client, number, took, script, second, micro int64
+			if _, err := fmt.Sscan(line, &client, &number, &took, &script, &second, &micro); err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+			all, end = append(all, run{second*1e6 + micro, took}), max(end, second*1e6+micro)
+		}
 	}
-	return strconv.ParseFloat(tps[1], 64)
+	if len(all) == 0 {
+		return nil, errors.New("pgbench completed no transaction: use a larger --length")
+	}
+	for _, r := range all {
+		if r.ended > end-part.Microseconds() {
+			milliseconds = append(milliseconds, float64(r.took)/1000)
+		}
+	}
+	return milliseconds, nil
 }
 
 // postgres is where its programs are, and who runs them: PostgreSQL refuses root.

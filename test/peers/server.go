@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,8 @@ type cluster struct {
 	dir     string
 	running []*exec.Cmd
 	logs    []string
+	// stopSignal replaces SIGKILL for a server with child processes. The data is discarded, so no clean shutdown is needed.
+	stopSignal syscall.Signal
 }
 
 // start begins a server; what it says goes to a file.
@@ -38,7 +41,7 @@ func (c *cluster) start(cmd *exec.Cmd) error {
 func (c *cluster) stop(err *error) {
 	var all sync.WaitGroup
 	for _, cmd := range c.running {
-		_ = cmd.Process.Signal(syscall.SIGTERM)
+		_ = cmd.Process.Signal(cmp.Or(c.stopSignal, syscall.SIGKILL))
 		all.Go(func() {
 			late := time.AfterFunc(20*time.Second, func() { _ = cmd.Process.Kill() })
 			defer late.Stop()

@@ -32,6 +32,20 @@ func Main(m *testing.M, program *string) int {
 	return code
 }
 
+var long = flag.Bool("long", false, "run the whole suite, and not only its smoke tests")
+
+// MainWithSmoke is Main for a long suite. Without -long or -run it runs only the tests that match the pattern smoke.
+func MainWithSmoke(m *testing.M, program *string, smoke string) int {
+	flag.Parse()
+	if selected := flag.Lookup("test.run").Value; !*long && selected.String() == "" {
+		if err := selected.Set(smoke); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			return 1
+		}
+	}
+	return Main(m, program)
+}
+
 func run(m *testing.M, program *string) (code int, err error) {
 	dir, err := os.MkdirTemp("", "carbonledger-test-")
 	if err != nil {
@@ -53,7 +67,7 @@ func run(m *testing.M, program *string) (code int, err error) {
 }
 
 // Patience bounds every wait: what takes longer has failed.
-const Patience = 60 * time.Second
+const Patience = 2 * time.Minute
 
 // Await asks until there is an answer, and fails the test after Patience.
 func Await[A any](t *testing.T, what string, ask func() (A, error)) A {

@@ -8,7 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
+	"carbonledger/state/ccer"
+	"carbonledger/state/emission"
+	"carbonledger/state/notice"
 	"carbonledger/test/cluster"
 	"carbonledger/tx"
 
@@ -28,6 +32,7 @@ const (
 // TestLedger plays seeded operations on one ledger and compares every receipt at
 // once with the model, and every balance now and then.
 func TestLedger(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	p := newPlay(t, *first)
 	begin, asked, accepted := time.Now(), 0, 0
@@ -86,17 +91,28 @@ func TestLedger(t *testing.T) {
 	whole := *ledgerOperations >= 20_000 && *first == 1 || *ledgerOperations >= 200_000
 	for _, name := range sortedKeys(p.model.rows) {
 		k := kinds[name]
+		if modelledElsewhere(name) {
+			continue
+		}
 		t.Logf("%-22s %6d accepted %6d refused", name, k[0], k[1])
-		if whole && (k[0] == 0 && !slices.Contains(neverAccepted, name) || k[1] == 0) {
+		if whole && (k[0] == 0 && !slices.Contains(slices.Concat(neverAccepted, ledgerMatching), name) || k[1] == 0) {
 			t.Errorf("%s: %d accepted, %d refused: the workload leaves it out", name, k[0], k[1])
 		}
 	}
 	t.Logf("%d reasons, %d pairs of operation and reason: %v", len(reasons), len(pairs), reasons)
 }
 
+// modelledElsewhere reports whether an operation belongs to emission reporting, CCER projects or notices. The first two
+// take months of ledger time and many roles, so state/emission and state/ccer play histories of their own. Notices
+// share no record with any other rule.
+func modelledElsewhere(operation string) bool {
+	rules := slices.Concat(emission.Subject.Rules, ccer.Subject.Rules, notice.Subject.Rules)
+	return slices.ContainsFunc(rules, func(r *state.Rule) bool { return r.Operation == operation && r.Since > 1 })
+}
+
 // neverAccepted: an opening position stands in the first block or nowhere, a program stops
 // before a version that it does not know, and no leader proposes a refounding.
-var neverAccepted = []string{"BringForward", "BringForwardPage", "SetProtocolVersion", "Refound"}
+var neverAccepted = []string{"BringForward", "BringForwardPage", "AbandonOpening", "SetProtocolVersion", "Refound"}
 
 func sortedKeys[V any](m map[string]V) (all []string) {
 	for k := range m {

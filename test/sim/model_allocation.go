@@ -51,7 +51,7 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 		return refuse(tx.BadTable)
 	case !m.entity(whose), atRegion && !m.open(o.To, tx.RegionDepartment):
 		return refuse(tx.UnknownCounterparty)
-	case !atRegion && through:
+	case !atRegion && (through || o.Tonnes > 0 && m.asVerified(m.vintage[o.Instrument], e)):
 		return refuse(tx.NotThroughProvince)
 	case atRegion && e.region != o.To:
 		return refuse(tx.NotOwnEntity)

@@ -62,6 +62,9 @@ func (m *model) announce(o *tx.AnnounceBidding) verdict {
 	case previous == 0, m.tradedFrom[s.instrument] > m.openDay:
 		return refuse(tx.PriceOutOfLimit)
 	}
+	if u := m.units[of{s.seller, s.instrument}]; u.registry+u.trading < s.tonnes {
+		return refuse(tx.InsufficientHolding, u.registry+u.trading, s.tonnes)
+	}
 	// Floor and ceiling lie within the limit: the last fen that does.
 	n, d := m.share("price.limit.bidding", m.openDay)
 	step := new(big.Int).Div(new(big.Int).Mul(big.NewInt(n), big.NewInt(previous)), big.NewInt(d)).Int64()

@@ -363,7 +363,7 @@ func (m *model) returned(o *tx.ApplyCarryOver) verdict {
 		}
 	}
 	switch {
-	case sum == 0:
+	case sum == 0, f.began > until:
 		return refuse(tx.CarryOverTooLate)
 	case sum-f.carried < int64(o.Tonnes):
 		return refuse(tx.CarryOverOverMaximum, sum-f.carried, int64(o.Tonnes))

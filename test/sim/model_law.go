@@ -21,6 +21,7 @@ var lawKinds = []kind{
 type freeze struct {
 	party, instrument, court string
 	tonnes, carried          int64
+	began                    tx.Day
 	lifted                   []lift
 }
 
@@ -154,7 +155,7 @@ func (m *model) freeze(o *tx.Freeze) verdict {
 			*from, n = *from-took, n-took
 		}
 	})
-	set(m, m.freezes, o.Document, freeze{party: o.Party, instrument: o.Instrument, court: m.body.Party, tonnes: int64(o.Tonnes)})
+	set(m, m.freezes, o.Document, freeze{party: o.Party, instrument: o.Instrument, court: m.body.Party, tonnes: int64(o.Tonnes), began: m.today()})
 	return fine
 }
 
@@ -278,6 +279,10 @@ func (m *model) transferByLaw(o *tx.TransferByLaw) verdict {
 	}
 	if v := m.mayMove(o); v != fine {
 		return v
+	}
+	year := m.vintage[o.Instrument]
+	if d := m.obligations[yearly{o.To, year}]; o.Kind == tx.Release && m.asVerified(year, m.parties[o.To]) && (d.due == 0 || !d.complete()) {
+		return refuse(tx.DutyFirst)
 	}
 	n, corrected := int64(o.Tonnes), moved{from: o.To, to: o.From, what: o.Instrument}
 	copy(corrected.id[:], o.Corrects)

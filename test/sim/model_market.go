@@ -103,7 +103,7 @@ func (m *model) withdraw(o *tx.Withdraw) verdict {
 	if v := positive(int64(o.Amount)); v != fine {
 		return v
 	}
-	if !m.trader(o.Party) {
+	if !m.trader(o.Party) && m.parties[o.Party].role != tx.Ministry {
 		return refuse(tx.UnknownCounterparty)
 	}
 	if free := m.money[o.Party].free(); free < int64(o.Amount) {

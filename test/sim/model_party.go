@@ -13,8 +13,9 @@ import (
 var partyAnswers = []answer{
 	to(func(_ *model, _ *tx.BringForward) verdict { return refuse(tx.NotFirstBlock) }),
 	to(func(_ *model, _ *tx.BringForwardPage) verdict { return refuse(tx.PageNotExpected) }),
+	to(func(_ *model, _ *tx.AbandonOpening) verdict { return refuse(tx.MissingCosignature) }),
 	to((*model).openAccount), to((*model).addKey), to((*model).revokeKey), to((*model).setParameter), to((*model).setPolicy), to((*model).recoverKeys),
-	to((*model).changeAccount), to((*model).restrict),
+	to((*model).changeAccount), to((*model).restrict), to((*model).setGroup),
 	to(func(_ *model, _ *tx.Refound) verdict { return refuse(tx.NotARefounding) }),
 	to(func(m *model, o *tx.SetProtocolVersion) verdict {
 		if o.Version != m.founding.ProtocolVersion+1 {
@@ -28,12 +29,13 @@ var partyKinds = []kind{
 	{4, (*workload).openAccount, false}, {6, (*workload).addKey, false}, {3, (*workload).revokeKey, false}, {2, (*workload).setPolicy, false}, {3, (*workload).recoverKeys, false},
 	{7, (*workload).changeAccount, false}, {5, (*workload).restrict, false}, {2, (*workload).merge, false}, {2, (*workload).closeAccount, false},
 	{5, (*workload).prepare, false}, {7, (*workload).approve, false}, {2, (*workload).withdrawPrepared, false}, {4, (*workload).setParameter, false}, {2, (*workload).clock, false},
-	{2, (*workload).governance, false},
+	{2, (*workload).governance, false}, {2, (*workload).setGroup, false},
 }
 
 // party is an account.
 type party struct {
 	id, name, region, uscc, contact, successor string
+	group                                      string
 	role                                       tx.Role
 	sector                                     tx.Sector
 	more                                       []tx.Sector
@@ -173,6 +175,9 @@ func (m *model) date(name string, on tx.Day) tx.Day {
 // need is how many persons of a party sign an operation.
 func (m *model) need(p party, r *state.Rule) int {
 	n := r.Persons
+	if r.Operation == "ChangeAccount" && p.role.Institution() {
+		n = 2
+	}
 	if s := m.parameter("persons."+r.Operation, m.today()); s != "" {
 		set, _ := strconv.Atoi(s)
 		n = max(n, set)
@@ -492,7 +497,7 @@ func (m *model) changeAccount(o *tx.ChangeAccount) verdict {
 		return refuse(tx.USCCInUse)
 	case !sectorsFit(p.role, o.Sector, o.MoreSectors):
 		return refuse(tx.BadSector)
-	case changed.region != p.region && m.parties[p.region].role != 0 && !m.parties[p.region].closed && m.agrees(p.region, "ChangeAccount", agreeing) != fine:
+	case (changed.region != p.region || changed.sector != p.sector || !slices.Equal(changed.more, p.more)) && m.parties[p.region].role != 0 && !m.parties[p.region].closed && m.agrees(p.region, "ChangeAccount", agreeing) != fine:
 		return m.agrees(p.region, "ChangeAccount", agreeing)
 	case changed.region != p.region && m.agrees(changed.region, "ChangeAccount", agreeing) != fine:
 		return m.agrees(changed.region, "ChangeAccount", agreeing)

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"carbonledger/state"
 	"carbonledger/test/cluster"
 	"carbonledger/tx"
 )
@@ -75,7 +76,7 @@ func newWorkload(seed uint64, m *model, stride int, alone bool) *workload {
 	w := &workload{
 		r: rand.New(rand.NewPCG(seed, 3)), m: m, parties: cluster.Parties{Domain: m.founding.Hash, ChainID: m.founding.ChainID},
 		keys: map[string]tx.PrivateKey{}, names: map[string][]string{}, stride: stride, alone: alone,
-		kinds: slices.Concat(partyKinds, calendarKinds, marketKinds, dutyKinds, lawKinds),
+		kinds: slices.Concat(partyKinds, calendarKinds, marketKinds, directKinds, dutyKinds, lawKinds),
 	}
 	for _, p := range m.founding.Parties {
 		for _, k := range w.parties.Keys(p.Id) {
@@ -95,6 +96,7 @@ func newWorkload(seed uint64, m *model, stride int, alone bool) *workload {
 // dates that come by soon.
 func founding(seed uint64) func(*tx.Founding) {
 	return func(f *tx.Founding) {
+		f.ProtocolVersion = state.ProtocolVersion
 		f.Start = tx.Day(20241008).Start()
 		f.Instruments = nil
 		for i := range 5 {

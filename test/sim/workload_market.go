@@ -176,8 +176,33 @@ func (w *workload) pair() (buy, sell of, found bool) {
 	return pick(w, queue...), pick(w, queue...), false
 }
 
+// matched registers two orders that fit and records their trade. Orders drawn one by one rarely meet.
+func (w *workload) matched() (r request) {
+	for range 10 {
+		code, tonnes := w.code(), tx.Tonnes(1+w.r.IntN(50))
+		price := tx.Fen(w.near(code, 4))
+		r = ask("exchange")
+		order := func(side tx.Side) tx.OrderName {
+			o := &tx.OrderBody{
+				ChainId: w.parties.ChainID, Party: w.entity(), Reference: w.reference(), Instrument: code, Side: side,
+				LimitPrice: price, Quantity: tonnes, Day: w.m.openDay, Kind: tx.Listed,
+			}
+			r.ops = append(r.ops, op(w.ordered(o)))
+			return tx.OrderName{Party: o.Party, Reference: o.Reference}
+		}
+		trade := &tx.RecordTrade{Kind: tx.Listed, Instrument: code, Price: price, Tonnes: tonnes, Buy: order(tx.Buy), Sell: order(tx.Sell)}
+		if r.ops = append(r.ops, op(trade)); w.would(r) {
+			break
+		}
+	}
+	return r
+}
+
 func (w *workload) recordTrade() request {
 	buy, sell, found := w.pair()
+	if !found && w.some(30) {
+		return w.matched()
+	}
 	if !found && w.some(80) {
 		return w.registerOrder()
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"carbonledger/state"
 	"carbonledger/tx"
 )
 
@@ -158,6 +159,9 @@ func (w *workload) changeAccount() request {
 		o.Sector = pick(w, tx.Steel, tx.Cement, tx.Power)
 		if w.some(40) {
 			o.MoreSectors = pick(w, []tx.Sector{tx.Aluminium}, []tx.Sector{tx.Aluminium, tx.Steel}, []tx.Sector{tx.Cement}, []tx.Sector{9})
+		}
+		if w.some(80) {
+			return ask("registry", o).and("hubei", "hunan")
 		}
 	case 3:
 		o.Region = pick(w, "bank", "nobody", w.m.parties[p].region, "hubei", "hunan")
@@ -343,10 +347,13 @@ func (w *workload) governance() request {
 	case 3, 4:
 		return ask(pick(w, "ministry", "registry", "exchange"), &tx.TakeStateRoot{})
 	case 0:
-		return ask("ministry", &tx.SetProtocolVersion{Version: uint32(pick(w, 0, 1, 3))})
+		return ask("ministry", &tx.SetProtocolVersion{Version: uint32(pick(w, 0, state.ProtocolVersion, state.ProtocolVersion+2))})
 	case 1:
 		return ask("registry", &tx.BringForward{AsOf: 20241001, PageSha256: [][]byte{w.m.founding.Hash[:]}})
 	case 2:
+		if w.n%2 == 0 {
+			return ask("registry", &tx.AbandonOpening{Document: "order"})
+		}
 		return ask("registry", &tx.BringForwardPage{Page: []byte("x")})
 	}
 	if !w.alone {

@@ -11,7 +11,10 @@ const bytes = (hex) => Buffer.from(hex, "hex");
 
 function answer({ root, proof, key, value }) {
   const decoded = ics23.CommitmentProof.decode(bytes(proof));
-  if (!bytes(proof).equals(ics23.CommitmentProof.encode(decoded).finish())) {
+  // A blinded proof ends with its opening in field 15, which the library skips.
+  const known = ics23.CommitmentProof.encode(decoded).finish();
+  const opening = bytes(proof).subarray(known.length);
+  if (!bytes(proof).subarray(0, known.length).equals(known) || (opening.length > 0 && opening[0] !== (15 << 3 | 2))) {
     throw new Error(`not the encoding of protobufjs: ${proof}`);
   }
   return value === undefined

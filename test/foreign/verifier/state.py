@@ -46,12 +46,19 @@ class Existence:
 
 def proven(root, proof, key):  # the value of the key, None where it is proven that there is none
     need(len(proof) <= 65536 and proof and key, "no proof, or none about a key")
-    f = fields(proof, 1, 2, 3)
-    need(not f[3] and (1 in f) != (2 in f), "neither existence nor absence")
+    f = fields(proof, 1, 2, 15)
+    need(len(f[15]) <= (1 in f) and (1 in f) != (2 in f), "neither existence nor absence")
     if 1 in f:
         e = Existence(f[1])
         need(e.key == key and e.root() == root, "the proof is about another key or root")
-        return e.value
+        if len(e.value) != 41 or not e.value.startswith(b"\0blinded\0"):
+            need(not f[15], "an opening without a commitment")
+            return e.value
+        need(f[15] and len(f[15][0]) > 32, "a commitment without its opening")
+        salt, value = f[15][0][:32], f[15][0][32:]
+        leaf = verify.sha(b"\0" + length(key) + length(verify.sha(value)))
+        need(e.value[9:] == verify.sha(salt + leaf), "salt and value do not match the commitment")
+        return value
     f = fields(f[2], 1, 2, 3)
     need(f.get(1) == key and len(f[3]) <= 1 and (2 in f or f[3]), "the absence of another key, or without neighbours")
     left, right = Existence(f[2]) if 2 in f else None, Existence(f[3][0]) if f[3] else None
@@ -71,8 +78,8 @@ def file(text, policy):  # key, value or None, and the state root
     lines = head.decode(errors="surrogateescape").split("\n")
     need(len(lines) == 3 and lines[0] == "carbonledger/state-proof@v1" and lines[1].startswith("key ") and lines[2].startswith("proof "), "no state proof")
     key, proof = verify.unbase64(lines[1][4:]), verify.unbase64(lines[2][6:])
-    _, _, raw = verify.included(receipt, None, policy)
-    root = decode("OutcomeRecord", raw)["state_root"]
+    index, _, raw = verify.included(receipt, None, policy)
+    root = (verify.extract(raw, index, policy) or decode("OutcomeRecord", raw))["state_root"]
     need(root is not None, "the entry names no root")
     return key, proven(root["root"], proof, key), root
 
@@ -91,7 +98,10 @@ def statement(text, policy):  # how many entries come before, and the records
     records = []
     for e in s["entries"]:
         raw, puts = verify.unbase64(e["record"]), verify.unbase64(e["puts"])
-        records.append(decode("OutcomeRecord", raw))
-        head = verify.sha(b"carbonledger/statement/v1\0" + head + e["index"].to_bytes(8, "big") + verify.sha(b"\0" + raw) + verify.sha(puts))
+        part = verify.extract(raw, e["index"], policy)
+        need(not part or part["party"] == s["party"].encode(), "another party's extract")
+        records.append(part or decode("OutcomeRecord", raw))
+        leaf = part["leaf"] if part else verify.sha(b"\0" + raw)
+        head = verify.sha(b"carbonledger/statement/v1\0" + head + e["index"].to_bytes(8, "big") + leaf + verify.sha(puts))
     need(count == before + len(records) and head == want, "the entries do not lead from one end to the other")
     return before, records

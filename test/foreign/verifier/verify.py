@@ -70,10 +70,12 @@ def shape(raw, index):  # (4), what needs no genesis document
     if r is not None:
         need(r["index"] == index and r["height"] == height and (r["position"] == 0) == (head is not None), "the receipt is of another place")
         need(not r["first_id"] and len(r["id"]) == 32 and shows(r["subject"], 403), "a receipt without form")
-        need(r["reason"] not in (*range(1, 9), 10, 11, 20, 23, 25, 29), f"a record with reason {r['reason']}")
+        need(r["reason"] not in (*range(1, 9), 10, 11, 20, 23, 25, 28, 29), f"a record with reason {r['reason']}")
         need(r["reason"] or not any(r[n] for n in ("operation", "subject", "have", "want")), "accepted, but refused")
     need(r or not e["carried_out"], "carried out by no transaction")
-    need((e["records"] > 0) == (r is not None and head is not None), "a count of records where none stands, or none where it does")
+    work = e["work"]
+    need(work is None or r is None and head is not None and not head["refounding"] and work["steps"], "due work in another place")
+    need((e["records"] > 0) == (head is not None and (r is not None or work is not None)), "a count of records where none stands, or none where it does")
     return e
 
 def record(raw, index, genesis):  # (4)
@@ -118,7 +120,8 @@ def join(entries, genesis, ages=None):  # (4, 5, 10)
                     if clock is not None and not network[1]:
                         clock = max(clock, min(head["stamp"], clock + 600000, 253402271999999))
             else:
-                need(r is not None and last["receipt"] is not None and r["position"] == last["receipt"]["position"] + 1, "a position does not follow")
+                before = 0 if last["work"] is not None else last["receipt"] and last["receipt"]["position"]
+                need(r is not None and before is not None and r["position"] == before + 1, "a position does not follow")
                 need(e["previous_hash"] == last["previous_hash"], "two records of a block with different hashes before it")
             if r is not None:
                 network, unique = network or (body["chain_id"], r["script_clock"]), (r["party"], r["reference"])
@@ -135,7 +138,7 @@ def join(entries, genesis, ages=None):  # (4, 5, 10)
                 need(ages, "the log goes on by a refounding: give the genesis document, which says who may sign one")
             if ages and r is not None and not r["reason"]:
                 ages.take(i, e, body, lambda: tree([sha(b"\0" + raw) for raw in entries[:i]]))
-            last, missing = e, missing - (r is not None)
+            last, missing = e, missing - (r is not None or e["work"] is not None)
             need(missing >= 0, "more records than the block has")
         except ValueError as bad:
             raise ValueError(f"entry {i}: {bad}")
@@ -255,6 +258,30 @@ def lead(index, size, h, path):  # the root to which the path leads, None for no
         n, last = n >> 1, last >> 1
     return h if last == 0 else None
 
+def extract(raw, index, policy):  # (8) the verified Extract; None for a whole entry
+    if not raw.startswith(b"\xa2\x06"):
+        return None
+    need(len(raw) <= 131072, "an extract of more than 131,072 bytes")
+    (origin, *_), names, quorum = policy
+    signed = decode("SignedExtract", raw)
+    e = decode("Extract", signed["extract"])
+    r, root = e["receipt"], e["state_root"]
+    need(e["index"] == index and len(e["leaf"]) == 32, "an extract of another entry")
+    need(r and not root and (r["index"], r["height"]) == (index, e["height"]) if e["party"]
+         else root and not r and not e["operations"] and root["height"] + 1 == e["height"], "a malformed extract")
+    message, signers = b"carbonledger/extract/v1\0" + origin.encode() + b"\0" + signed["extract"], set()
+    validators = {k for k in names.values() if len(k) == 3 and k[0].startswith(origin + "/")}
+    for s in signed["signatures"]:
+        keys = {k for k in validators if k[0] == origin + "/" + s["validator"].decode()}
+        new = {k for k in keys - signers if len(s["signature"]) == 64 and ed25519.verify(k[2], message, s["signature"])}
+        need(new or not keys, "an invalid or repeated signature of an extract")
+        signers |= new
+    def counts(name):
+        one = names[name]
+        return one in signers or one not in validators if len(one) == 3 else sum(map(counts, one[1])) >= one[0]
+    need(2 * len(signers) > len(validators) and (quorum == "none" or counts(quorum)), "too few validators signed the extract")
+    return e
+
 def included(file, leaf, policy):  # (8)
     need(len(file) <= 163840, "a receipt of more than 163,840 bytes")
     top, _, note = file.partition(b"\n\n")
@@ -267,6 +294,8 @@ def included(file, leaf, policy):  # (8)
     need(raw and lines and re.fullmatch("index (0|[1-9][0-9]{0,18})", lines[0]), "no record, or no index")
     size, root = checkpoint(note, policy)
     index, path, h = int(lines[0][6:]), [unbase64(s) for s in lines[1:]], sha(b"\0" + raw)
+    if e := extract(raw, index, policy):
+        h = e["leaf"]
     need(index < size and len(path) <= 63 and all(len(p) == 32 for p in path), "a path without form")
     need(lead(index, size, h, path) == root, "the path does not lead to the checkpoint's root")
     return index, size, raw
@@ -275,11 +304,13 @@ def receipt(file, leaf, policies, genesis, ages, entries):  # (8), and in a log 
     name = file.partition(b"\n\n")[2].partition(b"\n")[0].decode(errors="surrogateescape")
     policy = next((p for p in policies if p[0][0] == name), policies[0])
     index, size, raw = included(file, leaf, policy)
-    record(raw, index, genesis)
+    e = extract(raw, index, policy)
+    if not e:
+        record(raw, index, genesis)
     if ages and entries:
         end = ages.end(ages.of(policy))
         need(index < end, f"the receipt is void: the refounding behind {name} kept {end} entries, and this is number {index}")
-        need(entries[index] == raw, "the log has another entry in the receipt's place")
+        need(sha(b"\0" + entries[index]) == e["leaf"] if e else entries[index] == raw, "the log has another entry in the receipt's place")
     return index, size
 
 def main():

@@ -28,7 +28,7 @@ def schema(*files):  # {message: {number: (name, type, repeated, always written)
     return messages, enums
 
 HERE = os.path.join(os.path.dirname(os.path.abspath(__file__)), *[".."] * 3, "proto", "carbonledger", "tx", "v1")
-MESSAGES, ENUMS = schema(os.path.join(HERE, "tx.proto"), os.path.join(HERE, "ledger.proto"))
+MESSAGES, ENUMS = schema(*(os.path.join(HERE, name) for name in sorted(os.listdir(HERE)) if name.endswith(".proto")))
 LIMITS = {"uint64": (0, 2**64), "uint32": (0, 2**32), "int64": (-2**63, 2**63), "int32": (-2**31, 2**31), "bool": (0, 2)}
 
 def uvarint(b, at):

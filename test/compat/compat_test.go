@@ -1,0 +1,190 @@
+//go:build unix
+
+package compat
+
+import (
+	"flag"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"carbonledger/internal/longtest"
+	"carbonledger/test/process"
+)
+
+var record = flag.String("record", "", "write answers.json and surface/ of the new set with this `name`")
+
+// program is the file of the program under test.
+var program string
+
+func TestMain(m *testing.M) { os.Exit(process.Main(m, &program)) }
+
+func TestReleases(t *testing.T) {
+	longtest.Slow(t)
+	reservePorts(t)
+	if *record != "" {
+		recordSet(t, filepath.Join("testdata", *record))
+		return
+	}
+	sets, err := filepath.Glob("testdata/*/answers.json")
+	if err != nil || len(sets) == 0 {
+		t.Fatalf("no frozen set: %v", err)
+	}
+	for _, answers := range sets {
+		set := filepath.Dir(answers)
+		t.Run(filepath.Base(set), func(t *testing.T) { checkSet(t, set) })
+	}
+}
+
+// question is a line of questions.txt that has an answer.
+type question struct {
+	title, line string
+	// words are the line without its mark.
+	words []string
+	// mark is "+" where lists may grow, and "~KEY,KEY" where only the types of other keys count.
+	mark string
+}
+
+func (q *question) key() string { return q.title + ": " + q.line }
+
+// play takes the steps of a set in order and hands each question to ask.
+func play(t *testing.T, set string, ask func(*network, *question)) {
+	n, title := unpack(t, set), ""
+	for _, line := range lines(t, filepath.Join(set, "questions.txt")) {
+		q := question{title: title, line: line, words: strings.Fields(line)}
+		for i, word := range q.words {
+			q.words[i] = strings.Trim(word, "'")
+		}
+		switch {
+		case line == "" || line[0] == '#':
+		case strings.HasPrefix(line, "== "):
+			title = line[3:]
+		case line[0] == '!':
+			n.step(q.words[0][1:], q.words[1:])
+		default:
+			if line[0] == '+' || line[0] == '~' {
+				q.mark, q.words = q.words[0], q.words[1:]
+			}
+			ask(n, &q)
+		}
+	}
+}
+
+func checkSet(t *testing.T, set string) {
+	recorded, _ := parse(read(t, filepath.Join(set, "answers.json"))).(map[string]any)
+	unasked := maps.Clone(recorded)
+	needed := map[correction]bool{}
+	play(t, set, func(n *network, q *question) {
+		if q.words[0] == "SURFACE" {
+			checkSurface(n, q.words[1])
+			return
+		}
+		delete(unasked, q.key())
+		got, stderr := n.answer(q.words)
+		var wrong []string
+		for _, d := range differences(recorded[q.key()], got, q.mark == "+", "") {
+			i := slices.IndexFunc(corrections, func(c correction) bool {
+				return c.release == filepath.Base(set) && c.question == q.line && c.path == d.path && c.now == d.now
+			})
+			if i >= 0 {
+				needed[corrections[i]] = true
+			} else {
+				wrong = append(wrong, d.String())
+			}
+		}
+		if len(wrong) > 0 {
+			t.Errorf("%s\n%s\n%s", q.line, strings.Join(wrong[:min(len(wrong), 10)], "\n"), stderr)
+			n.mustBeAlive()
+		}
+	})
+	for key := range unasked {
+		t.Errorf("recorded but not asked: %s", key)
+	}
+	for _, c := range corrections {
+		if c.release == filepath.Base(set) && (!needed[c] || c.reason == "") {
+			t.Errorf("the correction of %s in %q matches no difference, or has no reason", c.path, c.question)
+		}
+	}
+}
+
+func checkSurface(n *network, name string) {
+	got := surfaces[name](n)
+	for _, line := range lines(n.t, filepath.Join(n.set, "surface", name+".txt")) {
+		if !slices.Contains(got, line) && (name != "cli" || !n.isHidden(line)) {
+			n.t.Errorf("gone from the %s surface: %s", name, line)
+		}
+	}
+}
+
+// recordSet stores what three runs agree on.
+func recordSet(t *testing.T, set string) {
+	if _, err := os.Stat(filepath.Join(set, "answers.json")); err == nil {
+		t.Fatalf("%s has its answers, and they never change", set)
+	}
+	answers, found := map[string]any{}, map[string][]string{}
+	for _, run := range []string{"first", "second", "third"} {
+		t.Run(run, func(t *testing.T) {
+			play(t, set, func(n *network, q *question) {
+				if q.words[0] == "SURFACE" {
+					name := q.words[1]
+					got := surfaces[name](n)
+					if before, ok := found[name]; ok {
+						got = slices.DeleteFunc(got, func(line string) bool { return !slices.Contains(before, line) })
+					}
+					found[name] = slices.Compact(slices.Sorted(slices.Values(got)))
+					return
+				}
+				got := q.stable(n)
+				if before, ok := answers[q.key()]; ok {
+					got = common(before, got)
+				}
+				answers[q.key()] = got
+			})
+		})
+	}
+	if t.Failed() {
+		return
+	}
+	var rows []string
+	for _, key := range slices.Sorted(maps.Keys(answers)) {
+		rows = append(rows, encode(key)+": "+encode(answers[key]))
+	}
+	must(t, os.WriteFile(filepath.Join(set, "answers.json"), []byte("{\n"+strings.Join(rows, ",\n")+"\n}\n"), 0o644))
+	for name, all := range found {
+		must(t, os.WriteFile(filepath.Join(set, "surface", name+".txt"), []byte(strings.Join(all, "\n")+"\n"), 0o644))
+	}
+}
+
+// stable is the answer without what its mark allows to change.
+func (q *question) stable(n *network) any {
+	got, _ := n.answer(q.words)
+	if keys, ok := strings.CutPrefix(q.mark, "~"); ok {
+		return loosen(got, typeOnly, append(strings.Split(keys, ","), "exit", "status"), "")
+	}
+	if q.mark == "+" {
+		return loosen(got, append([]string{"total"}, typeOnly...), nil, "")
+	}
+	return loosen(got, typeOnly, nil, "")
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func read(t *testing.T, path string) []byte {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	must(t, err)
+	return content
+}
+
+func lines(t *testing.T, path string) []string {
+	t.Helper()
+	return strings.Split(strings.TrimSpace(string(read(t, path))), "\n")
+}

@@ -1,0 +1,21 @@
+// Package compat checks that this build keeps the promises of earlier releases: what they stored still opens,
+// questions get the same answers, and no command, flag, method, field, route or metric is gone.
+//
+// Each directory below testdata is the frozen set of one release:
+//
+//	stored.tar.zst  what the release stored: three stopped validators, keys, archives, receipts and proofs.
+//	                All keys are practice keys.
+//	history         the script that produced it
+//	questions.txt   the steps and questions; its first lines explain the syntax
+//	answers.json    what the release answered
+//	surface/        its commands and flags, gRPC methods, protobuf fields, routes and metrics
+//
+// Additions pass. Anything missing or changed fails, except for sentences meant for people. A set never changes:
+// fix the program, or, where the old answer was wrong, add the new one with its reason to corrected_test.go.
+//
+// To freeze a new release, adapt history, questions.txt and surface/web.txt in a new directory, run history, then
+//
+//	go test ./test/compat -run TestReleases -record NAME
+//
+// The Go API is checked by .ci/steps/60-apidiff.
+package compat

@@ -1,0 +1,212 @@
+//go:build unix
+
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	reflection "google.golang.org/grpc/reflection/grpc_reflection_v1"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/descriptorpb"
+)
+
+// surfaces list what the running program offers, in the form of the files in surface/.
+var surfaces = map[string]func(*network) []string{
+	"cli":     func(n *network) []string { return n.commands(nil) },
+	"grpc":    (*network).methods,
+	"proto":   (*network).fields,
+	"json":    (*network).routes,
+	"metrics": (*network).metrics,
+	"web":     (*network).pages,
+}
+
+var (
+	flagLine     = regexp.MustCompile(`^ +(?:(-\w), )?(--[\w-]+)`)
+	commandLine  = regexp.MustCompile(`^  ([a-z][\w-]*) +\S`)
+	otherSection = regexp.MustCompile(`^(Usage|Examples|Aliases)`)
+)
+
+func (n *network) help(path []string, more ...string) (stdout, stderr string) {
+	_, stdout, stderr = n.run(slices.Concat(path, []string{"--help"}, more)...)
+	return stdout, stderr
+}
+
+// commands are a command and all below it, each with its flags.
+func (n *network) commands(path []string) []string {
+	name := strings.Join(append([]string{"carbonledger"}, path...), " ")
+	all, section := []string{name}, ""
+	text, _ := n.help(path)
+	for line := range strings.Lines(text[max(0, strings.LastIndex(text, "Usage:\n")):]) {
+		switch {
+		case line[0] != ' ' && line != "\n":
+			section = strings.TrimSpace(line)
+		case strings.HasSuffix(section, "Flags:"):
+			if m := flagLine.FindStringSubmatch(line); m != nil && m[2] != "--help" {
+				for _, flag := range m[1:] {
+					if flag != "" {
+						all = append(all, name+" "+flag)
+					}
+				}
+			}
+		case !otherSection.MatchString(section):
+			if m := commandLine.FindStringSubmatch(line); m != nil {
+				all = append(all, n.commands(append(slices.Clip(path), m[1]))...)
+			}
+		}
+	}
+	return all
+}
+
+// isHidden reports whether a command or flag that the help leaves out is still accepted.
+func (n *network) isHidden(line string) bool {
+	path := strings.Fields(line)[1:]
+	var flag []string
+	if last := len(path) - 1; last >= 0 && strings.HasPrefix(path[last], "-") {
+		path, flag = path[:last], path[last:]
+	}
+	if len(path) > 0 {
+		own, _ := n.help(path)
+		if parent, _ := n.help(path[:len(path)-1]); own == parent {
+			return false
+		}
+	}
+	_, stderr := n.help(path, flag...)
+	return !strings.Contains(stderr, "unknown flag") && !strings.Contains(stderr, "unknown shorthand flag")
+}
+
+// descriptors are the project's proto files, as gRPC reflection returns them for all services.
+func (n *network) descriptors() (all []*descriptorpb.FileDescriptorProto) {
+	conn, err := grpc.NewClient(address(apiPort), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy())
+	must(n.t, err)
+	defer conn.Close()
+	stream, err := reflection.NewServerReflectionClient(conn).ServerReflectionInfo(n.t.Context())
+	must(n.t, err)
+	ask := func(r *reflection.ServerReflectionRequest) *reflection.ServerReflectionResponse {
+		must(n.t, stream.Send(r))
+		answer, err := stream.Recv()
+		must(n.t, err)
+		return answer
+	}
+	services := ask(&reflection.ServerReflectionRequest{MessageRequest: &reflection.ServerReflectionRequest_ListServices{}})
+	for _, s := range services.GetListServicesResponse().GetService() {
+		files := ask(&reflection.ServerReflectionRequest{
+			MessageRequest: &reflection.ServerReflectionRequest_FileContainingSymbol{FileContainingSymbol: s.GetName()},
+		})
+		for _, raw := range files.GetFileDescriptorResponse().GetFileDescriptorProto() {
+			file := &descriptorpb.FileDescriptorProto{}
+			must(n.t, proto.Unmarshal(raw, file))
+			if strings.HasPrefix(file.GetPackage(), "carbonledger") {
+				all = append(all, file)
+			}
+		}
+	}
+	return all
+}
+
+func (n *network) methods() (all []string) {
+	side := func(name string, stream bool) string {
+		if stream {
+			return "stream " + name[1:]
+		}
+		return name[1:]
+	}
+	for _, file := range n.descriptors() {
+		for _, s := range file.GetService() {
+			for _, m := range s.GetMethod() {
+				all = append(all, fmt.Sprintf("/%s.%s/%s (%s) returns (%s)", file.GetPackage(), s.GetName(), m.GetName(),
+					side(m.GetInputType(), m.GetClientStreaming()), side(m.GetOutputType(), m.GetServerStreaming())))
+			}
+		}
+	}
+	return all
+}
+
+func (n *network) fields() (all []string) {
+	for _, file := range n.descriptors() {
+		all = append(all, declarations(file.GetPackage(), file.GetMessageType(), file.GetEnumType())...)
+	}
+	return all
+}
+
+func declarations(scope string, messages []*descriptorpb.DescriptorProto, enums []*descriptorpb.EnumDescriptorProto) (all []string) {
+	for _, e := range enums {
+		for _, v := range e.GetValue() {
+			all = append(all, fmt.Sprintf("%s.%s %d %s", scope, e.GetName(), v.GetNumber(), v.GetName()))
+		}
+	}
+	for _, m := range messages {
+		name := scope + "." + m.GetName()
+		all = append(all, name)
+		for _, f := range m.GetField() {
+			kind := strings.ToLower(strings.TrimPrefix(f.GetType().String(), "TYPE_"))
+			if f.TypeName != nil {
+				kind = f.GetTypeName()[1:]
+			}
+			if f.GetLabel() == descriptorpb.FieldDescriptorProto_LABEL_REPEATED {
+				kind = "repeated " + kind
+			}
+			all = append(all, fmt.Sprintf("%s %d %s %s", name, f.GetNumber(), f.GetName(), kind))
+		}
+		all = append(all, declarations(name, m.GetNestedType(), m.GetEnumType())...)
+	}
+	return all
+}
+
+func (n *network) routes() (all []string) {
+	var document struct {
+		Paths map[string]map[string]struct {
+			Parameters []struct{ Name, In string }
+		}
+	}
+	_, body := request("GET", httpPort, "/v1/openapi.json", "", "")
+	must(n.t, json.Unmarshal(body, &document))
+	for path, methods := range document.Paths {
+		for method, operation := range methods {
+			route := strings.ToUpper(method) + " " + path
+			all = append(all, route)
+			for _, p := range operation.Parameters {
+				if p.In == "query" {
+					all = append(all, route+" ?"+p.Name)
+				}
+			}
+		}
+	}
+	return all
+}
+
+var (
+	metricType   = regexp.MustCompile(`(?m)^# TYPE (carbonledger_.*)`)
+	metricSample = regexp.MustCompile(`(?m)^(carbonledger_\w+)\{(.*)\}`)
+	metricLabel  = regexp.MustCompile(`(\w+)="`)
+)
+
+func (n *network) metrics() (all []string) {
+	for i := range 3 {
+		_, page := request("GET", metricsPort+i, "/metrics", "", "")
+		for _, m := range metricType.FindAllStringSubmatch(string(page), -1) {
+			all = append(all, m[1])
+		}
+		for _, m := range metricSample.FindAllStringSubmatch(string(page), -1) {
+			for _, label := range metricLabel.FindAllStringSubmatch(m[2], -1) {
+				all = append(all, m[1]+" label "+label[1])
+			}
+		}
+	}
+	return all
+}
+
+// pages are the lines of web.txt that answer. The site does not list its routes, so that file is written by hand.
+func (n *network) pages() []string {
+	return slices.DeleteFunc(lines(n.t, filepath.Join(n.set, "surface", "web.txt")), func(line string) bool {
+		words := strings.Fields(line)
+		status, _ := request(words[1], map[string]int{"site": webPort, "validator": httpPort}[words[0]], words[2], "", "")
+		return status != 200 && (words[1] == "GET" || status != 400 && status != 422)
+	})
+}

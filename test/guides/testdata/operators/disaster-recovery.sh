@@ -1,0 +1,23 @@
+# shellcheck shell=sh
+# The setup is the disaster. Between it and the end, nothing runs that is not on the page, except one wait.
+#- setup
+export CARBONLEDGER_PASSPHRASE="ten words that nobody guesses"
+t_network 5
+cp net/shanghai-1.toml carbonledger.toml
+t_both bank deposit --to entity-1 --yuan 100.00 --out payment.tx
+carbonledger submit payment.tx --journal payments.journal
+for t_name in shanghai-1 shanghai-2; do
+  t_await carbonledger query parameters --min-height 1 --api "$(t_setting $t_name api-listen)"
+done
+t_crash wuhan-1 wuhan-2 beijing-1
+rm -r net/nodes/wuhan-* net/nodes/beijing-1
+#- before: carbonledger audit
+# The newest checkpoint may still be one from before the last vote.
+t_await carbonledger audit http://127.0.0.1:7112 --policy policy-2.txt --refounding refounding.tx --party auditor --key net/keys/auditor.key
+#- end
+t_crash wuhan-3 wuhan-4
+t_both bank deposit --to entity-1 --yuan 1.00 --api 127.0.0.1:7111,127.0.0.1:7131
+#- output
+...
+accepted at height ...
+...

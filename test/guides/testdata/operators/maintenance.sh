@@ -1,0 +1,7 @@
+# shellcheck shell=sh
+#- before: membership plan --remove
+# Removing the wrong voter would leave no majority.
+GUIDE_MAY_FAIL=1 t_both ministry validator remove shanghai-1 2>&1 || true
+#- output
+...
+...UNSAFE_VALIDATOR_CHANGE...1 of 2 voters would be running, which is no majority: first start or remove beijing-1...

@@ -1,0 +1,6 @@
+#- after: kill -9
+# A peer counts as unreachable only after some seconds of silence.
+t_await t_prints 'critical sites *Beijing Shanghai$' carbonledger status
+
+#- before: carbonledger query money
+t_await t_prints '150.00' carbonledger query money --party entity-1 --key net/keys/entity-1.key
