@@ -293,7 +293,7 @@ var (
 )
 
 // awaitNodes waits until the block has started so many validators, and each
-// that runs serves.
+// that runs serves. Without a majority none can serve, and the page shows what they answer.
 func (s *guideShell) awaitNodes(started int) error {
 	want := len(s.nodes) + started
 	all := s.await(func() bool {
@@ -308,24 +308,26 @@ func (s *guideShell) awaitNodes(started int) error {
 	if !all {
 		return fmt.Errorf("only %d of %d validators were started", len(s.nodes), want)
 	}
-	runs, running := map[string]bool{}, 0 // by their arguments
 	for pid, args := range s.nodes {
-		runs[args] = runs[args] || runsNow(pid)
-	}
-	for _, now := range runs {
-		if now {
-			running++
-		}
-	}
-	if 2*running <= len(runs) {
-		return nil // they are no majority, and the guide shows what they say
-	}
-	for pid, args := range s.nodes {
-		if !s.await(func() bool { return !runsNow(pid) || serves(s.setting(args, "api-listen")) }) {
+		// A killed process takes a moment to end, so the majority is counted again on every try.
+		settled := func() bool { return !runsNow(pid) || !s.majorityRuns() || serves(s.setting(args, "api-listen")) }
+		if !s.await(settled) {
 			return fmt.Errorf("carbonledger %s: does not serve after %s", args, process.Patience)
 		}
 	}
 	return nil
+}
+
+// majorityRuns reports whether most of the validators that the page has started are running.
+func (s *guideShell) majorityRuns() bool {
+	all, running := map[string]bool{}, map[string]bool{} // by their arguments
+	for pid, args := range s.nodes {
+		all[args] = true
+		if runsNow(pid) {
+			running[args] = true
+		}
+	}
+	return 2*len(running) > len(all)
 }
 
 // serves asks a validator once, as a stranger.
