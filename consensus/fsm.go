@@ -46,11 +46,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if len(entries) == 0 {
 		return answers
 	}
-	if entries[len(entries)-1].Index == f.n.newestBlock.Load() {
-		select {
-		case f.n.allCommitted <- struct{}{}:
-		default:
-		}
+	if last := logs[len(logs)-1]; f.n.Leads() { // before executing, so that the followers execute at the same time
+		f.n.transport.commits.Committed(last.Index, last.Term)
 	}
 	began := time.Now()
 	applied, err := f.apply(entries)

@@ -75,9 +75,6 @@ type Node struct {
 	unfit      atomic.Pointer[string]
 	// snapshotting: one snapshot is enough at a time.
 	snapshotting atomic.Bool
-	// newestBlock is the index of the last one in the log; allCommitted tells that it is committed.
-	newestBlock  atomic.Uint64
-	allCommitted chan struct{}
 	// resigning is set during a snapshot that is taken only for the signatures of new voters. It cuts no log.
 	resigning atomic.Bool
 	// unverified is the height of the last snapshot that too few known voters had signed.
@@ -113,7 +110,7 @@ func Start(cfg Config) (*Node, error) {
 		return nil, errors.New("consensus: no network is given")
 	}
 	n := &Node{
-		cfg: cfg, pool: newPool(cfg.PoolBytes), agreement: newAgreement(), allCommitted: make(chan struct{}, 1),
+		cfg: cfg, pool: newPool(cfg.PoolBytes), agreement: newAgreement(),
 		membershipTurn: make(chan struct{}, 1),
 		started:        make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
 	}

@@ -90,7 +90,6 @@ func (n *Node) lead(ctx context.Context) {
 	flights := make(chan flight, maxInFlight-2)
 	landed := make(chan struct{})
 	pace := newPace()
-	n.run(func(context.Context) { n.announce(ctx) })
 	go func() { defer close(landed); n.land(ctx, cancel, flights, pace) }()
 	defer func() { cancel(); close(flights); <-landed }()
 	idle := time.NewTicker(max(n.cfg.Timing.Idle/4, time.Millisecond))
@@ -292,20 +291,6 @@ func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-ch
 		// and more blocks on the way would only be smaller.
 		pace.end(min(time.Since(f.began), 1+2*n.transport.roundTrip()))
 		n.pool.answer(f.parts, applied.Receipts)
-	}
-}
-
-// announce tells the followers at once what is committed: no receipt goes out before they have
-// executed it. Raft says it with the next entry, or after Timing.Commit. So where no block follows,
-// an entry without content does.
-func (n *Node) announce(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-n.allCommitted:
-			n.raft.Barrier(n.cfg.Timing.Commit) // where it fails, Raft's own time comes
-		}
 	}
 }
 

@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"carbonledger/tx"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +8,9 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"carbonledger/internal/raftcommit"
+	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
 	"golang.org/x/time/rate"
@@ -48,6 +50,7 @@ type transport struct {
 	hangUp context.CancelFunc
 
 	followers followers
+	commits   *raftcommit.Notifier
 
 	mu sync.Mutex
 	// trips are how long the last heartbeat to each peer took.
@@ -56,11 +59,13 @@ type transport struct {
 
 func newTransport(n *Node) *transport {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &transport{
+	t := &transport{
 		ctx: ctx, hangUp: cancel, n: n, trips: map[raft.ServerAddress]time.Duration{},
 		NetworkTransport: newNetworkTransport(&n.cfg, &dialer{newOneStream(n.cfg.Name, nil), n.cfg.Network, ctx}),
 		limit:            rate.NewLimiter(rate.Limit(n.cfg.SnapshotBytesPerSecond), 256<<10),
 	}
+	t.commits = raftcommit.New(t.NetworkTransport.AppendEntries)
+	return t
 }
 
 func newNetworkTransport(c *Config, s raft.StreamLayer) *raft.NetworkTransport {
@@ -106,6 +111,9 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
 	if t.followers.appended(target, args, resp, err); err != nil {
 		return err
+	}
+	if resp.Success {
+		t.commits.Acknowledged(id, target, args)
 	}
 	if len(args.Entries) == 0 {
 		t.mu.Lock()
@@ -178,7 +186,7 @@ func (t *transport) answered(id raft.ServerID, from raft.ServerAddress, asked, t
 }
 
 // serveRaft hands the messages of one stream to the gate. An honest peer has a stream for
-// entries, one for heartbeats, one for votes and one for a snapshot.
+// entries, one for heartbeats, one for commits, one for votes and one for a snapshot.
 func (n *Node) serveRaft(ctx context.Context, conn net.Conn) {
 	from := conn.RemoteAddr().String()
 	end, ok := n.streams.Take(from)

@@ -30,11 +30,6 @@ func (l *watchedLog) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Lo
 
 func (l *watchedLog) StoreLogs(entries []*raft.Log) error {
 	began := time.Now()
-	for _, e := range entries {
-		if e.Type == raft.LogCommand {
-			l.n.newestBlock.Store(e.Index)
-		}
-	}
 	err := l.measured(func() error { return l.Log.StoreLogs(entries) })
 	l.n.syncs.took(time.Since(began))
 	if err == nil && len(entries) > 0 {

@@ -138,7 +138,7 @@ func command(more ...string) []string {
 var onlyHome = map[string][]string{
 	"github.com/libp2p/":                      {"p2p"},
 	"github.com/multiformats/":                {"p2p"},
-	"github.com/hashicorp/raft":               {"consensus", "consensus/raftlog", "consensus/snapshots"},
+	"github.com/hashicorp/raft":               {"consensus", "consensus/raftlog", "consensus/snapshots", "internal/raftcommit"},
 	"github.com/cockroachdb/pebble":           {"state", "state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
 	"github.com/cosmos/gogoproto":             {"tx", "node/api/..."},
 	"github.com/oasisprotocol/curve25519-voi": {"tx"},
