@@ -120,6 +120,7 @@ func NewClient(c ClientConfig) (*Client, error) {
 		return nil, errors.New("api: no node address: give at least one address")
 	}
 	cl := &Client{cfg: c}
+	cl.merger.send, cl.merger.after = func(batch []*queued) { go cl.submitMerged(batch) }, time.AfterFunc
 	cl.LedgerClient = NewLedgerClient(network{cl})
 	if c.Domain != (tx.Domain{}) {
 		cl.SetDomain(c.Domain)

@@ -17,10 +17,15 @@ import (
 // A gRPC call and a block each cost the validators far more than one transaction in them. A client therefore sends only
 // a few small submissions by themselves at a time. Further ones wait until a call ends, and then share one call. While
 // that is in flight, the next ones gather. A full call leaves at once.
+//
+// Callers that have just got their receipts usually submit again at once, so the next call waits briefly for them.
+// Otherwise they would always miss it, and spend half their time in the queue.
 const (
 	directCalls = 4
-	// longestWait is how long submissions wait for a call at most, so that one call that hangs delays no other for long.
-	longestWait = time.Second
+	// longestWait bounds the latency that merging adds, for example behind a call that hangs or crosses the country.
+	longestWait = 40 * time.Millisecond
+	// returnWait is how long the next call waits for the callers of one that has ended.
+	returnWait = time.Millisecond
 	// A submission up to this size is merged. A larger one is worth its own call.
 	smallTransactions, smallBytes = 64, 32 << 10
 	// A merged call is full at this size.
@@ -29,12 +34,22 @@ const (
 
 // merger holds the submissions of one client that wait for a call.
 type merger struct {
+	// send starts a merged call and does not wait for it. The call ends with mergedEnded.
+	send func([]*queued)
+	// after is time.AfterFunc, except in tests.
+	after func(time.Duration, func()) *time.Timer
+
 	mu sync.Mutex
-	// direct and merged count the calls in flight that submissions wait for.
+	// direct and merged count the calls in flight.
 	direct, merged int
 	queue          []*queued
 	// The size of the queue.
 	transactions, bytes int
+	// returning is the number of callers that the next call waits for.
+	returning int
+	// timers end the wait of the queue. round counts the ended waits, so that a late timer does nothing.
+	timers []*time.Timer
+	round  int
 }
 
 // queued is a submission that waits for a merged call.
@@ -67,13 +82,10 @@ func (c *Client) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error
 	if c.cfg.NoMerging || ownMetadata || ctx.Err() != nil || len(raws) == 0 || len(raws) > smallTransactions || size > smallBytes {
 		return c.submit(ctx, 0, raws)
 	}
-	q, full := c.merger.enter(raws, size)
+	q := c.merger.enter(raws, size)
 	if q == nil {
-		defer c.holdUp(&c.merger.direct)()
+		defer c.merger.directEnded()
 		return c.submit(ctx, 0, raws)
-	}
-	if full != nil {
-		go c.submitMerged(full)
 	}
 	select {
 	case r := <-q.done:
@@ -100,31 +112,53 @@ func (c *Client) submitAgain(ctx context.Context, raws [][]byte, mergedErr error
 }
 
 // enter returns nil if the submission goes by itself. Otherwise it queues a copy, because the caller may leave before it is
-// sent. If that fills a call, the caller must send it.
-func (m *merger) enter(raws [][]byte, size int) (q *queued, full []*queued) {
+// sent.
+func (m *merger) enter(raws [][]byte, size int) *queued {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.direct < directCalls && m.merged == 0 {
+	if m.direct < directCalls && m.merged == 0 && m.returning == 0 {
 		m.direct++
-		return nil, nil
+		return nil
 	}
-	q = &queued{raws: make([][]byte, len(raws)), size: size, done: make(chan mergedResult, 1)}
+	q := &queued{raws: make([][]byte, len(raws)), size: size, done: make(chan mergedResult, 1)}
 	for i, raw := range raws {
 		q.raws[i] = bytes.Clone(raw)
 	}
 	m.queue, m.transactions, m.bytes = append(m.queue, q), m.transactions+len(raws), m.bytes+size
-	if m.transactions >= fullTransactions || m.bytes >= fullBytes {
-		full = m.take()
+	lastToReturn := m.returning == 1
+	m.returning = max(0, m.returning-1)
+	switch {
+	case lastToReturn || m.transactions >= fullTransactions || m.bytes >= fullBytes:
+		m.flush()
+	case len(m.timers) == 0:
+		m.flushAfter(longestWait)
 	}
-	return q, full
+	return q
 }
 
-// take turns the queue into a merged call. The caller holds the mutex.
-func (m *merger) take() []*queued {
-	batch := m.queue
-	m.queue, m.transactions, m.bytes = nil, 0, 0
-	m.merged++
-	return batch
+// flush ends the wait and sends the queue, if there is one. The caller holds the mutex.
+func (m *merger) flush() {
+	for _, t := range m.timers {
+		t.Stop()
+	}
+	m.timers, m.returning, m.round = m.timers[:0], 0, m.round+1
+	if len(m.queue) > 0 {
+		m.merged++
+		m.send(m.queue)
+		m.queue, m.transactions, m.bytes = nil, 0, 0
+	}
+}
+
+// flushAfter ends the current wait after d at the latest. The caller holds the mutex.
+func (m *merger) flushAfter(d time.Duration) {
+	round := m.round
+	m.timers = append(m.timers, m.after(d, func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		if m.round == round {
+			m.flush()
+		}
+	}))
 }
 
 // withdraw removes a submission from the queue, and reports whether it was still there, and so was never sent.
@@ -138,34 +172,35 @@ func (m *merger) withdraw(q *queued) bool {
 	return i >= 0
 }
 
-// leave takes a call off its counter, and returns the submissions that are to be sent now.
-func (m *merger) leave(counter *int) []*queued {
+// directEnded reports the end of a call for which enter returned nil.
+func (m *merger) directEnded() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if *counter--; len(m.queue) == 0 || m.merged > 0 {
-		return nil // the last merged call to end takes the queue, unless it fills up before
+	if m.direct--; len(m.queue) > 0 {
+		m.awaitReturn(1)
 	}
-	return m.take()
 }
 
-// holdUp returns the function that ends the wait for a call. After longestWait it ends by itself.
-func (c *Client) holdUp(counter *int) (release func()) {
-	leave := func() {
-		if batch := c.merger.leave(counter); batch != nil {
-			go c.submitMerged(batch)
-		}
+// mergedEnded reports the end of a merged call, before its callers get their results.
+func (m *merger) mergedEnded(callers int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.merged--; len(m.queue) > 0 || callers > directCalls {
+		m.awaitReturn(callers)
 	}
-	timer := time.AfterFunc(longestWait, leave)
-	return func() {
-		if timer.Stop() {
-			leave()
-		}
+}
+
+// awaitReturn sends the queue once so many callers have joined it. While a merged call is in flight, the queue waits for
+// that instead. The caller holds the mutex.
+func (m *merger) awaitReturn(callers int) {
+	if m.merged == 0 {
+		m.returning += callers
+		m.flushAfter(returnWait)
 	}
 }
 
 // submitMerged tries each node once. Further attempts are up to the callers, who have their own deadlines.
 func (c *Client) submitMerged(batch []*queued) {
-	defer c.holdUp(&c.merger.merged)()
 	var raws [][]byte
 	for _, q := range batch {
 		raws = append(raws, q.raws...)
@@ -173,6 +208,7 @@ func (c *Client) submitMerged(batch []*queued) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	receipts, err := c.submit(ctx, 1, raws)
+	c.merger.mergedEnded(len(batch))
 	for _, q := range batch {
 		r := mergedResult{err: err}
 		if n := len(q.raws); err == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -29,12 +30,19 @@ func (g *gated) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error)
 	return g.solo.Submit(ctx, raws)
 }
 
-// congested returns a client with all its direct calls in flight, so that submissions queue until the test ends one.
+// congested returns a client with all its direct calls in flight, so that submissions queue until the test flushes them.
 func congested(t *testing.T) (*gated, *Client) {
 	g := &gated{solo: newSolo(t, 1), gate: make(chan struct{})}
 	c := newClient(t, ClientConfig{Addresses: []string{start(t, g, Config{}).Address()}, Domain: g.domain()})
 	c.merger.direct = directCalls
+	c.merger.after = func(time.Duration, func()) *time.Timer { return time.NewTimer(time.Hour) }
 	return g, c
+}
+
+func flush(c *Client) {
+	c.merger.mu.Lock()
+	defer c.merger.mu.Unlock()
+	c.merger.flush()
 }
 
 func awaitTrue(t *testing.T, what string, holds func() bool) {
@@ -89,7 +97,7 @@ func TestConcurrentSubmissionsShareACall(t *testing.T) {
 				})
 			}
 			awaitQueued(t, c, callers)
-			c.holdUp(&c.merger.direct)()
+			flush(c)
 			wg.Wait()
 			if calls := g.calls.Load(); !forged && calls >= callers {
 				t.Errorf("%d callers made %d calls", callers, calls)
@@ -117,7 +125,7 @@ func TestLeavingAMergedSubmission(t *testing.T) {
 	if err := <-early; !errors.Is(err, ErrWithoutEffect) || !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled in the queue: %v", err)
 	}
-	c.holdUp(&c.merger.direct)()
+	flush(c)
 	awaitTrue(t, "the merged call", func() bool { return g.calls.Load() > 0 })
 	leaveLate()
 	if err := <-late; !errors.Is(err, ErrUnknownOutcome) {
@@ -134,23 +142,91 @@ func TestLeavingAMergedSubmission(t *testing.T) {
 func TestACallThatHangsHoldsNobodyUp(t *testing.T) {
 	g, c := congested(t)
 	close(g.gate)
-	defer c.holdUp(&c.merger.direct)()
+	c.merger.after = time.AfterFunc
 	if _, err := c.Submit(t.Context(), [][]byte{g.sign(t, "bank", "d", deposit("e00", 1))}); err != nil {
 		t.Error(err)
 	}
 }
 
+// scripted is a merger whose timers fire when the test says so.
+type scripted struct {
+	merger
+	t      *testing.T
+	calls  []int // the number of submissions in each merged call
+	timers map[time.Duration]func()
+}
+
+func newScripted(t *testing.T) *scripted {
+	s := &scripted{t: t, timers: map[time.Duration]func(){}}
+	s.send = func(batch []*queued) { s.calls = append(s.calls, len(batch)) }
+	s.after = func(d time.Duration, f func()) *time.Timer {
+		s.timers[d] = f
+		return time.NewTimer(time.Hour)
+	}
+	return s
+}
+
+// submit enters submissions of a size, and returns how many went by themselves.
+func (s *scripted) submit(n, size int) (direct int) {
+	for range n {
+		if s.enter([][]byte{{1}}, size) == nil {
+			direct++
+		}
+	}
+	return direct
+}
+
+func (s *scripted) sent(when string, want ...int) {
+	s.t.Helper()
+	if !slices.Equal(s.calls, want) {
+		s.t.Errorf("%s: calls of %v submissions, want %v", when, s.calls, want)
+	}
+	s.calls = nil
+}
+
 func TestAFullCallLeavesAtOnce(t *testing.T) {
-	for size, want := range map[int]int{1: fullTransactions, smallBytes: fullBytes / smallBytes} {
-		m := merger{direct: directCalls}
-		for i := 1; i <= 2*want; i++ {
-			if _, full := m.enter([][]byte{{1}}, size); (i%want == 0) != (len(full) == want) {
-				t.Fatalf("submission %d of %d bytes sends %d", i, size, len(full))
-			}
-		}
-		m.enter([][]byte{{1}}, size)
-		if first, last := m.leave(&m.merged), m.leave(&m.merged); first != nil || len(last) != 1 {
-			t.Errorf("the two calls take %d and %d of the rest", len(first), len(last))
-		}
+	for size, full := range map[int]int{1: fullTransactions, smallBytes: fullBytes / smallBytes} {
+		s := newScripted(t)
+		s.submit(directCalls+2*full+1, size)
+		s.sent("the queue fills twice", full, full)
+		s.timers[longestWait]()
+		s.sent("the rest has waited", 1)
+	}
+}
+
+func TestTheNextCallWaitsForReturningCallers(t *testing.T) {
+	s := newScripted(t)
+	if direct := s.submit(20, 1); direct != directCalls {
+		t.Fatalf("%d submissions went by themselves", direct)
+	}
+	s.directEnded()
+	s.sent("a direct call ends")
+	s.submit(1, 1)
+	s.sent("its caller returns", 17)
+	for range directCalls - 1 {
+		s.directEnded()
+		s.submit(1, 1)
+	}
+	s.timers[longestWait]() // of this wait
+	s.sent("the others have waited", 3)
+	late := s.timers[longestWait]
+	s.mergedEnded(3)
+	s.submit(3, 1)
+	late()
+	s.sent("a call is still in flight")
+	s.mergedEnded(17)
+	s.submit(16, 1)
+	s.sent("one caller is missing")
+	s.submit(1, 1)
+	s.sent("all have returned", 20)
+
+	s.mergedEnded(20)
+	s.submit(5, 1)
+	s.timers[returnWait]()
+	s.sent("only some return", 5)
+	s.mergedEnded(5)
+	s.timers[returnWait]()
+	if s.sent("nobody returns"); s.submit(1, 1) != 1 {
+		t.Error("a lone submission was queued")
 	}
 }
