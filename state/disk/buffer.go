@@ -31,6 +31,8 @@ type buffer struct {
 
 	// draining is held while Pebble takes a batch. mu never is: a stalled disk stops no reader.
 	draining sync.Mutex
+	// background is held from the start of a background drain to its end.
+	background sync.Mutex
 
 	mu sync.Mutex
 	table
@@ -136,15 +138,15 @@ func (t *table) add(s *slot, flags byte, key, value []byte) {
 	t.bytes += size
 }
 
-// take puts a batch into the buffer. Readers see all of it or nothing.
-func (b *buffer) take(batch *pebble.Batch) (full bool, err error) {
+// take puts a batch into the buffer, and returns the bytes that wait for Pebble. Readers see all of it or nothing.
+func (b *buffer) take(batch *pebble.Batch) (waiting int, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for r := batch.Reader(); ; {
 		kind, key, value, ok, err := r.Next()
 		switch {
 		case !ok:
-			return b.waiting > b.mostUnwritten, errors.Join(err, batch.Close())
+			return b.waiting, errors.Join(err, batch.Close())
 		case kind == pebble.InternalKeyKindSet:
 			b.put(isUnwritten, key, value)
 		case kind == pebble.InternalKeyKindDelete:
@@ -256,28 +258,41 @@ func (b *buffer) drain(db *pebble.DB) error {
 
 // batch is what waits, nil for nothing. It is in order of key, which spares Pebble most searches.
 func (b *buffer) batch(db *pebble.DB) (batch *pebble.Batch, err error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if len(b.unwritten) == 0 {
+	records, size := b.copyUnwritten()
+	if len(records) == 0 {
 		return nil, nil
 	}
-	slices.SortFunc(b.unwritten, func(x, y slot) int { return bytes.Compare(b.at(x).key(), b.at(y).key()) })
-	batch = db.NewBatchWithSize(b.waiting + 16*len(b.unwritten))
-	for _, s := range b.unwritten {
-		h := b.at(s)
-		switch h[0] &^ wasRead {
-		case isUnwritten:
-			err = batch.Set(h.key(), h.value(), nil)
-		case isUnwritten | isAbsent:
+	slices.SortFunc(records, func(x, y held) int { return bytes.Compare(x.key(), y.key()) })
+	batch = db.NewBatchWithSize(size)
+	for _, h := range records {
+		if h[0]&isAbsent != 0 {
 			err = batch.Delete(h.key(), nil)
+		} else {
+			err = batch.Set(h.key(), h.value(), nil)
 		}
 		if err != nil {
 			return nil, err
 		}
-		h[0] &^= isUnwritten
+	}
+	return batch, nil
+}
+
+// copyUnwritten marks the waiting records as written and returns copies, so that commits need not wait while they are sorted.
+func (b *buffer) copyUnwritten() (records []held, size int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	records = make([]held, 0, len(b.unwritten))
+	copies := make([]byte, 0, b.waiting+(heldHead+8)*len(b.unwritten)) // values may have grown since they were counted
+	for _, s := range b.unwritten {
+		if h := b.at(s); h[0]&isUnwritten != 0 {
+			start := len(copies)
+			copies = append(copies, h[:heldHead+h.length(0)+h.length(1)]...)
+			records = append(records, copies[start:])
+			h[0] &^= isUnwritten
+		}
 	}
 	b.unwritten, b.waiting = b.unwritten[:0], 0
-	return batch, nil
+	return records, len(copies)
 }
 
 // sweep forgets what Pebble has and nobody read, and the oldest of the rest where it is too much.

@@ -316,10 +316,19 @@ func (d *DB) commit(b *pebble.Batch, o *pebble.WriteOptions) error {
 	if d.buffer == nil {
 		return commit(b, o)
 	}
-	if full, err := d.buffer.take(b); err != nil || !full {
+	waiting, err := d.buffer.take(b)
+	switch {
+	case err != nil || waiting <= d.buffer.mostUnwritten:
 		return err
+	case waiting > 2*d.buffer.mostUnwritten: // Pebble does not keep up, so the commit waits
+		return d.buffer.drain(d.db)
+	case d.buffer.background.TryLock():
+		go func() {
+			defer d.buffer.background.Unlock()
+			_ = d.drained("commit", func() error { return nil }) // an error fails the store
+		}()
 	}
-	return d.buffer.drain(d.db)
+	return nil
 }
 
 // drained is bounded for an operation that needs every commit so far in Pebble.
@@ -390,7 +399,16 @@ func (d *DB) Close() error {
 	if err := d.Err(); err != nil {
 		return err
 	}
-	err := d.bounded("close", func() error { return errors.Join(d.db.Close(), d.eachTape((*Tape).close)) })
+	err := d.bounded("close", func() error {
+		if d.buffer != nil {
+			d.buffer.background.Lock()
+			defer d.buffer.background.Unlock()
+		}
+		if err := d.Err(); err != nil { // a drain that failed may still be running
+			return err
+		}
+		return errors.Join(d.db.Close(), d.eachTape((*Tape).close))
+	})
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, t := range d.flushes {

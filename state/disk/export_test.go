@@ -1,5 +1,7 @@
 package disk
 
+import "runtime"
+
 // Shrink makes a test reach with hundreds of records what takes a ledger hundreds of thousands.
 func (d *DB) Shrink(marks, unwritten, kept int) {
 	d.index.most, d.buffer.mostUnwritten, d.buffer.mostKept = marks, unwritten, kept
@@ -7,6 +9,20 @@ func (d *DB) Shrink(marks, unwritten, kept int) {
 
 // Buffered is how many bytes the buffer holds, and how often it forgot some.
 func (d *DB) Buffered() (bytes, sweeps int) { return d.buffer.bytes, d.buffer.sweeps }
+
+// AwaitDrain waits for the end of a background drain.
+func (d *DB) AwaitDrain() {
+	for !d.buffer.background.TryLock() {
+		runtime.Gosched()
+	}
+	d.buffer.background.Unlock()
+}
+
+// StallDrains keeps Pebble from taking anything until resume is called.
+func (d *DB) StallDrains() (resume func()) {
+	d.buffer.draining.Lock()
+	return d.buffer.draining.Unlock
+}
 
 // Passes reports whether a key gets past the filters of the index.
 func (d *DB) Passes(key []byte) bool {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"carbonledger/internal/longtest"
 	"carbonledger/state/disk"
@@ -65,8 +66,10 @@ func TestBufferCannotBeSeen(t *testing.T) {
 		}
 		s.must(s.Commit(b, false))
 	}
-	for range 10_000 {
-		write()
+	for i := range 10_000 {
+		if write(); i >= 9_000 { // so that the size at the end does not depend on scheduling
+			s.AwaitDrain()
+		}
 		k := anyKey()
 		got, ok, err := s.Read([]byte("before"), k, r.IntN(3) > 0)
 		if want, there := model[string(k)]; err != nil || ok != there || string(got) != "before"+want {
@@ -86,10 +89,39 @@ func TestBufferCannotBeSeen(t *testing.T) {
 			s.must(view.Close())
 		}
 	}
+	s.AwaitDrain()
 	if held, sweeps := s.Buffered(); held > 12<<10 || sweeps < 10 {
 		t.Errorf("the buffer holds %d bytes after %d sweeps", held, sweeps)
 	}
 	s.must(s.Close())
+}
+
+// TestCommitsGoOnDuringADrain checks that a commit waits for Pebble only when twice the usual amount is unwritten.
+func TestCommitsGoOnDuringADrain(t *testing.T) {
+	s := openLedger(t, vfs.NewMem())
+	commit := func(n int) error {
+		b := s.NewBatch()
+		return errors.Join(b.Set(key(n), make([]byte, 600), nil), s.Commit(b, false))
+	}
+	resume := s.StallDrains()
+	s.must(commit(1), commit(2), commit(3))
+	fourth := make(chan error, 1)
+	go func() { fourth <- commit(4) }()
+	select {
+	case err := <-fourth:
+		t.Fatalf("the buffer grows without bound while Pebble stalls: %v", err)
+	case <-time.After(50 * time.Millisecond):
+	}
+	resume()
+	s.must(<-fourth)
+	view, err := s.NewSnapshot()
+	s.must(err)
+	for n := 1; n <= 4; n++ {
+		if value, _, err := view.Read(nil, key(n), false); err != nil || len(value) != 600 {
+			t.Errorf("Pebble has %d bytes of record %d: %v", len(value), n, err)
+		}
+	}
+	s.must(view.Close(), s.Close())
 }
 
 // A block of these tests is its number: in the head, in one of some accounts, on the tape, and marked.
