@@ -99,7 +99,7 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 	clear(x.Touches)
 	x.Touched, x.Touches = x.Touched[:0], x.Touches[:0]
 	x.History, x.HistorySize = x.History[:0], now.history
-	before, root := x.Facts, stateRoot(x, now.height)
+	before, root := x.Facts, stateRoot(x, now)
 	var records []*tx.OutcomeRecord
 	earlier := x.ReceiptAt
 	defer func() { x.ReceiptAt = earlier }()

@@ -161,8 +161,11 @@ func endEpoch(x *rule.Tx, t *newestTree) {
 
 // stateRoot is the root that a block left, for the record behind it: there a
 // stranger finds it in the log. nil where the block left none.
-func stateRoot(x *rule.Tx, height uint64) *tx.StateRoot {
-	key := rule.HeightKey(rangeEpoch, height)
+func stateRoot(x *rule.Tx, after *position) *tx.StateRoot {
+	if after.noRoot {
+		return nil
+	}
+	key := rule.HeightKey(rangeEpoch, after.height)
 	c := x.At(key)
 	if !c.Exists() {
 		return nil

@@ -105,6 +105,8 @@ type position struct {
 	chain   *rule.Chain // with the instruments and calendars that there are
 	// accounts counts the blocks since the start that changed an account or a key.
 	accounts uint64
+	// noRoot is set where the newest block is known to have left no state root, which saves the next one a read.
+	noRoot bool
 }
 
 // Damaged tells whether an error says that the disk does not hold what was written.
@@ -299,7 +301,7 @@ func (l *Ledger) applyOne(w *work) (a Applied, err error) {
 	keepVersions(l.x, writes, l.now.height+1)
 	next := position{
 		height: l.now.height + 1, hash: hash, size: l.now.size + uint64(len(outcomes)), history: l.now.history + uint64(len(l.x.History)),
-		index: w.entry.Index, facts: l.x.Facts, chain: l.x.Chain, accounts: l.x.Accounts.Changes,
+		index: w.entry.Index, facts: l.x.Facts, chain: l.x.Chain, accounts: l.x.Accounts.Changes, noRoot: !endsEpoch(l.x),
 	}
 	if err := l.commit(&changes{writes, outcomes, trace, l.x.History, next}); err != nil {
 		return a, err
