@@ -3,8 +3,12 @@
 package campaign
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -47,15 +51,21 @@ func TestOldMajorityReturns(t *testing.T) {
 	}
 }
 
-// knows is how long after the first word of the news the old side may still acknowledge.
-const knows = 2 * time.Second
-
 // majorityReturns starts them with so much time between two. Those that start together first
 // take what they are given; of those that come one by one the first hears the news at once.
 func (n *network) majorityReturns(t *testing.T, old []*validator, applied *api.ListRefoundingsResponse, pause time.Duration) {
 	known := n.refoundings
 	n.refoundings = nil
 	defer func() { n.refoundings = known }()
+	retirements := func(v *validator) int {
+		log, err := os.ReadFile(v.process.Log)
+		must(t, err)
+		return bytes.Count(log, []byte("node: retired"))
+	}
+	earlier := map[*validator]int{}
+	for _, v := range old {
+		earlier[v] = retirements(v)
+	}
 	l := n.begin(old...)
 	defer l.stop()
 	if pause == 0 {
@@ -81,16 +91,21 @@ func (n *network) majorityReturns(t *testing.T, old []*validator, applied *api.L
 			n.start(v)
 		}
 	}
-	for time.Since(told) < knows+time.Duration(len(old))*pause+time.Second {
-		tell(teller)
-		awaitPast(time.Now().Add(100 * time.Millisecond))
+	for _, v := range old {
+		process.Await(t, v.name+" retires", func() (any, error) {
+			if tell(teller); retirements(v) == earlier[v] {
+				return nil, errors.New("its log does not say so")
+			}
+			return nil, nil
+		})
 	}
-	switch last, count := l.last(); {
-	case count == 0:
-		t.Log("the old side acknowledged nothing")
-	case last.Sub(told) > knows:
-		t.Errorf("the old side acknowledged something %v after it heard the news", last.Sub(told))
-	default:
+	retired := time.Now()
+	awaitPast(retired.Add(2 * time.Second)) // the clients keep paying
+	l.stop()
+	if i := slices.IndexFunc(l.receipted, func(m moment) bool { return m.at.Add(-m.took).After(retired) }); i >= 0 {
+		t.Errorf("%s acknowledged a payment that was sent after all had retired", l.receipted[i].from.name)
+	}
+	if last, count := l.last(); count > 0 {
 		t.Logf("%d receipts of the old side, the last %v after a client with the news began to ask", count, last.Sub(told))
 	}
 	for _, v := range old {
