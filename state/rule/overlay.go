@@ -182,8 +182,9 @@ func (o *Overlay) Fresh(key []byte) *Cell {
 
 // read copies a record into the arena, nil where there is none.
 func (o *Overlay) read(key []byte) []byte {
-	// Block after block asks for balances and parameters. Of parties the accountCache has what is needed.
-	keep := Versioned(key[0]) && key[0] != rangeParty || key[0] == RangeParameter
+	// Block after block asks for balances, parameters, and ranges of a single record, such as the market's schedule.
+	// Of parties the accountCache has what is needed.
+	keep := Versioned(key[0]) && key[0] != rangeParty || key[0] == RangeParameter || len(key) == 1
 	o.asked = append(o.asked[:0], key...)
 	b, ok, err := o.Store.Read(o.found[:0], o.asked, keep)
 	if err != nil {
