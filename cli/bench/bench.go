@@ -81,6 +81,7 @@ type step struct {
 type options struct {
 	Nodes      int  `json:"nodes"`
 	Seconds    int  `json:"seconds"`
+	WarmUp     int  `json:"warm_up_seconds"`
 	Ops        int  `json:"ops_per_tx"`
 	Accounts   int  `json:"accounts"`
 	PerRequest int  `json:"per_request"`
@@ -177,6 +178,7 @@ func (o *options) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.IntVar(&o.Nodes, "nodes", 3, "validators")
 	f.IntVar(&o.Seconds, "seconds", 10, "how long to submit")
+	f.IntVar(&o.WarmUp, "warm-up", 0, "seconds of the same load before the measurement begins")
 	f.IntVar(&o.Ops, "ops", 1, "transfers under one signature")
 	f.IntVar(&o.Accounts, "accounts", 3700, "entities that transfer to one another")
 	f.IntVar(&o.PerRequest, "per-request", 256, "transactions in a request, of one transfer each")
@@ -195,6 +197,7 @@ func (o *options) arguments() []string {
 	for name, n := range map[string]int{
 		"nodes": o.Nodes, "seconds": o.Seconds, "ops": o.Ops, "accounts": o.Accounts, "per-request": o.PerRequest, "in-flight": o.InFlight,
 		"streams": o.Streams, "clients": o.Clients, "rate": o.Rate, "trades": o.Trades, "history": o.History, "day-trades": o.dayTrades,
+		"warm-up": o.WarmUp,
 	} {
 		all = append(all, fmt.Sprintf("--%s=%d", name, n))
 	}
@@ -207,9 +210,10 @@ func (o *options) check() error {
 		return errors.New("--audit needs a log: leave --no-log out")
 	case o.pairs > 0 && (o.NoLog || o.audit):
 		return errors.New("--pairs measures with a log and without: leave --no-log and --audit out")
-	case o.pairs < 0, o.Nodes < 1, o.Nodes > 9, o.Seconds < 1, o.Ops < 1, o.Ops > 2000, o.InFlight < 1, o.PerRequest < 1, o.Streams < 0, o.Rate < 0, o.History < 0:
+	case o.pairs < 0, o.Nodes < 1, o.Nodes > 9, o.Seconds < 1, o.Ops < 1, o.Ops > 2000, o.InFlight < 1, o.PerRequest < 1, o.Streams < 0, o.Rate < 0, o.History < 0,
+		o.WarmUp < 0:
 		return errors.New("use --nodes 1 to 9, --seconds from 1, --ops 1 to 2000, --in-flight and --per-request from 1, and no number below 0")
-	case o.execution && (o.audit || o.NoLog || o.pairs > 0 || o.History > 0 || o.Rate > 0 || o.Streams > 0):
+	case o.execution && (o.audit || o.NoLog || o.pairs > 0 || o.History > 0 || o.Rate > 0 || o.Streams > 0 || o.WarmUp > 0):
 		return errors.New("--execution has no network: use it with --accounts, --seconds, --ops and --trades alone")
 	case o.Accounts < 2 || o.Accounts > 200_000 && !o.execution:
 		return errors.New("use --accounts 2 to 200000, with --execution more")

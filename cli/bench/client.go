@@ -103,21 +103,38 @@ func (c *client) run(cmd *cobra.Command) (r result, err error) {
 	return r, err
 }
 
-// measured signs what a measurement needs, and submits it.
-func (c *client) measured(cmd *cobra.Command) (r result, err error) {
-	count := c.Seconds * c.Rate
-	if c.Rate == 0 {
-		perSecond := min(preparedRate, requestRate*c.InFlight*c.PerRequest)
-		count = max(c.Seconds*perSecond/c.Ops, 2*c.InFlight*max(1, c.PerRequest/c.Ops))
+// enough is how many transactions the network cannot use up in so many seconds.
+func (c *client) enough(seconds int) int {
+	if c.Rate > 0 || seconds == 0 {
+		return seconds * c.Rate
 	}
-	say(cmd, "signing %d transactions", count)
-	requests, err := c.requests(count)
+	perSecond := min(preparedRate, requestRate*c.InFlight*c.PerRequest)
+	return max(seconds*perSecond/c.Ops, 2*c.InFlight*max(1, c.PerRequest/c.Ops))
+}
+
+// measured signs what a measurement and its warm-up need, and submits it.
+func (c *client) measured(cmd *cobra.Command) (r result, err error) {
+	say(cmd, "signing %d transactions", c.enough(c.WarmUp)+c.enough(c.Seconds))
+	warmUp, err := c.requests(c.enough(c.WarmUp))
 	if err != nil {
 		return r, err
 	}
+	requests, err := c.requests(c.enough(c.Seconds))
+	if err != nil {
+		return r, err
+	}
+	submit := func(requests [][][]byte, seconds int) (result, error) {
+		return c.drive(cmd.Context(), requests, c.Rate, time.Now().Add(time.Duration(seconds)*time.Second))
+	}
+	if c.WarmUp > 0 {
+		say(cmd, "warming up for %d seconds", c.WarmUp)
+		if _, err := submit(warmUp, c.WarmUp); err != nil {
+			return r, err
+		}
+	}
 	say(cmd, "submitting for %d seconds", c.Seconds)
 	before := measure(c.validators)
-	if r, err = c.drive(cmd.Context(), requests, c.Rate, time.Now().Add(time.Duration(c.Seconds)*time.Second)); err != nil {
+	if r, err = submit(requests, c.Seconds); err != nil {
 		return r, err
 	}
 	after := measure(c.validators)

@@ -77,7 +77,7 @@ func (o *options) checkMarket() error {
 	switch {
 	case o.execution || o.audit || o.NoLog || o.pairs > 0 || o.History > 0 || o.Rate > 0 || o.Trades > 0 || o.Ops > 1:
 		return errors.New("--market has its own workload: use it with --nodes, --accounts, --seconds, --day-trades, " +
-			"--per-request, --in-flight and --streams only")
+			"--per-request, --in-flight, --streams and --warm-up only")
 	case o.dayTrades < 10 || o.dayTrades > 1_000_000:
 		return errors.New("use --day-trades 10 to 1000000")
 	case o.PerRequest < len(orderMix):

@@ -16,12 +16,13 @@ func TestBench(t *testing.T) {
 	if with, without := r["signed_tx_per_s"].(float64), r["without_log_tx_per_s"].(float64); with <= 0 || without <= 0 || r["log_ratio"].(float64) != with/without {
 		t.Errorf("with a log and without: %v", r)
 	}
-	r = command(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--clients", "1", "--in-flight", "16", "--per-request", "1").
-		want(t, 0).parsed(t)
-	if r["transactions"].(float64) <= 0 || r["clients"] != 1.0 {
+	r = command(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--clients", "1", "--in-flight", "16", "--per-request", "1",
+		"--warm-up", "1").want(t, 0).parsed(t)
+	if r["transactions"].(float64) <= 0 || r["clients"] != 1.0 || r["warm_up_seconds"] != 1.0 {
 		t.Errorf("with a shared client: %v", r)
 	}
 	command(t, "bench", "--clients", "2", "--in-flight", "1").want(t, 2, "--clients")
+	command(t, "bench", "--execution", "--warm-up", "1").want(t, 2, "--execution")
 	command(t, "bench", "--pairs", "1", "--no-log").want(t, 2, "--pairs")
 }
 

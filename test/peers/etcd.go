@@ -108,7 +108,7 @@ func puts(ctx context.Context, leader string, length time.Duration, callers int)
 	return figures{speed: perSecond, p99: percentile99(slices.Concat(latencies...))}, err
 }
 
-// rate counts for a time, once the load has gone on for two seconds.
+// rate counts for a time, once the load has gone on for warmUp.
 func rate(ctx context.Context, length time.Duration, failed <-chan error, count func(context.Context) (int64, error)) (float64, error) {
 	wait := func(d time.Duration) error {
 		select {
@@ -120,7 +120,7 @@ func rate(ctx context.Context, length time.Duration, failed <-chan error, count 
 			return nil
 		}
 	}
-	if err := wait(2 * time.Second); err != nil {
+	if err := wait(warmUp); err != nil {
 		return 0, err
 	}
 	before, err := count(ctx)

@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -29,6 +30,9 @@ var errAbsent = errors.New("not installed")
 
 // accounts transfer to one another, as many as the national market has.
 const accounts = 3700
+
+// warmUp is how long each system is under load before it is measured.
+const warmUp = 2 * time.Second
 
 func main() {
 	rounds := flag.Int("rounds", 5, "measure each so often, in turn")
@@ -126,6 +130,9 @@ func register(arguments ...string) measure {
 			return nil, err
 		}
 		arguments := append([]string{"bench", fmt.Sprintf("--accounts=%d", accounts), fmt.Sprintf("--seconds=%d", int(length.Seconds()))}, arguments...)
+		if !slices.Contains(arguments, "--execution") {
+			arguments = append(arguments, fmt.Sprintf("--warm-up=%d", int(warmUp.Seconds())))
+		}
 		cmd := exec.CommandContext(ctx, program, arguments...)
 		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 		var said strings.Builder

@@ -107,9 +107,9 @@ func postgreSQL(ctx context.Context, dir string, length time.Duration, inFlight 
 		return nil, err
 	}
 	// pgbench counts connecting as part of its time, and each new server process is slow at first.
-	warmUp := 1 + clients/64
+	before := max(int(warmUp.Seconds()), 1+clients/64)
 	if _, err := p.run(ctx, "pgbench", append(slices.Clone(at), "-n", "-M", "prepared", "-c", strconv.Itoa(clients), "-j", strconv.Itoa(min(2, clients)),
-		"-T", strconv.Itoa(warmUp+int(length.Seconds())), "-f", script, "--log", "postgres")...); err != nil {
+		"-T", strconv.Itoa(before+int(length.Seconds())), "-f", script, "--log", "postgres")...); err != nil {
 		return nil, err
 	}
 	latencies, err := p.lastLatencies(length)

@@ -21,7 +21,7 @@ func table(ctx context.Context, rounds int, length time.Duration, only *regexp.R
 		round := map[string]figures{}
 		figure := func(work, name string) (float64, error) {
 			if _, ok := round[work]; !ok && absent[work] == nil {
-				f, err := inDirectory(ctx, work, works[work], length)
+				f, err := undisturbed(ctx, work, works[work], length)
 				if errors.Is(err, errAbsent) {
 					absent[work] = err
 				} else if err != nil {
