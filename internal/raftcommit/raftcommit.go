@@ -30,7 +30,6 @@ type Notifier struct {
 type follower struct {
 	id     raft.ServerID
 	header raft.RPCHeader
-	leader []byte
 	term   uint64
 	// stored is its last entry, and told the highest commit index that it was sent.
 	stored, told uint64
@@ -56,8 +55,7 @@ func (n *Notifier) Acknowledged(id raft.ServerID, to raft.ServerAddress, r *raft
 		return
 	}
 	if f == nil || r.Term > f.term || id != f.id {
-		//lint:ignore SA1019 Raft still fills this field, and followers read it if the header has no address.
-		f = &follower{id: id, header: r.RPCHeader, leader: r.Leader, term: r.Term}
+		f = &follower{id: id, header: r.RPCHeader, term: r.Term}
 		n.followers[to] = f
 	}
 	f.stored, f.told = max(f.stored, last), max(f.told, min(r.LeaderCommitIndex, last))
@@ -81,7 +79,7 @@ func (n *Notifier) notify(to raft.ServerAddress, f *follower) {
 	}
 	f.sending, f.told = true, n.index
 	r := &raft.AppendEntriesRequest{
-		RPCHeader: f.header, Term: f.term, Leader: f.leader,
+		RPCHeader: f.header, Term: f.term,
 		PrevLogEntry: n.index, PrevLogTerm: n.term, LeaderCommitIndex: n.index,
 	}
 	n.start(func() {
