@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -19,6 +20,7 @@ import (
 	"carbonledger/tx/proof/prooftest"
 
 	"github.com/chromedp/chromedp"
+	"golang.org/x/text/encoding/unicode"
 )
 
 // TestVerifier: the verifier of the site judges the test vectors in a real browser as the program does.
@@ -56,6 +58,22 @@ func TestVerifier(t *testing.T) {
 	}
 }
 
+// asSaved returns a text file as editors, mail programs and Windows shells save it.
+func asSaved(t *testing.T, file []byte) map[string][]byte {
+	crlf := bytes.ReplaceAll(file, []byte("\n"), []byte("\r\n"))
+	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes(crlf)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return map[string][]byte{
+		"with CRLF":                  crlf,
+		"with a byte order mark":     append([]byte("\ufeff"), file...),
+		"in UTF-16":                  wide,
+		"without its last line feed": bytes.TrimSuffix(file, []byte("\n")),
+		"between empty lines":        slices.Concat([]byte("\n"), file, []byte("\n \n")),
+	}
+}
+
 // TestCheckPage drops files on the page, and changes bytes of them: a true receipt turns it green, any
 // change red, with the reason.
 func TestCheckPage(t *testing.T) {
@@ -90,6 +108,11 @@ func TestCheckPage(t *testing.T) {
 	if class, text := says(receipt); class != "good" || !strings.Contains(text, "accepted") {
 		t.Fatalf("%s: %s", class, text)
 	}
+	for name, saved := range asSaved(t, receipt) {
+		if class, text := says(saved); class != "good" {
+			t.Errorf("a receipt %s: %s: %s", name, class, text)
+		}
+	}
 	policy := clitest.TextFile(t, clitest.MustRun(t, "query", "policy", "--api", s.Address, "--genesis", s.Genesis))
 	var certificate []byte
 	for i, file := range clitest.Receipts(t, s.Publish())[1:] { // the founding has none
@@ -100,6 +123,11 @@ func TestCheckPage(t *testing.T) {
 		}
 		if class, text := says(certificate); class != "good" {
 			t.Errorf("the certificate of entry %d: %s: %s", i+1, class, text)
+		}
+	}
+	for name, saved := range asSaved(t, certificate) {
+		if class, text := says(saved); class != "good" {
+			t.Errorf("a certificate %s: %s: %s", name, class, text)
 		}
 	}
 	// Other words are compared by the site, if the visitor wants that.

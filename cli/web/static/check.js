@@ -137,8 +137,26 @@ function retirement(r) {
   return { says: t('注销证明真实。', 'This retirement certificate is valid.'), rows: rows.filter(([, value]) => value) };
 }
 
-async function judge(file) {
-  const p = await policy(document.getElementById('policy').value), begin = utf8.decode(file.subarray(0, 64));
+/**
+ * Reads a text file as editors and shells save it: in UTF-8 or UTF-16, with a byte order mark, or with any line ending.
+ * @param {Uint8Array} saved
+ * @returns {string}
+ */
+function textOf(saved) {
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[hex(saved.subarray(0, 2))] ?? 'utf-8';
+  return new TextDecoder(encoding).decode(saved).replace(/\r\r\n|\r\n?/g, '\n');
+}
+
+/**
+ * Undoes what pasting does to a file, as the command line does: it removes white space around the text and after each line.
+ * @param {string} text
+ * @returns {Uint8Array} UTF-8 that ends with one line feed
+ */
+const tidy = text => new TextEncoder().encode(text.trim().split('\n').map(line => line.trimEnd() + '\n').join(''));
+
+/** @param {string} text */
+async function judge(text) {
+  const file = tidy(text), p = await policy(document.getElementById('policy').value), begin = utf8.decode(file.subarray(0, 64));
   if (begin.startsWith('carbonledger/state-proof@v1')) {
     const s = await stateFile(file, p);
     if (s.key[0] === 0x58 && s.value) return retirement(decode('SerialRange', s.value));
@@ -153,7 +171,7 @@ async function judge(file) {
     const s = await statement(file, p);
     return { says: t('对账单真实且完整。', 'This statement is true, and lacks nothing.'), rows: [[t('账户', 'Party'), s.party], [t('交易笔数', 'Transactions'), s.records.length], [t('此前', 'Before them'), s.before], [t('至', 'Up to'), s.to.root.day]] };
   }
-  if (begin.startsWith('<')) return certificate(utf8.decode(file), p);
+  if (begin.startsWith('<')) return certificate(text, p);
   return receipt(file, p);
 }
 
@@ -163,7 +181,7 @@ async function check(file) {
   result.replaceChildren(node('p', t('正在核验…', 'Checks…')));
   try {
     if (file.size > 64 << 20) throw new Wrong('文件太大', 'this file is too large');
-    const found = await judge(new Uint8Array(await file.arrayBuffer()));
+    const found = await judge(textOf(new Uint8Array(await file.arrayBuffer())));
     result.className = 'good';
     result.replaceChildren(node('strong', found.says), facts(found.rows), ...found.page ? [wordByWord(found.page)] : []);
   } catch (e) {
