@@ -62,12 +62,19 @@ func TestEveryScreen(t *testing.T) {
 
 	config := n.config("entity-1")
 	config.Practice = &desk.Practice{Lobby: "/", NextDay: func(context.Context) (uint64, error) { return 0, nil }}
+	unconfirmed := n.Signs("entity-1", "holding", "move", "--instrument", "CEA23", "--tonnes", "7", "--to", "trading")
+	must(t, os.Rename(unconfirmed, filepath.Join(config.PendingDir, "desk-unconfirmed.tx")))
 	firm, province, bank, filed := sit(t, config), n.person("region"), n.person("bank-2"), year.person("region")
 	config = n.config("ministry")
 	config.Backups = []desk.Backup{audit.Directory(n.Publish())}
 	ministry := sit(t, config)
 
 	draftOf := func(s shown) string { return strings.TrimPrefix(s.path, "en/") }
+	links := firm.links(firm.get("en/"))
+	outcomeUnknown := firm.get(links[slices.IndexFunc(links, func(l string) bool { return strings.HasPrefix(l, "en/check/") })])
+	receipt, secondTab := firm.sign("en/actions/MoveHolding", move...), firm.propose("en/actions/MoveHolding", move...)
+	contains(t, outcomeUnknown.text(), "The outcome is not known yet")
+	contains(t, secondTab.text(), "You signed exactly the same")
 	sheet, attached := filepath.Join(dir, "year.csv"), "@"+filepath.Join(dir, "unit-1-2025-03.txt")
 	table := "@" + writeFile(t, "table.csv", "entity,tonnes\nentity-1,100\nentity-2,200\n")
 	screens := map[*person][]string{
@@ -80,7 +87,7 @@ func TestEveryScreen(t *testing.T) {
 			draftOf(firm.propose("en/market", "instrument", "CEA23", "side", "buy", "tonnes", "99,000", "price", "79.00")),
 			draftOf(firm.propose("en/emissions/file/evidence", "sheet-content", "@"+sheet, "attachments",
 				attached, "month", "3")),
-			draftOf(firm.sign("en/actions/MoveHolding", "Instrument", "CEA23", "Tonnes", "100", "To", "2")),
+			draftOf(receipt), draftOf(secondTab), draftOf(outcomeUnknown),
 		},
 		province: {
 			"", "firms", "firms/entity-1", "firms/entity-1?letter=1", "applications", "allocation/obligations", "emissions",
