@@ -125,12 +125,15 @@ func (p *practice) send(ctx context.Context, parties []string, messages ...any) 
 
 func by(parties ...string) []string { return parties }
 
-// head returns a head that has everything that was sent. Any query waits for that, except the one for the head.
-func (p *practice) head(ctx context.Context) (*tx.Head, error) {
-	if _, err := p.client.ListInstruments(ctx, &api.ListInstrumentsRequest{}); err != nil {
-		return nil, err
+// market returns the head and the instruments, with everything that was sent. Any query waits for that, except the one
+// for the head, which therefore comes second.
+func (p *practice) market(ctx context.Context) (*tx.Head, []tx.Listing, error) {
+	out, err := p.client.ListInstruments(ctx, &api.ListInstrumentsRequest{})
+	if err != nil {
+		return nil, nil, err
 	}
-	return p.client.Head(ctx)
+	head, err := p.client.Head(ctx)
+	return head, out.Instruments, err
 }
 
 // setClock moves the clock, and then once more, because work that has become due runs before the next transaction.
@@ -143,7 +146,7 @@ func (p *practice) setClock(ctx context.Context, to tx.Instant) error {
 
 // closeDay closes an open day, and does what exchange, bank and registry have to do before the next can open.
 func (p *practice) closeDay(ctx context.Context) error {
-	head, err := p.head(ctx)
+	head, _, err := p.market(ctx)
 	if err != nil {
 		return err
 	}
@@ -172,7 +175,7 @@ func (p *practice) closeDay(ctx context.Context) error {
 func (p *practice) openDay(ctx context.Context) error {
 	const longestHoliday = 15
 	for range longestHoliday {
-		head, err := p.head(ctx)
+		head, _, err := p.market(ctx)
 		if err != nil || head.OpenDay != 0 {
 			return err
 		}
@@ -185,15 +188,11 @@ func (p *practice) openDay(ctx context.Context) error {
 
 // createVintage adds the vintage after the newest, and sets the rules under which firms can trade and surrender it.
 func (p *practice) createVintage(ctx context.Context) error {
-	head, err := p.head(ctx)
+	head, instruments, err := p.market(ctx)
 	if err != nil {
 		return err
 	}
-	out, err := p.client.ListInstruments(ctx, &api.ListInstrumentsRequest{})
-	if err != nil {
-		return err
-	}
-	newest := slices.MaxFunc(out.Instruments, func(a, b tx.Listing) int { return int(a.Vintage - b.Vintage) })
+	newest := slices.MaxFunc(instruments, func(a, b tx.Listing) int { return int(a.Vintage - b.Vintage) })
 	p.year, p.price = newest.Vintage+1, max(newest.PreviousClose, 1000)
 	p.instrument = fmt.Sprintf("CEA%02d", p.year%100)
 	from := head.Day.Next()
@@ -319,16 +318,11 @@ func (p *practice) publishNotices(ctx context.Context) error {
 
 // quote fills the day's book around the previous close.
 func (p *practice) quote(ctx context.Context) error {
-	head, err := p.head(ctx)
+	head, instruments, err := p.market(ctx)
 	if err != nil {
 		return err
 	}
-	out, err := p.client.ListInstruments(ctx, &api.ListInstrumentsRequest{})
-	if err != nil {
-		return err
-	}
-	last := out.Instruments[slices.IndexFunc(out.Instruments,
-		func(l tx.Listing) bool { return l.Instrument == p.instrument })].PreviousClose
+	last := instruments[slices.IndexFunc(instruments, func(l tx.Listing) bool { return l.Instrument == p.instrument })].PreviousClose
 	for _, side := range []tx.Side{tx.Sell, tx.Buy} {
 		var orders []any
 		for i, tonnes := range []tx.Tonnes{3_000, 4_000, 10_000} {
