@@ -164,6 +164,11 @@ func (n *network) signal(s syscall.Signal, all ...*validator) {
 			n.t.Fatalf("signal %v to %s: %v", s, v.name, err)
 		}
 	}
+	if s == syscall.SIGSTOP {
+		for _, v := range all {
+			process.AwaitStopped(n.t, v.process.PID())
+		}
+	}
 }
 
 // kill ends processes as a power cut does, and waits until they are gone.

@@ -88,6 +88,9 @@ func (n *network) signal(v *validator, s syscall.Signal) {
 	if err := syscall.Kill(v.process.PID(), s); err != nil {
 		n.t.Fatal(err)
 	}
+	if s == syscall.SIGSTOP {
+		process.AwaitStopped(n.t, v.process.PID())
+	}
 }
 
 // loseMajority goes on from a validator at one site, and fills the others with new ones.

@@ -117,6 +117,22 @@ func AwaitNone(t *testing.T, dir string) {
 	})
 }
 
+// AwaitStopped waits until SIGSTOP has stopped every thread of a process. Sending the signal returns before that, and on
+// a busy machine the process may still answer a request.
+func AwaitStopped(t *testing.T, pid int) {
+	t.Helper()
+	Await(t, fmt.Sprint("process ", pid, " stops"), func() (bool, error) {
+		threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
+		for _, file := range threads {
+			stat, _ := os.ReadFile(file) // empty for a thread that has ended
+			if _, state, ok := strings.Cut(string(stat), ") "); ok && !strings.HasPrefix(state, "T") {
+				return false, fmt.Errorf("%s has the state %.1s", file, state)
+			}
+		}
+		return true, err
+	})
+}
+
 // PlainSpaces is what was printed with one space where there are several, and no empty lines.
 func PlainSpaces(s string) string {
 	var all strings.Builder

@@ -172,6 +172,9 @@ func (n *network) failSigner(t *testing.T, p *prometheus, signal syscall.Signal,
 	if err := errors.Join(os.Rename(pin, pin+".away"), syscall.Kill(signers[0], signal)); err != nil {
 		t.Fatal(err)
 	}
+	if signal == syscall.SIGSTOP {
+		process.AwaitStopped(t, signers[0])
+	}
 	n.deposit(t)
 	p.await(t, fmt.Sprintf("carbonledger_signer_up%s == 0 and carbonledger_serving == 0 and carbonledger_leader == 0", own))
 	p.await(t, `member:carbonledger_member_up:max{member="`+v.name+`"} == 0`)
