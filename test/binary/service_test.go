@@ -149,6 +149,9 @@ func TestLogOfAnOperator(t *testing.T) {
 	}
 	n.stop(gone)
 	n.does("ministry", "validator", "remove", gone.name).must(t)
+	for _, v := range others { // they admit it until Raft's configuration has changed too
+		n.awaitLogged(v, "peer left the allow list", "peer="+gone.name)
+	}
 	n.start(gone)
 	n.awaitLogged(gone, "was removed while it was down: 2 of 3 voters refuse it: stop it", "make a new data directory")
 	n.stop(gone)
