@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"carbonledger/internal/raftcommit"
+	"carbonledger/consensus/internal/raftcommit"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"

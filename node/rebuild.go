@@ -10,9 +10,9 @@ import (
 
 	"carbonledger/consensus"
 	"carbonledger/genesis"
-	"carbonledger/internal/filetree"
 	"carbonledger/node/audit"
 	"carbonledger/node/datadir"
+	"carbonledger/node/internal/filetree"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"

@@ -1,3 +1,3 @@
 package tx
 
-import _ "carbonledger/internal/armsm3" // without it, SM2 crashes on some Arm processors
+import _ "carbonledger/tx/internal/armsm3" // without it, SM2 crashes on some Arm processors

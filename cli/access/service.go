@@ -5,8 +5,8 @@ import (
 	"log/slog"
 	"time"
 
+	"carbonledger/cli/internal/service"
 	"carbonledger/cli/terminal"
-	"carbonledger/internal/service"
 
 	"github.com/spf13/cobra"
 )

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/asowner"
 	"carbonledger/cli/output"
-	"carbonledger/internal/asowner"
 	"carbonledger/internal/signer"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"

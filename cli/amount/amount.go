@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/tx"
 
 	"github.com/spf13/pflag"

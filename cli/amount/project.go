@@ -1,7 +1,7 @@
 package amount
 
 import (
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/tx"
 
 	"github.com/spf13/pflag"

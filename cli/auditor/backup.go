@@ -10,8 +10,8 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/backupmetrics"
 	"carbonledger/cli/output"
-	"carbonledger/internal/backupmetrics"
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
 

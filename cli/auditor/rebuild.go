@@ -8,9 +8,9 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
+	"carbonledger/cli/internal/asowner"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
-	"carbonledger/internal/asowner"
 	"carbonledger/node"
 	"carbonledger/node/audit"
 

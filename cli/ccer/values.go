@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"carbonledger/internal/parse"
-	"carbonledger/internal/table"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/state/formula"
 	"carbonledger/tx"
 

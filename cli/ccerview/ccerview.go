@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
-	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/state/formula"

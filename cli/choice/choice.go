@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/tx"
 
 	"github.com/spf13/pflag"

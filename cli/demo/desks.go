@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/desk"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/scenario"
-	"carbonledger/internal/desk"
-	"carbonledger/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"

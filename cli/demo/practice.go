@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/scenario"
-	"carbonledger/internal/desk/form"
 	"carbonledger/internal/editionfile"
 	"carbonledger/node/api"
 	"carbonledger/tx"

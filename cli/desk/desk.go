@@ -1,4 +1,4 @@
-// Package desk is the command that starts the desk, the web application of package internal/desk.
+// Package desk is the command that starts the desk, the web application of package cli/internal/desk.
 package desk
 
 import (
@@ -10,9 +10,9 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/desk"
 	"carbonledger/cli/output"
 	"carbonledger/cli/status"
-	"carbonledger/internal/desk"
 	"carbonledger/node/datadir"
 
 	"github.com/spf13/cobra"

@@ -16,9 +16,9 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/operation"
 	"carbonledger/internal/editionfile"
-	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"

@@ -8,8 +8,8 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
-	"carbonledger/internal/parse"
-	"carbonledger/internal/table"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"

@@ -9,8 +9,8 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
-	"carbonledger/internal/parse"
-	"carbonledger/internal/table"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"carbonledger/cli/exit"
-	"carbonledger/internal/parse"
-	"carbonledger/internal/table"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
 	"carbonledger/tx"

@@ -11,9 +11,9 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/table"
 	"carbonledger/cli/output"
 	"carbonledger/internal/emissionsample"
-	"carbonledger/internal/table"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"

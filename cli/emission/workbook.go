@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/table"
 	"carbonledger/cli/output"
-	"carbonledger/internal/table"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"

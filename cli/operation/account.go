@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"carbonledger/cli/access"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/genesis"
-	"carbonledger/internal/parse"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"

@@ -12,7 +12,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/state"
 	"carbonledger/tx"
 

@@ -12,11 +12,11 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/cli/position"
 	"carbonledger/cli/terminal"
-	"carbonledger/internal/accounts"
-	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 

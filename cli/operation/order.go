@@ -8,7 +8,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"

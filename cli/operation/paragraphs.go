@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/internal/textfile"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/table"
 	"carbonledger/cli/localnet"
-	"carbonledger/internal/table"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )

@@ -10,8 +10,8 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
-	"carbonledger/internal/accounts"
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 

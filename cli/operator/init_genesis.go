@@ -9,9 +9,9 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
-	"carbonledger/internal/parse"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/datadir"
 	"carbonledger/node/publish"

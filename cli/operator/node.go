@@ -14,9 +14,9 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
+	"carbonledger/cli/internal/service"
 	"carbonledger/cli/local"
 	"carbonledger/cli/output"
-	"carbonledger/internal/service"
 	"carbonledger/node"
 
 	"github.com/spf13/cobra"

@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 
 	"carbonledger/cli/access"
+	"carbonledger/cli/internal/asowner"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
 	"carbonledger/genesis"
-	"carbonledger/internal/asowner"
 	"carbonledger/node/datadir"
 	"carbonledger/node/recovery"
 	"carbonledger/tx"

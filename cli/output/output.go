@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/amount"
-	"carbonledger/internal/table"
+	"carbonledger/cli/internal/table"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
 	"carbonledger/tx"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/internal/table"
+	"carbonledger/cli/internal/table"
 	"carbonledger/tx"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/internal/parse"
-	"carbonledger/internal/table"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/tx"
 )
 

@@ -8,8 +8,8 @@ import (
 	"io"
 	"slices"
 
-	"carbonledger/internal/parse"
-	"carbonledger/internal/table"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 )

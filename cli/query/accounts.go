@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"carbonledger/cli/exit"
-	"carbonledger/internal/accounts"
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 

@@ -13,8 +13,8 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
-	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 

@@ -8,9 +8,9 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
-	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 

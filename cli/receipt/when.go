@@ -8,7 +8,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )

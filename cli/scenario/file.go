@@ -8,7 +8,7 @@ import (
 	"math/big"
 	"slices"
 
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/tomlfile"
 	"carbonledger/tx"

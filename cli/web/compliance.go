@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"carbonledger/internal/parse"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )

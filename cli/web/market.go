@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/query"
-	"carbonledger/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )

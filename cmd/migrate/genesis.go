@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"carbonledger/cmd/migrate/internal/migrate"
 	"carbonledger/genesis"
-	"carbonledger/internal/migrate"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/datadir"
 	"carbonledger/node/publish"

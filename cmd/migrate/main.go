@@ -12,7 +12,7 @@ import (
 	"strings"
 	"syscall"
 
-	"carbonledger/internal/migrate"
+	"carbonledger/cmd/migrate/internal/migrate"
 	"carbonledger/internal/release"
 	"carbonledger/tx/durable"
 

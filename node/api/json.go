@@ -24,8 +24,8 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
-	"carbonledger/internal/connectwire"
 	"carbonledger/node/api/asjson"
+	"carbonledger/node/internal/connectwire"
 	"carbonledger/tx"
 )
 

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
-	"carbonledger/internal/forwarded"
-	"carbonledger/internal/msglimit"
+	"carbonledger/node/internal/forwarded"
+	"carbonledger/node/internal/msglimit"
 )
 
 // requestLimits bound the shape of a request in every encoding. The longest list is that of a Submit.

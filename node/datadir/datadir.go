@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"strings"
 
-	"carbonledger/internal/filetree"
-	"carbonledger/internal/storeformat"
+	"carbonledger/node/internal/filetree"
+	"carbonledger/node/internal/storeformat"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
 	"carbonledger/tx/keyfile"

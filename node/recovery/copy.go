@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"carbonledger/internal/filetree"
+	"carbonledger/node/internal/filetree"
 )
 
 // copyTree copies a store's directory. Files that the store never changes are shared where the file system

@@ -9,7 +9,7 @@ import (
 	"syscall"
 
 	"carbonledger/genesis"
-	"carbonledger/internal/filetree"
+	"carbonledger/node/internal/filetree"
 	"carbonledger/tx/durable"
 )
 

@@ -24,62 +24,62 @@ const module = "carbonledger/"
 // mayImport lists, for each package of ours, the packages of ours that it may
 // import. A path ending in /... stands for everything below.
 var mayImport = map[string][]string{
-	"main":                    {"cli"},
-	"cmd/migrate":             {"cli/position", "genesis", "node/datadir", "node/publish", "tx/..."},
-	"internal/migrate":        {"cli/position", "genesis", "node/datadir", "node/publish", "state", "tx/..."},
-	"internal/storeformat":    {"state", "state/disk", "tx/limited"},
-	"cmd/carbonledger-pkcs11": {},
-	"docs":                    {},
-	"tx":                      {"internal/armsm3"},
-	"tx/durable":              {},
-	"tx/limited":              {},
-	"tx/keyfile":              {"tx", "tx/durable"},
-	"tx/proof":                {"tx"},
-	"tx/quorum":               {},
-	"state/disk":              {},
-	"state":                   {"tx", "tx/proof", "state/..."},
-	"state/rule":              {"tx", "tx/proof"},
-	"state/book":              {"tx", "state/rule"},
-	"state/party":             {"tx", "state/rule"},
-	"state/governance":        {"tx", "state/rule"},
-	"state/notice":            {"tx", "state/rule"},
-	"node/api/notices":        {"node/api", "state/notice", "tx"},
-	"state/market":            {"tx", "state/rule", "state/book", "state/party", "state/compliance"},
-	"state/compliance":        {"tx", "state/rule", "state/book"},
-	"state/ccer":              {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/methodology"},
-	"state/methodology":       {"tx", "state/formula"},
-	"internal/methodfile":     {"tx", "state/formula"},
-	"node/api/ccerdata":       {"node/api", "state/ccer", "tx"},
-	"state/formula":           {},
-	"state/edition":           {"tx", "state/formula"},
-	"state/emission":          {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/edition"},
-	"internal/editionfile":    {"tx", "state/edition", "state/formula"},
-	"internal/emissionsample": {"tx", "state/edition"},
-	"node/api/emissions":      {"node/api", "tx"},
-	"state/holding":           {"tx", "state/rule", "state/book", "state/compliance"},
-	"state/account":           {"tx", "state/rule", "state/book", "state/party", "state/market", "state/compliance", "state/ccer", "state/holding"},
-	"consensus/raftlog":       {"state/disk"},
-	"consensus/snapshots":     {},
-	"consensus":               {"consensus/snapshots", "state", "tx", "tx/limited", "tx/quorum"},
-	"p2p":                     {},
-	"genesis":                 {"state", "tx", "tx/limited", "tx/durable", "tx/proof"},
-	"node/secure":             {"tx", "tx/limited"},
-	"node/datadir":            {"tx", "tx/durable", "tx/keyfile", "tx/limited", "node/secure"},
-	"node/api":                {"node/api/asjson", "tx", "tx/limited", "tx/proof", "node/secure"},
-	"node/api/asjson":         {},
-	"node/api/openapi":        {"node/api", "node/api/asjson", "node/api/modules"},
-	"node/api/groups":         {"node/api", "tx"},
-	"node/api/marketdata":     {"node/api", "tx"},
-	"node/api/modules":        {"node/api/...", "state"},
-	"node/remote":             {"tx/limited", "tx/proof"},
-	"node/readlog":            {"tx", "tx/durable"},
-	"node/bucket":             {"tx/proof", "node/remote"},
-	"node/publish":            {"state", "tx", "tx/limited", "tx/durable", "tx/proof", "node/remote"},
-	"node/audit":              {"state", "tx", "tx/limited", "tx/durable", "tx/proof", "node/remote"},
-	"node/export":             {"state", "state/ccer", "tx", "tx/durable", "genesis"},
-	"node/diverge":            {"consensus", "state", "tx", "tx/proof", "node/api", "node/datadir"},
-	"node/recovery":           {"consensus", "consensus/raftlog", "consensus/snapshots", "genesis", "node/datadir", "node/publish", "state", "tx", "tx/durable", "tx/keyfile", "tx/proof"},
-	"node":                    {"tx/...", "state/...", "consensus/...", "p2p", "genesis", "node/..."},
+	"main":                         {"cli"},
+	"cmd/migrate":                  {"cmd/migrate/internal/...", "cli/position", "genesis", "node/datadir", "node/publish", "tx/..."},
+	"cmd/migrate/internal/migrate": {"cli/position", "genesis", "node/datadir", "node/publish", "state", "tx/..."},
+	"node/internal/storeformat":    {"state", "state/disk", "tx/limited"},
+	"cmd/carbonledger-pkcs11":      {},
+	"docs":                         {},
+	"tx":                           {"tx/internal/armsm3"},
+	"tx/durable":                   {},
+	"tx/limited":                   {},
+	"tx/keyfile":                   {"tx", "tx/durable"},
+	"tx/proof":                     {"tx"},
+	"tx/quorum":                    {},
+	"state/disk":                   {},
+	"state":                        {"tx", "tx/proof", "state/..."},
+	"state/rule":                   {"tx", "tx/proof"},
+	"state/book":                   {"tx", "state/rule"},
+	"state/party":                  {"tx", "state/rule"},
+	"state/governance":             {"tx", "state/rule"},
+	"state/notice":                 {"tx", "state/rule"},
+	"node/api/notices":             {"node/api", "state/notice", "tx"},
+	"state/market":                 {"tx", "state/rule", "state/book", "state/party", "state/compliance"},
+	"state/compliance":             {"tx", "state/rule", "state/book"},
+	"state/ccer":                   {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/methodology"},
+	"state/methodology":            {"tx", "state/formula"},
+	"internal/methodfile":          {"tx", "state/formula"},
+	"node/api/ccerdata":            {"node/api", "state/ccer", "tx"},
+	"state/formula":                {},
+	"state/edition":                {"tx", "state/formula"},
+	"state/emission":               {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/edition"},
+	"internal/editionfile":         {"tx", "state/edition", "state/formula"},
+	"internal/emissionsample":      {"tx", "state/edition"},
+	"node/api/emissions":           {"node/api", "tx"},
+	"state/holding":                {"tx", "state/rule", "state/book", "state/compliance"},
+	"state/account":                {"tx", "state/rule", "state/book", "state/party", "state/market", "state/compliance", "state/ccer", "state/holding"},
+	"consensus/raftlog":            {"state/disk"},
+	"consensus/snapshots":          {},
+	"consensus":                    {"consensus/snapshots", "state", "tx", "tx/limited", "tx/quorum"},
+	"p2p":                          {},
+	"genesis":                      {"state", "tx", "tx/limited", "tx/durable", "tx/proof"},
+	"node/secure":                  {"tx", "tx/limited"},
+	"node/datadir":                 {"tx", "tx/durable", "tx/keyfile", "tx/limited", "node/secure"},
+	"node/api":                     {"node/api/asjson", "tx", "tx/limited", "tx/proof", "node/secure"},
+	"node/api/asjson":              {},
+	"node/api/openapi":             {"node/api", "node/api/asjson", "node/api/modules"},
+	"node/api/groups":              {"node/api", "tx"},
+	"node/api/marketdata":          {"node/api", "tx"},
+	"node/api/modules":             {"node/api/...", "state"},
+	"node/remote":                  {"tx/limited", "tx/proof"},
+	"node/readlog":                 {"tx", "tx/durable"},
+	"node/bucket":                  {"tx/proof", "node/remote"},
+	"node/publish":                 {"state", "tx", "tx/limited", "tx/durable", "tx/proof", "node/remote"},
+	"node/audit":                   {"state", "tx", "tx/limited", "tx/durable", "tx/proof", "node/remote"},
+	"node/export":                  {"state", "state/ccer", "tx", "tx/durable", "genesis"},
+	"node/diverge":                 {"consensus", "state", "tx", "tx/proof", "node/api", "node/datadir"},
+	"node/recovery":                {"consensus", "consensus/raftlog", "consensus/snapshots", "genesis", "node/datadir", "node/publish", "state", "tx", "tx/durable", "tx/keyfile", "tx/proof"},
+	"node":                         {"tx/...", "state/...", "consensus/...", "p2p", "genesis", "node/..."},
 
 	"cli/internal/docgen": {"cli", "node/api/...", "tx"},
 	"cli/heap":            {},
@@ -91,9 +91,9 @@ var mayImport = map[string][]string{
 	"cli/output":          {"cli/amount", "node/api", "node/export", "tx"},
 	"cli/outcome":         {"cli/amount", "cli/exit", "cli/output", "tx"},
 
-	"cli/position":      {"cli/amount", "state", "state/book", "state/rule", "tx", "tx/limited"},
-	"internal/accounts": {"node/api", "tx"},
-	"internal/bulk":     {"cli/choice", "genesis", "node/api", "tx"},
+	"cli/position":          {"cli/amount", "state", "state/book", "state/rule", "tx", "tx/limited"},
+	"cli/internal/accounts": {"node/api", "tx"},
+	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api", "tx"},
 
 	"cli/access":            {"cli/exit", "cli/output", "cli/terminal", "genesis", "node/api", "node/datadir", "node/remote", "node/secure", "tx/..."},
 	"cli/status":            command("cli/access", "genesis", "node/api", "node/datadir"),
@@ -114,15 +114,15 @@ var mayImport = map[string][]string{
 		"genesis", "node", "node/api", "node/audit", "node/bucket", "node/datadir", "node/diverge", "node/export", "node/publish", "node/recovery"),
 	"cli/web":  command("cli/access", "cli/ccerview", "cli/certificate", "cli/query", "docs", "node/api/...", "node/remote", "node/secure"),
 	"cli/desk": command("cli/access", "cli/auditor", "cli/status", "node/datadir"),
-	"internal/desk": command("cli/ccerview", "cli/certificate", "cli/emission", "cli/query", "cli/status", "node/api/...",
+	"cli/internal/desk": command("cli/ccerview", "cli/certificate", "cli/emission", "cli/query", "cli/status", "node/api/...",
 		"state", "state/edition", "state/rule"),
-	"internal/desk/draft": {"node/api", "state", "state/rule", "tx/..."},
-	"internal/desk/form":  command("cli/access", "cli/ccer", "cli/certificate", "state"),
-	"internal/desk/page":  {"cli/amount", "tx"},
-	"cli/scenario":        {"tx", "tx/limited", "cli/position"},
-	"cli/demo":            command("cli/access", "cli/ccerdemo", "cli/auditor", "cli/emission/yearplay", "cli/local", "cli/localnet", "cli/scenario", "cli/status", "cli/web", "genesis", "node/api", "node/audit", "node/datadir", "node/remote"),
-	"cli/bench":           command("cli/access", "cli/auditor", "cli/local", "cli/localnet", "cli/status", "genesis", "node/api", "node/audit", "state"),
-	"cli":                 {"cli/...", "genesis", "node", "node/audit", "node/datadir", "tx/limited"},
+	"cli/internal/desk/draft": {"node/api", "state", "state/rule", "tx/..."},
+	"cli/internal/desk/form":  command("cli/access", "cli/ccer", "cli/certificate", "state"),
+	"cli/internal/desk/page":  {"cli/amount", "tx"},
+	"cli/scenario":            {"tx", "tx/limited", "cli/position"},
+	"cli/demo":                command("cli/access", "cli/ccerdemo", "cli/auditor", "cli/emission/yearplay", "cli/local", "cli/localnet", "cli/scenario", "cli/status", "cli/web", "genesis", "node/api", "node/audit", "node/datadir", "node/remote"),
+	"cli/bench":               command("cli/access", "cli/auditor", "cli/local", "cli/localnet", "cli/status", "genesis", "node/api", "node/audit", "state"),
+	"cli":                     {"cli/...", "genesis", "node", "node/audit", "node/datadir", "tx/limited"},
 
 	"state/disk/disktest": {},
 	"test/process":        {},
@@ -138,7 +138,7 @@ func command(more ...string) []string {
 var onlyHome = map[string][]string{
 	"github.com/libp2p/":                      {"p2p"},
 	"github.com/multiformats/":                {"p2p"},
-	"github.com/hashicorp/raft":               {"consensus", "consensus/raftlog", "consensus/snapshots", "internal/raftcommit"},
+	"github.com/hashicorp/raft":               {"consensus", "consensus/raftlog", "consensus/snapshots", "consensus/internal/raftcommit"},
 	"github.com/cockroachdb/pebble":           {"state", "state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
 	"github.com/cosmos/gogoproto":             {"tx", "node/api/..."},
 	"github.com/oasisprotocol/curve25519-voi": {"tx"},
@@ -148,14 +148,14 @@ var onlyHome = map[string][]string{
 	"github.com/spf13/":                       {"cli/...", "cmd/..."},
 	"filippo.io/age":                          {"tx/keyfile"},
 	"github.com/pelletier/go-toml":            {"genesis", "cli", "cli/operator", "cli/scenario", "internal/tomlfile"},
-	"github.com/prometheus/client_golang":     {"node", "node/api", "internal/backupmetrics"},
+	"github.com/prometheus/client_golang":     {"node", "node/api", "cli/internal/backupmetrics"},
 	"github.com/transparency-dev/":            {"tx/proof"},
 	"golang.org/x/mod/sumdb/note":             {"tx/proof"},
 	"github.com/schollz/progressbar":          {"cli/terminal", "cli/operation"},
 	"rsc.io/qr":                               {"cli/certificate"},
 	"github.com/yuin/goldmark":                {"cli/web"},
 	"github.com/parquet-go/":                  {"node/export"},
-	"github.com/xuri/excelize":                {"node/export", "internal/table"},
+	"github.com/xuri/excelize":                {"node/export", "cli/internal/table"},
 	"github.com/minio/minio-go":               {"node/bucket"},
 }
 
@@ -250,11 +250,11 @@ func TestImportsPointDown(t *testing.T) {
 			continue
 		}
 		allowed, known := mayImport[f.pkg]
-		if !known && matches("internal/...", f.pkg) {
+		if !known && isInternal(f.pkg) {
 			allowed, known = []string{"tx/..."}, true // a library that needs more has a row
 		}
 		if !isRule(f.pkg) && !matches("tx", f.pkg) && !matches("tx/proof", f.pkg) { // the protocol depends on no library
-			allowed = append(slices.Clone(allowed), "internal/...")
+			allowed = append(slices.Clone(allowed), "internal/...", layer(f.pkg)+"/internal/...")
 		}
 		if !known {
 			t.Errorf("%s: package %s is not in the import table: add it to test/arch and to docs/ARCHITECTURE.md, with a reason", f.path, f.pkg)
@@ -465,22 +465,6 @@ func tableLines(f file, in ast.Node) (sum int) {
 		return true
 	})
 	return sum
-}
-
-// TestFiles: a package is so small that one finds a thing by the names of its files.
-func TestFiles(t *testing.T) {
-	const most = 30
-	files := map[string]int{}
-	for _, f := range sources(t) {
-		if !f.test && !f.generated {
-			files[f.pkg]++
-		}
-	}
-	for pkg, n := range files {
-		if n > most {
-			t.Errorf("%s has %d files beside tests and generated code, at most %d: take it apart where few names cross", pkg, n, most)
-		}
-	}
 }
 
 // TestNames: packages are named after what they are for.

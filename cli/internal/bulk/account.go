@@ -1,0 +1,83 @@
+package bulk
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
+	"carbonledger/genesis"
+	"carbonledger/tx"
+)
+
+// Accounts is a list of accounts to open.
+var Accounts = &Kind{
+	Done: "opened", Flags: []string{"role", "region", "sector"}, row: accountRow,
+	Columns: firmColumns("id",
+		table.Column{Name: "role", Aliases: []string{"角色"}},
+		table.Column{Name: "proven", Aliases: []string{"公钥及证明", "公钥", "keys"}, Required: true}),
+}
+
+func role(s string) (tx.Role, error) {
+	chinese := map[string]string{"重点排放单位": "entity", "其他机构": "other"}
+	return genesis.ParseRole(cmp.Or(chinese[parse.Key(s)], parse.Key(s)))
+}
+
+// keys reads one key on each line, or keys with semicolons between. A person's name may contain spaces.
+func (r *reader) keys(s string) ([]tx.ProvenKey, error) {
+	all := strings.FieldsFunc(s, func(c rune) bool { return strings.ContainsRune("\n;；", c) })
+	for i := range all {
+		all[i] = parse.Trim(all[i])
+	}
+	return r.ParseKeys(all)
+}
+
+func accountRow(r *reader, row table.Row) (tx.Operation, string, bool) {
+	before := r.Table.Problems.Count
+	o := &tx.OpenAccount{
+		USCC: table.Value(row, "uscc", parse.CreditCode), Name: table.Value(row, "name", parse.Name),
+		Role: required(r, row, "role", role), Keys: table.Value(row, "proven", r.keys),
+	}
+	o.Id = cmp.Or(table.Value(row, "id", parse.Party), o.USCC)
+	if o.Role == tx.KeyEmittingEntity {
+		o.Region = required(r, row, "region", r.regionID)
+		// A blank cell in a sector column is more likely merged than meant as the default.
+		read := optional[[]tx.Sector]
+		if r.Table.Has("sector") {
+			read = required[[]tx.Sector]
+		}
+		if all := read(r, row, "sector", sectors); all != nil {
+			o.Sector, o.MoreSectors = all[0], all[1:]
+		}
+	} else {
+		o.Region = optional(r, row, "region", r.regionID)
+	}
+	op := tx.Operation{Operation: &tx.Operation_OpenAccount{OpenAccount: o}}
+	if r.Table.Problems.Count > before {
+		return op, "", false
+	}
+	if o.Id == "" || o.Name == "" {
+		row.Problem("", "an account needs a name, and an id or a credit code")
+	}
+	for _, taken := range []string{o.Id, o.USCC} {
+		if p, err := r.directory.Find(taken); err == nil && (p.Id == taken || p.USCC == taken) {
+			if !sameAccount(p, o) {
+				row.Problem("", "%s belongs to the account %s, %s, whose details or keys differ", taken, p.Id, parse.Quote(p.Name))
+			}
+			return op, cmp.Or(o.USCC, o.Id), true
+		}
+	}
+	return op, cmp.Or(o.USCC, o.Id), false
+}
+
+func sameAccount(p *tx.Party, o *tx.OpenAccount) bool {
+	for i := range o.Keys {
+		has := slices.ContainsFunc(p.Keys, func(k tx.KeyRecord) bool { return k.Key.Equal(&o.Keys[i].Key) })
+		if !has && len(p.Keys) > 0 { // some readers are not shown keys
+			return false
+		}
+	}
+	sameSectors := o.Sector == tx.SectorUnspecified || p.Sector == o.Sector && slices.Equal(p.MoreSectors, o.MoreSectors)
+	return p.Id == o.Id && p.Role == o.Role && p.Name == o.Name && p.USCC == o.USCC && p.Region == o.Region && sameSectors
+}

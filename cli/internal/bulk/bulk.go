@@ -1,0 +1,268 @@
+// Package bulk turns the rows of a spreadsheet into operations. It compares each row with the ledger, so that a row
+// that is already booked is left out and a table can safely be run again.
+package bulk
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// Kind is a kind of table.
+type Kind struct {
+	// Done is what has happened to a booked row, such as "issued".
+	Done    string
+	Columns []table.Column
+	// Flags are the command's flags that may accompany a table. One that is named like a column gives its value for
+	// all rows.
+	Flags []string
+
+	// row returns the operation of a row, a key that no other row may have, and whether the ledger has it already.
+	row func(*reader, table.Row) (op tx.Operation, key string, booked bool)
+}
+
+// Input is a table, and what the command line adds to it.
+type Input struct {
+	Table *table.Table
+	// SHA256 is the hash of the table's file.
+	SHA256 []byte
+	// Flags has the values of the Kind's flags that were given.
+	Flags map[string]string
+	// ParseKeys reads keys with their proofs, and HashFile a hash or the file that it is of.
+	ParseKeys func([]string) ([]tx.ProvenKey, error)
+	HashFile  func(string) ([]byte, error)
+}
+
+// Item is a row that remains to be booked.
+type Item struct {
+	Row       table.Row
+	Operation tx.Operation
+}
+
+// Plan returns the rows that remain to be booked, and how many are booked already. It records the problems of rows in
+// the table and leaves those rows out. Its error is about the node or the whole table.
+func (k *Kind) Plan(ctx context.Context, c *api.Client, in Input) (items []Item, booked int, err error) {
+	parties, err := accounts.List(ctx, c)
+	if err != nil {
+		return nil, 0, err
+	}
+	r := &reader{Input: in, ctx: ctx, client: c, directory: parse.NewDirectory(parties), lists: map[string]any{}}
+	first := map[string]int{}
+	for _, row := range in.Table.Rows {
+		before := in.Table.Problems.Count
+		op, key, done := k.row(r, row)
+		switch {
+		case r.err != nil:
+			return nil, 0, r.err
+		case in.Table.Problems.Count > before:
+		case first[key] != 0:
+			row.Problem("", "%s is also in row %d: keep one", key, first[key])
+		case done:
+			first[key], booked = row.Number, booked+1
+		default:
+			first[key], items = row.Number, append(items, Item{row, op})
+		}
+	}
+	return items, booked, nil
+}
+
+// Transactions splits items into as few groups as fit into a transaction each.
+func Transactions(items []Item) (groups [][]Item) {
+	// This fits a prepared transaction, and leaves space for the signatures of many provinces.
+	const room = 49_000
+	size := room
+	for _, item := range items {
+		more := item.Operation.Size() + 4
+		if size += more; size > room || len(groups[len(groups)-1]) == tx.MaxOperations {
+			groups, size = append(groups, nil), more
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], item)
+	}
+	return groups
+}
+
+// Operations returns the operations of items.
+func Operations(items []Item) []tx.Operation {
+	all := make([]tx.Operation, len(items))
+	for i := range items {
+		all[i] = items[i].Operation
+	}
+	return all
+}
+
+// reader is the state of one Plan.
+type reader struct {
+	Input
+	ctx       context.Context
+	client    *api.Client
+	directory *parse.Directory
+	lists     map[string]any
+	// err ends the plan.
+	err error
+}
+
+func (r *reader) fail(err error) {
+	if r.err == nil {
+		r.err = err
+	}
+}
+
+// indexed reads one of the ledger's lists once, and returns its items by key.
+func indexed[T any](r *reader, name string, key func(*T) string, page func(cursor string) ([]T, api.Page, error)) map[string]*T {
+	if known, ok := r.lists[name]; ok {
+		return known.(map[string]*T)
+	}
+	all, err := accounts.All(page)
+	r.fail(err)
+	byKey := map[string]*T{}
+	for i := range all {
+		byKey[key(&all[i])] = &all[i]
+	}
+	r.lists[name] = byKey
+	return byKey
+}
+
+// optional reads a cell, or else the flag of the same name. If both are given, they must agree.
+func optional[T any](r *reader, row table.Row, column string, parser func(string) (T, error)) T {
+	before := r.Table.Problems.Count
+	cell := table.Value(row, column, parser)
+	text, given := r.Flags[column]
+	if !given {
+		return cell
+	}
+	flag, err := parser(text)
+	if err != nil {
+		r.fail(fmt.Errorf("--%s: %w", column, err))
+	} else if row.Has(column) && r.Table.Problems.Count == before && !reflect.DeepEqual(cell, flag) {
+		row.Problem(column, "%s differs from the command line, which has %s", parse.Quote(row.Cell(column)), parse.Quote(text))
+	}
+	return flag
+}
+
+// required is optional for a value that every row needs.
+func required[T any](r *reader, row table.Row, column string, parser func(string) (T, error)) T {
+	switch _, given := r.Flags[column]; {
+	case given || row.Has(column):
+	case r.Table.Has(column):
+		row.Problem(column, "the cell is empty: fill it in; if cells were merged, repeat the value in each row")
+	case column == "decision":
+		r.fail(fmt.Errorf("%s has no column decision: add it, or give --approve or --refuse", r.Table.File))
+	default:
+		r.fail(fmt.Errorf("%s has no column %s: add it, or give --%s", r.Table.File, column, column))
+	}
+	return optional(r, row, column, parser)
+}
+
+// The columns that describe a firm. The id or the code identifies it; the others are compared with the ledger.
+var (
+	codeColumn   = table.Column{Name: "uscc", Aliases: []string{"统一社会信用代码", "信用代码", "社会信用代码", "credit code"}}
+	nameColumn   = table.Column{Name: "name", Aliases: []string{"企业名称", "单位名称", "重点排放单位名称", "名称", "company"}}
+	regionColumn = table.Column{Name: "region", Aliases: []string{"省份", "地区", "省", "所属省份", "省级主管部门", "province"}}
+	sectorColumn = table.Column{Name: "sector", Aliases: []string{"行业", "所属行业", "行业代码", "行业类别"}}
+	yearColumn   = table.Column{Name: "year", Aliases: []string{"年度", "年份", "履约年度"}}
+)
+
+func firmColumns(id string, more ...table.Column) []table.Column {
+	return append([]table.Column{
+		{Name: id, Aliases: []string{"账户", "账号", "party", "account", "id"}}, codeColumn, nameColumn, regionColumn, sectorColumn,
+	}, more...)
+}
+
+// firm finds the open account that a row is about. After a problem it returns an empty account.
+func (r *reader) firm(row table.Row, idColumn string) *tx.Party {
+	if !r.Table.Has(idColumn) && !r.Table.Has("uscc") {
+		r.fail(fmt.Errorf("%s has no column that identifies the account: add %s (账户) or uscc (统一社会信用代码)", r.Table.File, idColumn))
+	}
+	p, byCode := table.Value(row, idColumn, r.directory.Find), table.Value(row, "uscc", r.byCode)
+	switch {
+	case !row.Has(idColumn) && !row.Has("uscc"):
+		row.Problem("", "the account and the credit code are empty: fill one in; if cells were merged, repeat the value in each row")
+	case p != nil && byCode != nil && p != byCode:
+		row.Problem("uscc", "the code belongs to %s, not to %s", byCode.Id, p.Id)
+	case p == nil:
+		p = byCode
+	}
+	if p == nil {
+		return &tx.Party{}
+	}
+	if p.ClosedHeight != 0 {
+		row.Problem("", "the account %s is closed", p.Id)
+	}
+	if row.Has("name") && parse.Key(row.Cell("name")) != parse.Key(p.Name) {
+		row.Problem("name", "the account %s is named %s, not %s", p.Id, parse.Quote(p.Name), parse.Quote(row.Cell("name")))
+	}
+	if region := table.Value(row, "region", r.regionID); region != "" && region != p.Region {
+		row.Problem("region", "%s belongs to %s, not to %s", p.Id, p.Region, region)
+	}
+	for _, sector := range table.Value(row, "sector", sectors) {
+		if sector != p.Sector && !slices.Contains(p.MoreSectors, sector) {
+			row.Problem("sector", "%s is not registered in the sector %s", p.Id, parse.Quote(row.Cell("sector")))
+		}
+	}
+	return p
+}
+
+func (r *reader) entity(row table.Row) *tx.Party {
+	p := r.firm(row, "entity")
+	if p.Id != "" && p.Role != tx.KeyEmittingEntity {
+		row.Problem("", "%s is not a key emitting entity", p.Id)
+	}
+	return p
+}
+
+func (r *reader) byCode(s string) (*tx.Party, error) {
+	code, err := parse.CreditCode(s)
+	if err != nil {
+		return nil, err
+	}
+	return r.directory.Find(code)
+}
+
+func (r *reader) regionID(s string) (string, error) {
+	p, err := r.directory.Find(s)
+	if err != nil || p.Role != tx.RegionDepartment {
+		return "", fmt.Errorf("%s is not a province with an account: use its name or its department's id", parse.Quote(s))
+	}
+	return p.Id, nil
+}
+
+func (r *reader) instrument(s string) (string, error) {
+	all := indexed(r, "instruments", func(l *tx.Listing) string { return l.Instrument }, func(string) ([]tx.Listing, api.Page, error) {
+		out, err := r.client.ListInstruments(r.ctx, &api.ListInstrumentsRequest{})
+		if err != nil {
+			return nil, api.Page{}, err
+		}
+		return out.Instruments, api.Page{Complete: true}, nil
+	})
+	for _, code := range []string{parse.Fold(s), strings.ToUpper(parse.Fold(s))} {
+		if all[code] != nil {
+			return code, nil
+		}
+	}
+	return "", fmt.Errorf("%s is not an instrument: use one of %s", parse.Quote(s), strings.Join(slices.Sorted(maps.Keys(all)), ", "))
+}
+
+func sectors(s string) ([]tx.Sector, error) {
+	first, more, err := parse.Sectors(s)
+	return append([]tx.Sector{first}, more...), err
+}
+
+// nonZero reads the column tonnes.
+func nonZero(row table.Row, parser func(string) (tx.Tonnes, error)) tx.Tonnes {
+	return table.Value(row, "tonnes", func(s string) (tx.Tonnes, error) {
+		n, err := parser(s)
+		if err == nil && n == 0 {
+			err = fmt.Errorf("%s books nothing: delete the row", parse.Quote(s))
+		}
+		return n, err
+	})
+}

@@ -1,0 +1,94 @@
+package bulk
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
+	"carbonledger/internal/textfile"
+	"carbonledger/tx"
+)
+
+// HolidaySchema describes a holiday file: days or ranges, each off or worked.
+var HolidaySchema = table.Schema{
+	Columns: []table.Column{
+		{Name: "date", Aliases: []string{"日期", "开始日期", "day", "from", "start"}, Required: true},
+		{Name: "until", Aliases: []string{"结束日期", "to", "end"}},
+		{Name: "type", Aliases: []string{"类型", "安排", "kind"}},
+		{Name: "off", Aliases: []string{"是否放假", "是否休息", "is off day"}},
+	},
+	Ignore: []string{"name", "holiday", "weekday", "名称", "节日", "节假日", "节日名称", "星期"},
+}
+
+func dayOff(s string) (bool, error) {
+	switch parse.Key(s) {
+	case "off", "closed", "holiday", "休", "放假", "休息", "休市", "节假日", "放假调休":
+		return true, nil
+	case "work", "working", "workday", "班", "上班", "补班", "调休上班", "工作日":
+		return false, nil
+	}
+	return false, fmt.Errorf("%s does not say whether people work: use off, work, 休 or 班", parse.Quote(s))
+}
+
+// Holidays reads a year's closed weekdays and working weekends from a table, or from a plain list of days off.
+func Holidays(path string, schema table.Schema, year tx.Year) (c tx.SetCalendar, notes []string, err error) {
+	content, err := table.ReadFile(path)
+	if err != nil {
+		return c, nil, err
+	}
+	if len(content) <= table.MaxCellBytes {
+		if c.Closed, err = parse.Days(string(textfile.DecodeIfText(content))); err == nil {
+			return c, nil, nil
+		}
+	}
+	t, err := table.Parse(path, content, schema)
+	if err != nil {
+		return c, nil, err
+	}
+	off := map[tx.Day]bool{}
+	for _, row := range t.Rows {
+		before := t.Problems.Count
+		span := table.Value(row, "date", func(s string) (span [2]tx.Day, err error) {
+			if row.Has("until") {
+				s += ".." + row.Cell("until")
+			}
+			span[0], span[1], err = parse.DayRange(s)
+			return span, err
+		})
+		isOff := rowIsOff(t, row)
+		for d := span[0]; d != 0 && d <= span[1] && t.Problems.Count == before; d = d.Next() {
+			switch other, listed := off[d]; {
+			case listed && other != isOff:
+				row.Problem("date", "%s is listed both as a day off and as a working day", d)
+			case d.Year() != year && parse.Weekend(d) != isOff:
+				row.Problem("date", "%s is not in %d: put it into the calendar of %d", d, year, d.Year())
+			}
+			off[d] = isOff
+		}
+	}
+	for _, d := range slices.Sorted(maps.Keys(off)) {
+		if off[d] {
+			c.Closed = append(c.Closed, d)
+		} else if parse.Weekend(d) {
+			c.Working = append(c.Working, d)
+		}
+	}
+	if len(t.Rows) == 0 {
+		return c, nil, fmt.Errorf("%s has no rows", path)
+	}
+	return c, t.Notes, t.Err()
+}
+
+func rowIsOff(t *table.Table, row table.Row) bool {
+	switch {
+	case row.Has("type"):
+		return table.Value(row, "type", dayOff)
+	case row.Has("off"):
+		return row.Bool("off")
+	case t.Has("type") || t.Has("off"):
+		row.Problem("", "the row does not say whether people work")
+	}
+	return true
+}

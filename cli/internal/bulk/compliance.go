@@ -1,0 +1,204 @@
+package bulk
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+
+	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+func tonnesColumn(aliases ...string) table.Column {
+	return table.Column{Name: "tonnes", Aliases: append(aliases, "数量", "吨"), Kind: table.Tonnes, Required: true}
+}
+
+// Issues is a province's allocation table.
+var Issues = &Kind{
+	Done: "issued", Flags: []string{"stage", "instrument", "document", "to"}, row: issueRow,
+	Columns: firmColumns("entity",
+		tonnesColumn("配额量", "配额", "配额数量", "分配量", "发放量", "发放配额量", "应发放配额量", "核定配额量", "allocation"),
+		table.Column{Name: "instrument", Aliases: []string{"标的", "品种", "配额品种"}},
+		table.Column{Name: "stage", Aliases: []string{"阶段", "分配阶段"}},
+		table.Column{Name: "document", Aliases: []string{"文号", "文件编号"}}),
+}
+
+func issueRow(r *reader, row table.Row) (tx.Operation, string, bool) {
+	entity := r.entity(row)
+	o := &tx.IssueAllowances{
+		To: entity.Id, Tonnes: nonZero(row, parse.SignedTonnes), TableSha256: r.SHA256,
+		Instrument: required(r, row, "instrument", r.instrument),
+		Stage:      required(r, row, "stage", choice.Stages.Find),
+		Document:   required(r, row, "document", parse.Text),
+	}
+	if region := optional(r, row, "to", r.regionID); region != "" {
+		o.To, o.Beneficiary = region, entity.Id
+	}
+	if o.Tonnes < 0 && o.Stage != tx.Adjustment {
+		row.Problem("tonnes", "only an adjustment may be negative")
+	}
+	op := tx.Operation{Operation: &tx.Operation_IssueAllowances{IssueAllowances: o}}
+	key := lotKey(entity.Id, o.Instrument, o.Document)
+	if entity.Id == "" || o.Instrument == "" {
+		return op, key, false
+	}
+	lot := r.lots(o.Instrument)[key]
+	if lot == nil || lot.Stage == o.Stage && bytes.Equal(lot.TableSha256, r.SHA256) {
+		return op, key, lot != nil
+	}
+	// A lot has what was moved, which is less than the row's amount after a pre-allocation or a deduction.
+	out, err := r.client.GetAllocation(r.ctx, &api.GetAllocationRequest{Entity: entity.Id, Instrument: o.Instrument})
+	if err != nil {
+		r.fail(err)
+		return op, key, false
+	}
+	issued := map[tx.Stage]tx.Tonnes{
+		tx.PreAllocation: out.Allocation.PreTonnes, tx.FinalAllocation: out.Allocation.FinalTonnes, tx.Adjustment: lot.Tonnes,
+	}[lot.Stage]
+	if lot.Stage != o.Stage || issued != o.Tonnes {
+		row.Problem("", "%s was issued before as %s t (%s): correct it by an adjustment under another document",
+			key, issued, choice.Stages.Word(lot.Stage))
+	}
+	return op, key, true
+}
+
+func lotKey(entity, instrument, document string) string {
+	return fmt.Sprintf("%s of %s by document %s", instrument, entity, document)
+}
+
+func (r *reader) lots(instrument string) map[string]*tx.Lot {
+	key := func(l *tx.Lot) string { return lotKey(cmp.Or(l.Beneficiary, l.To), l.Instrument, l.Document) }
+	return indexed(r, "lots "+instrument, key, func(cursor string) ([]tx.Lot, api.Page, error) {
+		out, err := r.client.ListLots(r.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
+		if err != nil {
+			return nil, api.Page{}, err
+		}
+		return out.Lots, out.Page, nil
+	})
+}
+
+// Verifications is a verification body's list of verified emissions.
+var Verifications = &Kind{
+	Done: "recorded", Flags: []string{"year", "report"}, row: verificationRow,
+	Columns: firmColumns("entity", yearColumn,
+		tonnesColumn("核查排放量", "排放量", "经核查排放量", "emissions", "verified"),
+		table.Column{Name: "report", Aliases: []string{"核查报告", "报告", "报告哈希", "report_sha256"}}),
+}
+
+func verificationRow(r *reader, row table.Row) (tx.Operation, string, bool) {
+	o := &tx.RecordVerification{
+		Entity: r.entity(row).Id, Year: required(r, row, "year", parse.Year), Tonnes: nonZero(row, parse.Tonnes),
+		ReportSha256: required(r, row, "report", r.HashFile),
+	}
+	old := r.verifications(o.Year)[o.Entity]
+	booked := old != nil && old.Tonnes == o.Tonnes && bytes.Equal(old.ReportSha256, o.ReportSha256)
+	if old != nil && !booked {
+		row.Note("replaces the %s t that are recorded for %s", old.Tonnes, o.Entity)
+	}
+	return tx.Operation{Operation: &tx.Operation_RecordVerification{RecordVerification: o}}, fmt.Sprint(o.Entity, " in ", o.Year), booked
+}
+
+func (r *reader) verifications(year tx.Year) map[string]*tx.Verification {
+	if year == 0 {
+		return nil
+	}
+	key := func(v *tx.Verification) string { return v.Entity }
+	return indexed(r, fmt.Sprint("verifications ", year), key, func(cursor string) ([]tx.Verification, api.Page, error) {
+		out, err := r.client.ListVerifications(r.ctx, &api.ListVerificationsRequest{Year: year, Cursor: cursor})
+		if err != nil {
+			return nil, api.Page{}, err
+		}
+		return out.Verifications, out.Page, nil
+	})
+}
+
+// Obligations is a province's list of what its entities must surrender.
+var Obligations = &Kind{
+	Done: "set", Flags: []string{"year"}, row: obligationRow,
+	Columns: firmColumns("entity", yearColumn, tonnesColumn("应清缴量", "应清缴", "应清缴配额量", "due")),
+}
+
+func obligationRow(r *reader, row table.Row) (tx.Operation, string, bool) {
+	o := &tx.SetObligation{Entity: r.entity(row).Id, Year: required(r, row, "year", parse.Year), Tonnes: nonZero(row, parse.Tonnes)}
+	old := r.obligations(o.Year)[o.Entity]
+	booked := old != nil && old.Due == o.Tonnes
+	if old != nil && !booked {
+		row.Note("replaces the %s t that are due from %s", old.Due, o.Entity)
+	}
+	return tx.Operation{Operation: &tx.Operation_SetObligation{SetObligation: o}}, fmt.Sprint(o.Entity, " in ", o.Year), booked
+}
+
+func (r *reader) obligations(year tx.Year) map[string]*tx.Obligation {
+	if year == 0 {
+		return nil
+	}
+	key := func(o *tx.Obligation) string { return o.Entity }
+	return indexed(r, fmt.Sprint("obligations ", year), key, func(cursor string) ([]tx.Obligation, api.Page, error) {
+		out, err := r.client.ListObligations(r.ctx, &api.ListObligationsRequest{Year: year, Cursor: cursor})
+		if err != nil {
+			return nil, api.Page{}, err
+		}
+		return out.Obligations, out.Page, nil
+	})
+}
+
+// Decisions is a list of applications to approve or refuse.
+var Decisions = &Kind{
+	Done: "decided", Flags: []string{"approve", "refuse", "remark"}, row: decisionRow,
+	Columns: firmColumns("applicant",
+		table.Column{Name: "application", Aliases: []string{"申请编号", "申请号", "number"}, Required: true},
+		table.Column{Name: "decision", Aliases: []string{"审核结果", "审核意见", "决定", "是否同意", "approved"}},
+		table.Column{Name: "tonnes", Aliases: []string{"申请量", "数量"}, Kind: table.Tonnes},
+		table.Column{Name: "remark", Aliases: []string{"理由", "reason"}}),
+}
+
+func decision(s string) (bool, error) {
+	switch parse.Key(s) {
+	case "approve", "approved", "同意", "通过", "批准":
+		return true, nil
+	case "refuse", "refused", "不同意", "不通过", "驳回", "拒绝":
+		return false, nil
+	}
+	if approved, err := parse.Bool(s); err == nil {
+		return approved, nil
+	}
+	return false, fmt.Errorf("%s is not a decision: use approve, refuse, 同意 or 驳回", parse.Quote(s))
+}
+
+func decisionRow(r *reader, row table.Row) (op tx.Operation, key string, booked bool) {
+	before := r.Table.Problems.Count
+	key = r.firm(row, "applicant").Id + "/" + parse.Fold(row.Text("application"))
+	approve, remark := required(r, row, "decision", decision), optional(r, row, "remark", parse.Text)
+	tonnes := row.Tonnes("tonnes")
+	a := r.applications()[key]
+	switch {
+	case r.Table.Problems.Count > before:
+	case a == nil:
+		row.Problem("application", "there is no application %s that you may see", key)
+	case row.Has("tonnes") && tonnes != a.Tonnes:
+		row.Problem("tonnes", "%s is for %s t, not %s t", key, a.Tonnes, tonnes)
+	case a.State == tx.ApplicationSubmitted:
+		d := a.Decision(approve)
+		d.Remark = remark
+		op.Operation = &tx.Operation_DecideApplication{DecideApplication: d}
+	case approve && a.State == tx.ApplicationApproved, !approve && a.State == tx.ApplicationRefused:
+		booked = true
+	default:
+		row.Problem("", "%s is already %s", key, choice.ApplicationStates.Word(a.State))
+	}
+	return op, key, booked
+}
+
+func (r *reader) applications() map[string]*tx.Application {
+	key := func(a *tx.Application) string { return a.Applicant + "/" + a.Application }
+	return indexed(r, "applications", key, func(cursor string) ([]tx.Application, api.Page, error) {
+		out, err := r.client.ListApplications(r.ctx, &api.ListApplicationsRequest{Cursor: cursor})
+		if err != nil {
+			return nil, api.Page{}, err
+		}
+		return out.Applications, out.Page, nil
+	})
+}

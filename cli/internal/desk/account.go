@@ -1,0 +1,121 @@
+package desk
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+func (v *visit) accountPage(current string) *page.Page {
+	tabs := &page.Tabs{Label: v.T("账户页面", "Account pages"), Links: []page.Link{
+		{Text: v.T("持仓与资金", "Holdings and money"), Href: v.link("account"), Current: current == "account"},
+		{Text: v.T("对账单", "Statement"), Href: v.link("account/statement"), Current: current == "statement"},
+	}}
+	return &page.Page{Caption: strings.TrimSpace(v.self.Name + " " + v.self.USCC), Title: v.T("账户", "Account"),
+		Blocks: []page.Block{tabs}}
+}
+
+func showAccount(v *visit) *page.Page {
+	p := v.accountPage("account")
+	if v.is(traders...) {
+		m := v.ownMoney()
+		p.Add(page.Figures{
+			{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(m))},
+			{Label: v.T("资金余额", "Balance"), Value: v.Show(m.Amount)},
+			{Label: v.T("买入锁定", "Locked for purchases"), Value: v.Show(m.Locked)},
+			{Label: v.T("待交收卖出款", "Sales to be settled"), Value: v.Show(m.Proceeds)},
+		}, v.holdingsTable(v.self.Id),
+			page.Paragraph(v.T("清缴使用登记持仓，卖出使用交易持仓。",
+				"You surrender from the registry holding, and sell from the trading holding.")),
+			page.Buttons{
+				{Text: v.T("转入交易持仓", "Move to the trading holding"),
+					Href: v.action("MoveHolding", "To", int(tx.TradingAvailable))},
+				{Text: v.T("转入登记持仓", "Move to the registry holding"),
+					Href: v.action("MoveHolding", "To", int(tx.RegistryAvailable))},
+			}, v.ownApplicationsTable())
+	}
+	p.Add(v.creditsTable())
+	return p
+}
+
+func (v *visit) holdingsTable(party string) *page.Table {
+	t := v.table(text("配额（吨）", "Allowances (tonnes)"), text("品种|合计|登记持仓|交易持仓|卖出锁定|申请中|质押|冻结|应退回",
+		"Vintage|Total|Registry holding|Trading holding|Locked for sales|In applications|Pledged|Frozen|To return"))
+	for _, h := range v.holdings(party) {
+		if h.Tonnes != 0 || h.Receivable != 0 {
+			t.Row(h.Instrument, h.Tonnes, h.RegistryAvailable, h.TradingAvailable, h.Locked, h.Pending,
+				h.Pledged, h.Frozen, h.Receivable)
+		}
+	}
+	return v.downloadable("holdings", t)
+}
+
+func (v *visit) creditsTable() *page.Table {
+	t := v.table(text("持有的CCER", "CCER held"), text("批次|数量（吨）|办理", "Batch|Tonnes|Action"))
+	for _, h := range v.credits() {
+		t.Row(h.Batch, h.Tonnes, page.Link{Text: v.T("注销", "Retire"), Href: v.action("RetireCCER", "Batch", h.Batch)})
+	}
+	return t
+}
+
+// subject says in a few words what an application is for.
+func (v *visit) subject(a *tx.Application) string {
+	kind := capitalize(form.Name(v.Language, a.Kind))
+	switch {
+	case a.Purpose != "":
+		return kind + v.T("：", ": ") + a.Purpose
+	case a.Kind == tx.OnBehalfApplication:
+		return v.T("代%v清缴，%v年度", "Surrender for %v, %v", v.name(a.Beneficiary), a.Year)
+	}
+	return v.T("%v，%v年度", "%v for %v", kind, a.Year)
+}
+
+func (v *visit) applicationState(a *tx.Application) page.Cell {
+	cell := map[tx.ApplicationState]page.Cell{
+		tx.ApplicationSubmitted: page.Tag(v.T("待审核", "Waiting"), page.Waiting),
+		tx.ApplicationApproved:  page.Tag(v.T("已批准", "Approved"), page.Good),
+		tx.ApplicationRefused:   page.Tag(v.T("已退回", "Refused"), page.Bad),
+		tx.ApplicationWithdrawn: page.Tag(v.T("已撤回", "Withdrawn"), ""),
+	}[a.State]
+	cell.Note = a.Remark
+	return cell
+}
+
+func (v *visit) ownApplicationsTable() *page.Table {
+	t := v.table(text("我的申请", "Applications"),
+		text("申请|状态|数量（吨）|品种|提交日|办理", "Application|Status|Tonnes|Vintage|Submitted|Action"))
+	all := v.applications(api.ListApplicationsRequest{Applicant: v.self.Id})
+	slices.SortStableFunc(all, func(a, b tx.Application) int { return cmp.Compare(b.Submitted, a.Submitted) })
+	for _, a := range all {
+		action := page.Link{Text: v.T("撤回", "Withdraw"), Href: v.action("WithdrawApplication", "Application", a.Application)}
+		if a.State != tx.ApplicationSubmitted {
+			action = v.proofLink(a.DecidedBy)
+		}
+		t.Row(page.Cell{Text: v.subject(&a), Note: a.Application}, v.applicationState(&a), a.Tonnes,
+			a.Instrument+a.Batch, a.Submitted, action)
+	}
+	return v.downloadable("applications", t)
+}
+
+// addOwnApplications lists what waits for a decision, and what was refused lately.
+func (v *visit) addOwnApplications(a *agenda) {
+	for _, app := range v.applications(api.ListApplicationsRequest{Applicant: v.self.Id}) {
+		task := page.Task{Link: page.Link{Text: v.subject(&app), Href: v.link("account")}}
+		task.Detail = v.T("%v %v，%v提交。", "%[2]v of %[1]v, submitted on %[3]v.", app.Instrument+app.Batch,
+			app.Tonnes, app.Submitted)
+		switch {
+		case app.State == tx.ApplicationSubmitted:
+			task.Status, task.Tone = v.T("待审核", "Waiting for a decision"), page.Waiting
+			a.waiting = append(a.waiting, task)
+		case app.State == tx.ApplicationRefused && app.Decided >= v.daysAgo(soon):
+			task.Detail += " " + app.Remark
+			task.Status, task.Tone = v.T("已退回", "Refused"), page.Bad
+			a.todo = append(a.todo, task)
+		}
+	}
+}

@@ -1,0 +1,113 @@
+package desk
+
+import (
+	"slices"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/state"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// ownScreens are the operations whose input comes from the ledger or from a spreadsheet, and the screens that have it.
+var ownScreens = map[string]string{
+	"Approve": "review", "WithdrawPrepared": "review", "DecideApplication": "applications",
+	"PlaceOrder": "market", "TakeOrders": "market", "IssueTable": "allocation",
+	"SetFacility": "emissions/file/facilities", "FilePlan": "emissions/file/plan",
+	"FileEvidence": "emissions/file/evidence", "FileReport": "emissions/file/report",
+}
+
+// commands make the operations whose content no person types, such as the pages of an edition. The desk signs their files.
+var commands = map[string]string{
+	"BringForward": "opening bring-forward", "BringForwardPage": "opening page", "Refound": "recover plan",
+	"SetEdition": "emission edition publish", "AddEditionPage": "emission edition publish",
+	"PublishMethodology": "ccer publish-methodology", "SetProtocolVersion": "protocol set",
+}
+
+// omitted are the fields of shared operations that are another role's.
+var omitted = map[tx.Role][]string{
+	tx.Exchange:       {"StateTotals.Money"},
+	tx.SettlementBank: {"StateTotals.Trades", "StateTotals.Tonnes", "StateTotals.Amount", "StateTotals.Tradable"},
+}
+
+// ownRules returns the operations that the desk's role may ask for on this network. The desk itself wraps a Prepare
+// around what needs it.
+func (v *visit) ownRules() []state.Rule {
+	return slices.DeleteFunc(state.Rules(), func(r state.Rule) bool {
+		return r.Roles != nil && !v.is(r.Roles...) || max(r.Since, r.RolesSince[v.self.Role]) > v.head.ProtocolVersion ||
+			r.Operation == "Prepare" || r.Operation == "Transfer" && !v.head.Chain.FreeTransfers
+	})
+}
+
+// actionLink links to an operation's form under its name.
+func (v *visit) actionLink(operation string, pairs ...any) page.Link {
+	link := page.Link{Text: v.ruleName(rule.Named[operation]), Href: v.action(operation, pairs...)}
+	if path, ok := ownScreens[operation]; ok {
+		link.Href = v.link(path)
+	}
+	return link
+}
+
+func showActions(v *visit) *page.Page {
+	own, common := &page.Directory{Title: v.T("业务", "Business")},
+		&page.Directory{Title: v.T("账户、密钥及其他", "Account, keys and other actions")}
+	for _, r := range v.ownRules() {
+		if r.Roles == nil {
+			common.Links = append(common.Links, v.actionLink(r.Operation))
+		} else {
+			own.Links = append(own.Links, v.actionLink(r.Operation))
+		}
+	}
+	return &page.Page{
+		Title: v.T("全部业务", "All actions"), Blocks: []page.Block{own, common},
+		Lead: v.T("每项业务都先试运行，经您核对并签名后才会登记。",
+			"Each action is tried first. Nothing is booked until you have checked and signed it."),
+	}
+}
+
+// operationForm returns the form that the address names, or nil.
+func (v *visit) operationForm() *form.Operation {
+	rules := v.ownRules()
+	i := slices.IndexFunc(rules, func(r state.Rule) bool { return r.Operation == v.r.PathValue("operation") })
+	if i < 0 {
+		v.notFound()
+		return nil
+	}
+	if path, ok := ownScreens[rules[i].Operation]; ok {
+		v.redirect(v.link(path))
+		return nil
+	}
+	f := &form.Operation{Rule: rules[i], Omit: omitted[v.self.Role]}
+	f.Choices.Parties = slices.DeleteFunc(v.parties(), func(p tx.Party) bool { return p.ClosedHeight != 0 })
+	for _, listing := range v.instruments() {
+		f.Choices.Instruments = append(f.Choices.Instruments, listing.Instrument)
+	}
+	return f
+}
+
+func showAction(v *visit) *page.Page {
+	f := v.operationForm()
+	if f == nil {
+		return nil
+	}
+	p := &page.Page{Title: v.ruleName(&f.Rule)}
+	if command, ok := commands[f.Rule.Operation]; ok {
+		p.Add(page.Paragraph(v.T("此业务的内容由程序生成。请技术人员运行“carbonledger %v --out 文件名”，再在此核对并签署该文件。",
+			`A program builds the content of this action. Have a technician run "carbonledger %v --out FILE", then check and sign the file here.`,
+			command)), page.Buttons{{Text: v.T("签署文件", "Sign a file"), Href: v.link("review/file"), Primary: true}})
+		return p
+	}
+	p.Add(&page.Form{Fields: f.Fields(v.Language), Buttons: v.continueButton()})
+	return p
+}
+
+func (v *visit) continueButton() []page.Button {
+	return []page.Button{{Label: v.T("下一步", "Continue")}}
+}
+
+func submitAction(v *visit) {
+	if f := v.operationForm(); f != nil && commands[f.Rule.Operation] == "" {
+		v.proposeFor(v.self.Id, []tx.Operation{f.Read(v.in)}, v.newOrigin())
+	}
+}

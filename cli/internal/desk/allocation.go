@@ -1,0 +1,205 @@
+package desk
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/bulk"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/tx"
+)
+
+// registry returns the account that issues allowances.
+func (v *visit) registry() string {
+	if v.is(tx.Registry) {
+		return v.self.Id
+	}
+	parties := v.parties()
+	if i := slices.IndexFunc(parties, func(p tx.Party) bool { return p.Role == tx.Registry && p.ClosedHeight == 0 }); i >= 0 {
+		return parties[i].Id
+	}
+	v.notFound()
+	return ""
+}
+
+// drawnTables lists the tables that the ledger computed for a year: all, or that with a number.
+func (v *visit) drawnTables(year tx.Year, number uint32) []tx.AllocationTable {
+	return list(v, func(cursor string) ([]tx.AllocationTable, api.Page, error) {
+		out, err := v.emissions().ListAllocationTables(v.ctx,
+			&emissions.ListAllocationTablesRequest{Year: year, Table: number, Cursor: cursor})
+		return out.GetTables(), out.GetPage(), err
+	})
+}
+
+func tableTonnes(t *tx.AllocationTable) (sum tx.Tonnes) {
+	for i := range t.Rows {
+		sum += t.Rows[i].Tonnes
+	}
+	return sum
+}
+
+func (v *visit) drawnTableLink(t *tx.AllocationTable) page.Link {
+	return page.Link{Text: v.T("%v年度第%v号分配表", "Allocation table %[2]v of %[1]v", t.Year, t.Number),
+		Href: v.link(fmt.Sprintf("allocation/%d/%d", t.Year, t.Number))}
+}
+
+func (v *visit) addDrawnTables(a *agenda) {
+	for _, year := range v.dataYears() {
+		for _, t := range v.drawnTables(year, 0) {
+			if link := v.drawnTableLink(&t); t.Issued == 0 {
+				a.todo = append(a.todo, v.task(v.T("签发%v", "Issue: %v", link.Text), link.Href,
+					v.name(t.Region)+v.T("，", ", ")+v.Show(tableTonnes(&t)), 0))
+			}
+		}
+	}
+}
+
+func showAllocation(v *visit) *page.Page {
+	p := &page.Page{Title: v.T("配额分配", "Allocation"), Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
+		"Two people of the province and two of the registry sign an issue of allowances.")}
+	instrument := page.Field{Name: "instrument", Label: v.T("配额品种", "Vintage"), Control: page.Select,
+		Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
+	for _, l := range v.instruments() {
+		instrument.Options = append(instrument.Options, page.Option{Value: l.Instrument, Label: l.Instrument})
+	}
+	f := &page.Form{Title: v.T("按表格发放", "Issue from a spreadsheet"), Buttons: v.continueButton(), Fields: []page.Field{
+		v.sheetInput(v.T("每个单位一行，包含“账户”或“统一社会信用代码”，以及“配额量”。已发放的行会自动略过。",
+			"One row for each firm, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")),
+		instrument,
+		form.Field[tx.Stage](v.Language, "stage", v.T("阶段", "Stage")),
+		form.Field[string](v.Language, "document", v.T("文号", "Document number")),
+	}}
+	if v.is(tx.RegionDepartment) {
+		f.Fields = append(f.Fields, page.Field{Name: "held", Control: page.Checkbox,
+			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the firms")})
+	}
+	drawn := v.table(text("账本计算的分配表", "Tables that the ledger computed"),
+		text("分配表|状态|数量（吨）|单位数|阶段|省份", "Table|Status|Tonnes|Firms|Stage|Province"))
+	for _, year := range v.dataYears() {
+		for _, t := range v.drawnTables(year, 0) {
+			status := page.Tag(v.T("待签发", "To be issued"), page.Waiting)
+			if t.Issued != 0 {
+				status = page.Tag(v.T("已发放", "Issued"), page.Good)
+			}
+			drawn.Row(v.drawnTableLink(&t), status, tableTonnes(&t), len(t.Rows),
+				capitalize(form.Name(v.Language, t.Stage)), v.name(t.Region))
+		}
+	}
+	if p.Add(f, drawn); v.is(tx.RegionDepartment) {
+		p.Add(page.Buttons{v.actionLink("DrawTable"),
+			{Text: obligationSheet.title.In(v.Language), Href: v.link("allocation/obligations")}})
+	}
+	return p
+}
+
+func submitAllocation(v *visit) {
+	flags := map[string]string{
+		"instrument": form.Get[string](v.in, "instrument"), "document": form.Get[string](v.in, "document"),
+		"stage": choice.Stages.Word(form.Get[tx.Stage](v.in, "stage")),
+	}
+	if form.Get[bool](v.in, "held") {
+		flags["to"] = v.self.Id
+	}
+	v.proposeRows(v.registry(), bulk.Issues, flags)
+}
+
+// drawTableLink leads to a table of the firms that wait for a stage.
+func (v *visit) drawTableLink(year tx.Year, stage tx.Stage, firms []string) string {
+	const mostRows = 100 // of one table
+	return v.action("DrawTable", "Year", year, "Stage", int(stage), "Entries",
+		strings.Join(firms[:min(len(firms), mostRows)], "\n"))
+}
+
+func (v *visit) chosenDrawnTable() *tx.AllocationTable {
+	year, _ := strconv.ParseUint(v.r.PathValue("year"), 10, 16)
+	number, _ := strconv.ParseUint(v.r.PathValue("table"), 10, 32)
+	if year != 0 && number != 0 {
+		if found := v.drawnTables(tx.Year(year), uint32(number)); len(found) > 0 {
+			return &found[0]
+		}
+	}
+	v.notFound()
+	return nil
+}
+
+func (v *visit) drawnRows(t *tx.AllocationTable) *page.Table {
+	rows := v.table(text("分配明细（吨）", "Rows of the table (tonnes)"),
+		text("单位|本次发放|核定配额|经核查排放量|发放至", "Firm|To issue|Allocation|Verified emissions|Issued to"))
+	for _, r := range t.Rows {
+		to := v.T("单位账户", "The firm")
+		if r.Entry.ToProvince {
+			to = v.T("省级账户", "The province")
+		}
+		rows.Row(page.Cell{Text: v.name(r.Entry.Entity), Note: r.Entry.Entity}, r.Tonnes, r.Approved, r.Verified, to)
+	}
+	rows.Total(v.T("合计", "Total"), tableTonnes(t), "", "", "")
+	return rows
+}
+
+func showDrawnTable(v *visit) *page.Page {
+	t := v.chosenDrawnTable()
+	if t == nil {
+		return nil
+	}
+	p := &page.Page{Caption: v.name(t.Region), Title: v.drawnTableLink(t).Text, Blocks: []page.Block{page.Facts{
+		{Label: v.T("阶段", "Stage"), Value: capitalize(form.Name(v.Language, t.Stage))},
+		{Label: v.T("文号", "Document number"), Value: t.Document},
+		{Label: v.T("编制日期", "Drawn up on"), Value: v.Show(t.Drawn)},
+		{Label: v.T("发放日期", "Issued on"), Value: v.Show(t.Issued)},
+	}, v.downloadable("allocation", v.drawnRows(t))}}
+	if t.Issued == 0 {
+		p.Add(&page.Form{Buttons: []page.Button{{Label: v.T("签发此表", "Issue this table")}}})
+	}
+	return p
+}
+
+func submitDrawnTable(v *visit) {
+	if t := v.chosenDrawnTable(); t != nil {
+		operations, from := []tx.Operation{form.Wrap(&tx.IssueTable{Year: t.Year, Table: t.Number, TableSha256: t.Sha256})},
+			v.newOrigin()
+		from.details = v.drawnTableDetails("", operations)
+		v.proposeFor(v.registry(), operations, from)
+	}
+}
+
+// drawnTableDetails finds the rows of the tables that operations issue, which name them only by a hash. A table that
+// does not have that hash is an error of the field. It returns nil if no operation issues a table.
+func (v *visit) drawnTableDetails(field string, operations []tx.Operation) func(*visit) []page.Block {
+	var tables []tx.AllocationTable
+	for i := range operations {
+		if issue := operations[i].GetIssueTable(); issue != nil {
+			found := v.drawnTables(issue.Year, issue.Table)
+			if len(found) != 1 || !bytes.Equal(hashTable(found[0]), issue.TableSha256) {
+				v.in.Fail(field, "账本中没有与此相符的分配表，不予签署。",
+					"The ledger has no allocation table that matches, so this cannot be signed.")
+			}
+			tables = append(tables, found...)
+		}
+	}
+	if len(tables) == 0 {
+		return nil
+	}
+	return func(v *visit) (blocks []page.Block) {
+		for i := range tables {
+			rows := v.drawnRows(&tables[i])
+			rows.Title = v.drawnTableLink(&tables[i]).Text + v.T("（吨）", " (tonnes)")
+			blocks = append(blocks, rows)
+		}
+		return blocks
+	}
+}
+
+func hashTable(t tx.AllocationTable) []byte {
+	t.Sha256, t.Drawn, t.Issued = nil, 0, 0
+	raw, _ := t.Marshal() // it was decoded from these bytes
+	sum := sha256.Sum256(raw)
+	return sum[:]
+}

@@ -1,0 +1,179 @@
+package desk
+
+import (
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/marketdata"
+	"carbonledger/tx"
+)
+
+// lastSettlement returns that of the last closed trading day of the past twelve months, or nil.
+func (v *visit) lastSettlement() *tx.DaySettlement {
+	bulletins := list(v, func(cursor string) ([]tx.Bulletin, api.Page, error) {
+		out, err := v.desk.client.ListBulletins(v.ctx,
+			&api.ListBulletinsRequest{From: v.daysAgo(366), To: v.head.Day, Cursor: cursor})
+		return out.GetBulletins(), out.GetPage(), err
+	})
+	for _, b := range slices.Backward(bulletins) {
+		if b.Closed {
+			out, err := v.desk.client.GetSettlement(v.ctx, &api.GetSettlementRequest{Day: b.Day})
+			if v.failUnlessMissing(err); err != nil {
+				return nil // it is being settled
+			}
+			return &out.Settlement
+		}
+	}
+	return nil
+}
+
+// dayStep is one of the things that must happen between two trading days.
+type dayStep struct {
+	page.Link
+	by   tx.Role
+	done bool
+	// ready means that the steps before it are done.
+	ready bool
+}
+
+// daySteps returns the routine of the trading day in order. Exchange and bank state the totals of their own books, so
+// the forms do not come filled in with the ledger's.
+func (v *visit) daySteps(last *tx.DaySettlement) (all []dayStep) {
+	add := func(by tx.Role, done, ready bool, text, operation string, pairs ...any) {
+		all = append(all, dayStep{page.Link{Text: text, Href: v.action(operation, pairs...)}, by, done, ready})
+	}
+	if last != nil {
+		var lines string
+		for _, l := range v.instruments() {
+			lines += l.Instrument + ", \n"
+		}
+		// After a break, both state their totals again.
+		agreed := len(last.Breaks) == 0 || last.Reconciled
+		add(tx.Exchange, last.Exchange != nil && agreed, true, v.T("交易机构报送%v的对账单",
+			"The exchange states its totals for %v", last.Day), "StateTotals", "Day", last.Day, "Tradable", lines)
+		add(tx.SettlementBank, last.Bank != nil && agreed, true,
+			v.T("结算银行报送%v的对账单", "The bank states its totals for %v", last.Day), "StateTotals", "Day", last.Day)
+		add(tx.Registry, last.Reconciled, last.Exchange != nil && last.Bank != nil,
+			v.T("注册登记机构对%v日终对账", "The registry reconciles %v", last.Day), "Reconcile", "Day", last.Day)
+	}
+	switch open := v.head.OpenDay; {
+	case v.parameters()["engine.day"] == "ledger": // the ledger's clock opens and closes days
+	case open != 0:
+		add(tx.Exchange, false, true, v.T("%v闭市", "Close trading for %v", open), "CloseDay", "Day", open)
+	case last == nil || last.Day < v.head.Day:
+		add(tx.Exchange, false, last == nil ||
+			last.Reconciled, v.T("%v开市", "Open trading for %v", v.head.Day), "OpenDay", "Day", v.head.Day)
+	}
+	return all
+}
+
+func (v *visit) addTradingDay(a *agenda) {
+	for _, s := range v.daySteps(v.lastSettlement()) {
+		if !s.done && s.ready && v.is(s.by) {
+			a.todo = append(a.todo, page.Task{Link: s.Link})
+		} else if !s.done && s.ready {
+			a.waiting = append(a.waiting, page.Task{Link: page.Link{Text: s.Text, Href: v.link("day")}})
+		}
+	}
+}
+
+func showDay(v *visit) *page.Page {
+	last := v.lastSettlement()
+	state := v.T("目前休市。", "The market is closed.")
+	if v.head.OpenDay != 0 {
+		state = v.T("%v交易中。", "Trading is open for %v.", v.head.OpenDay)
+	}
+	live := &page.Live{ID: "day", Blocks: []page.Block{page.Paragraph(state)}}
+	routine := &page.Tasks{Title: v.T("日常流程", "Daily routine"),
+		Empty: v.T("尚无已收市的交易日。", "No trading day has closed yet.")}
+	for _, s := range v.daySteps(last) {
+		task := page.Task{Link: page.Link{Text: s.Text}, Status: v.T("待办", "To do"), Tone: page.Waiting}
+		switch {
+		case s.done:
+			task.Status, task.Tone = v.T("已完成", "Done"), page.Good
+		case !s.ready:
+			task.Status, task.Tone = v.T("尚不能办理", "Cannot start yet"), ""
+		case v.is(s.by):
+			task.Href = s.Href
+		}
+		routine.Items = append(routine.Items, task)
+	}
+	if live.Blocks = append(live.Blocks, routine); last != nil {
+		if len(last.Breaks) > 0 && !last.Reconciled {
+			live.Blocks = append(live.Blocks, &page.Message{Tone: page.Bad, Title: v.T("对账不符，下一交易日不能开市。",
+				"The totals differ, so the next day cannot open."), Lines: last.Breaks})
+		}
+		live.Blocks = append(live.Blocks,
+			page.Heading(v.T("%v的账本合计", "The ledger's totals for %v", last.Day)), page.Figures{
+				{Label: v.T("成交笔数", "Trades"), Value: v.Show(last.Trades),
+					Note: v.T("交收失败%v笔", "Not settled: %v", last.Exceptions)},
+				{Label: v.T("成交量", "Volume"), Value: v.Show(last.Tonnes)},
+				{Label: v.T("成交额", "Turnover"), Value: v.Show(last.Amount)},
+				{Label: v.T("结算资金总额", "Money of all accounts"), Value: v.Show(last.Money)},
+			})
+	}
+	if v.is(tx.Exchange) && v.head.ProtocolVersion > 1 {
+		live.Blocks = append(live.Blocks, v.alertsTable())
+	}
+	return &page.Page{Title: v.T("交易日", "Trading day"), Refresh: page.OnNewBlock, Blocks: []page.Block{live}}
+}
+
+var alertNames = map[tx.AlertKind]page.Text{
+	tx.AlertGroup:     text("集团内部成交", "Trade within one group"),
+	tx.AlertAway:      text("价格偏离较大", "Price far from the last"),
+	tx.AlertShare:     text("成交占比较高", "Large share of the volume"),
+	tx.AlertWithdrawn: text("撤单比例较高", "Many orders withdrawn"),
+	tx.AlertRound:     text("短期内相互买卖", "Trades back and forth"),
+	tx.AlertHolder:    text("接近持仓限额", "Near the holding limit"),
+}
+
+func (v *visit) alertsTable() *page.Table {
+	t := v.table(text("今日市场监察预警", "Today's surveillance alerts"), text("预警|单位|品种", "Alert|Firms|Vintage"))
+	for _, a := range list(v, func(cursor string) ([]tx.Alert, api.Page, error) {
+		out, err := v.marketData().ListAlerts(v.ctx, &marketdata.ListAlertsRequest{Cursor: cursor})
+		return out.GetAlerts(), out.GetPage(), err
+	}) {
+		for i := range a.Parties {
+			a.Parties[i] = v.name(a.Parties[i])
+		}
+		t.Row(alertNames[a.Kind].In(v.Language), strings.Join(a.Parties, v.T("、", ", ")), a.Instrument)
+	}
+	return t
+}
+
+func showMoney(v *visit) *page.Page {
+	t := v.table(text("各单位资金（元）", "Money by account (yuan)"),
+		text("单位|余额|锁定|待交收卖出款|办理", "Account|Balance|Locked|Sales to be settled|Action"))
+	var sum tx.Money
+	for _, m := range v.money("") {
+		t.Row(page.Cell{Text: v.name(m.Party), Note: m.Party}, m.Amount, m.Locked, m.Proceeds,
+			page.Link{Text: v.T("出金", "Pay out"), Href: v.action("Withdraw", "Party", m.Party)})
+		sum.Amount, sum.Locked, sum.Proceeds = sum.Amount+m.Amount, sum.Locked+m.Locked, sum.Proceeds+m.Proceeds
+	}
+	t.Total(v.T("合计", "Total"), sum.Amount, sum.Locked, sum.Proceeds, "")
+	return &page.Page{Title: v.T("结算资金", "Money"),
+		Blocks: []page.Block{page.Buttons{v.actionLink("Deposit"), v.actionLink("Withdraw")}, v.downloadable("money", t)}}
+}
+
+func showNextDay(v *visit) *page.Page {
+	if v.desk.config.Practice == nil {
+		return v.notFound()
+	}
+	return &page.Page{Title: v.T("进入下一交易日", "Skip to the next trading day"), Blocks: []page.Block{
+		page.Paragraph(v.T("真实市场在15:00收市并交收。演示的时钟不会自行走动：点击后，演示程序代为收市、交收和对账，并开启下一交易日。",
+			"A real market closes and settles at 15:00. The demo's clock stands still, so this button closes the day, settles and reconciles it, and opens the next.")),
+		&page.Form{Buttons: []page.Button{{Label: v.T("收市并交收", "Close and settle the day")}}},
+	}}
+}
+
+func submitNextDay(v *visit) {
+	if practice := v.desk.config.Practice; practice != nil {
+		height, err := practice.NextDay(v.ctx)
+		if v.fail(err); err == nil {
+			v.desk.client.SetMinHeight(height)
+			v.redirect(v.link(""))
+		}
+	}
+}

@@ -1,0 +1,207 @@
+// Package draft takes operations from a dry run to a receipt, and books each draft at most once.
+//
+// A draft's transactions get their references and salts when it is created, so every attempt to sign or send it
+// produces the same transaction IDs, and the ledger answers a repetition with the first receipt. Signed bytes are on
+// disk before they are sent, and stay there until their receipt arrives.
+package draft
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"carbonledger/cli/internal/bulk"
+	"carbonledger/tx"
+)
+
+// Route is what happens to a draft once it is signed.
+type Route int
+
+const (
+	// Send submits it: this signature is the last one that it needs.
+	Send Route = iota
+	// Prepare submits it for a colleague to approve on the ledger.
+	Prepare
+	// Circulate writes it to a file, because other people must sign the same transactions.
+	Circulate
+	// Unchecked is a file from the command line, whose signatures allow no dry run. The signer chooses between Send
+	// and Circulate.
+	Unchecked
+)
+
+// State is how far a draft has come.
+type State int
+
+const (
+	Unsigned State = iota
+	// Unconfirmed drafts are signed and may be on the ledger, but a receipt is missing.
+	Unconfirmed
+	// Answered drafts have their receipts. Sending ends at the first rejection.
+	Answered
+	// Circulating drafts are signed, and wait as a file for the next signer.
+	Circulating
+)
+
+// Draft is one action of a user. Store hands out copies.
+type Draft struct {
+	ID    string
+	Route Route
+	State State
+	// Parts are the transactions, in order. Most drafts have one.
+	Parts []Part
+	// Refusal is why the dry run failed. Its Operation counts through all parts. Such a draft cannot be signed.
+	Refusal *tx.Rejection
+	// Failure is why the last attempt to sign or send ended without a receipt.
+	Failure         error
+	Created, Signed time.Time
+	// Note is whatever the caller attached.
+	Note any
+}
+
+// Part is one transaction of a draft.
+type Part struct {
+	Body    tx.Body
+	ID      tx.ID
+	Receipt *tx.Receipt
+	// signed has the body's exact bytes, and the signatures so far.
+	signed tx.Transaction
+	// dry are signatures of the same keys that are valid only for a dry run.
+	dry []tx.Signature
+}
+
+// Operations returns what the draft asks for, with the content of a Prepare in its place.
+func (d *Draft) Operations() (all []tx.Operation) {
+	for i := range d.Parts {
+		all = append(all, d.Parts[i].Operations()...)
+	}
+	return all
+}
+
+// Operations returns what the part asks for, with the content of a Prepare in its place.
+func (p *Part) Operations() (all []tx.Operation) {
+	for _, op := range p.Body.Operations {
+		if prepare := op.GetPrepare(); prepare != nil {
+			all = append(all, prepare.Operations...)
+		} else {
+			all = append(all, op)
+		}
+	}
+	return all
+}
+
+// Signers returns the keys that have signed the draft.
+func (d *Draft) Signers() (keys []tx.PublicKey) {
+	for _, s := range d.Parts[0].signed.Signatures {
+		keys = append(keys, s.Key)
+	}
+	return keys
+}
+
+// Rejection returns the ledger's rejection of a part, or nil. Its Operation counts through all parts.
+func (d *Draft) Rejection() *tx.Rejection {
+	for i, p := range d.Parts {
+		if p.Receipt != nil && p.Receipt.Reason != tx.Accepted {
+			return d.locate(i, p.Receipt.Rejection())
+		}
+	}
+	return nil
+}
+
+func (d *Draft) locate(part int, no *tx.Rejection) *tx.Rejection {
+	for i := range part {
+		no.Operation += uint32(len(d.Parts[i].Operations()))
+	}
+	return no
+}
+
+func (d *Draft) clone() Draft {
+	c := *d
+	c.Parts = slices.Clone(d.Parts)
+	return c
+}
+
+// namePrefix starts the references, order names and application numbers that the desk makes up.
+const namePrefix = "desk-"
+
+// OwnName returns the field in which an operation names the order or application that it creates, or nil. The desk
+// fills it in if it is empty.
+func OwnName(op *tx.Operation) *string {
+	switch o := op.Operation.(type) {
+	case *tx.Operation_Surrender:
+		return &o.Surrender.Application
+	case *tx.Operation_SurrenderOnBehalf:
+		return &o.SurrenderOnBehalf.Application
+	case *tx.Operation_Offset:
+		return &o.Offset.Application
+	case *tx.Operation_CancelVoluntarily:
+		return &o.CancelVoluntarily.Application
+	case *tx.Operation_ApplyCarryOver:
+		return &o.ApplyCarryOver.Application
+	}
+	return op.OrderReference()
+}
+
+// fingerprint is equal for drafts that ask for the same, apart from the names that the desk made up.
+func (d *Draft) fingerprint() [sha256.Size]byte {
+	h := sha256.New()
+	for _, op := range d.Operations() {
+		if name := OwnName(&op); name != nil && strings.HasPrefix(*name, namePrefix) {
+			raw, _ := op.Marshal() // it was encoded before
+			op = tx.Operation{}
+			if op.Unmarshal(raw) == nil {
+				*OwnName(&op) = ""
+			}
+		}
+		raw, _ := op.Marshal()
+		fmt.Fprintf(h, "%d %s", len(raw), raw)
+	}
+	return [sha256.Size]byte(h.Sum(nil))
+}
+
+func newID() string { return strings.ToLower(rand.Text()[:10]) }
+
+// split divides operations into as few lists as fit into a transaction each.
+func split(operations []tx.Operation) (lists [][]tx.Operation) {
+	items := make([]bulk.Item, len(operations))
+	for i := range operations {
+		items[i].Operation = operations[i]
+	}
+	for _, group := range bulk.Transactions(items) {
+		lists = append(lists, bulk.Operations(group))
+	}
+	return lists
+}
+
+// newPart encodes a body with a new salt. It refuses what no ledger would accept for its form alone.
+func newPart(domain tx.Domain, body tx.Body) (p Part, err error) {
+	body.Salt = make([]byte, tx.SaltBytes)
+	rand.Read(body.Salt)
+	if p.signed.Body, err = body.Marshal(); err != nil {
+		return p, err
+	}
+	raw, err := p.signed.Marshal()
+	if err != nil {
+		return p, err
+	}
+	return readPart(domain, raw)
+}
+
+// readPart decodes a transaction, and verifies the signatures that it has.
+func readPart(domain tx.Domain, raw []byte) (Part, error) {
+	decoded, err := tx.DecodeUnsigned(raw)
+	if err == nil && len(decoded.Transaction.Signatures) > 0 {
+		_, err = tx.NewVerifier(domain).Verify(raw)
+	}
+	if err != nil {
+		return Part{}, err
+	}
+	id, err := tx.BodyID(domain, &decoded.Body)
+	return Part{Body: decoded.Body, ID: id, signed: decoded.Transaction}, err
+}
+
+func (p *Part) signedBy(key tx.PublicKey) bool {
+	return slices.ContainsFunc(p.signed.Signatures, func(s tx.Signature) bool { return s.Key.Equal(&key) })
+}

@@ -1,0 +1,272 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+)
+
+// step is a stage of a firm's data year, as tx.EmissionProgress.Next names it.
+type step struct {
+	id   string
+	name page.Text
+	// by is the role that takes the step.
+	by tx.Role
+}
+
+var steps = []step{
+	{"edition", text("发布核算规则", "Publish the year's rules"), tx.Ministry},
+	{"facilities", text("申报生产设施", "Declare the facilities"), tx.KeyEmittingEntity},
+	{"plan", text("提交数据质量控制方案", "File the quality-control plan"), tx.KeyEmittingEntity},
+	{"evidence", text("月度存证", "File monthly evidence"), tx.KeyEmittingEntity},
+	{"findings", text("处理问题", "Clear the findings"), tx.RoleUnspecified},
+	{"report", text("提交年度排放报告", "File the annual report"), tx.KeyEmittingEntity},
+	{"commission", text("委托核查机构", "Commission a verifier"), tx.RegionDepartment},
+	{"verification", text("提交核查结论", "Verify the report"), tx.VerificationBody},
+	{"confirmation", text("确认核查结果", "Confirm the verified emissions"), tx.RegionDepartment},
+	{"objection", text("作出复核决定", "Decide the objection"), tx.RegionDepartment},
+	{"allocation", text("分配配额", "Allocate allowances"), tx.RegionDepartment},
+	{"adjustment", text("调整配额", "Adjust the allocation"), tx.RegionDepartment},
+	{"done", text("已完成", "Done"), tx.RoleUnspecified},
+	{"ended", text("已移出名录", "No longer enrolled"), tx.RoleUnspecified},
+}
+
+func stepOf(id string) step {
+	if i := slices.IndexFunc(steps, func(s step) bool { return s.id == id }); i >= 0 {
+		return steps[i]
+	}
+	return step{id: id, name: text(id, id)}
+}
+
+// dataYears are the recent years that have an edition, newest first.
+func (v *visit) dataYears() (years []tx.Year) {
+	const yearsBack = 2
+	for year := v.head.Day.Year() + 1; year >= v.head.Day.Year()-yearsBack && v.head.ProtocolVersion > 1; year-- {
+		if editions := list(v, func(cursor string) ([]tx.Edition, api.Page, error) {
+			out, err := v.emissions().ListEditions(v.ctx, &emissions.ListEditionsRequest{Year: year, Cursor: cursor})
+			return out.GetEditions(), out.GetPage(), err
+		}); len(editions) > 0 {
+			years = append(years, year)
+		}
+	}
+	return years
+}
+
+// chosenDataYear returns the year that the address names, or else the newest that has begun.
+func (v *visit) chosenDataYear() (chosen tx.Year, all []tx.Year) {
+	all, chosen = v.dataYears(), v.head.Day.Year()
+	if i := slices.IndexFunc(all, func(year tx.Year) bool { return year <= chosen }); i >= 0 {
+		chosen = all[i]
+	}
+	return v.chosenYear(chosen), all
+}
+
+// progress lists the enrolled firms that the desk may read.
+func (v *visit) progress(year tx.Year) []tx.EmissionProgress {
+	return list(v, func(cursor string) ([]tx.EmissionProgress, api.Page, error) {
+		out, err := v.emissions().ListEmissionProgress(v.ctx,
+			&emissions.ListEmissionProgressRequest{Year: year, Cursor: cursor})
+		return out.GetFirms(), out.GetPage(), err
+	})
+}
+
+func (v *visit) edition(year tx.Year) *edition.Edition {
+	out, err := v.emissions().GetEdition(v.ctx, &emissions.GetEditionRequest{Year: year})
+	if v.fail(err); v.err != nil {
+		return nil
+	}
+	e, err := edition.Decode(out.Content)
+	v.fail(err)
+	return e
+}
+
+func (v *visit) firmYearLink(firm string, year tx.Year, pairs ...any) string {
+	return v.link("emissions/firm/"+url.PathEscape(firm), append([]any{"year", year}, pairs...)...)
+}
+
+// stepLink leads to the form for a firm's next step. It has no address if that step is somebody else's.
+func (v *visit) stepLink(p *tx.EmissionProgress) page.Link {
+	s, firm, year := stepOf(p.Next), p.Enrolment.Entity, p.Enrolment.Year
+	link := page.Link{Text: s.name.In(v.Language), Primary: true}
+	if !v.is(s.by) {
+		return link
+	}
+	switch s.id {
+	case "edition":
+		link.Href = v.action("SetEdition")
+	case "commission":
+		link.Href = v.action("CommissionBody", "Entity", firm, "Year", year)
+	case "verification":
+		link.Href = v.action("SubmitVerification", "Entity", firm, "Year", year)
+	case "confirmation":
+		link.Href = v.action("ConfirmVerification", "Entity", firm, "Year", year, "Tonnes", int64(p.Verified))
+	case "objection":
+		link.Href = v.action("DecideObjection", "Entity", firm, "Year", year)
+	case "allocation":
+		link.Href = v.drawTableLink(year, tx.FinalAllocation, []string{firm})
+	case "adjustment":
+		link.Href = v.drawTableLink(year, tx.Adjustment, []string{firm})
+	default:
+		link.Href = v.link("emissions/file/"+s.id, "year", year)
+	}
+	return link
+}
+
+// addEmissionSteps adds one task for each step and year that is the own role's turn.
+func (v *visit) addEmissionSteps(a *agenda) {
+	for _, year := range v.dataYears() {
+		all := v.progress(year)
+		for _, s := range steps {
+			at := slices.DeleteFunc(slices.Clone(all), func(p tx.EmissionProgress) bool { return p.Next != s.id })
+			if len(at) > 0 && v.is(s.by) {
+				a.todo = append(a.todo, v.stepTask(year, s, at))
+			}
+		}
+		if v.is(firms...) && len(all) > 0 {
+			v.addOwnFindings(a, year)
+		}
+	}
+}
+
+func (v *visit) stepTask(year tx.Year, s step, at []tx.EmissionProgress) page.Task {
+	first := slices.MinFunc(at, func(a, b tx.EmissionProgress) int { return cmp.Compare(a.Due, b.Due) })
+	task := v.task(v.T("%[2]v年度：%[1]v", "%v for %v", s.name, year), v.stepLink(&first).Href,
+		v.name(first.Enrolment.Entity), first.Due)
+	switch {
+	case v.is(firms...):
+		task.Detail = v.T("已存证%v个月，应存证%v个月。", "Months filed: %v of %v.", first.MonthsFiled, first.MonthsDue)
+	case len(at) > 1:
+		task.Href, task.Detail = v.link("emissions", "year", year, "step", s.id), v.T("%v家单位", "%v firms", len(at))
+	}
+	return task
+}
+
+func showEmissions(v *visit) *page.Page {
+	if v.is(firms...) {
+		return v.emissionYearPage(v.self.Id)
+	}
+	year, years := v.chosenDataYear()
+	p := &page.Page{Title: v.T("排放数据", "Emissions")}
+	v.addYearTabs(p, "emissions", years, year)
+	t := v.table(text("列入名录的单位", "Enrolled firms"),
+		text("单位|下一步|期限|已存证月数|未关闭问题|报告排放量（吨）|核查排放量（吨）",
+			"Firm|Next step|Due|Months filed|Open findings|Reported (t)|Verified (t)"))
+	var ready []string
+	for _, f := range v.progress(year) {
+		if wanted := v.in.Values.Get("step"); wanted == "" || wanted == f.Next {
+			firm := f.Enrolment.Entity
+			t.Row(page.Link{Text: v.name(firm), Href: v.firmYearLink(firm, year)}, v.stepLink(&f), v.dueCell(f.Due),
+				f.MonthsFiled, f.FindingsOpen, f.Reported, f.Verified)
+		}
+		if f.Next == "allocation" {
+			ready = append(ready, f.Enrolment.Entity)
+		}
+	}
+	switch p.Add(v.downloadable("emissions", t)); {
+	case v.is(tx.VerificationBody):
+		p.Add(page.Buttons{{Text: verificationSheet.title.In(v.Language), Href: v.link("emissions/verifications")}})
+	case v.is(tx.RegionDepartment) && v.head.ProtocolVersion > 1:
+		buttons := page.Buttons{v.actionLink("SetEnrolment", "Year", year)}
+		if len(ready) > 0 {
+			buttons = append(buttons, page.Link{Text: v.T("为待分配的单位编制分配表",
+				"Draw up a table for the firms that are ready"), Href: v.drawTableLink(year, tx.FinalAllocation, ready)})
+		}
+		p.Add(buttons)
+	}
+	return p
+}
+
+func showEmissionYear(v *visit) *page.Page { return v.emissionYearPage(v.r.PathValue("firm")) }
+
+func (v *visit) emissionYearPage(firm string) *page.Page {
+	year, years := v.chosenDataYear()
+	p := &page.Page{Caption: v.name(firm), Title: v.T("%v年度排放数据", "Emissions of %v", year)}
+	v.addYearTabs(p, "emissions/firm/"+url.PathEscape(firm), years, year)
+	out, err := v.emissions().GetEmissionYear(v.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: firm})
+	if v.failUnlessMissing(err); err != nil {
+		p.Add(page.Paragraph(v.T("该单位未列入本年度名录，无须在账本上存证。",
+			"The firm is not enrolled for this year, so it files nothing on the ledger.")))
+		if v.is(firms...) && slices.Contains(years, year) {
+			p.Add(page.Buttons{v.filingLink("trial", year)})
+		}
+		return p
+	}
+	progress := &out.Firm.Progress
+	due, tone := v.due(progress.Due)
+	next := v.stepLink(progress)
+	p.Add(page.Figures{
+		{Label: v.T("已存证月数", "Months filed"), Value: fmt.Sprintf("%d / %d", progress.MonthsFiled, progress.MonthsDue)},
+		{Label: v.T("未关闭问题", "Open findings"), Value: v.Show(progress.FindingsOpen)},
+		{Label: v.T("报告排放量", "Reported"), Value: v.Show(progress.Reported)},
+		{Label: v.T("核查排放量", "Verified"), Value: v.Show(progress.Verified)},
+	}, &page.Tasks{Title: v.T("下一步", "Next step"), Items: []page.Task{{Link: next, Status: due, Tone: tone}}})
+	if v.is(firms...) {
+		var buttons page.Buttons
+		for _, id := range []string{"evidence", "trial", "facilities", "plan", "report"} {
+			buttons = append(buttons, v.filingLink(id, year))
+		}
+		p.Add(buttons)
+	} else if v.is(reviewers...) {
+		p.Add(page.Buttons{v.actionLink("RaiseFinding", "Entity", firm, "Year", year)})
+	}
+	if progress.Next != "edition" {
+		e := v.edition(year)
+		p.Add(v.evidenceTables(firm, year, e)...)
+		p.Add(v.findingsTable(v.findings(year, firm, false), e, false))
+	}
+	return p
+}
+
+// evidenceTables lists the filed months, and the values of the one that the address names.
+func (v *visit) evidenceTables(firm string, year tx.Year, e *edition.Edition) (blocks []page.Block) {
+	months := v.table(text("月度存证", "Monthly evidence"),
+		text("设施与月份|排放量（吨）|触发规则|存证日|版本", "Facility and month|Emissions (t)|Rules broken|Filed|Version"))
+	for _, m := range list(v, func(cursor string) ([]tx.Evidence, api.Page, error) {
+		out, err := v.emissions().ListEvidence(v.ctx, &emissions.ListEvidenceRequest{Year: year, Party: firm, Cursor: cursor})
+		return out.GetEvidence(), out.GetPage(), err
+	}) {
+		name, key := v.monthName(m.Facility, m.Month), fmt.Sprintf("%s/%d", m.Facility, m.Month)
+		whole, _, _ := strings.Cut(edition.ValueOf(m.Computed, "emission"), ".")
+		tonnes, _ := parse.Tonnes(whole) // none counts as 0
+		months.Row(page.Link{Text: name, Href: v.firmYearLink(firm, year, "month", key)}, tonnes,
+			len(m.Flags), m.Filed, m.Version)
+		if v.in.Values.Get("month") == key {
+			blocks = append(blocks, v.readingsTable(name, &m, e))
+		}
+	}
+	return append(blocks, v.downloadable("months", months))
+}
+
+func (v *visit) monthName(facility string, month uint32) string {
+	return v.T("%v，%v月", "%v, month %v", facility, month)
+}
+
+func (v *visit) readingsTable(title string, m *tx.Evidence, e *edition.Edition) *page.Table {
+	t := v.table(text(title, title), text("字段|数值|获取方式|佐证文件", "Field|Value|How it was found|Files"))
+	for _, r := range m.Readings {
+		var facts, files []string
+		for _, f := range r.Facts {
+			facts = append(facts, f.Field+" "+f.Value)
+		}
+		for _, f := range r.Files {
+			files = append(files, f.Name)
+		}
+		value := page.Cell{Text: r.Value}
+		for _, flag := range m.Flags {
+			if rule := e.Rule(flag.Rule); flag.Path == r.Field {
+				value.Note += v.T(rule.GetChinese(), rule.GetEnglish()) + "\n"
+			}
+		}
+		t.Row(r.Field, value, strings.Join(facts, ", "), strings.Join(files, ", "))
+	}
+	return t
+}

@@ -1,0 +1,305 @@
+package desk
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/emission"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/output"
+	"carbonledger/node/api/emissions"
+	"carbonledger/tx"
+)
+
+// A firm keeps its data year in one spreadsheet. These screens file its parts, and try it out.
+
+var everyMonth = []uint32{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}
+
+func (v *visit) filingLink(id string, year tx.Year) page.Link {
+	name := stepOf(id).name
+	if id == "trial" {
+		name = text("试算", "Trial calculation")
+	}
+	return page.Link{Text: name.In(v.Language), Href: v.link("emissions/file/"+id, "year", year)}
+}
+
+func showFiling(v *visit) *page.Page {
+	id := v.r.PathValue("step")
+	year, _ := v.chosenDataYear()
+	p := &page.Page{Title: v.filingLink(id, year).Text}
+	f := &page.Form{Buttons: v.continueButton(), Fields: []page.Field{
+		v.sheetInput(v.T("全年使用同一份表格，数据年度以表格为准。", "One spreadsheet holds the whole year, and names it.")),
+	}}
+	optional := func(field page.Field, hint string) page.Field {
+		field.Optional, field.Hint = true, hint
+		return field
+	}
+	document := page.Field{Name: "document", Control: page.File, Hint: form.HashHint.In(v.Language)}
+	switch id {
+	case "facilities":
+	case "trial":
+		p.Lead = v.T("在本机计算全年排放量和配额。不签名，也不向账本发送您的数据。",
+			"Computes the year's emissions and allowances on this computer. Nothing is signed, and your values are not sent.")
+		f.Buttons = []page.Button{{Label: v.T("计算", "Calculate")}}
+	case "plan":
+		document.Label = v.T("方案文件", "The plan's document")
+		f.Fields = append(f.Fields, document, optional(form.Field[string](v.Language, "reason", v.T("修订理由", "Reason")),
+			v.T("修订方案时必填。", "A revision needs one.")))
+	case "evidence":
+		months := page.Field{Name: "month", Label: v.T("月份", "Month"), Control: page.Select,
+			Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
+		for _, month := range everyMonth {
+			months.Options = append(months.Options,
+				page.Option{Value: fmt.Sprint(month), Label: v.T("%v月", "Month %v", month)})
+		}
+		months.Options = append(months.Options,
+			page.Option{Value: "all", Label: v.T("表格中已填写的全部月份", "Every month that is filled in")})
+		f.Fields = append(f.Fields, months,
+			page.Field{Name: attachmentsField, Control: page.Files, Label: v.T("佐证文件", "Evidence files"),
+				Hint: v.T("请选择表格“file”列提到的全部文件。",
+					`Choose all files that the column "file" names. `) + form.HashHint.In(v.Language)},
+			optional(form.Field[uint32](v.Language, "finding", v.T("问题编号", "Finding")),
+				v.T("如本次更正是对某个问题的答复。", "Its number, if this correction answers a finding.")))
+	case "report":
+		document.Label = v.T("年度排放报告文件", "The report's document")
+		f.Fields = append(f.Fields, document,
+			optional(form.Field[string](v.Language, "writer", v.T("编制机构", "Consultant")),
+				v.T("其账户标识或统一社会信用代码。", "The account ID or credit code of whoever wrote it for you.")),
+			optional(form.Field[string](v.Language, "explanation", v.T("说明", "Explanation")),
+				v.T("排放量较上年变化的原因。", "Why emissions differ from those of the year before.")),
+			form.Field[bool](v.Language, "declared",
+				v.T("本单位声明：报告真实、完整。", "We declare that the report is true and complete.")))
+	default:
+		return v.notFound()
+	}
+	p.Add(f, page.Heading(v.T("还没有表格？", "No spreadsheet yet?")), page.Buttons{
+		{Text: v.T("下载空白模板", "Download a template"), Href: v.link("emissions/template", "year", year)},
+		{Text: v.T("下载示例", "Download an example"), Href: v.link("emissions/template", "year", year, "example", 1)},
+	})
+	return p
+}
+
+func serveTemplate(v *visit) *page.Page {
+	year, _ := v.chosenDataYear()
+	e := v.edition(year)
+	out, err := v.emissions().GetEmissionYear(v.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: v.self.Id})
+	if v.failUnlessMissing(err); v.err != nil {
+		return nil
+	}
+	sector := cmp.Or(v.self.Sector, tx.Power)
+	var facilities []string
+	for _, f := range out.GetFirm().Facilities {
+		if f.Sector == sector {
+			facilities = append(facilities, f.Id)
+		}
+	}
+	var content bytes.Buffer
+	name := fmt.Sprintf("emissions-%d.xlsx", year)
+	err = emission.WriteTemplate(&content, name, e, sector, facilities, v.in.Values.Has("example"))
+	return v.sendFile(name, content.Bytes(), err)
+}
+
+// workbook reads the uploaded spreadsheet. It returns nil if that or the form has a mistake.
+func (v *visit) workbook(months []uint32, digest func(string) (tx.FileDigest, error)) *emission.Workbook {
+	file := v.in.File(sheetField)
+	if v.in.Failed() {
+		return nil
+	}
+	w, err := emission.ReadWorkbook(v.ctx, v.desk.client,
+		emission.WorkbookSource{Name: file.Name, Content: file.Content, Months: months, Digest: digest})
+	v.sheetFailed(err)
+	return w
+}
+
+// sheetFailed reports an error that may be the spreadsheet's or the ledger's.
+func (v *visit) sheetFailed(err error) bool {
+	if isLedgerFailure(err) {
+		v.fail(err)
+	} else if err != nil {
+		v.rejectSheet(err)
+	}
+	return err != nil
+}
+
+func submitFiling(v *visit) {
+	switch v.r.PathValue("step") {
+	case "trial":
+		v.runTrial()
+	case "evidence":
+		v.proposeEvidence()
+	case "facilities":
+		if w := v.workbook(nil, nil); w != nil {
+			var all []any
+			for _, f := range w.Facilities() {
+				all = append(all, f)
+			}
+			if len(all) == 0 {
+				v.in.Fail(sheetField, "表格中没有设施，请使用模板。",
+					"The spreadsheet has no facility. Start from the template.")
+			}
+			v.propose(all...)
+		}
+	case "plan":
+		document, reason := v.in.File("document"), form.Optional[string](v.in, "reason")
+		if w := v.workbook(nil, nil); w != nil {
+			plan := w.Plan()
+			plan.File, plan.Reason = document.FileDigest, reason
+			v.propose(plan)
+		}
+	case "report":
+		document, writer, explanation := v.in.File("document"), form.Optional[string](v.in, "writer"),
+			form.Optional[string](v.in, "explanation")
+		if !form.Get[bool](v.in, "declared") {
+			v.in.Fail("declared", "提交报告须作出此项声明。", "A report needs this declaration.")
+		}
+		if w := v.workbook(nil, nil); w != nil {
+			report := w.Report()
+			report.File, report.Writer, report.Explanation, report.Declared = document.FileDigest, writer, explanation, true
+			v.propose(report)
+		}
+	}
+}
+
+func (v *visit) proposeEvidence() {
+	months, finding := everyMonth, form.Optional[uint32](v.in, "finding")
+	all := v.in.Values.Get("month") == "all"
+	if !all {
+		if months = []uint32{form.Get[uint32](v.in, "month")}; !slices.Contains(everyMonth, months[0]) {
+			v.in.Fail("month", "请选择月份。", "Choose a month.")
+		}
+	}
+	w := v.workbook(months, v.attachment)
+	if w == nil {
+		return
+	}
+	if filled := w.FilledMonths(); all && len(filled) > 0 {
+		months = filled
+	}
+	checked, err := w.CheckMonths(v.self.Id, months, v.head.Day)
+	if v.sheetFailed(err) || v.rejectRefused(checked) {
+		return
+	}
+	var filings []tx.Operation
+	for _, m := range checked {
+		m.Filing.Finding = finding
+		filings = append(filings, form.Wrap(m.Filing))
+	}
+	from := v.newOrigin()
+	from.details = func(v *visit) []page.Block { return v.checkedMonths(checked) }
+	v.proposeFor(v.self.Id, filings, from)
+}
+
+// rejectRefused shows the months that the ledger would refuse, if there are any.
+func (v *visit) rejectRefused(checked []emission.CheckedMonth) bool {
+	refused := slices.DeleteFunc(slices.Clone(checked), func(m emission.CheckedMonth) bool { return !m.Refused })
+	if len(refused) > 0 {
+		v.in.Fail(sheetField, "账本会拒绝标出的数据，请更正后重新上传。",
+			"The ledger would refuse the marked values. Correct them, and upload it again.")
+		v.report = append(v.report, v.checkedMonths(refused)...)
+	}
+	return len(refused) > 0
+}
+
+// checkedMonths shows each value of a filing beside the rules that it breaks.
+func (v *visit) checkedMonths(checked []emission.CheckedMonth) (blocks []page.Block) {
+	for _, m := range checked {
+		title := v.monthName(m.Filing.Facility, m.Filing.Month)
+		if !m.Refused {
+			title += v.T("：排放%v", ": %v emitted", m.Emissions)
+		}
+		t := v.table(text(title, title), text("字段|数值|规则检查|表格行号", "Field|Value|Rules|Row"))
+		if len(m.Results) > 0 {
+			t.Row(v.T("本月整体", "The month as a whole"), "", v.ruleResults(m.Results), "")
+		}
+		for _, c := range m.Cells {
+			results := v.ruleResults(c.Results)
+			if m.Refused && len(c.Results) == 0 { // checking ends at the first refusal
+				results = page.Cell{Text: page.None}
+			}
+			field := page.Cell{Text: v.T(c.Field.Chinese, capitalize(c.Field.English)), Note: c.Path}
+			t.Row(field, page.Cell{Text: c.Value, Note: c.Field.Unit}, results, c.Row)
+		}
+		blocks = append(blocks, t)
+	}
+	return blocks
+}
+
+func (v *visit) severityTag(s tx.Severity) page.Cell {
+	switch s {
+	case tx.SeverityStop:
+		return page.Tag(v.T("不予受理", "Refused"), page.Bad)
+	case tx.SeverityFinding:
+		return page.Tag(v.T("将记为问题", "Opens a finding"), page.Waiting)
+	}
+	return page.Tag(v.T("提示", "Notice"), "")
+}
+
+func (v *visit) ruleResults(results []emission.RuleResult) page.Cell {
+	if len(results) == 0 {
+		return page.Cell{Text: v.T("通过", "Passed")}
+	}
+	worst := slices.MaxFunc(results, func(a, b emission.RuleResult) int { return cmp.Compare(a.Severity, b.Severity) })
+	cell := v.severityTag(worst.Severity)
+	for _, r := range results {
+		cell.Note += v.T(r.Chinese, capitalize(r.English)) + v.T("（%v）\n", " (%v)\n", r.Detail)
+	}
+	return cell
+}
+
+// assumedFile replaces the evidence files, which a trial does not need.
+func assumedFile(name string) (tx.FileDigest, error) {
+	sum := sha256.Sum256([]byte(name))
+	return tx.FileDigest{Name: path.Base(name), Sha256: sum[:], Length: 1}, nil
+}
+
+func (v *visit) runTrial() {
+	w := v.workbook(everyMonth, assumedFile)
+	if w == nil {
+		return
+	}
+	record, err := w.Trial()
+	if err != nil && !isLedgerFailure(err) { // show a refused value beside its cell if that is the cause
+		if checked, failed := w.CheckMonths(v.self.Id, w.FilledMonths(), v.head.Day); failed == nil &&
+			v.rejectRefused(checked) {
+			return
+		}
+	}
+	if v.sheetFailed(err) {
+		return
+	}
+	result := record.ByName()
+	balance := page.Figure{Label: v.T("盈余", "Surplus"), Value: v.Show(result["surplus"]), Tone: page.Good}
+	if surplus := result["surplus"].(tx.Tonnes); surplus < 0 {
+		balance = page.Figure{Label: v.T("缺口", "Short by"), Value: v.Show(-surplus), Tone: page.Bad}
+	}
+	v.report = append(v.report, page.Figures{
+		{Label: v.T("数据年度", "Data year"), Value: v.Show(result["year"])},
+		{Label: v.T("排放量", "Emissions"), Value: v.Show(result["emissions"])},
+		{Label: v.T("预计配额", "Expected allowances"), Value: v.Show(result["allowances"])},
+		balance,
+	})
+	for _, note := range result["note"].(output.Lines) {
+		v.report = append(v.report, &page.Message{Tone: page.Waiting, Lines: []string{form.Translate(v.Language, note)}})
+	}
+	months := v.table(text("各月排放量", "Emissions by month"),
+		text("设施与月份|排放量（吨）", "Facility and month|Emissions (t)"))
+	for _, row := range result["months"].([]output.Record) {
+		m := row.ByName()
+		months.Row(v.monthName(m["facility"].(string), m["month"].(uint32)), m["emissions"])
+	}
+	broken := v.table(text("触发的规则", "Rules broken"), text("位置|结果|规则", "Where|Result|Rule"))
+	for _, row := range result["broken_rules"].([]output.Record) {
+		r := row.ByName()
+		rule := w.Edition().Rule(r["rule"].(string))
+		broken.Row(strings.TrimSpace(fmt.Sprint(r["facility"], " ", r["period"], " ", r["at"])),
+			v.severityTag(rule.GetSeverity()),
+			page.Cell{Text: v.T(rule.GetChinese(), rule.GetEnglish()), Note: r["needs"].(string)})
+	}
+	v.report = append(v.report, broken, months, page.Heading(v.T("再算一次", "Calculate again")))
+}

@@ -1,0 +1,133 @@
+package desk
+
+import (
+	"fmt"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+)
+
+// findings lists those of a firm, or of all that the desk may read.
+func (v *visit) findings(year tx.Year, firm string, onlyOpen bool) []tx.Finding {
+	return list(v, func(cursor string) ([]tx.Finding, api.Page, error) {
+		out, err := v.emissions().ListFindings(v.ctx,
+			&emissions.ListFindingsRequest{Year: year, Party: firm, Open: onlyOpen, Cursor: cursor})
+		return out.GetFindings(), out.GetPage(), err
+	})
+}
+
+func findingKey(f *tx.Finding) string { return fmt.Sprintf("%s/%d", f.Entity, f.Number) }
+
+// answerBy is the last day to answer at the tier that a finding has reached.
+func answerBy(f *tx.Finding) tx.Day {
+	if i := int(f.CurrentTier - f.Tier); i >= 0 && i < len(f.Deadlines) {
+		return f.Deadlines[i]
+	}
+	return 0
+}
+
+func (v *visit) addOwnFindings(a *agenda, year tx.Year) {
+	unanswered, answered, due := 0, 0, tx.Day(0)
+	for _, f := range v.findings(year, v.self.Id, true) {
+		if f.Answered != 0 {
+			answered++
+		} else if unanswered++; due == 0 || answerBy(&f) < due {
+			due = answerBy(&f)
+		}
+	}
+	href := v.link("emissions", "year", year)
+	if unanswered > 0 {
+		a.todo = append(a.todo, v.task(v.T("答复%v年度的问题", "Answer the findings for %v", year), href,
+			v.T("待答复：%v项。", "Without an answer: %v.", unanswered), due))
+	}
+	if answered > 0 {
+		a.waiting = append(a.waiting, v.task(v.T("已答复的%v年度问题", "Answered findings for %v", year), href,
+			v.T("待主管部门关闭：%v项。", "For the reviewer to close: %v.", answered), 0))
+	}
+}
+
+func (v *visit) addFindings(a *agenda) {
+	for _, year := range v.dataYears() {
+		open, answered := v.findings(year, "", true), 0
+		for i := range open {
+			if open[i].Answered != 0 {
+				answered++
+			}
+		}
+		if len(open) > 0 {
+			a.todo = append(a.todo, v.task(v.T("处理%v年度的问题", "Review the findings for %v", year),
+				v.link("findings", "year", year),
+				v.T("未关闭%v项，其中已答复%v项。", "Open: %v. Of these, answered: %v.", len(open), answered), 0))
+		}
+	}
+}
+
+// findingsTable lists findings; with checkboxes and their firms if they are to be picked.
+func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool) *page.Table {
+	t := v.table(text("问题", "Findings"), text("编号|状态|内容|答复|答复期限", "Finding|Status|Text|Answer|Answer by"))
+	if v.err != nil {
+		return t
+	}
+	for _, f := range all {
+		name, says := page.Cell{Text: v.T("第%v号", "No. %v", f.Number)}, page.Cell{Text: f.Text}
+		if f.Month != 0 {
+			name.Note = v.monthName(f.Facility, f.Month)
+		}
+		if toPick {
+			name.Text, name.Pick = v.name(f.Entity)+v.T("，", ", ")+name.Text, findingKey(&f)
+		}
+		if rule := e.Rule(f.Rule); rule != nil {
+			says = page.Cell{Text: v.T(rule.Chinese, rule.English), Note: f.Rule}
+		}
+		status, answer, due := page.Tag(v.T("待答复", "Not answered"), page.Bad), page.Cell{Text: f.Answer},
+			page.Cell{Text: page.None}
+		switch {
+		case f.Closed != 0:
+			status = page.Tag(v.T("已关闭", "Closed"), page.Good)
+			status.Note = f.Conclusion
+		case f.Answered != 0:
+			status = page.Tag(v.T("已答复", "Answered"), page.Waiting)
+		default:
+			if due = v.dueCell(answerBy(&f)); v.is(firms...) {
+				answer = page.Cell{Text: v.T("答复", "Answer"),
+					Href: v.action("AnswerFinding", "Year", f.Year, "Finding", f.Number)}
+			}
+		}
+		for _, file := range f.Files {
+			answer.Note += file.Name + "\n"
+		}
+		t.Row(name, status, says, answer, due)
+	}
+	return t
+}
+
+func showFindings(v *visit) *page.Page {
+	year, years := v.chosenDataYear()
+	p := &page.Page{Title: v.T("%v年度问题处理", "Findings for %v", year)}
+	v.addYearTabs(p, "findings", years, year)
+	open := v.findings(year, "", true)
+	if len(open) == 0 {
+		p.Add(page.Paragraph(v.T("没有未关闭的问题。", "No finding is open.")))
+		return p
+	}
+	p.Add(&page.Form{
+		Action: v.link("findings", "year", year), Table: v.findingsTable(open, v.edition(year), true),
+		Fields:  []page.Field{form.Field[string](v.Language, "conclusion", v.T("处理结论", "Conclusion"))},
+		Buttons: []page.Button{{Label: v.T("关闭所选问题", "Close the selected")}},
+	})
+	return p
+}
+
+func submitFindings(v *visit) {
+	year, _ := v.chosenDataYear()
+	conclusion := form.Get[string](v.in, "conclusion")
+	var closings []any
+	for _, f := range picked(v, v.findings(year, "", true), findingKey) {
+		closings = append(closings, &tx.CloseFinding{Entity: f.Entity, Year: f.Year, Finding: f.Number, Text: conclusion})
+	}
+	v.propose(closings...)
+}

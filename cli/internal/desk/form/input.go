@@ -1,0 +1,134 @@
+// Package form reads what people enter at the desk, and derives the form of any operation from its message and rule.
+package form
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/table"
+	"carbonledger/tx"
+)
+
+// Limits of one submitted form.
+const (
+	// MaxBytes bounds everything together. Most files are only hashed as they stream by.
+	MaxBytes = 4 << 30
+	// MaxKeptBytes bounds what is kept in memory: the texts, and the files whose content is read.
+	MaxKeptBytes = table.MaxFileBytes
+	// MaxParts bounds the number of values and files.
+	MaxParts = 10_000
+)
+
+// ErrTooLarge means that a form exceeds a limit.
+var ErrTooLarge = errors.New("the form is too large")
+
+// ContentSuffix ends the name of a file field whose content is read. Of other files the desk keeps only the digest.
+const ContentSuffix = "-content"
+
+// Upload is a file that was sent with a form. It is never written to disk.
+type Upload struct {
+	tx.FileDigest
+	Content []byte
+}
+
+// Input is a submitted form. Its readers record what is wrong with a field in Errors, so that one pass finds it all.
+type Input struct {
+	Language page.Language
+	Values   url.Values
+	Files    map[string][]Upload
+	// Errors has a message for each field that is wrong. That of the name "" is about the whole form.
+	Errors map[string]string
+}
+
+// Read reads a request's query, and its body if that is a multipart form.
+func Read(r *http.Request, l page.Language) (*Input, error) {
+	in := &Input{Language: l, Values: r.URL.Query(), Files: map[string][]Upload{}, Errors: map[string]string{}}
+	if r.Method != http.MethodPost {
+		return in, nil
+	}
+	body := &io.LimitedReader{R: r.Body, N: MaxBytes}
+	r.Body = io.NopCloser(body)
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return in, err
+	}
+	posted, room := url.Values{}, int64(MaxKeptBytes)
+	for range MaxParts {
+		part, err := parts.NextPart()
+		if err == io.EOF {
+			for name, values := range posted {
+				in.Values[name] = values
+			}
+			return in, nil
+		}
+		if err == nil {
+			err = in.readPart(part, posted, &room)
+		}
+		if body.N == 0 {
+			break
+		} else if err != nil {
+			return in, err
+		}
+	}
+	return in, ErrTooLarge
+}
+
+func (in *Input) readPart(part *multipart.Part, posted url.Values, room *int64) error {
+	name, hash := part.FormName(), sha256.New()
+	var content bytes.Buffer
+	from, to := io.Reader(part), io.Writer(hash)
+	if part.FileName() == "" || strings.HasSuffix(name, ContentSuffix) {
+		from, to = io.LimitReader(part, *room+1), io.MultiWriter(hash, &content)
+	}
+	size, err := io.Copy(to, from)
+	if *room -= int64(content.Len()); err != nil {
+		return err
+	} else if *room < 0 {
+		return ErrTooLarge
+	}
+	if part.FileName() == "" {
+		posted.Add(name, content.String())
+		return nil
+	}
+	file := tx.FileDigest{Name: path.Base(strings.ReplaceAll(part.FileName(), `\`, "/")), Sha256: hash.Sum(nil), Length: size}
+	in.Files[name] = append(in.Files[name], Upload{file, content.Bytes()})
+	return nil
+}
+
+// Fail records what is wrong with a field, unless something is already.
+func (in *Input) Fail(name, zh, en string, values ...any) {
+	if in.Errors[name] == "" {
+		in.Errors[name] = in.Language.T(zh, en, values...)
+	}
+}
+
+// Failed reports whether anything is wrong.
+func (in *Input) Failed() bool { return len(in.Errors) > 0 }
+
+// File returns the one file of a field that must have one.
+func (in *Input) File(name string) Upload {
+	if len(in.Digests(name)) == 0 {
+		in.Fail(name, "请选择文件。", "Choose a file.")
+		return Upload{}
+	}
+	return in.Files[name][0]
+}
+
+// Digests returns the digests of a field's files.
+func (in *Input) Digests(name string) (all []tx.FileDigest) {
+	for _, f := range in.Files[name] {
+		if f.Length == 0 {
+			in.Fail(name, "文件%v是空的，请另选。", "The file %v is empty. Choose another.", f.Name)
+		}
+		all = append(all, f.FileDigest)
+	}
+	return all
+}

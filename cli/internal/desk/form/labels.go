@@ -1,0 +1,148 @@
+package form
+
+import (
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/certificate"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// What the messages and rules do not say about their fields. An entry is FIELD, or MESSAGE.FIELD.
+var (
+	// accountFields hold an account's ID, unless they are among freeNames.
+	accountFields = strings.Fields("Party To From Entity Applicant Beneficiary Seller Buyer Pledgee Region Owner Body City")
+	freeNames     = strings.Fields("RetireCCER.Beneficiary EvaluateBody.Body BanBody.Body")
+	// newNames look like a choice, but name something new.
+	newNames = []string{"CreateInstrument.Instrument"}
+	// typedHashes are entered as digits, not as the file that they are of.
+	typedHashes = strings.Fields("IssueTable.TableSha256 IncarnationSha256 TlsKeySha256")
+	// longTexts may exceed the length of a line.
+	longTexts = strings.Fields("SetParameter.Value PublishNotice.Paragraphs")
+	// optionalFields may stay empty in operations whose rule declares no command. Lists and checkboxes always may.
+	optionalFields = strings.Fields(`Remark Explanation Writer Reason
+		OpenAccount.Region OpenAccount.USCC OpenAccount.Sector
+		ChangeAccount.Name ChangeAccount.Region ChangeAccount.USCC ChangeAccount.Sector ChangeAccount.Contact ChangeAccount.Document
+		IssueAllowances.Beneficiary SuspendTrading.Instrument OfferBlock.To OfferBlock.Answers
+		StateTotals.Trades StateTotals.Tonnes StateTotals.Amount StateTotals.Money
+		TransferByLaw.Corrects TransferByLaw.Freeze
+		RecordDrill.Site SetEnrolment.City RaiseFinding.Facility RaiseFinding.Month AnswerFinding.Text
+		FixBalance.Point EvaluateBody.Name BanBody.Name RecordEnforcement.Fine RecordEnforcement.Order
+		PublishProject.Grid AttestFile.Report AttestFile.OwnerDays`)
+)
+
+// optionalPart is a part of a declared command that may be left out.
+var optionalPart = regexp.MustCompile(`\[(?:--[\w-]+ )?\{(\w+)`)
+
+func optional(r *state.Rule, s *slot) bool {
+	if r.Command.Use == "" {
+		return s.is(optionalFields) || s.value.Kind() == reflect.Slice && s.value.Type() != reflect.TypeFor[[]byte]()
+	}
+	return !strings.Contains(r.Command.Use, "{"+s.field) ||
+		slices.ContainsFunc(optionalPart.FindAllStringSubmatch(r.Command.Use, -1),
+			func(m []string) bool { return m[1] == s.field })
+}
+
+// labels replace the certificate's label where that reads badly above an input.
+var labels = map[string]page.Text{
+	"Party":                    text("账户", "Account"),
+	"Entity":                   text("重点排放单位", "Firm"),
+	"Instrument":               text("配额品种", "Vintage"),
+	"Tonnes":                   text("数量", "Quantity"),
+	"Price":                    text("单价（每吨）", "Price per tonne"),
+	"Day":                      text("日期", "Date"),
+	"Reference":                text("申报编号", "Order reference"),
+	"Region":                   text("省级主管部门", "Province"),
+	"Operation":                text("业务（英文标识，如Surrender）", "Operation, such as Surrender"),
+	"Years":                    text("监测数据", "Monitored values"),
+	"Facts":                    text("项目事实", "Project facts"),
+	"Files":                    text("附件", "Attachments"),
+	"Corrections":              text("更正", "Corrections"),
+	"Entries":                  text("分配对象", "Firms"),
+	"Keys":                     text("公钥", "Keys"),
+	"AddKey.Key":               text("新公钥", "New key"),
+	"CreateInstrument.Vintage": text("配额年度", "Year of the allowances"),
+	"SubmitVerification.File":  text("核查报告", "Verification report"),
+	"ReportSha256":             text("报告", "Report"),
+	"DesignSha256":             text("项目设计文件", "Design document"),
+	"OpinionSha256":            text("审定或核查报告", "Validation or verification report"),
+	"CommitmentSha256":         text("承诺书", "Letter of commitment"),
+	"CommentSha256":            text("意见文件", "Comment"),
+	"AnswerSha256":             text("答复文件", "Answer"),
+
+	"IssueAllowances.TableSha256": text("配额分配数据表", "Allocation table"),
+}
+
+var leaveEmpty = text("留空则自动生成。", "Leave it empty to have one generated.")
+
+var hints = map[string]page.Text{
+	"Surrender.Application": leaveEmpty, "SurrenderOnBehalf.Application": leaveEmpty, "Offset.Application": leaveEmpty,
+	"CancelVoluntarily.Application": leaveEmpty, "ApplyCarryOver.Application": leaveEmpty,
+	"PlaceOrder.Reference": leaveEmpty, "TakeOrders.Reference": leaveEmpty, "OfferBlock.Reference": leaveEmpty,
+	"AcceptBlock.Reference": leaveEmpty, "Bid.Reference": leaveEmpty,
+
+	"Paragraphs":                text("每行一段，纯文本。", "Plain text, with one paragraph on each line."),
+	"Report":                    text("留空表示项目设计文件。", "Leave it empty for the project's design."),
+	"SuspendTrading.Instrument": text("留空表示全部品种。", "Leave it empty for all vintages."),
+	"OfferBlock.To":             text("留空则向全市场公开。", "Leave it empty for an offer to the whole market."),
+	"SetEnrolment.Entity": text("列入名录后，该单位的月度数据将以明文永久保存在所有验证节点上，节点运营方可以读取。",
+		"An enrolled firm's monthly values are stored permanently and unencrypted on every validator, whose operators can read them."),
+}
+
+func lookup(texts map[string]page.Text, message, field string) (page.Text, bool) {
+	if t, ok := texts[message+"."+field]; ok {
+		return t, true
+	}
+	t, ok := texts[field]
+	return t, ok
+}
+
+func label(message, field string) page.Text {
+	if t, ok := lookup(labels, message, field); ok {
+		return t
+	}
+	return text(certificate.FieldLabel(message, field))
+}
+
+// Accounts returns the IDs of the accounts that operations name, each once.
+func Accounts(operations []tx.Operation) (ids []string) {
+	seen := map[string]bool{"": true}
+	var walk func(v reflect.Value)
+	walk = func(v reflect.Value) {
+		switch {
+		case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct:
+			for i := range v.Len() {
+				walk(v.Index(i))
+			}
+		case v.Kind() == reflect.Struct:
+			for field, value := range v.Fields() {
+				if s := (slot{message: v.Type().Name(), field: field.Name, value: value}); namesAccount(&s) &&
+					!seen[value.String()] {
+					seen[value.String()], ids = true, append(ids, value.String())
+				}
+				walk(value)
+			}
+		}
+	}
+	for i := range operations {
+		walk(Message(&operations[i]))
+	}
+	return ids
+}
+
+// Message returns the struct that an operation holds.
+func Message(op *tx.Operation) reflect.Value {
+	return reflect.ValueOf(op.Operation).Elem().Field(0).Elem()
+}
+
+// Wrap returns the operation that holds a message, such as a *tx.Surrender.
+func Wrap(message any) tx.Operation {
+	value := reflect.ValueOf(message).Elem()
+	op, fields := tx.NewOperation(value.Type().Name())
+	fields.Set(value)
+	return op
+}

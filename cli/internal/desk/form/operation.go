@@ -1,0 +1,301 @@
+package form
+
+import (
+	"bytes"
+	"encoding/csv"
+	"reflect"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/ccer"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// Choices are what the ledger offers for fields that name an instrument or an account.
+type Choices struct {
+	Instruments []string
+	Parties     []tx.Party
+}
+
+// Operation is the form of one kind of operation.
+type Operation struct {
+	Rule    state.Rule
+	Choices Choices
+	// Omit names fields that are left out of the form, and stay empty.
+	Omit []string
+}
+
+// slot is one field of a message, or of a message within it.
+type slot struct {
+	// name is the path of Go field names, joined by dashes.
+	name string
+	// message and field name the innermost field.
+	message, field string
+	label          page.Text
+	optional       bool
+	value          reflect.Value
+}
+
+func (s *slot) is(names []string) bool {
+	return slices.Contains(names, s.field) || slices.Contains(names, s.message+"."+s.field)
+}
+
+// slots returns a new operation, and those of its fields that people fill in.
+func (o *Operation) slots() (tx.Operation, []slot) {
+	op, message := tx.NewOperation(o.Rule.Operation)
+	var all []slot
+	var walk func(m reflect.Value, prefix string, within page.Text)
+	walk = func(m reflect.Value, prefix string, within page.Text) {
+		for i := range m.NumField() {
+			s := slot{message: m.Type().Name(), field: m.Type().Field(i).Name, value: m.Field(i)}
+			s.name, s.label = prefix+s.field, label(s.message, s.field)
+			s.optional = optional(&o.Rule, &s) || s.value.Addr().Interface() == any(draft.OwnName(&op))
+			if _, isScalar := scalarOf(s.value.Type()); s.value.Kind() == reflect.Struct && !isScalar && !isFile(&s) {
+				walk(s.value, s.name+"-", s.label)
+				continue
+			}
+			if within.EN != "" {
+				s.label = text(within.ZH+"："+s.label.ZH, within.EN+": "+s.label.EN)
+			}
+			if !s.is(o.Omit) {
+				all = append(all, s)
+			}
+		}
+	}
+	walk(message, "", page.Text{})
+	return op, all
+}
+
+// isFile reports whether a field is filled from an upload.
+func isFile(s *slot) bool {
+	switch s.value.Interface().(type) {
+	case tx.FileDigest, []tx.FileDigest, tx.SignedOrder, []tx.MonitoredYear:
+		return true
+	case []byte:
+		return strings.HasSuffix(s.field, "Sha256") && !s.is(typedHashes)
+	}
+	return false
+}
+
+// Fields returns the inputs of the form.
+func (o *Operation) Fields(l page.Language) (fields []page.Field) {
+	_, slots := o.slots()
+	for i := range slots {
+		f := o.field(l, &slots[i])
+		f.Optional = slots[i].optional && f.Control != page.Checkbox
+		fields = append(fields, f)
+	}
+	return fields
+}
+
+func (o *Operation) field(l page.Language, s *slot) page.Field {
+	t := s.value.Type()
+	f := page.Field{Name: s.name, Label: s.label.In(l)}
+	switch _, isScalar := scalarOf(t); {
+	case isFile(s):
+		return fileField(l, s, f)
+	case s.is(longTexts):
+		f.Control = page.Lines
+	case !isScalar:
+		f.Control, f.Hint = page.Lines, linesHint(l, t.Elem())
+	case s.field == "Instrument" && !s.is(newNames):
+		f.Control, f.Options = page.Select, []page.Option{{Label: l.T("请选择", "Choose")}}
+		for _, code := range o.Choices.Instruments {
+			f.Options = append(f.Options, page.Option{Value: code, Label: code})
+		}
+	case namesAccount(s):
+		f.Hint = l.T("账户标识、单位名称或统一社会信用代码。", "The account's ID, name or credit code.")
+		for _, p := range o.Choices.Parties {
+			f.Options = append(f.Options, page.Option{Value: p.Id, Label: p.Name})
+		}
+	default:
+		f = scalarField(l, t, f.Name, f.Label)
+	}
+	if hint, ok := lookup(hints, s.message, s.field); ok {
+		f.Hint = hint.In(l)
+	}
+	return f
+}
+
+// HashHint explains what happens to a file of which the ledger gets a digest.
+var HashHint = text("文件留在本机，账本只记录其指纹（SHA-256）。",
+	"The file stays on this computer. The ledger records its fingerprint (SHA-256).")
+
+func fileField(l page.Language, s *slot, f page.Field) page.Field {
+	f.Control, f.Hint = page.File, HashHint.In(l)
+	switch s.value.Interface().(type) {
+	case []tx.FileDigest:
+		f.Control = page.Files
+	case tx.SignedOrder:
+		f.Name += ContentSuffix
+		f.Hint = l.T("交易主体用“carbonledger order sign”生成的文件。",
+			`The file that the trader made with "carbonledger order sign".`)
+	case []tx.MonitoredYear:
+		f.Name += ContentSuffix
+		f.Hint = l.T("Excel或CSV表格，包含“年度”“参数”“数值”三列。",
+			"An Excel or CSV file with the columns year, name and value.")
+	}
+	return f
+}
+
+func linesHint(l page.Language, item reflect.Type) string {
+	if s, ok := scalarOf(item); ok {
+		return l.T("每行一项：%v。", "One on each line: %v.", s.expected)
+	}
+	var columns []string
+	for field := range item.Fields() {
+		columns = append(columns, label(item.Name(), field.Name).In(l))
+	}
+	return l.T("每行一项，依次为：%v。各列用逗号分隔，也可从表格直接粘贴。",
+		"One on each line: %v. Separate the columns with commas, or paste them from a spreadsheet.",
+		strings.Join(columns, l.T("、", ", ")))
+}
+
+func namesAccount(s *slot) bool {
+	return s.value.Kind() == reflect.String && s.is(accountFields) && !s.is(freeNames)
+}
+
+// Read returns the operation that was entered. Mistakes are recorded in the input.
+func (o *Operation) Read(in *Input) tx.Operation {
+	op, slots := o.slots()
+	directory := newDirectory(o.Choices.Parties)
+	for i := range slots {
+		s := &slots[i]
+		switch _, isScalar := scalarOf(s.value.Type()); {
+		case isFile(s):
+			in.readFile(s)
+		case isScalar:
+			in.readValue(s, in.Values.Get(s.name), directory)
+		default:
+			in.readLines(s, directory)
+		}
+	}
+	return op
+}
+
+func (in *Input) readValue(s *slot, entered string, directory *directory) {
+	entered = parse.Trim(entered)
+	switch {
+	case entered != "" && s.is(longTexts):
+		text, err := parse.Paragraph(entered)
+		if s.value.SetString(text); err != nil {
+			in.Fail(s.name, "%v含有换行或不可见字符，请重新输入。",
+				"%v has a line break or an invisible character. Type it again.", parse.Quote(entered))
+		}
+	case entered != "" && namesAccount(s):
+		if p := directory.find(entered); p != nil {
+			s.value.SetString(p.Id)
+		} else {
+			in.Fail(s.name, "找不到唯一与%v对应的账户，请填写账户标识。",
+				"No single account matches %v. Enter its ID.", parse.Quote(entered))
+		}
+	case entered != "" && s.field == "USCC":
+		code, err := parse.CreditCode(entered)
+		if s.value.SetString(code); err != nil {
+			in.Fail(s.name, "统一社会信用代码应为18位，且校验位正确，请核对。",
+				"A credit code has 18 characters, and its last one checks the others.")
+		}
+	default:
+		in.readScalar(s.value, s.name, entered, s.optional)
+	}
+}
+
+func (in *Input) readFile(s *slot) {
+	name := s.name
+	if _, isList := s.value.Interface().([]tx.MonitoredYear); isList || s.value.Type() == reflect.TypeFor[tx.SignedOrder]() {
+		name += ContentSuffix
+	}
+	if s.optional && len(in.Files[name]) == 0 {
+		return
+	}
+	file := in.File(name)
+	if file.Length == 0 {
+		return
+	}
+	switch to := s.value.Addr().Interface().(type) {
+	case *[]byte:
+		*to = file.Sha256
+	case *tx.FileDigest:
+		*to = file.FileDigest
+	case *[]tx.FileDigest:
+		*to = in.Digests(name)
+	case *tx.SignedOrder:
+		if to.Unmarshal(file.Content) != nil || len(to.Body) == 0 {
+			in.Fail(name, "%v不是已签署的申报文件。", "%v is not a signed order.", file.Name)
+		}
+	case *[]tx.MonitoredYear:
+		var err error
+		if *to, err = ccer.ParseMonitoredYears(file.Name, file.Content); err != nil {
+			in.Fail(name, "%v", "%v", strings.Join(Problems(in.Language, err), " "))
+		}
+	}
+}
+
+// readLines reads a list with one item on each line.
+func (in *Input) readLines(s *slot, directory *directory) {
+	itemType := s.value.Type().Elem()
+	for line := range strings.Lines(in.Values.Get(s.name)) {
+		if line = strings.TrimRight(line, "\r\n"); parse.Trim(line) == "" {
+			continue
+		}
+		item := reflect.New(itemType).Elem()
+		if _, isScalar := scalarOf(itemType); isScalar {
+			in.readValue(&slot{name: s.name, message: s.message, field: s.field, value: item}, line, directory)
+		} else if cells := splitColumns(line); len(cells) == 0 || len(cells) > item.NumField() {
+			in.Fail(s.name, "%v一行应至多有%v列。数字中请勿使用千位分隔符。",
+				"The line %v must have at most %v columns. Write numbers without thousands separators.",
+				parse.Quote(line), item.NumField())
+		} else {
+			for i, cell := range cells {
+				column := slot{name: s.name, message: itemType.Name(), field: itemType.Field(i).Name,
+					optional: true, value: item.Field(i)}
+				in.readValue(&column, cell, directory)
+			}
+		}
+		s.value.Set(reflect.Append(s.value, item))
+	}
+	if s.value.Len() == 0 && !s.optional {
+		in.Fail(s.name, "请至少填写一行。", "Enter at least one line.")
+	}
+}
+
+// splitColumns splits a line that was pasted from a spreadsheet, or typed with commas.
+func splitColumns(line string) []string {
+	if strings.Contains(line, "\t") {
+		return strings.Split(line, "\t")
+	}
+	r := csv.NewReader(bytes.NewBufferString(strings.ReplaceAll(line, "，", ",")))
+	r.TrimLeadingSpace = true
+	cells, _ := r.Read() // no cells is the caller's error
+	return cells
+}
+
+// directory finds an account by its ID, its credit code, its province or its name.
+type directory struct {
+	*parse.Directory
+	byName map[string][]*tx.Party
+}
+
+func newDirectory(parties []tx.Party) *directory {
+	d := &directory{parse.NewDirectory(parties), map[string][]*tx.Party{}}
+	for i := range parties {
+		key := parse.Key(parties[i].Name)
+		d.byName[key] = append(d.byName[key], &parties[i])
+	}
+	return d
+}
+
+// find returns nil unless exactly one account matches.
+func (d *directory) find(entered string) *tx.Party {
+	if p, err := d.Find(entered); err == nil {
+		return p
+	}
+	if named := d.byName[parse.Key(entered)]; len(named) == 1 {
+		return named[0]
+	}
+	return nil
+}

@@ -1,0 +1,158 @@
+package desk
+
+import (
+	"slices"
+	"time"
+
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// agenda collects the home page from the parts of a role's work.
+type agenda struct {
+	// top stands above the lists.
+	top []page.Block
+	// todo waits for the desk's person, and waiting for somebody else.
+	todo, waiting []page.Task
+}
+
+// duties are the sources of the home page, by the roles that they apply to.
+var duties = []struct {
+	roles []tx.Role
+	add   func(*visit, *agenda)
+}{
+	{firms, (*visit).addObligations},
+	{traders, (*visit).addOwnApplications},
+	{[]tx.Role{tx.RegionDepartment}, (*visit).addFirmsAtRisk},
+	{deciders, (*visit).addDecisions},
+	{deciders, (*visit).addDrawnTables},
+	{settlers, (*visit).addTradingDay},
+	{emissionRoles, (*visit).addEmissionSteps},
+	{reviewers, (*visit).addFindings},
+	{ccerRoles, (*visit).addCCERFiles},
+}
+
+// shortcuts are the operations that a role uses most, apart from those that have a screen.
+var shortcuts = map[tx.Role][]string{
+	tx.SettlementBank:    {"Deposit", "Withdraw"},
+	tx.Registry:          {"OpenAccount", "ChangeAccount", "TransferByLaw"},
+	tx.Exchange:          {"SuspendTrading", "ScheduleBidding", "RemoveOrder"},
+	tx.VerificationBody:  {"RecordVerification"},
+	tx.Ministry:          {"SetParameter", "SetCalendar", "AnnounceAuction"},
+	tx.Court:             {"Freeze", "Unfreeze"},
+	tx.CCERExchange:      {"RecordCCERTrade", "SetCCERPrice"},
+	tx.CertificateCentre: {"ReportCertificates"},
+	tx.MarketRegulator:   {"ApproveBody", "WithdrawBody"},
+	tx.Timekeeper:        {"SetClock"},
+}
+
+func showHome(v *visit) *page.Page {
+	if v.is(validator) {
+		v.redirect(v.link("network"))
+		return nil
+	}
+	p := &page.Page{Caption: v.Show(v.head.Day), Title: v.self.Name}
+	var a agenda
+	for _, d := range v.desk.drafts.InState(draft.Unconfirmed) {
+		a.todo = append(a.todo, v.unconfirmedTask(&d))
+	}
+	if len(v.self.Keys) == 0 {
+		a.top = append(a.top, &page.Message{
+			Tone: page.Bad, Title: v.T("您的密钥无权查看本单位的数据", "Your key may not read this account's data"),
+			Lines: []string{v.T("它没有“查看”权限、已被撤销，或不属于本单位。请联系本单位的密钥管理员。",
+				"It lacks the right to view, has been revoked, or belongs to another account. Ask whoever manages your keys.")},
+		})
+	} else {
+		todo, waiting := v.reviewTasks()
+		a.todo, a.waiting = append(a.todo, todo...), waiting
+		v.addCirculating(&a)
+		for _, duty := range duties {
+			if v.is(duty.roles...) {
+				duty.add(v, &a)
+			}
+		}
+	}
+	urgency := map[page.Tone]int{page.Bad: -2, page.Waiting: -1}
+	slices.SortStableFunc(a.todo, func(a, b page.Task) int { return urgency[a.Tone] - urgency[b.Tone] })
+	p.Add(a.top...)
+	p.Add(&page.Tasks{Title: v.T("待我办理", "To do"),
+		Empty: v.T("目前没有待办事项。", "Nothing waits for you."), Items: a.todo})
+	if len(a.waiting) > 0 {
+		p.Add(&page.Tasks{Title: v.T("等待他人办理", "Waiting for others"), Items: a.waiting})
+	}
+	var buttons page.Buttons
+	for _, r := range v.ownRules() {
+		if slices.Contains(shortcuts[v.self.Role], r.Operation) {
+			buttons = append(buttons, v.actionLink(r.Operation))
+		}
+	}
+	if len(buttons) > 0 {
+		p.Add(page.Heading(v.T("常用业务", "Frequent actions")), buttons)
+	}
+	v.addLatestNotices(p)
+	return p
+}
+
+// addCirculating lists the files that this desk has signed since it started, until the ledger has them.
+func (v *visit) addCirculating(a *agenda) {
+	for _, d := range v.desk.drafts.InState(draft.Circulating) {
+		out, err := v.desk.client.GetReceipt(v.ctx, &api.GetReceiptRequest{Id: d.Parts[len(d.Parts)-1].ID[:]})
+		if v.fail(err); !out.GetFound() {
+			a.waiting = append(a.waiting, page.Task{
+				Link:   page.Link{Text: v.title(d.Operations()), Href: v.link("check/" + d.ID)},
+				Detail: v.T("您已签名。会签文件可再次下载。", "You have signed. The file can be downloaded again."),
+				Status: v.T("待他人会签", "With other signers"), Tone: page.Waiting,
+			})
+		}
+	}
+}
+
+func (v *visit) unconfirmedTask(d *draft.Draft) page.Task {
+	return page.Task{
+		Link: page.Link{Text: v.T("查询结果：%v", "Get the receipt: %v", v.title(d.Operations())),
+			Href: v.link("check/" + d.ID)},
+		Detail: v.T("已于%v签名，未收到回执。", "It was signed at %v, but no receipt came.",
+			d.Signed.Format("2006-01-02 15:04")),
+		Status: v.T("结果未确认", "Outcome unknown"), Tone: page.Bad,
+	}
+}
+
+// soon is the number of days from which a deadline is highlighted.
+const soon = 30
+
+const dayLength = tx.Instant(24 * time.Hour / time.Millisecond)
+
+func (v *visit) daysAgo(n int) tx.Day { return (v.head.Time - tx.Instant(n)*dayLength).Day() }
+
+// due words a deadline, which may be 0 for none.
+func (v *visit) due(day tx.Day) (string, page.Tone) {
+	if day == 0 {
+		return "", ""
+	}
+	switch left := int((day.Start() - v.head.Day.Start()) / dayLength); {
+	case left < 0:
+		return v.T("已于%v到期", "Overdue since %v", day), page.Bad
+	case left == 0:
+		return v.T("今日到期", "Due today"), page.Bad
+	case left <= soon:
+		return v.T("%v到期，%v", "Due %v, %v", day, v.count(left, "还剩%v天", "tomorrow", "in %v days")), page.Waiting
+	}
+	return v.T("%v到期", "Due %v", day), ""
+}
+
+// task returns a task with a deadline.
+func (v *visit) task(text, href, detail string, deadline tx.Day) page.Task {
+	t := page.Task{Link: page.Link{Text: text, Href: href}, Detail: detail}
+	t.Status, t.Tone = v.due(deadline)
+	return t
+}
+
+// dueCell is a deadline in a table.
+func (v *visit) dueCell(day tx.Day) page.Cell {
+	if day != 0 && day < v.head.Day {
+		return page.Tag(v.T("%v已逾期", "%v, overdue", day), page.Bad)
+	}
+	return page.Cell{Text: v.Show(day)}
+}

@@ -1,0 +1,254 @@
+package desk
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/status"
+	"carbonledger/node/api"
+	"carbonledger/tx/proof"
+)
+
+// nodeReport is one node's answer about itself and its peers.
+type nodeReport struct {
+	address string
+	status  *api.StatusResponse
+	err     error
+}
+
+// backupReport is how many entries of the log a backup has.
+type backupReport struct {
+	name string
+	size uint64
+	err  error
+}
+
+// survey asks all nodes and backups at once. It leaves part of the visit's time for the page, which matters most when
+// some do not answer.
+func (v *visit) survey() ([]nodeReport, []backupReport) {
+	config := &v.desk.config
+	ctx, cancel := context.WithTimeout(v.r.Context(), config.Timeout/3)
+	defer cancel()
+	nodes, backups := make([]nodeReport, len(config.Client.Addresses)), make([]backupReport, len(config.Backups))
+	var all sync.WaitGroup
+	for i, address := range config.Client.Addresses {
+		all.Go(func() {
+			one := config.Client
+			one.Addresses = []string{address}
+			n := nodeReport{address: address}
+			if n.status, n.err = status.Of(ctx, one); n.err == nil &&
+				!bytes.Equal(n.status.Head.Chain.GenesisHash, config.Founding.Hash[:]) {
+				n.err = errOtherNetwork
+			}
+			nodes[i] = n
+		})
+	}
+	for i, b := range config.Backups {
+		all.Go(func() {
+			backups[i].name = b.Name()
+			backups[i].size, backups[i].err = checkpointSize(ctx, b)
+		})
+	}
+	all.Wait()
+	return nodes, backups
+}
+
+// checkpointSize reads the second line of a backup's checkpoint. It verifies nothing: that is what a drill does.
+func checkpointSize(ctx context.Context, b Backup) (uint64, error) {
+	note, err := b.Get(ctx, proof.CheckpointPath)
+	if err != nil {
+		return 0, err
+	}
+	_, rest, _ := strings.Cut(string(note), "\n")
+	line, _, _ := strings.Cut(rest, "\n")
+	size, err := strconv.ParseUint(line, 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("%s is not a checkpoint", proof.CheckpointPath)
+	}
+	return size, nil
+}
+
+func showNetwork(v *visit) *page.Page {
+	nodes, backups := v.survey()
+	var newest *api.StatusResponse
+	for _, n := range nodes {
+		if s := n.status; n.err == nil &&
+			(newest == nil || cmp.Or(cmp.Compare(s.Term, newest.Term), cmp.Compare(s.Head.Height, newest.Head.Height)) > 0) {
+			newest = s
+		}
+	}
+	alarms := &page.Tasks{Title: v.T("告警", "Alarms"), Empty: v.T("没有告警。", "There are no alarms."),
+		Items: v.alarms(nodes, backups, newest)}
+	live := &page.Live{ID: "network"}
+	switch {
+	case newest == nil:
+		live.Blocks = []page.Block{&page.Message{Tone: page.Bad, Title: v.T("没有节点应答。", "No node answers.")}, alarms}
+	case newest.Node == "":
+		live.Blocks = []page.Block{&page.Message{Tone: page.Bad,
+			Title: v.T("此密钥无权查看网络详情。", "This key may not see the network's details.")}, alarms}
+	default:
+		v.head = newest.Head
+		live.Blocks = []page.Block{
+			v.safety(newest, nodes), alarms, v.sitesTable(newest), v.validatorsTable(newest),
+			v.backupsTable(nodes, backups, newest), v.drillsTable(newest),
+		}
+	}
+	return &page.Page{Title: v.T("网络运行", "Network"), Refresh: page.Periodically, Blocks: []page.Block{live}}
+}
+
+// safety says whether the ledger runs, and what may fail now. One node that sees a critical site is enough for an alarm.
+func (v *visit) safety(newest *api.StatusResponse, nodes []nodeReport) *page.Message {
+	serving, critical := false, newest.CriticalSites
+	for _, n := range nodes {
+		if n.err == nil && n.status.Serving {
+			serving, critical = true, slices.Concat(critical, n.status.CriticalSites)
+		}
+	}
+	slices.Sort(critical)
+	switch critical = slices.Compact(critical); {
+	case !serving:
+		return &page.Message{Tone: page.Bad,
+			Title: v.T("账本已停止受理：没有就绪的节点。", "The ledger has stopped: no node is ready.")}
+	case len(critical) > 0:
+		return &page.Message{Tone: page.Bad, Title: v.T("再有一处故障，账本就会停止：%v不能再出故障。",
+			"One more loss would stop the ledger: %v must not fail now.", strings.Join(critical, v.T("、", " or ")))}
+	}
+	return &page.Message{Tone: page.Good,
+		Title: v.T("任一站点故障，账本都能继续运行。", "Any one site may fail now without stopping the ledger.")}
+}
+
+// alarms are what needs an operator. Their details are the nodes' own English words.
+func (v *visit) alarms(nodes []nodeReport, backups []backupReport, newest *api.StatusResponse) (all []page.Task) {
+	add := func(raised bool, detail, zh, en string, values ...any) {
+		if raised {
+			all = append(all, page.Task{Link: page.Link{Text: v.T(zh, en, values...)}, Detail: detail,
+				Status: v.T("告警", "Alarm"), Tone: page.Bad})
+		}
+	}
+	for _, n := range nodes {
+		if n.err != nil {
+			add(true, exit.FirstLine(n.err), "%v没有应答", "%v does not answer", n.address)
+			continue
+		}
+		s, name := n.status, cmp.Or(n.status.Node, n.address)
+		add(!s.Serving, s.Problem, "%v未就绪", "%v is not ready", name)
+		add(s.Log.Problem != "", s.Log.Problem, "%v的日志发布异常", "%v has a problem with the log", name)
+		add(s.Log.Repaired > 0, "", "%v修复了%v条损坏的记录，请更换磁盘",
+			"%v repaired %v corrupt records: replace its disk", name, s.Log.Repaired)
+		add(len(s.Log.ComparedDiffering) > 0, strings.Join(s.Log.ComparedDiffering, ", "), "%v的状态与其他节点不一致",
+			"The state of %v differs from that of others", name)
+		add(s.Log.ArchiveProblem != "", s.Log.ArchiveProblem, "%v无法使用其归档", "%v cannot use its archive", name)
+	}
+	for _, b := range backups {
+		if b.err != nil {
+			add(true, exit.FirstLine(b.err), "无法读取备份%v", "The backup %v cannot be read", b.name)
+		}
+	}
+	for _, p := range newest.GetPeers() {
+		add(!p.Reachable, "", "%v（%v）无法连接", "%v in %v is unreachable", p.Name, p.Site)
+		add(p.Reachable && !p.Agrees, "", "%v的哈希与本节点不一致", "%v reports a different hash", p.Name)
+	}
+	add(len(newest.GetMembershipPending()) > 0, strings.Join(newest.GetMembershipPending(), "; "), "节点变更尚未完成",
+		"A change of validators is not complete")
+	for _, d := range newest.GetDrills() {
+		add(d.Overdue, "", "演练已逾期：%v", "A drill is overdue: %v", form.Name(v.Language, d.Kind))
+	}
+	return all
+}
+
+// members are the reporting node and its peers.
+func members(s *api.StatusResponse) []api.PeerStatus {
+	self := api.PeerStatus{Name: s.Node, Site: s.Site, Voter: s.Voter, Reachable: true, Agrees: true, Height: s.Head.Height}
+	all := append(slices.DeleteFunc(slices.Clone(s.Peers), func(p api.PeerStatus) bool { return p.Name == s.Node }), self)
+	slices.SortFunc(all, func(a,
+		b api.PeerStatus) int {
+		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Name, b.Name))
+	})
+	return all
+}
+
+func (v *visit) sitesTable(s *api.StatusResponse) *page.Table {
+	t := v.table(text("站点", "Sites"), text("站点|若此站点故障|在线投票节点|投票节点", "Site|If it fails|Voters up|Voters"))
+	for all := members(s); len(all) > 0; {
+		site, up, voters := all[0].Site, 0, 0
+		for ; len(all) > 0 && all[0].Site == site; all = all[1:] {
+			if all[0].Voter {
+				if voters++; all[0].Reachable {
+					up++
+				}
+			}
+		}
+		outcome := page.Cell{Text: page.None}
+		if slices.Contains(s.CriticalSites, site) {
+			outcome = page.Tag(v.T("账本停止", "The ledger stops"), page.Bad)
+		} else if slices.Contains(s.SurvivableSites, site) {
+			outcome = page.Tag(v.T("账本继续运行", "The ledger goes on"), page.Good)
+		}
+		t.Row(site, outcome, up, voters)
+	}
+	return t
+}
+
+func (v *visit) validatorsTable(s *api.StatusResponse) *page.Table {
+	t := v.table(text("验证节点", "Validators"),
+		text("节点|状态|落后区块数|高度|站点|角色", "Validator|Status|Blocks behind|Height|Site|Role"))
+	for _, p := range members(s) {
+		state, lag, role := page.Tag(v.T("在线", "Up"), page.Good), any(p.Lag), v.T("不投票", "Non-voter")
+		if !p.Reachable {
+			state, lag = page.Tag(v.T("无法连接", "Unreachable"), page.Bad), nil
+		}
+		if p.Name == s.Leader {
+			role = v.T("主节点", "Leader")
+		} else if p.Voter {
+			role = v.T("投票", "Voter")
+		}
+		t.Row(p.Name, state, lag, p.Height, p.Site, role)
+	}
+	return t
+}
+
+func (v *visit) backupsTable(nodes []nodeReport, backups []backupReport, newest *api.StatusResponse) *page.Table {
+	t := v.table(text("备份", "Backups"), text("位置|落后条数|日志条数|说明", "Location|Entries behind|Entries|Note"))
+	t.Empty = v.T("未指定备份。启动工作台时可用--backup指定。",
+		"No backup is named. Start the desk with --backup to watch one.")
+	for _, b := range backups {
+		if b.err != nil {
+			t.Row(b.name, nil, nil, page.Tag(v.T("无法读取", "Cannot be read"), page.Bad))
+		} else {
+			t.Row(b.name, max(newest.Log.Size_, b.size)-b.size, b.size, "")
+		}
+	}
+	for _, n := range nodes {
+		if n.err == nil && n.status.Log.Archive != "" {
+			t.Row(n.status.Log.Archive, nil, nil, v.T("%v已将前%v条日志移至此处", "%v relies on it for the first %v entries",
+				n.status.Node, n.status.Log.EntriesFrom))
+		}
+	}
+	return t
+}
+
+func (v *visit) drillsTable(s *api.StatusResponse) *page.Table {
+	t := v.table(text("恢复演练", "Recovery drills"),
+		text("演练|下次期限|上次|中断（毫秒）|丢失记录", "Drill|Due|Last|Outage (ms)|Records lost"))
+	for _, d := range s.Drills {
+		name, due := capitalize(form.Name(v.Language, d.Kind)), page.Cell{Text: page.None}
+		if d.Due != 0 {
+			due = v.dueCell(d.Due.Day())
+		}
+		if last := d.Last; last != nil {
+			t.Row(name, due, last.Drill.Ended.Day(), last.Drill.RTOMillis, last.Drill.RPORecords)
+		} else {
+			t.Row(name, due, v.T("从未演练", "Never"), nil, nil)
+		}
+	}
+	return t
+}

@@ -1,0 +1,111 @@
+package desk
+
+import (
+	"fmt"
+	"strconv"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/notices"
+	"carbonledger/tx"
+)
+
+// newestNotices returns up to limit notices, after a cursor.
+func (v *visit) newestNotices(cursor string, limit uint32) ([]tx.Notice, api.Page) {
+	if v.err != nil {
+		return nil, api.Page{Complete: true}
+	}
+	out, err := notices.NewNoticesClient(v.desk.client.Conn()).ListNotices(v.ctx,
+		&notices.ListNoticesRequest{Cursor: cursor, Limit: limit})
+	v.fail(err)
+	return out.GetNotices(), out.GetPage()
+}
+
+func (v *visit) noticeLink(number uint32) string { return v.link(fmt.Sprint("notices/", number)) }
+
+func (v *visit) noticeItem(n *tx.Notice) page.Task {
+	item := page.Task{
+		Link:   page.Link{Text: n.Content.Title, Href: v.noticeLink(n.Number)},
+		Detail: v.T("%v · %v · %v", "%v · %v · %v", n.Published.Day(), v.name(n.Publisher), n.Content.Document),
+	}
+	switch {
+	case n.ReplacedBy != 0:
+		item.Status = v.T("已被取代", "Replaced")
+	case n.Content.Kind == tx.IncidentNotice && n.Content.Ended == 0:
+		item.Status, item.Tone = v.T("事件处理中", "Ongoing incident"), page.Bad
+	case n.Content.Kind == tx.IncidentNotice:
+		item.Status, item.Tone = v.T("事件已结束", "Incident resolved"), page.Good
+	}
+	return item
+}
+
+// addLatestNotices puts the newest notices that still hold on the home page.
+func (v *visit) addLatestNotices(p *page.Page) {
+	const read, shown = 20, 3
+	latest := &page.Tasks{Title: v.T("最新公告", "Latest notices")}
+	all, _ := v.newestNotices("", read)
+	for i := range all {
+		if all[i].ReplacedBy == 0 && len(latest.Items) < shown {
+			latest.Items = append(latest.Items, v.noticeItem(&all[i]))
+		}
+	}
+	if len(latest.Items) > 0 {
+		p.Add(latest)
+	}
+}
+
+func showNotices(v *visit) *page.Page {
+	const perPage = 50
+	all, extent := v.newestNotices(v.in.Values.Get("after"), perPage)
+	items := &page.Tasks{Title: v.T("按发布时间排列", "Newest first"), Empty: v.T("暂无公告。", "There are no notices.")}
+	for i := range all {
+		items.Items = append(items.Items, v.noticeItem(&all[i]))
+	}
+	p := &page.Page{Title: v.T("公告", "Notices")}
+	for _, r := range v.ownRules() {
+		if r.Operation == "PublishNotice" {
+			p.Add(page.Buttons{{Text: v.T("发布公告", "Publish a notice"), Href: v.action(r.Operation), Primary: true}})
+		}
+	}
+	if p.Add(items); !extent.Complete {
+		p.Add(page.Buttons{{Text: v.T("更早的公告", "Older notices"), Href: v.link("notices", "after", extent.Cursor)}})
+	}
+	return p
+}
+
+func showNotice(v *visit) *page.Page {
+	number, err := strconv.ParseUint(v.r.PathValue("number"), 10, 32)
+	if err != nil || number == 0 {
+		return v.notFound()
+	}
+	out, err := notices.NewNoticesClient(v.desk.client.Conn()).GetNotice(v.ctx,
+		&notices.GetNoticeRequest{Number: uint32(number)})
+	if v.fail(err); err != nil {
+		return nil
+	}
+	n, content := &out.Notice, &out.Notice.Content
+	p := &page.Page{Caption: v.name(n.Publisher) + " · " + content.Document, Title: content.Title}
+	if n.ReplacedBy != 0 {
+		p.Add(&page.Message{Tone: page.Waiting,
+			Title: v.T("本公告已被新的公告取代。", "A later notice replaces this one."), Links: []page.Link{
+				{Text: v.T("查看新公告", "Read the later notice"), Href: v.noticeLink(n.ReplacedBy)},
+			}})
+	}
+	for _, paragraph := range content.Paragraphs {
+		p.Add(page.Paragraph(paragraph))
+	}
+	facts := page.Facts{
+		{Label: v.T("类别", "Kind"), Value: capitalize(form.Name(v.Language, content.Kind))},
+		{Label: v.T("发布时间", "Published"), Value: v.Show(n.Published)},
+	}
+	if content.Kind == tx.IncidentNotice {
+		facts = append(facts, page.Fact{Label: v.T("事件开始", "The incident began"), Value: v.Show(content.Began)},
+			page.Fact{Label: v.T("事件结束", "It ended"), Value: v.Show(content.Ended)})
+	}
+	if p.Add(facts); n.Publisher == v.self.Id && n.ReplacedBy == 0 {
+		p.Add(page.Buttons{{Text: v.T("发布更新", "Publish an update"),
+			Href: v.action("PublishNotice", "Replaces", content.Document, "Kind", int(content.Kind))}})
+	}
+	return p
+}

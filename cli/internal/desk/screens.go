@@ -1,0 +1,97 @@
+package desk
+
+import (
+	"slices"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
+)
+
+// screen is one address of the desk.
+type screen struct {
+	// path is a pattern of http.ServeMux, below the language.
+	path string
+	// menu is the screen's name in the menu; empty if it has no entry.
+	menu page.Text
+	// roles may open the screen; nil means every account. The ledger decides what they may read and do.
+	roles []tx.Role
+	// show describes the page, or answers the request itself and returns nil.
+	show func(*visit) *page.Page
+	// submit handles the page's form. If it neither redirects nor answers, the page is shown again with the errors.
+	submit func(*visit)
+	// offline screens load the head themselves, if they need it.
+	offline bool
+}
+
+// validator stands for the role of a desk that was opened with a validator's node key, which has no account.
+const validator = tx.RoleUnspecified
+
+var (
+	firms       = []tx.Role{tx.KeyEmittingEntity}
+	traders     = []tx.Role{tx.KeyEmittingEntity, tx.OtherInstitution}
+	holders     = []tx.Role{tx.KeyEmittingEntity, tx.OtherInstitution, tx.CCERParticipant}
+	supervisors = []tx.Role{tx.RegionDepartment, tx.Registry, tx.Ministry, tx.Auditor}
+	deciders    = []tx.Role{tx.RegionDepartment, tx.Registry}
+	reviewers   = []tx.Role{tx.RegionDepartment, tx.CityDepartment, tx.Ministry}
+	settlers    = []tx.Role{tx.Exchange, tx.SettlementBank, tx.Registry}
+	operators   = []tx.Role{validator, tx.Ministry, tx.Auditor}
+
+	emissionRoles = with(reviewers, tx.KeyEmittingEntity, tx.VerificationBody)
+	ccerRoles     = with(holders, tx.VerificationBody, tx.CCERRegistry)
+)
+
+func with(roles []tx.Role, more ...tx.Role) []tx.Role { return slices.Concat(roles, more) }
+
+func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
+
+// screens lists all screens, in the order of the menu.
+func screens() []*screen {
+	return []*screen{
+		{path: "", menu: text("首页", "Home"), roles: with(tx.Roles(), validator), show: showHome},
+
+		{path: "account", menu: text("账户", "Account"), roles: holders, show: showAccount},
+		{path: "account/statement", roles: holders, show: showStatement},
+		{path: "market", menu: text("交易", "Trade"), roles: traders, show: showMarket, submit: submitOrder},
+		{path: "surrender", menu: text("清缴", "Surrender"), roles: firms, show: showSurrender, submit: submitSurrender},
+		{path: "surrender/certificate", roles: firms, show: showCertificate},
+
+		{path: "firms", menu: text("履约情况", "Firms"), roles: supervisors, show: showFirms},
+		{path: "firms/{firm}", roles: supervisors, show: showFirm},
+		{path: "applications", menu: text("申请审核", "Applications"), roles: deciders, show: showApplications,
+			submit: submitDecisions},
+		{path: "allocation", menu: text("配额分配", "Allocation"), roles: deciders, show: showAllocation,
+			submit: submitAllocation},
+		{path: "allocation/obligations", roles: []tx.Role{tx.RegionDepartment}, show: obligationSheet.show,
+			submit: obligationSheet.submit},
+		{path: "allocation/{year}/{table}", roles: deciders, show: showDrawnTable, submit: submitDrawnTable},
+
+		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionRoles, show: showEmissions},
+		{path: "emissions/firm/{firm}", roles: emissionRoles, show: showEmissionYear},
+		{path: "emissions/file/{step}", roles: firms, show: showFiling, submit: submitFiling},
+		{path: "emissions/template", roles: firms, show: serveTemplate},
+		{path: "emissions/verifications", roles: []tx.Role{tx.VerificationBody}, show: verificationSheet.show,
+			submit: verificationSheet.submit},
+		{path: "findings", menu: text("问题处理", "Findings"), roles: reviewers, show: showFindings, submit: submitFindings},
+
+		{path: "day", menu: text("交易日", "Trading day"), roles: settlers, show: showDay},
+		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
+		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},
+
+		{path: "review", menu: text("复核与会签", "Review"), show: showReview, submit: submitReview},
+		{path: "review/file", show: showSignFile, submit: submitSignFile},
+		{path: "notices", menu: text("公告", "Notices"), show: showNotices},
+		{path: "notices/{number}", show: showNotice},
+		{path: "network", menu: text("网络运行", "Network"), roles: operators, show: showNetwork, offline: true},
+		{path: "actions", menu: text("全部业务", "All actions"), show: showActions},
+		{path: "actions/{operation}", show: showAction, submit: submitAction},
+
+		{path: "check/{draft}", show: showDraft, submit: submitDraft, offline: true},
+		{path: "check/{draft}/file", show: serveRequestFile, offline: true},
+		{path: "proof/{id}", show: serveProof},
+		{path: "practice", show: showNextDay, submit: submitNextDay},
+	}
+}
+
+func (s *screen) allows(role tx.Role) bool {
+	return s.roles == nil && role != validator || slices.Contains(s.roles, role)
+}
