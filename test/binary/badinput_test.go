@@ -148,10 +148,10 @@ func onePerson(t *testing.T, n *network) {
 	alone("ministry", "validator", "remove", n.nodes[2].name).want(t, 3, missing)
 	alone("registry", "key", "recover", "ministry", "--document", "D", "--proven", n.proven("ministry"), "--cosign", n.key("registry-2"), "--cosign", n.key("ministry")).
 		want(t, 3, "MISSING_COSIGNATURE", "ROLE_EXCHANGE")
-	n.as("ministry", "protocol", "set", "3", "--from", "2099-01-01", "--yes").want(t, 1, "do not know protocol version 3", n.nodes[0].name+" (knows 2)")
+	n.as("ministry", "protocol", "set", "4", "--from", "2099-01-01", "--yes").want(t, 1, "do not know protocol version 4", n.nodes[0].name+" (knows 3)")
 	// Who goes around the command is refused by the ledger.
 	raw, err := tx.NewTransaction(n.domain, &tx.Body{ChainId: n.chain, Party: "ministry", Reference: "v2", Operations: []tx.Operation{
-		{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: &tx.SetProtocolVersion{Version: 3, From: 20990101}}},
+		{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: &tx.SetProtocolVersion{Version: 4, From: 20990101}}},
 	}}, n.persons("ministry")...)
 	if err != nil {
 		t.Fatal(err)

@@ -39,7 +39,7 @@ func TestWords(t *testing.T) {
 		command(t, c.args...).want(t, 2, "carbonledger: ", c.says, "--help")
 	}
 	v := command(t, "version", "--json").want(t, 0).parsed(t)
-	if v["version"] == "" || v["protocol_version"] != float64(2) || !strings.HasPrefix(v["go"].(string), "go1.") || v["platform"] == "" {
+	if v["version"] == "" || v["protocol_version"] != float64(3) || !strings.HasPrefix(v["go"].(string), "go1.") || v["platform"] == "" {
 		t.Errorf("version --json prints %v", v)
 	}
 }
