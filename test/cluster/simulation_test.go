@@ -1,11 +1,12 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
-	"math/rand/v2"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -16,13 +17,20 @@ import (
 	"carbonledger/tx"
 )
 
-var seeds = flag.Uint64("seeds", 4, "number of seeds that TestSimulation runs")
+var (
+	firstSeed = flag.Uint64("first-seed", 0, "first seed that TestSimulation runs")
+	seeds     = flag.Uint64("seeds", 4, "number of consecutive seeds that TestSimulation runs")
+	stepCount = flag.Int("steps", 16, "number of steps in each schedule of TestSimulation")
+)
 
-// simulation drives a cluster through random faults and random changes of validators. The seed fixes the choices but
-// not the order of goroutines, so a failure may need several runs to repeat.
+// simulation plays a schedule on a cluster. Raft's timeouts and the order of goroutines are not seeded, so a failure
+// may need several runs to repeat.
 type simulation struct {
 	*Cluster
-	random *rand.Rand
+	// log has the simulation's actions between the nodes' own lines.
+	log *slog.Logger
+	// via is that of the current step.
+	via    []string
 	serial int
 	// acknowledged are the receipts of all payments.
 	acknowledged []tx.Receipt
@@ -31,41 +39,68 @@ type simulation struct {
 }
 
 // TestSimulation: whatever the ministry asks for while voters are down and replies are lost, the validators that were
-// running go on committing, and no receipt is lost.
+// running go on committing, and no receipt is lost. To search beyond the seeds that CI runs:
+//
+//	go test ./test/cluster -run 'TestSimulation$' -timeout 2h -first-seed $RANDOM -seeds 500
 func TestSimulation(t *testing.T) {
 	t.Parallel()
-	for seed := range *seeds {
-		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { simulate(t, seed) })
+	for i := range *seeds {
+		plan := drawSchedule(*firstSeed+i, *stepCount)
+		t.Run(fmt.Sprint("seed=", plan.seed), func(t *testing.T) {
+			t.Log(plan)
+			var logs bytes.Buffer
+			defer func() {
+				if t.Failed() {
+					t.Logf("logs:\n%s", &logs)
+					t.Logf("to repeat: go test ./test/cluster -run 'TestSimulation$' -first-seed %d -seeds 1 -steps %d -count 20",
+						plan.seed, len(plan.steps))
+				}
+			}()
+			synctest.Test(t, func(t *testing.T) { simulate(t, plan, slog.New(slog.NewTextHandler(&logs, nil))) })
 		})
 	}
 }
 
-func simulate(t *testing.T, seed uint64) {
-	s := &simulation{random: rand.New(rand.NewPCG(seed, 2))}
+func simulate(t *testing.T, plan schedule, log *slog.Logger) {
+	s := &simulation{log: log}
 	s.Cluster = New(t, Options{
-		Voters: []int{3, 5, 3, 1, 4, 2}[seed%6], Entities: 1, ScriptClock: true, NoConservation: true, Seed: seed,
-		SnapshotLogBytes: 4 << 10, TrailingLogs: 4, Found: threeSites,
+		Voters: plan.voters, Entities: 1, ScriptClock: true, NoConservation: true, Seed: plan.seed,
+		SnapshotLogBytes: 4 << 10, TrailingLogs: 4, Found: threeSites, Logger: log,
 	})
 	s.Leader()
-	losses, snapshots := rand.New(rand.NewPCG(seed, 3)), 0
-	s.Wire.LoseReplies(func(r Reply) bool {
-		if r.Snapshot && losses.IntN(2) == 0 {
-			snapshots++
-			return true
-		}
-		return losses.IntN(50) == 0
-	})
-	steps := []func(){s.crashVoter, s.crashVoter, s.restart, s.admit, s.change, s.change, s.change, s.powerCut}
-	for range 16 {
-		steps[s.random.IntN(len(steps))]()
-		for range 1 + s.random.IntN(4) {
-			s.commit()
-		}
+	s.Wire.LoseReplies(plan.replyLosses())
+	for i, step := range plan.steps {
+		s.logf("step %d: %s", i+1, step.action)
+		s.play(step)
 	}
 	s.Wire.LoseReplies(nil)
 	s.verify()
-	t.Logf("%d receipts, %d changes, %d refused, %d snapshot replies lost", len(s.acknowledged), s.changed, s.refused, snapshots)
+	t.Logf("%d receipts, %d changes, %d refused", len(s.acknowledged), s.changed, s.refused)
+}
+
+func (s *simulation) play(step step) {
+	s.via = step.via
+	switch step.action {
+	case crashVoter:
+		s.crashVoter(step.target)
+	case restartValidator:
+		s.restart(step.target)
+	case admitStarted, admitStopped:
+		s.admit(step.target, step.action == admitStarted)
+	case cutPower:
+		s.powerCut()
+	case changeAtOnce, changeInBatch, changePrepared:
+		s.change(step.action, step.changes)
+	}
+	for range step.payments {
+		s.commit()
+	}
+}
+
+func (s *simulation) logf(format string, args ...any) {
+	s.t.Helper()
+	s.t.Logf(format, args...)
+	s.log.Info(fmt.Sprintf("simulation: "+format, args...))
 }
 
 func (s *simulation) reference() string {
@@ -84,13 +119,20 @@ func (s *simulation) listed() []tx.Validator {
 	return newest.Validators()
 }
 
-func (s *simulation) pick(keep func(tx.Validator) bool) (tx.Validator, bool) {
-	all := slices.DeleteFunc(slices.Clone(s.listed()), func(v tx.Validator) bool { return !keep(v) })
-	if len(all) == 0 {
-		return tx.Validator{}, false
+// first returns the first of the named validators that is listed and qualifies.
+func (s *simulation) first(order []string, qualifies func(tx.Validator) bool) (tx.Validator, bool) {
+	listed := s.listed()
+	for _, name := range order {
+		if i := slices.IndexFunc(listed, func(v tx.Validator) bool { return v.Name == name && qualifies(v) }); i >= 0 {
+			return listed[i], true
+		}
 	}
-	return all[s.random.IntN(len(all))], true
+	return tx.Validator{}, false
 }
+
+func anyValidator(tx.Validator) bool { return true }
+
+func (s *simulation) runningVoter(v tx.Validator) bool { return v.Voter && s.up(v) }
 
 func (s *simulation) up(v tx.Validator) bool { return s.Nodes[v.Name] != nil && s.Nodes[v.Name].Up }
 
@@ -99,10 +141,12 @@ func (s *simulation) submit(raws ...[]byte) ([]tx.Receipt, error) {
 	s.t.Helper()
 	var err error
 	for began := time.Now(); time.Since(began) < 5*time.Minute; time.Sleep(100 * time.Millisecond) {
-		at, ok := s.pick(func(v tx.Validator) bool { return v.Voter && s.up(v) })
+		at, ok := s.first(s.via, s.runningVoter)
 		if !ok {
 			break
 		}
+		next := slices.Index(s.via, at.Name) + 1
+		s.via = slices.Concat(s.via[next:], s.via[:next])
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		var receipts []tx.Receipt
 		receipts, err = s.Nodes[at.Name].Submit(ctx, raws)
@@ -112,7 +156,7 @@ func (s *simulation) submit(raws ...[]byte) ([]tx.Receipt, error) {
 	}
 	for _, name := range s.Names {
 		if n := s.Nodes[name]; n.Up {
-			s.t.Logf("%s at height %d: %+v", name, n.Ledger().Head().Height, n.Status())
+			s.logf("%s at height %d: %+v", name, n.Ledger().Head().Height, n.Status())
 		}
 	}
 	s.t.Fatalf("nothing commits for five minutes: %v", err)
@@ -132,7 +176,7 @@ func (s *simulation) commit() {
 func (s *simulation) settle() {
 	s.t.Helper()
 	for began, introduced := time.Now(), time.Now(); ; time.Sleep(200 * time.Millisecond) {
-		v, waits := s.pick(func(v tx.Validator) bool {
+		v, waits := s.first(s.Names, func(v tx.Validator) bool {
 			if !s.up(v) {
 				return false
 			}
@@ -144,7 +188,7 @@ func (s *simulation) settle() {
 		}
 		// The documented remedy for a node that missed so many changes that it cannot verify a snapshot.
 		if time.Since(introduced) > time.Minute && strings.Contains(s.Nodes[v.Name].Status().Problem, "--introduce") {
-			s.t.Logf("%s asks for an introduction", v.Name)
+			s.logf("%s asks for an introduction", v.Name)
 			s.Stop(v.Name)
 			s.start(v.Name)
 			introduced = time.Now()
@@ -154,47 +198,46 @@ func (s *simulation) settle() {
 		}
 	}
 	for _, name := range s.Names {
-		if _, listed := s.pick(func(v tx.Validator) bool { return v.Name == name }); !listed && s.Nodes[name].Up {
-			s.t.Logf("stop the removed %s", name)
+		if _, listed := s.first([]string{name}, anyValidator); !listed && s.Nodes[name].Up {
+			s.logf("stop the removed %s", name)
 			s.Stop(name)
 		}
 	}
 }
 
 // crashVoter crashes a voter if a majority keeps running.
-func (s *simulation) crashVoter() {
+func (s *simulation) crashVoter(t target) {
 	s.settle()
 	voters, running := 0, 0
 	for _, v := range s.listed() {
 		if v.Voter {
 			voters++
 		}
-		if v.Voter && s.up(v) {
+		if s.runningVoter(v) {
 			running++
 		}
 	}
-	if v, ok := s.pick(func(v tx.Validator) bool { return v.Voter && s.up(v) }); ok && running-1 > voters/2 {
-		s.t.Logf("crash %s", v.Name)
+	if v, ok := s.first(t.order, s.runningVoter); ok && running-1 > voters/2 {
+		s.logf("crash %s", v.Name)
 		s.Crash(v.Name)
 	}
 }
 
 // start starts a node with an introduction to today's validators, which it may not know.
 func (s *simulation) start(name string) {
-	s.t.Logf("start %s", name)
+	s.logf("start %s", name)
 	s.Nodes[name].Introduced = s.listed()
 	s.Start(name)
 }
 
-func (s *simulation) restart() {
-	if v, ok := s.pick(func(v tx.Validator) bool { return !s.up(v) }); ok {
+func (s *simulation) restart(t target) {
+	if v, ok := s.first(t.order, func(v tx.Validator) bool { return !s.up(v) }); ok {
 		s.start(v.Name)
 	}
 }
 
 // powerCut crashes all running nodes, also in the middle of a change, and starts the same ones again.
 func (s *simulation) powerCut() {
-	s.t.Log("power cut")
 	running := slices.DeleteFunc(slices.Clone(s.Names), func(name string) bool { return !s.Nodes[name].Up })
 	listed := s.listed()
 	for _, name := range running {
@@ -208,39 +251,38 @@ func (s *simulation) powerCut() {
 	}
 }
 
-func (s *simulation) newcomer(voter bool) tx.Validator {
-	name := fmt.Sprint("n", len(s.Names)+1)
-	s.Add(name, 1)
-	return s.Validator(name, []string{"Wuhan", "Shanghai", "Beijing"}[s.random.IntN(3)], 1, voter)
+func (s *simulation) newcomer(t target, voter bool) tx.Validator {
+	s.Add(t.newcomer, 1)
+	return s.Validator(t.newcomer, t.site, 1, voter)
 }
 
-// admit adds a non-voter and usually starts it.
-func (s *simulation) admit() {
+// admit adds a non-voter, unless there are six validators already.
+func (s *simulation) admit(t target, start bool) {
 	if len(s.listed()) >= 6 {
 		return
 	}
-	v := s.newcomer(false)
-	s.t.Logf("admit %s", v.Name)
+	v := s.newcomer(t, false)
+	s.logf("admit %s", v.Name)
 	_, err := s.submit(s.Sign("ministry", s.reference(), setValidator(v)))
 	s.must(err)
-	if s.random.IntN(4) > 0 {
+	if start {
 		s.start(v.Name)
 	}
 }
 
-// operation is a random change, chosen without regard to which validators are running.
-func (s *simulation) operation() (tx.Operation, string) {
-	v, _ := s.pick(func(tx.Validator) bool { return true })
-	switch s.random.IntN(8) {
-	case 0:
-		v = s.newcomer(true)
+// operation returns a change as an operation and in words.
+func (s *simulation) operation(c change) (tx.Operation, string) {
+	v, _ := s.first(c.target.order, anyValidator)
+	switch c.kind {
+	case addVoter:
+		v = s.newcomer(c.target, true)
 		return setValidator(v), "add the voter " + v.Name
-	case 1:
+	case replaceDirectory:
 		return setValidator(s.Validator(v.Name, v.Site, 2, true)), "replace the directory of " + v.Name
-	case 2, 3:
+	case removeMember:
 		return removeValidator(v.Name), "remove " + v.Name
-	case 4, 5:
-		if other, ok := s.pick(func(v tx.Validator) bool { return !v.Voter }); ok {
+	case promoteMember:
+		if other, ok := s.first(c.target.order, func(v tx.Validator) bool { return !v.Voter }); ok {
 			v = other
 		}
 	}
@@ -248,31 +290,31 @@ func (s *simulation) operation() (tx.Operation, string) {
 	return setValidator(v), fmt.Sprintf("set %s voter=%v", v.Name, v.Voter)
 }
 
-// change submits one or two random changes: in one transaction, in a batch, or prepared and approved.
-func (s *simulation) change() {
+// change submits changes in one transaction, in a batch, or prepared and approved.
+func (s *simulation) change(how action, changes []change) {
 	var operations []tx.Operation
 	var names []string
-	for range 1 + s.random.IntN(2) {
-		o, name := s.operation()
+	for _, c := range changes {
+		o, name := s.operation(c)
 		operations, names = append(operations, o), append(names, name)
 	}
 	var raws [][]byte
-	switch s.random.IntN(3) {
-	case 0:
+	switch how {
+	case changeAtOnce:
 		raws = [][]byte{s.Sign("ministry", s.reference(), operations...)}
-	case 1:
+	case changeInBatch:
 		for _, o := range operations {
 			raws = append(raws, s.Sign("ministry", s.reference(), o))
 		}
-	case 2:
+	case changePrepared:
 		prepare, approve := s.prepared(s.reference(), operations...)
 		_, err := s.submit(prepare)
 		s.must(err)
 		raws = [][]byte{approve}
 	}
-	s.t.Logf("change %q in %d transactions", names, len(raws))
+	s.logf("change %q in %d transactions", names, len(raws))
 	if _, err := s.submit(raws...); err != nil {
-		s.t.Logf("  %v", err)
+		s.logf("  %v", err)
 		s.refused++
 	} else {
 		s.changed++
