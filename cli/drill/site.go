@@ -137,8 +137,7 @@ func (d *siteDrill) watch(ctx context.Context, cmd *cobra.Command, p *probes, si
 			return fmt.Errorf("the register did not answer steadily without %s within %s: start its validators again", site, d.within)
 		case <-time.After(4 * probeEvery):
 		}
-		last := p.last()
-		if !asked && !last.IsZero() {
+		if !asked && !p.last().IsZero() {
 			asked = true
 			fmt.Fprintf(cmd.ErrOrStderr(), "Stop every validator in %s now.\n", site)
 		}
@@ -153,7 +152,7 @@ func (d *siteDrill) watch(ctx context.Context, cmd *cobra.Command, p *probes, si
 		case gone.IsZero():
 			gone = time.Now()
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s is gone.\n", site)
-		case time.Since(gone) > steadyAfter && time.Since(last) < time.Second && p.gapSince(gone.Add(steadyAfter/2)) < time.Second:
+		case p.steady(gone, time.Now()):
 			return nil
 		}
 	}
@@ -292,6 +291,12 @@ func (p *probes) last() time.Time {
 		return time.Time{}
 	}
 	return p.acked[len(p.acked)-1].at
+}
+
+// steady reports whether the site was gone, and receipts came less than a second apart, for the last steadyAfter.
+func (p *probes) steady(gone, now time.Time) bool {
+	from := now.Add(-steadyAfter)
+	return gone.Before(from) && now.Sub(p.last()) < time.Second && p.gapSince(from) < time.Second
 }
 
 // longest is the longest time without a receipt.
