@@ -30,7 +30,7 @@ var mayImport = map[string][]string{
 	"node/internal/storeformat":    {"state", "state/disk", "tx/limited"},
 	"cmd/carbonledger-pkcs11":      {},
 	"docs":                         {},
-	"tx":                           {"tx/internal/armsm3"},
+	"tx":                           {},
 	"tx/durable":                   {},
 	"tx/limited":                   {},
 	"tx/keyfile":                   {"tx", "tx/durable"},
