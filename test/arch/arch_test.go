@@ -487,7 +487,7 @@ func TestTestsDoNotSleep(t *testing.T) {
 		bubble := slices.Contains(imports(f), "testing/synctest")
 		for _, d := range f.tree.Decls {
 			fn, ok := d.(*ast.FuncDecl)
-			if !ok || bubble {
+			if !ok || bubble || f.pkg == "test/process" && fn.Name.Name == "HoldFault" {
 				continue
 			}
 			ast.Inspect(fn, func(n ast.Node) bool {

@@ -1,154 +1,156 @@
-// Package process lets tests run the real program: built once for a package of tests,
-// waited for with patience, and gone at the end.
+//go:build unix
+
 package process
 
 import (
-	"bytes"
+	"cmp"
+	"context"
 	"errors"
-	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
-	"time"
 
 	"carbonledger/cli/local"
 )
 
-// raceProgram costs four times the time, so that it is not tied to go test's own -race.
-var raceProgram = flag.Bool("race-program", false, "build the program with the race detector, and fail where it finds a race")
+// Process runs in the background, with both outputs in a log file. Its standard input stays open while it runs.
+type Process struct {
+	Name string
+	// LogFile may begin with the output of earlier processes of the same validator.
+	LogFile string
 
-// Main builds the program, says where it is, and runs the tests. It returns their exit code.
-func Main(m *testing.M, program *string) int {
-	flag.Parse()
-	code, err := run(m, program)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	return code
+	t       *testing.T
+	command *exec.Cmd
+	// logStart is the size of the log before this process.
+	logStart int64
+	done     chan struct{}
+	// exitExpected is set once the test has ended the process or waited for its end.
+	exitExpected, paused atomic.Bool
 }
 
-var long = flag.Bool("long", false, "run the whole suite, and not only its smoke tests")
-
-// MainWithSmoke is Main for a long suite. Without -long or -run it runs only the tests that match the pattern smoke.
-func MainWithSmoke(m *testing.M, program *string, smoke string) int {
-	flag.Parse()
-	if selected := flag.Lookup("test.run").Value; !*long && selected.String() == "" {
-		if err := selected.Set(smoke); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return 1
-		}
-	}
-	return Main(m, program)
-}
-
-func run(m *testing.M, program *string) (code int, err error) {
-	dir, err := os.MkdirTemp("", "carbonledger-test-")
-	if err != nil {
-		return 1, err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	*program = filepath.Join(dir, "carbonledger")
-	// "go run" keeps what it links in the build cache, "go build" does not. In place of running it, it is copied.
-	args := []string{"run", "-exec=cp", fmt.Sprint("-race=", *raceProgram), "carbonledger", *program}
-	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
-		return 1, fmt.Errorf("build the program: %w\n%s", err, out)
-	}
-	// These tests wait much, so more run at once than CI has processors. With still more, each
-	// network lives longer, and its heartbeats take what is won.
-	if err := flag.Set("test.parallel", "3"); err != nil {
-		return 1, err
-	}
-	return m.Run(), nil
-}
-
-// Patience bounds every wait: what takes longer has failed.
-const Patience = 2 * time.Minute
-
-// Await asks until there is an answer, and fails the test after Patience.
-func Await[A any](t *testing.T, what string, ask func() (A, error)) A {
-	t.Helper()
-	deadline := time.Now().Add(Patience)
-	for {
-		a, err := ask()
-		if err == nil {
-			return a
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: not after %s: %v", what, Patience, err)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-}
-
-// In are the processes that name a directory on their command line.
-func In(t *testing.T, dir string) (pids []int) {
-	t.Helper()
-	all, err := filepath.Glob("/proc/[0-9]*/cmdline")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, file := range all {
-		line, err := os.ReadFile(file)
-		if err != nil || !bytes.Contains(line, []byte(dir)) {
-			continue // a process that has ended meanwhile, or another's
-		}
-		pid, err := strconv.Atoi(strings.Split(file, "/")[2])
-		if err != nil {
-			t.Fatal(err)
-		}
-		pids = append(pids, pid)
-	}
-	return pids
-}
-
-// AwaitNone waits until no process names the directory any more.
-func AwaitNone(t *testing.T, dir string) {
-	t.Helper()
-	Await(t, "no process is left", func() (bool, error) {
-		if pids := In(t, dir); len(pids) > 0 {
-			return false, fmt.Errorf("processes are left: %v", pids)
-		}
-		return true, nil
+// Spawn starts the program in the background. When the test ends, it is killed and its log is checked for a panic or
+// a data race.
+func (r Runner) Spawn(name string, args ...string) *Process {
+	r.T.Helper()
+	p := r.spawn(name, filepath.Join(r.T.TempDir(), name+".log"), args)
+	r.T.Cleanup(func() {
+		p.Kill()
+		p.checkLog(r.T)
 	})
+	return p
 }
 
-// AwaitStopped waits until SIGSTOP has stopped every thread of a process. Sending the signal returns before that, and on
-// a busy machine the process may still answer a request.
-func AwaitStopped(t *testing.T, pid int) {
-	t.Helper()
-	Await(t, fmt.Sprint("process ", pid, " stops"), func() (bool, error) {
-		threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
-		for _, file := range threads {
-			stat, _ := os.ReadFile(file) // empty for a thread that has ended
-			if _, state, ok := strings.Cut(string(stat), ") "); ok && !strings.HasPrefix(state, "T") {
-				return false, fmt.Errorf("%s has the state %.1s", file, state)
+func (r Runner) spawn(name, logFile string, args []string) *Process {
+	r.T.Helper()
+	log, err := os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		r.T.Fatal(err)
+	}
+	defer log.Close()
+	c := r.command(context.Background(), cmp.Or(r.Program, program), args...)
+	c.Stdout, c.Stderr = log, log
+	start, seekErr := log.Seek(0, io.SeekEnd)
+	_, pipeErr := c.StdinPipe() // for --stop-with-stdin
+	if err := errors.Join(seekErr, pipeErr, c.Start()); err != nil {
+		r.T.Fatalf("start %s: %v", name, err)
+	}
+	p := &Process{Name: name, LogFile: logFile, t: r.T, command: c, logStart: start, done: make(chan struct{})}
+	go func() {
+		defer close(p.done)
+		_ = c.Wait() // AwaitExit reports the exit code
+	}()
+	return p
+}
+
+// PID returns the process ID.
+func (p *Process) PID() int { return p.command.Process.Pid }
+
+// Done is closed when the process has ended.
+func (p *Process) Done() <-chan struct{} { return p.done }
+
+// Running reports whether the process has not ended. A paused process is running.
+func (p *Process) Running() bool {
+	select {
+	case <-p.done:
+		return false
+	default:
+		return true
+	}
+}
+
+// Signal sends a signal and does not wait for its effect. It does nothing if the process has ended.
+func (p *Process) Signal(s syscall.Signal) { _ = p.command.Process.Signal(s) }
+
+// Kill sends SIGKILL and waits until the process is gone.
+func (p *Process) Kill() {
+	p.exitExpected.Store(true)
+	p.Signal(syscall.SIGKILL)
+	<-p.done
+}
+
+// Stop sends SIGTERM and waits until the process has exited with code 0.
+func (p *Process) Stop() {
+	p.t.Helper()
+	p.Signal(syscall.SIGTERM)
+	p.AwaitExit().Must()
+}
+
+// AwaitExit waits until the process ends. The result has its log as standard output.
+func (p *Process) AwaitExit() Result {
+	p.t.Helper()
+	p.exitExpected.Store(true)
+	Until(p.t, p.Name+" exits", func() error {
+		if p.Running() {
+			return errors.New(p.Tail())
+		}
+		return nil
+	})
+	return Result{T: p.t, Line: p.Name, Code: p.command.ProcessState.ExitCode(), Stdout: p.Log()}
+}
+
+// Log returns what this process has printed so far.
+func (p *Process) Log() string {
+	log, err := os.ReadFile(p.LogFile)
+	if err != nil {
+		p.t.Error(err)
+	}
+	return string(log[min(p.logStart, int64(len(log))):])
+}
+
+// Tail returns the end of the log, or the beginning of a crash, for messages.
+func (p *Process) Tail() string {
+	log := p.Log()
+	return cmp.Or(local.Crash([]byte(log)), log[max(0, len(log)-3000):])
+}
+
+// AwaitLog waits until the process has printed each text. It fails at once if the process ends without that.
+func (p *Process) AwaitLog(texts ...string) {
+	p.t.Helper()
+	for _, text := range texts {
+		Until(p.t, fmt.Sprintf("%s prints %q", p.Name, text), func() error {
+			running := p.Running()
+			if strings.Contains(p.Log(), text) {
+				return nil
 			}
-		}
-		return true, err
-	})
-}
-
-// PlainSpaces is what was printed with one space where there are several, and no empty lines.
-func PlainSpaces(s string) string {
-	var all strings.Builder
-	for line := range strings.Lines(s) {
-		if line = strings.Join(strings.Fields(line), " "); line != "" {
-			all.WriteString(line + "\n")
-		}
+			if !running {
+				p.t.Fatalf("%s ended without printing %q:\n%s", p.Name, text, p.Tail())
+			}
+			return errors.New(p.Tail())
+		})
 	}
-	return all.String()
 }
 
-// NoCrash fails the test where this process, or an earlier one with its log, panicked or raced.
-func NoCrash(t *testing.T, p *local.Process) {
-	t.Helper()
-	log, err := os.ReadFile(p.Log)
-	if crash := local.Crash(log); err != nil || crash != "" {
-		t.Errorf("%s panicked or raced (%v):\n%s", p.Name, err, crash)
+// checkLog fails the test if the process panicked or raced. It shows the log of a test that has failed.
+func (p *Process) checkLog(t *testing.T) {
+	if crash := local.Crash([]byte(p.Log())); crash != "" {
+		t.Errorf("%s panicked or raced:\n%s", p.Name, crash)
+	} else if t.Failed() {
+		t.Logf("the end of the log of %s:\n%s", p.Name, p.Tail())
 	}
 }
