@@ -15,7 +15,9 @@ import (
 )
 
 func (s *script) bundledEdition(year tx.Year) *edition.Edition {
-	e, err := editionfile.Build(editionfile.Bundled(), year)
+	content, err := editionfile.Build(editionfile.Bundled(), year)
+	s.must(err)
+	e, err := edition.Compile(content)
 	s.must(err)
 	return e
 }
@@ -38,7 +40,7 @@ func (s *script) edition(d *datadriven.TestData) string {
 			e.Content.Factors[slices.IndexFunc(e.Content.Factors, func(f tx.FiledValue) bool { return f.Field == w[1] })].Value = w[2]
 		}
 	}
-	set, pages, err := editionfile.Publish(e, "edition")
+	set, pages, err := editionfile.Publish(e.Content, "edition")
 	s.must(err)
 	all := []tx.Operation{op(&tx.Operation_SetEdition{SetEdition: set})}
 	for _, page := range pages {
@@ -109,7 +111,7 @@ func (s *script) emissionOperation(verb string, a map[string]string) (tx.Operati
 		}
 		return op(&tx.Operation_SetFacility{SetFacility: o}), true
 	case "file-plan":
-		o := emissionsample.Plan(s.bundledEdition(year), plant.Sector)
+		o := emissionsample.Plan(year, s.bundledEdition(year).Parameters([]tx.Sector{plant.Sector}))
 		setEmissionField(&o.File, cmp.Or(a["file"], "plan"))
 		o.Reason, o.Items[0].Method = a["reason"], cmp.Or(a["method"], "measured")
 		o.Items = slices.DeleteFunc(o.Items, func(p tx.PlanItem) bool { return p.Parameter == a["without"] })

@@ -235,11 +235,11 @@ func (p *practice) openFirms(ctx context.Context) error {
 
 // publishEdition publishes the accounting rules of the year and enrols the filing firm, if the program has these rules.
 func (p *practice) publishEdition(ctx context.Context) error {
-	e, err := editionfile.Build(editionfile.Bundled(), p.year)
+	content, err := editionfile.Build(editionfile.Bundled(), p.year)
 	if err != nil {
 		return nil // a scenario of other years has no filing
 	}
-	announcement, pages, err := editionfile.Publish(e, "PRACTICE-EDITION")
+	announcement, pages, err := editionfile.Publish(content, "PRACTICE-EDITION")
 	if err != nil {
 		return err
 	}

@@ -177,8 +177,12 @@ func buildEdition(from string, year tx.Year) (source *editionfile.Source, e *edi
 	if from != fromBundle {
 		files = os.DirFS(from)
 	}
+	var content *tx.EditionContent
 	if source, err = editionfile.Read(files); err == nil {
-		e, err = source.Edition(year)
+		content, err = source.Content(year)
+	}
+	if err == nil {
+		e, err = edition.Compile(content)
 	}
 	if err != nil {
 		return nil, nil, exit.Usage(fmt.Errorf("edition %s: %w", from, err))

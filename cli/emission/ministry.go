@@ -71,12 +71,12 @@ effect with its last page. Allocation tables that are not issued yet must then b
 		if err != nil {
 			return nil, err
 		}
-		rules, err := source.RunExamples(e)
+		rules, err := editionfile.RunExamples(source, e.TryRule)
 		if err != nil {
 			return nil, exit.Usage(err)
 		}
 		fmt.Fprintf(cmd.ErrOrStderr(), "All %d rules pass and fail on their examples.\n", rules)
-		set, pages, err := editionfile.Publish(e, document)
+		set, pages, err := editionfile.Publish(e.Content, document)
 		all := one(set)
 		for _, page := range pages {
 			all = append(all, []any{page})

@@ -41,7 +41,8 @@ func exampleSheet(e *edition.Edition, sector tx.Sector) *sheet {
 	for i := range f.months {
 		f.months[i] = plant.Month(year, uint32(i+1)).Readings
 	}
-	return &sheet{path: "the example", edition: e, year: year, facilities: []*sheetFacility{f}, plan: emissionsample.Plan(e, sector).Items}
+	plan := emissionsample.Plan(year, e.Parameters([]tx.Sector{sector}))
+	return &sheet{path: "the example", edition: e, year: year, facilities: []*sheetFacility{f}, plan: plan.Items}
 }
 
 // blank writes the rows of a template.

@@ -3,6 +3,7 @@
 package editionfile
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"embed"
 	"encoding/json"
@@ -10,11 +11,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math/big"
+	"regexp"
 	"slices"
 	"strings"
 
-	"carbonledger/state/edition"
-	"carbonledger/state/formula"
 	"carbonledger/tx"
 )
 
@@ -113,21 +114,21 @@ func read(files fs.FS, name string, into any) error {
 	return nil
 }
 
-// Build reads the files and returns the edition of a data year.
-func Build(files fs.FS, year tx.Year) (*edition.Edition, error) {
+// Build reads the files and returns their Content for a data year.
+func Build(files fs.FS, year tx.Year) (*tx.EditionContent, error) {
 	s, err := Read(files)
 	if err != nil {
 		return nil, err
 	}
-	return s.Edition(year)
+	return s.Content(year)
 }
 
-// Edition returns the edition of a data year.
-func (s *Source) Edition(year tx.Year) (*edition.Edition, error) {
+// Content returns the edition of a data year. Its formulas are not checked: edition.Compile does that.
+func (s *Source) Content(year tx.Year) (*tx.EditionContent, error) {
 	c := &tx.EditionContent{Year: year}
 	for _, f := range slices.Concat(s.factors.Factors, s.additions.Factors) {
 		text := fmt.Sprint(f.Value)
-		if _, ok := formula.ParseNumber(text); ok {
+		if _, ok := parseNumber(text); ok {
 			c.Factors = append(c.Factors, tx.FiledValue{Field: f.ID, Value: text})
 		} else if !slices.Contains([]string{"peak.classes", "cap.gas.unit"}, f.ID) && !strings.HasPrefix(f.ID, "peak.formula.") {
 			return nil, fmt.Errorf("factors.json: the value of %s is not a decimal number or a fraction", f.ID)
@@ -143,13 +144,14 @@ func (s *Source) Edition(year tx.Year) (*edition.Edition, error) {
 	if err := errors.Join(peakErr, deadlineErr, formErr); err != nil {
 		return nil, err
 	}
-	return edition.Compile(c)
+	return c, nil
 }
 
 // deadlines takes the calendar's days, and for a step that it lacks the usual ones.
 func (s *Source) deadlines(year tx.Year) (all []tx.EditionDeadline, err error) {
 	start := tx.Day(year) * 10000
 	for sector := tx.Power; sector <= tx.Aluminium; sector++ {
+		name := strings.ToLower(strings.TrimPrefix(sector.String(), "SECTOR_"))
 		verification := start + 1_07_31
 		if sector == tx.Power {
 			verification = start + 1_06_30
@@ -159,7 +161,7 @@ func (s *Source) deadlines(year tx.Year) (all []tx.EditionDeadline, err error) {
 			day              tx.Day
 		}{{"plan", "quality-control plan", start - 1_00_00 + 12_31}, {"report", "report", start + 1_03_31}, {"verification", "verification told", verification}} {
 			for _, c := range s.factors.Calendar {
-				if c.DataYear == year && c.Step == d.inCalendar && (c.Sector == "all" || strings.Contains(c.Sector, edition.SectorName(sector))) {
+				if c.DataYear == year && c.Step == d.inCalendar && (c.Sector == "all" || strings.Contains(c.Sector, name)) {
 					if d.day, err = tx.ParseDay(c.Until); err != nil {
 						return nil, fmt.Errorf("factors.json: calendar: %w", err)
 					}
@@ -171,28 +173,29 @@ func (s *Source) deadlines(year tx.Year) (all []tx.EditionDeadline, err error) {
 	return all, nil
 }
 
-// RunExamples runs each rule on its two records, and returns how many rules there are.
-func (s *Source) RunExamples(e *edition.Edition) (int, error) {
+// RunExamples runs each rule on its two records with an edition's TryRule, and returns how many rules there are.
+func RunExamples[R ~map[string]any](s *Source, try func(id string, record R) (ran, broken bool)) (int, error) {
 	var all []error
 	for _, c := range s.checks.Rules {
-		if ran, broken := e.TryRule(c.ID, Record(c.Passes)); !ran || broken {
+		if ran, broken := try(c.ID, Record[R](c.Passes)); !ran || broken {
 			all = append(all, fmt.Errorf("checks.json: rule %s does not hold on its record \"passes\"", c.ID))
 		}
-		if _, broken := e.TryRule(c.ID, Record(c.Fails)); !broken {
+		if _, broken := try(c.ID, Record[R](c.Fails)); !broken {
 			all = append(all, fmt.Errorf("checks.json: rule %s is not broken by its record \"fails\"", c.ID))
 		}
 	}
 	return len(s.checks.Rules), errors.Join(all...)
 }
 
-// Record converts a JSON object that was decoded with UseNumber. A string that looks like a number is one.
-func Record(object map[string]any) formula.Record {
-	r := formula.Record{}
+// Record converts a JSON object that was decoded with UseNumber into a formula.Record. A string that looks like a
+// number is one.
+func Record[R ~map[string]any](object map[string]any) R {
+	r := R{}
 	for name, v := range object {
 		switch v := v.(type) {
 		case json.Number, string:
 			text := fmt.Sprint(v)
-			if n, ok := formula.ParseNumber(text); ok {
+			if n, ok := parseNumber(text); ok {
 				r[formulaName(name)] = n
 			} else {
 				r[formulaName(name)] = text
@@ -200,12 +203,12 @@ func Record(object map[string]any) formula.Record {
 		case bool:
 			r[name] = v
 		case map[string]any:
-			r[name] = Record(v)
+			r[name] = Record[R](v)
 		case []any:
-			items := []formula.Record{}
+			items := []R{}
 			for _, item := range v {
 				object, _ := item.(map[string]any)
-				items = append(items, Record(object))
+				items = append(items, Record[R](object))
 			}
 			r[name] = items
 		}
@@ -213,13 +216,26 @@ func Record(object map[string]any) formula.Record {
 	return r
 }
 
+var numberText = regexp.MustCompile(`^(-?\d{1,80}(?:\.\d{1,80})?)(?:/0*([1-9]\d{0,79}))?$`)
+
+// parseNumber parses a decimal number or a fraction such as 44/12.
+func parseNumber(text string) (*big.Rat, bool) {
+	match := numberText.FindStringSubmatch(text)
+	if match == nil {
+		return nil, false
+	}
+	n, _ := new(big.Rat).SetString(match[1])
+	divisor, _ := new(big.Rat).SetString(cmp.Or(match[2], "1"))
+	return n.Quo(n, divisor), true
+}
+
 // Publish returns the operations that publish an edition: the announcement, and a page each.
-func Publish(e *edition.Edition, document string) (*tx.SetEdition, []*tx.AddEditionPage, error) {
-	raw, err := e.Content.Marshal()
+func Publish(c *tx.EditionContent, document string) (*tx.SetEdition, []*tx.AddEditionPage, error) {
+	raw, err := c.Marshal()
 	if err != nil {
 		return nil, nil, err
 	}
-	set := &tx.SetEdition{Year: e.Content.Year, Document: document}
+	set := &tx.SetEdition{Year: c.Year, Document: document}
 	var pages []*tx.AddEditionPage
 	for page := range slices.Chunk(raw, pageBytes) {
 		sum := sha256.Sum256(page)

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"strings"
 
-	"carbonledger/state/formula"
 	"carbonledger/tx"
 )
 
@@ -51,7 +50,7 @@ var saturation = regexp.MustCompile(`^([\d.]+) - ([\d.]+)\*\(1-e\^\(-F/([\d.]+)\
 
 // peakTable returns the peak factor in millionths for each load F from 0.00 % up to the year's limit.
 func (s *Source) peakTable(year tx.Year) ([]uint32, error) {
-	limit, ok := formula.ParseNumber(s.inYear("peak.limit", year))
+	limit, ok := parseNumber(s.inYear("peak.limit", year))
 	if !ok || !limit.IsInt() || limit.Sign() < 0 || limit.Cmp(big.NewRat(100, 1)) > 0 {
 		return nil, fmt.Errorf("factors.json has no peak.limit of 0 to 100 for %d: it does not cover that data year", year)
 	}
@@ -73,7 +72,7 @@ func (s *Source) peakTable(year tx.Year) ([]uint32, error) {
 
 // peakFactors returns a function that yields the factors in order. Both formulas are sums of geometric sequences in F.
 func (s *Source) peakFactors(year tx.Year) (func() *big.Float, error) {
-	if base, ok := formula.ParseNumber(s.inYear("peak.base", year)); ok && base.Cmp(big.NewRat(1, 1)) >= 0 && base.Cmp(big.NewRat(2, 1)) <= 0 {
+	if base, ok := parseNumber(s.inYear("peak.base", year)); ok && base.Cmp(big.NewRat(1, 1)) >= 0 && base.Cmp(big.NewRat(2, 1)) <= 0 {
 		// base ^ (16 - F/5)
 		log := ln(number(base))
 		return sequence(exp(integer(0).Mul(log, integer(16))), exp(log.Quo(log, integer(-500)))), nil
@@ -82,7 +81,7 @@ func (s *Source) peakFactors(year tx.Year) (func() *big.Float, error) {
 	var n []*big.Float
 	if match := saturation.FindStringSubmatch(s.inYear("peak.formula", year)); match != nil {
 		for _, text := range match[1:] {
-			if value, ok := formula.ParseNumber(text); ok && value.Cmp(big.NewRat(1, 1000)) >= 0 {
+			if value, ok := parseNumber(text); ok && value.Cmp(big.NewRat(1, 1000)) >= 0 {
 				n = append(n, number(value))
 			}
 		}

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
 
@@ -55,10 +54,10 @@ func (p Plant) Facility(year tx.Year) *tx.SetFacility {
 	return &tx.SetFacility{Year: year, Facility: p.ID, Sector: p.Sector, Values: Values(values)}
 }
 
-// Plan returns a plan that names every key parameter of a sector.
-func Plan(e *edition.Edition, sector tx.Sector) *tx.FilePlan {
-	plan := &tx.FilePlan{Year: e.Content.Year, File: File("plan.txt")}
-	for _, p := range e.Parameters([]tx.Sector{sector}) {
+// Plan returns a plan that names every key parameter among those that an edition has for a sector.
+func Plan(year tx.Year, parameters []tx.EditionField) *tx.FilePlan {
+	plan := &tx.FilePlan{Year: year, File: File("plan.txt")}
+	for _, p := range parameters {
 		if p.Planned {
 			plan.Items = append(plan.Items, tx.PlanItem{
 				Parameter: p.Id, Source: "production records", Rank: 1, Method: "measured", MissingRule: "use the most conservative value of the year",

@@ -4,12 +4,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"carbonledger/state/formula"
 	"carbonledger/tx"
 )
+
+var fieldName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 
 type condition struct {
 	Reason, Text   string
@@ -46,7 +48,7 @@ func (c *condition) formula(o *tx.PublishMethodology, yearly, alternative bool) 
 		return strings.Join(tests, " or "), nil
 	case c.Field == "" && len(tests) == 0 && !alternative:
 		return "", nil
-	case !formula.IsName(c.Field) || len(tests) == 0:
+	case !fieldName.MatchString(c.Field) || len(tests) == 0:
 		return "", errors.New(`give a "field" in lower case, and is, in, not_in, over, below, at_least, at_most or at_most_field`)
 	}
 	for _, name := range []string{c.Field, c.AtMostField} {

@@ -31,10 +31,10 @@ var editions = map[tx.Year]*edition.Edition{}
 
 func bundled(t testing.TB, year tx.Year) *edition.Edition {
 	if editions[year] == nil {
-		e, err := editionfile.Build(editionfile.Bundled(), year)
+		content, err := editionfile.Build(editionfile.Bundled(), year)
 		must(t, err)
 		// What the ledger runs has been through the pages' encoding.
-		raw, err := e.Content.Marshal()
+		raw, err := content.Marshal()
 		must(t, err)
 		editions[year], err = edition.Decode(raw)
 		must(t, err)
@@ -118,7 +118,7 @@ func canonical(v any) string {
 }
 
 func (c *call) tonnes(t *testing.T, name string) tx.Tonnes {
-	n, ok := editionfile.Record(c.In)[name].(*big.Rat)
+	n, ok := editionfile.Record[formula.Record](c.In)[name].(*big.Rat)
 	if !ok || !n.IsInt() {
 		t.Fatalf("%s is not a whole number", name)
 	}
@@ -136,7 +136,7 @@ func days(t *testing.T, texts ...any) (all []tx.Day) {
 
 var calls = map[string]func(*testing.T, *call) map[string]any{
 	"record": func(t *testing.T, c *call) map[string]any {
-		return steps(t, c.Year, c.Record, editionfile.Record(c.In))
+		return steps(t, c.Year, c.Record, editionfile.Record[formula.Record](c.In))
 	},
 	"expression": func(t *testing.T, c *call) map[string]any {
 		f, err := formula.Parse(c.Is)
@@ -145,7 +145,7 @@ var calls = map[string]func(*testing.T, *call) map[string]any{
 		for _, factor := range bundled(t, c.Year).Content.Factors {
 			table[factor.Field], _ = formula.ParseNumber(factor.Value)
 		}
-		v, err := f.Eval(editionfile.Record(c.In), table)
+		v, err := f.Eval(editionfile.Record[formula.Record](c.In), table)
 		must(t, err)
 		return map[string]any{"value": v}
 	},
@@ -191,7 +191,7 @@ func steps(t *testing.T, year tx.Year, id string, in formula.Record) map[string]
 }
 
 func balance(t *testing.T, c *call) map[string]any {
-	lines := editionfile.Record(c.In)["lines"].([]formula.Record)
+	lines := editionfile.Record[formula.Record](c.In)["lines"].([]formula.Record)
 	var results []tx.FacilityYear
 	for _, l := range lines {
 		r := tx.FacilityYear{Sector: tx.Cement, Tonnes: tx.Tonnes(l["emission"].(*big.Rat).Num().Int64())}
@@ -216,7 +216,7 @@ func balance(t *testing.T, c *call) map[string]any {
 func TestEveryRulePassesAndFails(t *testing.T) {
 	source, err := editionfile.Read(editionfile.Bundled())
 	must(t, err)
-	rules, err := source.RunExamples(bundled(t, 2025))
+	rules, err := editionfile.RunExamples(source, bundled(t, 2025).TryRule)
 	must(t, err)
 	if rules != 178 {
 		t.Errorf("%d rules, want 178", rules)

@@ -22,7 +22,7 @@ var plants = []emissionsample.Plant{
 // fileYear files a year of plants in time, up to the commission of the body.
 func (l *ledger) fileYear(year tx.Year, plants []emissionsample.Plant) {
 	e := bundled(l.t, year)
-	set, pages, err := editionfile.Publish(e, "E")
+	set, pages, err := editionfile.Publish(e.Content, "E")
 	must(l.t, err)
 	l.accept("ministry", set)
 	for _, page := range pages {
@@ -34,7 +34,8 @@ func (l *ledger) fileYear(year tx.Year, plants []emissionsample.Plant) {
 	report.Facilities = nil
 	for _, p := range plants {
 		l.accept("firm", p.Facility(year))
-		plan.Items, report.Facilities = append(plan.Items, emissionsample.Plan(e, p.Sector).Items...), append(report.Facilities, p.Stated())
+		plan.Items = append(plan.Items, emissionsample.Plan(year, e.Parameters([]tx.Sector{p.Sector})).Items...)
+		report.Facilities = append(report.Facilities, p.Stated())
 	}
 	l.accept("firm", plan)
 	for month := uint32(1); month <= 12; month++ {
@@ -101,7 +102,7 @@ func TestYear(t *testing.T) {
 		t.Errorf("the next step is %s", next)
 	}
 
-	set, pages, err := editionfile.Publish(bundled(t, 2026), "E")
+	set, pages, err := editionfile.Publish(bundled(t, 2026).Content, "E")
 	must(t, err)
 	l.accept("ministry", set)
 	for _, page := range pages {

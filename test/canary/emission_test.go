@@ -9,6 +9,7 @@ import (
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/emissionsample"
 	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
 
@@ -48,9 +49,11 @@ func emissionYear(n *network) {
 	secret := func(what string) string { return n.text(what, "ListEvidence", "city", ownBody) }
 	number := func(what string) string { return fmt.Sprint(n.number(what, "ListEvidence", "city", ownBody)) }
 
-	e, err := editionfile.Build(editionfile.Bundled(), dataYear)
+	content, err := editionfile.Build(editionfile.Bundled(), dataYear)
 	must(n.t, err)
-	set, pages, err := editionfile.Publish(e, "E-1")
+	e, err := edition.Compile(content)
+	must(n.t, err)
+	set, pages, err := editionfile.Publish(content, "E-1")
 	must(n.t, err)
 	n.send("ministry", set)
 	for _, page := range pages {
@@ -63,7 +66,8 @@ func emissionYear(n *network) {
 		&tx.CommissionBody{Entity: peer, Year: dataYear, Body: "verifier", Document: "C-1"})
 
 	plant := emissionsample.Plant{ID: "u1", Sector: tx.Power, Size: 600}
-	facility, plan, month := plant.Facility(dataYear), emissionsample.Plan(e, tx.Power), plant.Month(dataYear, 12)
+	facility, month := plant.Facility(dataYear), plant.Month(dataYear, 12)
+	plan := emissionsample.Plan(dataYear, e.Parameters([]tx.Sector{tx.Power}))
 	facility.Values[0].Value = "2024-12-01"
 	n.send(peer, facility, plan, month)
 	facility.Values = append(facility.Values, tx.FiledValue{Field: "permit_capacity", Value: number("permitted capacity")})

@@ -121,7 +121,7 @@ func each(firms []*firm, message func(*firm) any) (all []any) {
 }
 
 func (p *player) enrol() {
-	set, pages, err := editionfile.Publish(p.edition, "edition-2025")
+	set, pages, err := editionfile.Publish(p.edition.Content, "edition-2025")
 	p.check(err)
 	p.begin(0, "the edition")
 	p.send(scenario.Ministry, set)
@@ -149,7 +149,7 @@ func (p *player) enrol() {
 	p.begin(2024_12_16, "facilities and plans")
 	plans := map[tx.Sector]*tx.FilePlan{}
 	for sector := tx.Power; sector <= tx.Aluminium; sector++ {
-		plans[sector] = emissionsample.Plan(p.edition, sector)
+		plans[sector] = emissionsample.Plan(dataYear, p.edition.Parameters([]tx.Sector{sector}))
 	}
 	for _, f := range p.firms {
 		p.send(f.id, f.plant.Facility(dataYear), plans[f.plant.Sector])

@@ -58,7 +58,11 @@ type Year struct {
 
 // New invents a year of so many firms, at least 24. Their sectors have about the national market's shares.
 func New(seed uint64, firms int) (*Year, error) {
-	e, err := editionfile.Build(editionfile.Bundled(), dataYear)
+	content, err := editionfile.Build(editionfile.Bundled(), dataYear)
+	if err != nil {
+		return nil, err
+	}
+	e, err := edition.Compile(content)
 	if err != nil {
 		return nil, err
 	}
