@@ -16,10 +16,10 @@ func plainLeaf(key, value []byte) proof.Hash {
 }
 
 // TestNeighbourCannotBeGuessed plays the firms beside one that has pledged. They try every amount against the hashes
-// in the proofs of their own holdings. That finds the pledge under protocol version 1, and not under version 2.
+// in the proofs of their own holdings. That finds the pledge under protocol version 1, and not under later ones.
 func TestNeighbourCannotBeGuessed(t *testing.T) {
 	const held, pledged = 8000, 3137
-	for version, want := range map[uint32]int{1: pledged, 2: -1} {
+	for version, want := range map[uint32]int{1: pledged, 2: -1, 3: -1} {
 		s := newScript(t)
 		s.f.ProtocolVersion = version
 		s.open()

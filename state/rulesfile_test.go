@@ -22,14 +22,13 @@ import (
 // Whoever reads the file need not count lines. Height and position come first; party and
 // reference follow where they are not those of the question.
 
-// runRules runs a file and compares it with what comes of that, or writes it anew.
-func runRules(t *testing.T, path string, run func(*testing.T, *datadriven.TestData) string) {
+// playRules runs a file. It returns the file's lines, and the same with the answers of this run.
+func playRules(t *testing.T, path string, run func(*testing.T, *datadriven.TestData) string) (lines, out []string) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	lines := strings.Split(strings.TrimRight(string(text), "\n"), "\n")
-	var out []string
+	lines = strings.Split(strings.TrimRight(string(text), "\n"), "\n")
 	for i := 0; i < len(lines); i++ {
 		if lines[i] == "" || strings.HasPrefix(lines[i], "#") {
 			out = append(out, lines[i])
@@ -60,7 +59,13 @@ func runRules(t *testing.T, path string, run func(*testing.T, *datadriven.TestDa
 		}
 		out = append(append(append(out, asked...), "----"), answers...)
 	}
-	if again := strings.Join(out, "\n") + "\n"; rewriteGolden() {
+	return lines, out
+}
+
+// runRules runs a file and compares it with the answers, or rewrites it.
+func runRules(t *testing.T, path string, rewrite bool, run func(*testing.T, *datadriven.TestData) string) {
+	lines, out := playRules(t, path, run)
+	if again := strings.Join(out, "\n") + "\n"; rewrite {
 		if err := os.WriteFile(path, []byte(again), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -2,6 +2,7 @@ package state_test
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"flag"
@@ -45,6 +46,9 @@ type script struct {
 	before  [][]byte      // transactions of the block that is being read
 	// prepared are the operations that wait, by the id of their transaction.
 	prepared map[string][]tx.Operation
+	// version is the oldest protocol version that "found since=N" may choose in this run, and chosen the oldest
+	// that it chose; 0 if the file has no such line.
+	version, chosen uint32
 }
 
 func newScript(t testing.TB) *script {
@@ -181,6 +185,9 @@ func (s *script) found(d *datadriven.TestData) {
 		switch a.Key {
 		case "version":
 			s.f.ProtocolVersion = uint32(whole(a.Vals[0]))
+		case "since": // TestRules repeats the file for each later version
+			s.f.ProtocolVersion = max(s.version, uint32(whole(a.Vals[0])))
+			s.chosen = min(cmp.Or(s.chosen, s.f.ProtocolVersion), s.f.ProtocolVersion)
 		case "wall":
 			s.f.ScriptClock = false
 		case "carry": // vintages up to the one that old ones are exchanged for
@@ -393,15 +400,22 @@ var elsewhere = map[tx.Reason]string{
 func TestRules(t *testing.T) {
 	given, all := map[tx.Reason]bool{}, asked{}
 	datadriven.Walk(t, "testdata/rules", func(t *testing.T, path string) {
-		s := newScript(t)
-		s.asked = all
-		runRules(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			s.t = t
-			return s.run(d)
-		})
-		s.close()
-		for r := range s.reasons {
-			given[r] = true
+		for version := uint32(1); version <= state.ProtocolVersion; {
+			s := newScript(t)
+			s.asked, s.version = all, version
+			t.Logf("since= stands for protocol version %d or later", version)
+			runRules(t, path, rewriteGolden() && version == 1, func(t *testing.T, d *datadriven.TestData) string {
+				s.t = t
+				return s.run(d)
+			})
+			s.close()
+			for r := range s.reasons {
+				given[r] = true
+			}
+			if s.chosen == 0 {
+				break
+			}
+			version = s.chosen + 1
 		}
 	})
 	t.Run("rows of the table", func(t *testing.T) { showFrame(t, all) })

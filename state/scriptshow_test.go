@@ -30,7 +30,11 @@ func (s *script) show(d *datadriven.TestData) string {
 	switch arg(0) {
 	case "head":
 		h := v.Head()
-		line(fmt.Sprintf("height %d, day %s, open day %s, version %d, transactions %d, pages missing %d", h.Height, h.Day, h.OpenDay, h.ProtocolVersion, h.Transactions, h.OpeningPagesMissing), nil)
+		version := fmt.Sprint(h.ProtocolVersion)
+		if s.chosen != 0 && h.ProtocolVersion == s.f.ProtocolVersion { // the file runs on several versions
+			version = "as founded"
+		}
+		line(fmt.Sprintf("height %d, day %s, open day %s, version %s, transactions %d, pages missing %d", h.Height, h.Day, h.OpenDay, version, h.Transactions, h.OpeningPagesMissing), nil)
 	case "holdings":
 		all, total, next, err := v.Holdings(arg(1), "", "", 100)
 		for i := range all {

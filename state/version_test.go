@@ -2,7 +2,6 @@ package state_test
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -15,28 +14,36 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// versionOneLedger has a party of every role, and follows protocol version 1.
-func versionOneLedger(t *testing.T) *frameLedger {
+// ledgerOfVersion follows a protocol version, and has a party of every role that the version knows.
+func ledgerOfVersion(t *testing.T, version uint32) *frameLedger {
 	s := newFrameLedger(t, asked{})
 	s.close()
-	s.f.ProtocolVersion, s.fs, s.past, s.entries = 1, vfs.NewMem(), nil, nil
-	s.f.Parties = slices.DeleteFunc(s.f.Parties, func(p tx.OpenAccount) bool { return p.Role.Since() > 1 })
+	s.f.ProtocolVersion, s.fs, s.past, s.entries = version, vfs.NewMem(), nil, nil
+	s.f.Parties = slices.DeleteFunc(s.f.Parties, func(p tx.OpenAccount) bool { return p.Role.Since() > version })
 	s.open()
 	return s
 }
 
-// TestNewerOperationsLeaveNoRecord: on a version-1 ledger a block with a newer operation, alone or prepared, gives
+func eachReleasedVersion(t *testing.T, check func(t *testing.T, version uint32)) {
+	for version := uint32(1); version <= lastReleasedVersion; version++ {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { check(t, version) })
+	}
+}
+
+// TestNewerOperationsLeaveNoRecord: a block with an operation that is newer than the ledger, alone or prepared, gives
 // the hash of a block with a transaction that cannot be decoded, which is all that an older program sees.
-func TestNewerOperationsLeaveNoRecord(t *testing.T) {
-	newer, older := versionOneLedger(t), versionOneLedger(t)
+func TestNewerOperationsLeaveNoRecord(t *testing.T) { eachReleasedVersion(t, checkNewerOperations) }
+
+func checkNewerOperations(t *testing.T, version uint32) {
+	newer, older := ledgerOfVersion(t, version), ledgerOfVersion(t, version)
 	defer newer.close()
 	defer older.close()
 	for _, r := range state.Rules() {
-		if r.Since == 1 {
+		if r.Since <= version {
 			continue
 		}
 		role := roleFor(&r)
-		if role.Since() > 1 {
+		if role.Since() > version {
 			role = tx.Registry // the version is checked before the role
 		}
 		alone := []tx.Operation{newer.smallest(wrapperOf(r.Operation), role)}
@@ -51,13 +58,13 @@ func TestNewerOperationsLeaveNoRecord(t *testing.T) {
 			}
 		}
 	}
-	if newer.ledger.Head().Height == 0 {
+	if version == 1 && newer.ledger.Head().Height == 0 {
 		t.Error("no operation is newer than version 1")
 	}
 }
 
 func TestNewerOperationIsRefusedBeforeRaft(t *testing.T) {
-	for version, want := range map[uint32]tx.Reason{1: tx.OperationNotInVersion, 2: tx.Accepted} {
+	for version, want := range map[uint32]tx.Reason{1: tx.OperationNotInVersion, 2: tx.Accepted, 3: tx.Accepted} {
 		s := newScript(t)
 		s.f.ProtocolVersion = version
 		s.open()
@@ -77,20 +84,22 @@ func TestNewerOperationIsRefusedBeforeRaft(t *testing.T) {
 	}
 }
 
-// TestNewerNamesAreUnknown: version 1 records the same refusals for later names as for names that never exist.
-func TestNewerNamesAreUnknown(t *testing.T) {
-	s := versionOneLedger(t)
+// TestNewerNamesAreUnknown: a version records the same refusals for later names as for names that never exist.
+func TestNewerNamesAreUnknown(t *testing.T) { eachReleasedVersion(t, checkNewerNames) }
+
+func checkNewerNames(t *testing.T, version uint32) {
+	s := ledgerOfVersion(t, version)
 	defer s.close()
 	var parameters []string
 	for _, r := range state.Rules() {
-		if r.Since > 1 {
+		if r.Since > version {
 			parameters = append(parameters, "persons."+r.Operation)
 			policy := &tx.SetPolicy{Operation: r.Operation, Persons: 2}
 			s.expect(tx.BadPolicy, tx.Registry, []tx.Operation{op(&tx.Operation_SetPolicy{SetPolicy: policy})}, "first", "second")
 		}
 	}
 	for _, p := range state.Parameters() {
-		if p.Since > 1 {
+		if p.Since > version {
 			parameters = append(parameters, p.Name)
 		}
 	}
@@ -103,10 +112,10 @@ func TestNewerNamesAreUnknown(t *testing.T) {
 		set := &tx.SetParameter{Name: name, Value: "2", From: s.f.Start.Day()}
 		s.expect(tx.UnknownParameter, tx.Ministry, []tx.Operation{op(&tx.Operation_SetParameter{SetParameter: set})}, "first", "second")
 		if wrongName, _ := state.CheckParameter(&s.f, name, "2"); wrongName == nil {
-			t.Errorf("a version-1 genesis document may set %s", name)
+			t.Errorf("the genesis document may set %s", name)
 		}
 		if slices.ContainsFunc(listed, func(p tx.ParameterValue) bool { return p.Name == name }) {
-			t.Errorf("a version-1 ledger lists %s", name)
+			t.Errorf("the ledger lists %s", name)
 		}
 	}
 }
@@ -128,9 +137,12 @@ func TestActivationLocksNobodyOut(t *testing.T) {
 	strictest := func(version uint32, role tx.Role) int {
 		return rule.New(chain, emptyStore{}, rule.Facts{Time: s.f.Start, Version: version}).Strictest(&rule.Account{Role: role})
 	}
-	for _, role := range tx.Roles() {
-		if before, after := strictest(1, role), strictest(state.ProtocolVersion, role); after > before {
-			t.Errorf("%s needs %d persons to change its keys, and %d in version 1: count further persons in the rule", role, after, before)
+	for version := uint32(1); version < state.ProtocolVersion; version++ {
+		for _, role := range tx.Roles() {
+			if before, after := strictest(version, role), strictest(version+1, role); after > before {
+				t.Errorf("%s needs %d persons to change its keys, and %d in version %d: count further persons in the rule",
+					role, after, before, version)
+			}
 		}
 	}
 }
@@ -145,49 +157,71 @@ func TestRevisedDefault(t *testing.T) {
 	}
 }
 
-// TestVersionOneTables pins what the tables of protocol version 1 contribute to hashes without any transaction
-// naming it: defaults, signing rules, and the records that statements and state roots cover. The file never changes.
-func TestVersionOneTables(t *testing.T) {
-	var have []string
+// lastReleasedVersion is the newest protocol version that a release has closed.
+const lastReleasedVersion = 2
+
+// firstNewRange is the first key range that protocol version 1 does not use.
+const firstNewRange = 0x3a
+
+func tablesFile(version uint32) string { return fmt.Sprintf("testdata/version%d.txt", version) }
+
+// tables lists what the tables of a protocol version contribute to hashes without any transaction naming it:
+// defaults, signing rules, and the records that statements and state roots cover.
+func tables(version uint32) (lines []string) {
 	for _, p := range state.Parameters() {
-		if first, later := p.Defaults(1); p.Since <= 1 {
-			have = append(have, fmt.Sprintf("parameter %s exchange=%t default=%q takes=%q",
+		if first, later := p.Defaults(version); p.Since <= version {
+			lines = append(lines, fmt.Sprintf("parameter %s exchange=%t default=%q takes=%q",
 				p.Name, p.Exchange, defaults(&state.Parameter{Default: first, Later: later}), p.Takes()))
 		}
 	}
 	for _, r := range state.Rules() {
-		if r.Since == 1 {
-			roles := slices.DeleteFunc(r.Roles, func(role tx.Role) bool { return max(role.Since(), r.RolesSince[role]) > 1 })
-			have = append(have, fmt.Sprintf("operation %s roles=%d right=%d persons=%d opening=%t preparable=%t",
-				r.Operation, roles, r.Right, r.Persons, r.Opening, r.Preparable))
+		if r.Since > version {
+			continue
 		}
+		roles := slices.DeleteFunc(slices.Clone(r.Roles), func(role tx.Role) bool { return max(role.Since(), r.RolesSince[role]) > version })
+		line := fmt.Sprintf("operation %s roles=%d right=%d persons=%d opening=%t preparable=%t",
+			r.Operation, roles, r.Right, r.Persons, r.Opening, r.Preparable)
+		if r.InstitutionPairSince != 0 && r.InstitutionPairSince <= version {
+			line += " institution-pair"
+		}
+		lines = append(lines, line)
 	}
 	for _, r := range rule.Records() {
-		if r.Range < firstNewRange {
-			have = append(have, fmt.Sprintf("range %02x key=%q owner=%q past=%d numbers=%d",
+		if version > 1 || r.Range < firstNewRange {
+			lines = append(lines, fmt.Sprintf("range %02x key=%q owner=%q past=%d numbers=%d",
 				r.Range, r.Key, r.Owner, r.Past, len(strings.Fields(r.Numbers))))
 		}
 	}
-	have = append(have, fmt.Sprintf("rights %d", tx.AllRights))
-	text, err := os.ReadFile("testdata/version1.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := strings.Split(strings.TrimSpace(string(text)), "\n")
-	for _, line := range have {
-		if !slices.Contains(want, line) {
-			t.Errorf("protocol version 1 does not have this; give it a later version: %s", line)
+	return append(lines, fmt.Sprintf("rights %d", tx.AllRights))
+}
+
+// TestReleasedVersionTables pins the tables of each released protocol version. The files never change.
+func TestReleasedVersionTables(t *testing.T) {
+	for version := uint32(1); version <= lastReleasedVersion; version++ {
+		have, want := tables(version), pinnedLines(t, tablesFile(version))
+		for _, line := range have {
+			// A range has no version. TestGoldenVersions fails if an earlier version writes to a later one.
+			laterRange := version > 1 && strings.HasPrefix(line, "range ")
+			if !slices.Contains(want, line) && !laterRange {
+				t.Errorf("protocol version %d does not have this; give it a later version: %s", version, line)
+			}
 		}
-	}
-	for _, line := range want {
-		if !slices.Contains(have, line) {
-			t.Errorf("protocol version 1 has lost: %s", line)
+		for _, line := range want {
+			if !slices.Contains(have, line) {
+				t.Errorf("protocol version %d has lost: %s", version, line)
+			}
 		}
 	}
 }
 
-// firstNewRange is the first key range that protocol version 1 does not use.
-const firstNewRange = 0x3a
+// TestNoAdditionIsNewerThanTheProgramVersion: the version gate checks nothing on a ledger of the newest version.
+func TestNoAdditionIsNewerThanTheProgramVersion(t *testing.T) {
+	for name, since := range tx.Additions() {
+		if since > state.ProtocolVersion {
+			t.Errorf("%s is of version %d, which this program does not support", name, since)
+		}
+	}
+}
 
 // emptyStore is a ledger without records.
 type emptyStore struct{}

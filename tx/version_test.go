@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,9 +13,12 @@ import (
 
 const protoPackage = "carbonledger.tx.v1"
 
-// releasedNames reads the messages, enumerations, fields and values of protocol version 1: "Name" and "Name NUMBER".
-func releasedNames(t *testing.T) map[string]bool {
-	text, err := os.ReadFile("../test/compat/testdata/e3f1a5c/surface/proto.txt")
+// releases are the frozen sets of test/compat, by the protocol version that each closed.
+var releases = map[uint32]string{1: "e3f1a5c", 2: "4f746d7"}
+
+// releasedNames reads the messages, enumerations, fields and values of a release: "Name" and "Name NUMBER".
+func releasedNames(t *testing.T, release string) map[string]bool {
+	text, err := os.ReadFile("../test/compat/testdata/" + release + "/surface/proto.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,21 +89,32 @@ func unreleased(released map[string]bool, types map[string]protoreflect.Descript
 	return names
 }
 
-// TestVersionTableIsComplete fails for anything that a transaction can contain and that neither protocol version 1
-// nor the version table has.
+// TestVersionTableIsComplete fails for anything that a transaction can contain, unless the version table gives it the
+// first protocol version whose release has it, or one after the last release.
 func TestVersionTableIsComplete(t *testing.T) {
-	released := releasedNames(t)
-	added := unreleased(released, descriptorsFrom(t, "Body", "OrderBody"))
-	for _, name := range added {
-		if additions[name] < 2 {
-			t.Errorf("%s is not in protocol version 1: add it to the table in version.go", name)
+	// lacking is, for each addition, the newest released version that lacks it.
+	lacking := map[string]uint32{}
+	for version, release := range releases {
+		released := releasedNames(t, release)
+		for _, name := range unreleased(released, descriptorsFrom(t, "Body", "OrderBody")) {
+			lacking[name] = max(lacking[name], version)
+		}
+		checkUngated(t, released)
+	}
+	for name, version := range lacking {
+		if additions[name] != version+1 {
+			t.Errorf("%s is not in protocol version %d: give it version %d in the table in version.go", name, version, version+1)
 		}
 	}
 	for name := range additions {
-		if !slices.Contains(added, name) {
+		if lacking[name] == 0 {
 			t.Errorf("the version table lists %s, which is not an addition to what a transaction can contain", name)
 		}
 	}
+}
+
+// checkUngated fails for additions that the version gate cannot hide from a release.
+func checkUngated(t *testing.T, released map[string]bool) {
 	// The gate looks at operations only.
 	for _, name := range []string{"Transaction", "Signature", "Body", "Block"} {
 		for _, field := range unreleased(released, map[string]protoreflect.Descriptor{name: descriptorsFrom(t, name)[name]}) {
@@ -109,15 +122,20 @@ func TestVersionTableIsComplete(t *testing.T) {
 		}
 	}
 	// An older program records its refusal of a page that it cannot decode, so the gate cannot hide a change here.
-	for _, name := range unreleased(released, descriptorsFrom(t, "OpeningPage")) {
-		t.Errorf("%s changes what an opening page can contain: add a new operation instead", name)
+	for _, name := range unreleased(released, descriptorsFrom(t, "OpeningPage", "EditionContent")) {
+		t.Errorf("%s changes what a page of an opening position or an edition can contain: add a new operation instead", name)
 	}
 }
 
 // TestAddedFieldsAreOptional: a message field that is not a pointer is always encoded, which would change the bytes
 // of old transactions and records.
 func TestAddedFieldsAreOptional(t *testing.T) {
-	released := releasedNames(t)
+	for _, release := range releases {
+		checkOptional(t, releasedNames(t, release))
+	}
+}
+
+func checkOptional(t *testing.T, released map[string]bool) {
 	for name := range released {
 		message := gogoproto.MessageType(protoPackage + "." + name)
 		if message == nil {

@@ -25,9 +25,10 @@ func newProtocolSetCommand(g *access.Flags) *cobra.Command {
 		Long: `Activate the next protocol version from a given day. Each voter signs which versions its
 program supports. This command fetches those statements and names the voters that are
 not ready. A majority must be ready. A voter excluded with --without stops on that day
-until it is upgraded. To cancel before that day, set the current version without --from.`,
-		Example: `  carbonledger protocol set 2 --from 2026-03-02 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key
-  carbonledger protocol set 1 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key`,
+until it is upgraded. To cancel before that day, set the current version without --from.
+Versions are activated one at a time: a version-1 network goes to 2, and then to 3.`,
+		Example: `  carbonledger protocol set 3 --from 2026-03-02 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key
+  carbonledger protocol set 2 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key`,
 		Args: cobra.ExactArgs(1),
 	}
 	s.AddFlags(cmd)

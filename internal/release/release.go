@@ -21,6 +21,8 @@ const (
 	Format3 = "f66bc66"
 	// Version1 is the release that fixed protocol version 1.
 	Version1 = "e3f1a5c"
+	// Version2 is the release that fixed protocol version 2.
+	Version2 = "4f746d7"
 )
 
 // Checkout writes the files of a commit into dir. The repository is the one that contains the

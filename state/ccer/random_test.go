@@ -167,7 +167,7 @@ func TestRandomHistories(t *testing.T) {
 	for seed := range *seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			h := &history{
-				ledger: newLedger(t, 2), r: rand.New(rand.NewPCG(seed, 38)), issued: map[string]tx.Tonnes{}, held: map[[2]string]tx.Tonnes{},
+				ledger: newLedger(t, 2+uint32(seed)%(state.ProtocolVersion-1)), r: rand.New(rand.NewPCG(seed, 38)), issued: map[string]tx.Tonnes{}, held: map[[2]string]tx.Tonnes{},
 				cancelled: map[string][]tx.Tonnes{}, reports: map[tx.ProjectNumber]uint32{}, owed: map[string]tx.Tonnes{}, accepted: accepted,
 			}
 			h.allowProjects()

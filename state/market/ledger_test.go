@@ -53,7 +53,7 @@ func newLedger(t testing.TB, s setup) *ledger {
 	l := &ledger{t: t, keys: map[string][]tx.PrivateKey{}, options: state.Options{FS: vfs.NewMem(), CheckConservation: !s.unchecked}}
 	hash := sha256.Sum256([]byte("market"))
 	l.founding = tx.Founding{
-		ChainID: "market", LogOrigin: "log.test/market", Hash: hash, ProtocolVersion: 2, ScriptClock: true,
+		ChainID: "market", LogOrigin: "log.test/market", Hash: hash, ProtocolVersion: state.ProtocolVersion, ScriptClock: true,
 		Start: s.day.Start(), ClosedDays: s.closed,
 		Validators: []tx.Validator{{
 			Name: "n1", Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: true, IncarnationSha256: hash[:],

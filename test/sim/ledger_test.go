@@ -29,16 +29,22 @@ const (
 	compareBlocks     = 150
 )
 
-// TestLedger plays seeded operations on one ledger and compares every receipt at
+// TestLedger plays seeded operations on one ledger of each protocol version and compares every receipt at
 // once with the model, and every balance now and then.
 func TestLedger(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	p := newPlay(t, *first)
+	for seed := *first; seed < *first+modelledVersions; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { playLedger(t, seed) })
+	}
+}
+
+func playLedger(t *testing.T, seed uint64) {
+	p := newPlay(t, seed)
 	begin, asked, accepted := time.Now(), 0, 0
 	kinds, reasons, pairs := map[string][2]int{}, map[tx.Reason]int{}, map[string]int{}
 	stride := max(1, min(40, 2_400_000/max(1, *ledgerOperations)))
-	w := newWorkload(*first, p.model, stride, true)
+	w := newWorkload(seed, p.model, stride, true)
 	queue := w.start()
 	every := max(compareBlocks, *ledgerOperations/blockTransactions/100)
 	for block := 1; asked < *ledgerOperations; block++ {
@@ -82,13 +88,13 @@ func TestLedger(t *testing.T) {
 		fault, at := p.block(raws, block%every == 0 || asked >= *ledgerOperations)
 		if fault != "" {
 			t.Fatalf("seed %d, %d operations, block %d: %s\nto repeat: go test ./test/sim -run TestLedger -sim.seed=%d -sim.operations=%d\nthe fewest transactions with it:\n%s",
-				*first, asked, block, fault, *first, *ledgerOperations, shrunk(t, *first, p.history, at, fault))
+				seed, asked, block, fault, seed, *ledgerOperations, shrunk(t, seed, p.history, at, fault))
 		}
 	}
 	p.checkState()
-	t.Logf("seed %d: %d operations in %d blocks, %d %% accepted, up to %s, in %s", *first, asked, p.height, 100*accepted/asked, p.model.today(), time.Since(begin).Round(time.Second))
+	t.Logf("seed %d: %d operations in %d blocks, %d %% accepted, up to %s, in %s", seed, asked, p.height, 100*accepted/asked, p.model.today(), time.Since(begin).Round(time.Second))
 	// What is rare comes in the default run, and in long ones.
-	whole := *ledgerOperations >= 20_000 && *first == 1 || *ledgerOperations >= 200_000
+	whole := *ledgerOperations >= 20_000 && seed == 1 || *ledgerOperations >= 200_000
 	for _, name := range sortedKeys(p.model.rows) {
 		k := kinds[name]
 		if modelledElsewhere(name) {

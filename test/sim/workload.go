@@ -92,11 +92,15 @@ func newWorkload(seed uint64, m *model, stride int, alone bool) *workload {
 	return w
 }
 
+// modelledVersions is how many protocol versions the model knows: all from version 2 on. Seeds take them in turn,
+// the newest first.
+const modelledVersions = state.ProtocolVersion - 1
+
 // founding changes a test chain's: five vintages, entities of two provinces, and
 // dates that come by soon.
 func founding(seed uint64) func(*tx.Founding) {
 	return func(f *tx.Founding) {
-		f.ProtocolVersion = state.ProtocolVersion
+		f.ProtocolVersion = state.ProtocolVersion - uint32((seed-1)%modelledVersions)
 		f.Start = tx.Day(20241008).Start()
 		f.Instruments = nil
 		for i := range 5 {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"carbonledger/state"
 	"carbonledger/tx"
 )
 
@@ -347,7 +346,8 @@ func (w *workload) governance() request {
 	case 3, 4:
 		return ask(pick(w, "ministry", "registry", "exchange"), &tx.TakeStateRoot{})
 	case 0:
-		return ask("ministry", &tx.SetProtocolVersion{Version: uint32(pick(w, 0, state.ProtocolVersion, state.ProtocolVersion+2))})
+		version := w.m.founding.ProtocolVersion
+		return ask("ministry", &tx.SetProtocolVersion{Version: pick(w, 0, version, version+2)})
 	case 1:
 		return ask("registry", &tx.BringForward{AsOf: 20241001, PageSha256: [][]byte{w.m.founding.Hash[:]}})
 	case 2:
