@@ -167,6 +167,7 @@ const speedAfter = "after %d"
 func build(ctx context.Context, dir, module, pkg string) (string, error) {
 	program := filepath.Join(dir, "program")
 	cmd := exec.CommandContext(ctx, "go", "run", "-C", module, "-exec=cp", pkg, program) // linked once, unlike by "go build"
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")                                      // as a release is built
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build %s: %w\n%s", pkg, err, out)
 	}
