@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/terminal"
 	"carbonledger/node/datadir"
 
 	"github.com/spf13/cobra"
@@ -91,12 +92,12 @@ func (u *unit) fill(file *settings) (err error) {
 		}
 	}
 	for _, path := range []string{u.Program, u.Config, u.Data} {
-		// systemd reads spaces, quotes, $ and % in a way of its own.
-		if !filepath.IsAbs(path) || strings.ContainsAny(path, " \t\n\"'\\$%;") {
-			return exit.Usage(fmt.Errorf("a unit cannot name %q: use a full path without spaces, quotes, $ and %%", path))
+		// systemd reads spaces, quotes, $ and % in a way of its own, and standard output escapes invisible characters.
+		if !filepath.IsAbs(path) || strings.ContainsAny(path, " \t\n\"'\\$%;") || terminal.Visible(path) != path {
+			return exit.Usage(fmt.Errorf("a unit cannot name %q: use a full path in UTF-8 without invisible characters, spaces, quotes, $ and %%", path))
 		}
 	}
-	if strings.ContainsAny(u.User, " \t\n") || u.User == "" {
+	if strings.ContainsAny(u.User, " \t\n") || u.User == "" || terminal.Visible(u.User) != u.User {
 		return exit.Usage(fmt.Errorf("--user %q is no user's name", u.User))
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/terminal"
 )
 
 // firstPage runs the command, opens the address that it prints, and stops it.
@@ -22,7 +23,7 @@ func firstPage(t *testing.T, args ...string) string {
 	printed, out := io.Pipe()
 	root, ended := cli.Commands(), make(chan error, 1)
 	root.SetArgs(append(args, "--json", "--timeout", "2m"))
-	root.SetOut(out)
+	root.SetOut(&terminal.Writer{To: out}) // as in cli.Run
 	go func() {
 		err := root.ExecuteContext(ctx)
 		out.CloseWithError(err)

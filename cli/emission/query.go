@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/listing"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -42,10 +43,10 @@ func reads(cmd *cobra.Command, who access.Identity) {
 // lists completes a command that prints a whole list.
 func (c commands) lists(cmd *cobra.Command, who access.Identity, fill func(l ledger, args []string, t *output.Table) error) *cobra.Command {
 	reads(cmd, who)
-	csv := cmd.Flags().Bool("csv", false, "print CSV; the height goes to standard error")
+	format := listing.AddFlags(cmd)
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		if *csv && c.g.JSON {
-			return exit.Usage(errors.New("give --json or --csv"))
+		if err := format.Check(c.g.JSON); err != nil {
+			return err
 		}
 		return c.ask(cmd, who, func(l ledger) error {
 			var t output.Table
@@ -53,7 +54,7 @@ func (c commands) lists(cmd *cobra.Command, who access.Identity, fill func(l led
 				return err
 			}
 			t.Total = new(uint64(len(t.Rows)))
-			return t.Print(cmd.OutOrStdout(), cmd.ErrOrStderr(), output.Format{JSON: c.g.JSON, CSV: *csv})
+			return format.Print(cmd, &t, c.g.JSON)
 		})
 	}
 	return cmd

@@ -21,7 +21,7 @@ func TestCSVOpensInExcel(t *testing.T) {
 	table := Table{Columns: []string{"name", "uscc", "tonnes"}, Rows: [][]any{{"=青岚", "914200001234567890", tx.Tonnes(-5)}}}
 	var b strings.Builder
 	want := "\ufeffname,uscc,tonnes\n'=青岚,'914200001234567890,-5\n"
-	if err := table.Print(&b, io.Discard, Format{CSV: true}); err != nil || b.String() != want {
+	if err := table.Print(&b, io.Discard, Format{CSV: true, Excel: true}); err != nil || b.String() != want {
 		t.Errorf("got %q, %v", &b, err)
 	}
 }

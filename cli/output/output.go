@@ -253,7 +253,12 @@ func (t *Table) Hide(rows int, hidden []string, names map[string]string) {
 }
 
 // Format says how a list is printed.
-type Format struct{ JSON, CSV bool }
+type Format struct {
+	JSON, CSV bool
+	// Excel makes CSV a file for Excel: it begins with a byte order mark, and all-digit credit codes are kept as text.
+	// Do not use it with a terminal.Writer, which escapes the mark.
+	Excel bool
+}
 
 // Print writes the table with its page: a list always says its height and whether it
 // is complete, and how many items the whole has unless it begins behind a cursor.
@@ -262,7 +267,7 @@ func (t *Table) Print(to, errTo io.Writer, f Format) error {
 	case f.JSON:
 		return t.printJSON(to)
 	case f.CSV:
-		if err := t.printCSV(to); err != nil {
+		if err := t.printCSV(to, f.Excel); err != nil {
 			return err
 		}
 		_, err := fmt.Fprintln(errTo, t.extent())
@@ -328,8 +333,15 @@ func (t *Table) printJSON(to io.Writer) error {
 	return json.NewEncoder(to).Encode(r)
 }
 
-// printCSV writes a table that Excel opens as UTF-8, and in which it takes no text for a formula.
-func (t *Table) printCSV(to io.Writer) error {
+// printCSV writes a table in which no spreadsheet takes a text for a formula.
+func (t *Table) printCSV(to io.Writer, forExcel bool) error {
+	escape := table.EscapeFormula
+	if forExcel {
+		escape = table.Escape
+		if _, err := io.WriteString(to, textfile.BOM); err != nil {
+			return err
+		}
+	}
 	all := [][]string{t.Columns}
 	for _, row := range t.Rows {
 		cells := make([]string, len(row))
@@ -338,13 +350,10 @@ func (t *Table) printCSV(to io.Writer) error {
 			switch v.(type) {
 			case tx.Tonnes, tx.Fen, Price, int64: // which may be negative
 			default:
-				cells[i] = table.Escape(cells[i])
+				cells[i] = escape(cells[i])
 			}
 		}
 		all = append(all, cells)
-	}
-	if _, err := io.WriteString(to, textfile.BOM); err != nil {
-		return err
 	}
 	return csv.NewWriter(to).WriteAll(all)
 }

@@ -25,7 +25,7 @@ func TestTable(t *testing.T) {
 	for f, want := range map[Format]string{
 		{}: "PARTY       TONNES  YUAN      DAY         KEY\nplant, the  1,200   1,234.56  -           ff\n-           0       0.00      2024-01-02  -\n" +
 			"2 of 3 holdings at height 7; goes on: --cursor abc, or --all\n",
-		{CSV: true}: "\ufeffparty,tonnes,yuan,day,key\n\"plant, the\",1200,1234.56,,ff\n,0,0.00,2024-01-02,\n",
+		{CSV: true}: "party,tonnes,yuan,day,key\n\"plant, the\",1200,1234.56,,ff\n,0,0.00,2024-01-02,\n",
 		{JSON: true}: `{"height":7,"total":3,"complete":false,"cursor":"abc","holdings":[{"party":"plant, the","tonnes":1200,"yuan":"1234.56","day":"","key":"ff"},` +
 			`{"party":"","tonnes":0,"yuan":"0.00","day":"2024-01-02","key":""}]}` + "\n",
 	} {
@@ -47,7 +47,7 @@ func TestTable(t *testing.T) {
 	trap.Row(Lines{"@SUM(A1)"}, int64(-3))
 	trap.Row(shownText("-1"), Price(5))
 	out.Reset()
-	if err := trap.printCSV(&out); err != nil || out.String() != "\ufeffapplication,yuan\n\"'=HYPERLINK(\"\"http://x\"\",\"\"y\"\")\",-5.00\n'+1 -1,-7\n'@SUM(A1),-3\n'-1,0.05\n" {
+	if err := trap.printCSV(&out, false); err != nil || out.String() != "application,yuan\n\"'=HYPERLINK(\"\"http://x\"\",\"\"y\"\")\",-5.00\n'+1 -1,-7\n'@SUM(A1),-3\n'-1,0.05\n" {
 		t.Errorf("a formula prints %q, %v", out.String(), err)
 	}
 	for want, list := range map[string]Table{

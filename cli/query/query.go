@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/listing"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/cli/receipt"
@@ -27,7 +28,6 @@ import (
 type querying struct {
 	g         *access.Flags
 	minHeight uint64
-	csv       bool
 	all       bool
 	cursor    string
 	limit     uint32
@@ -114,7 +114,7 @@ type pageRequest struct {
 // list makes the command of a query for a list; next fetches a page and adds
 // its rows.
 func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, columns []string, paged bool, next func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error)) *cobra.Command {
-	cmd.Flags().BoolVar(&q.csv, "csv", false, "print CSV; height, total and cursor go to standard error")
+	format := listing.AddFlags(cmd)
 	if paged {
 		cmd.Flags().BoolVar(&q.all, "all", false, "read page after page to the end")
 		cmd.Flags().StringVar(&q.cursor, "cursor", "", "where the last page ended")
@@ -152,8 +152,8 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 	}
 	q.lists[cmd] = read
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if q.csv && q.g.JSON {
-			return exit.Usage(errors.New("give --json or --csv"))
+		if err := format.Check(q.g.JSON); err != nil {
+			return err
 		}
 		return q.g.Ask(cmd, a, func(ctx context.Context, c *api.Client) error {
 			if err := resolveAccounts(ctx, c, cmd, args); err != nil {
@@ -163,7 +163,7 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 			if err != nil {
 				return err
 			}
-			return t.Print(cmd.OutOrStdout(), cmd.ErrOrStderr(), output.Format{JSON: q.g.JSON, CSV: q.csv})
+			return format.Print(cmd, t, q.g.JSON)
 		})
 	}
 	return cmd

@@ -13,6 +13,7 @@ import (
 // Writer writes text for a terminal. What a server, a node or a file says may hold
 // characters that move the cursor, colour what follows or turn its order round: those
 // are written as escapes, in the form that JSON has, so that JSON stays what it was.
+// All standard output passes through it, also into a pipe or a file, so commands write binary data only to named files.
 type Writer struct {
 	To io.Writer
 	// part is the beginning of a character whose end is not here yet.

@@ -2,8 +2,10 @@ package terminal
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"testing"
+	"unicode"
 )
 
 // TestVisible: no character of others' text does anything at a terminal.
@@ -28,6 +30,22 @@ func TestVisible(t *testing.T) {
 				t.Errorf("%q after %d bytes: %q, %v", text, at, out.String(), err)
 			}
 		}
+	}
+}
+
+func TestJSONKeepsItsValue(t *testing.T) {
+	var all []rune
+	for r := range rune(unicode.MaxRune + 1) {
+		all = append(all, '\\', r)
+	}
+	var out bytes.Buffer
+	var got string
+	w := &Writer{To: &out}
+	if err := errors.Join(json.NewEncoder(w).Encode(string(all)), w.End(), json.Unmarshal(out.Bytes(), &got)); err != nil {
+		t.Fatal(err)
+	}
+	if got != string(all) {
+		t.Error("a JSON string of all characters has another value after escaping")
 	}
 }
 

@@ -154,7 +154,7 @@ func (s *Site) file(ctx context.Context, m *made, form string, words []string) (
 		return nil, "", err
 	}
 	var b bytes.Buffer
-	if err := t.Print(&b, io.Discard, output.Format{JSON: form == "json", CSV: form == "csv"}); err != nil {
+	if err := t.Print(&b, io.Discard, output.Format{JSON: form == "json", CSV: form == "csv", Excel: true}); err != nil {
 		return nil, "", err
 	}
 	m.body, m.height, m.tag = b.Bytes(), newest, strconv.FormatUint(t.Page.Height, 10)

@@ -83,6 +83,11 @@ func TestSite(t *testing.T) {
 			t.Errorf("only %d links were found", len(seen))
 		}
 	})
+	t.Run("CSV for Excel", func(t *testing.T) {
+		if _, file := visit(t, root+"data/parties.csv"); !strings.HasPrefix(file, "\ufeffid,") {
+			t.Errorf("the download does not begin with one byte order mark: %q", file)
+		}
+	})
 	t.Run("first language", func(t *testing.T) {
 		for _, c := range []struct {
 			accept, from string

@@ -26,7 +26,15 @@ var (
 // Escape returns text as a CSV cell that a spreadsheet keeps as it is. An apostrophe precedes text that would be evaluated as
 // a formula, and an all-digit credit code, which would be rounded. Read removes it again.
 func Escape(cell string) string {
-	if formula.MatchString(cell) || code.MatchString(cell) {
+	if code.MatchString(cell) {
+		return "'" + cell
+	}
+	return EscapeFormula(cell)
+}
+
+// EscapeFormula is Escape for programs: it leaves credit codes as they are.
+func EscapeFormula(cell string) string {
+	if formula.MatchString(cell) {
 		return "'" + cell
 	}
 	return cell
