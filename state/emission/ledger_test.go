@@ -48,6 +48,7 @@ func newLedger(t testing.TB, start tx.Day, sectors ...tx.Sector) *ledger {
 	for _, o := range []tx.OpenAccount{
 		{Id: "ministry", Role: tx.Ministry}, {Id: "registry", Role: tx.Registry}, {Id: "timekeeper", Role: tx.Timekeeper},
 		{Id: "province", Role: tx.RegionDepartment}, {Id: "body", Role: tx.VerificationBody}, {Id: "ccer", Role: tx.CCERRegistry}, firm,
+		{Id: "city", Role: tx.CityDepartment, Region: "province"}, {Id: "other-city", Role: tx.CityDepartment, Region: "province"},
 	} {
 		o.Name = o.Id
 		for person := range 3 {
