@@ -20,7 +20,7 @@ func (v *View) Conservation() (tx.Conservation, error) {
 	broken := func(format string, args ...any) { c.Breaks = append(c.Breaks, fmt.Sprintf(format, args...)) }
 	sums := map[string]*book.Holding{}
 	var err error
-	for key, value := range v.each([]byte{book.RangeHolding}, &err) {
+	for key, value := range v.unfiltered().each([]byte{book.RangeHolding}, &err) {
 		party, code := rule.CutKey(string(key))
 		if sums[code] == nil {
 			sums[code] = new(book.Holding)
@@ -83,16 +83,16 @@ func (v *View) Conservation() (tx.Conservation, error) {
 // it stands for. What an earlier register surrendered and offset left no holding here.
 func (v *View) conserveCompliance(surrendered tx.Tonnes, broken func(string, ...any)) (err error) {
 	var counted, offset, byVintage, booked, submitted, waiting, before tx.Tonnes
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Obligation]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Obligation]()}, &err) {
 		var o tx.Obligation
 		rule.Decode(value, &o)
 		counted, offset, submitted, before = counted+o.Surrendered-o.SurrenderedBefore, offset+o.Offset-o.OffsetBefore, submitted+o.Submitted, before+o.SurrenderedBefore
 	}
-	for _, value := range v.each([]byte{compliance.RangeYear}, &err) {
+	for _, value := range v.unfiltered().each([]byte{compliance.RangeYear}, &err) {
 		y := compliance.DecodeYearFacts(value)
 		byVintage, waiting = byVintage+tx.Tonnes(y.OwnVintage+y.Older), waiting+tx.Tonnes(y.Submitted)
 	}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Cancellation]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Cancellation]()}, &err) {
 		var k tx.Cancellation
 		if rule.Decode(value, &k); k.Booked != 0 {
 			booked += k.Tonnes
@@ -114,7 +114,7 @@ func (v *View) conserveCompliance(surrendered tx.Tonnes, broken func(string, ...
 func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(string, ...any)) (err error) {
 	open := map[string]tx.Tonnes{}
 	var surrenders, submitted tx.Tonnes
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Application]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Application]()}, &err) {
 		var a tx.Application
 		if rule.Decode(value, &a); a.State != tx.ApplicationSubmitted {
 			continue
@@ -124,7 +124,7 @@ func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(s
 			surrenders += a.Tonnes
 		}
 	}
-	for _, value := range v.each([]byte{compliance.RangeYear}, &err) {
+	for _, value := range v.unfiltered().each([]byte{compliance.RangeYear}, &err) {
 		submitted += tx.Tonnes(compliance.DecodeYearFacts(value).Submitted)
 	}
 	for _, i := range v.at.chain.Instruments {
@@ -143,7 +143,7 @@ func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(s
 func (v *View) conserveEncumbered(broken func(string, ...any)) (err error) {
 	type claims struct{ pledged, frozen tx.Tonnes }
 	open := map[string]claims{}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.PledgeRecord]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.PledgeRecord]()}, &err) {
 		var r tx.PledgeRecord
 		if rule.Decode(value, &r); !r.Released {
 			c := open[r.Pledgor+"\x00"+r.Instrument]
@@ -151,14 +151,14 @@ func (v *View) conserveEncumbered(broken func(string, ...any)) (err error) {
 			open[r.Pledgor+"\x00"+r.Instrument] = c
 		}
 	}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.FreezeRecord]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.FreezeRecord]()}, &err) {
 		var r tx.FreezeRecord
 		rule.Decode(value, &r)
 		c := open[r.Party+"\x00"+r.Instrument]
 		c.frozen += r.Tonnes
 		open[r.Party+"\x00"+r.Instrument] = c
 	}
-	for key, value := range v.each([]byte{book.RangeHolding}, &err) {
+	for key, value := range v.unfiltered().each([]byte{book.RangeHolding}, &err) {
 		h, c := book.DecodeHolding(value), open[string(key)]
 		if h.Of[book.Pledged] != c.pledged || h.Of[book.Frozen] != c.frozen {
 			party, code := rule.CutKey(string(key))
@@ -173,7 +173,7 @@ func (v *View) conserveRegions(broken func(string, ...any)) (err error) {
 	type place struct{ region, instrument string }
 	var all []place
 	sums := map[place]tx.Tonnes{}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Allocation]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Allocation]()}, &err) {
 		var a tx.Allocation
 		if rule.Decode(value, &a); a.AtRegion == 0 {
 			continue
@@ -211,7 +211,7 @@ func (v *View) conserveCCER(c *tx.Conservation, broken func(string, ...any)) err
 		Registered: tx.Tonnes(s.Registered), Cancelled: tx.Tonnes(s.Cancelled), NationalOffset: tx.Tonnes(s.National),
 	}
 	held := map[string]tx.Tonnes{}
-	for key, value := range v.each([]byte{book.RangeReductionHeld}, &err) {
+	for key, value := range v.unfiltered().each([]byte{book.RangeReductionHeld}, &err) {
 		party, batch := rule.CutKey(string(key))
 		n := tx.Tonnes(rule.Number(value))
 		if n < 0 {
@@ -219,13 +219,13 @@ func (v *View) conserveCCER(c *tx.Conservation, broken func(string, ...any)) err
 		}
 		held[batch], r.Held = held[batch]+n, r.Held+n
 	}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Application]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Application]()}, &err) {
 		var a tx.Application
 		if rule.Decode(value, &a); a.Kind == tx.OffsetApplication && a.State == tx.ApplicationSubmitted {
 			held[a.Batch], r.Submitted = held[a.Batch]+a.Tonnes, r.Submitted+a.Tonnes
 		}
 	}
-	for key, value := range v.each([]byte{rule.RangeOf[tx.Reduction]()}, &err) {
+	for key, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Reduction]()}, &err) {
 		var batch tx.Reduction
 		if rule.Decode(value, &batch); batch.Tonnes != held[string(key)]+batch.Cancelled {
 			broken("batch %s: %d t registered, %d t are held or cancelled", key, batch.Tonnes, held[string(key)]+batch.Cancelled)
@@ -245,7 +245,7 @@ func (v *View) conserveMoney(c *tx.Conservation) error {
 	}
 	s := book.DecodeMoneySupply(b)
 	c.Money = tx.MoneySupply{BroughtForward: tx.Fen(s.BroughtForward), Deposited: tx.Fen(s.Deposited), Withdrawn: tx.Fen(s.Withdrawn)}
-	for key, value := range v.each([]byte{book.RangeMoney}, &err) {
+	for key, value := range v.unfiltered().each([]byte{book.RangeMoney}, &err) {
 		var m book.Money
 		m.Read(value)
 		if m.Balance < 0 || m.Locked < 0 || m.Proceeds < 0 {

@@ -21,6 +21,7 @@ var epochRules = []*rule.Rule{
 	{
 		Operation: "TakeStateRoot", Chinese: "请求状态根", English: "request for a state root",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.Auditor}, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.Everybody,
 		Says:        "leave the root of the ledger's state in the log, as the block of this transaction leaves it",
 		SaysChinese: "将本笔交易所属区块执行后的账本状态根留存于日志",
 		Command: rule.Command{
@@ -331,7 +332,7 @@ func (r *reader) chosen(err *error) iter.Seq2[[]byte, proof.Hash] {
 	return func(yield func([]byte, proof.Hash) bool) {
 		var whole []byte
 		for _, of := range rule.ChosenRanges {
-			for key, value := range r.each([]byte{of}, err) {
+			for key, value := range r.unfiltered().each([]byte{of}, err) {
 				whole = append(append(whole[:0], of), key...)
 				if !yield(whole, sha256.Sum256(value)) {
 					return

@@ -34,7 +34,7 @@ func (v *View) Position() (o tx.BringForward, p tx.OpeningPage, err error) {
 
 func (v *View) positionOfUnits(x *rule.Tx, o *tx.BringForward, p *tx.OpeningPage) (err error) {
 	held := map[string]tx.Tonnes{}
-	for key, value := range v.each([]byte{book.RangeHolding}, &err) {
+	for key, value := range v.unfiltered().each([]byte{book.RangeHolding}, &err) {
 		party, instrument := rule.CutKey(string(key))
 		h := book.DecodeHolding(value)
 		row := tx.OpeningHolding{
@@ -59,7 +59,7 @@ func (v *View) positionOfUnits(x *rule.Tx, o *tx.BringForward, p *tx.OpeningPage
 		i := &x.Chain.Instruments[i]
 		o.Instruments = append(o.Instruments, tx.InstrumentPosition{Instrument: i.Code, Tonnes: held[i.Code], Close: market.PreviousClose(x, i, x.Today())})
 	}
-	for key, value := range v.each([]byte{book.RangeNetSales}, &err) {
+	for key, value := range v.unfiltered().each([]byte{book.RangeNetSales}, &err) {
 		party, instrument := rule.CutKey(string(key[4:]))
 		var sold, bought int64
 		if rule.Numbers(value, &sold, &bought); sold > 0 || bought > 0 {
@@ -73,7 +73,7 @@ func (v *View) positionOfUnits(x *rule.Tx, o *tx.BringForward, p *tx.OpeningPage
 func yearOf(key []byte) tx.Year { return tx.Year(binary.BigEndian.Uint32(key)) }
 
 func (v *View) positionOfMoney(_ *rule.Tx, o *tx.BringForward, p *tx.OpeningPage) (err error) {
-	for key, value := range v.each([]byte{book.RangeMoney}, &err) {
+	for key, value := range v.unfiltered().each([]byte{book.RangeMoney}, &err) {
 		var m book.Money
 		if m.Read(value); m.Balance > 0 {
 			o.Money += m.Balance
@@ -85,13 +85,13 @@ func (v *View) positionOfMoney(_ *rule.Tx, o *tx.BringForward, p *tx.OpeningPage
 
 // positionOfClaims has the open pledges and freezes.
 func (v *View) positionOfClaims(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage) (err error) {
-	for _, value := range v.each([]byte{rule.RangeOf[tx.PledgeRecord]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.PledgeRecord]()}, &err) {
 		var r tx.PledgeRecord
 		if rule.Decode(value, &r); !r.Released {
 			p.Pledges = append(p.Pledges, r)
 		}
 	}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.FreezeRecord]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.FreezeRecord]()}, &err) {
 		var r tx.FreezeRecord
 		if rule.Decode(value, &r); r.Tonnes > 0 {
 			r.Lifts, r.Carried = nil, 0
@@ -102,12 +102,12 @@ func (v *View) positionOfClaims(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPag
 }
 
 func (v *View) positionOfCCER(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage) (err error) {
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Reduction]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Reduction]()}, &err) {
 		var r tx.Reduction
 		rule.Decode(value, &r)
 		p.CcerBatches = append(p.CcerBatches, tx.OpeningBatch{Batch: r.Batch, Project: r.Project, Document: r.Document, Old: r.Old, Cancelled: r.Cancelled})
 	}
-	for key, value := range v.each([]byte{book.RangeReductionHeld}, &err) {
+	for key, value := range v.unfiltered().each([]byte{book.RangeReductionHeld}, &err) {
 		party, batch := rule.CutKey(string(key))
 		if n := tx.Tonnes(rule.Number(value)); n > 0 {
 			p.CcerHoldings = append(p.CcerHoldings, tx.ReductionHolding{Party: party, Batch: batch, Tonnes: n})
@@ -117,20 +117,20 @@ func (v *View) positionOfCCER(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage)
 }
 
 func (v *View) positionOfDuties(x *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage) (err error) {
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Verification]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Verification]()}, &err) {
 		var r tx.Verification
 		rule.Decode(value, &r)
 		if r.Height = 0; r.Tonnes > 0 { // a computed result can be 0 t
 			p.Verifications = append(p.Verifications, r)
 		}
 	}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Allocation]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Allocation]()}, &err) {
 		var a tx.Allocation
 		if rule.Decode(value, &a); a.Pre || a.Final {
 			p.Allocations = append(p.Allocations, a)
 		}
 	}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Obligation]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Obligation]()}, &err) {
 		var o tx.Obligation
 		rule.Decode(value, &o)
 		if o.Submitted > 0 {
@@ -140,13 +140,13 @@ func (v *View) positionOfDuties(x *rule.Tx, _ *tx.BringForward, p *tx.OpeningPag
 			p.Obligations = append(p.Obligations, o)
 		}
 	}
-	for key, value := range v.each([]byte{compliance.RangeYear}, &err) {
+	for key, value := range v.unfiltered().each([]byte{compliance.RangeYear}, &err) {
 		y, year := compliance.DecodeYearFacts(value), yearOf(key)
 		all, _, sumErr := v.YearObligation(year)
 		err = errors.Join(err, sumErr)
 		p.ObligationYears = append(p.ObligationYears, tx.OpeningYear{Year: year, Closed: tx.Day(y.Closed), OwnVintage: tx.Tonnes(y.OwnVintage), Allocated: all.Allocated})
 	}
-	for key := range v.each([]byte{rule.RangeOf[tx.Party]()}, &err) {
+	for key := range v.unfiltered().each([]byte{rule.RangeOf[tx.Party]()}, &err) {
 		entity := string(key)
 		for year := rule.FirstYear; year <= x.Today().Year()+1; year++ {
 			if n := compliance.DeductionOf(x, year, entity).Number(); n > 0 {
@@ -161,12 +161,12 @@ func (v *View) positionOfDuties(x *rule.Tx, _ *tx.BringForward, p *tx.OpeningPag
 }
 
 func (v *View) positionOfMarket(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPage) (err error) {
-	for _, value := range v.each([]byte{rule.RangeOf[tx.Volume]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Volume]()}, &err) {
 		var m tx.Volume
 		rule.Decode(value, &m)
 		p.Volumes = append(p.Volumes, m)
 	}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.YearTotals]()}, &err) {
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.YearTotals]()}, &err) {
 		var t tx.YearTotals
 		rule.Decode(value, &t)
 		p.MarketYears = append(p.MarketYears, t)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -23,15 +22,6 @@ type reader struct {
 	height uint64 // of the past
 	// whose is the filter of Only, nil for none.
 	whose func(party string) bool
-}
-
-// Only leaves in the lists from now on what is about a party that whose accepts, so
-// that totals and pages are of that alone. Lists that everybody may read stay whole.
-func (r *reader) Only(whose func(party string) bool) { r.whose = whose }
-
-// shows reports whether a record that is about these parties is in a list.
-func (r *reader) shows(parties ...string) bool {
-	return r.whose == nil || slices.ContainsFunc(parties, r.whose)
 }
 
 // get reads a copy of a record, nil where there is none.
@@ -77,8 +67,8 @@ func one[M any, P interface {
 	return m, true, nil
 }
 
-// each yields the records whose keys begin with prefix, in order. The slices
-// are good until the next step. A failure of the store ends it and is in *err.
+// each yields, in order, the records whose keys begin with prefix and that the reader may see. The slices are valid
+// until the next step. A failure of the store ends it and is in *err.
 func (r *reader) each(prefix []byte, err *error) iter.Seq2[[]byte, []byte] {
 	return r.eachFrom(prefix, prefix, err)
 }
@@ -86,7 +76,7 @@ func (r *reader) each(prefix []byte, err *error) iter.Seq2[[]byte, []byte] {
 // eachFrom is each without the records before the key from, which are not read.
 func (r *reader) eachFrom(prefix, from []byte, err *error) iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {
-		cut := func(key, value []byte) bool { return yield(key[len(prefix):], value) }
+		cut := func(key, value []byte) bool { return !r.showsRecord(key, value) || yield(key[len(prefix):], value) }
 		read := scanFrom
 		if r.past {
 			read = r.scanPast
@@ -215,7 +205,7 @@ func (r *reader) Party(id string) (tx.Party, bool, error) {
 // Parties lists accounts in order of id, of one role unless it is unspecified,
 // and of one region unless it is empty.
 func (r *reader) Parties(role tx.Role, region, after string, limit int) ([]tx.Party, int, string, error) {
-	return records(r, []byte{rule.RangeOf[tx.Party]()}, "", after, limit, where(role != tx.RoleUnspecified || region != "", func(p *tx.Party) bool {
+	return records(r.public(), []byte{rule.RangeOf[tx.Party]()}, "", after, limit, where(role != tx.RoleUnspecified || region != "", func(p *tx.Party) bool {
 		return (role == tx.RoleUnspecified || p.Role == role) && of(region, p.Region)
 	}))
 }
@@ -228,7 +218,7 @@ func (r *reader) Holdings(party, instrument, after string, limit int) ([]tx.Hold
 	var err error
 	for cursor, value := range r.list([]byte{book.RangeHolding}, withinParty(party), after, &err) {
 		holder, code := rule.CutKey(cursor)
-		more := !of(instrument, code) || !r.shows(holder) || p.add(cursor, func() tx.Holding {
+		more := !of(instrument, code) || p.add(cursor, func() tx.Holding {
 			h := book.DecodeHolding(value)
 			return tx.Holding{
 				Party: holder, Instrument: code, Tonnes: h.All(), RegistryAvailable: h.Of[book.RegistryAvailable], TradingAvailable: h.Of[book.TradingAvailable],
@@ -267,7 +257,7 @@ func (r *reader) Money(party, after string, limit int) ([]tx.Money, int, string,
 		if !of(party, holder) {
 			break // an id that begins with the one asked for, which comes first
 		}
-		more := !r.shows(holder) || p.add(holder, func() tx.Money {
+		more := p.add(holder, func() tx.Money {
 			var m book.Money
 			m.Read(value)
 			return tx.Money{Party: holder, Amount: m.Balance, Locked: m.Locked, Proceeds: m.Proceeds}
@@ -291,7 +281,7 @@ func (r *reader) ReductionHoldings(party, after string, limit int) ([]tx.Reducti
 	var err error
 	for cursor, value := range r.list([]byte{book.RangeReductionHeld}, withinParty(party), after, &err) {
 		holder, batch := rule.CutKey(cursor)
-		more := !r.shows(holder) || p.add(cursor, func() tx.ReductionHolding {
+		more := p.add(cursor, func() tx.ReductionHolding {
 			return tx.ReductionHolding{Party: holder, Batch: batch, Tonnes: tx.Tonnes(rule.Number(value))}
 		})
 		if !more {

@@ -18,6 +18,7 @@ var refoundRules = []*rule.Rule{
 	{
 		Operation: "Refound", Chinese: "重新奠基", English: "refounding",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true,
+		Audience:    rule.Everybody,
 		Says:        "let the register go on behind height {Kept.Height}, which has {Kept.LogSize} entries: what came after that does not count any more",
 		SaysChinese: "以高度{Kept.Height}（日志{Kept.LogSize}条）为准继续登记：其后的记录不再有效",
 		Source:      "design: the register goes on after a majority of its validators is lost for ever",

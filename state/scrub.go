@@ -105,7 +105,7 @@ func (v *View) checkEnds(index uint64, r *tx.OutcomeRecord) error {
 // checkStatements compares the entries of each statement with its head, which is state,
 // and what they wrote with the versions that are kept for queries of the past.
 func (v *View) checkStatements(rest Rest) (err error) {
-	for party, value := range v.each([]byte{rangeStatement}, &err) {
+	for party, value := range v.unfiltered().each([]byte{rangeStatement}, &err) {
 		size, head := decodeStatement(value)
 		var is proof.Hash
 		past := writtenBlock{v: v}

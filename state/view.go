@@ -25,6 +25,8 @@ import (
 // and it reads from its cursor to its
 // last item, however long the list is. What a filter leaves out on the way is read
 // too, unless a key begins with what the filter asks for.
+//
+// After Only, a list has only the records of the accepted parties, unless it is public.
 type View struct {
 	reader
 	ledger   *Ledger
@@ -69,20 +71,33 @@ func (l *Ledger) LogView() (*View, error) {
 
 // Source lets a module's queries read the view.
 func (v *View) Source() rule.Source {
+	x := v.rules()
+	s := v.source(x)
+	s.Unfiltered = new(v.unfiltered().source(x))
+	return s
+}
+
+func (r *reader) source(x *rule.Tx) rule.Source {
 	must := func(err error) {
 		if err != nil {
 			panic(rule.Failure{Err: err})
 		}
 	}
 	return rule.Source{
-		Tx: newTx(v.at.chain, v.store, v.at.facts),
+		Tx: x,
 		Scan: func(prefix, from []byte, yield func(value []byte) bool) {
-			must(scanFrom(v.store, prefix, from, func(_, value []byte) bool { return yield(value) }))
+			var err error
+			for _, value := range r.eachFrom(prefix, from, &err) {
+				if !yield(value) {
+					break
+				}
+			}
+			must(err)
 		},
 		Page: func(prefix []byte, after string, limit int, keep func([]byte) bool) ([][]byte, int, string) {
 			p := page[[]byte]{after: after, limit: limit}
 			var err error
-			for cursor, value := range v.list(prefix, "", after, &err) {
+			for cursor, value := range r.list(prefix, "", after, &err) {
 				if (keep == nil || keep(value)) && !p.add(cursor, func() []byte { return bytes.Clone(value) }) {
 					break
 				}
@@ -131,10 +146,10 @@ func (v *View) HasInstrument(code string) bool {
 // Accounts counts the holdings and the money accounts that the ledger has: a list of
 // all of them that was read page by page has as many.
 func (v *View) Accounts() (holdings, money uint64, err error) {
-	for range v.each([]byte{book.RangeHolding}, &err) {
+	for range v.unfiltered().each([]byte{book.RangeHolding}, &err) {
 		holdings++
 	}
-	for range v.each([]byte{book.RangeMoney}, &err) {
+	for range v.unfiltered().each([]byte{book.RangeMoney}, &err) {
 		money++
 	}
 	return holdings, money, err
@@ -216,7 +231,7 @@ func (v *View) Order(party, reference string) (tx.OrderRecord, bool, error) {
 func (v *View) Parameters() ([]tx.ParameterValue, error) {
 	var all []tx.ParameterValue
 	var err error
-	for _, value := range v.each([]byte{rule.RangeParameter}, &err) {
+	for _, value := range v.public().each([]byte{rule.RangeParameter}, &err) {
 		all = append(all, rule.DecodeParameters(value)...)
 	}
 	first, set := v.at.chain.Start.Day(), all

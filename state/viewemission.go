@@ -14,7 +14,7 @@ func (v *View) rules() *rule.Tx { return newTx(v.at.chain, v.store, v.at.facts) 
 
 // Editions lists the announced editions of a data year.
 func (v *View) Editions(year tx.Year, after string, limit int) ([]tx.Edition, int, string, error) {
-	return records[tx.Edition](&v.reader, yearPrefix[tx.Edition](year), "", after, limit, nil)
+	return records[tx.Edition](v.public(), yearPrefix[tx.Edition](year), "", after, limit, nil)
 }
 
 // Edition returns an edition in effect with its encoded content, or nil. Number 0 is the year's newest.
@@ -26,7 +26,7 @@ func (v *View) Edition(year tx.Year, number uint32) (e *tx.Edition, content []by
 
 // Enrolments lists the firms of a data year, of one region unless it is empty.
 func (v *View) Enrolments(year tx.Year, region, after string, limit int) ([]tx.Enrolment, int, string, error) {
-	return records(&v.reader, yearPrefix[tx.Enrolment](year), "", after, limit, where(region != "", func(e *tx.Enrolment) bool { return e.Region == region }))
+	return records(v.public(), yearPrefix[tx.Enrolment](year), "", after, limit, where(region != "", func(e *tx.Enrolment) bool { return e.Region == region }))
 }
 
 // IsEmissionDelegate reports whether a reader is a firm's city department or commissioned body for a data year.
@@ -35,15 +35,22 @@ func (v *View) IsEmissionDelegate(year tx.Year, entity, reader string) (is bool,
 	return emission.IsDelegate(v.rules(), year, entity, reader), nil
 }
 
+// delegated returns a reader that also sees the firms whose delegate is given.
+func (v *View) delegated(x *rule.Tx, year tx.Year, delegate string) *reader {
+	return v.alsoFor(func(entity string) bool {
+		defer x.Reset() // a list can pass over too many firms to keep
+		return emission.IsDelegate(x, year, entity, delegate)
+	})
+}
+
 // eachEnrolled pages through what item makes of the enrolled firms that the reader may see. It skips a firm for which has is false.
 func eachEnrolled[T any](v *View, year tx.Year, party, delegate, after string, limit int,
 	has func(x *rule.Tx, entity string) bool, item func(x *rule.Tx, entity string) T,
 ) (all []T, total int, next string, err error) {
 	defer rule.Recover(&err)
 	x, p := v.rules(), page[T]{after: after, limit: limit}
-	for entity := range v.list(yearPrefix[tx.Enrolment](year), party, after, &err) {
-		shown := of(party, entity) && (v.shows(entity) || emission.IsDelegate(x, year, entity, delegate)) && has(x, entity)
-		if shown && !p.add(entity, func() T { return item(x, entity) }) {
+	for entity := range v.delegated(x, year, delegate).list(yearPrefix[tx.Enrolment](year), party, after, &err) {
+		if of(party, entity) && has(x, entity) && !p.add(entity, func() T { return item(x, entity) }) {
 			break
 		}
 		x.Reset()
@@ -70,9 +77,9 @@ func (v *View) EmissionYear(year tx.Year, entity string) (y *tx.EmissionYear, er
 	return emission.YearOf(v.rules(), year, entity), nil
 }
 
-// Evidence lists a firm's months by facility. The caller checks who reads it.
+// Evidence lists one firm's months by facility. The caller checks who reads it, because that may be a delegate.
 func (v *View) Evidence(year tx.Year, entity, facility string, month uint32, after string, limit int) ([]tx.Evidence, int, string, error) {
-	return records(&v.reader, yearPrefix[tx.Evidence](year), entity+"\x00"+withinParty(facility), after, limit,
+	return records(v.unfiltered(), yearPrefix[tx.Evidence](year), entity+"\x00"+withinParty(facility), after, limit,
 		where(month != 0, func(e *tx.Evidence) bool { return e.Month == month }))
 }
 
@@ -80,9 +87,8 @@ func (v *View) Evidence(year tx.Year, entity, facility string, month uint32, aft
 func (v *View) Findings(year tx.Year, party, delegate string, open bool, after string, limit int) (all []tx.Finding, total int, next string, err error) {
 	defer rule.Recover(&err)
 	x := v.rules()
-	all, total, next, err = records(&v.reader, yearPrefix[tx.Finding](year), withinParty(party), after, limit, func(f *tx.Finding) bool {
-		return (!open || f.Closed == 0) && (v.shows(f.Entity) || emission.IsDelegate(x, year, f.Entity, delegate))
-	})
+	all, total, next, err = records(v.delegated(x, year, delegate), yearPrefix[tx.Finding](year), withinParty(party), after, limit,
+		where(open, func(f *tx.Finding) bool { return f.Closed == 0 }))
 	for i := range all {
 		all[i].CurrentTier = emission.TierOn(&all[i], x.Today())
 	}
@@ -91,14 +97,13 @@ func (v *View) Findings(year tx.Year, party, delegate string, open bool, after s
 
 // AllocationTables lists the tables of the provinces that the reader may see; only one if its number is not 0.
 func (v *View) AllocationTables(year tx.Year, number uint32, after string, limit int) ([]tx.AllocationTable, int, string, error) {
-	return records(&v.reader, yearPrefix[tx.AllocationTable](year), "", after, limit, func(t *tx.AllocationTable) bool {
-		return (number == 0 || t.Number == number) && v.shows(t.Region)
-	})
+	return records(&v.reader, yearPrefix[tx.AllocationTable](year), "", after, limit,
+		where(number != 0, func(t *tx.AllocationTable) bool { return t.Number == number }))
 }
 
 // BalancePoints lists the fixed balance points of a data year.
 func (v *View) BalancePoints(year tx.Year, after string, limit int) ([]tx.BalancePoint, int, string, error) {
-	return records[tx.BalancePoint](&v.reader, yearPrefix[tx.BalancePoint](year), "", after, limit, nil)
+	return records[tx.BalancePoint](v.public(), yearPrefix[tx.BalancePoint](year), "", after, limit, nil)
 }
 
 // ComputeBalance returns the balance point that FixBalance would accept now, or why there is none.
@@ -110,15 +115,15 @@ func (v *View) ComputeBalance(year tx.Year, sector tx.Sector) (point *tx.Balance
 
 // BodyEvaluations lists the evaluations of service bodies by year and body.
 func (v *View) BodyEvaluations(after string, limit int) ([]tx.BodyEvaluation, int, string, error) {
-	return records[tx.BodyEvaluation](&v.reader, []byte{rule.RangeOf[tx.BodyEvaluation]()}, "", after, limit, nil)
+	return records[tx.BodyEvaluation](v.public(), []byte{rule.RangeOf[tx.BodyEvaluation]()}, "", after, limit, nil)
 }
 
 // BodyBans lists the newest ban of each service body, also if it has ended.
 func (v *View) BodyBans(after string, limit int) ([]tx.BodyBan, int, string, error) {
-	return records[tx.BodyBan](&v.reader, []byte{rule.RangeOf[tx.BodyBan]()}, "", after, limit, nil)
+	return records[tx.BodyBan](v.public(), []byte{rule.RangeOf[tx.BodyBan]()}, "", after, limit, nil)
 }
 
 // Enforcements lists enforcement decisions by firm, of one firm unless it is empty.
 func (v *View) Enforcements(entity, after string, limit int) ([]tx.Enforcement, int, string, error) {
-	return records[tx.Enforcement](&v.reader, []byte{rule.RangeOf[tx.Enforcement]()}, withinParty(entity), after, limit, nil)
+	return records[tx.Enforcement](v.public(), []byte{rule.RangeOf[tx.Enforcement]()}, withinParty(entity), after, limit, nil)
 }

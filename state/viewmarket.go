@@ -21,7 +21,7 @@ func (v *View) Bulletin(day tx.Day) (tx.Bulletin, bool, error) {
 // Bulletins lists the bulletins of the days from … to. Its cursor is the day on which
 // the rest begins, 0 for the beginning and at the end.
 func (v *View) Bulletins(from, to, cursor tx.Day, limit int) (all []tx.Bulletin, total int, next tx.Day, err error) {
-	for key, value := range v.eachFrom([]byte{rule.RangeOf[tx.Bulletin]()}, rule.DayKey(nil, rule.RangeOf[tx.Bulletin](), max(from, cursor)), &err) {
+	for key, value := range v.public().eachFrom([]byte{rule.RangeOf[tx.Bulletin]()}, rule.DayKey(nil, rule.RangeOf[tx.Bulletin](), max(from, cursor)), &err) {
 		day := tx.Day(binary.BigEndian.Uint32(key))
 		if day > to || next != 0 && cursor != 0 {
 			break
@@ -49,7 +49,7 @@ func (v *View) YearTotals(year tx.Year) (tx.YearTotals, bool, error) {
 // eachObligation yields the obligations of a year by region and entity, of one region
 // unless it is empty, behind a cursor. The cursor is the key: another separator than
 // its zero byte would put "a-b" before "a".
-func (v *View) eachObligation(year tx.Year, region, after string, err *error) iter.Seq2[string, *tx.Obligation] {
+func (v *View) eachObligation(r *reader, year tx.Year, region, after string, err *error) iter.Seq2[string, *tx.Obligation] {
 	return func(yield func(cursor string, o *tx.Obligation) bool) {
 		b, getErr := v.get(rule.YearKey(nil, compliance.RangeYear, year))
 		deadline, deadlineErr := v.deadline(year)
@@ -57,7 +57,7 @@ func (v *View) eachObligation(year tx.Year, region, after string, err *error) it
 			return
 		}
 		closed := compliance.DecodeYearFacts(b).Closed != 0
-		for cursor, value := range v.list(rule.YearKey(nil, rule.RangeOf[tx.Obligation](), year), withinParty(region), after, err) {
+		for cursor, value := range r.list(rule.YearKey(nil, rule.RangeOf[tx.Obligation](), year), withinParty(region), after, err) {
 			var o tx.Obligation
 			if rule.Decode(value, &o); o.Due == 0 {
 				continue // it went to another region, or to a successor
@@ -108,7 +108,7 @@ func (v *View) Obligations(year tx.Year, region, entity, after string, limit int
 	var err error
 	duty := false
 	own := slices.IndexFunc(v.at.chain.Instruments, func(i tx.Instrument) bool { return i.Vintage == year })
-	for cursor, o := range v.eachObligation(year, region, after, &err) {
+	for cursor, o := range v.eachObligation(v.public(), year, region, after, &err) {
 		if !of(entity, o.Entity) {
 			continue
 		}
@@ -141,7 +141,7 @@ func (v *View) Obligations(year tx.Year, region, entity, after string, limit int
 
 // RegionObligations sums a year by region, in order of their ids.
 func (v *View) RegionObligations(year tx.Year) (all []tx.RegionObligation, err error) {
-	for _, o := range v.eachObligation(year, "", "", &err) {
+	for _, o := range v.eachObligation(v.public(), year, "", "", &err) {
 		if len(all) == 0 || all[len(all)-1].Region != o.Region {
 			all = append(all, tx.RegionObligation{Region: o.Region, Year: year})
 		}
@@ -211,7 +211,7 @@ func (v *View) Calendar(year tx.Year) tx.SetCalendar { return v.at.chain.Calenda
 
 // Volumes are what was traded in a year, by quarter and instrument.
 func (v *View) Volumes(year tx.Year) (all []tx.Volume, err error) {
-	for _, value := range v.each(rule.YearKey(nil, rule.RangeOf[tx.Volume](), year), &err) {
+	for _, value := range v.public().each(rule.YearKey(nil, rule.RangeOf[tx.Volume](), year), &err) {
 		var m tx.Volume
 		rule.Decode(value, &m)
 		all = append(all, m)
@@ -219,19 +219,19 @@ func (v *View) Volumes(year tx.Year) (all []tx.Volume, err error) {
 	return all, err
 }
 
-// marketData runs a query of market data. A failure of the store is its error.
-func (v *View) marketData(query func(market.Data)) (err error) {
+// marketData runs a query of market data that scans the records that r sees. A failure of the store is its error.
+func (v *View) marketData(r *reader, query func(market.Data)) (err error) {
 	defer rule.Recover(&err)
 	query(market.Data{
 		X:    newTx(v.at.chain, v.store, v.at.facts),
-		Scan: func(prefix, from []byte) iter.Seq2[[]byte, []byte] { return v.eachFrom(prefix, from, &err) },
+		Scan: func(prefix, from []byte) iter.Seq2[[]byte, []byte] { return r.eachFrom(prefix, from, &err) },
 	})
 	return err
 }
 
 // MarketEvents are the events of the market feed behind a number, and the number of the newest. A LogView suffices.
 func (v *View) MarketEvents(after uint64, limit int) (all []tx.MarketEvent, newest uint64, err error) {
-	err = v.marketData(func(d market.Data) { all, newest = d.Events(after, limit), d.FeedSize() })
+	err = v.marketData(v.public(), func(d market.Data) { all, newest = d.Events(after, limit), d.FeedSize() })
 	return all, newest, err
 }
 
@@ -239,32 +239,32 @@ func (v *View) MarketEvents(after uint64, limit int) (all []tx.MarketEvent, newe
 func (v *View) Board(instrument string) (b tx.Board, ok bool, err error) {
 	i, ok := v.at.chain.Instrument[instrument]
 	if ok {
-		err = v.marketData(func(d market.Data) { b = d.Board(&i) })
+		err = v.marketData(v.public(), func(d market.Data) { b = d.Board(&i) })
 	}
 	return b, ok, err
 }
 
 // Tape lists a clock day's trades behind a number, without their parties. An empty instrument stands for all.
 func (v *View) Tape(day tx.Day, instrument string, after int64, limit int) (all []tx.TapeTrade, more bool, err error) {
-	err = v.marketData(func(d market.Data) { all, more = d.Tape(day, instrument, after, limit) })
+	err = v.marketData(v.public(), func(d market.Data) { all, more = d.Tape(day, instrument, after, limit) })
 	return all, more, err
 }
 
 // TradeCount is the number of a day's trades.
 func (v *View) TradeCount(day tx.Day) (n int64, err error) {
-	err = v.marketData(func(d market.Data) { n = d.TradeCount(day) })
+	err = v.marketData(v.public(), func(d market.Data) { n = d.TradeCount(day) })
 	return n, err
 }
 
 // SessionPrices are the lowest and the highest price that the winners of a session pay, and the sum.
 func (v *View) SessionPrices(session string) (lowest, highest, amount tx.Fen, err error) {
-	err = v.marketData(func(d market.Data) { lowest, highest, amount = d.SessionPrices(session) })
+	err = v.marketData(v.public(), func(d market.Data) { lowest, highest, amount = d.SessionPrices(session) })
 	return lowest, highest, amount, err
 }
 
 // Candles sums the listed trades of a clock day in intervals of so many milliseconds, which must be positive.
 func (v *View) Candles(day tx.Day, instrument string, every tx.Instant) (all []tx.Candle, err error) {
-	err = v.marketData(func(d market.Data) { all = d.Candles(day, instrument, every) })
+	err = v.marketData(v.public(), func(d market.Data) { all = d.Candles(day, instrument, every) })
 	return all, err
 }
 
@@ -275,18 +275,20 @@ func (v *View) Offers(instrument string, public bool, after int64, limit int) (a
 	if !public {
 		mayRead = func(party string) bool { return v.shows(party) }
 	}
-	err = v.marketData(func(d market.Data) { all, more = d.Offers(instrument, mayRead, after, limit) })
+	// The index of offers names no party, so Offers applies the filter to each order.
+	err = v.marketData(v.unfiltered(), func(d market.Data) { all, more = d.Offers(instrument, mayRead, after, limit) })
 	return all, more, err
 }
 
 // Sessions lists the sessions and auctions that the ledger runs or ran, by name, without sellers and bids.
 func (v *View) Sessions(after string, limit int) (all []tx.BiddingSession, more bool, err error) {
-	err = v.marketData(func(d market.Data) { all, more = d.Sessions(after, limit) })
+	err = v.marketData(v.public(), func(d market.Data) { all, more = d.Sessions(after, limit) })
 	return all, more, err
 }
 
 // Alerts are a day's surveillance alerts. After Only, they are those about at least one of its parties.
 func (v *View) Alerts(day tx.Day) (all []tx.Alert, err error) {
-	err = v.marketData(func(d market.Data) { all = d.Alerts(day) })
+	// An alert compares a party with the whole market, so the filter applies to the results.
+	err = v.marketData(v.unfiltered(), func(d market.Data) { all = d.Alerts(day) })
 	return slices.DeleteFunc(all, func(a tx.Alert) bool { return !v.shows(a.Parties...) }), err
 }

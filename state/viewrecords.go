@@ -46,7 +46,7 @@ func (v *View) Records(message any, party, after string, limit int, take func(va
 	p := page[[]byte]{after: after, limit: limit}
 	for cursor, value := range v.list([]byte{r}, rule.Begin(r, party), after, &err) {
 		owner, _ := rule.PartyOf(string(r) + cursor)
-		if !of(party, owner) || !v.shows(owner) {
+		if !of(party, owner) {
 			continue
 		}
 		if !p.add(cursor, func() []byte { return bytes.Clone(value) }) {
@@ -79,7 +79,7 @@ func (v *View) Settlement(day tx.Day) (tx.DaySettlement, bool, error) {
 
 // Trades lists a day's trades in the order of settlement.
 func (v *View) Trades(day tx.Day, after string, limit int) ([]tx.TradeRecord, int, string, error) {
-	return records(&v.reader, rule.DayKey(nil, rule.RangeOf[tx.TradeRecord](), day), "", after, limit, where(v.whose != nil, func(t *tx.TradeRecord) bool { return v.shows(t.Buy.Party, t.Sell.Party) }))
+	return records[tx.TradeRecord](&v.reader, rule.DayKey(nil, rule.RangeOf[tx.TradeRecord](), day), "", after, limit, nil)
 }
 
 // Session is a bidding session. Sealed bids are counted only once it is over.
@@ -94,8 +94,8 @@ func (v *View) Session(name string) (tx.BiddingSession, bool, error) {
 // Lots lists issues in order of their numbers, for one entity (received or held at
 // its region) or of one instrument unless these are empty.
 func (v *View) Lots(entity, instrument, after string, limit int) ([]tx.Lot, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.Lot]()}, "", after, limit, where(entity != "" || instrument != "" || v.whose != nil, func(l *tx.Lot) bool {
-		return (of(entity, l.To) || l.Beneficiary == entity) && of(instrument, l.Instrument) && v.shows(l.To, l.Beneficiary)
+	return records(&v.reader, []byte{rule.RangeOf[tx.Lot]()}, "", after, limit, where(entity != "" || instrument != "", func(l *tx.Lot) bool {
+		return (of(entity, l.To) || l.Beneficiary == entity) && of(instrument, l.Instrument)
 	}))
 }
 
@@ -107,21 +107,21 @@ func (v *View) Allocation(entity, instrument string) (tx.Allocation, bool, error
 // Verifications lists a year's verified emissions by entity, of one unless it is
 // empty.
 func (v *View) Verifications(year tx.Year, entity, after string, limit int) ([]tx.Verification, int, string, error) {
-	return records(&v.reader, rule.YearKey(nil, rule.RangeOf[tx.Verification](), year), entity, after, limit, where(entity != "", func(r *tx.Verification) bool { return of(entity, r.Entity) }))
+	return records(v.public(), rule.YearKey(nil, rule.RangeOf[tx.Verification](), year), entity, after, limit, where(entity != "", func(r *tx.Verification) bool { return of(entity, r.Entity) }))
 }
 
 // Applications lists applications by applicant and number: of one applicant, for
 // the obligation of one entity, and in one state unless these are empty.
 func (v *View) Applications(applicant, beneficiary string, state tx.ApplicationState, after string, limit int) ([]tx.Application, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.Application]()}, withinParty(applicant), after, limit, where(beneficiary != "" || state != tx.ApplicationStateUnspecified || v.whose != nil, func(a *tx.Application) bool {
-		return of(beneficiary, a.Beneficiary) && (state == tx.ApplicationStateUnspecified || a.State == state) && v.shows(a.Applicant, a.Beneficiary, a.Decider)
+	return records(&v.reader, []byte{rule.RangeOf[tx.Application]()}, withinParty(applicant), after, limit, where(beneficiary != "" || state != tx.ApplicationStateUnspecified, func(a *tx.Application) bool {
+		return of(beneficiary, a.Beneficiary) && (state == tx.ApplicationStateUnspecified || a.State == state)
 	}))
 }
 
 // VoluntaryCancellations lists the approved cancellations of allowances for the
 // public benefit: they are published (Trial Measures, Art. 19).
 func (v *View) VoluntaryCancellations(after string, limit int) ([]tx.Application, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.Application]()}, "", after, limit, func(a *tx.Application) bool {
+	return records(v.public(), []byte{rule.RangeOf[tx.Application]()}, "", after, limit, func(a *tx.Application) bool {
 		return a.Kind == tx.CancellationApplication && a.State == tx.ApplicationApproved
 	})
 }
@@ -129,34 +129,34 @@ func (v *View) VoluntaryCancellations(after string, limit int) ([]tx.Application
 // Cancellations lists cancellations of CCER by number, of one owner unless it is
 // empty.
 func (v *View) Cancellations(owner, after string, limit int) ([]tx.Cancellation, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.Cancellation]()}, "", after, limit, where(owner != "", func(k *tx.Cancellation) bool { return of(owner, k.Owner) }))
+	return records(v.public(), []byte{rule.RangeOf[tx.Cancellation]()}, "", after, limit, where(owner != "", func(k *tx.Cancellation) bool { return of(owner, k.Owner) }))
 }
 
 // Reductions lists the batches of CCER.
 func (v *View) Reductions(after string, limit int) ([]tx.Reduction, int, string, error) {
-	return records[tx.Reduction](&v.reader, []byte{rule.RangeOf[tx.Reduction]()}, "", after, limit, nil)
+	return records[tx.Reduction](v.public(), []byte{rule.RangeOf[tx.Reduction]()}, "", after, limit, nil)
 }
 
 // Prepared lists prepared transactions by id, of one party and only that with the id
 // unless these are empty.
 func (v *View) Prepared(party, id, after string, limit int) ([]tx.Prepared, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.Prepared]()}, id, after, limit, where(party != "" || v.whose != nil, func(p *tx.Prepared) bool { return of(party, p.Party) && v.shows(p.Party) }))
+	return records(&v.reader, []byte{rule.RangeOf[tx.Prepared]()}, id, after, limit, where(party != "", func(p *tx.Prepared) bool { return of(party, p.Party) }))
 }
 
 // Freezes lists freezes by document, of one party's units or by one court unless it is
 // empty.
 // Those that were lifted are listed with nothing left.
 func (v *View) Freezes(party, after string, limit int) ([]tx.FreezeRecord, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.FreezeRecord]()}, "", after, limit, where(party != "" || v.whose != nil, func(r *tx.FreezeRecord) bool {
-		return (of(party, r.Party) || r.Court == party) && v.shows(r.Party, r.Court)
+	return records(&v.reader, []byte{rule.RangeOf[tx.FreezeRecord]()}, "", after, limit, where(party != "", func(r *tx.FreezeRecord) bool {
+		return of(party, r.Party) || r.Court == party
 	}))
 }
 
 // Pledges lists pledges by registration, of one pledgor or pledgee unless it is
 // empty.
 func (v *View) Pledges(party, after string, limit int) ([]tx.PledgeRecord, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.PledgeRecord]()}, "", after, limit, where(party != "" || v.whose != nil, func(r *tx.PledgeRecord) bool {
-		return (of(party, r.Pledgor) || r.Pledgee == party) && v.shows(r.Pledgor, r.Pledgee)
+	return records(&v.reader, []byte{rule.RangeOf[tx.PledgeRecord]()}, "", after, limit, where(party != "", func(r *tx.PledgeRecord) bool {
+		return of(party, r.Pledgor) || r.Pledgee == party
 	}))
 }
 
@@ -176,7 +176,7 @@ func (v *View) AcknowledgedSites() (sites int, err error) {
 
 // Drills lists drills by document.
 func (v *View) Drills(after string, limit int) ([]tx.DrillRecord, int, string, error) {
-	return records[tx.DrillRecord](&v.reader, []byte{rule.RangeOf[tx.DrillRecord]()}, "", after, limit, nil)
+	return records[tx.DrillRecord](v.public(), []byte{rule.RangeOf[tx.DrillRecord]()}, "", after, limit, nil)
 }
 
 // DrillKinds in the order in which they are shown.
@@ -198,7 +198,7 @@ func (v *View) DrillStandings() (all []tx.DrillStanding, err error) {
 	for _, kind := range DrillKinds {
 		all = append(all, tx.DrillStanding{Kind: kind, Due: since})
 	}
-	for _, value := range v.each([]byte{rule.RangeOf[tx.DrillRecord]()}, &err) {
+	for _, value := range v.public().each([]byte{rule.RangeOf[tx.DrillRecord]()}, &err) {
 		var r tx.DrillRecord
 		rule.Decode(value, &r)
 		s := &all[slices.Index(DrillKinds, r.Drill.Kind)]

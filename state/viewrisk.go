@@ -35,7 +35,7 @@ func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, 
 		return nil, notCounted, "", err
 	}
 	p := page[tx.Risk]{after: after, limit: limit}
-	for cursor, o := range v.eachObligation(year, region, after, &err) {
+	for cursor, o := range v.eachObligation(&v.reader, year, region, after, &err) {
 		if !of(entity, o.Entity) {
 			continue
 		}
@@ -208,7 +208,7 @@ func (v *View) eachMember(x *rule.Tx, group, after string, err *error) iter.Seq2
 	return func(yield func(rule.Account, tx.GroupMembership) bool) {
 		for party, value := range v.list([]byte{rule.RangeOf[tx.GroupMembership]()}, "", after, err) {
 			var m tx.GroupMembership
-			if rule.Decode(value, &m); m.Group == "" || !of(group, m.Group) || !v.shows(party) {
+			if rule.Decode(value, &m); m.Group == "" || !of(group, m.Group) {
 				continue
 			}
 			if a, ok := x.Account(party); ok && !a.Closed && !yield(a, m) {

@@ -1,17 +1,19 @@
 package certificate
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"reflect"
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/sentence"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
-// fieldNames are the labels of operations' fields, by MESSAGE.FIELD where a field
-// means something else in one message, or by FIELD.
+// fieldNames are the frozen labels of the fields of protocol versions 1 and 2, by MESSAGE.FIELD where a field means
+// something else in one message, or by FIELD. Later operations declare theirs in rule.Rule.Fields.
 var fieldNames = map[string]bilingual{
 	"Group":   {"集团", "Corporate group"},
 	"Address": {"网络地址", "Network address"}, "Amount": {"金额", "Amount"}, "Applicant": {"申请人", "Applicant"},
@@ -51,23 +53,37 @@ var fieldNames = map[string]bilingual{
 // operationFields has everything that an operation holds, but for what is empty.
 func operationFields(op *tx.Operation) []certificateField {
 	var l fieldList
-	l.message(bilingual{}, reflect.ValueOf(op.Operation).Elem().Field(0).Elem())
-	return l
+	l.operation(bilingual{}, op)
+	return l.fields
 }
 
-type fieldList []certificateField
+// fieldLabel returns the label that an operation's row gives a field, or else the frozen one, or else its name.
+func fieldLabel(row *rule.Rule, message, field string) bilingual {
+	if f, declared := row.Field(message, field); declared {
+		return bilingual{f.Chinese, f.English}
+	}
+	return cmp.Or(fieldNames[message+"."+field], fieldNames[field], bilingual{field, field})
+}
+
+type fieldList struct {
+	fields []certificateField
+	// row is that of the operation whose fields are being added.
+	row *rule.Rule
+}
+
+// operation adds the fields of an operation, which may be nested in another.
+func (l *fieldList) operation(within bilingual, op *tx.Operation) {
+	inner := fieldList{fields: l.fields, row: rule.For(op)}
+	inner.message(within, reflect.ValueOf(op.Operation).Elem().Field(0).Elem())
+	l.fields = inner.fields
+}
 
 // message adds the fields of a message. Operations' messages have fields of no
 // other types than those of value.
 func (l *fieldList) message(within bilingual, m reflect.Value) {
 	for i := range m.NumField() {
 		name := m.Type().Field(i).Name
-		label, ok := fieldNames[m.Type().Name()+"."+name]
-		if !ok {
-			if label, ok = fieldNames[name]; !ok {
-				label = bilingual{name, name}
-			}
-		}
+		label := fieldLabel(l.row, m.Type().Name(), name)
 		if within != (bilingual{}) {
 			label = bilingual{within.Chinese + "：" + label.Chinese, within.English + ": " + label.English}
 		}
@@ -76,7 +92,7 @@ func (l *fieldList) message(within bilingual, m reflect.Value) {
 }
 
 func (l *fieldList) value(label bilingual, name string, v reflect.Value) {
-	add := func(text string) { *l = append(*l, certificateField{label, text}) }
+	add := func(text string) { l.fields = append(l.fields, certificateField{label, text}) }
 	switch x := v.Interface().(type) {
 	case tx.Tonnes:
 		add(amount.TonnesInWords(x))
@@ -122,7 +138,7 @@ func (l *fieldList) value(label bilingual, name string, v reflect.Value) {
 	case tx.Operation:
 		name := operationNames[x.Name()]
 		add(name.String())
-		l.message(label, reflect.ValueOf(x.Operation).Elem().Field(0).Elem())
+		l.operation(label, &x)
 	default:
 		switch v.Kind() {
 		case reflect.Slice:

@@ -1,15 +1,16 @@
 package certificate
 
-import "carbonledger/tx"
+import (
+	"cmp"
+
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
 
 // FieldLabel returns the label of a field of an operation's message in both languages, or else the field's own name.
 func FieldLabel(message, field string) (chinese, english string) {
-	for _, key := range []string{message + "." + field, field} {
-		if label, ok := fieldNames[key]; ok {
-			return label.Chinese, label.English
-		}
-	}
-	return field, field
+	label := fieldLabel(cmp.Or(rule.Named[message], &rule.Rule{}), message, field)
+	return label.Chinese, label.English
 }
 
 // QRCode returns a text's QR code as the path of an SVG picture, and the length of the picture's sides.

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/sentence"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 	"carbonledger/tx/proof/prooftest"
@@ -77,6 +78,7 @@ func TestCertificateQR(t *testing.T) {
 // TestCertificateWords: every operation, and every field and enumeration of it, has words in
 // both languages.
 func TestCertificateWords(t *testing.T) {
+	var row *rule.Rule
 	for name, said := range certificate.OperationNames {
 		if said.Chinese == "" || said.English == "" {
 			t.Errorf("%s is called %v", name, said)
@@ -110,7 +112,8 @@ func TestCertificateWords(t *testing.T) {
 			if _, ok := certificate.FieldNames[label]; !ok {
 				label = name
 			}
-			if l, ok := certificate.FieldNames[label]; !ok || l.Chinese == "" || l.English == "" {
+			_, declared := row.Field(m.Name(), name)
+			if l := certificate.FieldNames[label]; !declared && (l.Chinese == "" || l.English == "") {
 				t.Errorf("%s.%s has no label", m.Name(), name)
 			}
 			used[label] = true
@@ -127,6 +130,8 @@ func TestCertificateWords(t *testing.T) {
 			t.Errorf("%s is called %s", m.Name(), op.Name())
 		}
 		certificate.OperationFields(&op) // no field's type is unknown to it
+		row = rule.For(&op)
+		clear(seen)
 		walk(m)
 	}
 	walk(reflect.TypeFor[tx.OrderBody]())

@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 
-	"carbonledger/internal/extract"
 	"carbonledger/node/api/asjson"
+	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -142,7 +142,7 @@ func publicEvents(v View, height, after uint64) (all []Event, err error) {
 			}
 			shown := e.Operations[:0]
 			for _, o := range e.Operations {
-				if extract.Public(o.Name()) && e.Accepted {
+				if extract.Public(&o) && e.Accepted {
 					shown = append(shown, o)
 				}
 			}

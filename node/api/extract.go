@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"carbonledger/internal/extract"
+	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"carbonledger/internal/extract"
+	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"carbonledger/internal/extract"
+	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )

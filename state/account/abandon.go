@@ -12,6 +12,7 @@ var abandonRules = []*rule.Rule{
 	{
 		Operation: "AbandonOpening", Chinese: "撤销未完成的期初建账", English: "abandonment of an unfinished opening",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 2, Opening: true,
+		Audience:    rule.Everybody, // it holds no figures
 		Says:        "abandon the unfinished opening by document {Document}, and remove everything that its pages booked",
 		SaysChinese: "依据文件{Document}撤销未完成的期初建账，并清除已登记的各页",
 		Command: rule.Command{

@@ -16,6 +16,7 @@ var closeAccountRules = []*rule.Rule{
 	{
 		Operation: "CloseAccount", Chinese: "销户", English: "closing of an account",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "close the account {Party} for ever, by document {Document}",
 		SaysChinese: "依据文件{Document}永久注销账户{Party}",
 		Command: rule.Command{

@@ -12,6 +12,7 @@ var openingRules = []*rule.Rule{
 	{
 		Operation: "BringForward", Chinese: "期初余额", English: "opening position",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true,
+		Audience:    rule.SenderOnly,
 		Says:        "open the books with the position of an earlier register at the end of {AsOf}",
 		SaysChinese: "以原登记系统{AsOf}日终的余额建账",
 		Source:      "design: the ledger takes over from an earlier register",
@@ -24,8 +25,9 @@ var openingRules = []*rule.Rule{
 	{
 		Operation: "BringForwardPage", Chinese: "期初余额分页", English: "page of the opening position",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
-		Source:  "design: as BringForward",
-		Promise: "Books the next page: holdings, money and net sales, pledges and freezes, CCER, what was verified, allocated, due and surrendered, and what was traded.",
+		Audience: rule.Audience{Parties: "Page"},
+		Source:   "design: as BringForward",
+		Promise:  "Books the next page: holdings, money and net sales, pledges and freezes, CCER, what was verified, allocated, due and surrendered, and what was traded.",
 		Reasons: []tx.Reason{
 			tx.PageNotExpected, tx.BadOpening, tx.UnknownInstrument, tx.AmountNotPositive, tx.UnknownCounterparty, tx.AmountOverflow,
 			tx.BadYear, tx.BadBatch, tx.BatchExists, tx.UnknownBatch, tx.BadDocument, tx.DocumentUsed, tx.InsufficientHolding,

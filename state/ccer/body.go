@@ -14,6 +14,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "ApproveBody", Chinese: "批准审定与核查机构", English: "approval of a validation and verification body",
 		Roles: regulator, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Audience:    rule.Everybody,
 		Says:        "approve {Body} to validate and verify CCER projects of field {Field}, by document {Document}",
 		SaysChinese: "依据文件{Document}批准{Body}从事领域{Field}的CCER审定与核查",
 		Command: rule.Command{
@@ -30,6 +31,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "WithdrawBody", Chinese: "撤销机构批准", English: "withdrawal of a body's approval",
 		Roles: regulator, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Audience:    rule.Everybody,
 		Says:        "withdraw the approval of {Body} for {Field?field |all fields}[{Field}], by document {Document}",
 		SaysChinese: "依据文件{Document}撤销{Body}在{Field?领域|全部领域}[{Field}]的批准",
 		Command: rule.Command{

@@ -12,6 +12,7 @@ var certificateRules = []*rule.Rule{
 	{
 		Operation: "ReportCertificates", Chinese: "绿证数据报送", English: "report of green certificates",
 		Roles: []tx.Role{tx.CertificateCentre}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Audience: rule.Everybody,
 		Says: "report the green certificates of project {Project} for {Month}: {SoldMwh} MWh sold, {FrozenMwh} MWh frozen, " +
 			"of which {CancelledMwh} MWh cancelled (message {Message})",
 		SaysChinese: "报送项目{Project} {Month}的绿证：已售{SoldMwh} MWh，冻结{FrozenMwh} MWh，其中已注销{CancelledMwh} MWh（报文{Message}）",

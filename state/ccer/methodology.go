@@ -14,6 +14,7 @@ var methodologyRules = []*rule.Rule{
 	{
 		Operation: "PublishMethodology", Chinese: "发布方法学", English: "publication of a methodology",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Audience: rule.Everybody,
 		Says: `publish the methodology {Code} {Version} {"Name"} for field {Field} by document {Document}, in force from {From}` +
 			`[ until {Until}][, replacing {Replaces}], with the text {TextSha256}` +
 			"[\ncrediting period: at least {LeastYears} years][\ncrediting period: at most {MostYears} years]" +
@@ -29,6 +30,7 @@ var methodologyRules = []*rule.Rule{
 	{
 		Operation: "SetGridFactor", Chinese: "发布电网排放因子", English: "publication of grid factors",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Audience: rule.Everybody,
 		Says: "set the factors of the grid {Grid} for {Year} by document {Document}: operating margin {OperatingMargin}, " +
 			"build margin {BuildMargin} tCO2/MWh",
 		SaysChinese: "依据文件{Document}发布{Grid}电网{Year}年排放因子：电量边际{OperatingMargin}，容量边际{BuildMargin} tCO2/MWh",

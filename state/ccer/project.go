@@ -13,6 +13,7 @@ var projectRules = []*rule.Rule{
 	{
 		Operation: "PublishProject", Chinese: "项目公示", English: "publication of a project",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Audience: rule.Everybody,
 		Says: `publish {party}'s project {"Name"} under the methodology {Methodology} {Version}, to be validated by {Body}` +
 			"\nfacility {Facility} in {Region}[ on the grid {Grid}], built from {Built}" +
 			"\ncrediting period {CreditingFrom} to {CreditingUntil}; design document {DesignSha256}" +
@@ -32,6 +33,7 @@ var projectRules = []*rule.Rule{
 	{
 		Operation: "EndProject", Chinese: "项目注销", English: "end of a project",
 		Roles: append([]tx.Role{tx.CCERRegistry}, holders...), Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 2, Since: 2,
+		Audience:    rule.Everybody,
 		Preparable:  true,
 		Says:        "end the project {Project} permanently[, by document {Document}]",
 		SaysChinese: "[依据文件{Document}]永久注销项目{Project}",

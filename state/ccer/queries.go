@@ -16,7 +16,7 @@ type Queries struct{ rule.Source }
 func list[M any, P interface {
 	*M
 	rule.Message
-}](q Queries, prefix []byte, after string, limit int, keep func(*M) bool) (items []M, total int, next string, err error) {
+}](s rule.Source, prefix []byte, after string, limit int, keep func(*M) bool) (items []M, total int, next string, err error) {
 	defer rule.Recover(&err)
 	read := func(value []byte) (m M, kept bool) {
 		rule.Decode(value, P(&m))
@@ -26,7 +26,7 @@ func list[M any, P interface {
 	if keep != nil {
 		filter = func(value []byte) bool { _, kept := read(value); return kept }
 	}
-	values, total, next := q.Page(prefix, after, limit, filter)
+	values, total, next := s.Page(prefix, after, limit, filter)
 	for _, value := range values {
 		m, _ := read(value)
 		items = append(items, m)
@@ -38,8 +38,8 @@ func list[M any, P interface {
 func each[M any, P interface {
 	*M
 	rule.Message
-}](q Queries, from []byte, take func(*M) bool) {
-	q.Scan(from[:1], from, func(value []byte) bool {
+}](s rule.Source, from []byte, take func(*M) bool) {
+	s.Scan(from[:1], from, func(value []byte) bool {
 		var m M
 		rule.Decode(value, P(&m))
 		return take(&m)
@@ -65,24 +65,24 @@ func within(day, from, to tx.Day) bool { return day != 0 && from <= day && (to =
 
 // Methodologies lists methodologies, of one code and in force on one day unless these are unset.
 func (q Queries) Methodologies(code string, on tx.Day, after string, limit int) ([]tx.Methodology, int, string, error) {
-	return list(q, []byte{rangeMethodology}, after, limit, func(m *tx.Methodology) bool {
+	return list(q.Public(), []byte{rangeMethodology}, after, limit, func(m *tx.Methodology) bool {
 		return matches(code, m.Terms.Code) && (on == 0 || inForce(m, on))
 	})
 }
 
 // GridFactors lists grid factors by year and grid.
 func (q Queries) GridFactors(after string, limit int) ([]tx.SetGridFactor, int, string, error) {
-	return list[tx.SetGridFactor](q, []byte{rangeGridFactor}, after, limit, nil)
+	return list[tx.SetGridFactor](q.Public(), []byte{rangeGridFactor}, after, limit, nil)
 }
 
 // Approvals lists the approvals of bodies, including withdrawn ones.
 func (q Queries) Approvals(after string, limit int) ([]tx.BodyApproval, int, string, error) {
-	return list[tx.BodyApproval](q, []byte{rangeApproval}, after, limit, nil)
+	return list[tx.BodyApproval](q.Public(), []byte{rangeApproval}, after, limit, nil)
 }
 
 // Projects lists the projects that keep accepts.
 func (q Queries) Projects(keep func(*tx.Project) bool, after string, limit int) ([]tx.Project, int, string, error) {
-	return list(q, []byte{rangeProject}, after, limit, keep)
+	return list(q.Public(), []byte{rangeProject}, after, limit, keep)
 }
 
 // Project returns a project and its methodology, or nil.
@@ -100,7 +100,7 @@ func (q Queries) Project(number tx.ProjectNumber) (p *tx.Project, m *tx.Methodol
 func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn, late bool, after string, limit int,
 ) (files []tx.ProjectFile, total int, next string, err error) {
 	defer rule.Recover(&err)
-	files, total, next, err = list(q, ofProject(rangeFile, project), after, limit, func(f *tx.ProjectFile) bool {
+	files, total, next, err = list(q.Public(), ofProject(rangeFile, project), after, limit, func(f *tx.ProjectFile) bool {
 		if !matches(party, f.Owner) && party != f.Body {
 			return false
 		}
@@ -162,19 +162,19 @@ func (q Queries) File(project tx.ProjectNumber, report uint32) (f *tx.ProjectFil
 
 // Comments lists the comments on a file.
 func (q Queries) Comments(project tx.ProjectNumber, report uint32, after string, limit int) ([]tx.FileComment, int, string, error) {
-	return list[tx.FileComment](q, projectKey(rangeComment, project, report), after, limit, nil)
+	return list[tx.FileComment](q.Public(), projectKey(rangeComment, project, report), after, limit, nil)
 }
 
 // Issues lists the issues of a period, of one project unless it is 0.
 func (q Queries) Issues(project tx.ProjectNumber, from, to tx.Day, after string, limit int) ([]tx.ProductIssue, int, string, error) {
-	return list(q, []byte{rangeIssue}, after, limit, func(i *tx.ProductIssue) bool {
+	return list(q.Public(), []byte{rangeIssue}, after, limit, func(i *tx.ProductIssue) bool {
 		return matches(project, i.Project) && within(i.Day, from, to)
 	})
 }
 
 // CertificateMonths lists green certificates, of one project unless it is 0.
 func (q Queries) CertificateMonths(project tx.ProjectNumber, uncancelled bool, after string, limit int) ([]tx.CertificateMonth, int, string, error) {
-	return list(q, ofProject(rangeCertificates, project), after, limit, func(m *tx.CertificateMonth) bool {
+	return list(q.Public(), ofProject(rangeCertificates, project), after, limit, func(m *tx.CertificateMonth) bool {
 		open := m.Credited != 0 && m.Stated.CancelledMwh < m.Stated.FrozenMwh
 		if open {
 			m.AgeDays = int64((q.Today().Start() - m.Credited.Start()) / rule.DayLength)
@@ -185,7 +185,7 @@ func (q Queries) CertificateMonths(project tx.ProjectNumber, uncancelled bool, a
 
 // Sanctions lists the owners that were banned or ordered to compensate.
 func (q Queries) Sanctions(after string, limit int) ([]tx.OwnerStanding, int, string, error) {
-	return list(q, []byte{rule.RangeOf[tx.OwnerStanding]()}, after, limit, func(s *tx.OwnerStanding) bool {
+	return list(q.Public(), []byte{rule.RangeOf[tx.OwnerStanding]()}, after, limit, func(s *tx.OwnerStanding) bool {
 		return s.BannedUntil != 0 || s.Document != ""
 	})
 }
@@ -193,7 +193,7 @@ func (q Queries) Sanctions(after string, limit int) ([]tx.OwnerStanding, int, st
 // Totals counts the projects, issues and trades of a period, and the accounts that were open at a height.
 func (q Queries) Totals(from, to tx.Day, height uint64) (t tx.CCERTotals, err error) {
 	defer rule.Recover(&err)
-	each(q, []byte{rangeProject}, func(p *tx.Project) bool {
+	each(q.Public(), []byte{rangeProject}, func(p *tx.Project) bool {
 		if within(p.Published, from, to) {
 			t.ProjectsPublished++
 		}
@@ -203,14 +203,14 @@ func (q Queries) Totals(from, to tx.Day, height uint64) (t tx.CCERTotals, err er
 		return true
 	})
 	credited := map[tx.ProjectNumber]bool{}
-	each(q, rule.DayKey(nil, rangeIssue, from), func(i *tx.ProductIssue) bool {
+	each(q.Public(), rule.DayKey(nil, rangeIssue, from), func(i *tx.ProductIssue) bool {
 		if within(i.Day, from, to) {
 			credited[i.Project], t.Issued = true, t.Issued+i.Tonnes()
 		}
 		return within(i.Day, from, to)
 	})
 	t.ProjectsCredited = int64(len(credited))
-	each(q, rule.DayKey(nil, rangeBulletin, from), func(b *tx.CCERBulletin) bool {
+	each(q.Public(), rule.DayKey(nil, rangeBulletin, from), func(b *tx.CCERBulletin) bool {
 		if b.Batch == "" && within(b.Day, from, to) {
 			t.Trades, t.NewTraders = t.Trades+b.Trades, t.NewTraders+b.NewTraders
 			t.Traded, t.SoldByOwners = book.Capped(t.Traded, b.ListedTonnes, b.BlockTonnes), book.Capped(t.SoldByOwners, b.SoldByOwners)
@@ -218,7 +218,7 @@ func (q Queries) Totals(from, to tx.Day, height uint64) (t tx.CCERTotals, err er
 		}
 		return within(b.Day, from, to)
 	})
-	each(q, []byte{rule.RangeOf[tx.Party]()}, func(p *tx.Party) bool {
+	each(q.Public(), []byte{rule.RangeOf[tx.Party]()}, func(p *tx.Party) bool {
 		if p.Role.HoldsCCER() && p.OpenedHeight <= height && height < cmp.Or(p.ClosedHeight, height+1) {
 			t.Accounts++
 		}

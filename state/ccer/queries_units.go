@@ -17,7 +17,7 @@ func productsOf(r byte, project tx.ProjectNumber) []byte {
 // Products lists batches with today's price limits, of one project unless it is 0.
 func (q Queries) Products(project tx.ProjectNumber, after string, limit int) (quotes []tx.ProductQuote, total int, next string, err error) {
 	defer rule.Recover(&err)
-	batches, total, next, err := list[tx.Reduction](q, productsOf(rule.RangeOf[tx.Reduction](), project), after, limit, nil)
+	batches, total, next, err := list[tx.Reduction](q.Public(), productsOf(rule.RangeOf[tx.Reduction](), project), after, limit, nil)
 	for _, b := range batches {
 		_, product := book.ProductNamed(q.Tx, b.Batch)
 		quote := tx.ProductQuote{
@@ -35,7 +35,7 @@ func (q Queries) Products(project tx.ProjectNumber, after string, limit int) (qu
 
 // Bulletins lists the sums of a period: one for each day, or one for each day and batch.
 func (q Queries) Bulletins(from, to tx.Day, byBatch bool, after string, limit int) ([]tx.CCERBulletin, int, string, error) {
-	return list(q, []byte{rangeBulletin}, after, limit, func(b *tx.CCERBulletin) bool {
+	return list(q.Public(), []byte{rangeBulletin}, after, limit, func(b *tx.CCERBulletin) bool {
 		return within(b.Day, from, to) && byBatch == (b.Batch != "")
 	})
 }
@@ -49,9 +49,9 @@ func (q Queries) SerialRanges(project tx.ProjectNumber, batch, beneficiary, afte
 		prefix = rule.KeyOf2(nil, prefix[0], batch, "")
 	}
 	if beneficiary == "" {
-		return list[tx.SerialRange](q, prefix, after, limit, nil)
+		return list[tx.SerialRange](q.Public(), prefix, after, limit, nil)
 	}
-	keys, total, next := q.Page(rule.KeyOf2(nil, book.RangeBeneficiary, beneficiary, string(prefix[1:])), after, limit, nil)
+	keys, total, next := q.Public().Page(rule.KeyOf2(nil, book.RangeBeneficiary, beneficiary, string(prefix[1:])), after, limit, nil)
 	for _, key := range keys {
 		_, r := rule.Read[tx.SerialRange](q.Tx, key)
 		ranges = append(ranges, *r)
@@ -68,7 +68,7 @@ func (q Queries) Serial(batch string, serial int64) (r *tx.SerialRange, err erro
 		return nil, nil
 	}
 	r = &tx.SerialRange{First: int64(b.Cancelled) + 1}
-	q.Scan(rule.KeyOf2(nil, rule.RangeOf[tx.SerialRange](), batch, ""), book.SerialKey(batch, serial), func(value []byte) bool {
+	q.Public().Scan(rule.KeyOf2(nil, rule.RangeOf[tx.SerialRange](), batch, ""), book.SerialKey(batch, serial), func(value []byte) bool {
 		rule.Decode(value, r)
 		return false
 	})

@@ -12,6 +12,7 @@ var retireRules = []*rule.Rule{
 	{
 		Operation: "RetireCCER", Chinese: "CCER注销（载明受益人）", English: "retirement of CCER",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Audience: rule.Everybody,
 		Says: `permanently retire {Tonnes} of {party}'s {Batch} for {Kind}[ on behalf of {"Beneficiary"}][, with the purpose {"Purpose"}]` +
 			`[, to {Country} by authorisation {Authorisation}]{Adjusted?, with the corresponding adjustment made|}, as cancellation {Cancellation}`,
 		SaysChinese: `永久注销{party}的{Batch} {Tonnes}，用于{Kind}[，受益人{"Beneficiary"}][，目的{"Purpose"}]` +

@@ -10,7 +10,8 @@ var applicationRules = []*rule.Rule{
 	{
 		Operation: "DecideApplication", Chinese: "申请审核", English: "decision on an application",
 		Roles: []tx.Role{tx.RegionDepartment, tx.Registry}, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
-		Source: "plan 国环规气候〔2024〕1号, annexes 5 and 6; Trial Measures, Art. 19",
+		Audience: rule.Audience{Parties: "Applicant Beneficiary"},
+		Source:   "plan 国环规气候〔2024〕1号, annexes 5 and 6; Trial Measures, Art. 19",
 		Promise: "Approves or refuses. Surrender and offset: the region of the entity whose obligation it is; voluntary cancellation and carry-over: the registry. Approved, " +
 			"pending units are surrendered, cancelled or exchanged for the next vintage; refused, they return. The decision says what the application is for.",
 		Reasons: []tx.Reason{
@@ -21,6 +22,7 @@ var applicationRules = []*rule.Rule{
 	{
 		Operation: "WithdrawApplication", Chinese: "撤回申请", English: "withdrawal of an application",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.SenderOnly,
 		Says:        "take back application {Application} of {party}",
 		SaysChinese: "撤回{party}的申请{Application}",
 		Command: rule.Command{
@@ -41,7 +43,12 @@ var applicationRules = []*rule.Rule{
 const rangeApplication byte = 0x25
 
 var applicationRecords = []rule.Record{
-	{Range: rangeApplication, Name: "application", Key: "applicant application", Owner: "applicant", Message: rule.A[tx.Application]},
+	{Range: rangeApplication, Name: "application", Key: "applicant application", Owner: "applicant", Message: rule.A[tx.Application], Parties: applicationParties},
+}
+
+func applicationParties(m rule.Message) []string {
+	a := m.(*tx.Application)
+	return []string{a.Applicant, a.Beneficiary, a.Decider}
 }
 
 func application(x *rule.Tx, applicant, number string) (*rule.Cell, tx.Application) {

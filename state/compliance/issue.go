@@ -12,7 +12,8 @@ var issueRules = []*rule.Rule{
 	{
 		Operation: "IssueAllowances", Chinese: "配额发放", English: "issue of allowances",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
-		Source: "plan 国环规气候〔2024〕1号, annex 6 and part 5; 环办气候函〔2025〕140号 for new sectors",
+		Audience: rule.Audience{Parties: "To Beneficiary"},
+		Source:   "plan 国环规气候〔2024〕1号, annex 6 and part 5; 环办气候函〔2025〕140号 for new sectors",
 		Promise: "Carries out an allocation on its province's document, table and signature: once for an entity, year and stage. A recorded deduction is set off from " +
 			"the pre-allocation on, and what is left of it waits for the next year. The final amount less what came before is issued into the registry holding or, " +
 			"where negative, taken back from registry-available, then trading-available units; what is missing becomes a receivable. No stage gives more than the share " +
@@ -27,6 +28,7 @@ var issueRules = []*rule.Rule{
 	{
 		Operation: "RepayReceivable", Chinese: "退回多发配额", English: "return of allowances issued in excess",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.SenderOnly,
 		Says:        "hand back {Tonnes} of {Instrument} of {party} that were issued in excess",
 		SaysChinese: "{party}退回多发的{Instrument} {Tonnes}",
 		Command: rule.Command{
@@ -81,8 +83,13 @@ const (
 )
 
 var issueRecords = []rule.Record{
-	{Range: rangeLot, Name: "lot", Key: "number", Message: rule.A[tx.Lot]},
+	{Range: rangeLot, Name: "lot", Key: "number", Message: rule.A[tx.Lot], Parties: lotParties},
 	{Range: rangeAllocation, Name: "allocation", Key: "entity instrument", Owner: "entity", Message: rule.A[tx.Allocation]},
+}
+
+func lotParties(m rule.Message) []string {
+	l := m.(*tx.Lot)
+	return []string{l.To, l.Beneficiary}
 }
 
 func AllocationOf(x *rule.Tx, entity, instrument string) (*rule.Cell, tx.Allocation) {

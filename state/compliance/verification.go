@@ -12,6 +12,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "RecordVerification", Chinese: "核查结果登记", English: "registration of verified emissions",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Public: true, Parties: "Entity"}, // public by law (Interim Regulations, Art. 12)
 		Says:        "record verified emissions of {Entity} for {Year}: {Tonnes}\nreport SHA-256 {ReportSha256}",
 		SaysChinese: "登记{Entity} {Year}年度经核查的排放量：{Tonnes}",
 		Source:      "Interim Regulations, Art. 12",
@@ -24,6 +25,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "RecordDeduction", Chinese: "等量核减登记", English: "registration of a deduction",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "take what {Entity} did not surrender for {Year} from its next final allocation, by document {Document}",
 		SaysChinese: "依据文件{Document}，在{Entity}下一次核定分配中等量核减其{Year}年度未清缴的部分",
 		Command: rule.Command{

@@ -14,6 +14,7 @@ var enrolmentRules = []*rule.Rule{
 	{
 		Operation: "SetEnrolment", Chinese: "列入重点排放单位名录", English: "enrolment for a data year",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Audience: rule.Audience{Public: true, Parties: "Entity"},
 		Says: "{Ended?end the enrolment of|enrol} {Entity} for the data year {Year} by document {Document}[, with first review by {City}]" +
 			"{Ended?.|: every validator will store its monthly values unencrypted and permanently.}",
 		SaysChinese: "依据文件{Document}将{Entity}{Ended?移出|列入}{Year}年度名录[，由{City}初审]{Ended?。|：其月度数据将以明文永久存于各验证节点。}",

@@ -11,7 +11,7 @@ import (
 func TestOnlyTheEnrolledCitySupervises(t *testing.T) {
 	const year = 2025
 	l := newLedger(t, 2025_01_02, tx.Power)
-	set, pages, err := editionfile.Publish(bundled(t, year), "E")
+	set, pages, err := editionfile.Publish(bundled(t, year).Content, "E")
 	must(t, err)
 	l.accept("ministry", set)
 	for _, page := range pages {

@@ -17,6 +17,7 @@ var reportRules = []*rule.Rule{
 	{
 		Operation: "FileReport", Chinese: "提交年度排放报告", English: "annual emission report",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Audience: rule.SenderOnly,
 		Says: "file the emission report of {party} for {Year}[, written by {Writer}], {Declared?and declare|without declaring} that it is true and complete" +
 			"[\nexplanation: {\"Explanation\"}]{Facilities}{File}",
 		SaysChinese: "提交{party} {Year}年度的排放报告[，由{Writer}编制]，{Declared?并声明|未声明}其真实、完整[\n说明：{\"Explanation\"}]",

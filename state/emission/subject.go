@@ -60,11 +60,13 @@ var records = []rule.Record{
 	{Range: rangeWriter, Name: "reports of a consultant", Key: "year region body", Numbers: "reports"},
 	{Range: rangeBalance, Name: "balance point", Key: "year sector", Message: rule.A[tx.BalancePoint]},
 	{Range: rangeTableCount, Name: "allocation tables of a year", Key: "year", Numbers: "tables"},
-	{Range: rangeTable, Name: "allocation table", Key: "year number", Message: rule.A[tx.AllocationTable]},
+	{Range: rangeTable, Name: "allocation table", Key: "year number", Message: rule.A[tx.AllocationTable], Parties: tableParties},
 	{Range: rangeEvaluation, Name: "evaluation of a body", Key: "year body evaluator kind", Message: rule.A[tx.BodyEvaluation]},
 	{Range: rangeBan, Name: "ban of a body", Key: "body", Message: rule.A[tx.BodyBan]},
 	{Range: rangeEnforcement, Name: "enforcement decision", Key: "entity document", Owner: "entity", Message: rule.A[tx.Enforcement]},
 }
+
+func tableParties(m rule.Message) []string { return []string{m.(*tx.AllocationTable).Region} }
 
 // key returns a range, a year and further parts: texts, and last at most one number.
 func key(r byte, year tx.Year, parts ...any) []byte {

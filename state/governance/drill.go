@@ -11,6 +11,7 @@ var drillRules = []*rule.Rule{
 	{
 		Operation: "RecordDrill", Chinese: "登记灾难恢复演练", English: "record of a recovery drill",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Everybody,
 		SaysChinese: "登记灾难恢复演练（{Kind}）[，站点{Site}]：恢复用时{RTOMillis}毫秒，丢失记录{RPORecords}条（文件{Document}）",
 		Source:      "design: proof of recent drills (GB/T 20988, PFMI 17)",
 		Promise: "Records a drill: how long the register was away, and what would have been lost. An auditor who was there signs too. The document names the drill. " +

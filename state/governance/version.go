@@ -11,7 +11,8 @@ var versionRules = []*rule.Rule{
 	{
 		Operation: "SetProtocolVersion", Chinese: "升级协议版本", English: "change of the protocol version",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
-		Source: "design: the ledger's version rules, not the program's",
+		Audience: rule.Everybody,
+		Source:   "design: the ledger's version rules, not the program's",
 		Promise: "Moves every replica to the next rules from a later day on. Each voter has signed that its program knows them; who has not is named, stops, and is less than half. " +
 			"Until that day the present version takes it back.",
 		Reasons: []tx.Reason{

@@ -13,6 +13,7 @@ var byLawRules = []*rule.Rule{
 	{
 		Operation: "TransferByLaw", Chinese: "非交易过户", English: "transfer by law",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "From To"},
 		Says:        "transfer {Tonnes} of {Instrument} from {From} to {To} by law ({Kind}), by document {Document}[\ncorrects transaction {Corrects}][\nout of the freeze {Freeze}]",
 		SaysChinese: "依据文件{Document}办理非交易过户（{Kind}）：{Instrument} {Tonnes}，由{From}至{To}[，出自冻结{Freeze}][，更正交易{Corrects}]",
 		Source:      "Trial Measures, Art. 18 and 23; registration rules: other changes",

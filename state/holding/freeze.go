@@ -10,6 +10,7 @@ var freezeRules = []*rule.Rule{
 	{
 		Operation: "Freeze", Chinese: "司法冻结", English: "judicial freeze",
 		Roles: rule.Court, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "freeze {Tonnes} of {Instrument} of {Party} by document {Document}",
 		SaysChinese: "依据文件{Document}冻结{Party}的{Instrument} {Tonnes}",
 		Command: rule.Command{
@@ -28,6 +29,7 @@ var freezeRules = []*rule.Rule{
 	{
 		Operation: "Unfreeze", Chinese: "解除冻结", English: "lifting of a freeze",
 		Roles: rule.Court, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "Freeze.Party"},
 		Says:        "lift {Tonnes} of the freeze {Freeze}",
 		SaysChinese: "解除冻结{Freeze}中的{Tonnes}",
 		Command: rule.Command{
@@ -48,8 +50,13 @@ var freezeRules = []*rule.Rule{
 const rangeFreeze byte = 0x2a
 
 var freezeRecords = []rule.Record{
-	{Range: rangeFreeze, Name: "freeze", Key: "document", Message: rule.A[tx.FreezeRecord]},
+	{Range: rangeFreeze, Name: "freeze", Key: "document", Message: rule.A[tx.FreezeRecord], Parties: freezeParties},
 	{Range: book.RangeFreezeDay, Name: "day of a freeze", Key: "document", Numbers: "day"},
+}
+
+func freezeParties(m rule.Message) []string {
+	f := m.(*tx.FreezeRecord)
+	return []string{f.Party, f.Court}
 }
 
 func frozenBy(x *rule.Tx, document string) (*rule.Cell, tx.FreezeRecord) {

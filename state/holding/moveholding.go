@@ -10,6 +10,7 @@ var moveHoldingRules = []*rule.Rule{
 	{
 		Operation: "MoveHolding", Chinese: "持仓划转", English: "move between a holder's own holdings",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.SenderOnly,
 		Says:        "move {Tonnes} of {Instrument} of {party} into its {To}",
 		SaysChinese: "将{party}的{Instrument} {Tonnes}转入{To}",
 		Command: rule.Command{

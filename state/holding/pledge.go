@@ -14,6 +14,7 @@ var pledgeRules = []*rule.Rule{
 	{
 		Operation: "Pledge", Chinese: "质押登记", English: "registration of a pledge",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "Pledgee"},
 		Says:        "pledge {Tonnes} of {Instrument} of {party} to {Pledgee}, registered as {Registration}[\ncondition: {Condition}]",
 		SaysChinese: "将{party}的{Instrument} {Tonnes}质押给{Pledgee}，登记编号{Registration}[，条件{\"Condition\"}]",
 		Command: rule.Command{
@@ -36,6 +37,7 @@ in the register of movable property.`,
 	{
 		Operation: "ReleasePledge", Chinese: "解除质押", English: "release of a pledge",
 		Roles: []tx.Role{tx.SettlementBank, tx.KeyEmittingEntity, tx.OtherInstitution}, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "Registration.Pledgor"},
 		Says:        "end the pledge {Registration} for ever: {party} has no claim on its units any more",
 		SaysChinese: "永久解除质押{Registration}：{party}不再对该配额享有权利",
 		Command: rule.Command{
@@ -65,8 +67,13 @@ const (
 )
 
 var pledgeRecords = []rule.Record{
-	{Range: rangePledge, Name: "pledge", Key: "registration", Message: rule.A[tx.PledgeRecord]},
+	{Range: rangePledge, Name: "pledge", Key: "registration", Message: rule.A[tx.PledgeRecord], Parties: pledgeParties},
 	{Range: rangeToLift, Name: "pledges and freezes to lift", Key: "party", Owner: "party", Numbers: "open"}, // open ones that only this party lifts
+}
+
+func pledgeParties(m rule.Message) []string {
+	p := m.(*tx.PledgeRecord)
+	return []string{p.Pledgor, p.Pledgee}
 }
 
 func pledgeOf(x *rule.Tx, registration string) (*rule.Cell, tx.PledgeRecord) {

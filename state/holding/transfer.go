@@ -10,6 +10,7 @@ var transferRules = []*rule.Rule{
 	{
 		Operation: "Transfer", Chinese: "自由划转", English: "free transfer",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "To"},
 		Says:        "transfer {Tonnes} of {Instrument} from {party} to {To}, without a payment",
 		SaysChinese: "将{Instrument} {Tonnes}由{party}划转至{To}，不收付价款",
 		Command: rule.Command{

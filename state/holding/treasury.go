@@ -10,6 +10,7 @@ var moneyRules = []*rule.Rule{
 	{
 		Operation: "Deposit", Chinese: "入金", English: "deposit of money",
 		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record a deposit of {Amount} into the account of {Party}",
 		SaysChinese: "登记{Party}入金{Amount}",
 		Command: rule.Command{
@@ -28,6 +29,7 @@ var moneyRules = []*rule.Rule{
 	{
 		Operation: "Withdraw", Chinese: "出金", English: "withdrawal of money",
 		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record a withdrawal of {Amount} from the account of {Party}",
 		SaysChinese: "登记{Party}出金{Amount}",
 		Command: rule.Command{

@@ -10,6 +10,7 @@ var marketRules = []*rule.Rule{
 	{
 		Operation: "OpenDay", Chinese: "开市", English: "opening of a trading day",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.Everybody,
 		Says:        "open the trading day {Day}",
 		SaysChinese: "{Day}开市",
 		Source:      "exchange's trading rules: calendar; Settlement Rules: reconciliation",
@@ -22,6 +23,7 @@ var marketRules = []*rule.Rule{
 	{
 		Operation: "CloseDay", Chinese: "闭市", English: "close of a trading day",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Audience:    rule.Everybody,
 		Says:        "close the trading day {Day}, and settle its trades",
 		SaysChinese: "{Day}闭市，并结算当日成交",
 		Source:      "exchange's trading rules: closing price; Settlement Rules: delivery versus payment after the close",

@@ -10,7 +10,8 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "RegisterOrder", Chinese: "申报登记", English: "registration of an order",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1,
-		Source: "exchange's trading rules; Trial Measures, Art. 23",
+		Audience: rule.Audience{Parties: "Order.Party"},
+		Source:   "exchange's trading rules; Trial Measures, Art. 23",
 		Promise: "Locks trading-available units, or money at the limit price, for an order that its trader signed. The parameters " +
 			"order.* say how large a listed and a block trade may be, price.limit.* how far from the previous close. Bids lie between the session's floor and ceiling. A party with a receivable does not sell.",
 		Reasons: []tx.Reason{
@@ -24,6 +25,7 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "WithdrawOrder", Chinese: "撤单", English: "withdrawal of an order",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 1, Preparable: true,
+		Audience:    rule.SenderOnly,
 		Says:        "take back what is unfilled of order {Reference} of {party}",
 		SaysChinese: "撤回{party}申报{Reference}的未成交部分",
 		Command: rule.Command{
@@ -42,6 +44,7 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "RemoveOrder", Chinese: "撤销申报", English: "removal of an order",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "remove what is unfilled of order {Reference} of {Party}, by document {Document}",
 		SaysChinese: "依据文件{Document}撤销{Party}申报{Reference}的未成交部分",
 		Command: rule.Command{

@@ -10,7 +10,8 @@ var tradeRules = []*rule.Rule{
 	{
 		Operation: "RecordTrade", Chinese: "成交登记", English: "registration of a trade",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
-		Source: "Trial Measures, Art. 23; exchange's trading rules",
+		Audience: rule.Audience{Parties: "Buy.Party Sell.Party"},
+		Source:   "Trial Measures, Art. 23; exchange's trading rules",
 		Promise: "Records a matched trade of two registered orders, at a price within both limits; a listed one at that of the order that stood first. Nothing changes hands before the close; what the buyer pays less than " +
 			"its limit is unlocked, and the seller may buy with the proceeds at once.",
 		Reasons: []tx.Reason{
@@ -25,7 +26,12 @@ var tradeRules = []*rule.Rule{
 const rangeTrade byte = 0x1c
 
 var tradeRecords = []rule.Record{
-	{Range: rangeTrade, Name: "trade", Key: "day number", Message: rule.A[tx.TradeRecord]},
+	{Range: rangeTrade, Name: "trade", Key: "day number", Message: rule.A[tx.TradeRecord], Parties: tradeParties},
+}
+
+func tradeParties(m rule.Message) []string {
+	t := m.(*tx.TradeRecord)
+	return []string{t.Buy.Party, t.Sell.Party}
 }
 
 func tradeOfDay(x *rule.Tx, day tx.Day, number int64) (*rule.Cell, tx.TradeRecord) {

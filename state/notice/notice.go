@@ -18,6 +18,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "PublishNotice", Chinese: "发布公告", English: "notice",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Audience: rule.Everybody,
 		Says: "publish the {Kind} notice {Document}[ in place of {Replaces}]; it can never be removed\ntitle: {\"Title\"}" +
 			"[\nbegan: {Began}][\nended: {Ended}]\ntext: {Paragraphs}",
 		SaysChinese: "发布{Kind}公告{Document}[，取代{Replaces}]，发布后不可删除\n标题：{\"Title\"}" +

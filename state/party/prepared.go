@@ -13,8 +13,9 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "Prepare", Chinese: "制单", English: "preparation for other persons to approve",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
-		Source:  "design: maker and checker",
-		Promise: "Lays operations down on the ledger; they wait for other persons, can be withdrawn, and lapse after the days of the parameter prepared.days, or when the transaction itself expires.",
+		Audience: rule.SenderOnly,
+		Source:   "design: maker and checker",
+		Promise:  "Lays operations down on the ledger; they wait for other persons, can be withdrawn, and lapse after the days of the parameter prepared.days, or when the transaction itself expires.",
 		Reasons: []tx.Reason{
 			tx.NotAlone, tx.NotPreparable, tx.WrongRole, tx.MissingRight, tx.PreparedTooLarge,
 		},
@@ -23,6 +24,7 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "Approve", Chinese: "复核", English: "approval of what was prepared",
 		Roles: nil, Right: tx.RightApprove, Persons: 1, Since: 1, Opening: true,
+		Audience:    rule.SenderOnly,
 		Says:        "approve what {party} prepared with the transaction {Prepared}",
 		SaysChinese: "复核{party}在交易{Prepared}中提交的制单内容",
 		Source:      "design: maker and checker",
@@ -36,6 +38,7 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "WithdrawPrepared", Chinese: "撤回制单", English: "withdrawal of what was prepared",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		Audience:    rule.SenderOnly,
 		Says:        "take back what {party} prepared with the transaction {Prepared}",
 		SaysChinese: "撤回{party}在交易{Prepared}中提交的制单内容",
 		Command: rule.Command{
@@ -67,8 +70,10 @@ const maxPreparedBytes = 50_000
 const rangePrepared byte = 0x1a
 
 var preparedRecords = []rule.Record{
-	{Range: rangePrepared, Name: "prepared transaction", Key: "id", Message: rule.A[tx.Prepared]},
+	{Range: rangePrepared, Name: "prepared transaction", Key: "id", Message: rule.A[tx.Prepared], Parties: preparedParties},
 }
+
+func preparedParties(m rule.Message) []string { return []string{m.(*tx.Prepared).Party} }
 
 // prepare lays operations down for other persons of the asking party to approve
 // (maker and checker). What an operation's own rule says is checked when it is

@@ -9,6 +9,7 @@ var restrictRules = []*rule.Rule{
 	{
 		Operation: "RestrictAccount", Chinese: "限制使用", English: "restriction of an account",
 		Roles: []tx.Role{tx.Registry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Audience: rule.Audience{Parties: "Party"},
 		Command: rule.Command{
 			Use:   "account restrict {Party|ID} --restriction {Restriction} --document {Document|number of the document that orders it}",
 			Short: "Restrict an account, or lift a restriction (registry; exchange: trading)",

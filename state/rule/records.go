@@ -21,6 +21,9 @@ type Record struct {
 	// Owner is the part that is the party in whose name the record stands; "": nobody's.
 	Owner string
 	Past  Past
+	// Parties returns the parties whose lists show a record, given its Message. Nil means the Owner alone. A record
+	// with neither appears only in public lists, and for readers who see every party. No hash depends on Parties.
+	Parties func(Message) []string
 
 	// What it holds: a message, numbers of 8 bytes, which are named, or something else.
 	Message func() Message

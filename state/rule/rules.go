@@ -41,6 +41,11 @@ type Rule struct {
 	Opening bool
 	// Preparable says that it can be laid down for other persons to approve.
 	Preparable bool
+	// Audience says who may read the operation. Every row declares it.
+	Audience Audience
+	// Fields describes the message's fields for certificates and forms. The key is the field's Go name, or
+	// "Message.Field" within a nested message. Every row from protocol version 3 on declares all its fields.
+	Fields map[string]Field
 	// Source of the rule: article, or the part of the document.
 	Source string
 	// Promise is what it does and what it takes, in the registry's words.

@@ -11,7 +11,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"carbonledger/internal/extract"
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/state"
@@ -37,7 +36,7 @@ func TestCanary(t *testing.T) {
 
 func (n *network) checkEveryOperationIsPlayed() {
 	for _, r := range state.Rules() {
-		if r.Since <= n.version && !n.played[r.Operation] && !extract.Public(r.Operation) && withoutFigures[r.Operation] == "" {
+		if r.Since <= n.version && !n.played[r.Operation] && !r.Audience.Public && withoutFigures[r.Operation] == "" {
 			n.t.Errorf("no step sends %s: append one to steps that gives the canary a figure with it, "+
 				"or say in withoutFigures why it has none", r.Operation)
 		}

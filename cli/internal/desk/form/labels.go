@@ -9,10 +9,12 @@ import (
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/state"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
-// What the messages and rules do not say about their fields. An entry is FIELD, or MESSAGE.FIELD.
+// What the messages and rules do not say about their fields. An entry is FIELD, or MESSAGE.FIELD. A field that its
+// row declares in rule.Rule.Fields takes its label, and whether it is optional or an account, from there instead.
 var (
 	// accountFields hold an account's ID, unless they are among freeNames.
 	accountFields = strings.Fields("Party To From Entity Applicant Beneficiary Seller Buyer Pledgee Region Owner Body City")
@@ -38,9 +40,22 @@ var (
 // optionalPart is a part of a declared command that may be left out.
 var optionalPart = regexp.MustCompile(`\[(?:--[\w-]+ )?\{(\w+)`)
 
+// newSlot describes the ith field of a message within an operation.
+func newSlot(r *state.Rule, m reflect.Value, i int) slot {
+	s := slot{message: m.Type().Name(), field: m.Type().Field(i).Name, value: m.Field(i)}
+	if f, declared := r.Field(s.message, s.field); declared {
+		s.label, s.optional, s.account = text(f.Chinese, f.English), f.Optional, f.Account
+		s.hint = hints[s.message+"."+s.field]
+	} else {
+		s.label, s.optional, s.account = label(s.message, s.field), s.is(optionalFields), s.is(accountFields) && !s.is(freeNames)
+		s.hint, _ = lookup(hints, s.message, s.field)
+	}
+	return s
+}
+
 func optional(r *state.Rule, s *slot) bool {
 	if r.Command.Use == "" {
-		return s.is(optionalFields) || s.value.Kind() == reflect.Slice && s.value.Type() != reflect.TypeFor[[]byte]()
+		return s.optional || s.value.Kind() == reflect.Slice && s.value.Type() != reflect.TypeFor[[]byte]()
 	}
 	return !strings.Contains(r.Command.Use, "{"+s.field) ||
 		slices.ContainsFunc(optionalPart.FindAllStringSubmatch(r.Command.Use, -1),
@@ -111,25 +126,25 @@ func label(message, field string) page.Text {
 // Accounts returns the IDs of the accounts that operations name, each once.
 func Accounts(operations []tx.Operation) (ids []string) {
 	seen := map[string]bool{"": true}
-	var walk func(v reflect.Value)
-	walk = func(v reflect.Value) {
+	var walk func(r *state.Rule, v reflect.Value)
+	walk = func(r *state.Rule, v reflect.Value) {
 		switch {
 		case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct:
 			for i := range v.Len() {
-				walk(v.Index(i))
+				walk(r, v.Index(i))
 			}
 		case v.Kind() == reflect.Struct:
-			for field, value := range v.Fields() {
-				if s := (slot{message: v.Type().Name(), field: field.Name, value: value}); namesAccount(&s) &&
-					!seen[value.String()] {
-					seen[value.String()], ids = true, append(ids, value.String())
+			for i := range v.NumField() {
+				s := newSlot(r, v, i)
+				if id := s.value.String(); namesAccount(&s) && !seen[id] {
+					seen[id], ids = true, append(ids, id)
 				}
-				walk(value)
+				walk(r, s.value)
 			}
 		}
 	}
 	for i := range operations {
-		walk(Message(&operations[i]))
+		walk(rule.For(&operations[i]), Message(&operations[i]))
 	}
 	return ids
 }

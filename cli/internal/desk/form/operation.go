@@ -35,9 +35,11 @@ type slot struct {
 	name string
 	// message and field name the innermost field.
 	message, field string
-	label          page.Text
+	label, hint    page.Text
 	optional       bool
-	value          reflect.Value
+	// account marks a field that holds an account's ID.
+	account bool
+	value   reflect.Value
 }
 
 func (s *slot) is(names []string) bool {
@@ -51,8 +53,8 @@ func (o *Operation) slots() (tx.Operation, []slot) {
 	var walk func(m reflect.Value, prefix string, within page.Text)
 	walk = func(m reflect.Value, prefix string, within page.Text) {
 		for i := range m.NumField() {
-			s := slot{message: m.Type().Name(), field: m.Type().Field(i).Name, value: m.Field(i)}
-			s.name, s.label = prefix+s.field, label(s.message, s.field)
+			s := newSlot(&o.Rule, m, i)
+			s.name = prefix + s.field
 			s.optional = optional(&o.Rule, &s) || s.value.Addr().Interface() == any(draft.OwnName(&op))
 			if _, isScalar := scalarOf(s.value.Type()); s.value.Kind() == reflect.Struct && !isScalar && !isFile(&s) {
 				walk(s.value, s.name+"-", s.label)
@@ -101,7 +103,7 @@ func (o *Operation) field(l page.Language, s *slot) page.Field {
 	case s.is(longTexts):
 		f.Control = page.Lines
 	case !isScalar:
-		f.Control, f.Hint = page.Lines, linesHint(l, t.Elem())
+		f.Control, f.Hint = page.Lines, o.linesHint(l, t.Elem())
 	case s.field == "Instrument" && !s.is(newNames):
 		f.Control, f.Options = page.Select, []page.Option{{Label: l.T("请选择", "Choose")}}
 		for _, code := range o.Choices.Instruments {
@@ -115,8 +117,8 @@ func (o *Operation) field(l page.Language, s *slot) page.Field {
 	default:
 		f = scalarField(l, t, f.Name, f.Label)
 	}
-	if hint, ok := lookup(hints, s.message, s.field); ok {
-		f.Hint = hint.In(l)
+	if s.hint.EN != "" {
+		f.Hint = s.hint.In(l)
 	}
 	return f
 }
@@ -142,13 +144,13 @@ func fileField(l page.Language, s *slot, f page.Field) page.Field {
 	return f
 }
 
-func linesHint(l page.Language, item reflect.Type) string {
+func (o *Operation) linesHint(l page.Language, item reflect.Type) string {
 	if s, ok := scalarOf(item); ok {
 		return l.T("每行一项：%v。", "One on each line: %v.", s.expected)
 	}
 	var columns []string
-	for field := range item.Fields() {
-		columns = append(columns, label(item.Name(), field.Name).In(l))
+	for i := range item.NumField() {
+		columns = append(columns, newSlot(&o.Rule, reflect.Zero(item), i).label.In(l))
 	}
 	return l.T("每行一项，依次为：%v。各列用逗号分隔，也可从表格直接粘贴。",
 		"One on each line: %v. Separate the columns with commas, or paste them from a spreadsheet.",
@@ -156,7 +158,7 @@ func linesHint(l page.Language, item reflect.Type) string {
 }
 
 func namesAccount(s *slot) bool {
-	return s.value.Kind() == reflect.String && s.is(accountFields) && !s.is(freeNames)
+	return s.value.Kind() == reflect.String && s.account
 }
 
 // Read returns the operation that was entered. Mistakes are recorded in the input.
@@ -171,7 +173,7 @@ func (o *Operation) Read(in *Input) tx.Operation {
 		case isScalar:
 			in.readValue(s, in.Values.Get(s.name), directory)
 		default:
-			in.readLines(s, directory)
+			in.readLines(&o.Rule, s, directory)
 		}
 	}
 	return op
@@ -236,7 +238,7 @@ func (in *Input) readFile(s *slot) {
 }
 
 // readLines reads a list with one item on each line.
-func (in *Input) readLines(s *slot, directory *directory) {
+func (in *Input) readLines(r *state.Rule, s *slot, directory *directory) {
 	itemType := s.value.Type().Elem()
 	for line := range strings.Lines(in.Values.Get(s.name)) {
 		if line = strings.TrimRight(line, "\r\n"); parse.Trim(line) == "" {
@@ -244,15 +246,15 @@ func (in *Input) readLines(s *slot, directory *directory) {
 		}
 		item := reflect.New(itemType).Elem()
 		if _, isScalar := scalarOf(itemType); isScalar {
-			in.readValue(&slot{name: s.name, message: s.message, field: s.field, value: item}, line, directory)
+			in.readValue(&slot{name: s.name, message: s.message, field: s.field, account: s.account, value: item}, line, directory)
 		} else if cells := splitColumns(line); len(cells) == 0 || len(cells) > item.NumField() {
 			in.Fail(s.name, "%v一行应至多有%v列。数字中请勿使用千位分隔符。",
 				"The line %v must have at most %v columns. Write numbers without thousands separators.",
 				parse.Quote(line), item.NumField())
 		} else {
 			for i, cell := range cells {
-				column := slot{name: s.name, message: itemType.Name(), field: itemType.Field(i).Name,
-					optional: true, value: item.Field(i)}
+				column := newSlot(r, item, i)
+				column.name, column.optional = s.name, true
 				in.readValue(&column, cell, directory)
 			}
 		}

@@ -1,10 +1,10 @@
 package extract
 
 import (
-	"reflect"
 	"slices"
 	"testing"
 
+	"carbonledger/state"
 	"carbonledger/tx"
 )
 
@@ -14,20 +14,12 @@ type documents struct{}
 func (documents) FreezeHolder(document string) (string, error) { return document, nil }
 func (documents) Pledgor(registration string) (string, error)  { return registration, nil }
 
-func TestEveryOperationHasAnAudience(t *testing.T) {
-	for _, wrapper := range (*tx.Operation)(nil).XXX_OneofWrappers() {
-		member := reflect.New(reflect.TypeOf(wrapper).Elem())
-		member.Elem().Field(0).Set(reflect.New(member.Elem().Field(0).Type().Elem()))
-		var op tx.Operation
-		reflect.ValueOf(&op).Elem().Field(0).Set(member)
-		a, known := audiences[op.Name()]
-		if !known {
-			t.Errorf(`%s has no audience: add audiences[%[1]q] = senderOnly, named("Field"…) or everybody in internal/extract`, op.Name())
-			continue
-		}
-		// This also panics on a field name that the operation lacks.
-		if shown, err := a.show(documents{}, &op, "stranger"); err != nil || shown != nil && !a.public {
-			t.Errorf("%s is shown to a party that it does not name: %v, %v", op.Name(), shown, err)
+func TestAudiencesExcludeStrangers(t *testing.T) {
+	for _, r := range state.Rules() {
+		// This panics on a field name that the operation lacks.
+		op, _ := tx.NewOperation(r.Operation)
+		if shown, err := visible(documents{}, &op, "stranger"); err != nil || shown != nil && !Public(&op) {
+			t.Errorf("%s is shown to a party that it does not name: %v, %v", r.Operation, shown, err)
 		}
 	}
 }

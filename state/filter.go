@@ -1,0 +1,65 @@
+package state
+
+import (
+	"slices"
+	"sync"
+
+	"carbonledger/state/rule"
+)
+
+// Every list reads its records through reader.eachFrom, which leaves out those that the reader may not see. A list
+// therefore needs no check of its own, and one that shows more must say so with public, alsoFor or unfiltered.
+
+// Only limits all later lists to the records of the parties that whose accepts. Totals and pages count only those.
+// Public lists stay whole.
+func (r *reader) Only(whose func(party string) bool) { r.whose = whose }
+
+// public returns the reader of a list that everybody may read in full.
+func (r *reader) public() *reader { return r.unfiltered() }
+
+// unfiltered returns a reader of every party's records, for a computation over the whole ledger. The caller must
+// make sure that its result reveals nothing confidential.
+func (r *reader) unfiltered() *reader {
+	whole := *r
+	whole.whose = nil
+	return &whole
+}
+
+// alsoFor returns a reader that also sees the records of the parties that more accepts.
+func (r *reader) alsoFor(more func(party string) bool) *reader {
+	wider := *r
+	if whose := r.whose; whose != nil {
+		wider.whose = func(party string) bool { return whose(party) || more(party) }
+	}
+	return &wider
+}
+
+// shows reports whether the reader may see something about at least one of these parties.
+func (r *reader) shows(parties ...string) bool {
+	return r.whose == nil || slices.ContainsFunc(parties, r.whose)
+}
+
+// showsRecord reports whether the reader may see a record. A filter hides a record that declares no party.
+func (r *reader) showsRecord(key, value []byte) bool {
+	if r.whose == nil {
+		return true
+	}
+	if key[0] >= rule.LocalRanges {
+		return false
+	}
+	if declared := &recordsByRange()[key[0]]; declared.Parties != nil {
+		m := declared.Message()
+		rule.Decode(value, m)
+		return r.shows(declared.Parties(m)...)
+	}
+	owner, owned := rule.PartyOf(string(key))
+	return owned && r.shows(owner)
+}
+
+var recordsByRange = sync.OnceValue(func() *[rule.LocalRanges]rule.Record {
+	var all [rule.LocalRanges]rule.Record
+	for _, r := range rule.Records() {
+		all[r.Range] = r
+	}
+	return &all
+})
