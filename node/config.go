@@ -56,6 +56,8 @@ type Config struct {
 	LogListen string
 	// TrustedProxies are the IP addresses or CIDR ranges of reverse proxies whose X-Forwarded-For header is trusted.
 	TrustedProxies []string
+	// ExtractsForOldClients is api.Config.ExtractsForOldClients.
+	ExtractsForOldClients bool
 	// Archive is the URL, or the bucket, of a copy of the log (see "carbonledger archive"):
 	// entries that were found there are dropped here; empty: all are kept. ArchiveTokenFile
 	// holds a token for the entries of a URL; empty for none.

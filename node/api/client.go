@@ -143,6 +143,7 @@ func NewClient(c ClientConfig) (*Client, error) {
 				MinConnectTimeout: 2 * time.Second,
 			}),
 			grpc.WithDisableServiceConfig(),
+			grpc.WithUserAgent(userAgent),
 			// With a window that adapts itself, each answer costs both sides a ping.
 			grpc.WithStaticStreamWindowSize(connectionBytes), grpc.WithStaticConnWindowSize(connectionBytes),
 		)

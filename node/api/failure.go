@@ -40,6 +40,7 @@ const (
 	reasonFailed           = "NODE_FAILED"
 	reasonArchived         = "ARCHIVED"
 	reasonNotCurrent       = "NOT_CURRENT"
+	reasonClientTooOld     = "CLIENT_TOO_OLD"
 )
 
 // failure is a gRPC error in the making.

@@ -61,7 +61,7 @@ func (s *Server) prove(ctx context.Context, index uint64, e *tx.Extract) (*proof
 }
 
 func (s service) GetProof(ctx context.Context, in *GetProofRequest) (*GetProofResponse, error) {
-	t, err := s.GetTransaction(ctx, &GetTransactionRequest{Id: in.Id})
+	t, err := s.transaction(ctx, &GetTransactionRequest{Id: in.Id}, true)
 	if err != nil {
 		return nil, err
 	}
@@ -73,11 +73,17 @@ func (s service) GetProof(ctx context.Context, in *GetProofRequest) (*GetProofRe
 }
 
 func (s service) GetTransaction(ctx context.Context, in *GetTransactionRequest) (*GetTransactionResponse, error) {
+	return s.transaction(ctx, in, false)
+}
+
+// transaction finds a transaction as its reader may see it. A proof depends on the extract even where the reader sent
+// the transaction, and only the figures of a refusal are withheld.
+func (s *Server) transaction(ctx context.Context, in *GetTransactionRequest, forProof bool) (*GetTransactionResponse, error) {
 	id, err := wantID(in.Id)
 	if err != nil {
 		return nil, err
 	}
-	return read(ctx, s.Server, in, in.MinHeight, func(v View, h uint64, who *access) (*GetTransactionResponse, error) {
+	return read(ctx, s, in, in.MinHeight, func(v View, h uint64, who *access) (*GetTransactionResponse, error) {
 		r, ok, err := v.Receipt(id)
 		if err != nil {
 			return nil, err
@@ -111,6 +117,9 @@ func (s service) GetTransaction(ctx context.Context, in *GetTransactionRequest) 
 		if out.Extract != nil {
 			if out.Receipt = *out.Extract.Receipt; !sent {
 				out.Transaction, who.subject = nil, who.party
+			}
+			if !sent || forProof {
+				return out, s.extractSupport(ctx, v).check()
 			}
 		}
 		return out, nil
@@ -173,7 +182,7 @@ func (s service) GetStateProof(ctx context.Context, in *GetStateProofRequest) (*
 		if absent {
 			return nil, who.denied(v, "there is no such record of %s, and the proof of that shows others' records: ask an institution or an auditor", in.Party)
 		}
-		return p, p.extractRoot(v)
+		return p, p.rootFor(who, s.extractSupport(ctx, v))
 	})
 	if err != nil {
 		return nil, err
@@ -226,6 +235,23 @@ func (p *stateProof) extractRoot(v View) error {
 		p.root, err = extract.Make(noDocuments{}, entry, extract.Request{Index: index})
 		return err
 	})
+}
+
+// rootFor is extractRoot, except that a client which may not know extracts gets the whole entry if it may read it.
+// Others do not, because a proof is passed on, and the entry may be a transaction of the party's own.
+func (p *stateProof) rootFor(who *access, support extractSupport) error {
+	if support == extractsRead {
+		return p.extractRoot(who.view)
+	}
+	whole := false
+	err := who.view.Entries(p.entry, p.entry+1, func(index uint64, entry []byte) (err error) {
+		whole, err = who.readsWhole(index, entry)
+		return err
+	})
+	if err != nil || whole {
+		return err
+	}
+	return first(support.check(), p.extractRoot(who.view))
 }
 
 func (s *Server) stateProofFile(ctx context.Context, p *stateProof) (*GetStateProofResponse, error) {
@@ -283,6 +309,9 @@ func (s service) ListStatement(ctx context.Context, in *ListStatementRequest) (*
 				one.Record, extracts = nil, append(extracts, own)
 			}
 			out.Entries = append(out.Entries, one)
+		}
+		if len(extracts) > 0 {
+			return out, s.extractSupport(ctx, v).check()
 		}
 		return out, nil
 	})

@@ -68,7 +68,10 @@ type Config struct {
 	// TrustedProxies are IP addresses or CIDR ranges of reverse proxies. A request from one of them counts
 	// against the client that its X-Forwarded-For header names.
 	TrustedProxies []string
-	Logger         *slog.Logger
+	// ExtractsForOldClients sends extracts on a ledger of protocol version 1 to Go clients that do not say that they
+	// read them. Those of release 4f746d7 do, and those of e3f1a5c do not. Without it both get an error.
+	ExtractsForOldClients bool
+	Logger                *slog.Logger
 }
 
 // Server serves a Backend over gRPC.
