@@ -70,15 +70,8 @@ func encode(v any) string {
 	return strings.TrimSpace(b.String())
 }
 
-// difference is a place where an answer is not what was recorded.
-type difference struct{ path, now, was string }
-
-func (d difference) String() string {
-	return fmt.Sprintf("%s is %.300s, was %.300s", d.path, d.now, d.was)
-}
-
 // differences lists what got lacks of want. Objects may have more keys, and lists more items if grows is set.
-func differences(want, got any, grows bool, path string) (all []difference) {
+func differences(want, got any, grows bool, path string) (all []string) {
 	if want == anyValue || want == placeholder(got) {
 		return nil
 	}
@@ -89,7 +82,7 @@ func differences(want, got any, grows bool, path string) (all []difference) {
 				if value, ok := got[key]; ok {
 					all = append(all, differences(want[key], value, grows, path+"."+key)...)
 				} else {
-					all = append(all, difference{path + "." + key, "missing", encode(want[key])})
+					all = append(all, path+"."+key+" is missing")
 				}
 			}
 			return all
@@ -103,10 +96,10 @@ func differences(want, got any, grows bool, path string) (all []difference) {
 			return nil
 		}
 	}
-	return []difference{{path, encode(got), encode(want)}}
+	return []string{fmt.Sprintf("%s is %.300s, not %.300s", path, encode(got), encode(want))}
 }
 
-func listDifferences(want, got []any, grows bool, path string) (all []difference) {
+func listDifferences(want, got []any, grows bool, path string) (all []string) {
 	switch {
 	case len(want) == 2 && want[0] == someItem:
 		for i, item := range got {
@@ -115,13 +108,13 @@ func listDifferences(want, got []any, grows bool, path string) (all []difference
 			}
 		}
 	case grows:
-		for i, w := range want {
+		for _, w := range want {
 			if !slices.ContainsFunc(got, func(g any) bool { return len(differences(w, g, grows, "")) == 0 }) {
-				all = append(all, difference{fmt.Sprintf("%s[%d]", path, i), "missing", encode(w)})
+				all = append(all, fmt.Sprintf("%s lacks %.300s", path, encode(w)))
 			}
 		}
 	case len(want) != len(got):
-		all = []difference{{path, fmt.Sprint(len(got), " items"), fmt.Sprint(len(want), " items")}}
+		all = []string{fmt.Sprintf("%s has %d items, not %d", path, len(got), len(want))}
 	default:
 		for i := range want {
 			all = append(all, differences(want[i], got[i], grows, fmt.Sprintf("%s[%d]", path, i))...)
@@ -199,17 +192,17 @@ func TestDifferences(t *testing.T) {
 		found     string
 	}{
 		{`{"a":1}`, `{"a":1,"b":2}`, false, `[]`},
-		{`{"a":1}`, `{"b":1}`, false, `[.a is missing, was 1]`},
-		{`{"a":1}`, `{"a":"1"}`, false, `[.a is "1", was 1]`},
-		{`{"a":null}`, `{"a":[]}`, false, `[.a is [], was null]`},
-		{`{"a":9007199254740993}`, `{"a":9007199254740992}`, false, `[.a is 9007199254740992, was 9007199254740993]`},
+		{`{"a":1}`, `{"b":1}`, false, `[.a is missing]`},
+		{`{"a":1}`, `{"a":"1"}`, false, `[.a is "1", not 1]`},
+		{`{"a":null}`, `{"a":[]}`, false, `[.a is [], not null]`},
+		{`{"a":9007199254740993}`, `{"a":9007199254740992}`, false, `[.a is 9007199254740992, not 9007199254740993]`},
 		{`{"a":"<number>"}`, `{"a":7}`, false, `[]`},
-		{`{"a":"<number>"}`, `{"a":"7"}`, false, `[.a is "7", was "<number>"]`},
-		{`[1,2]`, `[1,2,3]`, false, `[ is 3 items, was 2 items]`},
+		{`{"a":"<number>"}`, `{"a":"7"}`, false, `[.a is "7", not "<number>"]`},
+		{`[1,2]`, `[1,2,3]`, false, `[ has 3 items, not 2]`},
 		{`[1,2]`, `[2,3,1]`, true, `[]`},
-		{`[1,2]`, `[1,3]`, true, `[[1] is missing, was 2]`},
+		{`[1,2]`, `[1,3]`, true, `[ lacks 2]`},
 		{`["<some item>",{"a":"<bool>"}]`, `[{},{"a":true}]`, false, `[]`},
-		{`["<some item>",{"a":"<bool>"}]`, `[{}]`, false, `[[].a is missing, was "<bool>"]`},
+		{`["<some item>",{"a":"<bool>"}]`, `[{}]`, false, `[[].a is missing]`},
 	} {
 		if found := fmt.Sprint(differences(parse([]byte(c.want)), parse([]byte(c.got)), c.grows, "")); found != c.found {
 			t.Errorf("%s against %s: %s, want %s", c.got, c.want, found, c.found)

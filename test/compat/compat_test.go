@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"errors"
 	"flag"
 	"maps"
 	"os"
@@ -17,10 +18,7 @@ import (
 
 var record = flag.String("record", "", "write answers.json and surface/ of the new set with this `name`")
 
-// program is the file of the program under test.
-var program string
-
-func TestMain(m *testing.M) { os.Exit(process.Main(m, &program)) }
+func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
 
 func TestReleases(t *testing.T) {
 	longtest.Slow(t)
@@ -76,7 +74,8 @@ func play(t *testing.T, set string, ask func(*network, *question)) {
 func checkSet(t *testing.T, set string) {
 	recorded, _ := parse(read(t, filepath.Join(set, "answers.json"))).(map[string]any)
 	unasked := maps.Clone(recorded)
-	needed := map[correction]bool{}
+	corrections := readCorrections(t, set)
+	unneeded := maps.Clone(corrections)
 	play(t, set, func(n *network, q *question) {
 		if q.words[0] == "SURFACE" {
 			checkSurface(n, q.words[1])
@@ -86,35 +85,54 @@ func checkSet(t *testing.T, set string) {
 		got, stderr := n.answer(q.words)
 		var wrong []string
 		for _, d := range differences(recorded[q.key()], got, q.mark == "+", "") {
-			i := slices.IndexFunc(corrections, func(c correction) bool {
-				return c.release == filepath.Base(set) && c.question == q.line && c.path == d.path && c.now == d.now
-			})
-			if i >= 0 {
-				needed[corrections[i]] = true
+			if reason, ok := corrections[correction{q.line, d}]; ok {
+				t.Logf("corrected: %s: %s: %s", q.line, d, reason)
+				delete(unneeded, correction{q.line, d})
 			} else {
-				wrong = append(wrong, d.String())
+				wrong = append(wrong, d)
 			}
 		}
 		if len(wrong) > 0 {
+			if len(n.Active()) > 0 {
+				n.Leader() // an election that nobody asked for explains a wrong answer
+			}
 			t.Errorf("%s\n%s\n%s", q.line, strings.Join(wrong[:min(len(wrong), 10)], "\n"), stderr)
-			n.mustBeAlive()
 		}
 	})
 	for key := range unasked {
 		t.Errorf("recorded but not asked: %s", key)
 	}
-	for _, c := range corrections {
-		if c.release == filepath.Base(set) && (!needed[c] || c.reason == "") {
-			t.Errorf("the correction of %s in %q matches no difference, or has no reason", c.path, c.question)
+	for c := range unneeded {
+		t.Errorf("the correction %q of %q matches no difference", c.difference, c.question)
+	}
+}
+
+// correction names an answer of a release that was wrong, and has been changed on purpose.
+type correction struct{ question, difference string }
+
+// readCorrections returns the reason for each correction of a set.
+func readCorrections(t *testing.T, set string) map[correction]string {
+	reasons, file := map[correction]string{}, filepath.Join(set, "corrections")
+	if _, err := os.Stat(file); errors.Is(err, os.ErrNotExist) {
+		return reasons
+	}
+	for _, line := range lines(t, file) {
+		switch cells := strings.Split(line, " | "); {
+		case line == "" || line[0] == '#':
+		case len(cells) != 3 || strings.TrimSpace(cells[2]) == "":
+			t.Fatalf("%s: %q is not QUESTION | DIFFERENCE | REASON", file, line)
+		default:
+			reasons[correction{cells[0], cells[1]}] = cells[2]
 		}
 	}
+	return reasons
 }
 
 func checkSurface(n *network, name string) {
 	got := surfaces[name](n)
-	for _, line := range lines(n.t, filepath.Join(n.set, "surface", name+".txt")) {
+	for _, line := range lines(n.T, filepath.Join(n.set, "surface", name+".txt")) {
 		if !slices.Contains(got, line) && (name != "cli" || !n.isHidden(line)) {
-			n.t.Errorf("gone from the %s surface: %s", name, line)
+			n.T.Errorf("gone from the %s surface: %s", name, line)
 		}
 	}
 }

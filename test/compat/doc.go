@@ -9,13 +9,14 @@
 //	questions.txt   the steps and questions; its first lines explain the syntax
 //	answers.json    what the release answered
 //	surface/        its commands and flags, gRPC methods, protobuf fields, routes and metrics
+//	corrections     optional: answers that were wrong, as lines "QUESTION | DIFFERENCE | REASON"
 //
 // Additions pass. Anything missing or changed fails, except for sentences meant for people. A set never changes:
-// fix the program, or, where the old answer was wrong, add the new one with its reason to corrected_test.go.
+// fix the program, or, where the old answer was wrong, add a correction with the difference as the test prints it.
 //
 // To freeze a new release, adapt history, questions.txt and surface/web.txt in a new directory, run history, then
 //
 //	go test ./test/compat -run TestReleases -record NAME
 //
-// The Go API is checked by .ci/steps/60-apidiff.
+// docs/extending.md lists what else a release freezes. The Go API is checked by .ci/steps/60-apidiff.
 package compat

@@ -4,7 +4,6 @@ package compat
 
 import (
 	"bytes"
-	"context"
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
@@ -12,18 +11,15 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
 
-	"carbonledger/cli/local"
 	"carbonledger/internal/release"
 	"carbonledger/test/process"
 )
@@ -38,156 +34,76 @@ const (
 	webPort     = 21140
 )
 
-func address(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
+const passphrase = "a practice passphrase"
 
-// reservePorts waits for any other run of this test on the machine.
+// reservePorts waits for any other run of these tests on the machine, which can take longer than process.Patience.
 func reservePorts(t *testing.T) {
-	lock, err := awaitPort(lockPort, 10*time.Minute)
-	must(t, err)
-	t.Cleanup(func() { lock.Close() })
-}
-
-func awaitPort(port int, patience time.Duration) (net.Listener, error) {
-	for end := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
-		if l, err := net.Listen("tcp", address(port)); err == nil || time.Now().After(end) {
-			return l, err
+	for end := time.Now().Add(10 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		lock, err := net.Listen("tcp", process.Loopback(lockPort))
+		if err == nil || time.Now().After(end) {
+			must(t, err)
+			t.Cleanup(func() { lock.Close() })
+			return
 		}
 	}
 }
 
-// network is a copy of a set's stored files, with the processes that run on it.
+// network is a copy of a set's stored files. Commands run in its top directory, above that of the validators.
 type network struct {
-	t        *testing.T
-	set, dir string
-	running  map[string]*child
-	tokens   map[string]string
-}
-
-type child struct {
-	*exec.Cmd
-	ended chan struct{}
+	*process.Network
+	set    string
+	tokens map[string]string
 }
 
 func unpack(t *testing.T, set string) *network {
-	n := &network{t: t, set: set, dir: t.TempDir(), running: map[string]*child{}, tokens: map[string]string{}}
+	dir := t.TempDir()
 	stored, err := zstd.NewReader(bytes.NewReader(read(t, filepath.Join(set, "stored.tar.zst"))))
 	must(t, err)
 	defer stored.Close()
-	must(t, release.Unpack(stored, n.dir))
-	return n
-}
-
-func (n *network) command(ctx context.Context, args ...string) *exec.Cmd {
-	c := exec.CommandContext(ctx, program, args...)
-	c.Dir = n.dir
-	c.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool {
-		name, _, _ := strings.Cut(v, "=")
-		return strings.HasPrefix(name, "CARBONLEDGER_") || strings.HasSuffix(strings.ToLower(name), "_proxy")
-	}), "CARBONLEDGER_PASSPHRASE=a practice passphrase")
-	return c
-}
-
-// run runs the program to its end. The code is -1 if it did not start or was killed.
-func (n *network) run(args ...string) (code int, stdout, stderr string) {
-	ctx, cancel := context.WithTimeout(n.t.Context(), 2*process.Patience)
-	defer cancel()
-	var out, errOut strings.Builder
-	c := n.command(ctx, args...)
-	c.Stdout, c.Stderr = &out, &errOut
-	if err := c.Run(); err != nil {
-		fmt.Fprint(&errOut, err)
-	}
-	return c.ProcessState.ExitCode(), out.String(), errOut.String()
-}
-
-func (n *network) spawn(name string, args ...string) {
-	log, err := os.Create(filepath.Join(n.dir, name+".log"))
-	must(n.t, err)
-	defer log.Close()
-	c := &child{n.command(n.t.Context(), args...), make(chan struct{})}
-	c.Stdout, c.Stderr = log, log
-	_, err = c.StdinPipe() // validators stop when it closes, should this process die
-	must(n.t, err)
-	must(n.t, c.Start())
-	go func() {
-		_ = c.Wait()
-		close(c.ended)
-	}()
-	n.t.Cleanup(func() { <-c.ended })
-	n.running[name] = c
-}
-
-func (n *network) mustBeAlive() {
-	for name, c := range n.running {
-		select {
-		case <-c.ended:
-			log := read(n.t, filepath.Join(n.dir, name+".log"))
-			n.t.Fatalf("%s ended with %s:\n%s\n%s", name, c.ProcessState, local.Crash(log), log[max(0, len(log)-1000):])
-		default:
-		}
-	}
-}
-
-func (n *network) await(what string, ready func() bool) {
-	process.Await(n.t, what, func() (bool, error) {
-		if n.mustBeAlive(); !ready() {
-			return false, fmt.Errorf("not yet")
-		}
-		return true, nil
+	must(t, release.Unpack(stored, dir))
+	n := process.Open(t, filepath.Join(dir, "net"), process.Options{
+		Passphrase: passphrase, Env: []string{"CARBONLEDGER_PASSPHRASE=" + passphrase},
 	})
+	n.CLI.Dir = dir
+	return &network{Network: n, set: set, tokens: map[string]string{}}
 }
+
+func (n *network) file(name string) string { return filepath.Join(n.CLI.Dir, name) }
 
 // step carries out a line that begins with "!".
 func (n *network) step(verb string, args []string) {
+	named := func() (all []*process.Validator) {
+		for _, name := range args {
+			all = append(all, n.Validator(name))
+		}
+		return all
+	}
 	switch verb {
 	case "start":
-		for _, v := range args {
-			n.spawn(v, "node", "--config", "net/"+v+".toml", "--stop-with-stdin")
-		}
-		for _, v := range args {
-			n.await(v+" is ready", func() bool {
-				code, _, _ := n.run("status", "--config", "net/"+v+".toml", "--timeout", "3s")
-				return code == 0
-			})
-		}
+		n.Start(named()...)
 	case "stop":
-		n.mustBeAlive()
-		for _, v := range args {
-			must(n.t, n.running[v].Process.Signal(syscall.SIGTERM))
-		}
-		for _, v := range args {
-			select {
-			case <-n.running[v].ended:
-			case <-time.After(process.Patience):
-				n.t.Fatalf("%s does not stop", v)
-			}
-			if !n.running[v].ProcessState.Success() {
-				n.mustBeAlive()
-			}
-			delete(n.running, v)
-		}
+		n.Stop(named()...)
 	case "try": // only what it leaves behind counts
-		n.run(args...)
+		n.CLI.Run(args...)
 	case "remove":
-		must(n.t, os.RemoveAll(filepath.Join(n.dir, args[0])))
+		must(n.T, os.RemoveAll(n.file(args[0])))
 	case "checkpoint":
 		want, err := strconv.Atoi(args[0])
-		must(n.t, err)
-		n.await("a checkpoint of size "+args[0], func() bool {
+		must(n.T, err)
+		process.Until(n.T, "a checkpoint of size "+args[0], func() error {
 			_, body := request("GET", httpPort, "/checkpoint", "", "")
 			var origin string
 			var size int
-			_, err := fmt.Sscan(string(body), &origin, &size)
-			return err == nil && size >= want
+			if _, err := fmt.Sscan(string(body), &origin, &size); err != nil || size < want {
+				return fmt.Errorf("the checkpoint is %.100q", body)
+			}
+			return nil
 		})
 	case "web":
-		n.spawn("web", "web", "--listen", address(webPort), "--log", "http://"+address(httpPort))
-		n.await("the site is ready", func() bool {
-			status, _ := request("GET", webPort, "/", "", "")
-			return status == http.StatusOK
-		})
+		n.CLI.Spawn("web", "web", "--listen", process.Loopback(webPort), "--log", "http://"+process.Loopback(httpPort))
+		process.Until(n.T, "the site is ready", func() error { return process.Get("http://" + process.Loopback(webPort)) })
 	default:
-		n.t.Fatalf("no such step: %s", verb)
+		n.T.Fatalf("no such step: %s", verb)
 	}
 }
 
@@ -205,30 +121,31 @@ func (n *network) answer(words []string) (map[string]any, string) {
 	switch words[0] {
 	case "GET", "POST":
 		if signer != nil && n.tokens[party] == "" {
-			_, token, _ := n.run(append([]string{"token"}, signer...)...)
-			n.tokens[party] = strings.TrimSpace(token)
+			n.tokens[party] = n.CLI.Run(append([]string{"token"}, signer...)...).Text()
 		}
 		status, body := request(words[0], httpPort, words[1], strings.Join(words[2:], " "), n.tokens[party])
 		return map[string]any{"status": json.Number(strconv.Itoa(status)), "json": parse(body)}, ""
 	case "CSV":
 		return n.tables(words[1]), ""
+	case "DESK":
+		return n.signAtDesk(signer, words[1]), ""
 	}
-	code, stdout, stderr := n.run(slices.Concat(words, signer, []string{"--json"})...)
-	answer := map[string]any{"exit": json.Number(strconv.Itoa(code))}
-	if value := parse([]byte(stdout)); value != nil {
+	r := n.CLI.Run(slices.Concat(words, signer, []string{"--json"})...)
+	answer := map[string]any{"exit": json.Number(strconv.Itoa(r.Code))}
+	if value := parse([]byte(r.Stdout)); value != nil {
 		answer["json"] = value
 	}
-	return answer, stderr
+	return answer, r.Stderr
 }
 
 // tables are the CSV files of a directory, each a list of rows by column name.
 func (n *network) tables(dir string) map[string]any {
-	files, err := filepath.Glob(filepath.Join(n.dir, dir, "*.csv"))
-	must(n.t, err)
+	files, err := filepath.Glob(filepath.Join(n.file(dir), "*.csv"))
+	must(n.T, err)
 	all := map[string]any{}
 	for _, file := range files {
-		records, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(read(n.t, file), []byte("\ufeff")))).ReadAll()
-		must(n.t, err)
+		records, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(read(n.T, file), []byte("\ufeff")))).ReadAll()
+		must(n.T, err)
 		rows := []any{}
 		for _, record := range records[1:] {
 			row := map[string]any{}
@@ -250,7 +167,7 @@ var client = http.Client{
 
 // request returns the status 0 and the error's text if there is no answer. Of an event stream it reads nothing.
 func request(method string, port int, path, body, token string) (status int, answer []byte) {
-	r, err := http.NewRequest(method, "http://"+address(port)+path, strings.NewReader(body))
+	r, err := http.NewRequest(method, "http://"+process.Loopback(port)+path, strings.NewReader(body))
 	if err != nil {
 		return 0, []byte(err.Error())
 	}

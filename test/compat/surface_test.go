@@ -15,6 +15,8 @@ import (
 	reflection "google.golang.org/grpc/reflection/grpc_reflection_v1"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/descriptorpb"
+
+	"carbonledger/test/process"
 )
 
 // surfaces list what the running program offers, in the form of the files in surface/.
@@ -34,8 +36,8 @@ var (
 )
 
 func (n *network) help(path []string, more ...string) (stdout, stderr string) {
-	_, stdout, stderr = n.run(slices.Concat(path, []string{"--help"}, more)...)
-	return stdout, stderr
+	r := n.CLI.Run(slices.Concat(path, []string{"--help"}, more)...)
+	return r.Stdout, r.Stderr
 }
 
 // commands are a command and all below it, each with its flags.
@@ -83,15 +85,15 @@ func (n *network) isHidden(line string) bool {
 
 // descriptors are the project's proto files, as gRPC reflection returns them for all services.
 func (n *network) descriptors() (all []*descriptorpb.FileDescriptorProto) {
-	conn, err := grpc.NewClient(address(apiPort), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy())
-	must(n.t, err)
+	conn, err := grpc.NewClient(process.Loopback(apiPort), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy())
+	must(n.T, err)
 	defer conn.Close()
-	stream, err := reflection.NewServerReflectionClient(conn).ServerReflectionInfo(n.t.Context())
-	must(n.t, err)
+	stream, err := reflection.NewServerReflectionClient(conn).ServerReflectionInfo(n.T.Context())
+	must(n.T, err)
 	ask := func(r *reflection.ServerReflectionRequest) *reflection.ServerReflectionResponse {
-		must(n.t, stream.Send(r))
+		must(n.T, stream.Send(r))
 		answer, err := stream.Recv()
-		must(n.t, err)
+		must(n.T, err)
 		return answer
 	}
 	services := ask(&reflection.ServerReflectionRequest{MessageRequest: &reflection.ServerReflectionRequest_ListServices{}})
@@ -101,7 +103,7 @@ func (n *network) descriptors() (all []*descriptorpb.FileDescriptorProto) {
 		})
 		for _, raw := range files.GetFileDescriptorResponse().GetFileDescriptorProto() {
 			file := &descriptorpb.FileDescriptorProto{}
-			must(n.t, proto.Unmarshal(raw, file))
+			must(n.T, proto.Unmarshal(raw, file))
 			if strings.HasPrefix(file.GetPackage(), "carbonledger") {
 				all = append(all, file)
 			}
@@ -166,7 +168,7 @@ func (n *network) routes() (all []string) {
 		}
 	}
 	_, body := request("GET", httpPort, "/v1/openapi.json", "", "")
-	must(n.t, json.Unmarshal(body, &document))
+	must(n.T, json.Unmarshal(body, &document))
 	for path, methods := range document.Paths {
 		for method, operation := range methods {
 			route := strings.ToUpper(method) + " " + path
@@ -204,7 +206,7 @@ func (n *network) metrics() (all []string) {
 
 // pages are the lines of web.txt that answer. The site does not list its routes, so that file is written by hand.
 func (n *network) pages() []string {
-	return slices.DeleteFunc(lines(n.t, filepath.Join(n.set, "surface", "web.txt")), func(line string) bool {
+	return slices.DeleteFunc(lines(n.T, filepath.Join(n.set, "surface", "web.txt")), func(line string) bool {
 		words := strings.Fields(line)
 		status, _ := request(words[1], map[string]int{"site": webPort, "validator": httpPort}[words[0]], words[2], "", "")
 		return status != 200 && (words[1] == "GET" || status != 400 && status != 422)
