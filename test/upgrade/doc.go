@@ -1,6 +1,6 @@
-// Package upgrade runs the previous release and this build as real processes in one network.
+// Package upgrade runs each earlier release beside this build: as a validator in one network, and as a company's client.
 //
-// Its tests build the previous release from git history, so they need a full clone and a build tag:
+// Its tests build the releases from git history, so they need a full clone and a build tag:
 //
 //	go test -tags upgrade ./test/upgrade
 package upgrade

@@ -14,7 +14,7 @@ import (
 	"carbonledger/tx"
 )
 
-// probe is an operation that uses a name which protocol version 1 lacks.
+// probe is an operation that uses a name which the earlier release lacks.
 type probe struct {
 	name, party string
 	operation   tx.Operation
@@ -25,9 +25,12 @@ type probe struct {
 // probes covers the version table and the tables of rules and parameters, so that later additions join by themselves.
 func (n *network) probes() (all []probe) {
 	for _, name := range slices.Sorted(maps.Keys(tx.Additions())) {
+		if tx.Additions()[name] <= n.old.version {
+			continue
+		}
 		operations := n.operationsWith(name)
 		if len(operations) == 0 {
-			n.t.Fatalf("no operation can be made with %s", name)
+			n.T.Fatalf("no operation can be made with %s", name)
 		}
 		for _, o := range operations {
 			prepared := tx.Operation{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: []tx.Operation{o}}}}
@@ -39,15 +42,17 @@ func (n *network) probes() (all []probe) {
 		o := &tx.SetParameter{Name: name, Value: value, From: 2024_02_01}
 		return probe{name, "ministry", tx.Operation{Operation: &tx.Operation_SetParameter{SetParameter: o}}, tx.UnknownParameter}
 	}
+	// No release has this name, so every release has something to refuse in the same way.
+	all = append(all, parameter("no.such.parameter", "1"))
 	for _, r := range state.Rules() {
-		if r.Since > 1 {
+		if r.Since > n.old.version {
 			policy := tx.Operation{Operation: &tx.Operation_SetPolicy{SetPolicy: &tx.SetPolicy{Operation: r.Operation, Persons: 2}}}
 			all = append(all, parameter("persons."+r.Operation, "2"), probe{"policy for " + r.Operation, "registry", policy, tx.BadPolicy})
 		}
 	}
 	placeholders := strings.NewReplacer("YEAR", "2025", "INSTRUMENT", "CEA22")
 	for _, p := range state.Parameters() {
-		if p.Since > 1 {
+		if p.Since > n.old.version {
 			all = append(all, parameter(placeholders.Replace(p.Name), p.Default))
 		}
 	}
@@ -73,20 +78,20 @@ func (n *network) operationsWith(name string) (all []tx.Operation) {
 
 // fill gives the fields of a message values that decode, and reports whether it could use the name.
 func (n *network) fill(message reflect.Value, name string) (used bool) {
-	key := n.keys("registry")[0]
+	key := n.Keys("registry")[0]
 	switch m := message.Addr().Interface().(type) {
 	case *tx.PublicKey:
 		*m = key.Public()
 		return false
 	case *tx.ProvenKey:
-		proven, err := tx.ProveKey(n.domain, "registry", key)
+		proven, err := tx.ProveKey(n.Founding.Hash, "registry", key)
 		n.must(err)
 		*m = proven
 		return false
 	case *tx.SignedOrder:
 		var body tx.OrderBody
 		used = n.fill(reflect.ValueOf(&body).Elem(), name)
-		order, err := tx.NewOrder(n.domain, &body, key)
+		order, err := tx.NewOrder(n.Founding.Hash, &body, key)
 		n.must(err)
 		*m = order
 		return used

@@ -1,0 +1,178 @@
+//go:build upgrade && unix
+
+package upgrade
+
+import (
+	"encoding/hex"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"carbonledger/test/process"
+	"carbonledger/tx"
+)
+
+const (
+	firm = "entity-2"
+	// tooOld is the remedy that a validator gives in place of an extract.
+	tooOld = "install a release newer than 4f746d7"
+)
+
+// entries are two transactions that touch the firm, between three state roots.
+type entries struct {
+	// single concerns only the firm, and batch another one too.
+	single, batch string
+	// The roots are of these heights.
+	before, between, after uint64
+}
+
+// addEntries changes no balance.
+func (n *network) addEntries() (e entries) {
+	commit := func(party string, operations ...tx.Operation) tx.Receipt {
+		return n.Commit(n.Sign(party, operations...))[0]
+	}
+	root := func() uint64 {
+		r := commit("auditor", tx.Operation{Operation: &tx.Operation_TakeStateRoot{TakeStateRoot: &tx.TakeStateRoot{}}})
+		commit("timekeeper", tx.Operation{Operation: &tx.Operation_SetClock{SetClock: &tx.SetClock{Time: r.Time + 1000}}})
+		return r.Height
+	}
+	inAndOut := func(parties ...string) string {
+		var operations []tx.Operation
+		for _, p := range parties {
+			operations = append(operations, process.Deposit(p, 1), tx.Operation{Operation: &tx.Operation_Withdraw{Withdraw: &tx.Withdraw{Party: p, Amount: 1}}})
+		}
+		return hex.EncodeToString(commit("bank", operations...).Id)
+	}
+	e.before, e.single, e.between, e.batch, e.after = root(), inAndOut(firm), root(), inAndOut(firm, "entity-1"), root()
+	n.AwaitSame()
+	return e
+}
+
+// company is the firm with one program, and the validators that it asks.
+type company struct {
+	n       *network
+	program string
+	at      []*process.Validator
+}
+
+func (c company) run(format string, a ...any) process.Result {
+	c.n.T.Helper()
+	defer c.n.with(c.program)()
+	return c.n.AsAt(c.at, firm, strings.Fields(fmt.Sprintf(format, a...))...)
+}
+
+// fetch saves a file, and verifies it with the same program. It returns the result of the first command that fails.
+func (c company) fetch(format string, a ...any) process.Result {
+	c.n.T.Helper()
+	file := filepath.Join(c.n.T.TempDir(), "fetched")
+	r := c.run(format+" --out "+file, a...)
+	if r.Code != 0 {
+		if _, err := os.Stat(file); err == nil {
+			c.n.T.Errorf("%s: failed, and left a file", r.Line)
+		}
+		return r
+	}
+	return c.run("%s verify %s --policy policy.txt", strings.Fields(format)[0], file)
+}
+
+// checkClients uses this build, and every release that can read the genesis document, as a company's client of
+// validators of this build.
+func (n *network) checkClients(at ...*process.Validator) {
+	e, version := n.addEntries(), n.AwaitSame().ProtocolVersion
+	// A majority of validators must sign an extract, and those of the first release cannot.
+	if signers := slices.DeleteFunc(slices.Clone(n.Validators), func(v *process.Validator) bool { return v.Program == releases[0].program }); len(signers) > 1 {
+		current := company{n, process.Program(), at}
+		current.checkSingle(e)
+		current.checkProofs(e)
+		current.checkBatch(e, 0)
+	}
+	for _, r := range releases[n.old.version-1:] {
+		c := company{n, r.program, at}
+		c.checkSingle(e)
+		switch {
+		case version == 1: // the validator cannot tell the two releases apart
+			c.checkProofs(e)
+			c.checkBatch(e, 1, tooOld)
+		case r.version == 1: // it cannot verify blinded state roots, so it had to be replaced before the activation
+			c.fetch("prove obligation %s 2023 --at %d", firm, e.between).Want(1)
+		default:
+			c.checkProofs(e)
+			c.checkBatch(e, 0)
+		}
+	}
+}
+
+// checkSingle submits transactions that change no balance in the end, and reads one that concerns only the firm.
+func (c company) checkSingle(e entries) {
+	for _, to := range []string{"trading", "registry"} {
+		c.n.does(c.program, "entity-1", "holding move --instrument CEA22 --tonnes 1 --to "+to)
+	}
+	c.n.AwaitSame()
+	c.run("query transaction %s", e.single).Want(0, firm)
+	c.fetch("receipt get %s", e.single).Want(0, firm)
+}
+
+func (c company) checkProofs(e entries) {
+	c.fetch("prove obligation %s 2023 --at %d", firm, e.between).Want(0, firm)
+	c.fetch("statement %s --from %d --to %d", firm, e.before+1, e.between).Want(0, firm)
+}
+
+// checkBatch reads a transaction that also concerns another firm, and wants an exit code and texts.
+func (c company) checkBatch(e entries, code int, texts ...string) {
+	for _, r := range []process.Result{
+		c.run("query transaction %s", e.batch),
+		c.fetch("receipt get %s", e.batch),
+		c.fetch("statement %s --from %d --to %d", firm, e.between+1, e.after),
+	} {
+		if r.Want(code, texts...); strings.Contains(r.Output(), "entity-1") {
+			c.n.T.Errorf("%s shows the other firm:\n%s", r.Line, r.Output())
+		}
+	}
+}
+
+// checkExtractsForOldClients lets the release that reads extracts have them under protocol version 1.
+func (n *network) checkExtractsForOldClients() {
+	v := n.Others(n.Leader())[0]
+	v.Flags = []string{"--extracts-for-old-clients"}
+	n.replace(v, v.Program)
+	e, c := n.addEntries(), company{n, releases[1].program, []*process.Validator{v}}
+	c.checkProofs(e)
+	c.checkBatch(e, 0)
+	v.Flags = nil
+	n.replace(v, v.Program)
+}
+
+var listWithCSV = regexp.MustCompile(`(?m)^carbonledger query (\S+) --csv$`)
+
+// checkLists compares every --csv list of a release with that of this build, byte for byte. Lines may only have gained
+// columns at their end.
+func (n *network) checkLists(old *released) {
+	surface, err := os.ReadFile(filepath.Join("..", "compat", "testdata", old.commit, "surface", "cli.txt"))
+	n.must(err)
+	lists := listWithCSV.FindAllStringSubmatch(string(surface), -1)
+	if len(lists) == 0 {
+		n.T.Fatalf("release %s has no list", old.commit)
+	}
+	arguments := map[string]string{
+		"obligations": "2023", "regions": "2023", "risks": "2023", "verifications": "2023", "volumes": "2024", "trades": "2024-01-02",
+	}
+	n.AwaitSame()
+	for _, list := range lists {
+		output := func(program string) []string {
+			defer n.with(program)()
+			return strings.SplitAfter(n.As("auditor", strings.Fields("query "+list[1]+" --csv "+arguments[list[1]])...).Must().Stdout, "\n")
+		}
+		if want, have := output(old.program), output(process.Program()); !slices.EqualFunc(want, have, sameOrWider) {
+			n.T.Errorf("query %s --csv:\nhave %q\nwant %q", list[1], have, want)
+		}
+	}
+}
+
+func sameOrWider(old, current string) bool {
+	cells := strings.TrimRight(old, "\r\n")
+	rest, ok := strings.CutPrefix(current, cells)
+	return old == current || ok && strings.HasPrefix(rest, ",") && rest[len(strings.TrimRight(rest, "\r\n")):] == old[len(cells):]
+}
