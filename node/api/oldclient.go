@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 
-	"carbonledger/internal/extract"
+	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
 )
 
@@ -83,6 +83,6 @@ func (a *access) readsWhole(index uint64, entry []byte) (bool, error) {
 		return false, err
 	}
 	e, _, err := eventOf(index, entry)
-	secret := slices.ContainsFunc(e.Operations, func(o tx.Operation) bool { return !extract.Public(o.Name()) })
+	secret := slices.ContainsFunc(e.Operations, func(o tx.Operation) bool { return !extract.Public(&o) })
 	return err == nil && e.Accepted && !secret, err
 }
