@@ -57,6 +57,7 @@ let schema;
 export const learn = s => { schema = s; };
 const limits = { uint64: [0n, 1n << 64n], uint32: [0n, 1n << 32n], int64: [-(1n << 63n), 1n << 63n], int32: [-(1n << 31n), 1n << 31n], bool: [0n, 2n] };
 const hidden = /[\0-\x1f\x7f-\x9f\xad\u0600-\u0605\u061c\u06dd\u070f\u0890\u0891\u08e2\u180e\u200b-\u200f\u2028-\u202e\u2060-\u2064\u2066-\u206f\ufeff\ufff9-\ufffb\u{110bd}\u{110cd}\u{13430}-\u{1343f}\u{1bca0}-\u{1bca3}\u{1d173}-\u{1d17a}\u{e0001}\u{e0020}-\u{e007f}]/u;
+const longTexts = { 'SetParameter.value': 2000, 'PublishNotice.paragraphs': Infinity };
 const shows = (s, most = 256) => text.encode(s).length <= most && !hidden.test(s);
 
 function uvarint(b, at) {
@@ -71,6 +72,36 @@ function uvarint(b, at) {
   }
 }
 
+/**
+ * The value of a varint in a field of a numeric type or an enumeration.
+ * @param {string} field its name, for errors
+ * @param {string} kind its type in the schema
+ * @param {bigint} value
+ * @returns {bigint | number} a bigint for the 64-bit types
+ */
+function numberOf(field, kind, value) {
+  const values = schema.enums[kind], [low, high] = limits[kind] ?? limits.int32;
+  if (low < 0n) value = BigInt.asIntN(64, value);
+  form(low <= value && value < high && (!values || String(value) in values), `${field} has no such value`);
+  return kind === 'uint64' || kind === 'int64' ? value : Number(value);
+}
+
+/**
+ * The items of a packed repeated number.
+ * @param {string} field its name, for errors
+ * @param {string} kind the type of an item
+ * @param {Uint8Array} raw
+ * @returns {Array<bigint | number>}
+ */
+function unpack(field, kind, raw) {
+  const items = [];
+  for (let at = 0, value; at < raw.length;) {
+    [value, at] = uvarint(raw, at);
+    items.push(numberOf(field, kind, value));
+  }
+  return items;
+}
+
 /** A message by the names of its fields, if these bytes are its one encoding. */
 export function decode(message, b, texts = false) {
   const fields = schema.messages[message], out = {};
@@ -82,25 +113,23 @@ export function decode(message, b, texts = false) {
     [tag, at] = uvarint(b, at);
     [value, at] = uvarint(b, at);
     const n = Number(tag >> 3n), wire = Number(tag & 7n), field = fields[n];
-    form(field && (n > last || n === last && field[2]), `${message} has field ${n} that is unknown, double or out of order`);
-    const [name, kind, many] = field, values = schema.enums[kind], limit = limits[kind] ?? (values && limits.int32);
+    const [name, kind, many] = field ?? [], numeric = kind in limits || kind in schema.enums, place = `${message}.${name}`;
+    const itemized = many && !numeric; // each item has a tag of its own, and may be empty
+    form(field && (n > last || n === last && itemized), `${message} has field ${n} that is unknown, double or out of order`);
     last = n;
-    form(wire === (limit ? 0 : 2), `${message}.${name} has wire type ${wire}`);
-    if (limit) {
-      if (limit[0] < 0n && value >= 1n << 63n) value -= 1n << 64n;
-      form(limit[0] <= value && value < limit[1] && (!values || String(value) in values), `${message}.${name} has no such value`);
-      form(value !== 0n || many, `${message}.${name} is written though it is empty`);
-      if (values || kind === 'uint32' || kind === 'bool' || kind === 'int32') value = Number(value);
+    form(wire === (numeric && !many ? 0 : 2), `${place} has wire type ${wire}`);
+    form(value !== 0n || itemized || isMessage(kind), `${place} is written though it is empty`);
+    if (wire === 0) {
+      value = numberOf(place, kind, value);
     } else {
       const end = at + Number(value);
-      form(end <= b.length, `${message}.${name} is cut short`);
+      form(end <= b.length, `${place} is cut short`);
       const raw = b.subarray(at, end);
       at = end;
-      form(raw.length || many || isMessage(kind), `${message}.${name} is written though it is empty`);
-      value = isMessage(kind) ? decode(kind, raw, texts) : kind === 'string' ? utf8(raw) : raw;
-      form(kind !== 'string' || !texts || shows(value, message === 'SetParameter' && name === 'value' ? 2000 : 256), `${message}.${name} does not show`);
+      value = numeric ? unpack(place, kind, raw) : isMessage(kind) ? decode(kind, raw, texts) : kind === 'string' ? utf8(raw) : raw;
+      form(kind !== 'string' || !texts || shows(value, longTexts[place]), `${place} does not show`);
     }
-    if (many) out[name].push(value); else out[name] = value;
+    if (itemized) out[name].push(value); else out[name] = value;
   }
   for (const [name, kind, many, always] of Object.values(fields)) {
     form(many || !always || out[name] !== null, `${message}.${name} is missing`);
@@ -123,6 +152,9 @@ async function operation(tag, party, o, prepared = false) {
     await holds(one.order.signature.key, bytes(tag('order'), one.order.body), one.order.signature.signature);
     const body = decode('OrderBody', one.order.body, true);
     form([1, 2].includes(body.side) && [10, 20, 21].includes(body.kind) && visible(body.reference), 'an order without form');
+  } else if (['place_order', 'take_orders', 'offer_block', 'accept_block', 'bid'].includes(name)) {
+    const sided = name === 'accept_block' || name === 'bid' || one.side;
+    form(visible(one.reference) && sided && !(name === 'offer_block' && one.to && one.answers), 'a malformed direct order');
   } else if (name === 'prepare') {
     form(!prepared, 'a prepared operation that prepares');
     for (const x of one.operations) await operation(tag, party, x, true);

@@ -36,6 +36,9 @@ def operation(tag, party, o, prepared=False):  # the table of (2)
         holds(signed["signature"]["key"], tag(b"order") + signed["body"], signed["signature"]["signature"])
         body = decode("OrderBody", signed["body"], texts=True)
         need(body["side"] in (1, 2) and body["kind"] in (10, 20, 21) and visible(body["reference"]), "an order without form")
+    elif name in ("place_order", "take_orders", "offer_block", "accept_block", "bid"):
+        sided = name in ("accept_block", "bid") or o["side"]
+        need(visible(o["reference"]) and sided and not (name == "offer_block" and o["to"] and o["answers"]), "a malformed direct order")
     elif name == "prepare":
         need(not prepared, "a prepared operation that prepares")
         for one in o["operations"]:

@@ -1,5 +1,5 @@
 """The one encoding: docs/format.md, section 3, with the messages of the schema."""
-import os, re
+import math, os, re
 
 def need(ok, what):
     if not ok:
@@ -30,6 +30,7 @@ def schema(*files):  # {message: {number: (name, type, repeated, always written)
 HERE = os.path.join(os.path.dirname(os.path.abspath(__file__)), *[".."] * 3, "proto", "carbonledger", "tx", "v1")
 MESSAGES, ENUMS = schema(*(os.path.join(HERE, name) for name in sorted(os.listdir(HERE)) if name.endswith(".proto")))
 LIMITS = {"uint64": (0, 2**64), "uint32": (0, 2**32), "int64": (-2**63, 2**63), "int32": (-2**31, 2**31), "bool": (0, 2)}
+LONG_TEXTS = {"SetParameter.value": 2000, "PublishNotice.paragraphs": math.inf}
 
 def uvarint(b, at):
     n = shift = 0
@@ -39,6 +40,21 @@ def uvarint(b, at):
         if c < 128:
             need(n < 2**64 and (c or shift == 7), "a varint that is not the shortest")
             return n, at
+
+def number_of(field: str, kind: str, value: int) -> int:
+    """The value of a varint in a field of a numeric type or an enumeration."""
+    low, high = LIMITS.get(kind, LIMITS["int32"])
+    value -= 2**64 if low < 0 and value >= 2**63 else 0
+    need(low <= value < high and (kind in LIMITS or value in ENUMS[kind]), f"{field} has no such value")
+    return value
+
+def unpack(field: str, kind: str, b: bytes) -> list[int]:
+    """The items of a packed repeated number."""
+    items, at = [], 0
+    while at < len(b):
+        value, at = uvarint(b, at)
+        items.append(number_of(field, kind, value))
+    return items
 
 def decode(message, b, texts=False):
     """A message by the names of its fields, if these bytes are its one encoding. With texts
@@ -50,23 +66,24 @@ def decode(message, b, texts=False):
         tag, at = uvarint(b, at)
         value, at = uvarint(b, at)
         n, wire = tag >> 3, tag & 7
-        need(n in fields and (n > last or n == last and fields[n][2]), f"{message} has field {n} that is unknown, double or out of order")
-        (name, kind, many, _), last = fields[n], n
-        number = kind in LIMITS or kind in ENUMS
-        need(wire == (0 if number else 2), f"{message}.{name} has wire type {wire}")
-        if number:
-            low, high = LIMITS.get(kind, LIMITS["int32"])
-            value -= 2**64 if low < 0 and value >= 2**63 else 0
-            need(low <= value < high and (kind in LIMITS or value in ENUMS[kind]), f"{message}.{name} has no such value")
+        need(n in fields, f"{message} has field {n} that is unknown")
+        name, kind, many, _ = fields[n]
+        place, numeric = f"{message}.{name}", kind in LIMITS or kind in ENUMS
+        itemized = many and not numeric  # each item has a tag of its own, and may be empty
+        need(n > last or n == last and itemized, f"{message} has field {n} that is double or out of order")
+        last = n
+        need(wire == (0 if numeric and not many else 2), f"{place} has wire type {wire}")
+        need(value or itemized or kind in MESSAGES, f"{place} is written though it is empty")
+        if wire == 0:
+            value = number_of(place, kind, value)
         else:
-            need(at + value <= len(b), f"{message}.{name} is cut short")
+            need(at + value <= len(b), f"{place} is cut short")
             value, at = b[at:at + value], at + value
-        need(value or many or kind in MESSAGES, f"{message}.{name} is written though it is empty")
+            value = unpack(place, kind, value) if numeric else decode(kind, value, texts) if kind in MESSAGES else value
         if kind == "string":
-            need(value.decode(errors="replace").encode() == value, f"{message}.{name} is no UTF-8")
-            need(not texts or shows(value, 2000 if message == "SetParameter" and name == "value" else 256), f"{message}.{name} does not show")
-        value = decode(kind, value, texts) if kind in MESSAGES else value
-        out[name] = out[name] + [value] if many else value
+            need(value.decode(errors="replace").encode() == value, f"{place} is no UTF-8")
+            need(not texts or shows(value, LONG_TEXTS.get(place, 256)), f"{place} does not show")
+        out[name] = out[name] + [value] if itemized else value
     for name, kind, many, always in fields.values():
         need(many or not always or out[name] is not None, f"{message}.{name} is missing")
     if message == "PublicKey":
