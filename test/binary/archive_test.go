@@ -20,52 +20,46 @@ import (
 // its old entries, says where they are, and is audited all the same.
 func TestArchive(t *testing.T) {
 	t.Parallel()
-	n := newNetwork(t, three(), "--chain-id", "script-test", "--clock", "script", "--start", "2024-01-02T09:00:00+08:00")
-	n.chain = "script-test"
-	n.startAll()
-	n.does("exchange", "day", "open", "2024-01-02")
-	n.fill("many", 5, 520)
-	first := n.does("bank", "deposit", "--to", "entity-1", "--yuan", "7")
-	n.does("exchange", "day", "close", "2024-01-02")
-	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	n := process.Start(t, founded(three(), "--chain-id", "script-test", "--clock", "script", "--start", "2024-01-02T09:00:00+08:00"))
+	n.Does("exchange", "day", "open", "2024-01-02")
+	fill(n, 5, 520)
+	first := n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "7")
+	n.Does("exchange", "day", "close", "2024-01-02")
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
 	dir := filepath.Join(t.TempDir(), "archive")
-	policy, token := filepath.Join(n.dir, "policy.txt"), filepath.Join(n.dir, "keys", "auditor.token")
+	policy, token := n.Path("policy.txt"), n.Path("keys", "auditor.token")
 	into := func(dir string, words ...string) []string {
 		args := []string{"archive"}
-		for _, v := range n.nodes {
-			args = append(args, "http://"+v.log)
+		for _, v := range n.Validators {
+			args = append(args, "http://"+v.HTTP)
 		}
 		return append(append(args, "--until", "2024-01-31", "--policy", policy), append(words, dir)...)
 	}
-	process.Await(t, "the checkpoint of a day", func() (any, error) {
-		if r := command(t, into(dir, "--token-file", token)...); r.code != 0 {
-			return nil, fmt.Errorf("exit code %d: %s", r.code, r.errOut)
-		}
-		return nil, nil
-	})
-	again := command(t, into(dir, "--token-file", token, "--json")...).must(t).parsed(t)
+	process.Until(t, "the checkpoint of a day", func() error { return process.Run(t, into(dir, "--token-file", token)...).Err() })
+	n.AwaitAudited(n.AwaitSame().Height, n.Validators[1:2]) // receipts are taken from its log
+	again := process.Run(t, into(dir, "--token-file", token, "--json")...).Must().JSON()
 	if again["day"] != "2024-01-02" || again["bytes_fetched"] != 0.0 || again["size"].(float64) < 2604 || again["bytes"].(float64) < 500_000 {
 		t.Errorf("the archive again: %v", again)
 	}
-	command(t, "audit", dir, "--genesis", n.genesis, "--policy", policy).want(t, 0, "passed")
-	command(t, "archive", dir, "--until", "2024-01-02", "--policy", policy, filepath.Join(t.TempDir(), "second")).want(t, 0, "2024-01-02")
+	process.Run(t, "audit", dir, "--genesis", n.Genesis, "--policy", policy).Want(0, "passed")
+	process.Run(t, "archive", dir, "--until", "2024-01-02", "--policy", policy, filepath.Join(t.TempDir(), "second")).Want(0, "2024-01-02")
 	archiveUsage(t, n, into)
 	damagedArchive(t, n, dir, into(dir, "--token-file", token))
-	receiptsOfLogs(t, n, dir, first.field(t, "registration number"))
-	drops(t, n, dir, first.field(t, "transaction"))
+	receiptsOfLogs(t, n, dir, first.Field("registration number"))
+	drops(t, n, dir, first.Field("transaction"))
 }
 
 // archiveUsage: what is missing or of others is said.
-func archiveUsage(t *testing.T, n *network, into func(string, ...string) []string) {
+func archiveUsage(t *testing.T, n *process.Network, into func(string, ...string) []string) {
 	fresh := filepath.Join(t.TempDir(), "fresh")
-	command(t, into(fresh)...).want(t, 1, "--token-file")
-	command(t, into(fresh, "--until", "soon")...).want(t, 2, "soon")
-	command(t, into(fresh, "--until", "2023-12-31")...).want(t, 1, "no log has a checkpoint that was kept for a day from 2023-11-02 to 2023-12-31")
-	command(t, "archive", fresh, "--until", "2024-01-02", "--policy", filepath.Join(n.dir, "policy.txt")).want(t, 2)
-	command(t, "archive", "http://"+n.nodes[0].log, fresh, "--policy", filepath.Join(n.dir, "policy.txt")).want(t, 2, "until")
-	command(t, "archive", filepath.Join(n.dir, "nowhere"), fresh, "--until", "2024-01-02", "--policy", filepath.Join(n.dir, "policy.txt")).want(t, 1, "nowhere")
-	other := newNetwork(t, []string{"Wuhan"})
-	command(t, into(fresh, "--policy", filepath.Join(other.dir, "policy.txt"))...).want(t, 1, "does not count by the policy")
+	process.Run(t, into(fresh)...).Want(1, "--token-file")
+	process.Run(t, into(fresh, "--until", "soon")...).Want(2, "soon")
+	process.Run(t, into(fresh, "--until", "2023-12-31")...).Want(1, "no log has a checkpoint that was kept for a day from 2023-11-02 to 2023-12-31")
+	process.Run(t, "archive", fresh, "--until", "2024-01-02", "--policy", n.Path("policy.txt")).Want(2)
+	process.Run(t, "archive", "http://"+n.Validators[0].HTTP, fresh, "--policy", n.Path("policy.txt")).Want(2, "until")
+	process.Run(t, "archive", n.Path("nowhere"), fresh, "--until", "2024-01-02", "--policy", n.Path("policy.txt")).Want(1, "nowhere")
+	other := process.Found(t, one())
+	process.Run(t, into(fresh, "--policy", other.Path("policy.txt"))...).Want(1, "does not count by the policy")
 	if _, err := os.Stat(fresh); err == nil {
 		files, _ := os.ReadDir(fresh)
 		t.Errorf("something was written: %v", files)
@@ -74,13 +68,13 @@ func archiveUsage(t *testing.T, n *network, into func(string, ...string) []strin
 
 // damagedArchive: audit and archive end at the first wrong thing, in one line, and
 // leave it as it is.
-func damagedArchive(t *testing.T, n *network, dir string, again []string) {
-	policy := filepath.Join(n.dir, "policy.txt")
+func damagedArchive(t *testing.T, n *process.Network, dir string, again []string) {
+	policy := n.Path("policy.txt")
 	says := func(what, text string, args ...string) {
 		t.Helper()
-		r := command(t, args...).want(t, 1, text)
-		if strings.Count(strings.TrimSpace(r.errOut), "\n") > 0 {
-			t.Errorf("%s: more than a line: %s", what, r.errOut)
+		r := process.Run(t, args...).Want(1, text)
+		if strings.Count(strings.TrimSpace(r.Stderr), "\n") > 0 {
+			t.Errorf("%s: more than a line: %s", what, r.Stderr)
 		}
 	}
 	for _, name := range []string{"tile/entries/003", "tile/0/003"} {
@@ -89,7 +83,7 @@ func damagedArchive(t *testing.T, n *network, dir string, again []string) {
 		says(name+" flipped", name, again...)
 		says(name+" flipped, as the source", name, "archive", dir, filepath.Join(t.TempDir(), "out"), "--until", "2024-01-02", "--policy", policy)
 		if strings.Contains(name, "entries") {
-			says(name+" flipped, audited", "the history is wrong at entry ", "audit", dir, "--genesis", n.genesis, "--policy", policy)
+			says(name+" flipped, audited", "the history is wrong at entry ", "audit", dir, "--genesis", n.Genesis, "--policy", policy)
 		}
 		restore()
 		whole, err := os.ReadFile(file)
@@ -101,31 +95,31 @@ func damagedArchive(t *testing.T, n *network, dir string, again []string) {
 		}
 		says(name+" cut", name, again...)
 		if strings.Contains(name, "entries") {
-			says(name+" cut, audited", "entry 768", "audit", dir, "--genesis", n.genesis, "--policy", policy)
+			says(name+" cut, audited", "entry 768", "audit", dir, "--genesis", n.Genesis, "--policy", policy)
 		}
 		if err := os.WriteFile(file, whole, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	command(t, again...).must(t)
+	process.Run(t, again...).Must()
 }
 
 // receiptsOfLogs are made from an archive and from a validator, by number alone.
-func receiptsOfLogs(t *testing.T, n *network, dir, number string) {
-	policy, token := filepath.Join(n.dir, "policy.txt"), filepath.Join(n.dir, "keys", "auditor.token")
-	for i, log := range []string{dir, "http://" + n.nodes[1].log} {
+func receiptsOfLogs(t *testing.T, n *process.Network, dir, number string) {
+	policy, token := n.Path("policy.txt"), n.Path("keys", "auditor.token")
+	for i, log := range []string{dir, "http://" + n.Validators[1].HTTP} {
 		file := filepath.Join(t.TempDir(), fmt.Sprint(i))
-		command(t, "receipt", "get", number, "--log", log, "--token-file", token, "--out", file).must(t)
-		command(t, "receipt", "verify", file, "--policy", policy, "--genesis", n.genesis).want(t, 0, "verified", "registration number  "+number)
+		process.Run(t, "receipt", "get", number, "--log", log, "--token-file", token, "--out", file).Must()
+		process.Run(t, "receipt", "verify", file, "--policy", policy, "--genesis", n.Genesis).Want(0, "verified", "registration number  "+number)
 	}
-	command(t, "receipt", "get", strings.Repeat("ab", 32), "--log", dir).want(t, 2, "a log is not searched")
-	command(t, "receipt", "get", "999999", "--log", dir).want(t, 1, "ask a log that has number 999999")
+	process.Run(t, "receipt", "get", strings.Repeat("ab", 32), "--log", dir).Want(2, "a log is not searched")
+	process.Run(t, "receipt", "get", "999999", "--log", dir).Want(1, "ask a log that has number 999999")
 	file := filepath.Join(dir, "tile", "entries", "000")
 	restore := flip(t, file, size(t, file)/2)
 	damaged := 0
 	for i := range 256 {
-		if r := command(t, "receipt", "get", fmt.Sprint((120+i)%256), "--log", dir); r.code != 0 { // the damage is near the middle
-			r.want(t, 1, dir)
+		if r := process.Run(t, "receipt", "get", fmt.Sprint((120+i)%256), "--log", dir); r.Code != 0 { // the damage is near the middle
+			r.Want(1, dir)
 			damaged++
 			break
 		}
@@ -137,8 +131,8 @@ func receiptsOfLogs(t *testing.T, n *network, dir, number string) {
 }
 
 // drops: a validator is told of an archive which asks for a token.
-func drops(t *testing.T, n *network, dir, id string) {
-	token, err := os.ReadFile(filepath.Join(n.dir, "keys", "auditor.token"))
+func drops(t *testing.T, n *process.Network, dir, id string) {
+	token, err := os.ReadFile(n.Path("keys", "auditor.token"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -151,43 +145,40 @@ func drops(t *testing.T, n *network, dir, id string) {
 		files.ServeHTTP(w, r)
 	}))
 	t.Cleanup(web.Close)
-	v := n.nodes[2]
-	n.stop(v)
-	v.flags = []string{"--archive", web.URL}
-	n.start(v)
-	n.awaitServing(v)
-	n.awaitStatus(v, "is refused by the archive", func(s *api.StatusResponse) bool {
+	v := n.Validators[2]
+	n.Stop(v)
+	v.Flags = []string{"--archive", web.URL}
+	n.Start(v)
+	n.AwaitStatus(v, "is refused by the archive", func(s *api.StatusResponse) bool {
 		return strings.Contains(s.Log.ArchiveProblem, "401 Unauthorized") && s.Log.EntriesFrom == 0
 	})
-	n.status([]*validator{v}).want(t, 0, v.name+": log pruning is paused: ", "401 Unauthorized")
-	n.stop(v)
-	v.flags = []string{"--archive", web.URL, "--archive-token-file", filepath.Join(n.dir, "keys", "auditor.token")}
-	n.start(v)
-	n.awaitServing(v)
-	n.awaitStatus(v, "drops", func(s *api.StatusResponse) bool { return s.Log.EntriesFrom == 512 && s.Log.ArchiveProblem == "" })
-	n.status([]*validator{v}).want(t, 0, v.name+": entries from 512, older ones at "+web.URL)
+	statusCommand(n, []*process.Validator{v}).Want(0, v.Name+": log pruning is paused: ", "401 Unauthorized")
+	n.Stop(v)
+	v.Flags = []string{"--archive", web.URL, "--archive-token-file", n.Path("keys", "auditor.token")}
+	n.Start(v)
+	n.AwaitStatus(v, "drops", func(s *api.StatusResponse) bool { return s.Log.EntriesFrom == 512 && s.Log.ArchiveProblem == "" })
+	statusCommand(n, []*process.Validator{v}).Want(0, v.Name+": entries from 512, older ones at "+web.URL)
 	if from := scrape(t, v)["carbonledger_log_entries_from"]; from != 512 {
 		t.Errorf("the metric says %v", from)
 	}
-	n.audit([]*validator{v}).want(t, 0, "passed")
-	n.audit([]*validator{v, n.nodes[0]}).want(t, 0, "passed")
+	n.Audit([]*process.Validator{v}).Want(0, "passed")
+	n.Audit([]*process.Validator{v, n.Validators[0]}).Want(0, "passed")
 
 	// What people ask of it says where to go; another node still has it.
-	n.asAt([]*validator{v}, "auditor", "query", "block", "2").want(t, 1, "is not on this node any more, it is in the archive "+web.URL)
-	n.asAt(n.nodes[:1], "auditor", "query", "block", "2").want(t, 0)
-	block := n.asAt(n.nodes[:1], "auditor", "query", "block", "2", "--json").must(t)
-	old := firstID(t, block.out)
-	n.asAt([]*validator{v}, "bank", "receipt", "get", old).want(t, 1, "is not on this node any more", web.URL)
-	n.asAt([]*validator{v}, "bank", "receipt", "get", id).must(t)
-	n.asAt(n.nodes[:1], "bank", "receipt", "get", old).must(t)
+	n.AsAt([]*process.Validator{v}, "auditor", "query", "block", "2").Want(1, "is not on this node any more, it is in the archive "+web.URL)
+	n.AsAt(n.Validators[:1], "auditor", "query", "block", "2").Want(0)
+	block := n.AsAt(n.Validators[:1], "auditor", "query", "block", "2", "--json").Must()
+	old := firstID(t, block.Stdout)
+	n.AsAt([]*process.Validator{v}, "bank", "receipt", "get", old).Want(1, "is not on this node any more", web.URL)
+	n.AsAt([]*process.Validator{v}, "bank", "receipt", "get", id).Must()
+	n.AsAt(n.Validators[:1], "bank", "receipt", "get", old).Must()
 
 	// It goes on after a crash, from where it was.
-	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "2")
-	n.kill(v)
-	n.start(v)
-	n.awaitServing(v)
-	n.awaitStatus(v, "is as before", func(s *api.StatusResponse) bool { return s.Log.EntriesFrom == 512 && s.Log.Problem == "" })
-	n.awaitSame(n.nodes...)
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "2")
+	n.Kill(v)
+	n.Start(v)
+	n.AwaitStatus(v, "is as before", func(s *api.StatusResponse) bool { return s.Log.EntriesFrom == 512 && s.Log.Problem == "" })
+	n.AwaitSame()
 
 	file := filepath.Join(t.TempDir(), "node.toml")
 	for text, says := range map[string]string{
@@ -199,10 +190,10 @@ func drops(t *testing.T, n *network, dir, id string) {
 		`archive-token-file = "token"`:                        "--archive-token-file is for --archive",
 		"archive = 'https://a'\narchive-tokens = 'b'":         "archive-tokens: there is no flag",
 	} {
-		if err := os.WriteFile(file, []byte("data = '"+v.dir+"'\n"+text+"\n"), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte("data = '"+v.Dir+"'\n"+text+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		command(t, "config", "check", file).want(t, 2, says)
+		process.Run(t, "config", "check", file).Want(2, says)
 	}
 }
 

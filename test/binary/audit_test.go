@@ -10,55 +10,57 @@ import (
 	"errors"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
-	"carbonledger/test/process"
-
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	reflectionv1 "google.golang.org/grpc/reflection/grpc_reflection_v1"
+
+	"carbonledger/node/api"
+	"carbonledger/test/process"
 )
 
 // TestWatchers: what auditors, Prometheus and grpcurl see of a network that has
 // had some traffic.
 func TestWatchers(t *testing.T) {
 	t.Parallel()
-	n := running(t, three())
-	n.does("registry", "issue", "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "100", "--document", "doc-1")
-	n.does("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "30")
-	n.as("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "71", "--yes").want(t, 3)
-	n.fill("more", 5, 3)
-	height := n.awaitSame(n.nodes...)
-	n.awaitAudited(height, n.nodes)
-	t.Run("audit", func(t *testing.T) { audits(t, n) })
-	t.Run("report", func(t *testing.T) { reports(t, n) })
-	t.Run("metrics", func(t *testing.T) { metricsPages(t, n, height) })
-	t.Run("reflection", func(t *testing.T) { reflects(t, n) })
+	n := process.Start(t, three())
+	n.Does("registry", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "100", "--document", "doc-1")...)
+	n.Does("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "30")
+	n.As("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "71", "--yes").Want(3)
+	fill(n, 5, 3)
+	height := n.AwaitSame().Height
+	for _, v := range n.Validators {
+		n.AwaitAudited(height, []*process.Validator{v})
+	}
+	n.Subtest("metrics", func(t *testing.T) { metricsPages(t, n, height) })
+	n.Subtest("audit", func(t *testing.T) { audits(t, n) })
+	n.Subtest("report", func(t *testing.T) { reports(t, n) })
+	n.Subtest("reflection", func(t *testing.T) { reflects(t, n) })
 }
 
 // audits over the network and of a copy, whole and with one byte changed.
-func audits(t *testing.T, n *network) {
+func audits(t *testing.T, n *process.Network) {
 	dir, kept := filepath.Join(t.TempDir(), "copy"), filepath.Join(t.TempDir(), "auditor")
-	n.audit(n.nodes, "--save", dir, "--dir", kept).want(t, 0, "passed", "cosigned by", n.nodes[2].log)
-	n.audit(n.nodes[:1], "--dir", kept).want(t, 0, "passed", "transactions   0")
-	policy := filepath.Join(n.dir, "policy.txt")
-	fromCopy := func() result { return command(t, "audit", dir, "--genesis", n.genesis, "--policy", policy) }
-	fromCopy().want(t, 0, "passed")
-	command(t, "audit", "http://"+n.nodes[0].log, "--genesis", n.genesis, "--policy", policy).want(t, 1, "--token-file")
-	command(t, "audit", "http://"+n.nodes[0].log, "--policy", policy).want(t, 2, "--genesis")
+	n.Audit(n.Validators, "--save", dir, "--dir", kept).Want(0, "passed", "cosigned by", n.Validators[2].HTTP)
+	n.Audit(n.Validators[:1], "--dir", kept).Want(0, "passed", "transactions   0")
+	policy := n.Path("policy.txt")
+	fromCopy := func() process.Result { return process.Run(t, "audit", dir, "--genesis", n.Genesis, "--policy", policy) }
+	fromCopy().Want(0, "passed")
+	process.Run(t, "audit", "http://"+n.Validators[0].HTTP, "--genesis", n.Genesis, "--policy", policy).Want(1, "--token-file")
+	process.Run(t, "audit", "http://"+n.Validators[0].HTTP, "--policy", policy).Want(2, "--genesis")
 
 	strict := filepath.Join(t.TempDir(), "strict.txt")
 	text, err := os.ReadFile(policy)
 	if err != nil {
 		t.Fatal(err)
 	}
-	other := newNetwork(t, []string{"Wuhan"})
-	foreign, err := os.ReadFile(filepath.Join(other.dir, "policy.txt"))
+	other := process.Found(t, one())
+	foreign, err := os.ReadFile(other.Path("policy.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,8 +71,8 @@ func audits(t *testing.T, n *network) {
 		if err := os.WriteFile(strict, []byte(p), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if r := command(t, "audit", dir, "--genesis", n.genesis, "--policy", strict); r.code != 1 {
-			t.Errorf("a policy %s: exit code %d\n%s", name, r.code, r.out)
+		if r := process.Run(t, "audit", dir, "--genesis", n.Genesis, "--policy", strict); r.Code != 1 {
+			t.Errorf("a policy %s: exit code %d\n%s", name, r.Code, r.Stdout)
 		}
 	}
 
@@ -81,37 +83,28 @@ func audits(t *testing.T, n *network) {
 	end := size(t, bundle[0])
 	for _, at := range []int{0, 1, 12, 50, end / 3, end / 2, end - 40, end - 1} {
 		restore := flip(t, bundle[0], at)
-		if r := fromCopy(); r.code != 1 || !strings.Contains(r.errOut, "the history is wrong at entry ") {
-			t.Errorf("byte %d changed: exit code %d\n%s", at, r.code, r.errOut)
+		if r := fromCopy(); r.Code != 1 || !strings.Contains(r.Stderr, "the history is wrong at entry ") {
+			t.Errorf("byte %d changed: exit code %d\n%s", at, r.Code, r.Stderr)
 		}
 		restore()
 	}
 	if err := os.Rename(bundle[0], bundle[0]+".gone"); err != nil {
 		t.Fatal(err)
 	}
-	fromCopy().want(t, 1, filepath.Base(bundle[0]))
+	fromCopy().Want(1, filepath.Base(bundle[0]))
 	if err := os.Rename(bundle[0]+".gone", bundle[0]); err != nil {
 		t.Fatal(err)
 	}
-	fromCopy().want(t, 0, "passed")
+	fromCopy().Want(0, "passed")
 }
 
 // reports of an audit that goes on: the file is replaced after each round, also
 // by that of the lie which ends it.
-func reports(t *testing.T, n *network) {
+func reports(t *testing.T, n *process.Network) {
 	dir, file := filepath.Join(t.TempDir(), "copy"), filepath.Join(t.TempDir(), "report.json")
-	n.audit(n.nodes, "--save", dir).want(t, 0, "passed")
-	c := exec.Command(program, "audit", dir, "--genesis", n.genesis, "--policy", filepath.Join(n.dir, "policy.txt"),
+	n.Audit(n.Validators, "--save", dir).Want(0, "passed")
+	follower := n.CLI.Spawn("audit", "audit", dir, "--genesis", n.Genesis, "--policy", n.Path("policy.txt"),
 		"--dir", t.TempDir(), "--follow", "50ms", "--report", file)
-	var errOut bytes.Buffer
-	c.Stderr = &errOut
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = c.Process.Kill()
-		_ = c.Wait()
-	})
 	read := func() (r map[string]any, err error) {
 		b, err := os.ReadFile(file)
 		if err == nil {
@@ -145,13 +138,10 @@ func reports(t *testing.T, n *network) {
 	if err := os.Rename(note+".new", note); err != nil {
 		t.Fatal(err)
 	}
-	err = c.Wait()
-	if c.ProcessState.ExitCode() != 1 || !strings.Contains(errOut.String(), "does not count") {
-		t.Errorf("the audit ended with %v: %s", err, errOut.String())
-	}
+	said := follower.AwaitExit().Want(1, "does not count").Output()
 	last, err := read()
-	if failure, _ := last["failure"].(string); err != nil || last["verdict"] != "failed" || !strings.Contains(errOut.String(), failure) {
-		t.Errorf("the report says %v (%v), the program %s", last, err, errOut.String())
+	if failure, _ := last["failure"].(string); err != nil || last["verdict"] != "failed" || !strings.Contains(said, failure) {
+		t.Errorf("the report says %v (%v), the program %s", last, err, said)
 	}
 }
 
@@ -166,11 +156,11 @@ func witnessLine(policy []byte) []byte {
 }
 
 // scrape reads a metrics page: name with labels to value.
-func scrape(t *testing.T, v *validator) map[string]float64 {
+func scrape(t *testing.T, v *process.Validator) map[string]float64 {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), process.Patience)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+v.metrics+"/metrics", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+v.Metrics+"/metrics", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,15 +182,18 @@ func scrape(t *testing.T, v *validator) map[string]float64 {
 	return values
 }
 
-func metricsPages(t *testing.T, n *network, height uint64) {
-	leaders := 0.0
-	for _, v := range n.nodes {
+func metricsPages(t *testing.T, n *process.Network, height uint64) {
+	leader, leaders := n.Leader(), 0.0
+	for _, v := range n.Validators {
+		n.AwaitStatus(v, "hears that its peers are level", func(s *api.StatusResponse) bool {
+			return !slices.ContainsFunc(s.Peers, func(p api.PeerStatus) bool { return !p.Reachable || p.Lag > 0 })
+		})
 		m := scrape(t, v)
 		leaders += m["carbonledger_leader"]
 		between := func(name string, low, high float64) {
 			t.Helper()
 			if value, ok := m[name]; !ok || value < low || value > high {
-				t.Errorf("%s: %s is %v (present: %v), want %v to %v", v.name, name, value, ok, low, high)
+				t.Errorf("%s: %s is %v (present: %v), want %v to %v", v.Name, name, value, ok, low, high)
 			}
 		}
 		h := float64(height)
@@ -214,9 +207,9 @@ func metricsPages(t *testing.T, n *network, height uint64) {
 		for _, which := range []string{"last", "commit", "applied"} {
 			between(`carbonledger_log_index{which="`+which+`"}`, h, h+1000)
 		}
-		for _, other := range n.others(v) {
-			between(`carbonledger_peer_lag_blocks{peer="`+other.name+`"}`, 0, 0)
-			between(`carbonledger_peer_reachable{peer="`+other.name+`"}`, 1, 1)
+		for _, other := range n.Others(v) {
+			between(`carbonledger_peer_lag_blocks{peer="`+other.Name+`"}`, 0, 0)
+			between(`carbonledger_peer_reachable{peer="`+other.Name+`"}`, 1, 1)
 		}
 		between("carbonledger_apply_seconds_count", 1, h)
 		between("carbonledger_apply_seconds_sum", 1e-9, 3600)
@@ -228,11 +221,11 @@ func metricsPages(t *testing.T, n *network, height uint64) {
 		between("go_goroutines", 1, 1e5)
 		between("process_resident_memory_bytes", 1e6, 1e11)
 	}
-	if leaders != 1 {
-		t.Errorf("%v nodes say that they lead", leaders)
+	if n.Leader(); leaders != 1 {
+		t.Errorf("%v nodes say that they lead, want only %s", leaders, leader.Name)
 	}
 	for _, path := range []string{"/", "/metrics/x"} {
-		page, err := http.Get("http://" + n.nodes[0].metrics + path)
+		page, err := http.Get("http://" + n.Validators[0].Metrics + path)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -244,8 +237,8 @@ func metricsPages(t *testing.T, n *network, height uint64) {
 }
 
 // reflects asks as grpcurl does which services there are and what they are like.
-func reflects(t *testing.T, n *network) {
-	conn, err := grpc.NewClient(n.nodes[0].api, grpc.WithTransportCredentials(insecure.NewCredentials()))
+func reflects(t *testing.T, n *process.Network) {
+	conn, err := grpc.NewClient(n.Validators[0].API, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,27 +24,28 @@ import (
 // names it, and leaves nothing behind.
 func TestBadInput(t *testing.T) {
 	t.Parallel()
-	n := running(t, three())
-	n.does("registry", "issue", "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "100", "--document", "doc-1")
-	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "1,000.00")
-	t.Run("files", func(t *testing.T) { badFiles(t, n) })
-	t.Run("operations", func(t *testing.T) { badOperations(t, n) })
-	t.Run("keys", func(t *testing.T) { revokedKey(t, n) })
-	t.Run("one person", func(t *testing.T) { onePerson(t, n) })
-	t.Run("requests", func(t *testing.T) { badRequests(t, n) })
-	t.Run("noise", func(t *testing.T) { noiseAtPorts(t, n) })
+	n := process.Start(t, three())
+	n.Does("registry", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "100", "--document", "doc-1")...)
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1,000.00")
+	n.Subtest("files", func(t *testing.T) { badFiles(t, n) })
+	n.Subtest("operations", func(t *testing.T) { badOperations(t, n) })
+	n.Subtest("keys", func(t *testing.T) { revokedKey(t, n) })
+	n.Subtest("one person", func(t *testing.T) { onePerson(t, n) })
+	n.Subtest("requests", func(t *testing.T) { badRequests(t, n) })
+	n.Subtest("noise", func(t *testing.T) { noiseAtPorts(t, n) })
 
 	// What was refused changed nothing, and every replica refused alike.
-	n.awaitSame(n.nodes...)
-	n.as("auditor", "query", "holdings").want(t, 0, "entity-1  CEA22       100 ", "1 of 1 holdings")
-	n.as("auditor", "query", "money").want(t, 0, "entity-1  1,000.00", "entity-2  0.00", "2 of 2")
-	command(t, "query", "conservation", "--api", n.nodes[1].api).want(t, 0, "CEA22")
-	n.audit(n.nodes).want(t, 0, "passed")
+	height := n.AwaitSame().Height
+	n.As("auditor", "query", "holdings").Want(0, "entity-1  CEA22       100 ", "1 of 1 holdings")
+	n.As("auditor", "query", "money").Want(0, "entity-1  1,000.00", "entity-2  0.00", "2 of 2")
+	process.Run(t, "query", "conservation", "--api", n.Validators[1].API).Want(0, "CEA22")
+	n.AwaitAudited(height, n.Validators)
+	n.Audit(n.Validators).Want(0, "passed")
 }
 
 // badFiles are found out before anything is sent; the message names the file.
-func badFiles(t *testing.T, n *network) {
-	good := n.signs("bank", "deposit", "--to", "entity-1", "--yuan", "5")
+func badFiles(t *testing.T, n *process.Network) {
+	good := signedFile(n, "bank", "deposit", "--to", "entity-1", "--yuan", "5")
 	raw, err := os.ReadFile(good)
 	if err != nil {
 		t.Fatal(err)
@@ -53,8 +54,8 @@ func badFiles(t *testing.T, n *network) {
 	if _, err := rand.Read(noise); err != nil {
 		t.Fatal(err)
 	}
-	other := newNetwork(t, three(), "--chain-id", "elsewhere")
-	foreign := other.signs("bank", "deposit", "--to", "entity-1", "--yuan", "5")
+	other := process.Found(t, founded(one(), "--chain-id", "elsewhere"))
+	foreign := signedFile(other, "bank", "deposit", "--to", "entity-1", "--yuan", "5")
 	foreignRaw, err := os.ReadFile(foreign)
 	if err != nil {
 		t.Fatal(err)
@@ -67,7 +68,7 @@ func badFiles(t *testing.T, n *network) {
 		says    string
 	}{
 		{"signature", signature, "BAD_SIGNATURE"},
-		{"chain", foreignRaw, "on chain test with genesis " + n.domain.String()},
+		{"chain", foreignRaw, "on chain test with genesis " + n.Founding.Hash.String()},
 		{"twice", append(append([]byte{}, raw...), raw...), "MALFORMED"},
 		{"cut", raw[:len(raw)-1], "MALFORMED"},
 		{"noise", noise, "MALFORMED"},
@@ -79,101 +80,101 @@ func badFiles(t *testing.T, n *network) {
 			t.Fatal(err)
 		}
 		// The good one beside it is not sent either.
-		n.as("bank", "submit", good, file).want(t, 2, "nothing was sent: "+file, c.says)
+		n.As("bank", "submit", good, file).Want(2, "nothing was sent: "+file, c.says)
 	}
-	n.as("bank", "receipt", good).want(t, 4, "no block up to height ")
+	n.As("bank", "receipt", good).Want(4, "no block up to height ")
 	// A command for one network at the nodes of another.
-	asOther := n.with(n.nodes, "bank", "deposit", "--to", "entity-1", "--yuan", "5", "--yes")
+	asOther := n.PartyArgs(n.Validators, "bank", "deposit", "--to", "entity-1", "--yuan", "5", "--yes")
 	for i, w := range asOther {
-		if w == n.genesis {
-			asOther[i] = other.genesis
+		if w == n.Genesis {
+			asOther[i] = other.Genesis
 		}
 	}
-	command(t, asOther...).want(t, 1, "the node serves chain test with genesis "+n.domain.String(), "of chain elsewhere with genesis "+other.domain.String(), "use the network's own document")
+	process.Run(t, asOther...).Want(1, "the node serves chain test with genesis "+n.Founding.Hash.String(), "of chain elsewhere with genesis "+other.Founding.Hash.String(), "use the network's own document")
 }
 
 // badOperations are refused by the ledger, with numbers and height.
-func badOperations(t *testing.T, n *network) {
-	transfer := func(party string, words ...string) result {
-		return n.as(party, append([]string{"transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "1", "--yes"}, words...)...)
+func badOperations(t *testing.T, n *process.Network) {
+	transfer := func(party string, words ...string) process.Result {
+		return n.As(party, append([]string{"transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "1", "--yes"}, words...)...)
 	}
-	transfer("entity-1", "--tonnes", "140").want(t, 3, "rejected at height ", "CEA22 of entity-1: there were 100 t, asked for 140 t: short by 40 t")
-	n.as("bank", "withdraw", "--from", "entity-1", "--yuan", "1,000.01", "--yes").want(t, 3, "rejected at height ", "INSUFFICIENT_MONEY", "short by 0.01 yuan")
-	transfer("entity-1", "--expiry", "2020-01-01T00:00:00+08:00").want(t, 3, "EXPIRED", "it expired after 2020-01-01")
-	transfer("entity-1", "--instrument", "CEA99").want(t, 3, "UNKNOWN_INSTRUMENT", "CEA99")
-	transfer("entity-1", "--to", "nobody").want(t, 3, "UNKNOWN_COUNTERPARTY", "nobody")
-	n.as("bank", "issue", "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "1", "--document", "d", "--yes").want(t, 3, "WRONG_ROLE")
-	n.as("registry", "issue", "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "9223372036854775807", "--document", "all", "--yes").want(t, 3, "ALLOCATION_OVER_MOST")
-	n.as("bank", "deposit", "--to", "entity-1", "--yuan", "92,233,720,368,547,758.07", "--yes").want(t, 3, "AMOUNT_OVERFLOW")
+	transfer("entity-1", "--tonnes", "140").Want(3, "rejected at height ", "CEA22 of entity-1: there were 100 t, asked for 140 t: short by 40 t")
+	n.As("bank", "withdraw", "--from", "entity-1", "--yuan", "1,000.01", "--yes").Want(3, "rejected at height ", "INSUFFICIENT_MONEY", "short by 0.01 yuan")
+	transfer("entity-1", "--expiry", "2020-01-01T00:00:00+08:00").Want(3, "EXPIRED", "it expired after 2020-01-01")
+	transfer("entity-1", "--instrument", "CEA99").Want(3, "UNKNOWN_INSTRUMENT", "CEA99")
+	transfer("entity-1", "--to", "nobody").Want(3, "UNKNOWN_COUNTERPARTY", "nobody")
+	n.As("bank", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "1", "--document", "d", "--yes")...).Want(3, "WRONG_ROLE")
+	n.As("registry", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "9223372036854775807", "--document", "all", "--yes")...).Want(3, "ALLOCATION_OVER_MOST")
+	n.As("bank", "deposit", "--to", "entity-1", "--yuan", "92,233,720,368,547,758.07", "--yes").Want(3, "AMOUNT_OVERFLOW")
 
 	// A party that the ledger does not know, and another party's key.
 	for party, says := range map[string]string{"nobody": "UNKNOWN_PARTY", "entity-2": "NOT_SIGNED_BY_PARTY"} {
-		words := n.with(n.nodes, "entity-1", "deposit", "--to", "entity-1", "--yuan", "1", "--yes")
+		words := n.PartyArgs(n.Validators, "entity-1", "deposit", "--to", "entity-1", "--yuan", "1", "--yes")
 		for i, w := range words {
 			if w == "--party" {
 				words[i+1] = party
 			}
 		}
-		command(t, words...).want(t, 3, says, party)
+		process.Run(t, words...).Want(3, says, party)
 	}
 
 	// A reference is used once: the first transaction is named.
-	first := transfer("entity-1", "--reference", "r-1", "--to", "entity-1").want(t, 3, "SAME_PARTY").field(t, "transaction")
-	transfer("entity-1", "--reference", "r-1").want(t, 3, "REFERENCE_REUSED", "the reference belongs to transaction "+first)
+	first := transfer("entity-1", "--reference", "r-1", "--to", "entity-1").Want(3, "SAME_PARTY").Field("transaction")
+	transfer("entity-1", "--reference", "r-1").Want(3, "REFERENCE_REUSED", "the reference belongs to transaction "+first)
 }
 
 // revokedKey: from the block of its revocation on a key does nothing.
-func revokedKey(t *testing.T, n *network) {
+func revokedKey(t *testing.T, n *process.Network) {
 	secret, second := secretFile(t), filepath.Join(t.TempDir(), "second.key")
-	n.as("exchange", "key", "revoke", n.key("exchange"), "--yes").want(t, 3, "TOO_FEW_PERSONS")
-	command(t, "keys", "new", second, "--scheme", "sm2", "--passphrase-file", secret, "--work-factor", "10").must(t)
-	proven := command(t, "keys", "prove", second, "--genesis", n.genesis, "--party", "exchange", "--passphrase-file", secret).must(t)
-	n.does("exchange", "key", "add", strings.TrimSpace(proven.out))
-	n.as("exchange", "key", "add", strings.TrimSpace(proven.out), "--yes").want(t, 3, "KEY_IN_USE")
-	old := n.privateKey("exchange").Public().String()
-	n.does("exchange", "key", "revoke", old)
-	n.as("exchange", "day", "open", "2030-01-02", "--yes").want(t, 3, "KEY_REVOKED", old+" of exchange")
-	n.as("exchange", "query", "block", "1").want(t, 1, "key")
+	n.As("exchange", "key", "revoke", n.KeyFile("exchange"), "--yes").Want(3, "TOO_FEW_PERSONS")
+	process.Run(t, "keys", "new", second, "--scheme", "sm2", "--passphrase-file", secret, "--work-factor", "10").Must()
+	proven := process.Run(t, "keys", "prove", second, "--genesis", n.Genesis, "--party", "exchange", "--passphrase-file", secret).Must()
+	n.Does("exchange", "key", "add", proven.Text())
+	n.As("exchange", "key", "add", proven.Text(), "--yes").Want(3, "KEY_IN_USE")
+	old := n.Keys("exchange")[0].Public().String()
+	n.Does("exchange", "key", "revoke", old)
+	n.As("exchange", "day", "open", "2030-01-02", "--yes").Want(3, "KEY_REVOKED", old+" of exchange")
+	n.As("exchange", "query", "block", "1").Want(1, "key")
 }
 
 // onePerson: whoever has one key of the ministry, or of its bank, makes nothing out of nothing
 // and stops no validator; and two persons move to no version that the programs lack.
-func onePerson(t *testing.T, n *network) {
-	alone := func(party string, args ...string) result {
-		return command(t, append(args, "--yes", "--api", addresses(n.nodes...), "--genesis", n.genesis, "--party", party, "--key", n.key(party))...)
+func onePerson(t *testing.T, n *process.Network) {
+	alone := func(party string, args ...string) process.Result {
+		return process.Run(t, append(args, "--yes", "--api", process.Addresses(n.Validators...), "--genesis", n.Genesis, "--party", party, "--key", n.KeyFile(party))...)
 	}
 	const missing = "MISSING_SECOND_PERSON"
-	alone("bank", "deposit", "--to", "entity-1", "--yuan", "10,000,000,000.00").want(t, 3, missing)
-	alone("ministry", "parameter", "set", "offset.share", "99/100", "--from", "2099-01-01").want(t, 3, missing)
-	alone("ministry", "validator", "remove", n.nodes[2].name).want(t, 3, missing)
-	alone("registry", "key", "recover", "ministry", "--document", "D", "--proven", n.proven("ministry"), "--cosign", n.key("registry-2"), "--cosign", n.key("ministry")).
-		want(t, 3, "MISSING_COSIGNATURE", "ROLE_EXCHANGE")
-	n.as("ministry", "protocol", "set", "4", "--from", "2099-01-01", "--yes").want(t, 1, "do not know protocol version 4", n.nodes[0].name+" (knows 3)")
+	alone("bank", "deposit", "--to", "entity-1", "--yuan", "10,000,000,000.00").Want(3, missing)
+	alone("ministry", "parameter", "set", "offset.share", "99/100", "--from", "2099-01-01").Want(3, missing)
+	alone("ministry", "validator", "remove", n.Validators[2].Name).Want(3, missing)
+	alone("registry", "key", "recover", "ministry", "--document", "D", "--proven", proven(n, "ministry"), "--cosign", n.KeyFile("registry-2"), "--cosign", n.KeyFile("ministry")).
+		Want(3, "MISSING_COSIGNATURE", "ROLE_EXCHANGE")
+	n.As("ministry", "protocol", "set", "4", "--from", "2099-01-01", "--yes").Want(1, "do not know protocol version 4", n.Validators[0].Name+" (knows 3)")
 	// Who goes around the command is refused by the ledger.
-	raw, err := tx.NewTransaction(n.domain, &tx.Body{ChainId: n.chain, Party: "ministry", Reference: "v2", Operations: []tx.Operation{
+	raw, err := tx.NewTransaction(n.Founding.Hash, &tx.Body{ChainId: n.Founding.ChainID, Party: "ministry", Reference: "v2", Operations: []tx.Operation{
 		{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: &tx.SetProtocolVersion{Version: 4, From: 20990101}}},
-	}}, n.persons("ministry")...)
+	}}, n.Keys("ministry")...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), process.Patience)
 	defer cancel()
-	receipts, err := n.client(n.nodes...).Submit(ctx, [][]byte{raw})
+	receipts, err := n.Client("").Submit(ctx, [][]byte{raw})
 	if err != nil || receipts[0].Reason != tx.VersionNotKnown {
-		t.Errorf("version 3: %v, %v", receipts, err)
+		t.Errorf("an unknown version: %v, %v", receipts, err)
 	}
 }
 
 // proven is a new key with its proof for a party.
-func (n *network) proven(party string) string {
-	secret, key := secretFile(n.t), filepath.Join(n.t.TempDir(), "new.key")
-	command(n.t, "keys", "new", key, "--passphrase-file", secret, "--work-factor", "10").must(n.t)
-	return strings.TrimSpace(command(n.t, "keys", "prove", key, "--genesis", n.genesis, "--party", party, "--passphrase-file", secret).must(n.t).out)
+func proven(n *process.Network, party string) string {
+	secret, key := secretFile(n.T), filepath.Join(n.T.TempDir(), "new.key")
+	process.Run(n.T, "keys", "new", key, "--passphrase-file", secret, "--work-factor", "10").Must()
+	return process.Run(n.T, "keys", "prove", key, "--genesis", n.Genesis, "--party", party, "--passphrase-file", secret).Must().Text()
 }
 
 // badRequests go around the client's own checks.
-func badRequests(t *testing.T, n *network) {
-	bank, c := n.persons("bank"), n.client(n.nodes...)
+func badRequests(t *testing.T, n *process.Network) {
+	bank, c := n.Keys("bank"), n.Client("")
 	submit := func(raws ...[]byte) ([]tx.Receipt, error) {
 		ctx, cancel := context.WithTimeout(context.Background(), process.Patience)
 		defer cancel()
@@ -185,7 +186,7 @@ func badRequests(t *testing.T, n *network) {
 		}}
 	}
 	sign := func(b *tx.Body) []byte {
-		raw, err := tx.NewTransaction(n.domain, b, bank...)
+		raw, err := tx.NewTransaction(n.Founding.Hash, b, bank...)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -218,7 +219,7 @@ func badRequests(t *testing.T, n *network) {
 		t.Fatal(err)
 	}
 	// Field 5 of a body is an operation; this one has a field 2000 that no version knows.
-	unknown, err := tx.SignBody(n.domain, append(b, 5<<3|2, 3, 0x82, 0x7d, 0), nil, bank...)
+	unknown, err := tx.SignBody(n.Founding.Hash, append(b, 5<<3|2, 3, 0x82, 0x7d, 0), nil, bank...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -251,11 +252,11 @@ func badRequests(t *testing.T, n *network) {
 			t.Errorf("a request of %d transactions: %v, want %q", len(c.raws), err, c.says)
 		}
 	}
-	id, err := tx.TransactionID(n.domain, good)
+	id, err := tx.TransactionID(n.Founding.Hash, good)
 	if err != nil {
 		t.Fatal(err)
 	}
-	command(t, "receipt", hex.EncodeToString(id[:]), "--api", n.nodes[0].api).want(t, 4, "no block up to height ")
+	process.Run(t, "receipt", hex.EncodeToString(id[:]), "--api", n.Validators[0].API).Want(4, "no block up to height ")
 }
 
 func copies(b []byte, count int) [][]byte {
@@ -267,23 +268,23 @@ func copies(b []byte, count int) [][]byte {
 }
 
 // noiseAtPorts: strangers that speak no protocol of ours disturb nobody.
-func noiseAtPorts(t *testing.T, n *network) {
+func noiseAtPorts(t *testing.T, n *process.Network) {
 	noise := make([]byte, 64<<10)
 	if _, err := rand.Read(noise); err != nil {
 		t.Fatal(err)
 	}
-	v := n.nodes[0]
-	for _, address := range []string{v.api, v.metrics, loopback(v.peer)} {
-		conn, err := net.DialTimeout("tcp", address, 5*time.Second)
+	v := n.Validators[0]
+	for _, address := range []string{v.API, v.Metrics, process.Loopback(v.PeerPort)} {
+		conn, err := net.DialTimeout("tcp", address, process.Patience)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_ = conn.SetDeadline(time.Now().Add(5 * time.Second))
+		_ = conn.SetDeadline(time.Now().Add(process.Patience))
 		// The other side may hang up on the way.
 		_, _ = conn.Write(noise)
 		_ = conn.Close()
 	}
-	n.does("bank", "deposit", "--to", "entity-2", "--yuan", "1")
-	n.does("bank", "withdraw", "--from", "entity-2", "--yuan", "1")
-	n.awaitServing(v)
+	n.Does("bank", "deposit", "--to", "entity-2", "--yuan", "1")
+	n.Does("bank", "withdraw", "--from", "entity-2", "--yuan", "1")
+	n.AwaitServing(v)
 }

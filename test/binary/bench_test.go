@@ -2,33 +2,37 @@
 
 package binary
 
-import "testing"
+import (
+	"testing"
+
+	"carbonledger/test/process"
+)
 
 // TestBench: the bench founds its network, issues, transfers and trades. What it measures
 // is not tested.
 func TestBench(t *testing.T) {
-	r := command(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--json",
-		"--trades", "50", "--rate", "500", "--per-request", "10", "--streams", "2", "--history", "500").want(t, 0).parsed(t)
+	r := process.Run(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--json",
+		"--trades", "50", "--rate", "500", "--per-request", "10", "--streams", "2", "--history", "500").Want(0).JSON()
 	if r["history_ratio"] == nil || r["way"] == nil {
 		t.Errorf("the bench says nothing of the history: %v", r)
 	}
-	r = command(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--pairs", "1").want(t, 0).parsed(t)
+	r = process.Run(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--pairs", "1").Want(0).JSON()
 	if with, without := r["signed_tx_per_s"].(float64), r["without_log_tx_per_s"].(float64); with <= 0 || without <= 0 || r["log_ratio"].(float64) != with/without {
 		t.Errorf("with a log and without: %v", r)
 	}
-	r = command(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--clients", "1", "--in-flight", "16", "--per-request", "1",
-		"--warm-up", "1").want(t, 0).parsed(t)
+	r = process.Run(t, "bench", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--clients", "1", "--in-flight", "16", "--per-request", "1",
+		"--warm-up", "1").Want(0).JSON()
 	if r["transactions"].(float64) <= 0 || r["clients"] != 1.0 || r["warm_up_seconds"] != 1.0 {
 		t.Errorf("with a shared client: %v", r)
 	}
-	command(t, "bench", "--clients", "2", "--in-flight", "1").want(t, 2, "--clients")
-	command(t, "bench", "--execution", "--warm-up", "1").want(t, 2, "--execution")
-	command(t, "bench", "--pairs", "1", "--no-log").want(t, 2, "--pairs")
+	process.Run(t, "bench", "--clients", "2", "--in-flight", "1").Want(2, "--clients")
+	process.Run(t, "bench", "--execution", "--warm-up", "1").Want(2, "--execution")
+	process.Run(t, "bench", "--pairs", "1", "--no-log").Want(2, "--pairs")
 }
 
 // The market's bench trades, bids, settles in several blocks and audits. Whether it meets its goals is not tested.
 func TestBenchMarket(t *testing.T) {
-	r := command(t, "bench", "--market", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--day-trades", "2000").want(t, 0).parsed(t)
+	r := process.Run(t, "bench", "--market", "--nodes", "1", "--accounts", "64", "--seconds", "1", "--day-trades", "2000").Want(0).JSON()
 	// 100 of the 200 bids win.
 	if r["bids"] != 200.0 || r["settled_trades"] != 2100.0 || r["settlement_blocks"].(float64) < 3 {
 		t.Errorf("the large day: %v", r)
@@ -42,6 +46,6 @@ func TestBenchMarket(t *testing.T) {
 	if len(goals) != 7 {
 		t.Errorf("%d goals", len(goals))
 	}
-	command(t, "bench", "--market", "--trades", "50").want(t, 2, "--market has its own workload")
-	command(t, "bench", "--market", "--day-trades", "0").want(t, 2, "--day-trades")
+	process.Run(t, "bench", "--market", "--trades", "50").Want(2, "--market has its own workload")
+	process.Run(t, "bench", "--market", "--day-trades", "0").Want(2, "--day-trades")
 }

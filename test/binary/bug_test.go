@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"carbonledger/test/process"
 )
 
 // TestBugIsNoWrongUsage: what Go ends with exit code 2, a panic in any goroutine
@@ -23,7 +25,7 @@ func TestBugIsNoWrongUsage(t *testing.T) {
 	if err := syscall.Mkfifo(pipe, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(program, "keys", "new", "k", "--passphrase-file", pipe)
+	cmd := exec.Command(process.Program(), "keys", "new", "k", "--passphrase-file", pipe)
 	cmd.Dir = dir
 	var said bytes.Buffer
 	cmd.Stderr = &said

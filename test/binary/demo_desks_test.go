@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -87,11 +86,7 @@ func (v *deskVisitor) press(button string) {
 // certificate. Every other desk opens too.
 func TestDemoDesks(t *testing.T) {
 	t.Parallel()
-	said, err := os.ReadFile(awaitKeptDemo(t).out.Name())
-	if err != nil {
-		t.Fatal(err)
-	}
-	lobby, err := url.Parse(regexp.MustCompile(`http://\S+/desks`).FindString(string(said)) + "?language=en")
+	lobby, err := url.Parse(regexp.MustCompile(`http://\S+/desks`).FindString(awaitKeptDemo(t).Log()) + "?language=en")
 	jar, jarErr := cookiejar.New(nil)
 	if err != nil || jarErr != nil {
 		t.Fatal(err, jarErr)

@@ -8,18 +8,16 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
-
-	"carbonledger/test/process"
 
 	"github.com/pelletier/go-toml/v2"
+
+	"carbonledger/test/process"
 )
 
 // smallScenario is another year than 2024, with other instruments and numbers.
@@ -38,7 +36,7 @@ func smallScenario(t *testing.T) string {
 func TestDemoOfAnotherYear(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "demo")
-	r := command(t, "demo", "--scenario", smallScenario(t), "--seed", "5", "--data", dir, "--json").want(t, 0).parsed(t)
+	r := process.Run(t, "demo", "--scenario", smallScenario(t), "--seed", "5", "--data", dir, "--json").Want(0).JSON()
 	for name, want := range map[string]any{
 		"figures": 21.0, "figures_equal": 21.0, "transactions_lost": 0.0, "audit": "passed", "engine": "ledger",
 		// 48 entities, of which one is not allocated twice. In 2030 all goes through the provinces.
@@ -61,8 +59,8 @@ func TestDemoOfAnotherYear(t *testing.T) {
 	if pids := process.In(t, dir); len(pids) > 0 {
 		t.Errorf("processes %v are left behind", pids)
 	}
-	command(t, "demo", "--engine", "both").want(t, 2, "use ledger or exchange")
-	command(t, "demo", "--data", dir).want(t, 2, dir+" is not empty")
+	process.Run(t, "demo", "--engine", "both").Want(2, "use ledger or exchange")
+	process.Run(t, "demo", "--data", dir).Want(2, dir+" is not empty")
 
 	content, err := os.ReadFile(smallScenario(t))
 	if err != nil {
@@ -75,55 +73,36 @@ func TestDemoOfAnotherYear(t *testing.T) {
 		}
 	}
 	write(`trading_days = "39"`, `trading_days = "40"`)
-	out := command(t, "demo", "--scenario", other, "--engine", "exchange").want(t, 1, "1 of 21 figures differ").out
+	out := process.Run(t, "demo", "--scenario", other, "--engine", "exchange").Want(1, "1 of 21 figures differ").Stdout
 	for line := range strings.Lines(out) {
 		if strings.Contains(line, "  trading days ") && !strings.HasSuffix(strings.TrimSpace(line), "no") {
 			t.Errorf("the row that differs says %q", line)
 		}
 	}
 	write(`volume_tonnes = "5.3e6"`, `volume_tonnes = "9.9e6"`)
-	command(t, "demo", "--scenario", other).want(t, 1, "cannot be played", "the year's volume")
-	command(t, "demo", "--scenario", filepath.Join(t.TempDir(), "none.toml")).want(t, 1, "none.toml")
+	process.Run(t, "demo", "--scenario", other).Want(1, "cannot be played", "the year's volume")
+	process.Run(t, "demo", "--scenario", filepath.Join(t.TempDir(), "none.toml")).Want(1, "none.toml")
 }
 
 // kept is a demo that stays.
 type kept struct {
-	dir     string
-	process *exec.Cmd
-	out     *os.File
+	*process.Process
+	dir string
 }
 
 func awaitKeptDemo(t *testing.T) *kept {
 	t.Helper()
 	k := &kept{dir: filepath.Join(t.TempDir(), "demo")}
-	var err error
-	if k.out, err = os.Create(filepath.Join(t.TempDir(), "out")); err != nil {
-		t.Fatal(err)
-	}
-	k.process = exec.Command(program, "demo", "--keep", "--scenario", smallScenario(t), "--data", k.dir)
-	k.process.Stdout, k.process.Stderr = k.out, k.out
-	if err := k.process.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = k.process.Process.Kill()
-		_ = k.process.Wait()
-		_ = k.out.Close()
-	})
-	process.Await(t, "the demo stays", func() (string, error) {
-		said, err := os.ReadFile(k.out.Name())
-		if err == nil && !strings.Contains(string(said), "Bring a validator back") {
-			err = errors.New(string(said))
-		}
-		return string(said), err
-	})
+	t.Cleanup(func() { process.AwaitNone(t, k.dir) }) // its validators outlive it briefly, and write to the directory
+	k.Process = process.Runner{T: t}.Spawn("demo", "demo", "--keep", "--scenario", smallScenario(t), "--data", k.dir)
+	k.AwaitLog("Bring a validator back")
 	return k
 }
 
 // at runs a command of a visitor as a party.
-func (k *kept) at(t *testing.T, party string, args ...string) result {
+func (k *kept) at(t *testing.T, party string, args ...string) process.Result {
 	t.Helper()
-	return command(t, append(args, "--config", filepath.Join(k.dir, "visitor.toml"), "--party", party, "--key", filepath.Join(k.dir, "keys", party+".key"))...)
+	return process.Run(t, append(args, "--config", filepath.Join(k.dir, "visitor.toml"), "--party", party, "--key", filepath.Join(k.dir, "keys", party+".key"))...)
 }
 
 // cutFromPage clicks on the power of a city, which no page of another site can do.
@@ -178,23 +157,27 @@ func cutFromPage(t *testing.T, said string) {
 func TestDemoKept(t *testing.T) {
 	t.Parallel()
 	k := awaitKeptDemo(t)
-	k.at(t, "kee-01", "query", "holdings", "kee-01").want(t, 0, "CEA30")
-	k.at(t, "kee-01", "query", "tape", "2031-03-20").want(t, 0, "CEA29") // only matching on the ledger fills the tape
-	k.at(t, "north", "query", "applications", "kee-01").want(t, 0, "approved")
-	said, err := os.ReadFile(k.out.Name())
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(said)) {
+	k.at(t, "kee-01", "query", "holdings", "kee-01").Want(0, "CEA30")
+	k.at(t, "kee-01", "query", "tape", "2031-03-20").Want(0, "CEA29") // only matching on the ledger fills the tape
+	k.at(t, "north", "query", "applications", "kee-01").Want(0, "approved")
+	said := k.Log()
+	for line := range strings.Lines(said) {
 		if strings.Contains(line, " audit http://") {
 			// Another register could go on from here.
 			register := filepath.Join(t.TempDir(), "register")
-			shell(t, k.dir, strings.TrimSpace(line)+" --position "+register).want(t, 0, "passed", "SCRIPT CLOCK")
-			command(t, "opening", "check", register).want(t, 0, "as of     2032-01-01")
+			process.Runner{T: t, Dir: k.dir}.Shell(strings.TrimSpace(line)+" --position "+register).Want(0, "passed", "SCRIPT CLOCK")
+			process.Run(t, "opening", "check", register).Want(0, "as of     2032-01-01")
 		}
 	}
-	cutFromPage(t, string(said))
-	leader := k.at(t, "auditor", "status").want(t, 0).field(t, "leader")
+	cutFromPage(t, said)
+	// The demo chooses its own lease, so an election may be under way.
+	leader := process.Await(t, "a leader while any site may fail", func() (string, error) {
+		r := k.at(t, "auditor", "status", "--check")
+		if err := r.Err(); err != nil {
+			return "", err
+		}
+		return r.Field("leader"), nil
+	})
 	site, _, _ := strings.Cut(leader, "-")
 	lost := process.In(t, filepath.Join(k.dir, "nodes", site+"-"))
 	if len(lost) == 0 {
@@ -205,29 +188,17 @@ func TestDemoKept(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	receipt := k.at(t, "bank", "deposit", "--to", "kee-01", "--yuan", "1.00", "--cosign", filepath.Join(k.dir, "keys", "bank-2.key"), "--yes", "--json").want(t, 0).parsed(t)
+	receipt := k.at(t, "bank", "deposit", "--to", "kee-01", "--yuan", "1.00", "--cosign", filepath.Join(k.dir, "keys", "bank-2.key"), "--yes", "--json").Want(0).JSON()
 	for i := range lost {
 		name := site + "-" + strconv.Itoa(i+1)
-		c := exec.Command(program, "node", "--config", filepath.Join(k.dir, name+".toml"))
-		if err := c.Start(); err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = c.Process.Kill(); _ = c.Wait() })
+		process.Runner{T: t}.Spawn(name, "node", "--config", filepath.Join(k.dir, name+".toml"))
 		api := configured(t, filepath.Join(k.dir, name+".toml"), "api-listen")
-		process.Await(t, name+" catches up", func() (bool, error) {
-			r := command(t, "receipt", receipt["id"].(string), "--api", api, "--timeout", "1s")
-			if r.code != 0 {
-				return false, errors.New(r.errOut)
-			}
-			return true, nil
+		process.Until(t, name+" catches up", func() error {
+			return process.Run(t, "receipt", receipt["id"].(string), "--api", api, "--timeout", "1s").Err()
 		})
 	}
-	if err := k.process.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
-	if err := k.process.Wait(); err != nil {
-		t.Errorf("the demo ended with %v after Ctrl-C", err)
-	}
+	k.Signal(syscall.SIGINT)
+	k.AwaitExit().Want(0)
 	for _, name := range []string{"wuhan-1", "shanghai-1", "beijing-1"} {
 		if !strings.HasPrefix(name, site) && len(process.In(t, filepath.Join(k.dir, "nodes", name))) > 0 {
 			t.Errorf("%s is left behind", name)
@@ -257,16 +228,8 @@ func TestDemoKilled(t *testing.T) {
 		if n := len(process.In(t, k.dir)); n != 6 {
 			t.Errorf("%d processes run, want the demo and five validators", n)
 		}
-		if err := k.process.Process.Signal(s); err != nil {
-			t.Fatal(err)
-		}
-		done := make(chan error, 1)
-		go func() { done <- k.process.Wait() }()
-		select {
-		case <-done:
-		case <-time.After(process.Patience):
-			t.Fatalf("the demo has not ended %s after %v", process.Patience, s)
-		}
+		k.Signal(s)
+		k.AwaitExit()
 		process.AwaitNone(t, k.dir)
 	}
 }

@@ -60,23 +60,23 @@ func size(t *testing.T, path string) int {
 }
 
 // refuses starts a node that must end with exit code 1 and these words.
-func (n *network) refuses(v *validator, words ...string) {
-	n.t.Helper()
-	n.start(v)
-	said := n.awaitExit(v, 1)
-	said = said[strings.LastIndex(said, "carbonledger: "):]
+func refuses(n *process.Network, v *process.Validator, words ...string) {
+	n.T.Helper()
+	n.Launch(v)
+	said := n.AwaitExit(v).Want(1, "carbonledger: ").Stdout
+	said = said[max(0, strings.LastIndex(said, "carbonledger: ")):]
 	for _, w := range words {
 		if !strings.Contains(said, w) {
-			n.t.Errorf("%s says nothing of %q:\n%s", v.name, w, said)
+			n.T.Errorf("%s says nothing of %q:\n%s", v.Name, w, said)
 		}
 	}
 }
 
 // stateDir is where a validator's live ledger lies: restoring a snapshot begins
 // a new generation.
-func stateDir(t *testing.T, v *validator) string {
+func stateDir(t *testing.T, v *process.Validator) string {
 	t.Helper()
-	current, err := os.ReadFile(filepath.Join(v.dir, "state", "CURRENT"))
+	current, err := os.ReadFile(filepath.Join(v.Dir, "state", "CURRENT"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,96 +84,74 @@ func stateDir(t *testing.T, v *validator) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return filepath.Join(v.dir, "state", fmt.Sprintf("%08d", generation))
+	return filepath.Join(v.Dir, "state", fmt.Sprintf("%08d", generation))
 }
 
 // TestDamagedFiles: a byte flips in a node that is down. It says so and names
 // the file and the remedy, and the remedy works.
 func TestDamagedFiles(t *testing.T) {
 	t.Parallel()
-	n := running(t, three(), "--max-raft-log", "1")
-	// Enough for a snapshot, which writes the state out.
-	n.fill("before", 10, 1000)
-	v := n.others(n.awaitLeader())[0]
-	v.awaitSnapshot(t)
-	n.stop(v)
+	n := process.Start(t, three("--max-raft-log", "1"))
+	v := n.Others(n.Leader())[0]
+	fillUntilSnapshot(n, v)
+	n.Stop(v)
 
 	// No more snapshots here, which would take the damage over.
-	v.flags = []string{"--max-raft-log", "128"}
+	v.Flags = []string{"--max-raft-log", "128"}
 
-	t.Run("raft log", func(t *testing.T) {
-		log := newest(t, filepath.Join(v.dir, "raft"), ".log")
+	n.Subtest("raft log", func(t *testing.T) {
+		log := newest(t, filepath.Join(v.Dir, "raft"), ".log")
 		for _, at := range []int{20, size(t, log) / 2} {
 			restore := flip(t, log, at)
-			n.refuses(v, "raft's log is damaged", filepath.Base(log), "remove the node's data directory and let it rejoin as a new validator")
+			refuses(n, v, "raft's log is damaged", filepath.Base(log), "remove the node's data directory and let it rejoin as a new validator")
 			restore()
 		}
 	})
-	t.Run("identity", func(t *testing.T) {
-		restore := flip(t, filepath.Join(v.dir, "incarnation"), 5)
-		n.refuses(v, filepath.Join(v.dir, "incarnation"), "does not fit the public line", "init node")
+	n.Subtest("identity", func(t *testing.T) {
+		restore := flip(t, filepath.Join(v.Dir, "incarnation"), 5)
+		refuses(n, v, filepath.Join(v.Dir, "incarnation"), "does not fit the public line", "init node")
 		restore()
-		restore = flip(t, filepath.Join(v.dir, "node.key"), -10)
-		n.refuses(v, filepath.Join(v.dir, "node.key"))
+		restore = flip(t, filepath.Join(v.Dir, "node.key"), -10)
+		refuses(n, v, filepath.Join(v.Dir, "node.key"))
 		restore()
 	})
-	t.Run("state at start", func(t *testing.T) {
+	n.Subtest("state at start", func(t *testing.T) {
 		table := newest(t, stateDir(t, v), ".sst")
 		for _, at := range []int{20, -100} {
 			restore := flip(t, table, at)
-			n.refuses(v, table, "the store is damaged", "move "+filepath.Join(v.dir, "state")+" away and start")
+			refuses(n, v, table, "the store is damaged", "move "+filepath.Join(v.Dir, "state")+" away and start")
 			restore()
 		}
 	})
 	// What the start does not read is found by the scrub.
-	t.Run("state when read", func(t *testing.T) {
+	n.Subtest("state when read", func(t *testing.T) {
 		table := newest(t, stateDir(t, v), ".sst")
 		// The last eighth holds what nobody asks for; the node's own scrub reads it.
 		flip(t, table, -size(t, table)/8)
-		n.start(v)
-		process.Await(t, v.name+" serves or has found the damage", func() (bool, error) {
-			s, err := statusOf(v)
-			if err == nil && !s.Serving {
-				err = errors.New(s.Problem)
-			}
-			if !v.process.Running() {
-				err = nil
-			}
-			return true, err
-		})
-		if said := n.awaitExit(v, 1); !strings.Contains(said, table) || !strings.Contains(said, "the store is damaged") {
-			t.Errorf("%s does not name the damaged table:\n%s", v.name, said)
-		}
-		if err := os.Rename(filepath.Join(v.dir, "state"), filepath.Join(v.dir, "state.damaged")); err != nil {
+		n.Launch(v)
+		n.AwaitExit(v).Want(1, table, "the store is damaged")
+		if err := os.Rename(filepath.Join(v.Dir, "state"), filepath.Join(v.Dir, "state.damaged")); err != nil {
 			t.Fatal(err)
 		}
-		n.start(v)
-		n.awaitServing(v)
-		n.awaitSame(n.nodes...)
-		n.awaitStatus(v, "serves a checkpoint", func(s *api.StatusResponse) bool { return s.Log.Size_ > 0 })
-		n.audit([]*validator{v}).want(t, 0, "passed")
+		n.Start(v)
+		n.AwaitSame()
+		n.AwaitStatus(v, "serves a checkpoint", func(s *api.StatusResponse) bool { return s.Log.Size_ > 0 })
+		n.Audit([]*process.Validator{v}).Want(0, "passed")
 	})
-	t.Run("stored entry", func(t *testing.T) { alteredEntry(t, n, v) })
+	n.Subtest("stored entry", func(t *testing.T) { alteredEntry(t, n, v) })
 }
 
 // alteredEntry: somebody with root changes one byte of an entry of the log that a
 // node has stored, and one of a leaf. The node
 // finds both, does not cosign meanwhile, and takes them from its peers.
-func alteredEntry(t *testing.T, n *network, v *validator) {
-	n.stop(v)
+func alteredEntry(t *testing.T, n *process.Network, v *process.Validator) {
+	n.Stop(v)
 	if err := errors.Join(disktest.FlipEntry(vfs.Default, stateDir(t, v), 4), disktest.FlipLeaf(vfs.Default, stateDir(t, v), 6)); err != nil {
 		t.Fatal(err)
 	}
-	n.start(v)
-	n.awaitServing(v)
-	process.Await(t, "the repair", func() (any, error) {
-		s, err := statusOf(v)
-		if err == nil && (s.Log.Repaired < 2 || s.Log.Problem != "") {
-			err = fmt.Errorf("%d repaired, problem %q", s.Log.Repaired, s.Log.Problem)
-		}
-		return nil, err
-	})
-	n.audit(n.nodes).want(t, 0, "passed")
+	n.Start(v)
+	n.AwaitStatus(v, "repairs both", func(s *api.StatusResponse) bool { return s.Log.Repaired >= 2 && s.Log.Problem == "" })
+	n.Audit(n.Validators).Want(0, "passed")
 }
 
 // copyOf a data directory, as a backup program makes it.
@@ -189,46 +167,42 @@ func copyOf(t *testing.T, from, to string) {
 // takes part; a directory with a new name does, once it is admitted.
 func TestRolledBackDirectory(t *testing.T) {
 	t.Parallel()
-	n := running(t, three())
-	v := n.others(n.awaitLeader())[0]
-	rest := n.others(v)
-	n.stop(v)
+	n := process.Start(t, three())
+	v := n.Others(n.Leader())[0]
+	rest := n.Others(v)
+	n.Stop(v)
 	backup := filepath.Join(t.TempDir(), "backup")
-	copyOf(t, v.dir, backup)
-	n.start(v)
-	n.awaitServing(v)
-	n.fill("after", 20, 1)
-	n.awaitSame(n.nodes...)
-	n.kill(v)
-	if err := os.Rename(v.dir, v.dir+".good"); err != nil {
+	copyOf(t, v.Dir, backup)
+	n.Start(v)
+	fill(n, 20, 1)
+	n.AwaitSame()
+	n.Kill(v)
+	if err := os.Rename(v.Dir, v.Dir+".good"); err != nil {
 		t.Fatal(err)
 	}
-	copyOf(t, backup, v.dir)
-	n.refuses(v, "this voter has lost what it acknowledged", "has its signature of start number", "It must not vote again under this identity",
+	copyOf(t, backup, v.Dir)
+	refuses(n, v, "this voter has lost what it acknowledged", "has its signature of start number", "It must not vote again under this identity",
 		"carbonledger init node", "carbonledger validator set --voter=false")
 	// Trying again does not wear it down.
-	n.refuses(v, "this voter has lost what it acknowledged")
+	refuses(n, v, "this voter has lost what it acknowledged")
 
 	// An empty directory under the old name.
-	if err := os.RemoveAll(v.dir); err != nil {
+	if err := os.RemoveAll(v.Dir); err != nil {
 		t.Fatal(err)
 	}
-	n.refuses(v, v.dir, "is no validator's data directory", "carbonledger init node")
+	refuses(n, v, v.Dir, "is no validator's data directory", "carbonledger init node")
 	secret := secretFile(t)
-	command(t, "init", "node", "--dir", v.dir, "--name", v.name, "--site", v.site, "--p2p", "/ip4/127.0.0.1/tcp/"+strings.TrimPrefix(loopback(v.peer), "127.0.0.1:"),
-		"--passphrase-file", secret, "--work-factor", "10").must(t)
-	v.flags = []string{"--passphrase-file", secret}
-	n.refuses(v, "genesis names the validator "+v.name+" with a node key or incarnation that differs", "a directory with a new name")
+	process.Run(t, "init", "node", "--dir", v.Dir, "--name", v.Name, "--site", v.Site, "--p2p", fmt.Sprint("/ip4/127.0.0.1/tcp/", v.PeerPort),
+		"--passphrase-file", secret, "--work-factor", "10").Must()
+	refuses(n, v, "genesis names the validator "+v.Name+" with a node key or incarnation that differs", "a directory with a new name")
 
 	// The remedy.
-	n.nodes = rest
-	fresh, line := n.admit(v.site+"-new", v.site)
-	n.start(fresh)
-	n.awaitServing(fresh)
-	n.does("ministry", "validator", "remove", v.name)
-	n.promote(fresh, line)
-	n.kill(rest[0])
-	n.awaitLeader()
-	n.asAt([]*validator{fresh}, "bank", "deposit", "--to", "entity-2", "--yuan", "1", "--yes").must(t)
-	n.audited(fresh)
+	fresh := n.Admit(v.Site+"-new", v.Site)
+	n.Start(fresh)
+	n.Remove(v)
+	n.Promote(fresh)
+	n.Kill(rest[0])
+	n.Leader()
+	n.AsAt([]*process.Validator{fresh}, "bank", "deposit", "--to", "entity-2", "--yuan", "1", "--yes").Must()
+	awaitAuditedNow(n, fresh)
 }

@@ -57,19 +57,18 @@ func (f *feedClient) read(ctx context.Context, c *api.Client, stop func(*tx.Mark
 // its book equals the board of each replica.
 func TestFeedAcrossReplicas(t *testing.T) {
 	t.Parallel()
-	n := newNetwork(t, three(), "--clock", "script", "--start", "2025-03-03T10:00:00+08:00", "--instrument", "CEA23:2023:70.00",
-		"--parameter", "engine.day=ledger", "--parameter", "engine.listed=ledger")
-	n.startAll()
-	n.does("registry", strings.Fields("issue --to entity-1 --instrument CEA23 --tonnes 500,000 --document D")...)
-	n.does("entity-1", strings.Fields("holding move --instrument CEA23 --tonnes 500,000 --to trading")...)
-	n.does("bank", strings.Fields("deposit --to entity-2 --yuan 50,000,000")...)
+	n := process.Start(t, founded(three(), "--clock", "script", "--start", "2025-03-03T10:00:00+08:00", "--instrument", "CEA23:2023:70.00",
+		"--parameter", "engine.day=ledger", "--parameter", "engine.listed=ledger"))
+	n.Does("registry", issue(n, strings.Fields("--to entity-1 --instrument CEA23 --tonnes 500,000 --document D")...)...)
+	n.Does("entity-1", strings.Fields("holding move --instrument CEA23 --tonnes 500,000 --to trading")...)
+	n.Does("bank", strings.Fields("deposit --to entity-2 --yuan 50,000,000")...)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*process.Patience)
 	defer cancel()
 	random, f, switches := rand.New(rand.NewPCG(35, 4)), &feedClient{book: map[bookLevel]tx.Tonnes{}}, 0
-	for round := range 2 * len(n.nodes) {
+	for round := range 2 * len(n.Validators) {
 		// The client's first choice dies under its open stream, and it must fail over by itself.
-		victim, before := n.nodes[round%len(n.nodes)], f.last
-		failover, ended := n.client(append([]*validator{victim}, n.others(victim)...)...), make(chan error, 1)
+		victim, before := n.Validators[round%len(n.Validators)], f.last
+		failover, ended := n.Client("", append([]*process.Validator{victim}, n.Others(victim)...)...), make(chan error, 1)
 		streaming := make(chan struct{})
 		go func() {
 			ended <- f.read(ctx, failover, func(e *tx.MarketEvent) bool {
@@ -79,36 +78,37 @@ func TestFeedAcrossReplicas(t *testing.T) {
 				return e.Kind == tx.FeedTrade
 			})
 		}()
-		n.placeRandomOrders(random, fmt.Sprint("a", round))
+		placeRandomOrders(n, random, fmt.Sprint("a", round))
 		select {
 		case <-streaming:
 		case err := <-ended:
 			t.Fatalf("the feed ended early: %v", err)
 		}
-		n.kill(victim)
-		n.does("entity-2", "order", "take", "CEA23", "buy", strconv.Itoa(1+random.IntN(300)), "--up-to", "71", "--partial")
+		n.Kill(victim)
+		n.AwaitServing()
+		n.AwaitSame() // the command reads the orders from any of them
+		n.Does("entity-2", "order", "take", "CEA23", "buy", strconv.Itoa(1+random.IntN(300)), "--up-to", "71", "--partial")
 		if err := <-ended; err != nil {
 			t.Fatal(err)
 		}
-		n.start(victim)
-		n.awaitServing(victim)
-		height := n.placeRandomOrders(random, fmt.Sprint("b", round))
+		n.Start(victim)
+		height := placeRandomOrders(n, random, fmt.Sprint("b", round))
 		// Now it switches by choice, after a few events each time.
-		for newest := n.board(victim, height).Feed; f.last < newest; switches++ {
+		for newest := boardOf(n, victim, height).Feed; f.last < newest; switches++ {
 			until := min(newest, f.last+1+random.Uint64N(4))
-			if err := f.read(ctx, n.client(n.nodes[random.IntN(len(n.nodes))]), func(e *tx.MarketEvent) bool { return e.Number == until }); err != nil {
+			if err := f.read(ctx, n.Client("", n.Validators[random.IntN(len(n.Validators))]), func(e *tx.MarketEvent) bool { return e.Number == until }); err != nil {
 				t.Fatal(err)
 			}
 		}
-		for _, v := range n.nodes {
-			board, book := n.board(v, height), map[bookLevel]tx.Tonnes{}
+		for _, v := range n.Validators {
+			board, book := boardOf(n, v, height), map[bookLevel]tx.Tonnes{}
 			for side, levels := range map[tx.Side][]tx.PriceLevel{tx.Buy: board.Buy, tx.Sell: board.Sell} {
 				for _, level := range levels {
 					book[bookLevel{side, level.Price}] = level.Tonnes
 				}
 			}
 			if board.Feed != f.last || len(book) == 0 || !maps.Equal(book, f.book) {
-				t.Fatalf("%s at event %d has %v; the client at event %d has %v", v.name, board.Feed, book, f.last, f.book)
+				t.Fatalf("%s at event %d has %v; the client at event %d has %v", v.Name, board.Feed, book, f.last, f.book)
 			}
 		}
 	}
@@ -116,8 +116,8 @@ func TestFeedAcrossReplicas(t *testing.T) {
 }
 
 // placeRandomOrders places orders at five prices on each side, withdraws some, and returns the height.
-func (n *network) placeRandomOrders(random *rand.Rand, name string) uint64 {
-	n.t.Helper()
+func placeRandomOrders(n *process.Network, random *rand.Rand, name string) uint64 {
+	n.T.Helper()
 	var raws [][]byte
 	for party, side := range map[string]tx.Side{"entity-1": tx.Sell, "entity-2": tx.Buy} {
 		body := &tx.Body{ChainId: "script-test", Party: party, Reference: name}
@@ -130,23 +130,19 @@ func (n *network) placeRandomOrders(random *rand.Rand, name string) uint64 {
 		}
 		withdraw := &tx.WithdrawOrder{Reference: fmt.Sprint(name, "-", random.IntN(6))}
 		body.Operations = append(body.Operations, tx.Operation{Operation: &tx.Operation_WithdrawOrder{WithdrawOrder: withdraw}})
-		raw, err := tx.NewTransaction(n.domain, body, n.privateKey(party))
+		raw, err := tx.NewTransaction(n.Founding.Hash, body, n.Keys(party)[0])
 		if err != nil {
-			n.t.Fatal(err)
+			n.T.Fatal(err)
 		}
 		raws = append(raws, raw)
 	}
-	receipts, err := n.client(n.nodes...).Submit(n.t.Context(), raws)
-	if err != nil || receipts[0].Reason != tx.Accepted || receipts[1].Reason != tx.Accepted {
-		n.t.Fatalf("place orders: %v, %v", receipts, err)
-	}
-	return receipts[1].Height
+	return n.Commit(raws...)[1].Height
 }
 
-func (n *network) board(v *validator, height uint64) tx.Board {
-	n.t.Helper()
-	market := marketdata.NewMarketDataClient(n.client(v).Conn())
-	return process.Await(n.t, "the board of "+v.name, func() (*marketdata.GetBoardResponse, error) {
-		return market.GetBoard(n.t.Context(), &marketdata.GetBoardRequest{Instrument: "CEA23", MinHeight: height})
+func boardOf(n *process.Network, v *process.Validator, height uint64) tx.Board {
+	n.T.Helper()
+	market := marketdata.NewMarketDataClient(n.Client("", v).Conn())
+	return process.Await(n.T, "the board of "+v.Name, func() (*marketdata.GetBoardResponse, error) {
+		return market.GetBoard(n.T.Context(), &marketdata.GetBoardRequest{Instrument: "CEA23", MinHeight: height})
 	}).Board
 }

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"carbonledger/node/api"
+	"carbonledger/test/process"
 	"carbonledger/tx"
 )
 
@@ -60,17 +61,17 @@ func usage(t *testing.T, pid int) (peak int, cpu time.Duration) {
 	return peak, cpu
 }
 
-// worst are requests of nearly 4 MiB that cost most: keys that are empty, and proofs of keys
+// worstRequests are requests of nearly 4 MiB that cost most: keys that are empty, and proofs of keys
 // that are false, by a stranger and by a party that exists.
-func (n *network) worst() map[string][]byte {
+func worstRequests(n *process.Network) map[string][]byte {
 	request := func(party string, keys []tx.ProvenKey, signers ...tx.PrivateKey) []byte {
 		open := tx.OpenAccount{Id: "x", Role: tx.KeyEmittingEntity, Name: "x", Keys: keys}
 		var all api.SubmitRequest
 		for i, size := 0, 0; ; i++ {
-			raw, err := tx.NewTransaction(n.domain, &tx.Body{ChainId: n.chain, Party: party, Reference: fmt.Sprint("w", i),
+			raw, err := tx.NewTransaction(n.Founding.Hash, &tx.Body{ChainId: n.Founding.ChainID, Party: party, Reference: fmt.Sprint("w", i),
 				Operations: []tx.Operation{{Operation: &tx.Operation_OpenAccount{OpenAccount: &open}}}}, signers...)
 			if err != nil {
-				n.t.Fatal(err)
+				n.T.Fatal(err)
 			}
 			if size += len(raw) + 8; size > 4<<20-1024 {
 				break
@@ -79,24 +80,24 @@ func (n *network) worst() map[string][]byte {
 		}
 		b, err := all.Marshal()
 		if err != nil {
-			n.t.Fatal(err)
+			n.T.Fatal(err)
 		}
 		return b
 	}
 	seed := bytes.Repeat([]byte{7}, 32)
 	stranger, err := tx.NewPrivateKey(tx.Ed25519, seed)
 	if err != nil {
-		n.t.Fatal(err)
+		n.T.Fatal(err)
 	}
 	other, err := tx.NewPrivateKey(tx.SM2, seed)
 	if err != nil {
-		n.t.Fatal(err)
+		n.T.Fatal(err)
 	}
 	empty, unproven := make([]tx.ProvenKey, 9_000), make([]tx.ProvenKey, 500)
 	for i := range unproven {
 		unproven[i] = tx.ProvenKey{Key: other.Public(), Proof: bytes.Repeat([]byte{1}, 64)}
 	}
-	party := n.privateKey("ministry")
+	party := n.Keys("ministry")[0]
 	return map[string][]byte{
 		"empty keys of a stranger": request("nobody", empty, stranger), "empty keys of a party": request("ministry", empty, party),
 		"false proofs of a stranger": request("nobody", unproven, stranger), "false proofs of a party": request("ministry", unproven, party),
@@ -106,20 +107,20 @@ func (n *network) worst() map[string][]byte {
 // TestWorstRequests: whatever 20 addresses get into a validator of the largest and dearest
 // requests, it stays small, stays in its term, and works for others.
 func TestWorstRequests(t *testing.T) {
-	n := running(t, three())
-	v := n.awaitLeader()
-	term := n.awaitStatus(v, "a term", func(s *api.StatusResponse) bool { return s.Term > 0 }).Term
-	for name, request := range n.worst() {
+	n := process.Start(t, three())
+	v := n.Leader()
+	term := n.AwaitStatus(v, "a term", func(s *api.StatusResponse) bool { return s.Term > 0 }).Term
+	for name, request := range worstRequests(n) {
 		// The peak of opening its keys is another matter.
-		if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", v.process.PID()), []byte("5"), 0); err != nil {
+		if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", v.Process().PID()), []byte("5"), 0); err != nil {
 			t.Fatal(err)
 		}
-		idle, before := usage(t, v.process.PID())
+		idle, before := usage(t, v.Process().PID())
 		var all sync.WaitGroup
 		const addresses, each = 20, 6
 		for i := range addresses {
 			dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, byte(1+i))}}
-			conn, err := grpc.NewClient("passthrough:///"+v.api, grpc.WithTransportCredentials(insecure.NewCredentials()),
+			conn, err := grpc.NewClient("passthrough:///"+v.API, grpc.WithTransportCredentials(insecure.NewCredentials()),
 				grpc.WithContextDialer(func(ctx context.Context, to string) (net.Conn, error) { return dialer.DialContext(ctx, "tcp", to) }))
 			if err != nil {
 				t.Fatal(err)
@@ -127,7 +128,7 @@ func TestWorstRequests(t *testing.T) {
 			defer conn.Close()
 			for range each {
 				all.Go(func() {
-					ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+					ctx, cancel := context.WithTimeout(t.Context(), process.Patience)
 					defer cancel()
 					var answer []byte
 					// Refused one way or the other.
@@ -138,14 +139,14 @@ func TestWorstRequests(t *testing.T) {
 			}
 		}
 		all.Wait()
-		peak, after := usage(t, v.process.PID())
+		peak, after := usage(t, v.Process().PID())
 		t.Logf("%s: peak %d MiB, %d before, %v of processor time a request", name, peak, idle, (after-before)/(addresses*each))
 		if peak > 1024 {
 			t.Errorf("%s: the validator took %d MiB", name, peak)
 		}
 	}
-	if s := n.awaitStatus(v, "that it serves", func(s *api.StatusResponse) bool { return s.Serving }); s.Term != term {
+	if s := n.AwaitStatus(v, "that it serves", func(s *api.StatusResponse) bool { return s.Serving }); s.Term != term {
 		t.Errorf("it is in term %d, was in %d", s.Term, term)
 	}
-	n.does("ministry", "parameter", "set", "obligation.deadline.2030", "2031-12-31", "--from", "2099-01-01")
+	n.Does("ministry", "parameter", "set", "obligation.deadline.2030", "2031-12-31", "--from", "2099-01-01")
 }

@@ -14,20 +14,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
+
 	"carbonledger/consensus"
-	"carbonledger/genesis"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
 	"carbonledger/p2p"
 	"carbonledger/state"
 	"carbonledger/test/process"
-	"carbonledger/tx"
-
-	"github.com/hashicorp/go-hclog"
-	"github.com/hashicorp/raft"
 )
 
-// liar speaks to the Raft of other validators with the key of one that does not run.
+// newLiar speaks to the Raft of other validators with the key of one that does not run.
 type liar struct {
 	*raft.NetworkTransport
 	header raft.RPCHeader
@@ -45,22 +43,20 @@ func (s streams) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, e
 	return s.host.Dial(ctx, string(to), consensus.IntroducedStreams()[0])
 }
 
-func (n *network) liar(v *validator, passphrase string) *liar {
-	n.t.Helper()
+func newLiar(n *process.Network, v *process.Validator) *liar {
+	n.T.Helper()
 	must := func(err error) {
-		n.t.Helper()
+		n.T.Helper()
 		if err != nil {
-			n.t.Fatal(err)
+			n.T.Fatal(err)
 		}
 	}
-	founded, err := genesis.Read(n.genesis)
+	d, err := datadir.Open(v.Dir, process.Passphrase)
 	must(err)
-	d, err := datadir.Open(v.dir, passphrase)
-	must(err)
-	host, err := p2p.New(p2p.Config{Name: v.name, Key: d.NodeKey(), Network: n.domain, Version: state.ProtocolVersion, Logger: slog.New(slog.DiscardHandler)})
+	host, err := p2p.New(p2p.Config{Name: v.Name, Key: d.NodeKey(), Network: n.Founding.Hash, Version: state.ProtocolVersion, Logger: slog.New(slog.DiscardHandler)})
 	must(err)
 	var peers []p2p.Peer
-	for _, f := range founded.Founding().Validators {
+	for _, f := range n.Founding.Validators {
 		peers = append(peers, p2p.Peer{Name: f.Name, Key: f.NodeKey, Address: f.Address})
 	}
 	host.SetPeers(peers)
@@ -69,12 +65,12 @@ func (n *network) liar(v *validator, passphrase string) *liar {
 	incarnation := d.Incarnation()
 	id := sha256.Sum256(incarnation[:])
 	all := &liar{
-		raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: streams{l, host}, MaxRPCsInFlight: 1, Timeout: 5 * time.Second, Logger: hclog.NewNullLogger()}),
-		raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: fmt.Appendf(nil, "%s#%x", v.name, id[:8]), Addr: []byte(v.name)},
+		raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: streams{l, host}, MaxRPCsInFlight: 1, Timeout: process.Patience, Logger: hclog.NewNullLogger()}),
+		raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: fmt.Appendf(nil, "%s#%x", v.Name, id[:8]), Addr: []byte(v.Name)},
 	}
-	n.t.Cleanup(func() {
+	n.T.Cleanup(func() {
 		if err := errors.Join(all.Close(), host.Close(), d.Close()); err != nil {
-			n.t.Error(err)
+			n.T.Error(err)
 		}
 	})
 	return all
@@ -113,54 +109,35 @@ const farTerm = 500
 // receipt, with its own program in the place of ours.
 func TestLiarIsNotHeard(t *testing.T) {
 	t.Parallel()
-	n := running(t, three())
-	founders := n.nodes
-	v, _ := n.admit("chengdu-1", "Chengdu")
-	raw, err := tx.NewTransaction(n.domain, &tx.Body{ChainId: n.chain, Party: "bank", Reference: "before", Operations: []tx.Operation{
-		{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: "entity-1", Amount: 1}}},
-	}}, n.persons("bank")...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	deposit := func() tx.Receipt {
-		t.Helper()
-		return process.Await(t, "a receipt", func() (tx.Receipt, error) {
-			ctx, cancel := context.WithTimeout(context.Background(), process.Patience)
-			defer cancel()
-			out, err := n.client(founders...).Submit(ctx, [][]byte{raw})
-			if err != nil {
-				return tx.Receipt{}, err
-			}
-			return out[0], nil
-		})
-	}
-	first, height := deposit(), n.awaitSame(founders...)
-	liar, terms := n.liar(v, "a long passphrase"), map[string]uint64{}
+	n := process.Start(t, three())
+	founders := n.Validators
+	v := n.Admit("chengdu-1", "Chengdu")
+	deposit := n.Sign("bank", process.Deposit("entity-1", 1))
+	first, height := n.Commit(deposit)[0], n.AwaitSame().Height
+	liar, terms := newLiar(n, v), map[string]uint64{}
 	for _, f := range founders {
-		seen, err := statusOf(f)
+		seen, err := f.Status()
 		if err != nil {
 			t.Fatal(err)
 		}
-		terms[f.name] = seen.Term
-		liar.lies(t, f.name, seen)
+		terms[f.Name] = seen.Term
+		liar.lies(t, f.Name, seen)
 	}
 	unchanged := func() {
 		t.Helper()
 		for _, f := range founders {
-			s := n.awaitStatus(f, "serves what it had", func(s *api.StatusResponse) bool { return s.Serving && s.Head.Height >= height })
-			if s.Head.Height != height || s.Term >= terms[f.name]+farTerm {
-				t.Errorf("%s is at height %d in term %d, was at %d in %d", f.name, s.Head.Height, s.Term, height, terms[f.name])
+			s := n.AwaitStatus(f, "serves what it had", func(s *api.StatusResponse) bool { return s.Serving && s.Head.Height >= height })
+			if s.Head.Height != height || s.Term >= terms[f.Name]+farTerm {
+				t.Errorf("%s is at height %d in term %d, was at %d in %d", f.Name, s.Head.Height, s.Term, height, terms[f.Name])
 			}
 		}
 	}
 	unchanged()
-	n.kill(founders...)
-	for _, f := range founders {
-		n.start(f)
-	}
+	n.Kill(founders...)
+	n.Start(founders...)
 	unchanged()
-	if again := deposit(); !again.Equal(&first) {
+	if again := n.Commit(deposit)[0]; !again.Equal(&first) {
 		t.Errorf("the receipt was %v, now it is %v", first, again)
 	}
-	n.asAt(founders, "bank", "deposit", "--to", "entity-1", "--yuan", "1", "--yes").must(t)
+	n.AsAt(founders, "bank", "deposit", "--to", "entity-1", "--yuan", "1", "--yes").Must()
 }

@@ -5,29 +5,30 @@ package binary
 import (
 	"io"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"testing"
+
+	"carbonledger/node/api"
+	"carbonledger/test/process"
 )
 
 // TestRestartWithoutQuorum: one validator comes back alone after a power cut. What it has is not passed off as
 // current, and the commands that diagnose it still work.
 func TestRestartWithoutQuorum(t *testing.T) {
-	n := running(t, three())
-	v := n.nodes[0]
-	as := func(party string, args ...string) result {
-		key := filepath.Join(n.dir, "keys", party+".key")
-		return command(t, append(args, "--api", v.api, "--genesis", n.genesis, "--party", party, "--key", key)...)
-	}
-	as("bank", "deposit", "--to", "entity-1", "--yuan", "123.45", "--yes", "--cosign", filepath.Join(n.dir, "keys", "bank-2.key")).must(t)
-	n.kill(n.nodes...)
-	n.start(v)
-	as("bank", "query", "money", "entity-1", "--json").want(t, 1, "does not serve", "--allow-stale")
-	as("bank", "query", "money", "entity-1", "--json", "--allow-stale").want(t, 0, "warning", "may be old")
-	as("auditor", "query", "refoundings").want(t, 0)
-	as("auditor", "status").want(t, 1, "wuhan-1: ", "no node of --api is ready")
+	t.Parallel()
+	n := process.Start(t, three())
+	v := n.Validators[0]
+	as := func(party string, args ...string) process.Result { return n.AsAt(n.Validators[:1], party, args...) }
+	as("bank", "deposit", "--to", "entity-1", "--yuan", "123.45", "--yes").Must()
+	n.Kill(n.Validators...)
+	n.Launch(v)
+	n.AwaitStatus(v, "answers", func(*api.StatusResponse) bool { return true })
+	as("bank", "query", "money", "entity-1", "--json").Want(1, "does not serve", "--allow-stale")
+	as("bank", "query", "money", "entity-1", "--json", "--allow-stale").Want(0, "warning", "may be old")
+	as("auditor", "query", "refoundings").Want(0)
+	as("auditor", "status").Want(1, "wuhan-1: ", "no node of --api is ready")
 	for query, want := range map[string]int{"": 503, "?allow_stale=true": 200} {
-		response, err := http.Get("http://" + v.log + "/v1/parties" + query)
+		response, err := http.Get("http://" + v.HTTP + "/v1/parties" + query)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +37,7 @@ func TestRestartWithoutQuorum(t *testing.T) {
 			t.Errorf("/v1/parties%s: %d %.200s", query, response.StatusCode, body)
 		}
 	}
-	n.start(n.nodes[1])
-	n.awaitServing(v)
-	as("bank", "query", "money", "entity-1").want(t, 0, "123.45")
+	n.Launch(n.Validators[1])
+	n.AwaitServing()
+	as("bank", "query", "money", "entity-1").Want(0, "123.45")
 }

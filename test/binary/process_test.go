@@ -17,13 +17,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
-	"carbonledger/cli/local"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 )
@@ -36,7 +34,7 @@ type piped struct {
 
 func startPiped(t *testing.T, out *os.File, args ...string) *piped {
 	t.Helper()
-	p := &piped{cmd: exec.Command(program, args...), done: make(chan struct{})}
+	p := &piped{cmd: exec.Command(process.Program(), args...), done: make(chan struct{})}
 	p.cmd.Stdout, p.cmd.Stderr = out, out
 	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -86,18 +84,6 @@ func logPipe(t *testing.T, reader string) *os.File {
 	return w
 }
 
-func fetchPage(url string) error {
-	r, err := (&http.Client{Timeout: 10 * time.Second}).Get(url)
-	if err != nil {
-		return err
-	}
-	defer r.Body.Close()
-	if r.StatusCode != http.StatusOK {
-		return errors.New(r.Status)
-	}
-	return nil
-}
-
 // TestServersSurviveTheirLogReader: a validator, the site and the backup work whatever becomes of their log's reader,
 // ignore SIGHUP, and stop in order on SIGTERM.
 func TestServersSurviveTheirLogReader(t *testing.T) {
@@ -105,19 +91,19 @@ func TestServersSurviveTheirLogReader(t *testing.T) {
 	for _, reader := range []string{"reading", "gone", "stalled"} {
 		t.Run(reader, func(t *testing.T) {
 			t.Parallel()
-			n := newNetwork(t, []string{"Wuhan"})
-			v, site, backup := n.nodes[0], loopback(freePorts(t, 1)), t.TempDir()
-			node := slices.DeleteFunc(n.arguments(v), func(a string) bool { return a == "--stop-with-stdin" })
+			n := process.Found(t, one())
+			v, site, backup := n.Validators[0], process.FreeAddress(t), t.TempDir()
+			node := slices.DeleteFunc(v.Args(), func(a string) bool { return a == "--stop-with-stdin" })
 			var all []*piped
 			for _, server := range []struct {
 				args  []string
 				works func() error
 			}{
-				{node, func() error { return fetchPage("http://" + v.log + "/checkpoint") }},
-				{[]string{"web", "--api", v.api, "--listen", site}, func() error { return fetchPage("http://" + site + "/") }},
+				{node, func() error { return process.Get("http://" + v.HTTP + "/checkpoint") }},
+				{[]string{"web", "--api", v.API, "--listen", site}, func() error { return process.Get("http://" + site + "/") }},
 				{
-					[]string{"archive", "http://" + v.log, "--follow", "500ms", "--to", backup,
-						"--policy", filepath.Join(n.dir, "policy.txt"), "--token-file", filepath.Join(n.dir, "keys", "auditor.token")},
+					[]string{"archive", "http://" + v.HTTP, "--follow", "500ms", "--to", backup,
+						"--policy", n.Path("policy.txt"), "--token-file", n.Path("keys", "auditor.token")},
 					func() error { _, err := os.Stat(filepath.Join(backup, "checkpoint")); return err },
 				},
 			} {
@@ -133,7 +119,7 @@ func TestServersSurviveTheirLogReader(t *testing.T) {
 				_ = p.cmd.Process.Signal(syscall.SIGHUP)
 				all = append(all, p)
 			}
-			n.does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+			n.AsAt(n.Validators, "bank", "deposit", "--to", "entity-1", "--yuan", "1", "--yes").Must()
 			// A second node on the same directory fails, and exits although nobody takes its last words.
 			all = append(all, startPiped(t, logPipe(t, reader), node...))
 			all[3].awaitExit(t, 1)
@@ -151,28 +137,21 @@ func TestServersSurviveTheirLogReader(t *testing.T) {
 func TestLowFileLimit(t *testing.T) {
 	t.Parallel()
 	const limit = 512
-	n := newNetwork(t, []string{"Wuhan"})
-	v := n.nodes[0]
-	shell(t, n.dir, "ulimit -n 64; exec carbonledger "+strings.Join(n.arguments(v), " ")).want(t, 1, "the limit of open files is 64", "ulimit -n")
-	args := append([]string{"-c", fmt.Sprintf(`ulimit -n %d; exec "$0" "$@"`, limit), program}, n.arguments(v)...)
-	var err error
-	if v.process, err = local.Start(v.name, "sh", args, nil, filepath.Join(n.dir, v.name+".log")); err != nil {
-		t.Fatal(err)
-	}
-	n.awaitServing(v)
+	n := process.Found(t, one())
+	v := n.Validators[0]
+	process.Runner{T: t, Dir: n.Dir}.Shell("ulimit -n 64; exec carbonledger "+strings.Join(v.Args(), " ")).Want(1, "the limit of open files is 64", "ulimit -n")
+	v.Wrapper = []string{"sh", "-c", fmt.Sprintf(`ulimit -n %d; exec "$0" "$@"`, limit)}
+	n.Start(v)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*process.Patience)
 	defer cancel()
-	client := n.client(v)
+	client := n.Client("", v)
 	if _, err := client.Head(ctx); err != nil { // connects before the others
 		t.Fatal(err)
 	}
 	// More than the Raft log's memory table holds, so that the store must open files.
-	deposits := slices.Repeat([]tx.Operation{{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: "entity-1", Amount: 1}}}}, 2000)
-	keys, raws := n.persons("bank"), make([][]byte, 150)
+	deposits, raws := slices.Repeat([]tx.Operation{process.Deposit("entity-1", 1)}, 2000), make([][]byte, 150)
 	for i := range raws {
-		if raws[i], err = tx.NewTransaction(n.domain, &tx.Body{ChainId: n.chain, Party: "bank", Reference: strconv.Itoa(i), Operations: deposits}, keys...); err != nil {
-			t.Fatal(err)
-		}
+		raws[i] = n.Sign("bank", deposits...)
 	}
 	var held []net.Conn
 	release := func() {
@@ -181,14 +160,14 @@ func TestLowFileLimit(t *testing.T) {
 		}
 	}
 	defer release()
-	for _, address := range []string{v.log, v.metrics, v.api} {
+	for _, address := range []string{v.HTTP, v.Metrics, v.API} {
 		for range limit {
 			c, err := net.DialTimeout("tcp", address, process.Patience)
 			if err != nil {
 				t.Fatal(err)
 			}
 			held = append(held, c)
-			if address != v.api {
+			if address != v.API {
 				_, _ = io.WriteString(c, "GET /none HTTP/1.1\r\nHost: test\r\n\r\n") // it may be closed already
 			}
 		}
@@ -196,37 +175,21 @@ func TestLowFileLimit(t *testing.T) {
 	for some := range slices.Chunk(raws, 50) {
 		receipts, err := client.Submit(ctx, some)
 		if err != nil || receipts[0].Reason != tx.Accepted {
-			t.Fatalf("submit while clients hold connections: %v\n%s", err, v.process.Tail())
+			t.Fatalf("submit while clients hold connections: %v\n%s", err, v.Process().Tail())
 		}
 	}
 	release()
-	n.awaitServing(v)
-	n.stop(v)
+	n.AwaitServing(v)
+	n.Stop(v)
 }
 
 // startSite runs "web" until the test ends, and waits until it listens.
-func startSite(t *testing.T, environment []string, args ...string) (p *local.Process, address string) {
+func startSite(t *testing.T, environment []string, args ...string) (p *process.Process, address string) {
 	t.Helper()
-	address = loopback(freePorts(t, 1))
-	p, err := local.Start("web", program, append([]string{"web", "--listen", address}, args...), environment, filepath.Join(t.TempDir(), "web.log"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(p.Kill)
-	awaitPrinted(t, p, address)
+	address = process.FreeAddress(t)
+	p = process.Runner{T: t, Env: environment}.Spawn("web", append([]string{"web", "--listen", address}, args...)...)
+	p.AwaitLog(address)
 	return p, address
-}
-
-func awaitPrinted(t *testing.T, p *local.Process, text string) {
-	t.Helper()
-	process.Await(t, p.Name+" prints "+text, func() (any, error) { return nil, printed(p, text) })
-}
-
-func printed(p *local.Process, text string) error {
-	if log, err := os.ReadFile(p.Log); err != nil || !bytes.Contains(log, []byte(text)) {
-		return errors.Join(err, errors.New(p.Tail()))
-	}
-	return nil
 }
 
 // TestCertificateRenewal: every port of a validator, and the site, show a renewed certificate without a restart, and
@@ -235,9 +198,9 @@ func TestCertificateRenewal(t *testing.T) {
 	t.Parallel()
 	cert, key := certificate(t)
 	newCert, newKey := certificate(t)
-	n := running(t, []string{"Wuhan"}, "--tls-cert", cert, "--tls-key", key)
-	v := n.nodes[0]
-	site, address := startSite(t, nil, "--api", v.api, "--tls-cert", cert, "--tls-key", key)
+	n := process.Start(t, one("--tls-cert", cert, "--tls-key", key))
+	v := n.Validators[0]
+	site, address := startSite(t, nil, "--api", v.API, "--tls-cert", cert, "--tls-key", key)
 	shows := func(file string) func() error {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -245,7 +208,7 @@ func TestCertificateRenewal(t *testing.T) {
 		}
 		want, _ := pem.Decode(text)
 		return func() error {
-			for _, at := range []string{v.api, v.log, v.metrics, address} {
+			for _, at := range []string{v.API, v.HTTP, v.Metrics, address} {
 				c, err := tls.Dial("tcp", at, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"h2", "http/1.1"}})
 				if err != nil {
 					return err
@@ -263,17 +226,21 @@ func TestCertificateRenewal(t *testing.T) {
 	if err := os.Rename(newCert, cert); err != nil {
 		t.Fatal(err)
 	}
-	process.Await(t, "a warning about the half-renewed files", func() (any, error) {
+	process.Until(t, "a warning about the half-renewed files", func() error {
 		if err := showsOld(); err != nil {
 			t.Fatal(err)
 		}
-		const warning = "cannot reload the TLS certificate"
-		return nil, errors.Join(printed(v.process, warning), printed(site, warning))
+		for _, p := range []*process.Process{v.Process(), site} {
+			if !strings.Contains(p.Log(), "cannot reload the TLS certificate") {
+				return errors.New(p.Tail())
+			}
+		}
+		return nil
 	})
 	if err := os.Rename(newKey, key); err != nil {
 		t.Fatal(err)
 	}
-	process.Await(t, "the renewed certificate", func() (any, error) { return nil, showsNew() })
+	process.Until(t, "the renewed certificate", showsNew)
 }
 
 // loopbackProxy is an HTTP proxy that tunnels every CONNECT to the same port on loopback.
@@ -303,38 +270,38 @@ func loopbackProxy(t *testing.T) *httptest.Server {
 // proxy. If the proxy is down, they name it.
 func TestOneWayToTrust(t *testing.T) {
 	t.Parallel()
-	n := running(t, []string{"Wuhan"})
-	v, proxy := n.nodes[0], loopbackProxy(t)
-	n.awaitLog(v)
+	n := process.Start(t, one())
+	v, proxy := n.Validators[0], loopbackProxy(t)
+	n.AwaitCheckpoint(v)
 	// Only the proxy knows this host.
 	far := func(address string) string { return strings.Replace(address, "127.0.0.1", "validator.invalid", 1) }
-	through := func(line string) result {
-		return shell(t, n.dir, "HTTPS_PROXY=http://user:secret@"+proxy.Listener.Addr().String()+" carbonledger "+line+" --genesis genesis.toml")
+	through := func(line string) process.Result {
+		return process.Runner{T: t, Dir: n.Dir}.Shell("HTTPS_PROXY=http://user:secret@" + proxy.Listener.Addr().String() + " carbonledger " + line + " --genesis genesis.toml")
 	}
 	audit := func(name string) string {
-		return "audit " + name + "=https://" + far(v.log) + " --policy policy.txt --token-file keys/auditor.token"
+		return "audit " + name + "=https://" + far(v.HTTP) + " --policy policy.txt --token-file keys/auditor.token"
 	}
-	status := "status --api wuhan-1=" + far(v.api)
-	through(audit("wuhan-1")).want(t, 0, "passed")
-	through(audit("other-1")).want(t, 1, "shows the TLS key of wuhan-1")
-	through(status).want(t, 0, "wuhan-1")
+	status := "status --api wuhan-1=" + far(v.API)
+	through(audit("wuhan-1")).Want(0, "passed")
+	through(audit("other-1")).Want(1, "shows the TLS key of wuhan-1")
+	through(status).Want(0, "wuhan-1")
 
-	_, direct := startSite(t, nil, "--api", v.api, "--genesis", n.genesis, "--log", "https://"+v.log)
-	site, proxied := startSite(t, []string{"HTTPS_PROXY=" + proxy.URL}, "--api", v.api, "--genesis", n.genesis, "--log", "wuhan-1=https://"+far(v.log))
+	_, direct := startSite(t, nil, "--api", v.API, "--genesis", n.Genesis, "--log", "https://"+v.HTTP)
+	site, proxied := startSite(t, []string{"HTTPS_PROXY=" + proxy.URL}, "--api", v.API, "--genesis", n.Genesis, "--log", "wuhan-1=https://"+far(v.HTTP))
 	for _, address := range []string{direct, proxied} {
-		if err := fetchPage("http://" + address + "/log/checkpoint"); err != nil {
+		if err := process.Get("http://" + address + "/log/checkpoint"); err != nil {
 			t.Errorf("the site's checkpoint: %v\n%s", err, site.Tail())
 		}
 	}
 
 	proxy.Close()
 	named := "through the proxy " + proxy.URL
-	site, proxied = startSite(t, []string{"HTTPS_PROXY=" + proxy.URL}, "--api", v.api, "--genesis", n.genesis, "--log", "wuhan-1=https://"+far(v.log))
-	go func() { _ = fetchPage("http://" + proxied + "/log/checkpoint") }()
+	site, proxied = startSite(t, []string{"HTTPS_PROXY=" + proxy.URL}, "--api", v.API, "--genesis", n.Genesis, "--log", "wuhan-1=https://"+far(v.HTTP))
+	go func() { _ = process.Get("http://" + proxied + "/log/checkpoint") }()
 	for _, line := range []string{audit("wuhan-1"), status + " --timeout 3s"} {
-		if r := through(line).want(t, 1, named); strings.Contains(r.out+r.errOut, "secret") {
-			t.Errorf("the proxy's password is shown: %s%s", r.out, r.errOut)
+		if r := through(line).Want(1, named); strings.Contains(r.Stdout+r.Stderr, "secret") {
+			t.Errorf("the proxy's password is shown: %s%s", r.Stdout, r.Stderr)
 		}
 	}
-	awaitPrinted(t, site, named)
+	site.AwaitLog(named)
 }

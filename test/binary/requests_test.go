@@ -2,12 +2,16 @@
 
 package binary
 
-import "testing"
+import (
+	"testing"
+
+	"carbonledger/test/process"
+)
 
 // TestLargeRequestsBench checks memory and refusals. The CPU time is reported but not asserted, because it depends
 // on the machine; TestListsAreCountedBeforeTheyAreBuilt in node/api counts the work instead.
 func TestLargeRequestsBench(t *testing.T) {
-	r := command(t, "bench", "--large-requests").must(t).parsed(t)
+	r := process.Run(t, "bench", "--large-requests").Must().JSON()
 	t.Logf("%v s of CPU for a request, %v MB", r["cpu_s_per_request"], r["peak_memory_mb"])
 	if peak := r["peak_memory_mb"].(float64); peak <= 0 || peak >= 1024 {
 		t.Errorf("the validator's memory peaked at %v MB", peak)

@@ -10,49 +10,48 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
+	"sync"
 	"testing"
-	"time"
 
+	"carbonledger/test/process"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 )
 
 // refounded is a network after a refounding: the one validator that went on runs.
 type refounded struct {
-	*network
-	on []*validator
+	*process.Network
+	on []*process.Validator
 	// signed is the refounding, policy that of the log from then on.
 	signed, policy string
 }
 
 // refound lets the register go on from what a validator has that does not run.
-func (n *network) refound(v *validator) refounded {
-	n.t.Helper()
-	dir := n.t.TempDir()
-	plan, r := filepath.Join(dir, "refound.tx"), refounded{n, []*validator{v}, filepath.Join(dir, "signed.tx"), filepath.Join(dir, "policy.txt")}
+func refound(n *process.Network, v *process.Validator) refounded {
+	n.T.Helper()
+	dir := n.T.TempDir()
+	plan, r := filepath.Join(dir, "refound.tx"), refounded{n, []*process.Validator{v}, filepath.Join(dir, "signed.tx"), filepath.Join(dir, "policy.txt")}
 	key, err := tx.GenerateKey(tx.Ed25519, bytes.NewReader(bytes.Repeat([]byte{7}, 32)))
 	if err == nil {
 		err = keyfile.Write(filepath.Join(dir, "log.key"), key, "", keyfile.Options{Unprotected: true})
 	}
 	if err != nil {
-		n.t.Fatal(err)
+		n.T.Fatal(err)
 	}
-	command(n.t, "recover", "plan", v.dir, "--genesis", n.genesis, "--log-key", key.Public().String(), "--document", "D-1", "--off", "burnt", "--out", plan, "--policy", r.policy).must(n.t)
-	cosign := []string{"cosign", plan, "--genesis", n.genesis, "--out", r.signed, "--key", n.key("ministry"), "--yes"}
+	process.Run(n.T, "recover", "plan", v.Dir, "--genesis", n.Genesis, "--log-key", key.Public().String(), "--document", "D-1", "--off", "burnt", "--out", plan, "--policy", r.policy).Must()
+	cosign := []string{"cosign", plan, "--genesis", n.Genesis, "--out", r.signed, "--key", n.KeyFile("ministry"), "--yes"}
 	for _, name := range []string{"ministry-2", "registry", "registry-2", "auditor", "auditor-2"} {
-		cosign = append(cosign, "--cosign", n.key(name))
+		cosign = append(cosign, "--cosign", n.KeyFile(name))
 	}
-	command(n.t, cosign...).must(n.t)
-	command(n.t, "recover", "apply", r.signed, "--genesis", n.genesis, "--data", v.dir, "--log-key", filepath.Join(dir, "log.key")).must(n.t)
-	n.start(v)
-	n.awaitServing(v)
+	process.Run(n.T, cosign...).Must()
+	process.Run(n.T, "recover", "apply", r.signed, "--genesis", n.Genesis, "--data", v.Dir, "--log-key", filepath.Join(dir, "log.key")).Must()
+	n.Start(v)
 	return r
 }
 
-func (r refounded) salvage(v *validator, out string, more ...string) result {
-	r.t.Helper()
-	return command(r.t, append([]string{"recover", "salvage", v.dir, "--genesis", r.genesis, "--refounded", r.signed, "--out", out}, more...)...)
+func (r refounded) salvage(v *process.Validator, out string, more ...string) process.Result {
+	r.T.Helper()
+	return process.Run(r.T, append([]string{"recover", "salvage", v.Dir, "--genesis", r.Genesis, "--refounded", r.signed, "--out", out}, more...)...)
 }
 
 // content is one hash over all files of a directory.
@@ -77,75 +76,70 @@ func content(t *testing.T, dir string) string {
 // files that anybody submits; what was refused, and what was about validators, does not.
 func TestSalvage(t *testing.T) {
 	t.Parallel()
-	n := running(t, three())
-	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
-	survivor := n.others(n.awaitLeader())[0]
-	n.awaitSame(n.nodes...)
-	n.kill(survivor)
-	lost := n.others(survivor)
-	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "20", "--reference", "lost/1")
-	n.as("bank", "withdraw", "--from", "entity-1", "--yuan", "500", "--yes").want(t, 3)
-	n.admit("chengdu-1", "Chengdu")
-	n.does("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "1", "--prepare")
-	n.awaitSame(lost...)
-	n.kill(lost...)
-	r := n.refound(survivor)
+	n := process.Start(t, three())
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	survivor := n.Others(n.Leader())[0]
+	n.AwaitSame()
+	n.Kill(survivor)
+	lost := n.Others(survivor)
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "20", "--reference", "lost/1")
+	n.As("bank", "withdraw", "--from", "entity-1", "--yuan", "500", "--yes").Want(3)
+	n.Admit("chengdu-1", "Chengdu")
+	n.Does("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "1", "--prepare")
+	n.AwaitSame(lost...)
+	n.Kill(lost...)
+	r := refound(n, survivor)
 
-	before, out := content(t, lost[0].dir), filepath.Join(t.TempDir(), "found")
-	r.salvage(lost[0], out).want(t, 0, "written           2\n", "refused           1\n", "about validators  1\n", "lost/1", "Deposit", "Prepare")
-	if after := content(t, lost[0].dir); after != before {
+	before, out := content(t, lost[0].Dir), filepath.Join(t.TempDir(), "found")
+	r.salvage(lost[0], out).Want(0, "written           2\n", "refused           1\n", "about validators  1\n", "lost/1", "Deposit", "Prepare")
+	if after := content(t, lost[0].Dir); after != before {
 		t.Error("the disk has changed")
 	}
-	r.salvage(lost[0], out).want(t, 1, "--out must be a new directory")
-	r.salvage(survivor, filepath.Join(t.TempDir(), "f")).want(t, 1, "is in use by process")
-	again := command(t, "submit", out, "--api", survivor.api, "--genesis", n.genesis).want(t, 0, "accepted")
-	if twice := command(t, "submit", out, "--api", survivor.api, "--genesis", n.genesis); twice.out != again.out {
-		t.Errorf("submitted twice:\n%s%s\nfirst\n%s", twice.out, twice.errOut, again.out)
+	r.salvage(lost[0], out).Want(1, "--out must be a new directory")
+	r.salvage(survivor, filepath.Join(t.TempDir(), "f")).Want(1, "is in use by process")
+	again := process.Run(t, "submit", out, "--api", survivor.API, "--genesis", n.Genesis).Want(0, "accepted")
+	if twice := process.Run(t, "submit", out, "--api", survivor.API, "--genesis", n.Genesis); twice.Stdout != again.Stdout {
+		t.Errorf("submitted twice:\n%s%s\nfirst\n%s", twice.Stdout, twice.Stderr, again.Stdout)
 	}
-	n.asAt(r.on, "auditor", "query", "money", "entity-1").want(t, 0, "21.00")
-	n.kill(survivor)
-	r.salvage(survivor, filepath.Join(t.TempDir(), "f")).want(t, 1, "went on by refounding 1 itself")
+	n.AsAt(r.on, "auditor", "query", "money", "entity-1").Want(0, "21.00")
+	n.Kill(survivor)
+	r.salvage(survivor, filepath.Join(t.TempDir(), "f")).Want(1, "went on by refounding 1 itself")
 }
 
 // TestSalvageFork: the leader had a transaction that nobody else heard of, and survives. The
 // others accepted something else at that height: only today's log tells where they parted.
 func TestSalvageFork(t *testing.T) {
 	t.Parallel()
-	n := running(t, three())
-	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
-	n.awaitSame(n.nodes...)
-	alone := n.awaitLeader()
-	others := n.others(alone)
-	b, err := os.ReadFile(n.signs("bank", "deposit", "--to", "entity-1", "--yuan", "300"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := n.client(alone)
-	c.SetDomain(n.domain)
-	n.signal(syscall.SIGSTOP, others...)
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
-	defer cancel()
-	if got, err := c.Submit(ctx, [][]byte{b}); err == nil {
-		t.Fatalf("accepted by one of three: %v", got)
-	}
-	n.kill(others...)
-	n.kill(alone)
-	for _, v := range others {
-		n.start(v)
-	}
-	for _, v := range others {
-		n.awaitServing(v)
-	}
-	n.asAt(others, "bank", "deposit", "--to", "entity-1", "--yuan", "20", "--yes").must(t)
-	n.awaitSame(others...)
-	n.kill(others...)
-	r := n.refound(alone)
-	n.asAt(r.on, "auditor", "query", "money", "entity-1").want(t, 0, "301.00")
+	n := process.Start(t, three())
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	n.AwaitSame()
+	alone := n.Leader()
+	others := n.Others(alone)
+	deposit, client := n.Sign("bank", process.Deposit("entity-1", 300_00)), n.Client("", alone)
+	ctx, cancel := context.WithCancel(t.Context())
+	var submitting sync.WaitGroup
+	defer func() { cancel(); submitting.Wait() }()
+	storeWithoutQuorum(n, func() {
+		submitting.Go(func() {
+			if got, err := client.Submit(ctx, [][]byte{deposit}); err == nil {
+				t.Errorf("accepted by one of three: %v", got)
+			}
+		})
+	})
+	cancel()
+	submitting.Wait()
+	n.Kill(n.Validators...)
+	n.Start(others...)
+	n.AsAt(others, "bank", "deposit", "--to", "entity-1", "--yuan", "20", "--yes").Must()
+	n.AwaitSame(others...)
+	n.Kill(others...)
+	r := refound(n, alone)
+	n.AsAt(r.on, "auditor", "query", "money", "entity-1").Want(0, "301.00")
 
 	out := filepath.Join(t.TempDir(), "found")
-	r.salvage(others[0], out).want(t, 1, "give --log")
-	n.awaitLog(alone)
-	r.salvage(others[0], out, "--log", "http://"+alone.log, "--policy", r.policy).want(t, 0, "written           1\n")
-	command(t, "submit", out, "--api", alone.api, "--genesis", n.genesis).want(t, 0, "accepted")
-	n.asAt(r.on, "auditor", "query", "money", "entity-1").want(t, 0, "321.00")
+	r.salvage(others[0], out).Want(1, "give --log")
+	n.AwaitAudited(n.AwaitSame().Height, r.on, "--policy", r.policy, "--refounding", r.signed)
+	r.salvage(others[0], out, "--log", "http://"+alone.HTTP, "--policy", r.policy).Want(0, "written           1\n")
+	process.Run(t, "submit", out, "--api", alone.API, "--genesis", n.Genesis).Want(0, "accepted")
+	n.AsAt(r.on, "auditor", "query", "money", "entity-1").Want(0, "321.00")
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -21,27 +22,27 @@ import (
 // hears when it has started.
 func TestUnit(t *testing.T) {
 	t.Parallel()
-	n := newNetwork(t, []string{"Wuhan"})
-	v := n.nodes[0]
-	config := filepath.Join(n.dir, "service.toml")
-	lines := `data = "nodes/` + v.name + `"
+	n := process.Found(t, one())
+	v := n.Validators[0]
+	config := n.Path("service.toml")
+	lines := `data = "nodes/` + v.Name + `"
 genesis = "genesis.toml"
-api-listen = "` + v.api + `"
+api-listen = "` + v.API + `"
 profile = "loopback"
 min-free-disk = "64"
 `
 	if err := os.WriteFile(config, []byte(lines), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	unit := command(t, "config", "unit", config)
-	unit.must(t)
-	start := regexp.MustCompile(`(?m)^ExecStart=(.*)$`).FindStringSubmatch(unit.out)
-	if start == nil || !strings.Contains(unit.out, "WantedBy=multi-user.target") || !strings.Contains(unit.out, "ReadWritePaths="+v.dir+"\n") {
-		t.Fatalf("the unit:\n%s", unit.out)
+	unit := process.Run(t, "config", "unit", config)
+	unit.Must()
+	start := regexp.MustCompile(`(?m)^ExecStart=(.*)$`).FindStringSubmatch(unit.Stdout)
+	if start == nil || !strings.Contains(unit.Stdout, "WantedBy=multi-user.target") || !strings.Contains(unit.Stdout, "ReadWritePaths="+v.Dir+"\n") {
+		t.Fatalf("the unit:\n%s", unit.Stdout)
 	}
 	if verify, err := exec.LookPath("systemd-analyze"); err == nil {
 		file := filepath.Join(t.TempDir(), "carbonledger.service")
-		if err := os.WriteFile(file, []byte(strings.Replace(unit.out, "User=carbonledger", "User=root", 1)), 0o644); err != nil {
+		if err := os.WriteFile(file, []byte(strings.Replace(unit.Stdout, "User=carbonledger", "User=root", 1)), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		if out, err := exec.Command(verify, "verify", file).CombinedOutput(); err != nil {
@@ -56,18 +57,7 @@ min-free-disk = "64"
 	}
 	defer manager.Close()
 	words := strings.Fields(start[1])
-	service := exec.Command(words[0], words[1:]...)
-	service.Dir = "/"
-	service.Env = append(os.Environ(), "NOTIFY_SOCKET="+socket)
-	if err := service.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		_ = service.Process.Signal(os.Interrupt)
-		if err := service.Wait(); err != nil {
-			t.Errorf("the service ended: %v", err)
-		}
-	}()
+	service := process.Runner{T: t, Program: words[0], Dir: "/", Env: []string{"NOTIFY_SOCKET=" + socket}}.Spawn("service", words[1:]...)
 	told := make([]byte, 64)
 	_ = manager.SetReadDeadline(time.Now().Add(process.Patience))
 	for extended := false; ; extended = true {
@@ -79,15 +69,17 @@ min-free-disk = "64"
 			t.Fatalf("the manager got %q, %v; want an extension of the start timeout, then READY=1", told[:size], err)
 		}
 	}
-	command(t, "status", "--wait", "--api", v.api).must(t)
+	process.Run(t, "status", "--wait", "--api", v.API).Must()
+	service.Signal(syscall.SIGINT)
+	service.AwaitExit().Want(0)
 }
 
 // TestUnitRefuses what would fail only at the next start of the machine.
 func TestUnitRefuses(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	command(t, "init", "node", "--dir", filepath.Join(dir, "a"), "--name", "a", "--site", "b", "--p2p", "/ip4/127.0.0.1/tcp/7001",
-		"--passphrase-file", secretFile(t), "--work-factor", "4").must(t)
+	process.Run(t, "init", "node", "--dir", filepath.Join(dir, "a"), "--name", "a", "--site", "b", "--p2p", "/ip4/127.0.0.1/tcp/7001",
+		"--passphrase-file", secretFile(t), "--work-factor", "4").Must()
 	for lines, want := range map[string]string{
 		``:             "names no data directory",
 		`data = "b"`:   "is no validator's data directory",
@@ -100,8 +92,8 @@ func TestUnitRefuses(t *testing.T) {
 		if err := os.WriteFile(config, []byte(lines), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if r := command(t, "config", "unit", config); r.code == 0 || !strings.Contains(r.errOut, want) || r.out != "" {
-			t.Errorf("%s: exit code %d, %s%s; want %q", lines, r.code, r.out, r.errOut, want)
+		if r := process.Run(t, "config", "unit", config); r.Code == 0 || !strings.Contains(r.Stderr, want) || r.Stdout != "" {
+			t.Errorf("%s: exit code %d, %s%s; want %q", lines, r.Code, r.Stdout, r.Stderr, want)
 		}
 	}
 }
@@ -110,55 +102,57 @@ func TestUnitRefuses(t *testing.T) {
 // is back; an orderly stop is no error; one that was removed is told so.
 func TestLogOfAnOperator(t *testing.T) {
 	t.Parallel()
-	n := running(t, three())
-	gone, others := n.nodes[2], n.nodes[:2]
-	n.awaitLeader()
-	n.does("ministry", "parameter", "set", "obligation.deadline.2027", "2028-12-31", "--from", "2099-01-01").must(t)
-	n.awaitSame(n.nodes...)
-	n.kill(gone)
+	n := process.Start(t, three())
+	gone := n.Others(n.Leader())[0]
+	others := n.Others(gone)
+	n.Does("ministry", "parameter", "set", "obligation.deadline.2027", "2028-12-31", "--from", "2099-01-01")
+	n.AwaitSame()
+	// The validators did not start at the same moment, so only what is logged from here on counts.
+	before := map[*process.Validator]int{}
 	for _, v := range others {
-		n.awaitLogged(v, "peer unreachable", "validator="+gone.name)
+		process.Until(t, v.Name+" reaches its peers", func() error {
+			log := v.Log()
+			if before[v] = len(log); strings.Count(log, "peer unreachable") != strings.Count(log, "peer reachable again") {
+				return errors.New(log)
+			}
+			return nil
+		})
 	}
-	n.start(gone)
-	for _, v := range others {
-		n.awaitLogged(v, "peer reachable again", "validator="+gone.name)
-	}
-	n.awaitServing(gone)
-	logOf := func(v *validator) string {
-		log, err := os.ReadFile(v.process.Log)
-		if err != nil {
-			t.Fatal(err)
+	awaitLine := func(message string) {
+		line := regexp.MustCompile(message + `.* validator=` + gone.Name)
+		for _, v := range others {
+			process.Until(t, v.Name+" logs "+message, func() error {
+				if log := v.Log()[before[v]:]; !line.MatchString(log) {
+					return errors.New(log)
+				}
+				return nil
+			})
 		}
-		return string(log)
 	}
+	n.Kill(gone)
+	awaitLine("peer unreachable")
+	n.Start(gone)
+	awaitLine("peer reachable again")
 	// It executes its log again: until it is as far as the others it would answer with the past.
-	if height := process.Await(t, "the log of "+gone.name, func() (string, error) {
-		log := logOf(gone)
-		serves := regexp.MustCompile(`msg=ready height=(\d+)`).FindStringSubmatch(log[strings.LastIndex(log, "starting: "):])
-		if serves == nil {
-			return "", errors.New("it does not say that it serves")
-		}
-		return serves[1], nil
-	}); height == "0" {
-		t.Errorf("%s served before it had caught up:\n%s", gone.name, logOf(gone))
+	gone.Process().AwaitLog("msg=ready height=")
+	if log := gone.Process().Log(); regexp.MustCompile(`msg=ready height=0\b`).MatchString(log) {
+		t.Errorf("%s served before it had caught up:\n%s", gone.Name, log)
 	}
+	n.Leader() // a stall that deposed the leader explains more lines
 	for _, v := range others {
-		if log := logOf(v); strings.Count(log, "peer unreachable") != 1 || strings.Count(log, "peer reachable again") != 1 {
-			t.Errorf("the log of %s says more than once what happened once:\n%s", v.name, log)
+		if log := v.Log()[before[v]:]; strings.Count(log, "peer unreachable") != 1 || strings.Count(log, "peer reachable again") != 1 {
+			t.Errorf("the log of %s says more than once what happened once:\n%s", v.Name, log)
 		}
 	}
-	n.stop(gone)
-	n.does("ministry", "validator", "remove", gone.name).must(t)
-	for _, v := range others { // they admit it until Raft's configuration has changed too
-		n.awaitLogged(v, "peer left the allow list", "peer="+gone.name)
-	}
-	n.start(gone)
-	n.awaitLogged(gone, "was removed while it was down: 2 of 3 voters refuse it: stop it", "make a new data directory")
-	n.stop(gone)
-	n.stop(others...)
-	for _, v := range n.nodes {
-		if log := logOf(v); strings.Contains(log, "level=ERROR") {
-			t.Errorf("the log of %s has an error:\n%s", v.name, log)
+	n.Stop(gone)
+	n.Remove(gone)
+	n.Launch(gone)
+	gone.Process().AwaitLog("was removed while it was down: 2 of 3 voters refuse it: stop it", "make a new data directory")
+	n.Stop(gone)
+	n.Stop(others...)
+	for _, v := range append(others, gone) {
+		if log := v.Log(); strings.Contains(log, "level=ERROR") {
+			t.Errorf("the log of %s has an error:\n%s", v.Name, log)
 		}
 	}
 }

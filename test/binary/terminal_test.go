@@ -16,10 +16,10 @@ import (
 	"syscall"
 	"testing"
 
-	"carbonledger/test/process"
-
 	"github.com/creack/pty"
 	"golang.org/x/term"
+
+	"carbonledger/test/process"
 )
 
 // terminal is one of 80×24 with the program in front of it.
@@ -40,7 +40,7 @@ const terminalColumns = 80
 
 func atTerminal(t *testing.T, args ...string) *terminal {
 	t.Helper()
-	s := &terminal{program: exec.Command(program, args...), dir: t.TempDir(), temporary: t.TempDir()}
+	s := &terminal{program: exec.Command(process.Program(), args...), dir: t.TempDir(), temporary: t.TempDir()}
 	var err error
 	if s.typed, s.tty, err = pty.Open(); err != nil {
 		t.Fatal(err)

@@ -40,18 +40,18 @@ func outerHost(t *testing.T) string {
 	return ""
 }
 
-// outer lets a validator serve on every address of this machine, and is an address of
+// listenEverywhere lets a validator serve on every address of this machine, and is an address of
 // the validator's that is not loopback.
-func (n *network) outer(v *validator) func(address string) string {
-	host := outerHost(n.t)
+func listenEverywhere(n *process.Network, v *process.Validator) func(address string) string {
+	host := outerHost(n.T)
 	at := func(host, address string) string {
 		_, port, err := net.SplitHostPort(address)
 		if err != nil {
-			n.t.Fatal(err)
+			n.T.Fatal(err)
 		}
 		return net.JoinHostPort(host, port)
 	}
-	v.flags = append(v.flags, "--api-listen", at("", v.api), "--metrics-listen", at("", v.metrics), "--http-listen", at("", v.log))
+	v.Flags = append(v.Flags, "--api-listen", at("", v.API), "--metrics-listen", at("", v.Metrics), "--http-listen", at("", v.HTTP))
 	return func(address string) string { return at(host, address) }
 }
 
@@ -59,42 +59,42 @@ func (n *network) outer(v *validator) func(address string) string {
 // document, later ones by an introduction. Nobody makes, buys or renews a certificate.
 func TestTLSWithoutCertificates(t *testing.T) {
 	t.Parallel()
-	n := newNetwork(t, []string{"Wuhan", "Shanghai"})
-	wuhan, shanghai := n.nodes[0], n.nodes[1]
-	outer := n.outer(wuhan)
-	n.outer(shanghai)
-	n.startAll()
-	status := func(api string, more ...string) result {
-		return command(t, append([]string{"status", "--timeout", "20s", "--api", api}, more...)...)
+	n := process.Found(t, options([]string{"Wuhan", "Shanghai"}))
+	wuhan, shanghai := n.Validators[0], n.Validators[1]
+	outer := listenEverywhere(n, wuhan)
+	listenEverywhere(n, shanghai)
+	n.Start(n.Validators...)
+	status := func(api string, more ...string) process.Result {
+		return process.Run(t, append([]string{"status", "--timeout", "20s", "--api", api}, more...)...)
 	}
-	known := []string{"--genesis", n.genesis}
-	status("wuhan-1="+outer(wuhan.api)+",shanghai-1="+outer(shanghai.api), known...).want(t, 0)
-	status(outer(wuhan.api), known...).want(t, 1, "of whom another address is known", "write wuhan-1="+outer(wuhan.api))
-	status("shanghai-1="+outer(wuhan.api), known...).want(t, 1, "shows the TLS key of wuhan-1, not that of shanghai-1")
-	status(outer(wuhan.api)).want(t, 1, "give --genesis FILE")
-	status(outer(wuhan.api), "--insecure").want(t, 1, "warning: --insecure: anybody on the way to "+outer(wuhan.api))
-	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "1", "--api", "wuhan-1="+outer(wuhan.api))
+	known := []string{"--genesis", n.Genesis}
+	status("wuhan-1="+outer(wuhan.API)+",shanghai-1="+outer(shanghai.API), known...).Want(0)
+	status(outer(wuhan.API), known...).Want(1, "of whom another address is known", "write wuhan-1="+outer(wuhan.API))
+	status("shanghai-1="+outer(wuhan.API), known...).Want(1, "shows the TLS key of wuhan-1, not that of shanghai-1")
+	status(outer(wuhan.API)).Want(1, "give --genesis FILE")
+	status(outer(wuhan.API), "--insecure").Want(1, "warning: --insecure: anybody on the way to "+outer(wuhan.API))
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1", "--api", "wuhan-1="+outer(wuhan.API))
 
-	token := filepath.Join(n.dir, "keys", "auditor.token")
-	audit := func(url string) result {
-		return command(t, "audit", url, "--genesis", n.genesis, "--policy", filepath.Join(n.dir, "policy.txt"), "--token-file", token)
+	token := n.Path("keys", "auditor.token")
+	audit := func(url string) process.Result {
+		return process.Run(t, "audit", url, "--genesis", n.Genesis, "--policy", n.Path("policy.txt"), "--token-file", token)
 	}
 	process.Await(t, "an audit", func() (any, error) {
-		if r := audit("wuhan-1=https://" + outer(wuhan.log)); r.code != 0 || !strings.Contains(r.out, "passed") {
-			return nil, fmt.Errorf("exit code %d: %s%s", r.code, r.out, r.errOut)
+		if r := audit("wuhan-1=https://" + outer(wuhan.HTTP)); r.Code != 0 || !strings.Contains(r.Stdout, "passed") {
+			return nil, fmt.Errorf("exit code %d: %s%s", r.Code, r.Stdout, r.Stderr)
 		}
 		return nil, nil
 	})
-	audit("shanghai-1=https://"+outer(wuhan.log)).want(t, 1, "not that of shanghai-1")
-	audit("http://"+outer(wuhan.log)).want(t, 2, "would send your token for everybody to read")
+	audit("shanghai-1=https://"+outer(wuhan.HTTP)).Want(1, "not that of shanghai-1")
+	audit("http://"+outer(wuhan.HTTP)).Want(2, "would send your token for everybody to read")
 
 	// Programs of others take the certificate in the data directory for an authority.
 	get := func(url string, trusted bool) (string, error) {
 		pool := x509.NewCertPool()
-		if pem, err := os.ReadFile(filepath.Join(wuhan.dir, "tls.pem")); err != nil || trusted && !pool.AppendCertsFromPEM(pem) {
+		if pem, err := os.ReadFile(filepath.Join(wuhan.Dir, "tls.pem")); err != nil || trusted && !pool.AppendCertsFromPEM(pem) {
 			t.Fatal(err)
 		}
-		c := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool, ServerName: "wuhan-1"}}, Timeout: 5 * time.Second}
+		c := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool, ServerName: "wuhan-1"}}, Timeout: process.Patience}
 		r, err := c.Get(url)
 		if err != nil {
 			return "", err
@@ -103,40 +103,40 @@ func TestTLSWithoutCertificates(t *testing.T) {
 		b, err := io.ReadAll(r.Body)
 		return string(b), err
 	}
-	for url, trusted := range map[string]bool{"https://" + outer(wuhan.metrics): true, "http://" + wuhan.metrics: false} {
+	for url, trusted := range map[string]bool{"https://" + outer(wuhan.Metrics): true, "http://" + wuhan.Metrics: false} {
 		if page, err := get(url+"/metrics", trusted); err != nil || !strings.Contains(page, "carbonledger_serving") {
 			t.Errorf("%s: %v: %.100s", url, err, page)
 		}
 	}
-	for url, trusted := range map[string]bool{"https://" + outer(wuhan.metrics): false, "http://" + outer(wuhan.metrics): true} {
+	for url, trusted := range map[string]bool{"https://" + outer(wuhan.Metrics): false, "http://" + outer(wuhan.Metrics): true} {
 		if page, err := get(url+"/metrics", trusted); err == nil && strings.Contains(page, "carbonledger") {
 			t.Errorf("%s answers: %.100s", url, page)
 		}
 	}
 
 	// A validator with a new key: who knows the old one goes to the others.
-	n.stop(shanghai)
-	line := strings.TrimSpace(command(t, "init", "tls", "--dir", shanghai.dir).must(t).out)
-	n.start(shanghai)
-	n.awaitServing(shanghai)
-	n.does("ministry", "validator", "set", line, "--voter")
-	status("shanghai-1="+outer(shanghai.api), known...).want(t, 1, "shows a TLS key of nobody that is known", "not that of shanghai-1", "give --introduce FILE")
-	command(t, append([]string{"query", "validators", "--api", "shanghai-1=" + outer(shanghai.api) + ",wuhan-1=" + outer(wuhan.api)}, known...)...).want(t, 0, "shanghai-1")
+	n.Stop(shanghai)
+	line := process.Run(t, "init", "tls", "--dir", shanghai.Dir).Must().Text()
+	n.Start(shanghai)
+	n.AwaitServing(wuhan)
+	n.Does("ministry", "validator", "set", line, "--voter")
+	n.AwaitSame()
+	status("shanghai-1="+outer(shanghai.API), known...).Want(1, "shows a TLS key of nobody that is known", "not that of shanghai-1", "give --introduce FILE")
+	process.Run(t, append([]string{"query", "validators", "--api", "shanghai-1=" + outer(shanghai.API) + ",wuhan-1=" + outer(wuhan.API)}, known...)...).Want(0, "shanghai-1")
 
 	// A validator that came later.
-	beijing, _ := n.admit("beijing-1", "Beijing")
-	n.outer(beijing)
-	n.start(beijing)
-	n.awaitServing(beijing)
-	later := "beijing-1=" + outer(beijing.api)
-	status(later, known...).want(t, 1, "no validator beijing-1 is known, only wuhan-1, shanghai-1", "give --introduce FILE")
+	beijing := n.Admit("beijing-1", "Beijing")
+	listenEverywhere(n, beijing)
+	n.Start(beijing)
+	later := "beijing-1=" + outer(beijing.API)
+	status(later, known...).Want(1, "no validator beijing-1 is known, only wuhan-1, shanghai-1", "give --introduce FILE")
 	file := filepath.Join(t.TempDir(), "introduction.toml")
-	command(t, "introduction", "new", file, "--api", wuhan.api, "--genesis", n.genesis).must(t)
-	command(t, "introduction", "sign", file, "--data", wuhan.dir, "--yes").must(t)
+	process.Run(t, "introduction", "new", file, "--api", wuhan.API, "--genesis", n.Genesis).Must()
+	process.Run(t, "introduction", "sign", file, "--data", wuhan.Dir, "--yes").Must()
 	known = append(known, "--introduce", file)
-	status(later, known...).want(t, 1, "signed by 1 of the 2 trusted voters")
-	command(t, "introduction", "sign", file, "--data", shanghai.dir, "--yes").must(t)
-	status(later+",shanghai-1="+outer(shanghai.api), known...).want(t, 0)
+	status(later, known...).Want(1, "signed by 1 of the 2 trusted voters")
+	process.Run(t, "introduction", "sign", file, "--data", shanghai.Dir, "--yes").Must()
+	status(later+",shanghai-1="+outer(shanghai.API), known...).Want(0)
 }
 
 // certificate makes a self-signed one for this machine.
@@ -173,28 +173,27 @@ func certificate(t *testing.T) (certFile, keyFile string) {
 // authority alone.
 func TestTLSWithAnAuthority(t *testing.T) {
 	t.Parallel()
-	n := newNetwork(t, []string{"Wuhan"})
-	v := n.nodes[0]
+	n := process.Found(t, one())
+	v := n.Validators[0]
 	cert, key := certificate(t)
 	foreign, _ := certificate(t)
-	v.flags = []string{"--tls-cert", cert, "--tls-key", key}
-	outer := n.outer(v)
-	n.start(v)
-	n.awaitServing(v)
-	for _, address := range []string{v.api, outer(v.api)} {
-		command(t, "status", "--api", address, "--ca", cert).want(t, 0)
-		command(t, "status", "--api", address, "--ca", foreign).want(t, 1, "no authority vouches for")
-		command(t, "status", "--api", address, "--ca", foreign, "--genesis", n.genesis).want(t, 1, "TLS key of nobody that is known")
-		command(t, "status", "--api", address, "--tls").want(t, 1, "no authority vouches for")
+	v.Flags = []string{"--tls-cert", cert, "--tls-key", key}
+	outer := listenEverywhere(n, v)
+	n.Start(v)
+	for _, address := range []string{v.API, outer(v.API)} {
+		process.Run(t, "status", "--api", address, "--ca", cert).Want(0)
+		process.Run(t, "status", "--api", address, "--ca", foreign).Want(1, "no authority vouches for")
+		process.Run(t, "status", "--api", address, "--ca", foreign, "--genesis", n.Genesis).Want(1, "TLS key of nobody that is known")
+		process.Run(t, "status", "--api", address, "--tls").Want(1, "no authority vouches for")
 	}
-	n.does("bank", "deposit", "--to", "entity-1", "--yuan", "1", "--ca", cert).want(t, 0, "accepted at height ")
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1", "--ca", cert).Want(0, "accepted at height ")
 	process.Await(t, "an audit over TLS", func() (any, error) {
-		r := command(t, "audit", "https://"+v.log, "--ca", cert, "--genesis", n.genesis, "--policy", filepath.Join(n.dir, "policy.txt"), "--token-file", filepath.Join(n.dir, "keys", "auditor.token"))
-		if r.code != 0 || !strings.Contains(r.out, "passed") {
-			return nil, fmt.Errorf("exit code %d: %s%s", r.code, r.out, r.errOut)
+		r := process.Run(t, "audit", "https://"+v.HTTP, "--ca", cert, "--genesis", n.Genesis, "--policy", n.Path("policy.txt"), "--token-file", n.Path("keys", "auditor.token"))
+		if r.Code != 0 || !strings.Contains(r.Stdout, "passed") {
+			return nil, fmt.Errorf("exit code %d: %s%s", r.Code, r.Stdout, r.Stderr)
 		}
 		return nil, nil
 	})
-	command(t, "status", "--api", outer(v.api)).want(t, 1, "no authority vouches for")
-	command(t, "status", "--api", v.api, "--ca", key).want(t, 1, key+" holds no PEM certificate")
+	process.Run(t, "status", "--api", outer(v.API)).Want(1, "no authority vouches for")
+	process.Run(t, "status", "--api", v.API, "--ca", key).Want(1, key+" holds no PEM certificate")
 }

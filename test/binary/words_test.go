@@ -9,15 +9,17 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"carbonledger/test/process"
 )
 
 // TestWords: what the program says without any network.
 func TestWords(t *testing.T) {
 	t.Parallel()
-	command(t, "help").want(t, 0, "Validator operators:", "Emitters and traders:", "surrender", "audit", "Exit codes: 0 success; 1 failed")
-	command(t, "surrender", "--help").want(t, 0, "--tonnes", "--dry-run", "--expiry", "What is overdue can be surrendered too")
-	command(t, "help", "validator", "set").want(t, 0, "Usage:", "carbonledger validator set")
-	command(t).want(t, 0, "Usage:")
+	process.Run(t, "help").Want(0, "Validator operators:", "Emitters and traders:", "surrender", "audit", "Exit codes: 0 success; 1 failed")
+	process.Run(t, "surrender", "--help").Want(0, "--tonnes", "--dry-run", "--expiry", "What is overdue can be surrendered too")
+	process.Run(t, "help", "validator", "set").Want(0, "Usage:", "carbonledger validator set")
+	process.Run(t).Want(0, "Usage:")
 	for _, c := range []struct {
 		args []string
 		says string
@@ -36,9 +38,9 @@ func TestWords(t *testing.T) {
 		{[]string{"audit", "--policy", "p"}, "no log is given"},
 		{[]string{"issue", "--to", "e", "--instrument", "CEA22", "--stage", "final", "--table", strings.Repeat("ab", 32), "--tonnes", "5", "--document", "d"}, "--party"},
 	} {
-		command(t, c.args...).want(t, 2, "carbonledger: ", c.says, "--help")
+		process.Run(t, c.args...).Want(2, "carbonledger: ", c.says, "--help")
 	}
-	v := command(t, "version", "--json").want(t, 0).parsed(t)
+	v := process.Run(t, "version", "--json").Want(0).JSON()
 	if v["version"] == "" || v["protocol_version"] != float64(3) || !strings.HasPrefix(v["go"].(string), "go1.") || v["platform"] == "" {
 		t.Errorf("version --json prints %v", v)
 	}
@@ -48,7 +50,7 @@ func TestWords(t *testing.T) {
 // completes what it offers.
 func TestCompletion(t *testing.T) {
 	t.Parallel()
-	script := command(t, "completion", "bash").want(t, 0, "__start_carbonledger").out
+	script := process.Run(t, "completion", "bash").Want(0, "__start_carbonledger").Stdout
 	file := filepath.Join(t.TempDir(), "completion.bash")
 	if err := os.WriteFile(file, []byte(script), 0o644); err != nil {
 		t.Fatal(err)
@@ -59,10 +61,10 @@ func TestCompletion(t *testing.T) {
 		}
 	}
 	for _, other := range []string{"zsh", "fish", "powershell"} {
-		command(t, "completion", other).want(t, 0, "carbonledger")
+		process.Run(t, "completion", other).Want(0, "carbonledger")
 	}
-	command(t, "__complete", "surr").want(t, 0, "surrender\t")
-	command(t, "__complete", "validator", "").want(t, 0, "remove\t", "set\t")
+	process.Run(t, "__complete", "surr").Want(0, "surrender\t")
+	process.Run(t, "__complete", "validator", "").Want(0, "remove\t", "set\t")
 }
 
 // TestConfigCheck names line and field of what is wrong in a genesis document
@@ -70,13 +72,13 @@ func TestCompletion(t *testing.T) {
 func TestConfigCheck(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "net")
-	command(t, "init", "--all", "3", "--dir", dir).must(t)
+	process.Run(t, "init", "--all", "3", "--dir", dir).Must()
 	good := filepath.Join(dir, "genesis.toml")
-	hash := command(t, "config", "check", "--genesis", good).want(t, 0, "chain id", "validators").field(t, "genesis hash")
+	hash := process.Run(t, "config", "check", "--genesis", good).Want(0, "chain id", "validators").Field("genesis hash")
 	if len(hash) != 64 {
 		t.Errorf("the genesis hash is %q", hash)
 	}
-	command(t, "init", "--all", "3", "--dir", dir).want(t, 2, dir+" is not empty")
+	process.Run(t, "init", "--all", "3", "--dir", dir).Want(2, dir+" is not empty")
 
 	content, err := os.ReadFile(good)
 	if err != nil {
@@ -104,9 +106,9 @@ func TestConfigCheck(t *testing.T) {
 		if err := os.WriteFile(file, []byte(strings.Join(bad, "\n")), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		r := command(t, "config", "check", "--genesis", file).want(t, 1, file, c.says)
-		if !strings.Contains(r.errOut, ":"+strconv.Itoa(i+1)) && !strings.Contains(r.errOut, "line "+strconv.Itoa(i+1)) {
-			t.Errorf("%s in line %d: the error names another line: %s", c.instead, i+1, r.errOut)
+		r := process.Run(t, "config", "check", "--genesis", file).Want(1, file, c.says)
+		if !strings.Contains(r.Stderr, ":"+strconv.Itoa(i+1)) && !strings.Contains(r.Stderr, "line "+strconv.Itoa(i+1)) {
+			t.Errorf("%s in line %d: the error names another line: %s", c.instead, i+1, r.Stderr)
 		}
 	}
 
@@ -114,13 +116,13 @@ func TestConfigCheck(t *testing.T) {
 	if err := os.WriteFile(settings, []byte("party = \"bank\"\ntimeout = \"soon\"\ncolour = \"red\"\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	command(t, "config", "check", settings).want(t, 2, settings+":3: colour: there is no flag of this name")
+	process.Run(t, "config", "check", settings).Want(2, settings+":3: colour: there is no flag of this name")
 	if err := os.WriteFile(settings, []byte("party = \"bank\"\ntimeout = \"soon\"\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	command(t, "config", "check", settings).want(t, 2, settings+":2", "timeout")
+	process.Run(t, "config", "check", settings).Want(2, settings+":2", "timeout")
 	if err := os.WriteFile(settings, []byte("party = \"bank\"\ngenesis = '"+good+"'\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	command(t, "config", "check", settings).want(t, 0, "party", "bank", "file", hash)
+	process.Run(t, "config", "check", settings).Want(0, "party", "bank", "file", hash)
 }
