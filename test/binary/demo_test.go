@@ -17,6 +17,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"carbonledger/cli/local"
 	"carbonledger/test/process"
 )
 
@@ -93,7 +94,15 @@ type kept struct {
 func awaitKeptDemo(t *testing.T) *kept {
 	t.Helper()
 	k := &kept{dir: filepath.Join(t.TempDir(), "demo")}
-	t.Cleanup(func() { process.AwaitNone(t, k.dir) }) // its validators outlive it briefly, and write to the directory
+	t.Cleanup(func() {
+		process.AwaitNone(t, k.dir) // its validators outlive it briefly
+		logs, _ := filepath.Glob(filepath.Join(k.dir, "*.log"))
+		for _, file := range logs {
+			if log, err := os.ReadFile(file); err != nil || local.Crash(log) != "" {
+				t.Errorf("%s has a panic or a race (%v):\n%s", file, err, local.Crash(log))
+			}
+		}
+	})
 	k.Process = process.Runner{T: t}.Spawn("demo", "demo", "--keep", "--scenario", smallScenario(t), "--data", k.dir)
 	k.AwaitLog("Bring a validator back")
 	return k

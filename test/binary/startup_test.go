@@ -83,7 +83,7 @@ func TestStrangers(t *testing.T) {
 		Flags: []string{"--genesis", file}, Domain: sha256.Sum256([]byte(changed)),
 	})
 	copyOf(t, v.Dir, odd.Dir)
-	for _, old := range []string{"raft", "state", "snapshots"} {
+	for _, old := range []string{"raft", "state", "snapshots", "checkpoint"} {
 		if err := os.RemoveAll(filepath.Join(odd.Dir, old)); err != nil {
 			t.Fatal(err)
 		}

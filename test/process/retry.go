@@ -3,6 +3,7 @@ package process
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"regexp"
@@ -88,21 +89,32 @@ func retryLost() (err error) {
 		}
 		line := fmt.Sprintf("RETRY %s: %s\n", l.t.Name(), l.why)
 		fmt.Print(line)
-		levels := strings.Split(l.t.Name(), "/")
-		for i, name := range levels {
-			levels[i] = "^" + regexp.QuoteMeta(name) + "$"
-		}
-		// The last value of a flag counts. The test log belongs to the first process.
-		again := exec.Command(os.Args[0], slices.Concat(os.Args[1:],
-			[]string{"-test.run=" + strings.Join(levels, "/"), "-test.count=1", "-test.testlogfile="})...)
-		again.Env = append(os.Environ(), secondRunVariable+"=1", programVariable+"="+program)
-		again.Stdout, again.Stderr = os.Stdout, os.Stderr
-		if failure := again.Run(); failure != nil {
-			err = errors.Join(err, fmt.Errorf("the second run of %s failed: %w", l.t.Name(), failure))
-		}
-		err = errors.Join(err, recordRetry(line))
+		err = errors.Join(err, recordRetry(line), runAgain(l.t.Name()))
 	}
 	return err
+}
+
+func runAgain(test string) error {
+	levels := strings.Split(test, "/")
+	for i, name := range levels {
+		levels[i] = "^" + regexp.QuoteMeta(name) + "$"
+	}
+	// The last value of a flag counts. The test log belongs to the first process.
+	args := slices.Concat(os.Args[1:], []string{"-test.run=" + strings.Join(levels, "/"), "-test.count=1", "-test.testlogfile="})
+	if !testing.Verbose() {
+		args = append(args, "-test.v")
+	}
+	var output strings.Builder
+	again := exec.Command(os.Args[0], args...)
+	again.Env = append(os.Environ(), secondRunVariable+"=1", programVariable+"="+program)
+	again.Stdout, again.Stderr = io.MultiWriter(os.Stdout, &output), os.Stderr
+	if err := again.Run(); err != nil {
+		return fmt.Errorf("the second run of %s failed: %w", test, err)
+	}
+	if !strings.Contains(output.String(), "--- PASS: "+test+" ") {
+		return fmt.Errorf("the second run skipped %s, or had no test of that name: give it a fixed name", test)
+	}
+	return nil
 }
 
 func recordRetry(line string) error {

@@ -31,6 +31,12 @@ var failures = map[string]scenario{
 		}
 	}, 2, 0, "RETRY TestScenario/precondition: the leader moved"},
 	"precondition twice": {func(t *testing.T, _ bool) { LostPrecondition(t, "the leader moved") }, 2, 1, "in the second run too"},
+	"skipped second run": {func(t *testing.T, again bool) {
+		if again {
+			t.SkipNow()
+		}
+		LostPrecondition(t, "the leader moved")
+	}, 2, 1, "the second run skipped"},
 	"assertion": {func(t *testing.T, _ bool) {
 		Run(t, "version").Want(0, "no such text")
 		LostPrecondition(t, "the leader moved")
