@@ -1,10 +1,9 @@
-// Package campaign breaks real networks: validators are processes of the program, their
-// peers reach them through lines that delay and can be cut, and clients note all that they
-// are told. Afterwards that is compared with what the survivors have.
+// Package campaign breaks real networks. The validators are processes, and reach each other through links that delay
+// traffic and can be cut. Clients record every answer, which is then compared with the survivors' disks.
 //
-// "go test ./test/campaign" is the short form. The long ones repeat it, or go on for so long,
-// and print a table (docs/design/reliability.md has the figures):
+// The tests run only with -long or -run. Flags repeat or prolong them; docs/design/reliability.md has the results:
 //
-//	go test ./test/campaign -v -timeout 2h -runs 20
-//	go test ./test/campaign -v -timeout 2h -run Faults -duration 1h
+//	go test ./test/campaign -long
+//	go test ./test/campaign -long -v -timeout 2h -runs 20
+//	go test ./test/campaign -v -timeout 2h -run Faults -duration 1h -lease 400ms
 package campaign

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -42,7 +41,7 @@ func applyAndDie() error {
 	if a.Refounding, err = os.ReadFile(by[2]); err != nil {
 		return err
 	}
-	key, err := keyfile.Read(by[3], passphrase)
+	key, err := keyfile.Read(by[3], process.Passphrase)
 	if err != nil {
 		return err
 	}
@@ -59,42 +58,26 @@ func applyAndDie() error {
 	return err
 }
 
-// refusesToStart: a node says which command goes on where another one was broken off.
-func (n *network) refusesToStart(v *validator) {
-	n.t.Helper()
-	n.start(v)
-	process.Await(n.t, v.name+" refuses to start", func() (any, error) {
-		if v.process.Running() {
-			return nil, errors.New("it runs")
-		}
-		return nil, nil
-	})
-	if said := v.process.Tail(); !strings.Contains(said, "carbonledger recover apply") {
-		n.t.Errorf("a node does not say what to do:\n%s", said)
-	}
-}
-
 // TestApplyKilled kills "recover apply" before each of its writes, with -runs 2; the short form
 // before some of them. No node starts there until
 // the same command was run again, and then all is as if nothing had happened.
 func TestApplyKilled(t *testing.T) {
 	t.Parallel()
-	n := found(t, "Wuhan", "Shanghai", "Beijing")
-	on := n.at("Beijing")[0]
-	n.start(n.nodes...)
-	n.awaitServing(n.nodes...)
+	n := start(t, process.Options{Sites: process.ThreeSites()})
+	on := n.At("Beijing")[0]
 	n.fill(512)
-	n.kill(n.nodes...)
+	n.Kill(n.Validators...)
 	r, disk := n.plan(on), n.copyOf(on)
+	on.Flags = append(on.Flags, "--lease", "400ms") // it is the only voter, and waits for a lease at each start
 	apart, places := 1, []string(nil)
 	if *runs == 1 {
 		apart = 4 // the short form
 	}
 	for place := 1; ; place += apart {
-		copyDisk(t, disk.dir, on.dir)
+		copyDisk(t, disk.Dir, on.Dir)
 		c := exec.Command(os.Args[0])
 		c.Env = append(os.Environ(), dieAt+"="+strconv.Itoa(place),
-			dieBy+"="+strings.Join([]string{filepath.Join(n.dir, "genesis.toml"), on.dir, r.file, r.logKey}, "\n"))
+			dieBy+"="+strings.Join([]string{n.Genesis, on.Dir, r.file, r.logKey}, "\n"))
 		out, err := c.Output()
 		if err == nil {
 			break
@@ -104,12 +87,12 @@ func TestApplyKilled(t *testing.T) {
 			t.Fatalf("place %d: %v\n%s%s", place, err, out, ended.Stderr)
 		}
 		if places = append(places, string(out)); place > 1 { // before the first nothing has begun
-			n.refusesToStart(on)
+			n.startFails(on, "carbonledger recover apply")
 		}
 		n.apply(r, on)
-		n.start(on)
-		n.takes(on, "after-"+strconv.Itoa(place))
-		n.kill(on)
+		n.Start(on)
+		n.takes(on)
+		n.Kill(on)
 	}
 	t.Logf("killed at %d places, one in %d:\n%s", len(places), apart, strings.Join(places, "\n"))
 }

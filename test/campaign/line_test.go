@@ -13,7 +13,10 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
+
+	"carbonledger/test/process"
 )
 
 // oneWay is how long bytes travel from one site to another: 30 ms there and back.
@@ -22,7 +25,7 @@ const oneWay = 15 * time.Millisecond
 // lines carry everything between the validators' peer ports. Each validator is known to the
 // others by the port of a listener here, which passes on to its own.
 type lines struct {
-	n *network
+	t *testing.T
 	// apart is a site to and from which nothing passes any more, and nobody is told so.
 	apart atomic.Pointer[string]
 
@@ -34,31 +37,30 @@ type lines struct {
 // cut takes a site off the others; an empty name takes none off.
 func (l *lines) cut(site string) { l.apart.Store(&site) }
 
-// open accepts for one validator until the listener closes.
-func (l *lines) open(to *validator) error {
+// open listens at a validator's peer port until the test ends, and moves the validator to another port.
+func (l *lines) open(to *validator) {
 	l.mu.Lock()
 	l.known = append(l.known, to)
 	l.mu.Unlock()
-	listener, err := net.Listen("tcp", loopback(to.known))
-	if err != nil {
-		return err
-	}
-	l.n.t.Cleanup(func() { _ = listener.Close() })
+	port := process.Ports(l.t, 1)
+	to.Flags = append(to.Flags, "--p2p-listen", fmt.Sprint("/ip4/127.0.0.1/tcp/", port))
+	listener, err := net.Listen("tcp", process.Loopback(to.PeerPort))
+	must(l.t, err)
+	l.t.Cleanup(func() { _ = listener.Close() })
 	go func() {
 		for {
 			conn, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			go l.carry(conn, to)
+			go l.carry(conn, to, port)
 		}
 	}()
-	return nil
 }
 
-func (l *lines) carry(near net.Conn, to *validator) {
+func (l *lines) carry(near net.Conn, to *validator, port int) {
 	defer near.Close()
-	far, err := net.Dial("tcp", loopback(to.peer))
+	far, err := net.Dial("tcp", process.Loopback(port))
 	if err != nil {
 		return
 	}
@@ -70,7 +72,7 @@ func (l *lines) carry(near net.Conn, to *validator) {
 	ended := make(chan struct{}, 2)
 	for _, way := range [][2]net.Conn{{near, far}, {far, near}} {
 		go func() {
-			l.pass(way[1], way[0], from.site, to.site)
+			l.pass(way[1], way[0], from.Site, to.Site)
 			ended <- struct{}{}
 		}()
 	}
@@ -104,7 +106,7 @@ func (l *lines) pass(to io.Writer, from io.Reader, near, far string) {
 		}
 	}()
 	for p := range way {
-		awaitPast(p.due)
+		process.HoldFault(time.Until(p.due))
 		if apart := l.apart.Load(); apart != nil && near != far && (near == *apart || far == *apart) {
 			continue
 		}
@@ -121,7 +123,7 @@ func (l *lines) pass(to io.Writer, from io.Reader, near, far string) {
 func (l *lines) dialler(conn net.Conn) *validator {
 	socket, err := farSocket(conn)
 	if err != nil {
-		l.n.t.Errorf("whose connection is it: %v", err)
+		l.t.Errorf("whose connection is it: %v", err)
 	}
 	if socket == "" {
 		return nil
@@ -130,9 +132,12 @@ func (l *lines) dialler(conn net.Conn) *validator {
 	known := slices.Clone(l.known)
 	l.mu.Unlock()
 	for _, v := range known {
-		files, err := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", v.pid.Load()))
+		if !v.Running() {
+			continue
+		}
+		files, err := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", v.Process().PID()))
 		if err != nil {
-			l.n.t.Errorf("whose connection is it: %v", err)
+			l.t.Errorf("whose connection is it: %v", err)
 		}
 		for _, file := range files {
 			if is, err := os.Readlink(file); err == nil && is == socket {

@@ -4,7 +4,6 @@ package campaign
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"slices"
@@ -50,52 +49,63 @@ type load struct {
 	receipted []moment
 	// paid are the payments that were sent, whatever came of them.
 	paid []tx.ID
+	// unanswered are the payments that got an error instead of a receipt.
+	unanswered [][]byte
 }
 
 // moment is when a receipt came, from which validator, and after how long.
 type moment struct {
-	at   time.Time
-	took time.Duration
-	from *validator
+	at      time.Time
+	took    time.Duration
+	from    *validator
+	receipt tx.Receipt
 }
 
-var pause = flag.Duration("pause", 20*time.Millisecond, "time between two payments of one client; readers pause in proportion")
+func (m moment) sent() time.Time { return m.at.Add(-m.took) }
 
-// payers at each validator pay into one account, one fen after the other.
-const payers = 1
+var pause = flag.Duration("pause", 20*time.Millisecond, "time between two payments of one client; readers pause in proportion")
 
 // begin has clients at each of these validators: they pay, ask for the account's money, follow
 // the blocks and fetch checkpoints, until stop.
 func (n *network) begin(at ...*validator) *load {
-	n.t.Helper()
+	n.T.Helper()
 	l := &load{n: n}
 	l.ctx, l.end = context.WithCancel(context.Background())
-	n.t.Cleanup(l.stop)
-	bank, began := n.keys("bank"), time.Now().UnixMilli()
-	for place, v := range at {
-		for i := range payers {
-			c, k := n.client("bank", v), 0
-			l.every(*pause, func() {
-				l.pay(c, v, n.sign("bank", fmt.Sprintf("%x-%d-%d-%x", began, place, i, k), bank, deposit("entity-1", 1)))
-				k++
-			})
+	n.T.Cleanup(func() {
+		l.stop()
+		// A test that lost a precondition never reached its comparison, and its second run must not hide a lost receipt.
+		if n.T.Skipped() && len(n.refoundings) == 0 {
+			n.lines.cut("")
+			var given []tx.Receipt
+			for _, m := range l.receipted {
+				given = append(given, m.receipt)
+			}
+			n.WantReceipts(given)
 		}
-		reader, follower := n.client("auditor", v), n.client("auditor", v)
+	})
+	bank := n.Keys("bank")
+	for _, v := range at {
+		payer := n.Client("bank", v)
+		l.every(*pause, func() { l.pay(payer, v, n.deposit(bank, "entity-1", 1)) })
+		reader, follower := n.Client("auditor", v), n.Client("auditor", v)
 		l.every(*pause*5/2, func() { l.ask(reader) })
 		l.every(*pause*5, func() { l.fetch(v) })
-		l.work.Go(func() { l.follow(follower) })
+		l.every(*pause, func() { l.follow(follower) })
 	}
 	return l
 }
 
 func (l *load) every(interval time.Duration, do func()) {
-	l.work.Go(func() {
-		for l.ctx.Err() == nil {
-			next := time.Now().Add(interval)
-			do()
-			awaitPast(next)
-		}
-	})
+	l.work.Go(func() { every(l.ctx, interval, do) })
+}
+
+// deposit signs a payment with the bank's keys. Unlike Sign, any goroutine may call it.
+func (n *network) deposit(bank []tx.PrivateKey, to string, fen tx.Fen) []byte {
+	raw, err := tx.NewTransaction(n.Founding.Hash, n.Body("bank", process.Deposit(to, fen)), bank...)
+	if err != nil {
+		panic(err)
+	}
+	return raw
 }
 
 // times are those of the receipts that clients of a site have so far.
@@ -103,7 +113,7 @@ func (l *load) times(site string) (all []time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, m := range l.receipted {
-		if m.from.site == site {
+		if m.from.Site == site {
 			all = append(all, m.took)
 		}
 	}
@@ -120,25 +130,31 @@ func (l *load) last() (at time.Time, count int) {
 	return at, count
 }
 
-// awaitConfirmed waits for a receipt of a payment that is submitted from now on, from a validator of one of the sites.
+// awaitReceipts waits until these validators together have given receipts for count payments that are sent from now on.
 // The arrival time of a receipt would not do: a stalled validator sends receipts long after the commit.
-func (l *load) awaitConfirmed(sites ...string) {
-	l.n.t.Helper()
+func (l *load) awaitReceipts(count int, from ...*validator) {
+	l.n.T.Helper()
 	since := time.Now()
-	process.Await(l.n.t, fmt.Sprint("a new receipt from ", sites), func() (any, error) {
+	process.Until(l.n.T, "new receipts", func() error {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if !slices.ContainsFunc(l.receipted, func(m moment) bool { return m.at.Add(-m.took).After(since) && slices.Contains(sites, m.from.site) }) {
-			return nil, errors.New("none yet")
+		have := 0
+		for _, m := range l.receipted {
+			if m.sent().After(since) && slices.Contains(from, m.from) {
+				have++
+			}
 		}
-		return nil, nil
+		if have < count {
+			return fmt.Errorf("%d of %d from %s", have, count, process.Addresses(from...))
+		}
+		return nil
 	})
 }
 
 // awaitReplicated waits until clients were told facts of every kind, and a site has their blocks.
 func (l *load) awaitReplicated(site string) {
-	l.n.t.Helper()
-	process.Await(l.n.t, "facts of every kind", func() (any, error) {
+	l.n.T.Helper()
+	process.Await(l.n.T, "facts of every kind", func() (any, error) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		for _, kind := range kinds {
@@ -148,13 +164,22 @@ func (l *load) awaitReplicated(site string) {
 		}
 		return nil, nil
 	})
-	l.awaitConfirmed(site)
+	l.awaitReceipts(1, l.n.At(site)...)
 }
 
 // stop ends the clients. What they were not told by then they never are.
 func (l *load) stop() {
 	l.end()
 	l.work.Wait()
+}
+
+// settle stops the clients and sends the payments without a receipt again, so that none is booked later.
+func (l *load) settle() {
+	l.n.T.Helper()
+	l.stop()
+	for some := range slices.Chunk(l.unanswered, 256) {
+		l.n.Commit(some...)
+	}
 }
 
 func (l *load) told(f fact) {
@@ -185,16 +210,16 @@ func (l *load) longest(since time.Time) (gap time.Duration) {
 
 // booked is how many of the payments the ledger has.
 func (l *load) booked(ledger *state.Ledger) (count int64) {
-	l.n.t.Helper()
+	l.n.T.Helper()
 	v, err := ledger.View()
 	if err != nil {
-		l.n.t.Fatal(err)
+		l.n.T.Fatal(err)
 	}
 	defer v.Close()
 	for _, id := range l.paid {
 		r, ok, err := v.Receipt(id)
 		if err != nil {
-			l.n.t.Fatal(err)
+			l.n.T.Fatal(err)
 		}
 		if ok && r.Reason == tx.Accepted {
 			count++
@@ -205,7 +230,7 @@ func (l *load) booked(ledger *state.Ledger) (count int64) {
 
 // pay submits one transaction. Where it gets no receipt, nobody was told anything.
 func (l *load) pay(c *api.Client, from *validator, raw []byte) {
-	id, err := tx.TransactionID(l.n.founding.Hash, raw)
+	id, err := tx.TransactionID(l.n.Founding.Hash, raw)
 	if err != nil {
 		panic(err)
 	}
@@ -214,12 +239,14 @@ func (l *load) pay(c *api.Client, from *validator, raw []byte) {
 	l.mu.Unlock()
 	began := time.Now()
 	got, err := c.Submit(l.ctx, [][]byte{raw})
+	l.mu.Lock()
 	if err != nil {
+		l.unanswered = append(l.unanswered, raw)
+		l.mu.Unlock()
 		return
 	}
-	r, took := got[0], time.Since(began)
-	l.mu.Lock()
-	l.receipted = append(l.receipted, moment{time.Now(), took, from})
+	r := got[0]
+	l.receipted = append(l.receipted, moment{time.Now(), time.Since(began), from, r})
 	l.mu.Unlock()
 	l.told(fact{kind: receipts, height: r.Height, kept: func(v *state.View) (bool, error) {
 		left, ok, err := v.Receipt(tx.ID(r.Id))
@@ -245,10 +272,8 @@ func (l *load) ask(c *api.Client) {
 
 // follow hears of each block from now on.
 func (l *load) follow(c *api.Client) {
-	for l.ctx.Err() == nil {
-		if head, err := c.Head(l.ctx); err == nil {
-			_ = c.EachBlock(l.ctx, max(head.Height, 1), 0, true, l.hear) // begins anew until the load ends
-		}
+	if head, err := c.Head(l.ctx); err == nil {
+		_ = c.EachBlock(l.ctx, max(head.Height, 1), 0, true, l.hear) // the caller tries again
 	}
 }
 

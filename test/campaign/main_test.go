@@ -7,13 +7,9 @@ import (
 	"fmt"
 	"os"
 	"testing"
-	"time"
 
 	"carbonledger/test/process"
 )
-
-// program is the file of the program, built once for all scenarios.
-var program string
 
 var runs = flag.Int("runs", 1, "how often each scenario is played")
 
@@ -25,8 +21,5 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	os.Exit(process.MainWithSmoke(m, &program, "^TestPrimaryBurns$"))
+	os.Exit(process.MainWithSmoke(m, nil, "^$"))
 }
-
-// awaitPast waits until a moment is over.
-func awaitPast(moment time.Time) { time.Sleep(time.Until(moment)) }

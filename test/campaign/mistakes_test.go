@@ -3,141 +3,116 @@
 package campaign
 
 import (
-	"context"
 	"errors"
-	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
-	"syscall"
-	"time"
 
 	"carbonledger/test/process"
 )
 
 // mistakes are what operators and the ministry get wrong in ordinary work on five voters.
 var mistakes = []fault{
-	{"mistake: the wrong voter is removed while two are down", true, (*network).removeWrongVoter},
-	{"mistake: a vote for a validator that is not running", false, (*network).voteTooEarly},
-	{"mistake: a new directory under a voter's name", false, (*network).reuseName},
-	{"mistake: a validator is started twice", false, (*network).startTwice},
-	{"mistake: a majority is stopped for maintenance", false, (*network).stopMajority},
-	{"mistake: foreign files in a data directory", false, (*network).leaveFiles},
-	{"mistake: the next restarts follow the all-clear at once", false, (*network).hurryRestarts},
-	{"mistake: an unused recovery file is shown and submitted", false, (*network).showUnusedPlan},
+	{"mistake: the wrong voter is removed while two are down", true, plain((*network).removeWrongVoter)},
+	{"mistake: a vote for a validator that is not running", false, plain((*network).voteTooEarly)},
+	{"mistake: a new directory under a voter's name", false, plain((*network).reuseName)},
+	{"mistake: a validator is started twice", false, plain((*network).startTwice)},
+	{"mistake: a majority is stopped for maintenance", false, plain((*network).stopMajority)},
+	{"mistake: foreign files in a data directory", false, plain((*network).leaveFiles)},
+	{"mistake: the next restarts follow the all-clear at once", false, plain((*network).hurryRestarts)},
+	{"mistake: an unused recovery file is shown and submitted", false, plain((*network).showUnusedPlan)},
 }
 
 const unsafeChange = "UNSAFE_VALIDATOR_CHANGE"
 
 // shuffled returns the validators in random order.
 func (n *network) shuffled() []*validator {
-	all := slices.Clone(n.nodes)
-	rand.Shuffle(len(all), func(i, k int) { all[i], all[k] = all[k], all[i] })
+	all := slices.Clone(n.Validators)
+	n.random.Shuffle(len(all), func(i, k int) { all[i], all[k] = all[k], all[i] })
 	return all
-}
-
-func (n *network) terminate(all ...*validator) {
-	for _, v := range all {
-		n.signal(v, syscall.SIGTERM)
-		<-v.process.Done()
-	}
 }
 
 // commits fails the test unless the validators that run now accept a transaction.
 func (n *network) commits() {
-	n.t.Helper()
-	n.command("deposit", "--to", "entity-2", "--yuan", "1", "--api", n.running(), "--genesis", filepath.Join(n.dir, "genesis.toml"),
-		"--party", "bank", "--key", n.keyFile("bank"), "--cosign", n.keyFile("bank-2"), "--yes", "--pending", n.dir)
+	n.T.Helper()
+	n.Does("bank", "deposit", "--to", "entity-2", "--yuan", "1")
 }
 
 func (n *network) removeWrongVoter() {
 	all := n.shuffled()
-	n.kill(all[:2]...)
+	n.Kill(all[:2]...)
 	n.commits()
-	n.refuses(unsafeChange, n.asMinistry("validator", "remove", all[2].name)...)
+	wantFailure(n.As("ministry", "validator", "remove", all[2].Name, "--yes"), unsafeChange)
 	n.commits()
-	n.start(all[:2]...)
+	n.Start(all[:2]...)
 }
 
 func (n *network) voteTooEarly() {
 	all := n.shuffled()
-	n.kill(all[:2]...)
+	n.Kill(all[:2]...)
 	n.commits()
-	fresh := n.admit(all[0].site)
-	n.refuses(unsafeChange, n.asMinistry("validator", "set", fresh.line, "--voter")...)
-	n.drop(fresh)
-	n.ministry("validator", "remove", fresh.name)
-	n.refuses(unsafeChange, n.asMinistry("validator", "set", fresh.line, "--voter")...)
+	fresh := n.admit(all[0].Site)
+	wantFailure(n.As("ministry", "validator", "set", fresh.Descriptor, "--voter", "--yes"), unsafeChange)
+	n.Remove(fresh)
+	wantFailure(n.As("ministry", "validator", "set", fresh.Descriptor, "--voter", "--yes"), unsafeChange)
 	n.commits()
-	n.start(all[:2]...)
+	n.Start(all[:2]...)
 }
 
 func (n *network) reuseName() {
 	v := n.shuffled()[0]
-	line := n.command("init", "node", "--dir", filepath.Join(n.t.TempDir(), v.name), "--name", v.name, "--site", v.site,
+	line := n.command("init", "node", "--dir", filepath.Join(n.T.TempDir(), v.Name), "--name", v.Name, "--site", v.Site,
 		"--p2p", "/ip4/127.0.0.1/tcp/1", "--work-factor", "10")
-	n.refuses(unsafeChange, n.asMinistry("validator", "set", line, "--voter")...)
-	n.refuses(unsafeChange, n.asMinistry("validator", "set", line)...)
+	wantFailure(n.As("ministry", "validator", "set", line, "--voter", "--yes"), unsafeChange)
+	wantFailure(n.As("ministry", "validator", "set", line, "--yes"), unsafeChange)
 }
 
 func (n *network) startTwice() {
-	ctx, cancel := context.WithTimeout(n.t.Context(), process.Patience)
-	defer cancel()
-	second := exec.CommandContext(ctx, program, "node", "--data", n.leader().dir, "--genesis", filepath.Join(n.dir, "genesis.toml"),
-		"--p2p-listen", "/ip4/127.0.0.1/tcp/0", "--api-listen", loopback(0))
-	second.Env = append(os.Environ(), "CARBONLEDGER_PASSPHRASE="+passphrase)
-	if out, err := second.CombinedOutput(); err == nil || !strings.Contains(string(out), "is in use") {
-		n.t.Errorf("a second node on one directory: %v\n%s", err, out)
-	}
+	n.refuses("is in use", "node", "--data", n.Leader().Dir, "--genesis", n.Genesis,
+		"--p2p-listen", "/ip4/127.0.0.1/tcp/0", "--api-listen", process.Loopback(0))
 }
 
 func (n *network) stopMajority() {
 	stopped := n.shuffled()[:3]
-	n.terminate(stopped...)
-	awaitPast(time.Now().Add(away / 2))
-	n.start(stopped...)
+	n.Stop(stopped...)
+	process.HoldFault(away / 2)
+	n.Start(stopped...)
 }
 
 func (n *network) leaveFiles() {
 	v := n.shuffled()[0]
-	n.terminate(v)
+	n.Stop(v)
 	for _, dir := range []string{"snapshots", "state"} {
-		err := errors.Join(os.MkdirAll(filepath.Join(v.dir, dir, "lost+found"), 0o700), os.WriteFile(filepath.Join(v.dir, dir, ".DS_Store"), nil, 0o600))
+		err := errors.Join(os.MkdirAll(filepath.Join(v.Dir, dir, "lost+found"), 0o700), os.WriteFile(filepath.Join(v.Dir, dir, ".DS_Store"), nil, 0o600))
 		if err != nil {
-			n.t.Fatal(err)
+			n.T.Fatal(err)
 		}
 	}
-	n.start(v)
+	n.Start(v)
 }
 
 // hurryRestarts stops a second site as soon as "status --wait --check" allows, while the first has a backlog.
 func (n *network) hurryRestarts() {
-	first := n.at(n.shuffled()[0].site)
-	n.terminate(first...)
-	awaitPast(time.Now().Add(away))
-	n.start(first...)
-	n.command("status", "--wait", "--check", "--timeout", process.Patience.String(), "--api", n.running(),
-		"--genesis", filepath.Join(n.dir, "genesis.toml"), "--party", "auditor", "--key", n.keyFile("auditor"))
+	first := n.At(n.shuffled()[0].Site)
+	n.Stop(first...)
+	process.HoldFault(away)
+	n.Launch(first...)
+	n.As("auditor", "status", "--wait", "--check", "--timeout", process.Patience.String()).Must()
 	others := slices.DeleteFunc(n.shuffled(), func(v *validator) bool { return slices.Contains(first, v) })
-	second := n.at(others[0].site)
-	n.kill(second...)
+	second := n.At(others[0].Site)
+	n.Kill(second...)
 	n.commits()
-	n.start(second...)
+	n.Start(second...)
 }
 
 // showUnusedPlan has a forced recovery signed during an outage that then ends by itself.
 func (n *network) showUnusedPlan() {
-	n.kill(n.nodes...)
-	unused := n.plan(n.shuffled()[0])
-	n.refoundings = n.refoundings[:len(n.refoundings)-1]
-	n.start(n.nodes...)
-	n.awaitServing(n.nodes...)
+	n.Kill(n.Validators...)
+	unused := n.planOnly(n.shuffled()[0])
+	n.Start(n.Validators...)
 	n.commits()
 	// Both commands may fail. What counts is that the ledger goes on.
-	to := []string{"--api", n.running(), "--genesis", filepath.Join(n.dir, "genesis.toml"), "--timeout", "10s"}
-	_, _ = n.run(append([]string{"query", "parameters", "--refounding", unused.file}, to...)...)
-	_, _ = n.run(append([]string{"submit", unused.file}, to...)...)
+	n.CLI.Run(n.asking(n.Validators, "query", "parameters", "--refounding", unused.file, "--timeout", "10s")...)
+	n.CLI.Run(n.asking(n.Validators, "submit", unused.file, "--timeout", "10s")...)
 	n.commits()
 }

@@ -3,8 +3,6 @@
 package campaign
 
 import (
-	"errors"
-	"syscall"
 	"testing"
 	"time"
 
@@ -15,23 +13,13 @@ import (
 // Another one leads by now, which it has to hear of.
 func TestNewcomerOfAnotherLeader(t *testing.T) {
 	t.Parallel()
-	n := found(t, "Wuhan", "Shanghai", "Beijing")
-	n.start(n.nodes...)
-	n.awaitServing(n.nodes...)
+	n := start(t, process.Options{Sites: process.ThreeSites()})
 	n.loseMajority()
-	first := n.nodes[0]
-	process.Await(t, "another leader", func() (any, error) {
-		if n.leader() != first {
-			return nil, nil
-		}
-		n.signal(first, syscall.SIGSTOP)
-		awaitPast(time.Now().Add(2 * time.Second))
-		n.signal(first, syscall.SIGCONT)
-		return nil, errors.New("not yet")
-	})
+	if n.Leader() == n.Validators[0] {
+		n.MoveLeader()
+	}
 	fresh := n.admit("Chengdu")
-	n.start(fresh)
-	n.awaitServing(fresh)
+	n.Start(fresh)
 }
 
 // TestNewcomerCatchesUp: after a refounding one voter commits by itself, far faster than a
@@ -39,15 +27,12 @@ func TestNewcomerOfAnotherLeader(t *testing.T) {
 // same, while clients go on paying.
 func TestNewcomerCatchesUp(t *testing.T) {
 	t.Parallel()
-	n := found(t, "Wuhan")
-	n.start(n.nodes...)
-	n.awaitServing(n.nodes...)
-	l := n.begin(n.nodes...)
-	awaitPast(time.Now().Add(3 * time.Second))
+	n := start(t, process.Options{})
+	l := n.begin(n.Validators...)
+	l.awaitReceipts(150, n.Validators...)
 	fresh := n.admit("Shanghai")
-	n.start(fresh)
 	began := time.Now()
-	n.awaitServing(fresh)
+	n.Start(fresh)
 	_, count := l.last()
 	t.Logf("level after %v, with %d receipts given meanwhile and before", time.Since(began), count)
 }

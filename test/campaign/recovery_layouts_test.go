@@ -3,6 +3,7 @@
 package campaign
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -13,6 +14,7 @@ import (
 	"testing"
 
 	"carbonledger/node/recovery"
+	"carbonledger/test/process"
 )
 
 var stores = []string{"state", "raft", "snapshots"}
@@ -21,7 +23,7 @@ var stores = []string{"state", "raft", "snapshots"}
 func linkStores(t *testing.T, v *validator) {
 	t.Helper()
 	for _, store := range stores {
-		at, volume := filepath.Join(v.dir, store), filepath.Join(t.TempDir(), store)
+		at, volume := filepath.Join(v.Dir, store), filepath.Join(t.TempDir(), store)
 		must(t, os.Rename(at, volume), os.Symlink(volume, at), os.MkdirAll(filepath.Join(volume, "lost+found"), 0o700))
 	}
 }
@@ -30,30 +32,31 @@ func linkStores(t *testing.T, v *validator) {
 func TestRecoveryLinkedStores(t *testing.T) {
 	t.Parallel()
 	n := running(t, "Wuhan")
-	v := n.nodes[0]
-	n.kill(v)
+	v := n.Validators[0]
+	n.Kill(v)
 	linkStores(t, v)
 	r := n.plan(v)
 
 	// A volume that is not mounted must not pass for an empty store.
-	volume, err := os.Readlink(filepath.Join(v.dir, "raft"))
+	volume, err := os.Readlink(filepath.Join(v.Dir, "raft"))
 	must(t, err, os.Rename(volume, volume+".away"))
-	n.refuses("mount that volume", "recover", "apply", r.file, "--data", v.dir, "--log-key", r.logKey, "--genesis", n.genesisFile())
+	n.refuses("mount that volume", "recover", "apply", r.file, "--data", v.Dir, "--log-key", r.logKey, "--genesis", n.Genesis)
 	must(t, os.Rename(volume+".away", volume))
 
 	n.apply(r, v)
 	for _, store := range stores {
-		if _, err := os.Readlink(filepath.Join(v.dir, store)); err != nil || !exists(filepath.Join(v.dir, store, "lost+found")) {
+		if _, err := os.Readlink(filepath.Join(v.Dir, store)); err != nil || !exists(filepath.Join(v.Dir, store, "lost+found")) {
 			t.Errorf("%s is no longer on its volume: %v", store, err)
 		}
 	}
-	n.start(v)
-	n.takes(v, "recovered")
-	n.command("recover", "salvage", recovery.OldDir(v.dir, 1), "--refounded", r.file, "--out", filepath.Join(n.dir, "found"), "--genesis", n.genesisFile())
+	n.Start(v)
+	n.takes(v)
+	n.command("recover", "salvage", recovery.OldDir(v.Dir, 1), "--refounded", r.file, "--out", n.Path("found"), "--genesis", n.Genesis)
 }
 
 // mounted runs the program in a private mount namespace in which each of the paths is a mount point.
-func mounted(t *testing.T, paths []string, args ...string) (string, error) {
+func (n *network) mounted(paths []string, args ...string) process.Result {
+	t := n.T
 	t.Helper()
 	namespace := []string{"--mount", "--map-root-user"}
 	if out, err := exec.Command("unshare", append(namespace, "mount", "--bind", paths[0], paths[0])...).CombinedOutput(); err != nil {
@@ -61,42 +64,39 @@ func mounted(t *testing.T, paths []string, args ...string) (string, error) {
 	}
 	script := `while [ "$1" != -- ]; do mount --bind "$1" "$1" || exit; shift; done; shift; exec "$@"`
 	words := append(append(namespace, "sh", "-c", script, "sh"), paths...)
-	c := exec.Command("unshare", append(append(words, "--", program), args...)...)
-	c.Env = append(os.Environ(), "CARBONLEDGER_PASSPHRASE="+passphrase)
-	out, err := c.CombinedOutput()
-	return string(out), err
+	unshare := n.CLI
+	unshare.Program = "unshare"
+	return unshare.Run(append(append(words, "--", cmp.Or(n.CLI.Program, process.Program())), args...)...)
 }
 
 // TestRecoveryMountPoints: mounted stores are refilled in place; a mounted file is refused before anything changes.
 func TestRecoveryMountPoints(t *testing.T) {
 	t.Parallel()
 	n := running(t, "Wuhan")
-	v := n.nodes[0]
-	n.kill(v)
+	v := n.Validators[0]
+	n.Kill(v)
 	r := n.planOnly(v)
-	apply := []string{"recover", "apply", r.file, "--data", v.dir, "--log-key", r.logKey, "--genesis", n.genesisFile()}
-	out, err := mounted(t, []string{filepath.Join(v.dir, "origin.key")}, apply...)
-	if err == nil || !strings.Contains(out, "is a mounted file") || exists(recovery.OldDir(v.dir, 1)) {
-		t.Fatalf("apply with a mounted key file: %v\n%s", err, out)
+	apply := []string{"recover", "apply", r.file, "--data", v.Dir, "--log-key", r.logKey, "--genesis", n.Genesis}
+	wantFailure(n.mounted([]string{filepath.Join(v.Dir, "origin.key")}, apply...), "is a mounted file")
+	if exists(recovery.OldDir(v.Dir, 1)) {
+		t.Fatal("apply with a mounted key file has moved the stores")
 	}
 	var volumes []string
 	for _, store := range stores {
-		volumes = append(volumes, filepath.Join(v.dir, store))
+		volumes = append(volumes, filepath.Join(v.Dir, store))
 	}
-	if out, err := mounted(t, volumes, apply...); err != nil {
-		t.Fatalf("apply with mounted stores: %v\n%s", err, out)
-	}
-	n.start(v)
-	n.takes(v, "recovered")
+	n.mounted(volumes, apply...).Must()
+	n.Start(v)
+	n.takes(v)
 
 	// A new validator is rebuilt onto a state volume of its own.
-	fresh := filepath.Join(n.dir, "fresh")
+	fresh := n.Path("fresh")
 	must(t, os.MkdirAll(filepath.Join(fresh, "lost+found"), 0o700), os.MkdirAll(filepath.Join(fresh, "state", "lost+found"), 0o700))
 	n.command("init", "node", "--dir", fresh, "--name", "fresh", "--site", "Beijing", "--p2p", "/ip4/127.0.0.1/tcp/1", "--work-factor", "10")
-	out, err = mounted(t, []string{filepath.Join(fresh, "state")}, "rebuild", "http://"+v.log, "--data", fresh, "--genesis", n.genesisFile(),
-		"--policy", strings.TrimSuffix(r.file, ".tx")+".policy", "--refounding", r.file, "--party", "auditor", "--key", n.keyFile("auditor"))
-	if err != nil || !exists(filepath.Join(fresh, "state", "CURRENT")) {
-		t.Fatalf("rebuild onto a mounted state directory: %v\n%s", err, out)
+	n.mounted([]string{filepath.Join(fresh, "state")}, "rebuild", "http://"+v.HTTP, "--data", fresh, "--genesis", n.Genesis,
+		"--policy", strings.TrimSuffix(r.file, ".tx")+".policy", "--refounding", r.file, "--party", "auditor", "--key", n.KeyFile("auditor")).Must()
+	if !exists(filepath.Join(fresh, "state", "CURRENT")) {
+		t.Fatal("rebuild has left the mounted state directory empty")
 	}
 }
 
@@ -108,14 +108,14 @@ func TestRecoveryAsRoot(t *testing.T) {
 	t.Parallel()
 	const service = 54321
 	n := running(t, "Wuhan")
-	v, fresh := n.nodes[0], filepath.Join(n.dir, "nodes", "fresh")
-	n.kill(v)
+	v, fresh := n.Validators[0], n.Path("nodes", "fresh")
+	n.Kill(v)
 	must(t, os.Mkdir(fresh, 0o700))
-	for dir := filepath.Dir(v.dir); dir != filepath.Clean(os.TempDir()); dir = filepath.Dir(dir) {
+	for dir := filepath.Dir(v.Dir); dir != filepath.Clean(os.TempDir()); dir = filepath.Dir(dir) {
 		must(t, os.Chmod(dir, 0o755))
 	}
 	each := func(f func(path string, owner *syscall.Stat_t) error) {
-		for _, dir := range []string{v.dir, fresh} {
+		for _, dir := range []string{v.Dir, fresh} {
 			must(t, filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error {
 				if err != nil {
 					return err
@@ -136,7 +136,7 @@ func TestRecoveryAsRoot(t *testing.T) {
 	each(owned)
 	n.command("init", "node", "--dir", fresh, "--name", "fresh", "--site", "Beijing", "--p2p", "/ip4/127.0.0.1/tcp/1", "--work-factor", "10")
 	n.command("init", "tls", "--dir", fresh, "--work-factor", "10")
-	n.command("recover", "join", r.file, "--data", fresh, "--log-key", r.logKey, "--genesis", n.genesisFile())
+	n.command("recover", "join", r.file, "--data", fresh, "--log-key", r.logKey, "--genesis", n.Genesis)
 	each(owned)
 }
 
@@ -145,15 +145,15 @@ func TestRecoveryAsRoot(t *testing.T) {
 func TestRecoveryKilledWhileRefilling(t *testing.T) {
 	t.Parallel()
 	n := running(t, "Wuhan")
-	v := n.nodes[0]
-	n.kill(v)
+	v := n.Validators[0]
+	n.Kill(v)
 	r, disk := n.plan(v), n.copyOf(v)
 	killed := 0
 	for place, step := 1, ""; !strings.HasSuffix(step, "snapshots"); place++ {
-		copyDisk(t, disk.dir, v.dir)
+		copyDisk(t, disk.Dir, v.Dir)
 		linkStores(t, v)
 		c := exec.Command(os.Args[0])
-		c.Env = append(os.Environ(), dieAt+"="+strconv.Itoa(place), dieBy+"="+strings.Join([]string{n.genesisFile(), v.dir, r.file, r.logKey}, "\n"))
+		c.Env = append(os.Environ(), dieAt+"="+strconv.Itoa(place), dieBy+"="+strings.Join([]string{n.Genesis, v.Dir, r.file, r.logKey}, "\n"))
 		out, err := c.Output()
 		if step = string(out); err == nil || step == "" {
 			t.Fatalf("apply was not killed at place %d: %v", place, err)
@@ -163,10 +163,10 @@ func TestRecoveryKilledWhileRefilling(t *testing.T) {
 		}
 		killed++
 		n.apply(r, v)
-		n.start(v)
-		n.takes(v, "recovered")
-		n.kill(v)
-		contains(t, n.command("recover", "salvage", recovery.OldDir(v.dir, 1), "--refounded", r.file, "--out", filepath.Join(t.TempDir(), "found"), "--genesis", n.genesisFile()), "written 0")
+		n.Start(v)
+		n.takes(v)
+		n.Kill(v)
+		contains(t, n.command("recover", "salvage", recovery.OldDir(v.Dir, 1), "--refounded", r.file, "--out", filepath.Join(t.TempDir(), "found"), "--genesis", n.Genesis), "written 0")
 	}
 	if killed != 4 {
 		t.Errorf("killed at %d steps, want 4", killed)

@@ -3,7 +3,6 @@
 package campaign
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,107 +11,102 @@ import (
 	"carbonledger/internal/release"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
+	"carbonledger/test/process"
 )
 
-// TestRecoveryAcrossReleases: what release e3f1a5c planned, applied or left behind keeps working. The test
-// switches the program of the whole package, so it must not run in parallel.
+// use makes a program the one of all commands, and of validators from their next start.
+func (n *network) use(program string) {
+	n.CLI.Program = program
+	for _, v := range n.Validators {
+		v.Program = program
+	}
+}
+
+// TestRecoveryAcrossReleases: what release e3f1a5c planned, applied or left behind keeps working.
 func TestRecoveryAcrossReleases(t *testing.T) {
-	current, earlier := program, filepath.Join(t.TempDir(), "carbonledger")
+	t.Parallel()
+	current, earlier := process.Program(), filepath.Join(t.TempDir(), "carbonledger")
 	must(t, release.Build(t.Context(), release.Version1, earlier))
-	scenario := func(name string, play func(t *testing.T)) {
-		defer func() { program = current }()
-		program = earlier
-		t.Run(name, play)
+	scenario := func(name string, sites []string, play func(*testing.T, *network)) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := start(t, process.Options{Sites: sites, Program: earlier})
+			n.takes(n.Validators[0])
+			n.AwaitSame()
+			play(t, n)
+		})
 	}
 	const retired = "without this validator" // the releases word the rest differently
 
-	scenario("a validator that retired on an unused plan", func(t *testing.T) {
-		n := running(t, "Wuhan")
-		v := n.nodes[0]
-		n.kill(v)
+	scenario("a validator that retired on an unused plan", []string{"Wuhan"}, func(t *testing.T, n *network) {
+		v := n.Validators[0]
+		n.Kill(v)
 		unused, second := n.planOnly(v), n.planOnly(v)
-		n.start(v)
-		n.awaitServing(v)
-		_, _ = n.run(n.asking(n.nodes, "query", "parameters", "--refounding", unused.file)...) // fails, and retires it
-		n.awaitLog(v, retired)
-		n.kill(v)
+		n.Start(v)
+		n.ExpectElection()
+		n.CLI.Run(n.asking(n.Validators, "query", "parameters", "--refounding", unused.file)...) // fails, and retires it
+		v.Process().AwaitLog(retired)
+		n.Kill(v)
 		disk := n.copyOf(v)
 		n.apply(second, v) // leaves superseded.tx behind
 
-		program = current
-		n.start(v)
-		n.takes(v, "after-the-second-plan")
-		n.kill(v)
+		n.use(current)
+		n.Start(v)
+		n.takes(v)
+		n.Kill(v)
 
-		copyDisk(t, disk.dir, v.dir)
-		n.start(v)
-		awaitProblem(n, v, "recover withdraw")
-		n.kill(v)
-		contains(t, n.command("recover", "withdraw", datadir.SupersededFile(v.dir), "--data", v.dir, "--genesis", n.genesisFile()), "validator reinstated true")
-		n.start(v)
-		n.takes(v, "reinstated")
+		copyDisk(t, disk.Dir, v.Dir)
+		n.Launch(v)
+		n.AwaitStatus(v, "names the remedy", func(s *api.StatusResponse) bool {
+			return !s.Serving && strings.Contains(s.Problem, "recover withdraw")
+		})
+		n.Kill(v)
+		contains(t, n.command("recover", "withdraw", datadir.SupersededFile(v.Dir), "--data", v.Dir, "--genesis", n.Genesis), "validator reinstated true")
+		n.Start(v)
+		n.takes(v)
 	})
 
 	for name, programs := range map[string][2]string{"the survivor is upgraded": {current, earlier}, "the old validator is upgraded": {earlier, current}} {
-		scenario(name, func(t *testing.T) {
-			n := running(t, "Wuhan", "Shanghai")
-			on, old := n.nodes[0], n.nodes[1]
-			n.kill(on, old)
+		scenario(name, []string{"Wuhan", "Shanghai"}, func(t *testing.T, n *network) {
+			on, old := n.Validators[0], n.Validators[1]
+			n.Kill(on, old)
 			r := n.planOnly(on)
-			program = programs[0]
+			n.use(programs[0])
 			n.apply(r, on)
-			n.start(on)
-			n.takes(on, "recovered")
-			program = programs[1]
-			n.start(old)
-			n.awaitLog(old, retired)
+			n.Start(on)
+			n.takes(on)
+			n.use(programs[1])
+			n.Launch(old)
+			old.Process().AwaitLog(retired)
 		})
 	}
 
-	scenario("a new validator that retired for lack of the file", func(t *testing.T) {
-		n := running(t, "Wuhan")
-		on := n.nodes[0]
-		n.kill(on)
+	scenario("a new validator that retired for lack of the file", []string{"Wuhan"}, func(t *testing.T, n *network) {
+		on := n.Validators[0]
+		n.Kill(on)
 		r := n.planOnly(on)
 		n.apply(r, on)
-		n.start(on)
-		n.awaitServing(on)
+		n.Start(on)
 		fresh := n.admit("Shanghai")
-		must(t, os.Remove(datadir.RefoundingFile(fresh.dir)), os.Remove(datadir.OriginKeyFile(fresh.dir)))
-		n.start(fresh)
-		n.awaitLog(fresh, retired)
-		n.kill(fresh)
-		program = current
+		must(t, os.Remove(datadir.RefoundingFile(fresh.Dir)), os.Remove(datadir.OriginKeyFile(fresh.Dir)))
+		n.Launch(fresh)
+		fresh.Process().AwaitLog(retired)
+		n.Kill(fresh)
+		n.use(current)
 		n.startFails(fresh, "refounding.tx is missing")
-		n.command("recover", "join", r.file, "--data", fresh.dir, "--log-key", r.logKey, "--genesis", n.genesisFile())
-		n.start(fresh)
-		n.awaitServing(fresh)
+		n.command("recover", "join", r.file, "--data", fresh.Dir, "--log-key", r.logKey, "--genesis", n.Genesis)
+		n.Start(fresh)
 	})
 
-	scenario("an apply that stopped at a mount point", func(t *testing.T) {
-		n := running(t, "Wuhan")
-		v := n.nodes[0]
-		n.kill(v)
-		r, raft := n.planOnly(v), []string{filepath.Join(v.dir, "raft")}
-		apply := []string{"recover", "apply", r.file, "--data", v.dir, "--log-key", r.logKey, "--genesis", n.genesisFile()}
-		if out, err := mounted(t, raft, apply...); err == nil || !strings.Contains(out, "busy") {
-			t.Fatalf("the earlier release: %v\n%s", err, out)
-		}
-		program = current
-		if out, err := mounted(t, raft, apply...); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
-		n.start(v)
-		n.takes(v, "recovered")
-	})
-}
-
-func awaitProblem(n *network, v *validator, text string) {
-	n.t.Helper()
-	n.awaitStatus(v, "reports "+text, func(s *api.StatusResponse) error {
-		if s.Serving || !strings.Contains(s.Problem, text) {
-			return fmt.Errorf("serving %v, problem %q", s.Serving, s.Problem)
-		}
-		return nil
+	scenario("an apply that stopped at a mount point", []string{"Wuhan"}, func(t *testing.T, n *network) {
+		v := n.Validators[0]
+		n.Kill(v)
+		r, raft := n.planOnly(v), []string{filepath.Join(v.Dir, "raft")}
+		apply := []string{"recover", "apply", r.file, "--data", v.Dir, "--log-key", r.logKey, "--genesis", n.Genesis}
+		wantFailure(n.mounted(raft, apply...), "busy")
+		n.use(current)
+		n.mounted(raft, apply...).Must()
+		n.Start(v)
+		n.takes(v)
 	})
 }

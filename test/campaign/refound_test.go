@@ -21,9 +21,9 @@ var records = flag.Int("records", 2000, "how many transactions a ledger has befo
 
 // fill books so many transactions, as fast as the network takes them.
 func (n *network) fill(count int) {
-	n.t.Helper()
+	n.T.Helper()
 	const batch = 256
-	bank, c := n.keys("bank"), n.client("bank", n.nodes...)
+	bank, c := n.Keys("bank"), n.Client("bank", n.Validators...)
 	var work sync.WaitGroup
 	next := make(chan int)
 	for range 8 {
@@ -31,11 +31,11 @@ func (n *network) fill(count int) {
 			for first := range next {
 				raws := make([][]byte, 0, batch)
 				for i := first; i < min(first+batch, count); i++ {
-					raws = append(raws, n.sign("bank", fmt.Sprintf("fill-%d", i), bank, deposit("entity-1", 1)))
+					raws = append(raws, n.deposit(bank, "entity-1", 1))
 				}
 				ctx, cancel := context.WithTimeout(context.Background(), process.Patience)
 				if _, err := c.Submit(ctx, raws); err != nil {
-					n.t.Errorf("fill the ledger: %v", err)
+					n.T.Errorf("fill the ledger: %v", err)
 				}
 				cancel()
 			}
@@ -46,17 +46,6 @@ func (n *network) fill(count int) {
 	}
 	close(next)
 	work.Wait()
-}
-
-// takes waits until a validator gives a receipt for a new transaction.
-func (n *network) takes(at *validator, reference string) {
-	n.t.Helper()
-	c, raw := n.client("bank", at), n.sign("bank", reference, n.keys("bank"), deposit("entity-1", 1))
-	process.Await(n.t, "the register takes a transaction", func() (any, error) {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-		defer cancel()
-		return c.Submit(ctx, [][]byte{raw})
-	})
 }
 
 // clerk signs a payment to entity-2 every few moments and sends with one journal what has no
@@ -71,21 +60,20 @@ type clerk struct {
 }
 
 func (n *network) clerk(at ...*validator) *clerk {
-	n.t.Helper()
-	c := &clerk{n: n, dir: filepath.Join(n.dir, "payments")}
+	n.T.Helper()
+	c := &clerk{n: n, dir: n.Path("payments")}
 	if err := os.Mkdir(c.dir, 0o755); err != nil {
-		n.t.Fatal(err)
+		n.T.Fatal(err)
 	}
 	ctx, end := context.WithCancel(context.Background())
 	c.end = end
-	n.t.Cleanup(c.stop)
-	keys := n.keys("bank")
+	n.T.Cleanup(c.stop)
+	keys := n.Keys("bank")
 	c.work.Go(func() {
-		for ctx.Err() == nil {
-			next := time.Now().Add(20 * time.Millisecond)
+		every(ctx, 20*time.Millisecond, func() {
 			c.paid += int64(len(c.ids) + 1)
-			raw := n.sign("bank", fmt.Sprintf("payment-%d", len(c.ids)), keys, deposit("entity-2", int64(len(c.ids)+1)))
-			id, err := tx.TransactionID(n.founding.Hash, raw)
+			raw := n.deposit(keys, "entity-2", tx.Fen(len(c.ids)+1))
+			id, err := tx.TransactionID(n.Founding.Hash, raw)
 			path := filepath.Join(c.dir, fmt.Sprintf("%06d", len(c.ids)))
 			if err == nil {
 				err = os.WriteFile(path, raw, 0o644)
@@ -94,26 +82,26 @@ func (n *network) clerk(at ...*validator) *clerk {
 				err = os.Rename(path, path+".tx")
 			}
 			if err != nil {
-				n.t.Error(err)
+				n.T.Error(err)
+				end()
 				return
 			}
 			c.ids = append(c.ids, id)
-			awaitPast(next)
-		}
+		})
 	})
 	c.work.Go(func() {
 		for ctx.Err() == nil {
 			// What fails is sent again by the next one.
-			_ = exec.CommandContext(ctx, program, c.submit("1s", at)...).Run()
+			_ = exec.CommandContext(ctx, process.Program(), c.submit("1s", at)...).Run()
 		}
 	})
 	return c
 }
 
 func (c *clerk) submit(timeout string, at []*validator) []string {
-	args := []string{"submit", c.dir, "--journal", filepath.Join(c.n.dir, "journal"), "--timeout", timeout}
+	args := []string{"submit", c.dir, "--journal", c.n.Path("journal"), "--timeout", timeout}
 	for _, v := range at {
-		args = append(args, "--api", v.api)
+		args = append(args, "--api", v.API)
 	}
 	return args
 }
@@ -125,23 +113,23 @@ func (c *clerk) stop() {
 
 // settle sends the rest, and looks whether each payment was booked exactly once.
 func (c *clerk) settle(at *validator) {
-	c.n.t.Helper()
+	c.n.T.Helper()
 	c.stop()
-	c.n.command(c.submit("30s", []*validator{at})...)
-	c.n.kill(at)
+	c.n.command(c.submit(process.Patience.String(), []*validator{at})...)
+	c.n.Kill(at)
 	v, err := c.n.left(at).View()
 	if err != nil {
-		c.n.t.Fatal(err)
+		c.n.T.Fatal(err)
 	}
 	defer v.Close()
 	for i, id := range c.ids {
 		if r, ok, err := v.Receipt(id); err != nil || !ok || r.Reason != tx.Accepted {
-			c.n.t.Errorf("payment %d: %+v %v %v", i, r, ok, err)
+			c.n.T.Errorf("payment %d: %+v %v %v", i, r, ok, err)
 		}
 	}
 	money, _, _, err := v.MoneyAt(v.Head().Height, "entity-2", "", 1)
 	if err != nil || len(money) != 1 || int64(money[0].Amount) != c.paid {
-		c.n.t.Errorf("entity-2 has %v after %d payments over %d fen: %v", money, len(c.ids), c.paid, err)
+		c.n.T.Errorf("entity-2 has %v after %d payments over %d fen: %v", money, len(c.ids), c.paid, err)
 	}
 }
 
@@ -156,25 +144,21 @@ func TestTwoSitesBurn(t *testing.T) {
 }
 
 func twoSitesBurn(t *testing.T) {
-	n := found(t, "Wuhan", "Wuhan", "Shanghai", "Shanghai", "Beijing")
-	left, lost := n.at("Beijing")[0], append(n.at("Wuhan"), n.at("Shanghai")...)
-	n.start(n.nodes...)
-	n.awaitServing(n.nodes...)
-	if n.leader() == left { // the leader burns too: else the others elect one first, and may tell nobody anything
-		n.kill(left)
-		n.start(left)
-		n.awaitServing(left)
+	n := start(t, process.Options{Sites: process.FiveSites()})
+	left, lost := n.At("Beijing")[0], append(n.At("Wuhan"), n.At("Shanghai")...)
+	if n.Leader() == left { // the leader must burn too
+		n.MoveLeader()
 	}
 	n.fill(*records)
-	l, clerk := n.begin(n.nodes...), n.clerk(lost...)
-	awaitPast(time.Now().Add(2 * time.Second))
-	l.awaitReplicated(left.site)
-	n.lines.cut(left.site)
-	awaitPast(time.Now().Add(time.Second))
-	l.awaitConfirmed("Wuhan", "Shanghai")
-	n.kill(lost...)
+	l, clerk := n.begin(n.Validators...), n.clerk(lost...)
+	l.awaitReceipts(100, n.Validators...)
+	l.awaitReplicated(left.Site)
+	n.lines.cut(left.Site)
+	process.HoldFault(time.Second)
+	l.awaitReceipts(1, lost...)
+	n.Kill(lost...)
 	l.stop()
-	n.kill(left)
+	n.Kill(left)
 
 	before := l.compare(n.left(left))
 	planned := time.Now()
@@ -182,8 +166,8 @@ func twoSitesBurn(t *testing.T) {
 	began := time.Now()
 	n.apply(r, left)
 	applied := time.Now()
-	n.start(left)
-	n.takes(left, "after-the-fire")
+	n.Start(left)
+	n.takes(left)
 	t.Logf("%d transactions: plan and signatures %v, apply %v, writing %v after apply began",
 		*records, began.Sub(planned), applied.Sub(began), time.Since(began))
 	clerk.settle(left)

@@ -6,84 +6,68 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"carbonledger/node/api"
+	"carbonledger/test/process"
 )
-
-// refuses: a command ends with an error that says this, and the directory is as it was.
-func (n *network) refuses(want string, args ...string) {
-	n.t.Helper()
-	out, err := n.run(args...)
-	if err == nil || !strings.Contains(err.Error(), want) {
-		n.t.Errorf("carbonledger %s: %s %v\nwant an error with %q", strings.Join(args[:2], " "), out, err, want)
-	}
-}
 
 // TestRefoundingRefused: what tired people do at night is refused by name, and nothing is lost.
 func TestRefoundingRefused(t *testing.T) {
 	t.Parallel()
-	n := found(t, "Wuhan", "Shanghai", "Beijing")
-	wuhan, shanghai, beijing := n.nodes[0], n.nodes[1], n.nodes[2]
-	n.start(n.nodes...)
-	n.awaitServing(n.nodes...)
+	n := start(t, process.Options{Sites: process.ThreeSites()})
+	wuhan, shanghai, beijing := n.Validators[0], n.Validators[1], n.Validators[2]
 	n.fill(300)
-	n.alike()
-	genesis, key := filepath.Join(n.dir, "genesis.toml"), filepath.Join(n.dir, "some.key")
+	n.AwaitSame()
+	genesis, key := n.Genesis, n.Path("some.key")
 	n.command("keys", "new", "--work-factor", "10", key)
 	plan := func(sources ...string) []string {
 		return append([]string{"recover", "plan", "--genesis", genesis, "--document", "d", "--off", "o", "--log-key", n.command("keys", "show", key),
 			"--out", filepath.Join(t.TempDir(), "refound.tx")}, sources...)
 	}
 	apply := func(r refounding, to *validator) []string {
-		return []string{"recover", "apply", r.file, "--data", to.dir, "--log-key", r.logKey, "--genesis", genesis}
+		return []string{"recover", "apply", r.file, "--data", to.Dir, "--log-key", r.logKey, "--genesis", genesis}
 	}
-	n.refuses("is in use by process", plan(beijing.dir)...)
-	published, err := n.run("query", "policy", "--api", beijing.api, "--genesis", genesis)
-	if err != nil || published == "" {
-		t.Fatal(published, err)
+	n.refuses("is in use by process", plan(beijing.Dir)...)
+	if n.command("query", "policy", "--api", beijing.API, "--genesis", genesis) == "" {
+		t.Fatal("the running validator returns no policy")
 	}
-	n.kill(n.nodes...)
+	n.Kill(n.Validators...)
 
-	r := n.plan(beijing, shanghai)
+	r := n.planOnly(beijing, shanghai)
 	on := n.voter(r)
 	other := shanghai
 	if on == shanghai {
 		other = beijing
 	}
 	asked := r
-	asked.file = strings.TrimSuffix(r.file, ".tx") + ".asked"
+	asked.file = r.unsigned()
 	n.refuses("is not signed", apply(asked, on)...)
-	n.refuses("the refounding goes on with "+on.name, apply(r, other)...)
-	n.refuses("the refounding names another key of the log", "recover", "apply", r.file, "--data", on.dir, "--log-key", key, "--genesis", genesis)
-	// Nothing of that has touched them: all three are the register again. Nobody shows them what
-	// was signed: they would believe it.
-	n.refoundings = nil
-	n.start(n.nodes...)
-	n.awaitServing(n.nodes...)
-	n.takes(wuhan, "meanwhile")
-	n.alike()
-	n.kill(n.nodes...)
+	n.refuses("the refounding goes on with "+on.Name, apply(r, other)...)
+	n.refuses("the refounding names another key of the log", "recover", "apply", r.file, "--data", on.Dir, "--log-key", key, "--genesis", genesis)
+	// Nothing of that has touched them: all three are the register again.
+	n.Start(n.Validators...)
+	n.takes(wuhan)
+	n.AwaitSame()
+	n.Kill(n.Validators...)
 	n.refuses("make a new plan", apply(r, on)...) // the register went on after the plan
 
 	r = n.plan(beijing, shanghai)
 	on = n.voter(r)
 	n.apply(r, on)
 	n.apply(r, on) // once more changes nothing
-	n.start(on)
-	n.takes(on, "refounded")
-	n.kill(on)
-	n.refuses("is from before refounding 1", plan(on.dir, wuhan.dir)...)
-	if _, err := os.Stat(filepath.Join(on.dir, "before-refounding-1", "state")); err != nil {
+	n.Start(on)
+	n.takes(on)
+	n.Kill(on)
+	n.refuses("is from before refounding 1", plan(on.Dir, wuhan.Dir)...)
+	if _, err := os.Stat(filepath.Join(on.Dir, "before-refounding-1", "state")); err != nil {
 		t.Error("the old stores are gone:", err)
 	}
 
 	// A client that knows the first refounding alone hears of the second one, once.
-	knows := n.client("auditor", on)
+	knows := n.Client("auditor", on)
 	n.apply(n.plan(on), on)
-	n.start(on)
-	n.awaitServing(on)
+	n.Start(on)
 	var news *api.RefoundedError
 	if _, err := knows.Head(t.Context()); !errors.As(err, &news) || news.Number != 2 {
 		t.Errorf("the first answer after a second refounding: %v", err)

@@ -3,14 +3,16 @@
 package campaign
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
 
 	"carbonledger/node/api"
 	"carbonledger/test/process"
@@ -22,30 +24,28 @@ import (
 // them acknowledge nothing any more.
 func TestOldMajorityReturns(t *testing.T) {
 	t.Parallel()
-	n := found(t, "Wuhan", "Wuhan", "Shanghai", "Shanghai", "Beijing")
-	on, old := n.at("Beijing")[0], append(n.at("Wuhan"), n.at("Shanghai")...)
-	n.start(n.nodes...)
-	n.awaitServing(n.nodes...)
+	n := start(t, process.Options{Sites: process.FiveSites(), AnyLeader: true})
+	on, old := n.At("Beijing")[0], append(n.At("Wuhan"), n.At("Shanghai")...)
 	n.fill(256)
-	n.kill(n.nodes...)
+	n.Kill(n.Validators...)
 	var disks []*validator
 	for _, v := range old {
 		disks = append(disks, n.copyOf(v))
 	}
 	n.apply(n.plan(on), on)
-	n.start(on)
-	n.awaitServing(on)
-	applied, err := n.asks(on).ListRefoundings(t.Context(), &api.ListRefoundingsRequest{})
+	n.Start(on)
+	applied, err := n.Client("auditor", on).ListRefoundings(t.Context(), &api.ListRefoundingsRequest{})
 	must(t, err)
-	n.lines.cut(on.site)
+	n.lines.cut(on.Site)
+	n.Refounding = nil // the old side's clients know nothing
 	for run := range *runs {
 		for _, pause := range []time.Duration{0, 500 * time.Millisecond} {
-			t.Run(fmt.Sprintf("%v apart/%d", pause, run+1), func(t *testing.T) {
+			n.Subtest(fmt.Sprintf("%v apart/%d", pause, run+1), func(t *testing.T) {
 				for i, v := range old {
-					copyDisk(t, disks[i].dir, v.dir)
+					copyDisk(t, disks[i].Dir, v.Dir)
 				}
+				defer n.Kill(old...)
 				n.majorityReturns(t, old, applied, pause)
-				n.kill(old...)
 			})
 		}
 	}
@@ -54,64 +54,64 @@ func TestOldMajorityReturns(t *testing.T) {
 // majorityReturns starts them with so much time between two. Those that start together first
 // take what they are given; of those that come one by one the first hears the news at once.
 func (n *network) majorityReturns(t *testing.T, old []*validator, applied *api.ListRefoundingsResponse, pause time.Duration) {
-	known := n.refoundings
-	n.refoundings = nil
-	defer func() { n.refoundings = known }()
-	retirements := func(v *validator) int {
-		log, err := os.ReadFile(v.process.Log)
-		must(t, err)
-		return bytes.Count(log, []byte("node: retired"))
-	}
-	earlier := map[*validator]int{}
-	for _, v := range old {
-		earlier[v] = retirements(v)
-	}
 	l := n.begin(old...)
 	defer l.stop()
 	if pause == 0 {
-		n.start(old...)
-		process.Await(t, "the old side takes something", func() (any, error) {
-			if _, count := l.last(); count < 5 {
-				return nil, fmt.Errorf("%d receipts", count)
-			}
-			return nil, nil
-		})
+		n.Launch(old...)
+		l.awaitReceipts(5, old...)
 	} else {
-		n.start(old[0])
+		n.Launch(old[0])
 	}
-	n.refoundings = known
-	teller, err := api.NewClient(api.ClientConfig{Addresses: []string{old[0].api}, Refounding: applied.Newest, RefoundingApplied: applied.Applied})
+	teller, err := api.NewClient(api.ClientConfig{Addresses: []string{old[0].API}, Refounding: applied.Newest, RefoundingApplied: applied.Applied})
 	must(t, err)
 	defer teller.Close()
 	told := time.Now()
 	for _, v := range old[1:] {
 		if pause > 0 {
 			tell(teller)
-			awaitPast(time.Now().Add(pause))
-			n.start(v)
+			process.HoldFault(pause)
+			n.Launch(v)
 		}
 	}
 	for _, v := range old {
-		process.Await(t, v.name+" retires", func() (any, error) {
-			if tell(teller); retirements(v) == earlier[v] {
+		process.Await(t, v.Name+" retires", func() (any, error) {
+			if tell(teller); !strings.Contains(v.Process().Log(), "node: retired") {
 				return nil, errors.New("its log does not say so")
 			}
 			return nil, nil
 		})
 	}
 	retired := time.Now()
-	awaitPast(retired.Add(2 * time.Second)) // the clients keep paying
+	for _, v := range old {
+		n.wantRetired(v)
+	}
 	l.stop()
-	if i := slices.IndexFunc(l.receipted, func(m moment) bool { return m.at.Add(-m.took).After(retired) }); i >= 0 {
-		t.Errorf("%s acknowledged a payment that was sent after all had retired", l.receipted[i].from.name)
+	if i := slices.IndexFunc(l.receipted, func(m moment) bool { return m.sent().After(retired) }); i >= 0 {
+		t.Errorf("%s acknowledged a payment that was sent after all had retired", l.receipted[i].from.Name)
 	}
 	if last, count := l.last(); count > 0 {
 		t.Logf("%d receipts of the old side, the last %v after a client with the news began to ask", count, last.Sub(told))
 	}
 	for _, v := range old {
-		if !v.process.Running() {
-			t.Errorf("%s does not stay to answer with the news:\n%s", v.name, v.process.Tail())
+		if !v.Running() {
+			t.Errorf("%s does not stay to answer with the news:\n%s", v.Name, v.Process().Tail())
 		}
+	}
+}
+
+// wantRetired submits a payment once, and requires that the validator refuses it because of the refounding. A client
+// would keep trying.
+func (n *network) wantRetired(v *validator) {
+	n.T.Helper()
+	conn, err := grpc.NewClient(v.API, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	must(n.T, err)
+	defer conn.Close()
+	ctx, cancel := context.WithTimeout(n.T.Context(), process.Patience)
+	defer cancel()
+	request := &api.SubmitRequest{Transactions: [][]byte{n.Sign("bank", process.Deposit("entity-1", 1))}}
+	answer, err := api.NewLedgerClient(conn).Submit(ctx, request, grpc.WaitForReady(true))
+	if err == nil || !strings.Contains(err.Error(), "refound") {
+		n.T.Errorf("the retired %s answers a payment with %v, %v", v.Name, answer, err)
 	}
 }
 

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"carbonledger/test/process"
+	"carbonledger/tx"
 )
 
 // TestPrimaryBurns: three voters are in Beijing, a majority, and two in Shanghai. The line
@@ -57,25 +60,21 @@ func part(took []time.Duration, of int) time.Duration {
 
 // primaryBurns plays it once. The times are those of receipts in Beijing before the line was cut.
 func primaryBurns(t *testing.T, sites string) (map[string]count, []time.Duration) {
-	n := found(t, "Beijing", "Beijing", "Beijing", "Shanghai", "Shanghai")
-	// Those who begin alone have the leader.
-	primary, other := n.at("Beijing"), n.at("Shanghai")
-	n.start(primary...)
-	n.awaitServing(primary...)
-	n.start(other...)
-	n.awaitServing(other...)
-	n.set("sites.acknowledged", sites)
-	l := n.begin(n.nodes...)
-	awaitPast(time.Now().Add(2 * time.Second))
+	n := start(t, process.Options{Sites: []string{"Beijing", "Beijing", "Beijing", "Shanghai", "Shanghai"}, PrimarySite: "Beijing"})
+	primary, other := n.At("Beijing"), n.At("Shanghai")
+	set := tx.SetParameter{Name: "sites.acknowledged", Value: sites, From: n.AwaitSame().Time.Day()}
+	n.Commit(n.Sign("ministry", tx.Operation{Operation: &tx.Operation_SetParameter{SetParameter: &set}}))
+	l := n.begin(n.Validators...)
+	l.awaitReceipts(50, primary...)
 	l.awaitReplicated("Shanghai")
 	took := l.times("Beijing")
 	n.lines.cut("Beijing")
-	awaitPast(time.Now().Add(time.Second))
+	process.HoldFault(time.Second)
 	if sites == "1" {
-		l.awaitConfirmed("Beijing")
+		l.awaitReceipts(1, primary...)
 	}
-	n.kill(primary...)
+	n.Kill(primary...)
 	l.stop()
-	n.kill(other...)
+	n.Kill(other...)
 	return l.compare(n.left(other...)), took
 }

@@ -17,12 +17,12 @@ import (
 // left is the longest history that dead validators have on their disks: what they executed,
 // and after it what is in their Raft logs. A refounding keeps just that.
 func (n *network) left(dead ...*validator) *state.Ledger {
-	n.t.Helper()
+	n.T.Helper()
 	var longest *state.Ledger
 	for _, v := range dead {
 		s, err := n.survivor(n.copyOf(v))
 		if err != nil {
-			n.t.Fatalf("read what %s has: %v", v.name, err)
+			n.T.Fatalf("read what %s has: %v", v.Name, err)
 		}
 		if l := s.Ledger(); longest == nil || l.Head().Height > longest.Head().Height {
 			longest = l
@@ -33,17 +33,17 @@ func (n *network) left(dead ...*validator) *state.Ledger {
 
 // survivor executes in a dead validator's directory what its Raft log has beyond its state.
 func (n *network) survivor(v *validator) (*consensus.Survivor, error) {
-	log, err := raftlog.Open(filepath.Join(v.dir, "raft"), raftlog.Options{})
+	log, err := raftlog.Open(filepath.Join(v.Dir, "raft"), raftlog.Options{})
 	if err != nil {
 		return nil, err
 	}
 	n.closeAtEnd(log)
-	kept, err := snapshots.Open(nil, filepath.Join(v.dir, "snapshots"))
+	kept, err := snapshots.Open(nil, filepath.Join(v.Dir, "snapshots"))
 	if err != nil {
 		return nil, err
 	}
 	s, err := consensus.OpenSurvivor(consensus.Config{
-		Name: v.name, Founding: n.founding, Verifier: tx.NewVerifier(n.founding.Hash), StateDir: datadir.StateDir(v.dir), Log: log, Snapshots: kept,
+		Name: v.Name, Founding: n.Founding, Verifier: tx.NewVerifier(n.Founding.Hash), StateDir: datadir.StateDir(v.Dir), Log: log, Snapshots: kept,
 	})
 	if err == nil {
 		n.closeAtEnd(s)
@@ -52,9 +52,9 @@ func (n *network) survivor(v *validator) (*consensus.Survivor, error) {
 }
 
 func (n *network) closeAtEnd(c io.Closer) {
-	n.t.Cleanup(func() {
+	n.T.Cleanup(func() {
 		if err := c.Close(); err != nil {
-			n.t.Error(err)
+			n.T.Error(err)
 		}
 	})
 }
@@ -64,10 +64,10 @@ type count struct{ told, lost int }
 
 // compare looks for every fact in the ledger that is left.
 func (l *load) compare(left *state.Ledger) map[string]count {
-	l.n.t.Helper()
+	l.n.T.Helper()
 	v, err := left.View()
 	if err != nil {
-		l.n.t.Fatal(err)
+		l.n.T.Fatal(err)
 	}
 	defer v.Close()
 	counts := map[string]count{}
@@ -76,7 +76,7 @@ func (l *load) compare(left *state.Ledger) map[string]count {
 		c.told++
 		kept, err := f.kept(v)
 		if err != nil {
-			l.n.t.Fatalf("look for one of the %s: %v", f.kind, err)
+			l.n.T.Fatalf("look for one of the %s: %v", f.kind, err)
 		}
 		if !kept {
 			c.lost++
