@@ -13,27 +13,22 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 
 	"golang.org/x/net/html"
 
-	"carbonledger/cli/local"
 	"carbonledger/test/process"
 )
 
-var program string
-
-func TestMain(m *testing.M) { os.Exit(process.Main(m, &program)) }
+func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
 
 // deployment is one validator and the public site, behind nginx.
 type deployment struct {
-	dir, rpc string
+	*process.Network
 	// api and site are base URLs under the manual's prefixes; rootAPI and rootSite use a plain proxy_pass at "/".
 	api, site, rootAPI, rootSite string
 }
@@ -43,41 +38,6 @@ func must[T any](v T, err error) T {
 		panic(err)
 	}
 	return v
-}
-
-// daemon runs a process until the test ends.
-func daemon(t *testing.T, dir, name string, args ...string) {
-	t.Helper()
-	var output strings.Builder
-	c := exec.Command(name, args...)
-	c.Dir, c.Stdout, c.Stderr = dir, &output, &output
-	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = c.Process.Kill()
-		if _ = c.Wait(); t.Failed() {
-			t.Logf("%s %s:\n%s", name, args[0], &output)
-		}
-	})
-}
-
-func (d *deployment) run(t *testing.T, args ...string) string {
-	t.Helper()
-	var stderr strings.Builder
-	c := exec.CommandContext(t.Context(), program, args...)
-	c.Dir, c.Stderr = d.dir, &stderr
-	out, err := c.Output()
-	if err != nil {
-		t.Fatalf("%v: %v\n%s", args, err, &stderr)
-	}
-	return strings.TrimSpace(string(out))
-}
-
-func (d *deployment) asBank(t *testing.T, args ...string) string {
-	t.Helper()
-	return d.run(t, append(args, "--api", d.rpc, "--genesis", "net/genesis.toml", "--party", "bank", "--key", "net/keys/bank.key")...)
 }
 
 const nginxConfig = `daemon off;
@@ -96,48 +56,31 @@ http {
 
 func deploy(t *testing.T) *deployment {
 	t.Helper()
-	ports := must(local.FreePorts(7))
-	at := func(i int) string { return "127.0.0.1:" + strconv.Itoa(ports[i]) }
-	node, web := at(2), at(3)
+	n := process.Start(t, process.Options{NodeFlags: []string{"--trusted-proxy", "127.0.0.1"}})
+	v, web := n.Validators[0], process.FreeAddress(t)
+	prefixed, rootAPI, rootSite := process.FreeAddress(t), process.FreeAddress(t), process.FreeAddress(t)
 	d := &deployment{
-		dir: t.TempDir(), rpc: at(1), api: "http://" + at(4) + "/ledger/", site: "http://" + at(4) + "/carbon/",
-		rootAPI: "http://" + at(5) + "/", rootSite: "http://" + at(6) + "/",
+		Network: n, api: "http://" + prefixed + "/ledger/", site: "http://" + prefixed + "/carbon/",
+		rootAPI: "http://" + rootAPI + "/", rootSite: "http://" + rootSite + "/",
 	}
-	d.run(t, "init", "--all", "1", "--dir", "net", "--base-port", strconv.Itoa(ports[0]))
-	daemon(t, d.dir, program, "node", "--data", "net/nodes/wuhan-1", "--genesis", "net/genesis.toml", "--api-listen", d.rpc,
-		"--http-listen", node, "--profile", "loopback", "--min-free-disk", "64", "--trusted-proxy", "127.0.0.1")
-	daemon(t, d.dir, program, "web", "--listen", web, "--api", d.rpc, "--genesis", "net/genesis.toml", "--log", "http://"+node)
+	n.CLI.Spawn("web", "web", "--listen", web, "--api", v.API, "--genesis", n.Genesis, "--log", "http://"+v.HTTP)
 
 	manual := must(os.ReadFile(filepath.Join("..", "..", "docs", "reference", "http-api.md")))
 	block := regexp.MustCompile("(?s)```nginx\n(.*?)```").FindSubmatch(manual)
 	if block == nil {
 		t.Fatal("the manual shows no nginx configuration")
 	}
-	locations := strings.NewReplacer("127.0.0.1:7091", node, "127.0.0.1:8080", web).Replace(string(block[1]))
-	config := fmt.Sprintf(nginxConfig, at(4), locations, at(5), node, at(6), web)
-	if err := os.WriteFile(filepath.Join(d.dir, "nginx.conf"), []byte(config), 0o600); err != nil {
+	locations := strings.NewReplacer("127.0.0.1:7091", v.HTTP, "127.0.0.1:8080", web).Replace(string(block[1]))
+	config := fmt.Sprintf(nginxConfig, prefixed, locations, rootAPI, v.HTTP, rootSite, web)
+	if err := os.WriteFile(n.Path("nginx.conf"), []byte(config), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	daemon(t, d.dir, "nginx", "-p", d.dir+"/", "-c", "nginx.conf", "-e", "stderr")
-	awaitOK(t, d.api+"v1/parties")
-	d.asBank(t, "deposit", "--to", "entity-1", "--yuan", "1", "--cosign", "net/keys/bank-2.key", "--yes")
-	awaitOK(t, d.api+"checkpoint")
-	awaitOK(t, d.site)
+	process.Runner{T: t, Program: "nginx"}.Spawn("nginx", "-p", n.Dir+"/", "-c", "nginx.conf", "-e", "stderr")
+	n.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	for _, address := range []string{d.api + "v1/parties", d.api + "checkpoint", d.site} {
+		process.Until(t, address, func() error { return process.Get(address) })
+	}
 	return d
-}
-
-func awaitOK(t *testing.T, address string) {
-	t.Helper()
-	process.Await(t, address, func() (int, error) {
-		response, err := http.Get(address)
-		if err != nil {
-			return 0, err
-		}
-		if response.Body.Close(); response.StatusCode != 200 {
-			return 0, fmt.Errorf("status %d", response.StatusCode)
-		}
-		return 200, nil
-	})
 }
 
 // open sends a request from a loopback address. The response stays open until the test ends.
@@ -175,7 +118,7 @@ func fetch(t *testing.T, address, body string, header ...string) (*http.Response
 func TestBehindNginx(t *testing.T) {
 	d := deploy(t)
 	for name, base := range map[string]string{"root": d.rootAPI, "sub-path": d.api} {
-		t.Run("events/"+name, func(t *testing.T) { d.eventsArriveAtOnce(t, base, name) })
+		d.Subtest("events/"+name, func(t *testing.T) { d.eventsArriveAtOnce(t, base) })
 		t.Run("api/"+name, func(t *testing.T) { queriesWork(t, base) })
 	}
 	t.Run("limits", d.clientsHaveTheirOwnLimits)
@@ -186,14 +129,12 @@ func TestBehindNginx(t *testing.T) {
 
 // eventsArriveAtOnce: a single small event gets through while the stream stays open, which it would not if the
 // proxy buffered it.
-func (d *deployment) eventsArriveAtOnce(t *testing.T, base, reference string) {
-	stream := open(t, "127.0.0.2", base+"v1/events?party=bank", "", "Authorization", "Bearer "+d.asBank(t, "token"))
+func (d *deployment) eventsArriveAtOnce(t *testing.T, base string) {
+	stream := open(t, "127.0.0.2", base+"v1/events?party=bank", "", "Authorization", "Bearer "+d.As("bank", "token").Must().Text())
 	if stream.StatusCode != 200 {
 		t.Fatal(stream.Status)
 	}
-	file := reference + ".tx"
-	d.asBank(t, "deposit", "--to", "entity-1", "--yuan", "1", "--cosign", "net/keys/bank-2.key", "--yes", "--reference", reference, "--out", file)
-	signed := base64.StdEncoding.EncodeToString(must(os.ReadFile(filepath.Join(d.dir, file))))
+	signed := base64.StdEncoding.EncodeToString(d.Sign("bank", process.Deposit("entity-1", 100)))
 	_, answer := fetch(t, base+"carbonledger.api.v1.Ledger/Submit", `{"transactions":["`+signed+`"]}`)
 	var out struct{ Receipts []struct{ ID string } }
 	if err := json.Unmarshal([]byte(answer), &out); err != nil || len(out.Receipts) != 1 {
