@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/output"
@@ -113,7 +114,7 @@ func (s *source) load(cmd *cobra.Command, code string) (terms *tx.PublishMethodo
 		if terms, err = ccerview.Methodology(ctx, data, code, s.version); err != nil {
 			return err
 		}
-		factors, err = ccerview.All(func(cursor string) ([]tx.SetGridFactor, api.Page, error) {
+		factors, err = paging.All(func(cursor string) ([]tx.SetGridFactor, api.Page, error) {
 			out, err := data.ListGridFactors(ctx, &ccerdata.ListGridFactorsRequest{Cursor: cursor})
 			return out.GetFactors(), out.GetPage(), err
 		})

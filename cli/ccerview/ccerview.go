@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
@@ -203,16 +204,7 @@ func InputName(in *tx.MethodologyInput, item int) string {
 
 // All reads a list page by page.
 func All[T any](next func(cursor string) ([]T, api.Page, error)) (all []T, err error) {
-	for cursor := ""; ; {
-		items, page, err := next(cursor)
-		if all = append(all, items...); err != nil || page.Complete {
-			return all, err
-		}
-		if page.Cursor == cursor {
-			return nil, errors.New("the node sent the same page twice: ask another node")
-		}
-		cursor = page.Cursor
-	}
+	return paging.All(next)
 }
 
 // ErrNoMethodology is wrapped by the error for a methodology that the ledger does not have.
@@ -220,7 +212,7 @@ var ErrNoMethodology = errors.New("the ledger has no such methodology")
 
 // Methodology fetches a version of a methodology. Without a version, it is the one that came into force last.
 func Methodology(ctx context.Context, c ccerdata.CCERDataClient, code, version string) (found *tx.PublishMethodology, err error) {
-	all, err := All(func(cursor string) ([]tx.Methodology, api.Page, error) {
+	all, err := paging.All(func(cursor string) ([]tx.Methodology, api.Page, error) {
 		out, err := c.ListMethodologies(ctx, &ccerdata.ListMethodologiesRequest{Code: code, Cursor: cursor})
 		return out.GetMethodologies(), out.GetPage(), err
 	})

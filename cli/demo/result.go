@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/cli/scenario"
@@ -120,7 +121,7 @@ func (d *demo) ask(ctx context.Context) error {
 	d.tell("%d is over. Comparing the ledger with the published figures.", f.Calendar.Year)
 	a := &scenario.Answers{Sessions: map[tx.Day]int64{}}
 	first := tx.Day(f.Calendar.Year * 10000)
-	err := pages(func(cursor string) (api.Page, error) {
+	err := paging.Each(func(cursor string) (api.Page, error) {
 		out, err := d.client.ListBulletins(ctx, &api.ListBulletinsRequest{From: first + 101, To: first + 1231, Limit: 500, Cursor: cursor})
 		if err != nil {
 			return api.Page{}, err
@@ -159,7 +160,7 @@ func (d *demo) ask(ctx context.Context) error {
 func (d *demo) askMore(ctx context.Context, year *scenario.Plan, a *scenario.Answers) error {
 	d.reader.SetMinHeight(d.client.MinHeight())
 	if len(year.Newcomers) > 0 {
-		err := pages(func(cursor string) (api.Page, error) {
+		err := paging.Each(func(cursor string) (api.Page, error) {
 			out, err := d.reader.ListParties(ctx, &api.ListPartiesRequest{Role: tx.KeyEmittingEntity, Cursor: cursor})
 			if err != nil {
 				return api.Page{}, err

@@ -3,6 +3,7 @@ package demo
 import (
 	"context"
 
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -18,17 +19,6 @@ type shown struct {
 	pledges, pledgesLeft                 int
 	freezes, freezesLeft                 int
 	reconciled, exceptions               int
-}
-
-// pages asks for a list page by page; one returns its page.
-func pages(one func(cursor string) (api.Page, error)) error {
-	for cursor := ""; ; {
-		page, err := one(cursor)
-		if err != nil || page.Complete {
-			return err
-		}
-		cursor = page.Cursor
-	}
 }
 
 // countShown asks as the auditor, who sees what is not public.
@@ -60,7 +50,7 @@ func (d *demo) countShown(ctx context.Context, days []tx.Bulletin) (s shown, err
 
 // lots counts what was issued.
 func (s *shown) lots(ctx context.Context, c *api.Client) error {
-	return pages(func(cursor string) (api.Page, error) {
+	return paging.Each(func(cursor string) (api.Page, error) {
 		out, err := c.ListLots(ctx, &api.ListLotsRequest{Cursor: cursor})
 		if err != nil {
 			return api.Page{}, err
@@ -77,7 +67,7 @@ func (s *shown) lots(ctx context.Context, c *api.Client) error {
 
 // duties counts what was surrendered by force.
 func (s *shown) duties(ctx context.Context, c *api.Client, year tx.Year) error {
-	return pages(func(cursor string) (api.Page, error) {
+	return paging.Each(func(cursor string) (api.Page, error) {
 		out, err := c.ListObligations(ctx, &api.ListObligationsRequest{Year: year, Cursor: cursor})
 		if err != nil {
 			return api.Page{}, err
@@ -94,7 +84,7 @@ func (s *shown) duties(ctx context.Context, c *api.Client, year tx.Year) error {
 // decisions counts approved applications, and what one person prepared and
 // another approved.
 func (s *shown) decisions(ctx context.Context, c *api.Client) error {
-	err := pages(func(cursor string) (api.Page, error) {
+	err := paging.Each(func(cursor string) (api.Page, error) {
 		out, err := c.ListApplications(ctx, &api.ListApplicationsRequest{State: tx.ApplicationApproved, Cursor: cursor})
 		if err != nil {
 			return api.Page{}, err
@@ -110,7 +100,7 @@ func (s *shown) decisions(ctx context.Context, c *api.Client) error {
 	if err != nil {
 		return err
 	}
-	return pages(func(cursor string) (api.Page, error) {
+	return paging.Each(func(cursor string) (api.Page, error) {
 		out, err := c.ListPrepared(ctx, &api.ListPreparedRequest{Cursor: cursor})
 		if err != nil {
 			return api.Page{}, err
@@ -127,7 +117,7 @@ func (s *shown) decisions(ctx context.Context, c *api.Client) error {
 // encumbrances counts pledges and freezes, those of them that still hold units,
 // and cancellations of CCER.
 func (s *shown) encumbrances(ctx context.Context, c *api.Client) error {
-	err := pages(func(cursor string) (api.Page, error) {
+	err := paging.Each(func(cursor string) (api.Page, error) {
 		out, err := c.ListPledges(ctx, &api.ListPledgesRequest{Cursor: cursor})
 		if err != nil {
 			return api.Page{}, err
@@ -143,7 +133,7 @@ func (s *shown) encumbrances(ctx context.Context, c *api.Client) error {
 	if err != nil {
 		return err
 	}
-	err = pages(func(cursor string) (api.Page, error) {
+	err = paging.Each(func(cursor string) (api.Page, error) {
 		out, err := c.ListFreezes(ctx, &api.ListFreezesRequest{Cursor: cursor})
 		if err != nil {
 			return api.Page{}, err
@@ -159,7 +149,7 @@ func (s *shown) encumbrances(ctx context.Context, c *api.Client) error {
 	if err != nil {
 		return err
 	}
-	return pages(func(cursor string) (api.Page, error) {
+	return paging.Each(func(cursor string) (api.Page, error) {
 		out, err := c.ListCancellations(ctx, &api.ListCancellationsRequest{Cursor: cursor})
 		if err != nil {
 			return api.Page{}, err

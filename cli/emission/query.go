@@ -2,7 +2,6 @@ package emission
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/listing"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -21,16 +21,11 @@ import (
 
 // readAll reads a list to its end. No page is older than the one before.
 func readAll[T any](next func(cursor string, minHeight uint64) ([]T, api.Page, error)) (all []T, last api.Page, err error) {
-	for {
-		items, page, err := next(last.Cursor, last.Height)
-		if all = append(all, items...); err != nil || page.Complete {
-			return all, page, err
-		}
-		if page.Cursor == last.Cursor {
-			return nil, page, errors.New("the node sent the same page twice: ask another one")
-		}
-		last = page
-	}
+	all, err = paging.All(func(cursor string) (items []T, _ api.Page, err error) {
+		items, last, err = next(cursor, last.Height)
+		return items, last, err
+	})
+	return all, last, err
 }
 
 // reads adds the flags of a command that only queries.

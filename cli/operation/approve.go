@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
@@ -140,30 +141,27 @@ func (l *looking) waiting(cmd *cobra.Command, g *access.Flags) error {
 	if err != nil {
 		return err
 	}
-	in, found := &api.ListPreparedRequest{Party: l.party}, 0
-	for {
-		out, err := l.c.ListPrepared(l.ctx, in)
-		if err != nil {
+	prepared, err := paging.All(func(cursor string) ([]tx.Prepared, api.Page, error) {
+		out, err := l.c.ListPrepared(l.ctx, &api.ListPreparedRequest{Party: l.party, Cursor: cursor})
+		return out.GetPrepared(), out.GetPage(), err
+	})
+	if err != nil {
+		return err
+	}
+	found := 0
+	for i := range prepared {
+		p := &prepared[i]
+		signed := false
+		for k := range p.Signers {
+			signed = signed || p.Signers[k].Equal(&own)
+		}
+		if signed || p.State != tx.PreparedWaiting || p.Lapses < status.Head.Time || len(p.Id) != len(tx.ID{}) {
+			continue
+		}
+		if err := l.list(cmd, g, p); err != nil {
 			return err
 		}
-		for i := range out.Prepared {
-			p := &out.Prepared[i]
-			signed := false
-			for k := range p.Signers {
-				signed = signed || p.Signers[k].Equal(&own)
-			}
-			if signed || p.State != tx.PreparedWaiting || p.Lapses < status.Head.Time || len(p.Id) != len(tx.ID{}) {
-				continue
-			}
-			if err := l.list(cmd, g, p); err != nil {
-				return err
-			}
-			found++
-		}
-		if out.Page.Complete || out.Page.Cursor == in.Cursor {
-			break
-		}
-		in.Cursor = out.Page.Cursor
+		found++
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "%d wait for your signature: carbonledger approve ID…\n", found)
 	return nil

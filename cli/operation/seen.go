@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -87,26 +88,20 @@ func (l *looking) same(id tx.ID, p *tx.Prepared) error {
 
 // application as the node has it.
 func (l *looking) application(applicant, number string) (a tx.Application, err error) {
-	found, err := l.soon(func() (bool, error) {
-		in := &api.ListApplicationsRequest{Applicant: applicant}
-		for {
-			out, err := l.c.ListApplications(l.ctx, in)
-			if api.IsNotFound(err) { // the account is new as well
-				return false, nil
-			}
-			if err != nil {
-				return false, err
-			}
-			for i := range out.Applications {
-				if a = out.Applications[i]; a.Applicant == applicant && a.Application == number {
-					return true, nil
+	found, err := l.soon(func() (found bool, err error) {
+		err = paging.Each(func(cursor string) (api.Page, error) {
+			out, err := l.c.ListApplications(l.ctx, &api.ListApplicationsRequest{Applicant: applicant, Cursor: cursor})
+			for _, a = range out.GetApplications() {
+				if found = a.Applicant == applicant && a.Application == number; found {
+					return out.Page, paging.SkipRest
 				}
 			}
-			if out.Page.Complete || out.Page.Cursor == in.Cursor {
-				return false, nil
-			}
-			in.Cursor = out.Page.Cursor
+			return out.GetPage(), err
+		})
+		if api.IsNotFound(err) { // the account is new as well
+			return false, nil
 		}
+		return found, err
 	})
 	if err == nil && !found {
 		err = fmt.Errorf("%s has no application %s, as far as this node knows: nothing was signed", applicant, number)

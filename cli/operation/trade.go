@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
@@ -271,19 +272,14 @@ func findOffer(g *access.Flags, cmd *cobra.Command, identity access.Identity, nu
 		list = marketdata.MarketDataClient.ListOwnOffers
 	}
 	err = g.Ask(cmd, identity, func(ctx context.Context, c *api.Client) error {
-		for in := (&marketdata.ListOffersRequest{}); ; {
-			out, err := list(marketdata.NewMarketDataClient(c.Conn()), ctx, in)
-			if err != nil {
-				return err
-			}
-			if i := slices.IndexFunc(out.Offers, func(o tx.BulkOffer) bool { return o.Order == number }); i >= 0 {
+		return paging.Each(func(cursor string) (api.Page, error) {
+			out, err := list(marketdata.NewMarketDataClient(c.Conn()), ctx, &marketdata.ListOffersRequest{Cursor: cursor})
+			if i := slices.IndexFunc(out.GetOffers(), func(o tx.BulkOffer) bool { return o.Order == number }); i >= 0 {
 				offer = &out.Offers[i]
+				return out.Page, paging.SkipRest
 			}
-			if offer != nil || out.Page.Complete || out.Page.Cursor == in.Cursor {
-				return nil
-			}
-			in.Cursor = out.Page.Cursor
-		}
+			return out.GetPage(), err
+		})
 	})
 	return offer, err
 }

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
@@ -271,7 +272,7 @@ who holds them, as far as that party may read holdings.`,
 		r.Title = "project"
 		addProject(&r, &project.Project)
 		r.Add("issued", project.Project.Issued)
-		ranges, err := ccerview.All(func(cursor string) ([]tx.SerialRange, api.Page, error) {
+		ranges, err := paging.All(func(cursor string) ([]tx.SerialRange, api.Page, error) {
 			out, err := data.ListSerialRanges(ctx, &ccerdata.ListSerialRangesRequest{Project: number, Cursor: cursor, MinHeight: project.Height})
 			return out.GetRanges(), out.GetPage(), err
 		})
@@ -281,7 +282,7 @@ who holds them, as far as that party may read holdings.`,
 		if err != nil || q.g.Party == "" {
 			return r, err
 		}
-		holdings, err := ccerview.All(func(cursor string) (held []tx.ReductionHolding, _ api.Page, _ error) {
+		holdings, err := paging.All(func(cursor string) (held []tx.ReductionHolding, _ api.Page, _ error) {
 			out, err := c.ListReductionHoldings(ctx, &api.ListReductionHoldingsRequest{Cursor: cursor, MinHeight: project.Height})
 			for _, h := range out.GetHoldings() {
 				if of, _, ok := tx.ParseProductName(h.Batch); ok && of == number && h.Tonnes > 0 {

@@ -4,7 +4,6 @@ package query
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 
@@ -12,6 +11,7 @@ import (
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/listing"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/cli/receipt"
@@ -122,13 +122,13 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 	}
 	read := func(ctx context.Context, c *api.Client, args []string) (*output.Table, error) {
 		t := &output.Table{Name: name, Columns: columns}
-		p := pageRequest{q.cursor, q.limit, q.minHeight}
-		for first := uint64(0); ; {
-			page, err := next(ctx, c, args, p, t)
+		minHeight, first := q.minHeight, uint64(0)
+		err := paging.From(q.cursor, func(cursor string) (api.Page, error) {
+			page, err := next(ctx, c, args, pageRequest{cursor, q.limit, minHeight}, t)
 			if err != nil {
-				return nil, err
+				return page, err
 			}
-			t.Page = page
+			t.Page, minHeight = page, page.Height // no later page is older than the one before
 			if page.Counted != nil {
 				t.Total = new(page.GetTotal())
 			}
@@ -137,15 +137,15 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 			} else if page.Height != first {
 				t.From = first
 			}
-			if !q.all || page.Complete {
-				return t, nil
+			if !q.all {
+				return page, paging.SkipRest
 			}
-			if page.Cursor == p.cursor {
-				return nil, errors.New("the node sent the same page twice: ask another one")
-			}
-			// No later page is older than the one before.
-			p.cursor, p.minHeight = page.Cursor, page.Height
+			return page, nil
+		})
+		if err != nil {
+			return nil, err
 		}
+		return t, nil
 	}
 	if q.lists == nil {
 		q.lists = map[*cobra.Command]func(context.Context, *api.Client, []string) (*output.Table, error){}

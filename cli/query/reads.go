@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
@@ -135,17 +136,15 @@ func (r *readsOf) ask(ctx context.Context, config api.ClientConfig, q *readsQuer
 	if err != nil {
 		return err
 	}
-	in := &api.ListReadsRequest{Party: q.entity, Reader: q.reader, From: q.from, To: q.to}
-	for {
-		out, err := c.ListReads(ctx, in)
+	err = paging.Each(func(cursor string) (api.Page, error) {
+		out, err := c.ListReads(ctx, &api.ListReadsRequest{Party: q.entity, Reader: q.reader, From: q.from, To: q.to, Cursor: cursor})
 		if err != nil {
-			return errors.Join(err, c.Close())
+			return api.Page{}, err
 		}
 		r.node, r.breaks, r.reads = out.Node, out.Breaks, append(r.reads, out.Reads...)
-		if in.Cursor = out.Cursor; in.Cursor == "" {
-			return c.Close()
-		}
-	}
+		return api.Page{Cursor: out.Cursor, Complete: out.Cursor == ""}, nil
+	})
+	return errors.Join(err, c.Close())
 }
 
 // missing says of which validators it is not known whom they showed what. Where nobody

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"carbonledger/cli/ccerview"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/sentence"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
@@ -145,7 +146,7 @@ type ccerMethodologiesPage struct {
 
 func (s *Site) ccerMethodologies(ctx context.Context, a *asked) (any, error) {
 	c := s.ccerData()
-	all, e1 := ccerview.All(func(cursor string) ([]tx.Methodology, api.Page, error) {
+	all, e1 := paging.All(func(cursor string) ([]tx.Methodology, api.Page, error) {
 		out, err := c.ListMethodologies(ctx, &ccerdata.ListMethodologiesRequest{Cursor: cursor})
 		return out.GetMethodologies(), out.GetPage(), err
 	})

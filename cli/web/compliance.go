@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -243,21 +244,14 @@ func (s *Site) everyCompany(ctx context.Context) ([]tx.Party, error) {
 	if s.known.all != nil && time.Since(s.known.at) < companiesFor {
 		return s.known.all, nil
 	}
-	var all []tx.Party
-	for cursor := ""; ; {
+	all, err := paging.All(func(cursor string) ([]tx.Party, api.Page, error) {
 		out, err := s.Client.ListParties(ctx, &api.ListPartiesRequest{Role: tx.KeyEmittingEntity, Cursor: cursor})
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, out.Parties...)
-		if out.Page.Complete {
-			if !s.behind.Load() {
-				s.known.all, s.known.at = all, time.Now()
-			}
-			return all, nil
-		}
-		cursor = out.Page.Cursor
+		return out.GetParties(), out.GetPage(), err
+	})
+	if err == nil && !s.behind.Load() {
+		s.known.all, s.known.at = all, time.Now()
 	}
+	return all, err
 }
 
 // companyPage is what the law publishes of one.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
@@ -18,17 +19,6 @@ func init() {
 		page{"/emissions/{region}", "entities", "emissions", []string{"year"}, (*Site).entities},
 		page{"/bodies", "bodies", "emissions", nil, (*Site).bodies},
 		page{"/penalties", "penalties", "emissions", nil, (*Site).penalties})
-}
-
-// wholeList reads a public list to its end.
-func wholeList[T any](next func(cursor string) ([]T, api.Page, error)) (all []T, err error) {
-	for cursor := ""; ; {
-		items, page, err := next(cursor)
-		if all = append(all, items...); err != nil || page.Complete || page.Cursor == cursor {
-			return all, err
-		}
-		cursor = page.Cursor
-	}
 }
 
 // chineseTerms has the words of the enumerations that these pages show, by their English ones.
@@ -54,14 +44,14 @@ type entityRow struct {
 
 // entityRows returns the firms of a data year by id.
 func (s *Site) entityRows(ctx context.Context, a *asked, year tx.Year) ([]entityRow, error) {
-	enrolled, err := wholeList(func(cursor string) ([]tx.Enrolment, api.Page, error) {
+	enrolled, err := paging.All(func(cursor string) ([]tx.Enrolment, api.Page, error) {
 		out, err := emissions.NewEmissionsClient(s.Client.Conn()).ListEnrolments(ctx, &emissions.ListEnrolmentsRequest{Year: year, Cursor: cursor})
 		return out.GetEnrolments(), out.GetPage(), err
 	})
 	if err != nil {
 		return nil, err
 	}
-	verified, err := wholeList(func(cursor string) ([]tx.Verification, api.Page, error) {
+	verified, err := paging.All(func(cursor string) ([]tx.Verification, api.Page, error) {
 		out, err := s.Client.ListVerifications(ctx, &api.ListVerificationsRequest{Year: year, Cursor: cursor})
 		return out.GetVerifications(), out.GetPage(), err
 	})
@@ -244,7 +234,7 @@ type evaluationRow struct {
 
 func (s *Site) bodies(ctx context.Context, a *asked) (any, error) {
 	p, client := &bodiesPage{}, emissions.NewEmissionsClient(s.Client.Conn())
-	bans, err := wholeList(func(cursor string) ([]tx.BodyBan, api.Page, error) {
+	bans, err := paging.All(func(cursor string) ([]tx.BodyBan, api.Page, error) {
 		out, err := client.ListBodyBans(ctx, &emissions.ListBodyBansRequest{Cursor: cursor})
 		return out.GetBans(), out.GetPage(), err
 	})
@@ -254,7 +244,7 @@ func (s *Site) bodies(ctx context.Context, a *asked) (any, error) {
 	for _, b := range bans {
 		p.Bans = append(p.Bans, banRow{b, a.term(b.Ban.Kind.String(), "BODY_KIND_"), a.term(b.Ban.Term.String(), "BAN_TERM_")})
 	}
-	evaluations, err := wholeList(func(cursor string) ([]tx.BodyEvaluation, api.Page, error) {
+	evaluations, err := paging.All(func(cursor string) ([]tx.BodyEvaluation, api.Page, error) {
 		out, err := client.ListBodyEvaluations(ctx, &emissions.ListBodyEvaluationsRequest{Cursor: cursor})
 		return out.GetEvaluations(), out.GetPage(), err
 	})
@@ -278,7 +268,7 @@ type penaltyRow struct {
 }
 
 func (s *Site) penalties(ctx context.Context, a *asked) (any, error) {
-	all, err := wholeList(func(cursor string) ([]tx.Enforcement, api.Page, error) {
+	all, err := paging.All(func(cursor string) ([]tx.Enforcement, api.Page, error) {
 		out, err := emissions.NewEmissionsClient(s.Client.Conn()).ListEnforcements(ctx, &emissions.ListEnforcementsRequest{Cursor: cursor})
 		return out.GetDecisions(), out.GetPage(), err
 	})

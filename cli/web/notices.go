@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/node/api/notices"
 	"carbonledger/tx"
@@ -39,7 +40,7 @@ func (s *Site) everyNotice(ctx context.Context) ([]tx.Notice, error) {
 	if all := s.published.all; len(all) > 0 && all[0].Equal(&newest.Notices[0]) {
 		return all, nil
 	}
-	all, err := wholeList(func(cursor string) ([]tx.Notice, api.Page, error) {
+	all, err := paging.All(func(cursor string) ([]tx.Notice, api.Page, error) {
 		out, err := client.ListNotices(ctx, &notices.ListNoticesRequest{Cursor: cursor, MinHeight: newest.Page.Height})
 		return out.GetNotices(), out.GetPage(), err
 	})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/query"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
@@ -128,17 +129,18 @@ func (p *tradingPage) readBook(ctx context.Context, market marketdata.MarketData
 
 // newestSessions lists the bidding sessions and auctions with the latest slots.
 func newestSessions(ctx context.Context, market marketdata.MarketDataClient) (all []sessionRow, err error) {
-	for in := (&marketdata.ListSessionsRequest{Limit: 500}); len(all) < readSessions; {
-		out, err := market.ListSessions(ctx, in)
-		if err != nil {
-			return nil, err
-		}
-		for _, session := range out.Sessions {
+	err = paging.Each(func(cursor string) (api.Page, error) {
+		out, err := market.ListSessions(ctx, &marketdata.ListSessionsRequest{Limit: 500, Cursor: cursor})
+		for _, session := range out.GetSessions() {
 			all = append(all, sessionRow{session, query.Mean(out.Result(session.Session).Amount, session.Sold)})
 		}
-		if in.Cursor = out.Page.Cursor; out.Page.Complete {
-			break
+		if len(all) >= readSessions {
+			return out.Page, paging.SkipRest
 		}
+		return out.GetPage(), err
+	})
+	if err != nil {
+		return nil, err
 	}
 	slices.SortStableFunc(all, func(a, b sessionRow) int { return cmp.Compare(b.Day.At(b.From), a.Day.At(a.From)) })
 	return all[:min(len(all), shownSessions)], nil

@@ -92,6 +92,7 @@ var mayImport = map[string][]string{
 	"cli/position":          {"cli/amount", "state", "state/book", "state/rule", "tx", "tx/limited"},
 	"cli/internal/accounts": {"node/api", "tx"},
 	"cli/internal/listing":  {"cli/exit", "cli/output", "cli/terminal"},
+	"cli/internal/paging":   {"node/api"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api", "tx"},
 
 	"cli/access":            {"cli/exit", "cli/output", "cli/terminal", "genesis", "node/api", "node/datadir", "node/remote", "node/secure", "tx/..."},

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/scenario"
 	"carbonledger/internal/editionfile"
@@ -140,20 +141,18 @@ func (y *Year) Rows(ctx context.Context, auditor *api.Client) (rows []scenario.R
 		}
 	}
 	client := emissions.NewEmissionsClient(auditor.Conn())
+	firms, err := paging.All(func(cursor string) ([]tx.EmissionProgress, api.Page, error) {
+		out, err := client.ListEmissionProgress(ctx, &emissions.ListEmissionProgressRequest{Year: dataYear, Cursor: cursor})
+		return out.GetFirms(), out.GetPage(), err
+	})
+	if err != nil {
+		return nil, err
+	}
 	var done, months, below int64
-	for in := (emissions.ListEmissionProgressRequest{Year: dataYear}); ; {
-		out, err := client.ListEmissionProgress(ctx, &in)
-		if err != nil {
-			return nil, err
-		}
-		for _, p := range out.Firms {
-			months += int64(p.MonthsFiled)
-			done += count(p.Next == "done")
-			below += count(p.Verified < 26_000)
-		}
-		if in.Cursor = out.Page.Cursor; out.Page.Complete {
-			break
-		}
+	for _, p := range firms {
+		months += int64(p.MonthsFiled)
+		done += count(p.Next == "done")
+		below += count(p.Verified < 26_000)
 	}
 	compare("firms finally allocated", int64(len(y.firms)), done)
 	compare("months filed", 12*int64(len(y.firms)), months)

@@ -6,30 +6,15 @@ import (
 	"errors"
 	"strings"
 
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
-// All reads every page of a list.
-func All[T any](page func(cursor string) ([]T, api.Page, error)) (all []T, err error) {
-	for cursor := ""; ; {
-		items, p, err := page(cursor)
-		switch all = append(all, items...); {
-		case err != nil:
-			return nil, err
-		case p.Complete:
-			return all, nil
-		case p.Cursor == cursor:
-			return nil, errors.New("the node sent the same page twice: ask another one")
-		}
-		cursor = p.Cursor
-	}
-}
-
 // List returns all accounts.
 func List(ctx context.Context, c *api.Client) ([]tx.Party, error) {
-	return All(func(cursor string) ([]tx.Party, api.Page, error) {
+	return paging.All(func(cursor string) ([]tx.Party, api.Page, error) {
 		out, err := c.ListParties(ctx, &api.ListPartiesRequest{Cursor: cursor})
 		if err != nil {
 			return nil, api.Page{}, err

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/node/api"
@@ -121,7 +122,7 @@ func indexed[T any](r *reader, name string, key func(*T) string, page func(curso
 	if known, ok := r.lists[name]; ok {
 		return known.(map[string]*T)
 	}
-	all, err := accounts.All(page)
+	all, err := paging.All(page)
 	r.fail(err)
 	byKey := map[string]*T{}
 	for i := range all {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/node/api/marketdata"
@@ -21,7 +22,7 @@ func list[T any](v *visit, page func(cursor string) ([]T, api.Page, error)) []T 
 	if v.err != nil {
 		return nil
 	}
-	all, err := accounts.All(page)
+	all, err := paging.All(page)
 	v.failUnlessMissing(err)
 	return all
 }

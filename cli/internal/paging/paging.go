@@ -1,0 +1,48 @@
+// Package paging reads a node's lists page by page.
+package paging
+
+import (
+	"errors"
+
+	"carbonledger/node/api"
+)
+
+// SkipRest is returned by a page's reader to end Each early, without an error.
+var SkipRest = errors.New("skip the remaining pages")
+
+// ErrRepeatedCursor means that a node's pages would never end.
+var ErrRepeatedCursor = errors.New("the node sent the same page twice: ask another node")
+
+// Each calls read with the cursor of every page of a list, until a page is complete or read returns an error.
+func Each(read func(cursor string) (api.Page, error)) error { return From("", read) }
+
+// From is Each for the pages from a cursor on.
+func From(cursor string, read func(cursor string) (api.Page, error)) error {
+	seen := map[string]bool{"": true, cursor: true}
+	for {
+		page, err := read(cursor)
+		switch {
+		case errors.Is(err, SkipRest):
+			return nil
+		case err != nil || page.Complete:
+			return err
+		case seen[page.Cursor]:
+			return ErrRepeatedCursor
+		}
+		cursor, seen[page.Cursor] = page.Cursor, true
+	}
+}
+
+// All returns the items of every page of a list. It returns none with an error.
+func All[T any](read func(cursor string) ([]T, api.Page, error)) ([]T, error) {
+	var all []T
+	err := Each(func(cursor string) (api.Page, error) {
+		items, page, err := read(cursor)
+		all = append(all, items...)
+		return page, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return all, nil
+}
