@@ -1,9 +1,12 @@
+//go:build unix
+
 package canary
 
 import (
 	"flag"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -14,9 +17,12 @@ import (
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/state"
+	"carbonledger/test/process"
 )
 
 var protocol = flag.Uint("protocol", uint(state.ProtocolVersion), "protocol version of the network")
+
+func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
 
 func TestCanary(t *testing.T) {
 	longtest.Slow(t)
@@ -47,7 +53,7 @@ func (n *network) visitAsEveryRole() {
 	t := n.t
 	// Wait until a checkpoint covers the whole history.
 	_, err := n.client.GetProof(t.Context(), &api.GetProofRequest{Id: n.sent[len(n.sent)-1].receipt.Id})
-	conn, dialErr := grpc.NewClient(n.nodes[0].APIAddress(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	conn, dialErr := grpc.NewClient(n.Validators[0].API, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	must(t, err, dialErr)
 	defer conn.Close()
 	table, scanner := readRights(t), newScanner(t, n.figures)

@@ -1,3 +1,5 @@
+//go:build unix
+
 package canary
 
 import (
@@ -8,6 +10,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -16,6 +19,7 @@ import (
 // TestFilesOfABatch: a firm that a batch touched gets files that verify offline and hold only its own operations, from
 // validators that each compute the extract themselves.
 func TestFilesOfABatch(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := start(t, state.ProtocolVersion, 3)
 	openBooks(n)
@@ -29,14 +33,14 @@ func TestFilesOfABatch(t *testing.T) {
 	}
 	decision := n.send(region, applications(canary, n.text("surrender", "ListApplications")), applications(peer, "S-2"))
 	closeHistory(n)
-	n.stop(2) // a majority is enough
+	n.Stop(n.Validators[2]) // a majority is enough
 
 	dir, scanner := t.TempDir(), newScanner(t, n.figures)
 	fetch := func(name string, args ...string) string {
 		t.Helper()
 		file := filepath.Join(dir, name)
-		clitest.MustRun(t, append(args, "--out", file, "--api", n.nodes[0].APIAddress(), "--allow-stale", "--timeout", "2m",
-			"--genesis", n.Genesis, "--party", peer, "--key", n.KeyPath(peer))...)
+		clitest.MustRun(t, append(args, "--out", file, "--api", n.Validators[0].API, "--allow-stale", "--timeout", "2m",
+			"--genesis", n.Genesis, "--party", peer, "--key", n.KeyFile(peer))...)
 		content, err := os.ReadFile(file)
 		must(t, err)
 		for _, f := range scanner.scan(content) {
@@ -46,7 +50,7 @@ func TestFilesOfABatch(t *testing.T) {
 	}
 	verify := func(kind, file string, wants ...string) {
 		t.Helper()
-		out := clitest.MustRun(t, kind, "verify", file, "--policy", n.Policy, "--genesis", n.Genesis) + clitest.MustRun(t, "show", file)
+		out := clitest.MustRun(t, kind, "verify", file, "--policy", n.Path("policy.txt"), "--genesis", n.Genesis) + clitest.MustRun(t, "show", file)
 		for _, want := range wants {
 			if !strings.Contains(out, want) {
 				t.Errorf("%s verify does not print %q:\n%s", kind, want, out)
@@ -56,7 +60,7 @@ func TestFilesOfABatch(t *testing.T) {
 	for title, id := range map[string][]byte{"Certificate of surrender": decision.Id, "Certificate of allocation": allocation.receipt.Id} {
 		receipt := fetch(title, "receipt", "get", tx.ID(id).String())
 		verify("receipt", receipt, "verified", "only what peer may read")
-		if out := clitest.MustRun(t, "receipt", "certificate", receipt, "--policy", n.Policy, "--out", receipt+".html"); !strings.Contains(out, title) {
+		if out := clitest.MustRun(t, "receipt", "certificate", receipt, "--policy", n.Path("policy.txt"), "--out", receipt+".html"); !strings.Contains(out, title) {
 			t.Errorf("want a %s: %s", title, out)
 		}
 		verify("receipt", receipt+".html", "verified")
@@ -90,12 +94,12 @@ func TestFilesOfABatch(t *testing.T) {
 		must(t, err)
 		content, err = s.Encode()
 		must(t, err)
-		clitest.MustFail(t, exit.Failed, want, "statement", "verify", clitest.TextFile(t, string(content)), "--policy", n.Policy)
+		clitest.MustFail(t, exit.Failed, want, "statement", "verify", clitest.TextFile(t, string(content)), "--policy", n.Path("policy.txt"))
 	}
 
-	n.stop(1)
-	ran := clitest.Run("receipt", "get", tx.ID(decision.Id).String(), "--api", n.nodes[0].APIAddress(), "--allow-stale",
-		"--timeout", "3s", "--genesis", n.Genesis, "--party", peer, "--key", n.KeyPath(peer))
+	n.Stop(n.Validators[1])
+	ran := clitest.Run("receipt", "get", tx.ID(decision.Id).String(), "--api", n.Validators[0].API, "--allow-stale",
+		"--timeout", "3s", "--genesis", n.Genesis, "--party", peer, "--key", n.KeyFile(peer))
 	if ran.Code == exit.Done || ran.Out != "" {
 		t.Errorf("one validator of three gave out an extract: %s", ran.Out)
 	}

@@ -1,3 +1,5 @@
+//go:build unix
+
 package canary
 
 import (
@@ -13,11 +15,10 @@ import (
 	"testing"
 	"time"
 
-	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
-	"carbonledger/node"
 	"carbonledger/node/api"
+	"carbonledger/test/process"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 )
@@ -48,9 +49,8 @@ const (
 type network struct {
 	t       *testing.T
 	version uint32
-	*localnet.Founded
+	*process.Network
 	domain  tx.Domain
-	nodes   []*node.Node
 	client  *api.Client
 	parties map[string]localnet.Party
 
@@ -100,55 +100,27 @@ func parties(version uint32) []localnet.Party {
 func start(t *testing.T, version uint32, validators int) *network {
 	n := &network{t: t, version: version, parties: map[string]localnet.Party{}, played: map[string]bool{}}
 	all := parties(version)
-	ports, err := local.FreePorts(validators)
-	must(t, err, localnet.NewKeys(all))
+	must(t, localnet.NewKeys(all))
 	for _, p := range all {
 		n.parties[p.ID] = p
 	}
-	n.Founded, err = localnet.Found(localnet.Options{
-		Dir: filepath.Join(t.TempDir(), "net"), Sites: localnet.Sites(validators), P2PPorts: ports, ChainID: chainID,
+	n.Network = process.FoundWith(t, process.Options{Lease: process.LongLease}, localnet.Options{
+		Sites: localnet.Sites(validators), ChainID: chainID,
 		ScriptClock: true, FreeTransfers: true, Start: firstDay.Start(), Parties: all,
 		Instruments: []tx.Instrument{{Code: instrument, Vintage: 2022, ReferencePrice: 80_00}, {Code: "CEA23", Vintage: 2023, ReferencePrice: 80_00}},
 		Parameters:  []tx.SetParameter{{Name: "obligation.deadline.2023", From: firstDay, Value: "2024-12-31"}, {Name: "root.minutes", From: firstDay, Value: "0"}},
 	})
-	must(t, err)
 	text, err := os.ReadFile(n.Genesis)
 	must(t, err)
 	line := func(v uint32) string { return fmt.Sprintf("protocol_version = %d", v) }
 	must(t, os.WriteFile(n.Genesis, []byte(strings.Replace(string(text), line(genesis.NewestVersion), line(version), 1)), 0o600))
-	n.Document, err = genesis.Read(n.Genesis)
-	must(t, err)
-	if got := n.Document.Founding().ProtocolVersion; got != version {
+	n.ReadGenesis()
+	if got := n.Founding.ProtocolVersion; got != version {
 		t.Fatalf("the network has protocol version %d, want %d", got, version)
 	}
-	n.domain = n.Document.Hash()
-	for i, v := range n.Nodes {
-		// Not the loopback profile: under load its short timeouts depose the leader, and reads are then refused.
-		started, err := node.Start(node.Config{
-			Data: v.Dir, Genesis: n.Genesis, APIListen: "127.0.0.1:0", HTTPListen: "127.0.0.1:0", MetricsListen: "127.0.0.1:0",
-		})
-		must(t, err)
-		n.nodes = append(n.nodes, started)
-		t.Cleanup(func() { n.stop(i) })
-	}
-	n.client, err = api.NewClient(api.ClientConfig{
-		Addresses: []string{n.nodes[0].APIAddress()}, Party: "auditor", Key: &n.parties["auditor"].Keys[0], Domain: n.domain,
-	})
-	must(t, err)
-	t.Cleanup(func() { must(t, n.client.Close()) })
+	n.Start(n.Validators...)
+	n.domain, n.client = n.Founding.Hash, n.Client("auditor", n.Validators[0])
 	return n
-}
-
-func (n *network) stop(i int) {
-	if n.nodes[i] == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	if err := n.nodes[i].Stop(ctx); err != nil {
-		n.t.Error(err)
-	}
-	n.nodes[i] = nil
 }
 
 // token returns a reader's Authorization header, "" for the anonymous reader.
@@ -159,7 +131,7 @@ func (n *network) token(reader string) string {
 	case anonymous:
 		return ""
 	case validator:
-		key, err = keyfile.Read(filepath.Join(n.Nodes[0].Dir, "node.key"), "")
+		key, err = keyfile.Read(filepath.Join(n.Validators[0].Dir, "node.key"), "")
 		must(n.t, err)
 	default:
 		key = n.parties[reader].Keys[0]
@@ -211,7 +183,7 @@ func (n *network) commit(party string, keys []tx.PrivateKey, messages ...any) tx
 	raw, err := tx.NewTransaction(n.domain, &body, keys...)
 	dryRun, dryErr := tx.NewDryRun(n.domain, &dry, keys...)
 	must(n.t, err, dryErr)
-	ctx, cancel := context.WithTimeout(n.t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(n.t.Context(), process.Patience)
 	defer cancel()
 	receipts, err := n.client.Submit(ctx, [][]byte{raw})
 	must(n.t, err)

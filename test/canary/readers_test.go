@@ -1,3 +1,5 @@
+//go:build unix
+
 package canary
 
 import (
@@ -128,7 +130,7 @@ func (v visit) call(conn *grpc.ClientConn, path, detail string, in []byte) {
 	}
 }
 
-func (n *network) url(path string) string { return "http://" + n.nodes[0].HTTPAddress() + path }
+func (n *network) url(path string) string { return "http://" + n.Validators[0].HTTP + path }
 
 func (v visit) fetch(endpoint, verb, url string, body []byte) []byte {
 	ctx, cancel := context.WithTimeout(v.t.Context(), 2*time.Minute)
@@ -205,14 +207,14 @@ func (v visit) getFiles() {
 	for _, tile := range proof.TilesOf(0, checkpoint.Size) {
 		v.fetch("GET /"+filepath.Dir(tile.Path()), http.MethodGet, v.url("/"+tile.Path()), nil)
 	}
-	v.fetch("GET /metrics", http.MethodGet, "http://"+v.nodes[0].MetricsAddress()+"/metrics", nil)
+	v.fetch("GET /metrics", http.MethodGet, "http://"+v.Validators[0].Metrics+"/metrics", nil)
 }
 
 // export runs the command that writes the whole ledger as tables and as an opening position.
 func (v visit) export() {
 	dir := v.t.TempDir()
 	token := clitest.TextFile(v.t, strings.TrimPrefix(v.authorization, "Bearer "))
-	ran := clitest.Run("audit", v.url(""), "--policy", v.Policy, "--genesis", v.Genesis, "--token-file", token,
+	ran := clitest.Run("audit", v.url(""), "--policy", v.Path("policy.txt"), "--genesis", v.Genesis, "--token-file", token,
 		"--export", filepath.Join(dir, "tables"), "--save", filepath.Join(dir, "log"))
 	v.got("audit --export", ran.Err, ran.Code == 0, []byte(ran.Out+ran.Err))
 	must(v.t, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
@@ -229,11 +231,10 @@ var link = regexp.MustCompile(`href="(/[^"#]*)`)
 
 // crawlSite follows every link of the public site, also to its downloads. The site has no key, as in "web".
 func (v visit) crawlSite() {
-	client, err := api.NewClient(api.ClientConfig{Addresses: []string{v.nodes[0].APIAddress()}})
+	client, err := api.NewClient(api.ClientConfig{Addresses: []string{v.Validators[0].API}})
 	must(v.t, err)
 	defer client.Close()
-	founding := v.Document.Founding()
-	server := httptest.NewServer((&web.Site{Client: client, Founding: &founding}).Handler())
+	server := httptest.NewServer((&web.Site{Client: client, Founding: &v.Founding}).Handler())
 	defer server.Close()
 	queue, seen := []string{"/en/"}, map[string]bool{}
 	for ; len(queue) > 0 && len(seen) < 300; queue = queue[1:] {
