@@ -4,7 +4,6 @@ package guides
 
 import (
 	"bufio"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -19,13 +18,12 @@ import (
 	"testing"
 	"time"
 
-	"carbonledger/cli/local"
-	"carbonledger/node/api"
 	"carbonledger/test/process"
 )
 
 // guideShell is the terminal in which a guide is tried.
 type guideShell struct {
+	t       *testing.T
 	dir     string // the reader's
 	records string // ours: what the wrapper of the program notes
 	ports   map[string]string
@@ -33,23 +31,33 @@ type guideShell struct {
 	out     *bufio.Reader
 	shell   *exec.Cmd
 
-	ran   int
-	read  map[string]int // bytes of each record that were looked at
-	nodes map[int]string // arguments by process
+	ran     int
+	read    map[string]int // bytes of each record that were looked at
+	started map[int]string // the program's arguments, by process
 }
 
-// guideWrapper stands for the program: it notes exit codes and the processes of
-// validators and of the demo, and ties these to the test by a pipe.
+// guideWrapper stands for the program. It notes processes and exit codes, and ties validators and the demo to the test
+// by a pipe. The ports that "init --all" picks are free only at that moment, so it replaces them with reserved ones.
 const guideWrapper = `#!/bin/sh
+echo "$$ $*" >>"$GUIDE_RECORDS/started"
 if [ "$1" = node ] || [ "$1" = demo ]; then
-	echo "$$ $*" >>"$GUIDE_RECORDS/$1s"
 	exec "$GUIDE_PROGRAM" "$@" --stop-with-stdin <&3 3<&-
 fi
 case " $* " in
-*" --follow "*) exec timeout 120 "$GUIDE_PROGRAM" "$@" 3<&- ;; # it ends with nothing but a signal
+*" --follow "*) exec timeout --foreground 1800 "$GUIDE_PROGRAM" "$@" 3<&- ;; # it ends with nothing but a signal
 esac
 "$GUIDE_PROGRAM" "$@" 3<&-
 code=$?
+case "$code $*" in
+"0 init --all "*" --dir net"*)
+	port=$GUIDE_LISTEN_PORT
+	for old in $(grep -ho '127\.0\.0\.1:[0-9]*' net/*.toml | sort -u); do
+		set_ports="${set_ports:-} s/$old/127.0.0.1:$port/g;"
+		port=$((port + 1))
+	done
+	sed -i "$set_ports" net/*.toml
+	;;
+esac
 [ -n "${GUIDE_MAY_FAIL:-}" ] || echo "$code $*" >>"$GUIDE_RECORDS/codes"
 exit $code
 `
@@ -61,21 +69,27 @@ const guideBuild = `#!/bin/sh
 PATH=${PATH#*:} exec go "$@"
 `
 
-var guidePort = regexp.MustCompile(`(127\.0\.0\.1:|/ip4/127\.0\.0\.1/tcp/)(\d+)`)
+var (
+	guidePort    = regexp.MustCompile(`(127\.0\.0\.1:|/ip4/127\.0\.0\.1/tcp/)(\d+)`)
+	guideSlow    = regexp.MustCompile(`(?m)^(carbonledger demo|go) `) // it plays a year, or compiles
+	oneValidator = regexp.MustCompile(`(init --all|t_network) 1 `)
+)
+
+// mostValidators is the size of the largest network that a page makes with "init --all".
+const mostValidators = 5
 
 // newGuideShell starts a shell with free ports for those that the text names.
 func newGuideShell(t *testing.T, text string) *guideShell {
 	t.Helper()
-	s := &guideShell{dir: t.TempDir(), records: t.TempDir(), ports: map[string]string{}, read: map[string]int{}, nodes: map[int]string{}}
+	s := &guideShell{t: t, dir: t.TempDir(), records: t.TempDir(), ports: map[string]string{}, read: map[string]int{}, started: map[int]string{}}
 	for _, m := range guidePort.FindAllStringSubmatch(text, -1) {
 		s.ports[m[2]] = ""
 	}
-	free, err := local.FreePorts(len(s.ports))
-	if err != nil {
-		t.Fatal(err)
-	}
+	// A validator has a peer port and three others.
+	free := process.Ports(t, len(s.ports)+4*mostValidators)
 	for port := range s.ports {
-		s.ports[port], free = strconv.Itoa(free[0]), free[1:]
+		s.ports[port] = strconv.Itoa(free)
+		free++
 	}
 	for name, script := range map[string]string{"carbonledger": guideWrapper, "go": guideBuild} {
 		// A child that another test forks now would hold the script open: "Text file busy" (golang/go#22315).
@@ -99,9 +113,14 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 	s.shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	s.shell.Env = []string{
 		"PATH=" + s.records + string(os.PathListSeparator) + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "TMPDIR=" + t.TempDir(),
-		"GUIDE_PROGRAM=" + program, "GUIDE_RECORDS=" + s.records, "GUIDE_REPOSITORY=" + repository,
+		"GUIDE_PROGRAM=" + process.Program(), "GUIDE_RECORDS=" + s.records, "GUIDE_REPOSITORY=" + repository,
 		// A test need not make guesses of its passphrase slow, nor fill the disk.
 		"CARBONLEDGER_WORK_FACTOR=10", "CARBONLEDGER_MIN_FREE_DISK=64",
+		fmt.Sprint("CARBONLEDGER_BASE_PORT=", free), fmt.Sprint("GUIDE_LISTEN_PORT=", free+mostValidators),
+		fmt.Sprint("CARBONLEDGER_TIMEOUT=", process.Patience),
+	}
+	if !oneValidator.MatchString(text) {
+		s.shell.Env = append(s.shell.Env, fmt.Sprint("CARBONLEDGER_LEASE=", process.LongLease))
 	}
 	for _, setting := range os.Environ() {
 		if strings.HasPrefix(setting, "GO") || strings.HasPrefix(setting, "CGO_") { // for pages that build a program
@@ -121,7 +140,7 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 	}
 	s.out = bufio.NewReader(out)
 	t.Cleanup(func() {
-		s.end(t, held)
+		s.end(held)
 		_ = out.Close()
 	})
 	_, err = fmt.Fprintln(s.in, `. "$GUIDE_REPOSITORY/test/guides/testdata/lib.sh"`)
@@ -133,44 +152,25 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 
 // end stops the validators and the demo in order, and then whatever is left of the
 // group. The demo's own validators are no part of that.
-func (s *guideShell) end(t *testing.T, held *os.File) {
+func (s *guideShell) end(held *os.File) {
+	defer func() {
+		_ = syscall.Kill(-s.shell.Process.Pid, syscall.SIGKILL)
+		_ = s.shell.Wait()
+		process.AwaitNone(s.t, s.dir)
+		s.checkLogs()
+	}()
 	_ = held.Close()
-	for _, line := range s.record("demos") {
-		if id, args, ok := strings.Cut(line, " "); ok {
-			if pid, err := strconv.Atoi(id); err == nil {
-				s.nodes[pid] = args
-			}
+	s.noteStarted()
+	for _, name := range []string{"node", "demo"} {
+		for pid, args := range s.commands(name) {
+			process.Until(s.t, "carbonledger "+args+" stops when its parent is gone", func() error {
+				if runsNow(pid) {
+					return errors.New("it runs")
+				}
+				return nil
+			})
 		}
 	}
-	s.await(func() bool { return !slices.ContainsFunc(s.pids(), runsNow) })
-	for _, pid := range s.pids() {
-		if runsNow(pid) {
-			t.Errorf("the process %d (%s) did not stop when its parent was gone", pid, s.nodes[pid])
-		}
-	}
-	_ = syscall.Kill(-s.shell.Process.Pid, syscall.SIGKILL)
-	_ = s.shell.Wait()
-	process.AwaitNone(t, s.dir)
-}
-
-// runsNow is false for a zombie too, which the shell has not waited for.
-func runsNow(pid int) bool {
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return false
-	}
-	_, behind, _ := strings.Cut(string(b), ") ")
-	return !strings.HasPrefix(behind, "Z")
-}
-
-// await waits until it is so, within bounds.
-func (s *guideShell) await(so func() bool) bool {
-	for deadline := time.Now().Add(process.Patience); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		if so() {
-			return true
-		}
-	}
-	return false
 }
 
 // fit puts the test's ports in the place of the guide's.
@@ -196,7 +196,7 @@ func (s *guideShell) run(commands, pattern string) error {
 	if err := os.WriteFile(file, []byte("set -eu\n"+expectedCode.ReplaceAllString(s.fit(commands), checkCode)), 0o600); err != nil {
 		return err
 	}
-	if _, err := fmt.Fprintf(s.in, ". %s\nprintf '\\n%s\\n'\n", file, guideMark); err != nil {
+	if _, err := fmt.Fprintf(s.in, ". %s\njobs -p >\"$GUIDE_RECORDS/jobs\"\nprintf '\\n%s\\n'\n", file, guideMark); err != nil {
 		return err
 	}
 	limit := 3 * process.Patience
@@ -215,7 +215,8 @@ func (s *guideShell) run(commands, pattern string) error {
 	if pattern != "" && !guideMatches(s.fit(pattern), printed) {
 		return fmt.Errorf("the page shows\n%s\nthe program prints\n%s", pattern, printed)
 	}
-	return s.awaitNodes(len(guideStart.FindAllString(commands, -1)))
+	s.awaitValidators()
+	return nil
 }
 
 // printed reads up to the mark; false says that the shell has ended.
@@ -277,82 +278,4 @@ func guideMatches(pattern, printed string) bool {
 		re.WriteString(strings.ReplaceAll(regexp.QuoteMeta(line), `\.\.\.`, ".*"))
 	}
 	return regexp.MustCompile(re.String() + "$").MatchString(process.PlainSpaces(printed))
-}
-
-func (s *guideShell) pids() []int {
-	var all []int
-	for pid := range s.nodes {
-		all = append(all, pid)
-	}
-	return all
-}
-
-var (
-	guideStart = regexp.MustCompile(`(?m)^carbonledger node `)
-	guideSlow  = regexp.MustCompile(`(?m)^(carbonledger demo|go) `) // it plays a year, or compiles
-)
-
-// awaitNodes waits until the block has started so many validators, and each
-// that runs serves. Without a majority none can serve, and the page shows what they answer.
-func (s *guideShell) awaitNodes(started int) error {
-	want := len(s.nodes) + started
-	all := s.await(func() bool {
-		for _, line := range s.record("nodes") {
-			id, args, whole := strings.Cut(line, " ")
-			if pid, err := strconv.Atoi(id); err == nil && whole {
-				s.nodes[pid] = args
-			}
-		}
-		return len(s.nodes) >= want
-	})
-	if !all {
-		return fmt.Errorf("only %d of %d validators were started", len(s.nodes), want)
-	}
-	for pid, args := range s.nodes {
-		// A killed process takes a moment to end, so the majority is counted again on every try.
-		settled := func() bool { return !runsNow(pid) || !s.majorityRuns() || serves(s.setting(args, "api-listen")) }
-		if !s.await(settled) {
-			return fmt.Errorf("carbonledger %s: does not serve after %s", args, process.Patience)
-		}
-	}
-	return nil
-}
-
-// majorityRuns reports whether most of the validators that the page has started are running.
-func (s *guideShell) majorityRuns() bool {
-	all, running := map[string]bool{}, map[string]bool{} // by their arguments
-	for pid, args := range s.nodes {
-		all[args] = true
-		if runsNow(pid) {
-			running[args] = true
-		}
-	}
-	return 2*len(running) > len(all)
-}
-
-// serves asks a validator once, as a stranger.
-func serves(address string) bool {
-	c, err := api.NewClient(api.ClientConfig{Addresses: []string{address}})
-	if err != nil {
-		return false
-	}
-	defer c.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	status, err := c.Status(ctx, &api.StatusRequest{})
-	return err == nil && status.Serving
-}
-
-// setting is a flag of a validator, from its arguments or its file.
-func (s *guideShell) setting(args, name string) string {
-	if m := regexp.MustCompile(`--` + name + `[= ](\S+)`).FindStringSubmatch(args); m != nil {
-		return m[1]
-	}
-	if m := regexp.MustCompile(`--config[= ](\S+)`).FindStringSubmatch(args); m != nil {
-		b, _ := os.ReadFile(filepath.Join(s.dir, m[1]))
-		if m := regexp.MustCompile(`(?m)^` + name + ` *= *"(.*)"$`).FindSubmatch(b); m != nil {
-			return string(m[1])
-		}
-	}
-	return ""
 }

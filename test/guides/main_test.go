@@ -9,7 +9,8 @@
 // A block marked sh is run. An output block right after it must match what it prints, where "..." matches anything.
 // A command that is meant to fail ends with the comment "# exit code N". A block marked bash is only shown, because it
 // needs root or other machines; the tests in package docs still check its commands and flags. Ports of 127.0.0.1 are
-// replaced by free ones. After each block the test waits until the running validators are ready, if they are a majority.
+// replaced by free ones. After each block the test waits until the running validators are ready and have caught up, if
+// they are a majority. Several validators get a long lease, and "kill -9" returns only when its targets are gone.
 //
 // What a test needs and a reader does not goes into testdata/PAGE.sh, in sections that begin with one of these lines:
 //
@@ -29,9 +30,6 @@ import (
 	"carbonledger/test/process"
 )
 
-// program is the file of the program, built once for all tests.
-var program string
-
 func TestMain(m *testing.M) {
-	os.Exit(process.MainWithSmoke(m, &program, "^TestGuides$/^quickstart$"))
+	os.Exit(process.MainWithSmoke(m, nil, "^TestGuides$/^quickstart$"))
 }

@@ -1,5 +1,14 @@
 # shellcheck shell=sh
-# Functions for the hidden steps of the pages. A page itself must not call them.
+# Functions for the hidden steps of the pages. A page itself must not call those that begin with t_.
+
+# kill -9 returns when its targets are gone. A reader types the next command later than that anyway.
+kill() {
+  command kill "$@" || return
+  if [ "$1" = -9 ]; then
+    shift
+    wait "$@" 2>/dev/null || true
+  fi
+}
 
 # t_network N [FLAG...] creates N validators in net/, starts them, and makes the first one's configuration the default.
 t_network() {
