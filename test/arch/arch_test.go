@@ -477,28 +477,32 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestTestsDoNotSleep: a test waits for what it needs, within a bound, or runs
-// in a synctest bubble, where time costs nothing.
+// TestTestsDoNotSleep: a test waits for what it needs, within a bound, or runs in a synctest bubble, where time costs
+// nothing. A suite with real processes leaves all waiting to its harness, whatever its own functions are called.
 func TestTestsDoNotSleep(t *testing.T) {
-	for _, f := range sources(t) {
-		if !f.test && !strings.HasPrefix(f.pkg, "test/") || f.pkg == "test/cluster" {
+	const harness = "test/process"
+	files, processes := sources(t), map[string]bool{harness: true}
+	for _, f := range files {
+		processes[f.pkg] = processes[f.pkg] || slices.ContainsFunc(imports(f), func(p string) bool { return strings.HasSuffix(p, harness) })
+	}
+	for _, f := range files {
+		if !f.test && !strings.HasPrefix(f.pkg, "test/") || f.pkg == "test/cluster" || slices.Contains(imports(f), "testing/synctest") {
 			continue
 		}
-		bubble := slices.Contains(imports(f), "testing/synctest")
 		for _, d := range f.tree.Decls {
-			fn, ok := d.(*ast.FuncDecl)
-			if !ok || bubble || f.pkg == "test/process" && fn.Name.Name == "HoldFault" {
-				continue
+			name := ""
+			if fn, ok := d.(*ast.FuncDecl); ok {
+				name = fn.Name.Name
 			}
-			ast.Inspect(fn, func(n ast.Node) bool {
-				call, ok := n.(*ast.CallExpr)
-				if !ok {
+			ast.Inspect(d, func(n ast.Node) bool {
+				s, ok := n.(*ast.SelectorExpr)
+				if !ok || fmt.Sprint(s.X) != "time" || f.pkg == harness && (name == "AwaitWithin" || name == "HoldFault") {
 					return true
 				}
-				if s, ok := call.Fun.(*ast.SelectorExpr); ok {
-					if x, ok := s.X.(*ast.Ident); ok && x.Name == "time" && s.Sel.Name == "Sleep" && !strings.Contains(strings.ToLower(fn.Name.Name), "await") {
-						t.Errorf("%s: %s sleeps: wait in a bounded loop in a function called await…, or use testing/synctest", f.set.Position(n.Pos()), fn.Name.Name)
-					}
+				if at := f.set.Position(n.Pos()); processes[f.pkg] && (s.Sel.Name == "Sleep" || s.Sel.Name == "After") {
+					t.Errorf("%s waits for time: use process.Await, or process.HoldFault for the length of a fault", at)
+				} else if s.Sel.Name == "Sleep" && !strings.Contains(strings.ToLower(name), "await") {
+					t.Errorf("%s sleeps: wait in a bounded loop in a function called await…, or use testing/synctest", at)
 				}
 				return true
 			})

@@ -20,7 +20,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"carbonledger/test/process"
 	"carbonledger/tx"
@@ -46,11 +45,14 @@ func startPiped(t *testing.T, out *os.File, args ...string) *piped {
 
 func (p *piped) awaitExit(t *testing.T, code int) {
 	t.Helper()
-	select {
-	case <-p.done:
-	case <-time.After(process.Patience):
-		t.Fatal("the process does not exit")
-	}
+	process.Until(t, "the process exits", func() error {
+		select {
+		case <-p.done:
+			return nil
+		default:
+			return errors.New("it is still running")
+		}
+	})
 	if p.cmd.ProcessState.ExitCode() != code {
 		t.Fatalf("the process ended with %s, want exit code %d", p.cmd.ProcessState, code)
 	}

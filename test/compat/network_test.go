@@ -38,14 +38,10 @@ const passphrase = "a practice passphrase"
 
 // reservePorts waits for any other run of these tests on the machine, which can take longer than process.Patience.
 func reservePorts(t *testing.T) {
-	for end := time.Now().Add(10 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		lock, err := net.Listen("tcp", process.Loopback(lockPort))
-		if err == nil || time.Now().After(end) {
-			must(t, err)
-			t.Cleanup(func() { lock.Close() })
-			return
-		}
-	}
+	lock := process.AwaitWithin(t, 10*time.Minute, "the fixed ports", func() (net.Listener, error) {
+		return net.Listen("tcp", process.Loopback(lockPort))
+	})
+	t.Cleanup(func() { lock.Close() })
 }
 
 // network is a copy of a set's stored files. Commands run in its top directory, above that of the validators.

@@ -19,14 +19,20 @@ const Patience = 2 * time.Minute
 // Await asks until there is an answer, and fails the test after Patience.
 func Await[A any](t *testing.T, what string, ask func() (A, error)) A {
 	t.Helper()
-	deadline := time.Now().Add(Patience)
+	return AwaitWithin(t, Patience, what, ask)
+}
+
+// AwaitWithin is Await with another limit, for something that may rightly take longer.
+func AwaitWithin[A any](t *testing.T, limit time.Duration, what string, ask func() (A, error)) A {
+	t.Helper()
+	deadline := time.Now().Add(limit)
 	for {
 		a, err := ask()
 		if err == nil {
 			return a
 		}
 		if time.Now().After(deadline) {
-			fail(t, "%s: not after %s: %v", what, Patience, err)
+			fail(t, "%s: not after %s: %v", what, limit, err)
 			t.FailNow()
 		}
 		time.Sleep(20 * time.Millisecond)
