@@ -2,7 +2,8 @@
 # The setup is the disaster. Between it and the end, nothing runs that is not on the page, except one wait.
 #- setup
 export CARBONLEDGER_PASSPHRASE="ten words that nobody guesses"
-t_network 5
+# The page shows heights. On the wall clock, an idle minute would add an empty block.
+t_network 5 --clock script --start 2026-11-02T09:00:00+08:00
 cp net/shanghai-1.toml carbonledger.toml
 t_both bank deposit --to entity-1 --yuan 100.00 --out payment.tx
 carbonledger submit payment.tx --journal payments.journal
