@@ -3,38 +3,29 @@
 package production
 
 import (
-	"errors"
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
-	"carbonledger/cli/local"
+	"carbonledger/cli/status"
+	"carbonledger/node/api"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 )
 
-var program string
-
-func TestMain(m *testing.M) { os.Exit(process.Main(m, &program)) }
+func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
 
 const softHSM = "/usr/lib/softhsm/libsofthsm2.so"
 
-type validator struct {
-	name, site              string
-	p2p, api, metrics, http int
-	process                 *exec.Cmd
-}
-
 // network is five validators and the founding institutions. Each has a token of its own.
 type network struct {
-	dir        string
-	validators []*validator
-	// backupMetrics is the port of the backup's metrics.
-	backupMetrics int
+	*process.Network
+	// backupMetrics is the address of the backup's metrics.
+	backupMetrics string
 }
 
 func must[T any](v T, err error) T {
@@ -44,124 +35,102 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func address(port int) string { return fmt.Sprint("127.0.0.1:", port) }
-
-func (n *network) path(name string) string { return filepath.Join(n.dir, name) }
-
-func (n *network) write(t *testing.T, name, content string) {
-	t.Helper()
-	if err := os.WriteFile(n.path(name), []byte(content), 0o600); err != nil {
-		t.Fatal(err)
+func (n *network) write(name, content string) {
+	n.T.Helper()
+	if err := os.WriteFile(n.Path(name), []byte(content), 0o600); err != nil {
+		n.T.Fatal(err)
 	}
 }
 
-// try runs a program in the network's directory. The error holds everything that it printed.
-func (n *network) try(name string, args ...string) (string, error) {
-	var stderr strings.Builder
-	c := exec.Command(name, args...)
-	c.Dir, c.Stderr = n.dir, &stderr
-	out, err := c.Output()
-	if err != nil {
-		err = fmt.Errorf("%s %s: %w\n%s%s", filepath.Base(name), strings.Join(args, " "), err, out, &stderr)
-	}
-	return strings.TrimSpace(string(out)), err
+// tool runs another program in the network's directory.
+func (n *network) tool(name string) process.Runner {
+	r := n.CLI
+	r.Program = name
+	return r
 }
 
-func (n *network) run(t *testing.T, name string, args ...string) string {
-	t.Helper()
-	out, err := n.try(name, args...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out
+func (n *network) run(name string, args ...string) {
+	n.T.Helper()
+	n.tool(name).Run(args...).Must()
 }
 
-// as runs a command line with the configuration of a party or validator.
-func (n *network) as(t *testing.T, who, line string) string {
-	t.Helper()
-	return n.run(t, program, append(strings.Fields(line), "--config", who+".toml")...)
+func (n *network) command(args ...string) string {
+	n.T.Helper()
+	return n.CLI.Run(args...).Must().Text()
 }
 
-// daemon starts a process that ends with the test at the latest. Its output goes to NAME.log.
-func (n *network) daemon(t *testing.T, name string, args ...string) *exec.Cmd {
-	t.Helper()
-	log := must(os.OpenFile(n.path(name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600))
-	defer log.Close()
-	c := exec.Command(args[0], args[1:]...)
-	c.Dir, c.Stdout, c.Stderr = n.dir, log, log
-	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _, _ = c.Process.Kill(), c.Wait() })
-	return c
+// try runs a command line with the configuration of a party or validator.
+func (n *network) try(who, line string) process.Result {
+	n.T.Helper()
+	return n.CLI.Run(append(strings.Fields(line), "--config", who+".toml")...)
 }
 
-func (n *network) start(t *testing.T, v *validator) {
-	v.process = n.daemon(t, v.name, program, "node", "--config", v.name+".toml")
+// as is try for a command that must succeed.
+func (n *network) as(who, line string) string {
+	n.T.Helper()
+	return n.try(who, line).Must().Text()
 }
 
-func (v *validator) stop(signal os.Signal) error {
-	return errors.Join(v.process.Process.Signal(signal), v.process.Wait())
+// publicStatus asks anonymously, because the node keys are in tokens.
+func publicStatus(v *process.Validator) (*api.StatusResponse, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), process.Patience)
+	defer cancel()
+	return status.Of(ctx, api.ClientConfig{Addresses: []string{v.API}})
 }
 
 // awaitHealthy waits until every validator is ready and the network could lose any site.
 func (n *network) awaitHealthy(t *testing.T) {
 	t.Helper()
-	for _, v := range n.validators {
-		n.awaitText(t, v.name, "status --wait --check --api "+address(v.api), "survivable sites")
+	for _, v := range n.Validators {
+		n.awaitText(t, v.Name, "status --wait --check --api "+v.API, "survivable sites")
 	}
 }
 
 // token creates a token with keys that cannot be extracted, and returns the start of its owner's configuration.
 func (n *network) token(t *testing.T, name string, keys ...string) string {
 	t.Helper()
-	n.write(t, name+".pin", "123456\n")
-	n.run(t, "softhsm2-util", "--init-token", "--free", "--label", name+"-hsm", "--pin", "123456", "--so-pin", "654321")
+	n.write(name+".pin", "123456\n")
+	n.run("softhsm2-util", "--init-token", "--free", "--label", name+"-hsm", "--pin", "123456", "--so-pin", "654321")
 	for i, key := range keys {
 		n.generateKey(t, name, key, 10+i)
 	}
-	var apis []string
-	for _, v := range n.validators {
-		apis = append(apis, address(v.api))
-	}
 	return fmt.Sprintf("genesis = 'genesis.toml'\napi = '%s'\ntimeout = '2m'\nsigner = '%s --module %s --token %s-hsm --pin-file %s'\n",
-		strings.Join(apis, ","), n.path("carbonledger-pkcs11"), softHSM, name, n.path(name+".pin"))
+		process.Addresses(n.Validators...), n.Path("carbonledger-pkcs11"), softHSM, name, n.Path(name+".pin"))
 }
 
 func (n *network) generateKey(t *testing.T, owner, label string, id int) {
 	t.Helper()
-	n.run(t, "pkcs11-tool", "--module", softHSM, "--token-label", owner+"-hsm", "--login", "--pin", "123456",
+	n.run("pkcs11-tool", "--module", softHSM, "--token-label", owner+"-hsm", "--login", "--pin", "123456",
 		"--keypairgen", "--key-type", "EC:edwards25519", "--usage-sign", "--label", label, "--id", fmt.Sprint(id))
 }
 
 func newNetwork(t *testing.T) *network {
-	n := &network{dir: t.TempDir()}
-	t.Cleanup(func() {
-		process.AwaitNone(t, n.dir) // no signer outlives its caller
-		for _, log := range must(filepath.Glob(n.path("*.log"))) {
-			if t.Failed() {
-				t.Logf("%s:\n%s", filepath.Base(log), must(os.ReadFile(log)))
-			}
-		}
-	})
-	n.run(t, "go", "build", "-C", must(filepath.Abs("../../cmd/carbonledger-pkcs11")), "-o", n.dir)
-	n.write(t, "softhsm2.conf", "directories.tokendir = "+t.TempDir()+"\n")
-	t.Setenv("SOFTHSM2_CONF", n.path("softhsm2.conf"))
-	t.Setenv("CARBONLEDGER_PASSPHRASE", "only for the TLS keys")
-	ports := must(local.FreePorts(21))
-	n.backupMetrics = ports[20]
-	for i, name := range []string{"wuhan-1", "wuhan-2", "shanghai-1", "shanghai-2", "beijing-1"} {
+	dir := t.TempDir()
+	t.Cleanup(func() { process.AwaitNone(t, dir) }) // no signer outlives its caller
+	const passphrase = "only for the TLS keys"
+	n := &network{backupMetrics: process.FreeAddress(t), Network: process.New(t, dir, process.Options{
+		Env:        []string{"SOFTHSM2_CONF=" + filepath.Join(dir, "softhsm2.conf"), "CARBONLEDGER_PASSPHRASE=" + passphrase},
+		Passphrase: passphrase, Status: publicStatus,
+	})}
+	n.CLI.Dir = dir
+	build := exec.Command("go", "build", "-C", "../../cmd/carbonledger-pkcs11", "-o", dir)
+	build.Env = append(os.Environ(), "CGO_ENABLED=1")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build the signer: %v\n%s", err, out)
+	}
+	n.write("softhsm2.conf", "directories.tokendir = "+t.TempDir()+"\n")
+	for _, name := range []string{"wuhan-1", "wuhan-2", "shanghai-1", "shanghai-2", "beijing-1"} {
 		site, _, _ := strings.Cut(name, "-")
-		n.validators = append(n.validators, &validator{name, site, ports[4*i], ports[4*i+1], ports[4*i+2], ports[4*i+3], nil})
+		n.Add(&process.Validator{
+			Name: name, Site: site, Dir: n.Path(name), Config: n.Path(name + ".toml"), PeerPort: process.Ports(t, 1),
+			API: process.FreeAddress(t), Metrics: process.FreeAddress(t), HTTP: process.FreeAddress(t),
+		})
 	}
 	genesis := strings.Fields("init genesis --chain-id script-production --clock script --start 2025-03-03T13:00:00+08:00 " +
 		"--instrument CEA23:2023:70.00 --parameter engine.day=ledger --parameter engine.listed=ledger " +
 		"--parameter obligation.deadline.2023=2025-12-31 --log-origin production.test/log")
-	n.run(t, program, append(append(genesis, n.createValidators(t)...), n.createParties(t)...)...)
-	for _, v := range n.validators {
-		n.start(t, v)
-	}
+	n.command(append(append(genesis, n.createValidators(t)...), n.createParties(t)...)...)
+	n.Start(n.Validators...)
 	n.awaitHealthy(t)
 	n.startBackup(t)
 	return n
@@ -170,34 +139,34 @@ func newNetwork(t *testing.T) *network {
 // startBackup runs the packaged configuration of the backup, with a key that may only read.
 func (n *network) startBackup(t *testing.T) {
 	config := must(os.ReadFile("../../packaging/debian/backup.toml"))
-	n.write(t, "backup.toml", strings.NewReplacer("/etc/carbonledger/", "", "/var/lib/", "", "127.0.0.1:7082", address(n.backupMetrics)).
+	n.write("backup.toml", strings.NewReplacer("/etc/carbonledger/", "", "/var/lib/", "", "127.0.0.1:7082", n.backupMetrics).
 		Replace(string(config)))
-	n.write(t, "backup-passphrase", "the backup's passphrase")
-	n.as(t, "backup", "keys new backup.key --work-factor 2")
-	n.as(t, "auditor", "key add "+n.as(t, "backup", "keys prove backup.key")+" --person Backup --rights view --cosign signer:second")
-	args := []string{program, "archive", "--config", "backup.toml"}
-	for _, v := range n.validators {
-		args = append(args, "http://"+address(v.http))
+	n.write("backup-passphrase", "the backup's passphrase")
+	n.as("backup", "keys new backup.key --work-factor 2")
+	n.as("auditor", "key add "+n.as("backup", "keys prove backup.key")+" --person Backup --rights view --cosign signer:second")
+	args := []string{"archive", "--config", "backup.toml"}
+	for _, v := range n.Validators {
+		args = append(args, "http://"+v.HTTP)
 	}
-	n.daemon(t, "backup", args...)
+	n.CLI.Spawn("backup", args...)
 }
 
 // createValidators returns their arguments for "init genesis". All validators need the log's key, so it is generated
 // outside, imported into each token and deleted.
 func (n *network) createValidators(t *testing.T) (args []string) {
-	n.run(t, "openssl", "genpkey", "-algorithm", "ed25519", "-out", "log.pem")
+	n.run("openssl", "genpkey", "-algorithm", "ed25519", "-out", "log.pem")
 	var logKey string
-	for _, v := range n.validators {
-		n.write(t, v.name+".toml", n.token(t, v.name, "node", "cosign")+fmt.Sprintf(
+	for _, v := range n.Validators {
+		n.write(v.Name+".toml", n.token(t, v.Name, "node", "cosign")+fmt.Sprintf(
 			"data = '%s'\napi-listen = '%s'\nmetrics-listen = '%s'\nhttp-listen = '%s'\nmin-free-disk = 64\nsigner-timeout = '5s'\n",
-			v.name, address(v.api), address(v.metrics), address(v.http)))
-		n.run(t, "softhsm2-util", "--import", "log.pem", "--token", v.name+"-hsm", "--pin", "123456", "--label", "log", "--id", "99")
-		n.write(t, v.name+".line", n.as(t, v.name, fmt.Sprintf(
-			"init node --dir %s --name %[1]s --site %s --p2p /ip4/127.0.0.1/tcp/%d --work-factor 2", v.name, v.site, v.p2p)))
-		logKey = n.as(t, v.name, "keys link log "+v.name+"/origin.key")
-		args = append(args, "@"+v.name+".line")
+			v.Name, v.API, v.Metrics, v.HTTP))
+		n.run("softhsm2-util", "--import", "log.pem", "--token", v.Name+"-hsm", "--pin", "123456", "--label", "log", "--id", "99")
+		n.write(v.Name+".line", n.as(v.Name, fmt.Sprintf(
+			"init node --dir %s --name %[1]s --site %s --p2p /ip4/127.0.0.1/tcp/%d --work-factor 2", v.Name, v.Site, v.PeerPort)))
+		logKey = n.as(v.Name, "keys link log "+v.Name+"/origin.key")
+		args = append(args, "@"+v.Name+".line")
 	}
-	if err := os.Remove(n.path("log.pem")); err != nil {
+	if err := os.Remove(n.Path("log.pem")); err != nil {
 		t.Fatal(err)
 	}
 	return append(args, "--log-key", logKey)
@@ -217,10 +186,10 @@ func (n *network) createParty(t *testing.T, id, role string, keys ...string) []s
 	if len(keys) > 1 {
 		config += "key = 'signer:first'\n"
 	}
-	n.write(t, id+".toml", config)
+	n.write(id+".toml", config)
 	var public []string
 	for _, key := range keys {
-		public = append(public, n.as(t, id, "keys show signer:"+key))
+		public = append(public, n.as(id, "keys show signer:"+key))
 	}
 	return []string{"--party", fmt.Sprintf("%s:%s:%[1]s:%[3]s", id, role, strings.Join(public, ","))}
 }

@@ -15,7 +15,6 @@ import (
 	"strings"
 	"testing"
 
-	"carbonledger/cli/local"
 	"carbonledger/test/process"
 )
 
@@ -32,20 +31,20 @@ type sample struct {
 func (n *network) startPrometheus(t *testing.T) *prometheus {
 	var targets []string
 	var certificates string
-	for _, v := range n.validators {
-		targets = append(targets, address(v.metrics))
-		certificates += string(must(os.ReadFile(n.path(v.name + "/tls.pem"))))
+	for _, v := range n.Validators {
+		targets = append(targets, v.Metrics)
+		certificates += string(must(os.ReadFile(n.Path(v.Name + "/tls.pem"))))
 	}
-	n.write(t, "validators.pem", certificates)
+	n.write("validators.pem", certificates)
 	config := strings.NewReplacer(
 		"/usr/share/carbonledger/monitoring", must(filepath.Abs(monitoring)),
-		"/etc/prometheus/carbonledger-validators.pem", n.path("validators.pem"), "15s", "1s", "10.0.9.1:7082", address(n.backupMetrics),
+		"/etc/prometheus/carbonledger-validators.pem", n.Path("validators.pem"), "15s", "1s", "10.0.9.1:7082", n.backupMetrics,
 	).Replace(string(must(os.ReadFile(monitoring + "/prometheus.yml"))))
 	config = regexp.MustCompile(`(?s)alerting:.*?\n\n`).ReplaceAllString(config, "")
 	config = regexp.MustCompile(`targets: \["10.0.1.1.*\]`).ReplaceAllString(config, "targets: "+string(must(json.Marshal(targets))))
-	n.write(t, "prometheus.yml", config)
-	p := &prometheus{address(must(local.FreePorts(1))[0])}
-	n.daemon(t, "prometheus", "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--web.listen-address="+p.address)
+	n.write("prometheus.yml", config)
+	p := &prometheus{process.FreeAddress(t)}
+	n.tool("prometheus").Spawn("prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--web.listen-address="+p.address)
 	p.await(t, "sum(up) == 6")
 	return p
 }
@@ -88,8 +87,8 @@ func (p *prometheus) fired() (all []string) {
 
 func (p *prometheus) checkDashboards(t *testing.T, n *network) {
 	// The panel of rejections needs one.
-	n.as(t, "bank", "withdraw --from seller --yuan 100,000,000 --cosign signer:second --out refused.tx")
-	if _, err := n.try(program, "submit", "refused.tx", "--config", "bank.toml"); err == nil {
+	n.as("bank", "withdraw --from seller --yuan 100,000,000 --cosign signer:second --out refused.tx")
+	if n.try("bank", "submit refused.tx").Code == 0 {
 		t.Fatal("an overdraft was accepted")
 	}
 	variables := strings.NewReplacer("$job", "carbonledger", "$__rate_interval", "5m")
