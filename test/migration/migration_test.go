@@ -17,13 +17,13 @@ import (
 
 var oldRelease = flag.Bool("old-release", false, "build release f66bc66 from git history and migrate a network of it")
 
-var program, toolProgram string
+var toolProgram string
 
 func TestMain(m *testing.M) {
 	if flag.Parse(); !*oldRelease {
 		os.Exit(m.Run())
 	}
-	os.Exit(process.Main(m, &program))
+	os.Exit(process.Main(m, nil))
 }
 
 func TestMigration(t *testing.T) {
@@ -36,21 +36,21 @@ func TestMigration(t *testing.T) {
 	}
 	old := playOldGuide(t)
 	now := found(t, old, export(t, old))
-	compare(t, &old.runner, now)
+	compare(t, old.runner, now)
 	goOn(t, now)
 
 	// The old history stays verifiable with the old reader, and the new program says so.
 	for _, line := range []string{"receipt verify decision.tlog-proof", "receipt verify surrender.html", "statement verify plant.statement", "audit log --genesis net/genesis.toml"} {
 		args := append(strings.Fields(line), "--policy", "net/policy.txt")
 		old.run(args...)
-		(&runner{t: t, program: program, dir: old.dir}).refuses("older release f66bc66", args...)
+		newRunner(t, "", old.Dir).refuses("older release f66bc66", args...)
 	}
-	now.refuses("older release f66bc66", "node", "--data", filepath.Join(old.dir, "net", "nodes", "wuhan-1"))
+	now.refuses("older release f66bc66", "node", "--data", filepath.Join(old.Dir, "net", "nodes", "wuhan-1"))
 }
 
 // export returns the file of the exported ledger.
 func export(t *testing.T, old *oldNetwork) string {
-	in := func(name string) string { return filepath.Join(old.dir, name) }
+	in := func(name string) string { return filepath.Join(old.Dir, name) }
 	args := func(log, height string) []string {
 		return []string{"export", in(log), "--genesis", in("net/genesis.toml"), "--policy", in("net/policy.txt"), "--min-height", height, "--out", in("ledger.json")}
 	}
@@ -64,14 +64,16 @@ func export(t *testing.T, old *oldNetwork) string {
 
 // found starts a network of one validator from an exported ledger and books its position, with the old keys.
 func found(t *testing.T, old *oldNetwork, ledger string) *runner {
-	at, dir := addresses(t, 2), t.TempDir()
-	in := func(name string) string { return filepath.Join(dir, name) }
-	now := &runner{t: t, program: program, dir: dir, keys: old.keys, flags: []string{"--api", at[0], "--genesis", "migrated/genesis.toml"}}
+	now := newRunner(t, "", t.TempDir())
+	in := func(name string) string { return filepath.Join(now.Dir, name) }
+	network := process.New(t, in("migrated"), process.Options{})
+	v := network.Add(&process.Validator{Name: "wuhan-1", Dir: in("data"), API: process.FreeAddress(t), PeerPort: process.Ports(t, 1)})
+	now.keys, now.flags = old.keys, []string{"--api", v.API, "--genesis", network.Genesis}
 	newKey := func(path string) string {
 		return strings.TrimSpace(now.run("keys", "new", path, "--work-factor", "10"))
 	}
 	line := now.run("init", "node", "--dir", "data", "--name", "wuhan-1", "--site", "Wuhan", "--work-factor", "10",
-		"--p2p", "/ip4/"+strings.Replace(at[1], ":", "/tcp/", 1))
+		"--p2p", fmt.Sprint("/ip4/127.0.0.1/tcp/", v.PeerPort))
 	must(t, os.WriteFile(in("lines.txt"), []byte(line), 0o600))
 	args := []string{"genesis", ledger, "--validators", in("lines.txt"), "--chain-id", "script-migrated", "--start", "2025-01-01T18:00:00+08:00",
 		"--log-origin", "example.test/migrated", "--log-key", newKey("data/origin.key"), "--out", in("migrated")}
@@ -85,8 +87,8 @@ func found(t *testing.T, old *oldNetwork, ledger string) *runner {
 			t.Errorf("no note %q in:\n%s", want, notes)
 		}
 	}
-	now.start("wuhan-1", "--data", in("data"), "--genesis", in("migrated/genesis.toml"), "--api-listen", at[0])
-	now.awaitReady()
+	network.ReadGenesis()
+	network.Start(v)
 	now.run(now.as("opening check migrated/position --accounts", "registry")...)
 	now.run(now.as("opening bring-forward migrated/position --yes", "registry", "registry-2", "ministry", "ministry-2")...)
 	now.run(now.as("opening page migrated/position --yes", "registry")...)
@@ -128,7 +130,7 @@ func compare(t *testing.T, old, now *runner) {
 	}
 	// No query of either release shows these.
 	for file, row := range map[string]string{"holdings.csv": "mill,CEA22,0,0,40\n", "deductions.csv": "entity-2,2023,900\n", "allocations.csv": ",-200\n"} {
-		if table, err := os.ReadFile(filepath.Join(now.dir, "migrated", "position", file)); !strings.Contains(string(table), row) {
+		if table, err := os.ReadFile(filepath.Join(now.Dir, "migrated", "position", file)); !strings.Contains(string(table), row) {
 			t.Errorf("%s lacks %q: %v\n%s", file, row, err, table)
 		}
 	}

@@ -3,26 +3,24 @@
 package migration
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
+	"time"
 
-	"carbonledger/cli/local"
 	"carbonledger/internal/release"
+	"carbonledger/node/api"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 )
 
-const passphrase = "CARBONLEDGER_PASSPHRASE=a long passphrase" // the old guide's
+const passphrase = "CARBONLEDGER_PASSPHRASE=" + process.Passphrase // also that of the old guide
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -33,44 +31,28 @@ func must(t *testing.T, err error) {
 
 // runner runs one program in one directory.
 type runner struct {
-	t            *testing.T
-	program, dir string
+	process.Runner
 	// keys is the directory of the parties' key files, and flags are added to every command of a party.
 	keys  string
 	flags []string
 }
 
-func (r *runner) command(args ...string) *exec.Cmd {
-	c := exec.CommandContext(r.t.Context(), r.program, args...)
-	c.Dir = r.dir
-	c.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "CARBONLEDGER_") }), passphrase)
-	return c
-}
-
-// try returns the standard output, and an error that has the standard error.
-func (r *runner) try(args ...string) (string, error) {
-	var stderr strings.Builder
-	c := r.command(args...)
-	c.Stderr = &stderr
-	out, err := c.Output()
-	if err != nil {
-		err = fmt.Errorf("%s: %w: %s%s", strings.Join(args, " "), err, out, stderr.String())
-	}
-	return string(out), err
+// newRunner runs a program, by default the one under test, in a directory.
+func newRunner(t *testing.T, program, dir string) *runner {
+	return &runner{Runner: process.Runner{T: t, Program: program, Dir: dir, Env: []string{passphrase}}}
 }
 
 func (r *runner) run(args ...string) string {
-	r.t.Helper()
-	out, err := r.try(args...)
-	must(r.t, err)
-	return out
+	r.T.Helper()
+	return r.Run(args...).Must().Stdout
 }
 
 // refuses expects a failure whose output has want.
 func (r *runner) refuses(want string, args ...string) {
-	r.t.Helper()
-	if _, err := r.try(args...); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "damaged") {
-		r.t.Errorf("want %q from %v, got: %v", want, args, err)
+	r.T.Helper()
+	got := r.Run(args...)
+	if got.Want(max(got.Code, 1), want); strings.Contains(got.Output(), "damaged") {
+		r.T.Errorf("%s: reports damage:\n%s", got.Line, got.Output())
 	}
 }
 
@@ -89,39 +71,16 @@ func (r *runner) as(line string, keys ...string) []string {
 
 // ask runs a command as the auditor and decodes its answer.
 func (r *runner) ask(line string) (answer map[string]any) {
-	r.t.Helper()
+	r.T.Helper()
 	decoder := json.NewDecoder(strings.NewReader(r.run(r.as(line+" --json", "auditor")...)))
 	decoder.UseNumber()
-	must(r.t, decoder.Decode(&answer))
+	must(r.T, decoder.Decode(&answer))
 	return answer
-}
-
-func (r *runner) start(name string, args ...string) {
-	p, err := local.Start(name, r.program, append([]string{"node", "--stop-with-stdin", "--profile", "loopback", "--min-free-disk", "16"}, args...),
-		[]string{passphrase}, filepath.Join(r.dir, name+".log"))
-	must(r.t, err)
-	r.t.Cleanup(func() {
-		p.Kill()
-		process.NoCrash(r.t, p)
-	})
-}
-
-func (r *runner) awaitReady() {
-	process.Await(r.t, "the network is ready", func() (string, error) { return r.try(r.as("status", "auditor")...) })
-}
-
-func addresses(t *testing.T, n int) (all []string) {
-	ports, err := local.FreePorts(n)
-	must(t, err)
-	for _, port := range ports {
-		all = append(all, fmt.Sprint("127.0.0.1:", port))
-	}
-	return all
 }
 
 // oldNetwork is a network of release f66bc66 on which its guide has been played.
 type oldNetwork struct {
-	runner
+	*runner
 	logURL string
 }
 
@@ -131,11 +90,13 @@ var (
 )
 
 func playOldGuide(t *testing.T) *oldNetwork {
-	source, bin, at := t.TempDir(), t.TempDir(), addresses(t, 4)
-	n := &oldNetwork{runner{t: t, program: filepath.Join(bin, "carbonledger"), dir: t.TempDir()}, "http://" + at[3]}
-	n.keys = filepath.Join(n.dir, "net", "keys")
+	source, port := t.TempDir(), process.Ports(t, 7)
+	at := []string{process.Loopback(port), process.Loopback(port + 1), process.Loopback(port + 2), process.Loopback(port + 3)}
+	n := &oldNetwork{newRunner(t, filepath.Join(t.TempDir(), "carbonledger"), t.TempDir()), "http://" + at[3]}
+	n.Env = append(n.Env, fmt.Sprint("CARBONLEDGER_BASE_PORT=", port+4))
+	n.keys = filepath.Join(n.Dir, "net", "keys")
 	must(t, release.Checkout(t.Context(), release.Format3, source))
-	tool(t).run("reader", "--out", n.program)
+	tool(t).run("reader", "--out", n.Program)
 	guide, err := os.ReadFile(filepath.Join(source, "docs", "institutions.md"))
 	more, err2 := os.ReadFile("testdata/more.sh")
 	must(t, errors.Join(err, err2))
@@ -147,45 +108,47 @@ func playOldGuide(t *testing.T) *oldNetwork {
 		blocks = append(blocks, m[1])
 	}
 	shell := func(script string) {
-		ctx, cancel := context.WithTimeout(t.Context(), 10*process.Patience)
-		defer cancel()
-		c := exec.CommandContext(ctx, "bash", "-euc", replace.Replace(script))
-		c.Dir, c.Env = n.dir, append(n.command().Env, "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-		c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-		c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
-		if out, err := c.CombinedOutput(); err != nil {
-			t.Fatalf("the old guide: %v\n%s", err, out[max(0, len(out)-3000):])
-		}
+		file, slow := filepath.Join(t.TempDir(), "guide.sh"), n.Runner
+		must(t, os.WriteFile(file, []byte(replace.Replace(script)), 0o600))
+		slow.Timeout = 10 * process.Patience
+		slow.Shell("bash -eu " + file).Must()
 	}
 	// The first block founds the network. The validators are started here instead, so that they end with the test.
 	founding := nodeLine.ReplaceAllString(blocks[0], "")
 	shell(founding)
+	network := process.New(t, filepath.Join(n.Dir, "net"), process.Options{Program: n.Program, Lease: 3 * time.Second, Status: n.status})
 	for i, name := range []string{"wuhan-1", "shanghai-1", "beijing-1"} {
-		// A long lease keeps the leader on a busy machine: the guide does not expect an election.
-		args := []string{"--data", filepath.Join(n.dir, "net", "nodes", name), "--api-listen", at[i], "--lease", "3s",
-			"--genesis", filepath.Join(n.dir, "net", "genesis.toml")}
-		if i == 0 {
-			args = append(args, "--log-listen", at[3], "--log-tokens", filepath.Join(n.dir, "net", "tokens"))
-		}
-		n.start(name, args...)
+		network.Add(&process.Validator{Name: name, Dir: network.Path("nodes", name), API: at[i]})
 	}
-	n.awaitReady()
+	network.Validators[0].Flags = []string{"--log-listen", at[3], "--log-tokens", network.Path("tokens")}
+	network.Start(network.Validators...)
 	shell(founding[strings.Index(founding, "as() {"):] + strings.Join(blocks[1:], "") + string(more))
 	return n
+}
+
+// status asks with the old program, because this build's client cannot talk to that release.
+func (n *oldNetwork) status(v *process.Validator) (*api.StatusResponse, error) {
+	return &api.StatusResponse{Serving: true}, n.Run(n.as("status --api "+v.API, "auditor")...).Err()
 }
 
 // saveLog copies the log up to the network's height into a new directory, and returns that height.
 func (n *oldNetwork) saveLog(dir string) string {
 	height := fmt.Sprint(n.ask("query holdings")["height"])
-	process.Await(n.t, "a checkpoint of height "+height, func() (string, error) {
-		out, err := n.try("audit", n.logURL, "--policy", "net/policy.txt", "--token-file", "net/keys/auditor.token", "--save", dir, "--json")
-		if err == nil && !strings.Contains(out, `"height":`+height+",") {
-			err = errors.New(out)
+	process.Until(n.T, "a checkpoint of height "+height, func() error {
+		r := n.Run("audit", n.logURL, "--policy", "net/policy.txt", "--token-file", "net/keys/auditor.token", "--save", dir, "--json")
+		if r.Code == 0 && !strings.Contains(r.Stdout, `"height":`+height+",") {
+			return errors.New(r.Stdout)
 		}
-		return out, err
+		return r.Err()
 	})
 	return height
 }
 
-// tool is cmd/migrate, run in the repository as its guide says.
-func tool(t *testing.T) *runner { return &runner{t: t, program: toolProgram, dir: "."} }
+// tool is cmd/migrate, run in the repository as its guide says. It builds the old release, for which it needs the
+// settings of Go and git.
+func tool(t *testing.T) *runner {
+	r := newRunner(t, toolProgram, ".")
+	r.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "CARBONLEDGER_") }), r.Env...)
+	r.Timeout = 10 * process.Patience
+	return r
+}
