@@ -56,7 +56,8 @@ func TestSimulation(t *testing.T) {
 						plan.seed, len(plan.steps))
 				}
 			}()
-			synctest.Test(t, func(t *testing.T) { simulate(t, plan, slog.New(slog.NewTextHandler(&logs, nil))) })
+			log := slog.New(slog.NewTextHandler(&logs, &slog.HandlerOptions{Level: slog.LevelDebug})) // Raft's level
+			synctest.Test(t, func(t *testing.T) { simulate(t, plan, log) })
 		})
 	}
 }
