@@ -10,5 +10,5 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	os.Exit(process.MainWithSmoke(m, nil, "^(TestExitCodes|TestCompletion)$"))
+	os.Exit(process.MainWithSmoke(m, "^(TestExitCodes|TestCompletion)$"))
 }

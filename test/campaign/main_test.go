@@ -21,5 +21,5 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	os.Exit(process.MainWithSmoke(m, nil, "^$"))
+	os.Exit(process.MainWithSmoke(m, "^$"))
 }

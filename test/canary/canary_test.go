@@ -22,7 +22,7 @@ import (
 
 var protocol = flag.Uint("protocol", uint(state.ProtocolVersion), "protocol version of the network")
 
-func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
+func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 func TestCanary(t *testing.T) {
 	longtest.Slow(t)

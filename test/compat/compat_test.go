@@ -18,7 +18,7 @@ import (
 
 var record = flag.String("record", "", "write answers.json and surface/ of the new set with this `name`")
 
-func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
+func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 func TestReleases(t *testing.T) {
 	longtest.Slow(t)

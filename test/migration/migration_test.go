@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	if flag.Parse(); !*oldRelease {
 		os.Exit(m.Run())
 	}
-	os.Exit(process.Main(m, nil))
+	os.Exit(process.Main(m))
 }
 
 func TestMigration(t *testing.T) {

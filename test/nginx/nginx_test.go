@@ -24,7 +24,7 @@ import (
 	"carbonledger/test/process"
 )
 
-func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
+func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 // deployment is one validator and the public site, behind nginx.
 type deployment struct {

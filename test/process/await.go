@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"carbonledger/cli/local"
 )
 
 // Patience bounds every wait: what takes longer has failed.
@@ -106,13 +104,4 @@ func PlainSpaces(s string) string {
 		}
 	}
 	return all.String()
-}
-
-// NoCrash fails the test where this process, or an earlier one with its log, panicked or raced.
-func NoCrash(t *testing.T, p *local.Process) {
-	t.Helper()
-	log, err := os.ReadFile(p.Log)
-	if crash := local.Crash(log); err != nil || crash != "" {
-		t.Errorf("%s panicked or raced (%v):\n%s", p.Name, err, crash)
-	}
 }

@@ -1,7 +1,7 @@
 // Package process is the harness for tests that run the real program. Use it for signals, files, TLS and exit codes.
 // Protocol scenarios belong in test/cluster or test/story, where time is virtual.
 //
-//	func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
+//	func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 //
 //	func TestLeaderDies(t *testing.T) {
 //		n := process.Start(t, process.Options{Sites: process.ThreeSites()})

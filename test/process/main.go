@@ -24,10 +24,9 @@ var (
 func Program() string { return program }
 
 // Main builds the program, runs the tests, and runs those that lost a precondition once more. It returns the exit code.
-// If path is not nil, it is set to [Program] before the tests start.
-func Main(m *testing.M, path *string) int {
+func Main(m *testing.M) int {
 	flag.Parse()
-	code, err := run(m, path)
+	code, err := run(m)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
@@ -36,7 +35,7 @@ func Main(m *testing.M, path *string) int {
 }
 
 // MainWithSmoke is Main for a long suite. Without -long or -run it runs only the tests that match the pattern smoke.
-func MainWithSmoke(m *testing.M, path *string, smoke string) int {
+func MainWithSmoke(m *testing.M, smoke string) int {
 	flag.Parse()
 	if selected := flag.Lookup("test.run").Value; !*long && selected.String() == "" {
 		if err := selected.Set(smoke); err != nil {
@@ -44,19 +43,16 @@ func MainWithSmoke(m *testing.M, path *string, smoke string) int {
 			return 1
 		}
 	}
-	return Main(m, path)
+	return Main(m)
 }
 
-func run(m *testing.M, path *string) (code int, err error) {
+func run(m *testing.M) (code int, err error) {
 	dir, err := os.MkdirTemp("", "carbonledger-test-")
 	if err != nil {
 		return 1, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	program = filepath.Join(dir, "carbonledger")
-	if path != nil {
-		*path = program
-	}
 	if err := provideProgram(); err != nil {
 		return 1, err
 	}

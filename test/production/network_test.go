@@ -17,7 +17,7 @@ import (
 	"carbonledger/tx"
 )
 
-func TestMain(m *testing.M) { os.Exit(process.Main(m, nil)) }
+func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 const softHSM = "/usr/lib/softhsm/libsofthsm2.so"
 

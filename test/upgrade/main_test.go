@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 	}
 	code := 1
 	if err == nil {
-		code = process.Main(m, nil)
+		code = process.Main(m)
 	}
 	if err := errors.Join(err, os.RemoveAll(dir)); err != nil {
 		fmt.Fprintln(os.Stderr, err)
