@@ -10,11 +10,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 
+	"carbonledger/test/process"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 	"carbonledger/tx/proof"
@@ -24,38 +24,30 @@ import (
 // next, takes receipts of both, and refuses what the end of the first age made void. A second
 // age that somebody else began, behind another history or with another key, it refuses too.
 func TestVerifierAcrossRefounding(t *testing.T) {
-	l := newLive(t)
-	l.startAll()
-	l.awaitSize(1)
+	l := startLive(t, process.Options{Sites: process.ThreeSites()})
 	third := l.addKey("auditor", tx.Ed25519)
 	l.approveRestriction()
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
-	kept := l.deposits(3)
-	l.awaitSize(int(kept.Index) + 1)
-	l.receipt(l.nodes[0], kept, in("kept.tlog-proof"))
+	kept := l.publish(3)
+	l.saveReceipt(kept, in("kept.tlog-proof"))
 	// Shanghai survives, and misses the last transactions.
-	survivor := l.nodes[1]
-	survivor.stop()
-	void := l.deposits(2)
-	l.nodes[0].awaitEntry(t, int(void.Index))
-	l.receipt(l.nodes[0], void, in("void.tlog-proof"))
-	l.nodes[0].stop()
-	l.nodes[2].stop()
+	survivor := l.Validators[1]
+	l.Stop(survivor)
+	l.AwaitServing()
+	l.saveReceipt(l.publish(2), in("void.tlog-proof"))
+	l.Stop(l.Others(survivor)...)
+	l.Forget(l.Others(survivor)...)
 
 	logKey := l.refound(survivor, third, dir)
-	l.start(survivor)
-	l.awaitOutput("accepted at height", "deposit", "--to", "entity-1", "--yuan", "7", "--party", "bank", "--key", l.file("keys/bank.key"), "--cosign", l.file("keys/bank-2.key"),
-		"--reference", "later", "--api", survivor.api, "--genesis", l.file("genesis.toml"), "--refounding", in("signed.tx"), "--yes")
-	later := int(kept.Index) + 2 // behind the refounding
-	survivor.awaitEntry(t, later)
-	l.run("audit", "http://"+survivor.log, "--genesis", l.file("genesis.toml"), "--policy", in("policy.txt"), "--refounding", in("signed.tx"),
-		"--token-file", l.file("keys/auditor.token"), "--save", in("copy"))
-	l.run("receipt", "get", strconv.Itoa(later), "--log", in("copy"), "--genesis", l.file("genesis.toml"), "--refounding", in("signed.tx"), "--out", in("later.tlog-proof"))
-	survivor.stop()
+	l.Start(survivor)
+	later := l.publish(1)
+	l.Audit(l.Validators, "--policy", in("policy.txt"), "--refounding", in("signed.tx"), "--save", in("copy")).Must()
+	l.run("receipt", "get", fmt.Sprint(later.Index), "--log", in("copy"), "--genesis", l.Genesis, "--refounding", in("signed.tx"), "--out", in("later.tlog-proof"))
+	l.Stop(survivor)
 
 	verify := func(log, policy string, more ...string) (string, error) {
-		return python(t, "verify.py", append([]string{"--genesis", l.file("genesis.toml"), "--log", log, "--policy", policy, "--policy", l.file("policy.txt")}, more...)...)
+		return python(t, "verify.py", append([]string{"--genesis", l.Genesis, "--log", log, "--policy", policy, "--policy", l.Path("policy.txt")}, more...)...)
 	}
 	out, err := verify(in("copy"), in("policy.txt"), "--receipt", in("kept.tlog-proof"))
 	if want := regexp.MustCompile(fmt.Sprintf(`^OK log of size \d+, height \d+, age 2\nOK receipt: index %d, `, kept.Index)); err != nil || !want.MatchString(out) {
@@ -72,12 +64,12 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 	}
 	out, err = verify(in("copy"), in("policy.txt"), "--receipt", in("void.tlog-proof"))
 	refuses("a void receipt", "the receipt is void", out, err)
-	out, err = verify(in("copy"), l.file("policy.txt"))
+	out, err = verify(in("copy"), l.Path("policy.txt"))
 	refuses("the policy of the first age", "no checkpoint of this log", out, err)
-	out, err = python(t, "verify.py", "--genesis", l.founded.Hash.String(), "--log", in("copy"), "--policy", in("policy.txt"))
+	out, err = python(t, "verify.py", "--genesis", l.Founding.Hash.String(), "--log", in("copy"), "--policy", in("policy.txt"))
 	refuses("a refounding whose signers nobody can know", "give the genesis document", out, err)
 
-	all := append(l.keys("ministry", "ministry-2", "registry", "registry-2", "auditor"), third)
+	all := slices.Concat(l.Keys("ministry"), l.Keys("registry"), []tx.PrivateKey{l.Keys("auditor")[0], third})
 	other, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
 	if err != nil {
 		t.Fatal(err)
@@ -92,10 +84,10 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 		{"no auditor", "two persons of a party that is auditor", func(*tx.Refound) {}, all[:4], logKey},
 		{"one person of the registry", "two persons of a party that is registry", func(*tx.Refound) {}, append(all[:3:3], all[4:]...), logKey},
 		{"one person of the ministry", "two persons of the ministry", func(*tx.Refound) {}, all[1:], logKey},
-		{"banks in the place of auditors", "two persons of a party that is auditor", func(*tx.Refound) {}, append(all[:4:4], l.bank...), logKey},
+		{"banks in the place of auditors", "two persons of a party that is auditor", func(*tx.Refound) {}, append(all[:4:4], l.Keys("bank")...), logKey},
 		{"another root", "its root is not that of the entries", func(r *tx.Refound) { r.Kept.Root[0] ^= 1 }, all, logKey},
 		{"another hash", "a history that ends elsewhere", func(r *tx.Refound) { r.Kept.Hash[0] ^= 1 }, all, logKey},
-		{"the log's old name", "the refounding gives the log no name", func(r *tx.Refound) { r.LogOrigin = l.founded.LogOrigin }, all, logKey},
+		{"the log's old name", "the refounding gives the log no name", func(r *tx.Refound) { r.LogOrigin = l.Founding.LogOrigin }, all, logKey},
 		{"another's log key", "with a key that is not its own", func(*tx.Refound) {}, all, other},
 	} {
 		forged := in(fmt.Sprintf("forged-%d", i))
@@ -111,8 +103,8 @@ func TestVerifierAcrossRefounding(t *testing.T) {
 
 // refound lets the register go on from what a stopped validator has, with the program's own
 // commands. The log's new key, refounding and policy are in dir.
-func (l *live) refound(n *liveNode, auditor tx.PrivateKey, dir string) tx.PrivateKey {
-	l.t.Helper()
+func (l live) refound(v *process.Validator, auditor tx.PrivateKey, dir string) tx.PrivateKey {
+	l.T.Helper()
 	in := func(name string) string { return filepath.Join(dir, name) }
 	key, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
 	if err == nil {
@@ -122,72 +114,60 @@ func (l *live) refound(n *liveNode, auditor tx.PrivateKey, dir string) tx.Privat
 		err = keyfile.Write(in("auditor-3.key"), auditor, "", keyfile.Options{Unprotected: true})
 	}
 	if err != nil {
-		l.t.Fatal(err)
+		l.T.Fatal(err)
 	}
-	data, genesis := l.file("nodes/"+n.name), l.file("genesis.toml")
+	data, genesis := v.Dir, l.Genesis
 	l.run("recover", "plan", data, "--genesis", genesis, "--log-key", key.Public().String(), "--document", "D-9", "--off", "burnt", "--out", in("refound.tx"), "--policy", in("policy.txt"))
-	cosign := []string{"cosign", in("refound.tx"), "--genesis", genesis, "--out", in("signed.tx"), "--key", l.file("keys/ministry.key"), "--cosign", in("auditor-3.key"), "--yes"}
+	cosign := []string{"cosign", in("refound.tx"), "--genesis", genesis, "--out", in("signed.tx"), "--key", l.Path("keys/ministry.key"), "--cosign", in("auditor-3.key"), "--yes"}
 	for _, name := range []string{"ministry-2", "registry", "registry-2", "auditor"} {
-		cosign = append(cosign, "--cosign", l.file("keys/"+name+".key"))
+		cosign = append(cosign, "--cosign", l.Path("keys/"+name+".key"))
 	}
 	l.run(cosign...)
 	l.run("recover", "apply", in("signed.tx"), "--genesis", genesis, "--data", data, "--log-key", in("log.key"))
+	if l.Refounding, err = os.ReadFile(in("signed.tx")); err != nil {
+		l.T.Fatal(err)
+	}
 	return key
 }
 
-func (l *live) receipt(n *liveNode, of tx.Receipt, file string) {
-	l.t.Helper()
-	l.run("receipt", "get", fmt.Sprintf("%x", of.Id), "--out", file, "--api", n.api, "--genesis", l.file("genesis.toml"), "--party", "bank", "--key", l.file("keys/bank.key"))
-}
-
-// awaitEntry waits until a node has published an entry.
-func (n *liveNode) awaitEntry(t *testing.T, index int) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); sizeOf(n.checkpoint()) <= index; time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s does not publish entry %d", n.name, index)
-		}
-	}
-}
-
 // forge writes the log of a copy anew with another refounding in it, and returns a policy for it.
-func (l *live) forge(from, to string, change func(*tx.Refound), signers []tx.PrivateKey, key tx.PrivateKey) (policy string) {
-	l.t.Helper()
+func (l live) forge(from, to string, change func(*tx.Refound), signers []tx.PrivateKey, key tx.PrivateKey) (policy string) {
+	l.T.Helper()
 	bundles, err := filepath.Glob(filepath.Join(from, "tile", "entries", "000.p", "*"))
 	if err != nil || len(bundles) != 1 {
-		l.t.Fatal(bundles, err)
+		l.T.Fatal(bundles, err)
 	}
 	rest, err := os.ReadFile(bundles[0])
 	if err != nil {
-		l.t.Fatal(err)
+		l.T.Fatal(err)
 	}
-	s, origin := newSynthLog(l.t), ""
+	s, origin := newSynthLog(l.T), ""
 	for len(rest) > 0 {
 		end := 2 + int(binary.BigEndian.Uint16(rest))
 		entry := rest[2:end]
 		rest = rest[end:]
 		r, err := tx.DecodeRecord(entry)
 		if err != nil {
-			l.t.Fatal(err)
+			l.T.Fatal(err)
 		}
 		if r.Head != nil && r.Head.Refounding {
 			t, err := tx.Decode(r.Transaction)
 			if err != nil {
-				l.t.Fatal(err)
+				l.T.Fatal(err)
 			}
 			o := t.Body.Operations[0].GetRefound()
 			origin = o.LogOrigin
 			change(o)
-			if r.Transaction, err = tx.NewTransaction(l.founded.Hash, &t.Body, signers...); err != nil {
-				l.t.Fatal(err)
+			if r.Transaction, err = tx.NewTransaction(l.Founding.Hash, &t.Body, signers...); err != nil {
+				l.T.Fatal(err)
 			}
-			id, err := tx.TransactionID(l.founded.Hash, r.Transaction)
+			id, err := tx.TransactionID(l.Founding.Hash, r.Transaction)
 			if err != nil {
-				l.t.Fatal(err)
+				l.T.Fatal(err)
 			}
 			r.Receipt.Id = id[:]
 			if entry, err = r.Marshal(); err != nil {
-				l.t.Fatal(err)
+				l.T.Fatal(err)
 			}
 		}
 		s.add(entry)
@@ -196,17 +176,17 @@ func (l *live) forge(from, to string, change func(*tx.Refound), signers []tx.Pri
 	for name, b := range s.files {
 		file := filepath.Join(to, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-			l.t.Fatal(err)
+			l.T.Fatal(err)
 		}
-		writeToolFile(l.t, file, b)
+		writeToolFile(l.T, file, b)
 	}
 	c, secret := proof.Checkpoint{Origin: origin, Size: uint64(len(s.leaves)), Root: proof.Hash(s.root())}, ed25519.NewKeyFromSeed(key.Secret())
 	line, err := c.SignOrigin(secret)
 	if err != nil {
-		l.t.Fatal(err)
+		l.T.Fatal(err)
 	}
-	writeToolFile(l.t, filepath.Join(to, "checkpoint"), c.Note(line))
+	writeToolFile(l.T, filepath.Join(to, "checkpoint"), c.Note(line))
 	policy = to + ".policy"
-	writeToolFile(l.t, policy, []byte("log "+proof.OriginVKey(origin, key.Public().Key)+"\nquorum none\n"))
+	writeToolFile(l.T, policy, []byte("log "+proof.OriginVKey(origin, key.Public().Key)+"\nquorum none\n"))
 	return policy
 }

@@ -5,16 +5,19 @@ package foreign
 import (
 	"context"
 	"flag"
+	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"carbonledger/node/api"
 	"carbonledger/node/audit"
+	"carbonledger/test/process"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
+
+	"golang.org/x/sync/errgroup"
 )
 
 var lagTime = flag.Duration("lag", 10*time.Second, "for how long the lag of a copy in S3 is measured; 5m is what the project promises")
@@ -24,15 +27,19 @@ const (
 	loadRate = 1000
 	// mostLag is how far a copy may be behind.
 	mostLag = 2 * time.Second
+	// mostUnanswered bounds the requests in flight, so that a busy machine lowers the rate and is not overloaded.
+	mostUnanswered = 30
 	// outage is how long the S3 server is dead.
 	outage = 5 * time.Second
 )
 
-// load sends transactions at an even pace, whether or not those before are answered.
+// load sends transactions at an even pace, without waiting for each answer.
 type load struct {
-	l    *live
-	stop context.CancelFunc
-	done chan error
+	l      live
+	client *api.Client
+	bank   []tx.PrivateKey
+	stop   context.CancelFunc
+	done   chan error
 
 	mu sync.Mutex
 	// open are entries in the order of the log that the copy did not have yet when it was
@@ -47,53 +54,39 @@ type acknowledged struct {
 	at    time.Time
 }
 
-func (l *live) load() *load {
-	ctx, cancel := context.WithCancel(l.t.Context())
-	d := &load{l: l, stop: cancel, done: make(chan error, 1)}
+func (l live) load() *load {
+	ctx, cancel := context.WithCancel(l.T.Context())
+	d := &load{l: l, client: l.Client(""), bank: l.Keys("bank"), stop: cancel, done: make(chan error, 1)}
 	go func() { d.done <- d.run(ctx) }()
-	l.t.Cleanup(cancel)
+	l.T.Cleanup(cancel)
 	return d
 }
 
-// run sends ten requests a second until ctx is done, and then waits for their answers.
-func (d *load) run(ctx context.Context) (failed error) {
+// run sends ten requests a second until ctx is done or one fails, and then waits for their answers.
+func (d *load) run(ctx context.Context) error {
 	began := time.Now()
-	var all sync.WaitGroup
-	defer all.Wait()
-	wrong := make(chan error, 1)
-	for number := 0; ; number++ {
-		select {
-		case <-ctx.Done():
-			return nil
-		case err := <-wrong:
-			return err
-		case <-time.After(time.Until(began.Add(time.Duration(number) * time.Second / 10))): // a ticker leaves out what a busy machine was late for
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(mostUnanswered)
+	const interval = time.Second / 10
+	pace := time.NewTicker(interval)
+	defer pace.Stop()
+	for sent := 0; ctx.Err() == nil; <-pace.C {
+		// A ticker drops the ticks that a busy machine was late for, so the count follows the clock.
+		for due := int(time.Since(began) / interval); sent <= due && ctx.Err() == nil; sent++ {
+			all.Go(d.send)
 		}
-		all.Go(func() {
-			if err := d.send(number); err != nil {
-				select {
-				case wrong <- err:
-				default:
-				}
-			}
-		})
 	}
+	return all.Wait()
 }
 
-func (d *load) send(number int) error {
-	var raws [][]byte
-	for i := range loadRate / 10 {
-		raw, err := tx.NewTransaction(d.l.founded.Hash, &tx.Body{ChainId: d.l.founded.ChainID, Party: "bank", Reference: "load-" + strconv.Itoa(number) + "-" + strconv.Itoa(i), Operations: []tx.Operation{
-			{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: "entity-1", Amount: 1}}},
-		}}, d.l.bank...)
-		if err != nil {
-			return err
-		}
-		raws = append(raws, raw)
+func (d *load) send() error {
+	raws, err := d.l.signDeposits(loadRate/10, d.bank)
+	if err != nil {
+		return err
 	}
-	ctx, cancel := context.WithTimeout(d.l.t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(d.l.T.Context(), process.Patience)
 	defer cancel()
-	receipts, err := d.l.client.Submit(ctx, raws)
+	receipts, err := d.client.Submit(ctx, raws)
 	if err != nil {
 		return err
 	}
@@ -115,11 +108,11 @@ func (d *load) send(number int) error {
 type lag struct{ copied, published time.Duration }
 
 func (d *load) lag(copied audit.Log) (l lag, err error) {
-	note, err := copied.Get(d.l.t.Context(), proof.CheckpointPath)
+	note, err := copied.Get(d.l.T.Context(), proof.CheckpointPath)
 	if err != nil {
 		return l, err
 	}
-	inCopy, inLog, now := uint64(sizeOf(string(note))), uint64(sizeOf(d.l.nodes[0].checkpoint())), time.Now()
+	inCopy, inLog, now := sizeOf(string(note)), sizeOf(checkpointOf(d.l.Active()[0])), time.Now()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.open = slices.DeleteFunc(d.open, func(a acknowledged) bool { return a.index < inCopy })
@@ -132,13 +125,15 @@ func (d *load) lag(copied audit.Log) (l lag, err error) {
 	return l, nil
 }
 
-// watch asks for the lag again and again, for so long.
+// watch samples the lag for a length of time.
 func (d *load) watch(copied audit.Log, during time.Duration) (behind, published []time.Duration) {
-	d.l.t.Helper()
-	for end := time.Now().Add(during); time.Now().Before(end); awaitTick() {
+	d.l.T.Helper()
+	samples := time.NewTicker(20 * time.Millisecond)
+	defer samples.Stop()
+	for end := time.Now().Add(during); len(behind) == 0 || time.Now().Before(end); <-samples.C {
 		l, err := d.lag(copied)
 		if err != nil {
-			d.l.t.Fatal(err)
+			d.l.T.Fatal(err)
 		}
 		behind, published = append(behind, l.copied), append(published, l.published)
 	}
@@ -152,20 +147,28 @@ func part(sorted []time.Duration, of int) time.Duration {
 	return sorted[(len(sorted)-1)*of/1000].Round(time.Millisecond)
 }
 
-func awaitTick() { time.Sleep(20 * time.Millisecond) }
+// size returns the size of the log as far as there are receipts.
+func (d *load) size() uint64 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.end
+}
 
-// awaitLevel waits until the copy is as near as it has to be.
-func (d *load) awaitLevel(copied audit.Log) {
-	d.l.t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; awaitTick() {
-		l, err := d.lag(copied)
-		if err == nil && l.copied <= mostLag {
-			return
+// awaitReceipts waits until the log has grown by count entries.
+func (d *load) awaitReceipts(count uint64) {
+	d.l.T.Helper()
+	want := d.size() + count
+	process.Until(d.l.T, fmt.Sprint("receipts up to size ", want), func() error {
+		select {
+		case err := <-d.done:
+			d.l.T.Fatalf("the load has ended: %v", err)
+		default:
 		}
-		if time.Now().After(deadline) {
-			d.l.t.Fatalf("the copy stays behind: %+v, %v", l, err)
+		if size := d.size(); size < want {
+			return fmt.Errorf("they end at %d", size)
 		}
-	}
+		return nil
+	})
 }
 
 // TestLagOfCopy: under 1,000 transactions a second a copy in S3 is never more than two
@@ -175,19 +178,20 @@ func (d *load) awaitLevel(copied audit.Log) {
 func TestLagOfCopy(t *testing.T) {
 	s := newS3(t)
 	copied := s.open("copy")
-	l := newLive(t, "--parameter", "quota.office=0") // one bank sends all
-	for _, n := range l.nodes {
-		n.flags = []string{"--profile", "wan"} // checkpoints are a second apart, as in a real network
-	}
-	l.startAll()
-	l.awaitSize(1)
+	l := startLive(t, process.Options{
+		Sites: process.ThreeSites(), Env: s.env(), AnyLeader: true,
+		InitFlags: []string{"--parameter", "quota.office=0"}, // one bank sends all
+		NodeFlags: []string{"--profile", "wan"},              // checkpoints are a second apart, as in a real network
+	})
 	backup := l.follow("500ms", s.address("copy"))
-	backup.awaitCopy(copied, 1)
+	backup.awaitCopy(copied, 0)
 	began := time.Now()
 	d := l.load()
-	d.awaitLevel(copied)
+	catchUp := func() { backup.awaitCopy(copied, d.size()-1) }
+	d.awaitReceipts(6 * proof.TileWidth) // for the object that is changed at the end
+	catchUp()
 	behind, published := d.watch(copied, *lagTime)
-	rate := float64(d.end) / time.Since(began).Seconds()
+	rate := float64(d.size()) / time.Since(began).Seconds()
 	t.Logf("%s at %.0f transactions a second: the copy in S3 is behind by %v (median), %v (99 %%), %v (most); the checkpoints of the validators by %v, %v, %v",
 		*lagTime, rate, part(behind, 500), part(behind, 990), part(behind, 1000), part(published, 500), part(published, 990), part(published, 1000))
 	goals := *lagTime >= time.Minute // a short run on a busy machine says little
@@ -198,16 +202,17 @@ func TestLagOfCopy(t *testing.T) {
 		t.Errorf("the copy was %v behind, more than %v", most, mostLag)
 	}
 
-	s.stop()
-	awaitPast(time.Now().Add(outage))
+	s.server.Kill()
+	process.HoldFault(outage)
+	d.awaitReceipts(1)
 	s.start()
 	back := time.Now()
-	d.awaitLevel(copied)
-	t.Logf("the S3 server was dead for %v; the copy is near again %v after it came back", outage, time.Since(back).Round(time.Millisecond))
+	catchUp()
+	t.Logf("the S3 server was dead for %v; the copy has caught up %v after it came back", outage, time.Since(back).Round(time.Millisecond))
 	// The log that the backup asks first does not answer any more.
-	l.nodes[0].kill()
-	l.nodes = l.nodes[1:]
-	d.awaitLevel(copied)
+	l.Kill(l.Validators[0])
+	d.awaitReceipts(loadRate)
+	catchUp()
 	behind, published = d.watch(copied, outage)
 	t.Logf("without one validator the copy is behind by %v (median), %v (most); the checkpoints by %v, %v", part(behind, 500), part(behind, 1000), part(published, 500), part(published, 1000))
 	if most := part(behind, 500); goals && most > mostLag {
@@ -217,16 +222,9 @@ func TestLagOfCopy(t *testing.T) {
 	if err := <-d.done; err != nil {
 		t.Fatalf("the load: %v", err)
 	}
-	backup.awaitCopy(copied, int(d.end))
-	if err := backup.end(); err != nil {
-		t.Errorf("the backup ended with %v:\n%s", err, backup.said.String())
-	}
-	audited := []string{"audit", s.address("copy"), "--genesis", l.file("genesis.toml"), "--policy", l.file("policy.txt")}
-	l.run(audited...)
+	catchUp()
+	backup.end()
+	l.audit(s.address("copy")).Must()
 	s.alter("copy/tile/entries/005")
-	if out, err := runTool(t, l.program, audited...); err == nil || !strings.Contains(out, "tile/entries/005 of "+s.address("copy")+" is damaged") {
-		t.Errorf("a changed object: %v\n%s", err, out)
-	}
+	l.audit(s.address("copy")).Want(1, "tile/entries/005 of "+s.address("copy")+" is damaged")
 }
-
-func awaitPast(moment time.Time) { time.Sleep(time.Until(moment)) }

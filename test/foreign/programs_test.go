@@ -3,19 +3,16 @@
 package foreign
 
 import (
-	"bytes"
-	"context"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/test/process"
 )
 
 // TestPrograms runs the programs that docs/reference/client-examples.md shows, as they stand there: each submits a file,
@@ -54,19 +51,14 @@ func TestPrograms(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		c := exec.CommandContext(ctx, p.run[0], append(p.run[1:], h.URL+"/busy", h.URL+"/ledger/")...)
-		var out, errOut bytes.Buffer
-		c.Dir, c.Stdout, c.Stderr, c.WaitDelay = dir, &out, &errOut, 5*time.Second
-		err = c.Run()
-		cancel()
-		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+		r := process.Runner{T: t, Program: p.run[0], Dir: dir}.Run(append(p.run[1:], h.URL+"/busy", h.URL+"/ledger/")...)
+		lines := strings.Split(r.Text(), "\n")
 		if height == "" {
 			height = lines[0]
 		}
-		if err != nil || !regexp.MustCompile(`^accepted +at height \d+$`).MatchString(lines[0]) || strings.Join(strings.Fields(lines[0]), " ") != strings.Join(strings.Fields(height), " ") ||
+		if r.Code != 0 || !regexp.MustCompile(`^accepted +at height \d+$`).MatchString(lines[0]) || strings.Join(strings.Fields(lines[0]), " ") != strings.Join(strings.Fields(height), " ") ||
 			!strings.Contains(lines[len(lines)-1], "deposit") || len(lines) < 3 {
-			t.Errorf("%s: %v\n%s%s", p.language, err, &out, &errOut)
+			t.Errorf("%s: exit code %d\n%s", p.language, r.Code, r.Output())
 		}
 	}
 }

@@ -3,18 +3,22 @@
 package foreign
 
 import (
+	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
-	"strconv"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"carbonledger/genesis"
-	"carbonledger/node/api"
+	"carbonledger/test/process"
 	"carbonledger/tx"
 )
+
+var timeRecovery = flag.Bool("time-recovery", false, "measure the recovery from S3 with the usual lease, and fail if it is slow; needs an idle machine")
 
 // mostRefounding is how long it may take from the first command until the register is at
 // three sites again.
@@ -23,144 +27,102 @@ const mostRefounding = time.Minute
 // TestOnlyS3IsLeft: five validators at three sites are destroyed with their disks. The same
 // register goes on from the copy in S3, at three new machines.
 func TestOnlyS3IsLeft(t *testing.T) {
-	t.Setenv("CARBONLEDGER_PASSPHRASE", "a long passphrase") // of the new keys
 	s := newS3(t)
-	copied := s.open("copy")
-	l := newLiveAt(t, []string{"Wuhan", "Wuhan", "Shanghai", "Shanghai", "Beijing"})
-	l.startAll()
+	options := process.Options{Sites: process.FiveSites(), Env: append(s.env(), passphrase)}
+	if *timeRecovery {
+		options.Lease, options.AnyLeader = 400*time.Millisecond, true // as in the profile "loopback"
+	}
+	l := startLive(t, options)
 	backup := l.follow("1s", s.address("copy"))
 	shown := map[string]tx.Receipt{} // by their files
 	for i, count := range []int{1, 700, 2300} {
 		file := filepath.Join(t.TempDir(), fmt.Sprint(i))
-		shown[file] = l.deposits(count)
-		l.run("receipt", "get", fmt.Sprintf("%x", shown[file].Id), "--out", file, "--api", l.nodes[0].api, "--genesis", l.file("genesis.toml"), "--party", "bank", "--key", l.file("keys/bank.key"))
+		shown[file] = l.publish(count)
+		l.saveReceipt(shown[file], file)
+		backup.awaitCopy(s.open("copy"), shown[file].Index)
 	}
-	backup.awaitCopy(copied, l.awaitSize(3002))
-	for _, n := range l.nodes {
-		n.kill()
-	}
-	if err := os.RemoveAll(l.file("nodes")); err != nil {
+	l.Kill(l.Validators...)
+	l.Forget(l.Validators...)
+	if err := os.RemoveAll(l.Path("nodes")); err != nil {
 		t.Fatal(err)
 	}
-	if err := backup.end(); err != nil {
-		t.Error(err)
-	}
-	before := l.run("audit", s.address("copy"), "--genesis", l.file("genesis.toml"), "--policy", l.file("policy.txt"))
+	backup.end()
+	before := l.audit(s.address("copy")).Must()
 
 	began := time.Now()
 	l.refoundFrom(s.address("copy"), shown)
-	for _, n := range l.nodes[1:] {
-		l.run("validator", "set", "@"+l.file(n.name+".line"), "--voter", "--api", l.nodes[0].api, "--genesis", l.file("genesis.toml"),
-			"--party", "ministry", "--key", l.file("keys/ministry.key"), "--cosign", l.file("keys/ministry-2.key"), "--yes")
+	for _, v := range l.Validators[1:] {
+		l.Promote(v)
 	}
-	l.awaitOutput("Any one site may fail now", "status", "--api", l.nodes[0].api, "--data", l.file("nodes/"+l.nodes[0].name), "--genesis", l.file("genesis.toml"))
-	l.deposits(1)
+	l.awaitStatusText("Any one site may fail now", l.Validators[0])
+	last := l.deposits(1)
 	took := time.Since(began)
-	t.Logf("from a copy of %s entries to three sites, of which any may fail, and a transaction: %v", valueOf(before, "size"), took.Round(10*time.Millisecond))
-	if took > mostRefounding {
+	t.Logf("from a copy of %s entries to three sites, of which any may fail, and a transaction: %v", before.Field("size"), took.Round(10*time.Millisecond))
+	if *timeRecovery && took > mostRefounding {
 		t.Errorf("it took %v, more than %v", took, mostRefounding)
 	}
+	l.awaitEntry(last.Index)
 	l.sameRegister(before, shown)
 }
 
 // refoundFrom makes three new validators; the first has the copy's history, and the register goes
 // on with it. The others follow, without a vote yet.
-func (l *live) refoundFrom(archive string, shown map[string]tx.Receipt) {
-	l.t.Helper()
-	run := func(args ...string) string { return l.run(append(args, "--genesis", l.file("genesis.toml"))...) }
+func (l live) refoundFrom(archive string, shown map[string]tx.Receipt) {
+	l.T.Helper()
+	run := func(args ...string) process.Result { return l.CLI.Run(append(args, "--genesis", l.Genesis)...).Must() }
 	// Here one machine does the work of three, and of people who do theirs at the same time:
 	// opening keys costs it less than theirs, which take a second for each.
 	const cheap = "--work-factor=10"
-	l.run("keys", "new", l.file("origin-2.key"), cheap)
-	l.nodes = nil
+	l.run("keys", "new", l.Path("origin-2.key"), cheap)
 	for _, site := range []string{"Beijing", "Wuhan", "Shanghai"} {
-		n := &liveNode{name: strings.ToLower(site) + "-new", api: freeAddress(l.t), log: freeAddress(l.t)}
-		_, port, _ := strings.Cut(freeAddress(l.t), ":")
-		line := l.run("init", "node", "--dir", l.file("nodes/"+n.name), "--name", n.name, "--site", site, "--p2p", "/ip4/127.0.0.1/tcp/"+port, cheap)
-		writeToolFile(l.t, l.file(n.name+".line"), []byte(line))
-		l.nodes = append(l.nodes, n)
+		l.NewValidator(strings.ToLower(site)+"-new", site)
 	}
-	first := l.file("nodes/" + l.nodes[0].name)
-	run("rebuild", archive, "--data", first, "--policy", l.file("policy.txt"))
+	first := l.Validators[0].Dir
+	run("rebuild", archive, "--data", first, "--policy", l.Path("policy.txt"))
 	plan := []string{
 		"recover", "plan", first, archive, "--document", "MEE-2026-41", "--off", "all machine rooms burnt down",
-		"--log-key", strings.TrimSpace(l.run("keys", "show", l.file("origin-2.key"))), "--out", l.file("refound.tx"), "--policy", l.file("policy-2.txt"),
+		"--log-key", strings.TrimSpace(l.run("keys", "show", l.Path("origin-2.key"))), "--out", l.Path("refound.tx"), "--policy", l.Path("policy-2.txt"),
 	}
-	for _, n := range l.nodes[1:] {
-		plan = append(plan, "--validators", "@"+l.file(n.name+".line"))
+	for _, v := range l.Validators[1:] {
+		plan = append(plan, "--validators", v.Descriptor)
 	}
 	for receipt := range shown {
 		plan = append(plan, "--receipt", receipt)
 	}
-	if out := run(plan...); valueOf(out, "entries lost") != "0" {
-		l.t.Errorf("the plan loses something:\n%s", out)
+	if out := run(plan...); out.Field("entries lost") != "0" {
+		l.T.Errorf("the plan loses something:\n%s", out.Output())
 	}
-	cosign := []string{"cosign", l.file("refound.tx"), "--out", l.file("signed.tx"), "--yes", "--key", l.file("keys/ministry.key")}
+	cosign := []string{"cosign", l.Path("refound.tx"), "--out", l.Path("signed.tx"), "--yes", "--key", l.Path("keys/ministry.key")}
 	for _, person := range []string{"ministry-2", "registry", "registry-2", "auditor", "auditor-2"} {
-		cosign = append(cosign, "--cosign", l.file("keys/"+person+".key"))
+		cosign = append(cosign, "--cosign", l.Path("keys/"+person+".key"))
 	}
 	run(cosign...)
-	run("recover", "apply", l.file("signed.tx"), "--data", first, "--log-key", l.file("origin-2.key"))
-	signed, err := os.ReadFile(l.file("signed.tx"))
-	if err != nil {
-		l.t.Fatal(err)
+	run("recover", "apply", l.Path("signed.tx"), "--data", first, "--log-key", l.Path("origin-2.key"))
+	l.Refounding = []byte(l.read("signed.tx"))
+	for _, v := range l.Validators[1:] {
+		writeToolFile(l.T, filepath.Join(v.Dir, "refounding.tx"), l.Refounding)
+		writeToolFile(l.T, filepath.Join(v.Dir, "origin.key"), []byte(l.read("origin-2.key")))
 	}
-	key, err := os.ReadFile(l.file("origin-2.key"))
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	for _, n := range l.nodes[1:] {
-		writeToolFile(l.t, l.file("nodes/"+n.name+"/refounding.tx"), signed)
-		writeToolFile(l.t, l.file("nodes/"+n.name+"/origin.key"), key)
-	}
-	l.startAll()
-	for _, n := range l.nodes {
-		l.run(append(l.status(n), "--wait")...)
-	}
+	l.Start(l.Validators...)
 }
 
 // sameRegister compares the register at the new machines with what an audit found in the copy,
 // and with what people were shown.
-func (l *live) sameRegister(before string, shown map[string]tx.Receipt) {
-	l.t.Helper()
-	size, err := strconv.Atoi(valueOf(before, "size"))
+func (l live) sameRegister(before process.Result, shown map[string]tx.Receipt) {
+	l.T.Helper()
+	r, err := genesis.ReadRefounding(l.Path("signed.tx"), l.Founding.Hash)
 	if err != nil {
-		l.t.Fatal(err)
+		l.T.Fatal(err)
 	}
-	r, err := genesis.ReadRefounding(l.file("signed.tx"), l.founded.Hash)
-	if err != nil {
-		l.t.Fatal(err)
+	if root := fmt.Sprintf("%x", r.Kept.Root); fmt.Sprint(r.Kept.LogSize) != before.Field("size") || root != before.Field("root") {
+		l.T.Errorf("kept are %d entries with root %s, the copy had\n%s", r.Kept.LogSize, root, before.Stdout)
 	}
-	if root := fmt.Sprintf("%x", r.Kept.Root); r.Kept.LogSize != uint64(size) || root != valueOf(before, "root") {
-		l.t.Errorf("kept are %d entries with root %s, the copy had\n%s", r.Kept.LogSize, root, before)
+	after := l.Audit(l.Validators, "--policy", l.Path("policy-2.txt"), "--refounding", l.Path("signed.tx")).Must()
+	if after.Field("genesis hash") != before.Field("genesis hash") || after.Field("verdict") != "passed" {
+		l.T.Errorf("before\n%s\nafter\n%s", before.Stdout, after.Stdout)
 	}
-	l.awaitSize(size + 2) // the refounding, and what came after it
-	audited := []string{"audit", "--genesis", l.file("genesis.toml"), "--policy", l.file("policy-2.txt"), "--token-file", l.file("keys/auditor.token"), "--refounding", l.file("signed.tx")}
-	for _, n := range l.nodes {
-		audited = append(audited, "http://"+n.log)
+	for file := range shown {
+		l.run("receipt", "verify", file, "--policy", l.Path("policy.txt"), "--genesis", l.Genesis)
 	}
-	if after := l.run(audited...); valueOf(after, "genesis hash") != valueOf(before, "genesis hash") || valueOf(after, "verdict") != "passed" {
-		l.t.Errorf("before\n%s\nafter\n%s", before, after)
-	}
-	bank, err := api.NewClient(api.ClientConfig{Addresses: []string{l.nodes[2].api}, Party: "bank", Key: &l.bank[0], Domain: l.founded.Hash})
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	defer bank.Close()
-	for file, receipt := range shown {
-		l.run("receipt", "verify", file, "--policy", l.file("policy.txt"), "--genesis", l.file("genesis.toml"))
-		if again, err := bank.GetReceipt(l.t.Context(), &api.GetReceiptRequest{Id: receipt.Id}); err != nil || !again.Receipt.Equal(&receipt) {
-			l.t.Errorf("the receipt %+v is now %+v, %v", receipt, again, err)
-		}
-	}
-}
-
-// valueOf is what a report says behind a name.
-func valueOf(report, name string) string {
-	for line := range strings.Lines(report) {
-		if value, ok := strings.CutPrefix(line, name); ok {
-			return strings.TrimSpace(value)
-		}
-	}
-	return ""
+	l.WantReceipts(slices.Collect(maps.Values(shown)))
 }

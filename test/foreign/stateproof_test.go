@@ -6,10 +6,10 @@ import (
 	"encoding/hex"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
+	"carbonledger/test/process"
 	"carbonledger/tx/proof"
 )
 
@@ -17,25 +17,19 @@ import (
 // npm package @confio/ics23, and an altered proof does not; a statement from which
 // something is left out is found out.
 func TestStateProofsOfNodes(t *testing.T) {
-	l := newLive(t, "--clock", "script", "--start", "2024-12-30T09:40:00+08:00", "--chain-id", "script-proofs")
-	l.startAll()
-	l.awaitSize(1)
+	l := startLive(t, process.Options{InitFlags: scriptClock("--start", "2024-12-30T09:40:00+08:00")})
 	as := func(party string, args ...string) string {
 		t.Helper()
-		second := l.file("keys/" + party + "-2.key")
-		if _, err := os.Stat(second); err == nil && slices.Contains(args, "--yes") {
-			args = append(args, "--cosign", second)
-		}
-		return l.run(append(args, "--api", l.nodes[1].api, "--genesis", l.file("genesis.toml"), "--party", party, "--key", l.file("keys/"+party+".key"))...)
+		return l.As(party, args...).Must().Stdout
 	}
 	as("registry", "issue", "--stage", "adjustment", "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "60000", "--document", "HB-17", "--table", strings.Repeat("ab", 32),
-		"--cosign", l.file("keys/region.key"), "--cosign", l.file("keys/region-2.key"), "--yes")
+		"--cosign", l.Path("keys/region.key"), "--cosign", l.Path("keys/region-2.key"), "--yes")
 	as("exchange", "day", "open", "2024-12-30", "--yes")
 	as("exchange", "day", "close", "2024-12-30", "--yes")
 	as("bank", "deposit", "--to", "entity-1", "--yuan", "5", "--yes")
 	as("bank", "deposit", "--to", "entity-2", "--yuan", "5", "--yes")
 
-	policy := l.file("policy.txt")
+	policy := l.Path("policy.txt")
 	file := func(name string) string { return filepath.Join(t.TempDir(), name) }
 	held, absent, statement := file("held"), file("absent"), file("statement")
 	as("entity-1", "prove", "holding", "entity-1", "CEA22", "--out", held)
@@ -46,9 +40,7 @@ func TestStateProofsOfNodes(t *testing.T) {
 	if out := l.run("prove", "verify", absent, "--policy", policy); !strings.Contains(out, "no holding") {
 		t.Errorf("no holding: %s", out)
 	}
-	if out, err := runTool(t, l.program, "prove", "holding", "entity-2", "CEA22", "--api", l.nodes[1].api, "--genesis", l.file("genesis.toml"), "--party", "entity-2", "--key", l.file("keys/entity-2.key")); err == nil || !strings.Contains(out, "shows others' records") {
-		t.Errorf("an entity was shown its neighbours: %s", out)
-	}
+	l.As("entity-2", "prove", "holding", "entity-2", "CEA22").Want(1, "shows others' records")
 	liveICS23(t, l, held, absent)
 
 	as("auditor", "take-state-root", "--yes")
@@ -81,7 +73,7 @@ func TestStateProofsOfNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	writeToolFile(t, statement+".short", short)
-	if out, err := runTool(t, l.program, "statement", "verify", statement+".short", "--policy", policy); err == nil {
+	if out, err := runTool(l.T, process.Program(), "statement", "verify", statement+".short", "--policy", policy); err == nil {
 		t.Errorf("a statement that lacks its first entry passes: %s", out)
 	}
 	if out := as("entity-1", "query", "holdings", "entity-1", "--at", "1"); !strings.Contains(out, "60,000") || !strings.Contains(out, "height 1") {
@@ -90,9 +82,9 @@ func TestStateProofsOfNodes(t *testing.T) {
 }
 
 // liveICS23 asks the npm package about proofs of existence and absence.
-func liveICS23(t *testing.T, l *live, held, absent string) {
+func liveICS23(t *testing.T, l live, held, absent string) {
 	t.Helper()
-	text, err := os.ReadFile(l.file("policy.txt"))
+	text, err := os.ReadFile(l.Path("policy.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,7 +5,6 @@ package foreign
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -20,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"carbonledger/cli/local"
+	"carbonledger/test/process"
 )
 
 const (
@@ -30,10 +29,7 @@ const (
 	verifyReceiptTool = "carbonledger/tools/foreign/verifyreceipt"
 )
 
-const (
-	buildLimit = 6 * time.Minute // the first build downloads and compiles all that the tools need
-	toolLimit  = 60 * time.Second
-)
+const buildLimit = 15 * time.Minute // the first build downloads and compiles all that the tools need
 
 var (
 	builds   = map[string]func() (string, error){}
@@ -79,19 +75,14 @@ func goBuild(importPath string) (string, error) {
 	return file, nil
 }
 
-// runTool returns what a tool printed, and an error where it exited non-zero
-// or outlasted toolLimit.
+// runTool returns what a tool printed, and an error if it exited with another code than 0.
 func runTool(t *testing.T, file string, args ...string) (string, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), toolLimit)
-	defer cancel()
-	c := exec.CommandContext(ctx, file, args...)
-	c.WaitDelay = time.Second
-	out, err := c.CombinedOutput()
-	if ctx.Err() != nil {
-		err = fmt.Errorf("not done after %v", toolLimit)
+	r := process.Runner{T: t, Program: file}.Run(args...)
+	if r.Code != 0 {
+		return r.Output(), fmt.Errorf("exit code %d", r.Code)
 	}
-	return string(out), err
+	return r.Output(), nil
 }
 
 var fsckSuccess = regexp.MustCompile(`(?m)^I.*\] Successfully fsck'd log with size \d+ and root `)
@@ -149,7 +140,7 @@ type witness struct{ name, dir, address, vkey string }
 
 func newWitness(t *testing.T, name string) *witness {
 	t.Helper()
-	w := &witness{name: name, dir: t.TempDir(), address: freeAddress(t)}
+	w := &witness{name: name, dir: t.TempDir(), address: process.FreeAddress(t)}
 	if out, err := runTool(t, buildTool(t, generateKeysTool), "--origin", name, "--out_priv", w.file("sec"), "--out_pub", w.file("pub")); err != nil {
 		t.Fatalf("generate_keys: %v\n%s", err, out)
 	}
@@ -173,64 +164,31 @@ func (w *witness) start(t *testing.T, logs ...witnessed) {
 		yaml += fmt.Sprintf("- {Origin: %q, PublicKey: %q}\n", l.origin, l.vkey)
 	}
 	writeToolFile(t, w.file("logs.yaml"), []byte(yaml))
-	c := exec.Command(buildTool(t, omniwitnessTool), "--listen", w.address, "--metrics_listen", "",
+	p := process.Runner{T: t, Program: buildTool(t, omniwitnessTool)}.Spawn("witness", "--listen", w.address, "--metrics_listen", "",
 		"--private_key_path", w.file("sec"), "--db_file", w.file("db"), "--additional_logs", w.file("logs.yaml"))
-	var output bytes.Buffer
-	c.Stdout, c.Stderr = &output, &output
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		if err := c.Wait(); err != nil {
-			fmt.Fprintf(&output, "(%v)\n", err)
+	awaitListening(t, p, w.address)
+}
+
+// awaitListening waits until a server accepts connections. It fails at once if the server ends.
+func awaitListening(t *testing.T, server *process.Process, address string) {
+	t.Helper()
+	process.Until(t, server.Name+" listens", func() error {
+		if !server.Running() {
+			t.Fatalf("%s has ended:\n%s", server.Name, server.Tail())
 		}
-	}()
-	t.Cleanup(func() {
-		if err := c.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
-			t.Errorf("witness %s, process %d: %v", w.name, c.Process.Pid, err)
+		c, err := net.Dial("tcp", address)
+		if err != nil {
+			return err
 		}
-		<-ended
-		if t.Failed() {
-			t.Logf("witness %s said:\n%s", w.name, shorten(output.String()))
-		}
+		return c.Close()
 	})
-	awaitListening(t, w.address, ended)
-}
-
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	ports, err := local.FreePorts(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return fmt.Sprintf("127.0.0.1:%d", ports[0])
-}
-
-func awaitListening(t *testing.T, address string, ended <-chan struct{}) {
-	t.Helper()
-	for deadline := time.Now().Add(toolLimit); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		if c, err := net.Dial("tcp", address); err == nil {
-			if err := c.Close(); err != nil {
-				t.Fatal(err)
-			}
-			return
-		}
-		select {
-		case <-ended:
-			t.Fatalf("the process that should listen on %s has ended", address)
-		default:
-		}
-	}
-	t.Fatalf("nobody listens on %s after %v", address, toolLimit)
 }
 
 // postCheckpoint sends an add-checkpoint request and returns the answer's status, media
 // type and body.
 func postCheckpoint(t *testing.T, witness string, body []byte) (status int, media, answer string) {
 	t.Helper()
-	client := http.Client{Timeout: toolLimit}
+	client := http.Client{Timeout: process.Patience}
 	r, err := client.Post(witness+"/add-checkpoint", "text/plain; charset=utf-8", bytes.NewReader(body))
 	if err != nil {
 		t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"carbonledger/node/audit"
+	"carbonledger/test/process"
 	"carbonledger/tx/proof"
 )
 
@@ -56,15 +57,12 @@ func (b *between) mend() { b.fault.Store(nil) }
 // TestStoreInTrouble: whatever becomes of the S3 server, the copy there stays whole up to its
 // checkpoint, the backup says what is wrong and where, and goes on by itself afterwards.
 func TestStoreInTrouble(t *testing.T) {
-	t.Setenv("CARBONLEDGER_PASSPHRASE", "a long passphrase") // of a new node
 	s := newS3(t)
 	copied := s.open("copy")
 	b := s.disturbed()
-	l := newLive(t)
-	l.startAll()
+	l := startLive(t, process.Options{Env: append(s.env(), passphrase)})
 	backup := l.follow("1s", b.address+"copy")
-	l.deposits(300)
-	backup.awaitCopy(copied, l.awaitSize(301))
+	backup.awaitCopy(copied, l.publish(300).Index)
 	puts := func(answer func(w http.ResponseWriter, r *http.Request)) fault {
 		return func(w http.ResponseWriter, r *http.Request) bool {
 			if r.Method == http.MethodPut {
@@ -88,31 +86,28 @@ func TestStoreInTrouble(t *testing.T) {
 			return last
 		}},
 	} {
-		t.Run(trouble.what, func(t *testing.T) {
-			b.set(trouble.fault)
-			l.deposits(300)
-			size := l.awaitSize(1)
-			backup.awaitWords(b.address + "copy stays at size ")
-			backup.awaitWords(trouble.says)
-			l.run("audit", s.address("copy"), "--genesis", l.file("genesis.toml"), "--policy", l.file("policy.txt"))
-			b.mend()
-			backup.awaitCopy(copied, size)
-		})
+		t.Log("the store:", trouble.what)
+		b.set(trouble.fault)
+		last := l.publish(300)
+		backup.AwaitLog(b.address+"copy stays at size ", trouble.says)
+		l.audit(s.address("copy")).Must()
+		b.mend()
+		backup.awaitCopy(copied, last.Index)
 	}
-	l.run("audit", s.address("copy"), "--genesis", l.file("genesis.toml"), "--policy", l.file("policy.txt"))
+	l.audit(s.address("copy")).Must()
 	l.readsInTrouble(b, copied)
 }
 
 // readsInTrouble: a server that breaks off, or gives something else, leaves no node that is
 // half made; the same command makes it once the server is well.
-func (l *live) readsInTrouble(b *between, copied audit.Log) {
-	l.t.Helper()
-	l.run("init", "node", "--dir", l.file("new"), "--name", "new", "--site", "Beijing", "--p2p", "/ip4/127.0.0.1/tcp/1", "--work-factor", "10")
-	rebuild := []string{"rebuild", b.address + "copy", "--data", l.file("new"), "--genesis", l.file("genesis.toml"), "--policy", l.file("policy.txt")}
+func (l live) readsInTrouble(b *between, copied audit.Log) {
+	l.T.Helper()
+	l.run("init", "node", "--dir", l.Path("new"), "--name", "new", "--site", "Beijing", "--p2p", "/ip4/127.0.0.1/tcp/1", "--work-factor", "10")
+	rebuild := []string{"rebuild", b.address + "copy", "--data", l.Path("new"), "--genesis", l.Genesis, "--policy", l.Path("policy.txt")}
 	const broken = "tile/entries/002"
-	whole, err := copied.Get(l.t.Context(), broken)
+	whole, err := copied.Get(l.T.Context(), broken)
 	if err != nil {
-		l.t.Fatal(err)
+		l.T.Fatal(err)
 	}
 	on := func(answer func(w http.ResponseWriter)) fault {
 		return func(w http.ResponseWriter, r *http.Request) bool {
@@ -137,11 +132,11 @@ func (l *live) readsInTrouble(b *between, copied audit.Log) {
 		"it gives half the file": {on(func(w http.ResponseWriter) { _, _ = w.Write(whole[:len(whole)/2]) }), broken + " of " + b.address + "copy"},
 	} {
 		b.set(trouble.fault)
-		if out, err := runTool(l.t, l.program, rebuild...); err == nil || !strings.Contains(out, trouble.says) {
-			l.t.Errorf("%s: %v, want %q\n%s", what, err, trouble.says, out)
+		if r := l.CLI.Run(rebuild...); r.Code == 0 || !strings.Contains(r.Output(), trouble.says) {
+			l.T.Errorf("%s: exit code %d, want a failure with %q\n%s", what, r.Code, trouble.says, r.Output())
 		}
-		if _, err := os.Stat(filepath.Join(l.file("new"), "state")); err == nil {
-			l.t.Errorf("%s: a node was made of it", what)
+		if _, err := os.Stat(filepath.Join(l.Path("new"), "state")); err == nil {
+			l.T.Errorf("%s: a node was made of it", what)
 		}
 	}
 	b.mend()

@@ -21,6 +21,7 @@ import (
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
 	"carbonledger/node/remote"
+	"carbonledger/test/process"
 	"carbonledger/tx/proof"
 
 	"github.com/minio/minio-go/v7/pkg/signer"
@@ -141,22 +142,19 @@ func (v *vendor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // neither a file that differs nor another writer's checkpoint.
 func TestVendors(t *testing.T) {
 	s := newS3(t)
-	s.open("up")
-	l := newLiveAt(t, []string{"Wuhan"})
-	l.startAll()
-	policy, err := auditor.ReadPolicy(l.file("policy.txt"))
+	l := startLive(t, process.Options{})
+	policy, err := auditor.ReadPolicy(l.Path("policy.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var stages []audit.Log // the log as it grows past the end of its first tile
 	var sizes []uint64
 	for _, count := range []int{10, 10, 10, 250} {
-		l.deposits(count)
-		l.awaitSize(l.n + 1)
+		l.publish(count)
 		var done audit.Followed
 		dir, err := audit.NewDirectory(t.TempDir())
 		if err == nil {
-			from := &remote.Log{URL: "http://" + l.nodes[0].log, Token: remote.Always(l.token()), Client: http.DefaultClient}
+			from := &remote.Log{URL: logURL(l.Validators[0]), Token: remote.Always(l.token()), Client: http.DefaultClient}
 			done, err = (&audit.Follower{Policy: policy, Logs: []audit.Log{from}, To: dir}).Round(t.Context())
 		}
 		if err != nil {
@@ -205,7 +203,7 @@ func TestVendors(t *testing.T) {
 			if _, err := reader.Get(ctx, "tile/entries/009"); !errors.Is(err, fs.ErrNotExist) {
 				t.Errorf("a missing file: %v", err)
 			}
-			if r, err := audit.Run(ctx, []audit.Log{reader}, audit.Options{Founding: l.founded, Policy: policy}); err != nil || r.Size != sizes[3] {
+			if r, err := audit.Run(ctx, []audit.Log{reader}, audit.Options{Founding: l.Founding, Policy: policy}); err != nil || r.Size != sizes[3] {
 				t.Errorf("the audit of the copy: %v", err)
 			}
 			if err := b.Create(ctx, "tile/0/000", []byte("other")); err == nil || !strings.Contains(err.Error(), "differs") {

@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"testing"
 
+	"carbonledger/test/process"
 	"carbonledger/tx"
-	"carbonledger/tx/keyfile"
 )
 
 // python runs a script of verifier, which was written from docs/format.md alone.
@@ -27,8 +27,11 @@ func python(t *testing.T, script string, args ...string) (string, error) {
 	} else if err != nil {
 		t.Fatal(err)
 	}
+	if script, err = filepath.Abs(filepath.Join("verifier", script)); err != nil {
+		t.Fatal(err)
+	}
 	// -B: no compiled files among the sources.
-	return runTool(t, program, append([]string{"-B", filepath.Join("verifier", script)}, args...)...)
+	return runTool(t, program, append([]string{"-B", script}, args...)...)
 }
 
 // TestVectorsInPython: the verifier takes and refuses what we do, in every part of
@@ -50,27 +53,20 @@ func TestVectorsInPython(t *testing.T) {
 // shares nothing with ours to accept the saved log and a receipt of a live
 // network, and to refuse each of them with one byte changed.
 func TestVerifierInPython(t *testing.T) {
-	l := newLive(t)
-	l.startAll()
-	l.awaitSize(1)
-	last := l.deposits(260) // more than a tile
-	l.addSM2Key()
+	l := startLive(t, process.Options{Sites: process.ThreeSites()})
+	l.addKey("registry", tx.SM2)
 	l.approveRestriction()
-	size := l.awaitSize(int(last.Index) + 4)
+	last := l.publish(260) // more than a tile
 	dir := t.TempDir()
 	copied, receipt := filepath.Join(dir, "copy"), filepath.Join(dir, "r.tlog-proof")
-	l.run("audit", "http://"+l.nodes[1].log, "--genesis", l.file("genesis.toml"), "--policy", l.file("policy.txt"),
-		"--token-file", l.file("keys/auditor.token"), "--save", copied)
-	l.run("receipt", "get", fmt.Sprintf("%x", last.Id), "--out", receipt, "--api", l.nodes[2].api, "--genesis", l.file("genesis.toml"),
-		"--party", "bank", "--key", l.file("keys/bank.key"))
-	for _, n := range l.nodes {
-		n.stop()
-	}
+	l.saveReceipt(last, receipt)
+	size := l.Audit(l.Validators[1:2], "--save", copied).Must().Field("size")
+	l.Stop(l.Validators...)
 	verify := func(args ...string) (string, error) {
-		return python(t, "verify.py", append(args, "--policy", l.file("policy.txt"), "--genesis", l.founded.Hash.String())...)
+		return python(t, "verify.py", append(args, "--policy", l.Path("policy.txt"), "--genesis", l.Founding.Hash.String())...)
 	}
 	out, err := verify("--log", copied, "--receipt", receipt)
-	want := regexp.MustCompile(fmt.Sprintf(`^OK log of size %d, height \d+\nOK receipt: index %d, size \d+\n264 transactions, 526 Ed25519, 1 SM2`, size, last.Index))
+	want := regexp.MustCompile(fmt.Sprintf(`^OK log of size %s, height \d+\nOK receipt: index %d, size \d+\n264 transactions, 526 Ed25519, 1 SM2`, size, last.Index))
 	if err != nil || !want.MatchString(out) {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -106,54 +102,27 @@ func TestVerifierInPython(t *testing.T) {
 }
 
 // approveRestriction lets one person of the registry prepare, and another approve.
-func (l *live) approveRestriction() {
-	l.t.Helper()
-	as := func(key string, args ...string) string {
-		return l.run(append(args, "--api", l.nodes[0].api, "--genesis", l.file("genesis.toml"), "--party", "registry", "--key", l.file("keys/"+key+".key"), "--yes")...)
-	}
-	out := as("registry", "account", "restrict", "entity-2", "--restriction", "trading", "--document", "D-1", "--prepare")
+func (l live) approveRestriction() {
+	l.T.Helper()
+	out := l.Does("registry", "account", "restrict", "entity-2", "--restriction", "trading", "--document", "D-1", "--prepare").Stdout
 	id := regexp.MustCompile(`transaction +([0-9a-f]{64})`).FindStringSubmatch(out)
 	if id == nil {
-		l.t.Fatalf("no transaction is prepared: %s", out)
+		l.T.Fatalf("no transaction is prepared: %s", out)
 	}
-	as("registry-2", "approve", id[1])
+	l.run("approve", id[1], "--yes", "--api", process.Addresses(l.Active()...), "--genesis", l.Genesis, "--party", "registry", "--key", l.KeyFile("registry-2"))
 }
-
-// addSM2Key gives the registry one more key, of the other scheme.
-func (l *live) addSM2Key() { l.addKey("registry", tx.SM2) }
 
 // addKey gives an institution one more key.
-func (l *live) addKey(party string, scheme tx.KeyScheme) tx.PrivateKey {
-	l.t.Helper()
+func (l live) addKey(party string, scheme tx.KeyScheme) tx.PrivateKey {
+	l.T.Helper()
 	key, err := tx.GenerateKey(scheme, rand.Reader)
 	if err != nil {
-		l.t.Fatal(err)
+		l.T.Fatal(err)
 	}
-	proven, err := tx.ProveKey(l.founded.Hash, party, key)
+	proven, err := tx.ProveKey(l.Founding.Hash, party, key)
 	if err != nil {
-		l.t.Fatal(err)
+		l.T.Fatal(err)
 	}
-	raw, err := tx.NewTransaction(l.founded.Hash, &tx.Body{ChainId: l.founded.ChainID, Party: party, Reference: "key-1", Operations: []tx.Operation{
-		{Operation: &tx.Operation_AddKey{AddKey: &tx.AddKey{Key: proven}}},
-	}}, l.keys(party, party+"-2")...)
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	if r, err := l.client.Submit(l.t.Context(), [][]byte{raw}); err != nil || r[0].Reason != tx.Accepted {
-		l.t.Fatalf("add a key: %v, %v", r, err)
-	}
+	l.Commit(l.Sign(party, tx.Operation{Operation: &tx.Operation_AddKey{AddKey: &tx.AddKey{Key: proven}}}))
 	return key
-}
-
-// keys are those of key files that init wrote.
-func (l *live) keys(names ...string) (all []tx.PrivateKey) {
-	l.t.Helper()
-	for _, name := range names {
-		k, err := keyfile.Read(l.file("keys/"+name+".key"), "")
-		if err != nil {
-			l.t.Fatal(err)
-		}
-		all = append(all, k)
-	}
-	return all
 }
