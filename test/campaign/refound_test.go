@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/cli/local"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 )
@@ -92,7 +93,10 @@ func (n *network) clerk(at ...*validator) *clerk {
 	c.work.Go(func() {
 		for ctx.Err() == nil {
 			// What fails is sent again by the next one.
-			_ = exec.CommandContext(ctx, process.Program(), c.submit("1s", at)...).Run()
+			out, _ := exec.CommandContext(ctx, process.Program(), c.submit("1s", at)...).CombinedOutput()
+			if crash := local.Crash(out); crash != "" {
+				n.T.Errorf("submit panicked or raced:\n%s", crash)
+			}
 		}
 	})
 	return c

@@ -126,8 +126,8 @@ func (s *guideShell) setting(args, name string) string {
 	return ""
 }
 
-// checkLogs fails the test if a process that the page sent to a log panicked or raced. It shows the logs of a test that
-// has failed.
+// checkLogs fails the test if a process that the page sent to a log panicked, raced or diverged. It shows the logs
+// of a test that has failed.
 func (s *guideShell) checkLogs() {
 	dir := os.DirFS(s.dir)
 	top, _ := fs.Glob(dir, "*.log")
@@ -136,6 +136,8 @@ func (s *guideShell) checkLogs() {
 		log, err := fs.ReadFile(dir, name)
 		if crash := local.Crash(log); err != nil || crash != "" {
 			s.t.Errorf("%s: panicked or raced (%v):\n%s", name, err, crash)
+		} else if line := process.Divergence.Find(log); line != nil {
+			s.t.Errorf("%s reports a divergence: %s", name, line)
 		} else if s.t.Failed() {
 			s.t.Logf("the end of %s:\n%s", name, log[max(0, len(log)-3000):])
 		}

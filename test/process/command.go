@@ -91,6 +91,9 @@ func (r Runner) finish(name string, args ...string) Result {
 
 // Result is what a command printed, and its exit code.
 type Result struct {
+	// final is set if no lost precondition can excuse a failure of the command.
+	final bool
+
 	// T is the test to which the methods report.
 	T *testing.T
 	// Line holds the arguments, for messages.
@@ -118,22 +121,30 @@ func (r Result) Err() error {
 func (r Result) Must() Result {
 	r.T.Helper()
 	if err := r.Err(); err != nil {
-		fail(r.T, "%v", err)
+		r.fail("%v", err)
 		r.T.FailNow()
 	}
 	return r
 }
 
-// Want checks the exit code, and that the output contains each text.
+func (r Result) fail(format string, args ...any) {
+	r.T.Helper()
+	if r.final {
+		r.T.Fail()
+	}
+	fail(r.T, format, args...)
+}
+
+// Want checks the exit code, and that the output contains each text. A wrong output is never retried.
 func (r Result) Want(code int, texts ...string) Result {
 	r.T.Helper()
 	if r.Code != code {
-		fail(r.T, "%s: exit code %d, want %d\n%s", r.Line, r.Code, code, r.Output())
+		r.fail("%s: exit code %d, want %d\n%s", r.Line, r.Code, code, r.Output())
 		return r
 	}
 	for _, text := range texts {
 		if !strings.Contains(r.Output(), text) {
-			fail(r.T, "%s: does not print %q:\n%s", r.Line, text, r.Output())
+			r.T.Errorf("%s: does not print %q:\n%s", r.Line, text, r.Output())
 		}
 	}
 	return r

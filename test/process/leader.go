@@ -167,6 +167,7 @@ func (n *Network) beforeFault(failing []*Validator) (processes []*Process) {
 	}
 	for _, v := range failing {
 		if p := v.Process(); p != nil {
+			n.checkAlive(p)
 			processes = append(processes, p)
 		}
 	}

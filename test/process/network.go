@@ -129,7 +129,7 @@ func Open(t *testing.T, dir string, o Options) *Network {
 	n := New(t, dir, o)
 	n.ReadGenesis()
 	for _, v := range n.Founding.Validators {
-		n.AddConfigured(v.Name)
+		n.addConfigured(v.Name)
 	}
 	return n
 }
@@ -165,8 +165,8 @@ func (n *Network) Add(v *Validator) *Validator {
 	return v
 }
 
-// AddConfigured adds the validator that the file NAME.toml in the network's directory configures.
-func (n *Network) AddConfigured(name string) *Validator {
+// addConfigured adds the validator that the file NAME.toml in the network's directory configures.
+func (n *Network) addConfigured(name string) *Validator {
 	n.T.Helper()
 	var config struct {
 		Data    string `toml:"data"`
@@ -258,8 +258,15 @@ func (n *Network) must(err error) {
 	}
 }
 
-// divergence matches the log lines of a validator that found another history at a peer.
-var divergence = regexp.MustCompile(`.*(replicas differ|state roots differ|the history is contradicted).*`)
+// Divergence matches the log lines of a validator that found another history at a peer or in its own log.
+var Divergence = regexp.MustCompile(`.*(replicas differ|state roots differ|the history is contradicted|execution disagrees with the log).*`)
+
+// checkAlive fails the test if a validator has ended by itself, and the test did not wait for that.
+func (n *Network) checkAlive(p *Process) {
+	if !p.Running() && !p.exitExpected.Load() {
+		n.T.Errorf("%s ended, and the test did not wait for that: %s", p.Name, p.command.ProcessState)
+	}
+}
 
 // end kills the validators, and checks every log for the failures that are never retried.
 func (n *Network) end() {
@@ -269,9 +276,7 @@ func (n *Network) end() {
 		all = append(all, v.processes...)
 	}
 	for _, p := range all {
-		if !p.Running() && !p.exitExpected.Load() {
-			n.T.Errorf("%s ended, and the test did not wait for that: %s", p.Name, p.command.ProcessState)
-		}
+		n.checkAlive(p)
 	}
 	kill(all)
 	for _, v := range n.added {
@@ -279,7 +284,7 @@ func (n *Network) end() {
 			continue
 		}
 		first := v.processes[0] // its log goes on with those of the later ones
-		if line := divergence.FindString(first.Log()); line != "" && !n.options.Diverges {
+		if line := Divergence.FindString(first.Log()); line != "" && !n.options.Diverges {
 			n.T.Errorf("%s reports a divergence: %s", v.Name, line)
 		}
 		first.checkLog(n.T)

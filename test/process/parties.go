@@ -57,18 +57,27 @@ func (n *Network) Does(party string, args ...string) Result {
 }
 
 // Audit audits the logs of validators with the policy and the token that init wrote. Later flags override them.
+// A failed audit is never retried.
 func (n *Network) Audit(of []*Validator, flags ...string) Result {
 	n.T.Helper()
 	args := []string{"audit", "--genesis", n.Genesis, "--policy", n.Path("policy.txt"), "--token-file", n.Path("keys", "auditor.token")}
 	for _, v := range of {
 		args = append(args, "http://"+v.HTTP)
 	}
-	return n.CLI.Run(append(args, flags...)...)
+	r := n.CLI.Run(append(args, flags...)...)
+	r.final = true
+	return r
 }
 
 // AwaitAudited waits until the validators have published the log up to a height, and it passes the audit.
 func (n *Network) AwaitAudited(height uint64, of []*Validator, flags ...string) {
 	n.T.Helper()
+	passed := false
+	defer func() {
+		if !passed { // also if a lost precondition ended the wait
+			n.T.Errorf("no audit of height %d passed", height)
+		}
+	}()
 	Until(n.T, fmt.Sprint("an audit of height ", height), func() error {
 		r := n.Audit(of, append(slices.Clone(flags), "--json")...)
 		if err := r.Err(); err != nil {
@@ -79,6 +88,7 @@ func (n *Network) AwaitAudited(height uint64, of []*Validator, flags ...string) 
 		}
 		return nil
 	})
+	passed = true
 }
 
 // Client returns a client that reads as a founding party, or anonymously if party is empty. It asks the given

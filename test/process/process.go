@@ -22,8 +22,8 @@ import (
 // Process runs in the background, with both outputs in a log file. Its standard input stays open while it runs.
 type Process struct {
 	Name string
-	// LogFile may begin with the output of earlier processes of the same validator.
-	LogFile string
+	// logFile may begin with the output of earlier processes of the same validator.
+	logFile string
 
 	t       *testing.T
 	command *exec.Cmd
@@ -60,7 +60,7 @@ func (r Runner) spawn(name, logFile string, args []string) *Process {
 	if err := errors.Join(seekErr, pipeErr, c.Start()); err != nil {
 		r.T.Fatalf("start %s: %v", name, err)
 	}
-	p := &Process{Name: name, LogFile: logFile, t: r.T, command: c, logStart: start, done: make(chan struct{})}
+	p := &Process{Name: name, logFile: logFile, t: r.T, command: c, logStart: start, done: make(chan struct{})}
 	go func() {
 		defer close(p.done)
 		_ = c.Wait() // AwaitExit reports the exit code
@@ -70,9 +70,6 @@ func (r Runner) spawn(name, logFile string, args []string) *Process {
 
 // PID returns the process ID.
 func (p *Process) PID() int { return p.command.Process.Pid }
-
-// Done is closed when the process has ended.
-func (p *Process) Done() <-chan struct{} { return p.done }
 
 // Running reports whether the process has not ended. A paused process is running.
 func (p *Process) Running() bool {
@@ -116,7 +113,7 @@ func (p *Process) AwaitExit() Result {
 
 // Log returns what this process has printed so far.
 func (p *Process) Log() string {
-	log, err := os.ReadFile(p.LogFile)
+	log, err := os.ReadFile(p.logFile)
 	if err != nil {
 		p.t.Error(err)
 	}

@@ -60,7 +60,8 @@ var failures = map[string]scenario{
 	"unexpected exit": {func(t *testing.T, _ bool) {
 		n := Found(t, Options{NodeFlags: []string{"--no-such-flag"}})
 		n.Launch(n.Validators...)
-		<-n.Validators[0].Process().Done()
+		<-n.Validators[0].Process().done
+		n.Kill(n.Validators...)
 	}, 1, 1, "the test did not wait for that"},
 }
 
@@ -77,6 +78,13 @@ var elections = map[string]scenario{
 			t.Error("the test goes on")
 		}
 	}, 2, 0, "an election that the test did not ask for"},
+	"wrong output": {func(t *testing.T, _ bool) {
+		deposed(t).CLI.Run("version").Want(0, "no such text")
+	}, 1, 1, `does not print "no such text"`},
+	"failed audit": {func(t *testing.T, _ bool) {
+		n := deposed(t)
+		n.Audit(n.Validators, "--policy", n.Path("missing.txt")).Must()
+	}, 1, 1, "missing.txt"},
 	"asked for": {func(t *testing.T, _ bool) {
 		n := Start(t, Options{Sites: ThreeSites()})
 		n.Kill(n.Leader())
