@@ -14,6 +14,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/docs"
+	"carbonledger/internal/longtest"
 )
 
 // visit makes one request with header names and values, and follows no redirect.
@@ -130,6 +131,7 @@ func TestSite(t *testing.T) {
 		}
 	})
 	t.Run("stale data", func(t *testing.T) {
+		longtest.Slow(t) // waits twice for the site's cache to expire
 		s.Server.SetProblem("no quorum")
 		if _, page := visit(t, root+"en/companies?q=new"); !strings.Contains(page, staleWarning) {
 			t.Error("a page made from stale data has no warning")

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
 	"carbonledger/node/publish"
 	"carbonledger/state"
@@ -22,6 +23,7 @@ import (
 // under a checkpoint that counts and is of its history, and nothing else; it says
 // where the entries are, goes on cosigning and looks after what it kept.
 func TestDropArchived(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	l := publishingBy(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 	l.Leader()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -21,6 +22,7 @@ const maxBehind = 48
 // TestReturningNode: a node that comes back does not say that it serves before it is as
 // far as the others.
 func TestReturningNode(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, NoConservation: true})
 	c.must(c.Lead("n1"))
@@ -53,6 +55,7 @@ func TestReturningNode(t *testing.T) {
 // TestSlowLeader: a leader whose disk is much slower than the others' hands over, and with
 // it goes the wait that every transaction had.
 func TestSlowLeader(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, NoConservation: true})
 	c.must(c.Lead("n1"))
