@@ -43,7 +43,9 @@ Versions are activated one at a time: a version-1 network goes to 2, and then to
 			return err
 		}
 		o.Version = uint32(n)
-		if o.From != 0 {
+		if o.From == 0 {
+			fmt.Fprintf(cmd.ErrOrStderr(), "Without --from, this cancels a planned activation. To activate version %d, give --from.\n", n)
+		} else {
 			err := g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
 				status, err := c.Status(ctx, &api.StatusRequest{})
 				if err != nil {
@@ -73,9 +75,17 @@ func gatherKnown(o *tx.SetProtocolVersion, s *api.StatusResponse) error {
 			o.Known = append(o.Known, p.Known)
 		}
 	}
-	if len(lack) > 0 {
-		return fmt.Errorf("these voters' programs do not know protocol version %d: %s; install a newer program there first, or leave them behind with --without",
-			o.Version, strings.Join(lack, ", "))
+	if len(lack) == 0 {
+		return nil
 	}
-	return nil
+	if next := s.Head.ProtocolVersion + 1; o.Version > next {
+		return fmt.Errorf("the ledger follows protocol version %d: activate version %d first", next-1, next)
+	}
+	for _, name := range o.Without {
+		if !slices.ContainsFunc(status.Programs(s), func(p api.PeerStatus) bool { return p.Name == name }) {
+			return fmt.Errorf("--without %q is not a validator: \"carbonledger status\" lists their names", name)
+		}
+	}
+	return fmt.Errorf("these voters' programs do not know protocol version %d: %s; install a newer program there first, or leave them behind with --without",
+		o.Version, strings.Join(lack, ", "))
 }

@@ -269,6 +269,9 @@ func stepText(s quorum.Step) string {
 // nextStep is what status advises. Votes come first; what else is wrong with a node stands
 // in its own line.
 func nextStep(s *api.StatusResponse) string {
+	if err := activationProblem(s); err != nil {
+		return err.Error()
+	}
 	step := quorum.Next(Members(s), int(s.SitesAcknowledged))
 	switch {
 	case step.Do == quorum.Start:

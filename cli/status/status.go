@@ -125,6 +125,9 @@ func verdict(answers []nodeAnswer, check bool) error {
 			continue
 		}
 		told = true
+		if err := activationProblem(a.status); err != nil {
+			return err
+		}
 		if critical := criticalSites(a.status, answers); len(critical) > 0 {
 			return fmt.Errorf("one more loss would stop the ledger: %s must not fail now, according to %s", strings.Join(critical, " or "), a.status.Node)
 		}
@@ -273,7 +276,7 @@ func networkRecord(s *api.StatusResponse) output.Record {
 		r.Add("next_version_from", s.Head.NextVersionFrom)
 	}
 	if older := olderPrograms(s); older != nil {
-		r.Add("older_programs", older)
+		r.Add("older_programs", output.Lines(older))
 	}
 	if s.Node != "" {
 		r.Add("leader", s.Leader)
