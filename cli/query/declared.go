@@ -77,6 +77,8 @@ func (q *querying) declared(call reflect.Method, name string) *cobra.Command {
 // cell is a field as tables show it.
 func cell(v any) any {
 	switch v := v.(type) {
+	case tx.Instant:
+		return sometime(v)
 	case tx.PublicKey:
 		return v.String()
 	case fmt.Stringer:

@@ -34,6 +34,7 @@ func TestQueries(t *testing.T) {
 		"instruments":                        `"previous_close":"80.00","listed_lowest":"72.00","listed_highest":"88.00","block_lowest":"56.00","block_highest":"104.00"`,
 		"calendar 2024":                      `"year":2024,"closed":"","working":""`,
 		"orders entity-2":                    `"quantity":2000,"filled":1500,"instrument":"CEA22","side":"buy","limit_price":"80.00"`,
+		"orders entity-1":                    `"time":""`,
 		"trades 2024-01-02":                  `{"number":1,"kind":"listed","instrument":"CEA22","price":"80.00","tonnes":1500,"yuan":"120000.00","buyer":"entity-2","buy":"O-1","seller":"entity-1","sell":"O-1","state":"settled"}`,
 		"settlement 2024-01-02":              `"trades":1,"exceptions":0,"tonnes":1500,"yuan":"120000.00","money_yuan":"500000.00","exchange_stated":true,"bank_stated":true,"reconciled":true`,
 		"lots entity-1":                      `{"number":1,"to":"entity-1","beneficiary":"","instrument":"CEA22","tonnes":10000,"stage":"final","region":"region","document":"D1"`,

@@ -160,7 +160,7 @@ async function judge(text) {
   if (begin.startsWith('carbonledger/state-proof@v1')) {
     const s = await stateFile(file, p);
     if (s.key[0] === 0x58 && s.value) return retirement(decode('SerialRange', s.value));
-    const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day]];
+    const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day || '-']];
     if (s.key[0] === 6 && s.value?.length >= 48) {
       const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记可用', 'registry, available'), t('交易可用', 'trading, available'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
       rows[1] = [t('持仓（吨）', 'Holding, t'), names.map((n, i) => `${n} ${v.getBigInt64(8 * i)}`).join(', ')];
@@ -169,7 +169,7 @@ async function judge(text) {
   }
   if (begin.startsWith('{')) {
     const s = await statement(file, p);
-    return { says: t('对账单真实且完整。', 'This statement is true, and lacks nothing.'), rows: [[t('账户', 'Party'), s.party], [t('交易笔数', 'Transactions'), s.records.length], [t('此前', 'Before them'), s.before], [t('至', 'Up to'), s.to.root.day]] };
+    return { says: t('对账单真实且完整。', 'This statement is true, and lacks nothing.'), rows: [[t('账户', 'Party'), s.party], [t('交易笔数', 'Transactions'), s.records.length], [t('此前', 'Before them'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
   }
   if (begin.startsWith('<')) return certificate(text, p);
   return receipt(file, p);
