@@ -93,7 +93,7 @@ func (l *looking) application(applicant, number string) (a tx.Application, err e
 			out, err := l.c.ListApplications(l.ctx, &api.ListApplicationsRequest{Applicant: applicant, Cursor: cursor})
 			for _, a = range out.GetApplications() {
 				if found = a.Applicant == applicant && a.Application == number; found {
-					return out.Page, paging.SkipRest
+					return out.Page, paging.ErrSkipRest
 				}
 			}
 			return out.GetPage(), err

@@ -276,7 +276,7 @@ func findOffer(g *access.Flags, cmd *cobra.Command, identity access.Identity, nu
 			out, err := list(marketdata.NewMarketDataClient(c.Conn()), ctx, &marketdata.ListOffersRequest{Cursor: cursor})
 			if i := slices.IndexFunc(out.GetOffers(), func(o tx.BulkOffer) bool { return o.Order == number }); i >= 0 {
 				offer = &out.Offers[i]
-				return out.Page, paging.SkipRest
+				return out.Page, paging.ErrSkipRest
 			}
 			return out.GetPage(), err
 		})

@@ -138,7 +138,7 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 				t.From = first
 			}
 			if !q.all {
-				return page, paging.SkipRest
+				return page, paging.ErrSkipRest
 			}
 			return page, nil
 		})

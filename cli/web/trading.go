@@ -135,7 +135,7 @@ func newestSessions(ctx context.Context, market marketdata.MarketDataClient) (al
 			all = append(all, sessionRow{session, query.Mean(out.Result(session.Session).Amount, session.Sold)})
 		}
 		if len(all) >= readSessions {
-			return out.Page, paging.SkipRest
+			return out.Page, paging.ErrSkipRest
 		}
 		return out.GetPage(), err
 	})

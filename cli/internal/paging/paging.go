@@ -7,8 +7,8 @@ import (
 	"carbonledger/node/api"
 )
 
-// SkipRest is returned by a page's reader to end Each early, without an error.
-var SkipRest = errors.New("skip the remaining pages")
+// ErrSkipRest is returned by a page's reader to end Each early, without an error.
+var ErrSkipRest = errors.New("skip the remaining pages")
 
 // ErrRepeatedCursor means that a node's pages would never end.
 var ErrRepeatedCursor = errors.New("the node sent the same page twice: ask another node")
@@ -22,7 +22,7 @@ func From(cursor string, read func(cursor string) (api.Page, error)) error {
 	for {
 		page, err := read(cursor)
 		switch {
-		case errors.Is(err, SkipRest):
+		case errors.Is(err, ErrSkipRest):
 			return nil
 		case err != nil || page.Complete:
 			return err

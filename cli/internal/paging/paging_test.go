@@ -20,7 +20,7 @@ func TestAll(t *testing.T) {
 	}{
 		"one page":              {want: []string{""}},
 		"three pages":           {next: map[string]string{"": "b", "b": "c"}, want: []string{"", "b", "c"}},
-		"skipping the rest":     {next: map[string]string{"": "b", "b": "c"}, atB: SkipRest, want: []string{"", "b"}},
+		"skipping the rest":     {next: map[string]string{"": "b", "b": "c"}, atB: ErrSkipRest, want: []string{"", "b"}},
 		"a page fails":          {next: map[string]string{"": "b"}, atB: io.EOF, err: io.EOF},
 		"the same cursor again": {next: map[string]string{"": "b", "b": "b"}, err: ErrRepeatedCursor},
 		"a cycle":               {next: map[string]string{"": "b", "b": "c", "c": "b"}, err: ErrRepeatedCursor},
