@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 )
 
 // TestOldAnswersSaySo: of a node that does not serve, a command says so once, however
 // many pages it reads, and prints and ends as ever.
 func TestOldAnswersSaySo(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.NewSolo(t)
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")
 	for _, command := range []string{

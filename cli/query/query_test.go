@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -138,6 +139,7 @@ func TestQueryPages(t *testing.T) {
 }
 
 func TestQueryRefuses(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	for command, want := range map[string]string{

@@ -239,6 +239,7 @@ func TestCertificates(t *testing.T) {
 
 // TestMemory: a browser that has seen the log finds out when it is shown another one.
 func TestMemory(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	ctx := browser(t)
 	s := clitest.Traded(t)

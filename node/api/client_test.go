@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -77,6 +78,7 @@ func TestClientLeavesANodeThatHangs(t *testing.T) {
 // node and gets the one receipt; with no next node it says that it does not
 // know.
 func TestUnknownOutcomeIsLearntElsewhere(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, others := range []int{0, 1} {
 		s := newSolo(t, 1)
@@ -118,6 +120,7 @@ func TestUnknownOutcomeIsLearntElsewhere(t *testing.T) {
 }
 
 func TestQueriesWaitForWhatWasWritten(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := newSolo(t, 1)
 	address := start(t, s, Config{}).Address()

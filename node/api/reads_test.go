@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -72,6 +73,7 @@ func TestEveryConfidentialReadHasALine(t *testing.T) {
 // TestNoLineNoAnswer: what cannot be written down is not shown, and what everybody may see
 // is.
 func TestNoLineNoAnswer(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := market(t)
 	address := start(t, s, Config{}).Address()

@@ -21,5 +21,5 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	os.Exit(process.MainWithSmoke(m, "^$"))
+	os.Exit(process.MainWithSmoke(m, ""))
 }

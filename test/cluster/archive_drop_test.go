@@ -159,6 +159,7 @@ func (l *logs) noArchive(name, archive string) {
 // TestRepairFromArchive: an entry that is damaged here, and that no peer has any
 // more, comes from the archive; only then it is dropped here too.
 func TestRepairFromArchive(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	l := publishingBy(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 	l.Leader()

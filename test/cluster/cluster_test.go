@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -423,6 +424,7 @@ func TestPrimarySite(t *testing.T) {
 // its last call hanging, as Pebble demands, and a bubble would wait for it. The
 // node stops, says why, and panics nowhere; the others go on.
 func TestDiskFails(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, victim := range []string{"n1", "n2"} { // the leader, a follower
 		t.Run(victim, func(t *testing.T) {

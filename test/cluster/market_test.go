@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -125,6 +126,7 @@ func (c *Cluster) marketResult() string {
 }
 
 func TestLosingTheLeaderChangesNoMarketResult(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	crashAt := func(after time.Duration) func(*Cluster) {
 		return func(c *Cluster) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/publish"
 	"carbonledger/tx"
 )
@@ -68,6 +69,7 @@ func TestOneSiteAcknowledges(t *testing.T) {
 // TestTwoSitesAcknowledge: nobody is told what only the site of the majority has, until the
 // other one has it too.
 func TestTwoSitesAcknowledge(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := twoSites(t, "2")

@@ -34,10 +34,15 @@ func Main(m *testing.M) int {
 	return code
 }
 
-// MainWithSmoke is Main for a long suite. Without -long or -run it runs only the tests that match the pattern smoke.
+// MainWithSmoke is Main for a long suite. Without -long or -run it runs only the tests that match the pattern smoke,
+// and none if that is empty.
 func MainWithSmoke(m *testing.M, smoke string) int {
 	flag.Parse()
 	if selected := flag.Lookup("test.run").Value; !*long && selected.String() == "" {
+		if smoke == "" {
+			fmt.Println("skipped: this suite runs only with -long or -run")
+			return 0
+		}
 		if err := selected.Set(smoke); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			return 1

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/test/cluster"
 	"carbonledger/tx"
 )
@@ -29,6 +30,9 @@ func TestSim(t *testing.T) {
 	t.Parallel()
 	for seed := *first; seed < *first+uint64(*seeds); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			if seed > *first+1 {
+				longtest.Slow(t)
+			}
 			t.Parallel()
 			t.Cleanup(func() {
 				if t.Failed() {

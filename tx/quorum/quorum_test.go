@@ -43,6 +43,7 @@ func layouts(someDown bool, f func([]Member)) {
 
 // TestBearable compares with all losses: each set of validators is lost once.
 func TestBearable(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for sites := 1; sites <= 2; sites++ {
 		t.Run(fmt.Sprint("acknowledged at ", sites), func(t *testing.T) {
