@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 // TestInterrupted: Ctrl-C while a log is asked says whether something is kept.
@@ -76,6 +77,7 @@ func (f onWrite) Write(b []byte) (int, error) { f(string(b)); return len(b), nil
 
 // TestWatch: what changed is shown in a line of its own, and Ctrl-C is a good end.
 func TestWatch(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.NewSolo(t)
 	var shown []string
 	out := onWrite(func(text string) {

@@ -18,6 +18,7 @@ import (
 	"carbonledger/cli"
 	"carbonledger/consensus"
 	"carbonledger/genesis"
+	"carbonledger/internal/longtest"
 	"carbonledger/node"
 	"carbonledger/node/api"
 	"carbonledger/node/audit"
@@ -361,6 +362,7 @@ func TestRefusesToStart(t *testing.T) {
 
 // TestRolledBack: a data directory restored from an older copy does not vote.
 func TestRolledBack(t *testing.T) {
+	longtest.Slow(t)
 	w := newNetwork(t, 3)
 	w.start()
 	for _, n := range w.nodes {

@@ -20,6 +20,7 @@ import (
 
 // TestVerbsSignWhatTheySay: one verb for each operation.
 func TestVerbsSignWhatTheySay(t *testing.T) {
+	t.Parallel()
 	o := clitest.NewOffline(t)
 	key, err := tx.NewPrivateKey(tx.SM2, append(make([]byte, 31), 7))
 	if err != nil {
@@ -107,6 +108,7 @@ func TestVerbsSignWhatTheySay(t *testing.T) {
 }
 
 func TestOrdersAndTheirTrade(t *testing.T) {
+	t.Parallel()
 	o := clitest.NewOffline(t)
 	dir := t.TempDir()
 	order := func(party, side, limit, instrument string) string {
@@ -156,6 +158,7 @@ func TestOrdersAndTheirTrade(t *testing.T) {
 
 // TestOpening: the ministry's signature covers pages that hold every row.
 func TestOpening(t *testing.T) {
+	t.Parallel()
 	o := clitest.NewOffline(t)
 	p := position.Position{Signed: tx.BringForward{AsOf: 20231231, CumulativeTonnes: 441_000_000, CumulativeAmount: 2_490_000_000_000}}
 	held := [2]tx.Tonnes{}
@@ -243,6 +246,7 @@ func TestOpening(t *testing.T) {
 }
 
 func TestSigningRefuses(t *testing.T) {
+	t.Parallel()
 	o := clitest.NewOffline(t)
 	dir := t.TempDir()
 	out := filepath.Join(dir, "x.tx")

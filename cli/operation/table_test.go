@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/localnet"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -70,6 +71,7 @@ func openFirms(t *testing.T, s *clitest.Solo, n int) [][]string {
 var issueFinal = strings.Fields("issue --stage final --instrument CEA23 --document HB-1")
 
 func TestAllocationWorkbook(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewSolo(t)
 	file := workbook(t, append(openFirms(t, s, 120), []string{"合计", "", "", "150"}))
 	issue, before := slices.Concat(issueFinal, cosigners(s, "region")), s.Submits
@@ -84,6 +86,7 @@ func TestAllocationWorkbook(t *testing.T) {
 }
 
 func TestTableProblemsAndRetry(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.NewSolo(t)
 	rows, issue := openFirms(t, s, 6), slices.Concat(issueFinal, cosigners(s, "region"))
 	before := s.Submits
@@ -115,6 +118,7 @@ func TestTableProblemsAndRetry(t *testing.T) {
 }
 
 func TestLongTableIsPreparedInParts(t *testing.T) {
+	t.Parallel()
 	s, list := clitest.NewSolo(t), "uscc,name,proven\n"
 	for i := range 400 {
 		list += fmt.Sprintf("%s,Firm %d,%s\n", tx.PracticeUSCC(100+i), i, proven(t, s, tx.PracticeUSCC(100+i)))
@@ -133,6 +137,7 @@ func TestLongTableIsPreparedInParts(t *testing.T) {
 }
 
 func TestComplianceTables(t *testing.T) {
+	t.Parallel()
 	s := clitest.NewSolo(t)
 	twice := func(party, command, content, done string) {
 		t.Helper()

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
 	"carbonledger/node/remote"
 	"carbonledger/state"
@@ -130,6 +131,7 @@ func TestForbiddenPartialTile(t *testing.T) {
 
 // TestBatchesAreBoundedByBytes: large transactions are re-executed a few at a time, although one bundle holds them all.
 func TestBatchesAreBoundedByBytes(t *testing.T) {
+	longtest.Slow(t)
 	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	h := &history{f: founding()}
 	ledger, err := state.Open("ledger", h.f, tx.NewVerifier(h.f.Hash), state.Options{FS: vfs.NewMem()})

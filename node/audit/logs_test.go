@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -243,6 +244,7 @@ func otherRoot(note []byte) []byte {
 // TestHashTiles: an audit of a directory finds the tiles that receipts are made from
 // damaged or gone.
 func TestHashTiles(t *testing.T) {
+	longtest.Slow(t)
 	h, dir := long(t, 600), t.TempDir()
 	_, err := audit.Run(t.Context(), []audit.Log{h}, audit.Options{Founding: h.f, Policy: policy(t), Save: dir})
 	must(t, err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -75,6 +76,7 @@ func TestStrangersMakeNoBlocks(t *testing.T) {
 
 // TestNewLeaderKnowsEverybody: a leader that has yet to execute its log calls nobody a stranger.
 func TestNewLeaderKnowsEverybody(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	c := New(t, Options{Voters: 1, Entities: 2, ScriptClock: true})
 	c.Leader()

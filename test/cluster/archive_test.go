@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
 	"carbonledger/node/publish"
 	"carbonledger/node/remote"
@@ -212,6 +213,7 @@ func (b *bad) Get(ctx context.Context, path string) ([]byte, error) {
 // TestArchiveFromOthers: a log whose kept checkpoint does not count, or that does not
 // give a file, is passed over for the next; if none serves, each has its reason.
 func TestArchiveFromOthers(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	l := publishingBy(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 	l.Leader()

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/consensus/raftlog"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -113,6 +114,7 @@ func slowTransfer(t *testing.T, bytesPerSecond int) (*Cluster, func(time.Duratio
 
 // TestCatchesUpUnderLoad: the leader keeps the log behind a snapshot that it is sending, and releases it afterwards.
 func TestCatchesUpUnderLoad(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, load := slowTransfer(t, 48<<10)
@@ -131,6 +133,7 @@ func TestCatchesUpUnderLoad(t *testing.T) {
 
 // TestRetainedLogIsBounded: a follower that cannot keep up, or is down, does not fill the leader's disk.
 func TestRetainedLogIsBounded(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, down := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {

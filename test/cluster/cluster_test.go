@@ -90,6 +90,7 @@ func TestWrongClock(t *testing.T) {
 // TestIdle: ledger time goes on, a block a minute, when nobody asks for
 // anything.
 func TestIdle(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})

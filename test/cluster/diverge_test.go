@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/diverge"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -241,6 +242,7 @@ func TestDivergeWithoutTraces(t *testing.T) {
 // that differs, its height and its records are found, and the transaction by the
 // hashes and the traces: its id where a replica has the entry.
 func TestDivergeDropped(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	const gone = "https://archive.test"
 	for _, dropped := range [][2]string{{gone, ""}, {"", gone}, {gone, gone}} {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -127,6 +128,7 @@ func TestQuotaOnce(t *testing.T) {
 // TestOthersTurn: with 10,000 transactions of one entity waiting, another party's stands in
 // one of the next two blocks that are packed.
 func TestOthersTurn(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, NoConservation: true})

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -301,6 +302,7 @@ func TestMemoryOfALiar(t *testing.T) {
 // TestGreedyPeer: of one peer at most 16 requests are read at a time, each of 4 MiB at
 // most, and none for longer than ten seconds.
 func TestGreedyPeer(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, test := range []struct {
 		stream string

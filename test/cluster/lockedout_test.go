@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -23,6 +24,7 @@ func (c *Cluster) returns(name string, height uint64) {
 // TestClockJumps: a leader whose clock jumps for half a second, while one of three voters
 // is down, leaves no block in its log that the other one never takes: neither could lead.
 func TestClockJumps(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1})

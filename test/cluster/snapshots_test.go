@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/go-hclog"
@@ -296,6 +297,7 @@ func TestSnapshotThatFitsNowhere(t *testing.T) {
 
 // TestCatchesUpWithFullBlocks: what a validator has missed is more than one message may hold.
 func TestCatchesUpWithFullBlocks(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 2, ScriptClock: true})

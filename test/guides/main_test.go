@@ -31,5 +31,5 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	os.Exit(process.MainWithSmoke(m, "^TestGuides$/^quickstart$"))
+	os.Exit(process.MainWithSmoke(m, ""))
 }

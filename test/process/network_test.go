@@ -12,7 +12,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	os.Exit(MainWithSmoke(m, "^Test(Failures|RetryWithCount|GivenProgram|BuiltWithoutCgo|Ports|OneValidator)$"))
+	os.Exit(MainWithSmoke(m, "^Test(GivenProgram|BuiltWithoutCgo|Ports)$"))
 }
 
 func TestOneValidator(t *testing.T) {

@@ -1,4 +1,4 @@
-package emission_test
+package cli_test
 
 import (
 	"fmt"
@@ -14,16 +14,10 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/web"
 	"carbonledger/genesis"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func contains(t *testing.T, text string, parts ...string) {
 	t.Helper()
@@ -122,6 +116,7 @@ func (y year) asks(party, line string, more ...string) string {
 func (y year) key(name string) string { return filepath.Join(y.Dir, "keys", name+".key") }
 
 func TestYearOnTheCommandLine(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	y := year{Solo: clitest.NewSolo(t, "--instrument", "CEA25:2025:70.00", "--parameter", "one.person=on"), files: t.TempDir()}
 	dir := filepath.Join(y.files, "entity-1", "2025")

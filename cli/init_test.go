@@ -1,4 +1,4 @@
-package operator_test
+package cli_test
 
 import (
 	"encoding/json"

@@ -1,4 +1,4 @@
-package form_test
+package cli_test
 
 import (
 	"bytes"

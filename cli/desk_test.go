@@ -1,4 +1,4 @@
-package desk_test
+package cli_test
 
 import (
 	"context"
@@ -51,7 +51,7 @@ func firstPage(t *testing.T, args ...string) string {
 	return string(page)
 }
 
-func TestCommand(t *testing.T) {
+func TestDeskCommand(t *testing.T) {
 	s := clitest.NewSolo(t)
 	asFirm := s.As("entity-1", "desk", "--pending", t.TempDir(), "--policy", filepath.Join(s.Dir, "policy.txt"))
 	if page := firstPage(t, asFirm...); !strings.Contains(page, "<h1>Entity 1</h1>") {

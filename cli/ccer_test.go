@@ -1,4 +1,4 @@
-package ccer_test
+package cli_test
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/ccerdemo"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/methodfile"
 	"carbonledger/node/api"
 	"carbonledger/node/export"
@@ -34,7 +35,8 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func TestMarket(t *testing.T) {
+func TestCCERMarket(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.VoluntaryMarket(t)
 	ask := func(t *testing.T, words ...string) string {
@@ -117,7 +119,7 @@ func TestMarket(t *testing.T) {
 	})
 }
 
-func TestCompute(t *testing.T) {
+func TestCCERCompute(t *testing.T) {
 	t.Parallel()
 	template := filepath.Join(t.TempDir(), "values.csv")
 	clitest.MustRun(t, "ccer", "template", "CCER-01-001", "--year", "2024", "--out", template)
