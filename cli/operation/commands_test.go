@@ -15,7 +15,6 @@ import (
 // TestVerbsOfTheRegister: one verb for each operation on persons, accounts,
 // orders, compliance, CCER and encumbrances, with its words before signing.
 func TestVerbsOfTheRegister(t *testing.T) {
-	t.Parallel()
 	o := clitest.NewOffline(t)
 	key, err := tx.NewPrivateKey(tx.SM2, append(make([]byte, 31), 8))
 	if err != nil {
@@ -116,7 +115,6 @@ func TestVerbsOfTheRegister(t *testing.T) {
 }
 
 func TestVerbsOfTheRegisterRefuse(t *testing.T) {
-	t.Parallel()
 	o := clitest.NewOffline(t)
 	for args, want := range map[string]string{
 		"application decide plant/S-1":                                                       "give --approve or --refuse",

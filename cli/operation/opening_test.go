@@ -35,7 +35,6 @@ func twoPages(t *testing.T, tonnes tx.Tonnes, party string) string {
 }
 
 func TestOpeningResumesOrIsAbandoned(t *testing.T) {
-	t.Parallel()
 	s := clitest.NewSolo(t)
 	ministry := cosigners(s, "ministry")
 	page := func(dir string) clitest.Ran {
@@ -80,7 +79,6 @@ func TestOpeningResumesOrIsAbandoned(t *testing.T) {
 }
 
 func TestOpeningTakesCreditCodes(t *testing.T) {
-	t.Parallel()
 	o := clitest.NewOffline(t)
 	byID, byCode := twoPages(t, 1, "entity-2"), twoPages(t, 1, "entity-2")
 	money := fmt.Sprintf("统一社会信用代码,金额\n%s,5\n", strings.ToLower(tx.PracticeUSCC(2)))

@@ -20,7 +20,6 @@ import (
 
 // TestVerbsSignWhatTheySay: one verb for each operation.
 func TestVerbsSignWhatTheySay(t *testing.T) {
-	t.Parallel()
 	o := clitest.NewOffline(t)
 	key, err := tx.NewPrivateKey(tx.SM2, append(make([]byte, 31), 7))
 	if err != nil {
@@ -108,7 +107,6 @@ func TestVerbsSignWhatTheySay(t *testing.T) {
 }
 
 func TestOrdersAndTheirTrade(t *testing.T) {
-	t.Parallel()
 	o := clitest.NewOffline(t)
 	dir := t.TempDir()
 	order := func(party, side, limit, instrument string) string {
@@ -158,7 +156,6 @@ func TestOrdersAndTheirTrade(t *testing.T) {
 
 // TestOpening: the ministry's signature covers pages that hold every row.
 func TestOpening(t *testing.T) {
-	t.Parallel()
 	o := clitest.NewOffline(t)
 	p := position.Position{Signed: tx.BringForward{AsOf: 20231231, CumulativeTonnes: 441_000_000, CumulativeAmount: 2_490_000_000_000}}
 	held := [2]tx.Tonnes{}
@@ -246,7 +243,6 @@ func TestOpening(t *testing.T) {
 }
 
 func TestSigningRefuses(t *testing.T) {
-	t.Parallel()
 	o := clitest.NewOffline(t)
 	dir := t.TempDir()
 	out := filepath.Join(dir, "x.tx")

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
@@ -15,6 +16,15 @@ import (
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 )
+
+// overQuota is a refusal without effect that the client does not retry. With one that it retries, the command's timeout
+// can end an attempt in flight, and the outcome is then unknown.
+var overQuota = quotaError{api.ErrOverloaded}
+
+type quotaError struct{ error }
+
+func (e quotaError) Unwrap() error           { return e.error }
+func (quotaError) RetryAfter() time.Duration { return time.Hour }
 
 func TestVerbsOnALedger(t *testing.T) {
 	t.Parallel()
@@ -55,8 +65,8 @@ func TestVerbsOnALedger(t *testing.T) {
 	other := clitest.NewOffline(t)
 	args := s.As("bank", "deposit", "--to", "entity-2", "--yuan", "1", "--yes", "--pending", pending)
 	clitest.MustFail(t, exit.Failed, "use the network's own document", append(args, "--genesis", other.Genesis)...)
-	s.Set(func() { s.Refused = api.ErrWithoutEffect })
-	clitest.MustFail(t, exit.Failed, "nothing was done", append(args, "--timeout", "2s")...)
+	s.Set(func() { s.Refused = overQuota })
+	clitest.MustFail(t, exit.Failed, "nothing was done", args...)
 	left, err = os.ReadDir(pending)
 	if err != nil || len(left) != 0 {
 		t.Errorf("what surely had no effect leaves files: %v, %v", left, err)
@@ -108,18 +118,18 @@ func TestSentBeforeStaysUnknown(t *testing.T) {
 	elsewhere := func(args []string) []string {
 		return append([]string{"submit", file, "--api", "127.0.0.1:1"}, args[4:]...)
 	}
-	s.Set(func() { s.Refused = api.ErrWithoutEffect })
+	s.Set(func() { s.Refused = overQuota })
 	clitest.MustFail(t, exit.Failed, "nothing was done", journaled...)
 	clitest.MustFail(t, exit.Failed, "connection refused", elsewhere(journaled)...)
 	s.Set(func() { s.Lost, s.Refused = api.ErrUnknownOutcome, nil })
 	clitest.MustFail(t, exit.Unknown, " --journal ", journaled...)
-	s.Set(func() { s.Refused = api.ErrWithoutEffect })
+	s.Set(func() { s.Refused = overQuota })
 	clitest.MustFail(t, exit.Unknown, " --journal ", journaled...)
 	clitest.MustFail(t, exit.Unknown, " --journal ", append(journaled, other)...)
 	clitest.MustFail(t, exit.Unknown, " --journal ", elsewhere(journaled)...)
 	clitest.MustFail(t, exit.Unknown, " --again "+file, again...)
 	clitest.MustFail(t, exit.Unknown, " --again "+file, elsewhere(again)...)
-	clitest.MustFail(t, exit.Failed, "nothing was done", "submit", other, "--api", s.Address, "--timeout", "2s")
+	clitest.MustFail(t, exit.Failed, "nothing was done", "submit", other, "--api", s.Address)
 	s.Set(func() { s.Lost, s.Refused = nil, nil })
 	for _, args := range [][]string{again, journaled} {
 		if out := clitest.MustRun(t, args...); !strings.HasPrefix(out, "accepted at height 1\n") {
@@ -199,8 +209,8 @@ func TestSubmitStopsWhereNothingWasDone(t *testing.T) {
 	a, b := s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "1"), s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "2")
 	path := filepath.Join(t.TempDir(), "journal")
 	clitest.MustRun(t, "submit", a, "--api", s.Address, "--journal", path)
-	s.Set(func() { s.Refused = api.ErrWithoutEffect })
-	clitest.MustFail(t, exit.Failed, "1 of 2 have receipts, the others were not booked", "submit", a, b, a, "--api", s.Address, "--journal", path, "--timeout", "2s")
+	s.Set(func() { s.Refused = overQuota })
+	clitest.MustFail(t, exit.Failed, "1 of 2 have receipts, the others were not booked", "submit", a, b, a, "--api", s.Address, "--journal", path)
 	s.Set(func() { s.Refused = nil })
 	if r := clitest.Run("submit", a, b, a, "--api", s.Address, "--journal", path); r.Code != exit.Done || !strings.Contains(r.Err, "2 accepted, 0 rejected; 1 of them before") {
 		t.Errorf("%+v", r)
@@ -297,7 +307,7 @@ func TestTypedAgain(t *testing.T) {
 			t.Fatalf("the first attempt: %+v", r)
 		}
 		// What surely had no effect now says nothing about before.
-		s.Set(func() { s.Lost, s.Refused = nil, api.ErrWithoutEffect })
+		s.Set(func() { s.Lost, s.Refused = nil, overQuota })
 		if r := deposit(flags...); r.Code != exit.Unknown {
 			t.Errorf("without effect: %+v", r)
 		}

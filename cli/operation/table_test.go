@@ -71,7 +71,6 @@ func openFirms(t *testing.T, s *clitest.Solo, n int) [][]string {
 var issueFinal = strings.Fields("issue --stage final --instrument CEA23 --document HB-1")
 
 func TestAllocationWorkbook(t *testing.T) {
-	t.Parallel()
 	s := clitest.NewSolo(t)
 	file := workbook(t, append(openFirms(t, s, 120), []string{"合计", "", "", "150"}))
 	issue, before := slices.Concat(issueFinal, cosigners(s, "region")), s.Submits
@@ -118,7 +117,6 @@ func TestTableProblemsAndRetry(t *testing.T) {
 }
 
 func TestLongTableIsPreparedInParts(t *testing.T) {
-	t.Parallel()
 	s, list := clitest.NewSolo(t), "uscc,name,proven\n"
 	for i := range 400 {
 		list += fmt.Sprintf("%s,Firm %d,%s\n", tx.PracticeUSCC(100+i), i, proven(t, s, tx.PracticeUSCC(100+i)))
@@ -137,7 +135,6 @@ func TestLongTableIsPreparedInParts(t *testing.T) {
 }
 
 func TestComplianceTables(t *testing.T) {
-	t.Parallel()
 	s := clitest.NewSolo(t)
 	twice := func(party, command, content, done string) {
 		t.Helper()
