@@ -42,7 +42,7 @@ func (l *Log) check() {
 	l.mu.Lock()
 	end := l.last
 	l.mu.Unlock()
-	days, err := l.days()
+	days, err := l.segments()
 	if err != nil {
 		l.broken(err.Error())
 		return
@@ -59,7 +59,7 @@ func (l *Log) check() {
 }
 
 // checkDay returns the hash of the day's last line, at most that of end.
-func (l *Log) checkDay(day tx.Day, last []byte, end [sha256.Size]byte) ([]byte, error) {
+func (l *Log) checkDay(day segment, last []byte, end [sha256.Size]byte) ([]byte, error) {
 	f, err := os.Open(l.path(day))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil // its time was over
@@ -119,38 +119,38 @@ const pageBytes = 16 << 20
 // returned, until take has enough or a page was looked at; next is "" at the end. A line
 // that cannot be read is passed over: Breaks has it.
 func (l *Log) Reads(from, to tx.Day, cursor string, take func(Read) (more bool)) (next string, err error) {
-	var offset int64
+	first, offset := segment{day: from}, int64(0)
 	if cursor != "" {
-		day, rest, _ := strings.Cut(cursor, " ")
-		if from, err = tx.ParseDay(day); err == nil {
-			offset, err = strconv.ParseInt(rest, 10, 64)
-		}
-		if err != nil || offset < 0 {
+		name, rest, _ := strings.Cut(cursor, " ")
+		var ok bool
+		first, ok = parseSegment(name)
+		if offset, err = strconv.ParseInt(rest, 10, 64); !ok || err != nil || offset < 0 {
 			return "", fmt.Errorf("readlog: %q is no cursor", cursor)
 		}
 	}
-	days, err := l.days()
+	all, err := l.segments()
 	if err != nil {
 		return "", err
 	}
+	slices.SortFunc(all, dateOrder)
 	left := int64(pageBytes)
-	for _, day := range days {
-		if day < from || day > to {
+	for _, s := range all {
+		if dateOrder(s, first) < 0 || s.day > to {
 			continue
 		}
-		if day != from {
+		if s != first {
 			offset = 0
 		}
-		end, whole, err := l.readDay(day, offset, &left, take)
+		end, whole, err := l.readDay(s, offset, &left, take)
 		if err != nil || !whole {
-			return fmt.Sprintf("%s %d", day, end), err
+			return fmt.Sprintf("%s %d", s, end), err
 		}
 	}
 	return "", nil
 }
 
 // readDay returns where it ended, and whether the day was read to its end.
-func (l *Log) readDay(day tx.Day, offset int64, left *int64, take func(Read) bool) (int64, bool, error) {
+func (l *Log) readDay(day segment, offset int64, left *int64, take func(Read) bool) (int64, bool, error) {
 	f, err := os.Open(l.path(day))
 	if errors.Is(err, fs.ErrNotExist) {
 		return offset, true, nil

@@ -13,12 +13,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"os"
-	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -27,8 +23,9 @@ import (
 )
 
 const (
-	// keptDays is how long a day's file stays.
-	keptDays = 180
+	// maxStepBack is the largest step back of the clock that the lines' times hide. After a larger one they follow
+	// the clock, which may just have been repaired.
+	maxStepBack = tx.Instant(time.Minute / time.Millisecond)
 	// syncEvery is how much a power cut may take.
 	syncEvery = time.Second
 	// linesAnHour bounds what one reader writes here: more than any office asks for, and
@@ -76,19 +73,19 @@ type Config struct {
 type Log struct {
 	c Config
 
-	mu     sync.Mutex
-	file   *os.File // of day; nil before the first line since Open
-	day    tx.Day
-	size   int64 // of the file's whole lines
-	last   [sha256.Size]byte
-	at     tx.Instant // of the last line: time does not go back here
-	dirty  bool
-	failed error // of the disk: nothing is written after it
-	minute int64
-	said   map[Read]bool // of this minute, without time and height
-	hour   int64
-	lines  map[string]int // of this hour, by reader
-	breaks []string
+	mu      sync.Mutex
+	file    *os.File // of segment; nil before the first line since Open
+	segment segment  // the last of the chain
+	size    int64    // of the file's whole lines
+	last    [sha256.Size]byte
+	at      tx.Instant // of the last line
+	dirty   bool
+	failed  error // of the disk: nothing is written after it
+	minute  int64
+	said    map[Read]bool // of this minute, without time and height
+	hour    int64
+	lines   map[string]int // of this hour, by reader
+	breaks  []string
 
 	stop chan struct{}
 	work sync.WaitGroup
@@ -102,12 +99,15 @@ func Open(c Config) (*Log, error) {
 		return nil, fmt.Errorf("readlog: %w", err)
 	}
 	l := &Log{c: c, said: map[Read]bool{}, lines: map[string]int{}, stop: make(chan struct{})}
-	days, err := l.days()
+	all, err := l.segments()
 	if err != nil {
 		return nil, err
 	}
-	for i := len(days) - 1; i >= 0; i-- {
-		last, err := l.mend(days[i])
+	if len(all) > 0 {
+		l.segment = all[len(all)-1]
+	}
+	for i := len(all) - 1; i >= 0; i-- {
+		last, err := l.mend(all[i])
 		if err != nil {
 			return nil, err
 		}
@@ -124,26 +124,9 @@ func Open(c Config) (*Log, error) {
 	return l, nil
 }
 
-func (l *Log) path(d tx.Day) string { return filepath.Join(l.c.Dir, d.String()+suffix) }
-
-// days are those that have a file, in order.
-func (l *Log) days() (all []tx.Day, err error) {
-	entries, err := os.ReadDir(l.c.Dir)
-	if err != nil {
-		return nil, fmt.Errorf("readlog: %w", err)
-	}
-	for _, e := range entries {
-		if day, err := tx.ParseDay(strings.TrimSuffix(e.Name(), suffix)); err == nil && strings.HasSuffix(e.Name(), suffix) {
-			all = append(all, day)
-		}
-	}
-	slices.Sort(all)
-	return all, nil
-}
-
 // mend cuts off what is no whole line, and returns the last one that is; nil for none.
-func (l *Log) mend(d tx.Day) ([]byte, error) {
-	f, err := os.OpenFile(l.path(d), os.O_RDWR, 0)
+func (l *Log) mend(s segment) ([]byte, error) {
+	f, err := os.OpenFile(l.path(s), os.O_RDWR, 0)
 	if err != nil {
 		return nil, fmt.Errorf("readlog: %w", err)
 	}
@@ -201,7 +184,9 @@ func (l *Log) Note(r Read) error {
 	if l.lines[r.Reader] >= linesAnHour {
 		return tooMany{r.Reader}
 	}
-	r.Time = max(tx.Instant(now.UnixMilli()), l.at)
+	if r.Time = tx.Instant(now.UnixMilli()); l.at-r.Time <= maxStepBack {
+		r.Time = max(r.Time, l.at)
+	}
 	if err := l.write(r); err != nil {
 		return err
 	}
@@ -220,8 +205,8 @@ func (l *Log) write(r Read) error {
 			return err
 		}
 	}
-	if day := r.Time.Day(); l.file == nil || day != l.day {
-		if err := l.open(day); err != nil {
+	if s := l.segment.next(r.Time.Day()); l.file == nil || s != l.segment {
+		if err := l.open(s); err != nil {
 			return err
 		}
 	}
@@ -242,8 +227,8 @@ func (l *Log) write(r Read) error {
 }
 
 // open begins, or goes on with, the file of a day, and removes those that are too old.
-func (l *Log) open(day tx.Day) error {
-	f, err := os.OpenFile(l.path(day), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+func (l *Log) open(s segment) error {
+	f, err := os.OpenFile(l.path(s), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("readlog: %w", err)
 	}
@@ -259,21 +244,8 @@ func (l *Log) open(day tx.Day) error {
 			l.c.Logger.Error("readlog: the end of a day may be missing", "error", err)
 		}
 	}
-	l.file, l.day, l.size = f, day, info.Size()
-	days, err := l.days()
-	if err != nil {
-		return err
-	}
-	oldest := (day.Start() - keptDays*24*3600*1000).Day()
-	for _, d := range days {
-		if d >= oldest {
-			break
-		}
-		if err := os.Remove(l.path(d)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			l.c.Logger.Error("readlog: an old day stays", "error", err)
-		}
-	}
-	return nil
+	l.file, l.segment, l.size = f, s, info.Size()
+	return l.removeExpired()
 }
 
 // sync brings the lines to the disk. After an error the system may have dropped them, and

@@ -1,0 +1,64 @@
+package readlog
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"slices"
+
+	"carbonledger/tx"
+)
+
+const (
+	// keptDays is how long a day's file stays at least.
+	keptDays = 180
+	// confirmingFiles is how many files in a row it takes to trust their dates after the clock has jumped.
+	confirmingFiles = 14
+)
+
+// removeExpired deletes the oldest files. It only ever shortens the chain at its start, so the rest still verifies.
+func (l *Log) removeExpired() error {
+	all, err := l.segments()
+	if err != nil {
+		return err
+	}
+	for _, s := range all[:countExpired(all)] {
+		if err := os.Remove(l.path(s)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			l.c.Logger.Error("readlog: cannot delete an expired file", "error", err)
+			break
+		}
+	}
+	return nil
+}
+
+// countExpired returns how many files at the start of the chain have expired.
+func countExpired(all []segment) (n int) {
+	if len(all) == 0 {
+		return 0
+	}
+	oldest := (trustedDay(all).Start() - keptDays*24*3600*1000).Day()
+	inRow := 0
+	for i, s := range all {
+		if s.day >= oldest {
+			inRow = 0
+			continue
+		}
+		// A file that is dated in the future expires with the files that were written after it.
+		if inRow++; i == n || inRow >= confirmingFiles {
+			n = i + 1
+		}
+	}
+	return n
+}
+
+// trustedDay returns the day from which retention counts back: that of the newest file if the latest files are of
+// consecutive days, else the earliest of their days. A gap may be a quiet day or a wrong clock.
+func trustedDay(all []segment) tx.Day {
+	latest := all[max(0, len(all)-confirmingFiles):]
+	for i := 1; i < len(latest); i++ {
+		if latest[i].day != latest[i-1].day.Next() {
+			return slices.MinFunc(latest, dateOrder).day
+		}
+	}
+	return latest[len(latest)-1].day
+}
