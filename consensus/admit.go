@@ -282,6 +282,10 @@ func (n *Node) submitHere(ctx context.Context, raws [][]byte) ([]tx.Receipt, err
 	if err := n.pool.refusal(); err != nil {
 		return nil, err
 	}
+	// Keys and protocol versions are checked at ledger time, which is still in the past.
+	if n.catchingUp(n.clock.now()) {
+		return nil, fmt.Errorf("%w (ledger time is catching up after an outage)", ErrNoLeader)
+	}
 	e, err := n.enter(raws)
 	if err != nil {
 		return nil, err

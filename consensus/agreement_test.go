@@ -223,9 +223,10 @@ func TestSuccessor(t *testing.T) {
 				p := n.agreement.peer(fmt.Sprint("n", i+2))
 				p.heard, p.agreed, p.said.Height = time.Now(), 195, 195
 				if test.offsets != nil {
-					p.offset = test.offsets[i]
+					p.wall = n.clock.originOf(time.Now().Add(test.offsets[i]))
 				}
 			}
+			n.updateClock()
 			if test.peers != nil {
 				test.peers(n.agreement.peers)
 			}

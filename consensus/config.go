@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"carbonledger/consensus/internal/sleep"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/tx"
 
@@ -126,8 +127,14 @@ type Config struct {
 	// Superseded says that the register went on without this validator, and how: then it shows its
 	// ledger and takes no part, for ever. Empty: it takes part.
 	Superseded string
-	// Now is the clock that a leader stamps blocks with; nil for the machine's.
+	// Now is this validator's clock; nil for the machine's. Blocks are stamped with network time, which follows the
+	// clocks of a majority of voters, except through a jump of more than a minute.
 	Now func() time.Time
+	// Asleep is how long the machine has been suspended in all; nil to ask the system. Time spent asleep is no jump.
+	Asleep func() time.Duration
+	// ClockConfirmed reports whether an operator has confirmed that it is now, which the voters' clocks show after a
+	// jump. It is called twice a lease while the jump is held, and may be nil.
+	ClockConfirmed func(now time.Time) bool
 	// FreeDisk says how many bytes the data directory may still take; below
 	// MinFreeDisk the node hands over leadership and refuses submissions.
 	FreeDisk    func() (uint64, error)
@@ -169,6 +176,12 @@ func (c *Config) setDefaults() error {
 	}
 	if c.Now == nil {
 		c.Now = time.Now
+	}
+	if c.Asleep == nil {
+		c.Asleep = sleep.Total
+	}
+	if c.ClockConfirmed == nil {
+		c.ClockConfirmed = func(time.Time) bool { return false }
 	}
 	if c.OnValidators == nil {
 		c.OnValidators = func(_, _ []tx.Validator) {}

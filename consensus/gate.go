@@ -30,21 +30,13 @@ type gate struct {
 	held     held
 
 	mu sync.Mutex
-	// distrusted are those who sent what no honest leader sends, and until when
-	// nothing is heard of them.
-	distrusted map[string]time.Time
-	logged     map[string]time.Time
+	// bans are of those who sent what no honest leader sends.
+	bans   map[string]ban
+	logged map[string]time.Time
 	// sender is who sent the newest entries, conflict the newest that there was.
 	sender   string
 	conflict *conflict
 }
-
-const (
-	// maxAhead is how far a block's stamp may be ahead of the clocks here.
-	maxAhead = 10 * time.Second
-	// distrust is how long a liar is not heard.
-	distrust = 10 * time.Minute
-)
 
 // held is a configuration that waits for the ledger here to account for it.
 type held struct {
@@ -53,7 +45,10 @@ type held struct {
 }
 
 func newGate(n *Node) *gate {
-	return &gate{n: n, passed: make(chan raft.RPC), handling: make(chan struct{}, 1), distrusted: map[string]time.Time{}, logged: map[string]time.Time{}}
+	return &gate{
+		n: n, passed: make(chan raft.RPC), handling: make(chan struct{}, 1),
+		bans: map[string]ban{}, logged: map[string]time.Time{},
+	}
 }
 
 // lie is what only a validator sends that does not run this program as it is.
@@ -148,7 +143,9 @@ func (g *gate) refuse(from string, why error) {
 	defer g.mu.Unlock()
 	now := time.Now()
 	if _, lies := why.(lie); lies || conflicts {
-		g.distrusted[from] = now.Add(distrust)
+		g.bans[from] = ban{since: now}
+	} else if _, clock := why.(untimely); clock && !g.bans[from].holds() {
+		g.bans[from] = ban{since: now, clock: true}
 	}
 	if conflicts {
 		g.conflict = &c
@@ -191,34 +188,14 @@ func (g *gate) sentBy() string {
 	return g.sender
 }
 
-// Distrusted are the validators that sent what no honest one sends, within the last ten
-// minutes.
-func (g *gate) Distrusted() (names []string) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	for name, until := range g.distrusted {
-		if time.Now().Before(until) {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-func (g *gate) distrusts(from string) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return time.Now().Before(g.distrusted[from])
-}
-
 // judge says why a message is not to be heard. It may hold back the end of the entries,
 // where this replica cannot judge them yet.
 func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 	if err := g.n.over(); err != nil {
 		return false, err
 	}
-	if g.distrusts(from) {
-		return false, fmt.Errorf("%s ignores %s for ten minutes after a protocol violation", g.n.cfg.Name, from)
+	if b, banned := g.banOf(from); banned {
+		return false, fmt.Errorf("%s %s", g.n.cfg.Name, b.describe(from))
 	}
 	if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {
 		if leader := g.n.leader(); from != leader {
@@ -267,7 +244,7 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 }
 
 // entries judges what a leader wants in the log: entries that follow each other, blocks
-// of a time that is not to come, configurations that the ledger has brought about, and
+// of the right time, configurations that the ledger has brought about, and
 // nothing in the place of what was executed here.
 func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 	n := g.n
@@ -289,12 +266,8 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 			if refounds(e) {
 				return false, lie{fmt.Sprintf("its entry %d is a refounding, which no leader writes", e.Index)}
 			}
-			if ahead, heard := n.ahead(e); ahead > maxAhead {
-				why := lie{fmt.Sprintf("its block %d is stamped %v ahead of the clocks here", e.Index, ahead.Round(time.Second))}
-				if heard {
-					return false, why
-				}
-				return false, fmt.Errorf("%w, and too few peers are reachable to know whose clock is wrong", why)
+			if err := n.judgeStamp(m, e); err != nil {
+				return false, err
 			}
 		case raft.LogConfiguration:
 			if e.Index <= executed {
@@ -385,37 +358,6 @@ func (g *gate) hold(m *raft.AppendEntriesRequest, from int) (bool, error) {
 func refounds(e *raft.Log) bool {
 	var head tx.BlockHead
 	return head.Unmarshal(e.Data) == nil && head.Refounding
-}
-
-// ahead is how far a block is stamped ahead of the clocks here, and whether those of a
-// majority of voters are known; bytes that are no block have no time. A clock that alone is
-// wrong must not part its node from the others, so that their median counts; of two in the
-// middle the one that is less ahead.
-func (n *Node) ahead(e *raft.Log) (ahead time.Duration, heard bool) {
-	var head tx.BlockHead
-	if n.cfg.Founding.ScriptClock || head.Unmarshal(e.Data) != nil {
-		return 0, true
-	}
-	if ahead = time.UnixMilli(int64(head.Stamp)).Sub(n.cfg.Now()); ahead <= maxAhead {
-		return ahead, true
-	}
-	// What a majority has executed stands in the ledger, whatever the clocks were then.
-	executed := n.majority(func(name string, p *peer) uint64 {
-		if name == n.cfg.Name {
-			return 0
-		}
-		return p.said.Stored.Executed
-	})
-	if e.Index <= executed {
-		return 0, true
-	}
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	offsets, heard := n.clockOffsets()
-	if !heard {
-		return ahead, false
-	}
-	return ahead - offsets[(len(offsets)-1)/2], true
 }
 
 // votes says whether a validator votes, under this id: by the ledger's list, by an

@@ -8,10 +8,6 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// maxClockOffset is how far a leader's clock may be from the median of the
-// voters' before it hands over.
-const maxClockOffset = 2 * time.Second
-
 // HandOver moves the leadership from this node to a voter. It returns when Raft
 // has moved it, or an error where this node does not lead or the voter is too
 // far behind.
@@ -57,8 +53,8 @@ func (n *Node) successor(inOffice time.Duration) (to, why string) {
 		why = full.Error()
 	} else if n.signerDown() {
 		why = "its signer failed"
-	} else if off := n.clockOffset(); n.clockIsOff(off) {
-		why = fmt.Sprintf("its clock is %v off the median of the voters'", -off)
+	} else if off := n.clockStatus().Offset; off.Abs() > maxClockOffset {
+		why = fmt.Sprintf("its clock is %v off network time", off)
 	} else {
 		why = n.unfitness()
 	}
@@ -84,12 +80,6 @@ func (n *Node) successor(inOffice time.Duration) (to, why string) {
 		return "", ""
 	}
 	return n.fitVoter(n.cfg.PrimarySite, false), "a voter of the primary site can lead"
-}
-
-// clockIsOff says whether a clock this far from the voters' median must not
-// stamp blocks.
-func (n *Node) clockIsOff(off time.Duration) bool {
-	return !n.cfg.Founding.ScriptClock && (off > maxClockOffset || off < -maxClockOffset)
 }
 
 // slow is since when this leader's disk is slow, and when it last handed over for that.
@@ -154,47 +144,19 @@ func (n *Node) usualSync() time.Duration {
 func (n *Node) fitVoter(site string, slow bool) string {
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
-	median, usual := n.medianOffset(), n.usualSync()
+	usual := n.usualSync()
 	for _, v := range n.voters() {
 		p := n.agreement.peers[v.Name]
-		if v.Name == n.cfg.Name || p == nil || site != "" && v.Site != site || n.gate.distrusts(v.Name) {
+		if _, banned := n.gate.banOf(v.Name); banned || v.Name == n.cfg.Name || p == nil || site != "" && v.Site != site {
 			continue
 		}
 		// After a restart a voter replays its log, from below the height that it had agreed on.
 		level := p.differs == 0 && min(p.agreed, p.said.Height)+maxInFlight >= n.agreement.own.Height
-		if level && n.fresh(p) && !p.unfit && !n.clockIsOff(p.offset-median) && (slow || !isSlow(p.sync, usual)) {
+		if level && n.fresh(p) && !p.unfit && n.peerOffset(p).Abs() <= maxClockOffset && (slow || !isSlow(p.sync, usual)) {
 			return v.Name
 		}
 	}
 	return ""
-}
-
-// clockOffset is how far the median of all voters' clocks is ahead of ours.
-func (n *Node) clockOffset() time.Duration {
-	n.agreement.mu.Lock()
-	defer n.agreement.mu.Unlock()
-	return n.medianOffset()
-}
-
-// medianOffset is clockOffset for callers that hold the agreement's lock.
-func (n *Node) medianOffset() time.Duration {
-	offsets, _ := n.clockOffsets()
-	return offsets[len(offsets)/2]
-}
-
-// clockOffsets are how far the clocks of the voters that are heard are ahead of ours,
-// which is among them, in order, and whether they are a majority's. Callers hold the
-// agreement's lock.
-func (n *Node) clockOffsets() (offsets []time.Duration, majority bool) {
-	offsets = []time.Duration{0}
-	voters := n.voters()
-	for _, v := range voters {
-		if p := n.agreement.peers[v.Name]; v.Name != n.cfg.Name && p != nil && n.fresh(p) {
-			offsets = append(offsets, p.offset)
-		}
-	}
-	slices.Sort(offsets)
-	return offsets, len(offsets) > len(voters)/2
 }
 
 // fresh says whether a peer was heard within two leases. Callers hold the

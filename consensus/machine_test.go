@@ -125,10 +125,11 @@ func newMachine(fs vfs.FS) (*machine, error) {
 		Name: "n1", Key: testKey("node/n1"), Founding: testFounding, Verifier: testVerifier, FS: fs, StateDir: "data/state",
 		Snapshots: kept, Timing: LoopbackTiming, Logger: slog.New(slog.DiscardHandler),
 	}
+	c.Asleep = func() time.Duration { return 0 }
 	c.Now, c.OnValidators = time.Now, func(_, _ []tx.Validator) {}
 	n := &Node{cfg: c, agreement: newAgreement(), done: make(chan struct{}),
 		memory: &memory{known: map[raft.ServerID]tx.Attestation{}}, reporting: map[string]context.CancelFunc{}}
-	n.gate = newGate(n)
+	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	if n.stores, err = openStores(&n.cfg, n.fail); err != nil {
 		return nil, err

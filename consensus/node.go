@@ -32,7 +32,7 @@ type Node struct {
 	terms    terms
 	syncs    syncs
 	slow     slow
-	clock    steady
+	clock    *networkClock
 	// executing: the ledger works on blocks or on a snapshot.
 	executing atomic.Bool
 	// attesting is held while the newest head is signed.
@@ -114,7 +114,7 @@ func Start(cfg Config) (*Node, error) {
 		membershipTurn: make(chan struct{}, 1),
 		started:        make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
 	}
-	n.gate = newGate(n)
+	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
 	n.requests.Most, n.streams.Most, n.arriving.Most = maxUnfinished, maxUnfinished, 1
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.pool.shut(ErrNoLeader)

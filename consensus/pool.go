@@ -78,10 +78,7 @@ func (p *pool) add(raws [][]byte, carried []int, turn string) (*request, error) 
 	q.requests = append(q.requests, r)
 	q.bytes += size
 	p.bytes += size
-	select {
-	case p.arrived <- struct{}{}:
-	default:
-	}
+	p.wake()
 	return r, nil
 }
 
@@ -228,4 +225,12 @@ func (p *pool) size() int {
 		}
 	}
 	return n
+}
+
+// wake makes an idle leader look for business.
+func (p *pool) wake() {
+	select {
+	case p.arrived <- struct{}{}:
+	default:
+	}
 }

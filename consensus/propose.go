@@ -76,10 +76,19 @@ func (n *Node) keepLeading(ctx context.Context) {
 	}
 }
 
-// lead proposes blocks until the office ends. Everything that earlier leaders
-// committed is executed first, so that the head stamped into blocks is ours.
+// takeOffice reports whether this leader can propose. It needs network time, and first executes everything that
+// earlier leaders committed, so that the head stamped into blocks is its own.
+func (n *Node) takeOffice(ctx context.Context) bool {
+	if !n.updateClock() || n.settled(n.raft.Barrier(0)) != nil {
+		return false
+	}
+	n.updateClock() // the executed blocks may break a tie between clocks
+	return ctx.Err() == nil && n.stoppedProposing.Load() == nil
+}
+
+// lead proposes blocks until the office ends.
 func (n *Node) lead(ctx context.Context) {
-	if err := n.settled(n.raft.Barrier(0)); err != nil || ctx.Err() != nil || n.stoppedProposing.Load() != nil {
+	if !n.takeOffice(ctx) {
 		return
 	}
 	n.cfg.Logger.Debug("consensus: leads", "node", n.cfg.Name, "height", n.Ledger().Head().Height)
@@ -94,7 +103,7 @@ func (n *Node) lead(ctx context.Context) {
 	defer func() { cancel(); close(flights); <-landed }()
 	idle := time.NewTicker(max(n.cfg.Timing.Idle/4, time.Millisecond))
 	defer idle.Stop()
-	last, behind := time.Now(), time.Time{}
+	last, behind := time.Now().Add(-n.cfg.Timing.Idle/4), time.Time{}
 	for {
 		if n.trailed() {
 			behind = time.Now()
@@ -106,7 +115,10 @@ func (n *Node) lead(ctx context.Context) {
 			case <-time.After(unhurried - time.Since(last)):
 			}
 		}
-		if !pace.begin(n.timeGap() > maxGap) {
+		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
+		stamp := n.clock.now()
+		catchingUp := n.catchingUp(stamp)
+		if !pace.begin(catchingUp) {
 			select {
 			case <-ctx.Done():
 				return
@@ -114,8 +126,12 @@ func (n *Node) lead(ctx context.Context) {
 			}
 			continue
 		}
-		raws, parts := n.pool.take()
-		if len(raws) == 0 && !n.emptyBlockDue(last) {
+		var raws [][]byte
+		var parts []part
+		if !catchingUp {
+			raws, parts = n.pool.take()
+		}
+		if len(raws) == 0 && !n.emptyBlockDue(stamp, last) {
 			// A block on its way may do the due work itself, so that is judged only once all have landed.
 			if wait := n.untilWork(pace.alone()); wait > 0 {
 				pace.release()
@@ -126,7 +142,7 @@ func (n *Node) lead(ctx context.Context) {
 			}
 		}
 		last = time.Now()
-		f, err := n.proposeBlock(raws, parts)
+		f, err := n.proposeBlock(stamp, raws, parts)
 		if err != nil {
 			n.pool.failParts(parts, err)
 			return
@@ -158,7 +174,7 @@ func (n *Node) untilWork(ask bool) time.Duration {
 	case n.cfg.Founding.ScriptClock:
 		return noWork
 	}
-	return time.UnixMilli(int64(at)).Sub(n.clock.stamp(n.cfg.Now()))
+	return time.UnixMilli(int64(at)).Sub(n.clock.now())
 }
 
 // awaitBusiness waits until there may be a reason for a block. It returns false when the office ends.
@@ -191,75 +207,27 @@ func (n *Node) trailed() bool {
 // emptyBlockDue says whether ledger time needs a block without transactions:
 // only on a wall clock, when idle for a minute or far behind. Nobody could be shown the
 // state that it leaves where a second site is asked for and does not answer.
-func (n *Node) emptyBlockDue(last time.Time) bool {
+func (n *Node) emptyBlockDue(now, last time.Time) bool {
 	if n.cfg.Founding.ScriptClock || n.lacksSite() != nil {
 		return false
 	}
-	return time.Since(last) >= n.cfg.Timing.Idle || n.timeGap() > maxGap
+	// The lag counts too, so that changes of leader do not put the next block off. It is settled only once the last
+	// block has landed.
+	idle := n.cfg.Timing.Idle
+	return time.Since(last) >= idle || n.ledgerLag(now) > idle && time.Since(last) >= idle/4 || n.catchingUp(now)
 }
 
-// timeGap is how far ledger time is behind the clock that stamps blocks; 0 where a script sets it.
-func (n *Node) timeGap() time.Duration {
-	if n.cfg.Founding.ScriptClock {
-		return 0
-	}
-	return n.clock.stamp(n.cfg.Now()).Sub(time.UnixMilli(int64(n.Ledger().Head().Time)))
-}
+// catchingUp reports whether a block stamped now would trail its stamp. Such a block takes no transactions.
+func (n *Node) catchingUp(now time.Time) bool { return n.ledgerLag(now) > maxGap }
 
-// steady is the clock that blocks are stamped with. It follows the machine's, unless that
-// jumps: then it goes on by the time that passes, until the others' clocks agree with the
-// new time. A block stamped in between would be refused by everybody, and keep this node's
-// log apart from theirs.
-type steady struct {
-	mu sync.Mutex
-	// at is what the clock showed when it was last known to be right; agreed is how often
-	// in a row the others have agreed with another time since.
-	at, read time.Time
-	agreed   int
-}
-
-// stamp is the time for a block.
-func (s *steady) stamp(now time.Time) time.Time {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if by := s.jumped(now); by > maxClockOffset {
-		return now.Add(-by)
-	}
-	return now
-}
-
-// jumped is by how much the clock is ahead of the time that passed.
-func (s *steady) jumped(now time.Time) time.Duration {
-	if s.read.IsZero() {
-		return 0
-	}
-	return now.Round(0).Sub(s.at) - time.Since(s.read)
-}
-
-// check looks at the clock from time to time; right says that the others agree with it. What
-// they say may be older than a jump, but not twice.
-func (s *steady) check(now time.Time, right bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if by := s.jumped(now); by > maxClockOffset || by < -maxClockOffset {
-		if s.agreed++; !right {
-			s.agreed = 0
-		}
-		if s.agreed < 3 {
-			return
-		}
-	}
-	s.at, s.read, s.agreed = now.Round(0), time.Now(), 0
-}
-
-func (n *Node) proposeBlock(raws [][]byte, parts []part) (flight, error) {
+func (n *Node) proposeBlock(stamp time.Time, raws [][]byte, parts []part) (flight, error) {
 	if n.stoppedProposing.Load() != nil {
 		return flight{}, ErrNoLeader
 	}
 	head := n.Ledger().Head()
 	block := tx.Block{
 		Proposer:      n.cfg.Name,
-		Stamp:         tx.Instant(n.clock.stamp(n.cfg.Now()).UnixMilli()),
+		Stamp:         tx.Instant(stamp.UnixMilli()),
 		AppliedHeight: head.Height,
 		AppliedHash:   head.Hash,
 		Transactions:  raws,

@@ -29,11 +29,12 @@ const (
 type peer struct {
 	heard   time.Time
 	height  uint64
-	offset  time.Duration
 	unfit   bool
 	sync    time.Duration
 	leader  string
 	waiting []tx.Attestation
+	// wall and kept are the origins of its machine's clock and of its network time; kept is zero if it has none.
+	wall, kept time.Time
 	// said is its last report, known the rules that its program knows.
 	said  tx.Attestation
 	known tx.KnownVersion
@@ -210,7 +211,11 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 	if !n.fresh(p) || p.said.Stored.Run != r.Attestation.Stored.Run {
 		p.backlog = a.own.Height
 	}
-	p.heard, p.offset, p.unfit = time.Now(), time.UnixMilli(r.Clock).Sub(n.cfg.Now()), r.Unfit
+	p.heard, p.unfit = time.Now(), r.Unfit
+	p.wall, p.kept = n.clock.originOf(time.UnixMilli(r.Clock)), time.Time{}
+	if r.NetworkTime != 0 {
+		p.kept = n.clock.originOf(time.UnixMilli(r.NetworkTime))
+	}
 	p.sync, p.leader, p.said = time.Duration(r.Sync), r.Leader, r.Attestation
 	if last := len(p.waiting); r.Attestation.Height < p.height || last > 0 && p.waiting[last-1].Height >= r.Attestation.Height {
 		return
@@ -330,10 +335,14 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 		}
 		own := n.attested()
 		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))
-		raw, err := (&tx.PeerReport{
+		report := tx.PeerReport{
 			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.diskFull() != nil || n.unfitness() != "",
 			Sync: int64(n.syncs.usual()), Leader: n.leader(), Known: n.knows,
-		}).Marshal()
+		}
+		if now, state := n.clock.read(); state == clockKept {
+			report.NetworkTime = now.UnixMilli()
+		}
+		raw, err := report.Marshal()
 		if err != nil {
 			panic(fmt.Sprintf("consensus: encode a report: %v", err))
 		}

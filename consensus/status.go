@@ -40,6 +40,7 @@ type Status struct {
 	// Pending is what the ledger's list asks of Raft's configuration, as this node
 	// knows it, and is not done yet: until then votes are counted as before.
 	Pending []string
+	Clock   ClockStatus
 }
 
 // PeerStatus is what a node knows of another validator.
@@ -52,6 +53,8 @@ type PeerStatus struct {
 	Agrees bool
 	// Known is up to which version its program says that it knows the rules of the ledger.
 	Known tx.KnownVersion
+	// ClockOffset is how far its clock is ahead of network time; 0 while it is unreachable.
+	ClockOffset time.Duration
 }
 
 // Status of this node now.
@@ -68,6 +71,7 @@ func (n *Node) Status() Status {
 			s.Pending = pendingMembership(n.Validators(), future.Configuration().Servers)
 		}
 	}
+	s.Clock = n.clockStatus()
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
 	up := map[string]bool{n.cfg.Name: n.running() != nil && !n.signerDown()}
@@ -77,12 +81,18 @@ func (n *Node) Status() Status {
 		}
 		p := n.agreement.peer(v.Name)
 		up[v.Name] = n.fresh(p)
-		s.Peers = append(s.Peers, PeerStatus{Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height, Agrees: p.differs == 0, Known: p.known})
+		s.Peers = append(s.Peers, PeerStatus{
+			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height, Agrees: p.differs == 0,
+			Known: p.known, ClockOffset: n.peerOffset(p),
+		})
 	}
 	s.Problem = n.trouble(s, up)
 	s.Serving = s.Problem == ""
 	if n.agreement.served = s.Serving; s.Serving {
 		s.Problem = n.concern()
+	}
+	if bans := n.gate.describeBans(); bans != "" {
+		s.Problem = strings.TrimPrefix(s.Problem+"; "+bans, "; ")
 	}
 	s.SitesAcknowledged = n.askedSites.Load()
 	losses := quorum.Bearable(n.members(up), int(s.SitesAcknowledged))
@@ -196,17 +206,10 @@ func (n *Node) needsIntroduction() string {
 // concern says what is wrong and does not keep this node from serving. Callers hold the
 // agreement's lock.
 func (n *Node) concern() string {
-	var all []string
 	if a := n.agreement; a.leaders != "" && time.Since(a.since) > 4*n.cfg.Timing.Lease {
-		all = append(all, "two leaders: "+a.leaders)
+		return "two leaders: " + a.leaders
 	}
-	if liars := n.gate.Distrusted(); len(liars) > 0 {
-		all = append(all, fmt.Sprintf("ignores %s for ten minutes after a protocol violation (see the log); check that machine", strings.Join(liars, ", ")))
-	}
-	if off := n.medianOffset(); n.clockIsOff(off) {
-		all = append(all, fmt.Sprintf("the clock of this machine is %v off the median of the voters': set it", -off.Round(time.Millisecond)))
-	}
-	return strings.Join(all, "; ")
+	return ""
 }
 
 // maxLag is by how many blocks a replica that serves may trail and go on.

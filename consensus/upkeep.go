@@ -13,6 +13,7 @@ func (n *Node) upkeep(ctx context.Context) {
 	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
 	defer tick.Stop()
 	office, saved := time.Time{}, time.Now()
+	var still standstill
 	for {
 		select {
 		case <-ctx.Done():
@@ -25,7 +26,9 @@ func (n *Node) upkeep(ctx context.Context) {
 		if n.signerDown() || n.attested().Height < n.Ledger().Head().Height && n.cfg.Key.External() {
 			n.advanced()
 		}
-		n.clock.check(n.cfg.Now(), !n.clockIsOff(n.clockOffset()))
+		n.updateClock()
+		n.watchLedgerTime(&still)
+		n.liftClockBans()
 		if time.Since(saved) >= time.Second {
 			if err := n.memory.save(); err != nil {
 				n.fail(err)
@@ -45,6 +48,9 @@ func (n *Node) upkeep(ctx context.Context) {
 		}
 		if office.IsZero() {
 			office = time.Now()
+		}
+		if n.catchingUp(n.clock.now()) {
+			n.pool.wake() // an idle leader has slept, or followed a jump
 		}
 		n.changeMembership()
 		if to, why := n.successor(time.Since(office)); to != "" {

@@ -72,6 +72,12 @@ type Node struct {
 	Up bool
 	// Clock is how far its clock is ahead, in nanoseconds.
 	Clock atomic.Int64
+	// Frozen is the time at which its clock stands still; nil while it runs.
+	Frozen atomic.Pointer[time.Time]
+	// Asleep is how long its machine has been suspended, in nanoseconds. Its clock has counted that time.
+	Asleep atomic.Int64
+	// Confirms: its operator confirms the next jump of the clocks.
+	Confirms atomic.Bool
 	// Full: its disk has less room than the node wants.
 	Full atomic.Bool
 	// Broken: every sync of its Raft log fails.
@@ -118,7 +124,14 @@ func (l lateLog) StoreLogs(entries []*raft.Log) error {
 	return l.Store.StoreLogs(entries)
 }
 
-func (n *Node) now() time.Time { return time.Now().Add(time.Duration(n.Clock.Load())) }
+func (n *Node) now() time.Time {
+	if at := n.Frozen.Load(); at != nil {
+		return *at
+	}
+	return time.Now().Add(time.Duration(n.Clock.Load()) + n.asleep())
+}
+
+func (n *Node) asleep() time.Duration { return time.Duration(n.Asleep.Load()) }
 
 const minFreeDisk = 100 << 20
 
@@ -194,7 +207,8 @@ func (c *Cluster) TryStart(name string) error {
 		Founding: c.Founding, Verifier: tx.NewVerifier(c.Domain),
 		StateDir: "state", FS: disk, Log: lateLog{log, n}, Snapshots: kept, Network: c.Wire.At(name),
 		Timing: consensus.LoopbackTiming, PrimarySite: c.options.PrimarySite,
-		Now: n.now, FreeDisk: n.freeDisk, MinFreeDisk: minFreeDisk,
+		Now: n.now, Asleep: n.asleep, ClockConfirmed: func(time.Time) bool { return n.Confirms.Swap(false) },
+		FreeDisk: n.freeDisk, MinFreeDisk: minFreeDisk,
 		Introduce:        n.introduce(),
 		OnValidators:     func(all, introduced []tx.Validator) { c.Wire.admit(name, all, introduced) },
 		SnapshotLogBytes: c.options.SnapshotLogBytes, TrailingLogs: c.options.TrailingLogs,

@@ -216,20 +216,7 @@ func TestClockOfALiar(t *testing.T) {
 		c.must(c.Lead("n1"))
 		c.Level(c.pay("n1", "before").Height)
 		time.Sleep(time.Second)
-		c.Stop("n3")
-		liar := c.Liar("n3")
-		r := liar.RunRaft()
-		time.Sleep(2 * time.Second) // it catches up
-		for range 100 {
-			for _, name := range []string{"n1", "n2"} {
-				if c.Nodes[name].Leads() {
-					_ = c.Nodes[name].HandOver("n3") // fails while it is behind
-				}
-			}
-			if time.Sleep(100 * time.Millisecond); r.State() == raft.Leader {
-				break
-			}
-		}
+		r := c.dishonestLeader()
 		began := time.Now()
 		head := c.Nodes["n1"].Ledger().Head()
 		for i := range 30 {

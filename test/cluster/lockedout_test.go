@@ -70,6 +70,7 @@ func TestReturnsAfterWrongClocks(t *testing.T) {
 			for _, name := range c.Names {
 				c.Nodes[name].Clock.Store(int64(ahead))
 			}
+			c.Nodes["n1"].Confirms.Store(true)
 			time.Sleep(5 * time.Second)
 			c.pay("n1", ahead.String())
 		}

@@ -1,0 +1,62 @@
+package consensus
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// distrust is how long a validator is ignored after a protocol violation, and at most for its clock.
+const distrust = 10 * time.Minute
+
+// ban is why a validator's Raft messages are ignored.
+type ban struct {
+	since time.Time
+	// clock: its blocks had the wrong time. Such a ban ends early once the clocks agree.
+	clock bool
+}
+
+func (b ban) holds() bool { return time.Since(b.since) < distrust }
+
+func (b ban) describe(name string) string {
+	if b.clock {
+		return fmt.Sprintf("ignores %s until their clocks agree, because it did not keep ledger time as the leader", name)
+	}
+	return fmt.Sprintf("ignores %s for ten minutes after a protocol violation", name)
+}
+
+// banOf returns the ban that a validator is under.
+func (g *gate) banOf(name string) (ban, bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	b := g.bans[name]
+	return b, b.holds()
+}
+
+// Distrusted are the validators that are ignored now.
+func (g *gate) Distrusted() []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(g.bans)), func(name string) bool { return !g.bans[name].holds() })
+}
+
+// describeBans names the ignored validators for an operator; it is empty if there are none.
+func (g *gate) describeBans() string {
+	var all []string
+	for _, name := range g.Distrusted() {
+		b, _ := g.banOf(name)
+		all = append(all, b.describe(name)+" (see the log); check that machine")
+	}
+	return strings.Join(all, "; ")
+}
+
+// pardon ends the clock bans of the validators that agree. Each ban lasts long enough for an election.
+func (g *gate) pardon(agrees func(name string) bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	maps.DeleteFunc(g.bans, func(name string, b ban) bool {
+		return b.clock && time.Since(b.since) > 5*g.n.cfg.Timing.Lease && agrees(name)
+	})
+}

@@ -1,0 +1,185 @@
+package consensus
+
+import (
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	// maxClockOffset is how far apart two clocks may be and still agree.
+	maxClockOffset = 2 * time.Second
+	// maxClockStep is how far network time follows the voters' clocks without an operator's confirmation. The
+	// allowance returns over an hour, so many small steps, or clocks that stand still, count as one large step.
+	maxClockStep, clockStepPeriod = time.Minute, time.Hour
+)
+
+// networkClock keeps network time, with which a validator stamps and judges blocks. It advances with the node's
+// uptime, and is corrected to the clocks on which a majority of voters agrees. ADR 044 has the design.
+//
+// Times of other clocks are held as origins: what the clock would have shown at uptime zero. An origin stays
+// constant while its clock runs properly, so readings of different ages can be compared.
+type networkClock struct {
+	lease  time.Duration
+	wall   func() time.Time
+	uptime func() time.Duration
+
+	mu     sync.Mutex
+	state  clockState
+	origin time.Time
+	// stepped is the part of maxClockStep that is in use, with its sign.
+	stepped time.Duration
+	// jump is how far the voters' clocks are ahead of network time while it does not follow them.
+	jump time.Duration
+	// updated is the uptime of the last update, and quiet that of the last one that had nothing to wait for.
+	updated, quiet time.Duration
+}
+
+type clockState int
+
+const (
+	// clockUnset: too few voters have been heard since the start. The machine's clock stands in.
+	clockUnset clockState = iota
+	// clockTied: the voters' clocks have disagreed since the start, and none of them keeps network time.
+	clockTied
+	// clockKept: network time is established.
+	clockKept
+)
+
+// clockReadings are the origins of the clocks that a node knows at one moment.
+type clockReadings struct {
+	// voters counts all of them, reachable or not.
+	voters int
+	// walls are the machine clocks of the reachable voters.
+	walls []time.Time
+	// kept is the network time of those other voters that keep one.
+	kept []time.Time
+	// ledger is the time of the newest block.
+	ledger time.Time
+}
+
+func newNetworkClock(cfg *Config) *networkClock {
+	started, asleep := time.Now(), cfg.Asleep()
+	return &networkClock{
+		lease: cfg.Timing.Lease, wall: cfg.Now,
+		uptime: func() time.Duration { return time.Since(started) + cfg.Asleep() - asleep },
+	}
+}
+
+// originOf is the origin of a clock that shows t now.
+func (c *networkClock) originOf(t time.Time) time.Time { return t.Round(0).Add(-c.uptime()) }
+
+// read returns network time.
+func (c *networkClock) read() (time.Time, clockState) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.state == clockUnset {
+		return c.wall().Round(0), clockUnset
+	}
+	return c.origin.Add(c.uptime()), c.state
+}
+
+func (c *networkClock) now() time.Time {
+	now, _ := c.read()
+	return now
+}
+
+// offset is how far the clock with the given origin is ahead of network time.
+func (c *networkClock) offset(origin time.Time) time.Duration {
+	return origin.Add(c.uptime()).Sub(c.now()).Round(time.Millisecond)
+}
+
+// ownOffset is how far the machine's clock is ahead of network time.
+func (c *networkClock) ownOffset() time.Duration { return c.offset(c.originOf(c.wall())) }
+
+func (c *networkClock) heldJump() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.jump
+}
+
+// update corrects network time. confirmed is Config.ClockConfirmed.
+func (c *networkClock) update(r clockReadings, confirmed func(time.Time) bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	up, own := c.uptime(), c.originOf(c.wall())
+	refund := (up - c.updated) / (clockStepPeriod / maxClockStep)
+	c.stepped, c.updated = c.stepped-min(max(c.stepped, -refund), refund), up
+	agreed, ok := r.agreed(own)
+	if c.state != clockKept {
+		c.establish(r, own, agreed, ok)
+		return
+	}
+	by := agreed.Sub(c.origin)
+	if !ok || by.Abs() <= maxClockOffset {
+		c.jump, c.quiet = 0, up
+		if ok && (c.stepped+by).Abs() <= maxClockStep {
+			c.origin, c.stepped = agreed, c.stepped+by
+		}
+		return
+	}
+	if up-c.quiet < 2*c.lease {
+		return // reports that were held up on their way look like clocks that are behind
+	}
+	switch {
+	case by.Abs() <= 2*maxClockStep && (c.stepped+by).Abs() <= maxClockStep:
+		c.stepped += by
+	case by.Abs() > 2*maxClockOffset && r.keeps(agreed): // another voter has followed
+	case confirmed(agreed.Add(up)):
+	default:
+		c.jump = by
+		return
+	}
+	c.origin, c.jump, c.quiet = agreed, 0, up
+}
+
+// establish finds network time after a start. Voters that keep it take precedence over the machines' clocks, so that
+// a restart does not release a jump. Callers hold the lock.
+func (c *networkClock) establish(r clockReadings, own, agreed time.Time, ok bool) {
+	switch {
+	case ok && (len(r.kept) == 0 || r.keeps(agreed)):
+		c.state, c.origin = clockKept, agreed
+	case len(r.walls) <= r.voters/2:
+		c.quiet = c.updated
+	case len(r.walls) < r.voters && c.updated-c.quiet < 4*c.lease: // the others may yet report
+	case len(r.kept) > 0:
+		c.state, c.origin = clockKept, slices.MinFunc(r.kept, func(a, b time.Time) int {
+			return int(a.Sub(own).Abs().Milliseconds() - b.Sub(own).Abs().Milliseconds())
+		})
+	default:
+		c.state, c.origin = clockTied, r.earliest()
+	}
+}
+
+// agreed returns the time on which the clocks of a majority of all voters agree. It prefers own, which was read
+// without a network delay.
+func (r clockReadings) agreed(own time.Time) (time.Time, bool) {
+	walls, majority := slices.SortedFunc(slices.Values(r.walls), time.Time.Compare), r.voters/2+1
+	for i := 0; i+majority <= len(walls); i++ {
+		if !clocksAgree(walls[i], walls[i+majority-1]) {
+			continue
+		}
+		if median := walls[i+majority/2]; !clocksAgree(own, median) {
+			return median, true
+		}
+		return own, true
+	}
+	return time.Time{}, false
+}
+
+// keeps reports whether another voter's network time agrees with origin.
+func (r clockReadings) keeps(origin time.Time) bool {
+	return slices.ContainsFunc(r.kept, func(t time.Time) bool { return clocksAgree(t, origin) })
+}
+
+// earliest is the earliest clock that the ledger has not passed, or else the latest. Ledger time can still catch up
+// with a later clock, but it can never return from one.
+func (r clockReadings) earliest() time.Time {
+	walls := slices.SortedFunc(slices.Values(r.walls), time.Time.Compare)
+	if i := slices.IndexFunc(walls, func(t time.Time) bool { return r.ledger.Sub(t) <= maxClockOffset }); i >= 0 {
+		return walls[i]
+	}
+	return walls[len(walls)-1]
+}
+
+func clocksAgree(a, b time.Time) bool { return a.Sub(b).Abs() <= maxClockOffset }

@@ -1,0 +1,7 @@
+//go:build !linux && !darwin
+
+package sleep
+
+import "time"
+
+func total() time.Duration { return 0 }
