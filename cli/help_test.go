@@ -34,6 +34,14 @@ func TestHelpGroupsCommandsByUser(t *testing.T) {
 	}
 }
 
+func TestHelpHeadingsEndWithOneColon(t *testing.T) {
+	for _, group := range []string{"ccer", "emission"} {
+		if page := clitest.MustRun(t, group, "--help"); strings.Contains(page, "::") {
+			t.Errorf("%s --help:\n%s", group, page)
+		}
+	}
+}
+
 // TestPipedHelpNamesGlobalFlags: programs find every flag of a command in its help, but only "help flags" describes the
 // global ones.
 func TestPipedHelpNamesGlobalFlags(t *testing.T) {

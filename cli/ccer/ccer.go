@@ -18,12 +18,12 @@ var groups = []struct {
 	title    string
 	commands []string
 }{
-	{"Project owners:", []string{"compute", "template", "publish-project", "publish-report", "answer", "apply", "withdraw", "end"}},
-	{"Holders and the public:", []string{"retire", "cancel", "certificate", "comment"}},
-	{"Bodies and the CCER registry:", []string{"attest", "review", "register", "revoke", "order-compensation", "force-compensation"}},
-	{"CCER exchange:", []string{"set-price", "record-trade", "trade"}},
-	{"Authorities:", []string{"publish-methodology", "grid-factor", "approve-body", "withdraw-body", "report-certificates"}},
-	{"Queries:", nil},
+	{"Project owners", []string{"compute", "template", "publish-project", "publish-report", "answer", "apply", "withdraw", "end"}},
+	{"Holders and the public", []string{"retire", "cancel", "certificate", "comment"}},
+	{"Bodies and the CCER registry", []string{"attest", "review", "register", "revoke", "order-compensation", "force-compensation"}},
+	{"CCER exchange", []string{"set-price", "record-trade", "trade"}},
+	{"Authorities", []string{"publish-methodology", "grid-factor", "approve-body", "withdraw-body", "report-certificates"}},
+	{"Queries", nil},
 }
 
 // Complete adds the remaining commands to the group "ccer".
@@ -39,7 +39,7 @@ func Complete(group *cobra.Command, g *access.Flags) {
 	}
 	for _, cmd := range group.Commands() {
 		if cmd.GroupID = titles[cmd.Name()]; cmd.GroupID == "" {
-			cmd.GroupID = "Queries:"
+			cmd.GroupID = "Queries"
 		}
 	}
 }

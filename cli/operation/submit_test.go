@@ -206,13 +206,16 @@ func journalLines(t *testing.T, path string) int {
 func TestSubmitStopsWhereNothingWasDone(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewSolo(t)
-	a, b := s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "1"), s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "2")
+	a := s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "1")
+	b := s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "2")
 	path := filepath.Join(t.TempDir(), "journal")
 	clitest.MustRun(t, "submit", a, "--api", s.Address, "--journal", path)
 	s.Set(func() { s.Refused = overQuota })
-	clitest.MustFail(t, exit.Failed, "1 of 2 have receipts, the others were not booked", "submit", a, b, a, "--api", s.Address, "--journal", path)
+	clitest.MustFail(t, exit.Failed, "1 of 2 have receipts, the others were not booked",
+		"submit", a, b, a, "--api", s.Address, "--journal", path)
 	s.Set(func() { s.Refused = nil })
-	if r := clitest.Run("submit", a, b, a, "--api", s.Address, "--journal", path); r.Code != exit.Done || !strings.Contains(r.Err, "2 accepted, 0 rejected; 1 of them before") {
+	r := clitest.Run("submit", a, b, a, "--api", s.Address, "--journal", path)
+	if r.Code != exit.Done || !strings.Contains(r.Err, "2 accepted, 0 rejected; 1 of them before") {
 		t.Errorf("%+v", r)
 	}
 }
