@@ -238,7 +238,7 @@ func document() string {
 		}
 		say("| %s | %s |", f.what, strings.Join(names, ", "))
 	}
-	say("\n## Parameters\n\nA value holds from a day on, never from one that is past or open. Capitals stand for what the parameter is of: `obligation.deadline.2024`.\n\n" +
+	say("\n## Parameters\n\nA value holds from a day on, never from one that is past or open; from version 3 on, a [deadline](institutions/compliance.md#extend-a-deadline) applies at once. Capitals stand for what the parameter is of: `obligation.deadline.2024`.\n\n" +
 		"| parameter | | takes | if nothing is set | set by | since version | source |\n|---|---|---|---|---|---|---|")
 	for _, p := range state.Parameters() {
 		by := tx.Ministry

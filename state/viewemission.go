@@ -90,6 +90,7 @@ func (v *View) Findings(year tx.Year, party, delegate string, open bool, after s
 	all, total, next, err = records(v.delegated(x, year, delegate), yearPrefix[tx.Finding](year), withinParty(party), after, limit,
 		where(open, func(f *tx.Finding) bool { return f.Closed == 0 }))
 	for i := range all {
+		emission.ExtendFinding(x, &all[i])
 		all[i].CurrentTier = emission.TierOn(&all[i], x.Today())
 	}
 	return all, total, next, err

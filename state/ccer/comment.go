@@ -61,7 +61,7 @@ func commentFile(x *rule.Tx, o *tx.CommentFile) *tx.Rejection {
 	if n := needHash(o.CommentSha256, "comment"); n != nil {
 		return n
 	}
-	if last := lastCommentDay(x.Chain, f.Published, f.CommentDays); x.Today() > last {
+	if last := commentsUntil(x, f); x.Today() > last {
 		return rule.Counted(tx.CommentsClosed, f.Name(), last, x.Today())
 	}
 	author := x.Asker.Id

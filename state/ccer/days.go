@@ -26,6 +26,14 @@ func lastCommentDay(c *rule.Chain, published tx.Day, days uint32) tx.Day {
 	return c.WorkingDaysAfter(addDays(published, -1), int(days))
 }
 
+// extended returns the day to which the ministry has moved a deadline, or else the deadline itself.
+func extended(x *rule.Tx, deadline tx.Day) tx.Day { return x.Extended(parameterExtension, deadline) }
+
+// commentsUntil is the last day for comments on a file.
+func commentsUntil(x *rule.Tx, f *tx.ProjectFile) tx.Day {
+	return extended(x, lastCommentDay(x.Chain, f.Published, f.CommentDays))
+}
+
 // tradingDaysAfter returns the nth trading day after a day.
 func tradingDaysAfter(c *rule.Chain, day tx.Day, n int64) tx.Day {
 	for n > 0 {
@@ -47,7 +55,15 @@ func checkBuilt(x *rule.Tx, built tx.Day) *tx.Rejection {
 func checkProduced(x *rule.Tx, from, applied tx.Day) *tx.Rejection {
 	earliest := dayParameter(x, parameterProducedAfter).Next()
 	if applied != 0 {
-		earliest = max(earliest, addYears(applied, -x.WholeOn(parameterAgeYears, x.Today())))
+		years := x.WholeOn(parameterAgeYears, x.Today())
+		last := addYears(from, years)
+		if addYears(last, -years) > from { // from is 29 February
+			last = addDays(last, -1)
+		}
+		if applied <= extended(x, last) {
+			applied = min(applied, last)
+		}
+		earliest = max(earliest, addYears(applied, -years))
 	}
 	if from < earliest {
 		return rule.Counted(tx.ProducedTooEarly, "", earliest, from)

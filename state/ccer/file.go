@@ -124,7 +124,7 @@ func attestFile(x *rule.Tx, o *tx.AttestFile) *tx.Rejection {
 	if n := needHash(o.CommitmentSha256, "commitment"); n != nil {
 		return n
 	}
-	if last := lastCommentDay(x.Chain, f.Published, f.CommentDays); x.Today() <= last {
+	if last := commentsUntil(x, f); x.Today() <= last {
 		return rule.Counted(tx.CommentsOpen, f.Name(), last, x.Today())
 	}
 	// An owner must not be able to ward off a negative opinion by keeping silent.

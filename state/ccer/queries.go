@@ -124,17 +124,18 @@ func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn,
 func (q Queries) complete(f *tx.ProjectFile) {
 	_, p := projectAt(q.Tx, f.Project)
 	today := q.Today()
-	f.ProjectName, f.CommentsUntil = p.Design.Name, lastCommentDay(q.Chain, f.Published, f.CommentDays)
+	f.ProjectName, f.CommentsUntil = p.Design.Name, commentsUntil(q.Tx, f)
 	switch {
 	case f.Closed != 0 || p.Ended != 0:
 	case f.State == tx.FilePublished && today <= f.CommentsUntil:
 		f.Turn, f.Due = tx.PublicsTurn, f.CommentsUntil
 	case f.State == tx.FilePublished && f.Unanswered == 0:
-		f.Turn, f.Due = tx.BodysTurn, addDays(f.Published, q.WholeOn(parameterAttestDays, f.Published))
+		f.Turn, f.Due = tx.BodysTurn, extended(q.Tx, addDays(f.Published, q.WholeOn(parameterAttestDays, f.Published)))
 	case f.State == tx.FilePublished, f.State == tx.FileAttested, f.State == tx.FileReturned:
 		f.Turn = tx.OwnersTurn
 	default:
-		f.Turn, f.Due = tx.RegistrysTurn, q.Chain.WorkingDaysAfter(f.Applied, int(q.WholeOn(parameterReviewDays, f.Applied)))
+		due := q.Chain.WorkingDaysAfter(f.Applied, int(q.WholeOn(parameterReviewDays, f.Applied)))
+		f.Turn, f.Due = tx.RegistrysTurn, extended(q.Tx, due)
 	}
 	f.Late = f.Due != 0 && today > f.Due
 }
@@ -184,10 +185,15 @@ func (q Queries) CertificateMonths(project tx.ProjectNumber, uncancelled bool, a
 }
 
 // Sanctions lists the owners that were banned or ordered to compensate.
-func (q Queries) Sanctions(after string, limit int) ([]tx.OwnerStanding, int, string, error) {
-	return list(q.Public(), []byte{rule.RangeOf[tx.OwnerStanding]()}, after, limit, func(s *tx.OwnerStanding) bool {
+func (q Queries) Sanctions(after string, limit int) (all []tx.OwnerStanding, total int, next string, err error) {
+	defer rule.Recover(&err)
+	all, total, next, err = list(q.Public(), []byte{rule.RangeOf[tx.OwnerStanding]()}, after, limit, func(s *tx.OwnerStanding) bool {
 		return s.BannedUntil != 0 || s.Document != ""
 	})
+	for i := range all {
+		all[i].Deadline = extended(q.Tx, all[i].Deadline)
+	}
+	return all, total, next, err
 }
 
 // Totals counts the projects, issues and trades of a period, and the accounts that were open at a height.

@@ -129,7 +129,7 @@ func orderCompensation(x *rule.Tx, o *tx.OrderCompensation) *tx.Rejection {
 	p.Ordered += o.Tonnes
 	putProject(x, p)
 	c, s := book.StandingOf(x, x.Successor(p.Owner))
-	if s.Owed == 0 || s.Deadline < o.Deadline {
+	if s.Owed == 0 || extended(x, s.Deadline) < extended(x, o.Deadline) {
 		s.Deadline = o.Deadline
 	}
 	s.Owed, s.Document = s.Owed+o.Tonnes, o.Document
@@ -142,11 +142,11 @@ func forceCompensation(x *rule.Tx, o *tx.ForceCompensation) *tx.Rejection {
 		return n
 	}
 	c, s := book.StandingOf(x, o.Owner)
-	switch {
+	switch deadline := extended(x, s.Deadline); {
 	case s.Owed == 0:
 		return rule.About(tx.CompensationNotDue, o.Owner)
-	case x.Today() <= s.Deadline:
-		return rule.Counted(tx.CompensationNotDue, o.Owner, s.Deadline, x.Today())
+	case x.Today() <= deadline:
+		return rule.Counted(tx.CompensationNotDue, o.Owner, deadline, x.Today())
 	case len(o.Batches) > maxForcedBatches:
 		return rule.Counted(tx.TooMany, "batches", maxForcedBatches, len(o.Batches))
 	}

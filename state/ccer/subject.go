@@ -30,6 +30,7 @@ const (
 	parameterBlockLimit    = "ccer.limit.block"
 	parameterCertificates  = "ccer.certificates.until"
 	parameterAbroad        = "ccer.abroad"
+	parameterExtension     = "ccer.deadline." // + the original day
 )
 
 // Sources.
@@ -64,6 +65,8 @@ var parameters = []*rule.Parameter{
 		Means: "green certificates are checked for months that begin up to this day"},
 	{Name: parameterAbroad, Default: "off", Values: rule.Words("on", "off"), Since: 2, Source: measures + ", Art. 29",
 		Means: "on: CCER may be retired for use abroad"},
+	rule.Extensions(parameterExtension,
+		"the new last day for comments, opinions, applications, decisions and compensation that were due on DAY"),
 }
 
 // holders are the roles that own projects and hold CCER.

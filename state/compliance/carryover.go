@@ -55,7 +55,7 @@ var carryOverParameters = []*rule.Parameter{
 	{Name: parameterCarryBase + "aluminium", Default: "100000", Values: rule.ANumber, Means: "the same", Source: planNewSectors},
 	{Name: parameterCarryRate, Default: "3/2", Values: rule.AShare, Means: "how much more, of the net sales", Source: planAnnex5},
 	{Name: parameterCarryFrom, Default: "2026-01-31", Values: rule.ADay, Means: "the first day for applications", Source: planAnnex5},
-	{Name: parameterCarryUntil, Default: "2026-06-10", Values: rule.ADay, Means: "the last day for applications", Source: planAnnex5},
+	{Name: parameterCarryUntil, Default: "2026-06-10", Values: rule.ADay, LastDay: true, Means: "the last day for applications", Source: planAnnex5},
 }
 
 const (

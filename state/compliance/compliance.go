@@ -2,6 +2,7 @@ package compliance
 
 import (
 	"slices"
+	"strconv"
 
 	"carbonledger/state/book"
 	"carbonledger/state/rule"
@@ -59,7 +60,11 @@ const (
 )
 
 var complianceParameters = []*rule.Parameter{
-	{Name: parameterDeadline + "YEAR", Of: rule.AYearIs, Values: rule.ADay, Means: "the last day to surrender for a year; the year closes after it, and what is missing stays due", Source: "plan 国环规气候〔2024〕1号: 2024-12-31 for 2023"},
+	{
+		Name: parameterDeadline + "YEAR", Of: rule.AYearIs, Values: rule.ADay, LastDay: true, Fixed: checkYearOpen,
+		Means:  "the last day to surrender for a year; the year closes after it, and what is missing stays due",
+		Source: "plan 国环规气候〔2024〕1号: 2024-12-31 for 2023",
+	},
 	{
 		Name: parameterVintages, Default: "2019-2024:2019-own 2025:2025-2026 2026-9999:2025-own",
 		Later:  []tx.ParameterValue{{From: 20260902, Value: "2019-2024:2019-2026 2025:2025-2026 2026-9999:2025-own"}},
@@ -200,6 +205,15 @@ func Deadline(x *rule.Tx, year tx.Year) tx.Day {
 		panic("state: the deadline of " + rule.YearName(year) + " is no day")
 	}
 	return day
+}
+
+// checkYearOpen refuses a new deadline for a year whose close has fixed who was on time.
+func checkYearOpen(x *rule.Tx, name string) *tx.Rejection {
+	year, _ := strconv.Atoi(name) // checked with the parameter's name
+	if _, y := YearOf(x, tx.Year(year)); y.Closed != 0 {
+		return rule.About(tx.YearClosed, name)
+	}
+	return nil
 }
 
 // closeYear fixes who was on time, after the deadline and when no application waits.

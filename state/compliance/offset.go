@@ -35,7 +35,8 @@ province decides. On approval they are cancelled and counted; on refusal they ar
 const parameterOldCCER = "ccer.old.until"
 
 var offsetParameters = []*rule.Parameter{
-	{Name: parameterOldCCER, Default: "2024-12-31", Values: rule.ADay, Means: "the last day for reductions that were filed before 2017-03-14", Source: "notices on old CCER"},
+	{Name: parameterOldCCER, Default: "2024-12-31", Values: rule.ADay, LastDay: true,
+		Means: "the last day for reductions that were filed before 2017-03-14", Source: "notices on old CCER"},
 }
 
 // offset applies to cover a part of the asker's obligation with CCER (Trial Measures, Art. 29: at

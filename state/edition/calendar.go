@@ -1,6 +1,7 @@
 package edition
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -24,14 +25,44 @@ func (e *Edition) After(day tx.Day, period string) tx.Day {
 
 // EvidenceDue returns the last day to file a month.
 func (e *Edition) EvidenceDue(month uint32) tx.Day {
-	return e.After(MonthEnd(e.Content.Year, month), "evidence.days")
+	return e.extended(e.After(MonthEnd(e.Content.Year, month), "evidence.days"))
+}
+
+// Extended returns the edition with a function that maps each deadline of a plan, month, report or verification to
+// the day that now applies.
+func (e *Edition) Extended(extend func(tx.Day) tx.Day) *Edition {
+	extended := *e
+	extended.extend = extend
+	return &extended
+}
+
+func (e *Edition) extended(deadline tx.Day) tx.Day {
+	if e.extend == nil {
+		return deadline
+	}
+	return e.extend(deadline)
+}
+
+// forMonth returns the edition whose factor evidence.days includes a month's extension. The rule for late evidence
+// reads that factor, not a day.
+func (e *Edition) forMonth(month uint32) *Edition {
+	const dayLength = 24 * 3600 * 1000
+	end := MonthEnd(e.Content.Year, month)
+	due := e.EvidenceDue(month)
+	if due == e.After(end, "evidence.days") {
+		return e
+	}
+	longer := *e
+	longer.table, longer.extend = maps.Clone(e.table), nil
+	longer.table["evidence.days"] = whole((due.Start() - end.Start()) / dayLength)
+	return &longer
 }
 
 // Deadline returns the last day for the plan, the report or the verification. A firm of several sectors has the latest.
 func (e *Edition) Deadline(step string, sectors []tx.Sector) (day tx.Day) {
 	for _, d := range e.Content.Deadlines {
 		if d.Step == step && slices.Contains(sectors, d.Sector) {
-			day = max(day, d.Day)
+			day = max(day, e.extended(d.Day))
 		}
 	}
 	return day

@@ -35,6 +35,7 @@ type Edition struct {
 	limits  formula.Record
 	year    *big.Rat
 	trace   func(Line)
+	extend  func(tx.Day) tx.Day
 }
 
 type form struct {

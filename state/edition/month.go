@@ -48,6 +48,7 @@ func (e *Edition) facilityValues(f *tx.Facility) formula.Record {
 
 // Month computes a filing, and returns the computed values and the broken rules that do not stop it.
 func (e *Edition) Month(in *Filing) (computed []tx.FiledValue, flags []tx.RuleFlag, no *Refusal) {
+	e = e.forMonth(in.Month)
 	r, no := e.month(in, &flags)
 	if no != nil {
 		return nil, nil, no

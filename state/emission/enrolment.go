@@ -138,7 +138,9 @@ func filingFirm(x *rule.Tx, year tx.Year) (*firm, *tx.Rejection) {
 }
 
 func (f *firm) withEdition() (n *tx.Rejection) {
-	f.edition, f.number, n = newestEdition(f.x, f.Year)
+	if f.edition, f.number, n = newestEdition(f.x, f.Year); n == nil {
+		f.edition = f.edition.Extended(f.extended)
+	}
 	return n
 }
 

@@ -49,7 +49,7 @@ func fileObjection(x *rule.Tx, o *tx.FileObjection) *tx.Rejection {
 	if n := f.withEdition(); n != nil {
 		return n
 	}
-	switch last := x.Chain.WorkingDaysAfter(v.Confirmed, f.edition.Days("objection.days")); {
+	switch last := f.extended(x.Chain.WorkingDaysAfter(v.Confirmed, f.edition.Days("objection.days"))); {
 	case v.Objection != nil:
 		return rule.About(tx.NothingChanged, "this result has had its objection")
 	case x.Today() > last:

@@ -68,7 +68,7 @@ func (f *firm) nextStep(evidenceDue tx.Day) (string, tx.Day) {
 	case !f.hasReport():
 		return "report", deadline("report")
 	case objectionOpen(binding):
-		return "objection", binding.Objection.Due
+		return "objection", f.extended(binding.Objection.Due)
 	case binding.GetRevision() != f.Revision && (f.enrolment.Body == "" || book.Banned(f.x, f.enrolment.Body)):
 		return "commission", deadline("verification")
 	case newest.GetRevision() != f.Revision:
@@ -105,7 +105,7 @@ func YearOf(x *rule.Tx, year tx.Year, entity string) *tx.EmissionYear {
 		y.Facilities = append(y.Facilities, *f.facility(m.Facility))
 	}
 	for number, confirmed := f.Verifications, 0; number > 0 && confirmed < 2; number-- {
-		v := f.verification(number)
+		v := f.shownVerification(number)
 		if v.Confirmed != 0 {
 			confirmed++
 		}
@@ -119,5 +119,5 @@ func YearOf(x *rule.Tx, year tx.Year, entity string) *tx.EmissionYear {
 // BindingResult returns a firm's confirmed verification, or nil.
 func BindingResult(x *rule.Tx, year tx.Year, entity string) *tx.VerificationReport {
 	f := loadFirm(x, year, entity)
-	return f.verification(f.Confirmed)
+	return f.shownVerification(f.Confirmed)
 }

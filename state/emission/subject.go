@@ -17,7 +17,8 @@ import (
 var Subject = rule.Subject{
 	Rules: slices.Concat(editionRules, enrolmentRules, filingRules, findingRules, reportRules, writerRules, verificationRules,
 		objectionRules, balanceRules, tableRules, bodyRules, enforcementRules),
-	Records: records,
+	Parameters: parameters,
+	Records:    records,
 }
 
 const (

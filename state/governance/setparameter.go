@@ -21,14 +21,20 @@ var parameterRules = []*rule.Rule{
 offset.share (5/100), persons.OPERATION (2) or obligation.deadline.YEAR (2024-12-31).
 composite.weights ("CEA21:2 CEA22:3"), price.reference.INSTRUMENT (79.42) and
 hours.KIND ("09:30-11:30 13:00-15:00") are set by the exchange. "query parameters" lists
-all of them.`,
+all of them.
+
+To extend a deadline, also one that has passed, set obligation.deadline.YEAR, carryover.until,
+ccer.old.until, emission.deadline.DAY or ccer.deadline.DAY to the new last day, from today.
+DAY is the original last day. The last two need protocol version 3.`,
 			Example: "obligation.deadline.2023 2024-12-31 --from 2024-01-02 --cosign ministry-2.key",
 			By:      "ministry",
 		},
-		Source:  "Interim Regulations, Art. 5 and 9",
-		Promise: "Sets a parameter from a day on, not in the past and not on an open day. The ministry asks for no more persons than it has itself.",
+		Source: "Interim Regulations, Art. 5 and 9",
+		Promise: "Sets a parameter from a day on, not in the past and not on an open day. The ministry asks for no more persons than it has itself. " +
+			"From version 3 on, a deadline that is set from a past or open day applies at once. It cannot move back to a day that has passed, " +
+			"and a closed year keeps its deadline.",
 		Reasons: []tx.Reason{
-			tx.BadParameterValue, tx.UnknownParameter, tx.WrongRole, tx.DateInPast, tx.DayOpen, tx.TooFewPersons,
+			tx.BadParameterValue, tx.UnknownParameter, tx.WrongRole, tx.DateInPast, tx.DayOpen, tx.TooFewPersons, tx.YearClosed,
 		},
 		Run: rule.By((*tx.Operation).GetSetParameter, setParameter),
 	},
@@ -43,6 +49,8 @@ func setParameter(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 		return n
 	case p.Exchange && x.Asker.Role != tx.Exchange, !p.Exchange && x.Asker.Role != tx.Ministry:
 		return rule.About(tx.WrongRole, x.Asker.Role.String()+" "+x.Asker.Id)
+	case p.LastDay && x.Version >= 3:
+		return setLastDay(x, p, *o)
 	case o.From < x.Facts.Day():
 		return rule.Counted(tx.DateInPast, o.From.String(), x.Facts.Day(), o.From)
 	case o.From <= x.Facts.OpenDay:

@@ -31,6 +31,10 @@ type Parameter struct {
 	Revisions []Revision
 	// Exchange says that the exchange sets it, and not the ministry.
 	Exchange bool
+	// LastDay marks a deadline. From version 3 on it can be extended at once, and never shortened into the past.
+	LastDay bool
+	// Fixed refuses a change of a LastDay that has become final; of is the last part of the name. It may be nil.
+	Fixed func(x *Tx, of string) *tx.Rejection
 	// Means is what it does, for people; Source says who decided on the default.
 	Means, Source string
 

@@ -551,6 +551,8 @@ func (m *model) setParameter(o *tx.SetParameter) verdict {
 		return refuse(tx.BadParameterValue)
 	case market != (role == tx.Exchange):
 		return refuse(tx.WrongRole)
+	case m.founding.ProtocolVersion >= 3 && isDeadline(o.Name):
+		return m.setDeadline(*o)
 	case o.From < m.today():
 		return refuse(tx.DateInPast, int64(m.today()), int64(o.From))
 	case o.From <= m.openDay:

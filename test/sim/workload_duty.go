@@ -112,6 +112,10 @@ func (w *workload) closeYear() request {
 	if w.m.date("obligation.deadline."+strconv.Itoa(int(y)), w.m.today()) == 0 && y >= 2019 && w.some(80) {
 		return ask("ministry", &tx.SetParameter{Name: "obligation.deadline." + strconv.Itoa(int(y)), From: w.m.today(), Value: fmt.Sprintf("%d-12-31", y)})
 	}
+	if today := w.m.today(); y >= 2019 && y < today.Year() && w.some(15) {
+		name, day := "obligation.deadline."+strconv.Itoa(int(y)), pick(w, today, today.Next(), tx.Day(y)*10000+1231)
+		return ask("ministry", &tx.SetParameter{Name: name, From: pick(w, today, today.Next(), 20240101), Value: day.String()})
+	}
 	return ask("registry", &tx.CloseYear{Year: y})
 }
 

@@ -50,7 +50,7 @@ func (n *network) probes() (all []probe) {
 			all = append(all, parameter("persons."+r.Operation, "2"), probe{"policy for " + r.Operation, "registry", policy, tx.BadPolicy})
 		}
 	}
-	placeholders := strings.NewReplacer("YEAR", "2025", "INSTRUMENT", "CEA22")
+	placeholders := strings.NewReplacer("YEAR", "2025", "INSTRUMENT", "CEA22", "DAY", "2025-03-31")
 	for _, p := range state.Parameters() {
 		if p.Since > n.old.version {
 			all = append(all, parameter(placeholders.Replace(p.Name), p.Default))
