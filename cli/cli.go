@@ -98,6 +98,8 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 	root.AddCommand(operation.Commands(g)...)
 	voluntary, _, _ := root.Find([]string{"ccer"})
 	ccer.Complete(voluntary, g)
+	clock, _, _ := root.Find([]string{"clock"})
+	clock.AddCommand(operator.NewClockConfirmCommand(g))
 	root.AddCommand(
 		access.NewKeysCommand(g), access.NewTokenCommand(g),
 		auditor.NewAuditCommand(g), auditor.NewArchiveCommand(g), auditor.NewRebuildCommand(g),

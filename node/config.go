@@ -80,6 +80,9 @@ type Config struct {
 	CheckConservation bool
 	Version           string
 	Logger            *slog.Logger
+
+	// now replaces the machine's clock in tests.
+	now func() time.Time
 }
 
 func (c *Config) timing() (consensus.Timing, error) {

@@ -1,6 +1,16 @@
 package node
 
-import "carbonledger/consensus"
+import (
+	"time"
+
+	"carbonledger/consensus"
+)
+
+// SetNow replaces the machine's clock.
+func (c *Config) SetNow(now func() time.Time) { c.now = now }
+
+// ClockStatus is that of consensus.
+func (n *Node) ClockStatus() consensus.ClockStatus { return n.consensus.Status().Clock }
 
 // Timing is what the settings make of the profile.
 func (c *Config) Timing() (consensus.Timing, error) { return c.timing() }

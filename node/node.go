@@ -223,6 +223,8 @@ func (n *Node) startConsensus(f tx.Founding) error {
 		Introduce:         introduce,
 		Refounding:        n.refounding.Operation(),
 		Superseded:        n.supersededBy(),
+		Now:               n.config.now,
+		ClockConfirmed:    n.clockConfirmed,
 		FreeDisk:          func() (uint64, error) { return freeDisk(n.dir.Path()) },
 		MinFreeDisk:       n.config.MinFreeDisk,
 		SnapshotLogBytes:  n.config.MaxRaftLog,
@@ -230,6 +232,12 @@ func (n *Node) startConsensus(f tx.Founding) error {
 		Logger:            n.log,
 	})
 	return n.remedy(err)
+}
+
+// clockConfirmed reports whether network time may follow a jump of the clocks to now. A network on one machine always
+// does: in a virtual machine, a host that slept looks like a jump.
+func (n *Node) clockConfirmed(now time.Time) bool {
+	return n.config.Profile == "loopback" || n.dir.TakeClockConfirmation(now)
 }
 
 // roomForReads keeps what is left of a full disk for the ledger: below the mark nothing is

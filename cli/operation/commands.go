@@ -54,7 +54,7 @@ func Commands(g *access.Flags) []*cobra.Command {
 		newTransferByLawCommand(g),
 		group("pledge", "Create and release pledges"),
 		group("parameter", "Set parameters of the market"),
-		group("clock", "Set the clock of a network whose time is scripted"),
+		group("clock", "Confirm a jump of the validators' clocks, or set a script clock"),
 		group("validator", "Admit, change and remove validators", newValidatorSetCommand(g), newValidatorRemoveCommand(g)),
 		group("protocol", "Move to a newer protocol version", newProtocolSetCommand(g)),
 		group("opening", "Bring the position of an earlier register forward", newOpeningCheckCommand(g), newBringForwardCommand(g), newOpeningPageCommand(g)),

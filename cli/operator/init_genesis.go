@@ -36,7 +36,7 @@ type foundingFlags struct {
 func (o *foundingFlags) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&o.chainID, "chain-id", "", "name of the network; must begin with script- if and only if --clock is script")
-	f.StringVar(&o.clock, "clock", genesis.WallClock, "wall: ledger time comes from the leader's clock; script: from transactions of the timekeeper")
+	f.StringVar(&o.clock, "clock", genesis.WallClock, "wall: ledger time follows the voters' clocks; script: from transactions of the timekeeper")
 	f.BoolVar(&o.freeTransfers, "free-transfers", false, "allow transfers without a trade: bench and test networks only")
 	f.StringVar(&o.start, "start", "", "ledger time at height 0, such as 2024-01-01T00:00:00+08:00 (default: now)")
 	f.StringArrayVar(&o.instruments, "instrument", nil, "CODE:VINTAGE or CODE:VINTAGE:PRICE, such as CEA22:2022:79.42, the reference price in yuan per tonne (repeatable)")
