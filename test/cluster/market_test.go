@@ -29,7 +29,22 @@ func marketOperations(messages ...any) (all []tx.Operation) {
 	return all
 }
 
-// newClockDay is a wall-clock cluster shortly before the opening. e0 has units; e1 and e2 have money.
+// bringForward gives units to e0, and money to e1 and e2.
+func (c *Cluster) bringForward() {
+	page, err := (&tx.OpeningPage{
+		Holdings: []tx.OpeningHolding{{Party: "e0", Instrument: "CEA23", Tonnes: 10_000, Trading: 10_000}},
+		Money:    []tx.OpeningMoney{{Party: "e1", Amount: 1e9}, {Party: "e2", Amount: 1e9}},
+	}).Marshal()
+	c.must(err)
+	sum := sha256.Sum256(page)
+	c.accepts(c.Leader(),
+		c.SignWith("registry", "opening", []string{"ministry"}, marketOperations(&tx.BringForward{
+			AsOf: marketDay, Money: 2e9, Instruments: []tx.InstrumentPosition{{Instrument: "CEA23", Tonnes: 10_000}}, PageSha256: [][]byte{sum[:]},
+		})...),
+		c.Sign("registry", "page", marketOperations(&tx.BringForwardPage{Page: page})...))
+}
+
+// newClockDay is a wall-clock cluster shortly before the opening, with an auction in its first minute.
 func newClockDay(t *testing.T) *Cluster {
 	time.Sleep(time.Until(marketTime(-7 * time.Second)))
 	c := New(t, Options{Voters: 3, Entities: 3, NoConservation: true, Found: func(f *tx.Founding) {
@@ -41,17 +56,8 @@ func newClockDay(t *testing.T) *Cluster {
 			f.Parameters = append(f.Parameters, tx.SetParameter{Name: p[0], Value: p[1], From: marketDay})
 		}
 	}})
-	page, err := (&tx.OpeningPage{
-		Holdings: []tx.OpeningHolding{{Party: "e0", Instrument: "CEA23", Tonnes: 10_000, Trading: 10_000}},
-		Money:    []tx.OpeningMoney{{Party: "e1", Amount: 1e9}, {Party: "e2", Amount: 1e9}},
-	}).Marshal()
-	c.must(err)
-	sum := sha256.Sum256(page)
+	c.bringForward()
 	c.accepts(c.Leader(),
-		c.SignWith("registry", "opening", []string{"ministry"}, marketOperations(&tx.BringForward{
-			AsOf: marketDay, Money: 2e9, Instruments: []tx.InstrumentPosition{{Instrument: "CEA23", Tonnes: 10_000}}, PageSha256: [][]byte{sum[:]},
-		})...),
-		c.Sign("registry", "page", marketOperations(&tx.BringForwardPage{Page: page})...),
 		c.SignWith("ministry", "auction", []string{"registry"}, marketOperations(&tx.AnnounceAuction{
 			Session: "a", Instrument: "CEA23", Tonnes: 100_000, Reserve: 6000, Day: marketDay, From: 14*60 + 58, Until: 14*60 + 59, Document: "d",
 		})...))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // schedule is everything that TestSimulation does to a cluster. It depends on the seed alone.
@@ -29,14 +30,19 @@ const (
 	changeAtOnce     action = "change in one transaction"
 	changeInBatch    action = "change in a batch"
 	changePrepared   action = "prepare and approve a change"
+	stepClock        action = "step a clock"
+	freezeClock      action = "freeze a clock"
+	repairClocks     action = "repair the clocks"
 )
 
-// step is one action and the payments that follow it.
+// step is one action, and the pause, the payments and the trade that follow it.
 type step struct {
 	action action
 	// target is unused by a power cut and by changes.
 	target  target
 	changes []change
+	// length is that of a power cut, or of a clock's step.
+	length, pause time.Duration
 	// via is the order in which clients try the running voters.
 	via      []string
 	payments int
@@ -74,8 +80,13 @@ var (
 		slices.Repeat([]action{crashVoter}, 8),
 		slices.Repeat([]action{restartValidator, cutPower, changeAtOnce, changeInBatch, changePrepared}, 4),
 		[]action{admitStarted, admitStarted, admitStarted, admitStopped},
+		slices.Repeat([]action{stepClock, stepClock, stepClock, freezeClock}, 3),
+		[]action{cutPower, cutPower, repairClocks},
 	)
-	changeKinds = []changeKind{
+	clockSteps    = []time.Duration{3 * time.Second, 30 * time.Second, 20 * time.Minute, 30 * day}
+	outageLengths = []time.Duration{0, 0, 0, 3 * time.Minute, 40 * time.Minute, 9 * time.Hour, 50 * time.Hour}
+	pauses        = []time.Duration{0, 0, 0, time.Second, 20 * time.Second}
+	changeKinds   = []changeKind{
 		addVoter, replaceDirectory, removeMember, removeMember, promoteMember, promoteMember, toggleVote, toggleVote,
 	}
 )
@@ -104,7 +115,15 @@ func drawSchedule(seed uint64, steps int) schedule {
 	}
 	for range steps {
 		next := step{action: actions[random.IntN(len(actions))], payments: 1 + random.IntN(4)}
+		next.pause = pauses[random.IntN(len(pauses))]
 		switch next.action {
+		case cutPower:
+			next.length = outageLengths[random.IntN(len(outageLengths))]
+		case stepClock:
+			next.target = drawTarget(false)
+			next.length = clockSteps[random.IntN(len(clockSteps))] * time.Duration(1-2*random.IntN(2))
+		case freezeClock:
+			next.target, next.pause = drawTarget(false), 20*time.Second
 		case crashVoter, restartValidator, admitStarted, admitStopped:
 			next.target = drawTarget(next.action == admitStarted || next.action == admitStopped)
 		case changeAtOnce, changeInBatch, changePrepared:
@@ -141,10 +160,13 @@ func (s schedule) String() string {
 	fmt.Fprintf(&b, "seed %d, %d voters", s.seed, s.voters)
 	for i, step := range s.steps {
 		fmt.Fprintf(&b, "\n%3d. %s%s", i+1, step.action, step.target)
+		if step.length != 0 {
+			fmt.Fprintf(&b, ", %v", step.length)
+		}
 		for _, c := range step.changes {
 			fmt.Fprintf(&b, "; %s%s", c.kind, c.target)
 		}
-		fmt.Fprintf(&b, "; %d payments via %v", step.payments, step.via)
+		fmt.Fprintf(&b, "; after %v, %d payments via %v", step.pause, step.payments, step.via)
 	}
 	return b.String()
 }

@@ -32,14 +32,20 @@ type simulation struct {
 	// via is that of the current step.
 	via    []string
 	serial int
+	// tradingDay is the last day with a trade.
+	tradingDay tx.Day
 	// acknowledged are the receipts of all payments.
 	acknowledged []tx.Receipt
 	// changed and refused count the requests to change validators.
 	changed, refused int
+	// trades counts the accepted takings, and worst is the greatest error in a receipt's time.
+	trades int
+	worst  time.Duration
 }
 
-// TestSimulation: whatever the ministry asks for while voters are down and replies are lost, the validators that were
-// running go on committing, and no receipt is lost. To search beyond the seeds that CI runs:
+// TestSimulation: whatever the ministry asks for while voters are down, replies are lost and a minority of clocks is
+// wrong, the validators that were running go on committing, no receipt is lost, and each receipt has the real time.
+// To search beyond the seeds that CI runs:
 //
 //	go test ./test/cluster -run 'TestSimulation$' -timeout 2h -first-seed $RANDOM -seeds 500
 func TestSimulation(t *testing.T) {
@@ -63,12 +69,14 @@ func TestSimulation(t *testing.T) {
 }
 
 func simulate(t *testing.T, plan schedule, log *slog.Logger) {
-	s := &simulation{log: log}
+	s := &simulation{log: log, tradingDay: marketDay}
+	time.Sleep(time.Until(time.UnixMilli(int64(marketDay.At(10 * 60)))))
 	s.Cluster = New(t, Options{
-		Voters: plan.voters, Entities: 1, ScriptClock: true, NoConservation: true, Seed: plan.seed,
-		SnapshotLogBytes: 4 << 10, TrailingLogs: 4, Found: threeSites, Logger: log,
+		Voters: plan.voters, Entities: 3, NoConservation: true, Seed: plan.seed,
+		SnapshotLogBytes: 4 << 10, TrailingLogs: 4, Logger: log,
+		Found: func(f *tx.Founding) { threeSites(f); matchOnLedger(f) },
 	})
-	s.Leader()
+	s.bringForward()
 	s.Wire.LoseReplies(plan.replyLosses())
 	for i, step := range plan.steps {
 		s.logf("step %d: %s", i+1, step.action)
@@ -76,7 +84,8 @@ func simulate(t *testing.T, plan schedule, log *slog.Logger) {
 	}
 	s.Wire.LoseReplies(nil)
 	s.verify()
-	t.Logf("%d receipts, %d changes, %d refused", len(s.acknowledged), s.changed, s.refused)
+	t.Logf("%d receipts, %d trades, %d changes, %d refused; times at most %v off",
+		len(s.acknowledged), s.trades, s.changed, s.refused, s.worst)
 }
 
 func (s *simulation) play(step step) {
@@ -89,13 +98,20 @@ func (s *simulation) play(step step) {
 	case admitStarted, admitStopped:
 		s.admit(step.target, step.action == admitStarted)
 	case cutPower:
-		s.powerCut()
+		s.powerCut(step.length)
 	case changeAtOnce, changeInBatch, changePrepared:
+		s.repairClocks() // other voters could make the wrong ones a majority
 		s.change(step.action, step.changes)
+	case stepClock, freezeClock:
+		s.spoilClock(step)
+	case repairClocks:
+		s.repairClocks()
 	}
+	time.Sleep(step.pause)
 	for range step.payments {
 		s.commit()
 	}
+	s.trade()
 }
 
 func (s *simulation) logf(format string, args ...any) {
@@ -109,15 +125,17 @@ func (s *simulation) reference() string {
 	return fmt.Sprint("s", s.serial)
 }
 
-// listed returns the validators according to the running node that is furthest ahead.
-func (s *simulation) listed() []tx.Validator {
-	var newest *Node
+// listed returns the validators according to the newest ledger.
+func (s *simulation) listed() []tx.Validator { return s.furthest().Validators() }
+
+// furthest returns the running node that is furthest ahead.
+func (s *simulation) furthest() (newest *Node) {
 	for _, name := range s.Names {
 		if n := s.Nodes[name]; n.Up && (newest == nil || n.Ledger().Head().Height > newest.Ledger().Head().Height) {
 			newest = n
 		}
 	}
-	return newest.Validators()
+	return newest
 }
 
 // first returns the first of the named validators that is listed and qualifies.
@@ -152,6 +170,7 @@ func (s *simulation) submit(raws ...[]byte) ([]tx.Receipt, error) {
 		var receipts []tx.Receipt
 		receipts, err = s.Nodes[at.Name].Submit(ctx, raws)
 		if cancel(); err == nil || errors.As(err, new(*consensus.Refused)) {
+			s.checkTimes(receipts, began)
 			return receipts, err
 		}
 	}
@@ -237,18 +256,30 @@ func (s *simulation) restart(t target) {
 	}
 }
 
-// powerCut crashes all running nodes, also in the middle of a change, and starts the same ones again.
-func (s *simulation) powerCut() {
+// powerCut crashes all running nodes, also in the middle of a change, and later starts the same ones again.
+func (s *simulation) powerCut(length time.Duration) {
 	running := slices.DeleteFunc(slices.Clone(s.Names), func(name string) bool { return !s.Nodes[name].Up })
 	listed := s.listed()
 	for _, name := range running {
 		s.Crash(name)
 	}
+	time.Sleep(length)
 	for _, name := range running {
+		// Otherwise ledger time would catch up in no virtual time, before a client can submit anything.
+		s.Nodes[name].Executing.Store(int64(min(length, 5*time.Millisecond)))
 		if s.Nodes[name].Introduced != nil {
 			s.Nodes[name].Introduced = listed
 		}
 		s.Start(name)
+	}
+	// Validators that start without a majority of right clocks take the earliest, so a slow clock must be outvoted.
+	if slices.ContainsFunc(running, func(name string) bool { return s.Nodes[name].now().Before(time.Now()) }) {
+		for _, v := range listed {
+			if v.Voter && !s.up(v) {
+				s.Nodes[v.Name].Introduced = listed
+				s.Start(v.Name)
+			}
+		}
 	}
 }
 
