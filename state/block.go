@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"carbonledger/state/governance"
+	"carbonledger/state/internal/outage"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -119,10 +120,10 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 		records = append(records, o)
 	}
 	if w.block != nil {
-		x.Facts.Time = x.Chain.Tick(x.Facts.Time, w.block.Stamp)
+		steps := advanceTime(x, w.block.Stamp)
 		receipts = make([]tx.Receipt, len(w.verified))
 		trace = make([]byte, 0, 8*len(w.verified))
-		if work := runDueWork(x); work != nil {
+		if work := runDueWork(x, steps); work != nil {
 			record(nil, nil)
 			records[0].Work = work
 			touch(x, "")
@@ -131,7 +132,7 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 		for i := range w.verified {
 			r, raw := &receipts[i], w.block.Transactions[i]
 			var recorded bool
-			if *r, recorded = run(x, w.verified[i], w.rejection[i], raw, len(records)); recorded {
+			if *r, recorded = run(x, w.verified[i], w.rejection[i], raw, len(records), w.block.Stamp); recorded {
 				record(raw, r)
 				touch(x, r.Party)
 				trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
@@ -163,15 +164,25 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 	return receipts, outcomes, trace
 }
 
-// runDueWork runs time-driven work at the start of a block, and returns nil if none was due. The block of a
-// refounding holds nothing else, so its work waits for the next block.
-func runDueWork(x *rule.Tx) *tx.DueWork {
+// advanceTime begins a block: it moves ledger time, and returns the step of an outage that begins or ends.
+func advanceTime(x *rule.Tx, stamp tx.Instant) []tx.WorkStep {
+	x.Begin()
+	previous := x.Facts.Time
+	x.Facts.Time = x.Chain.Tick(previous, stamp)
+	if !outage.Note(x, previous, stamp) {
+		return nil
+	}
+	return []tx.WorkStep{{Kind: tx.WorkRecordOutage, Day: x.Today()}}
+}
+
+// runDueWork runs time-driven work at the start of a block, and adds it to steps. It returns nil if there are none.
+// The block of a refounding holds nothing else, so its work waits for the next block.
+func runDueWork(x *rule.Tx, steps []tx.WorkStep) *tx.DueWork {
 	if x.Refounding {
 		return nil
 	}
-	x.Begin()
 	x.CarriedOut = nil
-	steps := x.RunDueWork()
+	steps = append(steps, x.RunDueWork()...)
 	if len(steps) == 0 {
 		return nil
 	}
@@ -184,7 +195,9 @@ func (l *Ledger) NextWork() (at tx.Instant, ok bool, err error) {
 	at = rule.Never
 	err = l.look(func(x *rule.Tx) {
 		x.Version = x.Facts.Version
-		at = x.NextWork()
+		if at = x.NextWork(); outage.CatchingUp(x) { // the block that ends it may open a day
+			at = x.Facts.Time
+		}
 	})
 	return at, err == nil && at != rule.Never, err
 }

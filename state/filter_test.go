@@ -30,7 +30,7 @@ var confidentialLists = map[string]string{
 // the reader.
 var wholeLists = strings.Fields(`
 	Parties Validators Refoundings Parameters Drills DrillStandings
-	Bulletins Listings Volumes MarketEvents Tape Candles Sessions
+	Bulletins Listings Volumes MarketEvents Tape Candles Sessions Outages
 	Obligations RegionObligations Verifications VoluntaryCancellations Cancellations Reductions
 	Editions Enrolments BalancePoints BodyEvaluations BodyBans Enforcements
 	CCER.Methodologies CCER.GridFactors CCER.Approvals CCER.Projects CCER.Files CCER.Comments CCER.Issues
@@ -44,7 +44,7 @@ var notLists = strings.Fields("Compare Suspects")
 func TestListsFilter(t *testing.T) {
 	seen := map[string][]reflect.Value{}
 	for _, name := range strings.Fields(`application bulk ccer_credit ccer_project cancellation drill emission-allocation
-		emission-filing emission-verification freeze group listed notice pledge prepared refound risk scheduled trade`) {
+		emission-filing emission-verification freeze group listed notice outage pledge prepared refound risk scheduled trade`) {
 		s := newScript(t)
 		playRules(t, "testdata/rules/"+name+".txt", func(t *testing.T, d *datadriven.TestData) string {
 			answer := s.run(d)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"carbonledger/state/internal/outage"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,7 +14,8 @@ import (
 //
 //  1. Encoding and signatures hold, and the block's protocol version has everything that the
 //     transaction contains.
-//  2. The same body has a receipt: that is the answer, for ever.
+//  2. The same body has a receipt: that is the answer, for ever. Otherwise, from version 3 on, ledger time
+//     must have reached the block's stamp.
 //  3. Chain, party, keys: may these keys act for this party?
 //  4. The reference is free.
 //
@@ -28,7 +30,7 @@ import (
 // run executes one transaction of a block, with what the block has recorded so
 // far, and answers with its receipt and whether that is a record of this block.
 // The receipt's bytes belong to the caller.
-func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int) (tx.Receipt, bool) {
+func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int, stamp tx.Instant) (tx.Receipt, bool) {
 	s := x.Save()
 	x.CarriedOut, x.CarriedBytes = nil, 0
 	r := tx.Receipt{Height: x.Height, Position: uint32(recorded), Time: x.Facts.Time, ScriptClock: x.Chain.ScriptClock}
@@ -41,6 +43,10 @@ func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int)
 	reference := x.At(rule.KeyOf2(x.Key(), rule.RangeReference, body.Party, body.Reference))
 	if string(reference.Value) == string(id[:]) {
 		return x.ReceiptAt(x.IndexOf(&id)), false
+	}
+	if outage.Trails(x, stamp) {
+		refuse(&r, rule.Counted(tx.LedgerTimeBehind, "", x.Facts.Time, stamp))
+		return r, false
 	}
 	if n := admit(x, v); n != nil {
 		refuse(&r, n)

@@ -90,6 +90,9 @@ func (s *script) comparePast() {
 	s.must(err)
 	defer func() { s.must(v.Close()) }()
 	for h, want := range s.past {
+		if want == "" && h > 0 {
+			continue
+		}
 		p, err := v.At(uint64(h))
 		s.must(err)
 		if got := everything(s.t, p); want != "" && got != want || p.Height() != uint64(h) {

@@ -227,6 +227,7 @@ func document() string {
 		reasons []tx.Reason
 	}{
 		{"encoding and signatures", []tx.Reason{tx.Malformed, tx.TooLarge, tx.UnknownOperation, tx.NoOperations, tx.NoSignature, tx.BadReference, tx.BadSalt, tx.BadSignature, tx.BadProof}},
+		{"ledger time", []tx.Reason{tx.LedgerTimeBehind}},
 		{"protocol version", []tx.Reason{tx.OperationNotInVersion}},
 		{"chain, party, keys", []tx.Reason{tx.WrongChain, tx.UnknownParty, tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid, tx.NotSignedByParty}},
 		{"reference", []tx.Reason{tx.ReferenceReused}},

@@ -154,6 +154,8 @@ func (s *script) run(d *datadriven.TestData) string {
 		return fmt.Sprintf("height 0, %s\n", s.ledger.Head().Time)
 	case "block":
 		return s.block(d)
+	case "catch-up", "idle":
+		return s.emptyBlocks(d)
 	case "noise":
 		b, err := hex.DecodeString(strings.TrimSpace(d.Input))
 		s.must(err)
@@ -242,12 +244,8 @@ func (s *script) page(d *datadriven.TestData) string {
 }
 
 func (s *script) block(d *datadriven.TestData) string {
-	b := tx.Block{Proposer: "n1", AppliedHash: make([]byte, 32)}
+	b := tx.Block{Proposer: "n1", AppliedHash: make([]byte, 32), Stamp: s.stamp(d)}
 	s.before = nil
-	var stamp string
-	if d.MaybeScanArgs(s.t, "stamp", &stamp); stamp != "" {
-		b.Stamp = s.f.Start + tx.Instant(whole(stamp))
-	}
 	for line := range strings.Lines(strings.TrimSpace(d.Input)) {
 		if strings.TrimSpace(line) != "" {
 			s.before = append(s.before, s.transaction(d, strings.TrimSpace(line)))

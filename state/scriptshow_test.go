@@ -127,6 +127,13 @@ func (s *script) show(d *datadriven.TestData) string {
 	case "session":
 		b, _, err := v.Session(arg(1))
 		line(&b, err)
+	case "outages":
+		showList(s, line, v.Outages)
+	case "feed": // after a number
+		all, _, err := v.MarketEvents(uint64(whole(arg(1))), 100)
+		for i := range all {
+			line(&all[i], err)
+		}
 	case "lots": // of an entity, of an instrument
 		showList(s, line, func(after string, limit int) ([]tx.Lot, int, string, error) {
 			all, total, next, err := v.Lots(arg(1), arg(2), after, limit)

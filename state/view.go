@@ -285,7 +285,7 @@ func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Rece
 	defer rule.Recover(&err)
 	x := newTx(v.at.chain, v.store, v.at.facts)
 	x.Height, x.LogSize = v.at.height+1, v.at.size
-	runDueWork(x)
-	r, _ = run(x, verified, failed, raw, 0)
+	runDueWork(x, nil)
+	r, _ = run(x, verified, failed, raw, 0, x.Facts.Time)
 	return r, nil
 }

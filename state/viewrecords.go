@@ -91,6 +91,11 @@ func (v *View) Session(name string) (tx.BiddingSession, bool, error) {
 	return s, ok, err
 }
 
+// Outages lists the recorded outages, oldest first. Ledgers before version 3 and script clocks record none.
+func (v *View) Outages(after string, limit int) ([]tx.Outage, int, string, error) {
+	return records[tx.Outage](v.public(), []byte{rule.RangeOf[tx.Outage]()}, "", after, limit, nil)
+}
+
 // Lots lists issues in order of their numbers, for one entity (received or held at
 // its region) or of one instrument unless these are empty.
 func (v *View) Lots(entity, instrument, after string, limit int) ([]tx.Lot, int, string, error) {

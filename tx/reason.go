@@ -235,6 +235,12 @@ const (
 	TooMany           Reason = 257
 	BidOverShare      Reason = 258
 
+	// Outages. LedgerTimeBehind leaves no record: the same transaction can be submitted again.
+	LedgerTimeBehind Reason = 259
+	NotReschedulable Reason = 260
+	BadNewSlot       Reason = 261
+	ExtensionTooLong Reason = 262
+
 	// Formulas and the values that they read.
 	BadFormula    Reason = 280
 	FormulaFailed Reason = 281
@@ -437,6 +443,11 @@ var reasons = map[Reason][5]string{
 	HoldingLimit:          {"HOLDING_LIMIT", "the purchase would exceed the buyer's holding limit", "买入后将超过最大持仓量", InTonnes, tooMuch},
 	TooMany:               {"TOO_MANY", "there would be more bids, sessions, reports or other items than the limit allows", "申报、场次、报告或其他项目的数量将超过上限", "", "the limit is {have}"},
 	BidOverShare:          {"BID_OVER_SHARE", "the party's bids would exceed its share of the auction", "该方申报总量将超过本场拍卖的规定比例", InTonnes, tooMuch},
+
+	LedgerTimeBehind: {"LEDGER_TIME_BEHIND", "ledger time is catching up after an outage: submit the same transaction again", "账本时间正在中断后追赶，请重新提交同一笔交易", InInstants, "the ledger's time was {have}, the clock {want}"},
+	NotReschedulable: {"NOT_RESCHEDULABLE", "only a session that was not held gets a new slot: a bidding session from the exchange, an auction from the ministry", "仅未举行的场次可重新排期：单向竞价由交易机构办理，拍卖由生态环境部办理"},
+	BadNewSlot:       {"BAD_NEW_SLOT", "a new slot begins at least 15 minutes from now, and at most 10 working days after the missed one", "新时段须至少在15分钟后开始，且不晚于原定日期后10个工作日", InInstants, "the limit is {have}"},
+	ExtensionTooLong: {"EXTENSION_TOO_LONG", "a day is extended by at most hours.extension minutes, and not past midnight", "交易时间的延长不得超过hours.extension规定的分钟数，且不得跨日", InInstants, "the limit is {have}"},
 
 	BadFormula:    {"BAD_FORMULA", "a formula does not parse or uses an undeclared name, or the published set is incomplete", "公式无法解析或使用了未声明的名称，或所发布内容不完整"},
 	FormulaFailed: {"FORMULA_FAILED", "a formula cannot be computed from these values", "无法根据这些数值计算公式"},

@@ -77,7 +77,7 @@ func (r *Receipt) formed() bool {
 			return false
 		}
 	case Malformed, TooLarge, UnknownOperation, BadSignature, WrongChain, BadReference, NoOperations, NoSignature, BadProof, BadSalt,
-		OperationNotInVersion, UnknownParty, NotSignedByParty, ReferenceReused, KeyNotValid: // which leave no record
+		OperationNotInVersion, UnknownParty, NotSignedByParty, ReferenceReused, KeyNotValid, LedgerTimeBehind: // which leave no record
 		return false
 	case Expired:
 		if r.Have == 0 || r.Have >= r.Want || r.Want != int64(r.Time) {

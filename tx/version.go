@@ -26,6 +26,8 @@ var additions = map[string]uint32{
 	"RetireCCER": 2, "RevokeProject": 2, "OrderCompensation": 2, "ForceCompensation": 2,
 	"Role.ROLE_CCER_PARTICIPANT": 2, "Role.ROLE_MARKET_REGULATOR": 2, "Role.ROLE_CERTIFICATE_CENTRE": 2,
 	"CancellationKind.CANCELLATION_KIND_COMPENSATION": 2, "CancellationKind.CANCELLATION_KIND_ABROAD": 2,
+
+	"RescheduleBidding": 3, "RescheduleAuction": 3, "ExtendHours": 3,
 }
 
 // Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")

@@ -22,7 +22,8 @@ import (
 
 // marketData are the queries about trading that the ledger runs itself.
 func (q *querying) marketData() []*cobra.Command {
-	return []*cobra.Command{q.board(), q.tape(), q.candles(), q.offers(true), q.offers(false), q.sessions(), q.alerts(), q.feed()}
+	return []*cobra.Command{q.board(), q.tape(), q.candles(), q.offers(true), q.offers(false), q.sessions(), q.alerts(), q.feed(),
+		q.outages()}
 }
 
 func marketClient(c *api.Client) marketdata.MarketDataClient {
@@ -45,6 +46,18 @@ func optionalDay(args []string, i int) (tx.Day, error) {
 func enumWord(value fmt.Stringer) string {
 	name := value.String()
 	return strings.ToLower(name[strings.LastIndexByte(name, '_')+1:])
+}
+
+// wordsAfter is an enumeration value's name without its prefix, such as "not-held". The zero value has no words.
+func wordsAfter(prefix string, value fmt.Stringer) string {
+	name := strings.TrimSuffix(strings.TrimPrefix(value.String(), prefix), "UNSPECIFIED")
+	return strings.ReplaceAll(strings.ToLower(name), "_", "-")
+}
+
+func sessionState(s *tx.BiddingSession) string { return wordsAfter("SESSION_STATE_", s.GetState()) }
+
+func notHeldReason(s *tx.BiddingSession) string {
+	return wordsAfter("NOT_HELD_REASON_", s.GetNotHeld())
 }
 
 func (q *querying) board() *cobra.Command {
@@ -210,7 +223,8 @@ func (q *querying) offers(public bool) *cobra.Command {
 
 func (q *querying) sessions() *cobra.Command {
 	cmd := &cobra.Command{Use: "sessions", Args: cobra.NoArgs, Short: "The bidding sessions and auctions that the ledger runs"}
-	columns := []string{"session", "day", "from", "until", "instrument", "tonnes", "mode", "auction", "floor", "ceiling", "state", "sold", "price"}
+	columns := []string{"session", "day", "from", "until", "instrument", "tonnes", "mode", "auction", "floor", "ceiling", "state", "sold", "price",
+		"reason"}
 	return q.list(cmd, access.Anonymous, "sessions", columns, true,
 		func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 			out, err := marketClient(c).ListSessions(ctx, &marketdata.ListSessionsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -222,8 +236,8 @@ func (q *querying) sessions() *cobra.Command {
 					s.Ceiling = 0 // there is none but the highest possible price
 				}
 				t.Row(s.Session, s.Day, s.From.String(), s.Until.String(), s.Instrument, s.Tonnes, choice.BiddingModes.Word(s.Mode),
-					s.Auction, output.Price(s.Floor), output.Price(s.Ceiling), enumWord(s.State), s.Sold,
-					output.Price(Mean(out.Result(s.Session).Amount, s.Sold)))
+					s.Auction, output.Price(s.Floor), output.Price(s.Ceiling), sessionState(&s), s.Sold,
+					output.Price(Mean(out.Result(s.Session).Amount, s.Sold)), notHeldReason(&s))
 			}
 			return out.Page, nil
 		})
@@ -308,7 +322,7 @@ func printEvent(cmd *cobra.Command, e *tx.MarketEvent, asJSON bool) error {
 	r.Add("time", e.Time)
 	r.Add("kind", enumWord(e.Kind))
 	const common = 3
-	if e.Kind != tx.FeedPhase {
+	if e.Kind != tx.FeedPhase && e.Kind != tx.FeedExtension {
 		r.Add("instrument", e.Instrument)
 	}
 	switch e.Kind {
@@ -332,8 +346,14 @@ func printEvent(cmd *cobra.Command, e *tx.MarketEvent, asJSON bool) error {
 		r.Add("auction", e.Auction)
 	case tx.FeedSession:
 		r.Add("session", e.Session.GetSession())
-		r.Add("state", enumWord(e.Session.GetState()))
+		r.Add("state", sessionState(e.Session))
 		r.Add("sold", e.Session.GetSold())
+		if reason := notHeldReason(e.Session); reason != "" {
+			r.Add("reason", reason)
+		}
+	case tx.FeedExtension:
+		r.Add("day", e.Day)
+		r.Add("until", e.Until.String())
 	case tx.FeedSuspension:
 		r.Add("suspended", e.Suspended)
 	case tx.FeedClose:

@@ -121,6 +121,12 @@ func (q *querying) session() *cobra.Command {
 		r.Add("orders", s.Orders)
 		r.Add("concluded", s.Concluded)
 		r.Add("sold", s.Sold)
+		if s.State != tx.SessionStateUnspecified { // the ledger runs it
+			r.Add("from", s.From.String())
+			r.Add("until", s.Until.String())
+			r.Add("state", sessionState(s))
+			r.Add("reason", notHeldReason(s))
+		}
 		return r, nil
 	})
 }

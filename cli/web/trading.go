@@ -177,6 +177,12 @@ func (l language) Progress(s sessionRow, now tx.Instant) string {
 	switch {
 	case s.State == tx.SessionWithdrawn:
 		return l.T("已撤销", "Withdrawn")
+	case s.NotHeld == tx.NotHeldOutage:
+		return l.T("未举行（系统中断）", "Not held: outage")
+	case s.NotHeld == tx.NotHeldSuspended:
+		return l.T("未举行（暂停交易）", "Not held: trading suspended")
+	case s.State == tx.SessionNotHeld:
+		return l.T("未举行（未开市）", "Not held: market closed")
 	case s.Concluded && s.Sold == 0:
 		return l.T("未成交", "Unsold")
 	case s.Concluded:

@@ -355,6 +355,11 @@ func (c *Client) submit(ctx context.Context, rounds int, raws [][]byte) ([]tx.Re
 		if err == nil {
 			err = c.fits(raws, out.Receipts)
 		}
+		if err == nil && slices.ContainsFunc(out.Receipts, cameTooEarly) {
+			// The others may have been recorded. Sent again, they get the same receipts.
+			unknown = unknown || slices.ContainsFunc(out.Receipts, func(r tx.Receipt) bool { return !cameTooEarly(r) })
+			return status.Error(codes.Unavailable, tx.LedgerTimeBehind.Text())
+		}
 		unknown = unknown || err != nil && reached.Addr != nil && (mayHaveActed(err) || len(began) > 0)
 		return err
 	})
@@ -373,6 +378,9 @@ func (c *Client) submit(ctx context.Context, rounds int, raws [][]byte) ([]tx.Re
 	}
 	return nil, fmt.Errorf("%w (%w)", ErrWithoutEffect, err)
 }
+
+// cameTooEarly reports whether a transaction met a block of the catch-up after an outage, which left no record of it.
+func cameTooEarly(r tx.Receipt) bool { return r.Reason == tx.LedgerTimeBehind }
 
 // fits refuses receipts that are not of these transactions.
 func (c *Client) fits(raws [][]byte, receipts []tx.Receipt) error {

@@ -98,6 +98,8 @@ func checkBid(x *rule.Tx, s *tx.BiddingSession, o *tx.Bid) *tx.Rejection {
 		return n
 	}
 	switch open, now := x.Facts.OpenDay, x.Facts.Time; {
+	case s.State == tx.SessionNotHeld:
+		return rule.About(tx.SessionConcluded, s.Session+" was not held")
 	case s.Concluded:
 		return rule.About(tx.SessionConcluded, s.Session)
 	case open != 0 && !ledgerMatches(x, tx.Bidding, open):

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/outage"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -19,7 +20,7 @@ func nextWork(x *rule.Tx) tx.Instant {
 	waiting := schedule(x)
 	next := min(closeTime(x), openTime(x), fundingTime(x, waiting))
 	for _, s := range waiting {
-		next = min(next, s.Ends)
+		next = min(next, s.Ends, callOffTime(x, s))
 	}
 	return next
 }
@@ -27,6 +28,9 @@ func nextWork(x *rule.Tx) tx.Instant {
 // runWork takes the steps of a clock day that are due. Their order is part of the protocol.
 func runWork(x *rule.Tx) (steps []tx.WorkStep) {
 	did := func(kind tx.WorkKind, day tx.Day) { steps = append(steps, tx.WorkStep{Kind: kind, Day: day}) }
+	for _, day := range callOff(x, overlapsOutage, tx.NotHeldOutage) {
+		did(tx.WorkCallOffBidding, day)
+	}
 	for _, day := range endSlots(x) {
 		did(tx.WorkEndBidding, day)
 	}
@@ -48,17 +52,16 @@ func runWork(x *rule.Tx) (steps []tx.WorkStep) {
 		did(tx.WorkOpenDay, x.Today())
 		openByClock(x)
 	}
+	for _, day := range callOff(x, missedStart, tx.NotHeldMarketClosed) {
+		did(tx.WorkCallOffBidding, day)
+	}
 	return steps
 }
 
-// tradingHours spans the hours of all trade methods on a day.
+// tradingHours spans the hours of all trade methods on a day, with its extension.
 func tradingHours(x *rule.Tx, day tx.Day) (from, until tx.Instant) {
-	first, last := tx.Minute(24*60), tx.Minute(0)
-	for _, method := range []string{hoursListed, hoursBlock, hoursBidding} {
-		all := periods(x, method, day)
-		first, last = min(first, all[0].from), max(last, all[len(all)-1].until)
-	}
-	return day.At(first), day.At(last)
+	regular := regularHours(x, day)
+	return day.At(regular.from), day.At(max(regular.until, extension(x, day).until))
 }
 
 // closeTime is when the open clock day closes.
@@ -70,9 +73,10 @@ func closeTime(x *rule.Tx) tx.Instant {
 	return until
 }
 
-// openTime is when a clock day opens, today or tomorrow. It is Never while that waits for a transaction.
+// openTime is when a clock day opens, today or tomorrow. It is Never while that waits for a transaction, and
+// while ledger time catches up: nobody could trade, and the day may be over when it has.
 func openTime(x *rule.Tx) tx.Instant {
-	if x.Facts.OpenDay != 0 {
+	if x.Facts.OpenDay != 0 || outage.CatchingUp(x) {
 		return rule.Never
 	}
 	for _, day := range []tx.Day{x.Today(), x.Today().Next()} {

@@ -69,7 +69,7 @@ func checkCommon(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 	}
 	switch {
 	case x.Facts.OpenDay == 0:
-		return rule.No(tx.DayNotOpen)
+		return dayNotOpen(x)
 	case !ledgerMatches(x, r.Kind, x.Facts.OpenDay):
 		return wrongEngine(r.Kind)
 	case r.Day != x.Facts.OpenDay:

@@ -104,20 +104,30 @@ func reconcile(x *rule.Tx, o *tx.Reconcile) *tx.Rejection {
 		return rule.About(tx.StatementMissing, tx.SettlementBank.String())
 	}
 	// Past this point the comparison is recorded.
-	d.Breaks = nil
-	compare := func(what, whose string, stated, own int64) {
-		if stated != own {
-			d.Breaks = append(d.Breaks, fmt.Sprintf("%s: %s %d, ledger %d", what, whose, stated, own))
-		}
-	}
-	compare("trades", "exchange", d.Exchange.Trades, d.Trades)
-	compare("tonnes", "exchange", int64(d.Exchange.Tonnes), int64(d.Tonnes))
-	compare("amount", "exchange", int64(d.Exchange.Amount), int64(d.Amount))
-	for i := range d.Tradable {
-		compare("tradable "+d.Tradable[i].Instrument, "exchange", int64(d.Exchange.Tradable[i].Tonnes), int64(d.Tradable[i].Tonnes))
-	}
-	compare("money", "bank", int64(d.Bank.Money), int64(d.Money))
+	d.Breaks = append(exchangeBreaks(&d), bankBreaks(&d)...)
 	d.Reconciled = len(d.Breaks) == 0
 	x.SetMessage(c, &d)
 	return nil
+}
+
+// exchangeBreaks lists where the exchange's statement differs from the ledger.
+func exchangeBreaks(d *tx.DaySettlement) (all []string) {
+	all = appendBreak(all, "trades", "exchange", d.Exchange.Trades, d.Trades)
+	all = appendBreak(all, "tonnes", "exchange", int64(d.Exchange.Tonnes), int64(d.Tonnes))
+	all = appendBreak(all, "amount", "exchange", int64(d.Exchange.Amount), int64(d.Amount))
+	for i, own := range d.Tradable {
+		all = appendBreak(all, "tradable "+own.Instrument, "exchange", int64(d.Exchange.Tradable[i].Tonnes), int64(own.Tonnes))
+	}
+	return all
+}
+
+func bankBreaks(d *tx.DaySettlement) []string {
+	return appendBreak(nil, "money", "bank", int64(d.Bank.Money), int64(d.Money))
+}
+
+func appendBreak(all []string, what, whose string, stated, own int64) []string {
+	if stated == own {
+		return all
+	}
+	return append(all, fmt.Sprintf("%s: %s %d, ledger %d", what, whose, stated, own))
 }

@@ -88,11 +88,8 @@ func scheduleBidding(x *rule.Tx, o *tx.ScheduleBidding) *tx.Rejection {
 
 // checkSlot checks the day and the slot that a session is to have.
 func checkSlot(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
-	if !s.Day.Valid() || !x.Chain.BusinessDay(s.Day) {
-		return rule.About(tx.NotBusinessDay, s.Day.String())
-	}
-	if !ledgerMatches(x, tx.Bidding, s.Day) {
-		return wrongEngine(tx.Bidding)
+	if n := checkSlotDay(x, s); n != nil {
+		return n
 	}
 	if n := checkNotice(x, s.Session, s.Applied, s.Day, x.WholeOn(parameterBiddingNotice, s.Day)); n != nil {
 		return n
@@ -100,10 +97,21 @@ func checkSlot(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
 	if n := checkNotice(x, s.Session, x.Today(), s.Day, x.WholeOn(parameterBiddingFund, s.Day)); n != nil {
 		return n
 	}
-	inside := slices.ContainsFunc(periods(x, hoursBidding, s.Day), func(p period) bool {
-		return p.from <= s.From && s.From < s.Until && s.Until <= p.until
-	})
-	if !inside || s.Day.At(s.Until) <= x.Facts.Time {
+	return checkSlotHours(x, s)
+}
+
+func checkSlotDay(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
+	if !s.Day.Valid() || !x.Chain.BusinessDay(s.Day) {
+		return rule.About(tx.NotBusinessDay, s.Day.String())
+	}
+	if !ledgerMatches(x, tx.Bidding, s.Day) {
+		return wrongEngine(tx.Bidding)
+	}
+	return nil
+}
+
+func checkSlotHours(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
+	if !inHours(x, hoursBidding, s.Day, period{s.From, s.Until}) || s.Day.At(s.Until) <= x.Facts.Time {
 		return rule.About(tx.OutsideHours, hoursBidding)
 	}
 	return nil
@@ -226,10 +234,14 @@ func endSlots(x *rule.Tx) (days []tx.Day) {
 	return slices.Compact(days)
 }
 
-// endSession picks the winners and unlocks the rest. If the session's day has closed already, its bids lapse in
-// that day's settlement instead.
+// endSession picks the winners and unlocks the rest. In version 2, if the session's day has closed already, its bids
+// lapse in that day's settlement instead.
 func endSession(x *rule.Tx, name string) {
 	c, s := session(x, name)
+	if why := whyNotHeld(x, &s); why != tx.NotHeldReasonUnspecified {
+		markNotHeld(x, c, &s, why)
+		return
+	}
 	if s.State == tx.SessionOpen && s.Day == x.Facts.OpenDay {
 		all := bids(x, &s)
 		if trades := winners(&s, all); notSuspended(x, s.Instrument) == nil && fitting(x, trades) == nil {
@@ -243,9 +255,14 @@ func endSession(x *rule.Tx, name string) {
 		}
 		lapse(x, all)
 	}
+	unlockUnsold(x, &s)
+	s.State, s.Concluded = tx.SessionEnded, true
+	putSession(x, c, &s)
+}
+
+// unlockUnsold returns the units of a session that is ending, if they were locked.
+func unlockUnsold(x *rule.Tx, s *tx.BiddingSession) {
 	if !s.Auction && s.State != tx.SessionScheduled {
 		unlockUnits(x, s.Seller, s.Instrument, s.Tonnes-s.Sold)
 	}
-	s.State, s.Concluded = tx.SessionEnded, true
-	putSession(x, c, &s)
 }

@@ -11,10 +11,11 @@ import (
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
 	Rules: slices.Concat(marketRules, orderRules, tradeRules, biddingRules, suspendRules, reconcileRules,
-		listedRules, bulkRules, scheduleRules, bidRules, auctionRules),
+		listedRules, bulkRules, scheduleRules, bidRules, auctionRules, rescheduleRules, extensionRules),
 	Parameters: slices.Concat(orderParameters, biddingParameters, marketParameters, hoursParameters,
-		engineParameters, directParameters, listedParameters, scheduleParameters, auctionParameters, alertParameters),
+		engineParameters, directParameters, listedParameters, scheduleParameters, auctionParameters, alertParameters,
+		extensionParameters),
 	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
-		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords),
+		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords),
 	Open: open, Opened: opened, Timer: timer,
 }

@@ -59,7 +59,7 @@ func to[O any](rule func(*model, *O) verdict) answer {
 var answers = map[reflect.Type]answer{}
 
 func init() {
-	for _, a := range slices.Concat(ledgerAnswers, askAnswers, biddingAnswers, calendarAnswers, directAnswers, dutyAnswers, forceAnswers, lawAnswers, marketAnswers, offsetAnswers, partyAnswers, recoveryAnswers) {
+	for _, a := range slices.Concat(ledgerAnswers, askAnswers, biddingAnswers, calendarAnswers, directAnswers, outageAnswers, dutyAnswers, forceAnswers, lawAnswers, marketAnswers, offsetAnswers, partyAnswers, recoveryAnswers) {
 		answers[a.message] = a
 	}
 }

@@ -20,7 +20,8 @@ var directAnswers = []answer{
 var directKinds = []kind{{4, (*workload).direct, false}, {2, (*workload).removeOrder, true}}
 
 // ledgerMatching are the operations that need a day on which the ledger matches.
-var ledgerMatching = []string{"PlaceOrder", "TakeOrders", "OfferBlock", "AcceptBlock", "ScheduleBidding", "Bid", "AnnounceAuction"}
+var ledgerMatching = []string{"PlaceOrder", "TakeOrders", "OfferBlock", "AcceptBlock", "ScheduleBidding", "Bid", "AnnounceAuction",
+	"RescheduleBidding", "RescheduleAuction"}
 
 func (m *model) direct(instrument string, tonnes tx.Tonnes, price tx.Fen) verdict {
 	if v := m.amount(instrument, tonnes); v != fine {
@@ -102,6 +103,9 @@ func (m *model) removeOrder(o *tx.RemoveOrder) verdict {
 }
 
 func (w *workload) direct() request {
+	if w.m.founding.ProtocolVersion >= 3 && w.r.IntN(3) == 0 {
+		return w.afterOutage()
+	}
 	day, code, side := w.m.today(), w.code(), pick(w, tx.Buy, tx.Sell)
 	tonnes, price := tx.Tonnes(pick(w, 10, 100_000, 100_000)), tx.Fen(pick(w, 0, 7000, 7000))
 	switch w.r.IntN(7) {

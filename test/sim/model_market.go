@@ -244,17 +244,18 @@ func (m *model) hours(kind tx.TradeKind) bool {
 	name := map[tx.TradeKind]string{tx.Listed: "listed", tx.BlockTrade: "block", tx.Bidding: "bidding"}[kind]
 	at := int64(m.now-m.today().Start()) / 60_000
 	for part := range strings.FieldsSeq(m.parameter("hours."+name, m.openDay)) {
-		minute := func(s string) int64 {
-			h, _ := strconv.ParseInt(s[:2], 10, 64)
-			n, _ := strconv.ParseInt(s[3:], 10, 64)
-			return 60*h + n
-		}
 		from, to, _ := strings.Cut(part, "-")
-		if at >= minute(from) && at < minute(to) {
+		if at >= minuteOf(from) && at < minuteOf(to) {
 			return true
 		}
 	}
-	return false
+	return at >= m.extended[m.openDay][0] && at < m.extended[m.openDay][1]
+}
+
+func minuteOf(s string) int64 {
+	h, _ := strconv.ParseInt(s[:2], 10, 64)
+	n, _ := strconv.ParseInt(s[3:], 10, 64)
+	return 60*h + n
 }
 
 // within says whether a price lies within a share of the previous close.

@@ -361,7 +361,7 @@ func (w *workload) governance() request {
 	}
 	name := pick(w, "n1", "n2", "n3")
 	if w.some(40) {
-		return ask("ministry", &tx.RemoveValidator{Name: name})
+		return ask("ministry", &tx.RemoveValidator{Name: pick(w, name, name, "n9")})
 	}
 	v := w.parties.Validator(name, pick(w, "Wuhan", "Shanghai"), 1, w.some(60))
 	if w.some(30) {

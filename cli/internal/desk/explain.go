@@ -128,6 +128,10 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	case tx.InsufficientMoney:
 		say("请先通过结算银行入金，或减少数量。", "Pay money in at the settlement bank, or lower the quantity.")
 	case tx.DayNotOpen, tx.OutsideHours:
+		if day, _, waits := strings.Cut(no.Subject, " waits for "); waits {
+			say("%v尚待有关机构办理（见下方代码），办结后方可开市。",
+				"The market cannot open until %v has been dealt with: the code below says by whom.", day)
+		}
 		say("请在交易时间内重试。", "Try again during trading hours.")
 	case tx.OrderNotOpen, tx.OrderOverfilled, tx.BetterPriceStands:
 		say("盘口可能已经变化，请返回查看后重新申报。", "The order book may have changed. Go back and look at it again.")

@@ -32,6 +32,11 @@ type summaryView interface {
 	SessionPrices(session string) (lowest, highest, amount tx.Fen, err error)
 }
 
+// outageView is what the list of outages reads.
+type outageView interface {
+	Outages(after string, limit int) (items []tx.Outage, total int, next string, err error)
+}
+
 const feedMethod = "/carbonledger.api.marketdata.v1.MarketData/MarketFeed"
 
 var feed = &api.Feed{Method: feedMethod, Route: "/v1/market/feed", Read: readFeed}
@@ -50,6 +55,7 @@ func init() {
 				Entity: api.ScopeOwn, Registry: api.ScopeAll, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
 			}},
 			{Name: "ListSessions", Route: "/v1/market/sessions", Read: api.Public()},
+			{Name: "ListOutages", Route: "/v1/market/outages", Read: api.Public()},
 			// A firm must not learn that it is being watched.
 			{Name: "ListAlerts", Route: "/v1/market/alerts", Read: api.Rights{
 				Region: api.ScopeRegion, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
@@ -175,6 +181,11 @@ func (m *ListSessionsResponse) Result(session string) SessionResult {
 		}
 	}
 	return SessionResult{}
+}
+
+func (h *handlers) ListOutages(ctx context.Context, in *ListOutagesRequest) (*ListOutagesResponse, error) {
+	outages, page, err := api.List(ctx, h.server, in, "", outageView.Outages)
+	return &ListOutagesResponse{Page: page, Outages: outages}, err
 }
 
 func (h *handlers) ListAlerts(ctx context.Context, in *ListAlertsRequest) (*ListAlertsResponse, error) {

@@ -1,0 +1,37 @@
+package query
+
+import (
+	"context"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/output"
+	"carbonledger/node/api"
+	"carbonledger/node/api/marketdata"
+
+	"github.com/spf13/cobra"
+)
+
+func (q *querying) outages() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "outages", Args: cobra.NoArgs,
+		Short: "The periods of more than two minutes in which the ledger made no block",
+		Long: `List the recorded outages, oldest first. An outage runs from the last block before it until
+ledger time has caught up with the clock. Its heights are those of the blocks that caught up.
+Outages are recorded from protocol version 3 on, and never on a script clock.`,
+		Example: "  carbonledger query outages --all",
+	}
+	columns := []string{"number", "from", "until", "seconds", "first_height", "last_height"}
+	return q.list(cmd, access.Anonymous, "outages", columns, true,
+		func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
+			out, err := marketClient(c).ListOutages(ctx, &marketdata.ListOutagesRequest{
+				Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight,
+			})
+			if err != nil {
+				return api.Page{}, err
+			}
+			for _, o := range out.Outages {
+				t.Row(o.Number, o.From, o.Until, int64(o.Until-o.From)/1000, o.FirstHeight, o.LastHeight)
+			}
+			return out.Page, nil
+		})
+}
