@@ -24,6 +24,9 @@ type ClockStatus struct {
 	LedgerLag time.Duration
 }
 
+// Now is network time. On a script clock, and until enough voters have been heard, it is this validator's clock.
+func (n *Node) Now() time.Time { return n.clock.now() }
+
 func (n *Node) clockStatus() ClockStatus {
 	if n.cfg.Founding.ScriptClock {
 		return ClockStatus{}

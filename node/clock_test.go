@@ -3,6 +3,7 @@ package node_test
 import (
 	"bytes"
 	"context"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -10,7 +11,9 @@ import (
 	"time"
 
 	"carbonledger/cli"
+	"carbonledger/genesis"
 	"carbonledger/node"
+	"carbonledger/tx"
 )
 
 func run(args ...string) (code int, printed string) {
@@ -68,6 +71,32 @@ func TestClockConfirm(t *testing.T) {
 		return s.Jump == 0 && s.Offset.Abs() < time.Minute && s.LedgerLag < 30*time.Minute
 	})
 	confirm(time.Now(), "200ms", 1, "is not waiting at a jump")
+}
+
+// Clients whose clocks are right can read from a validator whose clock has jumped.
+func TestReadsFollowNetworkTime(t *testing.T) {
+	t.Parallel()
+	n, data := startSlow(t, "wan")
+	read := func(until time.Time) int {
+		w := &network{t: t, dir: filepath.Dir(filepath.Dir(data))}
+		document, err := genesis.Read(filepath.Join(w.dir, "genesis.toml"))
+		must(t, err)
+		token, err := tx.NewToken(document.Hash(), "auditor", *w.key("auditor"), tx.Instant(until.UnixMilli()))
+		must(t, err)
+		request, err := http.NewRequest(http.MethodGet, "http://"+n.HTTPAddress()+"/v1/money", nil)
+		must(t, err)
+		request.Header.Set("Authorization", "Bearer "+token)
+		response, err := http.DefaultClient.Do(request)
+		must(t, err)
+		must(t, response.Body.Close())
+		return response.StatusCode
+	}
+	await(t, "a token that is valid by network time is accepted", func() bool {
+		return read(time.Now().Add(-30*time.Minute)) == http.StatusOK
+	})
+	if code := read(time.Now().Add(-90 * time.Minute)); code != http.StatusUnauthorized {
+		t.Errorf("an expired token gets the status %d", code)
+	}
 }
 
 func TestNetworkOnOneMachineFollowsItsClock(t *testing.T) {

@@ -139,7 +139,7 @@ func (n *Node) open() (err error) {
 	n.api, err = api.NewServer(api.Config{
 		Name: n.dir.Name(), NodeKey: n.nodeKey().Public().Key, Listen: n.config.APIListen, Certificate: n.dir.Certificate(), Logger: n.log,
 		GetCertificate: n.certificate, MaxConnections: fdlimit.Connections(), TrustedProxies: n.config.TrustedProxies,
-		ExtractsForOldClients: n.config.ExtractsForOldClients,
+		ExtractsForOldClients: n.config.ExtractsForOldClients, Now: func() time.Time { return n.consensus.Now() },
 	}, &backend{n})
 	if err != nil {
 		return err

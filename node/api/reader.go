@@ -37,6 +37,15 @@ type reader struct {
 	operator bool
 	// until is the last instant of the reader's token; 0 for a signed request.
 	until tx.Instant
+	// expires is the end of that instant on the monotonic clock.
+	expires time.Time
+}
+
+func (s *Server) now() time.Time {
+	if s.cfg.Now == nil {
+		return time.Now()
+	}
+	return s.cfg.Now()
 }
 
 // authenticate checks a request's signature and time, before any of the
@@ -69,8 +78,10 @@ func (s *Server) authenticate(ctx context.Context, method string, in gogoproto.M
 	if err != nil {
 		return refuse(reasonBadSignature, "%s is not hexadecimal", metadataSignature)
 	}
-	if now := time.Now().UnixMilli(); at < now-clockTolerance.Milliseconds() || at > now+clockTolerance.Milliseconds() {
-		return refuse(reasonClock, "the request was signed at %s, this node has %s: set the clock and sign again", tx.Instant(at), tx.Instant(now))
+	// The machine's clock counts too, so that its operator can read while it is wrong.
+	if now, signed := s.now(), time.UnixMilli(at); now.Sub(signed).Abs() > clockTolerance && time.Since(signed).Abs() > clockTolerance {
+		return refuse(reasonClock, "the request was signed at %s, this node has %s: set the clock and sign again",
+			tx.Instant(at), tx.Instant(now.UnixMilli()))
 	}
 	raw, err := gogoproto.Marshal(in)
 	if err != nil {

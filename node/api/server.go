@@ -71,7 +71,9 @@ type Config struct {
 	// ExtractsForOldClients sends extracts on a ledger of protocol version 1 to Go clients that do not say that they
 	// read them. Those of release 4f746d7 do, and those of e3f1a5c do not. Without it both get an error.
 	ExtractsForOldClients bool
-	Logger                *slog.Logger
+	// Now is the time by which tokens and signed reads are judged; nil for the machine's clock.
+	Now    func() time.Time
+	Logger *slog.Logger
 }
 
 // Server serves a Backend over gRPC.

@@ -35,7 +35,7 @@ func (s *Server) token(method, authorization string) (reader, error) {
 	if err != nil {
 		return refuse(reasonBadToken, "%v", err)
 	}
-	now := time.Now()
+	now := s.now()
 	switch longest := tx.Instant(now.Add(tx.LongestToken + clockTolerance).UnixMilli()); {
 	case !isName(t.Party, maxPartyBytes):
 		return refuse(reasonBadToken, "the token's party %q is not a valid id", t.Party)
@@ -47,13 +47,13 @@ func (s *Server) token(method, authorization string) (reader, error) {
 		return refuse(reasonBadToken, "the token is for %s, not for %s", strings.Join(t.Methods, ", "), method)
 	}
 	who := s.reader(t.Party, t.Key)
-	who.until = t.Until
+	who.until, who.expires = t.Until, time.Now().Add(time.UnixMilli(int64(t.Until)+1).Sub(now))
 	return who, nil
 }
 
 // expired returns the error for a reader whose token has run out; else nil, also for no reader.
 func (r *reader) expired() error {
-	if r == nil || r.until == 0 || tx.Instant(time.Now().UnixMilli()) <= r.until {
+	if r == nil || r.until == 0 || time.Now().Before(r.expires) {
 		return nil
 	}
 	_, err := refuse(reasonBadToken, "the token expired at %s: make a new one and resume the stream", r.until)
@@ -75,7 +75,7 @@ func (r *reader) untilExpiry(ctx context.Context) (context.Context, context.Canc
 	}
 	// Not a deadline: bounded would shorten the waits before it.
 	ctx, cancel := context.WithCancel(ctx)
-	timer := time.AfterFunc(time.Until(time.UnixMilli(int64(r.until)+1)), cancel)
+	timer := time.AfterFunc(time.Until(r.expires), cancel)
 	return ctx, func() { timer.Stop(); cancel() }
 }
 
