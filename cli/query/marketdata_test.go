@@ -39,6 +39,16 @@ func (m market) fails(party, command string, code int, want string) {
 	clitest.MustFail(m.T, code, want, m.As(party, append(strings.Fields(command), "--yes", "--pending", m.T.TempDir())...)...)
 }
 
+// rejects checks the ledger's explanation, which is part of the output and not of the error.
+func (m market) rejects(party, command, want string) {
+	m.T.Helper()
+	r := clitest.Run(m.As(party, append(strings.Fields(command), "--yes", "--pending", m.T.TempDir())...)...)
+	if r.Code != exit.Rejected {
+		m.T.Errorf("%s: exit code %d: %s", command, r.Code, r.Err)
+	}
+	m.contains(command, r.Out, []string{want})
+}
+
 // shows runs a query as a party, or without a key for "".
 func (m market) shows(party, query string, want ...string) string {
 	m.T.Helper()
@@ -188,4 +198,26 @@ func TestAuditNamesAFavouredTaking(t *testing.T) {
 	where := fmt.Sprintf("the history is wrong at entry %d, height %d, transaction 0 (%x)", favoured.Index, favoured.Height, favoured.Id)
 	clitest.MustFail(t, exit.Failed, where, audit()...)
 	clitest.MustFail(t, exit.Failed, "its result is said to be ACCEPTED, re-execution gives BETTER_PRICE_STANDS", audit()...)
+}
+
+func TestSessionThatWasNotHeld(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t)
+	m.does("entity-1", "bidding apply D-1 --instrument CEA23 --tonnes 100,000 --mode uniform")
+	m.does("exchange", "bidding schedule D-1 --day 2024-01-02 --from 13:00 --until 13:30")
+	m.does("exchange", "trading suspend --document T-1")
+	m.does("timekeeper", "clock set 2024-01-02T13:30:00+08:00")
+	for _, query := range []string{"sessions", "feed"} {
+		m.shows("", query, `"state":"not-held"`, `"reason":"suspended"`)
+	}
+	m.shows("entity-1", "session D-1", `"state":"not-held","reason":"suspended"`)
+	m.shows("", "outages", `"outages":[]`)
+
+	m.rejects("exchange", "bidding reschedule D-1 --day 2024-01-02 --from 13:40 --until 14:00 --document T-2",
+		"the limit is 2024-01-02T13:45:00")
+	m.does("exchange", "day extend 2024-01-02 --until 16:00 --document T-3")
+	m.does("exchange", "bidding reschedule D-1 --day 2024-01-02 --from 15:00 --until 16:00 --document T-4")
+	m.shows("", "feed", `"kind":"extension","day":"2024-01-02","until":"16:00"`)
+	m.does("timekeeper", "clock set 2024-01-02T16:00:00+08:00")
+	m.rejects("entity-2", "order place CEA23 buy 1 --price 79.00", "2024-01-02 waits for the totals of the exchange and the bank")
 }
