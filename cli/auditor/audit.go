@@ -43,6 +43,9 @@ compare every entry, the tree and the checkpoint. Only the genesis document and 
 policy, which hold public keys, are trusted. Several logs are compared with each other;
 one that cannot be read is reported, and the others are audited.
 
+The running hash after a block is stated by the next block. The audit therefore compares
+the newest block's entries, but not yet its effects: see "effects up to" in the result.
+
 The entries are confidential: a validator requires an auditor's token. With --dir the
 audit keeps its state, and the next one resumes from it. With --follow it runs as a
 monitor until it finds a difference, and retries when no log can be read. If every log

@@ -13,6 +13,7 @@ func addReport(r *output.Record, a *audit.Report) {
 	r.Add("genesis_hash", a.GenesisHash)
 	r.Add("clock", outcome.Clock(a.ScriptClock))
 	r.Add("height", a.Height)
+	r.Add("effects_up_to", a.EffectsHeight)
 	r.Add("hash", a.Hash)
 	r.Add("ledger_time", a.Time)
 	r.Add("size", a.Size)

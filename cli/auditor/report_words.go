@@ -56,10 +56,11 @@ var reportSections = []struct {
 		"Of what this audit executed behind the size at which it began: what lies before was audited earlier, in the same directory. Where a size is named at which it went on, an audit was broken off: it compared the entries up to there, which are not counted here. Where the audit failed, they end before the difference.",
 	}, names: []string{"since_size", "resumed_size", "blocks", "transactions", "signatures", "accepted", "rejected", "rejections"}},
 	{id: "audited", annex: true, title: reportWords{"审计对象", "What was audited"}, note: reportWords{
-		"条目数、根哈希、高度、运行哈希和账本时间均为审计人自己的账本所得，止于最后一个已比对的区块。",
-		"Size, root, height, running hash and ledger time are of the auditor's own ledger, after the last block that was compared.",
+		"条目数、根哈希、高度、运行哈希和账本时间均为审计人自己的账本所得，止于最后一个已比对的区块。区块之后的运行哈希由下一区块载明，故最后一个区块对状态的影响尚未比对。",
+		"Size, root, height, running hash and ledger time are of the auditor's own ledger, after the last block that was compared. " +
+			"The running hash after a block is stated by the next block, so the effects of the last one on the state are not compared yet.",
 	}, names: []string{
-		"chain", "genesis_hash", "clock", "origin", "logs", "log", "compared_with", "checkpoints", "logs_not_used", "evidence", "size", "root", "height", "hash", "ledger_time"}},
+		"chain", "genesis_hash", "clock", "origin", "logs", "log", "compared_with", "checkpoints", "logs_not_used", "evidence", "size", "root", "height", "effects_up_to", "hash", "ledger_time"}},
 	{id: "signed", annex: true, title: reportWords{"检查点与联署", "Checkpoint and cosignatures"}, names: []string{"cosignatures", "checkpoint"}},
 	{id: "rule", annex: true, title: reportWords{"验证策略", "Policy"}, names: []string{"policy", "policy_text"}},
 	{id: "made", annex: true, title: reportWords{"审计本身", "The audit itself"}, names: []string{"began", "milliseconds", "program", "go", "protocol_version"}},
@@ -77,7 +78,8 @@ var reportNames = map[string]reportWords{
 	"chain": {"链", "Chain"}, "genesis_hash": {"创世文件SHA-256", "SHA-256 of the genesis document"}, "clock": {"时钟", "Clock"},
 	"origin": {"日志名称", "Log (origin)"}, "logs": {"所给日志", "Logs that were given"}, "log": {"所审计的日志", "Log that was audited"},
 	"compared_with": {"与之比对的日志", "Compared with"}, "checkpoints": {"各日志的检查点", "Checkpoints of the logs"}, "checkpoint_size": {"检查点条目数", "Size of the checkpoint"}, "logs_not_used": {"未能读取的日志", "Logs that could not be read"}, "evidence": {"证据所在目录", "Evidence"}, "size": {"条目数", "Size"}, "root": {"根哈希", "Root hash"},
-	"hash": {"运行哈希", "Running hash"}, "ledger_time": {"账本时间（UTC+8）", "Ledger time (UTC+8)"},
+	"effects_up_to": {"状态影响已比对至高度", "Effects compared up to height"},
+	"hash":          {"运行哈希", "Running hash"}, "ledger_time": {"账本时间（UTC+8）", "Ledger time (UTC+8)"},
 
 	"since_size": {"起始条目数", "Began at size"}, "resumed_size": {"续行条目数", "Went on at size"}, "blocks": {"区块", "Blocks"}, "transactions": {"交易", "Transactions"},
 	"signatures": {"已验证签名", "Signatures verified"}, "accepted": {"已接受", "Accepted"}, "rejected": {"不予接受", "Rejected"},

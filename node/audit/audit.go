@@ -67,6 +67,9 @@ type Report struct {
 	Time   tx.Instant
 	Size   uint64
 	Root   string
+	// EffectsHeight is the newest block whose effects on the state were compared. The running hash after a block is
+	// first stated by the next one, so it is one below Height.
+	EffectsHeight uint64
 	// Since is the size that an earlier audit in the same directory verified, 1 for
 	// none: the founding. One that was broken off had compared the entries up to Resumed,
 	// which is not less. The counts that follow are of what came after that.
@@ -440,6 +443,7 @@ func (a *auditor) conclude(ctx context.Context, heads []head, best int, earlier 
 
 func (a *auditor) finish() {
 	a.report.Height, a.report.Hash, a.report.Time = a.end.Height, fmt.Sprintf("%x", a.end.Hash), a.end.Time
+	a.report.EffectsHeight = max(a.end.Height, 1) - 1
 	if v, err := a.ledger.View(); err == nil {
 		// The ledger may have executed more than was compared.
 		if size, err := v.SizeAt(a.end.Height); err == nil {

@@ -19,6 +19,8 @@ func (e *export) about() error {
 		{"chain", h.Chain.ChainId, "链 / the network"},
 		{"genesis", fmt.Sprintf("%x", h.Chain.GenesisHash), "创世文件SHA-256 / SHA-256 of the genesis document"},
 		{"height", fmt.Sprint(h.Height), "最后区块的高度 / of the last block"},
+		{"effects up to", fmt.Sprint(max(h.Height, 1) - 1),
+			"状态影响已比对至此高度 / the last height whose effects were compared with the validators' running hash"},
 		{"hash", fmt.Sprintf("%x", h.Hash), "其运行哈希 / the running hash after it"},
 		{"ledger time", h.Time.String(), "其账本时间 / its time"},
 		{"log size", fmt.Sprint(e.v.LogSize()), "透明日志条目数 / entries of the transparency log"},
