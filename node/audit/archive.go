@@ -78,7 +78,7 @@ func Archive(ctx context.Context, logs []Log, o ArchiveOptions) (*ArchiveReport,
 	if err := a.find(ctx); err != nil {
 		return nil, err
 	}
-	old, err := a.older()
+	old, err := a.older(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +156,7 @@ func (a *archiver) noLogs(ctx context.Context) (none error) {
 }
 
 // older is the checkpoint of the archive that is continued, of size 0 for none.
-func (a *archiver) older() (c head, err error) {
+func (a *archiver) older(ctx context.Context) (c head, err error) {
 	c.note, err = readFile(a.to.path(proof.CheckpointPath))
 	if errors.Is(err, fs.ErrNotExist) {
 		return c, nil
@@ -169,6 +169,15 @@ func (a *archiver) older() (c head, err error) {
 	}
 	if c.Origin != a.head.Origin && !proof.Succeeds(a.head.Origin, c.Origin) {
 		return c, fmt.Errorf("audit: %s is an archive of the log %q, not of %q: give another directory", a.o.Dir, c.Origin, a.head.Origin)
+	}
+	if c.Origin != a.head.Origin && c.Size > 0 {
+		if c.Size >= a.head.Size {
+			return c, beyondKept(a.o.Dir, a.head.Origin)
+		}
+		// If the log cannot be read or lies, the steps that follow find out.
+		if root, err := proof.Root(c.Size, nodesOf(ctx, a.from, a.head.Size)); err == nil && root != c.Root {
+			return c, beyondKept(a.o.Dir, a.head.Origin)
+		}
 	}
 	if c.Size > a.head.Size {
 		return c, fmt.Errorf("audit: the archive %s has size %d already, the day %s ends with size %d: give a later --until", a.o.Dir, c.Size, a.report.Day, a.head.Size)

@@ -70,6 +70,9 @@ func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
 	}
 	done.Size = f.have.Size
 	newest, err := f.newest(ctx)
+	if err == nil && newest.Size <= f.have.Size && newest.Origin != f.have.Origin && f.have.Size > 0 {
+		err = beyondKept(f.To.Name(), newest.Origin) // the new log includes the refounding, so it is longer than what was kept
+	}
 	if err != nil || newest.Size <= f.have.Size {
 		return done, err
 	}
@@ -350,7 +353,7 @@ func (r *round) continues(ctx context.Context) error {
 		return nil
 	}
 	if have.Origin != r.f.Policy.Origin() {
-		return fmt.Errorf("audit: the copy in %s has more than the refounding kept, after which the log is %s: keep it as evidence, and give another place", r.f.To.Name(), r.f.Policy.Origin())
+		return beyondKept(r.f.To.Name(), r.f.Policy.Origin())
 	}
 	if !signed(r.f.Policy, have.note) {
 		return fmt.Errorf("audit: the checkpoint of size %d in %s is damaged: it is not the one that the log signed: give another place, or remove it", have.Size, r.f.To.Name())

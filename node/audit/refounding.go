@@ -46,3 +46,9 @@ func (a *auditor) sameLog() error {
 	return fmt.Errorf("audit: height %d was verified in %s, and refounding %d kept height %d: what came after that does not count any more; keep the directory as evidence, and audit into a new one",
 		v.Head().Height, a.o.Dir, r.Number, r.Kept.Height)
 }
+
+// beyondKept is the error for a copy of the log with entries that a refounding dropped.
+func beyondKept(place, origin string) error {
+	return fmt.Errorf("audit: the copy in %s has more than the refounding kept, after which the log is %s: "+
+		"keep it as evidence, and give another place", place, origin)
+}

@@ -1,13 +1,17 @@
 package audit_test
 
 import (
+	"crypto/ed25519"
 	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"carbonledger/node/audit"
 	"carbonledger/state"
 	"carbonledger/tx"
+	"carbonledger/tx/proof"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -28,4 +32,39 @@ func TestBlockOfARefounding(t *testing.T) {
 	if _, err := run(t, h); !errors.As(err, &d) || d.Height != 2 || !strings.Contains(d.What, "block of a refounding") {
 		t.Errorf("a deposit in the block of a refounding: %v", err)
 	}
+}
+
+// TestArchiveBeyondTheKeptHistory: a copy with entries that a refounding dropped is named as that, whether it is longer
+// or shorter than the new log. It is not called damaged, which would invite its removal.
+func TestArchiveBeyondTheKeptHistory(t *testing.T) {
+	const origin, day = "log.test/chain/2", tx.Day(20240102)
+	h, other := long(t, 700), honest(t)
+	log, size := h.upTo(t, 300)
+	refounded := h.clone()
+	refounded.f.LogOrigin, refounded.entries = origin, h.entries[:size]
+	for _, name := range []string{proof.CheckpointPath, proof.KeptCheckpointPath(day)} {
+		path := filepath.Join(log.Name(), name)
+		must(t, os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, refounded.checkpoint("n1"), 0o600))
+	}
+	public := func(name string) ed25519.PublicKey { return logKey(name).Public().(ed25519.PublicKey) }
+	voter := proof.CosignerVKey(proof.CosignerName(origin, "n1"), public("n1"))
+	p, err := proof.ParsePolicy(proof.WritePolicy(proof.OriginVKey(origin, public("log")), []string{"n1"}, []string{voter}, 1))
+	must(t, err)
+
+	longer, _ := h.upTo(t, 600)
+	shorter, _ := other.upTo(t, 50)
+	for _, old := range []audit.Log{longer, shorter} {
+		_, archiveErr := audit.Archive(t.Context(), []audit.Log{log}, audit.ArchiveOptions{Policy: p, Until: day, Dir: old.Name()})
+		to, err := audit.NewDirectory(old.Name())
+		must(t, err)
+		_, followErr := (&audit.Follower{Policy: p, To: to, Logs: []audit.Log{log}}).Round(t.Context())
+		for _, err := range []error{archiveErr, followErr} {
+			if err == nil || !strings.Contains(err.Error(), "has more than the refounding kept") {
+				t.Errorf("a copy beyond the kept history: %v", err)
+			}
+		}
+	}
+	kept, _ := h.upTo(t, 190)
+	_, err = audit.Archive(t.Context(), []audit.Log{log}, audit.ArchiveOptions{Policy: p, Until: day, Dir: kept.Name()})
+	must(t, err)
 }
