@@ -31,7 +31,12 @@ type Survivor struct {
 const survivorBatch = 64
 
 // OpenSurvivor executes all that the log holds. The caller closes it.
-func OpenSurvivor(c Config) (s *Survivor, err error) {
+func OpenSurvivor(c Config) (s *Survivor, err error) { return OpenSurvivorWhile(c, nil) }
+
+// OpenSurvivorWhile is OpenSurvivor that asks before it executes a block. wanted gets the ledger's head and each block
+// of the Raft log that the stored state lacks, in order. After its first false it still gets the remaining blocks, and
+// none of them is executed. If wanted is nil, all are.
+func OpenSurvivorWhile(c Config, wanted func(head tx.Head, block []byte) bool) (s *Survivor, err error) {
 	if err := c.setDefaults(); err != nil {
 		return nil, err
 	}
@@ -40,11 +45,11 @@ func OpenSurvivor(c Config) (s *Survivor, err error) {
 	if s.stores, err = openStores(&c, func(err error) { failed = err }); err != nil {
 		return nil, err
 	}
-	defer func() {
+	defer func(stores *stores) {
 		if err != nil {
-			err = errors.Join(err, s.Close())
+			err = errors.Join(err, stores.close())
 		}
-	}()
+	}(s.stores)
 	if err := errors.Join(restoreAtStart(s.stores, c.Snapshots), joinLog(c.Log, c.Snapshots)); err != nil {
 		return nil, err
 	}
@@ -56,7 +61,7 @@ func OpenSurvivor(c Config) (s *Survivor, err error) {
 		return nil, err
 	}
 	s.term, s.executed = max(s.entryTerm, entered), s.Ledger().Head().Height
-	if err := s.execute(); err != nil {
+	if err := s.execute(wanted); err != nil {
 		return nil, err
 	}
 	if l := s.Ledger(); !l.IndexKnown() { // made from an archive: no Raft log knows its blocks
@@ -66,23 +71,35 @@ func OpenSurvivor(c Config) (s *Survivor, err error) {
 	return s, errors.Join(err, failed)
 }
 
-func (s *Survivor) execute() error {
+func (s *Survivor) execute(wanted func(tx.Head, []byte) bool) (err error) {
 	first, err1 := s.c.Log.FirstIndex()
 	last, err2 := s.c.Log.LastIndex()
 	if err := errors.Join(err1, err2); err != nil {
 		return fmt.Errorf("consensus: read the ends of the Raft log: %w", err)
 	}
 	l := s.Ledger()
+	defer func() {
+		if cause := recover(); cause != nil {
+			height := l.Head().Height + 1
+			err = fmt.Errorf("consensus: executing block %d panics: %v: install a corrected program, or drop the block with "+
+				"\"carbonledger recover plan --before %d\"", height, cause, height)
+		}
+	}()
 	var batch []state.Entry
+	stopped := false
 	for i := max(first, l.AppliedIndex()+1); last > 0 && i <= last; i++ {
 		var e raft.Log
 		if err := s.c.Log.GetLog(i, &e); err != nil {
 			return fmt.Errorf("consensus: read entry %d of the Raft log: %w", i, err)
 		}
-		if e.Type == raft.LogCommand {
+		// A rebuilt ledger only counts the entries whose blocks it has.
+		if e.Type == raft.LogCommand && wanted != nil && l.IndexKnown() && !wanted(l.Head(), e.Data) {
+			stopped = true
+		}
+		if e.Type == raft.LogCommand && !stopped {
 			batch = append(batch, state.Entry{Index: i, Block: e.Data})
 		}
-		if len(batch) < survivorBatch && i < last {
+		if wanted == nil && len(batch) < survivorBatch && i < last {
 			continue
 		}
 		if _, err := l.Apply(batch); err != nil {

@@ -408,6 +408,7 @@ func (n *Node) Stop(ctx context.Context) error {
 			err = errors.Join(err, n.pages.Close())
 		}
 		err = errors.Join(err, n.stopLog())
+		n.flushLedger()
 		err = errors.Join(err, n.consensus.Shutdown(ctx))
 		n.work.Wait()
 		done <- errors.Join(err, n.close())
@@ -421,6 +422,17 @@ func (n *Node) Stop(ctx context.Context) error {
 }
 
 const drainTime = 5 * time.Second
+
+// flushLedger stores the outcomes of the newest blocks, so that "recover plan --before" can list them without
+// executing anything. A failure loses nothing: the Raft log has the blocks.
+func (n *Node) flushLedger() {
+	if n.consensus.Err() != nil {
+		return
+	}
+	if err := n.consensus.Ledger().Flush(); err != nil {
+		n.log.Warn("cannot flush the ledger before stopping", "error", err)
+	}
+}
 
 // abort undoes what open did before it failed.
 func (n *Node) abort() error {

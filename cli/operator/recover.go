@@ -37,6 +37,7 @@ it has; all others join with new data directories.
 
 Use it only if the lost validators will never run again. If they may come back, wait:
 nothing is lost then. The runbook is docs/operators/disaster-recovery.md.
+It also describes "recover plan --before", which goes back to an earlier block.
 
   carbonledger recover plan DIR…      find the longest history; change nothing
   carbonledger cosign refound.tx      ministry, registry and an auditor sign
@@ -54,6 +55,10 @@ type planning struct {
 	recovery.Planning
 	receipts, lines     []string
 	logKey, out, policy string
+	before, save        string
+	source              auditor.Source
+	// receiptEntries are the registration numbers of the receipts.
+	receiptEntries []uint64
 }
 
 func newRecoverPlanCommand(g *access.Flags) *cobra.Command {
@@ -69,7 +74,12 @@ else is changed. A plan that the ledger would refuse is not written.
 Make ONE plan, over all surviving directories. Two plans that are both applied fork
 the ledger. A plan has no effect until it is applied, and expires after --valid-for.
 
-If no validator is left, first build one from a copy: "init node", then "rebuild".`,
+If no validator is left, first build one from a copy: "init node", then "rebuild".
+
+--before goes back to an earlier block, after a jump of ledger time or a block that
+crashes the validators. That block and all later ones are dropped without being executed,
+and the plan lists their transactions. A time names the first block with a later ledger
+time. Stop ALL validators first. If they have moved entries to an archive, name it too.`,
 		Example: `  carbonledger keys new origin-2.key
   carbonledger recover plan /var/lib/carbonledger /mnt/archive --genesis genesis.toml \
     --log-key "$(carbonledger keys show origin-2.key)" --policy policy-2.txt \
@@ -85,6 +95,9 @@ If no validator is left, first build one from a copy: "init node", then "rebuild
 	f.StringVar(&p.Off, "off", "", "what ensures that the lost validators stay off")
 	f.BoolVar(&p.AcceptLoss, "accept-loss", false, "plan even if published entries are in none of the directories")
 	f.DurationVar(&p.ValidFor, "valid-for", recovery.DefaultValidity, "how long the plan can be applied")
+	f.StringVar(&p.before, "before", "", "drop the block at this `HEIGHT` and all later ones; or give a time, to drop the blocks after it")
+	f.StringVar(&p.save, "save", "", "with --before: new directory `DIR` for the dropped transactions, as files to submit again")
+	f.StringVar(&p.source.Token, "token-file", "", "file with a token for the entries of an archive; without one --party signs with --key")
 	f.StringVar(&p.out, "out", "refound.tx", "new `FILE` for the refounding")
 	f.StringVar(&p.policy, "policy", "", "new `FILE` for the log's policy after the refounding")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
@@ -99,6 +112,9 @@ const longestValidity = 90 * 24 * time.Hour
 func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err error) {
 	if p.ValidFor <= 0 || p.ValidFor > longestValidity {
 		return exit.Usage(fmt.Errorf("--valid-for %s: give a positive duration of at most %dh", p.ValidFor, longestValidity/time.Hour))
+	}
+	if err := p.parseBefore(cmd); err != nil {
+		return err
 	}
 	if p.Founding, err = foundingOf(g, args[0]); err != nil {
 		return err
@@ -120,7 +136,7 @@ func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err 
 			return err
 		}
 	}
-	if err := planSources(g, cmd, &p.Planning, args, p.receipts); err != nil {
+	if err := p.readSources(g, cmd, args); err != nil {
 		return err
 	}
 	bar := terminal.NewProgress(cmd, "recover")
@@ -131,9 +147,13 @@ func (p *planning) run(cmd *cobra.Command, g *access.Flags, args []string) (err 
 	if err != nil {
 		return err
 	}
+	if err := p.checkReceiptsKept(plan); err != nil {
+		return err
+	}
 	if err := p.write(plan); err != nil {
 		return err
 	}
+	p.warnOfCut(cmd, plan)
 	for _, f := range plan.Found {
 		if r := f.RetiredBy; r != nil {
 			voter, _ := r.Voter()
@@ -149,7 +169,7 @@ func (p *planning) checkOutputs() error {
 	if filepath.Clean(p.out) == filepath.Clean(p.policy) {
 		return exit.Usage(errors.New("--out and --policy name the same file: give two names"))
 	}
-	for _, path := range []string{p.out, p.policy} {
+	for _, path := range []string{p.out, p.policy, p.save} {
 		if _, err := os.Lstat(path); err == nil {
 			return fmt.Errorf("%s: %w, and is not written over: give another name", path, os.ErrExist)
 		}
@@ -157,24 +177,34 @@ func (p *planning) checkOutputs() error {
 	return nil
 }
 
-// write creates both files or neither, so that a corrected command can be run again.
+// write creates all outputs or none, so that a corrected command can be run again.
 func (p *planning) write(plan *recovery.Plan) error {
 	raw, err := plan.Transaction(&p.Founding)
 	if err != nil {
 		return err
 	}
-	if err := durable.Create(p.out, raw, 0o644); err != nil || p.policy == "" {
+	if err := durable.Create(p.out, raw, 0o644); err != nil {
 		return err
 	}
-	if err := durable.Create(p.policy, []byte(plan.Policy()), 0o644); err != nil {
-		return errors.Join(err, os.Remove(p.out))
+	if p.policy != "" {
+		if err := durable.Create(p.policy, []byte(plan.Policy()), 0o644); err != nil {
+			return errors.Join(err, os.Remove(p.out))
+		}
 	}
-	return nil
+	if p.save == "" {
+		return nil
+	}
+	if err = saveDropped(p.save, plan.Dropped); err != nil {
+		if err = errors.Join(err, os.Remove(p.out)); p.policy != "" {
+			err = errors.Join(err, os.Remove(p.policy))
+		}
+	}
+	return err
 }
 
-// planSources sorts what the arguments name: validators' directories, and logs, of which the
+// readSources sorts what the arguments name: validators' directories, and logs, of which the
 // checkpoint counts.
-func planSources(g *access.Flags, cmd *cobra.Command, p *recovery.Planning, args, receipts []string) error {
+func (p *planning) readSources(g *access.Flags, cmd *cobra.Command, args []string) error {
 	var logs []string
 	for _, a := range args {
 		if !strings.Contains(a, "://") && !strings.HasPrefix(a, bucket.Scheme) && recovery.IsDirectory(a) {
@@ -184,10 +214,11 @@ func planSources(g *access.Flags, cmd *cobra.Command, p *recovery.Planning, args
 		}
 	}
 	if len(logs) > 0 {
-		all, err := (&auditor.Source{}).Logs(cmd, g, logs)
+		all, err := p.source.Logs(cmd, g, logs)
 		if err != nil {
 			return err
 		}
+		p.Archives = archivesOf(cmd, all)
 		for _, l := range all {
 			note, err := audit.Log.Get(l, cmd.Context(), proof.CheckpointPath)
 			if err != nil {
@@ -196,7 +227,7 @@ func planSources(g *access.Flags, cmd *cobra.Command, p *recovery.Planning, args
 			p.Shown = append(p.Shown, recovery.Shown{Name: l.Name(), Note: note})
 		}
 	}
-	for _, path := range receipts {
+	for _, path := range p.receipts {
 		b, err := textfile.ReadFile(path, proof.MaxReceiptBytes)
 		if err != nil {
 			return err
@@ -206,6 +237,7 @@ func planSources(g *access.Flags, cmd *cobra.Command, p *recovery.Planning, args
 			return receipt.Unreadable("receipt", path, err)
 		}
 		p.Shown = append(p.Shown, recovery.Shown{Name: path, Note: r.Checkpoint})
+		p.receiptEntries = append(p.receiptEntries, r.Index)
 	}
 	return nil
 }
@@ -220,6 +252,9 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 	r.Add("ledger_time", p.Chosen.Head.Time)
 	r.Add("entries_lost", p.LostEntries)
 	r.Add("blocks_lost_at_least", p.LostBlocks)
+	if p.Dropped != nil {
+		addDroppedTotals(&r, p)
+	}
 	var lost, replaced []string
 	for _, name := range p.Refound.Lost {
 		if slices.ContainsFunc(p.Found, func(f recovery.Found) bool { return f.Validator.Name == name }) {
@@ -251,10 +286,15 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 		sources = append(sources, one)
 	}
 	r.Add("sources", sources)
+	missing := fmt.Sprintf("What only the lost validators had is missing: at most what came after %s.", p.Chosen.Head.Time)
+	if p.Dropped != nil {
+		r.Add("dropped", droppedRows(p.Dropped))
+		missing = fmt.Sprintf("This plan DROPS HISTORY: everything after height %d, at %s.", p.Chosen.Head.Height, p.Chosen.Head.Time)
+	}
 	if err := r.Print(cmd.OutOrStdout(), g.JSON); err != nil || g.JSON {
 		return err
 	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\nNothing has changed yet. What only the lost validators had is missing: at most what came after %s.\nNow the ministry, the registry and an auditor check it with \"carbonledger show\" and sign:\n\n  carbonledger cosign %s --out signed.tx --key ministry.key --cosign ministry-2.key\n",
-		p.Chosen.Head.Time, out)
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\nNothing has changed yet. %s\nNow the ministry, the registry and an auditor check it with \"carbonledger show\" and sign:\n\n  carbonledger cosign %s --out signed.tx --key ministry.key --cosign ministry-2.key\n",
+		missing, out)
 	return err
 }

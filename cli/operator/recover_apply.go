@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"carbonledger/cli/access"
+	"carbonledger/cli/auditor"
 	"carbonledger/cli/internal/asowner"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
@@ -82,6 +83,8 @@ const startAsUsual = "start the validator with its usual configuration: systemct
 
 func newRecoverApplyCommand(g *access.Flags) *cobra.Command {
 	var t recoveryTarget
+	var logs []string
+	var source auditor.Source
 	cmd := &cobra.Command{
 		Use:   "apply FILE",
 		Short: "Apply a signed refounding to the data directory that continues",
@@ -91,7 +94,10 @@ are kept in before-refounding-N inside the directory.
 
 If the command is interrupted, run it again; no node starts in the directory until it
 has finished. Stores that are symbolic links or mount points stay where they are. Run
-as root, the command acts as the user who owns the directory.`,
+as root, the command acts as the user who owns the directory.
+
+A plan that was made with --before rebuilds the kept state from the log, which takes
+about as long as an audit. If the validator has moved entries to an archive, give --log.`,
 		Example: "  sudo carbonledger recover apply signed.tx --config /etc/carbonledger/shanghai-1.toml --log-key origin-2.key",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -107,6 +113,13 @@ as root, the command acts as the user who owns the directory.`,
 			}
 			if a.Signer, err = t.signer(cmd); err != nil {
 				return err
+			}
+			if len(logs) > 0 {
+				all, err := source.Logs(cmd, g, logs)
+				if err != nil {
+					return err
+				}
+				a.Archives = archivesOf(cmd, all)
 			}
 			bar := terminal.NewProgress(cmd, "recover")
 			defer bar.End()
@@ -132,6 +145,8 @@ as root, the command acts as the user who owns the directory.`,
 		},
 	}
 	t.addFlags(cmd, "data directory `DIR` of the validator that continues")
+	cmd.Flags().StringArrayVar(&logs, "log", nil, "`URL` or directory of an archive with the entries that the validator has deleted; may be repeated")
+	cmd.Flags().StringVar(&source.Token, "token-file", "", "file with a token for the entries of --log; without one --party signs with --key")
 	return cmd
 }
 

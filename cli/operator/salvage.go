@@ -90,7 +90,7 @@ func (s *salvaging) run(cmd *cobra.Command, g *access.Flags, dir string) (err er
 	rows := []output.Record{}
 	for i := range found.Transactions {
 		t, row := &found.Transactions[i], output.Record{}
-		file := filepath.Join(s.out, fmt.Sprintf("%06d-%s%s", i+1, plainName(t.Body.Party), operation.FileSuffix))
+		file := filepath.Join(s.out, salvagedName(i+1, t.Body.Party))
 		if err := durable.Create(file, t.Raw, 0o600); err != nil {
 			return err
 		}
@@ -118,6 +118,11 @@ func (s *salvaging) copied(r *recovery.Salvaging) (found *recovery.Salvage, err 
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(r.Work)) }()
 	return r.Salvage()
+}
+
+// salvagedName names the files so that "submit" sends them in their original order.
+func salvagedName(number int, party string) string {
+	return fmt.Sprintf("%06d-%s%s", number, plainName(party), operation.FileSuffix)
 }
 
 // plainName is a party's id as a part of a file's name, whatever a forged disk says.

@@ -8,6 +8,7 @@ import (
 	"carbonledger/cli/operation"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
+	"carbonledger/internal/cut"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -99,6 +100,9 @@ func AddTransaction(r *output.Record, d *tx.Decoded, w sentence.Wording) {
 	r.Add("reference", d.Body.Reference)
 	if d.Body.Expiry != 0 {
 		r.Add("expiry", d.Body.Expiry)
+	}
+	if warning := cut.Warning(&d.Body); warning != "" {
+		r.Add("warning", warning)
 	}
 	operations := output.Lines{}
 	for i := range d.Body.Operations {

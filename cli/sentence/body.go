@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/amount"
+	"carbonledger/internal/cut"
 	"carbonledger/tx"
 )
 
@@ -60,6 +61,9 @@ func (w Wording) DescribeBody(b *tx.Body, genesisHash string) string {
 	}
 	for _, line := range ControlTotal(b.Operations) {
 		fmt.Fprintf(&s, "  %s\n", line)
+	}
+	if warning := cut.Warning(b); warning != "" {
+		fmt.Fprintf(&s, "  %s\n", warning)
 	}
 	expiry := "never expires"
 	if b.Expiry != 0 {

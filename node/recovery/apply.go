@@ -14,6 +14,7 @@ import (
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/genesis"
+	"carbonledger/internal/cut"
 	"carbonledger/node/datadir"
 	"carbonledger/node/internal/filetree"
 	"carbonledger/tx"
@@ -36,6 +37,8 @@ type Application struct {
 	Step func(string)
 	// Signer holds the directory's external keys. It is nil if there are none.
 	Signer keyfile.Signer
+	// Archives supply the entries that the directory has deleted. Only a refounding that drops blocks reads them.
+	Archives []Archive
 }
 
 // The directories of an application, below the data directory: the new stores while they are
@@ -97,7 +100,7 @@ func Apply(a Application) (r *genesis.Refounding, err error) {
 		return nil, fmt.Errorf("recovery: another refounding was started in %s: finish it with \"carbonledger recover apply\", or abandon it with \"carbonledger recover withdraw\"; its file is %s", a.Data, datadir.BegunFile(a.Data))
 	}
 	if _, err := os.Stat(filepath.Join(a.Data, madeDir)); errors.Is(err, fs.ErrNotExist) {
-		if err := a.make(d, f, r); err != nil {
+		if err := a.make(d, r); err != nil {
 			return nil, errors.Join(err, a.giveUp())
 		}
 	}
@@ -147,14 +150,13 @@ func (a *Application) giveUp() error {
 
 // make executes what the directory has, in a copy, and the refounding behind it. A crash
 // leaves a copy that the next call makes anew.
-func (a *Application) make(d *datadir.Dir, f tx.Founding, r *genesis.Refounding) (err error) {
+func (a *Application) make(d *datadir.Dir, r *genesis.Refounding) (err error) {
 	work, copied := filepath.Join(a.Data, makingDir), filepath.Join(a.Data, makingDir, "copy")
 	a.Step("copy the stores")
 	if err := errors.Join(os.RemoveAll(work), os.MkdirAll(copied, 0o700)); err != nil {
 		return fmt.Errorf("recovery: %w", err)
 	}
-	a.Step("execute the Raft log")
-	s, err := openSurvivor(a.Data, copied, f, d.Validator(), d.Keys().Node)
+	s, err := a.openKept(d, copied, r)
 	if err != nil {
 		return err
 	}
@@ -169,7 +171,7 @@ func (a *Application) make(d *datadir.Dir, f tx.Founding, r *genesis.Refounding)
 	if err := s.close(); err != nil {
 		return err
 	}
-	if err := errors.Join(os.Rename(filepath.Join(copied, stateDir), filepath.Join(work, stateDir)), os.RemoveAll(copied), filetree.Sync(work)); err != nil {
+	if err := errors.Join(os.Rename(filepath.Join(s.dir, stateDir), filepath.Join(work, stateDir)), os.RemoveAll(copied), filetree.Sync(work)); err != nil {
 		return fmt.Errorf("recovery: %w", err)
 	}
 	a.Step("mark the new stores complete")
@@ -177,6 +179,37 @@ func (a *Application) make(d *datadir.Dir, f tx.Founding, r *genesis.Refounding)
 		return fmt.Errorf("recovery: %w", err)
 	}
 	return nil
+}
+
+// openKept opens a copy of the directory with the history that the refounding keeps. It drops blocks only if the
+// signers saw that, and only as many as they saw.
+func (a *Application) openKept(d *datadir.Dir, work string, r *genesis.Refounding) (*survivor, error) {
+	t, err := tx.Decode(r.Raw)
+	if err != nil {
+		return nil, fmt.Errorf("recovery: %w", err)
+	}
+	a.Step("execute the Raft log")
+	extent, drops := cut.Of(&t.Body)
+	if !drops {
+		return openSurvivor(a.Data, work, a.Founding, d.Validator(), d.Keys().Node)
+	}
+	b, err := newBoundary(a.Founding, r.Kept.Height+1, 0)
+	if err != nil {
+		return nil, err
+	}
+	s, err := openSurvivorUntil(a.Data, work, a.Founding, d.Validator(), d.Keys().Node, b)
+	if err != nil {
+		return nil, err
+	}
+	if end, _ := b.end(s.Ledger().Head()); end != r.Kept.Height+extent.Blocks {
+		return nil, errors.Join(fmt.Errorf("recovery: %s ends at height %d, but the signers agreed to drop heights %d to %d: "+
+			"keep all validators stopped, and make a new plan", a.Data, end, r.Kept.Height+1, r.Kept.Height+extent.Blocks), s.close())
+	}
+	a.Step(rebuildStep(r.Kept.Height))
+	if s, err = s.rewind(r.Kept.Height, a.Archives); err != nil {
+		return nil, errors.Join(err, s.close())
+	}
+	return s, nil
 }
 
 // write makes the new stores and files, all but the state, which is the survivor's.

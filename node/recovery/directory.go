@@ -35,29 +35,49 @@ func refounded(dir string, f *tx.Founding) (*genesis.Refounding, error) {
 type survivor struct {
 	*consensus.Survivor
 	log *raftlog.Store
+	// dir holds the copies, and config is the validator's without its stores.
+	dir    string
+	config consensus.Config
 }
 
 // openSurvivor copies the stores of dir into work, which is empty, and executes there what
-// the directory's Raft log holds, up to a height; 0 stands for all. Dir stays as it is.
-func openSurvivor(dir, work string, f tx.Founding, v tx.Validator, key tx.PrivateKey) (s *survivor, err error) {
+// the directory's Raft log holds. Dir stays as it is.
+func openSurvivor(dir, work string, f tx.Founding, v tx.Validator, key tx.PrivateKey) (*survivor, error) {
+	return openSurvivorUntil(dir, work, f, v, key, nil)
+}
+
+// openSurvivorUntil is openSurvivor that executes nothing beyond a boundary, which may be nil.
+func openSurvivorUntil(dir, work string, f tx.Founding, v tx.Validator, key tx.PrivateKey, b *boundary) (*survivor, error) {
 	for _, store := range []string{stateDir, raftDir, snapshotsDir} {
 		if err := copyTree(filepath.Join(dir, store), filepath.Join(work, store)); err != nil {
 			return nil, err
 		}
 	}
-	s = &survivor{}
-	if s.log, err = raftlog.Open(filepath.Join(work, raftDir), raftlog.Options{OnFailure: func(error) {}}); err != nil {
+	s, err := openCopy(work, consensus.Config{
+		Name: v.Name, Incarnation: [sha256.Size]byte(v.IncarnationSha256), Key: key, Founding: f, Verifier: tx.NewVerifier(f.Hash),
+	}, b)
+	if err != nil {
+		return nil, fmt.Errorf("recovery: read what %s has: %w", dir, err)
+	}
+	return s, nil
+}
+
+// openCopy opens the stores in a working directory, and creates those that are missing.
+func openCopy(dir string, c consensus.Config, b *boundary) (s *survivor, err error) {
+	s = &survivor{dir: dir, config: c}
+	if s.log, err = raftlog.Open(filepath.Join(dir, raftDir), raftlog.Options{OnFailure: func(error) {}}); err != nil {
 		return nil, err
 	}
-	kept, err := snapshots.Open(nil, filepath.Join(work, snapshotsDir))
-	if err == nil {
-		s.Survivor, err = consensus.OpenSurvivor(consensus.Config{
-			Name: v.Name, Incarnation: [sha256.Size]byte(v.IncarnationSha256), Key: key, Founding: f, Verifier: tx.NewVerifier(f.Hash),
-			StateDir: filepath.Join(work, stateDir), Log: s.log, Snapshots: kept,
-		})
+	var wanted func(tx.Head, []byte) bool
+	if b != nil {
+		wanted = b.executes
+	}
+	c.StateDir, c.Log = filepath.Join(dir, stateDir), s.log
+	if c.Snapshots, err = snapshots.Open(nil, filepath.Join(dir, snapshotsDir)); err == nil {
+		s.Survivor, err = consensus.OpenSurvivorWhile(c, wanted)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("recovery: read what %s has: %w", dir, err), s.log.Close())
+		return nil, errors.Join(err, s.log.Close())
 	}
 	return s, nil
 }

@@ -37,6 +37,12 @@ type Planning struct {
 	ValidFor time.Duration
 	// Progress is told which directory is read; nil for silence.
 	Progress func(what string)
+	// BeforeHeight is the first block to drop, with all that follow. BeforeTime names it instead as the first block
+	// with a later ledger time. If both are 0, the longest history is kept.
+	BeforeHeight uint64
+	BeforeTime   tx.Instant
+	// Archives supply the entries that a directory has deleted. Only a plan that drops blocks reads them.
+	Archives []Archive
 }
 
 // Shown is a signed checkpoint that somebody was shown: what is kept must contain it.
@@ -79,13 +85,25 @@ type Plan struct {
 	// Signers are the parties that can sign it: one of each role must. Expiry is when it can no longer be applied.
 	Signers []state.RefoundingSigner
 	Expiry  tx.Instant
+	// Dropped is nil unless the plan goes back to an earlier block. Chosen then describes the kept part.
+	Dropped *Dropped
 }
 
 // opened is a directory that is being compared.
 type opened struct {
 	*Found
-	ledger *state.Ledger
-	close  func() error
+	survivor *survivor
+	// boundary is nil unless blocks are to be dropped.
+	boundary *boundary
+	close    func() error
+}
+
+// mostEntries is the size of the directory's log, or an upper bound if some of its blocks were not executed.
+func (o *opened) mostEntries() uint64 {
+	if o.boundary == nil {
+		return o.LogSize
+	}
+	return o.LogSize + o.boundary.tailEntries()
 }
 
 // NewPlan reads the directories and finds the longest history that contains everything that
@@ -115,7 +133,13 @@ func NewPlan(p Planning) (plan *Plan, err error) {
 		}
 		all = append(all, o)
 		if note, err := os.ReadFile(filepath.Join(dir, "checkpoint")); err == nil {
-			if len(note) > 0 { // a power cut can empty it
+			usable := len(note) > 0                    // a power cut can empty it
+			if usable && o.mostEntries() > o.LogSize { // its voters may be named in blocks that were not executed
+				if _, usable, err = o.counts(&p.Founding, note); err != nil {
+					return nil, err
+				}
+			}
+			if usable {
 				shown = append(shown, Shown{dir, note})
 			}
 		} else if !errors.Is(err, fs.ErrNotExist) {
@@ -126,11 +150,16 @@ func NewPlan(p Planning) (plan *Plan, err error) {
 	if err := plan.weigh(&p, all, shown); err != nil {
 		return nil, err
 	}
+	chosen := all[slices.IndexFunc(all, func(o *opened) bool { return o.Found == plan.Chosen })]
+	if chosen.boundary != nil {
+		if err := plan.goBack(&p, chosen); err != nil {
+			return nil, err
+		}
+	}
 	if err := plan.draft(&p); err != nil {
 		return nil, err
 	}
-	chosen := slices.IndexFunc(all, func(o *opened) bool { return o.Found == plan.Chosen })
-	return plan, plan.check(&p, all[chosen].ledger)
+	return plan, plan.check(&p, chosen.survivor.Ledger())
 }
 
 // open is read for a directory whose lock the caller does not hold.
@@ -148,9 +177,13 @@ func (p *Planning) open(dir string) (*opened, error) {
 	return o, nil
 }
 
-// read executes, in a copy, everything that a directory has.
+// read executes, in a copy, everything that a directory has and the plan may keep.
 func (p *Planning) read(dir string) (_ *opened, err error) {
 	v, err := datadir.ReadLine(dir)
+	if err != nil {
+		return nil, err
+	}
+	b, err := newBoundary(p.Founding, p.BeforeHeight, p.BeforeTime)
 	if err != nil {
 		return nil, err
 	}
@@ -162,45 +195,51 @@ func (p *Planning) read(dir string) (_ *opened, err error) {
 		return nil, fmt.Errorf("recovery: %w", err)
 	}
 	clean := func() error { return os.RemoveAll(work) }
-	s, err := openSurvivor(dir, work, p.Founding, v, tx.PrivateKey{})
+	s, err := openSurvivorUntil(dir, work, p.Founding, v, tx.PrivateKey{}, b)
 	if err != nil {
 		return nil, errors.Join(err, clean())
 	}
-	o := &opened{&Found{Path: dir, Validator: v, Head: s.Ledger().Head()}, s.Ledger(), func() error { return errors.Join(s.close(), clean()) }}
+	o := &opened{Found: &Found{Path: dir, Validator: v}, survivor: s, boundary: b}
+	o.close = func() error { return errors.Join(o.survivor.close(), clean()) }
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, o.close())
 		}
 	}()
-	if o.Term, o.Index = s.LastEntry(); err == nil {
-		o.Seen, o.SeenOf, err = s.Seen()
-	}
-	if err != nil {
+	o.Term, o.Index = s.LastEntry()
+	if o.Seen, o.SeenOf, err = s.Seen(); err != nil {
 		return nil, err
 	}
-	view, err := o.ledger.View()
-	if err != nil {
+	if err := o.describe(&p.Founding); err != nil {
 		return nil, err
 	}
-	defer view.Close()
-	o.LogSize = view.LogSize()
-	if o.validators, err = view.Validators(); err != nil {
-		return nil, err
-	}
-	if o.refoundings, err = view.Refoundings(); err != nil {
-		return nil, err
+	if b != nil && len(b.tail) > 0 {
+		height, time := b.end(o.Head)
+		o.Head = tx.Head{Height: height, Time: time}
 	}
 	if r, err := genesis.ReadRefounding(datadir.SupersededFile(dir), p.Founding.Hash); err == nil && int(r.Number) > len(o.refoundings) {
 		o.RetiredBy = r // an unreadable file is no reason to block a recovery
 	}
-	if p.Founding.LogOrigin != "" {
-		root, err := proof.Root(o.LogSize, view.Nodes)
-		if err != nil {
-			return nil, err
-		}
-		o.Root = root[:]
-	}
 	return o, nil
+}
+
+// describe fills in what the ledger has.
+func (o *opened) describe(f *tx.Founding) error {
+	view, err := o.survivor.Ledger().View()
+	if err != nil {
+		return err
+	}
+	defer view.Close()
+	o.Head, o.LogSize = view.Head(), view.LogSize()
+	if o.validators, err = view.Validators(); err != nil {
+		return err
+	}
+	if o.refoundings, err = view.Refoundings(); err != nil || f.LogOrigin == "" {
+		return err
+	}
+	root, err := proof.Root(o.LogSize, view.Nodes)
+	o.Root = root[:]
+	return err
 }
 
 // lists reports whether the directory's ledger has a validator with this data directory.
@@ -219,7 +258,7 @@ func (f *Found) log(of *tx.Founding) (origin string, key []byte) {
 // counts reads a checkpoint that counted for the voters of some time, as a directory knows
 // them; false where it counts for none.
 func (o *opened) counts(of *tx.Founding, note []byte) (c proof.Checkpoint, ok bool, err error) {
-	view, err := o.ledger.View()
+	view, err := o.survivor.Ledger().View()
 	if err != nil {
 		return c, false, err
 	}
@@ -247,7 +286,7 @@ func (o *opened) contains(c proof.Checkpoint) (bool, error) {
 	if c.Size == 0 || c.Size > o.LogSize {
 		return true, nil
 	}
-	view, err := o.ledger.View()
+	view, err := o.survivor.Ledger().View()
 	if err != nil {
 		return false, err
 	}
@@ -313,18 +352,19 @@ func (p *Plan) weigh(by *Planning, all []*opened, shown []Shown) error {
 	// longer log. A rebuilt node has no term, and no entry that was not published.
 	best := slices.MaxFunc(all, func(a, b *opened) int {
 		enough := func(o *opened) int {
-			if o.LogSize >= p.Certain {
+			if o.mostEntries() >= p.Certain {
 				return 1
 			}
 			return 0
 		}
-		return cmp.Or(cmp.Compare(enough(a), enough(b)), cmp.Compare(a.Term, b.Term), cmp.Compare(a.Head.Height, b.Head.Height))
+		return cmp.Or(cmp.Compare(enough(a), enough(b)), cmp.Compare(a.Term, b.Term), cmp.Compare(a.Head.Height, b.Head.Height),
+			cmp.Compare(a.LogSize, b.LogSize)) // with the same blocks, the one that knows more of their outcomes
 	})
 	p.Chosen = best.Found
-	if p.Certain > best.LogSize {
-		if p.LostEntries = p.Certain - best.LogSize; !by.AcceptLoss {
+	if size := best.mostEntries(); p.Certain > size {
+		if p.LostEntries = p.Certain - size; !by.AcceptLoss {
 			return fmt.Errorf("recovery: %s was shown %d entries, and no directory has more than %d: make a node of a copy that has them (\"carbonledger rebuild\") and give that; if nobody has one, %d published entries are lost: --accept-loss",
-				p.CertainBy, p.Certain, best.LogSize, p.LostEntries)
+				p.CertainBy, p.Certain, size, p.LostEntries)
 		}
 	}
 	for _, o := range all {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"carbonledger/internal/cut"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -56,8 +57,12 @@ func (p *Plan) check(by *Planning, ledger *state.Ledger) error {
 
 // Transaction encodes the refounding without signatures, in the name of the first ministry that can sign it.
 func (p *Plan) Transaction(f *tx.Founding) ([]byte, error) {
+	prefix := fmt.Sprintf("refounding-%d", p.Refound.Number)
+	if d := p.Dropped; d != nil {
+		prefix = cut.Extent{Blocks: d.Blocks, Transactions: uint64(len(d.Transactions))}.Prefix()
+	}
 	body := tx.Body{
-		ChainId: f.ChainID, Party: p.Signers[0].Party, Reference: newReference(fmt.Sprintf("refounding-%d", p.Refound.Number)),
+		ChainId: f.ChainID, Party: p.Signers[0].Party, Reference: newReference(prefix),
 		Expiry: p.Expiry, Salt: make([]byte, tx.SaltBytes),
 		Operations: []tx.Operation{{Operation: &tx.Operation_Refound{Refound: p.Refound}}},
 	}

@@ -77,7 +77,7 @@ var mayImport = map[string][]string{
 	"node/audit":                   {"state", "tx", "tx/limited", "tx/durable", "tx/proof", "node/remote"},
 	"node/export":                  {"state", "state/ccer", "tx", "tx/durable", "genesis"},
 	"node/diverge":                 {"consensus", "state", "tx", "tx/proof", "node/api", "node/datadir"},
-	"node/recovery":                {"consensus", "consensus/raftlog", "consensus/snapshots", "genesis", "node/datadir", "node/publish", "state", "tx", "tx/durable", "tx/keyfile", "tx/proof"},
+	"node/recovery":                {"consensus", "consensus/raftlog", "consensus/snapshots", "genesis", "node/datadir", "node/publish", "state", "state/rule", "tx", "tx/durable", "tx/keyfile", "tx/proof"},
 	"node":                         {"tx/...", "state/...", "consensus/...", "p2p", "genesis", "node/..."},
 
 	"cli/internal/docgen": {"cli", "node/api/...", "tx"},
