@@ -31,4 +31,7 @@ func TestEffectsHeight(t *testing.T) {
 	if err != nil || resumed["blocks"] != 0.0 || resumed["effects_up_to"] != 25.0 {
 		t.Errorf("an audit that finds nothing new: %v, %v", resumed, err)
 	}
+	if outages, ok := resumed["outages"].([]any); !ok || len(outages) != 0 {
+		t.Errorf("a ledger without outages reports %v, want an empty list", resumed["outages"])
+	}
 }

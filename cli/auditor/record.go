@@ -57,6 +57,7 @@ func addReport(r *output.Record, a *audit.Report) {
 		r.Add("refoundings", refoundings(a.Refoundings))
 	}
 	addYears(r, a)
+	r.Add("outages", outages(a.Outages))
 	if a.Conservation == nil {
 		r.Add("conservation", output.Missing("not added up: the audit ended before"))
 		return
@@ -103,6 +104,21 @@ func addYears(r *output.Record, a *audit.Report) {
 		drills = append(drills, one)
 	}
 	r.Add("drills", drills)
+}
+
+func outages(all []tx.Outage) []output.Record {
+	rows := []output.Record{}
+	for _, o := range all {
+		one := output.Record{}
+		one.Add("number", o.Number)
+		one.Add("from", o.From)
+		one.Add("until", o.Until)
+		one.Add("seconds", int64(o.Until-o.From)/1000)
+		one.Add("first_height", o.FirstHeight)
+		one.Add("last_height", o.LastHeight)
+		rows = append(rows, one)
+	}
+	return rows
 }
 
 // Conservation shows the sums over all accounts.

@@ -46,6 +46,9 @@ var reportSections = []struct {
 	{id: "recovery", title: reportWords{"灾难恢复演练", "Recovery drills"}, note: reportWords{
 		"账本所载的演练，均由登记机构登记、审计人联署。", "As the ledger records them: the registration institution asked, and the auditor signed too.",
 	}, names: []string{"drills"}},
+	{id: "stops", title: reportWords{"服务中断", "Outages"}, note: reportWords{
+		"账本超过两分钟未产生区块的时段，自协议版本3起记录。", "Periods of more than two minutes without a block, recorded from protocol version 3 on.",
+	}, names: []string{"outages"}},
 	{id: "sums", title: reportWords{"守恒", "Conservation"}, note: reportWords{
 		"由审计人自己的账本汇总全部账户得出：来源与去向必须相等。", "All accounts of the auditor's own ledger added up: what came in must be where it went.",
 	}, missing: reportWords{
@@ -99,6 +102,9 @@ var reportNames = map[string]reportWords{
 
 	"drills": {}, "document": {"文件", "Document"}, "kind": {"类型", "Kind"}, "site": {"站点", "Site"}, "ended": {"结束时间（UTC+8）", "Ended (UTC+8)"},
 	"rto_ms": {"恢复用时（毫秒）", "RTO (ms)"}, "rpo_records": {"丢失记录", "RPO (records)"}, "drill_checkpoint": {"比对的检查点", "Compared with size"}, "auditor": {"审计人", "Auditor"},
+
+	"outages": {}, "number": {"序号", "Number"}, "from": {"自（UTC+8）", "From (UTC+8)"}, "until": {"至（UTC+8）", "Until (UTC+8)"},
+	"seconds": {"时长（秒）", "Seconds"}, "first_height": {"其后首个区块", "First block after it"}, "last_height": {"时间追平的区块", "Caught up at height"},
 
 	"epochs": {}, "day": {"日期", "Day"}, "records": {"记录数", "Records"},
 

@@ -89,6 +89,8 @@ type Report struct {
 	Refoundings []tx.Refounding
 	// Drills of recovery that the ledger records, by document.
 	Drills []tx.DrillRecord
+	// Outages are those that the whole ledger records, oldest first.
+	Outages []tx.Outage
 	// Epochs are those of the whole ledger, in order of height.
 	Epochs []Epoch
 	// Log is the one that was audited, Checkpoint its signed note, and Cosigned

@@ -24,7 +24,7 @@ func epochs(v *View) (all []Epoch, err error) {
 	return all, err
 }
 
-// addYears reads the sums of every year and the recovery drills, which re-execution gave.
+// addYears reads the sums of every year, the recovery drills and the outages, which re-execution gave.
 func (r *Report) addYears(v *View) error {
 	const first = 2013 // of the pilots: no obligation is older
 	for year := tx.Year(first); year <= v.Head().Day.Year(); year++ {
@@ -46,6 +46,9 @@ func (r *Report) addYears(v *View) error {
 	var err error
 	if r.Drills, _, _, err = v.Drills("", math.MaxInt); err != nil {
 		return fmt.Errorf("the drills: %w", err)
+	}
+	if r.Outages, _, _, err = v.Outages("", math.MaxInt); err != nil {
+		return fmt.Errorf("the outages: %w", err)
 	}
 	return nil
 }

@@ -1,6 +1,9 @@
 package export
 
-import "fmt"
+import (
+	"fmt"
+	"math"
+)
 
 // line says something of the tables themselves.
 type line struct {
@@ -27,6 +30,13 @@ func (e *export) about() error {
 	}
 	if h.Chain.ScriptClock {
 		lines = append(lines, line{"clock", "SCRIPT CLOCK", "演练网络：日期无外部意义 / a practice network: its dates mean nothing outside of it"})
+	}
+	outages, _, _, err := e.v.Outages("", math.MaxInt)
+	if err != nil {
+		return fmt.Errorf("export: read the outages: %w", err)
+	}
+	for _, o := range outages {
+		lines = append(lines, line{fmt.Sprint("outage ", o.Number), fmt.Sprint(o.From, " – ", o.Until), "服务中断 / the ledger made no block"})
 	}
 	for _, t := range e.tables {
 		lines = append(lines, line{"rows of " + t.Name, fmt.Sprint(t.Rows), titles[t.Name]})
