@@ -95,6 +95,7 @@ func (b *backend) Status() api.StatusResponse {
 	}
 	r.Log = b.n.logStatus()
 	r.Drills = b.n.drills()
+	r.Warnings = apiWarnings(b.n.warnings(&s))
 	if alarm := b.n.forkAlarm(); alarm != "" {
 		r.Problem = strings.TrimSuffix(alarm+"; "+r.Problem, "; ")
 	}

@@ -96,6 +96,7 @@ func Start(c Config) (*Node, error) {
 	}
 	n.run(n.watch)
 	n.run(n.watchRefounding)
+	n.run(n.watchWarnings)
 	n.run(func() { n.watchBooks(conservationEvery) })
 	n.run(n.servePages)
 	n.run(n.serveHTTP)
@@ -293,7 +294,7 @@ func (n *Node) introduction(f *tx.Founding) (func([]tx.Validator) ([]tx.Validato
 
 // openPages listens for the Prometheus page.
 func (n *Node) openPages() (err error) {
-	n.metrics.registry.MustRegister(statusCollector{n}, ledgerCollector{n})
+	n.metrics.registry.MustRegister(statusCollector{n}, ledgerCollector{n}, warningCollector{n})
 	n.metrics.registry.MustRegister(n.api.Collectors()...)
 	if n.config.MetricsListen == "" {
 		return nil

@@ -41,6 +41,9 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	} else {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "would be accepted after height %d; nothing was booked\n", out.Height)
 	}
+	if marketClosed(r) {
+		explainClosedMarket(cmd, c)
+	}
 	return errors.Join(err, outcome.Error(r))
 }
 
@@ -138,6 +141,9 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 	if s.prepare && !s.Flags.JSON && receipts[0].Reason == tx.Accepted {
 		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  it waits for another person of %s: carbonledger approve %s\n", receipts[0].Party, t.id)
 		err = errors.Join(err, said)
+	}
+	if marketClosed(&receipts[0]) {
+		explainClosedMarket(cmd, c)
 	}
 	return errors.Join(err, outcome.Error(&receipts[0]))
 }

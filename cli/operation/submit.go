@@ -243,6 +243,8 @@ type sending struct {
 	refused  int
 	before   int
 	last     tx.Reason
+	// closed is set once a transaction was rejected because the market is closed.
+	closed bool
 }
 
 func newSending(cmd *cobra.Command, s *submission, c *api.Client, j *journal, n int) *sending {
@@ -361,6 +363,7 @@ func (r *sending) count(reason tx.Reason) {
 
 func (r *sending) show(t *signed, receipt *tx.Receipt) error {
 	r.count(receipt.Reason)
+	r.closed = r.closed || marketClosed(receipt)
 	to := r.cmd.OutOrStdout()
 	switch {
 	case r.s.g.JSON:
@@ -399,6 +402,9 @@ func (r *sending) finish() error {
 			before = fmt.Sprintf("; %d of them before, by the journal", r.before)
 		}
 		fmt.Fprintf(r.cmd.ErrOrStderr(), "%d accepted, %d rejected%s\n", r.accepted, r.refused, before)
+	}
+	if r.closed {
+		explainClosedMarket(r.cmd, r.client)
 	}
 	switch {
 	case r.refused > 0 && !r.several:

@@ -17,7 +17,7 @@ func TestCheckSeesAnActivationWithoutAMajority(t *testing.T) {
 	}{
 		{3, []uint32{3, 2, 2}, `stop on 2026-03-05, when protocol version 3 begins: upgrade v1, v2, or`},
 		{3, []uint32{3, 3, 2, 2}, "upgrade v2, v3, or"},
-		{3, []uint32{3, 3, 2}, ""},
+		{3, []uint32{3, 3, 2}, "v2 will stop on 2026-03-05, when protocol version 3 begins: upgrade v2;"},
 		{3, []uint32{3, 0, 0}, ""},
 		{0, []uint32{3, 2, 2}, ""},
 	} {
@@ -32,8 +32,9 @@ func TestCheckSeesAnActivationWithoutAMajority(t *testing.T) {
 			})
 		}
 		err := verdict([]nodeAnswer{{status: s}}, true)
-		if (err != nil) != (c.want != "") || !strings.Contains(fmt.Sprint(err), c.want) || !strings.Contains(nextStep(s), c.want) {
-			t.Errorf("programs %v before version %d: %v; next %q; want %q", c.known, c.next, err, nextStep(s), c.want)
+		next := nextStep(s, warningsOf(s)...)
+		if (err != nil) != (c.want != "") || !strings.Contains(fmt.Sprint(err), c.want) || strings.HasPrefix(next, "upgrade v") != (err != nil) {
+			t.Errorf("programs %v before version %d: %v; next %q; want %q", c.known, c.next, err, next, c.want)
 		}
 	}
 }

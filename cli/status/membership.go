@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
 	"carbonledger/internal/textfile"
+	"carbonledger/internal/warning"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
@@ -266,14 +267,13 @@ func stepText(s quorum.Step) string {
 	return "nothing"
 }
 
-// nextStep is what status advises. Votes come first; what else is wrong with a node stands
-// in its own line.
-func nextStep(s *api.StatusResponse) string {
-	if err := activationProblem(s); err != nil {
-		return err.Error()
-	}
+// nextStep is what status advises: first the remedy for a critical warning, then missing votes, then other warnings.
+// What else is wrong with a node has its own line.
+func nextStep(s *api.StatusResponse, warnings ...warning.Warning) string {
 	step := quorum.Next(Members(s), int(s.SitesAcknowledged))
 	switch {
+	case len(warnings) > 0 && (warnings[0].Critical || step.Do != quorum.Start):
+		return warnings[0].Remedy
 	case step.Do == quorum.Start:
 	case len(s.MembershipPending) > 0:
 		return "wait until the change of validators is done"

@@ -20,6 +20,7 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
 	"carbonledger/genesis"
+	"carbonledger/internal/warning"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
 	"carbonledger/tx/quorum"
@@ -41,6 +42,7 @@ func (a nodeAnswer) serves() bool { return a.err == nil && a.status.Serving }
 
 func NewCommand(g *access.Flags) *cobra.Command {
 	var data string
+	var ignored []string
 	wait, check, again, details := false, false, false, false
 	cmd := &cobra.Command{
 		Use:   "status",
@@ -51,8 +53,12 @@ or ? if that is unknown. The exit code is 0 if any node is ready, else 1; --wait
 for that, up to --timeout.
 
 With --check the exit code is also 1 if the loss of one more validator or site would stop
-the ledger, or if no node reports it. With --watch the answers are shown again when they
-change, until Ctrl-C: in place at a terminal, else as new lines.
+the ledger, if no node reports it, or if a node warns of a foreseeable stop. --ignore
+exempts kinds of warning: clock_jump, ledger_time_ahead, ledger_time_behind, clock_offset,
+old_programs, unreconciled_day and missing_calendar.
+
+With --watch the answers are shown again when they change, until Ctrl-C: in place at a
+terminal, else as new lines.
 
 These details are for validators, the ministry and auditors. Others see only whether a
 node is ready, and its height. A validator asks with the node key of its data directory
@@ -63,6 +69,9 @@ with --party, --key and --genesis.`,
   carbonledger status --config /etc/carbonledger/wuhan-1.toml --check --json`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := checkIgnored(ignored, check); err != nil {
+				return err
+			}
 			who, err := g.ClientConfig(cmd, access.Anonymous)
 			if err != nil {
 				return err
@@ -78,7 +87,7 @@ with --party, --key and --genesis.`,
 				return showAgain(g, cmd, who, details)
 			}
 			if wait && check {
-				await(g, cmd, who, true)
+				await(g, cmd, who, true, ignored...)
 			}
 			ctx, cancel := g.Patience(cmd)
 			defer cancel()
@@ -86,11 +95,12 @@ with --party, --key and --genesis.`,
 			if err := printStatus(cmd.OutOrStdout(), answers, g.JSON, details, terminal.Of(cmd.OutOrStdout()) != nil); err != nil {
 				return err
 			}
-			return errors.Join(forks(cmd.Context(), g, who, answers), withDivergence(cmd, data, verdict(answers, check)))
+			return errors.Join(forks(cmd.Context(), g, who, answers), withDivergence(cmd, data, verdict(answers, check, ignored...)))
 		},
 	}
-	cmd.Flags().BoolVar(&wait, "wait", false, "wait until a node is ready; with --check, until one more loss would not stop the ledger")
-	cmd.Flags().BoolVar(&check, "check", false, "exit code 1 also if one more loss would stop the ledger")
+	cmd.Flags().BoolVar(&wait, "wait", false, "wait until a node is ready; with --check, until the check passes")
+	cmd.Flags().BoolVar(&check, "check", false, "exit code 1 also if one more loss would stop the ledger, or if there is a warning")
+	cmd.Flags().StringSliceVar(&ignored, "ignore", nil, "`KIND` of warning that does not fail --check (repeatable or comma-separated)")
 	cmd.Flags().BoolVar(&again, "watch", false, "show it again when it changes, until Ctrl-C")
 	cmd.Flags().BoolVar(&details, "details", false, "show each node's leader, term, log and version too")
 	cmd.MarkFlagsMutuallyExclusive("watch", "check")
@@ -100,10 +110,10 @@ with --party, --key and --genesis.`,
 }
 
 // await asks until the verdict is good, or --timeout has passed.
-func await(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, check bool) {
+func await(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, check bool, ignored ...string) {
 	ctx, cancel := g.Patience(cmd)
 	defer cancel()
-	for verdict(askAll(g, ctx, io.Discard, who), check) != nil {
+	for verdict(askAll(g, ctx, io.Discard, who), check, ignored...) != nil {
 		select {
 		case <-ctx.Done():
 			return
@@ -115,9 +125,12 @@ func await(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, check bool
 // verdict is what the exit code says. Where the loss of one validator would stop the
 // register, that of its site would too: the critical sites tell both. One node that sees
 // a critical site is enough for an alarm, and silence is no good news.
-func verdict(answers []nodeAnswer, check bool) error {
+func verdict(answers []nodeAnswer, check bool, ignored ...string) error {
 	if !slices.ContainsFunc(answers, nodeAnswer.serves) {
 		return errors.New("no node of --api is ready")
+	}
+	if err := warningVerdict(answers, ignored); check && err != nil {
+		return err
 	}
 	told := false
 	for _, a := range answers {
@@ -125,9 +138,6 @@ func verdict(answers []nodeAnswer, check bool) error {
 			continue
 		}
 		told = true
-		if err := activationProblem(a.status); err != nil {
-			return err
-		}
 		if critical := criticalSites(a.status, answers); len(critical) > 0 {
 			return fmt.Errorf("one more loss would stop the ledger: %s must not fail now, according to %s", strings.Join(critical, " or "), a.status.Node)
 		}
@@ -265,8 +275,8 @@ func anotherNetwork(s, shown *api.StatusResponse) string {
 	return fmt.Sprintf("another network: %s, genesis %.4x…", own.ChainId, own.GenesisHash)
 }
 
-// networkRecord is the network in the words of one node.
-func networkRecord(s *api.StatusResponse) output.Record {
+// networkRecord is the network in the words of one node. The warnings of all nodes bear on the next step.
+func networkRecord(s *api.StatusResponse, warnings []warning.Warning) output.Record {
 	r := output.Record{Title: "network"}
 	r.Add("chain", s.Head.Chain.ChainId)
 	r.Add("genesis_hash", s.Head.Chain.GenesisHash)
@@ -299,7 +309,7 @@ func networkRecord(s *api.StatusResponse) output.Record {
 	if len(s.MembershipPending) > 0 {
 		r.Add("membership_pending", output.Lines(s.MembershipPending))
 	}
-	r.Add("next", nextStep(s))
+	r.Add("next", nextStep(s, warnings...))
 	r.Add("drills", drillStandings(s.Drills))
 	r.Add("seen_by", s.Node)
 	return r
@@ -309,7 +319,12 @@ func printStatusJSON(to io.Writer, answers []nodeAnswer) error {
 	r := output.Record{Title: "status"}
 	newest := newestAnswer(answers)
 	if newest != nil {
-		r.Add("network", networkRecord(newest))
+		warnings := networkWarnings(answers)
+		network := networkRecord(newest, warnings)
+		if newest.Node != "" {
+			network.Add("warnings", warningRecords(warnings))
+		}
+		r.Add("network", network)
 	}
 	nodes := []output.Record{}
 	for _, a := range answers {
@@ -350,6 +365,7 @@ func addNode(n *output.Record, s, newest *api.StatusResponse) {
 		problem = strings.TrimSuffix(other+"; "+s.Problem, "; ")
 	}
 	n.Add("problem", problem)
+	n.Add("warnings", warningRecords(warningsOf(s)))
 	n.Add("pool", s.Pool)
 	n.Add("version", s.Version)
 	n.Add("log_bytes", s.LogBytes)

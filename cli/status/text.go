@@ -43,9 +43,9 @@ func printStatus(to io.Writer, answers []nodeAnswer, asJSON, details, atTerminal
 }
 
 func writeStatus(to *strings.Builder, answers []nodeAnswer, details bool) error {
-	newest := newestAnswer(answers)
+	newest, warnings := newestAnswer(answers), networkWarnings(answers)
 	if newest != nil {
-		network := networkRecord(newest)
+		network := networkRecord(newest, warnings)
 		if !details {
 			network = withoutSeldom(network)
 		}
@@ -97,6 +97,9 @@ func writeStatus(to *strings.Builder, answers []nodeAnswer, details bool) error 
 	}
 	for _, a := range answers {
 		printRemarks(to, a, newest)
+	}
+	for _, w := range warnings {
+		fmt.Fprintf(to, "%s: %s\n", w.Severity(), w)
 	}
 	if newest != nil && newest.Node != "" && newest.Serving {
 		fmt.Fprintln(to, safety(criticalSites(newest, answers)))

@@ -260,3 +260,96 @@ groups:
           summary: A kind of recovery has not been practised in time.
           description: "The {{ $labels.kind }} drill of {{ $labels.job }} is overdue."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdrilloverdue"
+
+      - alert: CarbonledgerClockJump
+        expr: max by (job) (carbonledger_warnings{kind="clock_jump", severity="critical"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Most voters' clocks jumped, and the network has not followed.
+          description: "{{ $labels.job }} waits for its clocks to be corrected or confirmed."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerclockjump"
+
+      - alert: CarbonledgerLedgerTimeAhead
+        expr: max by (job) (carbonledger_warnings{kind="ledger_time_ahead", severity="critical"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Ledger time is more than 10 seconds ahead of network time.
+          description: "Ledger time of {{ $labels.job }} stands still in the future."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerledgertimeahead"
+
+      # One validator that is catching up trails too, and without a quorum all do. Other alerts cover both.
+      - alert: CarbonledgerLedgerTimeBehind
+        expr: |
+          min by (job) (carbonledger_warnings{kind="ledger_time_behind", severity="warning"}) > 0
+          and on (job) max by (job) (carbonledger_serving) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Ledger time is more than two minutes behind network time.
+          description: "Ledger time of {{ $labels.job }} trails on every validator."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerledgertimebehind"
+
+      - alert: CarbonledgerClockOffset
+        expr: max by (job) (carbonledger_warnings{kind="clock_offset", severity="warning"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A validator's clock is more than two seconds off network time.
+          description: "A clock in {{ $labels.job }} is wrong. The status names the validator."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerclockoffset"
+
+      - alert: CarbonledgerOldPrograms
+        expr: max by (job) (carbonledger_warnings{kind="old_programs", severity="warning"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Some validators do not support the planned protocol version.
+          description: "Validators of {{ $labels.job }} will stop when the version begins."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgeroldprograms"
+
+      - alert: CarbonledgerOldPrograms
+        expr: max by (job) (carbonledger_warnings{kind="old_programs", severity="critical"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Half of the voters or more do not support the planned protocol version.
+          description: "{{ $labels.job }} will stop when the version begins."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgeroldprograms"
+
+      - alert: CarbonledgerDayUnreconciled
+        expr: max by (job) (carbonledger_warnings{kind="unreconciled_day", severity="warning"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The last trading day is not reconciled six hours after its close.
+          description: "The market of {{ $labels.job }} will not open. The status says whom the day waits for."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdayunreconciled"
+
+      - alert: CarbonledgerDayUnreconciled
+        expr: max by (job) (carbonledger_warnings{kind="unreconciled_day", severity="critical"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The last trading day is not reconciled two hours before the next opening, or later.
+          description: "The market of {{ $labels.job }} cannot open. The status says whom the day waits for."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdayunreconciled"
+
+      - alert: CarbonledgerCalendarMissing
+        expr: max by (job) (carbonledger_warnings{kind="missing_calendar", severity="warning"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Next year's calendar is not set by 1 December.
+          description: "{{ $labels.job }} will treat next year's holidays as trading days."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgercalendarmissing"
+
+      - alert: CarbonledgerCalendarMissing
+        expr: max by (job) (carbonledger_warnings{kind="missing_calendar", severity="critical"}) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: This year has no calendar, or next year's is not set by 25 December.
+          description: "{{ $labels.job }} treats holidays as trading days, or will within a week."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgercalendarmissing"

@@ -412,3 +412,159 @@ tests:
         exp_samples:
           - {labels: '{alertname="CarbonledgerDrillOverdue"}', value: 1}
           - {labels: '{alertname="CarbonledgerArchiveTrouble"}', value: 1}
+
+  - name: clock_jump, critical
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="clock_jump", severity="critical"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: &firing group by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerClockJump", severity="critical"}', value: 1}
+
+  - name: ledger_time_ahead, critical
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="ledger_time_ahead", severity="critical"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerLedgerTimeAhead", severity="critical"}', value: 1}
+
+  - name: ledger_time_behind, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_serving{job="carbonledger", instance="wuhan-1"}'
+        values: 1x30
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="ledger_time_behind", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerLedgerTimeBehind", severity="warning"}', value: 1}
+
+  - name: clock_offset, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="clock_offset", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerClockOffset", severity="warning"}', value: 1}
+
+  - name: old_programs, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="old_programs", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerOldPrograms", severity="warning"}', value: 1}
+
+  - name: old_programs, critical
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="old_programs", severity="critical"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerOldPrograms", severity="critical"}', value: 1}
+
+  - name: unreconciled_day, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="unreconciled_day", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDayUnreconciled", severity="warning"}', value: 1}
+
+  - name: unreconciled_day, critical
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="unreconciled_day", severity="critical"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDayUnreconciled", severity="critical"}', value: 1}
+
+  - name: missing_calendar, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="missing_calendar", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerCalendarMissing", severity="warning"}', value: 1}
+
+  - name: missing_calendar, critical
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="missing_calendar", severity="critical"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerCalendarMissing", severity="critical"}', value: 1}
+
+  - name: ledger time trails only on a validator that is catching up
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_serving{job="carbonledger", instance="wuhan-1"}'
+        values: 1x30
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="ledger_time_behind", severity="warning"}'
+        values: 0x30
+      - series: 'carbonledger_warnings{job="carbonledger", instance="beijing-1", kind="ledger_time_behind", severity="warning"}'
+        values: 1x30
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 30m
+        exp_samples: []

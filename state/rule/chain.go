@@ -86,6 +86,12 @@ func (c *Chain) Calendar(year tx.Year) tx.SetCalendar {
 	return tx.SetCalendar{Year: year}
 }
 
+// HasCalendar reports whether a year's calendar was set, even if to one without holidays.
+func (c *Chain) HasCalendar(year tx.Year) bool {
+	_, ok := c.calendars[year]
+	return ok
+}
+
 // AddInstrument and SetCalendar write what the ledger adds to the chain.
 func (x *Tx) AddInstrument(o *tx.CreateInstrument) {
 	x.SetMessage(x.At(AppendNumbers(append(x.Key(), rangeInstrument), int64(len(x.Chain.Instruments)))), o)

@@ -159,6 +159,9 @@ func (v *visit) alarms(nodes []nodeReport, backups []backupReport, newest *api.S
 	}
 	add(len(newest.GetMembershipPending()) > 0, strings.Join(newest.GetMembershipPending(), "; "), "节点变更尚未完成",
 		"A change of validators is not complete")
+	for _, w := range newest.GetWarnings() {
+		add(true, w.Text+": "+w.Remedy, "运行预警", "Warning of a foreseeable stop")
+	}
 	for _, d := range newest.GetDrills() {
 		add(d.Overdue, "", "演练已逾期：%v", "A drill is overdue: %v", form.Name(v.Language, d.Kind))
 	}

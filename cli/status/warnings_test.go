@@ -1,0 +1,42 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"carbonledger/node/api"
+)
+
+func TestWarningsOfSeveralNodes(t *testing.T) {
+	node := func(name string, ready bool, warnings ...api.Warning) nodeAnswer {
+		return nodeAnswer{status: &api.StatusResponse{Node: name, Serving: ready, Warnings: warnings}}
+	}
+	offset := func(text string) api.Warning { return api.Warning{Kind: "clock_offset", Subject: "b", Text: text} }
+	calendar := api.Warning{Kind: "missing_calendar", Critical: true, Text: "no calendar", Remedy: "set it"}
+	catchingUp := node("c", false, api.Warning{Kind: "ledger_time_behind", Text: "behind"})
+	answers := []nodeAnswer{node("a", true, offset("3.1s")), node("b", true, offset("3.2s"), calendar), catchingUp}
+
+	if got := networkWarnings(answers); len(got) != 2 || got[0].Text != "no calendar" || got[1].Text != "3.1s" {
+		t.Errorf("merged: %v", got)
+	}
+	if got := networkWarnings([]nodeAnswer{catchingUp}); len(got) != 1 {
+		t.Errorf("with no node ready: %v", got)
+	}
+	if err := verdict(answers, false); err != nil {
+		t.Errorf("without --check: %v", err)
+	}
+	if err := verdict(answers, true, "missing_calendar"); !strings.Contains(fmt.Sprint(err), "--ignore clock_offset") {
+		t.Errorf("one kind ignored: %v", err)
+	}
+	if err := verdict(answers, true, "missing_calendar", "clock_offset"); err != nil {
+		t.Errorf("both kinds ignored: %v", err)
+	}
+	answers[0].status.CriticalSites = []string{"Wuhan"}
+	if err := verdict(answers, true, "missing_calendar", "clock_offset"); !strings.Contains(fmt.Sprint(err), "Wuhan must not fail") {
+		t.Errorf("--ignore hides a critical site: %v", err)
+	}
+	if checkIgnored([]string{"calendar"}, true) == nil || checkIgnored([]string{"missing_calendar"}, false) == nil {
+		t.Error("an unknown kind, or --ignore without --check, is accepted")
+	}
+}

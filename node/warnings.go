@@ -1,0 +1,71 @@
+package node
+
+import (
+	"errors"
+	"slices"
+
+	"carbonledger/consensus"
+	"carbonledger/internal/warning"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// warnings lists the foreseeable stops. The status, the metrics and the log all derive from it.
+func (n *Node) warnings(s *consensus.Status) []warning.Warning {
+	head := n.consensus.Ledger().Head()
+	all := append(clockWarnings(s), programWarnings(s, &head)...)
+	if s.Serving { // otherwise this replica may be out of date
+		market, err := n.marketWarnings()
+		if err != nil {
+			n.log.Debug("cannot read the state of the market", "error", err) // the node reports a damaged store by itself
+		}
+		all = append(all, market...)
+	}
+	warning.Sort(all)
+	return all
+}
+
+func clockWarnings(s *consensus.Status) []warning.Warning {
+	all := slices.Concat(warning.ClockJump(s.Clock.Jump), warning.LedgerTime(s.Clock.LedgerLag),
+		warning.ClockOffset(s.Name, s.Clock.Offset))
+	for _, p := range s.Peers {
+		all = append(all, warning.ClockOffset(p.Name, p.ClockOffset)...)
+	}
+	return all
+}
+
+func programWarnings(s *consensus.Status, head *tx.Head) []warning.Warning {
+	programs := []warning.Program{{Validator: s.Name, Voter: s.Voter, Version: s.Known.Version}}
+	for _, p := range s.Peers {
+		programs = append(programs, warning.Program{Validator: p.Name, Voter: p.Voter, Version: p.Known.Version})
+	}
+	return warning.OldPrograms(head, programs)
+}
+
+// marketWarnings go by ledger time, as the market does.
+func (n *Node) marketWarnings() ([]warning.Warning, error) {
+	v, err := n.consensus.Ledger().LogView() // a full view would flush the store's buffer
+	if err != nil {
+		return nil, err
+	}
+	head := v.Head()
+	o, err := v.MarketOutlook()
+	if err = errors.Join(err, v.Close()); err != nil {
+		return nil, err
+	}
+	all := warning.Day(head.Time, warning.LastDay{
+		Day: o.LastDay, Open: head.OpenDay != 0, Settlement: o.Settlement, Closes: o.Closes, NextOpens: o.NextOpens,
+	})
+	if head.Chain.ScriptClock { // its dates are made up, so it has no holidays to miss
+		return all, nil
+	}
+	missing := func(year tx.Year) bool { return slices.Contains(o.MissingCalendars, year) }
+	return append(all, warning.Calendar(head.Day, missing)...), nil
+}
+
+func apiWarnings(all []warning.Warning) (out []api.Warning) {
+	for _, w := range all {
+		out = append(out, api.Warning{Kind: w.Kind, Subject: w.Subject, Critical: w.Critical, Text: w.Text, Remedy: w.Remedy})
+	}
+	return out
+}

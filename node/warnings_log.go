@@ -1,0 +1,70 @@
+package node
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+
+	"carbonledger/internal/warning"
+)
+
+const (
+	warningsEvery = time.Second
+	// warningClearsAfter keeps a measurement near its threshold from filling the log.
+	warningClearsAfter = 5 * time.Second
+)
+
+// watchWarnings logs each change of the warnings.
+func (n *Node) watchWarnings() {
+	tick := time.NewTicker(warningsEvery)
+	defer tick.Stop()
+	log := warningLog{log: n.log}
+	for {
+		select {
+		case <-n.stopping:
+			return
+		case <-n.consensus.Done():
+			return
+		case now := <-tick.C:
+			s := n.consensus.Status()
+			log.update(n.warnings(&s), s.Serving, now)
+		}
+	}
+}
+
+// warningLog writes one line when a warning appears, changes or clears.
+type warningLog struct {
+	log    *slog.Logger
+	active []loggedWarning
+}
+
+type loggedWarning struct {
+	warning.Warning
+	lastSeen time.Time
+}
+
+// update takes the present warnings. A node that is not ready omits some, so nothing clears meanwhile.
+func (l *warningLog) update(present []warning.Warning, ready bool, now time.Time) {
+	for _, w := range present {
+		i := slices.IndexFunc(l.active, func(a loggedWarning) bool { return a.Same(w) })
+		if i < 0 {
+			i, l.active = len(l.active), append(l.active, loggedWarning{})
+		}
+		if was := l.active[i]; was.Kind == "" || was.Critical != w.Critical || !w.Measured() && was.Text != w.Text {
+			level := slog.LevelWarn
+			if w.Critical {
+				level = slog.LevelError
+			}
+			l.log.Log(context.Background(), level, w.String(), "kind", w.Kind)
+		}
+		l.active[i] = loggedWarning{w, now}
+	}
+	l.active = slices.DeleteFunc(l.active, func(a loggedWarning) bool {
+		cleared := ready && now.Sub(a.lastSeen) >= warningClearsAfter
+		if cleared {
+			l.log.Info("warning cleared", "kind", a.Kind, "was", a.Text)
+		}
+		return cleared
+	})
+}
