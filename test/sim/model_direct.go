@@ -103,7 +103,7 @@ func (m *model) removeOrder(o *tx.RemoveOrder) verdict {
 }
 
 func (w *workload) direct() request {
-	if w.m.founding.ProtocolVersion >= 3 && w.r.IntN(3) == 0 {
+	if w.m.founding.ProtocolVersion >= 3 && w.r.IntN(4) == 0 {
 		return w.afterOutage()
 	}
 	day, code, side := w.m.today(), w.code(), pick(w, tx.Buy, tx.Sell)
