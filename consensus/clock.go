@@ -136,6 +136,9 @@ func (c *networkClock) update(r clockReadings, confirmed func(time.Time) bool) {
 // establish finds network time after a start. Voters that keep it take precedence over the machines' clocks, so that
 // a restart does not release a jump. Callers hold the lock.
 func (c *networkClock) establish(r clockReadings, own, agreed time.Time, ok bool) {
+	if ok {
+		r.kept = r.credible(agreed)
+	}
 	switch {
 	case ok && (len(r.kept) == 0 || r.keeps(agreed)):
 		c.state, c.origin = clockKept, agreed
@@ -170,6 +173,20 @@ func (r clockReadings) agreed(own time.Time) (time.Time, bool) {
 // keeps reports whether another voter's network time agrees with origin.
 func (r clockReadings) keeps(origin time.Time) bool {
 	return slices.ContainsFunc(r.kept, func(t time.Time) bool { return clocksAgree(t, origin) })
+}
+
+// credible returns the network times that may overrule the majority's clocks. A single voter's word cannot move time
+// ahead of them: that needs a second voter, or the ledger.
+func (r clockReadings) credible(agreed time.Time) []time.Time {
+	return slices.DeleteFunc(slices.Clone(r.kept), func(t time.Time) bool {
+		witnesses := 0
+		for _, other := range r.kept {
+			if clocksAgree(t, other) {
+				witnesses++
+			}
+		}
+		return t.Sub(agreed) > maxClockOffset && t.After(r.ledger.Add(maxSkew)) && witnesses < 2
+	})
 }
 
 // earliest is the earliest clock that the ledger has not passed, or else the latest. Ledger time can still catch up

@@ -21,6 +21,7 @@ import (
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/genesis"
+	"carbonledger/internal/clockconfirm"
 	"carbonledger/internal/fdlimit"
 	"carbonledger/internal/signer"
 	"carbonledger/node/api"
@@ -238,7 +239,7 @@ func (n *Node) startConsensus(f tx.Founding) error {
 // clockConfirmed reports whether network time may follow a jump of the clocks to now. A network on one machine always
 // does: in a virtual machine, a host that slept looks like a jump.
 func (n *Node) clockConfirmed(now time.Time) bool {
-	return n.config.Profile == "loopback" || n.dir.TakeClockConfirmation(now)
+	return n.config.Profile == "loopback" || clockconfirm.Take(n.dir.Path(), now)
 }
 
 // roomForReads keeps what is left of a full disk for the ledger: below the mark nothing is

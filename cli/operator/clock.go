@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/internal/clockconfirm"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
 
@@ -49,7 +50,7 @@ can be undone only by forced recovery.`,
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), g.Timeout)
 			defer cancel()
-			followed, err := datadir.ConfirmClock(ctx, data)
+			followed, err := clockconfirm.Send(ctx, data)
 			if err != nil {
 				return fmt.Errorf("%w: run this as the validator's user or as root", err)
 			}

@@ -1,4 +1,5 @@
-package datadir
+// Package clockconfirm passes an operator's confirmation of the clock to a running validator, through its data directory.
+package clockconfirm
 
 import (
 	"context"
@@ -19,9 +20,9 @@ const clockFile = "clock-confirmed"
 // confirmationLife is how long a confirmation counts.
 const confirmationLife = time.Minute
 
-// ConfirmClock tells the validator that runs on a data directory that the machine's clock is right, and waits until
+// Send tells the validator that runs on a data directory that the machine's clock is right, and waits until
 // it follows a jump to that time. If ctx ends first, the confirmation is withdrawn and the result is false.
-func ConfirmClock(ctx context.Context, dir string) (followed bool, err error) {
+func Send(ctx context.Context, dir string) (followed bool, err error) {
 	path := filepath.Join(dir, clockFile)
 	// The validator may run as another user.
 	if err := durable.Replace(path, []byte(time.Now().Format(time.RFC3339)), 0o644); err != nil {
@@ -39,9 +40,9 @@ func ConfirmClock(ctx context.Context, dir string) (followed bool, err error) {
 	return false, err
 }
 
-// TakeClockConfirmation reports whether an operator has just confirmed that it is now. Each confirmation counts once.
-func (d *Dir) TakeClockConfirmation(now time.Time) bool {
-	path := filepath.Join(d.path, clockFile)
+// Take reports whether an operator has just confirmed that it is now. Each confirmation counts once.
+func Take(dir string, now time.Time) bool {
+	path := filepath.Join(dir, clockFile)
 	text, err := limited.ReadFile(path, 64)
 	if err != nil {
 		return false
