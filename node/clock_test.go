@@ -36,7 +36,7 @@ func startSlow(t *testing.T, profile string) (n *node.Node, data string) {
 	n, err := node.Start(config)
 	must(t, err)
 	t.Cleanup(func() { must(t, n.Stop(context.Background())) })
-	await(t, "ledger time catches up", func() bool { return n.ClockStatus().LedgerLag < 30*time.Minute })
+	await(t, "ledger time catches up", func() bool { return n.ClockStatus().LedgerLag < 5*time.Minute })
 	behind.Store(0)
 	return n, config.Data
 }
@@ -97,6 +97,16 @@ func TestReadsFollowNetworkTime(t *testing.T) {
 	if code := read(time.Now().Add(-90 * time.Minute)); code != http.StatusUnauthorized {
 		t.Errorf("an expired token gets the status %d", code)
 	}
+}
+
+func TestQueryOutages(t *testing.T) {
+	t.Parallel()
+	n, data := startSlow(t, "loopback")
+	await(t, "the hour that the ledger skipped is listed", func() bool {
+		code, printed := run("query", "outages", "--json", "--api", n.APIAddress(),
+			"--genesis", filepath.Join(data, "..", "..", "genesis.toml"))
+		return code == 0 && strings.Contains(printed, `"until"`)
+	})
 }
 
 func TestNetworkOnOneMachineFollowsItsClock(t *testing.T) {

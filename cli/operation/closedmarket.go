@@ -27,7 +27,7 @@ func explainClosedMarket(cmd *cobra.Command, c *api.Client) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), hintTimeout)
 	defer cancel()
 	head, err := c.Head(ctx)
-	if err != nil || head.OpenDay != 0 {
+	if err != nil || head.OpenDay != 0 || head.ProtocolVersion >= 3 { // from version 3 on, the rejection says it
 		return
 	}
 	day := lastTradingDay(ctx, c, head.Time)
