@@ -12,6 +12,9 @@ const (
 	// maxClockStep is how far network time follows the voters' clocks without an operator's confirmation. The
 	// allowance returns over an hour, so many small steps, or clocks that stand still, count as one large step.
 	maxClockStep, clockStepPeriod = time.Minute, time.Hour
+	// implausibleLead is how far ahead of another a clock must be to count as the wrong one in a tie. Were it right,
+	// the network would have been down for longer than that.
+	implausibleLead = 7 * 24 * time.Hour
 )
 
 // networkClock keeps network time, with which a validator stamps and judges blocks. It advances with the node's
@@ -40,11 +43,17 @@ type clockState int
 const (
 	// clockUnset: too few voters have been heard since the start. The machine's clock stands in.
 	clockUnset clockState = iota
-	// clockTied: the voters' clocks have disagreed since the start, and none of them keeps network time.
+	// clockDisputed: the voters' clocks have disagreed since the start, none of them keeps network time, and more than
+	// one clock may be right. The machine's clock stands in.
+	clockDisputed
+	// clockTied is the same, but all times except one are ruled out. It stands in until a majority agrees.
 	clockTied
 	// clockKept: network time is established.
 	clockKept
 )
+
+// stamps reports whether there is a time to stamp blocks with.
+func (s clockState) stamps() bool { return s == clockTied || s == clockKept }
 
 // clockReadings are the origins of the clocks that a node knows at one moment.
 type clockReadings struct {
@@ -73,8 +82,8 @@ func (c *networkClock) originOf(t time.Time) time.Time { return t.Round(0).Add(-
 func (c *networkClock) read() (time.Time, clockState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.state == clockUnset {
-		return c.wall().Round(0), clockUnset
+	if !c.state.stamps() {
+		return c.wall().Round(0), c.state
 	}
 	return c.origin.Add(c.uptime()), c.state
 }
@@ -150,7 +159,11 @@ func (c *networkClock) establish(r clockReadings, own, agreed time.Time, ok bool
 			return int(a.Sub(own).Abs().Milliseconds() - b.Sub(own).Abs().Milliseconds())
 		})
 	default:
-		c.state, c.origin = clockTied, r.earliest()
+		if origin, ok := r.plausible(); ok {
+			c.state, c.origin = clockTied, origin
+		} else if c.state != clockTied {
+			c.state = clockDisputed
+		}
 	}
 }
 
@@ -189,14 +202,18 @@ func (r clockReadings) credible(agreed time.Time) []time.Time {
 	})
 }
 
-// earliest is the earliest clock that the ledger has not passed, or else the latest. Ledger time can still catch up
-// with a later clock, but it can never return from one.
-func (r clockReadings) earliest() time.Time {
+// plausible breaks a tie: it rules out the clocks that the ledger has passed, and those far ahead of the rest. It
+// fails if those that remain differ too much, because a guess would date transactions wrongly for good.
+func (r clockReadings) plausible() (time.Time, bool) {
 	walls := slices.SortedFunc(slices.Values(r.walls), time.Time.Compare)
-	if i := slices.IndexFunc(walls, func(t time.Time) bool { return r.ledger.Sub(t) <= maxClockOffset }); i >= 0 {
-		return walls[i]
+	i := slices.IndexFunc(walls, func(t time.Time) bool { return r.ledger.Sub(t) <= maxClockOffset })
+	if i < 0 { // ledger time stands still by any of them
+		return walls[len(walls)-1], true
 	}
-	return walls[len(walls)-1]
+	return walls[i], !slices.ContainsFunc(walls[i:], func(t time.Time) bool {
+		lead := t.Sub(walls[i])
+		return lead > maxSkew && lead < implausibleLead
+	})
 }
 
 func clocksAgree(a, b time.Time) bool { return a.Sub(b).Abs() <= maxClockOffset }

@@ -72,10 +72,10 @@ func (n *Node) updateClock() bool {
 	before, state := n.clock.read()
 	n.clock.update(r, n.cfg.ClockConfirmed)
 	after, known := n.clock.read()
-	if by := after.Sub(before); state != clockUnset && by.Abs() > maxClockOffset {
+	if by := after.Sub(before); state.stamps() && by.Abs() > maxClockOffset {
 		n.cfg.Logger.Warn("consensus: network time follows the voters' clocks", "by", by.Round(time.Second))
 	}
-	return known != clockUnset
+	return known.stamps()
 }
 
 // timeOf is the time by which a peer stamps and judges blocks. Callers hold the agreement's lock.
@@ -126,7 +126,7 @@ func (n *Node) judgeStamp(m *raft.AppendEntriesRequest, e *raft.Log) error {
 		}
 		return nil
 	}
-	if state == clockTied && e.Term < m.Term {
+	if (state == clockTied || state == clockDisputed) && e.Term < m.Term {
 		return nil // it is from before this start, and may show that the clock here is behind
 	}
 	what := fmt.Sprintf("its block %d is stamped %v ahead of the time here", e.Index, off.Round(time.Second))
@@ -168,11 +168,12 @@ type standstill struct {
 // watchLedgerTime makes a voter ignore a leader under which ledger time stands still. That covers a leader that sends
 // no block, or passes off its blocks as those of an earlier term.
 func (n *Node) watchLedgerTime(s *standstill) {
-	leader, now := n.leader(), n.clock.now()
+	leader := n.leader()
+	now, state := n.clock.read()
 	lag, limit := n.ledgerLag(now), n.cfg.Timing.Idle*3/2
 	_, undisputed := n.AgreedHeight()
 	excused := leader == "" || leader == n.cfg.Name || !undisputed || !n.isVoter() || !n.level() || n.lacksSite() != nil
-	if excused || lag <= limit || leader != s.leader || lag < s.lag {
+	if excused || !state.stamps() || lag <= limit || leader != s.leader || lag < s.lag {
 		*s = standstill{leader, time.Now(), lag}
 		return
 	}

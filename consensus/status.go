@@ -149,6 +149,9 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 	case s.Role == raft.Follower.String() && time.Since(n.raft.LastContact()) > 2*n.cfg.Timing.Lease:
 		return "no contact with the leader for two leases"
 	}
+	if _, state := n.clock.read(); state == clockDisputed {
+		return "the voters' clocks disagree, and no majority shows which is right: set the wrong clock, or start another voter"
+	}
 	if lacks := n.secondSite(); lacks != nil {
 		return lacks.Error()
 	}

@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -40,6 +41,9 @@ can be undone only by forced recovery.`,
 			if err != nil {
 				return exit.Usage(err)
 			}
+			if data == "" {
+				return exit.Usage(errors.New("no data directory: run this on a voter's machine, with its --config or --data"))
+			}
 			v, err := datadir.ReadLine(data)
 			if err != nil {
 				return err
@@ -65,6 +69,5 @@ can be undone only by forced recovery.`,
 		},
 	}
 	cmd.Flags().StringVar(&data, "data", "", "data directory of a running voter on this machine")
-	_ = cmd.MarkFlagRequired("data")
 	return cmd
 }

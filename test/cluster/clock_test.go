@@ -1,11 +1,13 @@
 package cluster
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"carbonledger/consensus"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -205,8 +207,31 @@ func TestTieBetweenClocksDoesNotStopTheLedger(t *testing.T) {
 	}
 }
 
-// After a power cut, two validators that disagree cannot know which is right. They take the earlier clock, unless
-// the ledger has passed it.
+// After a power cut, a clock that is an hour slow looks like another that is an hour fast. Nothing is booked until
+// a third voter or a repair decides.
+func TestUndecidableTieAfterAPowerCut(t *testing.T) {
+	t.Parallel()
+	for _, decide := range []func(*Cluster){
+		func(c *Cluster) { c.Start("n3") },
+		func(c *Cluster) { c.setClocks(0, "n2") },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newWallCluster(t, 3)
+			c.setClocks(-time.Hour, "n2")
+			c.outage(2*time.Hour, "n1", "n2")
+			if receipts, err := c.Submit("n1", c.Sign("bank", "tied", deposit(1))); !errors.Is(err, consensus.ErrNoLeader) {
+				t.Fatalf("with the clocks an hour apart: %v, %v", receipts, err)
+			}
+			if s := c.Nodes["n1"].Status(); s.Serving || !strings.Contains(s.Problem, "clocks disagree") {
+				t.Errorf("serving=%v, with the problem %q", s.Serving, s.Problem)
+			}
+			decide(c)
+			c.payOnTime("n1", "tied", 0)
+		})
+	}
+}
+
+// After a power cut, two validators that disagree rule out a clock that the ledger has passed, or that is weeks ahead.
 func TestTieAfterAPowerCut(t *testing.T) {
 	t.Parallel()
 	for _, offset := range []time.Duration{30 * day, -30 * day} {

@@ -272,8 +272,14 @@ func (s *simulation) powerCut(length time.Duration) {
 		}
 		s.Start(name)
 	}
-	// Validators that start without a majority of right clocks take the earliest, so a slow clock must be outvoted.
-	if slices.ContainsFunc(running, func(name string) bool { return s.Nodes[name].now().Before(time.Now()) }) {
+	// Clocks that disagree after a start may have to wait for more voters. Meanwhile no receipt may have a wrong time.
+	if slices.ContainsFunc(running, func(name string) bool { return s.Nodes[name].clockIsWrong() }) {
+		began := time.Now()
+		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+		receipts, err := s.Nodes[running[0]].Submit(ctx, [][]byte{s.Sign("bank", s.reference(), deposit(1))})
+		if cancel(); err == nil {
+			s.checkTimes(receipts, began)
+		}
 		for _, v := range listed {
 			if v.Voter && !s.up(v) {
 				s.Nodes[v.Name].Introduced = listed
