@@ -171,7 +171,7 @@ func (a *archiver) older(ctx context.Context) (c head, err error) {
 		return c, fmt.Errorf("audit: %s is an archive of the log %q, not of %q: give another directory", a.o.Dir, c.Origin, a.head.Origin)
 	}
 	if c.Origin != a.head.Origin && c.Size > 0 {
-		if c.Size >= a.head.Size {
+		if c.Size > a.head.Size {
 			return c, beyondKept(a.o.Dir, a.head.Origin)
 		}
 		// If the log cannot be read or lies, the steps that follow find out.
