@@ -17,10 +17,15 @@ const (
 
 // newMarket has the sellers A and B and the buyers C and D, at 13:00 on an open day. Sessions need no notice.
 func newMarket(t testing.TB, parameters map[string]string) *ledger {
+	return newMarketOf(t, 0, parameters)
+}
+
+func newMarketOf(t testing.TB, version uint32, parameters map[string]string) *ledger {
 	seller, buyer := trader{units: map[string]tx.Tonnes{cea: 500_000}}, trader{money: 1_000_000_000_00}
 	s := setup{
 		day: monday, closes: map[string]tx.Fen{cea: 7000}, traders: map[string]trader{"A": seller, "B": seller, "C": buyer, "D": buyer},
 		parameters: map[string]string{"bidding.notice": "0", "bidding.fund": "0"}, closed: []tx.Day{2025_03_05},
+		version: version,
 	}
 	maps.Copy(s.parameters, parameters)
 	l := newLedger(t, s)
@@ -223,8 +228,13 @@ func TestClockJumpsOverACloseAndAHoliday(t *testing.T) {
 }
 
 func TestEngineSwitchesWithASessionWaiting(t *testing.T) {
+	t.Run("version 2", func(t *testing.T) { switchEngine(newMarketOf(t, 2, nil), 100_000, tx.WrongEngine) })
+	// A session that misses its start is not held, and its units are unlocked at once.
+	t.Run("version 3", func(t *testing.T) { switchEngine(newMarketOf(t, 3, nil), 0, tx.SessionConcluded) })
+}
+
+func switchEngine(l *ledger, lockedInSlot int64, bid tx.Reason) {
 	const tuesday, thursday tx.Day = 2025_03_04, 2025_03_06
-	l := newMarket(t, nil)
 	l.session("tuesday", tuesday)
 	l.session("thursday", thursday)
 	l.accept("ministry", &tx.SetParameter{Name: "engine.day", From: tuesday, Value: "exchange"}, &tx.SetParameter{Name: "engine.day", From: thursday, Value: "ledger"})
@@ -232,13 +242,14 @@ func TestEngineSwitchesWithASessionWaiting(t *testing.T) {
 	// The exchange runs Tuesday. Neither engine takes a bid, and the units come back.
 	l.moveTo(tuesday.At(13 * 60))
 	l.accept("exchange", &tx.OpenDay{Day: tuesday})
-	l.expectUnits("A", 400_000, 100_000)
-	l.expect(tx.WrongEngine, "C", &tx.Bid{Reference: "c", Session: "tuesday", Price: 7000, Tonnes: 10})
+	l.expectUnits("A", 500_000-lockedInSlot, lockedInSlot)
+	l.expect(bid, "C", &tx.Bid{Reference: "c", Session: "tuesday", Price: 7000, Tonnes: 10})
 	l.expect(tx.WrongEngine, "exchange", &tx.ConcludeBidding{Session: "tuesday"})
 	l.moveTo(tuesday.At(16 * 60))
 	l.expectUnits("A", 500_000, 0)
 	l.accept("exchange", &tx.CloseDay{Day: tuesday})
 
+	l.moveTo(thursday.At(9 * 60)) // Tuesday is reconciled before the slot
 	l.moveTo(thursday.At(13 * 60))
 	l.accept("C", &tx.Bid{Reference: "c", Session: "thursday", Price: 7000, Tonnes: 10})
 	l.moveTo(thursday.At(15 * 60))

@@ -1,6 +1,7 @@
 package market_test
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"maps"
@@ -23,6 +24,8 @@ type trader struct {
 
 // setup describes a script-clock ledger on which all four engine parameters are "ledger".
 type setup struct {
+	// version is the protocol version; 0 for the newest.
+	version    uint32
 	day        tx.Day
 	closes     map[string]tx.Fen
 	traders    map[string]trader
@@ -53,8 +56,8 @@ func newLedger(t testing.TB, s setup) *ledger {
 	l := &ledger{t: t, keys: map[string][]tx.PrivateKey{}, options: state.Options{FS: vfs.NewMem(), CheckConservation: !s.unchecked}}
 	hash := sha256.Sum256([]byte("market"))
 	l.founding = tx.Founding{
-		ChainID: "market", LogOrigin: "log.test/market", Hash: hash, ProtocolVersion: state.ProtocolVersion, ScriptClock: true,
-		Start: s.day.Start(), ClosedDays: s.closed,
+		ChainID: "market", LogOrigin: "log.test/market", Hash: hash, ScriptClock: true,
+		ProtocolVersion: cmp.Or(s.version, state.ProtocolVersion), Start: s.day.Start(), ClosedDays: s.closed,
 		Validators: []tx.Validator{{
 			Name: "n1", Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: true, IncarnationSha256: hash[:],
 			TlsKeySha256: hash[:], NodeKey: l.key("node").Public().Key, CosignKey: l.key("cosign").Public().Key,

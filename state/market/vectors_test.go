@@ -49,7 +49,8 @@ func TestVectors(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				c.play(t)
+				c.play(t, 2)
+				c.play(t, state.ProtocolVersion)
 			}) {
 				failed++
 			}
@@ -139,12 +140,15 @@ type player struct {
 	sessions map[string]tx.SessionState
 }
 
-func (c *vectorCase) play(t *testing.T) {
+func (c *vectorCase) play(t *testing.T, version uint32) {
 	if len(c.Steps) == 0 {
 		t.Fatal("the case has no steps")
 	}
+	t.Logf("protocol version %d", version)
+	s := c.setup(t)
+	s.version = version
 	p := &player{
-		ledger: newLedger(t, c.setup(t)), book: feedBook{}, lapsed: map[tx.OrderName]bool{}, sessions: map[string]tx.SessionState{},
+		ledger: newLedger(t, s), book: feedBook{}, lapsed: map[tx.OrderName]bool{}, sessions: map[string]tx.SessionState{},
 	}
 	for i := range c.Steps {
 		p.step(fmt.Sprintf("step %d at %s", i+1, c.Steps[i].At), &c.Steps[i])
@@ -380,7 +384,8 @@ func (p *player) sessionChange(s *tx.BiddingSession) []happening {
 		return []happening{{Session: s.Session, State: "funded"}}
 	case s.State == tx.SessionWithdrawn:
 		return []happening{{Session: s.Session, State: "withdrawn"}}
-	case s.State == tx.SessionEnded:
+	// The vectors are those of version 2, which concludes a suspended session. The balances must be the same.
+	case s.State == tx.SessionEnded || s.State == tx.SessionNotHeld:
 		for _, name := range p.orders {
 			if r := p.order(name.Party, name.Reference); r.Session == s.Session && before == tx.SessionOpen {
 				p.lapsed[name] = true
