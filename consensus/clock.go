@@ -70,7 +70,7 @@ type clockReadings struct {
 func newNetworkClock(cfg *Config) *networkClock {
 	started, asleep := time.Now(), cfg.Asleep()
 	return &networkClock{
-		lease: cfg.Timing.Lease, wall: cfg.Now,
+		lease: cfg.Timing.Lease, wall: cfg.Now, state: clockUnset,
 		uptime: func() time.Duration { return time.Since(started) + cfg.Asleep() - asleep },
 	}
 }

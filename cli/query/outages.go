@@ -23,7 +23,7 @@ Outages are recorded from protocol version 3 on, and never on a script clock.`,
 	columns := []string{"number", "from", "until", "seconds", "first_height", "last_height"}
 	return q.list(cmd, access.Anonymous, "outages", columns, true,
 		func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
-			out, err := marketClient(c).ListOutages(ctx, &marketdata.ListOutagesRequest{
+			out, err := marketdata.NewOutagesClient(c.Conn()).ListOutages(ctx, &marketdata.ListOutagesRequest{
 				Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight,
 			})
 			if err != nil {

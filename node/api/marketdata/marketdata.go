@@ -55,13 +55,17 @@ func init() {
 				Entity: api.ScopeOwn, Registry: api.ScopeAll, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
 			}},
 			{Name: "ListSessions", Route: "/v1/market/sessions", Read: api.Public()},
-			{Name: "ListOutages", Route: "/v1/market/outages", Read: api.Public()},
 			// A firm must not learn that it is being watched.
 			{Name: "ListAlerts", Route: "/v1/market/alerts", Read: api.Rights{
 				Region: api.ScopeRegion, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
 			}},
 			{Name: "MarketFeed", Read: api.Public()},
 		},
+	})
+	api.Register(api.Module{
+		Service:  &_Outages_serviceDesc,
+		Handlers: func(s *api.Server) any { return &handlers{server: s} },
+		Methods:  []api.Method{{Name: "ListOutages", Route: "/v1/market/outages", Read: api.Public()}},
 	})
 }
 
