@@ -41,12 +41,12 @@ type networkClock struct {
 type clockState int
 
 const (
-	// clockUnset: too few voters have been heard since the start. The machine's clock stands in.
+	// clockUnset: too few voters have been heard since the start. The machine's clock is used.
 	clockUnset clockState = iota
 	// clockDisputed: the voters' clocks have disagreed since the start, none of them keeps network time, and more than
-	// one clock may be right. The machine's clock stands in.
+	// one clock may be right. The machine's clock is used.
 	clockDisputed
-	// clockTied is the same, but all times except one are ruled out. It stands in until a majority agrees.
+	// clockTied is the same, but all times except one are ruled out. That one is used until a majority agrees.
 	clockTied
 	// clockKept: network time is established.
 	clockKept

@@ -148,7 +148,7 @@ func (n *Node) executedByOthers() uint64 {
 }
 
 // isNew reports whether an entry is the leader's own and not yet committed. The leader's commit index is not
-// believed against a majority that lacks the entry. Entries of earlier terms may have been acknowledged, so they are
+// trusted against a majority that lacks the entry. Entries of earlier terms may have been acknowledged, so they are
 // always replicated.
 func (n *Node) isNew(m *raft.AppendEntriesRequest, e *raft.Log) bool {
 	if e.Term != m.Term || !n.isVoter() {
