@@ -78,8 +78,13 @@ type outcome struct {
 	leaf   proof.Hash
 }
 
-// encodeOutcome encodes a record into the arena.
+// encodeOutcome encodes a record into the arena, without the usage of its receipt.
 func encodeOutcome(x *rule.Tx, r *tx.OutcomeRecord) outcome {
+	if answered := r.Receipt; answered != nil {
+		work, stored := answered.Work, answered.Stored
+		answered.Work, answered.Stored = 0, 0
+		defer func() { answered.Work, answered.Stored = work, stored }()
+	}
 	n := r.Size()
 	if n > tx.MaxRecordBytes {
 		panic(fmt.Sprintf("state: an outcome record of %d bytes", n))
@@ -129,10 +134,11 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 			touch(x, "")
 			trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
 		}
+		b := blockBudget(x, w.verified)
 		for i := range w.verified {
 			r, raw := &receipts[i], w.block.Transactions[i]
 			var recorded bool
-			if *r, recorded = run(x, w.verified[i], w.rejection[i], raw, len(records), w.block.Stamp); recorded {
+			if *r, recorded = run(x, w.verified[i], w.rejection[i], raw, len(records), w.block.Stamp, b); recorded {
 				record(raw, r)
 				touch(x, r.Party)
 				trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
@@ -182,6 +188,7 @@ func runDueWork(x *rule.Tx, steps []tx.WorkStep) *tx.DueWork {
 		return nil
 	}
 	x.CarriedOut = nil
+	x.Meter.Reset()
 	steps = append(steps, x.RunDueWork()...)
 	if len(steps) == 0 {
 		return nil
@@ -246,6 +253,9 @@ func (l *Ledger) fill(b *pebble.Batch, c *changes) error {
 		{Key: rule.HeightKey(rule.LocalTrace, h), Value: encodeTrace(c.trace, c.writes)},
 		{Key: []byte{rule.LocalHead}, Value: rule.AppendNumbers(nil, int64(h))},
 		{Key: []byte{rule.LocalApplied}, Value: rule.AppendNumbers(nil, int64(c.next.index))},
+	}
+	if c.outcomes[len(c.outcomes)-1].record.Receipt != nil {
+		local = append(local, rule.Put{Key: rule.HeightKey(rule.LocalUsage, h), Value: encodeUsage(c.outcomes)})
 	}
 	if err := setAll(b, c.writes); err != nil {
 		return err

@@ -82,6 +82,9 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 			return nil, err
 		}
 		if id != nil {
+			if err := addUsage(l.db, &first); err != nil {
+				return nil, err
+			}
 			foreseen[i].First = new(first)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 //  1. Encoding and signatures hold, and the block's protocol version has everything that the
 //     transaction contains.
 //  2. The same body has a receipt: that is the answer, for ever. Otherwise, from version 3 on, ledger time
-//     must have reached the block's stamp.
+//     must have reached the block's stamp, and the block must have work left.
 //  3. Chain, party, keys: may these keys act for this party?
 //  4. The reference is free.
 //
@@ -25,13 +25,15 @@ import (
 //
 //  5. The expiry has not passed.
 //  6. Each operation, in order: opening position, role, right of the
-//     signing keys, number of persons, its rule.
+//     signing keys, number of persons, its rule. From version 3 on, they are cut off at the limit of work.
 
 // run executes one transaction of a block, with what the block has recorded so
 // far, and answers with its receipt and whether that is a record of this block.
 // The receipt's bytes belong to the caller.
-func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int, stamp tx.Instant) (tx.Receipt, bool) {
+func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int, stamp tx.Instant, b *budget) (tx.Receipt, bool) {
 	s := x.Save()
+	x.Meter.Reset()
+	x.Meter.Add(verificationWork(v))
 	x.CarriedOut, x.CarriedBytes = nil, 0
 	r := tx.Receipt{Height: x.Height, Position: uint32(recorded), Time: x.Facts.Time, ScriptClock: x.Chain.ScriptClock}
 	if verifyError != nil {
@@ -48,6 +50,10 @@ func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int,
 		refuse(&r, rule.Counted(tx.LedgerTimeBehind, "", x.Facts.Time, stamp))
 		return r, false
 	}
+	if b.left < 0 {
+		refuse(&r, rule.No(tx.BlockFull))
+		return r, false
+	}
 	if n := admit(x, v); n != nil {
 		refuse(&r, n)
 		return r, false
@@ -57,12 +63,15 @@ func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int,
 		r.FirstId = reference.Value
 		return r, false
 	}
-	x.Verified = v
-	if n := operations(x, body); n != nil {
+	x.Verified, x.Op = v, 0
+	if n := b.execute(x); n != nil {
 		x.Restore(s)
 		refuse(&r, n)
 	} else {
 		x.Facts.Accepted++
+	}
+	if noteUsage(x, &r); r.Reason == tx.BlockFull {
+		return r, false
 	}
 	// Past this point the outcome stands, accepted or not.
 	x.Facts.Transactions++

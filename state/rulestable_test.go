@@ -221,17 +221,19 @@ func document() string {
 		"Keys and policies change with as many persons as the strictest operation of the party asks for, of an institution two at least, and never so\n" +
 		"that too few would be left. The persons sign one transaction, or one of them prepares it on the ledger and the others approve. A network with a\n" +
 		"script clock may do without second persons: the parameter `one.person` says so for everybody to see.\n")
-	say("## Before any operation\n\nIn this order. All but the last leave no record and use no reference; the last uses the reference.\n\n| | reasons |\n|---|---|")
+	say("## Before any operation\n\nIn this order. The last two use the reference; the others leave no record.\n\n| | reasons |\n|---|---|")
 	for _, f := range []struct {
 		what    string
 		reasons []tx.Reason
 	}{
 		{"encoding and signatures", []tx.Reason{tx.Malformed, tx.TooLarge, tx.UnknownOperation, tx.NoOperations, tx.NoSignature, tx.BadReference, tx.BadSalt, tx.BadSignature, tx.BadProof}},
 		{"ledger time", []tx.Reason{tx.LedgerTimeBehind}},
+		{"work of the block", []tx.Reason{tx.BlockFull}},
 		{"protocol version", []tx.Reason{tx.OperationNotInVersion}},
 		{"chain, party, keys", []tx.Reason{tx.WrongChain, tx.UnknownParty, tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid, tx.NotSignedByParty}},
 		{"reference", []tx.Reason{tx.ReferenceReused}},
 		{"expiry", []tx.Reason{tx.Expired}},
+		{"work of the transaction", []tx.Reason{tx.WorkLimit}},
 	} {
 		var names []string
 		for _, r := range f.reasons {

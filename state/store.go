@@ -81,6 +81,9 @@ func newTx(c *rule.Chain, store taped, f rule.Facts) *rule.Tx {
 	x := rule.New(c, ledgerStore{store}, f)
 	x.ReceiptAt = func(index uint64) tx.Receipt {
 		r, err := receiptAt(store, index)
+		if err == nil {
+			err = addUsage(store, &r)
+		}
 		if err != nil {
 			panic(rule.Failure{Err: err})
 		}

@@ -161,11 +161,12 @@ func (v *View) Receipt(id tx.ID) (tx.Receipt, bool, error) {
 	if value == nil || r.Index >= v.at.size {
 		return tx.Receipt{}, false, err
 	}
-	return r, true, nil
+	err = addUsage(v.store, &r)
+	return r, err == nil, err
 }
 
 // ReceiptSaidAt is Receipt for a caller who was told the transaction's entry. That spares the
-// search where it is true, and changes nothing where it is not.
+// search where it is true, and changes nothing where it is not. Work and Stored may be left zero.
 func (v *View) ReceiptSaidAt(id tx.ID, index uint64) (tx.Receipt, bool, error) {
 	if leads, err := v.store.Leads(rule.ReceiptKey(nil, &id), index); err == nil && leads && index < v.at.size {
 		if r, err := receiptAt(v.store, index); err == nil && tx.ID(r.Id) == id {
@@ -257,7 +258,8 @@ func (v *View) Parameters() ([]tx.ParameterValue, error) {
 
 // Check says what a transaction would answer if it were the only one of the
 // next block, in which no time passes but due work runs. Nothing is written. It is signed as a dry run
-// (tx.NewDryRun); who sends it is looked at before what it costs to verify.
+// (tx.NewDryRun); who sends it is looked at before what it costs to verify. On every protocol version it is cut off
+// at MaxTransactionWork.
 func (v *View) Check(raw []byte) (tx.Receipt, error) {
 	g, err := tx.Glance(raw)
 	if err != nil {
@@ -286,6 +288,6 @@ func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Rece
 	x := newTx(v.at.chain, v.store, v.at.facts)
 	x.Height, x.LogSize = v.at.height+1, v.at.size
 	runDueWork(x, nil)
-	r, _ = run(x, verified, failed, raw, 0, x.Facts.Time)
+	r, _ = run(x, verified, failed, raw, 0, x.Facts.Time, dryRunBudget())
 	return r, nil
 }

@@ -107,6 +107,9 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 			return nil, i, err
 		}
 		all[i] = Verified{d: d, raw: raw, id: bodyID(v.domain, d.Transaction.Body)}
+		for k := range d.Transaction.Signatures {
+			all[i].count(&d.Transaction.Signatures[k].Key)
+		}
 		for op := range d.Body.Operations {
 			before := len(nested)
 			nested = v.nested(nested, i, op, d.Body.Party, &d.Body.Operations[op])
@@ -117,6 +120,9 @@ func (v *Verifier) enter(tag string, raws [][]byte, may func(i int) error) ([]Ve
 	}
 	if c := v.firstFalse(nested); c != nil {
 		return nil, c.transaction, c.rejection()
+	}
+	for k := range nested {
+		all[nested[k].transaction].count(&nested[k].key)
 	}
 	for i := range all {
 		if tag == transactionTag { // a dry run must not pass for one

@@ -241,6 +241,11 @@ const (
 	BadNewSlot       Reason = 261
 	ExtensionTooLong Reason = 262
 
+	// Work. BlockFull and QuotaUsedUp leave no record: the same transaction can be submitted again.
+	WorkLimit   Reason = 263
+	BlockFull   Reason = 264
+	QuotaUsedUp Reason = 265
+
 	// Formulas and the values that they read.
 	BadFormula    Reason = 280
 	FormulaFailed Reason = 281
@@ -448,6 +453,16 @@ var reasons = map[Reason][5]string{
 	NotReschedulable: {"NOT_RESCHEDULABLE", "only a session that was not held gets a new slot: a bidding session from the exchange, an auction from the ministry", "仅未举行的场次可重新排期：单向竞价由交易机构办理，拍卖由生态环境部办理"},
 	BadNewSlot:       {"BAD_NEW_SLOT", "a new slot begins at least 15 minutes from now, and at most 10 working days after the missed one", "新时段须至少在15分钟后开始，且不晚于原定日期后10个工作日", InInstants, "the limit is {have}"},
 	ExtensionTooLong: {"EXTENSION_TOO_LONG", "a day is extended by at most hours.extension minutes, and not past midnight", "交易时间的延长不得超过hours.extension规定的分钟数，且不得跨日", InInstants, "the limit is {have}"},
+
+	WorkLimit: {
+		"WORK_LIMIT", "the transaction needs too much work: split it into several, each with a new reference",
+		"交易所需的工作量超过上限，请拆分为多笔交易，每笔使用新的业务编号", "", "the limit is {have} units of work, it needs about {want} or more",
+	},
+	BlockFull: {"BLOCK_FULL", "the block reached its limit of work: submit the same transaction again", "区块的工作量已达上限，请重新提交同一笔交易"},
+	QuotaUsedUp: {
+		"QUOTA_USED_UP", "earlier transactions used up the party's hourly quota: submit the same transaction again later",
+		"此前的交易已用尽该方每小时的额度，请稍后重新提交同一笔交易", "", "there is room again in {want} seconds",
+	},
 
 	BadFormula:    {"BAD_FORMULA", "a formula does not parse or uses an undeclared name, or the published set is incomplete", "公式无法解析或使用了未声明的名称，或所发布内容不完整"},
 	FormulaFailed: {"FORMULA_FAILED", "a formula cannot be computed from these values", "无法根据这些数值计算公式"},

@@ -1,7 +1,9 @@
 package tx
 
 import (
+	"bytes"
 	"fmt"
+	"reflect"
 	"strconv"
 )
 
@@ -71,13 +73,17 @@ const MaxSubjectBytes = 403
 // formed is what docs/format.md says of a receipt in the log, as far as its
 // transaction need not be read for it.
 func (r *Receipt) formed() bool {
+	if r.Work != 0 || r.Stored != 0 {
+		return false
+	}
 	switch r.Reason {
 	case Accepted:
 		if r.Operation != 0 || r.Subject != "" || r.Have != 0 || r.Want != 0 {
 			return false
 		}
 	case Malformed, TooLarge, UnknownOperation, BadSignature, WrongChain, BadReference, NoOperations, NoSignature, BadProof, BadSalt,
-		OperationNotInVersion, UnknownParty, NotSignedByParty, ReferenceReused, KeyNotValid, LedgerTimeBehind: // which leave no record
+		OperationNotInVersion, UnknownParty, NotSignedByParty, ReferenceReused, KeyNotValid, LedgerTimeBehind,
+		BlockFull, QuotaUsedUp: // which leave no record
 		return false
 	case Expired:
 		if r.Have == 0 || r.Have >= r.Want || r.Want != int64(r.Time) {
@@ -85,6 +91,21 @@ func (r *Receipt) formed() bool {
 		}
 	}
 	return len(r.Id) == len(ID{}) && len(r.FirstId) == 0 && len(r.Subject) <= MaxSubjectBytes && shows(r.Subject) && text(r.Party) && ValidReference(r.Reference)
+}
+
+// Equal reports whether that is a Receipt, or a pointer to one, of the same outcome. It ignores Work and Stored, so
+// that a validator's answer equals the receipt in the log.
+func (r *Receipt) Equal(that any) bool {
+	other, ok := that.(*Receipt)
+	if value, isValue := that.(Receipt); isValue {
+		other, ok = &value, true
+	}
+	if r == nil || other == nil {
+		return r == other && (ok || that == nil)
+	}
+	a, b := *r, *other
+	a.Work, a.Stored, a.Id, a.FirstId = b.Work, b.Stored, b.Id, b.FirstId
+	return bytes.Equal(r.Id, other.Id) && bytes.Equal(r.FirstId, other.FirstId) && reflect.DeepEqual(a, b)
 }
 
 // Read is the body if its encoding is canonical, its texts show, and it is one that

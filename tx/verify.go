@@ -25,6 +25,17 @@ type Verified struct {
 	d   *Decoded
 	raw []byte
 	id  ID
+	// signatures counts those of the transaction and those within it, and sm2 the SM2 signatures among them.
+	signatures, sm2 uint16
+}
+
+// Signatures counts the signatures of each scheme, including those of orders and the proofs of new keys.
+func (v Verified) Signatures() (ed25519, sm2 int) { return int(v.signatures - v.sm2), int(v.sm2) }
+
+func (v *Verified) count(signer *PublicKey) {
+	if v.signatures++; signer.Scheme == SM2 {
+		v.sm2++
+	}
 }
 
 // ID of the transaction.
@@ -128,7 +139,7 @@ func (v *Verifier) verifyAll(raws [][]byte, keep bool) ([]Verified, []error) {
 	}
 	for i, ok := range v.check(claims) {
 		c := &claims[i]
-		if !ok && errs[c.transaction] == nil {
+		if out[c.transaction].count(&c.key); !ok && errs[c.transaction] == nil {
 			errs[c.transaction] = &Rejection{Reason: c.reason, Operation: uint32(c.operation), Subject: c.key.String()}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
 )
 
@@ -68,17 +69,23 @@ func (k *KeyFacts) Valid(at tx.Instant) bool {
 // fills it, and after that block it is empty: it can never answer differently
 // from the store.
 type accountCache struct {
-	accounts lately[Account]
+	accounts lately[cachedAccount]
 	keys     lately[KeyFacts]
 	Dirty    bool
 	// Changes counts the blocks that changed any.
 	Changes uint64
 }
 
+// cachedAccount is an account with the size of its record, by which a look-up is charged.
+type cachedAccount struct {
+	Account
+	size int
+}
+
 const cachedAccounts = 1 << 17
 
 func newAccountCache() accountCache {
-	return accountCache{accounts: lately[Account]{most: cachedAccounts}, keys: lately[KeyFacts]{most: cachedAccounts}}
+	return accountCache{accounts: lately[cachedAccount]{most: cachedAccounts}, keys: lately[KeyFacts]{most: cachedAccounts}}
 }
 
 // BlockEnds empties the cache if the block changed what it holds.
@@ -92,23 +99,29 @@ func (c *accountCache) BlockEnds() {
 }
 
 func (x *Tx) Account(id string) (Account, bool) {
+	a := x.account(id)
+	x.Meter.Add(meter.Account + meter.ReadByte*meter.Work(a.size))
+	return a.Account, a.size > 0
+}
+
+func (x *Tx) account(id string) cachedAccount {
 	key := KeyOf1(x.Key(), rangeParty, id)
 	if !x.Accounts.Dirty {
 		if a, ok := x.Accounts.accounts.get(key); ok {
-			return a, true
+			return a
 		}
 	}
-	c := x.At(key)
+	c := x.at(key)
 	if !c.Exists() {
-		return Account{}, false
+		return cachedAccount{}
 	}
 	var p tx.Party
 	Decode(c.Value, &p)
-	a := accountOf(&p)
+	a := cachedAccount{accountOf(&p), len(c.Value)}
 	if !x.Accounts.Dirty {
 		x.Accounts.accounts.put(c.Key, a)
 	}
-	return a, true
+	return a
 }
 
 func accountOf(p *tx.Party) Account {
@@ -117,13 +130,14 @@ func accountOf(p *tx.Party) Account {
 
 // KeyOwner reads whose a key is.
 func (x *Tx) KeyOwner(k *tx.PublicKey) (KeyFacts, bool) {
+	x.Meter.Add(meter.Account)
 	key := PublicKeyKey(x.Key(), k)
 	if !x.Accounts.Dirty {
 		if f, ok := x.Accounts.keys.get(key); ok {
 			return f, true
 		}
 	}
-	c := x.At(key)
+	c := x.at(key)
 	if !c.Exists() {
 		return KeyFacts{}, false
 	}

@@ -93,6 +93,7 @@ func (x *Tx) Save() saved {
 
 func (x *Tx) Restore(s saved) {
 	x.rollBack()
+	x.Meter.Stored = 0
 	x.CarriedOut, x.CarriedBytes = nil, 0
 	x.Chain, x.Facts, x.Closed, x.RootAsked = s.chain, s.facts, s.closed, s.rootAsked
 	// A key or an account that the transaction made is gone again; what the

@@ -22,6 +22,7 @@ const (
 	LocalKept     byte = 0x8a // day → the published checkpoint that was kept for it
 	LocalArchive  byte = 0x8b // → index of the first entry that is still here, 8 bytes, URL of the log with those before
 	LocalReceipt  byte = 0x8c // index → the receipt of an entry that is not here any more
+	LocalUsage    byte = 0x8d // height → the work and stored bytes of each of the block's records
 	FormatVersion      = 6
 )
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
+
+	"carbonledger/state/internal/meter"
 )
 
 // Failure is an error of this machine on its way up through the rules, which
@@ -36,6 +38,8 @@ type Cell struct {
 	// stored is the record as the store has it, until somebody asks for its trail.
 	stored []byte
 	trail  Trail
+	// readIn and writtenIn are the meter's rounds that last paid for reading and writing the record.
+	readIn, writtenIn uint64
 }
 
 func (c *Cell) Exists() bool { return c.Value != nil }
@@ -97,6 +101,8 @@ type Overlay struct {
 	keyBuf       [256]byte
 	// Trace hashes the writes of the transaction in their order.
 	Trace xxhash.Digest
+	// Meter counts every read and write. A rule adds only work that is out of proportion to them, such as formulas.
+	Meter meter.Meter
 }
 
 // Put is a record on its way to the store.
@@ -110,7 +116,11 @@ const (
 	arenaBytes = 64 << 10
 )
 
-func newOverlay(store Store) *Overlay { return &Overlay{Store: store, cells: map[string]*Cell{}} }
+func newOverlay(store Store) *Overlay {
+	o := &Overlay{Store: store, cells: map[string]*Cell{}}
+	o.Meter.Reset()
+	return o
+}
 
 // Reset forgets the block, and takes its cells for the next one. Their keys and values are left to
 // those who hold them.
@@ -148,6 +158,17 @@ func (o *Overlay) Room(n int) []byte {
 
 // At is the record with this key.
 func (o *Overlay) At(key []byte) *Cell {
+	c := o.at(key)
+	work := meter.Access + meter.ReadByte*meter.Work(len(c.Value))
+	if c.readIn != o.Meter.Round {
+		c.readIn, work = o.Meter.Round, work+meter.Read
+	}
+	o.Meter.Add(work)
+	return c
+}
+
+// at is At without the charge, for a caller that has a cache and charges the same with and without it.
+func (o *Overlay) at(key []byte) *Cell {
 	if c, ok := o.cells[string(key)]; ok {
 		return c
 	}
@@ -198,10 +219,31 @@ func (o *Overlay) read(key []byte) []byte {
 
 // Set writes a record. The value belongs to the overlay from now on.
 func (o *Overlay) Set(c *Cell, value []byte) {
+	o.chargeWrite(c, value)
 	o.Undo = append(o.Undo, undo{c, c.Value, c.dirty})
 	c.Value, c.dirty = value, true
 	_, _ = o.Trace.WriteString(c.Key)
 	_, _ = o.Trace.Write(value)
+}
+
+// chargeWrite counts a write, and by how much it grows the state. A kept version grows it by the whole record.
+func (o *Overlay) chargeWrite(c *Cell, value []byte) {
+	work, replaced := meter.Access+meter.WrittenByte*meter.Work(len(value)), recordBytes(c.Key, c.Value)
+	if c.writtenIn != o.Meter.Round {
+		c.writtenIn, work = o.Meter.Round, work+meter.Write
+		if Versioned(c.Key[0]) {
+			work, replaced = work+meter.History, 0
+		}
+	}
+	o.Meter.Stored += recordBytes(c.Key, value) - replaced
+	o.Meter.Add(work)
+}
+
+func recordBytes(key string, value []byte) int64 {
+	if value == nil {
+		return 0
+	}
+	return int64(len(key) + len(value))
 }
 
 // Mark is the value of a record whose key says it all.

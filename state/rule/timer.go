@@ -17,7 +17,8 @@ type Timer struct {
 	// Next is when work is due, or Never. It writes nothing. Work that waits for a transaction is
 	// not due: the leader proposes empty blocks for as long as work is.
 	Next func(*Tx) tx.Instant
-	// Run does a bounded part of the due work and names it. It cannot be refused.
+	// Run does a bounded part of the due work and names it. It cannot be refused. From version 3 on, it starts
+	// no further step once Meter.PartDone reports true.
 	Run func(*Tx) []tx.WorkStep
 }
 
@@ -36,10 +37,12 @@ func (x *Tx) NextWork() tx.Instant {
 
 // RunDueWork runs the work that is due at ledger time.
 func (x *Tx) RunDueWork() (steps []tx.WorkStep) {
-	for _, t := range timers {
-		if x.Facts.Version >= t.Since && t.Next(x) <= x.Facts.Time {
-			steps = append(steps, t.Run(x)...)
+	x.Meter.Part(func() {
+		for _, t := range timers {
+			if x.Facts.Version >= t.Since && t.Next(x) <= x.Facts.Time {
+				steps = append(steps, t.Run(x)...)
+			}
 		}
-	}
+	})
 	return steps
 }

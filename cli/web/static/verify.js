@@ -176,7 +176,7 @@ export async function transaction(raw, genesis) {
 }
 
 // Entries (4).
-const neverRecorded = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 20, 23, 25, 28, 29, 259]);
+const neverRecorded = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 20, 23, 25, 28, 29, 259, 264, 265]);
 export function shape(raw, index) {
   form(raw.length <= 65535, 'an entry of more than 65,535 bytes');
   const e = decode('OutcomeRecord', raw), { height, head, receipt: r } = e, root = e.state_root;
@@ -188,6 +188,7 @@ export function shape(raw, index) {
   if (r) {
     form(r.index === index && r.height === height && (r.position === 0) === (head !== null), 'the receipt is of another place');
     form(!r.first_id.length && r.id.length === 32 && shows(r.subject, 403), 'a receipt without form');
+    form(!r.work && !r.stored, 'a receipt with work, which the log does not have');
     form(!neverRecorded.has(r.reason), `a record with reason ${r.reason}`);
     form(r.reason || !r.operation && !r.subject && !r.have && !r.want, 'accepted, but refused');
   }

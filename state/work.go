@@ -1,0 +1,114 @@
+package state
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"carbonledger/state/internal/meter"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// Limits of work from protocol version 3 on, in units. docs/reference/limits.md explains them.
+const (
+	MaxTransactionWork = int64(meter.PerTransaction / meter.Unit)
+	MaxBlockWork       = int64(meter.PerBlock / meter.Unit)
+)
+
+// WorkLimitsSince is the first protocol version that limits the work of transactions and blocks.
+const WorkLimitsSince = 3
+
+// verificationWork is the work of decoding a transaction and verifying its signatures.
+func verificationWork(v tx.Verified) meter.Work {
+	if v.Raw() == nil {
+		return 0
+	}
+	ed25519, sm2 := v.Signatures()
+	return meter.Transaction + meter.TransactionByte*meter.Work(len(v.Raw())) +
+		meter.Signature*meter.Work(ed25519) + meter.SignatureSM2*meter.Work(sm2)
+}
+
+// budget is what the transactions of a block may still use.
+type budget struct {
+	// perTransaction is the limit of each, and left what remains for executing them.
+	perTransaction, left meter.Work
+}
+
+// blockBudget charges the verification of all transactions first, because it precedes the execution of any.
+func blockBudget(x *rule.Tx, all []tx.Verified) *budget {
+	if x.Version < WorkLimitsSince || x.Refounding {
+		return &budget{perTransaction: meter.Unlimited, left: meter.Unlimited}
+	}
+	b := &budget{perTransaction: meter.PerTransaction, left: meter.PerBlock}
+	for _, v := range all {
+		// One transaction always has room to reach its own limit.
+		b.left -= min(verificationWork(v), meter.PerTransaction)
+	}
+	return b
+}
+
+// dryRunBudget applies on every protocol version.
+func dryRunBudget() *budget {
+	return &budget{perTransaction: meter.PerTransaction, left: meter.Unlimited}
+}
+
+// execute runs the operations of the admitted transaction, and returns the first rejection.
+func (b *budget) execute(x *rule.Tx) (n *tx.Rejection) {
+	verification := verificationWork(x.Verified)
+	available := min(b.perTransaction-verification, b.left)
+	finished := x.Meter.Within(verification+available, func() { n = operations(x, x.Verified.Body()) })
+	blockFull := available < b.perTransaction-verification
+	b.left -= x.Meter.Used() - verification
+	switch {
+	case finished:
+		return n
+	case blockFull:
+		return rule.No(tx.BlockFull)
+	}
+	return workLimit(x, verification)
+}
+
+// workLimit is the rejection of a transaction that was cut off. It estimates the whole need from the operations
+// that began, and says how many of them fit.
+func workLimit(x *rule.Tx, verification meter.Work) *tx.Rejection {
+	all := x.Verified.Body().Operations
+	needed := verification + (x.Meter.Used()-verification)*meter.Work(len(all))/meter.Work(x.Op+1)
+	subject := fmt.Sprintf("the first %d of %d operations fit", x.Op, len(all))
+	if len(all) == 1 {
+		subject = rule.For(&all[0]).Operation + " alone"
+	}
+	n := rule.Counted(tx.WorkLimit, subject, MaxTransactionWork, needed.Units())
+	n.Operation = uint32(x.Op)
+	return n
+}
+
+// A receipt's Work and Stored stay out of the log, whose entries earlier clients must be able to verify. Each
+// validator keeps them in a local record for each block.
+
+// noteUsage enters the usage of the transaction that has just run.
+func noteUsage(x *rule.Tx, r *tx.Receipt) {
+	r.Work, r.Stored = x.Meter.Used().Units(), max(0, x.Meter.Stored)+int64(x.CarriedBytes)
+}
+
+// encodeUsage encodes the usage of a block's records, in their order.
+func encodeUsage(outcomes []outcome) (b []byte) {
+	for _, o := range outcomes {
+		r := o.record.Receipt
+		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(r.GetWork())), uint64(r.GetStored()))
+	}
+	return b
+}
+
+// addUsage adds the usage to a receipt from the log. It stays zero if an earlier release executed the block.
+func addUsage(store taped, r *tx.Receipt) error {
+	b, err := getFrom(store, rule.HeightKey(rule.LocalUsage, r.Height))
+	next := func() int64 {
+		n, size := binary.Uvarint(b)
+		b = b[max(size, 0):]
+		return int64(n)
+	}
+	for range r.Position + 1 {
+		r.Work, r.Stored = next(), next()
+	}
+	return err
+}
