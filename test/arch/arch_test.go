@@ -97,6 +97,8 @@ var mayImport = map[string][]string{
 	"cli/internal/paging":   {"node/api"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api", "tx"},
 
+	"cli/internal/worstcase": {"state/...", "tx/..."},
+
 	"cli/access":            {"cli/exit", "cli/output", "cli/terminal", "genesis", "node/api", "node/datadir", "node/remote", "node/secure", "tx/..."},
 	"cli/status":            command("cli/access", "genesis", "node/api", "node/datadir"),
 	"cli/operation":         command("state", "cli/access", "cli/position", "cli/status", "genesis", "node/api/...", "node/secure"),

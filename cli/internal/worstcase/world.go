@@ -1,0 +1,228 @@
+package worstcase
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// World is a ledger in this process, which cases change by signed transactions only. Its methods panic with a failure
+// when the ledger refuses, and the functions of Builder return that as an error.
+type World struct {
+	Founding tx.Founding
+	Ledger   *state.Ledger
+	builder  *Builder
+	dir      string
+	// signers are the keys of parties that do not sign with their first two persons.
+	signers map[string][]tx.PrivateKey
+	// references and accounts count those that were used.
+	references, accounts int
+}
+
+// failure is an error on its way out of a case.
+type failure struct{ error }
+
+func check(err error) {
+	if err != nil {
+		panic(failure{err})
+	}
+}
+
+// catch turns a failure into *err.
+func catch(err *error) {
+	switch r := recover().(type) {
+	case nil:
+	case failure:
+		*err = r.error
+	default:
+		panic(r)
+	}
+}
+
+// Do executes one transaction, which must be accepted. by is the sender, followed by the parties that sign with it, as
+// in "registry+hubei". A message is an operation's, such as a *tx.Deposit, or a tx.Operation.
+func (w *World) Do(by string, messages ...any) tx.Receipt {
+	ops := operations(len(messages), func(i int) any { return messages[i] })
+	r := w.apply(w.sign(by, ops), false)
+	check(refusal(&r, ops))
+	return r
+}
+
+// Each executes count operations in as few transactions as the limits allow.
+func (w *World) Each(by string, count int, nth func(i int) any) {
+	most := tx.MaxOperations
+	for ops := operations(count, nth); len(ops) > 0; {
+		batch := w.fitting(by, ops[:min(most, len(ops))], tx.MaxTransactionBytes)
+		r := w.apply(w.sign(by, batch), false)
+		if r.Reason == tx.WorkLimit && len(batch) > 1 {
+			most = fewer(&r, len(batch))
+			continue
+		}
+		check(refusal(&r, batch))
+		ops = ops[len(batch):]
+	}
+}
+
+// fewer is how many operations to try after a transaction of so many was cut off.
+func fewer(r *tx.Receipt, sent int) int {
+	if r.Operation == 0 { // the signatures alone may have used the limit
+		return sent / 2
+	}
+	return int(r.Operation)
+}
+
+func refusal(r *tx.Receipt, ops []tx.Operation) error {
+	if n := r.Rejection(); n != nil {
+		return fmt.Errorf("%T, operation %d of %d by %s: %s (%s) have %d, want %d",
+			ops[min(int(n.Operation), len(ops)-1)].Operation, n.Operation, len(ops), r.Party, n.Reason, n.Subject, n.Have, n.Want)
+	}
+	return nil
+}
+
+// At sets the clock, and executes blocks until no time-driven work is due.
+func (w *World) At(t tx.Instant) {
+	w.Do("timekeeper", &tx.SetClock{Time: t})
+	for {
+		next, ok, err := w.Ledger.NextWork()
+		if check(err); !ok || next > t {
+			return
+		}
+		w.apply(nil, false)
+	}
+}
+
+// Now is ledger time.
+func (w *World) Now() tx.Instant { return w.Ledger.Head().Time }
+
+// Today is the day of ledger time.
+func (w *World) Today() tx.Day { return w.Now().Day() }
+
+// View reads the ledger.
+func (w *World) View(read func(*state.View) error) {
+	v, err := w.Ledger.View()
+	check(err)
+	defer func() { check(v.Close()) }()
+	check(read(v))
+}
+
+// Account is the operation that opens an account with two persons. An emitting entity is in Hubei.
+func (w *World) Account(id string, role tx.Role) *tx.OpenAccount {
+	w.accounts++
+	a := &tx.OpenAccount{Id: id, Role: role, Name: id}
+	if role.HoldsCCER() {
+		a.USCC = tx.PracticeUSCC(100 + w.accounts)
+	}
+	if role == tx.KeyEmittingEntity {
+		a.Region = "hubei"
+	}
+	for person := range persons {
+		a.Keys = append(a.Keys, w.proven(id, Key(id, person)))
+	}
+	return a
+}
+
+// Firms opens the accounts of emitting entities, named prefix0, prefix1 and so on.
+func (w *World) Firms(prefix string, count int) {
+	w.Each("registry", count, func(i int) any { return w.Account(name(prefix, i), tx.KeyEmittingEntity) })
+}
+
+// issue is the operation with which "registry+hubei" issues allowances. A firm gets each document once.
+func issue(to, instrument string, tonnes tx.Tonnes, document string) *tx.IssueAllowances {
+	return &tx.IssueAllowances{
+		To: to, Instrument: instrument, Tonnes: tonnes, Document: document, Stage: tx.Adjustment, TableSha256: digest("table"),
+	}
+}
+
+func (w *World) proven(party string, key tx.PrivateKey) tx.ProvenKey {
+	k, err := tx.ProveKey(w.Founding.Hash, party, key)
+	check(err)
+	return k
+}
+
+// keys are those of all parties in by.
+func (w *World) keys(by string) (all []tx.PrivateKey) {
+	for party := range strings.SplitSeq(by, "+") {
+		if w.signers[party] == nil {
+			w.signers[party] = []tx.PrivateKey{Key(party, 0), Key(party, 1)}
+		}
+		all = append(all, w.signers[party]...)
+	}
+	return all
+}
+
+func sender(by string) string {
+	party, _, _ := strings.Cut(by, "+")
+	return party
+}
+
+func (w *World) sign(by string, ops []tx.Operation) []byte {
+	return w.signWith(sender(by), ops, w.keys(by))
+}
+
+// signWith uses references of one length, so that equal transactions are equal work.
+func (w *World) signWith(party string, ops []tx.Operation, keys []tx.PrivateKey) []byte {
+	w.references++
+	body := &tx.Body{ChainId: w.Founding.ChainID, Party: party, Reference: fmt.Sprintf("%07d", w.references), Operations: ops}
+	raw, err := tx.NewTransaction(w.Founding.Hash, body, keys...)
+	check(err)
+	return raw
+}
+
+// fitting returns the first operations that fit a transaction of so many bytes, and at least one.
+func (w *World) fitting(by string, ops []tx.Operation, bytes int) []tx.Operation {
+	const frame, perSignature, perOperation = 160, 145, 4
+	bytes -= frame + perSignature*len(w.keys(by))
+	for i := range ops {
+		if bytes -= ops[i].Size() + perOperation; bytes < 0 {
+			return ops[:max(i, 1)]
+		}
+	}
+	return ops
+}
+
+// apply executes a block with one transaction, or with none if raw is nil.
+func (w *World) apply(raw []byte, refounding bool) (r tx.Receipt) {
+	b := tx.Block{Proposer: "n1", AppliedHash: make([]byte, len(tx.ID{})), Stamp: w.Now(), Refounding: refounding}
+	if raw != nil {
+		b.Transactions = [][]byte{raw}
+	}
+	encoded, err := b.Marshal()
+	check(err)
+	applied, err := w.Ledger.Apply([]state.Entry{{Index: w.Ledger.AppliedIndex() + 1, Block: encoded}})
+	if check(err); raw != nil {
+		r = applied[0].Receipts[0]
+	}
+	return r
+}
+
+// wrappers are the cases of tx.Operation, by the type of their message.
+var wrappers = func() map[reflect.Type]reflect.Type {
+	all := map[reflect.Type]reflect.Type{}
+	for _, wrapper := range (*tx.Operation)(nil).XXX_OneofWrappers() {
+		t := reflect.TypeOf(wrapper).Elem()
+		all[t.Field(0).Type] = t
+	}
+	return all
+}()
+
+// operation wraps an operation's message.
+func operation(message any) (o tx.Operation) {
+	if o, ok := message.(tx.Operation); ok {
+		return o
+	}
+	wrapper := reflect.New(wrappers[reflect.TypeOf(message)])
+	wrapper.Elem().Field(0).Set(reflect.ValueOf(message))
+	reflect.ValueOf(&o.Operation).Elem().Set(wrapper)
+	return o
+}
+
+func operations(count int, nth func(i int) any) []tx.Operation {
+	all := make([]tx.Operation, count)
+	for i := range all {
+		all[i] = operation(nth(i))
+	}
+	return all
+}
