@@ -85,7 +85,7 @@ func publishMethodology(x *rule.Tx, o *tx.PublishMethodology) *tx.Rejection {
 	if o.Replaces != "" && !replaced.Exists() {
 		return rule.About(tx.MethodologyNotInForce, o.Code+" "+o.Replaces)
 	}
-	if _, n := methodology.Compile(o); n != nil {
+	if _, n := methodology.CompileMetered(o, &x.Meter); n != nil {
 		return n
 	}
 	// Past this point the methodology is published.
@@ -104,7 +104,7 @@ func inForce(m *tx.Methodology, day tx.Day) bool {
 // methodologyOf returns the methodology of a project, which compiled when it was published.
 func methodologyOf(x *rule.Tx, design *tx.PublishProject) (*tx.PublishMethodology, *methodology.Methodology) {
 	_, m := methodologyAt(x, design.Methodology, design.Version)
-	compiled, n := methodology.Compile(&m.Terms)
+	compiled, n := methodology.CompileMetered(&m.Terms, &x.Meter)
 	if n != nil {
 		panic(fmt.Sprintf("state: the stored methodology %s does not compile: %v", design.Methodology, n))
 	}

@@ -2,6 +2,7 @@ package edition
 
 import (
 	"math/big"
+	"math/bits"
 	"slices"
 
 	"carbonledger/state/formula"
@@ -12,6 +13,7 @@ import (
 func (e *Edition) allocationRecord(id string, result *tx.FacilityYear) (r, year *record) {
 	r, year = e.newRecord(id, result.Facility+"."), e.restoreAll(sectorNames[result.Sector]+".year", result.Values)
 	year.values["verified"] = whole(result.Tonnes)
+	e.charge(fieldWork, len(r.form.Fields))
 	for _, field := range r.form.Fields {
 		if v := year.values[field.Id]; v != nil && field.Origin == tx.OriginLedger {
 			r.values[field.Id] = v
@@ -30,7 +32,7 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 			id = "allocation.unit"
 		}
 		r, year := e.allocationRecord(id, result)
-		if balance, ok := formula.ParseNumber(point(result.Sector)); ok {
+		if balance, ok := e.parseNumber(point(result.Sector)); ok {
 			r.values["balance"] = balance
 		}
 		if no := e.compute(r, nil, nil); no != nil {
@@ -113,7 +115,7 @@ func (e *Edition) Balance(results []tx.FacilityYear) (exact *big.Rat, point stri
 	var lines []line
 	var edges []*big.Rat
 	for _, r := range results {
-		intensity, ok := formula.ParseNumber(ValueOf(r.Values, "intensity"))
+		intensity, ok := e.parseNumber(ValueOf(r.Values, "intensity"))
 		if !ok || intensity.Sign() <= 0 || r.Tonnes <= 0 || ValueOf(r.Values, "special") == "yes" {
 			continue
 		}
@@ -124,6 +126,7 @@ func (e *Edition) Balance(results []tx.FacilityYear) (exact *big.Rat, point stri
 	if len(lines) == 0 {
 		return nil, "", 0
 	}
+	e.charge(lineWork, len(lines)*bits.Len(uint(len(edges))))
 	slices.SortFunc(edges, (*big.Rat).Cmp)
 	// Just below a point p, allowances less emissions are b - a/p. They are continuous and never fall as p rises.
 	terms := func(p *big.Rat) (a, b *big.Rat) {

@@ -52,6 +52,7 @@ func (e *Edition) forMonth(month uint32) *Edition {
 	if due == e.After(end, "evidence.days") {
 		return e
 	}
+	e.charge(fieldWork, len(e.table))
 	longer := *e
 	longer.table, longer.extend = maps.Clone(e.table), nil
 	longer.table["evidence.days"] = whole((due.Start() - end.Start()) / dayLength)

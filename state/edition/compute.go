@@ -30,6 +30,7 @@ func (e *Edition) compute(r, parent *record, supply supplier) *Refusal {
 
 // supply gives the ledger's names their values.
 func (e *Edition) supply(r, parent *record, supply supplier) {
+	e.charge(fieldWork, len(r.form.Fields))
 	for i := range r.form.Fields {
 		field := &r.form.Fields[i]
 		if field.Origin != tx.OriginLedger || r.values[field.Id] != nil {
@@ -57,6 +58,7 @@ func rootOf(r, parent *record) *record {
 func (e *Edition) derive(r, month *record, name string) formula.Value {
 	switch name {
 	case "products", "inputs":
+		e.charge(fieldWork, len(r.items["materials"]))
 		materials := []formula.Record{}
 		for _, m := range r.items["materials"] {
 			if (m.values["role"] == "product") == (name == "products") {
@@ -86,6 +88,7 @@ func (e *Edition) derive(r, month *record, name string) formula.Value {
 
 // leastFactor is the factor for substitutes that are only weighed together.
 func (e *Edition) leastFactor(substitutes []*record) formula.Value {
+	e.charge(valueWork, len(substitutes))
 	var least *big.Rat
 	for _, s := range substitutes {
 		factor := e.table["cement.substitute."+formula.Format(s.values["material"])]
@@ -101,7 +104,7 @@ func (e *Edition) leastFactor(substitutes []*record) formula.Value {
 
 func (e *Edition) runSteps(r *record) *Refusal {
 	for _, step := range r.form.steps {
-		applied, err := step.Run(r.values, e.table)
+		applied, err := e.evaluator().Run(step, r.values)
 		if err != nil {
 			return refuse(tx.FormulaFailed, "%s%s of %s: %v", r.path, step.Name, r.form.Id, err)
 		}
@@ -139,10 +142,11 @@ func (e *Edition) check(top *record, flags *[]tx.RuleFlag) *Refusal {
 			if flags == nil && source.Severity != tx.SeverityStop {
 				continue
 			}
-			if _, broken := rule.Check(r.values, e.table); !broken {
+			if _, broken := e.evaluator().Check(rule, r.values); !broken {
 				continue
 			}
-			detail := rule.Holds.Substitute(r.values, e.table)
+			e.charge(flagWork, 1)
+			detail := e.evaluator().Substitute(rule.Holds, r.values)
 			if source.Severity == tx.SeverityStop {
 				where := source.Id
 				if r.path != "" {
@@ -173,6 +177,7 @@ func (e *Edition) finish(r *record, supply supplier, flags *[]tx.RuleFlag) *Refu
 // adopt makes a record of any values, also of those that a firm could not file.
 func (e *Edition) adopt(id string, values formula.Record) *record {
 	r := e.newRecord(id, "")
+	e.charge(nameWork, len(values))
 	r.items = map[string][]*record{}
 	for name, v := range values { // the order does not matter: each name is set once
 		field := r.form.fields[name]

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
 )
 
@@ -36,6 +37,8 @@ type Edition struct {
 	year    *big.Rat
 	trace   func(Line)
 	extend  func(tx.Day) tx.Day
+	rules   map[string]*tx.EditionRule
+	meter   *meter.Meter
 }
 
 type form struct {
@@ -89,15 +92,7 @@ func (e *Edition) Form(id string) *tx.EditionForm {
 }
 
 // Rule returns a rule by its id, or nil.
-func (e *Edition) Rule(id string) *tx.EditionRule {
-	for i := range e.Content.Forms {
-		rules := e.Content.Forms[i].Rules
-		if k := slices.IndexFunc(rules, func(r tx.EditionRule) bool { return r.Id == id }); k >= 0 {
-			return &rules[k]
-		}
-	}
-	return nil
-}
+func (e *Edition) Rule(id string) *tx.EditionRule { return e.rules[id] }
 
 // Traced returns the edition with a function that is called for each step that gives a value.
 func (e *Edition) Traced(trace func(Line)) *Edition {
@@ -107,7 +102,11 @@ func (e *Edition) Traced(trace func(Line)) *Edition {
 }
 
 // Decode compiles the joined pages of an edition, which must be in their canonical encoding.
-func Decode(raw []byte) (*Edition, error) {
+func Decode(raw []byte) (*Edition, error) { return DecodeMetered(raw, nil) }
+
+// DecodeMetered is Decode with its work counted. The edition goes on counting on m.
+func DecodeMetered(raw []byte, m *meter.Meter) (*Edition, error) {
+	m.Add(contentByteWork * meter.Work(len(raw)))
 	content := new(tx.EditionContent)
 	if content.Unmarshal(raw) != nil {
 		return nil, errors.New("the pages are not an edition")
@@ -115,11 +114,13 @@ func Decode(raw []byte) (*Edition, error) {
 	if again, err := content.Marshal(); err != nil || !bytes.Equal(again, raw) {
 		return nil, errors.New("the pages are not in their canonical encoding")
 	}
-	return Compile(content)
+	return compileContent(content, m)
 }
 
 // Compile parses an edition's formulas, and checks that it has all that the ledger needs.
-func Compile(content *tx.EditionContent) (*Edition, error) {
+func Compile(content *tx.EditionContent) (*Edition, error) { return compileContent(content, nil) }
+
+func compileContent(content *tx.EditionContent, m *meter.Meter) (*Edition, error) {
 	if !printable(reflect.ValueOf(content).Elem()) {
 		return nil, fmt.Errorf("a text has an invisible character or more than %d bytes", maxText)
 	}
@@ -128,9 +129,10 @@ func Compile(content *tx.EditionContent) (*Edition, error) {
 	}
 	e := &Edition{
 		Content: content, forms: map[string]*form{}, table: formula.Table{}, limits: formula.Record{}, year: whole(content.Year),
+		rules: map[string]*tx.EditionRule{}, meter: m,
 	}
 	for _, f := range content.Factors {
-		n, ok := formula.ParseNumber(f.Value)
+		n, ok := e.parseNumber(f.Value)
 		if !ok || e.table[f.Field] != nil {
 			return nil, fmt.Errorf("factor %s: not a number, or given twice", f.Field)
 		}
@@ -138,7 +140,7 @@ func Compile(content *tx.EditionContent) (*Edition, error) {
 	}
 	limits := formula.Names{}
 	for _, l := range content.Limits {
-		n, ok := formula.ParseNumber(l.Value)
+		n, ok := e.parseNumber(l.Value)
 		if !ok || e.limits[l.Field] != nil {
 			return nil, fmt.Errorf("limit %s: not a number, or given twice", l.Field)
 		}
@@ -212,12 +214,18 @@ func (e *Edition) declare(source *tx.EditionForm) error {
 			return fmt.Errorf("key %s: not a text field", key)
 		}
 	}
+	for i := range source.Rules {
+		if r := &source.Rules[i]; e.rules[r.Id] == nil {
+			e.rules[r.Id] = r
+		}
+	}
 	e.forms[source.Id] = f
 	return nil
 }
 
 // names declares a form's fields and steps, and with items those of its lists.
 func (e *Edition) names(f *form, items bool) formula.Names {
+	e.charge(nameWork, len(f.Steps)+len(f.Fields))
 	names := formula.Names{"year": nil}
 	for _, s := range f.Steps {
 		names[s.Name] = nil
@@ -234,6 +242,7 @@ func (e *Edition) compile(f *form, limits formula.Names) error {
 	names, own := e.names(f, true), e.names(f, false)
 	names["limit"], names["last_month"], names["last_year"] = limits, own, own
 	for _, s := range f.Steps {
+		e.evaluator().Compiling(s.When, s.Is)
 		step, err := names.Step(s.Name, s.When, s.Is)
 		if err == nil && slices.Contains(sharedNames, s.Name) {
 			err = errors.New("the name is reserved")
@@ -245,6 +254,7 @@ func (e *Edition) compile(f *form, limits formula.Names) error {
 	}
 	for i := range f.Rules {
 		r := &f.Rules[i]
+		e.evaluator().Compiling(r.When, r.Holds)
 		rule, err := names.Rule(r.When, r.Holds)
 		if err == nil && (r.Id == "" || e.Rule(r.Id) != r || r.Severity < 0 || r.Severity > tx.SeverityStop) {
 			err = errors.New("the id is empty or given twice, or the severity is unknown")

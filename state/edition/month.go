@@ -34,7 +34,7 @@ func (e *Edition) Facility(sector tx.Sector, values []tx.FiledValue) ([]tx.Filed
 	if no := e.finish(r, nil, nil); no != nil {
 		return nil, no
 	}
-	return r.flatten(false), nil
+	return e.flatten(r, false), nil
 }
 
 // facilityValues are the names that a month or a year takes from its facility.
@@ -53,7 +53,7 @@ func (e *Edition) Month(in *Filing) (computed []tx.FiledValue, flags []tx.RuleFl
 	if no != nil {
 		return nil, nil, no
 	}
-	return r.flatten(false), flags, nil
+	return e.flatten(r, false), flags, nil
 }
 
 // measured is a reading of a measured field.
@@ -105,6 +105,7 @@ func (e *Edition) month(in *Filing, flags *[]tx.RuleFlag) (*record, *Refusal) {
 
 // restoreMonth reads stored evidence; with items false only the month's own fields.
 func (e *Edition) restoreMonth(sector tx.Sector, evidence *tx.Evidence, items bool) *record {
+	e.charge(scanWork, len(evidence.Readings)+len(evidence.Computed))
 	r := e.newRecord(sectorNames[sector]+".month", "")
 	for _, reading := range evidence.Readings {
 		if items || !strings.Contains(reading.Field, ".") {
@@ -146,7 +147,7 @@ func (e *Edition) monthSupplier(in *Filing) supplier {
 			return facility[name]
 		}
 		for month := uint32(1); month < in.Month; month++ {
-			if first := readingOf(in.Other(e.Content.Year, month), r.path+"ncv_method"); first != nil {
+			if first := e.readingOf(in.Other(e.Content.Year, month), r.path+"ncv_method"); first != nil {
 				return first.Value
 			}
 		}
@@ -154,8 +155,9 @@ func (e *Edition) monthSupplier(in *Filing) supplier {
 	}
 }
 
-func readingOf(evidence *tx.Evidence, field string) *tx.Reading {
+func (e *Edition) readingOf(evidence *tx.Evidence, field string) *tx.Reading {
 	if evidence != nil {
+		e.charge(scanWork, len(evidence.Readings))
 		if i := slices.IndexFunc(evidence.Readings, func(r tx.Reading) bool { return r.Field == field }); i >= 0 {
 			return &evidence.Readings[i]
 		}
@@ -175,6 +177,8 @@ func (e *Edition) checkOrigin(in *Filing, m measured, lastYear *tx.Evidence, fla
 			return no
 		}
 	}
+	e.charge(originWork, 1)
+	e.charge(scanWork, len(in.Plan))
 	parameter := m.item.form.Id + "." + strings.TrimSuffix(m.field.Id, "_")
 	known := formula.Record{
 		"parameter": parameter, "files": whole(len(m.Files)),
@@ -183,7 +187,7 @@ func (e *Edition) checkOrigin(in *Filing, m measured, lastYear *tx.Evidence, fla
 	if i := slices.IndexFunc(in.Plan, func(p tx.PlanItem) bool { return p.Parameter == parameter }); i >= 0 {
 		known["plan_rank"], known["plan_method"] = whole(in.Plan[i].Rank), in.Plan[i].Method
 	}
-	if before := readingOf(lastYear, m.Field); before != nil {
+	if before := e.readingOf(lastYear, m.Field); before != nil {
 		if rank, ok := formula.ParseNumber(ValueOf(before.Facts, "rank")); ok {
 			known["last_year_rank"] = rank
 		}

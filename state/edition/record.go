@@ -25,6 +25,7 @@ type record struct {
 }
 
 func (e *Edition) newRecord(id, path string) *record {
+	e.charge(recordWork, 1)
 	return &record{form: e.forms[id], path: path, values: formula.Record{"year": e.year, "limit": e.limits}}
 }
 
@@ -61,6 +62,7 @@ func (r *record) find(path string) *record {
 // items that are not there yet.
 func (e *Edition) locate(r *record, path string) (*record, string, error) {
 	for {
+		e.charge(valueWork, 1)
 		name, rest, nested := strings.Cut(path, ".")
 		if !nested {
 			if name == "in" {
@@ -73,6 +75,7 @@ func (e *Edition) locate(r *record, path string) (*record, string, error) {
 		if !ok || !slices.Contains(r.form.lists, list) {
 			return nil, "", errors.New("the form has no such field")
 		}
+		e.charge(scanWork, len(r.items[name]))
 		itemPath := r.path + name + "." + label + "."
 		item := r.find(itemPath)
 		if item == nil {
@@ -131,6 +134,8 @@ func (e *Edition) file(r *record, path, text string) (*record, *tx.EditionField,
 	case item.values[name] != nil:
 		err = errors.New("given twice")
 	default:
+		e.evaluator().Parsing(text)
+		e.charge(scanWork, len(field.Words))
 		item.values[name], err = parseValue(field, text)
 	}
 	if err != nil {
@@ -187,7 +192,7 @@ func (e *Edition) restore(r *record, path, text string) {
 	}
 	field := item.form.fields[name]
 	isText := field != nil && (field.Type == tx.TextField || field.Type == tx.DayField)
-	if n, ok := formula.ParseNumber(text); ok && !isText {
+	if n, ok := e.parseNumber(text); ok && !isText {
 		item.values[name] = n
 	} else if (text == "yes" || text == "no") && !isText {
 		item.values[name] = text == "yes"
@@ -207,13 +212,14 @@ func (e *Edition) restoreAll(id string, lists ...[]tx.FiledValue) *record {
 }
 
 // flatten returns the values that were computed or supplied, and with given also those that were filed.
-func (r *record) flatten(given bool) (all []tx.FiledValue) {
+func (e *Edition) flatten(r *record, given bool) (all []tx.FiledValue) {
 	r.each(func(item *record) *Refusal {
+		e.charge(flattenWork, len(item.values))
 		for _, name := range slices.Sorted(maps.Keys(item.values)) {
 			if name == "year" || !given && slices.Contains(item.given, name) {
 				continue
 			}
-			if text := formula.Format(item.values[name]); text != "" {
+			if text := e.evaluator().Format(item.values[name]); text != "" {
 				all = append(all, tx.FiledValue{Field: item.path + name, Value: text})
 			}
 		}

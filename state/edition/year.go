@@ -51,7 +51,7 @@ func (e *Edition) sum(in *Annual, flags *[]tx.RuleFlag) (tx.FacilityYear, *Refus
 		return tx.FacilityYear{}, no.within(f.Id)
 	}
 	tonnes, no := r.tonnes("emission")
-	return tx.FacilityYear{Facility: f.Id, Sector: f.Sector, Tonnes: tonnes, Values: r.flatten(true)}, no.within(f.Id)
+	return tx.FacilityYear{Facility: f.Id, Sector: f.Sector, Tonnes: tonnes, Values: e.flatten(r, true)}, no.within(f.Id)
 }
 
 // within says in which facility or month a refusal arose.
@@ -91,7 +91,7 @@ func (e *Edition) Verify(in *Annual, corrections []tx.ValueCorrection, number ui
 			return tx.FacilityYear{}, no.within(fmt.Sprintf("%s month %d", in.Facility.Id, evidence.Month))
 		}
 		again := *evidence
-		again.Computed, in.Months[i] = r.flatten(false), &again
+		again.Computed, in.Months[i] = e.flatten(r, false), &again
 	}
 	return e.sum(in, nil)
 }
@@ -100,10 +100,12 @@ func (e *Edition) Verify(in *Annual, corrections []tx.ValueCorrection, number ui
 func (e *Edition) correct(in *Annual, corrections []tx.ValueCorrection) (first uint32, no *Refusal) {
 	first = 13
 	facility, master := *in.Facility, false
+	e.charge(scanWork, len(corrections))
 	for _, c := range corrections {
 		if c.Facility != facility.Id {
 			continue
 		}
+		e.charge(copyWork, len(facility.Values)+len(in.Stated))
 		field, ofFacility := strings.CutPrefix(c.Field, "facility.")
 		found := false
 		switch {
@@ -114,10 +116,11 @@ func (e *Edition) correct(in *Annual, corrections []tx.ValueCorrection) (first u
 			in.Stated, found = replace(in.Stated, tx.FiledValue{Field: field, Value: c.Value}, c.Value, (*tx.FiledValue).GetField)
 		case c.Month <= 12 && in.Months[c.Month-1] != nil:
 			evidence, reading := *in.Months[c.Month-1], tx.Reading{Field: c.Field}
-			if filed := readingOf(&evidence, c.Field); filed != nil {
+			if filed := e.readingOf(&evidence, c.Field); filed != nil {
 				reading = *filed
 			}
 			reading.Value = c.Value
+			e.charge(copyWork, len(evidence.Readings))
 			evidence.Readings, found = replace(evidence.Readings, reading, c.Value, (*tx.Reading).GetField)
 			first, in.Months[c.Month-1] = min(first, c.Month), &evidence
 		}
@@ -162,6 +165,7 @@ func (e *Edition) Parameters(sectors []tx.Sector) (all []tx.EditionField) {
 		if !slices.ContainsFunc(sectors, func(s tx.Sector) bool { return strings.HasPrefix(f.Id, sectorNames[s]+".") }) {
 			continue
 		}
+		e.charge(nameWork, len(f.Fields))
 		for _, field := range f.Fields {
 			if field.Planned || field.Origin == tx.OriginMeasured {
 				field.Id = f.Id + "." + strings.TrimSuffix(field.Id, "_")
@@ -175,12 +179,17 @@ func (e *Edition) Parameters(sectors []tx.Sector) (all []tx.EditionField) {
 // Plan checks a quality-control plan, and returns the broken rules that do not stop it.
 func (e *Edition) Plan(plan *tx.QualityPlan, sectors []tx.Sector) ([]tx.RuleFlag, *Refusal) {
 	parameters, missingRules := e.Parameters(sectors), true
-	for i, item := range plan.Items {
+	e.charge(2*nameWork, len(parameters)+len(plan.Items))
+	known, given := map[string]bool{}, map[string]bool{}
+	for i := range parameters {
+		known[parameters[i].Id] = true
+	}
+	for _, item := range plan.Items {
 		var problem string
 		switch {
-		case !slices.ContainsFunc(parameters, func(p tx.EditionField) bool { return p.Id == item.Parameter }):
+		case !known[item.Parameter]:
 			problem = "not a parameter of the firm's sectors"
-		case slices.ContainsFunc(plan.Items[:i], func(p tx.PlanItem) bool { return p.Parameter == item.Parameter }):
+		case given[item.Parameter]:
 			problem = "given twice"
 		case item.Source == "" || item.Rank < 1 || item.Rank > 9:
 			problem = "needs a source, and a rank of 1 to 9"
@@ -190,14 +199,14 @@ func (e *Edition) Plan(plan *tx.QualityPlan, sectors []tx.Sector) ([]tx.RuleFlag
 		if problem != "" {
 			return nil, refuse(tx.BadValue, "%s: %s", item.Parameter, problem)
 		}
-		missingRules = missingRules && item.MissingRule != ""
+		given[item.Parameter], missingRules = true, missingRules && item.MissingRule != ""
 	}
 	needed, named, lacking := 0, 0, ""
 	for _, p := range parameters {
 		if !p.Planned {
 			continue
 		}
-		if needed++; slices.ContainsFunc(plan.Items, func(item tx.PlanItem) bool { return item.Parameter == p.Id }) {
+		if needed++; given[p.Id] {
 			named++
 		} else {
 			lacking = cmp.Or(lacking, " It lacks "+p.Id+".")

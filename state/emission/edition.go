@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -71,9 +72,7 @@ func setEdition(x *rule.Tx, o *tx.SetEdition) *tx.Rejection {
 	return nil
 }
 
-func pageCell(x *rule.Tx, hash []byte) *rule.Cell {
-	return x.At(append(append(x.Key(), rangeEditionPage), hash...))
-}
+func pageKey(hash []byte) []byte { return append([]byte{rangeEditionPage}, hash...) }
 
 func addEditionPage(x *rule.Tx, o *tx.AddEditionPage) *tx.Rejection {
 	c, announced, _ := editionCount(x, o.Year)
@@ -82,10 +81,10 @@ func addEditionPage(x *rule.Tx, o *tx.AddEditionPage) *tx.Rejection {
 	if record == nil || record.Sha256 != nil || len(o.Page) == 0 || !bytes.Equal(record.PageSha256[record.PagesReceived], hash[:]) {
 		return rule.About(tx.PageNotExpected, "edition of "+rule.YearName(o.Year))
 	}
-	x.Set(pageCell(x, hash[:]), bytes.Clone(o.Page))
+	x.Set(x.At(pageKey(hash[:])), bytes.Clone(o.Page))
 	if record.PagesReceived++; int(record.PagesReceived) == len(record.PageSha256) {
 		content := joinPages(x, record)
-		e, err := edition.Decode(content)
+		e, err := edition.DecodeMetered(content, &x.Meter)
 		if err == nil && e.Content.Year != o.Year {
 			err = fmt.Errorf("the edition is for %d", e.Content.Year)
 		}
@@ -100,9 +99,10 @@ func addEditionPage(x *rule.Tx, o *tx.AddEditionPage) *tx.Rejection {
 	return nil
 }
 
+// joinPages is not charged, because most calls depend on the cache of compiled editions.
 func joinPages(x *rule.Tx, record *tx.Edition) (content []byte) {
 	for _, hash := range record.PageSha256 {
-		content = append(content, pageCell(x, hash).Value...)
+		content = append(content, x.Uncharged(pageKey(hash))...)
 	}
 	return content
 }
@@ -117,7 +117,9 @@ func EditionOf(x *rule.Tx, year tx.Year, number uint32) (*tx.Edition, []byte) {
 	if record == nil || record.Sha256 == nil {
 		return nil, nil
 	}
-	return record, joinPages(x, record)
+	content := joinPages(x, record)
+	x.Meter.Add(meter.ReadByte * meter.Work(len(content)))
+	return record, content
 }
 
 // compiled caches editions by the hash of their content, so it cannot answer differently from the store.
@@ -148,7 +150,7 @@ func newestEdition(x *rule.Tx, year tx.Year) (*edition.Edition, uint32, *tx.Reje
 		}
 		compiled.byHash[string(record.Sha256)] = e
 	}
-	return e, record.Number, nil
+	return e.Metered(&x.Meter), record.Number, nil
 }
 
 // rejection is the part of a refusal that may go into the log.

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"carbonledger/state/internal/meter"
 )
 
 // Value is a *big.Rat, a string, a bool, a Record or a []Record. A day is a string such as 2026-03-12. Numbers are
@@ -24,20 +26,24 @@ var ErrMissing = errors.New("a value is missing")
 
 // Eval evaluates the formula. The error is ErrMissing, or says why the formula failed without quoting any value.
 func (f *Formula) Eval(names Record, table Table) (Value, error) {
-	return scope{names, table}.eval(f.root)
+	return scope{names, Evaluator{Table: table}}.eval(f.root)
 }
 
 type scope struct {
 	names Record
-	table Table
+	Evaluator
 }
 
 func typeError(operator string) error { return fmt.Errorf("wrong type of value for %s", operator) }
 
 func (s scope) eval(n *node) (Value, error) {
+	s.Meter.Add(nodeWork)
 	v, err := s.compute(n)
 	if err != nil {
 		return nil, err
+	}
+	if text, ok := v.(string); ok {
+		s.Meter.Add(textByteWork * meter.Work(len(text)))
 	}
 	if number, ok := v.(*big.Rat); ok && !fits(number) {
 		return nil, errTooLarge
@@ -73,12 +79,14 @@ func (s scope) compute(n *node) (Value, error) {
 		if err != nil {
 			return nil, err
 		}
+		s.Meter.Add(compareWork)
 		return new(big.Rat).Neg(x[0]), nil
 	}
 	x, err := s.numbers(n.args, n.name)
 	if err != nil {
 		return nil, err
 	}
+	s.charge(x[0], x[1])
 	return arithmetic(n.name, x[0], x[1])
 }
 
@@ -139,10 +147,13 @@ func (s scope) numbers(args []*node, operator string) ([]*big.Rat, error) {
 }
 
 // order compares two values of one type. Truth values are only equal or unequal.
-func order(operator string, left, right Value) (int, error) {
+func (s scope) order(operator string, left, right Value) (int, error) {
 	switch a := left.(type) {
 	case *big.Rat:
 		if b, ok := right.(*big.Rat); ok {
+			if a.Sign() == b.Sign() && (!a.IsInt() || !b.IsInt()) {
+				s.Meter.Add(compareWork)
+			}
 			return compareNumbers(a, b), nil
 		}
 	case string:
@@ -170,7 +181,7 @@ func (s scope) compare(n *node) (Value, error) {
 		if err != nil {
 			return nil, err
 		}
-		sign, err := order(operator, left, right)
+		sign, err := s.order(operator, left, right)
 		if err != nil {
 			return nil, err
 		}
@@ -197,7 +208,7 @@ func (s scope) member(n *node) (Value, error) {
 		if err != nil {
 			return nil, err
 		}
-		sign, err := order("in", left, v)
+		sign, err := s.order("in", left, v)
 		if err != nil {
 			return nil, err
 		}
@@ -225,6 +236,7 @@ func (s scope) call(n *node) (Value, error) {
 			}
 		}
 		if n.name == "days" {
+			s.Meter.Add(fractionWork)
 			return days(args[0], args[1])
 		}
 		return s.factor(args)
@@ -233,6 +245,10 @@ func (s scope) call(n *node) (Value, error) {
 	if err != nil {
 		return nil, err
 	}
+	if n.name == "round" || n.name == "down" {
+		s.charge(x[0], x[len(x)-1])
+	}
+	s.Meter.Add(compareWork * meter.Work(len(x)))
 	return numeric(n.name, x)
 }
 
@@ -273,11 +289,11 @@ func (s scope) overList(n *node) (Value, error) {
 	}
 	sum := new(big.Rat)
 	for _, item := range items {
-		x, err := scope{item, s.table}.numbers(n.args[1:], n.name)
+		x, err := scope{item, s.Evaluator}.numbers(n.args[1:], n.name)
 		if err != nil {
 			return nil, err
 		}
-		if !fits(sum.Add(sum, x[0])) {
+		if s.charge(sum, x[0]); !fits(sum.Add(sum, x[0])) {
 			return nil, errTooLarge
 		}
 	}
@@ -290,12 +306,12 @@ func (s scope) factor(parts []Value) (Value, error) {
 		if text, ok := part.(string); ok {
 			id.WriteString(text)
 		} else if n, ok := part.(*big.Rat); ok && n.IsInt() && n.Sign() >= 0 {
-			id.WriteString(n.Num().String())
+			id.WriteString(s.Format(n))
 		} else {
 			return nil, typeError("table")
 		}
 	}
-	factor := s.table[id.String()]
+	factor := s.Table[id.String()]
 	if factor == nil {
 		return nil, errors.New("the table has no such factor")
 	}

@@ -17,13 +17,18 @@ type Step struct {
 // Run gives the step's name its value, and reports whether it did. The step is skipped if the name has a value, if
 // When is false or missing, or if Is is missing. Any other failure is an error.
 func (s Step) Run(names Record, table Table) (applied bool, err error) {
-	if names[s.Name] != nil {
+	return Evaluator{Table: table}.Run(s, names)
+}
+
+// Run is Step.Run.
+func (ev Evaluator) Run(s Step, names Record) (applied bool, err error) {
+	if ev.Meter.Add(nodeWork); names[s.Name] != nil {
 		return false, nil
 	}
-	applies, err := s.When.holds(names, table)
+	applies, err := s.When.holds(scope{names, ev})
 	if applies {
 		var v Value
-		if v, err = s.Is.Eval(names, table); err == nil {
+		if v, err = (scope{names, ev}).eval(s.Is.root); err == nil {
 			names[s.Name] = v
 			return true, nil
 		}
@@ -43,12 +48,17 @@ type Rule struct {
 // Check evaluates the rule. It is not run if When is false or either part is missing. It is broken if Holds is
 // false, and also on an error, so that a zero divisor cannot switch a check off.
 func (r Rule) Check(names Record, table Table) (ran, broken bool) {
-	holds, err := r.When.holds(names, table)
+	return Evaluator{Table: table}.Check(r, names)
+}
+
+// Check is Rule.Check.
+func (ev Evaluator) Check(r Rule, names Record) (ran, broken bool) {
+	holds, err := r.When.holds(scope{names, ev})
 	if err == nil && !holds {
 		return false, false
 	}
 	if err == nil {
-		holds, err = r.Holds.holds(names, table)
+		holds, err = r.Holds.holds(scope{names, ev})
 	}
 	if errors.Is(err, ErrMissing) {
 		return false, false
@@ -57,11 +67,11 @@ func (r Rule) Check(names Record, table Table) (ran, broken bool) {
 }
 
 // holds evaluates a condition. It is false on an error, and true if there is no condition.
-func (f *Formula) holds(names Record, table Table) (bool, error) {
+func (f *Formula) holds(s scope) (bool, error) {
 	if f == nil {
 		return true, nil
 	}
-	holds, err := scope{names, table}.truth(f.root, "a condition")
+	holds, err := s.truth(f.root, "a condition")
 	return holds && err == nil, err
 }
 
@@ -147,10 +157,16 @@ func (declared Names) check(n *node) error {
 // Substitute returns the formula for people to read: each name, and each call of count, total and table, is
 // replaced by its value. Whatever has no value stays as it is written.
 func (f *Formula) Substitute(names Record, table Table) string {
+	return Evaluator{Table: table}.Substitute(f, names)
+}
+
+// Substitute is Formula.Substitute.
+func (ev Evaluator) Substitute(f *Formula, names Record) string {
 	var out strings.Builder
-	s, done := scope{names, table}, 0
+	s, done := scope{names, ev}, 0
 	var walk func(n *node)
 	walk = func(n *node) {
+		ev.Meter.Add(nodeWork)
 		if n.kind != pathNode && (n.kind != callNode || !slices.Contains([]string{"has", "count", "total", "table"}, n.name)) {
 			for _, arg := range n.args {
 				walk(arg)
@@ -158,7 +174,7 @@ func (f *Formula) Substitute(names Record, table Table) string {
 			return
 		}
 		v, err := s.eval(n)
-		text := Format(v)
+		text := ev.Format(v)
 		if err != nil || text == "" || n.kind == callNode && n.name == "has" {
 			return
 		}

@@ -85,7 +85,7 @@ func (m *Methodology) checkYear(values formula.Record, trial bool) (zeroBecause 
 		if c.Holds == "" {
 			continue
 		}
-		switch ran, broken := m.conditions[i].Check(values, nil); {
+		switch ran, broken := m.evaluator.Check(m.conditions[i], values); {
 		case broken && !c.YearCountsZero:
 			return "", refuse(tx.ConditionNotMet, c.Name)
 		case broken && zeroBecause == "":
@@ -99,14 +99,14 @@ func (m *Methodology) checkYear(values formula.Record, trial bool) (zeroBecause 
 
 func (m *Methodology) runSteps(values formula.Record, out *tx.ComputedYear, explain bool) *tx.Rejection {
 	for i, s := range m.steps {
-		applied, err := s.Run(values, nil)
+		applied, err := m.evaluator.Run(s, values)
 		if err != nil {
 			return refuse(tx.FormulaFailed, s.Name)
 		}
 		if applied && explain {
 			out.Steps = append(out.Steps, tx.ComputedValue{
-				Name: s.Name, Value: formula.Format(values[s.Name]), Unit: m.terms.Steps[i].Unit,
-				Formula: s.Is.String(), Working: s.Is.Substitute(values, nil),
+				Name: s.Name, Value: m.evaluator.Format(values[s.Name]), Unit: m.terms.Steps[i].Unit,
+				Formula: s.Is.String(), Working: m.evaluator.Substitute(s.Is, values),
 			})
 		}
 	}

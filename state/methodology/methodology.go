@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
 )
 
@@ -25,7 +26,17 @@ type Methodology struct {
 	// conditions has a rule for each condition of the terms. Holds is nil where only the body attests it.
 	conditions []formula.Rule
 	steps      []formula.Step
+	evaluator  formula.Evaluator
 }
+
+// Prices of what the evaluator does not count. They are part of protocol version 3.
+const (
+	// inputWork is for declaring an input or giving it a value, and scanWork for passing one in a search.
+	inputWork meter.Work = 200
+	scanWork  meter.Work = 15
+)
+
+func (m *Methodology) charge(price meter.Work, n int) { m.evaluator.Meter.Add(price * meter.Work(n)) }
 
 func refuse(reason tx.Reason, subject string) *tx.Rejection {
 	return &tx.Rejection{Reason: reason, Subject: subject}
@@ -33,10 +44,15 @@ func refuse(reason tx.Reason, subject string) *tx.Rejection {
 
 // Compile checks the inputs, conditions and steps of a methodology.
 func Compile(terms *tx.PublishMethodology) (*Methodology, *tx.Rejection) {
+	return CompileMetered(terms, nil)
+}
+
+// CompileMetered is Compile with its work counted. The methodology goes on counting on work.
+func CompileMetered(terms *tx.PublishMethodology, work *meter.Meter) (*Methodology, *tx.Rejection) {
 	if len(terms.Inputs) > maxInputs || len(terms.Conditions) > maxConditions || len(terms.Steps) > maxSteps {
 		return nil, refuse(tx.BadMethodology, "at most 64 inputs, 32 conditions and 64 steps")
 	}
-	m := &Methodology{terms: terms}
+	m := &Methodology{terms: terms, evaluator: formula.Evaluator{Meter: work}}
 	names, n := m.declareInputs()
 	if n != nil {
 		return nil, n
@@ -44,6 +60,7 @@ func Compile(terms *tx.PublishMethodology) (*Methodology, *tx.Rejection) {
 	for _, c := range terms.Conditions {
 		var r formula.Rule
 		if c.Holds != "" {
+			m.evaluator.Compiling(c.Holds)
 			var err error
 			if r, err = names.Rule("", c.Holds); err != nil {
 				return nil, refuse(tx.BadFormula, c.Name)
@@ -59,6 +76,7 @@ func Compile(terms *tx.PublishMethodology) (*Methodology, *tx.Rejection) {
 		if _, taken := names[s.Name]; taken || !formula.IsName(s.Name) {
 			return nil, refuse(tx.BadMethodology, "step "+s.Name)
 		}
+		m.evaluator.Compiling(s.Formula)
 		step, err := names.Step(s.Name, "", s.Formula)
 		if err != nil {
 			return nil, refuse(tx.BadFormula, s.Name)
@@ -80,6 +98,10 @@ func (m *Methodology) declareInputs() (formula.Names, *tx.Rejection) {
 	names := formula.Names{}
 	for i := range m.terms.Inputs {
 		in := &m.terms.Inputs[i]
+		m.charge(inputWork, 1)
+		if in.Value != "" {
+			m.evaluator.Parsing(in.Value)
+		}
 		scope := names
 		if in.List != "" {
 			if _, taken := names[in.List]; !taken && formula.IsName(in.List) {
@@ -137,7 +159,7 @@ func (m *Methodology) CheckProject(facts []tx.MonitoredValue) *tx.Rejection {
 		if c.Holds == "" || c.YearCountsZero {
 			continue
 		}
-		if _, broken := m.conditions[i].Check(values, nil); broken {
+		if _, broken := m.evaluator.Check(m.conditions[i], values); broken {
 			return refuse(tx.ConditionNotMet, c.Name)
 		}
 	}

@@ -13,6 +13,7 @@ func (m *Methodology) constants() formula.Record {
 	values := formula.Record{}
 	for _, in := range m.terms.Inputs {
 		if in.Source == tx.ConstantInput {
+			m.evaluator.Parsing(in.Value)
 			values[in.Name], _ = formula.ParseNumber(in.Value)
 		}
 	}
@@ -22,6 +23,8 @@ func (m *Methodology) constants() formula.Record {
 // file adds filed values to a record. Each must be new, and an input of the list with one of the sources.
 func (m *Methodology) file(into formula.Record, list string, filed []tx.MonitoredValue, sources ...tx.InputSource) *tx.Rejection {
 	for _, v := range filed {
+		m.charge(scanWork, len(m.terms.Inputs))
+		m.evaluator.Parsing(v.Value)
 		in := m.input(list, v.Name)
 		if _, repeated := into[v.Name]; repeated || in == nil || !slices.Contains(sources, in.Source) {
 			return refuse(tx.BadValue, v.Name)
@@ -49,6 +52,7 @@ func parseValue(kind tx.InputType, text string) (formula.Value, bool) {
 // complete sets the optional numbers of a record that are absent to 0. It returns the first required input that is
 // absent, or "".
 func (m *Methodology) complete(values formula.Record, list string) (missing string) {
+	m.charge(inputWork, len(m.terms.Inputs))
 	for _, in := range m.terms.Inputs {
 		_, present := values[in.Name]
 		switch {
@@ -90,8 +94,8 @@ func (m *Methodology) fileItems(into formula.Record, items []tx.MonitoredItem) *
 func (m *Methodology) shown(values formula.Record) (all []tx.ComputedValue) {
 	for _, in := range m.terms.Inputs {
 		add := func(name string, value formula.Value) {
-			if value != nil {
-				all = append(all, tx.ComputedValue{Name: name, Value: formula.Format(value), Unit: in.Unit, Source: in.Source})
+			if m.charge(2*inputWork, 1); value != nil {
+				all = append(all, tx.ComputedValue{Name: name, Value: m.evaluator.Format(value), Unit: in.Unit, Source: in.Source})
 			}
 		}
 		if in.List == "" {

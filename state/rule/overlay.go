@@ -167,6 +167,9 @@ func (o *Overlay) At(key []byte) *Cell {
 	return c
 }
 
+// Uncharged is the value of a record without the charge of At. It is for filling a cache, which must not affect the count.
+func (o *Overlay) Uncharged(key []byte) []byte { return o.at(key).Value }
+
 // at is At without the charge, for a caller that has a cache and charges the same with and without it.
 func (o *Overlay) at(key []byte) *Cell {
 	if c, ok := o.cells[string(key)]; ok {
