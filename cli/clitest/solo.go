@@ -17,6 +17,7 @@ import (
 
 	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
+	"carbonledger/internal/carry"
 	"carbonledger/node/api"
 	"carbonledger/node/readlog"
 	"carbonledger/state"
@@ -108,6 +109,18 @@ func (s *Solo) Submit(_ context.Context, raws [][]byte) ([]tx.Receipt, error) {
 	if s.Refused != nil {
 		return nil, s.Refused
 	}
+	receipts, err := carry.Blocks(raws, s.block)
+	if err != nil {
+		return nil, err
+	}
+	s.Submits++
+	if s.Lost != nil {
+		return nil, s.Lost
+	}
+	return receipts, nil
+}
+
+func (s *Solo) block(raws [][]byte) ([]tx.Receipt, error) {
 	head := s.Ledger.Head()
 	b := tx.Block{Proposer: "wuhan-1", Stamp: head.Time, AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: raws}
 	encoded, err := b.Marshal()
@@ -118,10 +131,6 @@ func (s *Solo) Submit(_ context.Context, raws [][]byte) ([]tx.Receipt, error) {
 	applied, err := s.Ledger.Apply([]state.Entry{{Index: s.index, Block: encoded}})
 	if err != nil {
 		return nil, err
-	}
-	s.Submits++
-	if s.Lost != nil {
-		return nil, s.Lost
 	}
 	return applied[0].Receipts, nil
 }

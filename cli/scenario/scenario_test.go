@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/carry"
 	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -48,15 +49,9 @@ func founding(t *testing.T, p *Plan) tx.Founding {
 // submit applies a step, all of which is accepted.
 func submit(t *testing.T, ledger *state.Ledger, s *Step) {
 	t.Helper()
-	for _, block := range blocks(t, s.Transactions) {
-		applied, err := ledger.Apply([]state.Entry{{Index: ledger.AppliedIndex() + 1, Block: block}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for i := range applied[0].Receipts {
-			if r := applied[0].Receipts[i].Rejection(); r != nil {
-				t.Fatalf("%s %s: %s of %s: %v", s.Day, s.What, applied[0].Receipts[i].Reference, applied[0].Receipts[i].Party, r)
-			}
+	for _, r := range execute(t, ledger, s.Transactions) {
+		if no := r.Rejection(); no != nil {
+			t.Fatalf("%s %s: %s of %s: %v", s.Day, s.What, r.Reference, r.Party, no)
 		}
 	}
 }
@@ -83,25 +78,34 @@ func play(t *testing.T, p *Plan) (all []*Answers, ledger *state.Ledger) {
 	return append(all, ask(t, ledger, p.File)), ledger
 }
 
-// blocks packs transactions into blocks of a size that a leader would take.
-func blocks(t *testing.T, raws [][]byte) (all [][]byte) {
+// execute applies transactions in blocks that a leader could propose.
+func execute(t *testing.T, ledger *state.Ledger, raws [][]byte) []tx.Receipt {
 	t.Helper()
-	b, size := tx.Block{AppliedHash: make([]byte, 32)}, 0
-	flush := func() {
-		raw, err := b.Marshal()
+	if len(raws) == 0 {
+		return nil
+	}
+	receipts, err := carry.Blocks(raws, func(raws [][]byte) ([]tx.Receipt, error) {
+		b, size := tx.Block{AppliedHash: make([]byte, 32)}, 0
+		for _, raw := range raws {
+			if size += len(raw); size > 400_000 {
+				break
+			}
+			b.Transactions = append(b.Transactions, raw)
+		}
+		block, err := b.Marshal()
 		if err != nil {
-			t.Fatal(err)
+			return nil, err
 		}
-		all, b.Transactions, size = append(all, raw), nil, 0
-	}
-	for _, raw := range raws {
-		if size+len(raw) > 400_000 {
-			flush()
+		applied, err := ledger.Apply([]state.Entry{{Index: ledger.AppliedIndex() + 1, Block: block}})
+		if err != nil {
+			return nil, err
 		}
-		b.Transactions, size = append(b.Transactions, raw), size+len(raw)
+		return applied[0].Receipts, nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	flush()
-	return all
+	return receipts
 }
 
 func ask(t *testing.T, ledger *state.Ledger, f *File) *Answers {

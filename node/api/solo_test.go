@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"carbonledger/internal/carry"
 	"carbonledger/node/readlog"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -164,7 +165,7 @@ func (s *solo) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) 
 			return nil, fmt.Errorf("transaction %d: %w", i, err)
 		}
 	}
-	receipts, err := s.block(raws)
+	receipts, err := carry.Blocks(raws, s.block)
 	if err != nil {
 		return nil, err
 	}
