@@ -39,7 +39,11 @@ func (l *Ledger) Rehearse(drill *tx.Founding) (err error) {
 		x.PutParty(&p)
 	}
 	// The witnesses are the register's: the drill asks none.
-	x.Set(x.At(rule.KeyOf1(x.Key(), rule.RangeParameter, parameterWitnesses)), []byte{})
+	forget := func(key, _ []byte) bool { x.Set(x.At(key), []byte{}); return true }
+	forget(rule.KeyOf1(nil, rule.RangeParameter, parameterWitnesses), nil)
+	if err := scan(l.db, rule.KeyOf2(nil, rule.RangeParameter, parameterWitnesses, ""), forget); err != nil {
+		return fmt.Errorf("state: read the earlier witnesses: %w", err)
+	}
 	b := l.db.NewBatch()
 	writes := x.Written()
 	x.HistorySize = l.now.history

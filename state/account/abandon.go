@@ -1,6 +1,7 @@
 package account
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"slices"
 
@@ -22,8 +23,8 @@ var abandonRules = []*rule.Rule{
 parameters stay, and so does the log. The ledger stays closed for business until another
 "opening bring-forward" is complete. The ministry cosigns. A completed opening is final.
 
-One transaction removes up to 200,000 records. If "status" then shows 2 missing pages
-instead of 1, records remain: run the command again.`,
+While "status" shows 2 missing pages instead of 1, records remain. From protocol version 3
+on, the ledger removes them by itself. On version 2, run the command again.`,
 			Example: "--document REG-2025-3 --cosign registry-2.key --cosign ministry.key --cosign ministry-2.key",
 			By:      "registry",
 		},
@@ -44,8 +45,29 @@ var openedRecords = []string{
 	"trader of a year", "volume", "year totals", "market",
 }
 
-// maxRemoved bounds the work of one AbandonOpening. A national register's position has about half as many records.
-const maxRemoved = 200_000
+// These bound the records that are removed at once. A national register's position has about 100,000.
+const (
+	maxRemovedInVersion2 = 200_000
+	maxRemoved           = 800
+)
+
+// abandonTimer removes the rest of an abandoned opening, a part in each block.
+var abandonTimer = &rule.Timer{
+	Since: 3,
+	Next: func(x *rule.Tx) tx.Instant {
+		if x.Facts.PagesMissing == 2 && bytes.Equal(x.At([]byte{rangeOpening}).Value, placeholder(3)) {
+			return x.Facts.Time
+		}
+		return rule.Never
+	},
+	Run: func(x *rule.Tx) []tx.WorkStep {
+		if x.Meter.PartDone() {
+			return nil
+		}
+		removeOpened(x, maxRemoved)
+		return []tx.WorkStep{{Kind: tx.WorkRemoveOpening, Day: x.Today()}}
+	},
+}
 
 func abandonOpening(x *rule.Tx, o *tx.AbandonOpening) *tx.Rejection {
 	if n := x.AgreesByRole(tx.Ministry, "AbandonOpening"); n != nil {
@@ -61,9 +83,18 @@ func abandonOpening(x *rule.Tx, o *tx.AbandonOpening) *tx.Rejection {
 		return rule.About(tx.NothingChanged, "no unfinished opening")
 	}
 	// Past this point the opening is abandoned.
-	left := maxRemoved
+	if x.Version < abandonTimer.Since {
+		removeOpened(x, maxRemovedInVersion2)
+	} else {
+		removeOpened(x, maxRemoved)
+	}
+	return nil
+}
+
+// removeOpened removes up to so many of the records that pages wrote.
+func removeOpened(x *rule.Tx, left int) {
 	for _, r := range rule.Records() {
-		if slices.Contains(openedRecords, r.Name) {
+		if left > 0 && slices.Contains(openedRecords, r.Name) {
 			left -= x.RemoveAll(r.Range, left)
 		}
 	}
@@ -73,7 +104,10 @@ func abandonOpening(x *rule.Tx, o *tx.AbandonOpening) *tx.Rejection {
 	if left == 0 {
 		pages, missing = 3, 2
 	}
-	x.SetMessage(x.At([]byte{rangeOpening}), &tx.BringForward{PageSha256: slices.Repeat([][]byte{make([]byte, sha256.Size)}, pages)})
+	x.Set(x.At([]byte{rangeOpening}), placeholder(pages))
 	x.Facts.PagesMissing = missing
-	return nil
+}
+
+func placeholder(pages int) []byte {
+	return rule.Encode(nil, &tx.BringForward{PageSha256: slices.Repeat([][]byte{make([]byte, sha256.Size)}, pages)})
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"strconv"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -128,11 +129,23 @@ func bringForwardPage(x *rule.Tx, o *tx.BringForwardPage) *tx.Rejection {
 	if !ok {
 		return rule.About(tx.BadOpening, "page "+strconv.Itoa(next))
 	}
-	if n := x.OpenPage(&opening, page); n != nil {
+	if x.Op > 0 {
+		return bookPage(x, &opening, page)
+	}
+	// The ministry has signed the page's hash, so it cannot be split. A page that begins its transaction is charged in
+	// full but never cut off. Its size bounds its work, and no business waits behind it.
+	var n *tx.Rejection
+	x.Meter.Within(meter.Unlimited, func() { n = bookPage(x, &opening, page) })
+	return n
+}
+
+// bookPage books the rows of a page, and compares the totals after the last one.
+func bookPage(x *rule.Tx, opening *tx.BringForward, page *tx.OpeningPage) *tx.Rejection {
+	if n := x.OpenPage(opening, page); n != nil {
 		return n
 	}
 	if x.Facts.PagesMissing--; x.Facts.PagesMissing > 0 {
 		return nil
 	}
-	return x.Opened(&opening)
+	return x.Opened(opening)
 }

@@ -12,4 +12,5 @@ import (
 var Subject = rule.Subject{
 	Rules:   slices.Concat(openingRules, abandonRules, changeAccountRules, mergeRules, closeAccountRules),
 	Records: openingRecords,
+	Timer:   abandonTimer,
 }

@@ -3,6 +3,7 @@ package ccer
 import (
 	"fmt"
 
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -61,7 +62,8 @@ func commentFile(x *rule.Tx, o *tx.CommentFile) *tx.Rejection {
 	if n := needHash(o.CommentSha256, "comment"); n != nil {
 		return n
 	}
-	if last := commentsUntil(x, f); x.Today() > last {
+	last := commentsUntil(x, f)
+	if x.Today() > last {
 		return rule.Counted(tx.CommentsClosed, f.Name(), last, x.Today())
 	}
 	author := x.Asker.Id
@@ -70,6 +72,8 @@ func commentFile(x *rule.Tx, o *tx.CommentFile) *tx.Rejection {
 		author = ""
 	} else if count.Number() == maxComments {
 		return rule.Counted(tx.TooMany, "comments", maxComments, maxComments+1)
+	} else if n := places.Comments.Take(x, last); n != nil { // it lapses, so an owner's silence holds no place
+		return n
 	}
 	// Past this point the comment is recorded.
 	f.Comments, f.Unanswered = f.Comments+1, f.Unanswered+1

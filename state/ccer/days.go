@@ -1,6 +1,7 @@
 package ccer
 
 import (
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -31,7 +32,14 @@ func extended(x *rule.Tx, deadline tx.Day) tx.Day { return x.Extended(parameterE
 
 // commentsUntil is the last day for comments on a file.
 func commentsUntil(x *rule.Tx, f *tx.ProjectFile) tx.Day {
-	return extended(x, lastCommentDay(x.Chain, f.Published, f.CommentDays))
+	last := lastCommentDay(x.Chain, f.Published, f.CommentDays)
+	chargeDays(x, f.Published, last)
+	return extended(x, last)
+}
+
+// chargeDays charges for counting through the calendar day by day.
+func chargeDays(x *rule.Tx, from, until tx.Day) {
+	x.Meter.Add(meter.CalendarStep * meter.Work(max(0, until.Start()-from.Start())/rule.DayLength))
 }
 
 // tradingDaysAfter returns the nth trading day after a day.

@@ -3,6 +3,7 @@ package ccer
 import (
 	"slices"
 
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -109,6 +110,7 @@ func abandon(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, state tx.FileState) {
 		closeProject(x, p, "")
 		return
 	}
+	places.Reports.Free(x, p.Owner, places.Forever)
 	p.Periods = slices.DeleteFunc(p.Periods, func(period tx.ProjectPeriod) bool { return period.Report == f.Report })
 	putProject(x, p)
 }
@@ -176,13 +178,16 @@ func validate(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, facts []tx.Monitored
 // verify records a positive opinion on a report.
 func verify(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, attested []tx.MonitoredYear) (n *tx.Rejection) {
 	c, values := valuesAt(x, f)
-	if len(attested) > 0 {
-		values.Years = attested
-	}
 	if values.GridFactors, n = currentGridFactors(x, p, f); n != nil {
 		return n
 	}
-	years, n := compute(x, p, f, values, false)
+	var years []tx.ComputedYear
+	if len(attested) > 0 {
+		values.Years = attested
+		years, n = computeFiled(x, p, f, values)
+	} else {
+		years, n = compute(x, p, f, values, false)
+	}
 	if n != nil {
 		return n
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -126,6 +127,13 @@ func publishProject(x *rule.Tx, o *tx.PublishProject) *tx.Rejection {
 	if number > tx.MaxProjectNumber {
 		return rule.Counted(tx.TooMany, "projects", tx.MaxProjectNumber, number)
 	}
+	if n := places.Projects.Take(x, places.Forever); n != nil {
+		return n
+	}
+	// This place is never freed: a withdrawn project keeps its number, and stays on the public site.
+	if n := places.ProjectsYearly.Take(x, tx.Day(x.Today().Year())*10000+12_31); n != nil {
+		return n
+	}
 	// Past this point the project is published.
 	x.SetNumber(count, int64(number))
 	x.SetNumber(facility, int64(number))
@@ -163,10 +171,21 @@ func endProject(x *rule.Tx, o *tx.EndProject) *tx.Rejection {
 func closeProject(x *rule.Tx, p *tx.Project, document string) {
 	if p.Registered == 0 {
 		x.SetNumber(facilityAt(x, p.Design.Facility), 0)
+		places.Projects.Free(x, p.Owner, places.Forever)
 	}
+	freeOpenReports(x, p)
 	p.Ended, p.EndDocument = x.Today(), document
 	countProjects(x, p.Owner, -1)
 	putProject(x, p)
+}
+
+// freeOpenReports frees the places of the reports that can go no further when their project ends.
+func freeOpenReports(x *rule.Tx, p *tx.Project) {
+	for _, period := range p.Periods {
+		if _, f := fileAt(x, p.Number, period.Report); f.State != tx.FileRegistered {
+			places.Reports.Free(x, p.Owner, places.Forever)
+		}
+	}
 }
 
 // CheckNoProjects refuses to close or merge an account that has a live project or owes compensation.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/methodology"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -59,8 +61,11 @@ func publishReport(x *rule.Tx, o *tx.PublishReport) *tx.Rejection {
 	f := newFile(x, o.Project, p.Reports+1, o.Body, o.ReportSha256)
 	f.From, f.Until = o.From, o.Until
 	values := &tx.FileValues{Years: o.Years}
-	years, n := compute(x, p, f, values, false)
+	years, n := computeFiled(x, p, f, values)
 	if n != nil {
+		return n
+	}
+	if n := places.Reports.Take(x, places.Forever); n != nil {
 		return n
 	}
 	// Past this point the report is published.
@@ -104,6 +109,18 @@ func currentGridFactors(x *rule.Tx, p *tx.Project, f *tx.ProjectFile) (all []tx.
 		all = append(all, *factor)
 	}
 	return all, nil
+}
+
+// computeFiled is compute for newly filed values. The body and the registry repeat the computation with more checks
+// and signatures, so from version 3 on it may take only half of a transaction's work.
+func computeFiled(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, v *tx.FileValues) ([]tx.ComputedYear, *tx.Rejection) {
+	const most = meter.PerTransaction / 2
+	before := x.Meter.Used()
+	years, n := compute(x, p, f, v, false)
+	if used := x.Meter.Used() - before; n == nil && x.Version >= 3 && used > most {
+		return nil, rule.Counted(tx.WorkLimit, "computing one report: shorten its period", most.Units(), used.Units())
+	}
+	return years, n
 }
 
 // compute computes every year of a report. Until the values hold grid factors, today's count.

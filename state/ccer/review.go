@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -102,6 +103,7 @@ func register(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, values *tx.FileValue
 			return n
 		}
 		p.Registered = x.Today()
+		places.Projects.Free(x, p.Owner, places.Forever)
 		putProject(x, p)
 		return nil
 	}
@@ -133,6 +135,7 @@ func register(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, values *tx.FileValue
 		issue(x, p, f, &years[i], o.Document)
 	}
 	markCredited(x, terms, f)
+	places.Reports.Free(x, p.Owner, places.Forever)
 	p.Issued += f.Tonnes
 	putProject(x, p)
 	return nil

@@ -127,7 +127,8 @@ func checkTurn(x *rule.Tx, party string, opposite tx.Day) *tx.Rejection {
 	if opposite == 0 {
 		return nil
 	}
-	if from := tradingDaysAfter(x.Chain, opposite, x.WholeOn(parameterTurnDays, x.Today())); x.Today() < from {
+	from := tradingDaysAfter(x.Chain, opposite, x.WholeOn(parameterTurnDays, x.Today()))
+	if chargeDays(x, opposite, from); x.Today() < from {
 		return rule.Counted(tx.TurnTooSoon, party, from, x.Today())
 	}
 	return nil

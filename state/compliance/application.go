@@ -2,6 +2,7 @@ package compliance
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -72,14 +73,18 @@ func checkApplication(x *rule.Tx, number string) *tx.Rejection {
 }
 
 // putApplication records an application of the asker; its units are pending until
-// it is decided.
-func putApplication(x *rule.Tx, a *tx.Application) {
+// it is decided. It refuses if too many of the asker's applications wait.
+func putApplication(x *rule.Tx, a *tx.Application) *tx.Rejection {
+	if n := places.Applications.Take(x, places.Forever); n != nil {
+		return n
+	}
 	a.Applicant, a.State, a.Submitted = x.Asker.Id, tx.ApplicationSubmitted, x.Facts.Day()
 	if a.Kind != tx.OffsetApplication {
 		book.Shift(x, a.Applicant, a.Instrument, book.RegistryAvailable, book.Pending, a.Tonnes)
 	}
 	c, _ := application(x, a.Applicant, a.Application)
 	x.SetMessage(c, a)
+	return nil
 }
 
 // decideApplication approves or refuses (plan 国环规气候〔2024〕1号, annexes 5 and 6;
@@ -147,6 +152,7 @@ func withdrawApplication(x *rule.Tx, o *tx.WithdrawApplication) *tx.Rejection {
 
 // finish carries an approved application out, and returns the units of another.
 func finish(x *rule.Tx, a *tx.Application) {
+	places.Applications.Free(x, a.Applicant, places.Forever)
 	approved := a.State == tx.ApplicationApproved
 	switch a.Kind {
 	case tx.OffsetApplication: // has no units of the registry

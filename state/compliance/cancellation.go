@@ -25,7 +25,7 @@ The registry decides. Cancellations are published with their purpose.`,
 		Promise: "Applies to cancel registry-available units for the public benefit; the registry decides. Published.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadPurpose, tx.BadApplication, tx.ApplicationExists, tx.AccountRestricted,
-			tx.ReceivableOutstanding, tx.InsufficientHolding,
+			tx.ReceivableOutstanding, tx.InsufficientHolding, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetCancelVoluntarily, cancelVoluntarily),
 	},
@@ -49,11 +49,10 @@ func cancelVoluntarily(x *rule.Tx, o *tx.CancelVoluntarily) *tx.Rejection {
 	if _, h := book.HoldingOf(x, x.Asker.Id, o.Instrument); h.Of[book.RegistryAvailable] < o.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+x.Asker.Id, h.Of[book.RegistryAvailable], o.Tonnes)
 	}
-	// Past this point the application is submitted.
-	putApplication(x, &tx.Application{
+	// Past this point only the limit of open applications can refuse.
+	return putApplication(x, &tx.Application{
 		Application: o.Application, Kind: tx.CancellationApplication, Instrument: o.Instrument, Tonnes: o.Tonnes, Purpose: o.Purpose,
 	})
-	return nil
 }
 
 // finishCancellation takes approved units out of the supply for ever; the pending

@@ -30,6 +30,7 @@ decides.`,
 		Reasons: []tx.Reason{
 			tx.CarryOverNotOpen, tx.UnknownInstrument, tx.AmountNotPositive, tx.VintageNotCarried, tx.CarryOverTooLate, tx.BadApplication,
 			tx.ApplicationExists, tx.AccountRestricted, tx.ReceivableOutstanding, tx.ObligationNotInTime, tx.CarryOverOverMaximum, tx.InsufficientHolding,
+			tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetApplyCarryOver, applyCarryOver),
 	},
@@ -117,12 +118,16 @@ func mostCarried(base tx.Tonnes, rate rule.Share, sold, bought tx.Tonnes) tx.Ton
 // CarryStanding is how much an entity may carry over, and why.
 func CarryStanding(x *rule.Tx, entity string) tx.CarryOverStanding {
 	r := carryRulesOf(x)
+	if x.Version >= 3 { // a parameter can name any year, and each costs a read
+		r.since, r.duties = max(r.since, rule.FirstYear), max(r.duties, rule.FirstYear)
+	}
+	last := min(r.year, x.Today().Year()+1)
 	s := tx.CarryOverStanding{Entity: entity, Applied: tx.Tonnes(CarriedOver(x, entity).Number())}
 	for _, i := range x.Chain.Instruments {
 		if i.Vintage >= r.year {
 			continue
 		}
-		for year := r.since; year <= r.year; year++ {
+		for year := r.since; year <= last; year++ {
 			_, sold, bought := book.SalesOf(x, year, entity, i.Code)
 			s.Sold, s.Bought = book.Capped(s.Sold, sold), book.Capped(s.Bought, bought)
 		}
@@ -131,7 +136,7 @@ func CarryStanding(x *rule.Tx, entity string) tx.CarryOverStanding {
 	}
 	s.NetSales = max(0, s.Sold-s.Bought)
 	s.Maximum = mostCarried(carryBase(x, entity), r.rate, s.Sold, s.Bought)
-	s.Missed = missedDuty(x, entity, r.duties, r.year-1)
+	s.Missed = missedDuty(x, entity, r.duties, last-1)
 	return s
 }
 
@@ -203,7 +208,7 @@ func applyCarryOver(x *rule.Tx, o *tx.ApplyCarryOver) *tx.Rejection {
 	if _, h := book.HoldingOf(x, x.Asker.Id, o.Instrument); h.Of[book.RegistryAvailable] < o.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+x.Asker.Id, h.Of[book.RegistryAvailable], o.Tonnes)
 	}
-	// Past this point the application is submitted.
+	// Past this point only the limit of open applications can refuse.
 	book.Add(x, CarriedOver(x, x.Asker.Id), int64(o.Tonnes))
 	a := tx.Application{Application: o.Application, Kind: tx.CarryOverApplication, Instrument: o.Instrument, Tonnes: o.Tonnes, Year: r.year}
 	if today > r.until {
@@ -211,8 +216,7 @@ func applyCarryOver(x *rule.Tx, o *tx.ApplyCarryOver) *tx.Rejection {
 		x.SetMessage(freezeCell, &freeze)
 		a.Freeze = o.Freeze
 	}
-	putApplication(x, &a)
-	return nil
+	return putApplication(x, &a)
 }
 
 // inTime refuses applications after the last day, but for units that a court had frozen on that day

@@ -176,11 +176,17 @@ func dueOf(x *rule.Tx, year tx.Year, e rule.Account) (*rule.Cell, tx.Obligation,
 }
 
 // Pays says whether units of a vintage may be surrendered for a year's obligations.
-func Pays(x *rule.Tx, vintage, year tx.Year) bool {
+func Pays(x *rule.Tx, vintage, year tx.Year) bool { return pays(payable(x), vintage, year) }
+
+func payable(x *rule.Tx) []rule.Payable {
 	table, ok := rule.ParsePayable(x.Parameter(parameterVintages, x.Today()))
 	if !ok {
 		panic("state: the table of vintages does not parse")
 	}
+	return table
+}
+
+func pays(table []rule.Payable, vintage, year tx.Year) bool {
 	return slices.ContainsFunc(table, func(p rule.Payable) bool {
 		last := p.Last
 		if last == 0 {

@@ -93,8 +93,9 @@ func forceSurrender(x *rule.Tx, o *tx.ForceSurrender) *tx.Rejection {
 // forced surrender takes them.
 func usable(x *rule.Tx, year tx.Year) []string {
 	var all []tx.Instrument
+	table := payable(x)
 	for _, i := range x.Chain.Instruments {
-		if Pays(x, i.Vintage, year) {
+		if pays(table, i.Vintage, year) {
 			all = append(all, i)
 		}
 	}

@@ -26,7 +26,7 @@ province decides. On approval they are cancelled and counted; on refusal they ar
 		Promise: "Applies to cover an obligation with CCER: in sum at most the share offset.share of what is due, rounded down. The province decides; only then they are cancelled, and count.",
 		Reasons: []tx.Reason{
 			tx.UnknownBatch, tx.AmountNotPositive, tx.BadApplication, tx.ApplicationExists, tx.NoObligation, tx.ReductionTooOld, tx.OffsetOverLimit,
-			tx.SurrenderOverDue, tx.InsufficientHolding, tx.CompensationOwed,
+			tx.SurrenderOverDue, tx.InsufficientHolding, tx.CompensationOwed, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetOffset, offset),
 	},
@@ -80,14 +80,13 @@ func offset(x *rule.Tx, o *tx.Offset) *tx.Rejection {
 	if n := book.CheckNoCompensation(x, x.Asker.Id); n != nil {
 		return n
 	}
-	// Past this point the application is submitted, and its units wait with it.
+	// Past this point only the limit of open applications can refuse.
 	book.ChangeReduction(x, x.Asker.Id, o.Batch, -tonnes)
 	obligation.OffsetSubmitted += tonnes
 	submit(x, c, &obligation, tonnes)
-	putApplication(x, &tx.Application{
+	return putApplication(x, &tx.Application{
 		Application: o.Application, Kind: tx.OffsetApplication, Batch: o.Batch, Tonnes: tonnes, Beneficiary: x.Asker.Id, Year: o.Year,
 	})
-	return nil
 }
 
 // finishOffset cancels the units and counts them, or returns them.

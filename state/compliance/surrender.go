@@ -26,7 +26,7 @@ obligation.vintages says which vintages cover which year. What is overdue can be
 		Promise: "Applies to surrender registry-available units, pending until the province decides; after the deadline too. obligation.vintages says which vintages pay.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadApplication, tx.ApplicationExists, tx.NoObligation, tx.VintageNotUsable,
-			tx.SurrenderOverDue, tx.InsufficientHolding,
+			tx.SurrenderOverDue, tx.InsufficientHolding, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetSurrender, surrender),
 	},
@@ -48,7 +48,7 @@ obligation.vintages says which vintages cover which year. What is overdue can be
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadApplication, tx.ApplicationExists, tx.SameParty, tx.UnknownCounterparty,
 			tx.AccountRestricted, tx.ReceivableOutstanding, tx.NoObligation, tx.VintageNotUsable, tx.SurrenderOverDue,
-			tx.InsufficientHolding,
+			tx.InsufficientHolding, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetSurrenderOnBehalf, surrenderOnBehalf),
 	},
@@ -111,10 +111,9 @@ func submitSurrender(x *rule.Tx, e *rule.Account, i *tx.Instrument, a *tx.Applic
 	if _, h := book.HoldingOf(x, x.Asker.Id, a.Instrument); h.Of[book.RegistryAvailable] < a.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, a.Instrument+" of "+x.Asker.Id, h.Of[book.RegistryAvailable], a.Tonnes)
 	}
-	// Past this point the application is submitted.
+	// Past this point only the limit of open applications can refuse.
 	submit(x, c, &obligation, a.Tonnes)
-	putApplication(x, a)
-	return nil
+	return putApplication(x, a)
 }
 
 // submit counts an application for an obligation.

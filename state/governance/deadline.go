@@ -21,6 +21,9 @@ func setLastDay(x *rule.Tx, p *rule.Parameter, o tx.SetParameter) *tx.Rejection 
 	if day < o.From && day < dayIn(x.Parameter(o.Name, o.From)) {
 		return rule.Counted(tx.DateInPast, o.Name, o.From, day)
 	}
+	if n := checkScheduled(x, &o); n != nil {
+		return n
+	}
 	// Past this point the deadline is set.
 	x.PutParameter(&o)
 	// A value that was scheduled before must not take the extension back when its day comes.

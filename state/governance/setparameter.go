@@ -35,6 +35,7 @@ DAY is the original last day. The last two need protocol version 3.`,
 			"and a closed year keeps its deadline.",
 		Reasons: []tx.Reason{
 			tx.BadParameterValue, tx.UnknownParameter, tx.WrongRole, tx.DateInPast, tx.DayOpen, tx.TooFewPersons, tx.YearClosed,
+			tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetSetParameter, setParameter),
 	},
@@ -63,8 +64,35 @@ func setParameter(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 	if n := CheckSites(x, o); n != nil {
 		return n
 	}
+	if n := checkScheduled(x, o); n != nil {
+		return n
+	}
 	// Past this point the parameter is set.
 	x.PutParameter(o)
+	return nil
+}
+
+// maxScheduled bounds the values of a parameter for days to come, from version 3 on. Each use of it reads them all.
+const maxScheduled = 32
+
+// checkScheduled refuses one more value for a later day. A value can always be replaced, or set from tomorrow, so
+// that values for the far future never block a parameter.
+func checkScheduled(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
+	if x.Version < 3 || o.From <= x.Today().Next() {
+		return nil
+	}
+	scheduled := 0
+	for _, v := range rule.DecodeParameters(x.At(rule.KeyOf1(x.Key(), rule.RangeParameter, o.Name)).Value) {
+		if v.From == o.From {
+			return nil
+		}
+		if v.From > x.Today() {
+			scheduled++
+		}
+	}
+	if scheduled >= maxScheduled {
+		return rule.Counted(tx.TooMany, "future values of "+o.Name, maxScheduled, scheduled+1)
+	}
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -18,7 +19,7 @@ var validatorRules = []*rule.Rule{
 		Source:      "design: membership is ledger data",
 		Promise:     "Admits a validator or changes it.",
 		Reasons: []tx.Reason{
-			tx.BadValidator, tx.LastVoter,
+			tx.BadValidator, tx.LastVoter, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetSetValidator, setValidator),
 	},
@@ -38,6 +39,9 @@ var validatorRules = []*rule.Rule{
 }
 
 const MaxAddress = 200
+
+// maxValidators bounds the list, which is one record, from version 3 on. A longer list from before can still change.
+const maxValidators = 100
 
 const RangeValidators byte = 0x17
 
@@ -111,13 +115,18 @@ func CheckAmong(v *tx.Validator, others []tx.Validator) *tx.Rejection {
 // setValidator admits a validator or changes it. The consensus layer follows
 // the list one step at a time.
 func setValidator(x *rule.Tx, o *tx.SetValidator) *tx.Rejection {
-	if n := CheckValidator(x, &o.Validator); n != nil {
+	x.Meter.Add(2 * meter.KeyCheck)
+	before := Validators(x)
+	if n := CheckAmong(&o.Validator, before); n != nil {
 		return n
 	}
-	all := slices.DeleteFunc(Validators(x), func(v tx.Validator) bool { return v.Name == o.Validator.Name })
+	all := slices.DeleteFunc(slices.Clone(before), func(v tx.Validator) bool { return v.Name == o.Validator.Name })
 	all = append(all, o.Validator)
 	if n := checkVoters(x, all, o.Validator.Name); n != nil {
 		return n
+	}
+	if x.Version >= 3 && len(all) > max(len(before), maxValidators) {
+		return rule.Counted(tx.TooMany, "validators", maxValidators, len(all))
 	}
 	// Past this point the validator is set.
 	PutValidators(x, all)

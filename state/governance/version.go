@@ -3,6 +3,7 @@ package governance
 import (
 	"slices"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -53,9 +54,11 @@ func checkKnown(x *rule.Tx, o *tx.SetProtocolVersion) *tx.Rejection {
 		if !v.Voter {
 			continue
 		}
+		x.Meter.Add(meter.Comparison * meter.Work(len(o.Without)+len(o.Known)))
 		if voters++; slices.Contains(o.Without, v.Name) {
 			continue
 		}
+		x.Meter.Add(meter.KeyCheck + 2*meter.Signature) // not verified in a batch
 		i := slices.IndexFunc(o.Known, func(k tx.KnownVersion) bool { return k.Validator == v.Name })
 		if i < 0 || !tx.VerifyKnownVersion(x.Chain.Hash, &o.Known[i], v.NodeKey) {
 			return rule.Counted(tx.VersionNotKnown, v.Name, 0, o.Version)

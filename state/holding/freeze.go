@@ -2,6 +2,7 @@ package holding
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -23,6 +24,7 @@ var freezeRules = []*rule.Rule{
 		Promise: "Freezes registry-available, then trading-available, then locked units. A trade whose units were frozen is an exception at the close.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.UnknownCounterparty, tx.DocumentUsed, tx.InsufficientHolding,
+			tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetFreeze, freeze),
 	},
@@ -89,6 +91,9 @@ func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 	if have := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable] + h.Of[book.Locked]; have < o.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, have, o.Tonnes)
 	}
+	if n := places.Freezes.Take(x, places.Forever); n != nil {
+		return n
+	}
 	seize(x, c, &tx.FreezeRecord{Document: o.Document, Party: o.Party, Instrument: o.Instrument, Tonnes: o.Tonnes, Court: x.Asker.Id})
 	if x.Version >= 2 {
 		x.SetNumber(book.FreezeDay(x, o.Document), int64(x.Today()))
@@ -108,6 +113,7 @@ func seize(x *rule.Tx, c *rule.Cell, r *tx.FreezeRecord) {
 func lift(x *rule.Tx, c *rule.Cell, r *tx.FreezeRecord, tonnes tx.Tonnes) {
 	if r.Tonnes -= tonnes; r.Tonnes == 0 {
 		book.Add(x, ToLift(x, r.Court), -1)
+		places.Freezes.Free(x, r.Court, places.Forever)
 	}
 	x.SetMessage(c, r)
 }
@@ -125,7 +131,11 @@ func unfreeze(x *rule.Tx, o *tx.Unfreeze) *tx.Rejection {
 		return rule.Counted(tx.InsufficientHolding, r.Instrument+" of "+r.Party, r.Tonnes, o.Tonnes)
 	}
 	// Past this point the units are free.
-	r.Lifts = append(r.Lifts, tx.Lift{Day: x.Today(), Tonnes: o.Tonnes})
+	if last := len(r.Lifts) - 1; x.Version >= 3 && last >= 0 && r.Lifts[last].Day == x.Today() {
+		r.Lifts[last].Tonnes += o.Tonnes // one entry a day keeps the record small
+	} else {
+		r.Lifts = append(r.Lifts, tx.Lift{Day: x.Today(), Tonnes: o.Tonnes})
+	}
 	lift(x, c, &r, o.Tonnes)
 	book.Shift(x, r.Party, r.Instrument, book.Frozen, book.RegistryAvailable, o.Tonnes)
 	return nil

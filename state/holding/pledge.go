@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -30,7 +31,7 @@ in the register of movable property.`,
 			"owes.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.BadPurpose, tx.SameParty, tx.UnknownCounterparty, tx.DocumentUsed,
-			tx.AccountRestricted, tx.ReceivableOutstanding, tx.DutyFirst, tx.InsufficientHolding,
+			tx.AccountRestricted, tx.ReceivableOutstanding, tx.DutyFirst, tx.InsufficientHolding, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetPledge, pledge),
 	},
@@ -122,6 +123,9 @@ func pledge(x *rule.Tx, o *tx.Pledge) *tx.Rejection {
 	if _, h := book.HoldingOf(x, x.Asker.Id, o.Instrument); h.Of[book.RegistryAvailable] < o.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+x.Asker.Id, h.Of[book.RegistryAvailable], o.Tonnes)
 	}
+	if n := places.Pledges.Take(x, places.Forever); n != nil {
+		return n
+	}
 	encumber(x, c, &tx.PledgeRecord{
 		Registration: o.Registration, Pledgor: x.Asker.Id, Pledgee: o.Pledgee, Instrument: o.Instrument, Tonnes: o.Tonnes, Condition: o.Condition,
 	})
@@ -178,6 +182,7 @@ func releasePledge(x *rule.Tx, o *tx.ReleasePledge) *tx.Rejection {
 	}
 	// Past this point the pledge is released.
 	r.Released = true
+	places.Pledges.Free(x, r.Pledgor, places.Forever)
 	book.Add(x, ToLift(x, x.Asker.Id), -1)
 	x.SetMessage(c, &r)
 	book.Shift(x, r.Pledgor, r.Instrument, book.Pledged, book.RegistryAvailable, r.Tonnes)

@@ -1,6 +1,7 @@
 package party
 
 import (
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -38,6 +39,7 @@ var partyKeyRules = []*rule.Rule{
 // belongs to one party for ever, revoked or not. tx.Verify has seen the proof
 // that its owner holds it.
 func checkNewKey(x *rule.Tx, k *tx.PublicKey) *tx.Rejection {
+	x.Meter.Add(meter.KeyCheck)
 	if k.Validate() != nil {
 		return rule.About(tx.BadKey, k.String())
 	}

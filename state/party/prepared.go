@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,7 +18,7 @@ var preparedRules = []*rule.Rule{
 		Source:   "design: maker and checker",
 		Promise:  "Lays operations down on the ledger; they wait for other persons, can be withdrawn, and lapse after the days of the parameter prepared.days, or when the transaction itself expires.",
 		Reasons: []tx.Reason{
-			tx.NotAlone, tx.NotPreparable, tx.WrongRole, tx.MissingRight, tx.PreparedTooLarge,
+			tx.NotAlone, tx.NotPreparable, tx.WrongRole, tx.MissingRight, tx.PreparedTooLarge, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetPrepare, prepare),
 	},
@@ -101,12 +102,15 @@ func prepare(x *rule.Tx, o *tx.Prepare) *tx.Rejection {
 	if n := body.Size(); n > maxPreparedBytes {
 		return rule.Counted(tx.PreparedTooLarge, "", maxPreparedBytes, n)
 	}
-	// Past this point the operations wait.
-	id := x.Verified.ID()
 	lapses := x.Facts.Time + tx.Instant(x.WholeOn(parameterPrepared, x.Facts.Day()))*rule.DayLength
 	if body.Expiry != 0 {
 		lapses = min(lapses, body.Expiry)
 	}
+	if n := places.Prepared.Take(x, lastDay(lapses)); n != nil {
+		return n
+	}
+	// Past this point the operations wait.
+	id := x.Verified.ID()
 	x.SetMessage(prepared(x, id[:]), &tx.Prepared{
 		Id: id[:], Party: x.Asker.Id, Operations: o.Operations, Signers: ownKeys(x),
 		Lapses: lapses, State: tx.PreparedWaiting,
@@ -114,6 +118,9 @@ func prepare(x *rule.Tx, o *tx.Prepare) *tx.Rejection {
 	})
 	return nil
 }
+
+// lastDay is the day until whose end a prepared transaction keeps its place, unless it is carried out or withdrawn.
+func lastDay(lapses tx.Instant) tx.Day { return min(max(lapses, 0), rule.MaxInstant).Day() }
 
 func prepared(x *rule.Tx, id []byte) *rule.Cell {
 	return x.At(append(append(x.Key(), rangePrepared), id...))
@@ -196,6 +203,7 @@ func carryOut(x *rule.Tx, id []byte, p *tx.Prepared) *tx.Rejection {
 		}
 	}
 	p.State = tx.PreparedCarriedOut
+	places.Prepared.Free(x, p.Party, lastDay(p.Lapses))
 	return nil
 }
 
@@ -253,6 +261,7 @@ func withdrawPrepared(x *rule.Tx, o *tx.WithdrawPrepared) *tx.Rejection {
 	}
 	// Past this point it is withdrawn.
 	p.State = tx.PreparedWithdrawn
+	places.Prepared.Free(x, p.Party, lastDay(p.Lapses))
 	x.SetMessage(c, &p)
 	return nil
 }

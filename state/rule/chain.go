@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
 )
 
@@ -100,6 +101,7 @@ func (x *Tx) AddInstrument(o *tx.CreateInstrument) {
 
 func (x *Tx) SetCalendar(o *tx.SetCalendar) {
 	x.SetMessage(x.At(YearKey(x.Key(), rangeCalendar, o.Year)), o)
+	x.Meter.Add(meter.CalendarStep * meter.Work(len(x.Chain.calendars)))
 	x.Chain = x.Chain.WithCalendar(o)
 }
 

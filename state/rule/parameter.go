@@ -12,7 +12,7 @@ import (
 const RangeParameter byte = 0x14
 
 var parameterRecords = []Record{
-	{Range: RangeParameter, Name: "parameter", Key: "name", Value: "list of tx.ParameterValue"},
+	{Range: RangeParameter, Name: "parameter", Key: "name", Value: "list of tx.ParameterValue; from version 3 on, older ones are under the name, a zero byte and a day"},
 }
 
 // Parameter is a value of the market that holds from a day on. The ministry sets it, or the
@@ -139,11 +139,7 @@ func (x *Tx) PutParameter(o *tx.SetParameter) {
 	all := slices.DeleteFunc(DecodeParameters(c.Value), func(v tx.ParameterValue) bool { return v.From == o.From })
 	all = append(all, tx.ParameterValue{Name: o.Name, From: o.From, Value: o.Value, Height: x.Height})
 	slices.SortFunc(all, func(a, b tx.ParameterValue) int { return int(a.From) - int(b.From) })
-	var b []byte
-	for i := range all {
-		b = AppendToList(b, &all[i])
-	}
-	x.Set(c, b)
+	x.Set(c, encodeParameters(x.archiveOldValues(all)))
 }
 
 // Parameter is a parameter's value on a day, its default, or "".
@@ -158,7 +154,7 @@ func (x *Tx) Parameter(name string, day tx.Day) string {
 			}
 		}
 	}
-	for _, v := range DecodeParameters(x.At(KeyOf1(x.Key(), RangeParameter, name)).Value) {
+	for _, v := range x.valuesAround(name, day) {
 		if v.From <= day {
 			value = v.Value
 		}

@@ -3,6 +3,7 @@ package rule
 import (
 	"slices"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
 )
 
@@ -36,6 +37,7 @@ func (x *Tx) persons(r *Rule, a *Account) int {
 		}
 		n = max(n, set)
 	}
+	x.Meter.Add(meter.Comparison * meter.Work(len(a.Policies)))
 	for i := range a.Policies {
 		if a.Policies[i].Operation == r.Operation {
 			n = max(n, int(a.Policies[i].Persons))
@@ -87,11 +89,12 @@ func (x *Tx) Needed(r *Rule, a *Account) int {
 // with the right that the rule needs, and for each further person another one
 // with the right to approve.
 func (x *Tx) SignedBy(r *Rule) *tx.Rejection {
-	return enoughPersons(x.Own, r.Right, x.Needed(r, &x.Asker))
+	return x.enoughPersons(x.Own, r.Right, x.Needed(r, &x.Asker))
 }
 
 // enoughPersons: a maker with the right, and need − 1 other persons who approve.
-func enoughPersons(keys []KeyFacts, right tx.Right, need int) *tx.Rejection {
+func (x *Tx) enoughPersons(keys []KeyFacts, right tx.Right, need int) *tx.Rejection {
+	x.Meter.Add(2 * meter.Comparison * meter.Work(len(keys)*len(keys)))
 	var makers, checkers, all []string
 	signing := 0
 	for i := range keys {
@@ -138,6 +141,7 @@ func addOnce(all []string, s string) []string {
 // Agrees checks that another party signed an operation beside the one who asks, by as many
 // of its persons as if it asked itself.
 func (x *Tx) Agrees(party, operation string, right tx.Right) *tx.Rejection {
+	x.Meter.Add(meter.Comparison * meter.Work(len(x.Others)))
 	var keys []KeyFacts
 	for _, k := range x.Others {
 		if k.Party == party && k.Rights&right != 0 {
@@ -148,7 +152,7 @@ func (x *Tx) Agrees(party, operation string, right tx.Right) *tx.Rejection {
 		return About(tx.MissingCosignature, party)
 	}
 	a, _ := x.Account(party)
-	n := enoughPersons(keys, right, x.Needed(Named[operation], &a))
+	n := x.enoughPersons(keys, right, x.Needed(Named[operation], &a))
 	if n != nil && n.Subject == "" {
 		n.Subject = party
 	}
@@ -186,9 +190,9 @@ func (x *Tx) CheckPersonsFor(a *Account, keys []tx.KeyRecord, need int) *tx.Reje
 			able = append(able, KeyFacts{Person: keys[i].Person, Rights: tx.Right(keys[i].Rights)})
 		}
 	}
-	have := 0
-	for have < need && enoughPersons(able, tx.RightPrepare, have+1) == nil {
-		have++
+	have := need
+	for have > 0 && x.enoughPersons(able, tx.RightPrepare, have) != nil {
+		have--
 	}
 	if have < need {
 		return Counted(tx.TooFewPersons, a.Id, have, need)

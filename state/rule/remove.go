@@ -3,6 +3,8 @@ package rule
 import (
 	"fmt"
 	"slices"
+
+	"carbonledger/state/internal/meter"
 )
 
 // Lister is a Store that can list its records.
@@ -11,12 +13,17 @@ type Lister interface {
 	Keys(r byte, yield func(key []byte) bool) error
 }
 
+// listing is the work of opening a range and searching the block's writes for it. It is flat, because what a
+// search passes over depends on caches and compactions. Each removed record is charged as a read and a write.
+const listing = 25 * meter.Read
+
 // RemoveAll removes the records of a range in key order, at most limit of them, and returns how many it removed. The
 // store must be a Lister.
 //
 // A removal is hashed, and shown in statements, as a write of an empty value. A record whose past is kept stays in
 // the store with an empty value, so that its history can still be read.
 func (o *Overlay) RemoveAll(r byte, limit int) int {
+	o.Meter.Add(listing)
 	var keys []string
 	err := o.Store.(Lister).Keys(r, func(key []byte) bool {
 		if c, read := o.cells[string(key)]; !read || !c.dirty {

@@ -70,7 +70,10 @@ func (m *model) rule(o *tx.Operation) verdict {
 	if !known {
 		panic("the model does not know " + nameOf(o))
 	}
-	return a.give(m, message.Interface())
+	if v := a.give(m, message.Interface()); v != fine {
+		return v
+	}
+	return m.withinLimit(o)
 }
 
 func (m *model) prepare(o *tx.Prepare) verdict {

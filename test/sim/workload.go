@@ -102,6 +102,11 @@ func founding(seed uint64) func(*tx.Founding) {
 	return func(f *tx.Founding) {
 		f.ProtocolVersion = state.ProtocolVersion - uint32((seed-1)%modelledVersions)
 		f.Start = tx.Day(20241008).Start()
+		if f.ProtocolVersion >= 3 { // limits that the workload reaches
+			for _, kind := range []string{"prepared", "applications", "pledges", "freezes"} {
+				f.Parameters = append(f.Parameters, tx.SetParameter{Name: "open." + kind, From: f.Start.Day(), Value: "4"})
+			}
+		}
 		f.Instruments = nil
 		for i := range 5 {
 			f.Instruments = append(f.Instruments, tx.Instrument{Code: fmt.Sprintf("CEA%d", 21+i), Vintage: tx.Year(2021 + i), ReferencePrice: 7942})

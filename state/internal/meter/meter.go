@@ -42,6 +42,16 @@ const (
 	Account Work = 1_000
 )
 
+// Prices of what rules do in memory.
+const (
+	// KeyCheck is the validation of a public key.
+	KeyCheck Work = 25_000
+	// Comparison is one step of a search through names.
+	Comparison Work = 8
+	// CalendarStep is counting one day, or copying one year's calendar.
+	CalendarStep Work = 300
+)
+
 // Units rounds up to whole units.
 func (w Work) Units() int64 { return int64((w + Unit - 1) / Unit) }
 
