@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"carbonledger/state/governance"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/outage"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -60,6 +61,8 @@ type work struct {
 	block     *tx.Block // nil: the bytes are no block
 	verified  []tx.Verified
 	rejection []error
+	// used is the work of executing it.
+	used meter.Work
 }
 
 // changes are what a block leaves, ready for its batch.
@@ -134,11 +137,13 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 			touch(x, "")
 			trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
 		}
+		w.used = x.Meter.Used()
 		b := blockBudget(x, w.verified)
 		for i := range w.verified {
 			r, raw := &receipts[i], w.block.Transactions[i]
 			var recorded bool
-			if *r, recorded = run(x, w.verified[i], w.rejection[i], raw, len(records), w.block.Stamp, b); recorded {
+			*r, recorded = run(x, w.verified[i], w.rejection[i], raw, len(records), w.block.Stamp, b)
+			if w.used += x.Meter.Used(); recorded {
 				record(raw, r)
 				touch(x, r.Party)
 				trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
@@ -159,6 +164,12 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 			intoStatements(x, x.Touched[i], now.size+uint64(i), o.leaf)
 		}
 	}
+	endBlock(x, before, t)
+	return receipts, outcomes, trace
+}
+
+// endBlock writes what follows from the whole block: the facts, if they differ from before, and a state root.
+func endBlock(x *rule.Tx, before rule.Facts, t *newestTree) {
 	governance.VersionBegins(&x.Facts)
 	if x.Facts != before {
 		x.Set(x.At([]byte{rule.RangeFacts}), x.Facts.Encode(nil))
@@ -167,7 +178,6 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 		endEpoch(x, t)
 	}
 	x.Accounts.BlockEnds()
-	return receipts, outcomes, trace
 }
 
 // advanceTime begins a block: it moves ledger time, and returns the step of an outage that begins or ends.
@@ -184,11 +194,10 @@ func advanceTime(x *rule.Tx, stamp tx.Instant) []tx.WorkStep {
 // runDueWork runs time-driven work at the start of a block, and adds it to steps. It returns nil if there are none.
 // The block of a refounding holds nothing else, so its work waits for the next block.
 func runDueWork(x *rule.Tx, steps []tx.WorkStep) *tx.DueWork {
-	if x.Refounding {
+	if x.Meter.Reset(); x.Refounding {
 		return nil
 	}
 	x.CarriedOut = nil
-	x.Meter.Reset()
 	steps = append(steps, x.RunDueWork()...)
 	if len(steps) == 0 {
 		return nil

@@ -64,6 +64,8 @@ type Applied struct {
 	Receipts []tx.Receipt
 	// Skipped: the entry had been applied before; nothing else is set.
 	Skipped bool
+	// Work is the units that the block used, including time-driven work.
+	Work int64
 }
 
 // Ledger is the register on one machine. Apply and Checkpoint are called by one
@@ -309,7 +311,7 @@ func (l *Ledger) applyOne(w *work) (a Applied, err error) {
 	if !endsEpoch(l.x) {
 		l.newest.wrote(writes)
 	}
-	return Applied{Height: next.height, Hash: next.hash, Time: next.facts.Time, Receipts: receipts}, nil
+	return Applied{Height: next.height, Hash: next.hash, Time: next.facts.Time, Receipts: receipts, Work: w.used.Units()}, nil
 }
 
 // commit writes a block without waiting for the disk, since Raft's log is the

@@ -18,14 +18,20 @@ const (
 // WorkLimitsSince is the first protocol version that limits the work of transactions and blocks.
 const WorkLimitsSince = 3
 
+const (
+	priceTransaction     meter.Work = 20_000
+	priceTransactionByte meter.Work = 15
+	priceSignatureSM2    meter.Work = 150_000
+)
+
 // verificationWork is the work of decoding a transaction and verifying its signatures.
 func verificationWork(v tx.Verified) meter.Work {
 	if v.Raw() == nil {
 		return 0
 	}
 	ed25519, sm2 := v.Signatures()
-	return meter.Transaction + meter.TransactionByte*meter.Work(len(v.Raw())) +
-		meter.Signature*meter.Work(ed25519) + meter.SignatureSM2*meter.Work(sm2)
+	return priceTransaction + priceTransactionByte*meter.Work(len(v.Raw())) +
+		meter.Signature*meter.Work(ed25519) + priceSignatureSM2*meter.Work(sm2)
 }
 
 // budget is what the transactions of a block may still use.

@@ -100,7 +100,7 @@ func (c *accountCache) BlockEnds() {
 
 func (x *Tx) Account(id string) (Account, bool) {
 	a := x.account(id)
-	x.Meter.Add(meter.Account + meter.ReadByte*meter.Work(a.size))
+	x.Meter.Add(priceAccount + meter.ReadByte*meter.Work(a.size))
 	return a.Account, a.size > 0
 }
 
@@ -130,7 +130,7 @@ func accountOf(p *tx.Party) Account {
 
 // KeyOwner reads whose a key is.
 func (x *Tx) KeyOwner(k *tx.PublicKey) (KeyFacts, bool) {
-	x.Meter.Add(meter.Account)
+	x.Meter.Add(priceAccount)
 	key := PublicKeyKey(x.Key(), k)
 	if !x.Accounts.Dirty {
 		if f, ok := x.Accounts.keys.get(key); ok {

@@ -3,7 +3,6 @@ package rule
 import (
 	"slices"
 
-	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
 )
 
@@ -11,7 +10,7 @@ import (
 // has it, the books are open for it, the asking party's role may ask for it, and
 // enough persons with the rights for it signed.
 func (x *Tx) Operation(o *tx.Operation) *tx.Rejection {
-	x.Meter.Add(meter.Operation)
+	x.Meter.Add(priceOperation)
 	r := For(o)
 	if n := x.mayAsk(r); n != nil {
 		return n

@@ -159,11 +159,7 @@ func (o *Overlay) Room(n int) []byte {
 // At is the record with this key.
 func (o *Overlay) At(key []byte) *Cell {
 	c := o.at(key)
-	work := meter.Access + meter.ReadByte*meter.Work(len(c.Value))
-	if c.readIn != o.Meter.Round {
-		c.readIn, work = o.Meter.Round, work+meter.Read
-	}
-	o.Meter.Add(work)
+	o.chargeRead(c)
 	return c
 }
 
@@ -227,26 +223,6 @@ func (o *Overlay) Set(c *Cell, value []byte) {
 	c.Value, c.dirty = value, true
 	_, _ = o.Trace.WriteString(c.Key)
 	_, _ = o.Trace.Write(value)
-}
-
-// chargeWrite counts a write, and by how much it grows the state. A kept version grows it by the whole record.
-func (o *Overlay) chargeWrite(c *Cell, value []byte) {
-	work, replaced := meter.Access+meter.WrittenByte*meter.Work(len(value)), recordBytes(c.Key, c.Value)
-	if c.writtenIn != o.Meter.Round {
-		c.writtenIn, work = o.Meter.Round, work+meter.Write
-		if Versioned(c.Key[0]) {
-			work, replaced = work+meter.History, 0
-		}
-	}
-	o.Meter.Stored += recordBytes(c.Key, value) - replaced
-	o.Meter.Add(work)
-}
-
-func recordBytes(key string, value []byte) int64 {
-	if value == nil {
-		return 0
-	}
-	return int64(len(key) + len(value))
 }
 
 // Mark is the value of a record whose key says it all.

@@ -3,8 +3,6 @@ package rule
 import (
 	"fmt"
 	"slices"
-
-	"carbonledger/state/internal/meter"
 )
 
 // Lister is a Store that can list its records.
@@ -15,7 +13,7 @@ type Lister interface {
 
 // listing is the work of opening a range and searching the block's writes for it. It is flat, because what a
 // search passes over depends on caches and compactions. Each removed record is charged as a read and a write.
-const listing = 25 * meter.Read
+const listing = 25 * priceRead
 
 // RemoveAll removes the records of a range in key order, at most limit of them, and returns how many it removed. The
 // store must be a Lister.

@@ -47,6 +47,9 @@ func (w *World) trial(c *Case) *Trial {
 		t.all, bytes = append(t.all, o), bytes+o.Size()
 	}
 	t.all = w.fitting(t.By, t.all, tx.MaxTransactionBytes)
+	if t.Alone {
+		t.all = t.all[:1]
+	}
 	return t
 }
 

@@ -20,6 +20,8 @@ type World struct {
 	signers map[string][]tx.PrivateKey
 	// references and accounts count those that were used.
 	references, accounts int
+	// last is the cost of the newest block.
+	last BlockCost
 }
 
 // failure is an error on its way out of a case.
@@ -85,12 +87,25 @@ func refusal(r *tx.Receipt, ops []tx.Operation) error {
 // At sets the clock, and executes blocks until no time-driven work is due.
 func (w *World) At(t tx.Instant) {
 	w.Do("timekeeper", &tx.SetClock{Time: t})
+	w.runDueWork()
+}
+
+// mostTimed bounds a block of time-driven work: a part, and the step that crosses its limit.
+const mostTimed = 16_000
+
+// runDueWork executes blocks until no time-driven work is due, and returns the slowest.
+func (w *World) runDueWork() (slowest BlockCost) {
 	for {
 		next, ok, err := w.Ledger.NextWork()
-		if check(err); !ok || next > t {
-			return
+		if check(err); !ok || next > w.Now() {
+			return slowest
 		}
-		w.apply(nil, false)
+		if w.apply(nil, false); w.last.Work > mostTimed {
+			check(fmt.Errorf("a block of time-driven work used %d units: split it into parts of at most %d", w.last.Work, mostTimed))
+		}
+		if w.last.CPU > slowest.CPU {
+			slowest = w.last
+		}
 	}
 }
 
@@ -191,8 +206,10 @@ func (w *World) apply(raw []byte, refounding bool) (r tx.Receipt) {
 	}
 	encoded, err := b.Marshal()
 	check(err)
+	began := cpuTime()
 	applied, err := w.Ledger.Apply([]state.Entry{{Index: w.Ledger.AppliedIndex() + 1, Block: encoded}})
-	if check(err); raw != nil {
+	check(err)
+	if w.last = (BlockCost{applied[0].Work, cpuTime() - began}); raw != nil {
 		r = applied[0].Receipts[0]
 	}
 	return r

@@ -54,6 +54,7 @@ func checkTrial(t *testing.T, trial *Trial) (err error) {
 	defer func() { check(cold.Close()) }()
 	single := trial.send(cold, trial.all[0])
 	check(refusal(&single, trial.all))
+	cold.runDueWork()
 	if single.Work > mostForOne {
 		t.Errorf("one lawful operation needs %d units, which is too near the limit of %d", single.Work, state.MaxTransactionWork)
 	}

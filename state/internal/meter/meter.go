@@ -4,7 +4,7 @@ package meter
 
 import "math"
 
-// Work is an amount of work in thousandths of a unit. Prices are chosen so that a unit takes at most about a
+// Work is an amount of work in thousandths of a unit. Prices are chosen so that a unit takes about a
 // microsecond of CPU time; "carbonledger bench --work" measures that.
 type Work int64
 
@@ -16,34 +16,19 @@ const (
 	// PerTransaction bounds one transaction, including its signatures. On every version it bounds a dry run.
 	PerTransaction = 60_000 * Unit
 	// PerBlock bounds the transactions of one block.
-	PerBlock = 70_000 * Unit
+	PerBlock = 64_000 * Unit
 	// PerPart is the time-driven work after which a block starts no further step of it.
-	PerPart = 15_000 * Unit
+	PerPart = 10_000 * Unit
 	// Unlimited is the limit of work that must not be cut off.
 	Unlimited Work = math.MaxInt64
 )
 
-// Prices. Reads and writes are charged in full once for each record and transaction, and by their bytes each time.
+// Prices that several packages charge. Every other price is declared beside the code that charges it.
 const (
-	Transaction     Work = 10_000
-	TransactionByte Work = 15
-	Signature       Work = 40_000
-	SignatureSM2    Work = 150_000
-	Operation       Work = 1_000
-
-	Read     Work = 4_000
-	Write    Work = 3_000
-	Access   Work = 150
+	// Signature is an Ed25519 signature that is verified in a batch.
+	Signature Work = 40_000
+	// ReadByte is reading and decoding one byte of a record.
 	ReadByte Work = 6
-	// History is added to the write of a record whose past is kept, which also enters a statement.
-	History     Work = 4_000
-	WrittenByte Work = 10
-	// Account is the look-up of an account or key, which is usually cached.
-	Account Work = 1_000
-)
-
-// Prices of what rules do in memory.
-const (
 	// KeyCheck is the validation of a public key.
 	KeyCheck Work = 25_000
 	// Comparison is one step of a search through names.
