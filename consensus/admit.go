@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -92,9 +93,9 @@ func (o *openings) by(g *tx.Glimpse) string {
 type entering struct {
 	raws     [][]byte
 	verified []tx.Verified
-	// opened is what its transactions open, and turn the party in whose turn it waits.
+	// opened is what its transactions open.
 	opened []string
-	turn   string
+	large  []largeTransaction
 }
 
 // sight reads who sent the transactions that are not verified yet, and what the ledger
@@ -129,7 +130,7 @@ func refusal(i int, err error) error {
 }
 
 // enter checks a request, the cheap checks first: who sends it, whether the way is open for
-// a sender that is new, its signatures, the sender's quota, and what is signed inside. What
+// a sender that is new, its signatures, the limit on refusals, and what is signed inside. What
 // it opens is noted until forget.
 func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 	e := &entering{raws: raws, verified: n.cfg.Verifier.Recall(raws)}
@@ -137,6 +138,8 @@ func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 	for i := range raws {
 		if e.verified[i].Raw() == nil {
 			missing = append(missing, i)
+		} else if err := n.checkLarge(e, raws[i], e.verified[i].Signers()); err != nil {
+			return nil, err
 		}
 	}
 	if err := n.precheck(raws, missing); err != nil {
@@ -149,6 +152,7 @@ func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 	defer func() {
 		if err != nil {
 			n.forget(e)
+			n.noteRefusal(e.large, err)
 		}
 	}()
 	next := 0 // of the request, whose openings are not noted yet
@@ -160,19 +164,17 @@ func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 		if to == k { // by nobody, unless somebody before it has opened the way
 			n.open(e, next, missing[k])
 			next = missing[k]
-			by := n.openings.by(&glimpses[k])
-			if by == "" {
+			if n.openings.by(&glimpses[k]) == "" {
 				return nil, &Refused{missing[k], sighted[k].Refused}
 			}
-			e.turn, to = by, k+1
-			glimpses[k].Party = by // whose quota it takes
+			to = k + 1
 		}
 		some := make([][]byte, to-k)
 		for i := range some {
 			some[i] = raws[missing[k+i]]
 		}
 		verified, at, err := n.cfg.Verifier.Enter(some, func(i int) error {
-			return n.charge(&glimpses[k+i], some[i], sighted[k+i].Quota)
+			return n.checkLarge(e, some[i], glimpses[k+i].Signers)
 		})
 		if err != nil {
 			return nil, refusal(missing[k+at], err)
@@ -183,32 +185,7 @@ func (n *Node) enter(raws [][]byte) (_ *entering, err error) {
 		k = to
 	}
 	n.open(e, next, len(raws))
-	if e.turn == "" {
-		e.turn = e.verified[0].Body().Party
-	}
 	return e, nil
-}
-
-// charge notes what a party submits, or says when it may. What the ledger has already is
-// free: its receipt answers.
-func (n *Node) charge(g *tx.Glimpse, raw []byte, perHour int64) error {
-	full := n.quotas.charge(g.Party, len(raw), perHour)
-	if full == nil {
-		return nil
-	}
-	id, err := tx.TransactionID(n.cfg.Founding.Hash, raw)
-	if err != nil {
-		return err
-	}
-	v, err := n.Ledger().LogView()
-	if err != nil {
-		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
-	}
-	defer v.Close()
-	if _, recorded, err := v.Receipt(id); err != nil || recorded {
-		return err
-	}
-	return full
 }
 
 // open notes what some transactions of a request open, if their senders are known: nobody
@@ -239,16 +216,16 @@ func (n *Node) forget(e *entering) { n.openings.end(e.opened) }
 // checkAhead verifies what a follower passes on, so that it costs nothing again when its
 // block is executed. A sender that is not known here may be known to the leader, who says
 // so: for a stranger nobody else works.
-func (n *Node) checkAhead(raws [][]byte) error {
+func (n *Node) checkAhead(raws [][]byte) ([]largeTransaction, error) {
 	e, err := n.enter(raws)
 	if err == nil {
 		n.forget(e)
-		return nil
+		return e.large, nil
 	}
 	if r, ok := err.(*Refused); ok && unknownSender(r.Rejection.Reason) || errors.Is(err, ErrNoLeader) {
-		return nil
+		return nil, nil
 	}
-	return err
+	return nil, err
 }
 
 // unknownSender: a ledger that is a block further may say something else.
@@ -277,7 +254,7 @@ func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 
 // submitHere answers what is on the ledger with its first receipts, and puts the
 // rest into blocks: this node is the leader.
-func (n *Node) submitHere(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
+func (n *Node) submitHere(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err error) {
 	// A new leader has not executed its log yet: it would call a stranger whom that makes known.
 	if err := n.pool.refusal(); err != nil {
 		return nil, err
@@ -290,7 +267,7 @@ func (n *Node) submitHere(ctx context.Context, raws [][]byte) ([]tx.Receipt, err
 	if err != nil {
 		return nil, err
 	}
-	defer n.forget(e)
+	defer func() { n.forget(e); n.noteRefusal(e.large, err) }()
 	if n.membershipTransactions(e.verified) != nil {
 		return n.submitMembership(ctx, e)
 	}
@@ -299,68 +276,87 @@ func (n *Node) submitHere(ctx context.Context, raws [][]byte) ([]tx.Receipt, err
 
 // submitEntered is submitHere for a request that has passed enter.
 func (n *Node) submitEntered(ctx context.Context, e *entering) ([]tx.Receipt, error) {
-	raws := e.raws
 	foreseen, err := n.admit(e)
 	if err != nil {
 		return nil, err
 	}
-	receipts := make([]tx.Receipt, len(raws))
-	var rest [][]byte
-	var at, carried []int
-	for i := range foreseen {
-		if foreseen[i].First == nil {
-			rest, at, carried = append(rest, raws[i]), append(at, i), append(carried, mayCarryOut(e.verified[i]))
-			continue
-		}
-		receipts[i] = *foreseen[i].First
-		// Executed here; acknowledged only once a majority executed it alike.
-		if n.waitAgreed(ctx, receipts[i].Height) != nil {
-			return nil, ErrUnknownOutcome
-		}
-	}
-	// What would wait for another site without end is not begun: its fate is known.
-	if lacks := n.lacksSite(); lacks != nil && len(rest) > 0 {
-		return nil, fmt.Errorf("%w: nothing was submitted", lacks)
-	}
-	fresh, err := n.propose(ctx, rest, carried, e.turn)
-	for k, i := range at {
-		if err == nil {
-			receipts[i] = fresh[k]
+	// A transaction that the request has twice is proposed once. itemOf finds it, and at is each item's first position.
+	items, itemOf, at := make([]item, 0, len(foreseen)), make(map[tx.ID]int, len(foreseen)), []int(nil)
+	for i, v := range e.verified {
+		if first := foreseen[i].First; first != nil {
+			// Executed here; acknowledged only once a majority executed it alike.
+			if n.waitAgreed(ctx, first.Height) != nil {
+				return nil, ErrUnknownOutcome
+			}
+		} else if _, repeated := itemOf[v.ID()]; !repeated {
+			itemOf[v.ID()] = len(items)
+			items, at = append(items, n.newItem(v, &foreseen[i])), append(at, i)
 		}
 	}
-	return receipts, err
+	fresh, err := n.propose(ctx, items)
+	if later, ok := err.(*Later); ok && len(fresh) > 0 {
+		later.executed = at[len(fresh)]
+		return nil, partlyExecuted{later}
+	} else if err != nil {
+		return nil, err
+	}
+	receipts := make([]tx.Receipt, len(foreseen))
+	for i, v := range e.verified {
+		if first := foreseen[i].First; first != nil {
+			receipts[i] = *first
+		} else {
+			receipts[i] = fresh[itemOf[v.ID()]]
+		}
+	}
+	return receipts, nil
 }
 
-// mayCarryOut is how many bytes a transaction may carry out that others prepared: the
-// ledger bounds them, and the leader does not know more before it is executed.
-func mayCarryOut(v tx.Verified) int {
-	for i := range v.Body().Operations {
-		if _, ok := v.Body().Operations[i].Operation.(*tx.Operation_Approve); ok {
-			return tx.MaxTransactionBytes
-		}
+func (n *Node) newItem(v tx.Verified, f *state.Foreseen) item {
+	payer := v.Body().Party
+	if f.Refused != nil {
+		payer = cmp.Or(n.openings.by(new(glimpseOf(v))), payer)
 	}
-	return 0
+	return item{
+		verified: v, raw: v.Raw(), operations: v.Body().Operations, verification: f.Verification,
+		payer: payer, newSender: f.Refused != nil, account: account{bucket{holder: payer}, f.Quota}, protects: f.Protects,
+	}
 }
 
-// propose puts transactions into blocks, in the turn of a party, and waits for their
-// receipts.
-func (n *Node) propose(ctx context.Context, raws [][]byte, carried []int, turn string) ([]tx.Receipt, error) {
-	if len(raws) == 0 {
+// propose puts transactions into blocks and waits for their receipts. With a *Later, it returns those of the
+// transactions that ran before the quota was used up.
+func (n *Node) propose(ctx context.Context, items []item) ([]tx.Receipt, error) {
+	if len(items) == 0 {
 		return nil, nil
 	}
-	r, err := n.pool.add(raws, carried, turn)
+	// What would wait for another site without end is not begun: its fate is known.
+	if lacks := n.lacksSite(); lacks != nil {
+		return nil, fmt.Errorf("%w: nothing was submitted", lacks)
+	}
+	if err := n.reserve(items); err != nil {
+		return nil, err
+	}
+	r, err := n.pool.add(items)
 	if err != nil {
 		return nil, err
 	}
 	select {
 	case <-r.done:
-		if r.err != nil {
-			return nil, r.err
-		}
-		return r.receipts, nil
 	case <-ctx.Done():
-		return nil, ErrUnknownOutcome
+		n.pool.abandon(r)
 	}
+	switch r.err {
+	case nil:
+		return r.receipts, nil
+	case errOverdrawn:
+		// The refund may have made room, and a protective request gets its allowance when it is sent again.
+		rest := items[r.answered:]
+		later := n.quotas.shortage(rest)
+		if later == nil || protective(rest) {
+			later = &Later{Party: rest[0].payer, After: retryAfter}
+		}
+		return r.receipts[:r.answered], later
+	}
+	return nil, r.err
 }
 
 // precheckBytes is the size of a request above which precheck is worth verifying a signature twice.
@@ -370,7 +366,7 @@ var errSignaturesHold = errors.New("the signatures hold")
 
 // precheck refuses a large request whose first transaction is not signed by a known party, before the senders and
 // signatures of thousands of others are looked at. Without it, a client that has no key could make the node do that
-// work. It refuses only what enter would, and charges no quota. missing are the positions not yet verified.
+// work. It refuses only what enter would. missing are the positions not yet verified.
 func (n *Node) precheck(raws [][]byte, missing []int) error {
 	size := 0
 	for _, i := range missing {

@@ -149,6 +149,8 @@ type Config struct {
 type Observer struct {
 	// Applied: one batch of blocks was executed.
 	Applied func(blocks, transactions int, rejected []tx.Reason, took time.Duration)
+	// Worked: one block was executed with so many units of work.
+	Worked func(units int64)
 	// Stalled: the main loop, or the blocks that it waits for, were held up for
 	// longer than half the lease by a write of the log, by executing blocks, or
 	// by freezing or restoring a snapshot.

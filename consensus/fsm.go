@@ -165,9 +165,14 @@ func restoreAtStart(s *stores, snapshots raft.SnapshotStore) error {
 func (n *Node) afterApply(applied []state.Applied, took time.Duration) {
 	transactions, rejected := 0, []tx.Reason(nil)
 	for i := range applied {
+		if o := n.cfg.Observer.Worked; o != nil && !applied[i].Skipped {
+			o(applied[i].Work)
+		}
 		transactions += len(applied[i].Receipts)
 		for k := range applied[i].Receipts {
-			if r := applied[i].Receipts[k].Reason; r != tx.Accepted {
+			if r := applied[i].Receipts[k].Reason; r == tx.BlockFull {
+				transactions-- // a later block has it
+			} else if r != tx.Accepted {
 				rejected = append(rejected, r)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"carbonledger/internal/allowance"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/limited"
@@ -52,6 +53,8 @@ type Node struct {
 	// openings are on their way, quotas in use.
 	openings openings
 	quotas   quotas
+	// refusedBytes counts large transactions of refused requests, by signing key.
+	refusedBytes allowance.Buckets[string]
 
 	validators atomic.Pointer[[]tx.Validator]
 	// askedSites is at how many sites must be what anybody is told: see sites.go.
@@ -110,13 +113,14 @@ func Start(cfg Config) (*Node, error) {
 		return nil, errors.New("consensus: no network is given")
 	}
 	n := &Node{
-		cfg: cfg, pool: newPool(cfg.PoolBytes), agreement: newAgreement(),
+		cfg: cfg, agreement: newAgreement(),
 		membershipTurn: make(chan struct{}, 1),
 		started:        make(chan struct{}), halted: make(chan struct{}), done: make(chan struct{}), reporting: map[string]context.CancelFunc{},
 	}
 	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
 	n.requests.Most, n.streams.Most, n.arriving.Most = maxUnfinished, maxUnfinished, 1
 	n.ctx, n.cancel = context.WithCancel(context.Background())
+	n.pool = newPool(cfg.PoolBytes, &n.quotas)
 	n.pool.shut(ErrNoLeader)
 	var err error
 	if n.knows, err = tx.NewKnownVersion(cfg.Founding.Hash, cfg.Name, state.ProtocolVersion, cfg.Key); err != nil {

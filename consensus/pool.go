@@ -1,210 +1,227 @@
 package consensus
 
 import (
+	"slices"
 	"sync"
 
+	"carbonledger/state"
 	"carbonledger/tx"
 )
 
-// request is what one caller submitted: transactions that enter blocks in the
-// caller's order, and their receipts.
+// item is an admitted transaction.
+type item struct {
+	verified   tx.Verified
+	raw        []byte
+	operations []tx.Operation
+	// payer is the sender, or for a sender that is not on the ledger yet, the party that opens its account or key.
+	payer     string
+	newSender bool
+	account   account
+	protects  state.Protection
+	// verification is the work of its signatures, and least a lower bound for the estimate of all its work.
+	verification, least int64
+}
+
+func (it *item) size() int64 { return int64(len(it.raw)) }
+
+// protective reports whether transactions only reduce risk.
+func protective(items []item) bool {
+	return !slices.ContainsFunc(items, func(it item) bool { return it.protects == state.ProtectsNothing })
+}
+
+func bytesOf(items []item) (size int) {
+	for i := range items {
+		size += len(items[i].raw)
+	}
+	return size
+}
+
+// request is what one caller submitted. Its transactions are executed in the caller's order. A full block hands some
+// back, so a request is in at most one block in flight.
 type request struct {
-	raws     [][]byte
+	items    []item
 	receipts []tx.Receipt
-	// carried is what each may carry out beside itself, in bytes.
-	carried []int
-	// taken into blocks, and answered, so far.
+	queue    *queue
+	// The items before answered have receipts, and those from there to taken are in block.
 	taken, answered int
+	block           *proposal
 	err             error
 	done            chan struct{}
 }
 
-// part is the piece of a request that one block carries.
-type part struct {
-	of       *request
-	from, to int
+// lane names a queue. A party's protective requests have their own, so that they do not wait behind its others.
+type lane struct {
+	party      string
+	protective bool
 }
 
-// pool holds requests until a block has room for them. Those of one party come first come
-// first served; parties take turns, so that nobody waits for all that another has sent.
+// queue holds the requests of a lane until they end, oldest first.
+type queue struct {
+	lane     lane
+	requests []*request
+	// bytes of transactions that are in no block.
+	bytes int
+}
+
+// pool holds the leader's requests until they are answered. schedule.go fills blocks from it.
 type pool struct {
-	most int
+	most   int
+	quotas *quotas
 
 	mu sync.Mutex
-	// turns are the parties that wait, the next one first, each with its requests.
-	turns   []string
-	waiting map[string]*queue
+	// turns are the queues, the next one to be served first.
+	turns   []*queue
+	waiting map[lane]*queue
 	bytes   int
-	closed  error
-	arrived chan struct{}
+	// inFlight is the estimated work of each class in blocks that have not landed, and next the class whose turn it is.
+	inFlight  [classes]int64
+	next      class
+	estimator estimator
+	closed    error
+	arrived   chan struct{}
 }
 
-type queue struct {
-	requests []*request
-	bytes    int
+func newPool(most int, q *quotas) *pool {
+	return &pool{most: most, quotas: q, waiting: map[lane]*queue{}, estimator: newEstimator(), arrived: make(chan struct{}, 1)}
 }
 
-// turnBytes of a block are a party's before the next has its turn.
-const turnBytes = 128 << 10
-
-func newPool(most int) *pool {
-	return &pool{most: most, waiting: map[string]*queue{}, arrived: make(chan struct{}, 1)}
-}
-
-// add queues a request in a party's turn, of whose transactions each may carry out as many
-// bytes beside itself. It fails with ErrOverloaded when too much waits, of which every party
-// has a small part for itself, and with the reason of close when no leader works here.
-func (p *pool) add(raws [][]byte, carried []int, turn string) (*request, error) {
-	size := 0
-	for _, raw := range raws {
-		size += len(raw)
-	}
+// add queues a request in the lane of its first payer, and takes over its reservation. It fails with ErrOverloaded
+// when too much waits, although each lane always has a little room, and with the reason of shut when this node does not
+// lead.
+func (p *pool) add(items []item) (*request, error) {
+	size, l := bytesOf(items), lane{items[0].payer, protective(items)}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	q := p.waiting[turn]
-	if q == nil {
-		q = &queue{}
+	q, known := p.waiting[l]
+	if !known {
+		q = &queue{lane: l}
 	}
-	switch {
-	case p.closed != nil:
-		return nil, p.closed
-	case p.bytes > 0 && p.bytes+size > p.most && q.bytes+size > p.most/64:
-		return nil, ErrOverloaded
+	err := p.closed
+	if err == nil && p.bytes > 0 && p.bytes+size > p.most && q.bytes+size > p.most/64 {
+		err = ErrOverloaded
 	}
-	r := &request{raws: raws, carried: carried, receipts: make([]tx.Receipt, len(raws)), done: make(chan struct{})}
-	if len(q.requests) == 0 {
-		p.waiting[turn], p.turns = q, append(p.turns, turn)
+	if err != nil {
+		p.quotas.refund(items)
+		return nil, err
 	}
+	if !known {
+		p.waiting[l], p.turns = q, append(p.turns, q)
+	}
+	r := &request{items: items, queue: q, receipts: make([]tx.Receipt, len(items)), done: make(chan struct{})}
 	q.requests = append(q.requests, r)
-	q.bytes += size
-	p.bytes += size
+	p.count(q, size)
 	p.wake()
 	return r, nil
 }
 
-// These bound what a block adds to a transaction, and to itself.
-const (
-	perTransaction = 8
-	perBlock       = 256
-)
+func (p *pool) count(q *queue, bytes int) { q.bytes, p.bytes = q.bytes+bytes, p.bytes+bytes }
 
-// take removes as many transactions as one block holds, in turns, with what they
-// carry out: that is executed and recorded with the block, whose work it bounds too.
-func (p *pool) take() (raws [][]byte, parts []part) {
+// answer hands out a block's receipts and charges their work. What the block had no work left for waits again.
+func (p *pool) answer(b *proposal, applied *state.Applied) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	room := tx.MaxBlockBytes - perBlock
-	for full := 0; full < len(p.turns); {
-		turn := p.turns[0]
-		q := p.waiting[turn]
-		before := room
-		for len(q.requests) > 0 && before-room < turnBytes {
-			part, weight, size := q.requests[0].take(room, turnBytes-(before-room))
-			q.bytes, p.bytes, room = q.bytes-size, p.bytes-size, room-weight
-			if part.to > part.from {
-				raws, parts = append(raws, part.of.raws[part.from:part.to]...), append(parts, part)
-			}
-			if r := q.requests[0]; r.err == nil && r.taken < len(r.raws) {
-				break
-			}
-			q.requests = q.requests[1:]
+	var newest uint64
+	for i, at := range b.positions {
+		r, it, receipt := at.request, &at.request.items[at.index], &applied.Receipts[i]
+		switch {
+		case receipt.Reason == tx.BlockFull:
+			it.least = max(it.least, 2*receipt.Work)
+			p.estimator.learn(it, receipt)
+			continue
+		case at.index != r.answered: // a repetition behind a transaction that waits again
+			continue
+		case receipt.Index == 0: // it left no record, and costs its size
+		case receipt.Height == applied.Height && receipt.Index > newest:
+			newest = receipt.Index
+			p.estimator.learn(it, receipt)
+			p.quotas.settle(it, receipt)
+		default: // another request had the same transaction
+			p.quotas.refund(r.items[at.index : at.index+1])
 		}
-		p.turns = p.turns[1:]
-		if len(q.requests) == 0 {
-			delete(p.waiting, turn)
-		} else {
-			p.turns = append(p.turns, turn)
-		}
-		if full++; before > room {
-			full = 0
-		}
+		r.receipts[at.index] = *receipt
+		r.answered++
 	}
-	return raws, parts
+	p.land(b, nil)
 }
 
-// take removes the next transactions for which there is room, in this turn too but for the
-// first of them, and says what they weigh in a block, and how many bytes wait no more: all
-// where the request has ended.
-func (r *request) take(room, turn int) (p part, weight, size int) {
-	from := r.taken
-	for r.err == nil && r.taken < len(r.raws) {
-		next := len(r.raws[r.taken]) + perTransaction + r.carried[r.taken]
-		if weight+next > room || weight > 0 && weight+next > turn {
-			break
-		}
-		weight += next
-		size += len(r.raws[r.taken])
-		r.taken++
-	}
-	p = part{r, from, r.taken}
-	if r.err != nil {
-		for _, raw := range r.raws[r.taken:] {
-			size += len(raw)
-		}
-	}
-	return p, weight, size
-}
-
-// answer hands out a block's receipts, which are in the order of its
-// transactions.
-func (p *pool) answer(parts []part, receipts []tx.Receipt) {
+// fail ends the requests of a block that has no outcome.
+func (p *pool) fail(b *proposal, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, part := range parts {
-		n := part.to - part.from
-		r := part.of
-		copy(r.receipts[part.from:part.to], receipts[:n])
-		receipts = receipts[n:]
-		if r.answered += n; r.answered == len(r.raws) && r.err == nil {
-			close(r.done)
+	p.land(b, err)
+}
+
+// land takes a block out of flight.
+func (p *pool) land(b *proposal, err error) {
+	p.inFlight[b.class] -= b.work
+	for _, at := range b.positions {
+		r := at.request
+		if r.block == nil {
+			continue
+		}
+		p.count(r.queue, bytesOf(r.items[r.answered:r.taken]))
+		r.block, r.taken = nil, r.answered
+		switch {
+		case r.answered == len(r.items) || r.err != nil:
+			p.end(r, nil)
+		case err != nil:
+			p.interrupt(r, err)
+		case p.closed != nil:
+			p.interrupt(r, p.closed)
 		}
 	}
 }
 
-// failParts ends requests of which a block has no outcome. An error that says
-// that nothing happened is true only of requests of which no earlier block
-// holds a part.
-func (p *pool) failParts(parts []part, err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, part := range parts {
-		if part.from > 0 {
-			part.of.fail(ErrUnknownOutcome)
-		} else {
-			part.of.fail(err)
-		}
+// interrupt ends a request with an error that means "nothing happened", if that is true.
+func (p *pool) interrupt(r *request, err error) {
+	if r.taken > 0 {
+		err = ErrUnknownOutcome
 	}
+	p.end(r, err)
 }
 
-func (r *request) fail(err error) {
+// end answers a request, unless it has failed before. Once it is in no block, it leaves the pool, and what was reserved
+// for its unanswered transactions is refunded.
+func (p *pool) end(r *request, err error) {
+	if r.block == nil {
+		p.quotas.refund(r.items[r.answered:])
+		p.count(r.queue, -bytesOf(r.items[r.answered:]))
+		r.queue.requests = slices.DeleteFunc(r.queue.requests, func(other *request) bool { return other == r })
+	}
 	if r.err == nil {
 		r.err = err
 		close(r.done)
 	}
 }
 
-// open lets requests in; shut refuses them with err and ends those of which
-// nothing is in a block yet with it, the others as unknown.
+// abandon proposes no more of a request whose caller has left.
+func (p *pool) abandon(r *request) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if r.err == nil && r.answered < len(r.items) {
+		p.end(r, ErrUnknownOutcome)
+	}
+}
+
+// open lets requests in.
 func (p *pool) open() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = nil
 }
 
+// shut refuses requests with err, and ends those that wait. One whose rest is in a block gets its outcome from there.
 func (p *pool) shut(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = err
-	for _, q := range p.waiting {
-		for _, r := range q.requests {
-			if r.taken > 0 {
-				r.fail(ErrUnknownOutcome)
-			} else {
-				r.fail(err)
+	for _, q := range p.turns {
+		for _, r := range slices.Clone(q.requests) {
+			if r.taken < len(r.items) {
+				p.interrupt(r, err)
 			}
 		}
 	}
-	p.waiting, p.turns, p.bytes = map[string]*queue{}, nil, 0
 }
 
 // refusal is why no request is let in, nil while a leader works here.
@@ -221,7 +238,7 @@ func (p *pool) size() int {
 	n := 0
 	for _, q := range p.waiting {
 		for _, r := range q.requests {
-			n += len(r.raws) - r.taken
+			n += len(r.items) - r.taken
 		}
 	}
 	return n

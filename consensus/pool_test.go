@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/state"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -22,8 +23,24 @@ func pieces(n, size int) [][]byte {
 	return all
 }
 
-// put adds transactions that carry out nothing.
-func put(p *pool, raws [][]byte) (*request, error) { return p.add(raws, make([]int, len(raws)), "") }
+func itemsOf(party string, raws [][]byte, operations ...tx.Operation) (items []item) {
+	for _, raw := range raws {
+		items = append(items, item{raw: raw, operations: operations, payer: party})
+	}
+	return items
+}
+
+// put adds transactions that need no work.
+func put(p *pool, raws [][]byte) (*request, error) { return p.add(itemsOf("", raws)) }
+
+// accept answers a block with receipts of a height.
+func accept(p *pool, b *proposal, height uint64) {
+	receipts := make([]tx.Receipt, len(b.raws))
+	for k := range receipts {
+		receipts[k] = tx.Receipt{Height: height, Position: uint32(k)}
+	}
+	p.answer(b, &state.Applied{Height: height, Receipts: receipts})
+}
 
 func (r *request) ended() bool {
 	select {
@@ -38,7 +55,7 @@ func (r *request) ended() bool {
 // no larger than a block may be, each as full as the next piece allows.
 func TestPoolBlocks(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
-	p := newPool(1 << 30)
+	p := newPool(1<<30, new(quotas))
 	var all [][]byte
 	for i := range 60 {
 		raws := pieces(1+r.IntN(40), 1+r.IntN(tx.MaxTransactionBytes))
@@ -56,17 +73,12 @@ func TestPoolBlocks(t *testing.T) {
 	}
 	var out [][]byte
 	for {
-		raws, parts := p.take()
+		b := p.take()
+		raws := b.raws
 		if len(raws) == 0 {
 			break
 		}
-		n := 0
-		for _, part := range parts {
-			n += part.to - part.from
-		}
-		if n != len(raws) {
-			t.Fatalf("parts of %d for %d transactions", n, len(raws))
-		}
+		accept(p, b, 1)
 		block := tx.Block{Proposer: "a-validator-with-a-long-name", Stamp: 1 << 60, AppliedHeight: 1 << 60, AppliedHash: make([]byte, 32), Transactions: raws}
 		raw, err := block.Marshal()
 		if err != nil {
@@ -91,7 +103,7 @@ func TestPoolBlocks(t *testing.T) {
 }
 
 func TestPoolLimits(t *testing.T) {
-	p := newPool(1000)
+	p := newPool(1000, new(quotas))
 	first, err := put(p, pieces(1, 5000)) // alone, a request of any size is taken
 	if err != nil {
 		t.Fatal(err)
@@ -99,7 +111,7 @@ func TestPoolLimits(t *testing.T) {
 	if _, err := put(p, pieces(1, 1)); !errors.Is(err, ErrOverloaded) {
 		t.Errorf("more than the pool holds: %v", err)
 	}
-	_, parts := p.take()
+	b := p.take()
 	for range 10 {
 		if _, err := put(p, pieces(1, 100)); err != nil {
 			t.Fatal(err)
@@ -108,7 +120,7 @@ func TestPoolLimits(t *testing.T) {
 	if _, err := put(p, pieces(1, 1)); !errors.Is(err, ErrOverloaded) {
 		t.Errorf("one byte more than the pool holds: %v", err)
 	}
-	p.answer(parts, make([]tx.Receipt, 1))
+	accept(p, b, 1)
 	if !first.ended() || first.err != nil {
 		t.Errorf("the first request ended: %v, %v", first.ended(), first.err)
 	}
@@ -117,12 +129,9 @@ func TestPoolLimits(t *testing.T) {
 // TestPoolCarried: what approvals may carry out counts as if it were in the block, so
 // that small ones do not add up to a block that takes seconds.
 func TestPoolCarried(t *testing.T) {
-	p := newPool(1 << 30)
-	carried := make([]int, 40)
-	for i := range carried {
-		carried[i] = tx.MaxTransactionBytes
-	}
-	if _, err := p.add(pieces(40, 200), carried, ""); err != nil {
+	p := newPool(1<<30, new(quotas))
+	approve := tx.Operation{Operation: &tx.Operation_Approve{Approve: &tx.Approve{}}}
+	if _, err := p.add(itemsOf("", pieces(40, 200), approve)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := put(p, pieces(1, 10)); err != nil {
@@ -130,7 +139,9 @@ func TestPoolCarried(t *testing.T) {
 	}
 	fit := (tx.MaxBlockBytes - perBlock) / (200 + perTransaction + tx.MaxTransactionBytes)
 	for left := 41; left > 0; {
-		raws, _ := p.take()
+		b := p.take()
+		accept(p, b, 1)
+		raws := b.raws
 		if len(raws) == 0 || len(raws) > fit+1 {
 			t.Fatalf("%d transactions in a block, %d approvals fit", len(raws), fit)
 		}
@@ -141,30 +152,20 @@ func TestPoolCarried(t *testing.T) {
 // TestPoolAnswers: a request over several blocks is answered once, with its
 // receipts in its order.
 func TestPoolAnswers(t *testing.T) {
-	p := newPool(1 << 30)
+	p := newPool(1<<30, new(quotas))
 	small, _ := put(p, pieces(3, 10))
 	large, _ := put(p, pieces(30, 50_000))
 	last, _ := put(p, pieces(2, 10))
 	height := uint64(0)
-	var flights [][]part
-	var sizes []int
 	for p.size() > 0 {
-		raws, parts := p.take()
-		flights, sizes = append(flights, parts), append(sizes, len(raws))
-	}
-	if len(flights) < 3 {
-		t.Fatalf("%d blocks", len(flights))
-	}
-	for i, parts := range flights {
-		height++
-		receipts := make([]tx.Receipt, sizes[i])
-		for k := range receipts {
-			receipts[k] = tx.Receipt{Height: height, Position: uint32(k)}
-		}
-		if i == 1 && (!small.ended() || large.ended() || last.ended()) {
+		if height == 1 && (!small.ended() || large.ended() || last.ended()) {
 			t.Errorf("after one block: %v %v %v", small.ended(), large.ended(), last.ended())
 		}
-		p.answer(parts, receipts)
+		height++
+		accept(p, p.take(), height)
+	}
+	if height < 3 {
+		t.Fatalf("%d blocks", height)
 	}
 	for _, r := range []*request{small, large, last} {
 		if !r.ended() || r.err != nil {
@@ -182,18 +183,18 @@ func TestPoolAnswers(t *testing.T) {
 // TestPoolEnds: what an end of office means to each request depends on where
 // its transactions are.
 func TestPoolEnds(t *testing.T) {
-	p := newPool(1 << 30)
+	p := newPool(1<<30, new(quotas))
 	inBlock, _ := put(p, pieces(1, 400_000))
 	split, _ := put(p, pieces(20, 50_000))
 	waiting, _ := put(p, pieces(1, 10))
-	_, first := p.take() // inBlock and a part of split
-	if len(first) != 2 || split.taken == 0 || split.taken == 20 {
+	first := p.take() // inBlock and a part of split
+	if inBlock.taken != 1 || split.taken == 0 || split.taken == 20 {
 		t.Fatalf("parts: %v", first)
 	}
 	p.shut(ErrNoLeader)
 	for what, want := range map[*request]error{split: ErrUnknownOutcome, waiting: ErrNoLeader} {
 		if !what.ended() || !errors.Is(what.err, want) {
-			t.Errorf("%d transactions: %v, want %v", len(what.raws), what.err, want)
+			t.Errorf("%d transactions: %v, want %v", len(what.items), what.err, want)
 		}
 	}
 	if inBlock.ended() {
@@ -202,10 +203,10 @@ func TestPoolEnds(t *testing.T) {
 	if _, err := put(p, pieces(1, 1)); !errors.Is(err, ErrNoLeader) {
 		t.Errorf("a shut pool took a request: %v", err)
 	}
+	accept(p, first, 1) // must not end split twice
 	if p.bytes != 0 || p.size() != 0 {
 		t.Errorf("%d bytes of %d transactions stay", p.bytes, p.size())
 	}
-	p.answer(first, make([]tx.Receipt, 1+split.taken)) // must not end split twice
 	if !inBlock.ended() || inBlock.err != nil || !errors.Is(split.err, ErrUnknownOutcome) {
 		t.Errorf("after the answer: %v, %v", inBlock.err, split.err)
 	}
@@ -218,24 +219,23 @@ func TestPoolEnds(t *testing.T) {
 // TestPoolRefusedBlock: that Raft refused the second block of a request says
 // nothing about the first.
 func TestPoolRefusedBlock(t *testing.T) {
-	p := newPool(1 << 30)
+	p := newPool(1<<30, new(quotas))
 	split, _ := put(p, pieces(12, 50_000))
-	_, first := p.take()
+	accept(p, p.take(), 1)
 	next, _ := put(p, pieces(1, 10))
-	_, second := p.take()
-	if len(second) != 2 {
+	second := p.take()
+	if split.block != second || next.block != second {
 		t.Fatalf("parts: %v", second)
 	}
-	p.failParts(second, outcome(raft.ErrLeadershipTransferInProgress))
+	p.fail(second, outcome(raft.ErrLeadershipTransferInProgress))
 	if !errors.Is(split.err, ErrUnknownOutcome) || !errors.Is(next.err, ErrNoLeader) {
 		t.Errorf("the request over two blocks: %v; the one in the refused block: %v", split.err, next.err)
 	}
-	p.failParts(first, ErrUnknownOutcome) // must not end it twice
 	// A request that ended leaves no transactions behind for the next block.
 	gone, _ := put(p, pieces(20, 50_000))
-	_, parts := p.take()
-	p.failParts(parts, ErrUnknownOutcome)
-	if raws, parts := p.take(); len(raws) != 0 || len(parts) != 0 || p.bytes != 0 || !gone.ended() {
+	b := p.take()
+	p.fail(b, ErrUnknownOutcome)
+	if raws := p.take().raws; len(raws) != 0 || p.bytes != 0 || !gone.ended() {
 		t.Errorf("%d transactions of an ended request go into the next block, %d bytes stay", len(raws), p.bytes)
 	}
 }
@@ -255,16 +255,16 @@ func TestOutcome(t *testing.T) {
 // block or the one after it; and each has room for a little, however full the pool is.
 func TestPoolTurns(t *testing.T) {
 	for _, greedy := range []int{1, 4} {
-		p := newPool(8 << 20)
+		p := newPool(8<<20, new(quotas))
 		for i := range greedy {
 			for {
-				if _, err := p.add(pieces(100, 400), make([]int, 100), fmt.Sprint("greedy", i)); err != nil {
+				if _, err := p.add(itemsOf(fmt.Sprint("greedy", i), pieces(100, 400))); err != nil {
 					break
 				}
 			}
 		}
 		p.take()
-		r, err := p.add(pieces(3, 400), make([]int, 3), "small")
+		r, err := p.add(itemsOf("small", pieces(3, 400)))
 		if err != nil {
 			t.Fatalf("a small party has no room beside %d greedy ones: %v", greedy, err)
 		}
@@ -276,21 +276,18 @@ func TestPoolTurns(t *testing.T) {
 	}
 }
 
-// TestQuota: an hour's worth at once, then as it runs off; offices and entities have their own.
+// TestQuota: an hour's worth at once, then as it refills; each party has its own.
 func TestQuota(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var q quotas
-		const perHour = 3600
-		take := func(party string, bytes int) time.Duration {
-			err := q.charge(party, bytes, perHour)
-			var later *Later
-			if err != nil && (!errors.As(err, &later) || later.Party != party) {
-				t.Errorf("%v", err)
+		take := func(party string, bytes int, perHour int64) time.Duration {
+			err := q.reserve([]item{{raw: make([]byte, bytes), payer: party, account: account{bucket{holder: party}, perHour}}})
+			if later, ok := err.(*Later); ok && later.Party == party {
+				return later.After
+			} else if err != nil {
+				t.Error(err)
 			}
-			if later == nil {
-				return 0
-			}
-			return later.After
+			return 0
 		}
 		for i, c := range []struct {
 			party string
@@ -299,23 +296,16 @@ func TestQuota(t *testing.T) {
 		}{
 			{"e0", 3000, 0}, {"e0", 600, 0}, {"e0", 100, 100 * time.Second}, {"e1", 3600, 0}, {"e2", 9999, 0}, {"e2", 1, 6400 * time.Second},
 		} {
-			if got := take(c.party, c.bytes); got.Round(time.Second) != c.after {
+			if got := take(c.party, c.bytes, 3600); got.Round(time.Second) != c.after {
 				t.Errorf("%d: after %v, want %v", i, got, c.after)
 			}
 		}
 		time.Sleep(100 * time.Second)
-		if got := take("e0", 100); got != 0 {
+		if got := take("e0", 100, 3600); got != 0 {
 			t.Errorf("after the time that it was told: %v", got)
 		}
-		if err := q.charge("registry", 1<<40, 0); err != nil {
-			t.Errorf("a party without a quota: %v", err)
-		}
-		for i := range 2 * keptQuotas {
-			q.charge(fmt.Sprint("p", i), 1, perHour)
-			time.Sleep(time.Second)
-		}
-		if len(q.spent) > keptQuotas+1 {
-			t.Errorf("%d parties are kept", len(q.spent))
+		if got := take("registry", 1<<20, 0) + take("registry", 1<<20, 0); got != 0 {
+			t.Errorf("a party without a quota waits %v", got)
 		}
 	})
 }

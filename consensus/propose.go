@@ -30,7 +30,7 @@ const maxGap = 10 * time.Minute
 
 // flight is a proposed block.
 type flight struct {
-	parts  []part
+	block  *proposal
 	future raft.ApplyFuture
 	began  time.Time
 }
@@ -126,12 +126,11 @@ func (n *Node) lead(ctx context.Context) {
 			}
 			continue
 		}
-		var raws [][]byte
-		var parts []part
+		b := new(proposal)
 		if !catchingUp {
-			raws, parts = n.pool.take()
+			b = n.pool.take()
 		}
-		if len(raws) == 0 && !n.emptyBlockDue(stamp, last) {
+		if len(b.raws) == 0 && !n.emptyBlockDue(stamp, last) {
 			// A block on its way may do the due work itself, so that is judged only once all have landed.
 			if wait := n.untilWork(pace.alone()); wait > 0 {
 				pace.release()
@@ -142,15 +141,15 @@ func (n *Node) lead(ctx context.Context) {
 			}
 		}
 		last = time.Now()
-		f, err := n.proposeBlock(stamp, raws, parts)
+		f, err := n.proposeBlock(stamp, b)
 		if err != nil {
-			n.pool.failParts(parts, err)
+			n.pool.fail(b, err)
 			return
 		}
 		select {
 		case flights <- f:
 		case <-ctx.Done():
-			n.pool.failParts(parts, ErrUnknownOutcome)
+			n.pool.fail(b, ErrUnknownOutcome)
 			return
 		}
 	}
@@ -220,7 +219,7 @@ func (n *Node) emptyBlockDue(now, last time.Time) bool {
 // catchingUp reports whether a block stamped now would trail its stamp. Such a block takes no transactions.
 func (n *Node) catchingUp(now time.Time) bool { return n.ledgerLag(now) > maxGap }
 
-func (n *Node) proposeBlock(stamp time.Time, raws [][]byte, parts []part) (flight, error) {
+func (n *Node) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 	if n.stoppedProposing.Load() != nil {
 		return flight{}, ErrNoLeader
 	}
@@ -230,13 +229,13 @@ func (n *Node) proposeBlock(stamp time.Time, raws [][]byte, parts []part) (fligh
 		Stamp:         tx.Instant(stamp.UnixMilli()),
 		AppliedHeight: head.Height,
 		AppliedHash:   head.Hash,
-		Transactions:  raws,
+		Transactions:  b.raws,
 	}
 	raw, err := block.Marshal()
 	if err != nil {
 		panic(fmt.Sprintf("consensus: encode a block: %v", err))
 	}
-	return flight{parts: parts, future: n.raft.Apply(raw, 0), began: time.Now()}, nil
+	return flight{block: b, future: n.raft.Apply(raw, 0), began: time.Now()}, nil
 }
 
 // land waits for the blocks in order and answers their requests: with receipts
@@ -245,20 +244,20 @@ func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-ch
 	for f := range flights {
 		if err := n.settled(f.future); err != nil {
 			n.cfg.Logger.Warn("consensus: a block was not committed here", "error", err)
-			n.pool.failParts(f.parts, outcome(err))
+			n.pool.fail(f.block, outcome(err))
 			cancel()
 			continue
 		}
 		applied, ok := f.future.Response().(state.Applied)
 		if !ok || n.waitAgreed(ctx, applied.Height) != nil {
-			n.pool.failParts(f.parts, ErrUnknownOutcome)
+			n.pool.fail(f.block, ErrUnknownOutcome)
 			cancel()
 			continue
 		}
+		n.pool.answer(f.block, &applied) // first, so that the next block can have what this one handed back
 		// A block goes to the others and back twice. What it took beyond that it waited for processors,
 		// and more blocks on the way would only be smaller.
 		pace.end(min(time.Since(f.began), 1+2*n.transport.roundTrip()))
-		n.pool.answer(f.parts, applied.Receipts)
 	}
 }
 

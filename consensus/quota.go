@@ -1,76 +1,183 @@
 package consensus
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
+
+	"carbonledger/internal/allowance"
+	"carbonledger/state"
+	"carbonledger/tx"
 )
 
-// Later is the error of transactions by a party that has submitted all that it may for now.
-// Nothing happened.
+// Later is the error of a request for which a party's quota has no room. Nothing happened, unless the error that
+// wraps it is also ErrUnknownOutcome: then the quota ran out after the first transactions.
 type Later struct {
 	Party string
 	// After is when there is room again.
-	After time.Duration
+	After    time.Duration
+	executed int
 }
 
 // Error names the party and the time.
 func (l *Later) Error() string {
-	return fmt.Sprintf("%s has used up its hourly quota (the parameters quota.entity and quota.office): nothing was submitted; send it again in %v",
-		l.Party, l.After.Round(time.Second))
+	const quota = "its hourly quota of bytes and work (the parameters quota.entity and quota.office)"
+	after := (l.After + time.Second - 1).Truncate(time.Second)
+	switch {
+	case l.executed > 0:
+		return fmt.Sprintf("%s has used up %s: the first %d transactions have receipts, and the others were not submitted; "+
+			"send the request again in %v", l.Party, quota, l.executed, after)
+	case l.After == beyondQuota:
+		return fmt.Sprintf("the request of %s is larger than %s: nothing was submitted; send fewer transactions at once", l.Party, quota)
+	}
+	return fmt.Sprintf("%s has used up %s: nothing was submitted; send it again in %v", l.Party, quota, after)
 }
 
-// RetryAfter is the time after which it is worth to come again.
+// RetryAfter is the time after which a retry can succeed.
 func (l *Later) RetryAfter() time.Duration { return l.After }
 
-// quotas is what parties have submitted. A party may submit an hour's worth at once, and
-// then as it runs off again. The leader's count holds for blocks; the other nodes' keep
-// their own processors from a party that asks all of them.
+// Executed is how many transactions at the start of the request have receipts.
+func (l *Later) Executed() int { return l.executed }
+
+// partlyExecuted is the error of a request that ran out of quota after its first transactions. To a client, the remedy
+// is that of an unknown outcome: sending the same bytes again.
+type partlyExecuted struct{ *Later }
+
+func (p partlyExecuted) Unwrap() []error { return []error{ErrUnknownOutcome, p.Later} }
+
+// beyondQuota is Later.After of a request that no wait helps. Earlier releases can pass on only a duration.
+const beyondQuota = 24 * time.Hour
+
+const (
+	// A transaction costs the largest of its size, its work and its stored bytes, at these rates for a byte of quota.
+	workPerByte, storedPerByte = 4, 4
+	// Admitted transactions stop once the party has overdrawn its quota by one part in overdraft.
+	overdraft = 8
+	// The hourly allowances for transactions that only reduce risk. That for trading is a party's, and grows with its
+	// quota. That for keys is each signing key's, so that a thief cannot use up what revokes the stolen key.
+	tradingAllowance, keyAllowance = 1 << 20, 16 << 10
+)
+
+// account is the quota or allowance that pays for a transaction.
+type account struct {
+	bucket
+	perHour int64
+}
+
+// bucket belongs to a party, or for state.ProtectsKeys to a key.
+type bucket struct {
+	holder   string
+	protects state.Protection
+}
+
+func (a account) limit() allowance.Limit {
+	return allowance.Limit{Amount: a.perHour, Period: time.Hour}
+}
+
+// quotas is the leader's count. It reserves a transaction's size at admission, and charges the rest of its cost once it
+// is executed.
 type quotas struct {
-	mu    sync.Mutex
-	spent map[string]spent
-	// left is how many forget kept: it walks over all again only when they are far more.
-	left int
+	// reserving makes checking and charging a request one step.
+	reserving sync.Mutex
+	buckets   allowance.Buckets[bucket]
+	// trying lets one dry run of protective transactions run at a time.
+	trying sync.Mutex
 }
 
-// spent is how many bytes a party had in use at a time.
-type spent struct {
-	bytes float64
-	at    time.Time
+func (q *quotas) wait(a account, bytes int64) time.Duration {
+	return q.buckets.Wait(a.bucket, bytes, a.limit())
 }
 
-// keptQuotas is when those who have nothing in use any more are forgotten.
-const keptQuotas = 10_000
+func (q *quotas) charge(a account, bytes int64) { q.buckets.Charge(a.bucket, bytes, a.limit()) }
 
-// charge notes a party's bytes, or says when there is room for them. perHour 0: any.
-func (q *quotas) charge(party string, bytes int, perHour int64) error {
-	if perHour == 0 {
-		return nil
+// reserve charges the sizes of all transactions, or of none.
+func (q *quotas) reserve(items []item) error {
+	q.reserving.Lock()
+	defer q.reserving.Unlock()
+	if later := q.shortage(items); later != nil {
+		return later
 	}
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	now, rate := time.Now(), float64(perHour)/time.Hour.Seconds()
-	s := q.spent[party]
-	s.bytes = max(0, s.bytes-now.Sub(s.at).Seconds()*rate)
-	// What is larger than the quota is taken when nothing else is in use.
-	if over := s.bytes + float64(bytes) - float64(perHour); over > 0 && s.bytes > 0 {
-		return &Later{party, time.Duration(min(over, s.bytes) / rate * float64(time.Second))}
+	for i := range items {
+		q.charge(items[i].account, items[i].size())
 	}
-	if q.spent == nil || len(q.spent) > keptQuotas+2*q.left {
-		q.forget(now, rate)
-	}
-	q.spent[party] = spent{s.bytes + float64(bytes), now}
 	return nil
 }
 
-// forget drops those whose use has run off, by the rate of who asks: that of offices
-// forgets an entity too early, which has then used less than an office's share of an hour.
-func (q *quotas) forget(now time.Time, rate float64) {
-	left := map[string]spent{}
-	for party, s := range q.spent {
-		if s.bytes > now.Sub(s.at).Seconds()*rate {
-			left[party] = s
+// shortage is the longest wait until the transactions' accounts have room for their sizes, or nil if they have.
+func (q *quotas) shortage(items []item) (longest *Later) {
+	sums := make(map[bucket]int64, len(items))
+	for i := range items {
+		it := &items[i]
+		sum := sums[it.account.bucket] + it.size()
+		sums[it.account.bucket] = sum
+		if most := it.account.perHour; most > 0 && sum > max(most, it.size()) {
+			return &Later{Party: it.payer, After: beyondQuota}
+		}
+		if wait := q.wait(it.account, sum); wait > 0 && (longest == nil || wait > longest.After) {
+			longest = &Later{Party: it.payer, After: wait}
 		}
 	}
-	q.spent, q.left = left, len(left)
+	return longest
+}
+
+// errOverdrawn ends a request in the pool at a transaction whose account is overdrawn.
+var errOverdrawn = errors.New("consensus: the quota is overdrawn")
+
+// overdrawn reports whether the work of earlier transactions has used up what was reserved for this one.
+func (q *quotas) overdrawn(it *item) bool {
+	return q.wait(it.account, -it.size()) > time.Hour/overdraft
+}
+
+// settle charges what an executed transaction cost beyond its size.
+func (q *quotas) settle(it *item, r *tx.Receipt) {
+	q.charge(it.account, max(it.size(), r.Work/workPerByte, r.Stored/storedPerByte)-it.size())
+}
+
+func (q *quotas) refund(items []item) {
+	for i := range items {
+		q.charge(items[i].account, -items[i].size())
+	}
+}
+
+// useAllowance moves a protective transaction from its party's quota to its allowance.
+func (q *quotas) useAllowance(it *item) {
+	if it.protects == state.ProtectsTrading {
+		it.account = account{bucket{it.payer, it.protects}, max(it.account.perHour, tradingAllowance)}
+		return
+	}
+	for _, key := range it.verified.Signers() {
+		if it.account = (account{bucket{key.String(), it.protects}, keyAllowance}); q.wait(it.account, it.size()) == 0 {
+			return
+		}
+	}
+}
+
+// reserve pays for a request from its parties' quotas. If they have no room, a request that only reduces risk is paid
+// from the allowances. It must pass a dry run first, so that a runaway program's failing withdrawals leave them intact.
+func (n *Node) reserve(items []item) error {
+	later := n.quotas.reserve(items)
+	if later == nil || !protective(items) {
+		return later
+	}
+	all := make([]tx.Verified, len(items))
+	for i := range items {
+		all[i] = items[i].verified
+		n.quotas.useAllowance(&items[i])
+	}
+	if short := n.quotas.shortage(items); short != nil {
+		return short
+	}
+	n.quotas.trying.Lock()
+	defer n.quotas.trying.Unlock()
+	v, err := n.Ledger().View()
+	if err != nil {
+		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
+	}
+	defer v.Close()
+	if accepted, err := v.WouldAccept(all); !accepted {
+		return cmp.Or(err, later)
+	}
+	return n.quotas.reserve(items)
 }

@@ -19,8 +19,8 @@ import (
 // each. It works on any node, and goes on through changes of leader until ctx
 // is done. Its errors are a *Refused or *Later (nothing happened), ErrNoLeader,
 // ErrOneSite, ErrOverloaded, ErrDiskFull and ErrStopping (nothing happened), or
-// ErrUnknownOutcome.
-func (n *Node) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
+// ErrUnknownOutcome. That wraps a *Later if a quota ran out partway.
+func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err error) {
 	if len(raws) == 0 {
 		return nil, nil
 	}
@@ -28,15 +28,20 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) 
 		return nil, err
 	}
 	if !n.Leads() { // which checks it when it submits
-		if err := n.checkAhead(raws); err != nil {
+		var large []largeTransaction
+		if large, err = n.checkAhead(raws); err != nil {
 			return nil, err
 		}
+		defer func() { n.noteRefusal(large, err) }()
 	}
 	unknown := false
 	for {
 		receipts, err := n.submitOnce(ctx, raws)
 		if err == nil {
 			return receipts, nil
+		}
+		if _, partly := err.(partlyExecuted); partly && !unknown {
+			return nil, err
 		}
 		unknown = unknown || errors.Is(err, ErrUnknownOutcome)
 		if !errors.Is(err, ErrUnknownOutcome) && !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrOneSite) && !unknown {
@@ -106,6 +111,7 @@ const (
 	codeDiskFull
 	codeLater
 	codeOneSite
+	codePartlyExecuted // earlier releases read it as codeUnknown
 )
 
 // forward sends the same bytes to the leader.
@@ -163,6 +169,9 @@ func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receip
 			return nil, fmt.Errorf("%w (%s answers %s with a receipt that is not here: %v)", ErrUnknownOutcome, leader, id, err)
 		}
 		if recorded {
+			if own.Work == 0 { // the quick look-up leaves the usage out
+				own.Work, own.Stored = receipts[i].Work, receipts[i].Stored
+			}
 			receipts[i] = own
 		}
 	}
@@ -189,7 +198,10 @@ func decodeAnswer(code byte, list [][]byte, want int) ([]tx.Receipt, error) {
 	case code == codeOverloaded:
 		return nil, ErrOverloaded
 	case code == codeLater && len(list) == 2 && len(list[1]) == 8:
-		return nil, &Later{string(list[0]), time.Duration(binary.BigEndian.Uint64(list[1]))}
+		return nil, &Later{Party: string(list[0]), After: time.Duration(binary.BigEndian.Uint64(list[1]))}
+	case code == codePartlyExecuted && len(list) == 3 && len(list[1]) == 8 && len(list[2]) == 4:
+		after, executed := binary.BigEndian.Uint64(list[1]), binary.BigEndian.Uint32(list[2])
+		return nil, partlyExecuted{&Later{string(list[0]), time.Duration(after), int(executed)}}
 	case code == codeRejected && len(list) == 1:
 		var r tx.Receipt
 		if err := r.Unmarshal(list[0]); err == nil && r.Reason != tx.Accepted {
@@ -245,6 +257,9 @@ func (n *Node) serveSubmits(ctx context.Context, conn net.Conn) {
 		list = [][]byte{b}
 	case errors.As(err, &later):
 		code, list = codeLater, [][]byte{[]byte(later.Party), binary.BigEndian.AppendUint64(nil, uint64(later.After))}
+		if later.executed > 0 {
+			code, list = codePartlyExecuted, append(list, binary.BigEndian.AppendUint32(nil, uint32(later.executed)))
+		}
 	case errors.Is(err, ErrOneSite):
 		code, list = codeOneSite, [][]byte{[]byte(strings.TrimPrefix(err.Error(), ErrOneSite.Error()))}
 	case errors.Is(err, ErrOverloaded):

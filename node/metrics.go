@@ -23,6 +23,7 @@ type metrics struct {
 	transactions prometheus.Counter
 	rejections   *prometheus.CounterVec
 	apply, fsync prometheus.Histogram
+	work         prometheus.Histogram
 	stalls       *prometheus.CounterVec
 	// Of the last time that the accounts were added up.
 	breaks, booksHeight prometheus.Gauge
@@ -40,10 +41,14 @@ func newMetrics() *metrics {
 		breaks:       prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_breaks", Help: "Sums that did not balance when every account was last added up, once an hour."}),
 		booksHeight:  prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_height", Help: "Height at which every account was last added up; 0 before the first time."}),
 	}
+	m.work = prometheus.NewHistogram(prometheus.HistogramOpts{
+		Name: "carbonledger_block_work_units", Help: "Units of work of an executed block, including time-driven work.",
+		Buckets: prometheus.ExponentialBuckets(312.5, 4, 8),
+	})
 	for _, what := range consensus.Stalls() {
 		m.stalls.WithLabelValues(what) // so that the first one is an increase
 	}
-	m.registry.MustRegister(m.blocks, m.transactions, m.rejections, m.apply, m.fsync, m.stalls, m.breaks, m.booksHeight,
+	m.registry.MustRegister(m.blocks, m.transactions, m.rejections, m.apply, m.fsync, m.work, m.stalls, m.breaks, m.booksHeight,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -58,6 +63,7 @@ func (m *metrics) observer() consensus.Observer {
 			}
 			m.apply.Observe(took.Seconds())
 		},
+		Worked:  func(units int64) { m.work.Observe(float64(units)) },
 		Stalled: func(what string, _ time.Duration) { m.stalls.WithLabelValues(what).Inc() },
 	}
 }

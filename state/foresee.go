@@ -8,18 +8,8 @@ import (
 	"carbonledger/tx"
 )
 
-const (
-	parameterEntityQuota = "quota.entity"
-	parameterOfficeQuota = "quota.office"
-)
-
-var quotaParameters = []*rule.Parameter{
-	{Name: parameterEntityQuota, Default: "1024", Values: rule.ANumber, Means: "KiB of transactions that a key emitting entity submits in an hour; 0: any. Practice networks do not ask", Source: rule.OperatorsChoice},
-	{Name: parameterOfficeQuota, Default: "65536", Values: rule.ANumber, Means: "the same of every other party but registries and exchanges, which have no quota", Source: rule.OperatorsChoice},
-}
-
 // Foreseen is what the ledger can say of a transaction before any block holds
-// it. The zero value says that it belongs into a block.
+// it. Without First and Refused, it belongs into a block.
 type Foreseen struct {
 	// First is the receipt that the ledger has of it already, or its refusal where another one has
 	// used its reference. No block could record it, whatever that opens.
@@ -29,6 +19,9 @@ type Foreseen struct {
 	// What comes before it in a block may change that, if it opens an account or
 	// adds a key.
 	Refused *tx.Rejection
+	// The rest is set if First is not. Quota is as in Sighted, and Verification the work of decoding and signatures.
+	Quota, Verification int64
+	Protects            Protection
 }
 
 // ahead looks at transactions before a block has them, for one caller after the other. What
@@ -96,6 +89,8 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 			}
 			refused := admit(x, all[i])
 			if foreseen[i] = (Foreseen{Refused: refused}); first == nil {
+				f, body := &foreseen[i], all[i].Body()
+				f.Quota, f.Verification, f.Protects = quota(x, body.Party), verificationWork(all[i]).Units(), protection(x, body.Operations)
 				continue
 			}
 			r := &tx.Receipt{
@@ -127,28 +122,10 @@ func (l *Ledger) Sight(all []tx.Glimpse) (sighted []Sighted, err error) {
 	sighted = make([]Sighted, len(all))
 	err = l.look(func(x *rule.Tx) {
 		for i := range all {
-			role := tx.KeyEmittingEntity // of a party that is only to come
-			if sighted[i].Refused = admitBy(x, all[i].ChainID, all[i].Party, all[i].Signers); sighted[i].Refused == nil {
-				role = x.Asker.Role
-			}
-			sighted[i].Quota = quota(x, role)
+			sighted[i] = Sighted{admitBy(x, all[i].ChainID, all[i].Party, all[i].Signers), quota(x, all[i].Party)}
 		}
 	})
 	return sighted, err
-}
-
-// quota is a role's, in bytes an hour. The registries and exchanges bring what others
-// ask for, and on a script network nobody waits for the clock.
-func quota(x *rule.Tx, r tx.Role) int64 {
-	switch {
-	case x.Chain.ScriptClock:
-		return 0
-	case r == tx.Registry, r == tx.Exchange, r == tx.CCERRegistry, r == tx.CCERExchange:
-		return 0
-	case r == tx.KeyEmittingEntity, r == tx.CCERParticipant:
-		return x.WholeOn(parameterEntityQuota, x.Today()) << 10
-	}
-	return x.WholeOn(parameterOfficeQuota, x.Today()) << 10
 }
 
 // Openings are the parties that a transaction opens, and the keys that it gives to parties:

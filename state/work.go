@@ -69,7 +69,7 @@ func (b *budget) execute(x *rule.Tx) (n *tx.Rejection) {
 	case finished:
 		return n
 	case blockFull:
-		return rule.No(tx.BlockFull)
+		return &tx.Rejection{Reason: tx.BlockFull, Operation: uint32(x.Op)}
 	}
 	return workLimit(x, verification)
 }

@@ -4,6 +4,7 @@ package allowance
 
 import (
 	"maps"
+	"math"
 	"sync"
 	"time"
 )
@@ -44,7 +45,7 @@ func (b *Buckets[User]) Wait(user User, amount int64, limit Limit) time.Duration
 	defer b.mu.Unlock()
 	used := b.users[user].usedAt(time.Now())
 	over := max(0, min(used, used+float64(amount)-float64(limit.Amount)))
-	return time.Duration(over / float64(limit.Amount) * float64(limit.Period))
+	return time.Duration(math.Ceil(over / float64(limit.Amount) * float64(limit.Period)))
 }
 
 // Charge spends an amount, whether or not the user has it. A negative amount is a refund.
