@@ -48,7 +48,7 @@ var openedRecords = []string{
 // These bound the records that are removed at once. A national register's position has about 100,000.
 const (
 	maxRemovedInVersion2 = 200_000
-	maxRemoved           = 800
+	maxRemoved           = 400
 )
 
 // abandonTimer removes the rest of an abandoned opening, a part in each block.

@@ -63,6 +63,7 @@ your own obligation, use "offset apply", which cancels only what counts towards 
 		Promise: "Cancels units of a batch for a kind of use, for ever, under a number that is used once. For an obligation there is Offset.",
 		Reasons: []tx.Reason{
 			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding, tx.CompensationOwed,
+			tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetCancelCCER, cancelCCER),
 	},
@@ -157,6 +158,9 @@ func cancelCCER(x *rule.Tx, o *tx.CancelCCER) *tx.Rejection {
 		return n
 	}
 	if n := book.CheckNoCompensation(x, k.Owner); n != nil {
+		return n
+	}
+	if n := countCancellation(x); n != nil {
 		return n
 	}
 	// Past this point the units are cancelled.

@@ -14,6 +14,8 @@ func dayParameter(x *rule.Tx, name string) tx.Day {
 
 func addDays(day tx.Day, n int64) tx.Day { return (day.Start() + tx.Instant(n)*rule.DayLength).Day() }
 
+func endOfYear(x *rule.Tx) tx.Day { return tx.Day(x.Today().Year())*10000 + 12_31 }
+
 // addYears returns the same date in another year. 29 February becomes 1 March.
 func addYears(day tx.Day, n int64) tx.Day {
 	if day += tx.Day(n * 10000); day%10000 == 229 && !day.Valid() {

@@ -131,7 +131,7 @@ func publishProject(x *rule.Tx, o *tx.PublishProject) *tx.Rejection {
 		return n
 	}
 	// This place is never freed: a withdrawn project keeps its number, and stays on the public site.
-	if n := places.ProjectsYearly.Take(x, tx.Day(x.Today().Year())*10000+12_31); n != nil {
+	if n := places.ProjectsYearly.Take(x, endOfYear(x)); n != nil {
 		return n
 	}
 	// Past this point the project is published.

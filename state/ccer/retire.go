@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -34,7 +35,7 @@ obligation, use "offset apply".`,
 			"abroad if the parameter ccer.abroad is on.",
 		Reasons: []tx.Reason{
 			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding, tx.BadValue,
-			tx.AbroadNotOpen, tx.MoreThanOwed, tx.CompensationOwed,
+			tx.AbroadNotOpen, tx.MoreThanOwed, tx.CompensationOwed, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetRetireCCER, retire),
 	},
@@ -61,6 +62,11 @@ func checkCancellation(x *rule.Tx, k *tx.Cancellation, kindAllowed bool) *tx.Rej
 	return nil
 }
 
+// countCancellation bounds the serial ranges that a holder adds, because every later state root hashes each of them.
+func countCancellation(x *rule.Tx) *tx.Rejection {
+	return places.CancellationsYearly.Take(x, endOfYear(x))
+}
+
 func retire(x *rule.Tx, o *tx.RetireCCER) *tx.Rejection {
 	k := &tx.Cancellation{Cancellation: o.Cancellation, Owner: x.Asker.Id, Batch: o.Batch, Tonnes: o.Tonnes, Kind: o.Kind}
 	if n := checkCancellation(x, k, true); n != nil {
@@ -76,6 +82,12 @@ func retire(x *rule.Tx, o *tx.RetireCCER) *tx.Rejection {
 	}
 	if n := book.CheckNoCompensation(x, k.Owner); n != nil && !compensates {
 		return n
+	}
+	// The limit never keeps an owner from paying all that it can.
+	if !compensates || o.Tonnes < min(standing.Owed, tx.Tonnes(book.ReductionHeld(x, k.Owner, k.Batch).Number())) {
+		if n := countCancellation(x); n != nil {
+			return n
+		}
 	}
 	// Past this point the units are retired.
 	if compensates {

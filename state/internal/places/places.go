@@ -20,14 +20,15 @@ type Kind string
 
 // The kinds are part of keys and rejections.
 const (
-	Prepared       Kind = "prepared"
-	Applications   Kind = "applications"
-	Pledges        Kind = "pledges"
-	Freezes        Kind = "freezes"
-	Projects       Kind = "projects"
-	ProjectsYearly Kind = "projects.yearly"
-	Reports        Kind = "reports"
-	Comments       Kind = "comments"
+	Prepared            Kind = "prepared"
+	Applications        Kind = "applications"
+	Pledges             Kind = "pledges"
+	Freezes             Kind = "freezes"
+	Projects            Kind = "projects"
+	ProjectsYearly      Kind = "projects.yearly"
+	Reports             Kind = "reports"
+	Comments            Kind = "comments"
+	CancellationsYearly Kind = "cancellations.yearly"
 )
 
 const rangePlaces byte = 0x76
@@ -43,6 +44,7 @@ var Subject = rule.Subject{
 		ProjectsYearly.limit("1000", "CCER projects that an owner publishes in a calendar year, withdrawn ones included"),
 		Reports.limit("2000", "monitoring reports of an owner that are neither registered nor ended"),
 		Comments.limit("1000", "comments of a party whose comment period still runs; the CCER registry has no limit"),
+		CancellationsYearly.limit("5000", "cancellations and retirements of CCER by a holder in a calendar year; offsets do not count"),
 	},
 	Records: []rule.Record{
 		{Range: rangePlaces, Name: "open things of a party", Key: "party kind", Value: "pairs of numbers: last day, count"},
