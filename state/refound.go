@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"carbonledger/state/governance"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -87,6 +88,7 @@ func checkSuccessors(x *rule.Tx, all []tx.Validator) *tx.Rejection {
 	before, voters := governance.Validators(x), 0
 	for i := range all {
 		v := &all[i]
+		x.Meter.Add(2 * meter.KeyCheck)
 		if n := governance.CheckAmong(v, all[:i]); n != nil {
 			return n
 		}

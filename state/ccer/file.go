@@ -133,7 +133,7 @@ func attestFile(x *rule.Tx, o *tx.AttestFile) *tx.Rejection {
 	if f.Unanswered > 0 && !o.Negative {
 		return rule.Counted(tx.CommentNotAnswered, f.Name(), f.Comments-f.Unanswered, f.Comments)
 	}
-	terms, _ := methodologyOf(x, &p.Design)
+	terms := termsOf(x, &p.Design)
 	if n := checkBody(x, f.Body, terms.Field); n != nil {
 		return n
 	}

@@ -101,14 +101,20 @@ func inForce(m *tx.Methodology, day tx.Day) bool {
 	return m.Published != 0 && m.Terms.From <= day && (m.Terms.Until == 0 || day <= m.Terms.Until)
 }
 
+// termsOf returns the methodology of a project without compiling it.
+func termsOf(x *rule.Tx, design *tx.PublishProject) *tx.PublishMethodology {
+	_, m := methodologyAt(x, design.Methodology, design.Version)
+	return &m.Terms
+}
+
 // methodologyOf returns the methodology of a project, which compiled when it was published.
 func methodologyOf(x *rule.Tx, design *tx.PublishProject) (*tx.PublishMethodology, *methodology.Methodology) {
-	_, m := methodologyAt(x, design.Methodology, design.Version)
-	compiled, n := methodology.CompileMetered(&m.Terms, &x.Meter)
+	terms := termsOf(x, design)
+	compiled, n := methodology.CompileMetered(terms, &x.Meter)
 	if n != nil {
 		panic(fmt.Sprintf("state: the stored methodology %s does not compile: %v", design.Methodology, n))
 	}
-	return &m.Terms, compiled
+	return terms, compiled
 }
 
 func setGridFactor(x *rule.Tx, o *tx.SetGridFactor) *tx.Rejection {

@@ -1,6 +1,7 @@
 package ccer
 
 import (
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -73,6 +74,18 @@ func putFile(x *rule.Tx, f *tx.ProjectFile) {
 	x.SetMessage(x.At(projectKey(rangeFile, f.Project, f.Report)), f)
 }
 
+// priceValue is for decoding and encoding a monitored value or item, which can be as short as a few bytes.
+const priceValue meter.Work = 200
+
 func valuesAt(x *rule.Tx, f *tx.ProjectFile) (*rule.Cell, *tx.FileValues) {
-	return rule.Read[tx.FileValues](x, projectKey(rangeFileValues, f.Project, f.Report))
+	c, values := rule.Read[tx.FileValues](x, projectKey(rangeFileValues, f.Project, f.Report))
+	count := 0
+	for _, year := range values.Years {
+		count += len(year.Values) + len(year.Items)
+		for _, item := range year.Items {
+			count += len(item.Values)
+		}
+	}
+	x.Meter.Add(priceValue * meter.Work(count))
+	return c, values
 }

@@ -51,7 +51,7 @@ func publishReport(x *rule.Tx, o *tx.PublishReport) *tx.Rejection {
 	if n := checkPeriod(x, p, o.From, o.Until); n != nil {
 		return n
 	}
-	terms, _ := methodologyOf(x, &p.Design)
+	terms := termsOf(x, &p.Design)
 	if n := checkBody(x, o.Body, terms.Field); n != nil {
 		return n
 	}

@@ -93,7 +93,7 @@ func register(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, values *tx.FileValue
 	if n := checkOwner(x, p.Owner); n != nil {
 		return n
 	}
-	terms, _ := methodologyOf(x, &p.Design)
+	terms := termsOf(x, &p.Design)
 	if n := checkBody(x, f.Body, terms.Field); n != nil {
 		return n
 	}

@@ -230,6 +230,7 @@ func setPrice(x *rule.Tx, o *tx.SetCCERPrice) *tx.Rejection {
 	}
 	// Past this point the price is set.
 	product.BasePrice, product.PricedFrom = o.Price, tradingDaysAfter(x.Chain, x.Today(), 1)
+	chargeDays(x, x.Today(), product.PricedFrom)
 	x.SetMessage(c, product)
 	return nil
 }

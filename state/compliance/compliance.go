@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -179,7 +180,9 @@ func dueOf(x *rule.Tx, year tx.Year, e rule.Account) (*rule.Cell, tx.Obligation,
 func Pays(x *rule.Tx, vintage, year tx.Year) bool { return pays(payable(x), vintage, year) }
 
 func payable(x *rule.Tx) []rule.Payable {
-	table, ok := rule.ParsePayable(x.Parameter(parameterVintages, x.Today()))
+	text := x.Parameter(parameterVintages, x.Today())
+	x.Meter.Add(meter.TableByte * meter.Work(len(text)))
+	table, ok := rule.ParsePayable(text)
 	if !ok {
 		panic("state: the table of vintages does not parse")
 	}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -234,6 +235,7 @@ func nextAllocation(x *rule.Tx, entity string, year tx.Year) tx.Year {
 	for i := 0; i < len(x.Chain.Instruments); i++ {
 		if v := &x.Chain.Instruments[i]; v.Vintage == year {
 			if _, a := AllocationOf(x, entity, v.Code); a.Final {
+				x.Meter.Add(meter.Comparison * meter.Work(len(x.Chain.Instruments)))
 				year, i = year+1, -1 // and again from the first instrument
 			}
 		}

@@ -3,6 +3,7 @@ package governance
 import (
 	"slices"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -76,6 +77,7 @@ func setCalendar(x *rule.Tx, o *tx.SetCalendar) *tx.Rejection {
 	if o.Year < rule.FirstYear || o.Year > 9999 {
 		return rule.About(tx.BadCalendar, rule.YearName(o.Year))
 	}
+	x.Meter.Add(meter.CalendarStep * meter.Work(len(o.Closed)+len(o.Working)))
 	for _, list := range []struct {
 		days    []tx.Day
 		weekend bool

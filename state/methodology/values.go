@@ -24,12 +24,11 @@ func (m *Methodology) constants() formula.Record {
 func (m *Methodology) file(into formula.Record, list string, filed []tx.MonitoredValue, sources ...tx.InputSource) *tx.Rejection {
 	for _, v := range filed {
 		m.charge(scanWork, len(m.terms.Inputs))
-		m.evaluator.Parsing(v.Value)
 		in := m.input(list, v.Name)
 		if _, repeated := into[v.Name]; repeated || in == nil || !slices.Contains(sources, in.Source) {
 			return refuse(tx.BadValue, v.Name)
 		}
-		value, ok := parseValue(in.Type, v.Value)
+		value, ok := m.parseValue(in.Type, v.Value)
 		if !ok {
 			return refuse(tx.BadValue, v.Name)
 		}
@@ -38,13 +37,14 @@ func (m *Methodology) file(into formula.Record, list string, filed []tx.Monitore
 	return nil
 }
 
-func parseValue(kind tx.InputType, text string) (formula.Value, bool) {
+func (m *Methodology) parseValue(kind tx.InputType, text string) (formula.Value, bool) {
 	switch kind {
 	case tx.TextType:
 		return text, text != ""
 	case tx.TruthType:
 		return text == "yes", text == "yes" || text == "no"
 	}
+	m.evaluator.Parsing(text)
 	number, err := formula.ParseFiled(text)
 	return number, err == nil
 }
@@ -58,6 +58,7 @@ func (m *Methodology) complete(values formula.Record, list string) (missing stri
 		switch {
 		case present || in.List != list:
 		case in.Source == tx.OptionalInput && in.Type == tx.NumberType:
+			m.charge(inputWork, 1)
 			values[in.Name] = new(big.Rat)
 		case missing == "" && (in.Source == tx.MonitoredInput || in.Source == tx.GridInput):
 			missing = in.Name

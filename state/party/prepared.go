@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -87,6 +88,7 @@ func prepare(x *rule.Tx, o *tx.Prepare) *tx.Rejection {
 	if len(o.Operations) == 0 {
 		return rule.About(tx.NotPreparable, "no operation")
 	}
+	x.Meter.Add(pricePreparedOperation * meter.Work(len(o.Operations)))
 	for i := range o.Operations {
 		r := rule.For(&o.Operations[i])
 		if !r.Preparable {
@@ -236,6 +238,9 @@ func acting(x *rule.Tx, keys []tx.PublicKey) (all []rule.KeyFacts) {
 	return all
 }
 
+// pricePreparedOperation is for decoding and encoding a stored operation, which can be as short as four bytes.
+const pricePreparedOperation meter.Work = 300
+
 // waiting is a prepared transaction of the asking party that is neither carried
 // out nor withdrawn.
 func waiting(x *rule.Tx, id []byte) (c *rule.Cell, p tx.Prepared, n *tx.Rejection) {
@@ -244,6 +249,7 @@ func waiting(x *rule.Tx, id []byte) (c *rule.Cell, p tx.Prepared, n *tx.Rejectio
 		return c, p, rule.No(tx.UnknownPrepared)
 	}
 	rule.Decode(c.Value, &p)
+	x.Meter.Add(pricePreparedOperation * meter.Work(len(p.Operations)))
 	switch {
 	case p.Party != x.Asker.Id:
 		return c, p, rule.No(tx.UnknownPrepared)

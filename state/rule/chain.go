@@ -101,7 +101,8 @@ func (x *Tx) AddInstrument(o *tx.CreateInstrument) {
 
 func (x *Tx) SetCalendar(o *tx.SetCalendar) {
 	x.SetMessage(x.At(YearKey(x.Key(), rangeCalendar, o.Year)), o)
-	x.Meter.Add(meter.CalendarStep * meter.Work(len(x.Chain.calendars)))
+	const priceCopiedYear meter.Work = 120
+	x.Meter.Add(priceCopiedYear * meter.Work(len(x.Chain.calendars)))
 	x.Chain = x.Chain.WithCalendar(o)
 }
 

@@ -3,6 +3,7 @@ package rule
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"carbonledger/tx"
 )
@@ -80,11 +81,12 @@ func eachInList(b []byte, f func(item []byte)) {
 }
 
 func DecodeParameters(b []byte) []tx.ParameterValue {
-	var all []tx.ParameterValue
+	count := 0
+	eachInList(b, func([]byte) { count++ })
+	all := slices.Grow([]tx.ParameterValue(nil), count)
 	eachInList(b, func(item []byte) {
-		var p tx.ParameterValue
-		Decode(item, &p)
-		all = append(all, p)
+		all = all[:len(all)+1]
+		Decode(item, &all[len(all)-1])
 	})
 	return all
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
 )
 
@@ -174,7 +175,9 @@ func (x *Tx) ShareOn(name string, day tx.Day) Share {
 
 // YearShareOn is the share of a year in a table of them; none where it has no row.
 func (x *Tx) YearShareOn(name string, day tx.Day, year tx.Year) Share {
-	all, ok := ParseYearShares(x.Parameter(name, day))
+	table := x.Parameter(name, day)
+	x.Meter.Add(meter.TableByte * meter.Work(len(table)))
+	all, ok := ParseYearShares(table)
 	if !ok {
 		panic("state: the parameter " + name + " holds no shares by year")
 	}

@@ -94,7 +94,7 @@ func (x *Tx) SignedBy(r *Rule) *tx.Rejection {
 
 // enoughPersons: a maker with the right, and need − 1 other persons who approve.
 func (x *Tx) enoughPersons(keys []KeyFacts, right tx.Right, need int) *tx.Rejection {
-	x.Meter.Add(2 * meter.Comparison * meter.Work(len(keys)*len(keys)))
+	x.chargePersons(keys)
 	var makers, checkers, all []string
 	signing := 0
 	for i := range keys {
@@ -129,6 +129,16 @@ func (x *Tx) enoughPersons(keys []KeyFacts, right tx.Right, need int) *tx.Reject
 		return Counted(tx.SamePerson, all[0], len(all), need)
 	}
 	return Counted(tx.MissingSecondPerson, "", len(all), need)
+}
+
+// chargePersons counts comparing the name of each key's person with those of all others.
+func (x *Tx) chargePersons(keys []KeyFacts) {
+	const bytesPerComparison = 64
+	comparisons := 0
+	for i := range keys {
+		comparisons += 2 + len(keys[i].Person)/bytesPerComparison
+	}
+	x.Meter.Add(meter.Comparison * meter.Work(comparisons*len(keys)))
 }
 
 func addOnce(all []string, s string) []string {

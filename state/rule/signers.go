@@ -4,6 +4,7 @@ import "carbonledger/tx"
 
 // SigningPersons returns the distinct persons of the sender who signed with the right to prepare or to approve.
 func (x *Tx) SigningPersons() (persons []string) {
+	x.chargePersons(x.Own)
 	for i := range x.Own {
 		if x.Own[i].Rights&Consenting != 0 {
 			persons = addOnce(persons, x.Own[i].Person)

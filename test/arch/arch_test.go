@@ -48,7 +48,7 @@ var mayImport = map[string][]string{
 	"state/market":                 {"tx", "state/rule", "state/book", "state/party", "state/compliance", "state/internal/outage"},
 	"state/internal/places":        {"tx", "state/rule"},
 	"state/internal/outage":        {"tx", "state/rule"},
-	"state/compliance":             {"tx", "state/rule", "state/book", "state/internal/places"},
+	"state/compliance":             {"tx", "state/rule", "state/book", "state/internal/places", "state/internal/meter"},
 	"state/ccer":                   {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/methodology", "state/internal/places", "state/internal/meter"},
 	"state/methodology":            {"tx", "state/formula", "state/internal/meter"},
 	"node/api/ccerdata":            {"node/api", "state/ccer", "tx"},
@@ -97,6 +97,8 @@ var mayImport = map[string][]string{
 	"cli/internal/listing":  {"cli/exit", "cli/output", "cli/terminal"},
 	"cli/internal/paging":   {"node/api"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api", "tx"},
+
+	"cli/internal/openingpages": {"state", "tx"},
 
 	"cli/internal/worstcase": {"state/...", "tx/..."},
 

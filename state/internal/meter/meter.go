@@ -33,7 +33,9 @@ const (
 	KeyCheck Work = 25_000
 	// Comparison is one step of a search through names.
 	Comparison Work = 8
-	// CalendarStep is counting one day, or copying one year's calendar.
+	// TableByte is parsing one byte of a parameter that holds a table.
+	TableByte Work = 60
+	// CalendarStep is counting or checking one day.
 	CalendarStep Work = 300
 )
 
