@@ -178,3 +178,14 @@ func TestRevokeKeyStaysCheap(t *testing.T) {
 		t.Errorf("revoking a key needs %d units", work)
 	}
 }
+
+// A refused page can be sent again, so a block must not execute more than one that exceeds the limit.
+func TestFullOpeningPageFillsItsBlock(t *testing.T) {
+	s := newLargeScript(t, state.ProtocolVersion, pageFirms)
+	s.beginOpening()
+	r := s.send("registry a: bring-page page=full ; policy operation=SetGroup n=2", "registry b: bring-page page=full")
+	if r[0].Reason != tx.WorkLimit || r[0].Work <= state.MaxBlockWork || r[1].Reason != tx.BlockFull {
+		t.Errorf("got %s with %d units, then %s; want WORK_LIMIT charged in full, then BLOCK_FULL", r[0].Reason, r[0].Work, r[1].Reason)
+	}
+	s.accept("registry b: bring-page page=full")
+}

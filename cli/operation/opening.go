@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/openingpages"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/cli/position"
@@ -53,7 +54,7 @@ every page; "opening page" then books the pages. Run "opening check" first.
 		if problems, count := p.Check(network); count > 0 {
 			return op, errInconsistent(args[0], problems)
 		}
-		pages, err := p.Pages()
+		pages, err := openingpages.Cut(&p.Rows, network.Version)
 		return tx.Operation{Operation: &tx.Operation_BringForward{BringForward: p.Totals(pages)}}, err
 	})
 }
@@ -161,6 +162,10 @@ Exit code 1 if there are problems, 2 if the tables cannot be read.`,
 			if err != nil {
 				return exit.Usage(err)
 			}
+			pages, err := openingpages.Cut(&p.Rows, network.Version)
+			if err != nil {
+				return err
+			}
 			var missing []string
 			if askNode {
 				if network, err = currentNetwork(cmd, g); err != nil {
@@ -176,7 +181,7 @@ Exit code 1 if there are problems, 2 if the tables cannot be read.`,
 				p.Signed.AsOf = cmp.Or(network.Today, tx.Instant(time.Now().UnixMilli()).Day())
 			}
 			problems, count := p.Check(network)
-			return printCheck(cmd, g, p, args[0], append(problems, missing...), count+len(missing))
+			return printCheck(cmd, g, p, args[0], len(pages), append(problems, missing...), count+len(missing))
 		},
 	}
 	cmd.Flags().BoolVar(&askNode, "accounts", false, "check against a node's accounts, and list the parties that have none")
@@ -194,11 +199,7 @@ func offlineNotes(p *position.Position, founded []tx.Instrument) []string {
 	return notes
 }
 
-func printCheck(cmd *cobra.Command, g *access.Flags, p *position.Source, path string, problems []string, count int) error {
-	pages, err := p.Pages()
-	if err != nil {
-		return err
-	}
+func printCheck(cmd *cobra.Command, g *access.Flags, p *position.Source, path string, pages int, problems []string, count int) error {
 	if isFile(path) {
 		p.Signed.AsOf = 0
 	}
@@ -208,7 +209,7 @@ func printCheck(cmd *cobra.Command, g *access.Flags, p *position.Source, path st
 	}
 	r := output.Record{Title: "position"}
 	r.Add("as_of", p.Signed.AsOf)
-	r.Add("pages", len(pages))
+	r.Add("pages", pages)
 	r.Add("parties", len(p.Parties()))
 	r.Add("problems", count)
 	if g.JSON {
@@ -271,12 +272,12 @@ signs all of them without asking a node.
 		Example: "  carbonledger opening page register/" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p, _, err := readPosition(cmd, g, args[0])
+			p, network, err := readPosition(cmd, g, args[0])
 			if err != nil {
 				return exit.Usage(err)
 			}
 			// No check is needed: the ledger takes only the pages whose hashes were signed.
-			pages, err := p.Pages()
+			pages, err := openingpages.Cut(&p.Rows, network.Version)
 			if err != nil {
 				return err
 			}

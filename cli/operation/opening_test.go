@@ -22,7 +22,7 @@ func cosigners(s *clitest.Solo, party string) []string {
 // twoPages writes a position whose second page has the money of one party.
 func twoPages(t *testing.T, tonnes tx.Tonnes, party string) string {
 	p := position.Position{Signed: tx.BringForward{AsOf: 20231231, Money: 500}}
-	for range 3000 {
+	for range 1000 {
 		p.Rows.Holdings = append(p.Rows.Holdings, tx.OpeningHolding{Party: "entity-1", Instrument: "CEA22", Tonnes: tonnes})
 		p.Instrument("CEA22").Tonnes += tonnes
 	}
@@ -64,7 +64,7 @@ func TestOpeningResumesOrIsAbandoned(t *testing.T) {
 			t.Errorf("%+v, want %q", r, want)
 		}
 	}
-	if out := clitest.MustRun(t, s.As("registry", "query", "holdings", "entity-1", "--json")...); !strings.Contains(out, `"tonnes":3000,`) {
+	if out := clitest.MustRun(t, s.As("registry", "query", "holdings", "entity-1", "--json")...); !strings.Contains(out, `"tonnes":1000,`) {
 		t.Errorf("holdings: %s", out)
 	}
 	s.Does("auditor", "take-state-root")

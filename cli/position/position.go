@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"strings"
 
+	"carbonledger/cli/internal/openingpages"
 	"carbonledger/tx"
 )
 
@@ -67,42 +68,9 @@ func (p *Position) Write(dir string) error {
 	return nil
 }
 
-// pageBytes is what a page may have, so that its transaction is not too large.
-const pageBytes = 55_000
-
-// Pages cuts the rows into pages, in their order: the same rows always make the same pages.
-func (p *Position) Pages() ([][]byte, error) {
-	var pages [][]byte
-	var page tx.OpeningPage
-	size := 0
-	flush := func() error {
-		raw, err := page.Marshal()
-		if err != nil {
-			return fmt.Errorf("position: encode page %d: %w", len(pages)+1, err)
-		}
-		pages, page, size = append(pages, raw), tx.OpeningPage{}, 0
-		return nil
-	}
-	from, to := reflect.ValueOf(&p.Rows).Elem(), reflect.ValueOf(&page).Elem()
-	for i := range from.NumField() {
-		rows := from.Field(i)
-		for k := range rows.Len() {
-			more := rows.Index(k).Addr().Interface().(interface{ Size() int }).Size() + 5 // tag and length
-			if size+more > pageBytes {
-				if err := flush(); err != nil {
-					return nil, err
-				}
-			}
-			to.Field(i).Set(reflect.Append(to.Field(i), rows.Index(k)))
-			size += more
-		}
-	}
-	if size == 0 {
-		return pages, nil
-	}
-	err := flush()
-	return pages, err
-}
+// Pages cuts the rows into pages, in their order: the same rows always make the same pages. Every protocol version
+// accepts them. For a network founded with version 3 or later, the "opening" commands cut smaller ones.
+func (p *Position) Pages() ([][]byte, error) { return openingpages.Cut(&p.Rows, 1) }
 
 // Totals returns what the registry and the ministry sign: Signed, with the hashes of the pages.
 func (p *Position) Totals(pages [][]byte) *tx.BringForward {

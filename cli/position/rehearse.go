@@ -6,6 +6,7 @@ import (
 	"math"
 	"reflect"
 
+	"carbonledger/cli/internal/openingpages"
 	"carbonledger/state"
 	"carbonledger/state/book"
 	"carbonledger/state/rule"
@@ -31,7 +32,7 @@ const standInMinistry, standInRegion = "stand-in ministry", "stand-in region"
 // rehearse books the position with the ledger's own rules, in memory. The ledger stops at the first refusal, so a
 // position that fails is booked once more, row by row, to list the others.
 func (c *check) rehearse(n Network) {
-	pages, err := c.p.Pages()
+	pages, err := openingpages.Cut(&c.p.Rows, n.Version)
 	if err != nil {
 		c.sum("%v", err)
 		return
