@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/hex"
@@ -23,7 +22,6 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
 	"carbonledger/node/secure"
@@ -339,88 +337,11 @@ func (c *Client) each(ctx context.Context, rounds int, f func(context.Context, *
 	}
 }
 
-// submit is Submit in a request of its own, for so many rounds over all nodes; 0 is as long as ctx lasts.
-func (c *Client) submit(ctx context.Context, rounds int, raws [][]byte) ([]tx.Receipt, error) {
-	in := &SubmitRequest{Transactions: raws}
-	var out *SubmitResponse
-	unknown := false
-	err := c.each(ctx, rounds, func(ctx context.Context, n *node, limit time.Duration) error {
-		try, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		var reached peer.Peer
-		var began, trailer metadata.MD // began: of an answer: whatever it is, the node went to work
-		var err error
-		out, err = n.ledger.Submit(try, in, grpc.Peer(&reached), grpc.Header(&began), grpc.Trailer(&trailer))
-		err = c.aged(try, n, trailer, err)
-		if err == nil {
-			err = c.fits(raws, out.Receipts)
-		}
-		if err == nil && slices.ContainsFunc(out.Receipts, cameTooEarly) {
-			// The others may have been recorded. Sent again, they get the same receipts.
-			unknown = unknown || slices.ContainsFunc(out.Receipts, func(r tx.Receipt) bool { return !cameTooEarly(r) })
-			return status.Error(codes.Unavailable, tx.LedgerTimeBehind.Text())
-		}
-		unknown = unknown || err != nil && reached.Addr != nil && (mayHaveActed(err) || len(began) > 0)
-		return err
-	})
-	switch {
-	case err == nil:
-		c.saw(out.Receipts...)
-		return out.Receipts, nil
-	case unknown:
-		return nil, fmt.Errorf("%w (%w)", ErrUnknownOutcome, err)
-	}
-	if r := rejectionOf(err); r != nil {
-		return nil, &notAdmitted{r, err}
-	}
-	if status.Code(err) == codes.ResourceExhausted && infoOf(err) == nil {
-		return nil, fmt.Errorf("%w: send fewer transactions in one request (%w)", ErrWithoutEffect, err)
-	}
-	return nil, fmt.Errorf("%w (%w)", ErrWithoutEffect, err)
-}
-
-// cameTooEarly reports whether a transaction met a block of the catch-up after an outage, which left no record of it.
-func cameTooEarly(r tx.Receipt) bool { return r.Reason == tx.LedgerTimeBehind }
-
-// fits refuses receipts that are not of these transactions.
-func (c *Client) fits(raws [][]byte, receipts []tx.Receipt) error {
-	if len(receipts) != len(raws) {
-		return status.Errorf(codes.DataLoss, "answered %d transactions with %d receipts", len(raws), len(receipts))
-	}
-	domain := c.domain.Load()
-	if domain == nil {
-		return nil
-	}
-	for i, raw := range raws {
-		id, err := tx.TransactionID(*domain, raw)
-		if err != nil {
-			return status.Errorf(codes.DataLoss, "returned a receipt for transaction %d, which is malformed: %v", i, err)
-		}
-		if !bytes.Equal(receipts[i].Id, id[:]) {
-			return status.Errorf(codes.DataLoss, "answered transaction %s with the receipt of %x: do not trust this node", id, receipts[i].Id)
-		}
-	}
-	return nil
-}
-
 func patient(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	if _, ok := ctx.Deadline(); ok {
 		return ctx, func() {}
 	}
 	return context.WithTimeout(ctx, limit)
-}
-
-// mayHaveActed reports whether a node that failed like this may have handed
-// the transactions to a leader.
-func mayHaveActed(err error) bool {
-	switch status.Code(err) {
-	case codes.InvalidArgument, codes.Unimplemented, codes.ResourceExhausted, codes.Unauthenticated, codes.PermissionDenied:
-		return false
-	case codes.Unavailable:
-		info := infoOf(err)
-		return info == nil || info.Reason != reasonNotDone && info.Reason != reasonStopping
-	}
-	return true
 }
 
 // rejectionOf rebuilds the refusal that a node put into its error.

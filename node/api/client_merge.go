@@ -9,7 +9,9 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
 
 	"carbonledger/tx"
 )
@@ -26,6 +28,8 @@ const (
 	longestWait = 40 * time.Millisecond
 	// returnWait is how long the next call waits for the callers of one that has ended.
 	returnWait = time.Millisecond
+	// leastPatience is what must be left until a caller's deadline. With less, waiting could decide its outcome.
+	leastPatience = 250 * time.Millisecond
 	// A submission up to this size is merged. A larger one is worth its own call.
 	smallTransactions, smallBytes = 64, 32 << 10
 	// A merged call is full at this size.
@@ -54,6 +58,7 @@ type merger struct {
 
 // queued is a submission that waits for a merged call.
 type queued struct {
+	ctx  context.Context
 	raws [][]byte
 	size int
 	// done receives the one result of the merged call.
@@ -79,32 +84,45 @@ func (c *Client) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error
 		size += len(raw)
 	}
 	_, ownMetadata := metadata.FromOutgoingContext(ctx)
-	if c.cfg.NoMerging || ownMetadata || ctx.Err() != nil || len(raws) == 0 || len(raws) > smallTransactions || size > smallBytes {
-		return c.submit(ctx, 0, raws)
+	if c.cfg.NoMerging || ownMetadata || hurried(ctx) || len(raws) == 0 || len(raws) > smallTransactions || size > smallBytes {
+		return c.submit(ctx, raws, nil)
 	}
-	q := c.merger.enter(raws, size)
+	q := c.merger.enter(ctx, raws, size)
 	if q == nil {
 		defer c.merger.directEnded()
-		return c.submit(ctx, 0, raws)
+		return c.submit(ctx, raws, nil)
 	}
+	var r mergedResult
 	select {
-	case r := <-q.done:
-		if r.err == nil {
-			return r.receipts, nil
-		}
-		return c.submitAgain(ctx, raws, r.err)
+	case r = <-q.done:
 	case <-ctx.Done():
-		if c.merger.withdraw(q) {
+		switch {
+		case c.merger.withdraw(q):
 			return nil, fmt.Errorf("%w (%w)", ErrWithoutEffect, ctx.Err())
+		case errors.Is(ctx.Err(), context.Canceled):
+			return nil, fmt.Errorf("%w (%w)", ErrUnknownOutcome, ctx.Err())
 		}
-		return nil, fmt.Errorf("%w (%w)", ErrUnknownOutcome, ctx.Err())
+		r = <-q.done // the call's deadline has passed too
 	}
+	if r.err == nil {
+		return r.receipts, nil
+	}
+	return c.submitAgain(ctx, raws, r.err)
+}
+
+// hurried reports whether a context with a deadline has ended or is about to.
+func hurried(ctx context.Context) bool {
+	deadline, _ := ctx.Deadline()
+	return ctx.Err() != nil || time.Until(deadline) < leastPatience
 }
 
 // submitAgain submits alone after a merged call failed, because the cause may be another caller's transaction.
 // Submission is idempotent, so this also finds the receipts if the merged call had an effect.
 func (c *Client) submitAgain(ctx context.Context, raws [][]byte, mergedErr error) ([]tx.Receipt, error) {
-	receipts, err := c.submit(ctx, 0, raws)
+	if hurried(ctx) && errors.Is(mergedErr, ErrWithoutEffect) && status.Code(mergedErr) == codes.Unavailable {
+		return nil, mergedErr // no node takes anything, and an attempt that times out would make the outcome unknown
+	}
+	receipts, err := c.submit(ctx, raws, nil)
 	if errors.Is(err, ErrWithoutEffect) && errors.Is(mergedErr, ErrUnknownOutcome) {
 		return nil, mergedErr
 	}
@@ -113,14 +131,14 @@ func (c *Client) submitAgain(ctx context.Context, raws [][]byte, mergedErr error
 
 // enter returns nil if the submission goes by itself. Otherwise it queues a copy, because the caller may leave before it is
 // sent.
-func (m *merger) enter(raws [][]byte, size int) *queued {
+func (m *merger) enter(ctx context.Context, raws [][]byte, size int) *queued {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.direct < directCalls && m.merged == 0 && m.returning == 0 {
 		m.direct++
 		return nil
 	}
-	q := &queued{raws: make([][]byte, len(raws)), size: size, done: make(chan mergedResult, 1)}
+	q := &queued{ctx: ctx, raws: make([][]byte, len(raws)), size: size, done: make(chan mergedResult, 1)}
 	for i, raw := range raws {
 		q.raws[i] = bytes.Clone(raw)
 	}
@@ -199,21 +217,57 @@ func (m *merger) awaitReturn(callers int) {
 	}
 }
 
-// submitMerged tries each node once. Further attempts are up to the callers, who have their own deadlines.
+func (q *queued) left() bool { return q.ctx.Err() != nil }
+
+// mergedContext ends at the earliest deadline of the callers, or when all have left.
+func mergedContext(batch []*queued) (context.Context, context.CancelFunc) {
+	earliest, _ := batch[0].ctx.Deadline()
+	for _, q := range batch {
+		if deadline, _ := q.ctx.Deadline(); deadline.Before(earliest) {
+			earliest = deadline
+		}
+	}
+	ctx, cancel := context.WithDeadline(context.Background(), earliest)
+	go func() {
+		defer cancel()
+		for _, q := range batch {
+			select {
+			case <-q.ctx.Done():
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	return ctx, cancel
+}
+
+var errCallerLeft = errors.New("a caller of the merged request has left")
+
+// stoppedAt is the error of a merged call of which only so many transactions were executed.
+type stoppedAt int
+
+func (stoppedAt) Error() string { return "an hourly quota was used up during the request" }
+
+// submitMerged tries each node once, for as long as every caller waits. Further attempts are up to the callers.
 func (c *Client) submitMerged(batch []*queued) {
 	var raws [][]byte
 	for _, q := range batch {
 		raws = append(raws, q.raws...)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := mergedContext(batch)
 	defer cancel()
-	receipts, err := c.submit(ctx, 1, raws)
+	receipts, err := c.submit(ctx, raws, batch)
 	c.merger.mergedEnded(len(batch))
+	executed, stopped := errors.AsType[stoppedAt](err)
+	from := 0
 	for _, q := range batch {
-		r := mergedResult{err: err}
-		if n := len(q.raws); err == nil {
-			r.receipts, receipts = receipts[:n:n], receipts[n:]
+		r, to := mergedResult{err: err}, from+len(q.raws)
+		if err == nil {
+			r.receipts = receipts[from:to:to]
+		} else if stopped && from >= int(executed) {
+			r.err = ErrWithoutEffect
 		}
 		q.done <- r
+		from = to
 	}
 }

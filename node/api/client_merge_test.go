@@ -33,10 +33,13 @@ func (g *gated) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error)
 // congested returns a client with all its direct calls in flight, so that submissions queue until the test flushes them.
 func congested(t *testing.T) (*gated, *Client) {
 	g := &gated{solo: newSolo(t, 1), gate: make(chan struct{})}
-	c := newClient(t, ClientConfig{Addresses: []string{start(t, g, Config{}).Address()}, Domain: g.domain()})
+	return g, congest(newClient(t, ClientConfig{Addresses: []string{start(t, g, Config{}).Address()}, Domain: g.domain()}))
+}
+
+func congest(c *Client) *Client {
 	c.merger.direct = directCalls
 	c.merger.after = func(time.Duration, func()) *time.Timer { return time.NewTimer(time.Hour) }
-	return g, c
+	return c
 }
 
 func flush(c *Client) {
@@ -169,7 +172,7 @@ func newScripted(t *testing.T) *scripted {
 // submit enters submissions of a size, and returns how many went by themselves.
 func (s *scripted) submit(n, size int) (direct int) {
 	for range n {
-		if s.enter([][]byte{{1}}, size) == nil {
+		if s.enter(s.t.Context(), [][]byte{{1}}, size) == nil {
 			direct++
 		}
 	}

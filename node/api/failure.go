@@ -128,6 +128,9 @@ func refused(r *tx.Rejection, text string) error {
 	return failure{code: codes.InvalidArgument, reason: r.Reason.String(), metadata: m, text: text}.err()
 }
 
+// metadataExecuted says how many transactions of a request have receipts, if a quota was used up after them.
+const metadataExecuted = "executed"
+
 // submitFailure tells what became of transactions without a receipt.
 func submitFailure(err error) error {
 	var no *tx.Rejection
@@ -143,6 +146,17 @@ func submitFailure(err error) error {
 		return failure{code: codes.ResourceExhausted, reason: reasonOverloaded, retry: retry, text: err.Error()}.err()
 	case errors.Is(err, ErrWithoutEffect):
 		return failure{code: codes.Unavailable, reason: reasonNotDone, retry: 200 * time.Millisecond, text: err.Error()}.err()
+	}
+	var partly interface {
+		error
+		RetryAfter() time.Duration
+		Executed() int
+	}
+	if errors.As(err, &partly) {
+		return failure{
+			code: codes.Unavailable, reason: reasonOutcomeUnknown, retry: partly.RetryAfter(), text: partly.Error(),
+			metadata: map[string]string{metadataExecuted: strconv.Itoa(partly.Executed())},
+		}.err()
 	}
 	// Whatever else went wrong, the transactions may be on their way.
 	return failure{code: codes.Unavailable, reason: reasonOutcomeUnknown, retry: 100 * time.Millisecond, text: err.Error()}.err()

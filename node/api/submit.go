@@ -212,7 +212,7 @@ func (s service) submitEach(ctx context.Context, all []*SubmitRequest, answer fu
 			receipts = receipts[n:]
 		}
 		return nil
-	case len(all) > 1 && (no != nil || status.Code(err) == codes.InvalidArgument):
+	case len(all) > 1 && (no != nil || status.Code(err) == codes.InvalidArgument || status.Code(err) == codes.ResourceExhausted):
 		half := len(all) / 2
 		if err := s.submitEach(ctx, all[:half], answer); err != nil {
 			return err
