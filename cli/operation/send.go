@@ -41,6 +41,9 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	} else {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "would be accepted after height %d; nothing was booked\n", out.Height)
 	}
+	if !s.Flags.JSON && r.Work > 0 && err == nil {
+		_, err = fmt.Fprintf(cmd.OutOrStdout(), "  work %s\n", outcome.Usage(r))
+	}
 	if marketClosed(r) {
 		explainClosedMarket(cmd, c)
 	}

@@ -27,7 +27,7 @@ import (
 const (
 	// A request has at most so many transactions and bytes.
 	batchTransactions = 256
-	batchBytes        = 2 << 20
+	batchBytes        = 256 << 10 // a request must fit its sender's quota
 	FileSuffix        = ".tx"
 )
 

@@ -182,14 +182,14 @@ func (s *Signing) runTable(cmd *cobra.Command, kind *bulk.Kind) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
-	items, before, err := s.checkTable(cmd, kind, in)
+	groups, before, err := s.checkTable(cmd, kind, in)
 	if printNotes(cmd, in.Table.Notes); err != nil {
 		return err
 	}
 	if err := in.Table.Err(); err != nil {
 		return fmt.Errorf("nothing was signed: %w", err)
 	}
-	groups := bulk.Transactions(items)
+	items := slices.Concat(groups...)
 	var lists [][]tx.Operation
 	for _, group := range groups {
 		lists = append(lists, bulk.Operations(group))
@@ -235,8 +235,9 @@ func (s *Signing) printTableResult(cmd *cobra.Command, kind *bulk.Kind, rows, be
 	return err
 }
 
-// checkTable compares the rows with the ledger and tries them in dry runs. It records problems in the table.
-func (s *Signing) checkTable(cmd *cobra.Command, kind *bulk.Kind, in bulk.Input) (items []bulk.Item, before int, err error) {
+// checkTable compares the rows with the ledger and tries them in dry runs. It records problems in the table, and
+// returns the rows of each transaction.
+func (s *Signing) checkTable(cmd *cobra.Command, kind *bulk.Kind, in bulk.Input) (groups [][]bulk.Item, before int, err error) {
 	f, err := s.Flags.Founding()
 	if err != nil {
 		return nil, 0, err
@@ -249,17 +250,23 @@ func (s *Signing) checkTable(cmd *cobra.Command, kind *bulk.Kind, in bulk.Input)
 		if err := access.SameChain(ctx, c, &f); err != nil {
 			return err
 		}
+		var items []bulk.Item
 		if items, before, err = kind.Plan(ctx, c, in); err != nil {
 			return err
 		}
-		for _, group := range bulk.Transactions(items) {
-			if more, err := s.tryRows(cmd, c, &f, keys, in.Table, slices.Clone(group)); err != nil || !more {
+		groups = bulk.Transactions(items, bulk.MostRows)
+		for i := 0; i < len(groups); i++ {
+			more, err := s.tryRows(cmd, c, &f, keys, in.Table, &groups[i])
+			if errors.Is(err, errTooMuchWork) {
+				groups = slices.Replace(groups, i, i+1, bulk.Transactions(groups[i], (len(groups[i])+1)/2)...)
+				i--
+			} else if err != nil || !more {
 				return err
 			}
 		}
 		return nil
 	})
-	return items, before, err
+	return groups, before, err
 }
 
 // signerReasons are refusals that concern the signers, not a row.
@@ -268,11 +275,14 @@ var signerReasons = []tx.Reason{
 	tx.MissingSecondPerson, tx.MissingCosignature, tx.SamePerson,
 }
 
-// tryRows runs rows as one dry run, and again without each row that is refused. It reports whether trying more rows
-// is of use.
+var errTooMuchWork = errors.New("the rows need more than one transaction")
+
+// tryRows runs rows as one dry run, and again after it removed each row that is refused. It reports whether trying more
+// rows is of use.
 func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, keys []tx.PrivateKey, t *table.Table,
-	items []bulk.Item,
+	rows *[]bulk.Item,
 ) (more bool, err error) {
+	items := *rows
 	for len(items) > 0 && t.Problems.Count < table.MaxProblems {
 		bodies, err := (&Signing{Flags: s.Flags}).bodies(f, [][]tx.Operation{bulk.Operations(items)})
 		if err != nil {
@@ -290,6 +300,10 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 		no := out.Receipt.Rejection()
 		if no == nil {
 			return true, nil
+		}
+		if no.Reason == tx.WorkLimit && len(items) > 1 {
+			*rows = items
+			return false, errTooMuchWork
 		}
 		at := min(int(no.Operation), len(items)-1)
 		if (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare) {

@@ -90,6 +90,11 @@ func Clock(script bool) string {
 	return "wall"
 }
 
+// Usage is the work and storage that a transaction used.
+func Usage(r *tx.Receipt) string {
+	return fmt.Sprintf("%s units, %s bytes stored", amount.Grouped(r.Work), amount.Grouped(r.Stored))
+}
+
 // Print writes a receipt in words, or as one JSON object.
 func Print(to io.Writer, r *tx.Receipt, asJSON bool) error {
 	if asJSON {
@@ -107,6 +112,9 @@ func Print(to io.Writer, r *tx.Receipt, asJSON bool) error {
 	}
 	fmt.Fprintf(&b, "  reference   %s of %s\n", r.Reference, r.Party)
 	fmt.Fprintf(&b, "  ledger time %s, position %d in the block\n", r.Time, r.Position)
+	if r.Work > 0 {
+		fmt.Fprintf(&b, "  work        %s\n", Usage(r))
+	}
 	if r.ScriptClock {
 		fmt.Fprintf(&b, "  %s\n", Clock(true))
 	}
@@ -148,6 +156,10 @@ func Record(r *tx.Receipt) output.Record {
 	}
 	if len(r.FirstId) > 0 {
 		rec.Add("first_id", r.FirstId)
+	}
+	if r.Work > 0 {
+		rec.Add("work", r.Work)
+		rec.Add("stored_bytes", r.Stored)
 	}
 	return rec
 }

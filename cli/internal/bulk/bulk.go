@@ -76,14 +76,18 @@ func (k *Kind) Plan(ctx context.Context, c *api.Client, in Input) (items []Item,
 	return items, booked, nil
 }
 
-// Transactions splits items into as few groups as fit into a transaction each.
-func Transactions(items []Item) (groups [][]Item) {
+// MostRows of ordinary operations stay well within the work of one transaction. That matters where others have yet to
+// sign, because no dry run can tell then.
+const MostRows = 250
+
+// Transactions splits items into as few groups of at most so many as fit into a transaction each.
+func Transactions(items []Item, most int) (groups [][]Item) {
 	// This fits a prepared transaction, and leaves space for the signatures of many provinces.
 	const room = 49_000
 	size := room
 	for _, item := range items {
 		more := item.Operation.Size() + 4
-		if size += more; size > room || len(groups[len(groups)-1]) == tx.MaxOperations {
+		if size += more; size > room || len(groups[len(groups)-1]) == most {
 			groups, size = append(groups, nil), more
 		}
 		groups[len(groups)-1] = append(groups[len(groups)-1], item)

@@ -169,7 +169,7 @@ func split(operations []tx.Operation) (lists [][]tx.Operation) {
 	for i := range operations {
 		items[i].Operation = operations[i]
 	}
-	for _, group := range bulk.Transactions(items) {
+	for _, group := range bulk.Transactions(items, bulk.MostRows) {
 		lists = append(lists, bulk.Operations(group))
 	}
 	return lists
