@@ -108,7 +108,8 @@ func (o *options) scripted() bool { return o.Trades > 0 || o.marketPart != "" }
 // NewCommand is the command "bench".
 func NewCommand() *cobra.Command {
 	var o options
-	var large, market bool
+	var large, market, work bool
+	var cases string
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: "Measure a network on this machine",
@@ -129,13 +130,19 @@ costs.
 --market measures the ledger's own matching, with 1,000 traders by default: orders
 against transfers, the latency of takings at 500 a second, and for one large day the
 end of a bidding slot, the settlement and the audit. Its line lists each goal and
-whether it was met; a missed goal does not change the exit code.`,
+whether it was met; a missed goal does not change the exit code.
+
+--work measures the most expensive input of every operation: the CPU time of its
+block, and of one unit of work. Then each role floods a network with its worst input
+for --seconds, with no quota to stop it, while another party makes 40 deposits a
+second. Only --nodes, --seconds and --cases apply. It takes about ten minutes.`,
 		Example: `  carbonledger bench --nodes 3 --seconds 10
   carbonledger bench --clients 1 --in-flight 256 --per-request 1
   carbonledger bench --streams 64 --in-flight 2048 --per-request 1
   carbonledger bench --rate 7300 --per-request 16
   carbonledger bench --seconds 10 --history 1000000
   carbonledger bench --market
+  carbonledger bench --work
   carbonledger bench --large-requests`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -149,6 +156,9 @@ whether it was met; a missed goal does not change the exit code.`,
 			defer cancel()
 			if large {
 				return largeRequests(ctx, cmd)
+			}
+			if work {
+				return runWork(ctx, cmd, &o, cases)
 			}
 			if !market {
 				return run(ctx, cmd, o)
@@ -169,6 +179,8 @@ whether it was met; a missed goal does not change the exit code.`,
 	f.BoolVar(&o.execution, "execution", false, "no network: execute blocks in this process, their signatures verified before")
 	f.BoolVar(&large, "large-requests", false, "instead of throughput, measure one validator's CPU and memory for the most expensive JSON requests (Linux; other flags do not apply)")
 	f.BoolVar(&market, "market", false, "measure orders, bidding and settlement on the ledger's own matching")
+	f.BoolVar(&work, "work", false, "measure the most expensive input of every operation, and how long it makes others wait")
+	f.StringVar(&cases, "cases", "", "with --work: only the operations whose names match this regular expression")
 	f.BoolVar(&o.audit, "audit", false, "then audit the log from a copy, with the validators stopped")
 	return cmd
 }

@@ -55,10 +55,11 @@ type goal struct {
 	Met     bool    `json:"met"`
 }
 
+func atMost(measure string, value, bound float64) goal {
+	return goal{Measure: measure, Value: value, AtMost: bound, Met: value <= bound}
+}
+
 func (r *marketResult) goals() []goal {
-	atMost := func(measure string, value, bound float64) goal {
-		return goal{Measure: measure, Value: value, AtMost: bound, Met: value <= bound}
-	}
 	const leastRatio = 0.5
 	ratio := r.OrdersPerSecond / r.TransfersPerSecond
 	return []goal{

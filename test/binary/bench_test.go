@@ -49,3 +49,15 @@ func TestBenchMarket(t *testing.T) {
 	process.Run(t, "bench", "--market", "--trades", "50").Want(2, "--market has its own workload")
 	process.Run(t, "bench", "--market", "--day-trades", "0").Want(2, "--day-trades")
 }
+
+func TestBenchWork(t *testing.T) {
+	r := process.Run(t, "bench", "--work", "--cases", "^PublishNotice$", "--nodes", "1", "--seconds", "1").Want(0).JSON()
+	floods, _ := r["floods"].([]any)
+	if len(floods) != 1 || len(r["goals"].([]any)) != 3 {
+		t.Fatalf("the result: %v", r)
+	}
+	if f := floods[0].(map[string]any); f["deposits"] != 40.0 || f["work"].(float64) <= 0 {
+		t.Errorf("the flood: %v", f)
+	}
+	process.Run(t, "bench", "--work", "--cases", "Nothing").Want(2, "--cases")
+}

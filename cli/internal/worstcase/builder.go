@@ -16,6 +16,8 @@ type Builder struct {
 	// Dir holds the ledgers.
 	Dir     string
 	Options state.Options
+	// Network is optional. With it, a Builder builds only one case.
+	Network Network
 	stages  map[*Stage]*World
 	ledgers int
 }
@@ -84,6 +86,11 @@ func (b *Builder) stage(s *Stage) *World {
 }
 
 func (b *Builder) found(f tx.Founding) *World {
+	if b.Network != nil {
+		var err error
+		f, err = b.Network.Found(f)
+		check(err)
+	}
 	w := &World{Founding: f, builder: b, dir: b.newDir(), signers: map[string][]tx.PrivateKey{}}
 	w.open()
 	return w

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"carbonledger/state"
 	"carbonledger/tx"
 )
 
@@ -26,7 +27,14 @@ type Cost struct {
 	Stored int64
 	// Timed is the slowest block of the time-driven work that the transaction made due, if any.
 	Timed BlockCost
+	// Role is the sender's. Floods is set if the case suits a Flood.
+	Role   tx.Role
+	Floods bool
 }
+
+// LeastWork is the work from which the fixed cost of a block does not distort its CPU time for a unit. Measure fills a
+// smaller block with refused copies of its transaction.
+const LeastWork = 5_000
 
 // rounds is how often a measurement is repeated for its median.
 const rounds = 3
@@ -41,16 +49,25 @@ func median(all []BlockCost) BlockCost {
 // Measure executes the largest transaction on copies of the ledger that were just opened, so that no record is cached.
 func (t *Trial) Measure() (c Cost, err error) {
 	defer catch(&err)
-	t.onCopy(func(w *World) {
-		var r tx.Receipt
-		c.Operations, r = t.fill(w)
-		c.Stored = r.Stored
+	var r tx.Receipt
+	t.onCopy(func(w *World) { c.Operations, r = t.fill(w) })
+	t.View(func(v *state.View) error {
+		p, _, err := v.Party(sender(t.By))
+		c.Stored, c.Role, c.Floods = r.Stored, p.Role, t.floods()
+		return err
 	})
+	var raws [][]byte
+	if r.Work < LeastWork && !t.Alone {
+		for range 4 * LeastWork / r.Work {
+			raws = append(raws, t.sign(t.By, t.repeatable()))
+		}
+	}
+	raws = append(raws, t.sign(t.By, t.all[:c.Operations]))
 	var blocks, timed []BlockCost
 	for range rounds {
 		t.onCopy(func(w *World) {
 			runtime.GC()
-			t.send(w, t.all[:c.Operations]...)
+			check(refusal(&w.block(t.Refounding, raws...)[len(raws)-1], t.all))
 			blocks = append(blocks, w.last)
 			timed = append(timed, w.runDueWork())
 		})

@@ -100,7 +100,7 @@ func (w *World) runDueWork() (slowest BlockCost) {
 		if check(err); !ok || next > w.Now() {
 			return slowest
 		}
-		if w.apply(nil, false); w.last.Work > mostTimed {
+		if w.block(false); w.last.Work > mostTimed {
 			check(fmt.Errorf("a block of time-driven work used %d units: split it into parts of at most %d", w.last.Work, mostTimed))
 		}
 		if w.last.CPU > slowest.CPU {
@@ -198,21 +198,24 @@ func (w *World) fitting(by string, ops []tx.Operation, bytes int) []tx.Operation
 	return ops
 }
 
-// apply executes a block with one transaction, or with none if raw is nil.
-func (w *World) apply(raw []byte, refounding bool) (r tx.Receipt) {
-	b := tx.Block{Proposer: "n1", AppliedHash: make([]byte, len(tx.ID{})), Stamp: w.Now(), Refounding: refounding}
-	if raw != nil {
-		b.Transactions = [][]byte{raw}
+// apply executes a block with one transaction.
+func (w *World) apply(raw []byte, refounding bool) tx.Receipt {
+	r := w.block(refounding, raw)[0]
+	if n := w.builder.Network; n != nil {
+		check(n.Repeat(raw, &r))
 	}
+	return r
+}
+
+func (w *World) block(refounding bool, raws ...[]byte) []tx.Receipt {
+	b := tx.Block{Proposer: "n1", AppliedHash: make([]byte, len(tx.ID{})), Stamp: w.Now(), Refounding: refounding, Transactions: raws}
 	encoded, err := b.Marshal()
 	check(err)
 	began := cpuTime()
 	applied, err := w.Ledger.Apply([]state.Entry{{Index: w.Ledger.AppliedIndex() + 1, Block: encoded}})
 	check(err)
-	if w.last = (BlockCost{applied[0].Work, cpuTime() - began}); raw != nil {
-		r = applied[0].Receipts[0]
-	}
-	return r
+	w.last = BlockCost{applied[0].Work, cpuTime() - began}
+	return applied[0].Receipts
 }
 
 // wrappers are the cases of tx.Operation, by the type of their message.

@@ -90,7 +90,7 @@ func sameWork(t *testing.T, cold, warm *tx.Receipt) {
 
 // checkRefused ends a full transaction with a refusal. count instances needed work when they were accepted.
 func checkRefused(t *testing.T, trial *Trial, count int, work int64) {
-	ops := append(slices.Clone(trial.all), refused)
+	ops := trial.repeatable()
 	reopened := trial.fork()
 	defer func() { check(reopened.Close()) }()
 	cold := trial.send(reopened, ops...)
