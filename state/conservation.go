@@ -60,7 +60,8 @@ func (v *View) Conservation() (tx.Conservation, error) {
 	if complianceErr := v.conserveCompliance(surrendered, broken); complianceErr != nil {
 		return c, complianceErr
 	}
-	if applicationErr := v.conserveApplications(sums, broken); applicationErr != nil {
+	offsets, applicationErr := v.conserveApplications(sums, broken)
+	if applicationErr != nil {
 		return c, applicationErr
 	}
 	if encumberedErr := v.conserveEncumbered(broken); encumberedErr != nil {
@@ -69,7 +70,7 @@ func (v *View) Conservation() (tx.Conservation, error) {
 	if regionErr := v.conserveRegions(broken); regionErr != nil {
 		return c, regionErr
 	}
-	if ccerErr := v.conserveCCER(&c, broken); ccerErr != nil {
+	if ccerErr := v.conserveCCER(&c, offsets, broken); ccerErr != nil {
 		return c, ccerErr
 	}
 	if moneyErr := v.conserveMoney(&c); moneyErr != nil {
@@ -110,16 +111,21 @@ func (v *View) conserveCompliance(surrendered tx.Tonnes, broken func(string, ...
 	return err
 }
 
-// conserveApplications: what is pending is what undecided applications are for.
-func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(string, ...any)) (err error) {
+// conserveApplications: what is pending is what undecided applications are for. It returns the undecided offsets.
+func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(string, ...any),
+) (offsets []tx.Application, err error) {
 	open := map[string]tx.Tonnes{}
 	var surrenders, submitted tx.Tonnes
+	var a tx.Application // one message for all records saves an allocation for each
 	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Application]()}, &err) {
-		var a tx.Application
+		a.Reset()
 		if rule.Decode(value, &a); a.State != tx.ApplicationSubmitted {
 			continue
 		}
 		open[a.Instrument] += a.Tonnes // an offset has none
+		if a.Kind == tx.OffsetApplication {
+			offsets = append(offsets, a)
+		}
 		if a.Kind == tx.SurrenderApplication || a.Kind == tx.OnBehalfApplication || a.Kind == tx.OffsetApplication {
 			surrenders += a.Tonnes
 		}
@@ -135,7 +141,7 @@ func (v *View) conserveApplications(sums map[string]*book.Holding, broken func(s
 	if surrenders != submitted {
 		broken("undecided surrenders come to %d t, the years count %d t", surrenders, submitted)
 	}
-	return err
+	return offsets, err
 }
 
 // conserveEncumbered: what a holder has pledged and frozen is what its open pledges
@@ -201,7 +207,7 @@ func (v *View) conserveRegions(broken func(string, ...any)) (err error) {
 }
 
 // conserveCCER: registered = held + in applications + cancelled, also by batch.
-func (v *View) conserveCCER(c *tx.Conservation, broken func(string, ...any)) error {
+func (v *View) conserveCCER(c *tx.Conservation, offsets []tx.Application, broken func(string, ...any)) error {
 	b, err := v.get([]byte{book.RangeReductionSupply})
 	if err != nil {
 		return err
@@ -219,11 +225,8 @@ func (v *View) conserveCCER(c *tx.Conservation, broken func(string, ...any)) err
 		}
 		held[batch], r.Held = held[batch]+n, r.Held+n
 	}
-	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Application]()}, &err) {
-		var a tx.Application
-		if rule.Decode(value, &a); a.Kind == tx.OffsetApplication && a.State == tx.ApplicationSubmitted {
-			held[a.Batch], r.Submitted = held[a.Batch]+a.Tonnes, r.Submitted+a.Tonnes
-		}
+	for _, a := range offsets {
+		held[a.Batch], r.Submitted = held[a.Batch]+a.Tonnes, r.Submitted+a.Tonnes
 	}
 	for key, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Reduction]()}, &err) {
 		var batch tx.Reduction

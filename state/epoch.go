@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/state/book"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -283,7 +284,16 @@ func (v *View) ProveState(epoch uint64, key []byte) ([]byte, proof.Hash, error) 
 	if err != nil {
 		return nil, proof.Hash{}, err
 	}
-	tree, err := v.ledger.proven.of(e, func() (*proof.StateTree, error) { return past.tree(&e) })
+	tree, err := v.ledger.proven.of(e, func() (*proof.StateTree, error) {
+		// Other requests wait for this tree, so it is charged but not cut off.
+		m, shared, count := meterOf(v.store), *past, new(readwork.Meter)
+		if smallOnly(m) {
+			return nil, errors.Join(ErrBusy, m.CutOff())
+		}
+		shared.store = withMeter(v.store, count)
+		defer func() { m.Add(count.Used()) }()
+		return shared.tree(&e)
+	})
 	if err != nil {
 		return nil, proof.Hash{}, err
 	}

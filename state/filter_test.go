@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -18,7 +19,7 @@ import (
 // An empty entry stands for items that do not name them all: a reader who sees no party must still get none.
 var confidentialLists = map[string]string{
 	"Holdings": "Party", "HoldingsAt": "Party", "Money": "Party", "MoneyAt": "Party", "ReductionHoldings": "Party",
-	"Trades": "Buy.Party Sell.Party", "Alerts": "Parties", "Offers": "",
+	"Trades": "Buy.Party Sell.Party", "Alerts": "Parties", "Offers": "", "OffersPage": "",
 	"Lots": "To Beneficiary", "Applications": "Applicant Beneficiary Decider", "Prepared": "Party",
 	"Freezes": "Party Court", "Pledges": "Pledgor Pledgee",
 	"Risks": "Entity", "GroupMembers": "Party", "GroupPositions": "",
@@ -30,7 +31,7 @@ var confidentialLists = map[string]string{
 // the reader.
 var wholeLists = strings.Fields(`
 	Parties Validators Refoundings Parameters Drills DrillStandings
-	Bulletins Listings Volumes MarketEvents Tape Candles Sessions Outages
+	Bulletins Listings Volumes MarketEvents Tape TapePage Candles Sessions SessionsPage Outages
 	Obligations RegionObligations Verifications VoluntaryCancellations Cancellations Reductions
 	Editions Enrolments BalancePoints BodyEvaluations BodyBans Enforcements
 	CCER.Methodologies CCER.GridFactors CCER.Approvals CCER.Projects CCER.Files CCER.Comments CCER.Issues
@@ -83,8 +84,11 @@ func checkLists(t *testing.T, at string, v *state.View, seen map[string][]reflec
 				if err := out[len(out)-1].Interface(); err != nil {
 					t.Fatalf("%s: %s: %v", at, name, err)
 				}
-				if len(out) == 4 && out[1].Int() != int64(out[0].Len()) {
+				if len(out) == 4 && out[1].CanInt() && out[1].Int() != int64(out[0].Len()) {
 					t.Fatalf("%s: %s has %d items and the total %d", at, name, out[0].Len(), out[1].Int())
+				}
+				if whose != nil { // each new content is read with a filter
+					checkShortPages(t, v, name, arguments, out[0])
 				}
 				return out[0]
 			}
@@ -110,6 +114,45 @@ func checkLists(t *testing.T, at string, v *state.View, seen map[string][]reflec
 			}
 		}
 	}
+}
+
+// checkShortPages reads a list with a cursor in pages of the least work, from two nodes in turn.
+func checkShortPages(t *testing.T, v *state.View, name string, arguments []reflect.Value, want reflect.Value) {
+	cursorAt := len(arguments) - 2
+	if cursorAt < 0 || arguments[cursorAt].Kind() != reflect.String || want.Len() == 0 {
+		return
+	}
+	defer v.CountWork(nil)
+	arguments, have := slices.Clone(arguments), reflect.Zero(want.Type())
+	var nodes [2]*readwork.Cursors
+	for i := range nodes {
+		nodes[i], _ = readwork.NewCursors()
+	}
+	for page := range 1000 {
+		m := &readwork.Meter{Page: 1, Cursors: nodes[page%2]}
+		v.CountWork(m)
+		out := listsOf(v)[name].Call(arguments)
+		if len(out) != 4 || !out[1].CanInt() {
+			return
+		}
+		if !out[3].IsNil() || m.Used() == 0 {
+			t.Fatalf("%s counts the work %d, with the error %v", name, m.Used(), out[3])
+		}
+		// Groups are sums, and notices are read by number.
+		if out[0].Len() > 1 && name != "GroupPositions" && name != "Notices.List" {
+			t.Fatalf("%s goes on after its page is full: read it with page.scan or Source.Page", name)
+		}
+		if total := int(out[1].Int()); total != -1 && total != want.Len() {
+			t.Fatalf("%s has the total %d for %d items", name, total, want.Len())
+		}
+		if have, arguments[cursorAt] = reflect.AppendSlice(have, out[0]), out[2]; out[2].Len() == 0 {
+			if !sameItems(have, want) {
+				t.Fatalf("%s in short pages is %v, want %v", name, have, want)
+			}
+			return
+		}
+	}
+	t.Fatalf("the short pages of %s do not end", name)
 }
 
 // listsOf returns the methods that return a slice of messages, of a view and of the modules' queries that it offers.

@@ -71,17 +71,18 @@ type Applied struct {
 // Ledger is the register on one machine. Apply and Checkpoint are called by one
 // goroutine; everything else by any.
 type Ledger struct {
-	db       *disk.DB
-	chain    *rule.Chain // as genesis founded it
-	verifier *tx.Verifier
-	options  Options
-	x        *rule.Tx
-	log      *log
-	failed   error    // of Apply, for good
-	passed   position // height and index that a rebuilt ledger has counted up to
-	newest   newestTree
-	proven   proven
-	ahead    ahead
+	db          *disk.DB
+	chain       *rule.Chain // as genesis founded it
+	verifier    *tx.Verifier
+	options     Options
+	x           *rule.Tx
+	log         *log
+	failed      error    // of Apply, for good
+	passed      position // height and index that a rebuilt ledger has counted up to
+	newest      newestTree
+	proven      proven
+	endedOffers endedOffers
+	ahead       ahead
 
 	// publish makes a batch and the position that it leaves one step for those
 	// who open a view. It is held while the disk works; mu never is, so that a

@@ -175,6 +175,9 @@ func eachEntry(store taped, from, to uint64, take func(index uint64, entry []byt
 			return err
 		}
 		entries, err := readEntries(store, start, places)
+		for _, entry := range entries {
+			err = cmp.Or(err, spend(store, priceTapeRead, len(entry)))
+		}
 		if err != nil {
 			return fmt.Errorf("state: read the log's entries %d to %d: %w", from, from+uint64(len(places)), err)
 		}

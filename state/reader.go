@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/state/book"
 	"carbonledger/state/governance"
 	"carbonledger/state/rule"
@@ -75,32 +76,55 @@ func (r *reader) each(prefix []byte, err *error) iter.Seq2[[]byte, []byte] {
 
 // eachFrom is each without the records before the key from, which are not read.
 func (r *reader) eachFrom(prefix, from []byte, err *error) iter.Seq2[[]byte, []byte] {
+	return r.walk(prefix, from, nil, err)
+}
+
+// walk is eachFrom that ends once the work of a page is used, unless stopped is nil. It then calls stopped with the key
+// of the last record read, without the prefix. It reads at least one, so that every page makes progress.
+func (r *reader) walk(prefix, from []byte, stopped func(last []byte), err *error) iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {
-		cut := func(key, value []byte) bool { return !r.showsRecord(key, value) || yield(key[len(prefix):], value) }
-		read := scanFrom
-		if r.past {
-			read = r.scanPast
-		}
-		if scanErr := read(r.store, prefix, from, cut); scanErr != nil {
-			*err = fmt.Errorf("state: read the records %x…: %w", prefix, scanErr)
+		var last []byte
+		var failed error
+		m := meterOf(r.store)
+		scanErr := scanStored(r.store, prefix, from, func(key, stored []byte) bool {
+			if stopped != nil && last != nil && m.PageFull() {
+				stopped(last[len(prefix):])
+				return false
+			}
+			last = append(last[:0], key...)
+			value, exists := current(key, stored)
+			if r.past { // a record whose past is kept leaves its key, so every key of the past is among today's
+				if value, _, exists, failed = r.version(key, stored, r.height); failed != nil {
+					return false
+				}
+			}
+			if !exists || !r.showsRecord(key, value) {
+				m.Blur()
+				return true
+			}
+			return yield(key[len(prefix):], value)
+		})
+		if failed = errors.Join(scanErr, failed); failed != nil {
+			*err = fmt.Errorf("state: read the records %x…: %w", prefix, failed)
 		}
 	}
 }
 
-// scan walks over the records whose keys begin with prefix until yield says no.
-func scan(store pebble.Reader, prefix []byte, yield func(key, value []byte) bool) (err error) {
-	return scanFrom(store, prefix, prefix, yield)
+// current is the value of a stored record; false if only its past is left.
+func current(key, stored []byte) ([]byte, bool) {
+	value, _ := rule.Split(key[0], stored)
+	return value, value != nil || !rule.Versioned(key[0])
 }
 
-// scanFrom is scan without the records before the key from.
-func scanFrom(store pebble.Reader, prefix, from []byte, yield func(key, value []byte) bool) error {
-	return scanStored(store, prefix, from, func(key, stored []byte) bool {
-		value, _ := rule.Split(key[0], stored)
-		return value == nil && rule.Versioned(key[0]) || yield(key, value)
+// scan walks over the records whose keys begin with prefix until yield says no.
+func scan(store pebble.Reader, prefix []byte, yield func(key, value []byte) bool) (err error) {
+	return scanStored(store, prefix, prefix, func(key, stored []byte) bool {
+		value, exists := current(key, stored)
+		return !exists || yield(key, value)
 	})
 }
 
-// scanStored is scanFrom for records as they are stored.
+// scanStored is scan for records as they are stored, from a key on.
 func scanStored(store pebble.Reader, prefix, from []byte, yield func(key, value []byte) bool) (err error) {
 	if bytes.Compare(from, prefix) < 0 {
 		from = prefix
@@ -114,24 +138,17 @@ func scanStored(store pebble.Reader, prefix, from []byte, yield func(key, value 
 		return err
 	}
 	defer func() { err = errors.Join(err, i.Close()) }()
+	meterOf(store).Add(priceLookup)
 	for ok := i.First(); ok; ok = i.Next() {
-		if value, err := i.ValueAndErr(); err != nil || !yield(i.Key(), value) {
+		value, err := i.ValueAndErr()
+		if err == nil {
+			err = spend(store, priceScanStep, len(value))
+		}
+		if err != nil || !yield(i.Key(), value) {
 			return err
 		}
 	}
 	return nil
-}
-
-// scanPast is scan in the past: the key of a record whose past is kept stays in the store, so that every key of the
-// past is among today's.
-func (r *reader) scanPast(store pebble.Reader, prefix, from []byte, yield func(key, value []byte) bool) error {
-	var failed error
-	err := scanStored(store, prefix, from, func(key, stored []byte) bool {
-		value, _, ok, err := r.version(key, stored, r.height)
-		failed = err
-		return err == nil && (!ok || yield(key, value))
-	})
-	return errors.Join(err, failed)
 }
 
 // page collects a part of a list: what lies after the cursor, up to a limit. The
@@ -143,6 +160,9 @@ type page[T any] struct {
 	total int
 	next  string
 	last  string
+	// meter and endedEarly are set by scan.
+	meter      *readwork.Meter
+	endedEarly bool
 }
 
 // add takes the next item of the list, and says whether the page wants to see more:
@@ -154,6 +174,7 @@ func (p *page[T]) add(cursor string, make func() T) bool {
 	p.total++
 	if len(p.items) < p.limit {
 		p.items, p.last = append(p.items, make()), cursor
+		p.meter.AddItem(encodedSize(&p.items[len(p.items)-1]))
 		return true
 	}
 	p.next = p.last
@@ -170,7 +191,7 @@ func (p *page[T]) result(err error) ([]T, int, string, error) {
 	if err != nil {
 		return nil, notCounted, "", err
 	}
-	if !p.counts() {
+	if !p.counts() || p.endedEarly {
 		p.total = notCounted
 	}
 	return p.items, p.total, p.next, nil
@@ -180,21 +201,42 @@ func (p *page[T]) result(err error) ([]T, int, string, error) {
 // for one sees it.
 const notCounted = -1
 
-// list yields the records of a list: those whose keys go on behind base with
-// within. A cursor is what follows base in a key, so that the list begins to read
-// behind the one that is given.
-func (r *reader) list(base []byte, within, after string, err *error) iter.Seq2[string, []byte] {
-	from := base
-	if after != "" {
-		from = append(append(bytes.Clone(base), after...), 0)
+// scan yields the records behind the page's cursor whose keys are base, within and a rest. A cursor is what follows
+// base in a key. If the work of a page is used before the list ends, the page ends early.
+func (p *page[T]) scan(r *reader, base []byte, within string, err *error) iter.Seq2[string, []byte] {
+	p.meter = meterOf(r.store)
+	prefix, from := append(bytes.Clone(base), within...), base
+	start := p.meter.Resume(string(prefix), p.after)
+	if start.After != "" {
+		from = append(append(bytes.Clone(base), start.After...), 0)
+	}
+	stopped := func(last []byte) {
+		if p.endedEarly = true; p.next == "" {
+			p.next = start.Suspend(p.last, within+string(last))
+		}
 	}
 	return func(yield func(cursor string, value []byte) bool) {
-		for key, value := range r.eachFrom(append(bytes.Clone(base), within...), from, err) {
+		for key, value := range r.walk(prefix, from, stopped, err) {
+			before := p.total
 			if !yield(within+string(key), value) {
 				return
 			}
+			if p.total == before {
+				p.meter.Blur()
+			}
 		}
 	}
+}
+
+// encodedSize is the size of a message, or of an encoded one.
+func encodedSize(item any) int {
+	switch item := item.(type) {
+	case interface{ Size() int }:
+		return item.Size()
+	case *[]byte:
+		return len(*item)
+	}
+	return 0
 }
 
 // Party is an account, false where there is none.
@@ -216,7 +258,7 @@ func (r *reader) Parties(role tx.Role, region, after string, limit int) ([]tx.Pa
 func (r *reader) Holdings(party, instrument, after string, limit int) ([]tx.Holding, int, string, error) {
 	p := page[tx.Holding]{after: after, limit: limit}
 	var err error
-	for cursor, value := range r.list([]byte{book.RangeHolding}, withinParty(party), after, &err) {
+	for cursor, value := range p.scan(r, []byte{book.RangeHolding}, withinParty(party), &err) {
 		holder, code := rule.CutKey(cursor)
 		more := !of(instrument, code) || p.add(cursor, func() tx.Holding {
 			h := book.DecodeHolding(value)
@@ -253,7 +295,7 @@ func withinParty(party string) string {
 func (r *reader) Money(party, after string, limit int) ([]tx.Money, int, string, error) {
 	p := page[tx.Money]{after: after, limit: limit}
 	var err error
-	for holder, value := range r.list([]byte{book.RangeMoney}, party, after, &err) {
+	for holder, value := range p.scan(r, []byte{book.RangeMoney}, party, &err) {
 		if !of(party, holder) {
 			break // an id that begins with the one asked for, which comes first
 		}
@@ -279,7 +321,7 @@ func (r *reader) Money(party, after string, limit int) ([]tx.Money, int, string,
 func (r *reader) ReductionHoldings(party, after string, limit int) ([]tx.ReductionHolding, int, string, error) {
 	p := page[tx.ReductionHolding]{after: after, limit: limit}
 	var err error
-	for cursor, value := range r.list([]byte{book.RangeReductionHeld}, withinParty(party), after, &err) {
+	for cursor, value := range p.scan(r, []byte{book.RangeReductionHeld}, withinParty(party), &err) {
 		holder, batch := rule.CutKey(cursor)
 		more := p.add(cursor, func() tx.ReductionHolding {
 			return tx.ReductionHolding{Party: holder, Batch: batch, Tonnes: tx.Tonnes(rule.Number(value))}

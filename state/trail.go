@@ -105,6 +105,9 @@ func readNode(store taped, place uint64) (n node, err error) {
 	if used <= 0 || length > maxNode {
 		return n, damaged
 	}
+	if err := spend(store, priceTapeRead, int(length)); err != nil {
+		return n, err
+	}
 	start := len(b) - len(rest) + used
 	if most := min(uint64(start)+length+length/8+1+4, tape.Written()-place); most > uint64(len(b)) {
 		more := make([]byte, most-uint64(len(b)))

@@ -7,9 +7,11 @@ import (
 	"slices"
 	"sync"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/state/book"
 	"carbonledger/state/ccer"
 	"carbonledger/state/disk"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/notice"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -26,7 +28,8 @@ import (
 // last item, however long the list is. What a filter leaves out on the way is read
 // too, unless a key begins with what the filter asks for.
 //
-// After Only, a list has only the records of the accepted parties, unless it is public.
+// After Only, a list has only the records of the accepted parties, unless it is public. After CountWork, a page may
+// end early: it is then short or empty, and has a cursor but no total.
 type View struct {
 	reader
 	ledger   *Ledger
@@ -97,7 +100,7 @@ func (r *reader) source(x *rule.Tx) rule.Source {
 		Page: func(prefix []byte, after string, limit int, keep func([]byte) bool) ([][]byte, int, string) {
 			p := page[[]byte]{after: after, limit: limit}
 			var err error
-			for cursor, value := range r.list(prefix, "", after, &err) {
+			for cursor, value := range p.scan(r, prefix, "", &err) {
 				if (keep == nil || keep(value)) && !p.add(cursor, func() []byte { return bytes.Clone(value) }) {
 					break
 				}
@@ -272,22 +275,49 @@ func (v *View) Check(raw []byte) (tx.Receipt, error) {
 	if n != nil {
 		return v.answer(tx.Verified{}, n, raw)
 	}
+	if m := meterOf(v.store); smallOnly(m) && len(raw) > smallDryRunBytes {
+		return tx.Receipt{}, m.CutOff()
+	}
 	verified, err := v.ledger.verifier.EnterDry(raw)
+	if err != nil { // the signatures were checked, but the engine counts only valid ones
+		meterOf(v.store).Add(readwork.Work(priceSignatureSM2) * readwork.Work(len(g.Signers)+len(raw)/bytesPerSignature))
+	}
 	return v.answer(verified, err, raw)
+}
+
+const (
+	// smallDryRunBytes bounds the signatures of a small dry run, whose verification cannot be cut off.
+	smallDryRunBytes = 2048
+	// bytesPerSignature is the least size of an order or key with a signature of its own.
+	bytesPerSignature = 100
+)
+
+// smallOnly reports whether a meter's limit is below that of a transaction.
+func smallOnly(m *readwork.Meter) bool {
+	return m != nil && m.Limit > 0 && m.Limit < readwork.Work(meter.PerTransaction)
 }
 
 // refuses says why the ledger takes nothing of a sender.
 func (v *View) refuses(g *tx.Glimpse) (n *tx.Rejection, err error) {
 	defer rule.Recover(&err)
-	return admitBy(newTx(v.at.chain, v.store, v.at.facts), g.ChainID, g.Party, g.Signers), nil
+	return admitBy(v.rules(), g.ChainID, g.Party, g.Signers), nil
 }
 
 // answer is the receipt that a block with one transaction would give.
 func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Receipt, err error) {
 	defer rule.Recover(&err)
-	x := newTx(v.at.chain, v.store, v.at.facts)
+	m, b := meterOf(v.store), dryRunBudget()
+	if smallOnly(m) {
+		b.perTransaction = meter.Work(m.Limit)
+	}
+	x := newTx(v.at.chain, withMeter(v.store, nil), v.at.facts) // the engine counts
 	x.Height, x.LogSize = v.at.height+1, v.at.size
 	runDueWork(x, nil)
-	r, _ = run(x, verified, failed, raw, 0, x.Facts.Time, dryRunBudget())
+	m.Add(readwork.Work(x.Meter.Used()))
+	r, _ = run(x, verified, failed, raw, 0, x.Facts.Time, b)
+	m.Add(readwork.Work(x.Meter.Used()))
+	if smallOnly(m) && r.Reason == tx.WorkLimit {
+		return tx.Receipt{}, m.CutOff()
+	}
 	return r, nil
 }

@@ -10,8 +10,6 @@ import (
 
 func yearPrefix[M any](year tx.Year) []byte { return rule.YearKey(nil, rule.RangeOf[M](), year) }
 
-func (v *View) rules() *rule.Tx { return newTx(v.at.chain, v.store, v.at.facts) }
-
 // Editions lists the announced editions of a data year.
 func (v *View) Editions(year tx.Year, after string, limit int) ([]tx.Edition, int, string, error) {
 	return records[tx.Edition](v.public(), yearPrefix[tx.Edition](year), "", after, limit, nil)
@@ -49,7 +47,7 @@ func eachEnrolled[T any](v *View, year tx.Year, party, delegate, after string, l
 ) (all []T, total int, next string, err error) {
 	defer rule.Recover(&err)
 	x, p := v.rules(), page[T]{after: after, limit: limit}
-	for entity := range v.delegated(x, year, delegate).list(yearPrefix[tx.Enrolment](year), party, after, &err) {
+	for entity := range p.scan(v.delegated(x, year, delegate), yearPrefix[tx.Enrolment](year), party, &err) {
 		if of(party, entity) && has(x, entity) && !p.add(entity, func() T { return item(x, entity) }) {
 			break
 		}

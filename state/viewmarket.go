@@ -5,6 +5,7 @@ import (
 	"errors"
 	"iter"
 	"slices"
+	"strings"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
@@ -21,6 +22,7 @@ func (v *View) Bulletin(day tx.Day) (tx.Bulletin, bool, error) {
 // Bulletins lists the bulletins of the days from … to. Its cursor is the day on which
 // the rest begins, 0 for the beginning and at the end.
 func (v *View) Bulletins(from, to, cursor tx.Day, limit int) (all []tx.Bulletin, total int, next tx.Day, err error) {
+	m := meterOf(v.store)
 	for key, value := range v.public().eachFrom([]byte{rule.RangeOf[tx.Bulletin]()}, rule.DayKey(nil, rule.RangeOf[tx.Bulletin](), max(from, cursor)), &err) {
 		day := tx.Day(binary.BigEndian.Uint32(key))
 		if day > to || next != 0 && cursor != 0 {
@@ -31,6 +33,10 @@ func (v *View) Bulletins(from, to, cursor tx.Day, limit int) (all []tx.Bulletin,
 			var b tx.Bulletin
 			rule.Decode(value, &b)
 			all = append(all, b)
+			// The calendar bounds what this list reads. Only its conversion to JSON can exceed the work of a page.
+			if m.AddItem(len(value)); m.PageFull() && m.JSON {
+				limit = len(all)
+			}
 		} else if next == 0 {
 			next = day
 		}
@@ -46,18 +52,48 @@ func (v *View) YearTotals(year tx.Year) (tx.YearTotals, bool, error) {
 	return one[tx.YearTotals](&v.reader, rule.YearKey(nil, rule.RangeOf[tx.YearTotals](), year))
 }
 
-// eachObligation yields the obligations of a year by region and entity, of one region
-// unless it is empty, behind a cursor. The cursor is the key: another separator than
-// its zero byte would put "a-b" before "a".
-func (v *View) eachObligation(r *reader, year tx.Year, region, after string, err *error) iter.Seq2[string, *tx.Obligation] {
-	return func(yield func(cursor string, o *tx.Obligation) bool) {
+// obligationRecords yields the records for a page of a year's obligations, of one region or entity unless these are
+// empty. The cursor is the key: another separator than its zero byte would put "a-b" before "a".
+func obligationRecords[T any](p *page[T], r *reader, year tx.Year, region, entity string, err *error) iter.Seq2[string, []byte] {
+	base := yearPrefix[tx.Obligation](year)
+	if entity == "" {
+		return p.scan(r, base, withinParty(region), err)
+	}
+	// The entity may have moved, so its record is looked up in each region. Clients rely on getting it in one page.
+	return func(yield func(string, []byte) bool) {
+		key := func(rest string) []byte { return append(slices.Clone(base), rest...) }
+		for from := base; ; {
+			next, found := "", false
+			for first := range r.unfiltered().eachFrom(key(withinParty(region)), from, err) {
+				next, _, found = strings.Cut(withinParty(region)+string(first), "\x00")
+				break
+			}
+			if !found {
+				return
+			}
+			cursor := next + "\x00" + entity
+			value, getErr := r.get(key(cursor))
+			if *err = errors.Join(*err, getErr); *err != nil {
+				return
+			}
+			if value != nil && r.showsRecord(key(cursor), value) && !yield(cursor, value) {
+				return
+			}
+			from = key(next + "\x01")
+		}
+	}
+}
+
+// eachObligation decodes records of a year's obligations, and adds their state.
+func eachObligation[Key any](v *View, year tx.Year, records iter.Seq2[Key, []byte], err *error) iter.Seq2[Key, *tx.Obligation] {
+	return func(yield func(Key, *tx.Obligation) bool) {
 		b, getErr := v.get(rule.YearKey(nil, compliance.RangeYear, year))
 		deadline, deadlineErr := v.deadline(year)
 		if *err = errors.Join(getErr, deadlineErr); *err != nil {
 			return
 		}
 		closed := compliance.DecodeYearFacts(b).Closed != 0
-		for cursor, value := range r.list(rule.YearKey(nil, rule.RangeOf[tx.Obligation](), year), withinParty(region), after, err) {
+		for cursor, value := range records {
 			var o tx.Obligation
 			if rule.Decode(value, &o); o.Due == 0 {
 				continue // it went to another region, or to a successor
@@ -73,7 +109,7 @@ func (v *View) eachObligation(r *reader, year tx.Year, region, after string, err
 // deadline is compliance.Deadline at the view's height.
 func (v *View) deadline(year tx.Year) (day tx.Day, err error) {
 	defer rule.Recover(&err)
-	return compliance.Deadline(newTx(v.at.chain, v.store, v.at.facts), year), nil
+	return compliance.Deadline(v.rules(), year), nil
 }
 
 // obligationState is where an obligation stands.
@@ -102,16 +138,10 @@ func obligationState(o *tx.Obligation, closed bool, deadline tx.Day) tx.Obligati
 // is listed without duty.
 func (v *View) Obligations(year tx.Year, region, entity, after string, limit int) ([]tx.Obligation, int, string, error) {
 	p := page[tx.Obligation]{after: after, limit: limit}
-	if entity != "" {
-		after = "" // whether it has one is seen in the whole list
-	}
 	var err error
 	duty := false
 	own := slices.IndexFunc(v.at.chain.Instruments, func(i tx.Instrument) bool { return i.Vintage == year })
-	for cursor, o := range v.eachObligation(v.public(), year, region, after, &err) {
-		if !of(entity, o.Entity) {
-			continue
-		}
+	for cursor, o := range eachObligation(v, year, obligationRecords(&p, v.public(), year, region, entity, &err), &err) {
 		duty = true
 		more := p.add(cursor, func() tx.Obligation {
 			if own >= 0 {
@@ -141,7 +171,7 @@ func (v *View) Obligations(year tx.Year, region, entity, after string, limit int
 
 // RegionObligations sums a year by region, in order of their ids.
 func (v *View) RegionObligations(year tx.Year) (all []tx.RegionObligation, err error) {
-	for _, o := range v.eachObligation(v.public(), year, "", "", &err) {
+	for _, o := range eachObligation(v, year, v.public().each(yearPrefix[tx.Obligation](year), &err), &err) {
 		if len(all) == 0 || all[len(all)-1].Region != o.Region {
 			all = append(all, tx.RegionObligation{Region: o.Region, Year: year})
 		}
@@ -199,7 +229,7 @@ func (v *View) YearObligation(year tx.Year) (tx.YearObligation, bool, error) {
 // Listings are the instruments as the ledger's day finds them.
 func (v *View) Listings() (all []tx.Listing, err error) {
 	defer rule.Recover(&err)
-	x := newTx(v.at.chain, v.store, v.at.facts)
+	x := v.rules()
 	for i := range v.at.chain.Instruments {
 		all = append(all, market.ListingOf(x, &v.at.chain.Instruments[i]))
 	}
@@ -223,7 +253,7 @@ func (v *View) Volumes(year tx.Year) (all []tx.Volume, err error) {
 func (v *View) marketData(r *reader, query func(market.Data)) (err error) {
 	defer rule.Recover(&err)
 	query(market.Data{
-		X:    newTx(v.at.chain, v.store, v.at.facts),
+		X:    v.rules(),
 		Scan: func(prefix, from []byte) iter.Seq2[[]byte, []byte] { return r.eachFrom(prefix, from, &err) },
 	})
 	return err
@@ -271,13 +301,17 @@ func (v *View) Candles(day tx.Day, instrument string, every tx.Instant) (all []t
 // Offers lists open bulk offers behind an order number: the public ones without their parties, or else those from or
 // to a party of Only.
 func (v *View) Offers(instrument string, public bool, after int64, limit int) (all []tx.BulkOffer, more bool, err error) {
-	var mayRead func(string) bool
-	if !public {
-		mayRead = func(party string) bool { return v.shows(party) }
-	}
-	// The index of offers names no party, so Offers applies the filter to each order.
+	mayRead := v.offerFilter(public)
 	err = v.marketData(v.unfiltered(), func(d market.Data) { all, more = d.Offers(instrument, mayRead, after, limit) })
 	return all, more, err
+}
+
+// offerFilter is applied to each order, because the index of offers names no party.
+func (v *View) offerFilter(public bool) func(party string) bool {
+	if public {
+		return nil
+	}
+	return func(party string) bool { return v.shows(party) }
 }
 
 // Sessions lists the sessions and auctions that the ledger runs or ran, by name, without sellers and bids.

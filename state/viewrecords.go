@@ -19,8 +19,9 @@ func records[M any, P interface {
 }](r *reader, base []byte, within, after string, limit int, keep func(*M) bool) ([]M, int, string, error) {
 	p := page[M]{after: after, limit: limit}
 	var err error
-	for cursor, value := range r.list(base, within, after, &err) {
-		var m M
+	var m, empty M // one message for all records saves an allocation for each
+	for cursor, value := range p.scan(r, base, within, &err) {
+		m = empty
 		if keep != nil {
 			if rule.Decode(value, P(&m)); !keep(&m) {
 				continue
@@ -44,7 +45,7 @@ func records[M any, P interface {
 func (v *View) Records(message any, party, after string, limit int, take func(value []byte)) (total int, next string, err error) {
 	r := rule.RangeOfMessage(message)
 	p := page[[]byte]{after: after, limit: limit}
-	for cursor, value := range v.list([]byte{r}, rule.Begin(r, party), after, &err) {
+	for cursor, value := range p.scan(&v.reader, []byte{r}, rule.Begin(r, party), &err) {
 		owner, _ := rule.PartyOf(string(r) + cursor)
 		if !of(party, owner) {
 			continue
@@ -168,14 +169,14 @@ func (v *View) Pledges(party, after string, limit int) ([]tx.PledgeRecord, int, 
 // CarryOver is how much an entity may carry over, and why.
 func (v *View) CarryOver(entity string) (s tx.CarryOverStanding, err error) {
 	defer rule.Recover(&err)
-	x := newTx(v.at.chain, v.store, v.at.facts)
+	x := v.rules()
 	return compliance.CarryStanding(x, entity), nil
 }
 
 // AcknowledgedSites is the parameter sites.acknowledged on the ledger's day.
 func (v *View) AcknowledgedSites() (sites int, err error) {
 	defer rule.Recover(&err)
-	x := newTx(v.at.chain, v.store, v.at.facts)
+	x := v.rules()
 	return int(x.WholeOn(governance.ParameterSites, x.Today())), nil
 }
 
@@ -191,7 +192,7 @@ var DrillKinds = []tx.DrillKind{tx.RestoreDrill, tx.SiteDrill, tx.RefoundDrill}
 // none the days count from the first block.
 func (v *View) DrillStandings() (all []tx.DrillStanding, err error) {
 	defer rule.Recover(&err)
-	x := newTx(v.at.chain, v.store, v.at.facts)
+	x := v.rules()
 	var since tx.Instant
 	if v.at.height > 0 {
 		first, err := v.blockEnd(1)

@@ -29,16 +29,13 @@ var riskParameters = []*rule.Parameter{
 // An entity without an obligation has no risk.
 func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, after string, limit int) (all []tx.Risk, total int, next string, err error) {
 	defer rule.Recover(&err)
-	x := newTx(v.at.chain, v.store, v.at.facts)
+	x := v.rules()
 	deadline, err := v.deadline(year)
 	if err != nil {
 		return nil, notCounted, "", err
 	}
 	p := page[tx.Risk]{after: after, limit: limit}
-	for cursor, o := range v.eachObligation(&v.reader, year, region, after, &err) {
-		if !of(entity, o.Entity) {
-			continue
-		}
+	for cursor, o := range eachObligation(v, year, obligationRecords(&p, &v.reader, year, region, entity, &err), &err) {
 		found := func() tx.Risk { return risk(x, o, deadline) }
 		if standing != tx.StandingUnspecified {
 			r := found()
@@ -122,7 +119,7 @@ func riskClass(x *rule.Tx, r *tx.Risk, price tx.Fen, deadline tx.Day) tx.RiskCla
 // nothing, or no deadline is set.
 func (v *View) Penalty(entity string, year tx.Year) (p tx.Penalty, found bool, err error) {
 	defer rule.Recover(&err)
-	x := newTx(v.at.chain, v.store, v.at.facts)
+	x := v.rules()
 	a, ok := x.Account(entity)
 	deadline, err := v.deadline(year)
 	if err != nil || !ok || deadline == 0 {
@@ -203,15 +200,15 @@ func monthUntil(d tx.Day) tx.Day {
 	return d - d%100 + 1
 }
 
-// eachMember yields, by party, the open accounts that belong to a corporate group and that the reader may see.
-func (v *View) eachMember(x *rule.Tx, group, after string, err *error) iter.Seq2[rule.Account, tx.GroupMembership] {
+// eachMember decodes records of memberships, and yields the open accounts that belong to a corporate group.
+func eachMember[Key any](x *rule.Tx, group string, records iter.Seq2[Key, []byte]) iter.Seq2[rule.Account, tx.GroupMembership] {
 	return func(yield func(rule.Account, tx.GroupMembership) bool) {
-		for party, value := range v.list([]byte{rule.RangeOf[tx.GroupMembership]()}, "", after, err) {
+		for _, value := range records {
 			var m tx.GroupMembership
 			if rule.Decode(value, &m); m.Group == "" || !of(group, m.Group) {
 				continue
 			}
-			if a, ok := x.Account(party); ok && !a.Closed && !yield(a, m) {
+			if a, ok := x.Account(m.Party); ok && !a.Closed && !yield(a, m) {
 				return
 			}
 		}
@@ -222,7 +219,7 @@ func (v *View) eachMember(x *rule.Tx, group, after string, err *error) iter.Seq2
 func (v *View) GroupMembers(group, party, after string, limit int) (all []tx.GroupMembership, total int, next string, err error) {
 	defer rule.Recover(&err)
 	p := page[tx.GroupMembership]{after: after, limit: limit}
-	for _, m := range v.eachMember(newTx(v.at.chain, v.store, v.at.facts), group, after, &err) {
+	for _, m := range eachMember(v.rules(), group, p.scan(&v.reader, []byte{rule.RangeOf[tx.GroupMembership]()}, party, &err)) {
 		if of(party, m.Party) && !p.add(m.Party, func() tx.GroupMembership { return m }) {
 			break
 		}
@@ -234,9 +231,9 @@ func (v *View) GroupMembers(group, party, after string, limit int) (all []tx.Gro
 // members that the reader may see, with the figures of Risks. A member without an obligation adds only surplus.
 func (v *View) GroupPositions(year tx.Year, group, after string, limit int) (all []tx.GroupPosition, total int, next string, err error) {
 	defer rule.Recover(&err)
-	x := newTx(v.at.chain, v.store, v.at.facts)
+	x := v.rules()
 	members := map[string][]rule.Account{}
-	for a, m := range v.eachMember(x, group, "", &err) {
+	for a, m := range eachMember(x, group, v.each([]byte{rule.RangeOf[tx.GroupMembership]()}, &err)) {
 		members[m.Group] = append(members[m.Group], a)
 	}
 	p := page[tx.GroupPosition]{after: after, limit: limit}

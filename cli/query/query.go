@@ -3,6 +3,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -17,6 +18,7 @@ import (
 	"carbonledger/cli/receipt"
 	"carbonledger/cli/sentence"
 	"carbonledger/genesis"
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -60,7 +62,7 @@ func (q *querying) command() *cobra.Command {
 		Short: "Ask what the ledger holds",
 		Long: `Ask what the ledger holds. Every answer says at which height it was true, every
 list also whether it is complete, and its total, which a page behind --cursor does
-not have, nor a list of more than 50,000.
+not have, nor a list that is too long to count.
 
 What a party holds, asks for or signs is not for everybody: it needs --party, --key
 and --genesis, with a key that has the right to view. A list then has what the party
@@ -104,6 +106,9 @@ func (q *querying) one(cmd *cobra.Command, a access.Identity, f func(ctx context
 	return cmd
 }
 
+// defaultLimit is the size of a page without --limit.
+const defaultLimit = 1000
+
 // pageRequest says which page of a list is wanted.
 type pageRequest struct {
 	cursor    string
@@ -122,9 +127,10 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 	}
 	read := func(ctx context.Context, c *api.Client, args []string) (*output.Table, error) {
 		t := &output.Table{Name: name, Columns: columns}
-		minHeight, first := q.minHeight, uint64(0)
+		minHeight, first, limit := q.minHeight, uint64(0), q.limit
 		err := paging.From(q.cursor, func(cursor string) (api.Page, error) {
-			page, err := next(ctx, c, args, pageRequest{cursor, q.limit, minHeight}, t)
+			// Short pages are joined here, so that the table can name the heights of all of them.
+			page, err := next(readwork.WithShortPages(ctx), c, args, pageRequest{cursor, limit, minHeight}, t)
 			if err != nil {
 				return page, err
 			}
@@ -138,7 +144,11 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 				t.From = first
 			}
 			if !q.all {
-				return page, paging.ErrSkipRest
+				missing := int(cmp.Or(q.limit, defaultLimit)) - len(t.Rows)
+				if missing <= 0 || !readwork.EndedEarly(page.Cursor) {
+					return page, paging.ErrSkipRest
+				}
+				limit = uint32(missing)
 			}
 			return page, nil
 		})

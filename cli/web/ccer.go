@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/sentence"
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
@@ -70,19 +71,24 @@ type ccerPage struct {
 	Open, Late []tx.ProjectFile
 	Sanctions  []tx.OwnerStanding
 	More       bool
+	// OpenPartial and LatePartial are set if not all files were searched.
+	OpenPartial, LatePartial bool
 }
 
 func (s *Site) ccer(ctx context.Context, a *asked) (any, error) {
-	c := s.ccerData()
+	c, short := s.ccerData(), readwork.WithShortPages(ctx) // any firm can add files
 	totals, e1 := c.GetCCERTotals(ctx, &ccerdata.GetCCERTotalsRequest{})
-	open, e2 := c.ListProjectFiles(ctx, &ccerdata.ListProjectFilesRequest{Turn: tx.PublicsTurn, Limit: ccerRows})
-	late, e3 := c.ListProjectFiles(ctx, &ccerdata.ListProjectFilesRequest{Late: true, Limit: ccerRows})
+	open, e2 := c.ListProjectFiles(short, &ccerdata.ListProjectFilesRequest{Turn: tx.PublicsTurn, Limit: ccerRows})
+	late, e3 := c.ListProjectFiles(short, &ccerdata.ListProjectFilesRequest{Late: true, Limit: ccerRows})
 	sanctions, e4 := c.ListOwnerSanctions(ctx, &ccerdata.ListOwnerSanctionsRequest{Limit: ccerRows})
 	if err := errors.Join(e1, e2, e3, e4); err != nil {
 		return nil, err
 	}
 	more := !open.Page.Complete || !late.Page.Complete || !sanctions.Page.Complete
-	return &ccerPage{ccerWords{a.language}, totals.Totals, open.Files, late.Files, sanctions.Owners, more}, nil
+	return &ccerPage{
+		ccerWords: ccerWords{a.language}, Totals: totals.Totals, Open: open.Files, Late: late.Files, Sanctions: sanctions.Owners,
+		More: more, OpenPartial: readwork.EndedEarly(open.Page.Cursor), LatePartial: readwork.EndedEarly(late.Page.Cursor),
+	}, nil
 }
 
 type ccerProjectsPage struct {

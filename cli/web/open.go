@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/output"
 	"carbonledger/cli/query"
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -28,6 +29,8 @@ type disclosurePage struct {
 	Parameters    []tx.ParameterValue
 	// More: the lists go on; the files have them whole.
 	More bool
+	// BenefitPartial is set if not all applications were searched: any firm can add them.
+	BenefitPartial bool
 }
 
 func (s *Site) disclosure(ctx context.Context, a *asked) (any, error) {
@@ -41,7 +44,8 @@ func (s *Site) disclosure(ctx context.Context, a *asked) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	benefit, err := s.Client.ListVoluntaryCancellations(ctx, &api.ListVoluntaryCancellationsRequest{Limit: shown})
+	benefit, err := s.Client.ListVoluntaryCancellations(readwork.WithShortPages(ctx),
+		&api.ListVoluntaryCancellationsRequest{Limit: shown})
 	if err != nil {
 		return nil, err
 	}
@@ -50,6 +54,7 @@ func (s *Site) disclosure(ctx context.Context, a *asked) (any, error) {
 		return nil, err
 	}
 	p.Reductions, p.Cancellations, p.Benefit, p.Parameters = batches.Reductions, cancelled.Cancellations, benefit.Cancellations, parameters.Parameters
+	p.BenefitPartial = readwork.EndedEarly(benefit.Page.Cursor)
 	p.More = !batches.Page.Complete || !cancelled.Page.Complete || !benefit.Page.Complete
 	return p, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/query"
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
@@ -24,6 +25,8 @@ const (
 	shownOffers   = 10
 	shownSessions = 15
 	readSessions  = 5000
+	// shortSessionPages bounds the search through applications, which are stored among the sessions.
+	shortSessionPages = 2
 )
 
 // tradingPage is the market at this moment.
@@ -38,6 +41,8 @@ type tradingPage struct {
 	TradeDay tx.Day
 	Trades   []tx.TapeTrade
 	Sessions []sessionRow
+	// OffersPartial and SessionsPartial are set if not all records were searched: any firm can add them.
+	OffersPartial, SessionsPartial bool
 }
 
 // depthRow is a price level with its size as a percentage of the book's largest.
@@ -80,7 +85,7 @@ func (s *Site) tradingNow(ctx context.Context, a *asked) (any, error) {
 		p.Trades = tape.Trades
 		slices.Reverse(p.Trades)
 	}
-	p.Sessions, err = newestSessions(ctx, market)
+	p.Sessions, p.SessionsPartial, err = newestSessions(readwork.WithShortPages(ctx), market)
 	return p, err
 }
 
@@ -107,11 +112,13 @@ func (p *tradingPage) readBook(ctx context.Context, market marketdata.MarketData
 	if err != nil {
 		return err
 	}
-	offers, err := market.ListOffers(ctx, &marketdata.ListOffersRequest{Instrument: instrument, Limit: shownOffers})
+	offers, err := market.ListOffers(readwork.WithShortPages(ctx),
+		&marketdata.ListOffersRequest{Instrument: instrument, Limit: shownOffers})
 	if err != nil {
 		return err
 	}
 	p.Board, p.Offers, p.MoreOffers = &board.Board, offers.Offers, !offers.Page.Complete
+	p.OffersPartial = readwork.EndedEarly(offers.Page.Cursor)
 	var largest tx.Tonnes
 	for _, level := range slices.Concat(p.Board.Sell, p.Board.Buy) {
 		largest = max(largest, level.Tonnes)
@@ -128,22 +135,27 @@ func (p *tradingPage) readBook(ctx context.Context, market marketdata.MarketData
 }
 
 // newestSessions lists the bidding sessions and auctions with the latest slots.
-func newestSessions(ctx context.Context, market marketdata.MarketDataClient) (all []sessionRow, err error) {
+func newestSessions(ctx context.Context, market marketdata.MarketDataClient) (all []sessionRow, partial bool, err error) {
+	shortPages := 0
 	err = paging.Each(func(cursor string) (api.Page, error) {
 		out, err := market.ListSessions(ctx, &marketdata.ListSessionsRequest{Limit: 500, Cursor: cursor})
 		for _, session := range out.GetSessions() {
 			all = append(all, sessionRow{session, query.Mean(out.Result(session.Session).Amount, session.Sold)})
 		}
-		if len(all) >= readSessions {
+		if readwork.EndedEarly(out.GetPage().Cursor) {
+			shortPages++
+		}
+		if len(all) >= readSessions || shortPages == shortSessionPages {
+			partial = !out.Page.Complete
 			return out.Page, paging.ErrSkipRest
 		}
 		return out.GetPage(), err
 	})
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	slices.SortStableFunc(all, func(a, b sessionRow) int { return cmp.Compare(b.Day.At(b.From), a.Day.At(a.From)) })
-	return all[:min(len(all), shownSessions)], nil
+	return all[:min(len(all), shownSessions)], partial, nil
 }
 
 // Clock is a time of day in UTC+8, to the second.

@@ -59,6 +59,8 @@ func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) (err erro
 			return s.endedOr(stream.Context(), err)
 		}
 	}
+	replay := newReplay(ctx, false)
+	defer replay.settle()
 	var noted tx.Day
 	for next := in.From; to == 0 && in.Follow || next <= to; {
 		if in.Follow {
@@ -66,7 +68,11 @@ func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) (err erro
 				return s.endedOr(stream.Context(), viewFailure(ctx, err, next-1, next))
 			}
 		}
-		blocks, newest, err := s.chunk(ctx, who, next, to)
+		counted, err := replay.nextChunk(ctx)
+		if err != nil {
+			return s.endedOr(stream.Context(), err)
+		}
+		blocks, newest, err := s.chunk(counted, who, next, to)
 		if err != nil {
 			return s.endedOr(stream.Context(), err)
 		}
@@ -78,6 +84,7 @@ func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) (err erro
 			noted = today
 		}
 		for i := range blocks {
+			replay.sent(len(blocks[i].Block))
 			if err := stream.Send(&BlocksResponse{Block: blocks[i], Newest: newest}); err != nil {
 				return err
 			}

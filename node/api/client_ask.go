@@ -23,7 +23,16 @@ func (c *Client) Conn() grpc.ClientConnInterface { return network{c} }
 
 // Invoke asks one query, signed where not everybody may read the answer.
 func (n network) Invoke(ctx context.Context, method string, in, out any, _ ...grpc.CallOption) error {
-	return n.ask(ctx, method, rights[path.Base(method)] != forAll, in.(gogoproto.Message), out, nil)
+	signed := rights[path.Base(method)] != forAll
+	err := n.ask(ctx, method, signed, in.(gogoproto.Message), out, nil)
+	request, paged := in.(ListRequest)
+	response, listed := out.(listResponse)
+	if err != nil || !paged || !listed {
+		return err
+	}
+	return fillPage(ctx, request, response, func(ctx context.Context, in ListRequest, out any) error {
+		return n.ask(ctx, method, signed, in, out, nil)
+	})
 }
 
 // NewStream is not for streams: each has its own way of going on at another node.

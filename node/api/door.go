@@ -125,6 +125,8 @@ type call struct {
 	bytes int
 	// working is whether it has a place among those in progress.
 	working bool
+	// turn is the budget of dry runs or long queries in which it has a place, or nil.
+	turn *budget
 	// reader is who signed, once that is verified; known, whether the ledger has the key.
 	reader *reader
 	known  bool

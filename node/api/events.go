@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api/asjson"
 	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
@@ -65,9 +67,15 @@ func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, b
 	ctx, release := who.untilExpiry(ctx)
 	defer release()
 	defer func() { err = who.expiredOr(err) }()
+	replay := newReplay(ctx, in.Once)
+	defer replay.settle()
 	var noted tx.Day
 	for next, height := in.After, uint64(0); ; {
-		events, newest, err := s.eventsBehind(ctx, who, in.Party, next)
+		counted, err := replay.nextChunk(ctx)
+		if err != nil {
+			return s.endedOr(asked, err)
+		}
+		events, reached, newest, err := s.eventsBehind(counted, who, in.Party, next)
 		if today := tx.Instant(time.Now().UnixMilli()).Day(); in.Party != "" && who != nil && today != noted {
 			if unsaid := s.note(&access{reader: *who, method: "Events", subject: in.Party}, newest, err); unsaid != nil {
 				return unsaid
@@ -81,13 +89,20 @@ func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, b
 			return s.endedOr(asked, err)
 		}
 		height = max(height, newest)
+		from := next
 		for i := range events {
+			if replay.sent(events[i].Size()); next > in.After && replay.partDone() {
+				return moreEvents(next)
+			}
 			if err := send(&events[i]); err != nil {
 				return err
 			}
 			next = events[i].Number
 		}
-		if len(events) > 0 {
+		if next = reached; next > from {
+			if len(events) == 0 && replay.partDone() {
+				return moreEvents(next)
+			}
 			continue
 		}
 		if in.Once {
@@ -99,11 +114,13 @@ func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, b
 	}
 }
 
-// eventsBehind reads some events after a number, in one view; none: there are no more at its height.
-func (s *Server) eventsBehind(ctx context.Context, who *reader, party string, after uint64) (all []Event, newest uint64, err error) {
+// eventsBehind reads some events after a number, in one view. The next read begins behind reached, which
+// equals after if there are no more at the view's height.
+func (s *Server) eventsBehind(ctx context.Context, who *reader, party string, after uint64,
+) (all []Event, reached, newest uint64, err error) {
 	v, err := s.view(ctx, 0)
 	if err != nil {
-		return nil, 0, err
+		return nil, 0, 0, err
 	}
 	defer func() {
 		if closed := v.Close(); err == nil && closed != nil {
@@ -112,30 +129,36 @@ func (s *Server) eventsBehind(ctx context.Context, who *reader, party string, af
 	}()
 	newest = v.Head().Height
 	if party == "" {
-		all, err = publicEvents(v, newest, after)
-		return all, newest, err
+		all, reached, err = publicEvents(v, newest, after, readwork.FromContext(ctx))
+		return all, reached, newest, err
 	}
 	a, err := who.access(v, "ListStatement")
 	if err == nil {
 		err = a.may(party)
 	}
 	if err != nil {
-		return nil, newest, err
+		return nil, 0, newest, err
 	}
-	all, err = a.ownEvents(newest, party, after)
-	return all, newest, err
+	all, err = a.ownEvents(newest, party, after, readwork.FromContext(ctx))
+	return all, after + uint64(len(all)), newest, err
 }
 
 // eventsAtOnce are read in one view.
 const eventsAtOnce = 256
 
-func publicEvents(v View, height, after uint64) (all []Event, err error) {
+// priceEventByte is decoding one byte of a log entry into operations.
+const priceEventByte readwork.Work = 50
+
+// publicEvents reads a chunk of the log. Not every entry has an event.
+func publicEvents(v View, height, after uint64, m *readwork.Meter) (all []Event, reached uint64, err error) {
 	size, err := v.SizeAt(height)
 	if err != nil {
-		return nil, broken(err)
+		return nil, 0, broken(err)
 	}
-	for from := after; from < size && len(all) == 0; from += eventsAtOnce { // what has no event is passed over
-		err := v.Entries(from, min(size, from+eventsAtOnce), func(index uint64, b []byte) error {
+	// Most of a page's work is left for sending.
+	for reached = after; reached < size && reached-after < eventsAtOnce && m.Used() < readwork.PublicPage/4; reached++ {
+		err := v.Entries(reached, reached+1, func(index uint64, b []byte) error {
+			m.Add(priceEventByte * readwork.Work(len(b)))
 			e, record, err := eventOf(index, b)
 			if err != nil || record.Receipt == nil && record.Work == nil {
 				return err
@@ -151,14 +174,14 @@ func publicEvents(v View, height, after uint64) (all []Event, err error) {
 			return nil
 		})
 		if err != nil {
-			return nil, broken(err)
+			return nil, 0, broken(err)
 		}
 	}
-	return all, nil
+	return all, reached, nil
 }
 
 // ownEvents returns entries of a party's statement, each reduced to what the reader may read.
-func (a *access) ownEvents(height uint64, party string, after uint64) (all []Event, err error) {
+func (a *access) ownEvents(height uint64, party string, after uint64, m *readwork.Meter) (all []Event, err error) {
 	v := a.view
 	_, entries, err := v.StatementAt(height, party, after, eventsAtOnce)
 	if err != nil {
@@ -188,6 +211,7 @@ func (a *access) ownEvents(height uint64, party string, after uint64) (all []Eve
 					e.Holdings = append(e.Holdings, h)
 				}
 			}
+			m.Add(priceEventByte * readwork.Work(len(b)))
 			all, size = append(all, e), size+len(b)
 			return err
 		})
@@ -269,9 +293,7 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	})
 	close(ended)
 	beat.Wait()
-	if err != nil && !to.begun {
-		failJSON(w, err)
-	}
+	to.end(err)
 }
 
 // eventWriter writes a stream that lasts: only a reader that takes nothing is left.
@@ -309,6 +331,16 @@ func (e *eventWriter) write(text string) error {
 		return err
 	}
 	return e.control.Flush()
+}
+
+// end finishes the response with the stream's result, once nothing else writes to it.
+func (e *eventWriter) end(err error) {
+	if more, ok := errors.AsType[moreEvents](err); ok {
+		const format = "event: more\nid: %[1]d\ndata: {\"after\":\"%[1]d\",\"message\":%[2]q}\n\n"
+		_ = e.write(fmt.Sprintf(format, uint64(more), more.Error())) // fails only if the client is gone
+	} else if err != nil && !e.begun {
+		failJSON(e.w, err)
+	}
 }
 
 // beatEvery keeps what is between from taking a quiet stream for a dead one.

@@ -114,11 +114,14 @@ func (a *access) figures(r *tx.Receipt) (owner string, readable bool, err error)
 	return owner, readable, err
 }
 
+// clearFigures also clears the work and storage used, which depend on the records that the transaction read.
+func clearFigures(r *tx.Receipt) { r.Have, r.Want, r.Work, r.Stored = 0, 0, 0, 0 }
+
 // withhold clears the figures of a refusal that the reader may not read.
 func (a *access) withhold(r *tx.Receipt) error {
 	_, readable, err := a.figures(r)
 	if !readable {
-		r.Have, r.Want = 0, 0
+		clearFigures(r)
 	}
 	return err
 }
@@ -139,7 +142,7 @@ func (s *Server) withholdFromSenders(ctx context.Context, receipts []tx.Receipt)
 			}
 		}
 		if v == nil || withholdFromSender(v, r) != nil {
-			r.Have, r.Want = 0, 0
+			clearFigures(r)
 		}
 	}
 }

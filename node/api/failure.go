@@ -41,6 +41,7 @@ const (
 	reasonArchived         = "ARCHIVED"
 	reasonNotCurrent       = "NOT_CURRENT"
 	reasonClientTooOld     = "CLIENT_TOO_OLD"
+	reasonQueryTooLarge    = "QUERY_TOO_LARGE"
 )
 
 // failure is a gRPC error in the making.

@@ -59,9 +59,15 @@ func (f *Feed) follow(asked context.Context, s *Server, after uint64, once bool,
 	defer s.streams.give(who, 1)
 	ctx, cancel := s.untilStop(asked)
 	defer cancel()
+	replay := newReplay(ctx, once)
+	defer replay.settle()
 	for begun := false; ; begun = true {
+		counted, err := replay.nextChunk(ctx)
+		if err != nil {
+			return s.endedOr(asked, err)
+		}
 		var height uint64
-		events, err := look(ctx, s, 0, func(v View, h uint64) (*[]FeedEvent, error) {
+		events, err := look(counted, s, 0, func(v View, h uint64) (*[]FeedEvent, error) {
 			height = h
 			events, err := f.Read(v, after, eventsAtOnce)
 			return &events, err
@@ -73,6 +79,10 @@ func (f *Feed) follow(asked context.Context, s *Server, after uint64, once bool,
 			return s.endedOr(asked, err)
 		}
 		for _, e := range *events {
+			if begun && replay.partDone() {
+				return moreEvents(after)
+			}
+			replay.sent(gogoproto.Size(e))
 			if err := send(e); err != nil {
 				return err
 			}
@@ -95,9 +105,7 @@ func (s *Server) handleFeeds(mux *http.ServeMux) {
 	for _, f := range feeds {
 		mux.HandleFunc("GET "+f.Route, func(w http.ResponseWriter, r *http.Request) {
 			to := &eventWriter{w: w, control: http.NewResponseController(w)}
-			if err := f.serveHTTP(s, to, r); err != nil && !to.begun {
-				failJSON(w, err)
-			}
+			to.end(f.serveHTTP(s, to, r))
 		})
 	}
 }

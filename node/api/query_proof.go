@@ -110,6 +110,9 @@ func (s *Server) transaction(ctx context.Context, in *GetTransactionRequest, for
 		if !ok || !stored {
 			return nil, notFound(h, "transaction %s is not on the ledger", id)
 		}
+		if !sent {
+			r.Work, r.Stored = 0, 0
+		}
 		out := &GetTransactionResponse{Height: h, Transaction: raw, Receipt: r}
 		if out.Extract, err = who.extractAt(r.Index); err != nil {
 			return nil, err

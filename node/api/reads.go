@@ -3,7 +3,11 @@ package api
 import (
 	"context"
 	"strings"
+
+	"carbonledger/internal/readwork"
 )
+
+const priceReadLogLine = 3 * readwork.Unit
 
 // ListReads answers who read a party's data here. A list of a region, or of all, that
 // somebody read counts as read about everybody in it.
@@ -24,6 +28,7 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 		}
 		out := &ListReadsResponse{Node: s.cfg.Name, Height: h, Breaks: s.backend.ReadBreaks()}
 		next, err := s.backend.Reads(in.From, in.To, after, func(r Read) bool {
+			who.failed = first(who.failed, readwork.FromContext(ctx).Spend(priceReadLogLine))
 			covers := true
 			if party != "" {
 				var failed error
@@ -33,7 +38,7 @@ func (s service) ListReads(ctx context.Context, in *ListReadsRequest) (*ListRead
 			if covers && (in.Reader == "" || in.Reader == r.Reader) {
 				out.Reads = append(out.Reads, r)
 			}
-			return len(out.Reads) < limit && who.failed == nil
+			return len(out.Reads) < limit && who.failed == nil && !readwork.FromContext(ctx).PageFull()
 		})
 		out.Cursor = seal(list, next)
 		return out, err

@@ -89,6 +89,7 @@ type Server struct {
 	// and of requests that wait for a height: those that may wait or idle have
 	// their own, so that they cannot keep the others out.
 	requests, streams, submits, waits *budget
+	reading                           *readLimits
 	// ledger is the door to our service and to reflection.
 	ledger  *door
 	proxies forwarded.Proxies
@@ -131,6 +132,10 @@ func NewServer(c Config, b Backend) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("api: trusted proxy: %w", err)
 	}
+	reading, err := newReadLimits(c.MaxConcurrent)
+	if err != nil {
+		return nil, fmt.Errorf("api: make the key for cursors: %w", err)
+	}
 	listener, err := c.listen()
 	if err != nil {
 		return nil, err
@@ -139,7 +144,7 @@ func NewServer(c Config, b Backend) (*Server, error) {
 		cfg: c, backend: b, listener: listener, log: c.Logger, metrics: newMetrics(), health: health.NewServer(),
 		requests: newBudget(c.MaxConcurrent), waits: newBudget(c.MaxConcurrent),
 		streams: newBudget(c.MaxConcurrent / 4), submits: newBudget(c.MaxConcurrent / 4),
-		proxies: proxies, methods: map[string]*jsonMethod{}, streamGrace: electionTime,
+		proxies: proxies, methods: map[string]*jsonMethod{}, streamGrace: electionTime, reading: reading,
 	}
 	s.stopping, s.stop = context.WithCancel(context.Background())
 	s.grpc = grpc.NewServer(s.options()...)
@@ -167,7 +172,7 @@ func (s *Server) options() []grpc.ServerOption {
 
 // interceptors surround every unary call, the first outermost.
 func (s *Server) interceptors() []grpc.UnaryServerInterceptor {
-	return []grpc.UnaryServerInterceptor{s.measureUnary, s.ageUnary, s.recoverUnary, s.limitUnary, s.currentUnary}
+	return []grpc.UnaryServerInterceptor{s.measureUnary, s.ageUnary, s.recoverUnary, s.limitUnary, s.currentUnary, s.meterUnary}
 }
 
 // register adds our service, the standard health service and reflection.

@@ -57,32 +57,6 @@ func wantSize(raw []byte) *tx.Rejection {
 	return nil
 }
 
-func (s service) Check(ctx context.Context, in *CheckRequest) (*CheckResponse, error) {
-	if err := wantSize(in.Transaction); err != nil {
-		return nil, refused(err, err.Error())
-	}
-	return read(ctx, s.Server, in, in.MinHeight, func(v View, h uint64, who *access) (*CheckResponse, error) {
-		receipt, err := v.Check(in.Transaction)
-		if err == nil {
-			err = who.dryRun(&receipt)
-		}
-		return &CheckResponse{Height: h, Receipt: receipt}, err
-	})
-}
-
-// dryRun clears the figures of a dry run that the reader may not read. Anybody who has the signed
-// bytes can repeat it, so the reader must also be entitled to the sender's receipts.
-func (a *access) dryRun(r *tx.Receipt) error {
-	signed, e1 := a.whole(r.Party)
-	owner, readable, e2 := a.figures(r)
-	if !signed || !readable {
-		r.Have, r.Want = 0, 0
-	} else if r.Have != 0 || r.Want != 0 {
-		a.subject = a.about(owner)
-	}
-	return first(e1, e2)
-}
-
 const (
 	// streamRequests of a stream, and about streamBytes, are received before the first of
 	// them has its answer; then its sender waits.

@@ -14,7 +14,7 @@ const (
 	maxItems      = 1000
 	maxPartyBytes = 64
 	maxCodeBytes  = 32
-	maxCursor     = 512
+	maxCursor     = 4096
 	lastYear      = 9999
 )
 

@@ -22,8 +22,11 @@ func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
 // sites as the ledger asks for, so that no fire takes it back.
 func (s *Server) view(ctx context.Context, minHeight uint64) (View, error) {
 	v, err := s.open(ctx, minHeight)
-	if err != nil || unsettled(ctx) {
-		return v, err
+	if err != nil {
+		return nil, err
+	}
+	if countWork(ctx, v); unsettled(ctx) {
+		return v, nil
 	}
 	waiting, cancel := bounded(ctx)
 	defer cancel()
@@ -110,6 +113,7 @@ func look[T any](ctx context.Context, s *Server, minHeight uint64, query func(Vi
 		return nil, err
 	}
 	defer func() {
+		callOf(ctx).endTurn() // a proof goes on to wait for other validators
 		if closed := v.Close(); err == nil && closed != nil {
 			out, err = nil, broken(closed)
 		}

@@ -18,17 +18,19 @@ func list[M any, P interface {
 	rule.Message
 }](s rule.Source, prefix []byte, after string, limit int, keep func(*M) bool) (items []M, total int, next string, err error) {
 	defer rule.Recover(&err)
-	read := func(value []byte) (m M, kept bool) {
+	var m, empty M // one message for all records saves an allocation for each
+	read := func(value []byte) (kept bool) {
+		m = empty
 		rule.Decode(value, P(&m))
-		return m, keep == nil || keep(&m)
+		return keep == nil || keep(&m)
 	}
 	var filter func([]byte) bool
 	if keep != nil {
-		filter = func(value []byte) bool { _, kept := read(value); return kept }
+		filter = read
 	}
 	values, total, next := s.Page(prefix, after, limit, filter)
 	for _, value := range values {
-		m, _ := read(value)
+		read(value)
 		items = append(items, m)
 	}
 	return items, total, next, nil
@@ -39,8 +41,9 @@ func each[M any, P interface {
 	*M
 	rule.Message
 }](s rule.Source, from []byte, take func(*M) bool) {
+	var m, empty M
 	s.Scan(from[:1], from, func(value []byte) bool {
-		var m M
+		m = empty
 		rule.Decode(value, P(&m))
 		return take(&m)
 	})
@@ -100,6 +103,7 @@ func (q Queries) Project(number tx.ProjectNumber) (p *tx.Project, m *tx.Methodol
 func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn, late bool, after string, limit int,
 ) (files []tx.ProjectFile, total int, next string, err error) {
 	defer rule.Recover(&err)
+	known := map[fileDates]fileTurn{}
 	files, total, next, err = list(q.Public(), ofProject(rangeFile, project), after, limit, func(f *tx.ProjectFile) bool {
 		if !matches(party, f.Owner) && party != f.Body {
 			return false
@@ -110,34 +114,64 @@ func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn,
 		if f.Closed != 0 {
 			return false
 		}
-		seen := *f
-		q.complete(&seen)
-		return matches(turn, seen.Turn) && matches(late, seen.Late)
+		if t := q.turnOf(f, known); !matches(turn, t.turn) || !matches(late, q.late(t.due)) {
+			return false
+		}
+		_, p := projectAt(q.Tx, f.Project)
+		return p.Ended == 0
 	})
 	for i := range files {
-		q.complete(&files[i])
+		q.complete(&files[i], known)
 	}
 	return files, total, next, err
 }
 
 // complete computes whose turn it is and whether they are late.
-func (q Queries) complete(f *tx.ProjectFile) {
+func (q Queries) complete(f *tx.ProjectFile, known map[fileDates]fileTurn) {
 	_, p := projectAt(q.Tx, f.Project)
-	today := q.Today()
-	f.ProjectName, f.CommentsUntil = p.Design.Name, commentsUntil(q.Tx, f)
-	switch {
-	case f.Closed != 0 || p.Ended != 0:
-	case f.State == tx.FilePublished && today <= f.CommentsUntil:
-		f.Turn, f.Due = tx.PublicsTurn, f.CommentsUntil
-	case f.State == tx.FilePublished && f.Unanswered == 0:
-		f.Turn, f.Due = tx.BodysTurn, extended(q.Tx, addDays(f.Published, q.WholeOn(parameterAttestDays, f.Published)))
-	case f.State == tx.FilePublished, f.State == tx.FileAttested, f.State == tx.FileReturned:
-		f.Turn = tx.OwnersTurn
-	default:
-		due := q.Chain.WorkingDaysAfter(f.Applied, int(q.WholeOn(parameterReviewDays, f.Applied)))
-		f.Turn, f.Due = tx.RegistrysTurn, extended(q.Tx, due)
+	t := q.turnOf(f, known)
+	f.ProjectName, f.CommentsUntil = p.Design.Name, t.commentsUntil
+	if f.Closed == 0 && p.Ended == 0 {
+		f.Turn, f.Due, f.Late = t.turn, t.due, q.late(t.due)
 	}
-	f.Late = f.Due != 0 && today > f.Due
+}
+
+func (q Queries) late(due tx.Day) bool { return due != 0 && q.Today() > due }
+
+// fileDates is all that a fileTurn depends on. Many files share it, and counting through the calendar is slow.
+type fileDates struct {
+	state              tx.FileState
+	published, applied tx.Day
+	commentDays        int64
+	answered           bool
+}
+
+// fileTurn says who has to act on a file while it is open, and until when.
+type fileTurn struct {
+	turn               tx.FileTurn
+	due, commentsUntil tx.Day
+}
+
+func (q Queries) turnOf(f *tx.ProjectFile, known map[fileDates]fileTurn) fileTurn {
+	dates := fileDates{f.State, f.Published, f.Applied, int64(f.CommentDays), f.Unanswered == 0}
+	t, ok := known[dates]
+	if ok {
+		return t
+	}
+	switch t.commentsUntil = commentsUntil(q.Tx, f); {
+	case f.State == tx.FilePublished && q.Today() <= t.commentsUntil:
+		t.turn, t.due = tx.PublicsTurn, t.commentsUntil
+	case f.State == tx.FilePublished && f.Unanswered == 0:
+		t.turn, t.due = tx.BodysTurn, extended(q.Tx, addDays(f.Published, q.WholeOn(parameterAttestDays, f.Published)))
+	case f.State == tx.FilePublished, f.State == tx.FileAttested, f.State == tx.FileReturned:
+		t.turn = tx.OwnersTurn
+	case f.Applied != 0:
+		due := q.Chain.WorkingDaysAfter(f.Applied, int(q.WholeOn(parameterReviewDays, f.Applied)))
+		chargeDays(q.Tx, f.Applied, due)
+		t.turn, t.due = tx.RegistrysTurn, extended(q.Tx, due)
+	}
+	known[dates] = t
+	return t
 }
 
 // File returns a file, or nil, and the computation of a report. Until its issue, the certificates sold so far count.
@@ -147,7 +181,7 @@ func (q Queries) File(project tx.ProjectNumber, report uint32) (f *tx.ProjectFil
 	if !c.Exists() {
 		return nil, nil, nil
 	}
-	if q.complete(f); report == 0 {
+	if q.complete(f, map[fileDates]fileTurn{}); report == 0 {
 		return f, nil, nil
 	}
 	_, p := projectAt(q.Tx, project)

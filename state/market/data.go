@@ -17,6 +17,8 @@ type Data struct {
 	X *rule.Tx
 	// Scan yields the records whose keys begin with prefix, from a key on, without the prefix.
 	Scan func(prefix, from []byte) iter.Seq2[[]byte, []byte]
+	// OfferEnded, if set, is called with each offer that Offers finds no longer open.
+	OfferEnded func(number int64)
 }
 
 // FeedSize is the number of the newest market event.
@@ -154,6 +156,9 @@ func (d Data) Offers(instrument string, mayRead func(party string) bool, after i
 	day := d.X.Facts.OpenDay
 	for number := range d.Scan(rule.DayKey(nil, rangeOffer, day), rule.NumberKey(nil, rangeOffer, day, after+1)) {
 		_, r := orderOfDay(d.X, day, rule.Number(number))
+		if r.State != tx.OrderOpen && d.OfferEnded != nil {
+			d.OfferEnded(r.Number)
+		}
 		if r.State != tx.OrderOpen || instrument != "" && r.Instrument != instrument {
 			continue
 		}
@@ -179,8 +184,9 @@ func (d Data) Offers(instrument string, mayRead func(party string) bool, after i
 
 // Sessions lists the sessions and auctions that the ledger runs or ran, by name, without sellers and bids.
 func (d Data) Sessions(after string, limit int) (all []tx.BiddingSession, more bool) {
+	var s tx.BiddingSession // one message for all records saves an allocation for each
 	for _, value := range d.Scan([]byte{rangeSession}, append(rule.KeyOf1(nil, rangeSession, after), 0)) {
-		var s tx.BiddingSession
+		s.Reset()
 		if rule.Decode(value, &s); s.State == tx.SessionStateUnspecified {
 			continue
 		}

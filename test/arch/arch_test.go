@@ -37,7 +37,7 @@ var mayImport = map[string][]string{
 	"tx/proof":                     {"tx"},
 	"tx/quorum":                    {},
 	"state/disk":                   {},
-	"state":                        {"tx", "tx/proof", "state/..."},
+	"state":                        {"tx", "tx/proof", "state/...", "internal/readwork"},
 	"state/rule":                   {"tx", "tx/proof", "state/internal/meter"},
 	"state/internal/meter":         {},
 	"state/book":                   {"tx", "state/rule"},

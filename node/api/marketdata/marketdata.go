@@ -8,6 +8,7 @@ import (
 	"math"
 	"strconv"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -30,6 +31,14 @@ type summaryView interface {
 	View
 	TradeCount(day tx.Day) (int64, error)
 	SessionPrices(session string) (lowest, highest, amount tx.Fen, err error)
+}
+
+// pagedView has the lists that end after the work of one page, and then return the position that they have reached.
+type pagedView interface {
+	summaryView
+	TapePage(day tx.Day, instrument string, after int64, limit int) (_ []tx.TapeTrade, more bool, reached int64, _ error)
+	OffersPage(instrument string, public bool, after int64, limit int) (_ []tx.BulkOffer, more bool, reached int64, _ error)
+	SessionsPage(after string, limit int) (_ []tx.BiddingSession, more bool, reached string, _ error)
 }
 
 // outageView is what the list of outages reads.
@@ -110,8 +119,10 @@ func (h *handlers) GetBoard(ctx context.Context, in *GetBoardRequest) (*GetBoard
 }
 
 func (h *handlers) ListTape(ctx context.Context, in *ListTapeRequest) (*ListTapeResponse, error) {
-	trades, page, err := api.List(ctx, h.server, in, "", func(v summaryView, cursor string, limit int) ([]tx.TapeTrade, int, string, error) {
-		day, after, err := checkList(v, in.Day, in.Instrument, cursor)
+	trades, page, err := api.List(ctx, h.server, in, "", func(v pagedView, cursor string, limit int) ([]tx.TapeTrade, int, string, error) {
+		m := readwork.FromContext(ctx)
+		start := m.Resume("tape", cursor)
+		day, after, err := checkList(v, in.Day, in.Instrument, start.After)
 		if err != nil {
 			return nil, 0, "", err
 		}
@@ -122,8 +133,11 @@ func (h *handlers) ListTape(ctx context.Context, in *ListTapeRequest) (*ListTape
 			}
 			after = max(0, count-int64(in.Last))
 		}
-		all, more, err := v.Tape(day, in.Instrument, after, limit)
-		return paged(all, cursor, more, err, func(t *tx.TapeTrade) string { return strconv.FormatInt(t.Number, 10) })
+		all, more, reached, err := v.TapePage(day, in.Instrument, after, limit)
+		if countItems(m, all); reached != 0 { // the numbers of trades are public
+			return all, -1, start.Suspend(decimal(reached), decimal(reached)), err
+		}
+		return paged(all, cursor, more, err, func(t *tx.TapeTrade) string { return decimal(t.Number) })
 	})
 	return &ListTapeResponse{Page: page, Trades: trades}, err
 }
@@ -141,6 +155,7 @@ func (h *handlers) GetCandles(ctx context.Context, in *GetCandlesRequest) (*GetC
 			return nil, err
 		}
 		candles, height, err := h.candles.get(v, height, day, in.Instrument, tx.Instant(in.Minutes)*minute)
+		countItems(readwork.FromContext(ctx), candles)
 		return &GetCandlesResponse{Height: height, Candles: candles}, err
 	})
 }
@@ -154,25 +169,36 @@ func (h *handlers) ListOwnOffers(ctx context.Context, in *ListOffersRequest) (*L
 }
 
 func (h *handlers) offers(ctx context.Context, in *ListOffersRequest, public bool) (*ListOffersResponse, error) {
-	offers, page, err := api.List(ctx, h.server, in, "", func(v View, cursor string, limit int) ([]tx.BulkOffer, int, string, error) {
-		_, after, err := checkList(v, 0, in.Instrument, cursor)
+	offers, page, err := api.List(ctx, h.server, in, "", func(v pagedView, cursor string, limit int) ([]tx.BulkOffer, int, string, error) {
+		m := readwork.FromContext(ctx)
+		start := m.Resume("offers", cursor)
+		_, after, err := checkList(v, 0, in.Instrument, start.After)
 		if err != nil {
 			return nil, 0, "", err
 		}
-		all, more, err := v.Offers(in.Instrument, public, after, limit)
-		return paged(all, cursor, more, err, func(o *tx.BulkOffer) string { return strconv.FormatInt(o.Order, 10) })
+		position := func(o *tx.BulkOffer) string { return decimal(o.Order) }
+		all, more, reached, err := v.OffersPage(in.Instrument, public, after, pageLimit(m, limit))
+		if countItems(m, all); reached != 0 {
+			return all, -1, start.Suspend(lastPosition(all, position), decimal(reached)), err
+		}
+		return paged(all, cursor, more, err, position)
 	})
 	return &ListOffersResponse{Page: page, Offers: offers}, err
 }
 
 func (h *handlers) ListSessions(ctx context.Context, in *ListSessionsRequest) (*ListSessionsResponse, error) {
 	var results []SessionResult
-	sessions, page, err := api.List(ctx, h.server, in, "", func(v summaryView, cursor string, limit int) ([]tx.BiddingSession, int, string, error) {
-		all, more, err := v.Sessions(cursor, limit)
+	sessions, page, err := api.List(ctx, h.server, in, "", func(v pagedView, cursor string, limit int) ([]tx.BiddingSession, int, string, error) {
+		m := readwork.FromContext(ctx)
+		start, position := m.Resume("sessions", cursor), func(s *tx.BiddingSession) string { return s.Session }
+		all, more, reached, err := v.SessionsPage(start.After, pageLimit(m, limit))
 		if err == nil {
 			results, err = h.results.get(v, all)
 		}
-		return paged(all, cursor, more, err, func(s *tx.BiddingSession) string { return s.Session })
+		if countItems(m, all); reached != "" {
+			return all, -1, start.Suspend(lastPosition(all, position), reached), err
+		}
+		return paged(all, cursor, more, err, position)
 	})
 	return &ListSessionsResponse{Page: page, Sessions: sessions, Results: results}, err
 }
@@ -227,6 +253,35 @@ func checkList(v View, day tx.Day, instrument, cursor string) (_ tx.Day, after i
 		return 0, 0, api.BadRequest("the cursor is not one of this list: pass the one that the previous page returned")
 	}
 	return day, after, nil
+}
+
+// pageLimit bounds the conversion to JSON of a list whose items are counted only after it was read.
+func pageLimit(m *readwork.Meter, limit int) int {
+	const mostInJSON = 400
+	if m != nil && m.JSON {
+		return min(limit, mostInJSON)
+	}
+	return limit
+}
+
+func decimal(n int64) string { return strconv.FormatInt(n, 10) }
+
+// lastPosition is empty for an empty page.
+func lastPosition[T any](items []T, position func(*T) string) string {
+	if len(items) == 0 {
+		return ""
+	}
+	return position(&items[len(items)-1])
+}
+
+// countItems counts the work of sending items.
+func countItems[T any, P interface {
+	*T
+	Size() int
+}](m *readwork.Meter, items []T) {
+	for i := range items {
+		m.AddItem(P(&items[i]).Size())
+	}
 }
 
 // paged gives a page the form that api.List expects. Only a list that fits on its first page has a total.
