@@ -10,6 +10,7 @@ import (
 	"carbonledger/state/emission"
 	"carbonledger/state/governance"
 	"carbonledger/state/holding"
+	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/outage"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/market"
@@ -57,5 +58,5 @@ func Describe(key, value []byte) (name, parts, text string) { return rule.Descri
 // The list of subjects, in the order in which docs/rules.md has their parameters.
 func init() {
 	rule.Declare(ledgerSubject, book.Subject, governance.Subject, party.Subject, account.Subject, holding.Subject, market.Subject, compliance.Subject, ccer.Subject,
-		emission.Subject, notice.Subject, outage.Subject, places.Subject)
+		emission.Subject, notice.Subject, outage.Subject, places.Subject, backlog.Subject)
 }

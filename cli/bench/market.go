@@ -28,9 +28,10 @@ type marketResult struct {
 	TakingP50          float64 `json:"taking_p50_ms"`
 	TakingP99          float64 `json:"taking_p99_ms"`
 
-	// SlotEnd is from sending the block that ends a bidding slot until its receipt.
-	Bids    int     `json:"bids"`
-	SlotEnd float64 `json:"slot_end_ms"`
+	// SlotEnd is the longest block of the end of a bidding slot, and SlotEndSeconds all of them.
+	Bids           int     `json:"bids"`
+	SlotEnd        float64 `json:"slot_end_ms"`
+	SlotEndSeconds float64 `json:"slot_end_s"`
 	// LongestBlock is the longest that a client of the leader waited for a new block during the settlement, so it
 	// includes replication.
 	SettledTrades     int64   `json:"settled_trades"`

@@ -67,11 +67,14 @@ func (c *client) measureDay(cmd *cobra.Command, r *marketResult) error {
 	if err := c.submitAll(ctx, (*load).take, c.dayTrades); err != nil {
 		return err
 	}
-	_, took, err := c.moveClock(ctx, slotUntil)
+	slot, err := c.followWork(ctx, slotUntil, func() (uint64, bool, error) {
+		out, err := c.connections[0].GetSession(ctx, &api.GetSessionRequest{Session: session})
+		return out.GetHeight(), out.GetSession().Concluded, err
+	})
 	if err != nil {
-		return err
+		return fmt.Errorf("follow the end of the slot: %w", err)
 	}
-	r.SlotEnd = milliseconds(took)
+	r.SlotEnd, r.SlotEndSeconds = milliseconds(slot.longest), slot.total.Seconds()
 	say(cmd, "settling")
 	return c.measureSettlement(ctx, r)
 }
@@ -89,39 +92,57 @@ func (c *client) submitAll(ctx context.Context, kind func(*load, int) ([]byte, e
 	return err
 }
 
-// moveClock returns the block that did the work due at that time, and how long its receipt took.
-func (c *client) moveClock(ctx context.Context, to tx.Minute) (height uint64, took time.Duration, err error) {
+// timedWork is how long the blocks of some time-driven work took.
+type timedWork struct {
+	blocks         uint64
+	longest, total time.Duration
+}
+
+// followWork sets the clock, and follows the leader's blocks until finished reports true at some height.
+func (c *client) followWork(ctx context.Context, to tx.Minute, finished func() (uint64, bool, error)) (w timedWork, err error) {
 	raw, err := c.setClock(to)
 	if err != nil {
-		return 0, 0, err
+		return w, err
 	}
 	began := time.Now()
-	height, err = c.submitAccepted(ctx, raw)
-	return height, time.Since(began), err
+	first, err := c.submitAccepted(ctx, raw)
+	if err != nil {
+		return w, err
+	}
+	w.longest = time.Since(began)
+	for height := first; ; {
+		seen := time.Now()
+		if last, done, err := finished(); done || err != nil {
+			return timedWork{last - first + 1, max(w.longest, time.Since(seen)), time.Since(began)}, err
+		}
+		next, err := c.connections[0].ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: height + 1})
+		if err != nil {
+			return w, err
+		}
+		height, w.longest = next.Page.Height, max(w.longest, time.Since(seen))
+	}
 }
 
 // measureSettlement closes the day and follows the blocks until it is settled.
 func (c *client) measureSettlement(ctx context.Context, r *marketResult) error {
-	began, leader := time.Now(), c.connections[0]
-	first, longest, err := c.moveClock(ctx, closingTime)
-	for height, seen := first, time.Now(); err == nil; seen = time.Now() {
-		var settled *api.GetSettlementResponse
-		if settled, err = leader.GetSettlement(ctx, &api.GetSettlementRequest{Day: tradingDay}); err == nil {
-			if failed := settled.Settlement.Exceptions; failed > 0 {
-				return fmt.Errorf("%d trades failed to settle", failed)
-			}
-			r.SettledTrades, r.SettlementBlocks = settled.Settlement.Trades, settled.Height-first+1
-			r.LongestBlock, r.SettlementSeconds = milliseconds(max(longest, time.Since(seen))), time.Since(began).Seconds()
-			return nil
-		} else if !api.IsNotFound(err) {
-			break
+	var settled tx.DaySettlement
+	w, err := c.followWork(ctx, closingTime, func() (uint64, bool, error) {
+		out, err := c.connections[0].GetSettlement(ctx, &api.GetSettlementRequest{Day: tradingDay})
+		if api.IsNotFound(err) {
+			return 0, false, nil
 		}
-		var next *api.ListInstrumentsResponse
-		if next, err = leader.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: height + 1}); err == nil {
-			height, longest = next.Page.Height, max(longest, time.Since(seen))
-		}
+		settled = out.GetSettlement()
+		return out.GetHeight(), true, err
+	})
+	switch {
+	case err != nil:
+		return fmt.Errorf("follow the settlement: %w", err)
+	case settled.Exceptions > 0:
+		return fmt.Errorf("%d trades failed to settle", settled.Exceptions)
 	}
-	return fmt.Errorf("follow the settlement: %w", err)
+	r.SettledTrades, r.SettlementBlocks = settled.Trades, w.blocks
+	r.LongestBlock, r.SettlementSeconds = milliseconds(w.longest), w.total.Seconds()
+	return nil
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

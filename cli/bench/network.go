@@ -104,6 +104,7 @@ func founding(o *options) *tx.Founding {
 	if o.marketPart != "" {
 		for _, p := range [][2]string{
 			{"engine.day", "ledger"}, {"engine.listed", "ledger"}, {"engine.bidding", "ledger"}, {"bidding.notice", "0"}, {"bidding.fund", "0"},
+			{"open.orders", "1000000"},
 		} {
 			f.Parameters = append(f.Parameters, tx.SetParameter{Name: p[0], From: start.Day(), Value: p[1]})
 		}

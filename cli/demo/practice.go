@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/scenario"
@@ -144,6 +145,9 @@ func (p *practice) setClock(ctx context.Context, to tx.Instant) error {
 	return p.send(ctx, by(scenario.Timekeeper), &tx.SetClock{Time: to + 1})
 }
 
+// A large day is settled in the blocks after its close.
+const settlementWait, maxSettlementWaits = 50 * time.Millisecond, 1200
+
 // closeDay closes an open day, and does what exchange, bank and registry have to do before the next can open.
 func (p *practice) closeDay(ctx context.Context) error {
 	head, _, err := p.market(ctx)
@@ -158,6 +162,10 @@ func (p *practice) closeDay(ctx context.Context) error {
 		}
 	}
 	out, err := p.client.GetSettlement(ctx, &api.GetSettlementRequest{Day: day})
+	for waits := 0; api.IsNotFound(err) && head.OpenDay != 0 && waits < maxSettlementWaits; waits++ {
+		time.Sleep(settlementWait)
+		out, err = p.client.GetSettlement(ctx, &api.GetSettlementRequest{Day: day})
+	}
 	if api.IsNotFound(err) && head.OpenDay == 0 || err == nil && out.Settlement.Reconciled {
 		return nil
 	} else if err != nil {

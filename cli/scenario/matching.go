@@ -51,9 +51,20 @@ func (a *author) matchDay(s *Step, i int) error {
 		return err
 	}
 	s.close = len(s.Transactions)
-	// Each move of the clock settles one part of the day: 1,000 trades or 4,000 orders.
-	for part := range 1 + len(today)/1000 + int(a.dayOrders)/4000 {
-		if err := a.clock(s, at(day, 15, 0)+tx.Instant(part)); err != nil {
+	if err := a.clock(s, at(day, 15, 0)); err != nil {
+		return err
+	}
+	return a.awaitSettlement(s, len(today), 1)
+}
+
+// tradesPerPart is a number of trades that one part of a settlement is sure to deliver, together with their orders.
+const tradesPerPart = 50
+
+// awaitSettlement makes sure that the day is settled before the next transaction, also within one block: each move of
+// the clock settles a part. The close itself has done so many parts.
+func (a *author) awaitSettlement(s *Step, trades, done int) error {
+	for range 1 + trades/tradesPerPart - done {
+		if err := a.clock(s, a.now+1); err != nil {
 			return err
 		}
 	}

@@ -54,6 +54,8 @@ func (a *author) day(i int) (Step, error) {
 
 // exchangeDay plays the hours from the opening to the close with an exchange that matches the orders.
 func (a *author) exchangeDay(s *Step, day tx.Day) error {
+	const partsOfCloseDay = 4
+	first := a.next
 	open := tx.Operation{Operation: &tx.Operation_OpenDay{OpenDay: &tx.OpenDay{Day: day}}}
 	end := tx.Operation{Operation: &tx.Operation_CloseDay{CloseDay: &tx.CloseDay{Day: day}}}
 	for _, do := range []func() error{
@@ -65,6 +67,7 @@ func (a *author) exchangeDay(s *Step, day tx.Day) error {
 		func() error { return a.bid(s, day) },
 		func() error { return a.clock(s, at(day, 15, 0)) },
 		func() error { return a.sign(s, Exchange, "close-"+day.String(), []tx.Operation{end}) },
+		func() error { return a.awaitSettlement(s, a.next-first, partsOfCloseDay) },
 	} {
 		if err := do(); err != nil {
 			return err

@@ -2,6 +2,7 @@ package holding
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -90,6 +91,11 @@ func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 	_, h := book.HoldingOf(x, o.Party, o.Instrument)
 	if have := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable] + h.Of[book.Locked]; have < o.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, have, o.Tonnes)
+	}
+	// While the market books a result in parts, locked units may already be a buyer's.
+	if have := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable]; have < o.Tonnes && backlog.Any(x) {
+		subject := o.Instrument + " of " + o.Party + " while trades are being booked: repeat the freeze afterwards"
+		return rule.Counted(tx.InsufficientHolding, subject, have, o.Tonnes)
 	}
 	if n := places.Freezes.Take(x, places.Forever); n != nil {
 		return n

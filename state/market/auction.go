@@ -86,6 +86,7 @@ func announceAuction(x *rule.Tx, o *tx.AnnounceAuction) *tx.Rejection {
 }
 
 // auctioned is the sum of all auction trades. Turnover leaves them out, but settlements add both: see fitting.
+// While a session ends in parts, the sum also has the trades that it has yet to book.
 func auctioned(x *rule.Tx) (*rule.Cell, Total) {
 	c := x.At(append(x.Key(), rangeAuctioned))
 	var tonnes, amount int64
@@ -93,9 +94,9 @@ func auctioned(x *rule.Tx) (*rule.Cell, Total) {
 	return c, Total{tx.Tonnes(tonnes), tx.Fen(amount)}
 }
 
-func countAuctioned(x *rule.Tx, t *tx.TradeRecord) {
+func countAuctioned(x *rule.Tx, tonnes tx.Tonnes, amount tx.Fen) {
 	c, all := auctioned(x)
-	x.Set(c, rule.AppendNumbers(nil, int64(all.Tonnes+t.Tonnes), int64(all.Amount+t.Amount)))
+	x.Set(c, rule.AppendNumbers(nil, int64(all.Tonnes+tonnes), int64(all.Amount+amount)))
 }
 
 // deliverAuctioned issues a winner's units against its money. Nothing is issued if it cannot pay.

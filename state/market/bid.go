@@ -97,10 +97,10 @@ func checkBid(x *rule.Tx, s *tx.BiddingSession, o *tx.Bid) *tx.Rejection {
 	if n := positive(o.Tonnes, o.Price); n != nil {
 		return n
 	}
-	switch open, now := x.Facts.OpenDay, x.Facts.Time; {
+	switch open, now := tradingDay(x), x.Facts.Time; {
 	case s.State == tx.SessionNotHeld:
 		return rule.About(tx.SessionConcluded, s.Session+" was not held")
-	case s.Concluded:
+	case s.Concluded || ended(x, s.Session):
 		return rule.About(tx.SessionConcluded, s.Session)
 	case open != 0 && !ledgerMatches(x, tx.Bidding, open):
 		return wrongEngine(tx.Bidding)

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/backlog"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -29,6 +31,7 @@ var biddingRules = []*rule.Rule{
 		Promise: "Asks for a session with one seller, the asking party, which offers at least order.bidding.least.",
 		Reasons: []tx.Reason{
 			tx.BadSession, tx.SessionExists, tx.UnknownInstrument, tx.AmountNotPositive, tx.AccountRestricted, tx.ReceivableOutstanding, tx.BlockTooSmall,
+			tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetApplyBidding, applyBidding),
 	},
@@ -67,7 +70,8 @@ var biddingRules = []*rule.Rule{
 		},
 		Source: "exchange's notice 2025-23: by price, then by time",
 		Promise: "Picks the winners among the session's bids: the highest first, at one price the earliest first, the last one in part. Uniform: all pay the lowest " +
-			"winning bid; else each its own. Losing bids and what is unsold are unlocked.",
+			"winning bid; else each its own. Losing bids and what is unsold are unlocked. From version 3 on, a session with more than " +
+			"128 orders is booked in the following blocks.",
 		Reasons: []tx.Reason{
 			tx.WrongEngine, tx.UnknownSession, tx.SessionConcluded, tx.TradingSuspended, tx.UnknownOrder, tx.AmountOverflow,
 		},
@@ -110,6 +114,10 @@ func sessionOrderKey(b []byte, session string, number int64) []byte {
 	return binary.BigEndian.AppendUint64(append(rule.KeyOf1(b, rangeSessionOrder, session), 0), uint64(number))
 }
 
+func orderOfSession(x *rule.Tx, s *tx.BiddingSession, number int64) (*rule.Cell, tx.OrderRecord) {
+	return orderNamed(x, sessionOrderKey(x.Key(), s.Session, number))
+}
+
 // applyBidding asks for a one-way bidding session (exchange's notice 2025-23). The seller signs
 // what it offers: the exchange cannot sell in its name.
 func applyBidding(x *rule.Tx, o *tx.ApplyBidding) *tx.Rejection {
@@ -131,6 +139,9 @@ func applyBidding(x *rule.Tx, o *tx.ApplyBidding) *tx.Rejection {
 	}
 	if least := x.WholeOn(parameterBiddingLeast, x.Today()); int64(o.Tonnes) < least {
 		return rule.Counted(tx.BlockTooSmall, o.Instrument, least, int64(o.Tonnes))
+	}
+	if n := places.Sessions.Take(x, places.Forever); n != nil {
+		return n
 	}
 	// Past this point the session is applied for.
 	x.SetMessage(c, &tx.BiddingSession{
@@ -171,7 +182,8 @@ func announceBidding(x *rule.Tx, o *tx.AnnounceBidding) *tx.Rejection {
 	}
 	// Past this point the session is announced.
 	s.Day = x.Facts.OpenDay
-	fixPrices(x, &s, previous)
+	fixPrices(&s, previous, x.ShareOn(parameterBiddingLimit, s.Day))
+	places.Sessions.Free(x, s.Seller, places.Forever)
 	x.SetMessage(c, &s)
 	return nil
 }
@@ -184,26 +196,9 @@ func exchangeRuns(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
 	return exchangeMatches(x, tx.Bidding)
 }
 
-// workingDays counts those after first, up to and including last. It stops counting at most.
-func workingDays(x *rule.Tx, first, last tx.Day, most int64) (n int64) {
-	for d := first; d < last && n < most; {
-		if d = d.Next(); x.Chain.WorkingDay(d) {
-			n++
-		}
-	}
-	return n
-}
-
-func checkNotice(x *rule.Tx, session string, first, last tx.Day, notice int64) *tx.Rejection {
-	if passed := workingDays(x, first, last, notice); passed < notice {
-		return rule.Counted(tx.BiddingTooSoon, session, passed, notice)
-	}
-	return nil
-}
-
 // fixPrices sets a session's floor and ceiling from the previous close.
-func fixPrices(x *rule.Tx, s *tx.BiddingSession, previous tx.Fen) {
-	away := tx.Fen(x.ShareOn(parameterBiddingLimit, s.Day).Of(int64(previous)))
+func fixPrices(s *tx.BiddingSession, previous tx.Fen, limit rule.Share) {
+	away := tx.Fen(limit.Of(int64(previous)))
 	s.Floor, s.Ceiling = previous, previous+away
 	if s.LowFloor {
 		s.Floor = max(1, previous-away)
@@ -218,7 +213,7 @@ func checkSessionOrder(x *rule.Tx, o *tx.Order) (*tx.BiddingSession, *tx.Rejecti
 		return nil, rule.About(tx.UnknownSession, o.Session)
 	case s.State != tx.SessionStateUnspecified:
 		return nil, rule.About(tx.WrongEngine, o.Session)
-	case s.Concluded || s.Day == 0 || s.Day != x.Facts.OpenDay:
+	case s.Concluded || s.Day == 0 || s.Day != tradingDay(x) || ended(x, s.Session):
 		return nil, rule.About(tx.SessionConcluded, o.Session)
 	case o.Instrument != s.Instrument,
 		o.Side == tx.Sell && (o.Party != s.Seller || o.Quantity != s.Tonnes || s.SellReference != ""),
@@ -227,6 +222,9 @@ func checkSessionOrder(x *rule.Tx, o *tx.Order) (*tx.BiddingSession, *tx.Rejecti
 	}
 	return &s, nil
 }
+
+// maxConcludedAtOnce is the most orders of a session that ConcludeBidding books itself, from version 3 on.
+const maxConcludedAtOnce = 128
 
 // concludeBidding lets the highest bids win, at one price the earliest.
 func concludeBidding(x *rule.Tx, o *tx.ConcludeBidding) *tx.Rejection {
@@ -237,15 +235,19 @@ func concludeBidding(x *rule.Tx, o *tx.ConcludeBidding) *tx.Rejection {
 	if !c.Exists() {
 		return rule.About(tx.UnknownSession, o.Session)
 	}
-	if s.Concluded || s.Day == 0 || s.Day != x.Facts.OpenDay {
+	if s.Concluded || s.Day == 0 || s.Day != tradingDay(x) || ended(x, s.Session) {
 		return rule.About(tx.SessionConcluded, o.Session)
 	}
 	if n := notSuspended(x, s.Instrument); n != nil {
 		return n
 	}
-	sellCell, sell := order(x, s.Seller, s.SellReference)
+	_, sell := order(x, s.Seller, s.SellReference)
 	if s.SellReference == "" || sell.State != tx.OrderOpen {
 		return rule.About(tx.UnknownOrder, "of "+s.Seller+" for "+s.Session)
+	}
+	if x.Version >= backlog.Since && s.Orders > maxConcludedAtOnce {
+		backlog.Push(x, backlog.Job{Name: s.Session})
+		return nil
 	}
 	bids := bids(x, &s)
 	trades := winners(&s, bids)
@@ -253,21 +255,39 @@ func concludeBidding(x *rule.Tx, o *tx.ConcludeBidding) *tx.Rejection {
 		return n
 	}
 	// Past this point the session is concluded.
-	for i := range trades {
-		conclude(x, &trades[i], bids[i].cell, &bids[i].order, sellCell, &sell)
-		s.Sold += trades[i].Tonnes
-	}
-	lapse(x, bids)
-	if sell.State == tx.OrderOpen {
-		release(x, sellCell, &sell, tx.OrderLapsed)
-	}
-	s.Concluded = true
-	x.SetMessage(c, &s)
+	awardAll(x, &s, trades, bids)
+	finishAnnounced(x, c, &s)
 	return nil
 }
 
-// lapse ends the bids that are still open.
-func lapse(x *rule.Tx, bids []storedOrder) {
+// finishAnnounced concludes a session of the outside exchange, and unlocks what is unsold.
+func finishAnnounced(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession) {
+	if sellCell, sell := order(x, s.Seller, s.SellReference); sell.State == tx.OrderOpen {
+		release(x, sellCell, &sell, tx.OrderLapsed)
+	}
+	s.Concluded = true
+	x.SetMessage(c, s)
+}
+
+// award books the trade of a winning bid. Only a session of the outside exchange has a sell order.
+func award(x *rule.Tx, s *tx.BiddingSession, t *tx.TradeRecord, c *rule.Cell, bid *tx.OrderRecord) {
+	if s.State == tx.SessionStateUnspecified {
+		sellCell, sell := order(x, s.Seller, s.SellReference)
+		conclude(x, t, c, bid, sellCell, &sell)
+		return
+	}
+	t.Session, t.Auction = s.Session, s.Auction
+	fill(x, c, bid, t.Tonnes)
+	refund(x, t, bid)
+	addTrade(x, t)
+}
+
+// awardAll books the trades of the first bids, and ends the bids that are then still open.
+func awardAll(x *rule.Tx, s *tx.BiddingSession, trades []tx.TradeRecord, bids []storedOrder) {
+	for i := range trades {
+		award(x, s, &trades[i], bids[i].cell, &bids[i].order)
+		s.Sold += trades[i].Tonnes
+	}
 	for i := range bids {
 		if bids[i].order.State == tx.OrderOpen {
 			release(x, bids[i].cell, &bids[i].order, tx.OrderLapsed)
@@ -279,7 +299,7 @@ func lapse(x *rule.Tx, bids []storedOrder) {
 func bids(x *rule.Tx, s *tx.BiddingSession) []storedOrder {
 	var all []storedOrder
 	for n := int64(1); n <= s.Orders; n++ {
-		c, r := orderNamed(x, sessionOrderKey(x.Key(), s.Session, n))
+		c, r := orderOfSession(x, s, n)
 		if r.Side == tx.Buy && r.State == tx.OrderOpen {
 			all = append(all, storedOrder{c, r})
 		}
@@ -295,10 +315,7 @@ func winners(s *tx.BiddingSession, bids []storedOrder) []tx.TradeRecord {
 	var all []tx.TradeRecord
 	for left, i := s.Tonnes, 0; left > 0 && i < len(bids); i++ {
 		r := &bids[i].order
-		t := tx.TradeRecord{
-			Day: s.Day, Kind: tx.Bidding, Instrument: s.Instrument, Price: r.LimitPrice, Tonnes: min(left, r.Quantity), State: tx.TradeRecorded,
-			Buy: tx.OrderName{Party: r.Party, Reference: r.Reference}, Sell: tx.OrderName{Party: s.Seller, Reference: s.SellReference},
-		}
+		t := winningTrade(s, r, min(left, r.Quantity))
 		left -= t.Tonnes
 		all = append(all, t)
 	}
@@ -309,4 +326,13 @@ func winners(s *tx.BiddingSession, bids []storedOrder) []tx.TradeRecord {
 		}
 	}
 	return all
+}
+
+// winningTrade is a bid's trade at its own price.
+func winningTrade(s *tx.BiddingSession, bid *tx.OrderRecord, tonnes tx.Tonnes) tx.TradeRecord {
+	return tx.TradeRecord{
+		Day: s.Day, Kind: tx.Bidding, Instrument: s.Instrument, Price: bid.LimitPrice, Tonnes: tonnes, State: tx.TradeRecorded,
+		Buy:  tx.OrderName{Party: bid.Party, Reference: bid.Reference},
+		Sell: tx.OrderName{Party: s.Seller, Reference: s.SellReference},
+	}
 }

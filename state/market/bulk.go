@@ -20,7 +20,7 @@ var bulkRules = []*rule.Rule{
 		Reasons: slices.Concat(commonReasons, []tx.Reason{
 			tx.BlockTooSmall, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.SameParty, tx.NotTrader, tx.UnknownOrder,
 			tx.OrderWrongKind, tx.OrderWrongInstrument, tx.OrderWrongSide, tx.NotAddressed, tx.OrderNotOpen,
-		}, coverReasons),
+		}, coverReasons, []tx.Reason{tx.TooMany}),
 		Run: rule.By((*tx.Operation).GetOfferBlock, offerBlock),
 	},
 	{
@@ -69,6 +69,9 @@ func offerBlock(x *rule.Tx, o *tx.OfferBlock) *tx.Rejection {
 		withdrawAnswered(x, &answered)
 	}
 	if n := cover(x, &r); n != nil {
+		return n
+	}
+	if n := takePlace(x, &r); n != nil {
 		return n
 	}
 	// Past this point the offer stands.

@@ -137,7 +137,7 @@ func (l *ledger) manyTrades(first int64, trades int) {
 // bnb-chain/node issue 339: waiting orders were lost in a restart, and hashes differed.
 func TestRestartInASlotAndBetweenSettlementParts(t *testing.T) {
 	play := func(restart func(*ledger)) (hash string) {
-		l := newMarket(t, nil)
+		l := newMarketOf(t, 2, nil) // TestPartsGiveTheSameOutcome restarts version 3
 		l.session("s", monday)
 		l.accept("D", &tx.Bid{Reference: "d", Session: "s", Price: 7100, Tonnes: 400})
 		l.manyTrades(2, 4000)
@@ -279,7 +279,7 @@ func TestMalformedOrders(t *testing.T) {
 
 // The record of due work comes first in its block, and is what the statements of settled traders point to.
 func TestDueWorkHasItsOwnRecord(t *testing.T) {
-	l := newMarket(t, nil)
+	l := newMarketOf(t, 2, nil) // its parts have a fixed number of trades
 	l.manyTrades(1, 1050)
 	l.accept("timekeeper", &tx.SetClock{Time: monday.At(15 * 60)})
 	receipt := l.send("bank", &tx.Deposit{Party: "D", Amount: 1})

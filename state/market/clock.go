@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/outage"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -14,7 +15,7 @@ import (
 var timer = &rule.Timer{Since: 2, Next: nextWork, Run: runWork}
 
 func nextWork(x *rule.Tx) tx.Instant {
-	if settling(x) {
+	if settling(x) || backlog.Any(x) {
 		return x.Facts.Time
 	}
 	waiting := schedule(x)
@@ -26,36 +27,31 @@ func nextWork(x *rule.Tx) tx.Instant {
 }
 
 // runWork takes the steps of a clock day that are due. Their order is part of the protocol.
-func runWork(x *rule.Tx) (steps []tx.WorkStep) {
-	did := func(kind tx.WorkKind, day tx.Day) { steps = append(steps, tx.WorkStep{Kind: kind, Day: day}) }
-	for _, day := range callOff(x, overlapsOutage, tx.NotHeldOutage) {
-		did(tx.WorkCallOffBidding, day)
+func runWork(x *rule.Tx) []tx.WorkStep {
+	if x.Version >= backlog.Since {
+		return runPart(x)
 	}
-	for _, day := range endSlots(x) {
-		did(tx.WorkEndBidding, day)
+	p := newPart(x, func() bool { return false }) // version 2 splits only the settlement
+	for _, day := range endSlots(x, endAtOnce) {
+		p.steps = append(p.steps, tx.WorkStep{Kind: tx.WorkEndBidding, Day: day})
 	}
 	if closeTime(x) <= x.Facts.Time {
-		did(tx.WorkCloseDay, x.Facts.OpenDay)
+		p.did(tx.WorkCloseDay, x.Facts.OpenDay)
 		closeByClock(x)
 	}
 	if settling(x) {
 		if !settlePart(x) {
-			did(tx.WorkSettlePart, x.Facts.LastDay)
-			return steps
+			p.did(tx.WorkSettlePart, x.Facts.LastDay)
+			return p.steps
 		}
-		did(tx.WorkSettleDay, x.Facts.LastDay)
+		p.did(tx.WorkSettleDay, x.Facts.LastDay)
 	}
-	if fundSessions(x) {
-		did(tx.WorkFundBidding, x.Today())
-	}
+	p.fundSessions()
 	if openTime(x) <= x.Facts.Time {
-		did(tx.WorkOpenDay, x.Today())
+		p.did(tx.WorkOpenDay, x.Today())
 		openByClock(x)
 	}
-	for _, day := range callOff(x, missedStart, tx.NotHeldMarketClosed) {
-		did(tx.WorkCallOffBidding, day)
-	}
-	return steps
+	return p.steps
 }
 
 // tradingHours spans the hours of all trade methods on a day, with its extension.
@@ -111,10 +107,11 @@ func openByClock(x *rule.Tx) {
 	day := x.Today()
 	beginDay(x, day)
 	publish(x, tx.MarketEvent{Kind: tx.FeedPhase, Day: day, Phase: tx.PhaseOpen})
+	today := biddingDayOf(x)
 	for _, waiting := range schedule(x) {
 		if waiting.Day == day {
 			c, s := session(x, waiting.Session)
-			if openSession(x, &s) {
+			if today.open(&s) {
 				putSession(x, c, &s)
 			}
 		}

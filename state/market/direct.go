@@ -68,7 +68,7 @@ func checkCommon(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 		return n
 	}
 	switch {
-	case x.Facts.OpenDay == 0:
+	case tradingDay(x) == 0:
 		return dayNotOpen(x)
 	case !ledgerMatches(x, r.Kind, x.Facts.OpenDay):
 		return wrongEngine(r.Kind)
@@ -113,8 +113,8 @@ func standingOrder(x *rule.Tx, number int64, kind tx.TradeKind, instrument strin
 	return c, r, nil
 }
 
-// cover is an order's last check, and locks its units or money. An order that trades at once passes its trades, and
-// locks exactly what they cost.
+// cover is an order's last check but for takePlace, and locks its units or money. An order that trades at once passes
+// its trades, and locks exactly what they cost.
 func cover(x *rule.Tx, r *tx.OrderRecord, trades ...tx.TradeRecord) *tx.Rejection {
 	if r.Side == tx.Buy {
 		if n := checkHoldingLimit(x, r); n != nil {

@@ -73,7 +73,7 @@ func extendHours(x *rule.Tx, o *tx.ExtendHours) *tx.Rejection {
 	switch {
 	case !o.Day.Valid() || o.Day != x.Facts.OpenDay && !x.Chain.BusinessDay(o.Day):
 		return rule.About(tx.NotBusinessDay, o.Day.String())
-	case o.Day <= x.Facts.LastDay && o.Day != x.Facts.OpenDay:
+	case o.Day <= x.Facts.LastDay && o.Day != tradingDay(x):
 		return rule.About(tx.DayAlreadyClosed, o.Day.String())
 	}
 	closes := regularHours(x, o.Day).until

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -30,12 +31,16 @@ func (p period) within(outer period) bool {
 	return outer.from <= p.from && p.from < p.until && p.until <= outer.until
 }
 
+// Prices of parsing a value of hours, and each of its periods.
+const priceHours, pricePeriod meter.Work = 1_500, 200
+
 // periods are the regular hours of a trade method on a day, in order. There is at least one.
 func periods(x *rule.Tx, method string, day tx.Day) []period {
 	parsed, ok := rule.ParseHours(x.Parameter(parameterHours+method, day))
 	if !ok {
 		panic("state: the hours of " + method + " do not parse")
 	}
+	x.Meter.Add(priceHours + pricePeriod*meter.Work(len(parsed)))
 	all := make([]period, len(parsed))
 	for i, p := range parsed {
 		all[i] = period{tx.Minute(p.From), tx.Minute(p.To)}
@@ -83,7 +88,7 @@ func tradable(x *rule.Tx, kind tx.TradeKind, instrument string) *tx.Rejection {
 
 // dayRuns: a trading day is open, and it is the ledger's.
 func dayRuns(x *rule.Tx) *tx.Rejection {
-	if x.Facts.OpenDay == 0 {
+	if tradingDay(x) == 0 {
 		return dayNotOpen(x)
 	}
 	if today := x.Facts.Day(); today != x.Facts.OpenDay {

@@ -184,6 +184,13 @@ func (l *ledger) block(transactions ...[]byte) []tx.Receipt {
 	l.must(err)
 	applied, err := l.Apply([]state.Entry{{Index: head.Height + 1, Block: raw}})
 	l.must(err)
+	timed := applied[0].Work
+	for _, r := range applied[0].Receipts {
+		timed -= r.Work
+	}
+	if head.ProtocolVersion >= 3 && timed > mostPerPart {
+		l.t.Fatalf("block %d has %d units of time-driven work", head.Height+1, timed)
+	}
 	return applied[0].Receipts
 }
 

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -97,6 +98,24 @@ func (b *bookSide) prices() iter.Seq[tx.Fen] {
 // better reports whether a taker would prefer a resting order at price to one at other.
 func (b *bookSide) better(price, other tx.Fen) bool {
 	return b.side == tx.Buy && price > other || b.side == tx.Sell && price < other
+}
+
+// priceBitmapByte is counting the prices in one byte of a bitmap.
+const priceBitmapByte meter.Work = 1
+
+// countBetter counts the prices of the set that are better than one of them.
+func (b *bookSide) countBetter(x *rule.Tx, price tx.Fen) int64 {
+	at, bit := (price-b.lowest)/8, (price-b.lowest)%8
+	whole, partial := b.bits[:at], b.bits[at]&(1<<bit-1)
+	if b.side == tx.Buy {
+		whole, partial = b.bits[at+1:], b.bits[at]>>(bit+1)
+	}
+	x.Meter.Add(priceBitmapByte * meter.Work(len(whole)))
+	n := bits.OnesCount8(partial)
+	for _, set := range whole {
+		n += bits.OnesCount8(set)
+	}
+	return int64(n)
 }
 
 // clearBook empties both sides of an instrument.

@@ -22,7 +22,8 @@ var listedRules = []*rule.Rule{
 		Promise: "Locks units or money and puts the order into the book, where it rests until it is taken or withdrawn, or the day closes. " +
 			"Orders never match by themselves: one that would meet or cross the other side's best price is refused, unless listed.crossing is stand.",
 		Reasons: slices.Concat(commonReasons,
-			[]tx.Reason{tx.ListedTooLarge, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.BetterPriceStands}, coverReasons),
+			[]tx.Reason{tx.ListedTooLarge, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.BetterPriceStands}, coverReasons,
+			[]tx.Reason{tx.TooMany}),
 		Run: rule.By((*tx.Operation).GetPlaceOrder, placeOrder),
 	},
 	{
@@ -72,6 +73,9 @@ func placeOrder(x *rule.Tx, o *tx.PlaceOrder) *tx.Rejection {
 		}
 	}
 	if n := cover(x, &r); n != nil {
+		return n
+	}
+	if n := takePlace(x, &r); n != nil {
 		return n
 	}
 	// Past this point the order is in the book.
@@ -171,6 +175,8 @@ type taking struct {
 	book  bookSide
 	// taken is what the earlier picks take, by price.
 	taken map[tx.Fen]tx.Tonnes
+	// emptied are the prices at which they leave nothing.
+	emptied []tx.Fen
 	// trades[i] takes from orders[i].
 	trades []tx.TradeRecord
 	orders []storedOrder
@@ -196,6 +202,9 @@ func (t *taking) match(x *rule.Tx, o *tx.TakeOrders) *tx.Rejection {
 		}
 		if tonnes > 0 {
 			t.taken[p.Price] += tonnes
+			if int64(t.taken[p.Price]) == levelOf(x, o.Instrument, t.book.side, p.Price).tonnes {
+				t.emptied = append(t.emptied, p.Price)
+			}
 			t.trades = append(t.trades, tradeBetween(t.taker, &standing.order, tonnes))
 			t.orders = append(t.orders, standing)
 		}
@@ -233,20 +242,17 @@ func (t *taking) available(x *rule.Tx, p tx.Pick, r *tx.OrderRecord) (tx.Tonnes,
 	if r.State != tx.OrderOpen {
 		return 0, rule.About(tx.OrderNotOpen, orderNumber(p.Order))
 	}
-	var best tx.Fen
-	mayPass := x.WholeOn(parameterPassed, r.Day)
-	for price := range t.book.prices() {
-		if !t.book.better(price, p.Price) {
-			break
+	better := t.book.countBetter(x, p.Price)
+	for _, price := range t.emptied {
+		if t.book.better(price, p.Price) {
+			better--
 		}
-		if taken := t.taken[price]; taken > 0 && int64(taken) == levelOf(x, r.Instrument, r.Side, price).tonnes {
-			continue
-		}
-		if best == 0 {
-			best = price
-		}
-		if mayPass--; mayPass < 0 {
-			return 0, rule.Counted(tx.BetterPriceStands, r.Instrument, best, p.Price)
+	}
+	if better > x.WholeOn(parameterPassed, r.Day) {
+		for best := range t.book.prices() {
+			if !slices.Contains(t.emptied, best) {
+				return 0, rule.Counted(tx.BetterPriceStands, r.Instrument, best, p.Price)
+			}
 		}
 	}
 	if left := remaining(r); left < p.Tonnes {

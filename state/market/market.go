@@ -2,6 +2,8 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/backlog"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -28,7 +30,8 @@ var marketRules = []*rule.Rule{
 		SaysChinese: "{Day}闭市，并结算当日成交",
 		Source:      "exchange's trading rules: closing price; Settlement Rules: delivery versus payment after the close",
 		Promise: "Computes the closes: the volume-weighted mean of the day's listed trades. Settles the day's trades one by one in the order in which they were " +
-			"recorded, units against money; a trade whose units or money are no longer there becomes an exception. Open orders lapse and unlock.",
+			"recorded, units against money; a trade whose units or money are no longer there becomes an exception. Open orders lapse and unlock. " +
+			"From version 3 on, the settlement of a large day continues in the following blocks.",
 		Reasons: []tx.Reason{
 			tx.WrongEngine, tx.DayNotOpen,
 		},
@@ -104,12 +107,16 @@ func PreviousClose(x *rule.Tx, i *tx.Instrument, day tx.Day) tx.Fen {
 	return i.ReferencePrice
 }
 
+// Prices of decoding one quote of a bulletin, and of parsing one weight of the composite.
+const priceQuote, priceWeight meter.Work = 650, 600
+
 func bulletin(x *rule.Tx, day tx.Day) (*rule.Cell, tx.Bulletin) {
 	var b tx.Bulletin
 	c := x.At(rule.DayKey(x.Key(), rangeBulletin, day))
 	if c.Exists() {
 		rule.Decode(c.Value, &b)
 	}
+	x.Meter.Add(priceQuote * meter.Work(len(b.Instruments)))
 	return c, b
 }
 
@@ -177,17 +184,25 @@ func closeDay(x *rule.Tx, o *tx.CloseDay) *tx.Rejection {
 	if clockDay(x, o.Day) {
 		return rule.About(tx.WrongEngine, parameterEngineDay)
 	}
-	if x.Facts.OpenDay == 0 || o.Day != x.Facts.OpenDay {
+	if tradingDay(x) == 0 || o.Day != x.Facts.OpenDay {
 		return rule.About(tx.DayNotOpen, o.Day.String())
 	}
 	// Past this point the day is closed.
-	c, b := bulletin(x, o.Day)
+	if x.Version >= backlog.Since {
+		closeInParts(x)
+	} else {
+		closeByExchange(x)
+		settle(x, o.Day)
+	}
+	return nil
+}
+
+func closeByExchange(x *rule.Tx) {
+	c, b := bulletin(x, x.Facts.OpenDay)
 	fixCloses(x, &b)
 	x.SetMessage(c, &b)
 	bookVolumes(x, &b)
 	x.Facts.OpenDay = 0
-	settle(x, o.Day)
-	return nil
 }
 
 // fixCloses completes a day's bulletin. An instrument's close is the volume-weighted mean of the day's listed
@@ -258,6 +273,7 @@ func compositeOf(x *rule.Tx, b *tx.Bulletin) tx.Fen {
 			panic("state: the composite's weights do not parse: " + value)
 		}
 	}
+	x.Meter.Add(priceWeight * meter.Work(len(weights)))
 	var sum, all int64
 	for i := range b.Instruments {
 		q := &b.Instruments[i]

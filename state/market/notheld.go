@@ -1,8 +1,7 @@
 package market
 
 import (
-	"slices"
-
+	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/outage"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -49,49 +48,29 @@ func callOffTime(x *rule.Tx, waiting tx.ScheduledSession) tx.Instant {
 	return missedAt(x, waiting)
 }
 
-// callOff takes the sessions that an interruption affects out of the schedule, by name. It returns their days.
-func callOff(x *rule.Tx, affected interruption, why tx.NotHeldReason) (days []tx.Day) {
+// callOff moves the sessions that an interruption affects from the schedule to the backlog, by name.
+func callOff(x *rule.Tx, affected interruption, why tx.NotHeldReason) {
+	all := schedule(x)
 	var kept []tx.ScheduledSession
-	for _, waiting := range schedule(x) {
-		if !affected(x, waiting) {
+	for _, waiting := range all {
+		if affected(x, waiting) {
+			backlog.Push(x, backlog.Job{Name: waiting.Session, Argument: int64(why)})
+		} else {
 			kept = append(kept, waiting)
-			continue
 		}
-		c, s := session(x, waiting.Session)
-		markNotHeld(x, c, &s, why)
-		days = append(days, waiting.Day)
 	}
-	if len(days) > 0 {
+	if len(kept) < len(all) {
 		setSchedule(x, kept)
 	}
-	slices.Sort(days)
-	return slices.Compact(days)
 }
 
 // whyNotHeld is the reason for which a session cannot pick winners at the end of its slot, if there is one.
 func whyNotHeld(x *rule.Tx, s *tx.BiddingSession) tx.NotHeldReason {
 	switch {
-	case x.Version < 3:
-		return tx.NotHeldReasonUnspecified
-	case s.State != tx.SessionOpen || s.Day != x.Facts.OpenDay:
+	case s.State != tx.SessionOpen || s.Day != tradingDay(x):
 		return tx.NotHeldMarketClosed
 	case notSuspended(x, s.Instrument) != nil:
 		return tx.NotHeldSuspended
 	}
 	return tx.NotHeldReasonUnspecified
-}
-
-// markNotHeld ends a session without a sale, and unlocks all money and units. The session forgets its bids, so that
-// they neither take part in a new slot nor count against their bidders' limits. Their order records stay.
-func markNotHeld(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession, why tx.NotHeldReason) {
-	lapse(x, bids(x, s))
-	for ; s.Orders > 0; s.Orders-- {
-		entry := x.At(sessionOrderKey(x.Key(), s.Session, s.Orders))
-		party, _ := rule.CutKey(string(entry.Value))
-		x.Set(bidderOf(x, s.Session, party).cell, nil)
-		x.Set(entry, nil)
-	}
-	unlockUnsold(x, s)
-	s.State, s.NotHeld, s.Concluded = tx.SessionNotHeld, why, true
-	putSession(x, c, s)
 }

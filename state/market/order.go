@@ -2,6 +2,8 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -18,7 +20,7 @@ var orderRules = []*rule.Rule{
 			tx.WrongEngine, tx.DayNotOpen, tx.NotLedgerDay, tx.OrderWrongChain, tx.UnknownInstrument, tx.AmountNotPositive, tx.OrderWrongDay, tx.OutsideHours,
 			tx.TradingSuspended, tx.NotTrader, tx.OrderKeyUnknown, tx.OrderKeyRevoked, tx.OrderKeyRight, tx.AccountRestricted, tx.ReceivableOutstanding,
 			tx.ListedTooLarge, tx.BlockTooSmall, tx.UnknownSession, tx.SessionConcluded, tx.BadSession, tx.PriceOutOfLimit, tx.AmountOverflow,
-			tx.OrderReferenceReused, tx.InsufficientHolding, tx.InsufficientMoney,
+			tx.OrderReferenceReused, tx.InsufficientHolding, tx.InsufficientMoney, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetRegisterOrder, registerOrder),
 	},
@@ -120,9 +122,28 @@ func addOrder(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord) {
 	}
 	r.Number, r.Time = x.Facts.Orders, clockTime(x)
 	x.SetMessage(c, r)
-	x.Set(x.At(rule.NumberKey(x.Key(), rangeDayOrder, r.Day, r.Number)), []byte(c.Key[1:]))
+	x.Set(x.Fresh(rule.NumberKey(x.Key(), rangeDayOrder, r.Day, r.Number)), []byte(c.Key[1:]))
 	if r.Time != 0 {
 		countBuying(x, r, r.Quantity)
+	}
+}
+
+func placeKind(r *tx.OrderRecord) places.Kind {
+	if r.Kind == tx.BlockTrade {
+		return places.Offers
+	}
+	return places.Orders
+}
+
+// takePlace counts an order among its party's open ones, until the end of its day. A Bid takes none: see maxBids.
+func takePlace(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
+	return placeKind(r).TakeFor(x, r.Party, r.Day)
+}
+
+// freePlace gives back the place of an order that has ended. After the close, no order can use it.
+func freePlace(x *rule.Tx, r *tx.OrderRecord) {
+	if r.Day == x.Facts.OpenDay && (!r.Direct || r.Kind != tx.Bidding) {
+		placeKind(r).Free(x, r.Party, r.Day)
 	}
 }
 
@@ -177,6 +198,9 @@ func registerOrder(x *rule.Tx, _ *tx.RegisterOrder) *tx.Rejection {
 	if n := lockFor(x, &r, amount); n != nil {
 		return n
 	}
+	if n := takePlace(x, &r); n != nil {
+		return n
+	}
 	// Past this point the order is registered.
 	addOrder(x, c, &r)
 	if session != nil {
@@ -207,10 +231,19 @@ func checkTrader(x *rule.Tx, o *tx.Order, name string) *tx.Rejection {
 	if n := rule.Unrestricted(&a, tx.NoTrading); n != nil {
 		return n
 	}
-	if o.Side == tx.Sell && book.HasReceivable(x, o.Party) {
+	if o.Side == tx.Sell && sellerOwes(x, o.Party) {
 		return rule.About(tx.ReceivableOutstanding, o.Party)
 	}
 	return nil
+}
+
+// priceAbsentRecord is added for a receivable: it rarely exists, so no cache has it and all of the store is searched.
+const priceAbsentRecord meter.Work = 5_000
+
+// sellerOwes is book.HasReceivable where one transaction or part can ask about many parties.
+func sellerOwes(x *rule.Tx, party string) bool {
+	x.Meter.Add(priceAbsentRecord * meter.Work(len(x.Chain.Instruments)))
+	return book.HasReceivable(x, party)
 }
 
 // checkSize: listed orders are smaller than block orders (exchange's rules).
@@ -275,6 +308,10 @@ func within(price, previous tx.Fen, s rule.Share) bool {
 // openedAt is the instrument's previous close as the open day's bulletin has it.
 func openedAt(x *rule.Tx, instrument string) tx.Fen {
 	_, b := bulletin(x, x.Facts.OpenDay)
+	return previousCloseIn(&b, instrument)
+}
+
+func previousCloseIn(b *tx.Bulletin, instrument string) tx.Fen {
 	for i := range b.Instruments {
 		if b.Instruments[i].Instrument == instrument {
 			return b.Instruments[i].PreviousClose
@@ -283,7 +320,7 @@ func openedAt(x *rule.Tx, instrument string) tx.Fen {
 	return 0
 }
 
-// lockFor checks and locks units to sell or money to buy; it is the last check.
+// lockFor checks and locks units to sell or money to buy; only takePlace may follow it.
 func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen) *tx.Rejection {
 	if o.Side == tx.Sell {
 		if _, h := book.HoldingOf(x, o.Party, o.Instrument); h.Of[book.TradingAvailable] < o.Quantity {
@@ -305,6 +342,7 @@ func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen) *tx.Rejection {
 func release(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, state tx.OrderState) {
 	rest := r.Quantity - r.Filled
 	r.State = state
+	freePlace(x, r)
 	x.SetMessage(c, r)
 	if r.Time != 0 && r.Day == x.Facts.OpenDay {
 		leaveMarket(x, r, rest)
@@ -342,7 +380,8 @@ func withdraw(x *rule.Tx, party, reference string) *tx.Rejection {
 	if !c.Exists() {
 		return rule.About(tx.UnknownOrder, name)
 	}
-	if r.State != tx.OrderOpen || r.Day != x.Facts.OpenDay { // after the close it only waits to lapse
+	// After the end of its day or session, an open order only waits to be booked.
+	if r.State != tx.OrderOpen || r.Day != tradingDay(x) || ended(x, r.Session) {
 		return rule.About(tx.OrderNotOpen, name)
 	}
 	// Past this point the order is withdrawn.

@@ -40,6 +40,9 @@ var reconcileRules = []*rule.Rule{
 // lastSettlement is the settlement of a day that must be the last one, closed and
 // not reconciled yet.
 func lastSettlement(x *rule.Tx, day tx.Day) (*rule.Cell, tx.DaySettlement, *tx.Rejection) {
+	if day == x.Facts.LastDay && closing(x) {
+		return nil, tx.DaySettlement{}, rule.About(tx.NotLastDay, day.String()+" waits for its settlement")
+	}
 	if x.Facts.OpenDay != 0 && x.Facts.OpenDay == day {
 		return nil, tx.DaySettlement{}, rule.About(tx.DayOpen, day.String())
 	}

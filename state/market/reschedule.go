@@ -1,6 +1,7 @@
 package market
 
 import (
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -112,6 +113,7 @@ func reschedule(x *rule.Tx, o *tx.RescheduleBidding, auction bool) *tx.Rejection
 
 func addWorkingDays(x *rule.Tx, day tx.Day, n int) tx.Day {
 	for n > 0 && day.Valid() {
+		x.Meter.Add(meter.CalendarStep)
 		if day = day.Next(); x.Chain.WorkingDay(day) {
 			n--
 		}

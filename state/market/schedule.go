@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -51,6 +53,24 @@ var scheduleRecords = []rule.Record{
 // maxScheduled bounds the sessions that wait, because every block reads their list.
 const maxScheduled = 200
 
+// From version 3 on, neither the ministry, nor the exchange, nor one seller can fill the schedule alone.
+const (
+	maxScheduledAuctions = 100
+	maxScheduledSales    = 150
+	maxScheduledOfSeller = 30
+)
+
+// maxFundingDays caps bidding.fund from version 3 on, because every block counts those days.
+const maxFundingDays = 250
+
+func fundingDays(x *rule.Tx, day tx.Day) int64 {
+	days := x.WholeOn(parameterBiddingFund, day)
+	if x.Version >= 3 {
+		return min(days, maxFundingDays)
+	}
+	return days
+}
+
 // schedule lists the sessions that have yet to end, by name.
 func schedule(x *rule.Tx) []tx.ScheduledSession {
 	var s tx.SessionSchedule
@@ -83,7 +103,11 @@ func scheduleBidding(x *rule.Tx, o *tx.ScheduleBidding) *tx.Rejection {
 	if instrument := x.Chain.Instrument[s.Instrument]; PreviousClose(x, &instrument, s.Day) == 0 {
 		return rule.About(tx.PriceOutOfLimit, s.Instrument+" has no reference price")
 	}
-	return addToSchedule(x, c, &s)
+	if n := addToSchedule(x, c, &s); n != nil {
+		return n
+	}
+	places.Sessions.Free(x, s.Seller, places.Forever)
+	return nil
 }
 
 // checkSlot checks the day and the slot that a session is to have.
@@ -94,7 +118,7 @@ func checkSlot(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
 	if n := checkNotice(x, s.Session, s.Applied, s.Day, x.WholeOn(parameterBiddingNotice, s.Day)); n != nil {
 		return n
 	}
-	if n := checkNotice(x, s.Session, x.Today(), s.Day, x.WholeOn(parameterBiddingFund, s.Day)); n != nil {
+	if n := checkNotice(x, s.Session, x.Today(), s.Day, fundingDays(x, s.Day)); n != nil {
 		return n
 	}
 	return checkSlotHours(x, s)
@@ -123,60 +147,93 @@ func addToSchedule(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession) *tx.Rejection
 	if len(all) >= maxScheduled {
 		return rule.Counted(tx.TooMany, "sessions", maxScheduled, len(all)+1)
 	}
+	if n := checkScheduleShare(x, all, s); n != nil {
+		return n
+	}
 	// Past this point the session is scheduled.
 	all = append(all, tx.ScheduledSession{Session: s.Session, Day: s.Day, Ends: s.Day.At(s.Until), Unfunded: !s.Auction})
 	slices.SortFunc(all, func(a, b tx.ScheduledSession) int { return cmp.Compare(a.Session, b.Session) })
 	setSchedule(x, all)
 	s.State = tx.SessionScheduled
-	openSession(x, s)
+	biddingDayOf(x).open(s)
 	putSession(x, c, s)
 	return nil
 }
 
-// needsUnits reports whether a session's units must be locked on a day: fewer than bidding.fund working days are
-// left, or its own day has come.
-func needsUnits(x *rule.Tx, s tx.ScheduledSession, on tx.Day) bool {
-	if !s.Unfunded {
-		return false
+// priceScheduled is decoding and sorting one waiting session when another is added.
+const priceScheduled meter.Work = 800
+
+func checkScheduleShare(x *rule.Tx, all []tx.ScheduledSession, s *tx.BiddingSession) *tx.Rejection {
+	if x.Version < 3 {
+		return nil
 	}
-	fund := x.WholeOn(parameterBiddingFund, s.Day)
-	return s.Day <= on || workingDays(x, on, s.Day, fund) < fund
+	x.Meter.Add(priceScheduled * meter.Work(len(all)))
+	ofKind, ofSeller := 1, 1
+	for _, waiting := range all {
+		_, other := session(x, waiting.Session)
+		if other.Auction == s.Auction {
+			ofKind++
+		}
+		if other.Seller == s.Seller {
+			ofSeller++
+		}
+	}
+	switch {
+	case s.Auction && ofKind > maxScheduledAuctions:
+		return rule.Counted(tx.TooMany, "auctions", maxScheduledAuctions, ofKind)
+	case !s.Auction && ofKind > maxScheduledSales:
+		return rule.Counted(tx.TooMany, "sessions of all sellers", maxScheduledSales, ofKind)
+	case !s.Auction && ofSeller > maxScheduledOfSeller:
+		return rule.Counted(tx.TooMany, "sessions of one seller", maxScheduledOfSeller, ofSeller)
+	}
+	return nil
+}
+
+// needsUnits reports whether a session's units must be locked on the day left.after: fewer than bidding.fund working
+// days are left, or its own day has come.
+func needsUnits(x *rule.Tx, s tx.ScheduledSession, left *workingDays) bool {
+	return s.Unfunded && (s.Day <= left.after || !left.reach(x, fundingDays(x, s.Day), s.Day))
 }
 
 // fundingTime is when the units of a session are to be locked, if that is today or tomorrow.
 func fundingTime(x *rule.Tx, waiting []tx.ScheduledSession) tx.Instant {
 	next, asked := rule.Never, map[tx.Day]bool{}
+	today, tomorrow := workingDaysAfter(x.Today()), workingDaysAfter(x.Today().Next())
 	for _, s := range waiting {
 		if !s.Unfunded || asked[s.Day] {
 			continue
 		}
 		asked[s.Day] = true
-		if tomorrow := x.Today().Next(); needsUnits(x, s, tomorrow) {
-			if needsUnits(x, s, x.Today()) {
+		if needsUnits(x, s, tomorrow) {
+			if needsUnits(x, s, today) {
 				return x.Today().Start()
 			}
-			next = tomorrow.Start()
+			next = tomorrow.after.Start()
 		}
 	}
 	return next
 }
 
-// fundSessions locks the units that are due, by name of the session, and reports whether there were any. A session
+// fundSessions locks the units that are due, by name of the session, and reports whether none is left. A session
 // is withdrawn if its seller lacks the units or may no longer sell.
-func fundSessions(x *rule.Tx) (funded bool) {
+func (p *part) fundSessions() (finished bool) {
+	x := p.x
 	var kept []tx.ScheduledSession
+	left, funded := workingDaysAfter(x.Today()), false
+	finished = true
 	for _, waiting := range schedule(x) {
-		if !needsUnits(x, waiting, x.Today()) {
+		if finished = p.hasRoom(); !finished || !needsUnits(x, waiting, left) {
 			kept = append(kept, waiting)
 			continue
 		}
 		funded = true
+		p.did(tx.WorkFundBidding, x.Today())
 		c, s := session(x, waiting.Session)
 		if canSell(x, &s) {
 			book.Shift(x, s.Seller, s.Instrument, book.TradingAvailable, book.Locked, s.Tonnes)
 			s.State, waiting.Unfunded = tx.SessionFunded, false
 			kept = append(kept, waiting)
-			openSession(x, &s)
+			biddingDayOf(x).open(&s)
 		} else {
 			s.State, s.Concluded = tx.SessionWithdrawn, true
 		}
@@ -185,35 +242,49 @@ func fundSessions(x *rule.Tx) (funded bool) {
 	if funded {
 		setSchedule(x, kept)
 	}
-	return funded
+	return finished
 }
 
 func canSell(x *rule.Tx, s *tx.BiddingSession) bool {
 	seller, n := x.Trader(s.Seller)
 	_, h := book.HoldingOf(x, s.Seller, s.Instrument)
-	return n == nil && rule.Unrestricted(&seller, tx.NoTrading) == nil && !book.HasReceivable(x, s.Seller) &&
+	return n == nil && rule.Unrestricted(&seller, tx.NoTrading) == nil && !sellerOwes(x, s.Seller) &&
 		h.Of[book.TradingAvailable] >= s.Tonnes
 }
 
-// openSession lets a session accept bids during its slot, if its day is open for ledger bidding and its units are
-// locked. It reports whether it changed s.
-func openSession(x *rule.Tx, s *tx.BiddingSession) bool {
-	if s.Day != x.Facts.OpenDay || !ledgerMatches(x, tx.Bidding, s.Day) {
+// biddingDay is what sessions need of the open day. It is empty unless a day is open for ledger bidding.
+type biddingDay struct {
+	bulletin tx.Bulletin
+	limit    rule.Share
+}
+
+func biddingDayOf(x *rule.Tx) *biddingDay {
+	day := tradingDay(x)
+	if day == 0 || !ledgerMatches(x, tx.Bidding, day) {
+		return &biddingDay{}
+	}
+	_, b := bulletin(x, day)
+	return &biddingDay{b, x.ShareOn(parameterBiddingLimit, day)}
+}
+
+// open lets a session of this day accept bids during its slot, if its units are locked. It reports whether it changed s.
+func (d *biddingDay) open(s *tx.BiddingSession) bool {
+	if s.Day != d.bulletin.Day {
 		return false
 	}
 	if !s.Auction {
-		previous := openedAt(x, s.Instrument)
+		previous := previousCloseIn(&d.bulletin, s.Instrument)
 		if s.State != tx.SessionFunded || previous == 0 {
 			return false
 		}
-		fixPrices(x, s, previous)
+		fixPrices(s, previous, d.limit)
 	}
 	s.State = tx.SessionOpen
 	return true
 }
 
 // endSlots ends the sessions whose slots are over, by end time and then by name. It returns their days.
-func endSlots(x *rule.Tx) (days []tx.Day) {
+func endSlots(x *rule.Tx, end func(x *rule.Tx, session string)) (days []tx.Day) {
 	var over, kept []tx.ScheduledSession
 	for _, s := range schedule(x) {
 		if s.Ends <= x.Facts.Time {
@@ -227,42 +298,33 @@ func endSlots(x *rule.Tx) (days []tx.Day) {
 	}
 	slices.SortStableFunc(over, func(a, b tx.ScheduledSession) int { return cmp.Compare(a.Ends, b.Ends) })
 	for _, s := range over {
-		endSession(x, s.Session)
+		end(x, s.Session)
 		days = append(days, s.Day)
 	}
 	setSchedule(x, kept)
 	return slices.Compact(days)
 }
 
-// endSession picks the winners and unlocks the rest. In version 2, if the session's day has closed already, its bids
+// endAtOnce picks the winners and unlocks the rest, in version 2. If the session's day has closed already, its bids
 // lapse in that day's settlement instead.
-func endSession(x *rule.Tx, name string) {
+func endAtOnce(x *rule.Tx, name string) {
 	c, s := session(x, name)
-	if why := whyNotHeld(x, &s); why != tx.NotHeldReasonUnspecified {
-		markNotHeld(x, c, &s, why)
-		return
-	}
 	if s.State == tx.SessionOpen && s.Day == x.Facts.OpenDay {
 		all := bids(x, &s)
-		if trades := winners(&s, all); notSuspended(x, s.Instrument) == nil && fitting(x, trades) == nil {
-			for i := range trades {
-				trades[i].Session, trades[i].Auction = s.Session, s.Auction
-				fill(x, all[i].cell, &all[i].order, trades[i].Tonnes)
-				refund(x, &trades[i], &all[i].order)
-				addTrade(x, &trades[i])
-				s.Sold += trades[i].Tonnes
-			}
+		trades := winners(&s, all)
+		if notSuspended(x, s.Instrument) != nil || fitting(x, trades) != nil {
+			trades = nil
 		}
-		lapse(x, all)
+		awardAll(x, &s, trades, all)
 	}
-	unlockUnsold(x, &s)
-	s.State, s.Concluded = tx.SessionEnded, true
-	putSession(x, c, &s)
+	finishScheduled(x, c, &s, tx.SessionEnded)
 }
 
-// unlockUnsold returns the units of a session that is ending, if they were locked.
-func unlockUnsold(x *rule.Tx, s *tx.BiddingSession) {
+// finishScheduled concludes a session of the ledger, and returns its unsold units if they were locked.
+func finishScheduled(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession, state tx.SessionState) {
 	if !s.Auction && s.State != tx.SessionScheduled {
 		unlockUnits(x, s.Seller, s.Instrument, s.Tonnes-s.Sold)
 	}
+	s.State, s.Concluded = state, true
+	putSession(x, c, s)
 }

@@ -25,7 +25,7 @@ func settlement(x *rule.Tx, day tx.Day) (*rule.Cell, tx.DaySettlement) {
 	return c, d
 }
 
-// One block settles at most so many trades of a clock day, and looks at so many of its order numbers.
+// In version 2, one block settles at most so many trades of a clock day, and looks at so many of its order numbers.
 const (
 	tradesPerPart = 1000
 	ordersPerPart = 4000
@@ -49,21 +49,21 @@ func setCursor(x *rule.Tx, c *cursor) {
 	x.Set(x.At(append(x.Key(), rangeCursor)), value)
 }
 
-// settling reports whether a clock day has closed and is not fully settled.
+// settling reports whether a day has closed and is not fully settled.
 func settling(x *rule.Tx) bool { return x.Facts.OpenDay == 0 && cursorOf(x).day != 0 }
 
-// settle settles a day that the exchange closed, all at once.
+// settle settles a day that the exchange closed, all at once, before version 3.
 func settle(x *rule.Tx, day tx.Day) {
 	c := cursor{day: day}
 	c.advance(x, x.Facts.Trades, x.Facts.Orders)
-	c.finish(x)
+	c.finish(x, currentTotals(x))
 }
 
-// settlePart settles the next part of a clock day, and reports whether it was the last.
+// settlePart settles the next part of a clock day in version 2, and reports whether it was the last.
 func settlePart(x *rule.Tx) (last bool) {
 	c := cursorOf(x)
 	if last = c.advance(x, tradesPerPart, ordersPerPart); last {
-		c.finish(x)
+		c.finish(x, currentTotals(x))
 		publish(x, tx.MarketEvent{Kind: tx.FeedPhase, Day: c.day, Phase: tx.PhaseSettled})
 		c = cursor{}
 	}
@@ -96,17 +96,31 @@ func (c *cursor) advance(x *rule.Tx, trades, orders int64) bool {
 	return c.orders == x.Facts.Orders
 }
 
-// finish writes the day's settlement, and has the block leave a state root.
-func (c *cursor) finish(x *rule.Tx) {
-	d := tx.DaySettlement{
-		Day: c.day, Trades: c.trades, Tonnes: tx.Tonnes(c.tonnes), Amount: tx.Fen(c.amount), Exceptions: c.exceptions,
-	}
+// dayTotals are the balances that a reconciliation compares: all money, and the tradable units of each instrument.
+type dayTotals struct {
+	money    int64
+	tradable []int64
+}
+
+func currentTotals(x *rule.Tx) dayTotals {
+	_, m := book.MoneySupplyOf(x)
+	t := dayTotals{money: m.BroughtForward + m.Deposited - m.Withdrawn}
 	for i := range x.Chain.Instruments {
 		_, s := book.SupplyOf(x, x.Chain.Instruments[i].Code)
-		d.Tradable = append(d.Tradable, tx.InstrumentTotal{Instrument: x.Chain.Instruments[i].Code, Tonnes: tx.Tonnes(s.Tradable)})
+		t.tradable = append(t.tradable, s.Tradable)
 	}
-	_, m := book.MoneySupplyOf(x)
-	d.Money = tx.Fen(m.BroughtForward + m.Deposited - m.Withdrawn)
+	return t
+}
+
+// finish writes the day's settlement, and has the block leave a state root.
+func (c *cursor) finish(x *rule.Tx, totals dayTotals) {
+	d := tx.DaySettlement{
+		Day: c.day, Trades: c.trades, Tonnes: tx.Tonnes(c.tonnes), Amount: tx.Fen(c.amount), Exceptions: c.exceptions,
+		Money: tx.Fen(totals.money),
+	}
+	for i, tonnes := range totals.tradable {
+		d.Tradable = append(d.Tradable, tx.InstrumentTotal{Instrument: x.Chain.Instruments[i].Code, Tonnes: tx.Tonnes(tonnes)})
+	}
 	cell, _ := settlement(x, c.day)
 	x.SetMessage(cell, &d)
 	x.Closed = c.day

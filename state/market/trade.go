@@ -123,12 +123,16 @@ func checkOrder(t *tx.RecordTrade, r *tx.OrderRecord, side tx.Side) *tx.Rejectio
 	return nil
 }
 
-// fitting computes the trades' amounts, if they and the market's sums fit into 63
-// bits. The market's turnover plus what was auctioned is the greatest of all sums of tonnes and of fen.
-func fitting(x *rule.Tx, trades []tx.TradeRecord) *tx.Rejection {
+// allTraded is the market's turnover plus what was auctioned: the greatest of all sums of tonnes and of fen.
+func allTraded(x *rule.Tx) Total {
 	all := Turnover(x)
 	_, sold := auctioned(x)
-	all.Tonnes, all.Amount = all.Tonnes+sold.Tonnes, all.Amount+sold.Amount
+	return Total{all.Tonnes + sold.Tonnes, all.Amount + sold.Amount}
+}
+
+// fitting computes the trades' amounts, if they and the market's sums fit into 63 bits.
+func fitting(x *rule.Tx, trades []tx.TradeRecord) *tx.Rejection {
+	all := allTraded(x)
 	for i := range trades {
 		t := &trades[i]
 		amount, ok := tx.Amount(t.Tonnes, t.Price)
@@ -153,6 +157,7 @@ func conclude(x *rule.Tx, t *tx.TradeRecord, buyCell *rule.Cell, buy *tx.OrderRe
 func fill(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, tonnes tx.Tonnes) {
 	if r.Filled += tonnes; r.Filled == r.Quantity {
 		r.State = tx.OrderFilled
+		freePlace(x, r)
 	}
 	x.SetMessage(c, r)
 }
@@ -173,7 +178,7 @@ func addTrade(x *rule.Tx, t *tx.TradeRecord) {
 func numberTrade(x *rule.Tx, t *tx.TradeRecord) {
 	x.Facts.Trades++
 	t.Number, t.Time = x.Facts.Trades, clockTime(x)
-	x.SetMessage(x.At(rule.NumberKey(x.Key(), rangeTrade, t.Day, t.Number)), t)
+	x.SetMessage(x.Fresh(rule.NumberKey(x.Key(), rangeTrade, t.Day, t.Number)), t)
 }
 
 // creditTrade lets the seller buy with the proceeds at once, and enters the trade into statistics and feed.
@@ -182,7 +187,7 @@ func creditTrade(x *rule.Tx, t *tx.TradeRecord) {
 	m.Proceeds += t.Amount
 	book.SetMoney(x, m)
 	if t.Auction {
-		countAuctioned(x, t)
+		countAuctioned(x, t.Tonnes, t.Amount)
 	} else {
 		bookTrade(x, t)
 	}

@@ -29,6 +29,9 @@ const (
 	compareBlocks     = 150
 )
 
+// extraOperations bounds how long a run goes on for the operations that it has left out.
+const extraOperations = 10_000
+
 // TestLedger plays seeded operations on one ledger of each protocol version and compares every receipt at
 // once with the model, and every balance now and then.
 func TestLedger(t *testing.T) {
@@ -47,7 +50,21 @@ func playLedger(t *testing.T, seed uint64) {
 	w := newWorkload(seed, p.model, stride, true)
 	queue := w.start()
 	every := max(compareBlocks, *ledgerOperations/blockTransactions/100)
-	for block := 1; asked < *ledgerOperations; block++ {
+	// The default run and long ones cover every operation: they go on with those that chance has left out.
+	whole := *ledgerOperations >= 20_000 && seed == 1 || *ledgerOperations >= 200_000
+	leftOut := func(name string) bool {
+		k := kinds[name]
+		unaccepted := k[0] == 0 && !slices.Contains(neverAccepted, name) && !slices.Contains(ledgerMatching, name)
+		return whole && (unaccepted || k[1] == 0) && !modelledElsewhere(name)
+	}
+	done := func() bool {
+		return asked >= *ledgerOperations &&
+			(asked >= *ledgerOperations+extraOperations || !slices.ContainsFunc(sortedKeys(p.model.rows), leftOut))
+	}
+	for block := 1; !done(); block++ {
+		if asked >= *ledgerOperations {
+			queue = append(queue, w.seek(leftOut)...)
+		}
 		var raws [][]byte
 		for len(raws) < blockTransactions {
 			raw := []byte(nil)
@@ -85,7 +102,7 @@ func playLedger(t *testing.T, seed uint64) {
 				kinds[nameOf(&d.Body.Operations[i])] = k
 			}
 		}
-		fault, at := p.block(raws, block%every == 0 || asked >= *ledgerOperations)
+		fault, at := p.block(raws, block%every == 0 || done())
 		if fault != "" {
 			t.Fatalf("seed %d, %d operations, block %d: %s\nto repeat: go test ./test/sim -run TestLedger -sim.seed=%d -sim.operations=%d\nthe fewest transactions with it:\n%s",
 				seed, asked, block, fault, seed, *ledgerOperations, shrunk(t, seed, p.history, at, fault))
@@ -93,15 +110,13 @@ func playLedger(t *testing.T, seed uint64) {
 	}
 	p.checkState()
 	t.Logf("seed %d: %d operations in %d blocks, %d %% accepted, up to %s, in %s", seed, asked, p.height, 100*accepted/asked, p.model.today(), time.Since(begin).Round(time.Second))
-	// What is rare comes in the default run, and in long ones.
-	whole := *ledgerOperations >= 20_000 && seed == 1 || *ledgerOperations >= 200_000
 	for _, name := range sortedKeys(p.model.rows) {
 		k := kinds[name]
 		if modelledElsewhere(name) {
 			continue
 		}
 		t.Logf("%-22s %6d accepted %6d refused", name, k[0], k[1])
-		if whole && (k[0] == 0 && !slices.Contains(slices.Concat(neverAccepted, ledgerMatching), name) || k[1] == 0) {
+		if leftOut(name) {
 			t.Errorf("%s: %d accepted, %d refused: the workload leaves it out", name, k[0], k[1])
 		}
 	}

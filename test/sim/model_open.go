@@ -21,6 +21,21 @@ func (m *model) withinLimit(o *tx.Operation) verdict {
 		for name, a := range m.applications {
 			count(name.party == me && !a.decided)
 		}
+	case "RegisterOrder":
+		newest := m.orders[m.queue[len(m.queue)-1]]
+		block := newest.kind == tx.BlockTrade
+		if kind = "orders"; block {
+			kind = "offers"
+		}
+		for _, name := range m.queue {
+			r := m.orders[name]
+			count(r.party == newest.party && r.open && block == (r.kind == tx.BlockTrade))
+		}
+	case "ApplyBidding":
+		kind = "sessions"
+		for _, s := range m.sessions {
+			count(s.seller == me && s.day == 0)
+		}
 	case "Pledge":
 		kind = "pledges"
 		for _, p := range m.pledges {

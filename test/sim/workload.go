@@ -103,7 +103,7 @@ func founding(seed uint64) func(*tx.Founding) {
 		f.ProtocolVersion = state.ProtocolVersion - uint32((seed-1)%modelledVersions)
 		f.Start = tx.Day(20241008).Start()
 		if f.ProtocolVersion >= 3 { // limits that the workload reaches
-			for _, kind := range []string{"prepared", "applications", "pledges", "freezes"} {
+			for _, kind := range []string{"prepared", "applications", "pledges", "freezes", "orders", "offers", "sessions"} {
 				f.Parameters = append(f.Parameters, tx.SetParameter{Name: "open." + kind, From: f.Start.Day(), Value: "4"})
 			}
 		}
@@ -261,6 +261,19 @@ func (w *workload) request() (r request) {
 		}
 	}
 	return r
+}
+
+// seek tries every kind of request many times, and returns a transaction with a wanted operation if one comes up.
+func (w *workload) seek(wanted func(operation string) bool) [][]byte {
+	for range 50 {
+		for _, i := range w.r.Perm(len(w.kinds)) {
+			r := w.kinds[i].make(w)
+			if slices.ContainsFunc(r.ops, func(o tx.Operation) bool { return wanted(nameOf(&o)) }) {
+				return [][]byte{w.sign(r)}
+			}
+		}
+	}
+	return nil
 }
 
 // would says whether the register does what is asked, if everybody signs.

@@ -29,6 +29,9 @@ const (
 	Reports             Kind = "reports"
 	Comments            Kind = "comments"
 	CancellationsYearly Kind = "cancellations.yearly"
+	Orders              Kind = "orders"
+	Offers              Kind = "offers"
+	Sessions            Kind = "sessions"
 )
 
 const rangePlaces byte = 0x76
@@ -45,6 +48,9 @@ var Subject = rule.Subject{
 		Reports.limit("2000", "monitoring reports of an owner that are neither registered nor ended"),
 		Comments.limit("1000", "comments of a party whose comment period still runs; the CCER registry has no limit"),
 		CancellationsYearly.limit("5000", "cancellations and retirements of CCER by a holder in a calendar year; offsets do not count"),
+		Orders.limit("10000", "open listed orders of a trader, including its bidding orders at an outside exchange"),
+		Offers.limit("1000", "open bulk offers and block orders of a trader"),
+		Sessions.limit("500", "bidding sessions that a seller applied for and the exchange has not announced or scheduled"),
 	},
 	Records: []rule.Record{
 		{Range: rangePlaces, Name: "open things of a party", Key: "party kind", Value: "pairs of numbers: last day, count"},
@@ -93,11 +99,14 @@ func put(x *rule.Tx, c *rule.Cell, groups []group) {
 
 // Take gives the sender a place until the end of a day, or refuses with TOO_MANY. It writes, so it is a rule's last
 // check.
-func (k Kind) Take(x *rule.Tx, until tx.Day) *tx.Rejection {
+func (k Kind) Take(x *rule.Tx, until tx.Day) *tx.Rejection { return k.TakeFor(x, x.Asker.Id, until) }
+
+// TakeFor is Take for a party whose signed request the sender forwards.
+func (k Kind) TakeFor(x *rule.Tx, party string, until tx.Day) *tx.Rejection {
 	if x.Version < since {
 		return nil
 	}
-	c, groups, at := k.taken(x, x.Asker.Id, until)
+	c, groups, at := k.taken(x, party, until)
 	groups[at].count++
 	var all int64
 	for _, g := range groups {
