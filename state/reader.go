@@ -185,7 +185,10 @@ func (p *page[T]) add(cursor string, make func() T) bool {
 // ever, such as orders, would else make a first page slower each day.
 const mostCounted = 50_000
 
-func (p *page[T]) counts() bool { return p.after == "" && (p.next == "" || p.total <= mostCounted) }
+func (p *page[T]) counts() bool {
+	wanted := p.meter == nil || !p.meter.NoTotal
+	return p.after == "" && (p.next == "" || wanted && p.total <= mostCounted)
+}
 
 func (p *page[T]) result(err error) ([]T, int, string, error) {
 	if err != nil {

@@ -337,6 +337,10 @@ func (n *flooded) checkComplete(t *testing.T) {
 			t.Errorf("%s does not say that it is incomplete", path)
 		}
 	}
+	n.work()
+	if n.page(c, "/ccer/projects"); n.work() > readwork.Small {
+		t.Error("the site makes the node count all projects")
+	}
 	// The last parts of each stream have every event once.
 	more := regexp.MustCompile(`event: more\nid: (\d+)\n`)
 	for route, window := range map[string][2]int{"/v1/market/feed": {70_000, 72_000}, "/v1/events": {1, int(n.receipt.Index)}} {

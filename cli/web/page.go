@@ -17,6 +17,7 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/output"
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -315,7 +316,7 @@ func (s *Site) make(ctx context.Context, a *asked, p *page) ([]byte, error) {
 		return nil, err
 	}
 	v := &view{asked: a, Menu: p.menu}
-	if v.Of, err = p.make(s, ctx, a); err != nil {
+	if v.Of, err = p.make(s, readwork.WithoutTotals(ctx), a); err != nil {
 		return nil, err
 	}
 	return s.render(v, p.file)

@@ -41,6 +41,8 @@ type Meter struct {
 	Page, Limit Work
 	// JSON is set if the answer is converted to JSON, which costs more than reading it.
 	JSON bool
+	// NoTotal is set if the caller has no use for the total of a list.
+	NoTotal bool
 	// Cursors encrypts the positions at which lists stop. Page needs it.
 	Cursors *Cursors
 
@@ -141,3 +143,13 @@ func WithShortPages(ctx context.Context) context.Context {
 
 // WantsShortPages reports whether ctx comes from WithShortPages.
 func WantsShortPages(ctx context.Context) bool { return ctx.Value(shortPagesKey{}) != nil }
+
+type noTotalKey struct{}
+
+// WithoutTotals makes the Go client tell nodes that they need not count lists.
+func WithoutTotals(ctx context.Context) context.Context {
+	return context.WithValue(ctx, noTotalKey{}, true)
+}
+
+// WantsTotals is false if ctx comes from WithoutTotals.
+func WantsTotals(ctx context.Context) bool { return ctx.Value(noTotalKey{}) == nil }

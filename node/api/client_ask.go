@@ -12,6 +12,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+
+	"carbonledger/internal/readwork"
 )
 
 // network is all nodes of a client as one connection: the generated code asks it.
@@ -23,6 +25,9 @@ func (c *Client) Conn() grpc.ClientConnInterface { return network{c} }
 
 // Invoke asks one query, signed where not everybody may read the answer.
 func (n network) Invoke(ctx context.Context, method string, in, out any, _ ...grpc.CallOption) error {
+	if !readwork.WantsTotals(ctx) {
+		ctx = metadata.AppendToOutgoingContext(ctx, metadataNoTotal, "true")
+	}
 	signed := rights[path.Base(method)] != forAll
 	err := n.ask(ctx, method, signed, in.(gogoproto.Message), out, nil)
 	request, paged := in.(ListRequest)

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 
 	"carbonledger/internal/allowance"
 	"carbonledger/internal/readwork"
@@ -23,6 +24,8 @@ const (
 	longestDelay = time.Second
 	// priceView is opening a view, and the fixed costs of a request.
 	priceView = 50 * readwork.Unit
+	// metadataNoTotal spares a node the counting of a list. The public site sends it.
+	metadataNoTotal = "carbonledger-no-total"
 )
 
 // readLimits is what a server keeps to share the work of reading.
@@ -92,6 +95,7 @@ func (s *Server) meterUnary(ctx context.Context, in any, info *grpc.UnaryServerI
 	within := func(limit readwork.Work) bool {
 		payer, wait := c.payer()
 		m := c.newMeter(limit, overHTTP && h.encode != nil)
+		m.NoTotal = len(metadata.ValueFromIncomingContext(ctx, metadataNoTotal)) > 0
 		out, err = next(readwork.NewContext(ctx, m), in)
 		if wait == 0 || limit > readwork.Small { // what is never refused must not pile up debt
 			c.charge(payer, m)
