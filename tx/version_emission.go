@@ -10,4 +10,5 @@ func init() {
 	} {
 		additions[name] = 2
 	}
+	additions["SummarizeMonth"], additions["VerifyFacility"] = 3, 3
 }

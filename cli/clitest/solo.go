@@ -52,12 +52,26 @@ type Solo struct {
 // NewSolo founds a network with the parties of init --all.
 func NewSolo(t *testing.T, flags ...string) *Solo {
 	t.Helper()
+	return NewSoloOn(t, genesis.NewestVersion, flags...)
+}
+
+// NewSoloOn is NewSolo for a network that starts on a protocol version.
+func NewSoloOn(t *testing.T, version uint32, flags ...string) *Solo {
+	t.Helper()
 	dir := filepath.Join(t.TempDir(), "net")
 	MustRun(t, append([]string{
 		"init", "--all", "1", "--dir", dir, "--clock", "script", "--start", "2024-01-02T09:00:00+08:00", "--free-transfers",
 		"--instrument", "CEA22:2022:79.42", "--instrument", "CEA23:2023:79.42",
 	}, flags...)...)
 	s := &Solo{T: t, Dir: dir, Genesis: filepath.Join(dir, "genesis.toml")}
+	if version != genesis.NewestVersion {
+		line := func(version uint32) []byte { return fmt.Append(nil, "protocol_version = ", version) }
+		text, err := os.ReadFile(s.Genesis)
+		text = bytes.Replace(text, line(genesis.NewestVersion), line(version), 1)
+		if err := errors.Join(err, os.WriteFile(s.Genesis, text, 0o644)); err != nil {
+			t.Fatal(err)
+		}
+	}
 	s.serve(true)
 	return s
 }

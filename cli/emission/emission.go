@@ -45,7 +45,7 @@ firm has to do next.`,
 		all   []*cobra.Command
 	}{
 		{"Firms", []*cobra.Command{c.template(), c.trial(), c.file(), c.object()}},
-		{"Reviewers and verifiers", []*cobra.Command{c.finding(), c.verify()}},
+		{"Reviewers and verifiers", []*cobra.Command{c.finding(), c.verify(), c.compute()}},
 		{"Provinces and the registry", []*cobra.Command{
 			c.enrol(), c.commission(), c.correctWriter(), c.confirm(), c.decide(), c.drawTable(), c.issueTable(),
 			c.evaluate(), c.enforcement(),
@@ -104,18 +104,36 @@ func (c commands) signs(cmd *cobra.Command, required string, build func(args []s
 		if err != nil {
 			return err
 		}
-		lists := make([][]tx.Operation, len(all))
-		for i, messages := range all {
-			for _, m := range messages {
-				value := reflect.ValueOf(m).Elem()
-				op, fields := tx.NewOperation(value.Type().Name())
-				fields.Set(value)
-				lists[i] = append(lists[i], op)
+		if len(all) == 0 {
+			fmt.Fprintln(cmd.ErrOrStderr(), "There is nothing to send.")
+			return nil
+		}
+		var parts, lists [][]tx.Operation
+		for _, messages := range all {
+			if p, ok := messages[0].(part); ok {
+				parts = append(parts, p)
+			} else {
+				lists = append(lists, operations(messages))
+			}
+		}
+		if len(parts) > 0 {
+			if next, err := sendParts(cmd, s, parts); !next || len(lists) == 0 {
+				return err
 			}
 		}
 		return s.Run(cmd, lists)
 	}
 	return cmd
+}
+
+func operations(messages []any) (all []tx.Operation) {
+	for _, m := range messages {
+		value := reflect.ValueOf(m).Elem()
+		op, fields := tx.NewOperation(value.Type().Name())
+		fields.Set(value)
+		all = append(all, op)
+	}
+	return all
 }
 
 // offline reports whether a signing command must work without a network.

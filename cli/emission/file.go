@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/tx"
@@ -76,6 +77,9 @@ func (c commands) fileMonth() *cobra.Command {
 "file" stay with you: the ledger gets their names, sizes and SHA-256. Filing a month again
 corrects it. After the annual report, that needs --finding.
 
+A filing of over 256 kB leaves out the months that the ledger has already. If it is interrupted,
+or your hourly quota ends it, repeat the command.
+
 "emission trial" checks the sheet first, and shows a broken rule with your numbers.`,
 		Example: example("file month 2025.xlsx --month 3", "plant", 1),
 	}
@@ -86,6 +90,7 @@ corrects it. After the annual report, that needs --finding.
 	finding := f.Uint32("finding", 0, "number of the finding that the correction answers")
 	wanted := func(month uint32) bool { return slices.Contains(months, uint(month)) }
 	return c.filesSheet(cmd, "month", wanted, func(s *sheet) (all transactions, err error) {
+		size := 0
 		for _, month := range slices.Compact(slices.Sorted(slices.Values(months))) {
 			if month < 1 || month > 12 {
 				return nil, exit.Usage(errors.New("--month: use 1 to 12"))
@@ -96,10 +101,16 @@ corrects it. After the annual report, that needs --finding.
 			}
 			for _, filing := range filings {
 				filing.Finding = *finding
-				all = append(all, []any{filing})
+				all, size = append(all, []any{filing}), size+filing.Size()
 			}
 		}
-		return all, nil
+		if size > largeFiling && !offline(cmd) {
+			err = c.ask(cmd, access.Named, func(l ledger) (err error) {
+				all, err = l.unfiled(cmd, c.g.Party, s.year, all)
+				return err
+			})
+		}
+		return all, err
 	})
 }
 
@@ -131,7 +142,7 @@ func (c commands) fileReport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "report SHEET", Short: "File the annual emission report",
 		Long: `File the annual report with the sheet's rows of the period "year". The ledger adds up the months
-that are filed. All of them must be there, and every finding must be closed.`,
+that are filed. All of them must be there, and every finding must be closed.` + partsHelp,
 		Example: example("file report 2025.xlsx --file report.pdf --declare", "plant", 1),
 	}
 	f := cmd.Flags()
@@ -141,8 +152,11 @@ that are filed. All of them must be there, and every finding must be closed.`,
 	f.StringVar(&o.Explanation, "explanation", "", "why emissions differ from those of the year before")
 	return c.filesSheet(cmd, "file declare", noMonth, func(s *sheet) (_ transactions, err error) {
 		o.Year, o.Facilities = s.year, s.stated()
-		o.File, err = digest(*file)
-		return one(o), err
+		if o.File, err = digest(*file); err != nil {
+			return nil, err
+		}
+		parts, err := c.parts(cmd, c.g.Party, o.Year, nil, nil)
+		return append(parts, one(o)...), err
 	})
 }
 

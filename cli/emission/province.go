@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/parse"
@@ -160,8 +161,33 @@ refuses if it has another result. An objection must later be decided by a person
 			o.Entity = row[0]
 			all = append(all, new(o))
 		}
-		return batched(all), err
+		if len(all) > confirmations && !offline(cmd) {
+			err = c.ask(cmd, access.Named, func(l ledger) (err error) {
+				all, err = l.unconfirmed(cmd, o.Year, all)
+				return err
+			})
+		}
+		return slices.Collect(slices.Chunk(all, confirmations)), err
 	})
+}
+
+// confirmations of the largest verifications fit the work limit of one transaction.
+const confirmations = 20
+
+// unconfirmed leaves out the confirmations that an interrupted command has booked.
+func (l ledger) unconfirmed(cmd *cobra.Command, year tx.Year, all []any) ([]any, error) {
+	firms, _, err := l.progress(year, "")
+	return slices.DeleteFunc(all, func(message any) bool {
+		o := message.(*tx.ConfirmVerification)
+		booked := slices.ContainsFunc(firms, func(p tx.EmissionProgress) bool {
+			return p.Enrolment.Entity == o.Entity && p.Verified == o.Tonnes &&
+				slices.Contains([]string{"objection", "allocation", "adjustment", "done"}, p.Next)
+		})
+		if booked {
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s is left out: this result is confirmed already.\n", o.Entity)
+		}
+		return booked
+	}), err
 }
 
 func (c commands) decide() *cobra.Command {

@@ -94,7 +94,7 @@ given, the command first shows the result that the ledger will compute.
 --corrections is a spreadsheet with the columns facility, period, field, value and reason.
 The period is a month, facility or year, as in the firm's own sheet. The value "remove"
 removes what was filed. A new verification starts again from the firm's filings, so repeat
-the corrections that still hold.`,
+the corrections that still hold.` + partsHelp,
 		Example: example("verify plant --year 2025 --file verification.pdf --corrections corrections.csv", "verifier", 3),
 	}
 	yearFlag(cmd, &o.Year)
@@ -110,18 +110,27 @@ the corrections that still hold.`,
 		if err == nil && *corrections != "" {
 			o.Corrections, err = readCorrections(*corrections, e, cmd.ErrOrStderr())
 		}
-		if err == nil && !offline(cmd) {
-			err = c.ask(cmd, access.Named, func(l ledger) error { return l.preview(cmd.ErrOrStderr(), e, o) })
+		if err != nil || offline(cmd) {
+			return one(o), err
 		}
-		return one(o), err
+		var d *dossier
+		if err := c.ask(cmd, access.Named, func(l ledger) (err error) {
+			if d, err = l.dossier(o.Entity, o.Year); err != nil {
+				return err
+			}
+			return d.preview(cmd.ErrOrStderr(), e, o)
+		}); err != nil {
+			return nil, err
+		}
+		parts, err := c.parts(cmd, o.Entity, o.Year, o, d.months)
+		return append(parts, one(o)...), err
 	})
 }
 
 // preview shows the result of a verification before it is signed.
-func (l ledger) preview(to io.Writer, e *edition.Edition, o *tx.SubmitVerification) error {
-	d, err := l.dossier(o.Entity, o.Year)
-	if err != nil || d.Report == nil {
-		return err // without a report the ledger refuses, and says why
+func (d *dossier) preview(to io.Writer, e *edition.Edition, o *tx.SubmitVerification) error {
+	if d.Report == nil {
+		return nil // the ledger refuses, and says why
 	}
 	var sum tx.Tonnes
 	for _, in := range d.annuals() {
@@ -131,7 +140,7 @@ func (l ledger) preview(to io.Writer, e *edition.Edition, o *tx.SubmitVerificati
 		}
 		sum += result.Tonnes
 	}
-	_, err = fmt.Fprintf(to, "%s reported %s for %d. This verification gives %s.\n", o.Entity, amount.Tonnes(d.Report.Tonnes), o.Year, amount.Tonnes(sum))
+	_, err := fmt.Fprintf(to, "%s reported %s for %d. This verification gives %s.\n", o.Entity, amount.Tonnes(d.Report.Tonnes), o.Year, amount.Tonnes(sum))
 	return err
 }
 

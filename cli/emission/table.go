@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/table"
+	"carbonledger/cli/internal/yearparts"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -19,13 +20,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-const tableRows = 100
-
 func (c commands) drawTable() *cobra.Command {
 	var o tx.DrawTable
 	cmd := &cobra.Command{
 		Use: "draw-table [FIRM…]", Args: cobra.ArbitraryArgs, Short: "Have the ledger compute an allocation table (province)",
-		Long: `Draw up allocation tables of up to 100 firms each. The ledger computes the amounts;
+		Long: `Draw up allocation tables of up to 100 firms each, fewer if they are large. The ledger computes the amounts;
 "emission table" shows them, and "emission issue-table" issues them. --ready takes every firm
 of the province whose next step is the final allocation, or an adjustment.`,
 		Example: example("draw-table --ready --year 2025 --stage final --document HB-2026-30", "hubei", 2),
@@ -60,10 +59,20 @@ of the province whose next step is the final allocation, or an adjustment.`,
 				return nil, exit.Usage(fmt.Errorf("--to-province %s: the table has no such firm", firm))
 			}
 		}
-		for o.Entries = range slices.Chunk(entries, tableRows) {
-			all = append(all, []any{new(o)})
+		o.Entries = entries
+		divide := func(l ledger) error {
+			tables, err := yearparts.Tables(l.ctx, l.EmissionsClient, &o)
+			for _, t := range tables {
+				all = append(all, []any{t})
+			}
+			return err
 		}
-		return all, nil
+		if offline(cmd) || len(entries) == 1 {
+			err = divide(ledger{})
+		} else {
+			err = c.ask(cmd, access.Named, divide)
+		}
+		return all, err
 	})
 }
 

@@ -2,8 +2,6 @@ package edition
 
 import (
 	"math/big"
-	"math/bits"
-	"slices"
 
 	"carbonledger/state/formula"
 	"carbonledger/tx"
@@ -100,56 +98,4 @@ func (e *Edition) PreAllocate(before []tx.FacilityYear, limit func(tx.Sector) *b
 		return 0, no
 	}
 	return r.tonnes("pre")
-}
-
-// line is a facility that counts for the balance point. It gets the least at or below its lower edge, and the most at
-// or above its upper edge.
-type line struct{ emission, weighted, lower, upper *big.Rat }
-
-// Balance returns the least intensity at which the facilities' allowances equal their emissions before rounding: exact,
-// and rounded half up to four decimals. count is how many facilities it rests on; with none there is no point.
-func (e *Edition) Balance(results []tx.FacilityYear) (exact *big.Rat, point string, count int) {
-	slope, limit := e.table["intensity.slope"], e.table["intensity.cap"]
-	band := new(big.Rat).Quo(limit, slope)
-	above, below := new(big.Rat).Add(whole(1), band), new(big.Rat).Sub(whole(1), band)
-	var lines []line
-	var edges []*big.Rat
-	for _, r := range results {
-		intensity, ok := e.parseNumber(ValueOf(r.Values, "intensity"))
-		if !ok || intensity.Sign() <= 0 || r.Tonnes <= 0 || ValueOf(r.Values, "special") == "yes" {
-			continue
-		}
-		l := line{whole(r.Tonnes), new(big.Rat), new(big.Rat).Quo(intensity, above), new(big.Rat).Quo(intensity, below)}
-		l.weighted.Mul(l.emission, intensity)
-		lines, edges = append(lines, l), append(edges, l.lower, l.upper)
-	}
-	if len(lines) == 0 {
-		return nil, "", 0
-	}
-	e.charge(lineWork, len(lines)*bits.Len(uint(len(edges))))
-	slices.SortFunc(edges, (*big.Rat).Cmp)
-	// Just below a point p, allowances less emissions are b - a/p. They are continuous and never fall as p rises.
-	terms := func(p *big.Rat) (a, b *big.Rat) {
-		weighted, inside, outside := new(big.Rat), new(big.Rat), new(big.Rat)
-		for _, l := range lines {
-			switch {
-			case p.Cmp(l.lower) <= 0:
-				outside.Sub(outside, l.emission)
-			case p.Cmp(l.upper) > 0:
-				outside.Add(outside, l.emission)
-			default:
-				weighted.Add(weighted, l.weighted)
-				inside.Add(inside, l.emission)
-			}
-		}
-		return weighted.Mul(weighted, slope), inside.Add(inside.Mul(inside, slope), outside.Mul(outside, limit))
-	}
-	first, _ := slices.BinarySearchFunc(edges, 0, func(edge *big.Rat, _ int) int {
-		a, b := terms(edge)
-		return b.Cmp(a.Quo(a, edge))
-	})
-	// The difference is negative at the edge before and not at this one, so some line is inside and b is above 0.
-	a, b := terms(edges[first])
-	exact = a.Quo(a, b)
-	return exact, exact.FloatString(4), len(lines)
 }

@@ -39,6 +39,8 @@ type Edition struct {
 	extend  func(tx.Day) tx.Day
 	rules   map[string]*tx.EditionRule
 	meter   *meter.Meter
+	// carried are the names that steps, and rules that stop, read from last_month.
+	carried map[string]bool
 }
 
 type form struct {
@@ -129,7 +131,7 @@ func compileContent(content *tx.EditionContent, m *meter.Meter) (*Edition, error
 	}
 	e := &Edition{
 		Content: content, forms: map[string]*form{}, table: formula.Table{}, limits: formula.Record{}, year: whole(content.Year),
-		rules: map[string]*tx.EditionRule{}, meter: m,
+		rules: map[string]*tx.EditionRule{}, meter: m, carried: map[string]bool{},
 	}
 	for _, f := range content.Factors {
 		n, ok := e.parseNumber(f.Value)
@@ -250,6 +252,7 @@ func (e *Edition) compile(f *form, limits formula.Names) error {
 		if err != nil {
 			return fmt.Errorf("step %s: %w", s.Name, err)
 		}
+		e.noteCarried(f, s.When, s.Is)
 		f.steps = append(f.steps, step)
 	}
 	for i := range f.Rules {
@@ -261,6 +264,9 @@ func (e *Edition) compile(f *form, limits formula.Names) error {
 		}
 		if err != nil {
 			return fmt.Errorf("rule %s: %w", r.Id, err)
+		}
+		if r.Severity == tx.SeverityStop {
+			e.noteCarried(f, r.When, r.Holds)
 		}
 		f.rules = append(f.rules, rule)
 	}

@@ -82,7 +82,9 @@ func (e *Edition) month(in *Filing, flags *[]tx.RuleFlag) (*record, *Refusal) {
 			return nil, refuse(tx.BadValue, "%s: only a measured value has a method, a meter and files", reading.Field)
 		}
 	}
-	e.linkLastMonth(r, in)
+	if flags != nil || len(e.carried) > 0 {
+		e.linkLastMonth(r, in)
+	}
 	if no := e.finish(r, e.monthSupplier(in), flags); no != nil {
 		return nil, no
 	}
@@ -147,11 +149,11 @@ func (e *Edition) monthSupplier(in *Filing) supplier {
 			return facility[name]
 		}
 		for month := uint32(1); month < in.Month; month++ {
-			if first := e.readingOf(in.Other(e.Content.Year, month), r.path+"ncv_method"); first != nil {
+			if first := e.readingOf(in.Other(e.Content.Year, month), r.path+methodField); first != nil {
 				return first.Value
 			}
 		}
-		return r.values["ncv_method"]
+		return r.values[methodField]
 	}
 }
 

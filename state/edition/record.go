@@ -191,10 +191,11 @@ func (e *Edition) restore(r *record, path, text string) {
 		return
 	}
 	field := item.form.fields[name]
-	isText := field != nil && (field.Type == tx.TextField || field.Type == tx.DayField)
-	if n, ok := e.parseNumber(text); ok && !isText {
+	if field != nil && (field.Type == tx.TextField || field.Type == tx.DayField) {
+		item.values[name] = text
+	} else if n, ok := e.parseNumber(text); ok {
 		item.values[name] = n
-	} else if (text == "yes" || text == "no") && !isText {
+	} else if text == "yes" || text == "no" {
 		item.values[name] = text == "yes"
 	} else {
 		item.values[name] = text

@@ -70,30 +70,38 @@ func (e *Edition) Verify(in *Annual, corrections []tx.ValueCorrection, number ui
 	if no != nil {
 		return tx.FacilityYear{}, no.within(in.Facility.Id)
 	}
+	for month := uint32(1); month <= 12; month++ {
+		if in.Months[month-1] != nil && (month >= changed || in.outdated(month, number)) {
+			if no := e.recompute(in, month); no != nil {
+				return tx.FacilityYear{}, no
+			}
+		}
+	}
+	return e.sum(in, nil)
+}
+
+// outdated reports whether the edition, the facility or an earlier month has changed since a month was filed.
+func (in *Annual) outdated(month, edition uint32) bool {
+	evidence := in.Months[month-1]
+	return evidence.Edition != edition || evidence.FacilityVersion != in.Facility.Version ||
+		slices.ContainsFunc(in.Months[:month-1], func(earlier *tx.Evidence) bool { return earlier.GetRevision() > evidence.Revision })
+}
+
+// recompute replaces a month by a copy with newly computed values.
+func (e *Edition) recompute(in *Annual, month uint32) *Refusal {
 	other := func(year tx.Year, month uint32) *tx.Evidence {
 		if year != e.Content.Year {
 			return nil
 		}
 		return in.Months[month-1]
 	}
-	var newest uint32
-	for i, evidence := range in.Months {
-		if evidence == nil {
-			continue
-		}
-		newest = max(newest, evidence.Revision)
-		if uint32(i+1) < changed && evidence.Revision == newest && evidence.Edition == number &&
-			evidence.FacilityVersion == in.Facility.Version {
-			continue
-		}
-		r, no := e.month(&Filing{Facility: in.Facility, Month: evidence.Month, Readings: evidence.Readings, Other: other}, nil)
-		if no != nil {
-			return tx.FacilityYear{}, no.within(fmt.Sprintf("%s month %d", in.Facility.Id, evidence.Month))
-		}
-		again := *evidence
-		again.Computed, in.Months[i] = e.flatten(r, false), &again
+	again := *in.Months[month-1]
+	r, no := e.month(&Filing{Facility: in.Facility, Month: again.Month, Readings: again.Readings, Other: other}, nil)
+	if no != nil {
+		return no.within(fmt.Sprintf("%s month %d", in.Facility.Id, again.Month))
 	}
-	return e.sum(in, nil)
+	again.Computed, in.Months[month-1] = e.flatten(r, false), &again
+	return nil
 }
 
 // correct applies corrections, and returns the first month that they can affect: 13 for none.

@@ -3,6 +3,7 @@ package emission
 import (
 	"math/big"
 
+	"carbonledger/state/book"
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
 	"carbonledger/state/rule"
@@ -28,6 +29,21 @@ func balanceKey(year tx.Year, s tx.Sector) []byte {
 	return key(rangeBalance, year, edition.SectorName(s))
 }
 
+// intensities returns what a balance point needs of a verification. Corrections and objections cannot enlarge it.
+func intensities(v *tx.VerificationReport) *tx.VerificationReport {
+	short := &tx.VerificationReport{Number: v.Number}
+	for _, r := range v.Results {
+		line := tx.FacilityYear{Sector: r.Sector, Tonnes: r.Tonnes}
+		for _, value := range r.Values {
+			if value.Field == "intensity" || value.Field == "special" && value.Value == "yes" {
+				line.Values = append(line.Values, value)
+			}
+		}
+		short.Results = append(short.Results, line)
+	}
+	return short
+}
+
 // ComputeBalance returns the balance point that follows from the confirmed results of a sector's enrolled firms.
 func ComputeBalance(x *rule.Tx, year tx.Year, s tx.Sector) (*tx.BalancePoint, *tx.Rejection) {
 	e, _, n := newestEdition(x, year)
@@ -37,14 +53,20 @@ func ComputeBalance(x *rule.Tx, year tx.Year, s tx.Sector) (*tx.BalancePoint, *t
 	sector := edition.SectorName(s)
 	var lines []tx.FacilityYear
 	for i := range uint32(x.At(key(rangeSectorCount, year, sector)).Number()) {
-		f := loadFirm(x, year, string(x.At(key(rangeSectorMember, year, sector, i+1)).Value))
-		if f.enrolment.Ended {
+		x.Meter.Add(firmWork)
+		entity := string(x.At(key(rangeSectorMember, year, sector, i+1)).Value)
+		if _, enrolment := book.EnrolmentOf(x, year, entity); enrolment.Ended {
 			continue
 		}
-		if f.Confirmed == 0 {
-			return nil, rule.About(tx.ResultMissing, "confirmed emissions of "+f.Entity)
+		v := get[tx.VerificationReport](x, key(rangeIntensities, year, entity))
+		if v == nil { // confirmed under version 2, or not at all
+			number := get[tx.FirmYear](x, key(rangeFirmYear, year, entity)).GetConfirmed()
+			v = get[tx.VerificationReport](x, key(rangeVerification, year, entity, number))
 		}
-		for _, result := range f.verification(f.Confirmed).Results {
+		if v == nil {
+			return nil, rule.About(tx.ResultMissing, "confirmed emissions of "+entity)
+		}
+		for _, result := range v.Results {
 			if result.Sector == s {
 				lines = append(lines, result)
 			}

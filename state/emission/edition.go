@@ -122,13 +122,14 @@ func EditionOf(x *rule.Tx, year tx.Year, number uint32) (*tx.Edition, []byte) {
 	return record, content
 }
 
-// compiled caches editions by the hash of their content, so it cannot answer differently from the store.
+// compiled caches editions by the hash of their content, so it cannot answer differently from the store. Filling it
+// is not charged, so each year has its own entries: otherwise operations on many years could evict each other's.
 var compiled = struct {
 	sync.Mutex
-	byHash map[string]*edition.Edition
-}{byHash: map[string]*edition.Edition{}}
+	byYear map[tx.Year]map[string]*edition.Edition
+}{byYear: map[tx.Year]map[string]*edition.Edition{}}
 
-const maxCompiled = 16
+const maxCompiled = 8 // of a year
 
 // newestEdition returns the edition in effect for a year, and its number.
 func newestEdition(x *rule.Tx, year tx.Year) (*edition.Edition, uint32, *tx.Rejection) {
@@ -139,16 +140,16 @@ func newestEdition(x *rule.Tx, year tx.Year) (*edition.Edition, uint32, *tx.Reje
 	}
 	compiled.Lock()
 	defer compiled.Unlock()
-	e := compiled.byHash[string(record.Sha256)]
+	e := compiled.byYear[year][string(record.Sha256)]
 	if e == nil {
 		var err error
 		if e, err = edition.Decode(joinPages(x, record)); err != nil {
 			panic(fmt.Sprintf("state: edition %d of %d no longer compiles: %v", record.Number, year, err))
 		}
-		if len(compiled.byHash) == maxCompiled {
-			clear(compiled.byHash)
+		if n := len(compiled.byYear[year]); n == 0 || n == maxCompiled {
+			compiled.byYear[year] = map[string]*edition.Edition{}
 		}
-		compiled.byHash[string(record.Sha256)] = e
+		compiled.byYear[year][string(record.Sha256)] = e
 	}
 	return e.Metered(&x.Meter), record.Number, nil
 }

@@ -14,7 +14,7 @@ var enforcementRules = []*rule.Rule{
 		SaysChinese: "公布因{Year}年度{Offence}对{Entity}作出的决定{Document}，履行期限{Due}[\n罚款：{Fine}][\n责令改正：{\"Order\"}]",
 		Source:      "Interim Regulations, Art. 21, 22 and 24",
 		Promise:     "Publishes a fine, an order to correct, or both, for false data or late surrender. It moves no money and no units. The firm need not be enrolled.",
-		Reasons:     []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.BadValue, tx.DocumentUsed},
+		Reasons:     []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.BadValue, tx.DocumentUsed, tx.TooMany},
 		Run:         rule.By((*tx.Operation).GetRecordEnforcement, recordEnforcement),
 	},
 	{
@@ -52,7 +52,7 @@ func recordEnforcement(x *rule.Tx, o *tx.RecordEnforcement) *tx.Rejection {
 		return rule.About(tx.DocumentUsed, o.Document)
 	}
 	put(x, at, &tx.Enforcement{Decision: *o, Region: x.Asker.Id, Recorded: x.Today()})
-	return nil
+	return openEnforcements.Take(x, countsUntil(x.Today()))
 }
 
 func closeEnforcement(x *rule.Tx, o *tx.CloseEnforcement) *tx.Rejection {
@@ -68,6 +68,9 @@ func closeEnforcement(x *rule.Tx, o *tx.CloseEnforcement) *tx.Rejection {
 		return rule.About(tx.NotOwnEntity, "a decision of "+e.Region)
 	case !o.Day.Valid() || o.Day > x.Today() || o.Day.Year() < e.Decision.Year:
 		return rule.About(tx.BadValue, "day: use one from the data year until today")
+	}
+	if e.Closed == 0 {
+		openEnforcements.Free(x, e.Region, countsUntil(e.Recorded))
 	}
 	e.Closed, e.Revoked, e.ClosingDocument = o.Day, o.Revoked, o.Document
 	put(x, at, e)

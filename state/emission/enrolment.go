@@ -67,6 +67,7 @@ func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
 	if city, ok := x.Account(o.City); o.City != "" && (!ok || city.Closed || city.Role != tx.CityDepartment || city.Region != e.Region) {
 		return rule.About(tx.UnknownCounterparty, o.City)
 	}
+	x.Meter.Add(2 * firmWork)
 	c, enrolment := book.EnrolmentOf(x, o.Year, e.Id)
 	switch enrolled := c.Exists() && !enrolment.Ended; {
 	case o.Ended && !enrolled:

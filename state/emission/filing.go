@@ -30,7 +30,7 @@ var filingRules = []*rule.Rule{
 		SaysChinese: "提交{party} {Year}年度的数据质量控制方案[，修订原因{\"Reason\"}]",
 		Source:      "accounting and reporting guidelines CETS-AG-01 to 04, part 9",
 		Promise:     "Files the source, rank, method and meter of each key parameter. A revision needs a reason. A late plan opens a finding.",
-		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NoEdition, tx.FileMissing, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed, tx.RuleBroken},
+		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NoEdition, tx.FileMissing, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed, tx.RuleBroken, tx.TooMany},
 		Run:         rule.By((*tx.Operation).GetFilePlan, filePlan),
 	},
 	{
@@ -44,7 +44,7 @@ var filingRules = []*rule.Rule{
 			"A late filing opens a finding. After the annual report, a month changes only as the answer to a finding.",
 		Reasons: []tx.Reason{
 			tx.NotEnrolled, tx.NoEdition, tx.UnknownFacility, tx.NoPlan, tx.BadValue, tx.MonthNotOver, tx.ReportFiled, tx.UnknownFinding, tx.FindingClosed,
-			tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.FileMissing,
+			tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.FileMissing, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetFileEvidence, fileEvidence),
 	},
@@ -103,7 +103,9 @@ func filePlan(x *rule.Tx, o *tx.FilePlan) *tx.Rejection {
 	if no != nil {
 		return rejection(no)
 	}
-	plan.Flags = f.openFindings(flags, plan.Flags, "", 0)
+	if plan.Flags, n = f.openFindings(flags, plan.Flags, "", 0); n != nil {
+		return n
+	}
 	put(x, f.key(rangePlan), plan)
 	f.save()
 	return nil
@@ -122,7 +124,7 @@ func fileEvidence(x *rule.Tx, o *tx.FileEvidence) *tx.Rejection {
 	switch {
 	case plan == nil:
 		return rule.About(tx.NoPlan, f.Entity)
-	case o.Month < 1 || o.Month > 12 || (months.Due|months.Filed)&(1<<(o.Month-1)) == 0:
+	case o.Month < 1 || o.Month > 12 || (months.Due|months.Filed)&monthBit(o.Month) == 0:
 		return rule.About(tx.BadValue, "month: use 1 to 12, between the facility's start and its closure")
 	case x.Today() <= edition.MonthEnd(o.Year, o.Month):
 		return rule.Counted(tx.MonthNotOver, o.Facility, x.Today(), edition.MonthEnd(o.Year, o.Month))
@@ -138,28 +140,39 @@ func fileEvidence(x *rule.Tx, o *tx.FileEvidence) *tx.Rejection {
 	}
 	computed, flags, no := f.edition.Month(&edition.Filing{
 		Facility: facility, Month: o.Month, Readings: o.Readings, Plan: plan.Items, Filed: evidence.Filed,
-		Other: f.evidenceOnce(o.Facility),
+		Other: f.otherMonths(months, o.Month),
 	})
 	if no != nil {
 		return rejection(no)
 	}
 	f.Revision++
-	months.Filed |= 1 << (o.Month - 1)
-	evidence.Flags = f.openFindings(append(flags, bannedLaboratories(x, o.Readings)...), evidence.Flags, o.Facility, o.Month)
+	months.Filed |= monthBit(o.Month)
+	flags = append(flags, bannedLaboratories(x, o.Readings)...)
+	if evidence.Flags, n = f.openFindings(flags, evidence.Flags, o.Facility, o.Month); n != nil {
+		return n
+	}
 	evidence.Version, evidence.Readings, evidence.Computed = evidence.Version+1, o.Readings, computed
 	evidence.Edition, evidence.FacilityVersion, evidence.Revision, evidence.Height = f.number, facility.Version, f.Revision, x.Height
 	put(x, f.key(rangeEvidence, o.Facility, monthName(o.Month)), evidence)
+	if x.Version >= boundedSince {
+		f.putSummary(evidence)
+	}
 	f.save()
 	return nil
 }
 
-// evidenceOnce returns a reader of a facility's months that decodes each only once: every fuel asks for the earlier ones.
-func (f *firm) evidenceOnce(facility string) func(tx.Year, uint32) *tx.Evidence {
+// otherMonths returns a reader of the months that a filing refers to. It decodes each only once, because every fuel
+// asks for the earlier ones. Of those before the last, a summary is enough.
+func (f *firm) otherMonths(m *tx.FacilityMonths, filing uint32) func(tx.Year, uint32) *tx.Evidence {
 	decoded := map[tx.Day]*tx.Evidence{}
 	return func(year tx.Year, month uint32) *tx.Evidence {
 		end := edition.MonthEnd(year, month)
-		if decoded[end] == nil {
-			decoded[end] = f.evidence(year, facility, month)
+		switch _, known := decoded[end]; {
+		case known:
+		case year == f.Year && month+1 < filing:
+			decoded[end] = f.summary(m, month)
+		default:
+			decoded[end] = f.evidence(year, m.Facility, month)
 		}
 		return decoded[end]
 	}

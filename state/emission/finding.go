@@ -3,7 +3,6 @@ package emission
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"carbonledger/state/edition"
 	"carbonledger/state/rule"
@@ -23,7 +22,7 @@ var findingRules = []*rule.Rule{
 		SaysChinese: "就{Entity} {Year}年度[的设施{Facility}][ {Month}月]提出问题：{\"Text\"}",
 		Source:      sourceOfReview,
 		Promise:     "Opens a finding at the reviewer's tier. An unanswered finding moves up one tier when its deadline passes.",
-		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NotOwnEntity, tx.NoEdition, tx.UnknownFacility, tx.BadValue, tx.ReasonMissing},
+		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NotOwnEntity, tx.NoEdition, tx.UnknownFacility, tx.BadValue, tx.ReasonMissing, tx.TooMany},
 		Run:         rule.By((*tx.Operation).GetRaiseFinding, raiseFinding),
 	},
 	{
@@ -69,8 +68,8 @@ func TierOn(f *tx.Finding, day tx.Day) tx.ReviewTier {
 	return tier
 }
 
-// open numbers and stores a new finding.
-func (f *firm) open(finding *tx.Finding) uint32 {
+// open numbers and stores a new finding. It counts for the sender: a reviewer, or the firm whose filing broke a rule.
+func (f *firm) open(finding *tx.Finding) *tx.Rejection {
 	f.Findings++
 	f.FindingsOpen++
 	finding.Entity, finding.Year, finding.Number, finding.Raised = f.Entity, f.Year, f.Findings, f.x.Today()
@@ -79,38 +78,42 @@ func (f *firm) open(finding *tx.Finding) uint32 {
 		finding.Deadlines = append(finding.Deadlines, day)
 	}
 	put(f.x, f.key(rangeFinding, finding.Number), finding)
-	return finding.Number
+	return openFindings.Take(f.x, countsUntil(finding.Raised))
 }
 
 // openFindings opens one finding for each broken rule of a filing, and returns the flags with their numbers. A corrected
 // filing keeps the finding that a rule opened before, unless that is closed and the rule now breaks on other numbers.
-func (f *firm) openFindings(flags, before []tx.RuleFlag, facility string, month uint32) []tx.RuleFlag {
+func (f *firm) openFindings(flags, before []tx.RuleFlag, facility string, month uint32) ([]tx.RuleFlag, *tx.Rejection) {
+	type breach struct{ rule, path, detail string }
+	unchanged, stillOpen, seen := map[breach]uint32{}, map[string]uint32{}, map[uint32]bool{0: true}
+	for _, flag := range before {
+		b := breach{flag.Rule, flag.Path, flag.Detail}
+		unchanged[b] = cmp.Or(unchanged[b], flag.Finding)
+		if stillOpen[flag.Rule] == 0 && !seen[flag.Finding] {
+			if seen[flag.Finding] = true; get[tx.Finding](f.x, f.key(rangeFinding, flag.Finding)).Closed == 0 {
+				stillOpen[flag.Rule] = flag.Finding
+			}
+		}
+	}
 	for i := range flags {
 		flag := &flags[i]
 		if flag.Severity != tx.SeverityFinding {
 			continue
 		}
-		sameRule := func(other tx.RuleFlag) bool { return other.Rule == flag.Rule && other.Finding != 0 }
-		unchanged := func(other tx.RuleFlag) bool {
-			return sameRule(other) && other.Path == flag.Path && other.Detail == flag.Detail
+		if flag.Finding = cmp.Or(unchanged[breach{flag.Rule, flag.Path, flag.Detail}], stillOpen[flag.Rule]); flag.Finding != 0 {
+			continue
 		}
-		stillOpen := func(other tx.RuleFlag) bool {
-			return sameRule(other) && get[tx.Finding](f.x, f.key(rangeFinding, other.Finding)).Closed == 0
+		finding := &tx.Finding{Facility: facility, Month: month, Rule: flag.Rule, Tier: tx.CityTier}
+		finding.Text = cmp.Or(f.edition.Rule(flag.Rule), &bannedLaboratory).English
+		if f.enrolment.City == "" {
+			finding.Tier = tx.ProvinceTier
 		}
-		if k := slices.IndexFunc(before, unchanged); k >= 0 {
-			flag.Finding = before[k].Finding
-		} else if earlier := slices.Concat(before, flags[:i]); slices.ContainsFunc(earlier, stillOpen) {
-			flag.Finding = earlier[slices.IndexFunc(earlier, stillOpen)].Finding
-		} else {
-			finding := &tx.Finding{Facility: facility, Month: month, Rule: flag.Rule, Tier: tx.CityTier}
-			finding.Text = cmp.Or(f.edition.Rule(flag.Rule), &bannedLaboratory).English
-			if f.enrolment.City == "" {
-				finding.Tier = tx.ProvinceTier
-			}
-			flag.Finding = f.open(finding)
+		if n := f.open(finding); n != nil {
+			return nil, n
 		}
+		flag.Finding, stillOpen[flag.Rule] = finding.Number, finding.Number
 	}
-	return flags
+	return flags, nil
 }
 
 func (f *firm) unclosedFinding(number uint32) (*tx.Finding, *tx.Rejection) {
@@ -139,9 +142,9 @@ func raiseFinding(x *rule.Tx, o *tx.RaiseFinding) *tx.Rejection {
 	case o.Text == "":
 		return rule.About(tx.ReasonMissing, "finding")
 	}
-	f.open(&tx.Finding{Facility: o.Facility, Month: o.Month, Reviewer: x.Asker.Id, Text: o.Text, Tier: tiers[x.Asker.Role]})
+	n = f.open(&tx.Finding{Facility: o.Facility, Month: o.Month, Reviewer: x.Asker.Id, Text: o.Text, Tier: tiers[x.Asker.Role]})
 	f.save()
-	return nil
+	return n
 }
 
 func (f *firm) answer(finding *tx.Finding, text string, files []tx.FileDigest) {
@@ -200,6 +203,7 @@ func closeFinding(x *rule.Tx, o *tx.CloseFinding) *tx.Rejection {
 	}
 	finding.Closed, finding.ClosedBy, finding.Conclusion = x.Today(), x.Asker.Id, o.Text
 	put(x, f.key(rangeFinding, o.Finding), finding)
+	openFindings.Free(x, cmp.Or(finding.Reviewer, f.Entity), countsUntil(finding.Raised))
 	f.FindingsOpen--
 	f.save()
 	return nil

@@ -101,6 +101,9 @@ func YearOf(x *rule.Tx, year tx.Year, entity string) *tx.EmissionYear {
 		return nil
 	}
 	y := &tx.EmissionYear{Progress: f.progress(), Plan: f.plan(), Report: f.report(), Tables: f.issuedTables()}
+	if x.Version >= boundedSince {
+		y.Months = f.Facilities
+	}
 	for _, m := range f.Facilities {
 		y.Facilities = append(y.Facilities, *f.facility(m.Facility))
 	}

@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"math/bits"
 	"slices"
+	"strings"
 
 	"carbonledger/state/book"
 	"carbonledger/state/edition"
@@ -26,13 +27,13 @@ var reportRules = []*rule.Rule{
 			"The firm can file up to 20 versions, until the first verification is submitted.",
 		Reasons: []tx.Reason{
 			tx.NotEnrolled, tx.NoEdition, tx.AlreadyVerified, tx.FileMissing, tx.MonthMissing, tx.FindingOpen, tx.UnknownFacility, tx.BadValue, tx.BodyBanned,
-			tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken,
+			tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetFileReport, fileReport),
 	},
 }
 
-// maxReports bounds the work of a transaction: a report is small, but reads all of a firm's months.
+// maxReports bounds the versions of a report.
 const maxReports = 20
 
 func fileReport(x *rule.Tx, o *tx.FileReport) *tx.Rejection {
@@ -54,10 +55,14 @@ func fileReport(x *rule.Tx, o *tx.FileReport) *tx.Rejection {
 		report.WriterKey = book.BodyKey(x, o.Writer)
 	}
 	countWriter(x, report, 1)
+	if n := f.checkStatements(report); n != nil {
+		return n
+	}
 	before := loadFirm(x, f.Year-1, f.Entity)
 	lastYear := before.verification(before.Confirmed).GetResults()
 	var flags []tx.RuleFlag
-	for _, in := range f.annuals(o) {
+	for _, m := range f.filedFacilities() {
+		in := f.annual(m, o, func(month uint32) *tx.Evidence { return f.summary(m, month) })
 		if i := slices.IndexFunc(lastYear, func(r tx.FacilityYear) bool { return r.Facility == in.Facility.Id }); i >= 0 {
 			in.LastYear = lastYear[i].Values
 		}
@@ -71,7 +76,9 @@ func fileReport(x *rule.Tx, o *tx.FileReport) *tx.Rejection {
 	if no != nil {
 		return rejection(no)
 	}
-	report.Flags = f.openFindings(append(flags, broken...), report.Flags, "", 0)
+	if report.Flags, n = f.openFindings(append(flags, broken...), report.Flags, "", 0); n != nil {
+		return n
+	}
 	f.Revision++
 	put(x, f.key(rangeReport), report)
 	f.save()
@@ -124,22 +131,45 @@ func (f *firm) countMonths() (due, filed uint32) {
 	return due, filed
 }
 
-// annuals returns the filed year of each facility that has a month.
-func (f *firm) annuals(report *tx.FileReport) (all []*edition.Annual) {
-	for _, m := range f.Facilities {
-		if m.Filed == 0 {
-			continue
+// checkStatements runs the rules of the form "report", such as that for the declaration, before the months are read.
+// That is possible unless a step, or a rule that stops, reads the emissions.
+func (f *firm) checkStatements(report *tx.EmissionReport) *tx.Rejection {
+	form := f.edition.Form("report")
+	if f.x.Version < boundedSince ||
+		slices.ContainsFunc(form.Steps, func(s tx.EditionStep) bool { return strings.Contains(s.Name+s.When+s.Is, "emission") }) ||
+		slices.ContainsFunc(form.Rules, func(r tx.EditionRule) bool {
+			return r.Severity == tx.SeverityStop && strings.Contains(r.When+r.Holds, "emission")
+		}) {
+		return nil
+	}
+	_, no := f.edition.Check("report", f.reportValues(report))
+	return rejection(no)
+}
+
+// filedFacilities returns the facilities that have a month.
+func (f *firm) filedFacilities() (all []*tx.FacilityMonths) {
+	for i := range f.Facilities {
+		if f.Facilities[i].Filed != 0 {
+			all = append(all, &f.Facilities[i])
 		}
-		in := &edition.Annual{Facility: f.facility(m.Facility)}
-		for i := range in.Months {
-			in.Months[i] = f.evidence(f.Year, m.Facility, uint32(i+1))
-		}
-		if i := slices.IndexFunc(report.Facilities, func(v tx.FacilityValues) bool { return v.Facility == m.Facility }); i >= 0 {
-			in.Stated = report.Facilities[i].Values
-		}
-		all = append(all, in)
 	}
 	return all
+}
+
+// annual returns the filed year of a facility.
+func (f *firm) annual(m *tx.FacilityMonths, report *tx.FileReport, month func(uint32) *tx.Evidence) *edition.Annual {
+	in := &edition.Annual{Facility: f.facility(m.Facility), Stated: statedFor(report, m.Facility)}
+	for i := range in.Months {
+		in.Months[i] = month(uint32(i + 1))
+	}
+	return in
+}
+
+func statedFor(report *tx.FileReport, facility string) []tx.FiledValue {
+	if i := slices.IndexFunc(report.Facilities, func(v tx.FacilityValues) bool { return v.Facility == facility }); i >= 0 {
+		return report.Facilities[i].Values
+	}
+	return nil
 }
 
 // reportValues fills the form "report".

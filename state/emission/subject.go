@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,8 +17,8 @@ import (
 // Subject declares this package's rules and records to the engine.
 var Subject = rule.Subject{
 	Rules: slices.Concat(editionRules, enrolmentRules, filingRules, findingRules, reportRules, writerRules, verificationRules,
-		objectionRules, balanceRules, tableRules, bodyRules, enforcementRules),
-	Parameters: parameters,
+		objectionRules, balanceRules, tableRules, bodyRules, enforcementRules, partRules),
+	Parameters: slices.Concat(parameters, openParameters),
 	Records:    records,
 }
 
@@ -42,7 +43,11 @@ const (
 	rangeEvaluation
 	rangeBan
 	rangeEnforcement
+	rangeSummary
+	rangePartial
 )
+
+const rangeIntensities byte = 0x77
 
 var records = []rule.Record{
 	{Range: rangeEdition, Name: "edition", Key: "year number", Message: rule.A[tx.Edition]},
@@ -65,6 +70,10 @@ var records = []rule.Record{
 	{Range: rangeEvaluation, Name: "evaluation of a body", Key: "year body evaluator kind", Message: rule.A[tx.BodyEvaluation]},
 	{Range: rangeBan, Name: "ban of a body", Key: "body", Message: rule.A[tx.BodyBan]},
 	{Range: rangeEnforcement, Name: "enforcement decision", Key: "entity document", Owner: "entity", Message: rule.A[tx.Enforcement]},
+	// These follow from other records, so they are in nobody's statement.
+	{Range: rangeSummary, Name: "summary of a month", Key: "year entity facility month", Value: "an Evidence with the month's totals"},
+	{Range: rangePartial, Name: "partial verification", Key: "year entity facility", Message: rule.A[tx.PartialVerification]},
+	{Range: rangeIntensities, Name: "confirmed intensities", Key: "year entity", Value: "a VerificationReport with what a balance point needs"},
 }
 
 func tableParties(m rule.Message) []string { return []string{m.(*tx.AllocationTable).Region} }
@@ -88,6 +97,12 @@ func key(r byte, year tx.Year, parts ...any) []byte {
 // monthName is a month in the key of its evidence.
 func monthName(month uint32) string { return fmt.Sprintf("%02d", month) }
 
+// decodeByteWork is added to the price of reading, because these records consist of many short texts.
+const decodeByteWork meter.Work = 2
+
+// firmWork is for each firm of a list. Its records lie far apart, so they take longer to reach than the engine charges.
+const firmWork meter.Work = 10_000
+
 // get decodes the record with a key; it returns nil if there is none.
 func get[M any, P interface {
 	*M
@@ -97,6 +112,7 @@ func get[M any, P interface {
 	if !c.Exists() {
 		return nil
 	}
+	x.Meter.Add(decodeByteWork * meter.Work(len(c.Value)))
 	m := P(new(M))
 	rule.Decode(c.Value, m)
 	return m

@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -24,10 +25,11 @@ var tableRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}编制{Year}年度的配额分配表（{Stage}），数量由账本计算",
 		Source:      sourceOfTables,
 		Promise: "Computes the rows of 1 to 100 firms from their confirmed results. The province can only lower the share of a pre-allocation, " +
-			"or send a row to its own account. A firm whose result is being verified again, or objected to, has no final row.",
+			"or send a row to its own account. A firm whose result is being verified again, or objected to, has no final row. " +
+			"From version 3 on, the rows may take half of a transaction's work, so that the table can be issued.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.BadStage, tx.BadValue, tx.UnknownInstrument, tx.NoEdition, tx.NotEnrolled, tx.NotOwnEntity, tx.IssuedBefore, tx.ResultMissing,
-			tx.ObjectionOpen, tx.ShareTooHigh, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken,
+			tx.ObjectionOpen, tx.ShareTooHigh, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetDrawTable, drawTable),
 	},
@@ -47,7 +49,11 @@ var tableRules = []*rule.Rule{
 	},
 }
 
-const maxRows = 100
+const (
+	maxRows = 100
+	// maxTableWork bounds the rows of a new table. IssueTable computes them again, and needs the rest for booking them.
+	maxTableWork = meter.PerTransaction / 2
+)
 
 func drawTable(x *rule.Tx, o *tx.DrawTable) *tx.Rejection {
 	if n := rule.ValidDocument(o.Document); n != nil {
@@ -73,6 +79,9 @@ func drawTable(x *rule.Tx, o *tx.DrawTable) *tx.Rejection {
 		return rule.About(tx.UnknownInstrument, "vintage "+rule.YearName(o.Year))
 	}
 	t.Number = next(x, key(rangeTableCount, o.Year))
+	if n := openTables.Take(x, countsUntil(x.Today())); n != nil {
+		return n
+	}
 	if n := computeTable(x, t); n != nil {
 		return n
 	}
@@ -87,9 +96,11 @@ func computeTable(x *rule.Tx, t *tx.AllocationTable) *tx.Rejection {
 	if n != nil {
 		return n
 	}
+	bounded, began := x.Version >= boundedSince && t.Drawn == 0, x.Meter.Used()
 	t.Edition, t.Sha256, t.Drawn = number, nil, 0
 	for i := range t.Rows {
 		row := &t.Rows[i]
+		x.Meter.Add(2 * firmWork)
 		f, n := enrolledFirm(x, t.Year, row.Entry.Entity)
 		if n != nil {
 			return n
@@ -101,6 +112,9 @@ func computeTable(x *rule.Tx, t *tx.AllocationTable) *tx.Rejection {
 		if n := f.computeRow(t.Stage, row); n != nil {
 			n.Subject = f.Entity + ": " + n.Subject
 			return n
+		}
+		if bounded && i > 0 && x.Meter.Used()-began > maxTableWork {
+			return rule.Counted(tx.TooMany, "rows of such large firms: draw up several tables", i, len(t.Rows))
 		}
 	}
 	hash := sha256.Sum256(rule.Encode(nil, t))
@@ -187,6 +201,7 @@ func issueTable(x *rule.Tx, o *tx.IssueTable) *tx.Rejection {
 		f.save()
 	}
 	t.Issued = x.Today()
+	openTables.Free(x, t.Region, countsUntil(t.Drawn))
 	put(x, at, t)
 	return nil
 }

@@ -2,7 +2,6 @@ package emission
 
 import (
 	"fmt"
-	"slices"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
@@ -31,9 +30,10 @@ var verificationRules = []*rule.Rule{
 		Says:        "submit the verification of {Entity} for {Year}, {Corrections?with these corrections|without corrections}{Corrections}{File}",
 		SaysChinese: "提交{Entity} {Year}年度的核查结论，{Corrections?含更正|无更正}",
 		Source:      "Interim Regulations, Art. 13; verification guideline CETS-VG-01; three persons are assumed",
-		Promise:     "Corrects values, each with a reason, and recomputes the year with the newest edition. Three persons of the body sign. The firm's filings stay as they are.",
+		Promise: "Corrects values, each with a reason, and recomputes the year with the newest edition. Three persons of the body sign. The firm's filings stay as they are. " +
+			"From version 3 on, at most 20 follow a commission or a confirmation, and a large one needs VerifyFacility first.",
 		Reasons: []tx.Reason{
-			tx.NotEnrolled, tx.NotCommissioned, tx.BodyBanned, tx.NoReport, tx.ObjectionOpen, tx.AlreadyVerified, tx.SamePerson, tx.FileMissing,
+			tx.NotEnrolled, tx.NotCommissioned, tx.BodyBanned, tx.NoReport, tx.ObjectionOpen, tx.AlreadyVerified, tx.TooMany, tx.SamePerson, tx.FileMissing,
 			tx.UnknownFacility, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken,
 		},
 		Run: rule.By((*tx.Operation).GetSubmitVerification, submitVerification),
@@ -58,6 +58,8 @@ const (
 	// verifiers are the team leader, the technical reviewer and the person who decides.
 	verifiers      = 3
 	maxCorrections = 400
+	// maxUnconfirmed verifications can follow a commission or a confirmation.
+	maxUnconfirmed = 20
 )
 
 func commissionBody(x *rule.Tx, o *tx.CommissionBody) *tx.Rejection {
@@ -80,29 +82,29 @@ func commissionBody(x *rule.Tx, o *tx.CommissionBody) *tx.Rejection {
 	}
 	f.enrolment.Body, f.enrolment.Commission = o.Body, o.Document
 	put(x, f.key(rangeEnrolment), &f.enrolment)
-	f.Revision++
+	f.Revision, f.Unconfirmed = f.Revision+1, 0
 	f.save()
 	return nil
 }
 
 func submitVerification(x *rule.Tx, o *tx.SubmitVerification) *tx.Rejection {
-	f, n := enrolledFirm(x, o.Year, o.Entity)
+	f, n := commissionedFirm(x, o.Year, o.Entity)
 	if n == nil {
 		n = f.checkVerification(o)
-	}
-	if n == nil {
-		n = f.withEdition()
 	}
 	if n != nil {
 		return n
 	}
-	f.Verifications++
+	if f.Verifications++; x.Version >= boundedSince {
+		f.Unconfirmed++
+	}
 	v := &tx.VerificationReport{
 		Entity: f.Entity, Year: f.Year, Number: f.Verifications, Body: x.Asker.Id, Corrections: o.Corrections, File: o.File,
 		Edition: f.number, Revision: f.Revision, Submitted: x.Today(),
 	}
-	for _, in := range f.annuals(&f.report().Filing) {
-		result, no := f.edition.Verify(in, o.Corrections, f.number)
+	report := &f.report().Filing
+	for _, m := range f.filedFacilities() {
+		result, no := f.verified(m, report, o.Corrections)
 		if no != nil {
 			return rejection(no)
 		}
@@ -113,19 +115,31 @@ func submitVerification(x *rule.Tx, o *tx.SubmitVerification) *tx.Rejection {
 	return nil
 }
 
+// commissionedFirm returns a firm whose report the sender verifies, with the year's edition.
+func commissionedFirm(x *rule.Tx, year tx.Year, entity string) (*firm, *tx.Rejection) {
+	f, n := enrolledFirm(x, year, entity)
+	switch {
+	case n != nil:
+		return nil, n
+	case f.enrolment.Body != x.Asker.Id:
+		return nil, rule.About(tx.NotCommissioned, x.Asker.Id)
+	case book.Banned(x, x.Asker.Id):
+		return nil, rule.About(tx.BodyBanned, x.Asker.Id)
+	case !f.hasReport():
+		return nil, rule.About(tx.NoReport, f.Entity)
+	}
+	return f, f.withEdition()
+}
+
 func (f *firm) checkVerification(o *tx.SubmitVerification) *tx.Rejection {
 	x, binding := f.x, f.verification(f.Confirmed)
 	switch {
-	case f.enrolment.Body != x.Asker.Id:
-		return rule.About(tx.NotCommissioned, x.Asker.Id)
-	case book.Banned(x, x.Asker.Id):
-		return rule.About(tx.BodyBanned, x.Asker.Id)
-	case !f.hasReport():
-		return rule.About(tx.NoReport, f.Entity)
 	case objectionOpen(binding):
 		return rule.About(tx.ObjectionOpen, f.Entity)
 	case binding != nil && binding.Revision == f.Revision:
 		return rule.About(tx.AlreadyVerified, f.Entity)
+	case f.Unconfirmed == maxUnconfirmed:
+		return rule.Counted(tx.TooMany, "unconfirmed verifications: ask for a new commission", maxUnconfirmed, maxUnconfirmed+1)
 	}
 	if n := x.NeedPersons(verifiers); n != nil {
 		return n
@@ -133,19 +147,20 @@ func (f *firm) checkVerification(o *tx.SubmitVerification) *tx.Rejection {
 	if no := edition.CheckFiles("verification report", o.File); no != nil {
 		return rejection(no)
 	}
+	corrected := map[tx.ValueCorrection]bool{}
 	for i, c := range o.Corrections {
+		x.Meter.Add(correctionWork)
 		where := fmt.Sprintf("%s month %d, %s", c.Facility, c.Month, c.Field)
-		same := func(d tx.ValueCorrection) bool {
-			return d.Facility == c.Facility && d.Month == c.Month && d.Field == c.Field
-		}
+		value := tx.ValueCorrection{Facility: c.Facility, Month: c.Month, Field: c.Field}
 		switch {
 		case f.months(c.Facility).GetFiled() == 0:
 			return rule.About(tx.UnknownFacility, c.Facility)
 		case c.Reason == "":
 			return rule.About(tx.ReasonMissing, where)
-		case i == maxCorrections || slices.ContainsFunc(o.Corrections[:i], same):
+		case i == maxCorrections || corrected[value]:
 			return rule.About(tx.BadValue, fmt.Sprintf("%s: corrected twice, or more than %d corrections", where, maxCorrections))
 		}
+		corrected[value] = true
 	}
 	return nil
 }
@@ -171,6 +186,9 @@ func confirmVerification(x *rule.Tx, o *tx.ConfirmVerification) *tx.Rejection {
 	}
 	v.Confirmed, v.ConfirmedBy, v.Document, f.Confirmed = x.Today(), x.SigningPersons(), o.Document, v.Number
 	put(x, f.key(rangeVerification, v.Number), v)
+	if f.Unconfirmed = 0; x.Version >= boundedSince {
+		put(x, f.key(rangeIntensities), intensities(v))
+	}
 	f.save()
 	return compliance.Determine(x, &tx.Verification{
 		Entity: f.Entity, Year: f.Year, Tonnes: v.Tonnes, ReportSha256: v.File.Sha256, Verifier: v.Body, Height: x.Height,

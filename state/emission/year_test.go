@@ -19,25 +19,30 @@ var plants = []emissionsample.Plant{
 	{ID: "kiln", Sector: tx.Cement, Size: 800, Excess: 70}, {ID: "pots", Sector: tx.Aluminium, Size: 300},
 }
 
-// fileYear files a year of plants in time, up to the commission of the body.
-func (l *ledger) fileYear(year tx.Year, plants []emissionsample.Plant) {
-	e := bundled(l.t, year)
-	set, pages, err := editionfile.Publish(e.Content, "E")
+func (l *ledger) publish(content *tx.EditionContent) {
+	set, pages, err := editionfile.Publish(content, "E")
 	must(l.t, err)
 	l.accept("ministry", set)
 	for _, page := range pages {
 		l.accept("ministry", page)
 	}
+}
+
+// fileYear files a year of plants in time, up to the commission of the body.
+func (l *ledger) fileYear(year tx.Year, plants []emissionsample.Plant) {
+	e := bundled(l.t, year)
+	l.publish(e.Content)
 	l.accept("province", &tx.SetEnrolment{Entity: "firm", Year: year, Document: "L"},
 		&tx.CommissionBody{Entity: "firm", Year: year, Body: "body", Document: "C"})
-	plan, report := &tx.FilePlan{Year: year, File: emissionsample.File("plan")}, plants[0].Report(year)
+	var sectors []tx.Sector
+	report := plants[0].Report(year)
 	report.Facilities = nil
 	for _, p := range plants {
 		l.accept("firm", p.Facility(year))
-		plan.Items = append(plan.Items, emissionsample.Plan(year, e.Parameters([]tx.Sector{p.Sector})).Items...)
+		sectors = append(sectors, p.Sector)
 		report.Facilities = append(report.Facilities, p.Stated())
 	}
-	l.accept("firm", plan)
+	l.accept("firm", emissionsample.Plan(year, e.Parameters(sectors)))
 	for month := uint32(1); month <= 12; month++ {
 		l.accept("timekeeper", &tx.SetClock{Time: edition.MonthEnd(year, month).Next().Start()})
 		for _, p := range plants {
@@ -102,12 +107,7 @@ func TestYear(t *testing.T) {
 		t.Errorf("the next step is %s", next)
 	}
 
-	set, pages, err := editionfile.Publish(bundled(t, 2026).Content, "E")
-	must(t, err)
-	l.accept("ministry", set)
-	for _, page := range pages {
-		l.accept("ministry", page)
-	}
+	l.publish(bundled(t, 2026).Content)
 	l.accept("province", &tx.SetEnrolment{Entity: "firm", Year: 2026, Document: "L"})
 	var half tx.Tonnes
 	for _, r := range results {

@@ -152,7 +152,7 @@ func (s scope) order(operator string, left, right Value) (int, error) {
 	case *big.Rat:
 		if b, ok := right.(*big.Rat); ok {
 			if a.Sign() == b.Sign() && (!a.IsInt() || !b.IsInt()) {
-				s.Meter.Add(compareWork)
+				s.chargeCompare(a, b)
 			}
 			return compareNumbers(a, b), nil
 		}
@@ -248,7 +248,9 @@ func (s scope) call(n *node) (Value, error) {
 	if n.name == "round" || n.name == "down" {
 		s.charge(x[0], x[len(x)-1])
 	}
-	s.Meter.Add(compareWork * meter.Work(len(x)))
+	for _, v := range x {
+		s.chargeCompare(v, v)
+	}
 	return numeric(n.name, x)
 }
 

@@ -12,11 +12,12 @@ const (
 	// textByteWork is for comparing or joining a text.
 	textByteWork meter.Work = 1
 	// compareWork is for comparing two fractions or changing a sign.
-	compareWork meter.Work = 350
+	compareWork     meter.Work = 350
+	compareWordWork meter.Work = 60
 	// An operation on numbers is dominated by reducing its result, which is close to linear up to maxBits.
-	integerWork  meter.Work = 1_200
-	fractionWork meter.Work = 1_400
-	wordWork     meter.Work = 400
+	integerWork  meter.Work = 1_500
+	fractionWork meter.Work = 1_600
+	wordWork     meter.Work = 550
 	// Texts of at most shortNumber bytes are converted in machine words.
 	shortNumber                = 18
 	convertWork     meter.Work = 350
@@ -24,7 +25,7 @@ const (
 	formatWork      meter.Work = 500
 	formulaWork     meter.Work = 500
 	formulaByteWork meter.Work = 30
-	tokenWork       meter.Work = 350
+	tokenWork       meter.Work = 900
 )
 
 // Evaluator does what the functions and methods of the same names do, and counts their work. A nil Meter counts nothing.
@@ -38,13 +39,23 @@ func (ev Evaluator) charge(a, b *big.Rat) {
 	if ev.Meter == nil {
 		return
 	}
-	work, bits := integerWork, a.Num().BitLen()+b.Num().BitLen()
-	for _, n := range [...]*big.Rat{a, b} {
-		if !n.IsInt() {
-			work, bits = fractionWork, bits+n.Denom().BitLen()
-		}
+	work := fractionWork
+	if a.IsInt() && b.IsInt() {
+		work = integerWork
 	}
-	ev.Meter.Add(work + wordWork*meter.Work(bits/64))
+	ev.Meter.Add(work + wordWork*meter.Work((bitLength(a)+bitLength(b))/64))
+}
+
+// chargeCompare counts a comparison of a and b.
+func (ev Evaluator) chargeCompare(a, b *big.Rat) {
+	ev.Meter.Add(compareWork + compareWordWork*meter.Work((bitLength(a)+bitLength(b))/64))
+}
+
+func bitLength(n *big.Rat) int {
+	if n.IsInt() {
+		return n.Num().BitLen()
+	}
+	return n.Num().BitLen() + n.Denom().BitLen()
 }
 
 // Parsing counts a call of ParseNumber or ParseFiled.

@@ -55,7 +55,7 @@ var mayImport = map[string][]string{
 	"node/api/ccerdata":            {"node/api", "state/ccer", "tx"},
 	"state/formula":                {"state/internal/meter"},
 	"state/edition":                {"tx", "state/formula", "state/internal/meter"},
-	"state/emission":               {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/edition", "state/internal/meter"},
+	"state/emission":               {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/edition", "state/internal/meter", "state/internal/places"},
 	"node/api/emissions":           {"node/api", "tx"},
 	"state/holding":                {"tx", "state/rule", "state/book", "state/compliance", "state/internal/places", "state/internal/backlog"},
 	"state/account":                {"tx", "state/rule", "state/book", "state/party", "state/market", "state/compliance", "state/ccer", "state/holding", "state/internal/meter"},
@@ -102,6 +102,8 @@ var mayImport = map[string][]string{
 	"cli/internal/openingpages": {"state", "tx"},
 
 	"cli/internal/worstcase": {"state/...", "tx/..."},
+
+	"cli/internal/yearparts": {"node/api/...", "state/edition", "state/emission", "tx"},
 
 	"cli/access":            {"cli/exit", "cli/output", "cli/terminal", "genesis", "node/api", "node/datadir", "node/remote", "node/secure", "tx/..."},
 	"cli/status":            command("cli/access", "genesis", "node/api", "node/datadir"),

@@ -22,6 +22,7 @@ func init() {
 	}
 	samples["ComputeBalancePoint.sector"] = values(tx.Cement)
 	withoutFigures["IssueTable"] = "only the number and hash of a table"
+	withoutFigures["SummarizeMonth"] = "only the name of a facility and a month"
 	for _, method := range []string{"GetEdition", "GetEmissionYear"} {
 		foundSince[method] = 2
 	}
@@ -93,6 +94,11 @@ func emissionYear(n *network) {
 	report.Explanation = secret("explanation in the report")
 	n.send(canary, report)
 	n.send(region, &tx.CorrectWriter{Entity: canary, Year: dataYear, Document: secret("correction of the writer")})
+	if n.version >= 3 {
+		n.send(ownBody, &tx.VerifyFacility{Entity: canary, Year: dataYear, Facility: "u1", Through: 12, Corrections: []tx.ValueCorrection{
+			{Facility: "u1", Month: 12, Field: "heat", Value: number("heat of a partial verification")},
+		}})
+	}
 	n.send(ownBody, &tx.SubmitVerification{Entity: canary, Year: dataYear, File: emissionsample.File("v.txt"), Corrections: []tx.ValueCorrection{
 		{Facility: "u1", Month: 12, Field: "heat", Value: number("corrected heat"), Reason: secret("reason of a correction")},
 	}})

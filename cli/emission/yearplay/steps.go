@@ -239,7 +239,9 @@ func (p *player) commission(province, body string, firms []*firm, verify func(*f
 	p.send(province, each(firms, func(f *firm) any {
 		return &tx.CommissionBody{Entity: f.id, Year: dataYear, Body: body, Document: "commission-" + body}
 	})...)
-	p.send(body, each(firms, verify)...)
+	for some := range slices.Chunk(firms, batchSize/2) { // a whole batch comes close to the work limit
+		p.send(body, each(some, verify)...)
+	}
 }
 
 func (p *player) verify() {

@@ -31,12 +31,14 @@ var omitted = map[tx.Role][]string{
 	tx.SettlementBank: {"StateTotals.Trades", "StateTotals.Tonnes", "StateTotals.Amount", "StateTotals.Tradable"},
 }
 
-// ownRules returns the operations that the desk's role may ask for on this network. The desk itself wraps a Prepare
-// around what needs it.
+// implied are the operations that the desk itself adds to what needs them.
+var implied = []string{"Prepare", "SummarizeMonth", "VerifyFacility"}
+
+// ownRules returns the operations that the desk's role may ask for on this network.
 func (v *visit) ownRules() []state.Rule {
 	return slices.DeleteFunc(state.Rules(), func(r state.Rule) bool {
 		return r.Roles != nil && !v.is(r.Roles...) || max(r.Since, r.RolesSince[v.self.Role]) > v.head.ProtocolVersion ||
-			r.Operation == "Prepare" || r.Operation == "Transfer" && !v.head.Chain.FreeTransfers
+			slices.Contains(implied, r.Operation) || r.Operation == "Transfer" && !v.head.Chain.FreeTransfers
 	})
 }
 

@@ -61,7 +61,11 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 	if v.err != nil || v.in.Failed() {
 		return
 	}
-	d, err := v.desk.drafts.New(v.ctx, party, operations, from)
+	before, operations := v.inParts(operations)
+	if v.err != nil || v.in.Failed() {
+		return
+	}
+	d, err := v.desk.drafts.New(v.ctx, party, operations, from, before...)
 	if no, malformed := errors.AsType[*tx.Rejection](err); malformed {
 		v.in.Fail("", "账本无法受理所填内容：%v。", "The ledger cannot accept this: %v.",
 			v.T(no.Reason.TextChinese(), no.Reason.Text()))

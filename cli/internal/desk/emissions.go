@@ -2,13 +2,16 @@ package desk
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/yearparts"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -87,6 +90,36 @@ func (v *visit) edition(year tx.Year) *edition.Edition {
 	e, err := edition.Decode(out.Content)
 	v.fail(err)
 	return e
+}
+
+// inParts divides a report, a verification or a table that is too much work for one transaction. It returns the
+// transactions that compute in advance, and the operations that follow them.
+func (v *visit) inParts(operations []tx.Operation) (before [][]tx.Operation, then []tx.Operation) {
+	for _, op := range operations {
+		var parts [][]tx.Operation
+		var tables []*tx.DrawTable
+		var err error
+		if o := op.GetFileReport(); o != nil {
+			parts, err = yearparts.Before(v.ctx, v.emissions(), v.self.Id, o.Year, nil, nil)
+		} else if o := op.GetSubmitVerification(); o != nil {
+			parts, err = yearparts.Before(v.ctx, v.emissions(), o.Entity, o.Year, o, nil)
+		} else if o := op.GetDrawTable(); o != nil {
+			tables, err = yearparts.Tables(v.ctx, v.emissions(), o)
+		}
+		if no, refused := errors.AsType[*tx.Rejection](err); refused {
+			v.in.Fail("", "账本无法受理所填内容：%v（%v）。", "The ledger cannot accept this: %v (%v).",
+				v.T(no.Reason.TextChinese(), no.Reason.Text()), no.Subject)
+		} else {
+			v.fail(err)
+		}
+		for _, t := range tables {
+			then = append(then, form.Wrap(t))
+		}
+		if before = append(before, parts...); tables == nil {
+			then = append(then, op)
+		}
+	}
+	return before, then
 }
 
 func (v *visit) firmYearLink(firm string, year tx.Year, pairs ...any) string {

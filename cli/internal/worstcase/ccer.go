@@ -51,7 +51,7 @@ func ccerTexts() *ccerShape {
 func ccerFormulas() *ccerShape {
 	s, sum := newCCERShape("formulas", 2, 3), "x"+strings.Repeat("+x", ccerReportTonnes-1)
 	s.terms.Inputs = []tx.MethodologyInput{{Name: "x", Source: tx.FactInput, Type: tx.NumberType}}
-	s.terms.Conditions = slices.Repeat([]tx.MethodologyCondition{{Name: "c", Holds: sum + ">0"}}, 32)
+	s.terms.Conditions = slices.Repeat([]tx.MethodologyCondition{{Name: "c", Holds: sum[len(sum)/4*2:] + ">0"}}, 32)
 	for i := range 64 {
 		s.terms.Steps = append(s.terms.Steps, tx.MethodologyStep{Name: name("s", i), Formula: sum})
 	}

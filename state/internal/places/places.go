@@ -39,18 +39,18 @@ const rangePlaces byte = 0x76
 // Subject declares the limits and the record of this package.
 var Subject = rule.Subject{
 	Parameters: []*rule.Parameter{
-		Prepared.limit("2000", "prepared transactions of a party that wait for approval"),
-		Applications.limit("1000", "undecided applications of a party: surrender, offset, carry-over and cancellation together"),
-		Pledges.limit("1000", "pledges of a pledgor that are not released"),
-		Freezes.limit("10000", "freezes of a court that are not fully lifted"),
-		Projects.limit("500", "CCER projects of an owner that are neither registered nor ended"),
-		ProjectsYearly.limit("1000", "CCER projects that an owner publishes in a calendar year, withdrawn ones included"),
-		Reports.limit("2000", "monitoring reports of an owner that are neither registered nor ended"),
-		Comments.limit("1000", "comments of a party whose comment period still runs; the CCER registry has no limit"),
-		CancellationsYearly.limit("5000", "cancellations and retirements of CCER by a holder in a calendar year; offsets do not count"),
-		Orders.limit("10000", "open listed orders of a trader, including its bidding orders at an outside exchange"),
-		Offers.limit("1000", "open bulk offers and block orders of a trader"),
-		Sessions.limit("500", "bidding sessions that a seller applied for and the exchange has not announced or scheduled"),
+		Prepared.Limit("2000", "prepared transactions of a party that wait for approval"),
+		Applications.Limit("1000", "undecided applications of a party: surrender, offset, carry-over and cancellation together"),
+		Pledges.Limit("1000", "pledges of a pledgor that are not released"),
+		Freezes.Limit("10000", "freezes of a court that are not fully lifted"),
+		Projects.Limit("500", "CCER projects of an owner that are neither registered nor ended"),
+		ProjectsYearly.Limit("1000", "CCER projects that an owner publishes in a calendar year, withdrawn ones included"),
+		Reports.Limit("2000", "monitoring reports of an owner that are neither registered nor ended"),
+		Comments.Limit("1000", "comments of a party whose comment period still runs; the CCER registry has no limit"),
+		CancellationsYearly.Limit("5000", "cancellations and retirements of CCER by a holder in a calendar year; offsets do not count"),
+		Orders.Limit("10000", "open listed orders of a trader, including its bidding orders at an outside exchange"),
+		Offers.Limit("1000", "open bulk offers and block orders of a trader"),
+		Sessions.Limit("500", "bidding sessions that a seller applied for and the exchange has not announced or scheduled"),
 	},
 	Records: []rule.Record{
 		{Range: rangePlaces, Name: "open things of a party", Key: "party kind", Value: "pairs of numbers: last day, count"},
@@ -59,7 +59,8 @@ var Subject = rule.Subject{
 
 func (k Kind) parameter() string { return "open." + string(k) }
 
-func (k Kind) limit(most, what string) *rule.Parameter {
+// Limit declares the kind's parameter. A module that has kinds of its own lists theirs in its Subject.
+func (k Kind) Limit(most, what string) *rule.Parameter {
 	return &rule.Parameter{
 		Name: k.parameter(), Default: most, Values: rule.UpTo(1_000_000), Since: since,
 		Means: "the most " + what, Source: rule.OperatorsChoice,

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/bulk"
+	"carbonledger/cli/internal/yearparts"
 	"carbonledger/tx"
 )
 
@@ -170,7 +171,7 @@ func split(operations []tx.Operation) (lists [][]tx.Operation) {
 		items[i].Operation = operations[i]
 	}
 	for _, group := range bulk.Transactions(items, bulk.MostRows) {
-		lists = append(lists, bulk.Operations(group))
+		lists = append(lists, yearparts.Split(bulk.Operations(group))...)
 	}
 	return lists
 }

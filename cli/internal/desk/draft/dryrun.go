@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"carbonledger/cli/internal/yearparts"
 	"carbonledger/node/api"
 	_ "carbonledger/state" // declares the rules
 	"carbonledger/state/rule"
@@ -20,6 +21,14 @@ func (s *Store) dryRun(ctx context.Context, d *Draft) error {
 		return nil
 	}
 	for i := range d.Parts {
+		if err := s.signDry(&d.Parts[i]); err != nil {
+			return err
+		}
+		// A dry run does not see what earlier parts compute, and would do their work again.
+		continues := i > 0 && yearparts.IsPart(d.Parts[i-1].Body.Operations)
+		if continues && yearparts.IsPart(d.Parts[i].Body.Operations) {
+			continue
+		}
 		no, err := s.check(ctx, &d.Parts[i])
 		switch {
 		case err != nil:
@@ -30,7 +39,7 @@ func (s *Store) dryRun(ctx context.Context, d *Draft) error {
 				d.State = Answered
 				return nil
 			}
-		case no == nil:
+		case no == nil, continues && no.Reason == tx.WorkLimit:
 		case lacksSigners(no):
 			d.Route = Circulate
 		default:
@@ -41,18 +50,22 @@ func (s *Store) dryRun(ctx context.Context, d *Draft) error {
 	return nil
 }
 
-func (s *Store) check(ctx context.Context, p *Part) (*tx.Rejection, error) {
-	if !p.signedBy(s.Key.Public()) {
-		var own tx.Transaction
-		raw, err := tx.NewDryRun(s.Domain, &p.Body, s.Key)
-		if err != nil {
-			return nil, &SignerError{err}
-		}
-		if err := own.Unmarshal(raw); err != nil {
-			return nil, err
-		}
-		p.dry = slices.Concat(p.dry, own.Signatures)
+// signDry adds this key's signature for a dry run.
+func (s *Store) signDry(p *Part) error {
+	if p.signedBy(s.Key.Public()) {
+		return nil
 	}
+	raw, err := tx.NewDryRun(s.Domain, &p.Body, s.Key)
+	if err != nil {
+		return &SignerError{err}
+	}
+	var own tx.Transaction
+	err = own.Unmarshal(raw)
+	p.dry = slices.Concat(p.dry, own.Signatures)
+	return err
+}
+
+func (s *Store) check(ctx context.Context, p *Part) (*tx.Rejection, error) {
 	raw, err := (&tx.Transaction{Body: p.signed.Body, Signatures: p.dry}).Marshal()
 	if err != nil {
 		return nil, err

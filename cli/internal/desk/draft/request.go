@@ -27,8 +27,9 @@ type requestPart struct {
 
 const (
 	requestFormat = "carbonledger-signature-request/1"
-	// MaxParts is how many transactions a file may hold.
-	MaxParts = 100
+	// MaxParts is how many transactions a file may hold. The largest verification has about 150 small ones.
+	MaxParts        = 300
+	maxRequestBytes = 200 * tx.MaxTransactionBytes
 )
 
 // Errors of Import.
@@ -79,7 +80,7 @@ func (s *Store) Import(ctx context.Context, content []byte, inspect Inspection) 
 }
 
 func (s *Store) readRequest(content []byte) ([]Part, error) {
-	if len(content) > 2*MaxParts*tx.MaxTransactionBytes {
+	if len(content) > maxRequestBytes {
 		return nil, errors.New("the file is too large")
 	}
 	r := request{Format: requestFormat, Transactions: []requestPart{{Signed: content}}}

@@ -64,8 +64,8 @@ func Open(c Config) (*Store, error) {
 }
 
 // New makes a draft of operations that party asks for, and tries it in a dry run. It names the orders and
-// applications that have no name.
-func (s *Store) New(ctx context.Context, party string, operations []tx.Operation, note any) (Draft, error) {
+// applications that have no name. before are transactions that compute in advance of the operations.
+func (s *Store) New(ctx context.Context, party string, operations []tx.Operation, note any, before ...[]tx.Operation) (Draft, error) {
 	if len(operations) == 0 {
 		return Draft{}, errors.New("a draft needs an operation")
 	}
@@ -75,11 +75,11 @@ func (s *Store) New(ctx context.Context, party string, operations []tx.Operation
 			*name = fmt.Sprintf("%s%s-%d", namePrefix, d.ID, i+1)
 		}
 	}
-	lists := split(operations)
+	lists := slices.Concat(before, split(operations))
 	if err := s.try(ctx, &d, party, lists); err != nil {
 		return d, err
 	}
-	if d.Route == Circulate && party == s.Party && preparable(operations) {
+	if d.Route == Circulate && party == s.Party && len(before) == 0 && preparable(operations) {
 		prepared := d
 		for i := range lists {
 			lists[i] = []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: lists[i]}}}}

@@ -1,0 +1,9 @@
+package operation
+
+// Preliminary returns the signing of transactions that precede a command's own and can be repeated without harm. They
+// get random references, are never prepared, and are waited for.
+func (s *Signing) Preliminary() *Signing {
+	p := *s
+	p.reference, p.prepare, p.wait = "", false, true
+	return &p
+}
