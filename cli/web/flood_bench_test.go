@@ -15,7 +15,7 @@ import (
 // BenchmarkFlooded measures the CPU time of every route without a key, and of the site's pages without their cache,
 // after each flood. The time is that of validator, site and client together.
 func BenchmarkFlooded(b *testing.B) {
-	paths := strings.Fields(`/v1/market/feed?once /v1/events?once /v1/events?once&after=12 /v1/market/offers?instrument=CEA23
+	paths := strings.Fields(`/v1/market/feed?once /v1/events?once /v1/market/offers?instrument=CEA23
 		/v1/ccer/files?late=true /v1/ccer/files?turn=public /v1/ccer/projects?registered=true
 		/ /trading /ccer /ccer/projects /disclosure /companies/e0 /data/voluntary.csv`)
 	fields := strings.NewReplacer("{year}", "2024", "{day}", "20240102", "{instrument}", "CEA22", "{project}", "1", "{report}", "0",

@@ -59,7 +59,7 @@ func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) (err erro
 			return s.endedOr(stream.Context(), err)
 		}
 	}
-	replay := newReplay(ctx, false)
+	replay := newReplay(ctx)
 	defer replay.settle()
 	var noted tx.Day
 	for next := in.From; to == 0 && in.Follow || next <= to; {

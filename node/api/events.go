@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -67,7 +66,7 @@ func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, b
 	ctx, release := who.untilExpiry(ctx)
 	defer release()
 	defer func() { err = who.expiredOr(err) }()
-	replay := newReplay(ctx, in.Once)
+	replay := newReplay(ctx)
 	defer replay.settle()
 	var noted tx.Day
 	for next, height := in.After, uint64(0); ; {
@@ -91,18 +90,13 @@ func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, b
 		height = max(height, newest)
 		from := next
 		for i := range events {
-			if replay.sent(events[i].Size()); next > in.After && replay.partDone() {
-				return moreEvents(next)
-			}
+			replay.sent(events[i].Size())
 			if err := send(&events[i]); err != nil {
 				return err
 			}
 			next = events[i].Number
 		}
 		if next = reached; next > from {
-			if len(events) == 0 && replay.partDone() {
-				return moreEvents(next)
-			}
 			continue
 		}
 		if in.Once {
@@ -335,10 +329,7 @@ func (e *eventWriter) write(text string) error {
 
 // end finishes the response with the stream's result, once nothing else writes to it.
 func (e *eventWriter) end(err error) {
-	if more, ok := errors.AsType[moreEvents](err); ok {
-		const format = "event: more\nid: %[1]d\ndata: {\"after\":\"%[1]d\",\"message\":%[2]q}\n\n"
-		_ = e.write(fmt.Sprintf(format, uint64(more), more.Error())) // fails only if the client is gone
-	} else if err != nil && !e.begun {
+	if err != nil && !e.begun {
 		failJSON(e.w, err)
 	}
 }

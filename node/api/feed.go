@@ -59,7 +59,7 @@ func (f *Feed) follow(asked context.Context, s *Server, after uint64, once bool,
 	defer s.streams.give(who, 1)
 	ctx, cancel := s.untilStop(asked)
 	defer cancel()
-	replay := newReplay(ctx, once)
+	replay := newReplay(ctx)
 	defer replay.settle()
 	for begun := false; ; begun = true {
 		counted, err := replay.nextChunk(ctx)
@@ -79,9 +79,6 @@ func (f *Feed) follow(asked context.Context, s *Server, after uint64, once bool,
 			return s.endedOr(asked, err)
 		}
 		for _, e := range *events {
-			if begun && replay.partDone() {
-				return moreEvents(after)
-			}
 			replay.sent(gogoproto.Size(e))
 			if err := send(e); err != nil {
 				return err

@@ -197,30 +197,30 @@ func overdrawn(wait time.Duration) error {
 // replay paces a stream, which is read and sent in chunks.
 type replay struct {
 	call *call
-	// sse is set for server-sent events. inParts ends the stream after the work of one page.
-	sse, inParts bool
-	// meter counts the current chunk, for which payer pays. before is the work of all earlier ones.
-	meter  *readwork.Meter
-	payer  holder
-	before readwork.Work
+	// sse is set for server-sent events.
+	sse bool
+	// meter counts the current chunk, for which payer pays.
+	meter *readwork.Meter
+	payer holder
 }
 
 // priceSend and priceSendSSE are writing one message to a stream.
 const priceSend, priceSendSSE = 4 * readwork.Unit, 15 * readwork.Unit
 
 // newReplay starts the count. The caller defers settle.
-func newReplay(ctx context.Context, once bool) *replay {
+func newReplay(ctx context.Context) *replay {
 	c := callOf(ctx)
 	_, sse := grpc.ServerTransportStreamFromContext(ctx).(*heard)
-	return &replay{call: c, sse: sse, inParts: sse && once && !c.known}
+	return &replay{call: c, sse: sse}
 }
 
 // nextChunk waits for the caller's allowance, and returns the context in which to read. A stream that has begun is
 // slowed down, but never refused.
 func (r *replay) nextChunk(ctx context.Context) (_ context.Context, err error) {
+	first := r.meter == nil
 	r.settle()
 	payer, wait := r.call.payer()
-	if r.before == 0 {
+	if first {
 		err = overdrawn(wait)
 	}
 	if err == nil && wait > 0 {
@@ -242,15 +242,4 @@ func (r *replay) sent(bytes int) {
 // settle charges the current chunk.
 func (r *replay) settle() {
 	r.call.charge(r.payer, r.meter)
-	r.before, r.meter = r.before+r.meter.Used(), nil
-}
-
-// partDone reports whether a stream in parts must end with moreEvents.
-func (r *replay) partDone() bool { return r.inParts && r.before+r.meter.Used() >= readwork.PublicPage }
-
-// moreEvents ends a part of a stream. It is the number behind which the next part begins.
-type moreEvents uint64
-
-func (m moreEvents) Error() string {
-	return fmt.Sprintf("this answer is incomplete: ask again with after=%d", uint64(m))
 }
