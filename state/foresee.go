@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"sync"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,7 +18,7 @@ type Foreseen struct {
 	// Refused says why it would leave no record (see the frame, 1 and 3): a newer protocol version, another
 	// chain, a party or key that does not exist, a key that may not act for it.
 	// What comes before it in a block may change that, if it opens an account or
-	// adds a key.
+	// adds a key. It is also set if verifying the transaction would take a block beyond its limit of work.
 	Refused *tx.Rejection
 	// The rest is set if First is not. Quota is as in Sighted, and Verification the work of decoding and signatures.
 	Quota, Verification int64
@@ -89,8 +90,11 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 			}
 			refused := admit(x, all[i])
 			if foreseen[i] = (Foreseen{Refused: refused}); first == nil {
-				f, body := &foreseen[i], all[i].Body()
-				f.Quota, f.Verification, f.Protects = quota(x, body.Party), verificationWork(all[i]).Units(), protection(x, body.Operations)
+				f, body, work := &foreseen[i], all[i].Body(), verificationWork(all[i])
+				if refused == nil && x.Version >= WorkLimitsSince && work > meter.PerTransaction {
+					f.Refused = tooManySignatures(work)
+				}
+				f.Quota, f.Verification, f.Protects = quota(x, body.Party), work.Units(), protection(x, body.Operations)
 				continue
 			}
 			r := &tx.Receipt{

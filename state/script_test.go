@@ -393,7 +393,6 @@ var elsewhere = map[tx.Reason]string{
 	tx.UnsafeValidatorChange: "test/cluster: the leader refuses with it before any block",
 	tx.WorkLimit:             "work_test.go",
 	tx.BlockFull:             "work_test.go",
-	tx.QuotaUsedUp:           "test/cluster: the leader answers with it before any block",
 	tx.TooManyKeys:           "showTooManyKeys: 65 keys are no readable test data",
 	tx.PreparedTooLarge:      "showPreparedTooLarge: 50,001 bytes are no readable test data",
 }

@@ -22,6 +22,9 @@ const (
 	priceTransaction     meter.Work = 20_000
 	priceTransactionByte meter.Work = 15
 	priceSignatureSM2    meter.Work = 150_000
+	// Each of the transaction's own signatures hashes its whole body.
+	priceSignedByte    meter.Work = 3
+	priceSignedByteSM2 meter.Work = 8
 )
 
 // verificationWork is the work of decoding a transaction and verifying its signatures.
@@ -30,7 +33,15 @@ func verificationWork(v tx.Verified) meter.Work {
 		return 0
 	}
 	ed25519, sm2 := v.Signatures()
-	return priceTransaction + priceTransactionByte*meter.Work(len(v.Raw())) +
+	perByte := priceTransactionByte
+	for _, key := range v.Signers() {
+		if key.Scheme == tx.SM2 {
+			perByte += priceSignedByteSM2
+		} else {
+			perByte += priceSignedByte
+		}
+	}
+	return priceTransaction + perByte*meter.Work(len(v.Raw())) +
 		meter.Signature*meter.Work(ed25519) + priceSignatureSM2*meter.Work(sm2)
 }
 
@@ -80,12 +91,21 @@ func workLimit(x *rule.Tx, verification meter.Work) *tx.Rejection {
 	all := x.Verified.Body().Operations
 	needed := verification + (x.Meter.Used()-verification)*meter.Work(len(all))/meter.Work(x.Op+1)
 	subject := fmt.Sprintf("the first %d of %d operations fit", x.Op, len(all))
-	if len(all) == 1 {
-		subject = rule.For(&all[0]).Operation + " alone"
+	switch {
+	case verification > meter.PerTransaction:
+		return tooManySignatures(verification)
+	case x.Op == 0 && all[0].GetApprove() != nil:
+		subject = "withdraw the prepared transaction, and prepare fewer operations at once"
+	case x.Op == 0:
+		subject = "the " + rule.For(&all[0]).Operation + " alone does not fit"
 	}
 	n := rule.Counted(tx.WorkLimit, subject, MaxTransactionWork, needed.Units())
 	n.Operation = uint32(x.Op)
 	return n
+}
+
+func tooManySignatures(verification meter.Work) *tx.Rejection {
+	return rule.Counted(tx.WorkLimit, "its signatures and key proofs alone do not fit", MaxTransactionWork, verification.Units())
 }
 
 // A receipt's Work and Stored stay out of the log, whose entries earlier clients must be able to verify. Each

@@ -241,10 +241,9 @@ const (
 	BadNewSlot       Reason = 261
 	ExtensionTooLong Reason = 262
 
-	// Work. BlockFull and QuotaUsedUp leave no record: the same transaction can be submitted again.
-	WorkLimit   Reason = 263
-	BlockFull   Reason = 264
-	QuotaUsedUp Reason = 265
+	// Work. BlockFull leaves no record: the same transaction can be submitted again.
+	WorkLimit Reason = 263
+	BlockFull Reason = 264
 
 	// Formulas and the values that they read.
 	BadFormula    Reason = 280
@@ -459,10 +458,6 @@ var reasons = map[Reason][5]string{
 		"交易所需的工作量超过上限，请拆分为多笔交易，每笔使用新的业务编号", "", "the limit is {have} units of work, it needs about {want} or more",
 	},
 	BlockFull: {"BLOCK_FULL", "the block reached its limit of work: submit the same transaction again", "区块的工作量已达上限，请重新提交同一笔交易"},
-	QuotaUsedUp: {
-		"QUOTA_USED_UP", "earlier transactions used up the party's hourly quota: submit the same transaction again later",
-		"此前的交易已用尽该方每小时的额度，请稍后重新提交同一笔交易", "", "there is room again in {want} seconds",
-	},
 
 	BadFormula:    {"BAD_FORMULA", "a formula does not parse or uses an undeclared name, or the published set is incomplete", "公式无法解析或使用了未声明的名称，或所发布内容不完整"},
 	FormulaFailed: {"FORMULA_FAILED", "a formula cannot be computed from these values", "无法根据这些数值计算公式"},

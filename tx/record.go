@@ -83,7 +83,7 @@ func (r *Receipt) formed() bool {
 		}
 	case Malformed, TooLarge, UnknownOperation, BadSignature, WrongChain, BadReference, NoOperations, NoSignature, BadProof, BadSalt,
 		OperationNotInVersion, UnknownParty, NotSignedByParty, ReferenceReused, KeyNotValid, LedgerTimeBehind,
-		BlockFull, QuotaUsedUp: // which leave no record
+		BlockFull: // which leave no record
 		return false
 	case Expired:
 		if r.Have == 0 || r.Have >= r.Want || r.Want != int64(r.Time) {

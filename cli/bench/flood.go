@@ -103,19 +103,19 @@ func (n *caseNetwork) submit(sign func() ([]byte, error)) ([]tx.Receipt, error) 
 }
 
 // flood builds a case on a network of its own, and measures deposits while the case's sender floods it.
-func flood(ctx context.Context, dir string, o *options, c *worstcase.Case) (r floodResult, err error) {
+func flood(ctx context.Context, dir string, o *options, c measuredCase) (r floodResult, err error) {
 	if dir, err = os.MkdirTemp(dir, "flood-"); err != nil {
 		return r, fmt.Errorf("make a directory for the network: %w", err)
 	}
 	n := &caseNetwork{ctx: ctx, dir: dir, nodes: o.Nodes}
 	builder := &worstcase.Builder{Dir: dir, Network: n}
 	defer func() { err = errors.Join(err, builder.Close(), n.close()) }()
-	trial, err := builder.Build(c)
+	trial, err := builder.Build(c.Case)
 	if err != nil {
 		return r, err
 	}
 	defer func() { err = errors.Join(err, trial.Close()) }()
-	signer, err := trial.Flood()
+	signer, err := trial.Flood(c.Operations)
 	if err != nil {
 		return r, err
 	}

@@ -38,6 +38,11 @@ type blockResult struct {
 	MicrosPerUnit float64 `json:"cpu_us_per_unit"`
 }
 
+type measuredCase struct {
+	*worstcase.Case
+	worstcase.Cost
+}
+
 func blockOf(c *worstcase.Case, cost worstcase.BlockCost) blockResult {
 	return blockResult{Case: c.Name, Work: cost.Work, CPU: cost.CPU.Seconds() * 1000, MicrosPerUnit: cost.MicrosPerUnit()}
 }
@@ -98,10 +103,10 @@ func runWork(ctx context.Context, cmd *cobra.Command, o *options, pattern string
 
 // measureBlocks measures each case in this process, and returns each role's slowest that can flood a network.
 func (r *workResult) measureBlocks(ctx context.Context, cmd *cobra.Command, dir string, cases []*worstcase.Case,
-) (worst map[tx.Role]*worstcase.Case, err error) {
+) (worst map[tx.Role]measuredCase, err error) {
 	builder := &worstcase.Builder{Dir: dir}
 	defer func() { err = errors.Join(err, builder.Close()) }()
-	worst, slowest := map[tx.Role]*worstcase.Case{}, map[tx.Role]float64{}
+	worst = map[tx.Role]measuredCase{}
 	for _, c := range cases {
 		trial, err := builder.Build(c)
 		if err != nil {
@@ -114,8 +119,8 @@ func (r *workResult) measureBlocks(ctx context.Context, cmd *cobra.Command, dir 
 		b := blockOf(c, cost.BlockCost)
 		b.Operations, b.Stored = cost.Operations, cost.Stored
 		say(cmd, "%s: %d units in %.0f ms", c.Name, b.Work, b.CPU)
-		if r.Blocks = append(r.Blocks, b); cost.Floods && b.CPU > slowest[cost.Role] {
-			worst[cost.Role], slowest[cost.Role] = c, b.CPU
+		if r.Blocks = append(r.Blocks, b); cost.Floods && cost.CPU > worst[cost.Role].CPU {
+			worst[cost.Role] = measuredCase{c, cost}
 		}
 		if timed := blockOf(c, cost.Timed); timed.Work > 0 {
 			timed.TimeDriven = true

@@ -24,9 +24,10 @@ type Flood struct {
 
 const otherBank, otherFirm = "other-bank", "other-firm"
 
-// Flood opens the accounts of the other bank and its customer.
-func (t *Trial) Flood() (_ *Flood, err error) {
+// Flood opens the accounts of the other bank and its customer. operations is that of the case's Cost.
+func (t *Trial) Flood(operations int) (_ *Flood, err error) {
 	defer catch(&err)
+	t.all = t.all[:operations]
 	t.Do("ministry", t.Account(otherBank, tx.SettlementBank))
 	t.Do("registry", t.Account(otherFirm, tx.KeyEmittingEntity))
 	return &Flood{trial: t}, nil

@@ -176,7 +176,7 @@ export async function transaction(raw, genesis) {
 }
 
 // Entries (4).
-const neverRecorded = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 20, 23, 25, 28, 29, 259, 264, 265]);
+const neverRecorded = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 20, 23, 25, 28, 29, 259, 264]);
 export function shape(raw, index) {
   form(raw.length <= 65535, 'an entry of more than 65,535 bytes');
   const e = decode('OutcomeRecord', raw), { height, head, receipt: r } = e, root = e.state_root;

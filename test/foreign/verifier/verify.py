@@ -74,7 +74,7 @@ def shape(raw, index):  # (4), what needs no genesis document
         need(r["index"] == index and r["height"] == height and (r["position"] == 0) == (head is not None), "the receipt is of another place")
         need(not r["first_id"] and len(r["id"]) == 32 and shows(r["subject"], 403), "a receipt without form")
         need(not r["work"] and not r["stored"], "a receipt with work, which the log does not have")
-        need(r["reason"] not in (*range(1, 9), 10, 11, 20, 23, 25, 28, 29, 259, 264, 265), f"a record with reason {r['reason']}")
+        need(r["reason"] not in (*range(1, 9), 10, 11, 20, 23, 25, 28, 29, 259, 264), f"a record with reason {r['reason']}")
         need(r["reason"] or not any(r[n] for n in ("operation", "subject", "have", "want")), "accepted, but refused")
     need(r or not e["carried_out"], "carried out by no transaction")
     work = e["work"]
