@@ -153,7 +153,9 @@ func (p *pool) fail(b *proposal, err error) {
 
 // land takes a block out of flight.
 func (p *pool) land(b *proposal, err error) {
-	p.inFlight[b.class] -= b.work
+	if p.inFlight[b.class] -= b.work; b.class == heavy {
+		p.next = light // what arrived meanwhile must not wait for a second heavy block
+	}
 	for _, at := range b.positions {
 		r := at.request
 		if r.block == nil {

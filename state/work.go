@@ -92,10 +92,14 @@ func workLimit(x *rule.Tx, verification meter.Work) *tx.Rejection {
 	needed := verification + (x.Meter.Used()-verification)*meter.Work(len(all))/meter.Work(x.Op+1)
 	subject := fmt.Sprintf("the first %d of %d operations fit", x.Op, len(all))
 	switch {
+	case x.Version < WorkLimitsSince:
+		subject = "only the dry run is cut off: this protocol version does not limit the transaction"
 	case verification > meter.PerTransaction:
 		return tooManySignatures(verification)
 	case x.Op == 0 && all[0].GetApprove() != nil:
 		subject = "withdraw the prepared transaction, and prepare fewer operations at once"
+	case x.Op == 0 && (all[0].GetFileReport() != nil || all[0].GetSubmitVerification() != nil):
+		subject = "compute it in parts first, with the command emission compute"
 	case x.Op == 0:
 		subject = "the " + rule.For(&all[0]).Operation + " alone does not fit"
 	}

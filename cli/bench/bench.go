@@ -135,7 +135,7 @@ whether it was met; a missed goal does not change the exit code.
 --work measures the most expensive input of every operation: the CPU time of its
 block, and of one unit of work. Then each role floods a network with its worst input
 for --seconds, with no quota to stop it, while another party makes 40 deposits a
-second. Only --nodes, --seconds and --cases apply. It takes about ten minutes.`,
+second. Only --nodes, --seconds and --cases apply. It takes about seven minutes.`,
 		Example: `  carbonledger bench --nodes 3 --seconds 10
   carbonledger bench --clients 1 --in-flight 256 --per-request 1
   carbonledger bench --streams 64 --in-flight 2048 --per-request 1

@@ -52,16 +52,13 @@ func (r *workResult) goals() []goal {
 	for _, f := range r.Floods {
 		p99 = max(p99, f.DepositP99)
 	}
-	var rates []float64
+	var rates []float64 // of operations
 	for _, b := range r.Blocks {
-		if longest = max(longest, b.CPU); b.Work >= worstcase.LeastWork {
+		if longest = max(longest, b.CPU); !b.TimeDriven {
 			rates = append(rates, b.MicrosPerUnit)
 		}
 	}
-	goals := []goal{atMost("longest_block_cpu_ms", longest, 100)}
-	if len(rates) > 0 {
-		goals = append(goals, atMost("cpu_per_unit_spread", slices.Max(rates)/slices.Min(rates), 10))
-	}
+	goals := []goal{atMost("longest_block_cpu_ms", longest, 100), atMost("cpu_per_unit_spread", slices.Max(rates)/slices.Min(rates), 10)}
 	if len(r.Floods) > 0 {
 		goals = append(goals, atMost("deposit_p99_ms", p99, 500))
 	}

@@ -8,10 +8,12 @@ const (
 	// priceAccount is the look-up of an account or key, which is usually cached.
 	priceAccount meter.Work = 1_000
 
-	priceAccess      meter.Work = 150
-	priceRead        meter.Work = 4_000
-	priceWrite       meter.Work = 3_000
-	priceWrittenByte meter.Work = 10
+	priceAccess meter.Work = 150
+	priceRead   meter.Work = 4_000
+	priceWrite  meter.Work = 3_000
+	// Every write encodes its bytes. Only those that the transaction leaves are also hashed and committed.
+	priceEncodedByte   meter.Work = 4
+	priceCommittedByte meter.Work = 6
 	// priceVersion is added for a record whose past is kept, priceStatement for one that enters its owner's statement.
 	priceVersion   meter.Work = 4_000
 	priceStatement meter.Work = 10_000
@@ -35,13 +37,14 @@ func (o *Overlay) chargeWrite(c *Cell, value []byte) {
 	if owners[c.Key[0]].any {
 		once, copies = once+priceStatement, copies+1
 	}
-	work, before := priceAccess+priceWrittenByte*meter.Work(len(value)), recordBytes(c.Key, c.Value)
+	work, committed := priceAccess+priceEncodedByte*meter.Work(len(value)), max(0, len(value)-len(c.Value))
+	before := recordBytes(c.Key, c.Value)
 	o.Meter.Stored += (1 + copies) * (recordBytes(c.Key, value) - before)
 	if c.writtenIn != o.Meter.Round {
-		c.writtenIn, work = o.Meter.Round, work+once
+		c.writtenIn, work, committed = o.Meter.Round, work+once, len(value)
 		o.Meter.Stored += copies * before
 	}
-	o.Meter.Add(work)
+	o.Meter.Add(work + priceCommittedByte*meter.Work(committed))
 }
 
 func recordBytes(key string, value []byte) int64 {

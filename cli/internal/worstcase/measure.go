@@ -32,9 +32,9 @@ type Cost struct {
 	Floods bool
 }
 
-// LeastWork is the work from which the fixed cost of a block does not distort its CPU time for a unit. Measure fills a
+// leastWork is the work from which the fixed cost of a block does not distort its CPU time for a unit. Measure fills a
 // smaller block with refused copies of its transaction.
-const LeastWork = 5_000
+const leastWork = 5_000
 
 // rounds is how often a measurement is repeated for its median.
 const rounds = 3
@@ -57,8 +57,9 @@ func (t *Trial) Measure() (c Cost, err error) {
 		return err
 	})
 	var raws [][]byte
-	if r.Work < LeastWork && !t.Alone {
-		for range 4 * LeastWork / r.Work {
+	if r.Work < leastWork && !t.Alone {
+		size := int64(len(t.sign(t.By, t.repeatable())))
+		for range min(4*leastWork/r.Work, tx.MaxBlockBytes*3/4/size) {
 			raws = append(raws, t.sign(t.By, t.repeatable()))
 		}
 	}
