@@ -21,8 +21,12 @@ import (
 )
 
 func proven(t *testing.T, s *clitest.Solo, party string) string {
+	return provenIn(t, s, party, tx.Ed25519)
+}
+
+func provenIn(t *testing.T, s *clitest.Solo, party string, scheme tx.KeyScheme) string {
 	t.Helper()
-	key, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
+	key, err := tx.GenerateKey(scheme, rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,6 +136,23 @@ func TestLongTableIsPreparedInParts(t *testing.T) {
 			"--party", "registry", "--key", localnet.PartyKeyPath(s.Dir, "registry-2"))
 	}
 	runTable(t, s, "registry", file, open[:len(open)-1], exit.Done, "400 of 400 opened, 400 of them before")
+}
+
+// These accounts fit one transaction by size, but their SM2 key proofs are too much work.
+func TestTableIsSplitByWork(t *testing.T) {
+	s, list := clitest.NewSolo(t), "uscc,name,proven\n"
+	for i := range 40 {
+		list += fmt.Sprintf("%s,F%d,", tx.PracticeUSCC(100+i), i)
+		for range 8 {
+			list += " " + provenIn(t, s, tx.PracticeUSCC(100+i), tx.SM2)
+		}
+		list += "\n"
+	}
+	open := strings.Fields("account open --role entity --region region")
+	runTable(t, s, "registry", clitest.TextFile(t, list), open, exit.Done, "40 of 40 opened")
+	if booked := s.Ledger.Head().Transactions; booked != 2 {
+		t.Errorf("%d transactions", booked)
+	}
 }
 
 func TestComplianceTables(t *testing.T) {

@@ -314,7 +314,7 @@ func (c *Client) each(ctx context.Context, rounds int, f func(context.Context, *
 			if !elsewhere(err) || ctx.Err() != nil {
 				return last
 			}
-			again := retryOf(err)
+			again := RetryAfter(err)
 			if again > patience {
 				return last // a party has used up its quota, which is the same at every node
 			}

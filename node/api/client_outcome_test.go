@@ -119,7 +119,7 @@ func TestGatheredRequestsUseTheRestOfAQuota(t *testing.T) {
 		answered++
 		return nil
 	})
-	if answered != 3 || retryOf(err) != time.Hour {
+	if answered != 3 || RetryAfter(err) != time.Hour {
 		t.Errorf("%d requests were answered, then: %v", answered, err)
 	}
 }

@@ -250,8 +250,8 @@ func IsNotFound(err error) bool {
 // same one unsigned may have an answer.
 func NotSigned(err error) bool { return status.Code(err) == codes.Unauthenticated }
 
-// retryOf is when a node said that asking it again may help, 0 where it did not.
-func retryOf(err error) time.Duration {
+// RetryAfter is when a node said that asking it again may help, 0 where it did not.
+func RetryAfter(err error) time.Duration {
 	for _, d := range status.Convert(err).Details() {
 		if r, ok := d.(*errdetails.RetryInfo); ok {
 			return max(0, r.RetryDelay.AsDuration())

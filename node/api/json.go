@@ -285,7 +285,7 @@ func failJSON(w http.ResponseWriter, err error) { httpError(err).Write(w) }
 
 func httpError(err error) *connectwire.Error {
 	s := status.Convert(err)
-	e := &connectwire.Error{Code: connectwire.Code(s.Code()), Message: s.Message(), RetryAfter: retryOf(err)}
+	e := &connectwire.Error{Code: connectwire.Code(s.Code()), Message: s.Message(), RetryAfter: RetryAfter(err)}
 	for _, d := range s.Proto().GetDetails() {
 		e.Details = append(e.Details, connectwire.Detail{Type: string(d.MessageName()), Value: d.Value})
 	}

@@ -70,7 +70,7 @@ func TestReadAllowance(t *testing.T) {
 	small, large := depositsDryRun(t, b.solo, 1), depositsDryRun(t, b.solo, 2000)
 	wantRefusal := func(what string, err error) {
 		t.Helper()
-		if infoOf(err).GetReason() != reasonOverloaded || retryOf(err) < time.Minute {
+		if infoOf(err).GetReason() != reasonOverloaded || RetryAfter(err) < time.Minute {
 			t.Errorf("%s beyond the allowance: %v", what, err)
 		}
 	}

@@ -93,6 +93,10 @@ func Start(c Config) (*Desk, error) {
 	d.drafts, err = draft.Open(draft.Config{
 		Ledger: client, Domain: c.Founding.Hash, ChainID: c.Founding.ChainID, Party: c.Client.Party, Key: *c.Client.Key,
 		Dir: c.PendingDir, Timeout: c.Timeout,
+		Version: func(ctx context.Context) (uint32, error) {
+			status, err := client.Status(ctx, &api.StatusRequest{})
+			return status.GetHead().ProtocolVersion, err
+		},
 	})
 	if err == nil {
 		d.listener, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", c.Port))

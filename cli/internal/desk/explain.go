@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+	"time"
 
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/desk/draft"
@@ -69,6 +70,10 @@ func (v *visit) explainError(err error) (int, *page.Message) {
 	case api.IsNotFound(err):
 		return say(http.StatusNotFound, v.T("账本中没有这条记录", "The ledger has no such record"),
 			v.T("请核对所填内容。", "Check what you entered."))
+	case api.RetryAfter(err) > time.Second:
+		return say(http.StatusTooManyRequests, v.T("本单位的额度暂时用完", "Your institution has used up its quota for now"),
+			v.T("请在%v分钟后重试。撤单和撤销密钥不受影响。",
+				"Try again in %v min. You can still withdraw orders and revoke keys.", int(api.RetryAfter(err).Minutes())+1))
 	case api.IsUnavailable(err):
 		return say(http.StatusServiceUnavailable, v.T("暂时无法连接账本", "The ledger cannot be reached"),
 			v.T("请检查网络连接，稍后重试。", "Check your network connection, and try again in a moment."))
@@ -123,6 +128,8 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 		}
 	case tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid:
 		say("请联系本单位的密钥管理员。", "Ask whoever manages your institution's keys.")
+	case tx.WorkLimit:
+		say("请返回修改，分几次提交。", "Go back, and send fewer items at a time.")
 	case tx.SamePerson:
 		say("须由另一名同事用其本人的工作台办理。", "A colleague must do this, at their own desk.")
 	case tx.InsufficientMoney:
@@ -147,6 +154,8 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 
 // chineseNumbers translates the sentences of tx.Reason.Numbers.
 var chineseNumbers = map[string]string{
+	"the limit is {have} units of work, it needs about {want} or more": "工作量上限为{have}，约需{want}或更多",
+
 	"there were {have}, asked for {want}: short by {more}":    "可用{have}，需要{want}，还差{more}",
 	"at most {have}, asked for {want}: {more} too much":       "上限为{have}，本次为{want}，超出{more}",
 	"at least {have}, asked for {want}: {less} too little":    "下限为{have}，本次为{want}，还差{less}",

@@ -8,7 +8,7 @@ import (
 
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/node/api"
-	_ "carbonledger/state" // declares the rules
+	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -80,6 +80,11 @@ func (s *Store) check(ctx context.Context, p *Part) (*tx.Rejection, error) {
 	}
 	if r := &out.Receipt; r.Index > 0 && r.Height <= out.Height && bytes.Equal(r.Id, p.ID[:]) {
 		p.Receipt = r // somebody has submitted this file already
+	}
+	if out.Receipt.Reason == tx.WorkLimit { // earlier protocol versions cut off only the dry run
+		if version, err := s.Version(ctx); err != nil || version < state.WorkLimitsSince {
+			return nil, err
+		}
 	}
 	return out.Receipt.Rejection(), nil
 }

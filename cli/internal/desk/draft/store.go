@@ -25,6 +25,8 @@ type Config struct {
 	ChainID string
 	Party   string
 	Key     tx.PrivateKey
+	// Version returns the ledger's protocol version.
+	Version func(context.Context) (uint32, error)
 	// Dir keeps signed transactions until their receipts arrive. Without it, nothing can be sent.
 	Dir string
 	// Timeout bounds each request to the ledger.
