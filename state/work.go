@@ -99,7 +99,7 @@ func workLimit(x *rule.Tx, verification meter.Work) *tx.Rejection {
 	case x.Op == 0 && all[0].GetApprove() != nil:
 		subject = "withdraw the prepared transaction, and prepare fewer operations at once"
 	case x.Op == 0 && (all[0].GetFileReport() != nil || all[0].GetSubmitVerification() != nil):
-		subject = "compute it in parts first, with the command emission compute"
+		subject = "run emission compute, and then sign this again"
 	case x.Op == 0:
 		subject = "the " + rule.For(&all[0]).Operation + " alone does not fit"
 	}

@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/terminal"
 	"carbonledger/node/api"
+	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
 
@@ -31,6 +32,12 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 		return err
 	}
 	r := &out.Receipt
+	if r.Reason == tx.WorkLimit {
+		if status, err := c.Status(ctx, &api.StatusRequest{}); err == nil && status.Head.ProtocolVersion < state.WorkLimitsSince {
+			return fmt.Errorf("the dry run found no fault before it was cut off at %d units of work: protocol version %d does not "+
+				"limit the transaction itself, so send it without --dry-run", state.MaxTransactionWork, status.Head.ProtocolVersion)
+		}
+	}
 	if s.Flags.JSON {
 		rec := outcome.Record(r)
 		rec.Add("dry_run", true)

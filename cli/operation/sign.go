@@ -327,7 +327,9 @@ func (s *Signing) send(cmd *cobra.Command, f *tx.Founding, reader tx.PrivateKey,
 		} else {
 			err = s.submit(ctx, cmd, c, &all[i])
 		}
-		if err != nil {
+		if err != nil && i > 0 && !s.dryRun {
+			return fmt.Errorf("%d of %d transactions were booked; for the next one: %w", i, len(all), err)
+		} else if err != nil {
 			return err
 		}
 		s.accepted++

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
@@ -27,7 +28,7 @@ import (
 const (
 	// A request has at most so many transactions and bytes.
 	batchTransactions = 256
-	batchBytes        = 256 << 10 // a request must fit its sender's quota
+	batchBytes        = 2 << 20
 	FileSuffix        = ".tx"
 )
 
@@ -272,15 +273,20 @@ func (r *sending) all(ctx context.Context, all []signed) error {
 		}
 		rest = append(rest, all[i])
 	}
-	for len(rest) > 0 {
-		n := batchOf(rest)
+	for most := batchTransactions; len(rest) > 0; {
+		n := min(batchOf(rest), most)
 		doubtful := r.sentBefore(rest)
 		if err := r.batch(ctx, rest[:n]); err != nil {
-			if doubtful || errors.Is(err, api.ErrUnknownOutcome) {
-				return r.unknown(err, rest)
-			}
-			if r.journal != nil {
+			unknown := errors.Is(err, api.ErrUnknownOutcome)
+			if r.journal != nil && !doubtful && !unknown {
 				err = errors.Join(err, r.journal.withdraw(rest[:n]))
+			}
+			if !unknown && n > 1 && api.RetryAfter(err) > time.Second { // the quota may have room for fewer
+				most = n / 2
+				continue
+			}
+			if doubtful || unknown {
+				return r.unknown(err, rest)
 			}
 			if done := r.accepted + r.refused; done > 0 {
 				err = fmt.Errorf("%d of %d have receipts, the others were not booked: %w", done, len(all), err)

@@ -144,7 +144,7 @@ func TestTableIsSplitByWork(t *testing.T) {
 	for i := range 40 {
 		list += fmt.Sprintf("%s,F%d,", tx.PracticeUSCC(100+i), i)
 		for range 8 {
-			list += " " + provenIn(t, s, tx.PracticeUSCC(100+i), tx.SM2)
+			list += ";" + provenIn(t, s, tx.PracticeUSCC(100+i), tx.SM2)
 		}
 		list += "\n"
 	}

@@ -72,7 +72,7 @@ func (s service) GetSettlement(ctx context.Context, in *GetSettlementRequest) (*
 	return look(ctx, s.Server, in.MinHeight, func(v View, h uint64) (*GetSettlementResponse, error) {
 		x, ok, err := v.Settlement(in.Day)
 		if err == nil && !ok {
-			err = notFound(h, "no trading day %s was closed here", in.Day)
+			err = notFound(h, "no trading day %s was closed here, or its settlement is still running", in.Day)
 		}
 		return &GetSettlementResponse{Height: h, Settlement: x}, err
 	})

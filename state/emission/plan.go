@@ -104,7 +104,7 @@ func (p *planner) planReport() {
 }
 
 func (p *planner) planVerification(report *tx.EmissionReport, v *tx.SubmitVerification) *edition.Refusal {
-	if report == nil {
+	if report == nil || len(v.Corrections) > maxCorrections {
 		return nil // the ledger refuses before it computes
 	}
 	p.x.Meter.Reset()
