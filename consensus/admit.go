@@ -297,6 +297,8 @@ func (n *Node) submitEntered(ctx context.Context, e *entering) ([]tx.Receipt, er
 	if later, ok := err.(*Later); ok && len(fresh) > 0 {
 		later.executed = at[len(fresh)]
 		return nil, partlyExecuted{later}
+	} else if refused, ok := err.(*Refused); ok {
+		return nil, &Refused{at[refused.Transaction], refused.Rejection}
 	} else if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,8 @@ const (
 	// unmeasuredWork is assumed for a kind of operation that this leader has not seen accepted. It also caps the average
 	// of a kind, so that one party's costly operations cannot make those of others look costly.
 	unmeasuredWork = 500
-	// costlyWork is the work of one operation from which it is remembered for its party.
+	// costlyWork is the work of one operation from which it is remembered for its party. Those of a heavy
+	// transaction always are.
 	costlyWork = 200
 	// halfLife is how fast a costly operation is forgotten.
 	halfLife = time.Minute
@@ -71,7 +72,7 @@ func (e *estimator) learn(it *item, r *tx.Receipt) {
 	}
 	kinds(ran, func(kind reflect.Type, _ int64) {
 		each := (r.Work - it.verification) / int64(len(ran))
-		if key := (partyKind{it.payer, kind}); each >= costlyWork {
+		if key := (partyKind{it.payer, kind}); each >= costlyWork || r.Work > turnWork {
 			e.costly[key] = max(e.costly[key], each)
 		}
 		if r.Reason == tx.Accepted { // a refusal may have come before the expensive part
@@ -87,6 +88,6 @@ func (e *estimator) age() {
 		for key := range e.costly {
 			e.costly[key] >>= halvings
 		}
-		maps.DeleteFunc(e.costly, func(_ partyKind, work int64) bool { return work < costlyWork })
+		maps.DeleteFunc(e.costly, func(_ partyKind, work int64) bool { return work <= 0 })
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"carbonledger/internal/protection"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -17,7 +18,7 @@ type item struct {
 	payer     string
 	newSender bool
 	account   account
-	protects  state.Protection
+	protects  protection.Kind
 	// verification is the work of its signatures, and least a lower bound for the estimate of all its work.
 	verification, least int64
 }
@@ -26,7 +27,7 @@ func (it *item) size() int64 { return int64(len(it.raw)) }
 
 // protective reports whether transactions only reduce risk.
 func protective(items []item) bool {
-	return !slices.ContainsFunc(items, func(it item) bool { return it.protects == state.ProtectsNothing })
+	return !slices.ContainsFunc(items, func(it item) bool { return it.protects == protection.None })
 }
 
 func bytesOf(items []item) (size int) {
@@ -85,7 +86,7 @@ func newPool(most int, q *quotas) *pool {
 	return &pool{most: most, quotas: q, waiting: map[lane]*queue{}, estimator: newEstimator(), arrived: make(chan struct{}, 1)}
 }
 
-// add queues a request in the lane of its first payer, and takes over its reservation. It fails with ErrOverloaded
+// add queues a request in the shortest lane of its payers, and takes over its reservation. It fails with ErrOverloaded
 // when too much waits, although each lane always has a little room, and with the reason of shut when this node does not
 // lead.
 func (p *pool) add(items []item) (*request, error) {
@@ -93,6 +94,12 @@ func (p *pool) add(items []item) (*request, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	q, known := p.waiting[l]
+	for i := 1; known && i < len(items); i++ {
+		other := lane{items[i].payer, l.protective}
+		if o, ok := p.waiting[other]; !ok || o.bytes < q.bytes {
+			l, q, known = other, o, ok
+		}
+	}
 	if !known {
 		q = &queue{lane: l}
 	}

@@ -1,14 +1,13 @@
 package consensus
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"sync"
 	"time"
 
 	"carbonledger/internal/allowance"
-	"carbonledger/state"
+	"carbonledger/internal/protection"
 	"carbonledger/tx"
 )
 
@@ -58,6 +57,8 @@ const (
 	// The hourly allowances for transactions that only reduce risk. That for trading is a party's, and grows with its
 	// quota. That for keys is each signing key's, so that a thief cannot use up what revokes the stolen key.
 	tradingAllowance, keyAllowance = 1 << 20, 16 << 10
+	// trialWork bounds the free dry run of a request for an allowance.
+	trialWork = 3_000
 )
 
 // account is the quota or allowance that pays for a transaction.
@@ -66,10 +67,10 @@ type account struct {
 	perHour int64
 }
 
-// bucket belongs to a party, or for state.ProtectsKeys to a key.
+// bucket belongs to a party, or for protection.Keys to a key.
 type bucket struct {
 	holder   string
-	protects state.Protection
+	protects protection.Kind
 }
 
 func (a account) limit() allowance.Limit {
@@ -82,8 +83,8 @@ type quotas struct {
 	// reserving makes checking and charging a request one step.
 	reserving sync.Mutex
 	buckets   allowance.Buckets[bucket]
-	// trying lets one dry run of protective transactions run at a time.
-	trying sync.Mutex
+	// trying has a *sync.Mutex for each allowance, which lets one of its dry runs run at a time.
+	trying sync.Map
 }
 
 func (q *quotas) wait(a account, bytes int64) time.Duration {
@@ -143,7 +144,7 @@ func (q *quotas) refund(items []item) {
 
 // useAllowance moves a protective transaction from its party's quota to its allowance.
 func (q *quotas) useAllowance(it *item) {
-	if it.protects == state.ProtectsTrading {
+	if it.protects == protection.Trading {
 		it.account = account{bucket{it.payer, it.protects}, max(it.account.perHour, tradingAllowance)}
 		return
 	}
@@ -155,7 +156,7 @@ func (q *quotas) useAllowance(it *item) {
 }
 
 // reserve pays for a request from its parties' quotas. If they have no room, a request that only reduces risk is paid
-// from the allowances. It must pass a dry run first, so that a runaway program's failing withdrawals leave them intact.
+// from the allowances.
 func (n *Node) reserve(items []item) error {
 	later := n.quotas.reserve(items)
 	if later == nil || !protective(items) {
@@ -169,15 +170,32 @@ func (n *Node) reserve(items []item) error {
 	if short := n.quotas.shortage(items); short != nil {
 		return short
 	}
-	n.quotas.trying.Lock()
-	defer n.quotas.trying.Unlock()
+	if err := n.tryProtective(items[0].account.bucket, all); err != nil {
+		return err
+	}
+	return n.quotas.reserve(items)
+}
+
+// tryProtective refuses transactions of which a dry run rejects most, so that a runaway program's failing withdrawals
+// leave the allowance intact. A few may fail: orders are filled while their withdrawals are on the way.
+func (n *Node) tryProtective(b bucket, all []tx.Verified) error {
+	trying, _ := n.quotas.trying.LoadOrStore(b, new(sync.Mutex))
+	trying.(*sync.Mutex).Lock()
+	defer trying.(*sync.Mutex).Unlock()
 	v, err := n.Ledger().View()
 	if err != nil {
 		return fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
 	defer v.Close()
-	if accepted, err := v.WouldAccept(all); !accepted {
-		return cmp.Or(err, later)
+	outcomes, err := v.Try(all, trialWork)
+	var rejected []*Refused
+	for i, no := range outcomes {
+		if no != nil { // without the figures, which need a right to read
+			rejected = append(rejected, &Refused{i, &tx.Rejection{Reason: no.Reason, Operation: no.Operation, Subject: no.Subject}})
+		}
 	}
-	return n.quotas.reserve(items)
+	if err == nil && 2*len(rejected) > len(outcomes) {
+		return rejected[0]
+	}
+	return err
 }

@@ -6,11 +6,13 @@ import (
 	"time"
 
 	"carbonledger/internal/allowance"
+	"carbonledger/internal/protection"
 	"carbonledger/tx"
 )
 
 // A refused request costs no quota, but a large transaction is expensive to check: it can hold hundreds of signatures.
-// Each validator therefore limits the bytes of large transactions that one key signs in vain. Small ones always pass.
+// Each validator therefore limits the bytes of large transactions that one key signs in vain. Small and protective ones
+// always pass.
 const largeBytes = 1 << 10
 
 var refusedLimit = allowance.Limit{Amount: 4 << 20, Period: time.Minute}
@@ -27,7 +29,7 @@ func (n *Node) checkLarge(e *entering, raw []byte, signers []tx.PublicKey) error
 		return nil
 	}
 	key := signers[0].String()
-	if n.refusedBytes.Wait(key, 0, refusedLimit) > 0 && !n.recorded(raw) {
+	if n.refusedBytes.Wait(key, 0, refusedLimit) > 0 && !protection.Is(raw) && !n.recorded(raw) {
 		return fmt.Errorf("%w: too many large transactions of the key %s were refused: wait a minute", ErrOverloaded, key)
 	}
 	e.large = append(e.large, largeTransaction{raw, key})

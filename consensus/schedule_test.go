@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/internal/protection"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -123,7 +124,7 @@ func TestNobodyWaitsForAFlood(t *testing.T) {
 			t.Errorf("%+v: another party waits for %d units", c, waited)
 		}
 		withdrawal := itemsOf("0", [][]byte{binary.BigEndian.AppendUint64(nil, 100)})
-		withdrawal[0].protects = state.ProtectsTrading
+		withdrawal[0].protects = protection.Trading
 		if waited := m.waitFor(m.submit(t, withdrawal)); waited > (c.blocks+1)*state.MaxBlockWork {
 			t.Errorf("%+v: the flooding party's withdrawal waits for %d units", c, waited)
 		}
@@ -150,4 +151,25 @@ func TestAbandonedRequestPaysForWhatRan(t *testing.T) {
 			t.Error("a costly operation is never forgotten")
 		}
 	})
+}
+
+func TestMixedRequestWaitsInItsShortestLane(t *testing.T) {
+	m := newModelLedger()
+	for range 50 {
+		m.submit(t, costing("busy", slices.Repeat([]int64{5_000}, 20)...))
+	}
+	mixed := m.submit(t, append(costing("busy", 100), costing("other", 100)...))
+	if waited := m.waitFor(mixed); waited > 5*state.MaxBlockWork {
+		t.Errorf("it waits for %d units", waited)
+	}
+}
+
+func TestPaddingDoesNotHideWork(t *testing.T) {
+	e, it := newEstimator(), &item{payer: "firm", operations: make([]tx.Operation, 2000)}
+	for range 50 {
+		e.learn(it, &tx.Receipt{Work: 2000})
+	}
+	if e.learn(it, &tx.Receipt{Reason: tx.WorkLimit, Operation: 1999, Work: 60_000}); e.estimate(it) != 60_000 {
+		t.Errorf("the estimate is %d", e.estimate(it))
+	}
 }

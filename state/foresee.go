@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"sync"
 
+	"carbonledger/internal/protection"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -22,7 +23,7 @@ type Foreseen struct {
 	Refused *tx.Rejection
 	// The rest is set if First is not. Quota is as in Sighted, and Verification the work of decoding and signatures.
 	Quota, Verification int64
-	Protects            Protection
+	Protects            protection.Kind
 }
 
 // ahead looks at transactions before a block has them, for one caller after the other. What
@@ -94,7 +95,7 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 				if refused == nil && x.Version >= WorkLimitsSince && work > meter.PerTransaction {
 					f.Refused = tooManySignatures(work)
 				}
-				f.Quota, f.Verification, f.Protects = quota(x, body.Party), work.Units(), protection(x, body.Operations)
+				f.Quota, f.Verification, f.Protects = quota(x, body.Party), work.Units(), protects(x, body.Operations)
 				continue
 			}
 			r := &tx.Receipt{

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"carbonledger/internal/protection"
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -37,40 +39,12 @@ func quota(x *rule.Tx, party string) int64 {
 	return x.WholeOn(parameterOfficeQuota, x.Today()) << 10
 }
 
-// Protection is the way in which a transaction only reduces risk. Such a transaction has an allowance beside the quota.
-type Protection uint8
-
-const (
-	// ProtectsNothing is any transaction that does something else as well.
-	ProtectsNothing Protection = iota
-	// ProtectsTrading withdraws or removes orders, or suspends trading. It may revoke keys too.
-	ProtectsTrading
-	// ProtectsKeys revokes keys, or stops a recovery of keys.
-	ProtectsKeys
-)
-
-// protection classifies a transaction. A preparation or a single approval counts as the operations that it is about.
-func protection(x *rule.Tx, operations []tx.Operation) Protection {
-	if len(operations) == 1 {
-		switch o := operations[0].Operation.(type) {
-		case *tx.Operation_Prepare:
-			operations = o.Prepare.Operations
-		case *tx.Operation_Approve:
-			operations = smallPrepared(x, o.Approve.Prepared)
-		}
+// protects classifies a transaction. A single approval counts as what it approves.
+func protects(x *rule.Tx, operations []tx.Operation) protection.Kind {
+	if len(operations) == 1 && operations[0].GetApprove() != nil {
+		operations = smallPrepared(x, operations[0].GetApprove().Prepared)
 	}
-	p := ProtectsNothing
-	for i := range operations {
-		switch o := &operations[i]; {
-		case o.GetWithdrawOrder() != nil, o.GetRemoveOrder() != nil, o.GetSuspendTrading().GetSuspended():
-			p = ProtectsTrading
-		case o.GetRevokeKey() == nil && o.GetStopRecovery() == nil:
-			return ProtectsNothing
-		case p == ProtectsNothing:
-			p = ProtectsKeys
-		}
-	}
-	return p
+	return protection.Of(operations)
 }
 
 // smallPrepared returns the operations of a prepared transaction, unless it is too large to decode for free.
@@ -83,18 +57,24 @@ func smallPrepared(x *rule.Tx, id []byte) []tx.Operation {
 	return p.Operations
 }
 
-// WouldAccept reports whether the ledger would accept all these transactions in this order, each within
-// MaxTransactionWork. It does not check their references, and writes nothing.
-func (v *View) WouldAccept(all []tx.Verified) (_ bool, err error) {
+// Try executes transactions in order until they have used so many units of work, and writes nothing. For each that ran to
+// its end, it returns the rejection or nil. It does not check references.
+func (v *View) Try(all []tx.Verified, units int64) (outcomes []*tx.Rejection, err error) {
 	defer rule.Recover(&err)
 	x := newTx(v.at.chain, v.store, v.at.facts)
 	x.Height, x.LogSize = v.at.height+1, v.at.size
-	for _, t := range all {
-		x.Meter.Reset()
-		x.Verified, x.Op, x.CarriedOut, x.CarriedBytes = t, 0, nil, 0
-		if admit(x, t) != nil || dryRunBudget().execute(x) != nil {
-			return false, nil
+	x.Meter.Within(meter.Work(units)*meter.Unit, func() {
+		for _, t := range all {
+			before := x.Save()
+			x.Verified, x.CarriedOut, x.CarriedBytes = t, nil, 0
+			n := admit(x, t)
+			if n == nil {
+				n = operations(x, t.Body())
+			}
+			if outcomes = append(outcomes, n); n != nil {
+				x.Restore(before)
+			}
 		}
-	}
-	return true, nil
+	})
+	return outcomes, nil
 }

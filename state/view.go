@@ -312,6 +312,9 @@ func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Rece
 	}
 	x := newTx(v.at.chain, withMeter(v.store, nil), v.at.facts) // the engine counts
 	x.Height, x.LogSize = v.at.height+1, v.at.size
+	if smallOnly(m) && x.NextWork() <= x.Facts.Time { // due work cannot be cut off
+		return tx.Receipt{}, m.CutOff()
+	}
 	runDueWork(x, nil)
 	m.Add(readwork.Work(x.Meter.Used()))
 	r, _ = run(x, verified, failed, raw, 0, x.Facts.Time, b)

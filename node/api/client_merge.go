@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/protection"
 	"carbonledger/tx"
 )
 
@@ -84,7 +85,8 @@ func (c *Client) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error
 		size += len(raw)
 	}
 	_, ownMetadata := metadata.FromOutgoingContext(ctx)
-	if c.cfg.NoMerging || ownMetadata || hurried(ctx) || len(raws) == 0 || len(raws) > smallTransactions || size > smallBytes {
+	if c.cfg.NoMerging || ownMetadata || hurried(ctx) || len(raws) == 0 || len(raws) > smallTransactions || size > smallBytes ||
+		protection.Is(raws[0]) {
 		return c.submit(ctx, raws, nil)
 	}
 	q := c.merger.enter(ctx, raws, size)

@@ -123,3 +123,12 @@ func TestGatheredRequestsUseTheRestOfAQuota(t *testing.T) {
 		t.Errorf("%d requests were answered, then: %v", answered, err)
 	}
 }
+
+func TestWithdrawalIsNotMerged(t *testing.T) {
+	g, c := congested(t) // its queue is never sent
+	close(g.gate)
+	withdraw := tx.Operation{Operation: &tx.Operation_WithdrawOrder{WithdrawOrder: &tx.WithdrawOrder{Reference: "o"}}}
+	if _, err := c.Submit(t.Context(), [][]byte{g.sign(t, "e00", "w", withdraw)}); err != nil {
+		t.Error(err)
+	}
+}

@@ -109,7 +109,7 @@ func TestReadAllowance(t *testing.T) {
 	_, e1 := bank.Head(ctx)
 	_, e2 := bank.GetParty(ctx, &GetPartyRequest{Id: "bank"})
 	_, e3 := bank.Check(ctx, small)
-	_, e4 := bank.submit(ctx, 1, [][]byte{b.sign(t, "bank", "r", deposit("e00", 1))})
+	_, e4 := bank.submit(ctx, [][]byte{b.sign(t, "bank", "r", deposit("e00", 1))}, []*queued{{ctx: ctx}})
 	if err := first(e1, e2, e3, e4); err != nil {
 		t.Errorf("beyond the allowance: %v", err)
 	}

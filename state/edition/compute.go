@@ -1,6 +1,7 @@
 package edition
 
 import (
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -179,8 +180,8 @@ func (e *Edition) adopt(id string, values formula.Record) *record {
 	r := e.newRecord(id, "")
 	e.charge(nameWork, len(values))
 	r.items = map[string][]*record{}
-	for name, v := range values { // the order does not matter: each name is set once
-		field := r.form.fields[name]
+	for _, name := range slices.Sorted(maps.Keys(values)) { // the order decides the count of work at a cut-off
+		v, field := values[name], r.form.fields[name]
 		items, isList := v.([]formula.Record)
 		if !isList || field == nil || field.Type != tx.ListField {
 			r.values[name] = v

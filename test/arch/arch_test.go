@@ -37,7 +37,7 @@ var mayImport = map[string][]string{
 	"tx/proof":                     {"tx"},
 	"tx/quorum":                    {},
 	"state/disk":                   {},
-	"state":                        {"tx", "tx/proof", "state/...", "internal/readwork"},
+	"state":                        {"tx", "tx/proof", "state/...", "internal/readwork", "internal/protection"},
 	"state/rule":                   {"tx", "tx/proof", "state/internal/meter"},
 	"state/internal/meter":         {},
 	"state/book":                   {"tx", "state/rule"},

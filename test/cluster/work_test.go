@@ -135,12 +135,12 @@ func TestBlocksAreSharedByWork(t *testing.T) {
 	})
 }
 
-// exhaust sends a party's transactions until one is refused for the quota.
+// exhaust sends a party's transactions until one is refused for the quota, or by the dry run for an allowance.
 func (c *Cluster) exhaust(nth func(reference string) []byte) {
 	c.t.Helper()
 	for i := range 1000 {
 		_, err := c.Submit("n1", nth(fmt.Sprint(c.Nodes["n1"].Ledger().Head().Height, "-", i)))
-		if overQuota(err) {
+		if no, ok := errors.AsType[*tx.Rejection](err); overQuota(err) || ok && no.Reason == tx.UnknownOrder {
 			return
 		}
 		c.must(err)
@@ -164,6 +164,9 @@ func TestKeyIsRevokedBeyondTheQuota(t *testing.T) {
 		if _, err := c.Submit("n2", c.Sign("bank", "mixed", marketOperations(&tx.RevokeKey{Key: stolen.Public()})[0], deposit(1))); !overQuota(err) {
 			t.Errorf("a deposit behind a revocation: %v", err)
 		}
+		replacement, err := tx.ProveKey(c.Domain, "bank", c.Key("replacement"))
+		c.must(err)
+		c.accepts("n2", c.Sign("bank", "replace", marketOperations(&tx.AddKey{Key: replacement})...))
 		r, err := c.Submit("n2", c.SignBy("bank", "prepare", keys[:1], prepare(stolen)...))
 		c.must(err)
 		c.accepts("n3", c.SignBy("bank", "approve", keys[1:], marketOperations(&tx.Approve{Prepared: r[0].Id})...))
@@ -184,7 +187,10 @@ func TestOrderIsWithdrawnBeyondTheQuota(t *testing.T) {
 		for _, count := range []int{2000, 100, 1} {
 			c.exhaust(func(r string) []byte { return c.Sign("e0", r, slices.Repeat(unknown, count)...) })
 		}
-		c.accepts("n2", c.Sign("e0", "withdraw-the-large-order-now", marketOperations(&tx.WithdrawOrder{Reference: "sell"})...))
+		withdraw := c.Sign("e0", "withdraw", marketOperations(&tx.WithdrawOrder{Reference: "sell"})...)
+		if r, err := c.Submit("n2", c.Sign("e0", "too-late", unknown...), withdraw); err != nil || r[1].Reason != tx.Accepted {
+			t.Errorf("a withdrawal behind one that fails: %v, %v", r, err)
+		}
 	})
 }
 
