@@ -6,6 +6,7 @@ import (
 	"os"
 	"time"
 
+	"carbonledger/internal/carry"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -41,24 +42,26 @@ func execute(ctx context.Context, cmd *cobra.Command, o options) (r result, err 
 		return r, err
 	}
 	defer func() { err = errors.Join(err, ledger.Close()) }()
-	index := uint64(0)
 	apply := func(raws [][]byte) (took time.Duration, err error) {
-		block := tx.Block{Proposer: "bench", Stamp: l.founding.Start, AppliedHash: make([]byte, len(tx.ID{})), Transactions: raws}
-		encoded, err := block.Marshal()
-		if err != nil {
-			return 0, err
-		}
-		decoded, _ := tx.DecodeBlock(encoded, index+1)
-		verifier.VerifyAll(decoded.Transactions)
-		index++
-		began := time.Now()
-		applied, err := ledger.Apply([]state.Entry{{Index: index, Block: encoded}})
-		took = time.Since(began)
-		for i := range applied {
-			for k := range applied[i].Receipts {
-				if n := applied[i].Receipts[k].Rejection(); n != nil && err == nil {
-					err = n
-				}
+		receipts, err := carry.Blocks(raws, func(raws [][]byte) ([]tx.Receipt, error) {
+			block := tx.Block{Proposer: "bench", Stamp: l.founding.Start, AppliedHash: make([]byte, len(tx.ID{})), Transactions: raws}
+			encoded, err := block.Marshal()
+			if err != nil {
+				return nil, err
+			}
+			index := ledger.AppliedIndex() + 1
+			decoded, _ := tx.DecodeBlock(encoded, index)
+			verifier.VerifyAll(decoded.Transactions)
+			began := time.Now()
+			applied, err := ledger.Apply([]state.Entry{{Index: index, Block: encoded}})
+			if took += time.Since(began); err != nil {
+				return nil, err
+			}
+			return applied[0].Receipts, nil
+		})
+		for i := range receipts {
+			if n := receipts[i].Rejection(); n != nil {
+				return took, n
 			}
 		}
 		return took, err
