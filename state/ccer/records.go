@@ -60,7 +60,10 @@ func projectAt(x *rule.Tx, number tx.ProjectNumber) (*rule.Cell, *tx.Project) {
 	return rule.Read[tx.Project](x, projectKey(rangeProject, number))
 }
 
-func putProject(x *rule.Tx, p *tx.Project) { x.SetMessage(x.At(projectKey(rangeProject, p.Number)), p) }
+// putProject writes a project that is new or that the transaction has read, so it is not charged for another read.
+func putProject(x *rule.Tx, p *tx.Project) {
+	x.SetMessage(x.Fresh(projectKey(rangeProject, p.Number)), p)
+}
 
 func facilityAt(x *rule.Tx, facility string) *rule.Cell {
 	return x.At(rule.KeyOf1(x.Key(), rangeFacility, facility))

@@ -3,6 +3,7 @@ package governance
 import (
 	"strings"
 
+	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -44,6 +45,7 @@ DAY is the original last day. The last two need protocol version 3.`,
 // setParameter sets a parameter from a day on, not in the past: what was
 // decided by an older value stays decided.
 func setParameter(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
+	x.Meter.Add(priceSetParameter)
 	p, n := x.CheckParameter(o)
 	switch {
 	case n != nil:
@@ -71,6 +73,9 @@ func setParameter(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 	x.PutParameter(o)
 	return nil
 }
+
+// priceSetParameter is for decoding and encoding a parameter's values, which can be many and short.
+const priceSetParameter = 20 * meter.Unit
 
 // maxScheduled bounds the values of a parameter for days to come, from version 3 on. Each use of it reads them all.
 const maxScheduled = 32
