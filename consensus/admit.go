@@ -280,6 +280,10 @@ func (n *Node) submitEntered(ctx context.Context, e *entering) ([]tx.Receipt, er
 	if err != nil {
 		return nil, err
 	}
+	terms, err := n.Ledger().Terms(e.verified)
+	if err != nil {
+		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
+	}
 	// A transaction that the request has twice is proposed once. itemOf finds it, and at is each item's first position.
 	items, itemOf, at := make([]item, 0, len(foreseen)), make(map[tx.ID]int, len(foreseen)), []int(nil)
 	for i, v := range e.verified {
@@ -290,7 +294,7 @@ func (n *Node) submitEntered(ctx context.Context, e *entering) ([]tx.Receipt, er
 			}
 		} else if _, repeated := itemOf[v.ID()]; !repeated {
 			itemOf[v.ID()] = len(items)
-			items, at = append(items, n.newItem(v, &foreseen[i])), append(at, i)
+			items, at = append(items, n.newItem(v, terms[i], foreseen[i].Refused != nil)), append(at, i)
 		}
 	}
 	fresh, err := n.propose(ctx, items)
@@ -313,14 +317,14 @@ func (n *Node) submitEntered(ctx context.Context, e *entering) ([]tx.Receipt, er
 	return receipts, nil
 }
 
-func (n *Node) newItem(v tx.Verified, f *state.Foreseen) item {
+func (n *Node) newItem(v tx.Verified, t state.Terms, newSender bool) item {
 	payer := v.Body().Party
-	if f.Refused != nil {
+	if newSender {
 		payer = cmp.Or(n.openings.by(new(glimpseOf(v))), payer)
 	}
 	return item{
-		verified: v, raw: v.Raw(), operations: v.Body().Operations, verification: f.Verification,
-		payer: payer, newSender: f.Refused != nil, account: account{bucket{holder: payer}, f.Quota}, protects: f.Protects,
+		verified: v, raw: v.Raw(), operations: v.Body().Operations, verification: t.Verification,
+		payer: payer, newSender: newSender, account: account{bucket{holder: payer}, t.Quota}, protects: t.Protects,
 	}
 }
 

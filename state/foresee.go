@@ -4,14 +4,13 @@ import (
 	"bytes"
 	"sync"
 
-	"carbonledger/internal/protection"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
 // Foreseen is what the ledger can say of a transaction before any block holds
-// it. Without First and Refused, it belongs into a block.
+// it. The zero value says that it belongs into a block.
 type Foreseen struct {
 	// First is the receipt that the ledger has of it already, or its refusal where another one has
 	// used its reference. No block could record it, whatever that opens.
@@ -21,9 +20,6 @@ type Foreseen struct {
 	// What comes before it in a block may change that, if it opens an account or
 	// adds a key. It is also set if verifying the transaction would take a block beyond its limit of work.
 	Refused *tx.Rejection
-	// The rest is set if First is not. Quota is as in Sighted, and Verification the work of decoding and signatures.
-	Quota, Verification int64
-	Protects            protection.Kind
 }
 
 // ahead looks at transactions before a block has them, for one caller after the other. What
@@ -91,11 +87,9 @@ func (l *Ledger) Foresee(all []tx.Verified) (foreseen []Foreseen, err error) {
 			}
 			refused := admit(x, all[i])
 			if foreseen[i] = (Foreseen{Refused: refused}); first == nil {
-				f, body, work := &foreseen[i], all[i].Body(), verificationWork(all[i])
-				if refused == nil && x.Version >= WorkLimitsSince && work > meter.PerTransaction {
-					f.Refused = tooManySignatures(work)
+				if work := verificationWork(all[i]); refused == nil && x.Version >= WorkLimitsSince && work > meter.PerTransaction {
+					foreseen[i].Refused = tooManySignatures(work)
 				}
-				f.Quota, f.Verification, f.Protects = quota(x, body.Party), work.Units(), protects(x, body.Operations)
 				continue
 			}
 			r := &tx.Receipt{

@@ -39,6 +39,23 @@ func quota(x *rule.Tx, party string) int64 {
 	return x.WholeOn(parameterOfficeQuota, x.Today()) << 10
 }
 
+// Terms are what a leader needs to charge and schedule a transaction.
+type Terms struct {
+	// Quota is the sender's, as in Sighted. Verification is the work of decoding and signatures.
+	Quota, Verification int64
+	Protects            protection.Kind
+}
+
+// Terms returns those of each transaction, as the ledger stands.
+func (l *Ledger) Terms(all []tx.Verified) ([]Terms, error) {
+	terms := make([]Terms, len(all))
+	return terms, l.look(func(x *rule.Tx) {
+		for i, v := range all {
+			terms[i] = Terms{quota(x, v.Body().Party), verificationWork(v).Units(), protects(x, v.Body().Operations)}
+		}
+	})
+}
+
 // protects classifies a transaction. A single approval counts as what it approves.
 func protects(x *rule.Tx, operations []tx.Operation) protection.Kind {
 	if len(operations) == 1 && operations[0].GetApprove() != nil {

@@ -69,7 +69,7 @@ func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, b
 	replay := newReplay(ctx)
 	defer replay.settle()
 	var noted tx.Day
-	for next, height := in.After, uint64(0); ; {
+	for next, height, begun := in.After, uint64(0), false; ; begun = true {
 		counted, err := replay.nextChunk(ctx)
 		if err != nil {
 			return s.endedOr(asked, err)
@@ -81,22 +81,21 @@ func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, b
 			}
 			noted = today
 		}
-		if err == nil && height == 0 {
+		if err == nil && !begun {
 			err = begin()
 		}
 		if err != nil {
 			return s.endedOr(asked, err)
 		}
 		height = max(height, newest)
-		from := next
 		for i := range events {
 			replay.sent(events[i].Size())
 			if err := send(&events[i]); err != nil {
 				return err
 			}
-			next = events[i].Number
 		}
-		if next = reached; next > from {
+		if reached > next {
+			next = reached
 			continue
 		}
 		if in.Once {
