@@ -58,7 +58,7 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 				return nil, fmt.Errorf("consensus: %w: the node stopped", ErrUnknownOutcome)
 			}
 			return nil, ErrStopping
-		case <-time.After(retryAfter):
+		case <-nextAttempt(ctx):
 			// The same bytes again are always safe: the first receipt answers.
 		}
 	}
@@ -80,6 +80,14 @@ func checkSizes(raws [][]byte) error {
 }
 
 const retryAfter = 25 * time.Millisecond
+
+// nextAttempt does not fire just before the deadline: an attempt that is cut short would make a known outcome unknown.
+func nextAttempt(ctx context.Context) <-chan time.Time {
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < 2*retryAfter {
+		return nil
+	}
+	return time.After(retryAfter)
+}
 
 func (n *Node) submitOnce(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
 	if full := n.diskFull(); full != nil {
