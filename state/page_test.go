@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/state/book"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -266,25 +267,26 @@ var wantTotals = map[string]int{
 	"freezes of one": 20, "pledges of one": 20, "bulletins of some days": 6, "a page of bulletins": 3,
 }
 
-// TestPageReadsItself: a page costs the same in a list of any length. What a record
-// costs that is read, and be it to be skipped, are the allocations of its key.
+// TestPageReadsItself: a page costs the same in a list of any length. Skipped records count too.
 func TestPageReadsItself(t *testing.T) {
 	short, long := longLists(t, 120), longLists(t, 6_000)
 	for name, list := range pagedLists {
 		t.Run(name, func(t *testing.T) {
-			cost := func(v *View) float64 {
+			cost := func(v *View) readwork.Work {
 				_, _, after, err := list(v, "", 20)
 				if err != nil {
 					t.Fatal(err)
 				}
-				return testing.AllocsPerRun(10, func() {
-					if n, _, _, err := list(v, after, 10); err != nil || n == 0 {
-						t.Fatalf("%d items, %v", n, err)
-					}
-				})
+				var m readwork.Meter
+				v.CountWork(&m)
+				defer v.CountWork(nil)
+				if n, _, _, err := list(v, after, 10); err != nil || n == 0 {
+					t.Fatalf("%d items, %v", n, err)
+				}
+				return m.Used()
 			}
-			if few, many := cost(short), cost(long); many > few+100 {
-				t.Errorf("a page of a list of 120 makes %v allocations, of a list of 6,000 %v", few, many)
+			if few, many := cost(short), cost(long); few == 0 || many != few {
+				t.Errorf("a page of a list of 120 costs %v, of a list of 6,000 %v", few, many)
 			}
 		})
 	}
