@@ -18,8 +18,13 @@ import (
 // A change of validators that leaves no running majority cannot be undone, because nothing commits afterwards. The
 // ledger cannot know who is running, so the leader refuses such a change before Raft (docs/adr/028).
 
-// guardLeases is for how many leases a change waits for validators to report, and then for Raft to follow it.
-const guardLeases = 5
+const (
+	// reportWait is how long a change waits for validators to report. It is shorter than a client's first attempt,
+	// because a follower that gives up before the leader's refusal must report an unknown outcome.
+	reportWait = 2 * time.Second
+	// guardLeases is for how many leases a change waits for Raft to follow it.
+	guardLeases = 5
+)
 
 // membershipTransactions returns, by position, the transactions of a request that concern the membership. Only the
 // ministry's count: the ledger rejects those of other parties, who must not learn which validators are down.
@@ -146,7 +151,8 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 		}
 	}
 	began, height := time.Now(), n.Ledger().Head().Height
-	ctx, cancel := context.WithTimeout(ctx, guardLeases*n.cfg.Timing.Lease)
+	twoReports := n.cfg.Timing.Lease / 2
+	ctx, cancel := context.WithTimeout(ctx, max(reportWait, twoReports))
 	defer cancel()
 	for {
 		var refusal error
@@ -161,6 +167,9 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 		}
 		select {
 		case <-ctx.Done():
+			if time.Since(began) < twoReports {
+				return fmt.Errorf("%w (the request ended before the validators could report)", ErrNoLeader)
+			}
 			return refusal
 		case <-time.After(retryAfter):
 		}

@@ -5,6 +5,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,8 @@ type Options struct {
 	// Found changes the founding; nil where it is good as it is.
 	Found  func(*tx.Founding)
 	Logger *slog.Logger
+
+	timing consensus.Timing // zero for consensus.LoopbackTiming
 }
 
 // Cluster is a network under test. Its methods are not safe for concurrent
@@ -206,7 +209,7 @@ func (c *Cluster) TryStart(name string) error {
 		Name: name, Incarnation: Incarnation(name, n.Generation), Key: c.Key("node/" + name),
 		Founding: c.Founding, Verifier: tx.NewVerifier(c.Domain),
 		StateDir: "state", FS: disk, Log: lateLog{log, n}, Snapshots: kept, Network: c.Wire.At(name),
-		Timing: consensus.LoopbackTiming, PrimarySite: c.options.PrimarySite,
+		Timing: cmp.Or(c.options.timing, consensus.LoopbackTiming), PrimarySite: c.options.PrimarySite,
 		Now: n.now, Asleep: n.asleep, ClockConfirmed: func(time.Time) bool { return n.Confirms.Swap(false) },
 		FreeDisk: n.freeDisk, MinFreeDisk: minFreeDisk,
 		Introduce:        n.introduce(),

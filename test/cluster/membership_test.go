@@ -108,6 +108,42 @@ func TestUnsafeChangeIsRefused(t *testing.T) {
 	}
 }
 
+// A client gives its first attempt three seconds. A follower that has no answer by then reports an unknown outcome.
+func TestFollowerRelaysRefusalWithinFirstAttempt(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, timing: consensus.DefaultTiming})
+		c.must(c.Lead("n1"))
+		c.pay("n2", "ready")
+		c.Crash("n3")
+		ctx, cancel := context.WithTimeout(t.Context(), 2500*time.Millisecond)
+		defer cancel()
+		_, err := c.Nodes["n2"].Submit(ctx, [][]byte{c.Sign("ministry", "remove", removeValidator("n2"))})
+		if !errors.As(err, new(*consensus.Refused)) {
+			t.Errorf("want a refusal, got: %v", err)
+		}
+	})
+}
+
+// An election can leave so little of an attempt that no validator has had time to report.
+func TestShortDeadlineDoesNotMakeChangeUnsafe(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, timing: consensus.DefaultTiming})
+		c.must(c.Lead("n1"))
+		c.pay("n1", "ready")
+		every := consensus.DefaultTiming.Lease / 4
+		time.Sleep(time.Until(time.Now().Truncate(every).Add(4*every + every/5))) // between two reports
+		ctx, cancel := context.WithTimeout(t.Context(), every/5)
+		defer cancel()
+		remove := c.Sign("ministry", "remove", removeValidator("n3"))
+		if _, err := c.Nodes["n1"].Submit(ctx, [][]byte{remove}); !errors.Is(err, consensus.ErrNoLeader) {
+			t.Errorf("want an error that clients retry, got: %v", err)
+		}
+		c.accepts("n1", remove)
+	})
+}
+
 func twoSitesFrom(day tx.Day) tx.Operation {
 	return tx.Operation{Operation: &tx.Operation_SetParameter{SetParameter: &tx.SetParameter{Name: "sites.acknowledged", From: day, Value: "2"}}}
 }
