@@ -270,7 +270,7 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 		failJSON(w, err)
 		return
 	}
-	to := &eventWriter{w: w, control: http.NewResponseController(w)}
+	to := &eventWriter{w: w, control: http.NewResponseController(w), once: in.Once}
 	ended := make(chan struct{})
 	var beat sync.WaitGroup
 	beat.Go(func() { to.beat(ended) })
@@ -295,6 +295,7 @@ type eventWriter struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
 	begun   bool
+	once    bool // the reader takes the end of the response for the newest event
 }
 
 func (e *eventWriter) begin() error {
@@ -328,8 +329,14 @@ func (e *eventWriter) write(text string) error {
 
 // end finishes the response with the stream's result, once nothing else writes to it.
 func (e *eventWriter) end(err error) {
-	if err != nil && !e.begun {
+	switch {
+	case err == nil:
+	case !e.begun:
 		failJSON(e.w, err)
+	case e.once:
+		// The status is sent, so only a broken response shows that events are missing. A past deadline aborts it
+		// without the panic of http.ErrAbortHandler, which would reach programs that call Handler directly.
+		_ = e.control.SetWriteDeadline(time.Unix(1, 0))
 	}
 }
 

@@ -113,6 +113,7 @@ func (f *Feed) serveHTTP(s *Server, to *eventWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	to.once = once
 	ctx, stop, err := s.whileCurrent(inGRPC(r, &heard{method: f.Method}), f.Method)
 	if err != nil {
 		return err
