@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/output"
 	"carbonledger/tx"
 )
@@ -69,6 +70,9 @@ func Rejection(r *tx.Rejection) string {
 	}
 	if len(about) > 0 {
 		s += "; operation " + fmt.Sprint(r.Operation+1) + ": " + strings.Join(about, ": ")
+	}
+	if _, advice := remedy.For(r); advice != "" {
+		s += "; " + advice
 	}
 	return s
 }

@@ -33,6 +33,8 @@ func TestOutcome(t *testing.T) {
 			"it expired after 1970-01-01T08:00:01.000+08:00, the ledger's time was 1970-01-01T08:00:02.000+08:00"},
 		{tx.Receipt{Height: 9, Reason: tx.VintageNotUsable, Subject: "CEA23", Have: 2023, Want: 2022}, "the ledger has 2023, the transaction 2022"},
 		{tx.Receipt{Height: 9, Reason: tx.AmountNotPositive, Subject: "fen", Want: -150}, "the amount is -1.50 yuan"},
+		{tx.Receipt{Height: 9, Reason: tx.TooMany, Subject: "open.orders", Have: 3, Want: 4},
+			"the limit is 3; withdraw an open order, or ask the ministry to raise the limit"},
 		{tx.Receipt{Height: 9, Reason: tx.UnknownParty}, "rejected at height 9: the asking party has no account (UNKNOWN_PARTY)"},
 		{tx.Receipt{Height: 9, Reason: 4000, Have: 1, Want: 2}, "a reason of a newer protocol version (REASON_4000)"},
 	} {

@@ -189,10 +189,14 @@ func overdrawn(wait time.Duration) error {
 	}
 	wait = wait.Truncate(time.Second) + time.Second // an exact time would show the work done on hidden records
 	return failure{
-		code: codes.ResourceExhausted, reason: reasonOverloaded, retry: wait,
+		code: codes.ResourceExhausted, reason: reasonOverloaded, retry: wait, metadata: map[string]string{"allowance": "reads"},
 		text: fmt.Sprintf("your reads and dry runs have used their allowance of work: retry in %s, or use another node", wait),
 	}.err()
 }
+
+// IsReadAllowanceUsedUp reports whether a node refused a query or dry run because the caller has read too much. That is
+// independent of the party's quota for transactions.
+func IsReadAllowanceUsedUp(err error) bool { return infoOf(err).GetMetadata()["allowance"] == "reads" }
 
 // replay paces a stream, which is read and sent in chunks.
 type replay struct {

@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/outcome"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -70,6 +71,10 @@ func (v *visit) explainError(err error) (int, *page.Message) {
 	case api.IsNotFound(err):
 		return say(http.StatusNotFound, v.T("账本中没有这条记录", "The ledger has no such record"),
 			v.T("请核对所填内容。", "Check what you entered."))
+	case api.IsReadAllowanceUsedUp(err):
+		return say(http.StatusTooManyRequests, v.T("本单位的查询额度暂时用完", "Your institution has used up its read allowance for now"),
+			v.T("请暂停本单位大量读取账本的程序，然后重试。",
+				"Pause programs of your institution that read much from the ledger, then try again."))
 	case api.RetryAfter(err) > time.Second:
 		return say(http.StatusTooManyRequests, v.T("本单位的额度暂时用完", "Your institution has used up its quota for now"),
 			v.T("请在%v分钟后重试。撤单和撤销密钥不受影响。",
@@ -120,6 +125,9 @@ var rightNames = map[string]page.Text{
 
 func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	say := func(zh, en string, values ...any) { m.Lines = append(m.Lines, v.T(zh, en, values...)) }
+	if chinese, english := remedy.For(no); english != "" {
+		say(chinese+"。", capitalize(english)+".")
+	}
 	switch no.Reason {
 	case tx.MissingRight:
 		if right, ok := rightNames[no.Subject]; ok {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -20,6 +21,44 @@ func TestQuotaIsExplained(t *testing.T) {
 	n := shortFirm(t)
 	n.Set(func() { n.Refused = usedUpQuota{api.ErrOverloaded} })
 	contains(t, n.person("entity-1").sign("en/actions/MoveHolding", move...).text(), "used up its quota", "in 3 min", "Nothing was booked")
+}
+
+// costlyReads is a view on which a dry run uses up a read allowance.
+type costlyReads struct {
+	*state.View
+	meter *readwork.Meter
+}
+
+func (v *costlyReads) CountWork(m *readwork.Meter) { v.meter = m; v.View.CountWork(m) }
+
+func (v *costlyReads) Check(raw []byte) (tx.Receipt, error) {
+	v.meter.Add(1000 * readwork.PublicQuery)
+	return v.View.Check(raw)
+}
+
+func TestReadAllowanceIsNotCalledQuota(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	n.Set(func() { n.Lies = func(v api.View) api.View { return &costlyReads{View: v.(*state.View)} } })
+	trader := n.person("entity-1")
+	for range 2 { // the party's allowance, then that of its address
+		trader.post("en/actions/MoveHolding", move...)
+	}
+	contains(t, trader.post("en/actions/MoveHolding", move...).text(), "read allowance", "Pause programs")
+}
+
+// tooManyOrders is a view on which every dry run finds too many open orders.
+type tooManyOrders struct{ *state.View }
+
+func (tooManyOrders) Check([]byte) (tx.Receipt, error) {
+	return tx.Receipt{Party: "entity-1", Reason: tx.TooMany, Subject: "open.orders", Have: 3, Want: 4}, nil
+}
+
+func TestOpenLimitNamesItsRemedy(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	n.Set(func() { n.Lies = func(v api.View) api.View { return tooManyOrders{v.(*state.View)} } })
+	contains(t, n.person("entity-1").propose("en/actions/MoveHolding", move...).text(), "Withdraw an open order, or ask the ministry")
 }
 
 // cutOff is a view on which every dry run reaches the limit of work.

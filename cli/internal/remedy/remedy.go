@@ -1,0 +1,32 @@
+// Package remedy tells users of the commands and the desk what to do about a rejection.
+package remedy
+
+import "carbonledger/tx"
+
+// openLimits says, for each limit of open things, how a party gets below it.
+var openLimits = map[string]struct{ chinese, english string }{
+	"open.orders":               {"请撤销一笔未成交的申报", "withdraw an open order"},
+	"open.offers":               {"请撤销一笔未成交的大宗报价", "withdraw an open offer"},
+	"open.sessions":             {"请等待交易机构安排已申请的场次", "wait until the exchange schedules one of your sessions"},
+	"open.prepared":             {"请复核或撤回一笔待复核交易", "approve or withdraw a prepared transaction"},
+	"open.applications":         {"请等待已提交的申请办结", "wait until one of your applications is decided"},
+	"open.pledges":              {"请先解除一笔质押", "have a pledge released"},
+	"open.freezes":              {"请全部解除一笔不再需要的冻结", "fully lift a freeze that is no longer needed"},
+	"open.enforcements":         {"请先办结一项执法决定", "close an enforcement decision"},
+	"open.findings":             {"请先办结一个问题", "have a finding closed"},
+	"open.tables":               {"请等待已编制的分配表发放", "wait until one of your allocation tables is issued"},
+	"open.projects":             {"请撤回一个项目或等待其登记", "withdraw a project, wait until one is registered"},
+	"open.reports":              {"请撤回一份监测报告或等待其登记", "withdraw a monitoring report, wait until one is registered"},
+	"open.comments":             {"请等待公示期结束", "wait until a comment period ends"},
+	"open.projects.yearly":      {"已撤回的项目也计入，请等到下一年", "withdrawn projects count too: wait until next year"},
+	"open.cancellations.yearly": {"请等到下一年", "wait until next year"},
+}
+
+// For returns the remedy for a rejection as a clause in both languages, or empty strings if it knows none.
+func For(no *tx.Rejection) (chinese, english string) {
+	text, ok := openLimits[no.Subject]
+	if !ok || no.Reason != tx.TooMany {
+		return "", ""
+	}
+	return text.chinese + "，或向生态环境部申请提高上限", text.english + ", or ask the ministry to raise the limit"
+}
