@@ -100,6 +100,8 @@ type Subject struct {
 	Opened func(*Tx, *tx.BringForward) *tx.Rejection
 	// Timer is the subject's time-driven work; nil: it has none.
 	Timer *Timer
+	// Business declares what changes of circumstance do to the subject's open business.
+	Business []Business
 }
 
 // tableOfRules is in the order of the operations' numbers; Named finds a row by the
@@ -127,6 +129,7 @@ func Declare(subjects ...Subject) {
 			ParametersByName[strings.TrimRight(p.Name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ")] = p
 		}
 		allParameters = append(allParameters, s.Parameters...)
+		businesses = append(businesses, s.Business...)
 		for i := range s.Records {
 			declareRecord(&s.Records[i])
 		}
