@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"carbonledger/state"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,6 +17,9 @@ import (
 func undeclared(r *state.Rule) (problems []string) {
 	if r.Audience.Parties == "" {
 		problems = append(problems, "Audience is missing")
+	}
+	if r.Effects == 0 {
+		problems = append(problems, "Effects is missing")
 	}
 	unused := maps.Clone(r.Fields)
 	var walk func(m reflect.Type, prefix string)
@@ -63,12 +67,13 @@ func TestIncompleteRowsAreRefused(t *testing.T) {
 	for want, change := range map[string]func(*state.Rule){
 		"":                                   func(*state.Rule) {},
 		"Audience is missing":                func(r *state.Rule) { r.Audience = rule.Audience{} },
+		"Effects is missing":                 func(r *state.Rule) { r.Effects = 0 },
 		"Fields lacks the labels of Party":   func(r *state.Rule) { delete(r.Fields, "Party") },
 		"Fields lacks the labels of Group":   func(r *state.Rule) { r.Fields["Group"] = rule.Field{English: "Group"} },
 		"Fields has the unknown field Owner": func(r *state.Rule) { r.Fields["Owner"] = label },
 	} {
 		r := state.Rule{
-			Operation: "SetGroup", Since: 3, Audience: rule.SenderOnly,
+			Operation: "SetGroup", Since: 3, Audience: rule.SenderOnly, Effects: effect.Unique,
 			Fields: map[string]rule.Field{"Party": label, "Group": label, "Document": label},
 		}
 		change(&r)

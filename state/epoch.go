@@ -13,6 +13,7 @@ import (
 
 	"carbonledger/internal/readwork"
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -22,6 +23,7 @@ var epochRules = []*rule.Rule{
 	{
 		Operation: "TakeStateRoot", Chinese: "请求状态根", English: "request for a state root",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.Auditor}, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "leave the root of the ledger's state in the log, as the block of this transaction leaves it",
 		SaysChinese: "将本笔交易所属区块执行后的账本状态根留存于日志",

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"carbonledger/state/governance"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -19,6 +20,7 @@ var refoundRules = []*rule.Rule{
 	{
 		Operation: "Refound", Chinese: "重新奠基", English: "refounding",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true,
+		Effects:     effect.SetValidators,
 		Audience:    rule.Everybody,
 		Says:        "let the register go on behind height {Kept.Height}, which has {Kept.LogSize} entries: what came after that does not count any more",
 		SaysChinese: "以高度{Kept.Height}（日志{Kept.LogSize}条）为准继续登记：其后的记录不再有效",

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"carbonledger/state"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -184,6 +185,30 @@ func anyParty() (all []string) {
 	return all
 }
 
+// effectsSection lists the operations of each effect that a policy follows.
+func effectsSection() string {
+	text := "## Effects\n\nFrom version 3 on, a policy or a `persons.*` parameter that names an operation holds for all operations in the same rows.\n" +
+		"Holders are key emitting entities, other institutions and CCER participants.\n\n| effect | binds | operations |\n|---|---|---|\n"
+	for _, e := range effect.All() {
+		var binds, operations []string
+		if e.Binding(tx.KeyEmittingEntity) != 0 {
+			binds = append(binds, "holders")
+		}
+		if e.Binding(tx.Registry) != 0 {
+			binds = append(binds, "offices and bodies")
+		}
+		for _, r := range state.Rules() {
+			if r.Effects&e != 0 {
+				operations = append(operations, r.Operation)
+			}
+		}
+		if binds != nil {
+			text += fmt.Sprintf("| %s | %s | %s |\n", e, strings.Join(binds, ", "), strings.Join(operations, ", "))
+		}
+	}
+	return text
+}
+
 // document writes docs/rules.md from the tables.
 func document() string {
 	var b strings.Builder
@@ -221,6 +246,7 @@ func document() string {
 		"Keys and policies change with as many persons as the strictest operation of the party asks for, of an institution two at least, and never so\n" +
 		"that too few would be left. The persons sign one transaction, or one of them prepares it on the ledger and the others approve. A network with a\n" +
 		"script clock may do without second persons: the parameter `one.person` says so for everybody to see.\n")
+	say("%s", effectsSection())
 	say("## Before any operation\n\nIn this order. The last two use the reference; the others leave no record.\n\n| | reasons |\n|---|---|")
 	for _, f := range []struct {
 		what    string
@@ -271,7 +297,7 @@ func document() string {
 			who = "any party, as the rule says"
 		}
 		say("\n### %s (%s, %s)\n\n%s\n", r.Operation, r.Chinese, r.English, r.Promise)
-		say("Who: %s. Right: %s. Persons: %s. Since version %d. Source: %s.", who, r.Right, personsText(&r), r.Since, r.Source)
+		say("Who: %s. Right: %s. Persons: %s. Effects: %s. Since version %d. Source: %s.", who, r.Right, personsText(&r), r.Effects, r.Since, r.Source)
 		if r.Preparable {
 			say("Can be prepared for other persons to approve.")
 		}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var abandonRules = []*rule.Rule{
 	{
 		Operation: "AbandonOpening", Chinese: "撤销未完成的期初建账", English: "abandonment of an unfinished opening",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 2, Opening: true,
+		Effects:     effect.SetOpening,
 		Audience:    rule.Everybody, // it holds no figures
 		Says:        "abandon the unfinished opening by document {Document}, and remove everything that its pages booked",
 		SaysChinese: "依据文件{Document}撤销未完成的期初建账，并清除已登记的各页",

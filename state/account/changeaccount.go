@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -13,6 +14,7 @@ var changeAccountRules = []*rule.Rule{
 	{
 		Operation: "ChangeAccount", Chinese: "账户信息变更", English: "change of an account",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 2, Since: 1, Preparable: true,
+		Effects:     effect.ChangeAccount,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "change the account {Party}[ by document {Document}][\nname: {\"Name\"}][\nregion: {\"Region\"}][\nunified social credit code: {\"USCC\"}][\nsector: {\"Sector\"}][\nfurther sectors: {MoreSectors}][\ncontact: {\"Contact\"}]",
 		SaysChinese: "变更账户{Party}[（文件{Document}）][，名称{\"Name\"}][，地区{Region}][，统一社会信用代码{USCC}][，行业{Sector}][，另有{MoreSectors}][，联系方式{\"Contact\"}]",

@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/ccer"
 	"carbonledger/state/compliance"
 	"carbonledger/state/holding"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -16,6 +17,7 @@ var closeAccountRules = []*rule.Rule{
 	{
 		Operation: "CloseAccount", Chinese: "销户", English: "closing of an account",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.CloseAccount,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "close the account {Party} for ever, by document {Document}",
 		SaysChinese: "依据文件{Document}永久注销账户{Party}",

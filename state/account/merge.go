@@ -4,6 +4,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/holding"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var mergeRules = []*rule.Rule{
 	{
 		Operation: "MergeAccounts", Chinese: "合并", English: "merger of accounts",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.SeizeUnits | effect.CloseAccount,
 		Audience:    rule.Audience{Parties: "From To"},
 		Says:        "hand everything of {From} to {To}, and close {From} for ever, by document {Document}",
 		SaysChinese: "依据文件{Document}将{From}的全部权利义务转入{To}，并永久注销{From}",

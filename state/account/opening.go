@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"strconv"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -13,6 +14,7 @@ var openingRules = []*rule.Rule{
 	{
 		Operation: "BringForward", Chinese: "期初余额", English: "opening position",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true,
+		Effects:     effect.SetOpening,
 		Audience:    rule.SenderOnly,
 		Says:        "open the books with the position of an earlier register at the end of {AsOf}",
 		SaysChinese: "以原登记系统{AsOf}日终的余额建账",
@@ -26,6 +28,7 @@ var openingRules = []*rule.Rule{
 	{
 		Operation: "BringForwardPage", Chinese: "期初余额分页", English: "page of the opening position",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		Effects:  effect.Unique,
 		Audience: rule.Audience{Parties: "Page"},
 		Source:   "design: as BringForward",
 		Promise:  "Books the next page: holdings, money and net sales, pledges and freezes, CCER, what was verified, allocated, due and surrendered, and what was traded.",

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "ApproveBody", Chinese: "批准审定与核查机构", English: "approval of a validation and verification body",
 		Roles: regulator, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "approve {Body} to validate and verify CCER projects of field {Field}, by document {Document}",
 		SaysChinese: "依据文件{Document}批准{Body}从事领域{Field}的CCER审定与核查",
@@ -31,6 +33,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "WithdrawBody", Chinese: "撤销机构批准", English: "withdrawal of a body's approval",
 		Roles: regulator, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.BanBody,
 		Audience:    rule.Everybody,
 		Says:        "withdraw the approval of {Body} for {Field?field |all fields}[{Field}], by document {Document}",
 		SaysChinese: "依据文件{Document}撤销{Body}在{Field?领域|全部领域}[{Field}]的批准",

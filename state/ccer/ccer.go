@@ -2,6 +2,7 @@ package ccer
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "RegisterReduction", Chinese: "减排量登记", English: "registration of CCER",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.IssueUnits,
 		Audience:    rule.Audience{Parties: "To"},
 		Says:        "issue {Tonnes} of CCER as batch {Batch} of the project {\"Project\"} to {To} by document {Document}{Old?, filed before 2017-03-14|}",
 		SaysChinese: "依据文件{Document}向{To}登记项目{\"Project\"}的CCER批次{Batch}，{Tonnes}{Old?，2017-03-14前备案|}",
@@ -29,6 +31,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "TradeCCER", Chinese: "CCER成交", English: "trade of CCER",
 		Roles: rule.CCERExchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Trade | effect.RecordTrade,
 		Audience:    rule.Audience{Parties: "Seller Buyer"},
 		Says:        "hand {Tonnes} of CCER of batch {Batch} from {Seller} to {Buyer} at {Price} a tonne",
 		SaysChinese: "{Seller}向{Buyer}转让CCER批次{Batch} {Tonnes}，每吨{Price}",
@@ -48,6 +51,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "CancelCCER", Chinese: "CCER注销", English: "cancellation of CCER",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.CancelUnits,
 		Audience:    rule.SenderOnly,
 		Says:        "cancel {Tonnes} of CCER of batch {Batch} of {party} for ever, for {Kind}, as cancellation {Cancellation}",
 		SaysChinese: "永久注销{party}的CCER批次{Batch} {Tonnes}，用于{Kind}，注销编号{Cancellation}",

@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var certificateRules = []*rule.Rule{
 	{
 		Operation: "ReportCertificates", Chinese: "绿证数据报送", English: "report of green certificates",
 		Roles: []tx.Role{tx.CertificateCentre}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Says: "report the green certificates of project {Project} for {Month}: {SoldMwh} MWh sold, {FrozenMwh} MWh frozen, " +
 			"of which {CancelledMwh} MWh cancelled (message {Message})",

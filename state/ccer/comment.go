@@ -3,6 +3,7 @@ package ccer
 import (
 	"fmt"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,6 +13,7 @@ var commentRules = []*rule.Rule{
 	{
 		Operation: "CommentFile", Chinese: "公示意见", English: "comment on a CCER file",
 		Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "file the comment {CommentSha256} on " + saysFile,
 		SaysChinese: "对" + saysFileChinese + "提交意见{CommentSha256}",
@@ -31,6 +33,7 @@ send the text to the owner and the CCER registry. The registry files comments of
 	{
 		Operation: "AnswerComment", Chinese: "答复意见", English: "answer to a comment",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "answer comment {Comment} on " + saysFile + " with {AnswerSha256}",
 		SaysChinese: "以{AnswerSha256}答复对" + saysFileChinese + "的第{Comment}条意见",

@@ -3,6 +3,7 @@ package ccer
 import (
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -19,6 +20,7 @@ var fileRules = []*rule.Rule{
 	{
 		Operation: "AttestFile", Chinese: "审定与核查", English: "validation or verification of a CCER file",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:  effect.Attest,
 		Audience: rule.Everybody,
 		Says: "give a {Negative?negative|positive} opinion {OpinionSha256} on " + saysFile + ", with the commitment {CommitmentSha256}" +
 			"[; the owner lost {OwnerDays} days][\nin place of the published facts:{Facts}][\nin place of the published values:{Years}]",
@@ -36,6 +38,7 @@ var fileRules = []*rule.Rule{
 	{
 		Operation: "ApplyFile", Chinese: "申请登记", English: "application to register a CCER file",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "apply to register " + saysFile + ", with the commitment {CommitmentSha256} that it is true and unique",
 		SaysChinese: "申请登记" + saysFileChinese + "，附真实性和唯一性承诺书{CommitmentSha256}",
@@ -56,6 +59,7 @@ var fileRules = []*rule.Rule{
 	{
 		Operation: "WithdrawFile", Chinese: "撤回文件", English: "withdrawal of a CCER file",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Withdraw,
 		Audience:    rule.Everybody,
 		Says:        "withdraw " + saysFile,
 		SaysChinese: "撤回" + saysFileChinese,

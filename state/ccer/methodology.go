@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/methodology"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -14,6 +15,7 @@ var methodologyRules = []*rule.Rule{
 	{
 		Operation: "PublishMethodology", Chinese: "发布方法学", English: "publication of a methodology",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:  effect.SetRules,
 		Audience: rule.Everybody,
 		Says: `publish the methodology {Code} {Version} {"Name"} for field {Field} by document {Document}, in force from {From}` +
 			`[ until {Until}][, replacing {Replaces}], with the text {TextSha256}` +
@@ -30,6 +32,7 @@ var methodologyRules = []*rule.Rule{
 	{
 		Operation: "SetGridFactor", Chinese: "发布电网排放因子", English: "publication of grid factors",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:  effect.SetRules,
 		Audience: rule.Everybody,
 		Says: "set the factors of the grid {Grid} for {Year} by document {Document}: operating margin {OperatingMargin}, " +
 			"build margin {BuildMargin} tCO2/MWh",

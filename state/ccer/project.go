@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -14,6 +15,7 @@ var projectRules = []*rule.Rule{
 	{
 		Operation: "PublishProject", Chinese: "项目公示", English: "publication of a project",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Says: `publish {party}'s project {"Name"} under the methodology {Methodology} {Version}, to be validated by {Body}` +
 			"\nfacility {Facility} in {Region}[ on the grid {Grid}], built from {Built}" +
@@ -34,6 +36,7 @@ var projectRules = []*rule.Rule{
 	{
 		Operation: "EndProject", Chinese: "项目注销", English: "end of a project",
 		Roles: append([]tx.Role{tx.CCERRegistry}, holders...), Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 2, Since: 2,
+		Effects:     effect.EndProject,
 		Audience:    rule.Everybody,
 		Preparable:  true,
 		Says:        "end the project {Project} permanently[, by document {Document}]",

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/methodology"
@@ -15,6 +16,7 @@ var reportRules = []*rule.Rule{
 	{
 		Operation: "PublishReport", Chinese: "减排量公示", English: "publication of a monitoring report",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "publish the report {ReportSha256} of project {Project} for {From} to {Until}, to be verified by {Body}{Years}",
 		SaysChinese: "公示项目{Project}自{From}至{Until}的减排量核算报告{ReportSha256}，由{Body}核查{Years}",

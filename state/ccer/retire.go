@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -13,6 +14,7 @@ var retireRules = []*rule.Rule{
 	{
 		Operation: "RetireCCER", Chinese: "CCER注销（载明受益人）", English: "retirement of CCER",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:  effect.CancelUnits,
 		Audience: rule.Everybody,
 		Says: `permanently retire {Tonnes} of {party}'s {Batch} for {Kind}[ on behalf of {"Beneficiary"}][, with the purpose {"Purpose"}]` +
 			`[, to {Country} by authorisation {Authorisation}]{Adjusted?, with the corresponding adjustment made|}, as cancellation {Cancellation}`,

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -13,6 +14,7 @@ var reviewRules = []*rule.Rule{
 	{
 		Operation: "ReviewFile", Chinese: "登记审核", English: "review of a CCER file",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "{Returned?return|pass} " + saysFile + " in review {Review} of 3, by document {Document}[, and issue {Tonnes} to its owner]",
 		SaysChinese: "依据文件{Document}，在三级审核的第{Review}级{Returned?退回|通过}" + saysFileChinese + "[，并向业主签发{Tonnes}]",

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var sanctionRules = []*rule.Rule{
 	{
 		Operation: "RevokeProject", Chinese: "撤销项目登记", English: "revocation of a project",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.EndProject,
 		Audience:    rule.Everybody,
 		Says:        "revoke the project {Project} and ban its owner from applying, by document {Document}",
 		SaysChinese: "依据文件{Document}撤销项目{Project}的登记，并禁止其业主提出申请",
@@ -32,6 +34,7 @@ var sanctionRules = []*rule.Rule{
 	{
 		Operation: "OrderCompensation", Chinese: "责令等量注销", English: "order to compensate for false credits",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "order the owner of project {Project} to retire {Tonnes} as compensation by {Deadline}, by document {Document}",
 		SaysChinese: "依据文件{Document}责令项目{Project}的业主于{Deadline}前（含当日）等量注销{Tonnes}",
@@ -53,6 +56,7 @@ var sanctionRules = []*rule.Rule{
 	{
 		Operation: "ForceCompensation", Chinese: "强制注销", English: "forced compensation",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.SeizeUnits,
 		Audience:    rule.Audience{Parties: "Owner"}, // it names batches that the owner holds
 		Says:        "ban {Owner} permanently[, and cancel its units of {Batches} up to what it owes], by document {Document}",
 		SaysChinese: "依据文件{Document}永久禁止{Owner}提出申请[，并在其应补偿数量内强制注销其持有的{Batches}]",

@@ -5,6 +5,7 @@ import (
 	"math/big"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var tradeRules = []*rule.Rule{
 	{
 		Operation: "RecordCCERTrade", Chinese: "CCER成交登记", English: "listed or block trade of CCER",
 		Roles: rule.CCERExchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Trade | effect.RecordTrade,
 		Audience:    rule.Audience{Parties: "Seller Buyer"},
 		Says:        "hand {Tonnes} of {Batch} from {Seller} to {Buyer} at {Price} a tonne ({Method})",
 		SaysChinese: "{Seller}向{Buyer}转让{Batch} {Tonnes}，每吨{Price}（{Method}）",
@@ -35,6 +37,7 @@ exchange settles the money. "ccer products" shows today's price limits.`,
 	{
 		Operation: "SetCCERPrice", Chinese: "确定首日基准价", English: "first base price of a product",
 		Roles: rule.CCERExchange, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "set the base price of {Batch} to {Price} a tonne from the next trading day, by document {Document}",
 		SaysChinese: "依据文件{Document}将{Batch}的基准价定为每吨{Price}，自下一交易日起生效",

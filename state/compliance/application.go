@@ -2,6 +2,7 @@ package compliance
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -11,6 +12,7 @@ var applicationRules = []*rule.Rule{
 	{
 		Operation: "DecideApplication", Chinese: "申请审核", English: "decision on an application",
 		Roles: []tx.Role{tx.RegionDepartment, tx.Registry}, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:  effect.Unique,
 		Audience: rule.Audience{Parties: "Applicant Beneficiary"},
 		Source:   "plan 国环规气候〔2024〕1号, annexes 5 and 6; Trial Measures, Art. 19",
 		Promise: "Approves or refuses. Surrender and offset: the region of the entity whose obligation it is; voluntary cancellation and carry-over: the registry. Approved, " +
@@ -23,6 +25,7 @@ var applicationRules = []*rule.Rule{
 	{
 		Operation: "WithdrawApplication", Chinese: "撤回申请", English: "withdrawal of an application",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Withdraw,
 		Audience:    rule.SenderOnly,
 		Says:        "take back application {Application} of {party}",
 		SaysChinese: "撤回{party}的申请{Application}",

@@ -2,6 +2,7 @@ package compliance
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var cancellationRules = []*rule.Rule{
 	{
 		Operation: "CancelVoluntarily", Chinese: "自愿注销申请", English: "application for voluntary cancellation",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.CancelUnits,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to cancel {Tonnes} of {Instrument} of {party} for ever, for {\"Purpose\"}, which is published (application {Application})",
 		SaysChinese: "申请永久注销{party}的{Instrument} {Tonnes}，用途{\"Purpose\"}（将予公开；申请号{Application}）",

@@ -4,6 +4,7 @@ import (
 	"math/big"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var carryOverRules = []*rule.Rule{
 	{
 		Operation: "ApplyCarryOver", Chinese: "结转申请", English: "application for carry-over",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to exchange {Tonnes} of {Instrument} of {party} for the vintage of the carry-over (application {Application})[, after the freeze {Freeze}]",
 		SaysChinese: "申请将{party}的{Instrument} {Tonnes}结转为新年度配额（申请号{Application}）[，冻结{Freeze}已解除]",

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -14,6 +15,7 @@ var complianceRules = []*rule.Rule{
 	{
 		Operation: "SetObligation", Chinese: "核定应清缴量", English: "determination of an obligation",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"}, // public by law (Interim Regulations, Art. 12)
 		Says:        "set the obligation of {Entity} for {Year} to {Tonnes}",
 		SaysChinese: "核定{Entity} {Year}年度的应清缴量为{Tonnes}",
@@ -34,6 +36,7 @@ var complianceRules = []*rule.Rule{
 	{
 		Operation: "CloseYear", Chinese: "关闭履约年度", English: "close of an obligation year",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "close the obligation year {Year}: who was on time stands for ever; who was not still owes",
 		SaysChinese: "关闭{Year}履约年度：是否按时履约不再变更，未清缴的仍须清缴",

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var forceRules = []*rule.Rule{
 	{
 		Operation: "ForceSurrender", Chinese: "强制履约", English: "forced surrender",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.SeizeUnits,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "surrender what there is of {Entity} for its obligation of {Year}, up to what is due, for ever, by document {Document}",
 		SaysChinese: "依据文件{Document}，以{Entity}现有配额强制清缴其{Year}年度应清缴量，以尚未清缴的数量为限，不可撤回",

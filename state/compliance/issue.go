@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -13,6 +14,7 @@ var issueRules = []*rule.Rule{
 	{
 		Operation: "IssueAllowances", Chinese: "配额发放", English: "issue of allowances",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:  effect.IssueUnits,
 		Audience: rule.Audience{Parties: "To Beneficiary"},
 		Source:   "plan 国环规气候〔2024〕1号, annex 6 and part 5; 环办气候函〔2025〕140号 for new sectors",
 		Promise: "Carries out an allocation on its province's document, table and signature: once for an entity, year and stage. A recorded deduction is set off from " +
@@ -29,6 +31,7 @@ var issueRules = []*rule.Rule{
 	{
 		Operation: "RepayReceivable", Chinese: "退回多发配额", English: "return of allowances issued in excess",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "hand back {Tonnes} of {Instrument} of {party} that were issued in excess",
 		SaysChinese: "{party}退回多发的{Instrument} {Tonnes}",

@@ -2,6 +2,7 @@ package compliance
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var offsetRules = []*rule.Rule{
 	{
 		Operation: "Offset", Chinese: "CCER抵销申请", English: "application for an offset by CCER",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Surrender,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to cover {OrRest?up to |}{Tonnes} of {party}'s obligation of {Year} with CCER of batch {Batch}, which are cancelled for ever (application {Application})",
 		SaysChinese: "申请以CCER批次{Batch}抵销{party} {Year}年度应清缴量{OrRest?，至多|}{Tonnes}，批准后所涉CCER永久注销（申请号{Application}）",

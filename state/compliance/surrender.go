@@ -2,6 +2,7 @@ package compliance
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var surrenderRules = []*rule.Rule{
 	{
 		Operation: "Surrender", Chinese: "配额清缴申请", English: "application for surrender",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Surrender,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to surrender {Tonnes} of {Instrument} of {party} for its obligation of {Year}, for ever (application {Application})",
 		SaysChinese: "申请以{party}的{Instrument} {Tonnes}清缴其{Year}年度应清缴量，批准后不可撤回（申请号{Application}）",
@@ -33,6 +35,7 @@ obligation.vintages says which vintages cover which year. What is overdue can be
 	{
 		Operation: "SurrenderOnBehalf", Chinese: "代为清缴申请", English: "application for surrender on behalf of another",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.GiveUnits | effect.Surrender,
 		Audience:    rule.Audience{Parties: "Beneficiary"},
 		Says:        "apply to surrender {Tonnes} of {Instrument} of {party} for the obligation of {Beneficiary} of {Year}, for ever and without a price (application {Application})",
 		SaysChinese: "申请以{party}的{Instrument} {Tonnes}代{Beneficiary}清缴其{Year}年度应清缴量，不收取价款，批准后不可撤回（申请号{Application}）",

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "RecordVerification", Chinese: "核查结果登记", English: "registration of verified emissions",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Attest,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"}, // public by law (Interim Regulations, Art. 12)
 		Says:        "record verified emissions of {Entity} for {Year}: {Tonnes}\nreport SHA-256 {ReportSha256}",
 		SaysChinese: "登记{Entity} {Year}年度经核查的排放量：{Tonnes}",
@@ -25,6 +27,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "RecordDeduction", Chinese: "等量核减登记", English: "registration of a deduction",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "take what {Entity} did not surrender for {Year} from its next final allocation, by document {Document}",
 		SaysChinese: "依据文件{Document}，在{Entity}下一次核定分配中等量核减其{Year}年度未清缴的部分",

@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var balanceRules = []*rule.Rule{
 	{
 		Operation: "FixBalance", Chinese: "确定行业平衡值", English: "balance point of a sector",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "fix the balance point of {Sector} for {Year} permanently at {Point}, {Given?as given|as the ledger computes it,} by document {Document}",
 		SaysChinese: "依据文件{Document}将{Sector}行业{Year}年度的平衡值确定为{Point}（{Given?文件给定|账本计算}），此后不再变更",

@@ -2,6 +2,7 @@ package emission
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "EvaluateBody", Chinese: "技术服务机构评估", English: "evaluation of a service body",
 		Roles: []tx.Role{tx.RegionDepartment, tx.Ministry}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "publish by document {Document} that the work of the {Kind} {Body}[ ({\"Name\"})] for {Year} was {Grade}[: {\"Remark\"}]",
 		SaysChinese: "依据文件{Document}公布{Kind}{Body}[（{\"Name\"}）] {Year}年度的评估结果：{Grade}[，{\"Remark\"}]",
@@ -21,6 +23,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "BanBody", Chinese: "禁止技术服务机构从业", English: "ban of a service body",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.BanBody,
 		Audience:    rule.Everybody,
 		Says:        "publish by document {Document} for the {Kind} {Body}[ ({\"Name\"})]: {Term}",
 		SaysChinese: "依据文件{Document}公布对{Kind}{Body}[（{\"Name\"}）]的决定：{Term}",

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -17,6 +18,7 @@ var editionRules = []*rule.Rule{
 	{
 		Operation: "SetEdition", Chinese: "发布核算规则版本", English: "announcement of an edition",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "announce by document {Document} a new edition of the forms, factors and rules of the data year {Year}{PageSha256}",
 		SaysChinese: "依据文件{Document}发布{Year}年度的表单、参数及校验规则的新版本",
@@ -29,6 +31,7 @@ var editionRules = []*rule.Rule{
 	{
 		Operation: "AddEditionPage", Chinese: "提交核算规则版本分页", English: "page of an edition",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 1, Since: 2,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "deliver the next page of the announced edition of {Year}",
 		SaysChinese: "提交{Year}年度已发布版本的下一分页",

@@ -1,6 +1,7 @@
 package emission
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -9,6 +10,7 @@ var enforcementRules = []*rule.Rule{
 	{
 		Operation: "RecordEnforcement", Chinese: "登记处理决定", English: "enforcement decision",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "publish the decision {Document} against {Entity} for {Offence} in {Year}, due by {Due}[\nfine: {Fine}][\norder to correct: {\"Order\"}]",
 		SaysChinese: "公布因{Year}年度{Offence}对{Entity}作出的决定{Document}，履行期限{Due}[\n罚款：{Fine}][\n责令改正：{\"Order\"}]",
@@ -20,6 +22,7 @@ var enforcementRules = []*rule.Rule{
 	{
 		Operation: "CloseEnforcement", Chinese: "登记处理决定的履行或撤销", English: "fulfilment or revocation of an enforcement decision",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "publish by document {Document} that the decision {Decision} against {Entity} was {Revoked?revoked|fulfilled} on {Day}",
 		SaysChinese: "依据文件{Document}公布：对{Entity}的决定{Decision}已于{Day}{Revoked?撤销|履行}",

@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var enrolmentRules = []*rule.Rule{
 	{
 		Operation: "SetEnrolment", Chinese: "列入重点排放单位名录", English: "enrolment for a data year",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:  effect.Unique,
 		Audience: rule.Audience{Public: true, Parties: "Entity"},
 		Says: "{Ended?end the enrolment of|enrol} {Entity} for the data year {Year} by document {Document}[, with first review by {City}]" +
 			"{Ended?.|: every validator will store its monthly values unencrypted and permanently.}",

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var filingRules = []*rule.Rule{
 	{
 		Operation: "SetFacility", Chinese: "申报生产设施", English: "declaration of a facility",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "declare the facility {Facility} ({Sector}) of {party} for the data year {Year}{Values}",
 		SaysChinese: "申报{party} {Year}年度的设施{Facility}（{Sector}）",
@@ -25,6 +27,7 @@ var filingRules = []*rule.Rule{
 	{
 		Operation: "FilePlan", Chinese: "提交数据质量控制方案", English: "quality-control plan",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "file the quality-control plan of {party} for the data year {Year}[, revised because {\"Reason\"}]{Items}{File}",
 		SaysChinese: "提交{party} {Year}年度的数据质量控制方案[，修订原因{\"Reason\"}]",
@@ -36,6 +39,7 @@ var filingRules = []*rule.Rule{
 	{
 		Operation: "FileEvidence", Chinese: "月度存证", English: "monthly evidence",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "file month {Month} of {Year} of the facility {Facility} of {party}[, as the answer to finding {Finding}]{Readings}",
 		SaysChinese: "提交{party}的设施{Facility} {Year}年{Month}月的存证[，作为对问题{Finding}的答复]",

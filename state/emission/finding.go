@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,6 +18,7 @@ var findingRules = []*rule.Rule{
 	{
 		Operation: "RaiseFinding", Chinese: "提出问题", English: "finding of a reviewer",
 		Roles: reviewers, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "raise a finding about {Entity} for {Year}[, facility {Facility}][, month {Month}]: {\"Text\"}",
 		SaysChinese: "就{Entity} {Year}年度[的设施{Facility}][ {Month}月]提出问题：{\"Text\"}",
@@ -28,6 +30,7 @@ var findingRules = []*rule.Rule{
 	{
 		Operation: "AnswerFinding", Chinese: "答复问题", English: "answer to a finding",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "answer finding {Finding} of {party} for {Year}: {\"Text\"}{Files}",
 		SaysChinese: "答复{party} {Year}年度的问题{Finding}：{\"Text\"}",
@@ -39,6 +42,7 @@ var findingRules = []*rule.Rule{
 	{
 		Operation: "CloseFinding", Chinese: "关闭问题", English: "closing of a finding",
 		Roles: reviewers, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "close finding {Finding} of {Entity} for {Year}: {\"Text\"}",
 		SaysChinese: "关闭{Entity} {Year}年度的问题{Finding}：{\"Text\"}",

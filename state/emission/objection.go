@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var objectionRules = []*rule.Rule{
 	{
 		Operation: "FileObjection", Chinese: "申请复核", English: "objection to a verified result",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "object to the confirmed emissions of {party} for {Year}: {\"Text\"}{Files}",
 		SaysChinese: "对{party} {Year}年度的核查结果申请复核：{\"Text\"}",
@@ -23,6 +25,7 @@ var objectionRules = []*rule.Rule{
 	{
 		Operation: "DecideObjection", Chinese: "作出复核决定", English: "decision on an objection",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "{Upheld?uphold|dismiss} by document {Document} the objection of {Entity} for {Year}: {\"Text\"}",
 		SaysChinese: "依据文件{Document}{Upheld?支持|驳回}{Entity} {Year}年度的复核申请：{\"Text\"}",

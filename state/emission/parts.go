@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -28,6 +29,7 @@ var partRules = []*rule.Rule{
 	{
 		Operation: "SummarizeMonth", Chinese: "汇总月度存证", English: "summary of a month",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: boundedSince,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "summarize month {Month} of {Year} of the facility {Facility} for the annual report",
 		SaysChinese: "为年度报告汇总设施{Facility} {Year}年{Month}月的存证",
@@ -41,6 +43,7 @@ var partRules = []*rule.Rule{
 	{
 		Operation: "VerifyFacility", Chinese: "预先计算设施的核查结果", English: "advance computation of a verification",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 1, Since: boundedSince,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "compute the facility {Facility} of {Entity} up to month {Through} of {Year}, in advance of its verification{Corrections}",
 		SaysChinese: "为核查预先计算{Entity}的设施{Facility}，至{Year}年{Through}月",

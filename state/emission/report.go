@@ -10,6 +10,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -18,6 +19,7 @@ var reportRules = []*rule.Rule{
 	{
 		Operation: "FileReport", Chinese: "提交年度排放报告", English: "annual emission report",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:  effect.Unique,
 		Audience: rule.SenderOnly,
 		Says: "file the emission report of {party} for {Year}[, written by {Writer}], {Declared?and declare|without declaring} that it is true and complete" +
 			"[\nexplanation: {\"Explanation\"}]{Facilities}{File}",

@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -20,6 +21,7 @@ var tableRules = []*rule.Rule{
 	{
 		Operation: "DrawTable", Chinese: "编制配额分配表", English: "allocation table",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "draw up the table of the {Stage} of {Year} by document {Document}, with the amounts that the ledger computes{Entries}",
 		SaysChinese: "依据文件{Document}编制{Year}年度的配额分配表（{Stage}），数量由账本计算",
@@ -36,6 +38,7 @@ var tableRules = []*rule.Rule{
 	{
 		Operation: "IssueTable", Chinese: "按分配表发放配额", English: "issue of an allocation table",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody, // it holds only a number and a hash
 		Says:        "issue all rows of allocation table {Table} of {Year}\ntable SHA-256 {TableSha256}",
 		SaysChinese: "按{Year}年度第{Table}号分配表发放全部配额\n分配表SHA-256 {TableSha256}",

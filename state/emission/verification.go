@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "CommissionBody", Chinese: "委托核查机构", English: "commission of a verification body",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "commission {Body} by document {Document} to verify the emissions of {Entity} for {Year}",
 		SaysChinese: "依据文件{Document}委托{Body}核查{Entity} {Year}年度的排放量",
@@ -26,6 +28,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "SubmitVerification", Chinese: "提交核查结论", English: "verification report",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Attest,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "submit the verification of {Entity} for {Year}, {Corrections?with these corrections|without corrections}{Corrections}{File}",
 		SaysChinese: "提交{Entity} {Year}年度的核查结论，{Corrections?含更正|无更正}",
@@ -41,6 +44,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "ConfirmVerification", Chinese: "确认核查结果", English: "confirmation of verified emissions",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "confirm by document {Document} that {Entity} emitted {Tonnes} in {Year}, publish it, and set the obligation",
 		SaysChinese: "依据文件{Document}确认并公开{Entity} {Year}年度的排放量{Tonnes}，并核定应清缴量",

@@ -2,6 +2,7 @@ package emission
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var writerRules = []*rule.Rule{
 	{
 		Operation: "CorrectWriter", Chinese: "更正排放报告的编制机构", English: "correction of a report's writer",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "record by document {Document} that the emission report of {Entity} for {Year} was written by {Writer?|the firm itself}",
 		SaysChinese: "依据文件{Document}认定：{Entity} {Year}年度的排放报告由{Writer?|该单位自行}编制",

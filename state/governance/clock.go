@@ -1,6 +1,7 @@
 package governance
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -9,6 +10,7 @@ var clockRules = []*rule.Rule{
 	{
 		Operation: "SetClock", Chinese: "设置时钟", English: "setting of the clock",
 		Roles: []tx.Role{tx.Timekeeper}, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "set the ledger's clock to {Time}",
 		SaysChinese: "将账本时钟设为{Time}",

@@ -3,6 +3,7 @@ package governance
 import (
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,6 +13,7 @@ var instrumentRules = []*rule.Rule{
 	{
 		Operation: "CreateInstrument", Chinese: "新增配额品种", English: "creation of an instrument",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "create the instrument {Instrument} for allowances of {Vintage}, traded from {From} on[, at first from the price {Price} a tonne]",
 		SaysChinese: "新增{Vintage}年度配额品种{Instrument}，自{From}起交易[，初始参考价每吨{Price}]",
@@ -32,6 +34,7 @@ day. The ministry also signs (--cosign).`,
 	{
 		Operation: "SetCalendar", Chinese: "设置年度日历", English: "setting of a year's calendar",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "set the calendar of {Year}\nclosed: {Closed?|no weekday}\nweekends on which people work: {Working?|none}",
 		SaysChinese: "设置{Year}年日历\n休市日：{Closed?|无}\n调休工作日：{Working?|无}",

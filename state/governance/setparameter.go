@@ -3,6 +3,7 @@ package governance
 import (
 	"strings"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,6 +13,7 @@ var parameterRules = []*rule.Rule{
 	{
 		Operation: "SetParameter", Chinese: "设置参数", English: "setting of a parameter",
 		Roles: []tx.Role{tx.Ministry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "set the parameter {Name} to {\"Value\"} from {From} on",
 		SaysChinese: "自{From}起将参数{Name}设为{\"Value\"}",

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -13,6 +14,7 @@ var validatorRules = []*rule.Rule{
 	{
 		Operation: "SetValidator", Chinese: "准入验证节点", English: "admission of a validator",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		Effects:     effect.SetValidators,
 		Audience:    rule.Everybody,
 		Says:        "admit or change the validator {Validator.Name} at {Validator.Site}, {Validator.Voter?with a vote|without a vote}\naddress {Validator.Address}\nnode key {Validator.NodeKey}\ncosigning key {Validator.CosignKey}\nincarnation SHA-256 {Validator.IncarnationSha256}\nTLS key SHA-256 {Validator.TlsKeySha256}",
 		SaysChinese: "准入或变更{Validator.Site}的验证节点{Validator.Name}（{Validator.Voter?有投票权|无投票权}）",
@@ -26,6 +28,7 @@ var validatorRules = []*rule.Rule{
 	{
 		Operation: "RemoveValidator", Chinese: "移除验证节点", English: "removal of a validator",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		Effects:     effect.SetValidators,
 		Audience:    rule.Everybody,
 		Says:        "remove the validator {Name}",
 		SaysChinese: "移除验证节点{Name}",

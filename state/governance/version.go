@@ -3,6 +3,7 @@ package governance
 import (
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,6 +13,7 @@ var versionRules = []*rule.Rule{
 	{
 		Operation: "SetProtocolVersion", Chinese: "升级协议版本", English: "change of the protocol version",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Source:   "design: the ledger's version rules, not the program's",
 		Promise: "Moves every replica to the next rules from a later day on. Each voter has signed that its program knows them; who has not is named, stops, and is less than half. " +

@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var byLawRules = []*rule.Rule{
 	{
 		Operation: "TransferByLaw", Chinese: "非交易过户", English: "transfer by law",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.SeizeUnits,
 		Audience:    rule.Audience{Parties: "From To"},
 		Says:        "transfer {Tonnes} of {Instrument} from {From} to {To} by law ({Kind}), by document {Document}[\ncorrects transaction {Corrects}][\nout of the freeze {Freeze}]",
 		SaysChinese: "依据文件{Document}办理非交易过户（{Kind}）：{Instrument} {Tonnes}，由{From}至{To}[，出自冻结{Freeze}][，更正交易{Corrects}]",

@@ -3,6 +3,7 @@ package holding
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/backlog"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,6 +13,7 @@ var freezeRules = []*rule.Rule{
 	{
 		Operation: "Freeze", Chinese: "司法冻结", English: "judicial freeze",
 		Roles: rule.Court, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "freeze {Tonnes} of {Instrument} of {Party} by document {Document}",
 		SaysChinese: "依据文件{Document}冻结{Party}的{Instrument} {Tonnes}",
@@ -32,6 +34,7 @@ var freezeRules = []*rule.Rule{
 	{
 		Operation: "Unfreeze", Chinese: "解除冻结", English: "lifting of a freeze",
 		Roles: rule.Court, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Freeze.Party"},
 		Says:        "lift {Tonnes} of the freeze {Freeze}",
 		SaysChinese: "解除冻结{Freeze}中的{Tonnes}",

@@ -2,6 +2,7 @@ package holding
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var moveHoldingRules = []*rule.Rule{
 	{
 		Operation: "MoveHolding", Chinese: "持仓划转", English: "move between a holder's own holdings",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "move {Tonnes} of {Instrument} of {party} into its {To}",
 		SaysChinese: "将{party}的{Instrument} {Tonnes}转入{To}",

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -15,6 +16,7 @@ var pledgeRules = []*rule.Rule{
 	{
 		Operation: "Pledge", Chinese: "质押登记", English: "registration of a pledge",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Pledgee"},
 		Says:        "pledge {Tonnes} of {Instrument} of {party} to {Pledgee}, registered as {Registration}[\ncondition: {Condition}]",
 		SaysChinese: "将{party}的{Instrument} {Tonnes}质押给{Pledgee}，登记编号{Registration}[，条件{\"Condition\"}]",
@@ -38,6 +40,7 @@ in the register of movable property.`,
 	{
 		Operation: "ReleasePledge", Chinese: "解除质押", English: "release of a pledge",
 		Roles: []tx.Role{tx.SettlementBank, tx.KeyEmittingEntity, tx.OtherInstitution}, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Registration.Pledgor"},
 		Says:        "end the pledge {Registration} for ever: {party} has no claim on its units any more",
 		SaysChinese: "永久解除质押{Registration}：{party}不再对该配额享有权利",

@@ -2,6 +2,7 @@ package holding
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var transferRules = []*rule.Rule{
 	{
 		Operation: "Transfer", Chinese: "自由划转", English: "free transfer",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.GiveUnits,
 		Audience:    rule.Audience{Parties: "To"},
 		Says:        "transfer {Tonnes} of {Instrument} from {party} to {To}, without a payment",
 		SaysChinese: "将{Instrument} {Tonnes}由{party}划转至{To}，不收付价款",

@@ -2,6 +2,7 @@ package holding
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var moneyRules = []*rule.Rule{
 	{
 		Operation: "Deposit", Chinese: "入金", English: "deposit of money",
 		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record a deposit of {Amount} into the account of {Party}",
 		SaysChinese: "登记{Party}入金{Amount}",
@@ -29,6 +31,7 @@ var moneyRules = []*rule.Rule{
 	{
 		Operation: "Withdraw", Chinese: "出金", English: "withdrawal of money",
 		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record a withdrawal of {Amount} from the account of {Party}",
 		SaysChinese: "登记{Party}出金{Amount}",

@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var auctionRules = []*rule.Rule{
 	{
 		Operation: "AnnounceAuction", Chinese: "有偿分配拍卖公告", English: "announcement of an auction",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "announce the auction {Session} of {Tonnes} of new {Instrument} at {Reserve} a tonne or more, on {Day} from {From} until {Until}, by document {Document}",
 		SaysChinese: "依据文件{Document}公告拍卖{Session}：于{Day} {From}至{Until}有偿分配{Instrument} {Tonnes}，保留价每吨{Reserve}",

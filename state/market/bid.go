@@ -1,6 +1,7 @@
 package market
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -9,6 +10,7 @@ var bidRules = []*rule.Rule{
 	{
 		Operation: "Bid", Chinese: "竞价申报", English: "sealed bid",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "bid {Price} a tonne for {Tonnes} in the session {Session}, as order {Reference} of {party}",
 		SaysChinese: "{party}在竞价场次{Session}申报{Reference}：买入{Tonnes}，每吨{Price}",

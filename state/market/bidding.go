@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/backlog"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -16,6 +17,7 @@ var biddingRules = []*rule.Rule{
 	{
 		Operation: "ApplyBidding", Chinese: "单向竞价申请", English: "application for a bidding session",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "ask for the bidding session {Session}: {party} sells {Tonnes} of {Instrument} from {LowFloor?the floor below the previous close|the previous close} on; {Mode}",
 		SaysChinese: "申请单向竞价{Session}：{party}出售{Instrument} {Tonnes}，底价{LowFloor?低于前收盘价|为前收盘价}，{Mode}",
@@ -38,6 +40,7 @@ var biddingRules = []*rule.Rule{
 	{
 		Operation: "AnnounceBidding", Chinese: "单向竞价公告", English: "announcement of a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "announce the bidding session {Session}, as its seller applied for it",
 		SaysChinese: "按出售方的申请公告单向竞价{Session}",
@@ -59,6 +62,7 @@ var biddingRules = []*rule.Rule{
 	{
 		Operation: "ConcludeBidding", Chinese: "单向竞价成交", English: "conclusion of a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.RecordTrade,
 		Audience:    rule.Everybody,
 		Says:        "conclude the bidding session {Session}: the ledger picks the winners",
 		SaysChinese: "由账本确定单向竞价{Session}的成交结果",

@@ -3,6 +3,7 @@ package market
 import (
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var bulkRules = []*rule.Rule{
 	{
 		Operation: "OfferBlock", Chinese: "大宗协议报价", English: "bulk offer",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Trade,
 		Audience:    rule.Audience{Parties: "To"},
 		Says:        "make the bulk offer {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne[, only to {To}][, as a counter-offer to order {Answers}]",
 		SaysChinese: "{party}于{Day}发出大宗协议报价{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}[，仅向{To}发出][，回应第{Answers}号申报]",
@@ -26,6 +28,7 @@ var bulkRules = []*rule.Rule{
 	{
 		Operation: "AcceptBlock", Chinese: "大宗协议确认", English: "acceptance of a bulk offer",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "accept the bulk offer with order number {Order} of {Day} for {party}, as order {Reference}: {Tonnes} of {Instrument} at {Price} a tonne",
 		SaysChinese: "{party}确认{Day}第{Order}号大宗协议报价（申报{Reference}）：{Instrument} {Tonnes}，每吨{Price}",

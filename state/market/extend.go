@@ -1,6 +1,7 @@
 package market
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -9,6 +10,7 @@ var extensionRules = []*rule.Rule{
 	{
 		Operation: "ExtendHours", Chinese: "延长交易时间", English: "extension of trading hours",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
+		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "extend the trading hours of {Day} until {Until}, by document {Document}",
 		SaysChinese: "依据文件{Document}将{Day}的交易时间延长至{Until}",

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -15,6 +16,7 @@ var listedRules = []*rule.Rule{
 	{
 		Operation: "PlaceOrder", Chinese: "挂牌申报", English: "listed order",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "place the listed order {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne",
 		SaysChinese: "{party}于{Day}挂牌申报{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}",
@@ -29,6 +31,7 @@ var listedRules = []*rule.Rule{
 	{
 		Operation: "TakeOrders", Chinese: "摘牌", English: "taking of listed orders",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly, // the owner of a taken order must not see the other picks
 		Says:        "{Side} {Instrument} for {party} on {Day} as order {Reference}, {Partial?as far as it is still available|all or nothing}:{Picks}",
 		SaysChinese: "{party}于{Day}摘牌{Side}{Instrument}（申报{Reference}），{Partial?可部分成交|须全部成交}：{Picks}",

@@ -3,6 +3,7 @@ package market
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/backlog"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,6 +13,7 @@ var marketRules = []*rule.Rule{
 	{
 		Operation: "OpenDay", Chinese: "开市", English: "opening of a trading day",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "open the trading day {Day}",
 		SaysChinese: "{Day}开市",
@@ -25,6 +27,7 @@ var marketRules = []*rule.Rule{
 	{
 		Operation: "CloseDay", Chinese: "闭市", English: "close of a trading day",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "close the trading day {Day}, and settle its trades",
 		SaysChinese: "{Day}闭市，并结算当日成交",

@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -12,6 +13,7 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "RegisterOrder", Chinese: "申报登记", English: "registration of an order",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1,
+		Effects:  effect.Trade,
 		Audience: rule.Audience{Parties: "Order.Party"},
 		Source:   "exchange's trading rules; Trial Measures, Art. 23",
 		Promise: "Locks trading-available units, or money at the limit price, for an order that its trader signed. The parameters " +
@@ -27,6 +29,7 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "WithdrawOrder", Chinese: "撤单", English: "withdrawal of an order",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Withdraw,
 		Audience:    rule.SenderOnly,
 		Says:        "take back what is unfilled of order {Reference} of {party}",
 		SaysChinese: "撤回{party}申报{Reference}的未成交部分",
@@ -46,6 +49,7 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "RemoveOrder", Chinese: "撤销申报", English: "removal of an order",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.StopTrading,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "remove what is unfilled of order {Reference} of {Party}, by document {Document}",
 		SaysChinese: "依据文件{Document}撤销{Party}申报{Reference}的未成交部分",

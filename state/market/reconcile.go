@@ -3,6 +3,7 @@ package market
 import (
 	"fmt"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var reconcileRules = []*rule.Rule{
 	{
 		Operation: "StateTotals", Chinese: "日终对账单", English: "statement of a day's totals",
 		Roles: []tx.Role{tx.Exchange, tx.SettlementBank}, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "state the totals of {party} for the trading day {Day}",
 		SaysChinese: "报送{party} {Day}交易日的对账总数",
@@ -25,6 +27,7 @@ var reconcileRules = []*rule.Rule{
 	{
 		Operation: "Reconcile", Chinese: "日终对账", English: "reconciliation of a day",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "reconcile the trading day {Day}: compare the statements with the ledger's totals",
 		SaysChinese: "对{Day}交易日进行对账：比对各方报送数与账本总数",

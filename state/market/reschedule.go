@@ -1,6 +1,7 @@
 package market
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -10,6 +11,7 @@ var rescheduleRules = []*rule.Rule{
 	{
 		Operation: "RescheduleBidding", Chinese: "单向竞价重新排期", English: "new slot for a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 3, Preparable: true,
+		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "hold the bidding session {Session} on {Day} instead, from {From} until {Until}, by document {Document}",
 		SaysChinese: "依据文件{Document}将未举行的单向竞价{Session}改于{Day} {From}至{Until}举行",
@@ -29,6 +31,7 @@ var rescheduleRules = []*rule.Rule{
 	{
 		Operation: "RescheduleAuction", Chinese: "有偿分配拍卖重新排期", English: "new slot for an auction",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
+		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "hold the auction {Session} on {Day} instead, from {From} until {Until}, by document {Document}",
 		SaysChinese: "依据文件{Document}将未举行的拍卖{Session}改于{Day} {From}至{Until}举行",

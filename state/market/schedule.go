@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -18,6 +19,7 @@ var scheduleRules = []*rule.Rule{
 	{
 		Operation: "ScheduleBidding", Chinese: "单向竞价排期", English: "scheduling of a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "schedule the bidding session {Session} for {Day}, from {From} until {Until}",
 		SaysChinese: "将单向竞价{Session}安排于{Day} {From}至{Until}",

@@ -1,6 +1,7 @@
 package market
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -9,6 +10,7 @@ var suspendRules = []*rule.Rule{
 	{
 		Operation: "SuspendTrading", Chinese: "暂停交易", English: "suspension of trading",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:     effect.StopTrading,
 		Audience:    rule.Everybody,
 		Says:        "{Suspended?suspend trading|take up trading again} in {Instrument?|all instruments} by document {Document}",
 		SaysChinese: "依据文件{Document}{Suspended?暂停|恢复}{Instrument?|全部品种}的交易",

@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var tradeRules = []*rule.Rule{
 	{
 		Operation: "RecordTrade", Chinese: "成交登记", English: "registration of a trade",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Effects:  effect.RecordTrade,
 		Audience: rule.Audience{Parties: "Buy.Party Sell.Party"},
 		Source:   "Trial Measures, Art. 23; exchange's trading rules",
 		Promise: "Records a matched trade of two registered orders, at a price within both limits; a listed one at that of the order that stood first. Nothing changes hands before the close; what the buyer pays less than " +

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -18,6 +19,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "PublishNotice", Chinese: "发布公告", English: "notice",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Says: "publish the {Kind} notice {Document}[ in place of {Replaces}]; it can never be removed\ntitle: {\"Title\"}" +
 			"[\nbegan: {Began}][\nended: {Ended}]\ntext: {Paragraphs}",

@@ -1,6 +1,7 @@
 package party
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -9,6 +10,7 @@ var groupRules = []*rule.Rule{
 	{
 		Operation: "SetGroup", Chinese: "登记所属集团", English: "assignment to a corporate group",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		Effects:     effect.ChangeAccount,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record by document {Document} that {Party} belongs to {Group?the|no} corporate group[ {\"Group\"}]",
 		SaysChinese: "依据文件{Document}登记：{Party}{Group?属于|不属于任何}集团[{\"Group\"}]",

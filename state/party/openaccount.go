@@ -3,6 +3,7 @@ package party
 import (
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var openAccountRules = []*rule.Rule{
 		Operation: "OpenAccount", Chinese: "开户", English: "opening of an account",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.CCERRegistry}, RolesSince: map[tx.Role]uint32{tx.CCERRegistry: 2},
 		Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Id"},
 		Says:        "open the account {Id} for {\"Name\"} as {Role}[ in the region {Region}][, unified social credit code {USCC}][, sector {Sector}][, also {MoreSectors}]",
 		SaysChinese: "为{\"Name\"}开立账户{Id}（{Role}）[，地区{Region}][，统一社会信用代码{USCC}][，行业{Sector}][，另有{MoreSectors}]",

@@ -1,6 +1,7 @@
 package party
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -10,6 +11,7 @@ var partyKeyRules = []*rule.Rule{
 	{
 		Operation: "AddKey", Chinese: "增加公钥", English: "addition of a key",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true, Preparable: true,
+		Effects:     effect.ChangeSigners,
 		Audience:    rule.SenderOnly,
 		Says:        "let the key {Key.Key} act for {party} with {Key.Rights}[, of the person {\"Key.Person\"}][, from {Key.ValidFrom}][, until {Key.ValidUntil}]",
 		SaysChinese: "允许公钥{Key.Key}代表{party}，{Key.Rights}[，持有人{\"Key.Person\"}][，自{Key.ValidFrom}起][，至{Key.ValidUntil}止]",
@@ -23,6 +25,7 @@ var partyKeyRules = []*rule.Rule{
 	{
 		Operation: "RevokeKey", Chinese: "撤销公钥", English: "revocation of a key",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true, Preparable: true,
+		Effects:     effect.ChangeSigners,
 		Audience:    rule.SenderOnly,
 		Says:        "revoke the key {Key} of {party}, everywhere, at once and for ever",
 		SaysChinese: "撤销{party}的公钥{Key}：立即在各处失效，不可恢复",

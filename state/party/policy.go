@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var policyRules = []*rule.Rule{
 	{
 		Operation: "SetPolicy", Chinese: "设置签署规则", English: "policy on signatures",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true, Preparable: true,
+		Effects:     effect.ChangeSigners,
 		Audience:    rule.SenderOnly,
 		Says:        "ask for signatures of {Persons} of {party} on every {Operation}",
 		SaysChinese: "{party}的每项{Operation}须由{Persons}签署",

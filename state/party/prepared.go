@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -15,6 +16,7 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "Prepare", Chinese: "制单", English: "preparation for other persons to approve",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		Effects:  effect.Unique,
 		Audience: rule.SenderOnly,
 		Source:   "design: maker and checker",
 		Promise:  "Lays operations down on the ledger; they wait for other persons, can be withdrawn, and lapse after the days of the parameter prepared.days, or when the transaction itself expires.",
@@ -26,6 +28,7 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "Approve", Chinese: "复核", English: "approval of what was prepared",
 		Roles: nil, Right: tx.RightApprove, Persons: 1, Since: 1, Opening: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "approve what {party} prepared with the transaction {Prepared}",
 		SaysChinese: "复核{party}在交易{Prepared}中提交的制单内容",
@@ -40,6 +43,7 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "WithdrawPrepared", Chinese: "撤回制单", English: "withdrawal of what was prepared",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		Effects:     effect.Withdraw,
 		Audience:    rule.SenderOnly,
 		Says:        "take back what {party} prepared with the transaction {Prepared}",
 		SaysChinese: "撤回{party}在交易{Prepared}中提交的制单内容",

@@ -3,6 +3,7 @@ package party
 import (
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var recoveryRules = []*rule.Rule{
 	{
 		Operation: "RecoverKeys", Chinese: "重置公钥", English: "recovery of keys",
 		Roles: []tx.Role{tx.Registry, tx.Ministry}, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "revoke all keys of {Party} for ever and give it new ones, by document {Document}: at once, those of the ministry after 14 days",
 		SaysChinese: "依据文件{Document}永久撤销{Party}的全部公钥，并换发新公钥：立即生效，生态环境部的14日后生效",
@@ -26,6 +28,7 @@ var recoveryRules = []*rule.Rule{
 	{
 		Operation: "StopRecovery", Chinese: "终止公钥重置", English: "end of a recovery of keys",
 		Roles: rule.Ministry, Right: tx.AllRights, Persons: 1, Since: 1, Opening: true,
+		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "keep the keys of {party}: they were not lost",
 		SaysChinese: "保留{party}的公钥：公钥并未遗失",

@@ -1,6 +1,7 @@
 package party
 
 import (
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -9,6 +10,7 @@ var restrictRules = []*rule.Rule{
 	{
 		Operation: "RestrictAccount", Chinese: "限制使用", English: "restriction of an account",
 		Roles: []tx.Role{tx.Registry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Effects:  effect.StopTrading,
 		Audience: rule.Audience{Parties: "Party"},
 		Command: rule.Command{
 			Use:   "account restrict {Party|ID} --restriction {Restriction} --document {Document|number of the document that orders it}",

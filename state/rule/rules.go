@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/tx"
 )
 
@@ -41,6 +42,9 @@ type Rule struct {
 	Opening bool
 	// Preparable says that it can be laid down for other persons to approve.
 	Preparable bool
+	// Effects are what the operation does. Every row declares them. From protocol version 3 on, a policy or a
+	// persons.* parameter holds for all operations that share an effect with the one it names.
+	Effects effect.Set
 	// Audience says who may read the operation. Every row declares it.
 	Audience Audience
 	// Fields describes the message's fields for certificates and forms. The key is the field's Go name, or
