@@ -3,7 +3,7 @@ package account
 import (
 	"slices"
 
-	"carbonledger/state/compliance"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
@@ -60,9 +60,17 @@ func changeAccount(x *rule.Tx, o *tx.ChangeAccount) *tx.Rejection {
 	if n := checkChange(x, o, &a); n != nil {
 		return n
 	}
+	events := changesOf(o, &a)
+	for _, e := range events {
+		if n := x.CheckChange(e); n != nil {
+			return n
+		}
+	}
 	// Past this point the account changes.
-	if o.Region != "" && o.Region != p.Region {
-		moveObligations(x, &a, o.Region)
+	for _, e := range events {
+		x.ApplyChange(e)
+	}
+	if o.Region != "" {
 		p.Region = o.Region
 	}
 	if o.USCC != "" {
@@ -82,10 +90,29 @@ func changeAccount(x *rule.Tx, o *tx.ChangeAccount) *tx.Rejection {
 	return nil
 }
 
+// changesOf returns the changes that concern the account's open business.
+func changesOf(o *tx.ChangeAccount, a *rule.Account) (all []change.Event) {
+	if !sameOrEmpty(o.Region, a.Region) {
+		all = append(all, change.Event{Kind: change.NewProvince, Party: a.Id, To: o.Region})
+	}
+	if sectors := newSectors(o, a); sectors != nil {
+		all = append(all, change.Event{Kind: change.NewSector, Party: a.Id, Sectors: sectors})
+	}
+	return all
+}
+
+// newSectors returns nil if the sectors stay.
+func newSectors(o *tx.ChangeAccount, a *rule.Account) []tx.Sector {
+	sectors := append([]tx.Sector{o.Sector}, o.MoreSectors...)
+	if o.Sector == tx.SectorUnspecified || slices.Equal(sectors, a.Sectors) {
+		return nil
+	}
+	return sectors
+}
+
 func sameOrEmpty(asked, have string) bool { return asked == "" || asked == have }
 
-// checkChange checks what the registry registers. An entity changes its region
-// when both regions agree, no application of it waits and no units of it stand at the region.
+// checkChange checks what the registry registers. An entity changes its region when both regions agree.
 func checkChange(x *rule.Tx, o *tx.ChangeAccount, a *rule.Account) *tx.Rejection {
 	if len(o.Name) > rule.MaxName {
 		return rule.Counted(tx.BadName, o.Party, rule.MaxName, len(o.Name))
@@ -104,7 +131,7 @@ func checkChange(x *rule.Tx, o *tx.ChangeAccount, a *rule.Account) *tx.Rejection
 		return n
 	}
 	// The sectors decide the allocation and the carry-over maximum.
-	if sectors := append([]tx.Sector{o.Sector}, o.MoreSectors...); x.Version >= 2 && o.Sector != tx.SectorUnspecified && !slices.Equal(sectors, a.Sectors) {
+	if x.Version >= 2 && newSectors(o, a) != nil {
 		if n := regionAgrees(x, a.Region); n != nil {
 			return n
 		}
@@ -117,7 +144,7 @@ func checkChange(x *rule.Tx, o *tx.ChangeAccount, a *rule.Account) *tx.Rejection
 			return n
 		}
 	}
-	return checkNothingAtRegion(x, a)
+	return nil
 }
 
 // regionAgrees checks that a region signed the change, unless its account is closed and it no longer can.
@@ -126,38 +153,4 @@ func regionAgrees(x *rule.Tx, region string) *tx.Rejection {
 		return nil
 	}
 	return x.Agrees(region, "ChangeAccount", rule.Consenting)
-}
-
-// checkNothingAtRegion refuses while the region holds units for the entity, or
-// has to decide an application for one of its obligations.
-func checkNothingAtRegion(x *rule.Tx, a *rule.Account) *tx.Rejection {
-	for i := range x.Chain.Instruments {
-		code := x.Chain.Instruments[i].Code
-		if _, al := compliance.AllocationOf(x, a.Id, code); al.AtRegion > 0 {
-			return rule.Counted(tx.OpenBusiness, "at region "+code+" of "+a.Id, al.AtRegion, 0)
-		}
-	}
-	for year := rule.FirstYear; year <= x.Facts.Day().Year(); year++ {
-		if _, o := compliance.ObligationOf(x, year, *a); o.Submitted > 0 {
-			return rule.Counted(tx.OpenBusiness, "submitted "+rule.YearName(year)+" of "+a.Id, o.Submitted, 0)
-		}
-	}
-	return nil
-}
-
-// moveObligations takes an entity's obligations of all years into another region.
-// A record whose due is 0 stays behind: it counts nowhere.
-func moveObligations(x *rule.Tx, a *rule.Account, region string) {
-	moved := *a
-	moved.Region = region
-	for year := rule.FirstYear; year <= x.Facts.Day().Year(); year++ {
-		c, o := compliance.ObligationOf(x, year, *a)
-		if !c.Exists() || o.Due == 0 {
-			continue
-		}
-		x.SetMessage(c, &tx.Obligation{Entity: a.Id, Region: a.Region, Year: year})
-		o.Region = region
-		to, _ := compliance.ObligationOf(x, year, moved)
-		x.SetMessage(to, &o)
-	}
 }

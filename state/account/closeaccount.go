@@ -4,9 +4,8 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
-	"carbonledger/state/ccer"
-	"carbonledger/state/compliance"
 	"carbonledger/state/holding"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
@@ -46,10 +45,12 @@ func closeAccount(x *rule.Tx, o *tx.CloseAccount) *tx.Rejection {
 	if !ok || a.Closed || slices.Contains([]tx.Role{tx.Ministry, tx.Registry, tx.Timekeeper}, a.Role) {
 		return rule.About(tx.UnknownCounterparty, o.Party)
 	}
-	if n := checkNothingLeft(x, &a); n != nil {
+	e := change.Event{Kind: change.Closing, Party: a.Id}
+	if n := checkNothingLeft(x, &a, e); n != nil {
 		return n
 	}
 	// Past this point the account closes.
+	x.ApplyChange(e)
 	endAccount(x, a.Id, "")
 	return nil
 }
@@ -65,8 +66,11 @@ func endAccount(x *rule.Tx, id, successor string) {
 // checkNothingLeft refuses while the account has units, money, CCER, receivables,
 // obligations that are not complete, or others' pledges and freezes
 // that only it can lift.
-func checkNothingLeft(x *rule.Tx, a *rule.Account) *tx.Rejection {
+func checkNothingLeft(x *rule.Tx, a *rule.Account, e change.Event) *tx.Rejection {
 	if n := checkUnencumbered(x, a); n != nil {
+		return n
+	}
+	if n := x.CheckChange(e); n != nil {
 		return n
 	}
 	for i := range x.Chain.Instruments {
@@ -78,26 +82,22 @@ func checkNothingLeft(x *rule.Tx, a *rule.Account) *tx.Rejection {
 			return rule.Counted(tx.OpenBusiness, "receivable "+code+" of "+a.Id, owed, 0)
 		}
 	}
+	if n := x.CheckChange(e.In(change.Claims)); n != nil {
+		return n
+	}
 	if open := holding.ToLift(x, a.Id).Number(); open > 0 {
 		return rule.Counted(tx.OpenBusiness, "pledges and freezes that wait for "+a.Id, open, 0)
 	}
 	if m := book.MoneyOf(x, a.Id); m.Balance > 0 {
 		return rule.Counted(tx.OpenBusiness, "money of "+a.Id, m.Balance, 0)
 	}
-	for year := rule.FirstYear; year <= x.Facts.Day().Year(); year++ {
-		_, o := compliance.ObligationOf(x, year, *a)
-		if compliance.StillDue(&o) > 0 {
-			return rule.Counted(tx.OpenBusiness, "obligation "+rule.YearName(year)+" of "+a.Id, compliance.StillDue(&o), 0)
-		}
-	}
-	return nil
+	return x.CheckChange(e.In(change.Debts))
 }
 
 // encumbered names the sub-balances that are not available.
 var encumbered = map[book.SubBalance]string{book.Locked: "locked", book.Pending: "pending", book.Pledged: "pledged", book.Frozen: "frozen"}
 
-// checkUnencumbered refuses while units or money wait for something, while the
-// account has CCER, or while its region holds units or applications for it.
+// checkUnencumbered refuses while units or money wait for something, or while the account has CCER.
 func checkUnencumbered(x *rule.Tx, a *rule.Account) *tx.Rejection {
 	for i := range x.Chain.Instruments {
 		code := x.Chain.Instruments[i].Code
@@ -113,26 +113,6 @@ func checkUnencumbered(x *rule.Tx, a *rule.Account) *tx.Rejection {
 	}
 	if t := book.ReductionTotal(x, a.Id).Number(); t > 0 {
 		return rule.Counted(tx.OpenBusiness, "CCER of "+a.Id, t, 0)
-	}
-	if n := checkNothingAtRegion(x, a); n != nil {
-		return n
-	}
-	if n := ccer.CheckNoProjects(x, a.Id); n != nil {
-		return n
-	}
-	return checkNotEnrolled(x, a)
-}
-
-// checkNotEnrolled refuses while the account is enrolled for a data year that is not finally allocated.
-func checkNotEnrolled(x *rule.Tx, a *rule.Account) *tx.Rejection {
-	for year := rule.FirstYear; year <= x.Today().Year()+1; year++ {
-		allocated := func(i tx.Instrument) bool {
-			_, allocation := compliance.AllocationOf(x, a.Id, i.Code)
-			return i.Vintage == year && allocation.Final
-		}
-		if book.Enrolled(x, year, a.Id) && !slices.ContainsFunc(x.Chain.Instruments, allocated) {
-			return rule.About(tx.OpenBusiness, "enrolment "+rule.YearName(year)+" of "+a.Id)
-		}
 	}
 	return nil
 }

@@ -14,4 +14,5 @@ var Subject = rule.Subject{
 	Parameters: slices.Concat(issueParameters, verificationParameters, complianceParameters, offsetParameters, forceParameters, carryOverParameters),
 	Records:    slices.Concat(complianceRecords, issueRecords, verificationRecords, applicationRecords, carryoverRecords),
 	Open:       open,
+	Business:   business,
 }

@@ -20,6 +20,7 @@ var Subject = rule.Subject{
 		objectionRules, balanceRules, tableRules, bodyRules, enforcementRules, partRules),
 	Parameters: slices.Concat(parameters, openParameters),
 	Records:    records,
+	Business:   business,
 }
 
 const (

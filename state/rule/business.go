@@ -24,6 +24,8 @@ type Reaction struct {
 	Released bool
 	// Wait refuses the change while the business is open. It writes nothing.
 	Wait func(*Tx, change.Event) *tx.Rejection
+	// Round says when Wait runs.
+	Round change.Round
 	// Apply ends or moves the business.
 	Apply func(*Tx, change.Event)
 }
@@ -47,7 +49,7 @@ func (x *Tx) reactions(kind change.Kind) (all []Reaction) {
 // CheckChange refuses a change that must wait for open business.
 func (x *Tx) CheckChange(e change.Event) *tx.Rejection {
 	for _, r := range x.reactions(e.Kind) {
-		if r.Wait == nil {
+		if r.Wait == nil || r.Round != e.Round {
 			continue
 		}
 		if n := r.Wait(x, e); n != nil {

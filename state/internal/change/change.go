@@ -87,7 +87,30 @@ type Event struct {
 	Party string
 	// To is the successor of a merger, or the new province.
 	To string
+	// Sectors are the new sectors.
+	Sectors []tx.Sector
+	// Round selects the checks that run.
+	Round Round
 	// Instrument and Tonnes are the units that a freeze or another seizure needs beyond the party's free units.
 	Instrument string
 	Tonnes     tx.Tonnes
+}
+
+// Round orders the checks of a merger or a closing, because the order of released refusals is fixed. Other changes
+// have only the first round.
+type Round int
+
+const (
+	// First is for business in progress.
+	First Round = iota
+	// Claims is for what the account holds against others.
+	Claims
+	// Debts is for what it owes.
+	Debts
+)
+
+// In returns the event for a round of checks.
+func (e Event) In(r Round) Event {
+	e.Round = r
+	return e
 }

@@ -1,0 +1,111 @@
+package emission
+
+import (
+	"slices"
+
+	"carbonledger/state/book"
+	"carbonledger/state/compliance"
+	"carbonledger/state/internal/change"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+const (
+	// ending are the changes that revoke a firm's keys.
+	ending = change.Merger | change.Closing
+	// unrelated changes affect none of this module's business.
+	unrelated = change.OfUnits | change.OfSigners | change.NewGroup | change.Outage | change.Activation
+	// rulesOfYear change what holds for a whole data year.
+	rulesOfYear = change.NewEdition | change.NewParameter | change.YearClosed
+)
+
+var (
+	// The enrolment's check covers all business of the data year.
+	waitsForYear = rule.Reaction{To: ending, Outcome: change.Waits, Text: "The firm's data year is finished first, or its enrolment is ended."}
+	followsFirm  = rule.Reaction{To: change.NewProvince, Outcome: change.Moves, Text: "The new province takes the old one's place."}
+)
+
+var business = []rule.Business{
+	{
+		Name: "enrolment", Chinese: "名录登记",
+		Unaffected: unrelated | change.OfBody | rulesOfYear,
+		Reactions: []rule.Reaction{
+			{
+				To: ending, Outcome: change.Waits, Released: true, Wait: checkNotEnrolled,
+				Text: "Each data year needs a final result that is fully allocated, unless the enrolment is ended.",
+			},
+			{
+				To: change.NewProvince, Outcome: change.Moves,
+				Text: "The new province supervises the firm. The old city department neither reviews nor reads any more.",
+			},
+			{
+				To: change.NewSector, Outcome: change.Moves,
+				Text: "The firm is enrolled with its new sectors. It keeps an old one only for a year in which it has a facility of that sector.",
+			},
+		},
+	},
+	{
+		Name: "filing", Chinese: "月度存证与年度报告",
+		Unaffected: unrelated | change.NewProvince | change.NewSector | change.OfBody | rulesOfYear,
+		Reactions:  []rule.Reaction{waitsForYear},
+	},
+	{
+		Name: "commission", Chinese: "核查委托",
+		Unaffected: unrelated | change.NewSector | rulesOfYear,
+		Reactions: []rule.Reaction{waitsForYear, followsFirm, {
+			To: change.OfBody, Outcome: change.Stale, Text: "The body can neither verify nor read. The province commissions another.",
+		}},
+	},
+	{
+		Name: "verification", Chinese: "待确认的核查结论",
+		Unaffected: unrelated | change.NewSector | change.NewParameter,
+		Reactions: []rule.Reaction{
+			waitsForYear, followsFirm,
+			{To: change.OfBody, Outcome: change.Stale, Text: "It cannot be confirmed. The province commissions another body."},
+			{To: change.NewEdition, Outcome: change.Stale, Text: "If the accounting of the firm's sectors has changed, the body verifies again."},
+			{To: change.YearClosed, Outcome: change.Ends, Text: "It can be confirmed only if it repeats the tonnes that were confirmed before."},
+		},
+	},
+	{
+		Name: "finding", Chinese: "问题",
+		Unaffected: unrelated | change.NewSector | change.OfBody | rulesOfYear,
+		Reactions:  []rule.Reaction{waitsForYear, followsFirm},
+	},
+	{
+		Name: "objection", Chinese: "复核申请",
+		Unaffected: unrelated | change.NewSector | change.OfBody | rulesOfYear,
+		Reactions:  []rule.Reaction{waitsForYear, followsFirm},
+	},
+	{
+		Name: "balance point", Chinese: "待确定的行业平衡值",
+		Unaffected: unrelated | change.NewProvince | change.NewSector | change.BodyBanned | change.NewParameter | change.YearClosed,
+		Reactions: []rule.Reaction{waitsForYear, {
+			To: change.BodyConflicted | change.NewEdition, Outcome: change.Stale,
+			Text: "No point is computed from a result whose body wrote the report, or whose accounting has changed. A fixed point stands.",
+		}},
+	},
+	{
+		Name: "allocation table", Chinese: "配额分配表",
+		Unaffected: unrelated | change.BodyBanned | change.YearClosed,
+		Reactions: []rule.Reaction{
+			waitsForYear,
+			{To: change.NewProvince | change.NewEdition, Outcome: change.Stale, Text: "The firm's province draws up a new table."},
+			{To: change.BodyConflicted, Outcome: change.Stale, Text: "If the body wrote the report that it verified, another body verifies first."},
+			{To: change.NewSector | change.NewParameter, Outcome: change.Stale, Text: "A pre-allocation whose share has changed is drawn up again."},
+		},
+	},
+}
+
+// checkNotEnrolled refuses while the account is enrolled for a data year that is not finally allocated.
+func checkNotEnrolled(x *rule.Tx, e change.Event) *tx.Rejection {
+	for year := rule.FirstYear; year <= x.Today().Year()+1; year++ {
+		allocated := func(i tx.Instrument) bool {
+			_, allocation := compliance.AllocationOf(x, e.Party, i.Code)
+			return i.Vintage == year && allocation.Final
+		}
+		if book.Enrolled(x, year, e.Party) && !slices.ContainsFunc(x.Chain.Instruments, allocated) {
+			return rule.About(tx.OpenBusiness, "enrolment "+rule.YearName(year)+" of "+e.Party)
+		}
+	}
+	return nil
+}
