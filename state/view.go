@@ -12,6 +12,7 @@ import (
 	"carbonledger/state/ccer"
 	"carbonledger/state/disk"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/market"
 	"carbonledger/state/notice"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -262,7 +263,7 @@ func (v *View) Parameters() ([]tx.ParameterValue, error) {
 // Check says what a transaction would answer if it were the only one of the
 // next block, in which no time passes but due work runs. Nothing is written. It is signed as a dry run
 // (tx.NewDryRun); who sends it is looked at before what it costs to verify. On every protocol version it is cut off
-// at MaxTransactionWork.
+// at MaxTransactionWork, and ignores the orders that its sender may not read.
 func (v *View) Check(raw []byte) (tx.Receipt, error) {
 	g, err := tx.Glance(raw)
 	if err != nil {
@@ -311,13 +312,16 @@ func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Rece
 		b.perTransaction = meter.Work(m.Limit)
 	}
 	x := newTx(v.at.chain, withMeter(v.store, nil), v.at.facts) // the engine counts
-	x.Height, x.LogSize = v.at.height+1, v.at.size
+	x.Height, x.LogSize, x.DryRun = v.at.height+1, v.at.size, true
 	if smallOnly(m) && x.NextWork() <= x.Facts.Time { // due work cannot be cut off
 		return tx.Receipt{}, m.CutOff()
 	}
 	runDueWork(x, nil)
 	m.Add(readwork.Work(x.Meter.Used()))
-	r, _ = run(x, verified, failed, raw, 0, x.Facts.Time, b)
+	r, executed := run(x, verified, failed, raw, 0, x.Facts.Time, b)
+	if executed {
+		market.Data{X: x}.ConcealOrder(&r)
+	}
 	m.Add(readwork.Work(x.Meter.Used()))
 	if smallOnly(m) && r.Reason == tx.WorkLimit {
 		return tx.Receipt{}, m.CutOff()

@@ -105,6 +105,13 @@ func (v *View) BalancePoints(year tx.Year, after string, limit int) ([]tx.Balanc
 	return records[tx.BalancePoint](v.public(), yearPrefix[tx.BalancePoint](year), "", after, limit, nil)
 }
 
+// ConfidentialBalance reports whether a fixed point rests on too few firms to be public, and then returns its sector's firms.
+func (v *View) ConfidentialBalance(year tx.Year, sector tx.Sector) (firms []string, confidential bool, err error) {
+	defer rule.Recover(&err)
+	firms, confidential = emission.ConfidentialBalance(v.rules(), year, sector)
+	return firms, confidential, nil
+}
+
 // ComputeBalance returns the balance point that FixBalance would accept now, or why there is none.
 func (v *View) ComputeBalance(year tx.Year, sector tx.Sector) (point *tx.BalancePoint, no *tx.Rejection, err error) {
 	defer rule.Recover(&err)

@@ -320,9 +320,18 @@ func (v *View) Sessions(after string, limit int) (all []tx.BiddingSession, more 
 	return all, more, err
 }
 
-// Alerts are a day's surveillance alerts. After Only, they are those about at least one of its parties.
+// Alerts are a day's surveillance alerts. After Only, they are those about at least one of its parties, and
+// the name of any other party is empty.
 func (v *View) Alerts(day tx.Day) (all []tx.Alert, err error) {
 	// An alert compares a party with the whole market, so the filter applies to the results.
 	err = v.marketData(v.unfiltered(), func(d market.Data) { all = d.Alerts(day) })
-	return slices.DeleteFunc(all, func(a tx.Alert) bool { return !v.shows(a.Parties...) }), err
+	all = slices.DeleteFunc(all, func(a tx.Alert) bool { return !v.shows(a.Parties...) })
+	for _, a := range all {
+		for i, party := range a.Parties {
+			if !v.shows(party) {
+				a.Parties[i] = ""
+			}
+		}
+	}
+	return all, err
 }

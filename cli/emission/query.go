@@ -240,7 +240,9 @@ func (l ledger) balancePoints(year tx.Year) (map[tx.Sector]string, error) {
 	all, _, err := l.fixedPoints(year)
 	points := map[tx.Sector]string{}
 	for _, p := range all {
-		points[p.Sector] = p.Point
+		if p.Point != "" { // else it is confidential
+			points[p.Sector] = p.Point
+		}
 	}
 	return points, err
 }
@@ -250,11 +252,15 @@ func (c commands) balance() *cobra.Command {
 		Use: "balance YEAR", Args: cobra.ExactArgs(1), Short: "The fixed balance points of steel, cement and aluminium",
 		Example: "  carbonledger emission balance 2025",
 	}
-	return c.listsYear(cmd, access.Anonymous, func(l ledger, year tx.Year, _ []string, t *output.Table) error {
+	return c.listsYear(cmd, access.Known, func(l ledger, year tx.Year, _ []string, t *output.Table) error {
 		all, page, err := l.fixedPoints(year)
 		t.Name, t.Page, t.Columns = "points", page, []string{"sector", "point", "given", "facilities", "document"}
 		for _, p := range all {
-			t.Row(word(p.Sector), p.Point, p.Given, orNone(p.Lines), p.Document)
+			var point any = p.Point
+			if p.Point == "" {
+				point = output.NotShown
+			}
+			t.Row(word(p.Sector), point, p.Given, orNone(p.Lines), p.Document)
 		}
 		return err
 	})

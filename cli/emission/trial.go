@@ -60,7 +60,7 @@ The exit code is 1 if the ledger would refuse a filing.`,
 			t.points[s] = point
 		}
 		if cmd.Flag("edition").Value.String() == fromLedger {
-			if err := c.ask(cmd, access.Anonymous, t.readPoints); err != nil {
+			if err := c.ask(cmd, access.Known, t.readPoints); err != nil {
 				return err
 			}
 		}

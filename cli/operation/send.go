@@ -54,7 +54,15 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	if marketClosed(r) {
 		explainClosedMarket(cmd, c)
 	}
+	if r.Reason == tx.Accepted && withdrawsMoney(t.raw) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "A dry run does not check whether orders lock the money. Pay out only after the receipt.")
+	}
 	return errors.Join(err, outcome.Error(r))
+}
+
+func withdrawsMoney(raw []byte) bool {
+	d, err := tx.Decode(raw)
+	return err == nil && slices.ContainsFunc(d.Body.Operations, func(o tx.Operation) bool { return o.GetWithdraw() != nil })
 }
 
 // pendingName is that of the file which holds a signed transaction until its receipt is

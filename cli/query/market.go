@@ -372,7 +372,7 @@ func (q *querying) conservation() *cobra.Command {
 		Long: "Have a node add up every account: what was brought forward and issued must be held, surrendered, taken back, cancelled or carried over, what was brought forward and deposited must be held or withdrawn. Exit code 1 if it is not.",
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return q.g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+		return q.g.Ask(cmd, access.Known, func(ctx context.Context, c *api.Client) error {
 			out, err := c.CheckConservation(ctx, &api.CheckConservationRequest{MinHeight: q.minHeight})
 			if err != nil {
 				return err

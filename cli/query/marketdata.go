@@ -263,6 +263,11 @@ stop a trade. The exchange sets the thresholds in the alert.* parameters.`,
 			}
 			for i := range out.Alerts {
 				a := &out.Alerts[i]
+				for k, party := range a.Parties {
+					if party == "" {
+						a.Parties[k] = "(another province)"
+					}
+				}
 				t.Row(enumWord(a.Kind), a.Instrument, a.Parties, a.Trade, finding(a))
 			}
 			return out.Page, nil
@@ -283,6 +288,9 @@ func finding(a *tx.Alert) string {
 	case tx.AlertRound:
 		return "bought " + value + " from a firm to which it sold " + base
 	case tx.AlertHolder:
+		if a.Value == 0 { // the exchange may not read the holding
+			return "is near its limit of " + base
+		}
 		return "holds " + value + "; its limit is " + base
 	}
 	return strconv.FormatInt(a.Value, 10) + " of " + strconv.FormatInt(a.Base, 10)

@@ -323,6 +323,7 @@ func (q *querying) money() *cobra.Command {
 		for _, m := range out.Money {
 			t.Row(m.Party, m.Amount, m.Locked, m.Proceeds, m.BroughtForward)
 		}
+		t.Hide(len(out.Money), out.Page.Hidden, map[string]string{"locked": "locked_yuan"})
 		return out.Page, nil
 	})
 }

@@ -101,8 +101,8 @@ func (q *querying) settlement() *cobra.Command {
 }
 
 func (q *querying) session() *cobra.Command {
-	cmd := &cobra.Command{Use: "session NAME", Short: "A one-way bidding session", Args: cobra.ExactArgs(1)}
-	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
+	cmd := &cobra.Command{Use: "session NAME", Short: "A one-way bidding session, and its seller for those who may read it", Args: cobra.ExactArgs(1)}
+	return q.one(cmd, access.Known, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		out, err := c.GetSession(ctx, &api.GetSessionRequest{Session: args[0], MinHeight: q.minHeight})
 		if err != nil {
 			return output.Record{}, err

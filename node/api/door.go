@@ -130,6 +130,8 @@ type call struct {
 	// reader is who signed, once that is verified; known, whether the ledger has the key.
 	reader *reader
 	known  bool
+	// access is that of the query in progress.
+	access *access
 }
 
 type callKey struct{}

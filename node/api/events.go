@@ -159,6 +159,9 @@ func publicEvents(v View, height, after uint64, m *readwork.Meter) (all []Event,
 			shown := e.Operations[:0]
 			for _, o := range e.Operations {
 				if extract.Public(&o) && e.Accepted {
+					if err := hidePoint(v, o.GetFixBalance()); err != nil {
+						return err
+					}
 					shown = append(shown, o)
 				}
 			}

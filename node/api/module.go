@@ -46,6 +46,8 @@ const (
 	ScopeRegion = Scope(its)
 	// ScopeAll shows every party's records.
 	ScopeAll = Scope(all)
+	// ScopePart shows every record, but the handler clears the fields for which MayRead is false.
+	ScopePart = Scope(part)
 )
 
 // Rights gives the scope of each kind of reader. The zero value lets nobody read.
@@ -117,7 +119,7 @@ func Query[V, T any](ctx context.Context, s *Server, in Request, party string, q
 		return nil, err
 	}
 	return read(ctx, s, in, in.GetMinHeight(), func(v View, height uint64, who *access) (*T, error) {
-		if rights[who.method] == forAll {
+		if rights[who.method] == forAll || rights[who.method][byAnybody] == part {
 			if err := accounts(v, party); err != nil {
 				return nil, err
 			}
@@ -130,6 +132,21 @@ func Query[V, T any](ctx context.Context, s *Server, in Request, party string, q
 		}
 		return query(view, height)
 	})
+}
+
+// MayRead reports whether the reader may see all that a method answers about a party. A query calls it, inside Query or
+// List, for a field that it derives from that method's data. delegate may be nil; it is asked about a reader whose scope
+// is ScopeOwn. The read is logged, and a failure to decide fails the query.
+func MayRead(ctx context.Context, method, party string, delegate func(reader string) (bool, error)) bool {
+	a := callOf(ctx).access
+	sees, err := a.sees(method, party)
+	if err == nil && !sees && delegate != nil && rights[method][a.column] == own {
+		sees, err = delegate(a.party)
+	}
+	if a.failed = first(a.failed, err); sees && a.subject == "" {
+		a.subject = party
+	}
+	return sees
 }
 
 // ListRequest is a query for one page of a list.

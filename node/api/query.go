@@ -159,16 +159,18 @@ func (s service) ListMoney(ctx context.Context, in *ListMoneyRequest) (*ListMone
 		if err != nil {
 			return nil, err
 		}
+		at, find := h, v.Money
 		if in.AtHeight != 0 || in.AtTime != 0 {
-			at, err := asOf(v, in.AtHeight, in.AtTime)
-			if err != nil {
+			if at, err = asOf(v, in.AtHeight, in.AtTime); err != nil {
 				return nil, err
 			}
-			items, total, next, err := v.MoneyAt(at, party, after, limit)
-			return &ListMoneyResponse{Page: page(at, total, "ListMoney", next), Money: items}, err
+			find = func(party, after string, limit int) ([]tx.Money, int, string, error) {
+				return v.MoneyAt(at, party, after, limit)
+			}
 		}
-		items, total, next, err := v.Money(party, after, limit)
-		return &ListMoneyResponse{Page: page(h, total, "ListMoney", next), Money: items}, err
+		items, total, next, err := find(party, after, limit)
+		out := &ListMoneyResponse{Page: page(at, total, "ListMoney", next), Money: items}
+		return out, first(err, who.hideLockedMoney(out))
 	})
 }
 
@@ -325,9 +327,11 @@ func (s service) ListValidators(ctx context.Context, in *ListValidatorsRequest) 
 }
 
 func (s service) CheckConservation(ctx context.Context, in *CheckConservationRequest) (*CheckConservationResponse, error) {
-	return look(ctx, s.Server, in.MinHeight, func(v View, h uint64) (*CheckConservationResponse, error) {
+	return read(ctx, s.Server, in, in.MinHeight, func(v View, h uint64, who *access) (*CheckConservationResponse, error) {
 		c, err := v.Conservation()
-		return &CheckConservationResponse{Height: h, Conservation: c}, err
+		out := &CheckConservationResponse{Height: h, Conservation: c}
+		who.hideSubBalances(out)
+		return out, err
 	})
 }
 

@@ -82,8 +82,11 @@ func (s service) GetSession(ctx context.Context, in *GetSessionRequest) (*GetSes
 	if err := wantReference(in.Session); err != nil {
 		return nil, err
 	}
-	return look(ctx, s.Server, in.MinHeight, func(v View, h uint64) (*GetSessionResponse, error) {
+	return read(ctx, s.Server, in, in.MinHeight, func(v View, h uint64, who *access) (*GetSessionResponse, error) {
 		x, ok, err := v.Session(in.Session)
+		if err == nil && ok {
+			ok, err = who.hideSeller(&x)
+		}
 		if err == nil && !ok {
 			err = notFound(h, "no bidding session %q was announced", in.Session)
 		}
@@ -256,7 +259,8 @@ func (s service) ListFreezes(ctx context.Context, in *ListFreezesRequest) (*List
 			return nil, err
 		}
 		items, total, next, err := v.Freezes(in.Party, after, limit)
-		return &ListFreezesResponse{Page: page(h, total, "ListFreezes", next), Freezes: items}, err
+		out := &ListFreezesResponse{Page: page(h, total, "ListFreezes", next), Freezes: items}
+		return out, first(err, who.hideCarried(out))
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/internal/readwork"
+	"carbonledger/tx"
 )
 
 const priceReadLogLine = 3 * readwork.Unit
@@ -51,6 +52,8 @@ func (r *Read) covers(v View, party string) (bool, error) {
 	if !of {
 		return r.Subject == party || r.Subject == "*", nil
 	}
-	p, _, err := v.PartyAt(min(r.Height, v.Head().Height), party)
+	p, err := finalSuccessor(party, func(id string) (tx.Party, bool, error) {
+		return v.PartyAt(min(r.Height, v.Head().Height), id)
+	})
 	return party == region || p.Region == region, err
 }

@@ -43,7 +43,7 @@ func TestEveryConfidentialReadHasALine(t *testing.T) {
 	for _, a := range f.askers {
 		for method, ask := range questions {
 			switch method {
-			case "Status", "Submit", "SubmitStream":
+			case "Status", "CheckConservation", "Submit", "SubmitStream":
 				continue // nobody's data, or transactions of who has them
 			case "ListParties", "ListTrades":
 				continue // name nobody, and so always show the asker's own

@@ -88,13 +88,16 @@ var rights = map[string]row{
 	"ListHoldings": {none, own, its, all, own | part, own, own, all, none},
 	// The registry keeps the settlement account with a sub-ledger for each party
 	// (Interim Regulations, Art. 5; Trial Measures, Art. 23), which is all this money.
-	"ListMoney": {none, own, own, all, own, all, own, all, none},
+	// The bank does not see what orders lock.
+	"ListMoney": {none, own, own, all, own, own | part, own, all, none},
 	// Freezes are also for the court that ordered them, pledges for both sides.
 	"ListLots": ofRegion, "ListFreezes": ofRegion, "ListPledges": ofRegion,
 	// Who gives CCER out and who trades them know who has them.
 	"ListReductionHoldings": {none, own, its, all, own, own, all, all, none},
 
 	"GetOrder": trading, "ListOrders": trading, "ListTrades": trading,
+	// A session is public once it has a day. Its seller is as confidential as the owner of an order.
+	"GetSession": {part, own | part, own | part, all, all, own | part, own | part, all, part},
 
 	// An application is for the applicant, for the entity whose obligation it is, and for
 	// who decides it. CCER that are offset need none: they are in ListCancellations.
@@ -108,9 +111,11 @@ var rights = map[string]row{
 	// them, verified emissions, allocations.
 	"ListObligations": forAll, "ListRegionObligations": forAll, "GetYearObligation": forAll,
 	"ListVerifications": forAll, "GetAllocation": forAll,
-	"GetBulletin": forAll, "ListBulletins": forAll, "GetYearTotals": forAll, "ListVolumes": forAll, "GetSettlement": forAll, "GetSession": forAll,
+	"GetBulletin": forAll, "ListBulletins": forAll, "GetYearTotals": forAll, "ListVolumes": forAll, "GetSettlement": forAll,
 	"ListVoluntaryCancellations": forAll, "ListCancellations": forAll, "ListReductions": forAll,
-	"ListParameters": forAll, "ListInstruments": forAll, "GetCalendar": forAll, "CheckConservation": forAll,
+	"ListParameters": forAll, "ListInstruments": forAll, "GetCalendar": forAll,
+	// The totals are public, but not their split into sub-balances.
+	"CheckConservation": {part, part, part, all, part, part, part, all, all},
 	// Whoever checks the log needs the validators' keys; their addresses stand in the
 	// genesis document, which is public.
 	"ListValidators": forAll, "ListAttestations": forAll, "ListRefoundings": forAll,
@@ -125,6 +130,10 @@ var rights = map[string]row{
 	// Sites, lag, disk and version help an attacker more than a visitor.
 	"Status": {part, part, part, part, part, part, part, all, all},
 }
+
+// optionalCredentials are the methods that were released as public. They answer a request whose token or signature is
+// not valid for them as an unsigned one, because programs send the same token with every request.
+var optionalCredentials = map[string]bool{"GetSession": true, "CheckConservation": true, "ListBalancePoints": true}
 
 // ownRecords are the lists that have no row above.
 var ownRecords = listsWithoutRow()
@@ -202,6 +211,8 @@ type access struct {
 	reach  reach
 	// region remembers which parties are of the reader's region.
 	region map[string]bool
+	// unfiltered suspends the filter of the view's lists, for a lookup that is not part of the answer.
+	unfiltered bool
 	// failed is an error of a filter, which cannot return one.
 	failed error
 	// subject is whose records the answer shows, or would show, that not everybody may see;
@@ -235,7 +246,7 @@ func (r *reader) access(v View, method string) (*access, error) {
 		v.Only(func(party string) bool {
 			sees, err := a.whole(party)
 			a.failed = first(a.failed, err)
-			return sees
+			return sees || a.unfiltered
 		})
 	}
 	return a, nil
@@ -251,11 +262,12 @@ func (a *access) whole(party string) (bool, error) {
 	case its:
 		sees, asked := a.region[party]
 		if !asked && party != "" {
-			p, _, err := a.view.Party(party)
+			p, err := finalSuccessor(party, a.view.Party)
 			if err != nil {
 				return false, broken(err)
 			}
-			sees = party == a.party || p.Region == a.party
+			// The records of a court or a bank are about firms of any region, wherever its own seat is.
+			sees = party == a.party || p.Region == a.party && columnOf(p.Role) == byEntity && p.Role != tx.Court
 			a.region[party] = sees
 		}
 		return sees, nil
@@ -263,13 +275,21 @@ func (a *access) whole(party string) (bool, error) {
 	return false, nil
 }
 
-// sees reports whether the reader sees at least a part of what another method answers
-// about a party.
+// finalSuccessor returns a party's account or, after mergers, the account that continues it.
+func finalSuccessor(party string, account func(id string) (tx.Party, bool, error)) (tx.Party, error) {
+	for {
+		p, _, err := account(party)
+		if party = p.Successor; err != nil || party == "" {
+			return p, err
+		}
+	}
+}
+
+// sees reports whether the reader sees all that another method answers about a party.
 func (a *access) sees(method, party string) (bool, error) {
 	there := *a
 	there.reach = rights[method][a.column]
-	whole, err := there.whole(party)
-	return whole || there.reach&part != 0, err
+	return there.whole(party)
 }
 
 // may refuses a reader that does not see a party's records; an empty name asks for all
@@ -331,6 +351,9 @@ func (s *Server) readerOf(ctx context.Context, method string, in gogoproto.Messa
 		return nil, nil // programs send their token with every request
 	}
 	who, err := s.authenticate(ctx, method, in)
+	if err != nil && optionalCredentials[path.Base(method)] {
+		return nil, nil
+	}
 	return &who, err
 }
 
@@ -349,7 +372,7 @@ func read[T any](ctx context.Context, s *Server, in gogoproto.Message, minHeight
 		if a, err = who.access(v, path.Base(method)); err != nil {
 			return nil, err
 		}
-		height = h
+		height, callOf(ctx).access = h, a
 		out, err := query(v, h, a)
 		return out, first(a.failed, err)
 	})

@@ -84,6 +84,9 @@ func newFull(t *testing.T) *full {
 	f.must(t, "f01", "pledge", tx.Operation{Operation: &tx.Operation_Pledge{Pledge: &tx.Pledge{Pledgee: "bank", Instrument: "CEA22", Tonnes: 2, Registration: "P-2", Condition: "loan"}}})
 	f.must(t, "court", "freeze-f01", tx.Operation{Operation: &tx.Operation_Freeze{Freeze: &tx.Freeze{Party: "f01", Instrument: "CEA22", Tonnes: 1, Document: "F-2"}}})
 	f.must(t, "f01", "cancel", tx.Operation{Operation: &tx.Operation_CancelVoluntarily{CancelVoluntarily: &tx.CancelVoluntarily{Instrument: "CEA22", Tonnes: 3, Purpose: "A meeting", Application: "V-2"}}})
+	f.must(t, "e01", "session", tx.Operation{Operation: &tx.Operation_ApplyBidding{ApplyBidding: &tx.ApplyBidding{
+		Session: "S-e01", Instrument: "CEA22", Tonnes: 100_000, Mode: tx.UniformPrice,
+	}}})
 	v, err := f.ledger.View()
 	if err != nil {
 		t.Fatal(err)
@@ -219,7 +222,6 @@ func (f *full) records(ctx context.Context, q map[string]question, of func(func(
 		"GetStateProof": func(c *Client, p string) error { return only(c.GetStateProof(ctx, &GetStateProofRequest{Party: p})) },
 		"ListStatement": func(c *Client, p string) error { return only(c.ListStatement(ctx, &ListStatementRequest{Party: p})) },
 		"ListPrepared":  func(c *Client, p string) error { return only(c.ListPrepared(ctx, &ListPreparedRequest{Party: p})) },
-		"ListMoney":     func(c *Client, p string) error { return only(c.ListMoney(ctx, &ListMoneyRequest{Party: p})) },
 		"ListLots":      func(c *Client, p string) error { return only(c.ListLots(ctx, &ListLotsRequest{Entity: p})) },
 		"ListFreezes":   func(c *Client, p string) error { return only(c.ListFreezes(ctx, &ListFreezesRequest{Party: p})) },
 		"ListPledges":   func(c *Client, p string) error { return only(c.ListPledges(ctx, &ListPledgesRequest{Party: p})) },
@@ -265,6 +267,21 @@ func (f *full) records(ctx context.Context, q map[string]question, of func(func(
 			err = errNothing
 		}
 		return len(out.GetPage().Hidden) > 0, err
+	}
+	q["ListMoney"] = func(c *Client, party string) (bool, error) {
+		out, err := c.ListMoney(ctx, &ListMoneyRequest{Party: party})
+		return len(out.GetPage().Hidden) > 0, err
+	}
+	q["GetSession"] = func(c *Client, party string) (bool, error) {
+		if party != "e01" {
+			return false, errNothing
+		}
+		out, err := c.GetSession(ctx, &GetSessionRequest{Session: "S-e01"})
+		return out.GetSession().Seller == "", err
+	}
+	q["CheckConservation"] = func(c *Client, _ string) (bool, error) {
+		out, err := c.CheckConservation(ctx, &CheckConservationRequest{})
+		return err == nil && out.Conservation.Instruments[0].RegistryAvailable == 0, err
 	}
 	q["GetParty"] = func(c *Client, party string) (bool, error) {
 		out, err := c.GetParty(ctx, &GetPartyRequest{Id: party})
@@ -316,18 +333,16 @@ func (f *full) published(ctx context.Context, q map[string]question, of func(fun
 		"ListVolumes":   func(c *Client, _ string) error { return only(c.ListVolumes(ctx, &ListVolumesRequest{Year: 2024})) },
 		"GetYearTotals": func(c *Client, _ string) error { return only(c.GetYearTotals(ctx, &GetYearTotalsRequest{Year: 2024})) },
 		"GetSettlement": func(c *Client, _ string) error { return only(c.GetSettlement(ctx, &GetSettlementRequest{Day: today})) },
-		"GetSession":    func(c *Client, _ string) error { return only(c.GetSession(ctx, &GetSessionRequest{Session: "none"})) },
 		"ListVoluntaryCancellations": func(c *Client, _ string) error {
 			return only(c.ListVoluntaryCancellations(ctx, &ListVoluntaryCancellationsRequest{}))
 		},
-		"ListReductions":    func(c *Client, _ string) error { return only(c.ListReductions(ctx, &ListReductionsRequest{})) },
-		"ListInstruments":   func(c *Client, _ string) error { return only(c.ListInstruments(ctx, &ListInstrumentsRequest{})) },
-		"GetCalendar":       func(c *Client, _ string) error { return only(c.GetCalendar(ctx, &GetCalendarRequest{Year: 2024})) },
-		"ListParameters":    func(c *Client, _ string) error { return only(c.ListParameters(ctx, &ListParametersRequest{})) },
-		"CheckConservation": func(c *Client, _ string) error { return only(c.CheckConservation(ctx, &CheckConservationRequest{})) },
-		"ListRefoundings":   func(c *Client, _ string) error { return only(c.ListRefoundings(ctx, &ListRefoundingsRequest{})) },
-		"ListValidators":    func(c *Client, _ string) error { return only(c.ListValidators(ctx, &ListValidatorsRequest{})) },
-		"ListDrills":        func(c *Client, _ string) error { return only(c.ListDrills(ctx, &ListDrillsRequest{})) },
+		"ListReductions":  func(c *Client, _ string) error { return only(c.ListReductions(ctx, &ListReductionsRequest{})) },
+		"ListInstruments": func(c *Client, _ string) error { return only(c.ListInstruments(ctx, &ListInstrumentsRequest{})) },
+		"GetCalendar":     func(c *Client, _ string) error { return only(c.GetCalendar(ctx, &GetCalendarRequest{Year: 2024})) },
+		"ListParameters":  func(c *Client, _ string) error { return only(c.ListParameters(ctx, &ListParametersRequest{})) },
+		"ListRefoundings": func(c *Client, _ string) error { return only(c.ListRefoundings(ctx, &ListRefoundingsRequest{})) },
+		"ListValidators":  func(c *Client, _ string) error { return only(c.ListValidators(ctx, &ListValidatorsRequest{})) },
+		"ListDrills":      func(c *Client, _ string) error { return only(c.ListDrills(ctx, &ListDrillsRequest{})) },
 		"Events": func(c *Client, _ string) error {
 			return c.EachEvent(ctx, &EventsRequest{Once: true}, func(*Event) error { return nil })
 		},

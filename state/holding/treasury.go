@@ -38,6 +38,8 @@ var moneyRules = []*rule.Rule{
 		Command: rule.Command{
 			Use:     "withdraw --from {Party|id of the entity whose money it was} --yuan {Amount}",
 			Short:   "Record money paid out of the settlement account (settlement bank)",
+			Long: `Record money paid out of the settlement account. Pay only after the receipt: a dry run checks
+the balance, but not what orders lock, because that would reveal sealed bids.`,
 			Example: "--from 91420000MA49 --yuan 80,000.00 --cosign bank-2.key",
 			By:      "bank",
 		},
@@ -80,6 +82,9 @@ func withdraw(x *rule.Tx, o *tx.Withdraw) *tx.Rejection {
 		return n
 	}
 	from := book.MoneyOf(x, o.Party)
+	if x.DryRun { // trying amounts would show the bank what a sealed bid locks
+		from.Locked = 0
+	}
 	if have := from.Free(); have < o.Amount {
 		return rule.Counted(tx.InsufficientMoney, "money of "+o.Party, have, o.Amount)
 	}

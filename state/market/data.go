@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strconv"
+	"strings"
 
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -196,4 +198,18 @@ func (d Data) Sessions(after string, limit int) (all []tx.BiddingSession, more b
 		all = append(all, *publicSession(s))
 	}
 	return all, false
+}
+
+// ConcealOrder turns a dry run's refusal into UNKNOWN_ORDER if it is about another party's bid, or an offer between
+// two other parties. The rules of version 2 check an order's kind, instrument and side before who may see it.
+func (d Data) ConcealOrder(r *tx.Receipt) {
+	revealing := []tx.Reason{tx.OrderWrongKind, tx.OrderWrongInstrument, tx.OrderWrongSide, tx.NotAddressed}
+	number, err := strconv.ParseInt(r.Subject[strings.LastIndex(r.Subject, " ")+1:], 10, 64)
+	if err != nil || !slices.Contains(revealing, r.Reason) || !strings.HasSuffix(r.Subject, orderNumber(number)) {
+		return
+	}
+	_, o := orderOfDay(d.X, d.X.Facts.OpenDay, number)
+	if to := addressee(d.X, &o); o.Party != r.Party && (o.Kind == tx.Bidding || to != "" && to != r.Party) {
+		r.Reason = tx.UnknownOrder
+	}
 }

@@ -21,6 +21,8 @@ type Tx struct {
 	Before  tx.ID
 	// Refounding says that the block is one.
 	Refounding bool
+	// DryRun is never set in a block. A dry run leaves no record, so a rule must not let it probe sealed orders.
+	DryRun bool
 	// Closed is the business day that this block closed, 0 for none; RootAsked says
 	// that it was asked to leave the root of its state.
 	Closed    tx.Day

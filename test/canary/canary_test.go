@@ -38,6 +38,14 @@ func TestCanary(t *testing.T) {
 		n.checkEveryOperationIsPlayed()
 		n.visitAsEveryRole()
 	})
+	t.Run("open slot", func(t *testing.T) {
+		t.Parallel()
+		openSlot(start(t, version, 1))
+	})
+	t.Run("ended relations", func(t *testing.T) {
+		t.Parallel()
+		endedRelations(start(t, version, 1))
+	})
 }
 
 func (n *network) checkEveryOperationIsPlayed() {
@@ -86,7 +94,7 @@ func (n *network) visitAsEveryRole() {
 				v.got("first submission", s.receipt.Reference, true, answer)
 			}
 		}
-		v.callMethods(conn)
+		v.callMethods(conn, true)
 		v.getRoutes(routes)
 		v.getFiles()
 		if reader == anonymous {
@@ -97,7 +105,7 @@ func (n *network) visitAsEveryRole() {
 	}
 	// The search means nothing where all requests failed, or a figure is in no answer at all.
 	for endpoint, ok := range succeeded {
-		if method := endpoint[strings.LastIndexAny(endpoint, "/ ")+1:]; !ok && neverFound[method] == "" && foundSince[method] <= n.version {
+		if method := endpoint[strings.LastIndexAny(endpoint, "/ ")+1:]; !ok && foundSince[method] <= n.version {
 			t.Errorf("%s succeeded for nobody: add to samples or steps what it needs. Last: %s", endpoint, lastRefusal[endpoint])
 		}
 	}

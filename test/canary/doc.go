@@ -5,6 +5,9 @@
 // answers for the figures, also inside base64, hexadecimal, protobuf and zip. The table in
 // docs/reference/read-access.md says who may see each.
 //
+// Two shorter histories read during an open slot, and after relations have ended. They compare all answers before and
+// after a confidential act (network.unnoticed), which also finds sums, products and counts, and they search for names.
+//
 // Roles, methods and routes are enumerated, so new ones join by themselves. The test fails, and says what to add, for
 //
 //   - an operation that no step sends: append to steps, or add it to withoutFigures;

@@ -15,6 +15,8 @@ import (
 	"carbonledger/tx"
 )
 
+const dataYear, ownBody = tx.Year(2024), "verifier-own"
+
 func init() {
 	steps = append(steps, step{2, emissionYear})
 	for _, filter := range []string{"edition", "facility", "month", "open", "table"} {
@@ -46,7 +48,6 @@ func (n *network) openOffice(id string, role tx.Role, inRegion string, persons i
 // emissionYear takes the canary and its peer from evidence to allowances. The canary's city and body may read its
 // figures. The peer has another body, whose account names the far region, and no city.
 func emissionYear(n *network) {
-	const dataYear, ownBody = tx.Year(2024), "verifier-own"
 	n.openOffice(ownBody, tx.VerificationBody, otherRegion, 3)
 	n.openOffice("city-other", tx.CityDepartment, region, 2)
 	secret := func(what string) string { return n.text(what, "ListEvidence", "city", ownBody) }

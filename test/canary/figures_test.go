@@ -86,7 +86,7 @@ func readRights(t *testing.T) rights {
 
 func TestModulesAreInTheTable(t *testing.T) {
 	table, known := readRights(t), map[string]bool{}
-	words := map[api.Scope]string{0: "–", api.ScopeOwn: "own", api.ScopeRegion: "its", api.ScopeAll: "all"}
+	words := map[api.Scope]string{0: "–", api.ScopeOwn: "own", api.ScopeRegion: "its", api.ScopeAll: "all", api.ScopePart: "part"}
 	for _, module := range api.Modules() {
 		for _, m := range module.Methods {
 			r := m.Read
@@ -131,7 +131,8 @@ func (r rights) allows(n *network, reader string, f *figure) bool {
 	return reader == canary || slices.Contains(f.also, reader) ||
 		slices.ContainsFunc([]string{f.method, "GetTransaction", "Blocks"}, func(method string) bool {
 			reach := r[method][n.column(reader)]
-			return reach == "all" || strings.HasPrefix(reach, "its") && reader == region
+			// The bank's part is all money but what orders lock, and figures of that are under ListOrders.
+			return reach == "all" || method == "ListMoney" && reader == "bank" || strings.HasPrefix(reach, "its") && reader == region
 		})
 }
 

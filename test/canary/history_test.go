@@ -32,7 +32,7 @@ var steps = []step{
 var withoutFigures = map[string]string{
 	"AddKey": "only the sender's keys", "RevokeKey": "only the sender's keys", "SetPolicy": "only the sender's rules",
 	"StopRecovery": "no fields", "WithdrawPrepared": "only an id", "StateTotals": "sums that GetSettlement publishes",
-	"ApplyBidding": "GetSession publishes it", "CancelCCER": "ListCancellations publishes it",
+	"CancelCCER":   "ListCancellations publishes it",
 	"CloseAccount": "only an empty account is closed, and the canary stays",
 	"RecoverKeys":  "it would replace the canary's key; OpenAccount covers keys",
 }
@@ -92,7 +92,7 @@ func openBooks(n *network) {
 
 func payments(n *network) {
 	// The block after a state root names it, in the record of its first transaction.
-	n.send("auditor", &tx.TakeStateRoot{})
+	n.heights = append(n.heights, int64(n.send("auditor", &tx.TakeStateRoot{}).Height))
 	n.send("bank",
 		&tx.Deposit{Party: canary, Amount: n.fen("deposit", "ListMoney")}, &tx.Deposit{Party: peer, Amount: 700},
 		&tx.Withdraw{Party: canary, Amount: n.fen("withdrawal", "ListMoney")}, &tx.Withdraw{Party: peer, Amount: 300})
@@ -184,6 +184,7 @@ func (n *network) order(party, reference string, side tx.Side, tonnes tx.Tonnes)
 }
 
 func trades(n *network) {
+	n.send("ministry", &tx.SetParameter{Name: "bidding.notice", Value: "0", From: firstDay})
 	n.setClock(firstDay, 10)
 	n.send("exchange", &tx.OpenDay{Day: firstDay})
 	n.setClock(firstDay, 14)
@@ -204,6 +205,14 @@ func trades(n *network) {
 
 	// An order that the canary cannot pay for: the exchange may not read its money.
 	n.refusedWith("exchange", tx.InsufficientMoney, "money in a refused order", "ListMoney", n.order(canary, "O-3", tx.Buy, 1<<36))
+
+	// A session that the canary cannot supply: the exchange may not read its registry holding.
+	const offered = 77_123_456_789
+	n.watch(offered, "application for a session", "GetSession")
+	n.send(canary, &tx.ApplyBidding{Session: "S-2", Instrument: instrument, Tonnes: offered, Mode: tx.UniformPrice})
+	if n.version >= 2 {
+		n.refusedWith("exchange", tx.InsufficientHolding, "holding in a refused session", "ListHoldings", &tx.AnnounceBidding{Session: "S-2"})
+	}
 
 	n.setClock(firstDay, 16)
 	n.send("exchange", &tx.CloseDay{Day: firstDay})

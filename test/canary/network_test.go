@@ -60,6 +60,8 @@ type network struct {
 	played map[string]bool
 	// days on which something was traded.
 	days []tx.Day
+	// heights are past heights to read at, and probes are dry runs to repeat.
+	heights, probes []any
 }
 
 type sentTransaction struct {

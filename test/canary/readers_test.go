@@ -54,8 +54,8 @@ func (rawCodec) Unmarshal(b []byte, v any) error {
 	return nil
 }
 
-// callMethods calls every method over gRPC, and the unary ones also as JSON.
-func (v visit) callMethods(conn *grpc.ClientConn) {
+// callMethods calls every method over gRPC, and with alsoJSON the unary ones over HTTP too.
+func (v visit) callMethods(conn *grpc.ClientConn, alsoJSON bool) {
 	for _, m := range methods() {
 		var fields []string
 		for i := range m.Input().Fields().Len() {
@@ -68,7 +68,7 @@ func (v visit) callMethods(conn *grpc.ClientConn) {
 			asJSON, jsonErr := protojson.Marshal(in)
 			must(v.t, err, jsonErr)
 			v.call(conn, path, string(asJSON), encoded)
-			if !m.IsStreamingClient() && !m.IsStreamingServer() {
+			if alsoJSON && !m.IsStreamingClient() && !m.IsStreamingServer() {
 				v.fetch("POST "+path, http.MethodPost, v.url(path), asJSON)
 			}
 		}

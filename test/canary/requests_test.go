@@ -25,7 +25,7 @@ var samples = map[string]sample{
 	"party": someParties, "entity": someParties, "applicant": someParties, "beneficiary": someParties,
 	"owner": someParties, "GetParty.id": someParties, "region": values(nil, region),
 	"instrument": values(nil, instrument, "CEA23"), "year": values(nil, int64(year), int64(firstDay.Year())),
-	"day": tradingDays, "reference": values("O-1"), "session": values("S-1"),
+	"day": tradingDays, "reference": values("O-1"), "session": values("S-1", "S-2"),
 
 	"id": transactionIDs, "ListPrepared.id": unset, "Check.transaction": dryRuns, "transactions": ownRefusals,
 	"at_height": pastHeights, "once": values(true),
@@ -36,11 +36,6 @@ var samples = map[string]sample{
 	"cursor": unset, "limit": unset, "min_height": unset, "after": unset, "at_time": unset, "from": unset, "to": unset,
 	"role": unset, "state": unset, "standing": unset, "reader": unset, "follow": unset, "known": unset, "keys": unset,
 	"applied": unset, "behind": unset, "wanted": unset, "allow_stale": unset,
-}
-
-// neverFound are methods that succeed for nobody in this history, with the reason.
-var neverFound = map[string]string{
-	"GetSession": "no bidding session is held; all of one is public",
 }
 
 // foundSince are methods that can succeed only from a protocol version on.
@@ -60,11 +55,7 @@ func tradingDays(n *network, _ string) (all []any) {
 	return all
 }
 
-// pastHeights are now, and the height of the first state root.
-func pastHeights(n *network, _ string) []any {
-	i := slices.IndexFunc(n.sent, func(s sentTransaction) bool { return s.party == "auditor" })
-	return []any{nil, int64(n.sent[i].receipt.Height)}
-}
+func pastHeights(n *network, _ string) []any { return append([]any{nil}, n.heights...) }
 
 func transactionIDs(n *network, _ string) (all []any) {
 	for _, s := range n.sent {
@@ -73,8 +64,9 @@ func transactionIDs(n *network, _ string) (all []any) {
 	return all
 }
 
-// dryRuns are those of the refused transactions. Anybody who has their bytes can repeat them.
-func dryRuns(n *network, _ string) (all []any) {
+// dryRuns are the probes and those of the refused transactions. Anybody who has their bytes can repeat them.
+func dryRuns(n *network, _ string) []any {
+	all := slices.Clone(n.probes)
 	for _, s := range n.sent {
 		if s.receipt.Reason != tx.Accepted {
 			all = append(all, s.dryRun)

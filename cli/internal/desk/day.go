@@ -147,14 +147,19 @@ func showMoney(v *visit) *page.Page {
 	t := v.table(text("各单位资金（元）", "Money by account (yuan)"),
 		text("单位|余额|锁定|待交收卖出款|办理", "Account|Balance|Locked|Sales to be settled|Action"))
 	var sum tx.Money
+	locked := v.T("不公开", "not shown") // it would reveal sealed bids
 	for _, m := range v.money("") {
-		t.Row(page.Cell{Text: v.name(m.Party), Note: m.Party}, m.Amount, m.Locked, m.Proceeds,
+		t.Row(page.Cell{Text: v.name(m.Party), Note: m.Party}, m.Amount, locked, m.Proceeds,
 			page.Link{Text: v.T("出金", "Pay out"), Href: v.action("Withdraw", "Party", m.Party)})
-		sum.Amount, sum.Locked, sum.Proceeds = sum.Amount+m.Amount, sum.Locked+m.Locked, sum.Proceeds+m.Proceeds
+		sum.Amount, sum.Proceeds = sum.Amount+m.Amount, sum.Proceeds+m.Proceeds
 	}
-	t.Total(v.T("合计", "Total"), sum.Amount, sum.Locked, sum.Proceeds, "")
+	t.Total(v.T("合计", "Total"), sum.Amount, locked, sum.Proceeds, "")
 	return &page.Page{Title: v.T("结算资金", "Money"),
-		Blocks: []page.Block{page.Buttons{v.actionLink("Deposit"), v.actionLink("Withdraw")}, v.downloadable("money", t)}}
+		Blocks: []page.Block{
+			page.Buttons{v.actionLink("Deposit"), v.actionLink("Withdraw")},
+			page.Paragraph(v.T("被申报锁定的资金不能出金。请在取得回执后再付款。", "Money that orders lock cannot be withdrawn. Pay out only after the receipt.")),
+			v.downloadable("money", t),
+		}}
 }
 
 func showNextDay(v *visit) *page.Page {

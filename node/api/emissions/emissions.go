@@ -4,6 +4,7 @@ package emissions
 
 import (
 	"context"
+	"slices"
 
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -38,7 +39,10 @@ func init() {
 			{Name: "ListEditions", Route: "/v1/emissions/{year}/editions", Read: api.Public()},
 			{Name: "GetEdition", Route: "/v1/emissions/{year}/edition", Read: api.Public()},
 			{Name: "ListEnrolments", Route: "/v1/emissions/{year}/enrolments", Read: api.Public()},
-			{Name: "ListBalancePoints", Route: "/v1/emissions/{year}/balance-points", Read: api.Public()},
+			{Name: "ListBalancePoints", Route: "/v1/emissions/{year}/balance-points", Read: api.Rights{
+				Anonymous: api.ScopePart, Entity: api.ScopePart, Region: api.ScopePart, Exchange: api.ScopePart, Bank: api.ScopePart,
+				CCER: api.ScopePart, Validator: api.ScopePart, Registry: api.ScopeAll, Auditor: api.ScopeAll,
+			}},
 			{Name: "ListBodyEvaluations", Route: "/v1/body-evaluations", Read: api.Public()},
 			{Name: "ListBodyBans", Route: "/v1/body-bans", Read: api.Public()},
 			{Name: "ListEnforcements", Route: "/v1/enforcements", Read: api.Public()},
@@ -182,11 +186,40 @@ func (h handlers) ListAllocationTables(ctx context.Context, in *ListAllocationTa
 	return &ListAllocationTablesResponse{Page: page, Tables: items}, err
 }
 
+// balanceView is a View that knows which balance points are confidential.
+type balanceView interface {
+	ConfidentialBalance(year tx.Year, sector tx.Sector) (firms []string, confidential bool, err error)
+}
+
 func (h handlers) ListBalancePoints(ctx context.Context, in *ListBalancePointsRequest) (*ListBalancePointsResponse, error) {
+	var hidden []string
 	items, page, err := listYear(ctx, h, in, func(v View, after string, limit int) ([]tx.BalancePoint, int, string, error) {
-		return v.BalancePoints(in.Year, after, limit)
+		points, total, next, err := v.BalancePoints(in.Year, after, limit)
+		for i := range points {
+			if readable, err := readsPoint(ctx, v, &points[i]); err != nil {
+				return nil, 0, "", err
+			} else if !readable {
+				points[i].Point, hidden = "", []string{"point"}
+			}
+		}
+		return points, total, next, err
 	})
+	page.Hidden = hidden
 	return &ListBalancePointsResponse{Page: page, Points: items}, err
+}
+
+// readsPoint reports whether a point is public, or the reader needs it to check the allocation of a firm of its sector.
+func readsPoint(ctx context.Context, v View, p *tx.BalancePoint) (bool, error) {
+	view, ok := v.(balanceView)
+	if !ok {
+		return p.Given || api.MayRead(ctx, "GetEmissionYear", "", nil), nil
+	}
+	firms, confidential, err := view.ConfidentialBalance(p.Year, p.Sector)
+	return !confidential || slices.ContainsFunc(firms, func(firm string) bool {
+		return api.MayRead(ctx, "GetEmissionYear", firm, func(reader string) (bool, error) {
+			return v.IsEmissionDelegate(p.Year, firm, reader)
+		})
+	}), err
 }
 
 func (h handlers) ComputeBalancePoint(ctx context.Context, in *ComputeBalancePointRequest) (*ComputeBalancePointResponse, error) {

@@ -219,6 +219,7 @@ func (h *handlers) ListOutages(ctx context.Context, in *ListOutagesRequest) (*Li
 }
 
 func (h *handlers) ListAlerts(ctx context.Context, in *ListAlertsRequest) (*ListAlertsResponse, error) {
+	var hidden []string
 	alerts, page, err := api.List(ctx, h.server, in, "", func(v View, cursor string, limit int) ([]tx.Alert, int, string, error) {
 		day, skipped, err := checkList(v, in.Day, "", cursor)
 		if err != nil {
@@ -227,8 +228,15 @@ func (h *handlers) ListAlerts(ctx context.Context, in *ListAlertsRequest) (*List
 		all, err := v.Alerts(day)
 		rest := all[min(int(skipped), len(all)):]
 		next := func(*tx.Alert) string { return strconv.Itoa(int(skipped) + limit) }
-		return paged(rest[:min(limit, len(rest))], cursor, len(rest) > limit, err, next)
+		shown := rest[:min(limit, len(rest))]
+		for i := range shown {
+			if a := &shown[i]; a.Kind == tx.AlertHolder && !api.MayRead(ctx, "ListHoldings", a.Parties[0], nil) {
+				a.Value, hidden = 0, []string{"value"}
+			}
+		}
+		return paged(shown, cursor, len(rest) > limit, err, next)
 	})
+	page.Hidden = hidden
 	return &ListAlertsResponse{Page: page, Alerts: alerts}, err
 }
 

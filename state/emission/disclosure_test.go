@@ -1,0 +1,72 @@
+package emission_test
+
+import (
+	"crypto/rand"
+	"fmt"
+	"testing"
+
+	"carbonledger/internal/emissionsample"
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// confirmCementFirm opens a firm whose kilns started in December 2025, and confirms its year.
+func (l *ledger) confirmCementFirm(number, kilns int) {
+	id := fmt.Sprint("cement-", number)
+	key, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
+	must(l.t, err)
+	proven, err := tx.ProveKey(l.founding.Hash, id, key)
+	must(l.t, err)
+	l.keys[id] = []tx.PrivateKey{key}
+	l.accept("registry+province", &tx.OpenAccount{
+		Id: id, Name: id, Role: tx.KeyEmittingEntity, Region: "province", Sector: tx.Cement,
+		USCC: tx.PracticeUSCC(10 + number), Keys: []tx.ProvenKey{proven},
+	})
+	l.accept("province", &tx.SetEnrolment{Entity: id, Year: 2025, Document: "L"},
+		&tx.CommissionBody{Entity: id, Year: 2025, Body: "body", Document: "C"})
+	kiln := emissionsample.Plant{Sector: tx.Cement, Size: 600}
+	var months []any
+	for i := range kilns {
+		kiln.ID = fmt.Sprint("k", i)
+		facility := kiln.Facility(2025)
+		facility.Values[0].Value = "2025-12-01"
+		l.accept(id, facility)
+		months = append(months, kiln.Month(2025, 12))
+	}
+	l.accept(id, emissionsample.Plan(2025, bundled(l.t, 2025).Parameters([]tx.Sector{tx.Cement})))
+	l.accept(id, months...)
+	l.accept("province", &tx.CloseFinding{Entity: id, Year: 2025, Finding: 1, Text: "the plan was late"})
+	l.accept(id, kiln.Report(2025))
+	l.accept("body", &tx.SubmitVerification{Entity: id, Year: 2025, File: emissionsample.File("v")})
+	year := read(l, func(v *state.View) (*tx.EmissionYear, error) { return v.EmissionYear(2025, id) })
+	l.accept("province", &tx.ConfirmVerification{Entity: id, Year: 2025, Tonnes: year.Progress.Verified, Document: "V"})
+}
+
+func TestBalanceOfFewFirmsIsConfidential(t *testing.T) {
+	for name, c := range map[string]struct {
+		kilns       []int
+		given, want bool
+	}{
+		"two firms":   {kilns: []int{1, 2}, want: true},
+		"three firms": {kilns: []int{1, 2, 1}},
+		"given":       {kilns: []int{1}, given: true},
+	} {
+		l := newLedger(t, 2026_01_05)
+		l.publish(bundled(t, 2025).Content)
+		for i, kilns := range c.kilns {
+			l.confirmCementFirm(i, kilns)
+		}
+		point := read(l, func(v *state.View) (string, error) {
+			p, _, err := v.ComputeBalance(2025, tx.Cement)
+			return p.GetPoint(), err
+		})
+		l.accept("ministry", &tx.FixBalance{Year: 2025, Sector: tx.Cement, Point: point, Given: c.given, Document: "B"})
+		l.confirmCementFirm(len(c.kilns), 1) // the point does not rest on a later firm
+		if got := read(l, func(v *state.View) (bool, error) {
+			_, confidential, err := v.ConfidentialBalance(2025, tx.Cement)
+			return confidential, err
+		}); got != c.want {
+			t.Errorf("%s: confidential is %t", name, got)
+		}
+	}
+}
