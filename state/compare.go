@@ -27,7 +27,7 @@ func (v *View) Compare(height uint64, keys [][]byte, most int) ([]tx.ReplicaReco
 		if size > most {
 			break
 		}
-		if len(key) == 0 || key[0] >= rule.LocalRanges {
+		if len(key) == 0 || rule.IsLocal(key[0]) {
 			err = fmt.Errorf("state: %x is no key of the ledger", key)
 			break
 		}
@@ -91,13 +91,13 @@ func (c *comparing) fromLog(behind, last []byte) (found []tx.ReplicaRecord, err 
 
 // walk is Suspects for the records in the store.
 func (c *comparing) walk(behind []byte, limit, most int) (found []tx.ReplicaRecord, next []byte, err error) {
-	i, err := c.store.NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(behind), 0), UpperBound: []byte{rule.LocalRanges}})
+	i, err := c.store.NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(behind), 0), UpperBound: []byte{0xff}})
 	if err != nil {
 		return nil, nil, fmt.Errorf("state: read the records: %w", err)
 	}
 	defer func() { err = errors.Join(err, i.Close()) }()
 	walked, size := 0, 0
-	for ok := i.First(); ok; ok = i.Next() {
+	for i.First(); skipLocal(i); i.Next() {
 		if walked == limit || size > most {
 			return found, next, nil
 		}
@@ -116,6 +116,14 @@ func (c *comparing) walk(behind []byte, limit, most int) (found []tx.ReplicaReco
 		walked, next = walked+1, append(next[:0], i.Key()...)
 	}
 	return found, nil, i.Error()
+}
+
+// skipLocal moves an iterator past the node's own ranges, and reports whether it is at a record.
+func skipLocal(i *pebble.Iterator) bool {
+	for i.Valid() && rule.IsLocal(i.Key()[0]) {
+		i.SeekGE([]byte{i.Key()[0] + 1})
+	}
+	return i.Valid()
 }
 
 // comparing reads versions for a comparison at a height.

@@ -26,14 +26,16 @@ func recordsIn(t *testing.T, fs vfs.FS, dir string) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	i, err := db.NewIter(&pebble.IterOptions{UpperBound: []byte{0x80}})
+	i, err := db.NewIter(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	all := map[string]string{}
 	for ok := i.First(); ok; ok = i.Next() {
-		value, _ := rule.Split(i.Key()[0], i.Value())
-		all[string(i.Key())] = string(value)
+		if !rule.IsLocal(i.Key()[0]) {
+			value, _ := rule.Split(i.Key()[0], i.Value())
+			all[string(i.Key())] = string(value)
+		}
 	}
 	if err := errors.Join(i.Close(), db.Close()); err != nil {
 		t.Fatal(err)

@@ -44,9 +44,6 @@ func (r *reader) showsRecord(key, value []byte) bool {
 	if r.whose == nil {
 		return true
 	}
-	if key[0] >= rule.LocalRanges {
-		return false
-	}
 	if declared := &recordsByRange()[key[0]]; declared.Parties != nil {
 		m := declared.Message()
 		rule.Decode(value, m)
@@ -56,8 +53,8 @@ func (r *reader) showsRecord(key, value []byte) bool {
 	return owned && r.shows(owner)
 }
 
-var recordsByRange = sync.OnceValue(func() *[rule.LocalRanges]rule.Record {
-	var all [rule.LocalRanges]rule.Record
+var recordsByRange = sync.OnceValue(func() *[256]rule.Record {
+	var all [256]rule.Record
 	for _, r := range rule.Records() {
 		all[r.Range] = r
 	}

@@ -8,11 +8,12 @@ import (
 const (
 	// walkRecords bounds what one page of a walk reads: a few ten milliseconds.
 	walkRecords = 10_000
-	// maxKeyBytes bounds a key of the ledger in a request; keys from localKeys on are
-	// a node's own.
+	// maxKeyBytes bounds a key of the ledger in a request.
 	maxKeyBytes = 512
-	localKeys   = 0x80
 )
+
+// localRange reports whether keys that begin with a byte are a node's own. See docs/format.md.
+func localRange(r byte) bool { return r >= 0x80 && r < 0x90 || r >= 0xf0 }
 
 // CompareReplica answers what a comparison with another replica asks, in pages, so
 // that no request takes long.
@@ -59,14 +60,14 @@ func checkComparison(in *CompareReplicaRequest) error {
 		return badRequest("keys: at most %d", maxItems)
 	case len(in.Wanted) > maxItems:
 		return badRequest("wanted: at most %d", maxItems)
-	case len(in.Behind) > maxKeyBytes || len(in.Behind) > 0 && in.Behind[0] >= localKeys:
-		return badRequest("behind: a key of the ledger has at most %d bytes and begins below %02x", maxKeyBytes, localKeys)
+	case len(in.Behind) > maxKeyBytes || len(in.Behind) > 0 && localRange(in.Behind[0]):
+		return badRequest("behind: a key of the ledger has at most %d bytes and begins with 00 to 7f or 90 to ef", maxKeyBytes)
 	case in.Walk && len(in.Keys) > 0:
 		return badRequest("give keys or walk, not both")
 	}
 	for _, key := range in.Keys {
-		if len(key) == 0 || len(key) > maxKeyBytes || key[0] >= localKeys {
-			return badRequest("keys: a key of the ledger has 1 to %d bytes and begins below %02x", maxKeyBytes, localKeys)
+		if len(key) == 0 || len(key) > maxKeyBytes || localRange(key[0]) {
+			return badRequest("keys: a key of the ledger has 1 to %d bytes and begins with 00 to 7f or 90 to ef", maxKeyBytes)
 		}
 	}
 	return nil

@@ -17,7 +17,7 @@ func Describe(key, value []byte) (name, parts, text string) {
 	if len(key) == 0 {
 		return "nothing", "", "none"
 	}
-	if key[0] >= LocalRanges || ranges[key[0]].Name == "" {
+	if ranges[key[0]].Name == "" {
 		return fmt.Sprintf("range %02x", key[0]), fmt.Sprintf("%x", key[1:]), fmt.Sprintf("%x", value)
 	}
 	r := &ranges[key[0]]

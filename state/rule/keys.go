@@ -7,9 +7,9 @@ import (
 	"carbonledger/tx"
 )
 
-// The running hash covers every put in a range that a subject declares. What lies at or above
-// LocalRanges is this node's own: it follows from the blocks, or from Raft. From 0xfd on lies the
-// index of package disk.
+// The running hash covers every put in a range that a subject declares. The ranges from LocalRanges
+// to 0x8f are this node's own: they follow from the blocks, or from Raft. So are those from 0xf0 on,
+// where the index of package disk lies.
 const (
 	LocalRanges   byte = 0x80
 	LocalFormat   byte = 0x80 // → format of the key space, 8 bytes
@@ -26,7 +26,10 @@ const (
 	FormatVersion      = 6
 )
 
-// Every function of this file appends to b, so that a hot path brings its own
+// IsLocal reports whether a range is the node's own, and so no part of the ledger.
+func IsLocal(r byte) bool { return r >= LocalRanges && r < 0x90 || r >= 0xf0 }
+
+// Every function below appends to b, so that a hot path brings its own
 // buffer.
 
 func KeyOf1(b []byte, r byte, part string) []byte { return append(append(b, r), part...) }

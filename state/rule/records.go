@@ -51,9 +51,9 @@ const (
 
 // What declareRecord makes of all subjects' records.
 var (
-	ranges  [LocalRanges]Record
+	ranges  [256]Record
 	rangeOf = map[reflect.Type]byte{}
-	owners  [LocalRanges]owner
+	owners  [256]owner
 	// ChosenRanges are those that state proofs are about, in order.
 	ChosenRanges []byte
 )
@@ -67,6 +67,9 @@ func RangeOfMessage(message any) byte { return rangeOf[reflect.TypeOf(message).E
 // declareRecord takes a range into the tables. Two records in one range would be a bug that
 // no ledger survives.
 func declareRecord(r *Record) {
+	if IsLocal(r.Range) {
+		panic(fmt.Sprintf("state: the range %02x of %q is local", r.Range, r.Name))
+	}
 	if ranges[r.Range].Name != "" {
 		panic(fmt.Sprintf("state: the range %02x is of %q and of %q", r.Range, ranges[r.Range].Name, r.Name))
 	}
@@ -134,8 +137,8 @@ func Begin(r byte, party string) string {
 }
 
 // Chosen reports whether state proofs are about the records of a range.
-func Chosen(r byte) bool { return r < LocalRanges && ranges[r].Past == KeptAndProven }
+func Chosen(r byte) bool { return ranges[r].Past == KeptAndProven }
 
 // Versioned reports whether every block's value of a range's records is kept: of the chosen
 // ones, and of what their queries read beside them.
-func Versioned(r byte) bool { return r < LocalRanges && ranges[r].Past != 0 }
+func Versioned(r byte) bool { return ranges[r].Past != 0 }
