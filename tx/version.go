@@ -27,7 +27,7 @@ var additions = map[string]uint32{
 	"Role.ROLE_CCER_PARTICIPANT": 2, "Role.ROLE_MARKET_REGULATOR": 2, "Role.ROLE_CERTIFICATE_CENTRE": 2,
 	"CancellationKind.CANCELLATION_KIND_COMPENSATION": 2, "CancellationKind.CANCELLATION_KIND_ABROAD": 2,
 
-	"RescheduleBidding": 3, "RescheduleAuction": 3, "ExtendHours": 3,
+	"RescheduleBidding": 3, "RescheduleAuction": 3, "ExtendHours": 3, "WithdrawAllOrders": 3,
 }
 
 // Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -70,7 +71,10 @@ func forceSurrender(x *rule.Tx, o *tx.ForceSurrender) *tx.Rejection {
 		return rule.About(tx.NothingDue, e.Id)
 	}
 	vintages := usable(x, o.Year)
-	if !hasAny(x, &e, vintages) {
+	if forcible(x, &e, vintages) < due { // a refusal rolls this back
+		x.ApplyChange(change.Event{Kind: change.ForcedSurrender, Party: e.Id})
+	}
+	if forcible(x, &e, vintages) == 0 {
 		return rule.Counted(tx.InsufficientHolding, e.Id, 0, due)
 	}
 	// Past this point something is surrendered.
@@ -115,13 +119,14 @@ func usable(x *rule.Tx, year tx.Year) []string {
 	return codes
 }
 
-// hasAny reports whether there is a unit to surrender.
-func hasAny(x *rule.Tx, e *rule.Account, codes []string) bool {
-	return slices.ContainsFunc(codes, func(code string) bool {
+// forcible is how many units a forced surrender can take.
+func forcible(x *rule.Tx, e *rule.Account, codes []string) (sum tx.Tonnes) {
+	for _, code := range codes {
 		_, a := AllocationOf(x, e.Id, code)
 		_, h := book.HoldingOf(x, e.Id, code)
-		return a.AtRegion+h.Of[book.RegistryAvailable]+h.Of[book.TradingAvailable] > 0
-	})
+		sum = book.Capped(sum, a.AtRegion+h.Of[book.RegistryAvailable]+h.Of[book.TradingAvailable])
+	}
+	return sum
 }
 
 // forceFrom surrenders what it can of one instrument from one place.

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
@@ -333,6 +334,10 @@ func takeBack(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocati
 		a.AtRegion -= taken
 	}
 	taken += book.Take(x, e.Id, o.Instrument, n-taken, book.RegistryAvailable, book.TradingAvailable)
+	if taken < n {
+		x.ApplyChange(change.Event{Kind: change.Receivable, Party: e.Id})
+		taken += book.Take(x, e.Id, o.Instrument, n-taken, book.TradingAvailable)
+	}
 	c, s := book.SupplyOf(x, o.Instrument)
 	s.ClawedBack += int64(taken)
 	book.SetSupply(x, c, s)

@@ -2,8 +2,9 @@ package holding
 
 import (
 	"carbonledger/state/book"
-	"carbonledger/state/internal/backlog"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -23,8 +24,9 @@ var freezeRules = []*rule.Rule{
 			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500",
 			By:      "court",
 		},
-		Source:  "registration rules: judicial freeze",
-		Promise: "Freezes registry-available, then trading-available, then locked units. A trade whose units were frozen is an exception at the close.",
+		Source: "registration rules: judicial freeze",
+		Promise: "Freezes registry-available, then trading-available, then locked units. From version 3 on, sell orders and then " +
+			"sessions give up their units first. A trade whose units are still missing is an exception at the close.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.UnknownCounterparty, tx.DocumentUsed, tx.InsufficientHolding,
 			tx.TooMany,
@@ -45,7 +47,7 @@ var freezeRules = []*rule.Rule{
 			By:      "court",
 		},
 		Source:  "registration rules: judicial freeze",
-		Promise: "Returns frozen units to the registry holding, in whole or in part.",
+		Promise: "Returns frozen units to the registry holding, in whole or in part. From version 3 on, an unsettled sale that lacks units gets them first.",
 		Reasons: []tx.Reason{
 			tx.UnknownFreeze, tx.AmountNotPositive, tx.InsufficientHolding,
 		},
@@ -75,8 +77,7 @@ func frozenBy(x *rule.Tx, document string) (*rule.Cell, tx.FreezeRecord) {
 }
 
 // freeze freezes units on a court's document (registration rules): registry-
-// available ones first, then trading-available, then locked ones, whose trades are
-// exceptions at the close.
+// available ones first, then trading-available, then locked ones.
 func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 	if _, n := book.InstrumentAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
@@ -95,10 +96,10 @@ func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 	if have := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable] + h.Of[book.Locked]; have < o.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, have, o.Tonnes)
 	}
-	// While the market books a result in parts, locked units may already be a buyer's.
-	if have := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable]; have < o.Tonnes && backlog.Any(x) {
-		subject := o.Instrument + " of " + o.Party + " while trades are being booked: repeat the freeze afterwards"
-		return rule.Counted(tx.InsufficientHolding, subject, have, o.Tonnes)
+	locked := max(0, o.Tonnes-h.Of[book.RegistryAvailable]-h.Of[book.TradingAvailable])
+	event := change.Event{Kind: change.Freeze, Party: o.Party, Instrument: o.Instrument, Tonnes: locked}
+	if n := x.CheckChange(event); n != nil {
+		return n
 	}
 	if n := places.Freezes.Take(x, places.Forever); n != nil {
 		return n
@@ -107,6 +108,7 @@ func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
 	if x.Version >= 2 {
 		x.SetNumber(book.FreezeDay(x, o.Document), int64(x.Today()))
 	}
+	x.ApplyChange(event)
 	return nil
 }
 
@@ -147,5 +149,6 @@ func unfreeze(x *rule.Tx, o *tx.Unfreeze) *tx.Rejection {
 	}
 	lift(x, c, &r, o.Tonnes)
 	book.Shift(x, r.Party, r.Instrument, book.Frozen, book.RegistryAvailable, o.Tonnes)
+	locks.Refill(x, r.Party, r.Instrument)
 	return nil
 }

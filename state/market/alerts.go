@@ -113,7 +113,7 @@ func (d Data) withdrawalAlerts(day tx.Day) (all []tx.Alert) {
 		}
 		f := firms[party]
 		f.orders, f.ordered = f.orders+1, book.Capped(f.ordered, r.Quantity)
-		if r.State == tx.OrderWithdrawn {
+		if r.State == tx.OrderWithdrawn && r.EndCause == tx.EndCauseUnspecified {
 			f.withdrawn = book.Capped(f.withdrawn, r.Quantity-r.Filled)
 		}
 		firms[party] = f

@@ -138,6 +138,9 @@ func applyBidding(x *rule.Tx, o *tx.ApplyBidding) *tx.Rejection {
 	if n := rule.Unrestricted(&x.Asker, tx.NoTrading); n != nil {
 		return n
 	}
+	if n := checkNotOnHold(x, x.Asker.Id); n != nil {
+		return n
+	}
 	if book.HasReceivable(x, x.Asker.Id) {
 		return rule.About(tx.ReceivableOutstanding, x.Asker.Id)
 	}
@@ -148,9 +151,11 @@ func applyBidding(x *rule.Tx, o *tx.ApplyBidding) *tx.Rejection {
 		return n
 	}
 	// Past this point the session is applied for.
-	x.SetMessage(c, &tx.BiddingSession{
+	s := &tx.BiddingSession{
 		Session: o.Session, Seller: x.Asker.Id, Instrument: o.Instrument, Tonnes: o.Tonnes, Mode: o.Mode, LowFloor: o.LowFloor, Applied: x.Today(),
-	})
+	}
+	x.SetMessage(c, s)
+	indexSession(x, s)
 	return nil
 }
 
@@ -164,7 +169,7 @@ func announceBidding(x *rule.Tx, o *tx.AnnounceBidding) *tx.Rejection {
 	switch {
 	case !c.Exists():
 		return rule.About(tx.UnknownSession, o.Session)
-	case s.Day != 0:
+	case s.Day != 0 || s.Concluded:
 		return rule.About(tx.SessionConcluded, o.Session)
 	}
 	if n := dayRuns(x); n != nil {
@@ -249,7 +254,8 @@ func concludeBidding(x *rule.Tx, o *tx.ConcludeBidding) *tx.Rejection {
 	if s.SellReference == "" || sell.State != tx.OrderOpen {
 		return rule.About(tx.UnknownOrder, "of "+s.Seller+" for "+s.Session)
 	}
-	if x.Version >= backlog.Since && s.Orders > maxConcludedAtOnce {
+	// An unfinished sweep may have to end some of its orders first.
+	if x.Version >= backlog.Since && s.Orders > maxConcludedAtOnce || backlog.Any(x) {
 		backlog.Push(x, backlog.Job{Name: s.Session})
 		return nil
 	}

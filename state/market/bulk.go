@@ -133,7 +133,7 @@ func standingOffer(x *rule.Tx, number int64, r *tx.OrderRecord) (*rule.Cell, tx.
 		n = rule.About(tx.SameParty, orderNumber(number))
 	case to != "" && to != r.Party:
 		n = rule.About(tx.NotAddressed, orderNumber(number))
-	case offer.State != tx.OrderOpen:
+	case !mayFill(x, &offer):
 		n = rule.About(tx.OrderNotOpen, orderNumber(number))
 	}
 	return c, offer, n

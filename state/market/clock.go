@@ -15,7 +15,7 @@ import (
 var timer = &rule.Timer{Since: 2, Next: nextWork, Run: runWork}
 
 func nextWork(x *rule.Tx) tx.Instant {
-	if settling(x) || backlog.Any(x) {
+	if settling(x) || backlog.Any(x) || needsAdoption(x) {
 		return x.Facts.Time
 	}
 	waiting := schedule(x)

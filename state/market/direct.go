@@ -105,12 +105,20 @@ func standingOrder(x *rule.Tx, number int64, kind tx.TradeKind, instrument strin
 	}
 	c, r := orderOfDay(x, x.Facts.OpenDay, number)
 	switch {
+	case x.Version >= 3 && hiddenFrom(x, &r, x.Asker.Id):
+		return nil, tx.OrderRecord{}, rule.About(tx.UnknownOrder, orderNumber(number))
 	case r.Kind != kind:
 		return c, r, rule.About(tx.OrderWrongKind, orderNumber(number))
 	case r.Instrument != instrument:
 		return c, r, rule.About(tx.OrderWrongInstrument, orderNumber(number))
 	}
 	return c, r, nil
+}
+
+// hiddenFrom reports whether an order is another party's bid, or an offer between two other parties.
+func hiddenFrom(x *rule.Tx, r *tx.OrderRecord, party string) bool {
+	to := addressee(x, r)
+	return r.Party != party && (r.Kind == tx.Bidding || to != "" && to != party)
 }
 
 // cover is an order's last check but for takePlace, and locks its units or money. An order that trades at once passes
@@ -178,7 +186,7 @@ func countBuying(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
 	}
 }
 
-// leaveMarket takes the unfilled tonnes of an order that has just ended out of a clock day's totals.
+// leaveMarket takes the unfilled tonnes of an order that has just ended or shrunk out of a clock day's totals.
 func leaveMarket(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
 	countBuying(x, r, -tonnes)
 	if !r.Direct {

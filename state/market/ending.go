@@ -10,7 +10,7 @@ import (
 )
 
 // The end of a session is a job with the session's name. Its argument is why the session is not held, if it is not.
-// The session's record changes only in the last step.
+// The session's record changes only in the last step, unless a sweep has withdrawn it: then the job only drops its bids.
 
 // ended reports whether a session's orders are final although its record does not show that yet.
 func ended(x *rule.Tx, session string) bool { return backlog.Has(x, session) }
@@ -66,7 +66,9 @@ func (p *part) endSession(name string, why tx.NotHeldReason) bool {
 	progress := backlog.Progress(x, "ending")
 	e := decodeEnding(progress.Value)
 	kind, step := tx.WorkEndBidding, e.sell
-	if why != tx.NotHeldReasonUnspecified {
+	if s.Concluded {
+		kind, step = tx.WorkCallOffBidding, e.dropBid
+	} else if why != tx.NotHeldReasonUnspecified {
 		if step = e.dropBid; why == tx.NotHeldOutage || x.Facts.Time < s.Day.At(s.Until) {
 			kind = tx.WorkCallOffBidding
 		}
@@ -82,6 +84,9 @@ func (p *part) endSession(name string, why tx.NotHeldReason) bool {
 		x.Set(progress, nil)
 	}
 	switch s.Sold = tx.Tonnes(e.sold); {
+	case s.Concluded:
+		s.Orders = 0
+		x.SetMessage(c, &s)
 	case why != tx.NotHeldReasonUnspecified:
 		s.Orders, s.NotHeld = 0, why
 		finishScheduled(x, c, &s, tx.SessionNotHeld)

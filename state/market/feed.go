@@ -50,8 +50,8 @@ func remaining(r *tx.OrderRecord) tx.Tonnes {
 	return r.Quantity - r.Filled
 }
 
-// publicSession hides who sells and how many sealed bids there are.
+// publicSession hides who sells, what happened to the seller, and how many sealed bids there are.
 func publicSession(s tx.BiddingSession) *tx.BiddingSession {
-	s.Seller, s.SellReference, s.Orders = "", "", 0
+	s.Seller, s.SellReference, s.Orders, s.EndCause = "", "", 0, tx.EndCauseUnspecified
 	return &s
 }

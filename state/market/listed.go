@@ -242,7 +242,7 @@ func sameGroup(x *rule.Tx, a, b string) bool {
 
 // available is how much a pick can take, and why that is less than it asks for.
 func (t *taking) available(x *rule.Tx, p tx.Pick, r *tx.OrderRecord) (tx.Tonnes, *tx.Rejection) {
-	if r.State != tx.OrderOpen {
+	if !mayFill(x, r) {
 		return 0, rule.About(tx.OrderNotOpen, orderNumber(p.Order))
 	}
 	better := t.book.countBetter(x, p.Price)

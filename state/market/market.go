@@ -158,6 +158,7 @@ func openDay(x *rule.Tx, o *tx.OpenDay) *tx.Rejection {
 
 // beginDay opens a day and starts its bulletin.
 func beginDay(x *rule.Tx, day tx.Day) {
+	markAdopted(x)
 	x.Facts.Orders, x.Facts.Trades, x.Facts.Ordered = 0, 0, 0
 	all := Turnover(x)
 	totalsCell, totals := yearTotals(x, day.Year())

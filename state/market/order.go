@@ -2,7 +2,9 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -45,6 +47,25 @@ var orderRules = []*rule.Rule{
 			tx.UnknownOrder, tx.OrderNotOpen,
 		},
 		Run: rule.By((*tx.Operation).GetWithdrawOrder, withdrawOrder),
+	},
+	{
+		Operation: "WithdrawAllOrders", Chinese: "全部撤单", English: "withdrawal of all orders",
+		Roles: rule.Traders, Right: tx.RightPrepare | tx.RightTrade, Persons: 1, Since: 3, Preparable: true,
+		Effects:     effect.Withdraw,
+		Audience:    rule.SenderOnly,
+		Says:        "withdraw all open orders, bulk offers and bids of {party}",
+		SaysChinese: "撤回{party}全部未成交的挂牌申报、大宗协议报价和竞价申报",
+		Command: rule.Command{
+			Use:   "order withdraw-all",
+			Short: "Withdraw all open orders, bulk offers and bids of your party",
+			Long: `Withdraw all open orders, bulk offers and bids of your party, whichever key signed them.
+Trades that are already made settle. Bidding applications and scheduled sessions stay.`,
+			By: "plant",
+		},
+		Source: assumed,
+		Promise: "No open order of the sender trades after it. More than a few hundred are unlocked in the following blocks. Either right " +
+			"suffices, and it is accepted without open orders too, so that it can share a transaction with RevokeKey.",
+		Run: rule.By((*tx.Operation).GetWithdrawAllOrders, withdrawAllOrders),
 	},
 	{
 		Operation: "RemoveOrder", Chinese: "撤销申报", English: "removal of an order",
@@ -127,6 +148,7 @@ func addOrder(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord) {
 	r.Number, r.Time = x.Facts.Orders, clockTime(x)
 	x.SetMessage(c, r)
 	x.Set(x.Fresh(rule.NumberKey(x.Key(), rangeDayOrder, r.Day, r.Number)), []byte(c.Key[1:]))
+	indexOrder(x, r)
 	if r.Time != 0 {
 		countBuying(x, r, r.Quantity)
 	}
@@ -326,7 +348,11 @@ func previousCloseIn(b *tx.Bulletin, instrument string) tx.Fen {
 
 // lockFor checks and locks units to sell or money to buy; only takePlace may follow it.
 func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen) *tx.Rejection {
+	if n := checkNotOnHold(x, o.Party); n != nil {
+		return n
+	}
 	if o.Side == tx.Sell {
+		locks.Refill(x, o.Party, o.Instrument) // earlier sales go first
 		if _, h := book.HoldingOf(x, o.Party, o.Instrument); h.Of[book.TradingAvailable] < o.Quantity {
 			return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, h.Of[book.TradingAvailable], o.Quantity)
 		}
@@ -334,7 +360,11 @@ func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen) *tx.Rejection {
 		return nil
 	}
 	m := book.MoneyOf(x, o.Party)
-	if have := m.Power(); have < amount {
+	have := m.Power()
+	if amount > m.Free() && locks.AnyShortfall(x, o.Party) { // the proceeds may never come
+		have = m.Free()
+	}
+	if have < amount {
 		return rule.Counted(tx.InsufficientMoney, "money of "+o.Party, have, amount)
 	}
 	m.Locked += amount
@@ -344,9 +374,13 @@ func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen) *tx.Rejection {
 
 // release ends an open order in a state and unlocks what is unfilled of it.
 func release(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, state tx.OrderState) {
-	rest := r.Quantity - r.Filled
 	r.State = state
 	freePlace(x, r)
+	unlockPart(x, c, r, r.Quantity-r.Filled)
+}
+
+// unlockPart writes an order that has ended or shrunk, and unlocks the cover of the tonnes that it gave up.
+func unlockPart(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, rest tx.Tonnes) {
 	x.SetMessage(c, r)
 	if r.Time != 0 && r.Day == x.Facts.OpenDay {
 		leaveMarket(x, r, rest)
@@ -357,18 +391,17 @@ func release(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, state tx.OrderState) {
 		book.SetMoney(x, m)
 		return
 	}
-	unlockUnits(x, r.Party, r.Instrument, rest)
-}
-
-// unlockUnits returns locked units to the trading holding. A freeze may have taken some of them.
-func unlockUnits(x *rule.Tx, party, instrument string, tonnes tx.Tonnes) {
-	_, h := book.HoldingOf(x, party, instrument)
-	book.Shift(x, party, instrument, book.Locked, book.TradingAvailable, min(tonnes, h.Of[book.Locked]))
+	locks.Unlock(x, r.Party, r.Instrument, rest)
 }
 
 // withdrawOrder takes an open order of the asking trader back.
 func withdrawOrder(x *rule.Tx, o *tx.WithdrawOrder) *tx.Rejection {
 	return withdraw(x, x.Asker.Id, o.Reference)
+}
+
+func withdrawAllOrders(x *rule.Tx, _ *tx.WithdrawAllOrders) *tx.Rejection {
+	startSweep(x, x.Asker.Id, groundWithdrawn)
+	return nil
 }
 
 func removeOrder(x *rule.Tx, o *tx.RemoveOrder) *tx.Rejection {
@@ -387,6 +420,9 @@ func withdraw(x *rule.Tx, party, reference string) *tx.Rejection {
 	// After the end of its day or session, an open order only waits to be booked.
 	if r.State != tx.OrderOpen || r.Day != tradingDay(x) || ended(x, r.Session) {
 		return rule.About(tx.OrderNotOpen, name)
+	}
+	if backlog.Has(x, adoptionJob) {
+		return rule.About(tx.OrderNotOpen, name+" while protocol version 3 begins: try again in a few seconds")
 	}
 	// Past this point the order is withdrawn.
 	release(x, c, &r, tx.OrderWithdrawn)

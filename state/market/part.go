@@ -2,6 +2,7 @@ package market
 
 import (
 	"slices"
+	"strings"
 
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/meter"
@@ -42,6 +43,10 @@ func (p *part) hasRoomForDay() bool {
 // runPart takes the next steps that are due. Their order is part of the protocol.
 func runPart(x *rule.Tx) []tx.WorkStep {
 	p := newPart(x, x.Meter.PartDone)
+	if needsAdoption(x) {
+		startAdoption(x)
+		p.runBacklog()
+	}
 	callOff(x, overlapsOutage, tx.NotHeldOutage)
 	endSlots(x, queueEnd)
 	// A settlement without a job began under version 2.
@@ -69,18 +74,24 @@ func runPart(x *rule.Tx) []tx.WorkStep {
 func (p *part) runBacklog() bool {
 	x := p.x
 	totals := trackTotals(x)
-	for backlog.Any(x) && p.hasRoom() {
-		if job := backlog.First(x); job.Name != closeJob {
-			if !p.endSession(job.Name, tx.NotHeldReason(job.Argument)) {
-				break
-			}
-		} else if !p.closeDay(job.Argument, totals) {
-			break
-		}
+	for backlog.Any(x) && p.hasRoom() && p.runJob(backlog.First(x), totals) {
 		backlog.Pop(x)
 	}
 	if closing(x) {
 		setClosingTotals(x, totals())
 	}
 	return !backlog.Any(x)
+}
+
+// runJob advances a job, and reports whether it is complete.
+func (p *part) runJob(job backlog.Job, totals func() dayTotals) bool {
+	switch party, isSweep := strings.CutPrefix(job.Name, sweepJob); {
+	case isSweep:
+		return p.sweep(party)
+	case job.Name == adoptionJob:
+		return p.adopt()
+	case job.Name == closeJob:
+		return p.closeDay(job.Argument, totals)
+	}
+	return p.endSession(job.Name, tx.NotHeldReason(job.Argument))
 }

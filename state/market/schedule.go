@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -95,7 +96,7 @@ func scheduleBidding(x *rule.Tx, o *tx.ScheduleBidding) *tx.Rejection {
 	switch {
 	case !c.Exists():
 		return rule.About(tx.UnknownSession, o.Session)
-	case s.Day != 0:
+	case s.Day != 0 || s.Concluded:
 		return rule.About(tx.SessionConcluded, o.Session)
 	}
 	s.Day, s.From, s.Until = o.Day, o.From, o.Until
@@ -155,7 +156,9 @@ func addToSchedule(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession) *tx.Rejection
 	// Past this point the session is scheduled.
 	all = append(all, tx.ScheduledSession{Session: s.Session, Day: s.Day, Ends: s.Day.At(s.Until), Unfunded: !s.Auction})
 	slices.SortFunc(all, func(a, b tx.ScheduledSession) int { return cmp.Compare(a.Session, b.Session) })
+	markAdopted(x)
 	setSchedule(x, all)
+	indexSession(x, s) // an application of version 2 has no entry yet
 	s.State = tx.SessionScheduled
 	biddingDayOf(x).open(s)
 	putSession(x, c, s)
@@ -231,7 +234,7 @@ func (p *part) fundSessions() (finished bool) {
 		funded = true
 		p.did(tx.WorkFundBidding, x.Today())
 		c, s := session(x, waiting.Session)
-		if canSell(x, &s) {
+		if locks.Refill(x, s.Seller, s.Instrument); canSell(x, &s) {
 			book.Shift(x, s.Seller, s.Instrument, book.TradingAvailable, book.Locked, s.Tonnes)
 			s.State, waiting.Unfunded = tx.SessionFunded, false
 			kept = append(kept, waiting)
@@ -322,10 +325,15 @@ func endAtOnce(x *rule.Tx, name string) {
 	finishScheduled(x, c, &s, tx.SessionEnded)
 }
 
+// locksUnits reports whether the seller's units are locked for a session of the ledger.
+func locksUnits(s *tx.BiddingSession) bool {
+	return !s.Auction && (s.State == tx.SessionFunded || s.State == tx.SessionOpen)
+}
+
 // finishScheduled concludes a session of the ledger, and returns its unsold units if they were locked.
 func finishScheduled(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession, state tx.SessionState) {
-	if !s.Auction && s.State != tx.SessionScheduled {
-		unlockUnits(x, s.Seller, s.Instrument, s.Tonnes-s.Sold)
+	if locksUnits(s) {
+		locks.Unlock(x, s.Seller, s.Instrument, s.Tonnes-s.Sold)
 	}
 	s.State, s.Concluded = state, true
 	putSession(x, c, s)

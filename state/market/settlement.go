@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/locks"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -133,6 +134,10 @@ func deliver(x *rule.Tx, t *tx.TradeRecord) bool {
 		return deliverAuctioned(x, t)
 	}
 	_, units := book.HoldingOf(x, t.Sell.Party, t.Instrument)
+	if units.Of[book.Locked] < t.Tonnes {
+		locks.Refill(x, t.Sell.Party, t.Instrument)
+		_, units = book.HoldingOf(x, t.Sell.Party, t.Instrument)
+	}
 	buyer, seller := book.MoneyOf(x, t.Buy.Party), book.MoneyOf(x, t.Sell.Party)
 	delivered := units.Of[book.Locked] >= t.Tonnes && buyer.Balance >= t.Amount
 	buyer.Locked -= t.Amount
@@ -145,7 +150,7 @@ func deliver(x *rule.Tx, t *tx.TradeRecord) bool {
 		book.AddSales(x, t.Day.Year(), t.Sell.Party, t.Instrument, t.Tonnes, 0)
 		book.AddSales(x, t.Day.Year(), t.Buy.Party, t.Instrument, 0, t.Tonnes)
 	} else {
-		book.Shift(x, t.Sell.Party, t.Instrument, book.Locked, book.TradingAvailable, min(t.Tonnes, units.Of[book.Locked]))
+		locks.Unlock(x, t.Sell.Party, t.Instrument, t.Tonnes)
 	}
 	book.SetMoney(x, buyer)
 	book.SetMoney(x, seller)

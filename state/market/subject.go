@@ -16,6 +16,7 @@ var Subject = rule.Subject{
 		engineParameters, directParameters, listedParameters, scheduleParameters, auctionParameters, alertParameters,
 		extensionParameters),
 	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
-		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords),
-	Open: open, Opened: opened, Timer: timer,
+		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords,
+		indexRecords, adoptionRecords),
+	Open: open, Opened: opened, Timer: timer, Business: business,
 }

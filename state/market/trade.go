@@ -69,10 +69,10 @@ func recordTrade(x *rule.Tx, o *tx.RecordTrade) *tx.Rejection {
 	if !sellCell.Exists() {
 		return rule.About(tx.UnknownOrder, orderName(&o.Sell))
 	}
-	if n := checkOrder(o, &buy, tx.Buy); n != nil {
+	if n := checkOrder(x, o, &buy, tx.Buy); n != nil {
 		return n
 	}
-	if n := checkOrder(o, &sell, tx.Sell); n != nil {
+	if n := checkOrder(x, o, &sell, tx.Sell); n != nil {
 		return n
 	}
 	if buy.Party == sell.Party {
@@ -105,10 +105,10 @@ func orderName(o *tx.OrderName) string { return o.Reference + " of " + o.Party }
 
 // checkOrder checks one side's order against the trade, in this order: state,
 // side, instrument, method, price, what is left.
-func checkOrder(t *tx.RecordTrade, r *tx.OrderRecord, side tx.Side) *tx.Rejection {
+func checkOrder(x *rule.Tx, t *tx.RecordTrade, r *tx.OrderRecord, side tx.Side) *tx.Rejection {
 	name := r.Reference + " of " + r.Party
 	switch {
-	case r.State != tx.OrderOpen:
+	case !mayFill(x, r):
 		return rule.About(tx.OrderNotOpen, name)
 	case r.Side != side:
 		return rule.About(tx.OrderWrongSide, name)

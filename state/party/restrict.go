@@ -1,6 +1,7 @@
 package party
 
 import (
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -45,6 +46,9 @@ func restrictAccount(x *rule.Tx, o *tx.RestrictAccount) *tx.Rejection {
 		return rule.About(tx.NothingChanged, o.Party)
 	}
 	// Past this point the restriction changes.
+	if o.Restriction >= tx.NoTrading {
+		x.ApplyChange(change.Event{Kind: change.Restriction, Party: o.Party})
+	}
 	p := x.Party(o.Party)
 	p.Restriction = o.Restriction
 	x.PutParty(&p)

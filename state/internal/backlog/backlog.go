@@ -1,5 +1,5 @@
-// Package backlog is the queue of market jobs that are decided but not fully booked: ends of sessions and the close
-// of a day. It exists from protocol version 3 on. See ADR 048.
+// Package backlog is the queue of market jobs that are decided but not fully booked: ends of sessions, sweeps of a
+// party's orders, and the close of a day. It exists from protocol version 3 on. See ADR 048.
 package backlog
 
 import "carbonledger/state/rule"

@@ -1,0 +1,92 @@
+package market
+
+import (
+	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/locks"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+const (
+	// owing are the changes by which a party must hand over more units than it has free.
+	owing = change.Receivable | change.ForcedSurrender
+	// leaving are the changes that close an account.
+	leaving = change.Merger | change.Closing
+	// neutral changes affect no business of the market. Pledges and transfers by law take no locked units.
+	neutral = change.Pledge | change.TransferByLaw | change.OfSigners | change.NewProvince | change.NewSector |
+		change.NewGroup | change.OfBody | change.NewEdition | change.NewParameter | change.YearClosed | change.Activation
+)
+
+var whileLocked = rule.Reaction{To: leaving, Outcome: change.Waits, Text: "Units or money are locked for it."}
+
+// One sweep reaches all of a party's business, so only one reaction to each change starts it.
+var business = []rule.Business{
+	{Name: "resting order", Chinese: "挂牌申报", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
+		{To: change.Restriction, Outcome: change.Ends, Text: "Buy and sell orders end.", Apply: sweepOn(groundRestricted)},
+		{To: owing, Outcome: change.Ends, Apply: sweepOn(groundOwing),
+			Text: "If the free units do not suffice, all sell orders end, and their units are taken too."},
+		{To: change.Freeze, Outcome: change.Ends, Apply: sweepFrozen,
+			Text: "If the free units do not suffice, sell orders end or shrink, newest first."},
+		whileLocked,
+	}},
+	{Name: "bulk offer", Chinese: "大宗协议报价", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
+		{To: change.Restriction | owing | change.Freeze, Outcome: change.Ends,
+			Text: "Like a resting order, but it never shrinks."},
+		whileLocked,
+	}},
+	{Name: "bidding application", Chinese: "单向竞价申请", Unaffected: neutral | change.Outage | change.Freeze,
+		Reactions: []rule.Reaction{
+			{To: change.Restriction | owing, Outcome: change.Ends,
+				Text: "So does a session whose units are not locked yet, or that waits for a new slot."},
+			{To: leaving, Outcome: change.Ends, Apply: sweepClosed, Text: "A successor applies again in its own name."},
+		}},
+	{Name: "session", Chinese: "单向竞价场次", Unaffected: neutral, Reactions: []rule.Reaction{
+		{To: change.Restriction | owing, Outcome: change.Ends, Text: "It is withdrawn, and its bids lapse."},
+		{To: change.Freeze, Outcome: change.Ends, Text: "It is withdrawn if free units and sell orders do not suffice."},
+		{To: change.Outage, Outcome: change.Stale, Text: "If the outage overlaps its slot, it needs a new slot."},
+		whileLocked,
+	}},
+	{Name: "bid", Chinese: "竞价申报", Unaffected: neutral | owing | change.Freeze, Reactions: []rule.Reaction{
+		{To: change.Restriction, Outcome: change.Ends, Text: "Its money is unlocked."},
+		{To: change.Outage, Outcome: change.Ends, Text: "It lapses, and does not count in the new slot."},
+		whileLocked,
+	}},
+	{Name: "unsettled trade", Chinese: "待结算成交", Unaffected: neutral | change.Outage | change.Restriction | owing,
+		Reactions: []rule.Reaction{
+			{To: change.Freeze, Outcome: change.Ends, Wait: whileSettling,
+				Text: "A sale fails only if its units are still missing at the close, after all orders and sessions gave up " +
+					"theirs. Until then the seller cannot buy with proceeds, and buy orders and bids that rely on them end."},
+			whileLocked,
+		}},
+}
+
+func sweepOn(g grounds) func(*rule.Tx, change.Event) {
+	return func(x *rule.Tx, e change.Event) { startSweep(x, e.Party, g) }
+}
+
+func sweepFrozen(x *rule.Tx, e change.Event) {
+	if e.Tonnes > 0 {
+		locks.AddShortfall(x, e.Party, e.Instrument, e.Tonnes)
+		startSweep(x, e.Party, groundFrozen)
+	}
+}
+
+// sweepClosed also stops the sales of a successor that inherits a receivable, whether or not that has moved yet.
+func sweepClosed(x *rule.Tx, e change.Event) {
+	startSweep(x, e.Party, groundClosed)
+	if e.To != "" && (book.HasReceivable(x, e.Party) || book.HasReceivable(x, e.To)) {
+		startSweep(x, e.To, groundOwing)
+	}
+}
+
+// whileSettling refuses to freeze locked units after the close, when they may already be a buyer's.
+func whileSettling(x *rule.Tx, e change.Event) *tx.Rejection {
+	if e.Tonnes == 0 || !closing(x) {
+		return nil
+	}
+	_, h := book.HoldingOf(x, e.Party, e.Instrument)
+	free := h.Of[book.RegistryAvailable] + h.Of[book.TradingAvailable]
+	subject := e.Instrument + " of " + e.Party + " while trades are being booked: repeat the freeze afterwards"
+	return rule.Counted(tx.InsufficientHolding, subject, free, free+e.Tonnes)
+}
