@@ -35,6 +35,27 @@ var Turns = map[tx.FileTurn]Words{
 	tx.RegistrysTurn: {"registry", "注册登记机构"},
 }
 
+var staleCauses = map[string]Words{
+	tx.BodyBanned.String():       {"its body is banned", "审定核查机构已被禁止从业"},
+	tx.BodyNotApproved.String():  {"its body is closed or no longer approved", "审定核查机构已销户或批准已被撤销"},
+	tx.ProjectExists.String():    {"another project is registered for its facility", "该设施已有其他登记项目"},
+	tx.PeriodOverlaps.String():   {"another project of its facility was credited for the period", "该设施的其他项目已就该时段获得签发"},
+	tx.BuiltTooEarly.String():    {"construction began too early", "开工时间过早"},
+	tx.ProducedTooEarly.String(): {"its period begins too early", "核算期开始时间过早"},
+}
+
+// Stale says why a file cannot be registered, and what its owner can do. It is empty if the file is not stale.
+func Stale(f *tx.ProjectFile) Words {
+	if f.Stale == "" {
+		return Words{}
+	}
+	cause, ok := staleCauses[f.Stale]
+	if !ok {
+		cause = Words{f.Stale, f.Stale}
+	}
+	return Words{cause.EN + ": the owner can withdraw the file and publish a corrected one", cause.ZH + "：业主可撤回该文件，更正后重新公示"}
+}
+
 // Sources are the labels of where an input comes from.
 var Sources = map[tx.InputSource]Words{
 	tx.MonitoredInput: {"monitored", "监测值"}, tx.OptionalInput: {"optional", "可选监测值"}, tx.ConstantInput: {"constant", "常数"},

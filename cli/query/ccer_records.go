@@ -141,6 +141,9 @@ func addFile(r *output.Record, f *tx.ProjectFile) {
 	r.Add("report", f.Report)
 	r.Add("state", ccerview.States[f.State].EN)
 	r.Add("turn", ccerview.Turns[f.Turn].EN)
+	if f.Stale != "" {
+		r.Add("stale", ccerview.Stale(f).EN)
+	}
 	r.Add("due", f.Due)
 	r.Add("late", f.Late)
 	r.Add("body", f.Body)

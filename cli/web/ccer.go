@@ -36,6 +36,7 @@ type ccerWords struct{ language }
 func (w ccerWords) pick(words ccerview.Words) string { return w.T(words.ZH, words.EN) }
 
 func (w ccerWords) State(s tx.FileState) string    { return w.pick(ccerview.States[s]) }
+func (w ccerWords) Stale(f *tx.ProjectFile) string { return w.pick(ccerview.Stale(f)) }
 func (w ccerWords) Turn(t tx.FileTurn) string      { return w.pick(ccerview.Turns[t]) }
 func (w ccerWords) Source(s tx.InputSource) string { return w.pick(ccerview.Sources[s]) }
 func (w ccerWords) Status(p *tx.Project) string    { return w.pick(ccerview.Status(p)) }

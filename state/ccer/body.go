@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -66,10 +68,18 @@ func approvalAt(x *rule.Tx, body, field string) (*rule.Cell, *tx.BodyApproval) {
 	return rule.Read[tx.BodyApproval](x, rule.KeyOf2(x.Key(), rangeApproval, body, field))
 }
 
-func checkBody(x *rule.Tx, body, field string) *tx.Rejection {
+// checkBody refuses a body on which a design, or a report of that design's project, cannot rely today. The body must be
+// open, approved for the field, not banned, and independent.
+func checkBody(x *rule.Tx, body string, design *tx.PublishProject, report bool) *tx.Rejection {
 	a, _ := x.Account(body)
-	if _, fields := approvedFields(x, body); a.Closed || !slices.Contains(fields, field) {
+	if _, fields := approvedFields(x, body); a.Closed || !slices.Contains(fields, termsOf(x, design).Field) {
 		return rule.About(tx.BodyNotApproved, body)
+	}
+	if x.Version >= change.Since && book.Banned(x, body) {
+		return rule.About(tx.BodyBanned, body)
+	}
+	if report && body == design.Body {
+		return rule.About(tx.SameBody, body)
 	}
 	return nil
 }

@@ -66,8 +66,8 @@ your own obligation, use "offset apply", which cancels only what counts towards 
 		Source:  "Measures Order 31; domain of cancellations",
 		Promise: "Cancels units of a batch for a kind of use, for ever, under a number that is used once. For an obligation there is Offset.",
 		Reasons: []tx.Reason{
-			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding, tx.CompensationOwed,
-			tx.TooMany,
+			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding, tx.AccountRestricted,
+			tx.CompensationOwed, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetCancelCCER, cancelCCER),
 	},

@@ -3,6 +3,7 @@ package ccer
 import (
 	"slices"
 
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -31,7 +32,7 @@ var fileRules = []*rule.Rule{
 			"A positive opinion fixes the values and grid factors; a negative one ends the file.",
 		Reasons: []tx.Reason{
 			tx.UnknownFile, tx.NotOwnFile, tx.FileWrongState, tx.ProjectEnded, tx.FileMissing, tx.CommentsOpen, tx.CommentNotAnswered,
-			tx.BodyNotApproved, tx.SamePerson, tx.BadValue, tx.ValueMissing, tx.ConditionNotMet, tx.FormulaFailed,
+			tx.BodyNotApproved, tx.BodyBanned, tx.SamePerson, tx.BadValue, tx.ValueMissing, tx.ConditionNotMet, tx.FormulaFailed,
 		},
 		Run: rule.By((*tx.Operation).GetAttestFile, attestFile),
 	},
@@ -52,7 +53,7 @@ var fileRules = []*rule.Rule{
 		Promise: "Hands an attested or returned file to the CCER registry. The three reviews start again.",
 		Reasons: []tx.Reason{
 			tx.UnknownFile, tx.NotOwnFile, tx.FileWrongState, tx.ProjectEnded, tx.OwnerBanned, tx.CompensationOwed, tx.FileMissing,
-			tx.ProducedTooEarly,
+			tx.ProducedTooEarly, tx.BodyNotApproved, tx.BodyBanned,
 		},
 		Run: rule.By((*tx.Operation).GetApplyFile, applyFile),
 	},
@@ -137,8 +138,7 @@ func attestFile(x *rule.Tx, o *tx.AttestFile) *tx.Rejection {
 	if f.Unanswered > 0 && !o.Negative {
 		return rule.Counted(tx.CommentNotAnswered, f.Name(), f.Comments-f.Unanswered, f.Comments)
 	}
-	terms := termsOf(x, &p.Design)
-	if n := checkBody(x, f.Body, terms.Field); n != nil {
+	if n := checkBody(x, f.Body, &p.Design, f.Report != 0); n != nil {
 		return n
 	}
 	if n := x.NeedPersons(attesters); n != nil {
@@ -203,7 +203,7 @@ func verify(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, attested []tx.Monitore
 }
 
 func applyFile(x *rule.Tx, o *tx.ApplyFile) *tx.Rejection {
-	_, f, n := openFile(x, o.Project, o.Report, (*tx.ProjectFile).GetOwner, tx.FileAttested, tx.FileReturned)
+	p, f, n := openFile(x, o.Project, o.Report, (*tx.ProjectFile).GetOwner, tx.FileAttested, tx.FileReturned)
 	if n != nil {
 		return n
 	}
@@ -215,6 +215,11 @@ func applyFile(x *rule.Tx, o *tx.ApplyFile) *tx.Rejection {
 	}
 	if n := checkProduced(x, f.From, x.Today()); n != nil && f.Report != 0 {
 		return n
+	}
+	if x.Version >= change.Since {
+		if n := checkBody(x, f.Body, &p.Design, f.Report != 0); n != nil {
+			return n
+		}
 	}
 	// Past this point the registry has the file.
 	f.State, f.Applied, f.Reviews, f.OwnerCommitmentSha256 = tx.FileApplied, x.Today(), nil, o.CommitmentSha256

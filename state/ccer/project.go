@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -29,7 +30,7 @@ var projectRules = []*rule.Rule{
 		Promise: "Gives a project the next number and opens its design for comments. A facility has one project, permanently once it is registered.",
 		Reasons: []tx.Reason{
 			tx.OwnerBanned, tx.CompensationOwed, tx.MethodologyNotInForce, tx.FileMissing, tx.UnknownRegion, tx.BadValue, tx.ConditionNotMet,
-			tx.BuiltTooEarly, tx.UnderAllowances, tx.ProjectExists, tx.BodyNotApproved, tx.TooMany,
+			tx.BuiltTooEarly, tx.UnderAllowances, tx.ProjectExists, tx.OpenBusiness, tx.BodyNotApproved, tx.BodyBanned, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetPublishProject, publishProject),
 	},
@@ -82,7 +83,7 @@ func checkDesign(x *rule.Tx, o *tx.PublishProject) *tx.Rejection {
 	switch {
 	case !shortName(o.Name):
 		return rule.About(tx.BadValue, "name")
-	case !shortName(o.Facility):
+	case !shortName(o.Facility), x.Version >= change.Since && foldFacility(o.Facility) == "":
 		return rule.About(tx.BadValue, "facility")
 	case m.UsesGrid() && gridFactor(x, o.Grid, x.Today().Year()) == nil, !m.UsesGrid() && o.Grid != "":
 		return rule.About(tx.BadValue, "grid")
@@ -118,11 +119,10 @@ func publishProject(x *rule.Tx, o *tx.PublishProject) *tx.Rejection {
 	if n := checkDesign(x, o); n != nil {
 		return n
 	}
-	facility := facilityAt(x, o.Facility)
-	if other := facility.Number(); other != 0 {
-		return rule.About(tx.ProjectExists, tx.ProjectNumber(other).String())
+	if n := checkFacilityFree(x, o.Facility); n != nil {
+		return n
 	}
-	if n := checkBody(x, o.Body, m.Terms.Field); n != nil {
+	if n := checkBody(x, o.Body, o, false); n != nil {
 		return n
 	}
 	count := book.ProjectCount(x)
@@ -139,7 +139,7 @@ func publishProject(x *rule.Tx, o *tx.PublishProject) *tx.Rejection {
 	}
 	// Past this point the project is published.
 	x.SetNumber(count, int64(number))
-	x.SetNumber(facility, int64(number))
+	claimFacility(x, o.Facility, number)
 	countProjects(x, x.Asker.Id, 1)
 	putProject(x, &tx.Project{Number: number, Owner: x.Asker.Id, Design: *o, Published: x.Today()})
 	putFile(x, newFile(x, number, 0, o.Body, o.DesignSha256))
@@ -189,15 +189,4 @@ func freeOpenReports(x *rule.Tx, p *tx.Project) {
 			places.Reports.Free(x, p.Owner, places.Forever)
 		}
 	}
-}
-
-// CheckNoProjects refuses to close or merge an account that has a live project or owes compensation.
-func CheckNoProjects(x *rule.Tx, party string) *tx.Rejection {
-	switch _, s := book.StandingOf(x, party); {
-	case s.LiveProjects > 0:
-		return rule.Counted(tx.OpenBusiness, "CCER projects of "+party, s.LiveProjects, 0)
-	case s.Owed > 0:
-		return rule.Counted(tx.OpenBusiness, "compensation of "+party, s.Owed, 0)
-	}
-	return nil
 }

@@ -103,7 +103,7 @@ func (q Queries) Project(number tx.ProjectNumber) (p *tx.Project, m *tx.Methodol
 func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn, late bool, after string, limit int,
 ) (files []tx.ProjectFile, total int, next string, err error) {
 	defer rule.Recover(&err)
-	known := map[fileDates]fileTurn{}
+	known := newFileCache()
 	files, total, next, err = list(q.Public(), ofProject(rangeFile, project), after, limit, func(f *tx.ProjectFile) bool {
 		if !matches(party, f.Owner) && party != f.Body {
 			return false
@@ -114,11 +114,13 @@ func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn,
 		if f.Closed != 0 {
 			return false
 		}
-		if t := q.turnOf(f, known); !matches(turn, t.turn) || !matches(late, q.late(t.due)) {
+		// The dates rule most files out, but a stale file waits for its owner whatever they say.
+		if t := q.turnOf(f, known); turn != tx.OwnersTurn && !matches(turn, t.turn) || !matches(late, q.late(t.due)) {
 			return false
 		}
-		_, p := projectAt(q.Tx, f.Project)
-		return p.Ended == 0
+		shown := *f
+		q.complete(&shown, known)
+		return matches(turn, shown.Turn) && matches(late, shown.Late)
 	})
 	for i := range files {
 		q.complete(&files[i], known)
@@ -127,13 +129,48 @@ func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn,
 }
 
 // complete computes whose turn it is and whether they are late.
-func (q Queries) complete(f *tx.ProjectFile, known map[fileDates]fileTurn) {
+func (q Queries) complete(f *tx.ProjectFile, known fileCache) {
 	_, p := projectAt(q.Tx, f.Project)
 	t := q.turnOf(f, known)
 	f.ProjectName, f.CommentsUntil = p.Design.Name, t.commentsUntil
-	if f.Closed == 0 && p.Ended == 0 {
+	if f.Closed != 0 || p.Ended != 0 {
+		return
+	}
+	if n := q.whyStale(p, f, known); n != nil {
+		f.Turn, f.Stale = tx.OwnersTurn, n.Reason.String()
+	} else {
 		f.Turn, f.Due, f.Late = t.turn, t.due, q.late(t.due)
 	}
+}
+
+// whyStale returns the refusal that keeps an open file from being registered, if its owner has to replace it.
+func (q Queries) whyStale(p *tx.Project, f *tx.ProjectFile, known fileCache) *tx.Rejection {
+	key := fileBody{f.Body, p.Design.Body, p.Design.Methodology, p.Design.Version, f.Report != 0}
+	n, ok := known.bodies[key]
+	if !ok {
+		n = checkBody(q.Tx, f.Body, &p.Design, key.report)
+		known.bodies[key] = n
+	}
+	if n != nil {
+		return n
+	}
+	return checkEligible(q.Tx, p, f)
+}
+
+// fileCache holds the results that the files of one query share.
+type fileCache struct {
+	turns  map[fileDates]fileTurn
+	bodies map[fileBody]*tx.Rejection
+}
+
+func newFileCache() fileCache {
+	return fileCache{map[fileDates]fileTurn{}, map[fileBody]*tx.Rejection{}}
+}
+
+// fileBody is all that checkBody depends on.
+type fileBody struct {
+	body, validator, methodology, version string
+	report                                bool
 }
 
 func (q Queries) late(due tx.Day) bool { return due != 0 && q.Today() > due }
@@ -152,9 +189,9 @@ type fileTurn struct {
 	due, commentsUntil tx.Day
 }
 
-func (q Queries) turnOf(f *tx.ProjectFile, known map[fileDates]fileTurn) fileTurn {
+func (q Queries) turnOf(f *tx.ProjectFile, known fileCache) fileTurn {
 	dates := fileDates{f.State, f.Published, f.Applied, int64(f.CommentDays), f.Unanswered == 0}
-	t, ok := known[dates]
+	t, ok := known.turns[dates]
 	if ok {
 		return t
 	}
@@ -170,7 +207,7 @@ func (q Queries) turnOf(f *tx.ProjectFile, known map[fileDates]fileTurn) fileTur
 		chargeDays(q.Tx, f.Applied, due)
 		t.turn, t.due = tx.RegistrysTurn, extended(q.Tx, due)
 	}
-	known[dates] = t
+	known.turns[dates] = t
 	return t
 }
 
@@ -181,7 +218,7 @@ func (q Queries) File(project tx.ProjectNumber, report uint32) (f *tx.ProjectFil
 	if !c.Exists() {
 		return nil, nil, nil
 	}
-	if q.complete(f, map[fileDates]fileTurn{}); report == 0 {
+	if q.complete(f, newFileCache()); report == 0 {
 		return f, nil, nil
 	}
 	_, p := projectAt(q.Tx, project)
@@ -222,7 +259,7 @@ func (q Queries) CertificateMonths(project tx.ProjectNumber, uncancelled bool, a
 func (q Queries) Sanctions(after string, limit int) (all []tx.OwnerStanding, total int, next string, err error) {
 	defer rule.Recover(&err)
 	all, total, next, err = list(q.Public(), []byte{rule.RangeOf[tx.OwnerStanding]()}, after, limit, func(s *tx.OwnerStanding) bool {
-		return s.BannedUntil != 0 || s.Document != ""
+		return s.BannedUntil != 0 || s.BannedPermanently || s.Document != ""
 	})
 	for i := range all {
 		all[i].Deadline = extended(q.Tx, all[i].Deadline)

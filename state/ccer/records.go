@@ -22,6 +22,8 @@ const (
 	rangeBulletin     byte = 0x5d
 	rangeCertificates byte = 0x5e
 	rangeMessage      byte = 0x5f
+
+	rangeFoldedFacility byte = 0x7f
 )
 
 var records = []rule.Record{
@@ -31,6 +33,7 @@ var records = []rule.Record{
 	{Range: rangeApprovals, Name: "fields of a body", Key: "party", Value: "fields, with a space after each"},
 	{Range: rangeProject, Name: "CCER project", Key: "number", Message: rule.A[tx.Project]},
 	{Range: rangeFacility, Name: "project of a facility", Key: "facility", Numbers: "project"},
+	{Range: rangeFoldedFacility, Name: "next project of a facility", Key: "number facility", Numbers: "project"},
 	{Range: rangeFile, Name: "project file", Key: "number number", Message: rule.A[tx.ProjectFile]},
 	{Range: rangeFileValues, Name: "values of a project file", Key: "number number", Message: rule.A[tx.FileValues]},
 	{Range: rangeComment, Name: "comment on a file", Key: "number number number", Message: rule.A[tx.FileComment]},

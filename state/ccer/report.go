@@ -25,7 +25,7 @@ var reportRules = []*rule.Rule{
 			"A project has at most 200 reports, whose periods never overlap.",
 		Reasons: []tx.Reason{
 			tx.OwnerBanned, tx.CompensationOwed, tx.UnknownProject, tx.NotOwnFile, tx.ProjectEnded, tx.FileMissing, tx.BadValue,
-			tx.ProducedTooEarly, tx.NotCredited, tx.PeriodOverlaps, tx.TooMany, tx.BodyNotApproved, tx.SameBody,
+			tx.ProducedTooEarly, tx.NotCredited, tx.PeriodOverlaps, tx.TooMany, tx.BodyNotApproved, tx.BodyBanned, tx.SameBody,
 			tx.ValueMissing, tx.ConditionNotMet, tx.FormulaFailed,
 		},
 		Run: rule.By((*tx.Operation).GetPublishReport, publishReport),
@@ -53,15 +53,14 @@ func publishReport(x *rule.Tx, o *tx.PublishReport) *tx.Rejection {
 	if n := checkPeriod(x, p, o.From, o.Until); n != nil {
 		return n
 	}
-	terms := termsOf(x, &p.Design)
-	if n := checkBody(x, o.Body, terms.Field); n != nil {
+	if n := checkBody(x, o.Body, &p.Design, true); n != nil {
 		return n
-	}
-	if o.Body == p.Design.Body {
-		return rule.About(tx.SameBody, o.Body)
 	}
 	f := newFile(x, o.Project, p.Reports+1, o.Body, o.ReportSha256)
 	f.From, f.Until = o.From, o.Until
+	if n := checkNotDuplicate(x, p, f); n != nil {
+		return n
+	}
 	values := &tx.FileValues{Years: o.Years}
 	years, n := computeFiled(x, p, f, values)
 	if n != nil {

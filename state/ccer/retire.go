@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -36,8 +37,8 @@ obligation, use "offset apply".`,
 		Promise: "Cancels units like CancelCCER, with a public beneficiary and purpose. It also pays compensation, and transfers units " +
 			"abroad if the parameter ccer.abroad is on.",
 		Reasons: []tx.Reason{
-			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding, tx.BadValue,
-			tx.AbroadNotOpen, tx.MoreThanOwed, tx.CompensationOwed, tx.TooMany,
+			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding, tx.AccountRestricted,
+			tx.BadValue, tx.AbroadNotOpen, tx.MoreThanOwed, tx.CompensationOwed, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetRetireCCER, retire),
 	},
@@ -60,6 +61,10 @@ func checkCancellation(x *rule.Tx, k *tx.Cancellation, kindAllowed bool) *tx.Rej
 	}
 	if have := book.ReductionHeld(x, k.Owner, k.Batch).Number(); have < int64(k.Tonnes) {
 		return rule.Counted(tx.InsufficientHolding, k.Batch+" of "+k.Owner, have, int64(k.Tonnes))
+	}
+	// Compensation is a duty like an offset, and a restriction of use leaves both possible.
+	if x.Version >= change.Since && k.Kind != tx.Compensation {
+		return rule.Unrestricted(&x.Asker, tx.NoUse)
 	}
 	return nil
 }

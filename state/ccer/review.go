@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
@@ -32,8 +33,8 @@ a project, or issues a report's tonnes to the owner. "ccer show" has the tonnes 
 			"certificates, and registers the project or issues the tonnes that it names.",
 		Reasons: []tx.Reason{
 			tx.BadValue, tx.UnknownFile, tx.FileWrongState, tx.ProjectEnded, tx.BadDocument, tx.SamePerson, tx.OwnerBanned,
-			tx.CompensationOwed, tx.BodyNotApproved, tx.BuiltTooEarly, tx.ProducedTooEarly, tx.CertificatesMissing,
-			tx.FormulaFailed, tx.TonnesDiffer, tx.AmountOverflow,
+			tx.CompensationOwed, tx.BodyNotApproved, tx.BodyBanned, tx.ProjectExists, tx.PeriodOverlaps, tx.BuiltTooEarly,
+			tx.ProducedTooEarly, tx.OpenBusiness, tx.CertificatesMissing, tx.FormulaFailed, tx.TonnesDiffer, tx.AmountOverflow,
 		},
 		Run: rule.By((*tx.Operation).GetReviewFile, reviewFile),
 	},
@@ -71,6 +72,10 @@ func reviewFile(x *rule.Tx, o *tx.ReviewFile) *tx.Rejection {
 		if n := register(x, p, f, values, o); n != nil {
 			return n
 		}
+	} else if x.Version >= change.Since && !o.Returned {
+		if n := checkBody(x, f.Body, &p.Design, f.Report != 0); n != nil {
+			return n
+		}
 	}
 	// Past this point the review is recorded.
 	x.SetMessage(c, values)
@@ -90,28 +95,39 @@ func addReviewer(x *rule.Tx, values *tx.FileValues, review int) *tx.Rejection {
 	return rule.Counted(tx.SamePerson, "reviewers", review-1, review)
 }
 
+// checkEligible refuses a file that is a duplicate, or is too early for today's parameters.
+func checkEligible(x *rule.Tx, p *tx.Project, f *tx.ProjectFile) *tx.Rejection {
+	if n := checkNotDuplicate(x, p, f); n != nil {
+		return n
+	}
+	if f.Report == 0 {
+		return checkBuilt(x, p.Design.Built)
+	}
+	return checkProduced(x, f.From, f.Applied)
+}
+
 // register checks a file once more, and registers the project or issues the report's tonnes.
 func register(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, values *tx.FileValues, o *tx.ReviewFile) *tx.Rejection {
 	if n := checkOwner(x, p.Owner); n != nil {
 		return n
 	}
-	terms := termsOf(x, &p.Design)
-	if n := checkBody(x, f.Body, terms.Field); n != nil {
+	if n := checkBody(x, f.Body, &p.Design, f.Report != 0); n != nil {
+		return n
+	}
+	if n := checkEligible(x, p, f); n != nil {
+		return n
+	}
+	if n := checkIndexed(x); n != nil {
 		return n
 	}
 	f.Closed = x.Today()
 	if f.Report == 0 {
-		if n := checkBuilt(x, p.Design.Built); n != nil {
-			return n
-		}
 		p.Registered = x.Today()
 		places.Projects.Free(x, p.Owner, places.Forever)
 		putProject(x, p)
 		return nil
 	}
-	if n := checkProduced(x, f.From, f.Applied); n != nil {
-		return n
-	}
+	terms := termsOf(x, &p.Design)
 	sold, missing := soldCertificates(x, terms, f)
 	if missing != "" {
 		return rule.About(tx.CertificatesMissing, missing)

@@ -15,6 +15,7 @@ var Subject = rule.Subject{
 		certificateRules, tradeRules, retireRules, sanctionRules),
 	Parameters: parameters,
 	Records:    records,
+	Timer:      indexTimer,
 	Business:   business,
 }
 

@@ -392,6 +392,8 @@ func (m *model) cancelCCER(o *tx.CancelCCER) verdict {
 		return refuse(tx.CancellationUsed)
 	case have < int64(o.Tonnes):
 		return refuse(tx.InsufficientHolding, have, int64(o.Tonnes))
+	case m.founding.ProtocolVersion >= 3 && m.parties[m.body.Party].restriction >= tx.NoUse:
+		return refuse(tx.AccountRestricted)
 	}
 	set(m, m.ccer, of{m.body.Party, o.Batch}, have-int64(o.Tonnes))
 	set(m, m.cancellations, o.Cancellation, true)

@@ -39,6 +39,8 @@ func (v *visit) ccerAction(f *tx.ProjectFile) page.Link {
 			Href: v.action(operation, append(pairs, "Project", f.Project, "Report", f.Report)...)}
 	}
 	switch owner := f.Owner == v.self.Id; {
+	case owner && f.Stale != "":
+		return link("撤回无法登记的文件", "Withdraw a stale file", "WithdrawFile")
 	case owner && f.Unanswered > 0 && f.Closed == 0:
 		return link("答复公示意见", "Answer a comment", "AnswerComment", "Comment", v.firstUnanswered(f))
 	case owner && f.Turn == tx.OwnersTurn:
@@ -86,7 +88,7 @@ func showCCER(v *visit) *page.Page {
 		text("文件|办理|状态|等待|期限|减排量（吨）", "File|Action|Status|Waits for|Due|Tonnes"))
 	for _, f := range v.ccerFiles() {
 		files.Row(page.Cell{Text: v.ccerFileName(&f), Note: f.Name()}, v.ccerAction(&f), v.words(ccerview.States[f.State]),
-			v.words(ccerview.Turns[f.Turn]), v.dueCell(f.Due), f.Tonnes)
+			page.Cell{Text: v.words(ccerview.Turns[f.Turn]), Note: v.words(ccerview.Stale(&f))}, v.dueCell(f.Due), f.Tonnes)
 	}
 	if p.Add(v.downloadable("files", files)); !v.is(holders...) {
 		return p
