@@ -247,6 +247,7 @@ func document() string {
 		"that too few would be left. The persons sign one transaction, or one of them prepares it on the ledger and the others approve. A network with a\n" +
 		"script clock may do without second persons: the parameter `one.person` says so for everybody to see.\n")
 	say("%s", effectsSection())
+	say("%s", changesSection())
 	say("## Before any operation\n\nIn this order. The last two use the reference; the others leave no record.\n\n| | reasons |\n|---|---|")
 	for _, f := range []struct {
 		what    string

@@ -97,6 +97,10 @@ var (
 	RiskClasses = Of[tx.RiskClass]{{"none", tx.RiskNone}, {"low", tx.RiskLow}, {"medium", tx.RiskMedium}, {"high", tx.RiskHigh}}
 )
 
+var endCauses = Of[tx.EndCause]{
+	{"restriction", tx.EndedByRestriction}, {"debt", tx.EndedByDebt}, {"freeze", tx.EndedByFreeze}, {"closing", tx.EndedByClosing},
+}
+
 // FileTurns are those whom a CCER file can wait for.
 var FileTurns = Of[tx.FileTurn]{{"public", tx.PublicsTurn}, {"owner", tx.OwnersTurn}, {"body", tx.BodysTurn}, {"registry", tx.RegistrysTurn}}
 
@@ -111,7 +115,7 @@ var NoticeKinds = Of[tx.NoticeKind]{
 func Word(value any) string {
 	for _, all := range []interface{ wordOf(any) string }{
 		TradeKinds, Sides, Stages, Restrictions, SubBalances, BiddingModes, CancelKinds, TransferKinds, ApplicationKinds, ApplicationStates,
-		OrderStates, TradeStates, PreparedStates, RiskClasses, Standings, DrillKinds, NoticeKinds,
+		OrderStates, TradeStates, PreparedStates, RiskClasses, Standings, DrillKinds, NoticeKinds, endCauses,
 	} {
 		if word := all.wordOf(value); word != "" {
 			return word

@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/exit"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -100,19 +101,25 @@ func newKeyRevokeCommand(g *access.Flags) *cobra.Command {
 		Short: "Revoke a key of your party, immediately and permanently",
 		Long: `Revoke a key of your party, immediately and permanently. KEY is a public key or a key
 file. A party must keep as many persons as its strictest operation needs, so add the
-replacement first.`,
+replacement first. Orders that the key signed stay open without --withdraw-orders.`,
 		Example: "  carbonledger key revoke ed25519:5f0c… --cosign registry-2.key" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
-	return verb(g, cmd, nil, func(args []string) (tx.Operation, error) {
+	withdraw := cmd.Flags().Bool("withdraw-orders", false,
+		"also withdraw all open orders, offers and bids of your party (protocol version 3)")
+	return verbSeeing(g, cmd, nil, func(_ *cobra.Command, args []string) ([]tx.Operation, error) {
 		key, err := tx.ParsePublicKey(args[0])
 		if err != nil {
 			var fromFile error
 			if key, fromFile = access.PublicKey(cmd, args[0]); fromFile != nil {
-				return tx.Operation{}, errors.Join(err, fromFile)
+				return nil, exit.Usage(errors.Join(err, fromFile))
 			}
 		}
-		return tx.Operation{Operation: &tx.Operation_RevokeKey{RevokeKey: &tx.RevokeKey{Key: key}}}, nil
+		all := []tx.Operation{{Operation: &tx.Operation_RevokeKey{RevokeKey: &tx.RevokeKey{Key: key}}}}
+		if *withdraw {
+			all = append(all, tx.Operation{Operation: &tx.Operation_WithdrawAllOrders{WithdrawAllOrders: &tx.WithdrawAllOrders{}}})
+		}
+		return all, nil
 	})
 }
 

@@ -41,8 +41,18 @@ func (q *querying) order() *cobra.Command {
 		r.Add("filled", o.Filled)
 		r.Add("state", choice.OrderStates.Word(o.State))
 		r.Add("key", o.Key.String())
+		if o.Cut > 0 {
+			r.Add("cut", o.Cut)
+		}
+		addEndCause(&r, o.EndCause)
 		return r, nil
 	})
+}
+
+func addEndCause(r *output.Record, cause tx.EndCause) {
+	if cause != tx.EndCauseUnspecified {
+		r.Add("ended_by", choice.Word(cause))
+	}
 }
 
 func (q *querying) trades() *cobra.Command {
@@ -127,6 +137,7 @@ func (q *querying) session() *cobra.Command {
 			r.Add("state", sessionState(s))
 			r.Add("reason", notHeldReason(s))
 		}
+		addEndCause(&r, s.EndCause)
 		return r, nil
 	})
 }

@@ -29,7 +29,8 @@ func Of(operations []tx.Operation) Kind {
 	kind, added := None, false
 	for i := range operations {
 		switch o := &operations[i]; {
-		case o.GetWithdrawOrder() != nil, o.GetRemoveOrder() != nil, o.GetSuspendTrading().GetSuspended():
+		case o.GetWithdrawOrder() != nil, o.GetWithdrawAllOrders() != nil, o.GetRemoveOrder() != nil,
+			o.GetSuspendTrading().GetSuspended():
 			kind = Trading
 		case o.GetRevokeKey() != nil, o.GetStopRecovery() != nil:
 			kind = cmp.Or(kind, Keys)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
-	"carbonledger/state/holding"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/party"
@@ -84,9 +83,6 @@ func checkNothingLeft(x *rule.Tx, a *rule.Account, e change.Event) *tx.Rejection
 	}
 	if n := x.CheckChange(e.In(change.Claims)); n != nil {
 		return n
-	}
-	if open := holding.ToLift(x, a.Id).Number(); open > 0 {
-		return rule.Counted(tx.OpenBusiness, "pledges and freezes that wait for "+a.Id, open, 0)
 	}
 	if m := book.MoneyOf(x, a.Id); m.Balance > 0 {
 		return rule.Counted(tx.OpenBusiness, "money of "+a.Id, m.Balance, 0)

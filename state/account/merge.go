@@ -2,7 +2,6 @@ package account
 
 import (
 	"carbonledger/state/book"
-	"carbonledger/state/holding"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
@@ -72,7 +71,6 @@ func mergeAccounts(x *rule.Tx, o *tx.MergeAccounts) *tx.Rejection {
 		mergeSales(x, from.Id, to.Id, instrument.Code)
 		mergeNumber(x, book.Receivable(x, from.Id, instrument.Code), book.Receivable(x, to.Id, instrument.Code))
 	}
-	mergeNumber(x, holding.ToLift(x, from.Id), holding.ToLift(x, to.Id))
 	balance := book.MoneyOf(x, from.Id).Balance
 	book.Pay(x, from.Id, -balance)
 	book.Pay(x, to.Id, balance)

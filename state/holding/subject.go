@@ -14,4 +14,5 @@ var Subject = rule.Subject{
 	Parameters: slices.Concat(pledgeParameters),
 	Records:    slices.Concat(freezeRecords, pledgeRecords, bylawRecords),
 	Open:       open,
+	Business:   business,
 }

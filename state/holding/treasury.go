@@ -36,8 +36,8 @@ var moneyRules = []*rule.Rule{
 		Says:        "record a withdrawal of {Amount} from the account of {Party}",
 		SaysChinese: "登记{Party}出金{Amount}",
 		Command: rule.Command{
-			Use:     "withdraw --from {Party|id of the entity whose money it was} --yuan {Amount}",
-			Short:   "Record money paid out of the settlement account (settlement bank)",
+			Use:   "withdraw --from {Party|id of the entity whose money it was} --yuan {Amount}",
+			Short: "Record money paid out of the settlement account (settlement bank)",
 			Long: `Record money paid out of the settlement account. Pay only after the receipt: a dry run checks
 the balance, but not what orders lock, because that would reveal sealed bids.`,
 			Example: "--from 91420000MA49 --yuan 80,000.00 --cosign bank-2.key",

@@ -188,7 +188,8 @@ func TestAThousandPricesCostNothing(t *testing.T) {
 		for i := range prices {
 			orders = append(orders, place(fmt.Sprint(i), tx.Sell, 1, 6700+tx.Fen(i)))
 		}
-		l.accept("A", orders...)
+		l.accept("A", orders[:prices/2]...)
+		l.accept("A", orders[prices/2:]...)
 		l.accept("C", take("c", tx.Buy, false, pick(1, 1, 6700)), place("d", tx.Buy, 1, 6700))
 		if b := l.board(cea); len(b.Sell) != tx.MaxPickedPrices || b.Sell[0].Price != 6701 {
 			t.Errorf("the board is %v", &b)

@@ -72,10 +72,10 @@ func sweepFrozen(x *rule.Tx, e change.Event) {
 	}
 }
 
-// sweepClosed also stops the sales of a successor that inherits a receivable, whether or not that has moved yet.
+// sweepClosed also stops the sales of a successor that inherits a receivable.
 func sweepClosed(x *rule.Tx, e change.Event) {
 	startSweep(x, e.Party, groundClosed)
-	if e.To != "" && (book.HasReceivable(x, e.Party) || book.HasReceivable(x, e.To)) {
+	if e.To != "" && book.HasReceivable(x, e.Party) {
 		startSweep(x, e.To, groundOwing)
 	}
 }

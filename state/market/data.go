@@ -209,7 +209,7 @@ func (d Data) ConcealOrder(r *tx.Receipt) {
 		return
 	}
 	_, o := orderOfDay(d.X, d.X.Facts.OpenDay, number)
-	if to := addressee(d.X, &o); o.Party != r.Party && (o.Kind == tx.Bidding || to != "" && to != r.Party) {
+	if hiddenFrom(d.X, &o, r.Party) {
 		r.Reason = tx.UnknownOrder
 	}
 }

@@ -35,6 +35,10 @@ type modelOrder struct {
 	answers                       *modelOrder
 }
 
+func (o *modelOrder) hiddenFrom(party string) bool {
+	return o == nil || o.party != party && (o.session != "" || o.to != "" && o.to != party)
+}
+
 type modelTrade struct {
 	kind          tx.TradeKind
 	buyer, seller string
@@ -48,6 +52,7 @@ type modelSession struct {
 	floor, ceiling  tx.Fen
 	from, until     int
 	payAsBid, ended bool
+	calledOff       bool // it ends in the next block
 }
 
 // answer is a reason and its two numbers.
@@ -221,7 +226,7 @@ picks:
 	for _, p := range o.Picks {
 		standing := m.numbered(p.Order)
 		switch {
-		case standing == nil:
+		case standing.hiddenFrom(party):
 			return no(tx.UnknownOrder)
 		case standing.kind != tx.Listed:
 			return no(tx.OrderWrongKind)
@@ -270,7 +275,7 @@ picks:
 // reachable checks that a party may answer or accept an offer.
 func reachable(party string, side tx.Side, offer *modelOrder) answer {
 	switch {
-	case offer == nil:
+	case offer.hiddenFrom(party):
 		return no(tx.UnknownOrder)
 	case offer.kind != tx.BlockTrade:
 		return no(tx.OrderWrongKind)
@@ -278,8 +283,6 @@ func reachable(party string, side tx.Side, offer *modelOrder) answer {
 		return no(tx.OrderWrongSide)
 	case offer.party == party:
 		return no(tx.SameParty)
-	case offer.to != "" && offer.to != party:
-		return no(tx.NotAddressed)
 	case offer.left == 0:
 		return no(tx.OrderNotOpen)
 	}
@@ -368,7 +371,7 @@ func (m *model) bid(party string, o *tx.Bid) answer {
 	switch {
 	case o.Tonnes <= 0:
 		return counted(tx.AmountNotPositive, 0, o.Tonnes)
-	case s.ended:
+	case s.ended || s.calledOff:
 		return no(tx.SessionConcluded)
 	case m.minute < s.from:
 		return no(tx.OutsideHours)
@@ -395,7 +398,8 @@ func (m *model) bid(party string, o *tx.Bid) answer {
 
 func (m *model) withdraw(party, reference string) answer {
 	for _, o := range m.orders {
-		if o.party == party && o.reference == reference && o.left > 0 {
+		calledOff := slices.ContainsFunc(m.sessions, func(s *modelSession) bool { return s.name == o.session && s.calledOff })
+		if o.party == party && o.reference == reference && o.left > 0 && !calledOff {
 			o.left = 0
 			return accepted
 		}
@@ -411,7 +415,7 @@ func (m *model) advance(minute int) {
 	m.minute = minute
 	slices.SortFunc(m.sessions, func(a, b *modelSession) int { return cmp.Or(a.until-b.until, cmp.Compare(a.name, b.name)) })
 	for _, s := range m.sessions {
-		if !s.ended && s.until <= minute {
+		if !s.ended && (s.until <= minute || s.calledOff) {
 			m.endSlot(s)
 		}
 	}
@@ -429,7 +433,7 @@ func (m *model) endSlot(s *modelSession) {
 		if best == nil {
 			break
 		}
-		if won := min(unsold, best.left); won > 0 && !m.suspended {
+		if won := min(unsold, best.left); won > 0 && !m.suspended && !s.calledOff {
 			m.trade(tx.Bidding, s.seller, best, won)
 			unsold -= won
 		}

@@ -231,6 +231,9 @@ func (g *game) next() (party string, message any, a answer) {
 	}
 	switch n := g.r.IntN(100); {
 	case m.suspended && n < 40, n == 0:
+		for _, s := range m.sessions {
+			s.calledOff = s.calledOff || m.suspended && s.from < m.minute
+		}
 		m.suspended = !m.suspended
 		return "exchange", &tx.SuspendTrading{Suspended: m.suspended, Document: "d"}, accepted
 	case n < 12 && len(m.orders) > 0:

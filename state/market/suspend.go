@@ -47,6 +47,9 @@ func suspendTrading(x *rule.Tx, o *tx.SuspendTrading) *tx.Rejection {
 	}
 	// Past this point trading is suspended, or goes on.
 	x.SetNumber(c, now)
+	if x.Version >= 3 && !o.Suspended {
+		callOff(x, slotRuns(o.Instrument), tx.NotHeldSuspended)
+	}
 	if feedSize(x).Exists() {
 		publish(x, tx.MarketEvent{Kind: tx.FeedSuspension, Instrument: o.Instrument, Suspended: o.Suspended})
 	}

@@ -254,6 +254,9 @@ func (p *player) step(name string, s *vectorStep) {
 	if s.Then.Accepted {
 		want += tx.Accepted.String()
 	}
+	if want == tx.NotAddressed.String() && p.Head().ProtocolVersion >= 3 { // the offer is hidden from third parties
+		want = tx.UnknownOrder.String()
+	}
 	p.same(name+", answer", r.Reason.String(), want)
 	if r.Reason == tx.BiddingTooSoon { // the files have the required days first
 		r.Have, r.Want = r.Want, r.Have

@@ -54,3 +54,23 @@ func restrictAccount(x *rule.Tx, o *tx.RestrictAccount) *tx.Rejection {
 	x.PutParty(&p)
 	return nil
 }
+
+var restrictionBusiness = rule.Business{
+	Name: "restriction of an account", Chinese: "账户限制",
+	Unaffected: change.OfUnits | change.OfSigners | change.NewProvince | change.NewSector | change.NewGroup |
+		change.OfBody | change.OfRules,
+	Reactions: []rule.Reaction{
+		{To: change.Merger, Outcome: change.Waits, Wait: checkSuccessorRestricted,
+			Text: "It is lifted first, or the successor is restricted as strictly."},
+		{To: change.Closing, Outcome: change.Ends, Text: "The account is empty."},
+	},
+}
+
+// checkSuccessorRestricted keeps a merger from freeing restricted units.
+func checkSuccessorRestricted(x *rule.Tx, e change.Event) *tx.Rejection {
+	from, _ := x.Account(e.Party)
+	if to, _ := x.Account(e.To); from.Restriction > to.Restriction {
+		return rule.About(tx.OpenBusiness, "restriction of "+e.Party+": lift it, or restrict "+e.To+" too")
+	}
+	return nil
+}

@@ -35,17 +35,7 @@ func TestActivationWithOpenBusiness(t *testing.T) {
 func finishBusiness(t *testing.T, version uint32) map[string]any {
 	n := unpack(t, filepath.Join("testdata", release.Version2))
 	n.Start(n.Validators...)
-	ask := func(line string) map[string]any {
-		t.Helper()
-		answer, stderr := n.answer(strings.Fields(line))
-		if fmt.Sprint(answer["exit"]) != "0" {
-			n.Leader()
-			t.Fatalf("%s: %s\n%s", line, encode(answer), stderr)
-		}
-		n.AwaitSame()
-		object, _ := answer["json"].(map[string]any)
-		return object
-	}
+	ask := asking(t, n)
 	if version == 3 {
 		n.AwaitVersionKnown(3)
 		ask("@@ministry protocol set 3 --from 2026-03-04 --yes")
@@ -68,10 +58,7 @@ func finishBusiness(t *testing.T, version uint32) map[string]any {
 	follower := n.Others(n.Leader())[0]
 	n.Kill(follower)
 	n.Start(follower)
-	head := n.AwaitSame()
-	token := n.CLI.Run("token", "--party", "auditor", "--key", n.KeyFile("auditor")).Must().Stdout
-	must(t, os.WriteFile(n.Path("keys", "auditor.token"), []byte(token), 0o600))
-	n.AwaitAudited(head.Height, n.Validators)
+	awaitAudit(t, n)
 
 	lists := map[string]any{}
 	for _, line := range []string{
@@ -82,4 +69,26 @@ func finishBusiness(t *testing.T, version uint32) map[string]any {
 		lists[line] = loosen(ask(line), []string{"height"}, nil, "")
 	}
 	return lists
+}
+
+// asking returns a function that runs a command, which must succeed, and returns its JSON answer.
+func asking(t *testing.T, n *network) func(line string) map[string]any {
+	return func(line string) map[string]any {
+		t.Helper()
+		answer, stderr := n.answer(strings.Fields(line))
+		if fmt.Sprint(answer["exit"]) != "0" {
+			n.Leader()
+			t.Fatalf("%s: %s\n%s", line, encode(answer), stderr)
+		}
+		n.AwaitSame()
+		object, _ := answer["json"].(map[string]any)
+		return object
+	}
+}
+
+func awaitAudit(t *testing.T, n *network) {
+	head := n.AwaitSame()
+	token := n.CLI.Run("token", "--party", "auditor", "--key", n.KeyFile("auditor")).Must().Stdout
+	must(t, os.WriteFile(n.Path("keys", "auditor.token"), []byte(token), 0o600))
+	n.AwaitAudited(head.Height, n.Validators)
 }

@@ -202,6 +202,13 @@ func (m *model) clawBack(from, entity, code string, n int64, atRegion bool, most
 			}
 		})
 	}
+	if rest > 0 {
+		m.stop(entity, tx.Sell)
+		m.give(entity, code, func(u *units) {
+			t := min(u.trading, rest)
+			u.trading, rest, own = u.trading-t, rest-t, own+t
+		})
+	}
 	m.count(code, func(f *flows) { f.clawedBack += took + own })
 	if rest > 0 {
 		set(m, m.receivable, of{entity, code}, m.receivable[of{entity, code}]+rest)

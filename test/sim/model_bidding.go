@@ -42,7 +42,7 @@ func (m *model) announce(o *tx.AnnounceBidding) verdict {
 	switch {
 	case !known:
 		return refuse(tx.UnknownSession)
-	case s.day != 0:
+	case s.day != 0 || s.concluded:
 		return refuse(tx.SessionConcluded)
 	}
 	if v := m.dayRuns(); v != fine {

@@ -48,7 +48,7 @@ func (m *model) scheduleBidding(o *tx.ScheduleBidding) verdict {
 	switch s, known := m.sessions[o.Session]; {
 	case !known:
 		return refuse(tx.UnknownSession)
-	case s.day != 0:
+	case s.day != 0 || s.concluded:
 		return refuse(tx.SessionConcluded)
 	}
 	return m.slotOn(o.Day)
@@ -129,6 +129,9 @@ func (w *workload) direct() request {
 }
 
 func (w *workload) removeOrder() request {
+	if w.m.sweeps() && w.some(30) {
+		return ask(w.entity(), &tx.WithdrawAllOrders{})
+	}
 	name := of{w.entity(), "none"}
 	if len(w.m.queue) > 0 && !w.some(10) {
 		name = pick(w, w.m.queue...)

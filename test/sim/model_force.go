@@ -62,6 +62,13 @@ func (m *model) force(o *tx.ForceSurrender) verdict {
 		n := take(code, m.units[of{o.Entity, code}].registry)
 		m.give(o.Entity, code, func(u *units) { u.registry -= n })
 	}
+	short := left
+	for _, code := range codes {
+		short -= min(short, m.units[of{o.Entity, code}].trading)
+	}
+	if short > 0 {
+		m.stop(o.Entity, tx.Sell)
+	}
 	for _, code := range codes {
 		n := take(code, m.units[of{o.Entity, code}].trading)
 		m.give(o.Entity, code, func(u *units) { u.trading -= n })
@@ -96,8 +103,11 @@ func (m *model) merge(o *tx.MergeAccounts) verdict {
 		return refuse(tx.UnknownCounterparty)
 	case m.agrees(m.parties[o.From].region, "MergeAccounts", agreeing) != fine:
 		return m.agrees(m.parties[o.From].region, "MergeAccounts", agreeing)
-	case m.busy(o.From), m.arrears(o.From):
+	case m.busy(o.From), m.arrears(o.From), m.sweeps() && m.parties[o.From].restriction > m.parties[o.To].restriction:
 		return refuse(tx.OpenBusiness)
+	}
+	if m.owes(o.From) {
+		m.stop(o.To, tx.Sell)
 	}
 	for _, code := range m.instruments {
 		from, to := of{o.From, code}, of{o.To, code}
@@ -173,6 +183,7 @@ func (m *model) successor(id string) string {
 
 // ends closes an account for ever.
 func (m *model) ends(id string) {
+	m.stop(id)
 	p := m.parties[id]
 	m.revokeAll(p)
 	p.closed = true

@@ -155,6 +155,9 @@ func (m *model) freeze(o *tx.Freeze) verdict {
 			*from, n = *from-took, n-took
 		}
 	})
+	if int64(o.Tonnes) > u.registry+u.trading {
+		m.uncover(o.Party, o.Instrument)
+	}
 	set(m, m.freezes, o.Document, freeze{party: o.Party, instrument: o.Instrument, court: m.body.Party, tonnes: int64(o.Tonnes), began: m.today()})
 	return fine
 }
@@ -173,6 +176,7 @@ func (m *model) unfreeze(o *tx.Unfreeze) verdict {
 	}
 	m.give(f.party, f.instrument, func(u *units) { u.frozen, u.registry = u.frozen-n, u.registry+n })
 	f.tonnes -= n
+	m.refill(f.party, f.instrument)
 	f.lifted = append(slices.Clone(f.lifted), lift{m.today(), n})
 	set(m, m.freezes, o.Freeze, f)
 	return fine

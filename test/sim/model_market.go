@@ -12,7 +12,7 @@ var marketAnswers = []answer{
 	to((*model).deposit), to((*model).withdraw),
 	to(func(m *model, o *tx.OpenDay) verdict { return m.open1(o.Day) }),
 	to(func(m *model, o *tx.CloseDay) verdict { return m.closeDay(o.Day) }),
-	to((*model).withdrawOrder), to((*model).recordTrade),
+	to((*model).withdrawOrder), to((*model).withdrawAll), to((*model).recordTrade),
 }
 
 var marketKinds = []kind{
@@ -180,14 +180,16 @@ func (m *model) settle(day tx.Day) (sum statement) {
 	for _, t := range m.trades {
 		amount := t.tonnes * t.price
 		sum.trades, sum.tonnes, sum.amount = sum.trades+1, sum.tonnes+t.tonnes, sum.amount+amount
+		if m.units[of{t.seller, t.instrument}].locked < t.tonnes {
+			m.refill(t.seller, t.instrument)
+		}
 		delivered := m.units[of{t.seller, t.instrument}].locked >= t.tonnes && m.money[t.buyer].balance >= amount
 		m.pay(t.buyer, func(p *purse) { p.locked -= amount })
 		m.pay(t.seller, func(p *purse) { p.proceeds -= amount })
 		if !delivered {
-			m.give(t.seller, t.instrument, func(u *units) {
-				back := min(u.locked, t.tonnes)
-				u.locked, u.trading = u.locked-back, u.trading+back
-			})
+			m.unlock(t.seller, t.instrument, t.tonnes)
+		}
+		if put(m, &m.trades, m.trades[1:]); !delivered {
 			continue
 		}
 		m.give(t.seller, t.instrument, func(u *units) { u.locked -= t.tonnes })
@@ -213,10 +215,7 @@ func (m *model) release(name of, o order) {
 	if o.side == tx.Buy {
 		m.pay(o.party, func(p *purse) { p.locked -= o.price * o.rest() })
 	} else {
-		m.give(o.party, o.instrument, func(u *units) {
-			back := min(u.locked, o.rest())
-			u.locked, u.trading = u.locked-back, u.trading+back
-		})
+		m.unlock(o.party, o.instrument, o.rest())
 	}
 	o.open = false
 	set(m, m.orders, name, o)
@@ -308,7 +307,13 @@ func (m *model) registerOrder(o tx.Order) verdict {
 	amount := new(big.Int).Mul(big.NewInt(int64(o.Quantity)), big.NewInt(int64(o.LimitPrice)))
 	name := of{o.Party, o.Reference}
 	_, used := m.orders[name]
+	if o.Side == tx.Sell {
+		m.refill(o.Party, o.Instrument)
+	}
 	trading, power := m.units[of{o.Party, o.Instrument}].trading, m.money[o.Party].power()
+	if m.anyMissing(o.Party) {
+		power = m.money[o.Party].free()
+	}
 	switch {
 	case !amount.IsInt64():
 		return refuse(tx.AmountOverflow)

@@ -534,7 +534,9 @@ func (m *model) restrict(o *tx.RestrictAccount) verdict {
 	case o.Restriction == p.restriction:
 		return refuse(tx.NothingChanged)
 	}
-	p.restriction = o.Restriction
+	if p.restriction = o.Restriction; p.restriction >= tx.NoTrading {
+		m.stop(p.id, tx.Buy, tx.Sell)
+	}
 	set(m, m.parties, p.id, p)
 	return fine
 }

@@ -195,8 +195,15 @@ func (v *visit) sideName(side tx.Side) string { return capitalize(form.Name(v.La
 func (v *visit) ordersTable() *page.Table {
 	t := v.table(text("我的未成交申报", "Your open orders"),
 		text("申报|价格（元）|未成交（吨）|已成交（吨）|办理", "Order|Price (yuan)|Open (t)|Traded (t)|Action"))
+	causes := map[tx.EndCause]string{
+		tx.EndedByRestriction: v.T("因账户受限已撤销", "Ended: account restricted"),
+		tx.EndedByDebt:        v.T("因欠缴配额已撤销", "Ended: allowances owed"),
+		tx.EndedByFreeze:      v.T("因司法冻结已撤销", "Ended: allowances frozen"),
+	}
 	for _, o := range v.ownOrders() {
-		if o.State == tx.OrderOpen {
+		if cause, ended := causes[o.EndCause]; ended && o.Day == v.head.Day {
+			t.Row(v.sideName(o.Side)+" "+o.Instrument, o.LimitPrice, tx.Tonnes(0), o.Filled, page.Tag(cause, page.Bad))
+		} else if o.State == tx.OrderOpen {
 			t.Row(v.sideName(o.Side)+" "+o.Instrument, o.LimitPrice, o.Quantity-o.Filled, o.Filled,
 				page.Link{Text: v.T("撤单", "Withdraw"), Href: v.action("WithdrawOrder", "Reference", o.Reference)})
 		}

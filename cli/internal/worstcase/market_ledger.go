@@ -118,6 +118,7 @@ func init() {
 	add("WithdrawOrder", marketBook, func(*World) Input {
 		return many("m0", plenty, func(i int) any { return &tx.WithdrawOrder{Reference: marketName("o", 1+i)} })
 	})
+	add("WithdrawAllOrders", marketBook, func(*World) Input { return repeated("m0", plenty, &tx.WithdrawAllOrders{}) })
 	add("RemoveOrder", marketBook, func(*World) Input {
 		return many("exchange", plenty, func(i int) any { return &tx.RemoveOrder{Party: "m0", Reference: marketName("o", 1+i), Document: "d"} })
 	})
