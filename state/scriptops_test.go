@@ -120,6 +120,10 @@ func (s *script) setField(d *datadriven.TestData, m reflect.Value, field, value 
 		case reflect.Slice:
 			s.setSlice(d, f, value)
 		default:
+			if key, is := f.Addr().Interface().(*tx.PublicKey); is {
+				*key = s.key(value).Public()
+				return
+			}
 			if order, is := f.Addr().Interface().(*tx.OrderName); is {
 				order.Party, order.Reference, _ = strings.Cut(value, "/")
 				return
@@ -416,7 +420,7 @@ func (s *script) opening(a map[string]string) *tx.BringForward {
 
 // order reads name=PARTY/REFERENCE of= side=buy|sell limit= t= and, where it is
 // not today's listed order of this chain under the party's own key, day= chain=
-// key= kind=listed|block|bidding session=.
+// key= kind=listed|block|bidding session= cosign=KEY,!KEY, where ! spoils the signature.
 func (s *script) order(a map[string]string) tx.SignedOrder {
 	party, reference, _ := strings.Cut(a["name"], "/")
 	o := &tx.OrderBody{
@@ -442,6 +446,13 @@ func (s *script) order(a map[string]string) tx.SignedOrder {
 	}
 	signed, err := tx.NewOrder(s.f.Hash, o, key)
 	s.must(err)
+	for name := range strings.FieldsSeq(strings.ReplaceAll(a["cosign"], ",", " ")) {
+		name, spoiled := strings.CutPrefix(name, "!")
+		s.must(signed.Cosign(s.f.Hash, s.key(name)))
+		if spoiled {
+			signed.Cosignatures[len(signed.Cosignatures)-1].Signature[0] ^= 1
+		}
+	}
 	return signed
 }
 

@@ -14,7 +14,7 @@ var stakes = []string{
 	"Deposit", "Withdraw", "BringForward", "AbandonOpening", "IssueAllowances", "RegisterReduction", "TransferByLaw", "ForceSurrender", "DecideApplication",
 	"SetParameter", "SetValidator", "RemoveValidator", "SetProtocolVersion", "Freeze", "Unfreeze", "CloseDay", "CloseYear", "Reconcile",
 	"SetEdition", "SetEnrolment", "CommissionBody", "SubmitVerification", "FixBalance", "DrawTable", "IssueTable", "BanBody", "RecordEnforcement",
-	"CorrectWriter", "PublishNotice",
+	"CorrectWriter", "PublishNotice", "RemoveOrder", "SuspendTrading", "ConfirmVerification", "DecideObjection",
 }
 
 // TestSecondPerson: no institution does any of these by one person, whatever its policies

@@ -160,6 +160,9 @@ func (s *SignedOrder) Read() (o OrderBody, ok bool) {
 	if o.Unmarshal(s.Body) != nil || !same(&o, s.Body) || !wellFormed(s.Signature) {
 		return o, false
 	}
+	if len(s.Cosignatures) > maxOrderCosignatures || slices.ContainsFunc(s.Cosignatures, func(c Signature) bool { return !wellFormed(c) }) {
+		return o, false
+	}
 	sides := o.Side == Buy || o.Side == Sell
 	kinds := o.Kind == Listed || o.Kind == BlockTrade || o.Kind == Bidding
 	return o, sides && kinds && text(o.ChainId, o.Party, o.Instrument, o.Session) && ValidReference(o.Reference)

@@ -137,6 +137,27 @@ func NewOrder(d Domain, body *OrderBody, key PrivateKey) (SignedOrder, error) {
 	return SignedOrder{Body: raw, Signature: Signature{Key: key.Public(), Signature: sig}}, nil
 }
 
+// maxOrderCosignatures lets an order meet the strictest policy, of 16 persons.
+const maxOrderCosignatures = 15
+
+// Cosign adds the signature of a further person of the trader. The order's ID stays. It needs protocol version 3.
+func (s *SignedOrder) Cosign(d Domain, key PrivateKey) error {
+	public := key.Public()
+	same := func(c Signature) bool { return c.Key.Equal(&public) }
+	if same(s.Signature) || slices.ContainsFunc(s.Cosignatures, same) {
+		return fmt.Errorf("tx: %s has already signed the order: use another person's key", public.String())
+	}
+	if len(s.Cosignatures) >= maxOrderCosignatures {
+		return fmt.Errorf("tx: an order has at most %d signatures", maxOrderCosignatures+1)
+	}
+	sig, err := key.Sign(message(orderTag, d, s.Body))
+	if err != nil {
+		return err
+	}
+	s.Cosignatures = append(s.Cosignatures, Signature{Key: public, Signature: sig})
+	return nil
+}
+
 // ProveKey shows that the holder of key wants it to act for party.
 func ProveKey(d Domain, party string, key PrivateKey) (ProvenKey, error) {
 	sig, err := key.Sign(message(keyTag, d, []byte(party)))

@@ -182,6 +182,9 @@ func (v *Verifier) nested(all []claim, i, op int, party string, o *Operation) []
 	case *Operation_RegisterOrder:
 		s := &o.RegisterOrder.Order
 		all = append(all, claim{i, op, s.Signature.Key, message(orderTag, v.domain, s.Body), s.Signature.Signature, BadSignature})
+		for _, c := range s.Cosignatures {
+			all = append(all, claim{i, op, c.Key, message(orderTag, v.domain, s.Body), c.Signature, BadSignature})
+		}
 	case *Operation_Prepare:
 		for k := range o.Prepare.Operations {
 			all = v.nested(all, i, op, party, &o.Prepare.Operations[k])

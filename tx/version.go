@@ -28,6 +28,7 @@ var additions = map[string]uint32{
 	"CancellationKind.CANCELLATION_KIND_COMPENSATION": 2, "CancellationKind.CANCELLATION_KIND_ABROAD": 2,
 
 	"RescheduleBidding": 3, "RescheduleAuction": 3, "ExtendHours": 3, "WithdrawAllOrders": 3,
+	"SetKeyLimit": 3, "SignedOrder.cosignatures": 3,
 }
 
 // Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")

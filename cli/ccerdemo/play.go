@@ -119,7 +119,7 @@ func (p *Play) addThirdReviewer(on tx.Day) {
 	const party = scenario.CCERRegistry
 	two, third := p.keysOf(party), newKey(party, 2)
 	p.keys[party] = append(slices.Clone(two), third)
-	p.events[on] = append(p.events[on], event{party: party, keys: two, opens: true, messages: func(domain tx.Domain) ([]any, error) {
+	p.events[on] = append(p.events[on], event{party: party, keys: slices.Concat(two, p.keysOf(scenario.Ministry)), opens: true, messages: func(domain tx.Domain) ([]any, error) {
 		proven, err := tx.ProveKey(domain, party, third)
 		return []any{&tx.AddKey{Key: proven}}, err
 	}})

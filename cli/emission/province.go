@@ -137,7 +137,7 @@ func (c commands) confirm() *cobra.Command {
 		Use: "confirm [FIRM]", Args: cobra.MaximumNArgs(1), Short: "Make verified emissions binding and public, and set the obligation (province)",
 		Long: `Confirm a firm's newest verification. Give the tonnes that "emission status" shows: the ledger
 refuses if it has another result. An objection must later be decided by a person who does not sign here.`,
-		Example: example("confirm plant --year 2025 --tonnes 2,355,364 --document HB-2026-19", "hubei", 1),
+		Example: example("confirm plant --year 2025 --tonnes 2,355,364 --document HB-2026-19", "hubei", 2),
 	}
 	yearFlag(cmd, &o.Year)
 	documentFlag(cmd, &o.Document)
@@ -194,7 +194,9 @@ func (c commands) decide() *cobra.Command {
 	o := &tx.DecideObjection{}
 	cmd := &cobra.Command{
 		Use: "decide FIRM", Args: cobra.ExactArgs(1), Short: "Uphold or dismiss an objection (province)",
-		Long:    "Decide a firm's objection. A person who did not confirm the result must sign. If it is upheld, the body verifies again.",
+		Long: `Decide a firm's objection. If it is upheld, the body verifies again. Two persons sign, and
+one of them did not confirm the result, if the province has such a person. Before protocol
+version 3, one person who did not confirm it signs.`,
 		Example: example("decide plant --year 2025 --uphold --text 'The calibration was valid' --document HB-2026-22", "hubei", 2),
 	}
 	yearFlag(cmd, &o.Year)

@@ -28,7 +28,7 @@ func Commands(g *access.Flags) []*cobra.Command {
 	return addTables(addDeclared(g, []*cobra.Command{
 		group("account", "Open, change, restrict, merge and close accounts",
 			newAccountOpenCommand(g), newAccountChangeCommand(g)),
-		group("key", "Add, revoke and recover keys of a party", newKeyAddCommand(g), newKeyRevokeCommand(g), newKeyRecoverCommand(g)),
+		group("key", "Add, limit, revoke and recover keys of a party", newKeyAddCommand(g), newKeyRevokeCommand(g), newKeyRecoverCommand(g), newKeyLimitCommand(g)),
 		group("policy", "Ask for several persons"),
 		newApproveCommand(g),
 		group("prepared", "Take back what was prepared"),
@@ -37,7 +37,7 @@ func Commands(g *access.Flags) []*cobra.Command {
 		group("holding", "Move units between registry and trading holding"),
 		group("day", "Open, close, state and reconcile trading days", newDayCommand(g, true), newDayCommand(g, false), newDayStateCommand(g), newDayReconcileCommand(g)),
 		group("order", "Place, take, sign, register and withdraw orders",
-			newOrderPlaceCommand(g), newOrderTakeCommand(g), newOrderSignCommand(g), newOrderRegisterCommand(g)),
+			newOrderPlaceCommand(g), newOrderTakeCommand(g), newOrderSignCommand(g), newOrderCosignCommand(g), newOrderRegisterCommand(g)),
 		group("bulk", "Offer and accept bulk agreements", newBulkOfferCommand(g), newBulkAcceptCommand(g)),
 		group("bidding", "Apply for, run and bid in one-way bidding sessions"),
 		group("auction", "Announce auctions of new allowances"),

@@ -90,6 +90,9 @@ func newDeclaredCommand(g *access.Flags, r *state.Rule) (words []string, cmd *co
 				return operation, exit.Usage(err)
 			}
 		}
+		if policy := operation.GetSetPolicy(); policy != nil {
+			notePolicyCover(cmd.ErrOrStderr(), policy.Operation)
+		}
 		return operation, nil
 	})
 }

@@ -73,10 +73,8 @@ method; an order of kind bidding names the --session that it is for.`,
 	f.Var(amount.YuanFlag(&o.LimitPrice), "limit", "highest price to buy, lowest to sell, in yuan a tonne")
 	f.Var(amount.DayFlag(&o.Day), "day", "the trading day on which it is good")
 	f.StringVar(&o.Reference, "reference", "", "the party's own name for this order, never used before for another")
-	f.StringVar(&s.out, "out", "", "new file for the signed order")
-	f.BoolVarP(&s.Yes, "yes", "y", false, "do not ask before signing")
-	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
-	for _, name := range []string{"side", "instrument", "tonnes", "limit", "day", "reference", "out"} {
+	s.addOrderFlags(cmd)
+	for _, name := range []string{"side", "instrument", "tonnes", "limit", "day", "reference"} {
 		_ = cmd.MarkFlagRequired(name)
 	}
 	return cmd
@@ -92,17 +90,34 @@ func (s *Signing) order(cmd *cobra.Command, o *tx.OrderBody) error {
 		return err
 	}
 	o.ChainId, o.Party = f.ChainID, s.Flags.Party
-	fmt.Fprintf(cmd.ErrOrStderr(), "On chain %s (genesis %s):\n  %s\n", f.ChainID, f.Hash, sentence.Words.Order(o))
-	if err := Confirm(cmd, s.Yes); err != nil {
-		return err
-	}
-	keys, err := s.Keys(cmd)
+	keys, err := s.confirmOrder(cmd, &f, o)
 	if err != nil {
 		return err
 	}
 	order, err := tx.NewOrder(f.Hash, o, keys[0])
 	if err != nil {
 		return err
+	}
+	return s.writeOrder(cmd, &f, o, order, keys[1:])
+}
+
+// confirmOrder shows an order, and returns the keys that sign it if the user agrees.
+func (s *Signing) confirmOrder(cmd *cobra.Command, f *tx.Founding, o *tx.OrderBody) ([]tx.PrivateKey, error) {
+	fmt.Fprintf(cmd.ErrOrStderr(), "On chain %s (genesis %s):\n  %s\n", f.ChainID, f.Hash, sentence.Words.Order(o))
+	if err := Confirm(cmd, s.Yes); err != nil {
+		return nil, err
+	}
+	return s.Keys(cmd)
+}
+
+// writeOrder adds the signatures of further persons, and writes the order to --out.
+func (s *Signing) writeOrder(cmd *cobra.Command, f *tx.Founding, o *tx.OrderBody, order tx.SignedOrder, cosigners []tx.PrivateKey) error {
+	for _, key := range cosigners {
+		if err := order.Cosign(f.Hash, key); errors.Is(err, tx.ErrSigner) {
+			return err
+		} else if err != nil {
+			return exit.Usage(err)
+		}
 	}
 	raw, err := order.Marshal()
 	if err != nil {

@@ -63,11 +63,11 @@ func newTradingCommand(g *access.Flags, suspend bool) *cobra.Command {
 	o := &tx.SuspendTrading{Suspended: suspend}
 	cmd := &cobra.Command{
 		Use:     "suspend",
-		Short:   "Suspend trading in an instrument, or in all (exchange)",
-		Example: "  carbonledger trading suspend --instrument CEA22 --document T-2024-3" + asParty("exchange"),
+		Short:   "Suspend trading in an instrument, or in all (exchange, two persons)",
+		Example: "  carbonledger trading suspend --instrument CEA22 --document T-2024-3 --cosign exchange-2.key" + asParty("exchange"),
 	}
 	if !suspend {
-		cmd.Use, cmd.Short = "resume", "Take trading up again in an instrument, or in all (exchange)"
+		cmd.Use, cmd.Short = "resume", "Take trading up again in an instrument, or in all (exchange, two persons)"
 		cmd.Example = strings.Replace(cmd.Example, "suspend", "resume", 1)
 	}
 	f := cmd.Flags()

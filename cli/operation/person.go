@@ -23,7 +23,10 @@ func newKeyAddCommand(g *access.Flags) *cobra.Command {
 --party ID", run by the key's holder. The rights are prepare (request operations),
 approve (sign as a further person), trade (sign orders), treasury (move money) and
 view (read the party's data). Two keys of one --person count as one signer. This needs
-as many signers as the party's strictest operation (--cosign).`,
+as many signers as the party's strictest operation (--cosign).
+
+From protocol version 3 on, two persons of the ministry also sign if the CCER registry or
+a verification body gives prepare or approve to a person who is not among the signers.`,
 		Example: "  carbonledger key add \"$(carbonledger keys prove new.key --genesis genesis.toml --party registry)\" --rights approve,view --person 'Li Wei' --cosign registry-2.key" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}

@@ -231,6 +231,9 @@ func (q *querying) party() *cobra.Command {
 				policies = append(policies, fmt.Sprintf("%s:%d", o.Operation, o.Persons))
 			}
 			r.Add("policies", policies)
+			if err := addAuthority(ctx, c, &r, p); err != nil {
+				return r, err
+			}
 			keys := []output.Record{}
 			for i := range p.Keys {
 				k := output.Record{}

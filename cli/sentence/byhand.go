@@ -134,7 +134,11 @@ func (w Wording) registering(o *tx.SignedOrder) []string {
 	if w == Chinese {
 		return w.fill("登记{Party}的申报{Reference}，并锁定相应配额或资金：{Kind}，{Side}{Instrument}至多{Quantity}，限价每吨{LimitPrice}，{Day}有效[，竞价场次{Session}]", &body, "")
 	}
-	return []string{"register an order, and lock what it may cost", w.Order(&body), "signed by " + o.Signature.Key.String()}
+	lines := []string{"register an order, and lock what it may cost", w.Order(&body), "signed by " + o.Signature.Key.String()}
+	for _, s := range o.Cosignatures {
+		lines = append(lines, "signed by "+s.Key.String())
+	}
+	return lines
 }
 
 // Order says what a trader signs.

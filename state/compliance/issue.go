@@ -32,7 +32,7 @@ var issueRules = []*rule.Rule{
 	{
 		Operation: "RepayReceivable", Chinese: "退回多发配额", English: "return of allowances issued in excess",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
-		Effects:     effect.Unique,
+		Effects:     effect.Surrender,
 		Audience:    rule.SenderOnly,
 		Says:        "hand back {Tonnes} of {Instrument} of {party} that were issued in excess",
 		SaysChinese: "{party}退回多发的{Instrument} {Tonnes}",

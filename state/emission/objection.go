@@ -1,8 +1,6 @@
 package emission
 
 import (
-	"slices"
-
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
@@ -24,13 +22,13 @@ var objectionRules = []*rule.Rule{
 	},
 	{
 		Operation: "DecideObjection", Chinese: "作出复核决定", English: "decision on an objection",
-		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 2, Preparable: true,
 		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "{Upheld?uphold|dismiss} by document {Document} the objection of {Entity} for {Year}: {\"Text\"}",
 		SaysChinese: "依据文件{Document}{Upheld?支持|驳回}{Entity} {Year}年度的复核申请：{\"Text\"}",
 		Source:      "Trial Measures, Art. 27; the second person is assumed",
-		Promise:     "Decides an objection. A person who did not confirm the result must sign. An upheld objection calls for a new verification.",
+		Promise:     "Decides an objection. A person who did not confirm the result must sign; from version 3 on, only if the province has one. An upheld objection calls for a new verification.",
 		Reasons:     []tx.Reason{tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.NoObjection, tx.SamePerson, tx.ReasonMissing},
 		Run:         rule.By((*tx.Operation).GetDecideObjection, decideObjection),
 	},
@@ -81,7 +79,7 @@ func decideObjection(x *rule.Tx, o *tx.DecideObjection) *tx.Rejection {
 	switch {
 	case !objectionOpen(v):
 		return rule.About(tx.NoObjection, f.Entity)
-	case !x.OnePerson() && !slices.ContainsFunc(x.SigningPersons(), func(p string) bool { return !slices.Contains(v.ConfirmedBy, p) }):
+	case !x.SignedByOtherThan(v.ConfirmedBy):
 		return rule.About(tx.SamePerson, "a person who did not confirm the result must decide")
 	case o.Text == "":
 		return rule.About(tx.ReasonMissing, "decision")

@@ -43,7 +43,7 @@ var verificationRules = []*rule.Rule{
 	},
 	{
 		Operation: "ConfirmVerification", Chinese: "确认核查结果", English: "confirmation of verified emissions",
-		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 2, Preparable: true,
 		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "confirm by document {Document} that {Entity} emitted {Tonnes} in {Year}, publish it, and set the obligation",

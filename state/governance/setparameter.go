@@ -1,6 +1,7 @@
 package governance
 
 import (
+	"slices"
 	"strings"
 
 	"carbonledger/state/internal/effect"
@@ -107,7 +108,11 @@ func checkScheduled(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 // on an operation that it may ask for; it could not take that back.
 func checkOwnPersons(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 	operation, is := strings.CutPrefix(o.Name, rule.ParameterPersons)
-	if !is || !rule.MayEverAsk(rule.Named[operation], x.Asker.Role) {
+	if !is {
+		return nil
+	}
+	covered := rule.Covers(operation, x.Asker.Role, x.Version)
+	if !rule.MayEverAsk(rule.Named[operation], x.Asker.Role) && !slices.Contains(covered, "SetParameter") {
 		return nil
 	}
 	need, _ := rule.ParsePersons(o.Value)

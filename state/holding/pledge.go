@@ -16,7 +16,7 @@ var pledgeRules = []*rule.Rule{
 	{
 		Operation: "Pledge", Chinese: "质押登记", English: "registration of a pledge",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
-		Effects:     effect.Unique,
+		Effects:     effect.PledgeUnits,
 		Audience:    rule.Audience{Parties: "Pledgee"},
 		Says:        "pledge {Tonnes} of {Instrument} of {party} to {Pledgee}, registered as {Registration}[\ncondition: {Condition}]",
 		SaysChinese: "将{party}的{Instrument} {Tonnes}质押给{Pledgee}，登记编号{Registration}[，条件{\"Condition\"}]",

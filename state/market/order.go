@@ -69,15 +69,15 @@ Trades that are already made settle. Bidding applications and scheduled sessions
 	},
 	{
 		Operation: "RemoveOrder", Chinese: "撤销申报", English: "removal of an order",
-		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 2, Preparable: true,
 		Effects:     effect.StopTrading,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "remove what is unfilled of order {Reference} of {Party}, by document {Document}",
 		SaysChinese: "依据文件{Document}撤销{Party}申报{Reference}的未成交部分",
 		Command: rule.Command{
 			Use:     "order remove {Reference} --trader {Party|id of the party whose order it is} --document {Document|number of the decision}",
-			Short:   "Remove the unfilled part of a trader's order (exchange)",
-			Example: "B-17 --trader plant --document T-2025-4",
+			Short:   "Remove the unfilled part of a trader's order (exchange, two persons)",
+			Example: "B-17 --trader plant --document T-2025-4 --cosign exchange-2.key",
 			By:      "exchange",
 		},
 		Source:  assumed,
@@ -253,6 +253,10 @@ func checkTrader(x *rule.Tx, o *tx.Order, name string) *tx.Rejection {
 		return rule.About(tx.OrderKeyRevoked, name)
 	case k.Rights&tx.RightTrade == 0 || !k.Valid(x.Facts.Time):
 		return rule.About(tx.OrderKeyRight, name)
+	default:
+		if n := x.OrderSignedBy(&a, k); n != nil {
+			return n
+		}
 	}
 	if n := rule.Unrestricted(&a, tx.NoTrading); n != nil {
 		return n

@@ -9,7 +9,7 @@ import (
 var suspendRules = []*rule.Rule{
 	{
 		Operation: "SuspendTrading", Chinese: "暂停交易", English: "suspension of trading",
-		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 1, Preparable: true,
 		Effects:     effect.StopTrading,
 		Audience:    rule.Everybody,
 		Says:        "{Suspended?suspend trading|take up trading again} in {Instrument?|all instruments} by document {Document}",

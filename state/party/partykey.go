@@ -1,6 +1,9 @@
 package party
 
 import (
+	"slices"
+
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
@@ -16,9 +19,10 @@ var partyKeyRules = []*rule.Rule{
 		Says:        "let the key {Key.Key} act for {party} with {Key.Rights}[, of the person {\"Key.Person\"}][, from {Key.ValidFrom}][, until {Key.ValidUntil}]",
 		SaysChinese: "允许公钥{Key.Key}代表{party}，{Key.Rights}[，持有人{\"Key.Person\"}][，自{Key.ValidFrom}起][，至{Key.ValidUntil}止]",
 		Source:      "design: several operators with rights of their own (Trial Measures, Art. 8)",
-		Promise:     "Lets one more key act for the asking party. As many persons sign as its strictest operation asks for, and nobody gives a right that no signer has, unless the registry signs too.",
+		Promise: "Lets one more key act for the asking party. As many persons sign as its strictest operation asks for, and nobody gives a right that no signer has, unless the registry signs too. " +
+			"From version 3 on, the ministry agrees if the CCER registry or a verification body gives the right to prepare or approve to a person who does not sign.",
 		Reasons: []tx.Reason{
-			tx.BadKey, tx.KeyInUse, tx.BadRights, tx.TooManyKeys,
+			tx.BadKey, tx.KeyInUse, tx.BadRights, tx.MissingCosignature, tx.TooManyKeys,
 		},
 		Run: rule.By((*tx.Operation).GetAddKey, addKey),
 	},
@@ -90,6 +94,7 @@ func checkPersons(x *rule.Tx, a *rule.Account, keys []tx.KeyRecord) *tx.Rejectio
 // PutNewKey adds a checked key to a party's record, which its caller writes.
 func PutNewKey(x *rule.Tx, p *tx.Party, k *tx.ProvenKey) {
 	r := keyRecord(x, k)
+	r.Limit = limitOf(p, r.Person)
 	p.Keys = append(p.Keys, r)
 	putKey(x, &r.Key, p.Id, &r)
 }
@@ -117,6 +122,9 @@ func addKey(x *rule.Tx, o *tx.AddKey) *tx.Rejection {
 	if beyond := tx.Right(keyRecord(x, &o.Key).Rights) &^ ownRights(x); beyond != 0 && x.AgreesByRole(tx.Registry, "AddKey") != nil {
 		return rule.About(tx.MissingRight, beyond.String())
 	}
+	if n := checkThirdPerson(x, keyRecord(x, &o.Key)); n != nil {
+		return n
+	}
 	p := x.Party(x.Asker.Id)
 	if len(p.Keys) >= MaxKeys {
 		return rule.Counted(tx.TooManyKeys, p.Id, MaxKeys, len(p.Keys)+1)
@@ -125,6 +133,30 @@ func addKey(x *rule.Tx, o *tx.AddKey) *tx.Rejection {
 	PutNewKey(x, &p, &o.Key)
 	x.PutParty(&p)
 	return nil
+}
+
+// threePersonRoles have rules that count three persons, although two can add a key.
+var threePersonRoles = []tx.Role{tx.CCERRegistry, tx.VerificationBody}
+
+// checkThirdPerson keeps two persons from making themselves a third, under a new name or that of an absent colleague.
+func checkThirdPerson(x *rule.Tx, k tx.KeyRecord) *tx.Rejection {
+	if x.Version < effect.Since || !slices.Contains(threePersonRoles, x.Asker.Role) || tx.Right(k.Rights)&rule.Consenting == 0 ||
+		x.OnePerson() || slices.Contains(x.SigningPersons(), k.Person) {
+		return nil
+	}
+	return x.AgreesByRole(tx.Ministry, "AddKey")
+}
+
+// ownKey finds a key of the sender that is not revoked.
+func ownKey(x *rule.Tx, key *tx.PublicKey) (rule.KeyFacts, *tx.Rejection) {
+	k, ok := x.KeyOwner(key)
+	switch {
+	case !ok || k.Party != x.Asker.Id:
+		return k, rule.About(tx.UnknownKey, key.String())
+	case k.Revoked != 0:
+		return k, rule.About(tx.KeyRevoked, key.String())
+	}
+	return k, nil
 }
 
 // ownRights are those that any of the asker's signers has: nobody gives another what
@@ -139,12 +171,8 @@ func ownRights(x *rule.Tx) (all tx.Right) {
 // revokeKey ends a key of the asking party, for transactions and for orders
 // that are not registered yet.
 func revokeKey(x *rule.Tx, o *tx.RevokeKey) *tx.Rejection {
-	f, ok := x.KeyOwner(&o.Key)
-	switch {
-	case !ok || f.Party != x.Asker.Id:
-		return rule.About(tx.UnknownKey, o.Key.String())
-	case f.Revoked != 0:
-		return rule.About(tx.KeyRevoked, o.Key.String())
+	if _, n := ownKey(x, &o.Key); n != nil {
+		return n
 	}
 	p := x.Party(x.Asker.Id)
 	active, at := 0, -1
@@ -163,7 +191,11 @@ func revokeKey(x *rule.Tx, o *tx.RevokeKey) *tx.Rejection {
 	if n := checkPersons(x, &x.Asker, p.Keys); n != nil {
 		return n
 	}
+	if n := checkLimitsCanChange(x, &p); n != nil {
+		return n
+	}
 	// Past this point the key is revoked.
+	x.ApplyChange(change.Event{Kind: change.KeyRevoked, Party: p.Id})
 	putKey(x, &o.Key, p.Id, &p.Keys[at])
 	x.PutParty(&p)
 	return nil

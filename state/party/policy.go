@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -21,12 +22,16 @@ var policyRules = []*rule.Rule{
 			Use:   "policy set {Operation} --persons {Persons|1 to 16}",
 			Short: "Require several persons of your party to sign an operation",
 			Long: `Require a number of your party's persons to sign an operation, such as Surrender or
-RegisterOrder (docs/rules.md lists the names). The ledger's own requirement is the minimum.`,
+PlaceOrder (docs/rules.md lists the names). The ledger's own requirement is the minimum.
+
+From protocol version 3 on, the policy holds for all operations with the same effect, which
+are listed before you sign. If several policies cover an operation, the strictest holds.
+"query party" shows them. To lift one, set it to 1 under the name that it was set with.`,
 			Example: "Surrender --persons 2 --cosign plant-2.key",
 			By:      "plant",
 		},
 		Source:  "design: maker and checker (Settlement Rules: separate posts, two-level review)",
-		Promise: "Asks for so many persons of the party on an operation. As many sign as its strictest operation asks for.",
+		Promise: "Asks for so many persons of the party on an operation, and from version 3 on, on all with the same effect. As many sign as its strictest operation asks for.",
 		Reasons: []tx.Reason{
 			tx.BadPolicy, tx.TooFewPersons,
 		},
@@ -54,7 +59,13 @@ func setPolicy(x *rule.Tx, o *tx.SetPolicy) *tx.Rejection {
 	if n := checkPersons(x, &after, p.Keys); n != nil {
 		return n
 	}
+	if x.Version >= effect.Since { // also on an operation that the party only cosigns
+		if n := x.CheckPersonsFor(&after, p.Keys, int(o.Persons)); n != nil {
+			return n
+		}
+	}
 	// Past this point the policy stands.
+	x.ApplyChange(change.Event{Kind: change.PolicyChanged, Party: p.Id})
 	p.Policies = policies
 	x.PutParty(&p)
 	return nil

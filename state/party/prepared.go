@@ -166,16 +166,18 @@ func approve(x *rule.Tx, o *tx.Approve) *tx.Rejection {
 			p.Signers = append(p.Signers, k)
 		}
 	}
-	if !fresh {
+	approving := x.Own
+	defer func() { x.Own = approving }()
+	x.Own = acting(x, p.Signers)
+	needed := neededByAll(x, p.Operations)
+	// If fewer persons are needed than at the last signature, there may be nobody left who has not signed.
+	relaxed := x.Version >= effect.Since && needed < p.Persons
+	if !fresh && !relaxed {
 		return rule.About(tx.SamePerson, person)
 	}
 	// Past this point the approval counts, unless an operation refuses.
-	p.Persons = neededByAll(x, p.Operations)
-	approving := x.Own
-	x.Own = acting(x, p.Signers)
-	n = carryOut(x, o.Prepared, &p)
-	x.Own = approving
-	if n != nil {
+	p.Persons = needed
+	if n := carryOut(x, o.Prepared, &p); n != nil {
 		return n
 	}
 	x.SetMessage(c, &p)
@@ -186,7 +188,10 @@ func approve(x *rule.Tx, o *tx.Approve) *tx.Rejection {
 func neededByAll(x *rule.Tx, operations []tx.Operation) uint32 {
 	most := 1
 	for i := range operations {
-		most = max(most, x.Needed(rule.For(&operations[i]), &x.Asker))
+		r := rule.For(&operations[i])
+		if most = max(most, x.Needed(r, &x.Asker)); most == 1 && x.Limited(r) {
+			most = 2
+		}
 	}
 	return uint32(most)
 }

@@ -10,7 +10,8 @@ import (
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules:      slices.Concat(openAccountRules, restrictRules, partyKeyRules, policyRules, preparedRules, recoveryRules, groupRules),
+	Rules:      slices.Concat(openAccountRules, restrictRules, partyKeyRules, policyRules, preparedRules, recoveryRules, groupRules, limitRules),
 	Parameters: slices.Concat(openAccountParameters, preparedParameters),
 	Records:    slices.Concat(openAccountRecords, preparedRecords, groupRecords),
+	Business:   []rule.Business{preparedBusiness},
 }

@@ -34,6 +34,8 @@ type Account struct {
 	Restriction tx.Restriction
 	Closed      bool
 	Policies    []tx.Policy
+	// limits are by person; nil if nobody has any.
+	limits map[string]tx.KeyLimit
 }
 
 // KeyFacts say whose a key is, what it may do, and since and until when.
@@ -125,7 +127,7 @@ func (x *Tx) account(id string) cachedAccount {
 }
 
 func accountOf(p *tx.Party) Account {
-	return Account{p.Id, p.Role, p.Region, append([]tx.Sector{p.Sector}, p.MoreSectors...), p.Restriction, p.ClosedHeight != 0, p.Policies}
+	return Account{p.Id, p.Role, p.Region, append([]tx.Sector{p.Sector}, p.MoreSectors...), p.Restriction, p.ClosedHeight != 0, p.Policies, limitsOf(p)}
 }
 
 // KeyOwner reads whose a key is.

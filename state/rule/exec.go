@@ -36,6 +36,8 @@ type Tx struct {
 	// ReceiptAt is the receipt in an entry of the log.
 	ReceiptAt func(index uint64) tx.Receipt
 	Op        int
+	// running is the operation that began last: one of the transaction, or one that it approves.
+	running *tx.Operation
 	// CarriedOut is what its approvals carried out, with CarriedBytes in its record.
 	CarriedOut   []tx.CarriedOut
 	CarriedBytes int

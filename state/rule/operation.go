@@ -18,6 +18,10 @@ func (x *Tx) Operation(o *tx.Operation) *tx.Rejection {
 	if n := x.SignedBy(r); n != nil {
 		return n
 	}
+	x.running = o
+	if n := x.useLimit(&x.Asker, r, x.Own, r.Right); n != nil {
+		return n
+	}
 	return r.Run(x, o)
 }
 

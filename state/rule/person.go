@@ -1,8 +1,10 @@
 package rule
 
 import (
+	"cmp"
 	"slices"
 
+	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/tx"
 )
@@ -20,7 +22,7 @@ var personParameters = []*Parameter{
 // MaxPersons bounds what a policy or parameter may ask for.
 const MaxPersons = 16
 
-// persons is how many persons of a party must sign an operation: what the
+// persons is how many persons of a party must sign an operation by its name: what the
 // ledger asks for, or the party's own policy where that asks for more.
 func (x *Tx) persons(r *Rule, a *Account) int {
 	n := r.Persons
@@ -30,18 +32,25 @@ func (x *Tx) persons(r *Rule, a *Account) int {
 	if n > 1 && x.onePerson() {
 		n = 1
 	}
-	if s := x.Parameter(r.personsParameter, x.Today()); s != "" {
-		set, ok := ParsePersons(s)
-		if !ok {
-			panic("state: the parameter of persons for " + r.Operation + " holds no number")
-		}
-		n = max(n, set)
-	}
+	n = max(n, x.personsByParameter(r))
 	x.Meter.Add(meter.Comparison * meter.Work(len(a.Policies)))
 	for i := range a.Policies {
 		if a.Policies[i].Operation == r.Operation {
 			n = max(n, int(a.Policies[i].Persons))
 		}
+	}
+	return n
+}
+
+// personsByParameter is today's value of an operation's persons.* parameter, or 0.
+func (x *Tx) personsByParameter(r *Rule) int {
+	s := x.Parameter(r.personsParameter, x.Today())
+	if s == "" {
+		return 0
+	}
+	n, ok := ParsePersons(s)
+	if !ok {
+		panic("state: the parameter of persons for " + r.Operation + " holds no number")
 	}
 	return n
 }
@@ -59,12 +68,13 @@ func (x *Tx) Strictest(a *Account) int {
 	if a.Role.Institution() && !x.onePerson() {
 		n = 2
 	}
+	var effects effect.Set
 	for _, r := range tableOfRules {
 		if max(r.Since, r.RolesSince[a.Role]) <= x.Version && MayEverAsk(r, a.Role) {
-			n = max(n, x.persons(r, a))
+			n, effects = max(n, x.persons(r, a)), effects|r.Effects
 		}
 	}
-	return n
+	return x.guarded(n, effects, a)
 }
 
 // MayEverAsk: a role asks for the operations that the table gives it or everybody.
@@ -74,15 +84,15 @@ func MayEverAsk(r *Rule, role tx.Role) bool {
 }
 
 // keyOperations need as many persons as the party's strictest operation.
-var keyOperations = []string{"AddKey", "RevokeKey", "SetPolicy", "RecoverKeys"}
+var keyOperations = []string{"AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit", "RecoverKeys"}
 
 // Needed is how many persons of a party sign an operation, whether it asks or agrees.
 func (x *Tx) Needed(r *Rule, a *Account) int {
 	n := x.persons(r, a)
 	if slices.Contains(keyOperations, r.Operation) {
-		n = max(n, x.Strictest(a))
+		return max(n, x.Strictest(a))
 	}
-	return n
+	return max(n, x.personsByEffect(r.Effects, a))
 }
 
 // SignedBy checks that persons of the asker with the rights for it signed: one
@@ -151,22 +161,35 @@ func addOnce(all []string, s string) []string {
 // Agrees checks that another party signed an operation beside the one who asks, by as many
 // of its persons as if it asked itself.
 func (x *Tx) Agrees(party, operation string, right tx.Right) *tx.Rejection {
-	x.Meter.Add(meter.Comparison * meter.Work(len(x.Others)))
-	var keys []KeyFacts
-	for _, k := range x.Others {
-		if k.Party == party && k.Rights&right != 0 {
-			keys = append(keys, k)
-		}
-	}
+	keys := x.cosigners(party, right)
 	if keys == nil {
 		return About(tx.MissingCosignature, party)
 	}
-	a, _ := x.Account(party)
-	n := x.enoughPersons(keys, right, x.Needed(Named[operation], &a))
-	if n != nil && n.Subject == "" {
-		n.Subject = party
+	if x.Version >= effect.Since && right&tx.RightApprove == 0 { // a second person needs only the right to approve
+		keys = x.cosigners(party, right|tx.RightApprove)
 	}
-	return n
+	a, _ := x.Account(party)
+	return x.agreesWith(&a, Named[operation], keys, right)
+}
+
+// cosigners are the signing keys of a party other than the sender that have one of the rights.
+func (x *Tx) cosigners(party string, rights tx.Right) (keys []KeyFacts) {
+	x.Meter.Add(meter.Comparison * meter.Work(len(x.Others)))
+	for _, k := range x.Others {
+		if k.Party == party && k.Rights&rights != 0 {
+			keys = append(keys, k)
+		}
+	}
+	return keys
+}
+
+// agreesWith checks the keys of a party other than the sender against its policies and limits.
+func (x *Tx) agreesWith(a *Account, r *Rule, keys []KeyFacts, right tx.Right) *tx.Rejection {
+	if n := x.enoughPersons(keys, right, x.Needed(r, a)); n != nil {
+		n.Subject = cmp.Or(n.Subject, a.Id)
+		return n
+	}
+	return x.useLimit(a, r, keys, right)
 }
 
 // AgreesByRole is Agrees for any party of a role.
@@ -194,18 +217,27 @@ const Consenting = tx.RightPrepare | tx.RightApprove
 
 // CheckPersonsFor checks that a party has the keys of enough persons for an operation that needs so many.
 func (x *Tx) CheckPersonsFor(a *Account, keys []tx.KeyRecord, need int) *tx.Rejection {
-	var able []KeyFacts
+	if have := x.countPersons(keys, need); have < need {
+		return Counted(tx.TooFewPersons, a.Id, have, need)
+	}
+	return nil
+}
+
+// usableKeys are the keys that can sign now or later.
+func (x *Tx) usableKeys(keys []tx.KeyRecord) (able []KeyFacts) {
 	for i := range keys {
 		if keys[i].RevokedHeight == 0 && (keys[i].ValidUntil == 0 || keys[i].ValidUntil >= x.Facts.Time) {
 			able = append(able, KeyFacts{Person: keys[i].Person, Rights: tx.Right(keys[i].Rights)})
 		}
 	}
-	have := need
-	for have > 0 && x.enoughPersons(able, tx.RightPrepare, have) != nil {
-		have--
+	return able
+}
+
+// countPersons is how many persons can sign together with these keys, up to most.
+func (x *Tx) countPersons(keys []tx.KeyRecord, most int) int {
+	able := x.usableKeys(keys)
+	for most > 0 && x.enoughPersons(able, tx.RightPrepare, most) != nil {
+		most--
 	}
-	if have < need {
-		return Counted(tx.TooFewPersons, a.Id, have, need)
-	}
-	return nil
+	return most
 }

@@ -124,7 +124,7 @@ var (
 
 // Declare makes the tables, once and before any rule runs: rules look into them.
 func Declare(subjects ...Subject) {
-	for _, s := range append([]Subject{{Parameters: personParameters, Records: slices.Concat(factsRecords, chainRecords, accountRecords, parameterRecords)}}, subjects...) {
+	for _, s := range append([]Subject{{Parameters: personParameters, Records: slices.Concat(factsRecords, chainRecords, accountRecords, parameterRecords, limitRecords)}}, subjects...) {
 		for _, r := range s.Rules {
 			r.personsParameter = ParameterPersons + r.Operation
 			Named[r.Operation] = r

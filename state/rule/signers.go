@@ -1,6 +1,11 @@
 package rule
 
-import "carbonledger/tx"
+import (
+	"slices"
+
+	"carbonledger/state/internal/effect"
+	"carbonledger/tx"
+)
 
 // SigningPersons returns the distinct persons of the sender who signed with the right to prepare or to approve.
 func (x *Tx) SigningPersons() (persons []string) {
@@ -11,6 +16,18 @@ func (x *Tx) SigningPersons() (persons []string) {
 		}
 	}
 	return persons
+}
+
+// SignedByOtherThan reports whether a person signed who took no part in an earlier decision. From protocol version 3 on
+// that decision can have needed all of the sender's persons, who may then review it themselves.
+func (x *Tx) SignedByOtherThan(earlier []string) bool {
+	other := func(person string) bool { return !slices.Contains(earlier, person) }
+	if x.onePerson() || slices.ContainsFunc(x.SigningPersons(), other) {
+		return true
+	}
+	return x.Version >= effect.Since && !slices.ContainsFunc(x.usableKeys(x.Party(x.Asker.Id).Keys), func(k KeyFacts) bool {
+		return k.Rights&Consenting != 0 && other(k.Person)
+	})
 }
 
 // OnePerson reports whether this is a practice network that does without second persons.

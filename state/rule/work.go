@@ -7,6 +7,9 @@ const (
 	priceOperation meter.Work = 1_000
 	// priceAccount is the look-up of an account or key, which is usually cached.
 	priceAccount meter.Work = 1_000
+	// priceLookUp finds a rule by its name, and priceCommitment measures an operation for a key limit.
+	priceLookUp     meter.Work = 20
+	priceCommitment meter.Work = 500
 
 	priceAccess meter.Work = 150
 	priceRead   meter.Work = 4_000

@@ -106,7 +106,11 @@ func emissionYear(n *network) {
 	progress, err := emissions.NewEmissionsClient(n.client.Conn()).ListEmissionProgress(n.t.Context(),
 		&emissions.ListEmissionProgressRequest{Year: dataYear, Party: canary})
 	must(n.t, err)
-	n.commit(region, n.parties[region].Keys[:1],
+	confirmers := n.parties[region].Keys
+	if n.version < 3 { // another person must decide the objection
+		confirmers = confirmers[:1]
+	}
+	n.commit(region, confirmers,
 		&tx.ConfirmVerification{Entity: canary, Year: dataYear, Tonnes: progress.Firms[0].Verified, Document: "V-1"})
 	n.send(canary, &tx.FileObjection{Year: dataYear, Text: secret("objection")})
 	n.send(region, &tx.DecideObjection{Entity: canary, Year: dataYear, Text: secret("decision on the objection"), Document: "O-1"})

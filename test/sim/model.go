@@ -92,6 +92,7 @@ type model struct {
 	rows     map[string]*state.Rule
 	verifier *tx.Verifier
 	undo     []func()
+	running  *tx.Operation
 
 	used  map[of]tx.ID // references
 	first map[tx.ID]place

@@ -70,6 +70,10 @@ func (m *model) rule(o *tx.Operation) verdict {
 	if !known {
 		panic("the model does not know " + nameOf(o))
 	}
+	m.running = o
+	if v := m.spend(m.own, m.rows[nameOf(o)].Right); v != fine {
+		return v
+	}
 	if v := a.give(m, message.Interface()); v != fine {
 		return v
 	}
@@ -104,7 +108,7 @@ func (m *model) prepare(o *tx.Prepare) verdict {
 	}
 	// Who may only read signs for nothing.
 	signers := slices.DeleteFunc(slices.Clone(m.own), func(k key) bool { return k.rights&^tx.RightView == 0 })
-	set(m, m.prepared, m.id, prepared{m.body.Party, o.Operations, signers, lapses, false})
+	set(m, m.prepared, m.id, prepared{m.body.Party, o.Operations, signers, lapses, false, m.neededByAll(o.Operations, m.own)})
 	return fine
 }
 
@@ -150,10 +154,11 @@ func (m *model) approve(o *tx.Approve) verdict {
 		fresh = fresh || !slices.ContainsFunc(signers, func(s key) bool { return s.person == k.person })
 		p.signers = append(p.signers, k)
 	}
-	if !fresh {
+	signers = m.acting(p.signers)
+	before := p.persons
+	if p.persons = m.neededByAll(p.operations, signers); !fresh && (m.founding.ProtocolVersion < 3 || p.persons >= before) {
 		return refuse(tx.SamePerson)
 	}
-	signers = m.acting(p.signers)
 	for i := range p.operations {
 		if m.signed(m.rows[nameOf(&p.operations[i])], signers) != fine {
 			set(m, m.prepared, id, p)

@@ -367,10 +367,13 @@ func (m *model) tradeCCER(o *tx.TradeCCER) verdict {
 		return refuse(tx.SameParty)
 	case !m.trader(o.Seller) || !m.trader(o.Buyer):
 		return refuse(tx.NotTrader)
-	case m.agrees(o.Seller, "TradeCCER", tx.RightTrade) != fine:
-		return m.agrees(o.Seller, "TradeCCER", tx.RightTrade)
-	case m.agrees(o.Buyer, "TradeCCER", tx.RightTrade) != fine:
-		return m.agrees(o.Buyer, "TradeCCER", tx.RightTrade)
+	}
+	for _, party := range []string{o.Seller, o.Buyer} {
+		if v := m.traderSigns(party); v != fine {
+			return v
+		}
+	}
+	switch {
 	case m.parties[o.Seller].restriction >= tx.NoTrading || m.parties[o.Buyer].restriction >= tx.NoTrading:
 		return refuse(tx.AccountRestricted)
 	case have < int64(o.Tonnes):

@@ -296,6 +296,10 @@ func (m *model) registerOrder(o tx.Order) verdict {
 		return refuse(tx.OrderKeyRevoked)
 	case k.rights&tx.RightTrade == 0 || !k.valid(m.now):
 		return refuse(tx.OrderKeyRight)
+	}
+	switch v := m.traderSigns(o.Party, k); {
+	case v != fine:
+		return v
 	case p.restriction >= tx.NoTrading:
 		return refuse(tx.AccountRestricted)
 	case o.Side == tx.Sell && m.owes(o.Party):

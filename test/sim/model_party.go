@@ -15,7 +15,7 @@ var partyAnswers = []answer{
 	to(func(_ *model, _ *tx.BringForwardPage) verdict { return refuse(tx.PageNotExpected) }),
 	to(func(_ *model, _ *tx.AbandonOpening) verdict { return refuse(tx.MissingCosignature) }),
 	to((*model).openAccount), to((*model).addKey), to((*model).revokeKey), to((*model).setParameter), to((*model).setPolicy), to((*model).recoverKeys),
-	to((*model).changeAccount), to((*model).restrict), to((*model).setGroup),
+	to((*model).changeAccount), to((*model).restrict), to((*model).setGroup), to((*model).setKeyLimit),
 	to(func(_ *model, _ *tx.Refound) verdict { return refuse(tx.NotARefounding) }),
 	to(func(m *model, o *tx.SetProtocolVersion) verdict {
 		if o.Version != m.founding.ProtocolVersion+1 {
@@ -29,7 +29,7 @@ var partyKinds = []kind{
 	{4, (*workload).openAccount, false}, {6, (*workload).addKey, false}, {3, (*workload).revokeKey, false}, {2, (*workload).setPolicy, false}, {3, (*workload).recoverKeys, false},
 	{7, (*workload).changeAccount, false}, {5, (*workload).restrict, false}, {2, (*workload).merge, false}, {2, (*workload).closeAccount, false},
 	{5, (*workload).prepare, false}, {7, (*workload).approve, false}, {2, (*workload).withdrawPrepared, false}, {4, (*workload).setParameter, false}, {2, (*workload).clock, false},
-	{2, (*workload).governance, false}, {2, (*workload).setGroup, false},
+	{2, (*workload).governance, false}, {2, (*workload).setGroup, false}, {3, (*workload).setKeyLimit, false},
 }
 
 // party is an account.
@@ -43,6 +43,8 @@ type party struct {
 	closed                                     bool
 	keys                                       []string // public keys, revoked ones too
 	policies                                   map[string]int
+	limits                                     map[string]tx.KeyLimit // by person
+	spent                                      []spending
 	recovery                                   *recovery
 }
 
@@ -69,6 +71,7 @@ type prepared struct {
 	signers    []key
 	lapses     tx.Instant
 	done       bool
+	persons    int // needed at the last signature
 }
 
 const day = tx.Instant(24 * 60 * 60 * 1000)
@@ -175,7 +178,7 @@ func (m *model) date(name string, on tx.Day) tx.Day {
 // need is how many persons of a party sign an operation.
 func (m *model) need(p party, r *state.Rule) int {
 	n := r.Persons
-	if r.Operation == "ChangeAccount" && p.role.Institution() {
+	if r.InstitutionPairSince != 0 && r.InstitutionPairSince <= m.founding.ProtocolVersion && p.role.Institution() {
 		n = 2
 	}
 	if s := m.parameter("persons."+r.Operation, m.today()); s != "" {
@@ -196,7 +199,7 @@ func (m *model) strictest(p party) int {
 			n = max(n, m.need(p, r))
 		}
 	}
-	return n
+	return max(n, m.guarding(p))
 }
 
 // signed says whether enough persons with the rights for an operation signed.
@@ -207,10 +210,10 @@ func (m *model) signed(r *state.Rule, keys []key) verdict {
 // needed is need, and for keys and policies the strictest.
 func (m *model) needed(p party, r *state.Rule) int {
 	switch r.Operation {
-	case "AddKey", "RevokeKey", "SetPolicy", "RecoverKeys":
+	case "AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit", "RecoverKeys":
 		return max(m.need(p, r), m.strictest(p))
 	}
-	return m.need(p, r)
+	return max(m.need(p, r), m.inherited(p, r.Operation))
 }
 
 // enough: one with the right, and others who approve.
@@ -371,6 +374,8 @@ func (m *model) addKey(o *tx.AddKey) verdict {
 		return refuse(tx.BadRights)
 	case !m.mayGive(k.rights):
 		return refuse(tx.MissingRight)
+	case m.thirdPerson(p, k) != fine:
+		return m.thirdPerson(p, k)
 	case len(p.keys) >= 64:
 		return refuse(tx.TooManyKeys, 64, int64(len(p.keys)+1))
 	}
@@ -395,6 +400,9 @@ func (m *model) revokeKey(o *tx.RevokeKey) verdict {
 	if n, need := m.persons(left), m.strictest(p); n < need {
 		return refuse(tx.TooFewPersons, int64(n), int64(need))
 	}
+	if m.persons(left) < 2 && m.persons(slices.DeleteFunc(left, m.hasLimit)) == 0 {
+		return refuse(tx.TooFewPersons, 1, 2)
+	}
 	k.revoked = true
 	set(m, m.owners, k.text, k)
 	return fine
@@ -413,6 +421,9 @@ func (m *model) setPolicy(o *tx.SetPolicy) verdict {
 	p.policies = policies
 	if n, need := m.persons(m.keysOf(p)), m.strictest(p); n < need {
 		return refuse(tx.TooFewPersons, int64(n), int64(need))
+	}
+	if n := m.persons(m.keysOf(p)); m.founding.ProtocolVersion >= 3 && n < int(o.Persons) {
+		return refuse(tx.TooFewPersons, int64(n), int64(o.Persons))
 	}
 	set(m, m.parties, p.id, p)
 	return fine

@@ -91,6 +91,9 @@ func (w *workload) keeper() string {
 func (w *workload) addKey() request {
 	p := w.keeper()
 	k := w.newKey(p)
+	if p == "verifier" && w.some(50) {
+		return ask(p, &tx.AddKey{Key: k}).and("ministry")
+	}
 	return ask(p, &tx.AddKey{Key: k})
 }
 
@@ -110,7 +113,7 @@ func (w *workload) revokeKey() request {
 func (w *workload) setPolicy() request {
 	p := w.entity()
 	return ask(p, &tx.SetPolicy{
-		Operation: pick(w, "Surrender", "Pledge", "MoveHolding", "CancelCCER", "NoSuchThing"), Persons: uint32(pick(w, 1, 1, 1, 2, 3, 0, 17)),
+		Operation: pick(w, "Surrender", "Pledge", "MoveHolding", "CancelCCER", "RegisterOrder", "NoSuchThing"), Persons: uint32(pick(w, 1, 1, 1, 2, 3, 0, 17)),
 	})
 }
 

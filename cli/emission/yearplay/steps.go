@@ -279,7 +279,7 @@ func (p *player) verify() {
 		return &tx.ConfirmVerification{Entity: f.id, Year: dataYear, Tonnes: tonnes, Document: "result-2025"}
 	}
 	p.eachProvince(func(province string, firms []*firm) {
-		p.sign(province, p.keys[province][:1], each(firms, func(f *firm) any {
+		p.send(province, each(firms, func(f *firm) any {
 			if f == first {
 				return confirm(f, f.emitted+raised.emitted-filed.emitted)
 			}
@@ -288,7 +288,7 @@ func (p *player) verify() {
 	})
 	p.begin(2026_06_25, "an objection")
 	p.send(first.id, &tx.FileObjection{Year: dataYear, Text: "The scale was calibrated.", Files: []tx.FileDigest{emissionsample.File("calibration.txt")}})
-	p.sign(first.province, p.keys[first.province][1:],
+	p.send(first.province,
 		&tx.DecideObjection{Entity: first.id, Year: dataYear, Upheld: true, Text: "The certificate is valid.", Document: "objection-1"})
 	p.send(p.bodyOf(first.province), verification(first))
 	p.send(first.province, confirm(first, first.emitted))

@@ -40,6 +40,7 @@ func showAccount(v *visit) *page.Page {
 			}, v.ownApplicationsTable())
 	}
 	p.Add(v.creditsTable())
+	v.addAuthority(p)
 	return p
 }
 

@@ -92,6 +92,10 @@ func Start(c Config) (*Desk, error) {
 	}
 	d.drafts, err = draft.Open(draft.Config{
 		Ledger: client, Domain: c.Founding.Hash, ChainID: c.Founding.ChainID, Party: c.Client.Party, Key: *c.Client.Key,
+		Role: func(ctx context.Context) (tx.Role, error) {
+			out, err := client.GetParty(ctx, &api.GetPartyRequest{Id: c.Client.Party})
+			return out.GetParty().Role, err
+		},
 		Dir: c.PendingDir, Timeout: c.Timeout,
 		Version: func(ctx context.Context) (uint32, error) {
 			status, err := client.Status(ctx, &api.StatusRequest{})

@@ -99,7 +99,8 @@ func (n *network) addKey(party, name, rights string) {
 	must(n.T, keyfile.Write(n.keyPath(name), key, "", keyfile.Options{Unprotected: true}))
 	proven, err := tx.ProveKey(n.Domain, party, key)
 	must(n.T, err)
-	n.Does(party, "key", "add", clitest.ProvenWord(&proven), "--rights", rights, "--person", name)
+	args := []string{"key", "add", clitest.ProvenWord(&proven), "--rights", rights, "--person", name}
+	n.Does(party, append(args, strings.Fields(n.cosign("ministry"))...)...) // it agrees to a body's third person
 }
 
 // submit books messages directly, with the keys of these names.

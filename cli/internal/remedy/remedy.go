@@ -1,7 +1,11 @@
 // Package remedy tells users of the commands and the desk what to do about a rejection.
 package remedy
 
-import "carbonledger/tx"
+import (
+	"strings"
+
+	"carbonledger/tx"
+)
 
 // openLimits says, for each limit of open things, how a party gets below it.
 var openLimits = map[string]struct{ chinese, english string }{
@@ -24,6 +28,12 @@ var openLimits = map[string]struct{ chinese, english string }{
 
 // For returns the remedy for a rejection as a clause in both languages, or empty strings if it knows none.
 func For(no *tx.Rejection) (chinese, english string) {
+	if no.Reason == tx.MissingSecondPerson && strings.Contains(no.Subject, "key limit: a signer of ") {
+		return "须由该交易方另一名有复核权限的人员会签", `a second person of that trader must sign, with "order cosign" for an order file`
+	}
+	if no.Reason == tx.MissingSecondPerson && strings.Contains(no.Subject, "key limit: ") {
+		return "已超出您的限额，须由另一名有复核权限的同事签署", "this is beyond your limits, so a colleague with the right to approve must sign too"
+	}
 	text, ok := openLimits[no.Subject]
 	if !ok || no.Reason != tx.TooMany {
 		return "", ""

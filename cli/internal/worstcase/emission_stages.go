@@ -28,7 +28,7 @@ var emissionEnrolled = &Stage{Build: func(w *World) {
 	w.At(tx.Day(2026_01_05).Start())
 	w.Do("ministry", w.announceEdition(bundledEdition()))
 	third := Key("verifier", persons)
-	w.Do("verifier", &tx.AddKey{Key: w.proven("verifier", third)})
+	w.Do("verifier+ministry", &tx.AddKey{Key: w.proven("verifier", third)})
 	w.signers["verifier"] = append(w.keys("verifier"), third)
 	w.enrolFirms(tx.Steel, "mill")
 	w.enrolFirms(tx.Power, "station")
@@ -45,10 +45,7 @@ var (
 	millVerified = &Stage{On: millComputed, Build: func(w *World) { w.Do("verifier", millVerification()) }}
 
 	millConfirmed = &Stage{On: millVerified, Build: func(w *World) {
-		all := w.keys("hubei")
-		w.signers["hubei"] = all[:1] // the other person decides the objection
 		w.Do("hubei", w.emissionConfirmation("mill"))
-		w.signers["hubei"] = all
 	}}
 )
 

@@ -30,7 +30,11 @@ func (w *World) namedKeys(scheme tx.KeyScheme, id string, first, count int) (all
 // growParty adds persons to a party's first two until it has so many, and returns the keys of all.
 func (w *World) growParty(scheme tx.KeyScheme, id string, total int) []tx.PrivateKey {
 	all, added := w.keys(id), w.namedKeys(scheme, id, persons, total-persons)
-	w.Each(id, len(added), func(i int) any { return &tx.AddKey{Key: added[i]} })
+	by := id
+	if id != "ministry" { // it agrees to the third person of a body
+		by += "+ministry"
+	}
+	w.Each(by, len(added), func(i int) any { return &tx.AddKey{Key: added[i]} })
 	for i := range added {
 		all = append(all, keyIn(scheme, id, persons+i))
 	}
@@ -94,6 +98,11 @@ func init() {
 	})
 	add("SetPolicy", largeParties, func(*World) Input {
 		return repeated("e0", 200, &tx.SetPolicy{Operation: "Transfer", Persons: rule.MaxPersons})
+	})
+	add("SetKeyLimit", largeParties, func(*World) Input {
+		return many("e0", 200, func(i int) any {
+			return &tx.SetKeyLimit{Key: Key("e0", i%party.MaxKeys).Public(), Tonnes: tx.Tonnes(1e11 + i), Amount: 1e12, DayTonnes: 1e12, DayAmount: 1e12}
+		})
 	})
 	add("RecoverKeys/firm", largeParties, func(w *World) Input {
 		return many("registry+ministry", largePartyCount, func(i int) any {

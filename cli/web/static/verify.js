@@ -149,7 +149,8 @@ async function operation(tag, party, o, prepared = false) {
     const who = name === 'open_account' ? one.id : name === 'recover_keys' ? one.party : party;
     for (const k of name === 'add_key' ? [one.key] : one.keys) await holds(k.key, bytes(tag('key'), who), k.proof);
   } else if (name === 'register_order') {
-    await holds(one.order.signature.key, bytes(tag('order'), one.order.body), one.order.signature.signature);
+    form(one.order.cosignatures.length <= 15, 'an order with too many signatures');
+    for (const s of [one.order.signature, ...one.order.cosignatures]) await holds(s.key, bytes(tag('order'), one.order.body), s.signature);
     const body = decode('OrderBody', one.order.body, true);
     form([1, 2].includes(body.side) && [10, 20, 21].includes(body.kind) && visible(body.reference), 'an order without form');
   } else if (['place_order', 'take_orders', 'offer_block', 'accept_block', 'bid'].includes(name)) {

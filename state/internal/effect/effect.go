@@ -25,6 +25,7 @@ const (
 	GiveUnits
 	Surrender
 	CancelUnits
+	PledgeUnits
 
 	IssueUnits
 	SeizeUnits
@@ -43,10 +44,10 @@ const (
 )
 
 // ofHolders are the effects on a holder's own units and money. Those after them are official acts.
-const ofHolders = Trade | GiveUnits | Surrender | CancelUnits
+const ofHolders = Trade | GiveUnits | Surrender | CancelUnits | PledgeUnits
 
 var names = []string{
-	"unique", "withdraw a request", "change signers", "trade", "give units away", "surrender", "cancel units",
+	"unique", "withdraw a request", "change signers", "trade", "give units away", "surrender", "cancel units", "pledge units",
 	"issue units", "seize units", "set an obligation", "attest", "record a trade", "schedule a sale", "stop trading",
 	"change an account", "close an account", "end a project", "ban a body", "set the opening position", "set rules",
 	"set validators",
@@ -60,15 +61,10 @@ func All() (all []Set) {
 	return all
 }
 
-// Holder reports whether a role holds units on its own account.
-func Holder(role tx.Role) bool {
-	return role == tx.KeyEmittingEntity || role == tx.OtherInstitution || role == tx.CCERParticipant
-}
-
 // Binding returns the effects through which a requirement reaches a party of a role. When an exchange records a trade,
 // for example, the seller trades and the exchange does not.
 func (s Set) Binding(role tx.Role) Set {
-	if Holder(role) {
+	if role.HoldsCCER() {
 		return s & (ofHolders | ChangeSigners)
 	}
 	return s &^ (ofHolders | Unique | Withdraw)

@@ -33,7 +33,9 @@ def operation(tag, party, o, prepared=False):  # the table of (2)
             holds(k["key"], tag(b"key") + who, k["proof"])
     elif name == "register_order":
         signed = o["order"]
-        holds(signed["signature"]["key"], tag(b"order") + signed["body"], signed["signature"]["signature"])
+        need(len(signed["cosignatures"]) <= 15, "an order with too many signatures")
+        for s in [signed["signature"], *signed["cosignatures"]]:
+            holds(s["key"], tag(b"order") + signed["body"], s["signature"])
         body = decode("OrderBody", signed["body"], texts=True)
         need(body["side"] in (1, 2) and body["kind"] in (10, 20, 21) and visible(body["reference"]), "an order without form")
     elif name in ("place_order", "take_orders", "offer_block", "accept_block", "bid"):

@@ -97,9 +97,24 @@ func lacksSigners(no *tx.Rejection) bool {
 
 // preparable reports whether colleagues can complete the operations by approving them on the ledger. They cannot if a
 // rule may ask for another party's signature, or counts the signers of one transaction itself.
-func preparable(operations []tx.Operation) bool {
+func (s *Store) preparable(ctx context.Context, operations []tx.Operation) bool {
 	return !slices.ContainsFunc(operations, func(op tx.Operation) bool {
+		switch {
+		case op.GetDecideObjection() != nil: // one colleague who did not confirm completes it
+			return false
+		case op.GetAddKey() != nil:
+			return s.ministryAgreesToKeys(ctx)
+		}
 		r := rule.For(&op)
 		return !r.Preparable || slices.Contains(r.Reasons, tx.MissingCosignature) || slices.Contains(r.Reasons, tx.SamePerson)
 	})
+}
+
+// ministryAgreesToKeys reports whether a new key of the desk's party may need the ministry. In doubt it does, because
+// a file can collect any signatures.
+func (s *Store) ministryAgreesToKeys(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+	role, err := s.Role(ctx)
+	return err != nil || role == tx.CCERRegistry || role == tx.VerificationBody
 }

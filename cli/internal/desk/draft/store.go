@@ -27,6 +27,8 @@ type Config struct {
 	Key     tx.PrivateKey
 	// Version returns the ledger's protocol version.
 	Version func(context.Context) (uint32, error)
+	// Role returns the role of Party.
+	Role func(context.Context) (tx.Role, error)
 	// Dir keeps signed transactions until their receipts arrive. Without it, nothing can be sent.
 	Dir string
 	// Timeout bounds each request to the ledger.
@@ -81,7 +83,7 @@ func (s *Store) New(ctx context.Context, party string, operations []tx.Operation
 	if err := s.try(ctx, &d, party, lists); err != nil {
 		return d, err
 	}
-	if d.Route == Circulate && party == s.Party && len(before) == 0 && preparable(operations) {
+	if d.Route == Circulate && party == s.Party && len(before) == 0 && s.preparable(ctx, operations) {
 		prepared := d
 		for i := range lists {
 			lists[i] = []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: lists[i]}}}}
