@@ -28,7 +28,8 @@ const firstDay tx.Day = 2027_01_04
 
 const commonSteps = `
 	ministry: parameter name=obligation.vintages from=20270104 value=2019-9999:2019-own
-	ministry: parameter name=allocation.verified.2025 from=20270104 value=steel
+	ministry: parameter name=allocation.province.since from=20270104 value=2026
+	ministry: parameter name=obligation.deadline.2025 from=20270104 value=2027-01-04
 	e0: add-key key=e0/2 ; add-key key=e0/3
 	verifier with=ministry: add-key key=verifier/3`
 

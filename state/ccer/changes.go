@@ -60,11 +60,11 @@ var business = []rule.Business{
 	},
 	{
 		Name: "ban of a CCER owner", Chinese: "CCER项目业主禁入",
-		Unaffected: unrelated | change.BodyBanned | change.NewParameter | change.Closing,
+		Unaffected: unrelated | change.BodyBanned | change.NewParameter,
 		Reactions: []rule.Reaction{{
 			To: change.Merger, Outcome: change.Moves, Apply: inheritBan,
 			Text: "The successor is banned for as long, as it is when a project is revoked after the merger.",
-		}},
+		}, {To: change.Closing, Outcome: change.Ends, Text: "The account can publish nothing any more."}},
 	},
 }
 

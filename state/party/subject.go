@@ -13,5 +13,5 @@ var Subject = rule.Subject{
 	Rules:      slices.Concat(openAccountRules, restrictRules, partyKeyRules, policyRules, preparedRules, recoveryRules, groupRules, limitRules),
 	Parameters: slices.Concat(openAccountParameters, preparedParameters),
 	Records:    slices.Concat(openAccountRecords, preparedRecords, groupRecords),
-	Business:   []rule.Business{preparedBusiness},
+	Business:   []rule.Business{preparedBusiness, restrictionBusiness},
 }

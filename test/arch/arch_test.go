@@ -38,29 +38,30 @@ var mayImport = map[string][]string{
 	"tx/quorum":                    {},
 	"state/disk":                   {},
 	"state":                        {"tx", "tx/proof", "state/...", "internal/readwork", "internal/protection"},
-	"state/rule":                   {"tx", "tx/proof", "state/internal/meter", "state/internal/change"},
+	"state/rule":                   {"tx", "tx/proof", "state/internal/meter", "state/internal/change", "state/internal/effect"},
 	"state/internal/meter":         {},
+	"state/internal/effect":        {},
 	"state/internal/change":        {"tx"},
-	"state/book":                   {"tx", "state/rule", "state/internal/change"},
-	"state/party":                  {"tx", "state/rule", "state/internal/places", "state/internal/meter", "state/internal/change"},
-	"state/governance":             {"tx", "state/rule", "state/internal/meter"},
-	"state/notice":                 {"tx", "state/rule"},
+	"state/book":                   {"tx", "state/rule"},
+	"state/party":                  {"tx", "state/rule", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect"},
+	"state/governance":             {"tx", "state/rule", "state/internal/meter", "state/internal/effect"},
+	"state/notice":                 {"tx", "state/rule", "state/internal/effect"},
 	"node/api/notices":             {"node/api", "state/notice", "tx"},
-	"state/market":                 {"tx", "state/rule", "state/book", "state/party", "state/compliance", "state/internal/outage", "state/internal/backlog", "state/internal/locks", "state/internal/meter", "state/internal/places", "state/internal/change"},
+	"state/market":                 {"tx", "state/rule", "state/book", "state/party", "state/compliance", "state/internal/outage", "state/internal/backlog", "state/internal/locks", "state/internal/meter", "state/internal/places", "state/internal/change", "state/internal/effect"},
 	"state/internal/backlog":       {"state/rule"},
 	"state/internal/locks":         {"tx", "state/rule", "state/book", "state/internal/change"},
 	"state/internal/places":        {"tx", "state/rule"},
 	"state/internal/outage":        {"tx", "state/rule"},
-	"state/compliance":             {"tx", "state/rule", "state/book", "state/internal/places", "state/internal/meter", "state/internal/change"},
-	"state/ccer":                   {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/methodology", "state/internal/places", "state/internal/meter", "state/internal/change"},
+	"state/compliance":             {"tx", "state/rule", "state/book", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect"},
+	"state/ccer":                   {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/methodology", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect"},
 	"state/methodology":            {"tx", "state/formula", "state/internal/meter"},
 	"node/api/ccerdata":            {"node/api", "state/ccer", "tx"},
 	"state/formula":                {"state/internal/meter"},
 	"state/edition":                {"tx", "state/formula", "state/internal/meter"},
-	"state/emission":               {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/edition", "state/internal/meter", "state/internal/places", "state/internal/change"},
+	"state/emission":               {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/edition", "state/internal/meter", "state/internal/places", "state/internal/change", "state/internal/effect"},
 	"node/api/emissions":           {"node/api", "tx"},
-	"state/holding":                {"tx", "state/rule", "state/book", "state/compliance", "state/internal/places", "state/internal/locks", "state/internal/change"},
-	"state/account":                {"tx", "state/rule", "state/book", "state/party", "state/market", "state/compliance", "state/ccer", "state/holding", "state/internal/meter", "state/internal/change"},
+	"state/holding":                {"tx", "state/rule", "state/book", "state/compliance", "state/internal/places", "state/internal/locks", "state/internal/change", "state/internal/effect"},
+	"state/account":                {"tx", "state/rule", "state/book", "state/party", "state/market", "state/compliance", "state/ccer", "state/holding", "state/internal/meter", "state/internal/change", "state/internal/effect"},
 	"consensus/raftlog":            {"state/disk"},
 	"consensus/snapshots":          {},
 	"consensus":                    {"consensus/snapshots", "state", "tx", "tx/limited", "tx/quorum"},
@@ -109,14 +110,14 @@ var mayImport = map[string][]string{
 
 	"cli/access":            {"cli/exit", "cli/output", "cli/terminal", "genesis", "node/api", "node/datadir", "node/remote", "node/secure", "tx/..."},
 	"cli/status":            command("cli/access", "genesis", "node/api", "node/datadir"),
-	"cli/operation":         command("state", "cli/access", "cli/position", "cli/status", "genesis", "node/api/...", "node/secure"),
+	"cli/operation":         command("state/rule", "state", "cli/access", "cli/position", "cli/status", "genesis", "node/api/...", "node/secure"),
 	"cli/auditor":           command("cli/access", "cli/heap", "cli/position", "node", "node/audit", "node/bucket", "node/export", "node/remote", "node/secure"),
 	"cli/ccerview":          command("node/api/...", "state/formula"),
 	"cli/ccer":              command("cli/access", "cli/ccerview", "cli/operation", "cli/query", "node/api/...", "state/formula", "state/methodology"),
 	"cli/ccerdemo":          command("cli/ccerview", "cli/localnet", "cli/scenario", "node/api/...", "state/formula"),
 	"cli/certificate":       command("state", "state/rule"),
 	"cli/receipt":           command("cli/access", "cli/ccerview", "cli/auditor", "cli/certificate", "cli/operation", "node/api", "node/audit"),
-	"cli/query":             command("cli/access", "cli/ccerview", "cli/auditor", "cli/receipt", "genesis", "node/api/...", "node/publish"),
+	"cli/query":             command("state/rule", "cli/access", "cli/ccerview", "cli/auditor", "cli/receipt", "genesis", "node/api/...", "node/publish"),
 	"cli/drill":             command("cli/access", "cli/auditor", "cli/local", "cli/operation", "cli/status", "node", "node/api", "node/audit", "node/datadir", "node/recovery"),
 	"cli/emission":          command("cli/access", "cli/operation", "node/api/...", "state/edition", "state/formula"),
 	"cli/emission/yearplay": {"cli/amount", "cli/localnet", "cli/scenario", "node/api/...", "state/edition", "tx"},
@@ -313,14 +314,15 @@ func TestOneDependencyOneHome(t *testing.T) {
 func isRule(pkg string) bool { return matches("state/...", pkg) && !matches("state/disk/...", pkg) }
 
 // TestBorders: a subject shows the others few names, or it is cut in the wrong place. What all
-// rules are written with, state/rule and state/book, is their common language and has more.
+// rules are written with, state/rule, state/book and the lists of changes and effects, is their common language
+// and has more.
 func TestBorders(t *testing.T) {
 	const most = 15
 	// Typed and computed amounts share their booking, which state/emission calls through two more names.
 	more := map[string]int{"state/compliance": 2}
 	names := map[string][]string{}
 	for _, f := range sources(t) {
-		if f.test || !isRule(f.pkg) || slices.Contains([]string{"state", "state/rule", "state/book"}, f.pkg) {
+		if f.test || !isRule(f.pkg) || slices.Contains([]string{"state", "state/rule", "state/book", "state/internal/change", "state/internal/effect"}, f.pkg) {
 			continue
 		}
 		for _, d := range f.tree.Decls {
