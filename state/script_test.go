@@ -171,6 +171,8 @@ func (s *script) run(d *datadriven.TestData) string {
 		return fmt.Sprintf("skipped %v, height %d\n", a[0].Skipped, s.ledger.Head().Height)
 	case "edition":
 		return s.edition(d)
+	case "readers":
+		return s.readers(d)
 	case "firm":
 		return s.firm(d)
 	case "page":

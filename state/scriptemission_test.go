@@ -168,11 +168,38 @@ func (s *script) firm(d *datadriven.TestData) string {
 	s.must(err)
 	p := &y.Progress
 	out := fmt.Sprintf("next %s, months %d of %d, overdue %v, reported %d, verified %d\n", p.Next, p.MonthsFiled, p.MonthsDue, p.Overdue, p.Reported, p.Verified)
+	if p.Stale != "" {
+		out += "stale: " + p.Stale + "\n"
+	}
 	for _, f := range findings {
 		out += fmt.Sprintf("finding %d: %s at %s, answered %t, closed %t\n", f.Number, f.Rule+f.Reviewer, f.CurrentTier, f.Answered != 0, f.Closed != 0)
 	}
 	for _, t := range y.Tables {
 		out += fmt.Sprintf("table %d: %s of %d t\n", t.Number, t.Stage, t.Rows[0].Tonnes)
+	}
+	return out
+}
+
+// readers shows a firm's public enrolment, and which of some parties are its delegates: "readers ENTITY YEAR PARTY…".
+func (s *script) readers(d *datadriven.TestData) string {
+	entity, year := d.CmdArgs[0].Key, tx.Year(whole(d.CmdArgs[1].Key))
+	v, err := s.ledger.View()
+	s.must(err)
+	defer func() { s.must(v.Close()) }()
+	var out string
+	for _, region := range []string{"hubei", "hunan"} {
+		all, _, _, err := v.Enrolments(year, region, "", 100)
+		s.must(err)
+		for _, e := range all {
+			if e.Entity == entity {
+				out += fmt.Sprintf("listed by %s: region %s, city %q, %v\n", region, e.Region, e.City, e.Sectors)
+			}
+		}
+	}
+	for _, reader := range d.CmdArgs[2:] {
+		is, err := v.IsEmissionDelegate(year, entity, reader.Key)
+		s.must(err)
+		out += fmt.Sprintf("%s reads: %t\n", reader.Key, is)
 	}
 	return out
 }

@@ -53,7 +53,15 @@ func (s ledgerStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 
 // Keys implements rule.Lister.
 func (s ledgerStore) Keys(r byte, yield func(key []byte) bool) error {
-	return scan(s.taped, []byte{r}, func(key, _ []byte) bool { return yield(key) })
+	return s.KeysFrom([]byte{r}, yield)
+}
+
+// KeysFrom is Keys from a key on.
+func (s ledgerStore) KeysFrom(from []byte, yield func(key []byte) bool) error {
+	return scanStored(s.taped, from[:1], from, func(key, stored []byte) bool {
+		_, exists := current(key, stored)
+		return !exists || yield(key)
+	})
 }
 
 // find is the value of a record that is read from the log, nil for none, and the receipt that has it.

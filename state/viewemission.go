@@ -2,6 +2,7 @@ package state
 
 import (
 	"carbonledger/state/emission"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -23,8 +24,18 @@ func (v *View) Edition(year tx.Year, number uint32) (e *tx.Edition, content []by
 }
 
 // Enrolments lists the firms of a data year, of one region unless it is empty.
-func (v *View) Enrolments(year tx.Year, region, after string, limit int) ([]tx.Enrolment, int, string, error) {
-	return records(v.public(), yearPrefix[tx.Enrolment](year), "", after, limit, where(region != "", func(e *tx.Enrolment) bool { return e.Region == region }))
+func (v *View) Enrolments(year tx.Year, region, after string, limit int) (all []tx.Enrolment, total int, next string, err error) {
+	defer rule.Recover(&err)
+	x := v.rules()
+	all, total, next, err = records(v.public(), yearPrefix[tx.Enrolment](year), "", after, limit, where(region != "", func(e *tx.Enrolment) bool {
+		defer x.Reset()
+		firm, _ := merger.FirmOf(x, e.Entity, year)
+		return firm.Region == region
+	}))
+	for i := range all {
+		all[i] = emission.CurrentEnrolment(x, year, all[i].Entity)
+	}
+	return all, total, next, err
 }
 
 // IsEmissionDelegate reports whether a reader is a firm's city department or commissioned body for a data year.

@@ -11,4 +11,5 @@ func init() {
 		additions[name] = 2
 	}
 	additions["SummarizeMonth"], additions["VerifyFacility"] = 3, 3
+	additions["AnswerFinding.origin"], additions["FileObjection.origin"] = 3, 3
 }

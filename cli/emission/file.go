@@ -180,6 +180,7 @@ func (c commands) object() *cobra.Command {
 	}
 	yearFlag(cmd, &o.Year)
 	cmd.Flags().StringVar(&o.Text, "text", "", "the grounds, in at most 256 bytes")
+	cmd.Flags().StringVar(&o.Origin, "origin", "", "act for this firm, which was merged into yours")
 	files := filesFlag(cmd)
 	return c.signs(cmd, "year text", func([]string) (_ transactions, err error) {
 		o.Files, err = digests(*files)

@@ -181,7 +181,7 @@ func (l ledger) unconfirmed(cmd *cobra.Command, year tx.Year, all []any) ([]any,
 		o := message.(*tx.ConfirmVerification)
 		booked := slices.ContainsFunc(firms, func(p tx.EmissionProgress) bool {
 			return p.Enrolment.Entity == o.Entity && p.Verified == o.Tonnes &&
-				slices.Contains([]string{"objection", "allocation", "adjustment", "done"}, p.Next)
+				slices.Contains([]string{"objection", "obligation", "allocation", "adjustment", "done"}, p.Next)
 		})
 		if booked {
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s is left out: this result is confirmed already.\n", o.Entity)

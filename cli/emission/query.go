@@ -96,18 +96,21 @@ func (c commands) status() *cobra.Command {
 		Use: "status YEAR [FIRM]", Args: cobra.RangeArgs(1, 2), Short: "Each firm's next step, overdue months and open findings",
 		Long: `Show where the data year stands for each firm that you may read. The steps are, in order: edition,
 facilities, plan, evidence, findings, report, commission, verification, confirmation, objection,
-allocation and adjustment. After the last one a firm is done.`,
+obligation, allocation and adjustment. After the last one a firm is done.
+
+The column stale says why a verified result is not final: objection-open, objection-upheld, revised
+(a corrected month or a new commission), body-banned, body-conflicted, new-edition or finding-open.`,
 		Example: example("status 2025", "hubei", 1),
 	}
 	next := cmd.Flags().String("next", "", "only firms whose next step is this one")
 	return c.listsYear(cmd, access.Named, func(l ledger, year tx.Year, args []string, t *output.Table) error {
 		all, page, err := l.progress(year, optional(args))
 		t.Name, t.Page = "firms", page
-		t.Columns = []string{"entity", "next", "due", "months_filed", "months_due", "overdue", "findings", "reported", "verified", "body"}
+		t.Columns = []string{"entity", "next", "due", "months_filed", "months_due", "overdue", "findings", "reported", "verified", "body", "stale"}
 		for _, p := range all {
 			if *next == "" || *next == p.Next {
 				t.Row(p.Enrolment.Entity, p.Next, orNone(p.Due), p.MonthsFiled, p.MonthsDue, output.List(p.Overdue), p.FindingsOpen,
-					p.Reported, p.Verified, p.Enrolment.Body)
+					p.Reported, p.Verified, p.Enrolment.Body, p.Stale)
 			}
 		}
 		return err

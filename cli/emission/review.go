@@ -54,6 +54,7 @@ func (c commands) answerFinding() *cobra.Command {
 	}
 	yearFlag(cmd, &o.Year)
 	cmd.Flags().StringVar(&o.Text, "text", "", "the explanation, in at most 256 bytes")
+	cmd.Flags().StringVar(&o.Origin, "origin", "", "act for this firm, which was merged into yours")
 	files := filesFlag(cmd)
 	return c.signs(cmd, "year", func(args []string) (_ transactions, err error) {
 		if o.Finding, err = parseNumber("finding", args[0]); err == nil {

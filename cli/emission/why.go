@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/output"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -91,6 +92,9 @@ before, or else against the firm's own report.`,
 				return err
 			}
 			w.out.Add("firm", fmt.Sprintf("%s, data year %d; next step: %s", args[0], w.year, w.Progress.Next))
+			if _, why := remedy.Stale(w.Progress.Stale); why != "" {
+				w.out.Add("stale", why)
+			}
 			if *changed {
 				err = w.showChanges()
 			} else {

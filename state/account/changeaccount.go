@@ -3,6 +3,7 @@ package account
 import (
 	"slices"
 
+	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/party"
@@ -125,6 +126,10 @@ func checkChange(x *rule.Tx, o *tx.ChangeAccount, a *rule.Account) *tx.Rejection
 	if o.USCC != "" {
 		if n := party.CheckUSCC(x, a.Id, a.Role, o.USCC); n != nil {
 			return n
+		}
+		// A ban is kept under the body's code.
+		if old := x.Party(a.Id).USCC; x.Version >= change.Since && old != "" && old != o.USCC && book.Banned(x, a.Id) {
+			return rule.About(tx.OpenBusiness, "ban of "+a.Id)
 		}
 	}
 	if n := party.CheckSectors(a.Id, a.Role, o.Sector, o.MoreSectors); n != nil {

@@ -26,7 +26,8 @@ its account. The region of the closed entity also signs (--cosign).`,
 		},
 		Source: "Trial Measures, Art. 18",
 		Promise: "Hands all holdings, money, receivables, allocations, trading history and obligations of open years of an entity without open business to another, and " +
-			"closes it. The region of the one that goes signs too.",
+			"closes it. The region of the one that goes signs too. From version 3 on, its emissions, obligation and allocation stay its own " +
+			"part of the successor's sums, and later operations name it to change them. A successor has at most 100 such origins.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.SameParty, tx.UnknownCounterparty, tx.MissingCosignature, tx.OpenBusiness,
 		},

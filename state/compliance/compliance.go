@@ -5,7 +5,9 @@ import (
 	"strconv"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -25,11 +27,12 @@ var complianceRules = []*rule.Rule{
 			Example: "--entity plant --year 2023 --tonnes 85,000",
 			By:      "hubei",
 		},
-		Source:  "Interim Regulations, Art. 12 and 14",
-		Promise: "Records what an entity must cover: its verified emissions of the year.",
+		Source: "Interim Regulations, Art. 12 and 14",
+		Promise: "Records what an entity must cover: its verified emissions of the year. From version 3 on, a successor owes the sum of " +
+			"what is set for itself and for each merged firm, and the verifier must still be independent and not banned.",
 		Reasons: []tx.Reason{
-			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.YearClosed, tx.DiffersFromVerified, tx.ObligationCovered,
-			tx.OffsetOverLimit, tx.AmountOverflow,
+			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.YearClosed, tx.DiffersFromVerified,
+			tx.BodyBanned, tx.BodyWroteReports, tx.ObligationCovered, tx.OffsetOverLimit, tx.AmountOverflow,
 		},
 		Run: rule.By((*tx.Operation).GetSetObligation, setObligation),
 	},
@@ -135,7 +138,7 @@ func setObligation(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 
 // setDue is setObligation for any amount from 0 on.
 func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
-	e, n := x.Entity(o.Entity)
+	e, n := merger.FirmOf(x, o.Entity, o.Year)
 	if n != nil {
 		return n
 	}
@@ -146,24 +149,36 @@ func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 	if year.Closed != 0 {
 		return rule.About(tx.YearClosed, rule.YearName(o.Year))
 	}
-	if verified, v := verification(x, o.Year, e.Id); !verified.Exists() || v.Tonnes != o.Tonnes {
+	verified, v := verification(x, o.Year, e.Id)
+	if !verified.Exists() || v.Tonnes != o.Tonnes {
 		return rule.Counted(tx.DiffersFromVerified, e.Id, v.Tonnes, o.Tonnes)
 	}
-	c, obligation := ObligationOf(x, o.Year, e)
-	if covered := obligation.Surrendered + obligation.Offset + obligation.Submitted; o.Tonnes < covered {
-		return rule.Counted(tx.ObligationCovered, e.Id, covered, o.Tonnes)
+	c, obligation := ObligationOf(x, o.Year, e.Holder)
+	others := obligation.Due - merger.Due(x, e.Id, &obligation)
+	due := book.Capped(others, o.Tonnes)
+	// For a typed result, this step is the confirmation.
+	if x.Version >= change.Since && due != obligation.Due && !book.Enrolled(x, o.Year, e.Id) {
+		if n := checkBody(x, o.Year, e.Region, v.Verifier); n != nil {
+			return n
+		}
 	}
-	limit := OffsetLimit(x, o.Tonnes)
+	if covered := obligation.Surrendered + obligation.Offset + obligation.Submitted; due < covered {
+		return rule.Counted(tx.ObligationCovered, e.Holder.Id, covered, due)
+	}
+	limit := OffsetLimit(x, due)
 	if offset := obligation.Offset + obligation.OffsetSubmitted; offset > limit {
-		return rule.Counted(tx.OffsetOverLimit, e.Id, limit, offset)
+		return rule.Counted(tx.OffsetOverLimit, e.Holder.Id, limit, offset)
 	}
-	if year.due -= int64(obligation.Due); !book.Fits(year.due, int64(o.Tonnes)) {
+	if year.due -= int64(obligation.Due); !book.Fits(year.due, int64(others), int64(o.Tonnes)) {
 		return rule.About(tx.AmountOverflow, rule.YearName(o.Year)+" of all entities")
 	}
 	// Past this point the obligation is set.
-	year.due += int64(o.Tonnes)
+	year.due += int64(due)
 	setYear(x, yearCell, year)
-	obligation.Due = o.Tonnes
+	obligation.Due = due
+	if e.Merged() {
+		x.SetNumber(merger.DueCell(x, o.Year, e.Id), int64(o.Tonnes))
+	}
 	complete(&obligation, 0)
 	x.SetMessage(c, &obligation)
 	return nil

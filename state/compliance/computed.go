@@ -2,6 +2,8 @@ package compliance
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -9,13 +11,16 @@ import (
 // Determine records verified emissions that the ledger has computed, and sets the obligation. A result of 0 t sets
 // none, but ends one that an earlier result set. The caller's transaction is rolled back on a refusal.
 func Determine(x *rule.Tx, v *tx.Verification) *tx.Rejection {
+	c, before := verification(x, v.Year, v.Entity)
 	if _, y := YearOf(x, v.Year); y.Closed != 0 {
+		if x.Version >= change.Since && c.Exists() && before.Tonnes == v.Tonnes {
+			return nil // the closed year stays as it is
+		}
 		return rule.About(tx.YearClosed, rule.YearName(v.Year))
 	}
-	c, _ := verification(x, v.Year, v.Entity)
 	x.SetMessage(c, v)
-	e, _ := x.Account(v.Entity)
-	if _, o := ObligationOf(x, v.Year, e); v.Tonnes == 0 && o.Due == 0 {
+	e, _ := merger.FirmOf(x, v.Entity, v.Year)
+	if _, o := ObligationOf(x, v.Year, e.Holder); v.Tonnes == 0 && o.Due == 0 {
 		return nil
 	}
 	return setDue(x, &tx.SetObligation{Entity: v.Entity, Year: v.Year, Tonnes: v.Tonnes})
@@ -24,15 +29,15 @@ func Determine(x *rule.Tx, v *tx.Verification) *tx.Rejection {
 // Allocate issues a row of an allocation table, with the checks of IssueAllowances. The province's account receives
 // the row where the rules or the table say so.
 func Allocate(x *rule.Tx, t *tx.AllocationTable, row *tx.AllocationRow, instrument string) *tx.Rejection {
-	e, n := x.Entity(row.Entry.Entity)
+	e, n := merger.FirmOf(x, row.Entry.Entity, t.Year)
 	if n != nil {
 		return n
 	}
 	o := &tx.IssueAllowances{
 		To: e.Id, Instrument: instrument, Tonnes: row.Tonnes, Document: t.Document, Stage: t.Stage, TableSha256: t.Sha256,
 	}
-	_, a := AllocationOf(x, e.Id, instrument)
-	if row.Entry.ToProvince || a.AtRegion > 0 || throughProvince(x, t.Year) || book.StaysAtProvince(x, &e, t.Year) {
+	_, a := AllocationOf(x, e.Holder.Id, instrument)
+	if row.Entry.ToProvince || a.AtRegion > 0 || throughProvince(x, t.Year) || book.StaysAtProvince(x, &e.Account, t.Year) {
 		o.To, o.Beneficiary = e.Region, e.Id
 	}
 	return issue(x, o, &e, t.Year)

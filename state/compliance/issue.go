@@ -2,10 +2,12 @@ package compliance
 
 import (
 	"crypto/sha256"
+	"slices"
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -146,8 +148,8 @@ func issueAllowances(x *rule.Tx, o *tx.IssueAllowances) *tx.Rejection {
 }
 
 // issue books one stage of an entity's allocation.
-func issue(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, vintage tx.Year) *tx.Rejection {
-	allocationCell, allocation := AllocationOf(x, e.Id, o.Instrument)
+func issue(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, vintage tx.Year) *tx.Rejection {
+	allocation := merger.Allocation(x, e.Id, o.Instrument)
 	if n := checkStage(x, o, e, &allocation, vintage); n != nil {
 		return n
 	}
@@ -159,7 +161,9 @@ func issue(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, vintage tx.Year) 
 	if document.Exists() {
 		return rule.About(tx.DocumentUsed, o.Document+" for "+o.Instrument+" of "+e.Id)
 	}
-	delta, n := allotted(x, o, e, &allocation, vintage)
+	sumCell, before := AllocationOf(x, e.Holder.Id, o.Instrument)
+	deducted := setOff(x, o, e.Holder.Id, vintage, before.SetOff-allocation.SetOff)
+	delta, n := allotted(x, o, &e.Holder, &allocation, deducted)
 	if n != nil {
 		return n
 	}
@@ -167,25 +171,33 @@ func issue(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, vintage tx.Year) 
 	x.Set(document, rule.Mark)
 	switch o.Stage {
 	case tx.PreAllocation:
-		allocation.Pre, allocation.PreTonnes, allocation.SetOff = true, o.Tonnes, setOff(x, o, e.Id, vintage)
+		allocation.Pre, allocation.PreTonnes, allocation.SetOff = true, o.Tonnes, deducted
 	case tx.FinalAllocation:
-		allocation.Final, allocation.FinalTonnes, allocation.SetOff = true, o.Tonnes, setOff(x, o, e.Id, vintage)
-		waitOn(x, e.Id, vintage, allocation.SetOff)
+		allocation.Final, allocation.FinalTonnes, allocation.SetOff = true, o.Tonnes, deducted
 	case tx.Adjustment:
 		allocation.Adjusted += o.Tonnes
+	}
+	sum := replacePart(x, e.Holder.Id, allocation)
+	sum.AtRegion = before.AtRegion
+	if o.Stage == tx.FinalAllocation && (!e.Merged() || merger.Allocation(x, e.Holder.Id, o.Instrument).Final) {
+		waitOn(x, e.Holder.Id, vintage, sum.SetOff)
+	}
+	if e.Merged() && o.To == e.Id {
+		o = new(*o)
+		o.To, o.Beneficiary = e.Holder.Id, e.Id
 	}
 	if delta > 0 {
 		supplyCell, s := book.SupplyOf(x, o.Instrument)
 		s.Issued += int64(delta)
 		book.SetSupply(x, supplyCell, s)
 		book.Change(x, o.To, o.Instrument, book.RegistryAvailable, delta)
-		if o.To != e.Id {
-			allocation.AtRegion += delta
+		if o.To != e.Holder.Id {
+			sum.AtRegion += delta
 		}
 	} else if delta < 0 {
-		takeBack(x, o, e, &allocation, -delta)
+		takeBack(x, o, &e.Holder, &sum, -delta)
 	}
-	x.SetMessage(allocationCell, &allocation)
+	x.SetMessage(sumCell, &sum)
 	putLot(x, &tx.Lot{
 		To: o.To, Beneficiary: o.Beneficiary, Instrument: o.Instrument, Tonnes: delta, Stage: o.Stage, Region: e.Region,
 		Document: o.Document, TableSha256: o.TableSha256,
@@ -196,10 +208,10 @@ func issue(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, vintage tx.Year) 
 // allotted is what an issue adds, or takes back where it is negative: of each stage what goes beyond
 // what the entity still owes, and of the final one what goes beyond the pre-allocation. It fits into
 // what came of the instrument, and into what the entity may owe.
-func allotted(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocation, year tx.Year) (tx.Tonnes, *tx.Rejection) {
+func allotted(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocation, deducted tx.Tonnes) (tx.Tonnes, *tx.Rejection) {
 	delta := o.Tonnes
 	if o.Stage != tx.Adjustment {
-		delta -= setOff(x, o, e.Id, year)
+		delta -= deducted
 	}
 	if o.Stage == tx.FinalAllocation {
 		delta -= a.PreTonnes - a.SetOff
@@ -215,9 +227,10 @@ func allotted(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocati
 }
 
 // setOff is what a stage loses because the entity did not surrender as much in an earlier year
-// (plans 国环规气候〔2025〕2号, annex 2, and 〔2026〕1号, annexes 1 and 2).
-func setOff(x *rule.Tx, o *tx.IssueAllowances, entity string, year tx.Year) tx.Tonnes {
-	return min(tx.Tonnes(DeductionOf(x, year, entity).Number()), o.Tonnes)
+// (plans 国环规气候〔2025〕2号, annex 2, and 〔2026〕1号, annexes 1 and 2). Other parts of a merged allocation
+// may have borne some of it.
+func setOff(x *rule.Tx, o *tx.IssueAllowances, entity string, year tx.Year, borne tx.Tonnes) tx.Tonnes {
+	return min(max(0, tx.Tonnes(DeductionOf(x, year, entity).Number())-borne), o.Tonnes)
 }
 
 // waitOn lets what the final allocation of a year could not set off wait for the next one.
@@ -238,7 +251,7 @@ func Deduct(x *rule.Tx, entity string, from tx.Year, tonnes tx.Tonnes) {
 func nextAllocation(x *rule.Tx, entity string, year tx.Year) tx.Year {
 	for i := 0; i < len(x.Chain.Instruments); i++ {
 		if v := &x.Chain.Instruments[i]; v.Vintage == year {
-			if _, a := AllocationOf(x, entity, v.Code); a.Final {
+			if merger.Allocation(x, entity, v.Code).Final {
 				x.Meter.Add(meter.Comparison * meter.Work(len(x.Chain.Instruments)))
 				year, i = year+1, -1 // and again from the first instrument
 			}
@@ -249,15 +262,15 @@ func nextAllocation(x *rule.Tx, entity string, year tx.Year) tx.Year {
 
 // allottee is the entity whose allocation it is: the receiver, or the beneficiary
 // for which its region's account receives it.
-func allottee(x *rule.Tx, o *tx.IssueAllowances, vintage tx.Year) (rule.Account, *tx.Rejection) {
+func allottee(x *rule.Tx, o *tx.IssueAllowances, vintage tx.Year) (merger.Firm, *tx.Rejection) {
 	if o.Beneficiary == "" {
-		e, n := x.Entity(o.To)
-		if n == nil && (throughProvince(x, vintage) || o.Tonnes > 0 && book.StaysAtProvince(x, &e, vintage)) {
+		e, n := merger.FirmOf(x, o.To, vintage)
+		if n == nil && (throughProvince(x, vintage) || o.Tonnes > 0 && book.StaysAtProvince(x, &e.Account, vintage)) {
 			n = rule.About(tx.NotThroughProvince, o.Instrument+" of "+e.Id)
 		}
 		return e, n
 	}
-	e, n := x.Entity(o.Beneficiary)
+	e, n := merger.FirmOf(x, o.Beneficiary, vintage)
 	if n != nil {
 		return e, n
 	}
@@ -278,8 +291,8 @@ func throughProvince(x *rule.Tx, vintage tx.Year) bool {
 
 // checkStage: each stage once for an entity and year; sectors that get their
 // verified emissions exactly have no pre-allocation, and neither has a
-// differentiated allocation.
-func checkStage(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocation, year tx.Year) *tx.Rejection {
+// differentiated allocation. A merged firm's is part of its successor's.
+func checkStage(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocation, year tx.Year) *tx.Rejection {
 	if o.Stage == tx.Adjustment {
 		return nil
 	}
@@ -288,7 +301,7 @@ func checkStage(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Alloca
 	}
 	verified := book.AsVerified(x, year, e.Sectors)
 	if o.Stage == tx.PreAllocation {
-		if verified || o.To != e.Id && !throughProvince(x, year) {
+		if verified || e.Merged() || o.To != e.Id && !throughProvince(x, year) {
 			return rule.About(tx.NoPreAllocation, o.Instrument+" of "+e.Id)
 		}
 		return nil
@@ -301,20 +314,33 @@ func checkStage(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Alloca
 
 // checkMost refuses more than the plan allows for the entity's verified emissions: no slip of the pen
 // makes a thousand million tonnes. An adjustment counts with what was allocated before.
-func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocation, year tx.Year) *tx.Rejection {
+func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocation, year tx.Year) *tx.Rejection {
 	_, before := verification(x, year-1, e.Id)
 	_, own := verification(x, year, e.Id)
 	name, verified, all := parameterFinal, own.Tonnes, o.Tonnes
+	sectors, computed := e.Sectors, x.Version >= change.Since && book.Enrolled(x, year, e.Id)
+	if computed { // the facilities of that year may be of a sector that the firm has left
+		_, enrolment := book.EnrolmentOf(x, year, e.Id)
+		sectors = slices.Concat(sectors, enrolment.Sectors)
+	}
 	switch {
 	case o.Stage == tx.PreAllocation:
 		name, verified = parameterPre, before.Tonnes
+		for _, origin := range merger.Absorbed(x, e.Id, o.Instrument) {
+			if _, v := verification(x, year-1, origin); v.Tonnes > 0 {
+				merged, _ := x.Account(origin)
+				verified, sectors = book.Capped(verified, v.Tonnes), slices.Concat(sectors, merged.Sectors)
+			}
+		}
+	case o.Stage == tx.Adjustment && computed:
+		verified, all = max(own.Tonnes, before.Tonnes), a.FinalTonnes+a.Adjusted+o.Tonnes
 	case o.Stage == tx.Adjustment:
 		verified, all = max(own.Tonnes, before.Tonnes), book.Capped(max(a.PreTonnes, a.FinalTonnes), max(0, a.Adjusted), max(0, o.Tonnes))
 	}
 	most := tx.Tonnes(x.MostOn(parameterUnverified, x.Today()))
 	if verified > 0 { // of several sectors the most generous
 		most = 0
-		for _, s := range e.Sectors {
+		for _, s := range slices.Compact(slices.Sorted(slices.Values(sectors))) {
 			most = max(most, tx.Tonnes(x.YearShareOn(name+baseOf[s], x.Today(), year).Of(int64(verified))))
 		}
 	}

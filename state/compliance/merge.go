@@ -3,6 +3,7 @@ package compliance
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,12 +15,22 @@ func checkMerger(x *rule.Tx, e change.Event) *tx.Rejection {
 	if n := checkNoArrears(x, &from); n != nil {
 		return n
 	}
+	if n := len(merger.Origins(x, from.Id)) + len(merger.Origins(x, to.Id)) + 1; n > merger.MaxOrigins {
+		return rule.Counted(tx.OpenBusiness, "firms merged into "+to.Id, n, merger.MaxOrigins)
+	}
 	return checkMergedSums(x, &from, &to)
 }
 
 func mergeAllocations(x *rule.Tx, e change.Event) {
 	for i := range x.Chain.Instruments {
 		mergeAllocation(x, e.Party, e.To, &x.Chain.Instruments[i])
+	}
+	// A deduction can wait for a vintage that does not exist yet.
+	for year := rule.FirstYear; x.Version >= change.Since && year <= x.Today().Year()+2; year++ {
+		if c := DeductionOf(x, year, e.Party); c.Number() > 0 {
+			Deduct(x, e.To, year, tx.Tonnes(c.Number()))
+			x.SetNumber(c, 0)
+		}
 	}
 	if c := CarriedOver(x, e.Party); c.Number() > 0 {
 		book.Add(x, CarriedOver(x, e.To), c.Number())
@@ -54,9 +65,7 @@ func checkMergedSums(x *rule.Tx, from, to *rule.Account) *tx.Rejection {
 	return nil
 }
 
-// mergeAllocation counts the first's allocations for the second, with all that was and is to be set
-// off. Where one of the two has its final allocation and the other has not, what the one was allocated
-// counts like a pre-allocation: the final one that is still to come is that of both together.
+// mergeAllocation counts the first's allocations for the second, with all that was and is to be set off.
 func mergeAllocation(x *rule.Tx, from, to string, instrument *tx.Instrument) {
 	c, a := AllocationOf(x, from, instrument.Code)
 	targetCell, b := AllocationOf(x, to, instrument.Code)
@@ -65,7 +74,7 @@ func mergeAllocation(x *rule.Tx, from, to string, instrument *tx.Instrument) {
 	if deduction.Exists() {
 		x.SetNumber(deduction, 0)
 	}
-	if !a.Pre && !a.Final && a.Adjusted == 0 {
+	if !merger.Begun(a) {
 		if open > 0 {
 			Deduct(x, to, instrument.Vintage, open)
 		}
@@ -75,15 +84,46 @@ func mergeAllocation(x *rule.Tx, from, to string, instrument *tx.Instrument) {
 	if open > 0 {
 		x.SetNumber(target, int64(book.Capped(tx.Tonnes(target.Number()), open)))
 	}
-	b.SetOff, b.Adjusted = b.SetOff+a.SetOff, b.Adjusted+a.Adjusted
-	if a.Final && b.Final {
-		b.FinalTonnes, b.PreTonnes, b.Pre = b.FinalTonnes+a.FinalTonnes, b.PreTonnes+a.PreTonnes, b.Pre || a.Pre
-	} else {
-		b.Pre, b.PreTonnes = a.Pre || b.Pre || a.Final || b.Final, allocated(&a)+allocated(&b)
-		b.Final, b.FinalTonnes = false, 0
+	addAllocation(&b, &a)
+	if x.Version >= change.Since {
+		own := merger.Allocation(x, to, instrument.Code)
+		merger.PutAllocation(x, own)
+		merger.PutAllocation(x, merger.Allocation(x, from, instrument.Code))
+		if own.Final {
+			waitOn(x, to, instrument.Vintage, b.SetOff)
+		}
 	}
 	x.SetMessage(targetCell, &b)
 	x.SetMessage(c, &tx.Allocation{Entity: from, Instrument: instrument.Code})
+}
+
+// addAllocation adds a part to a sum. Until all parts are final, the sum counts as a pre-allocation.
+func addAllocation(sum, a *tx.Allocation) {
+	sum.SetOff, sum.Adjusted = sum.SetOff+a.SetOff, sum.Adjusted+a.Adjusted
+	if a.Final && sum.Final {
+		sum.Pre, sum.PreTonnes = sum.Pre || a.Pre, book.Capped(sum.PreTonnes, a.PreTonnes)
+		sum.FinalTonnes = book.Capped(sum.FinalTonnes, a.FinalTonnes)
+	} else {
+		sum.Pre, sum.PreTonnes = a.Pre || sum.Pre || a.Final || sum.Final, book.Capped(allocated(a), allocated(sum))
+		sum.Final, sum.FinalTonnes = false, 0
+	}
+}
+
+// replacePart stores a firm's changed allocation, and returns its holder's new sum.
+func replacePart(x *rule.Tx, holder string, part tx.Allocation) tx.Allocation {
+	origins := merger.Origins(x, holder)
+	if len(origins) == 0 {
+		return part
+	}
+	merger.PutAllocation(x, part)
+	sum := merger.Allocation(x, holder, part.Instrument)
+	merger.PutAllocation(x, sum) // its record may not have been divided yet
+	for _, origin := range origins {
+		if a := merger.Allocation(x, origin, part.Instrument); merger.Begun(a) {
+			addAllocation(&sum, &a)
+		}
+	}
+	return sum
 }
 
 // allocated is what an entity's final allocation counts against, or what it came to.
@@ -105,6 +145,9 @@ func mergeObligations(x *rule.Tx, e change.Event) {
 			continue
 		}
 		targetCell, b := ObligationOf(x, year, to)
+		if x.Version >= change.Since {
+			x.SetNumber(merger.DueCell(x, year, from.Id), int64(merger.Due(x, from.Id, &a)))
+		}
 		alone := b.Due == 0
 		complete := StillDue(&a) == 0 && StillDue(&b) == 0
 		b.Due += a.Due
@@ -125,4 +168,18 @@ func mergeObligations(x *rule.Tx, e change.Event) {
 		x.SetMessage(targetCell, &b)
 		x.SetMessage(c, &tx.Obligation{Entity: from.Id, Region: from.Region, Year: year})
 	}
+	if x.Version >= change.Since {
+		merger.Record(x, from.Id, to.Id, merger.Origin{LastYear: lastYear(x, from.Id)})
+	}
+}
+
+// lastYear is the current year, or a later one for which a firm already has allowances.
+func lastYear(x *rule.Tx, entity string) tx.Year {
+	last := x.Today().Year()
+	for _, i := range x.Chain.Instruments {
+		if i.Vintage > last && merger.Begun(merger.Allocation(x, entity, i.Code)) {
+			last = i.Vintage
+		}
+	}
+	return last
 }

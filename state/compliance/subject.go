@@ -5,6 +5,7 @@ package compliance
 import (
 	"slices"
 
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 )
 
@@ -12,7 +13,7 @@ import (
 var Subject = rule.Subject{
 	Rules:      slices.Concat(verificationRules, issueRules, complianceRules, surrenderRules, applicationRules, cancellationRules, offsetRules, forceRules, carryOverRules),
 	Parameters: slices.Concat(issueParameters, verificationParameters, complianceParameters, offsetParameters, forceParameters, carryOverParameters),
-	Records:    slices.Concat(complianceRecords, issueRecords, verificationRecords, applicationRecords, carryoverRecords),
+	Records:    slices.Concat(complianceRecords, issueRecords, verificationRecords, applicationRecords, carryoverRecords, merger.Records),
 	Open:       open,
 	Business:   business,
 }

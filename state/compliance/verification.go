@@ -4,7 +4,10 @@ import (
 	"crypto/sha256"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/writers"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -20,7 +23,7 @@ var verificationRules = []*rule.Rule{
 		Source:      "Interim Regulations, Art. 12",
 		Promise:     "Records an entity's verified emissions and the hash of the report; a later record takes the place of an earlier one until the year is closed.",
 		Reasons: []tx.Reason{
-			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.BadTable, tx.YearClosed, tx.EntityEnrolled, tx.BodyBanned,
+			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.BadTable, tx.YearClosed, tx.EntityEnrolled, tx.BodyBanned, tx.BodyWroteReports,
 		},
 		Run: rule.By((*tx.Operation).GetRecordVerification, recordVerification),
 	},
@@ -79,7 +82,8 @@ func recordVerification(x *rule.Tx, o *tx.RecordVerification) *tx.Rejection {
 	if n := x.CheckYear(o.Year); n != nil {
 		return n
 	}
-	if _, n := x.Entity(o.Entity); n != nil {
+	e, n := merger.FirmOf(x, o.Entity, o.Year)
+	if n != nil {
 		return n
 	}
 	if len(o.ReportSha256) != sha256.Size {
@@ -91,14 +95,25 @@ func recordVerification(x *rule.Tx, o *tx.RecordVerification) *tx.Rejection {
 	if book.Enrolled(x, o.Year, o.Entity) {
 		return rule.About(tx.EntityEnrolled, o.Entity)
 	}
-	if book.Banned(x, x.Asker.Id) {
-		return rule.About(tx.BodyBanned, x.Asker.Id)
+	if n := checkBody(x, o.Year, e.Region, x.Asker.Id); n != nil {
+		return n
 	}
 	// Past this point the verification is recorded.
 	c, _ := verification(x, o.Year, o.Entity)
 	x.SetMessage(c, &tx.Verification{
 		Entity: o.Entity, Year: o.Year, Tonnes: o.Tonnes, ReportSha256: o.ReportSha256, Verifier: x.Asker.Id, Height: x.Height,
 	})
+	return nil
+}
+
+// checkBody refuses a typed result of a body that is banned or not independent.
+func checkBody(x *rule.Tx, year tx.Year, region, body string) *tx.Rejection {
+	switch {
+	case book.Banned(x, body):
+		return rule.About(tx.BodyBanned, body)
+	case x.Version >= change.Since && writers.Wrote(x, year, region, body):
+		return rule.About(tx.BodyWroteReports, body)
+	}
 	return nil
 }
 

@@ -2,8 +2,8 @@ package emission
 
 import (
 	"math/big"
+	"slices"
 
-	"carbonledger/state/book"
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
 	"carbonledger/state/internal/effect"
@@ -21,8 +21,8 @@ var balanceRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}将{Sector}行业{Year}年度的平衡值确定为{Point}（{Given?文件给定|账本计算}），此后不再变更",
 		Source:      "plans 国环规气候〔2025〕2号 and 〔2026〕1号",
 		Promise: "Fixes the intensity at which a sector's allowances equal its emissions. Unless the point is given, every enrolled firm of the sector needs a confirmed result, " +
-			"and the ledger must compute the same point. A later correction changes a firm's row, not the point.",
-		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.BadValue, tx.BalanceFixed, tx.NoEdition, tx.ResultMissing, tx.BalanceDiffers},
+			"and the ledger must compute the same point. From version 3 on, each result must be final. A later correction changes a firm's row, not the point.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.BadValue, tx.BalanceFixed, tx.NoEdition, tx.ResultMissing, tx.ObjectionOpen, tx.FindingOpen, tx.BalanceDiffers},
 		Run:     rule.By((*tx.Operation).GetFixBalance, fixBalance),
 	},
 }
@@ -31,9 +31,12 @@ func balanceKey(year tx.Year, s tx.Sector) []byte {
 	return key(rangeBalance, year, edition.SectorName(s))
 }
 
-// intensities returns what a balance point needs of a verification. Corrections and objections cannot enlarge it.
+// intensities returns what a balance point needs of a verification. Texts and corrections cannot enlarge it.
 func intensities(v *tx.VerificationReport) *tx.VerificationReport {
-	short := &tx.VerificationReport{Number: v.Number}
+	short := &tx.VerificationReport{Number: v.Number, Body: v.Body, Edition: v.Edition, Revision: v.Revision, Confirmed: v.Confirmed}
+	if o := v.Objection; o != nil {
+		short.Objection = &tx.Objection{Filed: o.Filed, Decided: o.Decided, Upheld: o.Upheld}
+	}
 	for _, r := range v.Results {
 		line := tx.FacilityYear{Sector: r.Sector, Tonnes: r.Tonnes}
 		for _, value := range r.Values {
@@ -57,16 +60,19 @@ func ComputeBalance(x *rule.Tx, year tx.Year, s tx.Sector) (*tx.BalancePoint, *t
 	for i := range uint32(x.At(key(rangeSectorCount, year, sector)).Number()) {
 		x.Meter.Add(firmWork)
 		entity := string(x.At(key(rangeSectorMember, year, sector, i+1)).Value)
-		if _, enrolment := book.EnrolmentOf(x, year, entity); enrolment.Ended {
+		f := loadFirm(x, year, entity)
+		if f.enrolment.Ended || !slices.Contains(f.sectors(), s) {
 			continue
 		}
 		v := get[tx.VerificationReport](x, key(rangeIntensities, year, entity))
 		if v == nil { // confirmed under version 2, or not at all
-			number := get[tx.FirmYear](x, key(rangeFirmYear, year, entity)).GetConfirmed()
-			v = get[tx.VerificationReport](x, key(rangeVerification, year, entity, number))
+			v = f.verification(f.Confirmed)
 		}
 		if v == nil {
 			return nil, rule.About(tx.ResultMissing, "confirmed emissions of "+entity)
+		}
+		if n := f.checkFinal(v, "confirmed emissions of "+entity); n != nil {
+			return nil, n
 		}
 		for _, result := range v.Results {
 			if result.Sector == s {

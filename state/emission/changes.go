@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
-	"carbonledger/state/compliance"
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -31,15 +31,15 @@ var business = []rule.Business{
 		Unaffected: unrelated | change.OfBody | rulesOfYear,
 		Reactions: []rule.Reaction{
 			{
-				To: ending, Outcome: change.Waits, Released: true, Wait: checkNotEnrolled,
+				To: ending, Outcome: change.Waits, Released: true, Wait: checkYearsDone,
 				Text: "Each data year needs a final result that is fully allocated, unless the enrolment is ended.",
 			},
 			{
-				To: change.NewProvince, Outcome: change.Moves,
+				To: change.NewProvince, Outcome: change.Moves, Apply: dropCity,
 				Text: "The new province supervises the firm. The old city department neither reviews nor reads any more.",
 			},
 			{
-				To: change.NewSector, Outcome: change.Moves,
+				To: change.NewSector, Outcome: change.Moves, Apply: listNewSectors,
 				Text: "The firm is enrolled with its new sectors. It keeps an old one only for a year in which it has a facility of that sector.",
 			},
 		},
@@ -96,16 +96,28 @@ var business = []rule.Business{
 	},
 }
 
-// checkNotEnrolled refuses while the account is enrolled for a data year that is not finally allocated.
-func checkNotEnrolled(x *rule.Tx, e change.Event) *tx.Rejection {
-	for year := rule.FirstYear; year <= x.Today().Year()+1; year++ {
-		allocated := func(i tx.Instrument) bool {
-			_, allocation := compliance.AllocationOf(x, e.Party, i.Code)
-			return i.Vintage == year && allocation.Final
-		}
-		if book.Enrolled(x, year, e.Party) && !slices.ContainsFunc(x.Chain.Instruments, allocated) {
-			return rule.About(tx.OpenBusiness, "enrolment "+rule.YearName(year)+" of "+e.Party)
+// checkYearsDone refuses while a firm has an unfinished data year. A closing also waits for the years of its origins,
+// which nobody would continue.
+func checkYearsDone(x *rule.Tx, e change.Event) *tx.Rejection {
+	firms := []string{e.Party}
+	if e.Kind == change.Closing {
+		firms = append(firms, merger.Origins(x, e.Party)...)
+	}
+	for _, id := range firms {
+		for year := rule.FirstYear; year <= x.Today().Year()+1; year++ {
+			if book.Enrolled(x, year, id) && !yearDone(x, year, id) {
+				return rule.About(tx.OpenBusiness, "enrolment "+rule.YearName(year)+" of "+id)
+			}
 		}
 	}
 	return nil
+}
+
+func yearDone(x *rule.Tx, year tx.Year, entity string) bool {
+	if x.Version >= change.Since {
+		return ProgressOf(x, year, entity).Next == "done"
+	}
+	return slices.ContainsFunc(x.Chain.Instruments, func(i tx.Instrument) bool {
+		return i.Vintage == year && merger.Allocation(x, entity, i.Code).Final
+	})
 }

@@ -79,3 +79,12 @@ func closeEnforcement(x *rule.Tx, o *tx.CloseEnforcement) *tx.Rejection {
 	put(x, at, e)
 	return nil
 }
+
+// ownEntity returns an open firm of the asking province.
+func ownEntity(x *rule.Tx, id string) (rule.Account, *tx.Rejection) {
+	e, n := x.Entity(id)
+	if n == nil && e.Region != x.Asker.Id {
+		n = rule.About(tx.NotOwnEntity, e.Id+" of "+e.Region)
+	}
+	return e, n
+}

@@ -1,12 +1,13 @@
 package emission
 
 import (
+	"cmp"
 	"slices"
 
 	"carbonledger/state/book"
-	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -28,15 +29,6 @@ var enrolmentRules = []*rule.Rule{
 	},
 }
 
-// ownEntity returns an open firm of the asking province.
-func ownEntity(x *rule.Tx, id string) (rule.Account, *tx.Rejection) {
-	e, n := x.Entity(id)
-	if n == nil && e.Region != x.Asker.Id {
-		n = rule.About(tx.NotOwnEntity, e.Id+" of "+e.Region)
-	}
-	return e, n
-}
-
 // instrumentOf returns the code of a vintage's allowances, or "".
 func instrumentOf(x *rule.Tx, year tx.Year) string {
 	if i := slices.IndexFunc(x.Chain.Instruments, func(i tx.Instrument) bool { return i.Vintage == year }); i >= 0 {
@@ -46,8 +38,7 @@ func instrumentOf(x *rule.Tx, year tx.Year) string {
 }
 
 func allocationOf(x *rule.Tx, year tx.Year, entity string) tx.Allocation {
-	_, a := compliance.AllocationOf(x, entity, instrumentOf(x, year))
-	return a
+	return merger.Allocation(x, entity, instrumentOf(x, year))
 }
 
 // publicVerification returns the verified emissions that were typed or confirmed, or nil.
@@ -62,9 +53,14 @@ func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
 	if n := checkDataYear(x, o.Year); n != nil {
 		return n
 	}
-	e, n := ownEntity(x, o.Entity)
-	if n != nil {
+	e, n := merger.FirmOf(x, o.Entity, o.Year)
+	switch {
+	case n != nil:
 		return n
+	case e.Merged() && !book.Enrolled(x, o.Year, e.Id): // it could file nothing
+		return rule.About(tx.UnknownCounterparty, e.Id)
+	case e.Region != x.Asker.Id:
+		return rule.About(tx.NotOwnEntity, e.Id+" of "+e.Region)
 	}
 	if city, ok := x.Account(o.City); o.City != "" && (!ok || city.Closed || city.Role != tx.CityDepartment || city.Region != e.Region) {
 		return rule.About(tx.UnknownCounterparty, o.City)
@@ -79,12 +75,7 @@ func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
 	case !c.Exists():
 		enrolment = tx.Enrolment{Entity: e.Id, Year: o.Year, Day: x.Today()}
 	}
-	for _, s := range e.Sectors {
-		if sector := edition.SectorName(s); !slices.Contains(enrolment.Sectors, s) {
-			enrolment.Sectors = append(enrolment.Sectors, s)
-			x.Set(x.At(key(rangeSectorMember, o.Year, sector, next(x, key(rangeSectorCount, o.Year, sector)))), []byte(e.Id))
-		}
-	}
+	listUnder(x, &enrolment, e.Sectors...)
 	enrolment.Region, enrolment.City, enrolment.Ended, enrolment.Document = e.Region, o.City, o.Ended, o.Document
 	x.SetMessage(c, &enrolment)
 	return nil
@@ -95,15 +86,28 @@ type firm struct {
 	x *rule.Tx
 	tx.FirmYear
 	enrolment tx.Enrolment
+	account   merger.Firm
 	// The newest edition and its number, after withEdition.
 	edition *edition.Edition
 	number  uint32
 }
 
-// loadFirm also loads a firm that is not enrolled; all its records are then absent.
-func loadFirm(x *rule.Tx, year tx.Year, entity string) *firm {
+// firmOf reads only a firm's account and enrolment.
+func firmOf(x *rule.Tx, year tx.Year, entity string) *firm {
 	f := &firm{x: x, FirmYear: tx.FirmYear{Entity: entity, Year: year}}
 	_, f.enrolment = book.EnrolmentOf(x, year, entity)
+	f.account, _ = merger.FirmOf(x, entity, year)
+	return f
+}
+
+// enrolled reports whether operations can continue the data year.
+func (f *firm) enrolled() bool {
+	return f.enrolment.Entity != "" && !f.enrolment.Ended && !f.account.Holder.Closed
+}
+
+// loadFirm also loads a firm that is not enrolled; all its records are then absent.
+func loadFirm(x *rule.Tx, year tx.Year, entity string) *firm {
+	f := firmOf(x, year, entity)
 	if stored := get[tx.FirmYear](x, f.key(rangeFirmYear)); stored != nil {
 		f.FirmYear = *stored
 	}
@@ -112,7 +116,7 @@ func loadFirm(x *rule.Tx, year tx.Year, entity string) *firm {
 
 func enrolledFirm(x *rule.Tx, year tx.Year, entity string) (*firm, *tx.Rejection) {
 	f := loadFirm(x, year, entity)
-	if a, _ := x.Account(entity); f.enrolment.Entity == "" || f.enrolment.Ended || a.Closed {
+	if !f.enrolled() {
 		return nil, rule.About(tx.NotEnrolled, entity)
 	}
 	return f, nil
@@ -124,11 +128,22 @@ func supervisedFirm(x *rule.Tx, year tx.Year, entity string) (*firm, *tx.Rejecti
 	if n != nil {
 		return nil, n
 	}
-	e, _ := x.Account(entity)
+	e := &f.account
 	if x.Asker.Role != tx.Ministry && x.Asker.Id != e.Region && (x.Asker.Id != f.enrolment.City || x.Asker.Region != e.Region) {
 		return nil, rule.About(tx.NotOwnEntity, e.Id+" of "+e.Region)
 	}
 	return f, nil
+}
+
+var originField = map[string]rule.Field{"Origin": {Chinese: "被合并单位", English: "Merged firm", Account: true, Optional: true}}
+
+// representedFirm returns the asking firm, or the origin for which it speaks.
+func representedFirm(x *rule.Tx, year tx.Year, origin string) (*firm, *tx.Rejection) {
+	f, n := enrolledFirm(x, year, cmp.Or(origin, x.Asker.Id))
+	if n == nil && f.account.Holder.Id != x.Asker.Id {
+		return nil, rule.About(tx.NotOwnEntity, origin+" was not merged into "+x.Asker.Id)
+	}
+	return f, n
 }
 
 // filingFirm returns the asking firm, with the year's edition.

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -67,14 +68,20 @@ func setFacility(x *rule.Tx, o *tx.SetFacility) *tx.Rejection {
 		return rule.About(tx.BadValue, "facility: use 1 to 24 letters, digits or hyphens")
 	}
 	facility := f.facility(o.Facility)
+	if facility != nil && x.Version >= change.Since && f.months(o.Facility).Filed == 0 {
+		facility.Sector = o.Sector
+	}
 	switch {
-	case !slices.Contains(f.enrolment.Sectors, o.Sector) || facility != nil && facility.Sector != o.Sector:
+	case !slices.Contains(f.sectors(), o.Sector) || facility != nil && facility.Sector != o.Sector:
 		return rule.About(tx.BadValue, "sector: use one that the firm is enrolled with; a facility keeps its sector")
 	case facility == nil && len(f.Facilities) == maxFacilities:
 		return rule.About(tx.BadValue, fmt.Sprintf("facility: a firm has at most %d", maxFacilities))
 	case facility == nil:
 		facility = &tx.Facility{Entity: f.Entity, Year: f.Year, Id: o.Facility, Sector: o.Sector}
 		f.Facilities = append(f.Facilities, tx.FacilityMonths{Facility: o.Facility})
+	}
+	if listUnder(x, &f.enrolment, o.Sector) { // the account got this sector under version 2
+		put(x, f.key(rangeEnrolment), &f.enrolment)
 	}
 	computed, no := f.edition.Facility(o.Sector, o.Values)
 	if no != nil {
@@ -103,7 +110,7 @@ func filePlan(x *rule.Tx, o *tx.FilePlan) *tx.Rejection {
 	}
 	plan.Version, plan.Items, plan.File, plan.Reason = plan.Version+1, o.Items, o.File, o.Reason
 	plan.Facilities = uint32(len(f.Facilities))
-	flags, no := f.edition.Plan(plan, f.enrolment.Sectors)
+	flags, no := f.edition.Plan(plan, f.sectors())
 	if no != nil {
 		return rejection(no)
 	}

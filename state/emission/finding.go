@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -32,11 +33,12 @@ var findingRules = []*rule.Rule{
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
-		Says:        "answer finding {Finding} of {party} for {Year}: {\"Text\"}{Files}",
-		SaysChinese: "答复{party} {Year}年度的问题{Finding}：{\"Text\"}",
+		Says:        "answer finding {Finding} of {party}[ (merged firm {Origin})] for {Year}: {\"Text\"}{Files}",
+		SaysChinese: "答复{party}[（被合并单位{Origin}）] {Year}年度的问题{Finding}：{\"Text\"}",
+		Fields:      originField,
 		Source:      sourceOfReview,
 		Promise:     "Answers a finding with an explanation, files or both. FileEvidence answers one with a corrected month.",
-		Reasons:     []tx.Reason{tx.NotEnrolled, tx.UnknownFinding, tx.FindingClosed, tx.ReasonMissing, tx.BadValue, tx.FileMissing},
+		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NotOwnEntity, tx.UnknownFinding, tx.FindingClosed, tx.ReasonMissing, tx.BadValue, tx.FileMissing},
 		Run:         rule.By((*tx.Operation).GetAnswerFinding, answerFinding),
 	},
 	{
@@ -109,7 +111,7 @@ func (f *firm) openFindings(flags, before []tx.RuleFlag, facility string, month 
 		}
 		finding := &tx.Finding{Facility: facility, Month: month, Rule: flag.Rule, Tier: tx.CityTier}
 		finding.Text = cmp.Or(f.edition.Rule(flag.Rule), &bannedLaboratory).English
-		if f.enrolment.City == "" {
+		if f.enrolment.City == "" || f.x.Version >= change.Since && f.city() == "" {
 			finding.Tier = tx.ProvinceTier
 		}
 		if n := f.open(finding); n != nil {
@@ -157,7 +159,7 @@ func (f *firm) answer(finding *tx.Finding, text string, files []tx.FileDigest) {
 }
 
 func answerFinding(x *rule.Tx, o *tx.AnswerFinding) *tx.Rejection {
-	f, n := enrolledFirm(x, o.Year, x.Asker.Id)
+	f, n := representedFirm(x, o.Year, o.Origin)
 	if n != nil {
 		return n
 	}

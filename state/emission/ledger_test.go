@@ -13,7 +13,7 @@ import (
 	"carbonledger/tx"
 )
 
-// ledger drives a real ledger with signed transactions. Its one firm is "firm", of the province "province".
+// ledger drives a real ledger with signed transactions. Its main firm is "firm", of the province "province".
 type ledger struct {
 	*state.Ledger
 	t        testing.TB
@@ -48,6 +48,8 @@ func newLedger(t testing.TB, start tx.Day, sectors ...tx.Sector) *ledger {
 	for _, o := range []tx.OpenAccount{
 		{Id: "ministry", Role: tx.Ministry}, {Id: "registry", Role: tx.Registry}, {Id: "timekeeper", Role: tx.Timekeeper},
 		{Id: "province", Role: tx.RegionDepartment}, {Id: "body", Role: tx.VerificationBody}, {Id: "ccer", Role: tx.CCERRegistry}, firm,
+		{Id: "first", Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(9001)},
+		{Id: "second", Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(9002)},
 		{Id: "city", Role: tx.CityDepartment, Region: "province"}, {Id: "other-city", Role: tx.CityDepartment, Region: "province"},
 	} {
 		o.Name = o.Id
@@ -126,11 +128,7 @@ func (l *ledger) held() (sum int64) {
 func trueUp(t *testing.T, c *call) map[string]any {
 	l, out := newLedger(t, 2024_06_03), map[string]any{}
 	if arrears := c.tonnes(t, "arrears"); arrears > 0 {
-		page, err := (&tx.OpeningPage{Deductions: []tx.OpeningDeduction{{Entity: "firm", Year: 2023, Tonnes: arrears}}}).Marshal()
-		must(t, err)
-		hash := sha256.Sum256(page)
-		l.accept("registry+ministry", &tx.BringForward{AsOf: 2024_05_31, PageSha256: [][]byte{hash[:]}})
-		l.accept("registry", &tx.BringForwardPage{Page: page})
+		l.bringArrears("firm", arrears)
 	}
 	for i, name := range []string{"pre", "final"} {
 		before := l.held()
@@ -177,4 +175,13 @@ func offsetLimit(t *testing.T, c *call) map[string]any {
 		t.Fatalf("an offset of the whole obligation: %s", r.Reason)
 	}
 	return map[string]any{"limit": r.Have}
+}
+
+// bringArrears opens the ledger with a deduction from the allocation of 2023.
+func (l *ledger) bringArrears(entity string, arrears tx.Tonnes) {
+	page, err := (&tx.OpeningPage{Deductions: []tx.OpeningDeduction{{Entity: entity, Year: 2023, Tonnes: arrears}}}).Marshal()
+	must(l.t, err)
+	hash := sha256.Sum256(page)
+	l.accept("registry+ministry", &tx.BringForward{AsOf: 2024_05_31, PageSha256: [][]byte{hash[:]}})
+	l.accept("registry", &tx.BringForwardPage{Page: page})
 }

@@ -13,11 +13,12 @@ var objectionRules = []*rule.Rule{
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
-		Says:        "object to the confirmed emissions of {party} for {Year}: {\"Text\"}{Files}",
-		SaysChinese: "对{party} {Year}年度的核查结果申请复核：{\"Text\"}",
+		Says:        "object to the confirmed emissions of {party}[ (merged firm {Origin})] for {Year}: {\"Text\"}{Files}",
+		SaysChinese: "对{party}[（被合并单位{Origin}）] {Year}年度的核查结果申请复核：{\"Text\"}",
+		Fields:      originField,
 		Source:      "Trial Measures, Art. 27",
 		Promise:     "Objects to a confirmed result, once, within the edition's objection.days working days. The obligation stands meanwhile.",
-		Reasons:     []tx.Reason{tx.NotEnrolled, tx.ResultMissing, tx.NothingChanged, tx.TooLate, tx.ReasonMissing, tx.BadValue, tx.FileMissing},
+		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NotOwnEntity, tx.ResultMissing, tx.NothingChanged, tx.TooLate, tx.ReasonMissing, tx.BadValue, tx.FileMissing},
 		Run:         rule.By((*tx.Operation).GetFileObjection, fileObjection),
 	},
 	{
@@ -39,7 +40,7 @@ func objectionOpen(v *tx.VerificationReport) bool {
 }
 
 func fileObjection(x *rule.Tx, o *tx.FileObjection) *tx.Rejection {
-	f, n := enrolledFirm(x, o.Year, x.Asker.Id)
+	f, n := representedFirm(x, o.Year, o.Origin)
 	if n != nil {
 		return n
 	}
@@ -63,7 +64,7 @@ func fileObjection(x *rule.Tx, o *tx.FileObjection) *tx.Rejection {
 	}
 	due := x.Chain.WorkingDaysAfter(x.Today(), f.edition.Days("decision.days"))
 	v.Objection = &tx.Objection{Text: o.Text, Files: o.Files, Filed: x.Today(), Due: due}
-	put(x, f.key(rangeVerification, v.Number), v)
+	f.putConfirmed(v)
 	return nil
 }
 
@@ -85,7 +86,7 @@ func decideObjection(x *rule.Tx, o *tx.DecideObjection) *tx.Rejection {
 		return rule.About(tx.ReasonMissing, "decision")
 	}
 	v.Objection.Decided, v.Objection.Upheld, v.Objection.Decision, v.Objection.Document = x.Today(), o.Upheld, o.Text, o.Document
-	put(x, f.key(rangeVerification, v.Number), v)
+	f.putConfirmed(v)
 	if o.Upheld {
 		f.Revision++
 		f.save()

@@ -60,7 +60,7 @@ var partRules = []*rule.Rule{
 		Promise: "Computes a facility with its corrections up to a month, continuing where the last such operation ended. It binds nobody. " +
 			"SubmitVerification uses the result if the corrections, the filings, the commission and the edition are still the same.",
 		Reasons: []tx.Reason{
-			tx.NotEnrolled, tx.NotCommissioned, tx.BodyBanned, tx.NoReport, tx.UnknownFacility, tx.BadValue, tx.FormulaFailed,
+			tx.NotEnrolled, tx.NotCommissioned, tx.BodyBanned, tx.BodyWroteReports, tx.NoReport, tx.UnknownFacility, tx.BadValue, tx.FormulaFailed,
 			tx.ValueMissing, tx.RuleBroken,
 		},
 		Run: rule.By((*tx.Operation).GetVerifyFacility, verifyFacility),

@@ -122,7 +122,7 @@ func (p *planner) planVerification(report *tx.EmissionReport, v *tx.SubmitVerifi
 				continue
 			}
 			o = &tx.VerifyFacility{Entity: p.Entity, Year: p.Year, Facility: m.Facility, Through: month, Corrections: corrections}
-			work += partByteWork * meter.Work(report.Size()+partial.Size())
+			work += partByteWork * meter.Work(2*report.Size()+partial.Size())
 			p.add(tx.Operation{Operation: &tx.Operation_VerifyFacility{VerifyFacility: o}}, work)
 		}
 	}

@@ -5,19 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"carbonledger/state/book"
+	"carbonledger/state/compliance"
+	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
-
-// IsDelegate reports whether a party reads a firm's data year as its city department or its commissioned body.
-func IsDelegate(x *rule.Tx, year tx.Year, entity, reader string) bool {
-	if reader == "" {
-		return false
-	}
-	_, e := book.EnrolmentOf(x, year, entity)
-	return reader == e.City || reader == e.Body && !book.Banned(x, reader)
-}
 
 // ProgressOf says where a firm's data year stands today.
 func ProgressOf(x *rule.Tx, year tx.Year, entity string) tx.EmissionProgress {
@@ -26,12 +19,15 @@ func ProgressOf(x *rule.Tx, year tx.Year, entity string) tx.EmissionProgress {
 
 func (f *firm) progress() tx.EmissionProgress {
 	p := tx.EmissionProgress{
-		Enrolment: f.enrolment, FindingsOpen: f.FindingsOpen, Reported: f.report().GetTonnes(), Verified: f.verification(f.Verifications).GetTonnes(),
+		Enrolment: f.currentEnrolment(), FindingsOpen: f.FindingsOpen, Reported: f.report().GetTonnes(), Verified: f.verification(f.Verifications).GetTonnes(),
 	}
 	p.MonthsDue, p.MonthsFiled = f.countMonths()
 	switch {
 	case f.enrolment.Ended:
 		p.Next = "ended"
+		return p
+	case f.account.Holder.Closed: // it was finally allocated before
+		p.Next = "done"
 		return p
 	case f.withEdition() != nil:
 		p.Next = "edition"
@@ -49,13 +45,22 @@ func (f *firm) progress() tx.EmissionProgress {
 			}
 		}
 	}
-	p.Next, p.Due = f.nextStep(evidenceDue)
+	v := f.verification(f.Confirmed)
+	d := f.doubtOf(v)
+	if d.needsVerification() && f.Verifications != f.Confirmed {
+		v = f.verification(f.Verifications)
+		d = f.doubtOf(v)
+	}
+	if d != missing {
+		p.Stale = string(d)
+	}
+	p.Next, p.Due = f.nextStep(evidenceDue, v, d)
 	return p
 }
 
-func (f *firm) nextStep(evidenceDue tx.Day) (string, tx.Day) {
-	deadline := func(step string) tx.Day { return f.edition.Deadline(step, f.enrolment.Sectors) }
-	newest, binding := f.verification(f.Verifications), f.verification(f.Confirmed)
+// nextStep takes the verification that counts next, and its doubt.
+func (f *firm) nextStep(evidenceDue tx.Day, v *tx.VerificationReport, d doubt) (string, tx.Day) {
+	deadline := func(step string) tx.Day { return f.edition.Deadline(step, f.sectors()) }
 	switch {
 	case len(f.Facilities) == 0:
 		return "facilities", deadline("plan")
@@ -67,29 +72,68 @@ func (f *firm) nextStep(evidenceDue tx.Day) (string, tx.Day) {
 		return "findings", deadline("report")
 	case !f.hasReport():
 		return "report", deadline("report")
-	case objectionOpen(binding):
-		return "objection", f.extended(binding.Objection.Due)
-	case binding.GetRevision() != f.Revision && (f.enrolment.Body == "" || book.Banned(f.x, f.enrolment.Body)):
+	case d == objected:
+		return "objection", f.extended(v.Objection.Due)
+	case d.needsVerification() && f.needsCommission(v):
 		return "commission", deadline("verification")
-	case newest.GetRevision() != f.Revision:
+	case d.needsVerification():
 		return "verification", deadline("verification")
-	case newest.Confirmed == 0:
+	case d == findingOpen:
+		return "findings", deadline("verification")
+	case v.Confirmed == 0:
 		return "confirmation", deadline("verification")
+	case f.lacksObligation(v):
+		return "obligation", 0
 	case !allocationOf(f.x, f.Year, f.Entity).Final:
 		return "allocation", 0
-	}
-	if tables := f.issuedTables(); len(tables) > 0 && tables[len(tables)-1].Rows[0].Verification != f.Confirmed {
+	case f.needsAdjustment():
 		return "adjustment", 0
 	}
 	return "done", 0
 }
 
-// issuedTables returns the firm's issued tables, each with its own row alone.
+// needsCommission reports whether the present commission allows no verification in place of v.
+func (f *firm) needsCommission(v *tx.VerificationReport) bool {
+	return !f.mayVerify(f.enrolment.Body) || f.Unconfirmed == maxUnconfirmed ||
+		f.x.Version < change.Since && v.GetConfirmed() != 0 && v.Revision == f.Revision
+}
+
+// lacksObligation finds a firm whose tonnes version 2 dropped from a successor's obligation.
+func (f *firm) lacksObligation(v *tx.VerificationReport) bool {
+	if len(merger.Origins(f.x, f.account.Holder.Id)) == 0 || f.yearClosed() {
+		return false
+	}
+	_, sum := compliance.ObligationOf(f.x, f.Year, f.account.Holder)
+	return merger.Due(f.x, f.Entity, &sum) != v.Tonnes
+}
+
+// needsAdjustment reports whether the firm's last table no longer holds.
+func (f *firm) needsAdjustment() bool {
+	if len(f.Tables) == 0 {
+		return false
+	}
+	last := f.issuedTable(f.Tables[len(f.Tables)-1])
+	row := last.Rows[0]
+	issued := row.Approved
+	if a := allocationOf(f.x, f.Year, f.Entity); f.x.Version >= change.Since { // version 2 mixes in what mergers brought
+		issued = a.FinalTonnes + a.Adjusted
+	}
+	if row.Verification != f.Confirmed || last.Edition != f.number && f.computeRow(tx.Adjustment, &row) != nil {
+		return true
+	}
+	return row.Approved != issued
+}
+
+// issuedTable returns a table with the firm's row alone.
+func (f *firm) issuedTable(number uint32) *tx.AllocationTable {
+	t := get[tx.AllocationTable](f.x, key(rangeTable, f.Year, number))
+	t.Rows = slices.DeleteFunc(t.Rows, func(r tx.AllocationRow) bool { return r.Entry.Entity != f.Entity })
+	return t
+}
+
 func (f *firm) issuedTables() (all []tx.AllocationTable) {
 	for _, number := range f.Tables {
-		t := get[tx.AllocationTable](f.x, key(rangeTable, f.Year, number))
-		t.Rows = slices.DeleteFunc(t.Rows, func(r tx.AllocationRow) bool { return r.Entry.Entity != f.Entity })
-		all = append(all, *t)
+		all = append(all, *f.issuedTable(number))
 	}
 	return all
 }

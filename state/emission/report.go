@@ -179,7 +179,7 @@ func (f *firm) reportValues(report *tx.EmissionReport) formula.Record {
 	number := func(n int64) *big.Rat { return big.NewRat(n, 1) }
 	due, filed := f.countMonths()
 	values := formula.Record{
-		"filed": report.Filed.String(), "due": f.edition.Deadline("report", f.enrolment.Sectors).String(),
+		"filed": report.Filed.String(), "due": f.edition.Deadline("report", f.sectors()).String(),
 		"emission": number(int64(report.Tonnes)), "explained": report.Filing.Explanation != "", "signed": report.Filing.Declared,
 		"months_filed": number(int64(filed)), "months_due": number(int64(due)), "findings_open": number(int64(f.FindingsOpen)),
 		"facilities": number(int64(len(f.Facilities))), "facilities_planned": number(int64(f.plan().Facilities)),

@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"slices"
 
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/writers"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -21,6 +23,7 @@ var Subject = rule.Subject{
 	Parameters: slices.Concat(parameters, openParameters),
 	Records:    records,
 	Business:   business,
+	Timer:      merger.Search(divideEarlyMerger),
 }
 
 const (
@@ -37,7 +40,7 @@ const (
 	rangeFinding
 	rangeReport
 	rangeVerification
-	rangeWriter
+	_ // writers.Range
 	rangeBalance
 	rangeTableCount
 	rangeTable
@@ -64,7 +67,7 @@ var records = []rule.Record{
 	{Range: rangeFinding, Name: "finding", Key: "year entity number", Owner: "entity", Message: rule.A[tx.Finding]},
 	{Range: rangeReport, Name: "emission report", Key: "year entity", Owner: "entity", Message: rule.A[tx.EmissionReport]},
 	{Range: rangeVerification, Name: "verification report", Key: "year entity number", Owner: "entity", Message: rule.A[tx.VerificationReport]},
-	{Range: rangeWriter, Name: "reports of a consultant", Key: "year region body", Numbers: "reports"},
+	{Range: writers.Range, Name: "reports of a consultant", Key: "year region body", Numbers: "reports"},
 	{Range: rangeBalance, Name: "balance point", Key: "year sector", Message: rule.A[tx.BalancePoint]},
 	{Range: rangeTableCount, Name: "allocation tables of a year", Key: "year", Numbers: "tables"},
 	{Range: rangeTable, Name: "allocation table", Key: "year number", Message: rule.A[tx.AllocationTable], Parties: tableParties},

@@ -7,9 +7,11 @@ import (
 	"math/big"
 	"slices"
 
+	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -28,10 +30,10 @@ var tableRules = []*rule.Rule{
 		Source:      sourceOfTables,
 		Promise: "Computes the rows of 1 to 100 firms from their confirmed results. The province can only lower the share of a pre-allocation, " +
 			"or send a row to its own account. A firm whose result is being verified again, or objected to, has no final row. " +
-			"From version 3 on, the rows may take half of a transaction's work, so that the table can be issued.",
+			"From version 3 on, every result must be final, and the rows may take half of a transaction's work, so that the table can be issued.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.BadStage, tx.BadValue, tx.UnknownInstrument, tx.NoEdition, tx.NotEnrolled, tx.NotOwnEntity, tx.IssuedBefore, tx.ResultMissing,
-			tx.ObjectionOpen, tx.ShareTooHigh, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,
+			tx.ObjectionOpen, tx.FindingOpen, tx.ShareTooHigh, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetDrawTable, drawTable),
 	},
@@ -108,7 +110,7 @@ func computeTable(x *rule.Tx, t *tx.AllocationTable) *tx.Rejection {
 		if n != nil {
 			return n
 		}
-		if a, _ := x.Account(f.Entity); a.Region != t.Region {
+		if a := &f.account; a.Region != t.Region {
 			return rule.About(tx.NotOwnEntity, a.Id+" of "+a.Region)
 		}
 		f.edition = e
@@ -142,6 +144,9 @@ func (f *firm) computeRow(stage tx.Stage, row *tx.AllocationRow) *tx.Rejection {
 	if objectionOpen(v) {
 		return rule.About(tx.ObjectionOpen, rule.YearName(f.Year))
 	}
+	if n := f.checkFinal(v, "confirmed emissions"); n != nil {
+		return n
+	}
 	approved, no := f.edition.Allocate(v.Results, func(s tx.Sector) string {
 		return get[tx.BalancePoint](f.x, balanceKey(f.Year, s)).GetPoint()
 	})
@@ -152,17 +157,41 @@ func (f *firm) computeRow(stage tx.Stage, row *tx.AllocationRow) *tx.Rejection {
 	return rejection(no)
 }
 
-// computePreAllocation counts the whole firm as one facility of its main sector if the year before was typed.
-func (f *firm) computePreAllocation(row *tx.AllocationRow) *tx.Rejection {
-	x, before := f.x, loadFirm(f.x, f.Year-1, f.Entity)
-	public := publicVerification(x, before.Year, f.Entity)
-	if public == nil {
-		return rule.About(tx.ResultMissing, "verified emissions of "+rule.YearName(before.Year))
+// basis returns a firm's result for the next year's pre-allocation, or nil. A typed result counts as one facility of
+// the given sector.
+func (f *firm) basis(sector tx.Sector) (*tx.VerificationReport, *tx.Rejection) {
+	public := publicVerification(f.x, f.Year, f.Entity)
+	switch v := f.verification(f.Confirmed); {
+	case public == nil:
+		return nil, nil
+	case v == nil || v.Tonnes != public.Tonnes:
+		return &tx.VerificationReport{Tonnes: public.Tonnes, Results: []tx.FacilityYear{{Facility: f.Entity, Sector: sector, Tonnes: public.Tonnes}}}, nil
+	case f.enrolled():
+		return v, f.checkFinal(v, "confirmed emissions of "+f.Entity+" for "+rule.YearName(f.Year))
+	default:
+		return v, nil
 	}
-	results := []tx.FacilityYear{{Facility: f.Entity, Sector: f.enrolment.Sectors[0], Tonnes: public.Tonnes}}
-	row.Verified, row.Verification = public.Tonnes, 0
-	if v := before.verification(before.Confirmed); v != nil && v.Tonnes == public.Tonnes {
-		results, row.Verification = v.Results, v.Number
+}
+
+// computePreAllocation rests on the year before, of the firm and of the origins that it has absorbed.
+func (f *firm) computePreAllocation(row *tx.AllocationRow) *tx.Rejection {
+	x := f.x
+	own, n := loadFirm(x, f.Year-1, f.Entity).basis(f.sectors()[0])
+	if n != nil {
+		return n
+	}
+	results := own.GetResults()
+	row.Verified, row.Verification = own.GetTonnes(), own.GetNumber()
+	for _, id := range merger.Absorbed(x, f.Entity, instrumentOf(x, f.Year)) {
+		origin := loadFirm(x, f.Year-1, id)
+		v, n := origin.basis(origin.account.Sectors[0])
+		if n != nil {
+			return n
+		}
+		results, row.Verified = append(results, v.GetResults()...), book.Capped(row.Verified, v.GetTonnes())
+	}
+	if results == nil {
+		return rule.About(tx.ResultMissing, "verified emissions of "+rule.YearName(f.Year-1))
 	}
 	tonnes, no := f.edition.PreAllocate(results, func(s tx.Sector) *big.Rat {
 		share := x.YearShareOn("allocation.pre."+edition.SectorName(s), x.Today(), f.Year)

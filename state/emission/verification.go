@@ -6,7 +6,9 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/writers"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -36,7 +38,7 @@ var verificationRules = []*rule.Rule{
 		Promise: "Corrects values, each with a reason, and recomputes the year with the newest edition. Three persons of the body sign. The firm's filings stay as they are. " +
 			"From version 3 on, at most 20 follow a commission or a confirmation, and a large one needs VerifyFacility first.",
 		Reasons: []tx.Reason{
-			tx.NotEnrolled, tx.NotCommissioned, tx.BodyBanned, tx.NoReport, tx.ObjectionOpen, tx.AlreadyVerified, tx.TooMany, tx.SamePerson, tx.FileMissing,
+			tx.NotEnrolled, tx.NotCommissioned, tx.BodyBanned, tx.BodyWroteReports, tx.NoReport, tx.ObjectionOpen, tx.AlreadyVerified, tx.TooMany, tx.SamePerson, tx.FileMissing,
 			tx.UnknownFacility, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken,
 		},
 		Run: rule.By((*tx.Operation).GetSubmitVerification, submitVerification),
@@ -49,10 +51,11 @@ var verificationRules = []*rule.Rule{
 		Says:        "confirm by document {Document} that {Entity} emitted {Tonnes} in {Year}, publish it, and set the obligation",
 		SaysChinese: "依据文件{Document}确认并公开{Entity} {Year}年度的排放量{Tonnes}，并核定应清缴量",
 		Source:      "Interim Regulations, Art. 12",
-		Promise:     "Makes the newest verification binding and public, and sets the obligation unless the result is 0 t. It is refused if the evidence has changed since.",
+		Promise: "Makes the newest verification binding and public, and sets the obligation unless the result is 0 t. It is refused if the evidence has changed since. " +
+			"From version 3 on, it also needs an independent body, no open finding, and the accounting of the newest edition.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.ResultMissing, tx.AlreadyVerified, tx.BodyBanned, tx.TonnesDiffer,
-			tx.YearClosed, tx.ObligationCovered, tx.OffsetOverLimit, tx.AmountOverflow,
+			tx.ObjectionOpen, tx.BodyWroteReports, tx.FindingOpen, tx.YearClosed, tx.ObligationCovered, tx.OffsetOverLimit, tx.AmountOverflow,
 		},
 		Run: rule.By((*tx.Operation).GetConfirmVerification, confirmVerification),
 	},
@@ -79,7 +82,7 @@ func commissionBody(x *rule.Tx, o *tx.CommissionBody) *tx.Rejection {
 		return rule.About(tx.UnknownCounterparty, o.Body)
 	case book.Banned(x, o.Body):
 		return rule.About(tx.BodyBanned, o.Body)
-	case writerCell(x, o.Year, x.Asker.Id, book.BodyKey(x, o.Body)).Number() > 0:
+	case writers.Cell(x, o.Year, x.Asker.Id, book.BodyKey(x, o.Body)).Number() > 0, x.Version >= change.Since && f.conflicted(o.Body):
 		return rule.About(tx.BodyWroteReports, o.Body)
 	case f.enrolment.Body == o.Body && f.enrolment.Commission == o.Document:
 		return rule.About(tx.NothingChanged, o.Entity)
@@ -129,6 +132,8 @@ func commissionedFirm(x *rule.Tx, year tx.Year, entity string) (*firm, *tx.Rejec
 		return nil, rule.About(tx.NotCommissioned, x.Asker.Id)
 	case book.Banned(x, x.Asker.Id):
 		return nil, rule.About(tx.BodyBanned, x.Asker.Id)
+	case x.Version >= change.Since && f.conflicted(x.Asker.Id):
+		return nil, rule.About(tx.BodyWroteReports, x.Asker.Id)
 	case !f.hasReport():
 		return nil, rule.About(tx.NoReport, f.Entity)
 	}
@@ -140,7 +145,7 @@ func (f *firm) checkVerification(o *tx.SubmitVerification) *tx.Rejection {
 	switch {
 	case objectionOpen(binding):
 		return rule.About(tx.ObjectionOpen, f.Entity)
-	case binding != nil && binding.Revision == f.Revision:
+	case binding != nil && binding.Revision == f.Revision && (x.Version < change.Since || !f.doubtOf(binding).needsVerification()):
 		return rule.About(tx.AlreadyVerified, f.Entity)
 	case f.Unconfirmed == maxUnconfirmed:
 		return rule.Counted(tx.TooMany, "unconfirmed verifications: ask for a new commission", maxUnconfirmed, maxUnconfirmed+1)
@@ -188,13 +193,22 @@ func confirmVerification(x *rule.Tx, o *tx.ConfirmVerification) *tx.Rejection {
 	case v.Tonnes != o.Tonnes:
 		return rule.Counted(tx.TonnesDiffer, f.Entity, v.Tonnes, o.Tonnes)
 	}
-	v.Confirmed, v.ConfirmedBy, v.Document, f.Confirmed = x.Today(), x.SigningPersons(), o.Document, v.Number
-	put(x, f.key(rangeVerification, v.Number), v)
-	if f.Unconfirmed = 0; x.Version >= boundedSince {
-		put(x, f.key(rangeIntensities), intensities(v))
+	if n := f.checkFinal(v, "verification of "+f.Entity); n != nil {
+		return n
 	}
+	v.Confirmed, v.ConfirmedBy, v.Document, f.Confirmed = x.Today(), x.SigningPersons(), o.Document, v.Number
+	f.putConfirmed(v)
+	f.Unconfirmed = 0
 	f.save()
 	return compliance.Determine(x, &tx.Verification{
 		Entity: f.Entity, Year: f.Year, Tonnes: v.Tonnes, ReportSha256: v.File.Sha256, Verifier: v.Body, Height: x.Height,
 	})
+}
+
+// putConfirmed stores the binding verification, and its short form for balance points.
+func (f *firm) putConfirmed(v *tx.VerificationReport) {
+	put(f.x, f.key(rangeVerification, v.Number), v)
+	if f.x.Version >= boundedSince {
+		put(f.x, f.key(rangeIntensities), intensities(v))
+	}
 }

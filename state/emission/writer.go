@@ -2,7 +2,9 @@ package emission
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/writers"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -19,7 +21,8 @@ var writerRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}认定：{Entity} {Year}年度的排放报告由{Writer?|该单位自行}编制",
 		Source:      "design: independence of verification bodies (Interim Regulations, Art. 13)",
 		Promise: "Overrides the firm's statement of who wrote its report, also in later versions of the report. " +
-			"It decides which bodies can be commissioned from now on, and changes no commission or result.",
+			"It decides which bodies can be commissioned from now on. From version 3 on, the writer can no longer verify in the province, " +
+			"and its verification of this report must be repeated by another body, even if it was confirmed.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.NoReport, tx.BadValue, tx.NothingChanged},
 		Run:     rule.By((*tx.Operation).GetCorrectWriter, correctWriter),
 	},
@@ -48,6 +51,10 @@ func correctWriter(x *rule.Tx, o *tx.CorrectWriter) *tx.Rejection {
 	report.WriterKey, report.WriterCorrection = key, o
 	countWriter(x, report, 1)
 	put(x, f.key(rangeReport), report)
+	if v := f.verification(f.Confirmed); x.Version >= change.Since && v.GetRevision() == f.Revision && f.wroteReport(v.Body) {
+		f.Revision++
+		f.save()
+	}
 	return nil
 }
 
@@ -62,13 +69,26 @@ func validWriter(x *rule.Tx, writer string) *tx.Rejection {
 	return nil
 }
 
-func writerCell(x *rule.Tx, year tx.Year, region, bodyKey string) *rule.Cell {
-	return x.At(key(rangeWriter, year, region, bodyKey))
-}
-
 func countWriter(x *rule.Tx, report *tx.EmissionReport, change int64) {
 	if report.WriterKey != "" {
-		c := writerCell(x, report.Year, report.Region, report.WriterKey)
+		c := writers.Cell(x, report.Year, report.Region, report.WriterKey)
 		x.SetNumber(c, c.Number()+change)
 	}
+}
+
+// wroteReport reports whether a body wrote this firm's report.
+func (f *firm) wroteReport(body string) bool {
+	writer := f.report().GetWriterKey()
+	return writer != "" && book.BodyKey(f.x, writer) == book.BodyKey(f.x, body)
+}
+
+// conflicted reports whether a body lacks the independence to verify this firm.
+func (f *firm) conflicted(body string) bool {
+	return writers.Wrote(f.x, f.Year, f.account.Region, body) || f.wroteReport(body)
+}
+
+// mayVerify reports whether a body has an open account, no ban and no conflict.
+func (f *firm) mayVerify(body string) bool {
+	a, ok := f.x.Account(body)
+	return ok && !a.Closed && !book.Banned(f.x, body) && !f.conflicted(body)
 }

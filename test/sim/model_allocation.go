@@ -36,7 +36,8 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 	if atRegion {
 		whose = o.Beneficiary
 	}
-	e := m.parties[whose]
+	e, holder := m.parties[whose], m.holder(whose, m.vintage[o.Instrument])
+	e.region = m.parties[holder].region
 	through := int64(m.vintage[o.Instrument]) >= m.whole("allocation.province.since", m.today())
 	switch {
 	case !known:
@@ -49,7 +50,7 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 		return refuse(tx.BadDocument)
 	case len(o.TableSha256) != 32:
 		return refuse(tx.BadTable)
-	case !m.entity(whose), atRegion && !m.open(o.To, tx.RegionDepartment):
+	case !m.entity(holder), atRegion && !m.open(o.To, tx.RegionDepartment):
 		return refuse(tx.UnknownCounterparty)
 	case !atRegion && (through || o.Tonnes > 0 && m.asVerified(m.vintage[o.Instrument], e)):
 		return refuse(tx.NotThroughProvince)
@@ -59,10 +60,10 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 		return m.agrees(e.region, "IssueAllowances", agreeing)
 	}
 	at, year := of{whose, o.Instrument}, m.vintage[o.Instrument]
-	a := m.allocations[at]
+	a, before := m.ownAllocations[at], m.allocations[of{holder, o.Instrument}]
 	verified := m.asVerified(year, e)
 	name := documentName(whose, o.Instrument, o.Document)
-	owed, setOff := m.deductions[yearly{whose, year}], int64(0)
+	owed, setOff := m.deductions[yearly{holder, year}]-(before.setOff-a.setOff), int64(0)
 	if o.Stage != tx.Adjustment {
 		setOff = min(owed, int64(o.Tonnes))
 	}
@@ -78,7 +79,7 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 	switch {
 	case o.Stage == tx.PreAllocation && (a.pre || a.final), o.Stage == tx.FinalAllocation && a.final:
 		return refuse(tx.IssuedBefore)
-	case o.Stage == tx.PreAllocation && (atRegion && !through || verified):
+	case o.Stage == tx.PreAllocation && (atRegion && !through || verified || holder != whose):
 		return refuse(tx.NoPreAllocation)
 	case o.Stage == tx.FinalAllocation && verified && int64(o.Tonnes) != emitted:
 		return refuse(tx.DiffersFromVerified, emitted, int64(o.Tonnes))
@@ -98,22 +99,29 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 	case tx.Adjustment:
 		a.adjusted += int64(o.Tonnes)
 	}
+	set(m, m.ownAllocations, at, a)
+	sum, receiver := m.ownAllocations[of{holder, o.Instrument}], holder
+	for _, origin := range m.origins(holder) {
+		sum = sum.plus(m.ownAllocations[of{origin, o.Instrument}])
+	}
+	if sum.atRegion = before.atRegion; atRegion {
+		receiver = o.To
+	}
 	if delta >= 0 {
-		m.give(o.To, o.Instrument, func(u *units) { u.registry += delta })
+		m.give(receiver, o.Instrument, func(u *units) { u.registry += delta })
 		m.count(o.Instrument, func(f *flows) { f.issued += delta })
 		if atRegion {
-			a.atRegion += delta
+			sum.atRegion += delta
 		}
 	} else {
-		took := m.clawBack(o.To, whose, o.Instrument, -delta, atRegion, a.atRegion)
+		took := m.clawBack(receiver, holder, o.Instrument, -delta, atRegion, sum.atRegion)
 		if atRegion {
-			a.atRegion -= took
+			sum.atRegion -= took
 		}
 	}
-	set(m, m.allocations, at, a)
-	if o.Stage == tx.FinalAllocation && owed > setOff {
-		set(m, m.deductions, yearly{whose, year}, setOff)
-		m.later(whose, year+1, owed-setOff)
+	set(m, m.allocations, of{holder, o.Instrument}, sum)
+	if o.Stage == tx.FinalAllocation {
+		m.deferRest(of{holder, o.Instrument})
 	}
 	return fine
 }
@@ -122,9 +130,15 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 func (m *model) most(o *tx.IssueAllowances, e party, year tx.Year) int64 {
 	before, own := m.verifications[yearly{e.id, year - 1}], m.verifications[yearly{e.id, year}]
 	table, emitted := "allocation.final.", own
+	names := e.sectorNames()
 	switch o.Stage {
 	case tx.PreAllocation:
 		table, emitted = "allocation.pre.", before
+		for _, origin := range m.origins(e.id) {
+			if n := m.verifications[yearly{origin, year - 1}]; n > 0 && m.ownAllocations[of{origin, o.Instrument}] == (allocation{}) {
+				emitted, names = greatest(emitted, n), append(names, m.parties[origin].sectorNames()...)
+			}
+		}
 	case tx.Adjustment:
 		emitted = max(own, before)
 	}
@@ -135,7 +149,7 @@ func (m *model) most(o *tx.IssueAllowances, e party, year tx.Year) int64 {
 		return 1<<63 - 1
 	}
 	most := int64(0)
-	for _, name := range e.sectorNames() {
+	for _, name := range names {
 		most = max(most, shareOf(m.parameter(table+name, m.today()), year, emitted))
 	}
 	return most
@@ -172,7 +186,7 @@ func greatest(a, b int64) int64 {
 // later sets tonnes off against the first allocation from a year on that is not final yet.
 func (m *model) later(whose string, from tx.Year, tonnes int64) {
 	for code, year := range m.vintage {
-		if year == from && m.allocations[of{whose, code}].final {
+		if year == from && m.ownAllocations[of{whose, code}].final {
 			m.later(whose, from+1, tonnes)
 			return
 		}

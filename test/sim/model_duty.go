@@ -89,16 +89,21 @@ type application struct {
 type duties struct {
 	allocations   map[of]allocation
 	verifications map[yearly]int64
-	deductions    map[yearly]int64 // by the year of the allocation
-	obligations   map[yearly]duty
-	closedYears   map[tx.Year]bool
-	fixed         map[tx.Year]tx.Day // the deadlines of closed years
-	applications  map[of]application
-	carried       map[string]int64
+	// Each firm's own part of allocations and obligations, and the last year of a merged one.
+	ownAllocations map[of]allocation
+	ownDues        map[yearly]int64
+	lastYears      map[string]tx.Year
+	deductions     map[yearly]int64 // by the year of the allocation
+	obligations    map[yearly]duty
+	closedYears    map[tx.Year]bool
+	fixed          map[tx.Year]tx.Day // the deadlines of closed years
+	applications   map[of]application
+	carried        map[string]int64
 }
 
 func newDuties() duties {
 	return duties{
+		ownAllocations: map[of]allocation{}, ownDues: map[yearly]int64{}, lastYears: map[string]tx.Year{},
 		allocations: map[of]allocation{}, verifications: map[yearly]int64{}, deductions: map[yearly]int64{}, obligations: map[yearly]duty{},
 		closedYears: map[tx.Year]bool{}, fixed: map[tx.Year]tx.Day{}, applications: map[of]application{}, carried: map[string]int64{},
 	}
@@ -114,7 +119,7 @@ func (m *model) verify(o *tx.RecordVerification) verdict {
 		return positive(int64(o.Tonnes))
 	case !m.goodYear(o.Year):
 		return refuse(tx.BadYear)
-	case !m.entity(o.Entity):
+	case !m.entity(m.holder(o.Entity, o.Year)):
 		return refuse(tx.UnknownCounterparty)
 	case len(o.ReportSha256) != 32:
 		return refuse(tx.BadTable)
@@ -126,28 +131,30 @@ func (m *model) verify(o *tx.RecordVerification) verdict {
 }
 
 func (m *model) oblige(o *tx.SetObligation) verdict {
-	at, n := yearly{o.Entity, o.Year}, int64(o.Tonnes)
+	own, at, n := yearly{o.Entity, o.Year}, yearly{m.holder(o.Entity, o.Year), o.Year}, int64(o.Tonnes)
 	d := m.obligations[at]
+	others := d.due - m.ownDues[own]
+	d.due = greatest(others, n)
 	covered := d.surrendered + d.offset + d.submitted
 	switch {
 	case n <= 0:
 		return positive(n)
 	case !m.goodYear(o.Year):
 		return refuse(tx.BadYear)
-	case !m.entity(o.Entity):
+	case !m.entity(at.party):
 		return refuse(tx.UnknownCounterparty)
-	case m.parties[o.Entity].region != m.body.Party:
+	case m.parties[at.party].region != m.body.Party:
 		return refuse(tx.NotOwnEntity)
 	case m.closedYears[o.Year]:
 		return refuse(tx.YearClosed)
-	case m.verifications[at] != n:
-		return refuse(tx.DiffersFromVerified, m.verifications[at], n)
-	case covered > n:
-		return refuse(tx.ObligationCovered, covered, n)
-	case d.offset+d.offsetSubmitted > m.shareOf("offset.share", n):
-		return refuse(tx.OffsetOverLimit, m.shareOf("offset.share", n), d.offset+d.offsetSubmitted)
+	case m.verifications[own] != n:
+		return refuse(tx.DiffersFromVerified, m.verifications[own], n)
+	case covered > d.due:
+		return refuse(tx.ObligationCovered, covered, d.due)
+	case d.offset+d.offsetSubmitted > m.shareOf("offset.share", d.due):
+		return refuse(tx.OffsetOverLimit, m.shareOf("offset.share", d.due), d.offset+d.offsetSubmitted)
 	}
-	sum := []int64{n}
+	sum := []int64{others, n}
 	for k, other := range m.obligations {
 		if k.year == o.Year && k != at {
 			sum = append(sum, other.due)
@@ -156,7 +163,7 @@ func (m *model) oblige(o *tx.SetObligation) verdict {
 	if !fits(sum...) {
 		return refuse(tx.AmountOverflow)
 	}
-	d.due = n
+	set(m, m.ownDues, own, n)
 	m.nowOwes(at, d)
 	return fine
 }

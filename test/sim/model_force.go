@@ -126,6 +126,17 @@ func (m *model) merge(o *tx.MergeAccounts) verdict {
 		}
 		m.mergeAllocation(from, to)
 	}
+	last := m.today().Year()
+	for year := tx.Year(2019); year <= last+2; year++ {
+		m.later(o.To, year, m.deductions[yearly{o.From, year}])
+		set(m, m.deductions, yearly{o.From, year}, 0)
+	}
+	for code, year := range m.vintage {
+		if m.ownAllocations[of{o.From, code}] != (allocation{}) {
+			last = max(last, year)
+		}
+	}
+	set(m, m.lastYears, o.From, last)
 	cash := m.money[o.From].balance
 	m.pay(o.From, func(p *purse) { *p = purse{} })
 	m.pay(o.To, func(p *purse) { p.balance += cash })
@@ -136,7 +147,7 @@ func (m *model) merge(o *tx.MergeAccounts) verdict {
 		a, b := m.obligations[at], m.obligations[yearly{o.To, at.year}]
 		set(m, m.obligations, yearly{o.To, at.year}, duty{
 			due: a.due + b.due, surrendered: a.surrendered + b.surrendered, offset: a.offset + b.offset, submitted: b.submitted, forced: a.forced + b.forced,
-			completed: completedTogether(a, b), handedIn: max(a.handedIn, b.handedIn),
+			completed: completedTogether(a, b), handedIn: max(a.handedIn, b.handedIn), offsetSubmitted: b.offsetSubmitted,
 		})
 		set(m, m.obligations, at, duty{})
 	}
@@ -149,8 +160,6 @@ func (m *model) merge(o *tx.MergeAccounts) verdict {
 	return fine
 }
 
-// mergeAllocation: where one of the two waits for its final allocation, the final
-// one is that of both, and what the other received counts as received before it.
 func (m *model) mergeAllocation(from, to of) {
 	a, b := m.allocations[from], m.allocations[to]
 	year := m.vintage[from.what]
@@ -164,12 +173,8 @@ func (m *model) mergeAllocation(from, to of) {
 		return
 	}
 	set(m, m.deductions, toAt, greatest(m.deductions[toAt], open))
-	merged := allocation{pre: a.pre || b.pre || a.final || b.final, preTonnes: a.received() + b.received()}
-	if a.final && b.final {
-		merged = allocation{pre: a.pre || b.pre, final: true, preTonnes: a.preTonnes + b.preTonnes, finalTonnes: a.finalTonnes + b.finalTonnes}
-	}
-	merged.atRegion, merged.setOff, merged.adjusted = b.atRegion, a.setOff+b.setOff, a.adjusted+b.adjusted
-	set(m, m.allocations, to, merged)
+	set(m, m.allocations, to, b.plus(a))
+	m.deferRest(to)
 	set(m, m.allocations, from, allocation{})
 }
 

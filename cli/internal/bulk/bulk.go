@@ -57,6 +57,10 @@ func (k *Kind) Plan(ctx context.Context, c *api.Client, in Input) (items []Item,
 		return nil, 0, err
 	}
 	r := &reader{Input: in, ctx: ctx, client: c, directory: parse.NewDirectory(parties), lists: map[string]any{}}
+	r.successors = map[string]bool{}
+	for i := range parties {
+		r.successors[parties[i].Successor] = true
+	}
 	first := map[string]int{}
 	for _, row := range in.Table.Rows {
 		before := in.Table.Problems.Count
@@ -107,10 +111,11 @@ func Operations(items []Item) []tx.Operation {
 // reader is the state of one Plan.
 type reader struct {
 	Input
-	ctx       context.Context
-	client    *api.Client
-	directory *parse.Directory
-	lists     map[string]any
+	ctx        context.Context
+	client     *api.Client
+	directory  *parse.Directory
+	successors map[string]bool
+	lists      map[string]any
 	// err ends the plan.
 	err error
 }

@@ -124,6 +124,9 @@ var Obligations = &Kind{
 func obligationRow(r *reader, row table.Row) (tx.Operation, string, bool) {
 	o := &tx.SetObligation{Entity: r.entity(row).Id, Year: required(r, row, "year", parse.Year), Tonnes: nonZero(row, parse.Tonnes)}
 	old := r.obligations(o.Year)[o.Entity]
+	if r.successors[o.Entity] { // its obligation is a sum, which does not show whether its own part is set
+		old = nil
+	}
 	booked := old != nil && old.Due == o.Tonnes
 	if old != nil && !booked {
 		row.Note("replaces the %s t that are due from %s", old.Due, o.Entity)

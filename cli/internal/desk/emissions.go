@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -37,6 +38,7 @@ var steps = []step{
 	{"verification", text("提交核查结论", "Verify the report"), tx.VerificationBody},
 	{"confirmation", text("确认核查结果", "Confirm the verified emissions"), tx.RegionDepartment},
 	{"objection", text("作出复核决定", "Decide the objection"), tx.RegionDepartment},
+	{"obligation", text("核定应清缴量", "Set the obligation"), tx.RegionDepartment},
 	{"allocation", text("分配配额", "Allocate allowances"), tx.RegionDepartment},
 	{"adjustment", text("调整配额", "Adjust the allocation"), tx.RegionDepartment},
 	{"done", text("已完成", "Done"), tx.RoleUnspecified},
@@ -144,6 +146,8 @@ func (v *visit) stepLink(p *tx.EmissionProgress) page.Link {
 		link.Href = v.action("ConfirmVerification", "Entity", firm, "Year", year, "Tonnes", int64(p.Verified))
 	case "objection":
 		link.Href = v.action("DecideObjection", "Entity", firm, "Year", year)
+	case "obligation":
+		link.Href = v.action("SetObligation", "Entity", firm, "Year", year, "Tonnes", int64(p.Verified))
 	case "allocation":
 		link.Href = v.drawTableLink(year, tx.FinalAllocation, []string{firm})
 	case "adjustment":
@@ -164,8 +168,10 @@ func (v *visit) addEmissionSteps(a *agenda) {
 				a.todo = append(a.todo, v.stepTask(year, s, at))
 			}
 		}
-		if v.is(firms...) && len(all) > 0 {
-			v.addOwnFindings(a, year)
+		if v.is(firms...) {
+			for i := range all { // the firm, and those that were merged into it
+				v.addOwnFindings(a, all[i].Enrolment.Entity, year)
+			}
 		}
 	}
 }
@@ -241,8 +247,10 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 		{Label: v.T("未关闭问题", "Open findings"), Value: v.Show(progress.FindingsOpen)},
 		{Label: v.T("报告排放量", "Reported"), Value: v.Show(progress.Reported)},
 		{Label: v.T("核查排放量", "Verified"), Value: v.Show(progress.Verified)},
-	}, &page.Tasks{Title: v.T("下一步", "Next step"), Items: []page.Task{{Link: next, Status: due, Tone: tone}}})
-	if v.is(firms...) {
+	}, &page.Tasks{Title: v.T("下一步", "Next step"), Items: []page.Task{
+		{Link: next, Detail: v.T(remedy.Stale(progress.Stale)), Status: due, Tone: tone},
+	}})
+	if firm == v.self.Id {
 		var buttons page.Buttons
 		for _, id := range []string{"evidence", "trial", "facilities", "plan", "report"} {
 			buttons = append(buttons, v.filingLink(id, year))

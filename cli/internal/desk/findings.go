@@ -30,16 +30,19 @@ func answerBy(f *tx.Finding) tx.Day {
 	return 0
 }
 
-func (v *visit) addOwnFindings(a *agenda, year tx.Year) {
+func (v *visit) addOwnFindings(a *agenda, firm string, year tx.Year) {
 	unanswered, answered, due := 0, 0, tx.Day(0)
-	for _, f := range v.findings(year, v.self.Id, true) {
+	for _, f := range v.findings(year, firm, true) {
 		if f.Answered != 0 {
 			answered++
 		} else if unanswered++; due == 0 || answerBy(&f) < due {
 			due = answerBy(&f)
 		}
 	}
-	href := v.link("emissions", "year", year)
+	href := v.firmYearLink(firm, year)
+	if firm == v.self.Id {
+		href = v.link("emissions", "year", year)
+	}
 	if unanswered > 0 {
 		a.todo = append(a.todo, v.task(v.T("答复%v年度的问题", "Answer the findings for %v", year), href,
 			v.T("待答复：%v项。", "Without an answer: %v.", unanswered), due))
@@ -95,6 +98,9 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 			if due = v.dueCell(answerBy(&f)); v.is(firms...) {
 				answer = page.Cell{Text: v.T("答复", "Answer"),
 					Href: v.action("AnswerFinding", "Year", f.Year, "Finding", f.Number)}
+				if f.Entity != v.self.Id {
+					answer.Href = v.action("AnswerFinding", "Year", f.Year, "Finding", f.Number, "Origin", f.Entity)
+				}
 			}
 		}
 		for _, file := range f.Files {

@@ -1,0 +1,102 @@
+package emission
+
+import (
+	"crypto/sha256"
+	"regexp"
+	"strings"
+	"sync"
+
+	"carbonledger/state/edition"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// accounting has, for each sector, a digest of what in an edition decides a facility's verified year. Benchmarks,
+// deadlines, labels and rules that only flag a filing are not part of it.
+type accounting [tx.Aluminium + 1][sha256.Size]byte
+
+// accountings caches by the hash of an edition's content. An entry is smaller than the edition's own record.
+var accountings sync.Map
+
+func accountingOf(x *rule.Tx, year tx.Year, number uint32) *accounting {
+	record := get[tx.Edition](x, key(rangeEdition, year, number))
+	if a, ok := accountings.Load(string(record.Sha256)); ok {
+		return a.(*accounting)
+	}
+	var content tx.EditionContent
+	rule.Decode(joinPages(x, record), &content)
+	a := new(accounting)
+	for s := tx.Power; s <= tx.Aluminium; s++ {
+		a[s] = sha256.Sum256(rule.Encode(nil, accountingPart(&content, s)))
+	}
+	accountings.Store(string(record.Sha256), a)
+	return a
+}
+
+// lookup matches a formula's use of a factor, with the constant beginning of its name if it has one.
+var lookup = regexp.MustCompile(`\btable\s*\(\s*(?:'([^']*)')?`)
+
+// accountingPart returns the forms of a sector, with the factors and limits that they can read.
+func accountingPart(c *tx.EditionContent, s tx.Sector) *tx.EditionContent {
+	part, prefix := new(tx.EditionContent), edition.SectorName(s)+"."
+	var formulas []string
+	for _, form := range formsOf(c, prefix) {
+		short := tx.EditionForm{Id: form.Id, Key: form.Key, Steps: form.Steps}
+		for _, f := range form.Fields {
+			f.English, f.Chinese, f.Unit, f.Planned = "", "", "", false
+			short.Fields = append(short.Fields, f)
+			if f.Id == "peak_factor" {
+				part.Peak = c.Peak
+			}
+		}
+		for _, step := range form.Steps {
+			formulas = append(formulas, step.When, step.Is)
+		}
+		for _, r := range form.Rules {
+			if r.Severity == tx.SeverityStop {
+				short.Rules, formulas = append(short.Rules, tx.EditionRule{When: r.When, Holds: r.Holds}), append(formulas, r.When, r.Holds)
+			}
+		}
+		part.Forms = append(part.Forms, short)
+	}
+	text := strings.Join(formulas, "\n")
+	read := map[string]bool{prefix: true} // the ledger itself reads factors of the sector
+	for _, match := range lookup.FindAllStringSubmatch(text, -1) {
+		read[match[1]] = true
+	}
+	for _, f := range c.Factors {
+		for end := range len(f.Field) + 1 {
+			if read[f.Field[:end]] {
+				part.Factors = append(part.Factors, f)
+				break
+			}
+		}
+	}
+	for _, l := range c.Limits {
+		if strings.Contains(text, "limit."+l.Field) {
+			part.Limits = append(part.Limits, l)
+		}
+	}
+	return part
+}
+
+// formsOf returns the forms whose ids have a prefix, and those of their lists' items.
+func formsOf(c *tx.EditionContent, prefix string) (forms []*tx.EditionForm) {
+	others := map[string]*tx.EditionForm{}
+	for i := range c.Forms {
+		if form := &c.Forms[i]; strings.HasPrefix(form.Id, prefix) {
+			forms = append(forms, form)
+		} else {
+			others[form.Id] = form
+		}
+	}
+	for i := 0; i < len(forms); i++ {
+		for _, f := range forms[i].Fields {
+			if form := others[f.Items]; form != nil {
+				forms = append(forms, form)
+				delete(others, f.Items)
+			}
+		}
+	}
+	return forms
+}
