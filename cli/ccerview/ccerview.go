@@ -192,6 +192,12 @@ func Year(y *tx.ComputedYear) output.Record {
 	if y.ZeroBecause != "" {
 		r.Add("zero_because", y.ZeroBecause)
 	}
+	if y.LossOffset != 0 {
+		r.Add("earlier_loss_subtracted", y.LossOffset)
+	}
+	if y.LossLeft != 0 {
+		r.Add("loss_carried_forward", y.LossLeft)
+	}
 	if y.SoldMwh != 0 {
 		r.Add("mwh_sold_as_certificates", y.SoldMwh)
 	}

@@ -226,6 +226,7 @@ func (q Queries) File(project tx.ProjectNumber, report uint32) (f *tx.ProjectFil
 	if f.State != tx.FileRegistered {
 		terms, _ := methodologyOf(q.Tx, &p.Design)
 		values.SoldMwh, _ = soldCertificates(q.Tx, terms, f)
+		carryLoss(q.Tx, terms, p, values)
 	}
 	// If later factors or certificates make the computation fail, the next operation on the file names the reason.
 	years, _ = compute(q.Tx, p, f, values, true)

@@ -154,6 +154,7 @@ func compute(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, v *tx.FileValues, exp
 		}
 		years = append(years, year)
 	}
+	offsetLosses(v, years)
 	return years, nil
 }
 

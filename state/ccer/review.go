@@ -133,6 +133,7 @@ func register(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, values *tx.FileValue
 		return rule.About(tx.CertificatesMissing, missing)
 	}
 	values.SoldMwh = sold
+	carryLoss(x, terms, p, values)
 	years, n := compute(x, p, f, values, false)
 	if n != nil {
 		return n
@@ -155,6 +156,7 @@ func register(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, values *tx.FileValue
 	markCredited(x, terms, f)
 	places.Reports.Free(x, p.Owner, places.Forever)
 	p.Issued += f.Tonnes
+	p.Loss = years[len(years)-1].LossLeft
 	putProject(x, p)
 	return nil
 }

@@ -47,9 +47,11 @@ var sanctionRules = []*rule.Rule{
 		},
 		Source: measures + ", Art. 43",
 		Promise: "Makes the owner owe tonnes, at most those that the project was issued. Until they are paid, it can only buy CCER or " +
-			"retire them as compensation. The project's province or the ministry agrees.",
+			"retire them as compensation. The project's province or the ministry agrees. From version 3 on, the owner or its successor " +
+			"must have an open account.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownProject, tx.MissingCosignature, tx.AmountNotPositive, tx.MoreThanOwed, tx.BadValue, tx.DocumentUsed,
+			tx.UnknownCounterparty,
 		},
 		Run: rule.By((*tx.Operation).GetOrderCompensation, orderCompensation),
 	},
@@ -128,11 +130,15 @@ func orderCompensation(x *rule.Tx, o *tx.OrderCompensation) *tx.Rejection {
 	case used.Exists():
 		return rule.About(tx.DocumentUsed, o.Document)
 	}
+	debtor := x.Successor(p.Owner)
+	if a, _ := x.Account(debtor); a.Closed && x.Version >= 3 {
+		return rule.About(tx.UnknownCounterparty, debtor+" is closed and has no successor that could compensate")
+	}
 	// Past this point the owner owes.
 	x.Set(used, rule.Mark)
 	p.Ordered += o.Tonnes
 	putProject(x, p)
-	c, s := book.StandingOf(x, x.Successor(p.Owner))
+	c, s := book.StandingOf(x, debtor)
 	if s.Owed == 0 || extended(x, s.Deadline) < extended(x, o.Deadline) {
 		s.Deadline = o.Deadline
 	}

@@ -1,6 +1,7 @@
 package methodology
 
 import (
+	"math"
 	"math/big"
 
 	"carbonledger/state/formula"
@@ -116,6 +117,12 @@ func (m *Methodology) runSteps(values formula.Record, out *tx.ComputedYear, expl
 	reduction, ok := values[result].(*big.Rat)
 	if !ok {
 		return refuse(tx.FormulaFailed, result)
+	}
+	if reduction.Sign() < 0 {
+		loss := new(big.Int).Div(reduction.Num(), reduction.Denom()) // rounds away from 0
+		if out.Loss = math.MaxInt64; loss.Neg(loss).IsInt64() {
+			out.Loss = tx.Tonnes(loss.Int64())
+		}
 	}
 	if reduction.Sign() > 0 {
 		tonnes := new(big.Int).Quo(reduction.Num(), reduction.Denom())
