@@ -30,6 +30,7 @@ const commonSteps = `
 	ministry: parameter name=obligation.vintages from=20270104 value=2019-9999:2019-own
 	ministry: parameter name=allocation.province.since from=20270104 value=2026
 	ministry: parameter name=obligation.deadline.2025 from=20270104 value=2027-01-04
+	ministry: parameter name=allocation.verified.2024 from=20270104 value=steel
 	e0: add-key key=e0/2 ; add-key key=e0/3
 	verifier with=ministry: add-key key=verifier/3`
 
@@ -213,7 +214,7 @@ var businessCases = map[string]businessCase{
 			"facility year", "facility sector=aluminium year", "plan year", "plan sector=aluminium year",
 			"evidence year", "evidence sector=aluminium year", "file=r", "file=r facilities=u1:capacity:240000",
 			"200091", "29701").Replace(commissioned+verifyReport+confirmResult),
-		next:    "ministry: fix-balance year=2025 sector=aluminium point=1.5722 doc=d",
+		next:    "ministry: fix-balance year=2025 sector=aluminium point=1.5715 doc=d",
 		changes: stepsByKind{change.BodyConflicted: wroteReport, change.NewEdition: "edition step aluminium.year extra 1"},
 	},
 	"allocation table": {

@@ -108,6 +108,11 @@ func checkLists(t *testing.T, at string, v *state.View, seen map[string][]reflec
 			}
 			for _, p := range parties {
 				have, want := list(func(party string) bool { return party == p.Id }), itemsOf(whole, fields, p.Id)
+				alerts, _ := want.Interface().([]tx.Alert)
+				for i, a := range alerts { // an alert names only the parties that its reader may see
+					alerts[i].Parties = make([]string, len(a.Parties))
+					alerts[i].Parties[slices.Index(a.Parties, p.Id)] = p.Id
+				}
 				if !sameItems(have, want) {
 					t.Fatalf("%s: %s shows %s %v, want %v", at, name, p.Id, have, want)
 				}

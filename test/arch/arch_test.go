@@ -40,7 +40,7 @@ var mayImport = map[string][]string{
 	"state":                        {"tx", "tx/proof", "state/...", "internal/readwork", "internal/protection"},
 	"state/rule":                   {"tx", "tx/proof", "state/internal/meter", "state/internal/change", "state/internal/effect"},
 	"state/internal/meter":         {},
-	"state/internal/effect":        {},
+	"state/internal/effect":        {"tx"},
 	"state/internal/change":        {"tx"},
 	"state/book":                   {"tx", "state/rule"},
 	"state/party":                  {"tx", "state/rule", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect"},
