@@ -101,7 +101,7 @@ const (
 	closeFinding = "\nhubei: 2x close-finding of=e0 year=2025 finding={n} text=late"
 	fileReport   = byFirm + "file-report year=2025 declared file=r"
 	commissioned = enrolledFirm + fileMonth + closeFinding + fileReport +
-		"\nhubei: commission-body of=e0 year=2025 body=verifier doc=d"
+		"\nhubei: close-finding of=e0 year=2025 finding=3 text=late ; commission-body of=e0 year=2025 body=verifier doc=d"
 	verifyReport  = byBody + "submit-verification of=e0 year=2025 file=v"
 	confirmResult = "\nhubei: confirm-verification of=e0 year=2025 t=200091 doc=d"
 	wroteReport   = "hubei: correct-writer of=e0 year=2025 writer=verifier doc=d"
