@@ -5,6 +5,7 @@ package compat
 import (
 	"fmt"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -55,20 +56,14 @@ func TestChangesAfterActivation(t *testing.T) {
 	shows("session D-8", "ended_by:restriction")
 
 	// The successor's own table was drawn before the merger, and is issued after it.
-	sum := func(query, list, column string) (total int64) {
-		for _, row := range ask("@auditor query " + query)[list].([]any) {
-			var figure int64
-			_, err := fmt.Sscan(fmt.Sprint(row.(map[string]any)[column]), &figure)
-			must(t, err)
-			total += figure
-		}
-		return total
-	}
-	t.Log(ask("@auditor query reduction-holdings"), ask("@auditor query obligations 2025"), ask("@auditor query lots"), ask("@auditor query holdings"))
-	due := sum("obligations 2025", "obligations", "due")
-	do("@@registry account merge --from plant --to kiln --document M-1"+withRegion,
+	do("@@registry transfer-by-law --kind release --from region --to plant --instrument CEA25 --tonnes 2,389,564 --document L-1"+withRegion,
+		"@@registry account merge --from plant --to kiln --document M-1"+withRegion,
 		"@@registry emission issue-table 2 --year 2025"+withRegion)
-	shows("obligations 2025", fmt.Sprintf("due:%d entity:kiln", due))
-	t.Log(ask("@auditor query allocation kiln CEA25"), ask("@auditor query lots"))
+	lots := ask("@auditor query lots kiln --instrument CEA25")["lots"].([]any)
+	issued, err := strconv.Atoi(fmt.Sprint(lots[0].(map[string]any)["tonnes"]))
+	if err != nil || issued <= 0 {
+		t.Fatalf("the table issued %v", lots)
+	}
+	shows("obligations 2025", fmt.Sprintf("allocated:%d completed: due:%d entity:kiln", 2_389_564+issued, 2_366_974+696_424))
 	awaitAudit(t, n)
 }
