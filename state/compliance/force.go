@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
@@ -74,7 +75,7 @@ func forceSurrender(x *rule.Tx, o *tx.ForceSurrender) *tx.Rejection {
 	if forcible(x, &e, vintages) < due { // a refusal rolls this back
 		x.ApplyChange(change.Event{Kind: change.ForcedSurrender, Party: e.Id})
 	}
-	if forcible(x, &e, vintages) == 0 {
+	if forcible(x, &e, vintages) == 0 && !unlocking(x, e.Id, vintages) {
 		return rule.Counted(tx.InsufficientHolding, e.Id, 0, due)
 	}
 	// Past this point something is surrendered.
@@ -127,6 +128,14 @@ func forcible(x *rule.Tx, e *rule.Account, codes []string) (sum tx.Tonnes) {
 		sum = book.Capped(sum, a.AtRegion+h.Of[book.RegistryAvailable]+h.Of[book.TradingAvailable])
 	}
 	return sum
+}
+
+// unlocking reports whether the market may still free units of an entity. A refusal would roll that work back.
+func unlocking(x *rule.Tx, entity string, codes []string) bool {
+	return backlog.Any(x) && slices.ContainsFunc(codes, func(code string) bool {
+		_, h := book.HoldingOf(x, entity, code)
+		return h.Of[book.Locked] > 0
+	})
 }
 
 // forceFrom surrenders what it can of one instrument from one place.

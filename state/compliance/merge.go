@@ -15,6 +15,9 @@ func checkMerger(x *rule.Tx, e change.Event) *tx.Rejection {
 	if n := checkNoArrears(x, &from); n != nil {
 		return n
 	}
+	if merger.Searching(x) {
+		return rule.About(tx.OpenBusiness, "earlier mergers are being recorded: try again in a few seconds")
+	}
 	if n := len(merger.Origins(x, from.Id)) + len(merger.Origins(x, to.Id)) + 1; n > merger.MaxOrigins {
 		return rule.Counted(tx.OpenBusiness, "firms merged into "+to.Id, n, merger.MaxOrigins)
 	}
@@ -41,13 +44,12 @@ func mergeAllocations(x *rule.Tx, e change.Event) {
 // checkNoArrears refuses while an entity owes for a closed year. That year's record shows who was
 // late, and would show the other entity instead: another enterprise can surrender for this one first.
 func checkNoArrears(x *rule.Tx, e *rule.Account) *tx.Rejection {
-	for year := rule.FirstYear; year <= x.Facts.Day().Year(); year++ {
-		_, o := ObligationOf(x, year, *e)
-		if _, y := YearOf(x, year); y.Closed != 0 && StillDue(&o) > 0 {
-			return rule.Counted(tx.OpenBusiness, "obligation "+rule.YearName(year)+" of "+e.Id, StillDue(&o), 0)
+	return checkObligations(x, e.Id, "obligation", func(o *tx.Obligation) tx.Tonnes {
+		if _, y := YearOf(x, o.Year); y.Closed == 0 {
+			return 0
 		}
-	}
-	return nil
+		return StillDue(o)
+	})
 }
 
 // checkMergedSums refuses sums beyond 63 bits of what no supply bounds. Units,

@@ -69,8 +69,13 @@ func (p *part) adopt() bool {
 }
 
 func adoptOrder(x *rule.Tx, number int64) {
-	_, r := orderOfDay(x, x.Facts.LastDay, number)
+	c, r := orderOfDay(x, x.Facts.LastDay, number)
 	if r.State != tx.OrderOpen {
+		return
+	}
+	// A slot may end, and be booked, before the party's sweep has its turn.
+	if a, _ := x.Account(r.Party); r.Side == tx.Buy && a.Restriction >= tx.NoTrading {
+		endOrder(x, c, &r, tx.EndedByRestriction)
 		return
 	}
 	if indexOrder(x, &r); r.Side == tx.Sell {

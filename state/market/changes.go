@@ -25,7 +25,7 @@ var business = []rule.Business{
 	{Name: "resting order", Chinese: "挂牌申报", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
 		{To: change.Restriction, Outcome: change.Ends, Text: "Buy and sell orders end.", Apply: sweepOn(groundRestricted)},
 		{To: owing, Outcome: change.Ends, Apply: sweepOn(groundOwing),
-			Text: "If the free units do not suffice, all sell orders end, and their units are taken too."},
+			Text: "If the free units do not suffice, all sell orders end. Units that this frees at once are taken too."},
 		{To: change.Freeze, Outcome: change.Ends, Apply: sweepFrozen,
 			Text: "If the free units do not suffice, sell orders end or shrink, newest first."},
 		whileLocked,

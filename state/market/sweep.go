@@ -149,6 +149,9 @@ func (w *sweep) step(x *rule.Tx) (complete bool) {
 	if w.grounds&groundWithdrawn != 0 { // a repeated withdrawal then costs nothing
 		orders.resize(x, 0)
 	}
+	if w.grounds.cause(tx.Sell) != tx.EndCauseUnspecified {
+		sessions.resize(x, 0)
+	}
 	return true
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -65,7 +64,6 @@ func setKeyLimit(x *rule.Tx, o *tx.SetKeyLimit) *tx.Rejection {
 		return rule.Counted(tx.TooFewPersons, p.Id, 1, 2)
 	}
 	// Past this point the limits stand.
-	x.ApplyChange(change.Event{Kind: change.PolicyChanged, Party: p.Id})
 	for i := range p.Keys {
 		if p.Keys[i].Person == key.Person {
 			p.Keys[i].Limit = limit

@@ -3,7 +3,6 @@ package party
 import (
 	"slices"
 
-	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
@@ -195,7 +194,6 @@ func revokeKey(x *rule.Tx, o *tx.RevokeKey) *tx.Rejection {
 		return n
 	}
 	// Past this point the key is revoked.
-	x.ApplyChange(change.Event{Kind: change.KeyRevoked, Party: p.Id})
 	putKey(x, &o.Key, p.Id, &p.Keys[at])
 	x.PutParty(&p)
 	return nil

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -65,7 +64,6 @@ func setPolicy(x *rule.Tx, o *tx.SetPolicy) *tx.Rejection {
 		}
 	}
 	// Past this point the policy stands.
-	x.ApplyChange(change.Event{Kind: change.PolicyChanged, Party: p.Id})
 	p.Policies = policies
 	x.PutParty(&p)
 	return nil

@@ -54,7 +54,7 @@ var mayImport = map[string][]string{
 	"state/internal/outage":        {"tx", "state/rule"},
 	"state/internal/merger":        {"tx", "state/rule", "state/internal/change"},
 	"state/internal/writers":       {"tx", "state/rule", "state/book"},
-	"state/compliance":             {"tx", "state/rule", "state/book", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect", "state/internal/merger", "state/internal/writers"},
+	"state/compliance":             {"tx", "state/internal/backlog", "state/rule", "state/book", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect", "state/internal/merger", "state/internal/writers"},
 	"state/ccer":                   {"tx", "state/rule", "state/book", "state/compliance", "state/formula", "state/methodology", "state/internal/places", "state/internal/meter", "state/internal/change", "state/internal/effect"},
 	"state/methodology":            {"tx", "state/formula", "state/internal/meter"},
 	"node/api/ccerdata":            {"node/api", "state/ccer", "tx"},

@@ -23,7 +23,7 @@ func Search(divide func(x *rule.Tx, origin string, holder rule.Account) tx.Year)
 	return &rule.Timer{
 		Since: change.Since,
 		Next: func(x *rule.Tx) tx.Instant {
-			if x.Chain.ProtocolVersion >= change.Since || bytes.Equal(x.At([]byte{rangeSearch}).Value, searchEnd()) {
+			if !Searching(x) {
 				return rule.Never
 			}
 			return x.Facts.Time
@@ -51,6 +51,12 @@ func Search(divide func(x *rule.Tx, origin string, holder rule.Account) tx.Year)
 			return steps
 		},
 	}
+}
+
+// Searching reports whether the search has accounts left to read.
+func Searching(x *rule.Tx) bool {
+	return x.Facts.Version >= change.Since && x.Chain.ProtocolVersion < change.Since &&
+		!bytes.Equal(x.At([]byte{rangeSearch}).Value, searchEnd())
 }
 
 func searchEnd() []byte { return []byte{rule.RangeOf[tx.Party]() + 1} }
