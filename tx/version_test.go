@@ -181,7 +181,11 @@ func TestRequiredVersion(t *testing.T) {
 	}
 	for _, o := range everyOperation(t) {
 		op := Operation{Operation: o}
-		if have, want := op.RequiredVersion(), max(1, additions[op.Name()]); have != want {
+		want := max(1, additions[op.Name()])
+		if op.GetAnswerFinding().GetOrigin()+op.GetFileObjection().GetOrigin() != "" {
+			want = 3
+		}
+		if have := op.RequiredVersion(); have != want {
 			t.Errorf("%s requires version %d, want %d", op.Name(), have, want)
 		}
 	}
