@@ -32,7 +32,8 @@ To approve offline (--out), give the signed FILE that prepared the transaction.
 		Example: "  carbonledger approve 3f60…" + asParty("hubei"),
 	}
 	cmd.Args = cobra.ArbitraryArgs
-	return verbSeeing(g, cmd, nil, func(cmd *cobra.Command, args []string) (all []tx.Operation, err error) {
+	s := &Signing{Flags: g}
+	return s.command(cmd, nil, func(cmd *cobra.Command, args []string) (all []tx.Operation, err error) {
 		if len(args) == 0 {
 			return nil, look(g, cmd, func(l *looking) error { return l.waiting(cmd, g) })
 		}
@@ -41,10 +42,10 @@ To approve offline (--out), give the signed FILE that prepared the transaction.
 			if _, none := os.Stat(arg); err != nil && none == nil {
 				var f tx.Founding
 				if f, err = g.Founding(); err == nil {
-					id, err = seePreparedFile(cmd, f, g.Party, arg)
+					id, err = s.seePreparedFile(cmd, f, g.Party, arg)
 				}
 			} else if err == nil {
-				err = look(g, cmd, func(l *looking) error { return l.seePrepared(cmd, id) })
+				err = look(g, cmd, func(l *looking) error { return s.seePrepared(cmd, l, id) })
 			} else {
 				err = exit.Usage(err)
 			}
@@ -58,7 +59,7 @@ To approve offline (--out), give the signed FILE that prepared the transaction.
 }
 
 // seePrepared shows what an approval of the id signs.
-func (l *looking) seePrepared(cmd *cobra.Command, id tx.ID) error {
+func (s *Signing) seePrepared(cmd *cobra.Command, l *looking, id tx.ID) error {
 	p, err := l.prepared(id)
 	if err != nil {
 		return err
@@ -71,6 +72,7 @@ func (l *looking) seePrepared(cmd *cobra.Command, id tx.ID) error {
 	if err != nil {
 		return err
 	}
+	s.approved = append(s.approved, p.Operations...)
 	fmt.Fprint(cmd.ErrOrStderr(), preparedText(id, &p, l.f), terminal.Visible(fmt.Sprintf("  signed by %s; can be approved until %s\n%s", signedText(&p, signers), p.Lapses, beside)))
 	return nil
 }
@@ -91,7 +93,7 @@ func signedText(p *tx.Prepared, signers []string) string {
 }
 
 // seePreparedFile shows a signed transaction of the party that prepared something.
-func seePreparedFile(cmd *cobra.Command, f tx.Founding, party, path string) (id tx.ID, err error) {
+func (s *Signing) seePreparedFile(cmd *cobra.Command, f tx.Founding, party, path string) (id tx.ID, err error) {
 	raw, err := ReadTransaction(path)
 	if err != nil {
 		return id, err
@@ -105,6 +107,7 @@ func seePreparedFile(cmd *cobra.Command, f tx.Founding, party, path string) (id 
 		return id, exit.Usage(fmt.Errorf("%s holds nothing that %s prepared", path, party))
 	}
 	p := &tx.Prepared{Party: b.Party, Reference: b.Reference, Expiry: b.Expiry, Operations: b.Operations[0].GetPrepare().Operations}
+	s.approved = append(s.approved, p.Operations...)
 	fmt.Fprint(cmd.ErrOrStderr(), preparedText(v.ID(), p, f))
 	for _, k := range v.Signers() {
 		fmt.Fprintf(cmd.ErrOrStderr(), "  signed by %s\n", k)
@@ -114,10 +117,10 @@ func seePreparedFile(cmd *cobra.Command, f tx.Founding, party, path string) (id 
 
 // seeApproved shows, from files, what the approvals of a transaction approve, and refuses
 // one of which only the id is there.
-func seeApproved(cmd *cobra.Command, f tx.Founding, b *tx.Body, files []string) error {
+func (s *Signing) seeApproved(cmd *cobra.Command, f tx.Founding, b *tx.Body, files []string) error {
 	var seen []tx.ID
 	for _, path := range files {
-		id, err := seePreparedFile(cmd, f, b.Party, path)
+		id, err := s.seePreparedFile(cmd, f, b.Party, path)
 		if err != nil {
 			return err
 		}

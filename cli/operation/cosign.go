@@ -67,13 +67,14 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 	if err != nil {
 		return exit.Usage(fmt.Errorf("%s, on chain %s with genesis %s: %w%s", path, f.ChainID, f.Hash, err, savedAsText(raw)))
 	}
-	if err := seeApproved(cmd, f, body, prepared); err != nil {
+	if err := s.seeApproved(cmd, f, body, prepared); err != nil {
 		return err
 	}
 	fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(body, f.Hash.String())))
 	for _, k := range signers {
 		fmt.Fprintf(cmd.ErrOrStderr(), "  signed by %s\n", k)
 	}
+	s.warnOfPitfalls(cmd, &f, body.Party, body.Operations)
 	if err := Confirm(cmd, s.Yes); err != nil {
 		return err
 	}

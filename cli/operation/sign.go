@@ -39,6 +39,8 @@ type Signing struct {
 
 	// summary is shown last before signing.
 	summary string
+	// approved are the prepared operations that were shown for the approvals being signed.
+	approved []tx.Operation
 	// skipped transactions of a series were booked earlier, and keep their numbers in references.
 	skipped int
 	// accepted counts the transactions that Run has seen accepted.
@@ -75,7 +77,11 @@ func verb(g *access.Flags, cmd *cobra.Command, required []string, operation func
 // verbSeeing is verb for operations that follow from what the ledger has, which the
 // command shows first. With none there is nothing to sign.
 func verbSeeing(g *access.Flags, cmd *cobra.Command, required []string, operations func(cmd *cobra.Command, args []string) ([]tx.Operation, error)) *cobra.Command {
-	s := &Signing{Flags: g}
+	return (&Signing{Flags: g}).command(cmd, required, operations)
+}
+
+// command completes a command that signs the operations which a function returns.
+func (s *Signing) command(cmd *cobra.Command, required []string, operations func(*cobra.Command, []string) ([]tx.Operation, error)) *cobra.Command {
 	s.AddFlags(cmd)
 	for _, name := range required {
 		_ = cmd.MarkFlagRequired(name)
@@ -142,6 +148,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
+	s.warnOfPitfalls(cmd, &f, s.Flags.Party, slices.Concat(lists...))
 	if err := Confirm(cmd, s.Yes); err != nil {
 		return err
 	}

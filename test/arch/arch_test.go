@@ -106,6 +106,8 @@ var mayImport = map[string][]string{
 
 	"cli/internal/openingpages": {"state", "tx"},
 
+	"cli/internal/pitfall": {"node/api/...", "state/rule", "tx"},
+
 	"cli/internal/worstcase": {"state/...", "tx/..."},
 
 	"cli/internal/yearparts": {"node/api/...", "state/edition", "state/emission", "tx"},

@@ -128,6 +128,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		p.Add(page.Buttons{back})
 		return
 	}
+	p.Blocks = append(v.pitfalls(d), p.Blocks...)
 	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signButtons(d.Route)}
 	if twin, ok := v.desk.drafts.Twin(d); ok {
 		warning := &page.Message{

@@ -1,0 +1,55 @@
+package operation
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/internal/pitfall"
+	"carbonledger/cli/terminal"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+// warnOfPitfalls prints the known wrong outcomes of operations that are about to be signed. It never fails the command.
+// A command that only writes a file contacts no node unless one is named.
+func (s *Signing) warnOfPitfalls(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation) {
+	operations = slices.Concat(operations, s.approved)
+	if f.ProtocolVersion > pitfall.Version || !pitfall.Relevant(operations) || s.out != "" && !cmd.Flags().Changed("api") {
+		return
+	}
+	var head *tx.Head
+	err := s.Flags.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) (err error) {
+		ctx, cancel := context.WithTimeout(ctx, hintTimeout)
+		defer cancel()
+		head, err = c.Head(ctx)
+		return err
+	})
+	if err != nil || !bytes.Equal(head.Chain.GenesisHash, f.Hash[:]) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note: no node of this network answered, so nothing was checked for known wrong outcomes")
+		return
+	}
+	if head.ProtocolVersion != pitfall.Version {
+		return
+	}
+	// Only now is the key needed. If it cannot be opened, signing reports why.
+	reader := s.Flags.Party
+	c, err := s.Flags.Client(cmd, access.Known)
+	if err != nil {
+		reader = ""
+		if c, err = s.Flags.Client(cmd, access.Anonymous); err != nil {
+			return
+		}
+	}
+	defer func() { _ = c.Close() }()
+	ctx, cancel := s.Flags.Patience(cmd)
+	defer cancel()
+	for _, w := range pitfall.Check(ctx, c, head, reader, sender, operations) {
+		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(fmt.Sprintf("carbonledger: warning: %s %s\n  %s\n  %s\n  %s\n  %s\n",
+			pitfall.Title.English, pitfall.Title.Chinese, w.Outcome.English, w.Remedy.English, w.Outcome.Chinese, w.Remedy.Chinese)))
+	}
+}
