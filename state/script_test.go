@@ -37,6 +37,7 @@ type script struct {
 	fs      vfs.FS
 	index   uint64
 	names   map[string]string // of keys, by their text
+	keys    map[string]tx.PrivateKey
 	pages   map[string][]byte
 	raws    map[string][]byte
 	reasons map[tx.Reason]bool
@@ -49,10 +50,13 @@ type script struct {
 	// version is the oldest protocol version that "found since=N" may choose in this run, and chosen the oldest
 	// that it chose; 0 if the file has no such line.
 	version, chosen uint32
+	// unchecked leaves the check of conservation to the caller.
+	unchecked bool
 }
 
 func newScript(t testing.TB) *script {
 	s := &script{t: t, fs: vfs.NewMem(), dir: "ledger", names: map[string]string{}, pages: map[string][]byte{}, raws: map[string][]byte{}, reasons: map[tx.Reason]bool{}, asked: asked{}, prepared: map[string][]tx.Operation{}}
+	s.keys = map[string]tx.PrivateKey{}
 	s.f = tx.Founding{
 		LogOrigin: "log.test/chain", ChainID: "rules", Hash: sha256.Sum256([]byte("genesis of the rules")), ProtocolVersion: 1, ScriptClock: true,
 		FreeTransfers: true, Start: tx.Day(20240102).Start(),
@@ -108,10 +112,13 @@ func (s *script) keysOf(party string) []tx.PrivateKey {
 
 // key is derived from its name, so that a run can be repeated byte for byte.
 func (s *script) key(name string) tx.PrivateKey {
+	if k, known := s.keys[name]; known {
+		return k
+	}
 	seed := sha256.Sum256([]byte("rules key " + name))
 	k, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
 	s.must(err)
-	s.names[k.Public().String()] = "key:" + name
+	s.keys[name], s.names[k.Public().String()] = k, "key:"+name
 	return k
 }
 
@@ -131,7 +138,7 @@ func (s *script) must(err error) {
 }
 
 func (s *script) open() {
-	l, err := state.Open(s.dir, s.f, tx.NewVerifier(s.f.Hash), state.Options{FS: s.fs, CheckConservation: true})
+	l, err := state.Open(s.dir, s.f, tx.NewVerifier(s.f.Hash), state.Options{FS: s.fs, CheckConservation: !s.unchecked})
 	s.must(err)
 	s.ledger = l
 	s.index = l.AppliedIndex()

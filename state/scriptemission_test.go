@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/emissionsample"
@@ -14,11 +15,18 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
+var bundledEditions sync.Map // by year
+
+// bundledEdition is shared by all tests, which must not change it.
 func (s *script) bundledEdition(year tx.Year) *edition.Edition {
+	if e, ok := bundledEditions.Load(year); ok {
+		return e.(*edition.Edition)
+	}
 	content, err := editionfile.Build(editionfile.Bundled(), year)
 	s.must(err)
 	e, err := edition.Compile(content)
 	s.must(err)
+	bundledEditions.Store(year, e)
 	return e
 }
 
@@ -26,7 +34,18 @@ func (s *script) bundledEdition(year tx.Year) *edition.Edition {
 // changes it: "step FORM NAME FORMULA" comes first in its form, "stop FORM FORMULA" is a rule, "drop FORM NAME" removes
 // steps, and "factor ID VALUE" replaces a factor.
 func (s *script) edition(d *datadriven.TestData) string {
-	e := s.bundledEdition(tx.Year(whole(d.CmdArgs[0].Key)))
+	answer := s.apply(s.editionBlock(d))
+	_, last, _ := strings.Cut(answer[strings.LastIndex(answer, " ministry edition-"):], ": ")
+	return last
+}
+
+func (s *script) editionBlock(d *datadriven.TestData) []byte {
+	encoded, err := s.bundledEdition(tx.Year(whole(d.CmdArgs[0].Key))).Content.Marshal()
+	s.must(err)
+	content := new(tx.EditionContent)
+	s.must(content.Unmarshal(encoded))
+	e, err := edition.Compile(content)
+	s.must(err)
 	for line := range strings.Lines(d.Input) {
 		w := strings.Fields(line)
 		switch form := e.Form(w[1]); w[0] {
@@ -55,9 +74,7 @@ func (s *script) edition(d *datadriven.TestData) string {
 	}
 	raw, err := b.Marshal()
 	s.must(err)
-	answer := s.apply(raw)
-	_, last, _ := strings.Cut(answer[strings.LastIndex(answer, " ministry edition-"):], ": ")
-	return last
+	return raw
 }
 
 // setEmissionField reads the fields of emission operations that a line cannot spell out. A file is its name, and
@@ -111,7 +128,11 @@ func (s *script) emissionOperation(verb string, a map[string]string) (tx.Operati
 		}
 		return op(&tx.Operation_SetFacility{SetFacility: o}), true
 	case "file-plan":
-		o := emissionsample.Plan(year, s.bundledEdition(year).Parameters([]tx.Sector{plant.Sector}))
+		var sectors []tx.Sector
+		for name := range strings.SplitSeq(cmp.Or(a["sector"], "power"), ",") {
+			sectors = append(sectors, sectorNamed(name))
+		}
+		o := emissionsample.Plan(year, s.bundledEdition(year).Parameters(sectors))
 		setEmissionField(&o.File, cmp.Or(a["file"], "plan"))
 		o.Reason, o.Items[0].Method = a["reason"], cmp.Or(a["method"], "measured")
 		o.Items = slices.DeleteFunc(o.Items, func(p tx.PlanItem) bool { return p.Parameter == a["without"] })

@@ -318,12 +318,17 @@ func (s *script) rarer(d *datadriven.TestData, asker, verb string, a map[string]
 // seen is an application as it stands before the line that is being read: in a ledger of
 // the same blocks, and of this block's transactions so far.
 func (s *script) seen(applicant, number string) (a tx.Application) {
-	l, err := state.Open("seen", s.f, tx.NewVerifier(s.f.Hash), state.Options{FS: vfs.NewMem()})
-	s.must(err)
-	b, err := (&tx.Block{Proposer: "n1", AppliedHash: make([]byte, 32), Transactions: s.before}).Marshal()
-	s.must(err)
-	_, err = l.Apply(append(slices.Clone(s.entries), state.Entry{Index: s.index + 1, Block: b}))
-	s.must(err)
+	l := s.ledger
+	if len(s.before) > 0 {
+		var err error
+		l, err = state.Open("seen", s.f, tx.NewVerifier(s.f.Hash), state.Options{FS: vfs.NewMem()})
+		s.must(err)
+		b, err := (&tx.Block{Proposer: "n1", AppliedHash: make([]byte, 32), Transactions: s.before}).Marshal()
+		s.must(err)
+		_, err = l.Apply(append(slices.Clone(s.entries), state.Entry{Index: s.index + 1, Block: b}))
+		s.must(err)
+		defer func() { s.must(l.Close()) }()
+	}
 	v, err := l.View()
 	s.must(err)
 	all, _, _, err := v.Applications(applicant, "", tx.ApplicationStateUnspecified, "", 1000)
@@ -334,7 +339,6 @@ func (s *script) seen(applicant, number string) (a tx.Application) {
 		}
 	}
 	s.must(v.Close())
-	s.must(l.Close())
 	return a
 }
 

@@ -1,0 +1,190 @@
+package state_test
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"carbonledger/tx"
+)
+
+// simBooks is the simulation's own account of the accepted operations. It calls no rule.
+type simBooks struct {
+	years       map[simFirmYear]*simYear
+	banned      map[string]bool
+	inherited   map[string]bool // bidding applications from before the activation
+	closedYears map[tx.Year]bool
+	editions    map[tx.Year]string      // the newest changes to the bundled edition
+	gains       map[simReport]tx.Tonnes // as the owner reported them; a loss is negative
+}
+
+type simReport struct {
+	project tx.ProjectNumber
+	from    tx.Day
+}
+
+// simYear is a company's own data year, whatever it merged with.
+type simYear struct {
+	enrolled           bool
+	city, body, writer string
+	facilities         map[string]tx.Sector
+	months             map[simMonth]float64 // emissions
+	verifier           string               // of the newest verification
+	outdated           string               // why the newest verification no longer holds
+	confirmed          bool                 // the newest verification is
+	newBenchmark       bool                 // since the newest table
+	objection          bool
+	due, allocated     tx.Tonnes
+	adjusted           tx.Tonnes // by typed amounts, which stand until a table adjusts
+}
+
+type simMonth struct {
+	facility string
+	month    uint32
+}
+
+func newSimBooks() simBooks {
+	return simBooks{
+		years: map[simFirmYear]*simYear{}, banned: map[string]bool{}, closedYears: map[tx.Year]bool{},
+		inherited: map[string]bool{}, editions: map[tx.Year]string{}, gains: map[simReport]tx.Tonnes{},
+	}
+}
+
+func (b *simBooks) year(firm string, year tx.Year) *simYear {
+	k := simFirmYear{firm, year}
+	if b.years[k] == nil {
+		b.years[k] = &simYear{facilities: map[string]tx.Sector{}, months: map[simMonth]float64{}}
+	}
+	return b.years[k]
+}
+
+// simFactors are the tonnes of CO2 for a unit of each reading of the invented plants.
+var simFactors = map[string]float64{
+	"fuels.bituminous.amount": 0.56 * 0.99 * 44 / 12,
+	"anodes":                  (1 - 0.1518) * (1 - 0.02 - 0.004) * 44 / 12,
+	"metal":                   (0.02*6630 + 0.0011*11100) / 1000,
+}
+
+// enter books an operation.
+func (r *simRun) enter(e simEvent) {
+	b := &r.books
+	switch e.Name() {
+	case "SetEnrolment":
+		o := e.GetSetEnrolment()
+		y := b.year(o.Entity, o.Year)
+		y.enrolled, y.city = !o.Ended, o.City
+	case "SetFacility":
+		o := e.GetSetFacility()
+		b.year(e.sender, o.Year).facilities[o.Facility] = o.Sector
+	case "FileEvidence":
+		o, tonnes := e.GetFileEvidence(), 0.0
+		for _, reading := range o.Readings {
+			if factor, ok := simFactors[reading.Field]; ok {
+				tonnes += factor * simMust(strconv.ParseFloat(reading.Value, 64))
+			}
+		}
+		y := b.year(e.sender, o.Year)
+		y.months[simMonth{o.Facility, o.Month}], y.outdated = tonnes, "a corrected month"
+	case "FileReport":
+		b.year(e.sender, e.GetFileReport().Year).writer = e.GetFileReport().Writer
+	case "CorrectWriter":
+		o := e.GetCorrectWriter()
+		b.year(o.Entity, o.Year).writer = o.Writer
+	case "CommissionBody":
+		o := e.GetCommissionBody()
+		y := b.year(o.Entity, o.Year)
+		y.body, y.outdated = o.Body, "a new commission"
+	case "SubmitVerification":
+		o := e.GetSubmitVerification()
+		y := b.year(o.Entity, o.Year)
+		y.verifier, y.outdated, y.confirmed = e.sender, "", false
+	case "ConfirmVerification":
+		o := e.GetConfirmVerification()
+		y := b.year(o.Entity, o.Year)
+		y.confirmed, y.due = true, o.Tonnes
+	case "FileObjection":
+		b.year(e.sender, e.GetFileObjection().Year).objection = true
+	case "DecideObjection":
+		o := e.GetDecideObjection()
+		y := b.year(o.Entity, o.Year)
+		if y.objection = false; o.Upheld {
+			y.outdated = "an upheld objection"
+		}
+	case "SetEdition":
+		for k, y := range b.years {
+			// The histories' editions change the accounting or the benchmark of power. Neither reaches a company that
+			// closed without a successor.
+			if k.year != e.GetSetEdition().Year || y.facilities["u1"] != tx.Power || r.party(r.successor(k.firm)).ClosedHeight != 0 {
+				continue
+			}
+			if revision := r.steps[len(r.steps)-1].input; simLine(revision, "step") != simLine(b.editions[k.year], "step") {
+				y.outdated = "a new edition"
+			} else {
+				y.newBenchmark = true
+			}
+		}
+		b.editions[e.GetSetEdition().Year] = r.steps[len(r.steps)-1].input
+	case "SetObligation":
+		o := e.GetSetObligation()
+		b.year(o.Entity, o.Year).due = o.Tonnes
+	case "IssueTable":
+		table := r.table(e.GetIssueTable())
+		for _, row := range table.Rows {
+			y := b.year(row.Entry.Entity, table.Year)
+			y.allocated, y.newBenchmark = row.Approved, false
+			if table.Stage == tx.Adjustment {
+				y.adjusted = 0
+			}
+		}
+	case "IssueAllowances":
+		o := e.GetIssueAllowances()
+		y := b.year(cmp.Or(o.Beneficiary, o.To), simYearOf(o.Instrument))
+		if o.Stage == tx.Adjustment {
+			y.adjusted += o.Tonnes
+		} else {
+			y.allocated = o.Tonnes
+		}
+	case "CloseYear":
+		b.closedYears[e.GetCloseYear().Year] = true
+	case "BanBody":
+		b.banned[e.GetBanBody().Body] = e.GetBanBody().Term != tx.BanLifted
+	case "ApplyBidding":
+		b.inherited[e.GetApplyBidding().Session] = r.blockVersion < r.version
+	case "ReviewFile":
+		// A loss that an earlier version registered is not carried forward.
+		if f := r.file(e.GetReviewFile().Project, e.GetReviewFile().Report); f.State == tx.FileRegistered && r.blockVersion < r.version {
+			b.gains[simReport{f.Project, f.From}] = f.Tonnes
+		}
+	case "PublishReport":
+		o := e.GetPublishReport()
+		gain := o.Years[0].Tonnes
+		for _, v := range o.Years[0].Values {
+			gain += map[string]tx.Tonnes{"biomass": 1, "fire": -1}[v.Name] * tx.Tonnes(whole(v.Value))
+		}
+		b.gains[simReport{o.Project, o.From}] = gain
+	}
+}
+
+// simLine returns the line of a text that begins with a word, or "".
+func simLine(text, word string) string {
+	return *simFind(strings.Split(text, "\n"), func(line *string) bool { return strings.HasPrefix(*line, word) })
+}
+
+func simYearOf(code string) tx.Year { return tx.Year(2000 + whole(strings.TrimPrefix(code, "CEA"))) }
+
+// whyStale says why a company's result is not final, or returns "".
+func (r *simRun) whyStale(k simFirmYear) string {
+	switch y := r.books.year(k.firm, k.year); {
+	case y.outdated != "":
+		return y.outdated
+	case !y.confirmed:
+		return "a missing confirmation"
+	case y.verifier == y.writer:
+		return "a verifier that wrote the report"
+	case y.objection:
+		return "an open objection"
+	case len(r.openFindings(k)) > 0:
+		return "an open finding"
+	}
+	return ""
+}

@@ -1,0 +1,256 @@
+package state_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var (
+	simFirms       = []string{"e0", "e1", "e2", "e3", "e4", simTypedFirm}
+	simBodies      = []string{"b1", "b2", "b3"}
+	simCities      = map[string]string{"hubei": "wuhan", "hunan": "changsha"}
+	simDelegates   = append([]string{"wuhan", "changsha"}, simBodies...)
+	simYears       = []tx.Year{2024, 2025, 2026}
+	simDataYears   = simYears[1:] // with an edition; the results of 2024 are typed
+	simInstruments = []string{"CEA24", "CEA25", "CEA26"}
+)
+
+const (
+	// simTypedFirm is never enrolled.
+	simTypedFirm = "e5"
+	// simSupplier is a company that no change hits. It provides the units that others lack.
+	simSupplier = "supplier"
+	simDays     = 12 // trading days of a history
+	// Trading runs from simOpen to simClose, and all sessions have the same slot.
+	simOpen, simSlot, simSlotEnd, simClose tx.Minute = 13 * 60, 13*60 + 30, 14 * 60, 15 * 60
+)
+
+// simWorld generates the steps of a run.
+type simWorld struct {
+	*simRun
+	random *rand.Rand
+	// careful is set while nobody makes mistakes or prepares transactions: in the setup, and for the closing driver.
+	careful bool
+	nextDay tx.Day
+	outside bool // an outside exchange matches today
+	serial  int
+}
+
+func simPick[T any](w *simWorld, all ...T) (one T) {
+	if len(all) > 0 {
+		one = all[w.random.IntN(len(all))]
+	}
+	return one
+}
+
+func (w *simWorld) chance(percent int) bool { return !w.careful && w.random.IntN(100) < percent }
+
+// generate plays a seed's history. Every third seed begins on version 2. Every fourth has a wall clock, because only
+// that knows outages. It needs a block for every ten minutes, so it does the business of all years within a month.
+func (r *simRun) generate(seed uint64) {
+	w := &simWorld{simRun: r, random: rand.New(rand.NewPCG(seed, 0)), careful: true}
+	version, activation, wall := r.version, -1, seed%4 == 0
+	if seed%3 == 0 && version > 2 {
+		version, activation = 2, 1+w.random.IntN(simDays/2)
+	}
+	days, clock := []tx.Day{2026_01_05}, ""
+	if wall {
+		days[0], clock = 2027_01_04, " wall"
+	}
+	for i := range simDays {
+		gap := 1
+		if i%2 == 1 && !wall {
+			gap = 146 + w.random.IntN(7)
+		}
+		days = append(days, simBusinessDay(days[i], gap))
+	}
+	w.play(simStep{command: fmt.Sprintf("found version=%d start=%d carry hours lawful%s", version, days[0], clock)})
+	w.setUp(days)
+	for i := range w.steps {
+		w.steps[i].setup = true
+	}
+	w.careful = false
+	for i, day := range days[:simDays] {
+		w.nextDay = days[i+1]
+		w.openDay(day, w.chance(25) || i == activation && seed%2 == 1)
+		w.act(16)
+		w.moveClock(day, simSlot, w.chance(15))
+		w.act(16)
+		w.moveClock(day, simSlotEnd, w.chance(30))
+		w.act(4)
+		if i == activation {
+			w.send("ministry", "version n=%d known=n1:%[1]d from=%d", r.version, day.Next())
+		}
+		if i == activation && w.outside { // only an outside exchange can leave orders open until midnight
+			w.moveClock(day.Next(), 1, true)
+			w.act(8)
+		}
+		w.closeDay()
+		if i > 1 && w.chance(30) {
+			w.leave()
+		}
+	}
+}
+
+func simBusinessDay(from tx.Day, gap int) tx.Day {
+	day := (from.Start() + tx.Instant(gap)*rule.DayLength).Day()
+	for rule.Weekend(day) {
+		day = day.Next()
+	}
+	return day
+}
+
+func (w *simWorld) setUp(days []tx.Day) {
+	for _, province := range []string{"hubei", "hunan"} {
+		w.send("ministry", "account id=%s role=city region=%s keys=%[1]s,%[1]s/2", simCities[province], province)
+		w.send(province, "add-key key=%s/3", province)
+	}
+	for _, body := range simBodies {
+		w.send("ministry", "account id=%s role=verifier keys=%[1]s,%[1]s/2,%[1]s/3", body)
+	}
+	w.send("registry", "account id=e3 role=entity region=hubei uscc=#30 sector=aluminium keys=e3")
+	w.send("registry", "account id=e4 role=entity region=hunan uscc=#31 sector=aluminium keys=e4")
+	w.send("registry", "account id=%s role=entity region=hunan uscc=#32 keys=%[1]s", simTypedFirm)
+	w.send("registry", "account id=%s role=entity region=hubei uscc=#33 keys=%[1]s", simSupplier)
+	w.send("registry with=ministry", "create-instrument instrument=CEA26 vintage=2026 price=9000 from=%d", days[1])
+	w.send("exchange", "parameter name=price.reference.CEA25 value=90.00 from=%d", days[0])
+	w.setParameters(days[0], "allocation.pre.power=2025-2026:50/100", "allocation.verified.2024=none", "bidding.fund=0")
+	w.setParameters(days[0], "carryover.until="+days[simDays].String(), "carryover.duties.since=2026")
+	for i, year := range simYears {
+		w.setParameters(days[0], fmt.Sprintf("obligation.deadline.%d=%s", year, days[2+4*i]))
+		w.allocate(simSupplier, year, "final", 40_000_000)
+		w.release(simSupplier, simVintage(year), 40_000_000)
+		w.send(simSupplier, "move of=%s t=20000000 to=trading", simVintage(year))
+	}
+	for _, year := range simDataYears {
+		w.play(simStep{command: fmt.Sprintf("edition %d", year)})
+	}
+	for _, firm := range simFirms {
+		w.allocate(firm, 2024, "final", 600_000)
+		w.release(firm, "CEA24", 600_000)
+		w.send(firm, "move of=CEA24 t=400000 to=trading")
+		w.send("bank", "deposit to=%s fen=%d", firm, simPick(w, 1_000_000, 5_000_000_000, 5_000_000_000))
+		w.typeResult(simFirmYear{firm, 2024}, 100_000)
+	}
+	w.setUpCCER()
+	if refused := simFind(w.steps, func(s *simStep) bool { return s.refused }); refused.refused {
+		w.script.t.Fatalf("the setup was refused: %s", refused.input)
+	}
+}
+
+func (w *simWorld) act(times int) {
+	for range times {
+		switch n := w.random.IntN(100); {
+		case n < 32 && w.head.OpenDay != 0:
+			w.trade()
+		case n < 50:
+			w.advance(w.emissionChores)
+		case n < 57:
+			w.disturbEmissions()
+		case n < 63:
+			w.advance(w.ccerChores)
+		case n < 69:
+			w.useCCER()
+		case n < 74:
+			w.advance(w.complianceChores)
+		case n < 78:
+			w.useCompliance()
+		case n < 87:
+			w.advance(w.accountChores)
+		case n < 95:
+			w.changeUnits()
+		default:
+			w.changeParty()
+		}
+	}
+}
+
+// advance takes a few steps in one open matter.
+func (w *simWorld) advance(list func() simChores) {
+	name := simPick(w, list()...).name
+	for range 1 + w.random.IntN(6) {
+		chore := simFind(list(), func(c *simChore) bool { return c.name == name })
+		if chore.do == nil {
+			return
+		}
+		if chore.do(); w.receipt.Reason != tx.Accepted {
+			return
+		}
+	}
+}
+
+func (w *simWorld) openFirms() []string {
+	return simFilter(simFirms, func(id *string) bool { return w.party(*id).ClosedHeight == 0 })
+}
+
+// firm picks an open company other than the given ones.
+func (w *simWorld) firm(except ...string) string {
+	return simPick(w, simFilter(w.openFirms(), func(id *string) bool { return !slices.Contains(except, *id) })...)
+}
+
+// keysOf names a party's valid keys, oldest first.
+func (r *simRun) keysOf(party string) (names []string) {
+	for _, k := range r.party(party).Keys {
+		if k.RevokedHeight == 0 {
+			names = append(names, strings.TrimPrefix(r.script.names[k.Key.String()], "key:"))
+		}
+	}
+	return names
+}
+
+// send plays a transaction. The sender is a party and the script's flags. "$" stands for a new name.
+func (w *simWorld) send(sender, format string, args ...any) bool {
+	text := fmt.Sprintf(format, args...)
+	return w.sendComposed(sender, func(*simRun) string { return text })
+}
+
+// sendComposed is send for operations whose figures come from the ledger.
+func (w *simWorld) sendComposed(sender string, operations func(*simRun) string) bool {
+	w.serial++
+	words, name := strings.Fields(sender), fmt.Sprint("t", w.serial)
+	party := words[0]
+	return w.play(simStep{command: "block", compose: func(r *simRun) string {
+		head := slices.Concat([]string{party, name}, words[1:])
+		keys := strings.Join(r.keysOf(party), ",")
+		if keys != party && keys != "" && !slices.Contains(institutions, party) && !strings.Contains(sender, "by=") {
+			head = append(head, "by="+keys)
+		}
+		return strings.Join(head, " ") + ": " + strings.ReplaceAll(operations(r), "$", name)
+	}})
+}
+
+// propose is send, except that one person sometimes only prepares the operation.
+func (w *simWorld) propose(party, format string, args ...any) {
+	if keys := w.keysOf(party); len(keys) > 1 && w.chance(20) {
+		party, format = party+" by="+keys[0], "prepare ["+format+"]"
+	}
+	w.send(party, format, args...)
+}
+
+// setParameters sends settings of the form NAME=VALUE.
+func (w *simWorld) setParameters(from tx.Day, settings ...string) {
+	var operations []string
+	for _, setting := range settings {
+		name, value, _ := strings.Cut(setting, "=")
+		operations = append(operations, fmt.Sprintf("parameter name=%s value=%s from=%d", name, value, from))
+	}
+	w.send("ministry", "%s", strings.Join(operations, " ; "))
+}
+
+func (w *simWorld) moveClock(day tx.Day, minute tx.Minute, outage bool) {
+	at := time.UnixMilli(int64(day.At(minute))).UTC().Add(8 * time.Hour).Format("2006-01-02T15:04:05")
+	switch {
+	case w.head.Chain.ScriptClock:
+		w.send("timekeeper", "clock day=%d minute=%d", day, minute)
+	case outage:
+		w.play(simStep{command: "catch-up at=" + at})
+	default:
+		w.play(simStep{command: "idle at=" + at})
+	}
+}

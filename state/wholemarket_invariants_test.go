@@ -1,0 +1,394 @@
+package state_test
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"carbonledger/state"
+	"carbonledger/state/emission"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var simInvariants = []struct {
+	name  string
+	check func(*simRun)
+}{
+	{"cover", (*simRun).checkCover},
+	{"sums", (*simRun).checkSums},
+	{"once", (*simRun).checkCountedOnce},
+	{"stale", (*simRun).checkNothingStale},
+	{"reads", (*simRun).checkReadGrounds},
+	{"work", (*simRun).checkWork},
+}
+
+// whyBarred says why a party may not trade on a side, or returns "".
+func (s *simSnapshot) whyBarred(party string, side tx.Side) string {
+	owes := func(h tx.Holding) bool { return h.Party == party && h.Receivable > 0 }
+	switch p := s.party(party); {
+	case p.ClosedHeight != 0:
+		return "is closed"
+	case p.Restriction != tx.Unrestricted:
+		return "is restricted"
+	case side == tx.Sell && slices.ContainsFunc(s.holdings, owes):
+		return "owes units"
+	}
+	return ""
+}
+
+// checkCover: every standing order is covered, and its owner may trade. Orders may take a few blocks to end, but they
+// make no trade meanwhile.
+func (r *simRun) checkCover() {
+	for _, t := range r.trades[len(r.previous.trades):] {
+		buyer, seller := r.previous.whyBarred(t.Buy.Party, tx.Buy), r.previous.whyBarred(t.Sell.Party, tx.Sell)
+		if why := cmp.Or(buyer, seller); why != "" {
+			r.failf("%s sold to %s, although one of them "+why, t.Sell.Party, t.Buy.Party)
+		}
+	}
+	if r.busy {
+		if r.busyBlocks++; r.busyBlocks > 5 {
+			r.failf("time-driven work is still due after %d blocks", r.busyBlocks)
+		}
+		return
+	}
+	r.busyBlocks = 0
+	for _, o := range r.orders {
+		if why := r.whyBarred(o.Party, o.Side); why != "" {
+			r.failf("order %s stands, although %s "+why, o.Reference, o.Party)
+		}
+	}
+	for _, s := range r.sessions {
+		// An application from version 2 ends only when its units are to be locked: see ADR 050.
+		dormant := r.books.inherited[s.Session] && s.State <= tx.SessionScheduled
+		if r.sessionStands(&s) && !dormant && !s.Auction && r.whyBarred(s.Seller, tx.Sell) != "" {
+			r.failf("session %s stands, although %s "+r.whyBarred(s.Seller, tx.Sell), s.Session, s.Seller)
+		}
+	}
+	for _, b := range r.boards {
+		for _, level := range slices.Concat(b.Buy, b.Sell) {
+			var open tx.Tonnes
+			for _, p := range level.Oldest {
+				o := simFind(r.orders, func(o *tx.OrderRecord) bool { return o.Number == p.Order })
+				open += o.Quantity - o.Filled
+			}
+			if open != level.Tonnes {
+				r.failf("the board of %s shows %d t at %d, and its orders have %d t", b.Instrument, level.Tonnes, level.Price, open)
+			}
+		}
+	}
+	r.checkLocks()
+}
+
+// checkLocks compares locked units and money with the claims on them. Only a sale can lack its units, and then its
+// proceeds cover nothing.
+func (r *simRun) checkLocks() {
+	type holding struct{ party, code string }
+	offered, sold := map[holding]tx.Tonnes{}, map[holding]tx.Tonnes{}
+	bid, bought, proceeds := map[string]tx.Fen{}, map[string]tx.Fen{}, map[string]tx.Fen{}
+	for _, o := range r.orders {
+		if rest := o.Quantity - o.Filled; o.Side == tx.Sell {
+			offered[holding{o.Party, o.Instrument}] += rest
+		} else {
+			bid[o.Party] += tx.Fen(rest) * o.LimitPrice
+		}
+	}
+	for _, s := range r.sessions {
+		if !s.Auction && (s.State == tx.SessionFunded || s.State == tx.SessionOpen) {
+			offered[holding{s.Seller, s.Instrument}] += s.Tonnes
+		}
+	}
+	for _, t := range simFilter(r.trades, func(t *tx.TradeRecord) bool { return t.State == tx.TradeRecorded }) {
+		k := holding{t.Sell.Party, t.Instrument}
+		bought[t.Buy.Party] += t.Amount
+		if sold[k] += t.Tonnes; sold[k] <= r.holding(k.party, k.code).Locked {
+			proceeds[k.party] += t.Amount
+		}
+	}
+	for _, h := range r.holdings {
+		k := holding{h.Party, h.Instrument}
+		if claims := offered[k] + sold[k]; h.Locked > claims || h.Locked < claims && offered[k] > 0 {
+			r.failf("%s offers %d t and has sold %d t of %s, but %d t are locked", k.party, offered[k], sold[k], k.code, h.Locked)
+		}
+	}
+	for _, m := range r.money {
+		switch claims, means := bid[m.Party]+bought[m.Party], m.Amount+proceeds[m.Party]; {
+		case m.Locked != claims:
+			r.failf("%s needs %d fen for orders and purchases, but %d are locked", m.Party, claims, m.Locked)
+		case bid[m.Party] > 0 && claims > means:
+			r.failf("%s needs %d fen for orders and purchases, but can pay only %d", m.Party, claims, means)
+		}
+	}
+}
+
+// checkSums: obligations add up to the confirmed emissions, and issued units to the computed rows. Both hold for each
+// company together with those that merged into it.
+func (r *simRun) checkSums() {
+	if len(r.breaks) > 0 {
+		r.failf("the supply does not add up: %v", r.breaks)
+	}
+	type sums struct{ due, confirmed, issued, computed tx.Tonnes }
+	all := map[simFirmYear]*sums{}
+	of := func(firm string, year tx.Year) *sums {
+		k := simFirmYear{r.successor(firm), year}
+		if all[k] == nil {
+			all[k] = new(sums)
+		}
+		return all[k]
+	}
+	for k, y := range r.books.years {
+		s := of(k.firm, k.year)
+		s.confirmed, s.computed = s.confirmed+y.due, s.computed+y.allocated+y.adjusted
+	}
+	for _, o := range r.obligations {
+		if of(o.Entity, o.Year).due += o.Due; o.Due > 0 && o.Region != r.party(o.Entity).Region {
+			r.failf("the obligation of %s for %d stayed in %s", o.Entity, o.Year, o.Region)
+		}
+	}
+	for _, lot := range r.lots {
+		if lot.Stage != tx.StageUnspecified {
+			of(cmp.Or(lot.Beneficiary, lot.To), simYearOf(lot.Instrument)).issued += lot.Tonnes
+		}
+	}
+	for _, a := range r.allocations {
+		of(a.Entity, simYearOf(a.Instrument)).issued += a.SetOff
+	}
+	for _, p := range r.parties {
+		for _, year := range simYears {
+			switch s := all[simFirmYear{p.Id, year}]; {
+			case s == nil:
+			case s.due != s.confirmed:
+				r.failf("%s owes %d t for %d, but %d t were confirmed", p.Id, s.due, year, s.confirmed)
+			case s.issued != s.computed:
+				r.failf("%s was allocated %d t for %d, but its rows have %d t", p.Id, s.issued, year, s.computed)
+			}
+		}
+	}
+}
+
+// checkCountedOnce: each facility-month is counted once, and each CCER facility-period credited once.
+func (r *simRun) checkCountedOnce() {
+	for _, e := range r.events {
+		if o := e.GetSubmitVerification(); o != nil {
+			months, want := r.books.year(o.Entity, o.Year).months, 0.0
+			for _, tonnes := range months {
+				want += tonnes
+			}
+			// The edition rounds each month.
+			if got := r.status(simFirmYear{o.Entity, o.Year}).Verified; math.Abs(float64(got)-want) > float64(2*len(months)) {
+				r.failf("%s is verified at %d t for %d, but its months have %.0f t", o.Entity, got, o.Year, want)
+			}
+		}
+		if o := e.GetFixBalance(); o != nil && !o.Given {
+			point := simFind(r.points, func(p *tx.BalancePoint) bool { return p.Year == o.Year && p.Sector == o.Sector })
+			if want := len(r.averaged(o)); int(point.Lines) != want {
+				r.failf("the balance point of %d rests on %d facilities of %d", o.Year, point.Lines, want)
+			}
+		}
+		if o := e.GetReviewFile(); o != nil && o.Tonnes > 0 {
+			r.checkCredit(r.file(o.Project, o.Report))
+		}
+	}
+}
+
+// averaged lists the owner of each facility that belongs in a balance point.
+func (r *simRun) averaged(o *tx.FixBalance) (owners []simFirmYear) {
+	for _, firm := range simFirms {
+		y := r.books.year(firm, o.Year)
+		for _, sector := range y.facilities {
+			if y.enrolled && sector == o.Sector {
+				owners = append(owners, simFirmYear{firm, o.Year})
+			}
+		}
+	}
+	return owners
+}
+
+// simSameSite undoes the spellings that the generator uses for one facility.
+var simSameSite = strings.NewReplacer("S", "s", "Ｓ", "s", " ", "")
+
+func (r *simRun) checkCredit(newest *tx.ProjectFile) {
+	p := r.project(newest.Project)
+	var credited, gain tx.Tonnes
+	for i := range r.files {
+		f := &r.files[i]
+		if f.Report == 0 || f.State != tx.FileRegistered {
+			continue
+		}
+		sameSite := simSameSite.Replace(r.project(f.Project).Design.Facility) == simSameSite.Replace(p.Design.Facility)
+		if f != newest && sameSite && f.Tonnes > 0 && f.From <= newest.Until && newest.From <= f.Until {
+			r.failf("%s and %s credit %q for the same period", f.Name(), newest.Name(), p.Design.Facility)
+		}
+		if f.Project == p.Number {
+			credited, gain = credited+f.Tonnes, gain+r.books.gains[simReport{f.Project, f.From}]
+		}
+	}
+	if p.Issued != credited || credited > gain {
+		r.failf("project %s has %d t, for reports of %d t and a net gain of %d t", p.Number, p.Issued, credited, gain)
+	}
+}
+
+// checkNothingStale: nothing is confirmed, averaged or issued from a stale result or on the word of an unfit body, and
+// the status shows a stale result.
+func (r *simRun) checkNothingStale() {
+	final := func(use string, k simFirmYear) {
+		if why := r.whyStale(k); why != "" {
+			r.failf("the result of %s for %d was "+use+" despite "+why, k.firm, k.year)
+		}
+	}
+	fit := func(e simEvent, body, writer string) {
+		if r.books.banned[body] {
+			r.failf(e.Name()+" relies on %s, which is banned", body)
+		}
+		if body == writer {
+			r.failf(e.Name()+" relies on %s, which wrote the report", body)
+		}
+	}
+	for _, e := range r.events {
+		switch e.Name() {
+		case "SubmitVerification":
+			o := e.GetSubmitVerification()
+			fit(e, e.sender, r.books.year(o.Entity, o.Year).writer)
+		case "ConfirmVerification":
+			o := e.GetConfirmVerification()
+			y := r.books.year(o.Entity, o.Year)
+			fit(e, y.verifier, y.writer)
+			final("confirmed", simFirmYear{o.Entity, o.Year})
+		case "FixBalance":
+			if o := e.GetFixBalance(); !o.Given {
+				for _, k := range r.averaged(o) {
+					final("averaged", k)
+				}
+			}
+		case "IssueTable":
+			table := r.table(e.GetIssueTable())
+			for _, row := range table.Rows {
+				if table.Stage != tx.PreAllocation {
+					final("allocated", simFirmYear{row.Entry.Entity, table.Year})
+				} else if r.books.year(row.Entry.Entity, table.Year-1).enrolled {
+					final("used for a pre-allocation", simFirmYear{row.Entry.Entity, table.Year - 1})
+				}
+			}
+		case "AttestFile", "RecordVerification":
+			fit(e, e.sender, "")
+		case "ReviewFile":
+			if f := r.file(e.GetReviewFile().Project, e.GetReviewFile().Report); f.State == tx.FileRegistered {
+				fit(e, f.Body, "")
+			}
+		}
+	}
+	for _, p := range r.progress {
+		if p.Next == "done" || p.Next == "allocation" || p.Next == "adjustment" {
+			final("shown as final", simKeyOf(&p.Enrolment))
+		}
+		if e := p.Enrolment; p.Next == "done" && r.books.year(e.Entity, e.Year).newBenchmark {
+			r.failf("the allocation of %s for %d is shown as done despite a new benchmark", e.Entity, e.Year)
+		}
+	}
+}
+
+// simDisclosure says that a view showed a reader data of these parties. Emission data have a year.
+type simDisclosure struct {
+	view, reader string
+	year         tx.Year
+	parties      []string
+}
+
+// probeReaders asks for every delegate's right if it may have changed. Every ninth block, it reads one party's lists.
+func (r *simRun) probeReaders(v *state.View, x *rule.Tx, groundsChanged bool) (all []simDisclosure) {
+	show := func(view, reader string, year tx.Year, parties ...string) {
+		all = append(all, simDisclosure{view, reader, year, parties})
+	}
+	for _, e := range r.enrolments {
+		for _, reader := range simDelegates {
+			if groundsChanged && emission.IsDelegate(x, e.Year, e.Entity, reader) {
+				show("filings", reader, e.Year, e.Entity)
+			}
+		}
+	}
+	if r.head.Height%9 != 0 {
+		return all
+	}
+	readers := slices.Concat(simFirms, simDelegates)
+	reader := readers[r.head.Height/9%uint64(len(readers))]
+	v.Only(func(party string) bool { return party == reader })
+	for _, year := range simDataYears {
+		for _, f := range simList(v.Findings(year, "", reader, false, "", simPage)) {
+			show("findings", reader, year, f.Entity)
+		}
+	}
+	for _, p := range simList(v.Pledges("", "", simPage)) {
+		show("pledges", reader, 0, p.Pledgor, p.Pledgee)
+	}
+	for _, t := range simList(v.Trades(r.head.Day, "", simPage)) {
+		show("trades", reader, 0, t.Buy.Party, t.Sell.Party)
+	}
+	offers, _, err := v.Offers("", false, 0, simPage)
+	for _, offer := range simMust(offers, err) {
+		if o := simFind(r.orders, func(o *tx.OrderRecord) bool { return o.Number == offer.Order }); o.To != "" {
+			show("addressed offers", reader, 0, o.Party, o.To)
+		}
+	}
+	return all
+}
+
+// checkReadGrounds: a party reads another's data only while it has a ground.
+func (r *simRun) checkReadGrounds() {
+	for _, d := range r.disclosures {
+		ground := slices.ContainsFunc(d.parties, func(p string) bool { return p == d.reader || r.successor(p) == d.reader })
+		if firm := d.parties[0]; !ground && d.year != 0 {
+			y := r.books.year(firm, d.year)
+			city := y.city == d.reader && r.party(d.reader).Region == r.province(firm)
+			body := y.body == d.reader && !r.books.banned[d.reader]
+			ground = y.enrolled && (city || body)
+		}
+		if !ground {
+			r.failf("%s reads the "+d.view+" of %v without a ground", d.reader, d.parties)
+		}
+	}
+}
+
+// simWork is a block's work in units: as the engine charged it, and as measured at the store.
+type simWork struct{ charged, measured int64 }
+
+// measureWork prices a block's signatures and its traffic with the store, without the engine's meter. It cannot see
+// computation, which "bench --work" measures.
+func (r *simRun) measureWork(block *tx.Block, applied *state.Applied, writes int) simWork {
+	const ( // thousandths of a unit
+		transaction, signature = 20_000, 40_000
+		read, readByte, write  = 4_000, 6, 3_000
+		account, access        = 1_000, 150
+	)
+	keyRange := rule.PublicKeyKey(nil, new(tx.PublicKey))[0]
+	work, settled := write*writes, len(r.settlements) > len(r.previous.settlements)
+	for key, size := range r.reads {
+		switch {
+		case settled && rule.Chosen(key[0]): // the state root after a close is not charged: see docs/reference/limits.md
+		case key[0] == rule.RangeParameter && size == 0 && strings.HasPrefix(key[1:], "persons."):
+			work += access // these few keys stay in memory
+		case key[0] == rule.RangeOf[tx.Party](), key[0] == keyRange: // a flat price, because they are usually cached
+			work += account
+		default:
+			work += read + readByte*size
+		}
+	}
+	for _, raw := range block.Transactions {
+		var t tx.Transaction
+		r.script.must(t.Unmarshal(raw))
+		work += transaction + signature*len(t.Signatures)
+	}
+	return simWork{charged: applied.Work, measured: int64(work / 1000)}
+}
+
+// checkWork: no operation costs more work than it was charged for.
+func (r *simRun) checkWork() {
+	// Nobody pays for the block's own records: the clock, the outage and the state root.
+	const perBlock = 30
+	if r.work.measured > r.work.charged+perBlock {
+		r.failf("a block cost %d units of work, and %d were charged", r.work.measured, r.work.charged)
+	}
+	if r.work.charged > state.MaxBlockWork {
+		r.failf("a block used %d units of work, which is over the limit", r.work.charged)
+	}
+}

@@ -1,0 +1,130 @@
+package state_test
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"carbonledger/state"
+	"carbonledger/tx"
+
+	"github.com/cockroachdb/datadriven"
+)
+
+// simPlant returns a copy of a list with a fault in each item.
+func simPlant[T any](list []T, spoil func(*T)) []T {
+	list = slices.Clone(list)
+	for i := range list {
+		spoil(&list[i])
+	}
+	return list
+}
+
+// simSteps reads one step from each line.
+func simSteps(text string) (steps []simStep) {
+	for line := range strings.Lines(strings.TrimSpace(text)) {
+		step := simStep{command: strings.TrimSpace(line)}
+		if strings.Contains(line, ": ") {
+			step = simStep{command: "block", input: step.command}
+		}
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+const (
+	simStandingOrder = `
+		registry a with=hubei: issue to=e0 of=CEA24 t=100 doc=d
+		e0 b: move of=CEA24 t=100 to=trading
+		exchange c: open-day day=20260105
+		exchange d: order name=e0/s of=CEA24 side=sell limit=9000 t=100`
+	simVerifiedYear = `
+		edition 2025
+		ministry a: account id=b1 role=verifier keys=x,y,z ; account id=wuhan role=city region=hubei keys=v,w
+		hubei b: set-enrolment of=e0 year=2025 city=wuhan doc=d ; commission-body of=e0 year=2025 body=b1 doc=d
+		e0 c: set-facility year=2025 set=started:2025-12-01 ; file-plan year=2025 ; file-evidence year=2025
+		hubei d: close-finding of=e0 year=2025 finding=1 text=late
+		e0 e: file-report year=2025 declared file=r
+		b1 f by=x,y,z: submit-verification of=e0 year=2025 file=v`
+	simConfirmation = `
+		hubei g: confirm-verification of=e0 year=2025 t=200091 doc=d`
+)
+
+// Each check catches a fault, and passes the same steps without it. The fault is one of protocol version 2, or else
+// planted in the snapshot.
+func TestWholeMarketCatchesFaults(t *testing.T) {
+	for _, c := range []struct {
+		check, want, steps string
+		tamper             func(*simSnapshot)
+	}{
+		{check: "cover", want: "is restricted", steps: simStandingOrder + `
+			registry e: restrict party=e0 restriction=trading doc=d`},
+		{check: "cover", want: "99 t are locked", steps: simStandingOrder + `
+			court e: freeze party=e0 of=CEA24 t=1 doc=d`},
+		{check: "sums", want: "200591 t were confirmed", steps: simVerifiedYear + `
+			verifier h: verification of=e1 year=2025 t=500
+			hubei i: obligation of=e1 year=2025 t=500
+			registry j with=hubei: merge from=e1 to=e0 doc=d` + simConfirmation},
+		{check: "sums", want: "was allocated 101 t", steps: simStandingOrder, tamper: func(s *simSnapshot) {
+			s.lots = simPlant(s.lots, func(l *tx.Lot) { l.Tonnes++ })
+		}},
+		{check: "once", want: "verified at 400182 t", steps: simVerifiedYear, tamper: func(s *simSnapshot) {
+			s.progress = simPlant(s.progress, func(p *tx.EmissionProgress) { p.Verified *= 2 })
+		}},
+		{check: "stale", want: "confirmed despite an open finding", steps: simVerifiedYear + `
+			ministry h: raise-finding of=e0 year=2025 text=doubt` + simConfirmation},
+		{check: "stale", want: "wrote the report", steps: simVerifiedYear + `
+			hubei h: correct-writer of=e0 year=2025 writer=b1 doc=d` + simConfirmation},
+		{check: "reads", want: "wuhan reads", steps: simVerifiedYear + `
+			registry h with=hubei,hunan: change party=e0 region=hunan doc=d`, tamper: func(s *simSnapshot) {
+			if len(s.enrolments) > 0 { // the city keeps its right
+				s.disclosures = append(s.disclosures, simDisclosure{"filings", "wuhan", 2025, []string{"e0"}})
+			}
+		}},
+		{check: "work", want: "were charged", steps: simStandingOrder, tamper: func(s *simSnapshot) { s.work.charged /= 2 }},
+		{check: simDeadEnd, want: "unavailable CEA24 of e0", steps: simStandingOrder, tamper: func(s *simSnapshot) {
+			s.holdings = simPlant(s.holdings, func(h *tx.Holding) { h.Frozen = 1 }) // without a freeze to lift
+		}},
+	} {
+		t.Run(c.check+" "+c.want, func(t *testing.T) {
+			play := func(o simOptions) *simFailure {
+				return runSimulation(t, o, func(r *simRun) {
+					r.play(simStep{command: fmt.Sprintf("found version=%d start=20260105 carry", o.version)})
+					r.replay(simSteps(c.steps))
+					r.finish()
+				}).failure
+			}
+			options := simOptions{version: state.ProtocolVersion, only: c.check}
+			if failure := play(options); failure != nil {
+				t.Errorf("without the fault: %s", failure)
+			}
+			if options.tamper = c.tamper; c.tamper == nil {
+				options.version = 2
+			}
+			if failure := play(options); failure == nil || failure.check != c.check || !strings.Contains(failure.text, c.want) {
+				t.Errorf("with the fault: %v", failure)
+			}
+		})
+	}
+}
+
+// A generated history that fails on version 2 shrinks to a short file, which TestRules would play to the same hash.
+func TestWholeMarketPrintsRuleScript(t *testing.T) {
+	failed := runSimulation(t, simOptions{version: 2, only: "cover"}, func(r *simRun) { r.generate(2) })
+	if failed.failure == nil {
+		t.Fatal("the history found no fault of version 2")
+	}
+	shrunk := failed.shrink(t, 60)
+	text := shrunk.ruleScript(t)
+	if len(shrunk.steps) > 15 || shrunk.failure.kind != failed.failure.kind {
+		t.Errorf("%d steps shrank to %d:\n%s", len(failed.steps), len(shrunk.steps), text)
+	}
+	s := newScript(t)
+	defer s.close()
+	runRules(t, simScriptFile(t, text), false, func(_ *testing.T, d *datadriven.TestData) string { return s.run(d) })
+	if !bytes.Equal(s.ledger.Head().Hash, shrunk.head.Hash) {
+		t.Errorf("the script plays another history:\n%s", text)
+	}
+}
