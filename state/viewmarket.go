@@ -150,6 +150,7 @@ func (v *View) Obligations(year tx.Year, region, entity, after string, limit int
 				if o.Allocated = a.PreTonnes; a.Final {
 					o.Allocated = a.FinalTonnes
 				}
+				o.Allocated = max(0, book.Capped(o.Allocated, max(0, a.Adjusted))+min(0, a.Adjusted))
 			}
 			return *o
 		})

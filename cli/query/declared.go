@@ -81,6 +81,8 @@ func cell(v any) any {
 		return sometime(v)
 	case tx.PublicKey:
 		return v.String()
+	case tx.EndCause:
+		return choice.Word(v)
 	case fmt.Stringer:
 		if word := choice.Word(v); word != "" {
 			return word

@@ -51,7 +51,7 @@ func (q *querying) order() *cobra.Command {
 
 func addEndCause(r *output.Record, cause tx.EndCause) {
 	if cause != tx.EndCauseUnspecified {
-		r.Add("ended_by", choice.Word(cause))
+		r.Add("end_cause", choice.Word(cause))
 	}
 }
 
@@ -180,6 +180,9 @@ func (q *querying) allocation() *cobra.Command {
 		r.Add("final", a.Final)
 		r.Add("final_tonnes", a.FinalTonnes)
 		r.Add("at_region", a.AtRegion)
+		if a.Adjusted != 0 {
+			r.Add("adjusted", a.Adjusted)
+		}
 		return r, nil
 	})
 }

@@ -19,8 +19,10 @@ var freezeRules = []*rule.Rule{
 		Says:        "freeze {Tonnes} of {Instrument} of {Party} by document {Document}",
 		SaysChinese: "依据文件{Document}冻结{Party}的{Instrument} {Tonnes}",
 		Command: rule.Command{
-			Use:     "freeze {Document} --holder {Party|id of the holder} --instrument {Instrument} --tonnes {Tonnes}",
-			Short:   "Freeze allowances by court order (court)",
+			Use:   "freeze {Document} --holder {Party|id of the holder} --instrument {Instrument} --tonnes {Tonnes}",
+			Short: "Freeze allowances by court order (court)",
+			Long: `Freeze allowances by court order. Free units go first. From protocol version 3 on, sell
+orders and sessions then end or shrink. A sale of the day that still lacks units fails whole.`,
 			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500",
 			By:      "court",
 		},

@@ -2,6 +2,7 @@ package party
 
 import (
 	"slices"
+	"strings"
 
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
@@ -125,6 +126,9 @@ func addKey(x *rule.Tx, o *tx.AddKey) *tx.Rejection {
 		return n
 	}
 	p := x.Party(x.Asker.Id)
+	if n := checkSpelling(x, &p, o.Key.Person); n != nil {
+		return n
+	}
 	if len(p.Keys) >= MaxKeys {
 		return rule.Counted(tx.TooManyKeys, p.Id, MaxKeys, len(p.Keys)+1)
 	}
@@ -132,6 +136,34 @@ func addKey(x *rule.Tx, o *tx.AddKey) *tx.Rejection {
 	PutNewKey(x, &p, &o.Key)
 	x.PutParty(&p)
 	return nil
+}
+
+// checkSpelling keeps a typing mistake from making a new person, who would have no limits and count as a second signer.
+func checkSpelling(x *rule.Tx, p *tx.Party, person string) *tx.Rejection {
+	if x.Version < effect.Since || person == "" || slices.ContainsFunc(p.Keys, func(k tx.KeyRecord) bool { return k.Person == person }) {
+		return nil
+	}
+	name := foldName(person)
+	for i := range p.Keys {
+		known := p.Keys[i].Person
+		if x.Meter.Add(meter.Comparison * meter.Work(len(known))); foldName(known) == name {
+			return rule.About(tx.BadRights, `write "`+known+`" for that person, or a clearly different name for another`)
+		}
+	}
+	return nil
+}
+
+// foldName drops spaces and ASCII case. It uses no Unicode table, because those change between Go releases.
+func foldName(name string) string {
+	return strings.Map(func(r rune) rune {
+		switch {
+		case r == ' ' || r == '\u3000':
+			return -1
+		case r >= 'A' && r <= 'Z':
+			return r + 'a' - 'A'
+		}
+		return r
+	}, name)
 }
 
 // threePersonRoles have rules that count three persons, although two can add a key.

@@ -17,8 +17,9 @@ var restrictRules = []*rule.Rule{
 			Use:   "account restrict {Party|ID} --restriction {Restriction} --document {Document|number of the document that orders it}",
 			Short: "Restrict an account, or lift a restriction (registry; exchange: trading)",
 			Long: `Set an account's restriction: trading (no orders), use (allowances leave only to cover its
-obligation) or none. The exchange can set and lift only the trading restriction.`,
-			Example: "plant --restriction trading --document CD-2024-9",
+obligation) or none. The exchange can set and lift only the trading restriction.
+From protocol version 3 on, the account's orders, offers, bids and sessions end.`,
+			Example: "plant --restriction trading --document CD-2024-9 --cosign registry-2.key",
 			By:      "registry",
 		},
 		Source:  "Trial Measures, Art. 34",

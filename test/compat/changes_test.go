@@ -52,8 +52,8 @@ func TestChangesAfterActivation(t *testing.T) {
 		"@@court freeze F-1 --holder entity-1 --instrument CEA23 --tonnes 393,000",
 		"@@registry account restrict entity-2 --restriction use --document R-1")
 	shows("order entity-1 S-10", "quantity:1500 ")
-	shows("order entity-2 S-11", "ended_by:restriction")
-	shows("session D-8", "ended_by:restriction")
+	shows("order entity-2 S-11", "end_cause:restriction")
+	shows("session D-8", "end_cause:restriction")
 
 	// The successor's own table was drawn before the merger, and is issued after it.
 	do("@@registry transfer-by-law --kind release --from region --to plant --instrument CEA25 --tonnes 2,389,564 --document L-1"+withRegion,

@@ -26,13 +26,31 @@ var openLimits = map[string]struct{ chinese, english string }{
 	"open.cancellations.yearly": {"请等到下一年", "wait until next year"},
 }
 
+// bySubject has remedies for a reason whose subject contains a text. The first match counts.
+var bySubject = []struct {
+	reason                    tx.Reason
+	subject, chinese, english string
+}{
+	{tx.MissingSecondPerson, "key limit: a signer of ", "须由该交易方另一名有复核权限的人员会签",
+		`a second person of that trader must sign, with "order cosign" for an order file`},
+	{tx.MissingSecondPerson, "key limit: ", "已超出您的限额，须由另一名有复核权限的同事签署",
+		"this is beyond your limits, so a colleague with the right to approve must sign too"},
+	{tx.OpenBusiness, "enrolment ", "请先办结该年度的核查与分配，或终止名录登记",
+		`finish that data year ("emission status" shows the next step), or end the enrolment`},
+	{tx.OpenBusiness, "at region ", "请先将省级账户代持的配额划转给该企业",
+		`first release what the province holds for the firm, with "transfer-by-law --kind release"`},
+	{tx.TableDiffers, "", "请由企业所在省份重新编制分配表", "have the firm's province draw up the table again"},
+	{tx.UnknownFinding, "", "请核对编号；被合并企业的问题须注明该企业", "check the number, and name a merged firm as the origin"},
+	{tx.OperationNotInVersion, "", "整笔交易均未生效，请去掉该操作后重新提交",
+		"nothing in this transaction took effect: send the rest again without that operation"},
+}
+
 // For returns the remedy for a rejection as a clause in both languages, or empty strings if it knows none.
 func For(no *tx.Rejection) (chinese, english string) {
-	if no.Reason == tx.MissingSecondPerson && strings.Contains(no.Subject, "key limit: a signer of ") {
-		return "须由该交易方另一名有复核权限的人员会签", `a second person of that trader must sign, with "order cosign" for an order file`
-	}
-	if no.Reason == tx.MissingSecondPerson && strings.Contains(no.Subject, "key limit: ") {
-		return "已超出您的限额，须由另一名有复核权限的同事签署", "this is beyond your limits, so a colleague with the right to approve must sign too"
+	for _, r := range bySubject {
+		if no.Reason == r.reason && strings.Contains(no.Subject, r.subject) {
+			return r.chinese, r.english
+		}
 	}
 	text, ok := openLimits[no.Subject]
 	if !ok || no.Reason != tx.TooMany {
