@@ -332,7 +332,7 @@ const (
 	NotHeldOutage NotHeldReason = 1
 	// The market was not open for the whole slot.
 	NotHeldMarketClosed NotHeldReason = 2
-	// Trading was suspended when the slot ended.
+	// Trading was suspended during the slot.
 	NotHeldSuspended NotHeldReason = 3
 )
 
