@@ -261,9 +261,14 @@ func (r *simRun) compareWithViews(v *state.View) {
 	for _, s := range r.settlements {
 		trades = append(trades, simList(v.Trades(s.Day, "", simPage))...)
 	}
+	holdings := simList(v.Holdings("", "", "", simPage))
+	if r.script.f.ProtocolVersion < 3 { // which lists no receivable in a vintage that the company never held
+		held := func(h *tx.Holding) bool { return h.Tonnes > 0 }
+		r.holdings, holdings = simFilter(r.holdings, held), simFilter(holdings, held)
+	}
 	for _, pair := range [][2]any{
 		{r.progress, progress}, {r.trades, trades},
-		{r.holdings, simList(v.Holdings("", "", "", simPage))},
+		{r.holdings, holdings},
 		{r.money, simList(v.Money("", "", simPage))},
 		{r.lots, simList(v.Lots("", "", "", simPage))},
 		{r.projects, simList(v.CCER().Projects(nil, "", simPage))},

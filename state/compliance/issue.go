@@ -369,6 +369,10 @@ func takeBack(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocati
 	book.SetSupply(x, c, s)
 	if taken < n {
 		book.Add(x, book.Receivable(x, e.Id, o.Instrument), int64(n-taken))
+		// Lists and exports show a receivable as part of its holding, so that must exist.
+		if x.Version >= change.Since {
+			book.Change(x, e.Id, o.Instrument, book.RegistryAvailable, 0)
+		}
 	}
 }
 
