@@ -45,7 +45,7 @@ func largestParty(t *testing.T, last string) tx.Party {
 		p.Keys = append(p.Keys, tx.KeyRecord{
 			Key: grant.Key, AddedHeight: math.MaxUint64, RevokedHeight: math.MaxUint64, Rights: grant.Rights, Person: person,
 			ValidFrom: grant.ValidFrom, ValidUntil: grant.ValidUntil,
-			Limit: &tx.KeyLimit{Tonnes: 1e12, Amount: 1e12, DayTonnes: 1e12, DayAmount: 1e12},
+			Limit: &tx.KeyLimit{Tonnes: 250e6, Amount: 1e12, DayTonnes: 250e6, DayAmount: 1e12},
 		})
 	}
 	for operation := range rule.Named {

@@ -1,7 +1,6 @@
 package operation
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
@@ -111,12 +110,9 @@ replacement first. Orders that the key signed stay open without --withdraw-order
 	withdraw := cmd.Flags().Bool("withdraw-orders", false,
 		"also withdraw all open orders, offers and bids of your party (protocol version 3)")
 	return verbSeeing(g, cmd, nil, func(_ *cobra.Command, args []string) ([]tx.Operation, error) {
-		key, err := tx.ParsePublicKey(args[0])
+		key, err := keyArgument(cmd, args[0])
 		if err != nil {
-			var fromFile error
-			if key, fromFile = access.PublicKey(cmd, args[0]); fromFile != nil {
-				return nil, exit.Usage(errors.Join(err, fromFile))
-			}
+			return nil, exit.Usage(err)
 		}
 		all := []tx.Operation{{Operation: &tx.Operation_RevokeKey{RevokeKey: &tx.RevokeKey{Key: key}}}}
 		if *withdraw {

@@ -37,21 +37,22 @@ var limitRules = []*rule.Rule{
 	},
 }
 
-// maxLimit bounds a limit in tonnes or fen, and so the size of a party's record.
-const maxLimit = 1_000_000_000_000
+// The greatest limits keep a party's record small enough for a state proof.
+const (
+	maxLimitTonnes tx.Tonnes = 250_000_000
+	maxLimitAmount tx.Fen    = 1_000_000_000_000
+)
 
 func setKeyLimit(x *rule.Tx, o *tx.SetKeyLimit) *tx.Rejection {
 	key, n := ownKey(x, &o.Key)
 	if n != nil {
 		return n
 	}
-	for _, value := range []int64{int64(o.Tonnes), int64(o.Amount), int64(o.DayTonnes), int64(o.DayAmount)} {
-		if value < 0 {
-			return rule.About(tx.AmountNotPositive, "limit")
-		}
-		if value > maxLimit {
-			return rule.About(tx.AmountOverflow, "a limit is at most 10^12 t or 10^10 yuan")
-		}
+	if min(o.Tonnes, o.DayTonnes) < 0 || min(o.Amount, o.DayAmount) < 0 {
+		return rule.About(tx.AmountNotPositive, "limit")
+	}
+	if max(o.Tonnes, o.DayTonnes) > maxLimitTonnes || max(o.Amount, o.DayAmount) > maxLimitAmount {
+		return rule.About(tx.AmountOverflow, "a limit is at most 250 million t or 10 billion yuan")
 	}
 	limit := &tx.KeyLimit{Tonnes: o.Tonnes, Amount: o.Amount, DayTonnes: o.DayTonnes, DayAmount: o.DayAmount}
 	p := x.Party(x.Asker.Id)

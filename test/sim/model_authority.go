@@ -57,7 +57,7 @@ func (m *model) setKeyLimit(o *tx.SetKeyLimit) verdict {
 		return refuse(tx.KeyRevoked)
 	case o.Tonnes < 0: // the workload spoils no other field
 		return refuse(tx.AmountNotPositive)
-	case o.Tonnes > 1e12:
+	case o.Tonnes > 250e6:
 		return refuse(tx.AmountOverflow)
 	case limit == p.limits[k.person]:
 		return refuse(tx.NothingChanged)

@@ -101,7 +101,7 @@ func init() {
 	})
 	add("SetKeyLimit", largeParties, func(*World) Input {
 		return many("e0", 200, func(i int) any {
-			return &tx.SetKeyLimit{Key: Key("e0", i%party.MaxKeys).Public(), Tonnes: tx.Tonnes(1e11 + i), Amount: 1e12, DayTonnes: 1e12, DayAmount: 1e12}
+			return &tx.SetKeyLimit{Key: Key("e0", i%party.MaxKeys).Public(), Tonnes: tx.Tonnes(200e6 + i), Amount: 1e12, DayTonnes: 250e6, DayAmount: 1e12}
 		})
 	})
 	add("RecoverKeys/firm", largeParties, func(w *World) Input {
