@@ -106,8 +106,8 @@ func TestLargestFirm(t *testing.T) {
 	}
 	// The command's preview computes every month from all its values.
 	tonnes := regexp.MustCompile(`verification gives ([\d,]+)`).FindStringSubmatch(ran.Err)[1]
-	contains(t, n.person("region").sign("en/actions/ConfirmVerification", "Entity", "mill", "Year", "2025", "Tonnes", tonnes,
-		"Document", "V-1").text(), "nothing more to do")
+	n.person("region").sign("en/actions/ConfirmVerification", "Entity", "mill", "Year", "2025", "Tonnes", tonnes, "Document", "V-1")
+	contains(t, n.person("region-2").approveAll().text(), "nothing more to do")
 	n.run("mill emission object --year 2025 --text Wrong",
 		"region emission decide mill --year 2025 --uphold --text Right --document O-1",
 		"ministry emission edition publish --year 2025 --document E-2")

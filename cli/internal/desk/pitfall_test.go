@@ -163,8 +163,8 @@ func TestPitfallsOfADataYear(t *testing.T) {
 	n.wouldWarn(change+"--region hunan", "keeps its old province")
 	n.wouldWarn(change + "--name Other")
 
+	n.warns(verify) // afterwards the body could not read the report
 	n.warns("region emission correct-writer entity-1 --writer verifier"+year, "also wrote")
-	n.warns(verify, "also wrote")
 	n.wouldWarn(confirm, "also wrote")
 	n.warns("region emission correct-writer entity-1" + year)
 	n.wouldWarn(confirm)

@@ -90,8 +90,8 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	b.at(n.person("verifier")).click("Verify the report").upload("Verification report", document)
 	b.fill("Corrections", "unit-1, 8, fuels.bituminous.amount, 110000, Stock count").click("Continue")
 	cosignedBy("Stock count", n.person("verifier-2"), n.person("verifier-3"))
-	b.at(officer).click("Confirm the verified emissions").fill("Document", "V-1")
-	submit()
+	b.at(officer).click("Confirm the verified emissions").fill("Document", "V-1").click("Continue")
+	approvedBy(colleague)
 
 	b.at(officer).click("Allocate allowances").fill("Document", "T-1").click("Continue")
 	approvedBy(colleague)
