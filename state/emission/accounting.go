@@ -2,7 +2,6 @@ package emission
 
 import (
 	"crypto/sha256"
-	"regexp"
 	"strings"
 	"sync"
 
@@ -33,8 +32,22 @@ func accountingOf(x *rule.Tx, year tx.Year, number uint32) *accounting {
 	return a
 }
 
-// lookup matches a formula's use of a factor, with the constant beginning of its name if it has one.
-var lookup = regexp.MustCompile(`\btable\s*\(\s*(?:'([^']*)')?`)
+// lookups returns, for each call of table in formulas, the constant beginning of the factor's name. It may be empty.
+func lookups(formulas string) (prefixes []string) {
+	const space = " \t\r\n"
+	for _, rest := range strings.Split(formulas, "table")[1:] {
+		argument, isCall := strings.CutPrefix(strings.TrimLeft(rest, space), "(")
+		if !isCall {
+			continue
+		}
+		prefix := ""
+		if text, quoted := strings.CutPrefix(strings.TrimLeft(argument, space), "'"); quoted {
+			prefix, _, _ = strings.Cut(text, "'")
+		}
+		prefixes = append(prefixes, prefix)
+	}
+	return prefixes
+}
 
 // accountingPart returns the forms of a sector, with the factors and limits that they can read.
 func accountingPart(c *tx.EditionContent, s tx.Sector) *tx.EditionContent {
@@ -61,8 +74,8 @@ func accountingPart(c *tx.EditionContent, s tx.Sector) *tx.EditionContent {
 	}
 	text := strings.Join(formulas, "\n")
 	read := map[string]bool{prefix: true} // the ledger itself reads factors of the sector
-	for _, match := range lookup.FindAllStringSubmatch(text, -1) {
-		read[match[1]] = true
+	for _, name := range lookups(text) {
+		read[name] = true
 	}
 	for _, f := range c.Factors {
 		for end := range len(f.Field) + 1 {

@@ -37,7 +37,11 @@ func Origins(x *rule.Tx, entity string) []string {
 	if x.Version < change.Since {
 		return nil
 	}
-	return strings.Fields(string(x.At(rule.KeyOf1(x.Key(), rangeOrigins, entity)).Value))
+	c := x.At(rule.KeyOf1(x.Key(), rangeOrigins, entity))
+	if !c.Exists() {
+		return nil
+	}
+	return strings.Split(string(c.Value), " ")
 }
 
 // Origin describes a merged firm. It is zero for any other.
@@ -48,8 +52,8 @@ type Origin struct {
 	Early bool
 }
 
-// OriginOf returns what Record stored.
-func OriginOf(x *rule.Tx, entity string) Origin {
+// originOf returns what Record stored.
+func originOf(x *rule.Tx, entity string) Origin {
 	var last, early int64
 	rule.Numbers(x.At(rule.KeyOf1(x.Key(), rangeOrigin, entity)).Value, &last, &early)
 	return Origin{tx.Year(last), early != 0}
@@ -80,7 +84,7 @@ func (f *Firm) Merged() bool { return f.Id != f.Holder.Id }
 // returns the account as it is.
 func FirmOf(x *rule.Tx, id string, year tx.Year) (Firm, *tx.Rejection) {
 	a, n := x.Entity(id)
-	if a.Closed && x.Version >= change.Since && year <= OriginOf(x, id).LastYear {
+	if a.Closed && x.Version >= change.Since && year <= originOf(x, id).LastYear {
 		if holder, closed := x.Entity(x.Successor(id)); closed == nil {
 			a.Region = holder.Region
 			return Firm{a, holder}, nil

@@ -52,6 +52,6 @@ func Begun(a tx.Allocation) bool { return a.Pre || a.Final || a.Adjusted != 0 }
 func Absorbed(x *rule.Tx, entity, instrument string) []string {
 	before := x.Chain.Instrument[instrument].Vintage - 1
 	return slices.DeleteFunc(Origins(x, entity), func(origin string) bool {
-		return Begun(Allocation(x, origin, instrument)) || OriginOf(x, origin).Early && DueCell(x, before, origin).Number() == 0
+		return Begun(Allocation(x, origin, instrument)) || originOf(x, origin).Early && DueCell(x, before, origin).Number() == 0
 	})
 }

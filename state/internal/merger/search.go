@@ -37,7 +37,7 @@ func Search(divide func(x *rule.Tx, origin string, holder rule.Account) tx.Year)
 				}
 				x.Set(cursor, key)
 				id := string(key[1:])
-				if x.Party(id).Successor == "" || OriginOf(x, id) != (Origin{}) {
+				if x.Party(id).Successor == "" || originOf(x, id) != (Origin{}) {
 					continue
 				}
 				if holder, n := x.Entity(x.Successor(id)); n == nil && len(Origins(x, holder.Id)) < MaxOrigins {
