@@ -93,6 +93,10 @@ func (n *network) fill(message reflect.Value, name string) (used bool) {
 		used = n.fill(reflect.ValueOf(&body).Elem(), name)
 		order, err := tx.NewOrder(n.Founding.Hash, &body, key)
 		n.must(err)
+		if name == "SignedOrder.cosignatures" {
+			n.must(order.Cosign(n.Founding.Hash, n.Keys("registry")[1]))
+			used = true
+		}
 		*m = order
 		return used
 	}
