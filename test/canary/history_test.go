@@ -32,9 +32,10 @@ var steps = []step{
 var withoutFigures = map[string]string{
 	"AddKey": "only the sender's keys", "RevokeKey": "only the sender's keys", "SetPolicy": "only the sender's rules",
 	"StopRecovery": "no fields", "WithdrawPrepared": "only an id", "StateTotals": "sums that GetSettlement publishes",
-	"CancelCCER":   "ListCancellations publishes it",
-	"CloseAccount": "only an empty account is closed, and the canary stays",
-	"RecoverKeys":  "it would replace the canary's key; OpenAccount covers keys",
+	"WithdrawAllOrders": "no fields",
+	"CancelCCER":        "ListCancellations publishes it",
+	"CloseAccount":      "only an empty account is closed, and the canary stays",
+	"RecoverKeys":       "it would replace the canary's key; OpenAccount covers keys",
 }
 
 // receivable is what the canary owes at the opening, and then repays.

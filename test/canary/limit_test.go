@@ -15,7 +15,7 @@ func init() {
 		proven, err := tx.ProveKey(n.domain, canary, key)
 		must(n.t, err)
 		n.send(canary, &tx.AddKey{Key: proven}, &tx.SetKeyLimit{
-			Key: proven.Key, Tonnes: n.tonnes("limit of a key", "GetParty"), DayAmount: n.fen("daily limit of a key", "GetParty"),
+			Key: proven.Key, Amount: n.fen("limit of a key", "GetParty"), DayAmount: n.fen("daily limit of a key", "GetParty"),
 		})
 	}})
 }

@@ -91,6 +91,7 @@ func (n *network) fill(message reflect.Value, name string) (used bool) {
 	case *tx.SignedOrder:
 		var body tx.OrderBody
 		used = n.fill(reflect.ValueOf(&body).Elem(), name)
+		body.Kind, body.Day = tx.Listed, 2024_01_02 // 1 is neither a trade method nor a day
 		order, err := tx.NewOrder(n.Founding.Hash, &body, key)
 		n.must(err)
 		if name == "SignedOrder.cosignatures" {
