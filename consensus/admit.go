@@ -118,6 +118,11 @@ func (n *Node) sight(raws [][]byte, missing []int) ([]tx.Glimpse, []state.Sighte
 	if err != nil {
 		return nil, nil, fmt.Errorf("consensus: check the senders of transactions: %w", err)
 	}
+	for k, i := range missing { // a repeat gets its first receipt, even if a key has ended since
+		if r := sighted[k].Refused; r != nil && (r.Reason == tx.KeyRevoked || r.Reason == tx.KeyNotValid) && n.recorded(raws[i]) {
+			sighted[k].Refused = nil
+		}
+	}
 	return glimpses, sighted, nil
 }
 
