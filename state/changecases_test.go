@@ -64,11 +64,11 @@ var changeSteps = stepsByKind{
 		e9: file-report year=2025 declared file=r writer=verifier`,
 	change.NewEdition:   "edition step power.year extra 1",
 	change.NewParameter: "ministry: parameter name=price.limit.listed from=20270111 value=1/100",
-	change.YearClosed:   `verifier: verification of=e2 year=2025 t=1
+	change.YearClosed: `verifier: verification of=e2 year=2025 t=1
 		hunan: obligation of=e2 year=2025 t=1
 		registry: close-year year=2025`,
-	change.Outage:       "at DAY 615",
-	change.Activation:   "", // it follows the block that opens the business
+	change.Outage:     "at DAY 615",
+	change.Activation: "", // it follows the block that opens the business
 }
 
 // heirs give a step to the party that takes the business over.

@@ -126,17 +126,9 @@ func (m *model) merge(o *tx.MergeAccounts) verdict {
 		}
 		m.mergeAllocation(from, to)
 	}
-	last := m.today().Year()
-	for year := tx.Year(2019); year <= last+2; year++ {
-		m.later(o.To, year, m.deductions[yearly{o.From, year}])
-		set(m, m.deductions, yearly{o.From, year}, 0)
+	if m.keepsParts() {
+		m.becomeOrigin(o)
 	}
-	for code, year := range m.vintage {
-		if m.ownAllocations[of{o.From, code}] != (allocation{}) {
-			last = max(last, year)
-		}
-	}
-	set(m, m.lastYears, o.From, last)
 	cash := m.money[o.From].balance
 	m.pay(o.From, func(p *purse) { *p = purse{} })
 	m.pay(o.To, func(p *purse) { p.balance += cash })
@@ -150,6 +142,9 @@ func (m *model) merge(o *tx.MergeAccounts) verdict {
 			completed: completedTogether(a, b), handedIn: max(a.handedIn, b.handedIn), offsetSubmitted: b.offsetSubmitted,
 		})
 		set(m, m.obligations, at, duty{})
+		if !m.keepsParts() {
+			set(m, m.ownDues, yearly{o.To, at.year}, a.due+b.due)
+		}
 	}
 	set(m, m.carried, o.To, m.carried[o.To]+m.carried[o.From])
 	set(m, m.carried, o.From, 0)
@@ -174,7 +169,11 @@ func (m *model) mergeAllocation(from, to of) {
 	}
 	set(m, m.deductions, toAt, greatest(m.deductions[toAt], open))
 	set(m, m.allocations, to, b.plus(a))
-	m.deferRest(to)
+	if m.keepsParts() {
+		m.deferRest(to)
+	} else {
+		set(m, m.ownAllocations, to, m.allocations[to])
+	}
 	set(m, m.allocations, from, allocation{})
 }
 

@@ -44,3 +44,21 @@ func (m *model) deferRest(at of) {
 		m.later(at.party, year.year+1, owed-done)
 	}
 }
+
+// keepsParts reports whether merged firms keep their parts. In version 2, the sums become the successor's own.
+func (m *model) keepsParts() bool { return m.founding.ProtocolVersion >= 3 }
+
+// becomeOrigin moves a merged firm's later deductions, and notes its last year.
+func (m *model) becomeOrigin(o *tx.MergeAccounts) {
+	last := m.today().Year()
+	for year := tx.Year(2019); year <= last+2; year++ {
+		m.later(o.To, year, m.deductions[yearly{o.From, year}])
+		set(m, m.deductions, yearly{o.From, year}, 0)
+	}
+	for code, year := range m.vintage {
+		if m.ownAllocations[of{o.From, code}] != (allocation{}) {
+			last = max(last, year)
+		}
+	}
+	set(m, m.lastYears, o.From, last)
+}
