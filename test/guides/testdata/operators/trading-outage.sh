@@ -9,7 +9,7 @@ t_as entity-1 bidding apply D-1 --instrument CEA23 --tonnes 100,000 --mode unifo
 t_as exchange bidding schedule D-1 --day 2025-03-03 --from 10:00 --until 10:30
 t_both ministry auction announce A-1 --instrument CEA23 --tonnes 100,000 --reserve 60.00 --day 2025-03-03 --from 10:00 --until 10:30 \
   --document MEE-2025-9 --cosign net/keys/registry.key --cosign net/keys/registry-2.key
-t_as exchange trading suspend --document T-2025-9
+t_both exchange trading suspend --document T-2025-9
 t_as timekeeper clock set 2025-03-03T10:40:00+08:00
 #- end
 t_stop wuhan-1
