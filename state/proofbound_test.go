@@ -3,6 +3,7 @@ package state
 import (
 	"bytes"
 	"crypto/sha256"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -19,6 +20,9 @@ import (
 // provableValidators is up to how many validators docs/format.md says that every proof
 // is within its bound.
 const provableValidators = 85
+
+// mostPolicies is how many policies a party can have: see TestPolicyLimit.
+const mostPolicies = 116
 
 // largestParty is an account of which every field is as long as the rules let it be.
 func largestParty(t *testing.T, last string) tx.Party {
@@ -48,7 +52,8 @@ func largestParty(t *testing.T, last string) tx.Party {
 			Limit: &tx.KeyLimit{Tonnes: 250e6, Amount: 1e12, DayTonnes: 250e6, DayAmount: 1e12},
 		})
 	}
-	for operation := range rule.Named {
+	longestFirst := slices.SortedFunc(maps.Keys(rule.Named), func(a, b string) int { return len(b) - len(a) })
+	for _, operation := range longestFirst[:mostPolicies] {
 		p.Policies = append(p.Policies, tx.Policy{Operation: operation, Persons: rule.MaxPersons})
 	}
 	if !rule.ValidID(id) || rule.ValidID(id+"z") {

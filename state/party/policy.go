@@ -38,6 +38,9 @@ are listed before you sign. If several policies cover an operation, the strictes
 	},
 }
 
+// maxPolicies keeps a party's record small enough for a state proof. Version 2 has exactly so many operations.
+const maxPolicies = 116
+
 // setPolicy asks for more persons of the asking party on an operation than the
 // ledger does, or for fewer than a policy before (Settlement Rules: separate
 // posts, two-level review). A policy that the party's own persons cannot keep to
@@ -51,6 +54,12 @@ func setPolicy(x *rule.Tx, o *tx.SetPolicy) *tx.Rejection {
 	}
 	p := x.Party(x.Asker.Id)
 	policies := slices.DeleteFunc(slices.Clone(p.Policies), func(y tx.Policy) bool { return y.Operation == o.Operation })
+	if len(policies) >= maxPolicies { // a policy of one person has no effect
+		policies = slices.DeleteFunc(policies, func(y tx.Policy) bool { return y.Persons == 1 })
+	}
+	if len(policies) >= maxPolicies {
+		return rule.Counted(tx.BadPolicy, "too many policies: set one of them to 1 person", maxPolicies, len(policies)+1)
+	}
 	policies = append(policies, tx.Policy{Operation: o.Operation, Persons: o.Persons})
 	slices.SortFunc(policies, func(a, b tx.Policy) int { return strings.Compare(a.Operation, b.Operation) })
 	after := x.Asker
