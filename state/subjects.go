@@ -11,6 +11,7 @@ import (
 	"carbonledger/state/governance"
 	"carbonledger/state/holding"
 	"carbonledger/state/internal/backlog"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/outage"
 	"carbonledger/state/internal/places"
@@ -59,5 +60,5 @@ func Describe(key, value []byte) (name, parts, text string) { return rule.Descri
 // The list of subjects, in the order in which docs/rules.md has their parameters.
 func init() {
 	rule.Declare(ledgerSubject, book.Subject, governance.Subject, party.Subject, account.Subject, holding.Subject, market.Subject, compliance.Subject, ccer.Subject,
-		emission.Subject, notice.Subject, outage.Subject, places.Subject, backlog.Subject, locks.Subject)
+		emission.Subject, notice.Subject, outage.Subject, places.Subject, backlog.Subject, locks.Subject, correction.Subject)
 }

@@ -83,11 +83,17 @@ var complianceParameters = []*rule.Parameter{
 const (
 	rangeObligation byte = 0x15
 	RangeYear       byte = 0x16
+	rangeDetail     byte = 0xa4
+	rangeCredit     byte = 0xa5
+	rangeCut        byte = 0xa6
 )
 
 var complianceRecords = []rule.Record{
 	{Range: rangeObligation, Name: "obligation", Key: "year region entity", Owner: "entity", Past: rule.KeptAndProven, Message: rule.A[tx.Obligation]},
 	{Range: RangeYear, Name: "year", Key: "year", Numbers: "closed own_vintage older due submitted issued_before"},
+	{Range: rangeDetail, Name: "detail of an obligation", Key: "year entity", Owner: "entity", Message: rule.A[tx.ObligationDetail]},
+	{Range: rangeCredit, Name: "credit", Key: "entity", Owner: "entity", Message: rule.A[tx.ObligationCredit]},
+	{Range: rangeCut, Name: "cut of an allocation", Key: "year entity", Owner: "entity", Message: rule.A[tx.AllocationCut]},
 }
 
 // YearFacts are what the ledger keeps of an obligation year beside the

@@ -1,0 +1,87 @@
+// Package correction keeps the register of amendments and corrections. A rule that changes the effect of an earlier
+// entry adds a record here, and statements, pages and exports all show that record. See ADR 054.
+package correction
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// Since is the first protocol version with corrections.
+const Since = 3
+
+const (
+	rangeRecord byte = 0xa0 + iota
+	rangePublic
+	rangeCount
+)
+
+// Subject declares the register's records to the engine.
+var Subject = rule.Subject{Records: []rule.Record{
+	{Range: rangeRecord, Name: "correction", Key: "party number", Owner: "party", Message: rule.A[tx.CorrectionRecord]},
+	{Range: rangePublic, Name: "public correction", Key: "number", Value: "a CorrectionRecord without its confidential changes"},
+	{Range: rangeCount, Name: "corrections", Numbers: "public confidential"},
+}}
+
+// Check refuses a correction without a document or a reason.
+func Check(document, reason string) *tx.Rejection {
+	if n := rule.ValidDocument(document); n != nil {
+		return n
+	}
+	if strings.Trim(reason, " \u3000") == "" {
+		return rule.About(tx.ReasonMissing, "correction")
+	}
+	return nil
+}
+
+// Record adds a record to the register, without the changes that change nothing. It sets the number, the sender and
+// the place in the log. It records nothing, and returns false, if no change is left or the version has no register.
+func Record(x *rule.Tx, r tx.CorrectionRecord) bool {
+	r.Changes = slices.DeleteFunc(r.Changes, func(c tx.ValueChange) bool { return c.Before == c.After })
+	if x.Version < Since || len(r.Changes) == 0 {
+		return false
+	}
+	count := x.At([]byte{rangeCount})
+	var public, confidential int64
+	rule.Numbers(count.Value, &public, &confidential)
+	number := &confidential
+	if r.Public {
+		number = &public
+	}
+	*number++
+	x.Set(count, rule.AppendNumbers(nil, public, confidential))
+
+	id := x.Verified.ID()
+	r.Number, r.Party, r.Sender = *number, cmp.Or(r.Party, x.Asker.Id), x.Asker.Id
+	r.Day, r.Height, r.Transaction = x.Today(), x.Height, id[:]
+	x.SetMessage(x.At(rule.AppendNumbers(rule.KeyOf2(nil, rangeRecord, r.Party, ""), public+confidential)), &r)
+	if r.Public {
+		r.Changes = slices.DeleteFunc(r.Changes, func(c tx.ValueChange) bool { return c.Confidential })
+		x.SetMessage(x.At(rule.AppendNumbers([]byte{rangePublic}, public)), &r)
+	}
+	return true
+}
+
+// Text is a change of a text, a day or a decimal number.
+func Text(name, before, after string) tx.ValueChange {
+	return tx.ValueChange{Name: name, Before: before, After: after}
+}
+
+// Tonnes is a change of a quantity.
+func Tonnes(name string, before, after tx.Tonnes) tx.ValueChange {
+	return whole(name, "t", int64(before), int64(after))
+}
+
+// Money is a change of a price or an amount.
+func Money(name string, before, after tx.Fen) tx.ValueChange {
+	return whole(name, "fen", int64(before), int64(after))
+}
+
+func whole(name, unit string, before, after int64) tx.ValueChange {
+	return tx.ValueChange{Name: name, Unit: unit, Before: strconv.FormatInt(before, 10), After: strconv.FormatInt(after, 10)}
+}
