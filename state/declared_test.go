@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/state"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -20,6 +21,22 @@ func undeclared(r *state.Rule) (problems []string) {
 	}
 	if r.Effects == 0 {
 		problems = append(problems, "Effects is missing")
+	}
+	if len(r.WayOut) == 0 {
+		problems = append(problems, "WayOut is missing")
+	}
+	for _, way := range r.WayOut {
+		if way.Kind != "final" && len(way.By) == 0 {
+			problems = append(problems, "WayOut names no operation")
+		}
+		if (way.English == "") != (way.Chinese == "") {
+			problems = append(problems, "WayOut has a note in one language")
+		}
+		for _, operation := range way.By {
+			if rule.Named[operation] == nil {
+				problems = append(problems, "WayOut has the unknown operation "+operation)
+			}
+		}
 	}
 	unused := maps.Clone(r.Fields)
 	var walk func(m reflect.Type, prefix string)
@@ -67,13 +84,17 @@ func TestIncompleteRowsAreRefused(t *testing.T) {
 	for want, change := range map[string]func(*state.Rule){
 		"":                                   func(*state.Rule) {},
 		"Audience is missing":                func(r *state.Rule) { r.Audience = rule.Audience{} },
+		"WayOut is missing":                  func(r *state.Rule) { r.WayOut = nil },
+		"WayOut names no operation":          func(r *state.Rule) { r.WayOut = wayout.Amend("") },
+		"WayOut has a note in one language":  func(r *state.Rule) { r.WayOut = wayout.Final.Note("note", "") },
+		"WayOut has the unknown operation X": func(r *state.Rule) { r.WayOut = wayout.Correct("SetGroup X") },
 		"Effects is missing":                 func(r *state.Rule) { r.Effects = 0 },
 		"Fields lacks the labels of Party":   func(r *state.Rule) { delete(r.Fields, "Party") },
 		"Fields lacks the labels of Group":   func(r *state.Rule) { r.Fields["Group"] = rule.Field{English: "Group"} },
 		"Fields has the unknown field Owner": func(r *state.Rule) { r.Fields["Owner"] = label },
 	} {
 		r := state.Rule{
-			Operation: "SetGroup", Since: 3, Audience: rule.SenderOnly, Effects: effect.Unique,
+			Operation: "SetGroup", Since: 3, Audience: rule.SenderOnly, Effects: effect.Unique, WayOut: wayout.Final,
 			Fields: map[string]rule.Field{"Party": label, "Group": label, "Document": label},
 		}
 		change(&r)

@@ -14,6 +14,7 @@ import (
 	"carbonledger/internal/readwork"
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -23,6 +24,7 @@ var epochRules = []*rule.Rule{
 	{
 		Operation: "TakeStateRoot", Chinese: "请求状态根", English: "request for a state root",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.Auditor}, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final.Note("it changes no holding", "持仓不受影响"),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "leave the root of the ledger's state in the log, as the block of this transaction leaves it",

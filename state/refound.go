@@ -11,6 +11,7 @@ import (
 	"carbonledger/state/governance"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -20,6 +21,7 @@ var refoundRules = []*rule.Rule{
 	{
 		Operation: "Refound", Chinese: "重新奠基", English: "refounding",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.SetValidators,
 		Audience:    rule.Everybody,
 		Says:        "let the register go on behind height {Kept.Height}, which has {Kept.LogSize} entries: what came after that does not count any more",

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var abandonRules = []*rule.Rule{
 	{
 		Operation: "AbandonOpening", Chinese: "撤销未完成的期初建账", English: "abandonment of an unfinished opening",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 2, Opening: true,
+		WayOut:      wayout.Correct("BringForward").Note("which starts the opening again", "即重新办理期初结转"),
 		Effects:     effect.SetOpening,
 		Audience:    rule.Everybody, // it holds no figures
 		Says:        "abandon the unfinished opening by document {Document}, and remove everything that its pages booked",

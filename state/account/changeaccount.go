@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -15,6 +16,7 @@ var changeAccountRules = []*rule.Rule{
 	{
 		Operation: "ChangeAccount", Chinese: "账户信息变更", English: "change of an account",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Correct("ChangeAccount"),
 		Effects:     effect.ChangeAccount,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "change the account {Party}[ by document {Document}][\nname: {\"Name\"}][\nregion: {\"Region\"}][\nunified social credit code: {\"USCC\"}][\nsector: {\"Sector\"}][\nfurther sectors: {MoreSectors}][\ncontact: {\"Contact\"}]",

@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -15,6 +16,7 @@ var closeAccountRules = []*rule.Rule{
 	{
 		Operation: "CloseAccount", Chinese: "销户", English: "closing of an account",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.CloseAccount,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "close the account {Party} for ever, by document {Document}",

@@ -4,6 +4,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var mergeRules = []*rule.Rule{
 	{
 		Operation: "MergeAccounts", Chinese: "合并", English: "merger of accounts",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.SeizeUnits | effect.CloseAccount,
 		Audience:    rule.Audience{Parties: "From To"},
 		Says:        "hand everything of {From} to {To}, and close {From} for ever, by document {Document}",

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var openingRules = []*rule.Rule{
 	{
 		Operation: "BringForward", Chinese: "期初余额", English: "opening position",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true,
+		WayOut:      wayout.Withdraw("AbandonOpening").Note("until the last page is booked", "限于最后一页入账前"),
 		Effects:     effect.SetOpening,
 		Audience:    rule.SenderOnly,
 		Says:        "open the books with the position of an earlier register at the end of {AsOf}",
@@ -28,6 +30,7 @@ var openingRules = []*rule.Rule{
 	{
 		Operation: "BringForwardPage", Chinese: "期初余额分页", English: "page of the opening position",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		WayOut:   wayout.Withdraw("AbandonOpening").Note("until the last page is booked", "限于最后一页入账前"),
 		Effects:  effect.Unique,
 		Audience: rule.Audience{Parties: "Page"},
 		Source:   "design: as BringForward",

@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,6 +18,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "ApproveBody", Chinese: "批准审定与核查机构", English: "approval of a validation and verification body",
 		Roles: regulator, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("WithdrawBody").Note("but registered files stay", "但已登记的项目和减排量不变"),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "approve {Body} to validate and verify CCER projects of field {Field}, by document {Document}",
@@ -35,6 +37,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "WithdrawBody", Chinese: "撤销机构批准", English: "withdrawal of a body's approval",
 		Roles: regulator, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("ApproveBody"),
 		Effects:     effect.BanBody,
 		Audience:    rule.Everybody,
 		Says:        "withdraw the approval of {Body} for {Field?field |all fields}[{Field}], by document {Document}",

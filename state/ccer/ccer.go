@@ -3,6 +3,7 @@ package ccer
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "RegisterReduction", Chinese: "减排量登记", English: "registration of CCER",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Audience{Parties: "To"},
 		Says:        "issue {Tonnes} of CCER as batch {Batch} of the project {\"Project\"} to {To} by document {Document}{Old?, filed before 2017-03-14|}",
@@ -31,6 +33,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "TradeCCER", Chinese: "CCER成交", English: "trade of CCER",
 		Roles: rule.CCERExchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Trade | effect.RecordTrade,
 		Audience:    rule.Audience{Parties: "Seller Buyer"},
 		Says:        "hand {Tonnes} of CCER of batch {Batch} from {Seller} to {Buyer} at {Price} a tonne",
@@ -51,6 +54,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "CancelCCER", Chinese: "CCER注销", English: "cancellation of CCER",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.CancelUnits,
 		Audience:    rule.SenderOnly,
 		Says:        "cancel {Tonnes} of CCER of batch {Batch} of {party} for ever, for {Kind}, as cancellation {Cancellation}",

@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var commentRules = []*rule.Rule{
 	{
 		Operation: "CommentFile", Chinese: "公示意见", English: "comment on a CCER file",
 		Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "file the comment {CommentSha256} on " + saysFile,
@@ -33,6 +35,7 @@ send the text to the owner and the CCER registry. The registry files comments of
 	{
 		Operation: "AnswerComment", Chinese: "答复意见", English: "answer to a comment",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "answer comment {Comment} on " + saysFile + " with {AnswerSha256}",

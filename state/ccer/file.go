@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -21,6 +22,8 @@ var fileRules = []*rule.Rule{
 	{
 		Operation: "AttestFile", Chinese: "审定与核查", English: "validation or verification of a CCER file",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut: wayout.Amend("WithdrawFile").
+			Note("if the owner publishes the file again before it is registered", "须由业主在登记前重新公示"),
 		Effects:  effect.Attest,
 		Audience: rule.Everybody,
 		Says: "give a {Negative?negative|positive} opinion {OpinionSha256} on " + saysFile + ", with the commitment {CommitmentSha256}" +
@@ -39,6 +42,7 @@ var fileRules = []*rule.Rule{
 	{
 		Operation: "ApplyFile", Chinese: "申请登记", English: "application to register a CCER file",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawFile").Note("until the third review", "限于第三次审核前"),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "apply to register " + saysFile + ", with the commitment {CommitmentSha256} that it is true and unique",
@@ -60,6 +64,7 @@ var fileRules = []*rule.Rule{
 	{
 		Operation: "WithdrawFile", Chinese: "撤回文件", English: "withdrawal of a CCER file",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Final.Note("the owner can publish a new file", "业主可以重新公示"),
 		Effects:     effect.Withdraw,
 		Audience:    rule.Everybody,
 		Says:        "withdraw " + saysFile,

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/formula"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/methodology"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -15,6 +16,8 @@ var methodologyRules = []*rule.Rule{
 	{
 		Operation: "PublishMethodology", Chinese: "发布方法学", English: "publication of a methodology",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut: wayout.Amend("PublishMethodology").
+			Note("as a new version for later projects", "新版本仅适用于此后的项目"),
 		Effects:  effect.SetRules,
 		Audience: rule.Everybody,
 		Says: `publish the methodology {Code} {Version} {"Name"} for field {Field} by document {Document}, in force from {From}` +
@@ -32,6 +35,7 @@ var methodologyRules = []*rule.Rule{
 	{
 		Operation: "SetGridFactor", Chinese: "发布电网排放因子", English: "publication of grid factors",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:   wayout.Amend("SetGridFactor").Note("for reports that are not yet attested", "限于尚未核查的报告"),
 		Effects:  effect.SetRules,
 		Audience: rule.Everybody,
 		Says: "set the factors of the grid {Grid} for {Year} by document {Document}: operating margin {OperatingMargin}, " +

@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,6 +17,7 @@ var projectRules = []*rule.Rule{
 	{
 		Operation: "PublishProject", Chinese: "项目公示", English: "publication of a project",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:   wayout.Withdraw("WithdrawFile").Note("until the third review", "限于第三次审核前"),
 		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Says: `publish {party}'s project {"Name"} under the methodology {Methodology} {Version}, to be validated by {Body}` +
@@ -37,6 +39,7 @@ var projectRules = []*rule.Rule{
 	{
 		Operation: "EndProject", Chinese: "项目注销", English: "end of a project",
 		Roles: append([]tx.Role{tx.CCERRegistry}, holders...), Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 2, Since: 2,
+		WayOut:      wayout.Final,
 		Effects:     effect.EndProject,
 		Audience:    rule.Everybody,
 		Preparable:  true,

@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/methodology"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -16,6 +17,7 @@ var reportRules = []*rule.Rule{
 	{
 		Operation: "PublishReport", Chinese: "减排量公示", English: "publication of a monitoring report",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawFile").Note("until the third review", "限于第三次审核前"),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "publish the report {ReportSha256} of project {Project} for {From} to {Until}, to be verified by {Body}{Years}",

@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -15,6 +16,7 @@ var retireRules = []*rule.Rule{
 	{
 		Operation: "RetireCCER", Chinese: "CCER注销（载明受益人）", English: "retirement of CCER",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:   wayout.Final,
 		Effects:  effect.CancelUnits,
 		Audience: rule.Everybody,
 		Says: `permanently retire {Tonnes} of {party}'s {Batch} for {Kind}[ on behalf of {"Beneficiary"}][, with the purpose {"Purpose"}]` +

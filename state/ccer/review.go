@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -15,6 +16,7 @@ var reviewRules = []*rule.Rule{
 	{
 		Operation: "ReviewFile", Chinese: "登记审核", English: "review of a CCER file",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("ReviewFile").Note("which can return the file until it is registered", "登记前可以退回"),
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "{Returned?return|pass} " + saysFile + " in review {Review} of 3, by document {Document}[, and issue {Tonnes} to its owner]",

@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -15,6 +16,7 @@ var sanctionRules = []*rule.Rule{
 	{
 		Operation: "RevokeProject", Chinese: "撤销项目登记", English: "revocation of a project",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.EndProject,
 		Audience:    rule.Everybody,
 		Says:        "revoke the project {Project} and ban its owner from applying, by document {Document}",
@@ -34,6 +36,7 @@ var sanctionRules = []*rule.Rule{
 	{
 		Operation: "OrderCompensation", Chinese: "责令等量注销", English: "order to compensate for false credits",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "order the owner of project {Project} to retire {Tonnes} as compensation by {Deadline}, by document {Document}",
@@ -58,6 +61,7 @@ var sanctionRules = []*rule.Rule{
 	{
 		Operation: "ForceCompensation", Chinese: "强制注销", English: "forced compensation",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.SeizeUnits,
 		Audience:    rule.Audience{Parties: "Owner"}, // it names batches that the owner holds
 		Says:        "ban {Owner} permanently[, and cancel its units of {Batches} up to what it owes], by document {Document}",

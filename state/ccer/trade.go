@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var tradeRules = []*rule.Rule{
 	{
 		Operation: "RecordCCERTrade", Chinese: "CCER成交登记", English: "listed or block trade of CCER",
 		Roles: rule.CCERExchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Trade | effect.RecordTrade,
 		Audience:    rule.Audience{Parties: "Seller Buyer"},
 		Says:        "hand {Tonnes} of {Batch} from {Seller} to {Buyer} at {Price} a tonne ({Method})",
@@ -37,6 +39,7 @@ exchange settles the money. "ccer products" shows today's price limits.`,
 	{
 		Operation: "SetCCERPrice", Chinese: "确定首日基准价", English: "first base price of a product",
 		Roles: rule.CCERExchange, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("SetCCERPrice").Note("until the first listed trade", "限于首笔挂牌成交前"),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "set the base price of {Batch} to {Price} a tonne from the next trading day, by document {Document}",

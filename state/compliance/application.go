@@ -4,6 +4,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var applicationRules = []*rule.Rule{
 	{
 		Operation: "DecideApplication", Chinese: "申请审核", English: "decision on an application",
 		Roles: []tx.Role{tx.RegionDepartment, tx.Registry}, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:   wayout.Final,
 		Effects:  effect.Unique,
 		Audience: rule.Audience{Parties: "Applicant Beneficiary"},
 		Source:   "plan 国环规气候〔2024〕1号, annexes 5 and 6; Trial Measures, Art. 19",
@@ -25,6 +27,7 @@ var applicationRules = []*rule.Rule{
 	{
 		Operation: "WithdrawApplication", Chinese: "撤回申请", English: "withdrawal of an application",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final.Note("a new application is possible", "可以重新申请"),
 		Effects:     effect.Withdraw,
 		Audience:    rule.SenderOnly,
 		Says:        "take back application {Application} of {party}",

@@ -3,6 +3,7 @@ package compliance
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var cancellationRules = []*rule.Rule{
 	{
 		Operation: "CancelVoluntarily", Chinese: "自愿注销申请", English: "application for voluntary cancellation",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前"),
 		Effects:     effect.CancelUnits,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to cancel {Tonnes} of {Instrument} of {party} for ever, for {\"Purpose\"}, which is published (application {Application})",

@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var carryOverRules = []*rule.Rule{
 	{
 		Operation: "ApplyCarryOver", Chinese: "结转申请", English: "application for carry-over",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to exchange {Tonnes} of {Instrument} of {party} for the vintage of the carry-over (application {Application})[, after the freeze {Freeze}]",

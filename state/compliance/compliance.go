@@ -9,6 +9,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,6 +18,8 @@ var complianceRules = []*rule.Rule{
 	{
 		Operation: "SetObligation", Chinese: "核定应清缴量", English: "determination of an obligation",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut: wayout.Amend("SetObligation").
+			Note("until the year is closed, and not below what is covered", "限于年度关闭前，且不得低于已清缴量"),
 		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"}, // public by law (Interim Regulations, Art. 12)
 		Says:        "set the obligation of {Entity} for {Year} to {Tonnes}",
@@ -39,6 +42,7 @@ var complianceRules = []*rule.Rule{
 	{
 		Operation: "CloseYear", Chinese: "关闭履约年度", English: "close of an obligation year",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "close the obligation year {Year}: who was on time stands for ever; who was not still owes",

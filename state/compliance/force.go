@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,6 +17,7 @@ var forceRules = []*rule.Rule{
 	{
 		Operation: "ForceSurrender", Chinese: "强制履约", English: "forced surrender",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.SeizeUnits,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "surrender what there is of {Entity} for its obligation of {Year}, up to what is due, for ever, by document {Document}",

@@ -9,6 +9,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,6 +18,8 @@ var issueRules = []*rule.Rule{
 	{
 		Operation: "IssueAllowances", Chinese: "配额发放", English: "issue of allowances",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut: wayout.Correct("IssueAllowances").
+			Note("at a later stage or as an adjustment", "在后续阶段或以调整方式办理"),
 		Effects:  effect.IssueUnits,
 		Audience: rule.Audience{Parties: "To Beneficiary"},
 		Source:   "plan 国环规气候〔2024〕1号, annex 6 and part 5; 环办气候函〔2025〕140号 for new sectors",
@@ -34,6 +37,7 @@ var issueRules = []*rule.Rule{
 	{
 		Operation: "RepayReceivable", Chinese: "退回多发配额", English: "return of allowances issued in excess",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Surrender,
 		Audience:    rule.SenderOnly,
 		Says:        "hand back {Tonnes} of {Instrument} of {party} that were issued in excess",

@@ -3,6 +3,7 @@ package compliance
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var offsetRules = []*rule.Rule{
 	{
 		Operation: "Offset", Chinese: "CCER抵销申请", English: "application for an offset by CCER",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前"),
 		Effects:     effect.Surrender,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to cover {OrRest?up to |}{Tonnes} of {party}'s obligation of {Year} with CCER of batch {Batch}, which are cancelled for ever (application {Application})",

@@ -3,6 +3,7 @@ package compliance
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var surrenderRules = []*rule.Rule{
 	{
 		Operation: "Surrender", Chinese: "配额清缴申请", English: "application for surrender",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前"),
 		Effects:     effect.Surrender,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to surrender {Tonnes} of {Instrument} of {party} for its obligation of {Year}, for ever (application {Application})",
@@ -35,6 +37,7 @@ obligation.vintages says which vintages cover which year. What is overdue can be
 	{
 		Operation: "SurrenderOnBehalf", Chinese: "代为清缴申请", English: "application for surrender on behalf of another",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前"),
 		Effects:     effect.GiveUnits | effect.Surrender,
 		Audience:    rule.Audience{Parties: "Beneficiary"},
 		Says:        "apply to surrender {Tonnes} of {Instrument} of {party} for the obligation of {Beneficiary} of {Year}, for ever and without a price (application {Application})",

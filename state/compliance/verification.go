@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/internal/writers"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -16,6 +17,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "RecordVerification", Chinese: "核查结果登记", English: "registration of verified emissions",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Amend("RecordVerification").Note("until the year is closed", "限于年度关闭前"),
 		Effects:     effect.Attest,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"}, // public by law (Interim Regulations, Art. 12)
 		Says:        "record verified emissions of {Entity} for {Year}: {Tonnes}\nreport SHA-256 {ReportSha256}",
@@ -30,6 +32,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "RecordDeduction", Chinese: "等量核减登记", English: "registration of a deduction",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "take what {Entity} did not surrender for {Year} from its next final allocation, by document {Document}",

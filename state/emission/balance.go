@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -15,6 +16,7 @@ var balanceRules = []*rule.Rule{
 	{
 		Operation: "FixBalance", Chinese: "确定行业平衡值", English: "balance point of a sector",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "fix the balance point of {Sector} for {Year} permanently at {Point}, {Given?as given|as the ledger computes it,} by document {Document}",

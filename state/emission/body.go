@@ -3,6 +3,7 @@ package emission
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "EvaluateBody", Chinese: "技术服务机构评估", English: "evaluation of a service body",
 		Roles: []tx.Role{tx.RegionDepartment, tx.Ministry}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Correct("EvaluateBody").Note("for the same body and year", "限于同一机构和年度"),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "publish by document {Document} that the work of the {Kind} {Body}[ ({\"Name\"})] for {Year} was {Grade}[: {\"Remark\"}]",
@@ -23,6 +25,7 @@ var bodyRules = []*rule.Rule{
 	{
 		Operation: "BanBody", Chinese: "禁止技术服务机构从业", English: "ban of a service body",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Correct("BanBody").Note("which also lifts a ban", "也可以解除禁止"),
 		Effects:     effect.BanBody,
 		Audience:    rule.Everybody,
 		Says:        "publish by document {Document} for the {Kind} {Body}[ ({\"Name\"})]: {Term}",

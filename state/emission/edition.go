@@ -10,6 +10,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -18,6 +19,7 @@ var editionRules = []*rule.Rule{
 	{
 		Operation: "SetEdition", Chinese: "发布核算规则版本", English: "announcement of an edition",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("SetEdition").Note("with a new edition of the year", "即发布该年度的新版本"),
 		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "announce by document {Document} a new edition of the forms, factors and rules of the data year {Year}{PageSha256}",
@@ -31,6 +33,7 @@ var editionRules = []*rule.Rule{
 	{
 		Operation: "AddEditionPage", Chinese: "提交核算规则版本分页", English: "page of an edition",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 1, Since: 2,
+		WayOut:      wayout.Amend("SetEdition").Note("with a new edition of the year", "即发布该年度的新版本"),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "deliver the next page of the announced edition of {Year}",

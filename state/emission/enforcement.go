@@ -2,6 +2,7 @@ package emission
 
 import (
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var enforcementRules = []*rule.Rule{
 	{
 		Operation: "RecordEnforcement", Chinese: "登记处理决定", English: "enforcement decision",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Correct("CloseEnforcement"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "publish the decision {Document} against {Entity} for {Offence} in {Year}, due by {Due}[\nfine: {Fine}][\norder to correct: {\"Order\"}]",
@@ -22,6 +24,8 @@ var enforcementRules = []*rule.Rule{
 	{
 		Operation: "CloseEnforcement", Chinese: "登记处理决定的履行或撤销", English: "fulfilment or revocation of an enforcement decision",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut: wayout.Correct("CloseEnforcement RecordEnforcement").
+			Note("as a revocation and a new decision", "即撤销后重新作出决定"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "publish by document {Document} that the decision {Decision} against {Entity} was {Revoked?revoked|fulfilled} on {Day}",

@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,6 +17,8 @@ var enrolmentRules = []*rule.Rule{
 	{
 		Operation: "SetEnrolment", Chinese: "列入重点排放单位名录", English: "enrolment for a data year",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut: wayout.Amend("SetEnrolment").
+			Note("but a verified year cannot be enrolled again", "但已核查的年度不能重新纳入"),
 		Effects:  effect.Unique,
 		Audience: rule.Audience{Public: true, Parties: "Entity"},
 		Says: "{Ended?end the enrolment of|enrol} {Entity} for the data year {Year} by document {Document}[, with first review by {City}]" +

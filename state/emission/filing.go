@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,6 +17,7 @@ var filingRules = []*rule.Rule{
 	{
 		Operation: "SetFacility", Chinese: "申报生产设施", English: "declaration of a facility",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("SetFacility").Note("until the annual report", "限于提交年度报告前"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "declare the facility {Facility} ({Sector}) of {party} for the data year {Year}{Values}",
@@ -28,6 +30,7 @@ var filingRules = []*rule.Rule{
 	{
 		Operation: "FilePlan", Chinese: "提交数据质量控制方案", English: "quality-control plan",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("FilePlan").Note("as a revision with a reason", "修订须说明理由"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "file the quality-control plan of {party} for the data year {Year}[, revised because {\"Reason\"}]{Items}{File}",
@@ -40,6 +43,8 @@ var filingRules = []*rule.Rule{
 	{
 		Operation: "FileEvidence", Chinese: "月度存证", English: "monthly evidence",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut: wayout.Correct("FileEvidence").
+			Note("after the annual report only in answer to a finding", "提交年度报告后仅限于答复问题"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "file month {Month} of {Year} of the facility {Facility} of {party}[, as the answer to finding {Finding}]{Readings}",

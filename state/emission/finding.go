@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -19,6 +20,7 @@ var findingRules = []*rule.Rule{
 	{
 		Operation: "RaiseFinding", Chinese: "提出问题", English: "finding of a reviewer",
 		Roles: reviewers, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Correct("CloseFinding"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "raise a finding about {Entity} for {Year}[, facility {Facility}][, month {Month}]: {\"Text\"}",
@@ -31,6 +33,7 @@ var findingRules = []*rule.Rule{
 	{
 		Operation: "AnswerFinding", Chinese: "答复问题", English: "answer to a finding",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("AnswerFinding").Note("until the finding is closed", "限于问题关闭前"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "answer finding {Finding} of {party}[ (merged firm {Origin})] for {Year}: {\"Text\"}{Files}",
@@ -44,6 +47,7 @@ var findingRules = []*rule.Rule{
 	{
 		Operation: "CloseFinding", Chinese: "关闭问题", English: "closing of a finding",
 		Roles: reviewers, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Final.Note("a reviewer can raise a new finding", "审核部门可以重新提出问题"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "close finding {Finding} of {Entity} for {Year}: {\"Text\"}",

@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -29,6 +30,7 @@ var partRules = []*rule.Rule{
 	{
 		Operation: "SummarizeMonth", Chinese: "汇总月度存证", English: "summary of a month",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: boundedSince,
+		WayOut:      wayout.Final.Note("it changes no filing", "已报送的数据不受影响"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "summarize month {Month} of {Year} of the facility {Facility} for the annual report",
@@ -43,6 +45,7 @@ var partRules = []*rule.Rule{
 	{
 		Operation: "VerifyFacility", Chinese: "预先计算设施的核查结果", English: "advance computation of a verification",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 1, Since: boundedSince,
+		WayOut:      wayout.Amend("VerifyFacility").Note("until the verification is submitted", "限于提交核查报告前"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "compute the facility {Facility} of {Entity} up to month {Through} of {Year}, in advance of its verification{Corrections}",

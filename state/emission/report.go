@@ -11,6 +11,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -19,6 +20,8 @@ var reportRules = []*rule.Rule{
 	{
 		Operation: "FileReport", Chinese: "提交年度排放报告", English: "annual emission report",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut: wayout.Amend("FileReport").Note("until the first verification", "限于首次核查前").
+			Or(wayout.Correct("SubmitVerification")),
 		Effects:  effect.Unique,
 		Audience: rule.SenderOnly,
 		Says: "file the emission report of {party} for {Year}[, written by {Writer}], {Declared?and declare|without declaring} that it is true and complete" +

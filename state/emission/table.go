@@ -13,6 +13,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -23,6 +24,7 @@ var tableRules = []*rule.Rule{
 	{
 		Operation: "DrawTable", Chinese: "编制配额分配表", English: "allocation table",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("DrawTable").Note("until the registry issues the table", "限于注册登记机构发放前"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "draw up the table of the {Stage} of {Year} by document {Document}, with the amounts that the ledger computes{Entries}",
@@ -40,6 +42,8 @@ var tableRules = []*rule.Rule{
 	{
 		Operation: "IssueTable", Chinese: "按分配表发放配额", English: "issue of an allocation table",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut: wayout.Correct("DrawTable IssueTable").
+			Note("at a later stage or as an adjustment", "在后续阶段或以调整方式办理"),
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody, // it holds only a number and a hash
 		Says:        "issue all rows of allocation table {Table} of {Year}\ntable SHA-256 {TableSha256}",

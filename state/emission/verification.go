@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/internal/writers"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -17,6 +18,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "CommissionBody", Chinese: "委托核查机构", English: "commission of a verification body",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("CommissionBody"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "commission {Body} by document {Document} to verify the emissions of {Entity} for {Year}",
@@ -30,6 +32,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "SubmitVerification", Chinese: "提交核查结论", English: "verification report",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Amend("SubmitVerification").Note("until it is confirmed", "限于确认前"),
 		Effects:     effect.Attest,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "submit the verification of {Entity} for {Year}, {Corrections?with these corrections|without corrections}{Corrections}{File}",
@@ -46,6 +49,8 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "ConfirmVerification", Chinese: "确认核查结果", English: "confirmation of verified emissions",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 2, Preparable: true,
+		WayOut: wayout.Correct("CommissionBody ConfirmVerification").
+			Note("until the year is closed, and not below what is covered", "限于年度关闭前，且不得低于已清缴量"),
 		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
 		Says:        "confirm by document {Document} that {Entity} emitted {Tonnes} in {Year}, publish it, and set the obligation",

@@ -4,6 +4,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/internal/writers"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -15,6 +16,7 @@ var writerRules = []*rule.Rule{
 	{
 		Operation: "CorrectWriter", Chinese: "更正排放报告的编制机构", English: "correction of a report's writer",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Correct("CorrectWriter"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "record by document {Document} that the emission report of {Entity} for {Year} was written by {Writer?|the firm itself}",

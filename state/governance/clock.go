@@ -2,6 +2,7 @@ package governance
 
 import (
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var clockRules = []*rule.Rule{
 	{
 		Operation: "SetClock", Chinese: "设置时钟", English: "setting of the clock",
 		Roles: []tx.Role{tx.Timekeeper}, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "set the ledger's clock to {Time}",

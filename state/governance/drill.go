@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var drillRules = []*rule.Rule{
 	{
 		Operation: "RecordDrill", Chinese: "登记灾难恢复演练", English: "record of a recovery drill",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		SaysChinese: "登记灾难恢复演练（{Kind}）[，站点{Site}]：恢复用时{RTOMillis}毫秒，丢失记录{RPORecords}条（文件{Document}）",

@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var instrumentRules = []*rule.Rule{
 	{
 		Operation: "CreateInstrument", Chinese: "新增配额品种", English: "creation of an instrument",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "create the instrument {Instrument} for allowances of {Vintage}, traded from {From} on[, at first from the price {Price} a tonne]",
@@ -34,6 +36,7 @@ day. The ministry also signs (--cosign).`,
 	{
 		Operation: "SetCalendar", Chinese: "设置年度日历", English: "setting of a year's calendar",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Amend("SetCalendar").Note("for days after today", "限于今日之后的日期"),
 		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "set the calendar of {Year}\nclosed: {Closed?|no weekday}\nweekends on which people work: {Working?|none}",

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var parameterRules = []*rule.Rule{
 	{
 		Operation: "SetParameter", Chinese: "设置参数", English: "setting of a parameter",
 		Roles: []tx.Role{tx.Ministry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		WayOut:      wayout.Amend("SetParameter").Note("but not for the past", "但不溯及既往"),
 		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "set the parameter {Name} to {\"Value\"} from {From} on",

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,8 @@ var validatorRules = []*rule.Rule{
 	{
 		Operation: "SetValidator", Chinese: "准入验证节点", English: "admission of a validator",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		WayOut: wayout.Amend("SetValidator RemoveValidator").
+			Note("while a majority of the voters runs", "须有过半数投票节点在运行"),
 		Effects:     effect.SetValidators,
 		Audience:    rule.Everybody,
 		Says:        "admit or change the validator {Validator.Name} at {Validator.Site}, {Validator.Voter?with a vote|without a vote}\naddress {Validator.Address}\nnode key {Validator.NodeKey}\ncosigning key {Validator.CosignKey}\nincarnation SHA-256 {Validator.IncarnationSha256}\nTLS key SHA-256 {Validator.TlsKeySha256}",
@@ -28,6 +31,7 @@ var validatorRules = []*rule.Rule{
 	{
 		Operation: "RemoveValidator", Chinese: "移除验证节点", English: "removal of a validator",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		WayOut:      wayout.Amend("SetValidator").Note("while a majority of the voters runs", "须有过半数投票节点在运行"),
 		Effects:     effect.SetValidators,
 		Audience:    rule.Everybody,
 		Says:        "remove the validator {Name}",

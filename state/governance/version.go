@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var versionRules = []*rule.Rule{
 	{
 		Operation: "SetProtocolVersion", Chinese: "升级协议版本", English: "change of the protocol version",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		WayOut:   wayout.Amend("SetProtocolVersion").Note("before the day of activation", "限于启用日之前"),
 		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Source:   "design: the ledger's version rules, not the program's",

@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,9 @@ var byLawRules = []*rule.Rule{
 	{
 		Operation: "TransferByLaw", Chinese: "非交易过户", English: "transfer by law",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut: wayout.Correct("TransferByLaw").
+			Note("while the receiver has the units, except for a province's release",
+				"限于受让方仍持有该配额，省级账户的划转除外"),
 		Effects:     effect.SeizeUnits,
 		Audience:    rule.Audience{Parties: "From To"},
 		Says:        "transfer {Tonnes} of {Instrument} from {From} to {To} by law ({Kind}), by document {Document}[\ncorrects transaction {Corrects}][\nout of the freeze {Freeze}]",

@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,8 @@ var freezeRules = []*rule.Rule{
 	{
 		Operation: "Freeze", Chinese: "司法冻结", English: "judicial freeze",
 		Roles: rule.Court, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut: wayout.Correct("Unfreeze").
+			Note("but ended orders and failed trades are not restored", "但已终止的委托和已失败的成交不予恢复"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "freeze {Tonnes} of {Instrument} of {Party} by document {Document}",
@@ -38,6 +41,7 @@ orders and sessions then end or shrink. A sale of the day that still lacks units
 	{
 		Operation: "Unfreeze", Chinese: "解除冻结", English: "lifting of a freeze",
 		Roles: rule.Court, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Correct("Freeze").Note("while the holder has the units", "限于持有人仍持有该配额"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Freeze.Party"},
 		Says:        "lift {Tonnes} of the freeze {Freeze}",

@@ -3,6 +3,7 @@ package holding
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var moveHoldingRules = []*rule.Rule{
 	{
 		Operation: "MoveHolding", Chinese: "持仓划转", English: "move between a holder's own holdings",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Correct("MoveHolding"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "move {Tonnes} of {Instrument} of {party} into its {To}",

@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/compliance"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,6 +17,7 @@ var pledgeRules = []*rule.Rule{
 	{
 		Operation: "Pledge", Chinese: "质押登记", English: "registration of a pledge",
 		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Correct("ReleasePledge").Note("which only the creditor can sign", "须由质权人签署"),
 		Effects:     effect.PledgeUnits,
 		Audience:    rule.Audience{Parties: "Pledgee"},
 		Says:        "pledge {Tonnes} of {Instrument} of {party} to {Pledgee}, registered as {Registration}[\ncondition: {Condition}]",
@@ -40,6 +42,7 @@ in the register of movable property.`,
 	{
 		Operation: "ReleasePledge", Chinese: "解除质押", English: "release of a pledge",
 		Roles: []tx.Role{tx.SettlementBank, tx.KeyEmittingEntity, tx.OtherInstitution}, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final.Note("only the holder can pledge the units again", "只有持有人可以重新出质"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Registration.Pledgor"},
 		Says:        "end the pledge {Registration} for ever: {party} has no claim on its units any more",

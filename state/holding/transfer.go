@@ -3,6 +3,7 @@ package holding
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var transferRules = []*rule.Rule{
 	{
 		Operation: "Transfer", Chinese: "自由划转", English: "free transfer",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final.Note("only the receiver can send the units back", "只有受让方可以转回"),
 		Effects:     effect.GiveUnits,
 		Audience:    rule.Audience{Parties: "To"},
 		Says:        "transfer {Tonnes} of {Instrument} from {party} to {To}, without a payment",

@@ -3,6 +3,7 @@ package holding
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var moneyRules = []*rule.Rule{
 	{
 		Operation: "Deposit", Chinese: "入金", English: "deposit of money",
 		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Correct("Withdraw").Note("while the money is available", "限于资金仍可用"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record a deposit of {Amount} into the account of {Party}",
@@ -31,6 +33,7 @@ var moneyRules = []*rule.Rule{
 	{
 		Operation: "Withdraw", Chinese: "出金", English: "withdrawal of money",
 		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Correct("Deposit"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record a withdrawal of {Amount} from the account of {Party}",

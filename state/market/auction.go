@@ -3,6 +3,7 @@ package market
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var auctionRules = []*rule.Rule{
 	{
 		Operation: "AnnounceAuction", Chinese: "有偿分配拍卖公告", English: "announcement of an auction",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "announce the auction {Session} of {Tonnes} of new {Instrument} at {Reserve} a tonne or more, on {Day} from {From} until {Until}, by document {Document}",

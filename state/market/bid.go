@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var bidRules = []*rule.Rule{
 	{
 		Operation: "Bid", Chinese: "竞价申报", English: "sealed bid",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawOrder").Note("until the slot ends", "限于竞价时段结束前"),
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "bid {Price} a tonne for {Tonnes} in the session {Session}, as order {Reference} of {party}",

@@ -9,6 +9,7 @@ import (
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,6 +18,7 @@ var biddingRules = []*rule.Rule{
 	{
 		Operation: "ApplyBidding", Chinese: "单向竞价申请", English: "application for a bidding session",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "ask for the bidding session {Session}: {party} sells {Tonnes} of {Instrument} from {LowFloor?the floor below the previous close|the previous close} on; {Mode}",
@@ -40,6 +42,7 @@ var biddingRules = []*rule.Rule{
 	{
 		Operation: "AnnounceBidding", Chinese: "单向竞价公告", English: "announcement of a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "announce the bidding session {Session}, as its seller applied for it",
@@ -62,6 +65,7 @@ var biddingRules = []*rule.Rule{
 	{
 		Operation: "ConcludeBidding", Chinese: "单向竞价成交", English: "conclusion of a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.RecordTrade,
 		Audience:    rule.Everybody,
 		Says:        "conclude the bidding session {Session}: the ledger picks the winners",

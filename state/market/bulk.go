@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var bulkRules = []*rule.Rule{
 	{
 		Operation: "OfferBlock", Chinese: "大宗协议报价", English: "bulk offer",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawOrder").Note("until it is accepted", "限于对方接受前"),
 		Effects:     effect.Trade,
 		Audience:    rule.Audience{Parties: "To"},
 		Says:        "make the bulk offer {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne[, only to {To}][, as a counter-offer to order {Answers}]",
@@ -28,6 +30,7 @@ var bulkRules = []*rule.Rule{
 	{
 		Operation: "AcceptBlock", Chinese: "大宗协议确认", English: "acceptance of a bulk offer",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "accept the bulk offer with order number {Order} of {Day} for {party}, as order {Reference}: {Tonnes} of {Instrument} at {Price} a tonne",

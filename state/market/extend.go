@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var extensionRules = []*rule.Rule{
 	{
 		Operation: "ExtendHours", Chinese: "延长交易时间", English: "extension of trading hours",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
+		WayOut:      wayout.Amend("ExtendHours").Note("only to a later time, before the close", "限于收盘前继续延长"),
 		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "extend the trading hours of {Day} until {Until}, by document {Document}",

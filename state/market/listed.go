@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -16,6 +17,7 @@ var listedRules = []*rule.Rule{
 	{
 		Operation: "PlaceOrder", Chinese: "挂牌申报", English: "listed order",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Withdraw("WithdrawOrder").Note("for the part that has not traded", "限于未成交部分"),
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "place the listed order {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne",
@@ -31,6 +33,7 @@ var listedRules = []*rule.Rule{
 	{
 		Operation: "TakeOrders", Chinese: "摘牌", English: "taking of listed orders",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly, // the owner of a taken order must not see the other picks
 		Says:        "{Side} {Instrument} for {party} on {Day} as order {Reference}, {Partial?as far as it is still available|all or nothing}:{Picks}",

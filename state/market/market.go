@@ -5,6 +5,7 @@ import (
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var marketRules = []*rule.Rule{
 	{
 		Operation: "OpenDay", Chinese: "开市", English: "opening of a trading day",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "open the trading day {Day}",
@@ -27,6 +29,7 @@ var marketRules = []*rule.Rule{
 	{
 		Operation: "CloseDay", Chinese: "闭市", English: "close of a trading day",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "close the trading day {Day}, and settle its trades",

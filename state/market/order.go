@@ -7,6 +7,7 @@ import (
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -15,6 +16,7 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "RegisterOrder", Chinese: "申报登记", English: "registration of an order",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1,
+		WayOut:   wayout.Withdraw("WithdrawOrder").Note("for the part that has not traded", "限于未成交部分"),
 		Effects:  effect.Trade,
 		Audience: rule.Audience{Parties: "Order.Party"},
 		Source:   "exchange's trading rules; Trial Measures, Art. 23",
@@ -31,6 +33,7 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "WithdrawOrder", Chinese: "撤单", English: "withdrawal of an order",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Final.Note("the trader can place a new order", "交易主体可以重新委托"),
 		Effects:     effect.Withdraw,
 		Audience:    rule.SenderOnly,
 		Says:        "take back what is unfilled of order {Reference} of {party}",
@@ -51,6 +54,7 @@ var orderRules = []*rule.Rule{
 	{
 		Operation: "WithdrawAllOrders", Chinese: "全部撤单", English: "withdrawal of all orders",
 		Roles: rule.Traders, Right: tx.RightPrepare | tx.RightTrade, Persons: 1, Since: 3, Preparable: true,
+		WayOut:      wayout.Final.Note("the trader can place a new order", "交易主体可以重新委托"),
 		Effects:     effect.Withdraw,
 		Audience:    rule.SenderOnly,
 		Says:        "withdraw all open orders, bulk offers and bids of {party}",
@@ -70,6 +74,7 @@ Trades that are already made settle. Bidding applications and scheduled sessions
 	{
 		Operation: "RemoveOrder", Chinese: "撤销申报", English: "removal of an order",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 2, Preparable: true,
+		WayOut:      wayout.Final.Note("the trader can place a new order", "交易主体可以重新委托"),
 		Effects:     effect.StopTrading,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "remove what is unfilled of order {Reference} of {Party}, by document {Document}",

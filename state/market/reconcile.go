@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var reconcileRules = []*rule.Rule{
 	{
 		Operation: "StateTotals", Chinese: "日终对账单", English: "statement of a day's totals",
 		Roles: []tx.Role{tx.Exchange, tx.SettlementBank}, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:      wayout.Amend("StateTotals").Note("until the day is reconciled", "限于当日对账完成前"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "state the totals of {party} for the trading day {Day}",
@@ -27,6 +29,7 @@ var reconcileRules = []*rule.Rule{
 	{
 		Operation: "Reconcile", Chinese: "日终对账", English: "reconciliation of a day",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:      wayout.Amend("Reconcile").Note("while a difference remains", "限于仍有差异时"),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "reconcile the trading day {Day}: compare the statements with the ledger's totals",

@@ -3,6 +3,7 @@ package market
 import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var rescheduleRules = []*rule.Rule{
 	{
 		Operation: "RescheduleBidding", Chinese: "单向竞价重新排期", English: "new slot for a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 3, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "hold the bidding session {Session} on {Day} instead, from {From} until {Until}, by document {Document}",
@@ -31,6 +33,7 @@ var rescheduleRules = []*rule.Rule{
 	{
 		Operation: "RescheduleAuction", Chinese: "有偿分配拍卖重新排期", English: "new slot for an auction",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "hold the auction {Session} on {Day} instead, from {From} until {Until}, by document {Document}",

@@ -9,6 +9,7 @@ import (
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -20,6 +21,7 @@ var scheduleRules = []*rule.Rule{
 	{
 		Operation: "ScheduleBidding", Chinese: "单向竞价排期", English: "scheduling of a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
+		WayOut:      wayout.Final,
 		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "schedule the bidding session {Session} for {Day}, from {From} until {Until}",

@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var suspendRules = []*rule.Rule{
 	{
 		Operation: "SuspendTrading", Chinese: "暂停交易", English: "suspension of trading",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 1, Preparable: true,
+		WayOut:      wayout.Amend("SuspendTrading"),
 		Effects:     effect.StopTrading,
 		Audience:    rule.Everybody,
 		Says:        "{Suspended?suspend trading|take up trading again} in {Instrument?|all instruments} by document {Document}",

@@ -3,6 +3,7 @@ package market
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var tradeRules = []*rule.Rule{
 	{
 		Operation: "RecordTrade", Chinese: "成交登记", English: "registration of a trade",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		WayOut:   wayout.Final,
 		Effects:  effect.RecordTrade,
 		Audience: rule.Audience{Parties: "Buy.Party Sell.Party"},
 		Source:   "Trial Measures, Art. 23; exchange's trading rules",

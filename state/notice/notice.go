@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -19,6 +20,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "PublishNotice", Chinese: "发布公告", English: "notice",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:   wayout.Correct("PublishNotice").Note("but the replaced text stays readable", "但原文仍可查阅"),
 		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Says: "publish the {Kind} notice {Document}[ in place of {Replaces}]; it can never be removed\ntitle: {\"Title\"}" +

@@ -2,6 +2,7 @@ package party
 
 import (
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -10,6 +11,7 @@ var groupRules = []*rule.Rule{
 	{
 		Operation: "SetGroup", Chinese: "登记所属集团", English: "assignment to a corporate group",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
+		WayOut:      wayout.Correct("SetGroup"),
 		Effects:     effect.ChangeAccount,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record by document {Document} that {Party} belongs to {Group?the|no} corporate group[ {\"Group\"}]",

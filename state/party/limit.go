@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,7 @@ var limitRules = []*rule.Rule{
 		Operation: "SetKeyLimit", Chinese: "设置密钥限额", English: "limits of a key",
 		Roles: []tx.Role{tx.KeyEmittingEntity, tx.OtherInstitution, tx.CCERParticipant},
 		Right: tx.RightPrepare, Persons: 1, Since: 3, Opening: true, Preparable: true,
+		WayOut:   wayout.Amend("SetKeyLimit"),
 		Effects:  effect.ChangeSigners,
 		Audience: rule.SenderOnly,
 		Says: "replace the limits of the person with the key {Key} of {party}: a transaction {Tonnes?|any tonnes} and {Amount?|any amount}, " +

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var openAccountRules = []*rule.Rule{
 		Operation: "OpenAccount", Chinese: "开户", English: "opening of an account",
 		Roles: []tx.Role{tx.Ministry, tx.Registry, tx.CCERRegistry}, RolesSince: map[tx.Role]uint32{tx.CCERRegistry: 2},
 		Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		WayOut:      wayout.Correct("ChangeAccount RecoverKeys").Note("except for the ID and the role", "账户编号和角色除外"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Id"},
 		Says:        "open the account {Id} for {\"Name\"} as {Role}[ in the region {Region}][, unified social credit code {USCC}][, sector {Sector}][, also {MoreSectors}]",

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,6 +15,8 @@ var partyKeyRules = []*rule.Rule{
 	{
 		Operation: "AddKey", Chinese: "增加公钥", English: "addition of a key",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true, Preparable: true,
+		WayOut: wayout.Amend("RevokeKey").
+			Note("but what the key has signed stays valid", "但该密钥已签署的业务仍然有效"),
 		Effects:     effect.ChangeSigners,
 		Audience:    rule.SenderOnly,
 		Says:        "let the key {Key.Key} act for {party} with {Key.Rights}[, of the person {\"Key.Person\"}][, from {Key.ValidFrom}][, until {Key.ValidUntil}]",
@@ -29,6 +32,7 @@ var partyKeyRules = []*rule.Rule{
 	{
 		Operation: "RevokeKey", Chinese: "撤销公钥", English: "revocation of a key",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true, Preparable: true,
+		WayOut:      wayout.Final.Note("the person can get a new key", "可以为该人员添加新密钥"),
 		Effects:     effect.ChangeSigners,
 		Audience:    rule.SenderOnly,
 		Says:        "revoke the key {Key} of {party}, everywhere, at once and for ever",

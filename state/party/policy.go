@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -13,6 +14,7 @@ var policyRules = []*rule.Rule{
 	{
 		Operation: "SetPolicy", Chinese: "设置签署规则", English: "policy on signatures",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true, Preparable: true,
+		WayOut:      wayout.Amend("SetPolicy"),
 		Effects:     effect.ChangeSigners,
 		Audience:    rule.SenderOnly,
 		Says:        "ask for signatures of {Persons} of {party} on every {Operation}",

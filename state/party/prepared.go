@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -16,6 +17,7 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "Prepare", Chinese: "制单", English: "preparation for other persons to approve",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		WayOut:   wayout.Withdraw("WithdrawPrepared").Note("until the last approval", "限于最后一人批准前"),
 		Effects:  effect.Unique,
 		Audience: rule.SenderOnly,
 		Source:   "design: maker and checker",
@@ -28,6 +30,8 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "Approve", Chinese: "复核", English: "approval of what was prepared",
 		Roles: nil, Right: tx.RightApprove, Persons: 1, Since: 1, Opening: true,
+		WayOut: wayout.Withdraw("WithdrawPrepared").
+			Note("unless this is the last approval, which carries it out", "但最后一人批准后即执行"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "approve what {party} prepared with the transaction {Prepared}",
@@ -43,6 +47,7 @@ var preparedRules = []*rule.Rule{
 	{
 		Operation: "WithdrawPrepared", Chinese: "撤回制单", English: "withdrawal of what was prepared",
 		Roles: nil, Right: tx.RightPrepare, Persons: 1, Since: 1, Opening: true,
+		WayOut:      wayout.Final.Note("it can be prepared again", "可以重新提交"),
 		Effects:     effect.Withdraw,
 		Audience:    rule.SenderOnly,
 		Says:        "take back what {party} prepared with the transaction {Prepared}",

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,6 +13,7 @@ var recoveryRules = []*rule.Rule{
 	{
 		Operation: "RecoverKeys", Chinese: "重置公钥", English: "recovery of keys",
 		Roles: []tx.Role{tx.Registry, tx.Ministry}, Right: tx.RightPrepare, Persons: 2, Since: 1, Opening: true, Preparable: true,
+		WayOut:      wayout.Correct("RecoverKeys").Note("but revoked keys stay revoked", "但已吊销的密钥不能恢复"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "revoke all keys of {Party} for ever and give it new ones, by document {Document}: at once, those of the ministry after 14 days",
@@ -28,6 +30,7 @@ var recoveryRules = []*rule.Rule{
 	{
 		Operation: "StopRecovery", Chinese: "终止公钥重置", English: "end of a recovery of keys",
 		Roles: rule.Ministry, Right: tx.AllRights, Persons: 1, Since: 1, Opening: true,
+		WayOut:      wayout.Final.Note("the registry can start a new recovery", "注册登记机构可以重新发起恢复"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "keep the keys of {party}: they were not lost",

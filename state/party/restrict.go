@@ -3,6 +3,7 @@ package party
 import (
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -11,6 +12,7 @@ var restrictRules = []*rule.Rule{
 	{
 		Operation: "RestrictAccount", Chinese: "限制使用", English: "restriction of an account",
 		Roles: []tx.Role{tx.Registry, tx.Exchange}, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		WayOut:   wayout.Amend("RestrictAccount"),
 		Effects:  effect.StopTrading,
 		Audience: rule.Audience{Parties: "Party"},
 		Command: rule.Command{

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/wayout"
 	"carbonledger/tx"
 )
 
@@ -42,6 +43,8 @@ type Rule struct {
 	Opening bool
 	// Preparable says that it can be laid down for other persons to approve.
 	Preparable bool
+	// WayOut says what can be done if the operation was a mistake. Every row declares it.
+	WayOut wayout.Ways
 	// Effects are what the operation does. Every row declares them. From protocol version 3 on, a policy or a
 	// persons.* parameter holds for all operations that share an effect with the one it names.
 	Effects effect.Set
@@ -206,6 +209,11 @@ func InVersion(operation string, version uint32) *Rule {
 		return r
 	}
 	return nil
+}
+
+// WaysOut returns the ways out that a protocol version has. There is at least one, which may be that it is final.
+func (r *Rule) WaysOut(version uint32) wayout.Ways {
+	return r.WayOut.In(version, func(operation string) bool { return InVersion(operation, version) != nil })
 }
 
 // Rules is the whole table.
