@@ -89,6 +89,11 @@ func (v *View) conserveCompliance(surrendered tx.Tonnes, broken func(string, ...
 		rule.Decode(value, &o)
 		counted, offset, submitted, before = counted+o.Surrendered-o.SurrenderedBefore, offset+o.Offset-o.OffsetBefore, submitted+o.Submitted, before+o.SurrenderedBefore
 	}
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.ObligationDetail]()}, &err) {
+		var d tx.ObligationDetail
+		rule.Decode(value, &d)
+		counted, offset = counted-d.Credited-d.Returned+d.SurrenderedToCredit, offset+d.OffsetToCredit
+	}
 	for _, value := range v.unfiltered().each([]byte{compliance.RangeYear}, &err) {
 		y := compliance.DecodeYearFacts(value)
 		byVintage, waiting = byVintage+tx.Tonnes(y.OwnVintage+y.Older), waiting+tx.Tonnes(y.Submitted)

@@ -49,14 +49,22 @@ func newFrameLedger(t *testing.T, all asked) *frameLedger {
 	return s
 }
 
-// twoPersonsEach lets every party ask for two persons on every operation.
+// twoPersonsEach lets every party ask for two persons on every operation that it can send. Policies on all
+// operations are too many.
 func (s *frameLedger) twoPersonsEach() {
-	var policies []tx.Operation
-	for _, r := range state.Rules() {
-		policies = append(policies, op(&tx.Operation_SetPolicy{SetPolicy: &tx.SetPolicy{Operation: r.Operation, Persons: 2}}))
-	}
 	for _, role := range tx.Roles() {
-		s.expect(tx.Accepted, role, policies, "first", "second")
+		var own, others []tx.Operation
+		for _, r := range state.Rules() {
+			policy := op(&tx.Operation_SetPolicy{SetPolicy: &tx.SetPolicy{Operation: r.Operation, Persons: 2}})
+			if r.Roles == nil || slices.Contains(r.Roles, role) {
+				own = append(own, policy)
+			} else {
+				others = append(others, policy)
+			}
+		}
+		all := append(own, others...)
+		s.expect(tx.Accepted, role, all[:state.MostPolicies], "first", "second")
+		s.expect(tx.BadPolicy, role, all[state.MostPolicies:], "first", "second")
 	}
 }
 

@@ -21,8 +21,8 @@ import (
 // is within its bound.
 const provableValidators = 85
 
-// mostPolicies is how many policies a party can have: see TestPolicyLimit.
-const mostPolicies = 116
+// MostPolicies is how many policies a party can have: see twoPersonsEach.
+const MostPolicies = 116
 
 // largestParty is an account of which every field is as long as the rules let it be.
 func largestParty(t *testing.T, last string) tx.Party {
@@ -53,7 +53,7 @@ func largestParty(t *testing.T, last string) tx.Party {
 		})
 	}
 	longestFirst := slices.SortedFunc(maps.Keys(rule.Named), func(a, b string) int { return len(b) - len(a) })
-	for _, operation := range longestFirst[:mostPolicies] {
+	for _, operation := range longestFirst[:MostPolicies] {
 		p.Policies = append(p.Policies, tx.Policy{Operation: operation, Persons: rule.MaxPersons})
 	}
 	if !rule.ValidID(id) || rule.ValidID(id+"z") {

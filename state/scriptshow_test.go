@@ -64,6 +64,8 @@ func (s *script) show(d *datadriven.TestData) string {
 		}
 	case "obligations":
 		s.showObligations(v, tx.Year(whole(arg(1))), line)
+	case "position":
+		return showPosition(v, arg(1))
 	case "duty": // of one entity, and of one region
 		showList(s, line, func(after string, limit int) ([]tx.Obligation, int, string, error) {
 			return v.Obligations(tx.Year(whole(arg(1))), arg(3), arg(2), after, limit)

@@ -9,6 +9,9 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/cut"
+	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/supplement"
 	"carbonledger/state/market"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -98,7 +101,13 @@ func eachObligation[Key any](v *View, year tx.Year, records iter.Seq2[Key, []byt
 			if rule.Decode(value, &o); o.Due == 0 {
 				continue // it went to another region, or to a successor
 			}
-			o.State = obligationState(&o, closed, deadline)
+			overdue := closed
+			if closed && compliance.StillDue(&o) > 0 {
+				if overdue, *err = v.overdue(&o); *err != nil {
+					return
+				}
+			}
+			o.State = obligationState(&o, overdue, deadline)
 			if !yield(cursor, &o) {
 				return
 			}
@@ -110,6 +119,21 @@ func eachObligation[Key any](v *View, year tx.Year, records iter.Seq2[Key, []byt
 func (v *View) deadline(year tx.Year) (day tx.Day, err error) {
 	defer rule.Recover(&err)
 	return compliance.Deadline(v.rules(), year), nil
+}
+
+// overdue reports whether more is missing of a closed year's obligation than supplements that still have time.
+func (v *View) overdue(o *tx.Obligation) (_ bool, err error) {
+	defer rule.Recover(&err)
+	return compliance.StillDue(o) > supplement.Of(v.rules(), o).NotYetDue(), nil
+}
+
+// withheld returns what cuts took of the allocation of an entity and its origins.
+func withheld(x *rule.Tx, year tx.Year, entity string) (sum tx.Tonnes, err error) {
+	defer rule.Recover(&err)
+	for _, id := range append(merger.Origins(x, entity), entity) {
+		sum += cut.Of(x, year, id).Withheld
+	}
+	return sum, nil
 }
 
 // obligationState is where an obligation stands.
@@ -139,18 +163,19 @@ func obligationState(o *tx.Obligation, closed bool, deadline tx.Day) tx.Obligati
 func (v *View) Obligations(year tx.Year, region, entity, after string, limit int) ([]tx.Obligation, int, string, error) {
 	p := page[tx.Obligation]{after: after, limit: limit}
 	var err error
-	duty := false
+	duty, x := false, v.rules()
 	own := slices.IndexFunc(v.at.chain.Instruments, func(i tx.Instrument) bool { return i.Vintage == year })
 	for cursor, o := range eachObligation(v, year, obligationRecords(&p, v.public(), year, region, entity, &err), &err) {
 		duty = true
 		more := p.add(cursor, func() tx.Obligation {
 			if own >= 0 {
 				a, _, allocationErr := v.Allocation(o.Entity, v.at.chain.Instruments[own].Code)
-				err = errors.Join(err, allocationErr)
+				lost, cutErr := withheld(x, year, o.Entity)
+				err = errors.Join(err, allocationErr, cutErr)
 				if o.Allocated = a.PreTonnes; a.Final {
 					o.Allocated = a.FinalTonnes
 				}
-				o.Allocated = max(0, book.Capped(o.Allocated, max(0, a.Adjusted))+min(0, a.Adjusted))
+				o.Allocated = max(0, book.Capped(o.Allocated, max(0, a.Adjusted))+min(0, a.Adjusted)-lost)
 			}
 			return *o
 		})

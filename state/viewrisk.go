@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/supplement"
 	"carbonledger/state/market"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -73,7 +74,7 @@ func risk(x *rule.Tx, o *tx.Obligation, deadline tx.Day) tx.Risk {
 	m := book.MoneyOf(x, o.Entity)
 	r.Money = m.Free()
 	r.Gap = max(0, r.Due-book.Capped(r.Covered, r.Usable, r.Reductions))
-	if deadline != 0 {
+	if deadline = supplement.Of(x, o).NextDeadline(compliance.StillDue(o), deadline); deadline != 0 {
 		r.DaysLeft = (int64(deadline.Start()) - int64(x.Facts.Day().Start())) / int64(rule.DayLength)
 	}
 	r.Class, r.Submitted = riskClass(x, &r, price, deadline), o.Submitted
@@ -126,7 +127,7 @@ func (v *View) Penalty(entity string, year tx.Year) (p tx.Penalty, found bool, e
 		return p, false, err
 	}
 	_, o := compliance.ObligationOf(x, year, a)
-	missing := compliance.StillDue(&o) + o.Deducted
+	missing := compliance.StillDue(&o) + o.Deducted - supplement.Of(x, &o).NotYetDue()
 	if missing == 0 {
 		return p, false, nil
 	}

@@ -34,6 +34,7 @@ type simYear struct {
 	confirmed          bool                 // the newest verification is
 	newBenchmark       bool                 // since the newest table
 	objection          bool
+	cut                tx.CutAllocation
 	due, allocated     tx.Tonnes
 	adjusted           tx.Tonnes // by typed amounts, which stand until a table adjusts
 }
@@ -67,6 +68,7 @@ var simFactors = map[string]float64{
 
 // enter books an operation.
 func (r *simRun) enter(e simEvent) {
+	r.enterCorrection(e)
 	b := &r.books
 	switch e.Name() {
 	case "SetEnrolment":

@@ -72,7 +72,7 @@ func (w *simWorld) complianceChores() (all simChores) {
 }
 
 func (w *simWorld) surrender(o *tx.Obligation) {
-	missing, code := simMissing(o)-o.Submitted, simVintage(o.Year)
+	missing, code := simMissing(o)-o.Submitted, simVintage(min(o.Year, slices.Max(simYears)))
 	h := w.holding(o.Entity, code)
 	switch own := min(missing, h.RegistryAvailable+h.TradingAvailable); {
 	case w.books.closedYears[o.Year] && w.chance(50):
@@ -85,14 +85,14 @@ func (w *simWorld) surrender(o *tx.Obligation) {
 	}
 }
 
-// yearChores closes the years whose results are final. After the close, only a correction could confirm one.
+// yearChores closes the years whose results are final, and by mistake others.
 func (w *simWorld) yearChores() (all simChores) {
 	for _, year := range simYears {
 		unfinished := func(p tx.EmissionProgress) bool {
 			return p.Enrolment.Year == year && !slices.Contains([]string{"allocation", "adjustment", "done", "ended"}, p.Next)
 		}
 		due := slices.ContainsFunc(w.obligations, func(o tx.Obligation) bool { return o.Year == year })
-		if due && !w.books.closedYears[year] && !slices.ContainsFunc(w.progress, unfinished) {
+		if due && !w.books.closedYears[year] && (w.chance(40) || !slices.ContainsFunc(w.progress, unfinished)) {
 			all.add("registry", fmt.Sprintf("open year %d", year), func() { w.send("registry", "close-year year=%d", year) })
 		}
 	}

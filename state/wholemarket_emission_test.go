@@ -155,21 +155,17 @@ func (w *simWorld) disturbEmissions() {
 	}
 }
 
-// disturb calls a company's result into question. It leaves out what only a correction could finish: other tonnes in
-// a closed year, and fewer tonnes after a surrender.
+// disturb calls a company's result into question.
 func (w *simWorld) disturb(k simFirmYear) {
 	y, province := w.books.year(k.firm, k.year), w.province(k.firm)
 	closed := w.books.closedYears[k.year]
 	switch n := w.random.IntN(20); {
 	case n < 9:
 		raised := w.send(simPick(w, "ministry", province, simCities[province]), "raise-finding %s text=doubt", k)
-		if !raised || closed || len(y.months) == 0 || w.chance(40) {
+		if !raised || len(y.months) == 0 || w.chance(40) {
 			return
 		}
 		excess, sector := w.random.IntN(50), edition.SectorName(y.facilities["u1"])
-		if y.due > 0 {
-			excess = 50 + w.serial/30
-		}
 		w.sendComposed(k.firm, func(r *simRun) string {
 			finding := simFind(r.openFindings(k), func(f *tx.Finding) bool { return f.Reviewer != "" })
 			return fmt.Sprintf("file-evidence year=%d sector=%s excess=%d finding=%d", k.year, sector, excess, finding.Number)

@@ -84,6 +84,9 @@ func (r *simRun) generate(seed uint64) {
 		w.act(16)
 		w.moveClock(day, simSlotEnd, w.chance(30))
 		w.act(4)
+		for range 3 {
+			w.correctCompliance()
+		}
 		if i == activation {
 			w.send("ministry", "version n=%d known=n1:%[1]d from=%d", r.version, day.Next())
 		}

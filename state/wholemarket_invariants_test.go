@@ -123,12 +123,18 @@ func (r *simRun) checkLocks() {
 }
 
 // checkSums: obligations add up to the confirmed emissions, and issued units to the computed rows. Both hold for each
-// company together with those that merged into it.
+// company together with those that merged into it. A correction of a closed year is booked elsewhere, so it counts only
+// in the sum of all years.
 func (r *simRun) checkSums() {
+	r.checkSupplements()
 	if len(r.breaks) > 0 {
 		r.failf("the supply does not add up: %v", r.breaks)
 	}
-	type sums struct{ due, confirmed, issued, computed tx.Tonnes }
+	type sums struct {
+		due, confirmed, issued, computed tx.Tonnes
+		elsewhere                        tx.Tonnes // charged for other years, less what was refunded
+		corrected                        bool      // after the close
+	}
 	all := map[simFirmYear]*sums{}
 	of := func(firm string, year tx.Year) *sums {
 		k := simFirmYear{r.successor(firm), year}
@@ -140,6 +146,20 @@ func (r *simRun) checkSums() {
 	for k, y := range r.books.years {
 		s := of(k.firm, k.year)
 		s.confirmed, s.computed = s.confirmed+y.due, s.computed+y.allocated+y.adjusted
+		s.computed -= max(0, y.allocated+y.adjusted) * tx.Tonnes(y.cut.Percent) / 100
+	}
+	for _, d := range r.details {
+		s := of(d.Entity, d.Year)
+		s.elsewhere += d.SurrenderedToCredit + d.OffsetToCredit - d.Credited - d.Returned
+		for _, carried := range simFilter(d.Supplements, func(s *tx.Supplement) bool { return s.Year != d.Year }) {
+			s.due, s.elsewhere = s.due-carried.Tonnes, s.elsewhere+carried.Tonnes
+		}
+	}
+	for _, c := range r.obligationCredits {
+		of(c.Entity, simYears[0]).elsewhere -= c.Tonnes
+	}
+	for _, c := range simFilter(r.corrections, func(c *tx.CorrectionRecord) bool { return c.BookedYear != 0 }) {
+		of(c.Party, c.Year).corrected = true
 	}
 	for _, o := range r.obligations {
 		if of(o.Entity, o.Year).due += o.Due; o.Due > 0 && o.Region != r.party(o.Entity).Region {
@@ -155,14 +175,19 @@ func (r *simRun) checkSums() {
 		of(a.Entity, simYearOf(a.Instrument)).issued += a.SetOff
 	}
 	for _, p := range r.parties {
-		for _, year := range simYears {
-			switch s := all[simFirmYear{p.Id, year}]; {
-			case s == nil:
+		var excess tx.Tonnes
+		for year := simYears[0]; year <= r.head.Day.Year(); year++ {
+			s := cmp.Or(all[simFirmYear{p.Id, year}], new(sums))
+			switch excess += s.due + s.elsewhere - s.confirmed - (s.issued - s.computed); {
+			case s.corrected:
 			case s.due != s.confirmed:
 				r.failf("%s owes %d t for %d, but %d t were confirmed", p.Id, s.due, year, s.confirmed)
 			case s.issued != s.computed:
 				r.failf("%s was allocated %d t for %d, but its rows have %d t", p.Id, s.issued, year, s.computed)
 			}
+		}
+		if excess != 0 {
+			r.failf("over all years, %s was charged %d t more than its results and rows give", p.Id, excess)
 		}
 	}
 }

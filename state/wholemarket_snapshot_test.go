@@ -52,6 +52,11 @@ type simSnapshot struct {
 	standings    []tx.OwnerStanding
 	credits      []tx.ReductionHolding
 	disclosures  []simDisclosure
+
+	corrections       []tx.CorrectionRecord
+	details           []tx.ObligationDetail
+	obligationCredits []tx.ObligationCredit
+	cuts              []tx.AllocationCut
 }
 
 // simPage is larger than any list of a history.
@@ -182,6 +187,10 @@ func (r *simRun) observe(written simWrites) {
 		updateRecords(r, x, written, &r.projects)
 		updateRecords(r, x, written, &r.files)
 		updateRecords(r, x, written, &r.standings)
+		updateRecords(r, x, written, &r.corrections)
+		updateRecords(r, x, written, &r.details)
+		updateRecords(r, x, written, &r.obligationCredits)
+		updateRecords(r, x, written, &r.cuts)
 
 		updateList(r, &r.orders, written.in(rule.RangeOf[tx.OrderRecord]()), func(key string) (tx.OrderRecord, bool) {
 			_, o := rule.Read[tx.OrderRecord](x, []byte(key))

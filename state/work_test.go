@@ -22,7 +22,8 @@ func issues(reference string, count int) string {
 const tooManyIssues = 950
 
 func TestTransactionIsCutOffFromVersion3(t *testing.T) {
-	needed := newLargeScript(t, 2, tooManyIssues).accept("%s", issues("a", tooManyIssues))
+	newLargeScript(t, 2, tooManyIssues).accept("%s", issues("a", tooManyIssues))
+	needed := 5 * newLargeScript(t, 3, tooManyIssues/5).accept("%s", issues("a", tooManyIssues/5))
 	s := newLargeScript(t, 3, tooManyIssues)
 	r := s.send(issues("a", tooManyIssues))[0]
 	if r.Reason != tx.WorkLimit || r.Index == 0 || r.Have != state.MaxTransactionWork || r.Work < r.Have || r.Stored != 0 {

@@ -86,6 +86,7 @@ var (
 	}
 	ApplicationStates = Of[tx.ApplicationState]{
 		{"submitted", tx.ApplicationSubmitted}, {"approved", tx.ApplicationApproved}, {"refused", tx.ApplicationRefused}, {"withdrawn", tx.ApplicationWithdrawn},
+		{"reversed", tx.ApplicationReversed},
 	}
 	OrderStates    = Of[tx.OrderState]{{"open", tx.OrderOpen}, {"filled", tx.OrderFilled}, {"withdrawn", tx.OrderWithdrawn}, {"lapsed", tx.OrderLapsed}}
 	TradeStates    = Of[tx.TradeState]{{"recorded", tx.TradeRecorded}, {"settled", tx.TradeSettled}, {"exception", tx.TradeException}}

@@ -13,7 +13,8 @@ var applicationRules = []*rule.Rule{
 	{
 		Operation: "DecideApplication", Chinese: "申请审核", English: "decision on an application",
 		Roles: []tx.Role{tx.RegionDepartment, tx.Registry}, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
-		WayOut:   wayout.Final,
+		WayOut: wayout.Correct("ReverseSurrender").
+			Note("only an approved surrender of allowances, until the year is closed", "仅限已批准的配额清缴，且在年度关闭前"),
 		Effects:  effect.Unique,
 		Audience: rule.Audience{Parties: "Applicant Beneficiary"},
 		Source:   "plan 国环规气候〔2024〕1号, annexes 5 and 6; Trial Measures, Art. 19",

@@ -21,7 +21,8 @@ var business = []rule.Business{
 		Reactions: []rule.Reaction{
 			{
 				To: change.Merger, Outcome: change.Moves, Released: true, Wait: checkNothingAtProvince, Apply: mergeAllocations,
-				Text: "The province first releases what it holds for the firm. Later stages still name the merged firm, and the successor gets or returns the units.",
+				Text: "The province first releases what it holds for the firm. Later stages still name the merged firm, and the successor gets or returns the units. " +
+					"A cut is borne or lifted first.",
 			},
 			{
 				To: change.NewProvince, Outcome: change.Moves, Released: true, Wait: checkNothingAtProvince,
@@ -47,7 +48,7 @@ var business = []rule.Business{
 		Reactions: []rule.Reaction{
 			{
 				To: change.Merger, Outcome: change.Moves, Released: true, Wait: checkMerger, Round: change.Debts, Apply: mergeObligations,
-				Text: "The successor owes the sum for each open year. Arrears of a closed year are surrendered first.",
+				Text: "The successor owes the sum for each open year, and gets any credit. Arrears of a closed year are surrendered first.",
 			},
 			{
 				To: change.NewProvince, Outcome: change.Moves, Released: true, Apply: moveObligations,

@@ -6,9 +6,11 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/supplement"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -19,7 +21,8 @@ var complianceRules = []*rule.Rule{
 		Operation: "SetObligation", Chinese: "核定应清缴量", English: "determination of an obligation",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
 		WayOut: wayout.Amend("SetObligation").
-			Note("until the year is closed, and not below what is covered", "限于年度关闭前，且不得低于已清缴量"),
+			Note("until the year is closed, and not below what is covered", "限于年度关闭前，且不得低于已清缴量").
+			Or(wayout.Correct("CorrectEmissions")),
 		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"}, // public by law (Interim Regulations, Art. 12)
 		Says:        "set the obligation of {Entity} for {Year} to {Tonnes}",
@@ -87,17 +90,11 @@ var complianceParameters = []*rule.Parameter{
 const (
 	rangeObligation byte = 0x15
 	RangeYear       byte = 0x16
-	rangeDetail     byte = 0xa4
-	rangeCredit     byte = 0xa5
-	rangeCut        byte = 0xa6
 )
 
 var complianceRecords = []rule.Record{
 	{Range: rangeObligation, Name: "obligation", Key: "year region entity", Owner: "entity", Past: rule.KeptAndProven, Message: rule.A[tx.Obligation]},
 	{Range: RangeYear, Name: "year", Key: "year", Numbers: "closed own_vintage older due submitted issued_before"},
-	{Range: rangeDetail, Name: "detail of an obligation", Key: "year entity", Owner: "entity", Message: rule.A[tx.ObligationDetail]},
-	{Range: rangeCredit, Name: "credit", Key: "entity", Owner: "entity", Message: rule.A[tx.ObligationCredit]},
-	{Range: rangeCut, Name: "cut of an allocation", Key: "year entity", Owner: "entity", Message: rule.A[tx.AllocationCut]},
 }
 
 // YearFacts are what the ledger keeps of an obligation year beside the
@@ -172,15 +169,20 @@ func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 			return n
 		}
 	}
-	if covered := obligation.Surrendered + obligation.Offset + obligation.Submitted; due < covered {
+	_, carried := supplement.Of(x, &obligation).Carried()
+	if covered := obligation.Surrendered + obligation.Offset + max(obligation.Submitted, carried); due < covered {
 		return rule.Counted(tx.ObligationCovered, e.Holder.Id, covered, due)
 	}
-	limit := OffsetLimit(x, due)
-	if offset := obligation.Offset + obligation.OffsetSubmitted; offset > limit {
+	// A correction can leave offsets above the limit, which must not stop an obligation from growing.
+	limit, grows := OffsetLimit(x, due), x.Version >= correction.Since && due > obligation.Due
+	if offset := obligation.Offset + obligation.OffsetSubmitted; offset > limit && !grows {
 		return rule.Counted(tx.OffsetOverLimit, e.Holder.Id, limit, offset)
 	}
 	if year.due -= int64(obligation.Due); !book.Fits(year.due, int64(others), int64(o.Tonnes)) {
 		return rule.About(tx.AmountOverflow, rule.YearName(o.Year)+" of all entities")
+	}
+	if x.Version >= correction.Since && obligation.Due > others {
+		return (&Correction{Reason: correction.NewResult}).setDue(x, &e, o.Year, o.Tonnes)
 	}
 	// Past this point the obligation is set.
 	year.due += int64(due)
@@ -191,6 +193,7 @@ func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 	}
 	complete(&obligation, 0)
 	x.SetMessage(c, &obligation)
+	useCredit(x, e.Holder, 0)
 	return nil
 }
 

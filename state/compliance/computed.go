@@ -2,7 +2,6 @@ package compliance
 
 import (
 	"carbonledger/state/book"
-	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -11,11 +10,8 @@ import (
 // Determine records verified emissions that the ledger has computed, and sets the obligation. A result of 0 t sets
 // none, but ends one that an earlier result set. The caller's transaction is rolled back on a refusal.
 func Determine(x *rule.Tx, v *tx.Verification) *tx.Rejection {
-	c, before := verification(x, v.Year, v.Entity)
+	c, _ := verification(x, v.Year, v.Entity)
 	if _, y := YearOf(x, v.Year); y.Closed != 0 {
-		if x.Version >= change.Since && c.Exists() && before.Tonnes == v.Tonnes {
-			return nil // the closed year stays as it is
-		}
 		return rule.About(tx.YearClosed, rule.YearName(v.Year))
 	}
 	x.SetMessage(c, v)
@@ -37,8 +33,13 @@ func Allocate(x *rule.Tx, t *tx.AllocationTable, row *tx.AllocationRow, instrume
 		To: e.Id, Instrument: instrument, Tonnes: row.Tonnes, Document: t.Document, Stage: t.Stage, TableSha256: t.Sha256,
 	}
 	_, a := AllocationOf(x, e.Holder.Id, instrument)
-	if row.Entry.ToProvince || a.AtRegion > 0 || throughProvince(x, t.Year) || book.StaysAtProvince(x, &e.Account, t.Year) {
+	if row.Entry.ToProvince || toProvince(x, &e, &a, t.Year) {
 		o.To, o.Beneficiary = e.Region, e.Id
 	}
 	return issue(x, o, &e, t.Year)
+}
+
+// toProvince reports whether the province's account must receive a firm's units.
+func toProvince(x *rule.Tx, e *merger.Firm, sum *tx.Allocation, year tx.Year) bool {
+	return sum.AtRegion > 0 || throughProvince(x, year) || book.StaysAtProvince(x, &e.Account, year)
 }

@@ -6,6 +6,8 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/correction"
+	"carbonledger/state/internal/cut"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
@@ -165,13 +167,13 @@ func issue(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, vintage tx.Year) *
 	if document.Exists() {
 		return rule.About(tx.DocumentUsed, o.Document+" for "+o.Instrument+" of "+e.Id)
 	}
-	sumCell, before := AllocationOf(x, e.Holder.Id, o.Instrument)
-	deducted := setOff(x, o, e.Holder.Id, vintage, before.SetOff-allocation.SetOff)
-	delta, n := allotted(x, o, &e.Holder, &allocation, deducted)
-	if n != nil {
+	_, before := AllocationOf(x, e.Holder.Id, o.Instrument)
+	sanction, earlier := cut.Of(x, vintage, e.Id), allocated(&allocation)+allocation.Adjusted
+	deducted := setOff(x, o.Tonnes-cut.Tonnes(sanction, o.Tonnes), e.Holder.Id, vintage, before.SetOff-allocation.SetOff)
+	delta := allotted(o, &allocation, deducted)
+	if n := checkFits(x, e.Holder.Id, o.Instrument, delta); n != nil {
 		return n
 	}
-	// Past this point the issue cannot fail.
 	x.Set(document, rule.Mark)
 	switch o.Stage {
 	case tx.PreAllocation:
@@ -186,33 +188,34 @@ func issue(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, vintage tx.Year) *
 	if o.Stage == tx.FinalAllocation && (!e.Merged() || merger.Allocation(x, e.Holder.Id, o.Instrument).Final) {
 		waitOn(x, e.Holder.Id, vintage, sum.SetOff)
 	}
-	if e.Merged() && o.To == e.Id {
-		o = new(*o)
-		o.To, o.Beneficiary = e.Holder.Id, e.Id
-	}
-	if delta > 0 {
-		supplyCell, s := book.SupplyOf(x, o.Instrument)
-		s.Issued += int64(delta)
-		book.SetSupply(x, supplyCell, s)
-		book.Change(x, o.To, o.Instrument, book.RegistryAvailable, delta)
-		if o.To != e.Holder.Id {
-			sum.AtRegion += delta
-		}
-	} else if delta < 0 {
-		takeBack(x, o, &e.Holder, &sum, -delta)
-	}
-	x.SetMessage(sumCell, &sum)
-	putLot(x, &tx.Lot{
+	lot := &tx.Lot{
 		To: o.To, Beneficiary: o.Beneficiary, Instrument: o.Instrument, Tonnes: delta, Stage: o.Stage, Region: e.Region,
 		Document: o.Document, TableSha256: o.TableSha256,
-	})
+	}
+	if e.Merged() && o.To == e.Id {
+		lot.To, lot.Beneficiary = e.Holder.Id, e.Id
+	}
+	c := &Correction{Document: o.Document, Reason: correction.Adjusted}
+	c.begin(x, "allocation", e, vintage)
+	gross := allocated(&allocation) + allocation.Adjusted
+	c.note("allocation", earlier, gross)
+	if withheld := cut.Tonnes(sanction, gross); withheld != sanction.Withheld {
+		c.note("withheld", sanction.Withheld, withheld)
+		lot.Tonnes, sanction.Withheld = delta-(withheld-sanction.Withheld), withheld
+		cut.Put(x, sanction)
+	}
+	if n := c.deliver(x, lot, e.Holder, &sum); n != nil {
+		return n
+	}
+	if o.Stage == tx.Adjustment || expired(x, vintage, vintage) {
+		correction.Record(x, tx.CorrectionRecord(*c))
+	}
 	return nil
 }
 
 // allotted is what an issue adds, or takes back where it is negative: of each stage what goes beyond
-// what the entity still owes, and of the final one what goes beyond the pre-allocation. It fits into
-// what came of the instrument, and into what the entity may owe.
-func allotted(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocation, deducted tx.Tonnes) (tx.Tonnes, *tx.Rejection) {
+// what the entity still owes, and of the final one what goes beyond the pre-allocation.
+func allotted(o *tx.IssueAllowances, a *tx.Allocation, deducted tx.Tonnes) tx.Tonnes {
 	delta := o.Tonnes
 	if o.Stage != tx.Adjustment {
 		delta -= deducted
@@ -220,21 +223,26 @@ func allotted(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocati
 	if o.Stage == tx.FinalAllocation {
 		delta -= a.PreTonnes - a.SetOff
 	}
-	if _, s := book.SupplyOf(x, o.Instrument); delta > 0 && !book.Fits(s.BroughtForward, s.Issued, int64(delta)) {
-		return 0, rule.About(tx.AmountOverflow, o.Instrument+" of all parties")
+	return delta
+}
+
+// checkFits refuses an issue that overflows the instrument's supply, or a negative one that overflows a receivable.
+func checkFits(x *rule.Tx, entity, instrument string, delta tx.Tonnes) *tx.Rejection {
+	if _, s := book.SupplyOf(x, instrument); delta > 0 && !book.Fits(s.BroughtForward, s.Issued, int64(delta)) {
+		return rule.About(tx.AmountOverflow, instrument+" of all parties")
 	}
 	// The least number has no opposite: its own is negative, and does not fit.
-	if owed := book.Receivable(x, e.Id, o.Instrument).Number(); delta < 0 && !book.Fits(owed, -int64(delta)) {
-		return 0, rule.About(tx.AmountOverflow, o.Instrument+" of "+e.Id)
+	if owed := book.Receivable(x, entity, instrument).Number(); delta < 0 && !book.Fits(owed, -int64(delta)) {
+		return rule.About(tx.AmountOverflow, instrument+" of "+entity)
 	}
-	return delta, nil
+	return nil
 }
 
 // setOff is what a stage loses because the entity did not surrender as much in an earlier year
 // (plans 国环规气候〔2025〕2号, annex 2, and 〔2026〕1号, annexes 1 and 2). Other parts of a merged allocation
 // may have borne some of it.
-func setOff(x *rule.Tx, o *tx.IssueAllowances, entity string, year tx.Year, borne tx.Tonnes) tx.Tonnes {
-	return min(max(0, tx.Tonnes(DeductionOf(x, year, entity).Number())-borne), o.Tonnes)
+func setOff(x *rule.Tx, tonnes tx.Tonnes, entity string, year tx.Year, borne tx.Tonnes) tx.Tonnes {
+	return min(max(0, tx.Tonnes(DeductionOf(x, year, entity).Number())-borne), tonnes)
 }
 
 // waitOn lets what the final allocation of a year could not set off wait for the next one.
@@ -340,6 +348,9 @@ func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocati
 		verified, all = max(own.Tonnes, before.Tonnes), a.FinalTonnes+a.Adjusted+o.Tonnes
 	case o.Stage == tx.Adjustment:
 		verified, all = max(own.Tonnes, before.Tonnes), book.Capped(max(a.PreTonnes, a.FinalTonnes), max(0, a.Adjusted), max(0, o.Tonnes))
+		if x.Version >= correction.Since { // what was taken back by mistake can be issued again
+			all = book.Capped(allocated(a), max(0, a.Adjusted), max(0, o.Tonnes)) + min(0, a.Adjusted)
+		}
 	}
 	most := tx.Tonnes(x.MostOn(parameterUnverified, x.Today()))
 	if verified > 0 { // of several sectors the most generous
@@ -352,32 +363,6 @@ func checkMost(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, a *tx.Allocati
 		return rule.Counted(tx.AllocationOverMost, o.Instrument+" of "+e.Id, most, all)
 	}
 	return nil
-}
-
-// takeBack takes issued units back: from what the region holds for the entity,
-// where its account received them, then from what the entity has available. What
-// is missing the entity owes.
-func takeBack(x *rule.Tx, o *tx.IssueAllowances, e *rule.Account, a *tx.Allocation, n tx.Tonnes) {
-	var taken tx.Tonnes
-	if o.To != e.Id {
-		taken = book.Take(x, o.To, o.Instrument, min(n, a.AtRegion), book.RegistryAvailable)
-		a.AtRegion -= taken
-	}
-	taken += book.Take(x, e.Id, o.Instrument, n-taken, book.RegistryAvailable, book.TradingAvailable)
-	if taken < n {
-		x.ApplyChange(change.Event{Kind: change.Receivable, Party: e.Id})
-		taken += book.Take(x, e.Id, o.Instrument, n-taken, book.TradingAvailable)
-	}
-	c, s := book.SupplyOf(x, o.Instrument)
-	s.ClawedBack += int64(taken)
-	book.SetSupply(x, c, s)
-	if taken < n {
-		book.Add(x, book.Receivable(x, e.Id, o.Instrument), int64(n-taken))
-		// Lists and exports show a receivable as part of its holding, so that must exist.
-		if x.Version >= change.Since {
-			book.Change(x, e.Id, o.Instrument, book.RegistryAvailable, 0)
-		}
-	}
 }
 
 // repayReceivable hands units back that could not be taken.

@@ -3,9 +3,12 @@ package compliance
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/cut"
 	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/supplement"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
+	"math"
 )
 
 // checkMerger refuses a merger whose obligations or allocations cannot move.
@@ -13,6 +16,9 @@ func checkMerger(x *rule.Tx, e change.Event) *tx.Rejection {
 	from, _ := x.Account(e.Party)
 	to, _ := x.Account(e.To)
 	if n := checkNoArrears(x, &from); n != nil {
+		return n
+	}
+	if n := checkCutsBorne(x, from.Id); n != nil {
 		return n
 	}
 	if merger.Searching(x) {
@@ -149,6 +155,7 @@ func mergeObligations(x *rule.Tx, e change.Event) {
 		targetCell, b := ObligationOf(x, year, to)
 		if x.Version >= change.Since {
 			x.SetNumber(merger.DueCell(x, year, from.Id), int64(merger.Due(x, from.Id, &a)))
+			mergeDetail(x, &a, &b)
 		}
 		alone := b.Due == 0
 		complete := StillDue(&a) == 0 && StillDue(&b) == 0
@@ -172,7 +179,29 @@ func mergeObligations(x *rule.Tx, e change.Event) {
 	}
 	if x.Version >= change.Since {
 		merger.Record(x, from.Id, to.Id, merger.Origin{LastYear: lastYear(x, from.Id)})
+		useCredit(x, to, takeCredit(x, from.Id, math.MaxInt64))
 	}
+}
+
+// mergeDetail moves what a later correction needs to know of an obligation.
+func mergeDetail(x *rule.Tx, from, to *tx.Obligation) {
+	supplement.Of(x, from).MoveTo(supplement.Of(x, to))
+	for _, i := range x.Chain.Instruments {
+		if c := surrenderedOf(x, from, i.Code); c.Number() > 0 {
+			book.Add(x, surrenderedOf(x, to, i.Code), c.Number())
+			x.SetNumber(c, 0)
+		}
+	}
+}
+
+// checkCutsBorne refuses while a firm's cut waits for its final allocation, which a merged firm may never get.
+func checkCutsBorne(x *rule.Tx, entity string) *tx.Rejection {
+	for year := rule.FirstYear; year <= x.Today().Year()+1; year++ {
+		if i, _ := target(x, year); cut.Of(x, year, entity).Percent > 0 && !merger.Allocation(x, entity, i.Code).Final {
+			return rule.About(tx.OpenBusiness, "cut "+rule.YearName(year)+" of "+entity+": lift it, merge, and cut the successor")
+		}
+	}
+	return nil
 }
 
 // lastYear is the current year, or a later one for which a firm already has allowances.

@@ -98,8 +98,9 @@ func finishOffset(x *rule.Tx, a *tx.Application, approved bool) {
 	c, o := obligationFor(x, a)
 	o.OffsetSubmitted -= a.Tonnes
 	if approved {
+		day := handIn(x, &o, a.Tonnes, a.Submitted)
 		o.Offset += a.Tonnes
-		complete(&o, a.Submitted)
+		complete(&o, day)
 		book.CancelReduction(x, &tx.Cancellation{
 			Cancellation: a.Applicant + "/" + a.Application, Owner: a.Applicant, Batch: a.Batch, Tonnes: a.Tonnes, Kind: tx.NationalOffset, Booked: a.Year,
 		})

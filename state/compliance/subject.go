@@ -5,15 +5,18 @@ package compliance
 import (
 	"slices"
 
+	"carbonledger/state/internal/cut"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/rule"
 )
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules:      slices.Concat(verificationRules, issueRules, complianceRules, surrenderRules, applicationRules, cancellationRules, offsetRules, forceRules, carryOverRules),
+	Rules: slices.Concat(verificationRules, issueRules, complianceRules, surrenderRules, applicationRules, cancellationRules, offsetRules, forceRules, carryOverRules,
+		correctRules, reverseRules),
 	Parameters: slices.Concat(issueParameters, verificationParameters, complianceParameters, offsetParameters, forceParameters, carryOverParameters),
-	Records:    slices.Concat(complianceRecords, issueRecords, verificationRecords, applicationRecords, carryoverRecords, merger.Records),
-	Open:       open,
-	Business:   business,
+	Records: slices.Concat(complianceRecords, issueRecords, verificationRecords, applicationRecords, carryoverRecords, merger.Records,
+		refundRecords, correctRecords, cut.Records),
+	Open:     open,
+	Business: business,
 }

@@ -12,7 +12,8 @@ var surrenderRules = []*rule.Rule{
 	{
 		Operation: "Surrender", Chinese: "配额清缴申请", English: "application for surrender",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
-		WayOut:      wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前"),
+		WayOut: wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前").
+			Or(wayout.Correct("ReverseSurrender").Note("until the year is closed", "限于年度关闭前")),
 		Effects:     effect.Surrender,
 		Audience:    rule.SenderOnly,
 		Says:        "apply to surrender {Tonnes} of {Instrument} of {party} for its obligation of {Year}, for ever (application {Application})",
@@ -21,7 +22,7 @@ var surrenderRules = []*rule.Rule{
 			Use:   "surrender --instrument {Instrument} --tonnes {Tonnes} --year {Year} --application {Application}",
 			Short: "Apply to surrender allowances for an obligation year (entity)",
 			Long: `Apply to surrender allowances from your registry holding for an obligation year. They are
-pending until the province decides, and approval is final. The parameter
+pending until the province decides, and only it can reverse an approval. The parameter
 obligation.vintages says which vintages cover which year. What is overdue can be surrendered too.`,
 			Example: "--instrument CEA22 --tonnes 85,000 --year 2023 --application S-1",
 			By:      "plant",
@@ -37,7 +38,8 @@ obligation.vintages says which vintages cover which year. What is overdue can be
 	{
 		Operation: "SurrenderOnBehalf", Chinese: "代为清缴申请", English: "application for surrender on behalf of another",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
-		WayOut:      wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前"),
+		WayOut: wayout.Withdraw("WithdrawApplication").Note("until the decision", "限于决定作出前").
+			Or(wayout.Correct("ReverseSurrender").Note("until the year is closed", "限于年度关闭前")),
 		Effects:     effect.GiveUnits | effect.Surrender,
 		Audience:    rule.Audience{Parties: "Beneficiary"},
 		Says:        "apply to surrender {Tonnes} of {Instrument} of {party} for the obligation of {Beneficiary} of {Year}, for ever and without a price (application {Application})",
@@ -159,16 +161,8 @@ func finishSurrender(x *rule.Tx, a *tx.Application, approved bool) {
 // cover counts units that were handed in on a day for an obligation, which the caller
 // writes, and in the counters of the instrument and the year.
 func cover(x *rule.Tx, o *tx.Obligation, instrument string, tonnes tx.Tonnes, day tx.Day) {
-	supplyCell, s := book.SupplyOf(x, instrument)
-	s.Surrendered += int64(tonnes)
-	book.SetSupply(x, supplyCell, s)
-	yearCell, y := YearOf(x, o.Year)
-	if x.Chain.Instrument[instrument].Vintage == o.Year {
-		y.OwnVintage += int64(tonnes)
-	} else {
-		y.Older += int64(tonnes)
-	}
-	setYear(x, yearCell, y)
+	countSurrendered(x, o, instrument, tonnes)
+	day = handIn(x, o, tonnes, day)
 	o.Surrendered += tonnes
 	complete(o, day)
 }

@@ -5,8 +5,10 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/supplement"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/internal/writers"
 	"carbonledger/state/rule"
@@ -17,7 +19,8 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "RecordVerification", Chinese: "核查结果登记", English: "registration of verified emissions",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
-		WayOut:      wayout.Amend("RecordVerification").Note("until the year is closed", "限于年度关闭前"),
+		WayOut: wayout.Amend("RecordVerification").Note("until the year is closed", "限于年度关闭前").
+			Or(wayout.Correct("CorrectEmissions")),
 		Effects:     effect.Attest,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"}, // public by law (Interim Regulations, Art. 12)
 		Says:        "record verified emissions of {Entity} for {Year}: {Tonnes}\nreport SHA-256 {ReportSha256}",
@@ -145,7 +148,7 @@ func recordDeduction(x *rule.Tx, o *tx.RecordDeduction) *tx.Rejection {
 	if _, y := YearOf(x, o.Year); y.Closed == 0 {
 		return rule.About(tx.YearNotClosed, rule.YearName(o.Year))
 	}
-	missing := StillDue(&obligation)
+	missing := StillDue(&obligation) - supplement.Of(x, &obligation).NotYetDue()
 	if missing == 0 {
 		return rule.About(tx.NothingDue, e.Id)
 	}
@@ -157,6 +160,10 @@ func recordDeduction(x *rule.Tx, o *tx.RecordDeduction) *tx.Rejection {
 	}
 	// Past this point the deduction is recorded.
 	Deduct(x, e.Id, o.Year+1, missing)
+	if x.Version >= correction.Since { // a supplement can become overdue after a first deduction
+		handIn(x, &obligation, missing, x.Today())
+		missing += obligation.Deducted
+	}
 	obligation.Deducted = missing
 	x.SetMessage(c, &obligation)
 	return nil

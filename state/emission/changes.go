@@ -58,12 +58,11 @@ var business = []rule.Business{
 	},
 	{
 		Name: "verification", Chinese: "待确认的核查结论",
-		Unaffected: unrelated | change.NewSector | change.NewParameter,
+		Unaffected: unrelated | change.NewSector | change.NewParameter | change.YearClosed,
 		Reactions: []rule.Reaction{
 			waitsForYear, followsFirm,
 			{To: change.OfBody, Outcome: change.Stale, Text: "It cannot be confirmed. The province commissions another body."},
 			{To: change.NewEdition, Outcome: change.Stale, Text: "If the accounting of the firm's sectors has changed, the body verifies again."},
-			{To: change.YearClosed, Outcome: change.Ends, Text: "It can be confirmed only if it repeats the tonnes that were confirmed before."},
 		},
 	},
 	{

@@ -31,10 +31,15 @@ var enforcementRules = []*rule.Rule{
 		Says:        "publish by document {Document} that the decision {Decision} against {Entity} was {Revoked?revoked|fulfilled} on {Day}",
 		SaysChinese: "依据文件{Document}公布：对{Entity}的决定{Decision}已于{Day}{Revoked?撤销|履行}",
 		Source:      "Interim Regulations, Art. 21, 22 and 24",
-		Promise:     "Records that a decision of the province was fulfilled or revoked. A fulfilled decision can still be revoked.",
-		Reasons:     []tx.Reason{tx.BadDocument, tx.UnknownDecision, tx.NotOwnEntity, tx.BadValue},
-		Run:         rule.By((*tx.Operation).GetCloseEnforcement, closeEnforcement),
+		Promise: "Records that a decision of the province was fulfilled or revoked. A fulfilled decision can still be revoked. " +
+			"That lifts its cut.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.UnknownDecision, tx.NotOwnEntity, tx.BadValue},
+		Run:     rule.By((*tx.Operation).GetCloseEnforcement, closeEnforcement),
 	},
+}
+
+func enforcementKey(entity, document string) []byte {
+	return rule.KeyOf2(nil, rangeEnforcement, entity, document)
 }
 
 func recordEnforcement(x *rule.Tx, o *tx.RecordEnforcement) *tx.Rejection {
@@ -47,7 +52,7 @@ func recordEnforcement(x *rule.Tx, o *tx.RecordEnforcement) *tx.Rejection {
 	if _, n := ownEntity(x, o.Entity); n != nil {
 		return n
 	}
-	at := rule.KeyOf2(nil, rangeEnforcement, o.Entity, o.Document)
+	at := enforcementKey(o.Entity, o.Document)
 	switch {
 	case o.Offence == tx.OffenceUnspecified:
 		return rule.About(tx.BadValue, "offence: use false-data or late-surrender")
@@ -66,7 +71,7 @@ func closeEnforcement(x *rule.Tx, o *tx.CloseEnforcement) *tx.Rejection {
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
 	}
-	at := rule.KeyOf2(nil, rangeEnforcement, o.Entity, o.Decision)
+	at := enforcementKey(o.Entity, o.Decision)
 	e := get[tx.Enforcement](x, at)
 	switch {
 	case e == nil || e.Revoked || e.Closed != 0 && !o.Revoked:
@@ -81,6 +86,9 @@ func closeEnforcement(x *rule.Tx, o *tx.CloseEnforcement) *tx.Rejection {
 	}
 	e.Closed, e.Revoked, e.ClosingDocument = o.Day, o.Revoked, o.Document
 	put(x, at, e)
+	if e.Revoked && e.Cut != nil {
+		return liftCut(x, e)
+	}
 	return nil
 }
 

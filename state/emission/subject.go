@@ -19,7 +19,7 @@ import (
 // Subject declares this package's rules and records to the engine.
 var Subject = rule.Subject{
 	Rules: slices.Concat(editionRules, enrolmentRules, filingRules, findingRules, reportRules, writerRules, verificationRules,
-		objectionRules, balanceRules, tableRules, bodyRules, enforcementRules, partRules),
+		confirmationRules, objectionRules, balanceRules, tableRules, bodyRules, enforcementRules, cutRules, partRules),
 	Parameters: slices.Concat(parameters, openParameters),
 	Records:    records,
 	Business:   business,

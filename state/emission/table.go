@@ -10,6 +10,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/cut"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
@@ -122,6 +123,10 @@ func computeTable(x *rule.Tx, t *tx.AllocationTable) *tx.Rejection {
 			n.Subject = f.Entity + ": " + n.Subject
 			return n
 		}
+		sanction := cut.Of(x, t.Year, f.Entity)
+		if row.Cut = cut.Tonnes(sanction, row.Approved); t.Stage == tx.Adjustment {
+			row.Cut -= sanction.Withheld
+		}
 		if bounded && i > 0 && x.Meter.Used()-began > maxTableWork {
 			return rule.Counted(tx.TooMany, "rows of such large firms: draw up several tables", i, len(t.Rows))
 		}
@@ -151,14 +156,19 @@ func (f *firm) computeRow(stage tx.Stage, row *tx.AllocationRow) *tx.Rejection {
 	if n := f.checkFinal(v, "confirmed emissions"); n != nil {
 		return n
 	}
-	approved, no := f.edition.Allocate(v.Results, func(s tx.Sector) string {
-		return get[tx.BalancePoint](f.x, balanceKey(f.Year, s)).GetPoint()
-	})
+	approved, no := f.approved(v)
 	row.Verified, row.Verification, row.Approved, row.Tonnes = v.Tonnes, v.Number, approved, approved
 	if stage == tx.Adjustment {
 		row.Tonnes -= allocated.FinalTonnes + allocated.Adjusted
 	}
 	return rejection(no)
+}
+
+// approved returns the allocation that the formulas give for a result.
+func (f *firm) approved(v *tx.VerificationReport) (tx.Tonnes, *edition.Refusal) {
+	return f.edition.Allocate(v.Results, func(s tx.Sector) string {
+		return get[tx.BalancePoint](f.x, balanceKey(f.Year, s)).GetPoint()
+	})
 }
 
 // basis returns a firm's result for the next year's pre-allocation, or nil. A typed result counts as one facility of

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"carbonledger/state/book"
-	"carbonledger/state/compliance"
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
@@ -45,24 +44,6 @@ var verificationRules = []*rule.Rule{
 			tx.UnknownFacility, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken,
 		},
 		Run: rule.By((*tx.Operation).GetSubmitVerification, submitVerification),
-	},
-	{
-		Operation: "ConfirmVerification", Chinese: "确认核查结果", English: "confirmation of verified emissions",
-		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 2, Preparable: true,
-		WayOut: wayout.Correct("CommissionBody ConfirmVerification").
-			Note("until the year is closed, and not below what is covered", "限于年度关闭前，且不得低于已清缴量"),
-		Effects:     effect.SetObligation,
-		Audience:    rule.Audience{Public: true, Parties: "Entity"},
-		Says:        "confirm by document {Document} that {Entity} emitted {Tonnes} in {Year}, publish it, and set the obligation",
-		SaysChinese: "依据文件{Document}确认并公开{Entity} {Year}年度的排放量{Tonnes}，并核定应清缴量",
-		Source:      "Interim Regulations, Art. 12",
-		Promise: "Makes the newest verification binding and public, and sets the obligation unless the result is 0 t. It is refused if the evidence has changed since. " +
-			"From version 3 on, it also needs an independent body, no open finding, and the accounting of the newest edition.",
-		Reasons: []tx.Reason{
-			tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.ResultMissing, tx.AlreadyVerified, tx.BodyBanned, tx.TonnesDiffer,
-			tx.ObjectionOpen, tx.BodyWroteReports, tx.FindingOpen, tx.YearClosed, tx.ObligationCovered, tx.OffsetOverLimit, tx.AmountOverflow,
-		},
-		Run: rule.By((*tx.Operation).GetConfirmVerification, confirmVerification),
 	},
 }
 
@@ -177,43 +158,4 @@ func (f *firm) checkVerification(o *tx.SubmitVerification) *tx.Rejection {
 		corrected[value] = true
 	}
 	return nil
-}
-
-func confirmVerification(x *rule.Tx, o *tx.ConfirmVerification) *tx.Rejection {
-	if n := rule.ValidDocument(o.Document); n != nil {
-		return n
-	}
-	f, n := supervisedFirm(x, o.Year, o.Entity)
-	if n != nil {
-		return n
-	}
-	v := f.verification(f.Verifications)
-	switch {
-	case v == nil || v.Revision != f.Revision:
-		return rule.About(tx.ResultMissing, "verification of "+f.Entity)
-	case v.Confirmed != 0:
-		return rule.About(tx.AlreadyVerified, f.Entity)
-	case book.Banned(x, v.Body):
-		return rule.About(tx.BodyBanned, v.Body)
-	case v.Tonnes != o.Tonnes:
-		return rule.Counted(tx.TonnesDiffer, f.Entity, v.Tonnes, o.Tonnes)
-	}
-	if n := f.checkFinal(v, "verification of "+f.Entity); n != nil {
-		return n
-	}
-	v.Confirmed, v.ConfirmedBy, v.Document, f.Confirmed = x.Today(), x.SigningPersons(), o.Document, v.Number
-	f.putConfirmed(v)
-	f.Unconfirmed = 0
-	f.save()
-	return compliance.Determine(x, &tx.Verification{
-		Entity: f.Entity, Year: f.Year, Tonnes: v.Tonnes, ReportSha256: v.File.Sha256, Verifier: v.Body, Height: x.Height,
-	})
-}
-
-// putConfirmed stores the binding verification, and its short form for balance points.
-func (f *firm) putConfirmed(v *tx.VerificationReport) {
-	put(f.x, f.key(rangeVerification, v.Number), v)
-	if f.x.Version >= boundedSince {
-		put(f.x, f.key(rangeIntensities), intensities(v))
-	}
 }

@@ -262,6 +262,10 @@ func applications(n *network) {
 		decisions = append(decisions, d)
 	}
 	n.send(region, decisions...)
+	if n.version >= 3 {
+		reason := n.text("reason of a reversal", "GetTransaction", region)
+		n.send("region+canary", &tx.ReverseSurrender{Applicant: canary, Application: surrender, Document: "D", Reason: reason})
+	}
 }
 
 func refusals(n *network) {

@@ -75,6 +75,9 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 	most, all := m.most(o, e, year), int64(o.Tonnes)
 	if o.Stage == tx.Adjustment {
 		all = greatest(greatest(max(a.preTonnes, a.finalTonnes), max(0, a.adjusted)), max(0, all))
+		if now := map[bool]int64{false: a.preTonnes, true: a.finalTonnes}[a.final]; m.founding.ProtocolVersion >= 3 {
+			all = greatest(greatest(now, max(0, a.adjusted)), max(0, int64(o.Tonnes))) + min(0, a.adjusted)
+		}
 	}
 	switch {
 	case o.Stage == tx.PreAllocation && (a.pre || a.final), o.Stage == tx.FinalAllocation && a.final:
@@ -108,8 +111,14 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 		receiver = o.To
 	}
 	if delta >= 0 {
-		m.give(receiver, o.Instrument, func(u *units) { u.registry += delta })
 		m.count(o.Instrument, func(f *flows) { f.issued += delta })
+		if debt := (of{holder, o.Instrument}); m.founding.ProtocolVersion >= 3 && m.receivable[debt] > 0 {
+			repaid := min(delta, m.receivable[debt])
+			set(m, m.receivable, debt, m.receivable[debt]-repaid)
+			m.count(o.Instrument, func(f *flows) { f.clawedBack += repaid })
+			delta -= repaid
+		}
+		m.give(receiver, o.Instrument, func(u *units) { u.registry += delta })
 		if atRegion {
 			sum.atRegion += delta
 		}

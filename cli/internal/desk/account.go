@@ -81,6 +81,7 @@ func (v *visit) applicationState(a *tx.Application) page.Cell {
 		tx.ApplicationSubmitted: page.Tag(v.T("待审核", "Waiting"), page.Waiting),
 		tx.ApplicationApproved:  page.Tag(v.T("已批准", "Approved"), page.Good),
 		tx.ApplicationRefused:   page.Tag(v.T("已退回", "Refused"), page.Bad),
+		tx.ApplicationReversed:  page.Tag(v.T("已撤销", "Reversed"), ""),
 		tx.ApplicationWithdrawn: page.Tag(v.T("已撤回", "Withdrawn"), ""),
 	}[a.State]
 	cell.Note = a.Remark

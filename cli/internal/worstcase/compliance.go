@@ -107,7 +107,9 @@ func init() {
 	})
 	add("RepayReceivable", agedRegister, func(w *World) Input {
 		w.Each("registry+hubei", rule.MaxInstruments, func(i int) any { return issue("e0", nthVintageCode(i), -2e4, "back") })
-		w.Each("registry+hubei", rule.MaxInstruments, func(i int) any { return issue("e0", nthVintageCode(i), 1e4, "more") })
+		w.Each("registry", rule.MaxInstruments, func(i int) any {
+			return &tx.TransferByLaw{Kind: tx.Succession, From: "old0", To: "e0", Instrument: nthVintageCode(i), Tonnes: 1e4, Document: "d"}
+		})
 		return many("e0", plenty, func(i int) any { return &tx.RepayReceivable{Instrument: nthVintageCode(i), Tonnes: 1} })
 	})
 	add("CloseYear", overdueYears, func(*World) Input { return many("registry", agedYears, closeNthYear) })

@@ -2,6 +2,7 @@ package worstcase
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"carbonledger/state"
@@ -41,9 +42,9 @@ func (w *World) growParty(scheme tx.KeyScheme, id string, total int) []tx.Privat
 	return all
 }
 
-// setAllPolicies gives a party a policy for every operation.
+// setAllPolicies gives a party the most policies: as many as version 2 has operations.
 func (w *World) setAllPolicies(id string) {
-	rules := state.Rules()
+	rules := slices.DeleteFunc(state.Rules(), func(r state.Rule) bool { return r.Since > 2 })
 	w.Each(id, len(rules), func(i int) any { return &tx.SetPolicy{Operation: rules[i].Operation, Persons: 1} })
 }
 

@@ -15,6 +15,13 @@ import (
 // Since is the first protocol version with corrections.
 const Since = 3
 
+// The ledger records these reasons for operations that state none.
+const (
+	NewResult       = "the emissions were verified again"
+	Adjusted        = "the allocation was adjusted"
+	DecisionRevoked = "the decision was revoked"
+)
+
 const (
 	rangeRecord byte = 0xa0 + iota
 	rangePublic

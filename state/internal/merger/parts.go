@@ -3,6 +3,7 @@ package merger
 import (
 	"slices"
 
+	"carbonledger/state/internal/supplement"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -17,7 +18,8 @@ func Due(x *rule.Tx, entity string, sum *tx.Obligation) tx.Tonnes {
 	if entity != sum.Entity {
 		return tx.Tonnes(DueCell(x, sum.Year, entity).Number())
 	}
-	own := sum.Due
+	carried, _ := supplement.Of(x, sum).Carried()
+	own := sum.Due - carried
 	for _, origin := range Origins(x, entity) {
 		own -= tx.Tonnes(DueCell(x, sum.Year, origin).Number())
 	}

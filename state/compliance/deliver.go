@@ -1,0 +1,130 @@
+package compliance
+
+import (
+	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/correction"
+	"carbonledger/state/internal/cut"
+	"carbonledger/state/internal/merger"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// deliver issues a lot, or takes it back if it is negative, and stores the holder's allocation. An expired vintage
+// is neither issued nor owed: its tonnes count against the holder's obligations instead.
+func (c *Correction) deliver(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) (n *tx.Rejection) {
+	if n := checkFits(x, holder.Id, lot.Instrument, lot.Tonnes); n != nil {
+		return n
+	}
+	owed := book.Receivable(x, holder.Id, lot.Instrument)
+	before := tx.Tonnes(owed.Number())
+	if lot.Tonnes > 0 {
+		n = c.give(x, lot, holder, sum)
+	} else if lot.Tonnes < 0 {
+		n = c.takeBack(x, lot, holder, sum)
+	}
+	c.note("receivable", before, tx.Tonnes(owed.Number()))
+	cell, _ := AllocationOf(x, holder.Id, lot.Instrument)
+	x.SetMessage(cell, sum)
+	putLot(x, lot)
+	return n
+}
+
+// give issues units. From protocol version 3 on they first repay a receivable.
+func (c *Correction) give(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) *tx.Rejection {
+	var repaid tx.Tonnes
+	if owed := book.Receivable(x, holder.Id, lot.Instrument); x.Version >= correction.Since && owed.Number() > 0 {
+		repaid = min(lot.Tonnes, tx.Tonnes(owed.Number()))
+		book.Add(x, owed, -int64(repaid))
+	}
+	rest := lot.Tonnes - repaid
+	if expired(x, c.Year, c.Year) {
+		cancelled, n := cancelSupplements(x, holder, c.Year, rest)
+		if n != nil {
+			return n
+		}
+		useCredit(x, holder, rest-cancelled)
+		c.note("supplement", cancelled, 0)
+		c.note("credit", 0, rest-cancelled)
+		lot.Tonnes, rest = repaid, 0
+	}
+	supplyCell, s := book.SupplyOf(x, lot.Instrument)
+	s.Issued, s.ClawedBack = s.Issued+int64(lot.Tonnes), s.ClawedBack+int64(repaid)
+	book.SetSupply(x, supplyCell, s)
+	book.Change(x, lot.To, lot.Instrument, book.RegistryAvailable, rest)
+	if lot.To != holder.Id {
+		sum.AtRegion += rest
+	}
+	return nil
+}
+
+// takeBack takes issued units back: from what the province holds for the entity, then from what the entity has
+// available. The entity owes what is missing.
+func (c *Correction) takeBack(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) *tx.Rejection {
+	n, code := -lot.Tonnes, lot.Instrument
+	if expired(x, c.Year, c.Year) { // a credit for this vintage must not be exchanged for its worthless units
+		n -= takeCredit(x, holder.Id, n)
+		c.note("credit", -lot.Tonnes-n, 0)
+	}
+	var taken tx.Tonnes
+	if lot.To != holder.Id {
+		taken = book.Take(x, lot.To, code, min(n, sum.AtRegion), book.RegistryAvailable)
+		sum.AtRegion -= taken
+	}
+	taken += book.Take(x, holder.Id, code, n-taken, book.RegistryAvailable, book.TradingAvailable)
+	receivable := !expired(x, c.Year, c.Year)
+	if taken < n && receivable {
+		x.ApplyChange(change.Event{Kind: change.Receivable, Party: holder.Id})
+		taken += book.Take(x, holder.Id, code, n-taken, book.TradingAvailable)
+	}
+	supplyCell, s := book.SupplyOf(x, code)
+	s.ClawedBack += int64(taken)
+	book.SetSupply(x, supplyCell, s)
+	if !receivable {
+		lot.Tonnes = -taken
+	}
+	switch {
+	case taken == n:
+	case receivable:
+		book.Add(x, book.Receivable(x, holder.Id, code), int64(n-taken))
+		// Lists and exports show a receivable as part of its holding, so that must exist.
+		if x.Version >= change.Since {
+			book.Change(x, holder.Id, code, book.RegistryAvailable, 0)
+		}
+	default:
+		return c.raise(x, holder, n-taken)
+	}
+	return nil
+}
+
+// SetCut replaces the cut of a firm's allocation. What is already issued is settled at once.
+func (c *Correction) SetCut(x *rule.Tx, next tx.AllocationCut) *tx.Rejection {
+	e, n := merger.FirmOf(x, next.Entity, next.Year)
+	if n != nil {
+		return n
+	}
+	c.begin(x, "allocation-cut", &e, next.Year)
+	before := cut.Of(x, next.Year, e.Id)
+	i, _ := target(x, next.Year)
+	own := merger.Allocation(x, e.Id, i.Code)
+	next.Withheld = cut.Tonnes(&next, allocated(&own)+own.Adjusted)
+	cut.Put(x, &next)
+	public := len(c.Changes)
+	if delta := before.Withheld - next.Withheld; delta != 0 {
+		c.note("withheld", before.Withheld, next.Withheld)
+		_, sum := AllocationOf(x, e.Holder.Id, i.Code)
+		lot := &tx.Lot{To: e.Holder.Id, Instrument: i.Code, Tonnes: delta, Stage: tx.Adjustment, Region: e.Region, Document: c.Document}
+		if toProvince(x, &e, &sum, next.Year) {
+			lot.To, lot.Beneficiary = e.Region, e.Id
+		}
+		if n := c.deliver(x, lot, e.Holder, &sum); n != nil {
+			return n
+		}
+	}
+	for i := public; i < len(c.Changes); i++ {
+		c.Changes[i].Confidential = true
+	}
+	c.Public = true
+	correction.Record(x, tx.CorrectionRecord(*c))
+	return nil
+}
