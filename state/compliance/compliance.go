@@ -182,7 +182,7 @@ func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 		return rule.About(tx.AmountOverflow, rule.YearName(o.Year)+" of all entities")
 	}
 	if x.Version >= correction.Since && obligation.Due > others {
-		return (&Correction{Reason: correction.NewResult}).setDue(x, &e, o.Year, o.Tonnes)
+		return (&booking{Reason: correction.NewResult}).setDue(x, &e, o.Year, o.Tonnes)
 	}
 	// Past this point the obligation is set.
 	year.due += int64(due)

@@ -12,7 +12,7 @@ import (
 
 // deliver issues a lot, or takes it back if it is negative, and stores the holder's allocation. An expired vintage
 // is neither issued nor owed: its tonnes count against the holder's obligations instead.
-func (c *Correction) deliver(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) (n *tx.Rejection) {
+func (c *booking) deliver(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) (n *tx.Rejection) {
 	if n := checkFits(x, holder.Id, lot.Instrument, lot.Tonnes); n != nil {
 		return n
 	}
@@ -31,7 +31,7 @@ func (c *Correction) deliver(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *
 }
 
 // give issues units. From protocol version 3 on they first repay a receivable.
-func (c *Correction) give(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) *tx.Rejection {
+func (c *booking) give(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) *tx.Rejection {
 	var repaid tx.Tonnes
 	if owed := book.Receivable(x, holder.Id, lot.Instrument); x.Version >= correction.Since && owed.Number() > 0 {
 		repaid = min(lot.Tonnes, tx.Tonnes(owed.Number()))
@@ -60,7 +60,7 @@ func (c *Correction) give(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.
 
 // takeBack takes issued units back: from what the province holds for the entity, then from what the entity has
 // available. The entity owes what is missing.
-func (c *Correction) takeBack(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) *tx.Rejection {
+func (c *booking) takeBack(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum *tx.Allocation) *tx.Rejection {
 	n, code := -lot.Tonnes, lot.Instrument
 	if expired(x, c.Year, c.Year) { // a credit for this vintage must not be exchanged for its worthless units
 		n -= takeCredit(x, holder.Id, n)
@@ -97,8 +97,8 @@ func (c *Correction) takeBack(x *rule.Tx, lot *tx.Lot, holder rule.Account, sum 
 	return nil
 }
 
-// SetCut replaces the cut of a firm's allocation. What is already issued is settled at once.
-func (c *Correction) SetCut(x *rule.Tx, next tx.AllocationCut) *tx.Rejection {
+func (bookkeeper) SetCut(x *rule.Tx, next tx.AllocationCut, r tx.CorrectionRecord) *tx.Rejection {
+	c := booking(r)
 	e, n := merger.FirmOf(x, next.Entity, next.Year)
 	if n != nil {
 		return n
@@ -125,6 +125,6 @@ func (c *Correction) SetCut(x *rule.Tx, next tx.AllocationCut) *tx.Rejection {
 		c.Changes[i].Confidential = true
 	}
 	c.Public = true
-	correction.Record(x, tx.CorrectionRecord(*c))
+	correction.Record(x, tx.CorrectionRecord(c))
 	return nil
 }

@@ -73,11 +73,10 @@ func confirmVerification(x *rule.Tx, o *tx.ConfirmVerification) *tx.Rejection {
 	if x.Version < correction.Since || publicVerification(x, f.Year, f.Entity) == nil && !f.yearClosed() {
 		return compliance.Determine(x, public)
 	}
-	c := &compliance.Correction{
+	return correction.Books.SetEmissions(x, public, tx.CorrectionRecord{
 		OriginalDocument: f.verification(earlier).GetDocument(), Document: o.Document, Reason: cmp.Or(o.Reason, correction.NewResult),
 		Changes: f.comingAdjustment(v),
-	}
-	return c.SetEmissions(x, public)
+	})
 }
 
 // comingAdjustment shows how a result changes an issued allocation. An adjustment table books it.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 
-	"carbonledger/state/compliance"
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/cut"
 	"carbonledger/state/internal/effect"
@@ -102,7 +101,7 @@ func decisionAgainst(x *rule.Tx, e *merger.Firm, document string) *tx.Enforcemen
 
 // setCut books a cut, and stores its decision with it.
 func setCut(x *rule.Tx, d *tx.Enforcement, o *tx.CutAllocation) *tx.Rejection {
-	c := &compliance.Correction{
+	r := tx.CorrectionRecord{
 		OriginalDocument: cmp.Or(d.Cut.GetDocument(), o.Decision), Document: o.Document, Reason: o.Reason,
 		Changes: []tx.ValueChange{correction.Text("percent", fmt.Sprint(d.Cut.GetPercent()), fmt.Sprint(o.Percent))},
 	}
@@ -110,7 +109,8 @@ func setCut(x *rule.Tx, d *tx.Enforcement, o *tx.CutAllocation) *tx.Rejection {
 		d.Cut = nil
 	}
 	put(x, enforcementKey(d.Decision.Entity, o.Decision), d)
-	return c.SetCut(x, tx.AllocationCut{Entity: o.Entity, Year: o.Year, Percent: o.Percent, Decision: o.Decision, Document: o.Document})
+	next := tx.AllocationCut{Entity: o.Entity, Year: o.Year, Percent: o.Percent, Decision: o.Decision, Document: o.Document}
+	return correction.Books.SetCut(x, next, r)
 }
 
 // liftCut ends the cut of a revoked decision, unless nobody is left to receive the units.
