@@ -33,6 +33,7 @@ the allowances on behalf of its entities.`,
 	f.StringVar(&o.Instrument, "instrument", "", "vintage, such as CEA23")
 	f.Var(amount.SignedTonnesFlag(&o.Tonnes), "tonnes", "whole tonnes; an adjustment may be negative: --tonnes=-200")
 	f.StringVar(&o.Document, "document", "", "number of the document that determined the allocation")
+	f.StringVar(&o.Reason, "reason", "", "why an adjustment is needed (protocol version 3)")
 	f.StringVar(&table, "table", "", "the allocation table: without --tonnes, the `FILE` whose rows are issued; otherwise a file or its SHA-256, for the record")
 	return verb(g, cmd, []string{"stage", "to", "instrument", "tonnes", "document", "table"}, func([]string) (op tx.Operation, err error) {
 		if o.Stage, err = choice.Stages.Parse("stage", stage); err != nil {

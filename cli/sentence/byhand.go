@@ -97,9 +97,9 @@ func (w Wording) issue(i *tx.IssueAllowances) []string {
 		says = w.in("依据文件{Document}向{To}发放{Instrument} {Tonnes}（{Stage}）", "issue {Tonnes} of {Instrument} to {To} ({Stage}) by document {Document}")
 	}
 	if w == Chinese {
-		return w.fill(says+"[，为{Beneficiary}持有]", &of, "")
+		return w.fill(says+"[，为{Beneficiary}持有][，理由：{\"Reason\"}]", &of, "")
 	}
-	return w.fill(says+"[\nheld for {Beneficiary}]\ntable SHA-256 {TableSha256}", &of, "")
+	return w.fill(says+"[\nheld for {Beneficiary}][\nreason: {\"Reason\"}]\ntable SHA-256 {TableSha256}", &of, "")
 }
 
 func (w Wording) protocolVersion(v *tx.SetProtocolVersion) []string {

@@ -1,6 +1,7 @@
 package compliance
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"slices"
 
@@ -24,6 +25,7 @@ var issueRules = []*rule.Rule{
 			Note("at a later stage or as an adjustment", "在后续阶段或以调整方式办理"),
 		Effects:  effect.IssueUnits,
 		Audience: rule.Audience{Parties: "To Beneficiary"},
+		Fields:   map[string]rule.Field{"Reason": {Chinese: "调整理由", English: "Reason for an adjustment", Optional: true}},
 		Source:   "plan 国环规气候〔2024〕1号, annex 6 and part 5; 环办气候函〔2025〕140号 for new sectors",
 		Promise: "Carries out an allocation on its province's document, table and signature: once for an entity, year and stage. A recorded deduction is set off from " +
 			"the pre-allocation on, and what is left of it waits for the next year. The final amount less what came before is issued into the registry holding or, " +
@@ -195,7 +197,7 @@ func issue(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, vintage tx.Year) *
 	if e.Merged() && o.To == e.Id {
 		lot.To, lot.Beneficiary = e.Holder.Id, e.Id
 	}
-	c := &booking{Document: o.Document, Reason: correction.Adjusted}
+	c := &booking{Document: o.Document, Reason: cmp.Or(o.Reason, correction.Adjusted)}
 	c.begin(x, "allocation", e, vintage)
 	gross := allocated(&allocation) + allocation.Adjusted
 	c.note("allocation", earlier, gross)

@@ -18,7 +18,7 @@ func tonnesColumn(aliases ...string) table.Column {
 
 // Issues is a province's allocation table.
 var Issues = &Kind{
-	Done: "issued", Flags: []string{"stage", "instrument", "document", "to"}, row: issueRow,
+	Done: "issued", Flags: []string{"stage", "instrument", "document", "to", "reason"}, row: issueRow,
 	Columns: firmColumns("entity",
 		tonnesColumn("配额量", "配额", "配额数量", "分配量", "发放量", "发放配额量", "应发放配额量", "核定配额量", "allocation"),
 		table.Column{Name: "instrument", Aliases: []string{"标的", "品种", "配额品种"}},
@@ -33,6 +33,7 @@ func issueRow(r *reader, row table.Row) (tx.Operation, string, bool) {
 		Instrument: required(r, row, "instrument", r.instrument),
 		Stage:      required(r, row, "stage", choice.Stages.Find),
 		Document:   required(r, row, "document", parse.Text),
+		Reason:     optional(r, row, "reason", parse.Text),
 	}
 	if region := optional(r, row, "to", r.regionID); region != "" {
 		o.To, o.Beneficiary = region, entity.Id

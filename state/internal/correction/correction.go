@@ -19,6 +19,7 @@ const Since = 3
 const (
 	NewResult       = "the emissions were verified again"
 	Adjusted        = "the allocation was adjusted"
+	Recomputed      = "the allocation follows the current result, balance point and edition"
 	DecisionRevoked = "the decision was revoked"
 )
 
