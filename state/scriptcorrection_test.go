@@ -35,7 +35,7 @@ func showPosition(v *state.View, entity string) string {
 		line(entity, fmt.Sprintf("%s: holds %d, owes %d", h.Instrument, h.Tonnes, h.Receivable))
 	}
 	for year := rule.FirstYear; year <= v.Head().Day.Year(); year++ {
-		if o := simList(v.Obligations(year, "", entity, "", 1))[0]; o.Due > 0 {
+		for _, o := range simFilter(simList(v.Obligations(year, "", entity, "", 1)), func(o *tx.Obligation) bool { return o.Due > 0 }) {
 			o.Region, o.HandedIn = "", 0
 			line(entity, &o)
 		}

@@ -121,6 +121,7 @@ func (s *script) emissionOperation(verb string, a map[string]string) (tx.Operati
 	switch verb {
 	case "set-facility":
 		o := plant.Facility(year)
+		o.Origin = a["origin"]
 		for _, c := range changes {
 			if o.Values = slices.DeleteFunc(o.Values, func(v tx.FiledValue) bool { return v.Field == c.Field }); c.Value != "" {
 				o.Values = append(o.Values, c)
@@ -133,12 +134,14 @@ func (s *script) emissionOperation(verb string, a map[string]string) (tx.Operati
 			sectors = append(sectors, sectorNamed(name))
 		}
 		o := emissionsample.Plan(year, s.bundledEdition(year).Parameters(sectors))
+		o.Origin = a["origin"]
 		setEmissionField(&o.File, cmp.Or(a["file"], "plan"))
 		o.Reason, o.Items[0].Method = a["reason"], cmp.Or(a["method"], "measured")
 		o.Items = slices.DeleteFunc(o.Items, func(p tx.PlanItem) bool { return p.Parameter == a["without"] })
 		return op(&tx.Operation_FilePlan{FilePlan: o}), true
 	case "file-evidence":
 		o := plant.Month(year, 12)
+		o.Origin = a["origin"]
 		o.Month, o.Finding = uint32(whole(cmp.Or(a["month"], "12"))), uint32(whole("0"+a["finding"]))
 		changeReadings(o, changes, a)
 		return op(&tx.Operation_FileEvidence{FileEvidence: o}), true

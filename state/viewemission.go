@@ -86,10 +86,15 @@ func (v *View) EmissionYear(year tx.Year, entity string) (y *tx.EmissionYear, er
 	return emission.YearOf(v.rules(), year, entity), nil
 }
 
-// Evidence lists one firm's months by facility. The caller checks who reads it, because that may be a delegate.
-func (v *View) Evidence(year tx.Year, entity, facility string, month uint32, after string, limit int) ([]tx.Evidence, int, string, error) {
+// Evidence lists the months that count for one firm, by facility. The caller checks who reads it, because that may be a delegate.
+func (v *View) Evidence(year tx.Year, entity, facility string, month uint32, after string, limit int,
+) (_ []tx.Evidence, _ int, _ string, err error) {
+	defer rule.Recover(&err)
+	excluded := emission.ExcludedMonths(v.rules(), year, entity)
 	return records(v.unfiltered(), yearPrefix[tx.Evidence](year), entity+"\x00"+withinParty(facility), after, limit,
-		where(month != 0, func(e *tx.Evidence) bool { return e.Month == month }))
+		where(month != 0 || excluded != nil, func(e *tx.Evidence) bool {
+			return (month == 0 || e.Month == month) && (excluded == nil || !excluded(e))
+		}))
 }
 
 // Findings lists findings by firm and number; with open only those that are not closed.

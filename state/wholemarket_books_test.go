@@ -28,6 +28,7 @@ type simYear struct {
 	enrolled           bool
 	city, body, writer string
 	facilities         map[string]tx.Sector
+	started            map[string]uint32    // the first month of each facility
 	months             map[simMonth]float64 // emissions
 	verifier           string               // of the newest verification
 	outdated           string               // why the newest verification no longer holds
@@ -54,7 +55,7 @@ func newSimBooks() simBooks {
 func (b *simBooks) year(firm string, year tx.Year) *simYear {
 	k := simFirmYear{firm, year}
 	if b.years[k] == nil {
-		b.years[k] = &simYear{facilities: map[string]tx.Sector{}, months: map[simMonth]float64{}}
+		b.years[k] = &simYear{facilities: map[string]tx.Sector{}, started: map[string]uint32{}, months: map[simMonth]float64{}}
 	}
 	return b.years[k]
 }
@@ -77,7 +78,10 @@ func (r *simRun) enter(e simEvent) {
 		y.enrolled, y.city = !o.Ended, o.City
 	case "SetFacility":
 		o := e.GetSetFacility()
-		b.year(e.sender, o.Year).facilities[o.Facility] = o.Sector
+		b.year(cmp.Or(o.Origin, e.sender), o.Year).declare(o)
+	case "RemoveFacility":
+		o := e.GetRemoveFacility()
+		b.year(cmp.Or(o.Origin, e.sender), o.Year).remove(o.Facility)
 	case "FileEvidence":
 		o, tonnes := e.GetFileEvidence(), 0.0
 		for _, reading := range o.Readings {
@@ -85,10 +89,12 @@ func (r *simRun) enter(e simEvent) {
 				tonnes += factor * simMust(strconv.ParseFloat(reading.Value, 64))
 			}
 		}
-		y := b.year(e.sender, o.Year)
+		y := b.year(cmp.Or(o.Origin, e.sender), o.Year)
 		y.months[simMonth{o.Facility, o.Month}], y.outdated = tonnes, "a corrected month"
 	case "FileReport":
-		b.year(e.sender, e.GetFileReport().Year).writer = e.GetFileReport().Writer
+		o := e.GetFileReport()
+		y := b.year(cmp.Or(o.Origin, e.sender), o.Year)
+		y.writer = cmp.Or(y.writer, o.Writer)
 	case "CorrectWriter":
 		o := e.GetCorrectWriter()
 		b.year(o.Entity, o.Year).writer = o.Writer

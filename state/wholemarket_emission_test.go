@@ -39,19 +39,18 @@ func (w *simWorld) emissionStep(k simFirmYear, step string) {
 		w.send(province, "set-enrolment %s city=%s doc=$", k, simCities[province])
 	case "facilities":
 		for n := range simPick(w, 1, 1, 2) {
-			w.send(k.firm, "set-facility year=%d set=started:%[1]d-%d-01 facility=u%d sector=%s", k.year, 12-n, n+1, sector)
+			w.file(k, "set-facility set=started:%d-%d-01 facility=u%d sector=%s", k.year, 12-n, n+1, sector)
 		}
 	case "plan":
 		var sectors []string
 		for _, s := range w.status(k).Enrolment.Sectors {
 			sectors = append(sectors, edition.SectorName(s))
 		}
-		w.send(k.firm, "file-plan year=%d sector=%s", k.year, strings.Join(sectors, ","))
+		w.file(k, "file-plan reason=current sector=%s", strings.Join(sectors, ","))
 	case "evidence":
-		for n, facility := range facilities {
-			for month := 12 - n; month <= 12; month++ {
-				w.send(k.firm, "file-evidence year=%d facility=%s month=%d sector=%s excess=%d",
-					k.year, facility, month, sector, w.random.IntN(50))
+		for _, facility := range facilities {
+			for month := y.started[facility]; month <= 12; month++ {
+				w.file(k, "file-evidence facility=%s month=%d sector=%s excess=%d", facility, month, sector, w.random.IntN(50))
 			}
 		}
 	case "findings":
@@ -70,7 +69,7 @@ func (w *simWorld) emissionStep(k simFirmYear, step string) {
 		if sector == "aluminium" {
 			stated = " facilities=" + strings.Join(facilities, ":capacity:240000,") + ":capacity:240000"
 		}
-		w.send(k.firm, "file-report year=%d declared file=r explanation=checked%s", k.year, stated)
+		w.file(k, "file-report declared file=r explanation=checked%s", stated)
 	case "commission":
 		if !w.send(province, "commission-body %s body=%s doc=$", k, simPick(w, simBodies...)) {
 			w.send(province, "commission-body %s body=b3 doc=$", k)
@@ -101,6 +100,10 @@ func (w *simWorld) fixBalance(year tx.Year) {
 	if slices.ContainsFunc(w.points, func(p tx.BalancePoint) bool { return p.Year == year }) {
 		return
 	}
+	w.sendComputedPoint("fix-balance", year)
+}
+
+func (w *simWorld) sendComputedPoint(operation string, year tx.Year) {
 	w.sendComposed("ministry", func(r *simRun) string {
 		point := "1.6"
 		r.view(func(v *state.View) {
@@ -108,7 +111,7 @@ func (w *simWorld) fixBalance(year tx.Year) {
 				point = computed.Point
 			}
 		})
-		return fmt.Sprintf("fix-balance year=%d sector=aluminium point=%s doc=$", year, point)
+		return fmt.Sprintf("%s year=%d sector=aluminium point=%s doc=$", operation, year, point)
 	})
 }
 
@@ -174,7 +177,7 @@ func (w *simWorld) disturb(k simFirmYear) {
 		w.send(province, "correct-writer %s writer=%s doc=$", k, y.body)
 	case n < 15:
 		w.emissionStep(k, "commission")
-	case n < 16 && (y.enrolled || !closed):
+	case n < 16:
 		w.emissionStep(k, "")
 	case n < 17:
 		w.send(province, "set-enrolment %s ended doc=$", k)

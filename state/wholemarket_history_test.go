@@ -87,6 +87,7 @@ func (r *simRun) generate(seed uint64) {
 		for range 3 {
 			w.correctCompliance()
 		}
+		w.correctReporting()
 		if i == activation {
 			w.send("ministry", "version n=%d known=n1:%[1]d from=%d", r.version, day.Next())
 		}

@@ -194,6 +194,7 @@ func (r *simRun) checkSums() {
 
 // checkCountedOnce: each facility-month is counted once, and each CCER facility-period credited once.
 func (r *simRun) checkCountedOnce() {
+	r.checkMonthsCovered()
 	for _, e := range r.events {
 		if o := e.GetSubmitVerification(); o != nil {
 			months, want := r.books.year(o.Entity, o.Year).months, 0.0
@@ -257,6 +258,7 @@ func (r *simRun) checkCredit(newest *tx.ProjectFile) {
 // checkNothingStale: nothing is confirmed, averaged or issued from a stale result or on the word of an unfit body, and
 // the status shows a stale result.
 func (r *simRun) checkNothingStale() {
+	r.checkCorrectedPoints()
 	final := func(use string, k simFirmYear) {
 		if why := r.whyStale(k); why != "" {
 			r.failf("the result of %s for %d was "+use+" despite "+why, k.firm, k.year)

@@ -10,6 +10,10 @@ func init() {
 	} {
 		additions[name] = 2
 	}
-	additions["SummarizeMonth"], additions["VerifyFacility"] = 3, 3
-	additions["AnswerFinding.origin"], additions["FileObjection.origin"] = 3, 3
+	for _, name := range []string{
+		"SummarizeMonth", "VerifyFacility", "RemoveFacility", "CorrectBalance", "SetEnrolment.reason", "AnswerFinding.origin",
+		"FileObjection.origin", "SetFacility.origin", "FilePlan.origin", "FileEvidence.origin", "FileReport.origin",
+	} {
+		additions[name] = 3
+	}
 }

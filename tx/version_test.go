@@ -182,8 +182,11 @@ func TestRequiredVersion(t *testing.T) {
 	for _, o := range everyOperation(t) {
 		op := Operation{Operation: o}
 		want := max(1, additions[op.Name()])
-		if op.GetAnswerFinding().GetOrigin()+op.GetFileObjection().GetOrigin() != "" {
-			want = 3
+		message := reflect.ValueOf(o).Elem().Field(0).Elem()
+		for i := range message.NumField() {
+			if !message.Field(i).IsZero() {
+				want = max(want, additions[op.Name()+"."+tagOption(message.Type().Field(i).Tag.Get("protobuf"), "name")])
+			}
 		}
 		if have := op.RequiredVersion(); have != want {
 			t.Errorf("%s requires version %d, want %d", op.Name(), have, want)

@@ -44,13 +44,13 @@ firm has to do next.`,
 		title string
 		all   []*cobra.Command
 	}{
-		{"Firms", []*cobra.Command{c.template(), c.trial(), c.file(), c.object()}},
+		{"Firms", []*cobra.Command{c.template(), c.trial(), c.file(), c.removeFacility(), c.object()}},
 		{"Reviewers and verifiers", []*cobra.Command{c.finding(), c.verify(), c.compute()}},
 		{"Provinces and the registry", []*cobra.Command{
 			c.enrol(), c.commission(), c.correctWriter(), c.confirm(), c.decide(), c.drawTable(), c.issueTable(),
 			c.evaluate(), c.enforcement(),
 		}},
-		{"Ministry", []*cobra.Command{c.edition(), c.impact(), c.fixBalance(), c.ban()}},
+		{"Ministry", []*cobra.Command{c.edition(), c.impact(), c.fixBalance(), c.correctBalance(), c.ban()}},
 		{"Queries", []*cobra.Command{
 			c.status(), c.why(), c.evidence(), c.report(), c.findings(), c.table(), c.balance(), c.entities(), c.bodies(),
 		}},

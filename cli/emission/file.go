@@ -1,6 +1,7 @@
 package emission
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,11 +26,14 @@ func noMonth(uint32) bool { return false }
 func (c commands) filesSheet(cmd *cobra.Command, required string, months func(uint32) bool, build func(*sheet) (transactions, error)) *cobra.Command {
 	cmd.Args = cobra.ExactArgs(1)
 	load := c.editionFlag(cmd, fromLedger)
+	var origin string
+	originFlag(cmd, &origin)
 	return c.signs(cmd, required, func(args []string) (transactions, error) {
 		s, err := readSheet(args[0], load, months, cmd.ErrOrStderr())
 		if err != nil {
 			return nil, err
 		}
+		s.origin = origin
 		return build(s)
 	})
 }
@@ -37,19 +41,43 @@ func (c commands) filesSheet(cmd *cobra.Command, required string, months func(ui
 func (c commands) fileFacilities() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "facilities SHEET", Short: "Declare the sheet's facilities",
-		Long: `Declare the sheet's facilities, or change their data. That is possible until the annual report.
-Months are due from a facility's day "started" until its day "closed".`,
+		Long: `Declare the sheet's facilities, or change their data. Months are due from a facility's day
+"started" until its day "closed"; from protocol version 3 on, no other month counts.
+A facility that the sheet lacks stays: see "emission remove-facility".` + afterReportHelp,
 		Example: example("file facilities 2025.xlsx", "plant", 1),
 	}
 	return c.filesSheet(cmd, "", noMonth, func(s *sheet) (transactions, error) {
 		var all []any
 		for _, f := range s.facilities {
+			f.Origin = s.origin
 			all = append(all, &f.SetFacility)
 		}
 		if len(all) == 0 {
 			return nil, exit.Usage(fmt.Errorf("%s has no row with the period facility and the field sector", s.path))
 		}
 		return transactions{all}, nil
+	})
+}
+
+const afterReportHelp = `
+
+After the annual report, this needs protocol version 3 and an open finding of a reviewer. A change
+then reopens the report and outdates the verification. "emission status" shows each next step.`
+
+func (c commands) removeFacility() *cobra.Command {
+	o := &tx.RemoveFacility{}
+	cmd := &cobra.Command{
+		Use: "remove-facility FACILITY", Args: cobra.ExactArgs(1), Short: "Remove a facility that was declared by mistake",
+		Long: `Take a facility and its filed months out of a data year. They stay in the log. If it has filed
+months and no reviewer's finding is open, the ledger opens a finding. Delete its rows from your sheet too.` + afterReportHelp,
+		Example: example("remove-facility unit-3 --year 2025 --reason 'The same unit as unit-1'", "plant", 1),
+	}
+	yearFlag(cmd, &o.Year)
+	originFlag(cmd, &o.Origin)
+	cmd.Flags().StringVar(&o.Reason, "reason", "", "why it does not belong in the year")
+	return c.signs(cmd, "year reason", func(args []string) (transactions, error) {
+		o.Facility = args[0]
+		return one(o), nil
 	})
 }
 
@@ -63,7 +91,7 @@ func (c commands) filePlan() *cobra.Command {
 	file := cmd.Flags().String("file", "", "the plan's document; only its name, size and SHA-256 are filed")
 	cmd.Flags().StringVar(&o.Reason, "reason", "", "why the plan is revised; required for a revision")
 	return c.filesSheet(cmd, "file", noMonth, func(s *sheet) (_ transactions, err error) {
-		o.Year, o.Items = s.year, s.plan
+		o.Year, o.Items, o.Origin = s.year, s.plan, s.origin
 		o.File, err = digest(*file)
 		return one(o), err
 	})
@@ -75,7 +103,8 @@ func (c commands) fileMonth() *cobra.Command {
 		Use: "month SHEET", Short: "File or correct the evidence of months",
 		Long: `File months of the sheet, one transaction for each facility and month. The files in the column
 "file" stay with you: the ledger gets their names, sizes and SHA-256. Filing a month again
-corrects it. After the annual report, that needs --finding.
+corrects it. After the annual report, that needs --finding, unless a change of facilities has
+reopened the report.
 
 A filing of over 256 kB leaves out the months that the ledger has already. If it is interrupted,
 or your hourly quota ends it, repeat the command.
@@ -100,13 +129,13 @@ or your hourly quota ends it, repeat the command.
 				return nil, exit.Usage(err)
 			}
 			for _, filing := range filings {
-				filing.Finding = *finding
+				filing.Finding, filing.Origin = *finding, s.origin
 				all, size = append(all, []any{filing}), size+filing.Size()
 			}
 		}
 		if size > largeFiling && !offline(cmd) {
 			err = c.ask(cmd, access.Named, func(l ledger) (err error) {
-				all, err = l.unfiled(cmd, c.g.Party, s.year, all)
+				all, err = l.unfiled(cmd, cmp.Or(s.origin, c.g.Party), s.year, all)
 				return err
 			})
 		}
@@ -151,11 +180,11 @@ that are filed. All of them must be there, and every finding must be closed.` + 
 	f.StringVar(&o.Writer, "writer", "", "account id or credit code of the consultant who wrote the report")
 	f.StringVar(&o.Explanation, "explanation", "", "why emissions differ from those of the year before")
 	return c.filesSheet(cmd, "file declare", noMonth, func(s *sheet) (_ transactions, err error) {
-		o.Year, o.Facilities = s.year, s.stated()
+		o.Year, o.Facilities, o.Origin = s.year, s.stated(), s.origin
 		if o.File, err = digest(*file); err != nil {
 			return nil, err
 		}
-		parts, err := c.parts(cmd, c.g.Party, o.Year, nil, nil)
+		parts, err := c.reportParts(cmd, o.Origin, o.Year)
 		return append(parts, one(o)...), err
 	})
 }
@@ -166,6 +195,14 @@ func yearFlag(cmd *cobra.Command, to *tx.Year) {
 
 func documentFlag(cmd *cobra.Command, to *string) {
 	cmd.Flags().StringVar(to, "document", "", "number of the official document")
+}
+
+func originFlag(cmd *cobra.Command, to *string) {
+	cmd.Flags().StringVar(to, "origin", "", "act for this firm, which was merged into yours")
+}
+
+func reasonFlag(cmd *cobra.Command, to *string) {
+	cmd.Flags().StringVar(to, "reason", "", "what was wrong in the entry that this corrects; it is published")
 }
 
 func filesFlag(cmd *cobra.Command) *[]string {
@@ -180,7 +217,7 @@ func (c commands) object() *cobra.Command {
 	}
 	yearFlag(cmd, &o.Year)
 	cmd.Flags().StringVar(&o.Text, "text", "", "the grounds, in at most 256 bytes")
-	cmd.Flags().StringVar(&o.Origin, "origin", "", "act for this firm, which was merged into yours")
+	originFlag(cmd, &o.Origin)
 	files := filesFlag(cmd)
 	return c.signs(cmd, "year text", func([]string) (_ transactions, err error) {
 		o.Files, err = digests(*files)

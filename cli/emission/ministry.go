@@ -170,32 +170,58 @@ func allocator(e *edition.Edition, fixed map[tx.Sector]string, firms []tx.Verifi
 func (c commands) fixBalance() *cobra.Command {
 	o := &tx.FixBalance{}
 	cmd := &cobra.Command{
-		Use: "fix-balance", Args: cobra.NoArgs, Short: "Fix a sector's balance point, permanently (ministry)",
+		Use: "fix-balance", Args: cobra.NoArgs, Short: "Fix a sector's balance point (ministry)",
 		Long: `Fix the balance point of steel, cement or aluminium. Without --point, the command asks the ledger
 for it; every enrolled firm of the sector must have a confirmed result. That point is right
-only if the whole sector is enrolled. Otherwise give the document's point with --point and --given.`,
+only if the whole sector is enrolled. Otherwise give the document's point with --point and --given.
+Only "emission correct-balance" can change it afterwards.`,
 		Example: example("fix-balance --year 2025 --sector cement --document MEE-2026-9", "ministry", 2),
 	}
+	complete := c.pointFlags(cmd, o)
+	return c.signs(cmd, "year document sector", func([]string) (transactions, error) { return one(o), complete() })
+}
+
+func (c commands) correctBalance() *cobra.Command {
+	var p tx.FixBalance
+	var reason string
+	cmd := &cobra.Command{
+		Use: "correct-balance", Args: cobra.NoArgs, Short: "Replace a wrong balance point (ministry)",
+		Long: `Replace a fixed balance point, also in a closed year. Without --point, the ledger computes it again
+from the present results. Firms whose allocation changes then wait for an adjustment: each
+province runs "emission draw-table --ready --stage adjustment".`,
+		Example: example("correct-balance --year 2025 --sector aluminium --given --point 1.56 --document MEE-2026-11 "+
+			"--reason 'A misplaced decimal point'", "ministry", 2),
+	}
+	complete := c.pointFlags(cmd, &p)
+	reasonFlag(cmd, &reason)
+	return c.signs(cmd, "year document sector reason", func([]string) (transactions, error) {
+		err := complete()
+		return one(&tx.CorrectBalance{Year: p.Year, Sector: p.Sector, Point: p.Point, Given: p.Given, Document: p.Document, Reason: reason}), err
+	})
+}
+
+// pointFlags adds the flags of a balance point. The returned function asks the ledger for a point that they lack.
+func (c commands) pointFlags(cmd *cobra.Command, o *tx.FixBalance) func() error {
 	yearFlag(cmd, &o.Year)
 	documentFlag(cmd, &o.Document)
 	addEnum(cmd, "sector", &o.Sector, tx.Aluminium)
 	cmd.Flags().StringVar(&o.Point, "point", "", "the point, with at most four decimals")
 	cmd.Flags().BoolVar(&o.Given, "given", false, "the document gives the point, and the ledger does not compute it")
-	return c.signs(cmd, "year document sector", func([]string) (transactions, error) {
+	return func() error {
 		if o.Point != "" {
-			return one(o), nil
+			return nil
 		}
 		if o.Given {
-			return nil, exit.Usage(errors.New("--given needs --point"))
+			return exit.Usage(errors.New("--given needs --point"))
 		}
-		return one(o), c.ask(cmd, access.Named, func(l ledger) error {
+		return c.ask(cmd, access.Named, func(l ledger) error {
 			out, err := l.ComputeBalancePoint(l.ctx, &emissions.ComputeBalancePointRequest{Year: o.Year, Sector: o.Sector})
 			if o.Point = out.GetPoint().GetPoint(); err == nil && o.Point == "" {
 				err = fmt.Errorf("the ledger cannot compute the point yet: %s", out.Missing)
 			}
 			return err
 		})
-	})
+	}
 }
 
 func (c commands) ban() *cobra.Command {

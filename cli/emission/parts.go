@@ -1,6 +1,7 @@
 package emission
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -38,6 +39,17 @@ func (c commands) parts(cmd *cobra.Command, firm string, year tx.Year, v *tx.Sub
 		}
 		return err
 	})
+	return all, err
+}
+
+// reportParts returns the parts of the sender's annual report, or of that of a firm that was merged into it.
+func (c commands) reportParts(cmd *cobra.Command, origin string, year tx.Year) (transactions, error) {
+	all, err := c.parts(cmd, cmp.Or(origin, c.g.Party), year, nil, nil)
+	for _, messages := range all {
+		for _, o := range messages[0].(part) {
+			o.GetSummarizeMonth().Origin = origin
+		}
+	}
 	return all, err
 }
 
@@ -98,6 +110,7 @@ func (l ledger) unfiled(cmd *cobra.Command, firm string, year tx.Year, all trans
 
 func (c commands) compute() *cobra.Command {
 	var year tx.Year
+	var origin string
 	cmd := &cobra.Command{
 		Use: "compute [FIRM]", Args: cobra.MaximumNArgs(1), Short: "Compute a large report or verification in advance (firm or commissioned body)",
 		Long: `Have the ledger compute in parts what is too much work for one transaction: the verification of
@@ -108,6 +121,7 @@ that they wrote with --out, and give it the same --corrections.`,
 		Example: example("compute plant --year 2025 --corrections corrections.csv", "verifier", 1),
 	}
 	yearFlag(cmd, &year)
+	originFlag(cmd, &origin)
 	corrections := cmd.Flags().String("corrections", "", "`SHEET` of corrected values, as for \"verify\"")
 	return c.signs(cmd, "year", func(args []string) (transactions, error) {
 		switch {
@@ -116,7 +130,9 @@ that they wrote with --out, and give it the same --corrections.`,
 		case len(args) == 0 && *corrections != "":
 			return nil, exit.Usage(errors.New("--corrections are for a verification: name the firm"))
 		case len(args) == 0:
-			return c.parts(cmd, c.g.Party, year, nil, nil)
+			return c.reportParts(cmd, origin, year)
+		case origin != "":
+			return nil, exit.Usage(errors.New("--origin is for an annual report: leave out FIRM"))
 		}
 		o := &tx.SubmitVerification{Entity: args[0], Year: year}
 		var d *dossier

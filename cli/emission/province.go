@@ -65,12 +65,14 @@ func (c commands) enrol() *cobra.Command {
 		Use: "enrol [FIRM…]", Args: cobra.ArbitraryArgs, Short: "Put firms on the list of a data year, or end their enrolment (province)",
 		Long: `Enrol firms for a data year. The ledger then computes their verified emissions and allocations,
 and refuses "verification record" and "issue" for them. Enrolling a firm again changes its city.
+From protocol version 3 on it also restores an ended enrolment, at any stage; give --city again.
 
 ` + storageWarning,
 		Example: example("enrol plant mill --year 2025 --city wuhan --document HB-2024-31", "hubei", 2),
 	}
 	yearFlag(cmd, &o.Year)
 	documentFlag(cmd, &o.Document)
+	reasonFlag(cmd, &o.Reason)
 	city := cmd.Flags().String("city", "", "id of the city department that reviews first (default: the province does)")
 	cmd.Flags().BoolVar(&o.Ended, "end", false, "end the enrolment; typed amounts are then possible again")
 	firms := firmList(cmd, table.Column{Name: "city", Aliases: []string{"市级主管部门"}})
@@ -136,11 +138,15 @@ func (c commands) confirm() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "confirm [FIRM]", Args: cobra.MaximumNArgs(1), Short: "Make verified emissions binding and public, and set the obligation (province)",
 		Long: `Confirm a firm's newest verification. Give the tonnes that "emission status" shows: the ledger
-refuses if it has another result. An objection must later be decided by a person who does not sign here.`,
+refuses if it has another result. An objection must later be decided by a person who does not sign here.
+
+From protocol version 3 on, confirming a new verification corrects the earlier result, also after
+the surrender or the year's close. Say why with --reason. An adjustment table corrects the allocation.`,
 		Example: example("confirm plant --year 2025 --tonnes 2,355,364 --document HB-2026-19", "hubei", 2),
 	}
 	yearFlag(cmd, &o.Year)
 	documentFlag(cmd, &o.Document)
+	reasonFlag(cmd, &o.Reason)
 	var tonnes tx.Tonnes
 	cmd.Flags().Var(amount.TonnesFlag(&tonnes), "tonnes", "the verified emissions, in whole tonnes")
 	firms := firmList(cmd, table.Column{Name: "verified", Aliases: []string{"核查排放量", "tonnes"}})

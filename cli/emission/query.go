@@ -99,7 +99,8 @@ facilities, plan, evidence, findings, report, commission, verification, confirma
 obligation, allocation and adjustment. After the last one a firm is done.
 
 The column stale says why a verified result is not final: objection-open, objection-upheld, revised
-(a corrected month or a new commission), body-banned, body-conflicted, new-edition or finding-open.`,
+(a corrected month, a new commission or a typed result), facilities-changed, body-banned,
+body-conflicted, new-edition or finding-open. With balance-corrected, only the allocation is outdated.`,
 		Example: example("status 2025", "hubei", 1),
 	}
 	next := cmd.Flags().String("next", "", "only firms whose next step is this one")

@@ -54,7 +54,7 @@ func (c commands) answerFinding() *cobra.Command {
 	}
 	yearFlag(cmd, &o.Year)
 	cmd.Flags().StringVar(&o.Text, "text", "", "the explanation, in at most 256 bytes")
-	cmd.Flags().StringVar(&o.Origin, "origin", "", "act for this firm, which was merged into yours")
+	originFlag(cmd, &o.Origin)
 	files := filesFlag(cmd)
 	return c.signs(cmd, "year", func(args []string) (_ transactions, err error) {
 		if o.Finding, err = parseNumber("finding", args[0]); err == nil {
@@ -130,7 +130,7 @@ the corrections that still hold.` + partsHelp,
 
 // preview shows the result of a verification before it is signed.
 func (d *dossier) preview(to io.Writer, e *edition.Edition, o *tx.SubmitVerification) error {
-	if d.Report == nil {
+	if d.Report == nil || d.Progress.MonthsFiled < d.Progress.MonthsDue {
 		return nil // the ledger refuses, and says why
 	}
 	var sum tx.Tonnes

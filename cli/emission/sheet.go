@@ -49,6 +49,8 @@ var sheetColumns = slices.Concat(valueColumns, []table.Column{{Name: "file", Ali
 
 // sheet is a firm's data year as its spreadsheet has it.
 type sheet struct {
+	// origin is the merged firm for which the sheet is filed, if any.
+	origin     string
 	path       string
 	edition    *edition.Edition
 	year       tx.Year

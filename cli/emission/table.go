@@ -116,16 +116,24 @@ func (l ledger) rowsOf(year tx.Year, number string, t *output.Table) (*tx.Alloca
 	if len(all) == 0 {
 		return nil, fmt.Errorf("%d has no table %d that you may read", year, n)
 	}
-	t.Name, t.Page, t.Columns = "rows", page, []string{"entity", "verified", "approved", "tonnes", "lowered_share", "to_province"}
+	t.Name, t.Page, t.Columns = "rows", page, []string{"entity", "verified", "approved", "tonnes", "lowered_share", "to_province", "cut"}
 	for _, r := range all[0].Rows {
-		t.Row(r.Entry.Entity, r.Verified, r.Approved, r.Tonnes, orNone(r.Entry.Share), r.Entry.ToProvince)
+		t.Row(r.Entry.Entity, r.Verified, r.Approved, r.Tonnes, orNone(r.Entry.Share), r.Entry.ToProvince, r.Cut)
 	}
 	return &all[0], nil
+}
+
+func totals(rows []tx.AllocationRow) (tonnes, cut tx.Tonnes) {
+	for _, r := range rows {
+		tonnes, cut = tonnes+r.Tonnes, cut+r.Cut
+	}
+	return tonnes, cut
 }
 
 func (c commands) table() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "table YEAR [NUMBER]", Args: cobra.RangeArgs(1, 2), Short: "Allocation tables, or the rows of one",
+		Long:    "List a year's allocation tables, or the rows of one. The column cut is the part of tonnes that is withheld for false data.",
 		Example: example("table 2025 1", "hubei", 1),
 	}
 	return c.listsYear(cmd, access.Named, func(l ledger, year tx.Year, args []string, t *output.Table) error {
@@ -134,14 +142,12 @@ func (c commands) table() *cobra.Command {
 			return err
 		}
 		all, page, err := l.tables(year, 0)
-		t.Name, t.Page, t.Columns = "tables", page, []string{"table", "region", "stage", "document", "rows", "tonnes", "drawn", "issued", "sha256"}
+		t.Name, t.Page = "tables", page
+		t.Columns = []string{"table", "region", "stage", "document", "rows", "tonnes", "drawn", "issued", "sha256", "cut"}
 		for _, table := range all {
-			var sum tx.Tonnes
-			for _, r := range table.Rows {
-				sum += r.Tonnes
-			}
+			sum, cut := totals(table.Rows)
 			t.Row(table.Number, table.Region, word(table.Stage), table.Document, len(table.Rows), sum, table.Drawn, orNone(table.Issued),
-				hex.EncodeToString(table.Sha256))
+				hex.EncodeToString(table.Sha256), cut)
 		}
 		return err
 	})
@@ -153,7 +159,7 @@ func (c commands) issueTable() *cobra.Command {
 		Use: "issue-table NUMBER", Args: cobra.ExactArgs(1), Short: "Issue all rows of an allocation table (registry, with the province)",
 		Long: `Issue an allocation table. Two persons each of the registry and of the province sign its hash.
 The command reads the table and shows its rows; with --sha256 it reads nothing. The ledger
-refuses if a result or the edition has changed since the table was drawn up.`,
+refuses if a result, a balance point or the edition has changed since the table was drawn up.`,
 		Example: example("issue-table 1 --year 2025", "registry", 2) + " --cosign hubei.key --cosign hubei-2.key",
 	}
 	yearFlag(cmd, &o.Year)
@@ -168,12 +174,12 @@ refuses if a result or the edition has changed since the table was drawn up.`,
 			if err != nil {
 				return err
 			}
-			var sum tx.Tonnes
-			for _, r := range t.Rows {
-				sum += r.Tonnes
-			}
+			sum, cut := totals(t.Rows)
 			o.TableSha256 = t.Sha256
 			fmt.Fprintf(cmd.ErrOrStderr(), "Table %d of %s, stage %s, document %s: %s in all.\n", t.Number, t.Region, word(t.Stage), t.Document, amount.Tonnes(sum))
+			if cut != 0 {
+				fmt.Fprintf(cmd.ErrOrStderr(), "Cuts for false data take %s of that, which leaves %s.\n", amount.Tonnes(cut), amount.Tonnes(sum-cut))
+			}
 			return rows.PrintRows(cmd.ErrOrStderr())
 		})
 	})

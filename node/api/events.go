@@ -159,7 +159,7 @@ func publicEvents(v View, height, after uint64, m *readwork.Meter) (all []Event,
 			shown := e.Operations[:0]
 			for _, o := range e.Operations {
 				if extract.Public(&o) && e.Accepted {
-					if err := hidePoint(v, o.GetFixBalance()); err != nil {
+					if err := hidePoint(v, &o); err != nil {
 						return err
 					}
 					shown = append(shown, o)

@@ -91,16 +91,23 @@ type balanceView interface {
 }
 
 // hidePoint clears a confidential balance point in a public operation.
-func hidePoint(v View, o *tx.FixBalance) (err error) {
-	if o == nil || o.Given {
-		return nil
+func hidePoint(v View, operation *tx.Operation) error {
+	if o := operation.GetFixBalance(); o != nil && !o.Given {
+		return hideComputedPoint(v, o.Year, o.Sector, &o.Point)
 	}
+	if o := operation.GetCorrectBalance(); o != nil && !o.Given {
+		return hideComputedPoint(v, o.Year, o.Sector, &o.Point)
+	}
+	return nil
+}
+
+func hideComputedPoint(v View, year tx.Year, sector tx.Sector, point *string) (err error) {
 	confidential := true
 	if view, ok := v.(balanceView); ok {
-		_, confidential, err = view.ConfidentialBalance(o.Year, o.Sector)
+		_, confidential, err = view.ConfidentialBalance(year, sector)
 	}
 	if confidential {
-		o.Point = ""
+		*point = ""
 	}
 	return err
 }

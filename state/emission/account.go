@@ -71,7 +71,7 @@ func updateEnrolments(x *rule.Tx, entity string, update func(*tx.Enrolment) bool
 	}
 }
 
-// listNewSectors leaves out the years whose report is filed: they get no new facility.
+// listNewSectors leaves out the years whose report is filed: a new facility lists its sector there.
 func listNewSectors(x *rule.Tx, event change.Event) {
 	updateEnrolments(x, event.Party, func(e *tx.Enrolment) bool {
 		return !x.At(key(rangeReport, e.Year, e.Entity)).Exists() && listUnder(x, e, event.Sectors...)

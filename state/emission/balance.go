@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -16,8 +17,8 @@ var balanceRules = []*rule.Rule{
 	{
 		Operation: "FixBalance", Chinese: "确定行业平衡值", English: "balance point of a sector",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut:      wayout.Final,
-		Effects:     effect.Unique,
+		WayOut:      wayout.Correct("CorrectBalance"),
+		Effects:     effect.FixBalance,
 		Audience:    rule.Everybody,
 		Says:        "fix the balance point of {Sector} for {Year} permanently at {Point}, {Given?as given|as the ledger computes it,} by document {Document}",
 		SaysChinese: "依据文件{Document}将{Sector}行业{Year}年度的平衡值确定为{Point}（{Given?文件给定|账本计算}），此后不再变更",
@@ -27,6 +28,7 @@ var balanceRules = []*rule.Rule{
 		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.BadValue, tx.BalanceFixed, tx.NoEdition, tx.ResultMissing, tx.ObjectionOpen, tx.FindingOpen, tx.BalanceDiffers},
 		Run:     rule.By((*tx.Operation).GetFixBalance, fixBalance),
 	},
+	correctBalanceRule,
 }
 
 func balanceKey(year tx.Year, s tx.Sector) []byte {
@@ -53,9 +55,15 @@ func intensities(v *tx.VerificationReport) *tx.VerificationReport {
 
 // ComputeBalance returns the balance point that follows from the confirmed results of a sector's enrolled firms.
 func ComputeBalance(x *rule.Tx, year tx.Year, s tx.Sector) (*tx.BalancePoint, *tx.Rejection) {
+	point, _, n := computeBalance(x, year, s)
+	return point, n
+}
+
+// computeBalance also returns on how many firms the point rests.
+func computeBalance(x *rule.Tx, year tx.Year, s tx.Sector) (_ *tx.BalancePoint, firms int64, _ *tx.Rejection) {
 	e, _, n := newestEdition(x, year)
 	if n != nil {
-		return nil, n
+		return nil, 0, n
 	}
 	sector := edition.SectorName(s)
 	var lines []tx.FacilityYear
@@ -71,10 +79,13 @@ func ComputeBalance(x *rule.Tx, year tx.Year, s tx.Sector) (*tx.BalancePoint, *t
 			v = f.verification(f.Confirmed)
 		}
 		if v == nil {
-			return nil, rule.About(tx.ResultMissing, "confirmed emissions of "+entity)
+			return nil, 0, rule.About(tx.ResultMissing, "confirmed emissions of "+entity)
 		}
 		if n := f.checkFinal(v, "confirmed emissions of "+entity); n != nil {
-			return nil, n
+			return nil, 0, n
+		}
+		if linesOf(v, s) > 0 {
+			firms++
 		}
 		for _, result := range v.Results {
 			if result.Sector == s {
@@ -84,38 +95,56 @@ func ComputeBalance(x *rule.Tx, year tx.Year, s tx.Sector) (*tx.BalancePoint, *t
 	}
 	_, point, count := e.Balance(lines)
 	if count == 0 {
-		return nil, rule.About(tx.ResultMissing, "no facility of "+sector+" has an intensity")
+		return nil, 0, rule.About(tx.ResultMissing, "no facility of "+sector+" has an intensity")
 	}
-	return &tx.BalancePoint{Year: year, Sector: s, Point: point, Lines: uint32(count)}, nil
+	return &tx.BalancePoint{Year: year, Sector: s, Point: point, Lines: uint32(count)}, firms, nil
 }
 
 func fixBalance(x *rule.Tx, o *tx.FixBalance) *tx.Rejection {
-	if n := rule.ValidDocument(o.Document); n != nil {
+	point, n := statedPoint(x, o)
+	if n != nil {
 		return n
 	}
+	if x.At(balanceKey(o.Year, o.Sector)).Exists() {
+		return rule.About(tx.BalanceFixed, edition.SectorName(o.Sector))
+	}
+	return putBalance(x, point, new(balanceHistory))
+}
+
+// statedPoint checks the form of a point.
+func statedPoint(x *rule.Tx, o *tx.FixBalance) (*tx.BalancePoint, *tx.Rejection) {
+	if n := rule.ValidDocument(o.Document); n != nil {
+		return nil, n
+	}
 	if n := x.CheckYear(o.Year); n != nil {
-		return n
+		return nil, n
 	}
 	point, err := formula.ParseFiled(o.Point)
 	switch {
 	case o.Sector == tx.SectorUnspecified || o.Sector == tx.Power:
-		return rule.About(tx.BadValue, "sector: use steel, cement or aluminium")
+		return nil, rule.About(tx.BadValue, "sector: use steel, cement or aluminium")
 	case err != nil || point.Sign() <= 0 || !new(big.Rat).Mul(point, big.NewRat(10_000, 1)).IsInt():
-		return rule.About(tx.BadValue, "point: use a number above 0 with at most 4 decimals")
-	case x.At(balanceKey(o.Year, o.Sector)).Exists():
-		return rule.About(tx.BalanceFixed, edition.SectorName(o.Sector))
+		return nil, rule.About(tx.BadValue, "point: use a number above 0 with at most 4 decimals")
 	}
-	fixed := &tx.BalancePoint{Year: o.Year, Sector: o.Sector, Point: point.FloatString(4), Given: o.Given, Document: o.Document}
-	if !o.Given {
-		computed, n := ComputeBalance(x, o.Year, o.Sector)
+	return &tx.BalancePoint{Year: o.Year, Sector: o.Sector, Point: point.FloatString(4), Given: o.Given, Document: o.Document}, nil
+}
+
+// putBalance stores a point and adds it to the history. Unless it is given, the ledger must compute the same.
+func putBalance(x *rule.Tx, p *tx.BalancePoint, h *balanceHistory) *tx.Rejection {
+	if !p.Given {
+		computed, firms, n := computeBalance(x, p.Year, p.Sector)
 		if n != nil {
 			return n
 		}
-		if computed.Point != fixed.Point {
+		if computed.Point != p.Point {
 			return rule.About(tx.BalanceDiffers, "the ledger computes "+computed.Point)
 		}
-		fixed.Lines = computed.Lines
+		p.Lines = computed.Lines
+		h.addComputed(int64(p.Lines), firms)
 	}
-	put(x, balanceKey(o.Year, o.Sector), fixed)
+	put(x, balanceKey(p.Year, p.Sector), p)
+	if x.Version >= correction.Since {
+		h.save(x, p.Year, p.Sector)
+	}
 	return nil
 }

@@ -6,14 +6,15 @@ import (
 	"carbonledger/tx"
 )
 
-// ConfidentialBalance reports whether a fixed balance point may rest on only one or two firms, and then returns the
+// ConfidentialBalance reports whether a computed balance point may rest on only one or two firms, and then returns the
 // sector's firms. Such a point is one firm's intensity, or lets each of two firms compute the other's. No rule calls it.
 //
 // The ledger records only how many facilities a point rests on. It is confidential if two firms ever had that many, so
-// that no later enrolment or correction publishes it.
+// that no later enrolment or correction publishes it. The answer holds for all points that were computed for the year,
+// because the log keeps those that were replaced.
 func ConfidentialBalance(x *rule.Tx, year tx.Year, s tx.Sector) (firms []string, confidential bool) {
-	point := get[tx.BalancePoint](x, balanceKey(year, s))
-	if point == nil || point.Given || point.Lines > 2*maxFacilities {
+	fewest := uint32(historyOf(x, year, s).lines)
+	if fewest == 0 || fewest > 2*maxFacilities {
 		return nil, false
 	}
 	sector := edition.SectorName(s)
@@ -24,7 +25,7 @@ func ConfidentialBalance(x *rule.Tx, year tx.Year, s tx.Sector) (firms []string,
 		largest, second = max(largest, lines), max(second, min(largest, lines))
 		firms = append(firms, entity)
 	}
-	if largest+second < point.Lines {
+	if largest+second < fewest {
 		return nil, false
 	}
 	return firms, true
@@ -34,16 +35,19 @@ func ConfidentialBalance(x *rule.Tx, year tx.Year, s tx.Sector) (firms []string,
 func mostLines(x *rule.Tx, year tx.Year, entity string, s tx.Sector) (most uint32) {
 	for i := range get[tx.FirmYear](x, key(rangeFirmYear, year, entity)).GetVerifications() {
 		v := get[tx.VerificationReport](x, key(rangeVerification, year, entity, i+1))
-		if v.GetConfirmed() == 0 {
-			continue
+		if v.GetConfirmed() != 0 {
+			most = max(most, linesOf(v, s))
 		}
-		var lines uint32
-		for _, r := range v.Results {
-			if r.Sector == s && edition.ValueOf(r.Values, "intensity") != "" && edition.ValueOf(r.Values, "special") != "yes" {
-				lines++
-			}
-		}
-		most = max(most, lines)
 	}
 	return most
+}
+
+// linesOf counts the facilities that a result gives to a sector's balance point.
+func linesOf(v *tx.VerificationReport, s tx.Sector) (lines uint32) {
+	for _, r := range v.Results {
+		if r.Sector == s && edition.ValueOf(r.Values, "intensity") != "" && edition.ValueOf(r.Values, "special") != "yes" {
+			lines++
+		}
+	}
+	return lines
 }

@@ -1,11 +1,13 @@
 package emission
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
 	"carbonledger/state/book"
 	"carbonledger/state/edition"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/wayout"
@@ -18,15 +20,23 @@ var enrolmentRules = []*rule.Rule{
 		Operation: "SetEnrolment", Chinese: "列入重点排放单位名录", English: "enrolment for a data year",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
 		WayOut: wayout.Amend("SetEnrolment").
-			Note("but a verified year cannot be enrolled again", "但已核查的年度不能重新纳入"),
+			Note("but a verified year cannot be enrolled again", "但已核查的年度不能重新纳入").Before(correction.Since).
+			Or(wayout.Correct("SetEnrolment").Since(correction.Since).
+				Note("which ends or restores the enrolment", "即移出或重新列入名录")),
 		Effects:  effect.Unique,
 		Audience: rule.Audience{Public: true, Parties: "Entity"},
 		Says: "{Ended?end the enrolment of|enrol} {Entity} for the data year {Year} by document {Document}[, with first review by {City}]" +
-			"{Ended?.|: every validator will store its monthly values unencrypted and permanently.}",
-		SaysChinese: "依据文件{Document}将{Entity}{Ended?移出|列入}{Year}年度名录[，由{City}初审]{Ended?。|：其月度数据将以明文永久存于各验证节点。}",
-		Source:      "Interim Regulations, Art. 8",
+			"{Ended?.|: every validator will store its monthly values unencrypted and permanently.}" +
+			"[\nreason for the correction: {\"Reason\"}]",
+		SaysChinese: "依据文件{Document}将{Entity}{Ended?移出|列入}{Year}年度名录[，由{City}初审]" +
+			"{Ended?。|：其月度数据将以明文永久存于各验证节点。}[\n更正理由：{\"Reason\"}]",
+		Fields: map[string]rule.Field{
+			"Reason": {Chinese: "更正理由（公开）", English: "Reason for a correction (public)", Optional: true},
+		},
+		Source: "Interim Regulations, Art. 8",
 		Promise: "Puts a firm on the public list of a data year, changes its city department, or ends the enrolment. " +
-			"While it is enrolled, the ledger computes its verified emissions and its allocation, and refuses typed ones.",
+			"While it is enrolled, the ledger computes its verified emissions and its allocation, and refuses typed ones. " +
+			"From version 3 on, an ended enrolment can be restored at any stage. A result that was typed meanwhile is verified again.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.NotEnrolled, tx.AlreadyVerified},
 		Run:     rule.By((*tx.Operation).GetSetEnrolment, setEnrolment),
 	},
@@ -57,10 +67,12 @@ func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
 		return n
 	}
 	e, n := merger.FirmOf(x, o.Entity, o.Year)
-	switch {
-	case n != nil:
+	if n != nil {
 		return n
-	case e.Merged() && !book.Enrolled(x, o.Year, e.Id): // it could file nothing
+	}
+	c, enrolment := book.EnrolmentOf(x, o.Year, e.Id)
+	switch {
+	case e.Merged() && !c.Exists():
 		return rule.About(tx.UnknownCounterparty, e.Id)
 	case e.Region != x.Asker.Id:
 		return rule.About(tx.NotOwnEntity, e.Id+" of "+e.Region)
@@ -69,10 +81,11 @@ func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
 		return rule.About(tx.UnknownCounterparty, o.City)
 	}
 	x.Meter.Add(2 * firmWork)
-	c, enrolment := book.EnrolmentOf(x, o.Year, e.Id)
 	switch enrolled := c.Exists() && !enrolment.Ended; {
 	case o.Ended && !enrolled:
 		return rule.About(tx.NotEnrolled, e.Id)
+	case c.Exists() && x.Version >= correction.Since:
+		loadFirm(x, o.Year, e.Id).correctEnrolment(o)
 	case !enrolled && (publicVerification(x, o.Year, e.Id) != nil || allocationOf(x, o.Year, e.Id).Final):
 		return rule.About(tx.AlreadyVerified, e.Id)
 	case !c.Exists():
@@ -82,6 +95,45 @@ func setEnrolment(x *rule.Tx, o *tx.SetEnrolment) *tx.Rejection {
 	enrolment.Region, enrolment.City, enrolment.Ended, enrolment.Document = e.Region, o.City, o.Ended, o.Document
 	x.SetMessage(c, &enrolment)
 	return nil
+}
+
+// correctEnrolment draws the consequences of changing an enrolment that exists.
+func (f *firm) correctEnrolment(o *tx.SetEnrolment) {
+	states := map[bool]string{false: "enrolled", true: "ended"}
+	r := tx.CorrectionRecord{
+		Public: true, Kind: "enrolment", Party: f.account.Holder.Id, Subject: f.Entity, Year: f.Year,
+		OriginalDocument: f.enrolment.Document, Document: o.Document,
+		Changes: []tx.ValueChange{
+			correction.Text("enrolment", states[f.enrolment.Ended], states[o.Ended]), correction.Text("city", f.enrolment.City, o.City),
+		},
+	}
+	if !blank(o.Reason) {
+		r.Reason = o.Reason
+	}
+	switch {
+	case o.Ended:
+		f.EndedHeight = f.x.Height
+		f.save()
+	case f.enrolment.Ended:
+		r.OriginalHeight, r.Reason = f.EndedHeight, cmp.Or(r.Reason, "the enrolment was restored")
+		if f.Restored = true; f.typedSinceEnd() {
+			f.Revision++
+		}
+		f.save()
+	}
+	if r.Reason != "" {
+		correction.Record(f.x, r)
+	}
+}
+
+// typedSinceEnd reports whether the public result is not the one that was confirmed before the enrolment ended.
+func (f *firm) typedSinceEnd() bool {
+	public, v := publicVerification(f.x, f.Year, f.Entity), f.verification(f.Confirmed)
+	if public == nil || v == nil {
+		return public != nil
+	}
+	return public.Tonnes != v.Tonnes || public.Verifier != v.Body || !bytes.Equal(public.ReportSha256, v.File.Sha256) ||
+		f.EndedHeight != 0 && public.Height > f.EndedHeight
 }
 
 // firm is a firm's data year while a rule or a query works on it.
@@ -149,9 +201,9 @@ func representedFirm(x *rule.Tx, year tx.Year, origin string) (*firm, *tx.Reject
 	return f, n
 }
 
-// filingFirm returns the asking firm, with the year's edition.
-func filingFirm(x *rule.Tx, year tx.Year) (*firm, *tx.Rejection) {
-	f, n := enrolledFirm(x, year, x.Asker.Id)
+// filingFirm is representedFirm with the year's edition.
+func filingFirm(x *rule.Tx, year tx.Year, origin string) (*firm, *tx.Rejection) {
+	f, n := representedFirm(x, year, origin)
 	if n != nil {
 		return nil, n
 	}
@@ -172,6 +224,9 @@ func (f *firm) save()                      { put(f.x, f.key(rangeFirmYear), &f.F
 func (f *firm) plan() *tx.QualityPlan      { return get[tx.QualityPlan](f.x, f.key(rangePlan)) }
 func (f *firm) report() *tx.EmissionReport { return get[tx.EmissionReport](f.x, f.key(rangeReport)) }
 func (f *firm) hasReport() bool            { return f.x.At(f.key(rangeReport)).Exists() }
+
+// reportStands reports whether the firm has a report that covers its present facilities.
+func (f *firm) reportStands() bool { return f.Reopened == 0 && f.hasReport() }
 
 func (f *firm) facility(id string) *tx.Facility {
 	return get[tx.Facility](f.x, f.key(rangeFacility, id))

@@ -1,12 +1,9 @@
 package emission
 
 import (
-	"fmt"
-	"slices"
-
 	"carbonledger/state/book"
 	"carbonledger/state/edition"
-	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -15,92 +12,49 @@ import (
 
 var filingRules = []*rule.Rule{
 	{
-		Operation: "SetFacility", Chinese: "申报生产设施", English: "declaration of a facility",
-		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Amend("SetFacility").Note("until the annual report", "限于提交年度报告前"),
-		Effects:     effect.Unique,
-		Audience:    rule.SenderOnly,
-		Says:        "declare the facility {Facility} ({Sector}) of {party} for the data year {Year}{Values}",
-		SaysChinese: "申报{party} {Year}年度的设施{Facility}（{Sector}）",
-		Source:      "accounting and reporting guidelines CETS-AG-01 to 04",
-		Promise:     "Declares or changes a power unit, kiln line, steel enterprise or potline, until the annual report. A firm has at most 50. The ledger computes a unit's class.",
-		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NoEdition, tx.ReportFiled, tx.BadValue, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken},
-		Run:         rule.By((*tx.Operation).GetSetFacility, setFacility),
-	},
-	{
 		Operation: "FilePlan", Chinese: "提交数据质量控制方案", English: "quality-control plan",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Amend("FilePlan").Note("as a revision with a reason", "修订须说明理由"),
-		Effects:     effect.Unique,
-		Audience:    rule.SenderOnly,
-		Says:        "file the quality-control plan of {party} for the data year {Year}[, revised because {\"Reason\"}]{Items}{File}",
-		SaysChinese: "提交{party} {Year}年度的数据质量控制方案[，修订原因{\"Reason\"}]",
+		WayOut:   wayout.Amend("FilePlan").Note("as a revision with a reason", "修订须说明理由"),
+		Effects:  effect.Unique,
+		Audience: rule.SenderOnly,
+		Says: "file the quality-control plan of {party}[ (merged firm {Origin})] for the data year {Year}" +
+			"[, revised because {\"Reason\"}]{Items}{File}",
+		SaysChinese: "提交{party}[（被合并单位{Origin}）] {Year}年度的数据质量控制方案[，修订原因{\"Reason\"}]",
+		Fields:      originField,
 		Source:      "accounting and reporting guidelines CETS-AG-01 to 04, part 9",
 		Promise:     "Files the source, rank, method and meter of each key parameter. A revision needs a reason. A late plan opens a finding.",
-		Reasons:     []tx.Reason{tx.NotEnrolled, tx.NoEdition, tx.FileMissing, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed, tx.RuleBroken, tx.TooMany},
-		Run:         rule.By((*tx.Operation).GetFilePlan, filePlan),
+		Reasons: []tx.Reason{
+			tx.NotEnrolled, tx.NotOwnEntity, tx.NoEdition, tx.FileMissing, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed,
+			tx.RuleBroken, tx.TooMany,
+		},
+		Run: rule.By((*tx.Operation).GetFilePlan, filePlan),
 	},
 	{
 		Operation: "FileEvidence", Chinese: "月度存证", English: "monthly evidence",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
 		WayOut: wayout.Correct("FileEvidence").
 			Note("after the annual report only in answer to a finding", "提交年度报告后仅限于答复问题"),
-		Effects:     effect.Unique,
-		Audience:    rule.SenderOnly,
-		Says:        "file month {Month} of {Year} of the facility {Facility} of {party}[, as the answer to finding {Finding}]{Readings}",
-		SaysChinese: "提交{party}的设施{Facility} {Year}年{Month}月的存证[，作为对问题{Finding}的答复]",
-		Source:      "accounting and reporting guidelines CETS-AG-01 to 04, part 10",
+		Effects:  effect.Unique,
+		Audience: rule.SenderOnly,
+		Says: "file month {Month} of {Year} of the facility {Facility} of {party}[ (merged firm {Origin})]" +
+			"[, as the answer to finding {Finding}]{Readings}",
+		SaysChinese: "提交{party}[（被合并单位{Origin}）]的设施{Facility} {Year}年{Month}月的存证" +
+			"[，作为对问题{Finding}的答复]",
+		Fields: originField,
+		Source: "accounting and reporting guidelines CETS-AG-01 to 04, part 10",
 		Promise: "Files or corrects one month of one facility, and computes its emissions. A broken rule refuses the filing, opens a finding or leaves a notice. " +
-			"A late filing opens a finding. After the annual report, a month changes only as the answer to a finding.",
+			"A late filing opens a finding. After the annual report, a month changes only as the answer to a finding, " +
+			"or after a change of facilities has reopened the report.",
 		Reasons: []tx.Reason{
-			tx.NotEnrolled, tx.NoEdition, tx.UnknownFacility, tx.NoPlan, tx.BadValue, tx.MonthNotOver, tx.ReportFiled, tx.UnknownFinding, tx.FindingClosed,
-			tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.FileMissing, tx.TooMany,
+			tx.NotEnrolled, tx.NotOwnEntity, tx.NoEdition, tx.UnknownFacility, tx.NoPlan, tx.BadValue, tx.MonthNotOver, tx.ReportFiled,
+			tx.UnknownFinding, tx.FindingClosed, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.FileMissing, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetFileEvidence, fileEvidence),
 	},
 }
 
-const maxFacilities = 50
-
-func setFacility(x *rule.Tx, o *tx.SetFacility) *tx.Rejection {
-	f, n := filingFirm(x, o.Year)
-	switch {
-	case n != nil:
-		return n
-	case f.hasReport():
-		return rule.About(tx.ReportFiled, f.Entity)
-	case !rule.ValidID(o.Facility):
-		return rule.About(tx.BadValue, "facility: use 1 to 24 letters, digits or hyphens")
-	}
-	facility := f.facility(o.Facility)
-	if facility != nil && x.Version >= change.Since && f.months(o.Facility).Filed == 0 {
-		facility.Sector = o.Sector
-	}
-	switch {
-	case !slices.Contains(f.sectors(), o.Sector) || facility != nil && facility.Sector != o.Sector:
-		return rule.About(tx.BadValue, "sector: use one that the firm is enrolled with; a facility keeps its sector")
-	case facility == nil && len(f.Facilities) == maxFacilities:
-		return rule.About(tx.BadValue, fmt.Sprintf("facility: a firm has at most %d", maxFacilities))
-	case facility == nil:
-		facility = &tx.Facility{Entity: f.Entity, Year: f.Year, Id: o.Facility, Sector: o.Sector}
-		f.Facilities = append(f.Facilities, tx.FacilityMonths{Facility: o.Facility})
-	}
-	if listUnder(x, &f.enrolment, o.Sector) { // the account got this sector under version 2
-		put(x, f.key(rangeEnrolment), &f.enrolment)
-	}
-	computed, no := f.edition.Facility(o.Sector, o.Values)
-	if no != nil {
-		return rejection(no)
-	}
-	facility.Values, facility.Computed, facility.Version = o.Values, computed, facility.Version+1
-	f.months(o.Facility).Due = f.edition.MonthsDue(facility)
-	put(x, f.key(rangeFacility, o.Facility), facility)
-	f.save()
-	return nil
-}
-
 func filePlan(x *rule.Tx, o *tx.FilePlan) *tx.Rejection {
-	f, n := filingFirm(x, o.Year)
+	f, n := filingFirm(x, o.Year, o.Origin)
 	if n != nil {
 		return n
 	}
@@ -128,7 +82,7 @@ func filePlan(x *rule.Tx, o *tx.FilePlan) *tx.Rejection {
 }
 
 func fileEvidence(x *rule.Tx, o *tx.FileEvidence) *tx.Rejection {
-	f, n := filingFirm(x, o.Year)
+	f, n := filingFirm(x, o.Year, o.Origin)
 	if n != nil {
 		return n
 	}
@@ -144,7 +98,7 @@ func fileEvidence(x *rule.Tx, o *tx.FileEvidence) *tx.Rejection {
 		return rule.About(tx.BadValue, "month: use 1 to 12, between the facility's start and its closure")
 	case x.Today() <= edition.MonthEnd(o.Year, o.Month):
 		return rule.Counted(tx.MonthNotOver, o.Facility, x.Today(), edition.MonthEnd(o.Year, o.Month))
-	case o.Finding == 0 && f.hasReport():
+	case o.Finding == 0 && f.reportStands():
 		return rule.About(tx.ReportFiled, f.Entity)
 	}
 	if n := f.answerByFiling(o); n != nil {
@@ -161,6 +115,7 @@ func fileEvidence(x *rule.Tx, o *tx.FileEvidence) *tx.Rejection {
 	if no != nil {
 		return rejection(no)
 	}
+	f.recordMonth(o, evidence, computed)
 	f.Revision++
 	months.Filed |= monthBit(o.Month)
 	flags = append(flags, bannedLaboratories(x, o.Readings)...)
@@ -185,10 +140,17 @@ func (f *firm) otherMonths(m *tx.FacilityMonths, filing uint32) func(tx.Year, ui
 		end := edition.MonthEnd(year, month)
 		switch _, known := decoded[end]; {
 		case known:
+		case year == f.Year && m.Filed&monthBit(month) == 0:
 		case year == f.Year && month+1 < filing:
 			decoded[end] = f.summary(m, month)
 		default:
-			decoded[end] = f.evidence(year, m.Facility, month)
+			e := f.evidence(year, m.Facility, month)
+			if e != nil && year != f.Year && f.x.Version >= correction.Since {
+				if excluded := ExcludedMonths(f.x, year, f.Entity); excluded != nil && excluded(e) {
+					e = nil
+				}
+			}
+			decoded[end] = e
 		}
 		return decoded[end]
 	}

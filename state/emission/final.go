@@ -19,7 +19,8 @@ const (
 	missing        doubt = "missing"
 	objected       doubt = "objection-open"
 	overturned     doubt = "objection-upheld"
-	revised        doubt = "revised" // by a corrected month or a new commission
+	amended        doubt = "facilities-changed"
+	revised        doubt = "revised" // by a corrected month, a new commission or a typed result
 	bodyBanned     doubt = "body-banned"
 	bodyConflicted doubt = "body-conflicted"
 	newEdition     doubt = "new-edition"
@@ -37,6 +38,8 @@ func (f *firm) doubtOf(v *tx.VerificationReport) doubt {
 		return overturned
 	case v.Confirmed != 0 && f.verifiedOwnReport(v.Body):
 		return bodyConflicted
+	case v.Number <= f.Superseded:
+		return amended
 	case v.Revision != f.Revision:
 		return revised
 	case v.Confirmed == 0 && book.Banned(f.x, v.Body):

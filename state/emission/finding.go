@@ -3,9 +3,11 @@ package emission
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -87,8 +89,22 @@ func (f *firm) open(finding *tx.Finding) *tx.Rejection {
 		day = f.edition.After(day, reviewPeriods[tier])
 		finding.Deadlines = append(finding.Deadlines, day)
 	}
+	switch {
+	case finding.Reviewer == "" && f.account.Merged():
+		finding.Filer = f.x.Asker.Id
+	case finding.Reviewer != "" && f.x.Version >= correction.Since:
+		f.Reviews = append(f.Reviews[max(0, len(f.Reviews)+1-maxReviews):], finding.Number)
+	}
 	put(f.x, f.key(rangeFinding, finding.Number), finding)
 	return openFindings.Take(f.x, countsUntil(finding.Raised))
+}
+
+// firstTier is the tier at which the ledger opens a finding.
+func (f *firm) firstTier() tx.ReviewTier {
+	if f.enrolment.City == "" || f.x.Version >= change.Since && f.city() == "" {
+		return tx.ProvinceTier
+	}
+	return tx.CityTier
 }
 
 // openFindings opens one finding for each broken rule of a filing, and returns the flags with their numbers. A corrected
@@ -113,11 +129,8 @@ func (f *firm) openFindings(flags, before []tx.RuleFlag, facility string, month 
 		if flag.Finding = cmp.Or(unchanged[breach{flag.Rule, flag.Path, flag.Detail}], stillOpen[flag.Rule]); flag.Finding != 0 {
 			continue
 		}
-		finding := &tx.Finding{Facility: facility, Month: month, Rule: flag.Rule, Tier: tx.CityTier}
+		finding := &tx.Finding{Facility: facility, Month: month, Rule: flag.Rule, Tier: f.firstTier()}
 		finding.Text = cmp.Or(f.edition.Rule(flag.Rule), &bannedLaboratory).English
-		if f.enrolment.City == "" || f.x.Version >= change.Since && f.city() == "" {
-			finding.Tier = tx.ProvinceTier
-		}
 		if n := f.open(finding); n != nil {
 			return nil, n
 		}
@@ -213,8 +226,9 @@ func closeFinding(x *rule.Tx, o *tx.CloseFinding) *tx.Rejection {
 	}
 	finding.Closed, finding.ClosedBy, finding.Conclusion = x.Today(), x.Asker.Id, o.Text
 	put(x, f.key(rangeFinding, o.Finding), finding)
-	openFindings.Free(x, cmp.Or(finding.Reviewer, f.Entity), countsUntil(finding.Raised))
+	openFindings.Free(x, cmp.Or(finding.Reviewer, finding.Filer, f.Entity), countsUntil(finding.Raised))
 	f.FindingsOpen--
+	f.Reviews = slices.DeleteFunc(f.Reviews, func(number uint32) bool { return number == o.Finding })
 	f.save()
 	return nil
 }

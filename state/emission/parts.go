@@ -33,13 +33,13 @@ var partRules = []*rule.Rule{
 		WayOut:      wayout.Final.Note("it changes no filing", "已报送的数据不受影响"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
-		Says:        "summarize month {Month} of {Year} of the facility {Facility} for the annual report",
-		SaysChinese: "为年度报告汇总设施{Facility} {Year}年{Month}月的存证",
-		Fields:      map[string]rule.Field{"Year": yearField, "Facility": facilityField, "Month": monthField},
+		Says:        "summarize month {Month} of {Year} of the facility {Facility}[ (merged firm {Origin})] for the annual report",
+		SaysChinese: "为年度报告汇总设施{Facility}[（被合并单位{Origin}）] {Year}年{Month}月的存证",
+		Fields:      map[string]rule.Field{"Year": yearField, "Facility": facilityField, "Month": monthField, "Origin": originField["Origin"]},
 		Source:      sourceOfParts,
 		Promise: "Stores the totals of a month that was filed under version 2, so that FileReport need not read all its values. " +
 			"It changes no filing, and does nothing if the month has a summary.",
-		Reasons: []tx.Reason{tx.NotEnrolled, tx.NoEdition, tx.MonthMissing},
+		Reasons: []tx.Reason{tx.NotEnrolled, tx.NotOwnEntity, tx.NoEdition, tx.MonthMissing},
 		Run:     rule.By((*tx.Operation).GetSummarizeMonth, summarizeMonth),
 	},
 	{
@@ -77,7 +77,7 @@ const correctionWork meter.Work = 3_000
 func monthBit(month uint32) uint32 { return 1 << (month - 1) }
 
 func summarizeMonth(x *rule.Tx, o *tx.SummarizeMonth) *tx.Rejection {
-	f, n := filingFirm(x, o.Year)
+	f, n := filingFirm(x, o.Year, o.Origin)
 	if n != nil {
 		return n
 	}
@@ -143,8 +143,8 @@ func correctionsOf(facility string, all []tx.ValueCorrection) (own []tx.ValueCor
 	return own
 }
 
-// partial returns what is computed of a facility with these corrections. The firm's revision covers its months and
-// its report, and facilities cannot change after the report.
+// partial returns what is computed of a facility with these corrections. The firm's revision covers its months, its
+// report, and every change of a facility after the report.
 func (f *firm) partial(facility string, corrections []tx.ValueCorrection) *tx.PartialVerification {
 	f.x.Meter.Add(correctionWork * meter.Work(1+len(corrections)))
 	encoded := rule.Encode(nil, &tx.VerifyFacility{Corrections: corrections})
@@ -160,7 +160,7 @@ func (f *firm) verifyThrough(p *tx.PartialVerification, through uint32, m *tx.Fa
 ) *edition.Refusal {
 	in := edition.Annual{Facility: f.facility(m.Facility), Stated: statedFor(report, m.Facility)}
 	return f.edition.VerifyThrough(p, through, in, corrections, f.number, func(month uint32, whole bool) *tx.Evidence {
-		if whole {
+		if whole && m.Filed&monthBit(month) != 0 {
 			return f.evidence(f.Year, m.Facility, month)
 		}
 		return f.summary(m, month)

@@ -55,6 +55,9 @@ func (f *firm) progress() tx.EmissionProgress {
 		p.Stale = string(d)
 	}
 	p.Next, p.Due = f.nextStep(evidenceDue, v, d)
+	if p.Next == "adjustment" && f.balanceCorrected(v) {
+		p.Stale = "balance-corrected"
+	}
 	return p
 }
 
@@ -68,9 +71,13 @@ func (f *firm) nextStep(evidenceDue tx.Day, v *tx.VerificationReport, d doubt) (
 		return "plan", deadline("plan")
 	case evidenceDue != 0:
 		return "evidence", evidenceDue
-	case !f.hasReport() && f.FindingsOpen > 0:
+	case f.Reopened != 0 && int(f.plan().Facilities) != len(f.Facilities):
+		return "plan", deadline("plan")
+	case !f.reportStands() && f.FindingsOpen > 0:
 		return "findings", deadline("report")
-	case !f.hasReport():
+	case f.Reopened != 0 && f.wroteReport(f.enrolment.Body): // the edition refuses a report whose writer is commissioned
+		return "commission", deadline("report")
+	case !f.reportStands():
 		return "report", deadline("report")
 	case d == objected:
 		return "objection", f.extended(v.Objection.Due)
@@ -86,7 +93,7 @@ func (f *firm) nextStep(evidenceDue tx.Day, v *tx.VerificationReport, d doubt) (
 		return "obligation", 0
 	case !allocationOf(f.x, f.Year, f.Entity).Final:
 		return "allocation", 0
-	case f.needsAdjustment():
+	case f.needsAdjustment(v):
 		return "adjustment", 0
 	}
 	return "done", 0
@@ -108,11 +115,20 @@ func (f *firm) lacksObligation(v *tx.VerificationReport) bool {
 }
 
 // needsAdjustment reports whether the firm's last table no longer holds.
-func (f *firm) needsAdjustment() bool {
+func (f *firm) needsAdjustment(v *tx.VerificationReport) bool {
+	if f.Restored || f.balanceCorrected(v) { // a restored firm may have a typed allocation, and no table
+		var row tx.AllocationRow
+		if f.computeRow(tx.Adjustment, &row) != nil || row.Tonnes != 0 {
+			return true
+		}
+	}
 	if len(f.Tables) == 0 {
 		return false
 	}
 	last := f.issuedTable(f.Tables[len(f.Tables)-1])
+	if f.Restored && last.Stage == tx.PreAllocation {
+		return false
+	}
 	row := last.Rows[0]
 	issued := row.Approved
 	if a := allocationOf(f.x, f.Year, f.Entity); f.x.Version >= change.Since { // version 2 mixes in what mergers brought

@@ -24,15 +24,19 @@ var reportRules = []*rule.Rule{
 			Or(wayout.Correct("SubmitVerification")),
 		Effects:  effect.Unique,
 		Audience: rule.SenderOnly,
-		Says: "file the emission report of {party} for {Year}[, written by {Writer}], {Declared?and declare|without declaring} that it is true and complete" +
+		Says: "file the emission report of {party}[ (merged firm {Origin})] for {Year}[, written by {Writer}], " +
+			"{Declared?and declare|without declaring} that it is true and complete" +
 			"[\nexplanation: {\"Explanation\"}]{Facilities}{File}",
-		SaysChinese: "提交{party} {Year}年度的排放报告[，由{Writer}编制]，{Declared?并声明|未声明}其真实、完整[\n说明：{\"Explanation\"}]",
-		Source:      "Interim Regulations, Art. 11",
+		SaysChinese: "提交{party}[（被合并单位{Origin}）] {Year}年度的排放报告[，由{Writer}编制]，" +
+			"{Declared?并声明|未声明}其真实、完整[\n说明：{\"Explanation\"}]",
+		Fields: originField,
+		Source: "Interim Regulations, Art. 11",
 		Promise: "Adds up the months of every facility. All months must be filed and all findings closed. A late report opens a finding. " +
-			"The firm can file up to 20 versions, until the first verification is submitted.",
+			"The firm can file up to 20 versions, until the first verification is submitted. " +
+			"From version 3 on, each later change of its facilities calls for another.",
 		Reasons: []tx.Reason{
-			tx.NotEnrolled, tx.NoEdition, tx.AlreadyVerified, tx.FileMissing, tx.MonthMissing, tx.FindingOpen, tx.UnknownFacility, tx.BadValue, tx.BodyBanned,
-			tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,
+			tx.NotEnrolled, tx.NotOwnEntity, tx.NoEdition, tx.AlreadyVerified, tx.FileMissing, tx.MonthMissing, tx.FindingOpen,
+			tx.UnknownFacility, tx.BadValue, tx.BodyBanned, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetFileReport, fileReport),
 	},
@@ -42,7 +46,7 @@ var reportRules = []*rule.Rule{
 const maxReports = 20
 
 func fileReport(x *rule.Tx, o *tx.FileReport) *tx.Rejection {
-	f, n := filingFirm(x, o.Year)
+	f, n := filingFirm(x, o.Year, o.Origin)
 	if n == nil {
 		n = f.checkReport(o)
 	}
@@ -56,7 +60,8 @@ func fileReport(x *rule.Tx, o *tx.FileReport) *tx.Rejection {
 	countWriter(x, report, -1)
 	report.Version, report.Filing, report.Edition = report.Version+1, *o, f.number
 	report.Results, report.Tonnes, report.Region = nil, 0, x.Asker.Region
-	if report.WriterCorrection == nil {
+	// The writer of a report that was verified does not become independent by being left out of the next one.
+	if report.WriterCorrection == nil && (f.Verifications == 0 || o.Writer != "") {
 		report.WriterKey = book.BodyKey(x, o.Writer)
 	}
 	countWriter(x, report, 1)
@@ -84,17 +89,17 @@ func fileReport(x *rule.Tx, o *tx.FileReport) *tx.Rejection {
 	if report.Flags, n = f.openFindings(append(flags, broken...), report.Flags, "", 0); n != nil {
 		return n
 	}
-	f.Revision++
+	f.Revision, f.Reopened = f.Revision+1, 0
 	put(x, f.key(rangeReport), report)
 	f.save()
 	return nil
 }
 
 func (f *firm) checkReport(o *tx.FileReport) *tx.Rejection {
-	if f.Verifications > 0 {
+	if f.Verifications > f.Superseded {
 		return rule.About(tx.AlreadyVerified, f.Entity)
 	}
-	if f.report().GetVersion() == maxReports {
+	if f.report().GetVersion() >= maxReports && f.Reopened == 0 {
 		return rule.About(tx.BadValue, fmt.Sprintf("a report has at most %d versions", maxReports))
 	}
 	if no := edition.CheckFiles("report", o.File); no != nil {
@@ -128,7 +133,7 @@ func (f *firm) checkReport(o *tx.FileReport) *tx.Rejection {
 	return nil
 }
 
-// countMonths counts a month that was filed as due, also if the facility's dates have changed since.
+// countMonths counts every filed month as due. Version 2 kept those that a change of dates excluded.
 func (f *firm) countMonths() (due, filed uint32) {
 	for _, m := range f.Facilities {
 		due, filed = due+uint32(bits.OnesCount32(m.Due|m.Filed)), filed+uint32(bits.OnesCount32(m.Filed))

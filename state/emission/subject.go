@@ -18,8 +18,8 @@ import (
 
 // Subject declares this package's rules and records to the engine.
 var Subject = rule.Subject{
-	Rules: slices.Concat(editionRules, enrolmentRules, filingRules, findingRules, reportRules, writerRules, verificationRules,
-		confirmationRules, objectionRules, balanceRules, tableRules, bodyRules, enforcementRules, cutRules, partRules),
+	Rules: slices.Concat(editionRules, enrolmentRules, facilityRules, filingRules, findingRules, reportRules, writerRules,
+		verificationRules, confirmationRules, objectionRules, balanceRules, tableRules, bodyRules, enforcementRules, cutRules, partRules),
 	Parameters: slices.Concat(parameters, openParameters),
 	Records:    records,
 	Business:   business,
@@ -51,7 +51,10 @@ const (
 	rangePartial
 )
 
-const rangeIntensities byte = 0x77
+const (
+	rangeIntensities    byte = 0x77
+	rangeBalanceHistory byte = 0xb0
+)
 
 var records = []rule.Record{
 	{Range: rangeEdition, Name: "edition", Key: "year number", Message: rule.A[tx.Edition]},
@@ -69,6 +72,7 @@ var records = []rule.Record{
 	{Range: rangeVerification, Name: "verification report", Key: "year entity number", Owner: "entity", Message: rule.A[tx.VerificationReport]},
 	{Range: writers.Range, Name: "reports of a consultant", Key: "year region body", Numbers: "reports"},
 	{Range: rangeBalance, Name: "balance point", Key: "year sector", Message: rule.A[tx.BalancePoint]},
+	{Range: rangeBalanceHistory, Name: "history of a balance point", Key: "year sector", Numbers: "corrections height tables lines firms"},
 	{Range: rangeTableCount, Name: "allocation tables of a year", Key: "year", Numbers: "tables"},
 	{Range: rangeTable, Name: "allocation table", Key: "year number", Message: rule.A[tx.AllocationTable], Parties: tableParties},
 	{Range: rangeEvaluation, Name: "evaluation of a body", Key: "year body evaluator kind", Message: rule.A[tx.BodyEvaluation]},

@@ -178,7 +178,7 @@ func (f *firm) basis(sector tx.Sector) (*tx.VerificationReport, *tx.Rejection) {
 	switch v := f.verification(f.Confirmed); {
 	case public == nil:
 		return nil, nil
-	case v == nil || v.Tonnes != public.Tonnes:
+	case (v == nil || v.Tonnes != public.Tonnes) && !(f.Restored && f.enrolled()):
 		return &tx.VerificationReport{Tonnes: public.Tonnes, Results: []tx.FacilityYear{{Facility: f.Entity, Sector: sector, Tonnes: public.Tonnes}}}, nil
 	case f.enrolled():
 		return v, f.checkFinal(v, "confirmed emissions of "+f.Entity+" for "+rule.YearName(f.Year))

@@ -2,6 +2,7 @@ package emission
 
 import (
 	"fmt"
+	"strings"
 
 	"carbonledger/state/book"
 	"carbonledger/state/edition"
@@ -101,10 +102,31 @@ func submitVerification(x *rule.Tx, o *tx.SubmitVerification) *tx.Rejection {
 		if no != nil {
 			return rejection(no)
 		}
+		if n := f.checkDates(m, o.Corrections); n != nil {
+			return n
+		}
 		v.Results, v.Tonnes = append(v.Results, result), v.Tonnes+result.Tonnes
 	}
 	put(x, f.key(rangeVerification, v.Number), v)
 	f.save()
+	return nil
+}
+
+// checkDates refuses corrected dates under which other months are due than the result covers.
+func (f *firm) checkDates(m *tx.FacilityMonths, corrections []tx.ValueCorrection) *tx.Rejection {
+	var dates []tx.FiledValue
+	for _, c := range corrections {
+		if c.Facility == m.Facility && c.Month == 0 && (c.Field == "facility.started" || c.Field == "facility.closed") {
+			dates = append(dates, tx.FiledValue{Field: strings.TrimPrefix(c.Field, "facility."), Value: c.Value})
+		}
+	}
+	if f.x.Version < change.Since || dates == nil {
+		return nil
+	}
+	// Of two values of a field, the first counts.
+	if f.edition.MonthsDue(&tx.Facility{Values: append(dates, f.facility(m.Facility).Values...)}) != m.Filed {
+		return rule.About(tx.BadValue, m.Facility+": these dates change the months that are due")
+	}
 	return nil
 }
 
@@ -122,6 +144,8 @@ func commissionedFirm(x *rule.Tx, year tx.Year, entity string) (*firm, *tx.Rejec
 		return nil, rule.About(tx.BodyWroteReports, x.Asker.Id)
 	case !f.hasReport():
 		return nil, rule.About(tx.NoReport, f.Entity)
+	case f.Reopened != 0:
+		return nil, rule.About(tx.NoReport, f.Entity+" since its facilities changed")
 	}
 	return f, f.withEdition()
 }

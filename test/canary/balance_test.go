@@ -49,6 +49,12 @@ func balanceOfOneFirm(n *network) {
 	n.probe("ministry", &tx.FixBalance{Year: dataYear, Sector: tx.Cement, Point: "9", Document: "BP-1"})
 	shown := n.observe(anonymous).showing(anonymous, point)
 	n.send("ministry", &tx.FixBalance{Year: dataYear, Sector: tx.Cement, Point: point, Document: "BP-1"})
+	// Neither a given point in its place nor the same point computed again publishes it.
+	if n.version >= 3 {
+		n.send("ministry", &tx.CorrectBalance{Year: dataYear, Sector: tx.Cement, Point: "0.9", Given: true, Document: "BP-2", Reason: "r"})
+		shown = append(shown, n.observe(anonymous).showing(anonymous, point)...)
+		n.send("ministry", &tx.CorrectBalance{Year: dataYear, Sector: tx.Cement, Point: point, Document: "BP-3", Reason: "r"})
+	}
 	if shown = append(shown, n.observe(anonymous).showing(anonymous, point)...); len(shown) > 0 {
 		n.t.Errorf("anybody reads one firm's intensity from %v", shown)
 	}

@@ -111,6 +111,25 @@ func init() {
 		return repeated("mill", versions, emissionReport(emissionsample.MostFacilities, emissionsample.Works))
 	})
 	add("FileReport/power", stationReported, func(*World) Input { return repeated("station", versions, emissionReport(0, nil)) })
+	review := func(w *World) {
+		w.Each("hubei", 16, func(int) any {
+			return &tx.RaiseFinding{Entity: "station", Year: emissionYear, Facility: powerUnit(0).ID, Text: emissionText}
+		})
+	}
+	add("SetFacility/reported", stationReported, func(w *World) Input {
+		review(w)
+		return many("station", plenty, func(i int) any {
+			unit := powerUnit(1)
+			unit.Size = int64(100 + 600*(i%2))
+			return unit.Facility(emissionYear)
+		})
+	})
+	add("RemoveFacility", stationReported, func(w *World) Input {
+		review(w)
+		return many("station", emissionsample.MostFacilities, func(i int) any {
+			return &tx.RemoveFacility{Year: emissionYear, Facility: powerUnit(i).ID, Reason: "r"}
+		})
+	})
 	add("CorrectWriter", stationReported, func(*World) Input {
 		return many("hubei", plenty, func(i int) any {
 			return &tx.CorrectWriter{Entity: "station", Year: emissionYear, Writer: tx.PracticeUSCC(i), Document: "d"}
@@ -149,6 +168,11 @@ func init() {
 	const tables = cementFirms / 100
 	balanced := &Stage{On: cementConfirmed, Build: func(w *World) { w.Do("ministry", w.balancePoint(tx.Cement)) }}
 	add("FixBalance", cementConfirmed, func(w *World) Input { return one("ministry", w.balancePoint(tx.Cement)) })
+	add("CorrectBalance", cementConfirmed, func(w *World) Input {
+		w.Do("ministry", &tx.FixBalance{Year: emissionYear, Sector: tx.Cement, Point: "9", Given: true, Document: "d"})
+		point := w.balancePoint(tx.Cement).Point
+		return one("ministry", &tx.CorrectBalance{Year: emissionYear, Sector: tx.Cement, Point: point, Document: "e", Reason: "r"})
+	})
 	add("DrawTable", balanced, func(*World) Input { return many("hubei", tables, cementTable) })
 	add("DrawTable/power", stationReported, func(w *World) Input {
 		w.Do("verifier", emissionVerification("station"))

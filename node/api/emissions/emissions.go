@@ -211,7 +211,7 @@ func (h handlers) ListBalancePoints(ctx context.Context, in *ListBalancePointsRe
 // readsPoint reports whether a point is public, or the reader needs it to check the allocation of a firm of its sector.
 func readsPoint(ctx context.Context, v View, p *tx.BalancePoint) (bool, error) {
 	view, ok := v.(balanceView)
-	if !ok {
+	if !ok || p.Given {
 		return p.Given || api.MayRead(ctx, "GetEmissionYear", "", nil), nil
 	}
 	firms, confidential, err := view.ConfidentialBalance(p.Year, p.Sector)

@@ -41,6 +41,10 @@ const (
 	SetOpening
 	SetRules
 	SetValidators
+	FixBalance
+
+	// DeclareFacility binds a holder, but moves none of its units.
+	DeclareFacility
 )
 
 // ofHolders are the effects on a holder's own units and money. Those after them are official acts.
@@ -50,7 +54,7 @@ var names = []string{
 	"unique", "withdraw a request", "change signers", "trade", "give units away", "surrender", "cancel units", "pledge units",
 	"issue units", "seize units", "set an obligation", "attest", "record a trade", "schedule a sale", "stop trading",
 	"change an account", "close an account", "end a project", "ban a body", "set the opening position", "set rules",
-	"set validators",
+	"set validators", "fix a balance point", "declare a facility",
 }
 
 // All lists every effect.
@@ -65,9 +69,9 @@ func All() (all []Set) {
 // for example, the seller trades and the exchange does not.
 func (s Set) Binding(role tx.Role) Set {
 	if role.HoldsCCER() {
-		return s & (ofHolders | ChangeSigners)
+		return s & (ofHolders | ChangeSigners | DeclareFacility)
 	}
-	return s &^ (ofHolders | Unique | Withdraw)
+	return s &^ (ofHolders | DeclareFacility | Unique | Withdraw)
 }
 
 func (s Set) String() string {
