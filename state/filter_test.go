@@ -19,7 +19,7 @@ import (
 // An empty entry stands for items that do not name them all: a reader who sees no party must still get none.
 var confidentialLists = map[string]string{
 	"Holdings": "Party", "HoldingsAt": "Party", "Money": "Party", "MoneyAt": "Party", "ReductionHoldings": "Party",
-	"Trades": "Buy.Party Sell.Party", "Alerts": "Parties", "Offers": "", "OffersPage": "",
+	"Trades": "Buy.Party Sell.Party", "Alerts": "Parties", "Offers": "", "OffersPage": "", "BiddingApplications": "Seller",
 	"Lots": "To Beneficiary", "Applications": "Applicant Beneficiary Decider", "Prepared": "Party",
 	"Freezes": "Party Court", "Pledges": "Pledgor Pledgee",
 	"Risks": "Entity", "GroupMembers": "Party", "GroupPositions": "",
@@ -44,7 +44,8 @@ var notLists = strings.Fields("Compare Suspects")
 // TestListsFilter calls every list of a view with and without Only, after each block of some rule scripts.
 func TestListsFilter(t *testing.T) {
 	seen := map[string][]reflect.Value{}
-	for _, name := range strings.Fields(`application bulk ccer_credit ccer_project cancellation drill emission-allocation
+	for _, name := range strings.Fields(`bidding_lapse
+		application bulk ccer_credit ccer_project cancellation drill emission-allocation
 		emission-filing emission-verification freeze group listed notice outage pledge prepared refound risk scheduled trade`) {
 		s := newScript(t)
 		playRules(t, "testdata/rules/"+name+".txt", func(t *testing.T, d *datadriven.TestData) string {

@@ -129,6 +129,10 @@ func (s *script) show(d *datadriven.TestData) string {
 	case "session":
 		b, _, err := v.Session(arg(1))
 		line(&b, err)
+	case "amendments":
+		return s.amendments(v)
+	case "bidding-applications":
+		showList(s, line, v.BiddingApplications)
 	case "outages":
 		showList(s, line, v.Outages)
 	case "feed": // after a number

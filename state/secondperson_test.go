@@ -13,6 +13,7 @@ var stakes = []string{
 	"OpenAccount", "AddKey", "RevokeKey", "SetPolicy", "RecoverKeys", "CloseAccount", "MergeAccounts", "RestrictAccount",
 	"Deposit", "Withdraw", "BringForward", "AbandonOpening", "IssueAllowances", "RegisterReduction", "TransferByLaw", "ForceSurrender", "DecideApplication",
 	"SetParameter", "SetValidator", "RemoveValidator", "SetProtocolVersion", "Freeze", "Unfreeze", "CloseDay", "CloseYear", "Reconcile",
+	"AmendAuction", "CancelAuction", "AmendBidding", "CancelBidding", "CorrectPayment", "AmendInstrument",
 	"SetEdition", "SetEnrolment", "CommissionBody", "SubmitVerification", "FixBalance", "DrawTable", "IssueTable", "BanBody", "RecordEnforcement",
 	"CorrectWriter", "PublishNotice", "RemoveOrder", "SuspendTrading", "ConfirmVerification", "DecideObjection",
 }

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/state/compliance"
 	"carbonledger/state/governance"
+	"carbonledger/state/market"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -84,12 +85,15 @@ func (v *View) Trades(day tx.Day, after string, limit int) ([]tx.TradeRecord, in
 }
 
 // Session is a bidding session. Sealed bids are counted only once it is over.
-func (v *View) Session(name string) (tx.BiddingSession, bool, error) {
-	s, ok, err := one[tx.BiddingSession](&v.reader, rule.KeyOf1(nil, rule.RangeOf[tx.BiddingSession](), name))
-	if s.State == tx.SessionOpen {
-		s.Orders = 0
-	}
+func (v *View) Session(name string) (s tx.BiddingSession, ok bool, err error) {
+	err = v.marketData(&v.reader, func(d market.Data) { s, ok = d.Session(name) })
 	return s, ok, err
+}
+
+// BiddingApplications lists the applications for bidding sessions that wait for the exchange, by name.
+func (v *View) BiddingApplications(after string, limit int) (_ []tx.BiddingSession, total int, next string, err error) {
+	defer rule.Recover(&err)
+	return records(&v.reader, []byte{rule.RangeOf[tx.BiddingSession]()}, "", after, limit, market.Data{X: v.rules()}.Waiting)
 }
 
 // Outages lists the recorded outages, oldest first. Ledgers before version 3 and script clocks record none.

@@ -12,7 +12,6 @@ import (
 type simBooks struct {
 	years       map[simFirmYear]*simYear
 	banned      map[string]bool
-	inherited   map[string]bool // bidding applications from before the activation
 	closedYears map[tx.Year]bool
 	editions    map[tx.Year]string      // the newest changes to the bundled edition
 	gains       map[simReport]tx.Tonnes // as the owner reported them; a loss is negative
@@ -48,7 +47,7 @@ type simMonth struct {
 func newSimBooks() simBooks {
 	return simBooks{
 		years: map[simFirmYear]*simYear{}, banned: map[string]bool{}, closedYears: map[tx.Year]bool{},
-		inherited: map[string]bool{}, editions: map[tx.Year]string{}, gains: map[simReport]tx.Tonnes{},
+		editions: map[tx.Year]string{}, gains: map[simReport]tx.Tonnes{},
 	}
 }
 
@@ -156,8 +155,6 @@ func (r *simRun) enter(e simEvent) {
 		b.closedYears[e.GetCloseYear().Year] = true
 	case "BanBody":
 		b.banned[e.GetBanBody().Body] = e.GetBanBody().Term != tx.BanLifted
-	case "ApplyBidding":
-		b.inherited[e.GetApplyBidding().Session] = r.blockVersion < r.version
 	case "ReviewFile":
 		// A loss that an earlier version registered is not carried forward.
 		if f := r.file(e.GetReviewFile().Project, e.GetReviewFile().Report); f.State == tx.FileRegistered && r.blockVersion < r.version {

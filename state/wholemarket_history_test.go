@@ -151,6 +151,8 @@ func (w *simWorld) setUp(days []tx.Day) {
 func (w *simWorld) act(times int) {
 	for range times {
 		switch n := w.random.IntN(100); {
+		case n < 3:
+			w.mistakeInMarket()
 		case n < 32 && w.head.OpenDay != 0:
 			w.trade()
 		case n < 50:

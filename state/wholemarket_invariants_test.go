@@ -60,9 +60,7 @@ func (r *simRun) checkCover() {
 		}
 	}
 	for _, s := range r.sessions {
-		// An application from version 2 ends only when its units are to be locked: see ADR 050.
-		dormant := r.books.inherited[s.Session] && s.State <= tx.SessionScheduled
-		if r.sessionStands(&s) && !dormant && !s.Auction && r.whyBarred(s.Seller, tx.Sell) != "" {
+		if r.sessionStands(&s) && !s.Auction && r.whyBarred(s.Seller, tx.Sell) != "" {
 			r.failf("session %s stands, although %s "+r.whyBarred(s.Seller, tx.Sell), s.Session, s.Seller)
 		}
 	}

@@ -175,6 +175,7 @@ func (r *simRun) observe(written simWrites) {
 		updateRecords(r, x, written, &r.pledges)
 		updateRecords(r, x, written, &r.trades)
 		updateRecords(r, x, written, &r.sessions)
+		r.observeApplications(v)
 		updateRecords(r, x, written, &r.settlements)
 		updateRecords(r, x, written, &r.obligations)
 		updateRecords(r, x, written, &r.applications)

@@ -245,6 +245,14 @@ const (
 	WorkLimit Reason = 263
 	BlockFull Reason = 264
 
+	// Amendments and corrections in the market.
+	NotAmendable      Reason = 265
+	NoticeTooShort    Reason = 266
+	ApplicationLapsed Reason = 267
+	NotYetTraded      Reason = 268
+	UnknownPayment    Reason = 269
+	PaymentDiffers    Reason = 270
+
 	// Formulas and the values that they read.
 	BadFormula    Reason = 280
 	FormulaFailed Reason = 281
@@ -458,6 +466,16 @@ var reasons = map[Reason][5]string{
 		"交易所需的工作量超过上限，请拆分为多笔交易，每笔使用新的业务编号", "", "the limit is {have} units of work, it needs about {want} or more",
 	},
 	BlockFull: {"BLOCK_FULL", "the block reached its limit of work: submit the same transaction again", "区块的工作量已达上限，请重新提交同一笔交易"},
+
+	NotAmendable: {"NOT_AMENDABLE", "it cannot be changed in this way at its present stage", "当前阶段不能以此方式变更"},
+	NoticeTooShort: {"NOTICE_TOO_SHORT", "bidders need more notice of this change", "此变更须更早通知竞买方",
+		InInstants, "the slot can begin at {have} or later"},
+	ApplicationLapsed: {"APPLICATION_LAPSED", "the seller's application is no longer valid on that day", "出售方的申请届时已失效"},
+	NotYetTraded: {"NOT_YET_TRADED", "a session cannot be held before its instrument's first trading day",
+		"场次不得早于该品种的首个交易日"},
+	UnknownPayment: {"UNKNOWN_PAYMENT", "the bank booked no such payment under this reference", "该业务编号下没有此笔出入金"},
+	PaymentDiffers: {"PAYMENT_DIFFERS", "the payment is recorded with another amount", "该笔出入金的登记金额与所填不符",
+		InFen, "it is {have}, not {want}"},
 
 	BadFormula:    {"BAD_FORMULA", "a formula does not parse or uses an undeclared name, or the published set is incomplete", "公式无法解析或使用了未声明的名称，或所发布内容不完整"},
 	FormulaFailed: {"FORMULA_FAILED", "a formula cannot be computed from these values", "无法根据这些数值计算公式"},

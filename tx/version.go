@@ -27,6 +27,9 @@ var additions = map[string]uint32{
 	"Role.ROLE_CCER_PARTICIPANT": 2, "Role.ROLE_MARKET_REGULATOR": 2, "Role.ROLE_CERTIFICATE_CENTRE": 2,
 	"CancellationKind.CANCELLATION_KIND_COMPENSATION": 2, "CancellationKind.CANCELLATION_KIND_ABROAD": 2,
 
+	"AmendAuction": 3, "CancelAuction": 3, "AmendBidding": 3, "CancelBidding": 3, "WithdrawBidding": 3,
+	"CorrectPayment": 3, "AmendInstrument": 3,
+
 	"RescheduleBidding": 3, "RescheduleAuction": 3, "ExtendHours": 3, "WithdrawAllOrders": 3,
 	"SetKeyLimit": 3, "SignedOrder.cosignatures": 3,
 	"CorrectEmissions": 3, "ReverseSurrender": 3, "CutAllocation": 3, "ConfirmVerification.reason": 3, "IssueAllowances.reason": 3,

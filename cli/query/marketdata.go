@@ -23,7 +23,7 @@ import (
 // marketData are the queries about trading that the ledger runs itself.
 func (q *querying) marketData() []*cobra.Command {
 	return []*cobra.Command{q.board(), q.tape(), q.candles(), q.offers(true), q.offers(false), q.sessions(), q.alerts(), q.feed(),
-		q.outages()}
+		q.biddingApplications(), q.outages()}
 }
 
 func marketClient(c *api.Client) marketdata.MarketDataClient {

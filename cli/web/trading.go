@@ -187,6 +187,8 @@ func (l language) Side(side tx.Side) string {
 // Progress says how far a session has come at a time.
 func (l language) Progress(s sessionRow, now tx.Instant) string {
 	switch {
+	case s.State == tx.SessionCancelled:
+		return l.T("已取消", "Cancelled")
 	case s.State == tx.SessionWithdrawn:
 		return l.T("已撤销", "Withdrawn")
 	case s.NotHeld == tx.NotHeldOutage:

@@ -14,8 +14,9 @@ var instrumentRules = []*rule.Rule{
 	{
 		Operation: "CreateInstrument", Chinese: "新增配额品种", English: "creation of an instrument",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
-		WayOut:      wayout.Final,
-		Effects:     effect.Unique,
+		WayOut: wayout.Amend("AmendInstrument").
+			Note("its price and first day, before that day", "限于首个交易日前变更参考价和该日期"),
+		Effects:     effect.DefineInstrument,
 		Audience:    rule.Everybody,
 		Says:        "create the instrument {Instrument} for allowances of {Vintage}, traded from {From} on[, at first from the price {Price} a tonne]",
 		SaysChinese: "新增{Vintage}年度配额品种{Instrument}，自{From}起交易[，初始参考价每吨{Price}]",

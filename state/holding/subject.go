@@ -10,9 +10,9 @@ import (
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules:      slices.Concat(moneyRules, transferRules, moveHoldingRules, byLawRules, freezeRules, pledgeRules),
+	Rules:      slices.Concat(moneyRules, paymentRules, transferRules, moveHoldingRules, byLawRules, freezeRules, pledgeRules),
 	Parameters: slices.Concat(pledgeParameters),
-	Records:    slices.Concat(freezeRecords, pledgeRecords, bylawRecords),
+	Records:    slices.Concat(freezeRecords, pledgeRecords, bylawRecords, paymentRecords),
 	Open:       open,
 	Business:   business,
 }

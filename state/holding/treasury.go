@@ -12,8 +12,8 @@ var moneyRules = []*rule.Rule{
 	{
 		Operation: "Deposit", Chinese: "入金", English: "deposit of money",
 		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 1, Preparable: true,
-		WayOut:      wayout.Correct("Withdraw").Note("while the money is available", "限于资金仍可用"),
-		Effects:     effect.Unique,
+		WayOut:      wayout.Correct("Withdraw").Before(3).Or(wayout.Correct("CorrectPayment")),
+		Effects:     effect.RecordDeposit,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record a deposit of {Amount} into the account of {Party}",
 		SaysChinese: "登记{Party}入金{Amount}",
@@ -33,8 +33,8 @@ var moneyRules = []*rule.Rule{
 	{
 		Operation: "Withdraw", Chinese: "出金", English: "withdrawal of money",
 		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 1, Preparable: true,
-		WayOut:      wayout.Correct("Deposit"),
-		Effects:     effect.Unique,
+		WayOut:      wayout.Correct("Deposit").Before(3).Or(wayout.Correct("CorrectPayment")),
+		Effects:     effect.RecordWithdrawal,
 		Audience:    rule.Audience{Parties: "Party"},
 		Says:        "record a withdrawal of {Amount} from the account of {Party}",
 		SaysChinese: "登记{Party}出金{Amount}",
@@ -72,6 +72,7 @@ func deposit(x *rule.Tx, o *tx.Deposit) *tx.Rejection {
 	s.Deposited += int64(o.Amount)
 	book.SetMoneySupply(x, c, s)
 	book.Pay(x, o.Party, o.Amount)
+	notePayment(x, kindDeposit, o.Party, o.Amount)
 	return nil
 }
 
@@ -84,11 +85,7 @@ func withdraw(x *rule.Tx, o *tx.Withdraw) *tx.Rejection {
 	if a, n := x.Trader(o.Party); n != nil && (x.Version < 2 || a.Role != tx.Ministry) {
 		return n
 	}
-	from := book.MoneyOf(x, o.Party)
-	if x.DryRun { // trying amounts would show the bank what a sealed bid locks
-		from.Locked = 0
-	}
-	if have := from.Free(); have < o.Amount {
+	if have := freeMoney(x, o.Party); have < o.Amount {
 		return rule.Counted(tx.InsufficientMoney, "money of "+o.Party, have, o.Amount)
 	}
 	// Past this point the withdrawal cannot fail.
@@ -96,5 +93,15 @@ func withdraw(x *rule.Tx, o *tx.Withdraw) *tx.Rejection {
 	s.Withdrawn += int64(o.Amount)
 	book.SetMoneySupply(x, c, s)
 	book.Pay(x, o.Party, -o.Amount)
+	notePayment(x, kindWithdrawal, o.Party, o.Amount)
 	return nil
+}
+
+// freeMoney is what the bank can take from a party.
+func freeMoney(x *rule.Tx, party string) tx.Fen {
+	m := book.MoneyOf(x, party)
+	if x.DryRun { // trying amounts would show the bank what a sealed bid locks
+		m.Locked = 0
+	}
+	return m.Free()
 }

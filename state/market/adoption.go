@@ -92,15 +92,17 @@ func adoptClaim(x *rule.Tx, party, instrument string, tonnes tx.Tonnes) {
 	locks.AddShortfall(x, party, instrument, tonnes)
 }
 
-func sweepAdopted(x *rule.Tx, party string) {
-	g := groundFrozen
+func sweepAdopted(x *rule.Tx, party string) { startSweep(x, party, standingGrounds(x, party)) }
+
+// standingGrounds are the grounds that follow from a party's present state.
+func standingGrounds(x *rule.Tx, party string) grounds {
 	switch a, _ := x.Account(party); {
 	case a.Closed:
-		g = groundClosed
+		return groundClosed
 	case a.Restriction >= tx.NoTrading:
-		g = groundRestricted
+		return groundRestricted
 	case sellerOwes(x, party):
-		g = groundOwing
+		return groundOwing
 	}
-	startSweep(x, party, g)
+	return groundFrozen
 }

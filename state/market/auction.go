@@ -3,7 +3,6 @@ package market
 import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,7 +11,7 @@ var auctionRules = []*rule.Rule{
 	{
 		Operation: "AnnounceAuction", Chinese: "有偿分配拍卖公告", English: "announcement of an auction",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut:      auctionWayOut,
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "announce the auction {Session} of {Tonnes} of new {Instrument} at {Reserve} a tonne or more, on {Day} from {From} until {Until}, by document {Document}",
@@ -33,7 +32,7 @@ winning bid, and their units are issued when they pay. The registry signs too (-
 			"ministry's money record receives the proceeds. These trades count in the day's settlement, but not in bulletins, volumes or net sales.",
 		Reasons: []tx.Reason{
 			tx.BadSession, tx.SessionExists, tx.UnknownInstrument, tx.AmountNotPositive, tx.BlockTooSmall, tx.BadDocument,
-			tx.MissingCosignature, tx.NotBusinessDay, tx.WrongEngine, tx.BiddingTooSoon, tx.OutsideHours,
+			tx.MissingCosignature, tx.NotBusinessDay, tx.WrongEngine, tx.NotYetTraded, tx.BiddingTooSoon, tx.OutsideHours,
 			tx.PriceOutOfLimit, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetAnnounceAuction, announceAuction),

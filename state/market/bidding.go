@@ -8,7 +8,6 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/places"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -18,7 +17,8 @@ var biddingRules = []*rule.Rule{
 	{
 		Operation: "ApplyBidding", Chinese: "单向竞价申请", English: "application for a bidding session",
 		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 1, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut: wayout.Withdraw("WithdrawBidding").
+			Note("until the exchange announces or schedules it", "限于交易机构公告或排期前").Or(sessionWayOut),
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
 		Says:        "ask for the bidding session {Session}: {party} sells {Tonnes} of {Instrument} from {LowFloor?the floor below the previous close|the previous close} on; {Mode}",
@@ -31,8 +31,9 @@ var biddingRules = []*rule.Rule{
 			Example: "D-2024-7 --instrument CEA22 --tonnes 120,000 --mode uniform",
 			By:      "plant",
 		},
-		Source:  "exchange's notice 2025-23: the seller applies at least 10 working days before",
-		Promise: "Asks for a session with one seller, the asking party, which offers at least order.bidding.least.",
+		Source: "exchange's notice 2025-23: the seller applies at least 10 working days before",
+		Promise: "Asks for a session with one seller, the asking party, which offers at least order.bidding.least. " +
+			"From version 3 on, the application lapses after bidding.lapse days.",
 		Reasons: []tx.Reason{
 			tx.BadSession, tx.SessionExists, tx.UnknownInstrument, tx.AmountNotPositive, tx.AccountRestricted, tx.ReceivableOutstanding, tx.BlockTooSmall,
 			tx.TooMany,
@@ -42,7 +43,7 @@ var biddingRules = []*rule.Rule{
 	{
 		Operation: "AnnounceBidding", Chinese: "单向竞价公告", English: "announcement of a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut:      wayout.Amend("CancelBidding").Note("until the first bid", "限于首笔应价前"),
 		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "announce the bidding session {Session}, as its seller applied for it",
@@ -57,8 +58,8 @@ var biddingRules = []*rule.Rule{
 		Promise: "Opens a session on the open day, bidding.notice working days or more after its seller applied. The floor is the previous close, or as far below it " +
 			"as the ceiling is above it: see price.limit.bidding. From version 2 on, the seller must have the units available in its registry and trading holdings.",
 		Reasons: []tx.Reason{
-			tx.WrongEngine, tx.UnknownSession, tx.SessionConcluded, tx.DayNotOpen, tx.NotLedgerDay, tx.NotTrader, tx.BiddingTooSoon, tx.PriceOutOfLimit,
-			tx.InsufficientHolding,
+			tx.WrongEngine, tx.UnknownSession, tx.SessionConcluded, tx.ApplicationLapsed, tx.DayNotOpen, tx.NotLedgerDay,
+			tx.NotTrader, tx.BiddingTooSoon, tx.PriceOutOfLimit, tx.InsufficientHolding,
 		},
 		Run: rule.By((*tx.Operation).GetAnnounceBidding, announceBidding),
 	},
@@ -105,7 +106,8 @@ const (
 )
 
 var biddingRecords = []rule.Record{
-	{Range: rangeSession, Name: "bidding session", Key: "session", Message: rule.A[tx.BiddingSession]},
+	{Range: rangeSession, Name: "bidding session", Key: "session", Message: rule.A[tx.BiddingSession],
+		Parties: func(m rule.Message) []string { return []string{m.(*tx.BiddingSession).Seller} }},
 	{Range: rangeSessionOrder, Name: "order of a session", Key: "session number", Value: "party 0 reference"},
 }
 
@@ -151,7 +153,7 @@ func applyBidding(x *rule.Tx, o *tx.ApplyBidding) *tx.Rejection {
 	if least := x.WholeOn(parameterBiddingLeast, x.Today()); int64(o.Tonnes) < least {
 		return rule.Counted(tx.BlockTooSmall, o.Instrument, least, int64(o.Tonnes))
 	}
-	if n := places.Sessions.Take(x, places.Forever); n != nil {
+	if n := openApplication(x, o.Session); n != nil {
 		return n
 	}
 	// Past this point the session is applied for.
@@ -170,11 +172,11 @@ func announceBidding(x *rule.Tx, o *tx.AnnounceBidding) *tx.Rejection {
 	if n := exchangeRuns(x, &s); n != nil {
 		return n
 	}
-	switch {
-	case !c.Exists():
+	if !c.Exists() {
 		return rule.About(tx.UnknownSession, o.Session)
-	case s.Day != 0 || s.Concluded:
-		return rule.About(tx.SessionConcluded, o.Session)
+	}
+	if n := checkWaiting(x, &s); n != nil {
+		return n
 	}
 	if n := dayRuns(x); n != nil {
 		return n
@@ -196,7 +198,10 @@ func announceBidding(x *rule.Tx, o *tx.AnnounceBidding) *tx.Rejection {
 	// Past this point the session is announced.
 	s.Day = x.Facts.OpenDay
 	fixPrices(&s, previous, x.ShareOn(parameterBiddingLimit, s.Day))
-	places.Sessions.Free(x, s.Seller, places.Forever)
+	closeApplication(x, &s)
+	if x.Version >= 3 && !validity(x, s.Session).Exists() { // an application of version 2 has no entry yet
+		indexSession(x, &s)
+	}
 	x.SetMessage(c, &s)
 	return nil
 }

@@ -55,7 +55,27 @@ func indexOrder(x *rule.Tx, r *tx.OrderRecord) {
 }
 
 func indexSession(x *rule.Tx, s *tx.BiddingSession) {
-	if x.Version >= change.Since && !s.Auction {
-		sessionsOf(x, s.Seller).add(x, s.Session)
+	if x.Version < change.Since || s.Auction {
+		return
 	}
+	i := sessionsOf(x, s.Seller)
+	if i.size > 0 && i.size%prunedAtOnce == 0 && !onHold(x, s.Seller) { // a sweep relies on the positions
+		i.size = i.pruneSessions(x)
+	}
+	i.add(x, s.Session)
+}
+
+const prunedAtOnce = 1024
+
+// pruneSessions drops the sessions that are over from the newest entries, and returns the new size. Without it a seller
+// could lengthen its sweeps at will, by applying and withdrawing.
+func (i index) pruneSessions(x *rule.Tx) int64 {
+	kept := i.size - prunedAtOnce
+	for n := kept + 1; n <= i.size; n++ {
+		if _, s := session(x, string(i.entry(x, n).Value)); !isOver(x, &s) {
+			kept++
+			x.Set(i.entry(x, kept), []byte(s.Session))
+		}
+	}
+	return kept
 }

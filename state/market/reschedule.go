@@ -3,7 +3,6 @@ package market
 import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
-	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -12,7 +11,7 @@ var rescheduleRules = []*rule.Rule{
 	{
 		Operation: "RescheduleBidding", Chinese: "单向竞价重新排期", English: "new slot for a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 3, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut:      sessionWayOut,
 		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "hold the bidding session {Session} on {Day} instead, from {From} until {Until}, by document {Document}",
@@ -33,7 +32,7 @@ var rescheduleRules = []*rule.Rule{
 	{
 		Operation: "RescheduleAuction", Chinese: "有偿分配拍卖重新排期", English: "new slot for an auction",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut:      auctionWayOut,
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "hold the auction {Session} on {Day} instead, from {From} until {Until}, by document {Document}",
@@ -65,8 +64,8 @@ var newSlotFields = map[string]rule.Field{
 }
 
 var newSlotReasons = []tx.Reason{
-	tx.BadDocument, tx.UnknownSession, tx.NotReschedulable, tx.NotBusinessDay, tx.WrongEngine, tx.OutsideHours,
-	tx.BadNewSlot, tx.TooMany,
+	tx.BadDocument, tx.UnknownSession, tx.NotReschedulable, tx.NotBusinessDay, tx.WrongEngine, tx.NotYetTraded,
+	tx.OutsideHours, tx.BadNewSlot, tx.TooMany,
 }
 
 const (
@@ -96,6 +95,7 @@ func reschedule(x *rule.Tx, o *tx.RescheduleBidding, auction bool) *tx.Rejection
 	case s.State != tx.SessionNotHeld || s.Auction != auction:
 		return rule.About(tx.NotReschedulable, o.Session)
 	}
+	old := s
 	lastDay := addWorkingDays(x, s.Day, newSlotDays)
 	s.Day, s.From, s.Until = o.Day, o.From, o.Until
 	if n := checkSlotDay(x, &s); n != nil {
@@ -114,7 +114,11 @@ func reschedule(x *rule.Tx, o *tx.RescheduleBidding, auction bool) *tx.Rejection
 	if !auction {
 		s.Floor, s.Ceiling = 0, 0 // fixed again when the new day opens
 	}
-	return addToSchedule(x, c, &s)
+	if n := addToSchedule(x, c, &s); n != nil {
+		return n
+	}
+	recordAmendment(x, &s, o.Document, "not held", slotChange(&old, &s))
+	return nil
 }
 
 func addWorkingDays(x *rule.Tx, day tx.Day, n int) tx.Day {

@@ -8,8 +8,6 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
-	"carbonledger/state/internal/places"
-	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -21,7 +19,7 @@ var scheduleRules = []*rule.Rule{
 	{
 		Operation: "ScheduleBidding", Chinese: "单向竞价排期", English: "scheduling of a bidding session",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut:      sessionWayOut,
 		Effects:     effect.ScheduleSale,
 		Audience:    rule.Everybody,
 		Says:        "schedule the bidding session {Session} for {Day}, from {From} until {Until}",
@@ -36,8 +34,8 @@ var scheduleRules = []*rule.Rule{
 		Promise: "Gives a session its day and slot, at least bidding.notice working days after the application and bidding.fund after today. " +
 			"When fewer than bidding.fund are left, the ledger locks the seller's units, or withdraws the session if the seller cannot sell them.",
 		Reasons: []tx.Reason{
-			tx.UnknownSession, tx.SessionConcluded, tx.NotBusinessDay, tx.WrongEngine, tx.BiddingTooSoon, tx.OutsideHours,
-			tx.PriceOutOfLimit, tx.TooMany,
+			tx.UnknownSession, tx.SessionConcluded, tx.ApplicationLapsed, tx.NotBusinessDay, tx.WrongEngine, tx.NotYetTraded,
+			tx.BiddingTooSoon, tx.OutsideHours, tx.PriceOutOfLimit, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetScheduleBidding, scheduleBidding),
 	},
@@ -95,14 +93,17 @@ func putSession(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession) {
 
 func scheduleBidding(x *rule.Tx, o *tx.ScheduleBidding) *tx.Rejection {
 	c, s := session(x, o.Session)
-	switch {
-	case !c.Exists():
+	if !c.Exists() {
 		return rule.About(tx.UnknownSession, o.Session)
-	case s.Day != 0 || s.Concluded:
-		return rule.About(tx.SessionConcluded, o.Session)
+	}
+	if n := checkWaiting(x, &s); n != nil {
+		return n
 	}
 	s.Day, s.From, s.Until = o.Day, o.From, o.Until
 	if n := checkSlot(x, &s); n != nil {
+		return n
+	}
+	if n := checkValidOn(x, &s, s.Day); n != nil {
 		return n
 	}
 	if instrument := x.Chain.Instrument[s.Instrument]; PreviousClose(x, &instrument, s.Day) == 0 {
@@ -111,7 +112,7 @@ func scheduleBidding(x *rule.Tx, o *tx.ScheduleBidding) *tx.Rejection {
 	if n := addToSchedule(x, c, &s); n != nil {
 		return n
 	}
-	places.Sessions.Free(x, s.Seller, places.Forever)
+	closeApplication(x, &s)
 	return nil
 }
 
@@ -136,6 +137,9 @@ func checkSlotDay(x *rule.Tx, s *tx.BiddingSession) *tx.Rejection {
 	if !ledgerMatches(x, tx.Bidding, s.Day) {
 		return wrongEngine(tx.Bidding)
 	}
+	if first := x.Chain.Instrument[s.Instrument].From; x.Version >= 3 && s.Day < first {
+		return rule.About(tx.NotYetTraded, s.Instrument+" trades from "+first.String())
+	}
 	return nil
 }
 
@@ -156,15 +160,30 @@ func addToSchedule(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession) *tx.Rejection
 		return n
 	}
 	// Past this point the session is scheduled.
-	all = append(all, tx.ScheduledSession{Session: s.Session, Day: s.Day, Ends: s.Day.At(s.Until), Unfunded: !s.Auction})
+	enterSchedule(x, all, c, s, tx.SessionScheduled)
+	return nil
+}
+
+// enterSchedule adds a session to the waiting ones, as scheduled or as funded, and publishes it.
+func enterSchedule(x *rule.Tx, all []tx.ScheduledSession, c *rule.Cell, s *tx.BiddingSession, state tx.SessionState) {
+	unfunded := !s.Auction && state != tx.SessionFunded
+	all = append(all, tx.ScheduledSession{Session: s.Session, Day: s.Day, Ends: s.Day.At(s.Until), Unfunded: unfunded})
 	slices.SortFunc(all, func(a, b tx.ScheduledSession) int { return cmp.Compare(a.Session, b.Session) })
 	markAdopted(x)
 	setSchedule(x, all)
-	indexSession(x, s) // an application of version 2 has no entry yet
-	s.State = tx.SessionScheduled
+	if s.State == tx.SessionStateUnspecified { // an application of version 2 has no entry yet
+		indexSession(x, s)
+	}
+	s.State = state
 	biddingDayOf(x).open(s)
 	putSession(x, c, s)
-	return nil
+}
+
+// scheduleWithout lists the other waiting sessions.
+func scheduleWithout(x *rule.Tx, session string) []tx.ScheduledSession {
+	waiting := schedule(x)
+	x.Meter.Add(priceScheduled * meter.Work(len(waiting)))
+	return slices.DeleteFunc(waiting, func(w tx.ScheduledSession) bool { return w.Session == session })
 }
 
 // priceScheduled is decoding and sorting one waiting session when another is added.

@@ -11,12 +11,13 @@ import (
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
 	Rules: slices.Concat(marketRules, orderRules, tradeRules, biddingRules, suspendRules, reconcileRules,
-		listedRules, bulkRules, scheduleRules, bidRules, auctionRules, rescheduleRules, extensionRules),
+		listedRules, bulkRules, scheduleRules, bidRules, auctionRules, rescheduleRules, extensionRules,
+		applicationRules, amendRules, cancelRules, instrumentRules),
 	Parameters: slices.Concat(orderParameters, biddingParameters, marketParameters, hoursParameters,
 		engineParameters, directParameters, listedParameters, scheduleParameters, auctionParameters, alertParameters,
-		extensionParameters),
+		extensionParameters, applicationParameters, amendParameters),
 	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
 		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords,
-		indexRecords, adoptionRecords),
+		indexRecords, adoptionRecords, applicationRecords),
 	Open: open, Opened: opened, Timer: timer, Business: business,
 }

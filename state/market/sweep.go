@@ -1,13 +1,10 @@
 package market
 
 import (
-	"slices"
-
 	"carbonledger/state/book"
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
-	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -83,6 +80,7 @@ func (w *sweep) encode() []byte { return rule.AppendNumbers(nil, int64(w.grounds
 
 // startSweep begins a sweep, or adds grounds to the one that waits. Earlier jobs go first: their trades are decided.
 func startSweep(x *rule.Tx, party string, g grounds) {
+	endUnindexedApplications(x, party, g.cause(tx.Sell))
 	if ordersOf(x, party).size+sessionsOf(x, party).size == 0 && !backlog.Has(x, adoptionJob) {
 		return
 	}
@@ -190,7 +188,7 @@ func endOrder(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, cause tx.EndCause) {
 func (w *sweep) visitSession(x *rule.Tx, name string) {
 	c, s := session(x, name)
 	switch cause := w.grounds.cause(tx.Sell); {
-	case s.Concluded && s.State != tx.SessionNotHeld:
+	case isOver(x, &s):
 	case cause != tx.EndCauseUnspecified:
 		withdrawSession(x, c, &s, cause)
 	case locksUnits(&s) && locks.Refill(x, s.Seller, s.Instrument) > 0:
@@ -203,17 +201,19 @@ func (w *sweep) visitSession(x *rule.Tx, name string) {
 func withdrawSession(x *rule.Tx, c *rule.Cell, s *tx.BiddingSession, cause tx.EndCause) {
 	s.EndCause = cause
 	if s.Day == 0 {
-		places.Sessions.Free(x, s.Seller, places.Forever)
+		closeApplication(x, s)
 	}
 	outside := s.State == tx.SessionStateUnspecified
 	if outside {
 		finishAnnounced(x, c, s)
 	} else {
-		waiting := schedule(x)
-		x.Meter.Add(priceScheduled * meter.Work(len(waiting)))
-		setSchedule(x, slices.DeleteFunc(waiting, func(w tx.ScheduledSession) bool { return w.Session == s.Session }))
+		setSchedule(x, scheduleWithout(x, s.Session))
+		state := tx.SessionWithdrawn
+		if cause == tx.EndedByCancellation {
+			state = tx.SessionCancelled
+		}
 		s.NotHeld = tx.NotHeldReasonUnspecified
-		finishScheduled(x, c, s, tx.SessionWithdrawn)
+		finishScheduled(x, c, s, state)
 	}
 	switch {
 	case s.Orders == 0 || ended(x, s.Session):

@@ -48,8 +48,9 @@ func restrictAccount(x *rule.Tx, o *tx.RestrictAccount) *tx.Rejection {
 	case a.Restriction == o.Restriction:
 		return rule.About(tx.NothingChanged, o.Party)
 	}
-	// Past this point the restriction changes.
-	if o.Restriction >= tx.NoTrading {
+	// Past this point the restriction changes. One that was set before version 3 has not reached all open business, so
+	// it does that when it is lifted.
+	if o.Restriction >= tx.NoTrading || a.Restriction >= tx.NoTrading && x.Chain.ProtocolVersion < change.Since {
 		x.ApplyChange(change.Event{Kind: change.Restriction, Party: o.Party})
 	}
 	p := x.Party(o.Party)

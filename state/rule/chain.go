@@ -62,13 +62,26 @@ func NewChain(f tx.Founding) (*Chain, error) {
 	return c, nil
 }
 
-// With is the chain with one more instrument.
+// With is the chain with one more instrument, or with new values for the one of that code.
 func (c *Chain) With(o *tx.CreateInstrument) *Chain {
 	more := *c
 	i := tx.Instrument{Code: o.Instrument, Vintage: o.Vintage, ReferencePrice: o.Price, From: o.From}
-	more.Instruments, more.Instrument = append(slices.Clone(c.Instruments), i), maps.Clone(c.Instrument)
+	more.Instruments, more.Instrument = slices.Clone(c.Instruments), maps.Clone(c.Instrument)
+	if n := c.position(i.Code); n < len(c.Instruments) {
+		more.Instruments[n] = i
+	} else {
+		more.Instruments = append(more.Instruments, i)
+	}
 	more.Instrument[i.Code] = i
 	return &more
+}
+
+// position is the index that an instrument has, or would get.
+func (c *Chain) position(code string) int {
+	if n := slices.IndexFunc(c.Instruments, func(i tx.Instrument) bool { return i.Code == code }); n >= 0 {
+		return n
+	}
+	return len(c.Instruments)
 }
 
 // WithCalendar is the chain with another calendar of a year.
@@ -95,7 +108,7 @@ func (c *Chain) HasCalendar(year tx.Year) bool {
 
 // AddInstrument and SetCalendar write what the ledger adds to the chain.
 func (x *Tx) AddInstrument(o *tx.CreateInstrument) {
-	x.SetMessage(x.At(AppendNumbers(append(x.Key(), rangeInstrument), int64(len(x.Chain.Instruments)))), o)
+	x.SetMessage(x.At(AppendNumbers(append(x.Key(), rangeInstrument), int64(x.Chain.position(o.Instrument)))), o)
 	x.Chain = x.Chain.With(o)
 }
 

@@ -32,10 +32,10 @@ var steps = []step{
 var withoutFigures = map[string]string{
 	"AddKey": "only the sender's keys", "RevokeKey": "only the sender's keys", "SetPolicy": "only the sender's rules",
 	"StopRecovery": "no fields", "WithdrawPrepared": "only an id", "StateTotals": "sums that GetSettlement publishes",
-	"WithdrawAllOrders": "no fields",
-	"CancelCCER":        "ListCancellations publishes it",
-	"CloseAccount":      "only an empty account is closed, and the canary stays",
-	"RecoverKeys":       "it would replace the canary's key; OpenAccount covers keys",
+	"WithdrawAllOrders": "no fields", "WithdrawBidding": "only the name of a session",
+	"CancelCCER":   "ListCancellations publishes it",
+	"CloseAccount": "only an empty account is closed, and the canary stays",
+	"RecoverKeys":  "it would replace the canary's key; OpenAccount covers keys",
 }
 
 // receivable is what the canary owes at the opening, and then repays.
@@ -97,6 +97,12 @@ func payments(n *network) {
 	n.send("bank",
 		&tx.Deposit{Party: canary, Amount: n.fen("deposit", "ListMoney")}, &tx.Deposit{Party: peer, Amount: 700},
 		&tx.Withdraw{Party: canary, Amount: n.fen("withdrawal", "ListMoney")}, &tx.Withdraw{Party: peer, Amount: 300})
+	if n.version >= 3 {
+		original := n.send("bank", &tx.Deposit{Party: canary, Amount: 9}).Reference
+		n.send("bank", &tx.CorrectPayment{
+			Original: original, Party: canary, Recorded: 9, Amount: n.fen("corrected deposit", "ListMoney"), Document: "V-1", Reason: "slip",
+		})
+	}
 
 	persons := n.parties["bank"].Keys
 	prepared := n.commit("bank", persons[:1], &tx.Prepare{Operations: []tx.Operation{
@@ -213,6 +219,13 @@ func trades(n *network) {
 	n.send(canary, &tx.ApplyBidding{Session: "S-2", Instrument: instrument, Tonnes: offered, Mode: tx.UniformPrice})
 	if n.version >= 2 {
 		n.refusedWith("exchange", tx.InsufficientHolding, "holding in a refused session", "ListHoldings", &tx.AnnounceBidding{Session: "S-2"})
+	}
+	if n.version >= 3 {
+		const amended = 76_123_456_789
+		n.watch(amended, "amended application", "GetSession")
+		n.send(canary, &tx.ApplyBidding{Session: "S-3", Instrument: instrument, Tonnes: offered, Mode: tx.UniformPrice})
+		n.send("exchange+"+canary, &tx.AmendBidding{Session: "S-3", Tonnes: amended, Document: "T-1", Reason: "slip"})
+		n.send("exchange", &tx.CancelBidding{Session: "S-3", Document: "T-2", Reason: "declined"})
 	}
 
 	n.setClock(firstDay, 16)

@@ -115,6 +115,7 @@ type model struct {
 
 	units      map[of]units
 	money      map[string]purse
+	deposits   []deposit
 	deposited  int64
 	withdrawn  int64
 	receivable map[of]int64

@@ -94,7 +94,7 @@ type spending struct {
 
 // spend adds the running operation to all that its signer has committed, and compares the sums with the limits.
 func (m *model) spend(keys []key, right tx.Right) verdict {
-	r, over := m.rows[nameOf(m.running)], refuse(tx.MissingSecondPerson, 1, 2)
+	r, over := m.rows[m.signedAs()], refuse(tx.MissingSecondPerson, 1, 2)
 	k, limited := m.alone(r, keys, right)
 	if o := m.running.GetRevokeKey(); !limited || o != nil && m.owners[o.Key.String()].person == k.person {
 		return fine
@@ -139,6 +139,8 @@ func (m *model) measure() spending {
 		for _, p := range o.Picks {
 			add(p.Tonnes, p.Price)
 		}
+	case *tx.AmendBidding:
+		s.tonnes, s.fen = math.Inf(1), math.Inf(1)
 	case *tx.ApplyBidding:
 		add(o.Tonnes, 0)
 		s.fen = math.Inf(1)
@@ -154,7 +156,7 @@ func (m *model) measure() spending {
 
 // traderSigns checks the keys of a party that trades in another's transaction.
 func (m *model) traderSigns(party string, keys ...key) verdict {
-	name := nameOf(m.running)
+	name := m.signedAs()
 	rights := tx.RightApprove
 	if keys == nil { // no order carries its signature
 		if v := m.agrees(party, name, tx.RightTrade); m.founding.ProtocolVersion < 3 || v == refuse(tx.MissingCosignature) {

@@ -44,6 +44,8 @@ func (m *model) announce(o *tx.AnnounceBidding) verdict {
 		return refuse(tx.UnknownSession)
 	case s.day != 0 || s.concluded:
 		return refuse(tx.SessionConcluded)
+	case m.lapsed(s):
+		return refuse(tx.ApplicationLapsed)
 	}
 	if v := m.dayRuns(); v != fine {
 		return v

@@ -15,13 +15,17 @@ var directAnswers = []answer{
 	to(func(m *model, o *tx.AcceptBlock) verdict { return m.direct(o.Instrument, o.Tonnes, o.Price) }),
 	to((*model).takeOrders), to((*model).scheduleBidding), to((*model).sealedBid), to((*model).announceAuction),
 	to((*model).removeOrder),
+	to((*model).withdrawBidding), to((*model).cancelBidding), to((*model).amendBidding), to((*model).amendInstrument),
+	to((*model).correctPayment),
+	to(func(*model, *tx.AmendAuction) verdict { return refuse(tx.UnknownSession) }),
+	to(func(*model, *tx.CancelAuction) verdict { return refuse(tx.UnknownSession) }),
 }
 
-var directKinds = []kind{{4, (*workload).direct, false}, {2, (*workload).removeOrder, true}}
+var directKinds = []kind{{4, (*workload).direct, false}, {2, (*workload).removeOrder, true}, {6, (*workload).amendMarket, false}}
 
 // ledgerMatching are the operations that need a day on which the ledger matches.
 var ledgerMatching = []string{"PlaceOrder", "TakeOrders", "OfferBlock", "AcceptBlock", "ScheduleBidding", "Bid", "AnnounceAuction",
-	"RescheduleBidding", "RescheduleAuction"}
+	"RescheduleBidding", "RescheduleAuction", "AmendAuction", "CancelAuction"}
 
 func (m *model) direct(instrument string, tonnes tx.Tonnes, price tx.Fen) verdict {
 	if v := m.amount(instrument, tonnes); v != fine {
@@ -50,6 +54,8 @@ func (m *model) scheduleBidding(o *tx.ScheduleBidding) verdict {
 		return refuse(tx.UnknownSession)
 	case s.day != 0 || s.concluded:
 		return refuse(tx.SessionConcluded)
+	case m.lapsed(s):
+		return refuse(tx.ApplicationLapsed)
 	}
 	return m.slotOn(o.Day)
 }

@@ -94,6 +94,7 @@ func (m *model) deposit(o *tx.Deposit) verdict {
 	if !fits(m.deposited, int64(o.Amount)) {
 		return refuse(tx.AmountOverflow)
 	}
+	m.noteDeposit(o)
 	put(m, &m.deposited, m.deposited+int64(o.Amount))
 	m.pay(o.Party, func(p *purse) { p.balance += int64(o.Amount) })
 	return fine

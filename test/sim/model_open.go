@@ -34,7 +34,7 @@ func (m *model) withinLimit(o *tx.Operation) verdict {
 	case "ApplyBidding":
 		kind = "sessions"
 		for _, s := range m.sessions {
-			count(s.seller == me && s.day == 0 && !s.concluded)
+			count(s.seller == me && s.day == 0 && !s.concluded && !m.lapsed(s))
 		}
 	case "Pledge":
 		kind = "pledges"

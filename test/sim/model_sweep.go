@@ -83,7 +83,7 @@ func (m *model) stop(party string, sides ...tx.Side) {
 	}
 	m.endOrders(party, func(_ of, o order) bool { return slices.Contains(sides, o.side) })
 	for name, s := range m.sessions {
-		if s.seller == party && !s.concluded {
+		if s.seller == party && !s.concluded && !m.lapsed(s) {
 			m.endSession(name)
 		}
 	}

@@ -46,6 +46,11 @@ type outageView interface {
 	Outages(after string, limit int) (items []tx.Outage, total int, next string, err error)
 }
 
+// applicationView is what the list of bidding applications reads.
+type applicationView interface {
+	BiddingApplications(after string, limit int) (items []tx.BiddingSession, total int, next string, err error)
+}
+
 const feedMethod = "/carbonledger.api.marketdata.v1.MarketData/MarketFeed"
 
 var feed = &api.Feed{Method: feedMethod, Route: "/v1/market/feed", Read: readFeed}
@@ -75,6 +80,13 @@ func init() {
 		Service:  &_Outages_serviceDesc,
 		Handlers: func(s *api.Server) any { return &handlers{server: s} },
 		Methods:  []api.Method{{Name: "ListOutages", Route: "/v1/market/outages", Read: api.Public()}},
+	})
+	api.Register(api.Module{
+		Service:  &_BiddingApplications_serviceDesc,
+		Handlers: func(s *api.Server) any { return &handlers{server: s} },
+		Methods: []api.Method{{Name: "ListBiddingApplications", Route: "/v1/market/applications", Read: api.Rights{
+			Entity: api.ScopeOwn, Registry: api.ScopeAll, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
+		}}},
 	})
 }
 
@@ -216,6 +228,13 @@ func (m *ListSessionsResponse) Result(session string) SessionResult {
 func (h *handlers) ListOutages(ctx context.Context, in *ListOutagesRequest) (*ListOutagesResponse, error) {
 	outages, page, err := api.List(ctx, h.server, in, "", outageView.Outages)
 	return &ListOutagesResponse{Page: page, Outages: outages}, err
+}
+
+func (h *handlers) ListBiddingApplications(
+	ctx context.Context, in *ListBiddingApplicationsRequest,
+) (*ListBiddingApplicationsResponse, error) {
+	applications, page, err := api.List(ctx, h.server, in, "", applicationView.BiddingApplications)
+	return &ListBiddingApplicationsResponse{Page: page, Applications: applications}, err
 }
 
 func (h *handlers) ListAlerts(ctx context.Context, in *ListAlertsRequest) (*ListAlertsResponse, error) {

@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"cmp"
 	"math"
 	"reflect"
 
@@ -49,6 +50,8 @@ func Committed(o *tx.Operation) (c Commitment) {
 	case *tx.RegisterOrder:
 		order, _ := m.Order.Read() // Decode has refused an order that cannot be read
 		return priced(order.Quantity, order.LimitPrice)
+	case *tx.AmendBidding:
+		return Commitment{cmp.Or(max(m.Tonnes, 0), Unknown), Unknown}
 	case *tx.ApplyBidding:
 		return Commitment{max(m.Tonnes, 0), Unknown}
 	}

@@ -45,6 +45,9 @@ const (
 
 	// DeclareFacility binds a holder, but moves none of its units.
 	DeclareFacility
+	DefineInstrument
+	RecordDeposit
+	RecordWithdrawal
 )
 
 // ofHolders are the effects on a holder's own units and money. Those after them are official acts.
@@ -55,6 +58,7 @@ var names = []string{
 	"issue units", "seize units", "set an obligation", "attest", "record a trade", "schedule a sale", "stop trading",
 	"change an account", "close an account", "end a project", "ban a body", "set the opening position", "set rules",
 	"set validators", "fix a balance point", "declare a facility",
+	"set validators", "define an instrument", "record a deposit", "record a withdrawal",
 }
 
 // All lists every effect.

@@ -1,0 +1,225 @@
+package holding
+
+import (
+	"carbonledger/state/book"
+	"carbonledger/state/internal/correction"
+	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/wayout"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+var paymentRules = []*rule.Rule{
+	{
+		Operation: "CorrectPayment", Chinese: "更正出入金", English: "correction of a payment",
+		Roles: rule.Bank, Right: tx.RightTreasury, Persons: 2, Since: 3, Preparable: true,
+		WayOut:   wayout.Correct("CorrectPayment"),
+		Effects:  effect.RecordDeposit | effect.RecordWithdrawal,
+		Audience: rule.Audience{Parties: "Party"},
+		Says: "correct the {Withdrawal?withdrawal|deposit} {Original} of {Party} from {Recorded} to {Amount}" +
+			`{Partial?, and leave outstanding what is not free|}, by document {Document}, because {"Reason"}`,
+		SaysChinese: "依据文件{Document}将{Party}的{Withdrawal?出金|入金}{Original}由{Recorded}更正为{Amount}" +
+			`{Partial?，可用资金不足的部分记为待追回|}，理由：{"Reason"}`,
+		Fields: map[string]rule.Field{
+			"Original":   {Chinese: "原业务编号", English: "Reference of the original"},
+			"Party":      {Chinese: "账户", English: "Account", Account: true},
+			"Withdrawal": {Chinese: "原记录为出金", English: "It was a withdrawal"},
+			"Recorded":   {Chinese: "已登记金额", English: "Recorded amount"},
+			"Amount":     {Chinese: "正确金额", English: "Right amount"},
+			"Partial":    {Chinese: "不足部分记为待追回", English: "Leave outstanding what is not free"},
+			"Document":   {Chinese: "文件号", English: "Document"},
+			"Reason":     {Chinese: "理由", English: "Reason"},
+		},
+		Command: rule.Command{
+			Use: "payment correct {Original|REFERENCE} --of {Party|id of the account in the original entry} " +
+				"[--withdrawal {Withdrawal|the entry is a withdrawal, not a deposit}] " +
+				"--recorded {Recorded|its amount in yuan, after any earlier corrections} --yuan {Amount|the right amount; 0 reverses the entry} " +
+				"[--partial {Partial|take the money that is free, and record the rest as outstanding}] " +
+				"--document {Document|number of the bank's voucher} --reason {Reason|what was wrong}",
+			Short: "Correct a deposit or a withdrawal (settlement bank)",
+			Long: `Correct the amount of a payment. REFERENCE is on the receipt of the transaction that booked
+it; for a prepared payment that is the last approval. If the account was wrong, correct the
+amount to 0 and record the payment again. To collect what --partial left outstanding, give
+the right amount as both --recorded and --yuan.`,
+			Example: `P-771 --of 91420000MA49 --recorded 1,250,000.00 --yuan 125,000.00 --document V-88 --reason "typing error" ` +
+				"--cosign bank-2.key",
+			By: "bank",
+		},
+		Source: "our assumption",
+		Promise: "Books the difference to the party or its successor. It takes only free money, so orders stay covered and trades settle; " +
+			"the rest can be left outstanding and collected later. For a payment from before version 3 the ledger checks only that the " +
+			"bank's transaction was accepted, and the record says so.",
+		Reasons: []tx.Reason{
+			tx.BadDocument, tx.ReasonMissing, tx.AmountNotPositive, tx.UnknownPayment, tx.PaymentDiffers, tx.UnknownCounterparty,
+			tx.InsufficientMoney, tx.NothingChanged, tx.AmountOverflow,
+		},
+		Run: rule.By((*tx.Operation).GetCorrectPayment, correctPayment),
+	},
+}
+
+const (
+	rangePayments     byte = 0xb6
+	rangeFirstPayment byte = 0xb7
+)
+
+// Rules cannot read old transactions, because a validator may have archived them. So each payment leaves a small record.
+var paymentRecords = []rule.Record{
+	{Range: rangePayments, Name: "payment", Key: "height number bank reference party kind", Numbers: "right booked payments"},
+	{Range: rangeFirstPayment, Name: "first payment after version 2", Numbers: "height"},
+}
+
+// The kinds are part of keys and of correction records.
+const kindDeposit, kindWithdrawal = "deposit", "withdrawal"
+
+// payment is a deposit or a withdrawal. Those of one transaction, party and kind are numbered from 0.
+type payment struct {
+	cell *rule.Cell
+	// The amounts differ while a correction has left money outstanding.
+	right, booked int64
+	// count is set in number 0, and says how many there are.
+	count int64
+}
+
+func paymentIn(c *rule.Cell) payment {
+	p := payment{cell: c}
+	rule.Numbers(c.Value, &p.right, &p.booked, &p.count)
+	return p
+}
+
+func (p payment) put(x *rule.Tx) {
+	x.Set(p.cell, rule.AppendNumbers(x.Room(24)[:0], p.right, p.booked, p.count))
+}
+
+func (p payment) outstanding() tx.Fen { return tx.Fen(max(p.right-p.booked, p.booked-p.right)) }
+
+// paymentKey begins with the height, so that a new key needs no read and the store only appends.
+func paymentKey(x *rule.Tx, height uint64, number int64, reference, party, kind string) []byte {
+	key := rule.AppendNumbers(append(x.Key(), rangePayments), int64(height), number)
+	for _, part := range []string{x.Asker.Id, reference, party} {
+		key = append(append(key, part...), 0)
+	}
+	return append(key, kind...)
+}
+
+func firstPayment(x *rule.Tx) *rule.Cell { return x.At(append(x.Key(), rangeFirstPayment)) }
+
+// notePayment records a payment of the running transaction.
+func notePayment(x *rule.Tx, kind, party string, amount tx.Fen) {
+	if x.Version < correction.Since {
+		return
+	}
+	markFirstPayment(x)
+	reference := x.Verified.Body().Reference
+	first := paymentIn(x.Fresh(paymentKey(x, x.Height, 0, reference, party, kind)))
+	if first.count == 0 {
+		first.right, first.booked = int64(amount), int64(amount)
+	} else {
+		c := x.Fresh(paymentKey(x, x.Height, first.count, reference, party, kind))
+		payment{cell: c, right: int64(amount), booked: int64(amount)}.put(x)
+	}
+	first.count++
+	first.put(x)
+}
+
+func markFirstPayment(x *rule.Tx) {
+	if x.Chain.ProtocolVersion < correction.Since && !firstPayment(x).Exists() {
+		x.SetNumber(firstPayment(x), int64(x.Height))
+	}
+}
+
+// unrecorded reports whether a block can have payments without a record.
+func unrecorded(x *rule.Tx, height uint64) bool {
+	first := firstPayment(x)
+	return x.Chain.ProtocolVersion < correction.Since && (!first.Exists() || int64(height) < first.Number())
+}
+
+// priceReceipt is finding a receipt, which decodes an entry of the log twice.
+const priceReceipt = 200 * meter.Unit
+
+// findPayment returns the payment that a correction names, and its block. Among equal ones it prefers one with money
+// outstanding.
+func findPayment(x *rule.Tx, o *tx.CorrectPayment, kind string) (found payment, height uint64, _ *tx.Rejection) {
+	unknown := rule.About(tx.UnknownPayment, kind+" "+o.Original+" of "+o.Party)
+	x.Meter.Add(priceReceipt)
+	id := x.At(rule.KeyOf2(x.Key(), rule.RangeReference, x.Asker.Id, o.Original))
+	if !id.Exists() {
+		return found, 0, unknown
+	}
+	receipt := x.ReceiptAt(x.IndexOf((*tx.ID)(id.Value)))
+	nth := func(n int64) payment {
+		return paymentIn(x.At(paymentKey(x, receipt.Height, n, o.Original, o.Party, kind)))
+	}
+	p, recorded := nth(0), int64(o.Recorded)
+	if p.count == 0 {
+		if receipt.Reason != tx.Accepted || recorded == 0 || !unrecorded(x, receipt.Height) {
+			return found, 0, unknown
+		}
+		return payment{cell: p.cell, right: recorded, booked: recorded, count: 1}, receipt.Height, nil
+	}
+	for n := range p.count {
+		if p = nth(n); p.right == recorded && (found.cell == nil || p.outstanding() > found.outstanding()) {
+			found = p
+		}
+	}
+	if found.cell == nil {
+		return found, 0, rule.Counted(tx.PaymentDiffers, unknown.Subject, p.right, recorded)
+	}
+	return found, receipt.Height, nil
+}
+
+func correctPayment(x *rule.Tx, o *tx.CorrectPayment) *tx.Rejection {
+	if n := correction.Check(o.Document, o.Reason); n != nil {
+		return n
+	}
+	if least := min(o.Recorded, o.Amount); least < 0 {
+		return rule.Counted(tx.AmountNotPositive, "fen", 0, least)
+	}
+	supplyCell, supply := book.MoneySupplyOf(x)
+	kind, total, sign := kindDeposit, &supply.Deposited, int64(1)
+	if o.Withdrawal {
+		kind, total, sign = kindWithdrawal, &supply.Withdrawn, -1
+	}
+	old, height, n := findPayment(x, o, kind)
+	if n != nil {
+		return n
+	}
+	if old.booked > *total { // only an amount that the bank states can be
+		return rule.About(tx.UnknownPayment, kind+" "+o.Original+" of "+o.Party)
+	}
+	holder := x.Successor(o.Party)
+	if a, n := x.Trader(holder); n != nil && (!o.Withdrawal || a.Role != tx.Ministry) {
+		return n
+	}
+	credit := sign * (int64(o.Amount) - old.booked)
+	if free := int64(freeMoney(x, holder)); -credit > free {
+		if !o.Partial {
+			return rule.Counted(tx.InsufficientMoney, "money to take back from "+holder, free, -credit)
+		}
+		credit = -free
+	}
+	corrected := old
+	corrected.right, corrected.booked = int64(o.Amount), old.booked+sign*credit
+	switch {
+	case corrected == old:
+		return rule.About(tx.NothingChanged, o.Original)
+	case !o.Withdrawal && !book.Fits(supply.BroughtForward, supply.Deposited, max(0, credit)):
+		return rule.About(tx.AmountOverflow, "money of all parties")
+	}
+	// Past this point the payment is corrected.
+	*total += sign * credit
+	book.SetMoneySupply(x, supplyCell, supply)
+	book.Pay(x, holder, tx.Fen(credit))
+	changes := []tx.ValueChange{
+		correction.Money("amount", o.Recorded, o.Amount), correction.Money("outstanding", old.outstanding(), corrected.outstanding()),
+	}
+	if !old.cell.Exists() {
+		changes = append(changes, correction.Text("original", "", "stated by the bank"))
+	}
+	markFirstPayment(x)
+	corrected.put(x)
+	correction.Record(x, tx.CorrectionRecord{
+		Kind: kind, Party: holder, Subject: o.Original, OriginalHeight: height, Changes: changes, Document: o.Document, Reason: o.Reason,
+	})
+	return nil
+}
