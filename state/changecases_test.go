@@ -230,14 +230,20 @@ var businessCases = map[string]businessCase{
 	"CCER project": {day: 2027_01_07, before: projectApplied, next: reviewProject, changes: stepsByKind{
 		change.BodyBanned:   "ministry: ban-body body=b1 kind=verifier term=permanent doc=d",
 		change.NewParameter: "ministry: parameter name=ccer.built.after from=DAY value=2026-01-01",
-	}},
+	}, moved: stepsByKind{change.Merger: reviewProject + "\ne1: end-project project=1"}},
 	"CCER report": {day: 2027_01_09, before: reportApplied, next: reviewReport, changes: stepsByKind{
 		change.NewParameter: "ministry: parameter name=ccer.produced.after from=DAY value=2026-01-01",
-	}},
+	}, moved: stepsByKind{change.Merger: reviewReport + "\ne1: cancel-ccer of=CCER.000001.2025 t=50 kind=event cancellation=c"}},
 	"order to compensate": {
 		day: 2027_01_09, before: reportApplied + reviewReport,
 		opens: "ccer-registry with=hubei: order-compensation project=1 deadline=20270501 t=50 doc=d",
 		next:  byFirm + "retire-ccer of=CCER.000001.2025 t=50 kind=compensation cancellation=c",
+		changes: stepsByKind{change.Merger: `ccer-registry with=hubei: correct-compensation project=1 t=50 doc=d reason=early
+			e0: cancel-ccer of=CCER.000001.2025 t=50 kind=event cancellation=all
+			ccer-registry with=hubei: order-compensation project=1 deadline=20270501 t=50 doc=again
+			` + changeSteps[change.Merger]},
+		moved: stepsByKind{change.Merger: `ccer-registry: register-reduction of=B project=P to=e1 t=50 doc=d
+			e1: retire-ccer of=B t=50 kind=compensation cancellation=c`},
 	},
 	"ban of a CCER owner": {
 		day: 2027_01_07, before: projectApplied + reviewProject, opens: "ccer-registry with=hubei: revoke-project project=1 doc=d",

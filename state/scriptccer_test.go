@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"carbonledger/internal/methodfile"
+	"carbonledger/state"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -90,4 +92,32 @@ func setCCERField(field any, text string) bool {
 		return false
 	}
 	return true
+}
+
+// showProject prints a project, its files, its owner's debt and its public corrections.
+func (s *script) showProject(v *state.View, number tx.ProjectNumber) string {
+	p, _, err := v.CCER().Project(number)
+	s.must(err)
+	text := fmt.Sprintf("owner %s after %v: issued %d, compensation %d, unpaid %d\n", p.Owner, p.FormerOwners, p.Issued, p.Ordered, p.Owed)
+	for _, f := range simList(v.CCER().Files(number, "", tx.NobodysTurn, false, "", simPage)) {
+		text += fmt.Sprintf("%s of %s: %s, %d t\n", f.Name(), f.Owner, f.State, f.Tonnes)
+	}
+	for _, o := range simList(v.CCER().Sanctions("", simPage)) {
+		if o.Owed > 0 {
+			text += fmt.Sprintf("%s owes %d t by %s\n", o.Owner, o.Owed, o.Deadline)
+		}
+	}
+	records := []byte{rule.RangeOf[tx.CorrectionRecord]()}
+	v.CCER().Scan(records, records, func(value []byte) bool {
+		var r tx.CorrectionRecord
+		if rule.Decode(value, &r); r.Subject == number.String() {
+			text += r.Kind + " " + r.Document
+			for _, c := range r.Changes {
+				text += fmt.Sprintf("; %s %q to %q", c.Name, c.Before, c.After)
+			}
+			text += "\n"
+		}
+		return true
+	})
+	return text
 }

@@ -179,6 +179,8 @@ func (s *script) show(d *datadriven.TestData) string {
 		showList(s, line, func(after string, limit int) ([]tx.Reduction, int, string, error) {
 			return v.Reductions(after, limit)
 		})
+	case "project":
+		return s.showProject(v, tx.ProjectNumber(whole(arg(1))))
 	case "ccer":
 		showList(s, line, func(after string, limit int) ([]tx.ReductionHolding, int, string, error) {
 			return v.ReductionHoldings(arg(1), after, limit)

@@ -2,6 +2,7 @@ package state_test
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -162,11 +163,15 @@ func (r *simRun) enter(e simEvent) {
 		}
 	case "PublishReport":
 		o := e.GetPublishReport()
-		gain := o.Years[0].Tonnes
-		for _, v := range o.Years[0].Values {
-			gain += map[string]tx.Tonnes{"biomass": 1, "fire": -1}[v.Name] * tx.Tonnes(whole(v.Value))
+		b.gains[simReport{o.Project, o.From}] = simGain(o.Years[0])
+	case "CorrectProject":
+		if o := e.GetCorrectProject(); o.Report != 0 {
+			gain := simGain(o.Years[0])
+			if !slices.Contains(r.project(o.Project).LossOrder, o.Report) {
+				gain = max(0, gain)
+			}
+			b.gains[simReport{o.Project, r.file(o.Project, o.Report).From}] = gain
 		}
-		b.gains[simReport{o.Project, o.From}] = gain
 	}
 }
 

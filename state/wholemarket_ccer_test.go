@@ -41,6 +41,8 @@ func (w *simWorld) useCCER() {
 		buyer := w.firm(held.Party)
 		w.send(w.ccerSigners(held.Party, buyer), "record-ccer-trade of=%s seller=%s buyer=%s t=%d price=8000 method=listed",
 			held.Batch, held.Party, buyer, held.Tonnes/2)
+	case n >= 15:
+		w.changeProject()
 	case p.Registered != 0:
 		w.publishReport(&p)
 	}
@@ -75,10 +77,10 @@ func (w *simWorld) buyCCER(firm string, tonnes tx.Tonnes) bool {
 	return w.send(w.ccerSigners(simSupplier, firm), "trade-ccer of=typed seller=%s buyer=%s t=%d price=8000", simSupplier, firm, tonnes)
 }
 
-// giveUpCCER ends a company's projects and cancels its credits.
+// giveUpCCER ends some of a company's projects and cancels its credits.
 func (w *simWorld) giveUpCCER(firm string) {
 	for _, p := range w.projects {
-		if p.Owner == firm && p.Ended == 0 {
+		if p.Owner == firm && p.Ended == 0 && w.chance(60) {
 			w.send(firm, "end-project project=%d", p.Number)
 		}
 	}

@@ -210,6 +210,9 @@ func (r *simRun) checkCountedOnce() {
 				r.failf("the balance point of %d rests on %d facilities of %d", o.Year, point.Lines, want)
 			}
 		}
+		if o := e.GetCorrectProject(); o.GetReport() != 0 {
+			r.checkSettled(r.project(o.Project))
+		}
 		if o := e.GetReviewFile(); o != nil && o.Tonnes > 0 {
 			r.checkCredit(r.file(o.Project, o.Report))
 		}
@@ -235,6 +238,7 @@ var simSameSite = strings.NewReplacer("S", "s", "Ｓ", "s", " ", "")
 func (r *simRun) checkCredit(newest *tx.ProjectFile) {
 	p := r.project(newest.Project)
 	var credited, gain tx.Tonnes
+	corrected := false
 	for i := range r.files {
 		f := &r.files[i]
 		if f.Report == 0 || f.State != tx.FileRegistered {
@@ -245,10 +249,13 @@ func (r *simRun) checkCredit(newest *tx.ProjectFile) {
 			r.failf("%s and %s credit %q for the same period", f.Name(), newest.Name(), p.Design.Facility)
 		}
 		if f.Project == p.Number {
+			corrected = corrected || len(f.CorrectedYears) > 0
 			credited, gain = credited+f.Tonnes, gain+r.books.gains[simReport{f.Project, f.From}]
 		}
 	}
-	if p.Issued != credited || credited > gain {
+	// Orders that exceed a corrected project's earnings leave it with nothing, not with less.
+	net, ordered := p.Issued-p.Excess, p.Ordered-p.Excess
+	if net < credited || net > credited && (!corrected || net > credited+ordered) || credited > gain {
 		r.failf("project %s has %d t, for reports of %d t and a net gain of %d t", p.Number, p.Issued, credited, gain)
 	}
 }

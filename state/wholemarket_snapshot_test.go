@@ -187,6 +187,7 @@ func (r *simRun) observe(written simWrites) {
 		updateRecords(r, x, written, &r.points)
 		updateRecords(r, x, written, &r.projects)
 		updateRecords(r, x, written, &r.files)
+		r.followMergers()
 		updateRecords(r, x, written, &r.standings)
 		updateRecords(r, x, written, &r.corrections)
 		updateRecords(r, x, written, &r.details)

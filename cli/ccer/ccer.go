@@ -21,6 +21,7 @@ var groups = []struct {
 	{"Project owners", []string{"compute", "template", "publish-project", "publish-report", "answer", "apply", "withdraw", "end"}},
 	{"Holders and the public", []string{"retire", "cancel", "certificate", "comment"}},
 	{"Bodies and the CCER registry", []string{"attest", "review", "register", "revoke", "order-compensation", "force-compensation"}},
+	{"Changes and corrections", []string{"transfer-project", "correct-project", "reopen", "correct-compensation"}},
 	{"CCER exchange", []string{"set-price", "record-trade", "trade"}},
 	{"Authorities", []string{"publish-methodology", "grid-factor", "approve-body", "withdraw-body", "report-certificates"}},
 	{"Queries", nil},
@@ -28,7 +29,7 @@ var groups = []struct {
 
 // Complete adds the remaining commands to the group "ccer".
 func Complete(group *cobra.Command, g *access.Flags) {
-	group.AddCommand(publishMethodology(g), compute(g), template(g), publishProject(g), publishReport(g), attest(g))
+	group.AddCommand(publishMethodology(g), compute(g), template(g), publishProject(g), publishReport(g), attest(g), correctProject(g))
 	group.AddCommand(query.CCERCommands(g)...)
 	titles := map[string]string{}
 	for _, one := range groups {

@@ -40,6 +40,7 @@ var staleCauses = map[string]Words{
 	tx.BodyNotApproved.String():  {"its body is closed or no longer approved", "审定核查机构已销户或批准已被撤销"},
 	tx.ProjectExists.String():    {"another project is registered for its facility", "该设施已有其他登记项目"},
 	tx.PeriodOverlaps.String():   {"another project of its facility was credited for the period", "该设施的其他项目已就该时段获得签发"},
+	tx.NotCredited.String():      {"its period is outside the corrected crediting period", "核算期超出更正后的计入期"},
 	tx.BuiltTooEarly.String():    {"construction began too early", "开工时间过早"},
 	tx.ProducedTooEarly.String(): {"its period begins too early", "核算期开始时间过早"},
 }
@@ -191,6 +192,9 @@ func Year(y *tx.ComputedYear) output.Record {
 	r.Add("basis", map[bool]string{false: "computed, rounded down", true: "attested by the body"}[y.Attested])
 	if y.ZeroBecause != "" {
 		r.Add("zero_because", y.ZeroBecause)
+	}
+	if y.Uncredited != 0 {
+		r.Add("outside_crediting_period", y.Uncredited)
 	}
 	if y.LossOffset != 0 {
 		r.Add("earlier_loss_subtracted", y.LossOffset)

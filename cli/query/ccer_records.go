@@ -84,6 +84,16 @@ func addProject(r *output.Record, p *tx.Project) {
 	r.Add("methodology", p.Design.Methodology+" "+p.Design.Version)
 	r.Add("facility", p.Design.Facility)
 	r.Add("region", p.Design.Region)
+	if len(p.FormerOwners) > 0 {
+		r.Add("former_owners", p.FormerOwners)
+	}
+	if p.Ordered > 0 {
+		r.Add("compensation", p.Ordered)
+		r.Add("compensation_unpaid", p.Owed)
+	}
+	if p.Correcting != nil {
+		r.Add("correction", `unfinished: continue it with "ccer correct-project"`)
+	}
 }
 
 func (q *querying) showFile() *cobra.Command {
@@ -113,6 +123,9 @@ today, after the green certificates reported so far.`,
 		addProject(r, &project.Project)
 		addFile(r, &file.File)
 		if *report == 0 {
+			if design.Grid != "" {
+				r.Add("grid", design.Grid)
+			}
 			r.Add("built", design.Built)
 			r.Add("crediting_from", design.CreditingFrom)
 			r.Add("crediting_until", design.CreditingUntil)

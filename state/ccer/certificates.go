@@ -14,8 +14,10 @@ var certificateRules = []*rule.Rule{
 	{
 		Operation: "ReportCertificates", Chinese: "绿证数据报送", English: "report of green certificates",
 		Roles: []tx.Role{tx.CertificateCentre}, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut: wayout.Correct("ReportCertificates").
-			Note("but the MWh sold cannot rise once the month is credited", "但该月减排量登记后不得调增已售电量"),
+		WayOut: wayout.Amend("ReportCertificates").
+			Note("but the MWh sold cannot rise once the month is credited", "但该月减排量登记后不得调增已售电量").
+			Or(wayout.Correct("CorrectProject OrderCompensation").
+				Note("for tonnes already issued", "适用于已签发的减排量")),
 		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Says: "report the green certificates of project {Project} for {Month}: {SoldMwh} MWh sold, {FrozenMwh} MWh frozen, " +

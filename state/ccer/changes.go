@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/places"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -14,7 +15,15 @@ import (
 const unrelated = change.OfUnits | change.OfSigners | change.NewProvince | change.NewSector | change.NewGroup |
 	change.BodyConflicted | change.NewEdition | change.YearClosed | change.Outage | change.Activation
 
-const accountEnds = change.Merger | change.Closing
+// mergerWaited refuses a merger as version 2 did, in which nothing of this module moved to the successor.
+func mergerWaited(check func(*rule.Tx, string) *tx.Rejection) func(*rule.Tx, change.Event) *tx.Rejection {
+	return func(x *rule.Tx, e change.Event) *tx.Rejection {
+		if x.Version >= change.Since {
+			return nil
+		}
+		return check(x, e.Party)
+	}
+}
 
 var bodyBanned = rule.Reaction{
 	To: change.BodyBanned, Outcome: change.Stale,
@@ -27,8 +36,12 @@ var business = []rule.Business{
 		Name: "CCER project", Chinese: "CCER项目", Unaffected: unrelated,
 		Reactions: []rule.Reaction{
 			{
-				To: accountEnds, Outcome: change.Waits, Released: true,
-				Text: "The owner's account stays open until its projects have ended.",
+				To: change.Merger, Outcome: change.Moves, Released: true, Wait: mergerWaited(checkProjectsEnded), Apply: inheritProjects,
+				Text: "The successor owns all projects, also ended ones, with their credited periods and carried losses.",
+			},
+			{
+				To: change.Closing, Outcome: change.Waits, Released: true,
+				Text: "The owner's account stays open until its projects are transferred or ended.",
 				Wait: func(x *rule.Tx, e change.Event) *tx.Rejection { return checkProjectsEnded(x, e.Party) },
 			},
 			bodyBanned,
@@ -41,7 +54,8 @@ var business = []rule.Business{
 	{
 		Name: "CCER report", Chinese: "CCER减排量核算报告", Unaffected: unrelated,
 		Reactions: []rule.Reaction{
-			{To: accountEnds, Outcome: change.Waits, Text: "The owner's account stays open until the report's project has ended."},
+			{To: change.Merger, Outcome: change.Moves, Text: "The successor continues it at the same step."},
+			{To: change.Closing, Outcome: change.Waits, Text: "The owner's account stays open until the project is transferred or ended."},
 			bodyBanned,
 			{
 				To: change.NewParameter, Outcome: change.Stale,
@@ -53,8 +67,11 @@ var business = []rule.Business{
 	{
 		Name: "order to compensate", Chinese: "责令等量注销", Unaffected: unrelated | change.BodyBanned | change.NewParameter,
 		Reactions: []rule.Reaction{{
-			To: accountEnds, Outcome: change.Waits, Released: true,
-			Text: "The debtor's account stays open until it has paid. An order that follows a merger binds the successor.",
+			To: change.Merger, Outcome: change.Moves, Released: true, Wait: mergerWaited(checkCompensated), Apply: inheritDebts,
+			Text: "The successor owes it. If both owe, the later deadline holds. An order that follows a merger binds the successor.",
+		}, {
+			To: change.Closing, Outcome: change.Waits, Released: true,
+			Text: "The debtor's account stays open until it has paid.",
 			Wait: func(x *rule.Tx, e change.Event) *tx.Rejection { return checkCompensated(x, e.Party) },
 		}},
 	},
@@ -68,7 +85,7 @@ var business = []rule.Business{
 	},
 }
 
-// CheckNoProjects refuses to close or merge an account that has a live project or owes compensation.
+// CheckNoProjects refuses to close an account that has a live project or owes compensation.
 // rule.Tx.CheckChange includes these checks.
 func CheckNoProjects(x *rule.Tx, party string) *tx.Rejection {
 	return cmp.Or(checkProjectsEnded(x, party), checkCompensated(x, party))
@@ -86,6 +103,24 @@ func checkCompensated(x *rule.Tx, party string) *tx.Rejection {
 		return rule.Counted(tx.OpenBusiness, "compensation of "+party, s.Owed, 0)
 	}
 	return nil
+}
+
+// inheritProjects moves the counts. The projects themselves follow their owner when they are read: see heir.
+func inheritProjects(x *rule.Tx, e change.Event) {
+	if _, s := book.StandingOf(x, e.Party); s.LiveProjects > 0 {
+		countProjects(x, e.Party, -s.LiveProjects)
+		countProjects(x, e.To, s.LiveProjects)
+		places.Projects.Inherit(x, e.Party, e.To)
+		places.Reports.Inherit(x, e.Party, e.To)
+	}
+}
+
+func inheritDebts(x *rule.Tx, e change.Event) {
+	if c, s := book.StandingOf(x, e.Party); s.Owed > 0 {
+		charge(x, e.To, s.Deadline, s.Document, debtsOf(x, e.Party)...)
+		s.Owed = 0
+		x.SetMessage(c, s)
+	}
 }
 
 func inheritBan(x *rule.Tx, e change.Event) {

@@ -29,7 +29,7 @@ func unindexed(x *rule.Tx) *tx.Project {
 		cursor = book.ProjectCount(x)
 	}
 	if number := cursor.Number(); number != 0 {
-		if c, p := projectAt(x, tx.ProjectNumber(number)); c.Exists() {
+		if c, p := rule.Read[tx.Project](x, projectKey(rangeProject, tx.ProjectNumber(number))); c.Exists() {
 			return p
 		}
 	}
@@ -86,7 +86,8 @@ func otherClaims(x *rule.Tx, facility string, own tx.ProjectNumber) iter.Seq[*tx
 			if number == own {
 				continue
 			}
-			if _, p := projectAt(x, number); claimsFacility(p) && !yield(p) {
+			// A project whose facility was corrected stays in the list of the old name.
+			if _, p := projectAt(x, number); claimsFacility(p) && foldFacility(p.Design.Facility) == folded && !yield(p) {
 				return
 			}
 		}
@@ -113,6 +114,19 @@ func claimFacility(x *rule.Tx, facility string, number tx.ProjectNumber) {
 	if cursor := indexCursor(x); !cursor.Exists() {
 		x.SetNumber(cursor, 0)
 	}
+}
+
+// moveFacility gives a project the claim to another facility, or to another spelling, and frees the old one.
+func moveFacility(x *rule.Tx, p *tx.Project, facility string) *tx.Rejection {
+	if c := facilityAt(x, facility); c.Number() == 0 && foldFacility(facility) == foldFacility(p.Design.Facility) {
+		x.SetNumber(c, int64(p.Number))
+	} else if n := checkFacilityFree(x, facility); n != nil {
+		return n
+	} else {
+		claimFacility(x, facility, p.Number)
+	}
+	x.SetNumber(facilityAt(x, p.Design.Facility), 0)
+	return nil
 }
 
 // checkNotDuplicate refuses a design whose facility is registered under another spelling, and a report whose period

@@ -22,8 +22,8 @@ var fileRules = []*rule.Rule{
 	{
 		Operation: "AttestFile", Chinese: "审定与核查", English: "validation or verification of a CCER file",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut: wayout.Amend("WithdrawFile").
-			Note("if the owner publishes the file again before it is registered", "须由业主在登记前重新公示"),
+		WayOut: wayout.Amend("WithdrawFile").Note("by the owner, until the third review", "由业主在第三次审核前办理").
+			Or(wayout.Correct("CorrectProject").Note("unless the opinion is negative", "否定意见除外")),
 		Effects:  effect.Attest,
 		Audience: rule.Everybody,
 		Says: "give a {Negative?negative|positive} opinion {OpinionSha256} on " + saysFile + ", with the commitment {CommitmentSha256}" +
@@ -98,7 +98,7 @@ func openFile(x *rule.Tx, project tx.ProjectNumber, report uint32, sender func(*
 ) (*tx.Project, *tx.ProjectFile, *tx.Rejection) {
 	c, f := fileAt(x, project, report)
 	_, p := projectAt(x, project)
-	f.Project, f.Report = project, report
+	f.Project, f.Report, f.Owner = project, report, p.Owner
 	switch {
 	case !c.Exists():
 		return nil, nil, rule.About(tx.UnknownFile, f.Name())

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/methodology"
@@ -35,7 +36,9 @@ var methodologyRules = []*rule.Rule{
 	{
 		Operation: "SetGridFactor", Chinese: "发布电网排放因子", English: "publication of grid factors",
 		Roles: rule.Ministry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut:   wayout.Amend("SetGridFactor").Note("for reports that are not yet attested", "限于尚未核查的报告"),
+		WayOut: wayout.Amend("SetGridFactor").Note("for reports that are not yet attested", "限于尚未核查的报告").
+			Or(wayout.Correct("CorrectProject").
+				Note("for each project with attested reports", "已核查的报告按项目分别办理")),
 		Effects:  effect.SetRules,
 		Audience: rule.Everybody,
 		Says: "set the factors of the grid {Grid} for {Year} by document {Document}: operating margin {OperatingMargin}, " +
@@ -143,7 +146,17 @@ func setGridFactor(x *rule.Tx, o *tx.SetGridFactor) *tx.Rejection {
 		return rule.About(tx.BadValue, "bm")
 	}
 	// Past this point the factors are set.
-	x.SetMessage(x.At(rule.YearPartyKey(x.Key(), rangeGridFactor, o.Year, o.Grid)), o)
+	c, old := rule.Read[tx.SetGridFactor](x, rule.YearPartyKey(x.Key(), rangeGridFactor, o.Year, o.Grid))
+	if c.Exists() {
+		correction.Record(x, tx.CorrectionRecord{
+			Public: true, Kind: "grid-factor", Subject: o.Grid, Year: o.Year, OriginalDocument: old.Document, Document: o.Document,
+			Changes: []tx.ValueChange{
+				correction.Text("operating-margin", old.OperatingMargin, o.OperatingMargin),
+				correction.Text("build-margin", old.BuildMargin, o.BuildMargin),
+			},
+		})
+	}
+	x.SetMessage(c, o)
 	return nil
 }
 

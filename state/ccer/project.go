@@ -17,7 +17,9 @@ var projectRules = []*rule.Rule{
 	{
 		Operation: "PublishProject", Chinese: "项目公示", English: "publication of a project",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut:   wayout.Withdraw("WithdrawFile").Note("until the third review", "限于第三次审核前"),
+		WayOut: wayout.Withdraw("WithdrawFile").Note("until the third review", "限于第三次审核前").
+			Or(wayout.Correct("CorrectProject").
+				Note("except for the methodology and the body", "方法学和审定机构除外")),
 		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Says: `publish {party}'s project {"Name"} under the methodology {Methodology} {Version}, to be validated by {Body}` +
@@ -38,8 +40,9 @@ var projectRules = []*rule.Rule{
 	},
 	{
 		Operation: "EndProject", Chinese: "项目注销", English: "end of a project",
-		Roles: append([]tx.Role{tx.CCERRegistry}, holders...), Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 2, Since: 2,
-		WayOut:      wayout.Final,
+		Roles: ownerOrRegistry, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 2, Since: 2,
+		WayOut: wayout.Correct("ReopenProject").
+			Note("if it is registered; otherwise publish it again", "限于已登记的项目，未登记的可以重新公示"),
 		Effects:     effect.EndProject,
 		Audience:    rule.Everybody,
 		Preparable:  true,
@@ -47,9 +50,10 @@ var projectRules = []*rule.Rule{
 		SaysChinese: "[依据文件{Document}]永久注销项目{Project}",
 		Command: rule.Command{
 			Use:   "ccer end {Project} [--document {Document|number of the decision; the CCER registry needs one}]",
-			Short: "End a project permanently (owner or CCER registry)",
-			Long: `End a project permanently. Its open files can go no further, and its credits stay valid.
-If it was registered, its facility can never have another project.`,
+			Short: "End a project (owner or CCER registry)",
+			Long: `End a project. Its open files can go no further, and its credits stay valid.
+If it was registered, its facility can have no other project. From protocol version 3 on,
+"ccer reopen" continues it. To sell a project, use "ccer transfer-project" instead.`,
 			Example: "000002",
 			By:      "owner",
 		},
@@ -62,13 +66,20 @@ If it was registered, its facility can never have another project.`,
 
 // checkOwner refuses an owner that may not apply.
 func checkOwner(x *rule.Tx, owner string) *tx.Rejection {
+	if n := checkNotBanned(x, owner); n != nil {
+		return n
+	}
+	return book.CheckNoCompensation(x, owner)
+}
+
+func checkNotBanned(x *rule.Tx, owner string) *tx.Rejection {
 	switch _, s := book.StandingOf(x, owner); {
 	case s.BannedPermanently:
 		return rule.About(tx.OwnerBanned, owner)
 	case x.Today() < s.BannedUntil:
 		return rule.Counted(tx.OwnerBanned, owner, s.BannedUntil, x.Today())
 	}
-	return book.CheckNoCompensation(x, owner)
+	return nil
 }
 
 // shortName reports whether a name has 1 to 64 characters, and no space at either end.
@@ -76,7 +87,7 @@ func shortName(s string) bool {
 	return rule.PrintableText(s, rule.MaxDocument) && !strings.HasPrefix(s, " ") && !strings.HasSuffix(s, " ")
 }
 
-// checkDesign checks a project at its publication and again at its registration.
+// checkDesign checks a project at its publication and after a correction.
 func checkDesign(x *rule.Tx, o *tx.PublishProject) *tx.Rejection {
 	terms, m := methodologyOf(x, o)
 	if r, ok := x.Account(o.Region); !ok || r.Role != tx.RegionDepartment {

@@ -84,8 +84,28 @@ func (q Queries) Approvals(after string, limit int) ([]tx.BodyApproval, int, str
 }
 
 // Projects lists the projects that keep accepts.
-func (q Queries) Projects(keep func(*tx.Project) bool, after string, limit int) ([]tx.Project, int, string, error) {
-	return list(q.Public(), []byte{rangeProject}, after, limit, keep)
+func (q Queries) Projects(keep func(*tx.Project) bool, after string, limit int) (all []tx.Project, total int, next string, err error) {
+	defer rule.Recover(&err)
+	known := newFileCache()
+	var filter func(*tx.Project) bool
+	if keep != nil {
+		filter = func(p *tx.Project) bool {
+			setOwner(p, q.heir(p.Owner, known))
+			return keep(p)
+		}
+	}
+	all, total, next, err = list(q.Public(), []byte{rangeProject}, after, limit, filter)
+	for i := range all {
+		setOwner(&all[i], q.heir(all[i].Owner, known))
+	}
+	return all, total, next, err
+}
+
+func (q Queries) heir(owner string, known fileCache) string {
+	if known.heirs[owner] == "" {
+		known.heirs[owner] = heir(q.Tx, owner)
+	}
+	return known.heirs[owner]
 }
 
 // Project returns a project and its methodology, or nil.
@@ -96,6 +116,7 @@ func (q Queries) Project(number tx.ProjectNumber) (p *tx.Project, m *tx.Methodol
 		return nil, nil, nil
 	}
 	_, m = methodologyAt(q.Tx, p.Design.Methodology, p.Design.Version)
+	p.Owed = debtsOf(q.Tx, p.Owner).of(p)
 	return p, m, nil
 }
 
@@ -105,6 +126,9 @@ func (q Queries) Files(project tx.ProjectNumber, party string, turn tx.FileTurn,
 	defer rule.Recover(&err)
 	known := newFileCache()
 	files, total, next, err = list(q.Public(), ofProject(rangeFile, project), after, limit, func(f *tx.ProjectFile) bool {
+		if party != "" && f.Closed == 0 {
+			f.Owner = q.heir(f.Owner, known)
+		}
 		if !matches(party, f.Owner) && party != f.Body {
 			return false
 		}
@@ -133,6 +157,9 @@ func (q Queries) complete(f *tx.ProjectFile, known fileCache) {
 	_, p := projectAt(q.Tx, f.Project)
 	t := q.turnOf(f, known)
 	f.ProjectName, f.CommentsUntil = p.Design.Name, t.commentsUntil
+	if f.Closed == 0 {
+		f.Owner = p.Owner
+	}
 	if f.Closed != 0 || p.Ended != 0 {
 		return
 	}
@@ -161,10 +188,11 @@ func (q Queries) whyStale(p *tx.Project, f *tx.ProjectFile, known fileCache) *tx
 type fileCache struct {
 	turns  map[fileDates]fileTurn
 	bodies map[fileBody]*tx.Rejection
+	heirs  map[string]string
 }
 
 func newFileCache() fileCache {
-	return fileCache{map[fileDates]fileTurn{}, map[fileBody]*tx.Rejection{}}
+	return fileCache{map[fileDates]fileTurn{}, map[fileBody]*tx.Rejection{}, map[string]string{}}
 }
 
 // fileBody is all that checkBody depends on.

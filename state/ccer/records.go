@@ -24,6 +24,7 @@ const (
 	rangeMessage      byte = 0x5f
 
 	rangeFoldedFacility byte = 0x7f
+	rangeDebts          byte = 0xbc
 )
 
 var records = []rule.Record{
@@ -34,6 +35,7 @@ var records = []rule.Record{
 	{Range: rangeProject, Name: "CCER project", Key: "number", Message: rule.A[tx.Project]},
 	{Range: rangeFacility, Name: "project of a facility", Key: "facility", Numbers: "project"},
 	{Range: rangeFoldedFacility, Name: "next project of a facility", Key: "number facility", Numbers: "project"},
+	{Range: rangeDebts, Name: "compensation by project", Key: "party", Value: "pairs of numbers: project, tonnes"},
 	{Range: rangeFile, Name: "project file", Key: "number number", Message: rule.A[tx.ProjectFile]},
 	{Range: rangeFileValues, Name: "values of a project file", Key: "number number", Message: rule.A[tx.FileValues]},
 	{Range: rangeComment, Name: "comment on a file", Key: "number number number", Message: rule.A[tx.FileComment]},
@@ -59,8 +61,13 @@ func methodologyAt(x *rule.Tx, code, version string) (*rule.Cell, *tx.Methodolog
 	return rule.Read[tx.Methodology](x, rule.KeyOf2(x.Key(), rangeMethodology, code, version))
 }
 
+// projectAt returns a project with its present owner.
 func projectAt(x *rule.Tx, number tx.ProjectNumber) (*rule.Cell, *tx.Project) {
-	return rule.Read[tx.Project](x, projectKey(rangeProject, number))
+	c, p := rule.Read[tx.Project](x, projectKey(rangeProject, number))
+	if c.Exists() {
+		setOwner(p, heir(x, p.Owner))
+	}
+	return c, p
 }
 
 // putProject writes a project that is new or that the transaction has read, so it is not charged for another read.

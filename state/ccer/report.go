@@ -17,7 +17,8 @@ var reportRules = []*rule.Rule{
 	{
 		Operation: "PublishReport", Chinese: "减排量公示", English: "publication of a monitoring report",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Withdraw("WithdrawFile").Note("until the third review", "限于第三次审核前"),
+		WayOut: wayout.Withdraw("WithdrawFile").Note("until the third review", "限于第三次审核前").
+			Or(wayout.Correct("CorrectProject").Note("for the values of a registered report", "限于已登记报告的数据")),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "publish the report {ReportSha256} of project {Project} for {From} to {Until}, to be verified by {Body}{Years}",
@@ -88,8 +89,8 @@ func checkPeriod(x *rule.Tx, p *tx.Project, from, until tx.Day) *tx.Rejection {
 	if n := checkProduced(x, from, 0); n != nil {
 		return n
 	}
-	if from < p.Design.CreditingFrom || until > p.Design.CreditingUntil {
-		return rule.About(tx.NotCredited, p.Design.CreditingFrom.String()+" to "+p.Design.CreditingUntil.String())
+	if n := checkCredited(p, from, until); n != nil {
+		return n
 	}
 	for _, other := range p.Periods {
 		if from <= other.Until && other.From <= until {
@@ -100,6 +101,24 @@ func checkPeriod(x *rule.Tx, p *tx.Project, from, until tx.Day) *tx.Rejection {
 		return rule.Counted(tx.TooMany, "reports", maxReports, maxReports+1)
 	}
 	return nil
+}
+
+func checkCredited(p *tx.Project, from, until tx.Day) *tx.Rejection {
+	if from < p.Design.CreditingFrom || until > p.Design.CreditingUntil {
+		return rule.About(tx.NotCredited, p.Design.CreditingFrom.String()+" to "+p.Design.CreditingUntil.String())
+	}
+	return nil
+}
+
+// clip subtracts the share of a year's days that a correction has put outside the crediting period.
+func clip(design *tx.PublishProject, f *tx.ProjectFile, y *tx.ComputedYear) {
+	days := func(from, until tx.Day) tx.Tonnes {
+		return tx.Tonnes(max(0, (until.Start()-from.Start())/rule.DayLength+1))
+	}
+	from, until := max(f.From, tx.Day(y.Year)*10000+1_01), min(f.Until, tx.Day(y.Year)*10000+12_31)
+	all, inside := days(from, until), days(max(from, design.CreditingFrom), min(until, design.CreditingUntil))
+	credited := y.Tonnes/all*inside + y.Tonnes%all*inside/all // in two parts, so that it cannot overflow
+	y.Tonnes, y.Uncredited = credited, y.Tonnes-credited
 }
 
 // currentGridFactors returns today's grid factors for each year of a report, or none if the project has no grid.
@@ -154,6 +173,7 @@ func compute(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, v *tx.FileValues, exp
 		if n != nil {
 			return nil, n
 		}
+		clip(&p.Design, f, &year)
 		years = append(years, year)
 	}
 	offsetLosses(v, years)

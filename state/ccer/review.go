@@ -1,6 +1,7 @@
 package ccer
 
 import (
+	"cmp"
 	"slices"
 
 	"carbonledger/state/book"
@@ -16,7 +17,9 @@ var reviewRules = []*rule.Rule{
 	{
 		Operation: "ReviewFile", Chinese: "登记审核", English: "review of a CCER file",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Amend("ReviewFile").Note("which can return the file until it is registered", "登记前可以退回"),
+		WayOut: wayout.Amend("ReviewFile ApplyFile").Note("until the file is registered", "限于登记前").
+			Or(wayout.Correct("CorrectProject OrderCompensation").
+				Note("but issued units stay valid", "但已签发的减排量仍然有效")),
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Everybody,
 		Says:        "{Returned?return|pass} " + saysFile + " in review {Review} of 3, by document {Document}[, and issue {Tonnes} to its owner]",
@@ -35,7 +38,7 @@ a project, or issues a report's tonnes to the owner. "ccer show" has the tonnes 
 			"certificates, and registers the project or issues the tonnes that it names.",
 		Reasons: []tx.Reason{
 			tx.BadValue, tx.UnknownFile, tx.FileWrongState, tx.ProjectEnded, tx.BadDocument, tx.SamePerson, tx.OwnerBanned,
-			tx.CompensationOwed, tx.BodyNotApproved, tx.BodyBanned, tx.ProjectExists, tx.PeriodOverlaps, tx.BuiltTooEarly,
+			tx.CompensationOwed, tx.BodyNotApproved, tx.BodyBanned, tx.ProjectExists, tx.PeriodOverlaps, tx.BuiltTooEarly, tx.NotCredited,
 			tx.ProducedTooEarly, tx.OpenBusiness, tx.CertificatesMissing, tx.FormulaFailed, tx.TonnesDiffer, tx.AmountOverflow,
 		},
 		Run: rule.By((*tx.Operation).GetReviewFile, reviewFile),
@@ -97,7 +100,7 @@ func addReviewer(x *rule.Tx, values *tx.FileValues, review int) *tx.Rejection {
 	return rule.Counted(tx.SamePerson, "reviewers", review-1, review)
 }
 
-// checkEligible refuses a file that is a duplicate, or is too early for today's parameters.
+// checkEligible refuses a file that is a duplicate, outside a corrected crediting period, or too early for today's parameters.
 func checkEligible(x *rule.Tx, p *tx.Project, f *tx.ProjectFile) *tx.Rejection {
 	if n := checkNotDuplicate(x, p, f); n != nil {
 		return n
@@ -105,7 +108,7 @@ func checkEligible(x *rule.Tx, p *tx.Project, f *tx.ProjectFile) *tx.Rejection {
 	if f.Report == 0 {
 		return checkBuilt(x, p.Design.Built)
 	}
-	return checkProduced(x, f.From, f.Applied)
+	return cmp.Or(checkCredited(p, f.From, f.Until), checkProduced(x, f.From, f.Applied))
 }
 
 // register checks a file once more, and registers the project or issues the report's tonnes.
@@ -119,7 +122,7 @@ func register(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, values *tx.FileValue
 	if n := checkEligible(x, p, f); n != nil {
 		return n
 	}
-	if n := checkIndexed(x); n != nil {
+	if n := cmp.Or(checkIndexed(x), checkNotCorrecting(p)); n != nil {
 		return n
 	}
 	f.Closed = x.Today()
@@ -159,6 +162,9 @@ func register(x *rule.Tx, p *tx.Project, f *tx.ProjectFile, values *tx.FileValue
 	places.Reports.Free(x, p.Owner, places.Forever)
 	p.Issued += f.Tonnes
 	p.Loss = years[len(years)-1].LossLeft
+	if values.CarriesLoss {
+		p.LossOrder = append(p.LossOrder, f.Report)
+	}
 	putProject(x, p)
 	return nil
 }

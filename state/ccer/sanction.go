@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -16,7 +17,7 @@ var sanctionRules = []*rule.Rule{
 	{
 		Operation: "RevokeProject", Chinese: "撤销项目登记", English: "revocation of a project",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut:      wayout.Correct("ReopenProject").Note("if it is registered", "限于已登记的项目"),
 		Effects:     effect.EndProject,
 		Audience:    rule.Everybody,
 		Says:        "revoke the project {Project} and ban its owner from applying, by document {Document}",
@@ -36,8 +37,8 @@ var sanctionRules = []*rule.Rule{
 	{
 		Operation: "OrderCompensation", Chinese: "责令等量注销", English: "order to compensate for false credits",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut:      wayout.Final,
-		Effects:     effect.Unique,
+		WayOut:      wayout.Correct("CorrectCompensation"),
+		Effects:     effect.OrderCompensation,
 		Audience:    rule.Everybody,
 		Says:        "order the owner of project {Project} to retire {Tonnes} as compensation by {Deadline}, by document {Document}",
 		SaysChinese: "依据文件{Document}责令项目{Project}的业主于{Deadline}前（含当日）等量注销{Tonnes}",
@@ -59,9 +60,40 @@ var sanctionRules = []*rule.Rule{
 		Run: rule.By((*tx.Operation).GetOrderCompensation, orderCompensation),
 	},
 	{
+		Operation: "CorrectCompensation", Chinese: "更正等量注销决定", English: "correction of an order to compensate",
+		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
+		WayOut:   wayout.Correct("OrderCompensation CorrectCompensation"),
+		Effects:  effect.OrderCompensation | effect.IssueUnits,
+		Audience: rule.Everybody,
+		Says: "correct the compensation for project {Project} by document {Document}[: {Tonnes} less][; the owner pays by {Deadline}]" +
+			saysReason,
+		SaysChinese: "依据文件{Document}更正项目{Project}的等量注销决定[，调减{Tonnes}][，期限改为{Deadline}]" +
+			saysReasonChinese,
+		Fields: correctionFields(map[string]rule.Field{
+			"Tonnes":   {Chinese: "调减数量", English: "Tonnes less"},
+			"Deadline": {Chinese: "新期限", English: "New deadline"},
+		}),
+		Command: rule.Command{
+			Use: "ccer correct-compensation {Project} [--less {Tonnes|tonnes that were ordered in excess}] " +
+				"[--by {Deadline|new last day for all that the owner owes}]" + useReason,
+			Short:   "Lower an order to compensate, or move its deadline (CCER registry, with the province or ministry)",
+			Example: "000002 --less 4,500 --document S-4 --reason '500 t were meant'" + sanctionExample,
+			By:      "ccer-registry",
+		},
+		Source: assumed,
+		Promise: "Lowers a project's orders to compensate, or sets its owner's deadline. Unpaid tonnes lapse, and paid ones are issued " +
+			"again to the present owner. The project's province or the ministry agrees.",
+		Reasons: []tx.Reason{
+			tx.BadDocument, tx.ReasonMissing, tx.UnknownProject, tx.MissingCosignature, tx.AmountNotPositive, tx.MoreThanOwed, tx.BadValue,
+			tx.UnknownCounterparty, tx.NothingChanged,
+		},
+		Run: rule.By((*tx.Operation).GetCorrectCompensation, correctCompensation),
+	},
+	{
 		Operation: "ForceCompensation", Chinese: "强制注销", English: "forced compensation",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut: wayout.Correct("CorrectCompensation").
+			Note("if the order was wrong, but the ban stays", "限于原决定有误，禁入不予解除"),
 		Effects:     effect.SeizeUnits,
 		Audience:    rule.Audience{Parties: "Owner"}, // it names batches that the owner holds
 		Says:        "ban {Owner} permanently[, and cancel its units of {Batches} up to what it owes], by document {Document}",
@@ -92,7 +124,7 @@ func sanctioned(x *rule.Tx, number tx.ProjectNumber, document, operation string)
 	if !c.Exists() {
 		return nil, rule.About(tx.UnknownProject, number.String())
 	}
-	if n := x.Agrees(p.Design.Region, operation, rule.Consenting); n != nil && x.AgreesByRole(tx.Ministry, operation) != nil {
+	if n := (consent{x, p, operation}).byAuthority(); n != nil {
 		return nil, n
 	}
 	return p, nil
@@ -123,7 +155,7 @@ func orderCompensation(x *rule.Tx, o *tx.OrderCompensation) *tx.Rejection {
 	if n != nil {
 		return n
 	}
-	used := x.At(rule.DocumentKey(nil, p.Owner, "CCER."+p.Number.String(), o.Document, ""))
+	used := x.At(rule.DocumentKey(nil, firstOwner(p), "CCER."+p.Number.String(), o.Document, ""))
 	switch {
 	case o.Tonnes <= 0:
 		return rule.Counted(tx.AmountNotPositive, "tonnes", 0, o.Tonnes)
@@ -142,12 +174,47 @@ func orderCompensation(x *rule.Tx, o *tx.OrderCompensation) *tx.Rejection {
 	x.Set(used, rule.Mark)
 	p.Ordered += o.Tonnes
 	putProject(x, p)
-	c, s := book.StandingOf(x, debtor)
-	if s.Owed == 0 || extended(x, s.Deadline) < extended(x, o.Deadline) {
-		s.Deadline = o.Deadline
+	charge(x, debtor, o.Deadline, o.Document, debt{p.Number, o.Tonnes})
+	return nil
+}
+
+func correctCompensation(x *rule.Tx, o *tx.CorrectCompensation) *tx.Rejection {
+	if n := correction.Check(o.Document, o.Reason); n != nil {
+		return n
 	}
-	s.Owed, s.Document = s.Owed+o.Tonnes, o.Document
-	x.SetMessage(c, s)
+	p, n := sanctioned(x, o.Project, o.Document, "CorrectCompensation")
+	if n != nil {
+		return n
+	}
+	ordered := p.Ordered - p.Excess
+	switch {
+	case o.Tonnes < 0:
+		return rule.Counted(tx.AmountNotPositive, "tonnes", 0, o.Tonnes)
+	case o.Tonnes > ordered:
+		return rule.Counted(tx.MoreThanOwed, o.Project.String(), ordered, o.Tonnes)
+	case o.Deadline != 0 && (!o.Deadline.Valid() || o.Deadline < x.Today() || debtsOf(x, p.Owner).of(p) == 0):
+		return rule.About(tx.BadValue, "deadline")
+	}
+	r := newRecomputation(x, p, o.Document)
+	r.note(correction.Tonnes("ordered", ordered, ordered-o.Tonnes))
+	if o.Deadline != 0 {
+		c, s := book.StandingOf(x, p.Owner)
+		r.note(dayChange("deadline", s.Deadline, o.Deadline))
+		s.Deadline = o.Deadline
+		x.SetMessage(c, s)
+	}
+	// No order stands behind these tonnes any more, so the settlement gives them back.
+	p.Excess += o.Tonnes
+	if p.Correcting == nil {
+		p.Correcting = &tx.ProjectCorrection{Loss: p.Loss}
+		if n := r.settle(); n != nil {
+			return n
+		}
+	}
+	if !record(x, "compensation", p, "", o, r.changes...) {
+		return rule.About(tx.NothingChanged, o.Project.String())
+	}
+	putProject(x, p)
 	return nil
 }
 

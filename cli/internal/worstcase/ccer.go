@@ -324,3 +324,33 @@ func init() {
 		})
 	})
 }
+
+// Changes of a project.
+func init() {
+	add("TransferProject", ccerReported, func(*World) Input {
+		return many("ccer-registry+e0+e1", plenty, func(i int) any {
+			return &tx.TransferProject{Project: 1, From: name("e", i%2), To: name("e", 1-i%2), Document: "d", Reason: "r"}
+		})
+	})
+	add("ReopenProject", ccerReported, func(w *World) Input {
+		count := len(ccerShapes())
+		w.Each("e0", count, func(i int) any { return &tx.EndProject{Project: tx.ProjectNumber(1 + i)} })
+		w.At(w.Today().Next().Start())
+		return many("ccer-registry+e0", count, func(i int) any {
+			return &tx.ReopenProject{Project: tx.ProjectNumber(1 + i), Document: "d", Reason: "r"}
+		})
+	})
+	for i, variant := range []string{"texts", "formulas", "values"} {
+		add("CorrectProject/"+variant, ccerIssued, func(*World) Input {
+			return many("ccer-registry+e0+validator", 20, func(n int) any {
+				return &tx.CorrectProject{Project: tx.ProjectNumber(1 + i), Name: name("n", n), Refresh: true, Document: "d", Reason: "r"}
+			})
+		})
+	}
+	add("CorrectCompensation", ccerIssued, func(w *World) Input {
+		const paid, count = 200 * ccerReportTonnes, 20
+		w.Do("ccer-registry+hubei", &tx.OrderCompensation{Project: 1, Tonnes: paid, Deadline: w.Today(), Document: "d"})
+		w.Do("e0", &tx.RetireCCER{Batch: ccerProduct, Tonnes: paid, Kind: tx.Compensation, Cancellation: "c"})
+		return repeated("ccer-registry+hubei", count, &tx.CorrectCompensation{Project: 1, Tonnes: paid / count, Document: "d", Reason: "r"})
+	})
+}

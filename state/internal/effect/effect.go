@@ -37,6 +37,7 @@ const (
 	ChangeAccount
 	CloseAccount
 	EndProject
+	OrderCompensation
 	BanBody
 	SetOpening
 	SetRules
@@ -56,8 +57,8 @@ const ofHolders = Trade | GiveUnits | Surrender | CancelUnits | PledgeUnits
 var names = []string{
 	"unique", "withdraw a request", "change signers", "trade", "give units away", "surrender", "cancel units", "pledge units",
 	"issue units", "seize units", "set an obligation", "attest", "record a trade", "schedule a sale", "stop trading",
-	"change an account", "close an account", "end a project", "ban a body", "set the opening position", "set rules",
-	"set validators", "fix a balance point", "declare a facility",
+	"change an account", "close an account", "end a project", "order compensation",
+	"ban a body", "set the opening position", "set rules", "set validators", "fix a balance point", "declare a facility",
 	"set validators", "define an instrument", "record a deposit", "record a withdrawal",
 }
 

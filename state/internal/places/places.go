@@ -130,3 +130,12 @@ func (k Kind) Free(x *rule.Tx, party string, until tx.Day) {
 		put(x, c, groups)
 	}
 }
+
+// Inherit gives a merged party's places that do not lapse to its successor, even above the limit.
+func (k Kind) Inherit(x *rule.Tx, from, to string) {
+	if _, old, i := k.taken(x, from, Forever); old[i].count > 0 {
+		c, groups, at := k.taken(x, to, Forever)
+		groups[at].count += old[i].count
+		put(x, c, groups)
+	}
+}

@@ -1,0 +1,51 @@
+package ccer
+
+import (
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// consent checks who has signed an operation on a project, as its sender or beside the sender.
+type consent struct {
+	x         *rule.Tx
+	p         *tx.Project
+	operation string
+}
+
+func (c consent) by(party string) *tx.Rejection {
+	if party == c.x.Asker.Id {
+		return nil
+	}
+	return c.x.Agrees(party, c.operation, rule.Consenting)
+}
+
+func (c consent) byRegistry() *tx.Rejection {
+	if c.x.Asker.Role == tx.CCERRegistry {
+		return nil
+	}
+	return c.x.AgreesByRole(tx.CCERRegistry, c.operation)
+}
+
+// byAuthority needs the project's province or the ministry.
+func (c consent) byAuthority() *tx.Rejection {
+	if n := c.by(c.p.Design.Region); n != nil && c.x.AgreesByRole(tx.Ministry, c.operation) != nil {
+		return n
+	}
+	return nil
+}
+
+// byOwner needs the owner, or an authority if its account is closed.
+func (c consent) byOwner() *tx.Rejection {
+	if a, _ := c.x.Account(c.p.Owner); a.Closed {
+		return c.byAuthority()
+	}
+	return c.by(c.p.Owner)
+}
+
+// byBody needs the body that attested a file, or an authority if that body may no longer attest.
+func (c consent) byBody(f *tx.ProjectFile) *tx.Rejection {
+	if checkBody(c.x, f.Body, &c.p.Design, f.Report != 0) != nil {
+		return c.byAuthority()
+	}
+	return c.by(f.Body)
+}
