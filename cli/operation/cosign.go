@@ -35,7 +35,7 @@ An approval contains only an ID, so give the transaction that it approves with -
 	f.StringVar(&s.out, "out", "", "new file for the result")
 	f.StringArrayVar(&s.cosign, "cosign", nil, personsUsage)
 	f.StringArrayVar(&prepared, "prepared", nil, "`FILE` with the prepared transaction that is being approved (repeatable)")
-	f.BoolVarP(&s.Yes, "yes", "y", false, "do not ask before signing")
+	s.addConfirmFlags(cmd)
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	_ = cmd.MarkFlagRequired("out")
 	return cmd
@@ -75,7 +75,7 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 		fmt.Fprintf(cmd.ErrOrStderr(), "  signed by %s\n", k)
 	}
 	s.warnOfPitfalls(cmd, &f, body.Party, body.Operations)
-	if err := Confirm(cmd, s.Yes); err != nil {
+	if err := s.confirm(cmd, &f, body.Party, body.Operations); err != nil {
 		return err
 	}
 	keys, err := s.Keys(cmd)

@@ -53,7 +53,7 @@ func (s *Signing) addOrderFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&s.out, "out", "", "new file for the signed order")
 	f.StringArrayVar(&s.cosign, "cosign", nil, orderCosignUsage)
-	f.BoolVarP(&s.Yes, "yes", "y", false, "do not ask before signing")
+	s.addConfirmFlags(cmd)
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	_ = cmd.MarkFlagRequired("out")
 }

@@ -16,20 +16,13 @@ import (
 )
 
 // warnOfPitfalls prints the known wrong outcomes of operations that are about to be signed. It never fails the command.
-// A command that only writes a file contacts no node unless one is named.
 func (s *Signing) warnOfPitfalls(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation) {
 	operations = slices.Concat(operations, s.approved)
-	if f.ProtocolVersion > pitfall.Version || !pitfall.Relevant(operations) || s.out != "" && !cmd.Flags().Changed("api") {
+	if f.ProtocolVersion > pitfall.Version || !pitfall.Relevant(operations) || s.offline(cmd) {
 		return
 	}
-	var head *tx.Head
-	err := s.Flags.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) (err error) {
-		ctx, cancel := context.WithTimeout(ctx, hintTimeout)
-		defer cancel()
-		head, err = c.Head(ctx)
-		return err
-	})
-	if err != nil || !bytes.Equal(head.Chain.GenesisHash, f.Hash[:]) {
+	head := s.head(cmd, f)
+	if head == nil {
 		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note: no node of this network answered, so nothing was checked for known wrong outcomes")
 		return
 	}
@@ -52,4 +45,22 @@ func (s *Signing) warnOfPitfalls(cmd *cobra.Command, f *tx.Founding, sender stri
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(fmt.Sprintf("carbonledger: warning: %s %s\n  %s\n  %s\n  %s\n  %s\n",
 			pitfall.Title.English, pitfall.Title.Chinese, w.Outcome.English, w.Remedy.English, w.Outcome.Chinese, w.Remedy.Chinese)))
 	}
+}
+
+// offline reports whether the command must contact no node: it only writes a file, and none is named.
+func (s *Signing) offline(cmd *cobra.Command) bool { return s.out != "" && !cmd.Flags().Changed("api") }
+
+// head is nil unless a node of this network answers promptly.
+func (s *Signing) head(cmd *cobra.Command, f *tx.Founding) *tx.Head {
+	var head *tx.Head
+	err := s.Flags.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) (err error) {
+		ctx, cancel := context.WithTimeout(ctx, hintTimeout)
+		defer cancel()
+		head, err = c.Head(ctx)
+		return err
+	})
+	if err != nil || !bytes.Equal(head.Chain.GenesisHash, f.Hash[:]) {
+		return nil
+	}
+	return head
 }

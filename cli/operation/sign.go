@@ -37,6 +37,8 @@ type Signing struct {
 	wait      bool
 	Yes       bool
 
+	// unusual are the values that --confirm-unusual names.
+	unusual []string
 	// summary is shown last before signing.
 	summary string
 	// approved are the prepared operations that were shown for the approvals being signed.
@@ -57,7 +59,7 @@ func (s *Signing) AddFlags(cmd *cobra.Command) {
 	f.BoolVar(&s.prepare, "prepare", false, "store it on the ledger for other persons of the party to approve: see approve")
 	f.BoolVar(&s.dryRun, "dry-run", false, "only ask a node what the ledger would answer now; the request cannot be booked")
 	f.BoolVar(&s.wait, "wait", true, "wait for the receipt, at most --timeout; with --wait=false for a second")
-	f.BoolVarP(&s.Yes, "yes", "y", false, "do not ask before signing")
+	s.addConfirmFlags(cmd)
 	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt arrives; repeating the command resubmits it")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key files")
 }
@@ -149,7 +151,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
 	s.warnOfPitfalls(cmd, &f, s.Flags.Party, slices.Concat(lists...))
-	if err := Confirm(cmd, s.Yes); err != nil {
+	if err := s.confirm(cmd, &f, s.Flags.Party, slices.Concat(lists...)); err != nil {
 		return err
 	}
 	keys, err := s.Keys(cmd)
@@ -226,25 +228,34 @@ func Confirm(cmd *cobra.Command, yes bool) error {
 	if yes {
 		return nil
 	}
-	in, ok := cmd.InOrStdin().(*os.File)
-	if !ok || !term.IsTerminal(int(in.Fd())) {
+	answer, asked := prompt(cmd, "Sign this? 是否签署？ [y/N] ")
+	if !asked {
 		return exit.Usage(errors.New("nothing was signed: there is no terminal to ask on; give --yes if the text above is correct"))
 	}
-	fmt.Fprint(cmd.ErrOrStderr(), "Sign this? 是否签署？ [y/N] ")
+	if answer != "y" && answer != "yes" && answer != "是" {
+		return errors.New("nothing was signed")
+	}
+	return nil
+}
+
+// prompt asks a question if there is a terminal. The answer is in lower case, and empty after an interrupt.
+func prompt(cmd *cobra.Command, question string) (answer string, asked bool) {
+	in, ok := cmd.InOrStdin().(*os.File)
+	if !ok || !term.IsTerminal(int(in.Fd())) {
+		return "", false
+	}
+	fmt.Fprint(cmd.ErrOrStderr(), question)
 	answers := make(chan string, 1)
 	go func() {
 		line, _ := bufio.NewReader(in).ReadString('\n')
 		answers <- strings.ToLower(strings.TrimSpace(line))
 	}()
 	select {
-	case answer := <-answers:
-		if answer == "y" || answer == "yes" || answer == "是" {
-			return nil
-		}
+	case answer = <-answers:
 	case <-cmd.Context().Done():
 		fmt.Fprintln(cmd.ErrOrStderr())
 	}
-	return errors.New("nothing was signed")
+	return answer, true
 }
 
 // Keys are that of --key and those of --cosign.

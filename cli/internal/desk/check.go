@@ -144,6 +144,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 			{Name: "again", Control: page.Checkbox, Label: v.T("我确实要再办理一笔", "I do want to book it a second time")},
 		}
 	}
+	v.addSlips(p, sign, d)
 	p.Add(sign)
 }
 
@@ -187,6 +188,9 @@ func (v *visit) signButtons(route draft.Route) []page.Button {
 
 func submitDraft(v *visit) {
 	id, choice := v.r.PathValue("draft"), draft.Choice{Circulate: v.in.Values.Get("do") == "circulate"}
+	if !v.slipsConfirmed(id) {
+		return
+	}
 	if v.in.Values.Has("again") {
 		choice.Despite = v.in.Values.Get("twin")
 	}

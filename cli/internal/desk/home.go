@@ -29,6 +29,7 @@ var duties = []struct {
 	{deciders, (*visit).addDecisions},
 	{deciders, (*visit).addDrawnTables},
 	{settlers, (*visit).addTradingDay},
+	{[]tx.Role{tx.Exchange}, (*visit).addBiddingApplications},
 	{emissionRoles, (*visit).addEmissionSteps},
 	{reviewers, (*visit).addFindings},
 	{ccerRoles, (*visit).addCCERFiles},

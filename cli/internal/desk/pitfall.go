@@ -7,9 +7,8 @@ import (
 	"carbonledger/tx"
 )
 
-// pitfalls warns of the known wrong outcomes of a draft, and of what it approves.
-func (v *visit) pitfalls(d *draft.Draft) (blocks []page.Block) {
-	var operations []tx.Operation
+// effective returns a draft's operations, with what it approves in place of each approval.
+func effective(d *draft.Draft) (operations []tx.Operation) {
 	for _, op := range d.Operations() {
 		if id, ok := preparedID(&op); ok && op.GetApprove() != nil {
 			operations = append(operations, originOf(d).prepared[id].GetOperations()...)
@@ -17,8 +16,13 @@ func (v *visit) pitfalls(d *draft.Draft) (blocks []page.Block) {
 			operations = append(operations, op)
 		}
 	}
+	return operations
+}
+
+// pitfalls warns of the known wrong outcomes of a draft.
+func (v *visit) pitfalls(d *draft.Draft) (blocks []page.Block) {
 	say := func(t pitfall.Text) string { return v.T(t.Chinese, t.English) }
-	for _, w := range pitfall.Check(v.ctx, v.desk.client, &v.head, v.self.Id, d.Parts[0].Body.Party, operations) {
+	for _, w := range pitfall.Check(v.ctx, v.desk.client, &v.head, v.self.Id, d.Parts[0].Body.Party, effective(d)) {
 		blocks = append(blocks, &page.Message{Tone: page.Bad, Title: say(pitfall.Title), Lines: []string{say(w.Outcome), say(w.Remedy)}})
 	}
 	return blocks

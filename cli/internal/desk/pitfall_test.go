@@ -183,7 +183,7 @@ func TestPitfallsOfADataYear(t *testing.T) {
 	n.warns(merge, "erases the obligation")
 	n.warns(issue, "their entitlement is not added")
 	n.wouldWarn(confirm, "came from a merger")
-	n.wouldWarn("region obligation set --entity entity-1 --year 2026 --tonnes 1")
+	n.wouldWarn("region obligation set --entity entity-1 --year 2026 --tonnes 700,000")
 
 	n.run("entity-1 emission object --year 2025 --text No", "region emission decide entity-1 --uphold --text Yes"+year)
 	n.wouldWarn(balance, dispute)

@@ -73,6 +73,7 @@ func screens() []*screen {
 			submit: verificationSheet.submit},
 		{path: "findings", menu: text("问题处理", "Findings"), roles: reviewers, show: showFindings, submit: submitFindings},
 
+		{path: "bidding", menu: text("单向竞价", "Bidding"), roles: with(traders, tx.Exchange), show: showBidding},
 		{path: "day", menu: text("交易日", "Trading day"), roles: settlers, show: showDay},
 		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
 		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},

@@ -33,16 +33,21 @@ type answer struct {
 }
 
 func newLedger(ctx context.Context, c *api.Client, head *tx.Head, reader string) *ledger {
-	return &ledger{
-		ctx: ctx, client: c, head: head, reader: reader, answers: map[string]answer{},
-		emissions: emissions.NewEmissionsClient(c.Conn()),
-		market:    marketdata.NewMarketDataClient(c.Conn()),
-		ccer:      ccerdata.NewCCERDataClient(c.Conn()),
+	l := &ledger{ctx: ctx, client: c, head: head, reader: reader, answers: map[string]answer{}}
+	if c != nil {
+		l.emissions = emissions.NewEmissionsClient(c.Conn())
+		l.market = marketdata.NewMarketDataClient(c.Conn())
+		l.ccer = ccerdata.NewCCERDataClient(c.Conn())
 	}
+	return l
 }
 
 // get runs a query, which the type of its result and the key identify.
 func get[T any](l *ledger, key any, query func() (T, error)) (value T) {
+	if l.client == nil {
+		l.incomplete = true
+		return value
+	}
 	name := fmt.Sprintf("%T %v", value, key)
 	a, ok := l.answers[name]
 	if !ok {
@@ -145,13 +150,24 @@ func (l *ledger) orders(party string) []tx.OrderRecord {
 	})
 }
 
-// fundedSessions returns the sessions for which a seller's units are locked, without their sellers.
-func (l *ledger) fundedSessions() []tx.BiddingSession {
+func (l *ledger) sessions() []tx.BiddingSession {
 	return list(l, nil, func(cursor string) ([]tx.BiddingSession, api.Page, error) {
 		out, err := l.market.ListSessions(l.ctx, &marketdata.ListSessionsRequest{Cursor: cursor})
-		return slices.DeleteFunc(out.GetSessions(), func(s tx.BiddingSession) bool {
-			return s.Auction || s.State != tx.SessionFunded && s.State != tx.SessionOpen
-		}), out.GetPage(), err
+		return out.GetSessions(), out.GetPage(), err
+	})
+}
+
+func (l *ledger) session(name string) tx.BiddingSession {
+	return get(l, name, func() (tx.BiddingSession, error) {
+		out, err := l.client.GetSession(l.ctx, &api.GetSessionRequest{Session: name})
+		return out.GetSession(), err
+	})
+}
+
+// fundedSessions returns the sessions for which a seller's units are locked, without their sellers.
+func (l *ledger) fundedSessions() []tx.BiddingSession {
+	return slices.DeleteFunc(slices.Clone(l.sessions()), func(s tx.BiddingSession) bool {
+		return s.Auction || s.State != tx.SessionFunded && s.State != tx.SessionOpen
 	})
 }
 
@@ -160,11 +176,7 @@ func (l *ledger) fundedSessionsOf(seller string) (all []tx.BiddingSession) {
 		if !l.mayRead(seller, tx.Exchange) {
 			return nil
 		}
-		s := get(l, listed.Session, func() (tx.BiddingSession, error) {
-			out, err := l.client.GetSession(l.ctx, &api.GetSessionRequest{Session: listed.Session})
-			return out.GetSession(), err
-		})
-		if s.Seller == seller {
+		if s := l.session(listed.Session); s.Seller == seller {
 			all = append(all, s)
 		}
 	}
@@ -224,5 +236,57 @@ func (l *ledger) file(project tx.ProjectNumber, report uint32) tx.ProjectFile {
 	return get(l, []any{project, report}, func() (tx.ProjectFile, error) {
 		out, err := l.ccer.GetProjectFile(l.ctx, &ccerdata.GetProjectFileRequest{Project: project, Report: report})
 		return out.GetFile(), err
+	})
+}
+
+func (l *ledger) year() tx.Year {
+	return get(l, nil, func() (tx.Year, error) {
+		head, err := l.client.Head(l.ctx)
+		return head.GetDay().Year(), err
+	})
+}
+
+func (l *ledger) balance(party string) tx.Fen {
+	if !l.mayRead(party, tx.SettlementBank) {
+		return 0
+	}
+	return get(l, party, func() (tx.Fen, error) {
+		out, err := l.client.ListMoney(l.ctx, &api.ListMoneyRequest{Party: party})
+		return find(out.GetMoney(), func(m tx.Money) bool { return m.Party == party }).Amount, err
+	})
+}
+
+func (l *ledger) products() []tx.ProductQuote {
+	return list(l, nil, func(cursor string) ([]tx.ProductQuote, api.Page, error) {
+		out, err := l.ccer.ListProducts(l.ctx, &ccerdata.ListProductsRequest{Cursor: cursor})
+		return out.GetProducts(), out.GetPage(), err
+	})
+}
+
+func (l *ledger) gridFactors() []tx.SetGridFactor {
+	return list(l, nil, func(cursor string) ([]tx.SetGridFactor, api.Page, error) {
+		out, err := l.ccer.ListGridFactors(l.ctx, &ccerdata.ListGridFactorsRequest{Cursor: cursor})
+		return out.GetFactors(), out.GetPage(), err
+	})
+}
+
+func (l *ledger) balancePoints(year tx.Year) []tx.BalancePoint {
+	return list(l, year, func(cursor string) ([]tx.BalancePoint, api.Page, error) {
+		out, err := l.emissions.ListBalancePoints(l.ctx, &emissions.ListBalancePointsRequest{Year: year, Cursor: cursor})
+		return out.GetPoints(), out.GetPage(), err
+	})
+}
+
+func (l *ledger) voluntaryCancellations() []tx.Application {
+	return list(l, nil, func(cursor string) ([]tx.Application, api.Page, error) {
+		out, err := l.client.ListVoluntaryCancellations(l.ctx, &api.ListVoluntaryCancellationsRequest{Cursor: cursor})
+		return out.GetCancellations(), out.GetPage(), err
+	})
+}
+
+func (l *ledger) cancellations(owner string) []tx.Cancellation {
+	return list(l, owner, func(cursor string) ([]tx.Cancellation, api.Page, error) {
+		out, err := l.client.ListCancellations(l.ctx, &api.ListCancellationsRequest{Owner: owner, Cursor: cursor})
+		return out.GetCancellations(), out.GetPage(), err
 	})
 }

@@ -1,5 +1,7 @@
-// Package pitfall warns a signer of operations to which protocol version 2 gives a known wrong outcome. Released rules
-// never change, so until a network activates version 3 only its users can avoid them. Commands and the desk share it.
+// Package pitfall warns a signer before signing. Commands and the desk share it.
+//
+// Check finds operations to which protocol version 2 gives a known wrong outcome. Released rules never change, so until
+// a network activates version 3 only its users can avoid them. FindSlips finds likely typing errors, on every version.
 package pitfall
 
 import (

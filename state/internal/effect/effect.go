@@ -43,12 +43,12 @@ const (
 	SetRules
 	SetValidators
 	FixBalance
-
-	// DeclareFacility binds a holder, but moves none of its units.
-	DeclareFacility
 	DefineInstrument
 	RecordDeposit
 	RecordWithdrawal
+
+	// DeclareFacility binds a holder, but moves none of its units.
+	DeclareFacility
 )
 
 // ofHolders are the effects on a holder's own units and money. Those after them are official acts.
@@ -58,8 +58,8 @@ var names = []string{
 	"unique", "withdraw a request", "change signers", "trade", "give units away", "surrender", "cancel units", "pledge units",
 	"issue units", "seize units", "set an obligation", "attest", "record a trade", "schedule a sale", "stop trading",
 	"change an account", "close an account", "end a project", "order compensation",
-	"ban a body", "set the opening position", "set rules", "set validators", "fix a balance point", "declare a facility",
-	"set validators", "define an instrument", "record a deposit", "record a withdrawal",
+	"ban a body", "set the opening position", "set rules", "set validators", "fix a balance point", "define an instrument",
+	"record a deposit", "record a withdrawal", "declare a facility",
 }
 
 // All lists every effect.

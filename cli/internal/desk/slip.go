@@ -1,0 +1,50 @@
+package desk
+
+import (
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/pitfall"
+)
+
+func (v *visit) slips(d *draft.Draft) (_ pitfall.Slips, complete bool) {
+	from := pitfall.Source{Founding: &v.desk.config.Founding, Client: v.desk.client, Reader: v.desk.config.Client.Party}
+	return pitfall.FindSlips(v.ctx, from, d.Parts[0].Body.Party, effective(d))
+}
+
+// addSlips shows a draft's unusual values, and adds the box that confirms them to the signing form.
+func (v *visit) addSlips(p *page.Page, sign *page.Form, d *draft.Draft) {
+	slips, complete := v.slips(d)
+	if !complete {
+		p.Add(&page.Message{Tone: page.Waiting, Title: v.T(pitfall.SlipsUnchecked.Chinese, pitfall.SlipsUnchecked.English)})
+	}
+	if len(slips) == 0 {
+		return
+	}
+	warning := &page.Message{Tone: page.Bad, Title: v.T(pitfall.SlipTitle.Chinese, pitfall.SlipTitle.English)}
+	for _, s := range slips {
+		warning.Lines = append(warning.Lines, v.T(s.Chinese, s.English))
+	}
+	p.Blocks = append([]page.Block{warning}, p.Blocks...)
+	sign.Fields = append(sign.Fields,
+		page.Field{Name: "slips", Control: page.Hidden, Value: slips.Code()},
+		page.Field{Name: "unusual", Control: page.Checkbox,
+			Label: v.T("我已核对上述异常数值，确认无误", "I have checked the unusual values, and they are right")})
+}
+
+// slipsConfirmed reports whether the signer has confirmed the unusual values that the page showed, and no others have
+// appeared since.
+func (v *visit) slipsConfirmed(id string) bool {
+	d, ok := v.desk.drafts.Get(id)
+	if !ok || d.State != draft.Unsigned || d.Refusal != nil || d.Expired() {
+		return true
+	}
+	shown := v.in.Values.Get("slips")
+	if slips, _ := v.slips(&d); len(slips) > 0 && slips.Code() != shown {
+		v.in.Values.Del("unusual")
+	} else if shown == "" || v.in.Values.Has("unusual") {
+		return true
+	}
+	v.in.Fail("unusual", "没有签名。请返回修改，或在核对无误后勾选此项。",
+		"Nothing was signed. Change the unusual values, or tick this box if they are right.")
+	return false
+}

@@ -1,0 +1,142 @@
+package pitfall
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"carbonledger/cli/amount"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+var (
+	// SlipTitle introduces slips.
+	SlipTitle = Text{"Unusual value: check it for a typing error", "数值异常，请核对是否录入有误"}
+	// SlipsUnchecked says that a reference could not be read.
+	SlipsUnchecked = Text{"Some values could not be compared with the ledger's earlier figures.",
+		"部分数值未能与账本中的已有数据比对。"}
+)
+
+// Slip is a value that is far from its reference. See ADR 055.
+type Slip struct {
+	// Text names the value, the reference and the factor between them.
+	Text
+	// Value is the number without its unit.
+	Value string
+	// Gross says that hardly any sensible value is this far off. Even a script must confirm it.
+	Gross bool
+}
+
+// Slips are the slips in what one person signs.
+type Slips []Slip
+
+// Code identifies the slips, so that a confirmation covers no others.
+func (s Slips) Code() string {
+	sum := sha256.Sum256(fmt.Append(nil, s))
+	return fmt.Sprintf("all-%x", sum[:4])
+}
+
+// Source is where the references come from.
+type Source struct {
+	Founding *tx.Founding
+	// Client reads as the party Reader, or anonymously if that is empty. Without a client, only the genesis document and
+	// typical values are references.
+	Client *api.Client
+	Reader string
+}
+
+// FindSlips compares the values in a sender's operations with their references, and reports whether it could read all
+// of those. For an approval, pass the approved operations.
+func FindSlips(ctx context.Context, from Source, sender string, operations []tx.Operation) (_ Slips, complete bool) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	f := &slipFinder{ledger: newLedger(ctx, from.Client, nil, from.Reader), founding: from.Founding, sender: sender}
+	for _, op := range unwrap(operations) {
+		f.checkPrices(&op)
+		f.checkAmounts(&op)
+		f.checkFactors(&op)
+	}
+	return f.slips, !f.incomplete
+}
+
+type slipFinder struct {
+	*ledger
+	founding *tx.Founding
+	sender   string
+	slips    Slips
+}
+
+// figure is a value or a reference. One that is not above 0 is absent.
+type figure struct {
+	name, unit Text
+	number     float64
+	digits     string
+}
+
+func textf(english, chinese string, args ...any) Text {
+	return Text{fmt.Sprintf(english, args...), fmt.Sprintf(chinese, args...)}
+}
+
+func inTonnes(t tx.Tonnes, name Text) figure {
+	return figure{name, Text{" t", "吨"}, float64(t), amount.Grouped(int64(t))}
+}
+
+func inYuan(f tx.Fen, name Text) figure {
+	return figure{name, Text{" yuan", "元"}, float64(f), fmt.Sprintf("%s.%02d", amount.Grouped(int64(f/100)), f%100)}
+}
+
+// decimal is absent if the text is not a number, which the ledger refuses.
+func decimal(digits string, name Text) figure {
+	number, err := strconv.ParseFloat(digits, 64)
+	if err != nil || math.IsNaN(number) || math.IsInf(number, 0) {
+		return figure{}
+	}
+	return figure{name: name, number: number, digits: digits}
+}
+
+func (a figure) absent() bool { return a.number <= 0 }
+
+func (a figure) factor(b figure) float64 { return max(a.number/b.number, b.number/a.number) }
+
+// tolerance says from which factors a value is a slip, and a gross one.
+type tolerance struct {
+	unusual, gross float64
+	// onlyAbove accepts any value below a reference.
+	onlyAbove bool
+	// negligible is a difference that is never a slip.
+	negligible float64
+}
+
+const never = math.MaxFloat64
+
+// compare records a slip if a value is far from all its references, and reports whether it did.
+func (f *slipFinder) compare(value figure, t tolerance, references ...figure) bool {
+	references = slices.DeleteFunc(slices.Clone(references), figure.absent)
+	if value.absent() || len(references) == 0 || slices.ContainsFunc(references, func(r figure) bool {
+		return value.factor(r) < t.unusual || t.onlyAbove && value.number < r.number || math.Abs(value.number-r.number) < t.negligible
+	}) {
+		return false
+	}
+	r := slices.MinFunc(references, func(a, b figure) int { return cmp.Compare(value.factor(a), value.factor(b)) })
+	factor := strconv.FormatFloat(math.Round(100*value.factor(r))/100, 'f', -1, 64)
+	relation := textf("%s times", "的%s倍", factor)
+	if value.number < r.number {
+		relation = textf("1/%s of", "的1/%s", factor)
+	}
+	f.slips = append(f.slips, Slip{Value: value.digits, Gross: value.factor(r) >= t.gross, Text: Text{
+		fmt.Sprintf("%s: %s is %s %s (%s).",
+			value.name.English, value.digits+value.unit.English, relation.English, r.name.English, r.digits+r.unit.English),
+		fmt.Sprintf("%s为%s，是%s（%s）%s。",
+			value.name.Chinese, value.digits+value.unit.Chinese, r.name.Chinese, r.digits+r.unit.Chinese, relation.Chinese),
+	}})
+	return true
+}
+
+func anyPresent(references []figure) bool {
+	return slices.ContainsFunc(references, func(r figure) bool { return !r.absent() })
+}

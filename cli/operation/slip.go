@@ -1,0 +1,91 @@
+package operation
+
+import (
+	"errors"
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pitfall"
+	"carbonledger/cli/terminal"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+func (s *Signing) addConfirmFlags(cmd *cobra.Command) {
+	cmd.Flags().BoolVarP(&s.Yes, "yes", "y", false, "do not ask before signing")
+	cmd.Flags().StringArrayVar(&s.unusual, "confirm-unusual", nil, "confirm a `VALUE` that is far from its reference (repeatable)")
+}
+
+// confirm shows the unusual values in what is about to be signed, has them confirmed, and then asks whether to sign.
+func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation) error {
+	slips := s.findSlips(cmd, f, sender, slices.Concat(operations, s.approved))
+	if len(slips) > 0 {
+		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning:", pitfall.SlipTitle.English, pitfall.SlipTitle.Chinese)
+	}
+	var open []string
+	for _, slip := range slips {
+		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible("  "+slip.English+"\n  "+slip.Chinese+"\n"))
+		confirmed := slices.ContainsFunc(s.unusual, func(given string) bool { return sameValue(given, slip.Value) })
+		if !confirmed && (slip.Gross || !s.Yes) {
+			open = append(open, slip.Value)
+		}
+	}
+	if len(open) == 0 || s.dryRun || slices.Contains(s.unusual, slips.Code()) {
+		return Confirm(cmd, s.Yes)
+	}
+	want, question := open[0], "Type the value again if it is right. 如确认无误，请再次输入该数值： "
+	if len(open) > 1 {
+		want = slips.Code()
+		question = fmt.Sprintf("Type %s if all these values are right. 如确认全部无误，请输入%[1]s： ", want)
+	}
+	if !s.Yes {
+		if answer, asked := prompt(cmd, question); asked && sameValue(answer, want) {
+			return Confirm(cmd, false)
+		} else if asked {
+			return errors.New("nothing was signed")
+		}
+	}
+	return exit.Usage(fmt.Errorf("nothing was signed: correct what is unusual above or, if it is right, add --confirm-unusual %s", want))
+}
+
+// sameValue ignores thousands separators and trailing zeros.
+func sameValue(a, b string) bool {
+	x, okX := new(big.Rat).SetString(strings.ReplaceAll(a, ",", ""))
+	y, okY := new(big.Rat).SetString(strings.ReplaceAll(b, ",", ""))
+	return a == b || okX && okY && x.Cmp(y) == 0
+}
+
+// findSlips contacts a node only if a reference is on the ledger, and opens the key only if that one is confidential.
+func (s *Signing) findSlips(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation) pitfall.Slips {
+	slips, complete := pitfall.FindSlips(cmd.Context(), pitfall.Source{Founding: f}, sender, operations)
+	if complete || s.offline(cmd) {
+		return slips
+	}
+	read := func(identity access.Identity, reader string) {
+		c, err := s.Flags.Client(cmd, identity)
+		if err != nil { // signing reports why
+			return
+		}
+		defer func() { _ = c.Close() }()
+		ctx, cancel := s.Flags.Patience(cmd)
+		defer cancel()
+		found, all := pitfall.FindSlips(ctx, pitfall.Source{Founding: f, Client: c, Reader: reader}, sender, operations)
+		if all || reader == "" {
+			slips, complete = found, all
+		}
+	}
+	if s.head(cmd, f) != nil {
+		if read(access.Anonymous, ""); !complete && s.Flags.Party != "" {
+			read(access.Known, s.Flags.Party)
+		}
+	}
+	if !complete {
+		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: note:", pitfall.SlipsUnchecked.English, pitfall.SlipsUnchecked.Chinese)
+	}
+	return slips
+}
