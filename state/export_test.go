@@ -23,3 +23,18 @@ func (s watchedStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	s.read(key, max(0, len(value)-len(into)))
 	return value, ok, err
 }
+
+// PreviewLast executes the beginning of a block, and previews the last of its transactions for the sender.
+func (v *View) PreviewLast(raws [][]byte, at tx.Instant) []tx.CorrectionRecord {
+	x := newTx(v.at.chain, v.store, v.at.facts)
+	x.Height, x.LogSize = v.at.height+1, v.at.size
+	x.ReceiptAt = func(uint64) tx.Receipt { return tx.Receipt{} }
+	runDueWork(x, advanceTime(x, at))
+	for i, raw := range raws[:len(raws)-1] {
+		verified, err := v.ledger.verifier.Verify(raw)
+		run(x, verified, err, raw, i, at, dryRunBudget())
+	}
+	x.Verified, _ = v.ledger.verifier.Verify(raws[len(raws)-1])
+	x.Asker, _ = x.Account(x.Verified.Body().Party)
+	return (&preview{v: v, x: x, signer: x.Asker, byRole: map[tx.Role][]string{}}).run()
+}

@@ -24,7 +24,7 @@ var confidentialLists = map[string]string{
 	"Freezes": "Party Court", "Pledges": "Pledgor Pledgee",
 	"Risks": "Entity", "GroupMembers": "Party", "GroupPositions": "",
 	"EmissionProgress": "Enrolment.Entity", "EmissionResults": "Entity", "Findings": "Entity",
-	"AllocationTables": "Region",
+	"AllocationTables": "Region", "Corrections": "Party Sender", "ObligationCredits": "Entity",
 }
 
 // wholeLists are the lists that Only does not shorten. All are public, except for the last line, whose callers check
@@ -36,17 +36,19 @@ var wholeLists = strings.Fields(`
 	Editions Enrolments BalancePoints BodyEvaluations BodyBans Enforcements
 	CCER.Methodologies CCER.GridFactors CCER.Approvals CCER.Projects CCER.Files CCER.Comments CCER.Issues
 	CCER.CertificateMonths CCER.Sanctions CCER.Products CCER.Bulletins CCER.SerialRanges Notices.List
-	Evidence`)
+	PublicCorrections ObligationDetails
+	Evidence AllocationCuts`)
 
 // notLists return a slice of messages, but do not list records.
-var notLists = strings.Fields("Compare Suspects")
+var notLists = strings.Fields("Compare Suspects PreviewCorrections")
 
 // TestListsFilter calls every list of a view with and without Only, after each block of some rule scripts.
 func TestListsFilter(t *testing.T) {
 	seen := map[string][]reflect.Value{}
 	for _, name := range strings.Fields(`bidding_lapse
 		application bulk ccer_credit ccer_project cancellation drill emission-allocation
-		emission-filing emission-verification freeze group listed notice outage pledge prepared refound risk scheduled trade`) {
+		emission-filing emission-verification freeze group listed notice outage pledge prepared refound risk scheduled trade
+		correct_closed cut`) {
 		s := newScript(t)
 		playRules(t, "testdata/rules/"+name+".txt", func(t *testing.T, d *datadriven.TestData) string {
 			answer := s.run(d)

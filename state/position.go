@@ -4,9 +4,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/supplement"
 	"carbonledger/state/market"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -26,6 +29,7 @@ func (v *View) Position() (o tx.BringForward, p tx.OpeningPage, err error) {
 	o.CumulativeTonnes, o.CumulativeAmount = all.Tonnes, all.Amount
 	for _, take := range []func(*rule.Tx, *tx.BringForward, *tx.OpeningPage) error{
 		v.positionOfUnits, v.positionOfMoney, v.positionOfClaims, v.positionOfCCER, v.positionOfDuties, v.positionOfMarket,
+		v.checkCorrectionsSettled,
 	} {
 		err = errors.Join(err, take(x, &o, &p))
 	}
@@ -172,4 +176,39 @@ func (v *View) positionOfMarket(_ *rule.Tx, _ *tx.BringForward, p *tx.OpeningPag
 		p.MarketYears = append(p.MarketYears, t)
 	}
 	return err
+}
+
+// checkCorrectionsSettled refuses a position that would lose a credit, a supplement or a cut: its format has none of them.
+func (v *View) checkCorrectionsSettled(x *rule.Tx, _ *tx.BringForward, _ *tx.OpeningPage) (err error) {
+	var open []error
+	refuse := func(format string, a ...any) {
+		open = append(open, fmt.Errorf("state: no position while "+format, a...))
+	}
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.ObligationCredit]()}, &err) {
+		var c tx.ObligationCredit
+		if rule.Decode(value, &c); c.Tonnes > 0 {
+			refuse("%s has a credit of %d t: set its next obligation first, which uses the credit", c.Entity, c.Tonnes)
+		}
+	}
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.Obligation]()}, &err) {
+		var o tx.Obligation
+		rule.Decode(value, &o)
+		d := supplement.Of(x, &o)
+		_, year := compliance.YearOf(x, o.Year)
+		if carried, _ := d.Carried(); d.Open() > 0 {
+			refuse("%s owes a supplement of %d t: it must be surrendered for %d first", o.Entity, d.Open(), o.Year)
+		} else if carried > 0 && carried == o.Due && year.Closed == 0 { // the new ledger would count it for that year's emissions
+			refuse("%s has only a supplement due for %d: set that year's obligation first", o.Entity, o.Year)
+		}
+	}
+	for _, value := range v.unfiltered().each([]byte{rule.RangeOf[tx.AllocationCut]()}, &err) {
+		var c tx.AllocationCut
+		rule.Decode(value, &c)
+		borne := func(i tx.Instrument) bool { return i.Vintage == c.Year && merger.Allocation(x, c.Entity, i.Code).Final }
+		if c.Percent > 0 && !slices.ContainsFunc(x.Chain.Instruments, borne) {
+			refuse("the allocation of %s for %d is cut: issue its final allocation first, or lift the cut and set it again "+
+				"on the new ledger", c.Entity, c.Year)
+		}
+	}
+	return errors.Join(append(open, err)...)
 }

@@ -279,11 +279,16 @@ func (v *View) Check(raw []byte) (tx.Receipt, error) {
 	if m := meterOf(v.store); smallOnly(m) && len(raw) > smallDryRunBytes {
 		return tx.Receipt{}, m.CutOff()
 	}
+	verified, err := v.verifyDryRun(&g, raw)
+	return v.answer(verified, err, raw)
+}
+
+func (v *View) verifyDryRun(g *tx.Glimpse, raw []byte) (tx.Verified, error) {
 	verified, err := v.ledger.verifier.EnterDry(raw)
 	if err != nil { // the signatures were checked, but the engine counts only valid ones
 		meterOf(v.store).Add(readwork.Work(priceSignatureSM2) * readwork.Work(len(g.Signers)+len(raw)/bytesPerSignature))
 	}
-	return v.answer(verified, err, raw)
+	return verified, err
 }
 
 const (
@@ -304,9 +309,8 @@ func (v *View) refuses(g *tx.Glimpse) (n *tx.Rejection, err error) {
 	return admitBy(v.rules(), g.ChainID, g.Party, g.Signers), nil
 }
 
-// answer is the receipt that a block with one transaction would give.
-func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Receipt, err error) {
-	defer rule.Recover(&err)
+// beginDryRun begins a block that is never stored, and runs its due work.
+func (v *View) beginDryRun() (*rule.Tx, *budget, error) {
 	m, b := meterOf(v.store), dryRunBudget()
 	if smallOnly(m) {
 		b.perTransaction = meter.Work(m.Limit)
@@ -314,10 +318,21 @@ func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Rece
 	x := newTx(v.at.chain, withMeter(v.store, nil), v.at.facts) // the engine counts
 	x.Height, x.LogSize, x.DryRun = v.at.height+1, v.at.size, true
 	if smallOnly(m) && x.NextWork() <= x.Facts.Time { // due work cannot be cut off
-		return tx.Receipt{}, m.CutOff()
+		return nil, nil, m.CutOff()
 	}
 	runDueWork(x, nil)
 	m.Add(readwork.Work(x.Meter.Used()))
+	return x, b, nil
+}
+
+// answer is the receipt that a block with one transaction would give.
+func (v *View) answer(verified tx.Verified, failed error, raw []byte) (r tx.Receipt, err error) {
+	defer rule.Recover(&err)
+	x, b, err := v.beginDryRun()
+	if err != nil {
+		return r, err
+	}
+	m := meterOf(v.store)
 	r, executed := run(x, verified, failed, raw, 0, x.Facts.Time, b)
 	if executed {
 		market.Data{X: x}.ConcealOrder(&r)

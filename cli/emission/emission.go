@@ -145,12 +145,13 @@ func offline(cmd *cobra.Command) bool {
 // ledger is a connection for one command's queries.
 type ledger struct {
 	emissions.EmissionsClient
-	ctx context.Context
+	ctx    context.Context
+	client *api.Client
 }
 
 func (c commands) ask(cmd *cobra.Command, who access.Identity, query func(ledger) error) error {
 	return c.g.Ask(cmd, who, func(ctx context.Context, client *api.Client) error {
-		return query(ledger{emissions.NewEmissionsClient(client.Conn()), ctx})
+		return query(ledger{emissions.NewEmissionsClient(client.Conn()), ctx, client})
 	})
 }
 

@@ -70,6 +70,7 @@ func (c commands) why() *cobra.Command {
 		Long: `Lead from a firm's allowances to their table, the formulas with their numbers, the verification,
 and one month's values with method, meter and file hash. The month is the one with the highest
 emissions, unless you choose another. The command repeats the computation on this machine.
+It ends with the year's corrections, each with its document and reason.
 
 --changed shows what the verifier's corrections moved: against the result that was confirmed
 before, or else against the firm's own report.`,
@@ -91,6 +92,9 @@ before, or else against the firm's own report.`,
 			if w.points, err = l.balancePoints(w.year); err != nil {
 				return err
 			}
+			if err = w.readCorrections(args[0]); err != nil {
+				return err
+			}
 			w.out.Add("firm", fmt.Sprintf("%s, data year %d; next step: %s", args[0], w.year, w.Progress.Next))
 			if _, why := remedy.Stale(w.Progress.Stale); why != "" {
 				w.out.Add("stale", why)
@@ -99,6 +103,9 @@ before, or else against the firm's own report.`,
 				err = w.showChanges()
 			} else {
 				err = w.trace()
+			}
+			if err == nil {
+				err = w.showCorrections(args[0])
 			}
 			if err != nil {
 				return err
@@ -118,6 +125,9 @@ type why struct {
 	points   map[tx.Sector]string
 	editions map[uint32]*edition.Edition
 	out      output.Record
+
+	// Both are oldest first.
+	corrections, pointCorrections []tx.CorrectionRecord
 }
 
 func (w *why) edition(number uint32) (e *edition.Edition, err error) {
@@ -141,7 +151,8 @@ func yearTonnes(in *edition.Annual) (sum tx.Tonnes) {
 
 func (w *why) trace() error {
 	annuals := slices.DeleteFunc(w.annuals(), func(in *edition.Annual) bool { return w.facility != "" && in.Facility.Id != w.facility })
-	if len(annuals) == 0 && w.facility != "" {
+	v, _ := w.binding()
+	if len(annuals) == 0 && w.facility != "" && !hasFacility(v.GetResults(), w.facility) {
 		return fmt.Errorf("the facility %s has no filed month", w.facility)
 	}
 	var in *edition.Annual
@@ -152,12 +163,15 @@ func (w *why) trace() error {
 	if err := w.showAllocation(); err != nil {
 		return err
 	}
-	v, _ := w.binding()
-	w.showVerification(v)
+	if w.showVerification(v); v != nil {
+		w.showLaterFacilities(v)
+	}
 	if in == nil {
 		return nil
 	}
-	if v != nil {
+	if !hasFacility(v.GetResults(), w.facility) {
+		v = nil
+	} else {
 		e, err := w.edition(v.Edition)
 		if err != nil {
 			return err
@@ -174,13 +188,16 @@ func (w *why) trace() error {
 }
 
 func (w *why) showAllocation() error {
-	var rows, steps output.Lines
+	var rows output.Lines
 	for _, t := range w.Tables {
 		row := t.Rows[0]
 		rows = append(rows, fmt.Sprintf("%s: %s, table %d, document %s, issued %s, edition %d",
 			word(t.Stage), amount.Tonnes(row.Tonnes), t.Number, t.Document, t.Issued, t.Edition))
 		if t.Stage == tx.PreAllocation {
 			rows[len(rows)-1] += fmt.Sprintf("; a share of %s in %d", amount.Tonnes(row.Verified), w.year-1)
+		}
+		if row.Cut != 0 {
+			rows[len(rows)-1] += "; less a cut of " + amount.Tonnes(row.Cut)
 		}
 	}
 	w.out.Add("allowances", rows)
@@ -196,16 +213,28 @@ func (w *why) showAllocation() error {
 	if err != nil {
 		return err
 	}
-	approved, no := e.Traced(func(l edition.Line) {
-		if l.Path == w.facility || l.Name == "approved" || l.Form == "allocation.power" && l.Name != "gap" {
-			steps = append(steps, stepLines(l)...)
+	outdated := fmt.Sprintf("table %d used a balance point that was corrected since: the province draws an adjustment", t.Number)
+	candidates, known := w.earlierPoints(&t)
+	for age, points := range candidates {
+		var steps output.Lines
+		approved, no := e.Traced(func(l edition.Line) {
+			if l.Path == w.facility || l.Name == "approved" || l.Form == "allocation.power" && l.Name != "gap" {
+				steps = append(steps, stepLines(l)...)
+			}
+		}).Allocate(w.Verifications[i].Results, func(s tx.Sector) string { return points[edition.SectorName(s)] })
+		if no == nil && approved == t.Rows[0].Approved {
+			if w.out.Add("formula", steps); age > 0 {
+				w.out.Add("outdated", outdated)
+			}
+			return nil
 		}
-	}).Allocate(w.Verifications[i].Results, w.point)
-	if no != nil || approved != t.Rows[0].Approved {
-		return fmt.Errorf("table %d has %s, but its inputs do not give that here: audit the ledger", t.Number, amount.Tonnes(t.Rows[0].Approved))
 	}
-	w.out.Add("formula", steps)
-	return nil
+	if !known {
+		w.out.Add("outdated", outdated)
+		return nil
+	}
+	return fmt.Errorf("table %d has %s, but its inputs do not give that here: audit the ledger",
+		t.Number, amount.Tonnes(t.Rows[0].Approved))
 }
 
 func (w *why) showVerification(v *tx.VerificationReport) {
@@ -373,6 +402,7 @@ func (w *why) showChanges() error {
 			dropped = append(dropped, describe(&c))
 		}
 	}
+	w.addIfAny("facilities", changedFacilities(results, v.Results))
 	w.out.Add("yearly_values", values)
 	w.out.Add("corrections", corrections)
 	w.out.Add("dropped_corrections", dropped)

@@ -38,7 +38,7 @@ func ReadWorkbook(ctx context.Context, c *api.Client, from WorkbookSource) (*Wor
 	if err != nil {
 		return nil, err
 	}
-	l := ledger{emissions.NewEmissionsClient(c.Conn()), ctx}
+	l := ledger{emissions.NewEmissionsClient(c.Conn()), ctx, c}
 	load := func(year tx.Year) (*edition.Edition, error) { return l.edition(year, 0) }
 	s, err := parseSheet(t, load, func(month uint32) bool { return slices.Contains(from.Months, month) }, from.Digest)
 	if err != nil {

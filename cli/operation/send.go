@@ -12,6 +12,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/terminal"
 	"carbonledger/node/api"
@@ -42,6 +43,9 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 		rec := outcome.Record(r)
 		rec.Add("dry_run", true)
 		rec.Add("checked_at_height", out.Height)
+		if len(t.preview) > 0 {
+			rec.Add("corrections", corrected.JSON(t.preview))
+		}
 		err = rec.Print(cmd.OutOrStdout(), true)
 	} else if no := r.Rejection(); no != nil {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "would be rejected after height %d: %s\n", out.Height, outcome.Rejection(no))
@@ -152,7 +156,7 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 	if err != nil {
 		return err
 	}
-	err = outcome.Print(cmd.OutOrStdout(), &receipts[0], s.Flags.JSON)
+	err = s.printReceipt(cmd, t, &receipts[0])
 	if reference := orderOf(t.raw); reference != "" && s.wait && !s.Flags.JSON && receipts[0].Reason == tx.Accepted {
 		showOrder(ctx, cmd, c, &receipts[0], reference)
 	}

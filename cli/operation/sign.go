@@ -111,6 +111,8 @@ type signed struct {
 	file string
 	// again: it may be on the ledger already.
 	again bool
+	// preview has the corrections that were shown before signing.
+	preview []tx.CorrectionRecord
 }
 
 // Run shows, signs and sends one transaction for each list of operations, in
@@ -147,6 +149,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	for _, b := range bodies {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(b, f.Hash.String())))
 	}
+	previews := s.previewConsequences(cmd, &f, bodies...)
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
@@ -163,7 +166,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 		if all[i], err = s.sign(f.Hash, b, keys); err != nil {
 			return err
 		}
-		all[i].again = again[i]
+		all[i].again, all[i].preview = again[i], previews[i]
 	}
 	if s.out != "" {
 		return s.write(cmd, all)

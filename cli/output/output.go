@@ -229,6 +229,8 @@ type Table struct {
 	// From is the height of the first page where --all read several at
 	// different heights; else 0.
 	From uint64
+	// Text replaces the rows for people, if they are too wide for a table. Notes follow the rows. CSV and JSON have neither.
+	Text, Notes Lines
 }
 
 func (t *Table) shown() int {
@@ -273,10 +275,12 @@ func (t *Table) Print(to, errTo io.Writer, f Format) error {
 		_, err := fmt.Fprintln(errTo, t.extent())
 		return err
 	}
-	if err := t.PrintRows(to); err != nil {
-		return err
+	if t.Text == nil {
+		if err := t.PrintRows(to); err != nil {
+			return err
+		}
 	}
-	_, err := fmt.Fprintln(to, t.extent())
+	_, err := fmt.Fprintln(to, strings.Join(slices.Concat(t.Text, t.Notes, Lines{t.extent()}), "\n"))
 	return err
 }
 

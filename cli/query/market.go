@@ -38,7 +38,9 @@ func (q *querying) obligations() *cobra.Command {
 			t.Row(o.Entity, o.Region, int(o.Year), o.Due, o.Surrendered, o.Offset, o.Submitted, o.Due-o.Surrendered-o.Offset-o.Deducted, obligationState(o.State),
 				o.Allocated, o.Allocated-o.Due, o.Completed)
 		}
-		return out.Page, nil
+		notes, err := obligationNotes(ctx, c, year, entity, out.Obligations)
+		t.Notes = append(t.Notes, notes...)
+		return out.Page, err
 	})
 }
 

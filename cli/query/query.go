@@ -82,7 +82,7 @@ may see; docs/reference/read-access.md says who may see what.`,
 		q.trades(), q.settlement(), q.session(), q.lots(), q.allocation(), q.verifications(), q.applications(), q.voluntary(), q.prepared(),
 		q.cancellations(), q.reductions(), q.ccer(), q.freezes(), q.pledges(), q.drills(), q.refoundings(), q.carryOver(), q.risks(), q.penalty(),
 		q.parameters(), q.volumes(), q.instruments(), q.calendar(), q.validators(), q.policy(), q.conservation(),
-		q.groups(), q.groupMembers(), q.notices(), q.notice(),
+		q.groups(), q.groupMembers(), q.notices(), q.notice(), q.corrections(), q.supplements(), q.credits(), q.cuts(),
 	)
 	cmd.AddCommand(q.marketData()...)
 	q.addDeclared(cmd)
@@ -119,6 +119,13 @@ type pageRequest struct {
 // list makes the command of a query for a list; next fetches a page and adds
 // its rows.
 func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, columns []string, paged bool, next func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error)) *cobra.Command {
+	return q.listAs(cmd, func() access.Identity { return a }, name, columns, paged, next)
+}
+
+// listAs is list for a command whose flags decide whether it needs a key.
+func (q *querying) listAs(cmd *cobra.Command, a func() access.Identity, name string, columns []string, paged bool,
+	next func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error),
+) *cobra.Command {
 	format := listing.AddFlags(cmd)
 	if paged {
 		cmd.Flags().BoolVar(&q.all, "all", false, "read page after page to the end")
@@ -165,7 +172,7 @@ func (q *querying) list(cmd *cobra.Command, a access.Identity, name string, colu
 		if err := format.Check(q.g.JSON); err != nil {
 			return err
 		}
-		return q.g.Ask(cmd, a, func(ctx context.Context, c *api.Client) error {
+		return q.g.Ask(cmd, a(), func(ctx context.Context, c *api.Client) error {
 			if err := resolveAccounts(ctx, c, cmd, args); err != nil {
 				return err
 			}

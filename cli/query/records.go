@@ -183,7 +183,8 @@ func (q *querying) allocation() *cobra.Command {
 		if a.Adjusted != 0 {
 			r.Add("adjusted", a.Adjusted)
 		}
-		return r, nil
+		err = addCuts(ctx, c, &r, a)
+		return r, err
 	})
 }
 

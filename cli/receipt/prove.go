@@ -5,13 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/output"
+	"carbonledger/internal/correctiontext"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -424,6 +427,7 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 		r.Add("extracts", n)
 	}
 	t := output.Table{Name: "entries", Columns: []string{"number", "index", "time", "by", "reference", "operations", "result", "holdings_after"}}
+	var corrections []tx.CorrectionRecord
 	for i, one := range p.Records {
 		var operations, after []string
 		all, err := operationsOf(one, p.Extracts[i])
@@ -440,6 +444,11 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 		if err != nil {
 			return err
 		}
+		records, err := corrected.InStatement(puts)
+		if err != nil {
+			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
+		}
+		corrections = append(corrections, records...)
 		for _, put := range puts {
 			if h, err := proof.DecodeHolding(put.Key, put.Value); err == nil {
 				after = append(after, fmt.Sprintf("%s %s", h.Instrument, h.Tonnes))
@@ -459,13 +468,20 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 			items[i] = output.Record{Names: t.Columns, Values: t.Rows[i]}
 		}
 		r.Add("list", items)
+		if len(corrections) > 0 {
+			r.Add("corrections", corrected.JSON(corrections))
+		}
 		return r.Print(cmd.OutOrStdout(), true)
 	}
 	if err := r.Print(cmd.OutOrStdout(), false); err != nil {
 		return err
 	}
 	fmt.Fprintln(cmd.OutOrStdout())
-	return t.PrintRows(cmd.OutOrStdout())
+	if err := t.PrintRows(cmd.OutOrStdout()); err != nil || len(corrections) == 0 {
+		return err
+	}
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\ncorrections:\n%s\n", strings.Join(correctiontext.English.Lines(corrections...), "\n"))
+	return err
 }
 
 // counted puts neighbours that are the same into one word: a transaction may have

@@ -113,6 +113,8 @@ type ccerProjectPage struct {
 	Comments []tx.FileComment
 	Retired  []tx.SerialRange
 	More     bool
+
+	Corrections correctionList
 }
 
 func (s *Site) ccerProject(ctx context.Context, a *asked) (any, error) {
@@ -134,12 +136,13 @@ func (s *Site) ccerProject(ctx context.Context, a *asked) (any, error) {
 	products, e2 := c.ListProducts(ctx, &ccerdata.ListProductsRequest{Project: number})
 	comments, e3 := c.ListFileComments(ctx, &ccerdata.ListFileCommentsRequest{Project: number, Report: uint32(report), Limit: ccerRows})
 	retired, e4 := c.ListSerialRanges(ctx, &ccerdata.ListSerialRangesRequest{Project: number, Limit: ccerRows})
-	if err := errors.Join(e1, e2, e3, e4); err != nil {
+	changed, e5 := s.correctionsOf(ctx, a, correctionFilter{Kind: projectKinds, Subject: number.String()})
+	if err := errors.Join(e1, e2, e3, e4, e5); err != nil {
 		return nil, err
 	}
 	return &ccerProjectPage{
 		ccerWords: ccerWords{a.language}, GetProjectResponse: project, Files: files.Files, Products: products.Products,
-		File: &file.File, Years: file.Years, Comments: comments.Comments, Retired: retired.Ranges,
+		File: &file.File, Years: file.Years, Comments: comments.Comments, Retired: retired.Ranges, Corrections: changed,
 		More: !files.Page.Complete || !comments.Page.Complete || !retired.Page.Complete,
 	}, nil
 }

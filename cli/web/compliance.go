@@ -20,6 +20,8 @@ type compliancePage struct {
 	Done  tx.Tonnes
 	Rows  []regionRow
 	Tiles []tile
+
+	Corrections correctionList
 }
 
 type regionRow struct {
@@ -92,7 +94,8 @@ func (s *Site) compliance(ctx context.Context, a *asked) (any, error) {
 		}
 		c.Tiles = append(c.Tiles, t)
 	}
-	return c, nil
+	c.Corrections, err = s.correctionsOf(ctx, a, correctionFilter{Kind: obligationKinds, Year: c.Year})
+	return c, err
 }
 
 // begun reports whether anything has been surrendered or offset for a year.
@@ -132,6 +135,7 @@ type regionPage struct {
 	Year         tx.Year
 	Rows         []dutyRow
 	Complete     bool
+	Notes        []string
 }
 
 type dutyRow struct {
@@ -170,7 +174,7 @@ func (s *Site) region(ctx context.Context, a *asked) (any, error) {
 	for _, o := range out.Obligations {
 		p.Rows = append(p.Rows, dutyRow{o, names[o.Entity], o.Due - o.Surrendered - o.Offset - o.Deducted})
 	}
-	return p, nil
+	return p, s.addSupplements(ctx, a, p)
 }
 
 // companiesPage answers a search by name, number or uniform code.
@@ -259,6 +263,9 @@ type companyPage struct {
 	tx.Party
 	RegionName string
 	Years      []companyYear
+	// Notes explain supplements and cuts.
+	Notes       []string
+	Corrections correctionList
 }
 
 type companyYear struct {
@@ -307,5 +314,5 @@ func (s *Site) company(ctx context.Context, a *asked) (any, error) {
 			p.Years = append(p.Years, one)
 		}
 	}
-	return p, nil
+	return p, s.addCorrections(ctx, a, p)
 }

@@ -100,6 +100,8 @@ type emissionsPage struct {
 	Rows    []*provinceEmissions
 	Points  []pointRow
 	Edition string
+
+	Corrections, PointCorrections correctionList
 }
 
 type provinceEmissions struct {
@@ -184,6 +186,12 @@ func (s *Site) emissions(ctx context.Context, a *asked) (_ any, err error) {
 	}
 	for _, point := range points.Points {
 		p.Points = append(p.Points, pointRow{point, a.term(point.Sector.String(), "SECTOR_")})
+	}
+	if p.Corrections, err = s.correctionsOf(ctx, a, correctionFilter{Kind: emissionKinds, Year: p.Year}); err != nil {
+		return nil, err
+	}
+	if p.PointCorrections, err = s.correctionsOf(ctx, a, correctionFilter{Kind: pointKinds, Year: p.Year}); err != nil {
+		return nil, err
 	}
 	editions, err := client.ListEditions(ctx, &emissions.ListEditionsRequest{Year: p.Year})
 	for _, e := range editions.GetEditions() {

@@ -205,7 +205,7 @@ func (n *flooded) fieldValues() map[string][]any {
 		// Zero is the most expensive: the first and largest page.
 		"Cursor Limit MinHeight After Last Behind Keys Wanted Known Applied AtTime Report Edition Table": nil,
 		"Party Entity Applicant Beneficiary Owner Reader":                                                {"e0", "e2"},
-		"Group Code Methodology Batch Cancellation Facility Reference Session":                           {"none"},
+		"Group Code Methodology Batch Cancellation Facility Reference Session Kind Subject":              {"none"},
 		"Day From To Until InForce":                           {floodDay},
 		"Late Registered Open Uncancelled ByBatch Block Walk": {true},
 		"Height AtHeight":                                     {n.receipt.Height - 1},

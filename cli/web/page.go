@@ -107,7 +107,7 @@ var texts embed.FS
 var templates = sync.OnceValue(func() map[string]*template.Template {
 	all := map[string]*template.Template{}
 	for _, l := range languages {
-		layout := template.Must(template.New("layout.html").Funcs(l.words()).ParseFS(texts, "pages/layout.html", "pages/ccer-parts.html"))
+		layout := template.Must(template.New("layout.html").Funcs(l.words()).ParseFS(texts, "pages/layout.html", "pages/*-parts.html"))
 		for _, file := range append(files(), "refused") {
 			all[l.code+file] = template.Must(template.Must(layout.Clone()).ParseFS(texts, "pages/"+file+".html"))
 		}
@@ -241,7 +241,7 @@ func (s *Site) show(w http.ResponseWriter, r *http.Request, l language, p *page)
 	if len(query) > 0 {
 		a.Path += "?" + query.Encode()
 	}
-	if len(a.Path) > 300 {
+	if cursor := len(query.Get("cursor")); len(a.Path)-cursor > 300 || cursor > 1000 {
 		s.refuse(w, r, l, errNoPage)
 		return
 	}

@@ -43,6 +43,8 @@ type tradingPage struct {
 	Sessions []sessionRow
 	// OffersPartial and SessionsPartial are set if not all records were searched: any firm can add them.
 	OffersPartial, SessionsPartial bool
+
+	Corrections correctionList
 }
 
 // depthRow is a price level with its size as a percentage of the book's largest.
@@ -84,6 +86,9 @@ func (s *Site) tradingNow(ctx context.Context, a *asked) (any, error) {
 		}
 		p.Trades = tape.Trades
 		slices.Reverse(p.Trades)
+	}
+	if p.Corrections, err = s.correctionsOf(ctx, a, correctionFilter{Kind: sessionKinds}); err != nil {
+		return nil, err
 	}
 	p.Sessions, p.SessionsPartial, err = newestSessions(readwork.WithShortPages(ctx), market)
 	return p, err

@@ -102,7 +102,7 @@ func (s *Server) meterUnary(ctx context.Context, in any, info *grpc.UnaryServerI
 		}
 		return !m.Exceeded()
 	}
-	_, dryRun := in.(*CheckRequest)
+	_, dryRun := in.(interface{ GetTransaction() []byte })
 	if _, wait := c.payer(); wait > 0 || dryRun {
 		if within(readwork.Small) {
 			return out, err

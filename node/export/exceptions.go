@@ -40,6 +40,7 @@ const (
 	notInTime     = "surrender late or missing"
 	forced        = "forced surrender or deduction"
 	corrected     = "correction"
+	amended       = "entry corrected"
 	frozen        = "freeze"
 	accounts      = "account changed or restricted"
 	keysLost      = "keys recovered"
@@ -58,6 +59,7 @@ var kinds = [][2]string{
 	{notInTime, "逾期或未足额清缴 / an obligation was covered after its deadline, or is not"},
 	{forced, "强制清缴或核减 / allowances were taken without the owner's signature"},
 	{corrected, "发放调整或依法划转 / an issue was adjusted, or units moved by law"},
+	{amended, "变更或更正了先前的记录 / an earlier entry was amended or corrected"},
 	{frozen, "司法冻结与解除 / a court froze units or released them"},
 	{accounts, "账户变更、限制、合并或注销 / an account was changed, restricted, merged or closed"},
 	{keysLost, "密钥补办 / a party got new keys in place of lost ones"},
@@ -145,7 +147,7 @@ func (e *export) lookAtTransaction(r *tx.Receipt, t *transaction, done []*tx.Ope
 func (e *export) lookAtObligation(o *tx.Obligation) {
 	deadline := e.parameter("obligation.deadline."+fmt.Sprint(o.Year), e.v.Head().Day)
 	late := deadline != "" && e.v.Head().Day.String() > deadline
-	left := o.Due - o.Surrendered - o.Offset
+	left := o.Due - o.Surrendered - o.Offset - e.openSupplements[entityYear{o.Entity, o.Year}]
 	switch {
 	case o.State == tx.ObligationLate:
 		e.except(notInTime, o.Completed, o.Entity, "%s t for %d were complete on %s, due until %s", tx.Grouped(int64(o.Due)), o.Year, o.Completed, deadline)

@@ -82,7 +82,8 @@ func Write(ctx context.Context, v *state.View, dir string, o Options) (r Result,
 		return r, err
 	}
 	for _, write := range []func() error{
-		e.trades, e.holdings, e.money, e.obligations, e.transactions, e.exceptions, e.samples, e.parties, e.emissionTables, e.ccer, e.about,
+		e.trades, e.holdings, e.money, e.lookAtCorrections, e.obligations, e.transactions, e.exceptions, e.samples, e.parties,
+		e.emissionTables, e.ccer, e.corrections, e.supplements, e.credits, e.cuts, e.about,
 	} {
 		if err := write(); err != nil {
 			return r, err
@@ -104,6 +105,8 @@ type export struct {
 	parameters []tx.ParameterValue
 	// named are the accounts by id.
 	named map[string]party
+	// openSupplements are the missing tonnes of obligations that have their own deadline.
+	openSupplements map[entityYear]tx.Tonnes
 	// found are the exceptions by kind.
 	found               map[string][]exception
 	sampledTrades       sampler[trade]

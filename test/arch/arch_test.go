@@ -37,7 +37,7 @@ var mayImport = map[string][]string{
 	"tx/proof":                     {"tx"},
 	"tx/quorum":                    {},
 	"state/disk":                   {},
-	"state":                        {"tx", "tx/proof", "state/...", "internal/readwork", "internal/protection", "state/internal/correction", "state/internal/supplement", "state/internal/cut", "state/internal/merger"},
+	"state":                        {"tx", "tx/proof", "state/...", "internal/readwork", "internal/protection", "internal/correcting", "state/internal/correction", "state/internal/supplement", "state/internal/cut", "state/internal/merger"},
 	"state/rule":                   {"tx", "tx/proof", "state/internal/meter", "state/internal/change", "state/internal/effect", "state/internal/wayout"},
 	"state/internal/meter":         {},
 	"state/internal/wayout":        {},
@@ -79,6 +79,7 @@ var mayImport = map[string][]string{
 	"node/internal/extract":        {"state/rule", "tx", "tx/proof"},
 	"node/api/asjson":              {},
 	"node/api/openapi":             {"node/api", "node/api/asjson", "node/api/modules"},
+	"node/api/corrections":         {"node/api", "tx"},
 	"node/api/groups":              {"node/api", "tx"},
 	"node/api/marketdata":          {"node/api", "tx"},
 	"node/api/modules":             {"node/api/...", "state"},
@@ -107,6 +108,8 @@ var mayImport = map[string][]string{
 	"cli/internal/listing":  {"cli/exit", "cli/output", "cli/terminal"},
 	"cli/internal/paging":   {"node/api"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api", "tx"},
+
+	"cli/internal/corrected": {"cli/output", "node/api/...", "state/rule", "tx/..."},
 
 	"cli/internal/openingpages": {"state", "tx"},
 

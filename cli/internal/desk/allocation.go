@@ -138,6 +138,9 @@ func (v *visit) drawnRows(t *tx.AllocationTable) *page.Table {
 		if r.Entry.ToProvince {
 			to = v.T("省级账户", "The province")
 		}
+		if r.Cut != 0 {
+			to += v.T("（其中核减%v）", ", less a cut of %v", r.Cut)
+		}
 		rows.Row(page.Cell{Text: v.name(r.Entry.Entity), Note: r.Entry.Entity}, r.Tonnes, r.Approved, r.Verified, to)
 	}
 	rows.Total(v.T("合计", "Total"), tableTonnes(t), "", "", "")

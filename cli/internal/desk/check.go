@@ -128,6 +128,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		p.Add(page.Buttons{back})
 		return
 	}
+	p.Add(v.consequences(d)...)
 	p.Blocks = append(v.pitfalls(d), p.Blocks...)
 	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signButtons(d.Route)}
 	if twin, ok := v.desk.drafts.Twin(d); ok {
@@ -274,6 +275,7 @@ func (v *visit) describeReceipt(p *page.Page, d *draft.Draft) {
 		p.Add(v.confirmation(d)...)
 	}
 	p.Add(v.summary(d)...)
+	p.Add(v.consequences(d)...)
 	p.Add(receipts, page.PrintButton{})
 }
 

@@ -130,7 +130,8 @@ func showFirm(v *visit) *page.Page {
 	if len(risks) == 0 {
 		return v.notFound()
 	}
-	firm, r, due := &out.Party, &risks[0], deadline(v.parameters(), year)
+	firm, r := &out.Party, &risks[0]
+	due := v.nextDeadline(id, year, r.Due-r.Covered, deadline(v.parameters(), year))
 	if v.in.Values.Has("letter") {
 		return v.reminder(firm, r, year, due)
 	}
@@ -158,6 +159,7 @@ func showFirm(v *visit) *page.Page {
 		{Label: v.T("可用配额", "Usable allowances"), Value: v.Show(r.Usable)},
 		gap,
 	}, facts, v.holdingsTable(id))
+	p.Add(v.correctionNotes(id, year)...)
 	if v.is(tx.RegionDepartment) && r.Standing != tx.StandingCovered {
 		p.Add(page.Buttons{
 			{Text: v.T("生成提醒函", "Write a reminder"),
@@ -190,6 +192,11 @@ func (v *visit) reminder(firm *tx.Party, r *tx.Risk, year tx.Year, due tx.Day) *
 	}
 	if due != 0 {
 		body += v.T("清缴期限为%v。", " The deadline is %v.", due)
+	}
+	for _, d := range v.obligationDetails(firm.Id, year) {
+		for _, line := range v.correctionWords().Detail(d) {
+			body += "\n" + line
+		}
 	}
 	p.Add(page.Paragraph(v.T("%v：", "To %v", firm.Name)), page.Paragraph(body),
 		page.Paragraph(v.T("请尽快足额清缴。未按规定清缴的，将依照《碳排放权交易管理暂行条例》第二十四条处理。",

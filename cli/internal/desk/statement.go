@@ -33,6 +33,7 @@ func showStatement(v *visit) *page.Page {
 	if p.Add(period); v.is(traders...) {
 		p.Add(v.pastTrades(within))
 	}
+	v.addOwnCorrections(p, within)
 	var events []*api.Event
 	v.fail(v.desk.client.EachEvent(v.ctx, &api.EventsRequest{Party: v.self.Id, Once: true}, func(e *api.Event) error {
 		if within(e.Time.Day()) {

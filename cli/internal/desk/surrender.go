@@ -49,7 +49,8 @@ func pays(parameters map[string]string, vintage, year tx.Year) bool {
 
 func (v *visit) position(o tx.Obligation) position {
 	parameters, holdings, trades, listings := v.parameters(), v.holdings(v.self.Id), v.ownTrades(v.head.Day), v.instruments()
-	p := position{Obligation: o, deadline: deadline(parameters, o.Year), open: max(0, stillDue(&o)-o.Submitted)}
+	p := position{Obligation: o, open: max(0, stillDue(&o)-o.Submitted)}
+	p.deadline = v.nextDeadline(v.self.Id, o.Year, stillDue(&o), deadline(parameters, o.Year))
 	slices.SortStableFunc(listings, func(a, b tx.Listing) int { return cmp.Compare(a.Vintage, b.Vintage) })
 	for _, l := range listings {
 		if !pays(parameters, l.Vintage, o.Year) {
@@ -170,6 +171,7 @@ func (v *visit) addObligations(a *agenda) {
 			a.waiting = append(a.waiting, v.incoming(&p)...)
 		}
 	}
+	a.top = append(a.top, v.correctionNotes(v.self.Id, 0)...)
 }
 
 // incoming are the allowances that the firm will have without buying more.
@@ -213,8 +215,9 @@ func showSurrender(v *visit) *page.Page {
 	}
 	at := v.position(*o)
 	v.addYearTabs(p, "surrender", years, o.Year)
-	switch p.Add(v.positionFigures(&at)); {
-	case o.Deducted > 0:
+	p.Add(v.positionFigures(&at))
+	switch p.Add(v.correctionNotes(v.self.Id, o.Year)...); {
+	case o.Deducted > 0 && stillDue(o) == 0:
 		p.Add(&page.Message{Tone: page.Bad, Title: v.T("未清缴的%v将从以后年度的配额中核减。",
 			"The missing %v are deducted from a later allocation.", o.Deducted)})
 	case stillDue(o) == 0:
@@ -266,9 +269,9 @@ func (v *visit) addSurrenderForm(p *page.Page, at *position) {
 		}
 	}
 	p.Add(page.Heading(v.T("清缴方案", "What to surrender")), page.Paragraph(v.T(
-		"以下方案先用较早年度的配额，您可以修改。交易持仓中的配额会自动转回。经省级主管部门批准后，清缴不可撤回。",
+		"以下方案先用较早年度的配额，您可以修改。交易持仓中的配额会自动转回。经省级主管部门批准后，本单位不能自行撤回。",
 		"This proposal uses the oldest vintages first, and you can change it. Allowances in the trading holding are moved for you. "+
-			"Once the province approves, a surrender cannot be undone.")), f)
+			"Once the province approves, you cannot take a surrender back on your own.")), f)
 }
 
 func vintageField(h *tx.Holding) string { return "vintage-" + h.Instrument }

@@ -3,6 +3,7 @@ package modules
 
 import (
 	"carbonledger/node/api/ccerdata"
+	"carbonledger/node/api/corrections"
 	"carbonledger/node/api/emissions"
 	"carbonledger/node/api/groups"
 	"carbonledger/node/api/marketdata"
@@ -12,9 +13,10 @@ import (
 
 // One line for each module, which also checks that the ledger implements its view.
 var (
-	_ ccerdata.View   = (*state.View)(nil)
-	_ emissions.View  = (*state.View)(nil)
-	_ groups.View     = (*state.View)(nil)
-	_ marketdata.View = (*state.View)(nil)
-	_ notices.View    = (*state.View)(nil)
+	_ ccerdata.View    = (*state.View)(nil)
+	_ corrections.View = (*state.View)(nil)
+	_ emissions.View   = (*state.View)(nil)
+	_ groups.View      = (*state.View)(nil)
+	_ marketdata.View  = (*state.View)(nil)
+	_ notices.View     = (*state.View)(nil)
 )

@@ -25,16 +25,34 @@ const (
 
 const (
 	rangeRecord byte = 0xa0 + iota
-	rangePublic
+	// RangePublic has the public register, newest first.
+	RangePublic
 	rangeCount
 )
 
 // Subject declares the register's records to the engine.
 var Subject = rule.Subject{Records: []rule.Record{
-	{Range: rangeRecord, Name: "correction", Key: "party number", Owner: "party", Message: rule.A[tx.CorrectionRecord]},
-	{Range: rangePublic, Name: "public correction", Key: "number", Value: "a CorrectionRecord without its confidential changes"},
+	{Range: rangeRecord, Name: "correction", Key: "party number", Owner: "party", Message: rule.A[tx.CorrectionRecord], Parties: readers},
+	{Range: RangePublic, Name: "public correction", Key: "negated_number", Value: "a CorrectionRecord without its confidential changes"},
 	{Range: rangeCount, Name: "corrections", Numbers: "public confidential"},
 }}
+
+func readers(m rule.Message) []string {
+	r := m.(*tx.CorrectionRecord)
+	return []string{r.Party, r.Sender}
+}
+
+// Written returns the records that were added since x.Save.
+func Written(x *rule.Tx) (all []tx.CorrectionRecord) {
+	for _, u := range x.Undo {
+		if u.Cell.Key[0] == rangeRecord {
+			var r tx.CorrectionRecord
+			rule.Decode(u.Cell.Value, &r)
+			all = append(all, r)
+		}
+	}
+	return all
+}
 
 // Check refuses a correction without a document or a reason.
 func Check(document, reason string) *tx.Rejection {
@@ -70,7 +88,7 @@ func Record(x *rule.Tx, r tx.CorrectionRecord) bool {
 	x.SetMessage(x.At(rule.AppendNumbers(rule.KeyOf2(nil, rangeRecord, r.Party, ""), public+confidential)), &r)
 	if r.Public {
 		r.Changes = slices.DeleteFunc(r.Changes, func(c tx.ValueChange) bool { return c.Confidential })
-		x.SetMessage(x.At(rule.AppendNumbers([]byte{rangePublic}, public)), &r)
+		x.SetMessage(x.At(rule.AppendNumbers([]byte{RangePublic}, -public)), &r)
 	}
 	return true
 }

@@ -65,6 +65,19 @@ func (s *Store) signDry(p *Part) error {
 	return err
 }
 
+// OwnDryRun returns a part as a dry run that only this key has signed.
+func (s *Store) OwnDryRun(p *Part) ([]byte, error) {
+	own := s.Key.Public()
+	if i := slices.IndexFunc(p.dry, func(s tx.Signature) bool { return s.Key.Equal(&own) }); i >= 0 {
+		return (&tx.Transaction{Body: p.signed.Body, Signatures: p.dry[i : i+1]}).Marshal()
+	}
+	raw, err := tx.NewDryRun(s.Domain, &p.Body, s.Key)
+	if err != nil {
+		return nil, &SignerError{err}
+	}
+	return raw, nil
+}
+
 func (s *Store) check(ctx context.Context, p *Part) (*tx.Rejection, error) {
 	raw, err := (&tx.Transaction{Body: p.signed.Body, Signatures: p.dry}).Marshal()
 	if err != nil {

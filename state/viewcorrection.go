@@ -1,0 +1,80 @@
+package state
+
+import (
+	"slices"
+
+	"carbonledger/state/compliance"
+	"carbonledger/state/internal/correction"
+	"carbonledger/state/internal/merger"
+	"carbonledger/state/internal/supplement"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// WithOrigins returns a party and the firms that were merged into it; nothing for an empty id.
+func (v *View) WithOrigins(party string) (ids []string, err error) {
+	defer rule.Recover(&err)
+	if party == "" {
+		return nil, nil
+	}
+	return append(merger.Origins(v.rules(), party), party), nil
+}
+
+// PublicCorrections lists the public register, newest first. keep may be nil.
+func (v *View) PublicCorrections(keep func(*tx.CorrectionRecord) bool, after string, limit int,
+) ([]tx.CorrectionRecord, int, string, error) {
+	return records(v.public(), []byte{correction.RangePublic}, "", after, limit, keep)
+}
+
+// Corrections lists whole records by party, oldest first: those whose party or sender the reader may see, or is one of
+// also. keep may be nil, and may remove changes from the record.
+func (v *View) Corrections(also []string, keep func(*tx.CorrectionRecord) bool, after string, limit int,
+) ([]tx.CorrectionRecord, int, string, error) {
+	r := v.alsoFor(func(party string) bool { return slices.Contains(also, party) })
+	return records(r, []byte{rule.RangeOf[tx.CorrectionRecord]()}, "", after, limit, keep)
+}
+
+// withinYear is what the keys of a year's records continue with; nothing for the year 0.
+func withinYear(year tx.Year) string {
+	if year == 0 {
+		return ""
+	}
+	return string(rule.YearKey(nil, 0, year)[1:])
+}
+
+// ObligationDetails lists details by year and entity, with the deadlines that apply today. Zero values do not filter.
+func (v *View) ObligationDetails(year tx.Year, entity, after string, limit int,
+) (all []tx.ObligationDetail, total int, next string, err error) {
+	defer rule.Recover(&err)
+	all, total, next, err = records(v.public(), []byte{rule.RangeOf[tx.ObligationDetail]()}, withinYear(year), after, limit,
+		where(entity != "", func(d *tx.ObligationDetail) bool { return d.Entity == entity }))
+	x := v.rules()
+	for _, d := range all {
+		for i := range d.Supplements {
+			s := &d.Supplements[i]
+			if s.Deadline = supplement.Deadline(x, s); s.Year == d.Year {
+				s.Deadline = max(s.Deadline, compliance.Deadline(x, d.Year))
+			}
+		}
+	}
+	return all, total, next, err
+}
+
+// ObligationCredits lists unused credits, of one entity unless it is empty.
+func (v *View) ObligationCredits(entity, after string, limit int) ([]tx.ObligationCredit, int, string, error) {
+	return records(&v.reader, []byte{rule.RangeOf[tx.ObligationCredit]()}, entity, after, limit,
+		func(c *tx.ObligationCredit) bool { return c.Tonnes > 0 && of(entity, c.Entity) })
+}
+
+// AllocationCuts lists the cuts in force by year and entity, including those of an entity's origins. Zero values do
+// not filter. The caller checks who may read the tonnes withheld.
+func (v *View) AllocationCuts(year tx.Year, entity, after string, limit int) ([]tx.AllocationCut, int, string, error) {
+	firms, err := v.WithOrigins(entity)
+	if err != nil {
+		return nil, notCounted, "", err
+	}
+	return records(v.public(), []byte{rule.RangeOf[tx.AllocationCut]()}, withinYear(year), after, limit,
+		func(c *tx.AllocationCut) bool {
+			return c.Percent > 0 && (entity == "" || slices.Contains(firms, c.Entity))
+		})
+}
