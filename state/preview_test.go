@@ -15,7 +15,7 @@ import (
 // runAndPreview is run. It also checks that each correction which a block records has its labels, and is what a
 // preview without any signature shows.
 func (s *script) runAndPreview(d *datadriven.TestData) string {
-	if d.Cmd != "block" {
+	if d.Cmd != "block" || s.ledger == nil {
 		return s.run(d)
 	}
 	before, err := s.ledger.View()

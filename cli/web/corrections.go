@@ -107,7 +107,7 @@ const (
 	emissionKinds   = "emissions,enrolment"
 	pointKinds      = "balance-point"
 	sessionKinds    = "auction,session"
-	projectKinds    = "project"
+	projectKinds    = "project,project-owner,compensation"
 )
 
 func (l language) correctionRow(r tx.CorrectionRecord, companies map[string]tx.Party) correctionRow {

@@ -27,6 +27,9 @@ var kinds = map[string]label{
 	"deposit":        {"入金", "Deposit"},
 	"withdrawal":     {"出金", "Withdrawal"},
 	"project":        {"CCER项目", "CCER project"},
+	"project-owner":  {"CCER项目业主", "Owner of a CCER project"},
+	"compensation":   {"CCER等量注销", "Order to compensate CCER"},
+	"grid-factor":    {"电网排放因子", "Grid emission factor"},
 }
 
 // names lacks those with a dot, such as unit-2.capacity. They are fields of an edition or a methodology, and appear as
@@ -35,7 +38,7 @@ var names = map[string]label{
 	"emissions":      {"排放量", "emissions"},
 	"obligation":     {"应清缴量", "obligation"},
 	"supplement":     {"补缴量", "supplementary obligation"},
-	"deadline":       {"补缴期限", "deadline"},
+	"deadline":       {"期限", "deadline"},
 	"returned":       {"退回的配额", "allowances returned"},
 	"credit":         {"抵扣额", "credit for the next obligation"},
 	"arrears":        {"欠缴量", "arrears"},
@@ -63,6 +66,30 @@ var names = map[string]label{
 	"amount":      {"金额", "amount"},
 	"outstanding": {"尚未收回", "not recovered yet"},
 	"original":    {"原金额的依据", "original amount"},
+
+	"owner":            {"项目业主", "owner"},
+	"name":             {"名称", "name"},
+	"facility":         {"设施", "facility"},
+	"region":           {"省份", "province"},
+	"grid":             {"电网", "grid"},
+	"built":            {"开工日期", "start of construction"},
+	"crediting-from":   {"计入期起始日", "start of crediting"},
+	"crediting-until":  {"计入期截止日", "end of crediting"},
+	"design-document":  {"项目设计文件", "design document"},
+	"comments-until":   {"公示截止日", "comments until"},
+	"ended":            {"终止日", "ended"},
+	"revocation":       {"撤销决定", "revocation"},
+	"banned-until":     {"禁止申请截止日", "banned until"},
+	"issued":           {"已登记减排量", "issued"},
+	"compensation":     {"应注销量", "to compensate"},
+	"ordered":          {"责令注销量", "ordered"},
+	"loss":             {"损失量", "loss"},
+	"reports-left":     {"待重算的报告", "reports left to recompute"},
+	"operating-margin": {"电量边际排放因子", "operating margin"},
+	"build-margin":     {"容量边际排放因子", "build margin"},
+	"fact":             {"设计参数", "design value"},
+	"report":           {"减排量报告", "report"},
+	"value":            {"监测值", "monitored value"},
 }
 
 // enumerated are the names whose values can be words of the ledger.
@@ -85,4 +112,6 @@ var reasons = map[string]string{
 	"the decision was revoked":          "处理决定已撤销",
 	"the enrolment was restored":        "重新列入名录",
 	"not held":                          "未举行",
+
+	"the allocation follows the current result, balance point and edition": "按现行结果、平衡值和规则重算配额",
 }

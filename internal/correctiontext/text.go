@@ -41,8 +41,11 @@ func (l Language) label(labels map[string]label, name string) string {
 // Kind words what was corrected.
 func (l Language) Kind(kind string) string { return l.label(kinds, kind) }
 
-// Name words the name of a changed value.
-func (l Language) Name(name string) string { return l.label(names, name) }
+// Name words the name of a changed value. What follows a space, as in "report 2", stays as it is.
+func (l Language) Name(name string) string {
+	first, _, _ := strings.Cut(name, " ")
+	return l.label(names, first) + name[len(first):]
+}
 
 // Reason translates a reason that the ledger gave. A person's reason stays as it is.
 func (l Language) Reason(reason string) string { return l.word(reasons, reason) }

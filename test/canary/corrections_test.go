@@ -1,0 +1,20 @@
+//go:build unix
+
+package canary
+
+import "carbonledger/tx"
+
+func init() {
+	samples["kind"], samples["subject"], samples["ListPartyCorrections.id"] = unset, unset, unset
+	samples["PreviewCorrections.transaction"] = func(n *network, _ string) []any { return append([]any{nil}, n.probes...) }
+	steps = append(steps, step{3, func(n *network) {
+		adjustment := func(reason string) *tx.IssueAllowances {
+			return &tx.IssueAllowances{
+				To: canary, Instrument: "CEA23", Tonnes: 1, Stage: tx.Adjustment, TableSha256: someHash, Document: "D",
+				Reason: n.text(reason, "ListPartyCorrections"),
+			}
+		}
+		n.send("registry+region", adjustment("reason of an adjustment"))
+		n.probe("registry", adjustment("reason in a preview"))
+	}})
+}
