@@ -28,11 +28,17 @@ func (s watchedStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 func (v *View) PreviewLast(raws [][]byte, at tx.Instant) []tx.CorrectionRecord {
 	x := newTx(v.at.chain, v.store, v.at.facts)
 	x.Height, x.LogSize = v.at.height+1, v.at.size
-	x.ReceiptAt = func(uint64) tx.Receipt { return tx.Receipt{} }
+	stored, inBlock := x.ReceiptAt, map[uint64]tx.Receipt{}
+	x.ReceiptAt = func(index uint64) tx.Receipt {
+		if index < v.at.size {
+			return stored(index)
+		}
+		return inBlock[index]
+	}
 	runDueWork(x, advanceTime(x, at))
 	for i, raw := range raws[:len(raws)-1] {
 		verified, err := v.ledger.verifier.Verify(raw)
-		run(x, verified, err, raw, i, at, dryRunBudget())
+		inBlock[v.at.size+uint64(i)], _ = run(x, verified, err, raw, i, at, dryRunBudget())
 	}
 	x.Verified, _ = v.ledger.verifier.Verify(raws[len(raws)-1])
 	x.Asker, _ = x.Account(x.Verified.Body().Party)

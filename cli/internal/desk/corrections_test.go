@@ -173,7 +173,7 @@ func TestCorrectionOfClosedYearReachesEveryReader(t *testing.T) {
 	n.person("region").sign("en/actions/CutAllocation", "Entity", "entity-1", "Year", "2023", "Percent", "50", "Decision", "F-1",
 		"Document", "C-1", "Reason", "forged")
 	contains(t, n.person("region-2").approveAll().text(), "Recorded consequences", "1,321 t")
-	n.run("registry take-state-root")
+	n.run("registry take-state-root", "timekeeper clock set 2024-02-01T10:00:00+08:00")
 	const change, owed, cut = "emissions: 5,000 t -> 5,700 t", "surrender 700 t for 2023 by 2024-04-01", "for 2023 is cut by 50%"
 
 	for _, c := range []struct{ party, line, want, not string }{
