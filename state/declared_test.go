@@ -85,7 +85,7 @@ func TestIncompleteRowsAreRefused(t *testing.T) {
 		"":                                   func(*state.Rule) {},
 		"Audience is missing":                func(r *state.Rule) { r.Audience = rule.Audience{} },
 		"WayOut is missing":                  func(r *state.Rule) { r.WayOut = nil },
-		"WayOut names no operation":          func(r *state.Rule) { r.WayOut = wayout.Amend("") },
+		"WayOut names no operation":          func(r *state.Rule) { r.WayOut = wayout.Ways{{Kind: "amend"}} },
 		"WayOut has a note in one language":  func(r *state.Rule) { r.WayOut = wayout.Final.Note("note", "") },
 		"WayOut has the unknown operation X": func(r *state.Rule) { r.WayOut = wayout.Correct("SetGroup X") },
 		"Effects is missing":                 func(r *state.Rule) { r.Effects = 0 },

@@ -71,6 +71,7 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 		return err
 	}
 	fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(body, f.Hash.String())))
+	s.showWaysOut(cmd, &f, body.Operations)
 	for _, k := range signers {
 		fmt.Fprintf(cmd.ErrOrStderr(), "  signed by %s\n", k)
 	}

@@ -104,6 +104,8 @@ func (s *Signing) order(cmd *cobra.Command, o *tx.OrderBody) error {
 // confirmOrder shows an order, and returns the keys that sign it if the user agrees.
 func (s *Signing) confirmOrder(cmd *cobra.Command, f *tx.Founding, o *tx.OrderBody) ([]tx.PrivateKey, error) {
 	fmt.Fprintf(cmd.ErrOrStderr(), "On chain %s (genesis %s):\n  %s\n", f.ChainID, f.Hash, sentence.Words.Order(o))
+	registration, _ := tx.NewOperation("RegisterOrder")
+	s.showWaysOut(cmd, f, []tx.Operation{registration})
 	var equivalent []tx.Operation
 	if o.Kind == tx.BlockTrade {
 		offer := &tx.OfferBlock{Instrument: o.Instrument, Price: o.LimitPrice, Tonnes: o.Quantity}

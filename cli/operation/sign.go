@@ -150,6 +150,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(b, f.Hash.String())))
 	}
 	previews := s.previewConsequences(cmd, &f, bodies...)
+	s.showWaysOut(cmd, &f, slices.Concat(lists...))
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}

@@ -12,7 +12,7 @@ var rules = []*rule.Rule{
 	{
 		Operation: "RegisterReduction", Chinese: "减排量登记", English: "registration of CCER",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut:      wayout.Final.Note("only the holder can cancel an excess", "多登记的部分只能由持有人注销"),
 		Effects:     effect.IssueUnits,
 		Audience:    rule.Audience{Parties: "To"},
 		Says:        "issue {Tonnes} of CCER as batch {Batch} of the project {\"Project\"} to {To} by document {Document}{Old?, filed before 2017-03-14|}",

@@ -45,7 +45,8 @@ var complianceRules = []*rule.Rule{
 	{
 		Operation: "CloseYear", Chinese: "关闭履约年度", English: "close of an obligation year",
 		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
-		WayOut:      wayout.Final,
+		WayOut: wayout.Final.Before(3).
+			Or(wayout.Final.Since(3).Note("the year's emissions can still be corrected", "该年度的排放量仍可更正")),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
 		Says:        "close the obligation year {Year}: who was on time stands for ever; who was not still owes",

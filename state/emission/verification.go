@@ -32,7 +32,9 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "SubmitVerification", Chinese: "提交核查结论", English: "verification report",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
-		WayOut:      wayout.Amend("SubmitVerification").Note("until it is confirmed", "限于确认前"),
+		WayOut: wayout.Amend("SubmitVerification").Note("until it is confirmed", "限于确认前").
+			Or(wayout.Correct("CommissionBody SubmitVerification").
+				Note("if the province can confirm the new result", "须由省级部门重新确认")),
 		Effects:     effect.Attest,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "submit the verification of {Entity} for {Year}, {Corrections?with these corrections|without corrections}{Corrections}{File}",

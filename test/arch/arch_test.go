@@ -111,6 +111,7 @@ var mayImport = map[string][]string{
 
 	"cli/internal/corrected": {"cli/output", "node/api/...", "state/rule", "tx/..."},
 
+	"cli/internal/recourse":     {"state", "state/rule", "tx"},
 	"cli/internal/openingpages": {"state", "tx"},
 
 	"cli/internal/pitfall": {"node/api/...", "state/rule", "tx"},

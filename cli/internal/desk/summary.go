@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/recourse"
 	"carbonledger/cli/sentence"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -26,7 +27,21 @@ func (v *visit) summary(d *draft.Draft) []page.Block {
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}
-	return blocks
+	return append(blocks, v.waysOut(d))
+}
+
+// waysOut says what can be done if a draft, or what it approves, is wrong.
+func (v *visit) waysOut(d *draft.Draft) *page.Table {
+	operations := d.Operations()
+	if slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetApprove() != nil }) {
+		operations = withPrepared(operations, originOf(d).prepared)
+	}
+	t := v.table(text(recourse.Title.Chinese, recourse.Title.English), text("业务|补救方式", "Action|Way out"))
+	for _, r := range recourse.Kinds(operations) {
+		way := recourse.Of(r, v.head.ProtocolVersion, recourse.ByTitle)
+		t.Row(v.ruleName(r), v.T(way.Chinese, way.English))
+	}
+	return t
 }
 
 // withPrepared adds, after each approval or withdrawal, the operations that it is about.

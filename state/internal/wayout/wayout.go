@@ -26,13 +26,13 @@ type Ways []Way
 var Final = Ways{{Kind: "final"}}
 
 // Withdraw declares that the sender can take the operation back before it has effect. Spaces separate the operations.
-func Withdraw(by string) Ways { return Ways{{Kind: "withdraw", By: strings.Fields(by)}} }
+func Withdraw(by string) Ways { return Ways{{Kind: "withdraw", By: strings.Split(by, " ")}} }
 
 // Amend declares that what the operation set can be changed, moved or cancelled for the future.
-func Amend(by string) Ways { return Ways{{Kind: "amend", By: strings.Fields(by)}} }
+func Amend(by string) Ways { return Ways{{Kind: "amend", By: strings.Split(by, " ")}} }
 
 // Correct declares that a later entry can change an effect that has occurred.
-func Correct(by string) Ways { return Ways{{Kind: "correct", By: strings.Fields(by)}} }
+func Correct(by string) Ways { return Ways{{Kind: "correct", By: strings.Split(by, " ")}} }
 
 // Note adds a clause that says until when the last way is possible, or what stays.
 func (w Ways) Note(english, chinese string) Ways {
