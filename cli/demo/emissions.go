@@ -15,7 +15,7 @@ func init() {
 				return nil, err
 			}
 			return &script{
-				title:   fmt.Sprintf("the data year 2025 of %s invented firms", amount.Grouped(int64(firms))),
+				title:   fmt.Sprintf("the data year 2025 of %s invented firms, and 2026 of some", amount.Grouped(int64(firms))),
 				genesis: y.Genesis, auditorKey: y.AuditorKey(), steps: y.Steps, count: y.StepCount(), rows: y.Rows,
 			}, nil
 		}

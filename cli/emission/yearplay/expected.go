@@ -1,6 +1,7 @@
 package yearplay
 
 import (
+	"fmt"
 	"math/big"
 
 	"carbonledger/internal/emissionsample"
@@ -37,9 +38,11 @@ func down(x *big.Rat) tx.Tonnes { return tx.Tonnes(new(big.Int).Div(x.Num(), x.D
 // rates are tonnes of CO2 equivalent for one tonne of an input or a product.
 type rates struct{ powerCoal, kilnCoal, clinker, coke, crudeSteel, anodes, metal *big.Rat }
 
-func (y *Year) factor(id string) *big.Rat { return rat(edition.ValueOf(y.edition.Content.Factors, id)) }
+func (y *period) factor(id string) *big.Rat {
+	return rat(edition.ValueOf(y.edition.Content.Factors, id))
+}
 
-func (y *Year) newRates() rates {
+func (y *period) newRates() rates {
 	co2, f := rat("44/12"), y.factor
 	return rates{
 		powerCoal: product(rat("0.56"), rat("0.99"), co2),
@@ -86,7 +89,7 @@ func (f *firm) intensity() *big.Rat { return rounded(quotient(&f.compared, &f.ou
 
 // allocate works out the balance points and the final allocations. No plant is far enough from the others for the
 // limit of 3 %, so a point is the mean intensity, weighted by emissions.
-func (y *Year) allocate() {
+func (y *period) allocate() {
 	for sector := tx.Steel; sector <= tx.Aluminium; sector++ {
 		weighted, emitted := new(big.Rat), new(big.Rat)
 		for _, f := range y.firms {
@@ -94,12 +97,14 @@ func (y *Year) allocate() {
 				weighted, emitted = sum(weighted, product(tonnesRat(f.emitted), f.intensity())), sum(emitted, tonnesRat(f.emitted))
 			}
 		}
-		y.points[sector] = quotient(weighted, emitted).FloatString(4)
+		if emitted.Sign() > 0 {
+			y.points[sector] = quotient(weighted, emitted).FloatString(4)
+		}
 	}
 	for _, f := range y.firms {
 		if f.plant.Sector == tx.Power {
 			class := map[bool]string{true: "I", false: "II"}[f.plant.Size >= 400]
-			f.allocated = down(product(&f.output, y.factor("benchmark.electricity."+class+".2025")))
+			f.allocated = down(product(&f.output, y.factor(fmt.Sprintf("benchmark.electricity.%s.%d", class, y.year))))
 			continue
 		}
 		point := rat(y.points[f.plant.Sector])
@@ -108,13 +113,16 @@ func (y *Year) allocate() {
 	}
 }
 
-// preAllocation is half of the year before for power, and 70 % for the other sectors.
-func (f *firm) preAllocation() tx.Tonnes {
-	if f.plant.Sector == tx.Power {
+// preAllocation is half of the year before, but 70 % for the other sectors than power in their first year.
+func (f *firm) preAllocation(year tx.Year) tx.Tonnes {
+	if f.plant.Sector == tx.Power || year > firstYear {
 		return f.lastYear / 2
 	}
 	return f.lastYear * 7 / 10
 }
+
+// cut is what the firm loses of its allocation for false data.
+func (f *firm) cut() tx.Tonnes { return f.allocated * tx.Tonnes(f.cutPercent) / 100 }
 
 // roughly is about what a plant emits in a year.
 func roughly(p emissionsample.Plant) tx.Tonnes {

@@ -7,11 +7,14 @@ var stale = map[string]struct{ chinese, english string }{
 		"A month, the commission or the published result has changed, so the year must be verified again."},
 	"facilities-changed": {"核查后设施有变，须重新报告并核查。",
 		"A facility has changed, so the year needs a new report and a new verification."},
-	"balance-corrected": {"行业平衡值已更正，须调整配额。", "The balance point was corrected, so the allocation must be adjusted."},
-	"body-banned":       {"核查机构已被禁止从业，须另行委托。", "The verifier is banned, so another must be commissioned."},
-	"body-conflicted":   {"核查机构编制过排放报告，须另行委托。", "The verifier wrote reports, so another must be commissioned."},
-	"new-edition":       {"核算规则已有新版本，须重新核查。", "A new edition changes the accounting, so the year must be verified again."},
-	"finding-open":      {"尚有问题未关闭。", "A finding must be closed first."},
+	"balance-corrected": {"行业平衡值已更正，须调整配额。",
+		"The balance point was corrected, so the allocation must be adjusted."},
+	"body-banned": {"核查机构已被禁止从业，须另行委托。", "The verifier is banned, so another must be commissioned."},
+	"body-conflicted": {"核查机构编制过排放报告，须另行委托。",
+		"The verifier wrote reports, so another must be commissioned."},
+	"new-edition": {"核算规则已有新版本，须重新核查。",
+		"A new edition changes the accounting, so the year must be verified again."},
+	"finding-open": {"尚有问题未关闭。", "A finding must be closed first."},
 }
 
 // Stale explains tx.EmissionProgress.Stale in both languages. It returns an unknown value as it is.
