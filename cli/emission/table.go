@@ -120,12 +120,6 @@ func (l ledger) rowsOf(year tx.Year, number string, t *output.Table) (*tx.Alloca
 	for _, r := range all[0].Rows {
 		t.Row(r.Entry.Entity, r.Verified, r.Approved, r.Tonnes, orNone(r.Entry.Share), r.Entry.ToProvince, r.Cut)
 	}
-	if slices.ContainsFunc(all[0].Rows, func(r tx.AllocationRow) bool { return r.Cut != 0 }) {
-		t.Columns = append(t.Columns, "cut")
-		for i, r := range all[0].Rows {
-			t.Rows[i] = append(t.Rows[i], r.Cut)
-		}
-	}
 	return &all[0], nil
 }
 
