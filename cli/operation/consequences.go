@@ -31,7 +31,7 @@ func (s *Signing) previewConsequences(cmd *cobra.Command, f *tx.Founding, bodies
 		return previews
 	}
 	err := errors.New("give --api and --party to ask a node")
-	if s.out == "" || cmd.Flags().Changed("api") {
+	if !s.offline(cmd) {
 		err = s.readCorrections(cmd, f, bodies[0].Party, func(ctx context.Context, c *api.Client, key tx.PrivateKey) error {
 			for i, b := range bodies {
 				raw, err := tx.NewDryRun(f.Hash, new(*b), key)
@@ -58,18 +58,10 @@ func (s *Signing) previewConsequences(cmd *cobra.Command, f *tx.Founding, bodies
 func (s *Signing) readCorrections(cmd *cobra.Command, f *tx.Founding, sender string,
 	read func(context.Context, *api.Client, tx.PrivateKey) error,
 ) error {
-	var head *tx.Head
-	err := s.Flags.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) (err error) {
-		ctx, cancel := context.WithTimeout(ctx, hintTimeout)
-		defer cancel()
-		head, err = c.Head(ctx)
-		return err
-	})
-	if err != nil || head.ProtocolVersion < corrected.Since {
-		return err
-	}
-	if !slices.Equal(head.Chain.GenesisHash, f.Hash[:]) {
-		return errors.New("the node belongs to another network: check --api")
+	if head := s.head(cmd, f); head == nil {
+		return errors.New("no node of this network answered: check --api")
+	} else if head.ProtocolVersion < corrected.Since {
+		return nil
 	}
 	config, e1 := s.Flags.ClientConfig(cmd, access.Anonymous)
 	key, e2 := s.Flags.OpenKey(cmd, s.Flags.Key)

@@ -260,3 +260,17 @@ func TestCorrectionsOnAnOlderValidator(t *testing.T) {
 	contains(t, n.query("entity-1", "query allocation entity-1 CEA22"), "6,000")
 	n.run(n.issue("adjustment", "entity-1", "CEA22", 1))
 }
+
+func TestCorrectionsOfPaymentsFollowTheStatement(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "")
+	n.run("bank deposit --to entity-1 --yuan 9,000 --reference in")
+	n.submit("bank", "bank bank-2",
+		&tx.CorrectPayment{Original: "in", Party: "entity-1", Recorded: 9000_00, Amount: 900_00, Document: "B-1", Reason: "slip"})
+	for _, reader := range []string{"bank", "entity-1", "registry"} {
+		contains(t, n.query(reader, "query corrections --confidential entity-1"), "9,000.00 yuan -> 900.00 yuan")
+	}
+	for _, reader := range []string{"region", "exchange", "entity-2"} {
+		contains(t, n.query(reader, "query corrections --confidential"), "0 of 0")
+	}
+}
