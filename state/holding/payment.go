@@ -4,7 +4,6 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -134,8 +133,8 @@ func unrecorded(x *rule.Tx, height uint64) bool {
 	return x.Chain.ProtocolVersion < correction.Since && (!first.Exists() || int64(height) < first.Number())
 }
 
-// priceReceipt is finding a receipt, which decodes an entry of the log twice.
-const priceReceipt = 200 * meter.Unit
+// priceReceipt, in thousandths of a unit, is finding a receipt, which decodes an entry of the log twice.
+const priceReceipt = 200_000
 
 // findPayment returns the payment that a correction names, and its block. Among equal ones it prefers one with money
 // outstanding.

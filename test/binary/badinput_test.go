@@ -105,7 +105,8 @@ func badOperations(t *testing.T, n *process.Network) {
 	transfer("entity-1", "--to", "nobody").Want(3, "UNKNOWN_COUNTERPARTY", "nobody")
 	n.As("bank", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "1", "--document", "d", "--yes")...).Want(3, "WRONG_ROLE")
 	n.As("registry", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "9223372036854775807", "--document", "all", "--yes")...).Want(3, "ALLOCATION_OVER_MOST")
-	n.As("bank", "deposit", "--to", "entity-1", "--yuan", "92,233,720,368,547,758.07", "--yes").Want(3, "AMOUNT_OVERFLOW")
+	const greatest = "92,233,720,368,547,758.07"
+	n.As("bank", "deposit", "--to", "entity-1", "--yuan", greatest, "--confirm-unusual", greatest, "--yes").Want(3, "AMOUNT_OVERFLOW")
 
 	// A party that the ledger does not know, and another party's key.
 	for party, says := range map[string]string{"nobody": "UNKNOWN_PARTY", "entity-2": "NOT_SIGNED_BY_PARTY"} {
@@ -144,7 +145,7 @@ func onePerson(t *testing.T, n *process.Network) {
 		return process.Run(t, append(args, "--yes", "--api", process.Addresses(n.Validators...), "--genesis", n.Genesis, "--party", party, "--key", n.KeyFile(party))...)
 	}
 	const missing = "MISSING_SECOND_PERSON"
-	alone("bank", "deposit", "--to", "entity-1", "--yuan", "10,000,000,000.00").Want(3, missing)
+	alone("bank", "deposit", "--to", "entity-1", "--yuan", "10,000,000,000.00", "--confirm-unusual", "10,000,000,000").Want(3, missing)
 	alone("ministry", "parameter", "set", "offset.share", "99/100", "--from", "2099-01-01").Want(3, missing)
 	alone("ministry", "validator", "remove", n.Validators[2].Name).Want(3, missing)
 	alone("registry", "key", "recover", "ministry", "--document", "D", "--proven", proven(n, "ministry"), "--cosign", n.KeyFile("registry-2"), "--cosign", n.KeyFile("ministry")).

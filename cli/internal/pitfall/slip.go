@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 
-	"carbonledger/cli/amount"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -83,11 +82,11 @@ func textf(english, chinese string, args ...any) Text {
 }
 
 func inTonnes(t tx.Tonnes, name Text) figure {
-	return figure{name, Text{" t", "吨"}, float64(t), amount.Grouped(int64(t))}
+	return figure{name, Text{" t", "吨"}, float64(t), tx.Grouped(int64(t))}
 }
 
 func inYuan(f tx.Fen, name Text) figure {
-	return figure{name, Text{" yuan", "元"}, float64(f), fmt.Sprintf("%s.%02d", amount.Grouped(int64(f/100)), f%100)}
+	return figure{name, Text{" yuan", "元"}, float64(f), fmt.Sprintf("%s.%02d", tx.Grouped(int64(f/100)), f%100)}
 }
 
 // decimal is absent if the text is not a number, which the ledger refuses.

@@ -41,7 +41,8 @@ func (f *slipFinder) checkAmounts(op *tx.Operation) {
 		f.emitted(o.CorrectEmissions.Entity, o.CorrectEmissions.Year, o.CorrectEmissions.Tonnes)
 	case *tx.Operation_SetObligation:
 		s := o.SetObligation
-		f.yearly(inTonnes(s.Tonnes, textf("Obligation of %s for %d", "%s的%d年度应清缴量", s.Entity, s.Year)), s.Entity, s.Year, ofEmissions)
+		value := inTonnes(s.Tonnes, textf("Obligation of %s for %d", "%s的%d年度应清缴量", s.Entity, s.Year))
+		f.yearly(value, s.Entity, s.Year, ofEmissions)
 	case *tx.Operation_IssueAllowances:
 		f.allocated(o.IssueAllowances)
 	case *tx.Operation_Deposit:

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/tx"
 )
 
@@ -30,7 +30,7 @@ func (f *slipFinder) checkPrices(op *tx.Operation) {
 		f.referencePrice(o.AmendInstrument.Instrument, o.AmendInstrument.Price)
 	case *tx.Operation_SetParameter:
 		if instrument, ok := strings.CutPrefix(o.SetParameter.Name, "price.reference."); ok {
-			price, _ := amount.ParseYuan(o.SetParameter.Value) // the ledger refuses what is not a price
+			price, _ := parse.Yuan(o.SetParameter.Value) // the ledger refuses what is not a price
 			f.referencePrice(instrument, price)
 		}
 	case *tx.Operation_OfferBlock:
