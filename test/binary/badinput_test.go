@@ -104,7 +104,8 @@ func badOperations(t *testing.T, n *process.Network) {
 	transfer("entity-1", "--instrument", "CEA99").Want(3, "UNKNOWN_INSTRUMENT", "CEA99")
 	transfer("entity-1", "--to", "nobody").Want(3, "UNKNOWN_COUNTERPARTY", "nobody")
 	n.As("bank", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "1", "--document", "d", "--yes")...).Want(3, "WRONG_ROLE")
-	n.As("registry", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "9223372036854775807", "--document", "all", "--yes")...).Want(3, "ALLOCATION_OVER_MOST")
+	n.As("registry", issue(n, "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "9223372036854775807", "--document", "all",
+		"--confirm-unusual", "9223372036854775807", "--yes")...).Want(3, "ALLOCATION_OVER_MOST")
 	const greatest = "92,233,720,368,547,758.07"
 	n.As("bank", "deposit", "--to", "entity-1", "--yuan", greatest, "--confirm-unusual", greatest, "--yes").Want(3, "AMOUNT_OVERFLOW")
 

@@ -3,6 +3,8 @@ package desk_test
 import (
 	"strings"
 	"testing"
+
+	"carbonledger/cli/internal/desk/form"
 )
 
 func TestBiddingApplicationsAndAmendments(t *testing.T) {
@@ -26,7 +28,7 @@ func TestBiddingApplicationsAndAmendments(t *testing.T) {
 		"exchange bidding amend second --tonnes 140,000 --document T-1 --reason slip --cosign "+n.keyPath("entity-2"))
 	moved := exchange.sign("en/actions/AmendBidding", "Session", "second", "Day", "2024-02-02", "Document", "T-2", "Reason", "slip")
 	contains(t, moved.text(), "the bidding session second, on 2024-02-02, by document T-2")
-	n.person("exchange-2").approveAll()
+	contains(t, n.person("exchange-2").sign("en/review/file", "request"+form.ContentSuffix, "@"+exchange.save(moved)).text(), "Booked")
 	n.run("exchange bidding cancel second --document T-3 --reason slip")
 	public := n.query("entity-1", "query sessions") + n.query("entity-1", "query session second") + n.query("entity-1", "query corrections")
 	if contains(t, public, "2024-02-02", "140,000", "cancelled", "T-1"); strings.Contains(public, "entity-2") {
