@@ -57,82 +57,6 @@ the right amount as both --recorded and --yuan.`,
 	},
 }
 
-const (
-	rangePayments     byte = 0xb6
-	rangeFirstPayment byte = 0xb7
-)
-
-// Rules cannot read old transactions, because a validator may have archived them. So each payment leaves a small record.
-var paymentRecords = []rule.Record{
-	{Range: rangePayments, Name: "payment", Key: "height number bank reference party kind", Numbers: "right booked payments"},
-	{Range: rangeFirstPayment, Name: "first payment after version 2", Numbers: "height"},
-}
-
-// The kinds are part of keys and of correction records.
-const kindDeposit, kindWithdrawal = "deposit", "withdrawal"
-
-// payment is a deposit or a withdrawal. Those of one transaction, party and kind are numbered from 0.
-type payment struct {
-	cell *rule.Cell
-	// The amounts differ while a correction has left money outstanding.
-	right, booked int64
-	// count is set in number 0, and says how many there are.
-	count int64
-}
-
-func paymentIn(c *rule.Cell) payment {
-	p := payment{cell: c}
-	rule.Numbers(c.Value, &p.right, &p.booked, &p.count)
-	return p
-}
-
-func (p payment) put(x *rule.Tx) {
-	x.Set(p.cell, rule.AppendNumbers(x.Room(24)[:0], p.right, p.booked, p.count))
-}
-
-func (p payment) outstanding() tx.Fen { return tx.Fen(max(p.right-p.booked, p.booked-p.right)) }
-
-// paymentKey begins with the height, so that a new key needs no read and the store only appends.
-func paymentKey(x *rule.Tx, height uint64, number int64, reference, party, kind string) []byte {
-	key := rule.AppendNumbers(append(x.Key(), rangePayments), int64(height), number)
-	for _, part := range []string{x.Asker.Id, reference, party} {
-		key = append(append(key, part...), 0)
-	}
-	return append(key, kind...)
-}
-
-func firstPayment(x *rule.Tx) *rule.Cell { return x.At(append(x.Key(), rangeFirstPayment)) }
-
-// notePayment records a payment of the running transaction.
-func notePayment(x *rule.Tx, kind, party string, amount tx.Fen) {
-	if x.Version < correction.Since {
-		return
-	}
-	markFirstPayment(x)
-	reference := x.Verified.Body().Reference
-	first := paymentIn(x.Fresh(paymentKey(x, x.Height, 0, reference, party, kind)))
-	if first.count == 0 {
-		first.right, first.booked = int64(amount), int64(amount)
-	} else {
-		c := x.Fresh(paymentKey(x, x.Height, first.count, reference, party, kind))
-		payment{cell: c, right: int64(amount), booked: int64(amount)}.put(x)
-	}
-	first.count++
-	first.put(x)
-}
-
-func markFirstPayment(x *rule.Tx) {
-	if x.Chain.ProtocolVersion < correction.Since && !firstPayment(x).Exists() {
-		x.SetNumber(firstPayment(x), int64(x.Height))
-	}
-}
-
-// unrecorded reports whether a block can have payments without a record.
-func unrecorded(x *rule.Tx, height uint64) bool {
-	first := firstPayment(x)
-	return x.Chain.ProtocolVersion < correction.Since && (!first.Exists() || int64(height) < first.Number())
-}
-
 // priceReceipt, in thousandths of a unit, is finding a receipt, which decodes an entry of the log twice.
 const priceReceipt = 200_000
 
@@ -146,23 +70,21 @@ func findPayment(x *rule.Tx, o *tx.CorrectPayment, kind string) (found payment, 
 		return found, 0, unknown
 	}
 	receipt := x.ReceiptAt(x.IndexOf((*tx.ID)(id.Value)))
-	nth := func(n int64) payment {
-		return paymentIn(x.At(paymentKey(x, receipt.Height, n, o.Original, o.Party, kind)))
-	}
-	p, recorded := nth(0), int64(o.Recorded)
-	if p.count == 0 {
+	list, recorded := paymentList{receipt.Height, o.Original}, int64(o.Recorded)
+	all := list.of(x, kind, o.Party)
+	if len(all) == 0 {
 		if receipt.Reason != tx.Accepted || recorded == 0 || !unrecorded(x, receipt.Height) {
 			return found, 0, unknown
 		}
-		return payment{cell: p.cell, right: recorded, booked: recorded, count: 1}, receipt.Height, nil
+		return payment{right: recorded, booked: recorded}, receipt.Height, nil
 	}
-	for n := range p.count {
-		if p = nth(n); p.right == recorded && (found.cell == nil || p.outstanding() > found.outstanding()) {
+	for _, p := range all {
+		if p.right == recorded && (found.page == nil || p.outstanding() > found.outstanding()) {
 			found = p
 		}
 	}
-	if found.cell == nil {
-		return found, 0, rule.Counted(tx.PaymentDiffers, unknown.Subject, p.right, recorded)
+	if found.page == nil {
+		return found, 0, rule.Counted(tx.PaymentDiffers, unknown.Subject, all[len(all)-1].right, recorded)
 	}
 	return found, receipt.Height, nil
 }
@@ -212,11 +134,12 @@ func correctPayment(x *rule.Tx, o *tx.CorrectPayment) *tx.Rejection {
 	changes := []tx.ValueChange{
 		correction.Money("amount", o.Recorded, o.Amount), correction.Money("outstanding", old.outstanding(), corrected.outstanding()),
 	}
-	if !old.cell.Exists() {
+	if old.page == nil {
 		changes = append(changes, correction.Text("original", "", "stated by the bank"))
+		paymentList{height, o.Original}.add(x, kind, o.Party, corrected)
+	} else {
+		corrected.put(x)
 	}
-	markFirstPayment(x)
-	corrected.put(x)
 	correction.Record(x, tx.CorrectionRecord{
 		Kind: kind, Party: holder, Subject: o.Original, OriginalHeight: height, Changes: changes, Document: o.Document, Reason: o.Reason,
 	})

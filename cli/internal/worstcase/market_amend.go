@@ -30,14 +30,14 @@ func init() {
 		return many("m0", applications, func(i int) any { return &tx.WithdrawBidding{Session: name("w", i)} })
 	})
 	add("AmendInstrument", nil, func(w *World) Input {
-		w.Each("registry+ministry", 60, func(i int) any {
+		w.Each("registry+ministry", 59, func(i int) any {
 			return &tx.CreateInstrument{Instrument: name("I", i), Vintage: 2100 + tx.Year(i), From: w.Today().Next()}
 		})
 		return many("registry+ministry", plenty, func(i int) any {
-			return &tx.AmendInstrument{Instrument: name("I", i%60), Price: tx.Fen(1 + i), Document: "d", Reason: "r"}
+			return &tx.AmendInstrument{Instrument: name("I", i%59), Price: tx.Fen(1 + i), Document: "d", Reason: "r"}
 		})
 	})
-	// Each correction decodes the log entry of a large batch.
+	// Each correction decodes the log entry and the pages of a full batch, which must fit one transaction.
 	add("CorrectPayment", funded, func(w *World) Input {
 		batch := make([]any, firmCount)
 		for i := range batch {
