@@ -34,7 +34,7 @@ type player struct {
 
 // StepCount is about how many steps there are.
 func (y *Year) StepCount() int {
-	return 110 + 17*(len(y.first.firms)/stepSize+len(y.second.firms)/stepSize)
+	return 110 + 14*(len(y.first.firms)/stepSize+len(y.second.firms)/stepSize)
 }
 
 // Steps yields the transactions of both years. It can be played once.
