@@ -18,6 +18,7 @@ type twin struct {
 	k        simFirmYear
 	heir     string
 	computed bool
+	bought   tx.Tonnes // of CCER
 }
 
 // TestCorrectedEqualsRight plays two equal companies through the same random events. One has the right result from
@@ -33,12 +34,15 @@ func TestCorrectedEqualsRight(t *testing.T) {
 			t.Fatalf("seed %d: %s\n%s", seed, r.failure, r.ruleScript(t))
 		}
 		for _, c := range r.corrections {
+			if c.Subject != c.Party {
+				reached["a merged firm"]++
+			}
 			for _, change := range c.Changes {
 				reached[change.Name]++
 			}
 		}
 	}
-	for _, name := range []string{"supplement", "returned", "credit", "arrears", "receivable", "withheld", "allocation-due"} {
+	for _, name := range []string{"supplement", "returned", "credit", "arrears", "receivable", "withheld", "allocation-due", "a merged firm"} {
 		if reached[name] == 0 {
 			t.Errorf("no correction changed %q", name)
 		}
@@ -53,7 +57,7 @@ func playTwins(w *simWorld, computed bool) {
 	if computed {
 		w.play(simStep{command: "edition 2025"})
 	}
-	right, wrong := &twin{w, simFirmYear{"e0", 2025}, "e3", computed}, &twin{w, simFirmYear{"e1", 2025}, "e4", computed}
+	right, wrong := &twin{w, simFirmYear{"e0", 2025}, "e3", computed, 0}, &twin{w, simFirmYear{"e1", 2025}, "e4", computed, 0}
 	result := func() [2]int { return [2]int{80_000 + w.random.IntN(40_000), 240_000 + w.random.IntN(20_000)} }
 	truth := result()
 	right.setUp()
@@ -87,7 +91,6 @@ func (c *twin) must(sender, format string, args ...any) {
 func (c *twin) setUp() {
 	c.must("registry", "account id=%s role=entity region=hubei uscc=#3%s keys=%[1]s", c.heir, c.heir[1:])
 	c.must("registry with=hubei", "issue to=%s of=CEA24 t=150000 stage=final doc=$", c.k.firm)
-	c.must("ccer-registry", "reduction batch=%s project=wind to=%[1]s t=20000 doc=$", c.k.firm)
 	if c.computed {
 		c.emissionStep(c.k, "")
 		c.must(c.k.firm, "set-facility year=2025 set=started:2025-12-01 ; file-plan year=2025 ; file-evidence year=2025")
@@ -132,7 +135,11 @@ func (c *twin) live(event int, percent tx.Tonnes) {
 		code := simInstruments[min(event, 1)]
 		apply("surrender of=%s t=%d year=%d", code, min(simMissing(o)*percent/100, c.holding(holder, code).Tonnes), o.Year)
 	case 3:
-		apply("offset batch=%s t=20000 or-rest year=%d", c.k.firm, o.Year)
+		if n := min(simMissing(o), o.Due/20-o.Offset); n > 0 { // no more, because a holder of CCER cannot merge
+			c.must("ccer-registry", "reduction batch=$ project=wind to=%s t=%d doc=$", holder, n)
+			apply("offset batch=%s t=%d year=%d", c.receipt.Reference, n, o.Year)
+			c.bought += n
+		}
 	case 4:
 		c.send("registry with=hubei", "force of=%s year=%d doc=$", holder, o.Year)
 	case 5, 6:
@@ -148,7 +155,7 @@ func (c *twin) live(event int, percent tx.Tonnes) {
 	}
 }
 
-// net is what the company holds of allowances, CCER and credit, less what it owes. No deduction is set off yet.
+// net is what the company holds of allowances, CCER and credit, less what it owes or bought. No deduction is set off yet.
 func (c *twin) net() (sum tx.Tonnes) {
 	add := func(party string, tonnes tx.Tonnes) {
 		if slices.Contains([]string{c.k.firm, c.heir}, party) {
@@ -167,5 +174,5 @@ func (c *twin) net() (sum tx.Tonnes) {
 	for _, o := range c.obligations {
 		add(o.Entity, -simMissing(&o)-o.Deducted)
 	}
-	return sum
+	return sum - c.bought
 }
