@@ -127,11 +127,27 @@ func (v *View) overdue(o *tx.Obligation) (_ bool, err error) {
 	return compliance.StillDue(o) > supplement.Of(v.rules(), o).NotYetDue(), nil
 }
 
-// withheld returns what cuts took of the allocation of an entity and its origins.
-func withheld(x *rule.Tx, year tx.Year, entity string) (sum tx.Tonnes, err error) {
+// allocatedFor returns what the firms behind an obligation were allocated, less their cuts. A firm that merged after the
+// year's close keeps its own obligation, so its allocation counts there.
+func allocatedFor(x *rule.Tx, o *tx.Obligation, instrument string) (sum tx.Tonnes, err error) {
 	defer rule.Recover(&err)
-	for _, id := range append(merger.Origins(x, entity), entity) {
-		sum += cut.Of(x, year, id).Withheld
+	origins, apart := merger.Origins(x, o.Entity), []string(nil)
+	for _, id := range origins {
+		origin, _ := x.Account(id)
+		if _, own := compliance.ObligationOf(x, o.Year, origin); own.Due > 0 {
+			apart = append(append(apart, id), merger.Origins(x, id)...)
+		}
+	}
+	for _, id := range append(origins, o.Entity) {
+		if slices.Contains(apart, id) {
+			continue
+		}
+		a := merger.Allocation(x, id, instrument)
+		tonnes := a.PreTonnes
+		if a.Final {
+			tonnes = a.FinalTonnes
+		}
+		sum = book.Capped(sum, max(0, book.Capped(tonnes, max(0, a.Adjusted))+min(0, a.Adjusted)-cut.Of(x, o.Year, id).Withheld))
 	}
 	return sum, nil
 }
@@ -169,13 +185,8 @@ func (v *View) Obligations(year tx.Year, region, entity, after string, limit int
 		duty = true
 		more := p.add(cursor, func() tx.Obligation {
 			if own >= 0 {
-				a, _, allocationErr := v.Allocation(o.Entity, v.at.chain.Instruments[own].Code)
-				lost, cutErr := withheld(x, year, o.Entity)
-				err = errors.Join(err, allocationErr, cutErr)
-				if o.Allocated = a.PreTonnes; a.Final {
-					o.Allocated = a.FinalTonnes
-				}
-				o.Allocated = max(0, book.Capped(o.Allocated, max(0, a.Adjusted))+min(0, a.Adjusted)-lost)
+				allocated, allocationErr := allocatedFor(x, o, v.at.chain.Instruments[own].Code)
+				o.Allocated, err = allocated, errors.Join(err, allocationErr)
 			}
 			return *o
 		})

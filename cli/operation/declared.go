@@ -2,6 +2,7 @@ package operation
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"regexp"
 	"slices"
@@ -152,10 +153,21 @@ func plainFlag(to any) pflag.Value {
 		f.BoolVar(to, "x", false, "")
 	case *uint32:
 		f.Uint32Var(to, "x", 0, "")
+		return countFlag{f.Lookup("x").Value}
 	case *[]string:
 		f.StringArrayVar(to, "x", nil, "")
 	}
 	return f.Lookup("x").Value
+}
+
+// countFlag replaces the parser's error, which names a Go function.
+type countFlag struct{ pflag.Value }
+
+func (f countFlag) Set(s string) error {
+	if f.Value.Set(s) != nil {
+		return fmt.Errorf("use a whole number from 0 to %d", uint32(math.MaxUint32))
+	}
+	return nil
 }
 
 // minuteFlag is a time of day.

@@ -223,6 +223,7 @@ func (q *querying) offers(public bool) *cobra.Command {
 
 func (q *querying) sessions() *cobra.Command {
 	cmd := &cobra.Command{Use: "sessions", Args: cobra.NoArgs, Short: "The bidding sessions and auctions that the ledger runs"}
+	cmd.Long = cmd.Short + `. "query bidding-applications" lists those without a slot.`
 	columns := []string{"session", "day", "from", "until", "instrument", "tonnes", "mode", "auction", "floor", "ceiling", "state", "sold", "price",
 		"reason"}
 	return q.list(cmd, access.Anonymous, "sessions", columns, true,

@@ -102,7 +102,8 @@ var words = map[string]string{
 	"enrolled": "已列入", "ended": "已移出", "confidential": "不公开", "computed": "账本计算", "given": "文件给定",
 	"uniform": "统一价格", "pay-as-bid": "按申报价", "below-close": "低于前收盘价", "previous-close": "前收盘价",
 	"applied": "已申请", "announced": "已公告", "not-held": "未举行", "cancelled": "已取消",
-	"stated by the bank": "由银行申报",
+
+	"account and amount as stated by the bank, not checked": "账户与金额由银行申报，未经核对",
 }
 
 // reasons are those that the ledger records for operations that state none.

@@ -13,7 +13,7 @@ import (
 const rangeCorrected byte = 0xa8
 
 var correctRecords = []rule.Record{
-	{Range: rangeCorrected, Name: "corrected obligation of a closed year", Key: "year entity", Numbers: "due"},
+	{Range: rangeCorrected, Name: "corrected obligation", Key: "year entity", Numbers: "due"},
 }
 
 // bookkeeper implements correction.Bookkeeper.
@@ -50,13 +50,14 @@ func (bookkeeper) SetEmissions(x *rule.Tx, v *tx.Verification, r tx.CorrectionRe
 func (c *booking) setDue(x *rule.Tx, e *merger.Firm, year tx.Year, tonnes tx.Tonnes) (n *tx.Rejection) {
 	c.begin(x, "emissions", e, year)
 	before, debtor := dueFor(x, e, year), debtorOf(x, e.Id, year)
-	switch {
-	case c.BookedYear != 0:
+	if c.BookedYear != 0 {
 		// The debtor's own part is fixed first, because lapsing arrears change the sum from which it follows.
 		x.SetNumber(correctedDue(x, year, debtor.Id), int64(closedDue(x, debtor.Id, year)))
-		x.SetNumber(correctedDue(x, year, e.Id), int64(tonnes))
-	case e.Merged():
+	} else if e.Merged() {
 		x.SetNumber(merger.DueCell(x, year, e.Id), int64(tonnes))
+	}
+	if c.Document != "" {
+		x.SetNumber(correctedDue(x, year, e.Id), int64(tonnes))
 	}
 	c.note("obligation", before, tonnes)
 	if tonnes > before {
@@ -123,6 +124,7 @@ func (c *booking) lower(x *rule.Tx, holder, debtor rule.Account, tonnes tx.Tonne
 	return nil
 }
 
+// correctedDue is what is due for a firm's own emissions after a correction by document.
 func correctedDue(x *rule.Tx, year tx.Year, entity string) *rule.Cell {
 	return x.At(rule.YearPartyKey(x.Key(), rangeCorrected, year, entity))
 }

@@ -43,8 +43,8 @@ so after that day a reversal makes the entity late.`,
 		Promise: "Returns the units of an approved surrender to its applicant, who signs too, and opens the obligation again. " +
 			"The deadline stays. Not in a closed year, and not for units that a correction has returned.",
 		Reasons: []tx.Reason{
-			tx.BadDocument, tx.ReasonMissing, tx.UnknownApplication, tx.BadValue, tx.UnknownCounterparty, tx.NotDecider,
-			tx.MissingCosignature, tx.YearClosed, tx.InsufficientHolding,
+			tx.BadDocument, tx.ReasonMissing, tx.UnknownApplication, tx.NothingChanged, tx.BadValue, tx.UnknownCounterparty, tx.NotDecider,
+			tx.MissingCosignature, tx.YearClosed,
 		},
 		Run: rule.By((*tx.Operation).GetReverseSurrender, reverseSurrender),
 	},
@@ -59,6 +59,8 @@ func reverseSurrender(x *rule.Tx, o *tx.ReverseSurrender) *tx.Rejection {
 	switch {
 	case !c.Exists():
 		return rule.About(tx.UnknownApplication, name)
+	case a.State == tx.ApplicationReversed:
+		return rule.About(tx.NothingChanged, name+" is already reversed")
 	case a.State != tx.ApplicationApproved || a.Kind != tx.SurrenderApplication && a.Kind != tx.OnBehalfApplication:
 		return rule.About(tx.BadValue, name+": only an approved surrender of allowances can be reversed")
 	}
@@ -79,10 +81,11 @@ func reverseSurrender(x *rule.Tx, o *tx.ReverseSurrender) *tx.Rejection {
 	d := dutyOf(x, a.Year, debtor)
 	_, supply := book.SupplyOf(x, a.Instrument)
 	recorded := tx.Tonnes(surrenderedOf(x, &d.Obligation, a.Instrument).Number())
-	if left := min(recorded+d.ofUnknownVintage(), d.Surrendered, tx.Tonnes(supply.Surrendered)); left < a.Tonnes {
-		return rule.Counted(tx.InsufficientHolding, "surrendered "+a.Instrument+" that no correction has returned", left, a.Tonnes)
+	tonnes := min(a.Tonnes, recorded+d.ofUnknownVintage(), d.Surrendered, tx.Tonnes(supply.Surrendered))
+	if tonnes <= 0 {
+		return rule.About(tx.NothingChanged, name+": a correction has returned its units")
 	}
-	d.giveBack(applicant, a.Instrument, a.Tonnes)
+	d.giveBack(applicant, a.Instrument, tonnes)
 	d.Forced = min(d.Forced, d.Surrendered)
 	d.detail.Reopen(d.Surrendered + d.Offset)
 	d.save()
@@ -92,7 +95,7 @@ func reverseSurrender(x *rule.Tx, o *tx.ReverseSurrender) *tx.Rejection {
 	for _, party := range slices.Compact([]string{applicant, debtor.Id}) {
 		correction.Record(x, tx.CorrectionRecord{
 			Kind: "surrender", Party: party, Subject: a.Applicant + "/" + a.Application, Year: a.Year, Document: o.Document,
-			Reason: o.Reason, Changes: []tx.ValueChange{correction.Tonnes("surrendered", a.Tonnes, 0)},
+			Reason: o.Reason, Changes: []tx.ValueChange{correction.Tonnes("surrendered", tonnes, 0)},
 		})
 	}
 	return nil

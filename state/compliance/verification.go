@@ -19,7 +19,7 @@ var verificationRules = []*rule.Rule{
 	{
 		Operation: "RecordVerification", Chinese: "核查结果登记", English: "registration of verified emissions",
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
-		WayOut: wayout.Amend("RecordVerification").Note("until the year is closed", "限于年度关闭前").
+		WayOut: wayout.Amend("RecordVerification").Note("until the year is closed or corrected", "限于年度关闭或更正前").
 			Or(wayout.Correct("CorrectEmissions")),
 		Effects:     effect.Attest,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"}, // public by law (Interim Regulations, Art. 12)
@@ -29,6 +29,7 @@ var verificationRules = []*rule.Rule{
 		Promise:     "Records an entity's verified emissions and the hash of the report; a later record takes the place of an earlier one until the year is closed.",
 		Reasons: []tx.Reason{
 			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.BadTable, tx.YearClosed, tx.EntityEnrolled, tx.BodyBanned, tx.BodyWroteReports,
+			tx.AlreadyVerified,
 		},
 		Run: rule.By((*tx.Operation).GetRecordVerification, recordVerification),
 	},
@@ -104,8 +105,17 @@ func recordVerification(x *rule.Tx, o *tx.RecordVerification) *tx.Rejection {
 	if n := checkBody(x, o.Year, e.Region, x.Asker.Id); n != nil {
 		return n
 	}
+	if x.Version >= correction.Since && correctedDue(x, o.Year, e.Id).Exists() { // one person cannot undo what four signed
+		return rule.About(tx.AlreadyVerified, e.Id+" was corrected by document")
+	}
 	// Past this point the verification is recorded.
-	c, _ := verification(x, o.Year, o.Entity)
+	c, before := verification(x, o.Year, o.Entity)
+	if c.Exists() {
+		correction.Record(x, tx.CorrectionRecord{
+			Public: true, Kind: "emissions", Party: e.Holder.Id, Subject: e.Id, Year: o.Year, OriginalHeight: before.Height,
+			Reason: correction.NewResult, Changes: []tx.ValueChange{correction.Tonnes("emissions", before.Tonnes, o.Tonnes)},
+		})
+	}
 	x.SetMessage(c, &tx.Verification{
 		Entity: o.Entity, Year: o.Year, Tonnes: o.Tonnes, ReportSha256: o.ReportSha256, Verifier: x.Asker.Id, Height: x.Height,
 	})

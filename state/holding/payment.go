@@ -84,7 +84,7 @@ func findPayment(x *rule.Tx, o *tx.CorrectPayment, kind string) (found payment, 
 		}
 	}
 	if found.page == nil {
-		return found, 0, rule.Counted(tx.PaymentDiffers, unknown.Subject, all[len(all)-1].right, recorded)
+		return found, 0, rule.Counted(tx.PaymentDiffers, kind+" "+o.Original, all[len(all)-1].right, recorded)
 	}
 	return found, receipt.Height, nil
 }
@@ -135,7 +135,7 @@ func correctPayment(x *rule.Tx, o *tx.CorrectPayment) *tx.Rejection {
 		correction.Money("amount", o.Recorded, o.Amount), correction.Money("outstanding", old.outstanding(), corrected.outstanding()),
 	}
 	if old.page == nil {
-		changes = append(changes, correction.Text("original", "", "stated by the bank"))
+		changes = append(changes, correction.Text("original", "", "account and amount as stated by the bank, not checked"))
 		paymentList{height, o.Original}.add(x, kind, o.Party, corrected)
 	} else {
 		corrected.put(x)

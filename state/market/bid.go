@@ -104,7 +104,7 @@ func checkBid(x *rule.Tx, s *tx.BiddingSession, o *tx.Bid) *tx.Rejection {
 	switch open, now := tradingDay(x), x.Facts.Time; {
 	case s.State == tx.SessionNotHeld:
 		return rule.About(tx.SessionConcluded, s.Session+" was not held")
-	case s.Concluded || ended(x, s.Session):
+	case s.Concluded || ended(x, s.Session), isOver(x, s):
 		return rule.About(tx.SessionConcluded, s.Session)
 	case open != 0 && !ledgerMatches(x, tx.Bidding, open):
 		return wrongEngine(tx.Bidding)

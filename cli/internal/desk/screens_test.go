@@ -37,7 +37,7 @@ func busyNetwork(t *testing.T, dir string) *network {
 	)
 	for _, o := range [][3]string{{"entity-1", "2023", "1,000"}, {"entity-1", "2024", "85,000"},
 		{"entity-2", "2024", "90,000"}} {
-		row := fmt.Sprintf(" --entity %s --year %s --tonnes %s", o[0], o[1], o[2])
+		row := fmt.Sprintf(" --entity %s --year %s --tonnes %s --confirm-unusual %[3]s", o[0], o[1], o[2])
 		n.run("verifier verification record --report "+zeroHash+row, "region obligation set"+row)
 	}
 	n.run(
