@@ -120,6 +120,9 @@ func TestCorrectionsOnTheCommandLine(t *testing.T) {
 	does("registry", "year close 2025")
 	y.conclude("entity-1", "adjustment", coal("110000"))
 	contains(t, query("obligations 2026"), ",20328,")
+	contains(t, y.asks("entity-1", "why entity-1 2025"), "412,186 t -> 409,373 t", "(booked in 2026)", "reason: recounted",
+		"surrender 20,328 t for 2026", "Facility: entity-1")
+	contains(t, y.asks("verifier", "why entity-1 2025"), "409,373 t -> 429,701 t")
 
 	t.Log("The enrolment is ended by mistake.")
 	y.does("region", "enrol entity-1 --year 2025 --end --document L-2")
@@ -130,6 +133,7 @@ func TestCorrectionsOnTheCommandLine(t *testing.T) {
 	y.refused("ministry", "fix-balance --year 2025 --sector aluminium --given --point 1.56 --document B-2", "emission correct-balance")
 	y.does("ministry", "correct-balance --year 2025 --sector aluminium --given --point 1.56 --document B-2 --reason slip")
 	y.next("entity-2", "adjustment", "balance-corrected")
+	contains(t, y.asks("entity-2", "why entity-2 2025"), "formula", "table 1 used a balance point that was corrected", "reason: slip")
 	y.allocate("entity-2", "adjustment")
 	// The only firm of a sector gets its emissions at the computed point.
 	y.does("ministry", "correct-balance --year 2025 --sector aluminium --document B-3 --reason complete")
@@ -147,11 +151,18 @@ func TestCorrectionsOnTheCommandLine(t *testing.T) {
 	if months := y.asks("region", "evidence entity-1 2025"); strings.Contains(months, "unit-2") {
 		t.Errorf("the removed unit still has a month:\n%s", months)
 	}
-	contains(t, y.asks("region", "why entity-1 2025"), "A facility has changed")
+	contains(t, y.asks("region", "why entity-1 2025"), "A facility has changed", "unit-2: removed")
+	contains(t, y.asks("entity-2", "why entity-1 2025 --facility unit-2"), "formula", "reason: twice")
 	y.does("entity-2", "file plan --reason twice --origin entity-1", sheets["entity-1"], "--file", y.file)
 	y.does("region", "finding close entity-1 2 --year 2025 --text removed")
 	y.does("entity-2", "file report --declare --origin entity-1", sheets["entity-1"], "--file", y.file)
 	y.conclude("entity-1", "adjustment")
 	contains(t, y.asks("region", "table 2025 --csv", fmt.Sprint(y.tables)), "entity-1,206093,209086,-209086,")
-	contains(t, y.asks("region", "why entity-1 2025 --changed"), "-> 206,093 t")
+	contains(t, y.asks("region", "why entity-1 2025 --changed"), "-> 206,093 t", "unit-2: removed")
+
+	t.Log("A unit is added after the binding verification.")
+	y.does("region", "finding raise entity-1 --year 2025 --text missing")
+	y.does("entity-2", "file facilities --origin entity-1", second)
+	y.does("entity-2", "file month --month 12 --origin entity-1", second)
+	contains(t, y.asks("region", "why entity-1 2025 --facility unit-2"), "unit-2: added", "12 of unit-2")
 }

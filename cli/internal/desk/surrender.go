@@ -269,7 +269,8 @@ func (v *visit) addSurrenderForm(p *page.Page, at *position) {
 		}
 	}
 	p.Add(page.Heading(v.T("清缴方案", "What to surrender")), page.Paragraph(v.T(
-		"以下方案先用较早年度的配额，您可以修改。交易持仓中的配额会自动转回。经省级主管部门批准后，本单位不能自行撤回。",
+		"以下方案先用较早年度的配额，您可以修改。交易持仓中的配额会自动转回。"+
+			"经省级主管部门批准后，本单位不能自行撤回。",
 		"This proposal uses the oldest vintages first, and you can change it. Allowances in the trading holding are moved for you. "+
 			"Once the province approves, you cannot take a surrender back on your own.")), f)
 }
