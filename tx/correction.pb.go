@@ -517,7 +517,7 @@ type AllocationCut struct {
 	// The enforcement decision, and the document that last set the share.
 	Decision string `protobuf:"bytes,4,opt,name=decision,proto3" json:"decision,omitempty"`
 	Document string `protobuf:"bytes,5,opt,name=document,proto3" json:"document,omitempty"`
-	// The tonnes withheld so far. They are confidential, like the allocation.
+	// The tonnes withheld so far. Only readers of the firm's holdings get them.
 	Withheld Tonnes `protobuf:"varint,6,opt,name=withheld,proto3,casttype=Tonnes" json:"withheld,omitempty"`
 }
 

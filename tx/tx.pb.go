@@ -12680,7 +12680,7 @@ func (m *WithdrawFile) GetReport() uint32 {
 	return 0
 }
 
-// EndProject ends a project permanently. Owner, or the CCER registry with a document.
+// EndProject ends a project. Owner, or the CCER registry with a document.
 type EndProject struct {
 	Project  ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
 	Document string        `protobuf:"bytes,2,opt,name=document,proto3" json:"document,omitempty"`

@@ -19,7 +19,7 @@ var ownerOrRegistry = append([]tx.Role{tx.CCERRegistry}, holders...)
 
 func correctionFields(own map[string]rule.Field) map[string]rule.Field {
 	own["Project"] = rule.Field{Chinese: "项目编号", English: "Project"}
-	own["Document"] = rule.Field{Chinese: "文号", English: "Document"}
+	own["Document"] = rule.Field{Chinese: "文件号", English: "Document"}
 	own["Reason"] = rule.Field{Chinese: "理由", English: "Reason"}
 	return own
 }

@@ -31,7 +31,7 @@ var projectRules = []*rule.Rule{
 			"\n计入期{CreditingFrom}至{CreditingUntil}；项目设计文件{DesignSha256}" +
 			"\n该减排{UnderAllowances?属于|不属于}法定义务或配额管理范围{Facts}",
 		Source:  measures + ", Art. 10 to 12",
-		Promise: "Gives a project the next number and opens its design for comments. A facility has one project, permanently once it is registered.",
+		Promise: "Gives a project the next number and opens its design for comments. A facility has one project, also after a registered one has ended.",
 		Reasons: []tx.Reason{
 			tx.OwnerBanned, tx.CompensationOwed, tx.MethodologyNotInForce, tx.FileMissing, tx.UnknownRegion, tx.BadValue, tx.ConditionNotMet,
 			tx.BuiltTooEarly, tx.UnderAllowances, tx.ProjectExists, tx.OpenBusiness, tx.BodyNotApproved, tx.BodyBanned, tx.TooMany,

@@ -23,7 +23,8 @@ var reopenRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}恢复项目{Project}{LiftBan?，并解除其业主的限期禁入|}" + saysReasonChinese,
 		Fields:      correctionFields(map[string]rule.Field{"LiftBan": {Chinese: "解除禁入", English: "Lift the ban"}}),
 		Command: rule.Command{
-			Use:   "ccer reopen {Project} [--lift-ban {LiftBan|for a revoked project: also end its owner's temporary ban}]" + useReason,
+			Use: "ccer reopen {Project} [--lift-ban {LiftBan|for a revoked project: also end its owner's temporary ban (the ministry signs)}]" +
+				useReason,
 			Short: "Continue a registered project that was ended (owner and CCER registry)",
 			Long: `Continue a registered project that was ended, with its credited periods and its open reports.
 For a revoked project, its province or the ministry also signs.`,
@@ -53,6 +54,9 @@ func checkReopening(x *rule.Tx, p *tx.Project, o *tx.ReopenProject) *tx.Rejectio
 	signed := consent{x, p, "ReopenProject"}
 	if n := cmp.Or(checkOwnerOpen(x, p), signed.by(p.Owner), signed.byRegistry()); n != nil || !p.Revoked {
 		return n
+	}
+	if o.LiftBan { // the ban may also rest on another province's project
+		return x.AgreesByRole(tx.Ministry, "ReopenProject")
 	}
 	return signed.byAuthority()
 }

@@ -205,13 +205,14 @@ func correctCompensation(x *rule.Tx, o *tx.CorrectCompensation) *tx.Rejection {
 	}
 	// No order stands behind these tonnes any more, so the settlement gives them back.
 	p.Excess += o.Tonnes
-	if p.Correcting == nil {
+	continued := p.Correcting != nil
+	if !continued {
 		p.Correcting = &tx.ProjectCorrection{Loss: p.Loss}
-		if n := r.settle(); n != nil {
-			return n
-		}
 	}
-	if !record(x, "compensation", p, "", o, r.changes...) {
+	if n := r.advance(); n != nil {
+		return n
+	}
+	if !record(x, "compensation", p, "", o, r.changes...) && !continued {
 		return rule.About(tx.NothingChanged, o.Project.String())
 	}
 	putProject(x, p)

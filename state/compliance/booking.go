@@ -90,7 +90,7 @@ func (c *booking) raise(x *rule.Tx, holder rule.Account, tonnes tx.Tonnes) (n *t
 	_, before := creditOf(x, holder.Id)
 	useCredit(x, holder, 0)
 	_, after := creditOf(x, holder.Id)
-	c.note("credit", before, after)
+	c.note("credit", before-after, 0)
 	return n
 }
 

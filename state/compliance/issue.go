@@ -197,7 +197,7 @@ func issue(x *rule.Tx, o *tx.IssueAllowances, e *merger.Firm, vintage tx.Year) *
 	if e.Merged() && o.To == e.Id {
 		lot.To, lot.Beneficiary = e.Holder.Id, e.Id
 	}
-	c := &booking{Document: o.Document, Reason: cmp.Or(o.Reason, correction.Adjusted)}
+	c := &booking{Document: o.Document, Reason: cmp.Or(correction.Stated(o.Reason), correction.Adjusted)}
 	c.begin(x, "allocation", e, vintage)
 	gross := allocated(&allocation) + allocation.Adjusted
 	c.note("allocation", earlier, gross)

@@ -17,7 +17,7 @@ var reverseRules = []*rule.Rule{
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: correction.Since, Since: correction.Since,
 		Preparable: true,
 		WayOut:     wayout.Final.Note("the units can be surrendered again", "可以重新申请清缴"),
-		Effects:    effect.SetObligation,
+		Effects:    effect.SetObligation | effect.Surrender,
 		Audience:   rule.Audience{Parties: "Applicant"},
 		Says: "reverse the surrender {Application} of {Applicant} by document {Document}: its units return, and are due again\n" +
 			"reason: {\"Reason\"}",

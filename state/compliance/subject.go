@@ -12,8 +12,8 @@ import (
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules: slices.Concat(verificationRules, issueRules, complianceRules, surrenderRules, applicationRules, cancellationRules, offsetRules, forceRules, carryOverRules,
-		correctRules, reverseRules),
+	Rules: slices.Concat(verificationRules, issueRules, complianceRules, surrenderRules, applicationRules,
+		cancellationRules, offsetRules, forceRules, carryOverRules, correctRules, reverseRules),
 	Parameters: slices.Concat(issueParameters, verificationParameters, complianceParameters, offsetParameters, forceParameters, carryOverParameters),
 	Records: slices.Concat(complianceRecords, issueRecords, verificationRecords, applicationRecords, carryoverRecords, merger.Records,
 		refundRecords, correctRecords, cut.Records),

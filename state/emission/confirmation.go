@@ -74,7 +74,8 @@ func confirmVerification(x *rule.Tx, o *tx.ConfirmVerification) *tx.Rejection {
 		return compliance.Determine(x, public)
 	}
 	return correction.Books.SetEmissions(x, public, tx.CorrectionRecord{
-		OriginalDocument: f.verification(earlier).GetDocument(), Document: o.Document, Reason: cmp.Or(o.Reason, correction.NewResult),
+		OriginalDocument: f.verification(earlier).GetDocument(), Document: o.Document,
+		Reason:  cmp.Or(correction.Stated(o.Reason), correction.NewResult),
 		Changes: f.comingAdjustment(v),
 	})
 }

@@ -102,13 +102,10 @@ func (f *firm) correctEnrolment(o *tx.SetEnrolment) {
 	states := map[bool]string{false: "enrolled", true: "ended"}
 	r := tx.CorrectionRecord{
 		Public: true, Kind: "enrolment", Party: f.account.Holder.Id, Subject: f.Entity, Year: f.Year,
-		OriginalDocument: f.enrolment.Document, Document: o.Document,
+		OriginalDocument: f.enrolment.Document, Document: o.Document, Reason: correction.Stated(o.Reason),
 		Changes: []tx.ValueChange{
 			correction.Text("enrolment", states[f.enrolment.Ended], states[o.Ended]), correction.Text("city", f.enrolment.City, o.City),
 		},
-	}
-	if !blank(o.Reason) {
-		r.Reason = o.Reason
 	}
 	switch {
 	case o.Ended:

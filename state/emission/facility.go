@@ -3,7 +3,6 @@ package emission
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/correction"
@@ -124,7 +123,7 @@ func removeFacility(x *rule.Tx, o *tx.RemoveFacility) *tx.Rejection {
 		return n
 	case f.months(o.Facility) == nil:
 		return rule.About(tx.UnknownFacility, o.Facility)
-	case blank(o.Reason):
+	case correction.Stated(o.Reason) == "":
 		return rule.About(tx.ReasonMissing, "removal")
 	case f.Removed >= maxRemovals && a.finding == nil:
 		return rule.Counted(tx.TooMany, "removed facilities: ask a reviewer for a finding", maxRemovals, f.Removed+1)
@@ -135,8 +134,6 @@ func removeFacility(x *rule.Tx, o *tx.RemoveFacility) *tx.Rejection {
 	f.save()
 	return n
 }
-
-func blank(text string) bool { return strings.Trim(text, " \u3000") == "" }
 
 // ExcludedMonths returns a test for stored evidence that no longer counts, because its facility was removed or got other
 // dates. It returns nil if the firm's year never lost a month.

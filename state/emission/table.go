@@ -204,7 +204,7 @@ func (f *firm) computePreAllocation(row *tx.AllocationRow) *tx.Rejection {
 		}
 		results, row.Verified = append(results, v.GetResults()...), book.Capped(row.Verified, v.GetTonnes())
 	}
-	if results == nil {
+	if results == nil || own == nil && book.Enrolled(x, f.Year-1, f.Entity) {
 		return rule.About(tx.ResultMissing, "verified emissions of "+rule.YearName(f.Year-1))
 	}
 	tonnes, no := f.edition.PreAllocate(results, func(s tx.Sector) *big.Rat {

@@ -16,8 +16,8 @@ var (
 			"请先办结未结问题、对异议作出决定，并重新核查已被推翻或更正的结果。"},
 	}
 	disputedBalance = &fault{
-		Text{"The emissions of %s are in dispute or outdated, but they enter the balance point, which can never be changed.",
-			"%s的排放量存在争议或已过时，但仍会计入平衡值，而平衡值一经确定不可更改。"},
+		Text{"The emissions of %s are in dispute or outdated, but they enter the balance point, which version 2 cannot change.",
+			"%s的排放量存在争议或已过时，但仍会计入平衡值，而协议版本2下平衡值不可更改。"},
 		disputedResult.Remedy,
 	}
 )

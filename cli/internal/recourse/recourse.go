@@ -30,7 +30,7 @@ func ByTitle(r *rule.Rule) Text { return Text{r.English, r.Chinese} }
 var verbs = map[string]Text{"withdraw": {"withdrawn", "撤回"}, "amend": {"amended", "变更"}, "correct": {"corrected", "更正"}}
 
 // calledPermanent are the operations whose released sentence calls permanent what a later version can correct.
-var calledPermanent = []string{"Surrender", "SurrenderOnBehalf", "FixBalance", "EndProject"}
+var calledPermanent = []string{"Surrender", "SurrenderOnBehalf", "DecideApplication", "FixBalance", "EndProject"}
 
 // Kinds returns the rule of each kind of operation once, including those of prepared operations.
 func Kinds(operations []tx.Operation) (kinds []*rule.Rule) {

@@ -52,7 +52,8 @@ func TestPermanentSentencesAreQualified(t *testing.T) {
 	stays := []string{"ForceCompensation", "RecoverKeys", "SetEnrolment"}
 	permanent := regexp.MustCompile("for ever|permanent")
 	for _, r := range state.Rules() {
-		contradicts := permanent.MatchString(r.Says) && !slices.Contains(stays, r.Operation) &&
+		byHand := r.Operation == "DecideApplication" // its sentence is in cli/sentence
+		contradicts := (byHand || permanent.MatchString(r.Says)) && !slices.Contains(stays, r.Operation) &&
 			strings.Contains(Of(&r, state.ProtocolVersion, ByTitle).English, "can be corrected")
 		if contradicts != slices.Contains(calledPermanent, r.Operation) {
 			t.Errorf("%s: calledPermanent does not match its sentence and its ways out", r.Operation)

@@ -59,11 +59,14 @@ func Check(document, reason string) *tx.Rejection {
 	if n := rule.ValidDocument(document); n != nil {
 		return n
 	}
-	if strings.Trim(reason, " \u3000") == "" {
+	if Stated(reason) == "" {
 		return rule.About(tx.ReasonMissing, "correction")
 	}
 	return nil
 }
+
+// Stated returns a reason without the spaces around it.
+func Stated(reason string) string { return strings.Trim(reason, " \u3000") }
 
 // Record adds a record to the register, without the changes that change nothing. It sets the number, the sender and
 // the place in the log. It records nothing, and returns false, if no change is left or the version has no register.
