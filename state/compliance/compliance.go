@@ -182,7 +182,7 @@ func setDue(x *rule.Tx, o *tx.SetObligation) *tx.Rejection {
 	if year.due -= int64(obligation.Due); !book.Fits(year.due, int64(others), int64(o.Tonnes)) {
 		return rule.About(tx.AmountOverflow, rule.YearName(o.Year)+" of all entities")
 	}
-	if x.Version >= correction.Since && obligation.Due > others {
+	if x.Version >= correction.Since && obligation.Due > others && due != obligation.Due {
 		return (&booking{Reason: correction.NewResult}).setDue(x, &e, o.Year, o.Tonnes)
 	}
 	// Past this point the obligation is set.
