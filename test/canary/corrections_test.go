@@ -8,13 +8,13 @@ func init() {
 	samples["kind"], samples["subject"], samples["ListPartyCorrections.id"] = unset, unset, unset
 	samples["PreviewCorrections.transaction"] = func(n *network, _ string) []any { return append([]any{nil}, n.probes...) }
 	steps = append(steps, step{3, func(n *network) {
-		adjustment := func(reason string) *tx.IssueAllowances {
+		adjustment := func(document, reason string) *tx.IssueAllowances {
 			return &tx.IssueAllowances{
-				To: canary, Instrument: "CEA23", Tonnes: 1, Stage: tx.Adjustment, TableSha256: someHash, Document: "D",
+				To: canary, Instrument: "CEA23", Tonnes: 1, Stage: tx.Adjustment, TableSha256: someHash, Document: document,
 				Reason: n.text(reason, "ListPartyCorrections"),
 			}
 		}
-		n.send("registry+region", adjustment("reason of an adjustment"))
-		n.probe("registry", adjustment("reason in a preview"))
+		n.send("registry+region", adjustment("D-1", "reason of an adjustment"))
+		n.probe("registry", adjustment("D-2", "reason in a preview"))
 	}})
 }
