@@ -118,6 +118,13 @@ func (m *model) issue(o *tx.IssueAllowances) verdict {
 			m.count(o.Instrument, func(f *flows) { f.clawedBack += repaid })
 			delta -= repaid
 		}
+		if m.expired(o.Instrument) != 0 && delta > 0 {
+			if v := m.relieve(holder, o.Instrument, delta); v != fine {
+				return v
+			}
+			m.count(o.Instrument, func(f *flows) { f.issued -= delta })
+			delta = 0
+		}
 		m.give(receiver, o.Instrument, func(u *units) { u.registry += delta })
 		if atRegion {
 			sum.atRegion += delta
@@ -206,7 +213,11 @@ func (m *model) later(whose string, from tx.Year, tonnes int64) {
 // clawBack takes units back; what is missing becomes a receivable of the entity.
 // From a region it takes what the region holds for the entity, then from the entity.
 func (m *model) clawBack(from, entity, code string, n int64, atRegion bool, most int64) (took int64) {
-	rest := n
+	rest, expired := n, m.expired(code) != 0
+	if credit := m.credits[entity]; expired {
+		rest = max(0, n-credit)
+		set(m, m.credits, entity, max(0, credit-n))
+	}
 	m.give(from, code, func(u *units) {
 		for _, at := range []*int64{&u.registry, &u.trading} {
 			t := min(*at, rest)
@@ -225,7 +236,7 @@ func (m *model) clawBack(from, entity, code string, n int64, atRegion bool, most
 			}
 		})
 	}
-	if rest > 0 {
+	if rest > 0 && !expired {
 		m.stop(entity, tx.Sell)
 		m.give(entity, code, func(u *units) {
 			t := min(u.trading, rest)
@@ -233,7 +244,9 @@ func (m *model) clawBack(from, entity, code string, n int64, atRegion bool, most
 		})
 	}
 	m.count(code, func(f *flows) { f.clawedBack += took + own })
-	if rest > 0 {
+	if rest > 0 && expired {
+		m.charge(entity, code, rest)
+	} else if rest > 0 {
 		set(m, m.receivable, of{entity, code}, m.receivable[of{entity, code}]+rest)
 	}
 	return took

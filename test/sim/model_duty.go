@@ -99,6 +99,8 @@ type duties struct {
 	fixed          map[tx.Year]tx.Day // the deadlines of closed years
 	applications   map[of]application
 	carried        map[string]int64
+	credits        map[string]int64
+	supplements    map[yearly][]supplement
 }
 
 func newDuties() duties {
@@ -106,6 +108,7 @@ func newDuties() duties {
 		ownAllocations: map[of]allocation{}, ownDues: map[yearly]int64{}, lastYears: map[string]tx.Year{},
 		allocations: map[of]allocation{}, verifications: map[yearly]int64{}, deductions: map[yearly]int64{}, obligations: map[yearly]duty{},
 		closedYears: map[tx.Year]bool{}, fixed: map[tx.Year]tx.Day{}, applications: map[of]application{}, carried: map[string]int64{},
+		credits: map[string]int64{}, supplements: map[yearly][]supplement{},
 	}
 }
 
@@ -135,7 +138,8 @@ func (m *model) oblige(o *tx.SetObligation) verdict {
 	d := m.obligations[at]
 	others := d.due - m.ownDues[own]
 	d.due = greatest(others, n)
-	covered := d.surrendered + d.offset + d.submitted
+	covered := d.surrendered + d.offset + max(d.submitted, m.openFrom(at, 0))
+	grows := m.founding.ProtocolVersion >= 3 && n > m.ownDues[own]
 	switch {
 	case n <= 0:
 		return positive(n)
@@ -151,7 +155,7 @@ func (m *model) oblige(o *tx.SetObligation) verdict {
 		return refuse(tx.DiffersFromVerified, m.verifications[own], n)
 	case covered > d.due:
 		return refuse(tx.ObligationCovered, covered, d.due)
-	case d.offset+d.offsetSubmitted > m.shareOf("offset.share", d.due):
+	case d.offset+d.offsetSubmitted > m.shareOf("offset.share", d.due) && !grows:
 		return refuse(tx.OffsetOverLimit, m.shareOf("offset.share", d.due), d.offset+d.offsetSubmitted)
 	}
 	sum := []int64{others, n}
@@ -163,8 +167,9 @@ func (m *model) oblige(o *tx.SetObligation) verdict {
 	if !fits(sum...) {
 		return refuse(tx.AmountOverflow)
 	}
-	set(m, m.ownDues, own, n)
 	m.nowOwes(at, d)
+	m.credit(at.party, 0)
+	set(m, m.ownDues, own, n)
 	return fine
 }
 
@@ -192,7 +197,9 @@ func (m *model) closeYear(o *tx.CloseYear) verdict {
 }
 
 func (m *model) deduct(o *tx.RecordDeduction) verdict {
-	d, known := m.obligations[yearly{o.Entity, o.Year}]
+	at := yearly{o.Entity, o.Year}
+	d := m.obligations[at]
+	overdue := d.left() + d.submitted - m.openFrom(at, m.today())
 	switch {
 	case !document(o.Document):
 		return refuse(tx.BadDocument)
@@ -200,20 +207,21 @@ func (m *model) deduct(o *tx.RecordDeduction) verdict {
 		return refuse(tx.UnknownCounterparty)
 	case m.parties[o.Entity].region != m.body.Party:
 		return refuse(tx.NotOwnEntity)
-	case !known:
+	case d.due == 0:
 		return refuse(tx.NoObligation)
 	case !m.closedYears[o.Year]:
 		return refuse(tx.YearNotClosed)
-	case d.complete():
+	case overdue == 0:
 		return refuse(tx.NothingDue)
 	case d.submitted > 0:
 		return refuse(tx.OpenBusiness)
 	case m.parameter("deduction.missing", m.today()) == "off":
 		return refuse(tx.DeductionsEnded)
 	}
-	d.deducted = d.left()
-	m.later(o.Entity, o.Year+1, d.deducted)
-	m.nowOwes(yearly{o.Entity, o.Year}, d)
+	m.handIn(at, new(d), overdue, m.today())
+	d.deducted += overdue
+	m.later(o.Entity, o.Year+1, overdue)
+	m.nowOwes(at, d)
 	return fine
 }
 
@@ -287,7 +295,8 @@ func (m *model) surrender(kind tx.ApplicationKind, entity, code string, tonnes t
 			return v
 		}
 	}
-	d, known := m.obligations[yearly{entity, year}]
+	d := m.obligations[yearly{entity, year}]
+	known := d.due > 0
 	switch {
 	case !known:
 		return refuse(tx.NoObligation)
@@ -464,7 +473,8 @@ func (m *model) decide(o *tx.DecideApplication) verdict {
 	default:
 		m.count(a.instrument, func(f *flows) { f.surrendered += a.tonnes })
 		m.due(a, func(d *duty) {
-			d.submitted, d.surrendered, d.handedIn = d.submitted-a.tonnes, d.surrendered+a.tonnes, max(d.handedIn, a.on)
+			m.handIn(yearly{a.beneficiary, a.year}, d, a.tonnes, a.on)
+			d.submitted, d.surrendered = d.submitted-a.tonnes, d.surrendered+a.tonnes
 		})
 	}
 	return fine

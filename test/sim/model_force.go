@@ -23,7 +23,8 @@ func (m *model) usable(year tx.Year) []string {
 
 func (m *model) force(o *tx.ForceSurrender) verdict {
 	region := m.parties[o.Entity].region
-	d, known := m.obligations[yearly{o.Entity, o.Year}]
+	d := m.obligations[yearly{o.Entity, o.Year}]
+	known := d.due > 0
 	want := d.left() + d.submitted
 	switch {
 	case !document(o.Document):
@@ -76,8 +77,8 @@ func (m *model) force(o *tx.ForceSurrender) verdict {
 	if left == want {
 		return refuse(tx.InsufficientHolding, 0, want)
 	}
+	m.handIn(yearly{o.Entity, o.Year}, &d, want-left, m.today())
 	d.surrendered, d.forced = d.surrendered+want-left, d.forced+want-left-own
-	d.handedIn = m.today()
 	m.nowOwes(yearly{o.Entity, o.Year}, d)
 	if !d.complete() {
 		return fine
@@ -142,10 +143,12 @@ func (m *model) merge(o *tx.MergeAccounts) verdict {
 			completed: completedTogether(a, b), handedIn: max(a.handedIn, b.handedIn), offsetSubmitted: b.offsetSubmitted,
 		})
 		set(m, m.obligations, at, duty{})
+		m.addSupplements(yearly{o.To, at.year}, m.supplements[at]...)
 		if !m.keepsParts() {
 			set(m, m.ownDues, yearly{o.To, at.year}, a.due+b.due)
 		}
 	}
+	m.credit(o.To, m.credits[o.From])
 	set(m, m.carried, o.To, m.carried[o.To]+m.carried[o.From])
 	set(m, m.carried, o.From, 0)
 	m.ends(o.From)

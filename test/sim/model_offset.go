@@ -21,7 +21,8 @@ func (m *model) applyOffset(o *tx.Offset) verdict {
 		return v
 	}
 	at, n := yearly{me, o.Year}, int64(o.Tonnes)
-	d, due := m.obligations[at]
+	d := m.obligations[at]
+	due := d.due > 0
 	limit, held := m.shareOf("offset.share", d.due)-d.offset-d.offsetSubmitted, m.ccer[of{me, o.Batch}]
 	if most := min(limit, d.left(), held); o.OrRest && most > 0 {
 		n = min(n, most)
@@ -54,7 +55,8 @@ func (m *model) offsetEnds(name of, a application, approved bool) {
 	m.due(a, func(d *duty) {
 		d.submitted, d.offsetSubmitted = d.submitted-a.tonnes, d.offsetSubmitted-a.tonnes
 		if approved {
-			d.offset, d.handedIn = d.offset+a.tonnes, max(d.handedIn, a.on)
+			m.handIn(yearly{a.beneficiary, a.year}, d, a.tonnes, a.on)
+			d.offset = d.offset + a.tonnes
 		}
 	})
 	if !approved {
