@@ -131,6 +131,7 @@ func correctPayment(x *rule.Tx, o *tx.CorrectPayment) *tx.Rejection {
 	*total += sign * credit
 	book.SetMoneySupply(x, supplyCell, supply)
 	book.Pay(x, holder, tx.Fen(credit))
+	book.Pay(x, o.Party, 0) // a merged firm's statement has the payment, so it gets the correction too
 	changes := []tx.ValueChange{
 		correction.Money("amount", o.Recorded, o.Amount), correction.Money("outstanding", old.outstanding(), corrected.outstanding()),
 	}
