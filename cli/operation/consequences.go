@@ -111,9 +111,9 @@ func (s *Signing) printReceipt(cmd *cobra.Command, t *signed, r *tx.Receipt) err
 	switch records, ok := s.recorded(cmd, t, r); {
 	case !ok || sameConsequences(records, t.preview):
 	case len(records) == 0:
-		fmt.Fprintln(cmd.OutOrStdout(), "This transaction recorded no correction.")
+		fmt.Fprintln(cmd.ErrOrStderr(), "This transaction recorded no correction.")
 	default:
-		printCorrections(cmd.OutOrStdout(), "Recorded consequences:", correctiontext.English, records)
+		printCorrections(cmd.ErrOrStderr(), "Recorded consequences:", correctiontext.English, records)
 	}
 	return err
 }
