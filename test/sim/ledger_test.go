@@ -125,8 +125,11 @@ func playLedger(t *testing.T, seed uint64) {
 
 // modelledElsewhere reports whether an operation belongs to emission reporting, CCER projects or notices. The first two
 // take months of ledger time and many roles, so state/emission and state/ccer play histories of their own. Notices
-// share no record with any other rule.
+// share no record with any other rule. The whole-market simulation keeps its own books of corrected obligations.
 func modelledElsewhere(operation string) bool {
+	if operation == "CorrectEmissions" || operation == "ReverseSurrender" {
+		return true
+	}
 	rules := slices.Concat(emission.Subject.Rules, ccer.Subject.Rules, notice.Subject.Rules)
 	return slices.ContainsFunc(rules, func(r *state.Rule) bool { return r.Operation == operation && r.Since > 1 })
 }
