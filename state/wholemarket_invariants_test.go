@@ -397,6 +397,7 @@ func (r *simRun) measureWork(block *tx.Block, applied *state.Applied, writes int
 	for key, size := range r.reads {
 		switch {
 		case settled && rule.Chosen(key[0]): // the state root after a close is not charged: see docs/reference/limits.md
+		case size > 0 && slices.Contains(simPageRanges, key[0]): // nor is filling the cache of editions
 		case key[0] == rule.RangeParameter && size == 0 && strings.HasPrefix(key[1:], "persons."):
 			work += access // these few keys stay in memory
 		case key[0] == rule.RangeOf[tx.Party](), key[0] == keyRange: // a flat price, because they are usually cached

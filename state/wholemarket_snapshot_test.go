@@ -113,6 +113,7 @@ func simRanges(records []rule.Record, words ...string) (ranges []byte) {
 
 var (
 	simClockRanges  = append(simRanges(rule.Records(), "outage"), rule.RangeFacts)
+	simPageRanges   = simRanges(emission.Subject.Records, "edition page")
 	simBoardRanges  = append(simRanges(market.Subject.Records, "level", "suspen"), rule.RangeOf[tx.OrderRecord]())
 	simGroundRanges = []byte{rule.RangeOf[tx.Party](), rule.RangeOf[tx.Enrolment](), rule.RangeOf[tx.BodyBan]()}
 	simStatusRanges = append(simRanges(emission.Subject.Records, ""), rule.RangeOf[tx.Party](), rule.RangeOf[tx.Allocation]())
