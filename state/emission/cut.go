@@ -119,6 +119,6 @@ func liftCut(x *rule.Tx, d *tx.Enforcement) *tx.Rejection {
 	if _, closed := merger.FirmOf(x, lifted.Entity, lifted.Year); closed != nil {
 		return nil
 	}
-	lifted.Percent, lifted.Document, lifted.Reason = 0, d.ClosingDocument, correction.DecisionRevoked
+	lifted.Percent, lifted.Document, lifted.Reason = 0, d.ClosingDocument, "the decision was revoked"
 	return setCut(x, d, &lifted)
 }

@@ -17,10 +17,9 @@ const Since = 3
 
 // The ledger records these reasons for operations that state none.
 const (
-	NewResult       = "the emissions were verified again"
-	Adjusted        = "the allocation was adjusted"
-	Recomputed      = "the allocation follows the current result, balance point and edition"
-	DecisionRevoked = "the decision was revoked"
+	NewResult  = "the emissions were verified again"
+	Adjusted   = "the allocation was adjusted"
+	Recomputed = "the allocation follows the current result, balance point and edition"
 )
 
 const (
