@@ -185,7 +185,7 @@ func simYearOf(code string) tx.Year { return tx.Year(2000 + whole(strings.TrimPr
 // whyStale says why a company's result is not final, or returns "".
 func (r *simRun) whyStale(k simFirmYear) string {
 	switch y := r.books.year(k.firm, k.year); {
-	case y.outdated != "":
+	case y.outdated != "" && (y.outdated != "a new edition" || !r.books.closedYears[k.year]): // the close fixes the accounting
 		return y.outdated
 	case !y.confirmed:
 		return "a missing confirmation"

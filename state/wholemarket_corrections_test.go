@@ -11,6 +11,9 @@ func (w *simWorld) correctCompliance() {
 	switch n := w.random.IntN(10); {
 	case n < 5:
 		k := simPick(w, simFirmYear{simPick(w, simFirms...), 2024}, simFirmYear{simTypedFirm, simPick(w, simYears...)})
+		if w.chance(30) {
+			w.send("registry", "close-year year=%d", k.year)
+		}
 		tonnes := simPick[tx.Tonnes](w, 0, 300, 10_000, 90_000, 110_000, 1_000_000)
 		w.send(w.province(w.successor(k.firm))+" with=verifier", "correct-emissions %s t=%d table=sha:r doc=$ reason=slip", k, tonnes)
 	case n < 7:

@@ -18,7 +18,7 @@ import (
 	"carbonledger/state"
 )
 
-const simDefaultSeeds = 6
+const simDefaultSeeds = 9
 
 var (
 	simSeeds     = flag.Uint64("seeds", simDefaultSeeds, "number of histories of TestWholeMarket")
