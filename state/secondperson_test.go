@@ -15,7 +15,7 @@ var stakes = []string{
 	"SetParameter", "SetValidator", "RemoveValidator", "SetProtocolVersion", "Freeze", "Unfreeze", "CloseDay", "CloseYear", "Reconcile",
 	"AmendAuction", "CancelAuction", "AmendBidding", "CancelBidding", "CorrectPayment", "AmendInstrument",
 	"SetEdition", "SetEnrolment", "CommissionBody", "SubmitVerification", "FixBalance", "DrawTable", "IssueTable", "BanBody", "RecordEnforcement",
-	"CorrectWriter", "PublishNotice", "RemoveOrder", "SuspendTrading", "ConfirmVerification", "DecideObjection",
+	"CorrectWriter", "PublishNotice", "RemoveOrder", "SuspendTrading", "ConfirmVerification", "DecideObjection", "SetLogKey",
 }
 
 // TestSecondPerson: no institution does any of these by one person, whatever its policies

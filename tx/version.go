@@ -35,7 +35,7 @@ var additions = map[string]uint32{
 	"CorrectEmissions": 3, "ReverseSurrender": 3, "CutAllocation": 3, "ConfirmVerification.reason": 3, "IssueAllowances.reason": 3,
 
 	"TransferProject": 3, "CorrectProject": 3, "ReopenProject": 3, "CorrectCompensation": 3,
-	"SetMethodologyLimits": 3, "PublishMethodology.limits": 3, "ReviewFile.accept": 3,
+	"SetLogKey": 3, "SetMethodologyLimits": 3, "PublishMethodology.limits": 3, "ReviewFile.accept": 3,
 }
 
 // Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")

@@ -56,7 +56,7 @@ func Commands(g *access.Flags) []*cobra.Command {
 		group("pledge", "Create and release pledges"),
 		group("parameter", "Set parameters of the market"),
 		group("clock", "Confirm a jump of the validators' clocks, or set a script clock"),
-		group("validator", "Admit, change and remove validators", newValidatorSetCommand(g), newValidatorRemoveCommand(g)),
+		group("validator", "Admit, change and remove validators", newValidatorSetCommand(g), newValidatorRemoveCommand(g), newSetLogKeyCommand(g)),
 		group("protocol", "Move to a newer protocol version", newProtocolSetCommand(g)),
 		group("opening", "Bring the position of an earlier register forward", newOpeningCheckCommand(g), newBringForwardCommand(g), newOpeningPageCommand(g)),
 	}))

@@ -79,6 +79,7 @@ var notable = map[string]string{
 	"RecoverKeys": keysLost, "StopRecovery": keysLost,
 	"SuspendTrading": suspended,
 	"SetParameter":   rulesChanged, "SetProtocolVersion": rulesChanged, "SetValidator": rulesChanged, "RemoveValidator": rulesChanged,
+	"SetLogKey": rulesChanged,
 }
 
 func kindOf(o *tx.Operation) string {

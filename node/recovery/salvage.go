@@ -145,5 +145,5 @@ func aboutValidators(o *tx.Operation) bool {
 			return true
 		}
 	}
-	return o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetRefound() != nil
+	return o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetRefound() != nil || o.GetSetLogKey() != nil
 }

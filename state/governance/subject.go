@@ -10,7 +10,7 @@ import (
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules:      slices.Concat(parameterRules, clockRules, validatorRules, versionRules, drillRules, instrumentRules),
+	Rules:      slices.Concat(parameterRules, clockRules, validatorRules, versionRules, drillRules, instrumentRules, logKeyRules),
 	Parameters: slices.Concat(drillParameters, sitesParameters),
-	Records:    slices.Concat(validatorRecords, drillRecords),
+	Records:    slices.Concat(validatorRecords, drillRecords, logKeyRecords),
 }

@@ -13,7 +13,7 @@ import (
 var askAnswers = []answer{
 	to((*model).prepare), to((*model).approve), to((*model).withdrawPrepared),
 	to(func(m *model, _ *tx.TakeStateRoot) verdict { return m.takeRoot() }),
-	to((*model).recordDrill), to((*model).setValidator), to((*model).removeValidator),
+	to((*model).recordDrill), to((*model).setValidator), to((*model).removeValidator), to((*model).setLogKey),
 	to(func(m *model, o *tx.RegisterOrder) verdict { return m.registerSigned(&o.Order) }),
 }
 
@@ -283,4 +283,14 @@ func (m *model) removeValidator(o *tx.RemoveValidator) verdict {
 	after := maps.Clone(m.validators)
 	delete(after, o.Name)
 	return m.setValidators(after)
+}
+
+func (m *model) setLogKey(o *tx.SetLogKey) verdict {
+	switch {
+	case !document(o.Document):
+		return refuse(tx.BadDocument)
+	case len(o.LogKey) != 32:
+		return refuse(tx.BadKey)
+	}
+	return fine
 }

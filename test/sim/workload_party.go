@@ -345,6 +345,9 @@ func (w *workload) governance() request {
 	case 9, 10:
 		return w.recordDrill()
 	case 7, 8:
+		if w.m.founding.ProtocolVersion >= 3 && w.n%3 > 0 {
+			return ask("ministry", &tx.SetLogKey{LogKey: w.m.founding.Validators[0].NodeKey[:30+w.n%3], Document: "order"})
+		}
 		return ask("ministry", &tx.StopRecovery{})
 	case 3, 4:
 		return ask(pick(w, "ministry", "registry", "exchange"), &tx.TakeStateRoot{})

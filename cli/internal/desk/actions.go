@@ -22,8 +22,8 @@ var ownScreens = map[string]string{
 var commands = map[string]string{
 	"BringForward": "opening bring-forward", "BringForwardPage": "opening page", "Refound": "recover plan",
 	"SetEdition": "emission edition publish", "AddEditionPage": "emission edition publish",
-	"SetMethodologyLimits": "ccer set-limits",
-	"PublishMethodology":   "ccer publish-methodology", "SetProtocolVersion": "protocol set",
+	"SetMethodologyLimits": "ccer set-limits", "SetLogKey": "validator set-log-key",
+	"PublishMethodology": "ccer publish-methodology", "SetProtocolVersion": "protocol set",
 }
 
 // omitted are the fields of shared operations that are another role's.

@@ -26,7 +26,7 @@ var byHand = map[string]string{
 
 	"PublishMethodology": "ccer publish-methodology", "PublishProject": "ccer publish-project",
 	"PublishReport": "ccer publish-report", "AttestFile": "ccer attest", "CorrectProject": "ccer correct-project",
-	"SetMethodologyLimits": "ccer set-limits",
+	"SetMethodologyLimits": "ccer set-limits", "SetLogKey": "validator set-log-key",
 
 	"SetEdition": "emission edition publish", "AddEditionPage": "emission edition publish",
 	"SetEnrolment": "emission enrol", "SetFacility": "emission file facilities",

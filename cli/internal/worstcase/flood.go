@@ -37,7 +37,7 @@ func (t *Trial) Flood(operations int) (_ *Flood, err error) {
 // operations about validators against those that run.
 func (t *Trial) floods() bool {
 	o := &t.all[0]
-	aboutValidators := o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetSetProtocolVersion() != nil
+	aboutValidators := o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetSetProtocolVersion() != nil || o.GetSetLogKey() != nil
 	return !t.Alone && !aboutValidators && t.Ledger.Head().OpeningPagesMissing == 0
 }
 

@@ -48,6 +48,9 @@ func init() {
 	add("RemoveValidator", mostValidators, func(*World) Input {
 		return many("ministry", addedValidators, func(i int) any { return &tx.RemoveValidator{Name: longestID(i)} })
 	})
+	add("SetLogKey", nil, func(*World) Input {
+		return repeated("ministry", plenty, &tx.SetLogKey{LogKey: Key("log", 0).Public().Key, Document: "d"})
+	})
 	add("SetProtocolVersion", mostValidators, func(w *World) Input {
 		o := &tx.SetProtocolVersion{Version: w.Founding.ProtocolVersion + 1, From: 9999_01_01, Without: []string{"n1"}}
 		for i := range addedValidators {

@@ -1,0 +1,47 @@
+package state
+
+import (
+	"errors"
+	"slices"
+
+	"carbonledger/internal/voterchain"
+	"carbonledger/state/governance"
+	"carbonledger/state/rule"
+)
+
+// PeriodsAfter returns a period for each later block that wrote the validators or the log key, oldest first.
+func (v *View) PeriodsAfter(p voterchain.Period) (all []voterchain.Period, err error) {
+	heights1, lists, err1 := v.versionsAfter(governance.RangeValidators, p.Height)
+	heights2, keys, err2 := v.versionsAfter(governance.RangeLogKey, p.Height)
+	if err := errors.Join(err1, err2); err != nil {
+		return nil, err
+	}
+	for _, height := range slices.Compact(slices.Sorted(slices.Values(append(heights1, heights2...)))) {
+		if list, ok := lists[height]; ok {
+			p.Validators = rule.DecodeValidators(list)
+		}
+		copy(p.LogKey[:], keys[height])
+		p.Height = height
+		if p.Size, err = v.SizeAt(height); err != nil {
+			return nil, err
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+// versionsAfter returns the values that blocks after a height gave to the one record of a range.
+func (v *View) versionsAfter(keyRange byte, height uint64) (heights []uint64, values map[uint64][]byte, err error) {
+	key, values := []byte{keyRange}, map[uint64][]byte{}
+	stored, err := getFrom(v.store, key)
+	if err != nil {
+		return nil, nil, err
+	}
+	for at := v.at.height; ; {
+		value, written, ok, err := v.version(key, stored, at)
+		if err != nil || !ok || written <= height {
+			return heights, values, err
+		}
+		heights, values[written], at = append(heights, written), value, written-1
+	}
+}
