@@ -23,7 +23,7 @@ const (
 	typeCosignature = 0x04
 )
 
-// MaxCheckpointBytes bounds a checkpoint with all its signatures.
+// MaxCheckpointBytes bounds a checkpoint with all its signatures, without its validator chain.
 const MaxCheckpointBytes = 16 << 10
 
 // Checkpoint names a log, its size and the root of its tree.

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"carbonledger/internal/voterchain"
+
 	"golang.org/x/mod/sumdb/note"
 )
 
@@ -22,6 +24,8 @@ type Policy struct {
 	text      string
 	// witnessKeys are the witnesses' public keys, by name.
 	witnessKeys map[string]string
+	logKey      voterchain.Key
+	follows     succession
 }
 
 type group struct {
@@ -43,7 +47,11 @@ func ParsePolicy(text string) (*Policy, error) {
 	}
 	p := &Policy{text: text, witnesses: map[string]note.Verifier{}, groups: map[string]group{}, members: map[string]bool{}, keys: map[string]bool{}}
 	p.witnessKeys = map[string]string{}
+	var history []string
 	for i, line := range strings.Split(text, "\n") {
+		if chain, ok := strings.CutPrefix(line, voterchain.PolicyPrefix); ok {
+			history = append(history, strings.Trim(chain, " \t"))
+		}
 		words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
@@ -55,6 +63,9 @@ func ParsePolicy(text string) (*Policy, error) {
 	if p.log == nil || p.quorum == "" {
 		return nil, fmt.Errorf("proof: a policy has a line \"log\" and a line \"quorum\"")
 	}
+	if err := p.readSuccession(history); err != nil {
+		return nil, err
+	}
 	return p, nil
 }
 
@@ -64,9 +75,11 @@ func (p *Policy) line(words []string) (err error) {
 		if p.log, err = note.NewVerifier(words[1]); err != nil {
 			return err
 		}
-		if _, _, ok := plain(words[1]); !ok {
+		_, key, ok := plain(words[1])
+		if !ok {
 			return fmt.Errorf("the key of %s is not written as it must be", p.log.Name())
 		}
+		copy(p.logKey[:], key)
 		return nil
 	case kind == "witness" && (n == 3 || n == 4):
 		v, key, err := cosigner(words[2])
@@ -178,7 +191,15 @@ var ErrLacking = errors.New("lacks cosignatures")
 // Open verifies a checkpoint: the log's signature, its origin, and that the
 // quorum cosigned it. Signatures of strangers are ignored, as the format says;
 // one of a known key that does not hold, or a second one of it, is an error.
+//
+// A policy that asks for a majority of its validators follows the signed changes of validators
+// that the checkpoint carries, and then needs a majority of the validators of that time.
 func (p *Policy) Open(checkpoint []byte) (Checkpoint, []Cosignature, error) {
+	_, c, all, err := p.resolve(checkpoint)
+	return c, all, err
+}
+
+func (p *Policy) openPinned(checkpoint []byte) (Checkpoint, []Cosignature, error) {
 	c, all, err := p.signed(checkpoint)
 	if err != nil {
 		return c, nil, err

@@ -68,7 +68,7 @@ func (r *Receipt) Verify(p *Policy) (*Proven, error) {
 	if len(r.Record) == 0 {
 		return nil, fmt.Errorf("proof: the receipt does not hold its record: give the file with it")
 	}
-	c, all, err := p.Open(r.Checkpoint)
+	p, c, all, err := p.resolve(r.Checkpoint)
 	if err != nil {
 		return nil, err
 	}

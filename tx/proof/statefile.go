@@ -248,9 +248,11 @@ type StatementProven struct {
 // other: then none is missing, added, altered or out of order.
 func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 	out := &StatementProven{Party: s.Party}
+	var last *Receipt
 	end := func(what, file string) (proven *StateProven, size uint64, head Hash, err error) {
 		r, err := ParseStateReceipt([]byte(file))
 		if err == nil {
+			last = r.Receipt
 			proven, err = r.Verify(p)
 		}
 		if err != nil {
@@ -278,6 +280,9 @@ func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 	}
 	if out.To = to; size != out.Before+uint64(len(s.Entries)) {
 		return nil, fmt.Errorf("proof: the statement of %s has %d entries, the file holds those from %d to %d", s.Party, size, out.Before+1, out.Before+uint64(len(s.Entries)))
+	}
+	if p, _, _, err = p.resolve(last.Checkpoint); err != nil { // its validators signed the extracts
+		return nil, err
 	}
 	for i, e := range s.Entries {
 		r, extract, leaf, err := e.open(p, s.Party)
