@@ -18,10 +18,13 @@ import (
 )
 
 type options struct {
-	module, token, key, pinFile string
-	sm2Mechanism                uint
-	sm2Digest                   bool
+	module, token, key, pinFile, stateDir string
+	eddsaMechanism, sm2Mechanism          uint
+	sm2Digest                             bool
 }
+
+// explainVariable is set by "carbonledger keys list".
+const explainVariable = "CARBONLEDGER_SIGNER_EXPLAIN"
 
 // version is set by tools/release/build.
 var version = "devel"
@@ -33,6 +36,8 @@ func main() {
 	flag.StringVar(&o.token, "token", "", "`LABEL` of the token, if there are several")
 	flag.StringVar(&o.key, "key", "", "offer only the key with this `LABEL`")
 	flag.StringVar(&o.pinFile, "pin-file", "", "`FILE` with the user PIN (default: $"+pinVariable+", or ask on the terminal)")
+	flag.StringVar(&o.stateDir, "state-dir", "", "`DIR` for the records of refused PINs (default: the service's or the user's own directory)")
+	flag.UintVar(&o.eddsaMechanism, "eddsa-mechanism", 0, "the vendor's mechanism `NUMBER` for pure Ed25519 (default: CKM_EDDSA)")
 	flag.UintVar(&o.sm2Mechanism, "sm2-mechanism", 0, "the vendor's mechanism `NUMBER` for SM2 with SM3, such as 0x80000101")
 	flag.BoolVar(&o.sm2Digest, "sm2-digest", false, "the SM2 mechanism takes the digest SM3(Z || message), not the message")
 	flag.BoolVar(&showVersion, "version", false, "print the version")
@@ -49,26 +54,31 @@ func main() {
 		flag.Usage()
 		os.Exit(2)
 	}
-	if err := run(o); err != nil {
+	answers, err := takeStdout()
+	if err != nil {
 		fmt.Println(failure(err))
+		os.Exit(1)
+	}
+	if err := run(o, answers); err != nil {
+		fmt.Fprintln(answers, failure(err))
 		os.Exit(1)
 	}
 }
 
-func run(o options) error {
-	answers, err := takeStdout()
-	if err != nil {
-		return err
-	}
-	os.Stdout = answers
+func run(o options, answers io.Writer) error {
 	d, err := loadModule(o.module)
 	if err != nil {
-		return err
+		return mistake{err}
 	}
 	defer d.Finalize() // logs out and closes the session
 	t, err := openToken(d, o)
 	if err != nil {
 		return err
+	}
+	if len(t.keys) == 0 || os.Getenv(explainVariable) != "" {
+		for _, reason := range t.omitted {
+			fmt.Fprintln(os.Stderr, "carbonledger-pkcs11:", reason)
+		}
 	}
 	return serve(t, os.Stdin, answers)
 }
@@ -113,10 +123,16 @@ func answer(t *token, request []string) (fields []string, err error) {
 // fatal is an error after which the program must not be started again automatically.
 type fatal struct{ error }
 
+// mistake is an error in the configuration, which a starting service does not wait for.
+type mistake struct{ error }
+
 func failure(err error) string {
-	word := "error "
-	if errors.As(err, &fatal{}) {
-		word = "fatal "
+	text := strings.Join(strings.Fields(err.Error()), " ")
+	switch {
+	case errors.As(err, &fatal{}):
+		return "fatal " + text
+	case errors.As(err, &mistake{}):
+		return "error " + text + " [configuration]"
 	}
-	return word + strings.Join(strings.Fields(err.Error()), " ")
+	return "error " + text
 }

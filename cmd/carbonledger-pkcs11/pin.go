@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/signal"
 	"strings"
+	"syscall"
 	"unicode/utf16"
 
 	"github.com/miekg/pkcs11"
@@ -19,26 +20,32 @@ const (
 	maxPINBytes = 1024
 )
 
-// readPIN returns the user PIN, or "" for a token with a keypad.
-func readPIN(o options, info pkcs11.TokenInfo) (pin string, err error) {
-	pin, stored := os.LookupEnv(pinVariable)
+// credential is a user PIN. Its text is empty for a token with a keypad.
+type credential struct {
+	text string
+	// stored is set if the PIN is from a file or the environment.
+	stored bool
+}
+
+func readPIN(o options, info pkcs11.TokenInfo) (pin credential, err error) {
+	pin.text, pin.stored = os.LookupEnv(pinVariable)
 	switch {
 	case o.pinFile != "":
-		pin, err = readPINFile(o.pinFile)
-		stored = true
-	case stored:
+		pin.text, err = readPINFile(o.pinFile)
+		pin.stored = true
+	case pin.stored:
 	case info.Flags&pkcs11.CKF_PROTECTED_AUTHENTICATION_PATH != 0:
-		return "", nil
+		return pin, nil
 	default:
-		pin, err = askPIN(info.Label)
+		pin.text, err = askPIN(info.Label)
 	}
 	switch {
 	case err != nil:
-		return "", err
-	case pin == "":
-		return "", errors.New("the PIN is empty")
-	case stored && info.Flags&pkcs11.CKF_USER_PIN_FINAL_TRY != 0:
-		return "", fatal{errors.New("one more wrong PIN would lock the token: log in once with a typed PIN")}
+		return pin, mistake{err}
+	case pin.text == "":
+		return pin, mistake{errors.New("the PIN is empty")}
+	case pin.stored && info.Flags&pkcs11.CKF_USER_PIN_FINAL_TRY != 0:
+		return pin, fatal{errors.New("one more wrong PIN would lock the token: log in once with a typed PIN")}
 	}
 	return pin, nil
 }
@@ -88,7 +95,7 @@ func askPIN(label string) (string, error) {
 		return "", fmt.Errorf("read the PIN: %w", err)
 	}
 	interrupted := make(chan os.Signal, 1)
-	signal.Notify(interrupted, os.Interrupt)
+	signal.Notify(interrupted, os.Interrupt, syscall.SIGTERM)
 	defer signal.Stop(interrupted)
 	go func() {
 		<-interrupted

@@ -4,13 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
+	"os/user"
+	"strings"
 
 	"github.com/miekg/pkcs11"
 )
 
 // device is the part of PKCS #11 that this program uses. Tests replace it, because SoftHSM2 has no SM2.
 type device interface {
+	Initialize(...pkcs11.InitializeOption) error
+	Finalize() error
 	GetSlotList(tokenPresent bool) ([]uint, error)
 	GetTokenInfo(slot uint) (pkcs11.TokenInfo, error)
 	OpenSession(slot uint, flags uint) (pkcs11.SessionHandle, error)
@@ -28,44 +31,73 @@ type token struct {
 	device  device
 	session pkcs11.SessionHandle
 	options options
-	keys    []key
+	info    pkcs11.TokenInfo
+	// pin is nil until the token has accepted one.
+	pin  *credential
+	keys []key
+	// omitted says why each other private key is not offered.
+	omitted []string
 }
 
 func loadModule(path string) (*pkcs11.Ctx, error) {
 	if _, err := os.Stat(path); err != nil {
 		return nil, fmt.Errorf("--module: %w", err)
 	}
-	d := pkcs11.New(path)
+	d := loadLibrary(path)
 	if d == nil {
-		return nil, fmt.Errorf("--module %s is not a PKCS #11 library for this machine, or a library that it needs is missing", path)
-	}
-	if err := d.Initialize(); err != nil {
-		return nil, fmt.Errorf("initialize %s: %w: check the vendor's configuration", path, err)
+		return nil, fmt.Errorf("--module %s is not a 64-bit PKCS #11 library for this machine, or a library that it needs is missing", path)
 	}
 	return d, nil
 }
 
 func openToken(d device, o options) (*token, error) {
-	slot, info, err := findToken(d, o.token)
-	if err != nil {
-		return nil, err
-	}
 	t := &token{device: d, options: o}
-	if t.session, err = d.OpenSession(slot, pkcs11.CKF_SERIAL_SESSION); err != nil {
-		return nil, fmt.Errorf("open a session with the token %q: %w", info.Label, err)
+	return t, t.open()
+}
+
+// open connects to the device, logs in and finds the keys.
+func (t *token) open() error {
+	if err := t.device.Initialize(); err != nil && codeOf(err) != pkcs11.CKR_CRYPTOKI_ALREADY_INITIALIZED {
+		return fmt.Errorf("initialize %s: %w: check the device, the vendor's configuration and that %s may read it", t.options.module, err, userName())
+	}
+	slot, info, err := findToken(t.device, t.options.token)
+	if err != nil {
+		return err
+	}
+	// A stored PIN may have been changed. A typed one is kept, but only for the token that accepted it.
+	if t.pin != nil && (t.pin.stored || tokenID(info) != tokenID(t.info) || info.Flags&pkcs11.CKF_USER_PIN_FINAL_TRY != 0) {
+		t.pin = nil
+	}
+	t.info = info
+	if t.session, err = t.device.OpenSession(slot, pkcs11.CKF_SERIAL_SESSION); err != nil {
+		return fmt.Errorf("open a session with the token %q: %w", info.Label, err)
 	}
 	if info.Flags&pkcs11.CKF_LOGIN_REQUIRED != 0 {
-		if err := t.login(info); err != nil {
-			return nil, err
+		if err := t.login(pkcs11.CKU_USER); err != nil {
+			return err
 		}
 	}
-	if t.keys, err = t.findKeys(); err != nil {
-		return nil, fmt.Errorf("list the keys of the token %q: %w", info.Label, err)
+	if t.keys, t.omitted, err = t.findKeys(); err != nil {
+		return fmt.Errorf("list the keys of the token %q: %w", info.Label, err)
 	}
-	if o.key != "" && len(t.keys) == 0 {
-		return nil, fmt.Errorf("the token %q has no Ed25519 or SM2 key pair with the label %q", info.Label, o.key)
+	if t.options.key != "" && len(t.keys) == 0 {
+		return mistake{fmt.Errorf("the token %q has no Ed25519 or SM2 key pair with the label %q: %s",
+			info.Label, t.options.key, strings.Join(t.omitted, "; "))}
 	}
-	return t, nil
+	return nil
+}
+
+// codeOf returns the PKCS #11 code in an error, or CKR_OK if it has none.
+func codeOf(err error) pkcs11.Error {
+	code, _ := errors.AsType[pkcs11.Error](err)
+	return code
+}
+
+func userName() string {
+	if u, err := user.Current(); err == nil {
+		return "the user " + u.Username
+	}
+	return "this user"
 }
 
 func findToken(d device, label string) (slot uint, info pkcs11.TokenInfo, err error) {
@@ -87,34 +119,13 @@ func findToken(d device, label string) (slot uint, info pkcs11.TokenInfo, err er
 	}
 	switch {
 	case len(labels) == 0:
-		err = errors.New("no initialized token is present: insert it, or check the vendor's configuration")
+		err = fmt.Errorf("no initialized token is present: insert it, or check the vendor's configuration and that %s may open the token", userName())
 	case matches == 0:
 		err = fmt.Errorf("no token has the label %q: there are %q", label, labels)
 	case matches > 1:
-		err = fmt.Errorf("there are several tokens %q: give --token with a label that only one has", labels)
+		err = mistake{fmt.Errorf("there are several tokens %q: give --token with a label that only one has", labels)}
 	}
 	return slot, info, err
-}
-
-func (t *token) login(info pkcs11.TokenInfo) error {
-	pin, err := readPIN(t.options, info)
-	if err != nil {
-		return err
-	}
-	err = t.device.Login(t.session, pkcs11.CKU_USER, pin)
-	code, _ := errors.AsType[pkcs11.Error](err)
-	switch code {
-	case pkcs11.CKR_USER_ALREADY_LOGGED_IN:
-		return nil
-	case pkcs11.CKR_PIN_INCORRECT, pkcs11.CKR_PIN_INVALID, pkcs11.CKR_PIN_LEN_RANGE:
-		return fatal{fmt.Errorf("the PIN of the token %q is wrong: further attempts may lock it", info.Label)}
-	case pkcs11.CKR_PIN_LOCKED, pkcs11.CKR_PIN_EXPIRED:
-		return fatal{fmt.Errorf("the PIN of the token %q is locked or has expired: ask its security officer", info.Label)}
-	}
-	if err != nil {
-		return fmt.Errorf("log in to the token %q: %w", info.Label, err)
-	}
-	return nil
 }
 
 // find returns all objects with these attributes.
@@ -131,31 +142,18 @@ func (t *token) find(template ...*pkcs11.Attribute) (all []pkcs11.ObjectHandle, 
 	}
 }
 
-// attribute returns nil if the object has no such attribute.
-func (t *token) attribute(object pkcs11.ObjectHandle, kind uint) []byte {
-	values, err := t.device.GetAttributeValue(t.session, object, []*pkcs11.Attribute{{Type: kind}})
-	if err != nil {
-		return nil
+// attributes reads those of an object's attributes that it has. Devices report a missing one with many codes, so only
+// a lost session is an error.
+func (t *token) attributes(object pkcs11.ObjectHandle, kinds ...uint) (map[uint][]byte, error) {
+	all := map[uint][]byte{}
+	for _, kind := range kinds {
+		values, err := t.device.GetAttributeValue(t.session, object, []*pkcs11.Attribute{{Type: kind}})
+		if sessionLost(err) {
+			return nil, err
+		}
+		if err == nil {
+			all[kind] = values[0].Value
+		}
 	}
-	return values[0].Value
-}
-
-func (t *token) sign(name string, message []byte) ([]byte, error) {
-	at := slices.IndexFunc(t.keys, func(k key) bool { return k.name == name })
-	if at < 0 {
-		return nil, fmt.Errorf("there is no key %s", name)
-	}
-	k := t.keys[at]
-	mechanism, input, err := k.signingInput(t.options, message)
-	if err != nil {
-		return nil, err
-	}
-	if err := t.device.SignInit(t.session, []*pkcs11.Mechanism{pkcs11.NewMechanism(mechanism, nil)}, k.handle); err != nil {
-		return nil, fmt.Errorf("start signing with %s and mechanism %#x: %w", name, mechanism, err)
-	}
-	signature, err := t.device.Sign(t.session, input)
-	if err != nil {
-		return nil, fmt.Errorf("sign %d bytes with %s: %w", len(input), name, err)
-	}
-	return signature, nil
+	return all, nil
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -36,14 +37,18 @@ func newSM2Device(t *testing.T) *sm2Device {
 	point, _ := asn1.Marshal(slices.Concat([]byte{4}, key.X.FillBytes(make([]byte, 32)), key.Y.FillBytes(make([]byte, 32))))
 	a := pkcs11.NewAttribute
 	t.Setenv(pinVariable, "1234")
+	t.Setenv(stateVariable, t.TempDir())
 	return &sm2Device{key: key, objects: [][]*pkcs11.Attribute{
 		{a(pkcs11.CKA_CLASS, pkcs11.CKO_PRIVATE_KEY), a(pkcs11.CKA_SIGN, true), a(pkcs11.CKA_LABEL, "交易 1"), a(pkcs11.CKA_ID, "1")},
 		{a(pkcs11.CKA_CLASS, pkcs11.CKO_PUBLIC_KEY), a(pkcs11.CKA_ID, "1"), a(pkcs11.CKA_EC_PARAMS, curveSM2), a(pkcs11.CKA_EC_POINT, point)},
 		{a(pkcs11.CKA_CLASS, pkcs11.CKO_PRIVATE_KEY), a(pkcs11.CKA_SIGN, true), a(pkcs11.CKA_LABEL, "rsa"), a(pkcs11.CKA_ID, "2")},
 		{a(pkcs11.CKA_CLASS, pkcs11.CKO_PUBLIC_KEY), a(pkcs11.CKA_ID, "2")},
+		{a(pkcs11.CKA_CLASS, pkcs11.CKO_PRIVATE_KEY), a(pkcs11.CKA_SIGN, false), a(pkcs11.CKA_LABEL, "decrypt")},
 	}}
 }
 
+func (d *sm2Device) Initialize(...pkcs11.InitializeOption) error          { return nil }
+func (d *sm2Device) Finalize() error                                      { return nil }
 func (d *sm2Device) GetSlotList(bool) ([]uint, error)                     { return []uint{7}, nil }
 func (d *sm2Device) OpenSession(uint, uint) (pkcs11.SessionHandle, error) { return 1, nil }
 func (d *sm2Device) FindObjectsFinal(pkcs11.SessionHandle) error          { return nil }
@@ -135,12 +140,30 @@ func TestRefusals(t *testing.T) {
 		{options{}, "sign 交易_1 !", "not in base64"},
 		{options{}, "decrypt", "unknown request"},
 		{options{token: "other"}, "keys", `no token has the label "other": there are ["card"]`},
+		{options{key: "decrypt"}, "keys", "it may not sign"},
 		{options{key: "rsa"}, "keys", `no Ed25519 or SM2 key pair with the label "rsa"`},
 	} {
 		got := converse(t, newSM2Device(t), c.options, c.request)[0]
 		if !strings.HasPrefix(got, "error ") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want an error with %q", c.request, got, c.want)
 		}
+	}
+}
+
+func TestTypedPINIsKeptOnlyForItsToken(t *testing.T) {
+	d := newSM2Device(t)
+	token, err := openToken(d, options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	token.pin.stored = false
+	t.Setenv(pinVariable, "")
+	if err := token.open(); err != nil {
+		t.Fatal(err)
+	}
+	token.info.SerialNumber = "another"
+	if err := token.open(); err == nil || d.logins != 2 {
+		t.Errorf("error %v after %d logins, want one after 2", err, d.logins)
 	}
 }
 
@@ -164,6 +187,9 @@ func TestPINFile(t *testing.T) {
 		{"\xff\xfe1\x002\x003\x004", 0o600, 0, "error ", 0},
 		{strings.Repeat("1", 2000), 0o600, 0, "error ", 0},
 	} {
+		if c.mode == 0o644 && runtime.GOOS == "windows" {
+			continue // it has no such modes
+		}
 		d, file := newSM2Device(t), filepath.Join(t.TempDir(), "pin")
 		if os.WriteFile(file, []byte(c.content), 0o600) != nil || os.Chmod(file, c.mode) != nil {
 			t.Fatal("cannot write the PIN file")
