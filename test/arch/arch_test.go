@@ -34,7 +34,8 @@ var mayImport = map[string][]string{
 	"tx/durable":                   {},
 	"tx/limited":                   {},
 	"tx/keyfile":                   {"tx", "tx/durable"},
-	"tx/proof":                     {"tx", "internal/voterchain"},
+	"tx/proof":                     {"tx", "internal/voterchain", "internal/extractpage"},
+	"internal/extractpage":         {},
 	"internal/voterchain":          {"tx"}, // part of the protocol
 	"node/internal/chainkeeper":    {"state", "tx/..."},
 	"tx/quorum":                    {},

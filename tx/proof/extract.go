@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"carbonledger/internal/extractpage"
 	"carbonledger/tx"
 )
 
@@ -70,6 +71,11 @@ func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
 	}
 	var signers []string
 	message := ExtractMessage(p.Origin(), signed.Extract)
+	if len(signed.PageProof) > 0 {
+		if message, err = extractpage.Message(p.Origin(), signed.Extract, signed.PageProof); err != nil {
+			return nil, nil, fmt.Errorf("proof: the extract of entry %d: %w", e.Index, err)
+		}
+	}
 	for _, s := range signed.Signatures {
 		names, holds := validators[s.Validator], false
 		for _, name := range names {
