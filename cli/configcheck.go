@@ -79,6 +79,9 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+	if c.Signer != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), `carbonledger: note: the signer was not started: test it with "carbonledger keys list", as the user who will run it`)
+	}
 	if document != "" {
 		d, err := genesis.Read(document)
 		if err != nil {

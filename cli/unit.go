@@ -30,7 +30,8 @@ func newUnitCommand(c *configuration) *cobra.Command {
 		Use:   "unit FILE",
 		Short: "Print a systemd unit for a validator",
 		Long: `Print the systemd unit for the validator whose configuration is FILE. It starts with
-the machine, and again after a crash; it may write into the data directory alone.
+the machine, and again after a crash or a fault that may pass. It may write only to
+the data directory.
 
 The user of the unit must be able to read the configuration, the genesis document
 and the file of the passphrase, and must own the data directory:

@@ -201,10 +201,10 @@ func listen(flag, address string, certificate secure.CertificateFunc, protocols 
 	}
 	l, err := net.Listen("tcp", address)
 	if errors.Is(err, syscall.EADDRINUSE) {
-		return nil, fmt.Errorf("node: %s is in use: stop the other program, or choose another address with %s", address, flag)
+		return nil, fmt.Errorf("node: %s is in use: stop the other program, or choose another address with %s (%w)", address, flag, syscall.EADDRINUSE)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("node: listen on %s: %w", address, err)
+		return nil, fmt.Errorf("node: listen on %s: %w: check %s", address, err, flag)
 	}
 	return secure.Listen(l, certificate, protocols...), nil
 }

@@ -79,7 +79,10 @@ type Node struct {
 
 // Start opens everything in order. What was opened is closed again if a later
 // step fails. The node takes part as soon as its peers let it.
-func Start(c Config) (*Node, error) {
+func Start(c Config) (*Node, error) { return StartContext(context.Background(), c) }
+
+// StartContext is Start, but gives up on a signer that has not answered when ctx ends. ctx does not stop a running node.
+func StartContext(ctx context.Context, c Config) (*Node, error) {
 	c.HTTPListen = cmp.Or(c.HTTPListen, c.LogListen)
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -92,7 +95,7 @@ func Start(c Config) (*Node, error) {
 			"limit", fdlimit.Limit(), "connections_per_port", fdlimit.Connections())
 	}
 	n := &Node{config: c, log: c.Logger, failed: make(chan struct{}), stopping: make(chan struct{}), metrics: newMetrics()}
-	if err := n.open(); err != nil {
+	if err := n.open(ctx); err != nil {
 		return nil, errors.Join(err, n.abort())
 	}
 	n.run(n.watch)
@@ -110,11 +113,11 @@ func Start(c Config) (*Node, error) {
 }
 
 // open takes the data directory's lock and the ports before anything begins.
-func (n *Node) open() (err error) {
+func (n *Node) open(ctx context.Context) (err error) {
 	n.hearing.Lock() // news wait until there is a ledger that can judge them
 	defer n.hearing.Unlock()
 	n.log.Info("starting: opening the keys and the ledger", "data", n.config.Data, "version", n.config.Version)
-	if err := n.openKeys(); err != nil {
+	if err := n.openKeys(ctx); err != nil {
 		return err
 	}
 	path := n.config.Genesis

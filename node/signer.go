@@ -2,7 +2,9 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"path/filepath"
 	"time"
 
 	"carbonledger/internal/signer"
@@ -33,7 +35,7 @@ func (c *Config) checkSigner() error {
 }
 
 // openKeys locks the data directory and opens its keys. The signer starts only if one of them is a link.
-func (n *Node) openKeys() (err error) {
+func (n *Node) openKeys(ctx context.Context) (err error) {
 	if n.config.Signer == "" {
 		n.dir, err = datadir.Open(n.config.Data, n.config.Passphrase)
 		return err
@@ -50,6 +52,7 @@ func (n *Node) openKeys() (err error) {
 	}, func() float64 { return one(n.signerUp()) })
 	n.signer, err = signer.New(signer.Config{
 		Command: n.config.Signer, Timeout: cmp.Or(n.config.SignerTimeout, defaultSignerTimeout),
+		Env: []string{"CARBONLEDGER_SIGNER_STATE=" + filepath.Join(n.config.Data, ".signer")},
 		Service: &signer.Service{
 			Logger: n.log, Failed: failures.Inc, Signed: func(took time.Duration) { seconds.Observe(took.Seconds()) },
 		},
@@ -57,6 +60,7 @@ func (n *Node) openKeys() (err error) {
 	if err != nil {
 		return err
 	}
+	defer context.AfterFunc(ctx, n.signer.Close)()
 	n.metrics.registry.MustRegister(seconds, failures, up)
 	if n.dir, err = datadir.OpenWith(n.config.Data, n.config.Passphrase, n.signer); err != nil {
 		return err

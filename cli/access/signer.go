@@ -66,7 +66,8 @@ func Signer(cmd *cobra.Command) (keyfile.Signer, error) {
 	return signerProgram(cmd)
 }
 
-func signerProgram(cmd *cobra.Command) (*signer.Program, error) {
+// signerProgram adds env to the environment of a program that is not in use yet.
+func signerProgram(cmd *cobra.Command, env ...string) (*signer.Program, error) {
 	command, timeout := SignerSettings(cmd)
 	if command == "" {
 		return nil, exit.Usage(errors.New("give --signer PROGRAM: the program that holds the key"))
@@ -78,7 +79,7 @@ func signerProgram(cmd *cobra.Command) (*signer.Program, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.programs[command] == nil {
-		p, err := signer.New(signer.Config{Command: command, Timeout: timeout, Context: s.ctx, Stderr: cmd.ErrOrStderr()})
+		p, err := signer.New(signer.Config{Command: command, Env: env, Timeout: timeout, Context: s.ctx, Stderr: cmd.ErrOrStderr()})
 		if err != nil {
 			return nil, exit.Usage(err)
 		}
@@ -126,7 +127,7 @@ func newKeysListCommand(g *Flags) *cobra.Command {
 		Example: `  carbonledger keys list --signer "carbonledger-pkcs11 --module /usr/lib/softhsm/libsofthsm2.so"`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			p, err := signerProgram(cmd)
+			p, err := signerProgram(cmd, "CARBONLEDGER_SIGNER_EXPLAIN=1")
 			if err != nil {
 				return err
 			}

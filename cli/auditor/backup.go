@@ -4,16 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/backupmetrics"
+	"carbonledger/cli/internal/service"
 	"carbonledger/cli/output"
 	"carbonledger/node/audit"
-	"carbonledger/node/bucket"
 
 	"github.com/spf13/cobra"
 )
@@ -37,9 +36,14 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 	if len(b.to) == 0 {
 		return exit.Usage(errors.New("--follow needs a place for the copy: give --to DIR or --to s3://HOST/BUCKET/PREFIX"))
 	}
-	logs, err := from.Logs(cmd, g, args)
-	if err != nil {
+	ctx, log := cmd.Context(), access.AsService(cmd, slog.LevelInfo, g.JSON)
+	var logs []audit.Log
+	err := service.Await(ctx, log, func() (err error) {
+		logs, err = from.Logs(cmd, g, args)
 		return err
+	}, service.Signer)
+	if err != nil {
+		return backupNotStarted(ctx, err)
 	}
 	policy, err := ReadPolicy(from.Policy)
 	if err != nil {
@@ -47,12 +51,7 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 	}
 	var stores []audit.Store
 	for _, to := range b.to {
-		var store audit.Store
-		if strings.HasPrefix(to, bucket.Scheme) {
-			store, err = openBucket(g, to)
-		} else {
-			store, err = audit.NewDirectory(to)
-		}
+		store, err := openDestination(g, to)
 		if err != nil {
 			return err
 		}
@@ -60,20 +59,28 @@ func (b *backup) run(cmd *cobra.Command, g *access.Flags, from *Source, args []s
 	}
 	metrics := backupmetrics.New(b.to)
 	if b.metrics != "" {
-		stop, err := metrics.Serve(b.metrics)
+		var stop func() error
+		err := service.Await(ctx, log, func() (err error) {
+			stop, err = metrics.Serve(b.metrics)
+			return err
+		}, service.Address)
 		if err != nil {
-			return fmt.Errorf("--backup-metrics-listen: %w", err)
+			return backupNotStarted(ctx, fmt.Errorf("--backup-metrics-listen: %w", err))
 		}
 		defer stop()
 	}
-	access.AsService(cmd, slog.LevelInfo, g.JSON)
 	var all sync.WaitGroup
 	var mu sync.Mutex // one line at a time
 	for i, store := range stores {
 		f := &audit.Follower{Policy: policy, Logs: logs, To: store}
 		said, warned := "", false
 		all.Go(func() {
-			f.FollowEvery(cmd.Context(), b.every, func(done audit.Followed, err error) {
+			if f.To == nil {
+				if f.To = awaitDirectory(ctx, log, b.to[i]); f.To == nil {
+					return
+				}
+			}
+			f.FollowEvery(ctx, b.every, func(done audit.Followed, err error) {
 				mu.Lock()
 				defer mu.Unlock()
 				if err == nil {

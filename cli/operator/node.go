@@ -35,7 +35,11 @@ func NewNodeCommand() *cobra.Command {
 
 On SIGTERM or Ctrl-C the node transfers leadership, finishes requests in progress
 and exits with 0. If its disk fails or its state differs from the majority's, it
-logs the cause and exits with 1.
+logs the cause and exits with 1. If its disk stalls or is full, it exits with 75,
+after which its systemd unit starts it again.
+
+At start it waits for its signer, and up to 10 seconds for its addresses. Under systemd,
+a missing address or volume also ends it with 75.
 
 If the data directory links to external keys, give --signer. While the signer fails,
 the node keeps replicating, is not ready, does not lead, and keeps restarting the signer.
@@ -53,11 +57,14 @@ log lines and keeps running.`,
 			if err != nil {
 				return err
 			}
-			if err := c.Check(); err != nil {
+			if err := c.Check(); err != nil && service.Missing(err) != service.Address {
 				return exit.Usage(err)
 			}
+			if err := checkVolumes(c.Data); err != nil {
+				return markRestart(err)
+			}
 			if c.Passphrase, err = access.NodePassphrase(cmd, c.Data); err != nil {
-				return err
+				return markRestart(err)
 			}
 			c.Signer, c.SignerTimeout = access.SignerSettings(cmd)
 			c.Logger, c.MinFreeDisk, c.MaxRaftLog, c.Version = logger, free<<20, log<<20, output.ProgramVersion()
@@ -118,10 +125,8 @@ func runNode(cmd *cobra.Command, c node.Config, withStdin bool) error {
 	if withStdin {
 		local.CancelWithStdin(cmd.InOrStdin(), cancel)
 	}
-	started := service.Starting()
-	n, err := node.Start(c)
-	started()
-	if err != nil {
+	n, err := startNode(ctx, c)
+	if n == nil {
 		return err
 	}
 	heap.CollectRarely()
@@ -136,7 +141,7 @@ func runNode(cmd *cobra.Command, c node.Config, withStdin bool) error {
 			return failure
 		}
 		// It takes no part any more, and stays up to tell so to whoever asks or calls.
-		if n, err = node.Start(c); err != nil {
+		if n, err = startNode(ctx, c); n == nil {
 			return errors.Join(failure, err)
 		}
 	}
@@ -149,7 +154,7 @@ func untilEnd(ctx context.Context, log *slog.Logger, n *node.Node) error {
 	case <-ctx.Done():
 		log.Info("stopping")
 	case <-n.Failed():
-		failure = n.Err()
+		failure = markRestart(n.Err())
 	}
 	stop, stopped := context.WithTimeout(context.WithoutCancel(ctx), local.StopTime)
 	defer stopped()

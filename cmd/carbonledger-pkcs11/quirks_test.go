@@ -70,7 +70,7 @@ func TestOnlyAnUncheckedPINIsSentAgain(t *testing.T) {
 func TestSignalDuringLogin(t *testing.T) {
 	h := newHSM(t)
 	interrupt := func(s syscall.Signal) {
-		p := h.startHeld()
+		p := h.awaitLogin()
 		h.must(p.cmd.Process.Signal(s))
 		h.unset("hold")
 		_ = p.cmd.Wait()
@@ -86,7 +86,7 @@ func TestConcurrentLogins(t *testing.T) {
 	h := newHSM(t)
 	for _, c := range []struct{ pin, answer string }{{rightPIN, "ok "}, {wrongPIN, "fatal "}} {
 		h.set("pin", c.pin)
-		all := []*program{h.startHeld(), h.start()}
+		all := []*program{h.awaitLogin(), h.start()}
 		h.unset("hold")
 		for _, p := range all {
 			p.want("keys", c.answer)

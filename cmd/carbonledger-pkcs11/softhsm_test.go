@@ -110,8 +110,8 @@ func (h *hsm) start(args ...string) *program {
 	return &program{h, cmd, in, bufio.NewReader(out)}
 }
 
-// startHeld returns a program that stays in C_Login until "hold" is unset.
-func (h *hsm) startHeld() *program {
+// awaitLogin starts the program, and keeps it in C_Login until "hold" is unset.
+func (h *hsm) awaitLogin() *program {
 	h.set("hold", "")
 	before, p := h.read("calls"), h.start()
 	for deadline := time.Now().Add(time.Minute); h.read("calls") == before; time.Sleep(time.Millisecond) {

@@ -12,3 +12,6 @@ import (
 func ownGroup(*exec.Cmd) {}
 
 func killGroup(*os.Process) {}
+
+// terminate does nothing: without SIGTERM, the end of its input is what asks a program to exit.
+func terminate(*os.Process) {}

@@ -18,6 +18,9 @@ const (
 	maxAnswerBytes = 1 << 20
 	// exitTime is how long a program may take to exit after its input or output has ended.
 	exitTime = time.Second
+	// loginTime is how long a program may postpone SIGTERM, and lastLoginTime how long once its caller is stopping.
+	// One that is killed during a login cannot know whether its PIN was accepted, and will not send it again.
+	loginTime, lastLoginTime = 30 * time.Second, 5 * time.Second
 )
 
 var errInterrupted = errors.New("was interrupted")
@@ -35,7 +38,7 @@ type process struct {
 
 // startProcess runs the program. With group it gets a process group of its own: it then cannot use the terminal, does not
 // receive Ctrl-C while its caller shuts down, and is killed together with its children.
-func startProcess(args []string, stderr io.Writer, group bool) (*process, error) {
+func startProcess(args, env []string, stderr io.Writer, group bool) (*process, error) {
 	// Pipes from os/exec would be closed by Wait, possibly before the last answer is read.
 	stdin, in, err := os.Pipe()
 	if err != nil {
@@ -52,6 +55,7 @@ func startProcess(args []string, stderr io.Writer, group bool) (*process, error)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "CARBONLEDGER_PASSPHRASE=") || strings.HasPrefix(v, "CARBONLEDGER_NEW_PASSPHRASE=")
 	})
+	cmd.Env = append(cmd.Env, env...)
 	if group {
 		ownGroup(cmd)
 	}
@@ -67,7 +71,7 @@ func startProcess(args []string, stderr io.Writer, group bool) (*process, error)
 	return p, nil
 }
 
-// exchange writes a line and reads one. After an error the caller must kill the process.
+// exchange writes a line and reads one. After an error the caller must discard the process.
 func (p *process) exchange(ctx context.Context, line string, timeout time.Duration) (string, error) {
 	answered := make(chan bool, 1)
 	go func() {
@@ -81,7 +85,7 @@ func (p *process) exchange(ctx context.Context, line string, timeout time.Durati
 	case <-ctx.Done():
 		return "", errInterrupted
 	case <-deadline.C:
-		return "", fmt.Errorf("did not answer within %s: check the device, or raise --signer-timeout", timeout)
+		return "", unavailable{fmt.Errorf("did not answer within %s: check the device, or raise --signer-timeout", timeout)}
 	case ok := <-answered:
 		if ok {
 			return p.answers.Text(), nil
@@ -96,7 +100,7 @@ func (p *process) exchange(ctx context.Context, line string, timeout time.Durati
 	case <-deadline.C:
 	case <-ctx.Done():
 	}
-	return "", errors.New("closed its output without an answer")
+	return "", unavailable{errors.New("closed its output without an answer")}
 }
 
 func (p *process) exited() bool {
@@ -110,30 +114,46 @@ func (p *process) exited() bool {
 
 // exitError describes the exit of a process that is done.
 func (p *process) exitError() error {
-	return fmt.Errorf("exited unexpectedly (%s)", p.cmd.ProcessState)
+	err := fmt.Errorf("exited unexpectedly (%s)", p.cmd.ProcessState)
+	switch p.cmd.ProcessState.ExitCode() {
+	case 2, 126, 127: // wrong usage, and a shell's codes for a command that it cannot run
+		return fmt.Errorf("%w: check --signer", err)
+	}
+	return unavailable{err}
 }
 
-// close lets the program log out of its device before it is killed.
-func (p *process) close() {
+// hangUp ends the program's input, and lets it log out of its device.
+func (p *process) hangUp() {
 	_ = p.in.Close()
-	p.awaitExit()
-	p.kill()
+	p.awaitExit(exitTime)
 }
 
-func (p *process) kill() {
-	if p.group && !p.exited() {
+// end asks the program to exit, and kills it if it does not.
+func (p *process) end(ctx context.Context) {
+	defer p.out.Close()
+	running := !p.exited()
+	if _ = p.in.Close(); !running {
+		return
+	}
+	terminate(p.cmd.Process)
+	select {
+	case <-p.done:
+	case <-time.After(loginTime):
+	case <-ctx.Done():
+		p.awaitExit(lastLoginTime)
+	}
+	if p.group {
 		killGroup(p.cmd.Process)
 	}
 	_ = p.cmd.Process.Kill() // fails only if it has exited
-	_, _ = p.in.Close(), p.out.Close()
-	p.awaitExit()
+	p.awaitExit(exitTime)
 }
 
 // awaitExit gives up on a process that is stuck in a device driver.
-func (p *process) awaitExit() {
+func (p *process) awaitExit(limit time.Duration) {
 	select {
 	case <-p.done:
-	case <-time.After(exitTime):
+	case <-time.After(limit):
 	}
 }
 

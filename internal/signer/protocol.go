@@ -16,8 +16,8 @@ import (
 	"carbonledger/tx"
 )
 
-// errFatal matches the answer "fatal".
-var errFatal = errors.New("gave up")
+// mistakeSuffix ends an "error" answer whose cause is the program's configuration.
+const mistakeSuffix = " [configuration]"
 
 // request sends one line and returns the fields of the answer after "ok".
 func (p *process) request(ctx context.Context, line string, timeout time.Duration) ([]string, error) {
@@ -29,9 +29,13 @@ func (p *process) request(ctx context.Context, line string, timeout time.Duratio
 	case "ok":
 		return strings.Fields(rest), nil
 	case "error":
-		return nil, fmt.Errorf("refused: %s", printable(rest))
+		text, mistake := strings.CutSuffix(rest, mistakeSuffix)
+		if err = fmt.Errorf("refused: %s", printable(text)); !mistake {
+			err = unavailable{err}
+		}
+		return nil, err
 	case "fatal":
-		return nil, fmt.Errorf("%w: %s", errFatal, printable(rest))
+		return nil, fmt.Errorf("%w: %s", ErrFatal, printable(rest))
 	}
 	return nil, fmt.Errorf("answered %.60q, which does not begin with ok, error or fatal: see docs/reference/signers.md", answer)
 }

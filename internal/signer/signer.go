@@ -27,6 +27,8 @@ import (
 type Config struct {
 	// Command is the program and its arguments, separated by spaces. Quotes keep spaces; no shell is involved.
 	Command string
+	// Env has variables, as NAME=VALUE, that the program gets in addition to those of this process.
+	Env []string
 	// Timeout bounds one signature. The default is a minute, since a person may have to touch a token.
 	Timeout time.Duration
 	// Context, if not nil, interrupts requests when it ends.
@@ -103,8 +105,8 @@ func (p *Program) Close() {
 	p.cancel()
 	p.mu.Lock()
 	if p.process != nil {
-		p.process.close()
-		p.process = nil
+		p.process.hangUp()
+		p.stop(nil)
 	}
 	p.mu.Unlock()
 	p.work.Wait()
@@ -232,12 +234,12 @@ func (p *Program) launch() (*process, error) {
 		// Hide any ReadFrom method, which would occupy the writer for as long as the program runs.
 		stderr = struct{ io.Writer }{stderr}
 	}
-	started, err := startProcess(p.args, stderr, p.config.Service != nil)
+	started, err := startProcess(p.args, p.config.Env, stderr, p.config.Service != nil)
 	if err != nil {
 		return nil, err
 	}
 	if err := started.listKeys(p.ctx, p.startTimeout()); err != nil {
-		started.kill()
+		p.discard(started)
 		return nil, err
 	}
 	return started, nil
@@ -262,12 +264,18 @@ func (p *Program) adopt(started *process) {
 // stop ends the current process, if there is one. The caller holds mu.
 func (p *Program) stop(cause error) {
 	if p.process != nil {
-		p.process.kill()
+		p.discard(p.process)
 		p.process = nil
 	}
-	if errors.Is(cause, errFatal) {
+	if errors.Is(cause, ErrFatal) {
 		p.fatal = cause
 	}
+}
+
+// discard ends a process. It waits only briefly, for devices that admit one process at a time.
+func (p *Program) discard(old *process) {
+	p.work.Go(func() { old.end(p.ctx) })
+	old.awaitExit(exitTime / 4)
 }
 
 // fail stops the process and begins a service's outage. The caller holds mu.
@@ -289,7 +297,7 @@ func (p *Program) fail(cause error) {
 // restart ends an outage once a new process has signed with every key.
 func (p *Program) restart(keys []tx.PublicKey, last error) {
 	log := p.config.Service.Logger
-	for pause := firstPause; !errors.Is(last, errFatal); pause = min(2*pause, longestPause) {
+	for pause := firstPause; !errors.Is(last, ErrFatal); pause = min(2*pause, longestPause) {
 		select {
 		case <-p.ctx.Done():
 			return
@@ -315,14 +323,14 @@ func (p *Program) relaunch(keys []tx.PublicKey) error {
 	}
 	for _, key := range keys {
 		if _, err := started.sign(p.ctx, key, probe, p.config.Timeout); err != nil {
-			started.kill()
+			p.discard(started)
 			return err
 		}
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.ctx.Err() != nil {
-		started.kill()
+		p.discard(started)
 		return errInterrupted
 	}
 	p.adopt(started)

@@ -200,9 +200,9 @@ func (c *Config) listen() (net.Listener, error) {
 	l, err := net.Listen("tcp", c.Listen)
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		return nil, fmt.Errorf("api: %s is in use: stop the other program, or choose another address with --api-listen", c.Listen)
+		return nil, fmt.Errorf("api: %s is in use: stop the other program, or choose another address with --api-listen (%w)", c.Listen, syscall.EADDRINUSE)
 	case err != nil:
-		return nil, fmt.Errorf("api: listen on %s: %w", c.Listen, err)
+		return nil, fmt.Errorf("api: listen on %s: %w: check --api-listen", c.Listen, err)
 	case c.GetCertificate != nil:
 		return secure.Listen(l, c.GetCertificate, "h2"), nil
 	case c.Certificate == nil:

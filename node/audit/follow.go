@@ -90,6 +90,9 @@ func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
 			f.untidy = true
 			continue
 		}
+		if f.replaced(ctx) {
+			return done, fmt.Errorf("audit: %s changed during the copy: the next round reads it again", f.To.Name())
+		}
 		if err := f.To.Publish(ctx, newest.note); err != nil {
 			f.opened = false // only the reply may be lost: the next round reads the checkpoint again
 			return done, err
@@ -118,9 +121,18 @@ func (f *Follower) tidy(ctx context.Context) error {
 	return nil
 }
 
+// replaced reports whether a directory no longer has the checkpoint that was stored, as when a volume is mounted on it.
+func (f *Follower) replaced(ctx context.Context) bool {
+	if _, local := f.To.(*kept); !local {
+		return false
+	}
+	note, _ := f.To.Get(ctx, proof.CheckpointPath) // open reports an error
+	return !slices.Equal(note, f.have.note)
+}
+
 // open reads how far the store is.
 func (f *Follower) open(ctx context.Context) error {
-	if f.opened {
+	if f.opened && !f.replaced(ctx) {
 		return nil
 	}
 	if store, ok := f.To.(preparer); ok {

@@ -140,7 +140,7 @@ var mayImport = map[string][]string{
 	"cli/emission/yearplay": {"cli/amount", "cli/localnet", "cli/scenario", "node/api/...", "state/edition", "tx"},
 	"cli/local":             {},
 	"cli/localnet":          {"cli/access", "cli/local", "cli/status", "genesis", "node/api", "node/datadir", "node/publish", "tx/..."},
-	"cli/operator": command("cli/access", "cli/auditor", "cli/heap", "cli/local", "cli/localnet", "cli/operation", "cli/receipt",
+	"cli/operator": command("state/disk", "cli/access", "cli/auditor", "cli/heap", "cli/local", "cli/localnet", "cli/operation", "cli/receipt",
 		"genesis", "node", "node/api", "node/audit", "node/bucket", "node/datadir", "node/diverge", "node/export", "node/publish", "node/recovery"),
 	"cli/web":  command("cli/access", "cli/ccerview", "cli/certificate", "cli/query", "docs", "node/api/...", "node/remote", "node/secure"),
 	"cli/desk": command("cli/access", "cli/auditor", "cli/status", "node/datadir"),

@@ -40,6 +40,9 @@ min-free-disk = "64"
 	if start == nil || !strings.Contains(unit.Stdout, "WantedBy=multi-user.target") || !strings.Contains(unit.Stdout, "ReadWritePaths="+v.Dir+"\n") {
 		t.Fatalf("the unit:\n%s", unit.Stdout)
 	}
+	if !strings.Contains(unit.Stdout, "\nRestartForceExitStatus=75 ") {
+		t.Error("the unit does not restart a node after a fault that may pass")
+	}
 	if verify, err := exec.LookPath("systemd-analyze"); err == nil {
 		file := filepath.Join(t.TempDir(), "carbonledger.service")
 		if err := os.WriteFile(file, []byte(strings.Replace(unit.Stdout, "User=carbonledger", "User=root", 1)), 0o644); err != nil {

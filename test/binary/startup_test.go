@@ -21,13 +21,15 @@ func TestCannotStart(t *testing.T) {
 	t.Parallel()
 	n := process.Start(t, one())
 	v := n.Validators[0]
+	var checks []func() // the tries overlap, because a node waits 10 seconds for a port
 	refused := func(code int, flags []string, words ...string) {
 		t.Helper()
 		// Each try has a data directory of its own, with the identity of a founder.
 		other := process.Found(t, one())
 		w := other.Validators[0]
 		args := append([]string{"node", "--data", w.Dir, "--genesis", other.Genesis, "--api-listen", w.API, "--profile", "loopback"}, flags...)
-		process.Run(t, args...).Want(code, words...)
+		p := process.Runner{T: t}.Spawn("refused", args...)
+		checks = append(checks, func() { p.AwaitExit().Want(code, words...) })
 	}
 	peer := "/ip4/127.0.0.1/tcp/" + strconv.Itoa(v.PeerPort)
 	refused(1, []string{"--api-listen", v.API}, v.API+" is in use", "--api-listen")
@@ -41,6 +43,9 @@ func TestCannotStart(t *testing.T) {
 	refused(1, []string{"--p2p-listen", "127.0.0.1:7000"}, "127.0.0.1:7000", "/ip4/")
 	refused(1, []string{"--tls-cert", "none.pem", "--tls-key", "none.pem"}, "none.pem")
 	refused(1, []string{"--genesis", "none.toml"}, "none.toml")
+	for _, check := range checks {
+		check()
+	}
 
 	process.Run(t, "node", "--data", v.Dir, "--genesis", n.Genesis, "--api-listen", "127.0.0.1:0").Want(1,
 		v.Dir+" is in use by process "+strconv.Itoa(v.Process().PID())+": stop that node first")

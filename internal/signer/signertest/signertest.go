@@ -31,6 +31,8 @@ const (
 
 	// WrongPIN answers the first request with "fatal".
 	WrongPIN = "pin"
+	// Down answers every request with "error".
+	Down = "down"
 )
 
 const argument = "-be-a-signer"
@@ -105,6 +107,9 @@ func Main() {
 func answer(request, names []string, fault string) string {
 	if fault == WrongPIN {
 		return "fatal the PIN is wrong"
+	}
+	if fault == Down {
+		return "error the device is not connected"
 	}
 	if request[0] == "keys" {
 		list := "ok"
