@@ -8,11 +8,20 @@ import (
 	"carbonledger/tx"
 )
 
-var _ api.ExtractSigner = (*backend)(nil)
+var _ api.ExtractPageSigner = (*backend)(nil)
+
+var errNoLog = errors.New("this network publishes no log")
 
 func (b *backend) SignExtracts(ctx context.Context, extracts []*tx.Extract) ([]tx.SignedExtract, error) {
 	if b.n.publisher == nil {
-		return nil, errors.New("this network publishes no log")
+		return nil, errNoLog
 	}
 	return b.n.publisher.SignExtracts(ctx, extracts)
+}
+
+func (b *backend) SignExtractPage(ctx context.Context, extracts []*tx.Extract, together bool) ([]tx.SignedExtract, error) {
+	if b.n.publisher == nil {
+		return nil, errNoLog
+	}
+	return b.n.publisher.SignExtractPage(ctx, extracts, together)
 }

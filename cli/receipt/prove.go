@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/internal/correctiontext"
 	"carbonledger/internal/textfile"
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -228,6 +229,7 @@ func closeOf(root tx.StateRoot) string {
 
 func NewStatementCommand(g *access.Flags) *cobra.Command {
 	var from, to, out string
+	var separate bool
 	cmd := &cobra.Command{
 		Use:   "statement PARTY",
 		Short: "Fetch a complete statement: every transaction that touched a party, none left out",
@@ -253,7 +255,10 @@ operations, signed by a majority of the validators.`,
 				return exit.Usage(fmt.Errorf("--from %s is after --to %s", begin, end))
 			}
 			return g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
-				s, err := fetchStatement(ctx, g, c, args[0], begin, end)
+				if !separate {
+					ctx = api.WithExtractPages(ctx)
+				}
+				s, err := fetchVerifiableStatement(ctx, g, c, args[0], begin, end)
 				if err != nil {
 					return err
 				}
@@ -277,6 +282,7 @@ operations, signed by a majority of the validators.`,
 	f.StringVar(&to, "to", "", "height or day; the newest root, or close, at or before it is the end (default: now)")
 	f.StringVar(&out, "out", "", "file to write; it must not exist (default: print)")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
+	f.BoolVar(&separate, "separate-signatures", false, "have each extract signed separately: slower, but release 4f746d7 can verify the file")
 	cmd.AddCommand(newStatementVerifyCommand(g))
 	return cmd
 }
@@ -297,6 +303,29 @@ func sayStatement(cmd *cobra.Command, s *proof.StatementFile, end When) error {
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "statement of %s from %s to %s%s: entries %d\n", s.Party, from, leftBy(to), end.newest(to), len(s.Entries))
 	return nil
+}
+
+// fetchVerifiableStatement starts again if the validators changed while they signed extracts. Verifiers expect the
+// signatures of those that signed the statement's end.
+func fetchVerifiableStatement(ctx context.Context, g *access.Flags, c *api.Client, party string, from, to When) (*proof.StatementFile, error) {
+	for {
+		s, err := fetchStatement(ctx, g, c, party, from, to)
+		if err != nil || !slices.ContainsFunc(s.Entries, func(e proof.Statement) bool { return proof.IsExtract(e.Record) }) {
+			return s, err
+		}
+		root, err := rootOf([]byte(s.To))
+		if err != nil {
+			return nil, err
+		}
+		again, err := c.GetStateProof(ctx, &api.GetStateProofRequest{Party: party, AtHeight: root.Height})
+		if err != nil {
+			return nil, err
+		}
+		_, before := voterchain.Cut([]byte(s.To))
+		if _, after := voterchain.Cut(again.File); after == before {
+			return s, nil
+		}
+	}
 }
 
 func fetchStatement(ctx context.Context, g *access.Flags, c *api.Client, party string, from, to When) (*proof.StatementFile, error) {

@@ -3,9 +3,14 @@ package api
 import (
 	"context"
 	"errors"
+	"slices"
 
+	"google.golang.org/grpc/metadata"
+
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
+	"carbonledger/tx/proof"
 )
 
 // ExtractSigner is a Backend that can have extracts signed by a majority of the validators. With a Backend that
@@ -15,8 +20,25 @@ type ExtractSigner interface {
 	SignExtracts(ctx context.Context, extracts []*tx.Extract) ([]tx.SignedExtract, error)
 }
 
-// signExtracts returns the encoded SignedExtract of each extract.
-func (s *Server) signExtracts(ctx context.Context, extracts ...*tx.Extract) ([][]byte, error) {
+// ExtractPageSigner is an ExtractSigner that answers in time even if the validators' keys sign slowly.
+type ExtractPageSigner interface {
+	ExtractSigner
+	// SignExtractPage signs the first extracts, at least one. With together, they may share their signatures.
+	SignExtractPage(ctx context.Context, extracts []*tx.Extract, together bool) ([]tx.SignedExtract, error)
+}
+
+// metadataExtractPages, with the value 1, says that the sender verifies page proofs. It is not a field of the request,
+// because earlier validators refuse a signed request with an unknown field.
+const metadataExtractPages = "carbonledger-extract-pages"
+
+// WithExtractPages returns a context in which ListStatement asks each validator for one signature of a page, and not
+// one of each extract. That is much faster with keys in a device, but release 4f746d7 cannot verify such extracts.
+func WithExtractPages(ctx context.Context) context.Context {
+	return metadata.AppendToOutgoingContext(ctx, metadataExtractPages, "1")
+}
+
+// signExtracts returns the encoded SignedExtract of the first extracts: at least one, and all if time allows.
+func (s *Server) signExtracts(ctx context.Context, extracts ...*tx.Extract) (encoded [][]byte, err error) {
 	if len(extracts) == 0 {
 		return nil, nil
 	}
@@ -26,17 +48,47 @@ func (s *Server) signExtracts(ctx context.Context, extracts ...*tx.Extract) ([][
 	}
 	ctx, cancel := bounded(ctx)
 	defer cancel()
-	signed, err := signer.SignExtracts(ctx, extracts)
+	var signed []tx.SignedExtract
+	if pages, ok := signer.(ExtractPageSigner); ok {
+		together := slices.Contains(metadata.ValueFromIncomingContext(ctx, metadataExtractPages), "1")
+		signed, err = pages.SignExtractPage(ctx, extracts, together)
+	} else {
+		signed, err = signer.SignExtracts(ctx, extracts)
+	}
 	if err != nil {
 		return nil, noProof(err)
 	}
-	encoded := make([][]byte, len(signed))
+	encoded = make([][]byte, len(signed))
 	for i := range signed {
 		if encoded[i], err = signed[i].Marshal(); err != nil {
 			return nil, broken(err)
 		}
 	}
 	return encoded, nil
+}
+
+// proofWithExtract returns the proof of a log entry, in which the extract, if any, takes the entry's place. Verifiers
+// expect the checkpoint's validators to have signed it, so it is signed again if they changed in the meantime.
+func (s *Server) proofWithExtract(ctx context.Context, index uint64, e *tx.Extract) (*proof.Receipt, error) {
+	var signed [][]byte
+	for signedUnder := ""; ; {
+		r, err := s.backend.Proof(ctx, index)
+		if err != nil {
+			return nil, noProof(err)
+		}
+		if e == nil {
+			return r, nil
+		}
+		_, chain := voterchain.Cut(r.Checkpoint)
+		if signed != nil && chain == signedUnder {
+			r.Record = signed[0]
+			return r, nil
+		}
+		if signed, err = s.signExtracts(ctx, e); err != nil {
+			return nil, err
+		}
+		signedUnder = chain
+	}
 }
 
 // extractOf returns the reader's extract of a log entry, or nil if it may read the whole entry. Every answer that

@@ -113,7 +113,7 @@ func (s *Server) Handler() http.Handler {
 			w.WriteHeader(http.StatusNoContent)
 			return
 		}
-		w.Header().Set("Access-Control-Expose-Headers", "Retry-After, ETag, "+headerProblem)
+		w.Header().Set("Access-Control-Expose-Headers", "Retry-After, ETag, WWW-Authenticate, "+headerProblem)
 		r, err := normalizeQuery(r)
 		if err != nil {
 			failJSON(w, err)
@@ -281,7 +281,17 @@ func writeAnswer(w http.ResponseWriter, r *http.Request, contentType string, bod
 }
 
 // failJSON writes a gRPC error in the Connect protocol's format.
-func failJSON(w http.ResponseWriter, err error) { httpError(err).Write(w) }
+func failJSON(w http.ResponseWriter, err error) {
+	e := httpError(err)
+	if status.Code(err) == codes.Unauthenticated {
+		challenge := `Bearer realm="carbonledger"`
+		if e.Reason == reasonBadToken {
+			challenge += `, error="invalid_token"`
+		}
+		w.Header().Set("WWW-Authenticate", challenge)
+	}
+	e.Write(w)
+}
 
 func httpError(err error) *connectwire.Error {
 	s := status.Convert(err)
@@ -354,7 +364,8 @@ func (h *heard) add(to *metadata.MD, md metadata.MD) error {
 }
 
 // requestMetadata are the HTTP headers that handlers see as gRPC metadata.
-var requestMetadata = []string{metadataParty, metadataKey, metadataTime, metadataSignature, metadataToken, metadataAllowStale}
+var requestMetadata = []string{metadataParty, metadataKey, metadataTime, metadataSignature, metadataToken, metadataAllowStale,
+	metadataExtractPages}
 
 // inGRPC gives an HTTP request the context of a gRPC call, with its peer and metadata.
 func inGRPC(r *http.Request, h *heard) context.Context {

@@ -46,18 +46,7 @@ const proofWait = 10 * time.Second
 func (s *Server) prove(ctx context.Context, index uint64, e *tx.Extract) (*proof.Receipt, error) {
 	waiting, cancel := context.WithTimeout(ctx, proofWait)
 	defer cancel()
-	r, err := s.backend.Proof(waiting, index)
-	if err != nil {
-		return nil, noProof(err)
-	}
-	if e != nil {
-		signed, err := s.signExtracts(ctx, e)
-		if err != nil {
-			return nil, err
-		}
-		r.Record = signed[0]
-	}
-	return r, nil
+	return s.proofWithExtract(waiting, index, e)
 }
 
 func (s service) GetProof(ctx context.Context, in *GetProofRequest) (*GetProofResponse, error) {
@@ -327,6 +316,10 @@ func (s service) ListStatement(ctx context.Context, in *ListStatementRequest) (*
 	}
 	for i := range out.Entries {
 		if e := &out.Entries[i]; e.Record == nil {
+			if len(signed) == 0 { // time ran out: the rest with the next request
+				out.Entries = out.Entries[:i]
+				break
+			}
 			e.Record, signed = signed[0], signed[1:]
 		}
 	}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"crypto"
 	"crypto/ed25519"
 	"fmt"
 	"log/slog"
@@ -25,6 +26,8 @@ type logs struct {
 	archive string
 	// keyless names a validator without the log's key, empty for none.
 	keyless string
+	// cosigners replace the cosigning keys of publishers that are started.
+	cosigners map[string]crypto.Signer
 	// roots of all checkpoints that were seen, by size.
 	roots map[uint64]proof.Hash
 	// failed is what a publisher stopped its node with.
@@ -66,8 +69,8 @@ func (l *logs) publish(name string) {
 	}
 	p, err := publish.Start(publish.Config{
 		Name: name, Origin: l.Founding.LogOrigin, LogKey: l.Founding.LogKey, OriginKey: key,
-		CosignKey: ed25519.NewKeyFromSeed(l.Key("cosign/" + name).Secret()),
-		Signer:    l.file(name, "signer"), Checkpoint: l.file(name, "checkpoint"), Evidence: l.file(name, "evidence"), StateDir: "state",
+		CosignKey: ed25519.NewKeyFromSeed(l.Key("cosign/" + name).Secret()), CosignSigner: l.cosigners[name],
+		Signer: l.file(name, "signer"), Checkpoint: l.file(name, "checkpoint"), Evidence: l.file(name, "evidence"), StateDir: "state",
 		Archive: l.archive, ReadArchive: publish.WebArchive(nil, l.archive, ""),
 		Network: l.Wire.At(name), Ledger: n.Ledger, Agreed: n.AgreedHeight,
 		Leads:  n.Leads,
