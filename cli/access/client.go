@@ -74,7 +74,7 @@ func (g *Flags) Client(cmd *cobra.Command, a Identity) (*api.Client, error) {
 
 // ClientConfig is that of Client, for who asks each node alone.
 func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, error) {
-	c := api.ClientConfig{Addresses: g.API, AllowStale: g.allowStale, OnProblem: g.warnOf(cmd), OnAlarm: g.alarmOf(cmd)}
+	c := api.ClientConfig{Addresses: g.API, AllowStale: g.allowStale, OnProblem: g.warnOf(cmd), OnAlarm: g.alarmOf(cmd), Tokens: &g.tokens}
 	var err error
 	if c.Trust, err = g.APITrust(cmd, g.API); err != nil {
 		return c, err

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"carbonledger/node/api"
 	"carbonledger/tx"
 
 	"github.com/spf13/pflag"
@@ -35,6 +36,8 @@ type Flags struct {
 
 	// keys are those that are open, by their files.
 	keys map[string]tx.PrivateKey
+	// tokens is shared by all clients of a command.
+	tokens api.TokenCache
 
 	// warned holds the addresses of nodes that were said not to serve.
 	warned sync.Map

@@ -3,11 +3,11 @@ package auditor
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/internal/textfile"
+	"carbonledger/node/api"
 	"carbonledger/node/audit"
 	"carbonledger/node/bucket"
 	"carbonledger/node/remote"
@@ -39,8 +39,9 @@ func (from *Source) entries(cmd *cobra.Command, g *access.Flags) (func() (string
 		return nil, err
 	}
 	key, err := access.OpenKey(cmd, g.Key)
+	var tokens api.TokenCache
 	return func() (string, error) {
-		return tx.NewToken(f.Hash, g.Party, key, access.EndOfToken(10*time.Minute), "Blocks")
+		return tokens.Token(cmd.Context(), f.Hash, g.Party, key, "Blocks")
 	}, err
 }
 

@@ -61,6 +61,9 @@ type ClientConfig struct {
 	// Party and Key sign what not everybody may read; a nil Key does not sign.
 	Party string
 	Key   *tx.PrivateKey
+	// Tokens, if set, lets an external Key sign one read token in place of each request. It is not used with
+	// Trust.Insecure, where the token could be copied on its way.
+	Tokens *TokenCache
 	// Domain is the genesis hash of the chain: Key signs for it, and Submit
 	// believes only receipts of the transactions that it sent. Without it
 	// Submit believes whatever the node answers; see SetDomain.

@@ -75,20 +75,22 @@ func (c *Client) ask(ctx context.Context, method string, signed bool, in gogopro
 		if slow[path.Base(method)] {
 			limit = slowTry
 		}
-		try, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		if signed {
-			var err error
-			if try, err = c.sign(try, method, in); err != nil {
-				return err
-			}
-		}
 		var header, trailer metadata.MD
-		err := n.conn.Invoke(try, method, in, out, grpc.Header(&header), grpc.Trailer(&trailer))
-		if err == nil && right != nil {
-			err = right()
-		}
-		err = c.aged(try, n, withStanding(trailer, header, out), err)
+		err := c.authenticated(func(authenticate credential) (err error) {
+			try := ctx
+			if signed { // before the attempt's time begins: a device may wait for a touch
+				if try, err = authenticate(ctx, method, in); err != nil {
+					return err
+				}
+			}
+			try, cancel := context.WithTimeout(try, limit)
+			defer cancel()
+			err = n.conn.Invoke(try, method, in, out, grpc.Header(&header), grpc.Trailer(&trailer))
+			if err == nil && right != nil {
+				err = right()
+			}
+			return c.aged(try, n, withStanding(trailer, header, out), err)
+		})
 		var refounded *RefoundedError
 		if errors.As(err, &refounded) {
 			return err // reported only once, so nothing may replace it

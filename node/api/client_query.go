@@ -122,7 +122,12 @@ func (c *Client) EachEvent(ctx context.Context, in *EventsRequest, f func(*Event
 	next := in.After
 	err := c.progress(ctx, !in.Once, func(ctx context.Context, n *node) (bool, error) {
 		before := next
-		err := c.eventsOf(ctx, n, &EventsRequest{Party: in.Party, After: next, Once: in.Once}, &next, f)
+		err := c.authenticated(func(authenticate credential) error {
+			if !in.Once { // it would outlast a token
+				authenticate = c.sign
+			}
+			return c.eventsOf(ctx, n, authenticate, &EventsRequest{Party: in.Party, After: next, Once: in.Once}, &next, f)
+		})
 		return next > before, err
 	})
 	var own stopped
@@ -133,11 +138,11 @@ func (c *Client) EachEvent(ctx context.Context, in *EventsRequest, f func(*Event
 }
 
 // eventsOf reads one stream of one node; next moves with every event.
-func (c *Client) eventsOf(ctx context.Context, n *node, in *EventsRequest, next *uint64, f func(*Event) error) (err error) {
+func (c *Client) eventsOf(ctx context.Context, n *node, authenticate credential, in *EventsRequest, next *uint64, f func(*Event) error) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if in.Party != "" {
-		if ctx, err = c.sign(ctx, "Events", in); err != nil {
+		if ctx, err = authenticate(ctx, "Events", in); err != nil {
 			return err
 		}
 	}

@@ -27,7 +27,10 @@ func (s *Server) token(method, authorization string) (reader, error) {
 	if err != nil {
 		return reader{}, err
 	}
-	text, _ := strings.CutPrefix(authorization, "Bearer ")
+	text := authorization
+	if scheme, rest, _ := strings.Cut(authorization, " "); strings.EqualFold(scheme, "Bearer") {
+		text = strings.TrimLeft(rest, " ")
+	}
 	if legacy.IsToken(text) {
 		return refuse(reasonBadToken, "this is %s", legacy.Token.Explanation())
 	}

@@ -98,3 +98,32 @@ func TestTokensOpenEntries(t *testing.T) {
 		t.Errorf("without a line: %q, %v", refused, err)
 	}
 }
+
+func TestBearerSchemeIgnoresCase(t *testing.T) {
+	s := newSolo(t, 1)
+	server, token := start(t, s, Config{}), s.tokenOf(t, "auditor", time.Hour)
+	for scheme, want := range map[string]int{"Bearer ": 200, "bearer ": 200, "BEARER   ": 200, "": 200, "Basic ": 401, "Bearer": 401} {
+		if got := serveRequest(server.Handler(), "GET", "/v1/money", "", "Authorization", scheme+token); got.Code != want {
+			t.Errorf("%q: status %d, want %d", scheme, got.Code, want)
+		}
+		if refused, err := server.ReadEntries(t.Context(), scheme+token); err != nil || (refused == "") != (want == 200) {
+			t.Errorf("%q: log entries: %q, %v", scheme, refused, err)
+		}
+	}
+}
+
+func TestUnauthorizedAnswerHasAChallenge(t *testing.T) {
+	s := newSolo(t, 1)
+	h := start(t, s, Config{}).Handler()
+	for authorization, want := range map[string]string{
+		"": `Bearer realm="carbonledger"`,
+		"Bearer " + s.tokenOf(t, "e00", -time.Hour): `Bearer realm="carbonledger", error="invalid_token"`,
+	} {
+		for target, method := range map[string]string{"/v1/money": "GET", "/v1/events?party=e00": "GET", fullName("ListMoney"): "POST"} {
+			got := serveRequest(h, method, target, "{}", "Authorization", authorization)
+			if challenge := got.Header().Get("WWW-Authenticate"); got.Code != 401 || challenge != want {
+				t.Errorf("%s: status %d with %q, want 401 with %q", target, got.Code, challenge, want)
+			}
+		}
+	}
+}

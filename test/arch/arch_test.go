@@ -128,7 +128,7 @@ var mayImport = map[string][]string{
 	"cli/access":            {"cli/exit", "cli/output", "cli/terminal", "genesis", "node/api", "node/datadir", "node/remote", "node/secure", "tx/..."},
 	"cli/status":            command("cli/access", "genesis", "node/api", "node/datadir"),
 	"cli/operation":         command("state/rule", "state", "cli/access", "cli/position", "cli/status", "genesis", "node/api/...", "node/secure"),
-	"cli/auditor":           command("cli/access", "cli/heap", "cli/position", "node", "node/audit", "node/bucket", "node/export", "node/remote", "node/secure"),
+	"cli/auditor":           command("cli/access", "cli/heap", "cli/position", "node", "node/api", "node/audit", "node/bucket", "node/export", "node/remote", "node/secure"),
 	"cli/ccerview":          command("node/api/...", "state/formula"),
 	"cli/ccer":              command("cli/access", "cli/ccerview", "cli/operation", "cli/query", "node/api/...", "state/formula", "state/methodology"),
 	"cli/ccerdemo":          command("cli/ccerview", "cli/localnet", "cli/scenario", "node/api/...", "state/formula"),

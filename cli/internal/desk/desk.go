@@ -81,6 +81,7 @@ type Desk struct {
 // Start starts a desk. The caller closes it.
 func Start(c Config) (*Desk, error) {
 	c.Client.Domain = c.Founding.Hash
+	c.Client.Tokens = &api.TokenCache{Lifetime: 15 * time.Hour} // renewed after 10 hours, a working day
 	client, err := api.NewClient(c.Client)
 	if err != nil {
 		return nil, err

@@ -197,7 +197,9 @@ func TestSigningDeviceFails(t *testing.T) {
 	check := p.propose("en/actions/MoveHolding", move...)
 	device.Set(t, signertest.Refuse)
 	contains(t, p.post(check.path).text(), "Your key could not sign", "Nothing was booked")
-	contains(t, p.get("zh/account").text(), "密钥未能签名")
+	contains(t, p.get("en/account").text(), "CEA22") // with the token that was signed before
+	config.PendingDir = t.TempDir()
+	contains(t, sit(t, config).get("zh/account").text(), "密钥未能签名")
 	n.wantMoved(0)
 	device.Set(t, signertest.Healthy)
 	contains(t, p.post(check.path).text(), "There is nothing more to do")
