@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -21,6 +20,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/web"
 	"carbonledger/genesis"
+	"carbonledger/internal/browsertest"
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/remote"
@@ -30,29 +30,6 @@ import (
 
 // axeFile is installed by tools/browser/install.
 const axeFile = "../../tools/browser/node_modules/axe-core/axe.min.js"
-
-// browser is a real one.
-func browser(t *testing.T) context.Context {
-	t.Helper()
-	program := ""
-	for _, name := range []string{"chromium-headless-shell", "chromium", "google-chrome"} {
-		if found, err := exec.LookPath(name); err == nil {
-			program = found
-			break
-		}
-	}
-	if program == "" {
-		t.Skip("no browser: run tools/browser/install")
-	}
-	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.Flag("accept-lang", "zh-CN"))...)
-	t.Cleanup(stop)
-	ctx, end := chromedp.NewContext(allocated)
-	t.Cleanup(end)
-	if err := chromedp.Do(ctx); err != nil { // starts it, for all that follow
-		t.Fatal(err)
-	}
-	return ctx
-}
 
 // site serves a ledger's.
 func site(t *testing.T, s *clitest.Solo) string {
@@ -102,7 +79,7 @@ func TestPages(t *testing.T) {
 	t.Parallel()
 	url := site(t, clitest.Played(t, "2024"))
 	t.Run("questions", func(t *testing.T) { questions(t, url) })
-	ctx := browser(t)
+	ctx := browsertest.Start(t)
 	axe := axeSource(t)
 	pictures := t.ArtifactDir()
 	open := site(t, openMarket(t))

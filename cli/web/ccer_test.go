@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/browsertest"
 	"carbonledger/internal/longtest"
 )
 
@@ -47,7 +48,7 @@ func TestVoluntaryMarket(t *testing.T) {
 		}
 	}
 	t.Run("in a browser", func(t *testing.T) {
-		ctx, axe, pictures := browser(t), axeSource(t), t.ArtifactDir()
+		ctx, axe, pictures := browsertest.Start(t), axeSource(t), t.ArtifactDir()
 		for i, p := range ccerPages[:8] {
 			path := []string{"", "/en"}[i%2] + p.path
 			look(t, ctx, url+path, axe, filepath.Join(pictures, strings.NewReplacer("/", "_", "?", "_", ":", "_").Replace(path)))

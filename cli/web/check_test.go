@@ -15,6 +15,7 @@ import (
 
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/browsertest"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof/prooftest"
@@ -27,14 +28,14 @@ import (
 func TestVerifier(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	ctx := browser(t)
+	ctx := browsertest.Start(t)
 	url := site(t, clitest.NewSolo(t))
 	driver, err := os.ReadFile("testdata/vectors.js")
 	if err != nil {
 		t.Fatal(err)
 	}
 	files := map[string]json.RawMessage{}
-	for _, name := range []string{"signed-messages.json", "records.json", "log.json", "state.json"} {
+	for _, name := range []string{"signed-messages.json", "records.json", "log.json", "state.json", "validators.json"} {
 		if files[name], err = os.ReadFile("../../testdata/vectors/" + name); err != nil {
 			t.Fatal(err)
 		}
@@ -79,7 +80,7 @@ func asSaved(t *testing.T, file []byte) map[string][]byte {
 func TestCheckPage(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	ctx := browser(t)
+	ctx := browsertest.Start(t)
 	s := clitest.Traded(t)
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "5,000")
 	url := site(t, s)
@@ -170,7 +171,7 @@ func TestCheckPage(t *testing.T) {
 func TestCertificates(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	ctx := browser(t)
+	ctx := browsertest.Start(t)
 	url := site(t, clitest.Traded(t))
 	raw, err := os.ReadFile("../../testdata/vectors/signed-messages.json")
 	if err != nil {
@@ -241,7 +242,7 @@ func TestCertificates(t *testing.T) {
 func TestMemory(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	ctx := browser(t)
+	ctx := browsertest.Start(t)
 	s := clitest.Traded(t)
 	var published atomic.Value
 	published.Store(s.Publish())

@@ -1,28 +1,25 @@
 package web_test
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/localnet"
+	"carbonledger/internal/browsertest"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 	"carbonledger/tx/proof"
-
-	"github.com/chromedp/chromedp"
 )
 
 // TestBrowserVerifiesExtracts drops a firm's own files on the page: they hold extracts and blinded state proofs.
 func TestBrowserVerifiesExtracts(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	ctx := browser(t)
+	ctx := browsertest.Start(t)
 	s := clitest.Traded(t)
 	must := func(err error) {
 		t.Helper()
@@ -79,14 +76,9 @@ func TestBrowserVerifiesExtracts(t *testing.T) {
 		{changed(func(e *tx.SignedExtract) { e.Extract[len(e.Extract)-1]++ }), "bad", "invalid"},
 		{string(otherValue.Encode()), "bad", "commitment"},
 	} {
-		ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
-		must(chromedp.Do(ctx, chromedp.Navigate(url+"/en/verify"), chromedp.WaitReady("#check[data-ready]"),
-			chromedp.SetUploadFiles("#file", []string{clitest.TextFile(t, c.file)}), chromedp.WaitVisible("#result strong")))
-		seen, err := chromedp.Run(ctx, chromedp.Evaluate[[]string](`[document.getElementById('result').className, document.getElementById('result').innerText]`))
-		cancel()
-		must(err)
-		if seen[0] != c.class || !strings.Contains(seen[1], c.text) || strings.Contains(seen[1], "88800") {
-			t.Errorf("%.40q: the page says %q, want %s and %q", c.file, seen, c.class, c.text)
+		ok, text := browsertest.Verify(ctx, t, url, clitest.TextFile(t, c.file), "")
+		if ok != (c.class == "good") || !strings.Contains(text, c.text) || strings.Contains(text, "88800") {
+			t.Errorf("%.40q: the page says %t and %q, want %s and %q", c.file, ok, text, c.class, c.text)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/browsertest"
 	"carbonledger/internal/longtest"
 )
 
@@ -108,7 +109,7 @@ func TestNoticesInBrowser(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
 	_, address := noticeBoard(t)
-	ctx, axe, pictures := browser(t), axeSource(t), t.ArtifactDir()
+	ctx, axe, pictures := browsertest.Start(t), axeSource(t), t.ArtifactDir()
 	for i, path := range []string{"/notices", "/notices/1", "/en/notices/2", "/en/search?q=halted"} {
 		look(t, ctx, address+path, axe, filepath.Join(pictures, fmt.Sprint("notices-", i)))
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/browsertest"
 	"carbonledger/internal/longtest"
 	"carbonledger/internal/schematest"
 
@@ -16,7 +17,7 @@ import (
 // verifyPage opens the Verify page in a browser.
 func verifyPage(t *testing.T) context.Context {
 	t.Helper()
-	ctx := browser(t)
+	ctx := browsertest.Start(t)
 	if err := chromedp.Do(ctx, chromedp.Navigate(site(t, clitest.NewSolo(t))+"/en/verify"), chromedp.WaitReady("#check[data-ready]")); err != nil {
 		t.Fatal(err)
 	}

@@ -51,6 +51,10 @@ async function receipt(file, p) {
   }
   if (part) rows.push([t('摘录对象', 'Extract for'), part.party], [t('摘录签署方', 'Extract signed by'), part.signers.join(', ')]);
   rows.push([t('联署方', 'Cosigned by'), at.checkpoint.cosigned.map(c => c.name).join(', ')]);
+  if (at.checkpoint.policy !== p) {
+    rows.push([t('验证节点变更', 'Validator changes'), t('签署所用的密钥与策略所列不同，二者由验证节点变更链衔接。',
+      'The signing keys differ from those in the policy. The validator chain links the two.')]);
+  }
   return { says: t('回执真实：该记录在日志中。', 'This receipt is true: the record stands in the log.'), rows, at, r, body, entry, signatures };
 }
 
@@ -94,7 +98,7 @@ export async function certificate(page, p) {
   want.forEach((value, i) => {
     if (value !== null && cells[i] !== String(value)) throw new Wrong(`证明文字与回执不符：“${cells[i]}”应为“${value}”`, `the certificate says "${cells[i]}", its receipt "${value}"`);
   });
-  const known = numbers({ record: found.entry, body: found.body, signatures: found.signatures, at: found.at, since: '2017' /* the year of the old CCER */ });
+  const known = numbers({ record: found.entry, body: found.body, signatures: found.signatures, at: { ...at, checkpoint: { ...at.checkpoint, policy: null } }, since: '2017' /* the year of the old CCER */ });
   const sums = found.body?.operations.some(o => o.bring_forward_page); // of a page's rows, which are too many to be shown
   for (const cell of sums ? [] : doc.querySelectorAll('td, p bdi')) {
     for (const n of cell.textContent.replaceAll(/ed25519:|SHA-256/g, ' ').match(number) ?? []) {

@@ -36,9 +36,31 @@ function say(kind, text, more) {
   }
 }
 
+/**
+ * Reports whether signed changes lead from a remembered policy to the keys and the quorum of the site's.
+ * @param {string} remembered
+ * @param {string} note
+ * @param {import('./chain.js').Policy} current
+ * @returns {Promise<boolean>}
+ */
+async function leadsTo(remembered, note, current) {
+  const rule = (p, name) => {
+    const one = p.names.get(name);
+    return !one ? name : one.key ? one.name + hex(one.key) : `${one.k}(${one.of.map(member => rule(p, member)).sort()})`;
+  };
+  const keys = p => hex(p.log.key) + rule(p, p.quorum);
+  try {
+    return keys((await checkpoint(new TextEncoder().encode(note), await policy(remembered))).policy) === keys(current);
+  } catch (e) {
+    if (e instanceof Wrong) return false;
+    throw e;
+  }
+}
+
 async function look() {
-  const note = await (await fetch(new URL('../log/checkpoint', import.meta.url), { cache: 'no-store' })).text(), own = place.dataset.policy;
-  const now = await checkpoint(new TextEncoder().encode(note), await policy(own)), before = JSON.parse(localStorage.getItem(name) ?? 'null');
+  const request = { cache: 'no-store', headers: { 'Carbonledger-Validator-Chain': '1' } };
+  const note = await (await fetch(new URL('../log/checkpoint', import.meta.url), request)).text(), own = place.dataset.policy;
+  const current = await policy(own), now = await checkpoint(new TextEncoder().encode(note), current), before = JSON.parse(localStorage.getItem(name) ?? 'null');
   const keep = () => localStorage.setItem(name, JSON.stringify({ size: String(now.size), root: hex(now.root), note, policy: own, day: new Date().toISOString().slice(0, 10) }));
   const size = now.size.toLocaleString('en');
   if (!before) {
@@ -53,7 +75,7 @@ async function look() {
   if (!await consistent(low, high, low === high ? [] : await growth(node(Number(high)), Number(low), Number(high)), first, second)) {
     return say('bad', t('日志已被篡改：它不是本浏览器所记日志的延续。请保存以下两个检查点，并交给审计方。', 'THE LOG WAS CHANGED: it does not go on from the one that this browser remembers. Keep both checkpoints, and show them to an auditor.'), before.note + '\n' + note);
   }
-  const changed = before.policy !== own ? t('签名策略自那时起有变更，请向其他来源核实。', ' Whose signatures count has changed since: ask somebody else whether that is right.') : '';
+  const changed = before.policy !== own && !await leadsTo(before.policy, note, current) ? t('签名策略自那时起有变更，请向其他来源核实。', ' Whose signatures count has changed since: ask somebody else whether that is right.') : '';
   keep();
   say('good', t(`本浏览器已核对：自 ${before.day} 起日志只增不改，从 ${old.toLocaleString('en')} 条到 ${size} 条。`, `This browser checked it: since ${before.day} the log has only grown, from ${old.toLocaleString('en')} to ${size} entries.`) + changed);
 }

@@ -1,51 +1,13 @@
 // Checks what the register gives out, in this browser and without asking anybody: receipts, state proofs
 // and statements. docs/format.md says every step; the numbers in brackets are its sections.
+import { Wrong, need, text, bytes, same, compare, hex, unhex, sha, eight, number, base64, utf8, ed25519 } from './bytes.js';
+import { succession, cut, candidates } from './chain.js';
 
-/** Why something does not hold, in both languages. */
-export class Wrong extends Error {
-  constructor(zh, en) { super(en); this.zh = zh; this.en = en; }
-}
-const need = (ok, zh, en) => { if (!ok) throw new Wrong(zh, en); };
+export { Wrong, hex, unhex };
+
 const form = (ok, en) => need(ok, '记录的格式不符合规定（' + en + '）', en);
 
-const text = new TextEncoder();
-const read = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-const bytes = (...parts) => {
-  const all = parts.map(p => typeof p === 'string' ? text.encode(p) : typeof p === 'number' ? Uint8Array.of(p) : p);
-  const out = new Uint8Array(all.reduce((n, p) => n + p.length, 0));
-  let at = 0;
-  for (const p of all) { out.set(p, at); at += p.length; }
-  return out;
-};
-const same = (a, b) => a.length === b.length && a.every((x, i) => x === b[i]);
-const compare = (a, b) => {
-  for (let i = 0; i < Math.min(a.length, b.length); i++) if (a[i] !== b[i]) return a[i] - b[i];
-  return a.length - b.length;
-};
-export const hex = b => Array.from(b, x => x.toString(16).padStart(2, '0')).join('');
-export const unhex = s => Uint8Array.from(s.match(/../g) ?? [], x => parseInt(x, 16));
-const sha = async (...parts) => new Uint8Array(await crypto.subtle.digest('SHA-256', bytes(...parts)));
-const eight = n => { const b = new Uint8Array(8); new DataView(b.buffer).setBigUint64(0, BigInt(n)); return b; };
-const number = b => new DataView(b.buffer, b.byteOffset, 8).getBigUint64(0);
-
-const base64 = (s, exact = true) => {
-  let b;
-  try { b = Uint8Array.from(atob(s), c => c.charCodeAt(0)); } catch { b = null; }
-  need(b && s.length % 4 === 0 && !/\s/.test(s) && (!exact || btoa(Array.from(b, x => String.fromCharCode(x)).join('')) === s), 'base64 编码有误', 'base64 that is not written as it must be');
-  return b;
-};
-const utf8 = b => { try { return read.decode(b); } catch { throw new Wrong('不是 UTF-8 文本', 'a text that is no UTF-8'); } };
-
-// Signatures (2). Whatever the browser's own Ed25519 takes, ZIP-215 takes too.
-async function ed25519(key, message, signature) {
-  try {
-    const k = await crypto.subtle.importKey('raw', key, 'Ed25519', false, ['verify']);
-    return await crypto.subtle.verify('Ed25519', k, signature, message);
-  } catch (e) {
-    need(e.name !== 'NotSupportedError' && crypto.subtle, '此浏览器不支持 Ed25519 签名，请更新浏览器', 'this browser knows no Ed25519: use a newer one');
-    return false;
-  }
-}
+// Signatures (2).
 export async function holds(key, message, signature) {
   form(signature.length === 64 && key.key.length === (key.scheme === 1 ? 32 : 33), 'a signature of no scheme');
   const ok = key.scheme === 1 ? await ed25519(key.key, message, signature) : (await import('./sm2.js')).verify(key.key, message, signature);
@@ -226,7 +188,7 @@ export async function record(raw, index, genesis) {
 
 // Policies and checkpoints (7).
 async function vkey(s, kind) {
-  const cut = s.split('+'), name = cut[0], id = cut[1] ?? '', key = base64(cut.slice(2).join('+'));
+  const [name, id, ...rest] = s.split('+'), key = base64(rest.join('+'));
   const right = name && key.length === 33 && key[0] === kind && id === hex((await sha(name, '\n', key)).subarray(0, 4));
   need(right, '策略中的公钥有误：' + s, `no key of type ${kind}: ${s}`);
   return { name, id, key: key.subarray(1), log: kind === 1 };
@@ -261,7 +223,7 @@ export async function policy(s) {
     }
   }
   bad(log && quorum, 'a policy without log or quorum');
-  return { log, names, quorum };
+  return { log, names, quorum, follows: succession({ log, names, quorum }, s) };
 }
 
 const lastIndex = (b, ...what) => {
@@ -269,7 +231,34 @@ const lastIndex = (b, ...what) => {
   return -1;
 };
 
+/** @typedef {import('./chain.js').Policy} Policy */
+
+/**
+ * Verifies a checkpoint against the validators of its time.
+ * @param {Uint8Array} note
+ * @param {Policy} p
+ * @returns {Promise<{size: bigint, root: Uint8Array, cosigned: Array<{name: string, at: bigint}>, policy: Policy}>}
+ *   policy has these validators; it is p unless the validator chain led to others
+ */
 export async function checkpoint(note, p) {
+  const { bare, chain } = cut(utf8(note)), [origin, size] = bare.split('\n', 2);
+  const ours = origin === p.log.name && /^[0-9]{1,20}$/.test(size);
+  const { policies, hint } = ours ? await candidates(p, chain, BigInt(size)) : { policies: [p] };
+  let first;
+  for (const policy of policies) {
+    try {
+      return { ...await pinnedCheckpoint(bytes(bare), policy), policy };
+    } catch (e) {
+      if (!(e instanceof Wrong)) throw e;
+      first ??= e;
+    }
+  }
+  throw hint ? new Wrong(`${first.zh}；${hint.zh}：请从可信来源获取现行策略`,
+    `${first.en}; ${hint.en}: get the current policy from a source that you trust`) : first;
+}
+
+/** Verifies a checkpoint without a chain against exactly the policy's keys. */
+async function pinnedCheckpoint(note, p) {
   const split = lastIndex(note, 10, 10);
   const bad = (ok, en) => need(ok, '检查点格式有误（' + en + '）', en);
   bad(note.length <= 16384 && !note.some(c => c < 32 && c !== 10) && note.at(-1) === 10 && split >= 0 && split < note.length - 2, 'no signed note');
@@ -363,6 +352,20 @@ export async function consistent(old, size, path, first, second) {
 // Extracts (8).
 const isExtract = raw => raw[0] === 0xa2 && raw[1] === 0x06;
 
+/**
+ * Returns what validators sign for an extract: its bytes, or the root of its page.
+ * @param {string} origin
+ * @param {{extract: Uint8Array, page_proof: Uint8Array}} signed
+ * @returns {Promise<Uint8Array>}
+ */
+async function extractMessage(origin, { extract, page_proof: proof }) {
+  if (!proof.length) return bytes('carbonledger/extract/v1\0', origin, 0, extract);
+  form(proof.length === 352, 'a page proof that does not have 352 bytes');
+  let hash = await sha(0, proof.subarray(0, 32), extract);
+  for (let at = 32; at < proof.length; at += 32) hash = await sha(1, ...[hash, proof.subarray(at, at + 32)].sort(compare));
+  return bytes('carbonledger/extract-page/v1\0', origin, 0, hash);
+}
+
 /** The part of an entry that one party may read, if enough of the policy's validators signed it. */
 async function extract(raw, index, p) {
   form(raw.length <= 131072, 'an extract of more than 131,072 bytes');
@@ -370,7 +373,7 @@ async function extract(raw, index, p) {
   form(e.index === index && e.leaf.length === 32, 'an extract of another entry');
   form(e.party ? r && !root && r.index === index && r.height === e.height && r.id.length === 32
     : root && !r && !e.operations.length && root.height + 1n === e.height && root.root.length === 32, 'a malformed extract');
-  const message = bytes('carbonledger/extract/v1\0', p.log.name, 0, signed.extract), signers = new Set();
+  const message = await extractMessage(p.log.name, signed), signers = new Set();
   const validators = [...p.names.values()].filter(k => k.key && k.name.startsWith(p.log.name + '/'));
   for (const s of signed.signatures) {
     const keys = validators.filter(k => k.name === `${p.log.name}/${s.validator}`), before = signers.size;
@@ -398,7 +401,7 @@ export async function included(file, p, leaf = null) {
   form(lines.length && /^index (0|[1-9][0-9]{0,18})$/.test(lines[0]), 'no index');
   const c = await checkpoint(file.subarray(split + 2), p);
   const index = BigInt(lines[0].slice(6)), path = lines.slice(1).map(s => base64(s));
-  const part = isExtract(raw) ? await extract(raw, index, p) : null, hash = part ? part.leaf : await sha(0, raw);
+  const part = isExtract(raw) ? await extract(raw, index, c.policy) : null, hash = part ? part.leaf : await sha(0, raw);
   form(index < c.size && path.length <= 63 && path.every(x => x.length === 32), 'a path without form');
   const root = await lead(index, c.size, hash, path);
   need(root && same(root, c.root), '记录不在日志中：证明路径不通向检查点的根', "the record is not in the log: the path does not lead to the checkpoint's root");
@@ -496,15 +499,15 @@ export async function statement(file, p) {
   const own = `{\n "party": ${quote(s.party)},\n${s.from ? ` "from": ${quote(s.from)},\n` : ''} "to": ${quote(s.to)},\n "entries": [${s.entries.length ? '\n' + s.entries.map(line).join('') + ' ' : ''}]\n}\n`;
   bad(own === whole, 'a statement that is not written as it must be');
   const end = async one => {
-    const { key, value, root } = await stateFile(text.encode(one), p);
+    const { key, value, root, at } = await stateFile(text.encode(one), p);
     bad(same(key, bytes(0x31, s.party)) && (!value || value.length === 40), 'the end of another statement');
-    return value ? { count: number(value), head: value.subarray(8), root } : { count: 0n, head: new Uint8Array(32), root };
+    return value ? { count: number(value), head: value.subarray(8), root, at } : { count: 0n, head: new Uint8Array(32), root, at };
   };
   const from = s.from ? await end(s.from) : { count: 0n, head: new Uint8Array(32) }, to = await end(s.to), records = [];
   let head = from.head;
   for (const e of s.entries) {
     const raw = base64(e.record), puts = base64(e.puts);
-    const part = isExtract(raw) ? await extract(raw, BigInt(e.index), p) : null;
+    const part = isExtract(raw) ? await extract(raw, BigInt(e.index), to.at.checkpoint.policy) : null;
     bad(!part || part.party === s.party, "another party's extract");
     records.push({ index: BigInt(e.index), entry: part ?? decode('OutcomeRecord', raw) });
     head = await sha('carbonledger/statement/v1\0', head, eight(e.index), part ? part.leaf : await sha(0, raw), await sha(puts));

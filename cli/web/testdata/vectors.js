@@ -152,5 +152,10 @@ async (files) => {
   await refuses('proof', s.refused.proofs, p => v.proven('value' in p ? unhex(p.value) : root, unhex(p.proof), unhex(p.key)));
   await refuses('file', s.refused.files, f => v.stateFile(text.encode(f.text), by));
   await refuses('statement', s.refused.statements, x => v.statement(text.encode(x.file), by));
+
+  const changes = files['validators.json'], verifiers = { checkpoint: v.checkpoint, receipt: v.included, statement: v.statement };
+  const verify = async x => verifiers[x.kind](text.encode(x.file), await v.policy(changes.policies[x.policy]));
+  for (const x of changes.accepted) await takes(`${x.name} (${x.policy})`, () => verify(x));
+  await refuses('validators', changes.refused, verify);
   return { wrong, taken: count.taken, refused: count.refused };
 }

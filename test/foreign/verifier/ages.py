@@ -47,7 +47,7 @@ def named(id):
 class Ages:
     def __init__(self, document):
         d = tomllib.loads(document.decode())
-        self.all, self.parties = [(d["log"]["origin"], bytes.fromhex(d["log"]["key"].split(":")[1]), None)], {}
+        self.all, self.parties = [(d["log"]["origin"], [bytes.fromhex(d["log"]["key"].split(":")[1])], None)], {}
         for p in d["parties"]:
             own = self.parties[p["id"].encode()] = Party(p["role"])
             for k in p["keys"]:
@@ -82,6 +82,8 @@ class Ages:
             own.stop(now)
         elif name == "close_account":
             self.parties[o["party"]].keys = {}
+        elif name == "set_log_key":
+            self.log_keys().append(o["log_key"])
         elif name == "set_policy" and o["operation"] == b"Refound":
             own.persons = max(2, o["persons"])
 
@@ -95,13 +97,17 @@ class Ages:
         need(ministry and ministry.role == MINISTRY and signed(ministry, PREPARE), "the refounding is not signed by two persons of the ministry")
         for role in (REGISTRY, AUDITOR):
             need(any(p.role == role and signed(p, PREPARE | APPROVE) for p in self.parties.values()), f"the refounding is not signed by two persons of a party that is {role}")
-        self.all.append((o["log_origin"].decode(), o["log_key"], index))
+        self.all.append((o["log_origin"].decode(), [o["log_key"]], index))
 
-    def of(self, policy):  # number of the age whose log the policy names
-        name, _, key = policy[0]
+    def log_keys(self) -> list[bytes]:
+        """The keys that the log has had in its newest age, oldest first."""
+        return self.all[-1][1]
+
+    def of(self, *policies):  # number of the age that policies of one chain name; the log must know the key of one
+        name = policies[0].log[0]
         for i, (origin, own, _) in enumerate(self.all):
             if origin == name:
-                need(own == key, f"the policy names {name} with a key that is not its own: {f'refounding {i}' if i else 'the genesis document'} gives another")
+                need(any(p.log[2] in own for p in policies), f"the policy names {name} with a key that is not its own: {f'refounding {i}' if i else 'the genesis document'} gives another")
                 return i
         raise ValueError(f"the policy names {name}, and no age of this log has that name")
 

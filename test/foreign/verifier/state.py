@@ -73,15 +73,15 @@ def proven(root, proof, key):  # the value of the key, None where it is proven t
     need(all(side for side, _ in down) and not any(side for side, _ in up), "the neighbours are not next to the key")
     return None
 
-def file(text, policy):  # key, value or None, and the state root
+def file(text, policy):  # key, value or None, the state root, and the policy of its signers
     head, _, receipt = text.partition(b"\n\n")
     lines = head.decode(errors="surrogateescape").split("\n")
     need(len(lines) == 3 and lines[0] == "carbonledger/state-proof@v1" and lines[1].startswith("key ") and lines[2].startswith("proof "), "no state proof")
     key, proof = verify.unbase64(lines[1][4:]), verify.unbase64(lines[2][6:])
-    index, _, raw = verify.included(receipt, None, policy)
-    root = (verify.extract(raw, index, policy) or decode("OutcomeRecord", raw))["state_root"]
+    index, _, raw, signers = verify.included(receipt, None, policy)
+    root = (verify.extract(raw, index, signers) or decode("OutcomeRecord", raw))["state_root"]
     need(root is not None, "the entry names no root")
-    return key, proven(root["root"], proof, key), root
+    return key, proven(root["root"], proof, key), root, signers
 
 def statement(text, policy):  # how many entries come before, and the records
     s = json.loads(text)
@@ -91,14 +91,14 @@ def statement(text, policy):  # how many entries come before, and the records
            "entries": [{"index": e["index"], "record": e["record"], "puts": e["puts"]} for e in s["entries"]]}
     need(json.dumps(own, indent=1, ensure_ascii=False) + "\n" == text, "a statement that is not written as it must be")
     def end(text):
-        key, value, _ = file(text.encode(), policy)
+        key, value, _, signers = file(text.encode(), policy)
         need(key == b"\x31" + s["party"].encode() and (value is None or len(value) == 40), "the end of another statement")
-        return (int.from_bytes(value[:8], "big"), value[8:]) if value else (0, bytes(32))
-    (before, head), (count, want) = end(s["from"]) if "from" in own else (0, bytes(32)), end(s["to"])
+        return (int.from_bytes(value[:8], "big"), value[8:], signers) if value else (0, bytes(32), signers)
+    (before, head, *_), (count, want, signers) = end(s["from"]) if "from" in own else (0, bytes(32)), end(s["to"])
     records = []
     for e in s["entries"]:
         raw, puts = verify.unbase64(e["record"]), verify.unbase64(e["puts"])
-        part = verify.extract(raw, e["index"], policy)
+        part = verify.extract(raw, e["index"], signers)
         need(not part or part["party"] == s["party"].encode(), "another party's extract")
         records.append(part or decode("OutcomeRecord", raw))
         leaf = part["leaf"] if part else verify.sha(b"\0" + raw)

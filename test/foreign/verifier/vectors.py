@@ -126,7 +126,7 @@ def part(raw, number):  # the bytes of a field that is there
             at += n
 
 def receipt(text, policy):
-    index, size, raw = verify.included(text.encode(), None, policy)
+    index, size, raw, _ = verify.included(text.encode(), None, policy)
     verify.shape(raw, index)  # the transactions in log.json are samples
     return index, size, raw
 
@@ -146,7 +146,7 @@ def log(v):
         want = b"".join(leaves) if "entries" not in t["path"] else b"".join(len(hexed(e["entry"])).to_bytes(2, "big") + hexed(e["entry"]) for e in entries)
         holds(t["path"], raw == want)
     note = c["note"].encode()
-    holds("checkpoint", outcome(verify.checkpoint, note, policy) == (c["size"], hexed(c["root"])))
+    holds("checkpoint", outcome(verify.checkpoint, note, policy) == (c["size"], hexed(c["root"]), policy))
     holds("checkpoint's parts", c["text"] == f"{c['origin']}\n{c['size']}\n{c['note'].split(chr(10))[2]}\n" and c["note"] == c["text"] + "\n" + c["origin_line"] + "".join(c["cosignature_lines"]))
     for p in v.pop("policies"):
         got = outcome(lambda p: verify.checkpoint(p["note"].encode(), verify.read_policy(p["policy"])), p)
@@ -202,7 +202,16 @@ def states(v):
     refuses("statement", lambda s: state.statement(s["file"], policy), refused.pop("statements"))
     v.update(refused)
 
-KNOWN = {"signed-messages.json": messages, "records.json": records, "log.json": log, "state.json": states}
+def validators(v: dict) -> None:
+    policies = v.pop("policies")
+    verifiers = {"checkpoint": lambda text, p: verify.checkpoint(text.encode(), p), "statement": state.statement,
+                 "receipt": lambda text, p: verify.included(text.encode(), None, p)}
+    def check(c: dict) -> tuple: return verifiers[c["kind"]](c["file"], verify.read_policy(policies[c["policy"]]))
+    for c in v.pop("accepted"):
+        holds(f"{c['name']} ({c['policy']})", outcome(check, c))
+    refuses("validators", check, v.pop("refused"))
+
+KNOWN = {"signed-messages.json": messages, "records.json": records, "log.json": log, "state.json": states, "validators.json": validators}
 for name in sorted(os.listdir(DIR)):
     if name == "README.md":
         continue

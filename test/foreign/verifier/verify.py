@@ -5,8 +5,8 @@ for the size of blocks, and other copies. Ed25519
 is verified without the cofactor, which agrees with ZIP-215 on all that is honest.
 A log that a refounding crosses needs the genesis document itself, not only its hash."""
 import argparse, base64, hashlib, os, re, sys
-import ed25519, sm2
-from wire import decode, need, shows
+import chain, ed25519, sm2
+from wire import decode, need, shows, unbase64
 
 def sha(b): return hashlib.sha256(b).digest()
 def get(path):
@@ -188,11 +188,6 @@ def log(directory, size, root, genesis, ages=None):
     return join(entries, genesis, ages), entries
 
 # Checkpoint and policy (7).
-def unbase64(s):
-    b = base64.b64decode(s, validate=True)
-    need(base64.b64encode(b).decode() == s, "base64 that is not written as it must be")
-    return b
-
 def vkey(s, kind):
     name, id, key = (s.split("+", 2) + ["", ""])[:3]
     b = unbase64(key)
@@ -223,11 +218,23 @@ def read_policy(text):
             need(w[0] == "quorum" and len(w) == 2 and not quorum and (w[1] in names or w[1] == "none"), f"the policy's line {line}")
             quorum = w[1]
     need(logkey and quorum, "a policy without log or quorum")
-    return logkey, names, quorum
+    policy = chain.Policy(logkey, names, quorum)
+    return policy._replace(follows=chain.succession(policy, text))
 
-def checkpoint(note, policy):
+def checkpoint(note: bytes, policy: chain.Policy) -> tuple[int, bytes, chain.Policy]:
+    """Return a checkpoint's size and root, and the policy with the validators of its time."""
+    note, line = chain.cut(note)
+    size, failures = re.match(re.escape(policy.log[0].encode()) + rb"\n([0-9]{1,20})\n", note), []
+    for signers in chain.candidates(policy, line, int(size[1])) if size else [policy]:
+        try:
+            return *pinned_checkpoint(note, signers), signers
+        except ValueError as failure:
+            failures.append(failure)
+    raise failures[0]
+
+def pinned_checkpoint(note, policy):
     need(len(note) <= 16384 and not re.search(rb"[\0-\x09\x0b-\x1f]", note) and note.endswith(b"\n") and b"\n\n" in note, "no signed note")
-    logkey, names, quorum = policy
+    logkey, names, quorum, _ = policy
     text, lines = note[:note.rindex(b"\n\n") + 1], note[note.rindex(b"\n\n") + 2:-1].decode(errors="surrogateescape").split("\n")
     three = text.decode(errors="surrogateescape").split("\n")
     need(len(three) == 4 and three[0] == logkey[0] and re.fullmatch("0|[1-9][0-9]{0,19}", three[1]) and len(lines) <= 100, "no checkpoint of this log")
@@ -264,18 +271,28 @@ def lead(index, size, h, path):  # the root to which the path leads, None for no
         n, last = n >> 1, last >> 1
     return h if last == 0 else None
 
+def extract_message(origin: str, extract: bytes, proof: bytes) -> bytes:
+    """What validators sign for an extract: its bytes, or the root of its page (8)."""
+    if not proof:
+        return f"carbonledger/extract/v1\0{origin}\0".encode() + extract
+    need(len(proof) == 352, "a page proof that does not have 352 bytes")
+    h = sha(b"\0" + proof[:32] + extract)
+    for at in range(32, len(proof), 32):
+        h = sha(b"\1" + b"".join(sorted([h, proof[at:at + 32]])))
+    return f"carbonledger/extract-page/v1\0{origin}\0".encode() + h
+
 def extract(raw, index, policy):  # (8) the verified Extract; None for a whole entry
     if not raw.startswith(b"\xa2\x06"):
         return None
     need(len(raw) <= 131072, "an extract of more than 131,072 bytes")
-    (origin, *_), names, quorum = policy
+    (origin, *_), names, quorum, _ = policy
     signed = decode("SignedExtract", raw)
     e = decode("Extract", signed["extract"])
     r, root = e["receipt"], e["state_root"]
     need(e["index"] == index and len(e["leaf"]) == 32, "an extract of another entry")
     need(r and not root and (r["index"], r["height"]) == (index, e["height"]) if e["party"]
          else root and not r and not e["operations"] and root["height"] + 1 == e["height"], "a malformed extract")
-    message, signers = b"carbonledger/extract/v1\0" + origin.encode() + b"\0" + signed["extract"], set()
+    message, signers = extract_message(origin, signed["extract"], signed["page_proof"]), set()
     validators = {k for k in names.values() if len(k) == 3 and k[0].startswith(origin + "/")}
     for s in signed["signatures"]:
         keys = {k for k in validators if k[0] == origin + "/" + s["validator"].decode()}
@@ -298,23 +315,23 @@ def included(file, leaf, policy):  # (8)
         raw = unbase64(lines.pop(0)[6:])
         need(0 < len(raw) <= 49146 and leaf is None, "a record that cannot stand in a receipt, or two")
     need(raw and lines and re.fullmatch("index (0|[1-9][0-9]{0,18})", lines[0]), "no record, or no index")
-    size, root = checkpoint(note, policy)
+    size, root, signers = checkpoint(note, policy)
     index, path, h = int(lines[0][6:]), [unbase64(s) for s in lines[1:]], sha(b"\0" + raw)
-    if e := extract(raw, index, policy):
+    if e := extract(raw, index, signers):
         h = e["leaf"]
     need(index < size and len(path) <= 63 and all(len(p) == 32 for p in path), "a path without form")
     need(lead(index, size, h, path) == root, "the path does not lead to the checkpoint's root")
-    return index, size, raw
+    return index, size, raw, signers
 
 def receipt(file, leaf, policies, genesis, ages, entries):  # (8), and in a log of several ages (10)
     name = file.partition(b"\n\n")[2].partition(b"\n")[0].decode(errors="surrogateescape")
     policy = next((p for p in policies if p[0][0] == name), policies[0])
-    index, size, raw = included(file, leaf, policy)
-    e = extract(raw, index, policy)
+    index, size, raw, signers = included(file, leaf, policy)
+    e = extract(raw, index, signers)
     if not e:
         record(raw, index, genesis)
     if ages and entries:
-        end = ages.end(ages.of(policy))
+        end = ages.end(ages.of(policy, signers))
         need(index < end, f"the receipt is void: the refounding behind {name} kept {end} entries, and this is number {index}")
         need(sha(b"\0" + entries[index]) == e["leaf"] if e else entries[index] == raw, "the log has another entry in the receipt's place")
     return index, size
@@ -334,9 +351,10 @@ def main():
             from ages import Ages
             genesis, ages = sha(get(a.genesis)), Ages(get(a.genesis))
         if a.log:
-            size, root = checkpoint(get(os.path.join(a.log, "checkpoint")), policies[0])
+            size, root, signers = checkpoint(get(os.path.join(a.log, "checkpoint")), policies[0])
             height, entries = log(a.log, size, root, genesis, ages)
-            need(not ages or ages.of(policies[0]) == len(ages.all) - 1, "the checkpoint is of an age that has ended")
+            need(not ages or ages.of(signers) == len(ages.all) - 1, "the checkpoint is of an age that has ended")
+            need(not ages or signers.log[2] == ages.log_keys()[-1], "the checkpoint is signed with a log key that the log has replaced")
             print(f"OK log of size {size}, height {height}, age {len(ages.all)}" if ages else f"OK log of size {size}, height {height}")
         if a.receipt:
             index, size = receipt(get(a.receipt), a.leaf and get(a.leaf), policies, genesis, ages, entries)

@@ -1,9 +1,14 @@
 """The one encoding: docs/format.md, section 3, with the messages of the schema."""
-import math, os, re
+import base64, math, os, re
 
 def need(ok, what):
     if not ok:
         raise ValueError(what)
+
+def unbase64(s):
+    b = base64.b64decode(s, validate=True)
+    need(base64.b64encode(b).decode() == s, "base64 that is not written as it must be")
+    return b
 
 HIDDEN = """0-1f 7f-9f ad 600-605 61c 6dd 70f 890-891 8e2 180e 200b-200f 2028-202e 2060-2064 2066-206f feff fff9-fffb
     110bd 110cd 13430-1343f 1bca0-1bca3 1d173-1d17a e0001 e0020-e007f"""
