@@ -30,6 +30,8 @@ type question struct {
 	Trace uint64 `json:"trace,omitempty"`
 	// Validators asks for the ledger's list and its height.
 	Validators bool `json:"validators,omitempty"`
+	// Keys asks for the public halves of the cosigning keys and log keys that the validator holds.
+	Keys bool `json:"keys,omitempty"`
 	// Vouch asks for a signature of a snapshot's label.
 	Vouch *tx.Snapshot `json:"vouch,omitempty"`
 }
@@ -38,6 +40,7 @@ type answer struct {
 	Seen  *tx.Attestation `json:"seen,omitempty"`
 	Hash  []byte          `json:"hash,omitempty"`
 	Trace []uint64        `json:"trace,omitempty"`
+	Keys  [][]byte        `json:"keys,omitempty"`
 	// Signature of a snapshot's label.
 	Signature []byte `json:"signature,omitempty"`
 	// Term of an entry, 0 where it is not known.
@@ -117,6 +120,8 @@ func (n *Node) answer(from string, q question) (a answer) {
 			break
 		}
 		a.Hash = hash[:]
+	case q.Keys && n.cfg.Keeper != nil:
+		a.Keys = n.cfg.Keeper.PublicKeys()
 	case q.Entry != 0:
 		a.Term, _ = n.termOf(q.Entry)
 	case q.Validators:

@@ -121,6 +121,8 @@ type Config struct {
 	// Introduce leads from the validators that the ledger lists at the start to
 	// those of today, from a file that they signed; nil where there is none.
 	Introduce func(trusted []tx.Validator) ([]tx.Validator, error)
+	// Keeper maintains the validator chain; nil for none. Package node sets it.
+	Keeper chainKeeper
 	// Refounding is the newest one, where there was any: until the ledger here has its block, its
 	// validators are those whom this node believes, in place of the ledger's.
 	Refounding *tx.Refound

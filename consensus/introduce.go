@@ -20,7 +20,7 @@ func IntroducedStreams() []string { return []string{raftStream, askStream} }
 // after it was down for long, or, in a new node, is that of genesis: when a
 // validator that it lacks leads, it could never learn of it. So validators are
 // introduced: by a majority of the voters that the node does know, each asked
-// over its own authenticated stream, or by a file that they signed.
+// over its own authenticated stream, by the validator chain, or by a file that they signed.
 
 // introduced are validators that the ledger here does not list, or lists with
 // other keys.
@@ -122,7 +122,9 @@ func (n *Node) tellValidators() {
 	fresh := unlisted(n.leaving, n.introduced())
 	for _, v := range n.introduced() {
 		// The introduction may be the older of the two: a listed validator keeps all its streams.
-		if i := slices.IndexFunc(listed, func(w tx.Validator) bool { return w.Name == v.Name && sameDirectory(v, w) }); i >= 0 {
+		if i := slices.IndexFunc(listed, func(w tx.Validator) bool {
+			return w.Name == v.Name && sameDirectory(v, w) && string(v.NodeKey) == string(w.NodeKey)
+		}); i >= 0 {
 			listed[i].Address = v.Address
 		} else {
 			fresh = append(fresh, v)
@@ -135,9 +137,12 @@ func (n *Node) tellValidators() {
 	n.cfg.OnValidators(listed, fresh)
 }
 
-// knowing is who this node asks at its start: the file's list while its own
+// knowing is who this node asks at its start: the chain's newer list, the file's while its own
 // ledger does not name it, else the ledger's.
 func (n *Node) knowing() []tx.Validator {
+	if newer := n.followChain(); newer != nil {
+		return newer
+	}
 	if _, listed := n.validator(n.cfg.Name); !listed && len(n.introduced()) > 0 {
 		return n.introduced()
 	}
@@ -162,6 +167,10 @@ func (n *Node) acquaint(ctx context.Context) {
 	n.unsigned.Store(false)
 	begun := n.run(func(ctx context.Context) {
 		defer n.acquainting.Store(false)
+		if n.followChain() != nil {
+			n.outdated.Store(nil)
+			return
+		}
 		found, outdated := n.askAround(ctx)
 		n.outdated.Store(&outdated)
 		if len(found) > 0 {
@@ -188,7 +197,8 @@ func (n *Node) whoLeft() string {
 	case len(n.introduced()) > 0:
 		return "; if that one is permanently lost, give this node the ledger before it starts: see \"carbonledger rebuild\""
 	}
-	return "; where validators have left the network, start with --introduce (see \"carbonledger introduction\")"
+	return "; where validators have left the network, their successors contact this node once it is admitted with its right address; " +
+		"if \"query voters\" shows an unverified change, start with --introduce or use \"carbonledger rebuild\""
 }
 
 // whoLeads is what to add where no leader is heard: too few know better who could be.

@@ -30,7 +30,8 @@ func (n *Node) changeMembership() {
 		return s.ID == n.cfg.serverID() || n.transport.followers.reachable(s.Address, lease)
 	}
 	step, ok := nextStep(have, want, n.cfg.serverID(), running)
-	if !ok {
+	// A removed voter must execute its removal in order to sign it.
+	if !ok || step.action == remove && running(step.Server) && n.cfg.Keeper != nil && n.cfg.Keeper.Signing() {
 		return
 	}
 	n.cfg.Logger.Info("consensus: changing Raft's configuration", "action", step.action, "id", step.ID)

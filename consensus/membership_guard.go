@@ -152,7 +152,7 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 	}
 	began, height := time.Now(), n.Ledger().Head().Height
 	twoReports := n.cfg.Timing.Lease / 2
-	ctx, cancel := context.WithTimeout(ctx, max(reportWait, twoReports))
+	waiting, cancel := context.WithTimeout(ctx, max(reportWait, twoReports))
 	defer cancel()
 	for {
 		var refusal error
@@ -162,15 +162,21 @@ func (n *Node) checkMembership(ctx context.Context, request []tx.Verified) error
 				refusal = refuse(then.transaction, err)
 			}
 		}
-		if refusal == nil {
+		// A validator whose node key changes must be seen to be silent.
+		if refusal == nil && (time.Since(began) >= twoReports || !slices.ContainsFunc(all[1:], now.otherNodeKeys)) {
+			if position, err := n.checkKeys(ctx, now, all[1:]); err != nil {
+				return refuse(position, err)
+			}
 			return nil
 		}
 		select {
-		case <-ctx.Done():
+		case <-waiting.Done():
 			if time.Since(began) < twoReports {
 				return fmt.Errorf("%w (the request ended before the validators could report)", ErrNoLeader)
 			}
-			return refusal
+			if refusal != nil {
+				return refusal
+			}
 		case <-time.After(retryAfter):
 		}
 	}
@@ -221,7 +227,7 @@ func named(all []tx.Validator, name string) (tx.Validator, bool) {
 }
 
 func sameDirectory(a, b tx.Validator) bool {
-	return bytes.Equal(a.NodeKey, b.NodeKey) && bytes.Equal(a.IncarnationSha256, b.IncarnationSha256)
+	return bytes.Equal(a.IncarnationSha256, b.IncarnationSha256)
 }
 
 // checkIdentities refuses a new data directory under the name of a voter or of a validator of genesis, with which it
@@ -251,6 +257,8 @@ func checkRunning(now, then membership, health map[string]quorum.Member) error {
 		m.Name, m.Site, m.Voter = v.Name, v.Site, true
 		old, _ := named(now.validators, v.Name)
 		switch {
+		case !bytes.Equal(old.NodeKey, v.NodeKey) && m.Up:
+			return fmt.Errorf(`%s is running with another node key: use the line in the file "validator" of its data directory`, v.Name)
 		case !old.Voter && !m.Up:
 			return fmt.Errorf("%s is not running: start it, and give it the vote when it has caught up", v.Name)
 		case !old.Voter && m.Behind:
@@ -281,6 +289,8 @@ func checkRunning(now, then membership, health map[string]quorum.Member) error {
 type membership struct {
 	validators []tx.Validator
 	sites      int
+	// logKey is nil unless the request sets it.
+	logKey []byte
 	// transaction is the position in its request of the last transaction that led here.
 	transaction int
 }
@@ -295,7 +305,7 @@ const (
 var errTooManyOutcomes = errors.New("too many changes of validators in one request: submit them one at a time")
 
 func changesMembership(o tx.Operation) bool {
-	return o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetSetParameter().GetName() == sitesParameter
+	return o.GetSetValidator() != nil || o.GetRemoveValidator() != nil || o.GetSetLogKey() != nil || o.GetSetParameter().GetName() == sitesParameter
 }
 
 // concernsMembership reports whether an operation changes the membership, or prepares or may approve such a change.
@@ -312,6 +322,8 @@ func (m membership) after(operations ...tx.Operation) (membership, bool) {
 		switch set, remove, parameter := o.GetSetValidator(), o.GetRemoveValidator(), o.GetSetParameter(); {
 		case set != nil:
 			m.validators = append(without(set.Validator.Name), set.Validator)
+		case o.GetSetLogKey() != nil:
+			m.logKey = o.GetSetLogKey().LogKey
 		case remove != nil:
 			m.validators = without(remove.Name)
 		case parameter.GetName() == sitesParameter && parameter.Value == "2" && m.votingSites() > 1:
@@ -333,7 +345,7 @@ func (m membership) votingSites() int {
 }
 
 func (m membership) equal(other membership) bool {
-	return m.sites == other.sites && len(m.validators) == len(other.validators) && !slices.ContainsFunc(m.validators, func(v tx.Validator) bool {
+	return m.sites == other.sites && bytes.Equal(m.logKey, other.logKey) && len(m.validators) == len(other.validators) && !slices.ContainsFunc(m.validators, func(v tx.Validator) bool {
 		return !slices.ContainsFunc(other.validators, func(w tx.Validator) bool { return v.Equal(&w) })
 	})
 }

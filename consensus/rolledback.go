@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -266,20 +267,17 @@ func (n *Node) recall(ctx context.Context) error {
 	} else if !absent(err) {
 		return fmt.Errorf("consensus: read whether this directory lost what it acknowledged: %w", err)
 	}
-	voters := 0
-	for _, v := range n.knowing() {
-		if v.Voter {
-			voters++
-		}
-	}
-	need := voters/2 + 1
-	if n.isVoter() {
-		need--
-	}
 	answered := map[string]bool{}
 	for {
+		known := n.knowing()
+		maps.DeleteFunc(answered, func(name string, _ bool) bool { _, listed := named(known, name); return !listed })
+		voters := len(votersOf(known))
+		need := voters/2 + 1
+		if self, _ := named(known, n.cfg.Name); self.Voter && n.isVoter() {
+			need--
+		}
 		last, refused := "", 0
-		for _, v := range n.knowing() {
+		for _, v := range known {
 			if v.Name == n.cfg.Name || answered[v.Name] || len(answered) >= need {
 				continue
 			}
@@ -316,7 +314,9 @@ func (n *Node) recall(ctx context.Context) error {
 // notYet says why this node does not take part yet: so many validators are missing, and so
 // many voters refused it.
 func (n *Node) notYet(missing, refused, voters int, last string) string {
-	switch _, listed := n.validator(n.cfg.Name); {
+	switch self, listed := n.validator(n.cfg.Name); {
+	case refused > 0 && listed && string(self.NodeKey) != string(n.cfg.Key.Public().Key):
+		return `has a new node key: peers refuse it until the ministry sets its new line ("carbonledger validator set")`
 	case refused > voters/2 && listed:
 		return fmt.Sprintf("was removed while it was down: %d of %d voters refuse it: stop it; %s", refused, voters, afterRemoval)
 	case refused > voters/2:
@@ -351,7 +351,9 @@ func (n *Node) askForMemory(ctx context.Context, peer string) (said tx.Stored, m
 	if a.Seen == nil {
 		return said, "", nil
 	}
-	if a.Seen.Validator != n.cfg.Name || !tx.VerifyAttestation(n.cfg.Founding.Hash, a.Seen, n.cfg.Key.Public().Key) {
+	self, listed := n.validator(n.cfg.Name) // just after a rotation, the local ledger still has the previous node key
+	if a.Seen.Validator != n.cfg.Name ||
+		!tx.VerifyAttestation(n.cfg.Founding.Hash, a.Seen, n.cfg.Key.Public().Key) && (!listed || !n.signed(self, a.Seen)) {
 		n.cfg.Logger.Error("consensus: peer returned a report that this node did not sign; the peer is faulty", "peer", peer)
 		return said, "", nil
 	}

@@ -48,7 +48,7 @@ var Moved = map[string]string{
 	"operators/restart.md":        "operators/maintenance.md",
 	"operators/start.md":          "operators/deploy.md",
 	"operators/trouble.md":        "operators/troubleshooting.md",
-	"operators/validator-keys.md": "operators/maintenance.md",
+	"operators/validator-keys.md": "operators/rotate-keys.md",
 	"operators/watch.md":          "operators/monitoring.md",
 
 	"programs.md":            "reference/http-api.md",

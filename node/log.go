@@ -38,8 +38,7 @@ func (n *Node) startPublisher(founding *tx.Founding) (err error) {
 		timing = publish.LoopbackTiming
 	}
 	n.publisher, err = publish.Start(publish.Config{
-		Name: n.dir.Name(), Origin: f.LogOrigin, LogKey: f.LogKey,
-		OriginSigner: n.dir.Keys().Origin.Signer(), CosignSigner: n.dir.Keys().Cosign.Signer(),
+		Name: n.dir.Name(), Origin: f.LogOrigin, Keeper: n.chain,
 		Signer: n.dir.Signer(), Checkpoint: n.dir.Checkpoint(), Evidence: n.dir.Evidence(), StateDir: n.dir.State(),
 		Archive: n.config.Archive, ReadArchive: newArchives(&n.config).read,
 		Network: n.host, Ledger: n.consensus.Ledger, Agreed: n.consensus.AgreedHeight,
@@ -116,7 +115,8 @@ func (b *backend) Proof(ctx context.Context, index uint64) (*proof.Receipt, erro
 	if p == nil {
 		return nil, errors.New("this network publishes no log")
 	}
-	if err := p.Wait(ctx, index+1); err != nil {
+	// The current voters sign extracts, so the checkpoint must be theirs too.
+	if err := p.Wait(ctx, max(index+1, b.n.chain.Chain().Last().Size)); err != nil {
 		return nil, fmt.Errorf("no checkpoint covers the entry %d yet: %w", index, err)
 	}
 	// First the checkpoint: a view has all that was published before it.

@@ -26,6 +26,8 @@ import (
 	"carbonledger/internal/signer"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
+	"carbonledger/node/internal/chainkeeper"
+	"carbonledger/node/internal/filetree"
 	"carbonledger/node/publish"
 	"carbonledger/node/readlog"
 	"carbonledger/node/secure"
@@ -52,6 +54,7 @@ type Node struct {
 	raftLog     *raftlog.Store
 	snapshots   *snapshots.Store
 	consensus   *consensus.Node
+	chain       *chainkeeper.Keeper
 	api         *api.Server
 	metrics     *metrics
 	pages       *http.Server
@@ -99,6 +102,7 @@ func StartContext(ctx context.Context, c Config) (*Node, error) {
 		return nil, errors.Join(err, n.abort())
 	}
 	n.run(n.watch)
+	n.run(n.keepChain)
 	n.run(n.watchRefounding)
 	n.run(n.watchWarnings)
 	n.run(func() { n.watchBooks(conservationEvery) })
@@ -141,6 +145,7 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if n.certificate, err = n.config.certificate(n.dir.Certificate()); err != nil {
 		return err
 	}
+	n.openChain(&founding)
 	n.api, err = api.NewServer(api.Config{
 		Name: n.dir.Name(), NodeKey: n.nodeKey().Public().Key, Listen: n.config.APIListen, Certificate: n.dir.Certificate(), Logger: n.log,
 		GetCertificate: n.certificate, MaxConnections: fdlimit.Connections(), TrustedProxies: n.config.TrustedProxies,
@@ -177,11 +182,13 @@ func (n *Node) open(ctx context.Context) (err error) {
 }
 
 // checkIdentity refuses a data directory that is not the one which genesis
-// names: its keys or its incarnation are another's.
+// names: its incarnation is another's, or its node key before the first start. Later, keys can be rotated.
 func (n *Node) checkIdentity(f *tx.Founding) error {
 	incarnation := sha256Of(n.dir.Incarnation())
+	stored, _ := filetree.Entries(n.dir.RaftLog()) // opening the log reports an error
 	for _, v := range f.Validators {
-		if v.Name == n.dir.Name() && (string(v.NodeKey) != string(n.nodeKey().Public().Key) || string(v.IncarnationSha256) != string(incarnation[:])) {
+		otherKey := len(stored) == 0 && string(v.NodeKey) != string(n.nodeKey().Public().Key)
+		if v.Name == n.dir.Name() && (otherKey || string(v.IncarnationSha256) != string(incarnation[:])) {
 			return fmt.Errorf("node: genesis names the validator %s with a node key or incarnation that differs from that in %s: use the data directory of that line, or a genesis made with this one's line; after a lost disk make a directory with a new name and have it admitted", v.Name, n.config.Data)
 		}
 	}
@@ -215,7 +222,8 @@ func (n *Node) startConsensus(f tx.Founding) error {
 	if n.snapshots, err = snapshots.Open(nil, n.dir.Snapshots()); err != nil {
 		return err
 	}
-	introduce, err := n.introduction(&f)
+	var introduced []tx.Validator
+	introduce, err := n.introduction(&f, &introduced)
 	if err != nil {
 		return err
 	}
@@ -225,6 +233,7 @@ func (n *Node) startConsensus(f tx.Founding) error {
 		StateDir: n.dir.State(), Log: n.raftLog, Snapshots: n.snapshots, Network: n.host, Timing: timing,
 		CheckConservation: n.config.CheckConservation,
 		OnValidators:      n.setPeers,
+		Keeper:            n.chain,
 		Introduce:         introduce,
 		Refounding:        n.refounding.Operation(),
 		Superseded:        n.supersededBy(),
@@ -236,6 +245,9 @@ func (n *Node) startConsensus(f tx.Founding) error {
 		Observer:          n.metrics.observer(),
 		Logger:            n.log,
 	})
+	if err == nil {
+		n.chain.Attach(n.consensus.Ledger, introduced)
+	}
 	return n.remedy(err)
 }
 
@@ -284,8 +296,8 @@ func (n *Node) setPeers(listed, introduced []tx.Validator) {
 	n.host.SetPeers(peers)
 }
 
-// introduction reads the file of --introduce, if there is one.
-func (n *Node) introduction(f *tx.Founding) (func([]tx.Validator) ([]tx.Validator, error), error) {
+// introduction reads the file of --introduce, if there is one. The returned function also stores its result in list.
+func (n *Node) introduction(f *tx.Founding, list *[]tx.Validator) (func([]tx.Validator) ([]tx.Validator, error), error) {
 	if n.config.Introduce == "" {
 		return nil, nil
 	}
@@ -293,7 +305,10 @@ func (n *Node) introduction(f *tx.Founding) (func([]tx.Validator) ([]tx.Validato
 	if err != nil {
 		return nil, err
 	}
-	return func(trusted []tx.Validator) ([]tx.Validator, error) { return i.Current(f.Hash, trusted) }, nil
+	return func(trusted []tx.Validator) ([]tx.Validator, error) {
+		*list, err = i.Current(f.Hash, trusted)
+		return *list, err
+	}, nil
 }
 
 // openPages listens for the Prometheus page.

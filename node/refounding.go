@@ -71,7 +71,7 @@ func (n *Node) checkLogKey(want ed25519.PublicKey) error {
 	case key == nil || len(want) == 0 || want.Equal(key.Public()):
 		return nil
 	case n.refounding == nil:
-		return fmt.Errorf("node: origin.key in the data directory is not the log's key of the genesis document: use that key, or, after a forced recovery, add the missing %s: %s",
+		return fmt.Errorf("node: origin.key in the data directory is not the log's key of the genesis document: use that key, or move a rotated key out and install it with \"carbonledger init log-key\", or, after a forced recovery, add the missing %s: %s",
 			datadir.RefoundingFile(dir), joinRemedy(dir))
 	}
 	return fmt.Errorf("node: %s is not the log key that %s names (refounding %d): %s",

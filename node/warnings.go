@@ -19,7 +19,7 @@ func (n *Node) warnings(s *consensus.Status) []warning.Warning {
 		if err != nil {
 			n.log.Debug("cannot read the state of the market", "error", err) // the node reports a damaged store by itself
 		}
-		all = append(all, market...)
+		all = slices.Concat(all, market, n.chain.Warnings(head.Time))
 	}
 	warning.Sort(all)
 	return all

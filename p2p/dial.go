@@ -72,6 +72,9 @@ func (h *Host) dial(ctx context.Context, to, name string) (network.Stream, error
 		if !c.IsClosed() && ctx.Err() == nil {
 			err = h.askWhy(ctx, c)
 		}
+		if errors.Is(err, ErrNotAdmitted) {
+			h.offerGossip(ctx, m, c)
+		}
 		switch {
 		case errors.Is(err, ErrNotAdmitted), errors.Is(err, ErrOtherGenesis), errors.Is(err, ErrOtherVersion):
 			c.Close() // of no use to either side

@@ -27,6 +27,9 @@ type member struct {
 	address    multiaddr.Multiaddr // nil when the list gives none that can be used; then addressErr says why
 	addressErr error
 	only       map[protocol.ID]bool // what it may open here; nil for everything
+	// offering guards offered, the time of the last offerGossip.
+	offering sync.Mutex
+	offered  time.Time
 }
 
 // offeredTo is what an admitted peer may choose from.
@@ -35,7 +38,7 @@ func (h *Host) offeredTo(m *member) *multistream.MultistreamMuxer[protocol.ID] {
 		return h.inside
 	}
 	offered := multistream.NewMultistreamMuxer[protocol.ID]()
-	offerHello(offered)
+	h.offerPublic(offered)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for proto := range h.listeners {

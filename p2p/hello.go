@@ -12,7 +12,7 @@ import (
 	"github.com/multiformats/go-multistream"
 )
 
-// helloProtocol is the one protocol that strangers may speak, and the one without the genesis hash.
+// helloProtocol is open to strangers, and is the one protocol without the genesis hash.
 const helloProtocol protocol.ID = "/carbonledger/hello/1"
 
 // provenHelloProtocol is the same hello, except that news are followed by one length byte and a proof. Peers
@@ -162,7 +162,9 @@ func (h *Host) askWhy(ctx context.Context, c network.Conn) error {
 	return nil
 }
 
-func offerHello(m *multistream.MultistreamMuxer[protocol.ID]) {
+// offerPublic adds the protocols that any peer may open.
+func (h *Host) offerPublic(m *multistream.MultistreamMuxer[protocol.ID]) {
+	m.AddHandler(h.gossip.protocol, nil)
 	m.AddHandler(helloProtocol, nil)
 	m.AddHandler(provenHelloProtocol, nil)
 }

@@ -72,7 +72,8 @@ type Host struct {
 	book   peerstore.Peerstore
 	limits network.ResourceManager
 	inside *multistream.MultistreamMuxer[protocol.ID] // protocols for admitted peers
-	porch  *multistream.MultistreamMuxer[protocol.ID] // protocols for strangers: hello
+	porch  *multistream.MultistreamMuxer[protocol.ID] // protocols for strangers: hello and gossip
+	gossip gossip
 
 	peersMu sync.Mutex // one SetPeers at a time
 
@@ -101,8 +102,9 @@ func New(c Config) (*Host, error) {
 		porch:     multistream.NewMultistreamMuxer[protocol.ID](),
 		listeners: make(map[protocol.ID]*listener),
 	}
-	offerHello(h.inside)
-	offerHello(h.porch)
+	h.gossip.protocol, _ = h.protocol("validators") // the name is valid
+	h.offerPublic(h.inside)
+	h.offerPublic(h.porch)
 	h.gate = newGate(c.Logger)
 	if err := h.open(); err != nil {
 		h.Close()

@@ -79,6 +79,10 @@ func (h *Host) handle(s network.Stream) {
 		h.answerHello(s, from != nil)
 		return
 	}
+	if proto == h.gossip.protocol {
+		h.answerGossip(s, from != nil)
+		return
+	}
 	h.mu.Lock()
 	l := h.listeners[proto]
 	h.mu.Unlock()

@@ -21,10 +21,11 @@ func (v *View) PeriodsAfter(p voterchain.Period) (all []voterchain.Period, err e
 			p.Validators = rule.DecodeValidators(list)
 		}
 		copy(p.LogKey[:], keys[height])
-		p.Height = height
-		if p.Size, err = v.SizeAt(height); err != nil {
+		end, err := v.blockEnd(height)
+		if err != nil {
 			return nil, err
 		}
+		p.Height, p.Size, p.Time = height, end.size, end.time
 		all = append(all, p)
 	}
 	return all, nil

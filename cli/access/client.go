@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"carbonledger/cli/exit"
 	"carbonledger/cli/terminal"
 	"carbonledger/genesis"
+	"carbonledger/internal/textfile"
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/api"
 	"carbonledger/node/secure"
 	"carbonledger/tx"
@@ -126,14 +129,32 @@ func (g *Flags) Trust(withTLS bool) (t secure.Trust, err error) {
 		return t, err
 	}
 	if g.introduce != "" {
-		i, err := genesis.ReadIntroduction(g.introduce)
-		if err != nil {
-			return t, err
-		}
-		t.Validators, err = i.Current(f.Hash, t.Validators)
-		return t, err
+		t.Validators, err = introduced(g.introduce, f.Hash, t.Validators)
 	}
-	return t, nil
+	return t, err
+}
+
+// introduced returns the validators of an introduction, or of a validator's validators.json.
+func introduced(path string, d tx.Domain, trusted []tx.Validator) ([]tx.Validator, error) {
+	if filepath.Ext(path) == ".json" {
+		b, err := textfile.ReadFile(path, voterchain.MaxRosterBytes)
+		if err != nil {
+			return nil, err
+		}
+		r, err := voterchain.ParseRoster(b)
+		if err == nil {
+			err = r.Succeeds(trusted)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w: get validators.json from an operator again", path, err)
+		}
+		return r.Validators, nil
+	}
+	i, err := genesis.ReadIntroduction(path)
+	if err != nil {
+		return nil, err
+	}
+	return i.Current(d, trusted)
 }
 
 // APITrust is whom to believe at nodes' APIs.

@@ -194,6 +194,17 @@ var errCertificateText = errors.New("the page is not what this program writes fo
 // all of its text follows from it, by writing it again in the form that it names. A page
 // made with another policy fails with errCertificateText.
 func Check(page, leaf []byte, p *proof.Policy) (*Certificate, error) {
+	c, err := check(page, leaf, p)
+	if errors.Is(err, errCertificateText) {
+		// Earlier releases list only the cosigners that their policy's text names.
+		if c, err := check(page, leaf, p.Pinned()); err == nil {
+			return c, nil
+		}
+	}
+	return c, err
+}
+
+func check(page, leaf []byte, p *proof.Policy) (*Certificate, error) {
 	receipt, err := certificateReceipt(page)
 	if err != nil {
 		return nil, err

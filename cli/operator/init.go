@@ -43,6 +43,7 @@ the institutions: for tests and demonstrations only.`,
 	}
 	o.addFlags(cmd)
 	cmd.AddCommand(newInitNodeCommand(g), newInitTLSCommand(g), newInitGenesisCommand(g))
+	cmd.AddCommand(newRotationCommands(g)...)
 	return cmd
 }
 
@@ -126,12 +127,12 @@ func newInitTLSCommand(g *access.Flags) *cobra.Command {
 		Use:   "tls",
 		Short: "Give a validator a new TLS key, if the old one may be compromised",
 		Long: `Give a validator's data directory a new TLS key, and print its new line. Stop the
-node first. The ministry then sets the line ("carbonledger validator set"). Clients that
-know only the genesis document distrust this node and use others, until they are given
---introduce.
+node first. The ministry then sets the line ("carbonledger validator set"). Until then,
+clients distrust this node and use others.
 
-The TLS key lets its holder impersonate the node to clients, and nothing else. If the
-other keys may be compromised too, make a new directory with a new name.`,
+The TLS key lets its holder impersonate the node to clients, and nothing else. Clients
+keep accepting the keys of their genesis document: to withdraw a disclosed one, give
+them a validator's validators.json for --introduce.`,
 		Example: "  carbonledger init tls --dir /var/lib/carbonledger",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

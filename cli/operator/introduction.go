@@ -22,10 +22,10 @@ func NewIntroductionCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "introduction",
 		Short: "Sign validator-set updates for nodes and clients with an outdated list",
-		Long: `A new node finds the network through the validators in its genesis document. If so many
-have been replaced that it reaches no majority, it needs an introduction: a file that
-lists the current validators, signed by a majority of the previous ones. Each change adds
-a list to the file, so keep it, and have it signed before validators leave.
+		Long: `Nodes and clients follow changes of validators by themselves. Those of earlier releases
+do not, and nobody can follow a change that "carbonledger query voters" shows as unsigned.
+They need an introduction: a file that lists the current validators, signed by a majority
+of the previous ones. Each change adds a list to the file.
 
   carbonledger introduction new FILE      fetch the current validators from a node
   carbonledger introduction sign FILE     on each operator's machine

@@ -2,7 +2,6 @@ package query
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -13,7 +12,6 @@ import (
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
-	"carbonledger/node/publish"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -323,49 +321,6 @@ func (q *querying) validators() *cobra.Command {
 		}
 		return out.Page, nil
 	})
-}
-
-func (q *querying) policy() *cobra.Command {
-	cmd := &cobra.Command{
-		Use: "policy", Short: "The log's policy of today's validators", Args: cobra.NoArgs,
-		Long: "Print the policy (tlog-policy) by which a checkpoint counts when more than half of the voters that are on the ledger now cosigned it. One node's word: compare it with others', or with the policy of the founding and the transactions since.",
-	}
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		f, err := q.g.Founding()
-		if err != nil {
-			return err
-		}
-		if f.LogOrigin == "" {
-			return errors.New("the genesis document of this network names no log")
-		}
-		return q.g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
-			text, err := Policy(ctx, c, &f, q.minHeight)
-			if err != nil {
-				return err
-			}
-			_, err = fmt.Fprint(cmd.OutOrStdout(), text)
-			return err
-		})
-	}
-	return cmd
-}
-
-// Policy is the one of today's validators, for a network whose genesis document names a log.
-func Policy(ctx context.Context, c *api.Client, f *tx.Founding, minHeight uint64) (string, error) {
-	out, err := c.ListValidators(ctx, &api.ListValidatorsRequest{MinHeight: minHeight})
-	if err != nil {
-		return "", err
-	}
-	origin, key := f.LogOrigin, f.LogKey
-	since, err := c.ListRefoundings(ctx, &api.ListRefoundingsRequest{})
-	if err != nil {
-		return "", err
-	}
-	if all := since.Refoundings; len(all) > 0 { // the log has had a new name and key since
-		newest := &all[len(all)-1].Refound
-		origin, key = newest.LogOrigin, newest.LogKey
-	}
-	return publish.PolicyText(origin, key, out.Validators), nil
 }
 
 func (q *querying) conservation() *cobra.Command {

@@ -81,7 +81,7 @@ may see; docs/reference/read-access.md says who may see what.`,
 		q.obligations(), q.regions(), q.year(), q.bulletin(), q.bulletins(), q.totals(), q.order(),
 		q.trades(), q.settlement(), q.session(), q.lots(), q.allocation(), q.verifications(), q.applications(), q.voluntary(), q.prepared(),
 		q.cancellations(), q.reductions(), q.ccer(), q.freezes(), q.pledges(), q.drills(), q.refoundings(), q.carryOver(), q.risks(), q.penalty(),
-		q.parameters(), q.volumes(), q.instruments(), q.calendar(), q.validators(), q.policy(), q.conservation(),
+		q.parameters(), q.volumes(), q.instruments(), q.calendar(), q.validators(), q.policy(), q.voters(), q.conservation(),
 		q.groups(), q.groupMembers(), q.notices(), q.notice(), q.corrections(), q.supplements(), q.credits(), q.cuts(),
 	)
 	cmd.AddCommand(q.marketData()...)

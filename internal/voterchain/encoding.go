@@ -20,10 +20,8 @@ const (
 	PolicyPrefix = "# " + name + " "
 
 	// MaxBytes bounds an encoded chain, so that its line stays within the 64 KiB that readers of receipts accept.
-	MaxBytes = 48_000
-	// MaxLineBytes bounds what Attach adds to a checkpoint.
-	MaxLineBytes = len(notePrefix) + MaxBytes/3*4 + 1
-	maxVoters    = 255
+	MaxBytes  = 48_000
+	maxVoters = 255
 
 	// Header, with the value 1, marks a request whose sender reads checkpoints with a chain of any length. Earlier
 	// releases refuse a checkpoint above 16 KiB.

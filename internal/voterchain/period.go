@@ -10,8 +10,10 @@ import (
 type Period struct {
 	// Height is that block's, and Size that of the log after it.
 	Height, Size uint64
-	Validators   []tx.Validator
-	LogKey       Key
+	// Time is the ledger time of that block.
+	Time       tx.Instant
+	Validators []tx.Validator
+	LogKey     Key
 }
 
 // Beginning returns the period that a chain begins with: that of the last refounding, or of genesis if that is nil.

@@ -13,12 +13,16 @@ const (
 	KindOldPrograms  = "old_programs"
 	KindDay          = "unreconciled_day"
 	KindCalendar     = "missing_calendar"
+
+	KindUnsignedChange = "unsigned_change"
+	KindUnlistedKey    = "unlisted_key"
 )
 
 // Kinds lists all kinds, causes before their effects.
 func Kinds() []string {
 	return []string{
 		KindClockJump, KindLedgerAhead, KindLedgerBehind, KindClockOffset, KindOldPrograms, KindDay, KindCalendar,
+		KindUnsignedChange, KindUnlistedKey,
 	}
 }
 

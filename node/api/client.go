@@ -388,7 +388,9 @@ func (n *node) credentials(t *secure.Trust, endpoint string) credentials.Transpo
 	if t.Plaintext(endpoint) {
 		return insecure.NewCredentials()
 	}
-	return &judging{credentials.NewTLS(t.Client(endpoint)), n}
+	config := t.Client(endpoint)
+	config.NextProtos = slices.DeleteFunc(config.NextProtos, func(p string) bool { return p == "http/1.1" }) // gRPC adds h2
+	return &judging{credentials.NewTLS(config), n}
 }
 
 // judging notes why a node was not believed: of an error in a handshake gRPC keeps only

@@ -24,6 +24,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/api/asjson"
 	"carbonledger/node/internal/connectwire"
 	"carbonledger/tx"
@@ -365,7 +366,7 @@ func (h *heard) add(to *metadata.MD, md metadata.MD) error {
 
 // requestMetadata are the HTTP headers that handlers see as gRPC metadata.
 var requestMetadata = []string{metadataParty, metadataKey, metadataTime, metadataSignature, metadataToken, metadataAllowStale,
-	metadataExtractPages}
+	metadataExtractPages, voterchain.Header}
 
 // inGRPC gives an HTTP request the context of a gRPC call, with its peer and metadata.
 func inGRPC(r *http.Request, h *heard) context.Context {

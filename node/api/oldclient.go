@@ -8,8 +8,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
+	"carbonledger/tx/proof"
 )
 
 // Release e3f1a5c cannot read extracts, and reports one as a forgery. Release 4f746d7 reads them, but its requests
@@ -32,16 +34,11 @@ const (
 )
 
 func (s *Server) extractSupport(ctx context.Context, v View) extractSupport {
-	sent := func(name, prefix string) bool {
-		return slices.ContainsFunc(metadata.ValueFromIncomingContext(ctx, name), func(value string) bool {
-			return strings.HasPrefix(value, prefix)
-		})
-	}
 	switch {
-	case sent("user-agent", userAgent) || v.Head().ProtocolVersion > 1:
+	case sent(ctx, "user-agent", userAgent) || v.Head().ProtocolVersion > 1:
 		return extractsRead
 	// Clients that are generated from the schema send no content subtype, or another user agent.
-	case sent("user-agent", "grpc-go/") && sent("content-type", "application/grpc+proto") && !s.cfg.ExtractsForOldClients:
+	case sent(ctx, "user-agent", "grpc-go/") && sent(ctx, "content-type", "application/grpc+proto") && !s.cfg.ExtractsForOldClients:
 		return extractsRefused
 	}
 	return extractsUnknown
@@ -85,4 +82,18 @@ func (a *access) readsWhole(index uint64, entry []byte) (bool, error) {
 	e, _, err := eventOf(index, entry)
 	secret := slices.ContainsFunc(e.Operations, func(o tx.Operation) bool { return !extract.Public(&o) })
 	return err == nil && e.Accepted && !secret, err
+}
+
+// readableCheckpoint leaves out a validator chain that would make a client of an earlier release refuse the checkpoint.
+func readableCheckpoint(ctx context.Context, signed []byte) []byte {
+	if len(signed) > proof.MaxCheckpointBytes && !sent(ctx, "user-agent", userAgent) && !sent(ctx, voterchain.Header, "1") {
+		signed, _ = voterchain.Cut(signed)
+	}
+	return signed
+}
+
+func sent(ctx context.Context, name, prefix string) bool {
+	return slices.ContainsFunc(metadata.ValueFromIncomingContext(ctx, name), func(value string) bool {
+		return strings.HasPrefix(value, prefix)
+	})
 }

@@ -322,7 +322,11 @@ func (s service) GetCalendar(ctx context.Context, in *GetCalendarRequest) (*GetC
 func (s service) ListValidators(ctx context.Context, in *ListValidatorsRequest) (*ListValidatorsResponse, error) {
 	return look(ctx, s.Server, in.MinHeight, func(v View, h uint64) (*ListValidatorsResponse, error) {
 		items, err := v.Validators()
-		return &ListValidatorsResponse{Page: page(h, len(items), "", ""), Validators: items}, err
+		out := &ListValidatorsResponse{Page: page(h, len(items), "", ""), Validators: items}
+		if keeper, ok := s.backend.(interface{ ValidatorChain() []byte }); ok && in.WithChain {
+			out.Chain = keeper.ValidatorChain()
+		}
+		return out, err
 	})
 }
 

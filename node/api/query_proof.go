@@ -46,7 +46,11 @@ const proofWait = 10 * time.Second
 func (s *Server) prove(ctx context.Context, index uint64, e *tx.Extract) (*proof.Receipt, error) {
 	waiting, cancel := context.WithTimeout(ctx, proofWait)
 	defer cancel()
-	return s.proofWithExtract(waiting, index, e)
+	r, err := s.proofWithExtract(waiting, index, e)
+	if err == nil {
+		r.Checkpoint = readableCheckpoint(ctx, r.Checkpoint)
+	}
+	return r, err
 }
 
 func (s service) GetProof(ctx context.Context, in *GetProofRequest) (*GetProofResponse, error) {

@@ -268,6 +268,9 @@ func (a *auditor) run(ctx context.Context, logs []Log) error {
 	if err != nil {
 		return err
 	}
+	if updated, err := a.o.Policy.Updated(earlier.note); err == nil && earlier.Origin == a.o.Policy.Origin() {
+		a.o.Policy = updated // keys that an earlier audit saw replaced cannot extend the log
+	}
 	if a.report.Resumed, err = a.size(); err != nil {
 		return err
 	}

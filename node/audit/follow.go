@@ -41,7 +41,9 @@ type Follower struct {
 	Logs   []Log
 	To     Store
 
-	have head
+	// policy also knows the changes of validators in the copy, so that replaced keys cannot extend it.
+	policy *proof.Policy
+	have   head
 	// opened is set while have is known to be the store's checkpoint.
 	opened bool
 	// untidy is set if an interrupted round may have left partial versions of any tile.
@@ -69,6 +71,7 @@ func (f *Follower) Round(ctx context.Context) (done Followed, err error) {
 		return done, err
 	}
 	done.Size = f.have.Size
+	f.updatePolicy()
 	newest, err := f.newest(ctx)
 	if err == nil && newest.Size <= f.have.Size && newest.Origin != f.have.Origin && f.have.Size > 0 {
 		err = beyondKept(f.To.Name(), newest.Origin) // the new log includes the refounding, so it is longer than what was kept
@@ -163,6 +166,13 @@ func (f *Follower) open(ctx context.Context) error {
 	return nil
 }
 
+func (f *Follower) updatePolicy() {
+	f.policy = f.Policy
+	if updated, err := f.Policy.Updated(f.have.note); err == nil { // a damaged checkpoint is replaced by the next one
+		f.policy = updated
+	}
+}
+
 // grace is how long the slower logs are waited for, once one has answered: they may have more.
 const grace = 100 * time.Millisecond
 
@@ -175,10 +185,10 @@ func (f *Follower) newest(ctx context.Context) (best head, err error) {
 		head
 		err error
 	}
-	answers := make(chan answer, len(f.Logs))
+	answers, policy := make(chan answer, len(f.Logs)), f.policy
 	for _, log := range f.Logs {
 		go func() {
-			h, err := f.ask(ctx, log)
+			h, err := askLog(ctx, policy, log)
 			answers <- answer{h, err}
 		}()
 	}
@@ -209,12 +219,12 @@ func (f *Follower) newest(ctx context.Context) (best head, err error) {
 	return best, errors.Join(failed...)
 }
 
-func (f *Follower) ask(ctx context.Context, log Log) (h head, err error) {
+func askLog(ctx context.Context, policy *proof.Policy, log Log) (h head, err error) {
 	h.log = log
 	if h.note, err = log.Get(ctx, proof.CheckpointPath); err != nil {
 		return h, err
 	}
-	if h.Checkpoint, h.cosigned, err = f.Policy.Open(h.note); err != nil {
+	if h.Checkpoint, h.cosigned, err = policy.Open(h.note); err != nil {
 		return h, fmt.Errorf("audit: %s: %w: %w", log.Name(), ErrNotCounted, err)
 	}
 	return h, nil
@@ -367,7 +377,7 @@ func (r *round) continues(ctx context.Context) error {
 	if have.Origin != r.f.Policy.Origin() {
 		return beyondKept(r.f.To.Name(), r.f.Policy.Origin())
 	}
-	if !signed(r.f.Policy, have.note) {
+	if !signed(r.f.policy, have.note) {
 		return fmt.Errorf("audit: the checkpoint of size %d in %s is damaged: it is not the one that the log signed: give another place, or remove it", have.Size, r.f.To.Name())
 	}
 	return fmt.Errorf("audit: the copy in %s has root %x at size %d, what %s signed has %x there: another history; keep both as evidence", r.f.To.Name(), have.Root, have.Size, r.to.log.Name(), root)
@@ -440,14 +450,14 @@ func (r *round) copyDays(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if c, _, counts := r.f.Policy.Open(b); err != nil || counts != nil || c.Size > r.to.Size {
+		if c, _, counts := r.f.policy.Open(b); err != nil || counts != nil || c.Size > r.to.Size {
 			lacking = append(lacking, day)
 			continue
 		}
 		if err := r.f.To.Create(ctx, name, b); err != nil {
 			// Validators may keep different checkpoints for one day, and an interrupted round may have stored one.
 			stored, _ := r.f.To.Get(ctx, name)
-			if c, _, counts := r.f.Policy.Open(stored); counts != nil || c.Size > r.to.Size {
+			if c, _, counts := r.f.policy.Open(stored); counts != nil || c.Size > r.to.Size {
 				return err
 			}
 		}

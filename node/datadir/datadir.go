@@ -175,6 +175,7 @@ type Dir struct {
 	validator   tx.Validator
 	incarnation [32]byte
 	keys        Keys
+	extraKeys   []tx.PrivateKey
 	certificate *tls.Certificate
 }
 
@@ -283,12 +284,15 @@ func (d *Dir) readIdentity(passphrase string, signer keyfile.Signer) error {
 			return err
 		}
 		if string(key.Public().Key) != string(k.public) {
-			return fmt.Errorf("datadir: %s is not the key of the public line beside it", path)
+			return fmt.Errorf("datadir: %s is not the key of the public line beside it: restore it, or repeat an interrupted rotation", path)
 		}
 		*k.into = key
 	}
 	if err := d.readTLS(passphrase); err != nil {
 		return fmt.Errorf("%w; \"carbonledger init tls --dir %s\" makes a new one", err, d.path)
+	}
+	if err := d.readExtraKeys(passphrase, signer); err != nil {
+		return err
 	}
 	key, err := keyfile.Open(OriginKeyFile(d.path), passphrase, signer)
 	if errors.Is(err, fs.ErrNotExist) && !errors.Is(err, tx.ErrSigner) {

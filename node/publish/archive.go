@@ -174,18 +174,10 @@ func (p *Publisher) droppable(ledger *state.Ledger) (size, first, to uint64, err
 		return 0, 0, 0, err
 	}
 	defer v.Close()
-	validators, err := v.Validators()
-	if err != nil {
-		return 0, 0, 0, err
-	}
-	policy, err := p.policy(validators)
-	if err != nil {
-		return 0, 0, 0, err
-	}
-	c, _, err := policy.Open(signed)
+	c, _, _, err := p.open(v, signed)
 	if err != nil {
 		p.archiveSeen = archiveSeen{}
-		return 0, 0, 0, fmt.Errorf("the archive's checkpoint does not count by the validators of today: bring it up to a newer day (\"carbonledger archive\"): %w", err)
+		return 0, 0, 0, fmt.Errorf("the archive's checkpoint does not count by the validators of its time: bring it up to a newer day (\"carbonledger archive\"): %w", err)
 	}
 	if c.Size > v.LogSize() {
 		return 0, 0, 0, nil // this node is behind

@@ -347,7 +347,7 @@ func (p *Publisher) cosignatureOf(ctx context.Context, c proof.Checkpoint, v tx.
 // tell gives a published checkpoint to the other validators, who serve it too. Where
 // nothing happens, the next one may be as far away as the heartbeat: who cannot be
 // reached is told again.
-func (p *Publisher) tell(signed []byte, validators []tx.Validator) {
+func (p *Publisher) tell(signed []byte, size uint64, validators []tx.Validator) {
 	for _, v := range validators {
 		if v.Name != p.c.Name {
 			p.work.Go(func() {
@@ -362,7 +362,7 @@ func (p *Publisher) tell(signed []byte, validators []tx.Validator) {
 						return
 					case <-time.After(p.c.Timing.Interval << attempt):
 					}
-					if _, newest := p.Newest(); !bytes.Equal(newest, signed) {
+					if newest := p.latest(); newest.Size >= size && !bytes.Equal(newest.note, signed) {
 						return // that one is told now
 					}
 				}

@@ -16,6 +16,8 @@ import (
 	"sync"
 	"time"
 
+	"carbonledger/internal/policytext"
+	"carbonledger/internal/voterchain"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -61,6 +63,8 @@ type Config struct {
 	OriginSigner, CosignSigner crypto.Signer
 	// LogKey is OriginKey's public half, as the genesis document has it.
 	LogKey ed25519.PublicKey
+	// Keeper, if not nil, replaces all of these keys, and supplies the validator chain. Package node sets it.
+	Keeper keeper
 	// Signer, Checkpoint and Evidence are paths in the data directory.
 	Signer, Checkpoint, Evidence string
 	// StateDir is what is to be moved away where the state is damaged.
@@ -142,7 +146,7 @@ const streamName = "log"
 
 // Start begins to answer and, while this validator leads, to publish.
 func Start(c Config) (*Publisher, error) {
-	if key := c.originSigner(); key != nil && !key.Public().(ed25519.PublicKey).Equal(c.LogKey) {
+	if key := c.originSigner(); c.Keeper == nil && key != nil && !key.Public().(ed25519.PublicKey).Equal(c.LogKey) {
 		return nil, errors.New("publish: origin.key in the data directory is not the log's key of the genesis document")
 	}
 	s, err := openSigner(c.Signer, c.Origin, c.Name, c.cosignSigner())
@@ -161,13 +165,14 @@ func Start(c Config) (*Publisher, error) {
 		return nil, errors.Join(fmt.Errorf("publish: %w", err), l.Close())
 	}
 	p.extracting = make(chan struct{}, extractRounds)
+	hasKey := c.originSigner() != nil
 	p.mu.Lock()
 	p.fitness()
 	p.mu.Unlock()
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	p.work.Go(func() { p.serve(p.listener, p.answerOne) })
 	p.work.Go(func() { p.serve(p.extracts, p.answerExtracts) })
-	p.work.Go(p.run)
+	p.work.Go(func() { p.run(hasKey) })
 	p.work.Go(p.scrub)
 	if c.Archive != "" {
 		p.work.Go(p.watchArchive)
@@ -225,11 +230,16 @@ func (p *Publisher) Status() Status {
 	return s
 }
 
-// Newest is the newest published checkpoint, nil before the first.
+// Newest is the newest published checkpoint, with its validator chain; nil before the first.
 func (p *Publisher) Newest() (proof.Checkpoint, []byte) {
+	newest := p.latest()
+	return newest.Checkpoint, p.withChain(newest.note)
+}
+
+func (p *Publisher) latest() published {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.newest.Checkpoint, p.newest.note
+	return p.newest
 }
 
 // Wait waits until a checkpoint of at least this size is published.
@@ -253,7 +263,7 @@ func (p *Publisher) Wait(ctx context.Context, size uint64) error {
 
 // run takes what was published before, and then looks once an interval whether
 // something is due.
-func (p *Publisher) run() {
+func (p *Publisher) run(hadKey bool) {
 	if b, err := os.ReadFile(p.c.Checkpoint); err == nil {
 		p.take(b)
 	} else if !errors.Is(err, fs.ErrNotExist) {
@@ -269,6 +279,12 @@ func (p *Publisher) run() {
 		}
 		if _, known := p.signer.told(); !known {
 			p.recall()
+		}
+		if has := p.c.originSigner() != nil; has != hadKey { // the ledger names another log key
+			hadKey = has
+			p.mu.Lock()
+			p.fitness()
+			p.mu.Unlock()
 		}
 		p.takeWaiting()
 		if !p.c.Leads() {
@@ -302,9 +318,11 @@ func (p *Publisher) due(v *state.View) (c proof.Checkpoint, due bool, err error)
 	if c.Size, err = v.SizeAt(min(height, v.Head().Height)); err != nil {
 		return c, false, err
 	}
-	p.mu.Lock()
-	newest := p.newest
-	p.mu.Unlock()
+	chain, err := p.chain(v)
+	if err != nil || c.Size < chain.Last().Size { // the current voters sign nothing from before their time
+		return c, false, err
+	}
+	newest := p.latest()
 	if c.Size < newest.Size || c.Size == newest.Size && p.c.Now().Sub(newest.at) < p.c.Timing.Heartbeat {
 		return c, false, nil
 	}
@@ -341,7 +359,7 @@ func (p *Publisher) round() error {
 	if err != nil {
 		return err
 	}
-	signed, err := p.sign(c, lines, validators)
+	signed, err := p.sign(v, c, lines)
 	if err != nil {
 		return err
 	}
@@ -349,19 +367,28 @@ func (p *Publisher) round() error {
 		return err
 	}
 	p.take(signed)
-	p.tell(signed, validators)
+	p.tell(signed, c.Size, validators)
 	return nil
 }
 
 // sign adds the log's own signature: the one place that does, and only over
 // cosignatures of more than half of the voters.
-func (p *Publisher) sign(c proof.Checkpoint, lines [][]byte, validators []tx.Validator) ([]byte, error) {
-	own, err := c.SignOriginWith(p.c.originSigner())
+func (p *Publisher) sign(v *state.View, c proof.Checkpoint, lines [][]byte) ([]byte, error) {
+	key := p.c.originSigner()
+	if key == nil {
+		return nil, errNoKey
+	}
+	own, err := c.SignOriginWith(key)
 	if err != nil {
 		return nil, err
 	}
 	signed := c.Note(append([][]byte{own}, lines...)...)
-	policy, err := p.policy(validators)
+	chain, err := p.chain(v)
+	if err != nil {
+		return nil, err
+	}
+	// A receipt carries no later set, so a change during this round must not help the checkpoint to count.
+	policy, err := proof.ParsePolicy(policytext.Of(p.c.Origin, voterchain.Chain{chain.Until(c.Size).Last()}))
 	if err != nil {
 		return nil, err
 	}
@@ -371,22 +398,14 @@ func (p *Publisher) sign(c proof.Checkpoint, lines [][]byte, validators []tx.Val
 	return signed, nil
 }
 
-// policy of the validators that the ledger lists: more than half of the voters.
-func (p *Publisher) policy(validators []tx.Validator) (*proof.Policy, error) {
-	return proof.ParsePolicy(PolicyText(p.c.Origin, p.c.LogKey, validators))
-}
-
 // PolicyText is the policy for a log (c2sp.org/tlog-policy): its key, and more
 // than half of its voters.
 func PolicyText(origin string, key ed25519.PublicKey, validators []tx.Validator) string {
-	var names, keys []string
-	for _, v := range validators {
-		if v.Voter {
-			names = append(names, v.Name)
-			keys = append(keys, proof.CosignerVKey(proof.CosignerName(origin, v.Name), v.CosignKey))
-		}
+	var voters []voterchain.Voter
+	for i := range validators { // in the given order
+		voters = append(voters, voterchain.VotersOf(validators[i:i+1])...)
 	}
-	return proof.WritePolicy(proof.OriginVKey(origin, key), names, keys, len(names)/2+1)
+	return policytext.Majority(origin, key, voters)
 }
 
 // take makes a checkpoint the published one if it counts and is true of this
@@ -397,23 +416,23 @@ func (p *Publisher) take(signed []byte) {
 		return
 	}
 	defer v.Close()
-	validators, err := v.Validators()
-	if err != nil {
-		p.c.Logger.Error("publish: read the validators", "error", err)
+	signed, _ = voterchain.Cut(signed)
+	c, cosigned, voters, err := p.open(v, signed)
+	if ahead, _ := claimed(signed); err != nil && ahead.Size > v.LogSize() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if p.waiting.Size == 0 { // its voters may be in the missing entries; a verified one has priority
+			p.waiting = published{note: signed}
+		}
 		return
 	}
-	policy, err := p.policy(validators)
-	if err != nil {
-		p.c.Logger.Error("publish: the policy", "error", err)
-		return
-	}
-	c, cosigned, err := policy.Open(signed)
 	if err != nil {
 		p.c.Logger.Warn("publish: a checkpoint that does not count", "because", err)
 		return
 	}
-	at := countedAt(cosigned, validators, p.c.Now())
-	if c.Size > v.LogSize() {
+	at := countedAt(cosigned, voters.Majority(), p.c.Now())
+	// A receipt that is fetched before its chain is signed would never verify under an earlier policy.
+	if c.Size > v.LogSize() || p.c.Keeper != nil && p.c.Keeper.Signing() {
 		p.mu.Lock()
 		p.waiting = published{c, signed, at}
 		p.mu.Unlock()
@@ -462,15 +481,9 @@ func (p *Publisher) take(signed []byte) {
 // countedAt is since when a checkpoint counts by its cosigners' clocks: so many as are
 // needed cosigned it then or later, so that no smaller number of them can make an old
 // one look new. A clock that is ahead of the one here does not make it newer than now.
-func countedAt(cosigned []proof.Cosignature, validators []tx.Validator, now time.Time) time.Time {
-	voters := 0
-	for _, v := range validators {
-		if v.Voter {
-			voters++
-		}
-	}
+func countedAt(cosigned []proof.Cosignature, needed int, now time.Time) time.Time {
 	slices.SortFunc(cosigned, func(a, b proof.Cosignature) int { return cmp.Compare(b.Unix, a.Unix) })
-	at := time.Unix(int64(cosigned[voters/2].Unix), 0)
+	at := time.Unix(int64(cosigned[min(needed, len(cosigned))-1].Unix), 0)
 	if at.After(now) {
 		return now
 	}

@@ -23,7 +23,7 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 		w.Header().Set(validatorHeader, p.c.Name)
 		mux.ServeHTTP(w, r)
 	})
-	mux.HandleFunc("GET /"+proof.CheckpointPath, func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc("GET /"+proof.CheckpointPath, func(w http.ResponseWriter, r *http.Request) {
 		_, signed := p.Newest()
 		if signed == nil {
 			http.Error(w, "no checkpoint is published yet", http.StatusNotFound)
@@ -31,12 +31,12 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("Cache-Control", "no-cache")
-		_, _ = w.Write(signed)
+		writeCheckpoint(w, r, signed)
 	})
 	mux.HandleFunc("GET /checkpoints/{day}", p.serveKept)
 	mux.HandleFunc("GET /tile/", func(w http.ResponseWriter, r *http.Request) {
 		t, ok := proof.ParseTile(strings.TrimPrefix(r.URL.Path, "/"))
-		c, _ := p.Newest()
+		c := p.latest()
 		if !ok || !within(t, c.Size) {
 			http.NotFound(w, r)
 			return
@@ -111,7 +111,7 @@ func (p *Publisher) serveKept(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
-	_, _ = w.Write(signed)
+	writeCheckpoint(w, r, p.withChain(signed))
 }
 
 // within says whether a log of this size has the tile.

@@ -117,6 +117,9 @@ func (s *signer) recover(c proof.Checkpoint) error {
 
 // originSigner is nil if this validator does not have the log's key.
 func (c *Config) originSigner() crypto.Signer {
+	if c.Keeper != nil {
+		return c.Keeper.LogSigner()
+	}
 	if c.OriginSigner == nil && c.OriginKey != nil {
 		return c.OriginKey
 	}
@@ -124,6 +127,9 @@ func (c *Config) originSigner() crypto.Signer {
 }
 
 func (c *Config) cosignSigner() crypto.Signer {
+	if c.Keeper != nil {
+		return listedKey{c.Keeper}
+	}
 	if c.CosignSigner == nil {
 		return c.CosignKey
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/genesis"
+	"carbonledger/internal/voterchain"
 	"carbonledger/node/datadir"
 	"carbonledger/node/publish"
 	"carbonledger/state"
@@ -255,6 +256,16 @@ func (f *Found) log(of *tx.Founding) (origin string, key []byte) {
 	return of.LogOrigin, of.LogKey
 }
 
+// periods are the validators and log keys since genesis or the last refounding.
+func (f *Found) periods(view *state.View, of *tx.Founding) ([]voterchain.Period, error) {
+	first := voterchain.Beginning(of, nil)
+	if n := len(f.refoundings); n > 0 {
+		first = voterchain.Beginning(of, &f.refoundings[n-1].Refound)
+	}
+	later, err := view.PeriodsAfter(first)
+	return append([]voterchain.Period{first}, later...), err
+}
+
 // counts reads a checkpoint that counted for the voters of some time, as a directory knows
 // them; false where it counts for none.
 func (o *opened) counts(of *tx.Founding, note []byte) (c proof.Checkpoint, ok bool, err error) {
@@ -263,13 +274,13 @@ func (o *opened) counts(of *tx.Founding, note []byte) (c proof.Checkpoint, ok bo
 		return c, false, err
 	}
 	defer view.Close()
-	lists, err := view.ValidatorsSince(0)
+	periods, err := o.periods(view, of)
 	if err != nil {
 		return c, false, err
 	}
-	origin, key := o.log(of)
-	for _, validators := range lists {
-		policy, err := proof.ParsePolicy(publish.PolicyText(origin, key, validators))
+	origin, _ := o.log(of)
+	for _, p := range periods {
+		policy, err := proof.ParsePolicy(publish.PolicyText(origin, p.LogKey[:], p.Validators))
 		if err != nil {
 			return c, false, err
 		}

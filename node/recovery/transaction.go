@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/internal/cut"
+	"carbonledger/internal/voterchain"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -25,9 +26,6 @@ func newReference(prefix string) string {
 // check finds what would make the ledger refuse the refounding, or keep a validator from starting after it,
 // before anybody signs. It fills in who can sign and until when.
 func (p *Plan) check(by *Planning, ledger *state.Ledger) error {
-	if _, old := p.Chosen.log(&by.Founding); len(old) > 0 && bytes.Equal(old, by.LogKey) {
-		return errors.New("recovery: --log-key is the current log key, which every lost validator holds: create a new one with \"carbonledger keys new\"")
-	}
 	for _, v := range p.Refound.Validators {
 		if slices.ContainsFunc(by.Founding.Validators, func(g tx.Validator) bool {
 			return g.Name == v.Name && !bytes.Equal(g.IncarnationSha256, v.IncarnationSha256)
@@ -49,6 +47,13 @@ func (p *Plan) check(by *Planning, ledger *state.Ledger) error {
 		return err
 	}
 	defer v.Close()
+	periods, err := p.Chosen.periods(v, &by.Founding)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(periods, func(old voterchain.Period) bool { return bytes.Equal(old.LogKey[:], by.LogKey) }) {
+		return errors.New("recovery: --log-key is the current log key, which every lost validator holds, or an earlier one: create a new one with \"carbonledger keys new\"")
+	}
 	if p.Signers, err = v.PlanRefounding(p.Refound, now); err != nil {
 		return fmt.Errorf("recovery: the ledger would refuse this refounding: %w", err)
 	}

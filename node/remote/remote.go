@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"carbonledger/internal/textfile"
+	"carbonledger/internal/voterchain"
 	"carbonledger/tx/limited"
 	"carbonledger/tx/proof"
 )
@@ -83,6 +84,7 @@ func (l *Log) get(ctx context.Context, path string) (b []byte, again bool, err e
 	if r.URL.Hostname() == "" {
 		return nil, false, fmt.Errorf("remote: the URL %s names no host", l.URL)
 	}
+	r.Header.Set(voterchain.Header, "1")
 	if l.Token != nil {
 		token, err := l.Token()
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"carbonledger/internal/textfile"
+	"carbonledger/node/internal/rostertls"
 	"carbonledger/tx"
 	"carbonledger/tx/limited"
 )
@@ -21,7 +22,7 @@ import (
 type Trust struct {
 	// Validators are those of the genesis document, or of an introduction. Each is
 	// known by its TLS key, at the host of its address, at a host of its name, or where
-	// the endpoint names it.
+	// the endpoint names it. Later validators are accepted if signed changes lead from these to them.
 	Validators []tx.Validator
 	// Authorities, if not nil, stand for the machine's.
 	Authorities *x509.CertPool
@@ -29,6 +30,9 @@ type Trust struct {
 	Always bool
 	// Insecure speaks plaintext to every machine.
 	Insecure bool
+
+	// removed are the former validators of a list that a server has proven.
+	removed []tx.Validator
 }
 
 // ReadAuthorities reads a PEM file.
@@ -62,7 +66,12 @@ func (t *Trust) Plaintext(endpoint string) bool {
 // Client is how to speak TLS to an endpoint, NAME=HOST:PORT or HOST:PORT.
 func (t *Trust) Client(endpoint string) *tls.Config {
 	_, address := Endpoint(endpoint)
+	var protocols []string
+	if len(t.Validators) > 0 {
+		protocols = []string{rostertls.Protocol, "http/1.1"} // a server refuses an offer with nothing that it speaks
+	}
 	return &tls.Config{
+		NextProtos: protocols,
 		ServerName: hostIn(address), MinVersion: tls.VersionTLS13,
 		// judge does it: a certificate of the node's own key is signed by nobody else.
 		InsecureSkipVerify: true,
@@ -99,9 +108,14 @@ func (t *Trust) Dial(named []string) func(ctx context.Context, network, address 
 // vouches for. That the other side has the key, TLS has shown.
 func (t *Trust) judge(endpoint string, shown []*x509.Certificate) error {
 	name, address := Endpoint(endpoint)
-	expected := t.expected(name, hostIn(address))
 	own := hashOf(shown[0])
-	if slices.ContainsFunc(expected, func(v tx.Validator) bool { return bytes.Equal(v.TlsKeySha256, own) }) {
+	shows := func(v tx.Validator) bool { return bytes.Equal(v.TlsKeySha256, own) }
+	if slices.ContainsFunc(t.expected(name, hostIn(address)), shows) {
+		return nil
+	}
+	current, ignored := t.updated(shown)
+	expected := current.expected(name, hostIn(address))
+	if slices.ContainsFunc(expected, shows) {
 		return nil
 	}
 	o := x509.VerifyOptions{DNSName: hostIn(address), Roots: t.Authorities, Intermediates: x509.NewCertPool()}
@@ -113,17 +127,11 @@ func (t *Trust) judge(endpoint string, shown []*x509.Certificate) error {
 		return nil
 	}
 	// In our words alone: what x509 advises is not the remedy here.
-	return &tls.CertificateVerificationError{UnverifiedCertificates: shown, Err: errors.New(t.refusal(name, address, expected, own, err))}
-}
-
-// expected are the validators that may answer at a host.
-func (t *Trust) expected(name, host string) []tx.Validator {
-	return slices.DeleteFunc(slices.Clone(t.Validators), func(v tx.Validator) bool {
-		if name != "" {
-			return v.Name != name
-		}
-		return v.Name != host && !sameHost(hostOf(&v), host)
-	})
+	err = errors.New(current.refusal(name, address, expected, own, err))
+	if ignored != nil {
+		err = fmt.Errorf("%w (%w)", err, ignored)
+	}
+	return &tls.CertificateVerificationError{UnverifiedCertificates: shown, Err: err}
 }
 
 func sameHost(a, b string) bool {
@@ -145,7 +153,7 @@ func (t *Trust) refusal(name, address string, expected []tx.Validator, own []byt
 	}
 	switch {
 	case len(expected) > 0:
-		return fmt.Sprintf("%s shows %s, not that of %s: somebody may stand between. Send it nothing; ask another node, and the operator. If the validator has a new key, give --introduce FILE with the validators of today",
+		return fmt.Sprintf("%s shows %s, not that of %s: somebody may stand between. Send it nothing; ask another node, and the operator. If the validator has a new key or a successor, wait until the ministry has completed the change, or give --introduce FILE with the validators of today",
 			address, shown, strings.Join(names(expected), " or "))
 	case name != "":
 		return fmt.Sprintf("%s shows %s, and no validator %s is known, only %s: give --introduce FILE with the validators of today", address, shown, name, strings.Join(names(t.Validators), ", "))

@@ -336,6 +336,15 @@ groups:
           description: "The market of {{ $labels.job }} cannot open. The status says whom the day waits for."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdayunreconciled"
 
+      - alert: CarbonledgerValidatorChangeUnfinished
+        expr: max by (job) (carbonledger_warnings{kind="unsigned_change"} or carbonledger_warnings{kind="unlisted_key"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A change of validators or their keys is unfinished.
+          description: "Clients and backups of {{ $labels.job }} may refuse a validator. The status says what is missing."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgervalidatorchangeunfinished"
+
       - alert: CarbonledgerCalendarMissing
         expr: max by (job) (carbonledger_warnings{kind="missing_calendar", severity="warning"}) > 0
         for: 15m

@@ -527,6 +527,34 @@ tests:
         exp_samples:
           - {labels: '{alertname="CarbonledgerDayUnreconciled", severity="critical"}', value: 1}
 
+  - name: unsigned_change, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="unsigned_change", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerValidatorChangeUnfinished", severity="warning"}', value: 1}
+
+  - name: unlisted_key, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="unlisted_key", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerValidatorChangeUnfinished", severity="warning"}', value: 1}
+
   - name: missing_calendar, warning
     interval: 1m
     input_series:

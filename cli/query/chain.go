@@ -1,0 +1,158 @@
+package query
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/output"
+	"carbonledger/internal/policytext"
+	"carbonledger/internal/voterchain"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+)
+
+// history is a node's validator chain.
+type history struct {
+	origin string
+	chain  voterchain.Chain
+	page   api.Page
+	// verified is the number of sets that follow from genesis, or from the last refounding.
+	verified int
+}
+
+func readHistory(ctx context.Context, c *api.Client, f *tx.Founding, minHeight uint64) (h history, err error) {
+	out, err := c.ListValidators(ctx, &api.ListValidatorsRequest{MinHeight: minHeight, WithChain: true})
+	if err != nil {
+		return h, err
+	}
+	since, err := c.ListRefoundings(ctx, &api.ListRefoundingsRequest{})
+	if err != nil {
+		return h, err
+	}
+	h.page, h.origin = out.Page, f.LogOrigin
+	var refound *tx.Refound
+	if all := since.Refoundings; len(all) > 0 {
+		refound = &all[len(all)-1].Refound
+		h.origin = refound.LogOrigin
+	}
+	first := voterchain.Beginning(f, refound).Set()
+	if len(out.Chain) == 0 { // an earlier release
+		h.chain = voterchain.Chain{{LogKey: first.LogKey, Voters: voterchain.VotersOf(out.Validators)}}
+	} else if h.chain, err = voterchain.Decode(out.Chain); err != nil {
+		return h, fmt.Errorf("%w: ask another node", err)
+	} else if !h.chain[0].SameKeys(first) {
+		return h, errors.New("the node's validator chain does not begin with this network's validators: check --genesis, or ask another node")
+	}
+	_, h.verified, err = h.chain.Follow(h.origin, func(i int) bool { return i == 0 && h.chain[0].SameKeys(first) })
+	return h, err
+}
+
+// Policy is the one of today's validators, for a network whose genesis document names a log. It also lists the earlier
+// validators, so that their receipts verify.
+func Policy(ctx context.Context, c *api.Client, f *tx.Founding, minHeight uint64) (string, error) {
+	h, err := readHistory(ctx, c, f, minHeight)
+	if err != nil {
+		return "", err
+	}
+	return policytext.Of(h.origin, h.chain), nil
+}
+
+func (q *querying) foundingWithLog() (tx.Founding, error) {
+	f, err := q.g.Founding()
+	if err == nil && f.LogOrigin == "" {
+		err = errors.New("the genesis document of this network names no log")
+	}
+	return f, err
+}
+
+func (q *querying) policy() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "policy", Short: "The log's policy of today's validators", Args: cobra.NoArgs,
+		Long: `Print the policy (tlog-policy) by which a checkpoint counts when more than half of the
+voters cosigned it. It lists the earlier voters too, so it verifies receipts of any date.
+The changes since genesis, or since the last refounding, are verified; a warning says if
+one is not signed.`,
+	}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		f, err := q.foundingWithLog()
+		if err != nil {
+			return err
+		}
+		return q.g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+			h, err := readHistory(ctx, c, &f, q.minHeight)
+			if err != nil {
+				return err
+			}
+			if h.verified < len(h.chain) {
+				cmd.PrintErrln(`carbonledger: warning: a change of validators is not signed (see "query voters"): compare this policy with that of other nodes`)
+			}
+			_, err = fmt.Fprint(cmd.OutOrStdout(), policytext.Of(h.origin, h.chain))
+			return err
+		})
+	}
+	return cmd
+}
+
+func (q *querying) voters() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "voters", Short: "Every voter set and log key, and who signed each change", Args: cobra.NoArgs,
+		Long: `List the validator chain, oldest set first. A set signs the checkpoints from its log
+size on. It is verified if signatures lead to it from the genesis document, or from the
+last refounding.`,
+	}
+	columns := []string{"from_size", "voters", "change", "signed_by", "verified", "log_key"}
+	return q.list(cmd, access.Anonymous, "voter_sets", columns, false, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
+		f, err := q.foundingWithLog()
+		if err != nil {
+			return api.Page{}, err
+		}
+		h, err := readHistory(ctx, c, &f, p.minHeight)
+		if err != nil {
+			return api.Page{}, err
+		}
+		for i, set := range h.chain {
+			previous := h.chain[max(i-1, 0)]
+			var signers []string
+			for _, position := range slices.Sorted(maps.Keys(set.Signatures)) {
+				signers = append(signers, previous.Voters[position].Name)
+			}
+			t.Row(set.Size, strings.Join(voterNames(set), " "), describeChange(previous, set), strings.Join(signers, " "), i < h.verified, set.LogKey[:])
+		}
+		return api.Page{Height: h.page.Height, Counted: &api.Page_Total{Total: uint64(len(h.chain))}}, nil
+	})
+}
+
+func voterNames(set voterchain.Set) (names []string) {
+	for _, v := range set.Voters {
+		names = append(names, v.Name)
+	}
+	return names
+}
+
+func describeChange(from, to voterchain.Set) string {
+	var changes []string
+	before, after := voterNames(from), voterNames(to)
+	for _, v := range to.Voters {
+		if !slices.Contains(before, v.Name) {
+			changes = append(changes, "added "+v.Name)
+		} else if !slices.Contains(from.Voters, v) {
+			changes = append(changes, "new key of "+v.Name)
+		}
+	}
+	for _, name := range before {
+		if !slices.Contains(after, name) {
+			changes = append(changes, "removed "+name)
+		}
+	}
+	if from.LogKey != to.LogKey {
+		changes = append(changes, "new log key")
+	}
+	return strings.Join(changes, ", ")
+}

@@ -1,0 +1,96 @@
+package consensus
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"carbonledger/tx"
+)
+
+// chainKeeper maintains the signed history of the voters (docs/adr/060).
+type chainKeeper interface {
+	// Newer returns verified validators that the local ledger has not reached, or nil.
+	Newer() []tx.Validator
+	// Signing reports whether signatures of the latest change are still expected.
+	Signing() bool
+	// PublicKeys returns the cosigning keys and log keys that this validator holds.
+	PublicKeys() [][]byte
+}
+
+// followChain admits the validators that the chain leads to, and returns them. It returns nil if the ledger is current.
+func (n *Node) followChain() []tx.Validator {
+	if n.cfg.Keeper == nil {
+		return nil
+	}
+	newer := n.cfg.Keeper.Newer()
+	if newer != nil && !slices.EqualFunc(newer, n.introduced(), func(a, b tx.Validator) bool { return a.Equal(&b) }) {
+		n.cfg.Logger.Info("consensus: learned the current validators from the validator chain", "validators", len(newer))
+		n.setIntroduced(newer)
+	}
+	return newer
+}
+
+// checkKeys refuses a key that its validators do not hold. Checkpoints would stop, and a set that cannot sign would
+// break the validator chain for good.
+func (n *Node) checkKeys(ctx context.Context, now membership, outcomes []membership) (position int, err error) {
+	if n.cfg.Keeper == nil {
+		return 0, nil
+	}
+	held := sync.OnceValue(func() map[string][][]byte { return n.heldKeys(ctx, now.validators) })
+	lacks := func(name string, key []byte) bool {
+		return !slices.ContainsFunc(held()[name], func(k []byte) bool { return bytes.Equal(k, key) })
+	}
+	for _, then := range outcomes {
+		voters := votersOf(then.validators)
+		var without []string
+		for _, v := range voters {
+			old, _ := named(now.validators, v.Name)
+			// A validator with a new node key is not running, and checkRunning has counted it so.
+			rotated := !bytes.Equal(old.CosignKey, v.CosignKey) && bytes.Equal(old.NodeKey, v.NodeKey)
+			if (rotated || !old.Voter && held()[v.Name] != nil) && lacks(v.Name, v.CosignKey) {
+				return then.transaction, fmt.Errorf(`%s is not running with this cosigning key: start it, and use the line in the file "validator" of its data directory`, v.Name)
+			}
+			if then.logKey != nil && lacks(v.Name, then.logKey) {
+				without = append(without, v.Name)
+			}
+		}
+		running := func(name string) bool { _, answered := held()[name]; return answered }
+		if slices.ContainsFunc(without, running) || len(voters)-len(without) <= len(voters)/2 {
+			return then.transaction, fmt.Errorf(`this log key is not installed on %s: run "carbonledger init log-key" there, and restart`, strings.Join(without, ", "))
+		}
+	}
+	return 0, nil
+}
+
+// heldKeys has an entry for each validator that answers. That of an earlier release is nil.
+func (n *Node) heldKeys(ctx context.Context, validators []tx.Validator) map[string][][]byte {
+	ctx, cancel := context.WithTimeout(ctx, reportWait/2)
+	defer cancel()
+	held := map[string][][]byte{n.cfg.Name: n.cfg.Keeper.PublicKeys()}
+	var mu sync.Mutex
+	var asked sync.WaitGroup
+	for _, v := range validators {
+		asked.Go(func() {
+			var a answer
+			if v.Name != n.cfg.Name && n.ask(ctx, v.Name, question{Keys: true}, &a) == nil {
+				mu.Lock()
+				defer mu.Unlock()
+				held[v.Name] = a.Keys
+			}
+		})
+	}
+	asked.Wait()
+	return held
+}
+
+// otherNodeKeys reports whether a validator has another node key in then.
+func (m membership) otherNodeKeys(then membership) bool {
+	return slices.ContainsFunc(then.validators, func(v tx.Validator) bool {
+		old, listed := named(m.validators, v.Name)
+		return listed && !bytes.Equal(old.NodeKey, v.NodeKey)
+	})
+}

@@ -1,0 +1,25 @@
+package warning
+
+import (
+	"fmt"
+	"strings"
+)
+
+// UnsignedChange warns that clients and verifiers cannot follow the change of validators at a log size.
+func UnsignedChange(size uint64, lacking int, missing []string) Warning {
+	return Warning{
+		Kind: KindUnsignedChange,
+		Text: fmt.Sprintf("too few voters have signed the change of validators at log size %d, so clients and backups cannot follow it", size),
+		Remedy: fmt.Sprintf("run this release, with a working signer, on %d more of %s; erase none of them until then",
+			lacking, strings.Join(missing, ", ")),
+	}
+}
+
+// UnlistedKey warns of a rotation that the ministry has not completed.
+func UnlistedKey(validator string) Warning {
+	return Warning{
+		Kind: KindUnlistedKey, Subject: validator,
+		Text:   fmt.Sprintf("the ledger does not list the newest cosigning key or TLS key of %s", validator),
+		Remedy: `have the ministry run "validator set" with the line in the file "validator" of its data directory; keep its old keys until then`,
+	}
+}

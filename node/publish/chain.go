@@ -1,0 +1,81 @@
+package publish
+
+import (
+	"bytes"
+	"crypto"
+	"io"
+	"net/http"
+
+	"carbonledger/internal/policytext"
+	"carbonledger/internal/voterchain"
+	"carbonledger/state"
+	"carbonledger/tx/proof"
+)
+
+// keeper knows the history of the voters and of the log key, and which of a validator's keys are in force.
+type keeper interface {
+	Chain() voterchain.Chain
+	Signing() bool
+	CosignSigner() crypto.Signer
+	LogSigner() crypto.Signer
+}
+
+// chain returns the voter sets up to a view or beyond. Without a keeper, today's voters count for all sizes.
+func (p *Publisher) chain(v *state.View) (voterchain.Chain, error) {
+	if p.c.Keeper != nil {
+		return p.c.Keeper.Chain(), nil
+	}
+	validators, err := v.Validators()
+	period := voterchain.Period{Size: 1, Validators: validators}
+	copy(period.LogKey[:], p.c.LogKey)
+	return voterchain.Chain{period.Set()}, err
+}
+
+// open verifies a checkpoint against the voters of its time.
+func (p *Publisher) open(v *state.View, signed []byte) (c proof.Checkpoint, cosigned []proof.Cosignature, by voterchain.Set, err error) {
+	chain, err := p.chain(v)
+	if err != nil {
+		return c, nil, by, err
+	}
+	policy, err := proof.ParsePolicy(policytext.Of(p.c.Origin, chain))
+	if err != nil {
+		return c, nil, by, err
+	}
+	c, cosigned, err = policy.Open(signed)
+	return c, cosigned, chain[max(len(chain.Until(c.Size))-1, 0)], err
+}
+
+// withChain attaches the chain when a checkpoint is read, so that one from before a late signature gets it too.
+func (p *Publisher) withChain(signed []byte) []byte {
+	c, err := claimed(signed)
+	if p.c.Keeper == nil || err != nil || c.Origin != p.c.Origin {
+		return signed
+	}
+	return p.c.Keeper.Chain().Until(c.Size).Attach(signed)
+}
+
+// claimed reads a checkpoint without verifying it.
+func claimed(signed []byte) (proof.Checkpoint, error) {
+	text, _, _ := bytes.Cut(signed, []byte("\n\n"))
+	return proof.ParseCheckpoint(string(text) + "\n")
+}
+
+// writeCheckpoint leaves out a chain that would make earlier releases refuse the checkpoint.
+func writeCheckpoint(w http.ResponseWriter, r *http.Request, signed []byte) {
+	if len(signed) > proof.MaxCheckpointBytes {
+		w.Header().Add("Vary", voterchain.Header)
+		if r.Header.Get(voterchain.Header) == "" {
+			signed, _ = voterchain.Cut(signed)
+		}
+	}
+	_, _ = w.Write(signed)
+}
+
+// listedKey signs with whichever cosigning key the ledger lists at the time.
+type listedKey struct{ keeper }
+
+func (k listedKey) Public() crypto.PublicKey { return k.CosignSigner().Public() }
+
+func (k listedKey) Sign(random io.Reader, message []byte, o crypto.SignerOpts) ([]byte, error) {
+	return k.CosignSigner().Sign(random, message, o)
+}
