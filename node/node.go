@@ -157,7 +157,7 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err := n.openPages(); err != nil {
 		return err
 	}
-	if n.reads, err = readlog.Open(readlog.Config{Dir: n.dir.Reads(), Room: n.roomForReads, Now: time.Now, Logger: n.log}); err != nil {
+	if n.reads, err = readlog.Open(readlog.Config{Dir: n.dir.Reads(), Room: n.roomForReads, RoomFor: n.roomForArchive, Now: time.Now, Logger: n.log}); err != nil {
 		return err
 	}
 	n.raftLog, err = raftlog.Open(n.dir.RaftLog(), raftlog.Options{
@@ -265,6 +265,13 @@ func (n *Node) roomForReads() error {
 		err = fmt.Errorf("node: the data directory has %d MiB free, --min-free-disk asks for %d", free>>20, n.config.MinFreeDisk>>20)
 	}
 	return err
+}
+
+// roomForArchive keeps the log's entries readable almost until the disk is full, because an archive is what frees it.
+func (n *Node) roomForArchive(r readlog.Read) bool {
+	const reserve = 32 << 20
+	free, err := freeDisk(n.dir.Path())
+	return r.Method == "entries" && r.Allowed && err == nil && free >= reserve
 }
 
 // remedy says what helps against a damaged state, which nothing else depends

@@ -64,9 +64,11 @@ type line struct {
 type Config struct {
 	Dir string
 	// Room says why the disk has none for more lines; nil for none to ask.
-	Room   func() error
-	Now    func() time.Time
-	Logger *slog.Logger
+	Room func() error
+	// RoomFor, if not nil, can still admit a line that Room has refused.
+	RoomFor func(Read) bool
+	Now     func() time.Time
+	Logger  *slog.Logger
 }
 
 // Log is a directory of lines. It is safe for concurrent use.
@@ -201,7 +203,7 @@ func (l *Log) write(r Read) error {
 		return l.failed
 	}
 	if l.c.Room != nil {
-		if err := l.c.Room(); err != nil {
+		if err := l.c.Room(); err != nil && (l.c.RoomFor == nil || !l.c.RoomFor(r)) {
 			return err
 		}
 	}
