@@ -140,6 +140,9 @@ that is wrong.`,
 				return err
 			}
 			index, proven, err := verifyFile(args[0], leaf, p)
+			if errors.Is(err, proof.ErrLacking) && !strings.Contains(err.Error(), "validators have changed") && !strings.Contains(err.Error(), "query policy") {
+				return fmt.Errorf(`%w; if the validators have changed, "carbonledger query policy" prints a policy for receipts of any date`, err)
+			}
 			if err != nil {
 				return err
 			}

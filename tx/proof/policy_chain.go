@@ -77,8 +77,6 @@ func (p *Policy) withChain(text string) (updated *Policy, hint string, err error
 	const renew = `get the current policy with "carbonledger query policy"`
 	known := p.follows
 	switch {
-	case text == "" && known.group != "" && known.chain == nil:
-		return p, "if the validators have changed, " + renew, nil
 	case text == "":
 		return p, "", nil
 	case known.group == "":

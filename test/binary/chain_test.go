@@ -1,0 +1,57 @@
+//go:build unix
+
+package binary
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"carbonledger/test/process"
+)
+
+// The only voter is replaced, so its own signature of its removal is needed. The next newcomer knows no running
+// validator, and gets a snapshot that no founder has signed.
+func TestJoinAfterTheLastFounder(t *testing.T) {
+	t.Parallel()
+	n := process.Start(t, process.Options{Sites: []string{"Wuhan"}, NodeFlags: []string{"--max-raft-log", "1"}, Lease: 2 * time.Second, AnyLeader: true})
+	founder := n.Validators[0]
+	fill(n, 270, 1)
+	fillUntilSnapshot(n, founder)
+	successor := n.Admit("wuhan-2", "Wuhan")
+	n.Start(successor)
+	n.Promote(successor)
+	n.Remove(founder)
+	process.Until(t, "the removal is signed", func() error {
+		r := n.As("auditor", "query", "voters")
+		if !strings.Contains(process.PlainSpaces(r.Stdout), "removed wuhan-1 wuhan-1 wuhan-2 true") {
+			return fmt.Errorf("the chain is %s", r.Output())
+		}
+		return nil
+	})
+	n.Kill(founder)
+
+	newcomer := n.Admit("wuhan-3", "Wuhan")
+	n.Start(newcomer)
+	n.AwaitSame()
+	if current, err := os.ReadFile(filepath.Join(newcomer.Dir, "state", "CURRENT")); err != nil || strings.TrimSpace(string(current)) == "1" {
+		t.Errorf("the newcomer took no snapshot: CURRENT %q, %v", current, err)
+	}
+	awaitAuditedNow(n, newcomer)
+}
+
+func TestBackupFromAFullDisk(t *testing.T) {
+	t.Parallel()
+	n := process.Start(t, process.Options{Sites: []string{"Wuhan"}})
+	height := n.Commit(n.Sign("bank", process.Deposit("entity-1", 1)))[0].Height
+	n.AwaitAudited(height, n.Validators)
+	v := n.Validators[0]
+	n.Stop(v)
+	v.Flags = []string{"--min-free-disk", "1000000000"}
+	n.Launch(v)
+	n.AwaitCheckpoint(v)
+	n.AwaitAudited(height, n.Validators)
+}
