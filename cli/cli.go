@@ -118,7 +118,7 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 		emission.NewCommand(g),
 		operation.NewSubmitCommand(g), operation.NewCosignCommand(g),
 		operator.NewInitCommand(g), operator.NewNodeCommand(), operator.NewRecoverCommand(g),
-		operator.NewIntroductionCommand(g), operator.NewDivergeCommand(g),
+		operator.NewIntroductionCommand(g), operator.NewDivergeCommand(g), operator.NewSnapshotCommand(g),
 		query.NewCommand(g), query.NewReadsCommand(g),
 		receipt.NewCommand(g), receipt.NewShowCommand(g), receipt.NewProveCommand(g), receipt.NewStatementCommand(g),
 		status.NewCommand(g), status.NewMembershipCommand(g),

@@ -34,6 +34,10 @@ type question struct {
 	Keys bool `json:"keys,omitempty"`
 	// Vouch asks for a signature of a snapshot's label.
 	Vouch *tx.Snapshot `json:"vouch,omitempty"`
+	// Vitals asks whether the peer could go on without the one who asks.
+	Vitals bool `json:"vitals,omitempty"`
+	// Refusal asks why the peer refused the last snapshot of the one who asks.
+	Refusal bool `json:"refusal,omitempty"`
 }
 
 type answer struct {
@@ -48,6 +52,9 @@ type answer struct {
 	// Validators as the ledger lists them at Height.
 	Validators []tx.Validator `json:"validators,omitempty"`
 	Height     uint64         `json:"height,omitempty"`
+	// Vitals and Refusal answer the questions of these names.
+	Vitals  vitals           `json:"vitals,omitzero"`
+	Refusal *snapshotRefusal `json:"refusal,omitempty"`
 	// Missing says why the question has no answer here.
 	Missing string `json:"missing,omitempty"`
 }
@@ -113,6 +120,10 @@ func (n *Node) answer(from string, q question) (a answer) {
 		if a.Signature, err = n.vouch(q.Vouch); err != nil {
 			a.Missing = err.Error()
 		}
+	case q.Vitals:
+		a.Vitals = n.vitalsFor(from)
+	case q.Refusal:
+		a.Refusal = n.refusals.tell(from)
 	case q.Hash != nil:
 		hash, ok, err := n.hashAt(*q.Hash)
 		if err != nil || !ok {

@@ -242,7 +242,7 @@ type slogWriter struct{ to *slog.Logger }
 // Write takes one line of hclog's text form, such as "[ERROR] text: k=v".
 func (w slogWriter) Write(line []byte) (int, error) {
 	text, level := strings.TrimSpace(string(line)), slog.LevelDebug
-	if rest, failed := strings.CutPrefix(text, "[ERROR]"); failed && !aboutPeer(rest) {
+	if rest, failed := strings.CutPrefix(text, "[ERROR]"); failed && !aboutPeer(rest) && !handled(rest) {
 		level = slog.LevelError
 	}
 	if _, rest, ok := strings.Cut(text, "]"); ok && strings.HasPrefix(text, "[") {
@@ -250,6 +250,13 @@ func (w slogWriter) Write(line []byte) (int, error) {
 	}
 	w.to.Log(context.Background(), level, "raft: "+text)
 	return len(line), nil
+}
+
+// handled reports whether a line is about an error that is dealt with elsewhere: whoever asks for a snapshot gets its
+// error, and a follower that needs an entry from before the log is sent a snapshot.
+func handled(line string) bool {
+	return strings.Contains(line, "failed to take snapshot") ||
+		strings.Contains(line, "failed to get log") && strings.Contains(line, raft.ErrLogNotFound.Error())
 }
 
 // aboutPeer says whether a line is about a connection, or about who is at its other end.

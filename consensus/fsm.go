@@ -46,6 +46,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if len(entries) == 0 {
 		return answers
 	}
+	defer f.n.stages.executing.Begin(len(entries))()
 	if last := logs[len(logs)-1]; f.n.Leads() { // before executing, so that the followers execute at the same time
 		f.n.transport.commits.Committed(last.Index, last.Term)
 	}
@@ -101,6 +102,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 		return nil, errReplaying
 	}
 	defer func(began time.Time) { n.stalled("snapshot", time.Since(began)) }(time.Now())
+	defer n.stages.executing.Begin(1)()
 	c, err := newCheckpoint(n.ctx, n.cfg.Snapshots, n.stores)
 	if err != nil {
 		return nil, err
@@ -144,10 +146,17 @@ func restoreAtStart(s *stores, snapshots raft.SnapshotStore) error {
 	if len(list) == 0 || s.ledger().AppliedIndex() >= list[0].Index {
 		return nil
 	}
-	_, from, err := snapshots.Open(list[0].ID)
+	if err := restoreIfBehind(s, snapshots, list[0].ID); err != nil {
+		return fmt.Errorf("consensus: snapshot %s cannot be read, and the state is older: %w: if the snapshot is damaged, "+
+			"rejoin as a new validator with an empty data directory (\"carbonledger init node\")", list[0].ID, err)
+	}
+	return nil
+}
+
+func restoreIfBehind(s *stores, snapshots raft.SnapshotStore, id string) error {
+	_, from, err := snapshots.Open(id)
 	if err != nil {
-		return fmt.Errorf("consensus: snapshot %s cannot be read, and the state is older: %w: rejoin as a new validator with an empty "+
-			"data directory (\"carbonledger init node\")", list[0].ID, err)
+		return err
 	}
 	defer from.Close()
 	_, head, err := readSnapshotHead(from)

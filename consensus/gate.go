@@ -78,6 +78,7 @@ func (g *gate) pass(ctx context.Context, from string, rpc raft.RPC) bool {
 		if err == nil {
 			file, err = g.n.receive(m, from, rpc.Reader)
 		}
+		g.n.refusals.note(from, g.n.Ledger().Head().Height, err)
 		if errors.Is(err, errSnapshotHeld) {
 			term := g.n.memory.mine().Term
 			rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: m.ProtocolVersion}, Term: term, Success: m.Term >= term}, nil)
@@ -200,6 +201,9 @@ func (g *gate) judge(from string, rpc *raft.RPC) (held bool, err error) {
 	if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {
 		if leader := g.n.leader(); from != leader {
 			return false, fmt.Errorf("%s is not the leader and cannot transfer leadership", from)
+		}
+		if g.n.stall.yielded.Load() {
+			return false, stalledError{}
 		}
 		return false, nil
 	}

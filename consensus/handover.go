@@ -42,10 +42,15 @@ func (n *Node) unfitness() string {
 	return ""
 }
 
+// unfitToLead is what this node reports, so that no leader hands over to it.
+func (n *Node) unfitToLead() bool {
+	return n.diskFull() != nil || n.unfitness() != "" || n.stalledLately()
+}
+
 // successor names a voter that should lead instead of this leader, and why: this one's disk
 // is full or slow, its clock is wrong, its log is damaged (SetUnfit, by node/publish), or a
-// voter of the primary site can lead. A leader that differs from the others (divergence.go)
-// or shuts down (node.go) hands over too. The name is empty where there is no reason, or
+// voter of the primary site can lead. A leader that differs from the others (divergence.go),
+// stalls (stall.go) or shuts down (node.go) hands over too. The name is empty where there is no reason, or
 // nobody better. Were the choice Raft's, two leaders that are both unfit would hand over to
 // each other for ever.
 func (n *Node) successor(inOffice time.Duration) (to, why string) {

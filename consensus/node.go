@@ -33,6 +33,10 @@ type Node struct {
 	terms    terms
 	syncs    syncs
 	slow     slow
+	stages   stages
+	stall    stall
+	scrub    snapshotScrub
+	refusals snapshotRefusals
 	clock    *networkClock
 	// executing: the ledger works on blocks or on a snapshot.
 	executing atomic.Bool
@@ -78,7 +82,7 @@ type Node struct {
 	unfit      atomic.Pointer[string]
 	// snapshotting: one snapshot is enough at a time.
 	snapshotting atomic.Bool
-	// resigning is set during a snapshot that is taken only for the signatures of new voters. It cuts no log.
+	// resigning is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.
 	resigning atomic.Bool
 	// unverified is the height of the last snapshot that too few known voters had signed.
 	unverified atomic.Uint64
@@ -120,6 +124,10 @@ func Start(cfg Config) (*Node, error) {
 	n.gate, n.clock = newGate(n), newNetworkClock(&n.cfg)
 	n.requests.Most, n.streams.Most, n.arriving.Most = maxUnfinished, maxUnfinished, 1
 	n.ctx, n.cancel = context.WithCancel(context.Background())
+	n.initStages()
+	n.stall.active, n.stall.yield = context.WithCancel(context.Background())
+	n.scrub.suspect = make(chan struct{}, 1)
+	n.refusals.ours, n.refusals.peers = map[string]*snapshotRefusal{}, map[string]*snapshotRefusal{}
 	n.pool = newPool(cfg.PoolBytes, &n.quotas)
 	n.pool.shut(ErrNoLeader)
 	var err error
@@ -260,6 +268,8 @@ func (n *Node) takePart(ctx context.Context) {
 	close(n.started)
 	n.run(n.followOffice)
 	n.run(n.upkeep)
+	n.run(n.watchProgress)
+	n.run(n.scrubSnapshots)
 }
 
 // found writes the first configuration into an empty log, alike on every

@@ -127,7 +127,9 @@ func (n *Node) attest() error {
 		return nil
 	}
 	var err error
+	signed := n.stages.signing.Begin(1)
 	own.Signature, err = n.cfg.Key.Sign(tx.AttestMessage(n.cfg.Founding.Hash, &own))
+	signed()
 	if n.unattested.Store(err != nil); err != nil {
 		return err
 	}
@@ -222,6 +224,9 @@ func (n *Node) hear(from string, r tx.PeerReport) {
 	}
 	if r.Attestation.Height == p.height && (p.agreed == p.height || p.differs != 0) {
 		return
+	}
+	if r.Attestation.Height > p.height {
+		n.refusals.overcome(from)
 	}
 	p.height = r.Attestation.Height
 	p.waiting = append(p.waiting[max(0, len(p.waiting)-keptReports+1):], r.Attestation)
@@ -336,7 +341,7 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 		own := n.attested()
 		_ = conn.SetWriteDeadline(time.Now().Add(4 * n.cfg.Timing.Lease))
 		report := tx.PeerReport{
-			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.diskFull() != nil || n.unfitness() != "",
+			Attestation: own, Clock: n.cfg.Now().UnixMilli(), Unfit: n.unfitToLead(),
 			Sync: int64(n.syncs.usual()), Leader: n.leader(), Known: n.knows,
 		}
 		if now, state := n.clock.read(); state == clockKept {

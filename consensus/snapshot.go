@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"carbonledger/consensus/snapshots"
 	"carbonledger/tx"
@@ -104,18 +103,21 @@ func (n *Node) snapshotDue() bool {
 	return now-kept > n.cfg.SnapshotLogBytes
 }
 
-// snapshot freezes the state and, if cut is set, lets Raft cut its log.
-func (n *Node) snapshot(cut bool) {
+// takeSnapshot freezes the state and, if cut is set, lets Raft cut its log. The caller has set snapshotting.
+func (n *Node) takeSnapshot(cut bool) error {
 	n.resigning.Store(!cut)
 	defer n.resigning.Store(false)
-	err := n.settled(n.raft.Snapshot())
-	switch {
-	case err == nil, errors.Is(err, raft.ErrNothingNewToSnapshot):
+	return n.settled(n.raft.Snapshot())
+}
+
+// snapshot is takeSnapshot for upkeep, which tries again after a failure.
+func (n *Node) snapshot(cut bool) {
+	switch err := n.takeSnapshot(cut); {
+	case err == nil:
 		if cut {
 			n.keptLog.Store(n.cfg.Log.Bytes())
 		}
-	case n.ctx.Err() != nil, strings.Contains(err.Error(), errReplaying.Error()):
-		// Raft gives the error's text only. It is tried again.
+	case n.ctx.Err() != nil, tooEarly(err):
 		n.cfg.Logger.Debug("consensus: no snapshot now", "because", err)
 	default:
 		n.cfg.Logger.Error("consensus: take a snapshot", "error", err)

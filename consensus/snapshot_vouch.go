@@ -239,7 +239,10 @@ func (n *Node) receive(m *raft.InstallSnapshotRequest, from string, content io.R
 	if err != nil {
 		return nil, err
 	}
-	_, err = io.Copy(f, io.MultiReader(bytes.NewReader(line), content))
+	size, err := io.Copy(f, io.MultiReader(bytes.NewReader(line), content))
+	if err == nil && size < m.Size {
+		err = fmt.Errorf("the transfer ended after %d of %d bytes", size, m.Size)
+	}
 	if err = errors.Join(err, f.Close()); err == nil {
 		err = s.prepare(name, head)
 	}

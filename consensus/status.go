@@ -41,6 +41,10 @@ type Status struct {
 	// knows it, and is not done yet: until then votes are counted as before.
 	Pending []string
 	Clock   ClockStatus
+	// Stalled names the local work that is too slow for this node to be ready; it is empty if there is none.
+	Stalled string
+	// SnapshotProblem describes a damaged snapshot, or one that this node or a peer refused; it is empty if there is none.
+	SnapshotProblem string
 }
 
 // PeerStatus is what a node knows of another validator.
@@ -65,13 +69,19 @@ func (n *Node) Status() Status {
 	}
 	if r := n.running(); r != nil {
 		s.Role, s.Leader = r.State().String(), n.leader()
+		if n.stall.yielded.Load() { // Raft's main loop may hang, and not know yet
+			s.Role = raft.Follower.String()
+		}
 		s.LastLogIndex, s.CommitIndex = r.LastIndex(), r.CommitIndex()
 		s.Term, _ = strconv.ParseUint(r.Stats()["term"], 10, 64)
 		if future := r.GetConfiguration(); future.Error() == nil {
 			s.Pending = pendingMembership(n.Validators(), future.Configuration().Servers)
 		}
 	}
-	s.Clock = n.clockStatus()
+	s.Clock, s.SnapshotProblem = n.clockStatus(), n.snapshotProblem()
+	if !n.signerDown() { // which has its own text and alert
+		s.Stalled = n.stallCause()
+	}
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
 	up := map[string]bool{n.cfg.Name: n.running() != nil && !n.signerDown()}
@@ -109,7 +119,7 @@ func (n *Node) members(up map[string]bool) (all []quorum.Member) {
 		if p := n.agreement.peer(v.Name); v.Name != n.cfg.Name {
 			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.leader() != ""
 		} else {
-			m.Behind = own+maxLag < n.reached()
+			m.Behind = own+maxLag < n.reached() || n.stall.yielded.Load()
 		}
 		all = append(all, m)
 	}
@@ -127,6 +137,9 @@ func (n *Node) trouble(s Status, up map[string]bool) string {
 	}
 	if n.signerDown() {
 		return errSigner.Error()
+	}
+	if s.Stalled != "" {
+		return "stalled: " + s.Stalled + " takes too long"
 	}
 	alive, voters := 0, n.voters()
 	for _, v := range voters {
@@ -299,11 +312,14 @@ func (n *Node) leader() string {
 		return ""
 	}
 	address, _ := r.LeaderWithID()
+	if string(address) == n.cfg.Name && n.stall.yielded.Load() {
+		return ""
+	}
 	return string(address)
 }
 
 // Leads says whether this node leads, as Status does, and asks nothing else for it.
 func (n *Node) Leads() bool {
 	r := n.running()
-	return r != nil && r.State() == raft.Leader
+	return r != nil && r.State() == raft.Leader && !n.stall.yielded.Load()
 }

@@ -28,7 +28,11 @@ type stores struct {
 
 	retiring sync.WaitGroup
 	// preparing is held while the next generation is made.
-	preparing  sync.Mutex
+	preparing sync.Mutex
+	// abandoned counts the generations after the live one that could not be made. A failed store keeps the lock on its
+	// path, so no number is tried twice. preparing guards it.
+	abandoned uint64
+
 	mu         sync.RWMutex
 	live       *state.Ledger
 	generation uint64
@@ -196,6 +200,20 @@ func (s *stores) ledger() *state.Ledger {
 	return s.live
 }
 
+// liveBytes is about the size of the live ledger's files, which come and go meanwhile.
+func (s *stores) liveBytes() (size uint64) {
+	s.mu.RLock()
+	dir := s.path(s.generation)
+	s.mu.RUnlock()
+	names, _ := s.fs.List(dir)
+	for _, name := range names {
+		if info, err := s.fs.Stat(s.fs.PathJoin(dir, name)); err == nil {
+			size += uint64(info.Size())
+		}
+	}
+	return size
+}
+
 // restore makes a snapshot's content the live ledger. It returns only after
 // the switch is durable, because Raft cuts its log next.
 func (s *stores) restore(from io.Reader) error {
@@ -225,7 +243,7 @@ func (s *stores) restoreContent(head snapshotHead, from io.Reader) error {
 			return err
 		}
 	}
-	next := s.generation + 1
+	next := s.generation + 1 + s.abandoned
 	// The new generation is on the disk before CURRENT names it.
 	if err := syncDir(s.fs, s.dir); err != nil {
 		return errors.Join(fmt.Errorf("consensus: sync %s: %w", s.dir, err), fresh.Close())
@@ -235,7 +253,7 @@ func (s *stores) restoreContent(head snapshotHead, from io.Reader) error {
 	}
 	s.mu.Lock()
 	old, oldDir := s.live, s.path(s.generation)
-	s.live, s.generation = fresh, next
+	s.live, s.generation, s.abandoned = fresh, next, 0
 	s.mu.Unlock()
 	s.retire(old, oldDir)
 	return nil
@@ -243,25 +261,34 @@ func (s *stores) restoreContent(head snapshotHead, from io.Reader) error {
 
 // unpack makes the next generation of a snapshot's content, and reads all of it. It is
 // not the live one: a crash here leaves what the next start sweeps.
-func (s *stores) unpack(head snapshotHead, from io.Reader) (*state.Ledger, error) {
-	dir := s.path(s.generation + 1)
+func (s *stores) unpack(head snapshotHead, from io.Reader) (_ *state.Ledger, err error) {
+	dir := s.path(s.generation + 1 + s.abandoned)
+	defer func() {
+		if err != nil {
+			s.abandoned++
+			err = errors.Join(err, s.fs.RemoveAll(dir))
+		}
+	}()
 	// What a crashed attempt left is of no use.
 	if err := s.fs.RemoveAll(dir); err != nil {
 		return nil, fmt.Errorf("consensus: remove %s: %w", dir, err)
 	}
 	if err := snapshots.Unpack(s.fs, dir, from); err != nil {
-		return nil, err
+		return nil, blameSnapshot(err)
+	}
+	if err := checkTables(s.fs, dir); err != nil {
+		return nil, blameSnapshot(err)
 	}
 	fresh, err := s.open(dir)
 	if err != nil {
-		return nil, fmt.Errorf("consensus: open the restored snapshot: %w", err)
+		return nil, blameSnapshot(err)
 	}
 	if h := fresh.Head(); h.Height != head.Height || !bytes.Equal(h.Hash, head.Hash) || fresh.AppliedIndex() != head.Index {
-		return nil, errors.Join(fmt.Errorf("consensus: the snapshot says height %d and hash %x, its content is at height %d with hash %x",
-			head.Height, head.Hash, h.Height, h.Hash), fresh.Close())
+		return nil, errors.Join(damagedSnapshot{fmt.Errorf("it says height %d and hash %x, its content is at height %d with hash %x",
+			head.Height, head.Hash, h.Height, h.Hash)}, fresh.Close())
 	}
 	if err := fresh.Scrub(nil); err != nil {
-		return nil, errors.Join(fmt.Errorf("consensus: the snapshot is damaged, probably where it was taken: %w: take a new one there, or rejoin from another node", err), fresh.Close())
+		return nil, blameSnapshot(errors.Join(err, fresh.Close()))
 	}
 	return fresh, nil
 }

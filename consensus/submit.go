@@ -27,6 +27,11 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 	if err := errors.Join(n.over(), checkSizes(raws)); err != nil {
 		return nil, err
 	}
+	if n.stall.yielded.Load() && !n.signerDown() {
+		return nil, stalledError{}
+	}
+	ctx, cancel := n.untilYield(ctx)
+	defer cancel()
 	if !n.Leads() { // which checks it when it submits
 		var large []largeTransaction
 		if large, err = n.checkAhead(raws); err != nil {
@@ -50,7 +55,7 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 		select {
 		case <-ctx.Done():
 			if unknown {
-				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(n.lacksSite(), ctx.Err()))
+				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(n.lacksSite(), context.Cause(ctx)))
 			}
 			return nil, fmt.Errorf("consensus: %w", err)
 		case <-n.done:
@@ -131,6 +136,7 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte) ([]tx.
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
+	defer n.whenReplaced(leader, func() { conn.Close() })()
 	to := bufio.NewWriterSize(conn, 64<<10)
 	writeList(to, raws)
 	if err := to.Flush(); err != nil {
@@ -150,6 +156,21 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte) ([]tx.
 		return nil, err
 	}
 	return n.confirm(ctx, leader, raws, receipts)
+}
+
+// whenReplaced calls f soon after another validator has taken a leader's place, unless it is stopped first. A leader
+// that hangs never answers what was forwarded to it.
+func (n *Node) whenReplaced(leader string, f func()) (stop func()) {
+	ctx, cancel := context.WithCancel(n.ctx)
+	late := time.AfterFunc(n.cfg.Timing.Lease, func() {
+		for ; ctx.Err() == nil; pause(ctx, n.cfg.Timing.Lease/8) {
+			if now := n.leader(); now != "" && now != leader {
+				f()
+				return
+			}
+		}
+	})
+	return func() { late.Stop(); cancel() }
 }
 
 // confirm hands on a leader's receipts only as the ledger here has them: this node's word
@@ -230,7 +251,7 @@ func (n *Node) serveSubmits(ctx context.Context, conn net.Conn) {
 	if err != nil {
 		return
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := n.untilYield(ctx)
 	defer cancel()
 	// The other side hangs up when its caller gave up.
 	go func() {

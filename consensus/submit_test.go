@@ -14,8 +14,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/consensus/snapshots"
 	"carbonledger/tx"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
 )
 
@@ -147,10 +149,12 @@ func (deafPeers) Dial(context.Context, string, string) (net.Conn, error) {
 // TestUnreadSnapshot: Raft gives a gigabyte eleven hours, and sends that peer nothing else meanwhile.
 func TestUnreadSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		to := newTransport(&Node{cfg: Config{Network: deafPeers{}, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler)}})
+		kept, err := snapshots.Open(vfs.NewMem(), "snapshots")
+		must(t, err)
+		to := newTransport(&Node{cfg: Config{Network: deafPeers{}, Snapshots: kept, SnapshotBytesPerSecond: 32 << 20, Logger: slog.New(slog.DiscardHandler)}})
 		defer to.Close()
 		began := time.Now()
-		err := to.InstallSnapshot("n2", "n2", &raft.InstallSnapshotRequest{Size: 1 << 30}, &raft.InstallSnapshotResponse{}, bytes.NewReader(make([]byte, 1<<20)))
+		err = to.InstallSnapshot("n2", "n2", &raft.InstallSnapshotRequest{Size: 1 << 30}, &raft.InstallSnapshotResponse{}, bytes.NewReader(make([]byte, 1<<20)))
 		if took := time.Since(began); err == nil || took > 2*rpcTimeout {
 			t.Errorf("after %v: %v", took, err)
 		}

@@ -38,6 +38,8 @@ const rpcTimeout = 10 * time.Second
 // (hashicorp/raft#695), does nothing. Snapshots are sent no faster than
 // the limit, because heartbeats share the connection.
 //
+// A node that has yielded (stall.go) sends no heartbeats, entries or requests for votes.
+//
 // Messages are not pipelined, so AppendEntries below sees every one.
 //
 // Its streams end with hangUp; Raft would wait at its end for those that carry a
@@ -107,6 +109,9 @@ func atOnce(entries []*raft.Log) int {
 
 // appendPart counts an answer only as far as its sender may say it.
 func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if t.n.stall.yielded.Load() {
+		return stalledError{}
+	}
 	began := time.Now()
 	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
 	if t.followers.appended(target, args, resp, err); err != nil {
@@ -135,6 +140,9 @@ func (t *transport) roundTrip() (longest time.Duration) {
 
 // RequestVote is as appendPart.
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
+	if t.n.stall.yielded.Load() {
+		return stalledError{}
+	}
 	if err := t.NetworkTransport.RequestVote(id, target, args, resp); err != nil {
 		return err
 	}
@@ -143,6 +151,9 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 
 // RequestPreVote is as appendPart.
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	if t.n.stall.yielded.Load() {
+		return stalledError{}
+	}
 	if err := t.NetworkTransport.RequestPreVote(id, target, args, resp); err != nil {
 		return err
 	}
@@ -152,7 +163,11 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 // InstallSnapshot sends a snapshot within the rate limit, unless the follower has its last entry already. That is so
 // after a lost reply, and a follower of an earlier release would refuse the snapshot for ever.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	if t.n.stall.yielded.Load() {
+		return stalledError{}
+	}
 	defer t.followers.sending(target, args)()
+	name := t.n.snapshotName()
 	var has answer
 	if t.n.ask(t.ctx, string(target), question{Entry: args.LastLogIndex}, &has) == nil && has.Term == args.LastLogTerm {
 		*resp = raft.InstallSnapshotResponse{Term: args.Term, Success: true}
@@ -164,8 +179,10 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		return nil
 	}
 	if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, &limitedReader{t.ctx, data, t.limit}); err != nil {
+		t.n.transferFailed(t.ctx, string(target), name)
 		return err
 	}
+	t.n.refusals.overcome(string(target))
 	return t.answered(id, target, args.Term, resp.Term)
 }
 

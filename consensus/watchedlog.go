@@ -132,6 +132,7 @@ func (l *watchedLog) SetUint64(key []byte, value uint64) error {
 
 // GetLog does not return where the disk fails: Raft would panic.
 func (l *watchedLog) GetLog(index uint64, e *raft.Log) error {
+	defer l.n.stages.reading.Begin(1)()
 	err := l.Log.GetLog(index, e)
 	if errors.Is(err, raft.ErrLogNotFound) && index != 0 && l.n.staleEntry.CompareAndSwap(index, 0) {
 		*e = raft.Log{Index: index, Type: raft.LogNoop} // no real entry has term 0
@@ -145,6 +146,7 @@ func (l *watchedLog) GetLog(index uint64, e *raft.Log) error {
 }
 
 func (l *watchedLog) measured(write func() error) error {
+	defer l.n.stages.writing.Begin(1)()
 	began := time.Now()
 	err := write()
 	l.n.stalled("log", time.Since(began))
@@ -210,6 +212,13 @@ func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesReque
 func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequest) (done func()) {
 	f.update(name, func(one *follower) { one.has, one.receiving, one.snapshotBytes = m.LastLogIndex, true, uint64(m.Size) })
 	return func() { f.update(name, func(one *follower) { one.receiving = false }) }
+}
+
+// stored is the last entry that a follower is known to have.
+func (f *followers) stored(name raft.ServerAddress) uint64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.all[name].has
 }
 
 // reachable reports whether a follower's last request succeeded, within the given time.

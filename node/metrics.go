@@ -143,7 +143,9 @@ func (c statusCollector) Collect(to chan<- prometheus.Metric) {
 	gauge(descSites, float64(len(s.CriticalSites)))
 	gauge(descPool, float64(s.Pool))
 	gauge(descLog, float64(s.LogBytes))
-	gauge(descLogDisk, float64(c.n.raftLog.DiskBytes()))
+	if s.Stalled == "" { // measuring may wait for the disk
+		gauge(descLogDisk, float64(c.n.raftLog.DiskBytes()))
+	}
 	if size, err := treeBytes(c.n.dir.State()); err == nil {
 		gauge(descState, float64(size))
 	}

@@ -60,6 +60,9 @@ func (to gauges) set(d *prometheus.Desc, value float64, labels ...string) {
 
 // Collect omits what it cannot read: the node reports a damaged store by itself.
 func (c ledgerCollector) Collect(to chan<- prometheus.Metric) {
+	if c.n.consensus.Status().Stalled != "" { // a view may wait for the disk, and hold up the whole scrape
+		return
+	}
 	v, err := c.n.consensus.Ledger().View()
 	if err != nil {
 		return

@@ -105,6 +105,7 @@ func StartContext(ctx context.Context, c Config) (*Node, error) {
 	n.run(n.keepChain)
 	n.run(n.watchRefounding)
 	n.run(n.watchWarnings)
+	n.run(n.serveSnapshotRequests)
 	n.run(func() { n.watchBooks(conservationEvery) })
 	n.run(n.servePages)
 	n.run(n.serveHTTP)

@@ -27,13 +27,18 @@ func warningsOf(s *api.StatusResponse) (all []warning.Warning) {
 }
 
 // networkWarnings merges the warnings of the nodes that are ready, or of all if none is. Each condition appears once,
-// critical ones first.
+// critical ones first. What a node says about its own machine counts even if it is not ready.
 func networkWarnings(answers []nodeAnswer) (merged []warning.Warning) {
 	anyReady := slices.ContainsFunc(answers, nodeAnswer.serves)
 	var all []warning.Warning
 	for _, a := range answers {
-		if a.err == nil && (a.serves() || !anyReady) {
-			all = append(all, warningsOf(a.status)...)
+		if a.err != nil {
+			continue
+		}
+		for _, w := range warningsOf(a.status) {
+			if a.serves() || !anyReady || w.Kind == warning.KindStalled || w.Kind == warning.KindSnapshot {
+				all = append(all, w)
+			}
 		}
 	}
 	warning.Sort(all)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -44,21 +45,60 @@ func packedSize(fs vfs.FS, dir string) (int64, error) {
 	return size, err
 }
 
-// packed packs a snapshot while it is read.
-func packed(fs vfs.FS, dir string) (io.ReadCloser, error) {
-	head, err := readFile(fs, fs.PathJoin(dir, headFile))
-	if err != nil {
-		return nil, err
-	}
+// packed packs a snapshot while it is read. The first line comes from the manifest, so it is readable whatever is
+// damaged. A snapshot that is too short ends with an error: its receiver would wait for the rest.
+func packed(fs vfs.FS, dir string, m *manifest) io.ReadCloser {
 	r, w := io.Pipe()
 	go func() {
-		_, err := w.Write(head)
-		if err == nil {
-			err = pack(fs, fs.PathJoin(dir, filesDir), w)
+		counted := &counter{to: w}
+		err := writePacked(fs, dir, m.Head, counted)
+		if err == nil && counted.bytes < m.Label.Size {
+			err = fmt.Errorf("snapshots: %s has %d of its %d bytes", dir, counted.bytes, m.Label.Size)
 		}
 		w.CloseWithError(err)
 	}()
-	return r, nil
+	return r
+}
+
+type counter struct {
+	to    io.Writer
+	bytes int64
+}
+
+func (c *counter) Write(b []byte) (int, error) {
+	c.bytes += int64(len(b))
+	return c.to.Write(b)
+}
+
+func writePacked(fs vfs.FS, dir string, head []byte, to io.Writer) error {
+	if _, err := to.Write(head); err != nil {
+		return err
+	}
+	if err := copyFrom(fs, fs.PathJoin(dir, packedFile), int64(len(head)), to); !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	if head == nil {
+		if err := copyFrom(fs, fs.PathJoin(dir, headFile), 0, to); err != nil {
+			return err
+		}
+	}
+	return pack(fs, fs.PathJoin(dir, filesDir), to)
+}
+
+// copyFrom copies a file from an offset on.
+func copyFrom(fs vfs.FS, name string, offset int64, to io.Writer) error {
+	f, err := fs.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if _, err = io.CopyN(io.Discard, f, offset); err == nil {
+		_, err = io.Copy(to, f)
+	}
+	if err != nil {
+		return fmt.Errorf("snapshots: read %s: %w", name, err)
+	}
+	return nil
 }
 
 func pack(fs vfs.FS, dir string, to io.Writer) error {

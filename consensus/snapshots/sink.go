@@ -6,7 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
+	"hash/crc32"
+	"io"
+	"path"
+	"strconv"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
@@ -17,10 +21,11 @@ import (
 type Sink struct {
 	Meta raft.SnapshotMeta
 
-	store *Store
-	dir   string
-	out   vfs.File
-	over  bool
+	store    *Store
+	dir      string
+	out      vfs.File
+	over     bool
+	manifest manifest
 	// source is the store whose files it has copied.
 	source string
 }
@@ -33,14 +38,18 @@ func (s *Store) Create(version raft.SnapshotVersion, index, term uint64, c raft.
 	k := &Sink{store: s, Meta: raft.SnapshotMeta{Version: version, Index: index, Term: term, Configuration: c, ConfigurationIndex: ci}}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for n := 1; ; n++ { // a second one may end with the same entry
-		k.Meta.ID = fmt.Sprintf("%d-%d-%03d", term, index, n)
-		if _, err := s.fs.Stat(s.fs.PathJoin(s.dir, k.Meta.ID)); errors.Is(err, os.ErrNotExist) {
-			break
-		} else if err != nil {
-			return nil, fmt.Errorf("snapshots: look for %s: %w", k.Meta.ID, err)
+	names, err := s.names()
+	if err != nil {
+		return nil, err
+	}
+	// Others may end with the same entry. This one must sort as the newest.
+	prefix, last := fmt.Sprintf("%d-%d-", term, index), 0
+	for _, name := range names {
+		if number, err := strconv.Atoi(strings.TrimPrefix(name, prefix)); err == nil {
+			last = max(last, number)
 		}
 	}
+	k.Meta.ID, k.manifest.Sums = fmt.Sprintf("%s%03d", prefix, last+1), map[string]uint32{}
 	k.dir = s.fs.PathJoin(s.dir, k.Meta.ID+unfinished)
 	if err := errors.Join(s.fs.RemoveAll(k.dir), s.fs.MkdirAll(k.dir, 0o700)); err != nil {
 		return nil, fmt.Errorf("snapshots: make %s: %w", k.dir, err)
@@ -61,6 +70,11 @@ func (k *Sink) Write(b []byte) (int, error) {
 	}
 	n, err := k.out.Write(bytes.Clone(b)) // a vfs.File may overwrite what it is given, an io.Writer must not
 	k.Meta.Size += int64(n)
+	m := &k.manifest
+	m.Sums[packedFile] = crc32.Update(m.Sums[packedFile], castagnoli, b[:n])
+	for i := 0; i < n && len(m.Head) < maxHead && !bytes.HasSuffix(m.Head, []byte("\n")); i++ {
+		m.Head = append(m.Head, b[i])
+	}
 	return n, err
 }
 
@@ -93,15 +107,16 @@ func (f *Frozen) Release() { _ = f.fs.RemoveAll(f.dir) }
 func (k *Sink) Keep(ctx context.Context, head []byte, f *Frozen) error {
 	fs, s := k.store.fs, k.store
 	s.mu.Lock()
-	before := ""
-	if s.source == f.source {
-		before = fs.PathJoin(s.dir, s.newest, filesDir)
+	before := s.known[s.newest]
+	if s.source != f.source || before != nil && before.damaged {
+		before = nil
 	}
 	s.source = "" // until this one is whole
 	s.mu.Unlock()
-	err := writeFile(ctx, fs, fs.PathJoin(k.dir, headFile), bytes.NewReader(head))
+	k.manifest.Head = bytes.Clone(head)
+	err := k.write(ctx, headFile, bytes.NewReader(head))
 	if err == nil {
-		err = copyFiles(ctx, fs, f.dir, fs.PathJoin(k.dir, filesDir), before)
+		err = k.copyFiles(ctx, f.dir, before)
 	}
 	if err == nil {
 		k.Meta.Size, err = packedSize(fs, k.dir)
@@ -113,9 +128,11 @@ func (k *Sink) Keep(ctx context.Context, head []byte, f *Frozen) error {
 	return nil
 }
 
-// copyFiles copies a directory. What the copy before has under the same name, and as long, is
-// shared with it. Everything is on the disk when it returns.
-func copyFiles(ctx context.Context, fs vfs.FS, from, to, before string) error {
+// copyFiles copies a directory. What the snapshot before has under the same name, and as long, is
+// shared with it; before may be nil. Everything is on the disk when it returns.
+func (k *Sink) copyFiles(ctx context.Context, from string, before *manifest) error {
+	fs := k.store.fs
+	to := fs.PathJoin(k.dir, filesDir)
 	names, err := listFiles(fs, from)
 	if err == nil {
 		err = fs.MkdirAll(to, 0o700)
@@ -124,14 +141,15 @@ func copyFiles(ctx context.Context, fs vfs.FS, from, to, before string) error {
 		return err
 	}
 	for _, name := range names {
-		if err := copyFile(ctx, fs, fs.PathJoin(from, name), fs.PathJoin(to, name), fs.PathJoin(before, name)); err != nil {
+		if err := k.copyFile(ctx, fs.PathJoin(from, name), path.Join(filesDir, name), before); err != nil {
 			return err
 		}
 	}
 	return syncDir(fs, to)
 }
 
-func copyFile(ctx context.Context, fs vfs.FS, from, to, before string) error {
+func (k *Sink) copyFile(ctx context.Context, from, name string, before *manifest) error {
+	fs := k.store.fs
 	f, err := fs.Open(from)
 	if err != nil {
 		return err
@@ -141,13 +159,26 @@ func copyFile(ctx context.Context, fs vfs.FS, from, to, before string) error {
 	if err != nil {
 		return err
 	}
+	if before == nil {
+		return k.write(ctx, name, f)
+	}
 	// A file that was repaired since it was copied is newer than its copy.
-	if was, err := fs.Stat(before); err == nil && !was.IsDir() && was.Size() == info.Size() && !info.ModTime().After(was.ModTime()) {
-		if fs.Link(before, to) == nil { // not every file system has hard links
+	shared := fs.PathJoin(k.store.dir, before.Label.ID, name)
+	if was, err := fs.Stat(shared); err == nil && !was.IsDir() && was.Size() == info.Size() && !info.ModTime().After(was.ModTime()) {
+		if fs.Link(shared, fs.PathJoin(k.dir, name)) == nil { // not every file system has hard links
+			k.manifest.Sums[name] = before.Sums[name]
 			return nil
 		}
 	}
-	return writeFile(ctx, fs, to, f)
+	return k.write(ctx, name, f)
+}
+
+// write adds a file and its checksum.
+func (k *Sink) write(ctx context.Context, name string, content io.Reader) error {
+	sum := crc32.New(castagnoli)
+	err := writeFile(ctx, k.store.fs, k.store.fs.PathJoin(k.dir, name), io.TeeReader(content, sum))
+	k.manifest.Sums[name] = sum.Sum32()
+	return err
 }
 
 // Close puts the snapshot in its place. Before the rename a crash leaves none, after the sync a
@@ -158,7 +189,7 @@ func (k *Sink) Close() error {
 	}
 	k.over = true
 	fs, s := k.store.fs, k.store
-	err := k.writeLabel()
+	err := errors.Join(k.writeLabel(), k.writeManifest())
 	if k.out != nil {
 		err = errors.Join(err, k.out.Sync(), k.out.Close())
 	}
@@ -173,6 +204,7 @@ func (k *Sink) Close() error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.known[k.Meta.ID] = &k.manifest
 	if k.source != "" {
 		s.newest, s.source = k.Meta.ID, k.source
 	}
@@ -184,7 +216,7 @@ func (k *Sink) writeLabel() error {
 	if err != nil {
 		return err
 	}
-	return writeFile(context.Background(), k.store.fs, k.store.fs.PathJoin(k.dir, labelFile), bytes.NewReader(b))
+	return k.write(context.Background(), labelFile, bytes.NewReader(b))
 }
 
 // Cancel removes an unfinished snapshot.

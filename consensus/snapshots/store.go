@@ -2,15 +2,15 @@
 //
 // A snapshot that was taken here has a copy of each of the ledger's files, so that damage to one
 // on the disk is not in both. The files never change: the next snapshot shares the copies, and
-// only what is new is written. It is packed while it is sent.
+// only what is new is written. It is packed while it is sent. A manifest has the checksum of every file.
 package snapshots
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -47,6 +47,7 @@ type Store struct {
 
 	mu      sync.Mutex
 	reading map[string]int // by the snapshot's name
+	known   map[string]*manifest
 	// newest is the last snapshot that was taken here since the start, of the store source: names
 	// mean the same files there as long as it is open.
 	newest, source string
@@ -58,7 +59,7 @@ func Open(fs vfs.FS, dir string) (*Store, error) {
 	if fs == nil {
 		fs = vfs.Default
 	}
-	s := &Store{fs: fs, dir: dir, reading: map[string]int{}}
+	s := &Store{fs: fs, dir: dir, reading: map[string]int{}, known: map[string]*manifest{}}
 	err := errors.Join(fs.MkdirAll(dir, 0o700), syncDir(fs, fs.PathDir(dir)))
 	if err != nil {
 		return nil, fmt.Errorf("snapshots: make %s: %w", dir, err)
@@ -83,39 +84,34 @@ func (s *Store) List() ([]*raft.SnapshotMeta, error) {
 	return all[:min(len(all), kept)], err
 }
 
-// all are the snapshots, newest first. Callers hold the lock: an old one may go.
-func (s *Store) all() (all []*raft.SnapshotMeta, err error) {
+// names are those of the snapshots, newest first. One that has vanished from the disk is still among them, as a damaged
+// one is. Callers hold the lock.
+func (s *Store) names() ([]string, error) {
 	names, err := s.fs.List(s.dir)
-	if err != nil {
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("snapshots: list %s: %w", s.dir, err)
 	}
-	for _, name := range names {
-		if !isID(name) {
-			continue
-		}
-		meta, err := s.label(name)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, meta)
-	}
-	slices.SortFunc(all, func(a, b *raft.SnapshotMeta) int {
-		return cmp.Or(cmp.Compare(b.Term, a.Term), cmp.Compare(b.Index, a.Index), cmp.Compare(b.ID, a.ID))
+	names = slices.DeleteFunc(names, func(name string) bool { return !isID(name) || s.known[name] != nil })
+	names = slices.AppendSeq(names, maps.Keys(s.known))
+	slices.SortFunc(names, func(x, y string) int {
+		a, b := named(x), named(y)
+		return cmp.Or(cmp.Compare(b.Term, a.Term), cmp.Compare(b.Index, a.Index), cmp.Compare(len(y), len(x)), cmp.Compare(y, x))
 	})
-	return all, nil
+	return names, nil
 }
 
-func (s *Store) label(name string) (*raft.SnapshotMeta, error) {
-	path := s.fs.PathJoin(s.dir, name, labelFile)
-	b, err := readFile(s.fs, path)
-	meta := &raft.SnapshotMeta{}
-	if err == nil {
-		err = json.Unmarshal(b, meta)
+// all are the labels, newest first. Only the newest is needed, so an older one that is damaged is left out. Callers hold
+// the lock: an old one may go.
+func (s *Store) all() (all []*raft.SnapshotMeta, err error) {
+	names, err := s.names()
+	for i, name := range names {
+		if m, err := s.describe(name); err == nil && (i == 0 || !m.damaged) {
+			all = append(all, m.label())
+		} else if i == 0 {
+			return nil, err
+		}
 	}
-	if err != nil {
-		return nil, fmt.Errorf("snapshots: read %s: %w", path, err)
-	}
-	return meta, nil
+	return all, err
 }
 
 // Newest is the size of the newest snapshot as it is sent, and when it was taken; 0 while there is none.
@@ -137,20 +133,13 @@ func (s *Store) Newest() (size int64, at time.Time, err error) {
 func (s *Store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	meta, err := s.label(id)
+	m, err := s.describe(id)
 	if err != nil {
 		return nil, nil, err
 	}
-	dir := s.fs.PathJoin(s.dir, id)
-	var content io.ReadCloser
-	if content, err = s.fs.Open(s.fs.PathJoin(dir, packedFile)); errors.Is(err, os.ErrNotExist) {
-		content, err = packed(s.fs, dir)
-	}
-	if err != nil {
-		return nil, nil, fmt.Errorf("snapshots: open %s: %w", id, err)
-	}
+	content := packed(s.fs, s.fs.PathJoin(s.dir, id), m)
 	s.reading[id]++
-	return meta, &reader{content, sync.OnceValue(func() error { return errors.Join(content.Close(), s.read(id)) })}, nil
+	return m.label(), &reader{content, sync.OnceValue(func() error { return errors.Join(content.Close(), s.read(id)) })}, nil
 }
 
 // reader may be closed more than once: Raft closes what its user has closed.
@@ -171,23 +160,26 @@ func (s *Store) read(id string) error {
 	return s.reap()
 }
 
-// reap removes what is neither among the newest nor read. A crash in between leaves some of a
+// reap removes old snapshots, and damaged ones that have a successor, unless they are read.
+// A crash in between leaves some of a
 // snapshot's files: its label goes first, under a name that the next start removes.
 func (s *Store) reap() error {
-	all, err := s.all()
-	if err != nil {
-		return err
-	}
-	for _, old := range all[min(len(all), kept):] {
-		if s.reading[old.ID] > 0 {
+	names, err := s.names()
+	for i, id := range names {
+		if m := s.known[id]; i == 0 || s.reading[id] > 0 || i < kept && (m == nil || !m.damaged) {
 			continue
 		}
-		path := s.fs.PathJoin(s.dir, old.ID)
-		if err := errors.Join(s.fs.Rename(path, path+unfinished), syncDir(s.fs, s.dir), s.fs.RemoveAll(path+unfinished)); err != nil {
+		delete(s.known, id)
+		path := s.fs.PathJoin(s.dir, id)
+		err := s.fs.Rename(path, path+unfinished)
+		if errors.Is(err, os.ErrNotExist) {
+			continue
+		}
+		if err := errors.Join(err, syncDir(s.fs, s.dir), s.fs.RemoveAll(path+unfinished)); err != nil {
 			return fmt.Errorf("snapshots: remove %s: %w", path, err)
 		}
 	}
-	return nil
+	return err
 }
 
 func syncDir(fs vfs.FS, dir string) error {

@@ -40,10 +40,15 @@ func writeStrides(ctx context.Context, out vfs.File, content io.Reader) error {
 		if before > 0 { // the stride before this one is on the disk by now
 			uncache(out, before-strideBytes, strideBytes)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(min(restShare*time.Since(began), longestRest)):
-		}
+		rest(ctx, began)
 	}
 	return ctx.Err()
+}
+
+// rest pauses after a stride.
+func rest(ctx context.Context, began time.Time) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(min(restShare*time.Since(began), longestRest)):
+	}
 }

@@ -16,6 +16,8 @@ const (
 
 	KindUnsignedChange = "unsigned_change"
 	KindUnlistedKey    = "unlisted_key"
+	KindStalled        = "stalled"
+	KindSnapshot       = "snapshot"
 )
 
 // Kinds lists all kinds, causes before their effects.
@@ -23,6 +25,7 @@ func Kinds() []string {
 	return []string{
 		KindClockJump, KindLedgerAhead, KindLedgerBehind, KindClockOffset, KindOldPrograms, KindDay, KindCalendar,
 		KindUnsignedChange, KindUnlistedKey,
+		KindStalled, KindSnapshot,
 	}
 }
 

@@ -74,7 +74,7 @@ func (p *Publisher) complain(err error) {
 
 // archived is which entries are still here, and where the others are.
 func (p *Publisher) archived() (first uint64, url string) {
-	v, err := p.c.Ledger().View()
+	v, err := p.c.Ledger().LogView()
 	if err != nil {
 		return 0, ""
 	}

@@ -212,7 +212,7 @@ type Status struct {
 
 // Status now.
 func (p *Publisher) Status() Status {
-	last, known := p.signer.told()
+	last, known := p.signer.shown()
 	first, url := p.archived()
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -27,9 +27,10 @@ type signer struct {
 	path, origin, name string
 	key                crypto.Signer
 
-	mu   sync.Mutex
-	last proof.Checkpoint // of size 0 before the first
-	lost bool
+	// mu is held during a write and a signature. last and lost change under both locks, so that the status waits for neither.
+	mu, showing sync.Mutex
+	last        proof.Checkpoint // of size 0 before the first
+	lost        bool
 }
 
 func openSigner(path, origin, name string, key crypto.Signer) (*signer, error) {
@@ -77,6 +78,19 @@ func (s *signer) told() (proof.Checkpoint, bool) {
 	return s.last, !s.lost
 }
 
+// shown is told without waiting for a signature in progress.
+func (s *signer) shown() (proof.Checkpoint, bool) {
+	s.showing.Lock()
+	defer s.showing.Unlock()
+	return s.last, !s.lost
+}
+
+func (s *signer) keep(c proof.Checkpoint) {
+	s.showing.Lock()
+	defer s.showing.Unlock()
+	s.last, s.lost = c, false
+}
+
 // cosign signs a checkpoint that check finds true of this validator's log; check
 // is given what was signed last, of which the log must be a continuation.
 func (s *signer) cosign(c proof.Checkpoint, unix uint64, check func(last proof.Checkpoint) error) ([]byte, error) {
@@ -99,7 +113,7 @@ func (s *signer) cosign(c proof.Checkpoint, unix uint64, check func(last proof.C
 		if err := durable.Replace(s.path, []byte(signerText(c)), 0o600); err != nil {
 			return nil, fmt.Errorf("publish: the signer file: %w", err)
 		}
-		s.last = c
+		s.keep(c)
 	}
 	return c.CosignWith(s.name, s.key, unix)
 }
@@ -111,7 +125,7 @@ func (s *signer) recover(c proof.Checkpoint) error {
 	if err := durable.Replace(s.path, []byte(signerText(c)), 0o600); err != nil {
 		return fmt.Errorf("publish: the signer file: %w", err)
 	}
-	s.last, s.lost = c, false
+	s.keep(c)
 	return nil
 }
 

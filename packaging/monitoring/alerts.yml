@@ -160,6 +160,24 @@ groups:
           description: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} to sync its log."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerslowdisk"
 
+      - alert: CarbonledgerNoProgress
+        expr: max by (job, instance) (carbonledger_warnings{kind="stalled"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A validator's disk, signer or execution is too slow to finish blocks.
+          description: "{{ $labels.instance }} is stalled and not ready."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgernoprogress"
+
+      - alert: CarbonledgerSnapshotTrouble
+        expr: max by (job, instance) (carbonledger_warnings{kind="snapshot"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A snapshot stays damaged, or is refused.
+          description: "{{ $labels.instance }} cannot provide or receive a snapshot."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgersnapshottrouble"
+
       - alert: CarbonledgerStalls
         expr: sum by (job, instance) (increase(carbonledger_stalls_total[15m])) > 2
         for: 5m

@@ -555,6 +555,34 @@ tests:
         exp_samples:
           - {labels: '{alertname="CarbonledgerValidatorChangeUnfinished", severity="warning"}', value: 1}
 
+  - name: stalled, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="stalled", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerNoProgress", severity="warning"}', value: 1}
+
+  - name: snapshot, warning
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="snapshot", severity="warning"}'
+        values: 0x1 1x28
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 16m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerSnapshotTrouble", severity="warning"}', value: 1}
+
   - name: missing_calendar, warning
     interval: 1m
     input_series:

@@ -118,7 +118,7 @@ func TestFaults(t *testing.T) {
 		}
 		n.endure(f, scores[f.name])
 	}
-	defer func() { t.Logf("\n%s", table(scores)) }()
+	defer func() { t.Logf("\n%s", table(faults, scores)) }()
 	began := time.Now()
 	for next := []int{}; time.Since(began) < *long; next = next[1:] {
 		if len(next) == 0 {
@@ -133,7 +133,7 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-func table(scores map[string]*score) string {
+func table(faults []fault, scores map[string]*score) string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 4, 2, ' ', 0)
 	fmt.Fprintln(w, "fault\ttimes\tlongest time without a receipt: median, most\ttold\tlost")

@@ -44,11 +44,18 @@ type network struct {
 // start founds a network whose validators reach each other through lines, and waits until they serve.
 func start(t *testing.T, o process.Options) *network {
 	t.Helper()
+	n := found(t, o)
+	n.Start(n.Validators...)
+	return n
+}
+
+// found is start without starting the validators.
+func found(t *testing.T, o process.Options) *network {
+	t.Helper()
 	n := &network{lines: &lines{t: t}, random: rand.New(rand.NewPCG(*seed, 0))}
 	o.OnAdd, o.Lease, o.Env = n.lines.open, *lease, []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase}
 	n.Network = process.Found(t, o)
 	n.readPolicy()
-	n.Start(n.Validators...)
 	return n
 }
 

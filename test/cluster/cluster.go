@@ -47,6 +47,8 @@ type Options struct {
 	Logger *slog.Logger
 
 	timing consensus.Timing // zero for consensus.LoopbackTiming
+	// signers makes the node keys external, so that Node.signing applies.
+	signers bool
 }
 
 // Cluster is a network under test. Its methods are not safe for concurrent
@@ -92,6 +94,11 @@ type Node struct {
 	// has executed blocks, and before it stores entries.
 	Executing, Storing atomic.Int64
 
+	// writing delays all writes of the Raft log, and executing the end of each batch of blocks.
+	writing, executing delay
+	// signing delays signatures, and stateDisk all access to the state's files. Neither works in a bubble.
+	signing, stateDisk delay
+
 	log       *raftlog.Store
 	snapshots *snapshots.Store
 }
@@ -102,6 +109,9 @@ var ErrBroken = errors.New("injected: input/output error")
 // disk is the node's, with its faults.
 func (n *Node) disk() vfs.FS {
 	return errorfs.Wrap(n.FS, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if strings.HasPrefix(op.Path, "state") {
+			n.stateDisk.wait()
+		}
 		sync := op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData || op.Kind == errorfs.OpFileSyncTo
 		if !sync || !strings.HasPrefix(op.Path, "raftlog") {
 			return nil
@@ -124,7 +134,37 @@ type lateLog struct {
 
 func (l lateLog) StoreLogs(entries []*raft.Log) error {
 	time.Sleep(time.Duration(l.n.Storing.Load()))
+	l.n.writing.wait()
 	return l.Store.StoreLogs(entries)
+}
+
+func (l lateLog) Set(key, value []byte) error {
+	l.n.writing.wait()
+	return l.Store.Set(key, value)
+}
+
+// delay is a duration in nanoseconds. Lowering it releases the calls that wait.
+type delay struct{ atomic.Int64 }
+
+func (d *delay) wait() {
+	for began := time.Now(); time.Since(began) < time.Duration(d.Load()); {
+		time.Sleep(10 * time.Millisecond)
+	}
+}
+
+func (c *Cluster) nodeKey(n *Node) tx.PrivateKey {
+	key := c.Key("node/" + n.Name)
+	if !c.options.signers {
+		return key
+	}
+	external, err := tx.NewExternalKey(key.Public(), func(message []byte) ([]byte, error) {
+		n.signing.wait()
+		return key.Sign(message)
+	})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return external
 }
 
 func (n *Node) now() time.Time {
@@ -206,7 +246,7 @@ func (c *Cluster) TryStart(name string) error {
 		return errors.Join(err, log.Close())
 	}
 	node, err := consensus.Start(consensus.Config{
-		Name: name, Incarnation: Incarnation(name, n.Generation), Key: c.Key("node/" + name),
+		Name: name, Incarnation: Incarnation(name, n.Generation), Key: c.nodeKey(n),
 		Founding: c.Founding, Verifier: tx.NewVerifier(c.Domain),
 		StateDir: "state", FS: disk, Log: lateLog{log, n}, Snapshots: kept, Network: c.Wire.At(name),
 		Timing: cmp.Or(c.options.timing, consensus.LoopbackTiming), PrimarySite: c.options.PrimarySite,
@@ -216,7 +256,10 @@ func (c *Cluster) TryStart(name string) error {
 		OnValidators:     func(all, introduced []tx.Validator) { c.Wire.admit(name, all, introduced) },
 		SnapshotLogBytes: c.options.SnapshotLogBytes, TrailingLogs: c.options.TrailingLogs,
 		SnapshotBytesPerSecond: c.options.SnapshotBytesPerSecond, CheckConservation: !c.options.NoConservation, Logger: logger,
-		Observer: consensus.Observer{Applied: func(int, int, []tx.Reason, time.Duration) { time.Sleep(time.Duration(n.Executing.Load())) }},
+		Observer: consensus.Observer{Applied: func(int, int, []tx.Reason, time.Duration) {
+			time.Sleep(time.Duration(n.Executing.Load()))
+			n.executing.wait()
+		}},
 	})
 	if err != nil {
 		return errors.Join(err, log.Close())

@@ -1,0 +1,178 @@
+package consensus
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"carbonledger/consensus/snapshots"
+
+	"github.com/hashicorp/raft"
+)
+
+const (
+	// Between two passes the scrub rests scrubRest times as long as the last one took, within these bounds.
+	scrubRest                         = 1000
+	shortestScrubGap, longestScrubGap = time.Minute, 24 * time.Hour
+	// hearsayGap is the least time between two replacements on a peer's word alone, which a faulty peer could repeat.
+	hearsayGap = time.Hour
+)
+
+// snapshotScrub is the state of scrubSnapshots.
+type snapshotScrub struct {
+	// suspect asks for an early pass.
+	suspect chan struct{}
+	// reported names a snapshot of this node that a peer has found damaged.
+	reported atomic.Pointer[string]
+	// problem describes damage until it is repaired.
+	problem atomic.Pointer[string]
+}
+
+// scrubSnapshots checks the snapshots after the start, from time to time and after a failed transfer, and replaces a bad
+// one.
+func (n *Node) scrubSnapshots(ctx context.Context) {
+	var believed time.Time
+	for gap := 10 * n.cfg.Timing.Lease; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-n.scrub.suspect:
+		case <-time.After(gap):
+		}
+		began := time.Now()
+		found := n.cfg.Snapshots.Scrub(ctx)
+		took := time.Since(began)
+		// Checksums do not show what was damaged before it was copied.
+		if name := n.scrub.reported.Swap(nil); name != nil && *name == n.snapshotName() && found == nil && time.Since(believed) > hearsayGap {
+			found, believed = errors.New("a peer found the snapshot damaged"), time.Now()
+		}
+		for wait := shortestScrubGap; found != nil && ctx.Err() == nil && !n.replaceSnapshot(ctx, found); wait = min(2*wait, time.Hour) {
+			pause(ctx, wait)
+			found = n.cfg.Snapshots.Scrub(ctx)
+		}
+		n.scrub.problem.Store(nil)
+		gap = min(max(scrubRest*took, shortestScrubGap), longestScrubGap)
+		pause(ctx, max(10*took, 10*n.cfg.Timing.Lease)) // bounds what failed transfers cost
+	}
+}
+
+func pause(ctx context.Context, length time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(length):
+	}
+}
+
+// replaceSnapshot acts on a finding of the scrub, and reports whether it succeeded.
+func (n *Node) replaceSnapshot(ctx context.Context, found error) bool {
+	damaged := !errors.Is(found, snapshots.ErrNoChecksums)
+	if damaged {
+		n.scrub.problem.Store(new(found.Error() + "; a new snapshot is being taken"))
+		n.cfg.Logger.Warn("consensus: replacing a damaged snapshot", "because", found)
+	}
+	_, err := n.renewSnapshot(ctx)
+	if err != nil && ctx.Err() == nil && (damaged || !errors.Is(err, errTooEarly)) {
+		n.scrub.problem.Store(new(fmt.Sprintf("%v; taking a new snapshot failed: %v", found, err)))
+		n.cfg.Logger.Warn("consensus: cannot replace the snapshot yet", "error", err)
+	}
+	return err == nil
+}
+
+var errTooEarly = errors.New("consensus: no snapshot before this node has caught up and received a new entry: try again after the next block")
+
+// tooEarly reports whether Raft could not take a snapshot only because the node has just started. Raft passes on the
+// text of the state machine's errors, and not the errors.
+func tooEarly(err error) bool {
+	return errors.Is(err, raft.ErrNothingNewToSnapshot) || err != nil && strings.Contains(err.Error(), errReplaying.Error())
+}
+
+// RenewSnapshot checks the state, copies all of it into a new snapshot, and reads that back. It returns the snapshot's
+// name. Unlike Snapshot it shares no file with an earlier one, and does not cut the log. A majority of voters must be
+// reachable to sign it.
+func (n *Node) RenewSnapshot(ctx context.Context) (name string, err error) {
+	if n.running() == nil {
+		return "", errTooEarly
+	}
+	// Shutdown waits for this work, because Raft does not answer once it has ended.
+	done := make(chan struct{})
+	if !n.run(func(running context.Context) {
+		defer close(done)
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(running, cancel)()
+		name, err = n.renewSnapshot(ctx)
+	}) {
+		return "", ErrStopping
+	}
+	<-done
+	return name, err
+}
+
+func (n *Node) renewSnapshot(ctx context.Context) (name string, err error) {
+	if err := n.checkBeforeCopy(ctx); err != nil {
+		return "", err
+	}
+	for began := time.Now(); ; pause(ctx, n.cfg.Timing.Lease) {
+		if err := cmp.Or(ctx.Err(), n.Err()); err != nil {
+			return "", err
+		}
+		if n.snapshotting.Swap(true) {
+			continue
+		}
+		n.cfg.Snapshots.Unshare()
+		err := n.takeSnapshot(false)
+		if n.snapshotting.Store(false); err == nil {
+			break
+		} else if !tooEarly(err) {
+			return "", fmt.Errorf("consensus: take a snapshot: %w", err)
+		} else if time.Since(began) > 2*n.cfg.Timing.Idle {
+			return "", errTooEarly
+		}
+	}
+	if err = n.cfg.Snapshots.Scrub(ctx); err != nil && ctx.Err() == nil {
+		n.cfg.Logger.Warn("consensus: a snapshot is damaged", "error", err)
+		err = n.cfg.Snapshots.Scrub(ctx) // if it was the one before, it is gone now
+	}
+	if err != nil {
+		return "", fmt.Errorf("consensus: read the new snapshot back: %w", err)
+	}
+	n.scrub.problem.Store(nil)
+	name = n.snapshotName()
+	n.cfg.Logger.Info("consensus: took a new snapshot", "name", name)
+	return name, nil
+}
+
+// snapshotName is the name of the newest snapshot, or empty.
+func (n *Node) snapshotName() string {
+	if all, err := n.cfg.Snapshots.List(); err == nil && len(all) > 0 {
+		return all[0].ID
+	}
+	return ""
+}
+
+// checkBeforeCopy makes sure that the state is sound, and that a copy leaves the ledger its minimum of free space.
+func (n *Node) checkBeforeCopy(ctx context.Context) error {
+	if n.cfg.FreeDisk != nil {
+		free, err := n.cfg.FreeDisk()
+		if need := n.stores.liveBytes() + n.cfg.MinFreeDisk; err == nil && free < need {
+			return fmt.Errorf("consensus: a new snapshot needs %d MiB of free disk space, and there are %d: free some", need>>20+1, free>>20)
+		}
+	}
+	if err := n.Ledger().Scrub(ctx.Err); err != nil {
+		return fmt.Errorf("consensus: check the state before a snapshot: %w", err)
+	}
+	return nil
+}
+
+// snapshotProblem describes damaged and refused snapshots; it is empty if there are none.
+func (n *Node) snapshotProblem() string {
+	all := n.refusals.describe(n.Ledger().Head().Height)
+	if p := n.scrub.problem.Load(); p != nil {
+		all = append(all, *p)
+	}
+	return strings.Join(all, "; ")
+}

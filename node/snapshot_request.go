@@ -1,0 +1,28 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"carbonledger/internal/snapshotrequest"
+)
+
+// serveSnapshotRequests takes the snapshots that "carbonledger snapshot" asks for, one at a time.
+func (n *Node) serveSnapshotRequests() {
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() { <-n.stopping; cancel() }()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(time.Second):
+		}
+		err := snapshotrequest.Serve(n.dir.Path(), func() (string, error) {
+			n.log.Info("an operator asks for a new snapshot")
+			return n.consensus.RenewSnapshot(ctx)
+		})
+		if err != nil {
+			n.log.Warn("the requested snapshot failed", "error", err)
+		}
+	}
+}
