@@ -3,12 +3,14 @@ package publish
 import (
 	"bytes"
 	"crypto"
+	"crypto/ed25519"
 	"io"
 	"net/http"
 
 	"carbonledger/internal/policytext"
 	"carbonledger/internal/voterchain"
 	"carbonledger/state"
+	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
 
@@ -43,6 +45,43 @@ func (p *Publisher) open(v *state.View, signed []byte) (c proof.Checkpoint, cosi
 	}
 	c, cosigned, err = policy.Open(signed)
 	return c, cosigned, chain[max(len(chain.Until(c.Size))-1, 0)], err
+}
+
+// sign adds the log's own signature: the one place that does, and only over
+// cosignatures of more than half of the voters.
+func (p *Publisher) sign(v *state.View, c proof.Checkpoint, lines [][]byte) ([]byte, error) {
+	key := p.c.originSigner()
+	if key == nil {
+		return nil, errNoKey
+	}
+	own, err := c.SignOriginWith(key)
+	if err != nil {
+		return nil, err
+	}
+	signed := c.Note(append([][]byte{own}, lines...)...)
+	chain, err := p.chain(v)
+	if err != nil {
+		return nil, err
+	}
+	// A receipt carries no later set, so a change during this round must not help the checkpoint to count.
+	policy, err := proof.ParsePolicy(policytext.Of(p.c.Origin, voterchain.Chain{chain.Until(c.Size).Last()}))
+	if err != nil {
+		return nil, err
+	}
+	if _, _, err := policy.Open(signed); err != nil {
+		return nil, err
+	}
+	return signed, nil
+}
+
+// PolicyText is the policy for a log (c2sp.org/tlog-policy): its key, and more
+// than half of its voters.
+func PolicyText(origin string, key ed25519.PublicKey, validators []tx.Validator) string {
+	var voters []voterchain.Voter
+	for i := range validators { // in the given order
+		voters = append(voters, voterchain.VotersOf(validators[i:i+1])...)
+	}
+	return policytext.Majority(origin, key, voters)
 }
 
 // withChain attaches the chain when a checkpoint is read, so that one from before a late signature gets it too.

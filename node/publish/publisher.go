@@ -16,10 +16,8 @@ import (
 	"sync"
 	"time"
 
-	"carbonledger/internal/policytext"
 	"carbonledger/internal/voterchain"
 	"carbonledger/state"
-	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
 
@@ -369,43 +367,6 @@ func (p *Publisher) round() error {
 	p.take(signed)
 	p.tell(signed, c.Size, validators)
 	return nil
-}
-
-// sign adds the log's own signature: the one place that does, and only over
-// cosignatures of more than half of the voters.
-func (p *Publisher) sign(v *state.View, c proof.Checkpoint, lines [][]byte) ([]byte, error) {
-	key := p.c.originSigner()
-	if key == nil {
-		return nil, errNoKey
-	}
-	own, err := c.SignOriginWith(key)
-	if err != nil {
-		return nil, err
-	}
-	signed := c.Note(append([][]byte{own}, lines...)...)
-	chain, err := p.chain(v)
-	if err != nil {
-		return nil, err
-	}
-	// A receipt carries no later set, so a change during this round must not help the checkpoint to count.
-	policy, err := proof.ParsePolicy(policytext.Of(p.c.Origin, voterchain.Chain{chain.Until(c.Size).Last()}))
-	if err != nil {
-		return nil, err
-	}
-	if _, _, err := policy.Open(signed); err != nil {
-		return nil, err
-	}
-	return signed, nil
-}
-
-// PolicyText is the policy for a log (c2sp.org/tlog-policy): its key, and more
-// than half of its voters.
-func PolicyText(origin string, key ed25519.PublicKey, validators []tx.Validator) string {
-	var voters []voterchain.Voter
-	for i := range validators { // in the given order
-		voters = append(voters, voterchain.VotersOf(validators[i:i+1])...)
-	}
-	return policytext.Majority(origin, key, voters)
 }
 
 // take makes a checkpoint the published one if it counts and is true of this
