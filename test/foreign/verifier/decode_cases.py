@@ -36,7 +36,7 @@ def message(case: Case) -> Any:
 
 def receipt(case: Case) -> Any:
     """Verify a receipt, and return its one operation."""
-    index, _, raw = verify.included(case["file"].encode(), None, verify.read_policy(case["policy"]))
+    index, _, raw, _ = verify.included(case["file"].encode(), None, verify.read_policy(case["policy"]))
     _, body = verify.record(raw, index, bytes.fromhex(case["genesis"]))
     return plain("Operation", body["operations"][0])
 
