@@ -62,6 +62,7 @@ func Run(args []string, in io.Reader, out, errOut io.Writer) int {
 		code = exit.BadUsage
 	}
 	fmt.Fprintf(errOut, "carbonledger: %s\n", exit.Message(err))
+	reportPanic(err, errOut)
 	if code == exit.BadUsage {
 		fmt.Fprintln(errOut, "See \"carbonledger help\" or the command's --help.")
 	}

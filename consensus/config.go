@@ -141,6 +141,12 @@ type Config struct {
 	// MinFreeDisk the node hands over leadership and refuses submissions.
 	FreeDisk    func() (uint64, error)
 	MinFreeDisk uint64
+	// OnPanic gets the error of a block that panics: in the leader's trial, or after its commit, before the node stops.
+	// While BugKnown reports true, the leader tries every block; it must return at once. Both may be nil.
+	OnPanic  func(error)
+	BugKnown func() bool
+	// NoRoutineTrials makes the leader try blocks only once a bug is known, as under peak load. It is for drills.
+	NoRoutineTrials bool
 	// Observer is told what metrics need; nil for none.
 	Observer Observer
 	Logger   *slog.Logger
@@ -186,6 +192,12 @@ func (c *Config) setDefaults() error {
 	}
 	if c.ClockConfirmed == nil {
 		c.ClockConfirmed = func(time.Time) bool { return false }
+	}
+	if c.OnPanic == nil {
+		c.OnPanic = func(error) {}
+	}
+	if c.BugKnown == nil {
+		c.BugKnown = func() bool { return false }
 	}
 	if c.OnValidators == nil {
 		c.OnValidators = func(_, _ []tx.Validator) {}

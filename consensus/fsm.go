@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"carbonledger/internal/bug"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -74,6 +75,9 @@ func (f *fsm) apply(entries []state.Entry) ([]state.Applied, error) {
 	f.n.executing.Store(true)
 	defer f.n.executing.Store(false)
 	applied, err := f.n.Ledger().Apply(entries)
+	if errors.As(err, new(*bug.Report)) {
+		f.n.cfg.OnPanic(err)
+	}
 	if err != nil {
 		err = fmt.Errorf("consensus: apply entries %d to %d: %w", entries[0].Index, entries[len(entries)-1].Index, err)
 	} else {

@@ -57,6 +57,7 @@ type Node struct {
 	// openings are on their way, quotas in use.
 	openings openings
 	quotas   quotas
+	trials   trials
 	// refusedBytes counts large transactions of refused requests, by signing key.
 	refusedBytes allowance.Buckets[string]
 

@@ -151,7 +151,7 @@ func (p *pool) answer(b *proposal, applied *state.Applied) {
 	p.land(b, nil)
 }
 
-// fail ends the requests of a block that has no outcome.
+// fail ends the requests of a block that has no outcome. With a nil error, they wait for another block.
 func (p *pool) fail(b *proposal, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

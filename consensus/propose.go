@@ -118,7 +118,7 @@ func (n *Node) lead(ctx context.Context) {
 		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
 		stamp := n.clock.now()
 		catchingUp := n.catchingUp(stamp)
-		if !pace.begin(catchingUp) {
+		if n.cautious() && !pace.idle() || !pace.begin(catchingUp) {
 			select {
 			case <-ctx.Done():
 				return
@@ -139,6 +139,16 @@ func (n *Node) lead(ctx context.Context) {
 				}
 				continue
 			}
+		}
+		switch err := n.tryBlock(stamp, b, pace.alone()); err {
+		case errTryAlone:
+			n.pool.fail(b, nil)
+			pace.release()
+			continue
+		case errDueWork:
+			n.pool.fail(b, err)
+			n.yieldAfterPanic(ctx)
+			return
 		}
 		last = time.Now()
 		f, err := n.proposeBlock(stamp, b)
@@ -254,6 +264,7 @@ func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-ch
 			cancel()
 			continue
 		}
+		f.block.addWithheld(&applied, n.cfg.Founding.ScriptClock)
 		n.pool.answer(f.block, &applied) // first, so that the next block can have what this one handed back
 		// A block goes to the others and back twice. What it took beyond that it waited for processors,
 		// and more blocks on the way would only be smaller.
@@ -314,6 +325,13 @@ func (p *pace) begin(manyDue bool) bool {
 	}
 	p.onWay++
 	return true
+}
+
+// idle reports whether no place is taken.
+func (p *pace) idle() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.onWay == 0
 }
 
 // alone reports whether the caller's place is the only one that is taken.

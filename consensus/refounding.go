@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"carbonledger/consensus/snapshots"
+	"carbonledger/internal/bug"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -71,20 +72,13 @@ func OpenSurvivorWhile(c Config, wanted func(head tx.Head, block []byte) bool) (
 	return s, errors.Join(err, failed)
 }
 
-func (s *Survivor) execute(wanted func(tx.Head, []byte) bool) (err error) {
+func (s *Survivor) execute(wanted func(tx.Head, []byte) bool) error {
 	first, err1 := s.c.Log.FirstIndex()
 	last, err2 := s.c.Log.LastIndex()
 	if err := errors.Join(err1, err2); err != nil {
 		return fmt.Errorf("consensus: read the ends of the Raft log: %w", err)
 	}
 	l := s.Ledger()
-	defer func() {
-		if cause := recover(); cause != nil {
-			height := l.Head().Height + 1
-			err = fmt.Errorf("consensus: executing block %d panics: %v: install a corrected program, or drop the block with "+
-				"\"carbonledger recover plan --before %d\"", height, cause, height)
-		}
-	}()
 	var batch []state.Entry
 	stopped := false
 	for i := max(first, l.AppliedIndex()+1); last > 0 && i <= last; i++ {
@@ -102,7 +96,11 @@ func (s *Survivor) execute(wanted func(tx.Head, []byte) bool) (err error) {
 		if wanted == nil && len(batch) < survivorBatch && i < last {
 			continue
 		}
-		if _, err := l.Apply(batch); err != nil {
+		_, err := l.Apply(batch)
+		if r, ok := errors.AsType[*bug.Report](err); ok {
+			return fmt.Errorf("consensus: %w: install a corrected program, or drop the block with "+
+				"\"carbonledger recover plan --before %d\"", r, r.Height)
+		} else if err != nil {
 			return fmt.Errorf("consensus: execute the Raft log up to entry %d: %w", i, err)
 		}
 		batch = batch[:0]

@@ -39,6 +39,8 @@ type proposal struct {
 	class     class
 	raws      [][]byte
 	positions []position
+	// withheld has the answers, by index of positions, of transactions that a trial took out of raws.
+	withheld map[int]*tx.Receipt
 	// work is estimated. bytes includes what approvals may carry out, which is recorded with the block.
 	work  int64
 	bytes int

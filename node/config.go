@@ -78,8 +78,11 @@ type Config struct {
 	// CheckConservation adds up every account after every block: for tests,
 	// it is slow.
 	CheckConservation bool
-	Version           string
-	Logger            *slog.Logger
+	// DrillBug makes a deposit of 666.66 yuan panic, and lets the first one into a block. Start refuses it unless the
+	// network has a script clock. It affects all such ledgers in this process.
+	DrillBug bool
+	Version  string
+	Logger   *slog.Logger
 
 	// now replaces the machine's clock in tests.
 	now func() time.Time

@@ -21,6 +21,7 @@ import (
 	"carbonledger/consensus/raftlog"
 	"carbonledger/consensus/snapshots"
 	"carbonledger/genesis"
+	"carbonledger/internal/bug"
 	"carbonledger/internal/clockconfirm"
 	"carbonledger/internal/fdlimit"
 	"carbonledger/internal/signer"
@@ -71,6 +72,7 @@ type Node struct {
 	superseded atomic.Pointer[genesis.Refounding]
 	hearing    sync.Mutex
 	recovery   recoveryState
+	bugs       bugState
 
 	// failed is closed when the node cannot go on; failure then says why.
 	failed   chan struct{}
@@ -228,6 +230,10 @@ func (n *Node) startConsensus(f tx.Founding) error {
 	if err != nil {
 		return err
 	}
+	if err := n.prepareDrill(&f); err != nil {
+		return err
+	}
+	n.recallBugs()
 	n.consensus, err = consensus.Start(consensus.Config{
 		Name: n.dir.Name(), Incarnation: sha256Of(n.dir.Incarnation()), Key: n.nodeKey(), SignerUp: n.signerUp,
 		Founding: f, Verifier: tx.NewVerifier(f.Hash), PrimarySite: n.config.PrimarySite,
@@ -243,6 +249,9 @@ func (n *Node) startConsensus(f tx.Founding) error {
 		FreeDisk:          func() (uint64, error) { return freeDisk(n.dir.Path()) },
 		MinFreeDisk:       n.config.MinFreeDisk,
 		SnapshotLogBytes:  n.config.MaxRaftLog,
+		OnPanic:           n.notePanic,
+		BugKnown:          n.bugKnown,
+		NoRoutineTrials:   n.config.DrillBug,
 		Observer:          n.metrics.observer(),
 		Logger:            n.log,
 	})
@@ -278,6 +287,9 @@ func (n *Node) roomForArchive(r readlog.Read) bool {
 // remedy says what helps against a damaged state, which nothing else depends
 // on. What helps against a damaged Raft log that says itself.
 func (n *Node) remedy(err error) error {
+	if r, ok := errors.AsType[*bug.Report](err); ok {
+		return n.bugRemedy(r)
+	}
 	if errors.Is(err, disk.ErrDamaged) && strings.Contains(err.Error(), n.dir.State()) {
 		return fmt.Errorf("%w; once the disk is repaired, move %s away and start: it is rebuilt from the newest snapshot and the Raft log; if the node stops again, its snapshot has the fault: treat the disk as lost", err, n.dir.State())
 	}

@@ -13,7 +13,7 @@ import (
 // warnings lists the foreseeable stops. The status, the metrics and the log all derive from it.
 func (n *Node) warnings(s *consensus.Status) []warning.Warning {
 	head := n.consensus.Ledger().Head()
-	all := slices.Concat(clockWarnings(s), programWarnings(s, &head),
+	all := slices.Concat(n.bugWarnings(), clockWarnings(s), programWarnings(s, &head),
 		warning.Stalled(s.Name, s.Stalled), warning.Snapshot(s.Name, s.SnapshotProblem))
 	if s.Serving { // otherwise this replica may be out of date
 		market, err := n.marketWarnings()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"carbonledger/internal/bug"
 	"carbonledger/state/governance"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/outage"
@@ -63,6 +64,9 @@ type work struct {
 	rejection []error
 	// used is the work of executing it.
 	used meter.Work
+	// phase and running, the position of a transaction, say how far execution has come if it panics.
+	phase   string
+	running int
 }
 
 // changes are what a block leaves, ready for its batch.
@@ -100,7 +104,7 @@ func encodeOutcome(x *rule.Tx, r *tx.OutcomeRecord) outcome {
 }
 
 // execute runs a block over an overlay. It writes nothing to disk. The
-// outcomes share memory with the receipts.
+// outcomes share memory with the receipts. Without a tree, it leaves no state root.
 func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.Receipt, outcomes []outcome, trace []byte) {
 	x.Height, x.Version, x.LogSize, x.Closed, x.RootAsked = now.height+1, x.Facts.Version, now.size, 0, false
 	x.Before, x.Refounding = now.hash, w.block != nil && w.block.Refounding
@@ -140,6 +144,7 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 		w.used = x.Meter.Used()
 		b := blockBudget(x, w.verified)
 		for i := range w.verified {
+			w.phase, w.running = bug.Transactions, i
 			r, raw := &receipts[i], w.block.Transactions[i]
 			var recorded bool
 			*r, recorded = run(x, w.verified[i], w.rejection[i], raw, len(records), w.block.Stamp, b)
@@ -150,6 +155,7 @@ func execute(x *rule.Tx, w *work, now *position, t *newestTree) (receipts []tx.R
 			}
 		}
 	}
+	w.phase = bug.EndOfBlock
 	x.Begin()
 	if len(records) == 0 {
 		x.CarriedOut = nil
@@ -174,7 +180,7 @@ func endBlock(x *rule.Tx, before rule.Facts, t *newestTree) {
 	if x.Facts != before {
 		x.Set(x.At([]byte{rule.RangeFacts}), x.Facts.Encode(nil))
 	}
-	if endsEpoch(x) {
+	if endsEpoch(x) && t != nil {
 		endEpoch(x, t)
 	}
 	x.Accounts.BlockEnds()

@@ -2,8 +2,10 @@ package state
 
 import (
 	"bytes"
+	"fmt"
 	"sync"
 
+	"carbonledger/internal/bug"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -49,6 +51,11 @@ func (l *Ledger) look(f func(x *rule.Tx)) (err error) {
 		l.ahead.x, l.ahead.accounts = x, now.accounts
 	}
 	x.Chain, x.Facts, x.Version, x.Height = now.chain, now.facts, now.facts.Version, now.height
+	defer func() {
+		if cause := recover(); cause != nil { // nothing is written here, so the node can go on
+			l.ahead.x, err = nil, fmt.Errorf("state: a pre-check panics at %s: see %s", bug.New(cause).Source, bug.Runbook)
+		}
+	}()
 	defer rule.Recover(&err)
 	defer x.Reset()
 	f(x)

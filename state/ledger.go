@@ -234,8 +234,8 @@ func (l *Ledger) get(key []byte) ([]byte, error) { return getFrom(l.db, key) }
 
 // Apply executes committed entries in order and returns one Applied for each.
 // It is total: any bytes make a block. An error says that this machine failed,
-// or needs a newer program (ErrVersion); the entries before it are applied, and
-// the ledger accepts no more.
+// needs a newer program (ErrVersion), or that a block panics; the entries before it
+// are applied, and the ledger accepts no more.
 func (l *Ledger) Apply(entries []Entry) ([]Applied, error) {
 	if !l.enter() {
 		return nil, ErrClosed
@@ -298,19 +298,28 @@ func (l *Ledger) applyOne(w *work) (a Applied, err error) {
 	}
 	defer rule.Recover(&err)
 	defer l.x.Reset()
-	receipts, outcomes, trace := execute(l.x, w, &l.now, &l.newest)
-	writes := l.x.Written()
-	hash := runningHash(l.now.hash, w.history(outcomes), writes)
-	keepVersions(l.x, writes, l.now.height+1)
+	var c changes
+	var receipts []tx.Receipt
+	var hash tx.ID
+	err = w.guard(l.x, func() {
+		receipts, c.outcomes, c.trace = execute(l.x, w, &l.now, &l.newest)
+		c.writes = l.x.Written()
+		hash = runningHash(l.now.hash, w.history(c.outcomes), c.writes)
+		keepVersions(l.x, c.writes, l.now.height+1)
+	})
+	if err != nil {
+		return a, err
+	}
 	next := position{
-		height: l.now.height + 1, hash: hash, size: l.now.size + uint64(len(outcomes)), history: l.now.history + uint64(len(l.x.History)),
+		height: l.now.height + 1, hash: hash, size: l.now.size + uint64(len(c.outcomes)), history: l.now.history + uint64(len(l.x.History)),
 		index: w.entry.Index, facts: l.x.Facts, chain: l.x.Chain, accounts: l.x.Accounts.Changes, noRoot: !endsEpoch(l.x),
 	}
-	if err := l.commit(&changes{writes, outcomes, trace, l.x.History, next}); err != nil {
+	c.history, c.next = l.x.History, next
+	if err := l.commit(&c); err != nil {
 		return a, err
 	}
 	if !endsEpoch(l.x) {
-		l.newest.wrote(writes)
+		l.newest.wrote(c.writes)
 	}
 	return Applied{Height: next.height, Hash: next.hash, Time: next.facts.Time, Receipts: receipts, Work: w.used.Units()}, nil
 }

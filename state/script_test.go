@@ -399,6 +399,7 @@ func whole(s string) int64 {
 // Rules whose reasons have a place elsewhere.
 var elsewhere = map[tx.Reason]string{
 	tx.TooLarge:              "FuzzApply's seeds and TestTooLarge: 60,001 bytes are no readable test data",
+	tx.RuleFailed:            "test/cluster: the leader refuses with it before any block",
 	tx.UnsafeValidatorChange: "test/cluster: the leader refuses with it before any block",
 	tx.WorkLimit:             "work_test.go",
 	tx.BlockFull:             "work_test.go",

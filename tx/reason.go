@@ -253,6 +253,9 @@ const (
 	UnknownPayment    Reason = 269
 	PaymentDiffers    Reason = 270
 
+	// RuleFailed is never recorded: the leader refuses with it a transaction whose execution panics.
+	RuleFailed Reason = 271
+
 	// Formulas and the values that they read.
 	BadFormula    Reason = 280
 	FormulaFailed Reason = 281
@@ -465,6 +468,8 @@ var reasons = map[Reason][5]string{
 		"WORK_LIMIT", "the transaction needs too much work: split it into several, each with a new reference",
 		"交易所需的工作量超过上限，请拆分为多笔交易，每笔使用新的业务编号", "", "the limit is {have} units of work, it needs about {want} or more",
 	},
+	RuleFailed: {"RULE_FAILED", "the transaction meets a bug in the validators' program and was not executed: tell their operators", "该交易触发了验证节点程序的缺陷，未予执行，请通知运维人员"},
+
 	BlockFull: {"BLOCK_FULL", "the block reached its limit of work: submit the same transaction again", "区块的工作量已达上限，请重新提交同一笔交易"},
 
 	NotAmendable: {"NOT_AMENDABLE", "it cannot be changed in this way at its present stage", "当前阶段不能以此方式变更"},

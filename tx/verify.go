@@ -29,6 +29,14 @@ type Verified struct {
 	signatures, sm2 uint16
 }
 
+// Clone returns a copy with a decoded body of its own.
+func (v Verified) Clone() Verified {
+	if d, err := Decode(v.raw); err == nil { // only the zero value fails
+		v.d = d
+	}
+	return v
+}
+
 // Signatures counts the signatures of each scheme, including those of orders and the proofs of new keys.
 func (v Verified) Signatures() (ed25519, sm2 int) { return int(v.signatures - v.sm2), int(v.sm2) }
 

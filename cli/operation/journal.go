@@ -130,10 +130,10 @@ func (j *journal) mend(whole int64, torn string) error {
 }
 
 func (j *journal) note(e journalEntry) {
-	switch e.State {
-	case entrySent:
+	switch {
+	case e.State == entrySent:
 		j.sent[e.ID] = true
-	case entryWithdrawn:
+	case e.State == entryWithdrawn, e.Reason == tx.RuleFailed: // a corrected program can still execute it
 		delete(j.sent, e.ID)
 	default:
 		delete(j.sent, e.ID)

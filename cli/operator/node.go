@@ -79,6 +79,7 @@ log lines and keeps running.`,
 	f.StringVar(&level, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&format, "log-format", "text", "text or json")
 	f.BoolVar(&c.CheckConservation, "check-conservation", false, "add up every account after every block (slow; for tests)")
+	f.BoolVar(&c.DrillBug, "drill-bug", false, "make a deposit of 666.66 yuan poison its block; refused unless the network has a script clock")
 	f.BoolVar(&withStdin, "stop-with-stdin", false, "stop when standard input ends: for a parent process")
 	_ = f.MarkHidden("check-conservation")
 	_ = f.MarkHidden("stop-with-stdin")

@@ -2,18 +2,25 @@ package status
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/bug"
 	"carbonledger/node/datadir"
 
 	"github.com/spf13/cobra"
 )
 
 // withDivergence reports that the validator of a data directory has stopped as diverged: as part of a bad verdict, or
-// as a warning beside a good one.
+// as a warning beside a good one. A bad verdict also names the report of a panic.
 func withDivergence(cmd *cobra.Command, data string, verdict error) error {
 	if data == "" {
 		return verdict
+	}
+	report := filepath.Join(data, bug.File)
+	if _, err := os.Stat(report); err == nil && verdict != nil {
+		verdict = fmt.Errorf("%w; %s reports a panic: follow %s", verdict, report, bug.Runbook)
 	}
 	reason := datadir.Diverged(data)
 	switch {

@@ -55,8 +55,8 @@ for that, up to --timeout.
 With --check the exit code is also 1 if the loss of one more validator or site would stop
 the ledger, if no node reports it, or if a node warns of a foreseeable stop. --ignore
 exempts kinds of warning: clock_jump, ledger_time_ahead, ledger_time_behind, clock_offset,
-old_programs, unreconciled_day, missing_calendar, unsigned_change, unlisted_key, stalled
-and snapshot.
+old_programs, unreconciled_day, missing_calendar, unsigned_change, unlisted_key, stalled,
+snapshot and rule_panic.
 
 With --watch the answers are shown again when they change, until Ctrl-C: in place at a
 terminal, else as new lines.

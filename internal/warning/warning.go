@@ -6,6 +6,7 @@ import "slices"
 
 // The kinds of warning. They appear in JSON, metrics and flags, so they never change.
 const (
+	KindPanic        = "rule_panic"
 	KindClockJump    = "clock_jump"
 	KindLedgerAhead  = "ledger_time_ahead"
 	KindLedgerBehind = "ledger_time_behind"
@@ -23,6 +24,7 @@ const (
 // Kinds lists all kinds, causes before their effects.
 func Kinds() []string {
 	return []string{
+		KindPanic,
 		KindClockJump, KindLedgerAhead, KindLedgerBehind, KindClockOffset, KindOldPrograms, KindDay, KindCalendar,
 		KindUnsignedChange, KindUnlistedKey,
 		KindStalled, KindSnapshot,

@@ -40,7 +40,7 @@ var mayImport = map[string][]string{
 	"node/internal/chainkeeper":    {"state", "tx/..."},
 	"tx/quorum":                    {},
 	"state/disk":                   {},
-	"state":                        {"tx", "tx/proof", "state/...", "internal/voterchain", "internal/readwork", "internal/protection", "internal/correcting", "state/internal/correction", "state/internal/supplement", "state/internal/cut", "state/internal/merger"},
+	"state":                        {"tx", "tx/proof", "state/...", "internal/voterchain", "internal/bug", "internal/readwork", "internal/protection", "internal/correcting", "state/internal/correction", "state/internal/supplement", "state/internal/cut", "state/internal/merger"},
 	"state/rule":                   {"tx", "tx/proof", "state/internal/meter", "state/internal/change", "state/internal/effect", "state/internal/wayout"},
 	"state/internal/meter":         {},
 	"state/internal/wayout":        {},

@@ -49,6 +49,8 @@ type Options struct {
 	timing consensus.Timing // zero for consensus.LoopbackTiming
 	// signers makes the node keys external, so that Node.signing applies.
 	signers bool
+	// configure changes each node's configuration. It may be nil.
+	configure func(*consensus.Config)
 }
 
 // Cluster is a network under test. Its methods are not safe for concurrent
@@ -245,7 +247,7 @@ func (c *Cluster) TryStart(name string) error {
 	if err != nil {
 		return errors.Join(err, log.Close())
 	}
-	node, err := consensus.Start(consensus.Config{
+	config := consensus.Config{
 		Name: name, Incarnation: Incarnation(name, n.Generation), Key: c.nodeKey(n),
 		Founding: c.Founding, Verifier: tx.NewVerifier(c.Domain),
 		StateDir: "state", FS: disk, Log: lateLog{log, n}, Snapshots: kept, Network: c.Wire.At(name),
@@ -260,7 +262,11 @@ func (c *Cluster) TryStart(name string) error {
 			time.Sleep(time.Duration(n.Executing.Load()))
 			n.executing.wait()
 		}},
-	})
+	}
+	if c.options.configure != nil {
+		c.options.configure(&config)
+	}
+	node, err := consensus.Start(config)
 	if err != nil {
 		return errors.Join(err, log.Close())
 	}

@@ -1,0 +1,179 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"sort"
+	"time"
+
+	"carbonledger/internal/allowance"
+	"carbonledger/internal/bug"
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+// A committed block that panics stops every validator, so the leader tries a block before it proposes it. See
+// docs/adr/062-panics-in-execution.md.
+
+// trialBudget is the estimated work that trials may take, for each kind of operation. A flood of one kind therefore
+// does not leave the others untried.
+var trialBudget = allowance.Limit{Amount: 600_000, Period: 30 * time.Second}
+
+const (
+	// trialOverhead is the work of opening a view.
+	trialOverhead = 200
+	// cautionAfterPanic is how long a leader stays cautious by itself.
+	cautionAfterPanic = time.Hour
+	// stuckLeases is how long a leader whose due work panics waits before it lets another validator try.
+	stuckLeases = 10
+)
+
+var (
+	errTryAlone = errors.New("the block must be tried again when no other is in flight")
+	errDueWork  = fmt.Errorf("%w (due work panics, so the ledger waits for a corrected program)", ErrNoLeader)
+)
+
+// trials belongs to the goroutine that proposes blocks.
+type trials struct {
+	budgets  allowance.Buckets[reflect.Type]
+	panicked time.Time
+}
+
+// cautious reports whether a bug is known. The leader then tries every block, and only when none is in flight, so that
+// the trial has exactly the state on which the block will run.
+func (n *Node) cautious() bool {
+	return time.Since(n.trials.panicked) < cautionAfterPanic || n.cfg.BugKnown()
+}
+
+// affords charges a trial to those kinds of operation in the block that have budget left, and reports whether any has.
+func (t *trials) affords(b *proposal) (ok bool) {
+	var all []reflect.Type
+	for _, at := range b.positions {
+		kinds(at.item().operations, func(kind reflect.Type, _ int64) {
+			if !slices.Contains(all, kind) {
+				all = append(all, kind)
+			}
+		})
+	}
+	if len(all) == 0 {
+		all = append(all, nil) // empty blocks have a budget too
+	}
+	for _, kind := range all {
+		if t.budgets.Wait(kind, 0, trialBudget) == 0 {
+			t.budgets.Charge(kind, b.work+trialOverhead, trialBudget)
+			ok = true
+		}
+	}
+	return ok
+}
+
+// tryBlock withholds the transactions that would make a block panic. alone is set if no block is in flight. After
+// errTryAlone or errDueWork, the block must not be proposed.
+func (n *Node) tryBlock(stamp time.Time, b *proposal, alone bool) error {
+	if !n.cautious() && (n.cfg.NoRoutineTrials || !n.trials.affords(b)) {
+		return nil
+	}
+	try := func(indices []int) *bug.Report {
+		all := make([]tx.Verified, len(indices))
+		for k, i := range indices {
+			all[k] = b.positions[i].item().verified
+		}
+		// Any other error stops the node when it applies the block.
+		report, _ := errors.AsType[*bug.Report](n.Ledger().Try(tx.Instant(stamp.UnixMilli()), all))
+		return report
+	}
+	for {
+		rest := b.proposed()
+		report := try(rest)
+		if report == nil {
+			return nil
+		}
+		if n.trials.panicked = time.Now(); !alone {
+			return errTryAlone
+		}
+		report.KeptOut = true
+		n.cfg.OnPanic(report)
+		if t := report.Transaction; t != nil {
+			b.withhold(rest[t.Position], t.Operation)
+			continue
+		}
+		// The shortest beginning of the block that panics ends with the cause.
+		count := sort.Search(len(rest), func(count int) bool { return try(rest[:count]) != nil })
+		if count == 0 {
+			return errDueWork
+		}
+		b.withhold(rest[count-1], 0)
+	}
+}
+
+// yieldAfterPanic refuses writes for a while, and then transfers leadership: the fault may be this machine's, or
+// another validator may run a corrected program. Reads go on.
+func (n *Node) yieldAfterPanic(ctx context.Context) {
+	n.pool.shut(errDueWork)
+	select {
+	case <-ctx.Done():
+	case <-time.After(stuckLeases * n.cfg.Timing.Lease):
+		// Raft's own choice would pass the office back and forth between two validators.
+		voters := slices.DeleteFunc(slices.Clone(n.Validators()), func(v tx.Validator) bool { return !v.Voter })
+		own := slices.IndexFunc(voters, func(v tx.Validator) bool { return v.Name == n.cfg.Name })
+		for i := 1; i < len(voters) && ctx.Err() == nil; i++ {
+			if n.HandOver(voters[(own+i)%len(voters)].Name) == nil {
+				return
+			}
+		}
+	}
+}
+
+func (at position) item() *item { return &at.request.items[at.index] }
+
+// proposed lists the indices of the positions that are not withheld.
+func (b *proposal) proposed() (indices []int) {
+	for i := range b.positions {
+		if b.withheld[i] == nil {
+			indices = append(indices, i)
+		}
+	}
+	return indices
+}
+
+// withhold refuses the transaction at an index of positions. What follows it from the same payer waits for the next
+// block, so that one party costs a block only one more trial. So does the rest of those requests, to keep their order.
+func (b *proposal) withhold(index, operation int) {
+	if b.withheld == nil {
+		b.withheld = map[int]*tx.Receipt{}
+	}
+	culprit := b.positions[index].item()
+	id, body := culprit.verified.ID(), culprit.verified.Body()
+	b.withheld[index] = &tx.Receipt{
+		Id: id[:], Party: body.Party, Reference: body.Reference, Reason: tx.RuleFailed, Operation: uint32(operation),
+	}
+	waiting := map[*request]bool{}
+	for i := index + 1; i < len(b.positions); i++ {
+		if at := b.positions[i]; at.item().payer == culprit.payer || waiting[at.request] {
+			b.withheld[i], waiting[at.request] = &tx.Receipt{Reason: tx.BlockFull}, true
+		}
+	}
+	b.raws = nil
+	for _, i := range b.proposed() {
+		b.raws = append(b.raws, b.positions[i].item().raw)
+	}
+}
+
+// addWithheld completes a block's outcome, so that it has a receipt for each position.
+func (b *proposal) addWithheld(applied *state.Applied, scriptClock bool) {
+	if len(b.withheld) == 0 {
+		return
+	}
+	all := make([]tx.Receipt, len(b.positions))
+	for k, i := range b.proposed() {
+		all[i] = applied.Receipts[k]
+	}
+	for i, r := range b.withheld {
+		r.Height, r.Time, r.ScriptClock = applied.Height, applied.Time, scriptClock
+		all[i] = *r
+	}
+	applied.Receipts = all
+}

@@ -1,0 +1,38 @@
+package consensus
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"carbonledger/tx"
+)
+
+func TestTrialBudget(t *testing.T) {
+	block := func(work int64, operations ...tx.Operation) *proposal {
+		return &proposal{work: work, positions: []position{{request: &request{items: []item{{operations: operations}}}}}}
+	}
+	common, rare := tx.Operation{Operation: &tx.Operation_Deposit{}}, tx.Operation{Operation: &tx.Operation_AddKey{}}
+	synctest.Test(t, func(t *testing.T) {
+		var budget trials
+		minute := func(perSecond int, work int64) (tried int) {
+			for range 60 * perSecond {
+				if time.Sleep(time.Second / time.Duration(perSecond)); budget.affords(block(work, common)) {
+					tried++
+				}
+			}
+			return tried
+		}
+		if tried := minute(50, 200); tried != 3000 {
+			t.Errorf("tried %d of 3000 small blocks", tried)
+		}
+		if tried := minute(50, blockWork); tried == 0 || tried > 60 {
+			t.Errorf("tried %d of 3000 full blocks, want at most 2%%", tried)
+		}
+		got := []bool{budget.affords(block(1, common)), budget.affords(block(blockWork, common, rare)), budget.affords(&proposal{})}
+		if !slices.Equal(got, []bool{false, true, true}) {
+			t.Errorf("during a flood, its own kind, another kind and an empty block are tried: %v", got)
+		}
+	})
+}

@@ -1,0 +1,37 @@
+package node
+
+import (
+	"errors"
+	"sync"
+
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// drillAmount is the deposit that panics with Config.DrillBug.
+const drillAmount tx.Fen = 666_66
+
+// prepareDrill plants the bug of Config.DrillBug. The genesis document fixes the kind of clock, so no setting or
+// transaction can bring the bug onto a real network.
+func (n *Node) prepareDrill(f *tx.Founding) error {
+	if !n.config.DrillBug {
+		return nil
+	}
+	if !f.ScriptClock {
+		return errors.New(`node: --drill-bug needs a practice network with a script clock: leave it out, or use "init --all 3 --clock script"`)
+	}
+	n.log.Warn("drill: a deposit of 666.66 yuan panics")
+	plantBug()
+	return nil
+}
+
+var plantBug = sync.OnceFunc(func() {
+	deposit := rule.Named["Deposit"]
+	run := deposit.Run
+	deposit.Run = func(x *rule.Tx, o *tx.Operation) *tx.Rejection {
+		if x.Chain.ScriptClock && o.GetDeposit().Amount == drillAmount {
+			panic("the bug of --drill-bug")
+		}
+		return run(x, o)
+	}
+})
