@@ -49,7 +49,7 @@ func (n *Node) recallBugs() {
 	}
 }
 
-// checkBugFile notices when an operator has moved the report away.
+// checkBugFile notices when an operator has added or removed a report.
 func (n *Node) checkBugFile() {
 	_, err := os.Stat(n.bugFile())
 	n.bugs.reported.Store(err == nil)

@@ -27,9 +27,7 @@ func (n *Node) watchWarnings() {
 		case <-n.consensus.Done():
 			return
 		case now := <-tick.C:
-			if n.bugs.reported.Load() {
-				n.checkBugFile()
-			}
+			n.checkBugFile()
 			s := n.consensus.Status()
 			log.update(n.warnings(&s), s.Serving, now)
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/bug"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -269,7 +270,7 @@ func (s *script) block(d *datadriven.TestData) string {
 func (s *script) apply(block []byte) string {
 	s.index += 2 // Raft's own entries lie between
 	s.entries = append(s.entries, state.Entry{Index: s.index, Block: block})
-	applied, err := s.ledger.Apply(s.entries[len(s.entries)-1:])
+	applied, err := applyOrPanic(s.ledger, s.entries[len(s.entries)-1:])
 	if err != nil {
 		return "failed: " + err.Error() + "\n"
 	}
@@ -441,4 +442,13 @@ func TestRules(t *testing.T) {
 		}
 	}
 	all.check(t)
+}
+
+// applyOrPanic keeps a panic in a rule from passing as a script's output.
+func applyOrPanic(l *state.Ledger, entries []state.Entry) ([]state.Applied, error) {
+	applied, err := l.Apply(entries)
+	if r, ok := err.(*bug.Report); ok {
+		panic(fmt.Sprintf("%s at height %d\n%s", r.Panic, r.Height, strings.Join(r.Stack, "\n")))
+	}
+	return applied, err
 }

@@ -124,7 +124,7 @@ func (r *simRun) apply(block *tx.Block) {
 		s.index++
 	}
 	r.reads, r.previous = map[string]int{}, r.simSnapshot
-	applied := simMust(s.ledger.Apply([]state.Entry{{Index: s.index, Block: simMust(block.Marshal())}}))[0]
+	applied := simMust(applyOrPanic(s.ledger, []state.Entry{{Index: s.index, Block: simMust(block.Marshal())}}))[0]
 	trace, _, err := s.ledger.Trace(applied.Height)
 	s.must(err)
 	written := r.writtenKeys(trace)

@@ -12,3 +12,4 @@ umask: 0o022
 contents:
   - {src: carbonledger-pkcs11, dst: /usr/bin/carbonledger-pkcs11}
   - {src: LICENSE, dst: /usr/share/doc/carbonledger-pkcs11/copyright}
+  - {src: THIRD-PARTY-NOTICES-pkcs11.txt, dst: /usr/share/doc/carbonledger-pkcs11/THIRD-PARTY-NOTICES.txt}

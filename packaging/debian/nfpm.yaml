@@ -20,11 +20,15 @@ contents:
   - {src: debian/carbonledger-backup.service, dst: /lib/systemd/system/carbonledger-backup.service}
   - {src: debian/node.toml, dst: /etc/carbonledger/node.toml, type: config}
   - {src: debian/backup.toml, dst: /etc/carbonledger/backup.toml, type: config}
+  - {src: debian/needrestart.conf, dst: /etc/needrestart/conf.d/carbonledger.conf, type: config}
   - {src: monitoring, dst: /usr/share/carbonledger/monitoring, type: tree}
   - {src: docs, dst: /usr/share/doc/carbonledger/docs, type: tree}
   - {src: README.md, dst: /usr/share/doc/carbonledger/README.md}
   - {src: CHANGELOG.md, dst: /usr/share/doc/carbonledger/CHANGELOG.md}
   - {src: LICENSE, dst: /usr/share/doc/carbonledger/copyright}
+  - {src: THIRD-PARTY-NOTICES.txt, dst: /usr/share/doc/carbonledger/THIRD-PARTY-NOTICES.txt}
+deb:
+  breaks: ["systemd (<< 247)"] # for LoadCredential and ProtectProc
 scripts:
   postinstall: debian/postinst
   preremove: debian/prerm

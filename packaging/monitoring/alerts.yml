@@ -363,6 +363,15 @@ groups:
           description: "Clients and backups of {{ $labels.job }} may refuse a validator. The status says what is missing."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgervalidatorchangeunfinished"
 
+      - alert: CarbonledgerRulePanic
+        expr: max by (job) (carbonledger_warnings{kind="rule_panic", severity="critical"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A rule has panicked.
+          description: "A validator of {{ $labels.job }} has a report in panic.json."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerrulepanic"
+
       - alert: CarbonledgerCalendarMissing
         expr: max by (job) (carbonledger_warnings{kind="missing_calendar", severity="warning"}) > 0
         for: 15m

@@ -583,6 +583,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="CarbonledgerSnapshotTrouble", severity="warning"}', value: 1}
 
+  - name: rule_panic
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_warnings{job="carbonledger", instance="wuhan-1", kind="rule_panic", severity="critical"}'
+        values: 0x1 1x8
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerRulePanic", severity="critical"}', value: 1}
+
   - name: missing_calendar, warning
     interval: 1m
     input_series:

@@ -114,6 +114,7 @@ var mayImport = map[string][]string{
 
 	"cli/internal/corrected": {"cli/output", "node/api/...", "state/rule", "tx/..."},
 
+	"cli/internal/remedy":       {"state", "state/rule", "tx"},
 	"cli/internal/recourse":     {"state", "state/rule", "tx"},
 	"cli/internal/openingpages": {"state", "tx"},
 

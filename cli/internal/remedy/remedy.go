@@ -114,6 +114,9 @@ func For(no *tx.Rejection) (chinese, english string) {
 			return r.chinese, r.english
 		}
 	}
+	if no.Reason == tx.UnknownParameter {
+		return forParameter(no.Subject)
+	}
 	text, ok := openLimits[no.Subject]
 	if !ok || no.Reason != tx.TooMany {
 		return "", ""
