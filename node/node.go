@@ -95,13 +95,13 @@ func StartContext(ctx context.Context, c Config) (*Node, error) {
 	if err := errors.Join(c.Check(), c.CheckFiles(), fdlimit.Check()); err != nil {
 		return nil, err
 	}
-	if fdlimit.Limit() < fdlimit.Ample {
-		c.Logger.Warn("a low limit of open files restricts client connections: raise it to 65536",
-			"limit", fdlimit.Limit(), "connections_per_port", fdlimit.Connections())
-	}
 	n := &Node{config: c, log: c.Logger, failed: make(chan struct{}), stopping: make(chan struct{}), metrics: newMetrics()}
 	if err := n.open(ctx); err != nil {
 		return nil, errors.Join(err, n.abort())
+	}
+	if fdlimit.Limit() < fdlimit.Ample {
+		c.Logger.Warn("a low limit of open files restricts client connections: raise it to 65536",
+			"limit", fdlimit.Limit(), "connections_per_port", fdlimit.Connections())
 	}
 	n.run(n.watch)
 	n.run(n.keepChain)

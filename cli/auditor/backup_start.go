@@ -17,7 +17,7 @@ import (
 // backupNotStarted is the result of a backup that ended while it waited for its signer or its address.
 func backupNotStarted(ctx context.Context, err error) error {
 	switch {
-	case ctx.Err() != nil:
+	case service.Stopped(ctx, err):
 		return nil
 	case errors.Is(err, signer.ErrFatal):
 		return exit.Usage(err) // the unit restarts after every other code, which would send a refused PIN again

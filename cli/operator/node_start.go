@@ -25,7 +25,7 @@ func startNode(ctx context.Context, c node.Config) (n *node.Node, err error) {
 		n, err = node.StartContext(ctx, c)
 		return err
 	}, service.Signer, service.Address)
-	if err != nil && ctx.Err() != nil {
+	if service.Stopped(ctx, err) {
 		c.Logger.Info("stopped before the node had started", "cause", err)
 		return nil, nil
 	}

@@ -23,7 +23,7 @@ const (
 	loginTime, lastLoginTime = 30 * time.Second, 5 * time.Second
 )
 
-var errInterrupted = errors.New("was interrupted")
+var errInterrupted error = unavailable{errors.New("was interrupted")}
 
 // process is one run of the program.
 type process struct {

@@ -95,6 +95,9 @@ func Await(ctx context.Context, log *slog.Logger, try func() error, resources ..
 	}
 }
 
+// Stopped reports whether an error of Await only means that ctx ended during the wait.
+func Stopped(ctx context.Context, err error) bool { return ctx.Err() != nil && Missing(err) != "" }
+
 // setStatus sets the line that "systemctl status" shows. The log has the same text, so a failure is ignored.
 func setStatus(text string) {
 	_, _ = daemon.SdNotify(false, "STATUS="+strings.ReplaceAll(text, "\n", "; "))
