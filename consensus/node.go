@@ -84,7 +84,8 @@ type Node struct {
 	// snapshotting: one snapshot is enough at a time.
 	snapshotting atomic.Bool
 	// resigning is set during a snapshot that is taken for new voters' signatures or to replace one. It cuts no log.
-	resigning atomic.Bool
+	resigning    atomic.Bool
+	voucherCheck voucherCheck
 	// unverified is the height of the last snapshot that too few known voters had signed.
 	unverified atomic.Uint64
 	// staleEntry is one that Raft believes to have, and has not: see coverStaleTail.

@@ -94,3 +94,31 @@ func (m membership) otherNodeKeys(then membership) bool {
 		return listed && !bytes.Equal(old.NodeKey, v.NodeKey)
 	})
 }
+
+// voucherCheck caches the result of signedByOldKeys. Only upkeep uses it.
+type voucherCheck struct {
+	snapshot   string
+	validators *[]tx.Validator
+	stale      bool
+}
+
+// signedByOldKeys reports whether a voter has rotated its node key since it signed a snapshot.
+func (n *Node) signedByOldKeys(snapshot string) bool {
+	c := &n.voucherCheck
+	if c.snapshot == snapshot && c.validators == n.validators.Load() {
+		return c.stale
+	}
+	*c = voucherCheck{snapshot: snapshot, validators: n.validators.Load()}
+	m, content, err := n.cfg.Snapshots.Open(snapshot)
+	if err != nil {
+		return false // the scrub replaces a damaged snapshot
+	}
+	defer content.Close()
+	_, head, err := readSnapshotHead(content)
+	label := labelOf(m, &head)
+	c.stale = err == nil && slices.ContainsFunc(n.voters(), func(v tx.Validator) bool {
+		signature := head.Vouchers[v.Name]
+		return signature != nil && !tx.VerifySnapshot(n.cfg.Founding.Hash, &label, signature, v.NodeKey)
+	})
+	return c.stale
+}

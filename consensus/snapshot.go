@@ -87,11 +87,16 @@ func (c *checkpoint) Persist(to raft.SnapshotSink) error {
 }
 
 func (c *checkpoint) vouch(m *raft.SnapshotMeta) (err error) {
-	c.head.Vouchers, err = c.vouched(c.ctx, tx.Snapshot{
-		Index: m.Index, Term: m.Term, ConfigurationIndex: m.ConfigurationIndex, Configuration: raft.EncodeConfiguration(m.Configuration),
-		Height: c.head.Height, Hash: c.head.Hash,
-	})
+	c.head.Vouchers, err = c.vouched(c.ctx, labelOf(m, &c.head))
 	return err
+}
+
+// labelOf returns what voters sign for a snapshot.
+func labelOf(m *raft.SnapshotMeta, head *snapshotHead) tx.Snapshot {
+	return tx.Snapshot{
+		Index: m.Index, Term: m.Term, ConfigurationIndex: m.ConfigurationIndex, Configuration: raft.EncodeConfiguration(m.Configuration),
+		Height: head.Height, Hash: head.Hash,
+	}
 }
 
 // snapshotDue says whether the log has grown enough since it was last cut. What
@@ -187,5 +192,6 @@ func (n *Node) votersChanged() bool {
 		return ids
 	}
 	now := n.raft.GetConfiguration().Configuration().Servers
-	return !slices.Equal(voters(all[0].Configuration.Servers), voters(now)) && len(pendingMembership(n.Validators(), now)) == 0 && n.level()
+	changed := !slices.Equal(voters(all[0].Configuration.Servers), voters(now)) || n.signedByOldKeys(all[0].ID)
+	return changed && len(pendingMembership(n.Validators(), now)) == 0 && n.level()
 }

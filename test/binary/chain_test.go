@@ -43,6 +43,24 @@ func TestJoinAfterTheLastFounder(t *testing.T) {
 	awaitAuditedNow(n, newcomer)
 }
 
+// A newcomer would refuse a snapshot that most voters signed with keys which they have since replaced.
+func TestJoinAfterNodeKeysRotated(t *testing.T) {
+	t.Parallel()
+	o := three("--max-raft-log", "1")
+	o.AnyLeader = true
+	n := process.Start(t, o)
+	fill(n, 270, 1)
+	fillUntilSnapshot(n, n.Validators...)
+	for _, v := range n.Others(n.Leader()) {
+		n.Stop(v)
+		n.Does("ministry", "validator", "set", n.CLI.Run("init", "node-key", "--dir", v.Dir).Must().Text(), "--voter")
+		n.Start(v)
+		n.AwaitSame()
+	}
+	n.Start(n.Admit("chengdu-1", "Chengdu"))
+	n.AwaitSame()
+}
+
 func TestBackupFromAFullDisk(t *testing.T) {
 	t.Parallel()
 	n := process.Start(t, process.Options{Sites: []string{"Wuhan"}})

@@ -8,6 +8,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"carbonledger/internal/browsertest"
+	"carbonledger/test/process"
 )
 
 // The client and the backup speak TLS, and know only the genesis document, its policy and the founders' names.
@@ -44,6 +47,7 @@ backed_up() { [ "$(sed -n 2p backup/checkpoint)" -gt "$(sed -n 's/^index //p' la
 t_await backed_up
 if grep 'stays at size' backup.log; then exit 1; fi
 carbonledger audit backup --policy net/policy.txt --config client.toml
+carbonledger web --listen 127.0.0.1:8080 --log "http://$(t_setting beijing-2 http-listen)" --config client.toml >web.log 2>&1 &
 `
 
 // TestReplaceAllValidators runs the manual's "Replace a machine" for each of five founders under load.
@@ -59,7 +63,7 @@ func TestReplaceAllValidators(t *testing.T) {
 	if err != nil || len(manual) == 0 {
 		t.Fatalf("%d steps in the manual: %v", len(manual), err)
 	}
-	steps, all := []step{{where: "setup", commands: replacementSetup}}, ""
+	steps, all := []step{{where: "setup", commands: replacementSetup}}, replacementChecks
 	for i, v := range [][3]string{
 		{"beijing-1", "beijing-2", "Beijing"}, {"shanghai-1", "shanghai-3", "Shanghai"}, {"wuhan-1", "wuhan-3", "Wuhan"},
 		{"shanghai-2", "shanghai-4", "Shanghai"}, {"wuhan-2", "wuhan-4", "Wuhan"},
@@ -78,4 +82,19 @@ func TestReplaceAllValidators(t *testing.T) {
 			t.Fatalf("%s: %v", step.where, err)
 		}
 	}
+	t.Run("browser", func(t *testing.T) {
+		browser, site := browsertest.Start(t), s.fit("http://127.0.0.1:8080")
+		process.Until(t, "the site serves", func() error { return process.Get(site + "/en/verify") })
+		founders, err := os.ReadFile(filepath.Join(s.dir, "net/policy.txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for whose, policy := range map[string]string{"the founders'": string(founders), "the site's": ""} {
+			for _, receipt := range []string{"first.proof", "last.proof"} {
+				if ok, text := browsertest.Verify(browser, t, site, filepath.Join(s.dir, receipt), policy); !ok {
+					t.Errorf("%s under %s policy: %s", receipt, whose, text)
+				}
+			}
+		}
+	})
 }
