@@ -150,6 +150,10 @@ func (n *Node) lead(ctx context.Context) {
 			n.yieldAfterPanic(ctx)
 			return
 		}
+		if ctx.Err() != nil { // the office ended during the trial
+			n.pool.fail(b, ErrNoLeader)
+			return
+		}
 		last = time.Now()
 		f, err := n.proposeBlock(stamp, b)
 		if err != nil {

@@ -81,9 +81,7 @@ func (n *Node) tryBlock(stamp time.Time, b *proposal, alone bool) error {
 		for k, i := range indices {
 			all[k] = b.positions[i].item().verified
 		}
-		// Any other error stops the node when it applies the block.
-		report, _ := errors.AsType[*bug.Report](n.Ledger().Try(tx.Instant(stamp.UnixMilli()), all))
-		return report
+		return n.runTrial(tx.Instant(stamp.UnixMilli()), all)
 	}
 	for {
 		rest := b.proposed()
@@ -106,6 +104,26 @@ func (n *Node) tryBlock(stamp time.Time, b *proposal, alone bool) error {
 			return errDueWork
 		}
 		b.withhold(rest[count-1], 0)
+	}
+}
+
+// runTrial returns nil unless the transactions panic. A routine trial is not awaited for long: protocol versions 1 and
+// 2 do not bound a block's work, and every leader in turn would count as stalled before it had proposed that block.
+func (n *Node) runTrial(stamp tx.Instant, all []tx.Verified) *bug.Report {
+	var giveUp <-chan time.Time
+	if n.cautious() {
+		defer n.stages.reading.Begin(1)()
+	} else {
+		giveUp = time.After(n.stallUnit())
+	}
+	result := make(chan error, 1)
+	go func() { result <- n.Ledger().Try(stamp, all) }() // closing the ledger waits for it
+	select {
+	case err := <-result:
+		report, _ := errors.AsType[*bug.Report](err) // any other error stops the node when it applies the block
+		return report
+	case <-giveUp:
+		return nil
 	}
 }
 

@@ -22,6 +22,7 @@ const (
 	panics       tx.Fen = 666_00 + iota
 	panicsAtEnd         // its record is too large for the log
 	panicsSecond        // only after another transaction was accepted
+	takesLong           // it takes three seconds
 	changesInput        // the rule writes to its operation
 )
 
@@ -54,6 +55,8 @@ func init() {
 			panic("planted")
 		case d.Amount == panicsAtEnd:
 			x.CarriedOut = make([]tx.CarriedOut, tx.MaxRecordBytes)
+		case d.Amount == takesLong:
+			time.Sleep(3 * time.Second)
 		case d.Amount >= changesInput:
 			d.Amount++
 		}
@@ -81,6 +84,7 @@ func withBugs(t *testing.T, routineTrials bool, test func(*testing.T, *buggy)) {
 			},
 		})
 		b.must(b.Lead("n1"))
+		time.Sleep(time.Second) // until it takes requests, which then keep their order
 		test(t, b)
 	})
 }
@@ -203,5 +207,15 @@ func TestDueWorkThatPanicsIsNotProposed(t *testing.T) {
 		}
 		b.corrected.Store(true)
 		b.pay("n2", "during")
+	})
+}
+
+func TestSlowTrialKeepsTheLeader(t *testing.T) {
+	withBugs(t, true, func(t *testing.T, b *buggy) {
+		term := b.Nodes["n1"].Status().Term
+		b.expect("n1", "ACCEPTED", b.Sign("bank", "slow", deposit(takesLong)))
+		if s := b.Nodes["n1"].Status(); s.Term != term {
+			t.Errorf("the term went from %d to %d", term, s.Term)
+		}
 	})
 }
