@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/output"
 	"carbonledger/cli/query"
+	"carbonledger/internal/checkpointhttp"
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -244,7 +245,7 @@ func (s *Site) handOn(w http.ResponseWriter, r *http.Request) {
 		if b, err := l.Get(r.Context(), path); err == nil {
 			w.Header().Set("Content-Type", "application/octet-stream")
 			w.Header().Set("Cache-Control", "no-cache")
-			_, _ = w.Write(b)
+			checkpointhttp.Write(w, r, b) // a tile of hashes is too short to be affected
 			return
 		}
 	}

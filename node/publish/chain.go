@@ -5,7 +5,6 @@ import (
 	"crypto"
 	"crypto/ed25519"
 	"io"
-	"net/http"
 
 	"carbonledger/internal/policytext"
 	"carbonledger/internal/voterchain"
@@ -97,17 +96,6 @@ func (p *Publisher) withChain(signed []byte) []byte {
 func claimed(signed []byte) (proof.Checkpoint, error) {
 	text, _, _ := bytes.Cut(signed, []byte("\n\n"))
 	return proof.ParseCheckpoint(string(text) + "\n")
-}
-
-// writeCheckpoint leaves out a chain that would make earlier releases refuse the checkpoint.
-func writeCheckpoint(w http.ResponseWriter, r *http.Request, signed []byte) {
-	if len(signed) > proof.MaxCheckpointBytes {
-		w.Header().Add("Vary", voterchain.Header)
-		if r.Header.Get(voterchain.Header) == "" {
-			signed, _ = voterchain.Cut(signed)
-		}
-	}
-	_, _ = w.Write(signed)
 }
 
 // listedKey signs with whichever cosigning key the ledger lists at the time.

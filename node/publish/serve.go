@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"carbonledger/internal/checkpointhttp"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -31,7 +32,7 @@ func (p *Publisher) Handler(open func(ctx context.Context, authorization string)
 		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		w.Header().Set("Cache-Control", "no-cache")
-		writeCheckpoint(w, r, signed)
+		checkpointhttp.Write(w, r, signed)
 	})
 	mux.HandleFunc("GET /checkpoints/{day}", p.serveKept)
 	mux.HandleFunc("GET /tile/", func(w http.ResponseWriter, r *http.Request) {
@@ -111,7 +112,7 @@ func (p *Publisher) serveKept(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
-	writeCheckpoint(w, r, p.withChain(signed))
+	checkpointhttp.Write(w, r, p.withChain(signed))
 }
 
 // within says whether a log of this size has the tile.
