@@ -192,6 +192,7 @@ func (n *Node) callElection(among []standby, h holdup) {
 		}
 		return 2
 	}
+	pause(n.ctx, n.stallUnit()/10) // entries on their way may still change who has the longest log
 	stored := n.transport.followers.stored
 	to := slices.MaxFunc(among, func(a, b standby) int {
 		return cmp.Or(cmp.Compare(stored(a.Address), stored(b.Address)), cmp.Compare(rank(a), rank(b)))
