@@ -77,6 +77,7 @@ func (n *Node) tryBlock(stamp time.Time, b *proposal, alone bool) error {
 		return nil
 	}
 	try := func(indices []int) *bug.Report {
+		defer n.stages.reading.Begin(1)()
 		all := make([]tx.Verified, len(indices))
 		for k, i := range indices {
 			all[k] = b.positions[i].item().verified
