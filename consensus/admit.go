@@ -242,7 +242,9 @@ func unknownSender(r tx.Reason) bool {
 // make in anybody's name. It returns the first receipts of what is there, and
 // refuses what is by no party and no key, unless the way for it is open.
 func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
+	read := n.stages.reading.Begin(len(e.verified))
 	foreseen, err := n.Ledger().Foresee(e.verified)
+	read()
 	if errors.Is(err, state.ErrClosed) {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
 	}
