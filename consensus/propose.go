@@ -108,12 +108,8 @@ func (n *Node) lead(ctx context.Context) {
 		if n.trailed() {
 			behind = time.Now()
 		}
-		if time.Since(behind) < caughtUp {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(unhurried - time.Since(last)):
-			}
+		if time.Since(behind) < caughtUp && !spaceBlocks(ctx, last) {
+			return
 		}
 		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
 		stamp := n.clock.now()
@@ -140,18 +136,10 @@ func (n *Node) lead(ctx context.Context) {
 				continue
 			}
 		}
-		switch err := n.tryBlock(stamp, b, pace.alone()); err {
-		case errTryAlone:
-			n.pool.fail(b, nil)
+		if err := n.clearBlock(ctx, stamp, b, pace.alone()); errors.Is(err, errTryAlone) {
 			pace.release()
 			continue
-		case errDueWork:
-			n.pool.fail(b, err)
-			n.yieldAfterPanic(ctx)
-			return
-		}
-		if ctx.Err() != nil { // the office ended during the trial
-			n.pool.fail(b, ErrNoLeader)
+		} else if err != nil {
 			return
 		}
 		last = time.Now()
@@ -166,6 +154,16 @@ func (n *Node) lead(ctx context.Context) {
 			n.pool.fail(b, ErrUnknownOutcome)
 			return
 		}
+	}
+}
+
+// spaceBlocks waits until unhurried has passed since the last block. It returns false when the office ends.
+func spaceBlocks(ctx context.Context, last time.Time) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(unhurried - time.Since(last)):
+		return true
 	}
 }
 

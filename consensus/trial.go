@@ -70,6 +70,23 @@ func (t *trials) affords(b *proposal) (ok bool) {
 	return ok
 }
 
+// clearBlock returns nil if a block may be proposed. After errTryAlone its requests wait again; after any other error they
+// have failed, and the caller stops leading.
+func (n *Node) clearBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
+	err := n.tryBlock(stamp, b, alone)
+	switch {
+	case ctx.Err() != nil:
+		n.pool.fail(b, ErrNoLeader)
+		return ctx.Err()
+	case errors.Is(err, errTryAlone):
+		n.pool.fail(b, nil)
+	case err != nil:
+		n.pool.fail(b, err)
+		n.yieldAfterPanic(ctx)
+	}
+	return err
+}
+
 // tryBlock withholds the transactions that would make a block panic. alone is set if no block is in flight. After
 // errTryAlone or errDueWork, the block must not be proposed.
 func (n *Node) tryBlock(stamp time.Time, b *proposal, alone bool) error {
