@@ -108,7 +108,7 @@ func (n *Node) lead(ctx context.Context) {
 		if n.trailed() {
 			behind = time.Now()
 		}
-		if time.Since(behind) < caughtUp && !spaceBlocks(ctx, last) {
+		if time.Since(behind) < caughtUp && !pause(ctx, unhurried-time.Since(last)) {
 			return
 		}
 		// The block is judged and stamped by one reading. Blocks in flight can only narrow the gap.
@@ -154,16 +154,6 @@ func (n *Node) lead(ctx context.Context) {
 			n.pool.fail(b, ErrUnknownOutcome)
 			return
 		}
-	}
-}
-
-// spaceBlocks waits until unhurried has passed since the last block. It returns false when the office ends.
-func spaceBlocks(ctx context.Context, last time.Time) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(unhurried - time.Since(last)):
-		return true
 	}
 }
 

@@ -60,10 +60,13 @@ func (n *Node) scrubSnapshots(ctx context.Context) {
 	}
 }
 
-func pause(ctx context.Context, length time.Duration) {
+// pause returns false if ctx ends first.
+func pause(ctx context.Context, length time.Duration) bool {
 	select {
 	case <-ctx.Done():
+		return false
 	case <-time.After(length):
+		return true
 	}
 }
 

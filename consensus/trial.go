@@ -73,7 +73,7 @@ func (t *trials) affords(b *proposal) (ok bool) {
 // clearBlock returns nil if a block may be proposed. After errTryAlone its requests wait again; after any other error they
 // have failed, and the caller stops leading.
 func (n *Node) clearBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
-	err := n.tryBlock(stamp, b, alone)
+	err := n.tryBlock(ctx, stamp, b, alone)
 	switch {
 	case ctx.Err() != nil:
 		n.pool.fail(b, ErrNoLeader)
@@ -89,17 +89,16 @@ func (n *Node) clearBlock(ctx context.Context, stamp time.Time, b *proposal, alo
 
 // tryBlock withholds the transactions that would make a block panic. alone is set if no block is in flight. After
 // errTryAlone or errDueWork, the block must not be proposed.
-func (n *Node) tryBlock(stamp time.Time, b *proposal, alone bool) error {
+func (n *Node) tryBlock(ctx context.Context, stamp time.Time, b *proposal, alone bool) error {
 	if !n.cautious() && (n.cfg.NoRoutineTrials || !n.trials.affords(b)) {
 		return nil
 	}
 	try := func(indices []int) *bug.Report {
-		defer n.stages.reading.Begin(1)()
 		all := make([]tx.Verified, len(indices))
 		for k, i := range indices {
 			all[k] = b.positions[i].item().verified
 		}
-		return n.runTrial(tx.Instant(stamp.UnixMilli()), all)
+		return n.runTrial(ctx, tx.Instant(stamp.UnixMilli()), all)
 	}
 	for {
 		rest := b.proposed()
@@ -127,7 +126,7 @@ func (n *Node) tryBlock(stamp time.Time, b *proposal, alone bool) error {
 
 // runTrial returns nil unless the transactions panic. A routine trial is not awaited for long: protocol versions 1 and
 // 2 do not bound a block's work, and every leader in turn would count as stalled before it had proposed that block.
-func (n *Node) runTrial(stamp tx.Instant, all []tx.Verified) *bug.Report {
+func (n *Node) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Verified) *bug.Report {
 	var giveUp <-chan time.Time
 	if n.cautious() {
 		defer n.stages.reading.Begin(1)()
@@ -140,6 +139,8 @@ func (n *Node) runTrial(stamp tx.Instant, all []tx.Verified) *bug.Report {
 	case err := <-result:
 		report, _ := errors.AsType[*bug.Report](err) // any other error stops the node when it applies the block
 		return report
+	case <-ctx.Done(): // clearBlock then fails the block
+		return nil
 	case <-giveUp:
 		return nil
 	}
@@ -149,11 +150,9 @@ func (n *Node) runTrial(stamp tx.Instant, all []tx.Verified) *bug.Report {
 // another validator may run a corrected program. Reads go on.
 func (n *Node) yieldAfterPanic(ctx context.Context) {
 	n.pool.shut(errDueWork)
-	select {
-	case <-ctx.Done():
-	case <-time.After(stuckLeases * n.cfg.Timing.Lease):
+	if pause(ctx, stuckLeases*n.cfg.Timing.Lease) {
 		// Raft's own choice would pass the office back and forth between two validators.
-		voters := slices.DeleteFunc(slices.Clone(n.Validators()), func(v tx.Validator) bool { return !v.Voter })
+		voters := n.voters()
 		own := slices.IndexFunc(voters, func(v tx.Validator) bool { return v.Name == n.cfg.Name })
 		for i := 1; i < len(voters) && ctx.Err() == nil; i++ {
 			if n.HandOver(voters[(own+i)%len(voters)].Name) == nil {

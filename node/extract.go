@@ -8,7 +8,7 @@ import (
 	"carbonledger/tx"
 )
 
-var _ api.ExtractPageSigner = (*backend)(nil)
+var _ api.ExtractSigner = (*backend)(nil)
 
 var errNoLog = errors.New("this network publishes no log")
 

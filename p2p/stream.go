@@ -50,7 +50,7 @@ func (h *Host) Listen(name string) (net.Listener, error) {
 	return l, nil
 }
 
-// handle takes an inbound stream from libp2p: it negotiates the protocol, of which strangers are offered the hello only,
+// handle takes an inbound stream from libp2p: it negotiates the protocol, of which strangers are offered only hello and gossip,
 // and hands the stream to hello or listener. It runs in a goroutine of its own.
 func (h *Host) handle(s network.Stream) {
 	if !h.begin() {

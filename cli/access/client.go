@@ -128,14 +128,19 @@ func (g *Flags) Trust(withTLS bool) (t secure.Trust, err error) {
 	if t.Validators, err = g.FirstKnown(&f); err != nil {
 		return t, err
 	}
+	r, err := g.Refounded()
+	if err != nil {
+		return t, err
+	}
+	t.LogOrigin = r.At(f).LogOrigin
 	if g.introduce != "" {
-		t.Validators, err = introduced(g.introduce, f.Hash, t.Validators)
+		t.Validators, err = introduced(g.introduce, f.Hash, &t)
 	}
 	return t, err
 }
 
 // introduced returns the validators of an introduction, or of a validator's validators.json.
-func introduced(path string, d tx.Domain, trusted []tx.Validator) ([]tx.Validator, error) {
+func introduced(path string, d tx.Domain, t *secure.Trust) ([]tx.Validator, error) {
 	if filepath.Ext(path) == ".json" {
 		b, err := textfile.ReadFile(path, voterchain.MaxRosterBytes)
 		if err != nil {
@@ -143,7 +148,7 @@ func introduced(path string, d tx.Domain, trusted []tx.Validator) ([]tx.Validato
 		}
 		r, err := voterchain.ParseRoster(b)
 		if err == nil {
-			err = r.Succeeds(trusted)
+			err = r.Succeeds(t.LogOrigin, t.Validators)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w: get validators.json from an operator again", path, err)
@@ -154,7 +159,7 @@ func introduced(path string, d tx.Domain, trusted []tx.Validator) ([]tx.Validato
 	if err != nil {
 		return nil, err
 	}
-	return i.Current(d, trusted)
+	return i.Current(d, t.Validators)
 }
 
 // APITrust is whom to believe at nodes' APIs.

@@ -23,6 +23,8 @@ type history struct {
 	origin string
 	chain  voterchain.Chain
 	page   api.Page
+	// refound is the last refounding according to the node, or nil.
+	refound *tx.Refound
 	// verified is the number of sets that follow from genesis, or from the last refounding.
 	verified int
 }
@@ -37,12 +39,11 @@ func readHistory(ctx context.Context, c *api.Client, f *tx.Founding, minHeight u
 		return h, err
 	}
 	h.page, h.origin = out.Page, f.LogOrigin
-	var refound *tx.Refound
 	if all := since.Refoundings; len(all) > 0 {
-		refound = &all[len(all)-1].Refound
-		h.origin = refound.LogOrigin
+		h.refound = &all[len(all)-1].Refound
+		h.origin = h.refound.LogOrigin
 	}
-	first := voterchain.Beginning(f, refound).Set()
+	first := voterchain.Beginning(f, h.refound).Set()
 	if len(out.Chain) == 0 { // an earlier release
 		h.chain = voterchain.Chain{{LogKey: first.LogKey, Voters: voterchain.VotersOf(out.Validators)}}
 	} else if h.chain, err = voterchain.Decode(out.Chain); err != nil {
@@ -64,12 +65,29 @@ func Policy(ctx context.Context, c *api.Client, f *tx.Founding, minHeight uint64
 	return policytext.Of(h.origin, h.chain), nil
 }
 
-func (q *querying) foundingWithLog() (tx.Founding, error) {
+// history reads the chain, and warns of what rests on the node's word alone.
+func (q *querying) history(ctx context.Context, cmd *cobra.Command, c *api.Client, minHeight uint64) (h history, err error) {
 	f, err := q.g.Founding()
-	if err == nil && f.LogOrigin == "" {
-		err = errors.New("the genesis document of this network names no log")
+	if err != nil {
+		return h, err
 	}
-	return f, err
+	if f.LogOrigin == "" {
+		return h, errors.New("the genesis document of this network names no log")
+	}
+	accepted, err := q.g.Refounded()
+	if err != nil {
+		return h, err
+	}
+	if h, err = readHistory(ctx, c, &f, minHeight); err != nil {
+		return h, err
+	}
+	if h.refound != nil && (accepted == nil || !h.refound.Equal(accepted.Operation())) {
+		h.verified = 0
+		cmd.PrintErrf("carbonledger: warning: give refounding %d with --refounding to verify these validators\n", h.refound.Number)
+	} else if h.verified < len(h.chain) {
+		cmd.PrintErrln("carbonledger: warning: a change of validators is not signed: compare this answer with that of other nodes")
+	}
+	return h, nil
 }
 
 func (q *querying) policy() *cobra.Command {
@@ -77,21 +95,14 @@ func (q *querying) policy() *cobra.Command {
 		Use: "policy", Short: "The log's policy of today's validators", Args: cobra.NoArgs,
 		Long: `Print the policy (tlog-policy) by which a checkpoint counts when more than half of the
 voters cosigned it. It lists the earlier voters too, so it verifies receipts of any date.
-The changes since genesis, or since the last refounding, are verified; a warning says if
+The changes since genesis, or since --refounding, are verified; a warning says if
 one is not signed.`,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		f, err := q.foundingWithLog()
-		if err != nil {
-			return err
-		}
 		return q.g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
-			h, err := readHistory(ctx, c, &f, q.minHeight)
+			h, err := q.history(ctx, cmd, c, q.minHeight)
 			if err != nil {
 				return err
-			}
-			if h.verified < len(h.chain) {
-				cmd.PrintErrln(`carbonledger: warning: a change of validators is not signed (see "query voters"): compare this policy with that of other nodes`)
 			}
 			_, err = fmt.Fprint(cmd.OutOrStdout(), policytext.Of(h.origin, h.chain))
 			return err
@@ -104,16 +115,12 @@ func (q *querying) voters() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "voters", Short: "Every voter set and log key, and who signed each change", Args: cobra.NoArgs,
 		Long: `List the validator chain, oldest set first. A set signs the checkpoints from its log
-size on. It is verified if signatures lead to it from the genesis document, or from the
-last refounding.`,
+size on. It is verified if signatures lead to it from the genesis document, or from
+--refounding.`,
 	}
 	columns := []string{"from_size", "voters", "change", "signed_by", "verified", "log_key"}
 	return q.list(cmd, access.Anonymous, "voter_sets", columns, false, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
-		f, err := q.foundingWithLog()
-		if err != nil {
-			return api.Page{}, err
-		}
-		h, err := readHistory(ctx, c, &f, p.minHeight)
+		h, err := q.history(ctx, cmd, c, p.minHeight)
 		if err != nil {
 			return api.Page{}, err
 		}

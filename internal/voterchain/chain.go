@@ -85,6 +85,9 @@ func (c Chain) Until(size uint64) Chain {
 	return c
 }
 
+// At returns the set that signs a log of this size, or the first if the chain begins later.
+func (c Chain) At(size uint64) Set { return c[max(len(c.Until(size))-1, 0)] }
+
 // Messages returns what is signed for each set. It covers all earlier sets, so a signature is valid in one place only.
 func (c Chain) Messages(origin string) [][]byte {
 	messages, bodies := make([][]byte, len(c)), sha256.New()

@@ -69,7 +69,11 @@ func (r *Roster) Message() []byte {
 }
 
 // Succeeds returns an error unless the roster is a later list of the network that had the trusted validators.
-func (r *Roster) Succeeds(trusted []tx.Validator) error {
+// origin, unless it is empty, excludes the changes that a forced recovery has dropped.
+func (r *Roster) Succeeds(origin string, trusted []tx.Validator) error {
+	if origin != "" && r.Origin != origin {
+		return fmt.Errorf("it is of the log %q, not %q; after a forced recovery give --refounding", r.Origin, origin)
+	}
 	voters := VotersOf(trusted)
 	_, to, err := r.Chain.Follow(r.Origin, func(i int) bool { return slices.Equal(r.Chain[i].Voters, voters) })
 	switch {

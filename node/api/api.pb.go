@@ -6524,8 +6524,8 @@ func (m *StatusResponse) GetWarnings() []Warning {
 
 // Warning is a condition that needs a person before it stops the ledger or the market.
 type Warning struct {
-	// One of clock_jump, ledger_time_ahead, ledger_time_behind, clock_offset, old_programs, unreconciled_day and
-	// missing_calendar. Later releases may add kinds.
+	// One of clock_jump, ledger_time_ahead, ledger_time_behind, clock_offset, old_programs, unreconciled_day,
+	// missing_calendar, unsigned_change, unlisted_key, stalled, snapshot and rule_panic. Later releases may add kinds.
 	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
 	// Tells warnings of one kind apart: a validator, a day or a year. Empty if there can be only one.
 	Subject string `protobuf:"bytes,2,opt,name=subject,proto3" json:"subject,omitempty"`

@@ -20,8 +20,8 @@ type ExtractSigner interface {
 	SignExtracts(ctx context.Context, extracts []*tx.Extract) ([]tx.SignedExtract, error)
 }
 
-// ExtractPageSigner is an ExtractSigner that answers in time even if the validators' keys sign slowly.
-type ExtractPageSigner interface {
+// extractPageSigner is an ExtractSigner that answers in time even if the validators' keys sign slowly.
+type extractPageSigner interface {
 	ExtractSigner
 	// SignExtractPage signs the first extracts, at least one. With together, they may share their signatures.
 	SignExtractPage(ctx context.Context, extracts []*tx.Extract, together bool) ([]tx.SignedExtract, error)
@@ -49,7 +49,7 @@ func (s *Server) signExtracts(ctx context.Context, extracts ...*tx.Extract) (enc
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	var signed []tx.SignedExtract
-	if pages, ok := signer.(ExtractPageSigner); ok {
+	if pages, ok := signer.(extractPageSigner); ok {
 		together := slices.Contains(metadata.ValueFromIncomingContext(ctx, metadataExtractPages), "1")
 		signed, err = pages.SignExtractPage(ctx, extracts, together)
 	} else {

@@ -43,7 +43,7 @@ func (p *Publisher) open(v *state.View, signed []byte) (c proof.Checkpoint, cosi
 		return c, nil, by, err
 	}
 	c, cosigned, err = policy.Open(signed)
-	return c, cosigned, chain[max(len(chain.Until(c.Size))-1, 0)], err
+	return c, cosigned, chain.At(c.Size), err
 }
 
 // sign adds the log's own signature: the one place that does, and only over
@@ -63,7 +63,7 @@ func (p *Publisher) sign(v *state.View, c proof.Checkpoint, lines [][]byte) ([]b
 		return nil, err
 	}
 	// A receipt carries no later set, so a change during this round must not help the checkpoint to count.
-	policy, err := proof.ParsePolicy(policytext.Of(p.c.Origin, voterchain.Chain{chain.Until(c.Size).Last()}))
+	policy, err := proof.ParsePolicy(policytext.Of(p.c.Origin, voterchain.Chain{chain.At(c.Size)}))
 	if err != nil {
 		return nil, err
 	}

@@ -112,7 +112,11 @@ func (p *Publisher) serveKept(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
-	checkpointhttp.Write(w, r, p.withChain(signed))
+	chained := p.withChain(signed)
+	if len(chained) > len(signed) { // the chain can still gain signatures
+		w.Header().Set("Cache-Control", "no-cache")
+	}
+	checkpointhttp.Write(w, r, chained)
 }
 
 // within says whether a log of this size has the tile.

@@ -19,7 +19,7 @@ func (t *Trust) updated(shown []*x509.Certificate) (*Trust, error) {
 	}
 	r, err := voterchain.ParseRoster(b)
 	if err == nil {
-		err = r.Succeeds(t.Validators)
+		err = r.Succeeds(t.LogOrigin, t.Validators)
 	}
 	if err != nil {
 		return t, fmt.Errorf("the server's list of validators was ignored: %w", err)

@@ -70,6 +70,7 @@ func TestTrustFollowsTheRoster(t *testing.T) {
 		"an altered list":              {founders, replaced, "w2=nat:1", "w2+", func(r *voterchain.Roster) { r.Validators = votersNamed("b3 s2 w2+") }, "it is not signed"},
 		"an altered site":              {founders, replaced, "b1=nat:1", "w2", func(r *voterchain.Roster) { r.Removed[0].Site = "w" }, "it is not signed"},
 		"a signer that does not exist": {founders, replaced, "w2=nat:1", "w2", func(r *voterchain.Roster) { r.Signatures[-1] = nil }, "it is not signed"},
+		"another log":                  {founders, replaced, "w2=nat:1", "w2", func(r *voterchain.Roster) { r.Origin += "/2" }, "give --refounding"},
 		"no chain":                     {founders, replaced, "w2=nat:1", "w2", func(r *voterchain.Roster) { r.Chain = nil }, "malformed"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -88,7 +89,7 @@ func TestTrustFollowsTheRoster(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			trust := Trust{Validators: votersNamed(c.trusted), Authorities: x509.NewCertPool()}
+			trust := Trust{LogOrigin: "log.example", Validators: votersNamed(c.trusted), Authorities: x509.NewCertPool()}
 			err = trust.judge(c.endpoint, []*x509.Certificate{{RawSubjectPublicKeyInfo: []byte(c.shows)}, wrapped})
 			if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("got %v, want %q", err, c.refusal)

@@ -24,6 +24,8 @@ type Trust struct {
 	// known by its TLS key, at the host of its address, at a host of its name, or where
 	// the endpoint names it. Later validators are accepted if signed changes lead from these to them.
 	Validators []tx.Validator
+	// LogOrigin, if set, is the only log whose changes are followed. Set it after a refounding, which may have dropped some.
+	LogOrigin string
 	// Authorities, if not nil, stand for the machine's.
 	Authorities *x509.CertPool
 	// Always asks for TLS on this machine as well.

@@ -92,7 +92,6 @@ func TestStalledLeader(t *testing.T) {
 
 // This one runs in real time, because a mutex is held during a signature.
 func TestStalledSigner(t *testing.T) {
-	t.Parallel()
 	c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, signers: true, timing: consensus.DefaultTiming})
 	c.must(c.Lead("n1"))
 	c.hold(&c.Nodes["n1"].signing, sluggish)
@@ -103,7 +102,6 @@ func TestStalledSigner(t *testing.T) {
 
 // Either admission or execution meets the disk first.
 func TestStalledStateDisk(t *testing.T) {
-	t.Parallel()
 	c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, timing: consensus.DefaultTiming})
 	c.must(c.Lead("n1"))
 	c.pay("n1", "before")

@@ -200,7 +200,7 @@ func (k *Keeper) Receive(document []byte) {
 	if k.introduced != nil && k.ahead == nil && !k.reached(k.introduced) {
 		trusted = k.introduced
 	}
-	if err := theirs.Succeeds(trusted); err != nil {
+	if err := theirs.Succeeds(k.c.Origin, trusted); err != nil {
 		k.c.Logger.Debug("ignored a peer's list of validators", "error", err)
 		return
 	}
