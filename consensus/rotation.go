@@ -3,16 +3,19 @@ package consensus
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
 
+	"carbonledger/internal/voterchain"
 	"carbonledger/tx"
 )
 
 // chainKeeper maintains the signed history of the voters (docs/adr/060).
 type chainKeeper interface {
+	Chain() voterchain.Chain
 	// Newer returns verified validators that the local ledger has not reached, or nil.
 	Newer() []tx.Validator
 	// Signing reports whether signatures of the latest change are still expected.
@@ -42,9 +45,29 @@ func (n *Node) checkKeys(ctx context.Context, now membership, outcomes []members
 	}
 	held := sync.OnceValue(func() map[string][][]byte { return n.heldKeys(ctx, now.validators) })
 	lacks := func(name string, key []byte) bool {
-		return !slices.ContainsFunc(held()[name], func(k []byte) bool { return bytes.Equal(k, key) })
+		keys := n.cfg.Keeper.PublicKeys()
+		if name != n.cfg.Name {
+			keys = held()[name]
+		}
+		return !slices.ContainsFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })
+	}
+	logKey := n.cfg.Keeper.Chain().Last().LogKey
+	publishes := func(m membership) bool {
+		if self, _ := named(m.validators, n.cfg.Name); self.Voter && !lacks(self.Name, logKey[:]) {
+			return true // without asking
+		}
+		return slices.ContainsFunc(votersOf(m.validators), func(v tx.Validator) bool {
+			keys, answered := held()[v.Name]
+			return answered && keys == nil || !lacks(v.Name, logKey[:])
+		})
 	}
 	for _, then := range outcomes {
+		if n.Ledger().Head().ProtocolVersion < 3 {
+			then.logKey = nil // the ledger refuses it, and names the version
+		}
+		if then.logKey == nil && logKey != (voterchain.Key{}) && !publishes(then) && publishes(now) {
+			return then.transaction, errors.New(`no running voter would hold the log's key: first install it with "carbonledger init log-key"`)
+		}
 		voters := votersOf(then.validators)
 		var without []string
 		for _, v := range voters {

@@ -1,10 +1,11 @@
 package access
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
+	"os"
 	"slices"
 	"strings"
 
@@ -141,11 +142,11 @@ func (g *Flags) Trust(withTLS bool) (t secure.Trust, err error) {
 
 // introduced returns the validators of an introduction, or of a validator's validators.json.
 func introduced(path string, d tx.Domain, t *secure.Trust) ([]tx.Validator, error) {
-	if filepath.Ext(path) == ".json" {
-		b, err := textfile.ReadFile(path, voterchain.MaxRosterBytes)
-		if err != nil {
-			return nil, err
-		}
+	var b []byte
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+		b, _ = textfile.ReadFile(path, voterchain.MaxRosterBytes) // ReadIntroduction reports an error
+	}
+	if bytes.HasPrefix(bytes.TrimSpace(b), []byte("{")) {
 		r, err := voterchain.ParseRoster(b)
 		if err == nil {
 			err = r.Succeeds(t.LogOrigin, t.Validators)

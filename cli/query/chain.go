@@ -132,7 +132,7 @@ size on. It is verified if signatures lead to it from the genesis document, or f
 			}
 			t.Row(set.Size, strings.Join(voterNames(set), " "), describeChange(previous, set), strings.Join(signers, " "), i < h.verified, set.LogKey[:])
 		}
-		return api.Page{Height: h.page.Height, Counted: &api.Page_Total{Total: uint64(len(h.chain))}}, nil
+		return api.Page{Height: h.page.Height, Complete: true, Counted: &api.Page_Total{Total: uint64(len(h.chain))}}, nil
 	})
 }
 

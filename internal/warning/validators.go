@@ -10,7 +10,8 @@ func UnsignedChange(size uint64, lacking int, missing []string) Warning {
 	return Warning{
 		Kind: KindUnsignedChange,
 		Text: fmt.Sprintf("too few voters have signed the change of validators at log size %d, so clients and backups cannot follow it", size),
-		Remedy: fmt.Sprintf("run this release, with a working signer, on %d more of %s; erase none of them until then",
+		Remedy: fmt.Sprintf("run this release, with a working signer, on %d more of %s, and erase none of them until then; "+
+			"or restore a lost validators.json from any copy",
 			lacking, strings.Join(missing, ", ")),
 	}
 }

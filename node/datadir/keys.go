@@ -38,9 +38,12 @@ func secretOf(key tx.PrivateKey) ed25519.PrivateKey {
 	return nil
 }
 
-// SecretFile is a key file that has the directory's passphrase: the node key, or the TLS key if the node key is external.
+// SecretFile is a key file that has the directory's passphrase: the node key, or the TLS key if the node key is external,
+// lost or damaged.
 func SecretFile(dir string) string {
-	if keyfile.IsLink(NodeKeyFile(dir)) {
+	_, unreadable := keyfile.ReadPublic(NodeKeyFile(dir))
+	_, noTLS := keyfile.Protected(filepath.Join(dir, tlsKeyFile))
+	if keyfile.IsLink(NodeKeyFile(dir)) || unreadable != nil && noTLS == nil {
 		return filepath.Join(dir, tlsKeyFile)
 	}
 	return NodeKeyFile(dir)

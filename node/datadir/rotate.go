@@ -81,7 +81,7 @@ func renew(dir, file string, given *tx.PrivateKey, passphrase string, o keyfile.
 	if o, err = checkNewKey(dir, key, [][]byte{other}, passphrase, o); err != nil {
 		return v, err
 	}
-	if err := keepOldKey(dir, file, *public); err != nil {
+	if err := keepOldKey(dir, file, *public, passphrase); err != nil {
 		return v, fmt.Errorf("datadir: keep the old key: %w", err)
 	}
 	if err := keyfile.Replace(path, key, passphrase, o); err != nil {
@@ -91,7 +91,7 @@ func renew(dir, file string, given *tx.PrivateKey, passphrase string, o keyfile.
 	return v, durable.Replace(filepath.Join(dir, lineFile), []byte(FormatLine(v)+"\n"), 0o600)
 }
 
-func keepOldKey(dir, file string, public []byte) error {
+func keepOldKey(dir, file string, public []byte, passphrase string) error {
 	path := filepath.Join(dir, file)
 	if stored, err := keyfile.ReadPublic(path); errors.Is(err, fs.ErrNotExist) || err == nil && !bytes.Equal(stored.Key, public) {
 		return nil // the key is lost, or an interrupted run has kept it
@@ -99,6 +99,9 @@ func keepOldKey(dir, file string, public []byte) error {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return err
+	}
+	if _, err := keyfile.Read(path, passphrase); err != nil && !keyfile.IsLink(path) {
+		file += ".unreadable" // so that Open skips it
 	}
 	to, err := extraKeyFile(dir, oldKeysDir, public, file)
 	if err != nil {
@@ -145,4 +148,10 @@ func checkNewKey(dir string, key tx.PrivateKey, taken [][]byte, passphrase strin
 	protected, err := keyfile.Protected(path)
 	o.Unprotected = !protected
 	return o, err
+}
+
+// HasAddedLogKey reports whether AddLogKey has installed a key in a directory.
+func HasAddedLogKey(dir string) bool {
+	entries, _ := os.ReadDir(filepath.Join(dir, logKeysDir))
+	return len(entries) > 0
 }

@@ -34,8 +34,8 @@ func Join(j Joining) (err error) {
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
 	r := j.Refounding
-	if err := checkLogKey(r, j.LogKey); err != nil {
-		return err
+	if err := checkLogKey(r, j.LogKey); err != nil && (j.LogKey != nil || !datadir.HasAddedLogKey(j.Data)) {
+		return fmt.Errorf(`%w; if it was rotated since, run "carbonledger init log-key" first, and leave --log-key out`, err)
 	}
 	if err := datadir.CheckPassphrase(j.Data, j.Passphrase); err != nil {
 		return err // all keys of a directory share one passphrase

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/node/datadir"
 	"carbonledger/test/process"
 )
 
@@ -22,8 +23,16 @@ func TestJoinAfterTheLastFounder(t *testing.T) {
 	fill(n, 270, 1)
 	fillUntilSnapshot(n, founder)
 	successor := n.Admit("wuhan-2", "Wuhan")
+	if err := os.Remove(datadir.OriginKeyFile(successor.Dir)); err != nil {
+		t.Fatal(err)
+	}
 	n.Start(successor)
 	n.Promote(successor)
+	n.As("ministry", "validator", "remove", founder.Name, "--yes").Want(3, "no running voter would hold the log's key")
+	n.CLI.Run("init", "log-key", datadir.OriginKeyFile(founder.Dir), "--dir", successor.Dir,
+		"--passphrase-file", secretFile(t), "--work-factor", "2").Must()
+	n.Stop(successor)
+	n.Start(successor)
 	n.Remove(founder)
 	process.Until(t, "the removal is signed", func() error {
 		r := n.As("auditor", "query", "voters")
