@@ -76,6 +76,8 @@ func (n *Node) replaceSnapshot(ctx context.Context, found error) bool {
 	if damaged {
 		n.scrub.problem.Store(new(found.Error() + "; a new snapshot is being taken"))
 		n.cfg.Logger.Warn("consensus: replacing a damaged snapshot", "because", found)
+	} else {
+		n.cfg.Logger.Warn("consensus: replacing a snapshot without a manifest; unless it is from before an upgrade, check the disk")
 	}
 	_, err := n.renewSnapshot(ctx)
 	if err != nil && ctx.Err() == nil && (damaged || !errors.Is(err, errTooEarly)) {

@@ -97,6 +97,6 @@ func (n *Node) bugWarnings() []warning.Warning {
 	return []warning.Warning{{
 		Kind: warning.KindPanic, Subject: n.Name(), Critical: true,
 		Text:   "a rule has panicked on " + n.Name(),
-		Remedy: "read " + bug.File + " in its data directory, and follow " + bug.Runbook,
+		Remedy: "read " + bug.File + " in the data directory of " + n.Name() + ", and follow " + bug.Runbook,
 	}}
 }

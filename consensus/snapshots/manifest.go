@@ -100,7 +100,7 @@ func (s *Store) readLabel(id string) (raft.SnapshotMeta, error) {
 		err = errors.New("it has no valid list of voters")
 	}
 	if err != nil {
-		return label, fmt.Errorf("snapshots: cannot read %s, or a copy in the manifest beside it: %w: restore the file, or rejoin "+
+		return label, fmt.Errorf("snapshots: cannot read %s, or a copy in the manifest beside it: %w: copy it from a peer with the same snapshot, or rejoin "+
 			"as a new validator with an empty data directory (\"carbonledger init node\")", path, err)
 	}
 	label.Configuration, label.ConfigurationIndex, label.Size = stored.Configuration, stored.ConfigurationIndex, stored.Size

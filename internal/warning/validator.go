@@ -9,7 +9,7 @@ func Stalled(validator, work string) []Warning {
 	}
 	return []Warning{{
 		Kind: KindStalled, Subject: validator, Text: fmt.Sprintf("%s is stalled in %s", validator, work),
-		Remedy: "check its disk, signer and processor load; it becomes ready again by itself",
+		Remedy: "check the disk, signer and processor load of " + validator + "; it becomes ready again by itself",
 	}}
 }
 

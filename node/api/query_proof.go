@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -154,7 +155,7 @@ func (s service) GetStateProof(ctx context.Context, in *GetStateProofRequest) (*
 			return nil, noProof(err)
 		}
 		if p.entry, err = v.RootEntry(p.epoch); err != nil {
-			return nil, noProof(err)
+			return nil, noProof(fmt.Errorf("%w; ask again in a minute", err))
 		}
 		switch {
 		case in.Year != 0:
