@@ -48,7 +48,7 @@ func (p *Publisher) setDamage(what string) {
 }
 
 // errNoKey: this validator would lead and publish nothing.
-var errNoKey = errors.New("publish: this validator lacks the log's key: it cosigns, and does not lead while another one can: install the current key with \"carbonledger init log-key\", and start again")
+var errNoKey = errors.New("publish: this validator lacks the log's key: it cosigns, and does not lead while another one can: put origin.key into its data directory, or install a rotated key with \"carbonledger init log-key\", and start again")
 
 // fitness tells whether this validator should lead: not with damage, nor with a history
 // that is contradicted, nor without the log's key, since it would lead and publish
