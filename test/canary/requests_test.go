@@ -28,7 +28,7 @@ var samples = map[string]sample{
 	"day": tradingDays, "reference": values("O-1"), "session": values("S-1", "S-2"),
 
 	"id": transactionIDs, "ListPrepared.id": unset, "Check.transaction": dryRuns, "transactions": ownRefusals,
-	"at_height": pastHeights, "once": values(true),
+	"at_height": pastHeights, "once": values(true), "with_chain": values(nil, true),
 	"ListReads.from": values(int64(20200101)), "ListReads.to": values(int64(20200102)), "Blocks.from": values(int64(1)),
 	"CompareReplica.height": values(int64(2)), "block": values(true), "walk": values(nil, true),
 

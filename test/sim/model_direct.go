@@ -71,7 +71,7 @@ func (m *model) sealedBid(o *tx.Bid) verdict {
 	switch s, known := m.sessions[o.Session]; {
 	case !known:
 		return refuse(tx.UnknownSession)
-	case s.concluded:
+	case s.concluded || m.lapsed(s):
 		return refuse(tx.SessionConcluded)
 	case m.openDay != 0:
 		return refuse(tx.WrongEngine)

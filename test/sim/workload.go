@@ -265,6 +265,18 @@ func (w *workload) request() (r request) {
 
 // seek tries every kind of request many times, and returns a transaction with a wanted operation if one comes up.
 func (w *workload) seek(wanted func(operation string) bool) [][]byte {
+	// Late in a long history almost all applications have lapsed, so these two need a new one.
+	if wanted("AmendBidding") || wanted("CancelBidding") {
+		seller, name := w.entity(), "s"+w.reference()
+		apply := ask(seller, &tx.ApplyBidding{Session: name, Instrument: "CEA23", Tonnes: 100_001, Mode: tx.PayAsBid})
+		if w.would(apply) {
+			return [][]byte{
+				w.sign(apply),
+				w.sign(ask("exchange", &tx.AmendBidding{Session: name, LowFloor: true, Document: "d", Reason: "r"}).and(seller)),
+				w.sign(ask("exchange", &tx.CancelBidding{Session: name, Document: "d", Reason: "r"})),
+			}
+		}
+	}
 	for range 50 {
 		for _, i := range w.r.Perm(len(w.kinds)) {
 			r := w.kinds[i].make(w)
