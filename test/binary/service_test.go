@@ -150,7 +150,8 @@ func TestLogOfAnOperator(t *testing.T) {
 	n.Stop(gone)
 	n.Remove(gone)
 	n.Launch(gone)
-	gone.Process().AwaitLog("was removed while it was down: 2 of 3 voters refuse it: stop it", "make a new data directory")
+	// It counts three voters until the validator chain arrives, and two afterwards.
+	gone.Process().AwaitLog("was removed while it was down: 2 of ", " voters refuse it: stop it", "make a new data directory")
 	n.Stop(gone)
 	n.Stop(others...)
 	for _, v := range append(others, gone) {

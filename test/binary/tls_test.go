@@ -114,22 +114,24 @@ func TestTLSWithoutCertificates(t *testing.T) {
 		}
 	}
 
-	// A validator with a new key: who knows the old one goes to the others.
+	// A validator with a new key: clients go to the others until the ministry has set it.
 	n.Stop(shanghai)
 	line := process.Run(t, "init", "tls", "--dir", shanghai.Dir).Must().Text()
 	n.Start(shanghai)
 	n.AwaitServing(wuhan)
-	n.Does("ministry", "validator", "set", line, "--voter")
-	n.AwaitSame()
 	status("shanghai-1="+outer(shanghai.API), known...).Want(1, "shows a TLS key of nobody that is known", "not that of shanghai-1", "give --introduce FILE")
 	process.Run(t, append([]string{"query", "validators", "--api", "shanghai-1=" + outer(shanghai.API) + ",wuhan-1=" + outer(wuhan.API)}, known...)...).Want(0, "shanghai-1")
+	n.Does("ministry", "validator", "set", line, "--voter")
+	n.AwaitSame()
+	process.Until(t, "the new key is trusted", func() error { return status("shanghai-1="+outer(shanghai.API), known...).Err() })
 
 	// A validator that came later.
 	beijing := n.Admit("beijing-1", "Beijing")
 	listenEverywhere(n, beijing)
 	n.Start(beijing)
 	later := "beijing-1=" + outer(beijing.API)
-	status(later, known...).Want(1, "no validator beijing-1 is known, only wuhan-1, shanghai-1", "give --introduce FILE")
+	process.Until(t, "the newcomer is trusted", func() error { return status(later, known...).Err() })
+	status("xian-1="+outer(beijing.API), known...).Want(1, "no validator xian-1 is known, only beijing-1, shanghai-1, wuhan-1", "give --introduce FILE")
 	file := filepath.Join(t.TempDir(), "introduction.toml")
 	process.Run(t, "introduction", "new", file, "--api", wuhan.API, "--genesis", n.Genesis).Must()
 	process.Run(t, "introduction", "sign", file, "--data", wuhan.Dir, "--yes").Must()
