@@ -1,5 +1,7 @@
 """The validator chain: which validators a policy trusts for a checkpoint. See docs/format.md, section 7."""
-import hashlib, io, re
+import hashlib
+import io
+import re
 from typing import NamedTuple
 import ed25519
 from wire import need, unbase64
@@ -8,6 +10,7 @@ TAG = "carbonledger/validator-chain/v1"
 Key = tuple[str, bytes, bytes]  # name, id, public key
 Group = tuple[int, list[str]]
 Voter = tuple[str, bytes]
+
 
 class VoterSet(NamedTuple):
     log_key: bytes
@@ -22,10 +25,12 @@ class VoterSet(NamedTuple):
     def majority(self) -> int:
         return len(self.voters) // 2 + 1
 
+
 class Succession(NamedTuple):
     group: str  # the one that has the policy's validators
     own: VoterSet
     history: list[VoterSet]
+
 
 class Policy(NamedTuple):
     log: Key
@@ -33,12 +38,14 @@ class Policy(NamedTuple):
     quorum: str
     follows: Succession | None = None
 
+
 def decode(text: str) -> list[VoterSet]:
     """Read a chain from its one valid encoding, without verifying signatures."""
     raw, sets = unbase64(text), []
     stream = io.BytesIO(raw)
     def valid(ok: object) -> None: need(ok, "the validator chain is malformed")
     def byte() -> int: return take(1)[0]
+
     def take(n: int) -> bytes:
         valid(stream.tell() + n <= len(raw))
         return stream.read(n)
@@ -62,6 +69,7 @@ def decode(text: str) -> list[VoterSet]:
         sets.append(VoterSet(log_key, voters, size, body, signatures))
     return sets
 
+
 def succession(policy: Policy, text: str) -> Succession | None:
     """A policy follows changes only if it asks for a simple majority of its validators."""
     prefix = policy.log[0] + "/"
@@ -82,11 +90,13 @@ def succession(policy: Policy, text: str) -> Succession | None:
          "the policy's validator-chain line is repeated or does not end with its validators")
     return Succession(group, own, history)
 
+
 def cut(note: bytes) -> tuple[bytes, str]:
     """Separate a signed checkpoint from the text of its chain, which is empty if it has none."""
     before, _, rest = note.partition(f"\n— {TAG} ".encode())
     line, newline, after = rest.partition(b"\n")
     return (before + newline + after, line.decode("latin-1")) if line and newline else (note, "")
+
 
 def signed(origin: str, sets: list[VoterSet], i: int) -> bool:
     """Whether a majority of the previous set signed set i. An invalid signature is an error."""
@@ -96,10 +106,12 @@ def signed(origin: str, sets: list[VoterSet], i: int) -> bool:
              f"the change of validators at log size {sets[i].size} has an invalid signature")
     return len(sets[i].signatures) >= sets[i - 1].majority()
 
+
 def trusted(policy: Policy, sets: list[VoterSet]) -> list[VoterSet]:
     """The last unbroken run of trusted sets."""
     _, own, history = policy.follows
-    need(all(a.body == b.body for a, b in zip(sets, history)), "the checkpoint's validator chain contradicts the policy's")
+    need(all(a.body == b.body for a, b in zip(sets, history)),
+         "the checkpoint's validator chain contradicts the policy's")
     if len(sets) <= len(history):
         return history
     start, end = 0, len(history)
@@ -110,6 +122,7 @@ def trusted(policy: Policy, sets: list[VoterSet]) -> list[VoterSet]:
             start, end = i, i + 1
     return sets[start:end]
 
+
 def with_set(policy: Policy, s: VoterSet) -> Policy:
     """Put a set's log key and voters in place of the policy's. External witnesses stay."""
     def key_of(name: str, kind: bytes, key: bytes) -> Key:
@@ -118,7 +131,9 @@ def with_set(policy: Policy, s: VoterSet) -> Policy:
     others = {name: one for name, one in policy.names.items() if name not in policy.names[group][1]}
     # No name in a policy's text has a space.
     voters = {f"validator {name}": key_of(f"{origin}/{name}", b"\4", key) for name, key in s.voters}
-    return Policy(key_of(origin, b"\1", s.log_key), others | voters | {group: (s.majority(), list(voters))}, policy.quorum)
+    return Policy(key_of(origin, b"\1", s.log_key), others | voters | {group: (s.majority(), list(voters))},
+                  policy.quorum)
+
 
 def candidates(policy: Policy, text: str, size: int) -> list[Policy]:
     """The policies by which a checkpoint of this size and with this chain may count, in the order to try them."""
