@@ -2,7 +2,7 @@
 import hashlib
 import io
 import re
-from typing import NamedTuple
+from typing import NamedTuple, cast
 import ed25519
 from wire import need, unbase64
 
@@ -41,7 +41,8 @@ class Policy(NamedTuple):
 
 def decode(text: str) -> list[VoterSet]:
     """Read a chain from its one valid encoding, without verifying signatures."""
-    raw, sets = unbase64(text), []
+    raw = unbase64(text)
+    sets: list[VoterSet] = []
     stream = io.BytesIO(raw)
     def valid(ok: object) -> None: need(ok, "the validator chain is malformed")
     def byte() -> int: return take(1)[0]
@@ -53,7 +54,8 @@ def decode(text: str) -> list[VoterSet]:
     while (start := stream.tell()) < len(raw):
         previous = sets[-1] if sets else VoterSet(b"", [])
         size, changed = int.from_bytes(take(8), "big"), byte()
-        log_key, voters = take(32) if changed else previous.log_key, []
+        log_key = take(32) if changed else previous.log_key
+        voters: list[Voter] = []
         valid(size > previous.size and log_key and changed == (log_key != previous.log_key))
         for _ in range(byte()):
             reference = byte()
@@ -73,12 +75,13 @@ def decode(text: str) -> list[VoterSet]:
 def succession(policy: Policy, text: str) -> Succession | None:
     """A policy follows changes only if it asks for a simple majority of its validators."""
     prefix = policy.log[0] + "/"
-    validators = {member: k for member, k in policy.names.items() if len(k) == 3 and k[0].startswith(prefix)}
+    keys = {member: cast(Key, k) for member, k in policy.names.items() if len(k) == 3}
+    validators = {member: k for member, k in keys.items() if k[0].startswith(prefix)}
     own = VoterSet(policy.log[2], sorted((name.removeprefix(prefix), key) for name, _, key in validators.values()))
     within = [policy.quorum]
     for group in within:
         if len(policy.names.get(group, ())) == 2:
-            k, members = policy.names[group]
+            k, members = cast(Group, policy.names[group])
             if k == own.majority() and set(members) == set(validators):
                 break
             within += members
@@ -109,6 +112,7 @@ def signed(origin: str, sets: list[VoterSet], i: int) -> bool:
 
 def trusted(policy: Policy, sets: list[VoterSet]) -> list[VoterSet]:
     """The last unbroken run of trusted sets."""
+    assert policy.follows
     _, own, history = policy.follows
     need(all(a.body == b.body for a, b in zip(sets, history)),
          "the checkpoint's validator chain contradicts the policy's")
@@ -127,8 +131,10 @@ def with_set(policy: Policy, s: VoterSet) -> Policy:
     """Put a set's log key and voters in place of the policy's. External witnesses stay."""
     def key_of(name: str, kind: bytes, key: bytes) -> Key:
         return name, hashlib.sha256(name.encode() + b"\n" + kind + key).digest()[:4], key
+    assert policy.follows
     origin, group = policy.log[0], policy.follows.group
-    others = {name: one for name, one in policy.names.items() if name not in policy.names[group][1]}
+    _, replaced = cast(Group, policy.names[group])
+    others = {name: one for name, one in policy.names.items() if name not in replaced}
     # No name in a policy's text has a space.
     voters = {f"validator {name}": key_of(f"{origin}/{name}", b"\4", key) for name, key in s.voters}
     return Policy(key_of(origin, b"\1", s.log_key), others | voters | {group: (s.majority(), list(voters))},
