@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/forwarded"
 	"carbonledger/node/bucket"
 	"carbonledger/node/datadir"
-	"carbonledger/node/internal/forwarded"
 	"carbonledger/node/remote"
 	"carbonledger/node/secure"
 	"carbonledger/state/disk"

@@ -16,6 +16,8 @@ import (
 // Flags are the flags that every command has.
 type Flags struct {
 	API []string
+	// Documents are the URLs of the document service; empty for none.
+	Documents []string
 	// Whom to believe on other machines: see Trust.
 	tls       bool
 	ca        string
@@ -46,6 +48,7 @@ type Flags struct {
 // AddFlags registers them.
 func (g *Flags) AddFlags(f *pflag.FlagSet) {
 	f.StringSliceVar(&g.API, "api", []string{"127.0.0.1:7071"}, "`HOST:PORT` of a node, or NAME=HOST:PORT to name the validator; separate several with commas for failover")
+	f.StringSliceVar(&g.Documents, "documents", nil, "`URL` of the document service, which holds the files that records name; separate several with commas for failover")
 	f.BoolVar(&g.tls, "tls", false, "use TLS for loopback addresses too; other addresses always use it")
 	f.StringVar(&g.ca, "ca", "", "also trust the CA certificates in this PEM `FILE`, besides the validators in --genesis")
 	f.StringVar(&g.introduce, "introduce", "", "`FILE` with an introduction (signed validator-set update), if the validators have changed since genesis")

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
-	"carbonledger/node/internal/forwarded"
+	"carbonledger/internal/forwarded"
 	"carbonledger/node/internal/msglimit"
 )
 

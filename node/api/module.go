@@ -149,6 +149,12 @@ func MayRead(ctx context.Context, method, party string, delegate func(reader str
 	return sees
 }
 
+// Caller returns the party and key that a request is authenticated with. A query calls it inside Query or List.
+func Caller(ctx context.Context) (party string, key tx.PublicKey) {
+	a := callOf(ctx).access
+	return a.party, a.key
+}
+
 // ListRequest is a query for one page of a list.
 type ListRequest interface {
 	Request

@@ -24,7 +24,7 @@ import (
 	reflectionv1 "google.golang.org/grpc/reflection/grpc_reflection_v1"
 	reflectionv1alpha "google.golang.org/grpc/reflection/grpc_reflection_v1alpha"
 
-	"carbonledger/node/internal/forwarded"
+	"carbonledger/internal/forwarded"
 	"carbonledger/node/secure"
 	"carbonledger/tx"
 )

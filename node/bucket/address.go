@@ -13,7 +13,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
-// Scheme begins the address of a bucket: s3://HOST[:PORT]/BUCKET[/PREFIX][?style=path|virtual][&region=REGION].
+// Scheme begins the address of a bucket: s3://HOST[:PORT]/BUCKET[/PREFIX][?style=path|virtual][&region=REGION][&profile=NAME].
 const Scheme = "s3://"
 
 // Addressing styles: https://HOST/BUCKET/KEY and https://BUCKET.HOST/KEY.
@@ -24,6 +24,8 @@ type location struct {
 	host, name, prefix string
 	// style and region are empty if the address leaves them to be detected.
 	style, region string
+	// profile selects the keys in the credentials file, for a program that uses two stores.
+	profile string
 }
 
 var regionName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
@@ -37,11 +39,11 @@ func parse(address string) (at location, err error) {
 	}
 	options, err := url.ParseQuery(u.RawQuery)
 	u.RawQuery = "" // errors must not repeat it: it may hold a key
-	at = location{host: u.Host, style: options.Get("style"), region: options.Get("region")}
+	at = location{host: u.Host, style: options.Get("style"), region: options.Get("region"), profile: options.Get("profile")}
 	at.name, at.prefix, _ = strings.Cut(strings.Trim(u.Path, "/"), "/")
 	valid := err == nil && u.Scheme+"://" == Scheme && u.Hostname() != "" && at.name != "" && u.User == nil && u.Fragment == ""
 	for name, values := range options {
-		valid = valid && len(values) == 1 && (name == "style" || name == "region")
+		valid = valid && len(values) == 1 && (name == "style" || name == "region" || name == "profile")
 	}
 	if !valid {
 		return at, fmt.Errorf("bucket: %s is not a valid bucket address, or has an unknown option: %s", u.Redacted(), form)

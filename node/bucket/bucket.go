@@ -1,5 +1,5 @@
-// Package bucket keeps the files of a log in an S3-compatible store (audit.Store). ADR 033 explains how it adapts to
-// the differences between stores.
+// Package bucket keeps the files of a log (audit.Store) or of the document service in an S3-compatible store. ADR 033
+// explains how it adapts to the differences between stores.
 package bucket
 
 import (
@@ -75,9 +75,13 @@ func OpenWith(address string, o Options) (*Bucket, error) {
 		return nil, err
 	}
 	keys := credentials.NewChainCredentials([]credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}})
+	remedy := "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+	if at.profile != "" {
+		keys, remedy = credentials.NewFileAWSCredentials("", at.profile), "add the profile to the file that AWS_SHARED_CREDENTIALS_FILE names"
+	}
 	// Without keys the requests would be anonymous, and some stores answer those.
 	if k, err := keys.GetWithContext(nil); err != nil || k.AccessKeyID == "" || k.SecretAccessKey == "" {
-		return nil, errors.Join(err, fmt.Errorf("bucket: there are no keys for %s: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", address))
+		return nil, errors.Join(err, fmt.Errorf("bucket: there are no keys for %s: %s", address, remedy))
 	}
 	secure := !at.isLoopback()
 	transport, err := minio.DefaultTransport(secure)
@@ -202,20 +206,9 @@ func (b *Bucket) read(ctx context.Context, name string) (o object, err error) {
 
 // Tidy removes the partial versions of a tile that is now full.
 func (b *Bucket) Tidy(ctx context.Context, full proof.Tile) error {
-	options := minio.ListObjectsOptions{Prefix: b.key(full.Path()) + ".p/", Recursive: true}
-	err := b.send(func() error {
-		for part := range b.client.ListObjectsIter(ctx, b.at.name, options) {
-			if part.Err != nil {
-				return part.Err
-			}
-			if err := b.client.RemoveObject(ctx, b.at.name, part.Key, minio.RemoveObjectOptions{}); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		return b.explain(full.Path(), needTidy, err)
+	parts, err := b.List(ctx, full.Path()+".p", true)
+	for i := 0; err == nil && i < len(parts); i++ {
+		err = b.Delete(ctx, parts[i].Key)
 	}
-	return nil
+	return err
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"syscall"
 
 	"github.com/minio/minio-go/v7"
 )
@@ -40,6 +41,8 @@ func codeOf(err error) string {
 func (b *Bucket) explain(name, rights string, err error) error {
 	remedy := ""
 	switch code := codeOf(err); {
+	case err == nil:
+		return nil
 	case code == minio.NoSuchKey:
 		err = fs.ErrNotExist
 	case code == minio.NoSuchBucket:
@@ -53,7 +56,7 @@ func (b *Bucket) explain(name, rights string, err error) error {
 	case code == minio.AuthorizationHeaderMalformed || code == minio.InvalidRegion:
 		remedy = ": add the bucket's region to the address, as ?region=REGION"
 	case code == storeFull || code == overQuota:
-		remedy = ": the store is full: make room there"
+		err, remedy = fmt.Errorf("%w (%w)", err, syscall.ENOSPC), ": the store is full: make room there"
 	}
 	return fmt.Errorf("bucket: %s/%s: %w%s", b.base, name, err, remedy)
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 
 	"carbonledger/tx/proof"
@@ -142,10 +143,14 @@ func (b *Bucket) swap(ctx context.Context, name string, old object, content []by
 }
 
 func (b *Bucket) put(ctx context.Context, name string, content []byte, o minio.PutObjectOptions) (etag string, err error) {
+	return b.putStream(ctx, name, io.NewSectionReader(bytes.NewReader(content), 0, int64(len(content))), o)
+}
+
+func (b *Bucket) putStream(ctx context.Context, name string, content *io.SectionReader, o minio.PutObjectOptions) (etag string, err error) {
 	o.SendContentMd5 = true // Object Lock requires a checksum
 	o.DisableMultipart = true
 	err = b.send(func() error {
-		info, err := b.client.PutObject(ctx, b.at.name, b.key(name), bytes.NewReader(content), int64(len(content)), o)
+		info, err := b.client.PutObject(ctx, b.at.name, b.key(name), io.NewSectionReader(content, 0, content.Size()), content.Size(), o)
 		etag = info.ETag
 		return err
 	})

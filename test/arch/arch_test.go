@@ -120,6 +120,9 @@ var mayImport = map[string][]string{
 
 	"cli/internal/pitfall": {"node/api/...", "state/ccer", "state/methodology", "state/rule", "tx"},
 
+	"node/api/filedata":      {"node/api", "tx"},
+	"cli/internal/documents": {"cli/access", "cli/exit", "node/api", "tx"},
+
 	"cli/internal/worstcase": {"state/...", "tx/..."},
 
 	"cli/internal/yearparts": {"node/api/...", "state/edition", "state/emission", "tx"},

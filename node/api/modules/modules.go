@@ -5,6 +5,7 @@ import (
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/node/api/corrections"
 	"carbonledger/node/api/emissions"
+	"carbonledger/node/api/filedata"
 	"carbonledger/node/api/groups"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/node/api/notices"
@@ -16,6 +17,7 @@ var (
 	_ ccerdata.View    = (*state.View)(nil)
 	_ corrections.View = (*state.View)(nil)
 	_ emissions.View   = (*state.View)(nil)
+	_ filedata.View    = (*state.View)(nil)
 	_ groups.View      = (*state.View)(nil)
 	_ marketdata.View  = (*state.View)(nil)
 	_ notices.View     = (*state.View)(nil)

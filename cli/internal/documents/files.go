@@ -1,0 +1,75 @@
+package documents
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"hash"
+	"io"
+	"net/http"
+	"net/url"
+
+	"carbonledger/internal/fileref"
+)
+
+// Receipt acknowledges an upload.
+type Receipt struct {
+	SHA256 string `json:"sha256"`
+	Size   int64  `json:"size"`
+	// Copies is the number of stores that hold the file.
+	Copies int `json:"copies"`
+}
+
+// Upload stores a file under a party, normally the caller, and its hexadecimal SHA-256. It is safe to repeat.
+func (c *Client) Upload(ctx context.Context, party, sum string, content io.ReaderAt, size int64) error {
+	var receipt Receipt
+	path := "/v1/uploads/" + url.PathEscape(party) + "/" + sum
+	err := c.JSON(ctx, Request{Method: http.MethodPut, Path: path, Body: io.NewSectionReader(content, 0, size)}, &receipt)
+	if err == nil && receipt.SHA256 != sum {
+		return unreachable(c.URLs[0], errors.New("the answer does not acknowledge the file"))
+	}
+	return err
+}
+
+// List returns every file that a folder's records name or have named, in the order of their hashes.
+func (c *Client) List(ctx context.Context, folder fileref.Folder) (all []File, err error) {
+	for cursor := ""; ; {
+		var page Listing
+		path := "/v1/folders/" + string(folder) + "?cursor=" + url.QueryEscape(cursor)
+		if err := c.JSON(ctx, Request{Method: http.MethodGet, Path: path, Anonymous: folder.Public()}, &page); err != nil {
+			return nil, err
+		}
+		if all, cursor = append(all, page.Files...), page.Next; cursor == "" {
+			return all, nil
+		}
+	}
+}
+
+// Open downloads a file. The body ends with ErrMismatch in place of io.EOF if its content has another hash. For a file
+// that was not uploaded the error has the status 404, and for one that the stores have lost 410.
+func (c *Client) Open(ctx context.Context, folder fileref.Folder, sum string) (*http.Response, error) {
+	response, err := c.Do(ctx, Request{Method: http.MethodGet, Path: FileURL("", folder, sum), Anonymous: folder.Public()})
+	if err == nil {
+		response.Body = &verified{response.Body, sha256.New(), sum}
+	}
+	return response, err
+}
+
+// ErrMismatch reports a download that is not the file that the ledger names.
+var ErrMismatch = errors.New("the downloaded file does not match its SHA-256: notify the operator of the document service")
+
+type verified struct {
+	io.ReadCloser
+	hash hash.Hash
+	want string
+}
+
+func (v *verified) Read(b []byte) (int, error) {
+	n, err := v.ReadCloser.Read(b)
+	v.hash.Write(b[:n])
+	if errors.Is(err, io.EOF) && hex.EncodeToString(v.hash.Sum(nil)) != v.want {
+		return 0, ErrMismatch
+	}
+	return n, err
+}

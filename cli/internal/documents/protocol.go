@@ -1,0 +1,77 @@
+// Package documents is the client of the document service, with the messages that both sides use.
+// docs/reference/documents-api.md specifies the routes. The packages below it make up the service.
+package documents
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"carbonledger/internal/fileref"
+	"carbonledger/tx"
+)
+
+// TokenMethod is the only API method that a token for the service must open. Such a token reads no ledger records.
+const TokenMethod = "AuthorizeFiles"
+
+// File is a file that the ledger names.
+type File struct {
+	fileref.Ref
+	// Index and Time are those of the newest transaction with this Ref.
+	Index uint64     `json:"index"`
+	Time  tx.Instant `json:"time"`
+	// Uploaded is set if the service has received the file.
+	Uploaded bool `json:"uploaded"`
+}
+
+// Listing is a page of a folder.
+type Listing struct {
+	Files []File `json:"files"`
+	// Next is the cursor of the next page; empty at the end.
+	Next string `json:"next"`
+}
+
+// Caller is an authenticated party.
+type Caller struct {
+	Party string
+	Role  tx.Role
+	// Rights are those of the key that signed the token.
+	Rights tx.Right
+}
+
+// MayWrite is false for a key that only has the right to view.
+func (c Caller) MayWrite() bool { return c.Rights&^tx.RightView != 0 }
+
+// Error is a failure that the service reports. It is the body of every response with a status from 400 on.
+type Error struct {
+	Status int `json:"-"`
+	// Reason is a stable name, such as HASH_MISMATCH.
+	Reason  string `json:"reason"`
+	Message string `json:"message"`
+}
+
+func (e *Error) Error() string { return e.Message }
+
+// Errorf returns an *Error.
+func Errorf(status int, reason, format string, a ...any) error {
+	return &Error{status, reason, fmt.Sprintf(format, a...)}
+}
+
+// StatusOf returns the HTTP status of an *Error, and 0 for any other error.
+func StatusOf(err error) int {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.Status
+	}
+	return 0
+}
+
+// Unavailable reports whether the service or one of its stores is at fault, so that the same request may succeed later.
+func Unavailable(err error) bool {
+	return StatusOf(err) >= http.StatusInternalServerError || StatusOf(err) == http.StatusTooManyRequests
+}
+
+// FileURL is the address of a file at the service with the given base URL.
+func FileURL(base string, folder fileref.Folder, sha256 string) string {
+	return strings.TrimRight(base, "/") + "/v1/files/" + string(folder) + "/" + sha256
+}

@@ -1,0 +1,72 @@
+package bucket
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+)
+
+// Object describes a stored file.
+type Object struct {
+	// Key is relative to the bucket's prefix.
+	Key      string
+	Size     int64
+	Modified time.Time
+}
+
+// Put streams a file of up to 5 GiB to the store, and replaces any file of that name.
+func (b *Bucket) Put(ctx context.Context, name string, content *io.SectionReader) error {
+	_, err := b.putStream(ctx, name, content, minio.PutObjectOptions{})
+	return b.explain(name, needWrite, err)
+}
+
+// Open streams a file from an offset. Its error wraps fs.ErrNotExist if there is none.
+func (b *Bucket) Open(ctx context.Context, name string, offset int64) (body io.ReadCloser, err error) {
+	var options minio.GetObjectOptions
+	if offset > 0 {
+		options.Set("Range", fmt.Sprintf("bytes=%d-", offset))
+	}
+	err = b.send(func() (err error) {
+		body, _, _, err = minio.Core{Client: b.client}.GetObject(ctx, b.at.name, b.key(name), options)
+		return err
+	})
+	return body, b.explain(name, needRead, err)
+}
+
+// Stat describes a file. Its error wraps fs.ErrNotExist if there is none.
+func (b *Bucket) Stat(ctx context.Context, name string) (Object, error) {
+	var info minio.ObjectInfo
+	err := b.send(func() (err error) {
+		info, err = b.client.StatObject(ctx, b.at.name, b.key(name), minio.StatObjectOptions{})
+		return err
+	})
+	return Object{name, info.Size, info.LastModified}, b.explain(name, needRead, err)
+}
+
+// List returns the files below a directory. Unless it is recursive, it returns each subdirectory in place of its
+// files, with a key that ends in a slash.
+func (b *Bucket) List(ctx context.Context, dir string, recursive bool) (all []Object, err error) {
+	options := minio.ListObjectsOptions{Prefix: b.key(dir) + "/", Recursive: recursive}
+	err = b.send(func() error {
+		all = nil
+		for info := range b.client.ListObjectsIter(ctx, b.at.name, options) {
+			if info.Err != nil {
+				return info.Err
+			}
+			all = append(all, Object{dir + "/" + strings.TrimPrefix(info.Key, options.Prefix), info.Size, info.LastModified})
+		}
+		return ctx.Err() // a cancelled listing may end without an error
+	})
+	return all, b.explain(dir, needTidy, err)
+}
+
+// Delete removes a file if it exists.
+func (b *Bucket) Delete(ctx context.Context, name string) error {
+	return b.explain(name, needTidy, b.send(func() error {
+		return b.client.RemoveObject(ctx, b.at.name, b.key(name), minio.RemoveObjectOptions{})
+	}))
+}
