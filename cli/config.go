@@ -196,7 +196,7 @@ func readSettings(root *cobra.Command, path string) (*settings, error) {
 			problems = append(problems, fmt.Errorf("configuration: %s:%d: %s: %w", path, e.line, name, err))
 		}
 		for i, text := range e.values {
-			if isPath && text != "" && !filepath.IsAbs(text) && !strings.HasPrefix(text, access.SignerPrefix) {
+			if isPath && isRelativePath(text) {
 				e.values[i] = filepath.Join(dir, text)
 			}
 		}
@@ -208,6 +208,11 @@ func readSettings(root *cobra.Command, path string) (*settings, error) {
 	}
 	slices.SortFunc(s.all, func(a, b setting) int { return cmp.Or(a.line-b.line, cmp.Compare(a.name, b.name)) })
 	return s, nil
+}
+
+// isRelativePath is false for a signer's key and for a bucket, which some flags take in place of a path.
+func isRelativePath(text string) bool {
+	return text != "" && !filepath.IsAbs(text) && !strings.HasPrefix(text, access.SignerPrefix) && !strings.Contains(text, "://")
 }
 
 func settingTexts(value any) ([]string, error) {

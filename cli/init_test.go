@@ -216,6 +216,29 @@ func TestInitAllChoosesPorts(t *testing.T) {
 	}
 }
 
+func TestInitAllConfiguresTheDocumentService(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "net")
+	out := clitest.MustRun(t, "init", "--all", "1", "--dir", dir)
+	if !strings.Contains(out, "carbonledger documents serve --config "+filepath.Join(dir, "documents.toml")) {
+		t.Errorf("printed\n%s", out)
+	}
+	for _, client := range []string{"visitor.toml", "wuhan-1.toml"} {
+		if url := effective(t, filepath.Join(dir, client))["documents"][0]; !strings.HasPrefix(url, "http://127.0.0.1:") {
+			t.Errorf("%s names the service %q", client, url)
+		}
+	}
+	d, err := genesis.Read(filepath.Join(dir, "genesis.toml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	public := strings.TrimSpace(clitest.MustRun(t, "keys", "show", localnet.PartyKeyPath(dir, "documents")))
+	parties := d.Founding().Parties
+	keys := parties[slices.IndexFunc(parties, func(p tx.OpenAccount) bool { return p.Role == tx.Auditor })].Keys
+	if last := keys[len(keys)-1]; last.Key.String() != public || tx.Right(last.Rights) != tx.RightView {
+		t.Errorf("the service has the key %s, and the auditor %v", public, keys)
+	}
+}
+
 func TestInitAllRefuses(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "net")
 	clitest.MustFail(t, exit.BadUsage, "needs a command", "init")

@@ -36,6 +36,8 @@ type Options struct {
 	NoLog bool
 	// P2PPorts on the loopback interface, one for each validator.
 	P2PPorts []int
+	// Documents adds a document service, with a key of its own in the genesis document.
+	Documents bool
 }
 
 // Party is a party of the genesis document with its private keys, each of
@@ -77,6 +79,8 @@ type Founded struct {
 	Policy, Token string
 	Document      *genesis.Document
 	Nodes         []FoundedNode
+	// documentsParty is the party as which the document service reads; empty if there is no service.
+	documentsParty string
 }
 
 // FoundedNode is a validator of it.
@@ -139,6 +143,11 @@ func Found(o Options) (*Founded, error) {
 			a.Keys = append(a.Keys, tx.ProvenKey{Key: key.Public()})
 		}
 		f.Parties = append(f.Parties, a)
+	}
+	if o.Documents {
+		if err := n.foundDocuments(f.Parties); err != nil {
+			return nil, err
+		}
 	}
 	if !o.NoLog {
 		if err := n.foundLog(&f); err != nil {

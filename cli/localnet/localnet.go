@@ -28,6 +28,9 @@ type Network struct {
 	Validators []*Node
 	// PrimarySite of every node; empty for none.
 	PrimarySite string
+
+	documentsListen, documentsMetrics string
+	documents                         *local.Process
 }
 
 // Node is one of its validators. The API's port stays the same over
@@ -49,16 +52,19 @@ func New(n *Founded) (*Network, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find this program's file: %w", err)
 	}
-	ports, err := local.FreePorts(3 * len(n.Nodes))
+	ports, err := local.FreePorts(3*len(n.Nodes) + 2)
 	if err != nil {
 		return nil, err
 	}
 	l := &Network{Founded: n, Program: program}
+	at := func(process, k int) string { return "127.0.0.1:" + strconv.Itoa(ports[3*process+k]) }
+	if n.documentsParty != "" {
+		l.documentsListen, l.documentsMetrics = at(len(n.Nodes), 0), at(len(n.Nodes), 1)
+	}
 	for i, node := range n.Nodes {
-		at := func(k int) string { return "127.0.0.1:" + strconv.Itoa(ports[3*i+k]) }
-		local := &Node{FoundedNode: node, API: at(0), Metrics: at(1)}
+		local := &Node{FoundedNode: node, API: at(i, 0), Metrics: at(i, 1)}
 		if n.Policy != "" {
-			local.Log = at(2)
+			local.Log = at(i, 2)
 		}
 		l.Validators = append(l.Validators, local)
 	}
@@ -91,16 +97,19 @@ func (l *Network) settings(n *Node) [][2]string {
 // Visitor is the configuration of whoever asks the network.
 const Visitor = "visitor"
 
-// Config is the configuration file of a node, or of a visitor.
+// Config is the configuration file of a node, of Visitor or of Documents.
 func (l *Network) Config(name string) string { return filepath.Join(l.Dir, name+".toml") }
 
 // WriteConfigs writes all of them, so that the commands which name one are short
 // enough to read.
 func (l *Network) WriteConfigs() error {
-	all := map[string][][2]string{Visitor: {{"api", strings.Join(l.Addresses(), ",")}, {"genesis", l.Genesis}}}
+	all := map[string][][2]string{Visitor: append(l.clientSettings(), [2]string{"genesis", l.Genesis})}
+	if l.documentsParty != "" {
+		all[Documents] = l.documentsSettings()
+	}
 	for _, n := range l.Validators {
 		// Its operator asks all of them, with the node's key.
-		all[n.Name] = append(l.settings(n), all[Visitor][0])
+		all[n.Name] = append(l.settings(n), l.clientSettings()...)
 	}
 	for name, settings := range all {
 		var b strings.Builder
@@ -116,15 +125,19 @@ func (l *Network) WriteConfigs() error {
 
 // Start runs a node's process; its output goes to NAME.log beside its data.
 func (l *Network) Start(n *Node) error {
-	arguments := []string{"node", "--stop-with-stdin"}
-	for _, s := range l.settings(n) {
-		arguments = append(arguments, "--"+s[0], s[1])
-	}
-	process, err := local.Start(n.Name, l.Program, arguments, nil, filepath.Join(l.Dir, n.Name+".log"))
+	process, err := l.spawn(n.Name, []string{"node"}, l.settings(n))
 	if err == nil {
 		n.Process.Store(process)
 	}
 	return err
+}
+
+func (l *Network) spawn(name string, command []string, settings [][2]string) (*local.Process, error) {
+	command = append(command, "--stop-with-stdin")
+	for _, s := range settings {
+		command = append(command, "--"+s[0], s[1])
+	}
+	return local.Start(name, l.Program, command, nil, filepath.Join(l.Dir, name+".log"))
 }
 
 // Running says whether the node has a process.
@@ -249,6 +262,9 @@ func (l *Network) Addresses() []string {
 // Stop ends every process, in order where that works.
 func (l *Network) Stop() {
 	var running []*local.Process
+	if l.documents != nil {
+		running = append(running, l.documents)
+	}
 	for _, n := range l.Validators {
 		if n.Running() {
 			running = append(running, n.Process.Load())

@@ -28,8 +28,8 @@ on the validator's own machine and sends the line that it prints; whoever writes
 the genesis document collects lines and institutions' keys with "init genesis",
 and everybody compares its hash.
 
-With --all N this does both on one machine, and makes keys without passphrase for
-the institutions: for tests and demonstrations only.`,
+With --all N this does both on one machine, configures a document service, and makes
+keys without passphrase for the institutions: for tests and demonstrations only.`,
 		Example: `  carbonledger init --all 5 --dir net
   carbonledger init node --dir /var/lib/carbonledger --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7070
   carbonledger init genesis @lines.txt --chain-id cn-ets --party 'mee:ministry:Ministry:ed25519:…'`,

@@ -32,7 +32,7 @@ func (o *allOptions) addFlags(cmd *cobra.Command) {
 	o.foundingFlags.addFlags(cmd)
 	f := cmd.Flags()
 	f.IntVar(&o.validators, "all", 0, "create a practice network with this many validators on this machine")
-	f.StringVar(&o.dir, "dir", "", "directory to create, with genesis.toml, policy.txt, NAME.toml and nodes/NAME for each validator, visitor.toml for clients, keys/PARTY.key and keys/PARTY-2.key, and an auditor's token")
+	f.StringVar(&o.dir, "dir", "", "directory to create, with genesis.toml, policy.txt, NAME.toml and nodes/NAME for each validator, documents.toml for the document service, visitor.toml for clients, keys/PARTY.key and keys/PARTY-2.key, and an auditor's token")
 	f.StringSliceVar(&o.sites, "sites", nil, "site of each validator (default for five: Wuhan and Shanghai with two, Beijing with one)")
 	f.IntVar(&o.basePort, "base-port", 0, "p2p port of the first validator on 127.0.0.1, the next ones follow (default: free ports)")
 }
@@ -64,6 +64,7 @@ func initAll(cmd *cobra.Command, g *access.Flags, o *allOptions) error {
 	n, err := localnet.Found(localnet.Options{
 		Dir: o.dir, Sites: o.sites, ChainID: f.ChainID, ScriptClock: f.ScriptClock, FreeTransfers: f.FreeTransfers,
 		Parties: parties, Instruments: f.Instruments, ClosedDays: f.ClosedDays, Start: f.Start, Parameters: f.Parameters, P2PPorts: ports,
+		Documents: true,
 	})
 	if err != nil {
 		return err
@@ -83,7 +84,9 @@ func initAll(cmd *cobra.Command, g *access.Flags, o *allOptions) error {
 	for _, node := range n.Nodes {
 		fmt.Fprintf(out, "  carbonledger node --config %s\n", l.Config(node.Name))
 	}
-	fmt.Fprintf(out, "\nThen ask them, as the operator of one:\n\n  carbonledger status --config %s\n", l.Config(n.Nodes[0].Name))
+	fmt.Fprintf(out, "\nTo store the files that records name, also start the document service:\n\n  carbonledger documents serve --config %s\n",
+		l.Config(localnet.Documents))
+	fmt.Fprintf(out, "\nThen ask the validators, as the operator of one:\n\n  carbonledger status --config %s\n", l.Config(n.Nodes[0].Name))
 	return nil
 }
 

@@ -34,13 +34,14 @@ type guideShell struct {
 	ran     int
 	read    map[string]int // bytes of each record that were looked at
 	started map[int]string // the program's arguments, by process
+	healthy map[int]bool   // document services that have been ready
 }
 
-// guideWrapper stands for the program. It notes processes and exit codes, and ties validators and the demo to the test
+// guideWrapper stands for the program. It notes processes and exit codes, and ties services and the demo to the test
 // by a pipe. The ports that "init --all" picks are free only at that moment, so it replaces them with reserved ones.
 const guideWrapper = `#!/bin/sh
 echo "$$ $*" >>"$GUIDE_RECORDS/started"
-if [ "$1" = node ] || [ "$1" = demo ]; then
+if [ "$1" = node ] || [ "$1" = demo ] || [ "$1 ${2:-}" = "documents serve" ]; then
 	exec "$GUIDE_PROGRAM" "$@" --stop-with-stdin <&3 3<&-
 fi
 case " $* " in
@@ -81,12 +82,15 @@ const mostValidators = 5
 // newGuideShell starts a shell with free ports for those that the text names.
 func newGuideShell(t *testing.T, text string) *guideShell {
 	t.Helper()
-	s := &guideShell{t: t, dir: t.TempDir(), records: t.TempDir(), ports: map[string]string{}, read: map[string]int{}, started: map[int]string{}}
+	s := &guideShell{
+		t: t, dir: t.TempDir(), records: t.TempDir(),
+		ports: map[string]string{}, read: map[string]int{}, started: map[int]string{}, healthy: map[int]bool{},
+	}
 	for _, m := range guidePort.FindAllStringSubmatch(text, -1) {
 		s.ports[m[2]] = ""
 	}
-	// A validator has a peer port and three others.
-	free := process.Ports(t, len(s.ports)+4*mostValidators)
+	// A validator has a peer port and three others. The document service has two.
+	free := process.Ports(t, len(s.ports)+4*mostValidators+2)
 	for port := range s.ports {
 		s.ports[port] = strconv.Itoa(free)
 		free++
@@ -161,7 +165,7 @@ func (s *guideShell) end(held *os.File) {
 	}()
 	_ = held.Close()
 	s.noteStarted()
-	for _, name := range []string{"node", "demo"} {
+	for _, name := range []string{"node", "demo", "documents serve"} {
 		for pid, args := range s.commands(name) {
 			process.Until(s.t, "carbonledger "+args+" stops when its parent is gone", func() error {
 				if runsNow(pid) {
@@ -216,6 +220,7 @@ func (s *guideShell) run(commands, pattern string) error {
 		return fmt.Errorf("the page shows\n%s\nthe program prints\n%s", pattern, printed)
 	}
 	s.awaitValidators()
+	s.awaitDocuments()
 	return nil
 }
 

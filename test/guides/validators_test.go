@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -54,6 +55,28 @@ func (s *guideShell) awaitValidators() {
 				return nil
 			})
 		}
+	}
+}
+
+// awaitDocuments waits until each newly started document service is healthy, unless the page has stopped the ledger.
+func (s *guideShell) awaitDocuments() {
+	s.t.Helper()
+	client := &http.Client{Timeout: 10 * time.Second}
+	for pid, args := range s.commands("documents serve") {
+		process.Until(s.t, "carbonledger "+args+" is healthy", func() error {
+			if s.healthy[pid] || !runsNow(pid) || !s.majorityRuns() {
+				return nil
+			}
+			response, err := client.Get("http://" + s.setting(args, "listen") + "/healthz")
+			if err != nil {
+				return err
+			}
+			defer response.Body.Close()
+			if s.healthy[pid] = response.StatusCode == http.StatusOK; !s.healthy[pid] {
+				return fmt.Errorf("it answers %s", response.Status)
+			}
+			return nil
+		})
 	}
 }
 
@@ -112,7 +135,7 @@ func statusAt(address string) (*api.StatusResponse, error) {
 	return c.Status(ctx, &api.StatusRequest{})
 }
 
-// setting is a flag of a validator, from its arguments or its file.
+// setting is a flag of a service, from its arguments or its file.
 func (s *guideShell) setting(args, name string) string {
 	if m := regexp.MustCompile(`--` + name + `[= ](\S+)`).FindStringSubmatch(args); m != nil {
 		return m[1]

@@ -28,6 +28,13 @@ t_start() {
   done
 }
 
+# t_documents [FLAG...] starts the document service of net/ and waits for it. "t_stop documents" stops it.
+t_documents() {
+  carbonledger documents serve --config net/documents.toml "$@" >>net/documents.log 2>&1 &
+  echo $! >net/documents.pid
+  t_await curl -fsS "$(t_setting documents documents)/healthz"
+}
+
 # t_stop NAME... stops validators in order, t_crash NAME... kills them. Both wait for the end.
 t_stop() { t_signal TERM "$@"; }
 t_crash() { t_signal KILL "$@"; }
