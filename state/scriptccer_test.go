@@ -131,6 +131,9 @@ func (s *script) showProject(v *state.View, number tx.ProjectNumber) string {
 	text := fmt.Sprintf("owner %s after %v: issued %d, compensation %d, unpaid %d\n", p.Owner, p.FormerOwners, p.Issued, p.Ordered, p.Owed)
 	for _, f := range simList(v.CCER().Files(number, "", tx.NobodysTurn, false, "", simPage)) {
 		text += fmt.Sprintf("%s of %s: %s, %d t\n", f.Name(), f.Owner, f.State, f.Tonnes)
+		if f.Series != nil {
+			text += "series " + f.Series.Name + "\n"
+		}
 	}
 	for _, o := range simList(v.CCER().Sanctions("", simPage)) {
 		if o.Owed > 0 {

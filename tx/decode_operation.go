@@ -71,7 +71,8 @@ func checkMessage(m reflect.Value) bool {
 	case *PublishNotice:
 		// Paragraphs may be longer than other texts. The rule bounds them, so that its refusal can name the limit.
 		_, known := NoticeKind_name[int32(m.Kind)]
-		return known && text(m.Document, m.Title, m.Replaces) && !slices.ContainsFunc(m.Paragraphs, func(p string) bool { return !shows(p) })
+		return known && text(m.Document, m.Title, m.Replaces) && each(checkMessage)(reflect.ValueOf(m.Files)) &&
+			!slices.ContainsFunc(m.Paragraphs, func(p string) bool { return !shows(p) })
 	}
 	for _, f := range checkedFields()[m.Type()] {
 		if !f.check(m.Field(f.index)) {

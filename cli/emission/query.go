@@ -344,10 +344,13 @@ func (c commands) enforcements() *cobra.Command {
 			return out.GetDecisions(), out.GetPage(), err
 		})
 		t.Name, t.Page = "decisions", page
-		t.Columns = []string{"entity", "year", "document", "offence", "fine", "order", "due", "state", "closed", "region"}
+		t.Columns = []string{"entity", "year", "document", "offence", "fine", "order", "due", "state", "closed", "region", "file"}
 		for _, e := range all {
-			d := &e.Decision
-			t.Row(d.Entity, d.Year, d.Document, word(d.Offence), d.Fine, d.Order, d.Due, e.State(), orNone(e.Closed), e.Region)
+			d, file := &e.Decision, ""
+			if d.File != nil {
+				file = fileLine(*d.File)
+			}
+			t.Row(d.Entity, d.Year, d.Document, word(d.Offence), d.Fine, d.Order, d.Due, e.State(), orNone(e.Closed), e.Region, file)
 		}
 		return err
 	})

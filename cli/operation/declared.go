@@ -130,6 +130,8 @@ func valueOf(field any) pflag.Value {
 		return minuteFlag{to}
 	case *[]byte:
 		return idFlag{to}
+	case *[]tx.FileDigest:
+		return filesFlag{to}
 	case *tx.ProjectNumber:
 		return amount.ProjectFlag(to)
 	case *int64:

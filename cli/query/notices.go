@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/notices"
+	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
 )
@@ -66,6 +67,11 @@ func (q *querying) notice() *cobra.Command {
 		r.Add("replaced_by", n.ReplacedBy)
 		r.Add("title", n.Content.Title)
 		r.Add("text", output.Lines(n.Content.Paragraphs))
+		if len(n.Content.Files) > 0 {
+			addRows(&r, "files", []string{"name", "size", "sha256"}, n.Content.Files, func(f *tx.FileDigest) []any {
+				return []any{f.Name, f.Length, f.Sha256}
+			})
+		}
 		return r, nil
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"carbonledger/cli/internal/documents"
 	"carbonledger/node/api"
 	"carbonledger/node/remote"
 	"carbonledger/tx"
@@ -27,6 +28,8 @@ type Site struct {
 	Founding *tx.Founding
 	// Logs are where the transparency log can be read; the first that answers is shown.
 	Logs []*remote.Log
+	// Documents is the service from which the site passes on public files; nil for a site without links to files.
+	Documents *documents.Client
 	// Cities are those of a network that runs for show, Turn cuts the power of one or gives it back;
 	// both are nil on every other site.
 	Cities func() []City

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"carbonledger/state/internal/attachment"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/internal/wayout"
@@ -19,12 +20,13 @@ var reportRules = []*rule.Rule{
 			Or(wayout.Correct("CorrectProject").Note("for the values of a registered report", "限于已登记报告的数据")),
 		Effects:     effect.Unique,
 		Audience:    rule.Everybody,
-		Says:        "publish the report {ReportSha256} of project {Project} for {From} to {Until}, to be verified by {Body}{Years}",
+		Says:        "publish the report {ReportSha256} of project {Project} for {From} to {Until}, to be verified by {Body}{Years}{Series}",
 		SaysChinese: "公示项目{Project}自{From}至{Until}的减排量核算报告{ReportSha256}，由{Body}核查{Years}",
+		Fields:      map[string]rule.Field{"Series": {Chinese: "监测数据序列（公开）", English: "Sensor series (public)", Optional: true}},
 		Source:      measures + ", Art. 17 to 19",
 		Promise: "Opens the monitored values of a past period for comments, and computes their tonnes for each calendar year. " +
 			"A project has at most 200 reports, whose periods never overlap. From version 3 on, the values must be within the " +
-			"methodology's limits, and a sink leaves no day out.",
+			"methodology's limits, a sink leaves no day out, and a report may name a public file of sensor readings, which no rule reads.",
 		Reasons: []tx.Reason{
 			tx.OwnerBanned, tx.CompensationOwed, tx.UnknownProject, tx.NotOwnFile, tx.ProjectEnded, tx.FileMissing, tx.BadValue,
 			tx.ProducedTooEarly, tx.NotCredited, tx.PeriodOverlaps, tx.TooMany, tx.BodyNotApproved, tx.BodyBanned, tx.SameBody,
@@ -49,7 +51,7 @@ func publishReport(x *rule.Tx, o *tx.PublishReport) *tx.Rejection {
 	case p.Ended != 0:
 		return rule.About(tx.ProjectEnded, o.Project.String())
 	}
-	if n := needHash(o.ReportSha256, "monitoring report"); n != nil {
+	if n := cmp.Or(needHash(o.ReportSha256, "monitoring report"), attachment.CheckOptional("series", o.Series)); n != nil {
 		return n
 	}
 	if n := checkPeriod(x, p, o.From, o.Until); n != nil {
@@ -59,7 +61,7 @@ func publishReport(x *rule.Tx, o *tx.PublishReport) *tx.Rejection {
 		return n
 	}
 	f := newFile(x, o.Project, p.Reports+1, o.Body, o.ReportSha256)
-	f.From, f.Until = o.From, o.Until
+	f.From, f.Until, f.Series = o.From, o.Until, o.Series
 	if n := cmp.Or(checkNotDuplicate(x, p, f), checkNoGap(x, p, f.From, false), checkGrid(x, &p.Design)); n != nil {
 		return n
 	}

@@ -25,7 +25,6 @@ const (
 	maxText     = 400 // bytes
 	maxItems    = 30  // of one list
 	maxReadings = 400
-	maxFiles    = 10 // of one value
 )
 
 // Edition is a compiled edition. It is immutable and safe for concurrent use.

@@ -1,12 +1,12 @@
 package edition
 
 import (
-	"crypto/sha256"
 	"math/big"
 	"slices"
 	"strings"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/attachment"
 	"carbonledger/tx"
 )
 
@@ -199,13 +199,8 @@ func (e *Edition) checkOrigin(in *Filing, m measured, lastYear *tx.Evidence, fla
 
 // CheckFiles refuses a digest that is incomplete, and too many of them.
 func CheckFiles(of string, files ...tx.FileDigest) *Refusal {
-	if len(files) > maxFiles {
-		return refuse(tx.BadValue, "%s: at most %d files", of, maxFiles)
-	}
-	for _, f := range files {
-		if len(f.Sha256) != sha256.Size || f.Name == "" || f.Length <= 0 {
-			return refuse(tx.FileMissing, "%s: a file needs its name, SHA-256 and size", of)
-		}
+	if n := attachment.Check(of, files...); n != nil {
+		return refuse(n.Reason, "%s", n.Subject)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package emission
 
 import (
+	"carbonledger/state/internal/attachment"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -14,12 +15,15 @@ var enforcementRules = []*rule.Rule{
 		WayOut:      wayout.Correct("CloseEnforcement"),
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Public: true, Parties: "Entity"},
-		Says:        "publish the decision {Document} against {Entity} for {Offence} in {Year}, due by {Due}[\nfine: {Fine}][\norder to correct: {\"Order\"}]",
+		Says:        "publish the decision {Document} against {Entity} for {Offence} in {Year}, due by {Due}[\nfine: {Fine}][\norder to correct: {\"Order\"}]{File}",
 		SaysChinese: "公布因{Year}年度{Offence}对{Entity}作出的决定{Document}，履行期限{Due}[\n罚款：{Fine}][\n责令改正：{\"Order\"}]",
+		Fields:      map[string]rule.Field{"File": {Chinese: "决定书（公开）", English: "Text of the decision (public)", Optional: true}},
 		Source:      "Interim Regulations, Art. 21, 22 and 24",
-		Promise:     "Publishes a fine, an order to correct, or both, for false data or late surrender. It moves no money and no units. The firm need not be enrolled.",
-		Reasons:     []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.BadValue, tx.DocumentUsed, tx.TooMany},
-		Run:         rule.By((*tx.Operation).GetRecordEnforcement, recordEnforcement),
+		Promise: "Publishes a fine, an order to correct, or both, for false data or late surrender. It moves no money and no units. The firm need not be enrolled. " +
+			"From version 3 on, it may name a public file with the text of the decision.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.BadValue, tx.DocumentUsed,
+			tx.FileMissing, tx.TooMany},
+		Run: rule.By((*tx.Operation).GetRecordEnforcement, recordEnforcement),
 	},
 	{
 		Operation: "CloseEnforcement", Chinese: "登记处理决定的履行或撤销", English: "fulfilment or revocation of an enforcement decision",
@@ -62,6 +66,9 @@ func recordEnforcement(x *rule.Tx, o *tx.RecordEnforcement) *tx.Rejection {
 		return rule.About(tx.BadValue, "due: use a day from the data year on")
 	case x.At(at).Exists():
 		return rule.About(tx.DocumentUsed, o.Document)
+	}
+	if n := attachment.CheckOptional("decision", o.File); n != nil {
+		return n
 	}
 	put(x, at, &tx.Enforcement{Decision: *o, Region: x.Asker.Id, Recorded: x.Today()})
 	return openEnforcements.Take(x, countsUntil(x.Today()))

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/state/internal/attachment"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
@@ -24,14 +25,16 @@ var rules = []*rule.Rule{
 		Effects:  effect.Unique,
 		Audience: rule.Everybody,
 		Says: "publish the {Kind} notice {Document}[ in place of {Replaces}]; it can never be removed\ntitle: {\"Title\"}" +
-			"[\nbegan: {Began}][\nended: {Ended}]\ntext: {Paragraphs}",
+			"[\nbegan: {Began}][\nended: {Ended}]\ntext: {Paragraphs}{Files}",
 		SaysChinese: "发布{Kind}公告{Document}[，取代{Replaces}]，发布后不可删除\n标题：{\"Title\"}" +
 			"[\n开始时间：{Began}][\n结束时间：{Ended}]\n正文：{Paragraphs}",
+		Fields: map[string]rule.Field{"Files": {Chinese: "附件", English: "Attachment"}},
 		Command: rule.Command{
 			Use: "notice --document {Document|document number of the notice} --kind {Kind} --title {Title|title, at most 256 bytes} " +
 				"--text {Paragraphs|plain-text file with one paragraph on each line} [--began {Began|when the incident began}] " +
 				"[--ended {Ended|when the incident ended; omit it while the incident lasts}] " +
-				"[--replaces {Replaces|document number of your earlier notice that this one updates}]",
+				"[--replaces {Replaces|document number of your earlier notice that this one updates}] " +
+				"[--file {Files|a public attachment; repeat it for up to 10 (protocol version 3)}]",
 			Short: "Publish a notice or an incident report (ministry, registry, exchange)",
 			Long: `Publish a notice. It appears on the public site, in its Atom feed and on every desk, and can
 never be removed. To update or correct a notice, publish another with --replaces.
@@ -39,9 +42,10 @@ The text has at most 100 paragraphs and 16,000 bytes. An incident report needs -
 			Example: `--document REG-2026-7 --kind general --title "Surrender deadline" --text notice.txt --cosign registry-2.key`,
 			By:      "registry",
 		},
-		Source:  "design: public disclosure of rules and incidents (PFMI 23)",
-		Promise: "Publishes a plain text under the next notice number. It may replace one earlier notice of the same publisher, which stays readable.",
-		Reasons: []tx.Reason{tx.BadDocument, tx.BadValue},
+		Source: "design: public disclosure of rules and incidents (PFMI 23)",
+		Promise: "Publishes a plain text under the next notice number. It may replace one earlier notice of the same publisher, which stays readable. " +
+			"From version 3 on, it may name up to 10 public attachments.",
+		Reasons: []tx.Reason{tx.BadDocument, tx.BadValue, tx.FileMissing},
 		Run:     rule.By((*tx.Operation).GetPublishNotice, publish),
 	},
 }
@@ -77,6 +81,9 @@ func publish(x *rule.Tx, o *tx.PublishNotice) *tx.Rejection {
 	}
 	if problem := contentProblem(o, x.Facts.Time); problem != "" {
 		return rule.About(tx.BadValue, problem)
+	}
+	if n := attachment.Check("attachments", o.Files...); n != nil {
+		return n
 	}
 	document, count := documentCell(x, o.Document), x.At([]byte{rangeCount})
 	if document.Exists() {

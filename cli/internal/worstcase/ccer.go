@@ -101,6 +101,7 @@ func (s *ccerShape) report(i int) any {
 	day := (tx.Day(2023_01_01).Start() + tx.Instant(i)*rule.DayLength).Day()
 	return &tx.PublishReport{
 		Project: s.project, From: day, Until: day, Body: "verifier", Years: []tx.MonitoredYear{s.year}, ReportSha256: ccerHash,
+		Series: &tx.FileDigest{Name: "s", Sha256: ccerHash, Length: 1},
 	}
 }
 

@@ -208,8 +208,14 @@ func init() {
 		return &tx.RecordEnforcement{Entity: "e0", Year: 2023, Offence: tx.FalseData, Fine: 1, Due: firstDay, Document: name("d", i)}
 	}
 	add("RecordEnforcement", nil, func(*World) Input { return many("hubei", plenty, fine) })
+	withFile := func(i int) any {
+		o := fine(i).(*tx.RecordEnforcement)
+		o.File = &emissionFile
+		return o
+	}
+	add("RecordEnforcement/file", nil, func(*World) Input { return many("hubei", plenty, withFile) })
 	add("CloseEnforcement", nil, func(w *World) Input {
-		w.Each("hubei", plenty, fine)
+		w.Each("hubei", plenty, withFile)
 		return many("hubei", plenty, func(i int) any {
 			return &tx.CloseEnforcement{Entity: "e0", Decision: name("d", i), Day: firstDay, Document: "d"}
 		})

@@ -12,7 +12,10 @@ func init() {
 		const count = 220
 		longest := slices.Repeat([]string{wide(53)}, 100)
 		w.Each("registry", count, func(i int) any {
-			return &tx.PublishNotice{Document: name("a", i), Kind: tx.GeneralNotice, Title: longestText(i), Paragraphs: longest}
+			return &tx.PublishNotice{
+				Document: name("a", i), Kind: tx.GeneralNotice, Title: longestText(i), Paragraphs: longest,
+				Files: slices.Repeat([]tx.FileDigest{emissionFile}, 10),
+			}
 		})
 		return many("registry", count, func(i int) any {
 			return &tx.PublishNotice{
