@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/desk"
+	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/output"
 	"carbonledger/cli/status"
 	"carbonledger/node/datadir"
@@ -101,6 +102,11 @@ func (o *options) config(cmd *cobra.Command, g *access.Flags) (c desk.Config, er
 	}
 	if err != nil {
 		return c, err
+	}
+	if asParty && len(g.Documents) > 0 {
+		if c.Documents, err = documents.Connect(cmd, g); err != nil {
+			return c, err
+		}
 	}
 	if o.policy != "" {
 		if c.Policy, err = auditor.ReadPolicy(o.policy); err != nil {

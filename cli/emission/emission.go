@@ -4,12 +4,9 @@ package emission
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -213,35 +210,6 @@ func buildEdition(from string, year tx.Year) (source *editionfile.Source, e *edi
 		return nil, nil, exit.Usage(fmt.Errorf("edition %s: %w", from, err))
 	}
 	return source, e, nil
-}
-
-// digest hashes a file that stays with its owner. The ledger gets its name without the directory.
-func digest(path string) (tx.FileDigest, error) {
-	info, err := os.Stat(path)
-	if err != nil {
-		return tx.FileDigest{}, exit.Usage(err)
-	}
-	if !info.Mode().IsRegular() || info.Size() == 0 {
-		return tx.FileDigest{}, exit.Usage(fmt.Errorf("%s is empty or not a regular file", path))
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return tx.FileDigest{}, exit.Usage(err)
-	}
-	hash := sha256.New()
-	size, err := io.Copy(hash, f)
-	return tx.FileDigest{Name: filepath.Base(path), Sha256: hash.Sum(nil), Length: size}, errors.Join(err, f.Close())
-}
-
-func digests(paths []string) (all []tx.FileDigest, err error) {
-	for _, path := range paths {
-		d, err := digest(path)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, d)
-	}
-	return all, nil
 }
 
 // word is how people write a value of an enumeration: BAN_TERM_FIVE_YEARS is five-years.

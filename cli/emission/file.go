@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
@@ -110,11 +111,11 @@ func (c commands) filePlan() *cobra.Command {
 		Long:    "File the sheet's plan, and the hash of the plan's document. Declare the facilities first.",
 		Example: example("file plan 2025.xlsx --file plan.pdf", "plant", 1),
 	}
-	file := cmd.Flags().String("file", "", "the plan's document; only its name, size and SHA-256 are filed")
+	file := cmd.Flags().String("file", "", "the plan's document"+fileUsage)
 	cmd.Flags().StringVar(&o.Reason, "reason", "", "why the plan is revised; required for a revision")
 	return c.filesSheet(cmd, "file", noMonth, func(s *sheet) (_ transactions, err error) {
 		o.Year, o.Items, o.Origin = s.year, s.plan, s.origin
-		o.File, err = digest(*file)
+		o.File, err = attachment.Of(cmd).Digest(*file)
 		return one(o), err
 	})
 }
@@ -123,10 +124,10 @@ func (c commands) fileMonth() *cobra.Command {
 	var months []uint
 	cmd := &cobra.Command{
 		Use: "month SHEET", Short: "File or correct the evidence of months",
-		Long: `File months of the sheet, one transaction for each facility and month. The files that it
-names stay with you: the ledger gets their names, sizes and SHA-256. Filing a month again
-corrects it. After the annual report, that needs --finding, unless a change of facilities has
-reopened the report.
+		Long: `File months of the sheet, one transaction for each facility and month. The ledger gets the
+names, sizes and SHA-256 of the files that it names, and --documents the files. Filing a
+month again corrects it. After the annual report, that needs --finding, unless a change of
+facilities has reopened the report.
 
 A table with only parameters and months needs --year. It takes the facilities and the plan
 from the ledger.
@@ -202,14 +203,14 @@ that are filed. All of them must be there, and every finding must be closed.` + 
 		Example: example("file report 2025.xlsx --file report.pdf --declare", "plant", 1),
 	}
 	f := cmd.Flags()
-	file := f.String("file", "", "the report's document; only its name, size and SHA-256 are filed")
+	file := f.String("file", "", "the report's document"+fileUsage)
 	f.BoolVar(&o.Declared, "declare", false, "declare that the report is true and complete")
 	f.StringVar(&o.Writer, "writer", "", "account id or credit code of the consultant who wrote the report")
 	f.StringVar(&o.Explanation, "explanation", "", "why emissions differ from those of the year before")
 	return c.filesSheet(cmd, "file declare", noMonth, func(s *sheet) (_ transactions, err error) {
 		warn(cmd, s.checkStated())
 		o.Year, o.Facilities, o.Origin = s.year, s.stated(), s.origin
-		if o.File, err = digest(*file); err != nil {
+		if o.File, err = attachment.Of(cmd).Digest(*file); err != nil {
 			return nil, err
 		}
 		parts, err := c.reportParts(cmd, o.Origin, o.Year)
@@ -233,8 +234,10 @@ func reasonFlag(cmd *cobra.Command, to *string) {
 	cmd.Flags().StringVar(to, "reason", "", "what was wrong in the entry that this corrects; it is published")
 }
 
+const fileUsage = "; the ledger gets its name, size and SHA-256, and --documents the file"
+
 func filesFlag(cmd *cobra.Command) *[]string {
-	return cmd.Flags().StringArray("file", nil, "a supporting file, of which only the name, size and SHA-256 are filed; repeat it")
+	return cmd.Flags().StringArray("file", nil, "a supporting file (repeatable)"+fileUsage)
 }
 
 func (c commands) object() *cobra.Command {
@@ -248,7 +251,7 @@ func (c commands) object() *cobra.Command {
 	originFlag(cmd, &o.Origin)
 	files := filesFlag(cmd)
 	return c.signs(cmd, "year text", func([]string) (_ transactions, err error) {
-		o.Files, err = digests(*files)
+		o.Files, err = attachment.Of(cmd).Digests(*files...)
 		return one(o), err
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/tx"
@@ -262,13 +263,10 @@ func (c commands) recordEnforcement() *cobra.Command {
 	cmd.Flags().Var(amount.YuanFlag(&o.Fine), "fine", "the fine, in yuan")
 	cmd.Flags().StringVar(&o.Order, "order", "", "what the firm must correct; it is published")
 	cmd.Flags().Var(amount.DayFlag(&o.Due), "due", "the last day to pay and to correct")
-	file := cmd.Flags().String("file", "", "`FILE` with the text of the decision, which is public (protocol version 3)")
-	return c.signs(cmd, "year document offence due", func(args []string) (_ transactions, err error) {
-		if o.Entity = args[0]; cmd.Flags().Changed("file") {
-			o.File = new(tx.FileDigest)
-			*o.File, err = digest(*file)
-		}
-		return one(o), err
+	cmd.Flags().Var(attachment.Flag(&o.File), "file", "`FILE` with the text of the decision, which is public (protocol version 3)")
+	return c.signs(cmd, "year document offence due", func(args []string) (transactions, error) {
+		o.Entity = args[0]
+		return one(o), nil
 	})
 }
 

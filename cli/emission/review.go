@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/state/edition"
@@ -41,12 +42,11 @@ func (c commands) raiseFinding() *cobra.Command {
 	cmd.Flags().StringVar(&o.Facility, "facility", "", "the facility that it is about")
 	cmd.Flags().Uint32Var(&o.Month, "month", 0, "the month that it is about")
 	cmd.Flags().StringVar(&o.Text, "text", "", "the finding"+textLimit)
-	file := cmd.Flags().String("file", "",
-		"a supporting file, of which only the name, size and SHA-256 are filed (protocol version 3)")
+	file := cmd.Flags().String("file", "", "a supporting file (protocol version 3)"+fileUsage)
 	return c.signs(cmd, "year text", func(args []string) (_ transactions, err error) {
 		if o.Entity = args[0]; *file != "" {
 			o.File = new(tx.FileDigest)
-			*o.File, err = digest(*file)
+			*o.File, err = attachment.Of(cmd).Digest(*file)
 		}
 		return one(o), err
 	})
@@ -65,7 +65,7 @@ func (c commands) answerFinding() *cobra.Command {
 	files := filesFlag(cmd)
 	return c.signs(cmd, "year", func(args []string) (_ transactions, err error) {
 		if o.Finding, err = parseNumber("finding", args[0]); err == nil {
-			o.Files, err = digests(*files)
+			o.Files, err = attachment.Of(cmd).Digests(*files...)
 		}
 		return one(o), err
 	})
@@ -108,7 +108,7 @@ the corrections that still hold.` + partsHelp,
 		Example: example("verify plant --year 2025 --file verification.pdf --corrections corrections.csv", "verifier", 3),
 	}
 	yearFlag(cmd, &o.Year)
-	file := cmd.Flags().String("file", "", "the verification report; only its name, size and SHA-256 are filed")
+	file := cmd.Flags().String("file", "", "the verification report"+fileUsage)
 	corrections := cmd.Flags().String("corrections", "", "`SHEET` of corrected values")
 	table.AddFlags(cmd.Flags())
 	load := c.editionFlag(cmd, fromLedger)
@@ -116,7 +116,7 @@ the corrections that still hold.` + partsHelp,
 		o.Entity = args[0]
 		e, err := load(o.Year)
 		if err == nil {
-			o.File, err = digest(*file)
+			o.File, err = attachment.Of(cmd).Digest(*file)
 		}
 		if err == nil && *corrections != "" {
 			o.Corrections, err = readCorrections(cmd, *corrections, e)

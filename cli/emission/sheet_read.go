@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
@@ -75,7 +76,7 @@ func readSheet(cmd *cobra.Command, path string, from sheetSource) (*sheet, error
 		if !filepath.IsAbs(file) {
 			file = filepath.Join(filepath.Dir(path), file)
 		}
-		return digest(file)
+		return attachment.Of(cmd).Digest(file)
 	}
 	s, err := parseSheet(path, content, from)
 	if err == nil {

@@ -5,12 +5,7 @@
 package operation
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"errors"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
 	"carbonledger/cli/access"
@@ -63,23 +58,6 @@ func Commands(g *access.Flags) []*cobra.Command {
 }
 
 const AsRegistry = " --genesis genesis.toml --party registry --key registry.key"
-
-// sha256Of reads 64 hexadecimal digits, or the file of which the SHA-256 is meant.
-func sha256Of(s string) ([]byte, error) {
-	if sum, err := hex.DecodeString(s); err == nil && len(sum) == sha256.Size {
-		return sum, nil
-	}
-	f, err := os.Open(s)
-	if err != nil {
-		return nil, fmt.Errorf("%q is not 64 hexadecimal digits, and no file: %w", s, err)
-	}
-	sum := sha256.New()
-	_, err = io.Copy(sum, f)
-	if err = errors.Join(err, f.Close()); err != nil {
-		return nil, fmt.Errorf("read %s: %w", s, err)
-	}
-	return sum.Sum(nil), nil
-}
 
 // pairOf cuts PARTY/NAME.
 func pairOf(flag, s string) (party, name string, err error) {

@@ -4,6 +4,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -39,7 +40,7 @@ the allowances on behalf of its entities.`,
 		if o.Stage, err = choice.Stages.Parse("stage", stage); err != nil {
 			return op, err
 		}
-		o.TableSha256, err = sha256Of(table)
+		o.TableSha256, err = attachment.Of(cmd).Sum(table)
 		return tx.Operation{Operation: &tx.Operation_IssueAllowances{IssueAllowances: o}}, err
 	})
 }
@@ -59,7 +60,7 @@ func newVerificationRecordCommand(g *access.Flags) *cobra.Command {
 	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "whole tonnes")
 	f.StringVar(&report, "report", "", "the verification report: its file, or its SHA-256 in hexadecimal")
 	return verb(g, cmd, []string{"entity", "year", "tonnes", "report"}, func([]string) (op tx.Operation, err error) {
-		o.ReportSha256, err = sha256Of(report)
+		o.ReportSha256, err = attachment.Of(cmd).Sum(report)
 		return tx.Operation{Operation: &tx.Operation_RecordVerification{RecordVerification: o}}, err
 	})
 }

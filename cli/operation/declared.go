@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -131,7 +132,7 @@ func valueOf(field any) pflag.Value {
 	case *[]byte:
 		return idFlag{to}
 	case *[]tx.FileDigest:
-		return filesFlag{to}
+		return attachment.Flag(to)
 	case *tx.ProjectNumber:
 		return amount.ProjectFlag(to)
 	case *int64:
@@ -213,14 +214,4 @@ func (f integerFlag) Set(s string) (err error) {
 }
 
 // HashFlag is a flag that takes a file, or its SHA-256 in hexadecimal.
-func HashFlag(to *[]byte) pflag.Value { return hashFlag{to} }
-
-type hashFlag struct{ to *[]byte }
-
-func (f hashFlag) Type() string   { return "file" }
-func (f hashFlag) String() string { return fmt.Sprintf("%x", *f.to) }
-
-func (f hashFlag) Set(s string) (err error) {
-	*f.to, err = sha256Of(s)
-	return err
-}
+func HashFlag(to *[]byte) pflag.Value { return attachment.Flag(to) }

@@ -35,6 +35,7 @@ type Signing struct {
 	prepare   bool
 	dryRun    bool
 	wait      bool
+	upload    uploadMode
 	Yes       bool
 
 	// unusual are the values that --confirm-unusual names.
@@ -59,6 +60,7 @@ func (s *Signing) AddFlags(cmd *cobra.Command) {
 	f.BoolVar(&s.prepare, "prepare", false, "store it on the ledger for other persons of the party to approve: see approve")
 	f.BoolVar(&s.dryRun, "dry-run", false, "only ask a node what the ledger would answer now; the request cannot be booked")
 	f.BoolVar(&s.wait, "wait", true, "wait for the receipt, at most --timeout; with --wait=false for a second")
+	f.Var(&s.upload, "upload", uploadUsage)
 	s.addConfirmFlags(cmd)
 	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt arrives; repeating the command resubmits it")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key files")
@@ -151,6 +153,10 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	}
 	previews := s.previewConsequences(cmd, &f, bodies...)
 	s.showWaysOut(cmd, &f, slices.Concat(lists...))
+	files, err := s.planUploads(cmd, slices.Concat(lists...))
+	if err != nil {
+		return err
+	}
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
@@ -161,6 +167,9 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	keys, err := s.Keys(cmd)
 	if err != nil {
 		return err
+	}
+	if err := files.send(cmd); err != nil {
+		return s.unresolved(err, f.Hash, bodies, again)
 	}
 	all := make([]signed, len(bodies))
 	for i, b := range bodies {

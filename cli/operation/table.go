@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
@@ -150,7 +151,7 @@ func readInput(cmd *cobra.Command, kind *bulk.Kind) (in bulk.Input, err error) {
 		if s != in.Flags["report"] && !filepath.IsAbs(s) { // a cell names a file beside the table
 			s = filepath.Join(filepath.Dir(path), s)
 		}
-		return sha256Of(s)
+		return attachment.Of(cmd).Sum(s)
 	}
 	content, err := table.ReadFile(path)
 	if err != nil {

@@ -124,6 +124,8 @@ var mayImport = map[string][]string{
 	"node/api/filedata":      {"node/api", "tx"},
 	"cli/internal/documents": {"cli/access", "cli/exit", "node/api", "tx"},
 
+	"cli/internal/attachment": {"cli/access", "cli/exit", "cli/terminal", "tx"},
+
 	"cli/internal/worstcase": {"state/...", "tx/..."},
 
 	"cli/internal/yearparts": {"node/api/...", "state/edition", "state/emission", "tx"},

@@ -18,6 +18,7 @@ import (
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/documents"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -30,6 +31,8 @@ type Config struct {
 	Founding tx.Founding
 	// Client names the nodes. Its Key signs for its Party, which is an account or a validator.
 	Client api.ClientConfig
+	// Documents is the document service, or nil. The desk authenticates there with Client's key.
+	Documents *documents.Client
 	// MinHeight is the oldest height that the desk shows.
 	MinHeight uint64
 	// PendingDir keeps signed transactions until their receipts arrive. A validator's desk signs none, and needs none.
@@ -82,6 +85,12 @@ type Desk struct {
 func Start(c Config) (*Desk, error) {
 	c.Client.Domain = c.Founding.Hash
 	c.Client.Tokens = &api.TokenCache{Lifetime: 15 * time.Hour} // renewed after 10 hours, a working day
+	if c.Documents != nil {
+		c.Documents = new(*c.Documents)
+		c.Documents.Token = func(ctx context.Context) (string, error) {
+			return c.Client.Tokens.Token(ctx, c.Client.Domain, c.Client.Party, *c.Client.Key, documents.TokenMethod)
+		}
+	}
 	client, err := api.NewClient(c.Client)
 	if err != nil {
 		return nil, err
