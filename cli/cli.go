@@ -21,6 +21,7 @@ import (
 	"carbonledger/cli/emission"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
+	documents "carbonledger/cli/internal/documents/command"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/operator"
 	"carbonledger/cli/query"
@@ -115,6 +116,7 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 		bench.NewCommand(), bench.NewClientCommand(),
 		demo.NewCommand(g),
 		desk.NewCommand(g),
+		documents.New(g),
 		drill.NewCommand(g),
 		emission.NewCommand(g),
 		operation.NewSubmitCommand(g), operation.NewCosignCommand(g),

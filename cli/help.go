@@ -18,7 +18,7 @@ import (
 var groups = []struct{ title, commands string }{
 	{"Try it on this machine", "demo bench"},
 	{"Daily work in a browser", "desk"},
-	{"Validator operators", "init node status membership introduction snapshot rebuild recover drill diverge web"},
+	{"Validator operators", "init node status membership introduction snapshot rebuild recover drill diverge web documents"},
 	{"Emitters and traders", "emission order bulk bidding auction holding surrender surrender-on-behalf offset carryover " +
 		"cancel pledge receivable transfer"},
 	{"Exchanges and banks", "day trade trading ccer deposit withdraw"},

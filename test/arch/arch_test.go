@@ -121,8 +121,12 @@ var mayImport = map[string][]string{
 
 	"cli/internal/pitfall": {"node/api/...", "state/ccer", "state/methodology", "state/rule", "tx"},
 
-	"node/api/filedata":      {"node/api", "tx"},
-	"cli/internal/documents": {"cli/access", "cli/exit", "node/api", "tx"},
+	"node/api/filedata":              {"node/api", "tx", "tx/proof"},
+	"cli/internal/documents/store":   {"node/bucket", "state/disk", "tx/..."},
+	"cli/internal/documents/catalog": {"node/api/...", "state/rule", "tx/..."},
+	"cli/internal/documents/server":  {"node/api/...", "state/disk", "tx/..."},
+	"cli/internal/documents/command": command("cli/access", "cli/auditor", "cli/local", "node/api/...", "node/bucket", "node/datadir", "node/secure"),
+	"cli/internal/documents":         {"cli/access", "cli/exit", "node/api", "tx"},
 
 	"cli/internal/attachment": {"cli/access", "cli/exit", "cli/terminal", "tx"},
 
@@ -177,7 +181,7 @@ var onlyHome = map[string][]string{
 	"github.com/libp2p/":                      {"p2p"},
 	"github.com/multiformats/":                {"p2p"},
 	"github.com/hashicorp/raft":               {"consensus", "consensus/raftlog", "consensus/snapshots", "consensus/internal/raftcommit"},
-	"github.com/cockroachdb/pebble":           {"state", "state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
+	"github.com/cockroachdb/pebble":           {"cli/internal/documents/catalog", "state", "state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
 	"github.com/cosmos/gogoproto":             {"tx", "node/api/..."},
 	"github.com/oasisprotocol/curve25519-voi": {"tx"},
 	"github.com/emmansun/gmsm":                {"tx", "cmd/carbonledger-pkcs11"},
@@ -186,7 +190,7 @@ var onlyHome = map[string][]string{
 	"github.com/spf13/":                       {"cli/...", "cmd/..."},
 	"filippo.io/age":                          {"tx/keyfile"},
 	"github.com/pelletier/go-toml":            {"genesis", "cli", "cli/operator", "cli/scenario", "internal/tomlfile"},
-	"github.com/prometheus/client_golang":     {"node", "node/api", "cli/internal/backupmetrics"},
+	"github.com/prometheus/client_golang":     {"node", "node/api", "cli/internal/backupmetrics", "cli/internal/documents/server"},
 	"github.com/transparency-dev/":            {"tx/proof"},
 	"golang.org/x/mod/sumdb/note":             {"tx/proof"},
 	"github.com/schollz/progressbar":          {"cli/terminal", "cli/operation"},

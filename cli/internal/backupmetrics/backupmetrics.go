@@ -2,11 +2,7 @@
 package backupmetrics
 
 import (
-	"net"
-	"net/http"
-	"time"
-
-	"carbonledger/internal/fdlimit"
+	"carbonledger/cli/internal/service"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -45,13 +41,5 @@ func (m *Metrics) Succeeded(to string, size uint64) {
 
 // Serve answers GET /metrics in plain HTTP until stop is called.
 func (m *Metrics) Serve(address string) (stop func() error, err error) {
-	l, err := net.Listen("tcp", address)
-	if err != nil {
-		return nil, err
-	}
-	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{}))
-	server := &http.Server{Handler: mux, ReadTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 30 * time.Second}
-	go func() { _ = server.Serve(fdlimit.Listener(l, fdlimit.MetricsConnections())) }() // a failure shows as a failed scrape
-	return server.Close, nil
+	return service.ServeMetrics(address, promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{}))
 }

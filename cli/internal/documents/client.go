@@ -127,7 +127,7 @@ func (c *Client) try(parent context.Context, base string, r Request) (*http.Resp
 	}
 	defer response.Body.Close()
 	refusal := &Error{Status: response.StatusCode}
-	if r.Method == http.MethodHead {
+	if r.Method == http.MethodHead || response.StatusCode == http.StatusRequestedRangeNotSatisfiable {
 		refusal.Message = response.Status
 	} else if json.NewDecoder(io.LimitReader(response.Body, 1<<16)).Decode(refusal) != nil || refusal.Reason == "" {
 		return nil, unreachable(base, fmt.Errorf("another server or a proxy answered %q", response.Status))

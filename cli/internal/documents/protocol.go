@@ -75,3 +75,35 @@ func Unavailable(err error) bool {
 func FileURL(base string, folder fileref.Folder, sha256 string) string {
 	return strings.TrimRight(base, "/") + "/v1/files/" + string(folder) + "/" + sha256
 }
+
+// Results of checking a file.
+const (
+	Intact      = "intact"
+	Repaired    = "repaired"
+	NotUploaded = "not uploaded"
+	// Missing and Damaged files were uploaded, and no store has a good copy.
+	Missing = "missing"
+	Damaged = "damaged"
+	// Unrepaired files have a good copy, but not in every store.
+	Unrepaired = "unrepaired"
+	// Unchecked files could not be read, because a store is unavailable.
+	Unchecked = "unchecked"
+)
+
+// CheckEvent is one line of the answer to a check. Lines without a file or a summary show progress.
+type CheckEvent struct {
+	Checked int `json:"checked"`
+	// File and Result describe one mention of a file that was not intact.
+	File   *File  `json:"file,omitempty"`
+	Result string `json:"result,omitempty"`
+	// Summary ends the answer.
+	Summary *CheckSummary `json:"summary,omitempty"`
+}
+
+// CheckSummary is the outcome of a check.
+type CheckSummary struct {
+	// Results counts files by their result.
+	Results map[string]int `json:"results"`
+	// Errors are faults of whole stores, or why the check ended early.
+	Errors []string `json:"errors"`
+}

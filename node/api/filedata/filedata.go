@@ -3,9 +3,10 @@
 package filedata
 
 import (
+	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
+	"slices"
 
 	"google.golang.org/grpc/metadata"
 
@@ -13,11 +14,15 @@ import (
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/tx"
+	"carbonledger/tx/proof"
 )
 
 // View is what these queries read from the ledger.
 type View interface {
-	SizeAt(height uint64) (uint64, error)
+	Head() tx.Head
+	LogSize() uint64
+	Archive() (first uint64, url string, err error)
+	Nodes(level uint, first uint64, count int) ([]proof.Hash, error)
 	Entries(from, to uint64, f func(index uint64, entry []byte) error) error
 	Party(id string) (tx.Party, bool, error)
 	IsEmissionDelegate(year tx.Year, entity, reader string) (bool, error)
@@ -72,30 +77,56 @@ var errPageFull = errors.New("the page is full")
 
 func (h handlers) ScanFiles(ctx context.Context, in *ScanFilesRequest) (*ScanFilesResponse, error) {
 	return api.Query(ctx, h.server, in, "", func(v View, height uint64) (*ScanFilesResponse, error) {
-		size, err := v.SizeAt(height)
-		out := &ScanFilesResponse{Height: height, Next: min(in.After, size), LogSize: size}
-		if err != nil || in.After > size {
+		out := &ScanFilesResponse{Height: height, Next: min(in.After, v.LogSize()), LogSize: v.LogSize(), ProtocolVersion: v.Head().ProtocolVersion}
+		first, url, err := v.Archive()
+		if err != nil || in.After > out.LogSize {
 			return out, err
 		}
-		var work readwork.Work
-		err = v.Entries(max(in.After, 1)-1, size, func(index uint64, entry []byte) error {
-			if work >= readwork.SignedPage/4 { // the rest is for sending
-				return errPageFull
-			}
-			sum := sha256.Sum256(entry)
-			if out.Next, out.LastSha256 = index+1, sum[:]; index < in.After {
-				out.PreviousSha256 = sum[:]
-				return nil
-			}
-			work += priceEntryByte * readwork.Work(len(entry))
-			return fileref.InEntry(entry, func(r *tx.Receipt, o *tx.Operation) {
-				out.Operations = append(out.Operations, FileOperation{Index: index, Time: r.Time, Sender: r.Party, Operation: *o})
-			})
-		})
-		readwork.FromContext(ctx).Add(work)
-		if errors.Is(err, errPageFull) {
-			return out, nil
+		if in.After < first {
+			out.ArchiveUrl, out.Next = url, (in.After/proof.TileWidth+1)*proof.TileWidth
+			out.ArchivedLeaves, err = leaves(v, in.After, out.Next)
+		} else {
+			err = scan(v, out, readwork.FromContext(ctx))
 		}
-		return out, err
+		previous, previousErr := leaves(v, max(in.After, 1)-1, in.After)
+		last, lastErr := leaves(v, max(out.Next, 1)-1, out.Next)
+		out.PreviousLeaf, out.LastLeaf = slices.Concat(previous...), slices.Concat(last...)
+		return out, cmp.Or(err, previousErr, lastErr)
+	})
+}
+
+func leaves(v View, from, to uint64) (all [][]byte, err error) {
+	if from == to {
+		return nil, nil
+	}
+	hashes, err := v.Nodes(0, from, int(to-from))
+	for i := range hashes {
+		all = append(all, hashes[i][:])
+	}
+	return all, err
+}
+
+// scan fills a page from the entry out.Next on.
+func scan(v View, out *ScanFilesResponse, meter *readwork.Meter) error {
+	var work readwork.Work
+	err := v.Entries(out.Next, out.LogSize, func(index uint64, entry []byte) error {
+		if work >= readwork.SignedPage/4 { // the rest is for sending
+			return errPageFull
+		}
+		work += priceEntryByte * readwork.Work(len(entry))
+		out.Next = index + 1
+		return out.AddEntry(index, entry)
+	})
+	meter.Add(work)
+	if errors.Is(err, errPageFull) {
+		return nil
+	}
+	return err
+}
+
+// AddEntry appends those operations of a log entry that name files. A client calls it for archived entries.
+func (m *ScanFilesResponse) AddEntry(index uint64, entry []byte) error {
+	return fileref.InEntry(entry, func(r *tx.Receipt, o *tx.Operation) {
+		m.Operations = append(m.Operations, FileOperation{Index: index, Time: r.Time, Sender: r.Party, Operation: *o})
 	})
 }

@@ -1,0 +1,189 @@
+// Package catalog indexes the files that the ledger names and those that were uploaded. It is a cache: the log and the
+// stores are enough to build it again.
+package catalog
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"carbonledger/cli/internal/documents"
+	"carbonledger/internal/fdlimit"
+	"carbonledger/internal/fileref"
+	"carbonledger/node/api/filedata"
+	"carbonledger/tx/durable"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// Keys. Values are JSON.
+const (
+	fromLog     = "log/"
+	keyPosition = fromLog + "position"
+	keyCounters = fromLog + "counters"
+	mentions    = fromLog + "file/"  // FOLDER/SHA256/SENDER/RECORD NUL NAME: a documents.File
+	named       = fromLog + "named/" // SENDER/SHA256: true
+	uploads     = "upload/"          // PARTY/SHA256: an Upload
+	keyCheck    = "check"
+
+	// beyond sorts after any UTF-8 text.
+	beyond = "\xff"
+)
+
+// Catalog is safe for concurrent use, with one caller of Append and Reset.
+type Catalog struct {
+	db *pebble.DB
+
+	mu     sync.Mutex
+	usage  map[string]int64
+	totals Totals
+	check  Check
+}
+
+type quietLogger struct{ pebble.Logger }
+
+func (quietLogger) Infof(string, ...any) {}
+
+// Open opens or creates a catalog, and locks its directory.
+func Open(dir string) (*Catalog, error) {
+	db, err := pebble.Open(dir, &pebble.Options{Logger: quietLogger{pebble.DefaultLogger}, MaxOpenFiles: fdlimit.StoreFiles()})
+	if durable.InUse(err) {
+		return nil, fmt.Errorf("another process uses %s: give each instance its own --data", dir)
+	}
+	c := &Catalog{db: db, usage: map[string]int64{}}
+	if err == nil {
+		c.check, _, err = get[Check](c, keyCheck)
+		err = errors.Join(err, scan(c, uploads, "", func(id string, u Upload) error { c.count(id, u, 1); return nil }))
+		if err == nil {
+			return c, nil
+		}
+		err = errors.Join(err, db.Close())
+	}
+	return nil, fmt.Errorf("cannot open the catalog %s: %w: if it is damaged, delete it, and it is rebuilt", dir, err)
+}
+
+// Close releases the directory.
+func (c *Catalog) Close() error { return c.db.Close() }
+
+func get[T any](c *Catalog, key string) (value T, found bool, err error) {
+	raw, closer, err := c.db.Get([]byte(key))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return value, false, nil
+	} else if err != nil {
+		return value, false, err
+	}
+	defer closer.Close()
+	err = json.Unmarshal(raw, &value)
+	return value, true, err
+}
+
+func put(w pebble.Writer, key string, value any) error {
+	raw, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return w.Set([]byte(key), raw, pebble.NoSync)
+}
+
+// scan calls f with the rest of each key that has the prefix, from prefix+from on.
+func scan[T any](c *Catalog, prefix, from string, f func(rest string, value T) error) error {
+	it, err := c.db.NewIter(&pebble.IterOptions{LowerBound: []byte(prefix + from), UpperBound: []byte(prefix + beyond)})
+	if err != nil {
+		return err
+	}
+	for it.First(); it.Valid() && err == nil; it.Next() {
+		var value T
+		if err = json.Unmarshal(it.Value(), &value); err == nil {
+			err = f(string(it.Key()[len(prefix):]), value)
+		}
+	}
+	return errors.Join(err, it.Close())
+}
+
+// Position is how much of the log the catalog has.
+type Position struct {
+	Next uint64
+	// Leaf is the hash of the entry before Next.
+	Leaf []byte
+	// Cut is when the log was last found to have lost entries.
+	Cut time.Time
+}
+
+// Position returns the zero value for a new catalog.
+func (c *Catalog) Position() (Position, error) {
+	p, _, err := get[Position](c, keyPosition)
+	return p, err
+}
+
+// Append adds the next page of the log.
+func (c *Catalog) Append(page *filedata.ScanFilesResponse) error {
+	p, err := c.Position()
+	if err != nil || p.Next == page.Next {
+		return err
+	}
+	b := c.db.NewBatch()
+	defer b.Close()
+	if len(page.Operations) > 0 {
+		err = c.addMentions(b, page.Operations)
+	}
+	if err := errors.Join(err, put(b, keyPosition, Position{page.Next, page.LastLeaf, p.Cut})); err != nil {
+		return err
+	}
+	return b.Commit(pebble.NoSync)
+}
+
+func (c *Catalog) addMentions(b *pebble.Batch, operations []filedata.FileOperation) error {
+	counters, found, err := get[fileref.Counters](c, keyCounters)
+	if !found {
+		counters = fileref.Counters{}
+	}
+	for _, o := range operations {
+		for _, r := range fileref.Named(o.Sender, &o.Operation, counters) {
+			key := mentions + strings.Join([]string{string(r.Folder), r.SHA256, r.Sender, r.Record}, "/") + "\x00" + r.Name
+			err = errors.Join(err, put(b, key, documents.File{Ref: r, Index: o.Index, Time: o.Time}), put(b, named+ID(&r), true))
+		}
+	}
+	return errors.Join(err, put(b, keyCounters, counters))
+}
+
+// Reset forgets the log, which was cut.
+func (c *Catalog) Reset(now time.Time) error {
+	b := c.db.NewBatch()
+	defer b.Close()
+	if err := errors.Join(b.DeleteRange([]byte(fromLog), []byte(fromLog+beyond), nil), put(b, keyPosition, Position{Cut: now})); err != nil {
+		return err
+	}
+	return b.Commit(pebble.Sync)
+}
+
+// ID identifies the upload that a mention refers to: PARTY/SHA256.
+func ID(r *fileref.Ref) string { return r.Sender + "/" + r.SHA256 }
+
+// IsNamed reports whether a record names an upload.
+func (c *Catalog) IsNamed(id string) (bool, error) {
+	_, found, err := get[bool](c, named+id)
+	return found, err
+}
+
+// Each calls f with the mentions of one hash in one folder at a time. The prefix is the start of "FOLDER/SHA256/", and
+// after, if not empty, is the rest of the last such text to skip.
+func (c *Catalog) Each(prefix, after string, f func([]documents.File) error) error {
+	if after != "" {
+		after += beyond
+	}
+	var group []documents.File
+	err := scan(c, mentions+prefix, after, func(_ string, file documents.File) (err error) {
+		if len(group) > 0 && (group[0].Folder != file.Folder || group[0].SHA256 != file.SHA256) {
+			err, group = f(group), nil
+		}
+		group = append(group, file)
+		return err
+	})
+	if err != nil || len(group) == 0 {
+		return err
+	}
+	return f(group)
+}

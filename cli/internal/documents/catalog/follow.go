@@ -1,0 +1,168 @@
+package catalog
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"carbonledger/node/api"
+	"carbonledger/node/api/filedata"
+	"carbonledger/state/rule"
+	"carbonledger/tx/proof"
+)
+
+const (
+	// idleInterval is long because each scan is a line in a validator's read log. Requests start their own.
+	idleInterval  = 5 * time.Minute
+	retryInterval = 2 * time.Second
+	// minInterval bounds the scans that anonymous requests can cause.
+	minInterval = 20 * time.Millisecond
+)
+
+// Archive reads a file of a copy of the log.
+type Archive func(ctx context.Context, path string) ([]byte, error)
+
+// Follower keeps a catalog up to date with the ledger.
+type Follower struct {
+	// Current is whether the last scan reached the end of the log.
+	Current atomic.Bool
+
+	catalog *Catalog
+	ledger  *api.Client
+	archive Archive
+	log     *slog.Logger
+
+	wake chan struct{}
+	next atomic.Pointer[round]
+	// differsSince is when the log began to differ from the catalog; zero while it does not.
+	differsSince time.Time
+}
+
+// round is one scan, which everybody who asked before its start shares.
+type round struct {
+	done chan struct{}
+	err  error
+}
+
+// NewFollower needs a client that may call ScanFiles. archive may be nil while the validators have all entries.
+func NewFollower(c *Catalog, ledger *api.Client, archive Archive, log *slog.Logger) *Follower {
+	f := &Follower{catalog: c, ledger: ledger, archive: archive, log: log, wake: make(chan struct{}, 1)}
+	f.next.Store(&round{done: make(chan struct{})})
+	return f
+}
+
+// Sync returns once the catalog has everything that the ledger had when it was called.
+func (f *Follower) Sync(ctx context.Context) error {
+	r := f.next.Load()
+	select {
+	case f.wake <- struct{}{}:
+	default:
+	}
+	select {
+	case <-r.done:
+		return r.err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Run scans the log until ctx ends.
+func (f *Follower) Run(ctx context.Context) {
+	var reported time.Time
+	for ctx.Err() == nil {
+		r := f.next.Swap(&round{done: make(chan struct{})})
+		r.err = f.catchUp(ctx)
+		was := f.Current.Swap(r.err == nil)
+		close(r.done)
+		pause := idleInterval
+		if r.err != nil {
+			pause = retryInterval
+			if ctx.Err() == nil && (was || time.Since(reported) > time.Minute) {
+				f.log.Error("cannot read the ledger", "error", r.err)
+				reported = time.Now()
+			}
+		} else if !was {
+			f.log.Info("the catalog is up to date")
+		}
+		time.Sleep(minInterval)
+		select {
+		case <-ctx.Done():
+		case <-f.wake:
+		case <-time.After(pause):
+		}
+	}
+}
+
+func (f *Follower) catchUp(ctx context.Context) error {
+	for {
+		page, err := f.nextPage(ctx)
+		if err == nil {
+			err = f.catalog.Append(page)
+		}
+		if err != nil || page.Next == page.LogSize {
+			return err
+		}
+	}
+}
+
+func (f *Follower) nextPage(ctx context.Context) (*filedata.ScanFilesResponse, error) {
+	at, err := f.catalog.Position()
+	if err != nil {
+		return nil, err
+	}
+	page, err := filedata.NewFilesClient(f.ledger.Conn()).ScanFiles(ctx, &filedata.ScanFilesRequest{After: at.Next})
+	if api.IsDenied(err) {
+		return nil, fmt.Errorf("%w: give the service a key of the registry or of an auditor", err)
+	} else if err != nil {
+		return nil, err
+	}
+	if !bytes.Equal(page.PreviousLeaf, at.Leaf) {
+		return nil, f.differs()
+	}
+	f.differsSince = time.Time{}
+	// A newer version may name files in fields that this program drops, and those files would expire.
+	if page.ProtocolVersion > rule.ProtocolVersion {
+		return nil, fmt.Errorf("the network runs protocol version %d: upgrade the document service", page.ProtocolVersion)
+	}
+	if len(page.ArchivedLeaves) > 0 {
+		err = f.readArchived(ctx, at.Next, page)
+	}
+	return page, err
+}
+
+// differs starts the catalog again, unless the node may just be a moment behind the one that was asked before.
+func (f *Follower) differs() error {
+	if f.differsSince.IsZero() {
+		f.differsSince = time.Now()
+	}
+	if time.Since(f.differsSince) < retryInterval {
+		return errors.New("the log lacks entries that the catalog has")
+	}
+	f.log.Warn("the log was cut; rebuilding the catalog")
+	return errors.Join(errors.New("the catalog is being rebuilt"), f.catalog.Reset(time.Now()))
+}
+
+// readArchived completes a page from the archive, whose entries must have the validator's leaf hashes.
+func (f *Follower) readArchived(ctx context.Context, first uint64, page *filedata.ScanFilesResponse) error {
+	if f.archive == nil {
+		return fmt.Errorf("the validator has dropped old entries of the log: give --archive %s, or a backup", page.ArchiveUrl)
+	}
+	bundle, err := f.archive(ctx, proof.Tile{Entries: true, Index: first / proof.TileWidth, Width: proof.TileWidth}.Path())
+	if err != nil {
+		return fmt.Errorf("--archive: %w", err)
+	}
+	entries, err := proof.SplitBundle(bundle, proof.TileWidth)
+	for i := 0; err == nil && i < len(page.ArchivedLeaves); i++ {
+		index := first + uint64(i)
+		entry := entries[index%proof.TileWidth]
+		if leaf := proof.LeafHash(entry); !bytes.Equal(leaf[:], page.ArchivedLeaves[i]) {
+			return fmt.Errorf("--archive: entry %d is damaged or belongs to another log: use another copy", index)
+		}
+		err = page.AddEntry(index, entry)
+	}
+	return err
+}

@@ -1,0 +1,110 @@
+package catalog
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// Upload is a file that a store has held.
+type Upload struct {
+	Size int64
+	// Lost is set while a record names it and no store has a good copy.
+	Lost bool `json:",omitempty"`
+}
+
+// Totals count all uploads.
+type Totals struct{ Files, Bytes, Lost int64 }
+
+// Charge is what a file takes of a quota. The minimum bounds the number of a party's files.
+func Charge(size int64) int64 { return max(size, 64<<10) }
+
+func (c *Catalog) count(id string, u Upload, sign int64) {
+	party, _, _ := strings.Cut(id, "/")
+	c.usage[party] += sign * Charge(u.Size)
+	c.totals.Files += sign
+	c.totals.Bytes += sign * u.Size
+	if u.Lost {
+		c.totals.Lost += sign
+	}
+}
+
+// Upload looks up PARTY/SHA256.
+func (c *Catalog) Upload(id string) (Upload, bool, error) { return get[Upload](c, uploads+id) }
+
+// SetUpload records an upload, or forgets it if u is nil.
+func (c *Catalog) SetUpload(id string, u *Upload) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	old, found, err := c.Upload(id)
+	switch {
+	case err != nil || found && u != nil && old == *u:
+		return err
+	case u == nil:
+		err = c.db.Delete([]byte(uploads+id), pebble.NoSync)
+	default:
+		err = put(c.db, uploads+id, u)
+	}
+	if err == nil && found {
+		c.count(id, old, -1)
+	}
+	if err == nil && u != nil {
+		c.count(id, *u, 1)
+	}
+	return err
+}
+
+// Uploads returns a party's uploads by their IDs.
+func (c *Catalog) Uploads(party string) (map[string]Upload, error) {
+	all := map[string]Upload{}
+	return all, scan(c, uploads+party+"/", "", func(sum string, u Upload) error { all[party+"/"+sum] = u; return nil })
+}
+
+// Reserve adds bytes to a party's usage until release is called. It returns the usage without them.
+func (c *Catalog) Reserve(party string, bytes int64) (used int64, release func()) {
+	add := func(n int64) int64 {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.usage[party] += n
+		return c.usage[party]
+	}
+	return add(bytes) - bytes, func() { add(-bytes) }
+}
+
+// Parties lists those that have uploaded.
+func (c *Catalog) Parties() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Collect(maps.Keys(c.usage))
+}
+
+// Totals returns the current counts.
+func (c *Catalog) Totals() Totals {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.totals
+}
+
+// Check is a completed check of all files.
+type Check struct {
+	Ended       time.Time
+	NotUploaded int
+}
+
+// LastCheck returns the zero value before the first check.
+func (c *Catalog) LastCheck() Check {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.check
+}
+
+// SetLastCheck records a check.
+func (c *Catalog) SetLastCheck(check Check) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.check = check
+	return put(c.db, keyCheck, check)
+}

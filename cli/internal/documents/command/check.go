@@ -1,0 +1,124 @@
+package command
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/output"
+
+	"github.com/spf13/cobra"
+)
+
+func newCheck(g *access.Flags) *cobra.Command {
+	var selected selection
+	var uploadedOnly bool
+	cmd := &cobra.Command{
+		Use:   "check",
+		Short: "Find missing or damaged files, and repair them from the other store",
+		Long: `Make the service verify every copy of the files that records name, and replace missing or
+damaged copies from the other store. The command lists the files that were not intact. Its
+exit code is 1 if any remain, or if a store is unavailable.
+
+The registry, the ministry and auditors may check everything, which also refills a store
+that was destroyed. Others name a firm or a project whose files they may read.`,
+		Example: `  carbonledger documents check --party auditor --key auditor.key
+  carbonledger documents check --entity plant --year 2026 --party plant --key plant.key`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := documents.Connect(cmd, g)
+			if err != nil {
+				return err
+			}
+			query := url.Values{"entity": {selected.entity}}
+			if selected.year != 0 {
+				query.Set("year", fmt.Sprint(selected.year))
+			}
+			if selected.project != "" || selected.name != "" {
+				folder, err := selected.folder(g)
+				if err != nil {
+					return err
+				}
+				query.Set("folder", string(folder))
+			}
+			response, err := c.Do(cmd.Context(), documents.Request{Method: http.MethodPost, Path: "/v1/check?" + query.Encode()})
+			if err != nil {
+				return err
+			}
+			defer response.Body.Close()
+			t, last, err := readCheck(response.Body, uploadedOnly)
+			if err != nil {
+				return fmt.Errorf("the check was interrupted: %w: its repairs are kept, so run it again", err)
+			}
+			summary := output.Record{Names: []string{"checked"}, Values: []any{last.Checked}}
+			var failures []error
+			for _, r := range results {
+				n := last.Summary.Results[r.name]
+				summary.Add(strings.ReplaceAll(r.name, " ", "_"), n)
+				if n > 0 && r.remedy != "" && !(uploadedOnly && r.name == documents.NotUploaded) {
+					failures = append(failures, fmt.Errorf("%d %s: %s", n, r.name, r.remedy))
+				}
+			}
+			summary.AddJSON("errors", last.Summary.Errors)
+			for _, text := range last.Summary.Errors {
+				failures = append(failures, errors.New(text))
+			}
+			return errors.Join(printTable(cmd, g, t, summary), errors.Join(failures...))
+		},
+	}
+	selected.addFlags(cmd)
+	cmd.Flags().BoolVar(&uploadedOnly, "uploaded-only", false, "only count files that were never uploaded: do not list them or fail for them")
+	return cmd
+}
+
+const restoreRemedy = `restore the store from a backup, or ask the sender to run "carbonledger documents upload"`
+
+// results has a remedy for each one that fails a check.
+var results = []struct{ name, remedy string }{
+	{documents.Intact, ""},
+	{documents.Repaired, ""},
+	{documents.NotUploaded, `the sender can supply a file with "carbonledger documents upload"`},
+	{documents.Missing, restoreRemedy},
+	{documents.Damaged, restoreRemedy},
+	{documents.Unrepaired, "only one store has a good copy: bring the other back, and check again"},
+	{documents.Unchecked, "bring the store back, and check again"},
+}
+
+// maxServable bounds the rows for files that still have a good copy: after the loss of a store, that is every file.
+const maxServable = 100
+
+func readCheck(body io.Reader, uploadedOnly bool) (*output.Table, documents.CheckEvent, error) {
+	var events []documents.CheckEvent
+	var e documents.CheckEvent
+	for decoder, servable := json.NewDecoder(body), 0; e.Summary == nil; {
+		e = documents.CheckEvent{}
+		if err := decoder.Decode(&e); err != nil {
+			return nil, e, err
+		}
+		if e.Result == documents.Repaired || e.Result == documents.Unrepaired {
+			if servable++; servable > maxServable {
+				continue
+			}
+		}
+		if e.File != nil && !(uploadedOnly && e.Result == documents.NotUploaded) {
+			events = append(events, e)
+		}
+	}
+	slices.SortFunc(events, func(x, y documents.CheckEvent) int {
+		a, b := x.File, y.File
+		return cmp.Or(cmp.Compare(a.Folder, b.Folder), cmp.Compare(a.Record, b.Record), cmp.Compare(a.Name, b.Name), cmp.Compare(a.SHA256, b.SHA256))
+	})
+	t := &output.Table{Name: "files", Columns: []string{"result", "folder", "record", "name", "sender", "sha256"}}
+	for _, e := range events {
+		t.Row(e.Result, string(e.File.Folder), e.File.Record, e.File.Name, e.File.Sender, e.File.SHA256)
+	}
+	return t, e, nil
+}

@@ -1,0 +1,188 @@
+package command
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/store"
+	"carbonledger/cli/output"
+	"carbonledger/internal/fileref"
+
+	"github.com/spf13/cobra"
+)
+
+func newGet(g *access.Flags) *cobra.Command {
+	var selected selection
+	var out, sum string
+	cmd := &cobra.Command{
+		Use:   "get",
+		Short: "Fetch the files of a firm's year or of a project as a folder",
+		Long: `Fetch files into DIR/RECORD/NAME, and verify each against its SHA-256. An earlier version
+of a file has the start of its hash in its name. Run the command again to resume or to
+update the folder: it never overwrites a file that you have changed.
+
+With --sha256 and no firm or project, it fetches one of your own party's uploads, such as
+the file of a transaction that a colleague has prepared. Public files need no key.
+The exit code is 1 if a file could not be fetched.`,
+		Example: `  carbonledger documents get --entity plant --year 2026 --party verifier --key verifier.key
+  carbonledger documents get --project 1 --out wind-farm`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := documents.Connect(cmd, g)
+			if err != nil {
+				return err
+			}
+			sum = strings.ToLower(sum)
+			files := []documents.File{{Ref: fileref.Ref{Record: "upload", SHA256: sum, Sender: g.Party}}}
+			if selected != (selection{}) || sum == "" {
+				if files, err = selected.fetch(cmd, g, c); err != nil {
+					return err
+				}
+			} else if !store.IsHash(sum) {
+				return exit.Usage(errors.New("--sha256: give all 64 hexadecimal digits, or name the firm and year or the project"))
+			}
+			if !slices.ContainsFunc(files, func(f documents.File) bool { return strings.HasPrefix(f.SHA256, sum) }) {
+				return errors.New(`no record there names such a file: check the flags with "carbonledger documents list"`)
+			}
+			if err := files[0].Folder.Check(); selected != (selection{}) && err != nil {
+				return err
+			}
+			d := download{client: c, files: files, dir: cmp.Or(out, strings.TrimPrefix(string(files[0].Folder), "firms/"), ".")}
+			return d.run(cmd, g, sum)
+		},
+	}
+	selected.addFlags(cmd)
+	cmd.Flags().StringVar(&out, "out", "", "`DIR` to write to (default: FIRM/YEAR, projects/NUMBER or the folder's name)")
+	cmd.Flags().StringVar(&sum, "sha256", "", "fetch only files whose SHA-256 starts with these `DIGITS`")
+	return cmd
+}
+
+// download writes the files of one folder to a directory.
+type download struct {
+	client *documents.Client
+	files  []documents.File
+	dir    string
+}
+
+func (d *download) run(cmd *cobra.Command, g *access.Flags, prefix string) error {
+	t := &output.Table{Name: "files", Columns: []string{"file", "result"}}
+	taken, failed := map[string]string{}, 0
+	var stopped error
+	for i := range d.files {
+		ref := &d.files[i].Ref
+		if !store.IsHash(ref.SHA256) {
+			return fmt.Errorf("the document service lists the invalid hash %.80q: notify its operator", ref.SHA256)
+		}
+		path := d.place(ref, taken)
+		if path == "" || !strings.HasPrefix(ref.SHA256, prefix) {
+			continue
+		}
+		result, err := d.fetch(cmd.Context(), ref, &path)
+		if err != nil {
+			result = err.Error()
+			failed++
+		}
+		t.Row(path, result)
+		if documents.Unavailable(err) || cmd.Context().Err() != nil {
+			stopped = fmt.Errorf("%w; run the command again to resume", err)
+			break
+		}
+	}
+	summary := output.Record{Names: []string{"directory", "verified", "failed"}, Values: []any{d.dir, len(t.Rows) - failed, failed}}
+	if err := cmp.Or(printTable(cmd, g, t, summary), stopped); err != nil || failed == 0 {
+		return err
+	}
+	return fmt.Errorf("%d of %d files could not be fetched: the list has the causes", failed, len(t.Rows))
+}
+
+// place picks a path that no other content has, also where case is ignored. It is empty if the file already has it.
+func (d *download) place(ref *fileref.Ref, taken map[string]string) string {
+	dir := d.dir
+	for segment := range strings.SplitSeq(ref.Record, "/") {
+		dir = filepath.Join(dir, documents.SafeName(segment))
+	}
+	name := documents.FileName(ref, nil)
+	extension := filepath.Ext(name)
+	if ref.Name == "" {
+		name, extension = strings.TrimSuffix(name, extension), "" // fetch adds the real one
+	}
+	for suffix := ""; ; suffix += "." + ref.SHA256[:8] {
+		path := filepath.Join(dir, strings.TrimSuffix(name, extension)+suffix+extension)
+		switch key := strings.ToLower(path); taken[key] {
+		case "":
+			taken[key] = ref.SHA256
+			return path
+		case ref.SHA256:
+			return ""
+		}
+	}
+}
+
+// fetch downloads a file unless it is there. It completes the path of a file that has no name.
+func (d *download) fetch(ctx context.Context, ref *fileref.Ref, path *string) (result string, err error) {
+	if ref.Name != "" {
+		if there, err := d.present(ref, *path); there || err != nil {
+			return "present", err
+		}
+	}
+	response, err := d.client.OpenRef(ctx, ref)
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	body := bufio.NewReaderSize(response.Body, documents.HeadBytes)
+	if ref.Name == "" {
+		head, err := body.Peek(documents.HeadBytes)
+		if err != nil && !errors.Is(err, io.EOF) {
+			return "", err
+		}
+		*path += filepath.Ext(documents.FileName(ref, head))
+		if there, err := d.present(ref, *path); there || err != nil {
+			return "present", err
+		}
+	}
+	return "fetched", save(*path, body)
+}
+
+// present reports whether a path has the file. Other content may be replaced only if the service has a copy of it.
+func (d *download) present(ref *fileref.Ref, path string) (bool, error) {
+	sum, err := hashFile(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return false, nil
+	case err != nil || sum == ref.SHA256:
+		return err == nil, err
+	case slices.ContainsFunc(d.files, func(f documents.File) bool { return f.SHA256 == sum && f.Uploaded }):
+		return false, nil
+	}
+	return false, errors.New("a different file has this name: move it, or use another --out")
+}
+
+// save gives the file its name only once it is complete.
+func save(path string, content io.Reader) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(filepath.Dir(path), ".download-")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name())
+	_, err = io.Copy(f, content)
+	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), path)
+}

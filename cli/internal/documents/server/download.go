@@ -1,0 +1,170 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"mime"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/catalog"
+	"carbonledger/cli/internal/documents/store"
+	"carbonledger/internal/fileref"
+)
+
+func (s *Server) download(w http.ResponseWriter, r *http.Request) error {
+	dir, last := path.Split(r.PathValue("file"))
+	folder := fileref.Folder(strings.TrimSuffix(dir, "/"))
+	sum, err := parseHash(last)
+	if err != nil {
+		return err
+	}
+	return s.inFolder(r, folder, func(reader string) error {
+		if folder.Public() && slices.Contains(s.config.Withhold, sum) {
+			return documents.Errorf(http.StatusUnavailableForLegalReasons, "WITHHELD", "the operator of the document service withholds this file")
+		}
+		send := func() error {
+			var mentions []documents.File
+			if err := s.catalog.Each(dir+sum+"/", "", func(group []documents.File) error { mentions = group; return nil }); err != nil {
+				return err
+			}
+			if mentions == nil {
+				return documents.Errorf(http.StatusNotFound, "NOT_NAMED", "no record in %s names the file %s: check the hash and the folder", folder, sum)
+			}
+			return s.send(w, r, reader, mentions)
+		}
+		if err := send(); documents.StatusOf(err) != http.StatusNotFound {
+			return err
+		}
+		if err := s.sync(r.Context()); err != nil {
+			return err
+		}
+		return send()
+	})
+}
+
+// downloadOwn serves a party's own upload, also before a record names it and after the party's commission has ended.
+func (s *Server) downloadOwn(w http.ResponseWriter, r *http.Request) error {
+	sum, err := parseHash(r.PathValue("sha256"))
+	if err != nil {
+		return err
+	}
+	caller, err := s.authenticate(r)
+	if err != nil {
+		return err
+	}
+	if caller.Party != r.PathValue("party") {
+		return denied("%s may read only its own uploads: fetch other files from their folders", caller.Party)
+	}
+	return s.send(w, r, caller.Party, []documents.File{{Ref: fileref.Ref{Record: "upload", SHA256: sum, Sender: caller.Party}}})
+}
+
+// candidates returns one mention for each sender. All mentions of a hash in a folder have the same readers, so the
+// upload of any of their senders will do.
+func candidates(mentions []documents.File) []documents.File {
+	return slices.CompactFunc(slices.Clone(mentions), func(a, b documents.File) bool { return a.Sender == b.Sender })
+}
+
+func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, mentions []documents.File) error {
+	if strings.Contains(r.Header.Get("Range"), ",") { // each range would be a request to the store
+		r.Header.Del("Range")
+	}
+	var failure error
+	for _, file := range candidates(mentions) {
+		id := catalog.ID(&file.Ref)
+		content, err := s.stores.Read(r.Context(), keyOf(id), r.Header.Get("Range") != "" || r.Method == http.MethodHead)
+		if err != nil {
+			failure = store.Worse(failure, s.record(id, store.Health{}, err))
+			continue
+		}
+		defer content.Close()
+		if reader != "" {
+			s.log.Info("file read", "by", reader, "folder", file.Folder, "sha256", file.SHA256)
+		}
+		if err = attach(w, r, &file.Ref, content); content.Fallback {
+			_ = http.NewResponseController(w).Flush()
+			_, _ = s.repair(context.WithoutCancel(r.Context()), id) // if this fails, the next check reports the file
+		}
+		return err
+	}
+	if _, isFault := errors.AsType[*store.Fault](failure); isFault && s.stores.Readable() == nil && !s.known(mentions) {
+		failure = fs.ErrNotExist // the outage of one store is not why the file is absent
+	}
+	sender := mentions[0].Sender
+	switch s.result(mentions, failure) {
+	case documents.NotUploaded:
+		return documents.Errorf(http.StatusNotFound, "NOT_UPLOADED",
+			`%s has not uploaded this file: it can do so with "carbonledger documents upload FILE"`, sender)
+	case documents.Missing, documents.Damaged:
+		return documents.Errorf(http.StatusGone, "LOST",
+			"the stored file is missing or damaged: notify the operator of the document service, or ask %s to upload it again", sender)
+	}
+	return failure
+}
+
+// attach sends a file so that no browser displays or runs it.
+func attach(w http.ResponseWriter, r *http.Request, ref *fileref.Ref, content io.ReadSeeker) (err error) {
+	var head []byte
+	if ref.Name == "" {
+		if head, err = io.ReadAll(io.LimitReader(content, documents.HeadBytes)); err != nil {
+			return err
+		}
+	}
+	h := w.Header()
+	h.Set("Content-Type", "application/octet-stream")
+	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": documents.FileName(ref, head)}))
+	h.Set("ETag", `"`+ref.SHA256+`"`)
+	http.ServeContent(w, r, "", time.Time{}, content)
+	return nil
+}
+
+// known reports whether the catalog has an upload for any of the mentions. An unreadable entry counts as one.
+func (s *Server) known(mentions []documents.File) bool {
+	return slices.ContainsFunc(mentions, func(f documents.File) bool {
+		_, found, err := s.catalog.Upload(catalog.ID(&f.Ref))
+		return found || err != nil
+	})
+}
+
+// pageSize is the number of mentions after which a listing ends its page.
+const pageSize = 1000
+
+var errPageFull = errors.New("the page is full")
+
+func (s *Server) list(w http.ResponseWriter, r *http.Request) error {
+	folder, cursor := fileref.Folder(r.PathValue("folder")), r.URL.Query().Get("cursor")
+	if cursor != "" && !store.IsHash(cursor) {
+		return badRequest("the cursor is not valid: use next of the previous page")
+	}
+	return s.inFolder(r, folder, func(string) error {
+		if err := s.sync(r.Context()); err != nil {
+			return err
+		}
+		page := documents.Listing{Files: []documents.File{}}
+		err := s.catalog.Each(string(folder)+"/", cursor, func(mentions []documents.File) error {
+			if n := len(page.Files); n >= pageSize {
+				page.Next = page.Files[n-1].SHA256
+				return errPageFull
+			}
+			// The stores also have what another instance has received since the last sweep.
+			uploaded := s.known(mentions) || slices.ContainsFunc(candidates(mentions), func(f documents.File) bool {
+				return s.stores.Has(r.Context(), keyOf(catalog.ID(&f.Ref)))
+			})
+			for _, file := range mentions {
+				file.Uploaded = uploaded
+				page.Files = append(page.Files, file)
+			}
+			return nil
+		})
+		if err != nil && !errors.Is(err, errPageFull) {
+			return err
+		}
+		return writeJSON(w, page)
+	})
+}

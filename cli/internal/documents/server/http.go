@@ -1,0 +1,133 @@
+package server
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"strconv"
+	"time"
+
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/store"
+	"carbonledger/cli/internal/service"
+)
+
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.open.RLock()
+	defer s.open.RUnlock()
+	if s.closed {
+		panic(http.ErrAbortHandler)
+	}
+	h := w.Header()
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Content-Security-Policy", "default-src 'none'; sandbox")
+	h.Set("Cache-Control", "no-store")
+	s.mux.ServeHTTP(w, r)
+}
+
+// handle adds a route with admission control, deadlines, error responses and metrics.
+func (s *Server) handle(pattern string, handler func(http.ResponseWriter, *http.Request) error) {
+	s.mux.HandleFunc(pattern, func(raw http.ResponseWriter, r *http.Request) {
+		w := &response{ResponseWriter: raw, control: http.NewResponseController(raw)}
+		if r.ContentLength != 0 {
+			_ = w.control.SetReadDeadline(time.Now().Add(stallTimeout)) // also for a body that only net/http reads
+			r = r.WithContext(r.Context())                              // net/http inspects the body of its own copy
+			r.Body = &requestBody{r.Body, w.control, time.Now().Add(stallTimeout)}
+		}
+		err := s.requests.run(s.address(r), func() error { return handler(w, r) })
+		if err != nil && w.status == 0 {
+			s.refuse(w, r, err)
+		}
+		s.metrics.requests.WithLabelValues(pattern, strconv.Itoa(cmp.Or(w.status, http.StatusOK))).Inc()
+	})
+}
+
+func (s *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
+	refusal := forCaller(err)
+	if documents.StatusOf(err) == 0 && r.Context().Err() == nil {
+		s.log.Error("request failed", "route", r.Pattern, "error", err)
+	}
+	if refusal.Status == http.StatusUnauthorized {
+		w.Header().Set("WWW-Authenticate", "Bearer")
+	}
+	if r.ContentLength != 0 {
+		w.Header().Set("Connection", "close") // answer without waiting for the body
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(refusal.Status)
+	_ = writeJSON(w, refusal) // the caller may have gone
+}
+
+// forCaller hides the paths and addresses in an error.
+func forCaller(err error) *documents.Error {
+	const remedy = "try again later, or notify its operator"
+	fault, isFault := errors.AsType[*store.Fault](err)
+	switch {
+	case documents.StatusOf(err) != 0:
+	case isFault && service.DiskFull(fault.Cause):
+		err = documents.Errorf(http.StatusInsufficientStorage, "STORE_FULL", "the %s of the document service is full: %s", fault.Role, remedy)
+	case isFault:
+		err = documents.Errorf(http.StatusServiceUnavailable, "STORE_UNAVAILABLE", "the %s of the document service is unavailable: %s", fault.Role, remedy)
+	default:
+		err = documents.Errorf(http.StatusInternalServerError, "INTERNAL", "the document service failed: %s", remedy)
+	}
+	refusal, _ := errors.AsType[*documents.Error](err)
+	return refusal
+}
+
+func badRequest(format string, a ...any) error {
+	return documents.Errorf(http.StatusBadRequest, "BAD_REQUEST", format, a...)
+}
+
+func writeJSON(w http.ResponseWriter, value any) error {
+	w.Header().Set("Content-Type", "application/json")
+	return json.NewEncoder(w).Encode(value)
+}
+
+const (
+	// stallTimeout ends a transfer that makes no progress.
+	stallTimeout = 30 * time.Second
+	// timePerByte ends an upload that is slower than 4 kB/s.
+	timePerByte = time.Second / 4000
+)
+
+// response records the status, and gives each write its own deadline.
+type response struct {
+	http.ResponseWriter
+	control *http.ResponseController
+	status  int
+}
+
+func (w *response) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func (w *response) WriteHeader(status int) {
+	w.status = status
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w *response) Write(b []byte) (int, error) {
+	w.status = cmp.Or(w.status, http.StatusOK)
+	_ = w.control.SetWriteDeadline(time.Now().Add(stallTimeout)) // on a closed connection, Write fails too
+	return w.ResponseWriter.Write(b)
+}
+
+// requestBody ends slow uploads, and reports every failure as the caller's.
+type requestBody struct {
+	io.ReadCloser
+	control  *http.ResponseController
+	deadline time.Time
+}
+
+func (b *requestBody) Read(p []byte) (int, error) {
+	_ = b.control.SetReadDeadline(b.deadline)
+	n, err := b.ReadCloser.Read(p)
+	b.deadline = time.Now().Add(min(stallTimeout, time.Until(b.deadline)+time.Duration(n)*timePerByte))
+	if errors.Is(err, io.EOF) {
+		_ = b.control.SetReadDeadline(time.Time{}) // it would cancel the request while the stores are written
+	} else if err != nil {
+		err = documents.Errorf(http.StatusRequestTimeout, "INTERRUPTED", "the upload was interrupted or too slow, and nothing was stored: send it again")
+	}
+	return n, err
+}

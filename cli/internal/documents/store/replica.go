@@ -1,0 +1,145 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"carbonledger/node/bucket"
+
+	"golang.org/x/sync/singleflight"
+)
+
+// Object describes a stored file.
+type Object = bucket.Object
+
+// Backend is a Directory or a *bucket.Bucket. Errors about an absent key wrap fs.ErrNotExist.
+type Backend interface {
+	Name() string
+	// Put replaces a file atomically, and returns once it is durable.
+	Put(ctx context.Context, key string, content *io.SectionReader) error
+	Open(ctx context.Context, key string, offset int64) (io.ReadCloser, error)
+	Stat(ctx context.Context, key string) (Object, error)
+	// List returns the files below dir. Unless it is recursive, subdirectories are keys that end in a slash.
+	List(ctx context.Context, dir string, recursive bool) ([]Object, error)
+	Delete(ctx context.Context, key string) error
+}
+
+// Fault is the failure of a store, as opposed to the absence of a file.
+type Fault struct {
+	// Role is "store" or "mirror".
+	Role string
+	// Cause shows paths and addresses, so it is only for operators.
+	Cause error
+}
+
+func (f *Fault) Error() string { return fmt.Sprintf("the %s is unavailable: %v", f.Role, f.Cause) }
+
+// ErrForeign reports a store that must not be used: its files would count as unnamed, and expire.
+var ErrForeign = errors.New("it belongs to another network or format: check --genesis, or use another directory or prefix")
+
+// markerKey names the store's format and network. Without it, a store is absent, not empty.
+const markerKey = "carbonledger-documents"
+
+// probeTimeout is how long a store may take to show its marker.
+const probeTimeout = 10 * time.Second
+
+// Replica is a backend with its health.
+type Replica struct {
+	Backend
+	role   string
+	marker []byte
+	log    *slog.Logger
+
+	probes singleflight.Group
+	fault  atomic.Pointer[Fault]
+	// seen is set once the marker was found or written.
+	seen atomic.Bool
+}
+
+// Err is the result of the last probe.
+func (r *Replica) Err() error {
+	if fault := r.fault.Load(); fault != nil {
+		return fault
+	}
+	return nil
+}
+
+func (r *Replica) failed(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &Fault{r.role, err}
+}
+
+// probe reads the marker. A store that has lost it stays unavailable unless recreate is set.
+func (r *Replica) probe(ctx context.Context, recreate bool) error {
+	// A hung file system ignores contexts, so the attempt runs apart from its callers.
+	attempt := r.probes.DoChan(fmt.Sprint(recreate), func() (any, error) {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), probeTimeout)
+		defer cancel()
+		return nil, r.checkMarker(ctx, recreate || !r.seen.Load())
+	})
+	var err error
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(probeTimeout):
+		err = fmt.Errorf("%s has not answered for %s", r.Name(), probeTimeout)
+	case result := <-attempt:
+		err = result.Err
+	}
+	if err == nil {
+		if r.seen.Store(true); r.fault.Swap(nil) != nil {
+			r.log.Info("store is available again", "store", r.Name())
+		}
+	} else if r.fault.Swap(&Fault{r.role, err}) == nil {
+		r.log.Error("store is unavailable", "store", r.Name(), "error", err)
+	}
+	return r.failed(err)
+}
+
+func (r *Replica) checkMarker(ctx context.Context, create bool) error {
+	if d, ok := r.Backend.(Directory); ok && create {
+		if err := d.prepare(ctx); err != nil {
+			return err
+		}
+	}
+	body, err := r.Open(ctx, markerKey, 0)
+	switch {
+	case errors.Is(err, fs.ErrNotExist) && create:
+		r.log.Info("initializing an empty store", "store", r.Name())
+		return r.Put(ctx, markerKey, section(r.marker))
+	case errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf(`%s has disappeared: mount its volume, or run "carbonledger documents check" to fill it again`, r.Name())
+	case err != nil:
+		return err
+	}
+	defer body.Close()
+	found, err := io.ReadAll(io.LimitReader(body, 1<<10))
+	if err == nil && !bytes.Equal(found, r.marker) {
+		return fmt.Errorf("%s has an unexpected file %s: %w", r.Name(), markerKey, ErrForeign)
+	}
+	return err
+}
+
+// put checks the marker first, so that nothing is written to the mount point of a volume that has gone.
+func (r *Replica) put(ctx context.Context, key string, content *io.SectionReader) error {
+	if err := r.Err(); err != nil {
+		return err
+	}
+	if err := r.probe(ctx, false); err != nil {
+		return err
+	}
+	return r.failed(r.Put(ctx, key, content))
+}
+
+func section(content []byte) *io.SectionReader {
+	return io.NewSectionReader(bytes.NewReader(content), 0, int64(len(content)))
+}

@@ -1,0 +1,201 @@
+// Package store keeps immutable files in one or two stores. Every key ends with the hexadecimal SHA-256 of its
+// content, so a copy can be verified and repaired without any other record.
+package store
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"carbonledger/tx"
+)
+
+// Config describes a Set.
+type Config struct {
+	// Backends are the store and, optionally, its mirror.
+	Backends []Backend
+	// MinCopies is how many of them must take a write; 0 for all.
+	MinCopies int
+	// Domain is the network that the stores belong to.
+	Domain tx.Domain
+	// Spool holds files while they are verified.
+	Spool  *Spool
+	Logger *slog.Logger
+}
+
+// Set is a store with its mirror. It is safe for concurrent use.
+type Set struct {
+	Replicas []*Replica
+	// Repairs counts the copies that were restored.
+	Repairs atomic.Int64
+	// Behind is set when a copy is known to be absent. Whoever compares the stores clears it.
+	Behind atomic.Bool
+
+	config Config
+	recent recentlyVerified
+}
+
+// Open initializes empty stores. One that is unavailable is not an error, and is used once Probe finds it.
+func Open(ctx context.Context, c Config) (*Set, error) {
+	c.MinCopies = cmp.Or(c.MinCopies, len(c.Backends))
+	s := &Set{config: c}
+	for i, b := range c.Backends {
+		marker := fmt.Appendf(nil, "format 1\nnetwork %x\n", c.Domain[:])
+		s.Replicas = append(s.Replicas, &Replica{Backend: b, role: []string{"store", "mirror"}[i], marker: marker, log: c.Logger})
+	}
+	for _, err := range s.Probe(ctx, false) {
+		if fault, ok := errors.AsType[*Fault](err); ok && errors.Is(fault.Cause, ErrForeign) {
+			return nil, fault.Cause
+		}
+	}
+	return s, nil
+}
+
+// each calls f for all replicas at once, and returns the errors.
+func (s *Set) each(f func(*Replica) error) []error {
+	errs := make([]error, len(s.Replicas))
+	var all sync.WaitGroup
+	for i, r := range s.Replicas {
+		all.Go(func() { errs[i] = f(r) })
+	}
+	all.Wait()
+	return slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+}
+
+// Probe updates the health of the stores and returns their faults. recreate initializes one that was destroyed.
+func (s *Set) Probe(ctx context.Context, recreate bool) []error {
+	faults := s.each(func(r *Replica) error { return r.probe(ctx, recreate) })
+	if len(faults) > 0 {
+		s.Behind.Store(true)
+	}
+	return faults
+}
+
+// Writable returns a fault if too few stores are available for a write.
+func (s *Set) Writable() error { return s.enough(s.config.MinCopies, s.each((*Replica).Err)) }
+
+// Readable returns a fault if no store is available.
+func (s *Set) Readable() error { return s.enough(1, s.each((*Replica).Err)) }
+
+// Complete returns a fault if any store is unavailable.
+func (s *Set) Complete() error { return cmp.Or(s.each((*Replica).Err)...) }
+
+func (s *Set) enough(stores int, faults []error) error {
+	if len(s.Replicas)-len(faults) < stores {
+		return faults[0]
+	}
+	return nil
+}
+
+// Put writes verified content and returns the number of copies, which may be 1 even with an error.
+func (s *Set) Put(ctx context.Context, key string, content *io.SectionReader) (int, error) {
+	if err := s.Writable(); err != nil {
+		return 0, err
+	}
+	faults := s.each(func(r *Replica) error { return r.put(ctx, key, content) })
+	if len(faults) > 0 {
+		s.Behind.Store(true)
+	}
+	return len(s.Replicas) - len(faults), s.enough(s.config.MinCopies, faults)
+}
+
+// PutBytes stores a small file in a directory, under its hash.
+func (s *Set) PutBytes(ctx context.Context, dir string, content []byte) (key string, err error) {
+	key = fmt.Sprintf("%s/%x", dir, sha256.Sum256(content))
+	_, err = s.Put(ctx, key, section(content))
+	return key, err
+}
+
+// Delete removes a file. It needs all stores, because a remaining copy would be replicated again.
+func (s *Set) Delete(ctx context.Context, key string) error {
+	if err := s.Complete(); err != nil {
+		return err
+	}
+	return errors.Join(s.each(func(r *Replica) error { return r.failed(r.Delete(ctx, key)) })...)
+}
+
+// Entry is a file, with the time of its newest copy.
+type Entry struct {
+	Object
+	// Copies counts the stores that have it.
+	Copies int
+}
+
+func (e Entry) with(o Object) Entry {
+	if e.Copies++; e.Copies == 1 || o.Modified.After(e.Modified) {
+		e.Object = o
+	}
+	return e
+}
+
+// Stat looks a file up in all stores. It has no copies if it is absent.
+func (s *Set) Stat(ctx context.Context, key string) (e Entry, err error) {
+	for _, r := range s.Replicas {
+		if o, err := r.Stat(ctx, key); err == nil {
+			e = e.with(o)
+		} else if err := r.explain(ctx, err); unlessAbsent(err) != nil {
+			return e, err
+		}
+	}
+	return e, nil
+}
+
+// Has reports whether the first available store has a file, without verifying it.
+func (s *Set) Has(ctx context.Context, key string) bool {
+	for _, r := range s.Replicas {
+		if r.Err() == nil {
+			_, err := r.Stat(ctx, key)
+			return err == nil
+		}
+	}
+	return false
+}
+
+// Entries merges the listings of the available stores by key. It skips files that are not named by a hash.
+func (s *Set) Entries(ctx context.Context, dir string, recursive bool) (all map[string]Entry, faults []error) {
+	var mu sync.Mutex
+	all = map[string]Entry{}
+	return all, s.each(func(r *Replica) error {
+		if err := r.Err(); err != nil {
+			return err
+		}
+		objects, err := r.List(ctx, dir, recursive)
+		mu.Lock()
+		defer mu.Unlock()
+		for _, o := range objects {
+			if IsHash(path.Base(o.Key)) && !strings.HasSuffix(o.Key, "/") || !recursive && strings.HasSuffix(o.Key, "/") {
+				all[o.Key] = all[o.Key].with(o)
+			}
+		}
+		return r.failed(err)
+	})
+}
+
+// List calls f with the files below a directory, in the order of their keys. One available store is enough.
+func (s *Set) List(ctx context.Context, dir string, f func(Object) error) error {
+	all, faults := s.Entries(ctx, dir, true)
+	if len(faults) == len(s.Replicas) {
+		return faults[0]
+	}
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		if err := f(all[key].Object); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// IsHash reports whether a text is a SHA-256 in lower-case hexadecimal.
+func IsHash(s string) bool {
+	return len(s) == 2*sha256.Size && strings.Trim(s, "0123456789abcdef") == ""
+}
