@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/query"
 	"carbonledger/node/api"
@@ -25,7 +26,7 @@ var groups = []struct {
 }{
 	{"Project owners", []string{"compute", "template", "publish-project", "publish-report", "answer", "apply", "withdraw", "end"}},
 	{"Holders and the public", []string{"retire", "cancel", "certificate", "comment"}},
-	{"Bodies and the CCER registry", []string{"attest", "review", "register", "revoke", "order-compensation", "force-compensation"}},
+	{"Bodies and the CCER registry", []string{"check", "attest", "review", "register", "revoke", "order-compensation", "force-compensation"}},
 	{"Changes and corrections", []string{"transfer-project", "correct-project", "reopen", "correct-compensation"}},
 	{"CCER exchange", []string{"set-price", "record-trade", "trade"}},
 	{"Authorities", []string{"publish-methodology", "set-limits", "grid-factor", "approve-body", "withdraw-body", "report-certificates"}},
@@ -34,7 +35,7 @@ var groups = []struct {
 
 // Complete adds the remaining commands to the group "ccer".
 func Complete(group *cobra.Command, g *access.Flags) {
-	group.AddCommand(publishMethodology(g), setLimits(g), compute(g), template(g))
+	group.AddCommand(publishMethodology(g), setLimits(g), compute(g), template(g), check(g))
 	group.AddCommand(publishProject(g), publishReport(g), attest(g), correctProject(g))
 	group.AddCommand(query.CCERCommands(g)...)
 	titles := map[string]string{}
@@ -124,6 +125,7 @@ period; "ccer compute" tries them first. The report gets the project's next repo
 	f.Var(amount.DayFlag(&o.Until), "until", "last day of the period")
 	f.StringVar(&o.Body, "body", "", "id of the body that will verify the report; not the one that validated the design")
 	f.Var(operation.HashFlag(&o.ReportSha256), "report-file", "the monitoring report, or its SHA-256")
+	f.Var(attachment.Flag(&o.Series), "series", `the sensor readings behind the values, as a public CSV file: see "ccer check" (protocol version 3)`)
 	cmd.MarkFlagsOneRequired("table", "value")
 	return signed(g, cmd, []string{"from", "until", "body", "report-file"}, func(args []string) (_ tx.Operation, err error) {
 		if o.Project, err = amount.ParseProject(args[0]); err == nil {

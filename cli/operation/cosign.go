@@ -76,6 +76,7 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 		fmt.Fprintf(cmd.ErrOrStderr(), "  signed by %s\n", k)
 	}
 	s.previewConsequences(cmd, &f, body)
+	s.checkSeries(cmd, &f, body.Operations)
 	s.warnOfPitfalls(cmd, &f, body.Party, body.Operations)
 	if err := s.confirm(cmd, &f, body.Party, body.Operations); err != nil {
 		return err

@@ -160,6 +160,7 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
+	s.checkSeries(cmd, &f, slices.Concat(lists...))
 	s.warnOfPitfalls(cmd, &f, s.Flags.Party, slices.Concat(lists...))
 	if err := s.confirm(cmd, &f, s.Flags.Party, slices.Concat(lists...)); err != nil {
 		return err

@@ -181,6 +181,10 @@ func addFile(r *output.Record, f *tx.ProjectFile) {
 	r.Add("closed", f.Closed)
 	r.Add("document_sha256", f.DocumentSha256)
 	r.Add("opinion_sha256", f.OpinionSha256)
+	if f.Series != nil {
+		r.Add("series", f.Series.Name)
+		r.Add("series_sha256", f.Series.Sha256)
+	}
 	if last := len(f.Reviews) - 1; last >= 0 && f.Reviews[last].Accepted != "" {
 		r.Add("findings_accepted", f.Reviews[last].Accepted)
 	}
@@ -191,7 +195,7 @@ func addFile(r *output.Record, f *tx.ProjectFile) {
 
 func (q *querying) why() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "why SERIAL", Args: cobra.ExactArgs(1), Short: "Trace a retired tonne to its report, values and formula",
+		Use: "why SERIAL", Args: cobra.ExactArgs(1), Short: "Trace a retired tonne to its report, values, formula and files",
 		Example: "  carbonledger ccer why CCER.000002.2022:1201",
 	}
 	return q.ccerRecord(cmd, "serial", func(ctx context.Context, c ccerdata.CCERDataClient, args []string, r *output.Record) error {
@@ -214,7 +218,7 @@ func (q *querying) why() *cobra.Command {
 		r.Add("verified_by", t.File.Body)
 		r.Add("opinion_sha256", t.File.OpinionSha256)
 		r.Add("computation", ccerview.Year(t.Year))
-		return nil
+		return q.addTraceFiles(cmd, r, t)
 	})
 }
 

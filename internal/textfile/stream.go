@@ -19,9 +19,30 @@ type Text struct {
 // Reader returns a new stream of what Decode returns.
 func (t *Text) Reader() io.Reader { return transform.NewReader(t.decoded(), lineFeeds{}) }
 
+// NewReader is Decode for a stream. The first 64 KiB decide the encoding, and only they are validated.
+func NewReader(source io.Reader) (io.Reader, error) {
+	const sampleBytes = 64 << 10
+	buffered := bufio.NewReaderSize(source, sampleBytes)
+	sample, err := buffered.Peek(sampleBytes)
+	if err != nil && err != io.EOF {
+		return nil, err
+	}
+	t := new(Text)
+	if t.encoding, _ = wideEncoding(sample); t.encoding == nil {
+		if end := bytes.LastIndexAny(sample, "\r\n"); len(sample) == sampleBytes && end >= 0 {
+			sample = sample[:end] // it may end within a character
+		}
+		if t, err = Detect(sample); err != nil {
+			return nil, err
+		}
+	}
+	return transform.NewReader(t.decode(buffered), lineFeeds{}), nil
+}
+
 // decoded returns the text as UTF-8 without a byte order mark.
-func (t *Text) decoded() *bufio.Reader {
-	var source io.Reader = bytes.NewReader(t.raw)
+func (t *Text) decoded() *bufio.Reader { return t.decode(bytes.NewReader(t.raw)) }
+
+func (t *Text) decode(source io.Reader) *bufio.Reader {
 	if t.encoding != nil {
 		source = t.encoding.NewDecoder().Reader(source)
 	}

@@ -159,6 +159,7 @@ var mayImport = map[string][]string{
 		"state", "state/edition", "state/rule"),
 	"cli/internal/desk/draft": {"node/api", "state", "state/rule", "tx/..."},
 	"cli/internal/ccervalues": command("cli/ccerview", "state/formula"),
+	"cli/internal/series":     {"cli/ccerview", "node/api/ccerdata", "state/formula", "tx"},
 	"cli/internal/desk/form":  command("cli/access", "cli/certificate", "state", "state/rule"),
 	"cli/internal/desk/page":  {"cli/amount", "tx"},
 	"cli/scenario":            {"tx", "tx/limited", "cli/position"},

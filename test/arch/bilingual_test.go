@@ -20,7 +20,7 @@ func (anyVerb) Format(fmt.State, rune) {}
 // The readers of tables create no error in English alone, and both texts of a message fit its arguments, which go vet
 // cannot check.
 func TestProblemsHaveBothLanguages(t *testing.T) {
-	readers := []string{"cli/internal/table", "cli/internal/parse", "cli/internal/bulk"}
+	readers := []string{"cli/internal/table", "cli/internal/parse", "cli/internal/bulk", "cli/internal/series"}
 	takesBoth := regexp.MustCompile(`^bilingual\.(New|Errorf)$|^(r|row|.*\.[Rr]ow)\.(Reject|Note)$|^t\.(note|problem)$|^c\.(row|sum)$`)
 	chinese, word, checked := regexp.MustCompile(`\p{Han}`), regexp.MustCompile(`[a-z]{2}`), 0
 	for _, f := range sources(t) {

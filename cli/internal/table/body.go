@@ -17,6 +17,15 @@ var (
 		`|notes?|source|units?)\d*:)`)
 )
 
+// IsAnnotation reports whether a row that starts with this text is a total or a remark.
+func IsAnnotation(text string) bool {
+	c := textCell(text)
+	if c.fault == errorValue || strings.HasPrefix(text, "###") {
+		return false
+	}
+	return totalLabel.MatchString(labelKey(c)) || remark.MatchString(labelKey(c))
+}
+
 // readBody separates data rows from total rows, repeated headers and remarks. The table takes over the sheet's rows.
 func (t *Table) readBody(s *sheet, from int) {
 	t.Rows = s.rows[:0]

@@ -12,6 +12,9 @@ import (
 	"carbonledger/internal/textfile"
 )
 
+// Separators are the characters that may separate the cells of a text file.
+const Separators = ",\t;，；|"
+
 // maxLineBytes bounds a line before it is split, because splitting costs memory for each separator.
 const maxLineBytes = 64 << 10
 
@@ -38,7 +41,7 @@ func openDelimited(content []byte) ([]*tab, error) {
 // separatorOf returns the separator that gives the best header.
 func separatorOf(text *textfile.Text, m *matcher) rune {
 	separator, best := ',', 0
-	for _, candidate := range ",\t;，；|" {
+	for _, candidate := range Separators {
 		// An error comes up again when the file is read.
 		lines, _ := preview(func(s *sheet) error { return split(io.LimitReader(text.Reader(), 4*maxLineBytes), candidate, s) })
 		if _, score := m.findHeader(lines); score > best {
@@ -75,9 +78,20 @@ func (s *shortLines) Read(p []byte) (int, error) {
 }
 
 func split(text io.Reader, separator rune, s *sheet) error {
+	var l line
+	return Scan(text, separator, func(number int, cells []string) error {
+		l.number, l.cells = number, l.cells[:0]
+		for _, text := range cells {
+			l.cells = append(l.cells, textCell(text))
+		}
+		return s.add(&l)
+	})
+}
+
+// Scan calls visit with each row of decoded text, until it fails. It holds one row at a time and reuses the slice.
+func Scan(text io.Reader, separator rune, visit func(number int, cells []string) error) error {
 	r := csv.NewReader(&shortLines{reader: text})
 	r.Comma, r.FieldsPerRecord, r.ReuseRecord, r.TrimLeadingSpace = separator, -1, true, separator != '\t'
-	var l line
 	for breaks := 0; ; {
 		record, err := r.Read()
 		if err == io.EOF {
@@ -91,12 +105,12 @@ func split(text io.Reader, separator rune, s *sheet) error {
 			return err
 		}
 		number, _ := r.FieldPos(0)
-		l.number, l.cells = number-breaks, l.cells[:0] // a spreadsheet shows a cell with line breaks in one row
-		for _, field := range record {
+		number -= breaks // a spreadsheet shows a cell with line breaks in one row
+		for i, field := range record {
 			breaks += strings.Count(field, "\n")
-			l.cells = append(l.cells, textCell(unescape(parse.Trim(field))))
+			record[i] = unescape(parse.Trim(field))
 		}
-		if err := s.add(&l); err != nil {
+		if err := visit(number, record); err != nil {
 			return err
 		}
 	}
