@@ -2,7 +2,7 @@
 # docs/reference/alerts.md from this file, and alerts_test.yml tests it.
 #
 # The rules take one Prometheus job to be one network, and expect the job's name to begin with "carbonledger".
-# The name of a backup's job begins with "backup-carbonledger".
+# The name of a backup's job begins with "backup-carbonledger", and that of the document service with "documents-carbonledger".
 groups:
   - name: carbonledger
     rules:
@@ -389,3 +389,67 @@ groups:
           summary: This year has no calendar, or next year's is not set by 25 December.
           description: "{{ $labels.job }} treats holidays as trading days, or will within a week."
           runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgercalendarmissing"
+
+      - alert: CarbonledgerDocumentsDown
+        expr: up{job=~"documents-carbonledger.*"} == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A document service does not run, or cannot be scraped.
+          description: "The document service at {{ $labels.instance }} does not answer."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentsdown"
+
+      - alert: CarbonledgerDocumentsLedgerUnreachable
+        expr: carbonledger_documents_ledger_up == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A document service cannot read the ledger.
+          description: "{{ $labels.instance }} cannot check access rights, so it refuses uploads and confidential reads."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentsledgerunreachable"
+
+      - alert: CarbonledgerDocumentsStoreDown
+        expr: carbonledger_documents_store_up == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A store of documents is unavailable.
+          description: "{{ $labels.instance }} cannot use {{ $labels.store }}, and may refuse uploads."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentsstoredown"
+
+      - alert: CarbonledgerDocumentsStoreNearlyFull
+        expr: carbonledger_documents_store_free_bytes < 10e9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A directory of documents has less than 10 GB free.
+          description: "{{ $labels.store }} of {{ $labels.instance }} has {{ $value | humanize }}B free."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentsstorenearlyfull"
+
+      - alert: CarbonledgerDocumentsLost
+        expr: carbonledger_documents_lost_files > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: An acknowledged file has no intact copy.
+          description: "{{ $labels.instance }} has lost {{ $value }} files."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentslost"
+
+      - alert: CarbonledgerDocumentsUnreplicated
+        expr: carbonledger_documents_unreplicated_files > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: Some files are in only one of two stores.
+          description: "{{ $value }} files of {{ $labels.instance }} would not survive the loss of a store."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentsunreplicated"
+
+      # The first check of a large store can take many hours.
+      - alert: CarbonledgerDocumentsCheckOverdue
+        expr: time() - carbonledger_documents_last_check_timestamp_seconds > 8 * 86400
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: The stored files have not been checked for eight days.
+          description: "Damage to the files of {{ $labels.instance }} would go unnoticed."
+          runbook_url: "{{ $externalLabels.manual }}/operators/runbook.md#carbonledgerdocumentscheckoverdue"

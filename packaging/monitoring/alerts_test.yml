@@ -638,3 +638,117 @@ tests:
       - expr: *fired
         eval_time: 30m
         exp_samples: []
+
+  - name: a document service does not run, or cannot be scraped
+    interval: 1m
+    input_series:
+      - series: 'up{job="documents-carbonledger", instance="wuhan"}'
+        values: 1x1 0x10
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDocumentsDown", severity="critical"}', value: 1}
+
+  - name: a document service cannot read the ledger
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_documents_ledger_up{job="documents-carbonledger", instance="wuhan"}'
+        values: 1x1 0x10
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDocumentsLedgerUnreachable", severity="critical"}', value: 1}
+
+  - name: a store of documents is unavailable
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_documents_store_up{job="documents-carbonledger", instance="wuhan", store="mirror"}'
+        values: 1x1 0x10
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 6m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDocumentsStoreDown", severity="critical"}', value: 1}
+
+  - name: a directory of documents has less than 10 GB free
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_documents_store_free_bytes{job="documents-carbonledger", instance="wuhan", store="mirror"}'
+        values: 11e9x1 9e9x15
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 11m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDocumentsStoreNearlyFull", severity="warning"}', value: 1}
+
+  - name: an acknowledged file has no intact copy
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_documents_lost_files{job="documents-carbonledger", instance="wuhan"}'
+        values: 0x1 1x6
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDocumentsLost", severity="critical"}', value: 1}
+
+  - name: some files are in only one of two stores
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_documents_unreplicated_files{job="documents-carbonledger", instance="wuhan"}'
+        values: 0x1 3x65
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 61m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 62m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDocumentsUnreplicated", severity="warning"}', value: 1}
+
+  - name: the stored files have not been checked for eight days
+    interval: 1m
+    input_series:
+      - series: 'carbonledger_documents_last_check_timestamp_seconds{job="documents-carbonledger", instance="wuhan"}'
+        values: 0x1 -700000x1445
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 1441m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 1442m
+        exp_samples:
+          - {labels: '{alertname="CarbonledgerDocumentsCheckOverdue", severity="warning"}', value: 1}
+
+  - name: the document service restarts, and its mirror is briefly away and catches up
+    interval: 1m
+    input_series:
+      - series: 'up{job="documents-carbonledger", instance="wuhan"}'
+        values: 1x1 0x2 1x90
+      - series: 'carbonledger_documents_ledger_up{job="documents-carbonledger", instance="wuhan"}'
+        values: 1x1 stale _x2 0 1x90
+      - series: 'carbonledger_documents_store_up{job="documents-carbonledger", instance="wuhan", store="mirror"}'
+        values: 1x1 stale _x2 0x3 1x90
+      - series: 'carbonledger_documents_unreplicated_files{job="documents-carbonledger", instance="wuhan"}'
+        values: 0x1 stale _x2 40-1x40 0x50
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 90m
+        exp_samples: []

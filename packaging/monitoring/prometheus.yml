@@ -26,3 +26,8 @@ scrape_configs:
   - job_name: backup-carbonledger
     static_configs:
       - targets: ["10.0.9.1:7082"]
+
+  # Every instance of the document service. Delete this job if you run none.
+  - job_name: documents-carbonledger
+    static_configs:
+      - targets: ["10.0.1.8:7083"]

@@ -26,6 +26,8 @@ type network struct {
 	*process.Network
 	// backupMetrics is the address of the backup's metrics.
 	backupMetrics string
+	// documents is the address of the document service, and documentsMetrics that of its metrics.
+	documents, documentsMetrics string
 }
 
 func must[T any](v T, err error) T {
@@ -133,6 +135,7 @@ func newNetwork(t *testing.T) *network {
 	n.Start(n.Validators...)
 	n.awaitHealthy(t)
 	n.startBackup(t)
+	n.startDocuments(t)
 	return n
 }
 

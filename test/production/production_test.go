@@ -59,6 +59,9 @@ func TestProduction(t *testing.T) {
 	p.await(t, "time() - carbonledger_backup_success_timestamp_seconds < 60")
 	requireText(t, n.command("audit", "carbonledger-backup", "--genesis", "genesis.toml", "--policy", "policy.txt"), "verdict passed")
 
+	t.Log("the document service")
+	n.checkDocuments(t, p)
+
 	t.Log("a forced recovery")
 	n.forceRecovery(t)
 }
