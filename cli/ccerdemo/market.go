@@ -3,7 +3,6 @@ package ccerdemo
 
 import (
 	"cmp"
-	"crypto/sha256"
 	_ "embed"
 	"encoding/json"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
 	"carbonledger/internal/methodfile"
 	"carbonledger/state/formula"
@@ -103,11 +103,6 @@ var kinds = map[string]struct {
 	}},
 }
 
-func hash(document ...any) []byte {
-	sum := sha256.Sum256(fmt.Appendln(nil, document...))
-	return sum[:]
-}
-
 // setUp opens the authorities and bodies, and publishes the methodologies and grid factors.
 func (p *Play) setUp() {
 	p.open(firstDay, scenario.Ministry, tx.MarketRegulator, 2, regulator)
@@ -115,7 +110,7 @@ func (p *Play) setUp() {
 	p.open(firstDay, scenario.Ministry, tx.VerificationBody, 3, validator, verifier)
 	p.addThirdReviewer(firstDay)
 	for _, m := range p.methods.Methodologies {
-		m.TextSha256 = hash(m.Code)
+		m.TextSha256 = p.files.Hash("方法学 Methodology "+m.Code+" "+m.Version, "此文件并非正式文本。This is not the official text.")
 		p.send(firstDay, []string{scenario.Ministry}, &m)
 	}
 	for _, f := range p.methods.GridFactors {
@@ -135,14 +130,18 @@ func (p *Play) setUp() {
 func (p *Play) addProject(row projectRow, number tx.ProjectNumber) {
 	kind, owner := kinds[row.Methodology], []string{row.Owner}
 	p.open(firstDay, scenario.CCERRegistry, tx.CCERParticipant, 1, row.Owner)
-	p.send(tx.Day(row.Comments), owner, &tx.PublishProject{
+	o := &tx.PublishProject{
 		Name: fmt.Sprint(kind.name, " ", int(number)), Methodology: row.Methodology, Version: "V01", Facility: "DEMO-" + number.String(),
 		Region: p.region, Grid: kind.grid, Built: 2019_12_20, CreditingFrom: 2022_01_01, CreditingUntil: 2021_12_31 + kind.years*10000,
-		Body: validator, Facts: kind.facts, DesignSha256: hash("design", number),
-	})
+		Body: validator, Facts: kind.facts,
+	}
+	o.DesignSha256 = p.design(number, o)
+	p.send(tx.Day(row.Comments), owner, o)
 	if number%4 == 2 {
-		p.send(tx.Day(row.Comments), []string{scenario.CCERRegistry}, &tx.CommentFile{Project: number, CommentSha256: hash("comment", number)})
-		p.send(tx.Day(row.Comments), owner, &tx.AnswerComment{Project: number, Comment: 1, AnswerSha256: hash("answer", number)})
+		comment := p.document("公众意见 Public comment", number, 0, "开工日期有何依据？What proves the date on which construction began?")
+		answer := p.document("意见答复 Answer to a comment", number, 0, "施工合同载明了该日期。The construction contract states it.")
+		p.send(tx.Day(row.Comments), []string{scenario.CCERRegistry}, &tx.CommentFile{Project: number, CommentSha256: comment})
+		p.send(tx.Day(row.Comments), owner, &tx.AnswerComment{Project: number, Comment: 1, AnswerSha256: answer})
 	}
 	if row.Registered != 0 {
 		p.register(row.Owner, validator, number, 0, tx.Day(row.Applied), tx.Day(row.Registered), tx.ReviewFile{})
@@ -151,10 +150,11 @@ func (p *Play) addProject(row projectRow, number tx.ProjectNumber) {
 
 // register takes a file from its attestation to its third review, which has the tonnes and findings of last.
 func (p *Play) register(owner, body string, number tx.ProjectNumber, report uint32, applied, registered tx.Day, last tx.ReviewFile) {
+	opinion := p.document("审定与核查意见 Opinion", number, report, body, "符合方法学要求。The methodology's requirements are met.")
 	p.send(applied, []string{body}, &tx.AttestFile{
-		Project: number, Report: report, OpinionSha256: hash("opinion", number, report), CommitmentSha256: hash(body, number, report),
+		Project: number, Report: report, OpinionSha256: opinion, CommitmentSha256: p.commitment(body, number, report),
 	})
-	p.send(applied, []string{owner}, &tx.ApplyFile{Project: number, Report: report, CommitmentSha256: hash(owner, number, report)})
+	p.send(applied, []string{owner}, &tx.ApplyFile{Project: number, Report: report, CommitmentSha256: p.commitment(owner, number, report)})
 	for i, on := range []tx.Day{applied, registered, registered} {
 		review := &tx.ReviewFile{Project: number, Report: report, Review: uint32(i + 1), Document: fmt.Sprintf("R-%s-%d-%d", number, report, i+1)}
 		if review.Review == 3 {
@@ -172,7 +172,7 @@ func (p *Play) addReport(row projectRow, number tx.ProjectNumber, issues []issue
 	bm, _ := formula.ParseNumber(grid.BuildMargin)
 	first, last := issues[0], issues[len(issues)-1]
 	report := &tx.PublishReport{
-		Project: number, From: tx.Day(first.Year)*10000 + 101, Until: tx.Day(last.Year)*10000 + 1231, Body: verifier, ReportSha256: hash("report", number),
+		Project: number, From: tx.Day(first.Year)*10000 + 101, Until: tx.Day(last.Year)*10000 + 1231, Body: verifier,
 	}
 	var total tx.Tonnes
 	for _, issue := range issues {
@@ -193,6 +193,7 @@ func (p *Play) addReport(row projectRow, number tx.ProjectNumber, issues []issue
 		p.send(tx.Day(first.Report), []string{centre}, messages...)
 		total += issue.Tonnes
 	}
+	report.ReportSha256, report.Series = p.reportText(report), p.series(report)
 	p.send(tx.Day(first.Report), []string{row.Owner}, report)
 	const reviewDays = 14
 	issued := tx.Day(first.Day)
@@ -313,5 +314,7 @@ func Projects(count int) *Play {
 }
 
 func newPlay(region string) *Play {
-	return &Play{region: region, methods: methodfile.Bundled(), keys: map[string][]tx.PrivateKey{}, events: map[tx.Day][]event{}}
+	return &Play{
+		region: region, methods: methodfile.Bundled(), keys: map[string][]tx.PrivateKey{}, events: map[tx.Day][]event{}, files: samplefile.Set{},
+	}
 }

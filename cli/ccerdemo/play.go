@@ -1,12 +1,14 @@
 package ccerdemo
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"iter"
 	"maps"
 	"reflect"
 	"slices"
 
+	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/scenario"
 	"carbonledger/internal/methodfile"
@@ -22,6 +24,7 @@ type Play struct {
 	methods      *methodfile.File
 	keys         map[string][]tx.PrivateKey
 	events       map[tx.Day][]event
+	files        samplefile.Set
 	participants int
 	signed       int
 }
@@ -37,7 +40,8 @@ type event struct {
 
 // newKey derives a key from its name. Such keys are public knowledge, and fit only a demonstration.
 func newKey(party string, person int) tx.PrivateKey {
-	key, err := tx.NewPrivateKey(tx.Ed25519, hash("ccer demo key", party, person))
+	seed := sha256.Sum256(fmt.Appendln(nil, "ccer demo key", party, person))
+	key, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
 	if err != nil {
 		panic(err) // every hash is a valid seed
 	}
@@ -152,7 +156,7 @@ func (p *Play) Due(chainID string, domain tx.Domain, until tx.Day) iter.Seq2[sce
 			}
 			events := p.events[on]
 			delete(p.events, on)
-			step := scenario.Step{Day: until, What: "voluntary market"}
+			step := scenario.Step{Day: until, What: "voluntary market", Files: p.files}
 			for i, e := range events {
 				raw, err := p.sign(chainID, domain, e)
 				step.Transactions = append(step.Transactions, raw)

@@ -15,7 +15,7 @@ func init() {
 		play := ccerdemo.Market()
 		parties := play.Parties()
 		return &script{
-			title: "the voluntary market up to August 2025", auditorKey: parties[0].Keys[0],
+			title: "the voluntary market up to August 2025", keys: play.Keys, folder: "--project 2",
 			genesis: localnet.Options{Parties: parties, Start: ccerdemo.Start, Instruments: []tx.Instrument{{Code: "CEA24", Vintage: 2024}}},
 			steps:   play.Steps, count: 2 * play.Days(), rows: ccerdemo.Rows,
 		}, nil

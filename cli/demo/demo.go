@@ -55,6 +55,7 @@ every trading day with its orders, settlement and reconciliation, and surrender,
 including offsets, a forced surrender, a pledge and a court's freeze. The ledger
 matches the orders; with --engine exchange an outside exchange does. On one day
 the leader's site loses power. Trading continues, and the site rejoins later.
+A document service holds small synthetic files for the records that name one.
 
 After each year, the demo compares the ledger with the published figures. At the
 end it looks up every acknowledged transaction on the validators that failed,
@@ -119,6 +120,7 @@ type demo struct {
 	asked []*scenario.Answers
 	// client submits and asks, with all nodes; reader as the auditor.
 	client, reader *api.Client
+	files          *uploader
 	played         []acknowledged
 	// logSize is that of the log at the newest receipt.
 	logSize uint64
@@ -214,11 +216,7 @@ func (d *demo) runYears(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	auditor, err := d.plan.Keys(scenario.Auditor)
-	if err != nil {
-		return err
-	}
-	if err := d.start(ctx, genesis, auditor[0]); err != nil {
+	if err := d.start(ctx, genesis, d.keysOfYears); err != nil {
 		return err
 	}
 	for _, year := range d.years {
@@ -354,14 +352,14 @@ func (d *demo) play(ctx context.Context) error {
 	return d.ask(ctx)
 }
 
-// submit commits a step's transactions, each of which must be accepted.
+// submit commits a step's transactions, each of which must be accepted, and uploads the files that they name.
 func (d *demo) submit(ctx context.Context, step scenario.Step) error {
 	if len(step.Transactions) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, submitPatience)
+	bounded, cancel := context.WithTimeout(ctx, submitPatience)
 	defer cancel()
-	receipts, err := d.client.Submit(ctx, step.Transactions)
+	receipts, err := d.client.Submit(bounded, step.Transactions)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", step.Day, step.What, err)
 	}
@@ -373,5 +371,5 @@ func (d *demo) submit(ctx context.Context, step scenario.Step) error {
 		d.played = append(d.played, acknowledged{receipts[i].Id, receipts[i].Height})
 		d.logSize = max(d.logSize, receipts[i].Index+1)
 	}
-	return nil
+	return d.files.store(ctx, step.Transactions, step.Files)
 }

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/desk"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
@@ -85,7 +86,7 @@ func (l *lobby) open() {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.practice, l.desks = &practice{demo: l.demo, province: province}, map[string]*desk.Desk{}
+	l.practice, l.desks = &practice{demo: l.demo, province: province, texts: samplefile.Set{}}, map[string]*desk.Desk{}
 }
 
 func (l *lobby) close() (err error) {
@@ -204,7 +205,7 @@ func (l *lobby) start(party string, person int) (*desk.Desk, error) {
 	return desk.Start(desk.Config{
 		Founding: d.net.Document.Founding(), PendingDir: filepath.Join(d.net.Dir, "pending"), Timeout: deskPatience,
 		Client: api.ClientConfig{Addresses: d.net.Addresses(), Party: party, Key: &key}, MinHeight: d.client.MinHeight(),
-		Practice: &desk.Practice{Lobby: d.lobbyAddress(), NextDay: l.practice.nextDay},
+		Practice: &desk.Practice{Lobby: d.lobbyAddress(), NextDay: l.practice.nextDay}, Documents: d.files.client,
 	})
 }
 

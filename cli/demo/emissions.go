@@ -16,7 +16,8 @@ func init() {
 			}
 			return &script{
 				title:   fmt.Sprintf("the data year 2025 of %s invented firms, and 2026 of some", amount.Grouped(int64(firms))),
-				genesis: y.Genesis, auditorKey: y.AuditorKey(), steps: y.Steps, count: y.StepCount(), rows: y.Rows,
+				genesis: y.Genesis, keys: y.Keys, steps: y.Steps, count: y.StepCount(), rows: y.Rows,
+				folder: "--entity firm-0001 --year 2025",
 			}, nil
 		}
 	}

@@ -120,7 +120,7 @@ func (d *demo) serveSite(ctx context.Context) error {
 		return errors.Join(err, listener.Close())
 	}
 	founding := d.net.Document.Founding()
-	s := &web.Site{Client: client, Founding: &founding, Cities: d.lights.cities, Turn: d.turnFromPage}
+	s := &web.Site{Client: client, Founding: &founding, Cities: d.lights.cities, Turn: d.turnFromPage, Documents: d.files.client}
 	for _, url := range d.net.LogURLs() {
 		s.Logs = append(s.Logs, &remote.Log{URL: url, Client: &http.Client{Timeout: 2 * time.Second}})
 	}

@@ -14,9 +14,15 @@ import (
 	"carbonledger/tx"
 )
 
-// start creates the network, starts its validators and its site, and connects the clients.
-func (d *demo) start(ctx context.Context, genesis localnet.Options, auditorKey tx.PrivateKey) error {
+// keyring returns the keys of a scenario's party.
+type keyring func(party string) ([]tx.PrivateKey, error)
+
+// start creates the network, starts its validators, document service and site, and connects the clients.
+func (d *demo) start(ctx context.Context, genesis localnet.Options, keys keyring) error {
 	if err := d.create(genesis); err != nil {
+		return err
+	}
+	if err := d.startDocuments(keys); err != nil {
 		return err
 	}
 	d.lights = &lights{net: d.net}
@@ -36,7 +42,11 @@ func (d *demo) start(ctx context.Context, genesis localnet.Options, auditorKey t
 	if err := d.net.StartAll(ctx); err != nil {
 		return err
 	}
-	return d.connect(auditorKey)
+	auditor, err := keys(scenario.Auditor)
+	if err != nil {
+		return err
+	}
+	return d.connect(auditor[0])
 }
 
 // create writes the network's files; nothing runs yet.
@@ -47,7 +57,7 @@ func (d *demo) create(o localnet.Options) (err error) {
 	if o.P2PPorts, err = local.FreePorts(demoNodes); err != nil {
 		return err
 	}
-	o.Sites, o.ScriptClock = localnet.Sites(demoNodes), true
+	o.Sites, o.ScriptClock, o.Documents = localnet.Sites(demoNodes), true, true
 	n, err := localnet.Found(o)
 	if err != nil {
 		return err

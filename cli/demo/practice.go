@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
 	"carbonledger/internal/editionfile"
 	"carbonledger/node/api"
@@ -23,6 +24,8 @@ type practice struct {
 	mu sync.Mutex
 	// done counts the steps of the setup that have succeeded, so that another attempt resumes after a power cut.
 	done int
+	// texts are the files that its records name.
+	texts samplefile.Set
 
 	province, instrument string
 	year                 tx.Year
@@ -121,7 +124,7 @@ func (p *practice) send(ctx context.Context, parties []string, messages ...any) 
 	if no := receipts[0].Rejection(); no != nil {
 		return fmt.Errorf("%s of %s: %w", body.Operations[no.Operation].Name(), parties[0], no)
 	}
-	return nil
+	return p.files.store(ctx, [][]byte{raw}, p.texts)
 }
 
 func by(parties ...string) []string { return parties }
@@ -268,8 +271,9 @@ func (p *practice) allocate(ctx context.Context) error {
 	var verified, due, issued []any
 	for _, f := range practiceFirms {
 		if f.emitted > 0 {
+			report := p.texts.Hash("核查报告 Verification report", fmt.Sprintf("%s, %d: %d t", f.id, p.year, f.emitted))
 			verified = append(verified,
-				&tx.RecordVerification{Entity: f.id, Year: p.year, Tonnes: f.emitted, ReportSha256: hash[:]})
+				&tx.RecordVerification{Entity: f.id, Year: p.year, Tonnes: f.emitted, ReportSha256: report})
 			due = append(due, &tx.SetObligation{Entity: f.id, Year: p.year, Tonnes: f.emitted})
 			issued = append(issued, &tx.IssueAllowances{
 				To: f.id, Instrument: p.instrument, Tonnes: f.allocated, Stage: tx.FinalAllocation,
@@ -321,6 +325,8 @@ func (p *practice) publishNotices(ctx context.Context) error {
 				fmt.Sprintf("Firms must surrender their allowances for %d by %s. This notice is an example.",
 					p.year, p.deadline()),
 			},
+			Files: []tx.FileDigest{p.texts.Text("surrender-schedule.txt", "配额清缴时间表 Surrender schedule",
+				p.instrument+": "+p.deadline().String())},
 		}))
 }
 

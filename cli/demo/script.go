@@ -23,8 +23,10 @@ type script struct {
 	title string
 	// genesis gives the parties with their keys, and the instruments, calendar, parameters and start time.
 	genesis localnet.Options
-	// auditorKey belongs to the party scenario.Auditor, which the genesis document or a step must open.
-	auditorKey tx.PrivateKey
+	// keys returns a party's keys. The genesis document or a step must open scenario.Auditor.
+	keys func(party string) []tx.PrivateKey
+	// folder has the flags of "documents get" for some of its files.
+	folder string
 	// steps are submitted in order, each in one request, and all their transactions must be accepted. count is
 	// their number.
 	steps func(chainID string, domain tx.Domain) iter.Seq2[scenario.Step, error]
@@ -53,7 +55,8 @@ func (d *demo) runScript(ctx context.Context, s *script) error {
 	began := time.Now()
 	d.say("playing %s on %d validators on this machine", s.title, demoNodes)
 	s.genesis.ChainID = "script-demo-" + d.scenarios[0]
-	if err := d.start(ctx, s.genesis, s.auditorKey); err != nil {
+	keys := func(party string) ([]tx.PrivateKey, error) { return s.keys(party), nil }
+	if err := d.start(ctx, s.genesis, keys); err != nil {
 		return err
 	}
 	if err := d.playScript(ctx, s); err != nil {
@@ -85,10 +88,11 @@ func (d *demo) runScript(ctx context.Context, s *script) error {
 	if err := d.writeVisitorFiles(); err != nil {
 		return err
 	}
-	if err := d.writeKeys(scenario.Auditor, []tx.PrivateKey{s.auditorKey}); err != nil {
+	if err := d.writeKeys(scenario.Auditor, s.keys(scenario.Auditor)); err != nil {
 		return err
 	}
 	d.printCommands("The network runs until Ctrl-C. Query it", d.visitorCommand("status", scenario.Auditor), d.auditCommand())
+	d.sayFiles(s.folder)
 	return d.awaitInterrupt(ctx)
 }
 

@@ -92,6 +92,11 @@ func (d *demo) auditCommand() string {
 		strings.Join(d.net.LogURLs(), " "), d.net.Genesis, d.net.Policy, scenario.Auditor, d.net.KeyPath(scenario.Auditor))
 }
 
+func (d *demo) sayFiles(folder string) {
+	d.printCommands("Fetch the synthetic files of its records, and check all of them",
+		d.visitorCommand("documents get "+folder+" --out files", scenario.Auditor), d.visitorCommand("documents check", scenario.Auditor))
+}
+
 // sayHow tells a visitor how to query the network, submit to it, and break it.
 func (d *demo) sayHow() {
 	entity, lastDay := d.plan.Entities[0].ID, d.plan.Days[len(d.plan.Days)-1].String()
@@ -104,6 +109,7 @@ func (d *demo) sayHow() {
 		ask("query settlement "+lastDay, ""),
 		ask("query applications "+entity, d.plan.Entities[0].Region),
 		d.auditCommand())
+	d.sayFiles(fmt.Sprintf("--entity %s --year %d", entity, d.plan.ObligationYear()))
 	say("Work at a desk in a browser, with practice keys on an open trading day", d.lobbyAddress())
 	say("Submit to it", ask("deposit --to "+entity+" --yuan 100.00", scenario.Bank)+" --cosign "+d.net.KeyPath(scenario.Bank+"-2"))
 	var cut, restart []string

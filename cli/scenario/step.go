@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"strings"
 
+	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/position"
 	"carbonledger/tx"
 )
@@ -18,6 +19,9 @@ type Step struct {
 	Day          tx.Day
 	What         string
 	Transactions [][]byte
+	// Files has the contents of the files that the transactions name, by hexadecimal SHA-256. Steps share the map, so it
+	// must not be read while the next step is made.
+	Files map[string][]byte
 	// Count is how many steps a batch joins.
 	Count int
 	// close is the index of the transaction that closes a clock day.
@@ -30,6 +34,7 @@ type author struct {
 	chain  string
 	domain tx.Domain
 	keys   map[string][]tx.PrivateKey
+	files  samplefile.Set
 	// money of each entity as the plan moves it; deposited is all of it.
 	money     []int64
 	deposited int64
@@ -52,6 +57,7 @@ type author struct {
 
 func newAuthor(p *Plan, chainID string, domain tx.Domain) *author {
 	a := &author{p: p, chain: chainID, domain: domain, keys: map[string][]tx.PrivateKey{}, money: make([]int64, len(p.Entities)), today: p.eve()}
+	a.files = samplefile.Set{}
 	for range p.Entities {
 		a.registered = append(a.registered, make([]tx.Tonnes, len(p.File.Instruments)))
 		a.tradable = append(a.tradable, make([]tx.Tonnes, len(p.File.Instruments)))
@@ -83,7 +89,7 @@ func (p *Plan) Steps(chainID string, domain tx.Domain) iter.Seq2[Step, error] {
 		}
 		for _, f := range makers {
 			s, err := f()
-			s.Year = a.p
+			s.Year, s.Files = a.p, a.files
 			if !yield(s, err) || err != nil {
 				return
 			}

@@ -13,9 +13,9 @@ func (a *author) verify(s *Step) error {
 	var verified []tx.Operation
 	for i := range a.p.Entities {
 		e := &a.p.Entities[i]
-		report := sha256.Sum256(fmt.Appendf(nil, "verification report of %s for %d: %d t", e.ID, year, e.Due))
+		report := a.files.Hash("核查报告 Verification report", fmt.Sprintf("%s, %d: %d t", e.ID, year, e.Due))
 		verified = append(verified, tx.Operation{Operation: &tx.Operation_RecordVerification{RecordVerification: &tx.RecordVerification{
-			Entity: e.ID, Year: year, Tonnes: e.Due, ReportSha256: report[:]}}})
+			Entity: e.ID, Year: year, Tonnes: e.Due, ReportSha256: report}}})
 	}
 	return a.signMany(s, Verifier, fmt.Sprintf("verified-%d", year), verified)
 }

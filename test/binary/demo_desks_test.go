@@ -86,7 +86,8 @@ func (v *deskVisitor) press(button string) {
 // certificate. Every other desk opens too.
 func TestDemoDesks(t *testing.T) {
 	t.Parallel()
-	lobby, err := url.Parse(regexp.MustCompile(`http://\S+/desks`).FindString(awaitKeptDemo(t).Log()) + "?language=en")
+	k := awaitKeptDemo(t)
+	lobby, err := url.Parse(regexp.MustCompile(`http://\S+/desks`).FindString(k.Log()) + "?language=en")
 	jar, jarErr := cookiejar.New(nil)
 	if err != nil || jarErr != nil {
 		t.Fatal(err, jarErr)
@@ -99,6 +100,7 @@ func TestDemoDesks(t *testing.T) {
 
 	sit("A firm that is short")
 	v.find("is now traded")
+	k.wantFiles(t, "notices", "ministry/PRACTICE-2")
 	v.follow("Buy 5,000 t")
 	v.press("Continue")
 	v.press("Sign and submit")

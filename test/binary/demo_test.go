@@ -93,6 +93,12 @@ type kept struct {
 
 func awaitKeptDemo(t *testing.T) *kept {
 	t.Helper()
+	return keepDemo(t, "Bring a validator back", "--scenario", smallScenario(t))
+}
+
+// keepDemo starts a demo that stays, and waits until it prints a text.
+func keepDemo(t *testing.T, text string, flags ...string) *kept {
+	t.Helper()
 	k := &kept{dir: filepath.Join(t.TempDir(), "demo")}
 	t.Cleanup(func() {
 		process.AwaitNone(t, k.dir) // its validators outlive it briefly
@@ -103,8 +109,8 @@ func awaitKeptDemo(t *testing.T) *kept {
 			}
 		}
 	})
-	k.Process = process.Runner{T: t}.Spawn("demo", "demo", "--keep", "--scenario", smallScenario(t), "--data", k.dir)
-	k.AwaitLog("Bring a validator back")
+	k.Process = process.Runner{T: t}.Spawn("demo", append([]string{"demo", "--keep", "--data", k.dir}, flags...)...)
+	k.AwaitLog(text)
 	return k
 }
 
@@ -169,6 +175,7 @@ func TestDemoKept(t *testing.T) {
 	k.at(t, "kee-01", "query", "holdings", "kee-01").Want(0, "CEA30")
 	k.at(t, "kee-01", "query", "tape", "2031-03-20").Want(0, "CEA29") // only matching on the ledger fills the tape
 	k.at(t, "north", "query", "applications", "kee-01").Want(0, "approved")
+	k.wantFiles(t, "firms/kee-01/2030", "verification")
 	said := k.Log()
 	for line := range strings.Lines(said) {
 		if strings.Contains(line, " audit http://") {
@@ -234,8 +241,8 @@ func TestDemoKilled(t *testing.T) {
 	t.Parallel()
 	for _, s := range []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM} {
 		k := awaitKeptDemo(t)
-		if n := len(process.In(t, k.dir)); n != 6 {
-			t.Errorf("%d processes run, want the demo and five validators", n)
+		if n := len(process.In(t, k.dir)); n != 7 {
+			t.Errorf("%d processes run, want the demo, five validators and the document service", n)
 		}
 		k.Signal(s)
 		k.AwaitExit()

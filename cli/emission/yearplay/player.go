@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
@@ -28,6 +29,7 @@ type player struct {
 	domain  tx.Domain
 	yield   func(scenario.Step, error) bool
 	step    scenario.Step
+	files   samplefile.Set
 	sent    int
 	stopped bool
 }
@@ -40,7 +42,8 @@ func (y *Year) StepCount() int {
 // Steps yields the transactions of both years. It can be played once.
 func (y *Year) Steps(chainID string, domain tx.Domain) iter.Seq2[scenario.Step, error] {
 	return func(yield func(scenario.Step, error) bool) {
-		p := &player{Year: y, chainID: chainID, domain: domain, yield: yield, step: scenario.Step{Day: firstDay}}
+		files := samplefile.Set{}
+		p := &player{Year: y, chainID: chainID, domain: domain, yield: yield, files: files, step: scenario.Step{Day: firstDay, Files: files}}
 		for _, e := range p.calendar() {
 			if p.stopped {
 				return

@@ -47,14 +47,16 @@ func (p *player) declare() {
 		plans[sector] = emissionsample.Plan(p.year, p.edition.Parameters([]tx.Sector{sector}))
 	}
 	for _, f := range p.firms {
-		p.send(f.id, f.plant.Facility(p.year), plans[f.plant.Sector])
+		plan := *plans[f.plant.Sector]
+		plan.File = p.file(f, plan.File.Name, "数据质量控制方案 Data quality plan", "关键参数均为实测。All key parameters are measured.")
+		p.send(f.id, f.plant.Facility(p.year), &plan)
 	}
 }
 
 func (p *player) fileMonth(month uint32) {
 	rates, slip := p.newRates(), p.year == firstYear && month == 3
 	for _, f := range p.firms {
-		o := f.plant.Month(p.year, month)
+		o := p.evidence(f, month)
 		f.add(&rates, o)
 		if slip && f.index == careless {
 			reading(o, "heat").Value = "1200"
@@ -71,9 +73,9 @@ func reading(o *tx.FileEvidence, field string) *tx.Reading {
 }
 
 func (p *player) typeEmissions() {
-	report := emissionsample.File("verification-2024.txt")
+	report := p.files.Hash("2024年度核查报告 Verification report for 2024")
 	p.send("body-1", each(p.firms, func(f *firm) any {
-		return &tx.RecordVerification{Entity: f.id, Year: p.year - 1, Tonnes: f.lastYear, ReportSha256: report.Sha256}
+		return &tx.RecordVerification{Entity: f.id, Year: p.year - 1, Tonnes: f.lastYear, ReportSha256: report}
 	})...)
 }
 
@@ -112,7 +114,9 @@ func (p *player) playTables(province string, firms []*firm, stage tx.Stage, docu
 
 func (p *player) report() {
 	for _, f := range p.firms {
-		p.send(f.id, f.plant.Report(p.year))
+		o := f.plant.Report(p.year)
+		o.File = p.file(f, o.File.Name, "年度排放报告 Annual emissions report", fmt.Sprintf("排放量 Emissions: %d t", f.emitted))
+		p.send(f.id, o)
 	}
 }
 
@@ -125,7 +129,11 @@ func (p *player) bodyOf(province string) string {
 
 func (p *player) verification(f *firm, corrections ...tx.ValueCorrection) *tx.SubmitVerification {
 	f.verifications++
-	file := emissionsample.File(f.id + "-verification.txt")
+	lines := []string{fmt.Sprint("更正 Corrections: ", len(corrections))}
+	for _, c := range corrections {
+		lines = append(lines, fmt.Sprintf("%d-%02d %s: %s. %s", p.year, c.Month, c.Field, c.Value, c.Reason))
+	}
+	file := p.file(f, f.id+"-verification.txt", fmt.Sprint("核查报告 Verification report ", f.verifications), lines...)
 	return &tx.SubmitVerification{Entity: f.id, Year: p.year, Corrections: corrections, File: file}
 }
 

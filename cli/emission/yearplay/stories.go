@@ -4,14 +4,13 @@ import (
 	"errors"
 
 	"carbonledger/cli/scenario"
-	"carbonledger/internal/emissionsample"
 	"carbonledger/tx"
 )
 
 // This file plays what happens to single firms and bodies.
 
 func (p *player) correctMonth(f *firm, month uint32) {
-	corrected := f.plant.Month(p.year, month)
+	corrected := p.evidence(f, month)
 	corrected.Finding = 1
 	p.begin("a finding")
 	p.send(f.id, corrected)
@@ -43,7 +42,7 @@ func (p *player) disputed(f *firm) ([]tx.ValueCorrection, tx.Tonnes) {
 
 func (p *player) object() {
 	f := p.firms[objector]
-	files := []tx.FileDigest{emissionsample.File("calibration.txt")}
+	files := []tx.FileDigest{p.file(f, "calibration.txt", "校准证书 Calibration certificate", "belt-1: 合格 passed")}
 	p.send(f.id, &tx.FileObjection{Year: p.year, Text: "The scale was calibrated.", Files: files})
 	p.send(f.province,
 		&tx.DecideObjection{Entity: f.id, Year: p.year, Upheld: true, Text: "The certificate is valid.", Document: "objection-1"})
@@ -73,7 +72,7 @@ func (p *player) closeYear() {
 		p.check(errors.New("yearplay: the firm that is to be fined has no deficit"))
 	}
 	p.send(scenario.Registry, &tx.CloseYear{Year: p.year})
-	p.send(f.province, &tx.RecordEnforcement{
+	p.penalize(f, &tx.RecordEnforcement{
 		Entity: f.id, Year: p.year, Offence: tx.LateSurrender, Fine: tx.Fen(f.emitted-f.surrendered) * 5 * 70_00,
 		Order: "Surrender the missing allowances.", Due: 2027_03_31, Document: "fine-2027-1",
 	})
@@ -100,7 +99,7 @@ func (p *player) correctForgery() {
 	p.playTables(f.province, []*firm{f}, tx.Adjustment, p.document("adjustment"), func(f *firm) tx.AllocationRow {
 		return tx.AllocationRow{Verified: f.emitted + concealed, Verification: f.verifications, Approved: f.allocated}
 	})
-	p.send(f.province, &tx.RecordEnforcement{
+	p.penalize(f, &tx.RecordEnforcement{
 		Entity: f.id, Year: p.year, Offence: tx.FalseData, Fine: 2_000_000_00, Order: "File the true weighing records.",
 		Due: 2027_08_31, Document: forgeryDecision,
 	})

@@ -152,3 +152,6 @@ func (y *Year) found(id, name string, role tx.Role, region string, persons int) 
 
 // AuditorKey returns a key of the party scenario.Auditor.
 func (y *Year) AuditorKey() tx.PrivateKey { return y.keys[scenario.Auditor][0] }
+
+// Keys returns the keys of a party, or nil.
+func (y *Year) Keys(party string) []tx.PrivateKey { return y.keys[party] }
