@@ -219,8 +219,7 @@ func fileNames(readings []tx.Reading) (names []string) {
 }
 
 func (b *blank) saveExampleFiles(dir string) error {
-	names := append(fileNames(slices.Concat(b.facilities[0].months[:]...)), "plan.txt", "report.txt")
-	for _, name := range names {
+	for _, name := range b.exampleFiles() {
 		file, content := filepath.Join(dir, name), emissionsample.Content(name)
 		if there, err := os.ReadFile(file); err == nil && bytes.Equal(there, content) {
 			continue

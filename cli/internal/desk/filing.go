@@ -86,6 +86,7 @@ func showFiling(v *visit) *page.Page {
 	downloads := page.Buttons{
 		{Text: v.T("下载空白模板", "Download a template"), Href: v.link("emissions/template", "year", year)},
 		{Text: v.T("下载示例", "Download an example"), Href: v.link("emissions/template", "year", year, "example", 1)},
+		{Text: v.T("下载示例的证明材料", "Download the example's files"), Href: v.link("emissions/template", "year", year, "files", 1)},
 	}
 	for _, next := range []tx.Year{year, year + 1} {
 		if slices.Contains(years, next) && len(v.ownFacilities(next-1)) > 0 {
@@ -120,9 +121,12 @@ func serveTemplate(v *visit) *page.Page {
 	var content bytes.Buffer
 	var err error
 	name := fmt.Sprintf("emissions-%d.xlsx", year)
-	if v.in.Values.Has("carry") {
+	switch {
+	case v.in.Values.Has("carry"):
 		err = emission.WriteNextYear(v.ctx, v.desk.client, &content, name, e, v.self.Id)
-	} else {
+	case v.in.Values.Has("files"):
+		name, err = fmt.Sprintf("example-files-%d.zip", year), emission.WriteExampleFiles(&content, e, sector)
+	default:
 		err = emission.WriteTemplate(&content, name, e, sector, facilities, v.in.Values.Has("example"))
 	}
 	return v.sendFile(name, content.Bytes(), err)

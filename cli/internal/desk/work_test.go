@@ -1,8 +1,10 @@
 package desk_test
 
 import (
+	"archive/zip"
 	"fmt"
 	"html"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -205,6 +207,13 @@ func TestRuleResultsBesideTheCells(t *testing.T) {
 	template := p.get("en/emissions/template?example=1")
 	trial := p.post("en/emissions/file/trial", "sheet-content", "@"+writeFile(t, "example.xlsx", template.html))
 	contains(t, trial.text(), "Emissions 2,355,346 t", "Surplus 34,218 t")
+	packed := strings.NewReader(p.get("en/emissions/template?files=1").html)
+	archive, err := zip.NewReader(packed, packed.Size())
+	must(t, err)
+	january, err := fs.ReadFile(archive, "unit-1-2025-01.txt")
+	must(t, err)
+	contains(t, file("zh", writeFile(t, "example.xlsx", template.html),
+		"attachments", "@"+writeFile(t, "unit-1-2025-01.txt", string(january))), "核对并签名")
 	contains(t, file("zh", editedCopy(t, sheet, "facility,period", "某电厂\nfacility,period"), attached...),
 		"核对并签名", "第1行是标题")
 	contains(t, file("zh", writeFile(t, "own.csv", "参数,1月\n发电量,5\n供热量,\n"), "data-year", "2025"),
