@@ -173,3 +173,34 @@ func TestAFlagOfTheSameNameIsNotSet(t *testing.T) {
 		t.Errorf("the party of the environment became a party of the document: %s", r.Err)
 	}
 }
+
+func TestConfigCheckKnowsTheDocumentService(t *testing.T) {
+	net := filepath.Join(t.TempDir(), "net")
+	clitest.MustRun(t, "init", "--all", "1", "--dir", net)
+	if got := effective(t, filepath.Join(net, "documents.toml")); got["documents"][0] != "http://"+got["listen"][0] {
+		t.Errorf("clients use %v, and the service listens on %v", got["documents"], got["listen"])
+	}
+	const identity, bucket = "party = 'auditor'\nkey = 'a.key'\n", "s3://127.0.0.1:9/documents?region=r"
+	const good = identity + "data = 'documents'\n"
+	file := clitest.TextFile(t, good+"store = 'files'\nmirror = '"+bucket+"'\nquota = '1GiB'\n")
+	if got := effective(t, file); got["store"][0] != filepath.Join(filepath.Dir(file), "files") || got["mirror"][0] != bucket {
+		t.Errorf("the stores are %v and %v", got["store"], got["mirror"])
+	}
+	validator := "data = '" + filepath.Join(net, "nodes", "wuhan-1") + "'\ngenesis = '" + filepath.Join(net, "genesis.toml") + "'\n"
+	clitest.MustRun(t, "config", "check", clitest.TextFile(t, validator+"listen = '0.0.0.0:8080'\n")) // with the public site
+	for settings, want := range map[string]string{
+		good + "listen = '0.0.0.0:7095'":         "--tls-cert",
+		good + "min-copies = 2":                  "--mirror",
+		good + "max-file = 200":                  "with a unit",
+		good + "withhold = ['abc']":              "not a SHA-256",
+		good + "store = 'a'\nmirror = './a'":     "the store itself",
+		good + "store = 'a'\ntls-cert = 'a.pem'": "tls-key",
+		identity + validator + "store = 'a'":     "a validator's directory",
+	} {
+		clitest.MustFail(t, exit.BadUsage, want, "config", "check", clitest.TextFile(t, settings+"\n"))
+	}
+	clitest.MustFail(t, exit.Failed, "none.pem", "config", "check",
+		clitest.TextFile(t, good+"store = 'a'\ntls-cert = 'none.pem'\ntls-key = 'none.key'\n"))
+	t.Setenv("CARBONLEDGER_MIN_COPIES", "3")
+	clitest.MustFail(t, exit.BadUsage, "--min-copies 3", "config", "check", file)
+}

@@ -30,7 +30,7 @@ func newConfigCommand(c *configuration) *cobra.Command {
 Prints every effective setting with its source (flag, environment or file), and a
 summary of the genesis document. If the file has settings for "node", also checks
 that a node could start with them: addresses, profile, lease, certificate and data
-directory.`,
+directory. Settings for "documents serve" are checked too, without contacting a store.`,
 		Example: "  carbonledger config check /etc/carbonledger.toml\n  carbonledger config check --genesis genesis.toml",
 		Args:    cobra.MaximumNArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
@@ -75,7 +75,11 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 		}
 	}
 	r.Add("settings", all)
-	document, err := c.checkNode(cmd.Root())
+	checked, err := c.checkDocuments()
+	if err != nil {
+		return err
+	}
+	document, err := c.checkNode(cmd.Root(), checked)
 	if err != nil {
 		return err
 	}
@@ -114,8 +118,9 @@ func warnOfStart(to io.Writer, d *genesis.Document, now time.Time) {
 
 // checkNode checks the settings of "node" in the file and the environment, if
 // there are any, and names the genesis document that is in use, if there is
-// one. What stands on a node's own command line is not known here.
-func (c *configuration) checkNode(root *cobra.Command) (document string, err error) {
+// one. What stands on a node's own command line is not known here. Flags
+// that were checked for another service do not make the configuration a node's.
+func (c *configuration) checkNode(root *cobra.Command, checked *pflag.FlagSet) (document string, err error) {
 	var n node.Config
 	flags := pflag.NewFlagSet("node", pflag.ContinueOnError)
 	operator.AddNodeFlags(flags, &n)
@@ -124,10 +129,11 @@ func (c *configuration) checkNode(root *cobra.Command) (document string, err err
 		if root.PersistentFlags().Lookup(f.Name) != nil {
 			return
 		}
+		own := checked.Lookup(f.Name) == nil
 		if value, ok := os.LookupEnv(variable(f.Name)); ok {
-			is, err = true, errors.Join(err, flags.Set(f.Name, value))
+			is, err = is || own, errors.Join(err, flags.Set(f.Name, value))
 		} else if s, ok := c.file.find(f.Name); ok {
-			is, err = true, errors.Join(err, s.apply(flags))
+			is, err = is || own, errors.Join(err, s.apply(flags))
 		}
 	})
 	if !is {
