@@ -81,6 +81,8 @@ type File struct {
 	fileref.Ref
 	// Path is empty if only the hash is known.
 	Path string
+	// Content replaces Path for a file that came from a browser.
+	Content *io.SectionReader
 }
 
 // Named returns the files that operations name, including prepared ones. Each content is listed once, with a public
@@ -92,7 +94,7 @@ func (s Sources) Named(sender string, operations []tx.Operation) (files []File) 
 			for _, ref := range fileref.Named(sender, &op, nil) {
 				if i, seen := index[ref.SHA256]; !seen {
 					index[ref.SHA256] = len(files)
-					files = append(files, File{ref, s[ref.SHA256]})
+					files = append(files, File{Ref: ref, Path: s[ref.SHA256]})
 				} else if ref.Folder.Public() {
 					files[i].Ref = ref
 				}

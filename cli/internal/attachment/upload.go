@@ -78,6 +78,9 @@ func Upload(ctx context.Context, c *documents.Client, files []File, progress fun
 
 // upload leaves it to the service to notice a file that has changed since it was hashed.
 func (f *File) upload(ctx context.Context, c *documents.Client) error {
+	if f.Content != nil {
+		return c.Upload(ctx, f.Sender, f.SHA256, f.Content, f.Content.Size())
+	}
 	content, err := os.Open(f.Path)
 	if err != nil {
 		return err

@@ -62,6 +62,9 @@ func showActions(v *visit) *page.Page {
 			own.Links = append(own.Links, v.actionLink(r.Operation))
 		}
 	}
+	if v.desk.config.Documents != nil {
+		common.Links = append(common.Links, v.uploadLaterLink())
+	}
 	return &page.Page{
 		Title: v.T("全部业务", "All actions"), Blocks: []page.Block{own, common},
 		Lead: v.T("每项业务都先试运行，经您核对并签名后才会登记。",

@@ -6,6 +6,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
@@ -141,7 +142,8 @@ func showCCER(v *visit) *page.Page {
 		text("文件|办理|状态|等待|期限|减排量（吨）", "File|Action|Status|Waits for|Due|Tonnes"))
 	all := v.ccerFiles()
 	for _, f := range all {
-		files.Row(page.Cell{Text: v.ccerFileName(&f), Note: f.Name()}, v.ccerAction(&f), v.words(ccerview.States[f.State]),
+		name := page.Cell{Text: v.ccerFileName(&f), Note: f.Name(), Links: v.folderLinks(fileref.Project(f.Project))}
+		files.Row(name, v.ccerAction(&f), v.words(ccerview.States[f.State]),
 			page.Cell{Text: v.words(ccerview.Turns[f.Turn]), Note: v.words(ccerview.Stale(&f))}, v.dueCell(f.Due), f.Tonnes)
 	}
 	p.Add(v.downloadable("files", files))

@@ -20,6 +20,8 @@ type origin struct {
 	details func(*visit) []page.Block
 	// prepared are the transactions that the draft approves or withdraws, by ID. Their hashes are verified.
 	prepared map[tx.ID]*tx.Prepared
+	// uploads is nil unless the form had files for the document service.
+	uploads *uploads
 }
 
 func originOf(d *draft.Draft) *origin {
@@ -65,7 +67,11 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 	if v.err != nil || v.in.Failed() {
 		return
 	}
+	from.uploads = v.keepUploads(party, operations)
 	d, err := v.desk.drafts.New(v.ctx, party, operations, from, before...)
+	if from.uploads != nil && (err != nil || d.Refusal != nil) {
+		from.uploads.release()
+	}
 	if no, malformed := errors.AsType[*tx.Rejection](err); malformed {
 		v.in.Fail("", "账本无法受理所填内容：%v。", "The ledger cannot accept this: %v.",
 			v.T(no.Reason.TextChinese(), no.Reason.Text()))
@@ -91,6 +97,7 @@ func showDraft(v *visit) *page.Page {
 		p.Add(&page.Message{Tone: page.Waiting,
 			Title: v.T("此业务已经签署过，没有重复提交。", "This was already signed. It was not sent twice.")})
 	}
+	v.addUploadWarning(p, &d)
 	switch d.State {
 	case draft.Unsigned:
 		v.describeUnsigned(p, &d)
@@ -146,6 +153,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		}
 	}
 	v.addSlips(p, sign, d)
+	v.addUploadRefusal(p, sign, d)
 	p.Add(sign)
 }
 
@@ -195,7 +203,7 @@ func submitDraft(v *visit) {
 	if v.in.Values.Has("again") {
 		choice.Despite = v.in.Values.Get("twin")
 	}
-	switch err := v.desk.drafts.Sign(id, choice); {
+	switch err := v.uploadAndSign(id, choice); {
 	case errors.Is(err, draft.ErrDone):
 		v.redirect(v.link("check/"+id, "repeated", 1))
 	case errors.Is(err, draft.ErrTwin):

@@ -70,6 +70,11 @@ type Desk struct {
 	server   *http.Server
 	served   chan error
 
+	// running ends with the desk. spools waits until the files of all drafts are deleted.
+	running context.Context
+	stop    context.CancelFunc
+	spools  sync.WaitGroup
+
 	// secret opens a session. A session is the cookie session, sent only to paths below prefix.
 	secret, session, prefix string
 
@@ -118,6 +123,7 @@ func Start(c Config) (*Desk, error) {
 	if err != nil {
 		return nil, errors.Join(err, client.Close())
 	}
+	d.running, d.stop = context.WithCancel(context.Background())
 	d.server = &http.Server{Handler: d.guard(d.routes()), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
 	go func() { d.served <- d.server.Serve(d.listener) }()
 	return d, nil
@@ -140,6 +146,8 @@ func (d *Desk) Close() error {
 	if served := <-d.served; !errors.Is(served, http.ErrServerClosed) {
 		err = errors.Join(err, served)
 	}
+	d.stop()
+	d.spools.Wait()
 	return errors.Join(err, d.client.Close())
 }
 

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/internal/yearparts"
+	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -231,12 +232,16 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 	year, years := v.chosenDataYear()
 	p := &page.Page{Caption: v.name(firm), Title: v.T("%v年度排放数据", "Emissions of %v", year)}
 	v.addYearTabs(p, "emissions/firm/"+url.PathEscape(firm), years, year)
+	buttons := page.Buttons(v.folderLinks(fileref.FirmYear(firm, year)))
 	out, err := v.emissions().GetEmissionYear(v.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: firm})
 	if v.failUnlessMissing(err); err != nil {
 		p.Add(page.Paragraph(v.T("该单位未列入本年度名录，无须在账本上存证。",
 			"The firm is not enrolled for this year, so it files nothing on the ledger.")))
 		if v.is(firms...) && slices.Contains(years, year) {
-			p.Add(page.Buttons{v.filingLink("trial", year)})
+			buttons = append(buttons, v.filingLink("trial", year))
+		}
+		if len(buttons) > 0 {
+			p.Add(buttons)
 		}
 		return p
 	}
@@ -252,13 +257,14 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 		{Link: next, Detail: v.T(remedy.Stale(progress.Stale)), Status: due, Tone: tone},
 	}})
 	if firm == v.self.Id {
-		var buttons page.Buttons
 		for _, id := range []string{"evidence", "trial", "facilities", "plan", "report"} {
 			buttons = append(buttons, v.filingLink(id, year))
 		}
-		p.Add(buttons)
 	} else if v.is(reviewers...) {
-		p.Add(page.Buttons{v.actionLink("RaiseFinding", "Entity", firm, "Year", year)})
+		buttons = append(buttons, v.actionLink("RaiseFinding", "Entity", firm, "Year", year))
+	}
+	if len(buttons) > 0 {
+		p.Add(buttons)
 	}
 	if progress.Next != "edition" {
 		e := v.edition(year)
@@ -295,12 +301,9 @@ func (v *visit) monthName(facility string, month uint32) string {
 func (v *visit) readingsTable(title string, m *tx.Evidence, e *edition.Edition) *page.Table {
 	t := v.table(text(title, title), text("字段|数值|获取方式|佐证文件", "Field|Value|How it was found|Files"))
 	for _, r := range m.Readings {
-		var facts, files []string
+		var facts []string
 		for _, f := range r.Facts {
 			facts = append(facts, f.Field+" "+f.Value)
-		}
-		for _, f := range r.Files {
-			files = append(files, f.Name)
 		}
 		value := page.Cell{Text: r.Value}
 		for _, flag := range m.Flags {
@@ -308,7 +311,7 @@ func (v *visit) readingsTable(title string, m *tx.Evidence, e *edition.Edition) 
 				value.Note += v.T(rule.GetChinese(), rule.GetEnglish()) + "\n"
 			}
 		}
-		t.Row(r.Field, value, strings.Join(facts, ", "), strings.Join(files, ", "))
+		t.Row(r.Field, value, strings.Join(facts, ", "), page.Cell{Links: v.fileLinks(fileref.FirmYear(m.Entity, m.Year), r.Files...)})
 	}
 	return t
 }

@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/outcome"
 	"carbonledger/node/api"
@@ -55,6 +56,12 @@ func (v *visit) explainError(err error) (int, *page.Message) {
 		return say(http.StatusRequestEntityTooLarge, v.T("提交的内容过大", "The form is too large"),
 			v.T("表格不能超过%v MB，全部文件合计不能超过%v GB。", "A spreadsheet may have %v MB, and all files together %v GB.",
 				form.MaxKeptBytes>>20, form.MaxBytes>>30))
+	case errors.Is(err, form.ErrSpool):
+		return say(http.StatusInsufficientStorage, v.T("无法暂存所选文件", "The chosen files cannot be kept for the upload"),
+			v.T("请清理本机的临时目录，或分几次提交。", "Free some space in this computer's temporary directory, or send fewer files at a time."))
+	case documents.StatusOf(err) != 0 || errors.Is(err, documents.ErrMismatch):
+		title, remedy := v.explainService(err)
+		return say(cmp.Or(documents.StatusOf(err), http.StatusBadGateway), title, remedy)
 	case signerFailed || errors.Is(err, tx.ErrSigner):
 		return say(http.StatusServiceUnavailable, v.T("密钥未能签名", "Your key could not sign"),
 			v.T("请检查签名设备是否已连接并解锁，然后重试。",

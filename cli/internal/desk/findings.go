@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -75,6 +76,7 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 		return t
 	}
 	for _, f := range all {
+		folder := fileref.FirmYear(f.Entity, f.Year)
 		name, says := page.Cell{Text: v.T("第%v号", "No. %v", f.Number)}, page.Cell{Text: f.Text}
 		if f.Month != 0 {
 			name.Note = v.monthName(f.Facility, f.Month)
@@ -85,7 +87,8 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 		if rule := e.Rule(f.Rule); rule != nil {
 			says = page.Cell{Text: v.T(rule.Chinese, rule.English), Note: f.Rule}
 		} else if file := f.ReviewerFile; file != nil {
-			says.Note = v.T("附件：%v", "Attached: %v", file.Name)
+			says.Links = v.fileLinks(folder, *file)
+			says.Links[0].Text = v.T("附件：%v", "Attached: %v", file.Name)
 		}
 		status, answer, due := page.Tag(v.T("待答复", "Not answered"), page.Bad), page.Cell{Text: f.Answer},
 			page.Cell{Text: page.None}
@@ -104,9 +107,7 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 				}
 			}
 		}
-		for _, file := range f.Files {
-			answer.Note += file.Name + "\n"
-		}
+		answer.Links = v.fileLinks(folder, f.Files...)
 		t.Row(name, status, says, answer, due)
 	}
 	return t

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/notices"
 	"carbonledger/tx"
@@ -94,6 +95,13 @@ func showNotice(v *visit) *page.Page {
 	}
 	for _, paragraph := range content.Paragraphs {
 		p.Add(page.Paragraph(paragraph))
+	}
+	if len(content.Files) > 0 {
+		files := v.table(text("附件", "Attachments"), text("文件|字节数", "File|Bytes"))
+		for i, link := range v.fileLinks(fileref.Notices, content.Files...) {
+			files.Row(link, content.Files[i].Length)
+		}
+		p.Add(files)
 	}
 	facts := page.Facts{
 		{Label: v.T("类别", "Kind"), Value: capitalize(form.Name(v.Language, content.Kind))},

@@ -88,6 +88,8 @@ func screens() []*screen {
 
 		{path: "check/{draft}", show: showDraft, submit: submitDraft, offline: true},
 		{path: "check/{draft}/file", show: serveRequestFile, offline: true},
+		{path: "files/{folder...}", show: showFiles, submit: submitFiles},
+		{path: "file/{sha256}", show: serveFile},
 		{path: "proof/{id}", show: serveProof},
 		{path: "practice", show: showNextDay, submit: submitNextDay},
 	}

@@ -24,6 +24,7 @@ func (v *visit) summary(d *draft.Draft) []page.Block {
 		operations = withPrepared(operations, from.prepared)
 	}
 	blocks := []page.Block{v.totals(d, operations), v.sentences(party, operations, from.details != nil)}
+	blocks = append(blocks, v.draftFiles(d)...)
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}

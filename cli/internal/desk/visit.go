@@ -48,7 +48,12 @@ var errNoPage = errors.New("there is no such page")
 // serve answers a request for a screen, or for none.
 func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s *screen) {
 	v := &visit{Language: l, desk: d, w: w, r: r}
-	v.in, v.err = form.Read(r, l)
+	var spool *form.Spool
+	if d.config.Documents != nil {
+		spool = &form.Spool{}
+	}
+	v.in, v.err = form.Read(r, l, spool)
+	defer func() { v.in.Spool.Discard() }() // unless a draft has taken it
 	var cancel context.CancelFunc
 	v.ctx, cancel = context.WithTimeout(r.Context(), d.config.Timeout)
 	defer cancel()

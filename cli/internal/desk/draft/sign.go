@@ -31,6 +31,8 @@ type Choice struct {
 	Despite string
 	// Circulate chooses that route for an Unchecked draft.
 	Circulate bool
+	// InTime means that the signer confirmed before the draft expired, and an upload has delayed the signature.
+	InTime bool
 }
 
 // Sign signs a draft and takes it along its route, or sends an unconfirmed one again. Once begun, it does not depend on
@@ -50,7 +52,7 @@ func (s *Store) Sign(id string, choice Choice) error {
 		return ErrDone
 	case d.Refusal != nil:
 		return ErrRefused
-	case d.Expired():
+	case d.Expired() && !choice.InTime:
 		return ErrExpired
 	}
 	if twin, ok := s.Twin(&d); ok && twin.ID != choice.Despite {

@@ -4,6 +4,7 @@ package form
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"io"
 	"mime/multipart"
@@ -20,7 +21,7 @@ import (
 
 // Limits of one submitted form.
 const (
-	// MaxBytes bounds everything together. Most files are only hashed as they stream by.
+	// MaxBytes bounds everything together. Most files are hashed and spooled as they stream by.
 	MaxBytes = 4 << 30
 	// MaxKeptBytes bounds what is kept in memory: the texts, and the files whose content is read.
 	MaxKeptBytes = table.MaxFileBytes
@@ -31,10 +32,10 @@ const (
 // ErrTooLarge means that a form exceeds a limit.
 var ErrTooLarge = errors.New("the form is too large")
 
-// ContentSuffix ends the name of a file field whose content is read. Of other files the desk keeps only the digest.
+// ContentSuffix ends the name of a file field whose content is read. Other files are not kept in memory.
 const ContentSuffix = "-content"
 
-// Upload is a file that was sent with a form. It is never written to disk.
+// Upload is a file that was sent with a form.
 type Upload struct {
 	tx.FileDigest
 	Content []byte
@@ -45,15 +46,17 @@ type Input struct {
 	Language page.Language
 	Values   url.Values
 	Files    map[string][]Upload
+	// Spool has the files that are not kept in memory. If it is nil, they are only hashed.
+	Spool *Spool
 	// Errors has a message for each field that is wrong. That of the name "" is about the whole form.
 	Errors map[string]string
 	// Notes say how an uploaded table was read.
 	Notes []bilingual.Text
 }
 
-// Read reads a request's query, and its body if that is a multipart form.
-func Read(r *http.Request, l page.Language) (*Input, error) {
-	in := &Input{Language: l, Values: r.URL.Query(), Files: map[string][]Upload{}, Errors: map[string]string{}}
+// Read reads a request's query, and its body if that is a multipart form. The caller discards the spool.
+func Read(r *http.Request, l page.Language, spool *Spool) (*Input, error) {
+	in := &Input{Language: l, Spool: spool, Values: r.URL.Query(), Files: map[string][]Upload{}, Errors: map[string]string{}}
 	if r.Method != http.MethodPost {
 		return in, nil
 	}
@@ -88,8 +91,11 @@ func (in *Input) readPart(part *multipart.Part, posted url.Values, room *int64) 
 	name, hash := part.FormName(), sha256.New()
 	var content bytes.Buffer
 	from, to := io.Reader(part), io.Writer(hash)
-	if part.FileName() == "" || strings.HasSuffix(name, ContentSuffix) {
+	inMemory := part.FileName() == "" || strings.HasSuffix(name, ContentSuffix)
+	if inMemory {
 		from, to = io.LimitReader(part, *room+1), io.MultiWriter(hash, &content)
+	} else if in.Spool != nil {
+		to = io.MultiWriter(hash, in.Spool)
 	}
 	size, err := io.Copy(to, from)
 	if *room -= int64(content.Len()); err != nil {
@@ -102,6 +108,9 @@ func (in *Input) readPart(part *multipart.Part, posted url.Values, room *int64) 
 		return nil
 	}
 	file := tx.FileDigest{Name: path.Base(strings.ReplaceAll(part.FileName(), `\`, "/")), Sha256: hash.Sum(nil), Length: size}
+	if !inMemory && in.Spool != nil {
+		in.Spool.endFile(file.Sha256, size)
+	}
 	in.Files[name] = append(in.Files[name], Upload{file, content.Bytes()})
 	return nil
 }
@@ -123,6 +132,17 @@ func (in *Input) File(name string) Upload {
 		return Upload{}
 	}
 	return in.Files[name][0]
+}
+
+// FileNames returns the names of all files by their hexadecimal SHA-256.
+func (in *Input) FileNames() map[string]string {
+	names := map[string]string{}
+	for _, files := range in.Files {
+		for _, f := range files {
+			names[hex.EncodeToString(f.Sha256)] = f.Name
+		}
+	}
+	return names
 }
 
 // Digests returns the digests of a field's files.

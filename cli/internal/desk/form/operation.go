@@ -130,8 +130,8 @@ func (o *Operation) field(l page.Language, s *slot) page.Field {
 }
 
 // HashHint explains what happens to a file of which the ledger gets a digest.
-var HashHint = text("文件留在本机，账本只记录其指纹（SHA-256）。",
-	"The file stays on this computer. The ledger records its fingerprint (SHA-256).")
+var HashHint = text("账本记录文件的指纹（SHA-256），请保持文件原样。",
+	"The ledger records the file's fingerprint (SHA-256), so keep the file unchanged.")
 
 func fileField(l page.Language, s *slot, f page.Field) page.Field {
 	f.Control, f.Hint = page.File, HashHint.In(l)

@@ -22,6 +22,8 @@ type Table struct {
 // Cell is one cell. Row turns other values into cells.
 type Cell struct {
 	Text, Note, Href string
+	// Links follow the text, one on each line. One without an address is plain text.
+	Links []Link
 	// Fold hides the note behind this label until the reader opens it.
 	Fold string
 	// Tag draws the text as a status in this tone.

@@ -1,0 +1,166 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"carbonledger/cli/internal/attachment"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/documents"
+	"carbonledger/tx"
+)
+
+// uploads are the chosen files that a draft names. They stay on this computer until the person signs.
+type uploads struct {
+	// names has the files' names by their hashes, because some records hold no name.
+	names map[string]string
+	// sending is held during an upload, so that a second click and the deletion of the files wait for it.
+	sending sync.Mutex
+	state   atomic.Pointer[uploadState]
+	// release deletes the temporary copies.
+	release context.CancelFunc
+}
+
+type uploadState struct {
+	// left are the files that the service has not acknowledged, and failure is why.
+	left    []attachment.File
+	failure error
+}
+
+// refused reports a failure that stops the signature. An outage does not: the ledger must not depend on the service.
+func (s *uploadState) refused() bool { return s.failure != nil && !documents.Unavailable(s.failure) }
+
+// keepUploads takes over the form's files that the operations name, for the lifetime of a draft. It returns nil if
+// there are none.
+func (v *visit) keepUploads(party string, operations []tx.Operation) *uploads {
+	spool := v.in.Spool
+	if spool == nil {
+		return nil
+	}
+	var files []attachment.File
+	u := &uploads{names: v.in.FileNames()}
+	for _, f := range (attachment.Sources{}).Named(party, operations) {
+		if f.Content, f.Name = spool.Content(f.SHA256), cmp.Or(f.Name, u.names[f.SHA256]); f.Content != nil {
+			files = append(files, f)
+		}
+	}
+	if len(files) == 0 {
+		return nil
+	}
+	u.state.Store(&uploadState{left: files})
+	var needed context.Context
+	needed, u.release = context.WithTimeout(v.desk.running, draft.Lifetime)
+	v.in.Spool = nil
+	v.desk.spools.Go(func() {
+		<-needed.Done()
+		u.sending.Lock()
+		defer u.sending.Unlock()
+		spool.Discard()
+	})
+	return u
+}
+
+// skipUploadField is the checkbox that signs although the service has refused a file.
+const skipUploadField = "skip-upload"
+
+// uploadAndSign signs a draft after uploading its files. A refusal leaves it unsigned, and shows on its page. Like
+// signing, the upload does not depend on the browser staying.
+func (v *visit) uploadAndSign(id string, choice draft.Choice) error {
+	drafts := v.desk.drafts
+	d, _ := drafts.Get(id)
+	u := originOf(&d).uploads
+	if u == nil {
+		return drafts.Sign(id, choice)
+	}
+	u.sending.Lock()
+	defer u.sending.Unlock()
+	if d, _ = drafts.Get(id); d.State == draft.Unsigned && d.Refusal == nil && !d.Expired() && !v.in.Values.Has(skipUploadField) {
+		state := &uploadState{}
+		state.left, state.failure = attachment.Upload(v.desk.running, v.desk.config.Documents, u.state.Load().left, func(int) {})
+		if u.state.Store(state); state.refused() {
+			return nil
+		}
+		choice.InTime = true
+	}
+	err := drafts.Sign(id, choice)
+	if d, _ = drafts.Get(id); d.State != draft.Unsigned {
+		u.release()
+	}
+	return err
+}
+
+// addUploadRefusal explains why the last attempt signed nothing, and offers to sign without the files.
+func (v *visit) addUploadRefusal(p *page.Page, sign *page.Form, d *draft.Draft) {
+	if state := originOf(d).uploads.current(); state.refused() {
+		_, m := v.explainError(state.failure)
+		m.Lines = slices.Insert(m.Lines, 0, v.T("没有签署任何内容。", "Nothing was signed."))
+		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(m))
+		sign.Fields = append(sign.Fields, page.Field{Name: skipUploadField, Control: page.Checkbox,
+			Label: v.T("先签名，稍后补传文件", "Sign now, and upload the files later")})
+	}
+}
+
+func (u *uploads) current() *uploadState {
+	if u == nil {
+		return &uploadState{}
+	}
+	return cmp.Or(u.state.Load(), &uploadState{})
+}
+
+// addUploadWarning says that a draft was signed without some of its files.
+func (v *visit) addUploadWarning(p *page.Page, d *draft.Draft) {
+	state := originOf(d).uploads.current()
+	if len(state.left) == 0 || d.State == draft.Unsigned || d.Rejection() != nil {
+		return
+	}
+	m := &page.Message{Tone: page.Waiting,
+		Title: v.count(len(state.left), "签名时有%v个文件未能上传", "1 file was not uploaded when you signed",
+			"%v files were not uploaded when you signed"),
+		Lines: []string{v.T("这不影响业务办理，但补传之前他人无法打开。请保持文件原样，稍后补传，无须重新签名。",
+			"This does not affect the action, but nobody can open a file until you upload it. Keep it unchanged. You need not sign again.")},
+		Links: []page.Link{v.uploadLaterLink()},
+	}
+	if state.failure != nil {
+		_, cause := v.explainError(state.failure)
+		m.Lines = slices.Insert(m.Lines, 0, cause.Title+v.T("。", "."))
+	}
+	p.Add(m)
+}
+
+// draftFiles lists the files that a draft names or approves, with their readers. Colleagues can open them there.
+func (v *visit) draftFiles(d *draft.Draft) []page.Block {
+	party, u := d.Parts[0].Body.Party, cmp.Or(originOf(d).uploads, &uploads{})
+	files := attachment.Sources{}.Named(party, effective(d))
+	if len(files) == 0 || v.desk.config.Documents == nil {
+		return nil
+	}
+	left := map[string]bool{}
+	for _, f := range u.current().left {
+		left[f.SHA256] = true
+	}
+	t := v.table(text("文件", "Files"), text("文件|登记后谁可查看|上传", "File|Readers once it is booked|Upload"))
+	for _, f := range files {
+		link, status := v.fileLink("", f.SHA256, cmp.Or(f.Name, u.names[f.SHA256])), page.Tag(v.T("已上传", "Uploaded"), page.Good)
+		switch {
+		case left[f.SHA256] && d.State == draft.Unsigned:
+			status = page.Cell{Text: v.T("签名时上传至文件服务", "To the document service, when you sign")}
+		case left[f.SHA256]:
+			status = page.Tag(v.T("未上传", "Not uploaded"), page.Waiting)
+		case u.names[f.SHA256] == "":
+			status = page.Cell{Text: v.T("本次不上传，由持有文件者上传", "Not in this step: whoever has the file uploads it")}
+		}
+		if left[f.SHA256] || party != v.self.Id {
+			link.Href = ""
+		}
+		readers := page.Cell{Text: v.T("有权查看该单位本年度数据者", "Those who may read the firm's year")}
+		if f.Folder.Public() {
+			readers = page.Tag(v.T("公开：任何人", "Public: anybody"), page.Waiting)
+		}
+		t.Row(link, readers, status)
+	}
+	return []page.Block{t}
+}
