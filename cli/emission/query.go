@@ -151,6 +151,7 @@ func (c commands) evidence() *cobra.Command {
 		switch t.Page = page; {
 		case *values:
 			listValues(all, t)
+			c.suggestFetch(cmd, in.Party, in.Year)
 		case *rules:
 			t.Name, t.Columns = "broken_rules", []string{"facility", "month", "rule", "result", "finding", "at", "needs"}
 			for _, e := range all {
@@ -237,6 +238,9 @@ func (c commands) findings() *cobra.Command {
 			attached := ""
 			if f.ReviewerFile != nil {
 				attached = fileLine(*f.ReviewerFile)
+			}
+			if attached != "" || len(files) > 0 {
+				c.suggestFetch(cmd, cmp.Or(optional(args), "FIRM"), year)
 			}
 			t.Row(f.Entity, f.Number, findingState(&f), word(f.CurrentTier), orNone(due), f.Facility, orNone(f.Month), f.Rule+f.Reviewer,
 				f.Text, f.Answer, files, f.Conclusion, attached)

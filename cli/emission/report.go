@@ -39,6 +39,7 @@ func (c commands) report() *cobra.Command {
 			}
 		}
 		if plan := out.Firm.Plan; plan != nil {
+			c.suggestFetch(cmd, args[0], year)
 			t.Row("", periodPlan, "file", fileLine(plan.File), fmt.Sprintf("version %d %s", plan.Version, plan.Reason))
 			for _, p := range plan.Items {
 				t.Row("", periodPlan, p.Parameter, p.Source, fmt.Sprintf("%s, rank %d, meter %s; if missing: %s", p.Method, p.Rank, output.OrDash(p.Meter), p.MissingRule))

@@ -66,11 +66,12 @@ func (d *dossier) binding() (v, before *tx.VerificationReport) {
 func (c commands) why() *cobra.Command {
 	w := &why{}
 	cmd := &cobra.Command{
-		Use: "why FIRM YEAR", Args: cobra.ExactArgs(2), Short: "Trace an allowance back to a month's values and file hashes",
+		Use: "why FIRM YEAR", Args: cobra.ExactArgs(2), Short: "Trace an allowance back to a month's values and files",
 		Long: `Lead from a firm's allowances to their table, the formulas with their numbers, the verification,
 and one month's values with method, meter and file hash. The month is the one with the highest
 emissions, unless you choose another. The command repeats the computation on this machine.
-It ends with the year's corrections, each with its document and reason.
+It ends with the year's corrections, each with its document and reason. With --documents
+it also prints the command that fetches each file.
 
 --changed shows what the verifier's corrections moved: against the result that was confirmed
 before, or else against the firm's own report.`,
@@ -110,6 +111,7 @@ before, or else against the firm's own report.`,
 			if err != nil {
 				return err
 			}
+			c.addFetch(cmd, w)
 			return c.print(cmd, w.out)
 		})
 	}
@@ -125,6 +127,8 @@ type why struct {
 	points   map[tx.Sector]string
 	editions map[uint32]*edition.Edition
 	out      output.Record
+	// files are those of the records shown.
+	files []tx.FileDigest
 
 	// Both are oldest first.
 	corrections, pointCorrections []tx.CorrectionRecord
@@ -242,10 +246,12 @@ func (w *why) showAllocation() error {
 func (w *why) showVerification(v *tx.VerificationReport) {
 	if w.Report != nil {
 		w.out.Add("reported", fmt.Sprintf("%s on %s", amount.Tonnes(w.Report.Tonnes), w.Report.Filed))
+		w.files = append(w.files, w.Report.Filing.File)
 	}
 	if v == nil {
 		return
 	}
+	w.files = append(w.files, v.File)
 	state := "not confirmed yet"
 	if v.Confirmed != 0 {
 		state = fmt.Sprintf("confirmed %s by document %s", v.Confirmed, v.Document)
@@ -258,6 +264,7 @@ func (w *why) showVerification(v *tx.VerificationReport) {
 				decision = "to be decided by " + o.Due.String()
 			}
 			lines = append(lines, fmt.Sprintf("objection to %s: %s; %s", amount.Tonnes(other.Tonnes), o.Text, decision))
+			w.files = append(w.files, o.Files...)
 		}
 	}
 	w.out.Add("verified", lines)
@@ -312,6 +319,7 @@ func (w *why) showValues(month *tx.Evidence, v *tx.VerificationReport) {
 			continue
 		}
 		line := fmt.Sprintf("%s = %s: %s", r.Field, r.Value, origin(r.Facts))
+		w.files = append(w.files, r.Files...)
 		for _, f := range r.Files {
 			if !slices.Contains(files, fileLine(f)) {
 				files = append(files, fileLine(f))
@@ -355,6 +363,10 @@ func (w *why) showFindings() error {
 	for _, f := range all {
 		if f.Month == w.month && cmp.Or(f.Facility, w.facility) == w.facility {
 			lines = append(lines, fmt.Sprintf("%d (%s, %s): %s", f.Number, f.Rule+f.Reviewer, findingState(&f), f.Text))
+			if f.ReviewerFile != nil {
+				w.files = append(w.files, *f.ReviewerFile)
+			}
+			w.files = append(w.files, f.Files...)
 		}
 	}
 	w.out.Add("findings", lines)
@@ -366,6 +378,7 @@ func (w *why) showChanges() error {
 	if v == nil {
 		return fmt.Errorf("%s has no verification for %d yet", w.Progress.Enrolment.Entity, w.year)
 	}
+	w.files = append(w.files, v.File)
 	against, tonnes, results := "the firm's report", w.Report.GetTonnes(), w.Report.GetResults()
 	if before != nil {
 		against, tonnes, results = fmt.Sprintf("verification %d by %s", before.Number, before.Body), before.Tonnes, before.Results

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/tx"
 )
 
@@ -38,7 +39,7 @@ func TestSHA256Of(t *testing.T) {
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	sum, err := sha256Of(f.Name())
+	sum, err := (attachment.Sources{}).Sum(f.Name())
 	runtime.ReadMemStats(&after)
 	if err != nil {
 		t.Fatal(err)

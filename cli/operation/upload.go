@@ -54,7 +54,7 @@ func (s *Signing) planUploads(cmd *cobra.Command, operations []tx.Operation) (u 
 	named := attachment.Of(cmd).Named(s.Flags.Party, operations)
 	for _, f := range named {
 		if f.Path == "" && u.required {
-			return u, exit.Usage(fmt.Errorf("--upload required: only the SHA-256 of %s is known: name a regular file", f.SHA256))
+			return u, exit.Usage(fmt.Errorf("--upload required: only the SHA-256 %s is known, not its content: name a regular file", f.SHA256))
 		}
 		if f.Folder.Public() {
 			notify(cmd, "PUBLIC 公开: anybody can download %q once it is uploaded and this is booked.", cmp.Or(f.Path, f.SHA256))
