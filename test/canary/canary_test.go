@@ -97,6 +97,7 @@ func (n *network) visitAsEveryRole() {
 		v.callMethods(conn, true)
 		v.getRoutes(routes)
 		v.getFiles()
+		v.getDocuments()
 		if reader == anonymous {
 			v.crawlSite()
 		} else if reader == "auditor" || !table.allows(n, reader, &figure{method: "Blocks"}) {

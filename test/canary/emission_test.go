@@ -81,6 +81,7 @@ func emissionYear(n *network) {
 	n.send(peer, facility, plan, month)
 	facility.Values = append(facility.Values, tx.FiledValue{Field: "permit_capacity", Value: number("permitted capacity")})
 	plan.Items[0].Source = secret("source in the plan")
+	plan.File = n.upload(canary, secret("name of the plan's file"), secret("content of the plan's file"))
 	month.Readings = append(month.Readings, tx.Reading{Field: "fuels.bituminous.stock_end", Value: number("coal in stock")})
 	n.send(canary, facility, plan, month)
 	// A refused filing: its receipt and its dry run must not quote the value.
@@ -98,6 +99,7 @@ func emissionYear(n *network) {
 		&tx.CloseFinding{Entity: peer, Year: dataYear, Finding: 1, Text: "done"})
 	report := plant.Report(dataYear)
 	report.Explanation = secret("explanation in the report")
+	report.File.Name = secret("name of a file that is not uploaded")
 	n.send(canary, report)
 	n.send(region, &tx.CorrectWriter{Entity: canary, Year: dataYear, Document: secret("correction of the writer")})
 	if n.version >= 3 {
@@ -105,7 +107,9 @@ func emissionYear(n *network) {
 			{Facility: "u1", Month: 12, Field: "fuels.bituminous.stock_end", Value: number("stock of a partial verification")},
 		}})
 	}
-	n.send(ownBody, &tx.SubmitVerification{Entity: canary, Year: dataYear, File: emissionsample.File("v.txt"), Corrections: []tx.ValueCorrection{
+	opinion := n.upload(ownBody, "v.txt", secret("content of the verification report"))
+	n.claimUploads()
+	n.send(ownBody, &tx.SubmitVerification{Entity: canary, Year: dataYear, File: opinion, Corrections: []tx.ValueCorrection{
 		{
 			Facility: "u1", Month: 12, Field: "fuels.bituminous.stock_end", Value: number("corrected stock"),
 			Reason: secret("reason of a correction"),

@@ -60,6 +60,11 @@ func endedRelations(n *network) {
 			}
 		}
 	}
+	for _, reader := range append(former, "shell-1", otherRegion) {
+		if n.version >= 2 && n.readsFiles(reader) != (reader == otherRegion) {
+			n.t.Errorf("%s has the wrong access to the canary's files", reader)
+		}
+	}
 	if shown := seen.showing("shell-1", "M-1"); slices.Contains(shown, "ListStatement") {
 		n.t.Errorf("the key of a merged account still reads %v", shown)
 	}

@@ -62,6 +62,9 @@ type network struct {
 	days []tx.Day
 	// heights are past heights to read at, and probes are dry runs to repeat.
 	heights, probes []any
+	// documents is the URL of the document service once it runs, and uploads are the files in it.
+	documents string
+	uploads   []tx.FileDigest
 }
 
 type sentTransaction struct {

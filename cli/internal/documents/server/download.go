@@ -87,7 +87,7 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 		if reader != "" {
 			s.log.Info("file read", "by", reader, "folder", file.Folder, "sha256", file.SHA256)
 		}
-		if err = attach(w, r, &file.Ref, content); content.Fallback {
+		if err = attach(w, r, &file.Ref, content); content.Fallback && s.stores.Complete() == nil {
 			_ = http.NewResponseController(w).Flush()
 			_, _ = s.repair(context.WithoutCancel(r.Context()), id) // if this fails, the next check reports the file
 		}

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"log/slog"
+	"regexp"
 	"sync/atomic"
 	"time"
 
@@ -46,6 +46,8 @@ var ErrForeign = errors.New("it belongs to another network or format: check --ge
 
 // markerKey names the store's format and network. Without it, a store is absent, not empty.
 const markerKey = "carbonledger-documents"
+
+var markerSyntax = regexp.MustCompile(`^format \d+\nnetwork [0-9a-f]{64}\n$`)
 
 // probeTimeout is how long a store may take to show its marker.
 const probeTimeout = 10 * time.Second
@@ -111,22 +113,22 @@ func (r *Replica) checkMarker(ctx context.Context, create bool) error {
 			return err
 		}
 	}
+	var found []byte
 	body, err := r.Open(ctx, markerKey, 0)
+	if err == nil {
+		defer body.Close()
+		found, err = io.ReadAll(io.LimitReader(body, 1<<10))
+	}
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && create:
-		r.log.Info("initializing an empty store", "store", r.Name())
-		return r.Put(ctx, markerKey, section(r.marker))
-	case errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf(`%s has disappeared: mount its volume, or run "carbonledger documents check" to fill it again`, r.Name())
-	case err != nil:
+	case unlessAbsent(err) != nil || bytes.Equal(found, r.marker):
 		return err
+	case markerSyntax.Match(found):
+		return fmt.Errorf("%s, by its file %s: %w", r.Name(), markerKey, ErrForeign)
+	case !create:
+		return fmt.Errorf(`%s has disappeared or is damaged: mount its volume, or run "carbonledger documents check" to fill it again`, r.Name())
 	}
-	defer body.Close()
-	found, err := io.ReadAll(io.LimitReader(body, 1<<10))
-	if err == nil && !bytes.Equal(found, r.marker) {
-		return fmt.Errorf("%s has an unexpected file %s: %w", r.Name(), markerKey, ErrForeign)
-	}
-	return err
+	r.log.Info("initializing a store", "store", r.Name())
+	return r.Put(ctx, markerKey, section(r.marker))
 }
 
 // put checks the marker first, so that nothing is written to the mount point of a volume that has gone.
