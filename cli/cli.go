@@ -119,7 +119,7 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 		documents.New(g),
 		drill.NewCommand(g),
 		emission.NewCommand(g),
-		operation.NewSubmitCommand(g), operation.NewCosignCommand(g),
+		operation.NewSubmitCommand(g), operation.NewCosignCommand(g), operation.NewInboxCommand(g),
 		operator.NewInitCommand(g), operator.NewNodeCommand(), operator.NewRecoverCommand(g),
 		operator.NewIntroductionCommand(g), operator.NewDivergeCommand(g), operator.NewSnapshotCommand(g),
 		query.NewCommand(g), query.NewReadsCommand(g),

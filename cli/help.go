@@ -26,7 +26,7 @@ var groups = []struct{ title, commands string }{
 		"deduction year transfer-by-law freeze unfreeze opening"},
 	{"Ministry", "parameter instrument calendar validator protocol clock"},
 	{"Auditors", "audit archive reads take-state-root"},
-	{"Keys and signing", "keys key policy token cosign approve prepared show submit"},
+	{"Keys and signing", "keys key policy token inbox cosign approve prepared show submit"},
 	{"Queries and proofs", "query receipt prove statement"},
 	{tools, "config version"},
 	{others, ""},

@@ -12,9 +12,6 @@ import (
 )
 
 func newAccountOpenCommand(g *access.Flags) *cobra.Command {
-	o := &tx.OpenAccount{}
-	var role, sector string
-	var proven []string
 	cmd := &cobra.Command{
 		Use:   "open ID",
 		Short: "Open an account (ministry or registry)",
@@ -28,14 +25,22 @@ Each key needs a proof of possession. Its holder runs
 		Example: "  carbonledger account open plant --role entity --name 'Hubei Power Plant' --region hubei --uscc 91420000MA4KXRK357 --sector power --proven sm2:02…:9f…" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
+	return verb(g, cmd, []string{"role", "name", "proven"}, addAccountFlags(cmd))
+}
+
+// addAccountFlags registers the details of a new account, and returns the function that reads them.
+func addAccountFlags(cmd *cobra.Command) func(args []string) (tx.Operation, error) {
+	o := &tx.OpenAccount{}
+	var role, sector string
+	var proven []string
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "", "region, city, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, verifier, court or other")
+	f.StringVar(&role, "role", "", "region, city, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, ccer-participant, verifier, court or other")
 	f.StringVar(&o.Name, "name", "", "name of the party")
 	f.StringVar(&o.Region, "region", "", "id of the region's department, or the province's name, for entities and city departments")
 	f.StringVar(&o.USCC, "uscc", "", "unified social credit code, for entities and others")
 	f.StringVar(&sector, "sector", "", "sectors of an entity, comma-separated: power (default), steel, cement, aluminium")
 	f.StringArrayVar(&proven, "proven", nil, provenUsage)
-	return verb(g, cmd, []string{"role", "name", "proven"}, func(args []string) (op tx.Operation, err error) {
+	return func(args []string) (op tx.Operation, err error) {
 		o.Id = args[0]
 		if o.Role, err = genesis.ParseRole(role); err != nil {
 			return op, fmt.Errorf("--role %w", err)
@@ -45,7 +50,7 @@ Each key needs a proof of possession. Its holder runs
 		}
 		o.Keys, err = parseGrants(proven)
 		return tx.Operation{Operation: &tx.Operation_OpenAccount{OpenAccount: o}}, err
-	})
+	}
 }
 
 func newAccountChangeCommand(g *access.Flags) *cobra.Command {

@@ -19,7 +19,7 @@ func newIssueCommand(g *access.Flags) *cobra.Command {
 		Long: `Issue allowances according to an allocation document. The stage is pre, final (the
 whole year's amount, including the pre-allocation) or adjustment (negative to take
 allowances back). Two persons each of the registry and of the entity's region sign,
-with --cosign or with "cosign" on another machine. A document can be used once per
+in their inboxes (--send-to) or with --cosign. A document can be used once per
 holder and instrument.
 
 Without --tonnes, all rows of --table are issued. --to then names the region, if it receives

@@ -26,7 +26,8 @@ file. The signer is another person of the same party, or of a party that must ag
 such as the region of an allocation. The transaction's ID does not change. An unsigned
 file, such as that of "recover plan", gets its first signature this way.
 
-An approval contains only an ID, so give the transaction that it approves with --prepared.`,
+An approval contains only an ID, so give the transaction that it approves with --prepared.
+To collect signatures without files, see "inbox".`,
 		Example: "  carbonledger cosign opening.tx --out opening-2.tx --genesis genesis.toml --key ministry.key",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return s.addSignature(cmd, args[0], prepared) },
@@ -70,18 +71,11 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 	if err := s.seeApproved(cmd, f, body, prepared); err != nil {
 		return err
 	}
-	fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(body, f.Hash.String())))
-	s.showWaysOut(cmd, &f, body.Operations)
+	var names []string
 	for _, k := range signers {
-		fmt.Fprintf(cmd.ErrOrStderr(), "  signed by %s\n", k)
+		names = append(names, k.String())
 	}
-	s.previewConsequences(cmd, &f, body)
-	s.checkSeries(cmd, &f, body.Operations)
-	s.warnOfPitfalls(cmd, &f, body.Party, body.Operations)
-	if err := s.confirm(cmd, &f, body.Party, body.Operations); err != nil {
-		return err
-	}
-	keys, err := s.Keys(cmd)
+	keys, err := s.review(cmd, &f, names, body)
 	if err != nil {
 		return err
 	}
@@ -96,4 +90,25 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 		return err
 	}
 	return printSigned(cmd, s.Flags.JSON, s.out, v.ID())
+}
+
+// review displays and checks transactions of one party that others have begun, and returns the keys once the signer
+// has confirmed.
+func (s *Signing) review(cmd *cobra.Command, f *tx.Founding, signers []string, bodies ...*tx.Body) ([]tx.PrivateKey, error) {
+	var operations []tx.Operation
+	for _, b := range bodies {
+		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(sentence.Words.DescribeBody(b, f.Hash.String())))
+		operations = append(operations, b.Operations...)
+	}
+	s.showWaysOut(cmd, f, operations)
+	for _, signer := range signers {
+		fmt.Fprintf(cmd.ErrOrStderr(), "  signed by %s\n", signer)
+	}
+	s.previewConsequences(cmd, f, bodies...)
+	s.checkSeries(cmd, f, operations)
+	s.warnOfPitfalls(cmd, f, bodies[0].Party, operations)
+	if err := s.confirm(cmd, f, bodies[0].Party, operations); err != nil {
+		return nil, err
+	}
+	return s.Keys(cmd)
 }

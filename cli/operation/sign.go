@@ -32,6 +32,8 @@ type Signing struct {
 	out       string
 	pending   string
 	cosign    []string
+	sendTo    []string
+	note      string
 	prepare   bool
 	dryRun    bool
 	wait      bool
@@ -54,9 +56,11 @@ type Signing struct {
 func (s *Signing) AddFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&s.reference, "reference", "", "idempotency key: the party's own name for this transaction, not used before (default: random)")
-	f.StringVar(&s.expiry, "expiry", "", "ledger time after which it must not be booked, such as 2024-01-02T15:00:00+08:00, or 2h from now (default: never)")
+	f.StringVar(&s.expiry, "expiry", "", "ledger time after which it must not be booked, such as 2024-01-02T15:00:00+08:00, or 2h from now (default: never; 30 days with --send-to)")
 	f.StringVar(&s.out, "out", "", "only sign, into this new file; needs no network")
 	f.StringArrayVar(&s.cosign, "cosign", nil, personsUsage)
+	f.StringSliceVar(&s.sendTo, "send-to", nil, "ask colleagues and these `PARTIES` to sign in their inbox; name your own party for colleagues only")
+	f.StringVar(&s.note, "send-note", "", "message for the signers, with --send-to")
 	f.BoolVar(&s.prepare, "prepare", false, "store it on the ledger for other persons of the party to approve: see approve")
 	f.BoolVar(&s.dryRun, "dry-run", false, "only ask a node what the ledger would answer now; the request cannot be booked")
 	f.BoolVar(&s.wait, "wait", true, "wait for the receipt, at most --timeout; with --wait=false for a second")
@@ -143,7 +147,9 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 		return err
 	}
 	again := make([]bool, len(bodies))
-	if s.out == "" && !s.dryRun {
+	if s.requesting() {
+		s.expireWithRequest(cmd, &f, bodies)
+	} else if s.out == "" && !s.dryRun {
 		if err := s.resume(cmd, f.Hash, bodies, again); err != nil {
 			return err
 		}
@@ -179,6 +185,9 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 		}
 		all[i].again, all[i].preview = again[i], previews[i]
 	}
+	if s.requesting() {
+		return s.request(cmd, keys, all)
+	}
 	if s.out != "" {
 		return s.write(cmd, all)
 	}
@@ -195,7 +204,7 @@ func (s *Signing) Check() error {
 	case s.out != "" && s.dryRun:
 		return exit.Usage(errors.New("--out only signs and --dry-run only asks: give one of them"))
 	}
-	return nil
+	return s.checkRequest()
 }
 
 func (s *Signing) bodies(f *tx.Founding, lists [][]tx.Operation) ([]*tx.Body, error) {
@@ -305,10 +314,7 @@ func (s *Signing) sign(d tx.Domain, b *tx.Body, keys []tx.PrivateKey) (signed, e
 // write is all that --out does.
 func (s *Signing) write(cmd *cobra.Command, all []signed) error {
 	for i := range all {
-		path := s.out
-		if len(all) > 1 {
-			path = fmt.Sprintf("%s.%d", s.out, i+1)
-		}
+		path := s.outFile(i, len(all))
 		if err := durable.Create(path, all[i].raw, 0o644); err != nil {
 			return err
 		}
@@ -317,6 +323,14 @@ func (s *Signing) write(cmd *cobra.Command, all []signed) error {
 		}
 	}
 	return nil
+}
+
+// outFile is the file for transaction i of n.
+func (s *Signing) outFile(i, n int) string {
+	if n == 1 {
+		return s.out
+	}
+	return fmt.Sprintf("%s.%d", s.out, i+1)
 }
 
 func printSigned(cmd *cobra.Command, asJSON bool, path string, id tx.ID) error {

@@ -214,7 +214,7 @@ func ReadTransaction(path string) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	if deskRequest.Match(textfile.Start(raw)) {
-		return nil, fmt.Errorf(`%s is a signature request from a desk: run "carbonledger desk" and open it under "Sign a file"`, path)
+		return nil, fmt.Errorf(`%s is a signature request from a desk: run "carbonledger desk" and open it under "Sign a file", or pass it on with "inbox send"`, path)
 	}
 	return raw, nil
 }

@@ -205,7 +205,7 @@ func (s *Signing) printTableResult(cmd *cobra.Command, kind *bulk.Kind, rows, be
 	switch {
 	case s.dryRun:
 		state = "checked"
-	case s.out != "":
+	case s.out != "" || s.requesting():
 		state = "signed"
 	case s.prepare:
 		state = "prepared"
@@ -299,7 +299,7 @@ func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, key
 			return false, errTooMuchWork
 		}
 		at := min(int(no.Operation), len(items)-1)
-		if (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare) {
+		if (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare || s.requesting()) {
 			t.Notes = append(t.Notes, bilingual.New("尚待他人签署，各行已与账本比对，但未试运行",
 				"others have yet to sign, so the rows were compared with the ledger but not tried on it"))
 			return false, nil

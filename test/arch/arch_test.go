@@ -130,6 +130,10 @@ var mayImport = map[string][]string{
 
 	"cli/internal/attachment": {"cli/access", "cli/exit", "cli/terminal", "tx"},
 
+	"cli/internal/cosigning":               {"tx"},
+	"cli/internal/documents/inbox":         {"node/api", "state", "tx"},
+	"cli/internal/documents/inbox/service": {"node/api", "state/party", "state/rule", "tx"},
+
 	"cli/internal/worstcase": {"state/...", "tx/..."},
 
 	"cli/internal/yearparts": {"node/api/...", "state/edition", "state/emission", "tx"},

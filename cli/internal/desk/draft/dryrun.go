@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/node/api"
 	"carbonledger/state"
@@ -40,7 +41,7 @@ func (s *Store) dryRun(ctx context.Context, d *Draft) error {
 				return nil
 			}
 		case no == nil, continues && no.Reason == tx.WorkLimit:
-		case lacksSigners(no):
+		case cosigning.LacksSigners(no):
 			d.Route = Circulate
 		default:
 			d.Refusal = d.locate(i, no)
@@ -100,12 +101,6 @@ func (s *Store) check(ctx context.Context, p *Part) (*tx.Rejection, error) {
 		}
 	}
 	return out.Receipt.Rejection(), nil
-}
-
-// lacksSigners reports whether further signatures can overcome a rejection.
-func lacksSigners(no *tx.Rejection) bool {
-	return no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature || no.Reason == tx.NotSignedByParty ||
-		no.Reason == tx.SamePerson && no.Have < no.Want
 }
 
 // preparable reports whether colleagues can complete the operations by approving them on the ledger. They cannot if a

@@ -1,35 +1,13 @@
 package draft
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
 
-	"carbonledger/internal/textfile"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/tx"
-)
-
-// request is the file in which a draft goes from one signer to the next. Besides the signatures it carries those for
-// a dry run, so that each signer learns whether the ledger would accept the transactions or needs more signers.
-type request struct {
-	Format       string        `json:"format"`
-	Transactions []requestPart `json:"transactions"`
-}
-
-type requestPart struct {
-	// Both are an encoded Transaction. That of DryRun has no body.
-	Signed []byte `json:"signed"`
-	DryRun []byte `json:"dry_run"`
-}
-
-const (
-	requestFormat = "carbonledger-signature-request/1"
-	// MaxParts is how many transactions a file may hold. The largest verification has about 150 small ones.
-	MaxParts        = 300
-	maxRequestBytes = 200 * tx.MaxTransactionBytes
 )
 
 // Errors of Import.
@@ -48,17 +26,14 @@ func (d *Draft) Export() (name string, content []byte, err error) {
 		content, err = d.Parts[0].signed.Marshal()
 		return name + pendingSuffix, content, err
 	}
-	r := request{Format: requestFormat}
-	for _, p := range d.Parts {
-		signed, err := p.signed.Marshal()
-		dry, dryErr := (&tx.Transaction{Signatures: p.dry}).Marshal()
-		if err := errors.Join(err, dryErr); err != nil {
+	parts := make([]cosigning.Part, len(d.Parts))
+	for i, p := range d.Parts {
+		if parts[i], err = cosigning.NewPart(p.signed, p.dry); err != nil {
 			return "", nil, err
 		}
-		r.Transactions = append(r.Transactions, requestPart{signed, dry})
 	}
-	content, err = json.MarshalIndent(r, "", "  ")
-	return name + ".request.json", append(content, '\n'), err
+	content, err = cosigning.Encode(parts)
+	return name + ".request.json", content, err
 }
 
 // Import makes a draft of a file that Export or the command line wrote, and tries it in a dry run if it can.
@@ -80,22 +55,12 @@ func (s *Store) Import(ctx context.Context, content []byte, inspect Inspection) 
 }
 
 func (s *Store) readRequest(content []byte) ([]Part, error) {
-	if len(content) > maxRequestBytes {
-		return nil, errors.New("the file is too large")
+	encoded, err := cosigning.Decode(content)
+	if err != nil {
+		return nil, err
 	}
-	r := request{Format: requestFormat, Transactions: []requestPart{{Signed: content}}}
-	// A transaction whose body has 123 bytes begins with a line feed and a brace, but is no valid JSON.
-	if text := bytes.TrimSpace(textfile.DecodeIfText(content)); json.Valid(text) {
-		r = request{}
-		if err := json.Unmarshal(text, &r); err != nil {
-			return nil, err
-		}
-	}
-	if r.Format != requestFormat || len(r.Transactions) == 0 || len(r.Transactions) > MaxParts {
-		return nil, fmt.Errorf("expected the format %s with 1 to %d transactions", requestFormat, MaxParts)
-	}
-	parts := make([]Part, len(r.Transactions))
-	for i, t := range r.Transactions {
+	parts := make([]Part, len(encoded))
+	for i, t := range encoded {
 		var dry tx.Transaction
 		p, err := readPart(s.Domain, t.Signed)
 		if err := errors.Join(err, dry.Unmarshal(t.DryRun)); err != nil {

@@ -69,7 +69,7 @@ func (s *Server) schedule(ctx context.Context) {
 
 // maintain runs every hour, and when a store is back.
 func (s *Server) maintain(ctx context.Context) error {
-	return s.sweep(ctx)
+	return errors.Join(s.sweep(ctx), s.inbox.Maintain(ctx))
 }
 
 // sweep compares the listings of the stores with each other and with the catalog. It copies what one store lacks, and

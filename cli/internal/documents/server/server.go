@@ -14,6 +14,7 @@ import (
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/catalog"
+	"carbonledger/cli/internal/documents/inbox/service"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/forwarded"
 	"carbonledger/node/api"
@@ -51,6 +52,7 @@ type Config struct {
 	// Withhold lists hashes that are not served to the public.
 	Withhold []string
 	Proxies  forwarded.Proxies
+	Inbox    service.Options
 	Logger   *slog.Logger
 }
 
@@ -64,6 +66,7 @@ type Server struct {
 	follower *catalog.Follower
 	spool    *store.Spool
 	stores   *store.Set
+	inbox    *service.Service
 	// ledger reads with the service's key. relay has none, and carries the tokens of callers.
 	ledger, relay *api.Client
 
@@ -100,6 +103,7 @@ func New(ctx context.Context, c Config) (*Server, error) {
 	s.handle("GET /v1/files/{file...}", s.download)
 	s.handle("GET /v1/folders/{folder...}", s.list)
 	s.handle("POST /v1/check", s.serveCheck)
+	s.addInbox()
 	s.handle("/", func(_ http.ResponseWriter, r *http.Request) error {
 		return documents.Errorf(http.StatusNotFound, "NO_ROUTE", "the document service has no route %s %.100q: check the address", r.Method, r.URL.Path)
 	})

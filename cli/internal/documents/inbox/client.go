@@ -1,0 +1,116 @@
+package inbox
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/documents"
+	"carbonledger/tx"
+)
+
+// Client uses the inbox as the party of the service's token. Every call is safe to repeat.
+type Client struct {
+	Service *documents.Client
+	Domain  tx.Domain
+}
+
+// ErrAltered reports an answer that is not what was signed or asked for.
+var ErrAltered = errors.New("the document service returned altered content: sign nothing, and notify its operator")
+
+// Post creates a request, or adds the signatures and addressees to the request with the same transactions.
+func (c Client) Post(ctx context.Context, s Series, e Envelope) (*Request, error) {
+	parts, err := s.Parts()
+	if err != nil {
+		return nil, err
+	}
+	return c.request(ctx, s.ID(), RequestsPath, Posting{e, parts})
+}
+
+// Get returns a request of which the caller is the sender or an addressee.
+func (c Client) Get(ctx context.Context, id tx.ID) (*Request, error) {
+	return c.request(ctx, id, RequestsPath+"/"+id.String(), nil)
+}
+
+// Return closes a request that the caller will not sign.
+func (c Client) Return(ctx context.Context, id tx.ID, reason string) (*Request, error) {
+	return c.request(ctx, id, RequestsPath+"/"+id.String()+"/return", Closing{reason})
+}
+
+// Withdraw closes the caller's request, and takes it off the caller's list. Its signatures stay valid.
+func (c Client) Withdraw(ctx context.Context, id tx.ID, reason string) (*Request, error) {
+	return c.request(ctx, id, RequestsPath+"/"+id.String()+"/withdraw", Closing{reason})
+}
+
+// List returns the open requests, and the caller's own that failed, oldest first. With all it returns every one kept.
+func (c Client) List(ctx context.Context, all bool) ([]*Request, error) {
+	requests, err := fetchAll(ctx, c, fmt.Sprint(RequestsPath, "?all=", all), c.Get)
+	slices.SortStableFunc(requests, func(a, b *Request) int { return cmp.Compare(a.Created, b.Created) })
+	return requests, err
+}
+
+func fetchAll[T any](ctx context.Context, c Client, path string, get func(context.Context, tx.ID) (T, error)) (all []T, err error) {
+	var listing Listing
+	if err := c.call(ctx, path, nil, &listing); err != nil {
+		return nil, err
+	}
+	for _, text := range listing.IDs {
+		id, err := tx.ParseID(text)
+		if err != nil {
+			return nil, ErrAltered
+		}
+		if item, err := get(ctx, id); err == nil {
+			all = append(all, item)
+		} else if documents.StatusOf(err) != http.StatusNotFound { // else it was deleted meanwhile
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+func (c Client) request(ctx context.Context, id tx.ID, path string, in any) (r *Request, err error) {
+	r = &Request{}
+	if err := c.call(ctx, path, in, r); err != nil {
+		return nil, err
+	}
+	if r.Series, err = ReadSeries(c.Domain, r.Parts); err != nil || r.Series.ID() != id || !r.describes(id) || !r.consistent() {
+		return nil, ErrAltered
+	}
+	return r, nil
+}
+
+func (r *Request) consistent() bool {
+	same := func(a Signer, b tx.Signature) bool { return a.Key == b.Key.String() && plain(a.Party, a.Person) }
+	return plain(r.Note) && plain(r.To...) && slices.EqualFunc(r.Signers, r.Series[0].Signed.Signatures, same) &&
+		r.Accepted >= 0 && r.Accepted <= len(r.Series) && (r.Accepted == len(r.Series)) == (r.State == Booked)
+}
+
+func (s *Status) describes(id tx.ID) bool {
+	return s.ID == id.String() && plain(string(s.State), s.ClosedBy, s.Reason)
+}
+
+// plain reports whether unsigned texts are single lines, which cannot imitate the description of a transaction.
+func plain(texts ...string) bool {
+	return !strings.ContainsFunc(strings.Join(texts, ""), func(r rune) bool { return !tx.Shows(r) })
+}
+
+// call is a GET if in is nil, and otherwise a POST.
+func (c Client) call(ctx context.Context, path string, in, out any) error {
+	r := documents.Request{Method: http.MethodGet, Path: path}
+	if in != nil {
+		body, err := json.Marshal(in)
+		if err != nil {
+			return err
+		}
+		r.Method, r.Body = http.MethodPost, io.NewSectionReader(bytes.NewReader(body), 0, int64(len(body)))
+		r.Header = http.Header{"Content-Type": {"application/json"}}
+	}
+	return c.Service.JSON(ctx, r, out)
+}

@@ -1,0 +1,153 @@
+package inbox
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+
+	"carbonledger/cli/internal/cosigning"
+	"carbonledger/tx"
+)
+
+// MaxSeriesBytes bounds the bodies of a request's transactions.
+const MaxSeriesBytes = 2 << 20
+
+// Transaction is a transaction with verified signatures.
+type Transaction struct {
+	ID     tx.ID
+	Body   *tx.Body
+	Signed tx.Transaction
+	// Dry has signatures for a dry run, by those signers who gave one.
+	Dry []tx.Signature
+}
+
+// Series is one or more transactions with the same party and signers. They are booked in order.
+type Series []Transaction
+
+// ReadSeries decodes transactions and verifies their signatures, if they have any.
+func ReadSeries(d tx.Domain, parts []cosigning.Part) (Series, error) {
+	if len(parts) == 0 || len(parts) > cosigning.MaxParts {
+		return nil, fmt.Errorf("a request has 1 to %d transactions, not %d", cosigning.MaxParts, len(parts))
+	}
+	var s Series
+	verifier, size := tx.NewVerifier(d), 0
+	for i, p := range parts {
+		t, err := readTransaction(verifier, p)
+		if err != nil { // not wrapped: it is no rejection by the ledger
+			return nil, fmt.Errorf("transaction %d is damaged or belongs to another network: %v", i+1, err)
+		}
+		if slices.ContainsFunc(s, func(other Transaction) bool { return other.Body.Reference == t.Body.Reference }) {
+			return nil, fmt.Errorf("transaction %d repeats the reference %s: leave it out", i+1, t.Body.Reference)
+		}
+		s = append(s, t)
+		if t.Body.Party != s.Sender() || !sameKeys(t.Signed.Signatures, s[0].Signed.Signatures) || !sameKeys(t.Dry, s[0].Dry) {
+			return nil, fmt.Errorf("transaction %d has another party or other signers than the first: send it separately", i+1)
+		}
+		if size += len(t.Signed.Body); size > MaxSeriesBytes {
+			return nil, fmt.Errorf("a request has at most %d MiB of transactions: divide it", MaxSeriesBytes>>20)
+		}
+	}
+	return s, nil
+}
+
+func readTransaction(v *tx.Verifier, p cosigning.Part) (t Transaction, err error) {
+	var dry tx.Transaction
+	d, err := tx.DecodeUnsigned(p.Signed)
+	if err := errors.Join(err, dry.Unmarshal(p.DryRun)); err != nil {
+		return t, err
+	}
+	t.Body, t.Signed = &d.Body, d.Transaction
+	if len(t.Signed.Signatures) > 0 {
+		if _, err := v.Verify(p.Signed); err != nil {
+			return t, err
+		}
+	}
+	if t.Dry = onlyBy(dry.Signatures, t.Signed.Signatures); len(t.Dry) > 0 {
+		raw, err := t.encode(t.Dry)
+		if err == nil {
+			_, err = v.EnterDry(raw)
+		}
+		if err != nil {
+			return t, err
+		}
+	}
+	t.ID, err = tx.BodyID(v.Domain(), t.Body)
+	return t, err
+}
+
+func (t *Transaction) encode(signatures []tx.Signature) ([]byte, error) {
+	return (&tx.Transaction{Body: t.Signed.Body, Signatures: signatures}).Marshal()
+}
+
+// HasKey reports whether one of the signatures is by the key.
+func HasKey(signatures []tx.Signature, key tx.PublicKey) bool {
+	return slices.ContainsFunc(signatures, func(s tx.Signature) bool { return s.Key.Equal(&key) })
+}
+
+// onlyBy returns the signatures whose keys also made one of the others.
+func onlyBy(signatures, others []tx.Signature) []tx.Signature {
+	return slices.DeleteFunc(slices.Clone(signatures), func(s tx.Signature) bool { return !HasKey(others, s.Key) })
+}
+
+func sameKeys(a, b []tx.Signature) bool { return len(a) == len(b) && len(onlyBy(a, b)) == len(a) }
+
+// ID identifies the request. It is the ID of its only transaction, or else a hash of all IDs.
+func (s Series) ID() tx.ID {
+	if len(s) == 1 {
+		return s[0].ID
+	}
+	all := []byte("carbonledger/request/v1\x00")
+	for _, t := range s {
+		all = append(all, t.ID[:]...)
+	}
+	return sha256.Sum256(all)
+}
+
+// Sender is the party of the transactions.
+func (s Series) Sender() string { return s[0].Body.Party }
+
+// SignedBy reports whether a key has signed.
+func (s Series) SignedBy(key tx.PublicKey) bool { return HasKey(s[0].Signed.Signatures, key) }
+
+// Sign adds the keys' missing signatures, for booking and for a dry run. After an error the series is unusable.
+func (s Series) Sign(d tx.Domain, keys ...tx.PrivateKey) error {
+	for _, key := range keys {
+		for i := range s {
+			t := &s[i]
+			if err := t.sign(&t.Signed.Signatures, tx.NewTransaction, d, key); err != nil {
+				return err
+			}
+			if err := t.sign(&t.Dry, tx.NewDryRun, d, key); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+type signFunc func(tx.Domain, *tx.Body, ...tx.PrivateKey) ([]byte, error)
+
+func (t *Transaction) sign(list *[]tx.Signature, sign signFunc, d tx.Domain, key tx.PrivateKey) error {
+	if HasKey(*list, key.Public()) {
+		return nil
+	}
+	var own tx.Transaction
+	raw, err := sign(d, t.Body, key)
+	if err == nil {
+		err = own.Unmarshal(raw)
+	}
+	*list = slices.Concat(*list, own.Signatures)
+	return err
+}
+
+// Parts encodes the series.
+func (s Series) Parts() (parts []cosigning.Part, err error) {
+	parts = make([]cosigning.Part, len(s))
+	for i, t := range s {
+		if parts[i], err = cosigning.NewPart(t.Signed, t.Dry); err != nil {
+			return nil, err
+		}
+	}
+	return parts, nil
+}

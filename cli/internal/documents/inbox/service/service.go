@@ -1,0 +1,193 @@
+// Package service is the server side of the inbox. Its state is immutable objects in the document service's stores, so
+// several instances need no coordination: see storage.go. It never signs or submits a transaction.
+package service
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"net/http"
+	"sync"
+	"time"
+
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/documents/store"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// Config is what the inbox needs from the document service.
+type Config struct {
+	Stores *store.Set
+	// Ledger reads every account. Callers get only public facts from it, and the persons of their own party.
+	Ledger       *api.Client
+	Domain       tx.Domain
+	Authenticate func(*http.Request) (documents.Caller, error)
+	// Address names the network that a request comes from.
+	Address func(*http.Request) string
+	Logger  *slog.Logger
+	Options
+}
+
+// Options have defaults: the system clock, and the documented limits.
+type Options struct {
+	Now    func() time.Time
+	Limits Limits
+}
+
+// Limits are quotas. Concurrent calls can exceed one by one item for each further instance.
+type Limits struct {
+	// Open requests of a sender: in all, and to one addressee from an institution or from another party.
+	Open, FromInstitution, FromCompany int
+	// KeptBytes bounds a sender's requests, including closed ones.
+	KeptBytes int
+	// Applications in 24 hours from one address and from all, and the open ones for each role that opens accounts.
+	PerAddress, PerDay, Waiting int
+}
+
+var defaultLimits = Limits{
+	Open: 200, FromInstitution: 100, FromCompany: 10, KeptBytes: 256 << 20,
+	PerAddress: 10, PerDay: 2000, Waiting: 5000,
+}
+
+const (
+	maxTextBytes    = 1000
+	maxMessageBytes = 8 << 10
+	ledgerTimeout   = 10 * time.Second
+)
+
+// Service handles the inbox's routes.
+type Service struct {
+	Config
+	// senders has a mutex for each party. Like applying, it keeps concurrent calls within the quotas.
+	senders  sync.Map
+	applying sync.Mutex
+}
+
+// New returns the service.
+func New(c Config) *Service {
+	c.Limits = cmp.Or(c.Limits, defaultLimits)
+	if c.Now == nil {
+		c.Now = time.Now
+	}
+	return &Service{Config: c}
+}
+
+// Handler is an HTTP handler whose caller reports the error.
+type Handler = func(http.ResponseWriter, *http.Request) error
+
+// Routes returns the handlers by their patterns.
+func (s *Service) Routes() map[string]Handler {
+	const requests, applications = inbox.RequestsPath, inbox.ApplicationsPath
+	return map[string]Handler{
+		"POST " + requests:                      route(s.writer, s.postRequest),
+		"GET " + requests:                       route(s.Authenticate, s.listRequests),
+		"GET " + requests + "/{id}":             route(s.Authenticate, s.getRequest),
+		"POST " + requests + "/{id}/return":     route(s.writer, s.returnRequest),
+		"POST " + requests + "/{id}/withdraw":   route(s.writer, s.withdrawRequest),
+		"POST " + inbox.ApplicantPath:           route(s.applicant, s.apply),
+		"GET " + inbox.ApplicantPath:            route(s.applicant, s.ownApplication),
+		"GET " + applications:                   route(s.Authenticate, s.listApplications),
+		"GET " + applications + "/{id}":         route(s.Authenticate, s.getApplication),
+		"POST " + applications + "/{id}/return": route(s.writer, s.returnApplication),
+	}
+}
+
+func route[Who, Answer any](identify func(*http.Request) (Who, error), serve func(*http.Request, Who) (Answer, error)) Handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		who, err := identify(r)
+		if err != nil {
+			return err
+		}
+		answer, err := serve(r, who)
+		if err != nil {
+			return err
+		}
+		w.Header().Set("Content-Type", "application/json")
+		return json.NewEncoder(w).Encode(answer)
+	}
+}
+
+func (s *Service) writer(r *http.Request) (documents.Caller, error) {
+	caller, err := s.Authenticate(r)
+	if err == nil && !caller.MayWrite() {
+		err = denied("this key may only view: use a key with another right")
+	}
+	return caller, err
+}
+
+func (s *Service) now() tx.Instant { return tx.Instant(s.Now().UnixMilli()) }
+
+func readJSON(r *http.Request, limit int64, into any) error {
+	err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, limit)).Decode(into)
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+		return documents.Errorf(http.StatusRequestEntityTooLarge, "TOO_LARGE", "the message exceeds %d KiB: send less at once", limit>>10)
+	} else if err != nil && documents.StatusOf(err) == 0 {
+		return invalid("the message is not valid JSON: %v", err)
+	}
+	return err
+}
+
+// readClosing returns the event for a return or a withdrawal.
+func (s *Service) readClosing(r *http.Request, by string, state inbox.State) (e event, err error) {
+	var in inbox.Closing
+	if err := readJSON(r, maxMessageBytes, &in); err != nil {
+		return e, err
+	}
+	e = event{Time: s.now(), Party: by, Closes: state}
+	if e.Reason, err = cleanText("reason", in.Reason); err == nil && e.Reason == "" && state == inbox.Returned {
+		err = invalid("a return needs a reason: say what must change")
+	}
+	return e, err
+}
+
+func cleanText(name, text string) (string, error) {
+	if len(text) > maxTextBytes {
+		return "", invalid("the %s has %d bytes: shorten it to %d (%d Chinese characters)", name, len(text), maxTextBytes, maxTextBytes/3)
+	}
+	text, err := parse.Paragraph(text)
+	if err != nil {
+		return "", invalid("the %s %v", name, err)
+	}
+	return text, nil
+}
+
+// account returns nil if there is none.
+func (s *Service) account(ctx context.Context, id string) (*tx.Party, error) {
+	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
+	defer cancel()
+	switch out, err := s.Ledger.GetParty(ctx, &api.GetPartyRequest{Id: id}); {
+	case err == nil:
+		return &out.Party, nil
+	case api.IsNotFound(err), api.IsBadRequest(err):
+		return nil, nil
+	}
+	return nil, errLedger
+}
+
+var errLedger = documents.Errorf(http.StatusServiceUnavailable, "LEDGER_UNAVAILABLE", "the document service cannot read the ledger: try again later")
+
+func invalid(format string, a ...any) error {
+	return documents.Errorf(http.StatusBadRequest, "BAD_REQUEST", format, a...)
+}
+
+func denied(format string, a ...any) error {
+	return documents.Errorf(http.StatusForbidden, "DENIED", format, a...)
+}
+
+// overQuota does not use the status 429, which would send the client to the next instance.
+func overQuota(format string, a ...any) error {
+	return documents.Errorf(http.StatusForbidden, "QUOTA", format, a...)
+}
+
+func notFound(what string) error {
+	return documents.Errorf(http.StatusNotFound, "NOT_FOUND", "the inbox has no %s; it keeps each for %d days", what, retention/day)
+}
+
+func closed(s inbox.Status) error {
+	return documents.Errorf(http.StatusConflict, "CLOSED", "%s is already %s, and cannot be changed: its sender can make a new one", s.ID, s.State)
+}

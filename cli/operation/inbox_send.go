@@ -1,0 +1,166 @@
+package operation
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/cosigning"
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/tx"
+	"carbonledger/tx/limited"
+
+	"github.com/spf13/cobra"
+)
+
+// requesting reports whether the transactions go to the inbox. An empty --send-to must not submit them instead.
+func (s *Signing) requesting() bool { return s.sendTo != nil }
+
+func (s *Signing) checkRequest() error {
+	switch {
+	case !s.requesting() && s.note != "":
+		return exit.Usage(errors.New("--send-note needs --send-to"))
+	case !s.requesting():
+	case len(s.sendTo) == 0:
+		return exit.Usage(errors.New("--send-to is empty: name the parties that sign, or your own for colleagues"))
+	case s.out != "" || s.prepare || s.dryRun:
+		return exit.Usage(errors.New("--send-to cannot be combined with --out, --prepare or --dry-run: give one of them"))
+	case len(s.Flags.Documents) == 0:
+		return exit.Usage(errors.New("--send-to needs the document service: give --documents URL, or write a file with --out"))
+	}
+	return nil
+}
+
+// expireWithRequest gives transactions the request's lifetime by default, because signatures cannot be revoked.
+func (s *Signing) expireWithRequest(cmd *cobra.Command, f *tx.Founding, bodies []*tx.Body) {
+	if s.expiry != "" {
+		return
+	}
+	now := tx.Instant(time.Now().Unix() * 1000)
+	if head := s.head(cmd, f); head != nil && f.ScriptClock {
+		now = max(now, head.Time)
+	}
+	for _, b := range bodies {
+		b.Expiry = now + tx.Instant(inbox.Lifetime.Milliseconds())
+	}
+}
+
+// request is all that --send-to does with signed transactions.
+func (s *Signing) request(cmd *cobra.Command, keys []tx.PrivateKey, all []signed) error {
+	return s.withInbox(cmd, func(in *inboxSession) error {
+		var parts []cosigning.Part
+		for _, t := range all {
+			parts = append(parts, cosigning.Part{Signed: t.raw})
+		}
+		series, err := inbox.ReadSeries(in.Domain, parts)
+		if err != nil {
+			return err
+		}
+		// The fingerprint leaves out what differs when a command is repeated.
+		sum := sha256.New()
+		for _, t := range series {
+			id, err := tx.BodyID(in.Domain, withReference(&tx.Body{Reference: t.Body.Reference, Operations: t.Body.Operations}, s.reference))
+			if err != nil {
+				return err
+			}
+			sum.Write(id[:])
+		}
+		return in.dispatch(series, keys, hex.EncodeToString(sum.Sum(nil)))
+	})
+}
+
+// dispatch posts a series, with dry-run signatures by those of the keys that have signed it.
+func (in *inboxSession) dispatch(series inbox.Series, keys []tx.PrivateKey, fingerprint string) error {
+	e, resolver := inbox.Envelope{Note: in.note, Fingerprint: fingerprint}, in.resolver(in.cmd, &in.founding)
+	for _, typed := range in.sendTo {
+		party, err := resolver.ID(strings.TrimSpace(typed))
+		if err != nil {
+			return err
+		}
+		e.To = append(e.To, party)
+	}
+	keys = slices.DeleteFunc(slices.Clone(keys), func(k tx.PrivateKey) bool { return !series.SignedBy(k.Public()) })
+	if err := series.Sign(in.Domain, keys...); err != nil {
+		return err
+	}
+	r, err := in.post(series, e)
+	if err != nil {
+		return err
+	}
+	return in.show(r)
+}
+
+func (in *inboxSession) post(series inbox.Series, e inbox.Envelope) (*inbox.Request, error) {
+	r, err := in.Post(in.cmd.Context(), series, e)
+	if documents.Unavailable(err) {
+		err = exit.With(exit.Unknown, fmt.Errorf("%w; this shows whether it arrived:\n  carbonledger inbox show %s", err, series.ID()))
+	}
+	return r, err
+}
+
+func newInboxSendCommand(g *access.Flags) *cobra.Command {
+	s := &Signing{Flags: g}
+	cmd := &cobra.Command{
+		Use:   "send FILE…|ID",
+		Short: "Send transaction files as a request, or add addressees to one",
+		Long: `Send your party's transaction files, or a desk's .request.json, as one request. Your
+colleagues always receive it. If the request exists, the files' signatures are added to
+it, which an addressee can do too. With an ID, add the addressees of --to.
+
+This command adds no signature that can be booked, and submits nothing.`,
+		Example: "  carbonledger inbox send issue.tx --to hubei" + AsRegistry,
+	}
+	cmd.Flags().StringSliceVar(&s.sendTo, "to", nil, "other `PARTIES` that must sign, comma-separated")
+	cmd.Flags().StringVar(&s.note, "note", "", "message for the signers of a new request: "+reasonUsage)
+	return inboxCommand(cmd, cobra.MinimumNArgs(1), func(args []string) error {
+		return s.withInbox(cmd, func(in *inboxSession) error {
+			series, err := in.readSeries(args)
+			if err != nil {
+				return err
+			}
+			keys, err := s.Keys(cmd)
+			if err != nil {
+				return err
+			}
+			return in.dispatch(series, keys, "")
+		})
+	})
+}
+
+// readSeries reads files, or the request that an ID names.
+func (in *inboxSession) readSeries(args []string) (inbox.Series, error) {
+	if id, err := tx.ParseID(args[0]); err == nil && len(args) == 1 {
+		r, err := in.Get(in.cmd.Context(), id)
+		if err != nil {
+			return nil, err
+		}
+		return r.Series, nil
+	}
+	var all []cosigning.Part
+	for _, path := range args {
+		content, err := limited.ReadFile(path, cosigning.MaxFileBytes)
+		if err != nil {
+			return nil, err
+		}
+		parts, err := cosigning.Decode(content)
+		if err != nil {
+			return nil, exit.Usage(fmt.Errorf("nothing was sent: %s: %w", path, err))
+		}
+		if _, err := inbox.ReadSeries(in.Domain, parts); err != nil {
+			return nil, exit.Usage(fmt.Errorf("nothing was sent: %s: %w%s", path, err, savedAsText(parts[0].Signed)))
+		}
+		all = append(all, parts...)
+	}
+	series, err := inbox.ReadSeries(in.Domain, all)
+	if err != nil {
+		return nil, exit.Usage(fmt.Errorf("nothing was sent: %w", err))
+	}
+	return series, nil
+}

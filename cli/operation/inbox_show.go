@@ -1,0 +1,224 @@
+package operation
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/cosigning"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/outcome"
+	"carbonledger/cli/output"
+	"carbonledger/cli/sentence"
+	"carbonledger/genesis"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+	"carbonledger/tx/durable"
+
+	"github.com/spf13/cobra"
+)
+
+func newInboxListCommand(g *access.Flags) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List your party's signature requests",
+		Long: `List the open requests from and to your party, oldest first. Your own requests that were
+returned or rejected, or have expired, are listed until you withdraw them.`,
+		Example: "  carbonledger inbox list" + asParty("hubei"),
+	}
+	all := cmd.Flags().Bool("all", false, "list every request of the last 60 days")
+	return inboxCommand(cmd, cobra.NoArgs, func([]string) error {
+		return (&Signing{Flags: g}).withInbox(cmd, func(in *inboxSession) error {
+			requests, err := in.List(cmd.Context(), *all)
+			if err != nil {
+				return err
+			}
+			return printEach(cmd, g, "requests", requests, in.show)
+		})
+	})
+}
+
+func printEach[T any](cmd *cobra.Command, g *access.Flags, name string, all []T, show func(T) error) error {
+	for _, item := range all {
+		if err := show(item); err != nil {
+			return err
+		}
+		if !g.JSON {
+			fmt.Fprintln(cmd.OutOrStdout())
+		}
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "%s: %d\n", name, len(all))
+	return nil
+}
+
+func newInboxShowCommand(g *access.Flags) *cobra.Command {
+	s := &Signing{Flags: g}
+	cmd := &cobra.Command{
+		Use:   "show ID",
+		Short: "Show a request, who has signed and who is next",
+		Long: `Show all operations of a request, who has signed and who is next. --out also saves an
+open request for "cosign" or, if the name ends in .json, for a desk.`,
+		Example: "  carbonledger inbox show 3f60…" + asParty("hubei"),
+	}
+	cmd.Flags().StringVar(&s.out, "out", "", "new `FILE` for the transaction; several go to FILE.1, FILE.2 and so on")
+	return s.commandOnID(cmd, func(in *inboxSession, id tx.ID) error {
+		r, err := in.Get(cmd.Context(), id)
+		if err == nil && s.out != "" {
+			err = s.saveRequest(r)
+		}
+		if err != nil {
+			return err
+		}
+		in.unabridged = true
+		return in.show(r)
+	})
+}
+
+func (s *Signing) saveRequest(r *inbox.Request) error {
+	if r.State != inbox.Open {
+		return fmt.Errorf("the request is %s, so it needs no more signatures: leave out --out", r.State)
+	}
+	if strings.HasSuffix(strings.ToLower(s.out), ".json") {
+		content, err := cosigning.Encode(r.Parts)
+		if err != nil {
+			return err
+		}
+		return durable.Create(s.out, content, 0o644)
+	}
+	for i, p := range r.Parts {
+		if err := durable.Create(s.outFile(i, len(r.Parts)), p.Signed, 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// show prints a request with the result of a dry run, if a node answers.
+func (in *inboxSession) show(r *inbox.Request) error {
+	if r.State != inbox.Open && r.State != inbox.Rejected || in.ledgerDown {
+		return in.print(r, nil, nil)
+	}
+	p, err := in.try(r)
+	if err != nil {
+		in.ledgerDown = api.IsUnavailable(err)
+		fmt.Fprintln(in.cmd.ErrOrStderr(), "carbonledger: note: cannot tell who is next:", exit.Message(err))
+		return in.print(r, nil, nil)
+	}
+	return in.print(r, &p, nil)
+}
+
+// print writes a request. p may be nil.
+func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []tx.Receipt) error {
+	out := statusRecord("request", r.Status)
+	out.Add("from", r.Series.Sender())
+	out.Add("to", output.List(r.To))
+	out.Add("reference", r.Series[0].Body.Reference)
+	out.Add("operations", in.operationLines(r.Series))
+	if r.Note != "" {
+		out.Add("note", r.Note)
+	}
+	if len(r.Series) > 1 || in.Flags.JSON {
+		out.Add("transactions", len(r.Series))
+		out.Add("booked", r.Accepted)
+	}
+	out.Add("signed_by", signerLines(r, p))
+	signers := make([]output.Record, len(r.Signers))
+	for i, s := range r.Signers {
+		signers[i] = output.Record{Names: []string{"party", "person", "key", "time"}, Values: []any{s.Party, s.Person, s.Key, s.Time}}
+	}
+	out.AddJSON("signers", signers)
+	if p != nil && r.State == inbox.Open {
+		out.Add("next", nextStep(r, p))
+		out.AddJSON("next_party", p.Party)
+		out.AddJSON("ready", p.Refusal == nil)
+	}
+	if p != nil && p.Refusal != nil && (!p.Incomplete || r.State == inbox.Rejected && p.Untried == 0) {
+		out.Add("refusal", outcome.Rejection(p.Refusal))
+	}
+	var lines output.Lines
+	var records []output.Record
+	for i := range receipts {
+		lines, records = append(lines, outcome.Line(&receipts[i])), append(records, outcome.Record(&receipts[i]))
+	}
+	if len(receipts) > 0 {
+		out.Add("outcome", lines)
+		out.AddJSON("receipts", records)
+	}
+	return out.Print(in.cmd.OutOrStdout(), in.Flags.JSON)
+}
+
+func statusRecord(kind string, s inbox.Status) output.Record {
+	out := output.Record{Title: kind}
+	out.Add(kind, s.ID)
+	out.Add("state", string(s.State))
+	if s.ClosedBy != "" {
+		out.Add("closed_by", s.ClosedBy)
+		out.Add("reason", s.Reason)
+	}
+	out.Add("sent", s.Created)
+	if s.State == inbox.Open || s.State == inbox.Expired {
+		out.Add("expires", s.Expires)
+	}
+	return out
+}
+
+func (in *inboxSession) operationLines(series inbox.Series) (lines output.Lines) {
+	const brief = 5
+	var all []tx.Operation
+	for _, t := range series {
+		all = append(all, t.Body.Operations...)
+	}
+	for i := range all {
+		lines = append(lines, sentence.Figures.Describe(&all[i], series.Sender())...)
+		if in.unabridged && !in.Flags.JSON {
+			lines = append(lines, sentence.Chinese.Describe(&all[i], series.Sender())...)
+		}
+	}
+	if more := len(lines) - brief; more > 1 && !in.unabridged && !in.Flags.JSON {
+		lines = append(lines[:brief], fmt.Sprintf(`… and %d more lines: see "inbox show"`, more))
+	}
+	return append(lines, sentence.ControlTotal(all)...)
+}
+
+func signerLines(r *inbox.Request, p *inbox.Progress) output.Lines {
+	lines := output.Lines{}
+	for _, s := range r.Signers {
+		line := fmt.Sprintf("%s: %s, %s", s.Party, cmp.Or(s.Person, s.Key), s.Time)
+		if p != nil && slices.Contains(p.Void, s.Key) {
+			line += " (does not count: the key is revoked or not valid now)"
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// nextStep says what an open request waits for.
+func nextStep(r *inbox.Request, p *inbox.Progress) string {
+	awaited := slices.DeleteFunc(r.Awaited(), func(party string) bool { return party == p.Party })
+	next, others := p.Party, strings.Join(awaited, ", ")
+	switch {
+	case p.Refusal == nil && others != "":
+		return others + `; the ledger needs no more signatures, so "inbox submit" can book it now`
+	case p.Refusal == nil:
+		return `"inbox submit": the ledger needs no more signatures`
+	case !p.Incomplete:
+		return "remove the cause of the refusal, or withdraw the request"
+	case p.Untried > 0:
+		next = `unknown, because a dry run cannot count signatures from a .tx file; once all have signed, "inbox submit --force"`
+	case p.Role != tx.RoleUnspecified:
+		next = "a party with the role " + genesis.RoleName(p.Role)
+	case p.Party == "":
+		next = "another person: " + outcome.Rejection(p.Refusal)
+	case p.Party != r.Series.Sender() && !slices.Contains(r.To, p.Party):
+		next += fmt.Sprintf(`, which is not addressed: %s adds it with "inbox send ID --to %s"`, r.Series.Sender(), p.Party)
+	case slices.ContainsFunc(r.Signers, func(s inbox.Signer) bool { return s.Party == p.Party }):
+		next = "another person of " + p.Party
+	}
+	if others != "" {
+		next += "; not yet signed: " + others
+	}
+	return next
+}
