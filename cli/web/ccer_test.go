@@ -12,7 +12,10 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/documentstest"
 	"carbonledger/internal/browsertest"
+	"carbonledger/internal/fileref"
 	"carbonledger/internal/longtest"
 )
 
@@ -47,12 +50,41 @@ func TestVoluntaryMarket(t *testing.T) {
 			t.Errorf("%s: status %d", path, code)
 		}
 	}
+	service := documents.Client{URLs: []string{documentstest.StartAsAuditor(t, s.Dir, s.Address, s.Domain).URL}}
+	linked, named := fileSite(t, s, service.URLs[0]), map[string]bool{}
+	for _, folder := range []fileref.Folder{fileref.Project(2), fileref.Methodologies} {
+		files, err := service.List(t.Context(), folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range files {
+			named[string(folder)+"/"+f.SHA256] = true
+		}
+	}
+	const attested = "|Opinion of the body|Commitment of the body|Commitment of the owner"
+	for path, texts := range map[string]string{
+		"/en/ccer/projects/2":                     "Project design|Comment|Answer" + attested,
+		"/en/ccer/projects/2?report=1":            "Monitoring report" + attested,
+		"/en/ccer/serial?q=CCER.000002.2022:1201": "Monitoring report",
+		"/en/ccer/methodologies/CCER-10-001/V01":  "Text of the methodology",
+	} {
+		links := fileLinks(t, linked+path)
+		for text := range strings.SplitSeq(texts, "|") {
+			if _, file, _ := strings.Cut(links[text], "/files/"); !named[file] {
+				t.Errorf("%s links %s to %q, which the service does not list", path, text, file)
+			}
+		}
+		if links := fileLinks(t, url+path); len(links) > 0 {
+			t.Errorf("without a service, %s links %v", path, links)
+		}
+	}
 	t.Run("in a browser", func(t *testing.T) {
 		ctx, axe, pictures := browsertest.Start(t), axeSource(t), t.ArtifactDir()
 		for i, p := range ccerPages[:8] {
 			path := []string{"", "/en"}[i%2] + p.path
 			look(t, ctx, url+path, axe, filepath.Join(pictures, strings.NewReplacer("/", "_", "?", "_", ":", "_").Replace(path)))
 		}
+		look(t, ctx, linked+"/ccer/projects/2", axe, filepath.Join(pictures, "linked"))
 		file := filepath.Join(t.TempDir(), "retirement.proof")
 		clitest.MustRun(t, "ccer", "certificate", "CCER.000002.2022:7", "--out", file, "--api", s.Address)
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)

@@ -16,6 +16,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fdlimit"
 	"carbonledger/node/remote"
 	"carbonledger/node/secure"
@@ -38,7 +39,8 @@ visitor's browser, and the transparency log.
 The site queries the nodes of --api as an unauthenticated client. It has no key and
 stores nothing. It keeps one waiting request at the nodes, however many visitors it has,
 and renders a page once for each ledger state. With --genesis it also shows the log and
-verifies receipts.
+verifies receipts. With --documents it links public files, such as project designs, and
+passes them on from the document service.
 
 Connections from other machines must use TLS: give a certificate, or run the site behind
 a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is ignored.`,
@@ -57,6 +59,11 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 			var err error
 			if s.Logs, err = openLogs(g, logs, log); err != nil {
 				return err
+			}
+			if len(g.Documents) > 0 {
+				if s.Documents, err = documents.Dial(g, "--documents", g.Documents, false); err != nil {
+					return err
+				}
 			}
 			if s.Client, err = g.Client(cmd, access.Anonymous); err != nil {
 				return err

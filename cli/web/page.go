@@ -108,7 +108,7 @@ var templates = sync.OnceValue(func() map[string]*template.Template {
 	all := map[string]*template.Template{}
 	for _, l := range languages {
 		layout := template.Must(template.New("layout.html").Funcs(l.words()).ParseFS(texts, "pages/layout.html", "pages/*-parts.html"))
-		for _, file := range append(files(), "refused") {
+		for _, file := range append(files(), "refused", "no-file") {
 			all[l.code+file] = template.Must(template.Must(layout.Clone()).ParseFS(texts, "pages/"+file+".html"))
 		}
 	}
@@ -168,6 +168,8 @@ type view struct {
 	Other  language
 	Cities []City
 	Of     any
+	// HasFiles is set if the site has a document service.
+	HasFiles bool
 	// Problem stands in the place of a page.
 	Problem string
 }
@@ -323,7 +325,7 @@ func (s *Site) make(ctx context.Context, a *asked, p *page) ([]byte, error) {
 }
 
 func (s *Site) render(v *view, file string) ([]byte, error) {
-	v.Other = languages[0]
+	v.Other, v.HasFiles = languages[0], s.Documents != nil
 	if v.code == "zh" {
 		v.Other = languages[1]
 	}
@@ -352,7 +354,11 @@ func (s *Site) refuse(w http.ResponseWriter, r *http.Request, l language, err er
 		v.Problem = l.T("各节点暂时没有应答。数据不会丢失；本页会自动重试。", "No validator is available right now. No data is lost, and this page retries automatically.")
 		w.Header().Set("Retry-After", "2")
 	}
-	body, err := s.render(v, "refused")
+	s.sendProblem(w, r, v, "refused", code)
+}
+
+func (s *Site) sendProblem(w http.ResponseWriter, r *http.Request, v *view, file string, code int) {
+	body, err := s.render(v, file)
 	if err != nil {
 		http.Error(w, v.Problem, code)
 		return

@@ -41,7 +41,9 @@ type Site struct {
 	behind atomic.Bool
 	kept   cache
 	// making has the pages that are being made.
-	making    chan struct{}
+	making chan struct{}
+	// downloads has the files that are being passed on.
+	downloads chan struct{}
 	known     companies
 	published noticeCache
 }
@@ -90,7 +92,7 @@ const refreshEvery = 300 * time.Millisecond
 
 // Handler serves the site.
 func (s *Site) Handler() http.Handler {
-	s.making = make(chan struct{}, 8)
+	s.making, s.downloads = make(chan struct{}, 8), make(chan struct{}, maxDownloads)
 	mux := http.NewServeMux()
 	for _, l := range languages {
 		for i := range pages {
@@ -100,6 +102,7 @@ func (s *Site) Handler() http.Handler {
 			redirect(w, r, l.To("/guides/"), http.StatusMovedPermanently)
 		})
 		mux.HandleFunc("GET "+l.prefix+"/notices.atom", func(w http.ResponseWriter, r *http.Request) { s.feed(w, r, l) })
+		mux.HandleFunc("GET "+l.prefix+"/files/{file...}", func(w http.ResponseWriter, r *http.Request) { s.serveFile(w, r, l) })
 		servePictures(mux, l.prefix+"/guides/")
 	}
 	// ServeMux would add these slashes with an absolute redirect.

@@ -21,15 +21,10 @@ func Connect(cmd *cobra.Command, g *access.Flags) (*Client, error) {
 	if len(g.Documents) == 0 {
 		return nil, exit.Usage(errors.New("no document service is configured: give --documents URL"))
 	}
-	web, urls, err := g.LogClient(g.Documents, true)
+	c, err := Dial(g, "--documents", g.Documents, true)
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.Index(urls, ""); i >= 0 {
-		return nil, exit.Usage(fmt.Errorf("--documents %q is not a URL: write it like https://documents.example.org", g.Documents[i]))
-	}
-	web.Timeout = 0 // a transfer may take as long as it makes progress
-	c := &Client{URLs: urls, HTTP: web, Patience: g.Timeout}
 	identity := sync.OnceValues(func() (api.ClientConfig, error) { return g.ClientConfig(cmd, access.Named) })
 	c.Token = func(ctx context.Context) (string, error) {
 		id, err := identity()
@@ -39,6 +34,20 @@ func Connect(cmd *cobra.Command, g *access.Flags) (*Client, error) {
 		return id.Tokens.Token(ctx, id.Domain, id.Party, *id.Key, TokenMethod)
 	}
 	return c, nil
+}
+
+// Dial returns a client without a token for the addresses that a flag has given. If it is to get one, addresses on
+// other machines must use TLS.
+func Dial(g *access.Flags, flag string, addresses []string, withToken bool) (*Client, error) {
+	web, urls, err := g.LogClient(addresses, withToken)
+	if err != nil {
+		return nil, err
+	}
+	if i := slices.Index(urls, ""); i >= 0 {
+		return nil, exit.Usage(fmt.Errorf("%s %q is not a URL: write it like https://documents.example.org", flag, addresses[i]))
+	}
+	web.Timeout = 0 // a transfer may take as long as it makes progress
+	return &Client{URLs: urls, HTTP: web, Patience: g.Timeout}, nil
 }
 
 // As returns a copy of the client that acts for a party.

@@ -16,7 +16,7 @@ async function look() {
     return; // what stands there stays
   }
   if (answer.status === 200 && document.getElementById('problem')) location.reload();
-  if (answer.status !== 200) return;
+  if (answer.status !== 200 || !answer.headers.get('Content-Type')?.startsWith('text/html')) return;
   tag = answer.headers.get('ETag');
   const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html');
   for (const old of parts()) {
@@ -25,7 +25,8 @@ async function look() {
   }
 }
 
-if (document.querySelector('main [data-live]:not(#stale), #stale:not(:empty), .cities')) {
+// The address of an unavailable file may later answer with a user's file, which must not become part of the page.
+if (!document.getElementById('no-file') && document.querySelector('main [data-live]:not(#stale), #stale:not(:empty), .cities')) {
   button.id = 'live';
   button.type = 'button';
   name();
