@@ -17,7 +17,7 @@ func init() {
 		"facility": "设施", "month": "月份", "field": "字段", "origin": "获取方式", "meter": "计量设备", "files": "文件及SHA-256", "filed": "存证日",
 		"finding": "问题编号", "raised_by": "规则或审核人", "text": "内容", "raised": "提出日期", "answer": "答复", "conclusion": "结论", "closed_on": "关闭日期",
 		"record": "记录类别", "result": "结果", "until": "恢复从业日", "by": "作出机关", "offence": "违法行为", "fine_yuan": "罚款（元）",
-		"order": "责令改正事项", "due_on": "履行期限",
+		"order": "责令改正事项", "due_on": "履行期限", "reviewer_file": "审核人附件及SHA-256", "answer_files": "答复附件及SHA-256",
 	})
 }
 
@@ -78,23 +78,28 @@ func (e evidence) cells() []any {
 }
 
 type finding struct {
-	Year       ordinal `parquet:"year"`
-	Party      string  `parquet:"party"`
-	Finding    ordinal `parquet:"finding"`
-	Facility   string  `parquet:"facility"`
-	Month      ordinal `parquet:"month"`
-	RaisedBy   string  `parquet:"raised_by,dict"`
-	Text       string  `parquet:"text"`
-	Raised     *int32  `parquet:"raised,optional,date"`
-	Answer     string  `parquet:"answer"`
-	ClosedOn   *int32  `parquet:"closed_on,optional,date"`
-	Conclusion string  `parquet:"conclusion"`
+	Year         ordinal `parquet:"year"`
+	Party        string  `parquet:"party"`
+	Finding      ordinal `parquet:"finding"`
+	Facility     string  `parquet:"facility"`
+	Month        ordinal `parquet:"month"`
+	RaisedBy     string  `parquet:"raised_by,dict"`
+	Text         string  `parquet:"text"`
+	Raised       *int32  `parquet:"raised,optional,date"`
+	Answer       string  `parquet:"answer"`
+	ClosedOn     *int32  `parquet:"closed_on,optional,date"`
+	Conclusion   string  `parquet:"conclusion"`
+	ReviewerFile string  `parquet:"reviewer_file"`
+	AnswerFiles  string  `parquet:"answer_files"`
 
 	raised, closed tx.Day
 }
 
 func (f finding) cells() []any {
-	return []any{f.Year, f.Party, f.Finding, f.Facility, f.Month, f.RaisedBy, f.Text, f.raised, f.Answer, f.closed, f.Conclusion}
+	return []any{
+		f.Year, f.Party, f.Finding, f.Facility, f.Month, f.RaisedBy, f.Text, f.raised, f.Answer, f.closed, f.Conclusion,
+		f.ReviewerFile, f.AnswerFiles,
+	}
 }
 
 // bodyRecord is a ban or an evaluation of a service body.
@@ -129,12 +134,13 @@ type enforcement struct {
 	DueOn    *int32  `parquet:"due_on,optional,date"`
 	State    string  `parquet:"state,dict"`
 	ClosedOn *int32  `parquet:"closed_on,optional,date"`
+	Files    string  `parquet:"files"`
 
 	due, closed tx.Day
 }
 
 func (e enforcement) cells() []any {
-	return []any{e.Party, e.Name, e.Year, e.Region, e.Document, e.Offence, e.Fine, e.Order, e.due, e.State, e.closed}
+	return []any{e.Party, e.Name, e.Year, e.Region, e.Document, e.Offence, e.Fine, e.Order, e.due, e.State, e.closed, e.Files}
 }
 
 // enumWord turns BAN_TERM_FIVE_YEARS into five-years.
@@ -223,14 +229,26 @@ func (e *export) evidence() error {
 	})
 }
 
+// fileCell is a file's name and SHA-256, or empty for nil.
+func fileCell(f *tx.FileDigest) string {
+	if f == nil {
+		return ""
+	}
+	return f.Name + " " + hex.EncodeToString(f.Sha256)
+}
+
+func filesCell(files []tx.FileDigest) string {
+	var cells []string
+	for i := range files {
+		cells = append(cells, fileCell(&files[i]))
+	}
+	return strings.Join(cells, "; ")
+}
+
 func takeMonth(m *tx.Evidence, take func(evidence) error) error {
 	row := evidence{Year: ordinal(m.Year), Party: m.Entity, Facility: m.Facility, Month: ordinal(m.Month), Filed: dateOf(m.Filed), filed: m.Filed}
 	for _, r := range m.Readings {
-		var files []string
-		for _, f := range r.Files {
-			files = append(files, f.Name+" "+hex.EncodeToString(f.Sha256))
-		}
-		row.Field, row.Value, row.Files = r.Field, r.Value, strings.Join(files, "; ")
+		row.Field, row.Value, row.Files = r.Field, r.Value, filesCell(r.Files)
 		if row.Origin, row.Meter = valueOf(r.Facts, "method"), valueOf(r.Facts, "meter"); row.Origin == "" {
 			row.Origin = "stated"
 		}
@@ -249,7 +267,7 @@ func (e *export) findings() error {
 		}, func(f *tx.Finding) error {
 			return take(finding{
 				ordinal(f.Year), f.Entity, ordinal(f.Number), f.Facility, ordinal(f.Month), f.Rule + f.Reviewer, f.Text, dateOf(f.Raised),
-				f.Answer, dateOf(f.Closed), f.Conclusion, f.Raised, f.Closed,
+				f.Answer, dateOf(f.Closed), f.Conclusion, fileCell(f.ReviewerFile), filesCell(f.Files), f.Raised, f.Closed,
 			})
 		})
 	})
@@ -284,7 +302,7 @@ func (e *export) enforcement() error {
 			d := &n.Decision
 			return take(enforcement{
 				d.Entity, e.named[d.Entity].Name, ordinal(d.Year), n.Region, d.Document, enumWord(d.Offence, "OFFENCE_"), d.Fine, d.Order,
-				dateOf(d.Due), n.State(), dateOf(n.Closed), d.Due, n.Closed,
+				dateOf(d.Due), n.State(), dateOf(n.Closed), fileCell(d.File), d.Due, n.Closed,
 			})
 		})
 	})
