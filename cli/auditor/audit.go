@@ -58,8 +58,10 @@ Open the workbook in Excel, not the CSV files: from CSV, Excel keeps only 15 dig
 credit code. --sample 25 --seed TEXT adds reproducible samples. --position DIR writes the
 opening position for another ledger; no trading day may be open and no application pending.
 
---files DIR compares the files under DIR/FIRM/YEAR with the hashes that the firm filed. It
-fails at the first that differs, and lists those that are missing on either side.
+--files DIR compares the files under DIR/FIRM/YEAR, DIR/projects/NUMBER, DIR/notices,
+DIR/penalties and DIR/methodologies with their hashes in the log. It fails if one differs,
+and lists those that are missing on either side. --files URL downloads and hashes every
+file that the log names from a document service, and also fails if one is missing.
 
 --report writes a report in Chinese and English (.html), or as JSON or text (.json, .txt).
 The file is replaced after every round of --follow. If the audit finds a difference, the
@@ -82,7 +84,7 @@ what was already verified, or if the results of a passed audit could not be save
 	f.StringVar(&a.save, "save", "", "keep a copy of the log in this directory")
 	f.DurationVar(&a.follow, "follow", 0, "run continuously and poll for new entries at this interval")
 	a.tables.flags(f)
-	f.StringVar(&a.files.dir, "files", "", "compare the evidence files under `DIR`/FIRM/YEAR with their hashes on the ledger")
+	a.files.flags(f)
 	f.StringVar(&a.report, "report", "", "write a report into this `FILE`, by its ending .html, .json or .txt")
 	_ = cmd.MarkFlagRequired("policy")
 	_ = cmd.MarkFlagFilename("report", "html", "json", "txt")
@@ -102,7 +104,7 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	if cmd.Flags().Changed("follow") && a.follow < shortestFollow {
 		return exit.Usage(fmt.Errorf("--follow %s: give at least %s", a.follow, shortestFollow))
 	}
-	if err := errors.Join(a.tables.check(a.follow != 0), checkReportFile(a.report), a.files.check()); err != nil {
+	if err := errors.Join(a.tables.check(a.follow != 0), checkReportFile(a.report), a.files.check(a.follow != 0)); err != nil {
 		return err
 	}
 	f, policy, logs, err := a.Given(cmd, g, args)
@@ -113,8 +115,12 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 	if err != nil {
 		return err
 	}
+	if err := a.files.connect(cmd, g, &a.Source); err != nil {
+		return err
+	}
+	defer a.files.index.remove()
 	o := audit.Options{Founding: f, Policy: policy, Refounding: r.Operation(), Dir: a.dir, Save: a.save}
-	o.Finished = a.files.before(a.tables.finished(cmd))
+	o.Finished = a.files.before(cmd, a.tables.finished(cmd))
 	if a.follow == 0 {
 		return a.once(cmd, g, logs, o, false)
 	}

@@ -1,168 +1,151 @@
 package auditor
 
 import (
-	"bytes"
-	"crypto/sha256"
+	"context"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"os"
-	"path/filepath"
-	"slices"
-	"strconv"
+	"strings"
 
+	"carbonledger/cli/access"
+	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/output"
+	"carbonledger/internal/fileref"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
-// evidenceFiles compares the files that firms have handed over with the hashes on the audited ledger.
+// evidenceFiles compares the files of a directory or a document service with the hashes in the audited log.
 type evidenceFiles struct {
-	// dir holds FIRM/YEAR/…, with any directories below.
-	dir      string
-	compared bool
-	equal    int
-	// absent are on the ledger but not in dir, and unknown the other way round.
-	absent, unknown output.Lines
+	source string
+	only   fileSelection
+	// service is nil if source is a directory.
+	service *documents.Client
+	index   fileIndex
+	// found is nil until a comparison has run to its end.
+	found *fileFindings
 }
 
-func (e *evidenceFiles) check() error {
-	if e.dir == "" {
+// fileSelection restricts a comparison. Its zero value selects every folder.
+type fileSelection struct {
+	entity  string
+	year    tx.Year
+	project tx.ProjectNumber
+}
+
+func (s fileSelection) has(folder fileref.Folder) bool {
+	if s.project != 0 {
+		return folder == fileref.Project(s.project)
+	}
+	firm, year := folder.Firm()
+	return (s.entity == "" || s.entity == firm) && (s.year == 0 || s.year == year)
+}
+
+// single returns the only folder that can be selected, or "".
+func (s fileSelection) single() fileref.Folder {
+	switch {
+	case s.project != 0:
+		return fileref.Project(s.project)
+	case s.entity != "" && s.year != 0:
+		return fileref.FirmYear(s.entity, s.year)
+	}
+	return ""
+}
+
+type fileFindings struct {
+	equal int
+	// absent and superseded are on the ledger but were not supplied, and unknown the other way round.
+	absent, superseded, unknown, damaged, withheld output.Lines
+	// unlisted counts the findings beyond maxListed.
+	unlisted int
+}
+
+func (e *evidenceFiles) flags(f *pflag.FlagSet) {
+	f.StringVar(&e.source, "files", "", "compare the files in `DIR`, or at the URL of a document service, with their hashes on the ledger")
+	f.StringVar(&e.only.entity, "files-entity", "", "restrict --files to the data years of the firm with this `ID`")
+	f.Var(amount.YearFlag(&e.only.year), "files-year", "restrict --files to this data year")
+	f.Var(amount.ProjectFlag(&e.only.project), "files-project", "restrict --files to this CCER project")
+}
+
+func (e *evidenceFiles) remote() bool { return strings.Contains(e.source, "://") }
+
+func (e *evidenceFiles) check(follows bool) error {
+	switch {
+	case e.source == "" && e.only != fileSelection{}:
+		return exit.Usage(errors.New("--files-entity, --files-year and --files-project need --files"))
+	case e.only.project != 0 && (e.only.entity != "" || e.only.year != 0):
+		return exit.Usage(errors.New("a project has no firm or data year: give --files-project without --files-entity and --files-year"))
+	case e.remote() && follows:
+		return exit.Usage(errors.New("--files URL would download every file in each round of --follow: run it as a separate audit"))
+	case e.source == "" || e.remote():
 		return nil
 	}
-	if info, err := os.Stat(e.dir); err != nil || !info.IsDir() {
-		return exit.Usage(fmt.Errorf("--files %s: name a directory that holds FIRM/YEAR/FILE", e.dir))
+	if info, err := os.Stat(e.source); err != nil || !info.IsDir() {
+		return exit.Usage(fmt.Errorf("--files %s: name a directory that holds FIRM/YEAR/FILE, or the URL of a document service", e.source))
 	}
 	return nil
 }
 
+// connect prepares the client before the audit begins, so that a passphrase or a usage error does not come at its end.
+func (e *evidenceFiles) connect(cmd *cobra.Command, g *access.Flags, from *Source) error {
+	if !e.remote() {
+		return nil
+	}
+	public := e.only.project != 0
+	var err error
+	if e.service, err = documents.Dial(g, "--files", strings.Split(e.source, ","), !public); err != nil || public {
+		return err
+	}
+	token, err := from.token(cmd, g, documents.TokenMethod)
+	if err == nil && token == nil {
+		return exit.Usage(errors.New("firms' files are confidential: give --party and --key, or --token-file"))
+	}
+	e.service.Token = func(context.Context) (string, error) { return token() }
+	return err
+}
+
 // before returns a function that compares the files, and then calls next if that is not nil.
-func (e *evidenceFiles) before(next func(*audit.View) error) func(*audit.View) error {
-	if e.dir == "" {
+func (e *evidenceFiles) before(cmd *cobra.Command, next func(*audit.View) error) func(*audit.View) error {
+	if e.source == "" {
 		return next
 	}
 	return func(v *audit.View) error {
-		if err := e.compare(v); err != nil || next == nil {
+		err := e.index.extend(cmd.Context(), v, e.only)
+		switch {
+		case err != nil:
+		case e.service != nil:
+			err = e.compareService(cmd)
+		default:
+			err = e.compareDirectory(cmd.Context(), v)
+		}
+		if err != nil || next == nil {
 			return err
 		}
 		return next(v)
 	}
 }
 
-func (e *evidenceFiles) compare(v *audit.View) error {
-	*e = evidenceFiles{dir: e.dir}
-	// Names on the ledger are firms' own text, so they are only compared and never opened.
-	years, err := fs.Glob(os.DirFS(e.dir), "*/[0-9][0-9][0-9][0-9]")
-	if err != nil {
-		return err
-	}
-	for _, path := range years {
-		firm := filepath.Dir(filepath.FromSlash(path))
-		year, _ := strconv.Atoi(filepath.Base(path))
-		filed, err := filedDigests(v, firm, tx.Year(year))
-		if err == nil {
-			err = e.compareYear(filepath.Join(e.dir, path), filed)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if e.equal == 0 {
-		return fmt.Errorf("--files %s holds no file that is on the ledger: put a firm's files under FIRM/YEAR/", e.dir)
-	}
-	e.compared = true
-	return nil
-}
-
-func (e *evidenceFiles) compareYear(dir string, filed []tx.FileDigest) error {
-	found := make([]bool, len(filed))
-	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		path := filepath.Join(dir, name)
-		if !entry.Type().IsRegular() {
-			e.unknown = append(e.unknown, path)
-			return nil
-		}
-		hash, err := hashFile(path)
-		if err != nil {
-			return err
-		}
-		var named *tx.FileDigest
-		same, sameName := false, false
-		for i := range filed {
-			equal := bytes.Equal(filed[i].Sha256, hash)
-			if found[i], same = found[i] || equal, same || equal; filed[i].Name == entry.Name() {
-				named, sameName = &filed[i], sameName || equal
-			}
-		}
-		switch {
-		case named != nil && !sameName:
-			return fmt.Errorf("%s differs from the file on the ledger: its SHA-256 is %x, the ledger has %x", path, hash, named.Sha256)
-		case same:
-			e.equal++
-		default:
-			e.unknown = append(e.unknown, path)
-		}
-		return nil
-	})
-	for i, f := range filed {
-		if name := dir + ": " + f.Name; !found[i] && !slices.Contains(e.absent, name) {
-			e.absent = append(e.absent, name)
-		}
-	}
-	return err
-}
-
-func hashFile(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	hash := sha256.New()
-	_, err = io.Copy(hash, f)
-	return hash.Sum(nil), errors.Join(err, f.Close())
-}
-
-// filedDigests returns the files of a firm's data year, as its records now have them.
-func filedDigests(v *audit.View, firm string, year tx.Year) (all []tx.FileDigest, err error) {
-	y, err := v.EmissionYear(year, firm)
-	if err != nil {
-		return nil, err
-	}
-	if y == nil {
-		return nil, fmt.Errorf("--files has %s/%d, but no such firm is enrolled for that year: name the directory by the account id", firm, year)
-	}
-	if y.Plan != nil {
-		all = append(all, y.Plan.File)
-	}
-	if y.Report != nil {
-		all = append(all, y.Report.Filing.File)
-	}
-	for _, verification := range y.Verifications {
-		all = append(append(all, verification.File), verification.Objection.GetFiles()...)
-	}
-	const everything = 1 << 20
-	months, _, _, monthErr := v.Evidence(year, firm, "", 0, "", everything)
-	for _, month := range months {
-		for _, r := range month.Readings {
-			all = append(all, r.Files...)
-		}
-	}
-	findings, _, _, findingErr := v.Findings(year, firm, "", false, "", everything)
-	for _, f := range findings {
-		all = append(all, f.Files...)
-	}
-	return all, errors.Join(monthErr, findingErr)
-}
-
+// add moves the findings of this round into the result.
 func (e *evidenceFiles) add(r *output.Record) {
-	if e.compared {
-		r.Add("files_equal", e.equal)
-		r.Add("files_not_supplied", e.absent)
-		r.Add("files_not_on_ledger", e.unknown)
+	f := e.found
+	if e.found = nil; f == nil {
+		return
+	}
+	r.Add("files_equal", f.equal)
+	r.Add("files_damaged", f.damaged)
+	r.Add("files_not_supplied", f.absent)
+	if e.service == nil {
+		r.Add("files_not_on_ledger", f.unknown)
+		r.Add("files_superseded_not_supplied", f.superseded)
+		return
+	}
+	r.Add("files_withheld", f.withheld)
+	if f.unlisted > 0 {
+		r.Add("files_not_listed", f.unlisted)
 	}
 }

@@ -23,10 +23,10 @@ type Source struct {
 	Token  string // a file, as --token-file names it
 }
 
-// entries gives the token that opens the entries of a log: that of --token-file, which is
+// token gives the token that opens a method of the API: that of --token-file, which is
 // read anew each time because tokens end, or one that --party signs with --key, good for
 // minutes; nil for none.
-func (from *Source) entries(cmd *cobra.Command, g *access.Flags) (func() (string, error), error) {
+func (from *Source) token(cmd *cobra.Command, g *access.Flags, method string) (func() (string, error), error) {
 	switch {
 	case from.Token != "":
 		_, err := remote.ReadToken(from.Token)
@@ -41,7 +41,7 @@ func (from *Source) entries(cmd *cobra.Command, g *access.Flags) (func() (string
 	key, err := access.OpenKey(cmd, g.Key)
 	var tokens api.TokenCache
 	return func() (string, error) {
-		return tokens.Token(cmd.Context(), f.Hash, g.Party, key, "Blocks")
+		return tokens.Token(cmd.Context(), f.Hash, g.Party, key, method)
 	}, err
 }
 
@@ -53,7 +53,7 @@ func (from *Source) Logs(cmd *cobra.Command, g *access.Flags, args []string) (al
 	}
 	var token func() (string, error)
 	if from.Token != "" || strings.Join(urls, "") != "" {
-		if token, err = from.entries(cmd, g); err != nil {
+		if token, err = from.token(cmd, g, "Blocks"); err != nil {
 			return nil, err
 		}
 	}

@@ -64,7 +64,7 @@ func TestVoluntaryMarket(t *testing.T) {
 	const attested = "|Opinion of the body|Commitment of the body|Commitment of the owner"
 	for path, texts := range map[string]string{
 		"/en/ccer/projects/2":                     "Project design|Comment|Answer" + attested,
-		"/en/ccer/projects/2?report=1":            "Monitoring report" + attested,
+		"/en/ccer/projects/2?report=1":            "Monitoring report|Sensor series" + attested,
 		"/en/ccer/serial?q=CCER.000002.2022:1201": "Monitoring report",
 		"/en/ccer/methodologies/CCER-10-001/V01":  "Text of the methodology",
 	} {

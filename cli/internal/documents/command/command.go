@@ -20,7 +20,7 @@ import (
 // New returns the group of commands.
 func New(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{Use: "documents", Short: "Store, fetch and check the files that records name"}
-	cmd.AddCommand(newServe(g), newUpload(g), newList(g), newGet(g), newCheck(g))
+	cmd.AddCommand(newServe(g), newUpload(g), newList(g), newGet(g), newCheck(g), newVerify(g))
 	return cmd
 }
 

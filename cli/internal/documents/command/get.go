@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/compare"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/output"
 	"carbonledger/internal/fileref"
@@ -158,7 +159,7 @@ func (d *download) fetch(ctx context.Context, ref *fileref.Ref, path *string) (r
 
 // present reports whether a path has the file. Other content may be replaced only if the service has a copy of it.
 func (d *download) present(ref *fileref.Ref, path string) (bool, error) {
-	sum, err := hashFile(path)
+	sum, err := compare.HashFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return false, nil

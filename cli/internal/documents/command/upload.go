@@ -3,11 +3,8 @@ package command
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net/http"
 	"os"
@@ -18,6 +15,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/compare"
 	"carbonledger/cli/output"
 
 	"github.com/spf13/cobra"
@@ -104,7 +102,7 @@ func (u *uploader) run(cmd *cobra.Command, g *access.Flags, paths []string) erro
 	var failures []error
 	skipped, sent := 0, map[string]bool{}
 	for _, path := range paths {
-		sum, err := hashFile(path)
+		sum, err := compare.HashFile(path)
 		if err == nil && u.filter && !slices.ContainsFunc(u.named, func(f documents.File) bool { return f.SHA256 == sum && f.Sender == u.party }) {
 			skipped++
 			continue
@@ -150,17 +148,4 @@ func (u *uploader) send(ctx context.Context, path, sum string) error {
 		return err
 	}
 	return u.client.Upload(ctx, u.party, sum, f, info.Size())
-}
-
-func hashFile(path string) (string, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
-	hash := sha256.New()
-	if _, err := io.Copy(hash, f); err != nil {
-		return "", err
-	}
-	return hex.EncodeToString(hash.Sum(nil)), nil
 }

@@ -1,0 +1,92 @@
+package auditor
+
+import (
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"carbonledger/internal/fileref"
+	"carbonledger/node/audit"
+	"carbonledger/tx"
+)
+
+// fileIndex groups the files that the log names by folder. It keeps one temporary file for each folder, so memory
+// depends on the number of folders and on the largest one, not on the number of files.
+type fileIndex struct {
+	dir      string
+	folders  map[fileref.Folder]bool
+	counters fileref.Counters
+	// size is the number of log entries that were read.
+	size uint64
+}
+
+// extend reads the entries that are new since the last call. After an error the index can only be removed.
+func (x *fileIndex) extend(ctx context.Context, v *audit.View, only fileSelection) (err error) {
+	if x.dir == "" {
+		x.folders, x.counters = map[fileref.Folder]bool{}, fileref.Counters{}
+		if x.dir, err = os.MkdirTemp("", "carbonledger-files-"); err != nil {
+			return err
+		}
+	}
+	from := x.size
+	x.size = v.LogSize()
+	return v.Entries(from, x.size, func(index uint64, entry []byte) error {
+		failed := ctx.Err()
+		err := fileref.InEntry(entry, func(receipt *tx.Receipt, operation *tx.Operation) {
+			// The files of one operation share a folder.
+			if refs := fileref.Named(receipt.Party, operation, x.counters); failed == nil && only.has(refs[0].Folder) {
+				failed = x.append(refs[0].Folder, refs)
+			}
+		})
+		if err = errors.Join(err, failed); err != nil {
+			return fmt.Errorf("the files of log entry %d could not be listed: %w", index, err)
+		}
+		return nil
+	})
+}
+
+// path is hexadecimal because account ids are case-sensitive, and some file systems are not.
+func (x *fileIndex) path(folder fileref.Folder) string {
+	return filepath.Join(x.dir, hex.EncodeToString([]byte(folder)))
+}
+
+func (x *fileIndex) append(folder fileref.Folder, refs []fileref.Ref) error {
+	f, err := os.OpenFile(x.path(folder), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	x.folders[folder] = true
+	return errors.Join(json.NewEncoder(f).Encode(refs), f.Close())
+}
+
+// read returns a folder's files in the order of the log, without repetitions.
+func (x *fileIndex) read(folder fileref.Folder) (all []fileref.Ref, err error) {
+	if !x.folders[folder] {
+		return nil, nil
+	}
+	f, err := os.Open(x.path(folder))
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	for lines, seen := json.NewDecoder(f), map[fileref.Ref]bool{}; ; {
+		var refs []fileref.Ref
+		if err := lines.Decode(&refs); errors.Is(err, io.EOF) {
+			return all, nil
+		} else if err != nil {
+			return nil, err
+		}
+		for _, ref := range refs {
+			if !seen[ref] {
+				all, seen[ref] = append(all, ref), true
+			}
+		}
+	}
+}
+
+func (x *fileIndex) remove() { _ = os.RemoveAll(x.dir) }
