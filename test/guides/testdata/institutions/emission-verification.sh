@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 #- setup
 t_network 1 --clock script --start 2024-12-02T09:00:00+08:00 --instrument CEA25:2025:70.00
+t_documents
 t_both ministry emission edition publish --year 2025 --document E-1
 t_both region emission enrol entity-1 --year 2025 --document L-1
 carbonledger emission template plant/2025.csv --sector power --year 2025 --example
@@ -13,4 +14,4 @@ t_as entity-1 emission file report plant/2025.csv --file plant/report.txt --decl
 t_both region emission correct-writer entity-1 --year 2025 --document W-1
 t_both region emission commission entity-1 --year 2025 --body verifier --document C-1
 #- end
-t_stop wuhan-1
+t_stop documents wuhan-1
