@@ -143,6 +143,7 @@ func showCCER(v *visit) *page.Page {
 	all := v.ccerFiles()
 	for _, f := range all {
 		name := page.Cell{Text: v.ccerFileName(&f), Note: f.Name(), Links: v.folderLinks(fileref.Project(f.Project))}
+		name.Links = append(name.Links, v.seriesLinks(&f)...)
 		files.Row(name, v.ccerAction(&f), v.words(ccerview.States[f.State]),
 			page.Cell{Text: v.words(ccerview.Turns[f.Turn]), Note: v.words(ccerview.Stale(&f))}, v.dueCell(f.Due), f.Tonnes)
 	}

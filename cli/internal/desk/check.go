@@ -136,6 +136,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		return
 	}
 	p.Add(v.consequences(d)...)
+	p.Blocks = append(v.seriesChecks(d), p.Blocks...)
 	p.Blocks = append(v.pitfalls(d), p.Blocks...)
 	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signButtons(d.Route)}
 	if twin, ok := v.desk.drafts.Twin(d); ok {

@@ -77,6 +77,7 @@ func screens() []*screen {
 		{path: "day", menu: text("交易日", "Trading day"), roles: settlers, show: showDay},
 		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
 		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},
+		{path: "ccer/{project}/{report}/series", roles: ccerRoles, show: showSeries},
 
 		{path: "review", menu: text("复核与会签", "Review"), show: showReview, submit: submitReview},
 		{path: "review/file", show: showSignFile, submit: submitSignFile},

@@ -132,21 +132,21 @@ func readNumber(z *big.Int, cell, unit string) error {
 	return err
 }
 
-// plainNumber reads what loggers write, such as 12.5 or 1.2e-05. It leaves a positive exponent to package parse, which
-// refuses it because a spreadsheet has probably dropped digits.
+// plainNumber reads what loggers write, such as 12.5 or 1.2e-05. It leaves 1.2E+11 to package parse, which refuses it
+// because a spreadsheet has probably dropped whole digits.
 func plainNumber(cell string) (digits int64, places int, ok bool) {
-	cell, exponent, small := strings.Cut(strings.ToLower(cell), "e-")
-	if small {
-		n, err := strconv.ParseUint(exponent, 10, 8)
+	cell, exponent, scientific := strings.Cut(strings.ToLower(cell), "e")
+	if scientific {
+		n, err := strconv.ParseInt(exponent, 10, 8)
 		if err != nil {
 			return 0, 0, false
 		}
-		places = int(n)
+		places = -int(n)
 	}
 	whole, fraction, _ := strings.Cut(cell, ".")
 	digits, err := strconv.ParseInt(whole+fraction, 10, 64)
 	places += len(fraction)
-	return digits, places, err == nil && whole != "" && places <= decimals
+	return digits, places, err == nil && whole != "" && places >= 0 && places <= decimals
 }
 
 // showNumber writes a number with the six decimals that the ledger takes, or fewer.

@@ -27,6 +27,7 @@ type Report struct {
 	// Basis says which of the report's values are compared.
 	Basis bilingual.Text
 
+	owner string
 	terms *tx.PublishMethodology
 	facts []tx.MonitoredValue
 	// filed has the values by year and input. A value is nil if the ledger does not show it.
@@ -41,7 +42,7 @@ func Draft(ctx context.Context, ledger ccerdata.CCERDataClient, o *tx.PublishRep
 	}
 	r := &Report{
 		Project: o.Project, From: o.From, Until: o.Until, Series: o.Series, Basis: bilingual.Pair("无", "none"),
-		terms: methodfile.WithLimits(&out.Methodology.Terms), facts: out.Project.Design.Facts,
+		owner: out.Project.Owner, terms: methodfile.WithLimits(&out.Methodology.Terms), facts: out.Project.Design.Facts,
 	}
 	r.Propose(o.Years)
 	return r, nil

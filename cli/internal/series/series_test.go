@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/ccervalues"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/methodfile"
 	"carbonledger/state/methodology"
 	"carbonledger/tx"
@@ -79,7 +80,7 @@ func expect(t testing.TB, r *Report, file, wanted string) *Result {
 func TestExportsOfTheSameReadings(t *testing.T) {
 	for name, file := range map[string]string{
 		"plain":        plain,
-		"kWh":          halfDays("Exported MWh [kWh]", "12000", `"24,000"`, "36 MWh", "48000.0"),
+		"kWh":          halfDays("Exported MWh [kWh]", "12000", `"24,000"`, "36 MWh", "4.80000E+04"),
 		"Chinese":      halfDays("上网电量（万千瓦时）", "1.2", "2.4", "３.６", "48e-01"),
 		"power":        halfDays("exported_mwh/kW", "1000", "2000", "3000", "4000"),
 		"two meters":   halfDays("exported_mwh #1,wind,exported_mwh #2 (kWh)", "2,a,10000", "24,,0", "0,,36000", "47.5,,500"),
@@ -245,6 +246,7 @@ func TestLongFilesInOtherEncodings(t *testing.T) {
 }
 
 func TestALeapYearOfMinutes(t *testing.T) {
+	longtest.Slow(t)
 	r, file := minutes(t, 366, "time,exported_mwh,imported_mwh", "0.1,0.0125")
 	result := expect(t, r, strings.ReplaceAll(file, "2024-02-29", "2024-02-28"),
 		"GAP: line 86402: 1440 readings are missing, 2024-02-29 00:00 to 2024-02-29 23:59|REPEATED: 1430 more|52704 52560 144 inflated")

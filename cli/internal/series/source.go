@@ -17,17 +17,18 @@ import (
 
 // CheckStored checks the series that the report names, as the document service has it. The service may be nil.
 func (r *Report) CheckStored(ctx context.Context, service *documents.Client) (*Result, error) {
-	switch {
-	case r.Number == 0:
-		return nil, bilingual.Errorf("报告公示前只有业主持有该文件", "only the owner has the file until the report is published")
-	case service == nil:
+	if service == nil {
 		return nil, bilingual.Errorf("未配置文件服务（--documents）", "no document service is configured (--documents)")
 	}
 	service, err := attachment.Reach(ctx, service)
 	if err != nil {
 		return nil, err
 	}
-	response, err := service.Open(ctx, fileref.Project(r.Project), hex.EncodeToString(r.Series.Sha256))
+	file := &fileref.Ref{SHA256: hex.EncodeToString(r.Series.Sha256), Sender: r.owner}
+	if r.Number != 0 { // until then it is the owner's private upload
+		file.Folder = fileref.Project(r.Project)
+	}
+	response, err := service.OpenRef(ctx, file)
 	if documents.StatusOf(err) == http.StatusNotFound {
 		return nil, bilingual.Errorf("文件服务中没有该文件，请业主上传（documents upload）",
 			`the document service does not have the file: ask the owner to run "documents upload"`)

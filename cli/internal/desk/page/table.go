@@ -40,6 +40,14 @@ func (c Cell) Number() bool { return c.number }
 // Tag returns a cell that shows a status.
 func Tag(text string, tone Tone) Cell { return Cell{Text: text, Tag: &tone} }
 
+// Decimal returns a cell for a number that is already formatted, or empty.
+func Decimal(text string) Cell {
+	if text == "" {
+		text = None
+	}
+	return Cell{Text: text, number: true}
+}
+
 // NewTable returns a table with columns that are separated by "|".
 func NewTable(title, columns string) *Table {
 	return &Table{Title: title, Columns: strings.Split(columns, "|")}

@@ -1,0 +1,121 @@
+package desk
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"strconv"
+
+	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/series"
+	"carbonledger/internal/bilingual"
+	"carbonledger/tx"
+)
+
+// seriesLinks leads to the check of a report's sensor series. A list does not run it, because it downloads the file.
+func (v *visit) seriesLinks(f *tx.ProjectFile) []page.Link {
+	if f.Series == nil {
+		return nil
+	}
+	return []page.Link{{Text: v.T("核对监测数据", "Check the series"), Href: v.seriesPage(f.Project, f.Report)}}
+}
+
+func (v *visit) seriesPage(project tx.ProjectNumber, report uint32) string {
+	return v.link(fmt.Sprintf("ccer/%d/%d/series", project, report))
+}
+
+func showSeries(v *visit) *page.Page {
+	project, badProject := amount.ParseProject(v.r.PathValue("project"))
+	number, badNumber := strconv.ParseUint(v.r.PathValue("report"), 10, 32)
+	if badProject != nil || badNumber != nil {
+		return v.notFound()
+	}
+	r, err := series.Load(v.ctx, v.ccerData(), project, uint32(number))
+	if err != nil {
+		v.fail(err)
+		return nil
+	} else if r.Series == nil {
+		return v.notFound()
+	}
+	p := &page.Page{
+		Title: v.T("监测数据核对", "Sensor series"),
+		Lead:  v.T("项目%v第%v期减排量，%v至%v", "Project %v, report %v, %v to %v", project.String(), number, r.From, r.Until),
+	}
+	result, err := r.CheckStored(v.ctx, v.desk.config.Documents)
+	if err != nil {
+		p.Add(v.seriesUnchecked(err))
+		return p
+	}
+	p.Add(v.seriesMessage(result, result.Details()))
+	if result.Rows == 0 {
+		return p
+	}
+	sums := v.table(text("各年度合计", "Sums by year"),
+		text("年度|参数|单位|填报值|序列合计|差额|结果", "Year|Input|Unit|Filed|Series|Difference|Result"))
+	for _, s := range result.Sums {
+		sums.Row(s.Year, s.Input, s.Unit, page.Decimal(s.Filed), page.Decimal(s.Series), page.Decimal(s.Difference), v.phrase(s.Verdict))
+	}
+	p.Add(page.Facts{
+		{Label: v.T("文件", "File"), Value: r.Series.Name},
+		{Label: v.T("行数", "Rows"), Value: amount.Grouped(int64(result.Rows))},
+		{Label: v.T("间隔", "Interval"), Value: v.phrase(result.IntervalText())},
+		{Label: v.T("核对对象", "Values compared"), Value: v.phrase(r.Basis)},
+	}, sums)
+	return p
+}
+
+// seriesChecks compares the reports that a draft endorses with their sensor series. It never prevents signing.
+func (v *visit) seriesChecks(d *draft.Draft) (blocks []page.Block) {
+	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/2) // the rest of the page needs time too
+	defer cancel()
+	reports, err := series.Endorsed(ctx, v.ccerData(), effective(d))
+	if err != nil {
+		blocks = append(blocks, v.seriesUnchecked(err))
+	}
+	for _, r := range reports {
+		result, err := v.readSeries(ctx, d, r)
+		if err != nil {
+			blocks = append(blocks, v.seriesUnchecked(err))
+			continue
+		}
+		m := v.seriesMessage(result, result.Brief())
+		if r.Number != 0 && v.is(ccerRoles...) {
+			m.Links = []page.Link{{Text: v.T("查看与账本现有数据的核对详情", "See the full check of the values on the ledger"), Href: v.seriesPage(r.Project, r.Number)}}
+		}
+		blocks = append(blocks, m)
+	}
+	return blocks
+}
+
+// readSeries prefers a file that was chosen for the draft and is not uploaded yet.
+func (v *visit) readSeries(ctx context.Context, d *draft.Draft, r *series.Report) (*series.Result, error) {
+	for _, f := range originOf(d).uploads.current().left {
+		if f.SHA256 == hex.EncodeToString(r.Series.Sha256) {
+			return r.Check(io.NewSectionReader(f.Content, 0, f.Content.Size()))
+		}
+	}
+	return r.CheckStored(ctx, v.desk.config.Documents)
+}
+
+func (v *visit) seriesMessage(result *series.Result, lines []bilingual.Text) *page.Message {
+	m := &page.Message{Tone: page.Bad, Title: v.phrase(result.Summary())}
+	if result.Passed() {
+		m.Tone = page.Good
+	}
+	for _, line := range lines {
+		m.Lines = append(m.Lines, v.phrase(line))
+	}
+	return m
+}
+
+func (v *visit) seriesUnchecked(err error) *page.Message {
+	return &page.Message{
+		Tone: page.Waiting, Title: v.T("未能核对监测数据序列", "The sensor series was not checked"),
+		Lines: []string{v.phrase(bilingual.Of(err))},
+	}
+}
+
+func (v *visit) phrase(t bilingual.Text) string { return v.T(t.Chinese(), capitalize(t.String())) }

@@ -1,0 +1,96 @@
+package desk_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"carbonledger/cli/clitest"
+	"carbonledger/cli/exit"
+	"carbonledger/tx"
+)
+
+// windFarm returns a network on which entity-1 has registered project 1, of 10 MW, whose reports "body" may verify.
+func windFarm(t *testing.T) *network {
+	n := newNetwork(t, "one.person=on")
+	n.submit("ministry", "ministry", n.account(tx.MarketRegulator, "regulator", "Regulator"), n.account(tx.VerificationBody, "body", "Body"),
+		n.account(tx.CertificateCentre, "centre", "Centre"))
+	approval, review := " --document A --field 01"+n.cosign("ministry"), "ccer-registry ccer review 1 --document R --review "
+	n.run("ministry ccer publish-methodology CCER-01-002 --text "+zeroHash,
+		"regulator ccer approve-body verifier"+approval, "regulator ccer approve-body body"+approval,
+		"ministry ccer grid-factor east --year 2021 --om 0.8 --bm 0.2 --document G",
+		"entity-1 ccer publish-project Wind --methodology CCER-01-002 --version V01 --region region --grid east --facility F --built 2020-01-01 "+
+			"--from 2021-01-01 --until 2030-12-31 --fact distance_km=36 --fact capacity_mw=10 --body verifier --design "+zeroHash,
+		"timekeeper clock set 2024-03-01", "verifier ccer attest 1 --opinion "+zeroHash+" --commitment "+zeroHash,
+		"entity-1 ccer apply 1 --commitment "+zeroHash, review+"1", review+"2", review+"3")
+	return n
+}
+
+func TestASeriesFromPublicationToRetirement(t *testing.T) {
+	n := windFarm(t)
+	service := n.documents()
+	served := " --documents " + service.URL
+	says := func(code int, party, line string, texts ...string) {
+		t.Helper()
+		r := clitest.Run(n.As(party, strings.Fields(line)...)...)
+		if contains(t, r.Err+r.Out, texts...); r.Code != code {
+			t.Fatalf("%s: exit code %d:\n%s", line, r.Code, r.Err)
+		}
+	}
+	signs := func(party, line string, texts ...string) {
+		t.Helper()
+		says(exit.Done, party, line+" --yes --pending "+t.TempDir(), texts...)
+	}
+	seat := func(party string) *person { return n.personAt(service.URL, party) }
+	const (
+		check    = "ccer check 1 --report 1"
+		values   = " --value 2023:imported_mwh=0 --value 2023:exported_mwh="
+		inflated = "exported_mwh of 2023 is filed as 250 MWh, but the series adds up to 200"
+		matches  = "its sums match"
+	)
+	meter := writeFile(t, "meter.csv", "date,exported_mwh (kWh),<script>%d\n2023-12-30,90000\n2023-12-31,110000\n")
+	other := writeFile(t, "other.csv", "date,exported_mwh\n2023-12-30,250\n")
+	draft := " 1 --from 2023-12-30 --until 2023-12-31 --series " + meter + values + "250"
+
+	says(exit.Failed, "entity-1", "ccer check"+draft, inflated)
+	table := writeFile(t, "values.csv", "year,name,value\n2023,exported_mwh,250\n2023,imported_mwh,0\n")
+	contains(t, seat("entity-1").propose("en/actions/PublishReport", "Project", "1", "From", "2023-12-30", "Until", "2023-12-31",
+		"Body", "body", "Years-content", "@"+table, "ReportSha256", "@"+other, "Series", "@"+meter).text(), inflated)
+	signs("entity-1", "ccer publish-report"+draft+" --body body --report-file "+zeroHash, "warning", inflated)
+	says(exit.BadUsage, "body", check, "--documents", "--series")
+	says(exit.Failed, "body", check+served, "documents upload")
+	says(exit.Failed, "body", check+" --series "+other, "not the series that the report names")
+	says(exit.Done, "entity-1", "documents upload "+meter+served)
+	says(exit.Failed, "body", check+served+" --json", `"values":"published"`, `"passed":false`, `"problem_counts":{"INFLATED":1}`)
+
+	signed := filepath.Join(t.TempDir(), "signed.tx")
+	signs("entity-1", "ccer publish-report"+draft+" --body body --report-file "+zeroHash+" --out "+signed)
+	says(exit.BadUsage, "entity-1", "cosign "+signed+" --out "+signed+"2"+served, inflated, "--yes")
+
+	n.run("timekeeper clock set 2024-05-06", "centre ccer report-certificates 1 --month 2023-12 --message G --sold 20 --frozen 180")
+	body := seat("body")
+	contains(t, body.get("en/ccer").html, "/ccer/1/1/series")
+	contains(t, body.get("en/ccer/1/1/series").html, inflated, "&lt;script&gt;%d")
+	contains(t, body.get("zh/ccer/1/1/series").text(), "多报")
+	attest := "ccer attest 1 --report 1 --opinion " + zeroHash + " --commitment " + zeroHash + served
+	signs("body", attest+" --prepare --dry-run", inflated)
+	signs("body", attest+values+"200", matches)
+	says(exit.Done, "body", check+served, "attested", matches, "Not checked: imported_mwh")
+
+	n.run("entity-1 ccer apply 1 --report 1 --commitment " + zeroHash)
+	registry, review := seat("ccer-registry"), "ccer review 1 --report 1 --document R"+served+" --review "
+	second := []string{"Project", "1", "Report", "1", "Review", "2", "Document", "R"}
+	signs("ccer-registry", review+"1", matches)
+	contains(t, registry.propose("en/actions/ReviewFile", second...).text(), matches)
+	service.Stop()
+	contains(t, registry.propose("en/actions/ReviewFile", second...).text(), "was not checked")
+	registry.sign("en/actions/ReviewFile", second...)
+	signs("ccer-registry", review+"3 --tonnes 90", "was not checked", "unavailable")
+
+	n.run("entity-1 ccer retire R --batch CCER.000001.2023 --tonnes 1 --for event --beneficiary B",
+		"entity-1 ccer publish-report 1 --from 2023-11-01 --until 2023-11-02 --body body --report-file "+zeroHash+values+"250")
+	says(exit.Done, "body", "ccer why CCER.000001.2023:1 --json"+served, check, "documents get --project 1",
+		`"document":"series","url":"`+service.URL+"/v1/files/projects/1/")
+	says(exit.BadUsage, "body", "ccer check 1 --report 2", "names no sensor series")
+	says(exit.Failed, "body", "ccer check 1 --report 2 --series "+meter, "does not name", "GAP", "OUTSIDE_PERIOD")
+}
