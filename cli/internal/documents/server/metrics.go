@@ -1,8 +1,8 @@
 package server
 
 import (
-	"math"
 	"net/http"
+	"strings"
 
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/state/disk"
@@ -23,7 +23,7 @@ func (s *Server) Metrics() http.Handler {
 	return promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})
 }
 
-func oneIf(b bool) float64 {
+func oneIf(b bool) int64 {
 	if b {
 		return 1
 	}
@@ -42,35 +42,47 @@ func newMetrics(s *Server) *metrics {
 	add.NewCounterFunc(prometheus.CounterOpts{
 		Name: "carbonledger_documents_repairs_total", Help: "Copies of files that were restored from the other store.",
 	}, func() float64 { return float64(s.stores.Repairs.Load()) })
+	m.registry.MustRegister(gauges{s})
+	return m
+}
 
-	gauge := func(name, help string, labels prometheus.Labels, value func() float64) {
-		add.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: labels}, value)
+var (
+	ledgerUp    = prometheus.NewDesc("carbonledger_documents_ledger_up", "1 if the document service's last scan of the log succeeded.", nil, nil)
+	storedFiles = prometheus.NewDesc("carbonledger_documents_files", "Uploaded files.", nil, nil)
+	storedBytes = prometheus.NewDesc("carbonledger_documents_bytes", "Bytes of one copy of all uploaded files.", nil, nil)
+	lostFiles   = prometheus.NewDesc("carbonledger_documents_lost_files",
+		"Uploaded files that a record names, and of which no store has a good copy.", nil, nil)
+	notUploaded = prometheus.NewDesc("carbonledger_documents_not_uploaded_files",
+		"Files that a record names and nobody had uploaded at the last full check.", nil, nil)
+	lastCheck = prometheus.NewDesc("carbonledger_documents_last_check_timestamp_seconds",
+		"When the last full check ended, in seconds since 1970; 0 before the first.", nil, nil)
+	storeUp   = prometheus.NewDesc("carbonledger_documents_store_up", "1 if a store is available.", []string{"store"}, nil)
+	storeFree = prometheus.NewDesc("carbonledger_documents_store_free_bytes", "Free space of a store that is a directory.", []string{"store"}, nil)
+)
+
+// gauges reads the server's state at each scrape. It is an unchecked collector.
+type gauges struct{ *Server }
+
+func (gauges) Describe(chan<- *prometheus.Desc) {}
+
+func (g gauges) Collect(to chan<- prometheus.Metric) {
+	set := func(d *prometheus.Desc, value int64, labels ...string) {
+		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), labels...)
 	}
-	gauge("carbonledger_documents_ledger_up", "1 if the document service's last scan of the log succeeded.", nil,
-		func() float64 { return oneIf(s.follower.Current.Load()) })
-	gauge("carbonledger_documents_files", "Uploaded files.", nil,
-		func() float64 { return float64(s.catalog.Totals().Files) })
-	gauge("carbonledger_documents_bytes", "Bytes of one copy of all uploaded files.", nil,
-		func() float64 { return float64(s.catalog.Totals().Bytes) })
-	gauge("carbonledger_documents_lost_files", "Uploaded files that a record names, and of which no store has a good copy.", nil,
-		func() float64 { return float64(s.catalog.Totals().Lost) })
-	gauge("carbonledger_documents_not_uploaded_files", "Files that a record names and nobody had uploaded at the last full check.", nil,
-		func() float64 { return float64(s.catalog.LastCheck().NotUploaded) })
-	gauge("carbonledger_documents_last_check_timestamp_seconds", "When the last full check ended, in seconds since 1970; 0 before the first.", nil,
-		func() float64 { return float64(max(0, s.catalog.LastCheck().Ended.Unix())) })
-	for _, r := range s.stores.Replicas {
-		labels := prometheus.Labels{"store": r.Name()}
-		gauge("carbonledger_documents_store_up", "1 if a store is available.", labels, func() float64 { return oneIf(r.Err() == nil) })
-		if _, local := r.Backend.(store.Directory); local {
-			gauge("carbonledger_documents_store_free_bytes", "Free space of a store that is a directory.", labels, func() float64 {
-				if r.Err() == nil { // a hung volume would hang the scrape
-					if free, err := disk.Free(r.Name()); err == nil {
-						return float64(free)
-					}
-				}
-				return math.NaN()
-			})
+	totals, check := g.catalog.Totals(), g.catalog.LastCheck()
+	set(ledgerUp, oneIf(g.follower.Current.Load()))
+	set(storedFiles, totals.Files)
+	set(storedBytes, totals.Bytes)
+	set(lostFiles, totals.Lost)
+	set(notUploaded, int64(check.NotUploaded))
+	set(lastCheck, max(0, check.Ended.Unix()))
+	for _, r := range g.stores.Replicas {
+		name := strings.ToValidUTF8(r.Name(), "?")
+		set(storeUp, oneIf(r.Err() == nil), name)
+		if _, local := r.Backend.(store.Directory); local && r.Err() == nil { // a hung volume would hang the scrape
+			if free, err := disk.Free(r.Name()); err == nil {
+				set(storeFree, int64(free), name)
+			}
 		}
 	}
-	return m
 }
