@@ -117,6 +117,9 @@ func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []tx
 	out.Add("to", output.List(r.To))
 	out.Add("reference", r.Series[0].Body.Reference)
 	out.Add("operations", in.operationLines(r.Series))
+	if len(r.Series.Files()) > 0 && r.State == inbox.Open {
+		out.Add("fetch", "carbonledger documents get --request "+r.ID)
+	}
 	if r.Note != "" {
 		out.Add("note", r.Note)
 	}

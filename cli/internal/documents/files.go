@@ -49,19 +49,20 @@ func (c *Client) List(ctx context.Context, folder fileref.Folder) (all []File, e
 // Open downloads a file. The body ends with ErrMismatch in place of io.EOF if its content has another hash. For a file
 // that was not uploaded the error has the status 404, and for one that the stores have lost 410.
 func (c *Client) Open(ctx context.Context, folder fileref.Folder, sum string) (*http.Response, error) {
-	return c.open(ctx, FileURL("", folder, sum), sum, folder.Public())
+	return c.OpenIn(ctx, "/v1/files/"+string(folder), sum, folder.Public())
 }
 
 // OpenRef is Open for a mention. Without a folder, it downloads the upload of the sender, who must be the caller.
 func (c *Client) OpenRef(ctx context.Context, ref *fileref.Ref) (*http.Response, error) {
 	if ref.Folder == "" {
-		return c.open(ctx, "/v1/uploads/"+url.PathEscape(ref.Sender)+"/"+ref.SHA256, ref.SHA256, false)
+		return c.OpenIn(ctx, "/v1/uploads/"+url.PathEscape(ref.Sender), ref.SHA256, false)
 	}
 	return c.Open(ctx, ref.Folder, ref.SHA256)
 }
 
-func (c *Client) open(ctx context.Context, path, sum string, anonymous bool) (*http.Response, error) {
-	response, err := c.Do(ctx, Request{Method: http.MethodGet, Path: path, Anonymous: anonymous})
+// OpenIn is Open for any route that ends with a hash.
+func (c *Client) OpenIn(ctx context.Context, route, sum string, anonymous bool) (*http.Response, error) {
+	response, err := c.Do(ctx, Request{Method: http.MethodGet, Path: route + "/" + sum, Anonymous: anonymous})
 	if err == nil {
 		response.Body = &verified{response.Body, sha256.New(), sum}
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,16 +18,18 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/compare"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/output"
 	"carbonledger/internal/fileref"
+	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
 )
 
 func newGet(g *access.Flags) *cobra.Command {
 	var selected selection
-	var out, sum string
+	var out, sum, request string
 	cmd := &cobra.Command{
 		Use:   "get",
 		Short: "Fetch the files of a firm's year or of a project as a folder",
@@ -46,35 +49,76 @@ The exit code is 1 if a file could not be fetched.`,
 				return err
 			}
 			sum = strings.ToLower(sum)
-			files := []documents.File{{Ref: fileref.Ref{Record: "upload", SHA256: sum, Sender: g.Party}}}
-			if selected != (selection{}) || sum == "" {
-				if files, err = selected.fetch(cmd, g, c); err != nil {
-					return err
-				}
-			} else if !store.IsHash(sum) {
-				return exit.Usage(errors.New("--sha256: give all 64 hexadecimal digits, or name the firm and year or the project"))
+			d := download{client: c, dir: out}
+			switch {
+			case request != "":
+				err = d.fromRequest(cmd.Context(), g, request)
+			case selected != selection{} || sum == "":
+				err = d.fromFolder(cmd, g, &selected)
+			case store.IsHash(sum):
+				d.route, d.dir = "/v1/uploads/"+url.PathEscape(g.Party), cmp.Or(out, ".")
+				d.files = []documents.File{{Ref: fileref.Ref{Record: "upload", SHA256: sum}}}
+			default:
+				err = exit.Usage(errors.New("--sha256: give all 64 hexadecimal digits, or name the firm and year or the project"))
 			}
-			if !slices.ContainsFunc(files, func(f documents.File) bool { return strings.HasPrefix(f.SHA256, sum) }) {
-				return errors.New(`no record there names such a file: check the flags with "carbonledger documents list"`)
-			}
-			if err := files[0].Folder.Check(); selected != (selection{}) && err != nil {
+			if err != nil {
 				return err
 			}
-			d := download{client: c, files: files, dir: cmp.Or(out, strings.TrimPrefix(string(files[0].Folder), "firms/"), ".")}
+			if !slices.ContainsFunc(d.files, func(f documents.File) bool { return strings.HasPrefix(f.SHA256, sum) }) {
+				return errors.New(`no record there names such a file: check the flags with "carbonledger documents list"`)
+			}
 			return d.run(cmd, g, sum)
 		},
 	}
 	selected.addFlags(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "`DIR` to write to (default: FIRM/YEAR, projects/NUMBER or the folder's name)")
 	cmd.Flags().StringVar(&sum, "sha256", "", "fetch only files whose SHA-256 starts with these `DIGITS`")
+	cmd.Flags().StringVar(&request, "request", "", "fetch the files that the open signature request with this `ID` names")
+	for _, other := range []string{"entity", "year", "project", "folder"} {
+		cmd.MarkFlagsMutuallyExclusive("request", other)
+	}
 	return cmd
 }
 
-// download writes the files of one folder to a directory.
+// download writes the files of one folder or request to a directory.
 type download struct {
 	client *documents.Client
 	files  []documents.File
-	dir    string
+	// route is where the service has them.
+	route     string
+	anonymous bool
+	dir       string
+}
+
+func (d *download) fromFolder(cmd *cobra.Command, g *access.Flags, selected *selection) error {
+	folder, err := selected.folder(g)
+	if err != nil {
+		return err
+	}
+	d.route, d.anonymous, d.dir = "/v1/files/"+string(folder), folder.Public(), cmp.Or(d.dir, strings.TrimPrefix(string(folder), "firms/"))
+	d.files, err = selected.fetch(cmd, g, d.client)
+	return err
+}
+
+// fromRequest takes the hashes from the bytes that will be signed.
+func (d *download) fromRequest(ctx context.Context, g *access.Flags, text string) error {
+	id, err := tx.ParseID(text)
+	if err != nil {
+		return exit.Usage(err)
+	}
+	founding, err := g.Founding()
+	if err != nil {
+		return err
+	}
+	request, err := inbox.Client{Service: d.client, Domain: founding.Hash}.Get(ctx, id)
+	if err != nil {
+		return err
+	}
+	d.route, d.dir = inbox.RequestsPath+"/"+id.String()+"/files", cmp.Or(d.dir, "request-"+id.String()[:8])
+	for _, f := range request.Series.Files() {
+		d.files = append(d.files, documents.File{Ref: f.Ref})
+	}
+	return nil
 }
 
 func (d *download) run(cmd *cobra.Command, g *access.Flags, prefix string) error {
@@ -138,7 +182,7 @@ func (d *download) fetch(ctx context.Context, ref *fileref.Ref, path *string) (r
 			return "present", err
 		}
 	}
-	response, err := d.client.OpenRef(ctx, ref)
+	response, err := d.client.OpenIn(ctx, d.route, ref.SHA256, d.anonymous)
 	if err != nil {
 		return "", err
 	}

@@ -221,3 +221,19 @@ func TestBothSidesVerify(t *testing.T) {
 		mock.Close()
 	}
 }
+
+func TestSignersReadNamedFiles(t *testing.T) {
+	w := newWorld(t)
+	id := w.do("verifier", "verification record --entity entity-1 --year 2023 --tonnes 100 --yes --send-to region,entity-2",
+		"--report", clitest.TextFile(t, "the report")).Request
+	dir := t.TempDir()
+	const get = "documents get --request"
+	w.fails(exit.Failed, "no request", "entity-1", get, id, "--out", dir)
+	w.fails(exit.Failed, "1 of 1 files", "entity-2", get, id, "--out", dir) // addressed by mistake
+	w.do("region", get, id, "--out", dir)
+	paths, err := filepath.Glob(filepath.Join(dir, "verification", "*.txt"))
+	w.must(err)
+	w.equal(len(paths), 1)
+	w.do("verifier", "inbox withdraw", id)
+	w.fails(exit.Failed, "1 of 1 files", "region", get, id, "--out", t.TempDir())
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/tx"
 )
@@ -150,4 +151,13 @@ func (s Series) Parts() (parts []cosigning.Part, err error) {
 		}
 	}
 	return parts, nil
+}
+
+// Files returns the files that the transactions name.
+func (s Series) Files() []attachment.File {
+	var operations []tx.Operation
+	for _, t := range s {
+		operations = append(operations, t.Body.Operations...)
+	}
+	return attachment.Sources{}.Named(s.Sender(), operations)
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/inbox/service"
 )
@@ -14,6 +15,7 @@ func (s *Server) addInbox() {
 		Stores: s.stores, Ledger: s.ledger, Domain: s.config.Ledger.Domain, Authenticate: s.authenticate, Address: s.address,
 		Logger: s.log, Options: s.config.Inbox,
 	})
+	s.handle("GET "+inbox.RequestsPath+"/{id}/files/{sha256}", s.downloadRequested)
 	for pattern, handler := range s.inbox.Routes() {
 		s.handle(pattern, func(w http.ResponseWriter, r *http.Request) error {
 			// A repeat writes nothing, and must not acknowledge what too few stores took.
@@ -26,4 +28,21 @@ func (s *Server) addInbox() {
 			return handler(w, r)
 		})
 	}
+}
+
+// downloadRequested lets a signer read a file before the booking, if it could read it afterwards.
+func (s *Server) downloadRequested(w http.ResponseWriter, r *http.Request) error {
+	caller, err := s.authenticate(r)
+	if err != nil {
+		return err
+	}
+	ref, err := s.inbox.File(r.Context(), r.PathValue("id"), caller.Party, r.PathValue("sha256"))
+	if err == nil && !ref.Folder.Public() && caller.Party != ref.Sender {
+		firm, year := ref.Folder.Firm()
+		_, err = s.authorize(r, firm, year)
+	}
+	if err != nil {
+		return err
+	}
+	return s.send(w, r, caller.Party, []documents.File{{Ref: *ref}})
 }

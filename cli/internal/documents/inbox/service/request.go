@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -177,6 +178,31 @@ func (q *request) assemble(bodies [][]byte) (inbox.Series, []inbox.Signer, error
 
 func (s *Service) getRequest(r *http.Request, caller documents.Caller) (*inbox.Request, error) {
 	return s.answer(r.Context(), r.PathValue("id"), caller.Party)
+}
+
+// File returns the mention of a hash by an open request that involves the reader.
+func (s *Service) File(ctx context.Context, id, reader, sum string) (*fileref.Ref, error) {
+	r, err := s.answer(ctx, id, reader)
+	if err != nil {
+		return nil, err
+	}
+	if r.State != inbox.Open {
+		return nil, documents.Errorf(http.StatusConflict, "CLOSED", "the request is %s: fetch the files of booked records by firm and year, or by project", r.State)
+	}
+	series := make(inbox.Series, len(r.Parts))
+	for i, part := range r.Parts { // the signatures were verified when they arrived
+		decoded, err := tx.DecodeUnsigned(part.Signed)
+		if err != nil {
+			return nil, err
+		}
+		series[i].Body = &decoded.Body
+	}
+	for _, f := range series.Files() {
+		if f.SHA256 == sum {
+			return &f.Ref, nil
+		}
+	}
+	return nil, documents.Errorf(http.StatusNotFound, "NOT_NAMED", "the request does not name this file: check the hash")
 }
 
 // current returns the requests in a directory of indexCurrent that need the reader's attention, and removes the others.
