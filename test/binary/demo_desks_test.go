@@ -101,6 +101,10 @@ func TestDemoDesks(t *testing.T) {
 	sit("A firm that is short")
 	v.find("is now traded")
 	k.wantFiles(t, "notices", "ministry/PRACTICE-2")
+	public := &deskVisitor{t: t, client: v.client, at: lobby}
+	sum := regexp.MustCompile(`[0-9a-f]{64}`).FindString(k.at(t, "auditor", "documents", "list", "--folder", "notices").Want(0).Stdout)
+	public.load(http.MethodGet, "/files/notices/"+sum, "", "")
+	public.find("Surrender schedule")
 	v.follow("Buy 5,000 t")
 	v.press("Continue")
 	v.press("Sign and submit")

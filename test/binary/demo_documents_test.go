@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 // wantFiles requires that the service has every file that the demo's records name, and that a folder has a synthetic
@@ -28,6 +30,7 @@ func (k *kept) wantFiles(t *testing.T, folder string, records ...string) {
 }
 
 func TestDemoOfCCER(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	k := keepDemo(t, "documents check", "--scenario", "ccer")
 	k.wantFiles(t, "projects/2", "design", "design/comments", "design/answers/1", "design/opinion", "report-1")
