@@ -23,7 +23,7 @@ Anyone who holds it can read what the party may read (docs/reference/read-access
 at most a day. Send it as "Authorization: Bearer TOKEN" to the API, or to a validator's
 log, whose entries contain everyone's transactions. A token cannot submit transactions,
 and stops working as soon as its key is revoked. Every validator accepts it, over TLS or
-loopback.`,
+loopback. If --methods names AuthorizeFiles, it can also upload files and use the inbox.`,
 		Example: `  carbonledger token --party auditor --key auditor.key --genesis genesis.toml --methods Blocks >token
   carbonledger audit https://wuhan:7091 --policy policy.txt --token-file token`,
 		Args: cobra.NoArgs,

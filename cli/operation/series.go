@@ -3,14 +3,12 @@ package operation
 import (
 	"context"
 	"encoding/hex"
-	"fmt"
 	"slices"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/series"
-	"carbonledger/cli/terminal"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
@@ -25,30 +23,27 @@ func (s *Signing) checkSeries(cmd *cobra.Command, f *tx.Founding, operations []t
 	if !series.Relevant(operations) {
 		return
 	}
-	say := func(format string, a ...any) {
-		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(fmt.Sprintf(format, a...)))
-	}
 	var reports []*series.Report
 	load := func(ctx context.Context, c *api.Client) (err error) {
 		reports, err = series.Endorsed(ctx, ccerdata.NewCCERDataClient(c.Conn()), operations)
 		return err
 	}
 	if s.offline(cmd) || s.head(cmd, f) == nil || s.Flags.Ask(cmd, access.Anonymous, load) != nil {
-		say(`carbonledger: note: the report was not read from a node, so no sensor series was checked: see "ccer check"`)
+		notify(cmd, `carbonledger: note: the report was not read from a node, so no sensor series was checked: see "ccer check"`)
 	}
 	for _, r := range reports {
 		result, err := s.readSeries(cmd, r)
 		if err != nil {
-			say("carbonledger: warning: %q: the sensor series was not checked: %v", r.Series.Name, err)
+			notify(cmd, "carbonledger: warning: %q: the sensor series was not checked: %v", r.Series.Name, err)
 			continue
 		}
 		level := "warning"
 		if result.Passed() {
 			level = "note"
 		}
-		say("carbonledger: %s: %q: %s %s", level, r.Series.Name, result.Summary(), result.Summary().Chinese())
+		notify(cmd, "carbonledger: %s: %q: %s %s", level, r.Series.Name, result.Summary(), result.Summary().Chinese())
 		for _, line := range result.Brief() {
-			say("  %s", line)
+			notify(cmd, "  %s", line)
 		}
 	}
 }

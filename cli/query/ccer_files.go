@@ -14,15 +14,13 @@ import (
 )
 
 // addTraceFiles adds the documents behind an issued tonne, and how to get them. It does not contact the service.
-func (q *querying) addTraceFiles(cmd *cobra.Command, r *output.Record, t *ccerview.Trace) error {
+func (q *querying) addTraceFiles(cmd *cobra.Command, r *output.Record, t *ccerview.Trace) {
 	project, base := t.Project.Number, ""
 	download := attachment.CommandLine(cmd, "get", "--project", fmt.Sprintf("%d", project), "--out", "project-"+project.String())
 	if len(q.g.Documents) == 0 {
 		download += " --documents URL"
-	} else if service, err := documents.Connect(cmd, q.g); err != nil {
-		return err
 	} else {
-		base = service.URLs[0]
+		base = q.g.Documents[0]
 	}
 	r.Add("get_files", download)
 	if t.File.Series != nil {
@@ -47,5 +45,4 @@ func (q *querying) addTraceFiles(cmd *cobra.Command, r *output.Record, t *ccervi
 	add("series", t.File.Series.GetSha256())
 	add("opinion", t.File.OpinionSha256)
 	r.Add("files", files)
-	return nil
 }

@@ -218,7 +218,8 @@ func (q *querying) why() *cobra.Command {
 		r.Add("verified_by", t.File.Body)
 		r.Add("opinion_sha256", t.File.OpinionSha256)
 		r.Add("computation", ccerview.Year(t.Year))
-		return q.addTraceFiles(cmd, r, t)
+		q.addTraceFiles(cmd, r, t)
+		return nil
 	})
 }
 

@@ -61,7 +61,9 @@ func (s *Site) serveFile(w http.ResponseWriter, r *http.Request, l language) {
 		s.refuseFile(w, r, l, sum, http.StatusServiceUnavailable)
 		return
 	}
-	request := documents.Request{Method: r.Method, Path: documents.FileURL("", folder, sum), Header: http.Header{}, Anonymous: true}
+	request := documents.Request{
+		Method: r.Method, Path: documents.FileURL("", folder, sum), Header: http.Header{}, Anonymous: true, Download: true,
+	}
 	copyHeaders(request.Header, r.Header, "Range", "If-Range")
 	// A service that trusts the site as a proxy then limits each visitor, not the site as a whole.
 	visitor, _, _ := net.SplitHostPort(r.RemoteAddr)

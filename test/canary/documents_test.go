@@ -29,7 +29,7 @@ func (n *network) documentsURL() string {
 func (n *network) upload(party, name, content string) tx.FileDigest {
 	sum := sha256.Sum256([]byte(content))
 	file := tx.FileDigest{Name: name, Sha256: sum[:], Length: int64(len(content))}
-	visit{n, party, n.token(party), func(_, detail string, ok bool, answer []byte) {
+	visit{n, party, n.token(party, "AuthorizeFiles"), func(_, detail string, ok bool, answer []byte) {
 		if !ok {
 			n.t.Fatalf("%s: %s", detail, answer)
 		}

@@ -32,7 +32,7 @@ func TestInbox(t *testing.T) {
 		must(t, err)
 		item := collection + "/" + id.String()
 		answers := func(reader string) []string {
-			token, reason := n.token(reader), map[string]string{"reason": "no"}
+			token, reason := n.token(reader, "AuthorizeFiles"), map[string]string{"reason": "no"}
 			all := []string{call(token, collection, nil), call(token, collection+"?all=true", nil), call(token, item, nil), call(token, "applicant", nil)}
 			if !slices.Contains(readers, reader) {
 				all = append(all, call(token, item+"/return", reason), call(token, item+"/withdraw", reason), call(token, "requests", posting(raw, reader)))
@@ -57,7 +57,7 @@ func TestInbox(t *testing.T) {
 
 	request, err := tx.NewTransaction(n.domain, body(canary, contact(canary)), n.parties[canary].Keys[0])
 	must(t, err)
-	check("requests", request, func() string { return call(n.token(canary), "requests", posting(request, partner)) }, canary, partner)
+	check("requests", request, func() string { return call(n.token(canary, "AuthorizeFiles"), "requests", posting(request, partner)) }, canary, partner)
 
 	key, err := tx.NewPrivateKey(tx.Ed25519, make([]byte, 32))
 	must(t, err)

@@ -129,7 +129,7 @@ func start(t *testing.T, version uint32, validators int) *network {
 }
 
 // token returns a reader's Authorization header, "" for the anonymous reader.
-func (n *network) token(reader string) string {
+func (n *network) token(reader string, methods ...string) string {
 	var key tx.PrivateKey
 	var err error
 	switch reader {
@@ -141,7 +141,7 @@ func (n *network) token(reader string) string {
 	default:
 		key = n.parties[reader].Keys[0]
 	}
-	token, err := tx.NewToken(n.domain, reader, key, tx.Instant(time.Now().Add(time.Hour).UnixMilli()))
+	token, err := tx.NewToken(n.domain, reader, key, tx.Instant(time.Now().Add(time.Hour).UnixMilli()), methods...)
 	must(n.t, err)
 	return "Bearer " + token
 }

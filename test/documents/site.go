@@ -76,7 +76,7 @@ func (s *site) does(party, line string, more ...string) process.Result {
 }
 
 func (s *site) token(party string) string {
-	token, err := tx.NewToken(s.Founding.Hash, party, s.Keys(party)[0], tx.Instant(time.Now().Add(time.Hour).UnixMilli()))
+	token, err := tx.NewToken(s.Founding.Hash, party, s.Keys(party)[0], tx.Instant(time.Now().Add(time.Hour).UnixMilli()), "AuthorizeFiles")
 	s.must(err)
 	return "Bearer " + token
 }

@@ -133,7 +133,7 @@ func (s *site) badUploads() {
 	for _, content := range []string{"one", "two", "one"} { // neither refusals nor repeats use the quota
 		s.put(party, content, 200)
 	}
-	s.put(party, "three", 413)
+	s.put(party, "three", 403)
 }
 
 func (s *site) pathsAndHTML() {

@@ -19,6 +19,12 @@ import (
 // Sources has the paths of local files by their hexadecimal SHA-256.
 type Sources map[string]string
 
+// HashFile returns the SHA-256 of a file in hexadecimal.
+func HashFile(path string) (string, error) {
+	digest, err := Sources{}.hash(path)
+	return hex.EncodeToString(digest.Sha256), err
+}
+
 // hash reads a file, and remembers its path if it can be read again, which a pipe cannot.
 func (s Sources) hash(path string) (tx.FileDigest, error) {
 	f, err := os.Open(path)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -76,19 +75,9 @@ func Upload(ctx context.Context, c *documents.Client, files []File, progress fun
 	return slices.DeleteFunc(slices.Clone(files), func(f File) bool { return stored[f.SHA256] }), err
 }
 
-// upload leaves it to the service to notice a file that has changed since it was hashed.
 func (f *File) upload(ctx context.Context, c *documents.Client) error {
 	if f.Content != nil {
 		return c.Upload(ctx, f.Sender, f.SHA256, f.Content, f.Content.Size())
 	}
-	content, err := os.Open(f.Path)
-	if err != nil {
-		return err
-	}
-	defer content.Close()
-	info, err := content.Stat()
-	if err != nil {
-		return err
-	}
-	return c.Upload(ctx, f.Sender, f.SHA256, content, info.Size())
+	return c.UploadFile(ctx, f.Sender, f.SHA256, f.Path)
 }

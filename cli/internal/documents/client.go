@@ -32,6 +32,8 @@ type Request struct {
 	// Body may be nil.
 	Body      *io.SectionReader
 	Anonymous bool
+	// Download allows for the time in which the service verifies a file before it answers.
+	Download bool
 }
 
 // Do returns a successful response, whose body the caller closes. If no instance answers, the error is Unavailable.
@@ -113,7 +115,12 @@ func (c *Client) try(parent context.Context, base string, r Request) (*http.Resp
 		}
 		request.Body, _ = request.GetBody()
 	}
+	waiting, answered := context.WithTimeout(ctx, maxVerification)
+	if r.Download {
+		go c.whileAlive(waiting, base, func() { stall.Reset(c.patience()) })
+	}
 	response, err := cmp.Or(c.HTTP, http.DefaultClient).Do(request.WithContext(ctx))
+	answered()
 	if err != nil {
 		release()
 		if errors.Is(parent.Err(), context.Canceled) {
@@ -133,6 +140,24 @@ func (c *Client) try(parent context.Context, base string, r Request) (*http.Resp
 		return nil, unreachable(base, fmt.Errorf("another server or a proxy answered %q", response.Status))
 	}
 	return nil, refusal
+}
+
+// maxVerification covers a large file on a distant mirror.
+const maxVerification = 10 * time.Minute
+
+// whileAlive calls f whenever an instance shows that it has not hung, until ctx ends.
+func (c *Client) whileAlive(ctx context.Context, base string, f func()) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(c.patience() / 3):
+		}
+		if response, err := c.try(ctx, base, Request{Method: http.MethodHead, Path: "/healthz", Anonymous: true}); err == nil {
+			_ = response.Body.Close()
+			f()
+		}
+	}
 }
 
 // watched is a body whose reads postpone a timer.

@@ -58,3 +58,25 @@ func TestFileName(t *testing.T) {
 		}
 	}
 }
+
+func TestDownloadWaitsWhileTheServiceAnswers(t *testing.T) {
+	probed := make(chan struct{}, 100)
+	web := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/healthz" {
+			probed <- struct{}{}
+			return
+		}
+		for range 4 { // a slow store
+			select {
+			case <-probed:
+			case <-r.Context().Done():
+			}
+		}
+	}))
+	defer web.Close()
+	response, err := (&Client{URLs: []string{web.URL}, Patience: 3 * time.Second}).Open(t.Context(), fileref.Notices, "0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = response.Body.Close()
+}

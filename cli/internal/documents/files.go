@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 
 	"carbonledger/internal/fileref"
 )
@@ -30,6 +31,20 @@ func (c *Client) Upload(ctx context.Context, party, sum string, content io.Reade
 		return unreachable(c.URLs[0], errors.New("the answer does not acknowledge the file"))
 	}
 	return err
+}
+
+// UploadFile is Upload for a local file. The service notices if it has changed since it was hashed.
+func (c *Client) UploadFile(ctx context.Context, party, sum, path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	return c.Upload(ctx, party, sum, f, info.Size())
 }
 
 // List returns every file that a folder's records name or have named, in the order of their hashes.
@@ -62,7 +77,7 @@ func (c *Client) OpenRef(ctx context.Context, ref *fileref.Ref) (*http.Response,
 
 // OpenIn is Open for any route that ends with a hash.
 func (c *Client) OpenIn(ctx context.Context, route, sum string, anonymous bool) (*http.Response, error) {
-	response, err := c.Do(ctx, Request{Method: http.MethodGet, Path: route + "/" + sum, Anonymous: anonymous})
+	response, err := c.Do(ctx, Request{Method: http.MethodGet, Path: route + "/" + sum, Anonymous: anonymous, Download: true})
 	if err == nil {
 		response.Body = &verified{response.Body, sha256.New(), sum}
 	}

@@ -33,6 +33,17 @@ func SafeName(text string) string {
 	return name
 }
 
+// RecordPath is the relative directory in which a record's files are saved.
+func RecordPath(record string) (dir string) {
+	for segment := range strings.SplitSeq(record, "/") {
+		dir = path.Join(dir, SafeName(segment))
+	}
+	return dir
+}
+
+// PrefixDigits of its hash complete a file's name if that is absent or not unique.
+const PrefixDigits = 8
+
 // HeadBytes is how much of a file FileName needs to recognise its type.
 const HeadBytes = 16 << 10
 
@@ -42,7 +53,7 @@ func FileName(ref *fileref.Ref, head []byte) string {
 	if ref.Name != "" {
 		return SafeName(ref.Name)
 	}
-	return SafeName(strings.ReplaceAll(path.Clean(ref.Record), "/", "-")) + "-" + ref.SHA256[:8] + extension(head)
+	return SafeName(strings.ReplaceAll(path.Clean(ref.Record), "/", "-")) + "-" + ref.SHA256[:PrefixDigits] + extension(head)
 }
 
 func extension(head []byte) string {

@@ -9,10 +9,11 @@ import (
 	"strings"
 
 	"carbonledger/internal/fileref"
+	"carbonledger/node/secure"
 	"carbonledger/tx"
 )
 
-// TokenMethod is the only API method that a token for the service must open. Such a token reads no ledger records.
+// TokenMethod is the only API method that a token for the service must open. To write, a token must name it.
 const TokenMethod = "AuthorizeFiles"
 
 // File is a file that the ledger names.
@@ -36,12 +37,17 @@ type Listing struct {
 type Caller struct {
 	Party string
 	Role  tx.Role
-	// Rights are those of the key that signed the token.
-	Rights tx.Right
+	// Writes is set if the key has a right besides viewing, and the token names TokenMethod. General tokens only read.
+	Writes bool
 }
 
-// MayWrite is false for a key that only has the right to view.
-func (c Caller) MayWrite() bool { return c.Rights&^tx.RightView != 0 }
+// CheckWrite refuses a caller that may only read.
+func (c Caller) CheckWrite() error {
+	if c.Writes {
+		return nil
+	}
+	return Denied("this key or token of %s may only read: use a key that may sign, and make a token with --methods %s", c.Party, TokenMethod)
+}
 
 // Error is a failure that the service reports. It is the body of every response with a status from 400 on.
 type Error struct {
@@ -71,8 +77,9 @@ func Unavailable(err error) bool {
 	return StatusOf(err) >= http.StatusInternalServerError || StatusOf(err) == http.StatusTooManyRequests
 }
 
-// FileURL is the address of a file at the service with the given base URL.
+// FileURL is the address of a file at a service, which is given as URL or NAME=URL.
 func FileURL(base string, folder fileref.Folder, sha256 string) string {
+	_, base = secure.Endpoint(base)
 	return strings.TrimRight(base, "/") + "/v1/files/" + string(folder) + "/" + sha256
 }
 

@@ -16,8 +16,8 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
-	"carbonledger/cli/internal/documents/compare"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/output"
@@ -154,16 +154,13 @@ func (d *download) run(cmd *cobra.Command, g *access.Flags, prefix string) error
 
 // place picks a path that no other content has, also where case is ignored. It is empty if the file already has it.
 func (d *download) place(ref *fileref.Ref, taken map[string]string) string {
-	dir := d.dir
-	for segment := range strings.SplitSeq(ref.Record, "/") {
-		dir = filepath.Join(dir, documents.SafeName(segment))
-	}
+	dir := filepath.Join(d.dir, documents.RecordPath(ref.Record))
 	name := documents.FileName(ref, nil)
 	extension := filepath.Ext(name)
 	if ref.Name == "" {
 		name, extension = strings.TrimSuffix(name, extension), "" // fetch adds the real one
 	}
-	for suffix := ""; ; suffix += "." + ref.SHA256[:8] {
+	for suffix := ""; ; suffix += "." + ref.SHA256[:documents.PrefixDigits] {
 		path := filepath.Join(dir, strings.TrimSuffix(name, extension)+suffix+extension)
 		switch key := strings.ToLower(path); taken[key] {
 		case "":
@@ -203,7 +200,7 @@ func (d *download) fetch(ctx context.Context, ref *fileref.Ref, path *string) (r
 
 // present reports whether a path has the file. Other content may be replaced only if the service has a copy of it.
 func (d *download) present(ref *fileref.Ref, path string) (bool, error) {
-	sum, err := compare.HashFile(path)
+	sum, err := attachment.HashFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return false, nil

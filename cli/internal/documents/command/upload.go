@@ -2,7 +2,6 @@ package command
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,8 +13,8 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
-	"carbonledger/cli/internal/documents/compare"
 	"carbonledger/cli/output"
 
 	"github.com/spf13/cobra"
@@ -102,13 +101,13 @@ func (u *uploader) run(cmd *cobra.Command, g *access.Flags, paths []string) erro
 	var failures []error
 	skipped, sent := 0, map[string]bool{}
 	for _, path := range paths {
-		sum, err := compare.HashFile(path)
+		sum, err := attachment.HashFile(path)
 		if err == nil && u.filter && !slices.ContainsFunc(u.named, func(f documents.File) bool { return f.SHA256 == sum && f.Sender == u.party }) {
 			skipped++
 			continue
 		}
 		if err == nil && !sent[sum] {
-			err = u.send(cmd.Context(), path, sum)
+			err = u.client.UploadFile(cmd.Context(), u.party, sum, path)
 		}
 		if err == nil {
 			sent[sum] = true
@@ -135,17 +134,4 @@ func (u *uploader) run(cmd *cobra.Command, g *access.Flags, paths []string) erro
 		}
 	}
 	return errors.Join(printTable(cmd, g, t, summary), errors.Join(failures...))
-}
-
-func (u *uploader) send(ctx context.Context, path, sum string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	return u.client.Upload(ctx, u.party, sum, f, info.Size())
 }

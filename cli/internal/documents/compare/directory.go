@@ -3,13 +3,9 @@ package compare
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -19,6 +15,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fileref"
 )
@@ -54,7 +51,7 @@ func Directory(ctx context.Context, dir string, filed []File) (Result, error) {
 			r.Unknown = append(r.Unknown, printable(file))
 			return nil
 		}
-		sum, hashErr := HashFile(file)
+		sum, hashErr := attachment.HashFile(file)
 		relative, err := filepath.Rel(dir, file)
 		if err = errors.Join(hashErr, err); err != nil {
 			return err
@@ -64,7 +61,7 @@ func Directory(ctx context.Context, dir string, filed []File) (Result, error) {
 		case len(want) > 0 && !slices.Contains(want, sum):
 			r.Differing = append(r.Differing, fmt.Sprintf("%s differs from the file on the ledger: its SHA-256 is %s, the ledger has %s",
 				printable(file), sum, want[len(want)-1]))
-		case slices.Contains(known.byPrefix[sum[:prefixDigits]], sum):
+		case slices.Contains(known.byPrefix[sum[:documents.PrefixDigits]], sum):
 			r.Equal++
 			found[sum] = true
 		default:
@@ -84,20 +81,6 @@ func printable(path string) string {
 	return path
 }
 
-// HashFile returns the SHA-256 of a file in hexadecimal.
-func HashFile(path string) (string, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	hash := sha256.New()
-	_, err = io.Copy(hash, f)
-	return hex.EncodeToString(hash.Sum(nil)), errors.Join(err, f.Close())
-}
-
-// "documents get" puts the beginning of the hash into a name that is absent or not unique.
-const prefixDigits = 8
-
 var hashInName = regexp.MustCompile(`[.-]([0-9a-f]{8})(\.[^.]*)?$`)
 
 // catalog finds the hashes of a folder's files. byName and byPath have no superseded ones.
@@ -107,12 +90,9 @@ func newCatalog(filed []File) catalog {
 	c := catalog{map[string][]string{}, map[string][]string{}, map[string][]string{}, map[string][]string{}}
 	for _, f := range filed {
 		add := func(to map[string][]string, key string) { to[key] = append(to[key], f.SHA256) }
-		record := ""
-		for segment := range strings.SplitSeq(f.Record, "/") {
-			record = path.Join(record, documents.SafeName(segment))
-		}
+		record := documents.RecordPath(f.Record)
 		add(c.byRecord, record)
-		add(c.byPrefix, f.SHA256[:prefixDigits])
+		add(c.byPrefix, f.SHA256[:documents.PrefixDigits])
 		if !f.Superseded && f.Name != "" {
 			add(c.byName, f.Name)
 			add(c.byPath, record+"/"+documents.SafeName(f.Name))

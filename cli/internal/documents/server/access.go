@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strings"
-	"time"
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fileref"
@@ -13,16 +13,6 @@ import (
 	"carbonledger/node/api/filedata"
 	"carbonledger/tx"
 )
-
-// ledgerTimeout covers an election.
-const ledgerTimeout = 12 * time.Second
-
-var errLedger = documents.Errorf(http.StatusServiceUnavailable, "LEDGER_UNAVAILABLE",
-	"the document service cannot reach the ledger, or is still reading it: try again later, or notify its operator")
-
-func denied(format string, a ...any) error {
-	return documents.Errorf(http.StatusForbidden, "DENIED", format, a...)
-}
 
 func unauthenticated(cause string) error {
 	return documents.Errorf(http.StatusUnauthorized, "BAD_TOKEN",
@@ -36,31 +26,33 @@ func (s *Server) authenticate(r *http.Request) (documents.Caller, error) {
 
 // authorize lets a validator decide, and log, whether the caller may read a party's files; its own if party is empty.
 func (s *Server) authorize(r *http.Request, party string, year tx.Year) (documents.Caller, error) {
-	scheme, text, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	if text = strings.TrimSpace(text); !strings.EqualFold(scheme, "Bearer") {
+	text := documents.Bearer(r)
+	if text == "" {
 		return documents.Caller{}, unauthenticated("this request needs a token")
 	}
 	token, err := tx.OpenToken(s.config.Ledger.Domain, text)
 	if err != nil {
 		return documents.Caller{}, unauthenticated("the token is malformed, or belongs to another network")
 	}
-	ctx, cancel := context.WithTimeout(filedata.WithToken(r.Context(), text), ledgerTimeout)
+	ctx, cancel := context.WithTimeout(filedata.WithToken(r.Context(), text), documents.LedgerTimeout)
 	defer cancel()
-	answer, err := filedata.NewFilesClient(s.relay.Conn()).AuthorizeFiles(ctx, &filedata.AuthorizeFilesRequest{Party: cmp.Or(party, token.Party), Year: year})
+	question := &filedata.AuthorizeFilesRequest{Party: cmp.Or(party, token.Party), Year: year}
+	answer, err := filedata.NewFilesClient(s.relay.Conn()).AuthorizeFiles(ctx, question)
 	if err == nil {
-		return documents.Caller{Party: answer.Reader, Role: answer.Role, Rights: answer.Rights}, nil
+		writes := answer.Rights&^tx.RightView != 0 && slices.Contains(token.Methods, documents.TokenMethod)
+		return documents.Caller{Party: answer.Reader, Role: answer.Role, Writes: writes}, nil
 	}
 	_, cause, _ := strings.Cut(err.Error(), "desc = ") // without the validator's address
 	switch {
 	case api.NotSigned(err):
 		err = unauthenticated(cause)
 	case api.IsDenied(err):
-		err = denied("%s", cause)
+		err = documents.Denied("%s", cause)
 	case api.IsBadRequest(err) || api.IsNotFound(err):
-		err = badRequest("%s", cause)
+		err = documents.Invalid("%s", cause)
 	default:
 		s.log.Warn("no validator decided a request", "error", err)
-		err = errLedger
+		err = documents.ErrLedger
 	}
 	return documents.Caller{}, err
 }
@@ -68,7 +60,7 @@ func (s *Server) authorize(r *http.Request, party string, year tx.Year) (documen
 // inFolder calls f if the request may read a folder. The reader of a public folder is empty.
 func (s *Server) inFolder(r *http.Request, folder fileref.Folder, f func(reader string) error) error {
 	if err := folder.Check(); err != nil {
-		return badRequest("%v", err)
+		return documents.Invalid("%v", err)
 	}
 	if folder.Public() {
 		return s.anonymous.run(s.address(r), func() error { return f("") })
@@ -83,21 +75,21 @@ func (s *Server) inFolder(r *http.Request, folder fileref.Folder, f func(reader 
 
 // mayUploadFor admits a party itself. For a closed account it admits the successors and the registry.
 func (s *Server) mayUploadFor(ctx context.Context, caller documents.Caller, party string) error {
-	if !caller.MayWrite() {
-		return denied("this key of %s may only view: upload with a key that may sign", caller.Party)
+	if err := caller.CheckWrite(); err != nil {
+		return err
 	}
 	for holder := party; holder != caller.Party; {
 		answer, err := s.relay.GetParty(ctx, &api.GetPartyRequest{Id: holder})
 		if api.IsNotFound(err) || api.IsBadRequest(err) {
-			return badRequest("there is no account %.40q", party)
+			return documents.Invalid("there is no account %.40q", party)
 		} else if err != nil {
-			return errLedger
+			return documents.ErrLedger
 		}
 		if caller.Role == tx.Registry && answer.Party.ClosedHeight != 0 {
 			return nil
 		}
 		if holder = answer.Party.Successor; holder == "" {
-			return denied("%s may not upload for %s: only that party can, or after its closure its successor or the registry", caller.Party, party)
+			return documents.Denied("%s may not upload for %s: only that party can, or after its closure its successor or the registry", caller.Party, party)
 		}
 	}
 	return nil
@@ -105,10 +97,10 @@ func (s *Server) mayUploadFor(ctx context.Context, caller documents.Caller, part
 
 // sync brings the catalog up to date for a request.
 func (s *Server) sync(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, documents.LedgerTimeout)
 	defer cancel()
 	if s.follower.Sync(ctx) != nil { // the follower logs the cause
-		return errLedger
+		return documents.ErrLedger
 	}
 	return nil
 }

@@ -169,11 +169,11 @@ func (s *Server) admitCheck(r *http.Request) (in scope, caller documents.Caller,
 	folder, firm := fileref.Folder(query.Get("folder")), query.Get("entity")
 	year, _ := strconv.ParseUint(query.Get("year"), 10, 16)
 	if in.year = tx.Year(year); query.Has("year") && api.CheckYear(in.year) != nil {
-		return in, caller, badRequest("%.20q is not a data year: give one such as 2026", query.Get("year"))
+		return in, caller, documents.Invalid("%.20q is not a data year: give one such as 2026", query.Get("year"))
 	}
 	if folder != "" {
 		if err := folder.Check(); err != nil {
-			return in, caller, badRequest("%v", err)
+			return in, caller, documents.Invalid("%v", err)
 		}
 		in.prefix = string(folder) + "/"
 		firm, in.year = folder.Firm()
@@ -181,7 +181,7 @@ func (s *Server) admitCheck(r *http.Request) (in scope, caller documents.Caller,
 		in.prefix = "firms/" + firm + "/"
 	}
 	if caller, err = s.authorize(r, firm, in.year); err == nil && in.prefix == "" && !readsAll(caller) {
-		err = denied("only the registry, the ministry and auditors may check all files: name a firm and a year, or a project")
+		err = documents.Denied("only the registry, the ministry and auditors may check all files: name a firm and a year, or a project")
 	}
 	return in, caller, err
 }
@@ -195,7 +195,11 @@ func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return s.checks.run(caller.Party, func() error {
+	places := s.checks
+	if readsAll(caller) {
+		places = s.audits
+	}
+	return places.run(caller.Party, func() error {
 		ctx := r.Context()
 		if err := s.sync(ctx); err != nil {
 			return err

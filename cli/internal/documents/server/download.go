@@ -60,7 +60,7 @@ func (s *Server) downloadOwn(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if caller.Party != r.PathValue("party") {
-		return denied("%s may read only its own uploads: fetch other files from their folders", caller.Party)
+		return documents.Denied("%s may read only its own uploads: fetch other files from their folders", caller.Party)
 	}
 	return s.send(w, r, caller.Party, []documents.File{{Ref: fileref.Ref{Record: "upload", SHA256: sum, Sender: caller.Party}}})
 }
@@ -140,7 +140,7 @@ var errPageFull = errors.New("the page is full")
 func (s *Server) list(w http.ResponseWriter, r *http.Request) error {
 	folder, cursor := fileref.Folder(r.PathValue("folder")), r.URL.Query().Get("cursor")
 	if cursor != "" && !store.IsHash(cursor) {
-		return badRequest("the cursor is not valid: use next of the previous page")
+		return documents.Invalid("the cursor is not valid: use next of the previous page")
 	}
 	return s.inFolder(r, folder, func(string) error {
 		if err := s.sync(r.Context()); err != nil {
@@ -165,6 +165,6 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request) error {
 		if err != nil && !errors.Is(err, errPageFull) {
 			return err
 		}
-		return writeJSON(w, page)
+		return documents.WriteJSON(w, page)
 	})
 }

@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -57,7 +56,7 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(refusal.Status)
-	_ = writeJSON(w, refusal) // the caller may have gone
+	_ = documents.WriteJSON(w, refusal) // the caller may have gone
 }
 
 // forCaller hides the paths and addresses in an error.
@@ -75,15 +74,6 @@ func forCaller(err error) *documents.Error {
 	}
 	refusal, _ := errors.AsType[*documents.Error](err)
 	return refusal
-}
-
-func badRequest(format string, a ...any) error {
-	return documents.Errorf(http.StatusBadRequest, "BAD_REQUEST", format, a...)
-}
-
-func writeJSON(w http.ResponseWriter, value any) error {
-	w.Header().Set("Content-Type", "application/json")
-	return json.NewEncoder(w).Encode(value)
 }
 
 const (

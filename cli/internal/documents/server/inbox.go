@@ -9,11 +9,11 @@ import (
 	"carbonledger/cli/internal/documents/inbox/service"
 )
 
-// addInbox adds the routes of the inbox. Applicants have no account, so they share the room of anonymous readers.
+// addInbox adds the routes of the inbox.
 func (s *Server) addInbox() {
 	s.inbox = service.New(service.Config{
 		Stores: s.stores, Ledger: s.ledger, Domain: s.config.Ledger.Domain, Authenticate: s.authenticate, Address: s.address,
-		Logger: s.log, Options: s.config.Inbox,
+		Admit: s.posts.run, Logger: s.log, Options: s.config.Inbox,
 	})
 	s.handle("GET "+inbox.RequestsPath+"/{id}/files/{sha256}", s.downloadRequested)
 	for pattern, handler := range s.inbox.Routes() {
@@ -23,7 +23,7 @@ func (s *Server) addInbox() {
 				return err
 			}
 			if strings.HasSuffix(pattern, inbox.ApplicantPath) {
-				return s.anonymous.run(s.address(r), func() error { return handler(w, r) })
+				return s.applicants.run(s.address(r), func() error { return handler(w, r) })
 			}
 			return handler(w, r)
 		})

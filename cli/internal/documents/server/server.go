@@ -70,7 +70,10 @@ type Server struct {
 	// ledger reads with the service's key. relay has none, and carries the tokens of callers.
 	ledger, relay *api.Client
 
-	requests, anonymous, checks *limiter
+	// These count by address.
+	requests, anonymous, applicants *limiter
+	// These count by party. Those who read all files have their own places for checks.
+	uploads, posts, checks, audits *limiter
 	// locks order the storing, repair and expiry of one upload.
 	locks    keyLocks
 	sweeping sync.Mutex
@@ -87,7 +90,9 @@ func New(ctx context.Context, c Config) (*Server, error) {
 	c.MaxFile, c.Quota = cmp.Or(c.MaxFile, DefaultMaxFile), cmp.Or(c.Quota, DefaultQuota)
 	c.MaxRequests, c.ExpireAfter = cmp.Or(c.MaxRequests, DefaultMaxRequests), cmp.Or(c.ExpireAfter, DefaultExpireAfter)
 	s := &Server{
-		config: c, log: c.Logger, mux: http.NewServeMux(), checks: newLimiter(4, 1),
+		config: c, log: c.Logger, mux: http.NewServeMux(),
+		uploads: newLimiter(c.MaxRequests, 20), posts: newLimiter(32, 4), applicants: newLimiter(8, 2),
+		checks: newLimiter(4, 1), audits: newLimiter(4, 1),
 		requests: newLimiter(c.MaxRequests, c.MaxRequests/2), anonymous: newLimiter(c.MaxRequests/2, c.MaxRequests/4),
 	}
 	ctx, s.stop = context.WithCancel(ctx)
@@ -158,10 +163,10 @@ func (s *Server) Close() (err error) {
 // health succeeds while files can be served, and says whether they can be uploaded.
 func (s *Server) health(w http.ResponseWriter, _ *http.Request) error {
 	if !s.follower.Current.Load() {
-		return errLedger
+		return documents.ErrLedger
 	}
 	if err := s.stores.Readable(); err != nil {
 		return forCaller(err)
 	}
-	return writeJSON(w, map[string]bool{"writable": s.stores.Writable() == nil})
+	return documents.WriteJSON(w, map[string]bool{"writable": s.stores.Writable() == nil})
 }

@@ -2,6 +2,7 @@ package server_test
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -18,6 +20,7 @@ import (
 	"time"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/documentstest"
 	"carbonledger/cli/internal/documents/server"
@@ -55,6 +58,15 @@ func (f *fixture) key(name string) tx.PrivateKey {
 	return key
 }
 
+// newKey creates a key file, and returns its proof.
+func (f *fixture) newKey(party, name string) string {
+	key, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
+	f.must(err)
+	proven, err := tx.ProveKey(f.Domain, party, key)
+	f.must(err, keyfile.Write(localnet.PartyKeyPath(f.Dir, name), key, "", keyfile.Options{Unprotected: true}))
+	return clitest.ProvenWord(&proven)
+}
+
 func (f *fixture) start(options ...func(*server.Config)) {
 	ledger := api.ClientConfig{Addresses: []string{f.Address}, Domain: f.Domain, Party: "auditor", Key: new(f.key("auditor"))}
 	f.service = documentstest.Start(f.T, ledger, options...)
@@ -86,11 +98,14 @@ func (f *fixture) notice(contents ...string) {
 		sum := sha256.Sum256([]byte(content))
 		notice.Files = append(notice.Files, tx.FileDigest{Name: content + ".txt", Sha256: sum[:], Length: int64(len(content))})
 	}
-	body := &tx.Body{
-		ChainId: f.Status().Head.Chain.ChainId, Party: "registry", Reference: notice.Document,
-		Operations: []tx.Operation{{Operation: &tx.Operation_PublishNotice{PublishNotice: notice}}},
-	}
-	raw, err := tx.NewTransaction(f.Domain, body, f.key("registry"))
+	f.submit(tx.Operation{Operation: &tx.Operation_PublishNotice{PublishNotice: notice}}, f.key("registry"))
+}
+
+// submit books an operation of the registry.
+func (f *fixture) submit(o tx.Operation, keys ...tx.PrivateKey) {
+	head := f.Status().Head
+	body := &tx.Body{ChainId: head.Chain.ChainId, Party: "registry", Reference: fmt.Sprint("r-", head.Height), Operations: []tx.Operation{o}}
+	raw, err := tx.NewTransaction(f.Domain, body, keys...)
 	f.must(err)
 	receipts, err := f.Submit(f.T.Context(), [][]byte{raw})
 	if f.must(err); receipts[0].Reason != tx.Accepted {
@@ -255,4 +270,51 @@ func TestFailoverAndAdmission(t *testing.T) {
 	f.notice("text")
 	f.service = first
 	f.must(f.read("bank", fileref.Notices, "text"))
+}
+
+func TestProjectAfterAnOpening(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.start()
+	registry, ministry := f.key("registry"), f.key("ministry")
+	open := func(batch string, pages int) {
+		page, err := (&tx.OpeningPage{CcerBatches: []tx.OpeningBatch{{Batch: batch, Project: "Earlier", Document: "D-1", Cancelled: 1}}}).Marshal()
+		f.must(err)
+		sum := sha256.Sum256(page)
+		opening := &tx.BringForward{AsOf: 20240101, PageSha256: slices.Repeat([][]byte{sum[:]}, pages)}
+		f.submit(tx.Operation{Operation: &tx.Operation_BringForward{BringForward: opening}}, registry, ministry)
+		f.submit(tx.Operation{Operation: &tx.Operation_BringForwardPage{BringForwardPage: &tx.BringForwardPage{Page: page}}}, registry)
+	}
+	open("CCER.000090.2022", 2)
+	f.submit(tx.Operation{Operation: &tx.Operation_AbandonOpening{AbandonOpening: &tx.AbandonOpening{Document: "A-1"}}}, registry, ministry)
+	open("CCER.000040.2022", 1)
+
+	does := func(party, line string, more ...string) {
+		f.Does(party, slices.Concat(strings.Fields(line), more, []string{"--documents", f.service.URL})...)
+	}
+	does("ministry", "ccer publish-methodology CCER-01-002 --text", clitest.TextFile(t, "methodology"))
+	does("ministry", "account open regulator --role regulator --name Regulator --proven", f.newKey("regulator", "regulator"))
+	does("regulator", "ccer approve-body verifier --field 01 --document A-1 --cosign", localnet.PartyKeyPath(f.Dir, "ministry"))
+	does("entity-1", "ccer publish-project Wind --methodology CCER-01-002 --version V01 --facility F-1 --region region --grid east "+
+		"--built 2019-12-20 --from 2022-01-01 --until 2031-12-31 --fact distance_km=36 --fact capacity_mw=400 --body verifier --design",
+		clitest.TextFile(t, "design"))
+	clitest.MustRun(t, "ccer", "show", "41", "--api", f.Address)
+	clitest.MustRun(t, "documents", "get", "--project", "000041", "--out", t.TempDir(), "--documents", f.service.URL)
+	clitest.MustFail(t, exit.Failed, "no record", "documents", "get", "--project", "1", "--documents", f.service.URL)
+}
+
+func TestReadersDoNotWrite(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.start()
+	general := f.client("registry")
+	general.Token = func(context.Context) (string, error) {
+		return tx.NewToken(f.Domain, "registry", f.key("registry"), tx.Instant(time.Now().Add(time.Hour).UnixMilli()))
+	}
+	f.Does("registry", "key", "add", f.newKey("registry", "viewer"), "--person", "Viewer", "--rights", "view")
+	for _, c := range []*documents.Client{general, general.As(f.Domain, "registry", f.key("viewer"))} {
+		_, err := c.List(t.Context(), fileref.FirmYear("entity-1", 2023))
+		f.must(err)
+		f.want("DENIED", c.Upload(t.Context(), "registry", hash("x"), strings.NewReader("x"), 1))
+	}
 }

@@ -23,7 +23,7 @@ func parseHash(text string) (string, error) {
 	if sum := strings.ToLower(text); store.IsHash(sum) {
 		return sum, nil
 	}
-	return "", badRequest("%.80q is not a SHA-256: give 64 hexadecimal digits", text)
+	return "", documents.Invalid("%.80q is not a SHA-256: give 64 hexadecimal digits", text)
 }
 
 func size(bytes int64) string { return humanize.IBytes(uint64(bytes)) }
@@ -50,24 +50,35 @@ func (s *Server) upload(w http.ResponseWriter, r *http.Request) error {
 	if err := s.stores.Writable(); err != nil {
 		return err
 	}
-	id := party + "/" + sum
-	if _, known, err := s.catalog.Upload(id); err != nil {
-		return err
-	} else if !known {
-		used, release := s.catalog.Reserve(party, catalog.Charge(length))
-		defer release()
-		if used+catalog.Charge(length) > s.config.Quota {
-			return documents.Errorf(http.StatusRequestEntityTooLarge, "QUOTA_EXCEEDED",
-				"%s has used %s of its quota of %s, and the file needs %s: ask the operator of the document service to raise --quota",
-				party, size(used), size(s.config.Quota), size(catalog.Charge(length)))
+	return s.uploads.run(caller.Party, func() error {
+		id := party + "/" + sum
+		release, err := s.reserve(party, id, length)
+		if err != nil {
+			return err
 		}
+		defer release()
+		copies, err := s.receive(r.Context(), id, r.Body, length)
+		if err != nil {
+			return err
+		}
+		s.log.Info("file uploaded", "by", caller.Party, "party", party, "sha256", sum, "size", length, "copies", copies)
+		return documents.WriteJSON(w, documents.Receipt{SHA256: sum, Size: length, Copies: copies})
+	})
+}
+
+// reserve holds a place in the party's quota while an upload is in progress. A repeat needs none.
+func (s *Server) reserve(party, id string, length int64) (release func(), err error) {
+	if old, known, err := s.catalog.Upload(id); err != nil || known && old.Size == length {
+		return func() {}, err
 	}
-	copies, err := s.receive(r.Context(), id, r.Body, length)
-	if err != nil {
-		return err
+	charge := catalog.Charge(length)
+	used, release := s.catalog.Reserve(party, charge)
+	if used+charge > s.config.Quota {
+		release()
+		return nil, documents.OverQuota("%s has used %s of its quota of %s, and the file needs %s: "+
+			"ask the operator of the document service to raise --quota", party, size(used), size(s.config.Quota), size(charge))
 	}
-	s.log.Info("file uploaded", "by", caller.Party, "party", party, "sha256", sum, "size", length, "copies", copies)
-	return writeJSON(w, documents.Receipt{SHA256: sum, Size: length, Copies: copies})
+	return release, nil
 }
 
 // receive also writes a file that exists. That replaces damaged copies, and restarts the time until it expires.

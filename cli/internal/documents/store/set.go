@@ -181,18 +181,16 @@ func (s *Set) Entries(ctx context.Context, dir string, recursive bool) (all map[
 	})
 }
 
-// List calls f with the files below a directory, in the order of their keys. One available store is enough.
-func (s *Set) List(ctx context.Context, dir string, f func(Object) error) error {
+// List returns the files below a directory, in the order of their keys. One available store is enough.
+func (s *Set) List(ctx context.Context, dir string) (objects []Object, err error) {
 	all, faults := s.Entries(ctx, dir, true)
 	if len(faults) == len(s.Replicas) {
-		return faults[0]
+		return nil, faults[0]
 	}
 	for _, key := range slices.Sorted(maps.Keys(all)) {
-		if err := f(all[key].Object); err != nil {
-			return err
-		}
+		objects = append(objects, all[key].Object)
 	}
-	return nil
+	return objects, nil
 }
 
 // IsHash reports whether a text is a SHA-256 in lower-case hexadecimal.

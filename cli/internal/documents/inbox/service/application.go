@@ -20,7 +20,7 @@ const maxAttempts = 20
 
 // applicant returns the key that signed the caller's token. The key needs no account.
 func (s *Service) applicant(r *http.Request) (tx.PublicKey, error) {
-	token, err := tx.OpenToken(s.Domain, strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "))
+	token, err := tx.OpenToken(s.Domain, documents.Bearer(r))
 	if err != nil || !token.Opens(documents.TokenMethod) || token.Until < s.now() || token.Until > after(s.now(), tx.LongestToken) {
 		return token.Key, documents.Errorf(http.StatusUnauthorized, "BAD_TOKEN",
 			"this needs a current token of the applicant's key: check the genesis document and this computer's clock")
@@ -67,7 +67,7 @@ func (s *Service) loadApplication(ctx context.Context, id string) (*inbox.Applic
 
 // applicationsOf returns a key's applications, newest first.
 func (s *Service) applicationsOf(ctx context.Context, key tx.PublicKey) (all []*inbox.Application, err error) {
-	entries, err := s.list(ctx, index(indexApplicant, key.String()))
+	entries, err := s.Stores.List(ctx, index(indexApplicant, key.String()))
 	if err != nil {
 		return nil, err
 	}
@@ -97,10 +97,10 @@ func (s *Service) apply(r *http.Request, key tx.PublicKey) (*inbox.Application, 
 	}
 	form, id, err := in.Read(s.Domain)
 	if err != nil {
-		return nil, invalid("%v", err)
+		return nil, documents.Invalid("%v", err)
 	}
 	if !key.Equal(new(form.Key())) {
-		return nil, denied("the application and the token must be signed by the same key")
+		return nil, documents.Denied("the application and the token must be signed by the same key")
 	}
 	s.applying.Lock()
 	defer s.applying.Unlock()
@@ -131,7 +131,7 @@ func (s *Service) apply(r *http.Request, key tx.PublicKey) (*inbox.Application, 
 
 func (s *Service) addApplication(r *http.Request, id string, f inbox.Form, signed []byte, earlier []*inbox.Application) error {
 	if len(earlier) >= maxAttempts {
-		return overQuota("this key has reached the limit of %d applications: contact the registry", maxAttempts)
+		return documents.OverQuota("this key has reached the limit of %d applications: contact the registry", maxAttempts)
 	}
 	ctx, address := r.Context(), index(indexAddress, s.Address(r))
 	if err := s.checkRecent(ctx, address, s.Limits.PerAddress, "your network address"); err != nil {
@@ -144,10 +144,10 @@ func (s *Service) addApplication(r *http.Request, id string, f inbox.Form, signe
 		return err
 	}
 	for _, dir := range queues(f) {
-		if waiting, err := s.list(ctx, dir); err != nil {
+		if waiting, err := s.Stores.List(ctx, dir); err != nil {
 			return err
 		} else if len(waiting) >= s.Limits.Waiting {
-			return overQuota("the inbox has reached the limit of %d open applications: try again later, or contact the registry", s.Limits.Waiting)
+			return documents.OverQuota("the inbox has reached the limit of %d open applications: try again later, or contact the registry", s.Limits.Waiting)
 		}
 	}
 	if err := s.enter(ctx, id, append(queues(f), address, index(indexApplicant, f.Key().String()))...); err != nil {
@@ -162,9 +162,9 @@ func (s *Service) addApplication(r *http.Request, id string, f inbox.Form, signe
 }
 
 func (s *Service) checkRecent(ctx context.Context, dir string, limit int, who string) error {
-	entries, err := s.list(ctx, dir)
+	entries, err := s.Stores.List(ctx, dir)
 	if len(slices.DeleteFunc(entries, func(o store.Object) bool { return s.Now().Sub(o.Modified) > day })) >= limit {
-		return overQuota("%s has reached the limit of %d applications in 24 hours: try again tomorrow, or contact the registry", who, limit)
+		return documents.OverQuota("%s has reached the limit of %d applications in 24 hours: try again tomorrow, or contact the registry", who, limit)
 	}
 	return err
 }
@@ -174,33 +174,33 @@ func (s *Service) checkForm(ctx context.Context, f inbox.Form) error {
 	o := f.Account
 	switch {
 	case len(queues(f)) == 0:
-		return invalid("only the genesis document can have an account of the role %s: choose another role", o.Role)
+		return documents.Invalid("only the genesis document can have an account of the role %s: choose another role", o.Role)
 	case !rule.ValidID(o.Id):
-		return invalid("%q is not a valid account ID: use 1 to 24 ASCII letters, digits and hyphens", o.Id)
+		return documents.Invalid("%q is not a valid account ID: use 1 to 24 ASCII letters, digits and hyphens", o.Id)
 	case strings.TrimSpace(o.Name) == "" || len(o.Name) > rule.MaxName:
-		return invalid("the name must have 1 to %d bytes", rule.MaxName)
+		return documents.Invalid("the name must have 1 to %d bytes", rule.MaxName)
 	case strings.TrimSpace(f.Contact) == "":
-		return invalid("the contact is empty: give a person and a telephone number")
+		return documents.Invalid("the contact is empty: give a person and a telephone number")
 	case (o.USCC != "" || slices.Contains(rule.Traders, o.Role)) && !tx.ValidUSCC(o.USCC):
-		return invalid("the unified social credit code is missing or invalid: copy it from the business licence")
+		return documents.Invalid("the unified social credit code is missing or invalid: copy it from the business licence")
 	case party.CheckSectors(o.Id, o.Role, o.Sector, o.MoreSectors) != nil:
-		return invalid("only a key emitting entity has sectors, and names each once")
+		return documents.Invalid("only a key emitting entity has sectors, and names each once")
 	}
 	if account, err := s.account(ctx, o.Id); err != nil || account != nil {
-		return cmp.Or(err, invalid("the account %s exists already: choose another ID", o.Id))
+		return cmp.Or(err, documents.Invalid("the account %s exists already: choose another ID", o.Id))
 	}
 	if o.Region == "" && o.Role != tx.KeyEmittingEntity && o.Role != tx.CityDepartment {
 		return nil
 	}
 	if region, err := s.account(ctx, o.Region); region == nil || region.Role != tx.RegionDepartment || region.ClosedHeight != 0 {
-		return cmp.Or(err, invalid("the region %q is not a provincial department: give the ID or name of your province", o.Region))
+		return cmp.Or(err, documents.Invalid("the region %q is not a provincial department: give the ID or name of your province", o.Region))
 	}
 	return nil
 }
 
 func (s *Service) listApplications(r *http.Request, caller documents.Caller) (inbox.Listing, error) {
 	if !slices.ContainsFunc(tx.Roles(), func(role tx.Role) bool { return slices.Contains(party.Openers(role), caller.Role) }) {
-		return inbox.Listing{}, denied("%s opens no accounts, so it reads no applications", caller.Party)
+		return inbox.Listing{}, documents.Denied("%s opens no accounts, so it reads no applications", caller.Party)
 	}
 	return s.listing(r.Context(), index(indexWaiting, caller.Role.String()))
 }

@@ -22,7 +22,15 @@ const (
 	overheadBytes = 16 << 10
 )
 
-func (s *Service) postRequest(r *http.Request, caller documents.Caller) (*inbox.Request, error) {
+func (s *Service) postRequest(r *http.Request, caller documents.Caller) (out *inbox.Request, err error) {
+	err = s.Admit(caller.Party, func() error {
+		out, err = s.post(r, caller)
+		return err
+	})
+	return out, err
+}
+
+func (s *Service) post(r *http.Request, caller documents.Caller) (*inbox.Request, error) {
 	var in inbox.Posting
 	if err := readJSON(r, maxPostingBytes, &in); err != nil {
 		return nil, err
@@ -32,7 +40,7 @@ func (s *Service) postRequest(r *http.Request, caller documents.Caller) (*inbox.
 	defer lock.(*sync.Mutex).Unlock()
 	series, err := inbox.ReadSeries(s.Domain, in.Parts)
 	if err != nil {
-		return nil, invalid("%v", err)
+		return nil, documents.Invalid("%v", err)
 	}
 	ctx, id := r.Context(), series.ID().String()
 	e := event{Time: s.now(), Party: caller.Party}
@@ -57,14 +65,14 @@ func (s *Service) postRequest(r *http.Request, caller documents.Caller) (*inbox.
 
 func (s *Service) newRequest(ctx context.Context, sender string, series inbox.Series, in inbox.Envelope) (q *request, err error) {
 	if sender != series.Sender() {
-		return nil, denied("the transaction belongs to %s: ask that party to send it to %s", series.Sender(), sender)
+		return nil, documents.Denied("the transaction belongs to %s: ask that party to send it to %s", series.Sender(), sender)
 	}
 	q = &request{Status: inbox.Status{ID: series.ID().String(), State: inbox.Open}, sender: sender}
 	if q.Note, err = cleanText("note", in.Note); err != nil {
 		return nil, err
 	}
 	if q.Fingerprint = in.Fingerprint; len(q.Fingerprint) > maxFingerprintBytes {
-		return nil, invalid("a fingerprint has at most %d bytes", maxFingerprintBytes)
+		return nil, documents.Invalid("a fingerprint has at most %d bytes", maxFingerprintBytes)
 	}
 	for _, t := range series {
 		q.IDs = append(q.IDs, t.ID[:])
@@ -98,7 +106,7 @@ func (s *Service) extend(ctx context.Context, caller documents.Caller, q *reques
 	if _, fit, err := q.assemble(bodies); err != nil {
 		return err
 	} else if len(q.signers) > min(len(fit), maxSigners) {
-		return invalid("a transaction has at most %d signers, and %d bytes with their signatures: divide its operations", maxSigners, tx.MaxTransactionBytes)
+		return documents.Invalid("a transaction has at most %d signers, and %d bytes with their signatures: divide its operations", maxSigners, tx.MaxTransactionBytes)
 	}
 	readers := e.To
 	if e.Request != nil {
@@ -122,20 +130,20 @@ func (s *Service) newAddressees(ctx context.Context, caller string, q *request, 
 			continue
 		}
 		if caller != q.sender {
-			return nil, denied("only %s can add addressees to its request", q.sender)
+			return nil, documents.Denied("only %s can add addressees to its request", q.sender)
 		}
 		if added = append(added, party); len(q.to)+len(added) > maxAddressees {
-			return nil, invalid("a request has at most %d addressees: divide it", maxAddressees)
+			return nil, documents.Invalid("a request has at most %d addressees: divide it", maxAddressees)
 		}
 		switch account, err := s.account(ctx, party); {
 		case err != nil:
 			return nil, err
 		case account == nil:
-			return nil, invalid("the addressee %.40q has no account: check its ID", party)
+			return nil, documents.Invalid("the addressee %.40q has no account: check its ID", party)
 		case account.Successor != "":
-			return nil, invalid("the addressee %s was merged: address its successor %s", party, account.Successor)
+			return nil, documents.Invalid("the addressee %s was merged: address its successor %s", party, account.Successor)
 		case account.ClosedHeight != 0:
-			return nil, invalid("the account of the addressee %s is closed", party)
+			return nil, documents.Invalid("the account of the addressee %s is closed", party)
 		}
 	}
 	return added, nil
@@ -151,7 +159,7 @@ func (s *Service) newSignatures(ctx context.Context, q *request, parties []strin
 		}
 		for ; known[key].Party == ""; parties = parties[1:] {
 			if len(parties) == 0 {
-				return nil, invalid("the key %s cannot sign for the sender or an addressee: address its party, or sign without it", key)
+				return nil, documents.Invalid("the key %s cannot sign for the sender or an addressee: address its party, or sign without it", key)
 			}
 			if err := s.addSigningKeys(ctx, parties[0], known); err != nil {
 				return nil, err
@@ -207,7 +215,7 @@ func (s *Service) checkOpen(ctx context.Context, sender documents.Caller, e even
 		}
 	}
 	if e.Request != nil && len(open) >= s.Limits.Open {
-		return overQuota("%s has reached the limit of %d open requests: complete or withdraw some", sender.Party, s.Limits.Open)
+		return documents.OverQuota("%s has reached the limit of %d open requests: complete or withdraw some", sender.Party, s.Limits.Open)
 	}
 	limit := s.Limits.FromCompany
 	if sender.Role.Institution() {
@@ -215,7 +223,7 @@ func (s *Service) checkOpen(ctx context.Context, sender documents.Caller, e even
 	}
 	for _, party := range e.To {
 		if waiting[party] >= limit {
-			return overQuota("%s has reached the limit of %d open requests to %s: wait for answers, or withdraw some", sender.Party, limit, party)
+			return documents.OverQuota("%s has reached the limit of %d open requests to %s: wait for answers, or withdraw some", sender.Party, limit, party)
 		}
 	}
 	return nil
@@ -227,7 +235,7 @@ func (s *Service) storeBodies(ctx context.Context, q *request, bodies [][]byte) 
 	for _, body := range bodies {
 		size += len(body) + overheadBytes
 	}
-	entries, err := s.list(ctx, dir)
+	entries, err := s.Stores.List(ctx, dir)
 	if err != nil {
 		return "", err
 	}
@@ -237,7 +245,7 @@ func (s *Service) storeBodies(ctx context.Context, q *request, bodies [][]byte) 
 		}
 	}
 	if used+size > s.Limits.KeptBytes {
-		return "", overQuota("%s has reached the limit of %d MiB of requests in %d days: pass this one on as a file",
+		return "", documents.OverQuota("%s has reached the limit of %d MiB of requests in %d days: pass this one on as a file",
 			q.sender, s.Limits.KeptBytes>>20, retention/day)
 	}
 	if err := s.enter(ctx, q.ID, dir+"/"+strconv.Itoa(size)); err != nil {

@@ -85,12 +85,12 @@ func (s *Service) loadRequest(ctx context.Context, id, reader string) (*request,
 
 // followLedger lets the ledger's outcome replace the state, whoever submitted the transactions.
 func (s *Service) followLedger(ctx context.Context, q *request) error {
-	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, documents.LedgerTimeout)
 	defer cancel()
 	for _, id := range q.IDs {
 		out, err := s.Ledger.GetReceipt(ctx, &api.GetReceiptRequest{Id: id})
 		if err != nil {
-			return errLedger
+			return documents.ErrLedger
 		}
 		if !out.Accepted {
 			if out.Found {
@@ -107,7 +107,7 @@ func (s *Service) followLedger(ctx context.Context, q *request) error {
 	}
 	if q.Expires = min(q.Expires, q.Expiry); q.State == inbox.Open {
 		if head, err := s.Ledger.Head(ctx); err != nil {
-			return errLedger
+			return documents.ErrLedger
 		} else if head.Time > q.Expiry {
 			q.State = inbox.Expired
 		}
@@ -208,7 +208,7 @@ func (s *Service) File(ctx context.Context, id, reader, sum string) (*fileref.Re
 // current returns the requests in a directory of indexCurrent that need the reader's attention, and removes the others.
 // A failed request stays with its sender until it is withdrawn, so that the sender learns of it.
 func (s *Service) current(ctx context.Context, dir, reader string) (all []*request, err error) {
-	entries, err := s.list(ctx, dir)
+	entries, err := s.Stores.List(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -240,7 +240,7 @@ func (s *Service) listRequests(r *http.Request, caller documents.Caller) (inbox.
 
 func (s *Service) listing(ctx context.Context, dir string) (inbox.Listing, error) {
 	out := inbox.Listing{IDs: []string{}}
-	entries, err := s.list(ctx, dir)
+	entries, err := s.Stores.List(ctx, dir)
 	for _, o := range entries {
 		out.IDs = append(out.IDs, idOf(o))
 	}
@@ -267,7 +267,7 @@ func (s *Service) closeRequest(r *http.Request, party string, state inbox.State)
 	case state == inbox.Returned, q.State == inbox.Booked:
 		err = s.closeWith(ctx, dirRequests, q.Status, e)
 	case party != q.sender:
-		err = denied("only %s can withdraw its request: return it instead", q.sender)
+		err = documents.Denied("only %s can withdraw its request: return it instead", q.sender)
 	case !q.withdrawn:
 		_, err = s.put(ctx, dirRequests, q.ID, e)
 	}

@@ -29,7 +29,9 @@ type Config struct {
 	Authenticate func(*http.Request) (documents.Caller, error)
 	// Address names the network that a request comes from.
 	Address func(*http.Request) string
-	Logger  *slog.Logger
+	// Admit calls f unless the party has too many postings in memory.
+	Admit  func(party string, f func() error) error
+	Logger *slog.Logger
 	Options
 }
 
@@ -57,7 +59,6 @@ var defaultLimits = Limits{
 const (
 	maxTextBytes    = 1000
 	maxMessageBytes = 8 << 10
-	ledgerTimeout   = 10 * time.Second
 )
 
 // Service handles the inbox's routes.
@@ -107,17 +108,13 @@ func route[Who, Answer any](identify func(*http.Request) (Who, error), serve fun
 		if err != nil {
 			return err
 		}
-		w.Header().Set("Content-Type", "application/json")
-		return json.NewEncoder(w).Encode(answer)
+		return documents.WriteJSON(w, answer)
 	}
 }
 
 func (s *Service) writer(r *http.Request) (documents.Caller, error) {
 	caller, err := s.Authenticate(r)
-	if err == nil && !caller.MayWrite() {
-		err = denied("this key may only view: use a key with another right")
-	}
-	return caller, err
+	return caller, cmp.Or(err, caller.CheckWrite())
 }
 
 func (s *Service) now() tx.Instant { return tx.Instant(s.Now().UnixMilli()) }
@@ -127,7 +124,7 @@ func readJSON(r *http.Request, limit int64, into any) error {
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
 		return documents.Errorf(http.StatusRequestEntityTooLarge, "TOO_LARGE", "the message exceeds %d KiB: send less at once", limit>>10)
 	} else if err != nil && documents.StatusOf(err) == 0 {
-		return invalid("the message is not valid JSON: %v", err)
+		return documents.Invalid("the message is not valid JSON: %v", err)
 	}
 	return err
 }
@@ -140,25 +137,25 @@ func (s *Service) readClosing(r *http.Request, by string, state inbox.State) (e 
 	}
 	e = event{Time: s.now(), Party: by, Closes: state}
 	if e.Reason, err = cleanText("reason", in.Reason); err == nil && e.Reason == "" && state == inbox.Returned {
-		err = invalid("a return needs a reason: say what must change")
+		err = documents.Invalid("a return needs a reason: say what must change")
 	}
 	return e, err
 }
 
 func cleanText(name, text string) (string, error) {
 	if len(text) > maxTextBytes {
-		return "", invalid("the %s has %d bytes: shorten it to %d (%d Chinese characters)", name, len(text), maxTextBytes, maxTextBytes/3)
+		return "", documents.Invalid("the %s has %d bytes: shorten it to %d (%d Chinese characters)", name, len(text), maxTextBytes, maxTextBytes/3)
 	}
 	text, err := parse.Paragraph(text)
 	if err != nil {
-		return "", invalid("the %s %v", name, err)
+		return "", documents.Invalid("the %s %v", name, err)
 	}
 	return text, nil
 }
 
 // account returns nil if there is none.
 func (s *Service) account(ctx context.Context, id string) (*tx.Party, error) {
-	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, documents.LedgerTimeout)
 	defer cancel()
 	switch out, err := s.Ledger.GetParty(ctx, &api.GetPartyRequest{Id: id}); {
 	case err == nil:
@@ -166,22 +163,7 @@ func (s *Service) account(ctx context.Context, id string) (*tx.Party, error) {
 	case api.IsNotFound(err), api.IsBadRequest(err):
 		return nil, nil
 	}
-	return nil, errLedger
-}
-
-var errLedger = documents.Errorf(http.StatusServiceUnavailable, "LEDGER_UNAVAILABLE", "the document service cannot read the ledger: try again later")
-
-func invalid(format string, a ...any) error {
-	return documents.Errorf(http.StatusBadRequest, "BAD_REQUEST", format, a...)
-}
-
-func denied(format string, a ...any) error {
-	return documents.Errorf(http.StatusForbidden, "DENIED", format, a...)
-}
-
-// overQuota does not use the status 429, which would send the client to the next instance.
-func overQuota(format string, a ...any) error {
-	return documents.Errorf(http.StatusForbidden, "QUOTA", format, a...)
+	return nil, documents.ErrLedger
 }
 
 func notFound(what string) error {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/tx"
@@ -63,9 +64,9 @@ type history struct {
 // load returns nil if the item does not exist.
 func (s *Service) load(ctx context.Context, dir, id string) (*history, error) {
 	if parsed, err := tx.ParseID(id); err != nil || parsed.String() != id {
-		return nil, invalid("an ID has 64 lower-case hexadecimal digits")
+		return nil, documents.Invalid("an ID has 64 lower-case hexadecimal digits")
 	}
-	objects, err := s.list(ctx, dir+"/"+id)
+	objects, err := s.Stores.List(ctx, dir+"/"+id)
 	if err != nil {
 		return nil, err
 	}
@@ -126,14 +127,6 @@ func (s *Service) get(ctx context.Context, key string, into any) error {
 	return json.Unmarshal(content, into)
 }
 
-func (s *Service) list(ctx context.Context, dir string) (all []store.Object, err error) {
-	err = s.Stores.List(ctx, dir, func(o store.Object) error {
-		all = append(all, o)
-		return nil
-	})
-	return all, err
-}
-
 // index returns a directory of an index. Names are hashed, because some file systems ignore case.
 func index(dir string, names ...string) string {
 	for _, name := range names {
@@ -155,7 +148,7 @@ func (s *Service) enter(ctx context.Context, id string, indexes ...string) error
 
 // leave removes an item from an index. If that fails, the next reader tries again.
 func (s *Service) leave(ctx context.Context, id, dir string) {
-	entries, _ := s.list(ctx, dir+"/"+id)
+	entries, _ := s.Stores.List(ctx, dir+"/"+id)
 	for _, o := range entries {
 		_ = s.Stores.Delete(ctx, o.Key)
 	}
@@ -165,24 +158,16 @@ func idOf(o store.Object) string { return path.Base(path.Dir(o.Key)) }
 
 // Maintain deletes what is no longer kept, and frees the places of applications that have ended.
 func (s *Service) Maintain(ctx context.Context) error {
-	err := s.Stores.List(ctx, root, func(o store.Object) error {
-		keep := retention
-		if strings.HasPrefix(o.Key, indexAddress+"/") {
-			keep = day
+	all, err := s.Stores.List(ctx, root)
+	for i := 0; err == nil && i < len(all); i++ {
+		switch o, age := all[i], s.Now().Sub(all[i].Modified); {
+		case age > retention, age > day && strings.HasPrefix(o.Key, indexAddress+"/"):
+			err = s.Stores.Delete(ctx, o.Key)
+		case strings.HasPrefix(o.Key, indexWaiting+"/"):
+			_, err = s.loadApplication(ctx, idOf(o))
 		}
-		if s.Now().Sub(o.Modified) <= keep {
-			return nil
-		}
-		return s.Stores.Delete(ctx, o.Key)
-	})
-	if err != nil {
-		return err
 	}
-	err = s.Stores.List(ctx, indexWaiting, func(o store.Object) error {
-		_, err := s.loadApplication(ctx, idOf(o))
-		return err
-	})
-	if errors.Is(err, errLedger) { // the next run will do it
+	if errors.Is(err, documents.ErrLedger) { // the next run will do it
 		return nil
 	}
 	return err
