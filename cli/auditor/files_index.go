@@ -39,7 +39,7 @@ func (x *fileIndex) extend(ctx context.Context, v *audit.View, only fileSelectio
 		failed := ctx.Err()
 		err := fileref.InEntry(entry, func(receipt *tx.Receipt, operation *tx.Operation) {
 			// The files of one operation share a folder.
-			if refs := fileref.Named(receipt.Party, operation, x.counters); failed == nil && only.has(refs[0].Folder) {
+			if refs := fileref.Named(receipt.Party, operation, x.counters); failed == nil && len(refs) > 0 && only.has(refs[0].Folder) {
 				failed = x.append(refs[0].Folder, refs)
 			}
 		})

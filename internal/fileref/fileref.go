@@ -31,6 +31,25 @@ type Ref struct {
 // It is right only if it has seen every accepted operation in the order of the log.
 type Counters map[string]uint32
 
+const projects = "projects"
+
+// open skips the numbers of projects whose products an opening position brings forward.
+func (c Counters) open(operation *tx.Operation) {
+	if c == nil {
+		return
+	}
+	if operation.GetAbandonOpening() != nil {
+		c[projects] = 0
+	} else if o := operation.GetBringForwardPage(); o != nil {
+		page, _ := tx.DecodeOpeningPage(o.Page)
+		for _, batch := range page.GetCcerBatches() {
+			if number, _, ok := tx.ParseProductName(batch.Batch); ok {
+				c[projects] = max(c[projects], uint32(number))
+			}
+		}
+	}
+}
+
 func (c Counters) next(series string) uint32 {
 	if c == nil {
 		return 0
@@ -46,6 +65,7 @@ func Named(sender string, operation *tx.Operation, counters Counters) []Ref {
 		return nil
 	}
 	l, message := list{sender: sender}, reflect.ValueOf(operation.Operation).Elem().Field(0).Interface()
+	counters.open(operation)
 	l.emission(message)
 	l.public(message, counters)
 	return l.refs
@@ -112,7 +132,7 @@ func (l *list) public(message any, counters Counters) {
 	case *tx.PublishMethodology:
 		l.add(Methodologies, o.Code+"-"+o.Version, bare(o.TextSha256))
 	case *tx.PublishProject:
-		l.add(Project(tx.ProjectNumber(counters.next("projects"))), "design", bare(o.DesignSha256))
+		l.add(Project(tx.ProjectNumber(counters.next(projects))), "design", bare(o.DesignSha256))
 	case *tx.CorrectProject:
 		l.add(Project(o.Project), "design", bare(o.DesignSha256))
 	case *tx.PublishReport:
@@ -131,7 +151,7 @@ func (l *list) public(message any, counters Counters) {
 	}
 }
 
-// InEntry calls f with each operation that a log entry carried out and that names files.
+// InEntry calls f with each operation that a log entry carried out and that names files or changes Counters.
 func InEntry(entry []byte, f func(receipt *tx.Receipt, operation *tx.Operation)) error {
 	record, err := tx.DecodeRecord(entry)
 	if err != nil || record.Receipt == nil || record.Receipt.Reason != tx.Accepted {
@@ -143,7 +163,7 @@ func InEntry(entry []byte, f func(receipt *tx.Receipt, operation *tx.Operation))
 	}
 	done, err := record.Done(&decoded.Body)
 	for _, d := range done {
-		if len(Named(record.Receipt.Party, d.Operation, nil)) > 0 {
+		if touched := (Counters{}); len(Named(record.Receipt.Party, d.Operation, touched)) > 0 || len(touched) > 0 {
 			f(record.Receipt, d.Operation)
 		}
 	}

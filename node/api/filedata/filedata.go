@@ -115,18 +115,13 @@ func scan(v View, out *ScanFilesResponse, meter *readwork.Meter) error {
 		}
 		work += priceEntryByte * readwork.Work(len(entry))
 		out.Next = index + 1
-		return out.AddEntry(index, entry)
+		return fileref.InEntry(entry, func(r *tx.Receipt, o *tx.Operation) {
+			out.Operations = append(out.Operations, FileOperation{Index: index, Time: r.Time, Sender: r.Party, Operation: *o})
+		})
 	})
 	meter.Add(work)
 	if errors.Is(err, errPageFull) {
 		return nil
 	}
 	return err
-}
-
-// AddEntry appends those operations of a log entry that name files. A client calls it for archived entries.
-func (m *ScanFilesResponse) AddEntry(index uint64, entry []byte) error {
-	return fileref.InEntry(entry, func(r *tx.Receipt, o *tx.Operation) {
-		m.Operations = append(m.Operations, FileOperation{Index: index, Time: r.Time, Sender: r.Party, Operation: *o})
-	})
 }

@@ -196,7 +196,7 @@ func (m *ScanFilesResponse) GetProtocolVersion() uint32 {
 	return 0
 }
 
-// FileOperation is an accepted operation that names files.
+// FileOperation is an accepted operation that names files, or a step of the opening position that affects the numbers of projects.
 type FileOperation struct {
 	// The index of its log entry.
 	Index     uint64                  `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`

@@ -9,9 +9,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/filedata"
 	"carbonledger/state/rule"
+	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
 
@@ -162,7 +164,9 @@ func (f *Follower) readArchived(ctx context.Context, first uint64, page *filedat
 		if leaf := proof.LeafHash(entry); !bytes.Equal(leaf[:], page.ArchivedLeaves[i]) {
 			return fmt.Errorf("--archive: entry %d is damaged or belongs to another log: use another copy", index)
 		}
-		err = page.AddEntry(index, entry)
+		err = fileref.InEntry(entry, func(r *tx.Receipt, o *tx.Operation) {
+			page.Operations = append(page.Operations, filedata.FileOperation{Index: index, Time: r.Time, Sender: r.Party, Operation: *o})
+		})
 	}
 	return err
 }
