@@ -46,7 +46,7 @@ func (c Caller) CheckWrite() error {
 	if c.Writes {
 		return nil
 	}
-	return Denied("this key or token of %s may only read: use a key that may sign, and make a token with --methods %s", c.Party, TokenMethod)
+	return Denied("this key or token of %s may only view: use a key that may sign, and make a token with --methods %s", c.Party, TokenMethod)
 }
 
 // Error is a failure that the service reports. It is the body of every response with a status from 400 on.

@@ -293,6 +293,7 @@ func TestProjectAfterAnOpening(t *testing.T) {
 		f.Does(party, slices.Concat(strings.Fields(line), more, []string{"--documents", f.service.URL})...)
 	}
 	does("ministry", "ccer publish-methodology CCER-01-002 --text", clitest.TextFile(t, "methodology"))
+	does("ministry", "ccer grid-factor east --year 2023 --om 0.7703 --bm 0.2030 --document N-1")
 	does("ministry", "account open regulator --role regulator --name Regulator --proven", f.newKey("regulator", "regulator"))
 	does("regulator", "ccer approve-body verifier --field 01 --document A-1 --cosign", localnet.PartyKeyPath(f.Dir, "ministry"))
 	does("entity-1", "ccer publish-project Wind --methodology CCER-01-002 --version V01 --facility F-1 --region region --grid east "+
