@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"carbonledger/cli/access"
-	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/internal/yearparts"
@@ -187,13 +186,8 @@ refuses if a result, a balance point or the edition has changed since the table 
 			if err != nil {
 				return err
 			}
-			sum, cut := totals(t.Rows)
 			o.TableSha256 = t.Sha256
-			fmt.Fprintf(cmd.ErrOrStderr(), "Table %d of %s, stage %s, document %s: %s in all.\n", t.Number, t.Region, word(t.Stage), t.Document, amount.Tonnes(sum))
-			if cut != 0 {
-				fmt.Fprintf(cmd.ErrOrStderr(), "Cuts for false data take %s of that, which leaves %s.\n", amount.Tonnes(cut), amount.Tonnes(sum-cut))
-			}
-			return rows.PrintRows(cmd.ErrOrStderr())
+			return printTable(cmd.ErrOrStderr(), t, &rows)
 		})
 	})
 }

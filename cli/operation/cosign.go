@@ -3,9 +3,12 @@ package operation
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
 	"carbonledger/tx"
@@ -15,8 +18,15 @@ import (
 )
 
 // NewCosignCommand adds signatures of parties whose keys are elsewhere.
-func NewCosignCommand(g *access.Flags) *cobra.Command {
-	s := &Signing{Flags: g}
+func NewCosignCommand(g *access.Flags) *cobra.Command { return NewCosignCommandWithPreview(g, nil) }
+
+// Preview shows a cosigner the figures that an operation implies but does not state. It reads the ledger only if
+// online returns nil. An error prevents the signature.
+type Preview func(cmd *cobra.Command, o *tx.Operation, online func() error) error
+
+// NewCosignCommandWithPreview is NewCosignCommand with a preview, which may be nil.
+func NewCosignCommandWithPreview(g *access.Flags, preview Preview) *cobra.Command {
+	s := &Signing{Flags: g, preview: preview}
 	var prepared []string
 	cmd := &cobra.Command{
 		Use:   "cosign FILE",
@@ -104,11 +114,42 @@ func (s *Signing) review(cmd *cobra.Command, f *tx.Founding, signers []string, b
 	for _, signer := range signers {
 		fmt.Fprintf(cmd.ErrOrStderr(), "  signed by %s\n", signer)
 	}
+	effective := slices.Concat(operations, s.approved)
+	if err := s.showPreviews(cmd, f, effective); err != nil {
+		return nil, err
+	}
 	s.previewConsequences(cmd, f, bodies...)
+	notifyPublic(cmd, attachment.Sources{}.Named(bodies[0].Party, effective))
+	if s.summary != "" {
+		notify(cmd, "%s", s.summary)
+	}
 	s.checkSeries(cmd, f, operations)
 	s.warnOfPitfalls(cmd, f, bodies[0].Party, operations)
 	if err := s.confirm(cmd, f, bodies[0].Party, operations); err != nil {
 		return nil, err
 	}
 	return s.Keys(cmd)
+}
+
+func (s *Signing) showPreviews(cmd *cobra.Command, f *tx.Founding, operations []tx.Operation) error {
+	if s.preview == nil {
+		return nil
+	}
+	online := sync.OnceValue(func() error {
+		if s.offline(cmd) || s.Flags.Party == "" {
+			return errors.New("give --api and --party to ask a node")
+		}
+		if s.head(cmd, f) == nil {
+			return errors.New("no node of this network answered: check --api")
+		}
+		return nil
+	})
+	for _, outer := range operations {
+		for _, o := range slices.Concat([]tx.Operation{outer}, outer.GetPrepare().GetOperations()) {
+			if err := s.preview(cmd, &o, online); err != nil {
+				return fmt.Errorf("nothing was signed: %w", err)
+			}
+		}
+	}
+	return nil
 }

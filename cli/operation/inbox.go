@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/outcome"
@@ -17,14 +19,15 @@ import (
 )
 
 // NewInboxCommand returns the commands for signature requests and account applications.
-func NewInboxCommand(g *access.Flags) *cobra.Command {
+func NewInboxCommand(g *access.Flags, preview Preview) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inbox",
 		Short: "Collect signatures and apply for accounts through the document service",
 		Long: `The inbox carries transactions between their signers, and account applications to the
-registry. It needs --documents. To start a request, add --send-to to a signing command.`,
+registry. It needs --documents. To start a request, add --send-to to a signing command.
+The first 8 or more digits of an ID are enough, except for "inbox account open".`,
 	}
-	cmd.AddCommand(newInboxListCommand(g), newInboxShowCommand(g), newInboxSignCommand(g), newInboxSubmitCommand(g),
+	cmd.AddCommand(newInboxListCommand(g), newInboxShowCommand(g), newInboxSignCommand(g, preview), newInboxSubmitCommand(g),
 		newInboxSendCommand(g), newInboxReturnCommand(g), newInboxWithdrawCommand(g), newInboxApplicationCommand(g))
 	return cmd
 }
@@ -70,20 +73,25 @@ func inboxCommand(cmd *cobra.Command, arguments cobra.PositionalArgs, run func(a
 	return cmd
 }
 
-// commandOnID completes an inbox command whose argument is an ID.
-func (s *Signing) commandOnID(cmd *cobra.Command, run func(*inboxSession, tx.ID) error) *cobra.Command {
+// commandOnID completes an inbox command whose argument is the ID of an item in a collection.
+func (s *Signing) commandOnID(cmd *cobra.Command, collection string, run func(*inboxSession, tx.ID) error) *cobra.Command {
 	return inboxCommand(cmd, cobra.ExactArgs(1), func(args []string) error {
-		id, err := tx.ParseID(args[0])
-		if err != nil {
-			return exit.Usage(err)
+		if !inbox.IsPrefix(args[0]) {
+			return exit.Usage(fmt.Errorf("%q is not an ID: give its first 8 to 64 hexadecimal digits", args[0]))
 		}
-		return s.withInbox(cmd, func(in *inboxSession) error { return run(in, id) })
+		return s.withInbox(cmd, func(in *inboxSession) error {
+			id, err := in.Resolve(cmd.Context(), collection, args[0])
+			if err != nil {
+				return err
+			}
+			return run(in, id)
+		})
 	})
 }
 
 // commandOnOpen completes a command that advances a request. Repeating it after the booking only shows the request.
 func (s *Signing) commandOnOpen(cmd *cobra.Command, run func(*inboxSession, *inbox.Request) error) *cobra.Command {
-	return s.commandOnID(cmd, func(in *inboxSession, id tx.ID) error {
+	return s.commandOnID(cmd, inbox.RequestsPath, func(in *inboxSession, id tx.ID) error {
 		switch r, err := in.Get(cmd.Context(), id); {
 		case err != nil:
 			return err
@@ -97,8 +105,8 @@ func (s *Signing) commandOnOpen(cmd *cobra.Command, run func(*inboxSession, *inb
 	})
 }
 
-func newInboxSignCommand(g *access.Flags) *cobra.Command {
-	s := &Signing{Flags: g}
+func newInboxSignCommand(g *access.Flags, preview Preview) *cobra.Command {
+	s := &Signing{Flags: g, preview: preview}
 	cmd := &cobra.Command{
 		Use:   "sign ID",
 		Short: "Sign a request, and submit it if it is complete",
@@ -148,6 +156,16 @@ func (in *inboxSession) reviewRequest(r *inbox.Request) ([]tx.PrivateKey, error)
 	if r.Note != "" {
 		fmt.Fprintf(in.cmd.ErrOrStderr(), "The sender's note, which is not signed: %q\n", r.Note)
 	}
+	notes, err := in.applicationNotes(r)
+	if err != nil {
+		return nil, err
+	}
+	notes = append(notes, in.absentFiles(r)...)
+	if files := r.Series.Files(); len(files) > 0 {
+		notes = append(notes, fmt.Sprintf("This names %s. To read before you sign:\n  %s",
+			countFiles(len(files)), attachment.CommandLine(in.cmd, "get", "--request", r.ID)))
+	}
+	in.summary = strings.Join(notes, "\n")
 	return in.review(in.cmd, &in.founding, signerLines(r, nil), bodies...)
 }
 
@@ -244,7 +262,7 @@ func closingCommand(g *access.Flags, end func(inbox.Client, context.Context, tx.
 	cmd *cobra.Command,
 ) *cobra.Command {
 	reason := cmd.Flags().String("reason", "", reasonUsage)
-	return (&Signing{Flags: g}).commandOnID(cmd, func(in *inboxSession, id tx.ID) error {
+	return (&Signing{Flags: g}).commandOnID(cmd, inbox.RequestsPath, func(in *inboxSession, id tx.ID) error {
 		r, err := end(in.Client, cmd.Context(), id, *reason)
 		if err != nil {
 			return err

@@ -3,6 +3,7 @@ package operation
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
@@ -131,6 +132,28 @@ func newApplicationListCommand(g *access.Flags) *cobra.Command {
 	})
 }
 
+const confirmApplication = "An application does not prove who sent it. Confirm its ID with the company before you sign.\n" +
+	"申请不能证明申请人的身份，请在签署前向该单位核实申请编号。"
+
+// applicationNotes names the applications whose accounts a request opens, to the colleagues of its sender.
+func (in *inboxSession) applicationNotes(r *inbox.Request) (notes []string, err error) {
+	for _, text := range r.Applications {
+		id, err := tx.ParseID(text)
+		if err != nil {
+			return nil, inbox.ErrAltered
+		}
+		a, err := in.Application(in.cmd.Context(), id)
+		if err != nil {
+			return nil, fmt.Errorf("read the application for the account: %w", err)
+		}
+		notes = append(notes, fmt.Sprintf("Application 申请编号: %s (%s)", id, a.State), confirmApplication)
+		if !slices.ContainsFunc(r.Series.Openings(), func(o *tx.OpenAccount) bool { return o.Equal(a.Form.Account) }) {
+			notes = append(notes, "carbonledger: warning: the account's details differ from those of this application")
+		}
+	}
+	return notes, nil
+}
+
 func newApplicationOpenCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "open APPLICATION",
@@ -140,10 +163,9 @@ name, so first have the company confirm the application's ID through a channel y
 		Example: "  carbonledger inbox account open 9c1e… --send-to registry" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
-	s := &Signing{Flags: g, summary: "An application does not prove who sent it. Confirm its ID with the company before you sign.\n" +
-		"申请不能证明申请人的身份，请在签署前向该单位核实申请编号。"}
+	s := &Signing{Flags: g, summary: confirmApplication}
 	return s.command(cmd, nil, func(cmd *cobra.Command, args []string) ([]tx.Operation, error) {
-		id, err := tx.ParseID(args[0])
+		id, err := tx.ParseID(args[0]) // no prefix: an impostor could make an application that has it
 		if err != nil {
 			return nil, exit.Usage(err)
 		}
@@ -173,7 +195,7 @@ func newApplicationReturnCommand(g *access.Flags) *cobra.Command {
 	}
 	reason := cmd.Flags().String("reason", "", reasonUsage)
 	_ = cmd.MarkFlagRequired("reason")
-	return (&Signing{Flags: g}).commandOnID(cmd, func(in *inboxSession, id tx.ID) error {
+	return (&Signing{Flags: g}).commandOnID(cmd, inbox.ApplicationsPath, func(in *inboxSession, id tx.ID) error {
 		a, err := in.ReturnApplication(cmd.Context(), id, *reason)
 		if err != nil {
 			return err

@@ -1,16 +1,19 @@
 package operation
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
@@ -36,6 +39,43 @@ func (s *Signing) checkRequest() error {
 		return exit.Usage(errors.New("--send-to needs the document service: give --documents URL, or write a file with --out"))
 	}
 	return nil
+}
+
+const withoutInbox = "to collect signatures in a file, give --out FILE in place of --send-to"
+
+// reachInbox finds an outage before anything is sent, while the outcome is still certain.
+func (s *Signing) reachInbox(cmd *cobra.Command) error {
+	service, err := documents.Connect(cmd, s.Flags)
+	if err == nil {
+		_, err = attachment.Reach(cmd.Context(), service)
+	}
+	return err
+}
+
+// suggestSigners says how to collect the signatures that a rejected transaction lacks. An order file cannot be sent.
+func suggestSigners(cmd *cobra.Command, r *tx.Receipt) {
+	if no := r.Rejection(); no != nil && cosigning.LacksSigners(no) && no.Reason != tx.NotSignedByParty &&
+		!strings.Contains(no.Subject, "a signer of ") {
+		notify(cmd, "carbonledger: note: add further keys with --cosign KEY, or ask for signatures with --send-to PARTY (your own for colleagues)")
+	}
+}
+
+// absentFiles returns a warning for each file of an open request that the service does not hold. It skips those that
+// this command has read, whose upload it has reported.
+func (in *inboxSession) absentFiles(r *inbox.Request) (warnings []string) {
+	for _, f := range r.Series.Files() {
+		if r.State != inbox.Open || attachment.Of(in.cmd)[f.SHA256] != "" {
+			continue
+		}
+		name := cmp.Or(f.Name, f.SHA256)
+		if held, err := in.HasFile(in.cmd.Context(), r.Series.ID(), f.SHA256); err != nil {
+			return append(warnings, fmt.Sprintf("carbonledger: warning: cannot tell whether all files were uploaded: %q: %v", name, err))
+		} else if !held {
+			warnings = append(warnings, fmt.Sprintf(`carbonledger: warning: %q is not uploaded, so no signer can read it: %s must run "documents upload FILE"`,
+				name, f.Sender))
+		}
+	}
+	return warnings
 }
 
 // expireWithRequest gives transactions the request's lifetime by default, because signatures cannot be revoked.
@@ -94,6 +134,9 @@ func (in *inboxSession) dispatch(series inbox.Series, keys []tx.PrivateKey, fing
 	if err != nil {
 		return err
 	}
+	for _, warning := range in.absentFiles(r) {
+		notify(in.cmd, "%s", warning)
+	}
 	return in.show(r)
 }
 
@@ -125,6 +168,9 @@ This command adds no signature that can be booked, and submits nothing.`,
 			if err != nil {
 				return err
 			}
+			if err := s.reachInbox(cmd); err != nil {
+				return fmt.Errorf(`nothing was sent: %w; or pass the file on for "cosign"`, err)
+			}
 			keys, err := s.Keys(cmd)
 			if err != nil {
 				return err
@@ -136,7 +182,11 @@ This command adds no signature that can be booked, and submits nothing.`,
 
 // readSeries reads files, or the request that an ID names.
 func (in *inboxSession) readSeries(args []string) (inbox.Series, error) {
-	if id, err := tx.ParseID(args[0]); err == nil && len(args) == 1 {
+	if _, err := os.Stat(args[0]); err != nil && len(args) == 1 && inbox.IsPrefix(args[0]) {
+		id, err := in.Resolve(in.cmd.Context(), inbox.RequestsPath, args[0])
+		if err != nil {
+			return nil, err
+		}
 		r, err := in.Get(in.cmd.Context(), id)
 		if err != nil {
 			return nil, err

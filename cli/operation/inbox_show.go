@@ -64,7 +64,7 @@ open request for "cosign" or, if the name ends in .json, for a desk.`,
 		Example: "  carbonledger inbox show 3f60…" + asParty("hubei"),
 	}
 	cmd.Flags().StringVar(&s.out, "out", "", "new `FILE` for the transaction; several go to FILE.1, FILE.2 and so on")
-	return s.commandOnID(cmd, func(in *inboxSession, id tx.ID) error {
+	return s.commandOnID(cmd, inbox.RequestsPath, func(in *inboxSession, id tx.ID) error {
 		r, err := in.Get(cmd.Context(), id)
 		if err == nil && s.out != "" {
 			err = s.saveRequest(r)
@@ -159,6 +159,8 @@ func statusRecord(kind string, s inbox.Status) output.Record {
 	out.Add("state", string(s.State))
 	if s.ClosedBy != "" {
 		out.Add("closed_by", s.ClosedBy)
+	}
+	if s.ClosedBy != "" || s.Reason != "" {
 		out.Add("reason", s.Reason)
 	}
 	out.Add("sent", s.Created)

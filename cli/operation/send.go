@@ -55,6 +55,7 @@ func (s *Signing) ask(ctx context.Context, cmd *cobra.Command, c *api.Client, t 
 	if !s.Flags.JSON && r.Work > 0 && err == nil {
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "  work %s\n", outcome.Usage(r))
 	}
+	suggestSigners(cmd, r)
 	if marketClosed(r) {
 		explainClosedMarket(cmd, c)
 	}
@@ -164,6 +165,7 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 		_, said := fmt.Fprintf(cmd.OutOrStdout(), "  it waits for another person of %s: carbonledger approve %s\n", receipts[0].Party, t.id)
 		err = errors.Join(err, said)
 	}
+	suggestSigners(cmd, &receipts[0])
 	if marketClosed(&receipts[0]) {
 		explainClosedMarket(cmd, c)
 	}

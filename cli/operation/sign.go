@@ -44,6 +44,8 @@ type Signing struct {
 	unusual []string
 	// summary is shown last before signing.
 	summary string
+	// preview is shown to cosigners, and may be nil.
+	preview Preview
 	// approved are the prepared operations that were shown for the approvals being signed.
 	approved []tx.Operation
 	// skipped transactions of a series were booked earlier, and keep their numbers in references.
@@ -148,6 +150,9 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	}
 	again := make([]bool, len(bodies))
 	if s.requesting() {
+		if err := s.reachInbox(cmd); err != nil {
+			return fmt.Errorf("nothing was signed: %w; %s", err, withoutInbox)
+		}
 		s.expireWithRequest(cmd, &f, bodies)
 	} else if s.out == "" && !s.dryRun {
 		if err := s.resume(cmd, f.Hash, bodies, again); err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/outcome"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/api"
@@ -252,6 +253,8 @@ type sending struct {
 	last     tx.Reason
 	// closed is set once a transaction was rejected because the market is closed.
 	closed bool
+	// files is set once an accepted transaction names files for a document service.
+	files bool
 }
 
 func newSending(cmd *cobra.Command, s *submission, c *api.Client, j *journal, n int) *sending {
@@ -376,6 +379,7 @@ func (r *sending) count(reason tx.Reason) {
 func (r *sending) show(t *signed, receipt *tx.Receipt) error {
 	r.count(receipt.Reason)
 	r.closed = r.closed || marketClosed(receipt)
+	r.files = r.files || len(r.s.g.Documents) > 0 && receipt.Reason == tx.Accepted && namesFiles(t.raw)
 	to := r.cmd.OutOrStdout()
 	switch {
 	case r.s.g.JSON:
@@ -414,6 +418,10 @@ func (r *sending) finish() error {
 			before = fmt.Sprintf("; %d of them before, by the journal", r.before)
 		}
 		fmt.Fprintf(r.cmd.ErrOrStderr(), "%d accepted, %d rejected%s\n", r.accepted, r.refused, before)
+	}
+	if r.files {
+		notify(r.cmd, "carbonledger: note: submit does not upload the files that transactions name. Unless that was done before, their sender runs:\n  %s",
+			attachment.CommandLine(r.cmd, "upload", "FILE..."))
 	}
 	if r.closed {
 		explainClosedMarket(r.cmd, r.client)

@@ -43,11 +43,13 @@ type uploads struct {
 	client   *documents.Client
 	files    []attachment.File
 	required bool
+	// requesting is set if the transaction itself goes to the service.
+	requesting bool
 }
 
 // planUploads tells the signer what happens to the files that the operations name. It sends nothing.
 func (s *Signing) planUploads(cmd *cobra.Command, operations []tx.Operation) (u uploads, err error) {
-	u.required = s.upload == uploadRequired
+	u.required, u.requesting = s.upload == uploadRequired, s.requesting()
 	if len(s.Flags.Documents) == 0 && !u.required {
 		return u, nil
 	}
@@ -56,10 +58,8 @@ func (s *Signing) planUploads(cmd *cobra.Command, operations []tx.Operation) (u 
 		if f.Path == "" && u.required {
 			return u, exit.Usage(fmt.Errorf("--upload required: only the SHA-256 %s is known, not its content: name a regular file", f.SHA256))
 		}
-		if f.Folder.Public() {
-			notify(cmd, "PUBLIC 公开: anybody can download %q once it is uploaded and this is booked.", cmp.Or(f.Path, f.SHA256))
-		}
 	}
+	notifyPublic(cmd, named)
 	local := attachment.Local(named)
 	if n := len(named) - len(local); n > 0 {
 		notify(cmd, "Not uploaded: %s of which only the SHA-256 is known. Unless that was done before, run:\n  %s",
@@ -82,6 +82,20 @@ func (s *Signing) planUploads(cmd *cobra.Command, operations []tx.Operation) (u 
 	return u, err
 }
 
+func notifyPublic(cmd *cobra.Command, files []attachment.File) {
+	for _, f := range files {
+		if f.Folder.Public() {
+			notify(cmd, "PUBLIC 公开: anybody can download %q once it is uploaded and this is booked.", cmp.Or(f.Path, f.Name, f.SHA256))
+		}
+	}
+}
+
+// namesFiles reports whether a signed transaction names any file.
+func namesFiles(raw []byte) bool {
+	d, err := tx.Decode(raw)
+	return err == nil && len(attachment.Sources{}.Named(d.Body.Party, d.Body.Operations)) > 0
+}
+
 // send returns an error if nothing must be signed. The ledger does not depend on the service, so an outage only warns.
 func (u uploads) send(cmd *cobra.Command) error {
 	if len(u.files) == 0 {
@@ -98,6 +112,8 @@ func (u uploads) send(cmd *cobra.Command) error {
 		return errors.New("nothing was signed: the upload was interrupted")
 	case err == nil:
 		notify(cmd, "Uploaded %s.", countFiles(len(u.files)))
+	case documents.Unavailable(err) && u.requesting:
+		return fmt.Errorf("nothing was signed: %w; %s", err, withoutInbox)
 	case documents.Unavailable(err) && !u.required:
 		notify(cmd, "warning: %v\nThe transaction goes ahead, with %s", err, uploadLater(cmd, left))
 	case ofFile:

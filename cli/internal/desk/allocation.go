@@ -2,7 +2,6 @@ package desk
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/yearparts"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
@@ -180,7 +180,7 @@ func (v *visit) drawnTableDetails(field string, operations []tx.Operation) func(
 	for i := range operations {
 		if issue := operations[i].GetIssueTable(); issue != nil {
 			found := v.drawnTables(issue.Year, issue.Table)
-			if len(found) != 1 || !bytes.Equal(hashTable(found[0]), issue.TableSha256) {
+			if len(found) != 1 || !bytes.Equal(yearparts.HashTable(found[0]), issue.TableSha256) {
 				v.in.Fail(field, "账本中没有与此相符的分配表，不予签署。",
 					"The ledger has no allocation table that matches, so this cannot be signed.")
 			}
@@ -198,11 +198,4 @@ func (v *visit) drawnTableDetails(field string, operations []tx.Operation) func(
 		}
 		return blocks
 	}
-}
-
-func hashTable(t tx.AllocationTable) []byte {
-	t.Sha256, t.Drawn, t.Issued = nil, 0, 0
-	raw, _ := t.Marshal() // it was decoded from these bytes
-	sum := sha256.Sum256(raw)
-	return sum[:]
 }

@@ -4,6 +4,7 @@ package yearparts
 
 import (
 	"context"
+	"crypto/sha256"
 	"slices"
 
 	"carbonledger/cli/internal/paging"
@@ -123,4 +124,12 @@ func chunk[T any](items []T, most int, weight func(T) int) (runs [][]T) {
 		}
 	}
 	return append(runs, items[from:])
+}
+
+// HashTable recomputes the hash by which IssueTable names a table.
+func HashTable(t tx.AllocationTable) []byte {
+	t.Sha256, t.Drawn, t.Issued = nil, 0, 0
+	raw, _ := t.Marshal() // it was decoded from these bytes
+	sum := sha256.Sum256(raw)
+	return sum[:]
 }

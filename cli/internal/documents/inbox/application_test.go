@@ -62,3 +62,25 @@ func TestBadApplications(t *testing.T) {
 	}
 	w.equal(len(w.list("registry", "inbox account list")), 0)
 }
+
+func TestOpeningEndsWithItsApplication(t *testing.T) {
+	w := newWorld(t)
+	w.newKey("plant", "plant")
+	const open = "inbox account open --yes --send-to registry"
+	application, file := w.do("plant", apply).Application, t.TempDir()+"/open.tx"
+	w.fails(exit.BadUsage, "64 hexadecimal", "registry", open, application[:8])
+	w.do("registry", "inbox account open --yes --out", file, application)
+	id := w.do("registry", open, application).Request
+	clitest.RequireShown(t, w.shown("registry/registry-2", sign, id, "--submit=false"), application, "Confirm its ID")
+	w.do("registry", "inbox account return --reason forged", application[:8])
+	w.fails(exit.Failed, "was returned", "registry", "inbox send", file)
+
+	second := w.do("registry", open, w.do("plant", apply).Application).Request
+	w.do("plant", apply, "--person", "Li Wei")
+	for request, reason := range map[string]string{id: "was returned", second: "was replaced"} {
+		w.fails(exit.Failed, "is returned", "registry/registry-2", sign, request)
+		w.fails(exit.Failed, "is returned", "registry", "inbox submit --force", request)
+		w.contains(w.do("registry", "inbox show", request).Reason, reason)
+	}
+	w.equal(w.Submits, 0)
+}

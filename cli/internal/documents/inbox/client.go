@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -54,6 +55,38 @@ func (c Client) List(ctx context.Context, all bool) ([]*Request, error) {
 	requests, err := fetchAll(ctx, c, fmt.Sprint(RequestsPath, "?all=", all), c.Get)
 	slices.SortStableFunc(requests, func(a, b *Request) int { return cmp.Compare(a.Created, b.Created) })
 	return requests, err
+}
+
+var prefixSyntax = regexp.MustCompile(`^[[:xdigit:]]{8,64}$`)
+
+// IsPrefix reports whether a text is an ID, or enough of one for Resolve.
+func IsPrefix(text string) bool { return prefixSyntax.MatchString(text) }
+
+// Resolve completes the start of an ID among the caller's items in RequestsPath or ApplicationsPath.
+func (c Client) Resolve(ctx context.Context, collection, prefix string) (tx.ID, error) {
+	if id, err := tx.ParseID(prefix); err == nil {
+		return id, nil
+	}
+	var listing Listing
+	if err := c.call(ctx, collection+"?all=true", nil, &listing); err != nil {
+		return tx.ID{}, err
+	}
+	ids := slices.DeleteFunc(listing.IDs, func(id string) bool { return !strings.HasPrefix(id, strings.ToLower(prefix)) })
+	if len(ids) != 1 {
+		return tx.ID{}, fmt.Errorf("%d IDs in your inbox start with %s: give the whole ID", len(ids), prefix)
+	}
+	return tx.ParseID(ids[0])
+}
+
+// HasFile reports whether the service holds a file that an open request names.
+func (c Client) HasFile(ctx context.Context, id tx.ID, sum string) (bool, error) {
+	response, err := c.Service.Do(ctx, documents.Request{Method: http.MethodHead, Path: RequestsPath + "/" + id.String() + "/files/" + sum})
+	if status := documents.StatusOf(err); status == http.StatusNotFound || status == http.StatusGone {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	return true, response.Body.Close()
 }
 
 func fetchAll[T any](ctx context.Context, c Client, path string, get func(context.Context, tx.ID) (T, error)) (all []T, err error) {

@@ -99,6 +99,8 @@ type Request struct {
 	Signers []Signer `json:"signers"`
 	// Accepted is how many of the transactions the ledger has accepted, counted from the first.
 	Accepted int `json:"accepted"`
+	// Applications are the IDs of those whose accounts it opens. Only the sender's party gets them.
+	Applications []string `json:"applications,omitempty"`
 	// Series is the verified content of Parts.
 	Series Series `json:"-"`
 }

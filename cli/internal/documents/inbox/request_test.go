@@ -182,6 +182,16 @@ func TestBadRequests(t *testing.T) {
 	w.fails(exit.BadUsage, "damaged", "bank", "inbox send", clitest.TextFile(t, "hello"))
 	w.equal(len(w.list("bank", "inbox list --all")), 0)
 	w.service.Stop()
+	file := clitest.TextFile(t, "the notice")
+	w.fails(exit.Failed, "give --out", "bank", deposit, "--send-to", "bank")
+	w.fails(exit.Failed, "nothing was signed", "ministry", notice, file, "--text", file, "--send-to", "ministry")
+	w.do("bank", deposit, "--out", file+".tx")
+	w.fails(exit.Failed, "nothing was sent", "bank", "inbox send", file+".tx")
+
+	failing := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
+	defer failing.Close()
+	w.service.URL = failing.URL
+	w.fails(exit.Failed, "give --out", "ministry", notice, file, "--text", file, "--send-to", "ministry")
 	w.fails(exit.Unknown, "whether it arrived", "bank", deposit, "--send-to", "bank")
 	w.equal(w.Submits, 0)
 }

@@ -161,3 +161,17 @@ func (s Series) Files() []attachment.File {
 	}
 	return attachment.Sources{}.Named(s.Sender(), operations)
 }
+
+// Openings returns the accounts that the transactions open, or prepare to open.
+func (s Series) Openings() (all []*tx.OpenAccount) {
+	for _, t := range s {
+		for _, outer := range t.Body.Operations {
+			for _, op := range slices.Concat([]tx.Operation{outer}, outer.GetPrepare().GetOperations()) {
+				if o := op.GetOpenAccount(); o != nil {
+					all = append(all, o)
+				}
+			}
+		}
+	}
+	return all
+}

@@ -28,9 +28,9 @@ type world struct {
 	options service.Options
 }
 
-func newWorld(t *testing.T) world {
+func newWorld(t *testing.T, flags ...string) world {
 	t.Parallel()
-	w := world{Solo: clitest.NewSolo(t), stores: []store.Backend{store.Directory(t.TempDir()), store.Directory(t.TempDir())}}
+	w := world{Solo: clitest.NewSolo(t, flags...), stores: []store.Backend{store.Directory(t.TempDir()), store.Directory(t.TempDir())}}
 	return w.instance()
 }
 
@@ -122,6 +122,7 @@ func (w world) client(party string) inbox.Client {
 
 const (
 	deposit = "deposit --to entity-1 --yuan 500.00 --yes"
+	notice  = "notice --document N-1 --title Title --kind general --yes --file"
 	sign    = "inbox sign --yes"
 	apply   = "inbox account apply plant --role entity --name 湖北电厂 --region region --uscc 914200000000000030 --contact 李伟"
 )

@@ -46,7 +46,7 @@ func (s *Service) post(r *http.Request, caller documents.Caller) (*inbox.Request
 	e := event{Time: s.now(), Party: caller.Party}
 	q, err := s.loadRequest(ctx, id, caller.Party)
 	if q == nil && err == nil {
-		if q, err = s.newRequest(ctx, caller.Party, series, in.Envelope); err == nil {
+		if q, err = s.newRequest(ctx, caller, series, in.Envelope); err == nil {
 			e.Request = &q.header
 		}
 	}
@@ -63,7 +63,8 @@ func (s *Service) post(r *http.Request, caller documents.Caller) (*inbox.Request
 	return s.answer(ctx, id, caller.Party)
 }
 
-func (s *Service) newRequest(ctx context.Context, sender string, series inbox.Series, in inbox.Envelope) (q *request, err error) {
+func (s *Service) newRequest(ctx context.Context, caller documents.Caller, series inbox.Series, in inbox.Envelope) (q *request, err error) {
+	sender := caller.Party
 	if sender != series.Sender() {
 		return nil, documents.Denied("the transaction belongs to %s: ask that party to send it to %s", series.Sender(), sender)
 	}
@@ -79,6 +80,9 @@ func (s *Service) newRequest(ctx context.Context, sender string, series inbox.Se
 		if expiry := t.Body.Expiry; expiry != 0 && (q.Expiry == 0 || expiry < q.Expiry) {
 			q.Expiry = expiry
 		}
+	}
+	if q.Applications, err = s.applicationsFor(ctx, caller.Role, series); err != nil {
+		return nil, err
 	}
 	return q, s.followLedger(ctx, q)
 }

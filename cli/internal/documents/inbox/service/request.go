@@ -23,6 +23,8 @@ type header struct {
 	Expiry      tx.Instant `json:"expiry,omitempty"`
 	Note        string     `json:"note,omitempty"`
 	Fingerprint string     `json:"fingerprint,omitempty"`
+	// Applications are the IDs of those whose accounts the request opens.
+	Applications []string `json:"applications,omitempty"`
 }
 
 // signatures are those of one key, one for each transaction. Dry may be empty.
@@ -79,6 +81,9 @@ func (s *Service) loadRequest(ctx context.Context, id, reader string) (*request,
 	}
 	if !q.involves(reader) {
 		return nil, nil
+	}
+	if err := s.followApplications(ctx, q); err != nil {
+		return nil, err
 	}
 	return q, s.followLedger(ctx, q)
 }
@@ -146,6 +151,9 @@ func (s *Service) answer(ctx context.Context, id, reader string) (*inbox.Request
 	}
 	out := &inbox.Request{Status: q.Status, Signers: signers, Accepted: q.accepted}
 	out.To, out.Note = q.to, q.Note
+	if reader == q.sender {
+		out.Applications = q.Applications
+	}
 	out.Parts, err = series.Parts()
 	return out, err
 }
