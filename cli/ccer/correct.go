@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/operation"
 	"carbonledger/tx"
 
@@ -15,9 +16,9 @@ func correctProject(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "correct-project PROJECT", Args: cobra.ExactArgs(1),
 		Short: "Correct a design or a registered report (those who signed it)",
-		Long: `Correct a project's design, or the values of a registered report. Give only the design data that
-change, but all values of a report. The owner signs, the body if it has attested, and the CCER
-registry if it has reviewed. A design that is not attested gets a new comment period.
+		Long: `Correct a project's design, or a registered report's values or sensor series. Give only the design
+data that change, but all values of a report or none. The owner signs, the body if it has attested,
+and the CCER registry if it has reviewed. A design that is not attested gets a new comment period.
 
 The ledger computes the reports again. It issues a shortfall, and the owner must compensate an
 excess within 30 days. While "ccer show" reports an unfinished correction, repeat the command with
@@ -37,7 +38,8 @@ only --document and --reason; the owner or the CCER registry can do that alone.`
 	f.Var(amount.DayFlag(&o.CreditingFrom), "from", "first day of the crediting period")
 	f.Var(amount.DayFlag(&o.CreditingUntil), "until", "last day of the crediting period")
 	f.Var(operation.HashFlag(&o.DesignSha256), "design", "the corrected design document, or its SHA-256")
-	f.Uint32Var(&o.Report, "report", 0, "number of the registered report whose values --table or --value replace")
+	f.Uint32Var(&o.Report, "report", 0, "number of the registered report that --table, --value or --series correct")
+	f.Var(attachment.Flag(&o.Series), "series", `the report's corrected sensor readings, as a public CSV file: see "ccer check"`)
 	f.BoolVar(&o.Refresh, "refresh", false, "compute all reports with today's grid factors and green certificates")
 	f.StringVar(&o.Accept, "accept", "", "findings that the document resolves, with commas between; needed where tonnes rise")
 	f.StringVar(&o.Document, "document", "", "number of the public document")
@@ -47,8 +49,8 @@ only --document and --reason; the owner or the CCER registry can do that alone.`
 		if o.Project, err = amount.ParseProject(args[0]); err == nil {
 			o.Facts, o.Years, err = values.ofProject(cmd, g, o.Project, *facts)
 		}
-		if err == nil && (o.Report == 0) != (len(o.Years) == 0) {
-			err = errors.New("give --report together with --table or --value")
+		if err == nil && (o.Report == 0) != (len(o.Years) == 0 && o.Series == nil) {
+			err = errors.New("give --report together with --table, --value or --series")
 		}
 		return tx.Operation{Operation: &tx.Operation_CorrectProject{CorrectProject: o}}, err
 	})

@@ -135,7 +135,7 @@ func TestEveryNamedFileIsUploaded(t *testing.T) {
 		"PublishMethodology": "ccer publish-methodology CCER-01-002 --text @",
 		"PublishProject": "ccer publish-project P --methodology M --version V01 --facility F --region region --built 2020-01-01 " +
 			"--from 2021-01-01 --until 2030-12-31 --body verifier --design @",
-		"CorrectProject": "ccer correct-project 1 --document D --reason R --design @",
+		"CorrectProject": "ccer correct-project 1 --document D --reason R --design @ --report 1 --series @",
 		"PublishReport":  "ccer publish-report 1 --from 2023-12-01 --until 2023-12-31 --body b --value 2023:a=1 --report-file @ --series @",
 		"CommentFile":    "ccer comment 1 --comment @",
 		"AnswerComment":  "ccer answer 1 --comment 1 --answer @",

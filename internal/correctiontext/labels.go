@@ -75,6 +75,7 @@ var names = map[string]label{
 	"built":            {"开工日期", "start of construction"},
 	"crediting-from":   {"计入期起始日", "start of crediting"},
 	"crediting-until":  {"计入期截止日", "end of crediting"},
+	"series":           {"监测数据序列", "sensor series"},
 	"design-document":  {"项目设计文件", "design document"},
 	"comments-until":   {"公示截止日", "comments until"},
 	"ended":            {"终止日", "ended"},

@@ -117,13 +117,15 @@ func (l *list) emission(message any) {
 	}
 }
 
-func (l *list) public(message any, counters Counters) {
-	stage := func(report uint32) string {
-		if report == 0 {
-			return "design"
-		}
-		return fmt.Sprintf("report-%d", report)
+// Stage is the first segment of the records of a project's report, or of its design if report is 0.
+func Stage(report uint32) string {
+	if report == 0 {
+		return "design"
 	}
+	return fmt.Sprintf("report-%d", report)
+}
+
+func (l *list) public(message any, counters Counters) {
 	switch o := message.(type) {
 	case *tx.PublishNotice:
 		l.add(Notices, l.sender+"/"+o.Document, o.Files...)
@@ -135,19 +137,20 @@ func (l *list) public(message any, counters Counters) {
 		l.add(Project(tx.ProjectNumber(counters.next(projects))), "design", bare(o.DesignSha256))
 	case *tx.CorrectProject:
 		l.add(Project(o.Project), "design", bare(o.DesignSha256))
+		l.add(Project(o.Project), Stage(o.Report)+"/series", optional(o.Series))
 	case *tx.PublishReport:
 		record := fmt.Sprintf("report-%d", counters.next(string(Project(o.Project))))
 		l.add(Project(o.Project), record, bare(o.ReportSha256))
 		l.add(Project(o.Project), record+"/series", optional(o.Series))
 	case *tx.CommentFile:
-		l.add(Project(o.Project), stage(o.Report)+"/comments", bare(o.CommentSha256))
+		l.add(Project(o.Project), Stage(o.Report)+"/comments", bare(o.CommentSha256))
 	case *tx.AnswerComment:
-		l.add(Project(o.Project), fmt.Sprintf("%s/answers/%d", stage(o.Report), o.Comment), bare(o.AnswerSha256))
+		l.add(Project(o.Project), fmt.Sprintf("%s/answers/%d", Stage(o.Report), o.Comment), bare(o.AnswerSha256))
 	case *tx.AttestFile:
-		l.add(Project(o.Project), stage(o.Report)+"/opinion", bare(o.OpinionSha256))
-		l.add(Project(o.Project), stage(o.Report)+"/body-commitment", bare(o.CommitmentSha256))
+		l.add(Project(o.Project), Stage(o.Report)+"/opinion", bare(o.OpinionSha256))
+		l.add(Project(o.Project), Stage(o.Report)+"/body-commitment", bare(o.CommitmentSha256))
 	case *tx.ApplyFile:
-		l.add(Project(o.Project), stage(o.Report)+"/owner-commitment", bare(o.CommitmentSha256))
+		l.add(Project(o.Project), Stage(o.Report)+"/owner-commitment", bare(o.CommitmentSha256))
 	}
 }
 

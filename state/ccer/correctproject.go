@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/attachment"
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/meter"
@@ -25,7 +26,7 @@ var correctionRules = []*rule.Rule{
 		Says: "correct the project {Project} by document {Document}; its owner receives or owes the difference in tonnes" + saysReason +
 			"[\nname: {\"Name\"}][\nfacility: {Facility}][\nregion: {Region}][\ngrid: {Grid}][\nbuilt from {Built}]" +
 			"[\ncredited from {CreditingFrom}][\ncredited until {CreditingUntil}][\ndesign document {DesignSha256}]{Facts}" +
-			"[\nvalues of report {Report}:]{Years}{Refresh?\nwith today's grid factors and green certificates|}" + saysAccept,
+			"[\nvalues of report {Report}:]{Years}{Series}{Refresh?\nwith today's grid factors and green certificates|}" + saysAccept,
 		SaysChinese: "依据文件{Document}更正项目{Project}，减排量差额向业主补发或由其补偿" + saysReasonChinese +
 			"[\n名称：{\"Name\"}][\n设施：{Facility}][\n地区：{Region}][\n电网：{Grid}][\n开工日期：{Built}]" +
 			"[\n计入期自{CreditingFrom}起][\n计入期至{CreditingUntil}止][\n项目设计文件{DesignSha256}]{Facts}" +
@@ -42,6 +43,7 @@ var correctionRules = []*rule.Rule{
 			"DesignSha256":   {Chinese: "项目设计文件", English: "Design document", Optional: true},
 			"Report":         {Chinese: "报告编号", English: "Report", Optional: true},
 			"Years":          {Chinese: "监测数据", English: "Monitored values", Optional: true},
+			"Series":         seriesField,
 			"Accept":         acceptField,
 			"Refresh":        {Chinese: "采用现行电网因子和绿证数据", English: "Use today's grid factors and certificates"},
 
@@ -55,9 +57,10 @@ var correctionRules = []*rule.Rule{
 			"MonitoredItem.Values": {Chinese: "监测值", English: "Values"},
 		}),
 		Source: assumed,
-		Promise: "Corrects a design at any stage, or a registered report's values, and computes the reports again. Excess tonnes " +
-			"become a debt that is due in 30 days, and a shortfall is issued. The owner signs, the body if it has attested, and the " +
-			"CCER registry if it has reviewed. Without new data, it continues a computation that was too large for one transaction.",
+		Promise: "Corrects a design at any stage, or a registered report's values or sensor series, and computes the reports again. " +
+			"Excess tonnes become a debt that is due in 30 days, and a shortfall is issued. The owner signs, the body if it has " +
+			"attested, and the CCER registry if it has reviewed. A new series alone changes no tonnes. " +
+			"Without new data, it continues a computation that was too large for one transaction.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.UnknownProject, tx.ProjectEnded, tx.NotOwnFile, tx.BadValue, tx.MissingCosignature,
 			tx.TooMany, tx.FileMissing, tx.UnknownRegion, tx.ConditionNotMet, tx.BuiltTooEarly, tx.ProjectExists, tx.UnknownFile,
@@ -83,8 +86,9 @@ func correctProject(x *rule.Tx, o *tx.CorrectProject) *tx.Rejection {
 	r, before := newRecomputation(x, p, o.Document), *p
 	signed := consent{x, &before, "CorrectProject"}
 	_, original := fileAt(x, p.Number, 0)
-	newDesign, newValues := !design.Equal(&p.Design), o.Report != 0 || len(o.Years) > 0
-	if newDesign || newValues || o.Refresh || o.Accept != "" {
+	newDesign, newValues := !design.Equal(&p.Design), len(o.Years) > 0 || o.Report != 0 && o.Series == nil
+	newReport := newValues || o.Series != nil
+	if newDesign || newReport || o.Refresh || o.Accept != "" {
 		if n := checkCorrectors(signed, original, newDesign); n != nil {
 			return n
 		}
@@ -94,8 +98,8 @@ func correctProject(x *rule.Tx, o *tx.CorrectProject) *tx.Rejection {
 			return n
 		}
 	}
-	if newValues {
-		if original, n = r.replaceValues(signed, o); n != nil {
+	if newReport {
+		if original, n = r.correctReport(signed, o); n != nil {
 			return n
 		}
 	}
@@ -217,8 +221,8 @@ func renameProducts(x *rule.Tx, p *tx.Project) {
 	}
 }
 
-// replaceValues gives a registered report new values, and returns its file.
-func (r *recomputation) replaceValues(signed consent, o *tx.CorrectProject) (*tx.ProjectFile, *tx.Rejection) {
+// correctReport gives a registered report new values, a new series or both, and returns its file.
+func (r *recomputation) correctReport(signed consent, o *tx.CorrectProject) (*tx.ProjectFile, *tx.Rejection) {
 	c, f := fileAt(r.x, o.Project, o.Report)
 	f.Project, f.Report = o.Project, o.Report
 	switch {
@@ -231,6 +235,11 @@ func (r *recomputation) replaceValues(signed consent, o *tx.CorrectProject) (*tx
 	}
 	if n := signed.byBody(f); n != nil {
 		return nil, n
+	}
+	if o.Series != nil {
+		if n := r.replaceSeries(f, o.Series); n != nil || len(o.Years) == 0 {
+			return f, n
+		}
 	}
 	c, values := valuesAt(r.x, f)
 	old := values.Years
@@ -246,6 +255,16 @@ func (r *recomputation) replaceValues(signed consent, o *tx.CorrectProject) (*tx
 	r.x.SetMessage(c, values)
 	r.note(valueChanges(r.x, "value ", flatten(old), flatten(o.Years))...)
 	return f, nil
+}
+
+func (r *recomputation) replaceSeries(f *tx.ProjectFile, series *tx.FileDigest) *tx.Rejection {
+	if n := attachment.CheckOptional("series", series); n != nil {
+		return n
+	}
+	r.note(correction.Text("series "+f.Name(), fmt.Sprintf("%x", f.Series.GetSha256()), fmt.Sprintf("%x", series.Sha256)))
+	f.Series = series
+	putFile(r.x, f)
+	return nil
 }
 
 // flatten names a report's values like "2023 exported_mwh" and "2023 fuels[1].amount".

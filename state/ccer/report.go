@@ -12,6 +12,8 @@ import (
 	"carbonledger/tx"
 )
 
+var seriesField = rule.Field{Chinese: "监测数据序列（公开）", English: "Sensor series (public)", Optional: true}
+
 var reportRules = []*rule.Rule{
 	{
 		Operation: "PublishReport", Chinese: "减排量公示", English: "publication of a monitoring report",
@@ -22,7 +24,7 @@ var reportRules = []*rule.Rule{
 		Audience:    rule.Everybody,
 		Says:        "publish the report {ReportSha256} of project {Project} for {From} to {Until}, to be verified by {Body}{Years}{Series}",
 		SaysChinese: "公示项目{Project}自{From}至{Until}的减排量核算报告{ReportSha256}，由{Body}核查{Years}",
-		Fields:      map[string]rule.Field{"Series": {Chinese: "监测数据序列（公开）", English: "Sensor series (public)", Optional: true}},
+		Fields:      map[string]rule.Field{"Series": seriesField},
 		Source:      measures + ", Art. 17 to 19",
 		Promise: "Opens the monitored values of a past period for comments, and computes their tonnes for each calendar year. " +
 			"A project has at most 200 reports, whose periods never overlap. From version 3 on, the values must be within the " +
