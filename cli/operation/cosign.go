@@ -123,9 +123,9 @@ func (s *Signing) review(cmd *cobra.Command, f *tx.Founding, signers []string, b
 	if s.summary != "" {
 		notify(cmd, "%s", s.summary)
 	}
-	s.checkSeries(cmd, f, operations)
+	slips := s.checkSeries(cmd, f, bodies[0].Party, operations)
 	s.warnOfPitfalls(cmd, f, bodies[0].Party, operations)
-	if err := s.confirm(cmd, f, bodies[0].Party, operations); err != nil {
+	if err := s.confirm(cmd, f, bodies[0].Party, operations, slips...); err != nil {
 		return nil, err
 	}
 	return s.Keys(cmd)

@@ -166,6 +166,7 @@ func (in *inboxSession) reviewRequest(r *inbox.Request) ([]tx.PrivateKey, error)
 			countFiles(len(files)), attachment.CommandLine(in.cmd, "get", "--request", r.ID)))
 	}
 	in.summary = strings.Join(notes, "\n")
+	in.requestFiles = inbox.RequestsPath + "/" + r.Series.ID().String() + "/files"
 	return in.review(in.cmd, &in.founding, signerLines(r, nil), bodies...)
 }
 

@@ -48,6 +48,8 @@ type Signing struct {
 	preview Preview
 	// approved are the prepared operations that were shown for the approvals being signed.
 	approved []tx.Operation
+	// requestFiles is the route of the files of the inbox request being signed.
+	requestFiles string
 	// skipped transactions of a series were booked earlier, and keep their numbers in references.
 	skipped int
 	// accepted counts the transactions that Run has seen accepted.
@@ -171,9 +173,9 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
 	}
-	s.checkSeries(cmd, &f, slices.Concat(lists...))
+	slips := s.checkSeries(cmd, &f, s.Flags.Party, slices.Concat(lists...))
 	s.warnOfPitfalls(cmd, &f, s.Flags.Party, slices.Concat(lists...))
-	if err := s.confirm(cmd, &f, s.Flags.Party, slices.Concat(lists...)); err != nil {
+	if err := s.confirm(cmd, &f, s.Flags.Party, slices.Concat(lists...), slips...); err != nil {
 		return err
 	}
 	keys, err := s.Keys(cmd)

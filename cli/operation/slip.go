@@ -22,15 +22,16 @@ func (s *Signing) addConfirmFlags(cmd *cobra.Command) {
 }
 
 // confirm shows the unusual values in what is about to be signed, has them confirmed, and then asks whether to sign.
-func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation) error {
-	slips := s.findSlips(cmd, f, sender, slices.Concat(operations, s.approved))
+// Other checks pass the slips that they have found.
+func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation, found ...pitfall.Slip) error {
+	slips := append(s.findSlips(cmd, f, sender, slices.Concat(operations, s.approved)), found...)
 	if len(slips) > 0 {
-		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning:", pitfall.SlipTitle.English, pitfall.SlipTitle.Chinese)
+		fmt.Fprintln(cmd.ErrOrStderr(), "carbonledger: warning:", slips.Title().English, slips.Title().Chinese)
 	}
 	var open []string
 	for _, slip := range slips {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible("  "+slip.English+"\n  "+slip.Chinese+"\n"))
-		confirmed := slices.ContainsFunc(s.unusual, func(given string) bool { return sameValue(given, slip.Value) })
+		confirmed := slip.Value != "" && slices.ContainsFunc(s.unusual, func(given string) bool { return sameValue(given, slip.Value) })
 		if !confirmed && (slip.Gross || !s.Yes) {
 			open = append(open, slip.Value)
 		}
@@ -39,7 +40,10 @@ func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, ope
 		return Confirm(cmd, s.Yes)
 	}
 	want, question := open[0], "Type the value again if it is right. 如确认无误，请再次输入该数值： "
-	if len(open) > 1 {
+	if !slips.OnlyValues() {
+		want = slips.Code()
+		question = fmt.Sprintf("Type %s to go on nevertheless. 如仍要继续，请输入%[1]s： ", want)
+	} else if len(open) > 1 {
 		want = slips.Code()
 		question = fmt.Sprintf("Type %s if all these values are right. 如确认全部无误，请输入%[1]s： ", want)
 	}

@@ -9,9 +9,14 @@ import (
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/output"
 	"carbonledger/internal/fileref"
+	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
 )
+
+func checkCommand(project tx.ProjectNumber, report uint32) string {
+	return fmt.Sprintf("carbonledger ccer check %d --report %d", project, report)
+}
 
 // addTraceFiles adds the documents behind an issued tonne, and how to get them. It does not contact the service.
 func (q *querying) addTraceFiles(cmd *cobra.Command, r *output.Record, t *ccerview.Trace) {
@@ -24,7 +29,7 @@ func (q *querying) addTraceFiles(cmd *cobra.Command, r *output.Record, t *ccervi
 	}
 	r.Add("get_files", download)
 	if t.File.Series != nil {
-		r.Add("check_series", fmt.Sprintf("carbonledger ccer check %d --report %d", project, t.File.Report))
+		r.Add("check_series", checkCommand(project, t.File.Report))
 	}
 	var files []output.Record
 	add := func(kind string, hash []byte) {

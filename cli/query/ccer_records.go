@@ -184,6 +184,7 @@ func addFile(r *output.Record, f *tx.ProjectFile) {
 	if f.Series != nil {
 		r.Add("series", f.Series.Name)
 		r.Add("series_sha256", f.Series.Sha256)
+		r.Add("check_series", checkCommand(f.Project, f.Report))
 	}
 	if last := len(f.Reviews) - 1; last >= 0 && f.Reviews[last].Accepted != "" {
 		r.Add("findings_accepted", f.Reviews[last].Accepted)

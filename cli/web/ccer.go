@@ -40,6 +40,7 @@ func (w ccerWords) Stale(f *tx.ProjectFile) string { return w.pick(ccerview.Stal
 func (w ccerWords) Turn(t tx.FileTurn) string      { return w.pick(ccerview.Turns[t]) }
 func (w ccerWords) Source(s tx.InputSource) string { return w.pick(ccerview.Sources[s]) }
 func (w ccerWords) Status(p *tx.Project) string    { return w.pick(ccerview.Status(p)) }
+func (ccerWords) Commenting(t tx.FileTurn) bool    { return t == tx.PublicsTurn }
 func (ccerWords) Number(value string) string       { return ccerview.Number(value) }
 func (ccerWords) Mean(b *tx.CCERBulletin) tx.Fen   { return ccerview.Mean(b.Amount(), b.Tonnes()) }
 

@@ -23,7 +23,7 @@ var ccerPages = []struct{ path, shows string }{
 	{"/ccer", "106|12,700,000|Past a deadline"},
 	{"/ccer/projects", "000100|Next page"},
 	{"/ccer/projects/000002", "DEMO-000002|the public|Example City Marathon"},
-	{"/ccer/projects/2?report=1", "428,500|net * factor"},
+	{"/ccer/projects/2?report=1", "428,500|net * factor|ccer check 000002 --report 1"},
 	{"/ccer/methodologies", "CCER-01-002 V01|0.7703|ccer-body-1"},
 	{"/ccer/methodologies/CCER-10-001/V01", "min(measured, derived)"},
 	{"/ccer/prices", "102.54|typed batch"},
@@ -49,6 +49,9 @@ func TestVoluntaryMarket(t *testing.T) {
 		if code, _ := get(t, url+path); code != http.StatusNotFound {
 			t.Errorf("%s: status %d", path, code)
 		}
+	}
+	if _, page := get(t, url+"/en/ccer/projects/2"); strings.Contains(page, "ccer comment") {
+		t.Error("a registered design invites comments")
 	}
 	service := documents.Client{URLs: []string{documentstest.StartAsAuditor(t, s.Dir, s.Address, s.Domain).URL}}
 	linked, named := fileSite(t, s, service.URLs[0]), map[string]bool{}

@@ -136,7 +136,8 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		return
 	}
 	p.Add(v.consequences(d)...)
-	p.Blocks = append(v.seriesChecks(d), p.Blocks...)
+	checks, slips := v.seriesChecks(d)
+	p.Blocks = append(checks, p.Blocks...)
 	p.Blocks = append(v.pitfalls(d), p.Blocks...)
 	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signButtons(d.Route)}
 	if twin, ok := v.desk.drafts.Twin(d); ok {
@@ -153,7 +154,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 			{Name: "again", Control: page.Checkbox, Label: v.T("我确实要再办理一笔", "I do want to book it a second time")},
 		}
 	}
-	v.addSlips(p, sign, d)
+	v.addSlips(p, sign, d, slips)
 	v.addUploadRefusal(p, sign, d)
 	p.Add(sign)
 }

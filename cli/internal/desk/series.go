@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/pitfall"
 	"carbonledger/cli/internal/series"
 	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
@@ -67,8 +68,13 @@ func showSeries(v *visit) *page.Page {
 	return p
 }
 
-// seriesChecks compares the reports that a draft endorses with their sensor series. It never prevents signing.
-func (v *visit) seriesChecks(d *draft.Draft) (blocks []page.Block) {
+// seriesChecks checks the documents and sensor series of the designs and reports that a draft endorses. The slips need
+// a confirmation.
+func (v *visit) seriesChecks(d *draft.Draft) (blocks []page.Block, slips pitfall.Slips) {
+	from := series.Source{Service: v.desk.config.Documents, Sender: d.Parts[0].Body.Party, Local: originOf(d).checkChosen}
+	if !series.Relevant(effective(d), from.Service != nil) {
+		return nil, nil
+	}
 	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/2) // the rest of the page needs time too
 	defer cancel()
 	reports, err := series.Endorsed(ctx, v.ccerData(), effective(d))
@@ -76,13 +82,28 @@ func (v *visit) seriesChecks(d *draft.Draft) (blocks []page.Block) {
 		blocks = append(blocks, v.seriesUnchecked(err))
 	}
 	for _, r := range reports {
-		result, err := v.readSeries(ctx, d, r)
-		if err != nil {
-			blocks = append(blocks, v.seriesUnchecked(err))
-			continue
+		review := from.Review(ctx, r)
+		blocks, slips = append(blocks, v.reviewMessages(review)...), append(slips, review.Slips...)
+	}
+	return blocks, slips
+}
+
+func (v *visit) reviewMessages(r *series.Review) (blocks []page.Block) {
+	if r.ListError != nil {
+		blocks = append(blocks, &page.Message{Tone: page.Waiting, Lines: []string{v.phrase(bilingual.Of(r.ListError))},
+			Title: v.T("未能核对文件是否已上传", "Could not check whether the documents are uploaded")})
+	} else if len(r.Absent) > 0 {
+		m := &page.Message{Tone: page.Bad, Title: v.phrase(series.AbsentTitle)}
+		for _, line := range r.Absent {
+			m.Lines = append(m.Lines, v.phrase(line))
 		}
-		m := v.seriesMessage(result, result.Brief())
-		if r.Number != 0 && v.is(ccerRoles...) {
+		blocks = append(blocks, m)
+	}
+	if r.SeriesError != nil {
+		blocks = append(blocks, v.seriesUnchecked(r.SeriesError))
+	} else if r.Result != nil {
+		m := v.seriesMessage(r.Result, r.Result.Brief())
+		if r.SeriesPublished() && v.is(ccerRoles...) {
 			m.Links = []page.Link{{Text: v.T("查看与账本现有数据的核对详情", "See the full check of the values on the ledger"), Href: v.seriesPage(r.Project, r.Number)}}
 		}
 		blocks = append(blocks, m)
@@ -90,14 +111,15 @@ func (v *visit) seriesChecks(d *draft.Draft) (blocks []page.Block) {
 	return blocks
 }
 
-// readSeries prefers a file that was chosen for the draft and is not uploaded yet.
-func (v *visit) readSeries(ctx context.Context, d *draft.Draft, r *series.Report) (*series.Result, error) {
-	for _, f := range originOf(d).uploads.current().left {
+// checkChosen reads a series that was chosen for the draft and is not uploaded yet.
+func (o *origin) checkChosen(r *series.Report) (_ *series.Result, found bool, _ error) {
+	for _, f := range o.uploads.current().left {
 		if f.SHA256 == hex.EncodeToString(r.Series.Sha256) {
-			return r.Check(io.NewSectionReader(f.Content, 0, f.Content.Size()))
+			result, err := r.Check(io.NewSectionReader(f.Content, 0, f.Content.Size()))
+			return result, true, err
 		}
 	}
-	return r.CheckStored(ctx, v.desk.config.Documents)
+	return nil, false, nil
 }
 
 func (v *visit) seriesMessage(result *series.Result, lines []bilingual.Text) *page.Message {

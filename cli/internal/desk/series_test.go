@@ -2,6 +2,7 @@ package desk_test
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -48,7 +49,7 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 		inflated = "exported_mwh of 2023 is filed as 250 MWh, but the series adds up to 200"
 		matches  = "its sums match"
 	)
-	meter := writeFile(t, "meter.csv", "date,exported_mwh (kWh),<script>%d\n2023-12-30,90000\n2023-12-31,110000\n")
+	meter := writeFile(t, "meter.csv", "date,exported_mwh (kWh),imported_mwh,<script>%d\n2023-12-30,90000,0\n2023-12-31,110000,0\n")
 	other := writeFile(t, "other.csv", "date,exported_mwh\n2023-12-30,250\n")
 	draft := " 1 --from 2023-12-30 --until 2023-12-31 --series " + meter + values + "250"
 
@@ -56,7 +57,7 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 	table := writeFile(t, "values.csv", "year,name,value\n2023,exported_mwh,250\n2023,imported_mwh,0\n")
 	contains(t, seat("entity-1").propose("en/actions/PublishReport", "Project", "1", "From", "2023-12-30", "Until", "2023-12-31",
 		"Body", "body", "Years-content", "@"+table, "ReportSha256", "@"+other, "Series", "@"+meter).text(), inflated)
-	signs("entity-1", "ccer publish-report"+draft+" --body body --report-file "+zeroHash, "warning", inflated)
+	signs("entity-1", "ccer publish-report"+draft+" --body body --report-file "+other, "warning", inflated)
 	says(exit.BadUsage, "body", check, "--documents", "--series")
 	says(exit.Failed, "body", check+served, "documents upload")
 	says(exit.Failed, "body", check+" --series "+other, "not the series that the report names")
@@ -74,13 +75,16 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 	contains(t, body.get("zh/ccer/1/1/series").text(), "多报")
 	attest := "ccer attest 1 --report 1 --opinion " + zeroHash + " --commitment " + zeroHash + served
 	signs("body", attest+" --prepare --dry-run", inflated)
+	says(exit.BadUsage, "body", attest+values+"200 --yes", "The monitoring report of 000001/1 is not uploaded", "--confirm-unusual all-")
+	says(exit.Done, "entity-1", "documents upload "+other+served)
+	says(exit.BadUsage, "body", attest+" --yes", inflated, "--confirm-unusual 250")
 	signs("body", attest+values+"200", matches)
-	says(exit.Done, "body", check+served, "attested", matches, "Not checked: imported_mwh")
+	says(exit.Done, "body", check+served, "attested", matches)
 
 	n.run("entity-1 ccer apply 1 --report 1 --commitment " + zeroHash)
 	registry, review := seat("ccer-registry"), "ccer review 1 --report 1 --document R"+served+" --review "
 	second := []string{"Project", "1", "Report", "1", "Review", "2", "Document", "R"}
-	signs("ccer-registry", review+"1", matches)
+	signs("ccer-registry", review+"1", matches, "opinion of the body, sent by body")
 	contains(t, registry.propose("en/actions/ReviewFile", second...).text(), matches)
 	service.Stop()
 	contains(t, registry.propose("en/actions/ReviewFile", second...).text(), "was not checked")
@@ -93,4 +97,49 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 		`"document":"series","url":"`+service.URL+"/v1/files/projects/1/")
 	says(exit.BadUsage, "body", "ccer check 1 --report 2", "names no sensor series")
 	says(exit.Failed, "body", "ccer check 1 --report 2 --series "+meter, "does not name", "GAP", "OUTSIDE_PERIOD")
+	says(exit.Done, "body", "ccer show 1 --report 1", check)
+
+	served = " --documents " + n.documents().URL
+	says(exit.Done, "entity-1", "documents upload "+other+served)
+	lower := writeFile(t, "lower.csv", "date,exported_mwh,imported_mwh\n2023-12-30,90,0\n2023-12-31,100,0\n")
+	correct := "ccer correct-project 1 --report 1 --document C --reason R --series " + lower + served + " --cosign " + n.keyPath("entity-1")
+	says(exit.BadUsage, "ccer-registry", correct+" --yes", "adds up to 190", "--confirm-unusual 200")
+	sent := clitest.Run(n.As("ccer-registry", strings.Fields(correct+" --confirm-unusual 200 --send-to body --send-to entity-1 --yes --json")...)...)
+	id := regexp.MustCompile(`[0-9a-f]{64}`).FindString(sent.Out)
+	if id == "" {
+		t.Fatal(sent.Out, sent.Err)
+	}
+	says(exit.BadUsage, "body", "inbox sign "+id+served+" --yes", "adds up to 190")
+	says(exit.Done, "body", "inbox sign "+id+served+" --yes --confirm-unusual 200")
+	says(exit.Failed, "body", check+served, "lower.csv", "adds up to 190")
+}
+
+func TestADesignThatIsNotUploaded(t *testing.T) {
+	n := windFarm(t)
+	service, design := n.documents(), writeFile(t, "design.pdf", "design")
+	served := " --documents " + service.URL
+	n.run("entity-1 ccer publish-project Other --methodology CCER-01-002 --version V01 --region region --grid east --facility G "+
+		"--built 2020-01-01 --from 2021-01-01 --until 2030-12-31 --fact distance_km=36 --fact capacity_mw=10 --body verifier --design "+zeroHash,
+		"entity-1 ccer correct-project 2 --document C --reason R --design "+design, "timekeeper clock set 2024-05-06")
+	const absent = "The project design of 000002 is not uploaded"
+	attest := "ccer attest 2 --opinion " + zeroHash + " --commitment " + zeroHash + served
+	refused := clitest.Run(n.As("verifier", strings.Fields(attest+" --yes --confirm-unusual=")...)...)
+	if contains(t, refused.Err, absent, "project design, sent by entity-1"); refused.Code != exit.BadUsage {
+		t.Fatalf("exit code %d", refused.Code)
+	}
+	code := regexp.MustCompile(`all-[0-9a-f]{8}`).FindString(refused.Err)
+	n.run("verifier "+attest+" --confirm-unusual "+code, "entity-1 ccer apply 2 --commitment "+zeroHash,
+		"ccer-registry ccer review 2 --review 1 --document R --return"+served, "entity-1 ccer apply 2 --commitment "+zeroHash)
+
+	registry := n.personAt(service.URL, "ccer-registry")
+	check := registry.propose("en/actions/ReviewFile", "Project", "2", "Review", "1", "Document", "R")
+	contains(t, check.text(), absent, "commitment of the owner")
+	contains(t, registry.post(check.path).text(), "Nothing was signed")
+	contains(t, registry.post(check.path, "slips", code, "unusual", "on").text(), "Booked")
+
+	// The replaced design stays absent, and does not count.
+	clitest.Run(n.As("entity-1", strings.Fields("documents upload "+design+served)...)...)
+	n.run("ccer-registry ccer review 2 --review 2 --document R" + served)
+	service.Stop()
+	n.run("ccer-registry ccer review 2 --review 3 --document R" + served)
 }

@@ -6,29 +6,34 @@ import (
 	"carbonledger/cli/internal/pitfall"
 )
 
-func (v *visit) slips(d *draft.Draft) (_ pitfall.Slips, complete bool) {
+// slips returns those of a draft's values, followed by those that other checks have found.
+func (v *visit) slips(d *draft.Draft, found pitfall.Slips) (_ pitfall.Slips, complete bool) {
 	from := pitfall.Source{Founding: &v.desk.config.Founding, Client: v.desk.client, Reader: v.desk.config.Client.Party}
-	return pitfall.FindSlips(v.ctx, from, d.Parts[0].Body.Party, effective(d))
+	slips, complete := pitfall.FindSlips(v.ctx, from, d.Parts[0].Body.Party, effective(d))
+	return append(slips, found...), complete
 }
 
 // addSlips shows a draft's unusual values, and adds the box that confirms them to the signing form.
-func (v *visit) addSlips(p *page.Page, sign *page.Form, d *draft.Draft) {
-	slips, complete := v.slips(d)
+func (v *visit) addSlips(p *page.Page, sign *page.Form, d *draft.Draft, found pitfall.Slips) {
+	slips, complete := v.slips(d, found)
 	if !complete {
 		p.Add(&page.Message{Tone: page.Waiting, Title: v.T(pitfall.SlipsUnchecked.Chinese, pitfall.SlipsUnchecked.English)})
 	}
 	if len(slips) == 0 {
 		return
 	}
-	warning := &page.Message{Tone: page.Bad, Title: v.T(pitfall.SlipTitle.Chinese, pitfall.SlipTitle.English)}
+	warning := &page.Message{Tone: page.Bad, Title: v.T(slips.Title().Chinese, slips.Title().English)}
 	for _, s := range slips {
 		warning.Lines = append(warning.Lines, v.T(s.Chinese, s.English))
 	}
 	p.Blocks = append([]page.Block{warning}, p.Blocks...)
+	label := v.T("我已核对上述异常数值，确认无误", "I have checked the unusual values, and they are right")
+	if !slips.OnlyValues() {
+		label = v.T("我已核实上述异常情况，仍要签名", "I have checked what is unusual, and sign nevertheless")
+	}
 	sign.Fields = append(sign.Fields,
 		page.Field{Name: "slips", Control: page.Hidden, Value: slips.Code()},
-		page.Field{Name: "unusual", Control: page.Checkbox,
-			Label: v.T("我已核对上述异常数值，确认无误", "I have checked the unusual values, and they are right")})
+		page.Field{Name: "unusual", Control: page.Checkbox, Label: label})
 }
 
 // slipsConfirmed reports whether the signer has confirmed the unusual values that the page showed, and no others have
@@ -39,7 +44,8 @@ func (v *visit) slipsConfirmed(id string) bool {
 		return true
 	}
 	shown := v.in.Values.Get("slips")
-	if slips, _ := v.slips(&d); len(slips) > 0 && slips.Code() != shown {
+	_, found := v.seriesChecks(&d)
+	if slips, _ := v.slips(&d, found); len(slips) > 0 && slips.Code() != shown {
 		v.in.Values.Del("unusual")
 	} else if shown == "" || v.in.Values.Has("unusual") {
 		return true

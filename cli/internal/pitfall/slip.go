@@ -25,7 +25,7 @@ var (
 type Slip struct {
 	// Text names the value, the reference and the factor between them.
 	Text
-	// Value is the number without its unit.
+	// Value is the number without its unit. It is empty if a document is at fault, which only Code confirms.
 	Value string
 	// Gross says that hardly any sensible value is this far off. Even a script must confirm it.
 	Gross bool
@@ -33,6 +33,19 @@ type Slip struct {
 
 // Slips are the slips in what one person signs.
 type Slips []Slip
+
+// OnlyValues reports whether every slip is about a number.
+func (s Slips) OnlyValues() bool {
+	return !slices.ContainsFunc(s, func(slip Slip) bool { return slip.Value == "" })
+}
+
+// Title introduces the slips.
+func (s Slips) Title() Text {
+	if s.OnlyValues() {
+		return SlipTitle
+	}
+	return Text{"Unusual: check this before you sign", "情况异常，请核实后再签名"}
+}
 
 // Code identifies the slips, so that a confirmation covers no others.
 func (s Slips) Code() string {

@@ -79,10 +79,8 @@ func (t *totals) judge(s *Sum, filed, sum *big.Rat) {
 		s.Verdict = bilingual.Pair("一致", "matches")
 		return
 	}
-	t.result.add(kind, 0, func() bilingual.Text {
-		return bilingual.New("%s（%d年）填报为%s %s，而序列合计为%s",
-			"%s of %d is filed as %s %s, but the series adds up to %s", s.Input, s.Year, s.Filed, s.Unit, s.Series)
-	})
+	s.inflated = kind == inflated
+	t.result.add(kind, 0, s.mismatch)
 	twice := func(a, b *big.Rat) bool { return b.Sign() > 0 && a.Cmp(new(big.Rat).Add(b, b)) >= 0 }
 	if twice(filed, sum) || twice(sum, filed) {
 		t.result.note(bilingual.New("如读数是其他单位、功率或累计示值，请在表头注明，如（kWh）、（MW）或（累计）。",

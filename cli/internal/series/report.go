@@ -1,9 +1,11 @@
 // Package series checks a CCER report against the sensor readings behind it. It streams a CSV file, recomputes each
-// year's sums in exact arithmetic, and names what is missing or impossible. Commands and the desk share it; no rule of
-// the ledger depends on it. docs/reference/sensor-series.md specifies the file.
+// year's sums in exact arithmetic, and names what is missing or impossible. Before a signature it also finds
+// documents that are not uploaded. Commands and the desk share it; no rule of the ledger depends on it.
+// docs/reference/sensor-series.md specifies the file.
 package series
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/big"
@@ -19,7 +21,7 @@ import (
 // Report is what a series is compared with.
 type Report struct {
 	Project tx.ProjectNumber
-	// Number is 0 before publication.
+	// Number is 0 before publication, and for a design.
 	Number      uint32
 	From, Until tx.Day
 	// Series is nil if the report names none.
@@ -27,7 +29,8 @@ type Report struct {
 	// Basis says which of the report's values are compared.
 	Basis bilingual.Text
 
-	owner string
+	// file is nil before publication.
+	file  *tx.ProjectFile
 	terms *tx.PublishMethodology
 	facts []tx.MonitoredValue
 	// filed has the values by year and input. A value is nil if the ledger does not show it.
@@ -42,7 +45,7 @@ func Draft(ctx context.Context, ledger ccerdata.CCERDataClient, o *tx.PublishRep
 	}
 	r := &Report{
 		Project: o.Project, From: o.From, Until: o.Until, Series: o.Series, Basis: bilingual.Pair("无", "none"),
-		owner: out.Project.Owner, terms: methodfile.WithLimits(&out.Methodology.Terms), facts: out.Project.Design.Facts,
+		terms: methodfile.WithLimits(&out.Methodology.Terms), facts: out.Project.Design.Facts,
 	}
 	r.Propose(o.Years)
 	return r, nil
@@ -59,7 +62,7 @@ func Load(ctx context.Context, ledger ccerdata.CCERDataClient, project tx.Projec
 	if err != nil {
 		return nil, err
 	}
-	switch r.Number = number; {
+	switch r.Number, r.file = number, f; {
 	case len(out.Years) == 0: // the ledger cannot compute the report, and so shows no values
 	case len(f.CorrectedYears) > 0:
 		r.Basis = bilingual.Pair("更正后的数据", "corrected")
@@ -111,10 +114,12 @@ func (r *Report) Propose(years []tx.MonitoredYear) {
 	}
 }
 
-// Relevant reports whether Endorsed can return anything for the operations. It needs no network.
-func Relevant(operations []tx.Operation) bool { return len(endorsements(operations)) > 0 }
+// Relevant reports whether the operations have anything to check, with or without a document service. It needs no network.
+func Relevant(operations []tx.Operation, served bool) bool {
+	return slices.ContainsFunc(endorsements(operations), func(e endorsement) bool { return served || e.draft != nil || e.report != 0 })
+}
 
-// Endorsed returns the reports with a series whose values the operations state or approve, as they would be afterwards.
+// Endorsed returns the designs and reports that the operations state or approve, as they would be afterwards.
 func Endorsed(ctx context.Context, ledger ccerdata.CCERDataClient, operations []tx.Operation) (all []*Report, err error) {
 	for _, e := range endorsements(operations) {
 		var r *Report
@@ -126,21 +131,20 @@ func Endorsed(ctx context.Context, ledger ccerdata.CCERDataClient, operations []
 		if err != nil {
 			return all, err
 		}
-		if r.Series != nil {
-			r.Propose(e.years)
-			r.facts = slices.Concat(r.facts, e.facts)
-			all = append(all, r)
-		}
+		r.Propose(e.years)
+		r.Series, r.facts = cmp.Or(e.series, r.Series), slices.Concat(r.facts, e.facts)
+		all = append(all, r)
 	}
 	return all, nil
 }
 
-// endorsement is a new report, or a published one with what replaces its values and the project's facts.
+// endorsement is a new report, or a published design or report with what replaces its values, its series and the project's facts.
 type endorsement struct {
 	draft   *tx.PublishReport
 	project tx.ProjectNumber
 	report  uint32
 	years   []tx.MonitoredYear
+	series  *tx.FileDigest
 	facts   []tx.MonitoredValue
 }
 
@@ -150,14 +154,14 @@ func endorsements(operations []tx.Operation) (all []endorsement) {
 		if o := op.GetPublishReport(); o.GetSeries() != nil {
 			all = append(all, endorsement{draft: o})
 		}
-		if o := op.GetAttestFile(); o.GetReport() != 0 && !o.Negative {
+		if o := op.GetAttestFile(); o != nil && !o.Negative {
 			all = append(all, endorsement{project: o.Project, report: o.Report, years: o.Years})
 		}
-		if o := op.GetReviewFile(); o.GetReport() != 0 && !o.Returned {
+		if o := op.GetReviewFile(); o != nil && !o.Returned {
 			all = append(all, endorsement{project: o.Project, report: o.Report})
 		}
 		if o := op.GetCorrectProject(); o.GetReport() != 0 {
-			all = append(all, endorsement{project: o.Project, report: o.Report, years: o.Years, facts: o.Facts})
+			all = append(all, endorsement{project: o.Project, report: o.Report, years: o.Years, series: o.Series, facts: o.Facts})
 		}
 	}
 	return all

@@ -15,6 +15,7 @@ const (
 	inflated      = "INFLATED"
 	understated   = "UNDERSTATED"
 	noColumn      = "NO_COLUMN"
+	unreadColumn  = "UNREAD_COLUMN"
 	aboveCapacity = "ABOVE_CAPACITY"
 	gap           = "GAP"
 	repeated      = "REPEATED"
@@ -28,8 +29,8 @@ const (
 
 // kinds is the order in which problems are shown.
 var kinds = []string{
-	unreadable, inflated, understated, noColumn, aboveCapacity, gap, repeated, negative, badValue, badRow, offInterval,
-	outsidePeriod, outOfOrder,
+	unreadable, inflated, understated, noColumn, unreadColumn, aboveCapacity, gap, repeated, negative, badValue, badRow,
+	offInterval, outsidePeriod, outOfOrder,
 }
 
 // maxListed bounds the problems of one kind that a result describes.
@@ -56,6 +57,13 @@ type Sum struct {
 	Input, Unit               string
 	Filed, Series, Difference string
 	Verdict                   bilingual.Text
+
+	inflated bool
+}
+
+func (s *Sum) mismatch() bilingual.Text {
+	return bilingual.New("%s（%d年）填报为%s %s，而序列合计为%s",
+		"%s of %d is filed as %s %s, but the series adds up to %s", s.Input, s.Year, s.Filed, s.Unit, s.Series)
 }
 
 // Problem is a fault of the series, or a value that it does not support.
@@ -98,6 +106,9 @@ func (r *Result) Summary() bilingual.Text {
 		return bilingual.New("监测数据序列有%d个问题", "the sensor series has %d problems", count)
 	case !slices.ContainsFunc(r.Sums, func(s Sum) bool { return s.Difference != "" }):
 		return bilingual.New("监测数据序列完整，但未核对任何合计", "the sensor series is complete, but no sum was compared")
+	case slices.ContainsFunc(r.Sums, func(s Sum) bool { return s.Difference == "" }):
+		return bilingual.New("监测数据序列仅印证了报告的部分合计，其余未核对",
+			"the sensor series confirms only some of the report's sums, and the others were not checked")
 	}
 	return bilingual.New("监测数据序列完整，其合计与报告一致", "the sensor series is complete, and its sums match the report")
 }

@@ -80,6 +80,7 @@ func (r *Report) scan(file io.Reader) (*Result, error) {
 	}
 	s.timeline.findGaps()
 	s.totals.compare()
+	r.findUnread(l, s.result)
 	return s.result, nil
 }
 

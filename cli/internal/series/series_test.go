@@ -158,6 +158,20 @@ func TestUnreadableFiles(t *testing.T) {
 	}
 }
 
+func TestUnreadColumns(t *testing.T) {
+	for columns, want := range map[string]string{
+		"improted_mwh (kWh),status":             `1 problem|UNREAD_COLUMN: column "improted_mwh (kWh)"|name it imported_mwh`,
+		"imported_mwh #1,imported_mhw #2":       "1 problem|name it imported_mwh",
+		"imported_mwh,exported_uncalibrted_mwh": "1 problem|name it exported_uncalibrated_mwh",
+		"购电量,status":                            `1 problem|no column is named imported_mwh, and "购电量", "status" went unread`,
+		"imported_mwh,status":                   "its sums match",
+		"meter_error,end_time":                  "only some",
+	} {
+		const row = "1,0,7"
+		expect(t, newYear(t, wind, "exported_mwh=2/2 imported_mwh=0/0"), halfDays("exported_mwh,"+columns, row, row, row, row), want)
+	}
+}
+
 func TestRounding(t *testing.T) {
 	for filed, verdict := range map[string]string{
 		"36.456": "matches", "36.46": "matches", "36.45": "matches", "36.5": "matches", "36": "matches",
@@ -172,14 +186,14 @@ func TestRounding(t *testing.T) {
 func TestMethodologies(t *testing.T) {
 	for _, c := range []struct{ code, values, columns, row, want string }{
 		{wind, "", "exported_mwh", "1", "no sum was compared"},
-		{wind, "exported_mwh=2/2 imported_mwh=0/0 meter_error=0/0", "exported_mwh", "1", "its sums match|Not checked: imported_mwh]"},
+		{wind, "exported_mwh=2/2 imported_mwh=0/0 meter_error=0/0", "exported_mwh", "1", "only some|Not checked: imported_mwh]"},
 		{"CCER-01-001", "fuels[1].amount=1/1 fuels[2].amount=3/3 fuels[2].ncv=389/389", "fuels[1].amount,fuels[2].amount (Nm3)", "0.5,15000",
 			"its sums match|Not checked: fuels[2].ncv"},
 		{"CCER-10-001", "methane_m3=288/288 heat_gj=2/2", "methane_m3 (m³/h),methane_m3 (%),heat_gj (MJ)", "1000,1.2,1000", "its sums match"},
 		{"CCER-10-001", "methane_m3=2160/2160", "methane_m3 (m3/h),methane_m3 (%)", "1000,9", "4 problems|is 1080 m3|allows 960"},
 		{"CCER-01-004", "hydrogen_t=4/4 own_mwh=200/200 grid_mwh=60/60", "hydrogen_t (kg),own_mwh,grid_mwh", "2000,100,30",
 			"4 problems|own_mwh + grid_mwh is 130"},
-		{"CCER-06-001", "before=9/9 after=2/2", "after", "1", "its sums match|Not checked: before|not compared with a capacity"},
+		{"CCER-06-001", "before=9/9 after=2/2", "after", "1", "only some|Not checked: before|not compared with a capacity"},
 		{"CCER-14-001", "biomass=-2/-2", "biomass", "-1", "its sums match"},
 		{"CCER-07-001", "tonnes=5/5", "lamps", "1", `no sum was compared|Not checked: tonnes|Columns not read: "lamps"`},
 	} {

@@ -15,23 +15,38 @@ import (
 	"carbonledger/internal/fileref"
 )
 
-// CheckStored checks the series that the report names, as the document service has it. The service may be nil.
+// CheckStored checks the series that a published report names, as the document service has it. The service may be nil.
 func (r *Report) CheckStored(ctx context.Context, service *documents.Client) (*Result, error) {
-	if service == nil {
-		return nil, bilingual.Errorf("未配置文件服务（--documents）", "no document service is configured (--documents)")
-	}
-	service, err := attachment.Reach(ctx, service)
+	service, err := reach(ctx, service)
 	if err != nil {
 		return nil, err
 	}
-	file := &fileref.Ref{SHA256: hex.EncodeToString(r.Series.Sha256), Sender: r.owner}
-	if r.Number != 0 { // until then it is the owner's private upload
-		file.Folder = fileref.Project(r.Project)
+	return r.download(ctx, service, "")
+}
+
+func reach(ctx context.Context, service *documents.Client) (*documents.Client, error) {
+	if service == nil {
+		return nil, bilingual.Errorf("未配置文件服务（--documents）", "no document service is configured (--documents)")
 	}
-	response, err := service.OpenRef(ctx, file)
+	return attachment.Reach(ctx, service)
+}
+
+// SeriesPublished reports whether the ledger already names the report's series.
+func (r *Report) SeriesPublished() bool {
+	return r.Series != nil && bytes.Equal(r.Series.Sha256, r.file.GetSeries().GetSha256())
+}
+
+// download uses the private route for a series that the ledger does not name yet.
+func (r *Report) download(ctx context.Context, service *documents.Client, private string) (_ *Result, err error) {
+	var response *http.Response
+	if sum := hex.EncodeToString(r.Series.Sha256); r.SeriesPublished() {
+		response, err = service.Open(ctx, fileref.Project(r.Project), sum)
+	} else {
+		response, err = service.OpenIn(ctx, private, sum, false)
+	}
 	if documents.StatusOf(err) == http.StatusNotFound {
-		return nil, bilingual.Errorf("文件服务中没有该文件，请业主上传（documents upload）",
-			`the document service does not have the file: ask the owner to run "documents upload"`)
+		return nil, bilingual.Errorf("文件服务中没有该文件，请提交方上传（documents upload）",
+			`the document service does not have the file: ask its sender to run "documents upload"`)
 	} else if err != nil {
 		return nil, err
 	}
