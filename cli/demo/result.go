@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"carbonledger/node/api"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
+	"carbonledger/tx/proof"
 )
 
 // yearResult compares a year with what was published of it.
@@ -83,7 +85,7 @@ func (d *demo) verify(ctx context.Context, r *demoResult) (err error) {
 	}
 	d.say("auditing the whole log")
 	began := time.Now()
-	r.report, r.audited = d.audit()
+	r.report, r.audited = d.audit(ctx)
 	if r.auditTime = time.Since(began); r.report == nil {
 		return r.audited
 	}
@@ -91,7 +93,7 @@ func (d *demo) verify(ctx context.Context, r *demoResult) (err error) {
 }
 
 // audit is what an auditor with a token does: every validator's log is compared.
-func (d *demo) audit() (*audit.Report, error) {
+func (d *demo) audit(ctx context.Context) (*audit.Report, error) {
 	policy, err := auditor.ReadPolicy(d.net.Policy)
 	if err != nil {
 		return nil, err
@@ -101,6 +103,7 @@ func (d *demo) audit() (*audit.Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	awaitCheckpoints(ctx, logs)
 	what := "audit"
 	if d.screen != nil {
 		what = "Auditing: replaying the whole log"
@@ -111,6 +114,21 @@ func (d *demo) audit() (*audit.Report, error) {
 		err = fmt.Errorf("not every log can be read: %s", strings.Join(report.Unused, "; "))
 	}
 	return report, err
+}
+
+// awaitCheckpoints waits until every log has one. A validator that lost power before its first checkpoint serves queries
+// a moment before it receives one. The audit reports any log that still fails.
+func awaitCheckpoints(ctx context.Context, logs []audit.Log) {
+	ctx, cancel := context.WithTimeout(ctx, submitPatience)
+	defer cancel()
+	for _, log := range logs {
+		for ctx.Err() == nil {
+			if _, err := log.Get(ctx, proof.CheckpointPath); !errors.Is(err, fs.ErrNotExist) {
+				break
+			}
+			time.Sleep(50 * time.Millisecond)
+		}
+	}
 }
 
 // ask asks for all figures of the year that is over. They are the ledger's own queries, at the height

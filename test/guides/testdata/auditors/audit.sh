@@ -1,7 +1,7 @@
 #- setup
 # A small scenario stands in for the year 2024.
-carbonledger demo --scenario "$GUIDE_REPOSITORY/cli/scenario/testdata/small.toml" --keep --data demo >demo.txt 2>&1 &
-until grep -s 'The network runs until Ctrl-C' demo.txt; do kill -0 $!; sleep 0.5; done
+carbonledger demo --scenario "$GUIDE_REPOSITORY/cli/scenario/testdata/small.toml" --keep --data demo >demo.log 2>&1 &
+until grep -s 'The network runs until Ctrl-C' demo.log; do kill -0 $!; sleep 0.5; done
 
 #- before: carbonledger audit changed
 test -s audit.html
