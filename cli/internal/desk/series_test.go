@@ -78,6 +78,7 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 	says(exit.BadUsage, "body", attest+values+"200 --yes", "The monitoring report of 000001/1 is not uploaded", "--confirm-unusual all-")
 	says(exit.Done, "entity-1", "documents upload "+other+served)
 	says(exit.BadUsage, "body", attest+" --yes", inflated, "--confirm-unusual 250")
+	says(exit.BadUsage, "body", attest+values+"199 --yes", "--confirm-unusual 199")
 	signs("body", attest+values+"200", matches)
 	says(exit.Done, "body", check+served, "attested", matches)
 

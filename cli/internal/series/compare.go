@@ -79,7 +79,7 @@ func (t *totals) judge(s *Sum, filed, sum *big.Rat) {
 		s.Verdict = bilingual.Pair("一致", "matches")
 		return
 	}
-	s.inflated = kind == inflated
+	s.differs = true
 	t.result.add(kind, 0, s.mismatch)
 	twice := func(a, b *big.Rat) bool { return b.Sign() > 0 && a.Cmp(new(big.Rat).Add(b, b)) >= 0 }
 	if twice(filed, sum) || twice(sum, filed) {

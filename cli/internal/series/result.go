@@ -58,7 +58,8 @@ type Sum struct {
 	Filed, Series, Difference string
 	Verdict                   bilingual.Text
 
-	inflated bool
+	// differs covers both directions, because an understated input such as imported power also raises the tonnes.
+	differs bool
 }
 
 func (s *Sum) mismatch() bilingual.Text {

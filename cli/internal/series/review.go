@@ -58,7 +58,7 @@ func (s Source) Review(ctx context.Context, report *Report) *Review {
 		return r
 	}
 	for _, sum := range r.Result.Sums {
-		if sum.inflated {
+		if sum.differs {
 			r.addSlip(sum.Filed, bilingual.New("%s：%s。", "%s: %s.", r.file.Name(), sum.mismatch()))
 		}
 	}
