@@ -139,9 +139,9 @@ func (e *evidenceFiles) add(r *output.Record) {
 	r.Add("files_equal", f.equal)
 	r.Add("files_damaged", f.damaged)
 	r.Add("files_not_supplied", f.absent)
+	r.Add("files_superseded_not_supplied", f.superseded)
 	if e.service == nil {
 		r.Add("files_not_on_ledger", f.unknown)
-		r.Add("files_superseded_not_supplied", f.superseded)
 		return
 	}
 	r.Add("files_withheld", f.withheld)

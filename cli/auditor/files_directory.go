@@ -116,7 +116,7 @@ func (e *evidenceFiles) filed(v *audit.View, folder fileref.Folder) (all []compa
 	}
 	for _, ref := range refs {
 		if !current[[3]string{ref.Record, ref.Name, ref.SHA256}] {
-			all = append(all, compare.File{Ref: ref, Superseded: !folder.Public()})
+			all = append(all, compare.File{Ref: ref.Ref, Superseded: ref.Superseded || !folder.Public()})
 		}
 	}
 	return all, nil

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"carbonledger/cli/internal/documents/compare"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
@@ -65,7 +66,7 @@ func (x *fileIndex) append(folder fileref.Folder, refs []fileref.Ref) error {
 }
 
 // read returns a folder's files in the order of the log, without repetitions.
-func (x *fileIndex) read(folder fileref.Folder) (all []fileref.Ref, err error) {
+func (x *fileIndex) read(folder fileref.Folder) (all []compare.File, err error) {
 	if !x.folders[folder] {
 		return nil, nil
 	}
@@ -74,19 +75,28 @@ func (x *fileIndex) read(folder fileref.Folder) (all []fileref.Ref, err error) {
 		return nil, err
 	}
 	defer f.Close()
-	for lines, seen := json.NewDecoder(f), map[fileref.Ref]bool{}; ; {
+	// These hold the last operation that named a file, and that replaced a record.
+	named, replaced := map[fileref.Ref]int{}, map[string]int{}
+	for lines, n := json.NewDecoder(f), 1; ; n++ {
 		var refs []fileref.Ref
 		if err := lines.Decode(&refs); errors.Is(err, io.EOF) {
-			return all, nil
+			break
 		} else if err != nil {
 			return nil, err
 		}
 		for _, ref := range refs {
-			if !seen[ref] {
-				all, seen[ref] = append(all, ref), true
+			if named[ref] == 0 {
+				all = append(all, compare.File{Ref: ref})
+			}
+			if named[ref] = n; ref.Replaceable() {
+				replaced[ref.Record] = n
 			}
 		}
 	}
+	for i, file := range all {
+		all[i].Superseded = named[file.Ref] < replaced[file.Record]
+	}
+	return all, nil
 }
 
 func (x *fileIndex) remove() { _ = os.RemoveAll(x.dir) }

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/compare"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
 	"carbonledger/internal/fileref"
@@ -33,6 +34,8 @@ const (
 	fileMissing
 	fileDamaged
 	fileWithheld
+	// fileSuperseded is missing, but no current record names it.
+	fileSuperseded
 )
 
 // compareService downloads and hashes every file that the log names. It does not trust the service's own lists.
@@ -44,7 +47,9 @@ func (e *evidenceFiles) compareService(cmd *cobra.Command) error {
 	bar := terminal.NewProgress(cmd, "files")
 	defer bar.End()
 	found, count := &fileFindings{}, map[fileState]int{}
-	lists := map[fileState]*output.Lines{fileMissing: &found.absent, fileDamaged: &found.damaged, fileWithheld: &found.withheld}
+	lists := map[fileState]*output.Lines{
+		fileMissing: &found.absent, fileDamaged: &found.damaged, fileWithheld: &found.withheld, fileSuperseded: &found.superseded,
+	}
 	for i, folder := range folders {
 		refs, err := e.index.read(folder)
 		if err != nil {
@@ -61,7 +66,7 @@ func (e *evidenceFiles) compareService(cmd *cobra.Command) error {
 			switch list := lists[*states[ref.SHA256]]; {
 			case list == nil:
 			case len(*list) < maxListed:
-				*list = append(*list, describeFile(ref))
+				*list = append(*list, describeFile(ref.Ref))
 			default:
 				found.unlisted++
 			}
@@ -86,8 +91,11 @@ func describeFile(ref fileref.Ref) string {
 }
 
 // downloadAll returns the states of a folder's files by their hashes.
-func downloadAll(ctx context.Context, service *documents.Client, refs []fileref.Ref) (map[string]*fileState, error) {
-	states := map[string]*fileState{}
+func downloadAll(ctx context.Context, service *documents.Client, refs []compare.File) (map[string]*fileState, error) {
+	states, current := map[string]*fileState{}, map[string]bool{}
+	for _, ref := range refs {
+		current[ref.SHA256] = current[ref.SHA256] || !ref.Superseded
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelDownloads)
 	for _, ref := range refs {
@@ -97,7 +105,9 @@ func downloadAll(ctx context.Context, service *documents.Client, refs []fileref.
 		state := new(fileState)
 		states[ref.SHA256] = state
 		group.Go(func() (err error) {
-			*state, err = download(ctx, service, ref)
+			if *state, err = download(ctx, service, ref.Ref); *state == fileMissing && !current[ref.SHA256] {
+				*state = fileSuperseded
+			}
 			return err
 		})
 	}

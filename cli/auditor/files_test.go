@@ -89,6 +89,17 @@ func TestFilesOfAService(t *testing.T) {
 	y.expect("auditor", audit, exit.Failed, `"files_equal":5,`, "firms/entity-1/2025 findings: photo.jpg (from region", "1 missing, 0 damaged")
 	y.uploadPhoto()
 	y.expect("auditor", audit, 0, `"files_equal":6,`)
+	withoutDraft := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		for _, content := range []string{"plan", "final", "photo", "answer", "annex"} {
+			if strings.HasSuffix(r.URL.Path, fmt.Sprintf("%x", sha256.Sum256([]byte(content)))) {
+				fmt.Fprint(w, content)
+				return
+			}
+		}
+		http.Error(w, `{"reason":"NOT_UPLOADED"}`, http.StatusNotFound)
+	}))
+	defer withoutDraft.Close()
+	y.expect("auditor", y.audit(withoutDraft.URL), 0, `"files_superseded_not_supplied":["firms/entity-1/2025 evidence/unit-1/01`)
 	y.expect("auditor", y.audit(y.service, "--files-year", "2025", "--export", tables), 0, `"files_equal":5,`)
 	findings, _ := os.ReadFile(filepath.Join(tables, "findings.csv"))
 	clitest.RequireShown(t, string(findings), fmt.Sprintf("photo.jpg %x,answer.txt ", sha256.Sum256([]byte("photo"))))
@@ -161,6 +172,7 @@ func TestFilesOfADirectory(t *testing.T) {
 	remove("findings")
 	y.expect("verifier", verify, 0, "findings: photo.jpg")
 	remove("evidence")
+	remove("superseded")
 	y.expect("verifier", verify, exit.Failed, "evidence/unit-1/01: "+january, "--partial")
 	y.expect("verifier", append(verify, "--partial"), 0, `"files_equal":2,`)
 	y.expect("auditor", y.audit(root), 0, "2025: photo.jpg", `"files_superseded_not_supplied":["firms/entity-1/2025 evidence/unit-1/01`)

@@ -8,7 +8,9 @@ import (
 	"encoding/hex"
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
+	"strings"
 
 	"carbonledger/tx"
 )
@@ -25,6 +27,14 @@ type Ref struct {
 	SHA256 string `json:"sha256"`
 	// Sender is the party that sent the operation. Only its upload counts as the file.
 	Sender string `json:"sender"`
+}
+
+var replaceable = regexp.MustCompile(`^(plan|report|evidence/.*|design|(design|report-\d+)/(series|opinion|\w+-commitment))$`)
+
+// Replaceable reports whether a later operation with the same folder and record replaces all of the record's files.
+// Other records, such as comments, accumulate files.
+func (r *Ref) Replaceable() bool {
+	return strings.Contains(string(r.Folder), "/") && replaceable.MatchString(r.Record) // in shared folders, records are users' text
 }
 
 // Counters repeats the ledger's numbering of projects and reports, whose operations do not state their own numbers.

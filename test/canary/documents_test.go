@@ -67,6 +67,7 @@ func (v visit) getDocuments() {
 		}
 		for _, party := range []string{canary, ownBody, v.reader} {
 			v.fetch("documents get own", http.MethodGet, fmt.Sprintf("%suploads/%s/%x", base, party, file.Sha256), nil)
+			v.fetch("documents upload status", http.MethodGet, fmt.Sprintf("%suploads/%s/%x/status", base, party, file.Sha256), nil)
 		}
 	}
 }

@@ -27,7 +27,8 @@ func (s *site) parallelUploads() {
 	for i := range byte(uploads) {
 		sum := sha256.New()
 		_, hashErr := io.Copy(sum, content(i))
-		r, err := http.NewRequestWithContext(s.T.Context(), http.MethodPut, fmt.Sprintf("%s/v1/uploads/exchange/%x", s.url(), sum.Sum(nil)), content(i))
+		r, err := http.NewRequestWithContext(s.T.Context(), http.MethodPut, fmt.Sprintf("%s/v1/uploads/exchange/%x",
+			s.url(), sum.Sum(nil)), content(i))
 		s.must(hashErr, err)
 		r.Header.Set("Authorization", token)
 		r.ContentLength, requests = size, append(requests, r)
@@ -54,7 +55,8 @@ func (s *site) parallelUploads() {
 	_, status, _ := strings.Cut(s.read(fmt.Sprintf("/proc/%d/status", s.service.PID())), "VmHWM:")
 	_, err := fmt.Sscan(status, &peakKiB)
 	s.must(err)
-	s.T.Logf("%d uploads of %d MB to two stores: %.1f s, peak resident memory %d MB", uploads, *uploadMB, time.Since(began).Seconds(), peakKiB<<10/1e6)
+	s.T.Logf("%d uploads of %d MB to two stores: %.1f s, peak resident memory %d MB",
+		uploads, *uploadMB, time.Since(began).Seconds(), peakKiB<<10/1e6)
 	if peakKiB<<10 >= limitMB*1e6 {
 		s.T.Errorf("the service used more than %d MB", limitMB)
 	}

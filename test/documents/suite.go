@@ -30,7 +30,8 @@ func Run(t *testing.T, store, mirror Store, env []string) {
 		play func()
 	}{
 		{"readers", s.readers}, {"bad uploads", s.badUploads}, {"paths and HTML", s.pathsAndHTML}, {"damage", s.damage},
-		{"destroyed store", s.destroyedStore}, {"mirror away", s.mirrorAway}, {"service stopped", s.serviceStopped},
+		{"destroyed store", s.destroyedStore}, {"mirror away", s.mirrorAway}, {"unmounted at the start", s.unmountedAtStart},
+		{"service stopped", s.serviceStopped}, {"refiled month", s.refiledMonth}, {"mistakes", s.mistakes},
 		{"expiry", s.expiry}, {"parallel uploads", s.parallelUploads},
 	} {
 		s.Subtest(c.name, func(t *testing.T) {
@@ -119,7 +120,8 @@ func (s *site) badUploads() {
 
 	conn, err := net.Dial("tcp", s.listen)
 	s.must(err)
-	_, err = fmt.Fprintf(conn, "PUT /v1/uploads/bank/%s HTTP/1.1\r\nHost: x\r\nAuthorization: %s\r\nContent-Length: 9\r\n\r\none", hash("one"), s.token(party))
+	_, err = fmt.Fprintf(conn, "PUT /v1/uploads/bank/%s HTTP/1.1\r\nHost: x\r\nAuthorization: %s\r\nContent-Length: 9\r\n\r\none",
+		hash("one"), s.token(party))
 	s.must(err, conn.(*net.TCPConn).CloseWrite())
 	if answer, _ := io.ReadAll(conn); !strings.Contains(string(answer), "INTERRUPTED") {
 		s.T.Errorf("an interrupted upload: %s", answer)
@@ -210,6 +212,58 @@ func (s *site) mirrorAway() {
 	s.mirror.Reconnect()
 	process.Await(s.T, "the mirror catches up", func() (os.FileInfo, error) { return os.Stat(s.mirror.path(firm, "during the outage")) })
 	s.awaitMetric("unreplicated_files 0")
+}
+
+func (s *site) unmountedAtStart() {
+	away := filepath.Join(s.T.TempDir(), "volume")
+	s.service.Stop()
+	s.must(os.Rename(s.mirror.Dir, away))
+	s.restart(s.T)
+	s.put(firm, "on the mount point", 503)
+
+	// A check fills the mount point. Mounting the volume then hides the newer files.
+	s.as("registry", "documents check --uploaded-only").Must()
+	s.put(firm, "on the mount point", 200)
+	s.must(os.Rename(s.mirror.Dir, away+".hidden"), os.Rename(away, s.mirror.Dir))
+	process.Await(s.T, "the mirror catches up", func() (os.FileInfo, error) { return os.Stat(s.mirror.path(firm, "on the mount point")) })
+}
+
+func (s *site) refiledMonth() {
+	const name, month = "unit-1-2025-01.txt", "evidence/unit-1/01"
+	const year = " --entity entity-2 --year 2025"
+	dir, out := s.T.TempDir(), s.T.TempDir()
+	sheet := filepath.Join(dir, "year.csv")
+	s.CLI.Run("emission", "template", sheet, "--sector", "power", "--year", "2025", "--example").Must()
+	s.does("entity-2", "emission file facilities", sheet)
+	s.does("entity-2", "emission file plan", sheet, "--file", filepath.Join(dir, "plan.txt"))
+	s.put("entity-2", "unknown", 200) // see readers
+	template := s.read(sheet)
+	file := func(as, content, flags string) {
+		s.must(os.WriteFile(sheet, []byte(strings.ReplaceAll(template, name, as)), 0o600))
+		s.must(os.WriteFile(filepath.Join(dir, as), []byte(content), 0o600))
+		s.does("entity-2", "emission file month --month 1 --reference "+content+flags, sheet)
+	}
+	file(name, "overwritten", " --upload never")
+	s.as("region", "documents check"+year).Want(1, "1 not uploaded")
+	file("draft.txt", "draft", "")
+	s.as("region", "documents get"+year, "--out", out).Must()
+	file(name, "final", "")
+	s.as("region", "documents get"+year, "--out", out).Want(0, "superseded, and never uploaded")
+	if current, _ := os.ReadDir(filepath.Join(out, month)); len(current) != 1 || s.read(out, month, name) != "final" ||
+		s.read(out, "superseded", month, "draft."+hash("draft")[:8]+".txt") != "draft" {
+		s.T.Errorf("the month must hold only its current evidence: %v", current)
+	}
+	s.as("region", "documents verify"+year, out).Must()
+	s.as("region", "documents list --json"+year).Want(0, `"not_uploaded":0`, `"superseded":true`)
+	s.as("region", "documents check --json"+year).Want(0, `"superseded":1`)
+}
+
+func (s *site) mistakes() {
+	s.as(firm, "documents upload", s.write("plan.txt", "edited since")).Want(0, "no record of entity-1 names")
+	s.as(firm, "documents upload --json", filepath.Join(s.filed, "plan.txt")).Want(0, `"named":true`)
+	s.request("entity-2", http.MethodGet, "/v1/uploads/entity-1/"+hash("edited since")+"/status", "", 403)
+	s.as(firm, "documents upload", s.KeyFile(firm)).Want(1, "private key")
+	s.as("auditor", "documents check --entity entity-1 --year 2024").Want(1, "no record there names a file")
 }
 
 func (s *site) serviceStopped() {

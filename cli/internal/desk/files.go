@@ -188,6 +188,9 @@ func (v *visit) filesTable(files []documents.File) *page.Table {
 		if !f.Uploaded {
 			link.Href, status = "", page.Tag(v.T("未上传", "Not uploaded"), page.Waiting)
 		}
+		if f.Superseded {
+			status = page.Tag(v.T("已被新版本替代", "Superseded"), "")
+		}
 		t.Row(v.recordName(&f.Ref), link, status, v.name(f.Sender), f.Time)
 	}
 	return t

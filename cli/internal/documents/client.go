@@ -84,7 +84,8 @@ func unreachable(base string, cause error) error {
 	if e, ok := errors.AsType[*url.Error](cause); ok {
 		cause = e.Err
 	}
-	return Errorf(http.StatusBadGateway, "UNREACHABLE", "the document service at %s is unavailable: %v: check --documents, or try again later", base, cause)
+	return Errorf(http.StatusBadGateway, "UNREACHABLE",
+		"the document service at %s is unavailable: %v: check --documents, or try again later", base, cause)
 }
 
 func (c *Client) try(parent context.Context, base string, r Request) (*http.Response, error) {

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"regexp"
 
 	"carbonledger/internal/fileref"
 )
@@ -22,8 +23,13 @@ type Receipt struct {
 	Copies int `json:"copies"`
 }
 
+var privateKey = regexp.MustCompile(`^\x{feff}?(carbonledger key v|-----BEGIN [A-Z0-9 ]*PRIVATE KEY)`)
+
 // Upload stores a file under a party, normally the caller, and its hexadecimal SHA-256. It is safe to repeat.
 func (c *Client) Upload(ctx context.Context, party, sum string, content io.ReaderAt, size int64) error {
+	if head, _ := io.ReadAll(io.NewSectionReader(content, 0, 64)); privateKey.Match(head) {
+		return Invalid("this file is a private key, and was not sent: choose the document")
+	}
 	var receipt Receipt
 	path := "/v1/uploads/" + url.PathEscape(party) + "/" + sum
 	err := c.JSON(ctx, Request{Method: http.MethodPut, Path: path, Body: io.NewSectionReader(content, 0, size)}, &receipt)
@@ -45,6 +51,13 @@ func (c *Client) UploadFile(ctx context.Context, party, sum, path string) error 
 		return err
 	}
 	return c.Upload(ctx, party, sum, f, info.Size())
+}
+
+// IsNamed reports whether a record that the party has sent names a file.
+func (c *Client) IsNamed(ctx context.Context, party, sum string) (bool, error) {
+	var status UploadStatus
+	err := c.JSON(ctx, Request{Method: http.MethodGet, Path: "/v1/uploads/" + url.PathEscape(party) + "/" + sum + "/status"}, &status)
+	return status.Named, err
 }
 
 // List returns every file that a folder's records name or have named, in the order of their hashes.

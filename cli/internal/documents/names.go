@@ -62,6 +62,8 @@ func extension(head []byte) string {
 		return "." + path.Base(kind)
 	case strings.HasPrefix(kind, "text/"):
 		return ".txt"
+	case bytes.HasPrefix(head, []byte("\xd0\xcf\x11\xe0")): // Office 97 and WPS; records with only a hash are texts
+		return ".doc"
 	case kind != "application/zip":
 		return ".bin"
 	case bytes.Contains(head, []byte("word/")):

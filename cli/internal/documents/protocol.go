@@ -24,6 +24,16 @@ type File struct {
 	Time  tx.Instant `json:"time"`
 	// Uploaded is set if the service has received the file.
 	Uploaded bool `json:"uploaded"`
+	// Superseded is set if a newer version of the record no longer names the file.
+	Superseded bool `json:"superseded"`
+}
+
+// Due reports whether the sender still has to upload the file.
+func (f *File) Due() bool { return !f.Uploaded && !f.Superseded }
+
+// UploadStatus says whether a party's own records name a hash.
+type UploadStatus struct {
+	Named bool `json:"named"`
 }
 
 // Listing is a page of a folder.
@@ -88,6 +98,8 @@ const (
 	Intact      = "intact"
 	Repaired    = "repaired"
 	NotUploaded = "not uploaded"
+	// Superseded files were never uploaded, and only earlier versions of records name them.
+	Superseded = "superseded"
 	// Missing and Damaged files were uploaded, and no store has a good copy.
 	Missing = "missing"
 	Damaged = "damaged"

@@ -24,9 +24,11 @@ const (
 	fromLog     = "log/"
 	keyPosition = fromLog + "position"
 	keyCounters = fromLog + "counters"
-	mentions    = fromLog + "file/"  // FOLDER/SHA256/SENDER/RECORD NUL NAME: a documents.File
-	named       = fromLog + "named/" // SENDER/SHA256: true
-	uploads     = "upload/"          // PARTY/SHA256: an Upload
+	mentions    = fromLog + "file/"    // FOLDER/SHA256/SENDER/RECORD NUL NAME: a documents.File
+	named       = fromLog + "named/"   // SENDER/SHA256: true
+	versions    = fromLog + "version/" // FOLDER/RECORD: the index of a replaceable record's newest version
+	stores      = "store/"             // NAME: true
+	uploads     = "upload/"            // PARTY/SHA256: an Upload
 	keyCheck    = "check"
 
 	// beyond sorts after any UTF-8 text.
@@ -144,10 +146,15 @@ func (c *Catalog) addMentions(b *pebble.Batch, operations []filedata.FileOperati
 		for _, r := range fileref.Named(o.Sender, &o.Operation, counters) {
 			key := mentions + strings.Join([]string{string(r.Folder), r.SHA256, r.Sender, r.Record}, "/") + "\x00" + r.Name
 			err = errors.Join(err, put(b, key, documents.File{Ref: r, Index: o.Index, Time: o.Time}), put(b, named+ID(&r), true))
+			if r.Replaceable() {
+				err = errors.Join(err, put(b, versionKey(&r), o.Index))
+			}
 		}
 	}
 	return errors.Join(err, put(b, keyCounters, counters))
 }
+
+func versionKey(r *fileref.Ref) string { return versions + string(r.Folder) + "/" + r.Record }
 
 // Reset forgets the log, which was cut.
 func (c *Catalog) Reset(now time.Time) error {
@@ -175,7 +182,12 @@ func (c *Catalog) Each(prefix, after string, f func([]documents.File) error) err
 		after += beyond
 	}
 	var group []documents.File
-	err := scan(c, mentions+prefix, after, func(_ string, file documents.File) (err error) {
+	err := scan(c, mentions+prefix, after, func(_ string, file documents.File) error {
+		newest, _, err := get[uint64](c, versionKey(&file.Ref))
+		if err != nil {
+			return err
+		}
+		file.Superseded = file.Index < newest
 		if len(group) > 0 && (group[0].Folder != file.Folder || group[0].SHA256 != file.SHA256) {
 			err, group = f(group), nil
 		}

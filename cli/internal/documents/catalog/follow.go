@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/filedata"
@@ -20,6 +21,7 @@ import (
 const (
 	// idleInterval is long because each scan is a line in a validator's read log. Requests start their own.
 	idleInterval  = 5 * time.Minute
+	pingInterval  = 5 * time.Second
 	retryInterval = 2 * time.Second
 	// minInterval bounds the scans that anonymous requests can cause.
 	minInterval = 20 * time.Millisecond
@@ -30,7 +32,7 @@ type Archive func(ctx context.Context, path string) ([]byte, error)
 
 // Follower keeps a catalog up to date with the ledger.
 type Follower struct {
-	// Current is whether the last scan reached the end of the log.
+	// Current is whether the last scan reached the end of the log, and a validator still answers.
 	Current atomic.Bool
 
 	catalog *Catalog
@@ -91,12 +93,33 @@ func (f *Follower) Run(ctx context.Context) {
 			f.log.Info("the catalog is up to date")
 		}
 		time.Sleep(minInterval)
+		f.wait(ctx, pause)
+	}
+}
+
+// wait returns when the next scan is due, or when no validator answers.
+func (f *Follower) wait(ctx context.Context, pause time.Duration) {
+	for due := time.After(pause); ; {
 		select {
 		case <-ctx.Done():
 		case <-f.wake:
-		case <-time.After(pause):
+		case <-due:
+		case <-time.After(pingInterval):
+			if f.ping(ctx) {
+				continue
+			}
+			f.Current.Store(false)
 		}
+		return
 	}
+}
+
+// ping asks a public question, which leaves no line in a read log.
+func (f *Follower) ping(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, documents.LedgerTimeout)
+	defer cancel()
+	_, err := f.ledger.ListInstruments(ctx, &api.ListInstrumentsRequest{})
+	return err == nil
 }
 
 func (f *Follower) catchUp(ctx context.Context) error {

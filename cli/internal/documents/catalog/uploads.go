@@ -88,6 +88,17 @@ func (c *Catalog) Totals() Totals {
 	return c.totals
 }
 
+// StoreUsed implements store.History. An unreadable entry counts as a use.
+func (c *Catalog) StoreUsed(name string) bool {
+	_, found, err := get[bool](c, stores+name)
+	return found || err != nil
+}
+
+// SetStoreUsed implements store.History.
+func (c *Catalog) SetStoreUsed(name string) error {
+	return c.db.Set([]byte(stores+name), []byte("true"), pebble.Sync)
+}
+
 // Check is a completed check of all files.
 type Check struct {
 	Ended       time.Time

@@ -58,6 +58,9 @@ that was destroyed. Others name a firm or a project whose files they may read.`,
 			if err != nil {
 				return fmt.Errorf("the check was interrupted: %w: its repairs are kept, so run it again", err)
 			}
+			if last.Checked == 0 && selected != (selection{}) && len(last.Summary.Errors) == 0 {
+				return errors.New("no record there names a file: check the firm and its data year, or the project")
+			}
 			summary := output.Record{Names: []string{"checked"}, Values: []any{last.Checked}}
 			var failures []error
 			for _, r := range results {
@@ -85,6 +88,7 @@ const restoreRemedy = `restore the store from a backup, or ask the sender to run
 var results = []struct{ name, remedy string }{
 	{documents.Intact, ""},
 	{documents.Repaired, ""},
+	{documents.Superseded, ""},
 	{documents.NotUploaded, `the sender can supply a file with "carbonledger documents upload"`},
 	{documents.Missing, restoreRemedy},
 	{documents.Damaged, restoreRemedy},
@@ -108,7 +112,7 @@ func readCheck(body io.Reader, uploadedOnly bool) (*output.Table, documents.Chec
 				continue
 			}
 		}
-		if e.File != nil && !(uploadedOnly && e.Result == documents.NotUploaded) {
+		if e.File != nil && !(uploadedOnly && !e.File.Uploaded) {
 			events = append(events, e)
 		}
 	}

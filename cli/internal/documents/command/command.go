@@ -110,10 +110,10 @@ versions, and whether each was uploaded. Public files need no key.`,
 			if err != nil {
 				return err
 			}
-			t := &output.Table{Name: "files", Columns: []string{"record", "name", "sender", "day", "uploaded", "sha256"}}
+			t := &output.Table{Name: "files", Columns: []string{"record", "name", "sender", "day", "uploaded", "superseded", "sha256"}}
 			absent := 0
 			for _, f := range files {
-				if t.Row(f.Record, f.Name, f.Sender, f.Time.Day(), f.Uploaded, f.SHA256); !f.Uploaded {
+				if t.Row(f.Record, f.Name, f.Sender, f.Time.Day(), f.Uploaded, f.Superseded, f.SHA256); f.Due() {
 					absent++
 				}
 			}

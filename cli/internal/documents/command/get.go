@@ -33,9 +33,9 @@ func newGet(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "get",
 		Short: "Fetch the files of a firm's year or of a project as a folder",
-		Long: `Fetch files into DIR/RECORD/NAME, and verify each against its SHA-256. An earlier version
-of a file has the start of its hash in its name. Run the command again to resume or to
-update the folder: it never overwrites a file that you have changed.
+		Long: `Fetch files into DIR/RECORD/NAME, and verify each against its SHA-256. Files that a later
+filing has replaced go to DIR/superseded. Run the command again to resume or to update the
+folder: it never overwrites a file that you have changed.
 
 With --sha256 and no firm or project, it fetches one of your own party's uploads, such as
 the file of a transaction that a colleague has prepared. Public files need no key.
@@ -123,21 +123,30 @@ func (d *download) fromRequest(ctx context.Context, g *access.Flags, text string
 
 func (d *download) run(cmd *cobra.Command, g *access.Flags, prefix string) error {
 	t := &output.Table{Name: "files", Columns: []string{"file", "result"}}
-	taken, failed := map[string]string{}, 0
+	taken, verified, failed := map[string]string{}, 0, 0
 	var stopped error
 	for i := range d.files {
-		ref := &d.files[i].Ref
+		file, ref := &d.files[i], &d.files[i].Ref
 		if !store.IsHash(ref.SHA256) {
 			return fmt.Errorf("the document service lists the invalid hash %.80q: notify its operator", ref.SHA256)
 		}
-		path := d.place(ref, taken)
+		path := d.place(file, taken)
 		if path == "" || !strings.HasPrefix(ref.SHA256, prefix) {
 			continue
 		}
+		if file.Superseded && !file.Uploaded {
+			t.Row(path, "superseded, and never uploaded")
+			continue
+		}
 		result, err := d.fetch(cmd.Context(), ref, &path)
+		if err == nil && file.Superseded {
+			err = d.retire(ref, path)
+		}
 		if err != nil {
 			result = err.Error()
 			failed++
+		} else {
+			verified++
 		}
 		t.Row(path, result)
 		if documents.Unavailable(err) || cmd.Context().Err() != nil {
@@ -145,7 +154,7 @@ func (d *download) run(cmd *cobra.Command, g *access.Flags, prefix string) error
 			break
 		}
 	}
-	summary := output.Record{Names: []string{"directory", "verified", "failed"}, Values: []any{d.dir, len(t.Rows) - failed, failed}}
+	summary := output.Record{Names: []string{"directory", "verified", "failed"}, Values: []any{d.dir, verified, failed}}
 	if err := cmp.Or(printTable(cmd, g, t, summary), stopped); err != nil || failed == 0 {
 		return err
 	}
@@ -153,14 +162,18 @@ func (d *download) run(cmd *cobra.Command, g *access.Flags, prefix string) error
 }
 
 // place picks a path that no other content has, also where case is ignored. It is empty if the file already has it.
-func (d *download) place(ref *fileref.Ref, taken map[string]string) string {
-	dir := filepath.Join(d.dir, documents.RecordPath(ref.Record))
+func (d *download) place(file *documents.File, taken map[string]string) string {
+	ref, dir, suffix := &file.Ref, d.dir, ""
+	if file.Superseded { // the hash keeps a comparison from taking it for a changed current file
+		dir, suffix = filepath.Join(dir, "superseded"), "."+ref.SHA256[:documents.PrefixDigits]
+	}
+	dir = filepath.Join(dir, documents.RecordPath(ref.Record))
 	name := documents.FileName(ref, nil)
 	extension := filepath.Ext(name)
 	if ref.Name == "" {
-		name, extension = strings.TrimSuffix(name, extension), "" // fetch adds the real one
+		name, extension, suffix = strings.TrimSuffix(name, extension), "", "" // it has the hash, and fetch adds the real extension
 	}
-	for suffix := ""; ; suffix += "." + ref.SHA256[:documents.PrefixDigits] {
+	for ; ; suffix += "." + ref.SHA256[:documents.PrefixDigits] {
 		path := filepath.Join(dir, strings.TrimSuffix(name, extension)+suffix+extension)
 		switch key := strings.ToLower(path); taken[key] {
 		case "":
@@ -170,6 +183,16 @@ func (d *download) place(ref *fileref.Ref, taken map[string]string) string {
 			return ""
 		}
 	}
+}
+
+// retire removes the copy that an earlier run saved while the file was current. It is now at path.
+func (d *download) retire(ref *fileref.Ref, path string) error {
+	current := func(f documents.File) bool { return !f.Superseded && f.Record == ref.Record && f.SHA256 == ref.SHA256 }
+	old := filepath.Join(d.dir, documents.RecordPath(ref.Record), documents.SafeName(cmp.Or(ref.Name, filepath.Base(path))))
+	if sum, _ := attachment.HashFile(old); sum != ref.SHA256 || slices.ContainsFunc(d.files, current) {
+		return nil
+	}
+	return os.Remove(old)
 }
 
 // fetch downloads a file unless it is there. It completes the path of a file that has no name.

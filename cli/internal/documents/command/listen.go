@@ -37,7 +37,8 @@ func (l *listeners) check() error {
 		return fmt.Errorf("--listen: %w: give HOST:PORT", err)
 	}
 	if l.cert == "" && !secure.IsLoopback(host) {
-		return fmt.Errorf("--listen %s would expose tokens and files: give --tls-cert and --tls-key, or listen on 127.0.0.1 behind a proxy", l.address)
+		return fmt.Errorf("--listen %s would expose tokens and files: give --tls-cert and --tls-key, or listen on 127.0.0.1 behind a proxy",
+			l.address)
 	}
 	return nil
 }

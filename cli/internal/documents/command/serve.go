@@ -94,7 +94,8 @@ from other machines must use TLS: give a certificate, or use a reverse proxy.`,
 	f.StringVar(&s.archiveToken, "archive-token-file", "", "`FILE` with a token for --archive")
 	f.Var((*byteSize)(&c.MaxFile), "max-file", "largest `SIZE` of a file, up to 5GiB")
 	f.Var((*byteSize)(&c.Quota), "quota", "total `SIZE` of one party's files")
-	f.IntVar(&c.MaxRequests, "max-requests", server.DefaultMaxRequests, "serve up to `N` requests at once: half for one address, and half for public files")
+	f.IntVar(&c.MaxRequests, "max-requests", server.DefaultMaxRequests,
+		"serve up to `N` requests at once: half for one address, and half for public files")
 	f.DurationVar(&c.ExpireAfter, "expire-after", server.DefaultExpireAfter, "delete an upload that no record names after this time")
 	f.DurationVar(&c.CheckEvery, "check-every", 7*24*time.Hour, "verify and repair all files at this interval; 0 for never")
 	f.StringSliceVar(&c.Withhold, "withhold", nil, "`SHA256` of files that are kept but not served to the public")

@@ -97,7 +97,7 @@ type uploader struct {
 }
 
 func (u *uploader) run(cmd *cobra.Command, g *access.Flags, paths []string) error {
-	t := &output.Table{Name: "files", Columns: []string{"file", "sha256"}}
+	t := &output.Table{Name: "files", Columns: []string{"file", "sha256", "named"}}
 	var failures []error
 	skipped, sent := 0, map[string]bool{}
 	for _, path := range paths {
@@ -109,9 +109,16 @@ func (u *uploader) run(cmd *cobra.Command, g *access.Flags, paths []string) erro
 		if err == nil && !sent[sum] {
 			err = u.client.UploadFile(cmd.Context(), u.party, sum, path)
 		}
+		named := u.filter
+		if err == nil && !named {
+			named, err = u.client.IsNamed(cmd.Context(), u.party, sum)
+		}
 		if err == nil {
 			sent[sum] = true
-			t.Row(path, sum)
+			if t.Row(path, sum, named); !named {
+				cmd.PrintErrf("warning: no record of %s names %q yet: if you have already filed it, upload the unchanged original\n",
+					u.party, path)
+			}
 			continue
 		}
 		failures = append(failures, fmt.Errorf("%s: %w", path, err))
@@ -123,7 +130,7 @@ func (u *uploader) run(cmd *cobra.Command, g *access.Flags, paths []string) erro
 	if u.filter {
 		absent := output.Lines{}
 		for _, f := range u.named {
-			if !f.Uploaded && !sent[f.SHA256] {
+			if f.Due() && !sent[f.SHA256] {
 				absent = append(absent, fmt.Sprintf("%s (from %s)", strings.TrimSpace(f.Record+" "+f.Name), f.Sender))
 			}
 		}

@@ -89,7 +89,8 @@ func (s *Server) mayUploadFor(ctx context.Context, caller documents.Caller, part
 			return nil
 		}
 		if holder = answer.Party.Successor; holder == "" {
-			return documents.Denied("%s may not upload for %s: only that party can, or after its closure its successor or the registry", caller.Party, party)
+			return documents.Denied("%s may not upload for %s: only that party can, or after its closure its successor or the registry",
+				caller.Party, party)
 		}
 	}
 	return nil

@@ -63,8 +63,10 @@ func (s *Server) result(mentions []documents.File, failure error) string {
 		return documents.Unchecked
 	case s.known(mentions):
 		return documents.Missing
+	case slices.ContainsFunc(mentions, func(f documents.File) bool { return !f.Superseded }):
+		return documents.NotUploaded
 	}
-	return documents.NotUploaded
+	return documents.Superseded
 }
 
 // checkFile returns the result for one hash in one folder, and the fault behind Unrepaired or Unchecked.
@@ -118,7 +120,7 @@ func (r *report) add(mentions []documents.File, result string) {
 	r.checked++
 	r.summary.Results[result]++
 	for i := 0; i < len(mentions) && result != documents.Intact; i++ {
-		mentions[i].Uploaded = result != documents.NotUploaded
+		mentions[i].Uploaded = result != documents.NotUploaded && result != documents.Superseded
 		r.send(documents.CheckEvent{Checked: r.checked, File: &mentions[i], Result: result})
 	}
 }
@@ -219,7 +221,7 @@ func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) error {
 		var beat sync.WaitGroup
 		beating, stop := context.WithCancel(ctx)
 		beat.Go(func() { every(beating, time.Second/2, func() { out.progress(nil) }) })
-		out.fail(s.stores.Probe(ctx, readsAll(caller))...)
+		out.fail(s.stores.Probe(ctx, in == scope{})...)
 		s.check(ctx, in, out)
 		stop()
 		beat.Wait()

@@ -35,7 +35,8 @@ func (s *Server) download(w http.ResponseWriter, r *http.Request) error {
 				return err
 			}
 			if mentions == nil {
-				return documents.Errorf(http.StatusNotFound, "NOT_NAMED", "no record in %s names the file %s: check the hash and the folder", folder, sum)
+				return documents.Errorf(http.StatusNotFound, "NOT_NAMED",
+					"no record in %s names the file %s: check the hash and the folder", folder, sum)
 			}
 			return s.send(w, r, reader, mentions)
 		}
@@ -98,7 +99,7 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, reader string, men
 	}
 	sender := mentions[0].Sender
 	switch s.result(mentions, failure) {
-	case documents.NotUploaded:
+	case documents.NotUploaded, documents.Superseded:
 		return documents.Errorf(http.StatusNotFound, "NOT_UPLOADED",
 			`%s has not uploaded this file: it can do so with "carbonledger documents upload FILE"`, sender)
 	case documents.Missing, documents.Damaged:

@@ -68,7 +68,8 @@ func forCaller(err error) *documents.Error {
 	case isFault && service.DiskFull(fault.Cause):
 		err = documents.Errorf(http.StatusInsufficientStorage, "STORE_FULL", "the %s of the document service is full: %s", fault.Role, remedy)
 	case isFault:
-		err = documents.Errorf(http.StatusServiceUnavailable, "STORE_UNAVAILABLE", "the %s of the document service is unavailable: %s", fault.Role, remedy)
+		err = documents.Errorf(http.StatusServiceUnavailable, "STORE_UNAVAILABLE",
+			"the %s of the document service is unavailable: %s", fault.Role, remedy)
 	default:
 		err = documents.Errorf(http.StatusInternalServerError, "INTERNAL", "the document service failed: %s", remedy)
 	}
@@ -117,7 +118,8 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	if errors.Is(err, io.EOF) {
 		_ = b.control.SetReadDeadline(time.Time{}) // it would cancel the request while the stores are written
 	} else if err != nil {
-		err = documents.Errorf(http.StatusRequestTimeout, "INTERRUPTED", "the upload was interrupted or too slow, and nothing was stored: send it again")
+		err = documents.Errorf(http.StatusRequestTimeout, "INTERRUPTED",
+			"the upload was interrupted or too slow, and nothing was stored: send it again")
 	}
 	return n, err
 }

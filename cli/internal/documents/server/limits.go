@@ -23,7 +23,8 @@ func newLimiter(total, each int) *limiter {
 // run calls f if there is room, and otherwise refuses at once.
 func (l *limiter) run(holder string, f func() error) error {
 	if !l.add(holder, 1) {
-		return documents.Errorf(http.StatusTooManyRequests, "BUSY", "the document service has too many such requests in progress: try again later")
+		return documents.Errorf(http.StatusTooManyRequests, "BUSY",
+			"the document service has too many such requests in progress: try again later")
 	}
 	defer l.add(holder, -1)
 	return f()

@@ -47,7 +47,8 @@ func newMetrics(s *Server) *metrics {
 }
 
 var (
-	ledgerUp    = prometheus.NewDesc("carbonledger_documents_ledger_up", "1 if the document service's last scan of the log succeeded.", nil, nil)
+	ledgerUp = prometheus.NewDesc("carbonledger_documents_ledger_up",
+		"1 if the document service's last scan of the log succeeded.", nil, nil)
 	storedFiles = prometheus.NewDesc("carbonledger_documents_files", "Uploaded files.", nil, nil)
 	storedBytes = prometheus.NewDesc("carbonledger_documents_bytes", "Bytes of one copy of all uploaded files.", nil, nil)
 	lostFiles   = prometheus.NewDesc("carbonledger_documents_lost_files",
@@ -57,7 +58,8 @@ var (
 	lastCheck = prometheus.NewDesc("carbonledger_documents_last_check_timestamp_seconds",
 		"When the last full check ended, in seconds since 1970; 0 before the first.", nil, nil)
 	storeUp   = prometheus.NewDesc("carbonledger_documents_store_up", "1 if a store is available.", []string{"store"}, nil)
-	storeFree = prometheus.NewDesc("carbonledger_documents_store_free_bytes", "Free space of a store that is a directory.", []string{"store"}, nil)
+	storeFree = prometheus.NewDesc("carbonledger_documents_store_free_bytes",
+		"Free space of a store that is a directory.", []string{"store"}, nil)
 )
 
 // gauges reads the server's state at each scrape. It is an unchecked collector.

@@ -105,12 +105,14 @@ func New(ctx context.Context, c Config) (*Server, error) {
 	s.handle("GET /healthz", s.health)
 	s.handle("PUT /v1/uploads/{party}/{sha256}", s.upload)
 	s.handle("GET /v1/uploads/{party}/{sha256}", s.downloadOwn)
+	s.handle("GET /v1/uploads/{party}/{sha256}/status", s.uploadStatus)
 	s.handle("GET /v1/files/{file...}", s.download)
 	s.handle("GET /v1/folders/{folder...}", s.list)
 	s.handle("POST /v1/check", s.serveCheck)
 	s.addInbox()
 	s.handle("/", func(_ http.ResponseWriter, r *http.Request) error {
-		return documents.Errorf(http.StatusNotFound, "NO_ROUTE", "the document service has no route %s %.100q: check the address", r.Method, r.URL.Path)
+		return documents.Errorf(http.StatusNotFound, "NO_ROUTE",
+			"the document service has no route %s %.100q: check the address", r.Method, r.URL.Path)
 	})
 
 	s.background.Go(func() { s.follower.Run(ctx) })
@@ -129,7 +131,9 @@ func (s *Server) connect(ctx context.Context) (err error) {
 	if s.spool, err = store.NewSpool(filepath.Join(c.Data, "spool")); err != nil {
 		return err
 	}
-	s.stores, err = store.Open(ctx, store.Config{Backends: c.Stores, MinCopies: c.MinCopies, Domain: c.Ledger.Domain, Spool: s.spool, Logger: s.log})
+	s.stores, err = store.Open(ctx, store.Config{
+		Backends: c.Stores, MinCopies: c.MinCopies, Domain: c.Ledger.Domain, History: s.catalog, Spool: s.spool, Logger: s.log,
+	})
 	if err != nil {
 		return err
 	}

@@ -135,6 +135,19 @@ func TestPublicFiles(t *testing.T) {
 	f.want("LEDGER_UNAVAILABLE", f.read("entity-1", fileref.FirmYear("entity-1", 2023), "text"))
 }
 
+func TestIdleServiceNoticesThatTheLedgerIsGone(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.start()
+	f.want("NOT_NAMED", f.read("bank", fileref.Notices, "text"))
+	f.must(f.Server.Shutdown(t.Context()))
+	var err error
+	for deadline := time.Now().Add(2 * time.Minute); err == nil && time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
+		err = f.client("bank").JSON(t.Context(), documents.Request{Method: http.MethodGet, Path: "/healthz"}, new(any))
+	}
+	f.want("LEDGER_UNAVAILABLE", err)
+}
+
 func TestVerificationReportIsConfidential(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -38,7 +38,8 @@ func (s *Server) upload(w http.ResponseWriter, r *http.Request) error {
 		return documents.Errorf(http.StatusLengthRequired, "LENGTH_REQUIRED", "the upload does not state its size: send Content-Length")
 	case length > s.config.MaxFile:
 		return documents.Errorf(http.StatusRequestEntityTooLarge, "TOO_LARGE",
-			"the file has %s bytes, and the document service takes at most %s: compress or split it", humanize.Comma(length), size(s.config.MaxFile))
+			"the file has %s bytes, and the document service takes at most %s: compress or split it",
+			humanize.Comma(length), size(s.config.MaxFile))
 	}
 	caller, err := s.authenticate(r)
 	if err != nil {
@@ -64,6 +65,30 @@ func (s *Server) upload(w http.ResponseWriter, r *http.Request) error {
 		s.log.Info("file uploaded", "by", caller.Party, "party", party, "sha256", sum, "size", length, "copies", copies)
 		return documents.WriteJSON(w, documents.Receipt{SHA256: sum, Size: length, Copies: copies})
 	})
+}
+
+// uploadStatus lets a sender notice that it has uploaded another file than the one it filed.
+func (s *Server) uploadStatus(w http.ResponseWriter, r *http.Request) error {
+	party := r.PathValue("party")
+	sum, err := parseHash(r.PathValue("sha256"))
+	if err != nil {
+		return err
+	}
+	caller, err := s.authenticate(r)
+	if err != nil {
+		return err
+	}
+	if err := s.mayUploadFor(r.Context(), caller, party); err != nil {
+		return err
+	}
+	if err := s.sync(r.Context()); err != nil {
+		return err
+	}
+	named, err := s.catalog.IsNamed(party + "/" + sum)
+	if err != nil {
+		return err
+	}
+	return documents.WriteJSON(w, documents.UploadStatus{Named: named})
 }
 
 // reserve holds a place in the party's quota while an upload is in progress. A repeat needs none.

@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -44,25 +45,28 @@ func (f *Fault) Error() string { return fmt.Sprintf("the %s is unavailable: %v",
 // ErrForeign reports a store that must not be used: its files would count as unnamed, and expire.
 var ErrForeign = errors.New("it belongs to another network or format: check --genesis, or use another directory or prefix")
 
-// markerKey names the store's format and network. Without it, a store is absent, not empty.
+// markerKey names the store's format and network. Without it, a store is absent, not empty. Its random ID tells a
+// volume from a store that was created on its mount point.
 const markerKey = "carbonledger-documents"
 
-var markerSyntax = regexp.MustCompile(`^format \d+\nnetwork [0-9a-f]{64}\n$`)
+var markerSyntax = regexp.MustCompile(`^format \d+\nnetwork [0-9a-f]{64}\n`)
+
+var errBadMarker = errors.New(`its file ` + markerKey + ` is damaged: run "carbonledger documents check"`)
 
 // probeTimeout is how long a store may take to show its marker.
 const probeTimeout = 10 * time.Second
 
 // Replica is a backend with its health.
 type Replica struct {
-	Backend
-	role   string
-	marker []byte
-	log    *slog.Logger
+	*interruptible
+	set  *Set
+	role string
+	log  *slog.Logger
 
 	probes singleflight.Group
 	fault  atomic.Pointer[Fault]
-	// seen is set once the marker was found or written.
-	seen atomic.Bool
+	// marker is the one that was last found or written; nil before that.
+	marker atomic.Pointer[[]byte]
 }
 
 // Err is the result of the last probe.
@@ -86,19 +90,23 @@ func (r *Replica) probe(ctx context.Context, recreate bool) error {
 	attempt := r.probes.DoChan(fmt.Sprint(recreate), func() (any, error) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), probeTimeout)
 		defer cancel()
-		return nil, r.checkMarker(ctx, recreate || !r.seen.Load())
+		return nil, r.checkMarker(ctx, recreate)
 	})
 	var err error
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-time.After(probeTimeout):
-		err = fmt.Errorf("%s has not answered for %s", r.Name(), probeTimeout)
+		err = context.DeadlineExceeded
 	case result := <-attempt:
 		err = result.Err
 	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("%s has not answered for %s", r.Name(), probeTimeout)
+		defer r.interrupt()
+	}
 	if err == nil {
-		if r.seen.Store(true); r.fault.Swap(nil) != nil {
+		if r.fault.Swap(nil) != nil {
 			r.log.Info("store is available again", "store", r.Name())
 		}
 	} else if r.fault.Swap(&Fault{r.role, err}) == nil {
@@ -107,28 +115,47 @@ func (r *Replica) probe(ctx context.Context, recreate bool) error {
 	return r.failed(err)
 }
 
-func (r *Replica) checkMarker(ctx context.Context, create bool) error {
-	if d, ok := r.Backend.(Directory); ok && create {
+func (r *Replica) checkMarker(ctx context.Context, recreate bool) error {
+	history, first := r.set.config.History, r.marker.Load() == nil
+	if d, ok := r.Backend.(Directory); ok && (first || recreate) {
 		if err := d.prepare(ctx); err != nil {
 			return err
 		}
 	}
-	var found []byte
-	body, err := r.Open(ctx, markerKey, 0)
+	marker, err := r.loadMarker(ctx, recreate || first && (history == nil || !history.StoreUsed(r.Name())))
+	if err == nil && first && history != nil {
+		err = history.SetStoreUsed(r.Name())
+	}
+	if err != nil {
+		return err
+	}
+	if old := r.marker.Swap(&marker); old != nil && !bytes.Equal(*old, marker) {
+		r.set.Behind.Store(true)
+	}
+	return nil
+}
+
+func (r *Replica) loadMarker(ctx context.Context, create bool) (found []byte, _ error) {
+	body, err := r.Backend.Open(ctx, markerKey, 0)
 	if err == nil {
 		defer body.Close()
 		found, err = io.ReadAll(io.LimitReader(body, 1<<10))
 	}
+	marker := fmt.Appendf(nil, "format 1\nnetwork %x\n", r.set.config.Domain[:])
 	switch {
-	case unlessAbsent(err) != nil || bytes.Equal(found, r.marker):
-		return err
+	case unlessAbsent(err) != nil || bytes.HasPrefix(found, marker):
+		return found, err
 	case markerSyntax.Match(found):
-		return fmt.Errorf("%s, by its file %s: %w", r.Name(), markerKey, ErrForeign)
+		return nil, fmt.Errorf("%s, by its file %s: %w", r.Name(), markerKey, ErrForeign)
+	case !create && err == nil:
+		return nil, fmt.Errorf("%s: %w", r.Name(), errBadMarker)
 	case !create:
-		return fmt.Errorf(`%s has disappeared or is damaged: mount its volume, or run "carbonledger documents check" to fill it again`, r.Name())
+		return nil, fmt.Errorf(`%s has disappeared: mount its volume; if it was destroyed, restore a backup, `+
+			`or run "carbonledger documents check" to fill it from the other store`, r.Name())
 	}
 	r.log.Info("initializing a store", "store", r.Name())
-	return r.Put(ctx, markerKey, section(r.marker))
+	marker = fmt.Appendf(marker, "id %s\n", rand.Text())
+	return marker, r.Backend.Put(ctx, markerKey, section(marker))
 }
 
 // put checks the marker first, so that nothing is written to the mount point of a volume that has gone.

@@ -28,9 +28,17 @@ type Config struct {
 	MinCopies int
 	// Domain is the network that the stores belong to.
 	Domain tx.Domain
+	// History may be nil. Then every store without a marker counts as new.
+	History History
 	// Spool holds files while they are verified.
 	Spool  *Spool
 	Logger *slog.Logger
+}
+
+// History remembers stores across restarts, so that a volume that is not mounted is not taken for a new store.
+type History interface {
+	StoreUsed(name string) bool
+	SetStoreUsed(name string) error
 }
 
 // Set is a store with its mirror. It is safe for concurrent use.
@@ -45,13 +53,13 @@ type Set struct {
 	recent recentlyVerified
 }
 
-// Open initializes empty stores. One that is unavailable is not an error, and is used once Probe finds it.
+// Open initializes new stores. One that is unavailable is not an error, and is used once Probe finds it.
 func Open(ctx context.Context, c Config) (*Set, error) {
 	c.MinCopies = cmp.Or(c.MinCopies, len(c.Backends))
 	s := &Set{config: c}
 	for i, b := range c.Backends {
-		marker := fmt.Appendf(nil, "format 1\nnetwork %x\n", c.Domain[:])
-		s.Replicas = append(s.Replicas, &Replica{Backend: b, role: []string{"store", "mirror"}[i], marker: marker, log: c.Logger})
+		role := []string{"store", "mirror"}[i]
+		s.Replicas = append(s.Replicas, &Replica{interruptible: &interruptible{Backend: b}, set: s, role: role, log: c.Logger})
 	}
 	for _, err := range s.Probe(ctx, false) {
 		if fault, ok := errors.AsType[*Fault](err); ok && errors.Is(fault.Cause, ErrForeign) {
@@ -72,13 +80,20 @@ func (s *Set) each(f func(*Replica) error) []error {
 	return slices.DeleteFunc(errs, func(err error) bool { return err == nil })
 }
 
-// Probe updates the health of the stores and returns their faults. recreate initializes one that was destroyed.
+// Probe updates the health of the stores and returns their faults. recreate replaces a damaged marker, and
+// initializes a destroyed store if the other one can fill it.
 func (s *Set) Probe(ctx context.Context, recreate bool) []error {
-	faults := s.each(func(r *Replica) error { return r.probe(ctx, recreate) })
-	if len(faults) > 0 {
-		s.Behind.Store(true)
+	faults := s.each(func(r *Replica) error { return r.probe(ctx, false) })
+	if len(faults) == 0 {
+		return nil
 	}
-	return faults
+	if s.Behind.Store(true); !recreate {
+		return faults
+	}
+	return s.each(func(r *Replica) error {
+		fault := r.fault.Load()
+		return r.probe(ctx, len(faults) < len(s.Replicas) || fault != nil && errors.Is(fault.Cause, errBadMarker))
+	})
 }
 
 // Writable returns a fault if too few stores are available for a write.

@@ -147,7 +147,8 @@ func (s *Service) addApplication(r *http.Request, id string, f inbox.Form, signe
 		if waiting, err := s.Stores.List(ctx, dir); err != nil {
 			return err
 		} else if len(waiting) >= s.Limits.Waiting {
-			return documents.OverQuota("the inbox has reached the limit of %d open applications: try again later, or contact the registry", s.Limits.Waiting)
+			return documents.OverQuota("the inbox has reached the limit of %d open applications: try again later, or contact the registry",
+				s.Limits.Waiting)
 		}
 	}
 	if err := s.enter(ctx, id, append(queues(f), address, index(indexApplicant, f.Key().String()))...); err != nil {
@@ -164,7 +165,8 @@ func (s *Service) addApplication(r *http.Request, id string, f inbox.Form, signe
 func (s *Service) checkRecent(ctx context.Context, dir string, limit int, who string) error {
 	entries, err := s.Stores.List(ctx, dir)
 	if len(slices.DeleteFunc(entries, func(o store.Object) bool { return s.Now().Sub(o.Modified) > day })) >= limit {
-		return documents.OverQuota("%s has reached the limit of %d applications in 24 hours: try again tomorrow, or contact the registry", who, limit)
+		return documents.OverQuota("%s has reached the limit of %d applications in 24 hours: try again tomorrow, or contact the registry",
+			who, limit)
 	}
 	return err
 }

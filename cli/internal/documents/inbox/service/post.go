@@ -110,7 +110,8 @@ func (s *Service) extend(ctx context.Context, caller documents.Caller, q *reques
 	if _, fit, err := q.assemble(bodies); err != nil {
 		return err
 	} else if len(q.signers) > min(len(fit), maxSigners) {
-		return documents.Invalid("a transaction has at most %d signers, and %d bytes with their signatures: divide its operations", maxSigners, tx.MaxTransactionBytes)
+		return documents.Invalid("a transaction has at most %d signers, and %d bytes with their signatures: divide its operations",
+			maxSigners, tx.MaxTransactionBytes)
 	}
 	readers := e.To
 	if e.Request != nil {
@@ -227,7 +228,8 @@ func (s *Service) checkOpen(ctx context.Context, sender documents.Caller, e even
 	}
 	for _, party := range e.To {
 		if waiting[party] >= limit {
-			return documents.OverQuota("%s has reached the limit of %d open requests to %s: wait for answers, or withdraw some", sender.Party, limit, party)
+			return documents.OverQuota("%s has reached the limit of %d open requests to %s: wait for answers, or withdraw some",
+				sender.Party, limit, party)
 		}
 	}
 	return nil

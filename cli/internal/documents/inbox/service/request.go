@@ -195,7 +195,8 @@ func (s *Service) File(ctx context.Context, id, reader, sum string) (*fileref.Re
 		return nil, err
 	}
 	if r.State != inbox.Open {
-		return nil, documents.Errorf(http.StatusConflict, "CLOSED", "the request is %s: fetch the files of booked records by firm and year, or by project", r.State)
+		return nil, documents.Errorf(http.StatusConflict, "CLOSED",
+			"the request is %s: fetch the files of booked records by firm and year, or by project", r.State)
 	}
 	series := make(inbox.Series, len(r.Parts))
 	for i, part := range r.Parts { // the signatures were verified when they arrived

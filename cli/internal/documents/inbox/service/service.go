@@ -144,7 +144,8 @@ func (s *Service) readClosing(r *http.Request, by string, state inbox.State) (e 
 
 func cleanText(name, text string) (string, error) {
 	if len(text) > maxTextBytes {
-		return "", documents.Invalid("the %s has %d bytes: shorten it to %d (%d Chinese characters)", name, len(text), maxTextBytes, maxTextBytes/3)
+		return "", documents.Invalid("the %s has %d bytes: shorten it to %d (%d Chinese characters)",
+			name, len(text), maxTextBytes, maxTextBytes/3)
 	}
 	text, err := parse.Paragraph(text)
 	if err != nil {
@@ -171,5 +172,6 @@ func notFound(what string) error {
 }
 
 func closed(s inbox.Status) error {
-	return documents.Errorf(http.StatusConflict, "CLOSED", "%s is already %s, and cannot be changed: its sender can make a new one", s.ID, s.State)
+	return documents.Errorf(http.StatusConflict, "CLOSED",
+		"%s is already %s, and cannot be changed: its sender can make a new one", s.ID, s.State)
 }

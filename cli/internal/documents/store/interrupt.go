@@ -1,0 +1,71 @@
+package store
+
+import (
+	"context"
+	"io"
+	"sync"
+)
+
+// interruptible is a Backend whose calls in progress can be cancelled. A transfer has no deadline of its own, so it
+// would otherwise wait for a hung store while the other one has the file.
+type interruptible struct {
+	Backend
+	// calls has a *context.CancelFunc as the key for each call.
+	calls sync.Map
+}
+
+func (b *interruptible) begin(parent context.Context) (_ context.Context, end func()) {
+	ctx, cancel := context.WithCancel(parent)
+	b.calls.Store(&cancel, nil)
+	return ctx, func() { b.calls.Delete(&cancel); cancel() }
+}
+
+func (b *interruptible) interrupt() {
+	for cancel := range b.calls.Range {
+		(*cancel.(*context.CancelFunc))()
+	}
+}
+
+func (b *interruptible) Put(ctx context.Context, key string, content *io.SectionReader) error {
+	ctx, end := b.begin(ctx)
+	defer end()
+	return b.Backend.Put(ctx, key, content)
+}
+
+func (b *interruptible) Stat(ctx context.Context, key string) (Object, error) {
+	ctx, end := b.begin(ctx)
+	defer end()
+	return b.Backend.Stat(ctx, key)
+}
+
+func (b *interruptible) List(ctx context.Context, dir string, recursive bool) ([]Object, error) {
+	ctx, end := b.begin(ctx)
+	defer end()
+	return b.Backend.List(ctx, dir, recursive)
+}
+
+func (b *interruptible) Delete(ctx context.Context, key string) error {
+	ctx, end := b.begin(ctx)
+	defer end()
+	return b.Backend.Delete(ctx, key)
+}
+
+func (b *interruptible) Open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	ctx, end := b.begin(ctx)
+	body, err := b.Backend.Open(ctx, key, offset)
+	if err != nil {
+		end()
+		return nil, err
+	}
+	return openCall{body, end}, nil
+}
+
+type openCall struct {
+	io.ReadCloser
+	end func()
+}
+
+func (c openCall) Close() error {
+	defer c.end()
+	return c.ReadCloser.Close()
+}
