@@ -51,7 +51,10 @@ func (quietLogger) Infof(string, ...any) {}
 
 // Open opens or creates a catalog, and locks its directory.
 func Open(dir string) (*Catalog, error) {
-	db, err := pebble.Open(dir, &pebble.Options{Logger: quietLogger{pebble.DefaultLogger}, MaxOpenFiles: fdlimit.StoreFiles()})
+	db, err := pebble.Open(dir, &pebble.Options{
+		Logger: quietLogger{pebble.DefaultLogger}, MaxOpenFiles: fdlimit.StoreFiles(),
+		CacheSize: 16 << 20, // memtables count against the cache, and fill one of the default size
+	})
 	if durable.InUse(err) {
 		return nil, fmt.Errorf("another process uses %s: give each instance its own --data", dir)
 	}
