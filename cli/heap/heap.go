@@ -29,12 +29,18 @@ func init() {
 
 // CollectRarely is for commands that execute blocks, which are short-lived garbage. It saves time
 // and costs memory. GOGC, where an operator sets it, rules alone.
-func CollectRarely() {
+func CollectRarely() { setPace(400) }
+
+// CollectNormally is for services with a memory budget. The pace of the start can last until the second collection,
+// which lets the heap grow ninefold. GOGC takes precedence.
+func CollectNormally() { setPace(100) }
+
+func setPace(percent int) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	settled.Do(func() {})
-	debug.SetGCPercent(400)
+	debug.SetGCPercent(percent)
 }
 
 const (

@@ -125,7 +125,7 @@ var mayImport = map[string][]string{
 	"cli/internal/documents/store":   {"node/bucket", "state/disk", "tx/..."},
 	"cli/internal/documents/catalog": {"node/api/...", "state/rule", "tx/..."},
 	"cli/internal/documents/server":  {"node/api/...", "state/disk", "tx/..."},
-	"cli/internal/documents/command": command("cli/access", "cli/auditor", "cli/local", "node/api/...", "node/bucket", "node/datadir", "node/secure"),
+	"cli/internal/documents/command": command("cli/access", "cli/heap", "cli/auditor", "cli/local", "node/api/...", "node/bucket", "node/datadir", "node/secure"),
 	"cli/internal/documents":         {"cli/access", "cli/exit", "node/api", "node/secure", "tx"},
 
 	"cli/internal/attachment": {"cli/access", "cli/exit", "cli/terminal", "tx"},

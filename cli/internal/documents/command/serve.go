@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/heap"
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/internal/service"
@@ -59,6 +60,7 @@ from other machines must use TLS: give a certificate, or use a reverse proxy.`,
 			if err := s.openStores(g); err != nil {
 				return exit.Usage(err)
 			}
+			heap.CollectNormally()
 			ctx, cancel := context.WithCancel(cmd.Context())
 			defer cancel()
 			if cmd.SetContext(ctx); s.stopWithStdin {

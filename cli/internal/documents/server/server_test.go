@@ -141,11 +141,14 @@ func TestIdleServiceNoticesThatTheLedgerIsGone(t *testing.T) {
 	f.start()
 	f.want("NOT_NAMED", f.read("bank", fileref.Notices, "text"))
 	f.must(f.Server.Shutdown(t.Context()))
-	var err error
+	f.want("LEDGER_UNAVAILABLE", f.awaitUnhealthy())
+}
+
+func (f *fixture) awaitUnhealthy() (err error) {
 	for deadline := time.Now().Add(2 * time.Minute); err == nil && time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
-		err = f.client("bank").JSON(t.Context(), documents.Request{Method: http.MethodGet, Path: "/healthz"}, new(any))
+		err = f.client("bank").JSON(f.T.Context(), documents.Request{Method: http.MethodGet, Path: "/healthz"}, new(any))
 	}
-	f.want("LEDGER_UNAVAILABLE", err)
+	return err
 }
 
 func TestVerificationReportIsConfidential(t *testing.T) {
