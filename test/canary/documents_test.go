@@ -61,13 +61,15 @@ func (v visit) getDocuments() {
 		v.fetch("documents list", http.MethodGet, base+"folders/"+folder, nil)
 		v.fetch("documents check", http.MethodPost, base+"check?folder="+folder, nil)
 	}
+	writer := v
+	writer.authorization = v.token(v.reader, "AuthorizeFiles")
 	for _, file := range v.uploads {
 		for _, folder := range append(folders, "notices%2F..%2F"+strings.ReplaceAll(folders[0], "/", "%2F")) {
 			v.fetch("documents get", http.MethodGet, fmt.Sprintf("%sfiles/%s/%x", base, folder, file.Sha256), nil)
 		}
 		for _, party := range []string{canary, ownBody, v.reader} {
 			v.fetch("documents get own", http.MethodGet, fmt.Sprintf("%suploads/%s/%x", base, party, file.Sha256), nil)
-			v.fetch("documents upload status", http.MethodGet, fmt.Sprintf("%suploads/%s/%x/status", base, party, file.Sha256), nil)
+			writer.fetch("documents upload status", http.MethodGet, fmt.Sprintf("%suploads/%s/%x/status", base, party, file.Sha256), nil)
 		}
 	}
 }
