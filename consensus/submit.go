@@ -199,7 +199,7 @@ func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receip
 		}
 		if recorded {
 			if own.Work == 0 { // the quick look-up leaves the usage out
-				own.Work, own.Stored = receipts[i].Work, receipts[i].Stored
+				own.Work, own.Stored, own.Orders = receipts[i].Work, receipts[i].Stored, receipts[i].Orders
 			}
 			receipts[i] = own
 		}

@@ -85,12 +85,12 @@ type outcome struct {
 	leaf   proof.Hash
 }
 
-// encodeOutcome encodes a record into the arena, without the usage of its receipt.
+// encodeOutcome encodes a record into the arena, without the usage and the orders of its receipt.
 func encodeOutcome(x *rule.Tx, r *tx.OutcomeRecord) outcome {
 	if answered := r.Receipt; answered != nil {
-		work, stored := answered.Work, answered.Stored
-		answered.Work, answered.Stored = 0, 0
-		defer func() { answered.Work, answered.Stored = work, stored }()
+		work, stored, orders := answered.Work, answered.Stored, answered.Orders
+		answered.Work, answered.Stored, answered.Orders = 0, 0, nil
+		defer func() { answered.Work, answered.Stored, answered.Orders = work, stored, orders }()
 	}
 	n := r.Size()
 	if n > tx.MaxRecordBytes {
@@ -280,6 +280,13 @@ func (l *Ledger) fill(b *pebble.Batch, c *changes) error {
 		if r := c.outcomes[i].record.Receipt; r != nil {
 			for _, p := range loggedRecords(room, r) {
 				l.db.Mark(p.Key, r.Index)
+			}
+			if len(r.Orders) > 0 {
+				orders, err := (&tx.Receipt{Orders: r.Orders}).Marshal()
+				if err != nil {
+					return err
+				}
+				local = append(local, rule.Put{Key: rule.HeightKey(rule.LocalOrders, r.Index), Value: orders})
 			}
 		}
 	}

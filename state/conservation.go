@@ -169,11 +169,25 @@ func (v *View) conserveEncumbered(broken func(string, ...any)) (err error) {
 		c.frozen += r.Tonnes
 		open[r.Party+"\x00"+r.Instrument] = c
 	}
-	for key, value := range v.unfiltered().each([]byte{book.RangeHolding}, &err) {
-		h, c := book.DecodeHolding(value), open[string(key)]
+	compare := func(key []byte, h book.Holding) {
+		c := open[string(key)]
 		if h.Of[book.Pledged] != c.pledged || h.Of[book.Frozen] != c.frozen {
 			party, code := rule.CutKey(string(key))
 			broken("%s has %d t of %s pledged and %d t frozen, its open pledges and freezes come to %d t and %d t", party, h.Of[book.Pledged], code, h.Of[book.Frozen], c.pledged, c.frozen)
+		}
+	}
+	for key, value := range v.unfiltered().each([]byte{book.RangeHolding}, &err) {
+		compare(key, book.DecodeHolding(value))
+	}
+	for key, value := range v.unfiltered().each([]byte{book.RangeEncumbrance}, &err) {
+		owned, getErr := v.get(rule.KeyOf1(nil, book.RangeReductionHeld, string(key)))
+		if getErr != nil {
+			return getErr
+		}
+		h := book.DecodeBatchHolding(tx.Tonnes(rule.Number(owned)), value)
+		if compare(key, h); h.Of[book.RegistryAvailable] < 0 {
+			party, batch := rule.CutKey(string(key))
+			broken("%s has encumbered %d t more of %s than it holds", party, -h.Of[book.RegistryAvailable], batch)
 		}
 	}
 	return err

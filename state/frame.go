@@ -34,7 +34,7 @@ func run(x *rule.Tx, v tx.Verified, verifyError error, raw []byte, recorded int,
 	s := x.Save()
 	x.Meter.Reset()
 	x.Meter.Add(verificationWork(v))
-	x.CarriedOut, x.CarriedBytes = nil, 0
+	x.CarriedOut, x.CarriedBytes, x.Orders = nil, 0, nil
 	r := tx.Receipt{Height: x.Height, Position: uint32(recorded), Time: x.Facts.Time, ScriptClock: x.Chain.ScriptClock}
 	if verifyError != nil {
 		unverified(x, &r, verifyError, raw)

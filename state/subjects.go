@@ -15,6 +15,7 @@ import (
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/outage"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/supplement"
 	"carbonledger/state/market"
 	"carbonledger/state/notice"
@@ -61,5 +62,6 @@ func Describe(key, value []byte) (name, parts, text string) { return rule.Descri
 // The list of subjects, in the order in which docs/rules.md has their parameters.
 func init() {
 	rule.Declare(ledgerSubject, book.Subject, governance.Subject, party.Subject, account.Subject, holding.Subject, market.Subject, compliance.Subject, ccer.Subject,
-		emission.Subject, notice.Subject, outage.Subject, places.Subject, backlog.Subject, locks.Subject, correction.Subject, supplement.Subject)
+		emission.Subject, notice.Subject, outage.Subject, places.Subject, backlog.Subject, locks.Subject, correction.Subject, supplement.Subject,
+		product.Subject)
 }

@@ -170,7 +170,7 @@ func (v *View) Receipt(id tx.ID) (tx.Receipt, bool, error) {
 }
 
 // ReceiptSaidAt is Receipt for a caller who was told the transaction's entry. That spares the
-// search where it is true, and changes nothing where it is not. Work and Stored may be left zero.
+// search where it is true, and changes nothing where it is not. Work, Stored and Orders may be left out.
 func (v *View) ReceiptSaidAt(id tx.ID, index uint64) (tx.Receipt, bool, error) {
 	if leads, err := v.store.Leads(rule.ReceiptKey(nil, &id), index); err == nil && leads && index < v.at.size {
 		if r, err := receiptAt(v.store, index); err == nil && tx.ID(r.Id) == id {

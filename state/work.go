@@ -115,9 +115,12 @@ func tooManySignatures(verification meter.Work) *tx.Rejection {
 // A receipt's Work and Stored stay out of the log, whose entries earlier clients must be able to verify. Each
 // validator keeps them in a local record for each block.
 
-// noteUsage enters the usage of the transaction that has just run.
+// noteUsage enters the usage and the orders of the transaction that has just run.
 func noteUsage(x *rule.Tx, r *tx.Receipt) {
 	r.Work, r.Stored = x.Meter.Used().Units(), max(0, x.Meter.Stored)+int64(x.CarriedBytes)
+	if !x.DryRun { // order numbers would count the sealed bids
+		r.Orders = x.Orders
+	}
 }
 
 // encodeUsage encodes the usage of a block's records, in their order.
@@ -129,9 +132,12 @@ func encodeUsage(outcomes []outcome) (b []byte) {
 	return b
 }
 
-// addUsage adds the usage to a receipt from the log. It stays zero if an earlier release executed the block.
+// addUsage adds the usage and the orders to a receipt from the log. They stay empty if an earlier release executed the block.
 func addUsage(store taped, r *tx.Receipt) error {
 	b, err := getFrom(store, rule.HeightKey(rule.LocalUsage, r.Height))
+	if err != nil {
+		return err
+	}
 	next := func() int64 {
 		n, size := binary.Uvarint(b)
 		b = b[max(size, 0):]
@@ -140,5 +146,8 @@ func addUsage(store taped, r *tx.Receipt) error {
 	for range r.Position + 1 {
 		r.Work, r.Stored = next(), next()
 	}
-	return err
+	if b, err = getFrom(store, rule.HeightKey(rule.LocalOrders, r.Index)); err != nil {
+		return err
+	}
+	return r.Unmarshal(b)
 }

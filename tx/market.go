@@ -53,6 +53,8 @@ func (m *Operation) OrderReference() *string {
 		return &o.PlaceOrder.Reference
 	case *Operation_TakeOrders:
 		return &o.TakeOrders.Reference
+	case *Operation_TakeBest:
+		return &o.TakeBest.Reference
 	case *Operation_OfferBlock:
 		return &o.OfferBlock.Reference
 	case *Operation_AcceptBlock:
@@ -74,6 +76,8 @@ func checkOrderForm(m *Operation) bool {
 		return o.PlaceOrder.Side != SideUnspecified
 	case *Operation_TakeOrders:
 		return o.TakeOrders.Side != SideUnspecified
+	case *Operation_TakeBest:
+		return o.TakeBest.Side != SideUnspecified
 	case *Operation_OfferBlock:
 		return o.OfferBlock.Side != SideUnspecified && (o.OfferBlock.To == "" || o.OfferBlock.Answers == 0)
 	}

@@ -41,18 +41,24 @@ const (
 	FeedClose MarketEventKind = 7
 	// Since protocol version 3: the exchange extended a day's hours.
 	FeedExtension MarketEventKind = 8
+	// Since protocol version 3: a trade failed at settlement.
+	FeedFailure MarketEventKind = 9
+	// Since protocol version 3: listed trading pauses within an open day, or resumes. The book stays as it is.
+	FeedBreak MarketEventKind = 10
 )
 
 var MarketEventKind_name = map[int32]string{
-	0: "MARKET_EVENT_KIND_UNSPECIFIED",
-	1: "MARKET_EVENT_KIND_PHASE",
-	2: "MARKET_EVENT_KIND_ORDER",
-	3: "MARKET_EVENT_KIND_TRADE",
-	4: "MARKET_EVENT_KIND_OFFER",
-	5: "MARKET_EVENT_KIND_SESSION",
-	6: "MARKET_EVENT_KIND_SUSPENSION",
-	7: "MARKET_EVENT_KIND_CLOSE",
-	8: "MARKET_EVENT_KIND_EXTENSION",
+	0:  "MARKET_EVENT_KIND_UNSPECIFIED",
+	1:  "MARKET_EVENT_KIND_PHASE",
+	2:  "MARKET_EVENT_KIND_ORDER",
+	3:  "MARKET_EVENT_KIND_TRADE",
+	4:  "MARKET_EVENT_KIND_OFFER",
+	5:  "MARKET_EVENT_KIND_SESSION",
+	6:  "MARKET_EVENT_KIND_SUSPENSION",
+	7:  "MARKET_EVENT_KIND_CLOSE",
+	8:  "MARKET_EVENT_KIND_EXTENSION",
+	9:  "MARKET_EVENT_KIND_FAILURE",
+	10: "MARKET_EVENT_KIND_BREAK",
 }
 
 var MarketEventKind_value = map[string]int32{
@@ -65,6 +71,8 @@ var MarketEventKind_value = map[string]int32{
 	"MARKET_EVENT_KIND_SUSPENSION":  6,
 	"MARKET_EVENT_KIND_CLOSE":       7,
 	"MARKET_EVENT_KIND_EXTENSION":   8,
+	"MARKET_EVENT_KIND_FAILURE":     9,
+	"MARKET_EVENT_KIND_BREAK":       10,
 }
 
 func (x MarketEventKind) String() string {
@@ -83,6 +91,8 @@ const (
 	// Trading has ended and settlement is under way.
 	PhaseClosed  MarketPhase = 2
 	PhaseSettled MarketPhase = 3
+	// The day is open, between two periods of the listed hours.
+	PhaseBreak MarketPhase = 4
 )
 
 var MarketPhase_name = map[int32]string{
@@ -90,6 +100,7 @@ var MarketPhase_name = map[int32]string{
 	1: "MARKET_PHASE_OPEN",
 	2: "MARKET_PHASE_CLOSED",
 	3: "MARKET_PHASE_SETTLED",
+	4: "MARKET_PHASE_BREAK",
 }
 
 var MarketPhase_value = map[string]int32{
@@ -97,6 +108,7 @@ var MarketPhase_value = map[string]int32{
 	"MARKET_PHASE_OPEN":        1,
 	"MARKET_PHASE_CLOSED":      2,
 	"MARKET_PHASE_SETTLED":     3,
+	"MARKET_PHASE_BREAK":       4,
 }
 
 func (x MarketPhase) String() string {
@@ -153,6 +165,64 @@ func (AlertKind) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_41b98b3d44246fe0, []int{2}
 }
 
+type OrderEventKind int32
+
+const (
+	OrderEventKindUnspecified OrderEventKind = 0
+	// The ledger accepted an order, offer or bid. A taking is placed with the tonnes that it gets, and filled at once.
+	EventPlaced OrderEventKind = 1
+	// One trade. It ends with SETTLED or FAILED after the close.
+	EventFilled OrderEventKind = 2
+	// The trader withdrew what was left.
+	EventWithdrawn OrderEventKind = 3
+	// The exchange or the ledger removed it, or after a freeze a part of it.
+	EventRemoved OrderEventKind = 4
+	// Its day or its session ended.
+	EventLapsed OrderEventKind = 5
+	// Units and money of a trade changed hands.
+	EventSettled OrderEventKind = 6
+	// A trade lacked units or money: nothing changed hands, and no fee is due.
+	EventFailed OrderEventKind = 7
+	// Another party addressed a bulk offer or a counter-offer to this one.
+	EventOffered OrderEventKind = 8
+	// Such an offer was accepted or has otherwise ended.
+	EventOfferEnded OrderEventKind = 9
+)
+
+var OrderEventKind_name = map[int32]string{
+	0: "ORDER_EVENT_KIND_UNSPECIFIED",
+	1: "ORDER_EVENT_KIND_PLACED",
+	2: "ORDER_EVENT_KIND_FILLED",
+	3: "ORDER_EVENT_KIND_WITHDRAWN",
+	4: "ORDER_EVENT_KIND_REMOVED",
+	5: "ORDER_EVENT_KIND_LAPSED",
+	6: "ORDER_EVENT_KIND_SETTLED",
+	7: "ORDER_EVENT_KIND_FAILED",
+	8: "ORDER_EVENT_KIND_OFFERED",
+	9: "ORDER_EVENT_KIND_OFFER_ENDED",
+}
+
+var OrderEventKind_value = map[string]int32{
+	"ORDER_EVENT_KIND_UNSPECIFIED": 0,
+	"ORDER_EVENT_KIND_PLACED":      1,
+	"ORDER_EVENT_KIND_FILLED":      2,
+	"ORDER_EVENT_KIND_WITHDRAWN":   3,
+	"ORDER_EVENT_KIND_REMOVED":     4,
+	"ORDER_EVENT_KIND_LAPSED":      5,
+	"ORDER_EVENT_KIND_SETTLED":     6,
+	"ORDER_EVENT_KIND_FAILED":      7,
+	"ORDER_EVENT_KIND_OFFERED":     8,
+	"ORDER_EVENT_KIND_OFFER_ENDED": 9,
+}
+
+func (x OrderEventKind) String() string {
+	return proto.EnumName(OrderEventKind_name, int32(x))
+}
+
+func (OrderEventKind) EnumDescriptor() ([]byte, []int) {
+	return fileDescriptor_41b98b3d44246fe0, []int{3}
+}
+
 // MarketEvent is an entry of the market feed. Events are hashed records, so every node has the
 // same ones. They name no party.
 type MarketEvent struct {
@@ -161,11 +231,13 @@ type MarketEvent struct {
 	Time   Instant         `protobuf:"varint,2,opt,name=time,proto3,casttype=Instant" json:"time,omitempty"`
 	Kind   MarketEventKind `protobuf:"varint,3,opt,name=kind,proto3,enum=carbonledger.tx.v1.MarketEventKind" json:"kind,omitempty"`
 	// The trading day that it belongs to; 0 for a suspension.
-	Day   Day         `protobuf:"varint,4,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	Day Day `protobuf:"varint,4,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	// Phase: the new one. Break: BREAK or OPEN.
 	Phase MarketPhase `protobuf:"varint,5,opt,name=phase,proto3,enum=carbonledger.tx.v1.MarketPhase" json:"phase,omitempty"`
-	// Empty in a suspension of all instruments.
+	// Empty in a suspension of all allowances, and "CCER.*" in one of all CCER.
 	Instrument string `protobuf:"bytes,6,opt,name=instrument,proto3" json:"instrument,omitempty"`
-	// Order, offer: its number of the day.
+	// Order, offer: its number of the day, and its side. From protocol version 3 on, a listed trade that the ledger
+	// matched has the resting order's number and the taker's side.
 	Order int64 `protobuf:"varint,7,opt,name=order,proto3" json:"order,omitempty"`
 	Side  Side  `protobuf:"varint,8,opt,name=side,proto3,enum=carbonledger.tx.v1.Side" json:"side,omitempty"`
 	Price Fen   `protobuf:"varint,9,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
@@ -528,6 +600,8 @@ type TapeTrade struct {
 	Price      Fen       `protobuf:"varint,5,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
 	Tonnes     Tonnes    `protobuf:"varint,6,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
 	Auction    bool      `protobuf:"varint,7,opt,name=auction,proto3" json:"auction,omitempty"`
+	// It failed at settlement: nothing changed hands.
+	Failed bool `protobuf:"varint,8,opt,name=failed,proto3" json:"failed,omitempty"`
 }
 
 func (m *TapeTrade) Reset()         { *m = TapeTrade{} }
@@ -608,6 +682,13 @@ func (m *TapeTrade) GetTonnes() Tonnes {
 func (m *TapeTrade) GetAuction() bool {
 	if m != nil {
 		return m.Auction
+	}
+	return false
+}
+
+func (m *TapeTrade) GetFailed() bool {
+	if m != nil {
+		return m.Failed
 	}
 	return false
 }
@@ -1038,10 +1119,595 @@ func (m *ScheduledSession) GetUnfunded() bool {
 	return false
 }
 
+// OrderEvent is an entry of a party's private order stream, from protocol version 3 on. Events are hashed records, so
+// every validator has the same ones.
+type OrderEvent struct {
+	// From 1 for each party, without gaps.
+	Number uint64         `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Party  string         `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
+	Height uint64         `protobuf:"varint,3,opt,name=height,proto3" json:"height,omitempty"`
+	Time   Instant        `protobuf:"varint,4,opt,name=time,proto3,casttype=Instant" json:"time,omitempty"`
+	Kind   OrderEventKind `protobuf:"varint,5,opt,name=kind,proto3,enum=carbonledger.tx.v1.OrderEventKind" json:"kind,omitempty"`
+	Day    Day            `protobuf:"varint,6,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	// The party's own name of the order. Empty for another party's offer, and for the seller in a scheduled session.
+	Reference string `protobuf:"bytes,7,opt,name=reference,proto3" json:"reference,omitempty"`
+	// The order's number of the day; 0 in SETTLED and FAILED.
+	Order      int64     `protobuf:"varint,8,opt,name=order,proto3" json:"order,omitempty"`
+	Method     TradeKind `protobuf:"varint,9,opt,name=method,proto3,enum=carbonledger.tx.v1.TradeKind" json:"method,omitempty"`
+	Instrument string    `protobuf:"bytes,10,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	// For another party's offer, the side of that party.
+	Side Side `protobuf:"varint,11,opt,name=side,proto3,enum=carbonledger.tx.v1.Side" json:"side,omitempty"`
+	// The trade's price if there is a trade, else the order's.
+	Price Fen `protobuf:"varint,12,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	// What the event is about: placed, traded, withdrawn and so on.
+	Tonnes Tonnes `protobuf:"varint,13,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+	// What is open of the order afterwards. It is not set in SETTLED and FAILED.
+	Remaining Tonnes `protobuf:"varint,14,opt,name=remaining,proto3,casttype=Tonnes" json:"remaining,omitempty"`
+	// FILLED, SETTLED, FAILED: the trade's number of the day, and this party's fee.
+	Trade int64 `protobuf:"varint,15,opt,name=trade,proto3" json:"trade,omitempty"`
+	Fee   Fen   `protobuf:"varint,16,opt,name=fee,proto3,casttype=Fen" json:"fee,omitempty"`
+	// REMOVED: why.
+	Cause   EndCause `protobuf:"varint,17,opt,name=cause,proto3,enum=carbonledger.tx.v1.EndCause" json:"cause,omitempty"`
+	Session string   `protobuf:"bytes,18,opt,name=session,proto3" json:"session,omitempty"`
+	// Of an offer that names its addressee: the other party. A counter-offer names nobody.
+	Counterparty string `protobuf:"bytes,19,opt,name=counterparty,proto3" json:"counterparty,omitempty"`
+	// Of a counter-offer: the number of the offer that it answers.
+	Answers int64 `protobuf:"varint,20,opt,name=answers,proto3" json:"answers,omitempty"`
+}
+
+func (m *OrderEvent) Reset()         { *m = OrderEvent{} }
+func (m *OrderEvent) String() string { return proto.CompactTextString(m) }
+func (*OrderEvent) ProtoMessage()    {}
+func (*OrderEvent) Descriptor() ([]byte, []int) {
+	return fileDescriptor_41b98b3d44246fe0, []int{9}
+}
+func (m *OrderEvent) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *OrderEvent) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_OrderEvent.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *OrderEvent) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_OrderEvent.Merge(m, src)
+}
+func (m *OrderEvent) XXX_Size() int {
+	return m.Size()
+}
+func (m *OrderEvent) XXX_DiscardUnknown() {
+	xxx_messageInfo_OrderEvent.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_OrderEvent proto.InternalMessageInfo
+
+func (m *OrderEvent) GetNumber() uint64 {
+	if m != nil {
+		return m.Number
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetParty() string {
+	if m != nil {
+		return m.Party
+	}
+	return ""
+}
+
+func (m *OrderEvent) GetHeight() uint64 {
+	if m != nil {
+		return m.Height
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetTime() Instant {
+	if m != nil {
+		return m.Time
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetKind() OrderEventKind {
+	if m != nil {
+		return m.Kind
+	}
+	return OrderEventKindUnspecified
+}
+
+func (m *OrderEvent) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetReference() string {
+	if m != nil {
+		return m.Reference
+	}
+	return ""
+}
+
+func (m *OrderEvent) GetOrder() int64 {
+	if m != nil {
+		return m.Order
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetMethod() TradeKind {
+	if m != nil {
+		return m.Method
+	}
+	return TradeKindUnspecified
+}
+
+func (m *OrderEvent) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *OrderEvent) GetSide() Side {
+	if m != nil {
+		return m.Side
+	}
+	return SideUnspecified
+}
+
+func (m *OrderEvent) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetRemaining() Tonnes {
+	if m != nil {
+		return m.Remaining
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetTrade() int64 {
+	if m != nil {
+		return m.Trade
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetFee() Fen {
+	if m != nil {
+		return m.Fee
+	}
+	return 0
+}
+
+func (m *OrderEvent) GetCause() EndCause {
+	if m != nil {
+		return m.Cause
+	}
+	return EndCauseUnspecified
+}
+
+func (m *OrderEvent) GetSession() string {
+	if m != nil {
+		return m.Session
+	}
+	return ""
+}
+
+func (m *OrderEvent) GetCounterparty() string {
+	if m != nil {
+		return m.Counterparty
+	}
+	return ""
+}
+
+func (m *OrderEvent) GetAnswers() int64 {
+	if m != nil {
+		return m.Answers
+	}
+	return 0
+}
+
+// FeeStatement sums the fees that a party paid to one exchange in one month, at one VAT rate.
+type FeeStatement struct {
+	// YYYY-MM, by the day of the trades.
+	Month string `protobuf:"bytes,1,opt,name=month,proto3" json:"month,omitempty"`
+	Party string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
+	// "allowance" or "ccer".
+	Market string `protobuf:"bytes,3,opt,name=market,proto3" json:"market,omitempty"`
+	// The exchange's account.
+	Payee string `protobuf:"bytes,4,opt,name=payee,proto3" json:"payee,omitempty"`
+	// Such as 6/100.
+	VatRate string `protobuf:"bytes,5,opt,name=vat_rate,json=vatRate,proto3" json:"vat_rate,omitempty"`
+	// The settled trades on which the party paid a fee, and their turnover by side.
+	Trades int64 `protobuf:"varint,6,opt,name=trades,proto3" json:"trades,omitempty"`
+	Bought Fen   `protobuf:"varint,7,opt,name=bought,proto3,casttype=Fen" json:"bought,omitempty"`
+	Sold   Fen   `protobuf:"varint,8,opt,name=sold,proto3,casttype=Fen" json:"sold,omitempty"`
+	// gross is what was paid. net is gross / (1 + rate), rounded half up, and vat is the rest.
+	Net   Fen `protobuf:"varint,9,opt,name=net,proto3,casttype=Fen" json:"net,omitempty"`
+	Vat   Fen `protobuf:"varint,10,opt,name=vat,proto3,casttype=Fen" json:"vat,omitempty"`
+	Gross Fen `protobuf:"varint,11,opt,name=gross,proto3,casttype=Fen" json:"gross,omitempty"`
+}
+
+func (m *FeeStatement) Reset()         { *m = FeeStatement{} }
+func (m *FeeStatement) String() string { return proto.CompactTextString(m) }
+func (*FeeStatement) ProtoMessage()    {}
+func (*FeeStatement) Descriptor() ([]byte, []int) {
+	return fileDescriptor_41b98b3d44246fe0, []int{10}
+}
+func (m *FeeStatement) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *FeeStatement) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_FeeStatement.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *FeeStatement) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_FeeStatement.Merge(m, src)
+}
+func (m *FeeStatement) XXX_Size() int {
+	return m.Size()
+}
+func (m *FeeStatement) XXX_DiscardUnknown() {
+	xxx_messageInfo_FeeStatement.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_FeeStatement proto.InternalMessageInfo
+
+func (m *FeeStatement) GetMonth() string {
+	if m != nil {
+		return m.Month
+	}
+	return ""
+}
+
+func (m *FeeStatement) GetParty() string {
+	if m != nil {
+		return m.Party
+	}
+	return ""
+}
+
+func (m *FeeStatement) GetMarket() string {
+	if m != nil {
+		return m.Market
+	}
+	return ""
+}
+
+func (m *FeeStatement) GetPayee() string {
+	if m != nil {
+		return m.Payee
+	}
+	return ""
+}
+
+func (m *FeeStatement) GetVatRate() string {
+	if m != nil {
+		return m.VatRate
+	}
+	return ""
+}
+
+func (m *FeeStatement) GetTrades() int64 {
+	if m != nil {
+		return m.Trades
+	}
+	return 0
+}
+
+func (m *FeeStatement) GetBought() Fen {
+	if m != nil {
+		return m.Bought
+	}
+	return 0
+}
+
+func (m *FeeStatement) GetSold() Fen {
+	if m != nil {
+		return m.Sold
+	}
+	return 0
+}
+
+func (m *FeeStatement) GetNet() Fen {
+	if m != nil {
+		return m.Net
+	}
+	return 0
+}
+
+func (m *FeeStatement) GetVat() Fen {
+	if m != nil {
+		return m.Vat
+	}
+	return 0
+}
+
+func (m *FeeStatement) GetGross() Fen {
+	if m != nil {
+		return m.Gross
+	}
+	return 0
+}
+
+// BookStatus is the state of one instrument's order book, without its orders.
+type BookStatus struct {
+	Instrument string `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	// "allowance" or "ccer".
+	Market string `protobuf:"bytes,2,opt,name=market,proto3" json:"market,omitempty"`
+	// The open trading day; 0 while none is.
+	Day   Day         `protobuf:"varint,3,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
+	Phase MarketPhase `protobuf:"varint,4,opt,name=phase,proto3,enum=carbonledger.tx.v1.MarketPhase" json:"phase,omitempty"`
+	// Whether the ledger matches its listed orders.
+	MatchedOnLedger bool `protobuf:"varint,5,opt,name=matched_on_ledger,json=matchedOnLedger,proto3" json:"matched_on_ledger,omitempty"`
+	// Trading is stopped while the instrument or its whole market is suspended.
+	Suspended       bool `protobuf:"varint,6,opt,name=suspended,proto3" json:"suspended,omitempty"`
+	MarketSuspended bool `protobuf:"varint,7,opt,name=market_suspended,json=marketSuspended,proto3" json:"market_suspended,omitempty"`
+	// The previous close, or the base price of CCER, and the limits of listed orders. 0: it has no price yet.
+	BasePrice Fen `protobuf:"varint,8,opt,name=base_price,json=basePrice,proto3,casttype=Fen" json:"base_price,omitempty"`
+	Lowest    Fen `protobuf:"varint,9,opt,name=lowest,proto3,casttype=Fen" json:"lowest,omitempty"`
+	Highest   Fen `protobuf:"varint,10,opt,name=highest,proto3,casttype=Fen" json:"highest,omitempty"`
+	// Of the day's newest listed trade; 0 for none.
+	LastPrice Fen `protobuf:"varint,11,opt,name=last_price,json=lastPrice,proto3,casttype=Fen" json:"last_price,omitempty"`
+	// 0 for an empty side.
+	BestBuy  Fen `protobuf:"varint,12,opt,name=best_buy,json=bestBuy,proto3,casttype=Fen" json:"best_buy,omitempty"`
+	BestSell Fen `protobuf:"varint,13,opt,name=best_sell,json=bestSell,proto3,casttype=Fen" json:"best_sell,omitempty"`
+	// The smallest listed order that may be placed.
+	Least Tonnes `protobuf:"varint,14,opt,name=least,proto3,casttype=Tonnes" json:"least,omitempty"`
+	// Fee rates, such as 3/10000.
+	BuyFee  string `protobuf:"bytes,15,opt,name=buy_fee,json=buyFee,proto3" json:"buy_fee,omitempty"`
+	SellFee string `protobuf:"bytes,16,opt,name=sell_fee,json=sellFee,proto3" json:"sell_fee,omitempty"`
+}
+
+func (m *BookStatus) Reset()         { *m = BookStatus{} }
+func (m *BookStatus) String() string { return proto.CompactTextString(m) }
+func (*BookStatus) ProtoMessage()    {}
+func (*BookStatus) Descriptor() ([]byte, []int) {
+	return fileDescriptor_41b98b3d44246fe0, []int{11}
+}
+func (m *BookStatus) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *BookStatus) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_BookStatus.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *BookStatus) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_BookStatus.Merge(m, src)
+}
+func (m *BookStatus) XXX_Size() int {
+	return m.Size()
+}
+func (m *BookStatus) XXX_DiscardUnknown() {
+	xxx_messageInfo_BookStatus.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_BookStatus proto.InternalMessageInfo
+
+func (m *BookStatus) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *BookStatus) GetMarket() string {
+	if m != nil {
+		return m.Market
+	}
+	return ""
+}
+
+func (m *BookStatus) GetDay() Day {
+	if m != nil {
+		return m.Day
+	}
+	return 0
+}
+
+func (m *BookStatus) GetPhase() MarketPhase {
+	if m != nil {
+		return m.Phase
+	}
+	return MarketPhaseUnspecified
+}
+
+func (m *BookStatus) GetMatchedOnLedger() bool {
+	if m != nil {
+		return m.MatchedOnLedger
+	}
+	return false
+}
+
+func (m *BookStatus) GetSuspended() bool {
+	if m != nil {
+		return m.Suspended
+	}
+	return false
+}
+
+func (m *BookStatus) GetMarketSuspended() bool {
+	if m != nil {
+		return m.MarketSuspended
+	}
+	return false
+}
+
+func (m *BookStatus) GetBasePrice() Fen {
+	if m != nil {
+		return m.BasePrice
+	}
+	return 0
+}
+
+func (m *BookStatus) GetLowest() Fen {
+	if m != nil {
+		return m.Lowest
+	}
+	return 0
+}
+
+func (m *BookStatus) GetHighest() Fen {
+	if m != nil {
+		return m.Highest
+	}
+	return 0
+}
+
+func (m *BookStatus) GetLastPrice() Fen {
+	if m != nil {
+		return m.LastPrice
+	}
+	return 0
+}
+
+func (m *BookStatus) GetBestBuy() Fen {
+	if m != nil {
+		return m.BestBuy
+	}
+	return 0
+}
+
+func (m *BookStatus) GetBestSell() Fen {
+	if m != nil {
+		return m.BestSell
+	}
+	return 0
+}
+
+func (m *BookStatus) GetLeast() Tonnes {
+	if m != nil {
+		return m.Least
+	}
+	return 0
+}
+
+func (m *BookStatus) GetBuyFee() string {
+	if m != nil {
+		return m.BuyFee
+	}
+	return ""
+}
+
+func (m *BookStatus) GetSellFee() string {
+	if m != nil {
+		return m.SellFee
+	}
+	return ""
+}
+
+// RestingOrder is a listed order in the book.
+type RestingOrder struct {
+	Order int64 `protobuf:"varint,1,opt,name=order,proto3" json:"order,omitempty"`
+	Side  Side  `protobuf:"varint,2,opt,name=side,proto3,enum=carbonledger.tx.v1.Side" json:"side,omitempty"`
+	Price Fen   `protobuf:"varint,3,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
+	// What is left of it.
+	Tonnes Tonnes `protobuf:"varint,4,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
+}
+
+func (m *RestingOrder) Reset()         { *m = RestingOrder{} }
+func (m *RestingOrder) String() string { return proto.CompactTextString(m) }
+func (*RestingOrder) ProtoMessage()    {}
+func (*RestingOrder) Descriptor() ([]byte, []int) {
+	return fileDescriptor_41b98b3d44246fe0, []int{12}
+}
+func (m *RestingOrder) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *RestingOrder) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_RestingOrder.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *RestingOrder) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_RestingOrder.Merge(m, src)
+}
+func (m *RestingOrder) XXX_Size() int {
+	return m.Size()
+}
+func (m *RestingOrder) XXX_DiscardUnknown() {
+	xxx_messageInfo_RestingOrder.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_RestingOrder proto.InternalMessageInfo
+
+func (m *RestingOrder) GetOrder() int64 {
+	if m != nil {
+		return m.Order
+	}
+	return 0
+}
+
+func (m *RestingOrder) GetSide() Side {
+	if m != nil {
+		return m.Side
+	}
+	return SideUnspecified
+}
+
+func (m *RestingOrder) GetPrice() Fen {
+	if m != nil {
+		return m.Price
+	}
+	return 0
+}
+
+func (m *RestingOrder) GetTonnes() Tonnes {
+	if m != nil {
+		return m.Tonnes
+	}
+	return 0
+}
+
 func init() {
 	proto.RegisterEnum("carbonledger.tx.v1.MarketEventKind", MarketEventKind_name, MarketEventKind_value)
 	proto.RegisterEnum("carbonledger.tx.v1.MarketPhase", MarketPhase_name, MarketPhase_value)
 	proto.RegisterEnum("carbonledger.tx.v1.AlertKind", AlertKind_name, AlertKind_value)
+	proto.RegisterEnum("carbonledger.tx.v1.OrderEventKind", OrderEventKind_name, OrderEventKind_value)
 	proto.RegisterType((*MarketEvent)(nil), "carbonledger.tx.v1.MarketEvent")
 	proto.RegisterType((*Board)(nil), "carbonledger.tx.v1.Board")
 	proto.RegisterType((*PriceLevel)(nil), "carbonledger.tx.v1.PriceLevel")
@@ -1051,103 +1717,152 @@ func init() {
 	proto.RegisterType((*Alert)(nil), "carbonledger.tx.v1.Alert")
 	proto.RegisterType((*SessionSchedule)(nil), "carbonledger.tx.v1.SessionSchedule")
 	proto.RegisterType((*ScheduledSession)(nil), "carbonledger.tx.v1.ScheduledSession")
+	proto.RegisterType((*OrderEvent)(nil), "carbonledger.tx.v1.OrderEvent")
+	proto.RegisterType((*FeeStatement)(nil), "carbonledger.tx.v1.FeeStatement")
+	proto.RegisterType((*BookStatus)(nil), "carbonledger.tx.v1.BookStatus")
+	proto.RegisterType((*RestingOrder)(nil), "carbonledger.tx.v1.RestingOrder")
 }
 
 func init() { proto.RegisterFile("carbonledger/tx/v1/market.proto", fileDescriptor_41b98b3d44246fe0) }
 
 var fileDescriptor_41b98b3d44246fe0 = []byte{
-	// 1452 bytes of a gzipped FileDescriptorProto
-	0x1f, 0x8b, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0xff, 0xa4, 0x57, 0x4f, 0x6f, 0xdb, 0xc6,
-	0x12, 0x37, 0x25, 0x52, 0xb2, 0xc6, 0xb1, 0x4d, 0xef, 0x33, 0xfc, 0x18, 0x25, 0x91, 0x18, 0xbd,
-	0x20, 0x10, 0x8c, 0x3c, 0x1b, 0xf6, 0x4b, 0xf2, 0x72, 0xe8, 0x45, 0xb6, 0xe8, 0xd8, 0x88, 0x23,
-	0x09, 0x2b, 0xb9, 0x6e, 0x7a, 0x31, 0x68, 0x73, 0x6d, 0x13, 0xa6, 0x49, 0x81, 0x7f, 0xfc, 0xe7,
-	0xde, 0x93, 0x4e, 0xfd, 0x02, 0x42, 0xd1, 0x5b, 0x2f, 0x45, 0xbf, 0x41, 0x2f, 0xbd, 0x04, 0xbd,
-	0x34, 0xc7, 0x9e, 0x8c, 0xd6, 0xf9, 0x12, 0x45, 0xd0, 0x43, 0xb1, 0x43, 0x4a, 0xa2, 0x24, 0xba,
-	0x4e, 0xd0, 0x9b, 0x66, 0xe6, 0x37, 0xb3, 0x3b, 0x33, 0xbf, 0x9d, 0xa1, 0xa0, 0x78, 0xa0, 0xbb,
-	0xfb, 0x8e, 0x6d, 0x31, 0xe3, 0x88, 0xb9, 0xcb, 0xfe, 0xc5, 0xf2, 0xd9, 0xca, 0xf2, 0xa9, 0xee,
-	0x9e, 0x30, 0x7f, 0xa9, 0xed, 0x3a, 0xbe, 0x43, 0x48, 0x1c, 0xb0, 0xe4, 0x5f, 0x2c, 0x9d, 0xad,
-	0xe4, 0xe7, 0x8f, 0x9c, 0x23, 0x07, 0xcd, 0xcb, 0xfc, 0x57, 0x88, 0xcc, 0xdf, 0x4b, 0x08, 0xe5,
-	0x5f, 0x44, 0xc6, 0xa4, 0x73, 0xa2, 0x98, 0x08, 0x28, 0xfd, 0x20, 0xc1, 0xd4, 0x6b, 0x3c, 0x58,
-	0x3b, 0x63, 0xb6, 0x4f, 0x16, 0x20, 0x63, 0x07, 0xa7, 0xfb, 0xcc, 0x55, 0x04, 0x55, 0x28, 0x8b,
-	0x34, 0x92, 0x48, 0x11, 0x44, 0xdf, 0x3c, 0x65, 0x4a, 0x4a, 0x15, 0xca, 0xe9, 0xb5, 0xa9, 0x0f,
-	0x57, 0xc5, 0xec, 0x96, 0xed, 0xf9, 0xba, 0xed, 0x53, 0x34, 0x90, 0xff, 0x83, 0x78, 0x62, 0xda,
-	0x86, 0x92, 0x56, 0x85, 0xf2, 0xcc, 0xea, 0x7f, 0x96, 0xc6, 0xef, 0xbf, 0x14, 0x3b, 0xe7, 0x95,
-	0x69, 0x1b, 0x14, 0x1d, 0xc8, 0x5d, 0x48, 0x1b, 0xfa, 0xa5, 0x22, 0xaa, 0x42, 0x59, 0x5a, 0xcb,
-	0x7e, 0xb8, 0x2a, 0xa6, 0xab, 0xfa, 0x25, 0xe5, 0x3a, 0xf2, 0x0c, 0xa4, 0xf6, 0xb1, 0xee, 0x31,
-	0x45, 0xc2, 0xa0, 0xc5, 0x9b, 0x83, 0x36, 0x38, 0x8c, 0x86, 0x68, 0x52, 0x00, 0x30, 0x6d, 0xcf,
-	0x77, 0x83, 0x53, 0x66, 0xfb, 0x4a, 0x46, 0x15, 0xca, 0x39, 0x1a, 0xd3, 0x90, 0x79, 0x90, 0x1c,
-	0xd7, 0x60, 0xae, 0x92, 0xe5, 0xc9, 0xd0, 0x50, 0x20, 0x4f, 0x40, 0xf4, 0x4c, 0x83, 0x29, 0x93,
-	0x78, 0x96, 0x92, 0x74, 0x56, 0xd3, 0x34, 0x18, 0x45, 0x14, 0x79, 0x00, 0x52, 0xdb, 0x35, 0x0f,
-	0x98, 0x92, 0xc3, 0x82, 0xe0, 0xbd, 0x37, 0x98, 0x4d, 0x43, 0x2d, 0x29, 0x41, 0xc6, 0x77, 0x6c,
-	0x9b, 0x79, 0x0a, 0xa0, 0x1d, 0x3e, 0x5c, 0x15, 0x33, 0x2d, 0xd4, 0xd0, 0xc8, 0x42, 0xfe, 0x0b,
-	0x77, 0x2c, 0x76, 0xc6, 0xac, 0xbd, 0x08, 0x39, 0x35, 0x86, 0x9c, 0x42, 0x7b, 0x28, 0x90, 0x87,
-	0x3d, 0x38, 0x5e, 0xd7, 0x53, 0xee, 0xe0, 0xe5, 0x43, 0x48, 0x1d, 0x55, 0x3c, 0x31, 0xdf, 0xd5,
-	0x0d, 0xa6, 0x4c, 0x87, 0x89, 0xa1, 0x40, 0x9e, 0x41, 0xe6, 0x94, 0xf9, 0xc7, 0x8e, 0xa1, 0xcc,
-	0x60, 0x6a, 0x0f, 0x92, 0x52, 0x6b, 0x71, 0x28, 0x76, 0x25, 0x02, 0x13, 0x05, 0xb2, 0x7a, 0x70,
-	0xe0, 0x9b, 0x8e, 0xad, 0xcc, 0xaa, 0x42, 0x79, 0x92, 0xf6, 0x44, 0xf2, 0x19, 0x64, 0x3d, 0xe6,
-	0x79, 0xdc, 0x22, 0xab, 0x42, 0x79, 0x6a, 0xb5, 0x94, 0x14, 0x71, 0xcd, 0x34, 0x0c, 0xd3, 0x3e,
-	0x6a, 0x86, 0x48, 0xda, 0x73, 0x21, 0xf7, 0x21, 0xe7, 0x05, 0x5e, 0x9b, 0xd9, 0x06, 0x33, 0x94,
-	0x39, 0x8c, 0x3c, 0x50, 0x10, 0x15, 0xa4, 0xc0, 0xf6, 0x4d, 0x4b, 0x21, 0xc8, 0x07, 0xac, 0xc6,
-	0x6b, 0xd3, 0x0e, 0x7c, 0x46, 0x43, 0x43, 0xe9, 0xc7, 0x14, 0x48, 0x6b, 0x8e, 0xee, 0x1a, 0x23,
-	0x7d, 0x16, 0xc6, 0xfa, 0x1c, 0x31, 0x2b, 0x95, 0xc0, 0x2c, 0x02, 0xe2, 0x21, 0x63, 0x21, 0x5b,
-	0x45, 0x8a, 0xbf, 0xc9, 0x12, 0xcc, 0xb4, 0x5d, 0x76, 0x66, 0x3a, 0x81, 0xb7, 0x77, 0x60, 0x39,
-	0x1e, 0x43, 0x4e, 0xc6, 0x7a, 0x3b, 0xdd, 0x33, 0xaf, 0x73, 0x2b, 0x79, 0x0c, 0x60, 0xe9, 0x9e,
-	0xbf, 0x17, 0xf2, 0x40, 0x1a, 0xc6, 0xe6, 0xb8, 0xa9, 0x81, 0x5c, 0x18, 0x4a, 0x38, 0x33, 0x9a,
-	0xf0, 0x73, 0x48, 0xef, 0x07, 0x97, 0x4a, 0x56, 0x4d, 0x97, 0xa7, 0x56, 0x0b, 0x49, 0x85, 0xc4,
-	0x28, 0xdb, 0xbc, 0xcd, 0x6b, 0xe2, 0xdb, 0xab, 0xe2, 0x04, 0xe5, 0x0e, 0xe4, 0x05, 0x88, 0x1e,
-	0xb3, 0x2c, 0x65, 0xf2, 0x13, 0x1c, 0xd1, 0xa3, 0xf4, 0x8d, 0x00, 0x30, 0x30, 0x0d, 0x98, 0x2c,
-	0xdc, 0xc2, 0xe4, 0xd4, 0x8d, 0x4c, 0x5e, 0x80, 0x4c, 0x44, 0xca, 0x34, 0x12, 0x2f, 0x92, 0xc8,
-	0x73, 0xc8, 0x38, 0x96, 0xc1, 0x3c, 0x5f, 0x11, 0xf1, 0x96, 0x89, 0x8f, 0xaa, 0x61, 0x1e, 0x9c,
-	0x44, 0xf7, 0x8b, 0xd0, 0xa5, 0x3f, 0x04, 0xc8, 0xb5, 0xf4, 0x36, 0x43, 0x52, 0x8e, 0x8c, 0xa4,
-	0xf4, 0xc7, 0x8f, 0xa4, 0x01, 0xf1, 0xd3, 0x9f, 0x42, 0xfc, 0x61, 0x5a, 0x89, 0x63, 0xb4, 0xea,
-	0x17, 0x4c, 0xba, 0xa5, 0x60, 0x99, 0x1b, 0x0b, 0x16, 0x7b, 0x5b, 0xd9, 0xa1, 0xb7, 0x55, 0xfa,
-	0x53, 0x80, 0xcc, 0xba, 0x6e, 0x1b, 0x16, 0x23, 0x0f, 0x41, 0xf2, 0x7c, 0xdd, 0xf5, 0xa3, 0xc6,
-	0x0c, 0x25, 0x18, 0x5a, 0xc8, 0x3d, 0x10, 0x9d, 0x36, 0xb3, 0xa3, 0x12, 0xf4, 0x6f, 0x82, 0x4a,
-	0x6e, 0x3c, 0x36, 0x8f, 0x8e, 0xc3, 0x9e, 0xc4, 0x8c, 0x5c, 0xc9, 0xdf, 0x86, 0xe5, 0x9c, 0x8f,
-	0x32, 0x9c, 0xeb, 0x78, 0x7e, 0x21, 0xfd, 0x47, 0xf3, 0x43, 0xed, 0x47, 0xe5, 0x57, 0x84, 0x8c,
-	0x7e, 0xea, 0x04, 0xb6, 0x1f, 0x8e, 0xd8, 0x41, 0x8c, 0x48, 0xcd, 0x7b, 0x8a, 0xc3, 0xc9, 0xc3,
-	0x71, 0x9b, 0xa6, 0x91, 0x54, 0xfa, 0x36, 0x05, 0xb9, 0xb5, 0xc0, 0x3a, 0xa9, 0x1f, 0x1e, 0x32,
-	0x77, 0x30, 0xa8, 0x85, 0xf8, 0xa0, 0xbe, 0xb5, 0xef, 0xc3, 0x0d, 0x4c, 0x8f, 0x35, 0xb0, 0x37,
-	0xe9, 0xc5, 0x4f, 0x9b, 0xf4, 0xff, 0xac, 0xdd, 0xb6, 0x77, 0xce, 0x1f, 0x48, 0xb8, 0x72, 0x7a,
-	0x22, 0x9f, 0x0d, 0xba, 0x61, 0xb8, 0xcc, 0xf3, 0x98, 0x81, 0xa5, 0x98, 0xa4, 0x03, 0x05, 0xcf,
-	0xbf, 0xad, 0xbb, 0xfe, 0x25, 0x2e, 0x99, 0x1c, 0x0d, 0x85, 0xd2, 0x2f, 0x02, 0x48, 0x15, 0x8b,
-	0xb9, 0x3e, 0x59, 0x89, 0x76, 0xae, 0x70, 0x33, 0xbd, 0x11, 0x38, 0xbe, 0x6d, 0x93, 0x66, 0xe2,
-	0x6d, 0x65, 0x53, 0x20, 0xcb, 0x2f, 0x60, 0x32, 0x0f, 0x9f, 0x73, 0x8e, 0xf6, 0xc4, 0xc1, 0xde,
-	0x91, 0xe2, 0x7b, 0x67, 0x1e, 0xa4, 0x33, 0xdd, 0x0a, 0x58, 0x58, 0x18, 0x1a, 0x0a, 0x7c, 0xf2,
-	0xee, 0xf3, 0x95, 0x1e, 0x16, 0x02, 0x7f, 0x97, 0xde, 0xc0, 0x6c, 0xb4, 0x26, 0x9a, 0x07, 0xc7,
-	0xcc, 0x08, 0x2c, 0x46, 0x36, 0x60, 0x32, 0x5a, 0x18, 0x9e, 0x22, 0xe0, 0xf0, 0x78, 0x94, 0xd8,
-	0xa7, 0x08, 0x6f, 0x44, 0xfe, 0xd1, 0x20, 0xe9, 0xfb, 0x96, 0xbe, 0x12, 0x40, 0x1e, 0x05, 0xf1,
-	0x4c, 0x7a, 0x0b, 0x2c, 0xdc, 0x1a, 0xfd, 0xe5, 0xf4, 0x37, 0xe5, 0x29, 0x82, 0xc8, 0x6c, 0x23,
-	0x1a, 0x71, 0x23, 0xb4, 0xe3, 0x06, 0x92, 0x87, 0xc9, 0xc0, 0x3e, 0x0c, 0x70, 0xcc, 0x8b, 0xd8,
-	0xca, 0xbe, 0xbc, 0xf8, 0x73, 0x1a, 0x66, 0x47, 0x3e, 0x7f, 0x48, 0x05, 0x1e, 0xbc, 0xae, 0xd0,
-	0x57, 0x5a, 0x6b, 0x4f, 0xfb, 0x5c, 0xab, 0xb5, 0xf6, 0x5e, 0x6d, 0xd5, 0xaa, 0x7b, 0x3b, 0xb5,
-	0x66, 0x43, 0x5b, 0xdf, 0xda, 0xd8, 0xd2, 0xaa, 0xf2, 0x44, 0xbe, 0xd0, 0xe9, 0xaa, 0xf9, 0x11,
-	0xbf, 0x1d, 0xdb, 0x6b, 0xb3, 0x03, 0xf3, 0xd0, 0x64, 0x06, 0x59, 0x84, 0x7f, 0x8f, 0x87, 0x68,
-	0x6c, 0x56, 0x9a, 0x9a, 0x2c, 0xe4, 0xa7, 0x3b, 0x5d, 0x35, 0xb7, 0xc1, 0x98, 0x81, 0x1f, 0x47,
-	0xc9, 0xd8, 0x3a, 0xad, 0x6a, 0x54, 0x4e, 0x0d, 0xb0, 0xf8, 0x25, 0x91, 0x8c, 0x6d, 0xd1, 0x4a,
-	0x55, 0x93, 0xd3, 0x03, 0x6c, 0x38, 0x9e, 0x93, 0xe3, 0x6e, 0x6c, 0x68, 0x54, 0x16, 0x63, 0x71,
-	0xf1, 0x41, 0x2f, 0xc1, 0xdd, 0x71, 0x6c, 0x53, 0x6b, 0x36, 0xb7, 0xea, 0x35, 0x59, 0xca, 0xcf,
-	0x76, 0xba, 0xea, 0x14, 0x47, 0xf7, 0x1a, 0xf5, 0x14, 0xee, 0x27, 0xe0, 0x77, 0x9a, 0x0d, 0xad,
-	0x86, 0x2e, 0x99, 0x3c, 0xe9, 0x74, 0xd5, 0x19, 0x74, 0xc1, 0x8d, 0x8a, 0x5e, 0x89, 0x37, 0x5a,
-	0xdf, 0xae, 0x37, 0x35, 0x39, 0x3b, 0xb8, 0x51, 0xb8, 0xc4, 0x57, 0xe1, 0xde, 0x38, 0x56, 0xfb,
-	0xa2, 0x15, 0x1d, 0x30, 0x99, 0x9f, 0xeb, 0x74, 0xd5, 0x69, 0x8e, 0xd7, 0x2e, 0xfc, 0x30, 0xfe,
-	0xe2, 0x4f, 0x42, 0xef, 0x9b, 0x39, 0xac, 0xec, 0x0b, 0x50, 0xa2, 0x18, 0x58, 0xfa, 0x91, 0x1e,
-	0xe6, 0x3b, 0x5d, 0x75, 0x21, 0x06, 0x8f, 0xf7, 0xef, 0x11, 0xcc, 0x0d, 0x79, 0xd6, 0x1b, 0x5a,
-	0xad, 0xd7, 0x39, 0x04, 0xd7, 0xf9, 0x20, 0x2f, 0xc3, 0xbf, 0x86, 0x50, 0x98, 0x4a, 0x55, 0x4e,
-	0x85, 0xf5, 0x42, 0x1c, 0x26, 0xc3, 0xf9, 0x30, 0x3f, 0x84, 0x6c, 0x6a, 0xad, 0xd6, 0xb6, 0x56,
-	0x95, 0xd3, 0x79, 0xb9, 0xd3, 0x55, 0xef, 0x20, 0xb4, 0xc9, 0x7c, 0xdf, 0x62, 0xc6, 0xe2, 0xf7,
-	0x29, 0xc8, 0xf5, 0xa7, 0x03, 0x79, 0x0a, 0x0b, 0x95, 0x6d, 0x8d, 0x26, 0xb2, 0x50, 0xe9, 0x74,
-	0xd5, 0xf9, 0x3e, 0x74, 0xf8, 0xfe, 0x72, 0xcc, 0xeb, 0x25, 0xad, 0xef, 0x34, 0x64, 0x21, 0x3f,
-	0xd3, 0xe9, 0xaa, 0x80, 0xf8, 0x97, 0xae, 0x13, 0xb4, 0x49, 0x09, 0x66, 0x63, 0xa8, 0xca, 0x6e,
-	0xe5, 0x4d, 0x8f, 0x71, 0x08, 0xaa, 0x9c, 0xeb, 0x97, 0x23, 0x91, 0x9a, 0x9b, 0x15, 0xca, 0xa9,
-	0x36, 0x88, 0xd4, 0x3c, 0xd6, 0x5d, 0x46, 0x9e, 0xc0, 0x7c, 0x0c, 0xb5, 0xbb, 0xd5, 0xda, 0xac,
-	0xd2, 0xca, 0x6e, 0x4d, 0x16, 0x43, 0x1e, 0x20, 0x72, 0xd7, 0xf4, 0x8f, 0x0d, 0x57, 0x3f, 0xb7,
-	0x47, 0x62, 0xd2, 0xfa, 0x4e, 0xad, 0x2a, 0x4b, 0xb1, 0x98, 0xd4, 0x09, 0x6c, 0x83, 0x3c, 0x86,
-	0xb9, 0x18, 0x6a, 0xb3, 0xbe, 0xcd, 0x5f, 0x44, 0x26, 0xac, 0x2d, 0xc2, 0x36, 0xf9, 0x57, 0x89,
-	0xbb, 0xb6, 0xf2, 0xee, 0xf7, 0xc2, 0xc4, 0x77, 0xd7, 0x05, 0xe1, 0xed, 0x75, 0x41, 0x78, 0x77,
-	0x5d, 0x10, 0x7e, 0xbb, 0x2e, 0x08, 0x5f, 0xbf, 0x2f, 0x4c, 0xbc, 0x7b, 0x5f, 0x98, 0xf8, 0xf5,
-	0x7d, 0x61, 0xe2, 0xcb, 0xd9, 0x91, 0x3f, 0x5b, 0xfb, 0x19, 0xfc, 0x8f, 0xf5, 0xbf, 0xbf, 0x02,
-	0x00, 0x00, 0xff, 0xff, 0xe8, 0x1a, 0x81, 0x01, 0xee, 0x0d, 0x00, 0x00,
+	// 2166 bytes of a gzipped FileDescriptorProto
+	0x1f, 0x8b, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0xff, 0xa4, 0x58, 0xcf, 0x6f, 0xdb, 0xc8,
+	0xf5, 0x37, 0x25, 0xea, 0xd7, 0xf3, 0x2f, 0x66, 0x62, 0x24, 0x8c, 0x92, 0xc8, 0x8a, 0xbe, 0xc1,
+	0xc2, 0xdf, 0x20, 0x75, 0x10, 0x77, 0x93, 0xee, 0xa1, 0x40, 0x21, 0x59, 0xd4, 0xc6, 0x88, 0x62,
+	0x09, 0x94, 0xbd, 0xe9, 0xf6, 0x22, 0xd0, 0xe2, 0xd8, 0x26, 0x4c, 0x91, 0x02, 0x39, 0x54, 0xe2,
+	0xfb, 0x9e, 0x74, 0xda, 0x4b, 0x8f, 0x42, 0xd1, 0x4b, 0xd1, 0x1e, 0xda, 0xfe, 0x07, 0xed, 0x75,
+	0x6f, 0xcd, 0xb1, 0xa7, 0xa0, 0x4d, 0x8e, 0xfd, 0x0f, 0x82, 0x1e, 0x8a, 0x79, 0x43, 0x89, 0x94,
+	0x44, 0xc5, 0xeb, 0xf6, 0xa6, 0x99, 0xf7, 0x99, 0xc7, 0x79, 0xef, 0x7d, 0xde, 0x8f, 0x11, 0x6c,
+	0xf7, 0x0c, 0xef, 0xc4, 0x75, 0x6c, 0x6a, 0x9e, 0x51, 0xef, 0x09, 0x7b, 0xfb, 0x64, 0xf8, 0xf4,
+	0x49, 0xdf, 0xf0, 0x2e, 0x28, 0xdb, 0x1d, 0x78, 0x2e, 0x73, 0x09, 0x89, 0x03, 0x76, 0xd9, 0xdb,
+	0xdd, 0xe1, 0xd3, 0xe2, 0xd6, 0x99, 0x7b, 0xe6, 0xa2, 0xf8, 0x09, 0xff, 0x25, 0x90, 0xc5, 0xbb,
+	0x09, 0xaa, 0xd8, 0xdb, 0x50, 0x98, 0xf4, 0x9d, 0x50, 0x27, 0x02, 0x2a, 0x7f, 0xce, 0xc0, 0xea,
+	0x2b, 0xfc, 0xb0, 0x36, 0xa4, 0x0e, 0x23, 0xb7, 0x20, 0xeb, 0x04, 0xfd, 0x13, 0xea, 0xa9, 0x52,
+	0x59, 0xda, 0x91, 0xf5, 0x70, 0x45, 0xb6, 0x41, 0x66, 0x56, 0x9f, 0xaa, 0xa9, 0xb2, 0xb4, 0x93,
+	0xae, 0xad, 0x7e, 0x7a, 0xbf, 0x9d, 0x3b, 0x70, 0x7c, 0x66, 0x38, 0x4c, 0x47, 0x01, 0xf9, 0x19,
+	0xc8, 0x17, 0x96, 0x63, 0xaa, 0xe9, 0xb2, 0xb4, 0xb3, 0xb1, 0xf7, 0x7f, 0xbb, 0x8b, 0xf7, 0xdf,
+	0x8d, 0x7d, 0xe7, 0xa5, 0xe5, 0x98, 0x3a, 0x1e, 0x20, 0x77, 0x20, 0x6d, 0x1a, 0x97, 0xaa, 0x5c,
+	0x96, 0x76, 0x32, 0xb5, 0xdc, 0xa7, 0xf7, 0xdb, 0xe9, 0xba, 0x71, 0xa9, 0xf3, 0x3d, 0xf2, 0x0c,
+	0x32, 0x83, 0x73, 0xc3, 0xa7, 0x6a, 0x06, 0x95, 0x6e, 0x2f, 0x57, 0xda, 0xe6, 0x30, 0x5d, 0xa0,
+	0x49, 0x09, 0xc0, 0x72, 0x7c, 0xe6, 0x05, 0x7d, 0xea, 0x30, 0x35, 0x5b, 0x96, 0x76, 0x0a, 0x7a,
+	0x6c, 0x87, 0x6c, 0x41, 0xc6, 0xf5, 0x4c, 0xea, 0xa9, 0x39, 0x6e, 0x8c, 0x2e, 0x16, 0xe4, 0x31,
+	0xc8, 0xbe, 0x65, 0x52, 0x35, 0x8f, 0xdf, 0x52, 0x93, 0xbe, 0xd5, 0xb1, 0x4c, 0xaa, 0x23, 0x8a,
+	0xdc, 0x87, 0xcc, 0xc0, 0xb3, 0x7a, 0x54, 0x2d, 0xa0, 0x43, 0xf0, 0xde, 0x0d, 0xea, 0xe8, 0x62,
+	0x97, 0x54, 0x20, 0xcb, 0x5c, 0xc7, 0xa1, 0xbe, 0x0a, 0x28, 0x87, 0x4f, 0xef, 0xb7, 0xb3, 0x47,
+	0xb8, 0xa3, 0x87, 0x12, 0xf2, 0x13, 0x58, 0xb3, 0xe9, 0x90, 0xda, 0xdd, 0x10, 0xb9, 0xba, 0x80,
+	0x5c, 0x45, 0xb9, 0x58, 0x90, 0x07, 0x13, 0x38, 0x5e, 0xd7, 0x57, 0xd7, 0xf0, 0xf2, 0x02, 0xd2,
+	0xc2, 0x2d, 0x6e, 0x18, 0xf3, 0x0c, 0x93, 0xaa, 0xeb, 0xc2, 0x30, 0x5c, 0x90, 0x67, 0x90, 0xed,
+	0x53, 0x76, 0xee, 0x9a, 0xea, 0x06, 0x9a, 0x76, 0x3f, 0xc9, 0xb4, 0x23, 0x0e, 0xc5, 0xa8, 0x84,
+	0x60, 0xa2, 0x42, 0xce, 0x08, 0x7a, 0xcc, 0x72, 0x1d, 0x75, 0xb3, 0x2c, 0xed, 0xe4, 0xf5, 0xc9,
+	0x92, 0xfc, 0x1c, 0x72, 0x3e, 0xf5, 0x7d, 0x2e, 0x51, 0xca, 0xd2, 0xce, 0xea, 0x5e, 0x25, 0x49,
+	0x63, 0xcd, 0x32, 0x4d, 0xcb, 0x39, 0xeb, 0x08, 0xa4, 0x3e, 0x39, 0x42, 0xee, 0x41, 0xc1, 0x0f,
+	0xfc, 0x01, 0x75, 0x4c, 0x6a, 0xaa, 0x37, 0x50, 0x73, 0xb4, 0x41, 0xca, 0x90, 0x09, 0x1c, 0x66,
+	0xd9, 0x2a, 0x41, 0x3e, 0xa0, 0x37, 0x5e, 0x59, 0x4e, 0xc0, 0xa8, 0x2e, 0x04, 0x95, 0xbf, 0xa4,
+	0x20, 0x53, 0x73, 0x0d, 0xcf, 0x9c, 0x8b, 0xb3, 0xb4, 0x10, 0xe7, 0x90, 0x59, 0xa9, 0x04, 0x66,
+	0x11, 0x90, 0x4f, 0x29, 0x15, 0x6c, 0x95, 0x75, 0xfc, 0x4d, 0x76, 0x61, 0x63, 0xe0, 0xd1, 0xa1,
+	0xe5, 0x06, 0x7e, 0xb7, 0x67, 0xbb, 0x3e, 0x45, 0x4e, 0xc6, 0x62, 0xbb, 0x3e, 0x11, 0xef, 0x73,
+	0x29, 0xf9, 0x02, 0xc0, 0x36, 0x7c, 0xd6, 0x15, 0x3c, 0xc8, 0xcc, 0x62, 0x0b, 0x5c, 0xd4, 0x46,
+	0x2e, 0xcc, 0x18, 0x9c, 0x9d, 0x37, 0xf8, 0x39, 0xa4, 0x4f, 0x82, 0x4b, 0x35, 0x57, 0x4e, 0xef,
+	0xac, 0xee, 0x95, 0x92, 0x1c, 0x89, 0x5a, 0x9a, 0x3c, 0xcc, 0x35, 0xf9, 0x87, 0xf7, 0xdb, 0x2b,
+	0x3a, 0x3f, 0x40, 0xbe, 0x02, 0xd9, 0xa7, 0xb6, 0xad, 0xe6, 0xaf, 0x71, 0x10, 0x4f, 0x54, 0x7e,
+	0x23, 0x01, 0x44, 0xa2, 0x88, 0xc9, 0xd2, 0x15, 0x4c, 0x4e, 0x2d, 0x65, 0xf2, 0x2d, 0xc8, 0x86,
+	0xa4, 0x4c, 0x23, 0xf1, 0xc2, 0x15, 0x79, 0x0e, 0x59, 0xd7, 0x36, 0xa9, 0xcf, 0x54, 0x19, 0x6f,
+	0x99, 0x98, 0x54, 0x6d, 0xab, 0x77, 0x11, 0xde, 0x2f, 0x44, 0x57, 0xbe, 0x4f, 0x41, 0xe1, 0xc8,
+	0x18, 0x50, 0x24, 0xe5, 0x5c, 0x49, 0x4a, 0xff, 0xf8, 0x92, 0x14, 0x11, 0x3f, 0x7d, 0x1d, 0xe2,
+	0xcf, 0xd2, 0x4a, 0x5e, 0xa0, 0xd5, 0xd4, 0x61, 0x99, 0x2b, 0x1c, 0x96, 0x5d, 0xea, 0xb0, 0x58,
+	0x6e, 0xe5, 0x66, 0x73, 0xeb, 0x16, 0x64, 0x4f, 0x0d, 0xcb, 0xa6, 0x26, 0xd6, 0xa1, 0xbc, 0x1e,
+	0xae, 0x2a, 0xff, 0x96, 0x20, 0xbb, 0x6f, 0x38, 0xa6, 0x4d, 0xc9, 0x03, 0xc8, 0xf8, 0xcc, 0xf0,
+	0x58, 0x18, 0xb0, 0x19, 0xc3, 0x85, 0x84, 0xdc, 0x05, 0xd9, 0x1d, 0x50, 0x27, 0x74, 0xcd, 0xf4,
+	0x86, 0xb8, 0xc9, 0x85, 0xe7, 0xd6, 0xd9, 0xb9, 0x88, 0x55, 0x4c, 0xc8, 0x37, 0x79, 0xce, 0xd8,
+	0xee, 0x9b, 0x79, 0xe6, 0xf3, 0x3d, 0x6e, 0xb7, 0x48, 0x8b, 0x79, 0xbb, 0x71, 0xf7, 0x47, 0xd9,
+	0xbd, 0x0d, 0x59, 0xa3, 0xef, 0x06, 0x0e, 0x13, 0xa5, 0x37, 0xd2, 0x11, 0x6e, 0x73, 0xf3, 0xb1,
+	0x68, 0xf9, 0x68, 0x7e, 0x5a, 0x0f, 0x57, 0x95, 0xdf, 0xa6, 0xa0, 0x50, 0x0b, 0xec, 0x8b, 0xd6,
+	0xe9, 0x29, 0xf5, 0xa2, 0x02, 0x2e, 0xc5, 0x0b, 0xf8, 0x95, 0x7c, 0x98, 0x0d, 0x6c, 0x7a, 0x21,
+	0xb0, 0x93, 0x0e, 0x20, 0x5f, 0xaf, 0x03, 0xfc, 0x6f, 0x34, 0x70, 0xfc, 0x37, 0x3c, 0x71, 0x44,
+	0x2b, 0x9a, 0x2c, 0x79, 0xcd, 0x30, 0x4c, 0xd3, 0xa3, 0xbe, 0x3f, 0x65, 0x42, 0xb4, 0xc1, 0xed,
+	0x1f, 0x18, 0x1e, 0xbb, 0xc4, 0xe6, 0x53, 0xd0, 0xc5, 0xa2, 0xf2, 0x37, 0x09, 0x32, 0x55, 0x9b,
+	0x7a, 0x8c, 0x3c, 0x0d, 0x7b, 0xb1, 0xb4, 0x9c, 0xf6, 0x08, 0x5c, 0xec, 0xc2, 0x49, 0xb5, 0xf2,
+	0x2a, 0xb7, 0xa9, 0x90, 0xe3, 0x17, 0xb0, 0xa8, 0x8f, 0x69, 0x5e, 0xd0, 0x27, 0xcb, 0xa8, 0x1f,
+	0x65, 0xe2, 0xfd, 0x68, 0x0b, 0x32, 0x43, 0xc3, 0x0e, 0xa8, 0x70, 0x8c, 0x2e, 0x16, 0xbc, 0x22,
+	0x9f, 0xf0, 0x56, 0x2f, 0x1c, 0x81, 0xbf, 0x2b, 0xdf, 0xc2, 0x66, 0xd8, 0x3e, 0x3a, 0xbd, 0x73,
+	0x6a, 0x06, 0x36, 0x25, 0x0d, 0xc8, 0x87, 0x8d, 0xc4, 0x57, 0x25, 0x2c, 0x2a, 0x0f, 0x13, 0xe3,
+	0x14, 0xe2, 0xcd, 0xf0, 0x7c, 0x58, 0x60, 0xa6, 0x67, 0x2b, 0xdf, 0x49, 0xa0, 0xcc, 0x83, 0xb8,
+	0x25, 0x93, 0xc6, 0x26, 0xba, 0xc9, 0xb4, 0x69, 0x7d, 0xc6, 0x3d, 0xdb, 0x20, 0x53, 0xc7, 0x0c,
+	0x4b, 0xdf, 0x1c, 0xed, 0xb8, 0x80, 0x14, 0x21, 0x1f, 0x38, 0xa7, 0x01, 0x96, 0x7f, 0x19, 0x43,
+	0x39, 0x5d, 0x57, 0xfe, 0x90, 0x01, 0xc0, 0xe6, 0xfd, 0xf9, 0xe9, 0x6b, 0x1a, 0xf0, 0x54, 0x2c,
+	0xe0, 0x1c, 0x7d, 0x4e, 0xad, 0xb3, 0x73, 0x16, 0xb6, 0xb1, 0x70, 0x35, 0x4d, 0x04, 0x79, 0x59,
+	0x22, 0x3c, 0x0f, 0xf9, 0x21, 0xc6, 0xaa, 0xc4, 0xee, 0x1d, 0x5d, 0x6a, 0x91, 0x24, 0xd9, 0x04,
+	0x2f, 0xdc, 0x83, 0x82, 0x47, 0x4f, 0xa9, 0x47, 0x9d, 0x9e, 0x88, 0x61, 0x41, 0x8f, 0x36, 0xa2,
+	0x84, 0xcd, 0xc7, 0x13, 0x36, 0xaa, 0xcf, 0x85, 0xff, 0xbe, 0x3e, 0xc3, 0xd2, 0x34, 0x5e, 0xbd,
+	0x5e, 0x1a, 0xaf, 0x5d, 0x91, 0xc6, 0xeb, 0x4b, 0xd3, 0x78, 0x87, 0xdb, 0xde, 0x37, 0x2c, 0xc7,
+	0x72, 0xce, 0x70, 0xc6, 0x9a, 0x85, 0x45, 0xc2, 0x28, 0x21, 0x36, 0xe3, 0x09, 0x71, 0x07, 0xd2,
+	0xa7, 0x94, 0xe2, 0x2c, 0x15, 0xaf, 0xb9, 0xa7, 0x94, 0x92, 0x3d, 0xc8, 0xf4, 0x8c, 0xc0, 0xa7,
+	0x38, 0x28, 0x6d, 0xec, 0xdd, 0x4b, 0x32, 0x46, 0x73, 0xcc, 0x7d, 0x8e, 0xd1, 0x05, 0x34, 0xce,
+	0x62, 0x32, 0xcb, 0xe2, 0x0a, 0xac, 0xf5, 0x78, 0x99, 0xa5, 0x9e, 0x60, 0xd3, 0x4d, 0x14, 0xcf,
+	0xec, 0xc5, 0x6b, 0xd2, 0xd6, 0x4c, 0x4d, 0xaa, 0xfc, 0x29, 0x05, 0x6b, 0x0d, 0x4a, 0x3b, 0xcc,
+	0x60, 0x74, 0x32, 0x47, 0xf7, 0x5d, 0x87, 0x9d, 0x87, 0xc9, 0x22, 0x16, 0xcb, 0xb9, 0x2a, 0xde,
+	0x37, 0x61, 0x01, 0x09, 0x57, 0x02, 0x7d, 0x49, 0x69, 0xd8, 0x67, 0xc5, 0x82, 0xdc, 0x81, 0xfc,
+	0xd0, 0x60, 0x5d, 0xcf, 0x60, 0xa2, 0x76, 0x14, 0xf4, 0xdc, 0xd0, 0x60, 0xba, 0xc1, 0x68, 0xac,
+	0x43, 0x64, 0xe3, 0x1d, 0x82, 0xb7, 0x96, 0x13, 0x37, 0xe0, 0xc9, 0x30, 0xdf, 0x5a, 0xc4, 0x36,
+	0x6f, 0x7b, 0xbe, 0x6b, 0x8b, 0x6a, 0x1a, 0x6f, 0x7b, 0x7c, 0x93, 0x87, 0xc0, 0xa1, 0x6c, 0x7e,
+	0x98, 0xe7, 0x7b, 0x5c, 0x34, 0x34, 0x58, 0x38, 0xc7, 0x47, 0xa2, 0xa1, 0x81, 0x93, 0xc0, 0x99,
+	0xe7, 0xfa, 0x93, 0xd1, 0x3d, 0xe2, 0x0e, 0xee, 0x56, 0xfe, 0x2a, 0x03, 0xd4, 0x5c, 0xf7, 0x82,
+	0x7b, 0x2c, 0xf0, 0xaf, 0x1c, 0x57, 0x23, 0x17, 0xa5, 0x66, 0x5c, 0x14, 0x66, 0x5d, 0xfa, 0x73,
+	0x0f, 0x24, 0xf9, 0x5a, 0x0f, 0xa4, 0x47, 0x70, 0xa3, 0x6f, 0x30, 0x5e, 0xfd, 0xba, 0xae, 0xd3,
+	0x15, 0x68, 0xf4, 0x73, 0x5e, 0xdf, 0x0c, 0x05, 0x2d, 0xa7, 0x89, 0xdb, 0x57, 0x4c, 0xaf, 0xff,
+	0x0f, 0x8a, 0xb8, 0x65, 0x37, 0x02, 0xe5, 0x26, 0x8a, 0xf8, 0x7e, 0x67, 0x0a, 0xfd, 0x02, 0x80,
+	0x17, 0xf5, 0x70, 0x5c, 0x9e, 0x8b, 0x42, 0x81, 0x8b, 0xc4, 0xb8, 0xbc, 0x0d, 0x59, 0xdb, 0x7d,
+	0xc3, 0x87, 0xc6, 0xb9, 0x68, 0x84, 0xdb, 0xe4, 0x01, 0xe4, 0xf8, 0xa8, 0xc2, 0x11, 0x73, 0x41,
+	0x99, 0xec, 0xcf, 0x8d, 0xe6, 0xab, 0x4b, 0x47, 0xf3, 0x0a, 0xe4, 0x4f, 0xa8, 0xcf, 0xba, 0x7c,
+	0x02, 0x9f, 0xcb, 0xff, 0x1c, 0x17, 0xd4, 0x82, 0x4b, 0xf2, 0x10, 0x0a, 0x88, 0xc1, 0x69, 0x7b,
+	0x7d, 0x16, 0x84, 0xa7, 0x3b, 0xd4, 0xb6, 0xf9, 0xbb, 0xc5, 0xa6, 0x86, 0xcf, 0x12, 0xf2, 0x5f,
+	0x08, 0xc8, 0x6d, 0xc8, 0x9d, 0x04, 0x97, 0x5d, 0x9e, 0xe9, 0x9b, 0x22, 0xbe, 0x27, 0xc1, 0x65,
+	0x43, 0x90, 0x9d, 0xeb, 0xee, 0x4e, 0x6a, 0x00, 0x26, 0xac, 0x6d, 0x37, 0x28, 0xad, 0xfc, 0x5a,
+	0x82, 0x35, 0x9d, 0xfa, 0xcc, 0x72, 0xce, 0xb0, 0x20, 0x2f, 0x99, 0x7c, 0x26, 0x15, 0x2f, 0x75,
+	0xbd, 0x8a, 0x97, 0xbe, 0xa2, 0xe2, 0xc9, 0xcb, 0x2a, 0xde, 0xa3, 0xdf, 0xc9, 0xb0, 0x39, 0xf7,
+	0x9a, 0x27, 0x55, 0xb8, 0xff, 0xaa, 0xaa, 0xbf, 0xd4, 0x8e, 0xba, 0xda, 0x37, 0xda, 0xe1, 0x51,
+	0xf7, 0xe5, 0xc1, 0x61, 0xbd, 0x7b, 0x7c, 0xd8, 0x69, 0x6b, 0xfb, 0x07, 0x8d, 0x03, 0xad, 0xae,
+	0xac, 0x14, 0x4b, 0xa3, 0x71, 0xb9, 0x38, 0x77, 0xee, 0xd8, 0xf1, 0x07, 0xb4, 0x67, 0x9d, 0x5a,
+	0xd4, 0x24, 0x8f, 0xe0, 0xf6, 0xa2, 0x8a, 0xf6, 0x8b, 0x6a, 0x47, 0x53, 0xa4, 0xe2, 0xfa, 0x68,
+	0x5c, 0x2e, 0x34, 0x28, 0x35, 0xdb, 0x21, 0x87, 0x13, 0xb0, 0x2d, 0xbd, 0xae, 0xe9, 0x4a, 0x2a,
+	0xc2, 0x0a, 0xaf, 0x25, 0x62, 0x8f, 0xf4, 0x6a, 0x5d, 0x53, 0xd2, 0x11, 0x56, 0xbc, 0x36, 0x92,
+	0xf5, 0x36, 0x1a, 0x9a, 0xae, 0xc8, 0x31, 0xbd, 0x38, 0x87, 0xee, 0xc2, 0x9d, 0x45, 0x6c, 0x47,
+	0xeb, 0x74, 0x0e, 0x5a, 0x87, 0x4a, 0xa6, 0xb8, 0x39, 0x1a, 0x97, 0x57, 0x39, 0x7a, 0x32, 0x5f,
+	0x7c, 0x09, 0xf7, 0x12, 0xf0, 0xc7, 0x9d, 0xb6, 0x76, 0x88, 0x47, 0xb2, 0x45, 0x32, 0x1a, 0x97,
+	0x37, 0xf0, 0x08, 0xe6, 0x0d, 0x9e, 0x4a, 0xbc, 0xd1, 0x7e, 0xb3, 0xd5, 0xd1, 0x94, 0x5c, 0x74,
+	0x23, 0xf1, 0x26, 0xdd, 0x83, 0xbb, 0x8b, 0x58, 0xed, 0x97, 0x47, 0xe1, 0x07, 0xf2, 0xc5, 0x1b,
+	0xa3, 0x71, 0x79, 0x9d, 0xe3, 0xb5, 0xb7, 0x2c, 0xd4, 0x9f, 0x68, 0x45, 0xa3, 0x7a, 0xd0, 0x3c,
+	0xd6, 0x35, 0xa5, 0x10, 0x59, 0xd1, 0x30, 0x2c, 0x3b, 0xf0, 0x96, 0x78, 0xa8, 0xa6, 0x6b, 0xd5,
+	0x97, 0x0a, 0x44, 0xf7, 0xa9, 0x79, 0xd4, 0xb8, 0x78, 0xf4, 0x2f, 0x69, 0xf2, 0xf7, 0x92, 0x88,
+	0xda, 0x57, 0xa0, 0x86, 0x67, 0x31, 0xac, 0x73, 0xfc, 0x28, 0x8e, 0xc6, 0xe5, 0x5b, 0x31, 0x78,
+	0x9c, 0x1b, 0x0f, 0xe1, 0xc6, 0xcc, 0xc9, 0x56, 0x5b, 0x3b, 0x9c, 0xb0, 0x02, 0xc1, 0x2d, 0xfe,
+	0xb6, 0xd9, 0x81, 0x9b, 0x33, 0x28, 0x74, 0x53, 0x5d, 0x49, 0x09, 0x2b, 0x10, 0x87, 0x8e, 0xe2,
+	0x5c, 0xdb, 0x9a, 0x41, 0x76, 0xb4, 0xa3, 0xa3, 0xa6, 0x56, 0x57, 0xd2, 0x45, 0x65, 0x34, 0x2e,
+	0xaf, 0x21, 0xb4, 0x43, 0x19, 0xb3, 0xb1, 0x74, 0x91, 0x19, 0xac, 0x30, 0x56, 0x2e, 0x6e, 0x8c,
+	0xc6, 0x65, 0x40, 0xa4, 0xb0, 0xf6, 0x8f, 0x29, 0x28, 0x4c, 0x07, 0x6b, 0xf2, 0x25, 0xdc, 0xaa,
+	0x36, 0x35, 0x3d, 0x31, 0x13, 0xd4, 0xd1, 0xb8, 0xbc, 0x35, 0x85, 0xce, 0xda, 0xa9, 0xc4, 0x4e,
+	0x7d, 0xad, 0xb7, 0x8e, 0xdb, 0x8a, 0x24, 0xbe, 0x84, 0xf8, 0xaf, 0x3d, 0x37, 0x18, 0x90, 0x0a,
+	0x6c, 0xc6, 0x50, 0xd5, 0xd7, 0xd5, 0x6f, 0x27, 0xac, 0x47, 0x50, 0xf5, 0x8d, 0x71, 0x39, 0xa7,
+	0xa9, 0xf3, 0xa2, 0xaa, 0x73, 0xba, 0x47, 0x9a, 0x3a, 0xe7, 0x86, 0x47, 0xc9, 0x63, 0xd8, 0x8a,
+	0xa1, 0x5e, 0x1f, 0x1c, 0xbd, 0xa8, 0xeb, 0xd5, 0xd7, 0x87, 0x8a, 0x2c, 0xb8, 0x88, 0xc8, 0xd7,
+	0x16, 0x3b, 0x37, 0x3d, 0xe3, 0x8d, 0x33, 0xa7, 0x53, 0x6f, 0x1d, 0x1f, 0xd6, 0x95, 0x4c, 0x4c,
+	0xa7, 0xee, 0x06, 0x0e, 0xf7, 0xd7, 0x8d, 0x18, 0xea, 0x45, 0xab, 0xc9, 0xb3, 0x32, 0x2b, 0x62,
+	0x80, 0xb0, 0x17, 0xfc, 0xa1, 0xef, 0x3d, 0xfa, 0x4e, 0x86, 0x8d, 0xd9, 0x41, 0x93, 0xfc, 0x02,
+	0xee, 0x61, 0x12, 0x2f, 0x2f, 0x22, 0xf7, 0x47, 0xe3, 0xf2, 0x9d, 0xd9, 0x53, 0x71, 0xff, 0x3d,
+	0x86, 0xdb, 0x0b, 0x0a, 0xda, 0xcd, 0xea, 0xbe, 0x56, 0x57, 0x24, 0x71, 0x03, 0x3c, 0xd6, 0xb6,
+	0x8d, 0xde, 0x12, 0x74, 0xe3, 0xa0, 0xd9, 0x8c, 0x38, 0x83, 0xe8, 0x86, 0x65, 0x73, 0x1e, 0xec,
+	0x41, 0x71, 0x01, 0x1d, 0x79, 0x2c, 0x2d, 0x3c, 0x86, 0x07, 0x22, 0x8f, 0xed, 0x82, 0xba, 0x70,
+	0x46, 0xd7, 0x5e, 0xb5, 0xbe, 0xd1, 0xea, 0x8a, 0x2c, 0xb8, 0x86, 0x27, 0x74, 0xda, 0x77, 0x87,
+	0x4b, 0x6e, 0xd4, 0xac, 0xb6, 0x39, 0x8b, 0x33, 0xb1, 0x1b, 0x35, 0x8d, 0x81, 0x8f, 0xff, 0x59,
+	0x2d, 0x6a, 0x9f, 0x30, 0x39, 0x1b, 0xd3, 0x3e, 0x61, 0x72, 0xa2, 0xbd, 0xd5, 0x03, 0x0e, 0xcf,
+	0xc5, 0xed, 0xc5, 0x3f, 0x1d, 0x12, 0xb5, 0x63, 0x29, 0xd4, 0xea, 0x4a, 0x3e, 0xa6, 0x1d, 0xab,
+	0x21, 0x35, 0xc9, 0xb3, 0x84, 0xe0, 0x21, 0xbe, 0xab, 0x1d, 0xd6, 0xb5, 0xba, 0x52, 0x28, 0xde,
+	0x1c, 0x8d, 0xcb, 0x9b, 0xd1, 0x19, 0x8d, 0x4f, 0x06, 0xb5, 0xa7, 0xef, 0xfe, 0x59, 0x5a, 0xf9,
+	0xfd, 0x87, 0x92, 0xf4, 0xc3, 0x87, 0x92, 0xf4, 0xee, 0x43, 0x49, 0xfa, 0xc7, 0x87, 0x92, 0xf4,
+	0xfd, 0xc7, 0xd2, 0xca, 0xbb, 0x8f, 0xa5, 0x95, 0xbf, 0x7f, 0x2c, 0xad, 0xfc, 0x6a, 0x73, 0xee,
+	0x6f, 0xec, 0x93, 0x2c, 0xfe, 0x7b, 0xfd, 0xd3, 0xff, 0x04, 0x00, 0x00, 0xff, 0xff, 0xfe, 0x14,
+	0x08, 0x14, 0x48, 0x17, 0x00, 0x00,
 }
 
 func (this *MarketEvent) Equal(that interface{}) bool {
@@ -1358,6 +2073,9 @@ func (this *TapeTrade) Equal(that interface{}) bool {
 	if this.Auction != that1.Auction {
 		return false
 	}
+	if this.Failed != that1.Failed {
+		return false
+	}
 	return true
 }
 func (this *Candle) Equal(that interface{}) bool {
@@ -1558,6 +2276,243 @@ func (this *ScheduledSession) Equal(that interface{}) bool {
 		return false
 	}
 	if this.Unfunded != that1.Unfunded {
+		return false
+	}
+	return true
+}
+func (this *OrderEvent) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*OrderEvent)
+	if !ok {
+		that2, ok := that.(OrderEvent)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Number != that1.Number {
+		return false
+	}
+	if this.Party != that1.Party {
+		return false
+	}
+	if this.Height != that1.Height {
+		return false
+	}
+	if this.Time != that1.Time {
+		return false
+	}
+	if this.Kind != that1.Kind {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.Reference != that1.Reference {
+		return false
+	}
+	if this.Order != that1.Order {
+		return false
+	}
+	if this.Method != that1.Method {
+		return false
+	}
+	if this.Instrument != that1.Instrument {
+		return false
+	}
+	if this.Side != that1.Side {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
+		return false
+	}
+	if this.Remaining != that1.Remaining {
+		return false
+	}
+	if this.Trade != that1.Trade {
+		return false
+	}
+	if this.Fee != that1.Fee {
+		return false
+	}
+	if this.Cause != that1.Cause {
+		return false
+	}
+	if this.Session != that1.Session {
+		return false
+	}
+	if this.Counterparty != that1.Counterparty {
+		return false
+	}
+	if this.Answers != that1.Answers {
+		return false
+	}
+	return true
+}
+func (this *FeeStatement) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*FeeStatement)
+	if !ok {
+		that2, ok := that.(FeeStatement)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Month != that1.Month {
+		return false
+	}
+	if this.Party != that1.Party {
+		return false
+	}
+	if this.Market != that1.Market {
+		return false
+	}
+	if this.Payee != that1.Payee {
+		return false
+	}
+	if this.VatRate != that1.VatRate {
+		return false
+	}
+	if this.Trades != that1.Trades {
+		return false
+	}
+	if this.Bought != that1.Bought {
+		return false
+	}
+	if this.Sold != that1.Sold {
+		return false
+	}
+	if this.Net != that1.Net {
+		return false
+	}
+	if this.Vat != that1.Vat {
+		return false
+	}
+	if this.Gross != that1.Gross {
+		return false
+	}
+	return true
+}
+func (this *BookStatus) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*BookStatus)
+	if !ok {
+		that2, ok := that.(BookStatus)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Instrument != that1.Instrument {
+		return false
+	}
+	if this.Market != that1.Market {
+		return false
+	}
+	if this.Day != that1.Day {
+		return false
+	}
+	if this.Phase != that1.Phase {
+		return false
+	}
+	if this.MatchedOnLedger != that1.MatchedOnLedger {
+		return false
+	}
+	if this.Suspended != that1.Suspended {
+		return false
+	}
+	if this.MarketSuspended != that1.MarketSuspended {
+		return false
+	}
+	if this.BasePrice != that1.BasePrice {
+		return false
+	}
+	if this.Lowest != that1.Lowest {
+		return false
+	}
+	if this.Highest != that1.Highest {
+		return false
+	}
+	if this.LastPrice != that1.LastPrice {
+		return false
+	}
+	if this.BestBuy != that1.BestBuy {
+		return false
+	}
+	if this.BestSell != that1.BestSell {
+		return false
+	}
+	if this.Least != that1.Least {
+		return false
+	}
+	if this.BuyFee != that1.BuyFee {
+		return false
+	}
+	if this.SellFee != that1.SellFee {
+		return false
+	}
+	return true
+}
+func (this *RestingOrder) Equal(that interface{}) bool {
+	if that == nil {
+		return this == nil
+	}
+
+	that1, ok := that.(*RestingOrder)
+	if !ok {
+		that2, ok := that.(RestingOrder)
+		if ok {
+			that1 = &that2
+		} else {
+			return false
+		}
+	}
+	if that1 == nil {
+		return this == nil
+	} else if this == nil {
+		return false
+	}
+	if this.Order != that1.Order {
+		return false
+	}
+	if this.Side != that1.Side {
+		return false
+	}
+	if this.Price != that1.Price {
+		return false
+	}
+	if this.Tonnes != that1.Tonnes {
 		return false
 	}
 	return true
@@ -1860,6 +2815,16 @@ func (m *TapeTrade) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 	_ = i
 	var l int
 	_ = l
+	if m.Failed {
+		i--
+		if m.Failed {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x40
+	}
 	if m.Auction {
 		i--
 		if m.Auction {
@@ -2196,6 +3161,408 @@ func (m *ScheduledSession) MarshalToSizedBuffer(dAtA []byte) (int, error) {
 	return len(dAtA) - i, nil
 }
 
+func (m *OrderEvent) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *OrderEvent) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *OrderEvent) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Answers != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Answers))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xa0
+	}
+	if len(m.Counterparty) > 0 {
+		i -= len(m.Counterparty)
+		copy(dAtA[i:], m.Counterparty)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Counterparty)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x9a
+	}
+	if len(m.Session) > 0 {
+		i -= len(m.Session)
+		copy(dAtA[i:], m.Session)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Session)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x92
+	}
+	if m.Cause != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Cause))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x88
+	}
+	if m.Fee != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Fee))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x80
+	}
+	if m.Trade != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Trade))
+		i--
+		dAtA[i] = 0x78
+	}
+	if m.Remaining != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Remaining))
+		i--
+		dAtA[i] = 0x70
+	}
+	if m.Tonnes != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x68
+	}
+	if m.Price != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x60
+	}
+	if m.Side != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Side))
+		i--
+		dAtA[i] = 0x58
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0x52
+	}
+	if m.Method != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Method))
+		i--
+		dAtA[i] = 0x48
+	}
+	if m.Order != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Order))
+		i--
+		dAtA[i] = 0x40
+	}
+	if len(m.Reference) > 0 {
+		i -= len(m.Reference)
+		copy(dAtA[i:], m.Reference)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Reference)))
+		i--
+		dAtA[i] = 0x3a
+	}
+	if m.Day != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.Kind != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Kind))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Time != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Time))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Height != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Height))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Party) > 0 {
+		i -= len(m.Party)
+		copy(dAtA[i:], m.Party)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Party)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if m.Number != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Number))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *FeeStatement) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *FeeStatement) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *FeeStatement) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Gross != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Gross))
+		i--
+		dAtA[i] = 0x58
+	}
+	if m.Vat != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Vat))
+		i--
+		dAtA[i] = 0x50
+	}
+	if m.Net != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Net))
+		i--
+		dAtA[i] = 0x48
+	}
+	if m.Sold != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Sold))
+		i--
+		dAtA[i] = 0x40
+	}
+	if m.Bought != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Bought))
+		i--
+		dAtA[i] = 0x38
+	}
+	if m.Trades != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Trades))
+		i--
+		dAtA[i] = 0x30
+	}
+	if len(m.VatRate) > 0 {
+		i -= len(m.VatRate)
+		copy(dAtA[i:], m.VatRate)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.VatRate)))
+		i--
+		dAtA[i] = 0x2a
+	}
+	if len(m.Payee) > 0 {
+		i -= len(m.Payee)
+		copy(dAtA[i:], m.Payee)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Payee)))
+		i--
+		dAtA[i] = 0x22
+	}
+	if len(m.Market) > 0 {
+		i -= len(m.Market)
+		copy(dAtA[i:], m.Market)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Market)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Party) > 0 {
+		i -= len(m.Party)
+		copy(dAtA[i:], m.Party)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Party)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Month) > 0 {
+		i -= len(m.Month)
+		copy(dAtA[i:], m.Month)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Month)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *BookStatus) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *BookStatus) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *BookStatus) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.SellFee) > 0 {
+		i -= len(m.SellFee)
+		copy(dAtA[i:], m.SellFee)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.SellFee)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x82
+	}
+	if len(m.BuyFee) > 0 {
+		i -= len(m.BuyFee)
+		copy(dAtA[i:], m.BuyFee)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.BuyFee)))
+		i--
+		dAtA[i] = 0x7a
+	}
+	if m.Least != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Least))
+		i--
+		dAtA[i] = 0x70
+	}
+	if m.BestSell != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.BestSell))
+		i--
+		dAtA[i] = 0x68
+	}
+	if m.BestBuy != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.BestBuy))
+		i--
+		dAtA[i] = 0x60
+	}
+	if m.LastPrice != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.LastPrice))
+		i--
+		dAtA[i] = 0x58
+	}
+	if m.Highest != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Highest))
+		i--
+		dAtA[i] = 0x50
+	}
+	if m.Lowest != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Lowest))
+		i--
+		dAtA[i] = 0x48
+	}
+	if m.BasePrice != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.BasePrice))
+		i--
+		dAtA[i] = 0x40
+	}
+	if m.MarketSuspended {
+		i--
+		if m.MarketSuspended {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x38
+	}
+	if m.Suspended {
+		i--
+		if m.Suspended {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x30
+	}
+	if m.MatchedOnLedger {
+		i--
+		if m.MatchedOnLedger {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Phase != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Phase))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Day != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Day))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Market) > 0 {
+		i -= len(m.Market)
+		copy(dAtA[i:], m.Market)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Market)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintMarket(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *RestingOrder) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *RestingOrder) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *RestingOrder) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Tonnes != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Tonnes))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Price != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Price))
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.Side != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Side))
+		i--
+		dAtA[i] = 0x10
+	}
+	if m.Order != 0 {
+		i = encodeVarintMarket(dAtA, i, uint64(m.Order))
+		i--
+		dAtA[i] = 0x8
+	}
+	return len(dAtA) - i, nil
+}
+
 func encodeVarintMarket(dAtA []byte, offset int, v uint64) int {
 	offset -= sovMarket(v)
 	base := offset
@@ -2364,6 +3731,9 @@ func (m *TapeTrade) Size() (n int) {
 	if m.Auction {
 		n += 2
 	}
+	if m.Failed {
+		n += 2
+	}
 	return n
 }
 
@@ -2505,6 +3875,209 @@ func (m *ScheduledSession) Size() (n int) {
 	}
 	if m.Unfunded {
 		n += 2
+	}
+	return n
+}
+
+func (m *OrderEvent) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Number != 0 {
+		n += 1 + sovMarket(uint64(m.Number))
+	}
+	l = len(m.Party)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	if m.Height != 0 {
+		n += 1 + sovMarket(uint64(m.Height))
+	}
+	if m.Time != 0 {
+		n += 1 + sovMarket(uint64(m.Time))
+	}
+	if m.Kind != 0 {
+		n += 1 + sovMarket(uint64(m.Kind))
+	}
+	if m.Day != 0 {
+		n += 1 + sovMarket(uint64(m.Day))
+	}
+	l = len(m.Reference)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	if m.Order != 0 {
+		n += 1 + sovMarket(uint64(m.Order))
+	}
+	if m.Method != 0 {
+		n += 1 + sovMarket(uint64(m.Method))
+	}
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	if m.Side != 0 {
+		n += 1 + sovMarket(uint64(m.Side))
+	}
+	if m.Price != 0 {
+		n += 1 + sovMarket(uint64(m.Price))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovMarket(uint64(m.Tonnes))
+	}
+	if m.Remaining != 0 {
+		n += 1 + sovMarket(uint64(m.Remaining))
+	}
+	if m.Trade != 0 {
+		n += 1 + sovMarket(uint64(m.Trade))
+	}
+	if m.Fee != 0 {
+		n += 2 + sovMarket(uint64(m.Fee))
+	}
+	if m.Cause != 0 {
+		n += 2 + sovMarket(uint64(m.Cause))
+	}
+	l = len(m.Session)
+	if l > 0 {
+		n += 2 + l + sovMarket(uint64(l))
+	}
+	l = len(m.Counterparty)
+	if l > 0 {
+		n += 2 + l + sovMarket(uint64(l))
+	}
+	if m.Answers != 0 {
+		n += 2 + sovMarket(uint64(m.Answers))
+	}
+	return n
+}
+
+func (m *FeeStatement) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Month)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	l = len(m.Party)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	l = len(m.Market)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	l = len(m.Payee)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	l = len(m.VatRate)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	if m.Trades != 0 {
+		n += 1 + sovMarket(uint64(m.Trades))
+	}
+	if m.Bought != 0 {
+		n += 1 + sovMarket(uint64(m.Bought))
+	}
+	if m.Sold != 0 {
+		n += 1 + sovMarket(uint64(m.Sold))
+	}
+	if m.Net != 0 {
+		n += 1 + sovMarket(uint64(m.Net))
+	}
+	if m.Vat != 0 {
+		n += 1 + sovMarket(uint64(m.Vat))
+	}
+	if m.Gross != 0 {
+		n += 1 + sovMarket(uint64(m.Gross))
+	}
+	return n
+}
+
+func (m *BookStatus) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	l = len(m.Market)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	if m.Day != 0 {
+		n += 1 + sovMarket(uint64(m.Day))
+	}
+	if m.Phase != 0 {
+		n += 1 + sovMarket(uint64(m.Phase))
+	}
+	if m.MatchedOnLedger {
+		n += 2
+	}
+	if m.Suspended {
+		n += 2
+	}
+	if m.MarketSuspended {
+		n += 2
+	}
+	if m.BasePrice != 0 {
+		n += 1 + sovMarket(uint64(m.BasePrice))
+	}
+	if m.Lowest != 0 {
+		n += 1 + sovMarket(uint64(m.Lowest))
+	}
+	if m.Highest != 0 {
+		n += 1 + sovMarket(uint64(m.Highest))
+	}
+	if m.LastPrice != 0 {
+		n += 1 + sovMarket(uint64(m.LastPrice))
+	}
+	if m.BestBuy != 0 {
+		n += 1 + sovMarket(uint64(m.BestBuy))
+	}
+	if m.BestSell != 0 {
+		n += 1 + sovMarket(uint64(m.BestSell))
+	}
+	if m.Least != 0 {
+		n += 1 + sovMarket(uint64(m.Least))
+	}
+	l = len(m.BuyFee)
+	if l > 0 {
+		n += 1 + l + sovMarket(uint64(l))
+	}
+	l = len(m.SellFee)
+	if l > 0 {
+		n += 2 + l + sovMarket(uint64(l))
+	}
+	return n
+}
+
+func (m *RestingOrder) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.Order != 0 {
+		n += 1 + sovMarket(uint64(m.Order))
+	}
+	if m.Side != 0 {
+		n += 1 + sovMarket(uint64(m.Side))
+	}
+	if m.Price != 0 {
+		n += 1 + sovMarket(uint64(m.Price))
+	}
+	if m.Tonnes != 0 {
+		n += 1 + sovMarket(uint64(m.Tonnes))
 	}
 	return n
 }
@@ -3502,6 +5075,26 @@ func (m *TapeTrade) Unmarshal(dAtA []byte) error {
 				}
 			}
 			m.Auction = bool(v != 0)
+		case 8:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Failed", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Failed = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := skipMarket(dAtA[iNdEx:])
@@ -4385,6 +5978,1360 @@ func (m *ScheduledSession) Unmarshal(dAtA []byte) error {
 				}
 			}
 			m.Unfunded = bool(v != 0)
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarket(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *OrderEvent) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarket
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: OrderEvent: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: OrderEvent: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Number", wireType)
+			}
+			m.Number = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Number |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Party", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Party = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Height", wireType)
+			}
+			m.Height = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Height |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Time", wireType)
+			}
+			m.Time = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Time |= Instant(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Kind", wireType)
+			}
+			m.Kind = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Kind |= OrderEventKind(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 7:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reference", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reference = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 8:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Order", wireType)
+			}
+			m.Order = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Order |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 9:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Method", wireType)
+			}
+			m.Method = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Method |= TradeKind(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 10:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 11:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Side", wireType)
+			}
+			m.Side = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Side |= Side(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 12:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 13:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 14:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Remaining", wireType)
+			}
+			m.Remaining = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Remaining |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 15:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Trade", wireType)
+			}
+			m.Trade = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Trade |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 16:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Fee", wireType)
+			}
+			m.Fee = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Fee |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 17:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Cause", wireType)
+			}
+			m.Cause = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Cause |= EndCause(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 18:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Session", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Session = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 19:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Counterparty", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Counterparty = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 20:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Answers", wireType)
+			}
+			m.Answers = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Answers |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarket(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *FeeStatement) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarket
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: FeeStatement: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: FeeStatement: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Month", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Month = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Party", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Party = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Market", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Market = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Payee", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Payee = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field VatRate", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.VatRate = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Trades", wireType)
+			}
+			m.Trades = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Trades |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 7:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Bought", wireType)
+			}
+			m.Bought = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Bought |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 8:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Sold", wireType)
+			}
+			m.Sold = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Sold |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 9:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Net", wireType)
+			}
+			m.Net = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Net |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 10:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Vat", wireType)
+			}
+			m.Vat = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Vat |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 11:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Gross", wireType)
+			}
+			m.Gross = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Gross |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarket(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *BookStatus) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarket
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: BookStatus: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: BookStatus: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Market", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Market = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Day", wireType)
+			}
+			m.Day = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Day |= Day(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Phase", wireType)
+			}
+			m.Phase = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Phase |= MarketPhase(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MatchedOnLedger", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.MatchedOnLedger = bool(v != 0)
+		case 6:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Suspended", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Suspended = bool(v != 0)
+		case 7:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MarketSuspended", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.MarketSuspended = bool(v != 0)
+		case 8:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field BasePrice", wireType)
+			}
+			m.BasePrice = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.BasePrice |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 9:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Lowest", wireType)
+			}
+			m.Lowest = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Lowest |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 10:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Highest", wireType)
+			}
+			m.Highest = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Highest |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 11:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field LastPrice", wireType)
+			}
+			m.LastPrice = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.LastPrice |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 12:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field BestBuy", wireType)
+			}
+			m.BestBuy = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.BestBuy |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 13:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field BestSell", wireType)
+			}
+			m.BestSell = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.BestSell |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 14:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Least", wireType)
+			}
+			m.Least = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Least |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 15:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field BuyFee", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.BuyFee = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 16:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SellFee", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarket
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.SellFee = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarket(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarket
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *RestingOrder) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarket
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: RestingOrder: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: RestingOrder: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Order", wireType)
+			}
+			m.Order = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Order |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Side", wireType)
+			}
+			m.Side = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Side |= Side(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Price", wireType)
+			}
+			m.Price = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Price |= Fen(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tonnes", wireType)
+			}
+			m.Tonnes = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarket
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Tonnes |= Tonnes(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := skipMarket(dAtA[iNdEx:])

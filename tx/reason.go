@@ -256,6 +256,12 @@ const (
 	// RuleFailed is never recorded: the leader refuses with it a transaction whose execution panics.
 	RuleFailed Reason = 271
 
+	// The order book, from protocol version 3 on.
+	OrderTooSmall      Reason = 272
+	EarlierOrderStands Reason = 273
+	BookTooThin        Reason = 274
+	OppositeOrderOpen  Reason = 275
+
 	// Formulas and the values that they read.
 	BadFormula    Reason = 280
 	FormulaFailed Reason = 281
@@ -458,6 +464,15 @@ var reasons = map[Reason][5]string{
 	HoldingLimit:          {"HOLDING_LIMIT", "the purchase would exceed the buyer's holding limit", "买入后将超过最大持仓量", InTonnes, tooMuch},
 	TooMany:               {"TOO_MANY", "there would be more bids, sessions, reports or other items than the limit allows", "申报、场次、报告或其他项目的数量将超过上限", "", "the limit is {have}"},
 	BidOverShare:          {"BID_OVER_SHARE", "the party's bids would exceed its share of the auction", "该方申报总量将超过本场拍卖的规定比例", InTonnes, tooMuch},
+
+	OrderTooSmall: {"ORDER_TOO_SMALL", "a listed order must be larger; to trade less, take a resting order",
+		"挂牌申报低于最小申报数量；更小的数量请摘牌成交", InTonnes, "at least {have}, asked for {want}"},
+	EarlierOrderStands: {"EARLIER_ORDER_STANDS", "an earlier order rests at this price: take it first",
+		"该价位存在更早的挂牌申报，须先摘牌"},
+	BookTooThin: {"BOOK_TOO_THIN", "the book has too little for you at this price: change the price or the tonnes, or allow a partial fill",
+		"该价格内可摘牌的数量不足：请修改价格或数量，或允许部分成交", InTonnes, tooMuch},
+	OppositeOrderOpen: {"OPPOSITE_ORDER_OPEN", "the party has an open order on the other side of this CCER product: withdraw it first",
+		"该方在同一CCER标的上有反向的未成交申报，须先撤单"},
 
 	LedgerTimeBehind: {"LEDGER_TIME_BEHIND", "ledger time is catching up after an outage: submit the same transaction again", "账本时间正在中断后追赶，请重新提交同一笔交易", InInstants, "the ledger's time was {have}, the clock {want}"},
 	NotReschedulable: {"NOT_RESCHEDULABLE", "only a session that was not held gets a new slot: a bidding session from the exchange, an auction from the ministry", "仅未举行的场次可重新排期：单向竞价由交易机构办理，拍卖由生态环境部办理"},

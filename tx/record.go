@@ -73,7 +73,7 @@ const MaxSubjectBytes = 403
 // formed is what docs/format.md says of a receipt in the log, as far as its
 // transaction need not be read for it.
 func (r *Receipt) formed() bool {
-	if r.Work != 0 || r.Stored != 0 {
+	if r.Work != 0 || r.Stored != 0 || len(r.Orders) != 0 {
 		return false
 	}
 	switch r.Reason {
@@ -93,8 +93,8 @@ func (r *Receipt) formed() bool {
 	return len(r.Id) == len(ID{}) && len(r.FirstId) == 0 && len(r.Subject) <= MaxSubjectBytes && shows(r.Subject) && text(r.Party) && ValidReference(r.Reference)
 }
 
-// Equal reports whether that is a Receipt, or a pointer to one, of the same outcome. It ignores Work and Stored, so
-// that a validator's answer equals the receipt in the log.
+// Equal reports whether that is a Receipt, or a pointer to one, of the same outcome. It ignores Work, Stored and
+// Orders, so that a validator's answer equals the receipt in the log.
 func (r *Receipt) Equal(that any) bool {
 	other, ok := that.(*Receipt)
 	if value, isValue := that.(Receipt); isValue {
@@ -104,7 +104,7 @@ func (r *Receipt) Equal(that any) bool {
 		return r == other && (ok || that == nil)
 	}
 	a, b := *r, *other
-	a.Work, a.Stored, a.Id, a.FirstId = b.Work, b.Stored, b.Id, b.FirstId
+	a.Work, a.Stored, a.Orders, a.Id, a.FirstId = b.Work, b.Stored, b.Orders, b.Id, b.FirstId
 	return bytes.Equal(r.Id, other.Id) && bytes.Equal(r.FirstId, other.FirstId) && reflect.DeepEqual(a, b)
 }
 

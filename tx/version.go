@@ -38,6 +38,8 @@ var additions = map[string]uint32{
 	"SetLogKey": 3, "SetMethodologyLimits": 3, "PublishMethodology.limits": 3, "ReviewFile.accept": 3,
 
 	"PublishNotice.files": 3, "RecordEnforcement.file": 3, "PublishReport.series": 3,
+
+	"TakeBest": 3, "RemoveAllOrders": 3,
 }
 
 // Additions returns the protocol version that introduced each operation ("SetGroup"), field ("Message.field_name")

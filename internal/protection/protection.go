@@ -30,7 +30,7 @@ func Of(operations []tx.Operation) Kind {
 	for i := range operations {
 		switch o := &operations[i]; {
 		case o.GetWithdrawOrder() != nil, o.GetWithdrawAllOrders() != nil, o.GetRemoveOrder() != nil,
-			o.GetSuspendTrading().GetSuspended():
+			o.GetRemoveAllOrders() != nil, o.GetSuspendTrading().GetSuspended():
 			kind = Trading
 		case o.GetRevokeKey() != nil, o.GetStopRecovery() != nil:
 			kind = cmp.Or(kind, Keys)

@@ -99,6 +99,8 @@ func (f *filler) complete(o *tx.Operation, v variant) {
 		o.PlaceOrder.Side = tx.Buy
 	case *tx.Operation_TakeOrders:
 		o.TakeOrders.Side = tx.Sell
+	case *tx.Operation_TakeBest:
+		o.TakeBest.Side = tx.Buy
 	case *tx.Operation_OfferBlock:
 		if o.OfferBlock.Side = tx.Sell; v == ordinary {
 			o.OfferBlock.Answers = 0

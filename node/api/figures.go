@@ -73,7 +73,7 @@ func isTradingHolding(v View, r *tx.Receipt, raw []byte) bool {
 }
 
 // clearFigures also clears the work and storage used, which depend on the records that the transaction read.
-func clearFigures(r *tx.Receipt) { r.Have, r.Want, r.Work, r.Stored = 0, 0, 0, 0 }
+func clearFigures(r *tx.Receipt) { r.Have, r.Want, r.Work, r.Stored, r.Orders = 0, 0, 0, 0, nil }
 
 // withhold clears the figures of a refusal that the reader may not read.
 func (a *access) withhold(r *tx.Receipt) error {

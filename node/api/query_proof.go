@@ -105,7 +105,7 @@ func (s *Server) transaction(ctx context.Context, in *GetTransactionRequest, for
 			return nil, notFound(h, "transaction %s is not on the ledger", id)
 		}
 		if !sent {
-			r.Work, r.Stored = 0, 0
+			r.Work, r.Stored, r.Orders = 0, 0, nil
 		}
 		out := &GetTransactionResponse{Height: h, Transaction: raw, Receipt: r}
 		if out.Extract, err = who.extractAt(r.Index); err != nil {

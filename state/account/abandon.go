@@ -44,7 +44,7 @@ var openedRecords = []string{
 	"holding", "holding brought forward", "holding at the end of a year", "net sales", "receivable", "supply",
 	"money", "money brought forward", "money supply",
 	"batch of CCER", "CCER", "CCER of all batches", "supply of CCER", "highest number of a CCER project",
-	"pledge", "freeze", "pledges and freezes to lift",
+	"pledge", "freeze", "pledges and freezes to lift", "encumbered CCER",
 	"verification", "allocation", "obligation", "year", "deduction", "carried over",
 	"trader of a year", "volume", "year totals", "market",
 }

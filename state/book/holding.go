@@ -82,6 +82,9 @@ func (h *Holding) All() (sum tx.Tonnes) {
 }
 
 func HoldingOf(x *rule.Tx, party, instrument string) (*rule.Cell, Holding) {
+	if IsCCER(x, instrument) {
+		return batchHolding(x, party, instrument)
+	}
 	c := x.At(rule.KeyOf2(x.Key(), RangeHolding, party, instrument))
 	return c, DecodeHolding(c.Value)
 }
@@ -90,6 +93,10 @@ func HoldingOf(x *rule.Tx, party, instrument string) (*rule.Cell, Holding) {
 // leave 0 … 2^63−1 is a bug of that rule. The first change in a calendar year
 // keeps what the years before ended with.
 func Change(x *rule.Tx, party, instrument string, sub SubBalance, n tx.Tonnes) {
+	if IsCCER(x, instrument) {
+		changeBatch(x, party, instrument, sub, n)
+		return
+	}
 	c, h := HoldingOf(x, party, instrument)
 	if year := x.Today().Year(); h.Year != year {
 		if c.Exists() {

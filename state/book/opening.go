@@ -72,8 +72,7 @@ func openMoney(x *rule.Tx, m *tx.OpeningMoney) *tx.Rejection {
 	if m.Amount <= 0 {
 		return rule.Counted(tx.AmountNotPositive, "fen", 0, m.Amount)
 	}
-	// The ministry's money record holds the proceeds of auctions.
-	if a, n := x.Trader(m.Party); n != nil && (x.Version < 2 || a.Role != tx.Ministry) {
+	if _, n := x.MoneyHolder(m.Party); n != nil {
 		return n
 	}
 	c, s := MoneySupplyOf(x)

@@ -27,7 +27,7 @@ var serialRecords = []rule.Record{
 // ProjectCount is the highest project number in use, on this ledger or in a product of its opening position.
 func ProjectCount(x *rule.Tx) *rule.Cell { return x.At(append(x.Key(), rangeProjectCount)) }
 
-// ProductNamed returns a product. A typed batch has no such record.
+// ProductNamed returns a product. A typed batch has such a record only once it has a price.
 func ProductNamed(x *rule.Tx, batch string) (*rule.Cell, *tx.Product) {
 	return rule.Read[tx.Product](x, rule.KeyOf1(x.Key(), rangeProduct, batch))
 }

@@ -12,6 +12,6 @@ import (
 // Subject is what the engine is told of this package: the books have records, and no operation
 // of their own.
 var Subject = rule.Subject{
-	Records: slices.Concat(holdingRecords, moneyRecords, supplyRecords, reductionRecords, serialRecords),
+	Records: slices.Concat(holdingRecords, moneyRecords, supplyRecords, reductionRecords, serialRecords, encumbranceRecords),
 	Open:    open, Opened: opened,
 }

@@ -83,7 +83,7 @@ func registerReduction(x *rule.Tx, o *tx.RegisterReduction) *tx.Rejection {
 		return rule.About(tx.BadBatch, o.Batch)
 	}
 	c, _ := book.ReductionNamed(x, o.Batch)
-	if c.Exists() {
+	if c.Exists() || x.Version >= 3 && x.Chain.HasInstrument(o.Batch) {
 		return rule.About(tx.BatchExists, o.Batch)
 	}
 	if o.Tonnes <= 0 {
@@ -153,7 +153,7 @@ func checkTrade(x *rule.Tx, o *tx.RecordCCERTrade, operation string) *tx.Rejecti
 			return n
 		}
 	}
-	if have := book.ReductionHeld(x, o.Seller, o.Batch).Number(); have < int64(o.Tonnes) {
+	if have := book.ReductionFree(x, o.Seller, o.Batch); have < o.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, o.Batch+" of "+o.Seller, have, int64(o.Tonnes))
 	}
 	return nil

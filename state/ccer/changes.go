@@ -11,7 +11,7 @@ import (
 )
 
 // unrelated changes reach no business of this module. A project's province is where its facility stands, whatever the
-// owner's account says. Editions and writers' conflicts concern emission reports, and seizures take only allowances.
+// owner's account says. Editions and writers' conflicts concern emission reports, and seizures take only units.
 const unrelated = change.OfUnits | change.OfSigners | change.NewProvince | change.NewSector | change.NewGroup |
 	change.BodyConflicted | change.NewEdition | change.YearClosed | change.Outage | change.Activation
 

@@ -44,16 +44,6 @@ func chargeDays(x *rule.Tx, from, until tx.Day) {
 	x.Meter.Add(meter.CalendarStep * meter.Work(max(0, until.Start()-from.Start())/rule.DayLength))
 }
 
-// tradingDaysAfter returns the nth trading day after a day.
-func tradingDaysAfter(c *rule.Chain, day tx.Day, n int64) tx.Day {
-	for n > 0 {
-		if day = day.Next(); c.BusinessDay(day) {
-			n--
-		}
-	}
-	return day
-}
-
 func checkBuilt(x *rule.Tx, built tx.Day) *tx.Rejection {
 	if after := dayParameter(x, parameterBuiltAfter); built <= after {
 		return rule.Counted(tx.BuiltTooEarly, "", after, built)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -73,6 +74,7 @@ func charge(x *rule.Tx, owner string, deadline tx.Day, document string, more ...
 			}
 		}
 		all.put(x, owner)
+		x.ApplyChange(change.Event{Kind: change.Receivable, Party: owner, Compensation: true})
 	}
 	c, s := book.StandingOf(x, owner)
 	if s.Owed == 0 || extended(x, s.Deadline) < extended(x, deadline) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -320,7 +321,7 @@ func (q Queries) Totals(from, to tx.Day, height uint64) (t tx.CCERTotals, err er
 		if b.Batch == "" && within(b.Day, from, to) {
 			t.Trades, t.NewTraders = t.Trades+b.Trades, t.NewTraders+b.NewTraders
 			t.Traded, t.SoldByOwners = book.Capped(t.Traded, b.ListedTonnes, b.BlockTonnes), book.Capped(t.SoldByOwners, b.SoldByOwners)
-			t.Amount = capped(capped(t.Amount, b.ListedAmount), b.BlockAmount)
+			t.Amount = product.Capped(product.Capped(t.Amount, b.ListedAmount), b.BlockAmount)
 		}
 		return within(b.Day, from, to)
 	})

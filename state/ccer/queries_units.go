@@ -2,6 +2,7 @@ package ccer
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -19,14 +20,14 @@ func (q Queries) Products(project tx.ProjectNumber, after string, limit int) (qu
 	defer rule.Recover(&err)
 	batches, total, next, err := list[tx.Reduction](q.Public(), productsOf(rule.RangeOf[tx.Reduction](), project), after, limit, nil)
 	for _, b := range batches {
-		_, product := book.ProductNamed(q.Tx, b.Batch)
+		_, p := book.ProductNamed(q.Tx, b.Batch)
 		quote := tx.ProductQuote{
 			Batch: b.Batch, ProjectName: b.Project, Project: b.ProjectNumber, Issued: b.Tonnes, Cancelled: b.Cancelled,
-			BasePrice: basePrice(product, q.Today()),
+			BasePrice: product.BasePrice(p, q.Today()),
 		}
 		if quote.BasePrice != 0 {
-			quote.ListedLow, quote.ListedHigh = priceLimits(q.Tx, quote.BasePrice, tx.Listed)
-			quote.BlockLow, quote.BlockHigh = priceLimits(q.Tx, quote.BasePrice, tx.BlockTrade)
+			quote.ListedLow, quote.ListedHigh = product.PriceLimits(q.Tx, quote.BasePrice, tx.Listed)
+			quote.BlockLow, quote.BlockHigh = product.PriceLimits(q.Tx, quote.BasePrice, tx.BlockTrade)
 		}
 		quotes = append(quotes, quote)
 	}

@@ -18,7 +18,6 @@ const (
 	rangeComment      byte = 0x55
 	rangeCommentCount byte = 0x56
 	rangeIssue        byte = 0x5a
-	rangeTurn         byte = 0x5c
 	rangeBulletin     byte = 0x5d
 	rangeCertificates byte = 0x5e
 	rangeMessage      byte = 0x5f
@@ -41,8 +40,6 @@ var records = []rule.Record{
 	{Range: rangeComment, Name: "comment on a file", Key: "number number number", Message: rule.A[tx.FileComment]},
 	{Range: rangeCommentCount, Name: "comments of a party on a file", Key: "number number party", Numbers: "comments"},
 	{Range: rangeIssue, Name: "issue of a product", Key: "day batch number", Message: rule.A[tx.ProductIssue]},
-	// With an empty batch, the record says that the party has traded CCER.
-	{Range: rangeTurn, Name: "last CCER trades", Key: "party batch", Owner: "party", Numbers: "bought sold"},
 	{Range: rangeBulletin, Name: "CCER bulletin", Key: "day batch", Message: rule.A[tx.CCERBulletin]},
 	{Range: rangeCertificates, Name: "green certificates", Key: "number month", Message: rule.A[tx.CertificateMonth]},
 	{Range: rangeMessage, Name: "message of a certificate centre", Key: "party message", Message: rule.A[tx.ReportCertificates]},

@@ -61,7 +61,7 @@ func checkCancellation(x *rule.Tx, k *tx.Cancellation, kindAllowed bool) *tx.Rej
 	if book.CancellationNamed(x, k.Cancellation).Exists() {
 		return rule.About(tx.CancellationUsed, k.Cancellation)
 	}
-	if have := book.ReductionHeld(x, k.Owner, k.Batch).Number(); have < int64(k.Tonnes) {
+	if have := book.ReductionFree(x, k.Owner, k.Batch); have < k.Tonnes {
 		return rule.Counted(tx.InsufficientHolding, k.Batch+" of "+k.Owner, have, int64(k.Tonnes))
 	}
 	// Compensation is a duty like an offset, and a restriction of use leaves both possible.
@@ -93,7 +93,7 @@ func retire(x *rule.Tx, o *tx.RetireCCER) *tx.Rejection {
 		return n
 	}
 	// The limit never keeps an owner from paying all that it can.
-	if !compensates || o.Tonnes < min(standing.Owed, tx.Tonnes(book.ReductionHeld(x, k.Owner, k.Batch).Number())) {
+	if !compensates || o.Tonnes < min(standing.Owed, book.ReductionFree(x, k.Owner, k.Batch)) {
 		if n := countCancellation(x); n != nil {
 			return n
 		}

@@ -239,7 +239,7 @@ func forceCompensation(x *rule.Tx, o *tx.ForceCompensation) *tx.Rejection {
 	}
 	// Past this point the units are taken.
 	for _, batch := range o.Batches {
-		tonnes := min(s.Owed, tx.Tonnes(book.ReductionHeld(x, o.Owner, batch).Number()))
+		tonnes := min(s.Owed, book.ReductionFree(x, o.Owner, batch))
 		if tonnes == 0 {
 			continue
 		}

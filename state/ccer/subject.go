@@ -5,8 +5,8 @@ package ccer
 import (
 	"slices"
 
+	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
-	"carbonledger/tx"
 )
 
 // Subject is what the engine is told of this package.
@@ -27,9 +27,6 @@ const (
 	parameterProducedAfter = "ccer.produced.after"
 	parameterAgeYears      = "ccer.age.years"
 	parameterBanYears      = "ccer.ban.years"
-	parameterTurnDays      = "ccer.turn.days"
-	parameterListedLimit   = "ccer.limit.listed"
-	parameterBlockLimit    = "ccer.limit.block"
 	parameterCertificates  = "ccer.certificates.until"
 	parameterAbroad        = "ccer.abroad"
 	parameterGrids         = "ccer.grid."     // + the account of a province
@@ -58,11 +55,11 @@ var parameters = []*rule.Parameter{
 		Means: "the most years between the start of a report's period and its application"},
 	{Name: parameterBanYears, Default: "3", Values: rule.UpTo(100), Since: 2, Source: measures + ", Art. 43",
 		Means: "years for which the owner of a revoked project may not apply"},
-	{Name: parameterTurnDays, Default: "5", Values: rule.UpTo(1000), Since: 2, Source: tradingRules + ", Art. 29",
+	{Name: product.ParameterTurnDays, Default: "5", Values: rule.UpTo(1000), Since: 2, Source: tradingRules + ", Art. 29",
 		Means: "trading days between buying and selling the same product, either way round"},
-	{Name: parameterListedLimit, Default: "10/100", Values: rule.AShare, Since: 2, Source: tradingRules + ", Art. 16",
+	{Name: product.ParameterListedLimit, Default: "10/100", Values: rule.AShare, Since: 2, Source: tradingRules + ", Art. 16",
 		Means: "how far a listed CCER trade may be from the base price"},
-	{Name: parameterBlockLimit, Default: "30/100", Values: rule.AShare, Since: 2, Source: tradingRules + ", Art. 16",
+	{Name: product.ParameterBlockLimit, Default: "30/100", Values: rule.AShare, Since: 2, Source: tradingRules + ", Art. 16",
 		Means: "how far a CCER block trade may be from the base price"},
 	{Name: parameterCertificates, Default: "2026-09-10", Values: rule.ADay, Since: 2, Source: "assumed: two years from 国能综通新能〔2024〕124号",
 		Means: "green certificates are checked for months that begin up to this day"},
@@ -76,4 +73,4 @@ var parameters = []*rule.Parameter{
 }
 
 // holders are the roles that own projects and hold CCER.
-var holders = []tx.Role{tx.KeyEmittingEntity, tx.OtherInstitution, tx.CCERParticipant}
+var holders = product.Holders

@@ -14,6 +14,7 @@ import (
 	"carbonledger/state"
 	"carbonledger/state/ccer"
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/methodology"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -234,14 +235,14 @@ func playPrice(t *testing.T, x *rule.Tx, raw []byte) {
 		Block  [2]tx.Fen  `json:"block_from_to_fen"`
 	}
 	decodeStrictly(t, raw, &c)
-	var product tx.Product
+	var p tx.Product
 	for _, trade := range c.Trades {
-		ccer.AddListed(&product, start, tx.Tonnes(trade[0]), tx.Fen(trade[1]))
+		product.AddListed(&p, start, tx.Tonnes(trade[0]), tx.Fen(trade[1]))
 	}
-	base := ccer.BasePrice(&product, start.Next())
+	base := product.BasePrice(&p, start.Next())
 	equal(t, "base price", base, c.Base)
 	for method, want := range map[tx.TradeKind][2]tx.Fen{tx.Listed: c.Listed, tx.BlockTrade: c.Block} {
-		low, high := ccer.PriceLimits(x, base, method)
+		low, high := product.PriceLimits(x, base, method)
 		equal(t, method.String(), [2]tx.Fen{low, high}, want)
 	}
 }
@@ -254,7 +255,7 @@ func playTurn(t *testing.T, x *rule.Tx, raw []byte) {
 		Buy          day `json:"may_buy_from"`
 	}
 	decodeStrictly(t, raw, &c)
-	from := ccer.TradingDaysAfter(x.Chain, tx.Day(max(c.Bought, c.Sold)), x.WholeOn(ccer.ParameterTurnDays, start))
+	from := product.TradingDaysAfter(x, tx.Day(max(c.Bought, c.Sold)), x.WholeOn(product.ParameterTurnDays, start))
 	equal(t, "first day of the opposite trade", from, tx.Day(max(c.Sell, c.Buy)))
 }
 

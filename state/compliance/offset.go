@@ -68,7 +68,7 @@ func offset(x *rule.Tx, o *tx.Offset) *tx.Rejection {
 	}
 	limit := OffsetLimit(x, obligation.Due) - obligation.Offset - obligation.OffsetSubmitted
 	due := StillDue(&obligation) - obligation.Submitted
-	held := tx.Tonnes(book.ReductionHeld(x, x.Asker.Id, o.Batch).Number())
+	held := book.ReductionFree(x, x.Asker.Id, o.Batch)
 	tonnes := o.Tonnes
 	if most := min(limit, due, held); o.OrRest && most > 0 {
 		tonnes = min(tonnes, most)

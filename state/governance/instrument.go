@@ -71,6 +71,10 @@ func createInstrument(x *rule.Tx, o *tx.CreateInstrument) *tx.Rejection {
 			return rule.About(tx.InstrumentExists, i.Code)
 		}
 	}
+	// Orders, freezes and pledges name instruments and batches in the same field.
+	if x.Version >= 3 && x.At(rule.KeyOf1(x.Key(), rule.RangeOf[tx.Reduction](), o.Instrument)).Exists() {
+		return rule.About(tx.InstrumentExists, o.Instrument+" is a batch of CCER")
+	}
 	if o.From <= x.Today() {
 		return rule.Counted(tx.DateInPast, o.Instrument, x.Today().Next(), o.From)
 	}

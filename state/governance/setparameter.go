@@ -65,6 +65,11 @@ func setParameter(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 		// The rules of a day stand when it is opened.
 		return rule.Counted(tx.DayOpen, o.From.String(), x.Facts.OpenDay.Next(), o.From)
 	}
+	if p.Check != nil {
+		if n := p.Check(x, o); n != nil {
+			return n
+		}
+	}
 	if n := checkOwnPersons(x, o); n != nil {
 		return n
 	}

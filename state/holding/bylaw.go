@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -14,7 +15,8 @@ import (
 var byLawRules = []*rule.Rule{
 	{
 		Operation: "TransferByLaw", Chinese: "非交易过户", English: "transfer by law",
-		Roles: rule.Registry, Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
+		Roles: []tx.Role{tx.Registry, tx.CCERRegistry}, RolesSince: map[tx.Role]uint32{tx.CCERRegistry: product.Since},
+		Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
 		WayOut: wayout.Correct("TransferByLaw").
 			Note("while the receiver has the units, except for a province's release",
 				"限于受让方仍持有该配额，省级账户的划转除外"),
@@ -25,7 +27,8 @@ var byLawRules = []*rule.Rule{
 		Source:      "Trial Measures, Art. 18 and 23; registration rules: other changes",
 		Promise: "Moves units for a reason that the law knows, into the registry holding. Succession, division and correction take registry-available units, judicial " +
 			"ones frozen units, a release what a region holds for the entity. A correction names the transaction that it corrects and moves at most as much back; " +
-			"the original stays visible. From version 2 on, units of the sectors in allocation.verified.YEAR are released only once that year's obligation is covered.",
+			"the original stays visible. From version 2 on, units of the sectors in allocation.verified.YEAR are released only once that year's obligation is covered. " +
+			"From version 3 on, the CCER registry moves batches of CCER in the same way.",
 		Reasons: []tx.Reason{
 			tx.BadTransferKind, tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.SameParty, tx.UnknownCounterparty, tx.NotOwnEntity,
 			tx.UnknownFreeze, tx.MissingCosignature, tx.DutyFirst, tx.UnknownTransfer, tx.DocumentUsed, tx.InsufficientHolding,
@@ -54,8 +57,14 @@ func transferByLaw(x *rule.Tx, o *tx.TransferByLaw) *tx.Rejection {
 	if o.Kind == tx.TransferKindUnspecified {
 		return rule.About(tx.BadTransferKind, o.Kind.String())
 	}
-	if _, n := book.InstrumentAmount(x, o.Instrument, o.Tonnes); n != nil {
+	if n := product.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
+	}
+	if n := product.CheckRole(x, o.Instrument); n != nil {
+		return n
+	}
+	if o.Kind == tx.Release && book.IsCCER(x, o.Instrument) {
+		return rule.About(tx.BadTransferKind, o.Kind.String())
 	}
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
@@ -103,10 +112,10 @@ func transferByLaw(x *rule.Tx, o *tx.TransferByLaw) *tx.Rejection {
 // of it, all others between trading parties.
 func transferParties(x *rule.Tx, o *tx.TransferByLaw) (from, to rule.Account, n *tx.Rejection) {
 	if o.Kind != tx.Release {
-		if from, n = x.Trader(o.From); n != nil {
+		if from, n = product.Holder(x, o.From, o.Instrument); n != nil {
 			return from, to, n
 		}
-		to, n = x.Trader(o.To)
+		to, n = product.Holder(x, o.To, o.Instrument)
 		return from, to, n
 	}
 	from, ok := x.Account(o.From)

@@ -6,6 +6,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -23,15 +24,17 @@ var freezeRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}冻结{Party}的{Instrument} {Tonnes}",
 		Command: rule.Command{
 			Use:   "freeze {Document} --holder {Party|id of the holder} --instrument {Instrument} --tonnes {Tonnes}",
-			Short: "Freeze allowances by court order (court)",
+			Short: "Freeze allowances or CCER by court order (court)",
 			Long: `Freeze allowances by court order. Free units go first. From protocol version 3 on, sell
-orders and sessions then end or shrink. A sale of the day that still lacks units fails whole.`,
+orders and sessions then end or shrink. A sale of the day that still lacks units fails whole.
+From that version on, --instrument can also name a batch of CCER.`,
 			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500",
 			By:      "court",
 		},
 		Source: "registration rules: judicial freeze",
 		Promise: "Freezes registry-available, then trading-available, then locked units. From version 3 on, sell orders and then " +
-			"sessions give up their units first. A trade whose units are still missing is an exception at the close.",
+			"sessions give up their units first. A trade whose units are still missing is an exception at the close. " +
+			"From that version on, the instrument can be a batch of CCER.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.UnknownCounterparty, tx.DocumentUsed, tx.InsufficientHolding,
 			tx.TooMany,
@@ -85,13 +88,13 @@ func frozenBy(x *rule.Tx, document string) (*rule.Cell, tx.FreezeRecord) {
 // freeze freezes units on a court's document (registration rules): registry-
 // available ones first, then trading-available, then locked ones.
 func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
-	if _, n := book.InstrumentAmount(x, o.Instrument, o.Tonnes); n != nil {
+	if n := product.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
 	}
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
 	}
-	if _, n := x.Trader(o.Party); n != nil {
+	if _, n := product.Holder(x, o.Party, o.Instrument); n != nil {
 		return n
 	}
 	c, _ := frozenBy(x, o.Document)

@@ -2,6 +2,7 @@ package holding
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -58,10 +59,10 @@ func openFreeze(x *rule.Tx, r *tx.FreezeRecord) *tx.Rejection {
 
 // checkEncumbered: the holder has so many units that nothing encumbers yet.
 func checkEncumbered(x *rule.Tx, party, instrument string, tonnes tx.Tonnes) *tx.Rejection {
-	if _, n := book.InstrumentAmount(x, instrument, tonnes); n != nil {
+	if n := product.CheckAmount(x, instrument, tonnes); n != nil {
 		return n
 	}
-	if _, n := x.Trader(party); n != nil {
+	if _, n := product.Holder(x, party, instrument); n != nil {
 		return n
 	}
 	if _, h := book.HoldingOf(x, party, instrument); h.Of[book.RegistryAvailable] < tonnes {

@@ -97,9 +97,9 @@ func correctPayment(x *rule.Tx, o *tx.CorrectPayment) *tx.Rejection {
 		return rule.Counted(tx.AmountNotPositive, "fen", 0, least)
 	}
 	supplyCell, supply := book.MoneySupplyOf(x)
-	kind, total, sign := kindDeposit, &supply.Deposited, int64(1)
+	kind, total, sign, account := kindDeposit, &supply.Deposited, int64(1), x.Depositor
 	if o.Withdrawal {
-		kind, total, sign = kindWithdrawal, &supply.Withdrawn, -1
+		kind, total, sign, account = kindWithdrawal, &supply.Withdrawn, -1, x.MoneyHolder
 	}
 	old, height, n := findPayment(x, o, kind)
 	if n != nil {
@@ -109,7 +109,7 @@ func correctPayment(x *rule.Tx, o *tx.CorrectPayment) *tx.Rejection {
 		return rule.About(tx.UnknownPayment, kind+" "+o.Original+" of "+o.Party)
 	}
 	holder := x.Successor(o.Party)
-	if a, n := x.Trader(holder); n != nil && (!o.Withdrawal || a.Role != tx.Ministry) {
+	if _, n := account(holder); n != nil {
 		return n
 	}
 	credit := sign * (int64(o.Amount) - old.booked)

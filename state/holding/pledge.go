@@ -1,6 +1,7 @@
 package holding
 
 import (
+	"cmp"
 	"math/big"
 	"unicode/utf8"
 
@@ -8,6 +9,7 @@ import (
 	"carbonledger/state/compliance"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -16,7 +18,7 @@ import (
 var pledgeRules = []*rule.Rule{
 	{
 		Operation: "Pledge", Chinese: "质押登记", English: "registration of a pledge",
-		Roles: rule.Traders, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Roles: product.Holders, RolesSince: product.HoldersSince, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
 		WayOut:      wayout.Correct("ReleasePledge").Note("which only the creditor can sign", "须由质权人签署"),
 		Effects:     effect.PledgeUnits,
 		Audience:    rule.Audience{Parties: "Pledgee"},
@@ -24,18 +26,18 @@ var pledgeRules = []*rule.Rule{
 		SaysChinese: "将{party}的{Instrument} {Tonnes}质押给{Pledgee}，登记编号{Registration}[，条件{\"Condition\"}]",
 		Command: rule.Command{
 			Use:   "pledge create {Registration} --pledgee {Pledgee|id of the creditor} --instrument {Instrument} --tonnes {Tonnes} [--condition {Condition|what it secures}]",
-			Short: "Pledge allowances to a creditor (holder)",
+			Short: "Pledge allowances or CCER to a creditor (holder)",
 			Long: `Pledge allowances to a creditor. You remain their holder. REGISTRATION is the pledge's number
-in the register of movable property.`,
+in the register of movable property. From protocol version 3 on, --instrument can name a batch of CCER.`,
 			Example: "2024-0815 --pledgee bank --instrument CEA22 --tonnes 10,000 --condition 'loan L-7'",
 			By:      "plant",
 		},
 		Source: "design: neither Measures nor Registration Rules know pledges; guidance on pledge financing",
 		Promise: "Encumbers registry-available units for a creditor. With the parameter pledge.duty = duty it must leave as many available units as the pledgor still " +
-			"owes.",
+			"owes. From version 3 on, the instrument can be a batch of CCER.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.BadPurpose, tx.SameParty, tx.UnknownCounterparty, tx.DocumentUsed,
-			tx.AccountRestricted, tx.ReceivableOutstanding, tx.DutyFirst, tx.InsufficientHolding, tx.TooMany,
+			tx.AccountRestricted, tx.CompensationOwed, tx.ReceivableOutstanding, tx.DutyFirst, tx.InsufficientHolding, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetPledge, pledge),
 	},
@@ -101,7 +103,10 @@ func ToLift(x *rule.Tx, party string) *rule.Cell {
 // pledge encumbers units of the asking holder for a creditor (design: neither the
 // Measures nor the Registration Rules know pledges).
 func pledge(x *rule.Tx, o *tx.Pledge) *tx.Rejection {
-	if _, n := book.InstrumentAmount(x, o.Instrument, o.Tonnes); n != nil {
+	if n := product.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
+		return n
+	}
+	if n := product.CheckRole(x, o.Instrument); n != nil {
 		return n
 	}
 	if n := rule.ValidDocument(o.Registration); n != nil {
@@ -120,10 +125,7 @@ func pledge(x *rule.Tx, o *tx.Pledge) *tx.Rejection {
 	if c.Exists() {
 		return rule.About(tx.DocumentUsed, o.Registration)
 	}
-	if n := book.MayLeave(x); n != nil {
-		return n
-	}
-	if n := leavesForObligation(x, o.Tonnes); n != nil {
+	if n := mayPledge(x, o); n != nil {
 		return n
 	}
 	if _, h := book.HoldingOf(x, x.Asker.Id, o.Instrument); h.Of[book.RegistryAvailable] < o.Tonnes {
@@ -136,6 +138,17 @@ func pledge(x *rule.Tx, o *tx.Pledge) *tx.Rejection {
 		Registration: o.Registration, Pledgor: x.Asker.Id, Pledgee: o.Pledgee, Instrument: o.Instrument, Tonnes: o.Tonnes, Condition: o.Condition,
 	})
 	return nil
+}
+
+// mayPledge refuses what a restriction, or a debt in the same market, keeps in the account.
+func mayPledge(x *rule.Tx, o *tx.Pledge) *tx.Rejection {
+	if book.IsCCER(x, o.Instrument) {
+		return cmp.Or(rule.Unrestricted(&x.Asker, tx.NoUse), book.CheckNoCompensation(x, x.Asker.Id))
+	}
+	if n := book.MayLeave(x); n != nil {
+		return n
+	}
+	return leavesForObligation(x, o.Tonnes)
 }
 
 func checkPledgee(x *rule.Tx, id string) *tx.Rejection {

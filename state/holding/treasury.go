@@ -46,8 +46,9 @@ the balance, but not what orders lock, because that would reveal sealed bids.`,
 			Example: "--from 91420000MA49 --yuan 80,000.00 --cosign bank-2.key",
 			By:      "bank",
 		},
-		Source:  "Settlement Rules: as Deposit",
-		Promise: "Records money paid out. What buy orders and unsettled purchases lock, and the proceeds of unsettled sales, cannot be withdrawn. From version 2 on, the ministry's auction proceeds are paid out the same way.",
+		Source: "Settlement Rules: as Deposit",
+		Promise: "Records money paid out. What buy orders and unsettled purchases lock, and the proceeds of unsettled sales, cannot be withdrawn. From version 2 on, the ministry's auction proceeds are paid out the same way, " +
+			"and from version 3 on the exchanges' fees.",
 		Reasons: []tx.Reason{
 			tx.AmountNotPositive, tx.UnknownCounterparty, tx.InsufficientMoney,
 		},
@@ -61,7 +62,7 @@ func deposit(x *rule.Tx, o *tx.Deposit) *tx.Rejection {
 	if o.Amount <= 0 {
 		return rule.Counted(tx.AmountNotPositive, "fen", 0, o.Amount)
 	}
-	if _, n := x.Trader(o.Party); n != nil {
+	if _, n := x.Depositor(o.Party); n != nil {
 		return n
 	}
 	c, s := book.MoneySupplyOf(x)
@@ -81,8 +82,7 @@ func withdraw(x *rule.Tx, o *tx.Withdraw) *tx.Rejection {
 	if o.Amount <= 0 {
 		return rule.Counted(tx.AmountNotPositive, "fen", 0, o.Amount)
 	}
-	// The ministry's money record holds the proceeds of auctions.
-	if a, n := x.Trader(o.Party); n != nil && (x.Version < 2 || a.Role != tx.Ministry) {
+	if _, n := x.MoneyHolder(o.Party); n != nil {
 		return n
 	}
 	if have := freeMoney(x, o.Party); have < o.Amount {

@@ -8,7 +8,7 @@ import (
 	"carbonledger/tx"
 )
 
-// Version 2 keeps neither indexes nor shortfalls. The adoption builds them for the business that is open when version 3
+// Version 2 keeps no indexes, queues or shortfalls. The adoption builds them for the business that is open when version 3
 // begins, and then sweeps each party, so that earlier freezes, restrictions and receivables take effect.
 
 const adoptionJob = "(adoption)"
@@ -73,10 +73,15 @@ func adoptOrder(x *rule.Tx, number int64) {
 	if r.State != tx.OrderOpen {
 		return
 	}
+	reportPlaced(x, &r, remaining(&r))
 	// A slot may end, and be booked, before the party's sweep has its turn.
 	if a, _ := x.Account(r.Party); r.Side == tx.Buy && a.Restriction >= tx.NoTrading {
 		endOrder(x, c, &r, tx.EndedByRestriction)
 		return
+	}
+	if r.Direct && r.Kind == tx.Listed {
+		l := levelOf(x, r.Instrument, r.Side, r.LimitPrice)
+		l.store(x, &r)
 	}
 	if indexOrder(x, &r); r.Side == tx.Sell {
 		adoptClaim(x, r.Party, r.Instrument, remaining(&r))

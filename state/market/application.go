@@ -111,7 +111,7 @@ func applicationEnd(x *rule.Tx, s *tx.BiddingSession) tx.EndCause {
 	case unindexedEnd(x, s.Seller).Exists():
 		return tx.EndCause(unindexedEnd(x, s.Seller).Number())
 	}
-	return standingGrounds(x, s.Seller).cause(tx.Sell)
+	return standingGrounds(x, s.Seller).cause(allowanceMarket, tx.Sell)
 }
 
 // isOver reports whether a session or an application can never sell again.

@@ -88,7 +88,7 @@ func announceAuction(x *rule.Tx, o *tx.AnnounceAuction) *tx.Rejection {
 	return addToSchedule(x, c, &s)
 }
 
-// auctioned is the sum of all auction trades. Turnover leaves them out, but settlements add both: see fitting.
+// auctioned is the sum of all trades of auctions and of the CCER book. Turnover leaves them out, but settlements add both: see fitting.
 // While a session ends in parts, the sum also has the trades that it has yet to book.
 func auctioned(x *rule.Tx) (*rule.Cell, Total) {
 	c := x.At(append(x.Key(), rangeAuctioned))

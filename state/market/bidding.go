@@ -296,9 +296,11 @@ func award(x *rule.Tx, s *tx.BiddingSession, t *tx.TradeRecord, c *rule.Cell, bi
 		return
 	}
 	t.Session, t.Auction = s.Session, s.Auction
-	fill(x, c, bid, t.Tonnes)
+	fill(x, c, bid, t)
 	refund(x, t, bid)
-	addTrade(x, t)
+	addTrade(x, t, nil)
+	reportFill(x, bid, t, remaining(bid))
+	report(x, eventOfTrade(tx.EventFilled, t, tx.Sell))
 }
 
 // awardAll books the trades of the first bids, and ends the bids that are then still open.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,7 +13,8 @@ import (
 var bulkRules = []*rule.Rule{
 	{
 		Operation: "OfferBlock", Chinese: "大宗协议报价", English: "bulk offer",
-		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		Roles: product.Holders, RolesSince: product.HoldersSince,
+		Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
 		WayOut:      wayout.Withdraw("WithdrawOrder").Note("until it is accepted", "限于对方接受前"),
 		Effects:     effect.Trade,
 		Audience:    rule.Audience{Parties: "To"},
@@ -29,7 +31,8 @@ var bulkRules = []*rule.Rule{
 	},
 	{
 		Operation: "AcceptBlock", Chinese: "大宗协议确认", English: "acceptance of a bulk offer",
-		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
+		Roles: product.Holders, RolesSince: product.HoldersSince,
+		Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
 		WayOut:      wayout.Final,
 		Effects:     effect.Trade,
 		Audience:    rule.SenderOnly,
@@ -55,7 +58,7 @@ var bulkRecords = []rule.Record{
 func offerBlock(x *rule.Tx, o *tx.OfferBlock) *tx.Rejection {
 	r := directOrder(x, tx.BlockTrade, o.Reference, o.Day, o.Instrument)
 	r.Side, r.LimitPrice, r.Quantity, r.To, r.Answers = o.Side, o.Price, o.Tonnes, o.To, o.Answers
-	c, n := checkRestingOrder(x, &r)
+	c, n := checkPricedOrder(x, &r)
 	if n != nil {
 		return n
 	}
@@ -63,7 +66,7 @@ func offerBlock(x *rule.Tx, o *tx.OfferBlock) *tx.Rejection {
 		return rule.About(tx.SameParty, o.To)
 	}
 	if o.To != "" {
-		if _, n := x.Trader(o.To); n != nil {
+		if _, n := product.Holder(x, o.To, o.Instrument); n != nil {
 			return rule.About(tx.NotTrader, o.To)
 		}
 	}
@@ -111,16 +114,7 @@ func acceptBlock(x *rule.Tx, o *tx.AcceptBlock) *tx.Rejection {
 	}
 	r.Side = offer.Side.Opposite()
 	trades := []tx.TradeRecord{tradeBetween(&r, &offer, r.Quantity)}
-	if n := cover(x, &r, trades...); n != nil {
-		return n
-	}
-	// Past this point the trade is made.
-	r.Filled, r.State = r.Quantity, tx.OrderFilled
-	addOrder(x, c, &r)
-	addTrade(x, &trades[0])
-	fill(x, offerCell, &offer, r.Quantity)
-	publishOffer(x, &offer)
-	return nil
+	return tradeAtOnce(x, c, &r, trades, []storedOrder{{offerCell, offer}})
 }
 
 // standingOffer is an open offer that the order r may answer or accept. An acceptance has no side yet.

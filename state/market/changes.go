@@ -23,9 +23,10 @@ var whileLocked = rule.Reaction{To: leaving, Outcome: change.Waits, Text: "Units
 // One sweep reaches all of a party's business, so only one reaction to each change starts it.
 var business = []rule.Business{
 	{Name: "resting order", Chinese: "挂牌申报", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
-		{To: change.Restriction, Outcome: change.Ends, Text: "Buy and sell orders end.", Apply: sweepOn(groundRestricted)},
-		{To: owing, Outcome: change.Ends, Apply: sweepOn(groundOwing),
-			Text: "If the free units do not suffice, all sell orders end. Units that this frees at once are taken too."},
+		{To: change.Restriction, Outcome: change.Ends, Text: "Buy and sell orders end.", Apply: sweepRestricted},
+		{To: owing, Outcome: change.Ends, Apply: sweepOwing,
+			Text: "If the free units do not suffice, all sell orders of allowances end. Units that this frees at once are taken too. " +
+				"An order to compensate ends all sell orders of CCER."},
 		{To: change.Freeze, Outcome: change.Ends, Apply: sweepFrozen,
 			Text: "If the free units do not suffice, sell orders end or shrink, newest first."},
 		whileLocked,
@@ -61,8 +62,14 @@ var business = []rule.Business{
 		}},
 }
 
-func sweepOn(g grounds) func(*rule.Tx, change.Event) {
-	return func(x *rule.Tx, e change.Event) { startSweep(x, e.Party, g) }
+func sweepRestricted(x *rule.Tx, e change.Event) { startSweep(x, e.Party, groundRestricted) }
+
+func sweepOwing(x *rule.Tx, e change.Event) {
+	if e.Compensation {
+		startSweep(x, e.Party, groundCompensating)
+	} else {
+		startSweep(x, e.Party, groundOwing)
+	}
 }
 
 func sweepFrozen(x *rule.Tx, e change.Event) {

@@ -19,7 +19,7 @@ func nextWork(x *rule.Tx) tx.Instant {
 		return x.Facts.Time
 	}
 	waiting := schedule(x)
-	next := min(closeTime(x), openTime(x), fundingTime(x, waiting))
+	next := min(closeTime(x), openTime(x), breakTime(x), fundingTime(x, waiting))
 	for _, s := range waiting {
 		next = min(next, s.Ends, callOffTime(x, s))
 	}
@@ -29,7 +29,7 @@ func nextWork(x *rule.Tx) tx.Instant {
 // runWork takes the steps of a clock day that are due. Their order is part of the protocol.
 func runWork(x *rule.Tx) []tx.WorkStep {
 	if x.Version >= backlog.Since {
-		return runPart(x)
+		return append(runPart(x), announceBreak(x)...)
 	}
 	p := newPart(x, func() bool { return false }) // version 2 splits only the settlement
 	for _, day := range endSlots(x, endAtOnce) {

@@ -1,11 +1,13 @@
 package market
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -32,11 +34,12 @@ var directRecords = []rule.Record{
 // commonReasons are those of checkCommon, in its order.
 var commonReasons = []tx.Reason{
 	tx.UnknownInstrument, tx.AmountNotPositive, tx.DayNotOpen, tx.WrongEngine, tx.OrderWrongDay, tx.OutsideHours,
-	tx.TradingSuspended, tx.AccountRestricted,
+	tx.TradingSuspended, tx.NoBasePrice, tx.AccountRestricted,
 }
 
 // coverReasons are those of cover, in its order.
 var coverReasons = []tx.Reason{
+	tx.CompensationOwed, tx.TurnTooSoon, tx.OppositeOrderOpen,
 	tx.HoldingLimit, tx.ReceivableOutstanding, tx.AmountOverflow, tx.InsufficientHolding, tx.InsufficientMoney,
 }
 
@@ -61,25 +64,34 @@ func positive(tonnes tx.Tonnes, price tx.Fen) *tx.Rejection {
 
 // checkCommon checks that the asking party may trade an instrument by this method now.
 func checkCommon(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
-	if !x.Chain.HasInstrument(r.Instrument) {
-		return rule.About(tx.UnknownInstrument, r.Instrument)
+	if n := cmp.Or(product.CheckKnown(x, r.Instrument), product.CheckRole(x, r.Instrument)); n != nil {
+		return n
 	}
 	if n := positive(r.Quantity, r.LimitPrice); n != nil {
 		return n
 	}
+	isCCER, engine, hours := book.IsCCER(x, r.Instrument), parameterEngine+hoursOf[r.Kind], r.Kind
+	if isCCER {
+		engine, hours = parameterEngineCCER, tx.Listed
+	}
 	switch {
 	case tradingDay(x) == 0:
 		return dayNotOpen(x)
-	case !ledgerMatches(x, r.Kind, x.Facts.OpenDay):
-		return wrongEngine(r.Kind)
+	case isCCER && !clockDay(x, x.Facts.OpenDay):
+		return rule.About(tx.WrongEngine, parameterEngineDay)
+	case !ledgerRuns(x, engine, x.Facts.OpenDay):
+		return rule.About(tx.WrongEngine, engine)
 	case r.Day != x.Facts.OpenDay:
 		return rule.Counted(tx.OrderWrongDay, r.Reference, x.Facts.OpenDay, r.Day)
 	}
-	if n := tradable(x, r.Kind, r.Instrument); n != nil {
+	if n := tradable(x, hours, r.Instrument); n != nil {
 		return n
 	}
+	if isCCER && openedAt(x, r.Instrument) == 0 {
+		return rule.About(tx.NoBasePrice, r.Instrument)
+	}
 	if r.Kind == tx.Listed {
-		if lowest, highest := band(x, openedAt(x, r.Instrument)); highest-lowest >= maxBand {
+		if lowest, highest := band(x, r.Instrument); highest-lowest >= maxBand {
 			return rule.About(tx.TradingSuspended, r.Instrument)
 		}
 	}
@@ -124,7 +136,11 @@ func hiddenFrom(x *rule.Tx, r *tx.OrderRecord, party string) bool {
 // cover is an order's last check but for takePlace, and locks its units or money. An order that trades at once passes
 // its trades, and locks exactly what they cost.
 func cover(x *rule.Tx, r *tx.OrderRecord, trades ...tx.TradeRecord) *tx.Rejection {
-	if r.Side == tx.Buy {
+	if book.IsCCER(x, r.Instrument) {
+		if n := checkCCERSide(x, r); n != nil {
+			return n
+		}
+	} else if r.Side == tx.Buy {
 		if n := checkHoldingLimit(x, r); n != nil {
 			return n
 		}
@@ -143,13 +159,13 @@ func cover(x *rule.Tx, r *tx.OrderRecord, trades ...tx.TradeRecord) *tx.Rejectio
 	for i := range trades {
 		amount += trades[i].Amount
 	}
-	return lockFor(x, r, amount)
+	return lockFor(x, r, amount, trades...)
 }
 
 // holdingLimit is the most that a party may hold of an instrument on a day; false where no limit is set.
 func holdingLimit(x *rule.Tx, day tx.Day, party, instrument string) (tx.Tonnes, bool) {
 	over := x.MostOn(parameterHoldingOver, day)
-	if over == math.MaxInt64 {
+	if over == math.MaxInt64 || book.IsCCER(x, instrument) {
 		return 0, false
 	}
 	_, a := compliance.AllocationOf(x, party, instrument)
@@ -179,16 +195,18 @@ func checkHoldingLimit(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
 	return nil
 }
 
-// countBuying keeps the sum that the holding limit needs. Each counted tonne locks at least one fen, so it fits.
-func countBuying(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
-	if r.Side == tx.Buy && x.MostOn(parameterHoldingOver, r.Day) != math.MaxInt64 {
+// countOrdered keeps the sum that the five-day rule or the holding limit needs. Each counted tonne is covered, so it fits.
+func countOrdered(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
+	if book.IsCCER(x, r.Instrument) {
+		product.CountOrder(x, r, tonnes)
+	} else if r.Side == tx.Buy && x.MostOn(parameterHoldingOver, r.Day) != math.MaxInt64 {
 		book.Add(x, buying(x, r.Day, r.Party, r.Instrument), int64(tonnes))
 	}
 }
 
 // leaveMarket takes the unfilled tonnes of an order that has just ended or shrunk out of a clock day's totals.
 func leaveMarket(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
-	countBuying(x, r, -tonnes)
+	countOrdered(x, r, -tonnes)
 	if !r.Direct {
 		return
 	}
@@ -216,4 +234,29 @@ func tradeBetween(taker, standing *tx.OrderRecord, tonnes tx.Tonnes) tx.TradeRec
 		Buy:  tx.OrderName{Party: buy.Party, Reference: buy.Reference},
 		Sell: tx.OrderName{Party: sell.Party, Reference: sell.Reference},
 	}
+}
+
+// tradeAtOnce covers a new order and fills it whole: trades[i] takes from standing[i].
+func tradeAtOnce(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, trades []tx.TradeRecord, standing []storedOrder) *tx.Rejection {
+	if n := cover(x, r, trades...); n != nil {
+		return n
+	}
+	// Past this point the trades are made.
+	r.Filled, r.State = r.Quantity, tx.OrderFilled
+	addOrder(x, c, r)
+	receipt, left := &x.Orders[len(x.Orders)-1], r.Quantity
+	for i := range trades {
+		t, taken := &trades[i], &standing[i].order
+		addTrade(x, t, taken)
+		fill(x, standing[i].cell, taken, t)
+		if r.Kind == tx.Listed {
+			reduceBook(x, taken, t.Tonnes)
+		} else {
+			publishOffer(x, taken)
+		}
+		left -= t.Tonnes
+		receipt.Fills = append(receipt.Fills, reportFill(x, r, t, left))
+		reportFill(x, taken, t, remaining(taken))
+	}
+	return nil
 }

@@ -37,7 +37,11 @@ func clockDay(x *rule.Tx, day tx.Day) bool {
 
 // ledgerMatches reports whether the ledger itself matches a trade method on a day.
 func ledgerMatches(x *rule.Tx, kind tx.TradeKind, day tx.Day) bool {
-	return hoursOf[kind] != "" && clockDay(x, day) && x.Parameter(parameterEngine+hoursOf[kind], day) == engineLedger
+	return hoursOf[kind] != "" && ledgerRuns(x, parameterEngine+hoursOf[kind], day)
+}
+
+func ledgerRuns(x *rule.Tx, engine string, day tx.Day) bool {
+	return clockDay(x, day) && x.Parameter(engine, day) == engineLedger
 }
 
 func wrongEngine(kind tx.TradeKind) *tx.Rejection {

@@ -42,6 +42,13 @@ func orderEvent(kind tx.MarketEventKind, r *tx.OrderRecord) tx.MarketEvent {
 	}
 }
 
+func tradeEvent(kind tx.MarketEventKind, t *tx.TradeRecord) tx.MarketEvent {
+	return tx.MarketEvent{
+		Kind: kind, Day: t.Day, Instrument: t.Instrument, Trade: t.Number, Method: t.Kind, Price: t.Price,
+		Tonnes: t.Tonnes, Auction: t.Auction,
+	}
+}
+
 // remaining is what can still be traded of an order.
 func remaining(r *tx.OrderRecord) tx.Tonnes {
 	if r.State != tx.OrderOpen {

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"carbonledger/state/book"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,25 +13,30 @@ import (
 
 // The order book of listed trading. Rules cannot scan keys, so each side of an instrument has a bitmap with one bit
 // for each price of the day's band. A price level's totals are valid only while its bit is set, which lets the close
-// empty a book with one write. The index of resting orders is read by queries only.
+// empty a book with one write. CCER products are too many to visit at the close, so their bitmaps are kept by day.
 const (
 	rangeBookSide byte = 0x42
 	rangeLevel    byte = 0x43
 	rangeResting  byte = 0x44
+	rangeCCERSide byte = 0x9b
 )
 
 var bookRecords = []rule.Record{
 	{Range: rangeBookSide, Name: "prices in the book", Key: "instrument side", Value: "lowest price of the band, 8 bytes; one bit for each price from there, lowest bit first"},
-	{Range: rangeLevel, Name: "price level, by price", Key: "instrument side number", Numbers: "tonnes orders first"},
-	{Range: rangeResting, Name: "resting order, by price and order number", Key: "day instrument side number number", Numbers: "tonnes"},
+	{Range: rangeLevel, Name: "price level, by price", Key: "instrument side number",
+		Value: "numbers: tonnes, orders, first order; from version 3 on also the last order"},
+	{Range: rangeResting, Name: "resting order, by price and order number", Key: "day instrument side number number",
+		Value: "numbers: tonnes; from version 3 on, while it rests, also the previous and the next order"},
+	{Range: rangeCCERSide, Name: "prices in the CCER book", Key: "day batch side", Value: "as for allowances"},
 }
 
 // maxBand bounds the prices of a band, and so the size of a bitmap.
 const maxBand = 1 << 16
 
 // band is the range of prices that listed orders may have on the open day.
-func band(x *rule.Tx, previous tx.Fen) (lowest, highest tx.Fen) {
-	away := tx.Fen(x.ShareOn(parameterListedLimit, x.Facts.OpenDay).Of(int64(previous)))
+func band(x *rule.Tx, instrument string) (lowest, highest tx.Fen) {
+	previous := openedAt(x, instrument)
+	away := tx.Fen(x.ShareOn(venueOf(x, instrument).listedLimit, x.Facts.OpenDay).Of(int64(previous)))
 	return max(1, previous-away), min(rule.MaxPrice, previous+away)
 }
 
@@ -50,7 +56,11 @@ func sideName(side tx.Side) string {
 }
 
 func sideOf(x *rule.Tx, instrument string, side tx.Side) bookSide {
-	b := bookSide{cell: x.At(rule.KeyOf2(x.Key(), rangeBookSide, instrument, sideName(side))), side: side}
+	key := rule.KeyOf2(x.Key(), rangeBookSide, instrument, sideName(side))
+	if book.IsCCER(x, instrument) {
+		key = append(rule.DayKey(nil, rangeCCERSide, x.Facts.OpenDay), key[1:]...)
+	}
+	b := bookSide{cell: x.At(key), side: side}
 	if b.cell.Exists() {
 		b.lowest, b.bits = tx.Fen(rule.Number(b.cell.Value[:8])), b.cell.Value[8:]
 	}
@@ -127,16 +137,18 @@ func clearBook(x *rule.Tx, instrument string) {
 	}
 }
 
-// level is the totals at one price. first is the number of the order that set its bit: no older one rests there.
+// level is the totals at one price. No order older than first rests there. last is 0 unless it has a queue.
 type level struct {
-	cell                  *rule.Cell
-	tonnes, orders, first int64
+	cell                        *rule.Cell
+	tonnes, orders, first, last int64
 }
 
 func levelOf(x *rule.Tx, instrument string, side tx.Side, price tx.Fen) level {
 	key := append(rule.KeyOf2(x.Key(), rangeLevel, instrument, sideName(side)), 0)
 	l := level{cell: x.At(rule.AppendNumbers(key, int64(price)))}
-	rule.Numbers(l.cell.Value, &l.tonnes, &l.orders, &l.first)
+	totals := min(24, len(l.cell.Value))
+	rule.Numbers(l.cell.Value[:totals], &l.tonnes, &l.orders, &l.first)
+	rule.Numbers(l.cell.Value[totals:], &l.last)
 	return l
 }
 
@@ -151,7 +163,7 @@ func enterBook(x *rule.Tx, r *tx.OrderRecord, lowest tx.Fen) {
 	b, l := sideOf(x, r.Instrument, r.Side), levelOf(x, r.Instrument, r.Side, r.LimitPrice)
 	if b.lowest = lowest; !b.has(r.LimitPrice) {
 		b.flip(x, r.LimitPrice)
-		l.tonnes, l.orders, l.first = 0, 0, r.Number
+		l.tonnes, l.orders, l.first, l.last = 0, 0, r.Number, 0
 	}
 	l.tonnes, l.orders = l.tonnes+int64(r.Quantity), l.orders+1
 	putLevel(x, r, &l)
@@ -173,9 +185,7 @@ func reduceBook(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
 
 // putLevel writes a level and the index entry of the order that changed it, and publishes both.
 func putLevel(x *rule.Tx, r *tx.OrderRecord, l *level) {
-	x.Set(l.cell, rule.AppendNumbers(x.Room(24)[:0], l.tonnes, l.orders, l.first))
-	key := rule.AppendNumbers(restingPrefix(x.Key(), r.Day, r.Instrument, r.Side, r.LimitPrice), r.Number)
-	x.SetNumber(x.At(key), int64(remaining(r)))
+	l.store(x, r)
 	e := orderEvent(tx.FeedOrder, r)
 	e.LevelTonnes, e.LevelOrders = tx.Tonnes(l.tonnes), l.orders
 	publish(x, e)

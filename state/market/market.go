@@ -245,7 +245,8 @@ func bookVolumes(x *rule.Tx, b *tx.Bulletin) {
 		x.SetMessage(c, &v)
 	}
 	c, totals := yearTotals(x, year)
-	totals.Orders, totals.OrderedTonnes = totals.Orders+x.Facts.Orders, book.Capped(totals.OrderedTonnes, tx.Tonnes(x.Facts.Ordered))
+	orders := x.Facts.Orders - ccerDayOf(x, b.Day).orders
+	totals.Orders, totals.OrderedTonnes = totals.Orders+orders, book.Capped(totals.OrderedTonnes, tx.Tonnes(x.Facts.Ordered))
 	x.SetMessage(c, &totals)
 }
 

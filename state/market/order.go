@@ -2,11 +2,11 @@ package market
 
 import (
 	"carbonledger/state/book"
-	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
 	"carbonledger/state/internal/places"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -29,68 +29,6 @@ var orderRules = []*rule.Rule{
 			tx.OrderReferenceReused, tx.InsufficientHolding, tx.InsufficientMoney, tx.TooMany,
 		},
 		Run: rule.By((*tx.Operation).GetRegisterOrder, registerOrder),
-	},
-	{
-		Operation: "WithdrawOrder", Chinese: "撤单", English: "withdrawal of an order",
-		Roles: rule.Traders, Right: tx.RightTrade, Persons: 1, Since: 1, Preparable: true,
-		WayOut:      wayout.Final.Note("the trader can place a new order", "交易主体可以重新委托"),
-		Effects:     effect.Withdraw,
-		Audience:    rule.SenderOnly,
-		Says:        "take back what is unfilled of order {Reference} of {party}",
-		SaysChinese: "撤回{party}申报{Reference}的未成交部分",
-		Command: rule.Command{
-			Use:     "order withdraw {Reference}",
-			Short:   "Take back what is unfilled of an order of the asking party",
-			Example: "B-17",
-			By:      "plant",
-		},
-		Source:  "exchange's trading rules",
-		Promise: "Unlocks what is unfilled of an open order of the asking party.",
-		Reasons: []tx.Reason{
-			tx.UnknownOrder, tx.OrderNotOpen,
-		},
-		Run: rule.By((*tx.Operation).GetWithdrawOrder, withdrawOrder),
-	},
-	{
-		Operation: "WithdrawAllOrders", Chinese: "全部撤单", English: "withdrawal of all orders",
-		Roles: rule.Traders, Right: tx.RightPrepare | tx.RightTrade, Persons: 1, Since: 3, Preparable: true,
-		WayOut:      wayout.Final.Note("the trader can place a new order", "交易主体可以重新委托"),
-		Effects:     effect.Withdraw,
-		Audience:    rule.SenderOnly,
-		Says:        "withdraw all open orders, bulk offers and bids of {party}",
-		SaysChinese: "撤回{party}全部未成交的挂牌申报、大宗协议报价和竞价申报",
-		Command: rule.Command{
-			Use:   "order withdraw-all",
-			Short: "Withdraw all open orders, bulk offers and bids of your party",
-			Long: `Withdraw all open orders, bulk offers and bids of your party, whichever key signed them.
-Trades that are already made settle. Bidding applications and scheduled sessions stay.`,
-			By: "plant",
-		},
-		Source: assumed,
-		Promise: "No open order of the sender trades after it. More than a few hundred are unlocked in the following blocks. Either right " +
-			"suffices, and it is accepted without open orders too, so that it can share a transaction with RevokeKey.",
-		Run: rule.By((*tx.Operation).GetWithdrawAllOrders, withdrawAllOrders),
-	},
-	{
-		Operation: "RemoveOrder", Chinese: "撤销申报", English: "removal of an order",
-		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 2, Preparable: true,
-		WayOut:      wayout.Final.Note("the trader can place a new order", "交易主体可以重新委托"),
-		Effects:     effect.StopTrading,
-		Audience:    rule.Audience{Parties: "Party"},
-		Says:        "remove what is unfilled of order {Reference} of {Party}, by document {Document}",
-		SaysChinese: "依据文件{Document}撤销{Party}申报{Reference}的未成交部分",
-		Command: rule.Command{
-			Use:     "order remove {Reference} --trader {Party|id of the party whose order it is} --document {Document|number of the decision}",
-			Short:   "Remove the unfilled part of a trader's order (exchange, two persons)",
-			Example: "B-17 --trader plant --document T-2025-4 --cosign exchange-2.key",
-			By:      "exchange",
-		},
-		Source:  assumed,
-		Promise: "Withdraws an open order in its trader's place, and unlocks what is unfilled.",
-		Reasons: []tx.Reason{
-			tx.BadDocument, tx.UnknownOrder, tx.OrderNotOpen,
-		},
-		Run: rule.By((*tx.Operation).GetRemoveOrder, removeOrder),
 	},
 }
 
@@ -147,7 +85,11 @@ type storedOrder struct {
 // addOrder gives an order whose cover is locked the next number of the day, and records it.
 func addOrder(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord) {
 	x.Facts.Orders++
-	if r.Kind == tx.Listed {
+	if book.IsCCER(x, r.Instrument) {
+		d := ccerDayOf(x, r.Day)
+		d.orders++
+		d.put(x)
+	} else if r.Kind == tx.Listed {
 		x.Facts.Ordered += int64(r.Quantity)
 	}
 	r.Number, r.Time = x.Facts.Orders, clockTime(x)
@@ -155,8 +97,12 @@ func addOrder(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord) {
 	x.Set(x.Fresh(rule.NumberKey(x.Key(), rangeDayOrder, r.Day, r.Number)), []byte(c.Key[1:]))
 	indexOrder(x, r)
 	if r.Time != 0 {
-		countBuying(x, r, r.Quantity)
+		countOrdered(x, r, r.Quantity)
 	}
+	reportPlaced(x, r, r.Quantity)
+	x.Orders = append(x.Orders, tx.ReceiptOrder{
+		Party: r.Party, Reference: r.Reference, Number: r.Number, Filled: r.Filled, Remaining: remaining(r),
+	})
 }
 
 func placeKind(r *tx.OrderRecord) places.Kind {
@@ -285,11 +231,11 @@ func sellerOwes(x *rule.Tx, party string) bool {
 func checkSize(x *rule.Tx, kind tx.TradeKind, instrument string, tonnes tx.Tonnes) *tx.Rejection {
 	switch kind {
 	case tx.Listed:
-		if below := x.WholeOn(parameterListedBelow, x.Facts.OpenDay); int64(tonnes) >= below {
+		if below := x.WholeOn(parameterListedBelow, x.Facts.OpenDay); int64(tonnes) >= below && !book.IsCCER(x, instrument) {
 			return rule.Counted(tx.ListedTooLarge, instrument, below-1, int64(tonnes))
 		}
 	case tx.BlockTrade:
-		if least := x.WholeOn(parameterBlockLeast, x.Facts.OpenDay); int64(tonnes) < least {
+		if least := x.WholeOn(venueOf(x, instrument).leastBlock, x.Facts.OpenDay); int64(tonnes) < least {
 			return rule.Counted(tx.BlockTooSmall, instrument, least, int64(tonnes))
 		}
 	}
@@ -320,6 +266,13 @@ func checkOrderPrice(x *rule.Tx, o *tx.Order) (*tx.BiddingSession, *tx.Rejection
 
 // checkLimit checks a price against the open day's limits for listed or bulk trading.
 func checkLimit(x *rule.Tx, kind tx.TradeKind, instrument string, price tx.Fen) *tx.Rejection {
+	if book.IsCCER(x, instrument) {
+		if price > rule.MaxPrice {
+			return rule.Counted(tx.PriceOutOfLimit, instrument, rule.MaxPrice, price)
+		}
+		_, p := book.ProductNamed(x, instrument)
+		return product.CheckPrice(x, p, kind, price)
+	}
 	limit := parameterListedLimit
 	if kind == tx.BlockTrade {
 		limit = parameterBlockLimit
@@ -340,8 +293,12 @@ func within(price, previous tx.Fen, s rule.Share) bool {
 	return price <= rule.MaxPrice && int64(away)*s.Denominator <= s.Numerator*int64(previous)
 }
 
-// openedAt is the instrument's previous close as the open day's bulletin has it.
+// openedAt is the instrument's previous close as the open day's bulletin has it, or the base price of CCER.
 func openedAt(x *rule.Tx, instrument string) tx.Fen {
+	if book.IsCCER(x, instrument) {
+		_, p := book.ProductNamed(x, instrument)
+		return product.BasePrice(p, x.Today())
+	}
 	_, b := bulletin(x, x.Facts.OpenDay)
 	return previousCloseIn(&b, instrument)
 }
@@ -355,19 +312,38 @@ func previousCloseIn(b *tx.Bulletin, instrument string) tx.Fen {
 	return 0
 }
 
-// lockFor checks and locks units to sell or money to buy; only takePlace may follow it.
-func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen) *tx.Rejection {
+// lockFor checks and locks units to sell or money to buy; only takePlace may follow it. A buyer also locks the fees
+// of the trades that it makes at once, or else the fee on the whole amount.
+func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen, trades ...tx.TradeRecord) *tx.Rejection {
 	if n := checkNotOnHold(x, o.Party); n != nil {
 		return n
 	}
+	if beingCleared(x, o.Instrument) {
+		return rule.About(tx.TradingSuspended, o.Instrument+" while the exchange removes all orders: try again in a few seconds")
+	}
 	if o.Side == tx.Sell {
-		locks.Refill(x, o.Party, o.Instrument) // earlier sales go first
-		if _, h := book.HoldingOf(x, o.Party, o.Instrument); h.Of[book.TradingAvailable] < o.Quantity {
-			return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, h.Of[book.TradingAvailable], o.Quantity)
+		free := book.TradingAvailable
+		if book.IsCCER(x, o.Instrument) {
+			free = book.RegistryAvailable
 		}
-		book.Shift(x, o.Party, o.Instrument, book.TradingAvailable, book.Locked, o.Quantity)
+		locks.Refill(x, o.Party, o.Instrument) // earlier sales go first
+		if _, h := book.HoldingOf(x, o.Party, o.Instrument); h.Of[free] < o.Quantity {
+			return rule.Counted(tx.InsufficientHolding, o.Instrument+" of "+o.Party, h.Of[free], o.Quantity)
+		}
+		book.Shift(x, o.Party, o.Instrument, free, book.Locked, o.Quantity)
 		return nil
 	}
+	if len(trades) == 0 {
+		o.FeeLocked = buyFee(x, o, amount)
+	}
+	fees := o.FeeLocked
+	for i := range trades {
+		fees += buyFee(x, o, trades[i].Amount)
+	}
+	if !book.Fits(int64(amount), int64(fees)) {
+		return rule.About(tx.AmountOverflow, o.Reference+" of "+o.Party)
+	}
+	amount += fees
 	m := book.MoneyOf(x, o.Party)
 	have := m.Power()
 	if amount > m.Free() && locks.AnyShortfall(x, o.Party) { // the proceeds may never come
@@ -390,52 +366,20 @@ func release(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, state tx.OrderState) {
 
 // unlockPart writes an order that has ended or shrunk, and unlocks the cover of the tonnes that it gave up.
 func unlockPart(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, rest tx.Tonnes) {
+	fee := r.FeeLocked // a buy order never shrinks
+	r.FeeLocked = 0
 	x.SetMessage(c, r)
+	reportReduced(x, r, rest)
 	if r.Time != 0 && r.Day == x.Facts.OpenDay {
 		leaveMarket(x, r, rest)
 	}
 	if r.Side == tx.Buy {
 		m := book.MoneyOf(x, r.Party)
-		m.Locked -= tx.Fen(int64(rest) * int64(r.LimitPrice))
+		m.Locked -= tx.Fen(int64(rest)*int64(r.LimitPrice)) + fee
 		book.SetMoney(x, m)
 		return
 	}
 	locks.Unlock(x, r.Party, r.Instrument, rest)
-}
-
-// withdrawOrder takes an open order of the asking trader back.
-func withdrawOrder(x *rule.Tx, o *tx.WithdrawOrder) *tx.Rejection {
-	return withdraw(x, x.Asker.Id, o.Reference)
-}
-
-func withdrawAllOrders(x *rule.Tx, _ *tx.WithdrawAllOrders) *tx.Rejection {
-	startSweep(x, x.Asker.Id, groundWithdrawn)
-	return nil
-}
-
-func removeOrder(x *rule.Tx, o *tx.RemoveOrder) *tx.Rejection {
-	if n := rule.ValidDocument(o.Document); n != nil {
-		return n
-	}
-	return withdraw(x, o.Party, o.Reference)
-}
-
-func withdraw(x *rule.Tx, party, reference string) *tx.Rejection {
-	c, r := order(x, party, reference)
-	name := reference + " of " + party
-	if !c.Exists() {
-		return rule.About(tx.UnknownOrder, name)
-	}
-	// After the end of its day or session, an open order only waits to be booked.
-	if r.State != tx.OrderOpen || r.Day != tradingDay(x) || ended(x, r.Session) {
-		return rule.About(tx.OrderNotOpen, name)
-	}
-	if backlog.Has(x, adoptionJob) {
-		return rule.About(tx.OrderNotOpen, name+" while protocol version 3 begins: try again in a few seconds")
-	}
-	// Past this point the order is withdrawn.
-	release(x, c, &r, tx.OrderWithdrawn)
-	return nil
 }
 
 // ListingOf is an instrument with the prices that orders of the ledger's day may have.

@@ -88,6 +88,8 @@ func (p *part) runJob(job backlog.Job, totals func() dayTotals) bool {
 	switch party, isSweep := strings.CutPrefix(job.Name, sweepJob); {
 	case isSweep:
 		return p.sweep(party)
+	case strings.HasPrefix(job.Name, removalJob):
+		return p.removeOrders(job)
 	case job.Name == adoptionJob:
 		return p.adopt()
 	case job.Name == closeJob:

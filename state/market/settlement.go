@@ -80,10 +80,15 @@ func (c *cursor) advance(x *rule.Tx, trades, orders int64) bool {
 		cell, t := tradeOfDay(x, c.day, c.trades)
 		c.tonnes, c.amount = c.tonnes+int64(t.Tonnes), c.amount+int64(t.Amount)
 		if t.State = tx.TradeSettled; !deliver(x, &t) {
-			t.State = tx.TradeException
+			t.State, t.BuyFee, t.SellFee = tx.TradeException, 0, 0
 			c.exceptions++
 		}
+		collectFees(x, &t)
 		x.SetMessage(cell, &t)
+		reportSettlement(x, &t)
+		if book.IsCCER(x, t.Instrument) {
+			countCCERSettled(x, &t)
+		}
 	}
 	if c.trades < x.Facts.Trades {
 		return false
@@ -122,6 +127,7 @@ func (c *cursor) finish(x *rule.Tx, totals dayTotals) {
 	for i, tonnes := range totals.tradable {
 		d.Tradable = append(d.Tradable, tx.InstrumentTotal{Instrument: x.Chain.Instruments[i].Code, Tonnes: tx.Tonnes(tonnes)})
 	}
+	separateCCER(x, &d)
 	cell, _ := settlement(x, c.day)
 	x.SetMessage(cell, &d)
 	x.Closed = c.day
@@ -139,16 +145,18 @@ func deliver(x *rule.Tx, t *tx.TradeRecord) bool {
 		_, units = book.HoldingOf(x, t.Sell.Party, t.Instrument)
 	}
 	buyer, seller := book.MoneyOf(x, t.Buy.Party), book.MoneyOf(x, t.Sell.Party)
-	delivered := units.Of[book.Locked] >= t.Tonnes && buyer.Balance >= t.Amount
-	buyer.Locked -= t.Amount
-	seller.Proceeds -= t.Amount
+	delivered := units.Of[book.Locked] >= t.Tonnes && buyer.Balance >= t.Amount+t.BuyFee
+	buyer.Locked -= t.Amount + t.BuyFee
+	seller.Proceeds -= t.Amount - t.SellFee
 	if delivered {
 		buyer.Balance -= t.Amount
 		seller.Balance += t.Amount
 		book.Change(x, t.Sell.Party, t.Instrument, book.Locked, -t.Tonnes)
 		book.Change(x, t.Buy.Party, t.Instrument, book.TradingAvailable, t.Tonnes)
-		book.AddSales(x, t.Day.Year(), t.Sell.Party, t.Instrument, t.Tonnes, 0)
-		book.AddSales(x, t.Day.Year(), t.Buy.Party, t.Instrument, 0, t.Tonnes)
+		if !book.IsCCER(x, t.Instrument) {
+			book.AddSales(x, t.Day.Year(), t.Sell.Party, t.Instrument, t.Tonnes, 0)
+			book.AddSales(x, t.Day.Year(), t.Buy.Party, t.Instrument, 0, t.Tonnes)
+		}
 	} else {
 		locks.Unlock(x, t.Sell.Party, t.Instrument, t.Tonnes)
 	}

@@ -12,12 +12,12 @@ import (
 var Subject = rule.Subject{
 	Rules: slices.Concat(marketRules, orderRules, tradeRules, biddingRules, suspendRules, reconcileRules,
 		listedRules, bulkRules, scheduleRules, bidRules, auctionRules, rescheduleRules, extensionRules,
-		applicationRules, amendRules, cancelRules, instrumentRules),
+		applicationRules, amendRules, cancelRules, instrumentRules, withdrawRules),
 	Parameters: slices.Concat(orderParameters, biddingParameters, marketParameters, hoursParameters,
 		engineParameters, directParameters, listedParameters, scheduleParameters, auctionParameters, alertParameters,
-		extensionParameters, applicationParameters, amendParameters),
+		extensionParameters, applicationParameters, amendParameters, ccerParameters, feeParameters),
 	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
 		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords,
-		indexRecords, adoptionRecords, applicationRecords),
+		indexRecords, adoptionRecords, applicationRecords, eventRecords, feeRecords, ccerRecords, breakRecords),
 	Open: open, Opened: opened, Timer: timer, Business: business,
 }

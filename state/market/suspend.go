@@ -1,7 +1,10 @@
 package market
 
 import (
+	"cmp"
+
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -10,14 +13,16 @@ import (
 var suspendRules = []*rule.Rule{
 	{
 		Operation: "SuspendTrading", Chinese: "暂停交易", English: "suspension of trading",
-		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 1, Preparable: true,
+		Roles: exchanges, RolesSince: exchangesSince,
+		Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 1, Preparable: true,
 		WayOut:      wayout.Amend("SuspendTrading"),
 		Effects:     effect.StopTrading,
 		Audience:    rule.Everybody,
 		Says:        "{Suspended?suspend trading|take up trading again} in {Instrument?|all instruments} by document {Document}",
 		SaysChinese: "依据文件{Document}{Suspended?暂停|恢复}{Instrument?|全部品种}的交易",
 		Source:      "exchange's trading rules: suspension",
-		Promise:     "Suspends trading in an instrument or in all, or takes it up again: no orders, no trades; orders can be withdrawn.",
+		Promise: "Suspends trading in an instrument or in all, or takes it up again: no orders, no trades; orders can be withdrawn. " +
+			"Each exchange reaches only its own market.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownInstrument, tx.NothingChanged,
 		},
@@ -37,10 +42,13 @@ func suspendTrading(x *rule.Tx, o *tx.SuspendTrading) *tx.Rejection {
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
 	}
-	if _, known := x.Chain.Instrument[o.Instrument]; !known && o.Instrument != "" {
-		return rule.About(tx.UnknownInstrument, o.Instrument)
+	if o.Instrument != "" {
+		if n := cmp.Or(product.CheckKnown(x, o.Instrument), product.CheckRole(x, o.Instrument)); n != nil {
+			return n
+		}
 	}
-	c, now := suspended(x, o.Instrument), int64(0)
+	code := cmp.Or(o.Instrument, ownVenue(x).all)
+	c, now := suspended(x, code), int64(0)
 	if o.Suspended {
 		now = 1
 	}
@@ -50,10 +58,10 @@ func suspendTrading(x *rule.Tx, o *tx.SuspendTrading) *tx.Rejection {
 	// Past this point trading is suspended, or goes on.
 	x.SetNumber(c, now)
 	if x.Version >= 3 && !o.Suspended {
-		callOff(x, slotRuns(o.Instrument), tx.NotHeldSuspended)
+		callOff(x, slotRuns(code), tx.NotHeldSuspended)
 	}
 	if feedSize(x).Exists() {
-		publish(x, tx.MarketEvent{Kind: tx.FeedSuspension, Instrument: o.Instrument, Suspended: o.Suspended})
+		publish(x, tx.MarketEvent{Kind: tx.FeedSuspension, Instrument: code, Suspended: o.Suspended})
 	}
 	return nil
 }
@@ -63,7 +71,7 @@ func notSuspended(x *rule.Tx, instrument string) *tx.Rejection {
 	if x.Chain.Instrument[instrument].From > x.Facts.OpenDay {
 		return rule.About(tx.TradingSuspended, instrument)
 	}
-	for _, code := range []string{"", instrument} {
+	for _, code := range []string{venueOf(x, instrument).all, instrument} {
 		if suspended(x, code).Number() != 0 {
 			return rule.About(tx.TradingSuspended, code)
 		}
@@ -71,7 +79,7 @@ func notSuspended(x *rule.Tx, instrument string) *tx.Rejection {
 	return nil
 }
 
-// suspended is 1 where trading in an instrument, or with "" in all, is suspended.
+// suspended is 1 where trading in an instrument, or with venue.all in a market, is suspended.
 func suspended(x *rule.Tx, instrument string) *rule.Cell {
 	return x.At(rule.KeyOf1(x.Key(), rangeSuspended, instrument))
 }

@@ -24,23 +24,28 @@ type grounds int64
 const (
 	// groundFrozen ends what has lost its cover.
 	groundFrozen grounds = 1 << iota
-	// groundOwing ends sell orders and sessions.
+	// groundOwing ends sell orders and sessions of allowances.
 	groundOwing
 	// groundWithdrawn ends all orders.
 	groundWithdrawn
 	// groundRestricted and groundClosed end everything.
 	groundRestricted
 	groundClosed
+	// groundCompensating ends sell orders of CCER.
+	groundCompensating
+	// groundRemoved and groundRemovedCCER end all orders in one market.
+	groundRemoved
+	groundRemovedCCER
 )
 
-// cause is why all business on one side ends, or unspecified if it does not.
-func (g grounds) cause(side tx.Side) tx.EndCause {
+// cause is why all business on one side of a market ends, or unspecified if it does not.
+func (g grounds) cause(v *venue, side tx.Side) tx.EndCause {
 	switch {
 	case g&groundClosed != 0:
 		return tx.EndedByClosing
 	case g&groundRestricted != 0:
 		return tx.EndedByRestriction
-	case g&groundOwing != 0 && side == tx.Sell:
+	case g&v.owing != 0 && side == tx.Sell:
 		return tx.EndedByDebt
 	}
 	return tx.EndCauseUnspecified
@@ -60,7 +65,7 @@ func checkNotOnHold(x *rule.Tx, party string) *tx.Rejection {
 
 // mayFill reports whether a standing order can trade now.
 func mayFill(x *rule.Tx, r *tx.OrderRecord) bool {
-	return r.State == tx.OrderOpen && !onHold(x, r.Party)
+	return r.State == tx.OrderOpen && !onHold(x, r.Party) && !beingCleared(x, r.Instrument)
 }
 
 // sweep is the progress of a sweep.
@@ -80,7 +85,7 @@ func (w *sweep) encode() []byte { return rule.AppendNumbers(nil, int64(w.grounds
 
 // startSweep begins a sweep, or adds grounds to the one that waits. Earlier jobs go first: their trades are decided.
 func startSweep(x *rule.Tx, party string, g grounds) {
-	endUnindexedApplications(x, party, g.cause(tx.Sell))
+	endUnindexedApplications(x, party, g.cause(allowanceMarket, tx.Sell))
 	if ordersOf(x, party).size+sessionsOf(x, party).size == 0 && !backlog.Has(x, adoptionJob) {
 		return
 	}
@@ -147,7 +152,7 @@ func (w *sweep) step(x *rule.Tx) (complete bool) {
 	if w.grounds&groundWithdrawn != 0 { // a repeated withdrawal then costs nothing
 		orders.resize(x, 0)
 	}
-	if w.grounds.cause(tx.Sell) != tx.EndCauseUnspecified {
+	if w.grounds.cause(allowanceMarket, tx.Sell) != tx.EndCauseUnspecified {
 		sessions.resize(x, 0)
 	}
 	return true
@@ -155,10 +160,13 @@ func (w *sweep) step(x *rule.Tx) (complete bool) {
 
 func (w *sweep) visitOrder(x *rule.Tx, reference string) {
 	c, r := order(x, w.party, reference)
-	switch cause := w.grounds.cause(r.Side); {
+	v := venueOf(x, r.Instrument)
+	switch cause := w.grounds.cause(v, r.Side); {
 	case r.State != tx.OrderOpen:
 	case cause != tx.EndCauseUnspecified || w.grounds&groundWithdrawn != 0:
 		endOrder(x, c, &r, cause)
+	case w.grounds&v.removed != 0:
+		endOrder(x, c, &r, tx.EndedByRemoval)
 	case r.Side == tx.Sell:
 		cutOrder(x, c, &r, locks.Refill(x, r.Party, r.Instrument))
 	}
@@ -187,7 +195,7 @@ func endOrder(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, cause tx.EndCause) {
 
 func (w *sweep) visitSession(x *rule.Tx, name string) {
 	c, s := session(x, name)
-	switch cause := w.grounds.cause(tx.Sell); {
+	switch cause := w.grounds.cause(allowanceMarket, tx.Sell); {
 	case isOver(x, &s):
 	case cause != tx.EndCauseUnspecified:
 		withdrawSession(x, c, &s, cause)

@@ -151,18 +151,21 @@ func fitting(x *rule.Tx, trades []tx.TradeRecord) *tx.Rejection {
 // conclude books a trade of two open orders.
 func conclude(x *rule.Tx, t *tx.TradeRecord, buyCell *rule.Cell, buy *tx.OrderRecord, sellCell *rule.Cell, sell *tx.OrderRecord) {
 	numberTrade(x, t)
-	fill(x, buyCell, buy, t.Tonnes)
-	fill(x, sellCell, sell, t.Tonnes)
+	fill(x, buyCell, buy, t)
+	fill(x, sellCell, sell, t)
 	refund(x, t, buy)
-	creditTrade(x, t)
+	creditTrade(x, t, nil)
+	reportFill(x, buy, t, remaining(buy))
+	reportFill(x, sell, t, remaining(sell))
 }
 
 // fill counts traded tonnes against an order.
-func fill(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, tonnes tx.Tonnes) {
-	if r.Filled += tonnes; r.Filled == r.Quantity {
+func fill(x *rule.Tx, c *rule.Cell, r *tx.OrderRecord, t *tx.TradeRecord) {
+	if r.Filled += t.Tonnes; r.Filled == r.Quantity {
 		r.State = tx.OrderFilled
 		freePlace(x, r)
 	}
+	splitFeeLock(x, r, t)
 	x.SetMessage(c, r)
 }
 
@@ -173,32 +176,38 @@ func refund(x *rule.Tx, t *tx.TradeRecord, buy *tx.OrderRecord) {
 	book.SetMoney(x, m)
 }
 
-// addTrade books a trade that passed fitting, but not the orders that it fills.
-func addTrade(x *rule.Tx, t *tx.TradeRecord) {
+// addTrade books a trade that passed fitting, but not the orders that it fills. taken is nil in a session.
+func addTrade(x *rule.Tx, t *tx.TradeRecord, taken *tx.OrderRecord) {
 	numberTrade(x, t)
-	creditTrade(x, t)
+	creditTrade(x, t, taken)
 }
 
 func numberTrade(x *rule.Tx, t *tx.TradeRecord) {
+	setFees(x, t)
 	x.Facts.Trades++
 	t.Number, t.Time = x.Facts.Trades, clockTime(x)
 	x.SetMessage(x.Fresh(rule.NumberKey(x.Key(), rangeTrade, t.Day, t.Number)), t)
 }
 
 // creditTrade lets the seller buy with the proceeds at once, and enters the trade into statistics and feed.
-func creditTrade(x *rule.Tx, t *tx.TradeRecord) {
+func creditTrade(x *rule.Tx, t *tx.TradeRecord, taken *tx.OrderRecord) {
 	m := book.MoneyOf(x, t.Sell.Party)
-	m.Proceeds += t.Amount
+	m.Proceeds += t.Amount - t.SellFee
 	book.SetMoney(x, m)
-	if t.Auction {
+	switch {
+	case t.Auction:
 		countAuctioned(x, t.Tonnes, t.Amount)
-	} else {
+	case book.IsCCER(x, t.Instrument):
+		bookCCERTrade(x, t)
+	default:
 		bookTrade(x, t)
 	}
-	if t.Time != 0 {
-		publish(x, tx.MarketEvent{
-			Kind: tx.FeedTrade, Day: t.Day, Instrument: t.Instrument, Trade: t.Number, Method: t.Kind, Price: t.Price,
-			Tonnes: t.Tonnes, Auction: t.Auction,
-		})
+	if t.Time == 0 {
+		return
 	}
+	e := tradeEvent(tx.FeedTrade, t)
+	if taken != nil && t.Kind == tx.Listed && x.Version >= eventsSince {
+		e.Order, e.Side = taken.Number, taken.Side.Opposite()
+	}
+	publish(x, e)
 }

@@ -177,6 +177,24 @@ func (x *Tx) CCERHolder(id string) (Account, *tx.Rejection) {
 	return a, nil
 }
 
+// Depositor is an open account for which the bank records deposits.
+func (x *Tx) Depositor(id string) (Account, *tx.Rejection) {
+	if x.Version >= 3 {
+		return x.CCERHolder(id)
+	}
+	return x.Trader(id)
+}
+
+// MoneyHolder is a Depositor, or an account that only receives money on the ledger: the ministry for auctions, and the
+// exchanges for fees.
+func (x *Tx) MoneyHolder(id string) (Account, *tx.Rejection) {
+	a, n := x.Depositor(id)
+	if x.Version >= 2 && a.Role == tx.Ministry || x.Version >= 3 && !a.Closed && (a.Role == tx.Exchange || a.Role == tx.CCERExchange) {
+		return a, nil
+	}
+	return a, n
+}
+
 // Unrestricted refuses what a restriction of the account forbids: NoTrading
 // forbids orders, NoUse all that leaves the account but for its obligation.
 func Unrestricted(a *Account, from tx.Restriction) *tx.Rejection {

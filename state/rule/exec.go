@@ -41,6 +41,8 @@ type Tx struct {
 	// CarriedOut is what its approvals carried out, with CarriedBytes in its record.
 	CarriedOut   []tx.CarriedOut
 	CarriedBytes int
+	// Orders are the orders that it has created, for its receipt.
+	Orders []tx.ReceiptOrder
 
 	// day is the business day of the instant dayOf: see today.
 	day   tx.Day
@@ -98,7 +100,7 @@ func (x *Tx) Save() saved {
 func (x *Tx) Restore(s saved) {
 	x.rollBack()
 	x.Meter.Stored = 0
-	x.CarriedOut, x.CarriedBytes = nil, 0
+	x.CarriedOut, x.CarriedBytes, x.Orders = nil, 0, nil
 	x.Chain, x.Facts, x.Closed, x.RootAsked = s.chain, s.facts, s.closed, s.rootAsked
 	// A key or an account that the transaction made is gone again; what the
 	// cache would say of it was never asked.

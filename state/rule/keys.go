@@ -23,6 +23,7 @@ const (
 	LocalArchive  byte = 0x8b // → index of the first entry that is still here, 8 bytes, URL of the log with those before
 	LocalReceipt  byte = 0x8c // index → the receipt of an entry that is not here any more
 	LocalUsage    byte = 0x8d // height → the work and stored bytes of each of the block's records
+	LocalOrders   byte = 0x8e // index → a tx.Receipt with only the orders of that entry's transaction
 	FormatVersion      = 6
 )
 

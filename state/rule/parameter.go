@@ -36,6 +36,8 @@ type Parameter struct {
 	LastDay bool
 	// Fixed refuses a change of a LastDay that has become final; of is the last part of the name. It may be nil.
 	Fixed func(x *Tx, of string) *tx.Rejection
+	// Check refuses a well-formed value that the state of the ledger does not allow. It may be nil.
+	Check func(*Tx, *tx.SetParameter) *tx.Rejection
 	// Means is what it does, for people; Source says who decided on the default.
 	Means, Source string
 

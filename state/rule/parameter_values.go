@@ -36,6 +36,17 @@ func UpTo(most int64) values {
 	})
 }
 
+// ShareUpTo are the shares of at most so many per cent.
+func ShareUpTo(percent int64) values {
+	return read("a share from 0/1 to "+strconv.FormatInt(percent, 10)+"/100 with terms up to 10000", func(s string) (Share, bool) {
+		share, ok := parseShare(s)
+		return share, ok && 100*share.Numerator <= percent*share.Denominator
+	})
+}
+
+// AnAccount is the id of an account.
+var AnAccount = read("the id of an account", func(s string) (string, bool) { return s, ValidID(s) })
+
 var (
 	AShare   = read("a share such as 10/100 with terms up to 10000", parseShare)
 	ANumber  = read("a whole number such as 100000", func(s string) (int64, bool) { n, ok := ParseWhole(s); return n, ok && n <= maxWhole })

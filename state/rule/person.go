@@ -71,7 +71,10 @@ func (x *Tx) Strictest(a *Account) int {
 	var effects effect.Set
 	for _, r := range tableOfRules {
 		if max(r.Since, r.RolesSince[a.Role]) <= x.Version && MayEverAsk(r, a.Role) {
-			n, effects = max(n, x.persons(r, a)), effects|r.Effects
+			// An operation that the role gains at activation counts by its effects alone, which locks nobody out.
+			if effects |= r.Effects; r.RolesSince[a.Role] < effect.Since {
+				n = max(n, x.persons(r, a))
+			}
 		}
 	}
 	return x.guarded(n, effects, a)

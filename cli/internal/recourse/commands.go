@@ -21,7 +21,7 @@ var byHand = map[string]string{
 
 	"OpenDay": "day open", "CloseDay": "day close", "StateTotals": "day state", "Reconcile": "day reconcile",
 	"RegisterOrder": "order register", "RecordTrade": "trade record", "PlaceOrder": "order place",
-	"TakeOrders": "order take", "OfferBlock": "bulk offer", "AcceptBlock": "bulk accept",
+	"TakeOrders": "order take", "TakeBest": "order take", "OfferBlock": "bulk offer", "AcceptBlock": "bulk accept",
 	"SuspendTrading": "trading suspend/resume",
 
 	"PublishMethodology": "ccer publish-methodology", "PublishProject": "ccer publish-project",

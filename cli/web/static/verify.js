@@ -118,7 +118,7 @@ async function operation(tag, party, o, prepared = false) {
     for (const s of [one.order.signature, ...one.order.cosignatures]) await holds(s.key, bytes(tag('order'), one.order.body), s.signature);
     const body = decode('OrderBody', one.order.body, true);
     form([1, 2].includes(body.side) && [10, 20, 21].includes(body.kind) && visible(body.reference), 'an order without form');
-  } else if (['place_order', 'take_orders', 'offer_block', 'accept_block', 'bid'].includes(name)) {
+  } else if (['place_order', 'take_orders', 'take_best', 'offer_block', 'accept_block', 'bid'].includes(name)) {
     const sided = name === 'accept_block' || name === 'bid' || one.side;
     form(visible(one.reference) && sided && !(name === 'offer_block' && one.to && one.answers), 'a malformed direct order');
   } else if (name === 'prepare') {
@@ -154,7 +154,7 @@ export function shape(raw, index) {
   if (r) {
     form(r.index === index && r.height === height && (r.position === 0) === (head !== null), 'the receipt is of another place');
     form(!r.first_id.length && r.id.length === 32 && shows(r.subject, 403), 'a receipt without form');
-    form(!r.work && !r.stored, 'a receipt with work, which the log does not have');
+    form(!r.work && !r.stored && !r.orders.length, 'a receipt with work or orders, which the log does not have');
     form(!neverRecorded.has(r.reason), `a record with reason ${r.reason}`);
     form(r.reason || !r.operation && !r.subject && !r.have && !r.want, 'accepted, but refused');
   }

@@ -31,6 +31,605 @@ var _ = math.Inf
 // proto package needs to be updated.
 const _ = proto.GoGoProtoPackageIsVersion3 // please upgrade the proto package
 
+type ListBooksRequest struct {
+	// "allowance" or "ccer"; empty for both.
+	Market    string `protobuf:"bytes,1,opt,name=market,proto3" json:"market,omitempty"`
+	Cursor    string `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	Limit     uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	MinHeight uint64 `protobuf:"varint,4,opt,name=min_height,json=minHeight,proto3" json:"min_height,omitempty"`
+}
+
+func (m *ListBooksRequest) Reset()         { *m = ListBooksRequest{} }
+func (m *ListBooksRequest) String() string { return proto.CompactTextString(m) }
+func (*ListBooksRequest) ProtoMessage()    {}
+func (*ListBooksRequest) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{0}
+}
+func (m *ListBooksRequest) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ListBooksRequest) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ListBooksRequest.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ListBooksRequest) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ListBooksRequest.Merge(m, src)
+}
+func (m *ListBooksRequest) XXX_Size() int {
+	return m.Size()
+}
+func (m *ListBooksRequest) XXX_DiscardUnknown() {
+	xxx_messageInfo_ListBooksRequest.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ListBooksRequest proto.InternalMessageInfo
+
+func (m *ListBooksRequest) GetMarket() string {
+	if m != nil {
+		return m.Market
+	}
+	return ""
+}
+
+func (m *ListBooksRequest) GetCursor() string {
+	if m != nil {
+		return m.Cursor
+	}
+	return ""
+}
+
+func (m *ListBooksRequest) GetLimit() uint32 {
+	if m != nil {
+		return m.Limit
+	}
+	return 0
+}
+
+func (m *ListBooksRequest) GetMinHeight() uint64 {
+	if m != nil {
+		return m.MinHeight
+	}
+	return 0
+}
+
+type ListBooksResponse struct {
+	Page api.Page `protobuf:"bytes,1,opt,name=page,proto3" json:"page"`
+	// The number of the newest feed event that this page includes.
+	Feed  uint64          `protobuf:"varint,2,opt,name=feed,proto3" json:"feed,omitempty"`
+	Books []tx.BookStatus `protobuf:"bytes,3,rep,name=books,proto3" json:"books"`
+}
+
+func (m *ListBooksResponse) Reset()         { *m = ListBooksResponse{} }
+func (m *ListBooksResponse) String() string { return proto.CompactTextString(m) }
+func (*ListBooksResponse) ProtoMessage()    {}
+func (*ListBooksResponse) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{1}
+}
+func (m *ListBooksResponse) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ListBooksResponse) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ListBooksResponse.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ListBooksResponse) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ListBooksResponse.Merge(m, src)
+}
+func (m *ListBooksResponse) XXX_Size() int {
+	return m.Size()
+}
+func (m *ListBooksResponse) XXX_DiscardUnknown() {
+	xxx_messageInfo_ListBooksResponse.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ListBooksResponse proto.InternalMessageInfo
+
+func (m *ListBooksResponse) GetPage() api.Page {
+	if m != nil {
+		return m.Page
+	}
+	return api.Page{}
+}
+
+func (m *ListBooksResponse) GetFeed() uint64 {
+	if m != nil {
+		return m.Feed
+	}
+	return 0
+}
+
+func (m *ListBooksResponse) GetBooks() []tx.BookStatus {
+	if m != nil {
+		return m.Books
+	}
+	return nil
+}
+
+type GetBookRequest struct {
+	Instrument string `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	Cursor     string `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	Limit      uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	MinHeight  uint64 `protobuf:"varint,4,opt,name=min_height,json=minHeight,proto3" json:"min_height,omitempty"`
+}
+
+func (m *GetBookRequest) Reset()         { *m = GetBookRequest{} }
+func (m *GetBookRequest) String() string { return proto.CompactTextString(m) }
+func (*GetBookRequest) ProtoMessage()    {}
+func (*GetBookRequest) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{2}
+}
+func (m *GetBookRequest) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *GetBookRequest) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_GetBookRequest.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *GetBookRequest) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_GetBookRequest.Merge(m, src)
+}
+func (m *GetBookRequest) XXX_Size() int {
+	return m.Size()
+}
+func (m *GetBookRequest) XXX_DiscardUnknown() {
+	xxx_messageInfo_GetBookRequest.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_GetBookRequest proto.InternalMessageInfo
+
+func (m *GetBookRequest) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *GetBookRequest) GetCursor() string {
+	if m != nil {
+		return m.Cursor
+	}
+	return ""
+}
+
+func (m *GetBookRequest) GetLimit() uint32 {
+	if m != nil {
+		return m.Limit
+	}
+	return 0
+}
+
+func (m *GetBookRequest) GetMinHeight() uint64 {
+	if m != nil {
+		return m.MinHeight
+	}
+	return 0
+}
+
+type GetBookResponse struct {
+	Page api.Page `protobuf:"bytes,1,opt,name=page,proto3" json:"page"`
+	// The number of the newest feed event that this page includes.
+	Feed   uint64        `protobuf:"varint,2,opt,name=feed,proto3" json:"feed,omitempty"`
+	Status tx.BookStatus `protobuf:"bytes,3,opt,name=status,proto3" json:"status"`
+	// Buy orders and then sell orders, each by rising price and then by time.
+	Orders []tx.RestingOrder `protobuf:"bytes,4,rep,name=orders,proto3" json:"orders"`
+}
+
+func (m *GetBookResponse) Reset()         { *m = GetBookResponse{} }
+func (m *GetBookResponse) String() string { return proto.CompactTextString(m) }
+func (*GetBookResponse) ProtoMessage()    {}
+func (*GetBookResponse) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{3}
+}
+func (m *GetBookResponse) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *GetBookResponse) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_GetBookResponse.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *GetBookResponse) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_GetBookResponse.Merge(m, src)
+}
+func (m *GetBookResponse) XXX_Size() int {
+	return m.Size()
+}
+func (m *GetBookResponse) XXX_DiscardUnknown() {
+	xxx_messageInfo_GetBookResponse.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_GetBookResponse proto.InternalMessageInfo
+
+func (m *GetBookResponse) GetPage() api.Page {
+	if m != nil {
+		return m.Page
+	}
+	return api.Page{}
+}
+
+func (m *GetBookResponse) GetFeed() uint64 {
+	if m != nil {
+		return m.Feed
+	}
+	return 0
+}
+
+func (m *GetBookResponse) GetStatus() tx.BookStatus {
+	if m != nil {
+		return m.Status
+	}
+	return tx.BookStatus{}
+}
+
+func (m *GetBookResponse) GetOrders() []tx.RestingOrder {
+	if m != nil {
+		return m.Orders
+	}
+	return nil
+}
+
+type ListOpenOrdersRequest struct {
+	// Empty for all parties that the reader may see.
+	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
+	// Only this instrument; empty for all.
+	Instrument string `protobuf:"bytes,2,opt,name=instrument,proto3" json:"instrument,omitempty"`
+	Cursor     string `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	Limit      uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
+	MinHeight  uint64 `protobuf:"varint,5,opt,name=min_height,json=minHeight,proto3" json:"min_height,omitempty"`
+}
+
+func (m *ListOpenOrdersRequest) Reset()         { *m = ListOpenOrdersRequest{} }
+func (m *ListOpenOrdersRequest) String() string { return proto.CompactTextString(m) }
+func (*ListOpenOrdersRequest) ProtoMessage()    {}
+func (*ListOpenOrdersRequest) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{4}
+}
+func (m *ListOpenOrdersRequest) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ListOpenOrdersRequest) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ListOpenOrdersRequest.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ListOpenOrdersRequest) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ListOpenOrdersRequest.Merge(m, src)
+}
+func (m *ListOpenOrdersRequest) XXX_Size() int {
+	return m.Size()
+}
+func (m *ListOpenOrdersRequest) XXX_DiscardUnknown() {
+	xxx_messageInfo_ListOpenOrdersRequest.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ListOpenOrdersRequest proto.InternalMessageInfo
+
+func (m *ListOpenOrdersRequest) GetParty() string {
+	if m != nil {
+		return m.Party
+	}
+	return ""
+}
+
+func (m *ListOpenOrdersRequest) GetInstrument() string {
+	if m != nil {
+		return m.Instrument
+	}
+	return ""
+}
+
+func (m *ListOpenOrdersRequest) GetCursor() string {
+	if m != nil {
+		return m.Cursor
+	}
+	return ""
+}
+
+func (m *ListOpenOrdersRequest) GetLimit() uint32 {
+	if m != nil {
+		return m.Limit
+	}
+	return 0
+}
+
+func (m *ListOpenOrdersRequest) GetMinHeight() uint64 {
+	if m != nil {
+		return m.MinHeight
+	}
+	return 0
+}
+
+type ListOpenOrdersResponse struct {
+	Page   api.Page         `protobuf:"bytes,1,opt,name=page,proto3" json:"page"`
+	Orders []tx.OrderRecord `protobuf:"bytes,2,rep,name=orders,proto3" json:"orders"`
+	// The number of the party's newest order event that this page includes, if the reader may follow that stream.
+	Event uint64 `protobuf:"varint,3,opt,name=event,proto3" json:"event,omitempty"`
+}
+
+func (m *ListOpenOrdersResponse) Reset()         { *m = ListOpenOrdersResponse{} }
+func (m *ListOpenOrdersResponse) String() string { return proto.CompactTextString(m) }
+func (*ListOpenOrdersResponse) ProtoMessage()    {}
+func (*ListOpenOrdersResponse) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{5}
+}
+func (m *ListOpenOrdersResponse) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ListOpenOrdersResponse) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ListOpenOrdersResponse.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ListOpenOrdersResponse) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ListOpenOrdersResponse.Merge(m, src)
+}
+func (m *ListOpenOrdersResponse) XXX_Size() int {
+	return m.Size()
+}
+func (m *ListOpenOrdersResponse) XXX_DiscardUnknown() {
+	xxx_messageInfo_ListOpenOrdersResponse.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ListOpenOrdersResponse proto.InternalMessageInfo
+
+func (m *ListOpenOrdersResponse) GetPage() api.Page {
+	if m != nil {
+		return m.Page
+	}
+	return api.Page{}
+}
+
+func (m *ListOpenOrdersResponse) GetOrders() []tx.OrderRecord {
+	if m != nil {
+		return m.Orders
+	}
+	return nil
+}
+
+func (m *ListOpenOrdersResponse) GetEvent() uint64 {
+	if m != nil {
+		return m.Event
+	}
+	return 0
+}
+
+type ListFeesRequest struct {
+	// YYYY-MM; empty for all months.
+	Month string `protobuf:"bytes,1,opt,name=month,proto3" json:"month,omitempty"`
+	// The payer; empty for all that the reader may see.
+	Party     string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
+	Cursor    string `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	Limit     uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
+	MinHeight uint64 `protobuf:"varint,5,opt,name=min_height,json=minHeight,proto3" json:"min_height,omitempty"`
+}
+
+func (m *ListFeesRequest) Reset()         { *m = ListFeesRequest{} }
+func (m *ListFeesRequest) String() string { return proto.CompactTextString(m) }
+func (*ListFeesRequest) ProtoMessage()    {}
+func (*ListFeesRequest) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{6}
+}
+func (m *ListFeesRequest) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ListFeesRequest) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ListFeesRequest.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ListFeesRequest) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ListFeesRequest.Merge(m, src)
+}
+func (m *ListFeesRequest) XXX_Size() int {
+	return m.Size()
+}
+func (m *ListFeesRequest) XXX_DiscardUnknown() {
+	xxx_messageInfo_ListFeesRequest.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ListFeesRequest proto.InternalMessageInfo
+
+func (m *ListFeesRequest) GetMonth() string {
+	if m != nil {
+		return m.Month
+	}
+	return ""
+}
+
+func (m *ListFeesRequest) GetParty() string {
+	if m != nil {
+		return m.Party
+	}
+	return ""
+}
+
+func (m *ListFeesRequest) GetCursor() string {
+	if m != nil {
+		return m.Cursor
+	}
+	return ""
+}
+
+func (m *ListFeesRequest) GetLimit() uint32 {
+	if m != nil {
+		return m.Limit
+	}
+	return 0
+}
+
+func (m *ListFeesRequest) GetMinHeight() uint64 {
+	if m != nil {
+		return m.MinHeight
+	}
+	return 0
+}
+
+type ListFeesResponse struct {
+	Page       api.Page          `protobuf:"bytes,1,opt,name=page,proto3" json:"page"`
+	Statements []tx.FeeStatement `protobuf:"bytes,2,rep,name=statements,proto3" json:"statements"`
+}
+
+func (m *ListFeesResponse) Reset()         { *m = ListFeesResponse{} }
+func (m *ListFeesResponse) String() string { return proto.CompactTextString(m) }
+func (*ListFeesResponse) ProtoMessage()    {}
+func (*ListFeesResponse) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{7}
+}
+func (m *ListFeesResponse) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *ListFeesResponse) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_ListFeesResponse.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *ListFeesResponse) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_ListFeesResponse.Merge(m, src)
+}
+func (m *ListFeesResponse) XXX_Size() int {
+	return m.Size()
+}
+func (m *ListFeesResponse) XXX_DiscardUnknown() {
+	xxx_messageInfo_ListFeesResponse.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_ListFeesResponse proto.InternalMessageInfo
+
+func (m *ListFeesResponse) GetPage() api.Page {
+	if m != nil {
+		return m.Page
+	}
+	return api.Page{}
+}
+
+func (m *ListFeesResponse) GetStatements() []tx.FeeStatement {
+	if m != nil {
+		return m.Statements
+	}
+	return nil
+}
+
+type OrderEventsRequest struct {
+	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
+	// The number of the last event that the client has; 0 for none.
+	After uint64 `protobuf:"varint,2,opt,name=after,proto3" json:"after,omitempty"`
+	// End with the newest event instead of waiting for more.
+	Once bool `protobuf:"varint,3,opt,name=once,proto3" json:"once,omitempty"`
+}
+
+func (m *OrderEventsRequest) Reset()         { *m = OrderEventsRequest{} }
+func (m *OrderEventsRequest) String() string { return proto.CompactTextString(m) }
+func (*OrderEventsRequest) ProtoMessage()    {}
+func (*OrderEventsRequest) Descriptor() ([]byte, []int) {
+	return fileDescriptor_9355a0b7172ae25b, []int{8}
+}
+func (m *OrderEventsRequest) XXX_Unmarshal(b []byte) error {
+	return m.Unmarshal(b)
+}
+func (m *OrderEventsRequest) XXX_Marshal(b []byte, deterministic bool) ([]byte, error) {
+	if deterministic {
+		return xxx_messageInfo_OrderEventsRequest.Marshal(b, m, deterministic)
+	} else {
+		b = b[:cap(b)]
+		n, err := m.MarshalToSizedBuffer(b)
+		if err != nil {
+			return nil, err
+		}
+		return b[:n], nil
+	}
+}
+func (m *OrderEventsRequest) XXX_Merge(src proto.Message) {
+	xxx_messageInfo_OrderEventsRequest.Merge(m, src)
+}
+func (m *OrderEventsRequest) XXX_Size() int {
+	return m.Size()
+}
+func (m *OrderEventsRequest) XXX_DiscardUnknown() {
+	xxx_messageInfo_OrderEventsRequest.DiscardUnknown(m)
+}
+
+var xxx_messageInfo_OrderEventsRequest proto.InternalMessageInfo
+
+func (m *OrderEventsRequest) GetParty() string {
+	if m != nil {
+		return m.Party
+	}
+	return ""
+}
+
+func (m *OrderEventsRequest) GetAfter() uint64 {
+	if m != nil {
+		return m.After
+	}
+	return 0
+}
+
+func (m *OrderEventsRequest) GetOnce() bool {
+	if m != nil {
+		return m.Once
+	}
+	return false
+}
+
 type ListBiddingApplicationsRequest struct {
 	Cursor    string `protobuf:"bytes,1,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	Limit     uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
@@ -41,7 +640,7 @@ func (m *ListBiddingApplicationsRequest) Reset()         { *m = ListBiddingAppli
 func (m *ListBiddingApplicationsRequest) String() string { return proto.CompactTextString(m) }
 func (*ListBiddingApplicationsRequest) ProtoMessage()    {}
 func (*ListBiddingApplicationsRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{0}
+	return fileDescriptor_9355a0b7172ae25b, []int{9}
 }
 func (m *ListBiddingApplicationsRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -100,7 +699,7 @@ func (m *ListBiddingApplicationsResponse) Reset()         { *m = ListBiddingAppl
 func (m *ListBiddingApplicationsResponse) String() string { return proto.CompactTextString(m) }
 func (*ListBiddingApplicationsResponse) ProtoMessage()    {}
 func (*ListBiddingApplicationsResponse) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{1}
+	return fileDescriptor_9355a0b7172ae25b, []int{10}
 }
 func (m *ListBiddingApplicationsResponse) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -152,7 +751,7 @@ func (m *GetBoardRequest) Reset()         { *m = GetBoardRequest{} }
 func (m *GetBoardRequest) String() string { return proto.CompactTextString(m) }
 func (*GetBoardRequest) ProtoMessage()    {}
 func (*GetBoardRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{2}
+	return fileDescriptor_9355a0b7172ae25b, []int{11}
 }
 func (m *GetBoardRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -204,7 +803,7 @@ func (m *GetBoardResponse) Reset()         { *m = GetBoardResponse{} }
 func (m *GetBoardResponse) String() string { return proto.CompactTextString(m) }
 func (*GetBoardResponse) ProtoMessage()    {}
 func (*GetBoardResponse) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{3}
+	return fileDescriptor_9355a0b7172ae25b, []int{12}
 }
 func (m *GetBoardResponse) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -263,7 +862,7 @@ func (m *ListTapeRequest) Reset()         { *m = ListTapeRequest{} }
 func (m *ListTapeRequest) String() string { return proto.CompactTextString(m) }
 func (*ListTapeRequest) ProtoMessage()    {}
 func (*ListTapeRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{4}
+	return fileDescriptor_9355a0b7172ae25b, []int{13}
 }
 func (m *ListTapeRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -343,7 +942,7 @@ func (m *ListTapeResponse) Reset()         { *m = ListTapeResponse{} }
 func (m *ListTapeResponse) String() string { return proto.CompactTextString(m) }
 func (*ListTapeResponse) ProtoMessage()    {}
 func (*ListTapeResponse) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{5}
+	return fileDescriptor_9355a0b7172ae25b, []int{14}
 }
 func (m *ListTapeResponse) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -399,7 +998,7 @@ func (m *GetCandlesRequest) Reset()         { *m = GetCandlesRequest{} }
 func (m *GetCandlesRequest) String() string { return proto.CompactTextString(m) }
 func (*GetCandlesRequest) ProtoMessage()    {}
 func (*GetCandlesRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{6}
+	return fileDescriptor_9355a0b7172ae25b, []int{15}
 }
 func (m *GetCandlesRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -466,7 +1065,7 @@ func (m *GetCandlesResponse) Reset()         { *m = GetCandlesResponse{} }
 func (m *GetCandlesResponse) String() string { return proto.CompactTextString(m) }
 func (*GetCandlesResponse) ProtoMessage()    {}
 func (*GetCandlesResponse) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{7}
+	return fileDescriptor_9355a0b7172ae25b, []int{16}
 }
 func (m *GetCandlesResponse) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -521,7 +1120,7 @@ func (m *ListOffersRequest) Reset()         { *m = ListOffersRequest{} }
 func (m *ListOffersRequest) String() string { return proto.CompactTextString(m) }
 func (*ListOffersRequest) ProtoMessage()    {}
 func (*ListOffersRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{8}
+	return fileDescriptor_9355a0b7172ae25b, []int{17}
 }
 func (m *ListOffersRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -587,7 +1186,7 @@ func (m *ListOffersResponse) Reset()         { *m = ListOffersResponse{} }
 func (m *ListOffersResponse) String() string { return proto.CompactTextString(m) }
 func (*ListOffersResponse) ProtoMessage()    {}
 func (*ListOffersResponse) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{9}
+	return fileDescriptor_9355a0b7172ae25b, []int{18}
 }
 func (m *ListOffersResponse) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -640,7 +1239,7 @@ func (m *ListSessionsRequest) Reset()         { *m = ListSessionsRequest{} }
 func (m *ListSessionsRequest) String() string { return proto.CompactTextString(m) }
 func (*ListSessionsRequest) ProtoMessage()    {}
 func (*ListSessionsRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{10}
+	return fileDescriptor_9355a0b7172ae25b, []int{19}
 }
 func (m *ListSessionsRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -702,7 +1301,7 @@ func (m *ListSessionsResponse) Reset()         { *m = ListSessionsResponse{} }
 func (m *ListSessionsResponse) String() string { return proto.CompactTextString(m) }
 func (*ListSessionsResponse) ProtoMessage()    {}
 func (*ListSessionsResponse) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{11}
+	return fileDescriptor_9355a0b7172ae25b, []int{20}
 }
 func (m *ListSessionsResponse) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -765,7 +1364,7 @@ func (m *SessionResult) Reset()         { *m = SessionResult{} }
 func (m *SessionResult) String() string { return proto.CompactTextString(m) }
 func (*SessionResult) ProtoMessage()    {}
 func (*SessionResult) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{12}
+	return fileDescriptor_9355a0b7172ae25b, []int{21}
 }
 func (m *SessionResult) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -832,7 +1431,7 @@ func (m *ListOutagesRequest) Reset()         { *m = ListOutagesRequest{} }
 func (m *ListOutagesRequest) String() string { return proto.CompactTextString(m) }
 func (*ListOutagesRequest) ProtoMessage()    {}
 func (*ListOutagesRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{13}
+	return fileDescriptor_9355a0b7172ae25b, []int{22}
 }
 func (m *ListOutagesRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -891,7 +1490,7 @@ func (m *ListOutagesResponse) Reset()         { *m = ListOutagesResponse{} }
 func (m *ListOutagesResponse) String() string { return proto.CompactTextString(m) }
 func (*ListOutagesResponse) ProtoMessage()    {}
 func (*ListOutagesResponse) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{14}
+	return fileDescriptor_9355a0b7172ae25b, []int{23}
 }
 func (m *ListOutagesResponse) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -946,7 +1545,7 @@ func (m *ListAlertsRequest) Reset()         { *m = ListAlertsRequest{} }
 func (m *ListAlertsRequest) String() string { return proto.CompactTextString(m) }
 func (*ListAlertsRequest) ProtoMessage()    {}
 func (*ListAlertsRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{15}
+	return fileDescriptor_9355a0b7172ae25b, []int{24}
 }
 func (m *ListAlertsRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -1012,7 +1611,7 @@ func (m *ListAlertsResponse) Reset()         { *m = ListAlertsResponse{} }
 func (m *ListAlertsResponse) String() string { return proto.CompactTextString(m) }
 func (*ListAlertsResponse) ProtoMessage()    {}
 func (*ListAlertsResponse) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{16}
+	return fileDescriptor_9355a0b7172ae25b, []int{25}
 }
 func (m *ListAlertsResponse) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -1066,7 +1665,7 @@ func (m *MarketFeedRequest) Reset()         { *m = MarketFeedRequest{} }
 func (m *MarketFeedRequest) String() string { return proto.CompactTextString(m) }
 func (*MarketFeedRequest) ProtoMessage()    {}
 func (*MarketFeedRequest) Descriptor() ([]byte, []int) {
-	return fileDescriptor_9355a0b7172ae25b, []int{17}
+	return fileDescriptor_9355a0b7172ae25b, []int{26}
 }
 func (m *MarketFeedRequest) XXX_Unmarshal(b []byte) error {
 	return m.Unmarshal(b)
@@ -1110,6 +1709,15 @@ func (m *MarketFeedRequest) GetOnce() bool {
 }
 
 func init() {
+	proto.RegisterType((*ListBooksRequest)(nil), "carbonledger.api.marketdata.v1.ListBooksRequest")
+	proto.RegisterType((*ListBooksResponse)(nil), "carbonledger.api.marketdata.v1.ListBooksResponse")
+	proto.RegisterType((*GetBookRequest)(nil), "carbonledger.api.marketdata.v1.GetBookRequest")
+	proto.RegisterType((*GetBookResponse)(nil), "carbonledger.api.marketdata.v1.GetBookResponse")
+	proto.RegisterType((*ListOpenOrdersRequest)(nil), "carbonledger.api.marketdata.v1.ListOpenOrdersRequest")
+	proto.RegisterType((*ListOpenOrdersResponse)(nil), "carbonledger.api.marketdata.v1.ListOpenOrdersResponse")
+	proto.RegisterType((*ListFeesRequest)(nil), "carbonledger.api.marketdata.v1.ListFeesRequest")
+	proto.RegisterType((*ListFeesResponse)(nil), "carbonledger.api.marketdata.v1.ListFeesResponse")
+	proto.RegisterType((*OrderEventsRequest)(nil), "carbonledger.api.marketdata.v1.OrderEventsRequest")
 	proto.RegisterType((*ListBiddingApplicationsRequest)(nil), "carbonledger.api.marketdata.v1.ListBiddingApplicationsRequest")
 	proto.RegisterType((*ListBiddingApplicationsResponse)(nil), "carbonledger.api.marketdata.v1.ListBiddingApplicationsResponse")
 	proto.RegisterType((*GetBoardRequest)(nil), "carbonledger.api.marketdata.v1.GetBoardRequest")
@@ -1135,72 +1743,94 @@ func init() {
 }
 
 var fileDescriptor_9355a0b7172ae25b = []byte{
-	// 1034 bytes of a gzipped FileDescriptorProto
-	0x1f, 0x8b, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0xff, 0xbc, 0x57, 0x3b, 0x6f, 0xdb, 0x56,
-	0x14, 0xf6, 0xd5, 0xd3, 0x39, 0xb6, 0x90, 0xf8, 0xda, 0x48, 0x54, 0x01, 0x96, 0x04, 0x4e, 0xee,
-	0x50, 0x29, 0x92, 0x5b, 0x14, 0x70, 0x5f, 0x88, 0xea, 0x26, 0x1d, 0x12, 0xd4, 0x60, 0x33, 0x75,
-	0x09, 0xae, 0xc4, 0x6b, 0x8a, 0x08, 0x5f, 0x25, 0xaf, 0x94, 0x78, 0x6b, 0x8b, 0x22, 0x4b, 0x97,
-	0x6e, 0x05, 0x3a, 0x75, 0xe8, 0x2f, 0xe8, 0xde, 0x3d, 0x63, 0x86, 0x0e, 0x9d, 0x82, 0xc0, 0xfe,
-	0x17, 0x9d, 0x8a, 0xfb, 0xa0, 0x45, 0x52, 0x94, 0x44, 0x47, 0x75, 0x27, 0xe9, 0x92, 0xe7, 0x3b,
-	0xdf, 0x3d, 0x1f, 0xbf, 0x7b, 0x0e, 0x09, 0xdd, 0x11, 0x09, 0x86, 0x9e, 0x6b, 0x53, 0xc3, 0xa4,
-	0x41, 0x97, 0xf8, 0x56, 0xd7, 0x21, 0xc1, 0x53, 0xca, 0x0c, 0xc2, 0x48, 0x77, 0xda, 0x8b, 0xad,
-	0x3a, 0x7e, 0xe0, 0x31, 0x0f, 0x37, 0xe3, 0x80, 0x0e, 0xf1, 0xad, 0x4e, 0x2c, 0x64, 0xda, 0x6b,
-	0xec, 0x99, 0x9e, 0xe9, 0x89, 0xd0, 0x2e, 0xff, 0x27, 0x51, 0x8d, 0xfd, 0x39, 0x9a, 0x69, 0x8f,
-	0xff, 0xa8, 0xdb, 0xad, 0xc4, 0x6d, 0xf6, 0x9c, 0xdf, 0x55, 0x0c, 0x8b, 0x03, 0x24, 0xaf, 0x0c,
-	0xd0, 0x1c, 0x68, 0x3e, 0xb4, 0x42, 0x36, 0xb0, 0x0c, 0xc3, 0x72, 0xcd, 0x7b, 0xbe, 0x6f, 0x5b,
-	0x23, 0xc2, 0x2c, 0xcf, 0x0d, 0x75, 0xfa, 0xed, 0x84, 0x86, 0x0c, 0xdf, 0x86, 0xca, 0x68, 0x12,
-	0x84, 0x5e, 0x50, 0x47, 0x6d, 0x74, 0x70, 0x43, 0x57, 0x2b, 0xbc, 0x07, 0x65, 0xdb, 0x72, 0x2c,
-	0x56, 0x2f, 0xb4, 0xd1, 0x41, 0x4d, 0x97, 0x0b, 0xbc, 0x0f, 0xe0, 0x58, 0xee, 0x93, 0x31, 0xb5,
-	0xcc, 0x31, 0xab, 0x17, 0xdb, 0xe8, 0xa0, 0xa4, 0xdf, 0x70, 0x2c, 0xf7, 0x4b, 0x71, 0x41, 0xfb,
-	0x1d, 0x41, 0x6b, 0x21, 0x5f, 0xe8, 0x7b, 0x6e, 0x48, 0xf1, 0x21, 0x94, 0x7c, 0x62, 0x52, 0x41,
-	0xb7, 0xd5, 0x7f, 0xa7, 0x33, 0x27, 0xdc, 0xb4, 0xd7, 0x39, 0x21, 0x26, 0x1d, 0x94, 0x5e, 0xbe,
-	0x6e, 0x6d, 0xe8, 0x22, 0x18, 0x3f, 0x84, 0x6d, 0x12, 0x4b, 0x56, 0x2f, 0xb4, 0x8b, 0x07, 0x5b,
-	0x7d, 0x2d, 0x09, 0x66, 0xcf, 0x39, 0x56, 0x71, 0x7f, 0x4d, 0xc3, 0xd0, 0xf2, 0x5c, 0x95, 0x25,
-	0x81, 0xd6, 0x4e, 0xe0, 0xe6, 0x03, 0xca, 0x06, 0x1e, 0x09, 0x8c, 0x48, 0x86, 0x26, 0x80, 0xe5,
-	0x86, 0x2c, 0x98, 0x38, 0xd4, 0x65, 0x4a, 0x8a, 0xd8, 0x95, 0x54, 0xe1, 0x85, 0x74, 0xe1, 0x04,
-	0x6e, 0xcd, 0x32, 0xaa, 0x42, 0x6f, 0x43, 0x45, 0x85, 0x23, 0x11, 0xae, 0x56, 0xf8, 0x03, 0x28,
-	0x0f, 0x79, 0xa0, 0xc8, 0x32, 0xa7, 0x80, 0x2a, 0x82, 0x07, 0xa8, 0xbd, 0xcb, 0x68, 0xed, 0x4f,
-	0x04, 0x37, 0xb9, 0xb6, 0x8f, 0x89, 0x4f, 0xa3, 0x5d, 0xbf, 0x0b, 0x45, 0x83, 0x9c, 0x89, 0xfc,
-	0xe5, 0xc1, 0x9d, 0x7f, 0x5e, 0xb7, 0x76, 0x53, 0x86, 0xe8, 0x1c, 0x93, 0x33, 0x9d, 0xc7, 0xa4,
-	0x0a, 0x2c, 0xcc, 0x15, 0x38, 0xf3, 0x41, 0x31, 0xdb, 0x07, 0xa5, 0xc5, 0x3e, 0x28, 0xa7, 0xe4,
-	0xc0, 0x18, 0x4a, 0x36, 0x09, 0x59, 0xbd, 0x22, 0x30, 0xe2, 0xbf, 0xf6, 0x23, 0x82, 0x5b, 0xb3,
-	0xfd, 0xaf, 0x63, 0x86, 0x8f, 0xa0, 0xc2, 0x02, 0x62, 0xd0, 0xc8, 0x06, 0xfb, 0x59, 0x0a, 0x72,
-	0x9a, 0xc7, 0x3c, 0x4a, 0x41, 0x15, 0x44, 0xfb, 0x05, 0xc1, 0xce, 0x03, 0xca, 0x3e, 0x27, 0xae,
-	0x61, 0xd3, 0x30, 0xef, 0xe3, 0x57, 0x42, 0x17, 0x72, 0x08, 0x5d, 0x87, 0xaa, 0x63, 0xb9, 0x13,
-	0x46, 0x43, 0xa1, 0x64, 0x4d, 0x8f, 0x96, 0x29, 0xd1, 0x4a, 0x69, 0x0f, 0x8d, 0x01, 0xc7, 0x37,
-	0xb6, 0xc2, 0x45, 0x47, 0x50, 0x1d, 0xc9, 0x50, 0xa5, 0x42, 0x23, 0x4b, 0x05, 0x99, 0x4d, 0x49,
-	0x10, 0x01, 0xb4, 0xef, 0x10, 0xec, 0xf0, 0x47, 0xf1, 0xd5, 0xe9, 0x29, 0x0d, 0x72, 0x6b, 0x30,
-	0x73, 0x48, 0x21, 0xdb, 0x21, 0xc5, 0xc5, 0x0e, 0x99, 0x2b, 0xf6, 0x05, 0x02, 0x1c, 0xdf, 0xc2,
-	0x9a, 0x7e, 0xf0, 0x44, 0x9a, 0x65, 0x7e, 0x18, 0x4c, 0xec, 0xa7, 0x82, 0x2c, 0xf2, 0x83, 0x84,
-	0x68, 0x43, 0xd8, 0xe5, 0xfb, 0x50, 0xed, 0xe2, 0x7a, 0xda, 0xe2, 0x1b, 0x04, 0x7b, 0x49, 0x92,
-	0x75, 0xca, 0x3d, 0x86, 0xcd, 0x50, 0x25, 0xba, 0x72, 0x1f, 0xbc, 0x44, 0xe2, 0x47, 0x50, 0x0d,
-	0x68, 0x38, 0xb1, 0x19, 0xb7, 0x29, 0x4f, 0xf2, 0x5e, 0x67, 0xf9, 0x08, 0xeb, 0xa8, 0x4c, 0xba,
-	0x40, 0x45, 0x96, 0x52, 0x39, 0xb4, 0xbf, 0x10, 0xd4, 0x12, 0x01, 0xfc, 0x1c, 0x28, 0x32, 0x25,
-	0x61, 0xb4, 0xc4, 0x47, 0xb0, 0x6d, 0x7b, 0xcf, 0x68, 0xc8, 0x9e, 0xf8, 0x81, 0x35, 0xa2, 0x42,
-	0xca, 0x62, 0xf6, 0xa9, 0xba, 0x4f, 0x5d, 0x7d, 0x4b, 0x06, 0x9f, 0xf0, 0x58, 0xfc, 0x31, 0xd4,
-	0xc6, 0x96, 0x39, 0x9e, 0x81, 0x8b, 0xcb, 0xc1, 0xdb, 0x2a, 0x5a, 0xa2, 0xbb, 0x50, 0x21, 0x8e,
-	0x37, 0x71, 0xa5, 0x21, 0x97, 0xc0, 0x54, 0x98, 0x46, 0x94, 0x4b, 0x27, 0x8c, 0x98, 0xf4, 0x7a,
-	0xcc, 0xf1, 0x02, 0x49, 0x07, 0x5e, 0x72, 0xac, 0xe3, 0x8d, 0x23, 0xa8, 0x7a, 0x32, 0xcf, 0xb2,
-	0xae, 0x20, 0xa9, 0xa2, 0x47, 0xa8, 0x00, 0xda, 0x4f, 0xaa, 0x2b, 0xdc, 0xb3, 0x69, 0xc0, 0xc2,
-	0xb7, 0x18, 0x31, 0xff, 0x69, 0x83, 0xf8, 0x41, 0x35, 0x88, 0x68, 0x37, 0xeb, 0xa8, 0xf2, 0x21,
-	0x54, 0x88, 0x48, 0xa3, 0x44, 0xc9, 0x1c, 0xb9, 0x82, 0x28, 0x6a, 0x0e, 0x32, 0x5c, 0xfb, 0x04,
-	0x76, 0x1e, 0x89, 0x33, 0x70, 0x9f, 0xd2, 0xcb, 0x57, 0x85, 0x3d, 0x28, 0x93, 0x53, 0x46, 0x03,
-	0xd5, 0x90, 0xe5, 0x82, 0x8f, 0x3c, 0xcf, 0x55, 0x66, 0xde, 0xd4, 0xc5, 0xff, 0xfe, 0x6f, 0x55,
-	0x00, 0x89, 0x3f, 0x26, 0x8c, 0x60, 0x07, 0x36, 0xa3, 0x97, 0x04, 0xdc, 0x5d, 0x75, 0xda, 0x52,
-	0x2f, 0x28, 0x8d, 0xbb, 0xf9, 0x01, 0x4a, 0x2a, 0x07, 0x36, 0xa3, 0x79, 0xbb, 0x9a, 0x2e, 0xf5,
-	0x66, 0xb1, 0x9a, 0x6e, 0x6e, 0x94, 0x87, 0x00, 0xb3, 0xf1, 0x85, 0x7b, 0x39, 0xb6, 0x9b, 0x9c,
-	0xc1, 0x8d, 0xfe, 0x55, 0x20, 0x33, 0xd2, 0xd9, 0x14, 0x59, 0x4d, 0x3a, 0x37, 0xf4, 0x56, 0x93,
-	0x66, 0x0c, 0xa9, 0x29, 0xd4, 0xc4, 0xd5, 0x67, 0xee, 0xff, 0xcb, 0x7b, 0x06, 0xdb, 0xf1, 0x29,
-	0x82, 0x0f, 0xf3, 0xe4, 0x48, 0x0d, 0xb6, 0xc6, 0xfb, 0x57, 0x03, 0x25, 0x75, 0x96, 0x87, 0x31,
-	0x5f, 0xbd, 0x89, 0x36, 0x92, 0xaf, 0xde, 0xd4, 0x59, 0x1f, 0x46, 0xa7, 0x87, 0x9f, 0xbe, 0xd5,
-	0xa4, 0x73, 0x27, 0xb5, 0xd1, 0xca, 0x3a, 0xe7, 0x32, 0xec, 0x8b, 0x29, 0x75, 0xd9, 0x5d, 0xd4,
-	0xff, 0x1e, 0x41, 0x55, 0x75, 0x5e, 0x3c, 0x85, 0xad, 0x58, 0x23, 0xc6, 0xf9, 0x1e, 0x51, 0x62,
-	0x32, 0x34, 0x0e, 0xaf, 0x84, 0x91, 0x75, 0xf6, 0xff, 0x40, 0xb0, 0x9b, 0xf1, 0xc5, 0x84, 0x7f,
-	0x45, 0x70, 0x67, 0xc1, 0xd7, 0x14, 0xfe, 0x34, 0x0f, 0xd1, 0xe2, 0xcf, 0xbe, 0xc6, 0x67, 0x6f,
-	0x8d, 0x97, 0x9b, 0x1e, 0x1c, 0xbd, 0x3c, 0x6f, 0xa2, 0x57, 0xe7, 0x4d, 0xf4, 0xe6, 0xbc, 0x89,
-	0x7e, 0xbe, 0x68, 0x6e, 0xbc, 0xba, 0x68, 0x6e, 0xfc, 0x7d, 0xd1, 0xdc, 0xf8, 0xa6, 0x9d, 0x18,
-	0x10, 0xae, 0x67, 0xd0, 0xd4, 0x07, 0xf4, 0xb0, 0x22, 0x3e, 0x4e, 0x0f, 0xff, 0x0d, 0x00, 0x00,
-	0xff, 0xff, 0x49, 0x8c, 0xd3, 0x11, 0x66, 0x0f, 0x00, 0x00,
+	// 1378 bytes of a gzipped FileDescriptorProto
+	0x1f, 0x8b, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0xff, 0xbc, 0x58, 0x3b, 0x6f, 0xdb, 0xd6,
+	0x17, 0xf7, 0xd5, 0xd3, 0x39, 0xb6, 0xf3, 0xb8, 0xf1, 0x3f, 0xd1, 0x9f, 0x40, 0x64, 0x81, 0x93,
+	0x3b, 0x54, 0x8a, 0xe4, 0xa6, 0x05, 0xdc, 0x24, 0x45, 0xdc, 0x54, 0xe9, 0x90, 0x20, 0x01, 0xe3,
+	0xa9, 0x4b, 0x70, 0x2d, 0x5e, 0x4b, 0xac, 0x25, 0x92, 0x25, 0xaf, 0xe4, 0x78, 0x28, 0xfa, 0x40,
+	0x91, 0xa1, 0x1d, 0xda, 0xad, 0x45, 0xa6, 0xa2, 0xe8, 0x27, 0xe8, 0xdc, 0xee, 0x19, 0x33, 0x74,
+	0xc8, 0x14, 0x04, 0xf6, 0xb7, 0xe8, 0x54, 0xdc, 0x07, 0x25, 0x92, 0xa2, 0x24, 0xaa, 0x72, 0x3c,
+	0x49, 0x97, 0x3c, 0xaf, 0xfb, 0xbb, 0xe7, 0xfc, 0xce, 0xe1, 0x85, 0x5a, 0x8b, 0x78, 0x7b, 0x8e,
+	0xdd, 0xa5, 0x66, 0x9b, 0x7a, 0x35, 0xe2, 0x5a, 0xb5, 0x1e, 0xf1, 0x0e, 0x28, 0x33, 0x09, 0x23,
+	0xb5, 0x41, 0x3d, 0xb4, 0xaa, 0xba, 0x9e, 0xc3, 0x1c, 0x5c, 0x0e, 0x2b, 0x54, 0x89, 0x6b, 0x55,
+	0x43, 0x22, 0x83, 0xba, 0xb6, 0xde, 0x76, 0xda, 0x8e, 0x10, 0xad, 0xf1, 0x7f, 0x52, 0x4b, 0xbb,
+	0x36, 0xe6, 0x66, 0x50, 0xe7, 0x3f, 0xea, 0xf5, 0x46, 0xe4, 0x35, 0x7b, 0xca, 0xdf, 0x2a, 0x0f,
+	0x93, 0x05, 0xa4, 0x5f, 0x29, 0xa0, 0x1f, 0xc2, 0xc5, 0xfb, 0x96, 0xcf, 0x76, 0x1c, 0xe7, 0xc0,
+	0x37, 0xe8, 0x17, 0x7d, 0xea, 0x33, 0x7c, 0x05, 0x0a, 0x52, 0xa6, 0x84, 0x2a, 0x68, 0xf3, 0x9c,
+	0xa1, 0x56, 0xfc, 0x79, 0xab, 0xef, 0xf9, 0x8e, 0x57, 0xca, 0xc8, 0xe7, 0x72, 0x85, 0xd7, 0x21,
+	0xdf, 0xb5, 0x7a, 0x16, 0x2b, 0x65, 0x2b, 0x68, 0x73, 0xcd, 0x90, 0x0b, 0x7c, 0x0d, 0xa0, 0x67,
+	0xd9, 0x4f, 0x3a, 0xd4, 0x6a, 0x77, 0x58, 0x29, 0x57, 0x41, 0x9b, 0x39, 0xe3, 0x5c, 0xcf, 0xb2,
+	0x3f, 0x15, 0x0f, 0xf4, 0x5f, 0x10, 0x5c, 0x0a, 0x79, 0xf6, 0x5d, 0xc7, 0xf6, 0x29, 0xde, 0x82,
+	0x9c, 0x4b, 0xda, 0x54, 0x38, 0x5e, 0x69, 0xfc, 0xbf, 0x3a, 0x06, 0xda, 0xa0, 0x5e, 0x7d, 0x44,
+	0xda, 0x74, 0x27, 0xf7, 0xe2, 0xf5, 0xc6, 0x92, 0x21, 0x84, 0x31, 0x86, 0xdc, 0x3e, 0xa5, 0xa6,
+	0x88, 0x2a, 0x67, 0x88, 0xff, 0x78, 0x1b, 0xf2, 0x7b, 0xdc, 0x72, 0x29, 0x5b, 0xc9, 0x6e, 0xae,
+	0x34, 0xca, 0x51, 0x4b, 0xec, 0x29, 0x37, 0xc4, 0x5d, 0x3f, 0x66, 0x84, 0xf5, 0x7d, 0x65, 0x4e,
+	0xaa, 0xe8, 0x5f, 0xc2, 0xf9, 0x7b, 0x54, 0x04, 0x16, 0x20, 0x52, 0x06, 0xb0, 0x6c, 0x9f, 0x79,
+	0xfd, 0x1e, 0xb5, 0x03, 0x54, 0x42, 0x4f, 0x4e, 0x17, 0x99, 0x57, 0x08, 0x2e, 0x0c, 0xfd, 0x9f,
+	0x36, 0x2e, 0x37, 0xa1, 0xe0, 0x8b, 0x2d, 0x8b, 0x90, 0xd2, 0x02, 0xa3, 0x74, 0xf0, 0x6d, 0x28,
+	0x38, 0x9e, 0x49, 0x3d, 0xbf, 0x94, 0x13, 0xb0, 0x56, 0x92, 0xb4, 0x0d, 0xea, 0x33, 0xcb, 0x6e,
+	0x3f, 0xe4, 0x82, 0x81, 0xbe, 0xd4, 0xd2, 0x9f, 0x23, 0xf8, 0x1f, 0x3f, 0xf4, 0x87, 0x2e, 0xb5,
+	0xc5, 0xfb, 0x61, 0xce, 0xad, 0x43, 0xde, 0x25, 0x1e, 0x3b, 0x52, 0xe0, 0xca, 0x45, 0x0c, 0xf7,
+	0xcc, 0x14, 0xdc, 0xb3, 0xc9, 0xb8, 0xe7, 0x26, 0xe3, 0x9e, 0x8f, 0xe3, 0xfe, 0x1b, 0x82, 0x2b,
+	0xf1, 0xe0, 0x16, 0x81, 0xff, 0xd6, 0x10, 0xac, 0x8c, 0x00, 0x6b, 0x23, 0x09, 0x2c, 0xe1, 0xc8,
+	0xa0, 0x2d, 0xc7, 0x33, 0xa3, 0x58, 0xf1, 0x3d, 0xd0, 0x01, 0xdf, 0x76, 0x56, 0x04, 0x2a, 0x17,
+	0xfa, 0xf7, 0x08, 0x2e, 0xf0, 0x20, 0x9b, 0x94, 0x86, 0xb1, 0xeb, 0x39, 0x36, 0xeb, 0x04, 0xd8,
+	0x89, 0xc5, 0x08, 0xd1, 0x4c, 0x18, 0xd1, 0x53, 0x45, 0xec, 0x47, 0x24, 0xd9, 0x43, 0x06, 0xb3,
+	0x08, 0x56, 0x4d, 0x00, 0x9e, 0x62, 0x94, 0x9f, 0x6a, 0x80, 0x57, 0x62, 0x72, 0x35, 0x29, 0x7d,
+	0x1c, 0x08, 0x2a, 0x0b, 0x21, 0x4d, 0x7d, 0x17, 0xb0, 0x40, 0xf4, 0x13, 0x0e, 0xd6, 0x8c, 0xe4,
+	0x5a, 0x87, 0x3c, 0xd9, 0x67, 0xd4, 0x53, 0xf5, 0x21, 0x17, 0xbc, 0x68, 0x1c, 0xbb, 0x45, 0x05,
+	0x3c, 0xcb, 0x86, 0xf8, 0xaf, 0xf7, 0xa0, 0x2c, 0xa8, 0xca, 0x32, 0x4d, 0xcb, 0x6e, 0xdf, 0x71,
+	0xdd, 0xae, 0xd5, 0x22, 0xcc, 0x72, 0xec, 0x30, 0x65, 0x2a, 0x58, 0x51, 0x32, 0xac, 0x99, 0xc9,
+	0xb0, 0x66, 0xe3, 0xb0, 0xfe, 0x8e, 0x60, 0x63, 0xa2, 0xbf, 0x45, 0x50, 0xbe, 0x0f, 0xab, 0x24,
+	0x64, 0x4c, 0xe1, 0xac, 0x27, 0x52, 0x80, 0xf4, 0xfd, 0x98, 0xfa, 0xbe, 0xe5, 0xd8, 0xca, 0x4a,
+	0x44, 0x5b, 0x7f, 0xa4, 0x68, 0x8a, 0x78, 0x66, 0x5a, 0x9e, 0x8c, 0x6e, 0x3c, 0x13, 0xdf, 0x38,
+	0x81, 0x8b, 0x23, 0x8b, 0x6a, 0xa3, 0x57, 0xa0, 0xa0, 0xc4, 0x91, 0x10, 0x57, 0x2b, 0x7c, 0x83,
+	0x13, 0x3c, 0xf1, 0x24, 0xbb, 0x8d, 0x21, 0x10, 0xf0, 0x18, 0x19, 0x96, 0x95, 0x94, 0xd6, 0xff,
+	0x52, 0xf5, 0xb3, 0x4b, 0x5c, 0x1a, 0x44, 0xfd, 0x0e, 0x64, 0x4d, 0x22, 0x93, 0x23, 0xbf, 0x73,
+	0xf5, 0x9f, 0xd7, 0x1b, 0x97, 0x63, 0x5d, 0xb3, 0x7a, 0x97, 0x1c, 0x19, 0x5c, 0xe6, 0x4c, 0x09,
+	0x89, 0xa7, 0x62, 0x97, 0xf8, 0xac, 0x54, 0x10, 0x3a, 0xe2, 0xbf, 0xfe, 0x9d, 0x2a, 0x39, 0x19,
+	0xff, 0x22, 0xc9, 0xf0, 0x21, 0x14, 0x98, 0x47, 0x4c, 0x1a, 0xa4, 0xc1, 0xb5, 0x24, 0x04, 0xb9,
+	0x9b, 0x5d, 0x2e, 0x15, 0x90, 0x93, 0x54, 0xd1, 0x7f, 0x46, 0x70, 0xe9, 0x1e, 0x65, 0x1f, 0x13,
+	0xdb, 0xec, 0x8e, 0x88, 0x68, 0xd6, 0xf1, 0x2b, 0xa0, 0x33, 0x29, 0x80, 0x2e, 0x41, 0xb1, 0x67,
+	0xd9, 0x7d, 0x46, 0x7d, 0xd5, 0x3b, 0x83, 0xe5, 0xac, 0xee, 0xd9, 0x01, 0x1c, 0x0e, 0x6c, 0x46,
+	0x16, 0x6d, 0x43, 0xb1, 0x25, 0x45, 0x15, 0x0a, 0x5a, 0x12, 0x0a, 0xd2, 0x9a, 0x82, 0x20, 0x50,
+	0xd0, 0xbf, 0x56, 0x13, 0xcc, 0xc3, 0xfd, 0xfd, 0x50, 0x23, 0x3b, 0xd3, 0x51, 0xe1, 0x19, 0x02,
+	0x1c, 0x0e, 0x61, 0xc1, 0x7c, 0x70, 0x84, 0x99, 0x69, 0xf9, 0xb0, 0xd3, 0xef, 0x1e, 0x08, 0x67,
+	0xc3, 0x66, 0x25, 0x54, 0xf4, 0x3d, 0xb8, 0xcc, 0xe3, 0x50, 0x74, 0xf1, 0x76, 0x68, 0xf1, 0x0d,
+	0x82, 0xf5, 0xa8, 0x93, 0x45, 0xb6, 0x7b, 0x17, 0x96, 0x7d, 0x65, 0x68, 0x6e, 0x1e, 0x1c, 0x6a,
+	0xe2, 0x07, 0x50, 0xf4, 0xa8, 0xdf, 0xef, 0xb2, 0x60, 0xd0, 0x7c, 0xb7, 0x3a, 0x7d, 0xce, 0xaf,
+	0x2a, 0x4b, 0x86, 0xd0, 0x0a, 0x52, 0x4a, 0xd9, 0xd0, 0xff, 0x46, 0xb0, 0x16, 0x11, 0xe0, 0x75,
+	0xa0, 0x9c, 0x29, 0x08, 0x83, 0x25, 0xde, 0x86, 0xd5, 0xae, 0x73, 0x48, 0x7d, 0xf6, 0xc4, 0xf5,
+	0xac, 0x16, 0x15, 0x50, 0x66, 0x93, 0xab, 0xaa, 0x49, 0x6d, 0x63, 0x45, 0x0a, 0x3f, 0xe2, 0xb2,
+	0xf8, 0x26, 0xac, 0x75, 0xac, 0x76, 0x67, 0xa4, 0x9c, 0x9d, 0xae, 0xbc, 0xaa, 0xa4, 0xa5, 0x76,
+	0x0d, 0x0a, 0xa4, 0xe7, 0xf4, 0x6d, 0x99, 0x90, 0x53, 0xd4, 0x94, 0x98, 0x4e, 0x54, 0x96, 0xf6,
+	0x19, 0x69, 0xd3, 0xb7, 0x93, 0x1c, 0xcf, 0x90, 0xcc, 0xc0, 0xa1, 0x8f, 0x45, 0x72, 0x63, 0x1b,
+	0x8a, 0x8e, 0xb4, 0x33, 0x8d, 0x15, 0xa4, 0xab, 0xe0, 0x08, 0x95, 0x82, 0xfe, 0x83, 0x62, 0x85,
+	0x3b, 0x5d, 0xea, 0x8d, 0x26, 0x90, 0x39, 0x5a, 0xcc, 0xa9, 0x12, 0xc4, 0xb7, 0x8a, 0x20, 0x82,
+	0x68, 0x16, 0x41, 0xe5, 0x03, 0x28, 0x10, 0x61, 0x46, 0x81, 0x92, 0xd8, 0x72, 0x85, 0xa3, 0x80,
+	0x1c, 0xa4, 0xb8, 0x7e, 0x0b, 0x2e, 0x3d, 0x10, 0x35, 0xd0, 0xa4, 0xd4, 0x0c, 0xcd, 0x64, 0x72,
+	0xfa, 0x42, 0x49, 0xd3, 0x57, 0x66, 0x34, 0x7d, 0x35, 0x7e, 0x2d, 0x02, 0x48, 0xfd, 0xbb, 0x84,
+	0x11, 0xdc, 0x83, 0xe5, 0x60, 0x48, 0xc0, 0xb5, 0x59, 0xd5, 0x16, 0x1b, 0x50, 0xb4, 0xeb, 0xe9,
+	0x15, 0x14, 0x54, 0x3d, 0x58, 0x0e, 0xfa, 0xed, 0x6c, 0x77, 0xb1, 0xc9, 0x62, 0xb6, 0xbb, 0xb1,
+	0x56, 0xee, 0x03, 0x8c, 0xda, 0x17, 0xae, 0xa7, 0x08, 0x37, 0xda, 0x83, 0xb5, 0xc6, 0x3c, 0x2a,
+	0x23, 0xa7, 0xa3, 0x2e, 0x32, 0xdb, 0xe9, 0x58, 0xd3, 0x9b, 0xed, 0x34, 0xa1, 0x49, 0x0d, 0x60,
+	0x4d, 0x3c, 0x3d, 0xb4, 0xcf, 0xd6, 0xef, 0x11, 0xac, 0x86, 0xbb, 0x08, 0xde, 0x4a, 0x63, 0x23,
+	0xd6, 0xd8, 0xb4, 0xf7, 0xe6, 0x53, 0x8a, 0xe2, 0x2c, 0x8b, 0x31, 0xdd, 0x7e, 0x23, 0x34, 0x92,
+	0x6e, 0xbf, 0xb1, 0x5a, 0xdf, 0x0b, 0xaa, 0x87, 0x57, 0xdf, 0x6c, 0xa7, 0x63, 0x95, 0xaa, 0x25,
+	0x7e, 0xb7, 0x4a, 0x31, 0xf1, 0x99, 0x75, 0x1d, 0x35, 0xbe, 0x41, 0x50, 0x54, 0xcc, 0x8b, 0x07,
+	0xb0, 0x12, 0x22, 0x62, 0x9c, 0xee, 0x88, 0x22, 0x9d, 0x41, 0xdb, 0x9a, 0x4b, 0x47, 0xee, 0xb3,
+	0xf1, 0x07, 0x82, 0xcb, 0x09, 0x5f, 0x4c, 0xf8, 0x39, 0x82, 0xab, 0x13, 0xbe, 0xa6, 0xf0, 0xed,
+	0x34, 0x8e, 0x26, 0x7f, 0xf6, 0x69, 0x1f, 0xfd, 0x67, 0x7d, 0x15, 0xf4, 0x9f, 0x39, 0x28, 0xf2,
+	0xf9, 0xda, 0xb2, 0xdb, 0xd8, 0x85, 0x73, 0xc3, 0x0b, 0x31, 0x9c, 0x8a, 0x39, 0xc2, 0xb7, 0x76,
+	0x5a, 0x7d, 0x0e, 0x0d, 0x95, 0x1a, 0x9f, 0x43, 0x51, 0x5d, 0x34, 0xe1, 0x6a, 0x2a, 0x62, 0x1c,
+	0xde, 0x88, 0x69, 0xb5, 0xd4, 0xf2, 0xca, 0xd7, 0x57, 0x70, 0x3e, 0x7a, 0xb9, 0x82, 0x6f, 0xa4,
+	0x3a, 0xe5, 0xf8, 0x4d, 0x91, 0xf6, 0xfe, 0xbc, 0x6a, 0x51, 0x22, 0x6f, 0x52, 0xea, 0xa7, 0x23,
+	0xf2, 0xd0, 0x15, 0x4b, 0x3a, 0x22, 0x8f, 0x5c, 0x83, 0xb4, 0x60, 0x25, 0x74, 0x13, 0x31, 0xbb,
+	0x0c, 0xc6, 0xaf, 0x2d, 0xb4, 0xf2, 0xc4, 0x0b, 0x23, 0x55, 0x77, 0x3b, 0xdb, 0x2f, 0x8e, 0xcb,
+	0xe8, 0xe5, 0x71, 0x19, 0xbd, 0x39, 0x2e, 0xa3, 0x9f, 0x4e, 0xca, 0x4b, 0x2f, 0x4f, 0xca, 0x4b,
+	0xaf, 0x4e, 0xca, 0x4b, 0x9f, 0x55, 0x22, 0xf3, 0x85, 0xed, 0x98, 0x34, 0x76, 0x49, 0xbd, 0x57,
+	0x10, 0x17, 0xc0, 0x5b, 0xff, 0x06, 0x00, 0x00, 0xff, 0xff, 0xe4, 0x03, 0xd9, 0xd3, 0xca, 0x16,
+	0x00, 0x00,
 }
 
 // Reference imports to suppress errors if they are not otherwise used.
@@ -1230,7 +1860,7 @@ type MarketDataClient interface {
 	// A day's surveillance alerts. A provincial department gets those about its entities.
 	ListAlerts(ctx context.Context, in *ListAlertsRequest, opts ...grpc.CallOption) (*ListAlertsResponse, error)
 	// Streams the market's events, numbered from 1 without gaps and alike on every node. To keep a
-	// whole order book, read from an event that opens or closes a day. After a break, resume at any node
+	// whole order book, start from GetBook. After a break, resume at any node
 	// behind the last number received.
 	MarketFeed(ctx context.Context, in *MarketFeedRequest, opts ...grpc.CallOption) (MarketData_MarketFeedClient, error)
 }
@@ -1355,7 +1985,7 @@ type MarketDataServer interface {
 	// A day's surveillance alerts. A provincial department gets those about its entities.
 	ListAlerts(context.Context, *ListAlertsRequest) (*ListAlertsResponse, error)
 	// Streams the market's events, numbered from 1 without gaps and alike on every node. To keep a
-	// whole order book, read from an event that opens or closes a day. After a break, resume at any node
+	// whole order book, start from GetBook. After a break, resume at any node
 	// behind the last number received.
 	MarketFeed(*MarketFeedRequest, MarketData_MarketFeedServer) error
 }
@@ -1732,6 +2362,725 @@ var _BiddingApplications_serviceDesc = grpc.ServiceDesc{
 	},
 	Streams:  []grpc.StreamDesc{},
 	Metadata: "carbonledger/api/marketdata/v1/marketdata.proto",
+}
+
+// TradingClient is the client API for Trading service.
+//
+// For semantics around ctx use and closing/ending streaming RPCs, please refer to https://godoc.org/google.golang.org/grpc#ClientConn.NewStream.
+type TradingClient interface {
+	// The status of the books of all allowances, and of the CCER that have a price.
+	ListBooks(ctx context.Context, in *ListBooksRequest, opts ...grpc.CallOption) (*ListBooksResponse, error)
+	// All resting orders of an instrument, with the feed position. If there are several pages, follow the feed from the
+	// position of the first: an order event replaces what is known of its order, so the book is exact from the last page's
+	// position on.
+	GetBook(ctx context.Context, in *GetBookRequest, opts ...grpc.CallOption) (*GetBookResponse, error)
+	// The open orders, offers and bids of a party. An exchange gets those of its market.
+	ListOpenOrders(ctx context.Context, in *ListOpenOrdersRequest, opts ...grpc.CallOption) (*ListOpenOrdersResponse, error)
+	// Monthly fee statements. A trader gets what it paid, and an exchange what it received.
+	ListFees(ctx context.Context, in *ListFeesRequest, opts ...grpc.CallOption) (*ListFeesResponse, error)
+	// Streams a party's order events, numbered from 1 without gaps and alike on every node. It needs protocol version 3.
+	OrderEvents(ctx context.Context, in *OrderEventsRequest, opts ...grpc.CallOption) (Trading_OrderEventsClient, error)
+}
+
+type tradingClient struct {
+	cc grpc1.ClientConn
+}
+
+func NewTradingClient(cc grpc1.ClientConn) TradingClient {
+	return &tradingClient{cc}
+}
+
+func (c *tradingClient) ListBooks(ctx context.Context, in *ListBooksRequest, opts ...grpc.CallOption) (*ListBooksResponse, error) {
+	out := new(ListBooksResponse)
+	err := c.cc.Invoke(ctx, "/carbonledger.api.marketdata.v1.Trading/ListBooks", in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *tradingClient) GetBook(ctx context.Context, in *GetBookRequest, opts ...grpc.CallOption) (*GetBookResponse, error) {
+	out := new(GetBookResponse)
+	err := c.cc.Invoke(ctx, "/carbonledger.api.marketdata.v1.Trading/GetBook", in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *tradingClient) ListOpenOrders(ctx context.Context, in *ListOpenOrdersRequest, opts ...grpc.CallOption) (*ListOpenOrdersResponse, error) {
+	out := new(ListOpenOrdersResponse)
+	err := c.cc.Invoke(ctx, "/carbonledger.api.marketdata.v1.Trading/ListOpenOrders", in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *tradingClient) ListFees(ctx context.Context, in *ListFeesRequest, opts ...grpc.CallOption) (*ListFeesResponse, error) {
+	out := new(ListFeesResponse)
+	err := c.cc.Invoke(ctx, "/carbonledger.api.marketdata.v1.Trading/ListFees", in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *tradingClient) OrderEvents(ctx context.Context, in *OrderEventsRequest, opts ...grpc.CallOption) (Trading_OrderEventsClient, error) {
+	stream, err := c.cc.NewStream(ctx, &_Trading_serviceDesc.Streams[0], "/carbonledger.api.marketdata.v1.Trading/OrderEvents", opts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &tradingOrderEventsClient{stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+type Trading_OrderEventsClient interface {
+	Recv() (*tx.OrderEvent, error)
+	grpc.ClientStream
+}
+
+type tradingOrderEventsClient struct {
+	grpc.ClientStream
+}
+
+func (x *tradingOrderEventsClient) Recv() (*tx.OrderEvent, error) {
+	m := new(tx.OrderEvent)
+	if err := x.ClientStream.RecvMsg(m); err != nil {
+		return nil, err
+	}
+	return m, nil
+}
+
+// TradingServer is the server API for Trading service.
+type TradingServer interface {
+	// The status of the books of all allowances, and of the CCER that have a price.
+	ListBooks(context.Context, *ListBooksRequest) (*ListBooksResponse, error)
+	// All resting orders of an instrument, with the feed position. If there are several pages, follow the feed from the
+	// position of the first: an order event replaces what is known of its order, so the book is exact from the last page's
+	// position on.
+	GetBook(context.Context, *GetBookRequest) (*GetBookResponse, error)
+	// The open orders, offers and bids of a party. An exchange gets those of its market.
+	ListOpenOrders(context.Context, *ListOpenOrdersRequest) (*ListOpenOrdersResponse, error)
+	// Monthly fee statements. A trader gets what it paid, and an exchange what it received.
+	ListFees(context.Context, *ListFeesRequest) (*ListFeesResponse, error)
+	// Streams a party's order events, numbered from 1 without gaps and alike on every node. It needs protocol version 3.
+	OrderEvents(*OrderEventsRequest, Trading_OrderEventsServer) error
+}
+
+// UnimplementedTradingServer can be embedded to have forward compatible implementations.
+type UnimplementedTradingServer struct {
+}
+
+func (*UnimplementedTradingServer) ListBooks(ctx context.Context, req *ListBooksRequest) (*ListBooksResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method ListBooks not implemented")
+}
+func (*UnimplementedTradingServer) GetBook(ctx context.Context, req *GetBookRequest) (*GetBookResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method GetBook not implemented")
+}
+func (*UnimplementedTradingServer) ListOpenOrders(ctx context.Context, req *ListOpenOrdersRequest) (*ListOpenOrdersResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method ListOpenOrders not implemented")
+}
+func (*UnimplementedTradingServer) ListFees(ctx context.Context, req *ListFeesRequest) (*ListFeesResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method ListFees not implemented")
+}
+func (*UnimplementedTradingServer) OrderEvents(req *OrderEventsRequest, srv Trading_OrderEventsServer) error {
+	return status.Errorf(codes.Unimplemented, "method OrderEvents not implemented")
+}
+
+func RegisterTradingServer(s grpc1.Server, srv TradingServer) {
+	s.RegisterService(&_Trading_serviceDesc, srv)
+}
+
+func _Trading_ListBooks_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListBooksRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TradingServer).ListBooks(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: "/carbonledger.api.marketdata.v1.Trading/ListBooks",
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TradingServer).ListBooks(ctx, req.(*ListBooksRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Trading_GetBook_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetBookRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TradingServer).GetBook(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: "/carbonledger.api.marketdata.v1.Trading/GetBook",
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TradingServer).GetBook(ctx, req.(*GetBookRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Trading_ListOpenOrders_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListOpenOrdersRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TradingServer).ListOpenOrders(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: "/carbonledger.api.marketdata.v1.Trading/ListOpenOrders",
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TradingServer).ListOpenOrders(ctx, req.(*ListOpenOrdersRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Trading_ListFees_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListFeesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TradingServer).ListFees(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: "/carbonledger.api.marketdata.v1.Trading/ListFees",
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TradingServer).ListFees(ctx, req.(*ListFeesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Trading_OrderEvents_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(OrderEventsRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(TradingServer).OrderEvents(m, &tradingOrderEventsServer{stream})
+}
+
+type Trading_OrderEventsServer interface {
+	Send(*tx.OrderEvent) error
+	grpc.ServerStream
+}
+
+type tradingOrderEventsServer struct {
+	grpc.ServerStream
+}
+
+func (x *tradingOrderEventsServer) Send(m *tx.OrderEvent) error {
+	return x.ServerStream.SendMsg(m)
+}
+
+var Trading_serviceDesc = _Trading_serviceDesc
+var _Trading_serviceDesc = grpc.ServiceDesc{
+	ServiceName: "carbonledger.api.marketdata.v1.Trading",
+	HandlerType: (*TradingServer)(nil),
+	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "ListBooks",
+			Handler:    _Trading_ListBooks_Handler,
+		},
+		{
+			MethodName: "GetBook",
+			Handler:    _Trading_GetBook_Handler,
+		},
+		{
+			MethodName: "ListOpenOrders",
+			Handler:    _Trading_ListOpenOrders_Handler,
+		},
+		{
+			MethodName: "ListFees",
+			Handler:    _Trading_ListFees_Handler,
+		},
+	},
+	Streams: []grpc.StreamDesc{
+		{
+			StreamName:    "OrderEvents",
+			Handler:       _Trading_OrderEvents_Handler,
+			ServerStreams: true,
+		},
+	},
+	Metadata: "carbonledger/api/marketdata/v1/marketdata.proto",
+}
+
+func (m *ListBooksRequest) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ListBooksRequest) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ListBooksRequest) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.MinHeight != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.MinHeight))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Limit != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.Limit))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Cursor) > 0 {
+		i -= len(m.Cursor)
+		copy(dAtA[i:], m.Cursor)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Cursor)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Market) > 0 {
+		i -= len(m.Market)
+		copy(dAtA[i:], m.Market)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Market)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ListBooksResponse) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ListBooksResponse) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ListBooksResponse) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Books) > 0 {
+		for iNdEx := len(m.Books) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Books[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintMarketdata(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x1a
+		}
+	}
+	if m.Feed != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.Feed))
+		i--
+		dAtA[i] = 0x10
+	}
+	{
+		size, err := m.Page.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintMarketdata(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0xa
+	return len(dAtA) - i, nil
+}
+
+func (m *GetBookRequest) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *GetBookRequest) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *GetBookRequest) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.MinHeight != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.MinHeight))
+		i--
+		dAtA[i] = 0x20
+	}
+	if m.Limit != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.Limit))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Cursor) > 0 {
+		i -= len(m.Cursor)
+		copy(dAtA[i:], m.Cursor)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Cursor)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *GetBookResponse) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *GetBookResponse) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *GetBookResponse) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Orders) > 0 {
+		for iNdEx := len(m.Orders) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Orders[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintMarketdata(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x22
+		}
+	}
+	{
+		size, err := m.Status.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintMarketdata(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0x1a
+	if m.Feed != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.Feed))
+		i--
+		dAtA[i] = 0x10
+	}
+	{
+		size, err := m.Page.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintMarketdata(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0xa
+	return len(dAtA) - i, nil
+}
+
+func (m *ListOpenOrdersRequest) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ListOpenOrdersRequest) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ListOpenOrdersRequest) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.MinHeight != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.MinHeight))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Limit != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.Limit))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Cursor) > 0 {
+		i -= len(m.Cursor)
+		copy(dAtA[i:], m.Cursor)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Cursor)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Instrument) > 0 {
+		i -= len(m.Instrument)
+		copy(dAtA[i:], m.Instrument)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Instrument)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Party) > 0 {
+		i -= len(m.Party)
+		copy(dAtA[i:], m.Party)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Party)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ListOpenOrdersResponse) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ListOpenOrdersResponse) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ListOpenOrdersResponse) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Event != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.Event))
+		i--
+		dAtA[i] = 0x18
+	}
+	if len(m.Orders) > 0 {
+		for iNdEx := len(m.Orders) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Orders[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintMarketdata(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	{
+		size, err := m.Page.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintMarketdata(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0xa
+	return len(dAtA) - i, nil
+}
+
+func (m *ListFeesRequest) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ListFeesRequest) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ListFeesRequest) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.MinHeight != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.MinHeight))
+		i--
+		dAtA[i] = 0x28
+	}
+	if m.Limit != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.Limit))
+		i--
+		dAtA[i] = 0x20
+	}
+	if len(m.Cursor) > 0 {
+		i -= len(m.Cursor)
+		copy(dAtA[i:], m.Cursor)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Cursor)))
+		i--
+		dAtA[i] = 0x1a
+	}
+	if len(m.Party) > 0 {
+		i -= len(m.Party)
+		copy(dAtA[i:], m.Party)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Party)))
+		i--
+		dAtA[i] = 0x12
+	}
+	if len(m.Month) > 0 {
+		i -= len(m.Month)
+		copy(dAtA[i:], m.Month)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Month)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
+}
+
+func (m *ListFeesResponse) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *ListFeesResponse) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *ListFeesResponse) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if len(m.Statements) > 0 {
+		for iNdEx := len(m.Statements) - 1; iNdEx >= 0; iNdEx-- {
+			{
+				size, err := m.Statements[iNdEx].MarshalToSizedBuffer(dAtA[:i])
+				if err != nil {
+					return 0, err
+				}
+				i -= size
+				i = encodeVarintMarketdata(dAtA, i, uint64(size))
+			}
+			i--
+			dAtA[i] = 0x12
+		}
+	}
+	{
+		size, err := m.Page.MarshalToSizedBuffer(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = encodeVarintMarketdata(dAtA, i, uint64(size))
+	}
+	i--
+	dAtA[i] = 0xa
+	return len(dAtA) - i, nil
+}
+
+func (m *OrderEventsRequest) Marshal() (dAtA []byte, err error) {
+	size := m.Size()
+	dAtA = make([]byte, size)
+	n, err := m.MarshalToSizedBuffer(dAtA[:size])
+	if err != nil {
+		return nil, err
+	}
+	return dAtA[:n], nil
+}
+
+func (m *OrderEventsRequest) MarshalTo(dAtA []byte) (int, error) {
+	size := m.Size()
+	return m.MarshalToSizedBuffer(dAtA[:size])
+}
+
+func (m *OrderEventsRequest) MarshalToSizedBuffer(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	_ = i
+	var l int
+	_ = l
+	if m.Once {
+		i--
+		if m.Once {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x18
+	}
+	if m.After != 0 {
+		i = encodeVarintMarketdata(dAtA, i, uint64(m.After))
+		i--
+		dAtA[i] = 0x10
+	}
+	if len(m.Party) > 0 {
+		i -= len(m.Party)
+		copy(dAtA[i:], m.Party)
+		i = encodeVarintMarketdata(dAtA, i, uint64(len(m.Party)))
+		i--
+		dAtA[i] = 0xa
+	}
+	return len(dAtA) - i, nil
 }
 
 func (m *ListBiddingApplicationsRequest) Marshal() (dAtA []byte, err error) {
@@ -2553,6 +3902,204 @@ func encodeVarintMarketdata(dAtA []byte, offset int, v uint64) int {
 	dAtA[offset] = uint8(v)
 	return base
 }
+func (m *ListBooksRequest) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Market)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	l = len(m.Cursor)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	if m.Limit != 0 {
+		n += 1 + sovMarketdata(uint64(m.Limit))
+	}
+	if m.MinHeight != 0 {
+		n += 1 + sovMarketdata(uint64(m.MinHeight))
+	}
+	return n
+}
+
+func (m *ListBooksResponse) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = m.Page.Size()
+	n += 1 + l + sovMarketdata(uint64(l))
+	if m.Feed != 0 {
+		n += 1 + sovMarketdata(uint64(m.Feed))
+	}
+	if len(m.Books) > 0 {
+		for _, e := range m.Books {
+			l = e.Size()
+			n += 1 + l + sovMarketdata(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *GetBookRequest) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	l = len(m.Cursor)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	if m.Limit != 0 {
+		n += 1 + sovMarketdata(uint64(m.Limit))
+	}
+	if m.MinHeight != 0 {
+		n += 1 + sovMarketdata(uint64(m.MinHeight))
+	}
+	return n
+}
+
+func (m *GetBookResponse) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = m.Page.Size()
+	n += 1 + l + sovMarketdata(uint64(l))
+	if m.Feed != 0 {
+		n += 1 + sovMarketdata(uint64(m.Feed))
+	}
+	l = m.Status.Size()
+	n += 1 + l + sovMarketdata(uint64(l))
+	if len(m.Orders) > 0 {
+		for _, e := range m.Orders {
+			l = e.Size()
+			n += 1 + l + sovMarketdata(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *ListOpenOrdersRequest) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Party)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	l = len(m.Instrument)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	l = len(m.Cursor)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	if m.Limit != 0 {
+		n += 1 + sovMarketdata(uint64(m.Limit))
+	}
+	if m.MinHeight != 0 {
+		n += 1 + sovMarketdata(uint64(m.MinHeight))
+	}
+	return n
+}
+
+func (m *ListOpenOrdersResponse) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = m.Page.Size()
+	n += 1 + l + sovMarketdata(uint64(l))
+	if len(m.Orders) > 0 {
+		for _, e := range m.Orders {
+			l = e.Size()
+			n += 1 + l + sovMarketdata(uint64(l))
+		}
+	}
+	if m.Event != 0 {
+		n += 1 + sovMarketdata(uint64(m.Event))
+	}
+	return n
+}
+
+func (m *ListFeesRequest) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Month)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	l = len(m.Party)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	l = len(m.Cursor)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	if m.Limit != 0 {
+		n += 1 + sovMarketdata(uint64(m.Limit))
+	}
+	if m.MinHeight != 0 {
+		n += 1 + sovMarketdata(uint64(m.MinHeight))
+	}
+	return n
+}
+
+func (m *ListFeesResponse) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = m.Page.Size()
+	n += 1 + l + sovMarketdata(uint64(l))
+	if len(m.Statements) > 0 {
+		for _, e := range m.Statements {
+			l = e.Size()
+			n += 1 + l + sovMarketdata(uint64(l))
+		}
+	}
+	return n
+}
+
+func (m *OrderEventsRequest) Size() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Party)
+	if l > 0 {
+		n += 1 + l + sovMarketdata(uint64(l))
+	}
+	if m.After != 0 {
+		n += 1 + sovMarketdata(uint64(m.After))
+	}
+	if m.Once {
+		n += 2
+	}
+	return n
+}
+
 func (m *ListBiddingApplicationsRequest) Size() (n int) {
 	if m == nil {
 		return 0
@@ -2904,6 +4451,1357 @@ func sovMarketdata(x uint64) (n int) {
 }
 func sozMarketdata(x uint64) (n int) {
 	return sovMarketdata(uint64((x << 1) ^ uint64((int64(x) >> 63))))
+}
+func (m *ListBooksRequest) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ListBooksRequest: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ListBooksRequest: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Market", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Market = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Cursor", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Cursor = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Limit", wireType)
+			}
+			m.Limit = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Limit |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MinHeight", wireType)
+			}
+			m.MinHeight = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.MinHeight |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ListBooksResponse) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ListBooksResponse: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ListBooksResponse: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Page", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.Page.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Feed", wireType)
+			}
+			m.Feed = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Feed |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Books", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Books = append(m.Books, tx.BookStatus{})
+			if err := m.Books[len(m.Books)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *GetBookRequest) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: GetBookRequest: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: GetBookRequest: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Cursor", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Cursor = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Limit", wireType)
+			}
+			m.Limit = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Limit |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MinHeight", wireType)
+			}
+			m.MinHeight = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.MinHeight |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *GetBookResponse) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: GetBookResponse: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: GetBookResponse: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Page", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.Page.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Feed", wireType)
+			}
+			m.Feed = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Feed |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Status", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.Status.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 4:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Orders", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Orders = append(m.Orders, tx.RestingOrder{})
+			if err := m.Orders[len(m.Orders)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ListOpenOrdersRequest) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ListOpenOrdersRequest: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ListOpenOrdersRequest: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Party", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Party = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Instrument", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Instrument = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Cursor", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Cursor = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Limit", wireType)
+			}
+			m.Limit = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Limit |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MinHeight", wireType)
+			}
+			m.MinHeight = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.MinHeight |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ListOpenOrdersResponse) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ListOpenOrdersResponse: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ListOpenOrdersResponse: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Page", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.Page.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Orders", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Orders = append(m.Orders, tx.OrderRecord{})
+			if err := m.Orders[len(m.Orders)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Event", wireType)
+			}
+			m.Event = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Event |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ListFeesRequest) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ListFeesRequest: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ListFeesRequest: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Month", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Month = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Party", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Party = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 3:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Cursor", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Cursor = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Limit", wireType)
+			}
+			m.Limit = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Limit |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MinHeight", wireType)
+			}
+			m.MinHeight = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.MinHeight |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *ListFeesResponse) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: ListFeesResponse: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: ListFeesResponse: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Page", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if err := m.Page.Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 2:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Statements", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Statements = append(m.Statements, tx.FeeStatement{})
+			if err := m.Statements[len(m.Statements)-1].Unmarshal(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
+}
+func (m *OrderEventsRequest) Unmarshal(dAtA []byte) error {
+	l := len(dAtA)
+	iNdEx := 0
+	for iNdEx < l {
+		preIndex := iNdEx
+		var wire uint64
+		for shift := uint(0); ; shift += 7 {
+			if shift >= 64 {
+				return ErrIntOverflowMarketdata
+			}
+			if iNdEx >= l {
+				return io.ErrUnexpectedEOF
+			}
+			b := dAtA[iNdEx]
+			iNdEx++
+			wire |= uint64(b&0x7F) << shift
+			if b < 0x80 {
+				break
+			}
+		}
+		fieldNum := int32(wire >> 3)
+		wireType := int(wire & 0x7)
+		if wireType == 4 {
+			return fmt.Errorf("proto: OrderEventsRequest: wiretype end group for non-group")
+		}
+		if fieldNum <= 0 {
+			return fmt.Errorf("proto: OrderEventsRequest: illegal tag %d (wire type %d)", fieldNum, wire)
+		}
+		switch fieldNum {
+		case 1:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Party", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Party = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field After", wireType)
+			}
+			m.After = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.After |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Once", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return ErrIntOverflowMarketdata
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Once = bool(v != 0)
+		default:
+			iNdEx = preIndex
+			skippy, err := skipMarketdata(dAtA[iNdEx:])
+			if err != nil {
+				return err
+			}
+			if (skippy < 0) || (iNdEx+skippy) < 0 {
+				return ErrInvalidLengthMarketdata
+			}
+			if (iNdEx + skippy) > l {
+				return io.ErrUnexpectedEOF
+			}
+			iNdEx += skippy
+		}
+	}
+
+	if iNdEx > l {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
 }
 func (m *ListBiddingApplicationsRequest) Unmarshal(dAtA []byte) error {
 	l := len(dAtA)

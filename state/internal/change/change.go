@@ -89,6 +89,8 @@ type Event struct {
 	To string
 	// Sectors are the new sectors.
 	Sectors []tx.Sector
+	// Compensation marks a receivable of CCER: the party must compensate for false credits.
+	Compensation bool
 	// Round selects the checks that run.
 	Round Round
 	// Instrument and Tonnes are the units that a freeze or another seizure needs beyond the party's free units.

@@ -38,7 +38,7 @@ def operation(tag, party, o, prepared=False):  # the table of (2)
             holds(s["key"], tag(b"order") + signed["body"], s["signature"])
         body = decode("OrderBody", signed["body"], texts=True)
         need(body["side"] in (1, 2) and body["kind"] in (10, 20, 21) and visible(body["reference"]), "an order without form")
-    elif name in ("place_order", "take_orders", "offer_block", "accept_block", "bid"):
+    elif name in ("place_order", "take_orders", "take_best", "offer_block", "accept_block", "bid"):
         sided = name in ("accept_block", "bid") or o["side"]
         need(visible(o["reference"]) and sided and not (name == "offer_block" and o["to"] and o["answers"]), "a malformed direct order")
     elif name == "prepare":
@@ -75,7 +75,7 @@ def shape(raw, index):  # (4), what needs no genesis document
     if r is not None:
         need(r["index"] == index and r["height"] == height and (r["position"] == 0) == (head is not None), "the receipt is of another place")
         need(not r["first_id"] and len(r["id"]) == 32 and shows(r["subject"], 403), "a receipt without form")
-        need(not r["work"] and not r["stored"], "a receipt with work, which the log does not have")
+        need(not r["work"] and not r["stored"] and not r["orders"], "a receipt with work or orders, which the log does not have")
         need(r["reason"] not in (*range(1, 9), 10, 11, 20, 23, 25, 28, 29, 259, 264), f"a record with reason {r['reason']}")
         need(r["reason"] or not any(r[n] for n in ("operation", "subject", "have", "want")), "accepted, but refused")
     need(r or not e["carried_out"], "carried out by no transaction")
