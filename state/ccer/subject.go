@@ -5,6 +5,7 @@ package ccer
 import (
 	"slices"
 
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 )
@@ -73,4 +74,4 @@ var parameters = []*rule.Parameter{
 }
 
 // holders are the roles that own projects and hold CCER.
-var holders = product.Holders
+var holders = asset.Holders

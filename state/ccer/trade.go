@@ -2,6 +2,7 @@ package ccer
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
@@ -112,7 +113,7 @@ func setPrice(x *rule.Tx, o *tx.SetCCERPrice) *tx.Rejection {
 	c, p := book.ProductNamed(x, o.Batch)
 	batch, _ := book.ReductionNamed(x, o.Batch)
 	switch {
-	case !batch.Exists(), !c.Exists() && x.Version < product.Since:
+	case !batch.Exists(), !c.Exists() && x.Version < asset.Since:
 		return rule.About(tx.UnknownBatch, o.Batch)
 	case o.Price < 1 || o.Price > rule.MaxPrice:
 		return rule.Counted(tx.PriceOutOfLimit, o.Batch, min(max(o.Price, 1), rule.MaxPrice), o.Price)

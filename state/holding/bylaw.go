@@ -5,8 +5,8 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -15,7 +15,7 @@ import (
 var byLawRules = []*rule.Rule{
 	{
 		Operation: "TransferByLaw", Chinese: "非交易过户", English: "transfer by law",
-		Roles: []tx.Role{tx.Registry, tx.CCERRegistry}, RolesSince: map[tx.Role]uint32{tx.CCERRegistry: product.Since},
+		Roles: []tx.Role{tx.Registry, tx.CCERRegistry}, RolesSince: map[tx.Role]uint32{tx.CCERRegistry: asset.Since},
 		Right: tx.RightPrepare, Persons: 2, Since: 1, Preparable: true,
 		WayOut: wayout.Correct("TransferByLaw").
 			Note("while the receiver has the units, except for a province's release",
@@ -57,10 +57,10 @@ func transferByLaw(x *rule.Tx, o *tx.TransferByLaw) *tx.Rejection {
 	if o.Kind == tx.TransferKindUnspecified {
 		return rule.About(tx.BadTransferKind, o.Kind.String())
 	}
-	if n := product.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
+	if n := asset.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
 	}
-	if n := product.CheckRole(x, o.Instrument); n != nil {
+	if n := asset.CheckRole(x, o.Instrument); n != nil {
 		return n
 	}
 	if o.Kind == tx.Release && book.IsCCER(x, o.Instrument) {
@@ -112,10 +112,10 @@ func transferByLaw(x *rule.Tx, o *tx.TransferByLaw) *tx.Rejection {
 // of it, all others between trading parties.
 func transferParties(x *rule.Tx, o *tx.TransferByLaw) (from, to rule.Account, n *tx.Rejection) {
 	if o.Kind != tx.Release {
-		if from, n = product.Holder(x, o.From, o.Instrument); n != nil {
+		if from, n = asset.Holder(x, o.From, o.Instrument); n != nil {
 			return from, to, n
 		}
-		to, n = product.Holder(x, o.To, o.Instrument)
+		to, n = asset.Holder(x, o.To, o.Instrument)
 		return from, to, n
 	}
 	from, ok := x.Account(o.From)

@@ -2,11 +2,11 @@ package holding
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/places"
-	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -88,13 +88,13 @@ func frozenBy(x *rule.Tx, document string) (*rule.Cell, tx.FreezeRecord) {
 // freeze freezes units on a court's document (registration rules): registry-
 // available ones first, then trading-available, then locked ones.
 func freeze(x *rule.Tx, o *tx.Freeze) *tx.Rejection {
-	if n := product.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
+	if n := asset.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
 	}
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n
 	}
-	if _, n := product.Holder(x, o.Party, o.Instrument); n != nil {
+	if _, n := asset.Holder(x, o.Party, o.Instrument); n != nil {
 		return n
 	}
 	c, _ := frozenBy(x, o.Document)

@@ -2,7 +2,7 @@ package holding
 
 import (
 	"carbonledger/state/book"
-	"carbonledger/state/internal/product"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -59,10 +59,10 @@ func openFreeze(x *rule.Tx, r *tx.FreezeRecord) *tx.Rejection {
 
 // checkEncumbered: the holder has so many units that nothing encumbers yet.
 func checkEncumbered(x *rule.Tx, party, instrument string, tonnes tx.Tonnes) *tx.Rejection {
-	if n := product.CheckAmount(x, instrument, tonnes); n != nil {
+	if n := asset.CheckAmount(x, instrument, tonnes); n != nil {
 		return n
 	}
-	if _, n := product.Holder(x, party, instrument); n != nil {
+	if _, n := asset.Holder(x, party, instrument); n != nil {
 		return n
 	}
 	if _, h := book.HoldingOf(x, party, instrument); h.Of[book.RegistryAvailable] < tonnes {

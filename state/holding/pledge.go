@@ -7,9 +7,9 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/places"
-	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -18,7 +18,7 @@ import (
 var pledgeRules = []*rule.Rule{
 	{
 		Operation: "Pledge", Chinese: "质押登记", English: "registration of a pledge",
-		Roles: product.Holders, RolesSince: product.HoldersSince, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
+		Roles: asset.Holders, RolesSince: asset.HoldersSince, Right: tx.RightPrepare, Persons: 1, Since: 1, Preparable: true,
 		WayOut:      wayout.Correct("ReleasePledge").Note("which only the creditor can sign", "须由质权人签署"),
 		Effects:     effect.PledgeUnits,
 		Audience:    rule.Audience{Parties: "Pledgee"},
@@ -103,10 +103,10 @@ func ToLift(x *rule.Tx, party string) *rule.Cell {
 // pledge encumbers units of the asking holder for a creditor (design: neither the
 // Measures nor the Registration Rules know pledges).
 func pledge(x *rule.Tx, o *tx.Pledge) *tx.Rejection {
-	if n := product.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
+	if n := asset.CheckAmount(x, o.Instrument, o.Tonnes); n != nil {
 		return n
 	}
-	if n := product.CheckRole(x, o.Instrument); n != nil {
+	if n := asset.CheckRole(x, o.Instrument); n != nil {
 		return n
 	}
 	if n := rule.ValidDocument(o.Registration); n != nil {

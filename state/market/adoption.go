@@ -79,9 +79,8 @@ func adoptOrder(x *rule.Tx, number int64) {
 		endOrder(x, c, &r, tx.EndedByRestriction)
 		return
 	}
-	if r.Direct && r.Kind == tx.Listed {
-		l := levelOf(x, r.Instrument, r.Side, r.LimitPrice)
-		l.store(x, &r)
+	if r.Direct && r.Kind == tx.Listed && r.Day == x.Facts.OpenDay {
+		queueOf(&r).push(x, r.Number)
 	}
 	if indexOrder(x, &r); r.Side == tx.Sell {
 		adoptClaim(x, r.Party, r.Instrument, remaining(&r))

@@ -3,8 +3,8 @@ package market
 import (
 	"slices"
 
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -13,7 +13,7 @@ import (
 var bulkRules = []*rule.Rule{
 	{
 		Operation: "OfferBlock", Chinese: "大宗协议报价", English: "bulk offer",
-		Roles: product.Holders, RolesSince: product.HoldersSince,
+		Roles: asset.Holders, RolesSince: asset.HoldersSince,
 		Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
 		WayOut:      wayout.Withdraw("WithdrawOrder").Note("until it is accepted", "限于对方接受前"),
 		Effects:     effect.Trade,
@@ -31,7 +31,7 @@ var bulkRules = []*rule.Rule{
 	},
 	{
 		Operation: "AcceptBlock", Chinese: "大宗协议确认", English: "acceptance of a bulk offer",
-		Roles: product.Holders, RolesSince: product.HoldersSince,
+		Roles: asset.Holders, RolesSince: asset.HoldersSince,
 		Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
 		WayOut:      wayout.Final,
 		Effects:     effect.Trade,
@@ -66,7 +66,7 @@ func offerBlock(x *rule.Tx, o *tx.OfferBlock) *tx.Rejection {
 		return rule.About(tx.SameParty, o.To)
 	}
 	if o.To != "" {
-		if _, n := product.Holder(x, o.To, o.Instrument); n != nil {
+		if _, n := asset.Holder(x, o.To, o.Instrument); n != nil {
 			return rule.About(tx.NotTrader, o.To)
 		}
 	}

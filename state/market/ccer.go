@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,11 +13,11 @@ import (
 const parameterEngineCCER = parameterEngine + "ccer"
 
 var ccerParameters = []*rule.Parameter{
-	{Name: parameterEngineCCER, Since: product.Since, Default: engineExchange, Values: rule.Words(engineExchange, engineLedger),
+	{Name: parameterEngineCCER, Since: asset.Since, Default: engineExchange, Values: rule.Words(engineExchange, engineLedger),
 		Means: "ledger: on a clock day the ledger also matches CCER; an outside exchange can always record trades", Source: rule.OperatorsChoice},
-	{Name: ccerMarket.leastListed, Since: product.Since, Default: "1", Values: rule.ANumber,
+	{Name: ccerMarket.leastListed, Since: asset.Since, Default: "1", Values: rule.ANumber,
 		Means: "tonnes: the smallest order that may be placed in the CCER book", Source: "CCER trading rules, Art. 11"},
-	{Name: ccerMarket.leastBlock, Since: product.Since, Default: "1", Values: rule.ANumber,
+	{Name: ccerMarket.leastBlock, Since: asset.Since, Default: "1", Values: rule.ANumber,
 		Means: "tonnes: the smallest bulk offer of CCER", Source: "no size is published"},
 }
 

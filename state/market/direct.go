@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/state/book"
 	"carbonledger/state/compliance"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -64,7 +65,7 @@ func positive(tonnes tx.Tonnes, price tx.Fen) *tx.Rejection {
 
 // checkCommon checks that the asking party may trade an instrument by this method now.
 func checkCommon(x *rule.Tx, r *tx.OrderRecord) *tx.Rejection {
-	if n := cmp.Or(product.CheckKnown(x, r.Instrument), product.CheckRole(x, r.Instrument)); n != nil {
+	if n := cmp.Or(asset.CheckKnown(x, r.Instrument), asset.CheckRole(x, r.Instrument)); n != nil {
 		return n
 	}
 	if n := positive(r.Quantity, r.LimitPrice); n != nil {

@@ -14,6 +14,7 @@ import (
 // The order book of listed trading. Rules cannot scan keys, so each side of an instrument has a bitmap with one bit
 // for each price of the day's band. A price level's totals are valid only while its bit is set, which lets the close
 // empty a book with one write. CCER products are too many to visit at the close, so their bitmaps are kept by day.
+// The index of resting orders is read by queries only.
 const (
 	rangeBookSide byte = 0x42
 	rangeLevel    byte = 0x43
@@ -23,10 +24,8 @@ const (
 
 var bookRecords = []rule.Record{
 	{Range: rangeBookSide, Name: "prices in the book", Key: "instrument side", Value: "lowest price of the band, 8 bytes; one bit for each price from there, lowest bit first"},
-	{Range: rangeLevel, Name: "price level, by price", Key: "instrument side number",
-		Value: "numbers: tonnes, orders, first order; from version 3 on also the last order"},
-	{Range: rangeResting, Name: "resting order, by price and order number", Key: "day instrument side number number",
-		Value: "numbers: tonnes; from version 3 on, while it rests, also the previous and the next order"},
+	{Range: rangeLevel, Name: "price level, by price", Key: "instrument side number", Numbers: "tonnes orders first"},
+	{Range: rangeResting, Name: "resting order, by price and order number", Key: "day instrument side number number", Numbers: "tonnes"},
 	{Range: rangeCCERSide, Name: "prices in the CCER book", Key: "day batch side", Value: "as for allowances"},
 }
 
@@ -137,18 +136,16 @@ func clearBook(x *rule.Tx, instrument string) {
 	}
 }
 
-// level is the totals at one price. No order older than first rests there. last is 0 unless it has a queue.
+// level is the totals at one price. first is the number of the order that set its bit: no older one rests there.
 type level struct {
-	cell                        *rule.Cell
-	tonnes, orders, first, last int64
+	cell                  *rule.Cell
+	tonnes, orders, first int64
 }
 
 func levelOf(x *rule.Tx, instrument string, side tx.Side, price tx.Fen) level {
 	key := append(rule.KeyOf2(x.Key(), rangeLevel, instrument, sideName(side)), 0)
 	l := level{cell: x.At(rule.AppendNumbers(key, int64(price)))}
-	totals := min(24, len(l.cell.Value))
-	rule.Numbers(l.cell.Value[:totals], &l.tonnes, &l.orders, &l.first)
-	rule.Numbers(l.cell.Value[totals:], &l.last)
+	rule.Numbers(l.cell.Value, &l.tonnes, &l.orders, &l.first)
 	return l
 }
 
@@ -163,9 +160,10 @@ func enterBook(x *rule.Tx, r *tx.OrderRecord, lowest tx.Fen) {
 	b, l := sideOf(x, r.Instrument, r.Side), levelOf(x, r.Instrument, r.Side, r.LimitPrice)
 	if b.lowest = lowest; !b.has(r.LimitPrice) {
 		b.flip(x, r.LimitPrice)
-		l.tonnes, l.orders, l.first, l.last = 0, 0, r.Number, 0
+		l.tonnes, l.orders, l.first = 0, 0, r.Number
 	}
 	l.tonnes, l.orders = l.tonnes+int64(r.Quantity), l.orders+1
+	queueOf(r).push(x, r.Number)
 	putLevel(x, r, &l)
 }
 
@@ -175,6 +173,7 @@ func reduceBook(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
 	l.tonnes -= int64(tonnes)
 	if r.State != tx.OrderOpen {
 		l.orders--
+		queueOf(r).remove(x, r.Number)
 	}
 	if l.orders == 0 {
 		b := sideOf(x, r.Instrument, r.Side)
@@ -185,7 +184,9 @@ func reduceBook(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
 
 // putLevel writes a level and the index entry of the order that changed it, and publishes both.
 func putLevel(x *rule.Tx, r *tx.OrderRecord, l *level) {
-	l.store(x, r)
+	x.Set(l.cell, rule.AppendNumbers(x.Room(24)[:0], l.tonnes, l.orders, l.first))
+	key := rule.AppendNumbers(restingPrefix(x.Key(), r.Day, r.Instrument, r.Side, r.LimitPrice), r.Number)
+	x.SetNumber(x.At(key), int64(remaining(r)))
 	e := orderEvent(tx.FeedOrder, r)
 	e.LevelTonnes, e.LevelOrders = tx.Tonnes(l.tonnes), l.orders
 	publish(x, e)

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"carbonledger/state/book"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -17,7 +17,7 @@ const noticeOf2021 = "exchange's notice of 2021-06-22, part 2"
 var listedRules = []*rule.Rule{
 	{
 		Operation: "PlaceOrder", Chinese: "挂牌申报", English: "listed order",
-		Roles: product.Holders, RolesSince: product.HoldersSince,
+		Roles: asset.Holders, RolesSince: asset.HoldersSince,
 		Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
 		WayOut:      wayout.Withdraw("WithdrawOrder").Note("for the part that has not traded", "限于未成交部分"),
 		Effects:     effect.Trade,
@@ -35,7 +35,7 @@ var listedRules = []*rule.Rule{
 	},
 	{
 		Operation: "TakeOrders", Chinese: "摘牌", English: "taking of listed orders",
-		Roles: product.Holders, RolesSince: product.HoldersSince,
+		Roles: asset.Holders, RolesSince: asset.HoldersSince,
 		Right: tx.RightTrade, Persons: 1, Since: 2, Preparable: true,
 		WayOut:      wayout.Final,
 		Effects:     effect.Trade,
@@ -55,7 +55,7 @@ var listedRules = []*rule.Rule{
 	},
 	{
 		Operation: "TakeBest", Chinese: "按最优价摘牌", English: "taking of the best listed orders",
-		Roles: product.Holders, Right: tx.RightTrade, Persons: 1, Since: queueSince, Preparable: true,
+		Roles: asset.Holders, Right: tx.RightTrade, Persons: 1, Since: queueSince, Preparable: true,
 		WayOut:   wayout.Final,
 		Effects:  effect.Trade,
 		Audience: rule.SenderOnly,

@@ -5,78 +5,68 @@ import (
 	"carbonledger/tx"
 )
 
-// From version 3 on, the orders of a price level form a doubly linked list, oldest first, so that rules can follow
-// time priority without scanning keys. The links are further numbers in the records of the level and of its orders.
+// From version 3 on, the orders of a price level form a circular, doubly linked list, so that rules can follow time
+// priority without scanning keys. The number 0 is its head: the next order is the oldest, the previous one the newest.
 
 const queueSince = 3
 
-// queued is a resting order's index entry. 0 stands for no neighbour.
-type queued struct {
-	cell                   *rule.Cell
-	tonnes, previous, next int64
-	// linked is false for an order of version 2 until it is adopted, and for one that has left the book.
-	linked bool
+const rangeQueue byte = 0xa1
+
+var queueRecords = []rule.Record{
+	{Range: rangeQueue, Name: "queue link, by price and order number", Key: "day instrument side number number", Numbers: "previous next"},
 }
 
-func queuedAt(x *rule.Tx, r *tx.OrderRecord, number int64) queued {
-	q := queued{cell: x.At(rule.AppendNumbers(restingPrefix(x.Key(), r.Day, r.Instrument, r.Side, r.LimitPrice), number))}
-	if q.linked = len(q.cell.Value) > 8; q.linked {
-		rule.Numbers(q.cell.Value, &q.tonnes, &q.previous, &q.next)
-	}
-	return q
+// queue names the list of one price level on the open day.
+type queue struct {
+	instrument string
+	side       tx.Side
+	price      tx.Fen
 }
 
-func (q *queued) put(x *rule.Tx) {
-	if q.linked {
-		x.Set(q.cell, rule.AppendNumbers(x.Room(24)[:0], q.tonnes, q.previous, q.next))
-	} else {
-		x.SetNumber(q.cell, q.tonnes)
-	}
+func queueOf(r *tx.OrderRecord) queue { return queue{r.Instrument, r.Side, r.LimitPrice} }
+
+type link struct {
+	cell           *rule.Cell
+	previous, next int64
 }
 
-// link appends an order to its level's queue. The caller writes l and q.
-func (l *level) link(x *rule.Tx, r *tx.OrderRecord, q *queued) {
-	if l.last == 0 {
-		l.first = r.Number
-	} else {
-		last := queuedAt(x, r, l.last)
-		last.next = r.Number
-		last.put(x)
-	}
-	q.linked, q.previous, l.last = true, l.last, r.Number
+func (l link) put(x *rule.Tx) { x.Set(l.cell, rule.AppendNumbers(x.Room(16)[:0], l.previous, l.next)) }
+
+func (q queue) key(x *rule.Tx, number int64) []byte {
+	key := restingPrefix(x.Key(), x.Facts.OpenDay, q.instrument, q.side, q.price)
+	key[0] = rangeQueue
+	return rule.AppendNumbers(key, number)
 }
 
-// unlink takes an order out of its level's queue. The caller writes l and q.
-func (l *level) unlink(x *rule.Tx, r *tx.OrderRecord, q *queued) {
-	if q.linked = false; q.previous == 0 {
-		l.first = q.next
-	} else {
-		previous := queuedAt(x, r, q.previous)
-		previous.next = q.next
-		previous.put(x)
-	}
-	if q.next == 0 {
-		l.last = q.previous
-	} else {
-		next := queuedAt(x, r, q.next)
-		next.previous = q.previous
-		next.put(x)
+func (q queue) at(x *rule.Tx, number int64) link {
+	l := link{cell: x.At(q.key(x, number))}
+	rule.Numbers(l.cell.Value, &l.previous, &l.next)
+	return l
+}
+
+func (q queue) join(x *rule.Tx, earlier, later int64) {
+	l := q.at(x, earlier)
+	l.next = later
+	l.put(x)
+	l = q.at(x, later)
+	l.previous = earlier
+	l.put(x)
+}
+
+func (q queue) push(x *rule.Tx, number int64) {
+	if x.Version >= queueSince {
+		x.Fresh(q.key(x, number)) // spares a search of the store
+		q.join(x, q.at(x, 0).previous, number)
+		q.join(x, number, 0)
 	}
 }
 
-// store writes a level, and the index entry of the order that entered, changed or left it.
-func (l *level) store(x *rule.Tx, r *tx.OrderRecord) {
-	q := queuedAt(x, r, r.Number)
-	switch q.tonnes = int64(remaining(r)); {
-	case q.tonnes > 0 && !q.linked && x.Version >= queueSince:
-		l.link(x, r, &q)
-	case q.tonnes == 0 && q.linked:
-		l.unlink(x, r, &q)
+func (q queue) remove(x *rule.Tx, number int64) {
+	if x.Version < queueSince {
+		return
 	}
-	value := rule.AppendNumbers(x.Room(32)[:0], l.tonnes, l.orders, l.first)
-	if l.last != 0 {
-		value = rule.AppendNumbers(value, l.last)
+	if l := q.at(x, number); l.cell.Exists() { // an order of version 2 has no link until it is adopted
+		q.join(x, l.previous, l.next)
+		x.Set(l.cell, nil)
 	}
-	x.Set(l.cell, value)
-	q.put(x)
 }

@@ -18,6 +18,6 @@ var Subject = rule.Subject{
 		extensionParameters, applicationParameters, amendParameters, ccerParameters, feeParameters),
 	Records: slices.Concat(marketRecords, orderRecords, tradeRecords, settlementRecords, biddingRecords, suspendRecords,
 		scheduleRecords, bookRecords, feedRecords, directRecords, bidRecords, auctionRecords, bulkRecords, extensionRecords,
-		indexRecords, adoptionRecords, applicationRecords, eventRecords, feeRecords, ccerRecords, breakRecords),
+		indexRecords, adoptionRecords, applicationRecords, eventRecords, feeRecords, ccerRecords, breakRecords, queueRecords),
 	Open: open, Opened: opened, Timer: timer, Business: business,
 }

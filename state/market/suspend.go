@@ -3,8 +3,8 @@ package market
 import (
 	"cmp"
 
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -43,7 +43,7 @@ func suspendTrading(x *rule.Tx, o *tx.SuspendTrading) *tx.Rejection {
 		return n
 	}
 	if o.Instrument != "" {
-		if n := cmp.Or(product.CheckKnown(x, o.Instrument), product.CheckRole(x, o.Instrument)); n != nil {
+		if n := cmp.Or(asset.CheckKnown(x, o.Instrument), asset.CheckRole(x, o.Instrument)); n != nil {
 			return n
 		}
 	}

@@ -64,9 +64,10 @@ const priceSearched meter.Work = 300
 
 // front is the oldest order at a price that the taker may still take. Its number is 0 if there is none.
 func (t *taking) front(x *rule.Tx, price tx.Fen) storedOrder {
+	q := queue{t.taker.Instrument, t.book.side, price}
 	number, searched := t.fronts[price]
 	if !searched {
-		number = levelOf(x, t.taker.Instrument, t.book.side, price).first
+		number = q.at(x, 0).next
 	}
 	for {
 		x.Meter.Add(priceSearched)
@@ -77,7 +78,7 @@ func (t *taking) front(x *rule.Tx, price tx.Fen) storedOrder {
 		if !slices.Contains(t.used, number) && t.checkCounterparty(x, &r) == nil && mayFill(x, &r) {
 			return storedOrder{c, r}
 		}
-		number = queuedAt(x, &r, number).next
+		number = q.at(x, number).next
 	}
 }
 

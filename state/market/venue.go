@@ -2,6 +2,7 @@ package market
 
 import (
 	"carbonledger/state/book"
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -37,7 +38,7 @@ var (
 // exchanges and exchangesSince are the roles of an operation with which each exchange supervises its own market.
 var (
 	exchanges      = []tx.Role{tx.Exchange, tx.CCERExchange}
-	exchangesSince = map[tx.Role]uint32{tx.CCERExchange: product.Since}
+	exchangesSince = map[tx.Role]uint32{tx.CCERExchange: asset.Since}
 )
 
 func venueOf(x *rule.Tx, instrument string) *venue {

@@ -1,9 +1,9 @@
 package market
 
 import (
+	"carbonledger/state/internal/asset"
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/effect"
-	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -12,7 +12,7 @@ import (
 var withdrawRules = []*rule.Rule{
 	{
 		Operation: "WithdrawOrder", Chinese: "撤单", English: "withdrawal of an order",
-		Roles: product.Holders, RolesSince: product.HoldersSince,
+		Roles: asset.Holders, RolesSince: asset.HoldersSince,
 		Right: tx.RightTrade, Persons: 1, Since: 1, Preparable: true,
 		WayOut:      wayout.Final.Note("the trader can place a new order", "交易主体可以重新委托"),
 		Effects:     effect.Withdraw,
@@ -34,7 +34,7 @@ var withdrawRules = []*rule.Rule{
 	},
 	{
 		Operation: "WithdrawAllOrders", Chinese: "全部撤单", English: "withdrawal of all orders",
-		Roles: product.Holders, RolesSince: product.HoldersSince,
+		Roles: asset.Holders, RolesSince: asset.HoldersSince,
 		Right: tx.RightPrepare | tx.RightTrade, Persons: 1, Since: 3, Preparable: true,
 		WayOut:      wayout.Final.Note("the trader can place a new order", "交易主体可以重新委托"),
 		Effects:     effect.Withdraw,

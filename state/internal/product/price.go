@@ -1,3 +1,4 @@
+// Package product has the trading rules of CCER, which the ledger's order book shares with an outside exchange.
 package product
 
 import (
@@ -7,6 +8,13 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
+)
+
+// The parameters of the trading rules. Package ccer declares them.
+const (
+	ParameterTurnDays    = "ccer.turn.days"
+	ParameterListedLimit = "ccer.limit.listed"
+	ParameterBlockLimit  = "ccer.limit.block"
 )
 
 // CheckPrice checks a price against today's limits of a product.
@@ -99,7 +107,7 @@ func addToBulletins(x *rule.Tx, product *tx.Product, o *tx.RecordCCERTrade) {
 
 func countTraders(x *rule.Tx, b *tx.CCERBulletin, product *tx.Product, o *tx.RecordCCERTrade) {
 	c, p := rule.Read[tx.Project](x, rule.AppendNumbers([]byte{rule.RangeOf[tx.Project]()}, int64(product.Project)))
-	if c.Exists() && x.Version >= Since {
+	if c.Exists() && x.Version >= 3 {
 		p.Owner = x.Successor(p.Owner)
 	}
 	if p.Owner == o.Seller {

@@ -1,6 +1,5 @@
-// Package product has the trading rules of CCER, which the ledger's order book shares with an outside exchange, and
-// lets the rules for allowances accept a batch of CCER as their instrument. See ADR 066.
-package product
+// Package asset lets the rules for allowances accept a batch of CCER as their instrument. See ADR 066.
+package asset
 
 import (
 	"carbonledger/state/book"
@@ -10,13 +9,6 @@ import (
 
 // Since is the first protocol version in which orders, freezes and pledges reach CCER.
 const Since = 3
-
-// The parameters of the trading rules. Package ccer declares them.
-const (
-	ParameterTurnDays    = "ccer.turn.days"
-	ParameterListedLimit = "ccer.limit.listed"
-	ParameterBlockLimit  = "ccer.limit.block"
-)
 
 // Holders and HoldersSince are the roles of a holder's operation that serves allowances and CCER.
 var (
