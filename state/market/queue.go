@@ -10,7 +10,7 @@ import (
 
 const queueSince = 3
 
-const rangeQueue byte = 0xa1
+const rangeQueue byte = 0xd0
 
 var queueRecords = []rule.Record{
 	{Range: rangeQueue, Name: "queue link, by price and order number", Key: "day instrument side number number", Numbers: "previous next"},
