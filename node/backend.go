@@ -67,6 +67,12 @@ func (b *backend) WaitSites(ctx context.Context, height uint64) error {
 	return b.n.consensus.WaitSites(ctx, height)
 }
 
+// Lease tells the API how soon the node notices that it is cut off.
+func (b *backend) Lease() time.Duration {
+	timing, _ := b.n.config.timing() // checked when the node started
+	return timing.Lease
+}
+
 func (b *backend) Note(r api.Read) error { return b.n.reads.Note(readlog.Read(r)) }
 
 func (b *backend) Reads(from, to tx.Day, cursor string, take func(api.Read) bool) (string, error) {

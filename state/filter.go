@@ -14,6 +14,10 @@ import (
 // Public lists stay whole.
 func (r *reader) Only(whose func(party string) bool) { r.whose = whose }
 
+// AlsoInstruments widens the filter of Only by every party's records that name an accepted instrument, such as orders,
+// trades and freezes. An alert about a whole market names "" for allowances and "CCER.*" for CCER.
+func (v *View) AlsoInstruments(accept func(instrument string) bool) { v.instruments = accept }
+
 // public returns the reader of a list that everybody may read in full.
 func (r *reader) public() *reader { return r.unfiltered() }
 
@@ -39,15 +43,25 @@ func (r *reader) shows(parties ...string) bool {
 	return r.whose == nil || slices.ContainsFunc(parties, r.whose)
 }
 
+// showsIn is shows for something that names an instrument.
+func (r *reader) showsIn(instrument string, parties ...string) bool {
+	return r.instruments != nil && r.instruments(instrument) || r.shows(parties...)
+}
+
 // showsRecord reports whether the reader may see a record. A filter hides a record that declares no party.
 func (r *reader) showsRecord(key, value []byte) bool {
 	if r.whose == nil {
 		return true
 	}
-	if declared := &recordsByRange()[key[0]]; declared.Parties != nil {
+	if declared := &recordsByRange()[key[0]]; declared.Parties != nil || r.instruments != nil && declared.Message != nil {
 		m := declared.Message()
 		rule.Decode(value, m)
-		return r.shows(declared.Parties(m)...)
+		if named, ok := m.(interface{ GetInstrument() string }); ok && r.showsIn(named.GetInstrument()) {
+			return true
+		}
+		if declared.Parties != nil {
+			return r.shows(declared.Parties(m)...)
+		}
 	}
 	owner, owned := rule.PartyOf(string(key))
 	return owned && r.shows(owner)

@@ -23,6 +23,8 @@ type reader struct {
 	height uint64 // of the past
 	// whose is the filter of Only, nil for none.
 	whose func(party string) bool
+	// instruments is the addition of AlsoInstruments, nil for none.
+	instruments func(instrument string) bool
 }
 
 // get reads a copy of a record, nil where there is none.

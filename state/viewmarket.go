@@ -290,7 +290,7 @@ func (v *View) Volumes(year tx.Year) (all []tx.Volume, err error) {
 func (v *View) marketData(r *reader, query func(market.Data)) (err error) {
 	defer rule.Recover(&err)
 	query(market.Data{
-		X:    v.rules(),
+		X: v.rules(), Oversees: v.instruments,
 		Scan: func(prefix, from []byte) iter.Seq2[[]byte, []byte] { return r.eachFrom(prefix, from, &err) },
 	})
 	return err
@@ -302,12 +302,12 @@ func (v *View) MarketEvents(after uint64, limit int) (all []tx.MarketEvent, newe
 	return all, newest, err
 }
 
-// Board is the top of an instrument's order book; false for an unknown instrument.
+// Board is the top of the order book of an allowance or a batch of CCER; false for an unknown instrument.
 func (v *View) Board(instrument string) (b tx.Board, ok bool, err error) {
-	i, ok := v.at.chain.Instrument[instrument]
-	if ok {
-		err = v.marketData(v.public(), func(d market.Data) { b = d.Board(&i) })
-	}
+	err = v.marketData(v.public(), func(d market.Data) {
+		b = d.Board(&tx.Instrument{Code: instrument})
+		ok = b.Instrument != ""
+	})
 	return b, ok, err
 }
 
@@ -362,10 +362,10 @@ func (v *View) Sessions(after string, limit int) (all []tx.BiddingSession, more 
 func (v *View) Alerts(day tx.Day) (all []tx.Alert, err error) {
 	// An alert compares a party with the whole market, so the filter applies to the results.
 	err = v.marketData(v.unfiltered(), func(d market.Data) { all = d.Alerts(day) })
-	all = slices.DeleteFunc(all, func(a tx.Alert) bool { return !v.shows(a.Parties...) })
+	all = slices.DeleteFunc(all, func(a tx.Alert) bool { return !v.showsIn(a.Instrument, a.Parties...) })
 	for _, a := range all {
 		for i, party := range a.Parties {
-			if !v.shows(party) {
+			if !v.showsIn(a.Instrument, party) {
 				a.Parties[i] = ""
 			}
 		}

@@ -43,7 +43,7 @@ func (v *View) OffersPage(instrument string, public bool, after int64, limit int
 func (v *View) marketPage(skip func(key []byte) bool, query func(market.Data)) (reached []byte, err error) {
 	defer rule.Recover(&err)
 	meterOf(v.store).Blur()
-	query(market.Data{X: v.rules(), Scan: func(prefix, from []byte) iter.Seq2[[]byte, []byte] {
+	query(market.Data{X: v.rules(), Oversees: v.instruments, Scan: func(prefix, from []byte) iter.Seq2[[]byte, []byte] {
 		return func(yield func(key, value []byte) bool) {
 			for key, value := range v.unfiltered().walk(prefix, from, func(last []byte) { reached = last }, &err) {
 				if (skip == nil || !skip(key)) && !yield(key, value) {

@@ -37,7 +37,7 @@ func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, 
 	}
 	p := page[tx.Risk]{after: after, limit: limit}
 	for cursor, o := range eachObligation(v, year, obligationRecords(&p, &v.reader, year, region, entity, &err), &err) {
-		found := func() tx.Risk { return risk(x, o, deadline) }
+		found := func() tx.Risk { return risk(x, o, deadline, v.freeReductions(x, o.Entity)) }
 		if standing != tx.StandingUnspecified {
 			r := found()
 			if r.Standing != standing {
@@ -52,8 +52,20 @@ func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, 
 	return p.result(err)
 }
 
+// freeReductions is a party's CCER that are not locked, pledged or frozen.
+func (v *View) freeReductions(x *rule.Tx, party string) tx.Tonnes {
+	free := tx.Tonnes(book.ReductionTotal(x, party).Number())
+	if free > 0 {
+		v.unfiltered().source(x).Scan(rule.KeyOf2(nil, book.RangeEncumbrance, party, ""), nil, func(value []byte) bool {
+			free = book.DecodeBatchHolding(free, value).Of[book.RegistryAvailable]
+			return true
+		})
+	}
+	return free
+}
+
 // risk of one obligation: what is missing, and whether money can buy it in time.
-func risk(x *rule.Tx, o *tx.Obligation, deadline tx.Day) tx.Risk {
+func risk(x *rule.Tx, o *tx.Obligation, deadline tx.Day, reductions tx.Tonnes) tx.Risk {
 	r := tx.Risk{Entity: o.Entity, Region: o.Region, Due: o.Due, Covered: o.Surrendered + o.Offset}
 	var price tx.Fen
 	var newest tx.Year
@@ -70,7 +82,7 @@ func risk(x *rule.Tx, o *tx.Obligation, deadline tx.Day) tx.Risk {
 		}
 	}
 	limit := compliance.OffsetLimit(x, o.Due)
-	r.Reductions = o.OffsetSubmitted + min(tx.Tonnes(book.ReductionTotal(x, o.Entity).Number()), max(0, limit-o.Offset-o.OffsetSubmitted))
+	r.Reductions = o.OffsetSubmitted + min(reductions, max(0, limit-o.Offset-o.OffsetSubmitted))
 	m := book.MoneyOf(x, o.Entity)
 	r.Money = m.Free()
 	r.Gap = max(0, r.Due-book.Capped(r.Covered, r.Usable, r.Reductions))
@@ -239,18 +251,18 @@ func (v *View) GroupPositions(year tx.Year, group, after string, limit int) (all
 	}
 	p := page[tx.GroupPosition]{after: after, limit: limit}
 	for _, name := range slices.Sorted(maps.Keys(members)) {
-		if !p.add(name, func() tx.GroupPosition { return groupPosition(x, year, name, members[name]) }) {
+		if !p.add(name, func() tx.GroupPosition { return v.groupPosition(x, year, name, members[name]) }) {
 			break
 		}
 	}
 	return p.result(err)
 }
 
-func groupPosition(x *rule.Tx, year tx.Year, name string, members []rule.Account) tx.GroupPosition {
+func (v *View) groupPosition(x *rule.Tx, year tx.Year, name string, members []rule.Account) tx.GroupPosition {
 	g := tx.GroupPosition{Group: name, Members: uint32(len(members))}
 	for _, a := range members {
 		_, o := compliance.ObligationOf(x, year, a)
-		r := risk(x, &o, 0)
+		r := risk(x, &o, 0, v.freeReductions(x, o.Entity))
 		g.Due, g.Covered, g.Usable = book.Capped(g.Due, r.Due), book.Capped(g.Covered, r.Covered), book.Capped(g.Usable, r.Usable)
 		g.Surplus = book.Capped(g.Surplus, max(0, r.Usable-max(0, r.Due-r.Covered)))
 		g.Deficit = book.Capped(g.Deficit, r.Gap)

@@ -51,6 +51,15 @@ func (s service) Blocks(in *BlocksRequest, stream Ledger_BlocksServer) (err erro
 		}
 		return s.endedOr(stream.Context(), err)
 	}
+	if in.To == 0 && in.From-1 > newest {
+		err = s.awaitCursor(ctx, in.From-1, "block", func(v View) (uint64, error) {
+			newest = v.Head().Height
+			return newest, nil
+		})
+		if err != nil {
+			return s.endedOr(stream.Context(), err)
+		}
+	}
 	to := in.To
 	if !in.Follow && to == 0 {
 		to = newest

@@ -125,6 +125,8 @@ type call struct {
 	bytes int
 	// working is whether it has a place among those in progress.
 	working bool
+	// detached is set once it no longer counts as an open call.
+	detached bool
 	// turn is the budget of dry runs or long queries in which it has a place, or nil.
 	turn *budget
 	// reader is who signed, once that is verified; known, whether the ledger has the key.
@@ -156,7 +158,15 @@ func (d *door) enter(ctx context.Context) (*call, error) {
 func (c *call) leave() {
 	c.rest()
 	c.keep(0)
-	c.calls.give(c.who, 1)
+	c.detach()
+}
+
+// detach gives back the place among the open calls.
+func (c *call) detach() {
+	if !c.detached {
+		c.detached = true
+		c.calls.give(c.who, 1)
+	}
 }
 
 // keep gives back all memory but that for some bytes.

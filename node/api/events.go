@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"strconv"
 	"sync"
@@ -13,7 +14,6 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"carbonledger/internal/readwork"
-	"carbonledger/node/api/asjson"
 	"carbonledger/node/internal/extract"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -25,8 +25,7 @@ func (s service) Events(in *EventsRequest, stream Ledger_EventsServer) error {
 	if err != nil {
 		return err
 	}
-	s.mark(ctx, fullName("Events"))
-	return s.follow(ctx, who, in, func() error { return stream.SendHeader(nil) }, stream.Send)
+	return s.followGRPC(stream, fullName("Events"), eventsFor(who, in))
 }
 
 // follower is who signed for a stream of events; nil: nobody, for those that are for everybody. A token
@@ -50,90 +49,27 @@ func (s *Server) follower(ctx context.Context, in *EventsRequest) (*reader, erro
 	return &who, nil
 }
 
-// follow hands over events until the client leaves, its token expires, the server stops or, with once,
-// all are sent. It calls begin once the request is known to be allowed.
-func (s *Server) follow(asked context.Context, who *reader, in *EventsRequest, begin func() error, send func(*Event) error) (err error) {
-	c := callOf(asked)
-	if err := mayName("party", in.Party, maxPartyBytes); err != nil {
-		return err
-	}
-	if !s.streams.try(c.who, 1) {
-		return crowded("streams of events")
-	}
-	defer s.streams.give(c.who, 1)
-	ctx, cancel := s.untilStop(asked)
-	defer cancel()
-	ctx, release := who.untilExpiry(ctx)
-	defer release()
-	defer func() { err = who.expiredOr(err) }()
-	replay := newReplay(ctx)
-	defer replay.settle()
-	var noted tx.Day
-	for next, height, begun := in.After, uint64(0), false; ; begun = true {
-		counted, err := replay.nextChunk(ctx)
-		if err != nil {
-			return s.endedOr(asked, err)
-		}
-		events, reached, newest, err := s.eventsBehind(counted, who, in.Party, next)
-		if today := tx.Instant(time.Now().UnixMilli()).Day(); in.Party != "" && who != nil && today != noted {
-			if unsaid := s.note(&access{reader: *who, method: "Events", subject: in.Party}, newest, err); unsaid != nil {
-				return unsaid
+// eventsFor is the public events, or with a party the entries of its statement.
+func eventsFor(who *reader, in *EventsRequest) *subscription {
+	return &subscription{
+		method: "Events", rightsOf: "ListStatement", who: who, party: in.Party, after: in.After, once: in.Once,
+		newest: func(v View) (uint64, error) {
+			if in.Party == "" {
+				return v.SizeAt(v.Head().Height)
 			}
-			noted = today
-		}
-		if err == nil && !begun {
-			err = begin()
-		}
-		if err != nil {
-			return s.endedOr(asked, err)
-		}
-		height = max(height, newest)
-		for i := range events {
-			replay.sent(events[i].Size())
-			if err := send(&events[i]); err != nil {
-				return err
+			size, _, err := v.StatementAt(v.Head().Height, in.Party, math.MaxUint64, 0)
+			return size, err
+		},
+		read: func(a *access, after uint64, m *readwork.Meter) ([]FeedEvent, uint64, error) {
+			height := a.view.Head().Height
+			if in.Party == "" {
+				events, reached, err := publicEvents(a.view, height, after, m)
+				return asFeedEvents(events), reached, err
 			}
-		}
-		if reached > next {
-			next = reached
-			continue
-		}
-		if in.Once {
-			return nil
-		}
-		if err := s.backend.WaitHeight(ctx, height+1); err != nil {
-			return s.endedOr(asked, viewFailure(ctx, err, newest, height+1))
-		}
+			events, err := a.ownEvents(height, in.Party, after, m)
+			return asFeedEvents(events), after + uint64(len(events)), err
+		},
 	}
-}
-
-// eventsBehind reads some events after a number, in one view. The next read begins behind reached, which
-// equals after if there are no more at the view's height.
-func (s *Server) eventsBehind(ctx context.Context, who *reader, party string, after uint64,
-) (all []Event, reached, newest uint64, err error) {
-	v, err := s.view(ctx, 0)
-	if err != nil {
-		return nil, 0, 0, err
-	}
-	defer func() {
-		if closed := v.Close(); err == nil && closed != nil {
-			err = broken(closed)
-		}
-	}()
-	newest = v.Head().Height
-	if party == "" {
-		all, reached, err = publicEvents(v, newest, after, readwork.FromContext(ctx))
-		return all, reached, newest, err
-	}
-	a, err := who.access(v, "ListStatement")
-	if err == nil {
-		err = a.may(party)
-	}
-	if err != nil {
-		return nil, 0, newest, err
-	}
-	all, err = a.ownEvents(newest, party, after, readwork.FromContext(ctx))
-	return all, after + uint64(len(all)), newest, err
 }
 
 // eventsAtOnce are read in one view.
@@ -214,11 +150,27 @@ func (a *access) ownEvents(height uint64, party string, after uint64, m *readwor
 		if err != nil {
 			return nil, broken(err)
 		}
+		if err := a.addOrders(all[len(all)-1].Receipt); err != nil {
+			return nil, broken(err)
+		}
 		if size > chunkBytes {
 			break
 		}
 	}
 	return all, nil
+}
+
+// addOrders completes a receipt from the log with its orders, if the reader may read all of its sender's receipts.
+func (a *access) addOrders(r *tx.Receipt) error {
+	if r == nil || r.Reason != tx.Accepted {
+		return nil
+	}
+	if sender, err := a.whole(r.Party); !sender {
+		return err
+	}
+	answered, _, err := a.view.Receipt(tx.ID(r.Id))
+	r.Orders = answered.Orders
+	return err
 }
 
 // eventOf reads an entry of the log.
@@ -274,22 +226,7 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	to := &eventWriter{w: w, control: http.NewResponseController(w), once: in.Once}
-	ended := make(chan struct{})
-	var beat sync.WaitGroup
-	beat.Go(func() { to.beat(ended) })
-	err = s.follow(ctx, who, in, to.begin, func(e *Event) error {
-		b, err := e.Marshal()
-		if err != nil {
-			return err
-		}
-		if b, err = asjson.Message("carbonledger.api.v1.Event", b); err != nil {
-			return err
-		}
-		return to.write(fmt.Sprintf("id: %d\ndata: %s\n\n", e.Number, b))
-	})
-	close(ended)
-	beat.Wait()
-	to.end(err)
+	to.end(s.followSSE(ctx, to, eventsFor(who, in)))
 }
 
 // eventWriter writes a stream that lasts: only a reader that takes nothing is left.

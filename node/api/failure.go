@@ -42,6 +42,7 @@ const (
 	reasonNotCurrent       = "NOT_CURRENT"
 	reasonClientTooOld     = "CLIENT_TOO_OLD"
 	reasonQueryTooLarge    = "QUERY_TOO_LARGE"
+	reasonVersionNotActive = "VERSION_NOT_ACTIVE"
 )
 
 // failure is a gRPC error in the making.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"path"
 	"strconv"
 	"sync"
 
@@ -14,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/node/api/asjson"
 )
 
@@ -23,13 +25,20 @@ type FeedEvent interface {
 	GetNumber() uint64
 }
 
-// Feed is a module's public stream of events that are numbered from 1 without gaps and are the same on every node.
+// Feed is a module's stream of events that are numbered from 1 without gaps and are the same on every node.
 // It is served over gRPC and as server-sent events, and a client resumes it at any node.
 type Feed struct {
 	// Method is the full gRPC name of the stream; Route is its HTTP path.
 	Method, Route string
-	// Read returns up to limit events behind a number.
+	// Read returns up to limit events behind a number. It serves a public feed without Page, which accepts any cursor.
 	Read func(v View, after uint64, limit int) ([]FeedEvent, error)
+	// Page is Read that also returns the number of the newest event. limit may be 0. party is empty in a public feed.
+	Page func(v View, party string, after uint64, limit int) (events []FeedEvent, newest uint64, err error)
+	// Request makes the feed private: each party has its own events, for the readers that the method's rights admit.
+	// It returns the message that a reader signs. A private feed needs Page.
+	Request func(party string, after uint64, once bool) gogoproto.Message
+	// Since is the first protocol version that has the events of Page.
+	Since uint32
 }
 
 var feeds []*Feed
@@ -41,60 +50,59 @@ func RegisterFeed(f *Feed) { feeds = append(feeds, f) }
 // Feeds returns the registered feeds.
 func Feeds() []*Feed { return feeds[:len(feeds):len(feeds)] }
 
-// Serve answers the feed's gRPC stream.
+// Serve answers the gRPC stream of a public feed.
 func (f *Feed) Serve(s *Server, stream grpc.ServerStream, after uint64, once bool) error {
-	ctx := stream.Context()
-	s.mark(ctx, f.Method)
-	begin := func() error { return stream.SendHeader(nil) }
-	return f.follow(ctx, s, after, once, begin, func(e FeedEvent) error { return stream.SendMsg(e) })
+	return f.ServeParty(s, stream, "", after, once)
 }
 
-// follow sends events until the client leaves, the server stops or, with once, all are sent. It calls begin when
-// the first read has succeeded.
-func (f *Feed) follow(asked context.Context, s *Server, after uint64, once bool, begin func() error, send func(FeedEvent) error) error {
-	who := callOf(asked).who
-	if !s.streams.try(who, 1) {
-		return crowded("streams of events")
+// ServeParty answers the gRPC stream of a private feed.
+func (f *Feed) ServeParty(s *Server, stream grpc.ServerStream, party string, after uint64, once bool) error {
+	sub, err := f.subscribe(stream.Context(), s, party, after, once)
+	if err != nil {
+		return err
 	}
-	defer s.streams.give(who, 1)
-	ctx, cancel := s.untilStop(asked)
-	defer cancel()
-	replay := newReplay(ctx)
-	defer replay.settle()
-	for begun := false; ; begun = true {
-		counted, err := replay.nextChunk(ctx)
-		if err != nil {
-			return s.endedOr(asked, err)
+	return s.followGRPC(stream, f.Method, sub)
+}
+
+func (s *Server) followGRPC(stream grpc.ServerStream, method string, sub *subscription) error {
+	s.mark(stream.Context(), method)
+	begin := func() error { return stream.SendHeader(nil) }
+	return s.follow(stream.Context(), sub, begin, func(e FeedEvent) error { return stream.SendMsg(e) })
+}
+
+// subscribe authenticates the reader of a private feed.
+func (f *Feed) subscribe(ctx context.Context, s *Server, party string, after uint64, once bool) (*subscription, error) {
+	sub := &subscription{method: path.Base(f.Method), rightsOf: path.Base(f.Method), after: after, once: once}
+	if f.Request != nil {
+		who, err := s.authenticate(ctx, f.Method, f.Request(party, after, once))
+		if err := first(err, wantName("party", party, maxPartyBytes)); err != nil {
+			return nil, err
 		}
-		var height uint64
-		events, err := look(counted, s, 0, func(v View, h uint64) (*[]FeedEvent, error) {
-			height = h
-			events, err := f.Read(v, after, eventsAtOnce)
-			return &events, err
-		})
-		if err == nil && !begun {
-			err = begin()
-		}
-		if err != nil {
-			return s.endedOr(asked, err)
-		}
-		for _, e := range *events {
-			replay.sent(gogoproto.Size(e))
-			if err := send(e); err != nil {
-				return err
-			}
-			after = e.GetNumber()
-		}
-		if len(*events) == eventsAtOnce {
-			continue
-		}
-		if once {
-			return nil
-		}
-		if err := s.backend.WaitHeight(ctx, height+1); err != nil {
-			return s.endedOr(asked, viewFailure(ctx, err, height, height+1))
-		}
+		callOf(ctx).signed(ctx, who)
+		sub.who, sub.party = &who, party
 	}
+	sub.read = func(a *access, after uint64, _ *readwork.Meter) (events []FeedEvent, _ uint64, err error) {
+		if f.Page == nil {
+			events, err = f.Read(a.view, after, eventsAtOnce)
+		} else {
+			events, _, err = f.Page(a.view, party, after, eventsAtOnce)
+		}
+		return events, after + uint64(len(events)), err
+	}
+	if f.Page != nil {
+		sub.newest = func(v View) (uint64, error) { return f.newest(v, party) }
+	}
+	return sub, nil
+}
+
+func (f *Feed) newest(v View, party string) (uint64, error) {
+	_, newest, err := f.Page(v, party, 0, 0)
+	if err == nil && newest == 0 && v.Head().ProtocolVersion < f.Since {
+		return 0, failure{code: codes.FailedPrecondition, reason: reasonVersionNotActive, text: fmt.Sprintf(
+			"%s needs protocol version %d, and the ledger runs version %d: poll the lists until the operators have activated it",
+			path.Base(f.Method), f.Since, v.Head().ProtocolVersion)}.err()
+	}
+	return newest, err
 }
 
 // handleFeeds adds the routes of all feeds.
@@ -109,7 +117,7 @@ func (s *Server) handleFeeds(mux *http.ServeMux) {
 
 // serveHTTP sends the feed as server-sent events whose ids are the numbers.
 func (f *Feed) serveHTTP(s *Server, to *eventWriter, r *http.Request) error {
-	after, once, err := feedPosition(r)
+	after, once, err := f.position(r)
 	if err != nil {
 		return err
 	}
@@ -127,12 +135,21 @@ func (f *Feed) serveHTTP(s *Server, to *eventWriter, r *http.Request) error {
 	if s.problem.Load().text != "" {
 		to.w.Header().Set(headerProblem, s.notServing())
 	}
+	ctx = context.WithValue(ctx, callKey{}, c)
+	sub, err := f.subscribe(ctx, s, r.URL.Query().Get("party"), after, once)
+	if err != nil {
+		return err
+	}
+	return s.followSSE(ctx, to, sub)
+}
+
+func (s *Server) followSSE(ctx context.Context, to *eventWriter, sub *subscription) error {
 	ended := make(chan struct{})
 	var beat sync.WaitGroup
 	beat.Go(func() { to.beat(ended) })
 	defer beat.Wait()
 	defer close(ended)
-	return f.follow(context.WithValue(ctx, callKey{}, c), s, after, once, to.begin, func(e FeedEvent) error {
+	err := s.follow(ctx, sub, to.begin, func(e FeedEvent) error {
 		b, err := gogoproto.Marshal(e)
 		if err == nil {
 			b, err = asjson.Message(gogoproto.MessageName(e), b)
@@ -142,14 +159,22 @@ func (f *Feed) serveHTTP(s *Server, to *eventWriter, r *http.Request) error {
 		}
 		return to.write(fmt.Sprintf("id: %d\ndata: %s\n\n", e.GetNumber(), b))
 	})
+	if cause := context.Cause(ctx); err != nil && IsNotCurrent(cause) {
+		return cause
+	}
+	return err
 }
 
-// feedPosition reads where a request wants to begin. A browser that reconnects sends Last-Event-ID.
-func feedPosition(r *http.Request) (after uint64, once bool, err error) {
-	query := r.URL.Query()
+// position reads where a request wants to begin. A browser that reconnects sends Last-Event-ID.
+func (f *Feed) position(r *http.Request) (after uint64, once bool, err error) {
+	query, names := r.URL.Query(), "after or once"
+	if f.Request != nil {
+		query.Del("party")
+		names = "party, " + names
+	}
 	for name := range query {
 		if name != "after" && name != "once" {
-			return 0, false, badRequest("there is no parameter %.40q: use after or once", name)
+			return 0, false, badRequest("there is no parameter %.40q: use %s", name, names)
 		}
 	}
 	once = query.Has("once")
@@ -172,7 +197,8 @@ func feedPosition(r *http.Request) (after uint64, once bool, err error) {
 }
 
 // FollowFeed passes the events behind a number to take, each once and in order, from whichever node answers. It
-// waits for new ones unless once is set. request makes the stream's request for a position.
+// waits for new ones unless once is set. request makes the stream's request for a position; that of a private
+// feed is signed with the client's key.
 func FollowFeed[E any, P interface {
 	*E
 	FeedEvent
@@ -206,7 +232,13 @@ func FollowFeed[E any, P interface {
 	return err
 }
 
-func (c *Client) openFeed(ctx context.Context, n *node, method string, request any) (grpc.ClientStream, error) {
+func (c *Client) openFeed(ctx context.Context, n *node, method string, request any) (_ grpc.ClientStream, err error) {
+	in, isMessage := request.(gogoproto.Message)
+	if isMessage && rights[path.Base(method)] != forAll { // not with a token, which the stream would outlast
+		if ctx, err = c.sign(ctx, method, in); err != nil {
+			return nil, err
+		}
+	}
 	stream, err := n.conn.NewStream(c.consistency(ctx), &grpc.StreamDesc{ServerStreams: true}, method)
 	if err != nil {
 		return nil, err

@@ -29,6 +29,9 @@ const (
 	proxyShare = 7
 	// streamsPerConnection bounds what one connection may have in the air.
 	streamsPerConnection = 64
+	// privateStreams is the number of private streams for each place of Config.MaxConcurrent: 8,192 by default, two
+	// for every firm. ownStreams is how many one party may have of its own events.
+	privateStreams, ownStreams = 16, 64
 	// workers are goroutines that take one call after the other: a new one would grow its stack
 	// again. Calls beyond them get their own.
 	workers = 256
@@ -142,6 +145,13 @@ func (b *budget) try(who holder, n int) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return len(b.lines[who]) == 0 && b.grab(who, n)
+}
+
+// tryWithin is try for one place, of which a holder may have only so many.
+func (b *budget) tryWithin(who holder, most int) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.held[who] < most && b.grab(who, 1)
 }
 
 // take waits for room until ctx ends, at most for the given time, and reports whether

@@ -183,7 +183,7 @@ func (s service) GetOrder(ctx context.Context, in *GetOrderRequest) (*GetOrderRe
 			return nil, err
 		}
 		order, ok, err := v.Order(in.Party, in.Reference)
-		if err == nil && !ok {
+		if err == nil && (!ok || !who.seesOrder(&order)) {
 			err = notFound(h, "no order %q of %s is registered", in.Reference, in.Party)
 		}
 		return &GetOrderResponse{Height: h, Order: order}, err

@@ -217,7 +217,8 @@ func (s service) ListReductionHoldings(ctx context.Context, in *ListReductionHol
 			return nil, err
 		}
 		items, total, next, err := v.ReductionHoldings(party, after, limit)
-		return &ListReductionHoldingsResponse{Page: page(h, total, "ListReductionHoldings", next), Holdings: items}, err
+		out := &ListReductionHoldingsResponse{Page: page(h, total, "ListReductionHoldings", next), Holdings: items}
+		return out, first(err, who.addEncumbered(out))
 	})
 }
 

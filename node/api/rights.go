@@ -30,6 +30,9 @@ const (
 	// part, alone or with one of the others: of everybody else's records a part, which
 	// the method picks.
 	part reach = 4
+	// market gives an exchange every party's records of its own market, and custody gives the CCER registry those of
+	// CCER. Other roles in the column have the reach without them.
+	market, custody reach = 8, 16
 )
 
 // Who asks: the columns of the table.
@@ -55,10 +58,12 @@ var (
 	// transactions are the own ones. Of its entities a region sees what they hold and ask
 	// of it, but not all that they do.
 	transactions = row{none, own, own, all, own, own, own, all, none}
-	// ofRegion: lots, pledges, applications and what belongs to them.
+	// ofRegion: lots, applications and what belongs to them.
 	ofRegion = row{none, own, its, all, own, own, own, all, none}
 	// trading is what the exchange made; day's sums are in bulletins, for everybody.
-	trading = row{none, own, own, all, all, own, own, all, none}
+	trading = row{none, own, own, all, market, own, own | market, all, none}
+	// encumbrances: the CCER registry executes judicial transfers of CCER.
+	encumbrances = row{none, own, its, all, own, own, own | custody, all, none}
 	// history shows everybody's transactions and records. The registry needs none of it
 	// for its work: what it may see it asks for by party.
 	history = row{none, none, none, none, none, none, none, all, all}
@@ -91,7 +96,7 @@ var rights = map[string]row{
 	// The bank does not see what orders lock.
 	"ListMoney": {none, own, own, all, own, own | part, own, all, none},
 	// Freezes are also for the court that ordered them, pledges for both sides.
-	"ListLots": ofRegion, "ListFreezes": ofRegion, "ListPledges": ofRegion,
+	"ListLots": ofRegion, "ListFreezes": encumbrances, "ListPledges": encumbrances,
 	// Who gives CCER out and who trades them know who has them.
 	"ListReductionHoldings": {none, own, its, all, own, own, all, all, none},
 
@@ -209,6 +214,8 @@ type access struct {
 	view   View
 	column int
 	reach  reach
+	// oversees accepts the instruments of which the reader also sees other parties' records; nil for none.
+	oversees func(instrument string) bool
 	// region remembers which parties are of the reader's region.
 	region map[string]bool
 	// unfiltered suspends the filter of the view's lists, for a lookup that is not part of the answer.
@@ -241,6 +248,9 @@ func (r *reader) access(v View, method string) (*access, error) {
 		return nil, r.denied(v, "the key is not a current key of %s with the right to read", r.party)
 	default:
 		a.reader = reader{} // and sees what everybody may
+	}
+	if err := a.overseeMarket(); err != nil {
+		return nil, err
 	}
 	if a.reach == own || a.reach == its {
 		v.Only(func(party string) bool {
@@ -288,7 +298,7 @@ func finalSuccessor(party string, account func(id string) (tx.Party, bool, error
 // sees reports whether the reader sees all that another method answers about a party.
 func (a *access) sees(method, party string) (bool, error) {
 	there := *a
-	there.reach = rights[method][a.column]
+	there.reach = rights[method][a.column] &^ (market | custody)
 	return there.whole(party)
 }
 
@@ -301,7 +311,7 @@ func (a *access) may(owner string) error {
 	switch {
 	case err != nil:
 		return err
-	case sees || a.reach&part != 0:
+	case sees || a.reach&part != 0 || a.oversees != nil:
 		return accounts(a.view, owner)
 	case a.reach == none:
 		return a.denied(a.view, "access to %s is denied to %s", a.method, a.party)
@@ -322,7 +332,7 @@ func (a *access) about(owner string) string {
 	switch {
 	case owner != "":
 		return owner
-	case a.reach == own:
+	case a.reach == own && a.oversees == nil:
 		return a.party
 	case a.reach&^part == its:
 		return a.party + "/*"
@@ -333,7 +343,7 @@ func (a *access) about(owner string) string {
 // list is may for a list by party. A reader that sees its own alone need not name
 // itself: the party to list is then returned, so that no others are passed over.
 func (a *access) list(party string) (string, error) {
-	if party == "" && a.reach == own {
+	if party == "" && a.reach == own && a.oversees == nil {
 		party = a.party
 	}
 	return party, a.may(party)

@@ -57,7 +57,7 @@ type Config struct {
 	// MaxConcurrent bounds the requests in progress and again those that wait
 	// for a height, a quarter of it the streams of blocks, and again those of
 	// submissions, each of which holds memory for requests; more are refused with RESOURCE_EXHAUSTED. No address, and no party that signs what
-	// it reads, gets more of them than are then still free.
+	// it reads, gets more of them than are then still free. Streams of a party's events have 16 times as many places.
 	MaxConcurrent int
 	// SubmitSilence is how long a stream of submissions may send no whole
 	// request before it ends: every request before has its answer by then.
@@ -90,6 +90,9 @@ type Server struct {
 	// their own, so that they cannot keep the others out.
 	requests, streams, submits, waits *budget
 	reading                           *readLimits
+	// private has the places of the streams of one party's events, and idle those of them that wait.
+	private *budget
+	idle    idleStreams
 	// ledger is the door to our service and to reflection.
 	ledger  *door
 	proxies forwarded.Proxies
@@ -144,6 +147,7 @@ func NewServer(c Config, b Backend) (*Server, error) {
 		cfg: c, backend: b, listener: listener, log: c.Logger, metrics: newMetrics(), health: health.NewServer(),
 		requests: newBudget(c.MaxConcurrent), waits: newBudget(c.MaxConcurrent),
 		streams: newBudget(c.MaxConcurrent / 4), submits: newBudget(c.MaxConcurrent / 4),
+		private: newBudget(privateStreams * c.MaxConcurrent),
 		proxies: proxies, methods: map[string]*jsonMethod{}, streamGrace: electionTime, reading: reading,
 	}
 	s.stopping, s.stop = context.WithCancel(context.Background())
@@ -260,7 +264,7 @@ func (s *Server) shutdown(ctx context.Context) error {
 
 // drain waits until no call is open; none enters any more.
 func (s *Server) drain(ctx context.Context) error {
-	for !s.ledger.calls.idle() {
+	for !s.ledger.calls.idle() || !s.private.idle() {
 		select {
 		case <-time.After(5 * time.Millisecond):
 		case <-ctx.Done():

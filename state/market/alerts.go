@@ -1,6 +1,7 @@
 package market
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -45,7 +46,7 @@ func reaches[N ~int64](value, base N, s rule.Share) bool {
 	return rule.Share{Numerator: s.Denominator, Denominator: s.Numerator}.Of(int64(value)) >= int64(base)
 }
 
-// Alerts lists a day's alerts by kind. Corporate groups and holdings are those of the view's height.
+// Alerts lists a day's alerts by kind. Each market is judged by itself. Corporate groups and holdings are those of the view's height.
 func (d Data) Alerts(day tx.Day) []tx.Alert {
 	all := slices.Concat(d.listedAlerts(day), d.withdrawalAlerts(day), d.roundAlerts(day), d.holderAlerts(day))
 	for i := range all {
@@ -53,6 +54,17 @@ func (d Data) Alerts(day tx.Day) []tx.Alert {
 	}
 	slices.SortStableFunc(all, func(a, b tx.Alert) int { return int(a.Kind - b.Kind) })
 	return all
+}
+
+// participant is a firm in one market, which venue.all names.
+type participant struct{ market, party string }
+
+func (p participant) compare(q participant) int {
+	return cmp.Or(cmp.Compare(p.market, q.market), cmp.Compare(p.party, q.party))
+}
+
+func (p participant) alert(kind tx.AlertKind, value, base tx.Tonnes) tx.Alert {
+	return tx.Alert{Kind: kind, Instrument: p.market, Parties: []string{p.party}, Value: int64(value), Base: int64(base)}
 }
 
 func tradeAlert(kind tx.AlertKind, t *tx.TradeRecord, value, base int64) tx.Alert {
@@ -70,8 +82,7 @@ func (d Data) listedAlerts(day tx.Day) (all []tx.Alert) {
 		last[q.Instrument] = q.PreviousClose
 	}
 	groups, away := x.Parameter(parameterAlertGroup, day) == "on", x.ShareOn(parameterAlertAway, day)
-	var total tx.Tonnes
-	traded, trades := map[string]tx.Tonnes{}, 0
+	traded, total, trades := map[participant]tx.Tonnes{}, map[string]tx.Tonnes{}, map[string]int{}
 	for t := range d.trades(day, 0) {
 		if t.Kind != tx.Listed {
 			continue
@@ -79,18 +90,21 @@ func (d Data) listedAlerts(day tx.Day) (all []tx.Alert) {
 		if groups && sameGroup(x, t.Buy.Party, t.Sell.Party) {
 			all = append(all, tradeAlert(tx.AlertGroup, t, int64(t.Tonnes), 0))
 		}
-		if before := last[t.Instrument]; reaches(max(t.Price-before, before-t.Price), before, away) {
+		// The base prices of past days are not kept, so the day's first trade of a CCER product has nothing to compare with.
+		if before, known := last[t.Instrument]; known && reaches(max(t.Price-before, before-t.Price), before, away) {
 			all = append(all, tradeAlert(tx.AlertAway, t, int64(t.Price), int64(before)))
 		}
 		last[t.Instrument] = t.Price
-		traded[t.Buy.Party] += t.Tonnes
-		traded[t.Sell.Party] += t.Tonnes
-		total, trades = total+t.Tonnes, trades+1
+		market := venueOf(x, t.Instrument).all
+		traded[participant{market, t.Buy.Party}] += t.Tonnes
+		traded[participant{market, t.Sell.Party}] += t.Tonnes
+		total[market] += t.Tonnes
+		trades[market]++
 	}
 	share := x.ShareOn(parameterAlertShare, day)
-	for _, party := range slices.Sorted(maps.Keys(traded)) {
-		if trades >= fewest && reaches(traded[party], total, share) {
-			all = append(all, tx.Alert{Kind: tx.AlertShare, Parties: []string{party}, Value: int64(traded[party]), Base: int64(total)})
+	for _, p := range slices.SortedFunc(maps.Keys(traded), participant.compare) {
+		if trades[p.market] >= fewest && reaches(traded[p], total[p.market], share) {
+			all = append(all, p.alert(tx.AlertShare, traded[p], total[p.market]))
 		}
 	}
 	return all
@@ -102,7 +116,7 @@ func (d Data) withdrawalAlerts(day tx.Day) (all []tx.Alert) {
 		orders             int
 		ordered, withdrawn tx.Tonnes
 	}
-	firms := map[string]ordering{}
+	firms := map[participant]ordering{}
 	prefix := rule.DayKey(nil, rangeDayOrder, day)
 	for _, name := range d.Scan(prefix, prefix) {
 		party, reference := rule.CutKey(string(name))
@@ -111,17 +125,18 @@ func (d Data) withdrawalAlerts(day tx.Day) (all []tx.Alert) {
 		if r.Kind == tx.Bidding {
 			continue
 		}
-		f := firms[party]
+		p := participant{venueOf(d.X, r.Instrument).all, party}
+		f := firms[p]
 		f.orders, f.ordered = f.orders+1, book.Capped(f.ordered, r.Quantity)
 		if r.State == tx.OrderWithdrawn && r.EndCause == tx.EndCauseUnspecified {
 			f.withdrawn = book.Capped(f.withdrawn, r.Quantity-r.Filled)
 		}
-		firms[party] = f
+		firms[p] = f
 	}
 	share := d.X.ShareOn(parameterAlertWithdrawn, day)
-	for _, party := range slices.Sorted(maps.Keys(firms)) {
-		if f := firms[party]; f.orders >= fewest && reaches(f.withdrawn, f.ordered, share) {
-			all = append(all, tx.Alert{Kind: tx.AlertWithdrawn, Parties: []string{party}, Value: int64(f.withdrawn), Base: int64(f.ordered)})
+	for _, p := range slices.SortedFunc(maps.Keys(firms), participant.compare) {
+		if f := firms[p]; f.orders >= fewest && reaches(f.withdrawn, f.ordered, share) {
+			all = append(all, p.alert(tx.AlertWithdrawn, f.withdrawn, f.ordered))
 		}
 	}
 	return all
@@ -136,11 +151,12 @@ func (d Data) roundAlerts(day tx.Day) (all []tx.Alert) {
 		}
 	}
 	window := int(min(d.X.WholeOn(parameterAlertRound, day), maxRoundDays))
-	type pair struct{ seller, buyer string }
+	type pair struct{ market, seller, buyer string }
 	sold, named := map[pair]tx.Tonnes{}, map[pair]bool{}
 	for _, on := range days[max(0, len(days)-window):] {
 		for t := range d.trades(on, 0) {
-			this, back := pair{t.Sell.Party, t.Buy.Party}, pair{t.Buy.Party, t.Sell.Party}
+			market := venueOf(d.X, t.Instrument).all
+			this, back := pair{market, t.Sell.Party, t.Buy.Party}, pair{market, t.Buy.Party, t.Sell.Party}
 			if on == day && sold[back] > 0 && !named[this] {
 				named[this], named[back] = true, true
 				all = append(all, tradeAlert(tx.AlertRound, t, int64(t.Tonnes), int64(sold[back])))

@@ -21,6 +21,8 @@ type Data struct {
 	Scan func(prefix, from []byte) iter.Seq2[[]byte, []byte]
 	// OfferEnded, if set, is called with each offer that Offers finds no longer open.
 	OfferEnded func(number int64)
+	// Oversees, if set, accepts the instruments of which Offers shows a reader every party's offers.
+	Oversees func(instrument string) bool
 }
 
 // FeedSize is the number of the newest market event.
@@ -40,21 +42,17 @@ func (d Data) Events(after uint64, limit int) (all []tx.MarketEvent) {
 	return all
 }
 
-// Board is the five best prices of each side of an instrument's book.
+// Board is the five best prices of each side of a book. The code may name a batch of CCER; if it is unknown, the board
+// is empty.
 func (d Data) Board(i *tx.Instrument) tx.Board {
-	x := d.X
-	listing := ListingOf(x, i)
-	b := tx.Board{
-		Instrument: i.Code, Day: x.Facts.OpenDay, Feed: d.FeedSize(), PreviousClose: listing.PreviousClose,
-		Suspended: listing.Suspended, Buy: d.levels(i.Code, tx.Buy), Sell: d.levels(i.Code, tx.Sell),
+	s, ok := d.BookStatus(i.Code)
+	if !ok {
+		return tx.Board{}
 	}
-	_, today := bulletin(x, b.Day)
-	for _, q := range today.Instruments {
-		if q.Instrument == i.Code && q.ListedTonnes > 0 {
-			b.LastPrice = q.Close
-		}
+	return tx.Board{
+		Instrument: i.Code, Day: d.X.Facts.OpenDay, Feed: d.FeedSize(), PreviousClose: s.BasePrice, LastPrice: s.LastPrice,
+		Suspended: s.Suspended || s.MarketSuspended, Buy: d.levels(i.Code, tx.Buy), Sell: d.levels(i.Code, tx.Sell),
 	}
-	return b
 }
 
 func (d Data) levels(instrument string, side tx.Side) (all []tx.PriceLevel) {
@@ -165,7 +163,7 @@ func (d Data) Offers(instrument string, mayRead func(party string) bool, after i
 			continue
 		}
 		to := addressee(d.X, &r)
-		own := mayRead != nil && mayRead(r.Party)
+		own := mayRead != nil && (mayRead(r.Party) || d.Oversees != nil && d.Oversees(r.Instrument))
 		if shown := own || to == "" && mayRead == nil || to != "" && mayRead != nil && mayRead(to); !shown {
 			continue
 		}

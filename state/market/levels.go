@@ -34,8 +34,11 @@ const maxBand = 1 << 16
 
 // band is the range of prices that listed orders may have on the open day.
 func band(x *rule.Tx, instrument string) (lowest, highest tx.Fen) {
-	previous := openedAt(x, instrument)
-	away := tx.Fen(x.ShareOn(venueOf(x, instrument).listedLimit, x.Facts.OpenDay).Of(int64(previous)))
+	return bandAround(openedAt(x, instrument), x.ShareOn(venueOf(x, instrument).listedLimit, x.Facts.OpenDay))
+}
+
+func bandAround(previous tx.Fen, limit rule.Share) (lowest, highest tx.Fen) {
+	away := tx.Fen(limit.Of(int64(previous)))
 	return max(1, previous-away), min(rule.MaxPrice, previous+away)
 }
 

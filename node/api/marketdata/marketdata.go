@@ -1,5 +1,5 @@
 // Package marketdata serves the order book, the tape, sessions, alerts and the market feed. Clients call
-// NewMarketDataClient with api.Client.Conn for queries, and Follow for the feed.
+// NewMarketDataClient or NewTradingClient with api.Client.Conn for queries, and Follow or FollowOrders for the streams.
 package marketdata
 
 import (
@@ -53,7 +53,7 @@ type applicationView interface {
 
 const feedMethod = "/carbonledger.api.marketdata.v1.MarketData/MarketFeed"
 
-var feed = &api.Feed{Method: feedMethod, Route: "/v1/market/feed", Read: readFeed}
+var feed = &api.Feed{Method: feedMethod, Route: "/v1/market/feed", Page: readFeed}
 
 func init() {
 	api.RegisterFeed(feed)
@@ -66,12 +66,12 @@ func init() {
 			{Name: "GetCandles", Route: "/v1/market/candles/{instrument}", Read: api.Public()},
 			{Name: "ListOffers", Route: "/v1/market/offers", Read: api.Public()},
 			{Name: "ListOwnOffers", Route: "/v1/market/own-offers", Read: api.Rights{
-				Entity: api.ScopeOwn, Registry: api.ScopeAll, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
+				Entity: api.ScopeOwn, Registry: api.ScopeAll, Exchange: api.ScopeMarket, CCER: api.ScopeMarket, Auditor: api.ScopeAll,
 			}},
 			{Name: "ListSessions", Route: "/v1/market/sessions", Read: api.Public()},
 			// A firm must not learn that it is being watched.
 			{Name: "ListAlerts", Route: "/v1/market/alerts", Read: api.Rights{
-				Region: api.ScopeRegion, Exchange: api.ScopeAll, Auditor: api.ScopeAll,
+				Region: api.ScopeRegion, Exchange: api.ScopeMarket, CCER: api.ScopeMarket, Auditor: api.ScopeAll,
 			}},
 			{Name: "MarketFeed", Read: api.Public()},
 		},
@@ -97,17 +97,24 @@ func Follow(ctx context.Context, c *api.Client, in *MarketFeedRequest, take func
 	return api.FollowFeed(ctx, c, feedMethod, in.After, in.Once, request, take)
 }
 
-func readFeed(v api.View, after uint64, limit int) ([]api.FeedEvent, error) {
+func readFeed(v api.View, _ string, after uint64, limit int) ([]api.FeedEvent, uint64, error) {
 	view, ok := v.(View)
 	if !ok {
-		return nil, errors.New("this server's backend has no market feed")
+		return nil, 0, errors.New("this server's backend has no market feed")
 	}
-	events, _, err := view.MarketEvents(after, limit)
+	return feedPage(view.MarketEvents(after, limit))
+}
+
+// feedPage gives events the form that api.Feed expects.
+func feedPage[E any, P interface {
+	*E
+	api.FeedEvent
+}](events []E, newest uint64, err error) ([]api.FeedEvent, uint64, error) {
 	all := make([]api.FeedEvent, len(events))
 	for i := range events {
-		all[i] = &events[i]
+		all[i] = P(&events[i])
 	}
-	return all, err
+	return all, newest, err
 }
 
 type handlers struct {
@@ -123,7 +130,7 @@ func (h *handlers) MarketFeed(in *MarketFeedRequest, stream MarketData_MarketFee
 func (h *handlers) GetBoard(ctx context.Context, in *GetBoardRequest) (*GetBoardResponse, error) {
 	return api.Query(ctx, h.server, in, "", func(v View, height uint64) (*GetBoardResponse, error) {
 		board, ok, err := v.Board(in.Instrument)
-		if !ok {
+		if err == nil && !ok {
 			return nil, noInstrument(v, in.Instrument)
 		}
 		return &GetBoardResponse{Height: height, Board: board}, err
@@ -159,8 +166,8 @@ func (h *handlers) GetCandles(ctx context.Context, in *GetCandlesRequest) (*GetC
 		return nil, api.BadRequest("minutes %d: use 1 to 1440", in.Minutes)
 	}
 	return api.Query(ctx, h.server, in, "", func(v View, height uint64) (*GetCandlesResponse, error) {
-		if !v.HasInstrument(in.Instrument) {
-			return nil, noInstrument(v, in.Instrument)
+		if err := checkInstrument(v, in.Instrument); err != nil {
+			return nil, err
 		}
 		day, _, err := checkList(v, in.Day, "", "")
 		if err != nil {
@@ -268,11 +275,14 @@ func checkList(v View, day tx.Day, instrument, cursor string) (_ tx.Day, after i
 	if day == 0 {
 		day = v.Head().Day
 	}
+	if instrument != "" {
+		err = checkInstrument(v, instrument)
+	}
 	switch {
 	case !day.Valid():
 		return 0, 0, api.BadRequest("day %d: want a day as YYYYMMDD", day)
-	case instrument != "" && !v.HasInstrument(instrument):
-		return 0, 0, noInstrument(v, instrument)
+	case err != nil:
+		return 0, 0, err
 	case cursor == "":
 		return day, 0, nil
 	}

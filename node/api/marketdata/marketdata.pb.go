@@ -1853,7 +1853,7 @@ type MarketDataClient interface {
 	GetCandles(ctx context.Context, in *GetCandlesRequest, opts ...grpc.CallOption) (*GetCandlesResponse, error)
 	// The open bulk offers that anybody may accept, by order number.
 	ListOffers(ctx context.Context, in *ListOffersRequest, opts ...grpc.CallOption) (*ListOffersResponse, error)
-	// The open bulk offers from or to the reader, by order number. Exchange, registry and auditors get all.
+	// The open bulk offers from or to the reader, by order number. Registry and auditors get all, and an exchange those of its market.
 	ListOwnOffers(ctx context.Context, in *ListOffersRequest, opts ...grpc.CallOption) (*ListOffersResponse, error)
 	// The bidding sessions and auctions that the ledger runs or ran, by name.
 	ListSessions(ctx context.Context, in *ListSessionsRequest, opts ...grpc.CallOption) (*ListSessionsResponse, error)
@@ -1978,7 +1978,7 @@ type MarketDataServer interface {
 	GetCandles(context.Context, *GetCandlesRequest) (*GetCandlesResponse, error)
 	// The open bulk offers that anybody may accept, by order number.
 	ListOffers(context.Context, *ListOffersRequest) (*ListOffersResponse, error)
-	// The open bulk offers from or to the reader, by order number. Exchange, registry and auditors get all.
+	// The open bulk offers from or to the reader, by order number. Registry and auditors get all, and an exchange those of its market.
 	ListOwnOffers(context.Context, *ListOffersRequest) (*ListOffersResponse, error)
 	// The bidding sessions and auctions that the ledger runs or ran, by name.
 	ListSessions(context.Context, *ListSessionsRequest) (*ListSessionsResponse, error)

@@ -183,15 +183,19 @@ func (d *document) paths(methods map[string]protoreflect.MethodDescriptor) (obje
 	for _, f := range api.Feeds() {
 		m := methods[path.Base(f.Method)]
 		number := object{"type": "string", "format": "uint64"}
+		var party []object
+		if f.Request != nil {
+			party = []object{{"name": "party", "in": "query", "required": true, "schema": object{"type": "string"}}}
+		}
 		all[f.Route] = object{"get": object{
 			"operationId": lower(string(m.Name())), "tags": []string{"read"},
 			"description": said(m) + "\n\nServer-sent events: the id of each is its number, its data the event as JSON.",
-			"parameters": []object{
+			"parameters": append(party, []object{
 				{"name": "after", "in": "query", "schema": number},
 				{"name": "once", "in": "query", "schema": object{"type": "boolean"}},
 				allowStale,
 				{"name": "Last-Event-ID", "in": "header", "description": "Replaces after. Browsers send it when they reconnect.", "schema": number},
-			},
+			}...),
 			"responses": d.responses(m, "text/event-stream"),
 		}}
 	}

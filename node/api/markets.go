@@ -1,0 +1,67 @@
+package api
+
+import "carbonledger/tx"
+
+// marketView is a View that tells the allowance market from the CCER market.
+type marketView interface {
+	// AlsoInstruments adds to the filter of Only every party's records of the accepted instruments.
+	AlsoInstruments(accept func(instrument string) bool)
+}
+
+// overseeMarket resolves the reaches market and custody for a reader's role.
+func (a *access) overseeMarket() error {
+	granted := a.reach & (market | custody)
+	if a.reach &^= granted; granted == 0 {
+		return nil
+	}
+	p, _, err := a.view.Party(a.party)
+	if err != nil {
+		return broken(err)
+	}
+	exchange := p.Role == tx.Exchange || p.Role == tx.CCERExchange
+	if granted == market && !exchange || granted == custody && p.Role != tx.CCERRegistry {
+		return nil
+	}
+	view, ok := a.view.(marketView)
+	if !ok {
+		if p.Role == tx.Exchange && a.view.Head().ProtocolVersion < 3 { // all orders are of allowances
+			a.reach = all
+		}
+		return nil
+	}
+	a.reach, a.oversees = own, func(instrument string) bool {
+		return (instrument == "" || a.view.HasInstrument(instrument)) == (p.Role == tx.Exchange)
+	}
+	view.AlsoInstruments(a.oversees)
+	return nil
+}
+
+// seesOrder reports whether an order of a party that may has admitted is in the reader's market.
+func (a *access) seesOrder(r *tx.OrderRecord) bool {
+	return a.oversees == nil || a.oversees(r.Instrument)
+}
+
+// encumbranceView is a View that splits holdings of CCER.
+type encumbranceView interface {
+	Encumbered(holdings []tx.ReductionHolding) ([]tx.Holding, error)
+}
+
+// addEncumbered splits the holdings of a page. The CCER exchange learns what is free and what is locked, but not
+// whether a pledge or a freeze binds the rest.
+func (a *access) addEncumbered(out *ListReductionHoldingsResponse) error {
+	view, ok := a.view.(encumbranceView)
+	if !ok {
+		return nil
+	}
+	reader, _, err := a.view.Party(a.party)
+	if err != nil {
+		return err
+	}
+	out.Encumbered, err = view.Encumbered(out.Holdings)
+	for i := range out.Encumbered {
+		if h := &out.Encumbered[i]; reader.Role == tx.CCERExchange {
+			h.Pledged, h.Frozen, out.Page.Hidden = 0, 0, []string{"pledged", "frozen"}
+		}
+	}
+	return err
+}
