@@ -12,6 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"carbonledger/state"
+	"carbonledger/state/book"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -47,9 +49,13 @@ type ledger struct {
 	newest *state.View
 }
 
+// participant may trade only CCER.
+const participant = "participant"
+
 var institutions = map[string]tx.Role{
 	"ministry": tx.Ministry, "registry": tx.Registry, "exchange": tx.Exchange, "bank": tx.SettlementBank,
 	"timekeeper": tx.Timekeeper, "province": tx.RegionDepartment, "court": tx.Court,
+	"ccer-registry": tx.CCERRegistry, "ccer-exchange": tx.CCERExchange, "other-ccer-exchange": tx.CCERExchange,
 }
 
 func newLedger(t testing.TB, s setup) *ledger {
@@ -74,6 +80,7 @@ func newLedger(t testing.TB, s setup) *ledger {
 	for i, id := range traders {
 		l.found(tx.OpenAccount{Id: id, Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(i)}, id)
 	}
+	l.found(tx.OpenAccount{Id: participant, Role: tx.CCERParticipant, USCC: tx.PracticeUSCC(len(traders))}, participant)
 	parameters := map[string]string{"engine.day": "ledger", "engine.listed": "ledger", "engine.block": "ledger", "engine.bidding": "ledger"}
 	maps.Copy(parameters, s.parameters)
 	for _, name := range slices.Sorted(maps.Keys(parameters)) {
@@ -168,6 +175,8 @@ func (l *ledger) sign(party string, messages ...any) []byte {
 	switch first := body.Operations[0]; {
 	case first.GetBringForward() != nil:
 		keys = slices.Concat(keys, l.keys["ministry"])
+	case first.GetRecordCCERTrade() != nil:
+		keys = slices.Concat(keys, l.keys[first.GetRecordCCERTrade().Seller], l.keys[first.GetRecordCCERTrade().Buyer])
 	case first.GetAnnounceAuction() != nil && party != "registry":
 		keys = slices.Concat(keys, l.keys["registry"])
 	}
@@ -289,8 +298,8 @@ func (l *ledger) reconcile() {
 }
 
 // balances are a party's money (balance, locked, proceeds) and its units (trading, locked, frozen) by instrument.
-// Those that are all zero are left out.
-func (l *ledger) balances(party string) map[string][3]int64 {
+// Those that are all zero are left out, and so are CCER other than the given batches.
+func (l *ledger) balances(party string, batches ...string) map[string][3]int64 {
 	all := map[string][3]int64{}
 	l.view(func(v *state.View) {
 		money, _, _, err := v.Money(party, "", 1)
@@ -302,6 +311,10 @@ func (l *ledger) balances(party string) map[string][3]int64 {
 		l.must(err)
 		for _, h := range holdings {
 			all[h.Instrument] = [3]int64{int64(h.TradingAvailable), int64(h.Locked), int64(h.Frozen)}
+		}
+		for _, batch := range batches {
+			_, h := book.HoldingOf(v.Source().Tx, party, batch)
+			all[batch] = [3]int64{int64(h.Of[book.RegistryAvailable]), int64(h.Of[book.Locked]), int64(h.Of[book.Frozen])}
 		}
 	})
 	maps.DeleteFunc(all, func(_ string, n [3]int64) bool { return n == [3]int64{} })
@@ -344,6 +357,38 @@ func (l *ledger) order(party, reference string) (r tx.OrderRecord) {
 	return r
 }
 
+// records reads the records of a type whose keys continue with prefix, beginning at prefix+from.
+func records[M any, P interface {
+	*M
+	rule.Message
+}](l *ledger, prefix string, from []byte) (all []M) {
+	l.view(func(v *state.View) {
+		key := rule.KeyOf1(nil, rule.RangeOf[M](), prefix)
+		v.Source().Scan(key, slices.Concat(key, from), func(value []byte) bool {
+			var m M
+			rule.Decode(slices.Clone(value), P(&m))
+			all = append(all, m)
+			return true
+		})
+	})
+	return all
+}
+
+// issueCCER registers a typed batch, and hands it out to its holders.
+func (l *ledger) issueCCER(batch string, holders map[string]tx.Tonnes) {
+	l.t.Helper()
+	issue := &tx.RegisterReduction{Batch: batch, Project: "wind", To: participant, Document: batch}
+	operations := []any{issue}
+	for _, id := range slices.Sorted(maps.Keys(holders)) {
+		if issue.Tonnes += holders[id]; id != participant && holders[id] > 0 {
+			operations = append(operations, &tx.TransferByLaw{
+				Kind: tx.Succession, From: participant, To: id, Instrument: batch, Tonnes: holders[id], Document: batch + id,
+			})
+		}
+	}
+	l.accept("ccer-registry", operations...)
+}
+
 // feedBook is the order book that a client builds from the feed: instrument, side, price, then tonnes and orders.
 type feedBook map[string]map[string]map[tx.Fen][2]int64
 
@@ -378,7 +423,7 @@ func (b feedBook) levels(instrument, side string) (all [][3]int64) {
 }
 
 // checkBoard compares the board query with the top of a book.
-func (l *ledger) checkBoard(book feedBook, instrument string) {
+func (l *ledger) checkBoard(fed feedBook, instrument string) {
 	l.t.Helper()
 	b := l.board(instrument)
 	for side, levels := range map[string][]tx.PriceLevel{"buy": b.Buy, "sell": b.Sell} {
@@ -393,7 +438,7 @@ func (l *ledger) checkBoard(book feedBook, instrument string) {
 				l.t.Fatalf("the orders of a level do not add up: %v", &level)
 			}
 		}
-		want := book.levels(instrument, side)
+		want := fed.levels(instrument, side)
 		if want = want[:min(len(want), 5)]; !slices.Equal(got, want) {
 			l.t.Fatalf("%s, %s side: the board has %v, the feed gives %v", instrument, side, got, want)
 		}

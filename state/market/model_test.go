@@ -7,39 +7,80 @@ import (
 	"carbonledger/tx"
 )
 
-// model is a second implementation of one instrument's clock days, written from the rules' description and sharing
+// model is a second implementation of clock days in both markets, written from the rules' description and sharing
 // no code with them. It has no book and no running totals: it keeps the day's orders and trades in lists and derives
-// every lock, level and limit by reading them all.
+// every lock, level and limit by reading them all. Its files are model*_test.go.
 type model struct {
-	passed                 int
+	version                uint32
+	passed, turnDays       int
 	mayCross, refuseGroups bool
 	over                   tx.Tonnes // holding.over; negative for none
+	vat                    tx.Fen    // per cent
+	allowances, ccer       *modelMarket
+	products               map[string]*modelProduct
 	group                  map[string]string
-	allocated, units       map[string]tx.Tonnes // units and money change only in settlement
+	allocated              map[string]tx.Tonnes
 	money                  map[string]tx.Fen
-	previous               tx.Fen
+	day                    tx.Day
 	minute                 int
-	open, suspended        bool
-	references             map[tx.OrderName]bool
+	open                   bool
+	references             map[tx.OrderName]*modelOrder // of all days
 	orders                 []*modelOrder
 	trades                 []modelTrade
 	sessions               []*modelSession
+	payments               []modelPayment
+	// seen counts the outcomes that occurred.
+	seen map[string]int
 }
+
+type modelMarket struct {
+	name, exchange, payee   string
+	leastListed, leastBlock tx.Tonnes
+	rates                   map[tx.Side]tx.Fen // in ten-thousandths
+	suspended               bool
+}
+
+// modelProduct is an allowance instrument or a batch of CCER.
+type modelProduct struct {
+	name          string
+	market        *modelMarket
+	base          tx.Fen // 0 while it has no price
+	announced     tx.Fen // a first base price, for tomorrow
+	suspended     bool
+	units, frozen map[string]tx.Tonnes
+	history       []modelTrade // of all days, with those of an outside exchange
+}
+
+func (p *modelProduct) isCCER() bool { return p.market.name == "ccer" }
+
+func (p *modelProduct) stopped() bool { return p.suspended || p.market.suspended }
 
 type modelOrder struct {
 	party, reference, to, session string
+	number                        int64
+	of                            *modelProduct
 	kind                          tx.TradeKind
 	side                          tx.Side
 	price                         tx.Fen
 	tonnes, left                  tx.Tonnes // left is 0 once it has ended
 	answers                       *modelOrder
+	auction                       bool
+	last                          tx.OrderEventKind // the last thing that happened to it
 }
 
-func (o *modelOrder) hiddenFrom(party string) bool {
-	return o == nil || o.party != party && (o.session != "" || o.to != "" && o.to != party)
+func (o *modelOrder) end(how tx.OrderEventKind) {
+	if o.left > 0 {
+		o.left, o.last = 0, how
+	}
+}
+
+func (m *model) hidden(o *modelOrder, party string) bool {
+	return o == nil || m.version >= 3 && o.party != party && (o.session != "" || o.to != "" && o.to != party)
 }
 
 type modelTrade struct {
+	day           tx.Day
+	of            *modelProduct
 	kind          tx.TradeKind
 	buyer, seller string
 	price         tx.Fen
@@ -71,78 +112,129 @@ func cost(tonnes tx.Tonnes, price tx.Fen) tx.Fen { return tx.Fen(tonnes) * price
 
 // position is what the day's orders, trades and sessions add up to for one party.
 type position struct {
-	lockedUnits, buying   tx.Tonnes
+	lockedUnits, buying   tx.Tonnes // of one product
 	lockedMoney, proceeds tx.Fen
 }
 
-func (m *model) position(party string) (p position) {
+func (m *model) position(party string, of *modelProduct) (p position) {
+	count := func(sum *tx.Tonnes, product *modelProduct, tonnes tx.Tonnes) {
+		if product == of {
+			*sum += tonnes
+		}
+	}
 	for _, o := range m.orders {
 		if o.party == party && o.side == tx.Sell {
-			p.lockedUnits += o.left
+			count(&p.lockedUnits, o.of, o.left)
 		} else if o.party == party {
-			p.buying, p.lockedMoney = p.buying+o.left, p.lockedMoney+cost(o.left, o.price)
+			count(&p.buying, o.of, o.left)
+			p.lockedMoney += o.gross(o.left)
 		}
 	}
 	for _, t := range m.trades {
 		if t.buyer == party {
-			p.buying, p.lockedMoney = p.buying+t.tonnes, p.lockedMoney+cost(t.tonnes, t.price)
+			count(&p.buying, t.of, t.tonnes)
+			p.lockedMoney += cost(t.tonnes, t.price) + t.fee(tx.Buy)
 		}
 		if t.seller == party {
-			p.proceeds += cost(t.tonnes, t.price)
-			p.lockedUnits += t.tonnes
+			count(&p.lockedUnits, t.of, t.tonnes)
+			p.proceeds += cost(t.tonnes, t.price) - t.fee(tx.Sell)
 		}
 	}
 	for _, s := range m.sessions {
 		if s.seller == party && !s.ended {
-			p.lockedUnits += s.tonnes
+			count(&p.lockedUnits, m.products[cea], s.tonnes)
 		}
 	}
 	return p
 }
 
-func (m *model) cover(party string, side tx.Side, tonnes tx.Tonnes, amount tx.Fen) answer {
-	p := m.position(party)
-	if side == tx.Sell {
-		if free := m.units[party] - p.lockedUnits; free < tonnes {
-			return counted(tx.InsufficientHolding, free, tonnes)
+// cover checks that a party can afford a new order, which costs a buyer so much with fees.
+func (m *model) cover(o *modelOrder, amount tx.Fen) answer {
+	if a := m.turn(o.party, o.of, o.side); a != accepted {
+		return a
+	}
+	p, units := m.position(o.party, o.of), o.of.units[o.party]
+	if o.side == tx.Sell {
+		if free := units - p.lockedUnits; free < o.tonnes {
+			return counted(tx.InsufficientHolding, free, o.tonnes)
 		}
 		return accepted
 	}
-	if room := max(0, m.allocated[party]+m.over-m.units[party]-p.buying); m.over >= 0 && room < tonnes {
-		return counted(tx.HoldingLimit, room, tonnes)
+	if room := max(0, m.allocated[o.party]+m.over-units-p.buying); m.over >= 0 && room < o.tonnes && !o.of.isCCER() {
+		return counted(tx.HoldingLimit, room, o.tonnes)
 	}
-	if power := m.money[party] + p.proceeds - p.lockedMoney; power < amount {
+	if power := m.money[o.party] + p.proceeds - p.lockedMoney; power < amount {
 		return counted(tx.InsufficientMoney, power, amount)
 	}
 	return accepted
 }
 
-func (m *model) common(kind tx.TradeKind, tonnes tx.Tonnes) answer {
-	morning, afternoon := m.minute >= 9*60+30 && m.minute < 11*60+30, m.minute >= 13*60 && m.minute < 15*60
+func (m *model) inHours(mornings bool) bool {
+	return mornings && m.minute >= 9*60+30 && m.minute < 11*60+30 || m.minute >= 13*60 && m.minute < 15*60
+}
+
+func (m *model) common(o *modelOrder) answer {
 	switch {
-	case tonnes <= 0:
-		return counted(tx.AmountNotPositive, 0, tonnes)
+	case o.party == participant && !o.of.isCCER():
+		return no(tx.WrongRole)
+	case o.tonnes <= 0:
+		return counted(tx.AmountNotPositive, 0, o.tonnes)
 	case !m.open:
 		return no(tx.DayNotOpen)
-	case !afternoon && !(morning && kind == tx.Listed):
+	case !m.inHours(o.kind == tx.Listed || o.of.isCCER()):
 		return no(tx.OutsideHours)
-	case m.suspended:
+	case o.of.stopped():
 		return no(tx.TradingSuspended)
+	case o.of.base == 0:
+		return no(tx.NoBasePrice)
+	case o.kind == tx.Listed && o.tonnes > 99_999 && !o.of.isCCER():
+		return counted(tx.ListedTooLarge, 99_999, o.tonnes)
 	}
 	return accepted
 }
 
-func (m *model) within(price tx.Fen, percent tx.Fen) bool {
-	return 100*price >= (100-percent)*m.previous && 100*price <= (100+percent)*m.previous
+// within checks the price limits. A refusal names the previous close of allowances, and the nearest lawful price of CCER.
+func (p *modelProduct) within(kind tx.TradeKind, price tx.Fen) answer {
+	percent, nearest := map[tx.TradeKind]tx.Fen{tx.Listed: 10, tx.BlockTrade: 30}[kind], price
+	for 100*nearest < (100-percent)*p.base {
+		nearest++
+	}
+	for 100*nearest > (100+percent)*p.base {
+		nearest--
+	}
+	switch {
+	case nearest == price:
+		return accepted
+	case p.isCCER():
+		return counted(tx.PriceOutOfLimit, nearest, price)
+	}
+	return counted(tx.PriceOutOfLimit, p.base, price)
+}
+
+func (m *model) draft(party, reference, instrument string, kind tx.TradeKind, side tx.Side, tonnes tx.Tonnes, price tx.Fen) *modelOrder {
+	return &modelOrder{
+		party: party, reference: reference, of: m.products[instrument], kind: kind, side: side, price: price,
+		tonnes: tonnes, left: tonnes, last: tx.EventPlaced,
+	}
 }
 
 func (m *model) add(o *modelOrder) answer {
-	m.orders, m.references[tx.OrderName{Party: o.party, Reference: o.reference}] = append(m.orders, o), true
+	m.orders, m.references[tx.OrderName{Party: o.party, Reference: o.reference}] = append(m.orders, o), o
+	o.number = int64(len(m.orders))
 	return accepted
 }
 
-func (m *model) used(party, reference string) bool {
-	return m.references[tx.OrderName{Party: party, Reference: reference}]
+func (m *model) unused(o *modelOrder) answer {
+	if m.references[tx.OrderName{Party: o.party, Reference: o.reference}] != nil {
+		return no(tx.OrderReferenceReused)
+	}
+	return accepted
+}
+
+func (m *model) note(outcome string, occurred bool) {
+	if occurred {
+		m.seen[outcome]++
+	}
 }
 
 func (m *model) numbered(n int64) *modelOrder {
@@ -152,137 +244,31 @@ func (m *model) numbered(n int64) *modelOrder {
 	return m.orders[n-1]
 }
 
-// prices are those of one side of the book, best first, without what a taker is about to take.
-func (m *model) prices(side tx.Side, taken map[*modelOrder]tx.Tonnes) (all []tx.Fen) {
-	for _, o := range m.orders {
-		if o.kind == tx.Listed && o.side == side && o.left > taken[o] {
-			all = append(all, o.price)
-		}
-	}
-	slices.Sort(all)
-	if side == tx.Buy {
-		slices.Reverse(all)
-	}
-	return slices.Compact(all)
-}
-
 func (m *model) trade(kind tx.TradeKind, taker string, standing *modelOrder, tonnes tx.Tonnes) {
-	t := modelTrade{kind, taker, standing.party, standing.price, tonnes}
+	t := modelTrade{m.day, standing.of, kind, taker, standing.party, standing.price, tonnes}
 	if standing.side == tx.Buy {
 		t.buyer, t.seller = t.seller, t.buyer
 	}
-	standing.left -= tonnes
+	standing.left, standing.last = standing.left-tonnes, tx.EventFilled
+	m.record(t)
 	m.trades = append(m.trades, t)
 }
 
-func (m *model) place(party string, o *tx.PlaceOrder) answer {
-	if a := m.common(tx.Listed, o.Tonnes); a != accepted {
-		return a
-	}
-	asks, bids := m.prices(tx.Sell, nil), m.prices(tx.Buy, nil)
+// reachable checks that an order may answer or accept an offer.
+func (m *model) reachable(o, offer *modelOrder) answer {
 	switch {
-	case o.Tonnes > 99_999:
-		return counted(tx.ListedTooLarge, 99_999, o.Tonnes)
-	case !m.within(o.Price, 10):
-		return counted(tx.PriceOutOfLimit, m.previous, o.Price)
-	case m.used(party, o.Reference):
-		return no(tx.OrderReferenceReused)
-	case !m.mayCross && o.Side == tx.Buy && len(asks) > 0 && o.Price >= asks[0]:
-		return counted(tx.BetterPriceStands, asks[0], o.Price)
-	case !m.mayCross && o.Side == tx.Sell && len(bids) > 0 && o.Price <= bids[0]:
-		return counted(tx.BetterPriceStands, bids[0], o.Price)
-	}
-	if a := m.cover(party, o.Side, o.Tonnes, cost(o.Tonnes, o.Price)); a != accepted {
-		return a
-	}
-	return m.add(&modelOrder{party: party, reference: o.Reference, kind: tx.Listed, side: o.Side, price: o.Price, tonnes: o.Tonnes, left: o.Tonnes})
-}
-
-func (m *model) take(party string, o *tx.TakeOrders) answer {
-	var asked tx.Tonnes
-	numbers, prices := map[int64]bool{}, map[tx.Fen]bool{}
-	for _, p := range o.Picks {
-		if p.Tonnes <= 0 {
-			return counted(tx.AmountNotPositive, 0, p.Tonnes)
-		}
-		asked, numbers[p.Order], prices[p.Price] = asked+p.Tonnes, true, true
-	}
-	if len(o.Picks) == 0 || len(o.Picks) > 50 || len(numbers) < len(o.Picks) || len(prices) > 5 {
-		return no(tx.BadPicks)
-	}
-	switch a := m.common(tx.Listed, asked); {
-	case a != accepted:
-		return a
-	case asked > 99_999:
-		return counted(tx.ListedTooLarge, 99_999, asked)
-	case m.used(party, o.Reference):
-		return no(tx.OrderReferenceReused)
-	}
-	taken := map[*modelOrder]tx.Tonnes{}
-	var obstacles []answer
-	var total tx.Tonnes
-	var amount tx.Fen
-picks:
-	for _, p := range o.Picks {
-		standing := m.numbered(p.Order)
-		switch {
-		case standing.hiddenFrom(party):
-			return no(tx.UnknownOrder)
-		case standing.kind != tx.Listed:
-			return no(tx.OrderWrongKind)
-		case standing.side == o.Side:
-			return no(tx.OrderWrongSide)
-		case standing.price != p.Price:
-			return counted(tx.TermsDiffer, standing.price, p.Price)
-		case standing.party == party:
-			return no(tx.SameParty)
-		case m.refuseGroups && m.group[party] != "" && m.group[party] == m.group[standing.party]:
-			return no(tx.SameGroup)
-		}
-		book := m.prices(standing.side, taken)
-		switch {
-		case standing.left == 0:
-			obstacles = append(obstacles, no(tx.OrderNotOpen))
-		case slices.Index(book, p.Price) > m.passed:
-			obstacles = append(obstacles, counted(tx.BetterPriceStands, book[0], p.Price))
-			break picks
-		case standing.left < p.Tonnes:
-			obstacles = append(obstacles, counted(tx.OrderOverfilled, standing.left, p.Tonnes))
-		}
-		if len(obstacles) > 0 && !o.Partial {
-			break
-		}
-		taken[standing] = min(standing.left, p.Tonnes)
-		total, amount = total+taken[standing], amount+cost(taken[standing], p.Price)
-	}
-	if len(obstacles) > 0 && (!o.Partial || total == 0) {
-		return obstacles[0]
-	}
-	if a := m.cover(party, o.Side, total, amount); a != accepted {
-		return a
-	}
-	var paid []tx.Fen
-	for _, p := range o.Picks {
-		if standing := m.numbered(p.Order); taken[standing] > 0 {
-			m.trade(tx.Listed, party, standing, taken[standing])
-			paid = append(paid, p.Price)
-		}
-	}
-	worst := map[tx.Side]tx.Fen{tx.Buy: slices.Max(paid), tx.Sell: slices.Min(paid)}[o.Side]
-	return m.add(&modelOrder{party: party, reference: o.Reference, kind: tx.Listed, side: o.Side, price: worst})
-}
-
-// reachable checks that a party may answer or accept an offer.
-func reachable(party string, side tx.Side, offer *modelOrder) answer {
-	switch {
-	case offer.hiddenFrom(party):
+	case m.hidden(offer, o.party):
 		return no(tx.UnknownOrder)
 	case offer.kind != tx.BlockTrade:
 		return no(tx.OrderWrongKind)
-	case offer.side == side:
+	case offer.of != o.of:
+		return no(tx.OrderWrongInstrument)
+	case offer.side == o.side:
 		return no(tx.OrderWrongSide)
-	case offer.party == party:
+	case offer.party == o.party:
 		return no(tx.SameParty)
+	case offer.to != "" && offer.to != o.party:
+		return no(tx.NotAddressed)
 	case offer.left == 0:
 		return no(tx.OrderNotOpen)
 	}
@@ -290,56 +276,51 @@ func reachable(party string, side tx.Side, offer *modelOrder) answer {
 }
 
 // coverInstead is cover for an order that takes the place of an earlier offer, which may be nil.
-func (m *model) coverInstead(earlier *modelOrder, party string, side tx.Side, tonnes tx.Tonnes, price tx.Fen) answer {
+func (m *model) coverInstead(earlier, o *modelOrder) answer {
 	if earlier == nil {
 		earlier = &modelOrder{}
 	}
-	left := earlier.left
-	earlier.left = 0
-	a := m.cover(party, side, tonnes, cost(tonnes, price))
+	before := *earlier
+	earlier.end(tx.EventWithdrawn)
+	a := m.cover(o, o.gross(o.tonnes))
 	if a != accepted {
-		earlier.left = left
+		*earlier = before
 	}
 	return a
 }
 
 func (m *model) offer(party string, o *tx.OfferBlock) answer {
-	switch a := m.common(tx.BlockTrade, o.Tonnes); {
+	offer := m.draft(party, o.Reference, o.Instrument, tx.BlockTrade, o.Side, o.Tonnes, o.Price)
+	if a := m.common(offer); a != accepted {
+		return a
+	}
+	switch a := cmp.Or(offer.of.within(tx.BlockTrade, o.Price), m.unused(offer)); {
+	case o.Tonnes < offer.of.market.leastBlock:
+		return counted(tx.BlockTooSmall, offer.of.market.leastBlock, o.Tonnes)
 	case a != accepted:
 		return a
-	case o.Tonnes < 100_000:
-		return counted(tx.BlockTooSmall, 100_000, o.Tonnes)
-	case !m.within(o.Price, 30):
-		return counted(tx.PriceOutOfLimit, m.previous, o.Price)
-	case m.used(party, o.Reference):
-		return no(tx.OrderReferenceReused)
 	case o.To == party:
 		return no(tx.SameParty)
+	case o.To == participant && !offer.of.isCCER():
+		return no(tx.NotTrader)
 	}
-	offer := &modelOrder{party: party, reference: o.Reference, kind: tx.BlockTrade, side: o.Side, price: o.Price, tonnes: o.Tonnes, left: o.Tonnes, to: o.To}
 	var earlier *modelOrder
-	if o.Answers != 0 {
+	if offer.to = o.To; o.Answers != 0 {
 		offer.answers = m.numbered(o.Answers)
-		if a := reachable(party, o.Side, offer.answers); a != accepted {
+		if a := m.reachable(offer, offer.answers); a != accepted {
 			return a
 		}
 		offer.to, earlier = offer.answers.party, offer.answers.answers
 	}
-	if a := m.coverInstead(earlier, party, o.Side, o.Tonnes, o.Price); a != accepted {
+	if a := m.coverInstead(earlier, offer); a != accepted {
 		return a
 	}
 	return m.add(offer)
 }
 
 func (m *model) accept(party string, o *tx.AcceptBlock) answer {
-	if a := m.common(tx.BlockTrade, o.Tonnes); a != accepted {
-		return a
-	}
-	if m.used(party, o.Reference) {
-		return no(tx.OrderReferenceReused)
-	}
-	offer := m.numbered(o.Order)
-	switch a := reachable(party, tx.SideUnspecified, offer); {
+	own, offer := m.draft(party, o.Reference, o.Instrument, tx.BlockTrade, tx.SideUnspecified, o.Tonnes, o.Price), m.numbered(o.Order)
+	switch a := cmp.Or(m.common(own), m.unused(own), m.reachable(own, offer)); {
 	case a != accepted:
 		return a
 	case offer.price != o.Price:
@@ -349,12 +330,13 @@ func (m *model) accept(party string, o *tx.AcceptBlock) answer {
 	case offer.answers != nil && offer.answers.left == 0:
 		return no(tx.OrderNotOpen)
 	}
-	side := tx.Buy + tx.Sell - offer.side
-	if a := m.coverInstead(offer.answers, party, side, o.Tonnes, o.Price); a != accepted {
+	own.side = tx.Buy + tx.Sell - offer.side
+	if a := m.coverInstead(offer.answers, own); a != accepted {
 		return a
 	}
 	m.trade(tx.BlockTrade, party, offer, o.Tonnes)
-	return m.add(&modelOrder{party: party, reference: o.Reference, kind: tx.BlockTrade, side: side, price: o.Price})
+	own.end(tx.EventFilled)
+	return m.add(own)
 }
 
 func (m *model) bid(party string, o *tx.Bid) answer {
@@ -368,14 +350,18 @@ func (m *model) bid(party string, o *tx.Bid) answer {
 			bids, bidden = bids+1, bidden+earlier.left
 		}
 	}
+	bid := m.draft(party, o.Reference, cea, tx.Bidding, tx.Buy, o.Tonnes, o.Price)
+	bid.session, bid.auction = s.name, s.seller == "ministry"
 	switch {
+	case party == participant:
+		return no(tx.WrongRole)
 	case o.Tonnes <= 0:
 		return counted(tx.AmountNotPositive, 0, o.Tonnes)
 	case s.ended || s.calledOff:
 		return no(tx.SessionConcluded)
 	case m.minute < s.from:
 		return no(tx.OutsideHours)
-	case m.suspended:
+	case bid.of.stopped():
 		return no(tx.TradingSuspended)
 	case party == s.seller:
 		return no(tx.SameParty)
@@ -383,31 +369,46 @@ func (m *model) bid(party string, o *tx.Bid) answer {
 		return counted(tx.PriceOutOfLimit, s.floor, o.Price)
 	case o.Price > s.ceiling:
 		return counted(tx.PriceOutOfLimit, s.ceiling, o.Price)
-	case m.used(party, o.Reference):
+	case m.unused(bid) != accepted:
 		return no(tx.OrderReferenceReused)
 	case bids == 20:
 		return answer{tx.TooMany, 20, 21}
-	case s.seller == "ministry" && bidden+o.Tonnes > s.tonnes/4:
+	case bid.auction && bidden+o.Tonnes > s.tonnes/4:
 		return counted(tx.BidOverShare, s.tonnes/4-bidden, o.Tonnes)
 	}
-	if a := m.cover(party, tx.Buy, o.Tonnes, cost(o.Tonnes, o.Price)); a != accepted {
+	if a := m.cover(bid, bid.gross(o.Tonnes)); a != accepted {
 		return a
 	}
-	return m.add(&modelOrder{party: party, reference: o.Reference, kind: tx.Bidding, side: tx.Buy, price: o.Price, left: o.Tonnes, session: s.name})
+	return m.add(bid)
 }
 
-func (m *model) withdraw(party, reference string) answer {
+// withdraw ends an order for its trader, or for the exchange of a market.
+func (m *model) withdraw(party, reference string, by *modelMarket) answer {
+	switch o := m.references[tx.OrderName{Party: party, Reference: reference}]; {
+	case o == nil, by != nil && by != o.of.market:
+		return no(tx.UnknownOrder)
+	case o.left == 0, slices.ContainsFunc(m.sessions, func(s *modelSession) bool { return s.name == o.session && s.calledOff }):
+		return no(tx.OrderNotOpen)
+	case by != nil:
+		o.end(tx.EventRemoved)
+	default:
+		o.end(tx.EventWithdrawn)
+	}
+	return accepted
+}
+
+// withdrawAll is withdraw for all orders of a party, or with "" of everybody.
+func (m *model) withdrawAll(party string, by *modelMarket) answer {
 	for _, o := range m.orders {
-		calledOff := slices.ContainsFunc(m.sessions, func(s *modelSession) bool { return s.name == o.session && s.calledOff })
-		if o.party == party && o.reference == reference && o.left > 0 && !calledOff {
-			o.left = 0
-			return accepted
+		if o.left > 0 && (party == "" || party == o.party) {
+			ended := m.withdraw(o.party, o.reference, by) == accepted
+			m.note("all of a trader withdrawn", ended && by == nil)
+			m.note("all of a trader removed", ended && by != nil && party != "")
+			m.note("all of a market removed", ended && party == "")
+			m.note("other market spared", !ended)
 		}
 	}
-	if m.used(party, reference) {
-		return no(tx.OrderNotOpen)
-	}
-	return no(tx.UnknownOrder)
+	return accepted
 }
 
 // advance moves the clock to a minute of the day, and ends the slots that are then over.
@@ -433,11 +434,11 @@ func (m *model) endSlot(s *modelSession) {
 		if best == nil {
 			break
 		}
-		if won := min(unsold, best.left); won > 0 && !m.suspended && !s.calledOff {
+		if won := min(unsold, best.left); won > 0 && !best.of.stopped() && !s.calledOff {
 			m.trade(tx.Bidding, s.seller, best, won)
 			unsold -= won
 		}
-		best.left = 0
+		best.end(tx.EventLapsed)
 	}
 	for i := first; i < len(m.trades) && !s.payAsBid; i++ {
 		m.trades[i].price = m.trades[len(m.trades)-1].price
@@ -445,27 +446,42 @@ func (m *model) endSlot(s *modelSession) {
 	s.ended = true
 }
 
-// settle closes the day, and returns the numbers of the trades that fail. A buyer who bought with proceeds fails if
-// its own sale settles later.
+// settle closes the day, and returns the numbers of the trades that fail: sales of frozen units, and purchases that
+// relied on their proceeds.
 func (m *model) settle() (failed []int64) {
-	var tonnes, amount int64
 	for i, t := range m.trades {
-		if t.kind == tx.Listed {
-			tonnes, amount = tonnes+int64(t.tonnes), amount+int64(cost(t.tonnes, t.price))
-		}
-		if m.money[t.buyer] < cost(t.tonnes, t.price) {
+		amount, units, issued := cost(t.tonnes, t.price), t.of.units, t.seller == "ministry"
+		if m.money[t.buyer] < amount+t.fee(tx.Buy) || !issued && units[t.seller]-t.of.frozen[t.seller] < t.tonnes {
 			failed = append(failed, int64(i+1))
+			m.note(t.of.market.name+" trade with a fee failed", t.fee(tx.Buy)+t.fee(tx.Sell) > 0)
 			continue
 		}
-		m.money[t.buyer] -= cost(t.tonnes, t.price)
-		m.money[t.seller] += cost(t.tonnes, t.price)
-		if m.units[t.buyer] += t.tonnes; t.seller != "ministry" {
-			m.units[t.seller] -= t.tonnes
+		m.money[t.buyer] -= amount
+		m.money[t.seller] += amount
+		if units[t.buyer] += t.tonnes; !issued {
+			units[t.seller] -= t.tonnes
 		}
+		m.payFees(t)
 	}
-	if tonnes > 0 {
-		m.previous = tx.Fen((2*amount + tonnes) / (2 * tonnes))
+	for _, o := range m.orders {
+		o.end(tx.EventLapsed)
 	}
 	m.open, m.orders, m.trades, m.sessions = false, nil, nil, nil
 	return failed
+}
+
+// nextDay moves to the next trading day, whose base prices are the means of today's listed trades.
+func (m *model) nextDay() {
+	for _, p := range m.products {
+		var tonnes, amount tx.Fen
+		for _, t := range p.history {
+			if t.day == m.day && t.kind == tx.Listed {
+				tonnes, amount = tonnes+tx.Fen(t.tonnes), amount+cost(t.tonnes, t.price)
+			}
+		}
+		if p.base = cmp.Or(p.base, p.announced); tonnes > 0 {
+			p.base = (2*amount + tonnes) / (2 * tonnes)
+		}
+	}
+	m.day = weekdaysAfter(m.day, 1)
 }

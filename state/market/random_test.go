@@ -3,9 +3,10 @@ package market_test
 import (
 	"flag"
 	"fmt"
-	"maps"
 	"math/rand/v2"
+	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"carbonledger/state/rule"
@@ -13,15 +14,57 @@ import (
 )
 
 var (
-	randomDays = flag.Int("market.days", 40, "how many random days TestRandomDays plays")
+	randomDays = flag.Int("market.days", defaultDays, "how many random days TestRandomDays plays")
 	randomSeed = flag.Uint64("market.seed", 1, "the seed of its first ledger")
 )
 
-// daysPerLedger is how many days are played with one set of parameters.
-const daysPerLedger = 10
+const (
+	// defaultDays reach all required outcomes.
+	defaultDays = 80
+	// daysPerLedger is how many days are played on one ledger. They begin on firstRandomDay, and span two months.
+	daysPerLedger         = 10
+	firstRandomDay tx.Day = 2025_03_24
+)
 
-// TestRandomDays compares the ledger with the model on random days: every answer with its numbers, every trade, and
-// after each block every balance and the book. The ledger checks after each block that units and money are conserved.
+// requiredAnswers must occur: in version 2, and in each market of version 3.
+var requiredAnswers = map[string]string{
+	"v2": `PlaceOrder:ACCEPTED PlaceOrder:BETTER_PRICE_STANDS TakeOrders:ACCEPTED TakeOrders:SAME_PARTY OfferBlock:ACCEPTED
+		AcceptBlock:ACCEPTED Bid:ACCEPTED WithdrawOrder:ACCEPTED RemoveOrder:ACCEPTED`,
+	"allowance ccer": `PlaceOrder:ACCEPTED PlaceOrder:BETTER_PRICE_STANDS PlaceOrder:ORDER_TOO_SMALL PlaceOrder:PRICE_OUT_OF_LIMIT
+		PlaceOrder:INSUFFICIENT_MONEY PlaceOrder:INSUFFICIENT_HOLDING PlaceOrder:TRADING_SUSPENDED
+		TakeOrders:ACCEPTED TakeOrders:BETTER_PRICE_STANDS TakeBest:ACCEPTED TakeBest:BOOK_TOO_THIN TakeBest:INSUFFICIENT_MONEY
+		OfferBlock:ACCEPTED OfferBlock:BLOCK_TOO_SMALL AcceptBlock:ACCEPTED WithdrawOrder:ACCEPTED RemoveOrder:ACCEPTED
+		RemoveOrder:UNKNOWN_ORDER RemoveAllOrders:ACCEPTED Withdraw:ACCEPTED`,
+	"allowance": `TakeOrders:HOLDING_LIMIT Bid:ACCEPTED Bid:BID_OVER_SHARE PlaceOrder:WRONG_ROLE`,
+	"ccer": `PlaceOrder:NO_BASE_PRICE PlaceOrder:TURN_TOO_SOON PlaceOrder:OPPOSITE_ORDER_OPEN TakeOrders:EARLIER_ORDER_STANDS
+		TakeBest:TURN_TOO_SOON RecordCCERTrade:ACCEPTED RecordCCERTrade:TURN_TOO_SOON RecordCCERTrade:OPPOSITE_ORDER_OPEN
+		SetCCERPrice:PRICE_EXISTS`,
+}
+
+func requiredOutcomes() []string {
+	all := []string{
+		"placed across an untakeable order", "taken behind SAME_PARTY", "taken behind SAME_GROUP", "taken below the minimum size",
+		"best orders taken in part", "best orders taken by time", "turned on the fifth day",
+		"all of a trader withdrawn", "all of a trader removed", "all of a market removed", "other market spared",
+		"fee paid to exchange", "fee paid to ccer-exchange", "fee paid to other-ccer-exchange", "fee paid in 2025-03", "fee paid in 2025-04",
+		"fee paid in a session", "auction free of fees", "allowance trade with a fee failed", "ccer trade with a fee failed",
+	}
+	for kind := tx.EventPlaced; kind <= tx.EventOfferEnded; kind++ {
+		all = append(all, kind.String())
+	}
+	for places, answers := range requiredAnswers {
+		for place := range strings.FieldsSeq(places) {
+			for name := range strings.FieldsSeq(answers) {
+				all = append(all, place+" "+name)
+			}
+		}
+	}
+	return all
+}
+
+// TestRandomDays compares the ledger with the model on random days: every answer with its numbers and fills, every trade
+// and fee statement, and after each block every balance, the books, and what each party's order events add up to.
+// The ledger checks after each block that units and money are conserved. Every seventh ledger has version 2.
 func TestRandomDays(t *testing.T) {
 	t.Parallel()
 	seen := map[string]int{}
@@ -33,13 +76,13 @@ func TestRandomDays(t *testing.T) {
 			}
 		})
 	}
+	played := !t.Failed()
 	t.Logf("%d days: %v", *randomDays, seen)
-	for _, name := range []string{
-		"*tx.PlaceOrder ACCEPTED", "*tx.PlaceOrder BETTER_PRICE_STANDS", "*tx.TakeOrders ACCEPTED", "*tx.TakeOrders BETTER_PRICE_STANDS",
-		"*tx.TakeOrders HOLDING_LIMIT", "*tx.OfferBlock ACCEPTED", "*tx.AcceptBlock ACCEPTED", "*tx.Bid ACCEPTED", "*tx.Bid BID_OVER_SHARE",
-		"*tx.WithdrawOrder ACCEPTED", "*tx.RemoveOrder ACCEPTED",
-	} {
-		if seen[name] == 0 && *randomDays >= 40 {
+	if seen[breach] > 0 {
+		t.Errorf("the random days had a %s", breach)
+	}
+	for _, name := range requiredOutcomes() {
+		if seen[name] == 0 && (*randomDays >= 1000 || *randomDays >= defaultDays && *randomSeed == 1) && played {
 			t.Errorf("the random days never had %s", name)
 		}
 	}
@@ -48,44 +91,117 @@ func TestRandomDays(t *testing.T) {
 // game is a ledger beside its model.
 type game struct {
 	*ledger
-	m       *model
-	r       *rand.Rand
-	seen    map[string]int
-	traders []string
-	day     tx.Day
-	book    feedBook
-	fed     uint64
-	names   int
+	m                *model
+	r                *rand.Rand
+	traders, batches []string
+	// leaning is the side on which a party mostly trades a batch.
+	leaning   map[[2]string]tx.Side
+	followers map[string]*follower
+	book      feedBook
+	fed       uint64
+	names     int
 }
+
+var randomFirms = []string{"A", "B", "C", "D", "E", "F"}
 
 func newGame(t *testing.T, seed uint64, seen map[string]int) *game {
 	r := rand.New(rand.NewPCG(seed, 35))
 	m := &model{
-		passed: []int{0, 0, 1, 4}[r.IntN(4)], mayCross: seed%5 == 4, refuseGroups: r.IntN(2) == 0, over: -1,
-		previous: tx.Fen(50 + r.IntN(12_000)), group: map[string]string{}, allocated: map[string]tx.Tonnes{},
-		units: map[string]tx.Tonnes{}, money: map[string]tx.Fen{}, references: map[tx.OrderName]bool{},
+		version: 3, passed: []int{0, 0, 1, 4}[r.IntN(4)], mayCross: seed%5 == 4, refuseGroups: r.IntN(2) == 0, over: -1, turnDays: 5, vat: 6,
+		allowances: &modelMarket{name: "allowance", exchange: "exchange", payee: "exchange", leastBlock: 100_000},
+		ccer:       &modelMarket{name: "ccer", exchange: "ccer-exchange", payee: "ccer-exchange"},
+		day:        firstRandomDay, products: map[string]*modelProduct{}, group: map[string]string{}, allocated: map[string]tx.Tonnes{},
+		money: map[string]tx.Fen{}, references: map[tx.OrderName]*modelOrder{}, seen: seen,
 	}
-	s := setup{day: monday, closes: map[string]tx.Fen{cea: m.previous}, traders: map[string]trader{}, parameters: map[string]string{
+	if seed%7 == 0 {
+		m.version = 2
+	}
+	g := &game{m: m, r: r, traders: randomFirms, book: feedBook{}, leaning: map[[2]string]tx.Side{}, followers: map[string]*follower{}}
+	p := g.addProduct(cea, m.allowances)
+	p.base = tx.Fen(50 + r.IntN(12_000))
+	s := setup{version: m.version, day: m.day, closes: map[string]tx.Fen{cea: p.base}, traders: map[string]trader{}}
+	s.parameters = map[string]string{
 		"bidding.notice": "0", "bidding.fund": "0", "listed.passed": fmt.Sprint(m.passed),
 		"listed.crossing": map[bool]string{true: "stand", false: "refuse"}[m.mayCross],
 		"group.listed":    map[bool]string{true: "refuse", false: "watch"}[m.refuseGroups],
-	}}
+	}
 	if seed%2 == 0 {
 		m.over = tx.Tonnes(r.IntN(400_000))
 		s.parameters["holding.over"] = m.over.String()
 	}
-	g := &game{m: m, r: r, seen: seen, traders: []string{"A", "B", "C", "D", "E", "F"}, day: monday, book: feedBook{}}
+	if seed%3 == 0 {
+		m.turnDays = oneOf(g, 1, 2)
+		s.parameters["ccer.turn.days"] = fmt.Sprint(m.turnDays)
+	}
 	for _, id := range g.traders {
-		m.units[id] = oneOf[tx.Tonnes](g, 0, 500, 300_000, 2_000_000, 2_000_000)
-		m.money[id] = cost(oneOf[tx.Tonnes](g, 1, 500, 300_000, 2_000_000, 2_000_000), m.previous)
-		m.allocated[id], m.group[id] = oneOf(g, 0, m.units[id], m.units[id]), oneOf(g, "", "", "north")
+		m.money[id] = cost(oneOf[tx.Tonnes](g, 1, 500, 300_000, 2_000_000, 2_000_000), p.base)
+		m.allocated[id], m.group[id] = oneOf(g, 0, p.units[id], p.units[id]), oneOf(g, "", "north")
 		s.traders[id] = trader{
-			money: m.money[id], units: map[string]tx.Tonnes{cea: m.units[id]}, allocated: map[string]tx.Tonnes{cea: m.allocated[id]},
+			money: m.money[id], units: map[string]tx.Tonnes{cea: p.units[id]}, allocated: map[string]tx.Tonnes{cea: m.allocated[id]},
 			group: m.group[id],
 		}
 	}
-	g.ledger = newLedger(t, s)
+	if g.ledger = newLedger(t, s); m.version >= 3 {
+		g.setUpVersion3()
+	}
 	return g
+}
+
+func (g *game) addProduct(name string, market *modelMarket) *modelProduct {
+	p := &modelProduct{name: name, market: market, units: map[string]tx.Tonnes{}}
+	for _, id := range randomFirms {
+		p.units[id] = oneOf[tx.Tonnes](g, 0, 500, 300_000, 2_000_000, 2_000_000)
+	}
+	g.m.products[name] = p
+	return p
+}
+
+// setUpVersion3 adds two batches, which trade from the second day on, and a follower for each stream.
+func (g *game) setUpVersion3() {
+	m := g.m
+	g.traders, g.batches = append([]string{participant}, randomFirms...), []string{"wind", "forest"}
+	m.money[participant] = 1e9
+	g.accept("bank", &tx.Deposit{Party: participant, Amount: m.money[participant]})
+	g.accept("ministry", &tx.SetParameter{Name: "engine.ccer", Value: "ledger", From: m.day})
+	for _, batch := range g.batches {
+		p := g.addProduct(batch, m.ccer)
+		p.units[participant], p.announced = 100_000, tx.Fen(50+g.r.IntN(12_000))
+		g.issueCCER(batch, p.units)
+		g.accept("ccer-exchange", &tx.SetCCERPrice{Batch: batch, Price: p.announced, Document: "d"})
+	}
+	for _, party := range append([]string{"ministry"}, g.traders...) {
+		f := newFollower(party)
+		f.money, g.followers[party] = m.money[party], f
+		for name, p := range m.products {
+			f.units[name] = p.units[party]
+		}
+	}
+}
+
+// changeTariff sets new fees and minimum sizes for the coming day.
+func (g *game) changeTariff() {
+	m := g.m
+	var settings []any
+	set := func(name, format string, value any) {
+		settings = append(settings, &tx.SetParameter{Name: name, Value: fmt.Sprintf(format, value), From: m.day})
+	}
+	for _, market := range []*modelMarket{m.allowances, m.ccer} {
+		market.rates, market.leastListed = map[tx.Side]tx.Fen{}, oneOf[tx.Tonnes](g, 1, 2, 3, 100)
+		for _, side := range []tx.Side{tx.Buy, tx.Sell} {
+			market.rates[side] = oneOf[tx.Fen](g, 0, 1, 7, 60, 500)
+			set("fee."+market.name+"."+sideWords[side], "%d/10000", market.rates[side])
+		}
+	}
+	m.vat, m.ccer.leastBlock = oneOf[tx.Fen](g, 0, 6, 6, 13, 100), oneOf[tx.Tonnes](g, 1, 300)
+	set("fee.vat", "%d/100", m.vat)
+	set("order.listed.least", "%d", m.allowances.leastListed)
+	set("ccer.listed.least", "%d", m.ccer.leastListed)
+	set("ccer.block.least", "%d", m.ccer.leastBlock)
+	if g.r.IntN(3) == 0 {
+		m.ccer.payee = "other-ccer-exchange"
+		set("fee.ccer.account", "%s", m.ccer.payee)
+	}
+	g.accept("ministry", settings...)
 }
 
 func oneOf[T any](g *game, all ...T) T { return all[g.r.IntN(len(all))] }
@@ -100,57 +216,89 @@ func (g *game) name() string {
 }
 
 func (g *game) playDay() {
-	g.moveTo(g.day.At(9*60 + 30))
-	g.m.open, g.m.minute = true, 9*60+30
-	g.schedule()
-	for g.m.minute < 15*60 {
-		g.playBlock()
-		g.m.advance(min(15*60, g.m.minute+oneOf(g, 1, 30, 30, 60, 60)))
-		g.accept("timekeeper", &tx.SetClock{Time: g.day.At(tx.Minute(g.m.minute))})
+	m := g.m
+	if m.version >= 3 && g.r.IntN(3) == 0 {
+		g.changeTariff()
 	}
-	want := g.m.trades
-	failed := g.m.settle()
-	got := g.trades(g.day)
-	if len(got) != len(want) {
-		g.t.Fatalf("%s: %d trades, the model has %d", g.day, len(got), len(want))
-	}
-	for i, r := range got {
-		if (modelTrade{r.Kind, r.Buy.Party, r.Sell.Party, r.Price, r.Tonnes}) != want[i] || (r.State == tx.TradeException) != slices.Contains(failed, r.Number) {
-			g.t.Fatalf("%s: trade %v, the model has %v and the failures %v", g.day, &r, want[i], failed)
+	for _, batch := range g.batches {
+		for _, party := range g.traders {
+			if k := [2]string{party, batch}; m.day == firstRandomDay || g.r.IntN(4) == 0 {
+				g.leaning[k] = oneOf(g, tx.Buy, tx.Sell)
+			}
 		}
 	}
-	g.seen["trades"] += len(got)
-	g.seen["failed trades"] += len(failed)
-	g.playBlock() // the model has no orders now, so this also shows that nothing stays locked
-	for g.day = g.day.Next(); rule.Weekend(g.day); {
-		g.day = g.day.Next()
+	g.moveTo(m.day.At(9*60 + 30))
+	m.open, m.minute = true, 9*60+30
+	g.schedule()
+	var freeze *tx.Freeze
+	for m.minute < 15*60 {
+		g.playBlock()
+		minute := min(15*60, m.minute+oneOf(g, 1, 30, 30, 60, 60))
+		if minute == 15*60 {
+			freeze = g.freezeSale()
+		}
+		m.advance(minute)
+		g.accept("timekeeper", &tx.SetClock{Time: m.day.At(tx.Minute(minute))})
+		g.drain()
 	}
+	trades := m.trades
+	g.compareSettlement(trades, m.settle())
+	g.compareStatements()
+	if freeze != nil {
+		g.accept("court", &tx.Unfreeze{Freeze: freeze.Document, Tonnes: freeze.Tonnes})
+		if m.products[freeze.Instrument].frozen = nil; freeze.Instrument == cea {
+			g.accept(freeze.Party, &tx.MoveHolding{Instrument: cea, Tonnes: freeze.Tonnes, To: tx.TradingAvailable})
+		}
+	}
+	g.playBlock() // the model has no orders now, so this also shows that nothing stays locked
+	m.nextDay()
+}
+
+// freezeSale sometimes freezes sold units just before the close, so that trades fail. The seller first withdraws its
+// orders, because the model does not know what a freeze does to them.
+func (g *game) freezeSale() *tx.Freeze {
+	m := g.m
+	if m.version < 3 || len(m.trades) == 0 || slices.ContainsFunc(m.sessions, func(s *modelSession) bool { return !s.ended }) {
+		return nil
+	}
+	t := oneOf(g, m.trades...)
+	if t.seller == "ministry" || g.r.IntN(2) == 0 {
+		return nil
+	}
+	m.withdrawAll(t.seller, nil)
+	g.accept(t.seller, &tx.WithdrawAllOrders{})
+	spared := tx.Tonnes(g.r.Int64N(int64(m.position(t.seller, t.of).lockedUnits)))
+	o := &tx.Freeze{Party: t.seller, Instrument: t.of.name, Tonnes: t.of.units[t.seller] - spared, Document: m.day.String()}
+	t.of.frozen = map[string]tx.Tonnes{o.Party: o.Tonnes}
+	g.accept("court", o)
+	return o
 }
 
 // schedule sometimes puts a seller's session and an auction on the day.
 func (g *game) schedule() {
-	for _, seller := range []string{oneOf(g, g.traders...), "ministry"} {
+	p := g.m.products[cea]
+	for _, seller := range []string{oneOf(g, randomFirms...), "ministry"} {
 		if g.r.IntN(2) == 0 {
 			continue
 		}
-		s := &modelSession{name: fmt.Sprint(g.day.String(), seller), seller: seller, tonnes: tx.Tonnes(100_000 + g.r.IntN(9))}
+		s := &modelSession{name: fmt.Sprint(g.m.day.String(), seller), seller: seller, tonnes: tx.Tonnes(100_000 + g.r.IntN(9))}
 		s.from = oneOf(g, 9*60+30, 10*60, 13*60)
 		s.until = s.from + oneOf(g, 60, 90)
 		from, until := tx.Minute(s.from), tx.Minute(s.until)
 		if seller == "ministry" {
-			s.floor, s.ceiling = g.m.previous-1, rule.MaxPrice
+			s.floor, s.ceiling = p.base-1, rule.MaxPrice
 			g.accept(seller, &tx.AnnounceAuction{
-				Session: s.name, Instrument: cea, Tonnes: s.tonnes, Reserve: s.floor, Day: g.day, From: from, Until: until, Document: "d",
+				Session: s.name, Instrument: cea, Tonnes: s.tonnes, Reserve: s.floor, Day: g.m.day, From: from, Until: until, Document: "d",
 			})
 		} else {
 			apply := &tx.ApplyBidding{Session: s.name, Instrument: cea, Tonnes: s.tonnes, Mode: oneOf(g, tx.UniformPrice, tx.PayAsBid), LowFloor: g.r.IntN(2) == 0}
-			s.floor, s.ceiling, s.payAsBid = g.m.previous, g.m.previous*11/10, apply.Mode == tx.PayAsBid
+			s.floor, s.ceiling, s.payAsBid = p.base, p.base*11/10, apply.Mode == tx.PayAsBid
 			if apply.LowFloor {
 				s.floor -= s.ceiling - s.floor
 			}
-			s.ended = g.m.units[seller] < s.tonnes
+			s.ended = p.units[seller] < s.tonnes
 			g.accept(seller, apply)
-			g.accept("exchange", &tx.ScheduleBidding{Session: s.name, Day: g.day, From: from, Until: until})
+			g.accept("exchange", &tx.ScheduleBidding{Session: s.name, Day: g.m.day, From: from, Until: until})
 		}
 		g.m.sessions = append(g.m.sessions, s)
 	}
@@ -158,172 +306,38 @@ func (g *game) schedule() {
 
 // playBlock plays some random operations in one block, and compares.
 func (g *game) playBlock() {
+	type move struct {
+		place   string
+		message any
+		want    answer
+		orders  []tx.ReceiptOrder
+	}
 	var raws [][]byte
-	var messages []any
-	var want []answer
-	most := 30
-	if g.m.common(tx.Listed, 1).reason == tx.OutsideHours || !g.m.open {
+	var moves []move
+	m, most := g.m, 30+15*len(g.batches)
+	if !m.inHours(true) {
 		most = 2
 	}
 	for range 1 + g.r.IntN(most) {
-		party, message, a := g.next()
-		raws, messages, want = append(raws, g.sign(party, message)), append(messages, message), append(want, a)
+		p, place := m.products[cea], "v2"
+		if m.version >= 3 {
+			p = m.products[oneOf(g, cea, cea, cea, cea, g.batches[0], g.batches[0], g.batches[0], g.batches[1])]
+			place = p.market.name
+		}
+		orders, trades := len(m.orders), len(m.trades)
+		party, message, a := g.next(p)
+		raws, moves = append(raws, g.sign(party, message)), append(moves, move{place, message, a, m.receiptOrders(orders, trades)})
 	}
 	for i, r := range g.block(raws...) {
-		g.seen[fmt.Sprintf("%T %s", messages[i], r.Reason)]++
-		if got := (answer{r.Reason, r.Have, r.Want}); got != want[i] {
-			g.t.Fatalf("%s, minute %d: %T %v of %s: the ledger answers %v, the model %v", g.day, g.m.minute, messages[i], messages[i], r.Party, got, want[i])
+		move := moves[i]
+		m.seen[fmt.Sprintf("%s %s:%s", move.place, reflect.TypeOf(move.message).Elem().Name(), r.Reason)]++
+		sameOrders := slices.EqualFunc(r.Orders, move.orders, func(a, b tx.ReceiptOrder) bool { return a.Equal(&b) })
+		if got := (answer{r.Reason, r.Have, r.Want}); got != move.want || !sameOrders {
+			g.failf("%T %[1]v of %s: the ledger answers %s %v %v, the model %s %v %v",
+				move.message, r.Party, got.reason, got, r.Orders, move.want.reason, move.want, move.orders)
 		}
 	}
 	g.compareBalances()
-	g.compareBook()
-}
-
-func (g *game) compareBalances() {
-	for _, party := range append([]string{"ministry"}, g.traders...) {
-		p := g.m.position(party)
-		want := map[string][3]int64{"money": {int64(g.m.money[party]), int64(p.lockedMoney), int64(p.proceeds)}}
-		if party != "ministry" {
-			want[cea] = [3]int64{int64(g.m.units[party] - p.lockedUnits), int64(p.lockedUnits)}
-		}
-		maps.DeleteFunc(want, func(_ string, n [3]int64) bool { return n == [3]int64{} })
-		if got := g.balances(party); !maps.Equal(got, want) {
-			g.t.Fatalf("%s, minute %d: %s has %v, in the model %v", g.day, g.m.minute, party, got, want)
-		}
-	}
-}
-
-func (g *game) compareBook() {
-	for _, e := range g.events(g.fed) {
-		if g.fed++; e.Number != g.fed {
-			g.t.Fatalf("event %d stands in the place of %d", e.Number, g.fed)
-		}
-		g.book.apply(&e)
-	}
-	g.checkBoard(g.book, cea)
-	for side, word := range sideWords {
-		var want [][3]int64
-		for _, price := range g.m.prices(side, nil) {
-			level := [3]int64{int64(price)}
-			for _, o := range g.m.orders {
-				if o.kind == tx.Listed && o.side == side && o.price == price && o.left > 0 {
-					level[1], level[2] = level[1]+int64(o.left), level[2]+1
-				}
-			}
-			want = append(want, level)
-		}
-		if got := g.book.levels(cea, word); !slices.Equal(got, want) {
-			g.t.Fatalf("%s, minute %d: the %s side is %v, in the model %v", g.day, g.m.minute, word, got, want)
-		}
-	}
-	if b := g.board(cea); !g.m.mayCross && len(b.Buy) > 0 && len(b.Sell) > 0 && b.Buy[0].Price >= b.Sell[0].Price {
-		g.t.Fatalf("the book is crossed: %v", &b)
-	}
-}
-
-// next makes an operation, mostly a plausible one, and plays it in the model.
-func (g *game) next() (party string, message any, a answer) {
-	m, side := g.m, oneOf(g, tx.Buy, tx.Sell)
-	party = oneOf(g, g.traders...)
-	var s *modelSession
-	if len(m.sessions) > 0 {
-		s = oneOf(g, m.sessions...)
-	}
-	switch n := g.r.IntN(100); {
-	case m.suspended && n < 40, n == 0:
-		for _, s := range m.sessions {
-			s.calledOff = s.calledOff || m.suspended && s.from < m.minute
-		}
-		m.suspended = !m.suspended
-		return "exchange", &tx.SuspendTrading{Suspended: m.suspended, Document: "d"}, accepted
-	case n < 12 && len(m.orders) > 0:
-		o := oneOf(g, m.orders...)
-		if a = m.withdraw(o.party, o.reference); n < 4 {
-			return "exchange", &tx.RemoveOrder{Party: o.party, Reference: o.reference, Document: "d"}, a
-		}
-		return o.party, &tx.WithdrawOrder{Reference: o.reference}, a
-	case n < 45 && s != nil && (!s.ended && m.minute >= s.from || g.rarely()):
-		o := &tx.Bid{Reference: g.name(), Session: s.name, Price: g.price(10) + 3, Tonnes: oneOf(g, g.listedTonnes(), 12_500, 25_000, 45_000)}
-		return party, o, m.bid(party, o)
-	case n < 65 && m.minute >= 13*60 && n%2 == 0:
-		return g.bulk(party, side)
-	case n < 72, len(m.prices(side.Opposite(), nil)) == 0:
-		o := &tx.PlaceOrder{Reference: g.name(), Day: g.day, Instrument: cea, Side: side, Price: g.price(10), Tonnes: g.listedTonnes()}
-		return party, o, m.place(party, o)
-	}
-	o := &tx.TakeOrders{Reference: g.name(), Day: g.day, Instrument: cea, Side: side, Picks: g.picks(side), Partial: g.r.IntN(2) == 0}
-	return party, o, m.take(party, o)
-}
-
-// price is near the previous close, or at the edge of a band of so many percent.
-func (g *game) price(percent tx.Fen) tx.Fen {
-	p := g.m.previous
-	if g.r.IntN(8) == 0 {
-		p += oneOf(g, -percent, percent) * p / 100
-	}
-	return max(1, p+tx.Fen(g.r.IntN(13)-6))
-}
-
-func (g *game) listedTonnes() tx.Tonnes {
-	if g.rarely() {
-		return oneOf[tx.Tonnes](g, -1, 0, 99_999, 100_000)
-	}
-	return tx.Tonnes(1 + g.r.IntN(oneOf(g, 3, 400, 30_000)))
-}
-
-// picks follow the book from its best price, with omissions and mistakes.
-func (g *game) picks(side tx.Side) (picks []tx.Pick) {
-	depth := oneOf(g, 1, 2, 3, 8)
-	for _, price := range g.m.prices(side.Opposite(), nil) {
-		for i, o := range g.m.orders {
-			if o.kind != tx.Listed || o.side == side || o.price != price || len(picks) == depth || g.r.IntN(8) == 0 || o.left == 0 && g.r.IntN(3) > 0 {
-				continue
-			}
-			p := tx.Pick{Order: int64(i + 1), Price: price, Tonnes: max(1, o.left)}
-			switch g.r.IntN(30) {
-			case 0:
-				p.Order = g.r.Int64N(int64(len(g.m.orders) + 2))
-			case 1:
-				p.Price++
-			case 2, 3, 4, 5, 6, 7:
-				p.Tonnes = g.listedTonnes()
-			}
-			picks = append(picks, p)
-		}
-	}
-	return picks
-}
-
-func (g *game) bulk(party string, side tx.Side) (string, any, answer) {
-	m := g.m
-	var offers []int64
-	for i, o := range m.orders {
-		if o.kind == tx.BlockTrade && o.left > 0 || g.r.IntN(200) == 0 {
-			offers = append(offers, int64(i+1))
-		}
-	}
-	o := &tx.OfferBlock{
-		Reference: g.name(), Day: g.day, Instrument: cea, Side: side, Price: g.price(30),
-		Tonnes: oneOf[tx.Tonnes](g, 99_999, 100_000, 100_000, 100_000, 150_000, 290_000),
-	}
-	if len(offers) == 0 || g.r.IntN(4) == 0 {
-		o.To = oneOf(g, "", "", oneOf(g, g.traders...))
-		return party, o, m.offer(party, o)
-	}
-	o.Answers = oneOf(g, offers...)
-	standing := m.numbered(o.Answers)
-	if standing.to != "" && !g.rarely() {
-		party = standing.to
-	}
-	if g.r.IntN(2) == 0 {
-		if !g.rarely() {
-			o.Side = standing.side.Opposite()
-		}
-		return party, o, m.offer(party, o)
-	}
-	accept := &tx.AcceptBlock{Reference: o.Reference, Day: g.day, Order: o.Answers, Instrument: cea, Price: standing.price, Tonnes: standing.tonnes}
-	if g.rarely() {
-		accept.Price, accept.Tonnes = oneOf(g, accept.Price, o.Price), o.Tonnes
-	}
-	return party, accept, m.accept(party, accept)
+	g.compareBooks()
+	g.compareStreams()
 }

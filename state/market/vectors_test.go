@@ -50,6 +50,9 @@ func TestVectors(t *testing.T) {
 					t.Fatal(err)
 				}
 				c.play(t, 2)
+				if blockedInVersion2[c.Name] {
+					c.unblock()
+				}
 				c.play(t, state.ProtocolVersion)
 			}) {
 				failed++
@@ -60,6 +63,17 @@ func TestVectors(t *testing.T) {
 		t.Error("there are no cases")
 	}
 	t.Logf("vectors: %d cases, %d failed", cases, failed)
+}
+
+// blockedInVersion2 are the cases that end with a refused taking, the withdrawal of a better order that the taker may
+// not take, and the same taking again.
+var blockedInVersion2 = map[string]bool{"listed: one's own order": true, "listed: one group, refused": true}
+
+// unblock expects the first taking to succeed, as it does from version 3 on. The final balances are the same.
+func (c *vectorCase) unblock() {
+	last := len(c.Steps) - 1
+	c.Steps[last-2].Then = c.Steps[last].Then
+	c.Steps = c.Steps[:last]
 }
 
 func decodeStrictly(raw []byte, into any) error {
