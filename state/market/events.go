@@ -112,6 +112,11 @@ func reportSettlement(x *rule.Tx, t *tx.TradeRecord) {
 			publish(x, tradeEvent(tx.FeedFailure, t))
 		}
 	}
-	report(x, eventOfTrade(kind, t, tx.Buy))
-	report(x, eventOfTrade(kind, t, tx.Sell))
+	buy, sell := eventOfTrade(kind, t, tx.Buy), eventOfTrade(kind, t, tx.Sell)
+	if t.Kind == tx.Bidding && t.Session == "" && x.Version >= eventsSince { // at an outside exchange, only the orders name it
+		_, r := order(x, t.Sell.Party, t.Sell.Reference)
+		buy.Session, sell.Session = r.Session, r.Session
+	}
+	report(x, buy)
+	report(x, sell)
 }
