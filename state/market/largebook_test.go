@@ -76,7 +76,7 @@ func (l *ledger) countEvents(f *follower) map[tx.OrderEventKind]int {
 
 // Each fill has another party and another price, which costs the most work.
 func TestLargestTakingFitsOneTransaction(t *testing.T) {
-	const most = 200
+	const most = 100
 	var makers []string
 	for i := range most + 1 {
 		makers = append(makers, bidderName(i))

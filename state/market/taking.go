@@ -11,8 +11,9 @@ import (
 	"carbonledger/tx"
 )
 
-// maxFills bounds the trades of a TakeBest, so that it fits into the work of one transaction.
-const maxFills = 200
+// maxFills bounds the trades of a TakeBest, so that it fits into the work of one transaction, also with the widest band
+// of prices and the most instruments.
+const maxFills = 100
 
 // taking works out the trades of a TakeOrders or a TakeBest without writing anything.
 type taking struct {
