@@ -165,7 +165,7 @@ func (c *twin) net() (sum tx.Tonnes) {
 	for _, h := range c.holdings {
 		add(h.Party, h.Tonnes-h.Receivable)
 	}
-	for _, h := range c.credits {
+	for _, h := range c.batches {
 		add(h.Party, h.Tonnes)
 	}
 	for _, credit := range c.obligationCredits {

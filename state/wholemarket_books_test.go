@@ -15,6 +15,8 @@ type simBooks struct {
 	closedYears map[tx.Year]bool
 	editions    map[tx.Year]string      // the newest changes to the bundled edition
 	gains       map[simReport]tx.Tonnes // as the owner reported them; a loss is negative
+	rates       []tx.SetParameter       // of fees
+	paidOut     map[string]tx.Fen
 }
 
 type simReport struct {
@@ -47,7 +49,7 @@ type simMonth struct {
 func newSimBooks() simBooks {
 	return simBooks{
 		years: map[simFirmYear]*simYear{}, banned: map[string]bool{}, closedYears: map[tx.Year]bool{},
-		editions: map[tx.Year]string{}, gains: map[simReport]tx.Tonnes{},
+		editions: map[tx.Year]string{}, gains: map[simReport]tx.Tonnes{}, paidOut: map[string]tx.Fen{},
 	}
 }
 
@@ -151,6 +153,12 @@ func (r *simRun) enter(e simEvent) {
 		} else {
 			y.allocated = o.Tonnes
 		}
+	case "SetParameter":
+		if o := e.GetSetParameter(); strings.HasPrefix(o.Name, "fee.") {
+			b.rates = append(b.rates, *o)
+		}
+	case "Withdraw":
+		b.paidOut[e.GetWithdraw().Party] += e.GetWithdraw().Amount
 	case "CloseYear":
 		b.closedYears[e.GetCloseYear().Year] = true
 	case "BanBody":

@@ -26,7 +26,7 @@ func (w *simWorld) useCCER() {
 	live := simFilter(w.projects, func(p *tx.Project) bool { return p.Ended == 0 })
 	p := simPick(w, simFilter(live, func(p *tx.Project) bool { return p.Registered != 0 })...)
 	credited := simPick(w, simFilter(w.projects, func(p *tx.Project) bool { return p.Issued > 0 })...)
-	held := simPick(w, simFilter(w.credits, func(h *tx.ReductionHolding) bool { return h.Tonnes > 1 && h.Batch != "typed" })...)
+	held := simPick(w, simFilter(w.batches, func(h *tx.Holding) bool { return h.Tonnes > 1 && h.Instrument != "typed" })...)
 	switch n := w.random.IntN(20); {
 	case len(live) < 2 || n == 0:
 		design := simPick(w, simAttested, simSink+" crediting-until=20491231 "+
@@ -34,13 +34,16 @@ func (w *simWorld) useCCER() {
 		w.send(w.firm(), "publish-project crediting-from=20240101 facility=%s%d body=%s methodology=%s",
 			simPick(w, "Site_", "site-0", "Site__第", "Ｓite_"), w.random.IntN(len(w.projects)+1), simPick(w, simBodies...), design)
 	case n < 3 && credited.Issued > 0:
+		if h := w.holding(credited.Owner, simListedBatch); w.ccerBookOpen() && h.RegistryAvailable > 0 {
+			w.orderCCER(*h, tx.Sell)
+		}
 		w.send("ccer-registry with=ministry", "order-compensation project=%d t=300 deadline=%d doc=$", credited.Number, w.head.Day)
 	case n < 4 && credited.Issued > 0 && w.chance(50):
 		w.send("ccer-registry with=ministry", "revoke-project project=%d doc=$", credited.Number)
 	case n < 6 && held.Tonnes > 0:
 		buyer := w.firm(held.Party)
 		w.send(w.ccerSigners(held.Party, buyer), "record-ccer-trade of=%s seller=%s buyer=%s t=%d price=8000 method=listed",
-			held.Batch, held.Party, buyer, held.Tonnes/2)
+			held.Instrument, held.Party, buyer, held.Tonnes/2)
 	case n >= 15:
 		w.changeProject()
 	case p.Registered != 0:
@@ -63,6 +66,9 @@ func (w *simWorld) publishReport(p *tx.Project) {
 	values := "tonnes:5000"
 	if p.Design.Methodology == simSink {
 		values = simPick(w, "biomass:1000", "biomass:400", "biomass:100,fire:700")
+		if w.head.ProtocolVersion >= 3 && len(p.Periods) < 2 && w.chance(60) { // a loss, and then a gain that exceeds it
+			values = []string{"biomass:100,fire:700", "biomass:1000"}[len(p.Periods)]
+		}
 	}
 	body := simPick(w, simFilter(simBodies, func(body *string) bool { return *body != p.Design.Body })...)
 	w.send(p.Owner, "publish-report project=%d from=%d until=%d body=%s years=%d/%s",
@@ -84,9 +90,9 @@ func (w *simWorld) giveUpCCER(firm string) {
 			w.send(firm, "end-project project=%d", p.Number)
 		}
 	}
-	for _, h := range w.credits {
-		if h.Party == firm && h.Tonnes > 0 {
-			w.send(firm, "cancel-ccer of=%s t=%d kind=voluntary cancellation=$", h.Batch, h.Tonnes)
+	for _, h := range w.batches {
+		if h.Party == firm && h.RegistryAvailable > 0 {
+			w.send(firm, "cancel-ccer of=%s t=%d kind=voluntary cancellation=$", h.Instrument, h.RegistryAvailable)
 		}
 	}
 }
@@ -95,7 +101,11 @@ func (w *simWorld) ccerChores() (all simChores) {
 	for _, s := range simFilter(w.standings, func(s *tx.OwnerStanding) bool { return s.Owed > 0 }) {
 		all.add(s.Owner, "order to compensate", func() {
 			if w.buyCCER(s.Owner, s.Owed); w.chance(20) {
-				w.send("ccer-registry", "force-compensation owner=%s batches=typed doc=$", s.Owner)
+				batches := "typed"
+				if w.holding(s.Owner, simListedBatch).Tonnes > 0 { // some may be sold, pledged or frozen
+					batches = simListedBatch + ",typed"
+				}
+				w.send("ccer-registry", "force-compensation owner=%s batches=%s doc=$", s.Owner, batches)
 			} else {
 				w.send(s.Owner, "retire-ccer of=typed t=%d kind=compensation cancellation=$", s.Owed)
 			}

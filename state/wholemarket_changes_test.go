@@ -138,7 +138,11 @@ func (w *simWorld) accountChores() (all simChores) {
 	for _, f := range simFilter(w.freezes, func(f *tx.FreezeRecord) bool { return f.Tonnes > 0 }) {
 		all.add(f.Party, "freeze "+f.Document, func() {
 			if w.chance(20) {
-				w.send("registry with=court", "by-law kind=judicial from=%s to=%s of=%s t=%d doc=$ freeze=%s",
+				registry := "registry"
+				if simIsCCER(f.Instrument) {
+					registry = "ccer-registry"
+				}
+				w.send(registry+" with=court", "by-law kind=judicial from=%s to=%s of=%s t=%d doc=$ freeze=%s",
 					f.Party, w.firm(f.Party), f.Instrument, (f.Tonnes+1)/2, f.Document)
 			} else {
 				w.send("court", "unfreeze freeze=%s t=%d", f.Document, f.Tonnes)

@@ -21,7 +21,7 @@ var simChanges = map[string]change.Kind{
 }
 
 // simRequired are the operations that the histories must carry out, besides those behind changes and deep states.
-const simRequired = `TakeOrders AcceptBlock RecordTrade WithdrawOrder WithdrawAllOrders RemoveOrder
+const simRequired = `TakeOrders AcceptBlock RecordTrade WithdrawOrder WithdrawAllOrders RemoveOrder TakeBest RemoveAllOrders
 	ConcludeBidding Reconcile Approve CorrectEmissions ReverseSurrender CutAllocation
 	Surrender SurrenderOnBehalf Offset CancelVoluntarily RepayReceivable FixBalance RecordCCERTrade OrderCompensation`
 
@@ -35,6 +35,7 @@ func (r *simRun) noteCoverage() {
 		r.reached[name] = n
 	}
 	r.noteCorrections(note)
+	r.noteExchange(note)
 	before := &r.previous
 	note("activation with open orders", r.head.ProtocolVersion > r.blockVersion && len(r.orders) > 0)
 	for _, e := range r.events {

@@ -25,7 +25,7 @@ func (all *simChores) add(party, name string, do func()) {
 
 func (w *simWorld) openBusiness() simChores {
 	all := slices.Concat(w.accountChores(), w.emissionChores(), w.ccerChores(), w.complianceChores(), w.marketChores(), w.yearChores())
-	for _, h := range w.holdings {
+	for _, h := range slices.Concat(w.holdings, w.batches) {
 		if h.Locked+h.Pending+h.Pledged+h.Frozen > 0 || h.Tonnes > 0 && w.party(h.Party).ClosedHeight != 0 {
 			all.add(h.Party, "unavailable "+h.Instrument, nil)
 		}

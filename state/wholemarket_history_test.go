@@ -78,9 +78,12 @@ func (r *simRun) generate(seed uint64) {
 	w.careful = false
 	for i, day := range days[:simDays] {
 		w.nextDay = days[i+1]
+		w.prepareExchange(day)
 		w.openDay(day, w.chance(25) || i == activation && seed%2 == 1)
+		w.useExchange(4)
 		w.act(16)
 		w.moveClock(day, simSlot, w.chance(15))
+		w.useExchange(4)
 		w.act(16)
 		w.moveClock(day, simSlotEnd, w.chance(30))
 		w.act(4)

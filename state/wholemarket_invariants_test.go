@@ -17,6 +17,7 @@ var simInvariants = []struct {
 	check func(*simRun)
 }{
 	{"cover", (*simRun).checkCover},
+	{"streams", (*simRun).checkStreams},
 	{"sums", (*simRun).checkSums},
 	{"once", (*simRun).checkCountedOnce},
 	{"stale", (*simRun).checkNothingStale},
@@ -24,15 +25,18 @@ var simInvariants = []struct {
 	{"work", (*simRun).checkWork},
 }
 
-// whyBarred says why a party may not trade on a side, or returns "".
-func (s *simSnapshot) whyBarred(party string, side tx.Side) string {
+// whyBarred says why a party may not trade an instrument on a side, or returns "".
+func (s *simSnapshot) whyBarred(party, code string, side tx.Side) string {
 	owes := func(h tx.Holding) bool { return h.Party == party && h.Receivable > 0 }
+	compensates := func(o tx.OwnerStanding) bool { return o.Owner == party && o.Owed > 0 }
 	switch p := s.party(party); {
 	case p.ClosedHeight != 0:
 		return "is closed"
 	case p.Restriction != tx.Unrestricted:
 		return "is restricted"
-	case side == tx.Sell && slices.ContainsFunc(s.holdings, owes):
+	case side == tx.Sell && simIsCCER(code) && slices.ContainsFunc(s.standings, compensates):
+		return "owes compensation"
+	case side == tx.Sell && !simIsCCER(code) && slices.ContainsFunc(s.holdings, owes):
 		return "owes units"
 	}
 	return ""
@@ -42,7 +46,7 @@ func (s *simSnapshot) whyBarred(party string, side tx.Side) string {
 // make no trade meanwhile.
 func (r *simRun) checkCover() {
 	for _, t := range r.trades[len(r.previous.trades):] {
-		buyer, seller := r.previous.whyBarred(t.Buy.Party, tx.Buy), r.previous.whyBarred(t.Sell.Party, tx.Sell)
+		buyer, seller := r.previous.whyBarred(t.Buy.Party, t.Instrument, tx.Buy), r.previous.whyBarred(t.Sell.Party, t.Instrument, tx.Sell)
 		if why := cmp.Or(buyer, seller); why != "" {
 			r.failf("%s sold to %s, although one of them "+why, t.Sell.Party, t.Buy.Party)
 		}
@@ -55,13 +59,18 @@ func (r *simRun) checkCover() {
 	}
 	r.busyBlocks = 0
 	for _, o := range r.orders {
-		if why := r.whyBarred(o.Party, o.Side); why != "" {
+		if why := r.whyBarred(o.Party, o.Instrument, o.Side); why != "" {
 			r.failf("order %s stands, although %s "+why, o.Reference, o.Party)
+		}
+		if simIsCCER(o.Instrument) && slices.ContainsFunc(r.orders, func(other tx.OrderRecord) bool {
+			return other.Party == o.Party && other.Instrument == o.Instrument && other.Side != o.Side
+		}) {
+			r.failf("%s has orders on both sides of %s", o.Party, o.Instrument)
 		}
 	}
 	for _, s := range r.sessions {
-		if r.sessionStands(&s) && !s.Auction && r.whyBarred(s.Seller, tx.Sell) != "" {
-			r.failf("session %s stands, although %s "+r.whyBarred(s.Seller, tx.Sell), s.Session, s.Seller)
+		if r.sessionStands(&s) && !s.Auction && r.whyBarred(s.Seller, s.Instrument, tx.Sell) != "" {
+			r.failf("session %s stands, although %s "+r.whyBarred(s.Seller, s.Instrument, tx.Sell), s.Session, s.Seller)
 		}
 	}
 	for _, b := range r.boards {
@@ -77,6 +86,27 @@ func (r *simRun) checkCover() {
 		}
 	}
 	r.checkLocks()
+	r.checkEncumberedCCER()
+}
+
+// checkEncumberedCCER: a party owns what it has locked, and what its pledges and freezes name.
+func (r *simRun) checkEncumberedCCER() {
+	for _, h := range r.batches {
+		var pledged, frozen tx.Tonnes
+		for _, p := range r.pledges {
+			if p.Pledgor == h.Party && p.Instrument == h.Instrument && !p.Released {
+				pledged += p.Tonnes
+			}
+		}
+		for _, f := range r.freezes {
+			if f.Party == h.Party && f.Instrument == h.Instrument {
+				frozen += f.Tonnes
+			}
+		}
+		if h.Pledged != pledged || h.Frozen != frozen || h.Locked+pledged+frozen > h.Tonnes {
+			r.failf("pledges name %d t and freezes %d t, but the holding is %v", pledged, frozen, &h)
+		}
+	}
 }
 
 // checkLocks compares locked units and money with the claims on them. Only a sale can lack its units, and then its
@@ -89,7 +119,8 @@ func (r *simRun) checkLocks() {
 		if rest := o.Quantity - o.Filled; o.Side == tx.Sell {
 			offered[holding{o.Party, o.Instrument}] += rest
 		} else {
-			bid[o.Party] += tx.Fen(rest) * o.LimitPrice
+			amount := tx.Fen(rest) * o.LimitPrice
+			bid[o.Party] += amount + r.fee(o.Day, o.Instrument, o.Session, tx.Buy, amount)
 		}
 	}
 	for _, s := range r.sessions {
@@ -99,12 +130,12 @@ func (r *simRun) checkLocks() {
 	}
 	for _, t := range simFilter(r.trades, func(t *tx.TradeRecord) bool { return t.State == tx.TradeRecorded }) {
 		k := holding{t.Sell.Party, t.Instrument}
-		bought[t.Buy.Party] += t.Amount
+		bought[t.Buy.Party] += t.Amount + t.BuyFee
 		if sold[k] += t.Tonnes; sold[k] <= r.holding(k.party, k.code).Locked {
-			proceeds[k.party] += t.Amount
+			proceeds[k.party] += t.Amount - t.SellFee
 		}
 	}
-	for _, h := range r.holdings {
+	for _, h := range slices.Concat(r.holdings, r.batches) {
 		k := holding{h.Party, h.Instrument}
 		if claims := offered[k] + sold[k]; h.Locked > claims || h.Locked < claims && offered[k] > 0 {
 			r.failf("%s offers %d t and has sold %d t of %s, but %d t are locked", k.party, offered[k], sold[k], k.code, h.Locked)
@@ -125,6 +156,7 @@ func (r *simRun) checkLocks() {
 // in the sum of all years.
 func (r *simRun) checkSums() {
 	r.checkSupplements()
+	r.checkFees()
 	if len(r.breaks) > 0 {
 		r.failf("the supply does not add up: %v", r.breaks)
 	}

@@ -40,6 +40,15 @@ const (
 		e0 b: move of=CEA24 t=100 to=trading
 		exchange c: open-day day=20260105
 		exchange d: order name=e0/s of=CEA24 side=sell limit=9000 t=100`
+	simTradeWithFee = `
+		ministry p: parameter name=fee.allowance.buy value=100/10000 from=20260105` + simStandingOrder + `
+		bank e: deposit to=e1 fen=1000000
+		exchange f: order name=e1/b of=CEA24 side=buy limit=9000 t=100
+		exchange g: trade kind=listed of=CEA24 price=9000 t=100 buy=e1/b sell=e0/s
+		exchange h: close-day day=20260105`
+	simFrozenCCER = `
+		ccer-registry a: reduction batch=typed project=wind to=e0 t=100 doc=d
+		court b: freeze party=e0 of=typed t=60 doc=d`
 	simVerifiedYear = `
 		edition 2025
 		ministry a: account id=b1 role=verifier keys=x,y,z ; account id=wuhan role=city region=hubei keys=v,w
@@ -63,6 +72,17 @@ func TestWholeMarketCatchesFaults(t *testing.T) {
 			registry e: restrict party=e0 restriction=trading doc=d`},
 		{check: "cover", want: "99 t are locked", steps: simStandingOrder + `
 			court e: freeze party=e0 of=CEA24 t=1 doc=d`},
+		{check: "cover", want: "needs 909000 fen", steps: simTradeWithFee, tamper: func(s *simSnapshot) {
+			s.money = simPlant(s.money, func(m *tx.Money) { m.Locked = min(m.Locked, 900_000) })
+		}},
+		{check: "cover", want: "freezes 60 t", steps: simFrozenCCER, tamper: func(s *simSnapshot) {
+			s.batches = simPlant(s.batches, func(h *tx.Holding) { h.Frozen = 0 })
+		}},
+		{check: "streams", want: "the open orders", steps: simStandingOrder, tamper: func(s *simSnapshot) { s.orderEvents = nil }},
+		{check: "streams", want: "of e1 lacks", steps: simTradeWithFee, tamper: func(s *simSnapshot) {
+			s.orderEvents = simPlant(s.orderEvents, func(e *tx.OrderEvent) { e.Fee = 0 })
+		}},
+		{check: "sums", want: "its statements 0", steps: simTradeWithFee, tamper: func(s *simSnapshot) { s.fees = nil }},
 		{check: "sums", want: "200591 t were confirmed", steps: simVerifiedYear + `
 			verifier h: verification of=e1 year=2025 t=500
 			hubei i: obligation of=e1 year=2025 t=500

@@ -44,6 +44,7 @@ type simRun struct {
 	simSnapshot // after the newest block
 	previous    simSnapshot
 	books       simBooks
+	streams     simStreams
 	script      *script
 	steps       []simStep
 	generated   int            // steps before the closing driver began
@@ -59,6 +60,7 @@ type simRun struct {
 // runSimulation calls drive with a new run, and returns the run when drive ends or a check fails.
 func runSimulation(t *testing.T, o simOptions, drive func(*simRun)) (r *simRun) {
 	r = &simRun{simOptions: o, script: newScript(t), books: newSimBooks(), reached: map[string]int{}}
+	r.streams = simStreams{read: map[string]uint64{}, open: map[tx.OrderName]tx.Tonnes{}}
 	defer func() {
 		switch p := recover().(type) {
 		case nil:

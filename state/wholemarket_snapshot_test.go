@@ -25,6 +25,7 @@ type simSnapshot struct {
 	lastOpenDay  tx.Day
 	busy         bool // later blocks have work to finish
 	events       []simEvent
+	orderEvents  []tx.OrderEvent // of the block
 	work         simWork
 
 	parties      []tx.Party
@@ -50,7 +51,9 @@ type simSnapshot struct {
 	projects     []tx.Project
 	files        []tx.ProjectFile
 	standings    []tx.OwnerStanding
-	credits      []tx.ReductionHolding
+	batches      []tx.Holding // of CCER
+	products     []tx.Product
+	fees         []tx.FeeStatement
 	disclosures  []simDisclosure
 
 	corrections       []tx.CorrectionRecord
@@ -194,6 +197,9 @@ func (r *simRun) observe(written simWrites) {
 		updateRecords(r, x, written, &r.details)
 		updateRecords(r, x, written, &r.obligationCredits)
 		updateRecords(r, x, written, &r.cuts)
+		updateRecords(r, x, written, &r.products)
+		updateRecords(r, x, written, &r.fees)
+		r.observeOrderEvents(v.Source(), written)
 
 		updateList(r, &r.orders, written.in(rule.RangeOf[tx.OrderRecord]()), func(key string) (tx.OrderRecord, bool) {
 			_, o := rule.Read[tx.OrderRecord](x, []byte(key))
@@ -235,9 +241,18 @@ func (r *simRun) observeBalances(x *rule.Tx, written simWrites) {
 		m := book.MoneyOf(x, key[1:])
 		return tx.Money{Party: key[1:], Amount: m.Balance, Locked: m.Locked, Proceeds: m.Proceeds}, true
 	})
-	updateList(r, &r.credits, written.in(book.RangeReductionHeld), func(key string) (tx.ReductionHolding, bool) {
+	batches := written.in(book.RangeReductionHeld)
+	for _, key := range written.in(book.RangeEncumbrance) {
+		batches = append(batches, string([]byte{book.RangeReductionHeld})+key[1:])
+	}
+	updateList(r, &r.batches, batches, func(key string) (tx.Holding, bool) {
 		party, batch := rule.CutKey(key[1:])
-		return tx.ReductionHolding{Party: party, Batch: batch, Tonnes: tx.Tonnes(x.At([]byte(key)).Number())}, true
+		owned := tx.Tonnes(x.At([]byte(key)).Number())
+		h := book.DecodeBatchHolding(owned, x.At(rule.KeyOf1(nil, book.RangeEncumbrance, key[1:])).Value)
+		return tx.Holding{
+			Party: party, Instrument: batch, Tonnes: owned, RegistryAvailable: h.Of[book.RegistryAvailable],
+			Locked: h.Of[book.Locked], Pledged: h.Of[book.Pledged], Frozen: h.Of[book.Frozen],
+		}, true
 	})
 }
 
@@ -311,7 +326,11 @@ func (s *simSnapshot) successor(id string) string {
 func (s *simSnapshot) province(id string) string { return s.party(s.successor(id)).Region }
 
 func (s *simSnapshot) holding(party, code string) *tx.Holding {
-	return simFind(s.holdings, func(h *tx.Holding) bool { return h.Party == party && h.Instrument == code })
+	all := s.holdings
+	if simIsCCER(code) {
+		all = s.batches
+	}
+	return simFind(all, func(h *tx.Holding) bool { return h.Party == party && h.Instrument == code })
 }
 
 func (s *simSnapshot) moneyOf(party string) *tx.Money {

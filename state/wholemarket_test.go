@@ -5,6 +5,7 @@ package state_test
 //
 //	history                                          the calendar, the setup and the mix of actions
 //	trading, compliance, emission, ccer, changes     the actions and the open business of each area
+//	exchange, fees, streams                          the CCER book; the checks of fees and of order events
 //	run, snapshot, books, invariants                 playing a step, and the checks after each block
 //	finish, shrink                                   the closing driver; reducing a failed history
 //	coverage, planted                                evidence that the histories go deep, and that each check can fail
@@ -24,7 +25,7 @@ var (
 	simSeeds     = flag.Uint64("seeds", simDefaultSeeds, "number of histories of TestWholeMarket")
 	simFirstSeed = flag.Uint64("first-seed", 1, "seed of its first history")
 	simProtocol  = flag.Uint("protocol", uint(state.ProtocolVersion), "its protocol version; version 2 has known faults")
-	simOnly      = flag.String("only", "", "its only check: cover, sums, once, stale, reads, work or dead-end")
+	simOnly      = flag.String("only", "", "its only check: cover, streams, sums, once, stale, reads, work or dead-end")
 	simReplays   = flag.Int("shrink", 400, "most replays for shrinking its first failed history; 0 prints no script")
 )
 

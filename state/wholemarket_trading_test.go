@@ -108,7 +108,8 @@ func (w *simWorld) trade() {
 		w.send(o.Party, "withdraw-order reference=%s", o.Reference)
 	case n < 83:
 		o := simPick(w, w.orders...)
-		w.propose("exchange", "remove-order party=%s reference=%s doc=$", o.Party, o.Reference)
+		_, exchange := simMarketOf(o.Instrument)
+		w.propose(exchange, "remove-order party=%s reference=%s doc=$", o.Party, o.Reference)
 	case n < 85:
 		w.send("exchange", "suspend of=%s suspended doc=$", simPick(w, w.orders...).Instrument)
 	case n < 88:
@@ -175,6 +176,11 @@ func (w *simWorld) take(taker string, o *tx.OrderRecord) {
 		}
 		return
 	}
+	if o.Kind == tx.Listed && w.head.ProtocolVersion >= 3 && w.chance(40) {
+		w.send(taker, "take-best reference=$ day=%d of=%s side=%s price=%d t=%d partial",
+			day, o.Instrument, simSides[side], o.LimitPrice, tonnes+simPick[tx.Tonnes](w, 0, 5000))
+		return
+	}
 	format := "accept-block order=%d price=%d t=%d"
 	if o.Kind == tx.Listed {
 		format = "take-orders picks=%d:%d:%d side=" + simSides[side]
@@ -197,7 +203,8 @@ func (w *simWorld) buy(firm, code string, tonnes tx.Tonnes) {
 		Quantity: max(tonnes, 100_000), LimitPrice: w.board(code).PreviousClose,
 	})
 	if offer.Party != "" {
-		w.send("bank", "deposit to=%s fen=%d", firm, tx.Fen(offer.Quantity)*offer.LimitPrice)
+		amount := tx.Fen(offer.Quantity) * offer.LimitPrice
+		w.send("bank", "deposit to=%s fen=%d", firm, amount+w.fee(offer.Day, code, "", tx.Buy, amount))
 		w.take(firm, offer)
 	}
 }
