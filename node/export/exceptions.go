@@ -205,6 +205,9 @@ func (l *looking) trade(t *tx.TradeRecord) {
 	if t.State == tx.TradeException {
 		l.e.except(notSettled, l.day, t.Sell.Party, "%s", name)
 	}
+	if l.e.market(t) != allowanceMarket { // the limits below do not apply
+		return
+	}
 	if last, s := l.closes[t.Instrument], l.shares[t.Kind]; last > 0 && s[1] > 0 {
 		// Prices are far below where these products would not fit.
 		if most, moved := int64(last)*s[0]/s[1], max(t.Price-last, last-t.Price); most > 0 && int64(moved)*10 >= most*9 {
@@ -222,7 +225,7 @@ func (l *looking) trade(t *tx.TradeRecord) {
 	if !seen {
 		l.order = append(l.order, key)
 	}
-	l.between[key] = turnover{s.trades + 1, s.tonnes + t.Tonnes, s.amount + t.Amount}
+	l.between[key] = s.plus(t)
 }
 
 // settlement ends the day.

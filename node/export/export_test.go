@@ -92,6 +92,9 @@ type (
 		State          string `parquet:"state"`
 		SellOrder      string `parquet:"sell_order"`
 		BuyOrder       string `parquet:"buy_order"`
+		Market         string `parquet:"market"`
+		SellFee        int64  `parquet:"sell_fee_yuan,decimal(2:18)"`
+		BuyFee         int64  `parquet:"buy_fee_yuan,decimal(2:18)"`
 	}
 )
 
@@ -274,10 +277,14 @@ func TestTrades(t *testing.T) {
 	rows := readParquet[trade](t, dir, "trades")
 	const first = 19724 // days from 1970-01-01 to 2024-01-02
 	want := []trade{
-		{first, 1, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 1, 8005, 8005, "settled", "=s", `b,"`},
-		{first, 2, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 299, 8005, 299 * 8005, "settled", "=s", `b,"`},
-		{first, 3, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 600, 8005, 600 * 8005, "exception", "=s", `b,"`},
-		{first + 1, 1, "CEA21", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 250, 7000, 250 * 7000, "recorded", "s2", "b2"},
+		{first, 1, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 1, 8005, 8005, "settled", "=s", `b,"`,
+			"allowance", 0, 0},
+		{first, 2, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 299, 8005, 299 * 8005, "settled", "=s", `b,"`,
+			"allowance", 0, 0},
+		{first, 3, "CEA22", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 600, 8005, 600 * 8005, "exception", "=s", `b,"`,
+			"allowance", 0, 0},
+		{first + 1, 1, "CEA21", "listed", "e0", "test e0", "test hubei", "-e1", "test -e1", "test hubei", 250, 7000, 250 * 7000, "recorded", "s2", "b2",
+			"allowance", 0, 0},
 	}
 	if !slices.Equal(rows, want) {
 		t.Errorf("%+v\nare not %+v", rows, want)
@@ -285,7 +292,7 @@ func TestTrades(t *testing.T) {
 	sameRows(t, readCSV(t, dir, "trades"), rows, func(r trade) string {
 		day := time.Unix(int64(r.Day)*86400, 0).UTC().Format(time.DateOnly)
 		return joined(day, r.Number, r.Instrument, r.Method, r.Seller, r.SellerName, r.SellerProvince, r.Buyer, r.BuyerName, r.BuyerProvince,
-			r.Tonnes, tx.Fen(r.Price), tx.Fen(r.Amount), r.State, r.SellOrder, r.BuyOrder)
+			r.Tonnes, tx.Fen(r.Price), tx.Fen(r.Amount), r.State, r.SellOrder, r.BuyOrder, r.Market, tx.Fen(r.SellFee), tx.Fen(r.BuyFee))
 	})
 }
 

@@ -1,9 +1,11 @@
 package export_test
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -67,6 +69,7 @@ type market struct {
 	raws     [][]byte
 	accepted int
 	refused  int
+	cosigner string
 }
 
 func (m *market) open() {
@@ -108,10 +111,15 @@ func (m *market) ask(party, reference string, operations ...any) {
 			operation.Operation = &tx.Operation_StateTotals{StateTotals: o}
 		case *tx.Reconcile:
 			operation.Operation = &tx.Operation_Reconcile{Reconcile: o}
+		default:
+			var message reflect.Value
+			operation, message = tx.NewOperation(reflect.TypeOf(o).Elem().Name())
+			message.Set(reflect.ValueOf(o).Elem())
 		}
 		body.Operations = append(body.Operations, operation)
 	}
-	raw, err := tx.NewTransaction(m.f.Hash, body, key(party), key(party+"/2"), key("hubei"), key("hubei/2"))
+	cosigner := cmp.Or(m.cosigner, "hubei")
+	raw, err := tx.NewTransaction(m.f.Hash, body, key(party), key(party+"/2"), key(cosigner), key(cosigner+"/2"))
 	must(m.t, err)
 	m.raws = append(m.raws, raw)
 }

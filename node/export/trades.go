@@ -29,6 +29,10 @@ type trade struct {
 	// SellOrder and BuyOrder are the references of the parties' orders.
 	SellOrder string `parquet:"sell_order"`
 	BuyOrder  string `parquet:"buy_order"`
+	// Market is allowance, auction or ccer.
+	Market  string `parquet:"market,dict"`
+	SellFee tx.Fen `parquet:"sell_fee_yuan,decimal(2:18)"`
+	BuyFee  tx.Fen `parquet:"buy_fee_yuan,decimal(2:18)"`
 
 	day tx.Day
 }
@@ -36,7 +40,7 @@ type trade struct {
 func (t trade) cells() []any {
 	return []any{
 		t.day, t.Number, t.Instrument, t.Method, t.Seller, t.SellerName, t.SellerProvince, t.Buyer, t.BuyerName, t.BuyerProvince,
-		t.Tonnes, t.Price, t.Amount, t.State, t.SellOrder, t.BuyOrder,
+		t.Tonnes, t.Price, t.Amount, t.State, t.SellOrder, t.BuyOrder, t.Market, t.SellFee, t.BuyFee,
 	}
 }
 
@@ -51,7 +55,20 @@ func (e *export) trade(t *tx.TradeRecord) trade {
 		Day: dateOf(t.Day), day: t.Day, Number: ordinal(t.Number), Instrument: t.Instrument, Method: methods[t.Kind],
 		Seller: t.Sell.Party, SellerName: seller.Name, SellerProvince: seller.Province, Buyer: t.Buy.Party, BuyerName: buyer.Name, BuyerProvince: buyer.Province,
 		Tonnes: t.Tonnes, Price: t.Price, Amount: t.Amount, State: states[t.State], SellOrder: t.Sell.Reference, BuyOrder: t.Buy.Reference,
+		Market: e.market(t), SellFee: t.SellFee, BuyFee: t.BuyFee,
 	}
+}
+
+const allowanceMarket, auctionMarket, ccerMarket = "allowance", "auction", "ccer"
+
+func (e *export) market(t *tx.TradeRecord) string {
+	switch {
+	case t.Auction:
+		return auctionMarket
+	case e.v.HasInstrument(t.Instrument):
+		return allowanceMarket
+	}
+	return ccerMarket
 }
 
 // turnover of a day.
@@ -59,6 +76,10 @@ type turnover struct {
 	trades int64
 	tonnes tx.Tonnes
 	amount tx.Fen
+}
+
+func (s turnover) plus(t *tx.TradeRecord) turnover {
+	return turnover{s.trades + 1, s.tonnes + t.Tonnes, s.amount + t.Amount}
 }
 
 func (e *export) trades() error {
@@ -69,7 +90,11 @@ func (e *export) trades() error {
 	var of int64
 	years := map[tx.Year]int64{}
 	for _, b := range days {
-		of += b.Composite.Trades
+		count, err := e.v.TradeCount(b.Day)
+		if err != nil {
+			return err
+		}
+		of += count
 		years[b.Day.Year()] += b.Composite.Trades
 	}
 	for year, trades := range years {
@@ -113,7 +138,7 @@ func (e *export) days() (all []tx.Bulletin, err error) {
 // day takes a day's trades, and compares them with its bulletin and, where it is
 // closed, its settlement.
 func (e *export) day(b *tx.Bulletin, take func(trade) error) error {
-	var sum turnover
+	var quoted, sum turnover // the bulletin has neither auctions nor CCER
 	var exceptions int64
 	look, err := e.lookAt(b.Day)
 	if err != nil {
@@ -123,7 +148,9 @@ func (e *export) day(b *tx.Bulletin, take func(trade) error) error {
 		return e.v.Trades(b.Day, after, limit)
 	})
 	err = all.each(func(t *tx.TradeRecord) error {
-		sum = turnover{sum.trades + 1, sum.tonnes + t.Tonnes, sum.amount + t.Amount}
+		if sum = sum.plus(t); e.market(t) == allowanceMarket {
+			quoted = quoted.plus(t)
+		}
 		if t.State == tx.TradeException {
 			exceptions++
 		}
@@ -136,14 +163,17 @@ func (e *export) day(b *tx.Bulletin, take func(trade) error) error {
 		return err
 	}
 	c := &b.Composite
-	if own := (turnover{c.Trades, c.ListedTonnes + c.BlockTonnes + c.BiddingTonnes, c.ListedAmount + c.BlockAmount + c.BiddingAmount}); sum != own {
-		return fmt.Errorf("the trades add up to %v, the bulletin has %v", sum, own)
+	if own := (turnover{c.Trades, c.ListedTonnes + c.BlockTonnes + c.BiddingTonnes, c.ListedAmount + c.BlockAmount + c.BiddingAmount}); quoted != own {
+		return fmt.Errorf("the trades add up to %v, the bulletin has %v", quoted, own)
 	}
 	s, closed, err := e.v.Settlement(b.Day)
 	if err != nil {
 		return err
 	}
 	look.settlement(&s, closed)
+	if c := s.Ccer; c != nil {
+		s.Trades, s.Tonnes, s.Amount, s.Exceptions = s.Trades+c.Trades, s.Tonnes+c.Tonnes, s.Amount+c.Amount, s.Exceptions+c.Exceptions
+	}
 	if own := (turnover{s.Trades, s.Tonnes, s.Amount}); closed && (sum != own || exceptions != s.Exceptions) {
 		return fmt.Errorf("the trades add up to %v with %d exceptions, the settlement has %v with %d", sum, exceptions, own, s.Exceptions)
 	}

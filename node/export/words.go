@@ -20,6 +20,7 @@ var headings = map[string]string{
 
 	"day": "日期", "number": "当日序号", "method": "交易方式", "seller": "卖方账户", "seller_name": "卖方名称", "seller_province": "卖方省级主管部门",
 	"buyer": "买方账户", "buyer_name": "买方名称", "buyer_province": "买方省级主管部门", "state": "状态", "sell_order": "卖出委托号", "buy_order": "买入委托号",
+	"market": "市场", "sell_fee_yuan": "卖方手续费（元）", "buy_fee_yuan": "买方手续费（元）",
 
 	"year": "年度", "due": "应清缴（吨）", "surrendered": "已清缴（吨）", "offset": "已抵销（吨）", "submitted": "待审核（吨）", "completed": "足额日期", "forced": "其中强制清缴（吨）",
 
