@@ -157,6 +157,9 @@ func (c *check) claims() {
 	for _, h := range c.p.Rows.Holdings {
 		free[place{h.Party, h.Instrument}] += h.Tonnes - h.Trading
 	}
+	for _, h := range c.p.Rows.CcerHoldings {
+		free[place{h.Party, h.Batch}] += h.Tonnes
+	}
 	var order []place
 	claim := func(row rowID, at place, t tx.Tonnes) {
 		if rows[at] == nil {

@@ -4,6 +4,7 @@ package openingpages
 import (
 	"fmt"
 	"reflect"
+	"slices"
 
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -32,7 +33,7 @@ func Cut(all *tx.OpeningPage, genesisVersion uint32) ([][]byte, error) {
 		return nil
 	}
 	from, to := reflect.ValueOf(all).Elem(), reflect.ValueOf(&page).Elem()
-	for i := range from.NumField() {
+	for _, i := range fieldOrder(all) {
 		rows := from.Field(i)
 		for k := range rows.Len() {
 			more := rows.Index(k).Addr().Interface().(interface{ Size() int }).Size() + 5 // tag and length
@@ -50,4 +51,27 @@ func Cut(all *tx.OpeningPage, genesisVersion uint32) ([][]byte, error) {
 	}
 	err := flush()
 	return pages, err
+}
+
+// fieldOrder is the order in which the fields are cut. Pledges and freezes go last if one of them is of CCER, because
+// they must follow the holdings that they encumber.
+func fieldOrder(all *tx.OpeningPage) []int {
+	batches := map[string]bool{}
+	for _, h := range all.CcerHoldings {
+		batches[h.Batch] = true
+	}
+	for _, h := range all.Holdings { // an instrument wins over a batch of the same name
+		delete(batches, h.Instrument)
+	}
+	ofCCER := slices.ContainsFunc(all.Pledges, func(r tx.PledgeRecord) bool { return batches[r.Instrument] }) ||
+		slices.ContainsFunc(all.Freezes, func(r tx.FreezeRecord) bool { return batches[r.Instrument] })
+	var first, last []int
+	for i, field := range reflect.VisibleFields(reflect.TypeFor[tx.OpeningPage]()) {
+		if ofCCER && (field.Name == "Pledges" || field.Name == "Freezes") {
+			last = append(last, i)
+		} else {
+			first = append(first, i)
+		}
+	}
+	return append(first, last...)
 }

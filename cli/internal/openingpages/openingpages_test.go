@@ -28,3 +28,18 @@ func TestCutsNeverChange(t *testing.T) {
 		}
 	}
 }
+
+func TestFreezesFollowTheirHoldings(t *testing.T) {
+	for instrument, want := range map[string]int{"CEA22": 0, "wind": 1} {
+		pages, err := Cut(&tx.OpeningPage{
+			CcerHoldings: slices.Repeat([]tx.ReductionHolding{{Party: "entity-1", Batch: "wind", Tonnes: 1}}, maxRows+1),
+			Freezes:      []tx.FreezeRecord{{Party: "entity-1", Instrument: instrument, Tonnes: 1}},
+		}, 3)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if page, _ := tx.DecodeOpeningPage(pages[want]); len(page.GetFreezes()) != 1 {
+			t.Errorf("the freeze of %s is not on page %d", instrument, want+1)
+		}
+	}
+}
