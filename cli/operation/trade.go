@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/choice"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/paging"
+	"carbonledger/cli/internal/taking"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
@@ -77,7 +78,7 @@ func newOrderPlaceCommand(g *access.Flags) *cobra.Command {
 		Long: `Put a listed order into the ledger's order book. Its units or money are locked until it is
 taken or withdrawn, or the day closes. Orders never match by themselves: if the other side
 already has this price or a better one, use "order take". --reference also names the order,
-for "order withdraw".`,
+for "order withdraw". INSTRUMENT is a vintage or a CCER product: see "query books".`,
 		Example: "  carbonledger order place CEA23 sell 5,000 --price 70.10 --reference S-4" + asParty("plant"),
 	}
 	t.addOrderFlags(cmd, &price, "price in yuan a tonne")
@@ -96,13 +97,13 @@ func newOrderTakeCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "take INSTRUMENT buy|sell TONNES", Args: cobra.ExactArgs(3),
 		Short: "Trade with listed orders in the book, best price first (trader)",
-		Long: `Trade with listed orders in the book. A buyer gives --up-to, a seller --down-to. The command
-reads the board, picks the oldest orders at the best prices, and shows them before you sign.
-Each trade is at the price of the order that it takes.
+		Long: `Trade with listed orders in the book. A buyer gives --up-to, a seller --down-to. The taking
+gets the oldest orders at the best prices, each at its own price, and skips your own. It is
+refused if the book has too little; with --partial it takes what is there.
 
-The ledger refuses the whole taking if a picked order has gone or shrunk, or a better price
-has appeared. With --partial it takes what is still there. --pick names the orders by hand;
-together with --day it needs no network.`,
+From protocol version 3 on, the ledger chooses up to 200 orders, and INSTRUMENT can be a CCER
+product. On version 2 the command picks up to 50 orders at five prices, and the ledger refuses
+if one has gone. --pick names the orders by hand; together with --day it needs no network.`,
 		Example: "  carbonledger order take CEA23 buy 5,000 --up-to 70.10" + asParty("plant") +
 			"\n  carbonledger order take CEA23 sell 300 --pick 17:69.90:300" + asParty("plant"),
 	}
@@ -123,52 +124,61 @@ together with --day it needs no network.`,
 		if err := t.read(g, cmd, args); err != nil {
 			return nil, err
 		}
-		o := &tx.TakeOrders{Day: t.day, Instrument: t.instrument, Side: t.side, Partial: partial}
-		if limit == 0 {
-			o.Picks, err = parsePicks(picked, t.tonnes)
-		} else {
-			err = g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
-				out, err := marketdata.NewMarketDataClient(c.Conn()).GetBoard(ctx, &marketdata.GetBoardRequest{Instrument: t.instrument})
-				if err == nil {
-					o.Picks, err = t.pickFrom(&out.Board, limit, partial)
-				}
-				return err
-			})
+		if limit != 0 {
+			o, err := t.planTaking(g, cmd, limit, partial)
+			return []tx.Operation{o}, err
 		}
+		o := &tx.TakeOrders{Day: t.day, Instrument: t.instrument, Side: t.side, Partial: partial}
+		o.Picks, err = parsePicks(picked, t.tonnes)
 		return []tx.Operation{{Operation: &tx.Operation_TakeOrders{TakeOrders: o}}}, err
 	})
 }
 
-// pickFrom picks the oldest orders at the best prices within a limit.
-func (t *terms) pickFrom(b *tx.Board, limit tx.Fen, partial bool) (picks []tx.Pick, err error) {
+// planTaking returns the operation that takes the best orders within a limit, unless the book has too little.
+func (t *terms) planTaking(g *access.Flags, cmd *cobra.Command, limit tx.Fen, partial bool) (tx.Operation, error) {
 	if t.tonnes <= 0 {
-		return nil, exit.Usage(errors.New("give at least one tonne"))
+		return tx.Operation{}, exit.Usage(errors.New("give at least one tonne"))
 	}
-	if b.Day != t.day {
-		return nil, fmt.Errorf("trading on %s is not open: nothing was signed", t.day)
-	}
-	levels := b.Sell
-	if t.side == tx.Sell {
-		levels = b.Buy
-	}
-	missing := t.tonnes
-	for _, level := range levels {
-		for _, o := range level.Oldest {
-			// The price that is signed is the one to check, whatever else the node says.
-			if within := t.side == tx.Buy && o.Price <= limit || t.side == tx.Sell && o.Price >= limit; within && missing > 0 && len(picks) < tx.MaxPicks {
-				o.Tonnes = min(max(o.Tonnes, 1), missing)
-				picks, missing = append(picks, o), missing-o.Tonnes
-			}
+	var plan taking.Plan
+	err := g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
+		head, err := c.Head(ctx)
+		if err != nil {
+			return err
 		}
-	}
+		want := tx.TakeBest{Day: t.day, Instrument: t.instrument, Side: t.side, Price: limit, Tonnes: t.tonnes, Partial: partial}
+		if head.ProtocolVersion >= taking.BestSince {
+			plan, err = taking.Best(ctx, c, want, nil)
+		} else {
+			plan, err = taking.Picks(ctx, c, want, ownOrders(g, cmd, t.instrument))
+		}
+		return err
+	})
 	switch {
-	case len(picks) == 0:
-		return nil, fmt.Errorf("the book has no order at %s or better: nothing was signed; see \"query board %s\", or use \"order place\"", limit, t.instrument)
-	case missing > 0 && !partial:
-		return nil, fmt.Errorf("one taking can get only %s at %s or better: nothing was signed; add --partial to take them",
-			amount.Tonnes(t.tonnes-missing), limit)
+	case err != nil:
+	case plan.Day != t.day:
+		err = fmt.Errorf("trading on %s is not open: nothing was signed", t.day)
+	case plan.Tonnes == 0:
+		err = fmt.Errorf(`the book has no order at %s or better: nothing was signed; see "query board %s", or use "order place"`,
+			limit, t.instrument)
+	case plan.Tonnes < t.tonnes && !partial:
+		err = fmt.Errorf("one taking can get only %s at %s or better: nothing was signed; add --partial to take them",
+			amount.Tonnes(plan.Tonnes), limit)
 	}
-	return picks, nil
+	return plan.Operation, err
+}
+
+// ownOrders returns the party's open orders. Without a key, or at a validator of an earlier release, it returns none,
+// and the ledger refuses a pick of one.
+func ownOrders(g *access.Flags, cmd *cobra.Command, instrument string) (own []tx.OrderRecord) {
+	_ = g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
+		return paging.Each(func(cursor string) (api.Page, error) {
+			out, err := marketdata.NewTradingClient(c.Conn()).ListOpenOrders(ctx,
+				&marketdata.ListOpenOrdersRequest{Party: g.Party, Instrument: instrument, Cursor: cursor})
+			own = append(own, out.GetOrders()...)
+			return out.GetPage(), err
+		})
+	})
+	return own
 }
 
 // parsePicks reads NUMBER:PRICE:TONNES. The tonnes must add up to what the trader asked for.
@@ -294,9 +304,12 @@ func orderOf(raw []byte) string {
 	return ""
 }
 
-// showOrder tells a trader the number of an accepted order and how much of it was traded. The receipt is already
-// printed and stands, so a failure is only a note.
+// showOrder tells a trader the number of an accepted order and how much of it was traded, if the receipt came from
+// an earlier release and lacks that. The receipt is already printed and stands, so a failure is only a note.
 func showOrder(ctx context.Context, cmd *cobra.Command, c *api.Client, r *tx.Receipt, reference string) {
+	if len(r.Orders) > 0 {
+		return
+	}
 	out, err := c.GetOrder(ctx, &api.GetOrderRequest{Party: r.Party, Reference: reference, MinHeight: r.Height})
 	if err != nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: the order was accepted, but reading it back failed: %v\n", err)

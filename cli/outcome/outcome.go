@@ -125,6 +125,7 @@ func Print(to io.Writer, r *tx.Receipt, asJSON bool) error {
 	if len(r.FirstId) > 0 {
 		fmt.Fprintf(&b, "  the reference belongs to transaction %x\n", r.FirstId)
 	}
+	printOrders(&b, r.Orders)
 	_, err := io.WriteString(to, b.String())
 	return err
 }
@@ -164,6 +165,9 @@ func Record(r *tx.Receipt) output.Record {
 	if r.Work > 0 {
 		rec.Add("work", r.Work)
 		rec.Add("stored_bytes", r.Stored)
+	}
+	if len(r.Orders) > 0 {
+		rec.Add("orders", orderRecords(r.Orders))
 	}
 	return rec
 }

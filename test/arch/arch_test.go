@@ -112,6 +112,7 @@ var mayImport = map[string][]string{
 	"cli/position":          {"cli/amount", "state", "state/book", "state/rule", "tx", "tx/limited"},
 	"cli/internal/accounts": {"node/api", "tx"},
 	"cli/internal/listing":  {"cli/exit", "cli/output", "cli/terminal"},
+	"cli/internal/taking":   {"cli/internal/paging", "node/api/...", "tx"},
 	"cli/internal/paging":   {"node/api"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api/...", "tx"},
 

@@ -5,6 +5,8 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/ccerdata"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -43,10 +45,44 @@ func (v *visit) ownRules() []state.Rule {
 	})
 }
 
+// ownScreen returns the screen that replaces an operation's form. The trading screen has only allowances, so the
+// form for placing an order stays where the ledger matches CCER.
+func (v *visit) ownScreen(operation string) (path string, ok bool) {
+	path, ok = ownScreens[operation]
+	if path == "market" && (!v.is(traders...) || operation == "PlaceOrder" && v.parameters()["engine.ccer"] == "ledger") {
+		return "", false
+	}
+	return path, ok
+}
+
+// alsoForCCER are the operations whose instrument can be a batch of CCER, from protocol version 3 on.
+var alsoForCCER = []string{
+	"PlaceOrder", "TakeOrders", "TakeBest", "OfferBlock", "AcceptBlock", "SuspendTrading", "Freeze", "Pledge", "TransferByLaw",
+}
+
+// instrumentChoices lists the vintages and batches that the desk's role can name in an operation.
+func (v *visit) instrumentChoices(operation string) (all []string) {
+	if !v.is(tx.CCERParticipant, tx.CCERRegistry, tx.CCERExchange) {
+		for _, listing := range v.instruments() {
+			all = append(all, listing.Instrument)
+		}
+	}
+	if v.head.ProtocolVersion < 3 || !slices.Contains(alsoForCCER, operation) || v.is(tx.Registry, tx.Exchange) {
+		return all
+	}
+	for _, p := range list(v, func(cursor string) ([]tx.ProductQuote, api.Page, error) {
+		out, err := v.ccerData().ListProducts(v.ctx, &ccerdata.ListProductsRequest{Cursor: cursor})
+		return out.GetProducts(), out.GetPage(), err
+	}) {
+		all = append(all, p.Batch)
+	}
+	return all
+}
+
 // actionLink links to an operation's form under its name.
 func (v *visit) actionLink(operation string, pairs ...any) page.Link {
 	link := page.Link{Text: v.ruleName(rule.Named[operation]), Href: v.action(operation, pairs...)}
-	if path, ok := ownScreens[operation]; ok {
+	if path, ok := v.ownScreen(operation); ok {
 		link.Href = v.link(path)
 	}
 	return link
@@ -80,15 +116,13 @@ func (v *visit) operationForm() *form.Operation {
 		v.notFound()
 		return nil
 	}
-	if path, ok := ownScreens[rules[i].Operation]; ok {
+	if path, ok := v.ownScreen(rules[i].Operation); ok {
 		v.redirect(v.link(path))
 		return nil
 	}
 	f := &form.Operation{Rule: rules[i], Omit: omitted[v.self.Role]}
 	f.Choices.Parties = slices.DeleteFunc(v.parties(), func(p tx.Party) bool { return p.ClosedHeight != 0 })
-	for _, listing := range v.instruments() {
-		f.Choices.Instruments = append(f.Choices.Instruments, listing.Instrument)
-	}
+	f.Choices.Instruments = v.instrumentChoices(f.Rule.Operation)
 	return f
 }
 

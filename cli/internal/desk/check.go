@@ -306,7 +306,7 @@ func (v *visit) confirmation(d *draft.Draft) []page.Block {
 		} else if v.err != nil {
 			done.Text = v.T("您的复核已登记。", "Your approval is booked.")
 		}
-	case last.GetTakeOrders() != nil || last.GetAcceptBlock() != nil:
+	case last.GetTakeOrders() != nil || last.GetTakeBest() != nil || last.GetAcceptBlock() != nil:
 		done.Title = v.T("已成交", "Traded")
 		done.Text = v.T("配额和资金在今日收市后交收。", "Allowances and money change hands after today's close.")
 		next = append(next, page.Link{Text: v.T("返回交易", "Back to trading"), Href: v.link("") + originOf(d).screen()})

@@ -39,7 +39,7 @@ var duties = []struct {
 var shortcuts = map[tx.Role][]string{
 	tx.SettlementBank:    {"Deposit", "Withdraw"},
 	tx.Registry:          {"OpenAccount", "ChangeAccount", "TransferByLaw"},
-	tx.Exchange:          {"SuspendTrading", "ScheduleBidding", "RemoveOrder"},
+	tx.Exchange:          {"SuspendTrading", "ScheduleBidding", "RemoveOrder", "RemoveAllOrders"},
 	tx.VerificationBody:  {"RecordVerification"},
 	tx.Ministry:          {"SetParameter", "SetCalendar", "AnnounceAuction"},
 	tx.Court:             {"Freeze", "Unfreeze"},

@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/taking"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
@@ -153,7 +154,7 @@ func submitOrder(v *visit) {
 	if tonnes <= 0 {
 		v.in.Fail("tonnes", "数量至少为1吨。", "Enter at least 1 tonne.")
 	}
-	instrument, day, board := listing.Instrument, v.head.Day, v.board(listing.Instrument)
+	instrument, day := listing.Instrument, v.head.Day
 	var messages []any
 	if held := holding(v.holdings(v.self.Id), instrument); side == tx.Sell && tonnes > held.TradingAvailable {
 		if most := held.TradingAvailable + held.RegistryAvailable; tonnes > most {
@@ -162,32 +163,40 @@ func submitOrder(v *visit) {
 		messages = append(messages,
 			&tx.MoveHolding{Instrument: instrument, Tonnes: tonnes - held.TradingAvailable, To: tx.TradingAvailable})
 	}
-	picks, rest := pick(&board, side, tonnes, limit)
-	if len(picks) > 0 {
-		messages = append(messages, &tx.TakeOrders{Day: day, Instrument: instrument, Side: side, Picks: picks})
+	plan := v.planTaking(tx.TakeBest{Day: day, Instrument: instrument, Side: side, Price: limit, Tonnes: tonnes})
+	if plan.Tonnes > 0 {
+		messages = append(messages, form.Message(&plan.Operation).Addr().Interface())
 	}
-	if rest > 0 {
+	if rest := tonnes - plan.Tonnes; rest > 0 {
 		messages = append(messages, &tx.PlaceOrder{Day: day, Instrument: instrument, Side: side, Price: limit, Tonnes: rest})
 	}
 	v.propose(messages...)
 }
 
-// pick chooses the oldest orders at the best prices within a limit, and returns the tonnes that are left.
-func pick(b *tx.Board, side tx.Side, tonnes tx.Tonnes, limit tx.Fen) (picks []tx.Pick, rest tx.Tonnes) {
-	levels := b.Sell
-	if side == tx.Sell {
-		levels = b.Buy
+// planTaking finds what the party can take now. It prefers picks, which show the signer the exact total.
+// Only a dry run tells which of the book's orders are its group's.
+func (v *visit) planTaking(want tx.TakeBest) taking.Plan {
+	own := v.ownOrders()
+	if v.err != nil || v.in.Failed() {
+		return taking.Plan{}
 	}
-	for _, level := range levels {
-		for _, o := range level.Oldest {
-			within := side == tx.Buy && o.Price <= limit || side == tx.Sell && o.Price >= limit
-			if within && tonnes > 0 && o.Tonnes > 0 && len(picks) < tx.MaxPicks {
-				o.Tonnes = min(o.Tonnes, tonnes)
-				picks, tonnes = append(picks, o), tonnes-o.Tonnes
-			}
+	picks, err := taking.Picks(v.ctx, v.desk.client, want, own)
+	if v.fail(err); err != nil || v.head.ProtocolVersion < taking.BestSince {
+		return picks
+	}
+	plan, err := taking.Best(v.ctx, v.desk.client, want, own)
+	if best := plan.Operation.GetTakeBest(); err == nil && best.GetTonnes() > 0 && v.parameters()["group.listed"] == "refuse" {
+		var no *tx.Rejection
+		trial := *best
+		if no, err = v.desk.drafts.TryOrder(v.ctx, form.Wrap(&trial)); no != nil && no.Reason == tx.BookTooThin {
+			best.Tonnes = min(best.Tonnes, max(0, tx.Tonnes(no.Have)))
+			plan.Tonnes = best.Tonnes
 		}
+	} else if plan.Tonnes == picks.Tonnes {
+		plan = picks
 	}
-	return picks, tonnes
+	v.fail(err)
+	return plan
 }
 
 func (v *visit) sideName(side tx.Side) string { return capitalize(form.Name(v.Language, side)) }
@@ -199,6 +208,7 @@ func (v *visit) ordersTable() *page.Table {
 		tx.EndedByRestriction: v.T("因账户受限已撤销", "Ended: account restricted"),
 		tx.EndedByDebt:        v.T("因欠缴配额已撤销", "Ended: allowances owed"),
 		tx.EndedByFreeze:      v.T("因司法冻结已撤销", "Ended: allowances frozen"),
+		tx.EndedByRemoval:     v.T("已由交易机构撤销", "Removed by the exchange"),
 	}
 	for _, o := range v.ownOrders() {
 		if cause, ended := causes[o.EndCause]; ended && o.Day == v.head.Day {
@@ -212,8 +222,8 @@ func (v *visit) ordersTable() *page.Table {
 }
 
 func (v *visit) tradesTable(title page.Text, days ...tx.Day) *page.Table {
-	t := v.table(title, text("成交|数量（吨）|价格（元）|金额（元）|状态|日期",
-		"Trade|Tonnes|Price (yuan)|Amount (yuan)|Status|Date"))
+	t := v.table(title, text("成交|数量（吨）|价格（元）|金额（元）|状态|日期|手续费（元）",
+		"Trade|Tonnes|Price (yuan)|Amount (yuan)|Status|Date|Fee (yuan)"))
 	states := map[tx.TradeState]page.Cell{
 		tx.TradeRecorded:  page.Tag(v.T("收市后交收", "Settles at the close"), page.Waiting),
 		tx.TradeSettled:   page.Tag(v.T("已交收", "Settled"), page.Good),
@@ -224,11 +234,11 @@ func (v *visit) tradesTable(title page.Text, days ...tx.Day) *page.Table {
 		trades = append(trades, v.ownTrades(day)...)
 	}
 	for _, trade := range trades {
-		side := tx.Sell
+		side, fee := tx.Sell, trade.SellFee
 		if trade.Buy.Party == v.self.Id {
-			side = tx.Buy
+			side, fee = tx.Buy, trade.BuyFee
 		}
-		t.Row(v.sideName(side)+" "+trade.Instrument, trade.Tonnes, trade.Price, trade.Amount, states[trade.State], trade.Day)
+		t.Row(v.sideName(side)+" "+trade.Instrument, trade.Tonnes, trade.Price, trade.Amount, states[trade.State], trade.Day, fee)
 	}
 	return v.downloadable("trades", t)
 }

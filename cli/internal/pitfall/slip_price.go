@@ -102,7 +102,9 @@ func blockFigure(what string, price tx.Fen) figure {
 }
 
 func (f *slipFinder) blockPrice(instrument string, price tx.Fen) {
-	if l := f.listing(instrument); price >= l.BlockLowest && price <= l.BlockHighest {
+	if l := f.listing(instrument); l.Instrument == "" {
+		f.ccerBlockPrice(&tx.RecordCCERTrade{Batch: instrument, Price: price, Method: tx.BlockTrade})
+	} else if price >= l.BlockLowest && price <= l.BlockHighest {
 		f.compare(blockFigure(instrument, price), ofBlockPrices, closeOf(l))
 	}
 }

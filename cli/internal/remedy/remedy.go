@@ -35,6 +35,8 @@ var bySubject = []struct {
 		`a second person of that trader must sign, with "order cosign" for an order file`},
 	{tx.MissingSecondPerson, "key limit: ", "已超出您的限额，须由另一名有复核权限的同事签署",
 		"this is beyond your limits, so a colleague with the right to approve must sign too"},
+	{tx.InsufficientHolding, "CCER.", "已锁定、质押、冻结或尚未交收的数量不计入",
+		"tonnes that are locked in orders, pledged, frozen or not yet delivered do not count"},
 	{tx.OpenBusiness, "enrolment ", "请先办结该年度的核查与分配，或终止名录登记",
 		`finish that data year ("emission status" shows the next step), or end the enrolment`},
 	{tx.OpenBusiness, "unfinished correction of ", "请再次提交项目更正，只填写文号和理由",

@@ -99,6 +99,14 @@ func (s *Store) New(ctx context.Context, party string, operations []tx.Operation
 	return d, nil
 }
 
+// TryOrder names an order and runs it dry, without keeping a draft. It returns the ledger's refusal, or nil.
+func (s *Store) TryOrder(ctx context.Context, order tx.Operation) (*tx.Rejection, error) {
+	d := Draft{ID: newID()}
+	*order.OrderReference() = namePrefix + d.ID
+	err := s.try(ctx, &d, s.Party, [][]tx.Operation{{order}})
+	return d.Refusal, err
+}
+
 // try gives a draft one part for each list, and runs it dry.
 func (s *Store) try(ctx context.Context, d *Draft, party string, lists [][]tx.Operation) error {
 	d.Parts = make([]Part, len(lists))

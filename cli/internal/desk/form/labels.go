@@ -99,6 +99,7 @@ var leaveEmpty = text("留空则自动生成。", "Leave it empty to have one ge
 var hints = map[string]page.Text{
 	"Surrender.Application": leaveEmpty, "SurrenderOnBehalf.Application": leaveEmpty, "Offset.Application": leaveEmpty,
 	"CancelVoluntarily.Application": leaveEmpty, "ApplyCarryOver.Application": leaveEmpty,
+	"TakeBest.Reference":   leaveEmpty,
 	"PlaceOrder.Reference": leaveEmpty, "TakeOrders.Reference": leaveEmpty, "OfferBlock.Reference": leaveEmpty,
 	"AcceptBlock.Reference": leaveEmpty, "Bid.Reference": leaveEmpty,
 

@@ -1,0 +1,101 @@
+// Package taking turns a limit price and tonnes into the operation that takes them from the book, for the commands
+// and the desk.
+package taking
+
+import (
+	"context"
+
+	"carbonledger/cli/internal/paging"
+	"carbonledger/node/api"
+	"carbonledger/node/api/marketdata"
+	"carbonledger/tx"
+)
+
+// BestSince is the first protocol version in which the ledger chooses the orders, and skips the taker's own.
+const BestSince = 3
+
+// Plan is what the book offers a taker now.
+type Plan struct {
+	// Day is the open trading day, or 0.
+	Day tx.Day
+	// Operation takes Tonnes, which can be fewer than were wanted, or 0.
+	Tonnes    tx.Tonnes
+	Operation tx.Operation
+}
+
+type search struct {
+	want  tx.TakeBest
+	own   map[int64]bool
+	found tx.Tonnes
+}
+
+func newSearch(want tx.TakeBest, own []tx.OrderRecord) *search {
+	s := &search{want: want, own: map[int64]bool{}}
+	for i := range own {
+		if own[i].Day == want.Day {
+			s.own[own[i].Number] = true
+		}
+	}
+	return s
+}
+
+// take counts what is still wanted of an order on the other side, and returns that.
+func (s *search) take(order int64, price tx.Fen, tonnes tx.Tonnes) tx.Tonnes {
+	if s.own[order] || s.want.Side == tx.Buy && price > s.want.Price || s.want.Side == tx.Sell && price < s.want.Price {
+		return 0
+	}
+	tonnes = max(0, min(tonnes, s.want.Tonnes-s.found))
+	s.found += tonnes
+	return tonnes
+}
+
+// Best plans a TakeBest of what the whole book has, apart from the taker's own orders.
+func Best(ctx context.Context, c *api.Client, want tx.TakeBest, own []tx.OrderRecord) (Plan, error) {
+	s := newSearch(want, own)
+	var status tx.BookStatus
+	err := paging.Each(func(cursor string) (api.Page, error) {
+		out, err := marketdata.NewTradingClient(c.Conn()).GetBook(ctx, &marketdata.GetBookRequest{Instrument: want.Instrument, Cursor: cursor})
+		for _, o := range out.GetOrders() {
+			if o.Side != want.Side {
+				s.take(o.Order, o.Price, o.Tonnes)
+			}
+		}
+		if status = out.GetStatus(); err == nil && s.found == want.Tonnes {
+			err = paging.ErrSkipRest
+		}
+		return out.GetPage(), err
+	})
+	// The ledger refuses a limit beyond the day's band. Whatever the node says, the limit only gets stricter.
+	o := want
+	if o.Tonnes = s.found; o.Side == tx.Buy {
+		o.Price = min(o.Price, status.Highest)
+	} else {
+		o.Price = max(o.Price, status.Lowest)
+	}
+	return Plan{status.Day, s.found, tx.Operation{Operation: &tx.Operation_TakeBest{TakeBest: &o}}}, err
+}
+
+// Picks plans a TakeOrders of the oldest orders at the five best prices, apart from the taker's own.
+func Picks(ctx context.Context, c *api.Client, want tx.TakeBest, own []tx.OrderRecord) (Plan, error) {
+	s := newSearch(want, own)
+	out, err := marketdata.NewMarketDataClient(c.Conn()).GetBoard(ctx, &marketdata.GetBoardRequest{Instrument: want.Instrument})
+	if err != nil {
+		return Plan{}, err
+	}
+	levels := out.Board.Sell
+	if want.Side == tx.Sell {
+		levels = out.Board.Buy
+	}
+	o := &tx.TakeOrders{Day: want.Day, Instrument: want.Instrument, Side: want.Side, Partial: want.Partial}
+	for _, level := range levels {
+		for _, p := range level.Oldest {
+			if len(o.Picks) == tx.MaxPicks {
+				break
+			}
+			if p.Tonnes = s.take(p.Order, p.Price, p.Tonnes); p.Tonnes > 0 {
+				o.Picks = append(o.Picks, p)
+			}
+		}
+	}
+	return Plan{out.Board.Day, s.found, tx.Operation{Operation: &tx.Operation_TakeOrders{TakeOrders: o}}}, nil
+}
