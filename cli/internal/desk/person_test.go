@@ -125,8 +125,9 @@ func (n *network) submit(party, keys string, messages ...any) {
 var zeroHash = strings.Repeat("ab", 32)
 
 // shortFirm is a market on an open day, on which entity-1 is 5,000 t short and entity-2 has allowances to sell.
-func shortFirm(t *testing.T) *network {
-	n := newNetwork(t, "engine.day=ledger engine.listed=ledger engine.block=ledger obligation.deadline.2023=2024-01-31")
+func shortFirm(t *testing.T, parameters ...string) *network {
+	n := newNetwork(t, "engine.day=ledger engine.listed=ledger engine.block=ledger obligation.deadline.2023=2024-01-31 "+
+		strings.Join(parameters, " "))
 	issue := "registry issue --stage adjustment --document D --table " + zeroHash + n.cosign("region")
 	n.run(
 		"verifier verification record --entity entity-1 --year 2023 --tonnes 85,000 --report "+zeroHash,

@@ -9,7 +9,7 @@ func TestSmallAndUntakeableOrdersDoNotBlock(t *testing.T) {
 	t.Parallel()
 	n := shortFirm(t)
 	buyer := n.person("entity-1")
-	n.run("entity-2 holding move --instrument CEA23 --tonnes 3,000 --to trading")
+	n.run("bank deposit --to entity-2 --yuan 1,000")
 	for i := range 6 {
 		n.run(fmt.Sprintf("entity-2 order place CEA23 sell 1 --price 79.0%d", i))
 	}
@@ -24,7 +24,7 @@ func TestSmallAndUntakeableOrdersDoNotBlock(t *testing.T) {
 func TestOrderOfASisterFirmDoesNotBlock(t *testing.T) {
 	t.Parallel()
 	n := shortFirm(t, "group.listed=refuse")
-	n.run("registry group set entity-1 --group G --document D", "registry group set entity-2 --group G --document D")
+	n.run("registry account group entity-1 --group G --document D", "registry account group entity-2 --group G --document D")
 	n.person("entity-2").sign("en/market", "side", "sell", "tonnes", "1", "price", "79.00")
 	contains(t, n.person("entity-1").sign("en/market", "side", "buy", "tonnes", "100", "price", "80.00").text(), "Order placed")
 }
