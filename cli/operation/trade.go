@@ -101,7 +101,7 @@ func newOrderTakeCommand(g *access.Flags) *cobra.Command {
 gets the oldest orders at the best prices, each at its own price, and skips your own. It is
 refused if the book has too little; with --partial it takes what is there.
 
-From protocol version 3 on, the ledger chooses up to 200 orders, and INSTRUMENT can be a CCER
+From protocol version 3 on, the ledger chooses up to 100 orders, and INSTRUMENT can be a CCER
 product. On version 2 the command picks up to 50 orders at five prices, and the ledger refuses
 if one has gone. --pick names the orders by hand; together with --day it needs no network.`,
 		Example: "  carbonledger order take CEA23 buy 5,000 --up-to 70.10" + asParty("plant") +

@@ -30,7 +30,6 @@ func TestOrderOfASisterFirmDoesNotBlock(t *testing.T) {
 }
 
 func TestTakingSkipsOwnOrdersOnVersion2(t *testing.T) {
-	t.Parallel()
 	n := onVersion2(t, "engine.day=ledger engine.listed=ledger")
 	n.run("bank deposit --to entity-1 --yuan 5,000", "timekeeper clock set 2024-01-02T13:00:00+08:00")
 	for _, firm := range []string{"entity-1", "entity-2"} {
