@@ -25,13 +25,14 @@ var confidentialLists = map[string]string{
 	"Risks": "Entity", "GroupMembers": "Party", "GroupPositions": "",
 	"EmissionProgress": "Enrolment.Entity", "EmissionResults": "Entity", "Findings": "Entity",
 	"AllocationTables": "Region", "Corrections": "Party Sender", "ObligationCredits": "Entity",
+	"OpenOrders": "Party", "OrderEvents": "Party", "Fees": "Party Payee",
 }
 
 // wholeLists are the lists that Only does not shorten. All are public, except for the last line, whose callers check
 // the reader.
 var wholeLists = strings.Fields(`
 	Parties Validators Refoundings Parameters Drills DrillStandings
-	Bulletins Listings Volumes MarketEvents Tape TapePage Candles Sessions SessionsPage Outages
+	Bulletins Listings Volumes MarketEvents Tape TapePage Candles Sessions SessionsPage Outages Books RestingOrders
 	Obligations RegionObligations Verifications VoluntaryCancellations Cancellations Reductions
 	Editions Enrolments BalancePoints BodyEvaluations BodyBans Enforcements
 	CCER.Methodologies CCER.GridFactors CCER.Approvals CCER.Projects CCER.Files CCER.Comments CCER.Issues
@@ -40,7 +41,7 @@ var wholeLists = strings.Fields(`
 	Evidence AllocationCuts`)
 
 // notLists return a slice of messages, but do not list records.
-var notLists = strings.Fields("Compare Suspects PreviewCorrections PreviewLast")
+var notLists = strings.Fields("Compare Suspects PreviewCorrections PreviewLast Encumbered")
 
 // TestListsFilter calls every list of a view with and without Only, after each block of some rule scripts.
 func TestListsFilter(t *testing.T) {
@@ -48,7 +49,7 @@ func TestListsFilter(t *testing.T) {
 	for _, name := range strings.Fields(`bidding_lapse
 		application bulk ccer_credit ccer_project cancellation drill emission-allocation
 		emission-filing emission-verification freeze group listed notice outage pledge prepared refound risk scheduled trade
-		correct_closed cut`) {
+		correct_closed cut fee_lists`) {
 		s := newScript(t)
 		playRules(t, "testdata/rules/"+name+".txt", func(t *testing.T, d *datadriven.TestData) string {
 			answer := s.run(d)
@@ -111,6 +112,9 @@ func checkLists(t *testing.T, at string, v *state.View, seen map[string][]reflec
 			}
 			for _, p := range parties {
 				have, want := list(func(party string) bool { return party == p.Id }), itemsOf(whole, fields, p.Id)
+				if name == "OpenOrders" { // a party's index has the same orders
+					checkShortPages(t, v, name, append([]reflect.Value{reflect.ValueOf(p.Id)}, arguments[1:]...), want)
+				}
 				alerts, _ := want.Interface().([]tx.Alert)
 				for i, a := range alerts { // an alert names only the parties that its reader may see
 					alerts[i].Parties = make([]string, len(a.Parties))
@@ -146,8 +150,8 @@ func checkShortPages(t *testing.T, v *state.View, name string, arguments []refle
 		if !out[3].IsNil() || m.Used() == 0 {
 			t.Fatalf("%s counts the work %d, with the error %v", name, m.Used(), out[3])
 		}
-		// Groups are sums, and notices are read by number.
-		if out[0].Len() > 1 && name != "GroupPositions" && name != "Notices.List" {
+		// Groups are sums, notices are read by number, and the few books of allowances come together.
+		if out[0].Len() > 1 && name != "GroupPositions" && name != "Notices.List" && name != "Books" {
 			t.Fatalf("%s goes on after its page is full: read it with page.scan or Source.Page", name)
 		}
 		if total := int(out[1].Int()); total != -1 && total != want.Len() {
@@ -190,7 +194,7 @@ func listArguments(name string, method reflect.Type, head tx.Head) (sets [][]ref
 	today := head.Time.Day()
 	required := map[string]map[int]any{
 		"HoldingsAt": {0: head.Height}, "MoneyAt": {0: head.Height}, "Bulletins": {0: tx.Day(0), 2: tx.Day(0)},
-		"Candles": {1: "CEA22", 2: tx.Instant(60_000)}, "Evidence": {1: "e0"},
+		"Candles": {1: "CEA22", 2: tx.Instant(60_000)}, "Evidence": {1: "e0"}, "RestingOrders": {0: "CEA22"}, "OrderEvents": {0: "e0"},
 		"CCER.Comments": {0: tx.ProjectNumber(1)}, "CCER.Issues": {1: tx.Day(0)},
 	}[name]
 	for year := today.Year() - 2; year <= today.Year(); year++ {

@@ -48,14 +48,24 @@ func (q *querying) reductions() *cobra.Command {
 
 func (q *querying) ccer() *cobra.Command {
 	cmd := &cobra.Command{Use: "ccer [PARTY]", Short: "CCER of a party by batch; of every party for those who may", Args: cobra.MaximumNArgs(1)}
-	return q.list(cmd, access.Named, "holdings", []string{"party", "batch", "tonnes"}, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
+	columns := []string{"party", "batch", "tonnes", "free", "locked", "pledged", "frozen"}
+	return q.list(cmd, access.Named, "holdings", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListReductionHoldings(ctx, &api.ListReductionHoldingsRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
 		if err != nil {
 			return api.Page{}, err
 		}
-		for _, h := range out.Holdings {
-			t.Row(h.Party, h.Batch, h.Tonnes)
+		splits := map[[2]string]tx.Holding{}
+		for _, split := range out.Encumbered {
+			splits[[2]string{split.Party, split.Instrument}] = split
 		}
+		for _, h := range out.Holdings {
+			split, encumbered := splits[[2]string{h.Party, h.Batch}]
+			if !encumbered {
+				split.RegistryAvailable = h.Tonnes
+			}
+			t.Row(h.Party, h.Batch, h.Tonnes, split.RegistryAvailable, split.Locked, split.Pledged, split.Frozen)
+		}
+		t.Hide(len(out.Holdings), out.Page.Hidden, nil)
 		return out.Page, nil
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,7 +24,7 @@ import (
 // marketData are the queries about trading that the ledger runs itself.
 func (q *querying) marketData() []*cobra.Command {
 	return []*cobra.Command{q.board(), q.tape(), q.candles(), q.offers(true), q.offers(false), q.sessions(), q.alerts(), q.feed(),
-		q.biddingApplications(), q.outages()}
+		q.biddingApplications(), q.outages(), q.books(), q.book(), q.openOrders(), q.orderEvents(), q.fees()}
 }
 
 func marketClient(c *api.Client) marketdata.MarketDataClient {
@@ -112,9 +113,9 @@ func (q *querying) tape() *cobra.Command {
 		Short:   "The trades of a day that the ledger's clock runs, without their parties",
 		Example: "  carbonledger query tape 2025-03-03 --instrument CEA23 --all --csv",
 	}
-	instrument := cmd.Flags().String("instrument", "", "only this vintage")
+	instrument := cmd.Flags().String("instrument", "", "only this vintage or CCER product")
 	last := cmd.Flags().Uint32("last", 0, "only the day's `N` newest trades, counting all vintages")
-	columns := []string{"number", "time", "kind", "instrument", "price", "tonnes", "auction"}
+	columns := []string{"number", "time", "kind", "instrument", "price", "tonnes", "auction", "failed"}
 	return q.list(cmd, access.Anonymous, "trades", columns, true,
 		func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 			day, err := optionalDay(args, 0)
@@ -128,7 +129,7 @@ func (q *querying) tape() *cobra.Command {
 				return api.Page{}, err
 			}
 			for _, r := range out.Trades {
-				t.Row(r.Number, r.Time, choice.TradeKinds.Word(r.Method), r.Instrument, output.Price(r.Price), r.Tonnes, r.Auction)
+				t.Row(r.Number, r.Time, choice.TradeKinds.Word(r.Method), r.Instrument, output.Price(r.Price), r.Tonnes, r.Auction, r.Failed)
 			}
 			return out.Page, nil
 		})
@@ -181,6 +182,13 @@ func dailyCandles(ctx context.Context, c *api.Client, instrument string, from, t
 	if _, err := marketClient(c).GetBoard(ctx, &marketdata.GetBoardRequest{Instrument: instrument, MinHeight: p.minHeight}); err != nil {
 		return api.Page{}, err
 	}
+	allowances, err := c.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: p.minHeight})
+	if err != nil {
+		return api.Page{}, err
+	}
+	if !slices.ContainsFunc(allowances.Instruments, func(l tx.Listing) bool { return l.Instrument == instrument }) {
+		return api.Page{}, exit.Usage(fmt.Errorf("the bulletins of %s have no high and low prices: use --every 1h and a day", instrument))
+	}
 	out, err := c.ListBulletins(ctx, &api.ListBulletinsRequest{From: from, To: to, Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
 	if err != nil {
 		return api.Page{}, err
@@ -201,7 +209,7 @@ func (q *querying) offers(public bool) *cobra.Command {
 	identity, list := access.Anonymous, marketdata.MarketDataClient.ListOffers
 	columns := []string{"order", "time", "instrument", "side", "price", "tonnes"}
 	if !public {
-		cmd.Use, cmd.Short = "own-offers [INSTRUMENT]", "The open bulk offers and counter-offers from or to the party (the exchange sees all)"
+		cmd.Use, cmd.Short = "own-offers [INSTRUMENT]", "The open bulk offers and counter-offers from or to the party (an exchange sees its market's)"
 		identity, list = access.Named, marketdata.MarketDataClient.ListOwnOffers
 		columns = append(columns, "party", "addressed", "answers")
 	}
@@ -295,90 +303,4 @@ func finding(a *tx.Alert) string {
 		return "holds " + value + "; its limit is " + base
 	}
 	return strconv.FormatInt(a.Value, 10) + " of " + strconv.FormatInt(a.Base, 10)
-}
-
-func (q *querying) feed() *cobra.Command {
-	in := &marketdata.MarketFeedRequest{}
-	var follow bool
-	cmd := &cobra.Command{
-		Use: "feed", Args: cobra.NoArgs,
-		Short: "The market's events: phases, orders, trades, offers, sessions and closes",
-		Long: `Print the market's events, one on each line. They are numbered without gaps and are the same
-on every node, so --after resumes anywhere. With --json, each line is a JSON object.`,
-		Example: "  carbonledger query feed --after 1200 --follow",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			in.Once = !follow
-			return q.g.Ask(cmd, access.Anonymous, func(ctx context.Context, c *api.Client) error {
-				if follow {
-					ctx = cmd.Context() // --timeout does not end it
-				}
-				err := marketdata.Follow(ctx, c, in, func(e *tx.MarketEvent) error { return printEvent(cmd, e, q.g.JSON) })
-				if follow && ctx.Err() != nil {
-					return nil
-				}
-				return err
-			})
-		},
-	}
-	cmd.Flags().Uint64Var(&in.After, "after", 0, "start behind the event with this number")
-	cmd.Flags().BoolVar(&follow, "follow", false, "wait for new events until interrupted")
-	return cmd
-}
-
-func printEvent(cmd *cobra.Command, e *tx.MarketEvent, asJSON bool) error {
-	var r output.Record
-	r.Add("number", e.Number)
-	r.Add("time", e.Time)
-	r.Add("kind", enumWord(e.Kind))
-	const common = 3
-	if e.Kind != tx.FeedPhase && e.Kind != tx.FeedExtension {
-		r.Add("instrument", e.Instrument)
-	}
-	switch e.Kind {
-	case tx.FeedPhase:
-		r.Add("day", e.Day)
-		r.Add("phase", enumWord(e.Phase))
-	case tx.FeedOrder, tx.FeedOffer:
-		r.Add("order", e.Order)
-		r.Add("side", choice.Sides.Word(e.Side))
-		r.Add("price", output.Price(e.Price))
-		r.Add("tonnes", e.Tonnes)
-		if e.Kind == tx.FeedOrder {
-			r.Add("level_tonnes", e.LevelTonnes)
-			r.Add("level_orders", e.LevelOrders)
-		}
-	case tx.FeedTrade:
-		r.Add("trade", e.Trade)
-		r.Add("method", choice.TradeKinds.Word(e.Method))
-		r.Add("price", output.Price(e.Price))
-		r.Add("tonnes", e.Tonnes)
-		r.Add("auction", e.Auction)
-	case tx.FeedSession:
-		r.Add("session", e.Session.GetSession())
-		r.Add("state", sessionState(e.Session))
-		r.Add("sold", e.Session.GetSold())
-		if reason := notHeldReason(e.Session); reason != "" {
-			r.Add("reason", reason)
-		}
-	case tx.FeedExtension:
-		r.Add("day", e.Day)
-		r.Add("until", e.Until.String())
-	case tx.FeedSuspension:
-		r.Add("suspended", e.Suspended)
-	case tx.FeedClose:
-		r.Add("price", output.Price(e.Price))
-	}
-	if asJSON {
-		return r.Print(cmd.OutOrStdout(), true)
-	}
-	var words []string
-	for i, name := range r.Names {
-		if word := output.Cell(r.Values[i]); i < common {
-			words = append(words, word)
-		} else {
-			words = append(words, name+"="+word)
-		}
-	}
-	_, err := fmt.Fprintln(cmd.OutOrStdout(), strings.Join(words, " "))
-	return err
 }

@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/genesis"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -15,12 +16,13 @@ import (
 // market is a practice network at 13:00 on a clock day. entity-1 has units and entity-2 has money.
 type market struct{ *clitest.Solo }
 
-func newMarket(t *testing.T) market {
-	var flags []string
+func newMarket(t *testing.T) market { return newMarketOn(t, genesis.NewestVersion) }
+
+func newMarketOn(t *testing.T, version uint32, flags ...string) market {
 	for _, p := range []string{"engine.day=ledger", "engine.listed=ledger", "engine.block=ledger", "engine.bidding=ledger", "bidding.notice=0", "bidding.fund=0"} {
 		flags = append(flags, "--parameter", p)
 	}
-	m := market{clitest.NewSolo(t, flags...)}
+	m := market{clitest.NewSoloOn(t, version, flags...)}
 	m.does("timekeeper", "clock set 2024-01-02T13:00:00+08:00")
 	m.does("registry", "issue --to entity-1 --instrument CEA23 --tonnes 500,000 --stage adjustment --document D --table "+strings.Repeat("ab", 32)+
 		" --cosign "+m.Dir+"/keys/region.key --cosign "+m.Dir+"/keys/region-2.key")

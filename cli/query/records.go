@@ -45,6 +45,7 @@ func (q *querying) order() *cobra.Command {
 			r.Add("cut", o.Cut)
 		}
 		addEndCause(&r, o.EndCause)
+		addIfSet(&r, "fee_locked_yuan", o.FeeLocked)
 		return r, nil
 	})
 }
@@ -57,7 +58,8 @@ func addEndCause(r *output.Record, cause tx.EndCause) {
 
 func (q *querying) trades() *cobra.Command {
 	cmd := &cobra.Command{Use: "trades DAY", Short: "The trades of a day, in the order of their settlement (a party sees its own)", Args: cobra.ExactArgs(1)}
-	columns := []string{"number", "kind", "instrument", "price", "tonnes", "yuan", "buyer", "buy", "seller", "sell", "state"}
+	columns := []string{"number", "kind", "instrument", "price", "tonnes", "yuan", "buyer", "buy", "seller", "sell", "state",
+		"buy_fee_yuan", "sell_fee_yuan"}
 	return q.list(cmd, access.Named, "trades", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		day, err := parse.Day(args[0])
 		if err != nil {
@@ -68,7 +70,8 @@ func (q *querying) trades() *cobra.Command {
 			return api.Page{}, err
 		}
 		for _, r := range out.Trades {
-			t.Row(r.Number, choice.TradeKinds.Word(r.Kind), r.Instrument, output.Price(r.Price), r.Tonnes, r.Amount, r.Buy.Party, r.Buy.Reference, r.Sell.Party, r.Sell.Reference, choice.TradeStates.Word(r.State))
+			t.Row(r.Number, choice.TradeKinds.Word(r.Kind), r.Instrument, output.Price(r.Price), r.Tonnes, r.Amount,
+				r.Buy.Party, r.Buy.Reference, r.Sell.Party, r.Sell.Reference, choice.TradeStates.Word(r.State), r.BuyFee, r.SellFee)
 		}
 		return out.Page, nil
 	})
@@ -106,6 +109,12 @@ func (q *querying) settlement() *cobra.Command {
 			tradable = append(tradable, one)
 		}
 		r.Add("in_trading_holdings", tradable)
+		if s.Ccer != nil {
+			r.Add("ccer_trades", s.Ccer.Trades)
+			r.Add("ccer_exceptions", s.Ccer.Exceptions)
+			r.Add("ccer_tonnes", s.Ccer.Tonnes)
+			r.Add("ccer_yuan", s.Ccer.Amount)
+		}
 		return r, nil
 	})
 }

@@ -78,10 +78,12 @@ type flooded struct {
 	most readwork.Work
 }
 
-func newFlooded(tb testing.TB, floods ...flood) *flooded {
+func newFlooded(tb testing.TB, floods ...flood) *flooded { return newFloodedOn(tb, 2, floods...) }
+
+func newFloodedOn(tb testing.TB, version uint32, floods ...flood) *flooded {
 	n := &flooded{tb: tb}
 	stage := &worstcase.Stage{Found: func(f *tx.Founding) {
-		f.ProtocolVersion = 2
+		f.ProtocolVersion = version
 		for _, engine := range []string{"day", "listed", "block", "bidding"} {
 			f.Parameters = append(f.Parameters, tx.SetParameter{Name: "engine." + engine, From: floodDay, Value: "ledger"})
 		}
@@ -209,7 +211,8 @@ func (n *flooded) fieldValues() map[string][]any {
 		"Day From To Until InForce":                                     {floodDay},
 		"Late Registered Open Uncancelled ByBatch Block Walk WithChain": {true},
 		"Height AtHeight":                                               {n.receipt.Height - 1},
-		"Project Number Minutes Month Serial":                           {tx.ProjectNumber(1), uint32(1), int64(1)},
+		"Project Number Minutes Month Serial":                           {tx.ProjectNumber(1), uint32(1), int64(1), "2024-01"},
+		"Market":                                                        {"ccer"},
 		"Role State Standing Sector Turn":                               {tx.Court, tx.ApplicationApproved, tx.StandingLate, tx.Steel, tx.PublicsTurn},
 		"Id":                                                            {"e0", n.receipt.Id},
 		"Region":                                                        {"hunan"},
@@ -267,6 +270,7 @@ func TestFloodedQueries(t *testing.T) {
 		"MarketFeed": func() error {
 			return marketdata.Follow(ctx, readers[""], &marketdata.MarketFeedRequest{Once: true}, func(*tx.MarketEvent) error { return nil })
 		},
+		"OrderEvents": func() error { return n.replayOrderEvents(t) },
 		"Blocks": func() error {
 			return readers["ministry"].EachBlock(ctx, 1, 0, false, func(*tx.BlockRecord) error { return nil })
 		},
@@ -292,6 +296,25 @@ func TestFloodedQueries(t *testing.T) {
 		}
 	}
 	t.Run("nothing is lost", func(t *testing.T) { n.checkComplete(t) })
+}
+
+// replayOrderEvents uses a ledger of version 3, which has them, and counts the work as that of n.
+func (n *flooded) replayOrderEvents(t *testing.T) error {
+	const events = 3000
+	newer, got := newFloodedOn(t, 3, flood{count: events, nth: floods[0].nth}), 0
+	open, err := marketdata.NewTradingClient(newer.client("e1").Conn()).ListOpenOrders(t.Context(), &marketdata.ListOpenOrdersRequest{})
+	if work := newer.work(); err != nil || len(open.Orders) != 1 || work > readwork.Small/10 {
+		t.Errorf("another party's open orders take %d units: %v, %v", work/readwork.Unit, open, err)
+	}
+	in := &marketdata.OrderEventsRequest{Party: "e0", Once: true}
+	err = marketdata.FollowOrders(t.Context(), newer.client("e0"), in, func(*tx.OrderEvent) error { got++; return nil })
+	if got != events {
+		t.Errorf("%d order events, want %d", got, events)
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.most = newer.work()
+	return err
 }
 
 func (n *flooded) checkQuery(t *testing.T, service string, method reflect.Method, readers map[string]*api.Client, requests []reflect.Value) {

@@ -8,9 +8,9 @@ type marketView interface {
 	AlsoInstruments(accept func(instrument string) bool)
 }
 
-// overseeMarket resolves the reaches market and custody for a reader's role.
+// overseeMarket resolves the reaches ownMarket and custody for a reader's role.
 func (a *access) overseeMarket() error {
-	granted := a.reach & (market | custody)
+	granted := a.reach & (ownMarket | custody)
 	if a.reach &^= granted; granted == 0 {
 		return nil
 	}
@@ -19,7 +19,7 @@ func (a *access) overseeMarket() error {
 		return broken(err)
 	}
 	exchange := p.Role == tx.Exchange || p.Role == tx.CCERExchange
-	if granted == market && !exchange || granted == custody && p.Role != tx.CCERRegistry {
+	if granted == ownMarket && !exchange || granted == custody && p.Role != tx.CCERRegistry {
 		return nil
 	}
 	view, ok := a.view.(marketView)

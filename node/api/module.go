@@ -49,7 +49,7 @@ const (
 	// ScopePart shows every record, but the handler clears the fields for which MayRead is false.
 	ScopePart = Scope(part)
 	// ScopeMarket shows an exchange the records of its own market, and those that name it. It refuses any other role.
-	ScopeMarket = Scope(market)
+	ScopeMarket = Scope(ownMarket)
 )
 
 // Rights gives the scope of each kind of reader. The zero value lets nobody read.

@@ -30,9 +30,9 @@ const (
 	// part, alone or with one of the others: of everybody else's records a part, which
 	// the method picks.
 	part reach = 4
-	// market gives an exchange every party's records of its own market, and custody gives the CCER registry those of
+	// ownMarket gives an exchange every party's records of its own market, and custody gives the CCER registry those of
 	// CCER. Other roles in the column have the reach without them.
-	market, custody reach = 8, 16
+	ownMarket, custody reach = 8, 16
 )
 
 // Who asks: the columns of the table.
@@ -61,7 +61,7 @@ var (
 	// ofRegion: lots, applications and what belongs to them.
 	ofRegion = row{none, own, its, all, own, own, own, all, none}
 	// trading is what the exchange made; day's sums are in bulletins, for everybody.
-	trading = row{none, own, own, all, market, own, own | market, all, none}
+	trading = row{none, own, own, all, ownMarket, own, own | ownMarket, all, none}
 	// encumbrances: the CCER registry executes judicial transfers of CCER.
 	encumbrances = row{none, own, its, all, own, own, own | custody, all, none}
 	// history shows everybody's transactions and records. The registry needs none of it
@@ -298,7 +298,7 @@ func finalSuccessor(party string, account func(id string) (tx.Party, bool, error
 // sees reports whether the reader sees all that another method answers about a party.
 func (a *access) sees(method, party string) (bool, error) {
 	there := *a
-	there.reach = rights[method][a.column] &^ (market | custody)
+	there.reach = rights[method][a.column] &^ (ownMarket | custody)
 	return there.whole(party)
 }
 

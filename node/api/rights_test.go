@@ -122,6 +122,10 @@ func newFull(t *testing.T) *full {
 // answer is what the table says of a method, an asker and whose record it is.
 func (f *full) wanted(method string, a *asker, about string) reach {
 	r := rights[method][a.column]
+	if r&ownMarket != 0 && a.name == "exchange" { // this ledger has orders, freezes and pledges of allowances only
+		return all
+	}
+	r &^= ownMarket | custody
 	region := map[byte]string{'e': "hubei", 'f': "hunan"}
 	switch r &^ part {
 	case all:
@@ -424,7 +428,11 @@ func TestRights(t *testing.T) {
 				case shortened:
 					got = part
 				}
-				if want := f.wanted(method, a, about); got != want {
+				want := f.wanted(method, a, about)
+				if r := rights[method][a.column]; r&ownMarket != 0 && a.name == "ccer-exchange" || r&custody != 0 && a.name == "ccer-registry" {
+					want = all // it may ask about anybody; the tests of lists show what it gets
+				}
+				if got != want {
 					t.Errorf("%s of %s by %q: reach %d, want %d (%v)", method, about, a.name, got, want, err)
 				}
 			}
@@ -571,7 +579,8 @@ func TestPageOfRights(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	words := map[string]reach{"–": none, "own": own, "its": its, "all": all, "part": part, "own, part": own | part, "its, part": its | part}
+	words := map[string]reach{"–": none, "own": own, "its": its, "all": all, "part": part, "own, part": own | part, "its, part": its | part,
+		"market": ownMarket, "own, market": own | ownMarket, "own, custody": own | custody}
 	shown := map[string]bool{}
 	for line := range strings.Lines(string(page)) {
 		cells := strings.Split(strings.Trim(strings.TrimSpace(line), "|"), " | ")

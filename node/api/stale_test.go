@@ -68,7 +68,7 @@ func TestStreamsEndOnAStaleNode(t *testing.T) {
 	server.streamGrace = time.Millisecond
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	stream, err := NewLedgerClient(dial(t, server.Address(), ourCodec())).Events(ctx, &EventsRequest{After: 1000})
+	stream, err := NewLedgerClient(dial(t, server.Address(), ourCodec())).Events(ctx, &EventsRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}

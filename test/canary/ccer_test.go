@@ -11,7 +11,7 @@ import (
 )
 
 func init() {
-	laterSteps = append(laterSteps, step{2, voluntaryMarket})
+	laterSteps = append(laterSteps, step{2, voluntaryMarket}, step{3, bothMarkets})
 	for field, of := range map[string]sample{
 		"project": values(int64(1)), "report": values(nil, int64(1)), "batch": values(tx.ProductName(1, 2023)), "serial": values(int64(1)),
 		"by_batch": values(nil, true), "ListSerialRanges.beneficiary": values(nil, canary),

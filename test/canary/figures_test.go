@@ -86,7 +86,8 @@ func readRights(t *testing.T) rights {
 
 func TestModulesAreInTheTable(t *testing.T) {
 	table, known := readRights(t), map[string]bool{}
-	words := map[api.Scope]string{0: "–", api.ScopeOwn: "own", api.ScopeRegion: "its", api.ScopeAll: "all", api.ScopePart: "part"}
+	words := map[api.Scope]string{0: "–", api.ScopeOwn: "own", api.ScopeRegion: "its", api.ScopeAll: "all", api.ScopePart: "part",
+		api.ScopeMarket: "market"}
 	for _, module := range api.Modules() {
 		for _, m := range module.Methods {
 			r := m.Read
@@ -131,6 +132,9 @@ func (r rights) allows(n *network, reader string, f *figure) bool {
 	return reader == canary || slices.Contains(f.also, reader) ||
 		slices.ContainsFunc([]string{f.method, "GetTransaction", "Blocks"}, func(method string) bool {
 			reach := r[method][n.column(reader)]
+			if reach == "market" { // figures of the CCER market name their exchange in also
+				return reader == "exchange"
+			}
 			// The bank's part is all money but what orders lock, and figures of that are under ListOrders.
 			return reach == "all" || method == "ListMoney" && reader == "bank" || strings.HasPrefix(reach, "its") && reader == region
 		})

@@ -17,12 +17,7 @@ func init() {
 // references, addressed offers and bids are not.
 func clockDay(n *network) {
 	const day, orders = tx.Day(20250102), "ListOrders"
-	last, err := n.client.GetSettlement(n.t.Context(), &api.GetSettlementRequest{Day: firstDay})
-	must(n.t, err)
-	s := &last.Settlement
-	n.send("exchange", &tx.StateTotals{Day: s.Day, Trades: s.Trades, Tonnes: s.Tonnes, Amount: s.Amount, Tradable: s.Tradable})
-	n.send("bank", &tx.StateTotals{Day: s.Day, Money: s.Money})
-	n.send("registry", &tx.Reconcile{Day: s.Day})
+	n.reconcile(firstDay)
 	set := func(name, value string) any { return &tx.SetParameter{Name: name, Value: value, From: day} }
 	n.send("ministry", set("engine.day", "ledger"), set("engine.listed", "ledger"), set("engine.block", "ledger"),
 		set("engine.bidding", "ledger"), set("bidding.notice", "0"), set("bidding.fund", "0"),
@@ -56,4 +51,13 @@ func clockDay(n *network) {
 	n.send(canary, &tx.Bid{Reference: "K-3", Session: "S-1", Price: 80_00, Tonnes: n.tonnes("sealed bid", orders)})
 	n.setClock(day, 16)
 	n.days = append(n.days, day)
+}
+
+func (n *network) reconcile(day tx.Day) {
+	last, err := n.client.GetSettlement(n.t.Context(), &api.GetSettlementRequest{Day: day})
+	must(n.t, err)
+	s := &last.Settlement
+	n.send("exchange", &tx.StateTotals{Day: s.Day, Trades: s.Trades, Tonnes: s.Tonnes, Amount: s.Amount, Tradable: s.Tradable})
+	n.send("bank", &tx.StateTotals{Day: s.Day, Money: s.Money})
+	n.send("registry", &tx.Reconcile{Day: s.Day})
 }

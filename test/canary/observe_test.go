@@ -79,7 +79,7 @@ func (n *network) unnoticed(what string, readers []string, act func()) observati
 	after, reported := n.observe(readers...), map[string]bool{}
 	for q := range after {
 		// An empty stream has no entry, and the id of a new transaction was not asked before.
-		if _, asked := before[q]; !asked && q.method != "Events" {
+		if _, asked := before[q]; !asked && q.method != "Events" && q.method != "OrderEvents" {
 			continue
 		}
 		if q.followsTheLog() || reported[q.reader+q.method] || slices.EqualFunc(before[q], after[q], bytes.Equal) {
