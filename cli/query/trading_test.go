@@ -59,7 +59,7 @@ func TestBooksAndOpenOrders(t *testing.T) {
 func TestOrderEventsAndFees(t *testing.T) {
 	t.Parallel()
 	m := newMarketOn(t, 3, "--parameter", "fee.allowance.buy=1/100", "--parameter", "fee.allowance.sell=2/100",
-		"--parameter", "hours.listed=13:00-13:30,14:00-15:00")
+		"--parameter", "hours.listed=13:00-13:30 14:00-15:00")
 	m.does("entity-2", "order place CEA23 buy 100 --price 80.00 --reference B-1")
 	m.does("entity-1", "order take CEA23 sell 53 --down-to 80.00")
 	m.shows("entity-2", "order entity-2 B-1", `"fee_locked_yuan":"37.60"`)
@@ -84,6 +84,7 @@ func TestOrderEventsAndFees(t *testing.T) {
 	m.shows("bank", "money exchange", `"127.20"`)
 	m.refuses("entity-2", "fees --month 2024-13", exit.BadUsage, "use YYYY-MM")
 
+	m.does("bank", "deposit --to entity-2 --yuan 1") // reaches the height that Solo reports for its peers
 	web := httptest.NewServer(m.Server.Handler())
 	defer web.Close()
 	for _, c := range []struct{ method, query, want string }{

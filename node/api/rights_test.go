@@ -429,7 +429,8 @@ func TestRights(t *testing.T) {
 					got = part
 				}
 				want := f.wanted(method, a, about)
-				if r := rights[method][a.column]; r&ownMarket != 0 && a.name == "ccer-exchange" || r&custody != 0 && a.name == "ccer-registry" {
+				ccer := map[string]reach{"ccer-exchange": ownMarket, "ccer-registry": custody}[a.name]
+				if rights[method][a.column]&ccer != 0 && method != "ListTrades" { // that question looks for a trade
 					want = all // it may ask about anybody; the tests of lists show what it gets
 				}
 				if got != want {

@@ -31,15 +31,6 @@ func (l *leased) View(ctx context.Context, minHeight uint64) (View, error) {
 	return l.solo.View(ctx, minHeight)
 }
 
-func awaitTrue(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("timed out waiting until ", what)
-		}
-	}
-}
-
 // openEvents opens a stream on a connection of its own, as the party, without the client's retries.
 func openEvents(ctx context.Context, t *testing.T, s *solo, server *Server, in *EventsRequest) Ledger_EventsClient {
 	t.Helper()

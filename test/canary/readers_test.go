@@ -216,6 +216,9 @@ func (v visit) export() {
 	token := clitest.TextFile(v.t, strings.TrimPrefix(v.authorization, "Bearer "))
 	ran := clitest.Run("audit", v.url(""), "--policy", v.Path("policy.txt"), "--genesis", v.Genesis, "--token-file", token,
 		"--export", filepath.Join(dir, "tables"), "--save", filepath.Join(dir, "log"))
+	if v.reader == "auditor" && ran.Code != 0 {
+		v.t.Errorf("the auditor's export fails: %s%s", ran.Out, ran.Err)
+	}
 	v.got("audit --export", ran.Err, ran.Code == 0, []byte(ran.Out+ran.Err))
 	must(v.t, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {

@@ -77,7 +77,7 @@ func tradeCCER(n *network, day tx.Day) {
 	}
 	// The tape has each fill. Only the taker's order, its receipt and its fee statement have their sum.
 	const taken = 1_834_567
-	n.watch(taken, "sum of a taking", "GetTransaction", "ccer-exchange")
+	n.watch(taken, "sum of a taking", "GetTransaction", "ccer-exchange", region) // the province gets the alert about its share
 	n.watch(taken*80_00*3/100, "fees of a month", "GetTransaction", "ccer-exchange")
 	n.send(canary, take(n.ofCCER("best taking", partner), taken))
 	n.send(peer, take("C-1", 11))
