@@ -20,6 +20,15 @@ need() {
   for wanted; do
     command -v "${wanted%=*}" >/dev/null || missing+=("${wanted#*=}")
   done
+  [ ${#missing[@]} = 0 ] || need_packages "${missing[@]}"
+}
+
+# need_packages PACKAGE... installs the Debian packages that are missing.
+need_packages() {
+  local wanted missing=()
+  for wanted; do
+    dpkg -s "$wanted" 2>/dev/null | grep -x 'Status: .* installed' >/dev/null || missing+=("$wanted")
+  done
   [ ${#missing[@]} -gt 0 ] || return 0
   if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
     echo "$0: install ${missing[*]} first" >&2

@@ -1,0 +1,35 @@
+"""Client for the carbonledger registry and exchange. Money is in fen and quantities are in tonnes, both as integers."""
+
+from . import api, tx
+from ._book import Book
+from ._client import Client
+from ._errors import ApiError, Error, FileError, OutcomeUnknown, ProofError, Rejected, Unavailable, reason_name
+from ._genesis import Genesis
+from ._keys import Key, Signer
+from ._money import fen, yuan
+from ._policy import Policy
+from ._receipt import Proof
+from ._transaction import Transaction
+
+__all__ = [
+    "ApiError",
+    "Book",
+    "Client",
+    "Error",
+    "FileError",
+    "Genesis",
+    "Key",
+    "OutcomeUnknown",
+    "Policy",
+    "Proof",
+    "ProofError",
+    "Rejected",
+    "Signer",
+    "Transaction",
+    "Unavailable",
+    "api",
+    "fen",
+    "reason_name",
+    "tx",
+    "yuan",
+]

@@ -1,0 +1,230 @@
+"""The client."""
+
+import ssl
+import threading
+from collections.abc import Generator, Iterator, Mapping, Sequence
+from contextlib import closing
+from typing import Any, Self
+
+from google.protobuf.message import Message
+
+from . import api, tx
+from ._book import Book
+from ._cluster import Cluster, post
+from ._endpoint import Broken, Endpoint, NotSent
+from ._errors import ApiError, OutcomeUnknown, Rejected, Unavailable, reason_name
+from ._files import StrPath
+from ._genesis import Genesis
+from ._keys import Signer, Tokens
+from ._pending import Pending
+from ._receipt import Proof
+from ._transaction import Transaction
+from ._wire import Fields, Item, ListMethod, M, Method
+
+_SILENCE = 20.0  # validators send a heartbeat every 15 seconds
+_FIRST_STATEFUL_REASON = 20  # lower reasons depend only on the transaction's bytes
+
+
+class Client:
+    """A connection to a network's validators. Threads may share it.
+
+    Args:
+        addresses: The validators' http-listen addresses, each as URL or NAME=URL.
+        party, signer: Who signs and reads. Without them, only public data is readable.
+        pending: A directory, for this client alone, that keeps unanswered transactions across restarts.
+        timeout: Seconds for which a call is retried.
+        attempt_timeout: Seconds to wait for one validator before trying the next.
+        tls_pins: The hexadecimal tls_key_sha256 by validator name, for keys newer than the genesis document.
+        ssl_context: Verifies certificates whose key is not pinned. The default trusts the system's CAs.
+    """
+
+    def __init__(
+        self,
+        genesis: Genesis,
+        addresses: str | Sequence[str],
+        party: str = "",
+        signer: Signer | None = None,
+        *,
+        pending: StrPath | None = None,
+        timeout: float = 30.0,
+        attempt_timeout: float = 5.0,
+        tls_pins: Mapping[str, str] | None = None,
+        ssl_context: ssl.SSLContext | None = None,
+    ) -> None:
+        if not addresses:
+            raise ValueError("give the address of at least one validator")
+        if bool(party) != (signer is not None):
+            raise ValueError("give both party and signer, or neither")
+        if min(timeout, attempt_timeout) <= 0:
+            raise ValueError("timeout and attempt_timeout must be positive numbers of seconds")
+        addresses = addresses.split(",") if isinstance(addresses, str) else addresses
+        endpoints = [Endpoint(address, genesis, tls_pins or {}, ssl_context) for address in addresses]
+        self.genesis, self.party, self._signer = genesis, party, signer
+        self._cluster = Cluster(endpoints, genesis.hash, timeout, attempt_timeout)
+        self._tokens = Tokens(genesis, party, signer) if signer else None
+        self._pending = Pending(genesis, pending)
+        self._lock = threading.Lock()
+        self._height = 0
+
+    def close(self) -> None:
+        """Closes all connections. Streams end, also in other threads."""
+        self._cluster.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def sign(
+        self, reference: str, *operations: Message, cosigners: Sequence[Signer] = (), expiry: int = 0
+    ) -> Transaction:
+        """Signs operations that succeed or fail together. A party uses each reference (idempotency key) once."""
+        if self._signer is None:
+            raise ValueError("this client cannot sign: create it with a party and a signer")
+        signers = [self._signer, *cosigners]
+        return Transaction.sign(self.genesis, self.party, reference, operations, signers, expiry=expiry)
+
+    def submit(self, transaction: Transaction) -> tx.Receipt:
+        """Returns the receipt of acceptance, or raises Rejected or OutcomeUnknown. Repeating it is always safe."""
+        if not isinstance(transaction, Transaction):
+            raise TypeError("submit takes a signed transaction: pass client.sign(reference, operation)")
+        if transaction.genesis.hash != self.genesis.hash:
+            raise ValueError("the transaction was signed for another genesis document")
+        request = api.SubmitRequest(transactions=[transaction.data]).SerializeToString()
+        in_doubt = not self._pending.add(transaction)
+
+        def attempt(endpoint: Endpoint, timeout: float) -> tx.Receipt:
+            nonlocal in_doubt
+            doubted_before, in_doubt = in_doubt, True
+            try:
+                receipts = post(endpoint, api.Submit.path, request, api.SubmitResponse, {}, timeout).receipts
+            except NotSent:
+                in_doubt = doubted_before
+                raise
+            except ApiError as error:
+                # A refusal before consensus, such as for a revoked key, says nothing about an earlier attempt.
+                refusal = _refusal(transaction, error)
+                if refusal.reason and (not doubted_before or refusal.reason < _FIRST_STATEFUL_REASON):
+                    return refusal
+                in_doubt = doubted_before or error.reason not in ("OVERLOADED", "NOT_DONE", "STOPPING")
+                raise
+            if [r.id for r in receipts] != [transaction.id]:
+                raise Broken("it did not return this transaction's receipt")
+            if (reason := reason_name(receipts[0].reason)) in ("LEDGER_TIME_BEHIND", "BLOCK_FULL"):
+                raise Broken(reason)
+            return receipts[0]
+
+        try:
+            receipt = self._cluster.call(attempt)
+        except (Unavailable, ApiError) as error:
+            raise OutcomeUnknown(transaction, str(error)) from error
+        self._pending.remove(transaction)
+        self._saw(receipt.height)
+        if receipt.reason:
+            raise Rejected(receipt)
+        return receipt
+
+    def pending(self) -> list[Transaction]:
+        """Returns the submitted transactions without a known outcome, oldest first. Submit them again."""
+        return self._pending.all()
+
+    def call(self, method: Method[Fields, M], /, *args: Fields.args, **fields: Fields.kwargs) -> M:
+        """Runs a query, such as call(api.GetBoard, instrument="CEA23"). It includes this client's own writes."""
+        return self._query(method, method.request(*args, **fields))
+
+    def pages(self, method: ListMethod[Fields, M, Any], /, *args: Fields.args, **fields: Fields.kwargs) -> Iterator[M]:
+        """Yields every page of a list. Later pages may be from later blocks."""
+        request: Any = method.request(*args, **fields)
+        while True:
+            response = self._query(method, request)
+            yield response
+            if isinstance(response, api.ListStatementResponse):  # the only list that is paged by offset
+                request.after += len(response.entries)
+                request.at_height = request.at_height or response.height
+                if request.after >= response.size:
+                    return
+            elif cursor := getattr(getattr(response, "page", response), "cursor", ""):
+                request.cursor = cursor
+            else:
+                return
+
+    def items(
+        self, method: ListMethod[Fields, Any, Item], /, *args: Fields.args, **fields: Fields.kwargs
+    ) -> Iterator[Item]:
+        """Yields every item of a list, such as items(api.ListOpenOrders). `limit` sets the size of a page."""
+        for page in self.pages(method, *args, **fields):
+            yield from method.items(page)
+
+    def market_feed(
+        self, after: int = 0, *, once: bool = False, silence: float = _SILENCE
+    ) -> Generator[tx.MarketEvent, None, None]:
+        """Yields the public market events after a number, without gap or repeat, until the client is closed.
+
+        With `once`, it ends at the validator's newest event. A validator that is quiet for `silence` seconds is left.
+        """
+        return self._cluster.follow(tx.MarketEvent, "/v1/market/feed", {}, dict, after, once, silence)
+
+    def order_events(
+        self, after: int = 0, *, once: bool = False, silence: float = _SILENCE
+    ) -> Generator[tx.OrderEvent, None, None]:
+        """Like market_feed, for the events of this party's orders."""
+        if not self.party:
+            raise ValueError("order events are private: create the client with a party and a signer")
+        route, query = "/v1/market/order-events", {"party": self.party}
+        with closing(self._cluster.follow(tx.OrderEvent, route, query, self._headers, after, once, silence)) as events:
+            for event in events:
+                self._saw(event.height)
+                yield event
+
+    def book(self, instrument: str) -> Book:
+        """Returns an instrument's whole order book. To keep it current, apply market_feed(book.feed) to it."""
+        pages = list(self.pages(api.GetBook, instrument=instrument))
+        book = Book(pages[0].status, pages[0].feed, (order for page in pages for order in page.orders))
+        while book.feed < pages[-1].feed:  # the book changed between the pages
+            for event in self.market_feed(book.feed, once=True):
+                book.apply(event)
+        return book
+
+    def proof(self, transaction_id: bytes) -> Proof:
+        """Fetches the proof of a transaction's outcome, for Proof.verify. It waits for the next checkpoint."""
+        answer = self.call(api.GetProof, id=transaction_id)
+        return Proof(answer.receipt, answer.record)
+
+    def _query(self, method: Method[..., M], request: Any) -> M:
+        if hasattr(request, "min_height"):
+            request.min_height = max(request.min_height, self._height)
+        body = request.SerializeToString()
+
+        def attempt(endpoint: Endpoint, timeout: float) -> M:
+            if isinstance(request, api.GetProofRequest):  # it lacks min_height, so wait for the height separately
+                wait = api.GetReceiptRequest(id=request.id, min_height=self._height).SerializeToString()
+                post(endpoint, api.GetReceipt.path, wait, api.GetReceiptResponse, {}, timeout)
+            return post(endpoint, method.path, body, method.response, self._headers(), timeout)
+
+        response = self._cluster.call(attempt)
+        self._saw(getattr(getattr(response, "page", response), "height", 0))
+        return response
+
+    def _headers(self) -> dict[str, str]:
+        return self._tokens.headers() if self._tokens else {}
+
+    def _saw(self, height: int) -> None:
+        with self._lock:
+            self._height = max(self._height, height)
+
+
+def _refusal(transaction: Transaction, error: ApiError) -> tx.Receipt:
+    """Converts a refusal before consensus to a receipt. Its reason is 0 for any other error."""
+    body, details = transaction.body, error.metadata
+    reason, operation, have, want = (int(details.get(k, 0)) for k in ("reason_number", "operation", "have", "want"))
+    return tx.Receipt(
+        id=transaction.id,
+        party=body.party,
+        reference=body.reference,
+        reason=reason,
+        operation=operation,
+        subject=details.get("subject", ""),
+        have=have,
+        want=want,
+    )

@@ -1,0 +1,70 @@
+"""The package's exceptions."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from . import tx
+from ._schema import REASONS
+
+if TYPE_CHECKING:
+    from ._transaction import Transaction
+
+
+def reason_name(number: int) -> str:
+    """Returns the name of a receipt's reason, or REASON_<number> for one that is newer than this package."""
+    return REASONS[number][0] if number in REASONS else f"REASON_{number}"
+
+
+class Error(Exception):
+    """The base of this package's exceptions."""
+
+
+class FileError(Error):
+    """A key, genesis document or other file cannot be used."""
+
+
+class ProofError(Error):
+    """A proof or a policy is invalid."""
+
+
+class Unavailable(Error):
+    """No validator answered in time, or none could prove its identity."""
+
+
+class ApiError(Error):
+    """A validator refused a request. Match on reason, such as NOT_FOUND or READ_NO_RIGHT."""
+
+    def __init__(self, status: int, reason: str, message: str, metadata: dict[str, str], retry_after: int) -> None:
+        super().__init__(status, reason, message, metadata, retry_after)
+        self.status, self.reason, self.message = status, reason, message
+        self.metadata, self.retry_after = metadata, retry_after
+
+    def __str__(self) -> str:
+        return f"{self.reason or f'HTTP {self.status}'}: {self.message}"
+
+
+class Rejected(Error):
+    """The ledger rejected a transaction. Match on reason, such as INSUFFICIENT_HOLDING."""
+
+    def __init__(self, receipt: tx.Receipt) -> None:
+        super().__init__(receipt)
+        self.receipt, self.reason = receipt, reason_name(receipt.reason)
+
+    def __str__(self) -> str:
+        r = self.receipt
+        _, meaning = REASONS.get(r.reason, ("", "a validator explains this reason at /v1/reasons"))
+        figures = f"have {r.have}, want {r.want}" if r.have or r.want else ""
+        return f"{self.reason}: " + "; ".join(filter(None, [meaning, r.subject, figures]))
+
+
+class OutcomeUnknown(Error):
+    """A transaction may or may not take effect. Submit `transaction` again; never sign a replacement."""
+
+    def __init__(self, transaction: Transaction, cause: str) -> None:
+        super().__init__(transaction, cause)
+        self.transaction = transaction
+
+    def __str__(self) -> str:
+        reference = self.transaction.body.reference
+        return f"the outcome of {reference} is unknown ({self.args[1]}): submit the same transaction again"

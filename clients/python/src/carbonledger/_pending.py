@@ -1,0 +1,71 @@
+"""Transactions whose outcome is not known yet."""
+
+import os
+import threading
+from pathlib import Path
+
+from ._errors import FileError
+from ._files import StrPath
+from ._genesis import Genesis
+from ._transaction import Transaction
+
+
+class Pending:
+    """Keeps them in order of submission. With a directory, each is on disk as SEQUENCE-ID.tx before it is sent."""
+
+    def __init__(self, genesis: Genesis, directory: StrPath | None) -> None:
+        self._lock = threading.Lock()
+        self._directory = None if directory is None else Path(directory).absolute()
+        self._transactions: dict[bytes, tuple[str, Transaction]] = {}
+        self._sequence = 0
+        if self._directory:
+            self._directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+            for path in sorted(self._directory.glob("*.tx")):
+                transaction = Transaction.read(genesis, path)
+                sequence, _, id_text = path.stem.partition("-")
+                if not sequence.isdecimal() or id_text != transaction.id.hex():
+                    raise FileError(f"{path} is damaged, or is from another network or program: move it elsewhere")
+                self._transactions[transaction.id] = path.name, transaction
+                self._sequence = int(sequence)
+
+    def all(self) -> list[Transaction]:
+        with self._lock:
+            return [transaction for _, transaction in self._transactions.values()]
+
+    def add(self, transaction: Transaction) -> bool:
+        """Returns False if the transaction was pending already."""
+        with self._lock:
+            if transaction.id in self._transactions:
+                return False
+            self._sequence += 1
+            name = f"{self._sequence:012}-{transaction.id.hex()}.tx"
+            if self._directory:
+                _write_durably(self._directory / name, transaction.data)
+            self._transactions[transaction.id] = name, transaction
+            return True
+
+    def remove(self, transaction: Transaction) -> None:
+        with self._lock:
+            name, _ = self._transactions.pop(transaction.id, ("", None))
+            if name and self._directory:
+                (self._directory / name).unlink(missing_ok=True)
+                _sync(self._directory)  # or else a power cut could bring back a refused transaction
+
+
+def _write_durably(path: Path, data: bytes) -> None:
+    partial = path.with_suffix(".partial")
+    with open(partial, "wb", opener=lambda name, flags: os.open(name, flags, 0o600)) as file:
+        file.write(data)
+        file.flush()
+        os.fsync(file.fileno())
+    partial.replace(path)
+    _sync(path.parent)
+
+
+def _sync(directory: Path) -> None:
+    if os.name == "posix":
+        descriptor = os.open(directory, os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        finally:
+            os.close(descriptor)

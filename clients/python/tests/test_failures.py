@@ -1,0 +1,153 @@
+"""The client against a scripted server."""
+
+import base64
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from carbonledger import (
+    ApiError,
+    Book,
+    Client,
+    FileError,
+    Key,
+    OutcomeUnknown,
+    Rejected,
+    Transaction,
+    Unavailable,
+    api,
+    tx,
+)
+from fake import DROP, GENESIS, Fake, answer, failure, response, stream
+
+KEY = Key(bytes(32))
+SIGNED = Transaction.sign(GENESIS, "firm", "a", [tx.WithdrawAllOrders()], [KEY])
+REVOKED = failure(400, "KEY_REVOKED", reason_number="22")
+OVER_QUOTA = failure(429, "OVERLOADED", "Retry-After: 3600\r\n")
+
+
+def receipt(reason: int = 0, transaction_id: bytes = SIGNED.id) -> bytes:
+    return answer(api.SubmitResponse(receipts=[tx.Receipt(id=transaction_id, height=7, reason=reason)]))
+
+
+@pytest.fixture
+def client(fake: Fake, tmp_path: Path) -> Iterator[Client]:
+    with Client(GENESIS, fake.url + "/ledger/", "firm", KEY, pending=tmp_path) as client:
+        yield client
+
+
+@pytest.mark.parametrize(
+    "first",
+    [
+        DROP,
+        receipt()[:-2],
+        receipt(259),
+        receipt(264),
+        receipt(transaction_id=bytes(32)),
+        failure(503, "OUTCOME_UNKNOWN"),
+        response(b"<html>", "text/html", 502),
+        response(b"", "text/html"),
+    ],
+)
+def test_submit_repeats_the_same_bytes(fake: Fake, client: Client, tmp_path: Path, first: bytes) -> None:
+    fake.script = [first, receipt()]
+    assert client.submit(SIGNED).height == 7
+    assert [list(api.SubmitRequest.FromString(body).transactions) for body in fake.bodies] == [[SIGNED.data]] * 2
+    assert not client.pending() and not list(tmp_path.iterdir())
+
+
+def test_refusal_is_final_only_without_an_earlier_attempt(fake: Fake, client: Client) -> None:
+    fake.script = [failure(503, "NOT_DONE"), REVOKED, DROP, REVOKED, REVOKED]
+    with pytest.raises(Rejected, match="KEY_REVOKED"):
+        client.submit(SIGNED)
+    for _ in range(2):
+        with pytest.raises(OutcomeUnknown, match="KEY_REVOKED") as caught:
+            client.submit(SIGNED)
+        assert client.pending() == [caught.value.transaction] == [SIGNED]
+
+
+def test_pending_transactions_keep_their_order(fake: Fake, client: Client, tmp_path: Path) -> None:
+    transactions = [client.sign(f"r-{i}", tx.WithdrawAllOrders()) for i in range(12)]
+    for transaction in transactions:
+        fake.script = [OVER_QUOTA]
+        with pytest.raises(OutcomeUnknown, match="OVERLOADED"):
+            Client(GENESIS, fake.url, pending=tmp_path).submit(transaction)
+    assert len(fake.paths) == len(transactions), "Retry-After was ignored"
+    assert Client(GENESIS, fake.url, pending=tmp_path).pending() == transactions
+    next(tmp_path.iterdir()).write_bytes(SIGNED.data)
+    with pytest.raises(FileError, match="damaged"):
+        Client(GENESIS, fake.url, pending=tmp_path)
+
+
+def test_paging_survives_empty_and_truncated_pages(fake: Fake, client: Client) -> None:
+    empty = answer(api.ListMoneyResponse(page=api.Page(height=9, cursor="next")))
+    last = answer(api.ListMoneyResponse(page=api.Page(complete=True), money=[tx.Money(amount=5)]))
+    fake.script = [receipt(), empty, last[:-4], last]
+    client.submit(SIGNED)
+    assert [money.amount for money in client.items(api.ListMoney)] == [5]
+    requests = map(api.ListMoneyRequest.FromString, fake.bodies[1:])
+    assert [(r.cursor, r.min_height) for r in requests] == [("", 7), ("next", 9), ("next", 9)]
+
+
+def test_call_gives_up(fake: Fake) -> None:
+    with pytest.raises(Unavailable, match="no validator is available"):
+        Client(GENESIS, fake.url, timeout=0.1).call(api.ListMoney)
+
+
+@pytest.mark.parametrize(
+    "first",
+    [
+        stream(1, 2, 4),
+        stream(1, 2, 2),
+        stream(1, 2, aborted=True),
+        stream(1, 2, tail='data: {"number":"3"}'),
+        stream(1, 2, tail="data: {\n\n"),
+    ],
+    ids=["gap", "repeat", "aborted", "cut", "malformed"],
+)
+def test_stream_resumes(fake: Fake, client: Client, first: bytes) -> None:
+    fake.script = [first, failure(503, "NOT_CURRENT"), stream(3, 4)]
+    assert [event.number for event in client.market_feed(once=True)] == [1, 2, 3, 4]
+    assert fake.paths[-1] == "/ledger/v1/market/feed?after=2&once"
+
+
+def test_stream_renews_its_token(fake: Fake, client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    fake.script = [stream(1), stream(2), stream(3), failure(403, "READ_NO_RIGHT")]
+    events, tomorrow = client.order_events(), time.time() + 86_400
+    assert [next(events).number, next(events).number] == [1, 2]
+    monkeypatch.setattr(time, "time", lambda: tomorrow)
+    assert next(events).number == 3
+    grants = [base64.urlsafe_b64decode(token.split()[1].split(".")[0] + "==") for token in fake.tokens]
+    first, second, third = (int(grant.split()[2]) / 1000 for grant in grants)
+    assert first == second < tomorrow < third
+    with pytest.raises(ApiError, match="READ_NO_RIGHT"):
+        next(events)
+
+
+def test_book_that_changes_between_pages(fake: Fake, client: Client) -> None:
+    def page(feed: int, cursor: str, order: int) -> bytes:
+        orders = [tx.RestingOrder(order=order, side=tx.Side.BUY, price=7000 + order, tonnes=10)]
+        status = tx.BookStatus(instrument="A")
+        return answer(api.GetBookResponse(page=api.Page(cursor=cursor), feed=feed, status=status, orders=orders))
+
+    removal = 'data: {"number":"6","kind":"MARKET_EVENT_KIND_ORDER","instrument":"A","order":"1"}\n\n'
+    fake.script = [page(5, "next", 1), page(6, "", 2), stream(tail=removal)]
+    book = client.book("A")
+    assert (book.feed, book.levels(tx.Side.BUY)) == (6, [(7002, 10)])
+
+
+def test_book_ignores_what_is_not_its_own() -> None:
+    kind = tx.MarketEventKind
+    book = Book(tx.BookStatus(instrument="A", market="ccer"), 1, [tx.RestingOrder(order=1, tonnes=5)])
+    book.apply(tx.MarketEvent(number=1, kind=kind.PHASE, phase=tx.MarketPhase.CLOSED))
+    book.apply(tx.MarketEvent(number=2, kind=kind.ORDER, instrument="B", order=2, tonnes=1))
+    book.apply(tx.MarketEvent(number=3, kind=kind.BREAK, phase=tx.MarketPhase.BREAK))
+    book.apply(tx.MarketEvent(number=4, kind=kind.SUSPENSION, suspended=True))
+    assert (list(book.orders), book.phase, book.suspended) == ([1], tx.MarketPhase.BREAK, False)
+    book.apply(tx.MarketEvent(number=5, kind=kind.SUSPENSION, instrument="CCER.*", suspended=True))
+    book.apply(tx.MarketEvent(number=6, kind=kind.SUSPENSION, instrument="A"))
+    assert book.suspended
+    with pytest.raises(ValueError, match="does not follow 6"):
+        book.apply(tx.MarketEvent(number=8))

@@ -1,0 +1,109 @@
+"""The published vectors in testdata/vectors."""
+
+import json
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any
+
+import pytest
+
+from carbonledger import Genesis, Key, Policy, Proof, ProofError, Transaction, _wire, reason_name, tx
+from carbonledger._note import Checkpoint
+from carbonledger._receipt import proven_entry, verify_inclusion
+from network import REPOSITORY
+
+SIGNED, LOG, VALIDATORS = (
+    json.loads((REPOSITORY / f"testdata/vectors/{name}.json").read_bytes())
+    for name in ("signed-messages", "log", "validators")
+)
+POLICY = Policy.parse(LOG["policy"])
+unhex = bytes.fromhex
+
+
+def each(cases: list[Any]) -> pytest.MarkDecorator:
+    assert cases
+    return pytest.mark.parametrize("case", cases, ids=lambda case: case.get("name"))
+
+
+@each(SIGNED["transactions"])
+def test_signing(case: Any) -> None:
+    secrets = {key["name"]: unhex(key["secret"]) for key in SIGNED["keys"]}
+    body = tx.Body.FromString(unhex(case["body"]))
+    genesis = Genesis(unhex(SIGNED["genesis_hash"]), body.chain_id)
+    keys = [Key(secrets[name]) for name in case["signers"]]
+    signed = Transaction.sign(genesis, body.party, body.reference, body.operations, keys, expiry=body.expiry)
+    assert (signed.data.hex(), signed.id.hex()) == (case["transaction"], case["id"])
+
+
+def test_reason_names() -> None:
+    assert [reason_name(c["number"]) for c in SIGNED["refused"]] == [c["reason"] for c in SIGNED["refused"]]
+    assert reason_name(99_999) == "REASON_99999"
+
+
+def test_empty_messages_are_written_where_the_format_says_so() -> None:
+    assert _wire.encode(tx.Transaction(signatures=[tx.Signature()])).hex() == "12020a00"
+    assert _wire.encode(tx.Operation(open_day=tx.OpenDay())).hex() == "5a00"
+
+
+@each(LOG["inclusion"] + LOG["counted"]["inclusion"] + LOG["refused"]["inclusion"])
+def test_inclusion(case: Any) -> None:
+    path = [unhex(node) for node in case["path"]]
+    arguments = unhex(case["leaf_hash"]), case["index"], case["size"], path, unhex(case["root"])
+    with refused_if("reason" in case):
+        verify_inclusion(*arguments)
+
+
+@each(LOG["policies"])
+def test_quorum(case: Any) -> None:
+    policy = Policy.parse(case["policy"])
+    with refused_if(not case["counts"]):
+        policy.verify(Checkpoint(case["note"]))
+
+
+@each(LOG["receipts"])
+def test_receipt(case: Any) -> None:
+    assert _wire.encode(proven_entry(Proof(case["file"].encode()), POLICY)).hex() == case["record"]
+
+
+@each([c | {"kind": k} for k in ("checkpoint_texts", "notes", "policies", "receipts") for c in LOG["refused"][k]])
+def test_refused(case: Any) -> None:
+    with pytest.raises(ProofError):
+        match case["kind"]:
+            case "checkpoint_texts":
+                Checkpoint(LOG["checkpoint"]["note"].replace(LOG["checkpoint"]["text"], case["text"]))
+            case "notes":
+                POLICY.verify(Checkpoint(case["text"]))
+            case "policies":
+                Policy.parse(case["text"])
+            case "receipts":
+                proven_entry(Proof(case["text"].encode()), POLICY)
+
+
+@each([case for case in VALIDATORS["accepted"] + VALIDATORS["refused"] if case["kind"] != "statement"])
+def test_validator_changes_and_extracts(case: Any) -> None:
+    with refused_if(case in VALIDATORS["refused"]):
+        policy = Policy.parse(VALIDATORS["policies"][case["policy"]])
+        if case["kind"] == "checkpoint":
+            policy.verify(Checkpoint(case["file"]))
+        else:
+            proven_entry(Proof(case["file"].encode()), policy)
+
+
+def test_every_byte_of_a_receipt_counts() -> None:
+    data = LOG["receipts"][1]["file"].encode()  # it has no spare cosignature
+    for i, byte in enumerate(data):
+        for tampered in data[:i] + bytes([byte ^ 1]) + data[i + 1 :], data[:i]:
+            with pytest.raises(ProofError):
+                proven_entry(Proof(tampered), POLICY)
+
+
+def test_record_beside_the_file() -> None:
+    case = LOG["receipts"][1]
+    first, _, rest = case["file"].split("\n", 2)
+    data, record = f"{first}\n{rest}".encode(), unhex(case["record"])
+    assert proven_entry(Proof(data, record), POLICY).receipt.index == case["index"]
+    with pytest.raises(ProofError, match="another log entry"):
+        proven_entry(Proof(case["file"].encode(), record[1:]), POLICY)
+
+
+def refused_if(refused: bool) -> AbstractContextManager[object]:
+    return pytest.raises(ProofError) if refused else nullcontext()
