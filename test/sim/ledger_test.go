@@ -4,7 +4,9 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -117,7 +119,9 @@ func playLedger(t *testing.T, seed uint64) {
 		}
 		t.Logf("%-22s %6d accepted %6d refused", name, k[0], k[1])
 		if leftOut(name) {
-			t.Errorf("%s: %d accepted, %d refused: the workload leaves it out", name, k[0], k[1])
+			answers := maps.Clone(pairs)
+			maps.DeleteFunc(answers, func(pair string, _ int) bool { return !strings.HasPrefix(pair, name+" ") })
+			t.Errorf("%s: %d accepted, %d refused: the workload leaves it out: %v", name, k[0], k[1], answers)
 		}
 	}
 	t.Logf("%d reasons, %d pairs of operation and reason: %v", len(reasons), len(pairs), reasons)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/state"
 	"carbonledger/tx"
 )
 
@@ -23,10 +24,15 @@ func nameOf(o *tx.Operation) string {
 	return name[strings.Index(name, "_")+1:]
 }
 
+// hasRole reports whether a party's role may send an operation in this protocol version.
+func (m *model) hasRole(p party, r *state.Rule) bool {
+	return r.Roles == nil || slices.Contains(r.Roles, p.role) && r.RolesSince[p.role] <= m.founding.ProtocolVersion
+}
+
 // operation checks role and persons, and then the operation itself.
 func (m *model) operation(o *tx.Operation) verdict {
 	r := m.rows[nameOf(o)]
-	if r.Roles != nil && !slices.Contains(r.Roles, m.parties[m.body.Party].role) {
+	if !m.hasRole(m.parties[m.body.Party], r) {
 		return refuse(tx.WrongRole)
 	}
 	if v := m.signed(r, m.own); v != fine {
@@ -92,7 +98,7 @@ func (m *model) prepare(o *tx.Prepare) verdict {
 		switch {
 		case !r.Preparable:
 			return refuse(tx.NotPreparable)
-		case r.Roles != nil && !slices.Contains(r.Roles, m.parties[m.body.Party].role):
+		case !m.hasRole(m.parties[m.body.Party], r):
 			return refuse(tx.WrongRole)
 		case !slices.ContainsFunc(m.own, func(k key) bool { return k.rights&r.Right != 0 }):
 			return refuse(tx.MissingRight)
@@ -172,7 +178,7 @@ func (m *model) approve(o *tx.Approve) verdict {
 	m.own = signers
 	for i := range p.operations {
 		r := m.rows[nameOf(&p.operations[i])]
-		if r.Roles != nil && !slices.Contains(r.Roles, m.parties[m.body.Party].role) {
+		if !m.hasRole(m.parties[m.body.Party], r) {
 			return refuse(tx.WrongRole)
 		}
 		if v := m.rule(&p.operations[i]); v != fine {

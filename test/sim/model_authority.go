@@ -30,7 +30,7 @@ func (m *model) guarding(p party) (n int) {
 		return 0
 	}
 	for name, r := range m.rows {
-		if r.Roles == nil || slices.Contains(r.Roles, p.role) {
+		if m.hasRole(p, r) {
 			n = max(n, m.inherited(p, name))
 		}
 		n = max(n, p.policies[name])

@@ -132,15 +132,21 @@ func (m *model) conclude(o *tx.ConcludeBidding) verdict {
 
 func (m *model) suspend(o *tx.SuspendTrading) verdict {
 	_, known := m.vintage[o.Instrument]
+	code := o.Instrument
+	if m.sentByCCERMarket() {
+		code = "CCER.*"
+	}
 	switch {
 	case !document(o.Document):
 		return refuse(tx.BadDocument)
 	case o.Instrument != "" && !known:
 		return refuse(tx.UnknownInstrument)
-	case m.suspended[o.Instrument] == o.Suspended:
+	case known && m.sentByCCERMarket():
+		return refuse(tx.WrongRole)
+	case m.suspended[code] == o.Suspended:
 		return refuse(tx.NothingChanged)
 	}
-	set(m, m.suspended, o.Instrument, o.Suspended)
+	set(m, m.suspended, code, o.Suspended)
 	return fine
 }
 

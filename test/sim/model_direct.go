@@ -13,8 +13,9 @@ var directAnswers = []answer{
 	to(func(m *model, o *tx.PlaceOrder) verdict { return m.direct(o.Instrument, o.Tonnes, o.Price) }),
 	to(func(m *model, o *tx.OfferBlock) verdict { return m.direct(o.Instrument, o.Tonnes, o.Price) }),
 	to(func(m *model, o *tx.AcceptBlock) verdict { return m.direct(o.Instrument, o.Tonnes, o.Price) }),
+	to(func(m *model, o *tx.TakeBest) verdict { return m.direct(o.Instrument, o.Tonnes, o.Price) }),
 	to((*model).takeOrders), to((*model).scheduleBidding), to((*model).sealedBid), to((*model).announceAuction),
-	to((*model).removeOrder),
+	to((*model).removeOrder), to((*model).removeAllOrders),
 	to((*model).withdrawBidding), to((*model).cancelBidding), to((*model).amendBidding), to((*model).amendInstrument),
 	to((*model).correctPayment),
 	to(func(*model, *tx.AmendAuction) verdict { return refuse(tx.UnknownSession) }),
@@ -25,7 +26,7 @@ var directKinds = []kind{{4, (*workload).direct, false}, {2, (*workload).removeO
 
 // ledgerMatching are the operations that need a day on which the ledger matches.
 var ledgerMatching = []string{"PlaceOrder", "TakeOrders", "OfferBlock", "AcceptBlock", "ScheduleBidding", "Bid", "AnnounceAuction",
-	"RescheduleBidding", "RescheduleAuction", "AmendAuction", "CancelAuction"}
+	"RescheduleBidding", "RescheduleAuction", "AmendAuction", "CancelAuction", "TakeBest"}
 
 func (m *model) direct(instrument string, tonnes tx.Tonnes, price tx.Fen) verdict {
 	if v := m.amount(instrument, tonnes); v != fine {
@@ -98,7 +99,7 @@ func (m *model) removeOrder(o *tx.RemoveOrder) verdict {
 	switch registered, known := m.orders[name]; {
 	case !document(o.Document):
 		return refuse(tx.BadDocument)
-	case !known:
+	case !known, m.sentByCCERMarket():
 		return refuse(tx.UnknownOrder)
 	case !registered.open:
 		return refuse(tx.OrderNotOpen)
@@ -106,6 +107,36 @@ func (m *model) removeOrder(o *tx.RemoveOrder) verdict {
 		m.release(name, registered)
 	}
 	return fine
+}
+
+// sentByCCERMarket reports whether the sender reaches only CCER, which have no orders here.
+func (m *model) sentByCCERMarket() bool {
+	return m.open(m.body.Party, tx.CCERExchange, tx.CCERRegistry)
+}
+
+func (m *model) removeAllOrders(o *tx.RemoveAllOrders) verdict {
+	switch {
+	case !document(o.Document):
+		return refuse(tx.BadDocument)
+	case o.AllTraders == (o.Party != ""):
+		return refuse(tx.BadValue)
+	case !o.AllTraders && !m.trader(o.Party):
+		return refuse(tx.UnknownCounterparty)
+	}
+	for _, name := range m.queue {
+		if (o.AllTraders || name.party == o.Party) && !m.sentByCCERMarket() {
+			m.endOrders(name.party, func(of, order) bool { return true })
+		}
+	}
+	return fine
+}
+
+// exchange is mostly that of the allowances.
+func (w *workload) exchange() string {
+	if w.some(20) {
+		return "ccer-exchange"
+	}
+	return "exchange"
 }
 
 func (w *workload) direct() request {
@@ -118,6 +149,9 @@ func (w *workload) direct() request {
 	case 0:
 		return ask(w.entity(), &tx.PlaceOrder{Reference: "direct", Day: day, Instrument: code, Side: side, Price: price, Tonnes: tonnes})
 	case 1:
+		if w.m.sweeps() && w.some(50) {
+			return ask(w.entity(), &tx.TakeBest{Reference: "direct", Day: day, Instrument: code, Side: side, Price: price, Tonnes: tonnes})
+		}
 		picks := []tx.Pick{{Order: 1, Price: price, Tonnes: tonnes}}[:pick(w, 0, 1, 1)]
 		return ask(w.entity(), &tx.TakeOrders{Reference: "direct", Day: day, Instrument: code, Side: side, Picks: picks})
 	case 2:
@@ -138,9 +172,14 @@ func (w *workload) removeOrder() request {
 	if w.m.sweeps() && w.some(30) {
 		return ask(w.entity(), &tx.WithdrawAllOrders{})
 	}
+	exchange, document := w.exchange(), pick(w, "notice", "notice", "notice", strings.Repeat("d", 65))
 	name := of{w.entity(), "none"}
 	if len(w.m.queue) > 0 && !w.some(10) {
 		name = pick(w, w.m.queue...)
 	}
-	return ask("exchange", &tx.RemoveOrder{Party: name.party, Reference: name.what, Document: pick(w, "notice", "notice", "notice", strings.Repeat("d", 65))})
+	if w.m.sweeps() && w.some(35) {
+		party := pick(w, name.party, name.party, "", "bank")
+		return ask(exchange, &tx.RemoveAllOrders{Party: party, AllTraders: (party == "") != w.some(10), Document: document})
+	}
+	return ask(exchange, &tx.RemoveOrder{Party: name.party, Reference: name.what, Document: document})
 }

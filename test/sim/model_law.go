@@ -278,6 +278,9 @@ func (m *model) transferByLaw(o *tx.TransferByLaw) verdict {
 	if v := m.amount(o.Instrument, o.Tonnes); v != fine {
 		return v
 	}
+	if m.sentByCCERMarket() { // the workload names no batch
+		return refuse(tx.WrongRole)
+	}
 	if !document(o.Document) {
 		return refuse(tx.BadDocument)
 	}

@@ -104,7 +104,8 @@ func (m *model) withdraw(o *tx.Withdraw) verdict {
 	if v := positive(int64(o.Amount)); v != fine {
 		return v
 	}
-	if !m.trader(o.Party) && m.parties[o.Party].role != tx.Ministry {
+	earnsFees := m.founding.ProtocolVersion >= 3 && m.open(o.Party, tx.Exchange, tx.CCERExchange)
+	if !m.trader(o.Party) && m.parties[o.Party].role != tx.Ministry && !earnsFees {
 		return refuse(tx.UnknownCounterparty)
 	}
 	if free := m.money[o.Party].free(); free < int64(o.Amount) {

@@ -195,7 +195,8 @@ func (m *model) strictest(p party) int {
 		n = 2
 	}
 	for name, r := range m.rows {
-		if name != "Approve" && (r.Roles == nil || slices.Contains(r.Roles, p.role)) {
+		// What a role gains in version 3 counts only in guarding.
+		if name != "Approve" && m.hasRole(p, r) && r.RolesSince[p.role] < 3 {
 			n = max(n, m.need(p, r))
 		}
 	}

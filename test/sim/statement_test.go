@@ -12,8 +12,8 @@ import (
 
 // notTouched are the fields of operations that name a party of which nothing changes:
 // the region where an entity is, and the seller of a session that is announced, whose
-// units are locked when its order is registered.
-var notTouched = []string{"AnnounceBidding.Seller", "ChangeAccount.Region", "OpenAccount.Region"}
+// units are locked when its order is registered. A trader may have no orders to remove.
+var notTouched = []string{"AnnounceBidding.Seller", "ChangeAccount.Region", "OpenAccount.Region", "RemoveAllOrders.Party"}
 
 // named are the parties that an operation names, by the field that does. A prepared
 // operation does nothing yet.

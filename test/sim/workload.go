@@ -277,6 +277,15 @@ func (w *workload) seek(wanted func(operation string) bool) [][]byte {
 			}
 		}
 	}
+	// Only an instrument that is not traded yet can be amended.
+	if wanted("AmendInstrument") {
+		n, from := len(w.m.instruments), w.m.today().Next()
+		code := fmt.Sprint("CEA", 40+n)
+		return [][]byte{w.sign(ask("registry",
+			&tx.CreateInstrument{Instrument: code, Vintage: tx.Year(2040 + n), Price: 7000, From: from},
+			&tx.AmendInstrument{Instrument: code, From: from.Next(), Document: "d", Reason: "r"},
+		).and("ministry"))}
+	}
 	for range 50 {
 		for _, i := range w.r.Perm(len(w.kinds)) {
 			r := w.kinds[i].make(w)

@@ -44,6 +44,8 @@ func (w *workload) byLaw() request {
 		o.To = w.holder()
 	case 2:
 		o.From = o.To
+	case 29:
+		r.party = "ccer-registry"
 	case 3:
 		r.with = nil
 	case 4:
@@ -74,6 +76,12 @@ func (w *workload) freezes() request {
 }
 
 func (w *workload) unfreezes() request {
+	// Forgotten freezes would keep the court at its limit of open ones.
+	for _, name := range sortedKeys(w.m.freezes) {
+		if f := w.m.freezes[name]; f.tonnes > 0 && !slices.Contains(w.names["freeze"], name) && w.some(10) {
+			return ask("court", &tx.Unfreeze{Freeze: name, Tonnes: tx.Tonnes(f.tonnes)})
+		}
+	}
 	name := w.known("freeze")
 	return ask("court", &tx.Unfreeze{Freeze: name, Tonnes: w.upTo(w.m.freezes[name].tonnes)})
 }

@@ -249,7 +249,9 @@ func (w *workload) withdrawOrder() request {
 
 func (w *workload) announce() request {
 	for _, name := range w.names["session"] {
-		if s := w.m.sessions[name]; s.seller != "" && s.day == 0 && w.m.openDay > s.applied && w.some(60) {
+		s := w.m.sessions[name]
+		waits := s.seller != "" && s.day == 0 && !s.concluded && !w.m.lapsed(s)
+		if waits && w.m.openDay > s.applied && w.some(60) {
 			return ask("exchange", &tx.AnnounceBidding{Session: name})
 		}
 	}
@@ -343,12 +345,15 @@ func (w *workload) suspend() request {
 	if w.some(20) || on && w.some(60) {
 		on = !on
 	}
-	return ask("exchange", &tx.SuspendTrading{Instrument: code, Suspended: on, Document: w.document("notice")})
+	return ask(w.exchange(), &tx.SuspendTrading{Instrument: code, Suspended: on, Document: w.document("notice")})
 }
 
 func (w *workload) money() request {
 	if w.some(50) {
 		p := w.holder()
+		if w.some(10) {
+			p = w.exchange()
+		}
 		return ask("bank", &tx.Withdraw{Party: p, Amount: tx.Fen(w.upTo(w.m.money[p].free() / 50))})
 	}
 	r := ask("bank")
