@@ -8,6 +8,8 @@ const (
 	marketBatch = "batch-with-a-long-name-1"
 	// marketFills are the most trades of one TakeBest.
 	marketFills = 100
+	// marketFullTakings is how many such takings marketDeep allows.
+	marketFullTakings = (marketFirms - 2) / marketFills
 	// marketSkipped orders of its own group can be ahead of a taker, within the work of one transaction.
 	marketSkipped = 2000
 )
@@ -59,8 +61,8 @@ func marketTakings(instrument string, count int, tonnes tx.Tonnes) func(*World) 
 }
 
 func init() {
-	add("TakeBest", marketDeep, marketTakings(marketCode, marketFirms/marketFills, marketFills))
-	add("TakeBest/ccer", marketDeep, marketTakings(marketBatch, marketFirms/marketFills, marketFills))
+	add("TakeBest", marketDeep, marketTakings(marketCode, marketFullTakings, marketFills))
+	add("TakeBest/ccer", marketDeep, marketTakings(marketBatch, marketFullTakings, marketFills))
 	add("TakeBest/skipping", marketBlocked, marketTakings(marketBatch, plenty, 1))
 	add("PlaceOrder/skipping", marketBlocked, func(w *World) Input {
 		return many("m0", plenty, func(i int) any {
@@ -76,7 +78,7 @@ func init() {
 		return repeated("ccer-exchange", plenty, &tx.RemoveAllOrders{Party: "m1", Document: "d"})
 	})
 	add("SetClock/fees", marketDeep, func(w *World) Input {
-		w.Each("m0", marketFirms/marketFills, func(i int) any { return marketSale(w, marketBatch, i, marketFills) })
+		w.Each("m0", marketFullTakings, func(i int) any { return marketSale(w, marketBatch, i, marketFills) })
 		return marketClock(w.Today().At(marketClose))
 	})
 }
