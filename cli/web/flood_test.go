@@ -96,9 +96,13 @@ func newFloodedOn(tb testing.TB, version uint32, floods ...flood) *flooded {
 				To: firm, Instrument: "CEA22", Tonnes: 1e6, Document: "d", Stage: tx.Adjustment, TableSha256: floodHash,
 			})
 		}
-		w.Do("ministry", &tx.PublishMethodology{Code: "m", Version: "1", Name: "m", Field: "f", From: floodDay, TextSha256: floodHash, Document: "d"})
-		w.Do("ministry+registry", w.Account("regulator", tx.MarketRegulator))
-		w.Do("regulator+ministry", &tx.ApproveBody{Body: "verifier", Field: "f", Document: "d"})
+		if version == 2 { // for the flood of projects
+			w.Do("ministry", &tx.PublishMethodology{
+				Code: "m", Version: "1", Name: "m", Field: "f", From: floodDay, TextSha256: floodHash, Document: "d",
+			})
+			w.Do("ministry+registry", w.Account("regulator", tx.MarketRegulator))
+			w.Do("regulator+ministry", &tx.ApproveBody{Body: "verifier", Field: "f", Document: "d"})
+		}
 		w.At(floodDay.At(13*60 + 1))
 		for _, f := range floods {
 			w.Each("e0", f.count, f.nth)
