@@ -48,7 +48,7 @@ func Compile(ctx context.Context, dir, pkg, program string) error {
 		return err
 	}
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-o", program, pkg)
-	build.Dir, build.Env = dir, append(os.Environ(), "GOWORK=off")
+	build.Dir, build.Env = dir, append(os.Environ(), "GOWORK=off", "GOGC=400") // the compiler is faster with fewer collections
 	if _, err := run(build); err != nil {
 		return fmt.Errorf("build %s: %w", pkg, err)
 	}
