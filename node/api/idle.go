@@ -134,6 +134,9 @@ func (s *Server) wakeDue(ctx context.Context, pass int) (_ time.Duration, err er
 		if err == nil && (w.turn+pass)%turns == 0 {
 			_, err = w.authorize(v)
 			v.Only(nil) // the view is shared
+			if markets, ok := v.(marketView); ok {
+				markets.AlsoInstruments(nil)
+			}
 		}
 		if err != nil || newest > w.after {
 			s.idle.release(w, nil)

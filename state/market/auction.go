@@ -97,7 +97,7 @@ func auctioned(x *rule.Tx) (*rule.Cell, Total) {
 	return c, Total{tx.Tonnes(tonnes), tx.Fen(amount)}
 }
 
-func countAuctioned(x *rule.Tx, tonnes tx.Tonnes, amount tx.Fen) {
+func countUnquoted(x *rule.Tx, tonnes tx.Tonnes, amount tx.Fen) {
 	c, all := auctioned(x)
 	x.Set(c, rule.AppendNumbers(nil, int64(all.Tonnes+tonnes), int64(all.Amount+amount)))
 }

@@ -71,7 +71,7 @@ func lastCCERPrice(x *rule.Tx, batch string) *rule.Cell {
 
 // bookCCERTrade enters a trade into the voluntary market's statistics.
 func bookCCERTrade(x *rule.Tx, t *tx.TradeRecord) {
-	countAuctioned(x, t.Tonnes, t.Amount)
+	countUnquoted(x, t.Tonnes, t.Amount)
 	if t.Kind == tx.Listed {
 		x.SetNumber(lastCCERPrice(x, t.Instrument), int64(t.Price))
 	}

@@ -62,7 +62,7 @@ func (d Data) levels(instrument string, side tx.Side) (all []tx.PriceLevel) {
 		shown := tx.PriceLevel{Price: price, Tonnes: tx.Tonnes(l.tonnes), Orders: l.orders}
 		prefix := restingPrefix(nil, d.X.Facts.OpenDay, instrument, side, price)
 		for number, left := range d.Scan(prefix, rule.AppendNumbers(slices.Clone(prefix), l.first)) {
-			if tonnes := tx.Tonnes(rule.Number(left[:8])); tonnes > 0 {
+			if tonnes := tx.Tonnes(rule.Number(left)); tonnes > 0 {
 				shown.Oldest = append(shown.Oldest, tx.Pick{Order: rule.Number(number), Price: price, Tonnes: tonnes})
 			}
 			if int64(len(shown.Oldest)) == min(l.orders, tx.MaxPicks) {

@@ -83,7 +83,7 @@ func (d Data) lastPrice(instrument string) tx.Fen {
 func (d Data) Resting(instrument string) (prefix []byte, decode func(key, value []byte) tx.RestingOrder) {
 	prefix = append(append(rule.DayKey(nil, rangeResting, d.X.Facts.OpenDay), instrument...), 0)
 	return prefix, func(key, value []byte) tx.RestingOrder {
-		o := tx.RestingOrder{Side: tx.Sell, Tonnes: tx.Tonnes(rule.Number(value[:8]))}
+		o := tx.RestingOrder{Side: tx.Sell, Tonnes: tx.Tonnes(rule.Number(value))}
 		side, numbers, _ := bytes.Cut(key, []byte{0})
 		if rule.Numbers(numbers, (*int64)(&o.Price), &o.Order); string(side) == sideName(tx.Buy) {
 			o.Side = tx.Buy

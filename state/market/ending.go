@@ -139,7 +139,7 @@ func (e *ending) priceBid(x *rule.Tx, s *tx.BiddingSession) {
 	if all := allTraded(x); e.amount < 0 || !book.Fits(int64(all.Tonnes), e.tonnes) || !book.Fits(int64(all.Amount), e.amount) {
 		e.tonnes, e.amount = 0, 0
 	}
-	countAuctioned(x, tx.Tonnes(e.tonnes), tx.Fen(e.amount))
+	countUnquoted(x, tx.Tonnes(e.tonnes), tx.Fen(e.amount))
 	e.bids.rewind()
 	e.phase = phaseAwarding
 }
@@ -167,7 +167,7 @@ func (e *ending) awardBid(x *rule.Tx, s *tx.BiddingSession) {
 			t.Price = tx.Fen(e.lowest)
 		}
 		t.Amount = tx.Fen(won) * t.Price
-		countAuctioned(x, -t.Tonnes, -t.Amount) // the trade replaces its reservation
+		countUnquoted(x, -t.Tonnes, -t.Amount) // the trade replaces its reservation
 		award(x, s, &t, c, &r)
 		e.sold += won
 	}

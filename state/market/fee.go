@@ -21,7 +21,7 @@ const (
 )
 
 var feeParameters = slices.Concat(allowanceMarket.feeParameters("allowances"), ccerMarket.feeParameters("CCER"), []*rule.Parameter{{
-	Name: parameterVAT, Since: feesSince, Default: "6/100", Values: rule.ShareUpTo(100), Source: assumed,
+	Name: parameterVAT, Since: feesSince, Default: "6/100", Values: rule.ShareUpTo(100), Check: checkSettled, Source: assumed,
 	Means: "the VAT that fees include, as a share of the net fee",
 }})
 
@@ -48,6 +48,14 @@ func (v *venue) checkRate(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 func (v *venue) checkPayee(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
 	if !v.isExchange(x, o.Value) {
 		return rule.About(tx.BadParameterValue, o.Name+": name an open account of this market's exchange")
+	}
+	return checkSettled(x, o)
+}
+
+// checkSettled keeps the values that a settlement reads the same for all its parts.
+func checkSettled(x *rule.Tx, o *tx.SetParameter) *tx.Rejection {
+	if o.From <= x.Facts.LastDay && closing(x) {
+		return rule.Counted(tx.DayOpen, o.From.String(), x.Facts.LastDay.Next(), o.From)
 	}
 	return nil
 }

@@ -134,7 +134,7 @@ func TestRemovingAMarketsOrdersInParts(t *testing.T) {
 					l.sign("C", takeBest(name, c.other, tx.Buy, 1)),
 					l.sign("A", &tx.WithdrawOrder{Reference: fmt.Sprint(c.cleared, "-", largeBook-1-round)}),
 					l.sign(c.exchange, removal),
-				), tx.BookTooThin, tx.OrderNotOpen, tx.TradingSuspended, tx.Accepted, tx.Accepted, tx.Accepted)
+				), tx.TradingSuspended, tx.OrderNotOpen, tx.TradingSuspended, tx.Accepted, tx.Accepted, tx.Accepted)
 			}
 			l.drain()
 			if kinds := l.countEvents(newFollower("A")); kinds[tx.EventRemoved] != largeBook-rounds || kinds[tx.EventWithdrawn] != rounds {

@@ -142,6 +142,9 @@ func checkPricedOrder(x *rule.Tx, r *tx.OrderRecord) (*rule.Cell, *tx.Rejection)
 	if n := checkLimit(x, r.Kind, r.Instrument, r.LimitPrice); n != nil {
 		return nil, n
 	}
+	if n := checkMayOrder(x, r); n != nil { // before a search of the book, in which no order could trade
+		return nil, n
+	}
 	return unusedReference(x, r)
 }
 

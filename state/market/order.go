@@ -315,11 +315,8 @@ func previousCloseIn(b *tx.Bulletin, instrument string) tx.Fen {
 // lockFor checks and locks units to sell or money to buy; only takePlace may follow it. A buyer also locks the fees
 // of the trades that it makes at once, or else the fee on the whole amount.
 func lockFor(x *rule.Tx, o *tx.OrderRecord, amount tx.Fen, trades ...tx.TradeRecord) *tx.Rejection {
-	if n := checkNotOnHold(x, o.Party); n != nil {
+	if n := checkMayOrder(x, o); n != nil {
 		return n
-	}
-	if beingCleared(x, o.Instrument) {
-		return rule.About(tx.TradingSuspended, o.Instrument+" while the exchange removes all orders: try again in a few seconds")
 	}
 	if o.Side == tx.Sell {
 		free := book.TradingAvailable

@@ -63,6 +63,14 @@ func checkNotOnHold(x *rule.Tx, party string) *tx.Rejection {
 	return nil
 }
 
+// checkMayOrder refuses a new order while a job ends those of its party or its market.
+func checkMayOrder(x *rule.Tx, o *tx.OrderRecord) *tx.Rejection {
+	if beingCleared(x, o.Instrument) {
+		return rule.About(tx.TradingSuspended, o.Instrument+" while the exchange removes all orders: try again in a few seconds")
+	}
+	return checkNotOnHold(x, o.Party)
+}
+
 // mayFill reports whether a standing order can trade now.
 func mayFill(x *rule.Tx, r *tx.OrderRecord) bool {
 	return r.State == tx.OrderOpen && !onHold(x, r.Party) && !beingCleared(x, r.Instrument)

@@ -196,7 +196,7 @@ func creditTrade(x *rule.Tx, t *tx.TradeRecord, taken *tx.OrderRecord) {
 	book.SetMoney(x, m)
 	switch {
 	case t.Auction:
-		countAuctioned(x, t.Tonnes, t.Amount)
+		countUnquoted(x, t.Tonnes, t.Amount)
 	case book.IsCCER(x, t.Instrument):
 		bookCCERTrade(x, t)
 	default:

@@ -93,7 +93,7 @@ Trades that are already made settle. Bidding applications and scheduled sessions
 				"[--all-traders {AllTraders|end the orders of every party}] --document {Document|number of the decision}",
 			Short: "Remove all orders of one trader or of the market (exchange, two persons)",
 			Long: `Remove the open orders, bulk offers and bids of one trader, or with --all-traders of everybody.
-Each exchange reaches only its own market. Traders can place new orders at once: to prevent
+Each exchange reaches only its own market. Traders can place new orders afterwards: to prevent
 that, run "trading suspend" first.`,
 			Example: "--trader plant --document T-2025-5 --cosign exchange-2.key",
 			By:      "exchange",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
@@ -168,6 +169,10 @@ func submitOrder(v *visit) {
 		messages = append(messages, form.Message(&plan.Operation).Addr().Interface())
 	}
 	if rest := tonnes - plan.Tonnes; rest > 0 {
+		if least, _ := strconv.ParseInt(v.parameters()["order.listed.least"], 10, 64); plan.Tonnes > 0 && int64(rest) < least {
+			v.in.Fail("tonnes", "盘口可成交%v，余量低于最小挂牌数量%v。请修改数量或限价。",
+				"The book has %v, and the rest is below the smallest order of %v. Change the quantity or the limit.", plan.Tonnes, tx.Tonnes(least))
+		}
 		messages = append(messages, &tx.PlaceOrder{Day: day, Instrument: instrument, Side: side, Price: limit, Tonnes: rest})
 	}
 	v.propose(messages...)

@@ -45,3 +45,10 @@ func TestFormOfAFreezeOffersCCER(t *testing.T) {
 	n.run("ccer-registry ccer register WIND --project P --to entity-2 --tonnes 10 --document B")
 	contains(t, n.person("court").get("en/actions/Freeze").html, `value="WIND"`, `value="CEA23"`)
 }
+
+func TestRestBelowTheMinimumIsExplained(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t, "order.listed.least=100")
+	n.run("entity-2 order place CEA23 sell 950 --price 79.00")
+	contains(t, n.person("entity-1").post("en/market", "side", "buy", "tonnes", "1,000", "price", "80.00").text(), "The book has 950 t")
+}

@@ -3,6 +3,7 @@
 package taking
 
 import (
+	"cmp"
 	"context"
 
 	"carbonledger/cli/internal/paging"
@@ -68,7 +69,7 @@ func Best(ctx context.Context, c *api.Client, want tx.TakeBest, own []tx.OrderRe
 	// The ledger refuses a limit beyond the day's band. Whatever the node says, the limit only gets stricter.
 	o := want
 	if o.Tonnes = s.found; o.Side == tx.Buy {
-		o.Price = min(o.Price, status.Highest)
+		o.Price = min(o.Price, cmp.Or(status.Highest, o.Price))
 	} else {
 		o.Price = max(o.Price, status.Lowest)
 	}
