@@ -2,13 +2,11 @@
 package ccerdemo
 
 import (
-	"cmp"
 	_ "embed"
 	"encoding/json"
 	"fmt"
 	"math/big"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
@@ -219,28 +217,6 @@ func (p *Play) addProjects(m *market, keep func(projectRow) bool) {
 	}
 }
 
-// addTrades records the trades. A product's first base price is that of its first trade.
-func (p *Play) addTrades(m *market) {
-	priced := map[string]bool{}
-	slices.SortStableFunc(m.Trades, func(a, b tradeRow) int { return cmp.Compare(a.Day, b.Day) })
-	for _, t := range m.Trades {
-		p.open(firstDay, scenario.CCERRegistry, tx.CCERParticipant, 1, t.Seller, t.Buyer)
-		batch := "CCER." + strings.Replace(t.Product, "-", ".", 1)
-		if t.Product == "old" {
-			batch = "OLD-" + t.Seller
-			p.send(tx.Day(t.Day), []string{scenario.CCERRegistry}, &tx.RegisterReduction{
-				Batch: batch, Project: "Reductions filed before 2017", To: t.Seller, Tonnes: t.Tonnes, Document: batch, Old: true,
-			})
-		} else if !priced[batch] {
-			priced[batch] = true
-			p.send(tx.Day(m.Issues[0].Day), []string{scenario.CCERExchange}, &tx.SetCCERPrice{Batch: batch, Price: t.Fen, Document: "P-" + t.Product})
-		}
-		p.send(tx.Day(t.Day), []string{scenario.CCERExchange, t.Seller, t.Buyer}, &tx.RecordCCERTrade{
-			Batch: batch, Seller: t.Seller, Buyer: t.Buyer, Tonnes: t.Tonnes, Price: t.Fen, Method: tx.Listed,
-		})
-	}
-}
-
 // addRetirements retires the serial numbers 1 to 3200 of the second project's first product.
 func (p *Play) addRetirements(holder string) {
 	const on = 2025_04_21
@@ -264,7 +240,8 @@ func (p *Play) addCalendars(m *market) {
 	}
 }
 
-// Market returns the whole market, for a network of Parties that starts at Start.
+// Market returns the whole market, for a network of Parties that starts at Start, on protocol version 3 or later, with
+// the one instrument CEA24.
 func Market() *Play {
 	m, p := readMarket(), newPlay("province")
 	p.addCalendars(m)

@@ -27,6 +27,9 @@ type Play struct {
 	files        samplefile.Set
 	participants int
 	signed       int
+	// tradingDays have orders, and deposits are the bank's daily sums. Both are nil for a play without trades.
+	tradingDays map[tx.Day]bool
+	deposits    map[tx.Day]tx.Fen
 }
 
 // event is a transaction before it is signed. Proofs of keys depend on the network, so it is built late.
@@ -67,6 +70,7 @@ func (p *Play) Parties() []localnet.Party {
 		{ID: scenario.CCERRegistry, Role: tx.CCERRegistry, Name: "CCER registry"},
 		{ID: scenario.CCERExchange, Role: tx.CCERExchange, Name: "CCER exchange"},
 		{ID: p.region, Role: tx.RegionDepartment, Name: "江苏省生态环境厅"},
+		{ID: scenario.Exchange, Role: tx.Exchange, Name: "Exchange"}, {ID: scenario.Bank, Role: tx.SettlementBank, Name: "Settlement bank"},
 	}
 	for i := range all {
 		all[i].Keys = p.keysOf(all[i].ID)[:2]
@@ -175,17 +179,33 @@ func (p *Play) Due(chainID string, domain tx.Domain, until tx.Day) iter.Seq2[sce
 // Days returns how many days have transactions.
 func (p *Play) Days() int { return len(p.events) }
 
-// Steps yields all steps, and sets the clock to each day.
-func (p *Play) Steps(chainID string, domain tx.Domain) iter.Seq2[scenario.Step, error] {
-	const tenOClock = 10 * 3600 * 1000
-	clock := func(on tx.Day) (scenario.Step, error) {
-		raw, err := p.sign(chainID, domain, event{party: scenario.Timekeeper, keys: p.keysOf(scenario.Timekeeper),
-			messages: func(tx.Domain) ([]any, error) { return []any{&tx.SetClock{Time: on.Start() + tenOClock}}, nil }})
-		return scenario.Step{Day: on, What: "clock", Transactions: [][]byte{raw}}, err
+// by returns a transaction that all persons of a party sign.
+func (p *Play) by(party string, message any) event {
+	return event{party: party, keys: p.keysOf(party), messages: func(tx.Domain) ([]any, error) { return []any{message}, nil }}
+}
+
+func (p *Play) clock(at tx.Instant) event { return p.by(scenario.Timekeeper, &tx.SetClock{Time: at}) }
+
+// advance returns the step that ends one day and sets the clock to another.
+func (p *Play) advance(chainID string, domain tx.Domain, from, to tx.Day) (scenario.Step, error) {
+	step := scenario.Step{Day: to, What: "clock"}
+	for _, e := range append(p.closing(from), p.clock(p.startTime(to))) {
+		raw, err := p.sign(chainID, domain, e)
+		if err != nil {
+			return step, err
+		}
+		step.Transactions = append(step.Transactions, raw)
 	}
+	return step, nil
+}
+
+// Steps yields all steps, sets the clock to each day, and reconciles the trading days.
+func (p *Play) Steps(chainID string, domain tx.Domain) iter.Seq2[scenario.Step, error] {
 	return func(yield func(scenario.Step, error) bool) {
-		for _, on := range slices.Sorted(maps.Keys(p.events)) {
-			if !yield(clock(on)) {
+		var previous tx.Day
+		// Every play reaches bookDay, whose first block puts the last state root into the log.
+		for _, on := range slices.Compact(append(slices.Sorted(maps.Keys(p.events)), bookDay)) {
+			if !yield(p.advance(chainID, domain, previous, on)) {
 				return
 			}
 			for step, err := range p.Due(chainID, domain, on) {
@@ -193,7 +213,7 @@ func (p *Play) Steps(chainID string, domain tx.Domain) iter.Seq2[scenario.Step, 
 					return
 				}
 			}
+			previous = on
 		}
-		yield(clock(lastDay.Next())) // the next block puts the last state root into the log
 	}
 }
