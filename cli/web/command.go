@@ -16,8 +16,10 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/heap"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fdlimit"
+	"carbonledger/internal/forwarded"
 	"carbonledger/node/remote"
 	"carbonledger/node/secure"
 	"carbonledger/tx/proof"
@@ -28,7 +30,7 @@ import (
 // NewCommand makes the command that serves the public site.
 func NewCommand(g *access.Flags) *cobra.Command {
 	var listen, cert, key string
-	var logs []string
+	var logs, proxies []string
 	cmd := &cobra.Command{
 		Use:   "web",
 		Short: "Serve the public site: market, compliance, disclosure, data, and a check of receipts",
@@ -42,12 +44,20 @@ and renders a page once for each ledger state. With --genesis it also shows the 
 verifies receipts. With --documents it links public files, such as project designs, and
 passes them on from the document service.
 
+For trading programs it relays /v1/market/feed from one stream of a validator, and serves
+the order books at /v1/market/books and /v1/market/book/INSTRUMENT.
+
 Connections from other machines must use TLS: give a certificate, or run the site behind
 a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is ignored.`,
 		Example: "  carbonledger web --api wuhan-1=10.0.1.1:7071,shanghai-1=10.0.2.1:7071 --genesis genesis.toml \\\n    --log https://register.example:7091 --listen 0.0.0.0:443 --tls-cert site.pem --tls-key site.key",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s := &Site{}
+			heap.CollectNormally()
+			trusted, err := forwarded.Parse(proxies)
+			if err != nil {
+				return exit.Usage(fmt.Errorf("--trusted-proxy: %w", err))
+			}
+			s := &Site{proxies: trusted}
 			if g.Genesis != "" {
 				f, err := g.Founding()
 				if err != nil {
@@ -56,7 +66,7 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 				s.Founding = &f
 			}
 			log := access.AsService(cmd, slog.LevelInfo, false)
-			var err error
+			s.logger = log
 			if s.Logs, err = openLogs(g, logs, log); err != nil {
 				return err
 			}
@@ -76,6 +86,8 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 	f := cmd.Flags()
 	f.StringVar(&listen, "listen", "127.0.0.1:8080", "host:port of the site")
 	f.StringSliceVar(&logs, "log", nil, "`URL` or NAME=URL of the transparency log (a node's --http-listen); of several, the first that answers is used")
+	f.StringSliceVar(&proxies, "trusted-proxy", nil,
+		"IP `ADDRESS` or CIDR range of a reverse proxy whose X-Forwarded-For header names the client, for the market feed's limits")
 	f.StringVar(&cert, "tls-cert", "", "PEM `FILE` with the site's certificate")
 	f.StringVar(&key, "tls-key", "", "PEM `FILE` with its key")
 	cmd.MarkFlagsRequiredTogether("tls-cert", "tls-key")
@@ -154,5 +166,8 @@ func (s *Site) run(ctx context.Context, cmd *cobra.Command, log *slog.Logger, li
 
 // NewServer has the limits of a server that strangers reach.
 func NewServer(h http.Handler) *http.Server {
-	return &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 16 << 10}
+	return &http.Server{
+		Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute,
+		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 16 << 10, HTTP2: &http.HTTP2Config{WriteByteTimeout: time.Minute},
+	}
 }

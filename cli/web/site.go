@@ -3,9 +3,11 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"embed"
 	"io/fs"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/url"
@@ -15,6 +17,8 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/relay"
+	"carbonledger/internal/forwarded"
 	"carbonledger/node/api"
 	"carbonledger/node/remote"
 	"carbonledger/tx"
@@ -46,6 +50,20 @@ type Site struct {
 	downloads chan struct{}
 	known     companies
 	published noticeCache
+
+	// proxies and logger are optional settings of the relay.
+	proxies   forwarded.Proxies
+	logger    *slog.Logger
+	relay     *relay.Relay
+	relayOnce sync.Once
+}
+
+// marketRelay serves the market feed and the books to programs.
+func (s *Site) marketRelay() *relay.Relay {
+	s.relayOnce.Do(func() {
+		s.relay = relay.New(relay.Validators{Client: s.Client}, s.proxies, cmp.Or(s.logger, slog.New(slog.DiscardHandler)))
+	})
+	return s.relay
 }
 
 // City is a place with validators, and how they are.
@@ -69,8 +87,9 @@ const (
 var static embed.FS
 
 // Follow waits for new blocks until ctx ends. It is the one request that waits at the nodes, however
-// many visitors look.
+// many visitors look. When it returns, the relay of the market feed ends too.
 func (s *Site) Follow(ctx context.Context) {
+	defer s.marketRelay().Close()
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	watcher.Go(func() { s.watchNodes(ctx) })
@@ -115,6 +134,7 @@ func (s *Site) Handler() http.Handler {
 		w.Header().Set("Cache-Control", "no-cache")
 		http.StripPrefix("/static/", http.FileServerFS(files)).ServeHTTP(w, r)
 	})
+	s.marketRelay().Register(mux)
 	mux.HandleFunc("GET /data/{list}", s.download)
 	mux.HandleFunc("GET /log/{path...}", s.handOn)
 	mux.HandleFunc("POST /verify/certificate", s.compare)
@@ -127,7 +147,8 @@ func (s *Site) Handler() http.Handler {
 		h.Set("Content-Security-Policy", "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("Referrer-Policy", "same-origin")
-		if _, err := url.ParseQuery(r.URL.RawQuery); err != nil { // URL.Query would drop the parameter silently
+		// URL.Query would drop a malformed parameter silently. The relay reports it in JSON.
+		if _, err := url.ParseQuery(r.URL.RawQuery); err != nil && !strings.HasPrefix(r.URL.Path, "/v1/") {
 			s.refuse(w, r, languageOf(r), errBadAddress)
 			return
 		}

@@ -58,3 +58,11 @@ func (p Proxies) Client(peer netip.Addr, header []string) netip.Addr {
 	}
 	return normal(peer)
 }
+
+// Network returns the IPv4 address or the IPv6 /64 of a request's client, given the peer as host:port.
+func (p Proxies) Network(peer string, header []string) netip.Prefix {
+	from, _ := netip.ParseAddrPort(peer) // peers without an IP address share the zero prefix
+	client := p.Client(from.Addr(), header)
+	network, _ := client.Prefix(min(client.BitLen(), 64))
+	return network
+}

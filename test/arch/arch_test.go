@@ -114,6 +114,7 @@ var mayImport = map[string][]string{
 	"cli/internal/listing":  {"cli/exit", "cli/output", "cli/terminal"},
 	"cli/internal/taking":   {"cli/internal/paging", "node/api/...", "tx"},
 	"cli/internal/paging":   {"node/api"},
+	"cli/internal/relay":    {"node/api/...", "tx"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api/...", "tx"},
 
 	"cli/internal/corrected": {"cli/output", "node/api/...", "state/rule", "tx/..."},
@@ -160,7 +161,7 @@ var mayImport = map[string][]string{
 	"cli/localnet":          {"cli/access", "cli/local", "cli/status", "genesis", "node/api", "node/datadir", "node/publish", "tx/..."},
 	"cli/operator": command("state/disk", "cli/access", "cli/auditor", "cli/heap", "cli/local", "cli/localnet", "cli/operation", "cli/receipt",
 		"genesis", "node", "node/api", "node/audit", "node/bucket", "node/datadir", "node/diverge", "node/export", "node/publish", "node/recovery"),
-	"cli/web":  command("cli/access", "cli/ccerview", "cli/certificate", "cli/query", "docs", "node/api/...", "node/remote", "node/secure"),
+	"cli/web":  command("cli/access", "cli/ccerview", "cli/certificate", "cli/heap", "cli/query", "docs", "node/api/...", "node/remote", "node/secure"),
 	"cli/desk": command("cli/access", "cli/auditor", "cli/status", "node/datadir"),
 	"cli/internal/desk": command("cli/ccerview", "cli/certificate", "cli/emission", "cli/query", "cli/status", "node/api/...",
 		"state", "state/edition", "state/rule"),

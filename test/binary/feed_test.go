@@ -53,15 +53,22 @@ func (f *feedClient) read(ctx context.Context, c *api.Client, stop func(*tx.Mark
 	return err
 }
 
-// A client that moves between three replicas at random, while they are killed in turn, gets every event once, and
-// its book equals the board of each replica.
-func TestFeedAcrossReplicas(t *testing.T) {
-	t.Parallel()
+// startMarket starts three validators with an open day, on which entity-1 can sell and entity-2 can buy.
+func startMarket(t *testing.T) *process.Network {
+	t.Helper()
 	n := process.Start(t, founded(three(), "--clock", "script", "--start", "2025-03-03T10:00:00+08:00", "--instrument", "CEA23:2023:70.00",
 		"--parameter", "engine.day=ledger", "--parameter", "engine.listed=ledger"))
 	n.Does("registry", issue(n, strings.Fields("--to entity-1 --instrument CEA23 --tonnes 500,000 --document D")...)...)
 	n.Does("entity-1", strings.Fields("holding move --instrument CEA23 --tonnes 500,000 --to trading")...)
 	n.Does("bank", strings.Fields("deposit --to entity-2 --yuan 50,000,000")...)
+	return n
+}
+
+// A client that moves between three replicas at random, while they are killed in turn, gets every event once, and
+// its book equals the board of each replica.
+func TestFeedAcrossReplicas(t *testing.T) {
+	t.Parallel()
+	n := startMarket(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*process.Patience)
 	defer cancel()
 	random, f, switches := rand.New(rand.NewPCG(35, 4)), &feedClient{book: map[bookLevel]tx.Tonnes{}}, 0

@@ -31,7 +31,7 @@ func (bytesCodec) Unmarshal(_ []byte, _ any) error { return nil }
 func (bytesCodec) Name() string                    { return "proto" }
 
 // usage is a process's peak memory in MiB and the processor time that it has used.
-func usage(t *testing.T, pid int) (peak int, cpu time.Duration) {
+func usage(t testing.TB, pid int) (peak int, cpu time.Duration) {
 	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {

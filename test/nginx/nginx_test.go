@@ -63,7 +63,8 @@ func deploy(t *testing.T) *deployment {
 		Network: n, api: "http://" + prefixed + "/ledger/", site: "http://" + prefixed + "/carbon/",
 		rootAPI: "http://" + rootAPI + "/", rootSite: "http://" + rootSite + "/",
 	}
-	n.CLI.Spawn("web", "web", "--listen", web, "--api", v.API, "--genesis", n.Genesis, "--log", "http://"+v.HTTP)
+	n.CLI.Spawn("web", "web", "--listen", web, "--api", v.API, "--genesis", n.Genesis, "--log", "http://"+v.HTTP,
+		"--trusted-proxy", "127.0.0.1")
 
 	manual := must(os.ReadFile(filepath.Join("..", "..", "docs", "reference", "http-api.md")))
 	block := regexp.MustCompile("(?s)```nginx\n(.*?)```").FindSubmatch(manual)
@@ -122,6 +123,7 @@ func TestBehindNginx(t *testing.T) {
 		t.Run("api/"+name, func(t *testing.T) { queriesWork(t, base) })
 	}
 	t.Run("limits", d.clientsHaveTheirOwnLimits)
+	t.Run("relay", d.feedReadersHaveTheirOwnLimits)
 	for name, base := range map[string]string{"root": d.rootSite, "sub-path": d.site} {
 		t.Run("site/"+name, func(t *testing.T) { linksWork(t, base) })
 	}
@@ -180,6 +182,20 @@ func (d *deployment) clientsHaveTheirOwnLimits(t *testing.T) {
 	}
 	if response := open(t, "127.0.0.4", d.api+"v1/events", ""); response.StatusCode != 200 {
 		t.Errorf("another visitor: %s", response.Status)
+	}
+}
+
+// feedReadersHaveTheirOwnLimits also shows that nginx does not buffer the site's feed: it would hold back the headers.
+func (d *deployment) feedReadersHaveTheirOwnLimits(t *testing.T) {
+	streams := 0
+	for streams < 100 && open(t, "127.0.0.3", d.site+"v1/market/feed", "").StatusCode == 200 {
+		streams++
+	}
+	if streams != 64 {
+		t.Errorf("one reader got %d streams, want 64", streams)
+	}
+	if response := open(t, "127.0.0.4", d.site+"v1/market/feed", ""); response.StatusCode != 200 {
+		t.Errorf("another reader: %s", response.Status)
 	}
 }
 

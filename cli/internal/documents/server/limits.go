@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"net/http"
-	"net/netip"
 	"sync"
 
 	"carbonledger/cli/internal/documents"
@@ -45,10 +44,7 @@ func (l *limiter) add(holder string, n int) bool {
 
 // address is the client's IPv4 address or IPv6 network, behind any trusted proxies.
 func (s *Server) address(r *http.Request) string {
-	peer, _ := netip.ParseAddrPort(r.RemoteAddr)
-	client := s.config.Proxies.Client(peer.Addr(), r.Header.Values("X-Forwarded-For"))
-	network, _ := client.Prefix(min(client.BitLen(), 64))
-	return network.String()
+	return s.config.Proxies.Network(r.RemoteAddr, r.Header.Values("X-Forwarded-For")).String()
 }
 
 // keyLocks has a mutex for every key.
