@@ -23,6 +23,7 @@ func init() {
 		page{"/ccer/methodologies", "ccer-methodologies", "ccer", nil, (*Site).ccerMethodologies},
 		page{"/ccer/methodologies/{code}/{version}", "ccer-methodology", "ccer", nil, (*Site).ccerMethodology},
 		page{"/ccer/prices", "ccer-prices", "ccer", []string{"after"}, (*Site).ccerPrices},
+		page{"/ccer/trading", "ccer-trading", "ccer", []string{"product", "cursor"}, (*Site).ccerTrading},
 		page{"/ccer/serial", "ccer-serial", "ccer", []string{"q"}, (*Site).ccerSerial},
 	)
 }
@@ -188,10 +189,9 @@ type ccerPricesPage struct {
 }
 
 func (s *Site) ccerPrices(ctx context.Context, a *asked) (any, error) {
-	const aYear = 1_00_00
 	c := s.ccerData()
 	products, e1 := c.ListProducts(ctx, &ccerdata.ListProductsRequest{Cursor: a.get("after"), Limit: ccerRows})
-	days, e2 := c.ListCCERBulletins(ctx, &ccerdata.ListCCERBulletinsRequest{From: a.Head.Day/100*100 + 1 - aYear})
+	days, e2 := c.ListCCERBulletins(ctx, &ccerdata.ListCCERBulletinsRequest{From: yearBefore(a.Head.Day)})
 	slices.Reverse(days.GetBulletins())
 	return &ccerPricesPage{ccerWords{a.language}, products, days.GetBulletins()}, errors.Join(e1, e2)
 }

@@ -26,6 +26,8 @@ var ccerPages = []struct{ path, shows string }{
 	{"/ccer/projects/2?report=1", "428,500|net * factor|ccer check 000002 --report 1"},
 	{"/ccer/methodologies", "CCER-01-002 V01|0.7703|ccer-body-1"},
 	{"/ccer/methodologies/CCER-10-001/V01", "min(measured, derived)"},
+	{"/ccer/trading", "Listed orders · CCER.000001.2022|82.20|81.80|Latest trades · 2025-03-24|95,000|OLD-holder-2"},
+	{"/ccer/trading?product=CCER.000008.2022", "93.60 to 114.40|Latest trades · 2025-05-20"},
 	{"/ccer/prices", "102.54|typed batch"},
 	{"/ccer/serial?q=CCER.000002.2022:1201", "1201-3200|Business travel|exported_mwh|net * factor"},
 	{"/ccer/serial?q=Example+City+Marathon", "CCER.000002.2022:1-1200"},
@@ -37,6 +39,7 @@ func TestVoluntaryMarket(t *testing.T) {
 	t.Parallel()
 	s := clitest.VoluntaryMarket(t)
 	url := site(t, s)
+	t.Run("trades are matched on the ledger", func(t *testing.T) { matchedOnLedger(t, url) })
 	for _, p := range ccerPages {
 		code, page := get(t, url+"/en"+p.path)
 		for want := range strings.SplitSeq(p.shows, "|") {
@@ -83,7 +86,7 @@ func TestVoluntaryMarket(t *testing.T) {
 	}
 	t.Run("in a browser", func(t *testing.T) {
 		ctx, axe, pictures := browsertest.Start(t), axeSource(t), t.ArtifactDir()
-		for i, p := range ccerPages[:8] {
+		for i, p := range ccerPages[:10] {
 			path := []string{"", "/en"}[i%2] + p.path
 			look(t, ctx, url+path, axe, filepath.Join(pictures, strings.NewReplacer("/", "_", "?", "_", ":", "_").Replace(path)))
 		}
@@ -103,6 +106,15 @@ func TestVoluntaryMarket(t *testing.T) {
 			}
 		}
 	})
+}
+
+// matchedOnLedger finds all trades of the scenario in the relayed feed, which has none of an outside CCER exchange.
+func matchedOnLedger(t *testing.T, url string) {
+	_, feed := get(t, url+"/v1/market/feed?once")
+	trades, failed := strings.Count(feed, "MARKET_EVENT_KIND_TRADE"), strings.Count(feed, "MARKET_EVENT_KIND_FAILURE")
+	if trades != 79 || failed != 0 {
+		t.Errorf("%d trades, of which %d failed; want 79 and 0", trades, failed)
+	}
 }
 
 // axeSource returns the accessibility checker, which tools/browser/install fetches.

@@ -21,36 +21,21 @@ func init() {
 
 // How many rows the page shows, and how many sessions it reads to find the newest.
 const (
-	shownTrades   = 15
-	shownOffers   = 10
 	shownSessions = 15
 	readSessions  = 5000
 	// shortSessionPages bounds the search through applications, which are stored among the sessions.
 	shortSessionPages = 2
 )
 
-// tradingPage is the market at this moment.
+// tradingPage is the allowance market at this moment.
 type tradingPage struct {
+	bookView
 	Instruments []string
-	Board       *tx.Board
-	// Asks and Bids are in the order in which they are shown: highest price first.
-	Asks, Bids []depthRow
-	Offers     []tx.BulkOffer
-	MoreOffers bool
-	// Trades are the newest of TradeDay, newest first.
-	TradeDay tx.Day
-	Trades   []tx.TapeTrade
-	Sessions []sessionRow
-	// OffersPartial and SessionsPartial are set if not all records were searched: any firm can add them.
-	OffersPartial, SessionsPartial bool
+	Sessions    []sessionRow
+	// SessionsPartial is set if not all records were searched: any firm can add them.
+	SessionsPartial bool
 
 	Corrections correctionList
-}
-
-// depthRow is a price level with its size as a percentage of the book's largest.
-type depthRow struct {
-	tx.PriceLevel
-	Percent int
 }
 
 type sessionRow struct {
@@ -72,20 +57,22 @@ func (s *Site) tradingNow(ctx context.Context, a *asked) (any, error) {
 		}
 	}
 	if instrument := cmp.Or(a.get("instrument"), newest.Instrument); instrument != "" {
+		if !slices.Contains(p.Instruments, instrument) {
+			return nil, errNoPage
+		}
 		if err := p.readBook(ctx, market, instrument); err != nil {
 			return nil, err
 		}
+		// Validators of earlier releases lack this query, and the page works without it.
+		status, err := s.bookStatus(ctx, instrument)
+		p.Break = err == nil && status.Phase == tx.PhaseBreak
 	}
-	if p.TradeDay, err = s.lastTradingDay(ctx, a.Head); err != nil {
+	day, err := s.lastTradingDay(ctx, a.Head)
+	if err != nil {
 		return nil, err
 	}
-	if p.TradeDay != 0 {
-		tape, err := market.ListTape(ctx, &marketdata.ListTapeRequest{Day: p.TradeDay, Last: shownTrades, Limit: shownTrades})
-		if err != nil {
-			return nil, err
-		}
-		p.Trades = tape.Trades
-		slices.Reverse(p.Trades)
+	if err := p.readTrades(ctx, market, day, p.Instruments...); err != nil {
+		return nil, err
 	}
 	if p.Corrections, err = s.correctionsOf(ctx, a, correctionFilter{Kind: sessionKinds}); err != nil {
 		return nil, err
@@ -106,37 +93,6 @@ func (s *Site) lastTradingDay(ctx context.Context, head *tx.Head) (tx.Day, error
 		return 0, err
 	}
 	return out.Bulletins[len(out.Bulletins)-1].Day, nil
-}
-
-// readBook reads an instrument's order book and its public bulk offers.
-func (p *tradingPage) readBook(ctx context.Context, market marketdata.MarketDataClient, instrument string) error {
-	if !slices.Contains(p.Instruments, instrument) {
-		return errNoPage
-	}
-	board, err := market.GetBoard(ctx, &marketdata.GetBoardRequest{Instrument: instrument})
-	if err != nil {
-		return err
-	}
-	offers, err := market.ListOffers(readwork.WithShortPages(ctx),
-		&marketdata.ListOffersRequest{Instrument: instrument, Limit: shownOffers})
-	if err != nil {
-		return err
-	}
-	p.Board, p.Offers, p.MoreOffers = &board.Board, offers.Offers, !offers.Page.Complete
-	p.OffersPartial = readwork.EndedEarly(offers.Page.Cursor)
-	var largest tx.Tonnes
-	for _, level := range slices.Concat(p.Board.Sell, p.Board.Buy) {
-		largest = max(largest, level.Tonnes)
-	}
-	rows := func(levels []tx.PriceLevel) (all []depthRow) {
-		for _, level := range levels {
-			all = append(all, depthRow{level, max(1, int(100*float64(level.Tonnes)/float64(largest)))})
-		}
-		return all
-	}
-	p.Asks, p.Bids = rows(p.Board.Sell), rows(p.Board.Buy)
-	slices.Reverse(p.Asks)
-	return nil
 }
 
 // newestSessions lists the bidding sessions and auctions with the latest slots.
