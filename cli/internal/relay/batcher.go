@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -12,39 +13,42 @@ const (
 	callTimeout = 10 * time.Second
 )
 
-// batcher starts at most one upstream call in each interval. Requests with the same key share a call that has not
-// started yet, so no answer is older than its request. A cache could return a book's second page from before its first.
+// batcher starts at most one upstream call in each interval, and runs one at a time for each key. Requests with the
+// same key share a call that has not started yet, so no answer is older than its request. A cache could return a book's
+// second page from before its first.
 type batcher[K comparable, V any] struct {
 	ctx      context.Context
 	interval time.Duration
 	// immutable lets requests also join a running call.
 	immutable bool
 
-	mu       sync.Mutex
-	next     time.Time
-	calls    int
-	joinable map[K]*call[V]
+	mu     sync.Mutex
+	next   time.Time
+	calls  int
+	latest map[K]*call[V]
 }
 
 type call[V any] struct {
-	done  chan struct{}
-	value V
-	err   error
+	started atomic.Bool
+	done    chan struct{}
+	value   V
+	err     error
 }
 
 func newBatcher[K comparable, V any](ctx context.Context, interval time.Duration) *batcher[K, V] {
-	return &batcher[K, V]{ctx: ctx, interval: interval, joinable: map[K]*call[V]{}}
+	return &batcher[K, V]{ctx: ctx, interval: interval, latest: map[K]*call[V]{}}
 }
 
 // do returns the result of fetch. The request that queued a call waits for it even after ctx has ended, so that the
 // call keeps counting against its address.
 func (b *batcher[K, V]) do(ctx context.Context, key K, fetch func(context.Context) (V, error)) (none V, _ error) {
 	b.mu.Lock()
-	if c := b.joinable[key]; c != nil {
+	earlier := b.latest[key]
+	if earlier != nil && (b.immutable || !earlier.started.Load()) {
 		b.mu.Unlock()
 		select {
-		case <-c.done:
-			return c.value, c.err
+		case <-earlier.done:
+			return earlier.value, earlier.err
 		case <-ctx.Done():
 			return none, ctx.Err()
 		}
@@ -53,38 +57,40 @@ func (b *batcher[K, V]) do(ctx context.Context, key K, fetch func(context.Contex
 		b.mu.Unlock()
 		return none, overloaded.with("%d different queries are waiting for the validators: retry", maxCalls)
 	}
-	c, delay := &call[V]{done: make(chan struct{})}, max(0, time.Until(b.next))
-	b.joinable[key], b.calls, b.next = c, b.calls+1, time.Now().Add(delay+b.interval)
+	c := &call[V]{done: make(chan struct{})}
+	b.latest[key] = c
+	b.calls++
 	b.mu.Unlock()
+	defer b.finish(key, c)
 
-	c.value, c.err = b.run(key, delay, fetch)
-	close(c.done)
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.calls--
+	if earlier != nil {
+		<-earlier.done // a slow validator gets fewer queries, each for more readers
+	}
+	if c.err = sleep(b.ctx, b.reserve()); c.err == nil {
+		c.started.Store(true)
+		bounded, cancel := context.WithTimeout(b.ctx, callTimeout)
+		defer cancel()
+		c.value, c.err = fetch(bounded)
+	}
 	return c.value, c.err
 }
 
-func (b *batcher[K, V]) run(key K, delay time.Duration, fetch func(context.Context) (V, error)) (none V, _ error) {
-	err := sleep(b.ctx, delay)
-	if b.immutable {
-		defer b.seal(key)
-	} else {
-		b.seal(key)
-	}
-	if err != nil {
-		return none, err
-	}
-	ctx, cancel := context.WithTimeout(b.ctx, callTimeout)
-	defer cancel()
-	return fetch(ctx)
-}
-
-// seal makes later requests for a key start a new call.
-func (b *batcher[K, V]) seal(key K) {
+// reserve takes the next free interval, and returns the time until it begins.
+func (b *batcher[K, V]) reserve() time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	delete(b.joinable, key)
+	delay := max(0, time.Until(b.next))
+	b.next = time.Now().Add(delay + b.interval)
+	return delay
+}
+
+func (b *batcher[K, V]) finish(key K, c *call[V]) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.calls--; b.latest[key] == c {
+		delete(b.latest, key)
+	}
+	close(c.done)
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

@@ -172,6 +172,7 @@ func TestSnapshotsAreSharedAndFresh(t *testing.T) {
 		f.grow(8)
 		for i := range 150 {
 			readers.Go(func() { f.get(path, from(i)...).want(200, `"8"`) })
+			time.Sleep(5 * time.Millisecond) // all arrive before the first query ends
 		}
 		if readers.Wait(); f.now().books != 2 {
 			f.Errorf("%d queries, want 2", f.now().books)
