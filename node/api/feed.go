@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"path"
-	"strconv"
 	"sync"
 
 	gogoproto "github.com/cosmos/gogoproto/proto"
@@ -15,6 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/feedhttp"
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api/asjson"
 )
@@ -167,33 +167,17 @@ func (s *Server) followSSE(ctx context.Context, to *eventWriter, sub *subscripti
 
 // position reads where a request wants to begin. A browser that reconnects sends Last-Event-ID.
 func (f *Feed) position(r *http.Request) (after uint64, once bool, err error) {
-	query, names := r.URL.Query(), "after or once"
+	var others []string
 	if f.Request != nil {
-		query.Del("party")
-		names = "party, " + names
+		others = []string{"party"}
 	}
-	for name := range query {
-		if name != "after" && name != "once" {
-			return 0, false, badRequest("there is no parameter %.40q: use %s", name, names)
-		}
+	switch after, once, err = feedhttp.Position(r, others...); {
+	case errors.Is(err, feedhttp.ErrCursor):
+		err = failure{code: codes.InvalidArgument, reason: reasonBadCursor, text: err.Error()}.err()
+	case err != nil:
+		err = badRequest("%v", err)
 	}
-	once = query.Has("once")
-	if text := query.Get("once"); text != "" {
-		if once, err = strconv.ParseBool(text); err != nil {
-			return 0, false, badRequest("once %.40q: use true or false", text)
-		}
-	}
-	text := r.Header.Get("Last-Event-ID")
-	if text == "" {
-		text = query.Get("after")
-	}
-	if text != "" {
-		if after, err = strconv.ParseUint(text, 10, 64); err != nil {
-			text = fmt.Sprintf("after %.40q: use the number of the last event received", text)
-			return 0, false, failure{code: codes.InvalidArgument, reason: reasonBadCursor, text: text}.err()
-		}
-	}
-	return after, once, nil
+	return after, once, err
 }
 
 // FollowFeed passes the events behind a number to take, each once and in order, from whichever node answers. It

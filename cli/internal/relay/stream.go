@@ -3,10 +3,12 @@ package relay
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math"
 	"net/http"
-	"strconv"
 	"time"
+
+	"carbonledger/internal/feedhttp"
 )
 
 const (
@@ -54,23 +56,13 @@ func (r *Relay) serveFeed(w http.ResponseWriter, request *http.Request) error {
 }
 
 func parseCursor(request *http.Request) (after uint64, once bool, err error) {
-	query := request.URL.Query()
-	for name := range query {
-		switch name {
-		case "after":
-		case "once":
-			if once, err = strconv.ParseBool(cmp.Or(query.Get(name), "true")); err != nil {
-				return 0, false, badRequest.with("once %.40q: use true or false", query.Get(name))
-			}
-		default:
-			return 0, false, badRequest.with("there is no parameter %.40q: use after or once", name)
-		}
+	switch after, once, err = feedhttp.Position(request); {
+	case errors.Is(err, feedhttp.ErrCursor):
+		err = badCursor.with("%v", err)
+	case err != nil:
+		err = badRequest.with("%v", err)
 	}
-	text := cmp.Or(request.Header.Get("Last-Event-ID"), query.Get("after"), "0")
-	if after, err = strconv.ParseUint(text, 10, 64); err != nil {
-		return 0, false, badCursor.with("after %.40q: use the number of the last event received", text)
-	}
-	return after, once, nil
+	return after, once, err
 }
 
 // knownEnd returns the newest event known, and refuses a cursor beyond it. It queries a validator if the cursor is
