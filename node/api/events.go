@@ -249,7 +249,7 @@ func (e *eventWriter) begin() error {
 	e.w.Header().Set("Cache-Control", "no-store")
 	e.w.Header().Set("X-Accel-Buffering", "no") // nginx would otherwise hold events back until its buffer is full
 	e.w.WriteHeader(http.StatusOK)
-	return e.control.Flush()
+	return e.flush()
 }
 
 func (e *eventWriter) write(text string) error {
@@ -264,7 +264,15 @@ func (e *eventWriter) write(text string) error {
 	if _, err := io.WriteString(e.w, text); err != nil {
 		return err
 	}
-	return e.control.Flush()
+	return e.flush()
+}
+
+// flush also clears the write deadline, at which HTTP/2 would reset a quiet stream.
+func (e *eventWriter) flush() error {
+	if err := e.control.Flush(); err != nil {
+		return err
+	}
+	return e.control.SetWriteDeadline(time.Time{})
 }
 
 // end finishes the response with the stream's result, once nothing else writes to it.
