@@ -215,6 +215,14 @@ def test_book_of_several_pages_follows_the_feed(net: Network) -> None:
     assert (book.levels(SELL)[0], book.levels(BUY)) == ((7101, 105), [(6901, 5), (6900, 4)])
     assert vars(book) == vars(buyer.book("CEA23"))
 
+    net.start("web", "carbonledger", "web", "--config", "visitor.toml", "--listen", "127.0.0.1:0")
+    site = wait_for(lambda: (net.dir / "web.out").read_text().strip())
+    relayed = net.client("entity-1", site, sites=site)  # without a validator to fall back on
+    assert vars(relayed.book("CEA23")) == vars(book)
+    assert next(relayed.market_feed(book.feed - 1)) == event
+    with pytest.raises(Unavailable, match="as `sites`"):
+        net.client("entity-1", site).book("CEA23")
+
 
 def test_proofs_before_and_after_a_validator_change(own_net: Network) -> None:
     net = own_net

@@ -4,13 +4,15 @@ import ssl
 import threading
 from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import closing
+from functools import partial
 from typing import Any, Self
+from urllib.parse import quote, urlencode
 
 from google.protobuf.message import Message
 
 from . import api, tx
 from ._book import Book
-from ._cluster import Cluster, post
+from ._cluster import Cluster, get, post
 from ._endpoint import Broken, Endpoint, NotSent
 from ._errors import ApiError, OutcomeUnknown, Rejected, Unavailable, reason_name
 from ._files import StrPath
@@ -31,6 +33,7 @@ class Client:
     Args:
         addresses: The validators' http-listen addresses, each as URL or NAME=URL.
         party, signer: Who signs and reads. Without them, only public data is readable.
+        sites: This network's public sites. If given, book and market_feed use their relays instead of validators.
         pending: A directory, for this client alone, that keeps unanswered transactions across restarts.
         timeout: Seconds for which a call is retried.
         attempt_timeout: Seconds to wait for one validator before trying the next.
@@ -45,6 +48,7 @@ class Client:
         party: str = "",
         signer: Signer | None = None,
         *,
+        sites: str | Sequence[str] = (),
         pending: StrPath | None = None,
         timeout: float = 30.0,
         attempt_timeout: float = 5.0,
@@ -57,10 +61,15 @@ class Client:
             raise ValueError("give both party and signer, or neither")
         if min(timeout, attempt_timeout) <= 0:
             raise ValueError("timeout and attempt_timeout must be positive numbers of seconds")
-        addresses = addresses.split(",") if isinstance(addresses, str) else addresses
-        endpoints = [Endpoint(address, genesis, tls_pins or {}, ssl_context) for address in addresses]
+
+        def connect(urls: str | Sequence[str], genesis_hash: bytes) -> Cluster:
+            urls = urls.split(",") if isinstance(urls, str) else urls
+            endpoints = [Endpoint(url, genesis, tls_pins or {}, ssl_context) for url in urls]
+            return Cluster(endpoints, genesis_hash, timeout, attempt_timeout)
+
         self.genesis, self.party, self._signer = genesis, party, signer
-        self._cluster = Cluster(endpoints, genesis.hash, timeout, attempt_timeout)
+        self._cluster = connect(addresses, genesis.hash)
+        self._market = connect(sites, b"") if sites else self._cluster
         self._tokens = Tokens(genesis, party, signer) if signer else None
         self._pending = Pending(genesis, pending)
         self._lock = threading.Lock()
@@ -69,6 +78,7 @@ class Client:
     def close(self) -> None:
         """Closes all connections. Streams end, also in other threads."""
         self._cluster.close()
+        self._market.close()
 
     def __enter__(self) -> Self:
         return self
@@ -163,7 +173,7 @@ class Client:
 
         With `once`, it ends at the validator's newest event. A validator that is quiet for `silence` seconds is left.
         """
-        return self._cluster.follow(tx.MarketEvent, "/v1/market/feed", {}, dict, after, once, silence)
+        return self._market.follow(tx.MarketEvent, "/v1/market/feed", {}, dict, after, once, silence)
 
     def order_events(
         self, after: int = 0, *, once: bool = False, silence: float = _SILENCE
@@ -194,6 +204,10 @@ class Client:
     def _query(self, method: Method[..., M], request: Any) -> M:
         if hasattr(request, "min_height"):
             request.min_height = max(request.min_height, self._height)
+        if isinstance(request, api.GetBookRequest) and self._market is not self._cluster:
+            query = urlencode({field.name: v for field, v in request.ListFields() if field.name != "instrument"})
+            path = f"/v1/market/book/{quote(request.instrument, safe='')}?{query}"
+            return self._market.call(partial(get, path, method.response))
         body = request.SerializeToString()
 
         def attempt(endpoint: Endpoint, timeout: float) -> M:

@@ -26,7 +26,7 @@ _log = logging.getLogger("carbonledger")
 
 
 class Cluster:
-    """Uses one validator until it fails, and then the next."""
+    """Uses one validator until it fails, and then the next. Without a genesis hash, the endpoints are public sites."""
 
     def __init__(self, endpoints: Sequence[Endpoint], genesis_hash: bytes, timeout: float, attempt: float) -> None:
         self._endpoints, self._genesis_hash = endpoints, genesis_hash
@@ -91,11 +91,13 @@ class Cluster:
 
     def _identify(self, endpoint: Endpoint, timeout: float) -> None:
         """Detects a wrong genesis document, which would otherwise show only as invalid signatures."""
-        if endpoint in self._identified:
+        if endpoint in self._identified or not self._genesis_hash:
             return
         try:
             theirs = post(endpoint, api.Status.path, b"", api.StatusResponse, {}, timeout).head.chain.genesis_hash
         except ApiError as error:
+            if error.status == 405:
+                raise Untrusted("it is not a validator: pass the address of a public site as `sites`") from error
             raise NotSent(str(error)) from error
         if not theirs:
             raise NotSent("it is not ready")
@@ -160,6 +162,16 @@ def post(endpoint: Endpoint, path: str, body: bytes, cls: type[M], headers: Mapp
         try:
             return cls.FromString(data)
         except DecodeError as error:
+            raise Broken("its answer is malformed") from error
+
+
+def get(path: str, cls: type[M], endpoint: Endpoint, timeout: float) -> M:
+    """Reads a JSON route."""
+    with endpoint.request(path, None, {}, timeout) as response:
+        _expect(response, "application/json")
+        try:
+            return json_format.Parse(response.read(_MAX_RESPONSE_BYTES), cls(), ignore_unknown_fields=True)
+        except (json_format.ParseError, UnicodeError) as error:
             raise Broken("its answer is malformed") from error
 
 

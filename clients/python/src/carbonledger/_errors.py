@@ -54,7 +54,7 @@ class Rejected(Error):
     def __str__(self) -> str:
         r = self.receipt
         _, meaning = REASONS.get(r.reason, ("", "a validator explains this reason at /v1/reasons"))
-        figures = f"have {r.have}, want {r.want}" if r.have or r.want else ""
+        figures = f"the ledger has {r.have}, the transaction {r.want}" if r.have or r.want else ""
         return f"{self.reason}: " + "; ".join(filter(None, [meaning, r.subject, figures]))
 
 
