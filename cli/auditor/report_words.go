@@ -95,7 +95,8 @@ var reportNames = map[string]reportWords{
 	"ccer": {"CCER（吨）", "CCER (tonnes)"}, "registered": {"登记", "Registered"}, "for_national_offset": {"其中全国碳市场抵销", "Of them for national offset"},
 	"submitted": {"抵销申请中", "In applications for an offset"}, "breaks": {"不平之处", "What does not add up"},
 
-	"trading": {"交易", "Trading"}, "year": {"年度", "Year"}, "trading_days": {"交易日", "Trading days"}, "trades": {"成交笔数", "Trades"}, "tonnes": {"成交量（吨）", "Tonnes"},
+	"trading": {"配额交易", "Trading of allowances"},
+	"year":    {"年度", "Year"}, "trading_days": {"交易日", "Trading days"}, "trades": {"成交笔数", "Trades"}, "tonnes": {"成交量（吨）", "Tonnes"},
 	"amount_yuan": {"成交额（元）", "Yuan"}, "parties_trading": {"参与单位", "Parties"},
 	"obligations": {"清缴义务（吨）", "Obligations (tonnes)"}, "entities": {"单位", "Entities"}, "complete": {"已足额", "Complete"},
 	"due": {"应清缴", "Due"}, "offset": {"抵销", "Offset"},

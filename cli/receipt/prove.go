@@ -455,10 +455,11 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 	if n := len(slices.DeleteFunc(slices.Clone(p.Extracts), func(e *tx.Extract) bool { return e == nil })); n > 0 {
 		r.Add("extracts", n)
 	}
-	t := output.Table{Name: "entries", Columns: []string{"number", "index", "time", "by", "reference", "operations", "result", "holdings_after"}}
+	t := output.Table{Name: "entries", Columns: []string{"number", "index", "time", "by", "reference", "operations", "result", "holdings_after",
+		"ccer_after", "yuan_after"}}
 	var corrections []tx.CorrectionRecord
 	for i, one := range p.Records {
-		var operations, after []string
+		var operations []string
 		all, err := operationsOf(one, p.Extracts[i])
 		if err != nil {
 			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
@@ -478,18 +479,15 @@ func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile,
 			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
 		}
 		corrections = append(corrections, records...)
-		for _, put := range puts {
-			if h, err := proof.DecodeHolding(put.Key, put.Value); err == nil {
-				after = append(after, fmt.Sprintf("%s %s", h.Instrument, h.Tonnes))
-			}
-		}
+		allowances, ccer, money := balancesAfter(puts)
 		receipt := one.Receipt
 		if one.Work != nil {
 			receipt, operations = &tx.Receipt{Time: one.Work.Time}, dueWork(one.Work)
 		} else if receipt == nil {
 			return fmt.Errorf("entry %d of the statement has neither a transaction nor due work", p.Before+uint64(i)+1)
 		}
-		t.Row(p.Before+uint64(i)+1, s.Entries[i].Index, receipt.Time, receipt.Party, receipt.Reference, output.List(operations), receipt.Reason.String(), output.List(after))
+		t.Row(p.Before+uint64(i)+1, s.Entries[i].Index, receipt.Time, receipt.Party, receipt.Reference, output.List(operations), receipt.Reason.String(),
+			output.List(allowances), output.List(ccer), money)
 	}
 	if g.JSON {
 		items := make([]output.Record, len(t.Rows))

@@ -36,6 +36,7 @@ func TestTradesOfBothMarketsAndAuctions(t *testing.T) {
 	m.ask("-e1", "buy", &tx.TakeBest{Reference: "b", Day: day, Instrument: "wind", Side: tx.Buy, Price: 8000, Tonnes: 100},
 		&tx.Bid{Reference: "bid", Session: "A", Price: 7000, Tonnes: 10})
 	m.ask("clock", "close", &tx.SetClock{Time: day.Next().Start()})
+	m.ask("court", "freeze", &tx.Freeze{Party: "-e1", Instrument: "wind", Tonnes: 30, Document: "F"})
 	m.block(0)
 
 	dir, _ := write(t, m.view())
@@ -48,5 +49,13 @@ func TestTradesOfBothMarketsAndAuctions(t *testing.T) {
 	want := []row{{"ccer", "settled", 1600, 800}, {"auction", "settled", 0, 0}}
 	if rows := readParquet[row](t, dir, "trades"); !slices.Equal(rows, want) {
 		t.Errorf("the trades are %v, want %v", rows, want)
+	}
+	type held struct {
+		Party  string `parquet:"party"`
+		Tonnes int64  `parquet:"tonnes"`
+		Frozen int64  `parquet:"frozen"`
+	}
+	if rows := readParquet[held](t, dir, "ccer_holdings"); !slices.Equal(rows, []held{{"-e1", 100, 30}, {"e0", 0, 0}}) {
+		t.Errorf("the holdings are %v", rows)
 	}
 }

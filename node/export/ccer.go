@@ -11,7 +11,7 @@ import (
 func init() {
 	maps.Copy(titles, map[string]string{
 		"ccer_projects": "减排项目", "ccer_files": "项目文件", "ccer_issues": "减排量签发", "ccer_retirements": "减排量注销",
-		"ccer_bulletins": "CCER每日成交",
+		"ccer_bulletins": "CCER每日成交", "ccer_holdings": "CCER持仓",
 	})
 	for column, heading := range map[string]string{
 		"project": "项目编号", "project_name": "项目名称", "owner": "业主或持有人", "methodology": "方法学", "facility": "设施",
@@ -192,7 +192,40 @@ func (e *export) ccer() error {
 			return err
 		}
 	}
-	return nil
+	return e.ccerHoldings()
+}
+
+type ccerHolding struct {
+	Party   string    `parquet:"party"`
+	Name    string    `parquet:"name"`
+	Batch   string    `parquet:"batch"`
+	Tonnes  tx.Tonnes `parquet:"tonnes"`
+	Locked  tx.Tonnes `parquet:"locked"`
+	Pledged tx.Tonnes `parquet:"pledged"`
+	Frozen  tx.Tonnes `parquet:"frozen"`
+}
+
+func (r ccerHolding) cells() []any {
+	return []any{r.Party, r.Name, r.Batch, r.Tonnes, r.Locked, r.Pledged, r.Frozen}
+}
+
+func (e *export) ccerHoldings() error {
+	all := list[tx.ReductionHolding](func(after string, limit int) ([]tx.ReductionHolding, int, string, error) {
+		return e.v.ReductionHoldings("", after, limit)
+	})
+	return writeIfAny(e, "ccer_holdings", func(take func(ccerHolding) error) error {
+		return all.each(func(h *tx.ReductionHolding) error {
+			split, err := e.v.Encumbered([]tx.ReductionHolding{*h})
+			if err != nil {
+				return err
+			}
+			r := ccerHolding{Party: h.Party, Name: e.named[h.Party].Name, Batch: h.Batch, Tonnes: h.Tonnes}
+			for _, s := range split {
+				r.Locked, r.Pledged, r.Frozen = s.Locked, s.Pledged, s.Frozen
+			}
+			return take(r)
+		})
+	})
 }
 
 // writeList writes a row for each item of a list, or no table if the list is empty.
