@@ -126,7 +126,10 @@ if one has gone. --pick names the orders by hand; together with --day it needs n
 		}
 		if limit != 0 {
 			o, err := t.planTaking(g, cmd, limit, partial)
-			return []tx.Operation{o}, err
+			if err != nil {
+				return repeatOrder(g, cmd, err, func(op *tx.Operation) bool { return t.permits(op, limit, partial) })
+			}
+			return []tx.Operation{o}, nil
 		}
 		o := &tx.TakeOrders{Day: t.day, Instrument: t.instrument, Side: t.side, Partial: partial}
 		o.Picks, err = parsePicks(picked, t.tonnes)
@@ -249,14 +252,15 @@ no network.`,
 		if o.Order, err = strconv.ParseInt(args[0], 10, 64); err != nil {
 			return nil, exit.Usage(fmt.Errorf("%q is not an order number: see \"query offers\"", args[0]))
 		}
-		if o.Instrument == "" || o.Price == 0 || o.Tonnes == 0 {
+		if err := t.findDay(g, cmd); err != nil {
+			return nil, err
+		}
+		if o.Day = t.day; o.Instrument == "" || o.Price == 0 || o.Tonnes == 0 {
 			if err := completeTerms(g, cmd, o); err != nil {
-				return nil, err
+				return repeatOrder(g, cmd, err, func(op *tx.Operation) bool { return completes(op, o) })
 			}
 		}
-		err = t.findDay(g, cmd)
-		o.Day = t.day
-		return []tx.Operation{{Operation: &tx.Operation_AcceptBlock{AcceptBlock: o}}}, err
+		return []tx.Operation{{Operation: &tx.Operation_AcceptBlock{AcceptBlock: o}}}, nil
 	})
 }
 

@@ -106,6 +106,11 @@ func TestOrderEventsAndFees(t *testing.T) {
 			t.Errorf("%+v: %d %s, %v", c, response.StatusCode, body, err)
 		}
 	}
+
+	m.refuses("entity-1", "fees entity-2", exit.Failed, "entity-2")
+	m.does("registry", "account merge --from entity-2 --to entity-1 --document M"+
+		" --cosign "+m.Dir+"/keys/region.key --cosign "+m.Dir+"/keys/region-2.key")
+	m.shows("entity-1", "fees entity-2", `"total":1`, `"gross_yuan":"42.40"`)
 }
 
 func TestFailedTradeIsShown(t *testing.T) {
@@ -118,4 +123,24 @@ func TestFailedTradeIsShown(t *testing.T) {
 	m.shows("", "tape", `"failed":true`)
 	m.shows("", "feed", `"kind":"failure","instrument":"CEA23","trade":1`)
 	m.shows("entity-2", "order-events", `"kind":"failed"`)
+}
+
+func TestRefusedFeeSaysWhatToDo(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t)
+	m.rejects("ministry", "parameter set fee.ccer.buy 0.1% --from 2024-01-03", "use a share from 0/1 to 5/100")
+	m.rejects("ministry", "parameter set fee.ccer.buy 1/1000 --from 2024-01-02", "the earliest day for this is 2024-01-03")
+}
+
+func TestRepeatedTradeGetsItsFirstReceipt(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t)
+	m.does("entity-1", "order place CEA23 sell 3,000 --price 79.00")
+	m.does("entity-1", "bulk offer CEA23 sell 100,000 --price 79.00")
+	for range 2 {
+		m.does("entity-2", "order take CEA23 buy 4,000 --up-to 99.00 --partial --reference B-1", "order 3 (B-1) is filled", "trade 1: 3,000 t")
+		m.does("entity-2", "bulk accept 2 --reference B-2", "order 4 (B-2) is filled")
+	}
+	m.fails("entity-2", "order take CEA23 buy 10 --up-to 80.00 --reference B-1", exit.Failed, "already order 3")
+	m.fails("entity-2", "bulk accept 7 --reference B-2", exit.Failed, "already order 4")
 }

@@ -73,6 +73,7 @@ func FindSlips(ctx context.Context, from Source, sender string, operations []tx.
 		f.checkAmounts(&op)
 		f.checkFactors(&op)
 		f.checkLimits(&op)
+		f.checkTradingTerms(op.GetSetParameter())
 		f.checkReport(op.GetCorrectProject())
 	}
 	return f.slips, !f.incomplete

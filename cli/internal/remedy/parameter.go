@@ -31,3 +31,12 @@ func forParameter(name string) (chinese, english string) {
 		fmt.Sprintf("it needs protocol version %d: sign it again with a new reference once that is active, "+
 			"or check the name if it already is", since)
 }
+
+// forValue says what a parameter takes.
+func forValue(name string) (chinese, english string) {
+	p := rule.ParametersByName[name]
+	if p == nil || p.Default == "" {
+		return "", ""
+	}
+	return "请参照默认值" + p.Default + "的格式，并核对取值范围", "use " + p.Takes() + "; the default is " + p.Default
+}

@@ -3,6 +3,7 @@ package marketdata
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	gogoproto "github.com/cosmos/gogoproto/proto"
@@ -15,6 +16,8 @@ import (
 type tradingView interface {
 	View
 	Party(id string) (tx.Party, bool, error)
+	WithOrigins(party string) ([]string, error)
+	Only(whose func(party string) bool)
 	BookStatus(instrument string) (tx.BookStatus, bool, error)
 	Books(market, after string, limit int) ([]tx.BookStatus, int, string, error)
 	RestingOrders(instrument, after string, limit int) ([]tx.RestingOrder, int, string, error)
@@ -140,8 +143,13 @@ func (h *handlers) ListFees(ctx context.Context, in *ListFeesRequest) (*ListFees
 	if _, err := time.Parse("2006-01", in.Month); in.Month != "" && err != nil {
 		return nil, api.BadRequest("month %.40q: use YYYY-MM", in.Month)
 	}
-	fees, page, err := api.List(ctx, h.server, in, in.Party,
-		func(v tradingView, after string, limit int) ([]tx.FeeStatement, int, string, error) {
+	successor := api.Delegation[tradingView]{Party: in.Party, Covers: func(v tradingView, reader string) (bool, error) {
+		firms, err := v.WithOrigins(reader)
+		v.Only(func(party string) bool { return slices.Contains(firms, party) })
+		return slices.Contains(firms, in.Party), err
+	}}
+	fees, page, err := api.ListDelegated(ctx, h.server, in, successor,
+		func(v tradingView, _, after string, limit int) ([]tx.FeeStatement, int, string, error) {
 			party, err := partyOrTrader(ctx, v, in.Party)
 			if err != nil {
 				return nil, 0, "", err
