@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -77,7 +78,7 @@ func (w *workload) freezes() request {
 
 func (w *workload) unfreezes() request {
 	// Forgotten freezes would keep the court at its limit of open ones.
-	for _, name := range sortedKeys(w.m.freezes) {
+	for _, name := range slices.Sorted(maps.Keys(w.m.freezes)) {
 		if f := w.m.freezes[name]; f.tonnes > 0 && !slices.Contains(w.names["freeze"], name) && w.some(10) {
 			return ask("court", &tx.Unfreeze{Freeze: name, Tonnes: tx.Tonnes(f.tonnes)})
 		}

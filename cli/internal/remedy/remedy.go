@@ -35,8 +35,6 @@ var bySubject = []struct {
 		`a second person of that trader must sign, with "order cosign" for an order file`},
 	{tx.MissingSecondPerson, "key limit: ", "已超出您的限额，须由另一名有复核权限的同事签署",
 		"this is beyond your limits, so a colleague with the right to approve must sign too"},
-	{tx.InsufficientMoney, "money of ", "申报已锁定的资金不可用，买入还须计入手续费",
-		"money that orders lock is not available, and a purchase also needs its fee"},
 	{tx.InsufficientHolding, "CCER.", "已锁定、质押、冻结或尚未交收的数量不计入",
 		"tonnes that are locked in orders, pledged, frozen or not yet delivered do not count"},
 	{tx.OpenBusiness, "enrolment ", "请先办结该年度的核查与分配，或终止名录登记",

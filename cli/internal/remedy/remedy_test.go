@@ -15,7 +15,11 @@ func TestEveryOpenLimitHasARemedy(t *testing.T) {
 		if (text != "") != strings.HasPrefix(p.Name, "open.") {
 			t.Errorf("%s has the remedy %q", p.Name, text)
 		}
-		if _, text := For(&tx.Rejection{Reason: tx.BadParameterValue, Subject: p.Name}); text != "" {
+		want := ""
+		if p.Default != "" {
+			want = "use " + p.Takes() + "; the default is " + p.Default
+		}
+		if _, text := For(&tx.Rejection{Reason: tx.BadParameterValue, Subject: p.Name}); text != want {
 			t.Errorf("a bad value of %s has the remedy %q", p.Name, text)
 		}
 	}
