@@ -315,3 +315,14 @@ func (v *visit) readingsTable(title string, m *tx.Evidence, e *edition.Edition) 
 	}
 	return t
 }
+
+func emissionScreens() []*screen {
+	return []*screen{
+		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionRoles, show: showEmissions},
+		{path: "emissions/firm/{firm}", roles: emissionRoles, show: showEmissionYear},
+		{path: "emissions/file/{step}", roles: firms, show: showFiling, submit: submitFiling},
+		{path: "emissions/template", roles: firms, show: serveTemplate},
+		{path: "emissions/verifications", roles: []tx.Role{tx.VerificationBody}, show: verificationSheet.show,
+			submit: verificationSheet.submit},
+	}
+}

@@ -204,3 +204,10 @@ func (v *visit) reminder(firm *tx.Party, r *tx.Risk, year tx.Year, due tx.Day) *
 		page.Paragraph(v.self.Name+"\n"+v.Show(v.head.Day)), page.PrintButton{})
 	return p
 }
+
+func companyScreens() []*screen {
+	return []*screen{
+		{path: "firms", menu: text("履约情况", "Firms"), roles: supervisors, show: showFirms},
+		{path: "firms/{firm}", roles: supervisors, show: showFirm},
+	}
+}

@@ -6,7 +6,6 @@ import (
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -66,9 +65,7 @@ func showHome(v *visit) *page.Page {
 				"It lacks the right to view, has been revoked, or belongs to another account. Ask whoever manages your keys.")},
 		})
 	} else {
-		todo, waiting := v.reviewTasks()
-		a.todo, a.waiting = append(a.todo, todo...), waiting
-		v.addCirculating(&a)
+		v.addInbox(&a)
 		for _, duty := range duties {
 			if v.is(duty.roles...) {
 				duty.add(v, &a)
@@ -94,20 +91,6 @@ func showHome(v *visit) *page.Page {
 	}
 	v.addLatestNotices(p)
 	return p
-}
-
-// addCirculating lists the files that this desk has signed since it started, until the ledger has them.
-func (v *visit) addCirculating(a *agenda) {
-	for _, d := range v.desk.drafts.InState(draft.Circulating) {
-		out, err := v.desk.client.GetReceipt(v.ctx, &api.GetReceiptRequest{Id: d.Parts[len(d.Parts)-1].ID[:]})
-		if v.fail(err); !out.GetFound() {
-			a.waiting = append(a.waiting, page.Task{
-				Link:   page.Link{Text: v.title(d.Operations()), Href: v.link("check/" + d.ID)},
-				Detail: v.T("您已签名。会签文件可再次下载。", "You have signed. The file can be downloaded again."),
-				Status: v.T("待他人会签", "With other signers"), Tone: page.Waiting,
-			})
-		}
-	}
 }
 
 func (v *visit) unconfirmedTask(d *draft.Draft) page.Task {

@@ -164,3 +164,31 @@ func (v *visit) reviewTasks() (todo, waiting []page.Task) {
 	}
 	return todo, waiting
 }
+
+// addCirculating lists the files that this desk has signed since it started, until the ledger has them.
+func (v *visit) addCirculating(a *agenda) {
+	for _, d := range v.desk.drafts.InState(draft.Circulating) {
+		out, err := v.desk.client.GetReceipt(v.ctx, &api.GetReceiptRequest{Id: d.Parts[len(d.Parts)-1].ID[:]})
+		if v.fail(err); !out.GetFound() {
+			a.waiting = append(a.waiting, page.Task{
+				Link:   page.Link{Text: v.title(d.Operations()), Href: v.link("check/" + d.ID)},
+				Detail: v.T("您已签名。会签文件可再次下载。", "You have signed. The file can be downloaded again."),
+				Status: v.T("待他人会签", "With other signers"), Tone: page.Waiting,
+			})
+		}
+	}
+}
+
+// addInbox lists the requests that wait for the desk's person, and those that they wait for.
+func (v *visit) addInbox(a *agenda) {
+	todo, waiting := v.reviewTasks()
+	a.todo, a.waiting = append(a.todo, todo...), waiting
+	v.addCirculating(a)
+}
+
+func inboxScreens() []*screen {
+	return []*screen{
+		{path: "review", menu: text("复核与会签", "Review"), show: showReview, submit: submitReview},
+		{path: "review/file", show: showSignFile, submit: submitSignFile},
+	}
+}

@@ -46,7 +46,7 @@ func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
 
 // screens lists all screens, in the order of the menu.
 func screens() []*screen {
-	return []*screen{
+	return slices.Concat([]*screen{
 		{path: "", menu: text("首页", "Home"), roles: with(tx.Roles(), validator), show: showHome},
 
 		{path: "account", menu: text("账户", "Account"), roles: holders, show: showAccount},
@@ -54,9 +54,7 @@ func screens() []*screen {
 		{path: "market", menu: text("交易", "Trade"), roles: traders, show: showMarket, submit: submitOrder},
 		{path: "surrender", menu: text("清缴", "Surrender"), roles: firms, show: showSurrender, submit: submitSurrender},
 		{path: "surrender/certificate", roles: firms, show: showCertificate},
-
-		{path: "firms", menu: text("履约情况", "Firms"), roles: supervisors, show: showFirms},
-		{path: "firms/{firm}", roles: supervisors, show: showFirm},
+	}, companyScreens(), []*screen{
 		{path: "applications", menu: text("申请审核", "Applications"), roles: deciders, show: showApplications,
 			submit: submitDecisions},
 		{path: "allocation", menu: text("配额分配", "Allocation"), roles: deciders, show: showAllocation,
@@ -64,13 +62,7 @@ func screens() []*screen {
 		{path: "allocation/obligations", roles: []tx.Role{tx.RegionDepartment}, show: obligationSheet.show,
 			submit: obligationSheet.submit},
 		{path: "allocation/{year}/{table}", roles: deciders, show: showDrawnTable, submit: submitDrawnTable},
-
-		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionRoles, show: showEmissions},
-		{path: "emissions/firm/{firm}", roles: emissionRoles, show: showEmissionYear},
-		{path: "emissions/file/{step}", roles: firms, show: showFiling, submit: submitFiling},
-		{path: "emissions/template", roles: firms, show: serveTemplate},
-		{path: "emissions/verifications", roles: []tx.Role{tx.VerificationBody}, show: verificationSheet.show,
-			submit: verificationSheet.submit},
+	}, emissionScreens(), []*screen{
 		{path: "findings", menu: text("问题处理", "Findings"), roles: reviewers, show: showFindings, submit: submitFindings},
 
 		{path: "bidding", menu: text("单向竞价", "Bidding"), roles: with(traders, tx.Exchange), show: showBidding},
@@ -78,9 +70,7 @@ func screens() []*screen {
 		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
 		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},
 		{path: "ccer/{project}/{report}/series", roles: ccerRoles, show: showSeries},
-
-		{path: "review", menu: text("复核与会签", "Review"), show: showReview, submit: submitReview},
-		{path: "review/file", show: showSignFile, submit: submitSignFile},
+	}, inboxScreens(), []*screen{
 		{path: "notices", menu: text("公告", "Notices"), show: showNotices},
 		{path: "notices/{number}", show: showNotice},
 		{path: "network", menu: text("网络运行", "Network"), roles: operators, show: showNetwork, offline: true},
@@ -93,7 +83,7 @@ func screens() []*screen {
 		{path: "file/{sha256}", show: serveFile},
 		{path: "proof/{id}", show: serveProof},
 		{path: "practice", show: showNextDay, submit: submitNextDay},
-	}
+	})
 }
 
 func (s *screen) allows(role tx.Role) bool {

@@ -1,12 +1,9 @@
 package desk
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"mime"
 	"net/http"
 	"net/url"
@@ -86,73 +83,10 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 	}
 }
 
-// write completes a page with what was entered, and sends it.
+// write completes a page, and sends it.
 func (v *visit) write(status int, p *page.Page) {
-	summary := &page.Message{Tone: page.Bad, Title: v.T("请先更正以下问题", "There is a problem")}
-	unlisted := maps.Clone(v.in.Errors)
-	p.Walk(func(b page.Block) {
-		f, ok := b.(*page.Form)
-		if !ok {
-			return
-		}
-		f.Fill(v.in.Values, v.in.Errors)
-		for _, field := range f.Fields {
-			if field.Error != "" {
-				summary.Links = append(summary.Links,
-					page.Link{Text: field.Label + v.T("：", ": ") + field.Error, Href: "#" + field.Name})
-				delete(unlisted, field.Name)
-			}
-		}
-	})
-	summary.Lines = slices.Sorted(maps.Values(unlisted))
-	if v.in.Failed() && len(v.in.Files) > 0 {
-		summary.Lines = append(summary.Lines,
-			v.T("浏览器不会保留已选文件，请重新选择。", "The browser does not keep files, so choose them again."))
-	}
-	if p.Blocks = slices.Concat(v.report, p.Blocks); v.in.Failed() {
-		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(summary))
-	}
+	v.refill(p)
 	page.Write(v.w, status, v.frame(), p)
-}
-
-func (v *visit) frame() *page.Frame {
-	here := strings.TrimPrefix(v.r.URL.EscapedPath(), v.link(""))
-	f := &page.Frame{
-		Language: v.Language, Static: staticPath, Home: v.link(""), Who: v.who(), Practice: v.desk.config.Founding.ScriptClock,
-		Height: v.head.Height, HeightURL: v.desk.prefix + "height",
-	}
-	if v.err != errNoPage {
-		f.Translation = v.desk.prefix + string(v.Other()) + "/" + strings.TrimSuffix(here+"?"+v.r.URL.RawQuery, "?")
-	}
-	if v.self.Id != "" {
-		f.Footer = v.T("网络%v · 账本高度%v · 账本时间%v（北京时间）", "Network %v · height %v · ledger time %v (Beijing)",
-			v.head.Chain.ChainId, v.head.Height, v.head.Time)
-		section, _, _ := strings.Cut(here, "/")
-		for _, s := range screens() {
-			if s.menu.EN != "" && s.allows(v.self.Role) && (s.path != "" || v.self.Role != validator) {
-				f.Menu = append(f.Menu, page.Link{Text: s.menu.In(v.Language), Href: v.link(s.path),
-					Current: s.path == section})
-			}
-		}
-	}
-	if practice := v.desk.config.Practice; practice != nil {
-		f.PracticeLinks = []page.Link{{Text: v.T("切换角色", "Switch desk"),
-			Href: practice.Lobby + "?language=" + string(v.Language)}}
-		if v.self.Role != validator {
-			f.PracticeLinks = append(f.PracticeLinks,
-				page.Link{Text: v.T("收市并进入下一交易日", "Skip to the next trading day"), Href: v.link("practice")})
-		}
-	}
-	return f
-}
-
-// who names the account and the person whose key the desk has.
-func (v *visit) who() string {
-	who := cmp.Or(v.self.Name, v.desk.config.Client.Party)
-	if k := v.keyRecord(v.desk.config.Client.Key.Public()); k != nil && k.Person != k.Key.String() {
-		who += " · " + k.Person
-	}
-	return who
 }
 
 // link returns the address of a screen, with pairs of query keys and values. Empty values are left out.
@@ -187,33 +121,6 @@ func (v *visit) sendFile(name string, content []byte, err error) *page.Page {
 	return nil
 }
 
-// downloadKey names the table of a page that is wanted as a file.
-const downloadKey = "download"
-
-// downloadable offers a table as a file with this name.
-func (v *visit) downloadable(name string, t *page.Table) *page.Table {
-	query := v.r.URL.Query()
-	query.Set(downloadKey, name)
-	t.Download = v.r.URL.EscapedPath() + "?" + query.Encode()
-	return t
-}
-
-func (v *visit) writeTable(p *page.Page) {
-	name := v.in.Values.Get(downloadKey)
-	wanted := v.downloadable(name, &page.Table{}).Download
-	p.Walk(func(b page.Block) {
-		if t, ok := b.(*page.Table); ok && t.Download == wanted && !v.answered {
-			var content bytes.Buffer
-			err := t.WriteCSV(&content)
-			v.sendFile(name+".csv", content.Bytes(), err)
-		}
-	})
-	if !v.answered {
-		v.notFound()
-		v.writeFailure()
-	}
-}
-
 func (v *visit) fail(err error) {
 	if v.err == nil {
 		v.err = err
@@ -226,13 +133,6 @@ func (v *visit) notFound() *page.Page {
 }
 
 func (v *visit) is(roles ...tx.Role) bool { return slices.Contains(roles, v.self.Role) }
-
-// table returns a table with a text for when it is empty, and columns that are separated by "|".
-func (v *visit) table(title, columns page.Text) *page.Table {
-	t := page.NewTable(title.In(v.Language), columns.In(v.Language))
-	t.Empty = v.T("暂无记录。", "None.")
-	return t
-}
 
 // chosenYear returns the year of the query, or a default.
 func (v *visit) chosenYear(byDefault tx.Year) tx.Year {

@@ -31,6 +31,8 @@ const (
 	File     Control = "file"
 	Files    Control = "files"
 	Hidden   Control = "hidden"
+	// Secret is a passphrase. Its value is never sent back to the browser.
+	Secret Control = "secret"
 )
 
 // Field is one input. Its name is unique on the page.

@@ -9,6 +9,8 @@ type Page struct {
 	Blocks               []Block
 	// Refresh says when the browser reloads the page's Live blocks.
 	Refresh Refresh
+	// Failed marks the title of a page that shows a form again, with its errors.
+	Failed bool
 }
 
 // Refresh is when a page updates itself.

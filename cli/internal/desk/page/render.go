@@ -26,8 +26,8 @@ type Frame struct {
 	HeightURL string
 }
 
-//go:embed page.html
-var source string
+//go:embed *.html
+var sources embed.FS
 
 //go:embed static
 var assets embed.FS
@@ -35,7 +35,7 @@ var assets embed.FS
 var templates = map[Language]*template.Template{Chinese: parse(Chinese), English: parse(English)}
 
 func parse(l Language) *template.Template {
-	return template.Must(template.New("page").Funcs(template.FuncMap{"t": l.T}).Parse(source))
+	return template.Must(template.New("page.html").Funcs(template.FuncMap{"t": l.T}).ParseFS(sources, "*.html"))
 }
 
 // Protect sets the headers of every answer: a page loads nothing from elsewhere, runs no inline script, cannot be

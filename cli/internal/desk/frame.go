@@ -1,0 +1,48 @@
+package desk
+
+import (
+	"cmp"
+	"strings"
+
+	"carbonledger/cli/internal/desk/page"
+)
+
+func (v *visit) frame() *page.Frame {
+	here := strings.TrimPrefix(v.r.URL.EscapedPath(), v.link(""))
+	f := &page.Frame{
+		Language: v.Language, Static: staticPath, Home: v.link(""), Who: v.who(), Practice: v.desk.config.Founding.ScriptClock,
+		Height: v.head.Height, HeightURL: v.desk.prefix + "height",
+	}
+	if v.err != errNoPage {
+		f.Translation = v.desk.prefix + string(v.Other()) + "/" + strings.TrimSuffix(here+"?"+v.r.URL.RawQuery, "?")
+	}
+	if v.self.Id != "" {
+		f.Footer = v.T("网络%v · 账本高度%v · 账本时间%v（北京时间）", "Network %v · height %v · ledger time %v (Beijing)",
+			v.head.Chain.ChainId, v.head.Height, v.head.Time)
+		section, _, _ := strings.Cut(here, "/")
+		for _, s := range screens() {
+			if s.menu.EN != "" && s.allows(v.self.Role) && (s.path != "" || v.self.Role != validator) {
+				f.Menu = append(f.Menu, page.Link{Text: s.menu.In(v.Language), Href: v.link(s.path),
+					Current: s.path == section})
+			}
+		}
+	}
+	if practice := v.desk.config.Practice; practice != nil {
+		f.PracticeLinks = []page.Link{{Text: v.T("切换角色", "Switch desk"),
+			Href: practice.Lobby + "?language=" + string(v.Language)}}
+		if v.self.Role != validator {
+			f.PracticeLinks = append(f.PracticeLinks,
+				page.Link{Text: v.T("收市并进入下一交易日", "Skip to the next trading day"), Href: v.link("practice")})
+		}
+	}
+	return f
+}
+
+// who names the account and the person whose key the desk has.
+func (v *visit) who() string {
+	who := cmp.Or(v.self.Name, v.desk.config.Client.Party)
+	if k := v.keyRecord(v.desk.config.Client.Key.Public()); k != nil && k.Person != k.Key.String() {
+		who += " · " + k.Person
+	}
+	return who
+}

@@ -1,0 +1,91 @@
+package desk
+
+import (
+	"errors"
+	"net/url"
+	"strings"
+
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
+)
+
+// origin is what the desk remembers about the form that a draft came from.
+type origin struct {
+	// back is the form's address below the language, with what was entered.
+	back string
+	// details are shown beside the operations, in the language that the reader then has.
+	details func(*visit) []page.Block
+	// prepared are the transactions that the draft approves or withdraws, by ID. Their hashes are verified.
+	prepared map[tx.ID]*tx.Prepared
+	// uploads is nil unless the form had files for the document service.
+	uploads *uploads
+}
+
+func originOf(d *draft.Draft) *origin {
+	if o, ok := d.Note.(*origin); ok {
+		return o
+	}
+	return &origin{}
+}
+
+// maxBackBytes bounds the part of an address that refills a form.
+const maxBackBytes = 16 << 10
+
+func (v *visit) newOrigin() *origin {
+	o := &origin{back: strings.TrimPrefix(v.r.URL.EscapedPath(), v.link(""))}
+	entered := url.Values{}
+	for name, values := range v.in.Values {
+		if name != "do" && values[0] != "" {
+			entered[name] = values
+		}
+	}
+	if query := entered.Encode(); query != "" && len(query) < maxBackBytes {
+		o.back += "?" + query
+	}
+	return o
+}
+
+// screen returns the form's address without what was entered, apart from the instrument.
+func (o *origin) screen() string {
+	path, query, _ := strings.Cut(o.back, "?")
+	if values, err := url.ParseQuery(query); err == nil && values.Has("instrument") {
+		return path + "?" + url.Values{"instrument": values["instrument"]}.Encode()
+	}
+	return path
+}
+
+// propose tries the messages of a form, such as a *tx.Surrender, and leads to the page on which they are signed. It does
+// nothing if the form has a mistake.
+func (v *visit) propose(messages ...any) {
+	operations := make([]tx.Operation, len(messages))
+	for i, m := range messages {
+		operations[i] = form.Wrap(m)
+	}
+	v.proposeFor(v.self.Id, operations, v.newOrigin())
+}
+
+// proposeFor is propose for operations that any party asks for.
+func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin) {
+	if v.err != nil || v.in.Failed() {
+		return
+	}
+	before, operations := v.inParts(operations)
+	if v.err != nil || v.in.Failed() {
+		return
+	}
+	from.uploads = v.keepUploads(party, operations)
+	d, err := v.desk.drafts.New(v.ctx, party, operations, from, before...)
+	if from.uploads != nil && (err != nil || d.Refusal != nil) {
+		from.uploads.release()
+	}
+	if no, malformed := errors.AsType[*tx.Rejection](err); malformed {
+		v.in.Fail("", "账本无法受理所填内容：%v。", "The ledger cannot accept this: %v.",
+			v.T(no.Reason.TextChinese(), no.Reason.Text()))
+		return
+	}
+	if v.fail(err); err == nil {
+		v.redirect(v.link("check/" + d.ID))
+	}
+}
