@@ -5,6 +5,8 @@ import (
 	"embed"
 	"html/template"
 	"net/http"
+
+	"carbonledger/cli/internal/static"
 )
 
 // Frame is what surrounds a page.
@@ -51,7 +53,7 @@ func Protect(h http.Header) {
 }
 
 // Assets serves the style sheet, the script and the icon under /static/.
-func Assets() http.Handler { return http.FileServerFS(assets) }
+func Assets() http.Handler { return static.Handler(assets) }
 
 // Write answers a request with a page.
 func Write(w http.ResponseWriter, status int, frame *Frame, p *Page) {
