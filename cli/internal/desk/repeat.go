@@ -1,8 +1,12 @@
 package desk
 
 import (
+	"slices"
+
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/tx"
 )
 
 // addRepetition warns if the same has been signed before, and adds the box that confirms it to the signing form.
@@ -21,4 +25,18 @@ func (v *visit) addRepetition(p *page.Page, sign *page.Form, d *draft.Draft) {
 			{Name: "again", Control: page.Checkbox, Label: v.T("我确实要再办理一笔", "I do want to book it a second time")},
 		}
 	}
+}
+
+// inFlight returns what the own party has begun, and the ledger has not carried out yet.
+func (v *visit) inFlight() (all []tx.Operation) {
+	for _, p := range v.waiting(nil) {
+		all = append(all, p.Operations...)
+	}
+	for _, d := range slices.Concat(v.desk.drafts.InState(draft.Circulating), v.desk.drafts.InState(draft.Unconfirmed)) {
+		out, err := v.desk.client.GetReceipt(v.ctx, &api.GetReceiptRequest{Id: d.Parts[len(d.Parts)-1].ID[:]})
+		if v.fail(err); !out.GetFound() {
+			all = append(all, d.Operations()...)
+		}
+	}
+	return all
 }

@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,8 @@ type Config struct {
 	Dir string
 	// Timeout bounds each request to the ledger.
 	Timeout time.Duration
+	// Memory may be that of an earlier store for the same party and key, whose drafts then carry over.
+	Memory *Memory
 }
 
 // Limits of the store.
@@ -46,6 +49,11 @@ const (
 // Store holds one person's drafts. It is safe for concurrent use.
 type Store struct {
 	Config
+	*Memory
+}
+
+// Memory is the part of a store that holds no key, and can therefore outlast a lock. Its zero value is ready for use.
+type Memory struct {
 	// signing is held while a draft is signed or sent, so that a second click waits for the first and sees its result.
 	signing sync.Mutex
 
@@ -60,7 +68,7 @@ type entry struct {
 
 // Open returns a store with the drafts that an earlier run left unconfirmed in c.Dir.
 func Open(c Config) (*Store, error) {
-	s := &Store{Config: c}
+	s := &Store{Config: c, Memory: cmp.Or(c.Memory, &Memory{})}
 	if c.Dir == "" {
 		return s, nil
 	}
