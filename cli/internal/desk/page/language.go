@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
 )
 
@@ -74,6 +75,12 @@ func (l Language) Show(value any) string {
 	}
 	return bare(value)
 }
+
+// Term returns the name of an enumeration value, a set of rights or a term.Text, for the middle of a sentence.
+func (l Language) Term(value any) string { return Text(term.Of(value)).In(l) }
+
+// Label is Term for a heading, a cell or a choice.
+func (l Language) Label(value any) string { return Text(term.Of(value).Label()).In(l) }
 
 // None stands for a value that does not exist.
 const None = "–"

@@ -1,0 +1,63 @@
+package term
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"carbonledger/tx"
+)
+
+// The values come from the generated sources, so a new enumeration is found too. Reasons have their texts in tx.
+func TestEveryValueHasItsOwnName(t *testing.T) {
+	named, taken := map[string]bool{}, map[string]any{}
+	for _, names := range []map[any]Text{accounts, compliance, market, ccer, network} {
+		for value := range names {
+			name := Of(value)
+			named[fmt.Sprintf("%T %d", value, value)] = name.ZH != "" && name.EN != ""
+			for _, key := range []string{fmt.Sprintf("%T zh %s", value, name.ZH), fmt.Sprintf("%T en %s", value, name.EN)} {
+				if other, ok := taken[key]; ok {
+					t.Errorf("%v and %v have the same name: %s", value, other, key)
+				}
+				taken[key] = value
+			}
+		}
+	}
+	files, _ := filepath.Glob("../../../tx/*.pb.go")
+	constant, found := regexp.MustCompile(`(?m)^\t(\w+) +([A-Z]\w+) = (\d+)\r?$`), 0
+	for _, file := range append(files, "../../../tx/right.go") {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range constant.FindAllStringSubmatch(string(source), -1) {
+			if m[2] == "Reason" || m[1] == "AllRights" || strings.HasSuffix(m[1], "Unspecified") {
+				continue
+			}
+			if found++; !named["tx."+m[2]+" "+m[3]] {
+				t.Errorf("tx.%s has no name: add it to values.go", m[1])
+			}
+		}
+	}
+	if found < len(named) {
+		t.Errorf("found %d values in the sources, but %d have names", found, len(named))
+	}
+}
+
+func TestOf(t *testing.T) {
+	for value, want := range map[any]Text{
+		tx.Steel:                       {"钢铁", "Steel"},
+		tx.SectorUnspecified:           {"未指明", "Unspecified"},
+		tx.Sector(99):                  {"99", "99"},
+		tx.RightPrepare | tx.RightView: {"制单、查看", "Prepare, view"},
+		false:                          {"否", "No"},
+		Province:                       {"省级主管部门", "Province"},
+	} {
+		if got := Of(value).Label(); got != want {
+			t.Errorf("%v: got %v, want %v", value, got, want)
+		}
+	}
+}
