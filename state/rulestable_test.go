@@ -163,7 +163,7 @@ var rightTexts = []struct {
 }
 
 // keyRules need as many persons as a party's strictest operation.
-var keyRules = []string{"AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit"}
+var keyRules = []string{"AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit", "SetKeyRights"}
 
 func personsText(r *state.Rule) string {
 	if slices.Contains(keyRules, r.Operation) {

@@ -31,7 +31,7 @@ var additions = map[string]uint32{
 	"CorrectPayment": 3, "AmendInstrument": 3,
 
 	"RescheduleBidding": 3, "RescheduleAuction": 3, "ExtendHours": 3, "WithdrawAllOrders": 3,
-	"SetKeyLimit": 3, "SignedOrder.cosignatures": 3,
+	"SetKeyLimit": 3, "SetKeyRights": 3, "SignedOrder.cosignatures": 3,
 	"CorrectEmissions": 3, "ReverseSurrender": 3, "CutAllocation": 3, "ConfirmVerification.reason": 3, "IssueAllowances.reason": 3,
 
 	"TransferProject": 3, "CorrectProject": 3, "ReopenProject": 3, "CorrectCompensation": 3,

@@ -19,7 +19,7 @@ var preparedBusiness = rule.Business{
 		},
 		{
 			To: change.KeyRevoked, Outcome: change.Stale,
-			Text: "The revoked key's signature no longer counts. Another person approves in its place.",
+			Text: "The revoked key's signature no longer counts. Another person approves in its place. The same holds for a removed right.",
 		},
 		{
 			To: change.PolicyChanged | change.NewParameter | change.Activation, Outcome: change.Stale,

@@ -123,10 +123,8 @@ func addKey(x *rule.Tx, o *tx.AddKey) *tx.Rejection {
 	if n := CheckGrant(&o.Key); n != nil {
 		return n
 	}
-	if beyond := tx.Right(keyRecord(x, &o.Key).Rights) &^ ownRights(x); beyond != 0 && x.AgreesByRole(tx.Registry, "AddKey") != nil {
-		return rule.About(tx.MissingRight, beyond.String())
-	}
-	if n := checkThirdPerson(x, keyRecord(x, &o.Key)); n != nil {
+	k := keyRecord(x, &o.Key)
+	if n := checkMayGrant(x, k.Person, tx.Right(k.Rights)); n != nil {
 		return n
 	}
 	p := x.Party(x.Asker.Id)
@@ -170,13 +168,21 @@ func foldName(name string) string {
 	}, name)
 }
 
+// checkMayGrant checks that the signers may give these rights to a person.
+func checkMayGrant(x *rule.Tx, person string, rights tx.Right) *tx.Rejection {
+	if beyond := rights &^ ownRights(x); beyond != 0 && x.AgreesByRole(tx.Registry, "AddKey") != nil {
+		return rule.About(tx.MissingRight, beyond.String())
+	}
+	return checkThirdPerson(x, person, rights)
+}
+
 // threePersonRoles have rules that count three persons, although two can add a key.
 var threePersonRoles = []tx.Role{tx.CCERRegistry, tx.VerificationBody}
 
 // checkThirdPerson keeps two persons from making themselves a third, under a new name or that of an absent colleague.
-func checkThirdPerson(x *rule.Tx, k tx.KeyRecord) *tx.Rejection {
-	if x.Version < effect.Since || !slices.Contains(threePersonRoles, x.Asker.Role) || tx.Right(k.Rights)&rule.Consenting == 0 ||
-		x.OnePerson() || slices.Contains(x.SigningPersons(), k.Person) {
+func checkThirdPerson(x *rule.Tx, person string, rights tx.Right) *tx.Rejection {
+	if x.Version < effect.Since || !slices.Contains(threePersonRoles, x.Asker.Role) || rights&rule.Consenting == 0 ||
+		x.OnePerson() || slices.Contains(x.SigningPersons(), person) {
 		return nil
 	}
 	return x.AgreesByRole(tx.Ministry, "AddKey")
@@ -210,27 +216,29 @@ func revokeKey(x *rule.Tx, o *tx.RevokeKey) *tx.Rejection {
 		return n
 	}
 	p := x.Party(x.Asker.Id)
-	active, at := 0, -1
-	for i := range p.Keys {
-		if p.Keys[i].RevokedHeight == 0 {
-			active++
-		}
-		if p.Keys[i].Key.Equal(&o.Key) {
-			at = i
-		}
-	}
-	if active == 1 {
+	k := findKey(&p, &o.Key)
+	k.RevokedHeight = x.Height
+	if !slices.ContainsFunc(p.Keys, func(k tx.KeyRecord) bool { return k.RevokedHeight == 0 }) {
 		return rule.About(tx.LastKey, o.Key.String())
 	}
-	p.Keys[at].RevokedHeight = x.Height
-	if n := checkPersons(x, &x.Asker, p.Keys); n != nil {
-		return n
-	}
-	if n := checkLimitsCanChange(x, &p); n != nil {
+	if n := checkNotLockedOut(x, &p); n != nil {
 		return n
 	}
 	// Past this point the key is revoked.
-	putKey(x, &o.Key, p.Id, &p.Keys[at])
+	putKey(x, &o.Key, p.Id, k)
 	x.PutParty(&p)
 	return nil
+}
+
+// findKey returns the record of a key that ownKey has accepted.
+func findKey(p *tx.Party, key *tx.PublicKey) *tx.KeyRecord {
+	return &p.Keys[slices.IndexFunc(p.Keys, func(k tx.KeyRecord) bool { return k.Key.Equal(key) })]
+}
+
+// checkNotLockedOut checks that the sender can still change its keys, policies and limits with the keys of p.
+func checkNotLockedOut(x *rule.Tx, p *tx.Party) *tx.Rejection {
+	if n := checkPersons(x, &x.Asker, p.Keys); n != nil {
+		return n
+	}
+	return checkLimitsCanChange(x, p)
 }

@@ -122,11 +122,16 @@ func prepare(x *rule.Tx, o *tx.Prepare) *tx.Rejection {
 	}
 	// Past this point the operations wait.
 	id := x.Verified.ID()
-	x.SetMessage(prepared(x, id[:]), &tx.Prepared{
+	c := prepared(x, id[:])
+	p := &tx.Prepared{
 		Id: id[:], Party: x.Asker.Id, Operations: o.Operations, Signers: ownKeys(x),
 		Lapses: lapses, State: tx.PreparedWaiting,
 		Reference: body.Reference, Expiry: body.Expiry, Salt: body.Salt, Persons: neededByAll(x, o.Operations),
-	})
+	}
+	if x.Version >= rightsSince {
+		p.SignedAfter = slices.Repeat([]uint64{x.Facts.Transactions}, len(p.Signers))
+	}
+	x.SetMessage(c, p)
 	return nil
 }
 
@@ -157,23 +162,21 @@ func approve(x *rule.Tx, o *tx.Approve) *tx.Rejection {
 	if p.Lapses < x.Facts.Time {
 		return rule.Counted(tx.PreparedLapsed, "", p.Lapses, x.Facts.Time)
 	}
-	signed := acting(x, p.Signers)
+	_, signed := acting(x, &p)
 	fresh, person := false, ""
 	for _, k := range ownKeys(x) {
 		f, _ := x.KeyOwner(&k)
-		if f.Rights&tx.RightApprove == 0 {
+		if f.Rights&^changedAfter(x, &k, x.Facts.Transactions)&tx.RightApprove == 0 {
 			continue
 		}
-		if person = f.Person; !slices.ContainsFunc(signed, func(s rule.KeyFacts) bool { return s.Person == f.Person }) {
+		if person = f.Person; !slices.Contains(signed, person) {
 			fresh = true
 		}
-		if !slices.ContainsFunc(p.Signers, func(s tx.PublicKey) bool { return s.Equal(&k) }) {
-			p.Signers = append(p.Signers, k)
-		}
+		addSigner(x, &p, k)
 	}
 	approving := x.Own
 	defer func() { x.Own = approving }()
-	x.Own = acting(x, p.Signers)
+	x.Own, _ = acting(x, &p)
 	needed := neededByAll(x, p.Operations)
 	// If fewer persons are needed than at the last signature, there may be nobody left who has not signed.
 	relaxed := x.Version >= effect.Since && needed < p.Persons
@@ -242,14 +245,38 @@ func record(x *rule.Tx, id []byte, p *tx.Prepared) *tx.Rejection {
 // maxFieldBytes are the tag and the length of a message in a record.
 const maxFieldBytes = 4
 
-// acting are those of the keys that may act now.
-func acting(x *rule.Tx, keys []tx.PublicKey) (all []rule.KeyFacts) {
-	for i := range keys {
-		if f, ok := x.KeyOwner(&keys[i]); ok && f.Revoked == 0 && f.Valid(x.Facts.Time) {
-			all = append(all, f)
-		}
+// addSigner records that a key signs a prepared transaction now, for the first time or again.
+func addSigner(x *rule.Tx, p *tx.Prepared, key tx.PublicKey) {
+	i := slices.IndexFunc(p.Signers, func(s tx.PublicKey) bool { return s.Equal(&key) })
+	if i < 0 {
+		i, p.Signers = len(p.Signers), append(p.Signers, key)
 	}
-	return all
+	if x.Version >= rightsSince {
+		p.SignedAfter = append(p.SignedAfter, make([]uint64, len(p.Signers)-len(p.SignedAfter))...)
+		p.SignedAfter[i] = x.Facts.Transactions
+	}
+}
+
+// acting returns the signers that may act now, each with the rights that it has had ever since it signed. It also
+// returns the persons who signed with a key whose rights have not changed; the others may sign again.
+func acting(x *rule.Tx, p *tx.Prepared) (keys []rule.KeyFacts, signed []string) {
+	for i := range p.Signers {
+		f, ok := x.KeyOwner(&p.Signers[i])
+		if !ok || f.Revoked != 0 || !f.Valid(x.Facts.Time) {
+			continue
+		}
+		var after uint64
+		if i < len(p.SignedAfter) {
+			after = p.SignedAfter[i]
+		}
+		changed := changedAfter(x, &p.Signers[i], after)
+		if changed == 0 {
+			signed = append(signed, f.Person)
+		}
+		f.Rights &^= changed
+		keys = append(keys, f)
+	}
+	return keys, signed
 }
 
 // pricePreparedOperation is for decoding and encoding a stored operation, which can be as short as four bytes.

@@ -140,13 +140,17 @@ func stopRecovery(x *rule.Tx, _ *tx.StopRecovery) *tx.Rejection {
 	return nil
 }
 
+func recoveryPending(x *rule.Tx, p *tx.Party) bool {
+	return p.Recovery != nil && p.Recovery.From > x.Facts.Time
+}
+
 // undoRecovery puts the keys of a party's record back as they were before a recovery that
 // has not taken effect; false where none waits. Its caller writes the record.
 func undoRecovery(x *rule.Tx, p *tx.Party) bool {
-	r := p.Recovery
-	if r == nil || r.From <= x.Facts.Time {
+	if !recoveryPending(x, p) {
 		return false
 	}
+	r := p.Recovery
 	for i, until := range r.ValidUntil {
 		if k := &p.Keys[i]; k.ValidUntil != until {
 			k.ValidUntil = until

@@ -10,8 +10,9 @@ import (
 
 // Subject is what the engine is told of this package.
 var Subject = rule.Subject{
-	Rules:      slices.Concat(openAccountRules, restrictRules, partyKeyRules, policyRules, preparedRules, recoveryRules, groupRules, limitRules),
+	Rules: slices.Concat(openAccountRules, restrictRules, partyKeyRules, policyRules, preparedRules, recoveryRules, groupRules,
+		limitRules, rightsRules),
 	Parameters: slices.Concat(openAccountParameters, preparedParameters),
-	Records:    slices.Concat(openAccountRecords, preparedRecords, groupRecords),
+	Records:    slices.Concat(openAccountRecords, preparedRecords, groupRecords, rightsRecords),
 	Business:   []rule.Business{preparedBusiness, restrictionBusiness},
 }

@@ -87,7 +87,7 @@ func MayEverAsk(r *Rule, role tx.Role) bool {
 }
 
 // keyOperations need as many persons as the party's strictest operation.
-var keyOperations = []string{"AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit", "RecoverKeys"}
+var keyOperations = []string{"AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit", "SetKeyRights", "RecoverKeys"}
 
 // Needed is how many persons of a party sign an operation, whether it asks or agrees.
 func (x *Tx) Needed(r *Rule, a *Account) int {
