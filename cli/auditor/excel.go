@@ -3,7 +3,6 @@ package auditor
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"carbonledger/cli/position"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/userdir"
 	"carbonledger/node/audit"
 	"carbonledger/node/export"
 
@@ -52,7 +52,7 @@ func (e *exporting) check(follow bool) error {
 		}
 	}
 	for _, d := range []struct{ flag, dir string }{{"export", e.dir}, {"position", e.position}} {
-		there, _ := os.ReadDir(d.dir) // what cannot be read is no directory yet, or fails later
+		there, _ := userdir.Read(d.dir) // what cannot be read is no directory yet, or fails later
 		switch {
 		case d.dir != "" && len(there) > 0:
 			return exit.Usage(fmt.Errorf("--%s %s is not empty, it has %s: name a new directory", d.flag, d.dir, there[0].Name()))

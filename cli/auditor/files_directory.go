@@ -11,9 +11,11 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/documents/compare"
 	"carbonledger/internal/fileref"
+	"carbonledger/internal/userdir"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
 )
@@ -63,7 +65,7 @@ func (e *evidenceFiles) layout() map[string]fileref.Folder {
 		names, _ := fs.Glob(root, pattern) // the patterns are well-formed
 		return slices.DeleteFunc(names, func(name string) bool {
 			info, err := fs.Stat(root, name)
-			return err == nil && !info.IsDir()
+			return err == nil && !info.IsDir() || slices.ContainsFunc(strings.Split(name, "/"), userdir.IsSystem)
 		})
 	}
 	for _, folder := range []fileref.Folder{fileref.Notices, fileref.Penalties, fileref.Methodologies} {

@@ -19,6 +19,7 @@ import (
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/outcome"
 	"carbonledger/internal/textfile"
+	"carbonledger/internal/userdir"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -154,7 +155,7 @@ func listFiles(args []string) ([]string, error) {
 			files = append(files, path)
 			continue
 		}
-		entries, err := os.ReadDir(path)
+		entries, err := userdir.Read(path)
 		if err != nil {
 			return nil, err
 		}

@@ -240,6 +240,11 @@ func TestSubmitRefuses(t *testing.T) {
 	}
 	clitest.MustFail(t, exit.Failed, "no such file", "submit", good, good+".none", "--api", s.Address)
 	clitest.MustFail(t, exit.Failed, "holds no file *.tx", "submit", t.TempDir(), "--api", s.Address)
+	stick := t.TempDir()
+	if err := os.WriteFile(filepath.Join(stick, "._a.tx"), []byte("left by macOS"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	clitest.MustFail(t, exit.Failed, "holds no file *.tx", "submit", stick, "--api", s.Address)
 	clitest.MustFail(t, exit.Failed, "is damaged", "submit", good, "--api", s.Address, "--journal", clitest.TextFile(t, "hello\n"))
 	clitest.MustFail(t, exit.Failed, "use the network's own document", "submit", good, "--api", s.Address, "--genesis", other.Genesis)
 	clitest.MustFail(t, exit.Failed, "connection refused", "submit", good, "--api", "127.0.0.1:1", "--timeout", "1s")

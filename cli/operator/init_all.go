@@ -10,7 +10,9 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
+	"carbonledger/cli/terminal"
 	"carbonledger/genesis"
+	"carbonledger/internal/userdir"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -81,12 +83,13 @@ func initAll(cmd *cobra.Command, g *access.Flags, o *allOptions) error {
 	}
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "\nThe keys in %s and of the validators have no passphrase: for tests and demonstrations only.\nStart the validators, each in a terminal of its own:\n\n", localnet.PartyKeyPath(o.dir, "PARTY"))
+	config := func(name string) string { return terminal.ShellLine([]string{l.Config(name)}) }
 	for _, node := range n.Nodes {
-		fmt.Fprintf(out, "  carbonledger node --config %s\n", l.Config(node.Name))
+		fmt.Fprintf(out, "  carbonledger node --config %s\n", config(node.Name))
 	}
 	fmt.Fprintf(out, "\nTo store the files that records name, also start the document service:\n\n  carbonledger documents serve --config %s\n",
-		l.Config(localnet.Documents))
-	fmt.Fprintf(out, "\nThen ask the validators, as the operator of one:\n\n  carbonledger status --config %s\n", l.Config(n.Nodes[0].Name))
+		config(localnet.Documents))
+	fmt.Fprintf(out, "\nThen ask the validators, as the operator of one:\n\n  carbonledger status --config %s\n", config(n.Nodes[0].Name))
 	return nil
 }
 
@@ -120,7 +123,7 @@ func (o *allOptions) check() error {
 	if len(o.instruments) == 0 {
 		o.instruments = []string{"CEA22:2022", "CEA23:2023"}
 	}
-	if entries, err := os.ReadDir(o.dir); err == nil && len(entries) > 0 {
+	if entries, err := userdir.Read(o.dir); err == nil && len(entries) > 0 {
 		return fmt.Errorf("%s is not empty: a network is never overwritten; choose another --dir", o.dir)
 	}
 	return nil

@@ -295,6 +295,6 @@ func printPlan(g *access.Flags, cmd *cobra.Command, p *recovery.Plan, out string
 		return err
 	}
 	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\nNothing has changed yet. %s\nNow the ministry, the registry and an auditor check it with \"carbonledger show\" and sign:\n\n  carbonledger cosign %s --out signed.tx --key ministry.key --cosign ministry-2.key\n",
-		missing, out)
+		missing, terminal.ShellLine([]string{out}))
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/openingpages"
+	"carbonledger/internal/userdir"
 	"carbonledger/tx"
 )
 
@@ -49,7 +50,7 @@ func (p *Position) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("position: %w", err)
 	}
-	if there, err := os.ReadDir(dir); err != nil || len(there) > 0 {
+	if there, err := userdir.Read(dir); err != nil || len(there) > 0 {
 		return fmt.Errorf("position: %s is not empty: name a new directory", dir)
 	}
 	register := []tx.BringForward{p.Signed}

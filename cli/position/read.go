@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
+	"carbonledger/internal/userdir"
 	"carbonledger/tx"
 )
 
@@ -98,7 +99,7 @@ var (
 
 // findFiles returns the path of each table. Any other entry is a problem if it could hold rows, and a note otherwise.
 func (s *Source) findFiles(dir string, lists []list, problems *table.Problems) (map[string]string, error) {
-	entries, err := os.ReadDir(dir)
+	entries, err := userdir.Read(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +114,7 @@ func (s *Source) findFiles(dir string, lists []list, problems *table.Problems) (
 		name, path := strings.ReplaceAll(parse.Key(e.Name()), "-", "_"), filepath.Join(dir, e.Name())
 		ending := filepath.Ext(name)
 		switch of := byStem[strings.TrimSuffix(name, ending)]; {
-		case strings.HasPrefix(name, ".") || strings.HasPrefix(name, "~$"): // lock files and metadata
+		case strings.HasPrefix(name, "."): // hidden
 		case of == "" || !slices.Contains(tableEndings, ending):
 			others = append(others, path)
 		case files[of] != "":

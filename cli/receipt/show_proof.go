@@ -8,6 +8,7 @@ import (
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/cli/terminal"
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -45,7 +46,7 @@ func showProof(path string, begin []byte) (r output.Record, ok bool, err error) 
 		r.Title = "file"
 		r.Add("file", path)
 		r.Add("holds", k.what)
-		r.Add("proof", fmt.Sprintf("not checked: carbonledger %s %s --policy FILE", k.verify, path))
+		r.Add("proof", fmt.Sprintf("not checked: carbonledger %s %s --policy FILE", k.verify, terminal.ShellLine([]string{path})))
 		r.Add("says", says)
 		return r, true, nil
 	}

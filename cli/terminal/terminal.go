@@ -5,7 +5,6 @@ package terminal
 import (
 	"io"
 	"os"
-	"strings"
 
 	"golang.org/x/term"
 )
@@ -21,21 +20,6 @@ func Of(out io.Writer) *os.File {
 		return nil
 	}
 	return f
-}
-
-// ShellLine quotes words for a POSIX shell.
-func ShellLine(all []string) string {
-	quoted := make([]string, len(all))
-	for i, w := range all {
-		safe := func(r rune) bool {
-			return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:,@%+=", r)
-		}
-		quoted[i] = w
-		if w == "" || strings.TrimFunc(w, safe) != "" {
-			quoted[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
-		}
-	}
-	return strings.Join(quoted, " ")
 }
 
 // Width is what every line fits into.

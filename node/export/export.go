@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 
+	"carbonledger/internal/userdir"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/durable"
@@ -139,7 +140,7 @@ func prepare(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
-	there, err := os.ReadDir(dir)
+	there, err := userdir.Read(dir)
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
