@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/choice"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/output"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
@@ -23,17 +24,20 @@ import (
 type Words struct{ EN, ZH string }
 
 // States are the labels of a file's states.
-var States = map[tx.FileState]Words{
-	tx.FilePublished: {"published", "已公示"}, tx.FileAttested: {"attested", "已审定核查"}, tx.FileApplied: {"applied", "已申请"},
-	tx.FileReviewedOnce: {"passed review 1", "已初审"}, tx.FileReviewedTwice: {"passed review 2", "已复审"},
-	tx.FileRegistered: {"registered", "已登记"}, tx.FileReturned: {"returned", "已退回"}, tx.FileWithdrawn: {"withdrawn", "已撤回"},
-	tx.FileRefused: {"refused", "审定核查未通过"},
-}
+var States = labels[tx.FileState](tx.FileState_name)
 
 // Turns are the labels of whom a file waits for.
-var Turns = map[tx.FileTurn]Words{
-	tx.PublicsTurn: {"public", "公众意见"}, tx.OwnersTurn: {"owner", "业主"}, tx.BodysTurn: {"body", "审定核查机构"},
-	tx.RegistrysTurn: {"registry", "注册登记机构"},
+var Turns = labels[tx.FileTurn](tx.FileTurn_name)
+
+// labels names the values of an enumeration, except zero.
+func labels[T ~int32](values map[int32]string) map[T]Words {
+	all := map[T]Words{}
+	for n := range values {
+		if name := term.Of(T(n)); n != 0 {
+			all[T(n)] = Words{name.EN, name.ZH}
+		}
+	}
+	return all
 }
 
 var staleCauses = map[string]Words{
@@ -59,10 +63,7 @@ func Stale(f *tx.ProjectFile) Words {
 }
 
 // Sources are the labels of where an input comes from.
-var Sources = map[tx.InputSource]Words{
-	tx.MonitoredInput: {"monitored", "监测值"}, tx.OptionalInput: {"optional", "可选监测值"}, tx.ConstantInput: {"constant", "常数"},
-	tx.GridInput: {"grid factor", "电网因子"}, tx.FactInput: {"fact", "项目事实"}, tx.YearFactInput: {"yearly fact", "年度事实"},
-}
+var Sources = labels[tx.InputSource](tx.InputSource_name)
 
 // Status is the label of where a project stands.
 func Status(p *tx.Project) Words {

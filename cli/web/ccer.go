@@ -8,7 +8,6 @@ import (
 
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/paging"
-	"carbonledger/cli/sentence"
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
@@ -47,9 +46,7 @@ func (ccerWords) Mean(b *tx.CCERBulletin) tx.Fen   { return ccerview.Mean(b.Amou
 
 func (ccerWords) Input(in *tx.MethodologyInput) string { return ccerview.InputName(in, 1) }
 
-func (w ccerWords) Use(kind tx.CancellationKind) string {
-	return w.T(sentence.Chinese.Name(kind), sentence.Words.Name(kind))
-}
+func (w ccerWords) Use(kind tx.CancellationKind) string { return w.term(kind) }
 
 func (w ccerWords) Title(m *tx.PublishMethodology) string {
 	if m.ChineseName == "" {

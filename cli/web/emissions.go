@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/paging"
+	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
@@ -21,19 +22,8 @@ func init() {
 		page{"/penalties", "penalties", "emissions", nil, (*Site).penalties})
 }
 
-// chineseTerms has the words of the enumerations that these pages show, by their English ones.
-var chineseTerms = map[string]string{
-	"power": "发电", "steel": "钢铁", "cement": "水泥", "aluminium": "铝冶炼", "verifier": "核查机构", "consultant": "咨询机构",
-	"laboratory": "检测机构", "good": "良好", "adequate": "合格", "inadequate": "不合格", "five years": "五年", "permanent": "终身",
-	"lifted": "已解除", "false data": "数据弄虚作假", "late surrender": "未按时足额清缴", "open": "未履行", "fulfilled": "已履行",
-	"revoked": "已撤销", "overdue": "逾期未履行",
-}
-
-// term turns a name such as BAN_TERM_FIVE_YEARS into the page's words.
-func (l language) term(name, prefix string) string {
-	english := strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(name, prefix), "_", " "))
-	return l.T(chineseTerms[english], english)
-}
+// penaltyStates names the results of tx.Enforcement.State.
+var penaltyStates = map[string]term.Text{"open": term.PenaltyOpen, "fulfilled": term.PenaltyFulfilled, "revoked": term.PenaltyRevoked}
 
 // entityRow is a firm of a year's list, or one with verified emissions that is not on it.
 type entityRow struct {
@@ -76,7 +66,7 @@ func (s *Site) entityRows(ctx context.Context, a *asked, year tx.Year) ([]entity
 		}
 		var sectors []string
 		for _, sector := range row.Sectors {
-			sectors = append(sectors, a.term(sector.String(), "SECTOR_"))
+			sectors = append(sectors, a.term(sector))
 		}
 		row.Name, row.Sector = company.Name, strings.Join(sectors, a.T("、", ", "))
 		all = append(all, row)
@@ -185,7 +175,7 @@ func (s *Site) emissions(ctx context.Context, a *asked) (_ any, err error) {
 		return nil, err
 	}
 	for _, point := range points.Points {
-		p.Points = append(p.Points, pointRow{point, a.term(point.Sector.String(), "SECTOR_")})
+		p.Points = append(p.Points, pointRow{point, a.term(point.Sector)})
 	}
 	if p.Corrections, err = s.correctionsOf(ctx, a, correctionFilter{Kind: emissionKinds, Year: p.Year}); err != nil {
 		return nil, err
@@ -250,7 +240,7 @@ func (s *Site) bodies(ctx context.Context, a *asked) (any, error) {
 		return nil, err
 	}
 	for _, b := range bans {
-		p.Bans = append(p.Bans, banRow{b, a.term(b.Ban.Kind.String(), "BODY_KIND_"), a.term(b.Ban.Term.String(), "BAN_TERM_")})
+		p.Bans = append(p.Bans, banRow{b, a.term(b.Ban.Kind), a.term(b.Ban.Term)})
 	}
 	evaluations, err := paging.All(func(cursor string) ([]tx.BodyEvaluation, api.Page, error) {
 		out, err := client.ListBodyEvaluations(ctx, &emissions.ListBodyEvaluationsRequest{Cursor: cursor})
@@ -261,7 +251,7 @@ func (s *Site) bodies(ctx context.Context, a *asked) (any, error) {
 	}
 	names, err := s.regions(ctx)
 	for _, e := range slices.Backward(evaluations) {
-		row := evaluationRow{e, a.term(e.Evaluation.Kind.String(), "BODY_KIND_"), a.term(e.Evaluation.Grade.String(), "BODY_GRADE_"), a.T("生态环境部", "Ministry")}
+		row := evaluationRow{e, a.term(e.Evaluation.Kind), a.term(e.Evaluation.Grade), a.label(tx.Ministry)}
 		if name, isProvince := names[e.By]; isProvince {
 			row.Authority = a.province(name)
 		}
@@ -291,11 +281,11 @@ func (s *Site) penalties(ctx context.Context, a *asked) (any, error) {
 	slices.SortStableFunc(all, func(a, b tx.Enforcement) int { return int(b.Recorded - a.Recorded) })
 	var rows []penaltyRow
 	for _, e := range all {
-		state := e.State()
-		if state == "open" && a.Head.Day > e.Decision.Due {
-			state = "overdue"
+		state := penaltyStates[e.State()]
+		if state == term.PenaltyOpen && a.Head.Day > e.Decision.Due {
+			state = term.PenaltyOverdue
 		}
-		rows = append(rows, penaltyRow{e, companies[e.Decision.Entity].Name, names[e.Region], a.term(e.Decision.Offence.String(), "OFFENCE_"), a.term(state, "")})
+		rows = append(rows, penaltyRow{e, companies[e.Decision.Entity].Name, names[e.Region], a.term(e.Decision.Offence), a.term(state)})
 	}
 	return rows, err
 }

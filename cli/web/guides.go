@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"carbonledger/cli/internal/static"
 	"carbonledger/docs"
 
 	"github.com/yuin/goldmark"
@@ -67,7 +68,7 @@ func servePictures(mux *http.ServeMux, prefix string) {
 		mux.HandleFunc("GET "+prefix+name, func(w http.ResponseWriter, r *http.Request) {
 			// A picture carries its colours in itself. It may load and run nothing.
 			w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
-			http.ServeFileFS(w, r, docs.Files, name)
+			static.ServeFile(w, r, docs.Files, name)
 		})
 	}
 }

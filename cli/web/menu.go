@@ -16,7 +16,7 @@ type menuEntry struct {
 var menu = []menuEntry{
 	{10, "market", "/", "行情", "Market"},
 	{20, "compliance", "/compliance", "履约", "Compliance"},
-	{30, "companies", "/companies", "企业", "Companies"},
+	{30, "companies", "/companies", "重点排放单位", "Companies"},
 	{40, "disclosure", "/disclosure", "信息公开", "Disclosure"},
 	{50, "data", "/data", "数据", "Data"},
 	{60, "verify", "/verify", "核验", "Verify"},

@@ -58,22 +58,7 @@ type noticeView struct {
 }
 
 func (l language) noticeView(n tx.Notice) noticeView {
-	by := map[tx.Role]string{
-		tx.Ministry: l.T("生态环境部", "Ministry"), tx.Registry: l.T("注册登记机构", "Registry"), tx.Exchange: l.T("交易机构", "Exchange"),
-	}
-	return noticeView{n, by[n.Role], l.noticeKind(n.Content.Kind)}
-}
-
-func (l language) noticeKind(kind tx.NoticeKind) string {
-	switch kind {
-	case tx.RuleNotice:
-		return l.T("规则", "Rule")
-	case tx.TradingNotice:
-		return l.T("交易", "Trading")
-	case tx.IncidentNotice:
-		return l.T("事件报告", "Incident")
-	}
-	return l.T("一般", "General")
+	return noticeView{n, l.label(n.Role), l.label(n.Content.Kind)}
 }
 
 const noticesPerPage = 50
@@ -90,7 +75,7 @@ type noticesPage struct {
 func (s *Site) notices(ctx context.Context, a *asked) (any, error) {
 	p := &noticesPage{Kind: a.get("kind")}
 	for _, kind := range []tx.NoticeKind{tx.GeneralNotice, tx.RuleNotice, tx.TradingNotice, tx.IncidentNotice} {
-		p.Kinds = append(p.Kinds, struct{ Word, Name string }{choice.Word(kind), a.noticeKind(kind)})
+		p.Kinds = append(p.Kinds, struct{ Word, Name string }{choice.Word(kind), a.label(kind)})
 	}
 	before, err := strconv.ParseUint(a.get("before"), 10, 32)
 	known := slices.ContainsFunc(p.Kinds, func(k struct{ Word, Name string }) bool { return k.Word == p.Kind })

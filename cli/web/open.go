@@ -72,9 +72,9 @@ type list struct {
 var lists = []list{
 	{"bulletins", "每个交易日的行情，含各年度配额", "Every trading day, with each vintage", false, []string{"--instruments"}},
 	{"volumes", "一年成交量，按季度和标的", "Trading volume of a year, by quarter and vintage", true, nil},
-	{"obligations", "各企业清缴情况和配额", "Each company's obligation and allocation", true, nil},
+	{"obligations", "各单位清缴情况和配额", "Each company's obligation and allocation", true, nil},
 	{"regions", "各省清缴情况", "Obligations by province", true, nil},
-	{"verifications", "各企业经核查的排放量", "Each company's verified emissions", true, nil},
+	{"verifications", "各单位经核查的排放量", "Each company's verified emissions", true, nil},
 	{"corrections", "变更与更正", "Amendments and corrections", false, nil},
 	{"supplements", "补缴义务及其期限", "Supplementary obligations and their deadlines", false, nil},
 	{"cuts", "配额核减", "Cuts of allocations", false, nil},

@@ -134,7 +134,7 @@ func (l language) words() template.FuncMap {
 		"name":  l.province,
 		"large": l.large,
 		"share": share,
-		"state": l.obligationState,
+		"state": l.term,
 		"sub":   func(a, b tx.Tonnes) tx.Tonnes { return a - b },
 		"path":  url.PathEscape,
 		"hex":   func(b []byte) string { return fmt.Sprintf("%x", b) },
@@ -347,7 +347,7 @@ func (s *Site) refuse(w http.ResponseWriter, r *http.Request, l language, err er
 	case errors.Is(err, errNoPage):
 		code, v.Problem = http.StatusNotFound, l.T("没有这个页面。", "There is no such page.")
 	case api.IsNotFound(err):
-		code, v.Problem = http.StatusNotFound, l.T("登记簿中没有这项记录。", "The ledger has no such record.")
+		code, v.Problem = http.StatusNotFound, l.T("账本中没有这项记录。", "The ledger has no such record.")
 	case api.IsBadRequest(err), errors.Is(err, errBadAddress):
 		code, v.Problem = http.StatusBadRequest, l.T("地址有误。", "This address is not valid.")
 	default:

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"embed"
-	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
@@ -18,6 +17,7 @@ import (
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/relay"
+	"carbonledger/cli/internal/static"
 	"carbonledger/internal/forwarded"
 	"carbonledger/node/api"
 	"carbonledger/node/remote"
@@ -84,7 +84,12 @@ const (
 )
 
 //go:embed static
-var static embed.FS
+var assets embed.FS
+
+func serveAsset(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Cache-Control", "no-cache")
+	static.Handler(assets).ServeHTTP(w, r)
+}
 
 // Follow waits for new blocks until ctx ends. It is the one request that waits at the nodes, however
 // many visitors look. When it returns, the relay of the market feed ends too.
@@ -126,14 +131,7 @@ func (s *Site) Handler() http.Handler {
 	}
 	// ServeMux would add these slashes with an absolute redirect.
 	mux.HandleFunc("GET /en", func(w http.ResponseWriter, r *http.Request) { redirect(w, r, "/en/", http.StatusMovedPermanently) })
-	files, err := fs.Sub(static, "static")
-	if err != nil {
-		panic(err) // it is embedded
-	}
-	mux.HandleFunc("GET /static/", func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Cache-Control", "no-cache")
-		http.StripPrefix("/static/", http.FileServerFS(files)).ServeHTTP(w, r)
-	})
+	mux.HandleFunc("GET /static/", serveAsset)
 	s.marketRelay().Register(mux)
 	mux.HandleFunc("GET /data/{list}", s.download)
 	mux.HandleFunc("GET /log/{path...}", s.handOn)

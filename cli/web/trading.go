@@ -3,10 +3,12 @@ package web
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"carbonledger/cli/internal/paging"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/query"
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
@@ -126,44 +128,28 @@ func (language) Clock(i tx.Instant) string {
 
 // Method names a trade method.
 func (l language) Method(kind tx.TradeKind, auction bool) string {
-	switch {
-	case auction:
-		return l.T("有偿分配", "Auction")
-	case kind == tx.Bidding:
-		return l.T("单向竞价", "Bidding")
-	case kind == tx.BlockTrade:
-		return l.T("大宗", "Bulk")
+	if auction {
+		return l.label(term.Auction)
 	}
-	return l.T("挂牌", "Listed")
+	return l.label(cmp.Or(kind, tx.Listed))
 }
 
 // Side names the side of an offer.
-func (l language) Side(side tx.Side) string {
-	if side == tx.Buy {
-		return l.T("买入", "Buy")
-	}
-	return l.T("卖出", "Sell")
-}
+func (l language) Side(side tx.Side) string { return l.label(side) }
 
 // Progress says how far a session has come at a time.
 func (l language) Progress(s sessionRow, now tx.Instant) string {
 	switch {
-	case s.State == tx.SessionCancelled:
-		return l.T("已取消", "Cancelled")
-	case s.State == tx.SessionWithdrawn:
-		return l.T("已撤销", "Withdrawn")
-	case s.NotHeld == tx.NotHeldOutage:
-		return l.T("未举行（系统中断）", "Not held: outage")
-	case s.NotHeld == tx.NotHeldSuspended:
-		return l.T("未举行（暂停交易）", "Not held: trading suspended")
-	case s.State == tx.SessionNotHeld:
-		return l.T("未举行（未开市）", "Not held: market closed")
+	case s.State == tx.SessionCancelled || s.State == tx.SessionWithdrawn:
+		return l.label(s.State)
+	case s.NotHeld == tx.NotHeldOutage || s.NotHeld == tx.NotHeldSuspended || s.State == tx.SessionNotHeld:
+		return fmt.Sprintf(l.T("%s（%s）", "%s: %s"), l.label(tx.SessionNotHeld), l.term(cmp.Or(s.NotHeld, tx.NotHeldMarketClosed)))
 	case s.Concluded && s.Sold == 0:
 		return l.T("未成交", "Unsold")
 	case s.Concluded:
 		return l.T("已成交", "Concluded")
 	case s.State == tx.SessionOpen && now >= s.Day.At(s.From):
-		return l.T("竞价中", "Open for bids")
+		return l.label(tx.SessionOpen)
 	}
-	return l.T("已排期", "Scheduled")
+	return l.label(tx.SessionScheduled)
 }

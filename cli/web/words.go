@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
 )
 
@@ -107,18 +108,14 @@ func share(part, whole tx.Tonnes) string {
 	return fmt.Sprintf("%d.%02d", hundredths/100, hundredths%100)
 }
 
-// obligationState is where an entity stands with a year.
-func (l language) obligationState(s tx.ObligationState) string {
-	words := map[tx.ObligationState][2]string{
-		tx.ObligationOpen: {"未清缴", "not yet surrendered"}, tx.ObligationPartly: {"部分清缴", "partly surrendered"}, tx.ObligationComplete: {"已足额清缴", "complete"},
-		tx.ObligationIncomplete: {"未足额清缴", "incomplete"}, tx.ObligationSubmitted: {"已申请，待审", "submitted, awaiting approval"}, tx.ObligationLate: {"逾期清缴", "complete, but late"},
-		tx.ObligationForced: {"强制清缴", "enforced surrender"}, tx.ObligationNoDuty: {"无清缴义务", "nothing due"},
-	}
-	if w, ok := words[s]; ok {
-		return l.T(w[0], w[1])
-	}
-	return s.String()
+// term is the name of an enumeration value or a term.Text.
+func (l language) term(value any) string {
+	name := term.Of(value)
+	return l.T(name.ZH, name.EN)
 }
+
+// label is term with a capital letter.
+func (l language) label(value any) string { return l.term(term.Of(value).Label()) }
 
 // change is how a close differs from the one before.
 type change struct{ Text, Class string }

@@ -38,6 +38,17 @@ var (
 	Auction    = Text{"有偿分配", "auction"}
 )
 
+// States that the ledger has no enumeration for.
+var (
+	AccountOpen   = Text{"正常", "open"}
+	AccountClosed = Text{"已销户", "closed"}
+
+	PenaltyOpen      = Text{"未履行", "open"}
+	PenaltyOverdue   = Text{"逾期未履行", "overdue"}
+	PenaltyFulfilled = Text{"已履行", "fulfilled"}
+	PenaltyRevoked   = Text{"已撤销", "revoked"}
+)
+
 // The movements of a statement.
 var (
 	OpeningBalance = Text{"期初余额", "opening balance"}

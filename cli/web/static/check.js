@@ -166,7 +166,7 @@ async function judge(text) {
     if (s.key[0] === 0x58 && s.value) return retirement(decode('SerialRange', s.value));
     const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day || '-']];
     if (s.key[0] === 6 && s.value?.length >= 48) {
-      const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记可用', 'registry, available'), t('交易可用', 'trading, available'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
+      const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记持仓', 'registry holding'), t('交易持仓', 'trading holding'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
       rows[1] = [t('持仓（吨）', 'Holding, t'), names.map((n, i) => `${n} ${v.getBigInt64(8 * i)}`).join(', ')];
     }
     return { says: t('状态证明成立。', 'This state proof is true.'), rows };
