@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -23,13 +22,7 @@ func (v *visit) accountPage(current string) *page.Page {
 func showAccount(v *visit) *page.Page {
 	p := v.accountPage("account")
 	if v.is(traders...) {
-		m := v.ownMoney()
-		p.Add(page.Figures{
-			{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(m))},
-			{Label: v.T("资金余额", "Balance"), Value: v.Show(m.Amount)},
-			{Label: v.T("买入锁定", "Locked for purchases"), Value: v.Show(m.Locked)},
-			{Label: v.T("待交收卖出款", "Sales to be settled"), Value: v.Show(m.Proceeds)},
-		}, v.holdingsTable(v.self.Id),
+		p.Add(v.moneyFigures(v.ownMoney(), true), v.holdingsTable(v.self.Id),
 			page.Paragraph(v.T("清缴使用登记持仓，卖出使用交易持仓。",
 				"You surrender from the registry holding, and sell from the trading holding.")),
 			page.Buttons{
@@ -37,11 +30,24 @@ func showAccount(v *visit) *page.Page {
 					Href: v.action("MoveHolding", "To", int(tx.TradingAvailable))},
 				{Text: v.T("转入登记持仓", "Move to the registry holding"),
 					Href: v.action("MoveHolding", "To", int(tx.RegistryAvailable))},
-			}, v.ownApplicationsTable())
+			}, v.applicationsTable(v.self.Id))
 	}
 	p.Add(v.creditsTable())
 	v.addAuthority(p)
 	return p
+}
+
+// moneyFigures shows an account's money. A bank may not read what is locked, because that would reveal sealed bids.
+func (v *visit) moneyFigures(m tx.Money, withLocks bool) page.Figures {
+	balance := page.Figure{Label: v.T("资金余额", "Balance"), Value: v.Show(m.Amount)}
+	sales := page.Figure{Label: v.T("待交收卖出款", "Sales to be settled"), Value: v.Show(m.Proceeds)}
+	if !withLocks {
+		return page.Figures{balance, sales}
+	}
+	return page.Figures{
+		{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(m))}, balance,
+		{Label: v.T("买入锁定", "Locked for purchases"), Value: v.Show(m.Locked)}, sales,
+	}
 }
 
 func (v *visit) holdingsTable(party string) *page.Table {
@@ -66,7 +72,7 @@ func (v *visit) creditsTable() *page.Table {
 
 // subject says in a few words what an application is for.
 func (v *visit) subject(a *tx.Application) string {
-	kind := capitalize(form.Name(v.Language, a.Kind))
+	kind := v.Label(a.Kind)
 	switch {
 	case a.Purpose != "":
 		return kind + v.T("：", ": ") + a.Purpose
@@ -77,25 +83,27 @@ func (v *visit) subject(a *tx.Application) string {
 }
 
 func (v *visit) applicationState(a *tx.Application) page.Cell {
-	cell := map[tx.ApplicationState]page.Cell{
-		tx.ApplicationSubmitted: page.Tag(v.T("待审核", "Waiting"), page.Waiting),
-		tx.ApplicationApproved:  page.Tag(v.T("已批准", "Approved"), page.Good),
-		tx.ApplicationRefused:   page.Tag(v.T("已退回", "Refused"), page.Bad),
-		tx.ApplicationReversed:  page.Tag(v.T("已撤销", "Reversed"), ""),
-		tx.ApplicationWithdrawn: page.Tag(v.T("已撤回", "Withdrawn"), ""),
-	}[a.State]
+	tones := map[tx.ApplicationState]page.Tone{
+		tx.ApplicationSubmitted: page.Waiting, tx.ApplicationApproved: page.Good, tx.ApplicationRefused: page.Bad,
+	}
+	cell := v.stateTag(a.State, tones[a.State])
 	cell.Note = a.Remark
 	return cell
 }
 
-func (v *visit) ownApplicationsTable() *page.Table {
-	t := v.table(text("我的申请", "Applications"),
+func (v *visit) applicationsTable(party string) *page.Table {
+	t := v.table(text("申请记录", "Applications"),
 		text("申请|状态|数量（吨）|品种|提交日|办理", "Application|Status|Tonnes|Vintage|Submitted|Action"))
-	all := v.applications(api.ListApplicationsRequest{Applicant: v.self.Id})
+	all := v.applications(api.ListApplicationsRequest{Applicant: party})
 	slices.SortStableFunc(all, func(a, b tx.Application) int { return cmp.Compare(b.Submitted, a.Submitted) })
 	for _, a := range all {
 		action := page.Link{Text: v.T("撤回", "Withdraw"), Href: v.action("WithdrawApplication", "Application", a.Application)}
-		if a.State != tx.ApplicationSubmitted {
+		switch {
+		case party != v.self.Id && a.State == tx.ApplicationSubmitted && v.decides(&a):
+			action = page.Link{Text: v.T("审核", "Decide"), Href: v.link("applications")}
+		case party != v.self.Id:
+			action = page.Link{Text: page.None}
+		case a.State != tx.ApplicationSubmitted:
 			action = v.proofLink(a.DecidedBy)
 		}
 		t.Row(page.Cell{Text: v.subject(&a), Note: a.Application}, v.applicationState(&a), a.Tonnes,
@@ -116,7 +124,7 @@ func (v *visit) addOwnApplications(a *agenda) {
 			a.waiting = append(a.waiting, task)
 		case app.State == tx.ApplicationRefused && app.Decided >= v.daysAgo(soon):
 			task.Detail += " " + app.Remark
-			task.Status, task.Tone = v.T("已退回", "Refused"), page.Bad
+			task.Status, task.Tone = v.Label(app.State), page.Bad
 			a.todo = append(a.todo, task)
 		}
 	}

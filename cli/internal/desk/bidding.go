@@ -45,7 +45,7 @@ func showBidding(v *visit) *page.Page {
 		if v.is(tx.Exchange) || v.head.ProtocolVersion >= 3 {
 			action = page.Link{Text: label, Href: v.action(next, "Session", s.Session)}
 		}
-		t.Row(s.Session, v.name(s.Seller), s.Instrument, s.Tonnes, s.Applied, s.ValidUntil, action)
+		t.Row(s.Session, v.companyCell(s.Seller), s.Instrument, s.Tonnes, s.Applied, s.ValidUntil, action)
 	}
 	p.Add(t)
 	if v.is(tx.Exchange) && v.head.ProtocolVersion >= 3 {

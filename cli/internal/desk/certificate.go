@@ -65,16 +65,6 @@ func serveProof(v *visit) *page.Page {
 	return v.sendFile(fmt.Sprintf("proof-%d.html", c.Main.Index), content, err)
 }
 
-var obligationStates = map[tx.ObligationState]page.Text{
-	tx.ObligationOpen:       text("未清缴", "Not yet surrendered"),
-	tx.ObligationSubmitted:  text("已申请，待审核", "Submitted, not yet approved"),
-	tx.ObligationPartly:     text("部分清缴", "Partly surrendered"),
-	tx.ObligationIncomplete: text("未足额清缴", "Not fulfilled"),
-	tx.ObligationComplete:   text("已足额清缴", "Fulfilled"), tx.ObligationLate: text("逾期足额清缴", "Fulfilled late"),
-	tx.ObligationForced: text("经强制履约足额清缴", "Fulfilled by enforcement"),
-	tx.ObligationNoDuty: text("无清缴义务", "Nothing due"),
-}
-
 // showCertificate is one page that says a year's obligation is fulfilled, and names the decisions that prove it.
 func showCertificate(v *visit) *page.Page {
 	o, _ := v.chosenObligation()
@@ -88,10 +78,10 @@ func showCertificate(v *visit) *page.Page {
 			"There is no certificate until the obligation is fulfilled. So far %v of %v are approved.", covered(o), o.Due)})
 		return p
 	}
-	p.Add(&page.Confirmation{Title: obligationStates[o.State].In(v.Language),
+	p.Add(&page.Confirmation{Title: v.Label(o.State),
 		Text: v.T("%v年度：应清缴%[3]v，已清缴%[2]v。", "%v: %v of %v.", o.Year, covered(o), o.Due)},
 		page.Facts{
-			{Label: v.T("单位名称", "Firm"), Value: v.self.Name},
+			{Label: v.T("单位名称", "Company"), Value: v.self.Name},
 			{Label: v.T("统一社会信用代码", "Unified social credit code"), Value: v.self.USCC},
 			{Label: v.T("省级主管部门", "Province"), Value: v.name(o.Region)},
 			{Label: v.T("其中", "Of which"),

@@ -2,7 +2,6 @@ package desk
 
 import (
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
@@ -61,7 +60,7 @@ func (v *visit) daySteps(last *tx.DaySettlement) (all []dayStep) {
 	switch open := v.head.OpenDay; {
 	case v.parameters()["engine.day"] == "ledger": // the ledger's clock opens and closes days
 	case open != 0:
-		add(tx.Exchange, false, true, v.T("%v闭市", "Close trading for %v", open), "CloseDay", "Day", open)
+		add(tx.Exchange, false, true, v.T("%v收市", "Close trading for %v", open), "CloseDay", "Day", open)
 	case last == nil || last.Day < v.head.Day:
 		add(tx.Exchange, false, last == nil ||
 			last.Reconciled, v.T("%v开市", "Open trading for %v", v.head.Day), "OpenDay", "Day", v.head.Day)
@@ -120,25 +119,17 @@ func showDay(v *visit) *page.Page {
 	return &page.Page{Title: v.T("交易日", "Trading day"), Refresh: page.OnNewBlock, Blocks: []page.Block{live}}
 }
 
-var alertNames = map[tx.AlertKind]page.Text{
-	tx.AlertGroup:     text("集团内部成交", "Trade within one group"),
-	tx.AlertAway:      text("价格偏离较大", "Price far from the last"),
-	tx.AlertShare:     text("成交占比较高", "Large share of the volume"),
-	tx.AlertWithdrawn: text("撤单比例较高", "Many orders withdrawn"),
-	tx.AlertRound:     text("短期内相互买卖", "Trades back and forth"),
-	tx.AlertHolder:    text("接近持仓限额", "Near the holding limit"),
-}
-
 func (v *visit) alertsTable() *page.Table {
-	t := v.table(text("今日市场监察预警", "Today's surveillance alerts"), text("预警|单位|品种", "Alert|Firms|Vintage"))
+	t := v.table(text("今日市场监察预警", "Today's surveillance alerts"), text("预警|单位|品种", "Alert|Companies|Vintage"))
 	for _, a := range list(v, func(cursor string) ([]tx.Alert, api.Page, error) {
 		out, err := v.marketData().ListAlerts(v.ctx, &marketdata.ListAlertsRequest{Cursor: cursor})
 		return out.GetAlerts(), out.GetPage(), err
 	}) {
-		for i := range a.Parties {
-			a.Parties[i] = v.name(a.Parties[i])
+		var companies page.Cell
+		for _, id := range a.Parties {
+			companies.Links = append(companies.Links, page.Link{Text: v.name(id), Href: v.companyLink(id)})
 		}
-		t.Row(alertNames[a.Kind].In(v.Language), strings.Join(a.Parties, v.T("、", ", ")), a.Instrument)
+		t.Row(v.category(a.Kind), companies, a.Instrument)
 	}
 	return t
 }
@@ -148,9 +139,20 @@ func showMoney(v *visit) *page.Page {
 		text("单位|余额|锁定|待交收卖出款|办理", "Account|Balance|Locked|Sales to be settled|Action"))
 	var sum tx.Money
 	locked := v.T("不公开", "not shown") // it would reveal sealed bids
-	for _, m := range v.money("") {
-		t.Row(page.Cell{Text: v.name(m.Party), Note: m.Party}, m.Amount, locked, m.Proceeds,
-			page.Link{Text: v.T("出金", "Pay out"), Href: v.action("Withdraw", "Party", m.Party)})
+	t.Searchable = true
+	all, listed := v.money(""), map[string]bool{}
+	for _, m := range all {
+		listed[m.Party] = true
+	}
+	for _, p := range v.parties() { // a new account has no record of money until its first deposit
+		if !listed[p.Id] && p.ClosedHeight == 0 && slices.Contains(holders, p.Role) {
+			all = append(all, tx.Money{Party: p.Id})
+		}
+	}
+	for _, m := range all {
+		t.Row(v.companyCell(m.Party), m.Amount, locked, m.Proceeds,
+			page.Cell{Text: v.T("出金", "Pay out"), Href: v.action("Withdraw", "Party", m.Party),
+				Links: []page.Link{{Text: v.T("入金", "Pay in"), Href: v.action("Deposit", "Party", m.Party)}}})
 		sum.Amount, sum.Proceeds = sum.Amount+m.Amount, sum.Proceeds+m.Proceeds
 	}
 	t.Total(v.T("合计", "Total"), sum.Amount, locked, sum.Proceeds, "")

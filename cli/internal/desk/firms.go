@@ -2,11 +2,12 @@ package desk
 
 import (
 	"cmp"
-	"net/url"
+	"fmt"
+	"maps"
 	"slices"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -14,15 +15,14 @@ import (
 // standings are in the order in which an official should look at them.
 var standings = []struct {
 	tx.Standing
-	name page.Text
 	tone page.Tone
 }{
-	{tx.StandingLate, text("已逾期", "Overdue"), page.Bad},
-	{tx.StandingShort, text("配额不足", "Short"), page.Bad},
-	{tx.StandingNotApplied, text("未申请", "Not applied"), page.Waiting},
-	{tx.StandingPartlyApplied, text("部分申请", "Partly applied"), page.Waiting},
-	{tx.StandingApplied, text("待审核", "Applied"), ""},
-	{tx.StandingCovered, text("已足额", "Fulfilled"), page.Good},
+	{tx.StandingLate, page.Bad},
+	{tx.StandingShort, page.Bad},
+	{tx.StandingNotApplied, page.Waiting},
+	{tx.StandingPartlyApplied, page.Waiting},
+	{tx.StandingApplied, ""},
+	{tx.StandingCovered, page.Good},
 }
 
 // standingOf returns a firm's place in standings.
@@ -36,30 +36,33 @@ func standingOf(r *tx.Risk) int {
 }
 
 func (v *visit) standingCell(r *tx.Risk) page.Cell {
-	s := standings[standingOf(r)]
-	return page.Tag(s.name.In(v.Language), s.tone)
+	return v.stateTag(r.Standing, standings[standingOf(r)].tone)
 }
 
 // riskSummary counts firms by what they still have to do.
 type riskSummary struct {
-	firms, fulfilled, applied, short int
-	gap                              tx.Tonnes
+	firms, fulfilled, applied, short     int
+	gap, due, covered, submitted, usable tx.Tonnes
 }
 
 func summarize(risks []tx.Risk) (s riskSummary) {
 	for i := range risks {
-		r := &risks[i]
-		s.firms, s.gap = s.firms+1, s.gap+r.Gap
-		switch {
-		case r.Standing == tx.StandingCovered:
-			s.fulfilled++
-		case r.Covered+r.Submitted >= r.Due:
-			s.applied++
-		case r.Gap > 0:
-			s.short++
-		}
+		s.add(&risks[i])
 	}
 	return s
+}
+
+func (s *riskSummary) add(r *tx.Risk) {
+	s.firms, s.gap, s.due = s.firms+1, s.gap+r.Gap, s.due+r.Due
+	s.covered, s.submitted, s.usable = s.covered+r.Covered, s.submitted+r.Submitted, s.usable+r.Usable
+	switch {
+	case r.Standing == tx.StandingCovered:
+		s.fulfilled++
+	case r.Covered+r.Submitted >= r.Due:
+		s.applied++
+	case r.Gap > 0:
+		s.short++
+	}
 }
 
 func (s riskSummary) open() int { return s.firms - s.fulfilled - s.applied }
@@ -73,7 +76,7 @@ func (v *visit) riskFigures(year tx.Year, s riskSummary) page.Figures {
 	}
 	return page.Figures{
 		{Label: v.T("%v年度已足额", "Fulfilled for %v", year), Value: v.Show(s.fulfilled),
-			Note: v.T("共%v家", "of %v firms", s.firms)},
+			Note: v.T("共%v家", "of %v companies", s.firms)},
 		{Label: v.T("待审核", "Waiting for a decision"), Value: v.Show(s.applied)},
 		{Label: v.T("尚未足额申请", "Yet to apply in full"), Value: v.Show(s.open()), Note: due},
 		short,
@@ -90,124 +93,87 @@ func (v *visit) addFirmsAtRisk(a *agenda) {
 			a.todo = append(a.todo, v.task(v.T("督促%v年度清缴", "Follow up the surrenders for %v", year),
 				v.link("firms", "year", year),
 				v.T("尚未足额申请：%v家；其中配额不足：%v家。",
-					"Firms yet to apply in full: %v. Of these, short: %v.", s.open(), s.short),
+					"Companies yet to apply in full: %v. Of these, short: %v.", s.open(), s.short),
 				deadline(v.parameters(), year)))
 		}
 	}
 }
 
+// showFirms lists a year's obligations. A national reader starts from the provinces.
 func showFirms(v *visit) *page.Page {
 	years := v.obligationYears()
 	year := v.chosenYear(append(years, v.head.Day.Year())[0])
-	risks := v.risks(api.ListRisksRequest{Year: year, Region: v.ownRegion()})
-	p := &page.Page{Title: v.T("履约情况", "Firms"),
-		Lead: v.T("风险最高的单位排在最前。", "The firms that are most at risk come first.")}
-	v.addYearTabs(p, "firms", years, year)
+	province, view := cmp.Or(v.ownRegion(), v.in.Values.Get("province")), v.in.Values.Get("view")
+	byProvince := province == "" && view != "companies" && v.in.Values.Get(downloadKey) != "firms"
+	risks := v.risks(api.ListRisksRequest{Year: year, Region: province})
+	p := &page.Page{Caption: v.name(province), Title: v.T("履约情况", "Companies")}
+	v.addYearTabs(p, "firms", years, year, "province", v.in.Values.Get("province"), "view", view)
 	p.Add(v.riskFigures(year, summarize(risks)))
-	slices.SortStableFunc(risks, func(a, b tx.Risk) int {
-		return cmp.Or(standingOf(&a)-standingOf(&b), cmp.Compare(b.Gap, a.Gap), cmp.Compare(b.Due-b.Covered, a.Due-a.Covered))
+	if v.ownRegion() == "" {
+		p.Add(&page.Tabs{Label: v.T("查看方式", "View"), Links: []page.Link{
+			{Text: v.T("按省份", "By province"), Href: v.link("firms", "year", year), Current: byProvince},
+			{Text: v.T("全部单位", "All companies"), Href: v.link("firms", "year", year, "view", "companies"),
+				Current: !byProvince && province == ""},
+		}})
+	}
+	if byProvince {
+		p.Lead = v.T("缺口最大的省份排在最前。", "The provinces with the largest shortfall come first.")
+		p.Add(v.provincesTable(year, risks))
+	} else {
+		p.Lead = v.T("风险最高的单位排在最前。", "The companies that are most at risk come first.")
+		p.Add(v.risksTable(year, risks))
+	}
+	return p
+}
+
+func (v *visit) provincesTable(year tx.Year, risks []tx.Risk) *page.Table {
+	sums := map[string]riskSummary{}
+	for i := range risks {
+		s := sums[risks[i].Region]
+		s.add(&risks[i])
+		sums[risks[i].Region] = s
+	}
+	t := v.table(text("各省份履约情况", "Provinces"), text("省级主管部门|单位数|已足额|待审核|尚未足额申请|缺口（吨）|应清缴（吨）|已清缴（吨）",
+		"Province|Companies|Fulfilled|Applied|Yet to apply in full|Short by (t)|Due (t)|Surrendered (t)"))
+	row := func(name any, s riskSummary) []any {
+		return []any{name, s.firms, s.fulfilled, s.applied, s.open(), s.gap, s.due, s.covered}
+	}
+	byGap := func(a, b string) int { return cmp.Or(cmp.Compare(sums[b].gap, sums[a].gap), cmp.Compare(a, b)) }
+	for _, id := range slices.SortedFunc(maps.Keys(sums), byGap) {
+		t.Row(row(page.Cell{Text: v.name(id), Keywords: id, Href: v.link("firms", "year", year, "province", id)}, sums[id])...)
+	}
+	t.Total(row(v.Label(term.Total), summarize(risks))...)
+	return v.downloadable("provinces", t)
+}
+
+func (v *visit) risksTable(year tx.Year, risks []tx.Risk) *page.Table {
+	slices.SortFunc(risks, func(a, b tx.Risk) int {
+		return cmp.Or(standingOf(&a)-standingOf(&b), cmp.Compare(b.Gap, a.Gap), cmp.Compare(b.Due-b.Covered, a.Due-a.Covered),
+			cmp.Compare(a.Entity, b.Entity))
 	})
 	t := v.table(text("重点排放单位（吨）", "Obligations (tonnes)"),
-		text("单位|状态|缺口|应清缴|已清缴|待审核|可用配额", "Firm|Status|Short by|Due|Surrendered|Applied for|Usable"))
-	var sum tx.Risk
+		text("单位|状态|缺口|应清缴|已清缴|待审核|可用配额", "Company|Status|Short by|Due|Surrendered|Applied for|Usable"))
+	t.Searchable = true
+	ofYear := fmt.Sprint("?year=", year)
 	for i := range risks {
 		r := &risks[i]
-		firm := page.Cell{Text: v.name(r.Entity), Note: r.Entity, Href: v.link("firms/"+url.PathEscape(r.Entity), "year", year)}
-		t.Row(firm, v.standingCell(r), r.Gap, r.Due, r.Covered, r.Submitted, r.Usable)
-		sum.Gap, sum.Due, sum.Covered = sum.Gap+r.Gap, sum.Due+r.Due, sum.Covered+r.Covered
-		sum.Submitted, sum.Usable = sum.Submitted+r.Submitted, sum.Usable+r.Usable
+		company := v.companyCell(r.Entity)
+		company.Href += ofYear
+		t.Row(company, v.standingCell(r), r.Gap, r.Due, r.Covered, r.Submitted, r.Usable)
 	}
-	t.Total(v.T("合计", "Total"), "", sum.Gap, sum.Due, sum.Covered, sum.Submitted, sum.Usable)
-	p.Add(v.downloadable("firms", t))
-	return p
-}
-
-func showFirm(v *visit) *page.Page {
-	id, year := v.r.PathValue("firm"), v.chosenYear(append(v.obligationYears(), v.head.Day.Year())[0])
-	out, err := v.desk.client.GetParty(v.ctx, &api.GetPartyRequest{Id: id})
-	v.fail(err)
-	risks := v.risks(api.ListRisksRequest{Year: year, Entity: id})
-	if len(risks) == 0 {
-		return v.notFound()
+	sum, provinceColumn := summarize(risks), len(t.Columns)
+	t.Total(v.Label(term.Total), "", sum.gap, sum.due, sum.covered, sum.submitted, sum.usable)
+	v.describeAccounts(t)
+	for i := range risks { // the obligation's province, which the table of provinces counts, even if the company has moved
+		t.Rows[i][provinceColumn] = v.provinceCell(risks[i].Region)
 	}
-	firm, r := &out.Party, &risks[0]
-	due := v.nextDeadline(id, year, r.Due-r.Covered, deadline(v.parameters(), year))
-	if v.in.Values.Has("letter") {
-		return v.reminder(firm, r, year, due)
-	}
-	gap := page.Figure{Label: v.T("缺口", "Short by"), Value: v.Show(r.Gap)}
-	if r.Gap > 0 {
-		gap.Tone = page.Bad
-	}
-	dueText, _ := v.due(due)
-	facts := page.Facts{
-		{Label: v.T("状态", "Status"), Value: v.standingCell(r).Text},
-		{Label: v.T("统一社会信用代码", "Unified social credit code"), Value: firm.USCC},
-		{Label: v.T("行业", "Sector"), Value: capitalize(form.Name(v.Language, firm.Sector))},
-		{Label: v.T("联系方式", "Contact"), Value: cmp.Or(firm.Contact, page.None)},
-		{Label: v.T("可用于抵销的CCER", "CCER that can be offset"), Value: v.Show(r.Reductions)},
-	}
-	if fine := v.fineRange(id, year); fine != "" {
-		facts = append(facts, page.Fact{Label: v.T("未清缴的罚款幅度", "Range of the fine if it does not surrender"),
-			Value: fine})
-	}
-	p := &page.Page{Caption: v.T("%v年度履约情况", "Compliance for %v", year), Title: firm.Name}
-	p.Add(page.Figures{
-		{Label: v.T("应清缴", "Due"), Value: v.Show(r.Due), Note: dueText},
-		{Label: v.T("已清缴", "Surrendered"), Value: v.Show(r.Covered),
-			Note: v.T("另有%v待审核", "%v more wait for approval", r.Submitted)},
-		{Label: v.T("可用配额", "Usable allowances"), Value: v.Show(r.Usable)},
-		gap,
-	}, facts, v.holdingsTable(id))
-	p.Add(v.correctionNotes(id, year)...)
-	if v.is(tx.RegionDepartment) && r.Standing != tx.StandingCovered {
-		p.Add(page.Buttons{
-			{Text: v.T("生成提醒函", "Write a reminder"),
-				Href: v.link("firms/"+url.PathEscape(id), "year", year, "letter", 1), Primary: true},
-			v.actionLink("RecordEnforcement", "Entity", id, "Year", year),
-			v.actionLink("RecordDeduction", "Entity", id, "Year", year),
-		})
-	}
-	return p
-}
-
-// fineRange is empty if the firm owes nothing, or the ledger does not know the price that the fine follows.
-func (v *visit) fineRange(firm string, year tx.Year) string {
-	out, err := v.desk.client.GetPenalty(v.ctx, &api.GetPenaltyRequest{Entity: firm, Year: year})
-	if v.failUnlessMissing(err); out.GetPenalty().MonthTonnes == 0 {
-		return ""
-	}
-	return v.T("%v至%v", "%v to %v", out.Penalty.Least, out.Penalty.Most)
-}
-
-// reminder is a letter to print. It is not recorded on the ledger.
-func (v *visit) reminder(firm *tx.Party, r *tx.Risk, year tx.Year, due tx.Day) *page.Page {
-	p := &page.Page{Caption: v.self.Name,
-		Title: v.T("关于%v年度配额清缴的提醒函", "Reminder: surrender of allowances for %v", year)}
-	body := v.T("截至%v，你单位%v年度应清缴配额%v，已清缴%v，待审核%v，尚有%v未申请清缴。",
-		"As of %v, your obligation for %v is %v. You have surrendered %v and applied to surrender %v, which leaves %v.",
-		v.head.Day, year, r.Due, r.Covered, r.Submitted, max(0, r.Due-r.Covered-r.Submitted))
-	if r.Gap > 0 {
-		body += v.T("你单位现有配额不足，缺口为%v。", " Your allowances fall short by %v.", r.Gap)
-	}
-	if due != 0 {
-		body += v.T("清缴期限为%v。", " The deadline is %v.", due)
-	}
-	for _, d := range v.obligationDetails(firm.Id, year) {
-		for _, line := range v.correctionWords().Detail(d) {
-			body += "\n" + line
-		}
-	}
-	p.Add(page.Paragraph(v.T("%v：", "To %v", firm.Name)), page.Paragraph(body),
-		page.Paragraph(v.T("请尽快足额清缴。未按规定清缴的，将依照《碳排放权交易管理暂行条例》第二十四条处理。",
-			"Please surrender the rest without delay. Article 24 of the Interim Regulations on Carbon Emissions Trading applies to firms that do not.")),
-		page.Paragraph(v.self.Name+"\n"+v.Show(v.head.Day)), page.PrintButton{})
-	return p
+	return v.downloadable("firms", t)
 }
 
 func companyScreens() []*screen {
 	return []*screen{
-		{path: "firms", menu: text("履约情况", "Firms"), roles: supervisors, show: showFirms},
-		{path: "firms/{firm}", roles: supervisors, show: showFirm},
+		{path: "firms", menu: text("履约情况", "Companies"), roles: supervisors, show: showFirms},
+		{path: "firms/{firm}", show: showCompany},
+		{path: "accounts", menu: text("账户名录", "Accounts"), roles: accountKeepers, show: showAccounts},
 	}
 }

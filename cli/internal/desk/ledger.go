@@ -99,7 +99,7 @@ func (v *visit) parties() []tx.Party {
 	}
 	names := make(map[string]accountName, len(all))
 	for i := range all {
-		names[all[i].Id] = accountName{all[i].Name, all[i].Region}
+		names[all[i].Id] = accountName{all[i].Name, all[i].Region, all[i].USCC, sectorsOf(&all[i])}
 	}
 	v.desk.mu.Lock()
 	defer v.desk.mu.Unlock()
@@ -111,7 +111,10 @@ func (v *visit) parties() []tx.Party {
 const namesLifetime = time.Minute
 
 // accountName is what lists show of an account.
-type accountName struct{ name, region string }
+type accountName struct {
+	name, region, creditCode string
+	sectors                  []any
+}
 
 func (v *visit) account(id string) accountName {
 	lookup := func() (accountName, bool) {
@@ -188,10 +191,12 @@ func (v *visit) applications(in api.ListApplicationsRequest) []tx.Application {
 	})
 }
 
-func (v *visit) credits() []tx.ReductionHolding {
+func (v *visit) credits() []tx.ReductionHolding { return v.creditsOf(v.self.Id) }
+
+func (v *visit) creditsOf(party string) []tx.ReductionHolding {
 	all := list(v, func(cursor string) ([]tx.ReductionHolding, api.Page, error) {
 		out, err := v.desk.client.ListReductionHoldings(v.ctx,
-			&api.ListReductionHoldingsRequest{Party: v.self.Id, Cursor: cursor})
+			&api.ListReductionHoldingsRequest{Party: party, Cursor: cursor})
 		return out.GetHoldings(), out.GetPage(), err
 	})
 	return slices.DeleteFunc(all, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 })

@@ -2,38 +2,153 @@ package desk
 
 import (
 	"bytes"
+	"cmp"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 )
 
-// table returns a table with a text for when it is empty, and columns that are separated by "|".
+var lowerWord = regexp.MustCompile(`[a-z]+`)
+
+// table returns a table with a text for when it is empty, and columns that are separated by "|". If it grows long, it
+// is shown as a list with search, filters, sorting, pages and a download.
 func (v *visit) table(title, columns page.Text) *page.Table {
 	t := page.NewTable(title.In(v.Language), columns.In(v.Language))
+	t.Name = strings.Join(lowerWord.FindAllString(strings.ToLower(title.EN), 3), "-")
 	t.Empty = v.T("暂无记录。", "None.")
 	return t
 }
 
-// downloadKey names the table of a page that is wanted as a file.
-const downloadKey = "download"
+// category returns a cell with the names of enumeration values or terms, by which a list can be filtered.
+func (v *visit) category(values ...any) (c page.Cell) {
+	var labels []string
+	for _, value := range values {
+		labels = append(labels, v.Label(value))
+		c.Categories = append(c.Categories, page.Option{Value: page.English.Term(value), Label: v.Label(value)})
+	}
+	c.Text = strings.Join(labels, v.T("、", ", "))
+	return c
+}
 
-// downloadable offers a table as a file with this name.
+// stateTag is category for a status.
+func (v *visit) stateTag(value any, tone page.Tone) page.Cell {
+	c := v.category(value)
+	c.Tag = &tone
+	return c
+}
+
+const (
+	// downloadKey names the table of a page that is wanted as a file.
+	downloadKey = "download"
+	// totalsKey adds the row of totals to that file.
+	totalsKey = "totals"
+)
+
+// downloadable offers a table as a file with this name, even if it is short.
 func (v *visit) downloadable(name string, t *page.Table) *page.Table {
-	query := v.r.URL.Query()
-	query.Set(downloadKey, name)
-	t.Download = v.r.URL.EscapedPath() + "?" + query.Encode()
+	t.Name, t.Downloadable = name, true
 	return t
 }
 
-func (v *visit) writeTable(p *page.Page) {
-	name := v.in.Values.Get(downloadKey)
-	wanted := v.downloadable(name, &page.Table{}).Download
+// showsWhole reports whether a page must show every row: one that is signed, approved, or printed as a document.
+func (v *visit) showsWhole(p *page.Page) bool {
+	section, _, _ := strings.Cut(strings.TrimPrefix(v.r.URL.Path, v.link("")), "/")
+	whole := section == "check" || section == "review" && v.in.Values.Has("id")
 	p.Walk(func(b page.Block) {
-		if t, ok := b.(*page.Table); ok && t.Download == wanted && !v.answered {
-			var content bytes.Buffer
-			err := t.WriteCSV(&content)
-			v.sendFile(name+".csv", content.Bytes(), err)
+		_, printed := b.(page.PrintButton)
+		whole = whole || printed
+	})
+	return whole
+}
+
+// lists returns a page's tables, each with a name of its own, and what the reader asks of them. It leaves out the
+// report of a submission, which no address brings back, so that it is shown whole.
+func (v *visit) lists(p *page.Page) (tables []*page.Table, r page.ListRequest) {
+	r = page.ListRequest{Language: v.Language, Path: v.r.URL.EscapedPath(), Query: v.r.URL.Query()}
+	reported, uses, whole := map[*page.Table]bool{}, map[string]int{}, v.showsWhole(p)
+	(&page.Page{Blocks: v.report}).Walk(func(b page.Block) {
+		if t, ok := b.(*page.Table); ok {
+			reported[t] = true
 		}
 	})
+	p.Walk(func(b page.Block) {
+		t, ok := b.(*page.Table)
+		if !ok || reported[t] {
+			return
+		}
+		if tables = append(tables, t); whole || t.Whole {
+			t.Whole = true
+			return
+		}
+		t.Name = cmp.Or(t.Name, "table")
+		if uses[t.Name]++; uses[t.Name] > 1 {
+			t.Name += fmt.Sprint("-", uses[t.Name])
+		}
+		for key, values := range v.in.Values {
+			if strings.HasPrefix(key, t.Name+".") && key != page.ListButton {
+				r.Query[key], t.Searchable = values, true // also if the list has become short meanwhile
+			}
+		}
+		v.describeAccounts(t)
+	})
+	return tables, r
+}
+
+// arrangeLists shows the requested part of each long table. The forms must be filled in already.
+func (v *visit) arrangeLists(p *page.Page) {
+	inForm, offered := map[*page.Table]bool{}, map[string]bool{}
+	p.Walk(func(b page.Block) {
+		if f, ok := b.(*page.Form); ok && f.Table != nil {
+			inForm[f.Table] = true
+			for _, row := range f.Table.Rows {
+				offered[row[0].Pick] = true
+			}
+		}
+	})
+	if v.in.Values.Has(page.ListButton) && slices.ContainsFunc(v.in.Values["pick"], func(s string) bool { return !offered[s] }) {
+		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{Tone: page.Waiting,
+			Title: v.T("所选内容中有的已被处理，不再列出。", "Some selected rows have been dealt with meanwhile, and are no longer listed.")}))
+	}
+	tables, r := v.lists(p)
+	for _, t := range tables {
+		if t.Downloadable || t.Long() {
+			file := url.Values{downloadKey: {t.Name}}
+			if t.Totals != nil {
+				file.Set(totalsKey, "1")
+			}
+			t.Download = r.Address(file)
+		}
+		if t.Long() && len(t.Rows) > 0 {
+			t.Paginate(r, inForm[t])
+		}
+	}
+}
+
+// releasedHeadings are the first English headings of downloads that programs may read, where the screen's now differs.
+var releasedHeadings = map[string]string{"firms": "Firm", "emissions": "Firm", "allocation": "Firm"}
+
+// writeTable answers with all matching rows of a table as a file.
+func (v *visit) writeTable(p *page.Page) {
+	tables, r := v.lists(p)
+	if i := slices.IndexFunc(tables, func(t *page.Table) bool { return t.Name == v.in.Values.Get(downloadKey) }); i >= 0 {
+		t := tables[i]
+		if !t.Whole {
+			t.Select(r)
+		}
+		if heading, ok := releasedHeadings[t.Name]; ok && v.Language == page.English {
+			t.Columns[0] = heading
+		}
+		if v.in.Values.Has(totalsKey) {
+			t.Rows = slices.Concat(t.Rows, t.Footer())
+		}
+		var content bytes.Buffer
+		err := t.WriteCSV(&content)
+		v.sendFile(t.Name+".csv", content.Bytes(), err)
+	}
 	if !v.answered {
 		v.notFound()
 		v.writeFailure()

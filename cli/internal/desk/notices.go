@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strconv"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
@@ -104,7 +103,7 @@ func showNotice(v *visit) *page.Page {
 		p.Add(files)
 	}
 	facts := page.Facts{
-		{Label: v.T("类别", "Kind"), Value: capitalize(form.Name(v.Language, content.Kind))},
+		{Label: v.T("类别", "Kind"), Value: v.Label(content.Kind)},
 		{Label: v.T("发布时间", "Published"), Value: v.Show(n.Published)},
 	}
 	if content.Kind == tx.IncidentNotice {

@@ -3,11 +3,13 @@ package desk
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/sentence"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -30,27 +32,50 @@ func showStatement(v *visit) *page.Page {
 		}}
 	period.Fields[0].Optional, period.Fields[1].Optional = true, true
 	within := func(day tx.Day) bool { return day >= from && (to == 0 || day <= to) }
-	if p.Add(period); v.is(traders...) {
-		p.Add(v.pastTrades(within))
+	if to != 0 && to < from {
+		v.in.Fail("to", "截止日不能早于起始日。", "The period must not end before it begins.")
+	}
+	if p.Add(period); v.in.Failed() {
+		return p
+	}
+	m := v.movements(from, to)
+	if p.Add(v.balancesTable(m)); v.is(traders...) {
+		p.Add(v.pastTrades(within, from != 0 || v.in.Values.Get("trades.q") != "" || v.in.Values.Has(downloadKey)))
 	}
 	v.addOwnCorrections(p, within)
-	var events []*api.Event
-	v.fail(v.desk.client.EachEvent(v.ctx, &api.EventsRequest{Party: v.self.Id, Once: true}, func(e *api.Event) error {
-		if within(e.Time.Day()) {
-			events = append(events, e)
-		}
-		return nil
-	}))
-	slices.Reverse(events)
-	if len(events) > statementRows && !v.in.Values.Has(downloadKey) {
-		p.Add(page.Paragraph(v.T("共%v笔，以下是最近%v笔；导出的文件包含全部。",
-			"Of %v entries these are the newest %v. The download has all.",
-			len(events), statementRows)))
-		events = events[:statementRows]
+	p.Add(v.entriesTable(m))
+	if len(m.blocks) < len(m.events) {
+		p.Add(page.Paragraph(v.T("同时登记的多笔业务，其资金变动合并列在最后一笔。",
+			"Where several entries were booked at the same moment, the last one shows the money of them all.")))
 	}
-	t := v.table(text("账户流水", "Entries"),
-		text("时间|事项|结果|变动后持仓（吨）|凭证", "Time|Entry|Result|Holdings after it (t)|Evidence"))
-	for _, e := range events {
+	return p
+}
+
+func (v *visit) balancesTable(m *movements) *page.Table {
+	t := v.table(text("余额", "Balances"), text("项目", "Item"))
+	for _, name := range []term.Text{term.OpeningBalance, term.Increase, term.Decrease, term.ClosingBalance} {
+		t.Columns = append(t.Columns, v.Label(name))
+	}
+	t.Row(v.T("资金（元）", "Money (yuan)"), m.money.opening, m.money.in, m.money.out, m.money.closing())
+	for _, vintage := range slices.Sorted(maps.Keys(m.vintages)) {
+		b := m.vintages[vintage]
+		t.Row(v.T("%v（吨）", "%v (t)", vintage), b.opening, b.in, b.out, b.closing())
+	}
+	return v.downloadable("balances", t)
+}
+
+func (v *visit) entriesTable(m *movements) *page.Table {
+	t := v.table(text("账户流水", "Entries"), text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
+		"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
+	blocks := m.blocks
+	for _, e := range slices.Backward(m.events) {
+		var change, balance any
+		if last := len(blocks) - 1; last >= 0 && blocks[last].height == e.Height {
+			if balance = blocks[last].balance; blocks[last].change != 0 {
+				change = blocks[last].change
+			}
+			blocks = blocks[:last]
+		}
 		result := page.Tag(v.T("已登记", "Booked"), page.Good)
 		if !e.Accepted {
 			result = page.Tag(v.T("已拒绝", "Rejected"), page.Bad)
@@ -59,10 +84,9 @@ func showStatement(v *visit) *page.Page {
 		for _, h := range e.Holdings {
 			held = append(held, h.Instrument+"\u00a0"+tx.Grouped(int64(h.Tonnes)))
 		}
-		t.Row(e.Time, v.eventCell(e), result, strings.Join(held, v.T("；", "; ")), v.proofLink(e.Id))
+		t.Row(e.Time, v.eventCell(e), result, strings.Join(held, v.T("；", "; ")), v.proofLink(e.Id), change, balance)
 	}
-	p.Add(v.downloadable("statement", t))
-	return p
+	return v.downloadable("statement", t)
 }
 
 func (v *visit) eventCell(e *api.Event) page.Cell {
@@ -74,14 +98,15 @@ func (v *visit) eventCell(e *api.Event) page.Cell {
 		says, _ := v.describe(sentence.Figures, &e.Operations[i], e.GetReceipt().GetParty())
 		lines = append(lines, says)
 	}
+	all := strings.Join(lines, "\n")
 	if len(lines) > maxDetailLines && !v.in.Values.Has(downloadKey) {
 		lines = append(lines[:maxDetailLines], fmt.Sprintf("… (%d)", len(lines)))
 	}
-	return page.Cell{Text: v.title(e.Operations), Note: strings.Join(lines, "\n")}
+	return page.Cell{Text: v.title(e.Operations), Note: strings.Join(lines, "\n"), Keywords: all}
 }
 
 // pastTrades lists the trades of a period, newest day first. The own orders tell which days have any.
-func (v *visit) pastTrades(within func(tx.Day) bool) *page.Table {
+func (v *visit) pastTrades(within func(tx.Day) bool, complete bool) *page.Table {
 	var days []tx.Day
 	for _, o := range v.ownOrders() {
 		if o.Filled > 0 && within(o.Day) {
@@ -90,7 +115,7 @@ func (v *visit) pastTrades(within func(tx.Day) bool) *page.Table {
 	}
 	slices.SortFunc(days, func(a, b tx.Day) int { return cmp.Compare(b, a) })
 	title := text("成交记录", "Trades")
-	if days = slices.Compact(days); len(days) > statementDays && !v.in.Values.Has(downloadKey) {
+	if days = slices.Compact(days); len(days) > statementDays && !complete {
 		days, title = days[:statementDays], text("最近的成交记录（导出的文件包含全部）", "Latest trades (the download has all)")
 	}
 	return v.tradesTable(title, days...)

@@ -63,7 +63,7 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 	case v.err == nil && (s == nil || !s.allows(v.self.Role)):
 		v.err = errNoPage
 	}
-	if v.err == nil && r.Method == http.MethodPost {
+	if v.err == nil && r.Method == http.MethodPost && !page.ApplyListButton(v.in.Values) {
 		s.submit(v)
 	}
 	var p *page.Page
@@ -74,7 +74,7 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 	case v.answered:
 	case v.err != nil:
 		v.writeFailure()
-	case v.in.Values.Has(downloadKey):
+	case v.in.Values.Has(downloadKey) && !v.in.Failed():
 		v.writeTable(p)
 	case v.in.Failed():
 		v.write(http.StatusUnprocessableEntity, p)
@@ -86,6 +86,7 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 // write completes a page, and sends it.
 func (v *visit) write(status int, p *page.Page) {
 	v.refill(p)
+	v.arrangeLists(p)
 	page.Write(v.w, status, v.frame(), p)
 }
 
@@ -142,12 +143,12 @@ func (v *visit) chosenYear(byDefault tx.Year) tx.Year {
 	return byDefault
 }
 
-// addYearTabs links to the same screen for other years, if there are any.
-func (v *visit) addYearTabs(p *page.Page, path string, years []tx.Year, current tx.Year) {
+// addYearTabs links to the same screen for other years, if there are any, with further pairs of keys and values.
+func (v *visit) addYearTabs(p *page.Page, path string, years []tx.Year, current tx.Year, pairs ...any) {
 	tabs := &page.Tabs{Label: v.T("年度", "Year")}
 	for _, year := range years {
-		tabs.Links = append(tabs.Links,
-			page.Link{Text: v.T("%v年度", "%v", year), Href: v.link(path, "year", year), Current: year == current})
+		href := v.link(path, append([]any{"year", year}, pairs...)...)
+		tabs.Links = append(tabs.Links, page.Link{Text: v.T("%v年度", "%v", year), Href: href, Current: year == current})
 	}
 	if len(years) > 1 {
 		p.Add(tabs)

@@ -2,6 +2,7 @@ package page
 
 import (
 	"io"
+	"reflect"
 	"strings"
 
 	"carbonledger/cli/internal/table"
@@ -15,8 +16,17 @@ type Table struct {
 	Columns      []string
 	Rows         [][]Cell
 	Totals       []Cell
+	// Details is how many of the last columns are shown below the row's name. In a file they are ordinary columns.
+	Details int
+	// Name identifies the table in addresses, and names its file.
+	Name string
+	// Searchable and Downloadable give a short table what a long one has. Whole shows every row, in the given order.
+	Searchable, Downloadable, Whole bool
+
 	// Download is the address of the table as a file; empty if there is none.
 	Download string
+	// List is set by Paginate.
+	List *List
 }
 
 // Cell is one cell. Row turns other values into cells.
@@ -31,7 +41,13 @@ type Cell struct {
 	// Pick adds a checkbox with this value to the form field "pick".
 	Pick   string
 	Picked bool
-	number bool
+	// Account is the ID of the account that the cell names. Keywords are searched, but not shown.
+	Account, Keywords string
+	// Categories give the cell's column a filter, as a Tag does.
+	Categories []Option
+
+	number, money bool
+	amount        int64
 }
 
 // Number reports whether the cell is aligned as a number.
@@ -67,8 +83,12 @@ func cells(values []any) []Cell {
 			row[i] = v
 		case Link:
 			row[i] = Cell{Text: v.Text, Href: v.Href}
-		case tx.Tonnes, tx.Fen, int, int64, uint32, uint64:
-			row[i] = Cell{Text: bare(v), number: true}
+		case tx.Fen:
+			row[i] = Cell{Text: bare(v), number: true, money: true, amount: int64(v)}
+		case tx.Tonnes, int, int64:
+			row[i] = Cell{Text: bare(v), number: true, amount: reflect.ValueOf(v).Int()}
+		case uint32, uint64:
+			row[i] = Cell{Text: bare(v), number: true, amount: int64(reflect.ValueOf(v).Uint())}
 		default:
 			row[i] = Cell{Text: bare(v)}
 		}
@@ -76,39 +96,22 @@ func cells(values []any) []Cell {
 	return row
 }
 
-// Numeric reports whether a column holds numbers.
-func (t *Table) Numeric(column int) bool {
-	for _, row := range t.Rows {
-		if row[column].number {
-			return true
-		}
-	}
-	return false
-}
-
-// Body returns the rows, with a missing value aligned like the numbers of its column.
-func (t *Table) Body() [][]Cell {
-	for column := range t.Columns {
-		if t.Numeric(column) {
-			for _, row := range t.Rows {
-				row[column].number = row[column].number || row[column].Text == None
-			}
-		}
-	}
-	return t.Rows
-}
+var plainNumber = strings.NewReplacer(",", "", "−", "-")
 
 // WriteCSV writes the table for a spreadsheet program. No text becomes a formula there.
 func (t *Table) WriteCSV(w io.Writer) error {
-	plain := strings.NewReplacer(",", "", "−", "-")
 	rows := [][]string{t.Columns}
 	for _, row := range t.Rows {
 		texts := make([]string, len(row))
 		for i, c := range row {
 			if texts[i] = c.Text; c.number {
-				texts[i] = plain.Replace(c.Text)
+				texts[i] = plainNumber.Replace(c.Text)
 			} else if c.Note != "" {
 				texts[i] += " (" + c.Note + ")"
+			} else if c.Text == "" {
+				for _, l := range c.Links {
+					texts[i] = strings.TrimSpace(texts[i] + "\n" + l.Text)
+				}
 			}
 		}
 		rows = append(rows, texts)
