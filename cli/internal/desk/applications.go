@@ -72,7 +72,7 @@ func showApplications(v *visit) *page.Page {
 		return p
 	}
 	t := v.table(text("待审核", "To decide"),
-		text("单位|数量（吨）|品种|事项|批准后|提交日", "Firm|Tonnes|Vintage|Application|If approved|Submitted"))
+		text("单位|数量（吨）|品种|事项|批准后|提交日", "Company|Tonnes|Vintage|Application|If approved|Submitted"))
 	obligations := map[tx.Year][]tx.Obligation{}
 	var sum tx.Tonnes
 	for _, a := range open {
@@ -82,11 +82,12 @@ func showApplications(v *visit) *page.Page {
 	}
 	t.Total(v.T("合计", "Total"), sum, "", "", "", "")
 	remark := form.Field[string](v.Language, "remark", v.T("审核意见", "Remark"))
-	remark.Hint = v.T("申请单位可以看到。退回时必填。", "The firms can read it. A refusal needs one.")
-	p.Add(&page.Form{Table: t, Fields: []page.Field{remark}, Buttons: []page.Button{
+	remark.Hint = v.T("申请单位可以看到。退回时必填。", "The companies can read it. A refusal needs one.")
+	decision := page.Field{Name: "do", Label: v.T("审核结果", "Decision"), Control: page.Radios, Options: []page.Option{
 		{Label: v.T("批准所选申请", "Approve the selected"), Value: "approve"},
-		{Label: v.T("退回所选申请", "Refuse the selected"), Value: "refuse", Secondary: true},
-	}})
+		{Label: v.T("退回所选申请", "Refuse the selected"), Value: "refuse"},
+	}}
+	p.Add(&page.Form{Table: t, Fields: []page.Field{decision, remark}, Buttons: v.continueButton()})
 	return p
 }
 
@@ -132,7 +133,9 @@ func picked[T any](v *visit, items []T, key func(*T) string) (chosen []*T) {
 
 func submitDecisions(v *visit) {
 	approve, remark := v.in.Values.Get("do") == "approve", form.Optional[string](v.in, "remark")
-	if !approve && remark == "" {
+	if !approve && v.in.Values.Get("do") != "refuse" {
+		v.in.Undecided("do")
+	} else if !approve && remark == "" {
 		v.in.Fail("remark", "请说明退回的理由。", "Say why you refuse.")
 	}
 	open, _ := v.undecided()

@@ -22,6 +22,10 @@ func (v *visit) ccerFiles() []tx.ProjectFile {
 	if v.is(tx.CCERRegistry) {
 		in = ccerdata.ListProjectFilesRequest{Turn: tx.RegistrysTurn}
 	}
+	return v.projectFiles(in)
+}
+
+func (v *visit) projectFiles(in ccerdata.ListProjectFilesRequest) []tx.ProjectFile {
 	return list(v, func(cursor string) ([]tx.ProjectFile, api.Page, error) {
 		in.Cursor = cursor
 		out, err := v.ccerData().ListProjectFiles(v.ctx, &in)
@@ -137,6 +141,9 @@ func (v *visit) addCCERFiles(a *agenda) {
 func (v *visit) words(w ccerview.Words) string { return v.T(w.ZH, capitalize(w.EN)) }
 
 func showCCER(v *visit) *page.Page {
+	if number := v.in.Values.Get("retirement"); number != "" {
+		return v.retirementCertificate(number)
+	}
 	p := &page.Page{Title: v.T("温室气体自愿减排（CCER）", "Voluntary reductions (CCER)")}
 	files := v.table(text("项目文件", "Files"),
 		text("文件|办理|状态|等待|期限|减排量（吨）", "File|Action|Status|Waits for|Due|Tonnes"))
@@ -166,6 +173,6 @@ func showCCER(v *visit) *page.Page {
 			v.words(ccerview.Status(&project)), project.Design.Methodology, project.Issued)
 	}
 	p.Add(projects, page.Buttons{{Text: v.T("公示新项目", "Publish a new project"), Href: v.action("PublishProject")}},
-		v.creditsTable())
+		v.creditsTable(), v.retirementsTable())
 	return p
 }

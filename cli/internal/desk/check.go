@@ -1,8 +1,12 @@
 package desk
 
 import (
+	"slices"
+	"strings"
+
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 )
 
 // showDraft shows a draft as it stands: to check and sign, or with its outcome.
@@ -11,11 +15,15 @@ func showDraft(v *visit) *page.Page {
 	if !ok {
 		return v.notFound()
 	}
+	return v.draftPage(d)
+}
+
+func (v *visit) draftPage(d draft.Draft) *page.Page {
 	if v.namesFresh = d.Failure != nil || d.State == draft.Unconfirmed; !v.namesFresh {
 		v.loadSelf()
 	}
 	defer func() { v.err = nil }() // the draft's own state matters most when no node answers
-	p := &page.Page{Caption: v.title(d.Operations())}
+	p := &page.Page{Caption: v.heading(&d)}
 	if v.in.Values.Has("repeated") && d.State != draft.Unsigned {
 		p.Add(&page.Message{Tone: page.Waiting,
 			Title: v.T("此业务已经签署过，没有重复提交。", "This was already signed. It was not sent twice.")})
@@ -36,7 +44,14 @@ func showDraft(v *visit) *page.Page {
 
 func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	back := page.Link{Text: v.T("返回修改", "Change"), Href: v.link("") + originOf(d).back}
-	p.Title = v.T("核对并签名", "Check and sign")
+	if d.Refusal == nil {
+		p.Caption, p.Title = v.T("核对并签名", "Check and sign"), p.Caption
+		var meanings []string
+		for _, op := range effective(d) {
+			meanings = appendNew(meanings, signed.Meaning(v.Language, &op))
+		}
+		p.Lead = strings.TrimSpace(strings.Join(meanings, " "))
+	}
 	switch {
 	case d.Refusal != nil:
 		p.Title = v.T("账本不会受理此业务", "The ledger would reject this")
@@ -53,12 +68,13 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	default:
 		p.Add(v.routeMessage(d))
 	}
-	p.Add(v.summary(d)...)
 	if back.Primary = true; d.Refusal != nil || d.Expired() {
+		p.Add(v.summary(d)...)
 		p.Add(page.Buttons{back})
 		return
 	}
-	p.Add(v.consequences(d)...)
+	p.Add(v.summary(d, slices.Concat(v.beforeAndAfter(d), v.consequences(d))...)...)
+	p.Add(v.wayOut(d))
 	checks, slips := v.seriesChecks(d)
 	p.Blocks = append(checks, p.Blocks...)
 	p.Blocks = append(v.pitfalls(d), p.Blocks...)

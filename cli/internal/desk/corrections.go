@@ -23,7 +23,11 @@ func (v *visit) hasCorrections() bool {
 func (v *visit) correctionsTable(title page.Text, records []tx.CorrectionRecord) *page.Table {
 	t, words := v.table(title, text("记录|项目|更正前|更正后", "Entry|Value|Before|After")), v.correctionWords()
 	for _, r := range records {
-		entry := page.Cell{Text: words.Title(&r), Note: strings.Join(words.Source(&r), "\n")}
+		named := r
+		if named.Party = v.name(r.Party); r.Subject == r.Party {
+			named.Subject = named.Party
+		}
+		entry := page.Cell{Text: words.Title(&named), Note: strings.Join(words.Source(&r), "\n")}
 		if r.Height != 0 {
 			entry.Note = v.Show(r.Day) + " · " + v.name(r.Sender) + "\n" + entry.Note
 		}

@@ -107,7 +107,7 @@ func TestLargestFirm(t *testing.T) {
 	// The command's preview computes every month from all its values.
 	tonnes := regexp.MustCompile(`verification gives ([\d,]+)`).FindStringSubmatch(ran.Err)[1]
 	n.person("region").sign("en/actions/ConfirmVerification", "Entity", "mill", "Year", "2025", "Tonnes", tonnes, "Document", "V-1")
-	contains(t, n.person("region-2").approveAll().text(), "nothing more to do")
+	contains(t, n.person("region-2").approveAll().text(), "Verified emissions for 2025: "+tonnes)
 	n.run("mill emission object --year 2025 --text Wrong",
 		"region emission decide mill --year 2025 --uphold --text Right --document O-1",
 		"ministry emission edition publish --year 2025 --document E-2")
@@ -120,7 +120,7 @@ func TestLargestFirm(t *testing.T) {
 		p = n.person(name)
 		signed = p.sign("en/review/file", "request-content", "@"+request)
 	}
-	contains(t, signed.text(), "nothing more to do")
+	contains(t, signed.text(), "Receipt Booked")
 	n.run("region emission confirm mill --year 2025 --document V-2 --tonnes "+tonnes,
 		"ministry emission fix-balance --year 2025 --sector steel --document B-1",
 		"region emission draw-table --ready --year 2025 --stage final --document T-1",

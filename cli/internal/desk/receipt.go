@@ -23,7 +23,7 @@ func (v *visit) describeReceipt(p *page.Page, d *draft.Draft) {
 		if r.Reason == tx.Accepted {
 			result, accepted = page.Tag(v.T("已登记", "Booked"), page.Good), accepted+1
 		}
-		receipts.Row(page.Cell{Text: fmt.Sprint(r.Index), Note: part.ID.String()}, result, r.Time, v.proofLink(r.Id))
+		receipts.Row(fmt.Sprint(r.Index), result, r.Time, v.proofLink(r.Id))
 	}
 	if no := d.Rejection(); no != nil {
 		p.Title = v.T("账本拒绝了此业务", "The ledger rejected this")
@@ -37,40 +37,9 @@ func (v *visit) describeReceipt(p *page.Page, d *draft.Draft) {
 	} else {
 		p.Add(v.confirmation(d)...)
 	}
-	p.Add(v.summary(d)...)
-	p.Add(v.consequences(d)...)
-	p.Add(receipts, page.PrintButton{})
-}
-
-// confirmation says what an accepted draft has achieved, and what comes next.
-func (v *visit) confirmation(d *draft.Draft) []page.Block {
-	operations := d.Operations()
-	last := &operations[len(operations)-1]
-	done := &page.Confirmation{Title: v.T("已登记", "Booked"), Text: v.T("业务已办理完毕。", "There is nothing more to do.")}
-	next := page.Buttons{{Text: v.T("返回首页", "Go to the home page"), Href: v.link("")}}
-	switch {
-	case d.Route == draft.Prepare:
-		done.Title = v.T("已提交复核", "Sent for approval")
-		done.Text = v.T("同事在其工作台复核后才会生效。", "It takes effect when a colleague approves it at their desk.")
-	case last.GetApprove() != nil:
-		done.Title = v.T("已复核", "Approved")
-		if v.stillWaiting(tx.ID(last.GetApprove().Prepared)) {
-			done.Text = v.T("还须其他同事复核后才会生效。", "It takes effect when more colleagues have approved it.")
-		} else if v.err != nil {
-			done.Text = v.T("您的复核已登记。", "Your approval is booked.")
-		}
-	case last.GetTakeOrders() != nil || last.GetTakeBest() != nil || last.GetAcceptBlock() != nil:
-		done.Title = v.T("已成交", "Traded")
-		done.Text = v.T("配额和资金在今日收市后交收。", "Allowances and money change hands after today's close.")
-		next = append(next, page.Link{Text: v.T("返回交易", "Back to trading"), Href: v.link("") + originOf(d).screen()})
-	case last.OrderReference() != nil:
-		done.Title = v.T("申报已登记", "Order placed")
-		done.Text = v.T("相应的资金或配额已锁定，直至成交、撤单或收市。",
-			"Its money or allowances are locked until it trades, you withdraw it, or the day closes.")
-		next = append(next, page.Link{Text: v.T("返回交易", "Back to trading"), Href: v.link("") + originOf(d).screen()})
-	case draft.OwnName(last) != nil:
-		done.Title = v.T("申请已提交", "Application submitted")
-		done.Text = v.T("正在等待审核，进度见首页。", "It now waits for a decision. The home page shows its progress.")
+	p.Add(page.Heading(v.T("签署内容", "What was signed")))
+	if p.Add(v.summary(d, v.consequences(d)...)...); accepted > 0 {
+		p.Add(v.wayOut(d))
 	}
-	return []page.Block{done, next}
+	p.Add(receipts, page.PrintButton{})
 }

@@ -75,7 +75,7 @@ func TestDoubleClickBooksOnce(t *testing.T) {
 	n := shortFirm(t)
 	p := n.person("entity-1")
 	check := p.propose("en/actions/MoveHolding", move...)
-	contains(t, check.text(), "The dry run passed", "100 t (one hundred tonnes)")
+	contains(t, check.text(), "The dry run passed", "100 t one hundred tonnes")
 	n.wantMoved(0)
 	var clicks sync.WaitGroup
 	answers := make([]string, 8)
@@ -85,7 +85,7 @@ func TestDoubleClickBooksOnce(t *testing.T) {
 	}
 	clicks.Wait()
 	all := strings.Join(answers, "\n")
-	if booked, repeated := strings.Count(all, "There is nothing more to do"),
+	if booked, repeated := strings.Count(all, "Booked CEA23 in the registry holding"),
 		strings.Count(all, "It was not sent twice"); booked != 8 || repeated != 7 {
 		t.Errorf("%d receipts, of which %d say that they are repeated:\n%s", booked, repeated, all)
 	}
@@ -151,7 +151,7 @@ func TestReceiptLostWhileSigning(t *testing.T) {
 	contains(t, p.propose("en/actions/MoveHolding", move...).text(), "You signed exactly the same")
 	for _, link := range p.links(home) {
 		if strings.HasPrefix(link, "en/check/") {
-			contains(t, p.post(link).text(), "There is nothing more to do")
+			contains(t, p.post(link).text(), "Booked CEA23 in the registry holding")
 		}
 	}
 	n.wantMoved(100)
@@ -202,7 +202,7 @@ func TestSigningDeviceFails(t *testing.T) {
 	contains(t, sit(t, config).get("zh/account").text(), "密钥未能签名")
 	n.wantMoved(0)
 	device.Set(t, signertest.Healthy)
-	contains(t, p.post(check.path).text(), "There is nothing more to do")
+	contains(t, p.post(check.path).text(), "Booked CEA23 in the registry holding")
 	n.wantMoved(100)
 }
 

@@ -84,7 +84,7 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 
 	n.run("entity-1 ccer apply 1 --report 1 --commitment " + zeroHash)
 	registry, review := seat("ccer-registry"), "ccer review 1 --report 1 --document R"+served+" --review "
-	second := []string{"Project", "1", "Report", "1", "Review", "2", "Document", "R"}
+	second := []string{"Project", "1", "Report", "1", "Review", "2", "Returned", "no", "Document", "R"}
 	signs("ccer-registry", review+"1", matches, "opinion of the body, sent by body")
 	contains(t, registry.propose("en/actions/ReviewFile", second...).text(), matches)
 	service.Stop()
@@ -133,7 +133,7 @@ func TestADesignThatIsNotUploaded(t *testing.T) {
 		"ccer-registry ccer review 2 --review 1 --document R --return"+served, "entity-1 ccer apply 2 --commitment "+zeroHash)
 
 	registry := n.personAt(service.URL, "ccer-registry")
-	check := registry.propose("en/actions/ReviewFile", "Project", "2", "Review", "1", "Document", "R")
+	check := registry.propose("en/actions/ReviewFile", "Project", "2", "Review", "1", "Returned", "no", "Document", "R")
 	contains(t, check.text(), absent, "commitment of the owner")
 	contains(t, registry.post(check.path).text(), "Nothing was signed")
 	contains(t, registry.post(check.path, "slips", code, "unusual", "on").text(), "Booked")

@@ -1,7 +1,7 @@
 package desk
 
 import (
-	"fmt"
+	"encoding/hex"
 	"math/big"
 	"slices"
 	"strings"
@@ -15,34 +15,122 @@ import (
 	"carbonledger/tx"
 )
 
-// summary says in words and totals what a signature under a draft is good for. It is made from the bytes that are
-// signed; only the accounts' names are a node's word.
-func (v *visit) summary(d *draft.Draft) []page.Block {
-	from, party := originOf(d), d.Parts[0].Body.Party
-	operations := d.Operations()
-	if len(from.prepared) > 0 {
-		operations = withPrepared(operations, from.prepared)
+// summary shows everything that a signature under a draft is good for, and then its effects. It is made from the bytes
+// that are signed; only names and labels are a node's word.
+func (v *visit) summary(d *draft.Draft, effects ...page.Block) []page.Block {
+	from, known := originOf(d), v.newLookup(d)
+	operations, reader := withPrepared(d.Operations(), from.prepared), known.reader()
+	if from.uploads != nil {
+		reader.FileNames = from.uploads.names
 	}
-	blocks := []page.Block{v.totals(d, operations), v.sentences(party, operations, from.details != nil)}
-	blocks = append(blocks, v.draftFiles(d)...)
+	reader.FoldLists = from.details != nil && operations[0].GetFileEvidence() != nil
+	blocks, technical := reader.Blocks(operations)
+	blocks = slices.Concat([]page.Block{v.envelope(d, known)}, blocks, []page.Block{v.totals(operations)}, effects, v.draftFiles(d))
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}
-	return append(blocks, v.waysOut(d))
+	return append(blocks, &page.Fold{Label: v.T("技术信息：哈希、公钥和编号", "Technical details: hashes, keys and references"),
+		Blocks: []page.Block{append(technical, v.identifiers(d)...)}})
 }
 
-// waysOut says what can be done if a draft, or what it approves, is wrong.
-func (v *visit) waysOut(d *draft.Draft) *page.Table {
-	operations := d.Operations()
-	if slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetApprove() != nil }) {
-		operations = withPrepared(operations, originOf(d).prepared)
+// envelope says for whom a draft is, who has signed it, and how long it holds.
+func (v *visit) envelope(d *draft.Draft, known *lookup) page.Facts {
+	facts := page.Facts{{Label: v.T("办理单位", "On behalf of"), Value: known.Account(known.party)}}
+	var names []string
+	signers := allSigners(d)
+	for _, key := range signers {
+		if name := known.Person(key); name != "" {
+			names = append(names, name)
+		}
 	}
-	t := v.table(text(recourse.Title.Chinese, recourse.Title.English), text("业务|补救方式", "Action|Way out"))
-	for _, r := range recourse.Kinds(operations) {
-		way := recourse.Of(r, v.head.ProtocolVersion, recourse.ByTitle)
-		t.Row(v.ruleName(r), v.T(way.Chinese, way.English))
+	if others := len(signers) - len(names); others > 0 {
+		names = append(names, v.count(others, "其他%v人", "1 other person", "%v other people"))
 	}
-	return t
+	if len(signers) > 1 || len(signers) == 1 && d.State != draft.Answered {
+		facts = append(facts, page.Fact{Label: v.T("已签名", "Signed by"), Value: strings.Join(names, v.T("、", ", "))})
+	}
+	for _, part := range d.Parts {
+		if part.Body.Expiry != 0 {
+			facts = appendNew(facts, page.Fact{Label: v.T("签名有效期至", "Expires"), Value: v.Show(part.Body.Expiry)})
+		}
+	}
+	return facts
+}
+
+// allSigners are those of a draft and of what it approves.
+func allSigners(d *draft.Draft) (keys []tx.PublicKey) {
+	for _, op := range d.Operations() {
+		if id, ok := preparedID(&op); ok {
+			keys = append(keys, originOf(d).prepared[id].GetSigners()...)
+		}
+	}
+	return append(keys, d.Signers()...)
+}
+
+// identifiers are the remaining fields of a draft's transactions.
+func (v *visit) identifiers(d *draft.Draft) (facts page.Facts) {
+	add := func(zh, en, value string) { facts = appendNew(facts, page.Fact{Label: v.T(zh, en), Value: value}) }
+	for _, part := range d.Parts {
+		add("网络", "Network", part.Body.ChainId)
+		add("办理单位的账户标识", "Account of the sender", part.Body.Party)
+		add("业务参考号", "Reference", part.Body.Reference)
+		add("随机值", "Salt", hex.EncodeToString(part.Body.Salt))
+		add("交易哈希", "Transaction ID", part.ID.String())
+	}
+	for _, key := range allSigners(d) {
+		add("签署人公钥", "Key of a signer", key.String())
+	}
+	return facts
+}
+
+// totals has the sums that no single field shows: of several operations of one kind, and of tonnes at a price.
+func (v *visit) totals(operations []tx.Operation) (facts page.Facts) {
+	all := v.addUp(operations)
+	for _, t := range all {
+		if t.count > 1 || t.tonnes.Sign() != 0 && t.money.Sign() != 0 {
+			fact := v.totalFact(t)
+			if fact.Label = v.T("合计", "Total"); len(all) > 1 {
+				fact.Label = v.T("%v合计", "%v", t.label)
+			}
+			facts = append(facts, fact)
+		}
+	}
+	return facts
+}
+
+// wayOut says whether a draft, or what it approves, can be undone.
+func (v *visit) wayOut(d *draft.Draft) *page.Message {
+	m := &page.Message{Title: v.T(recourse.Title.Chinese, recourse.Title.English)}
+	operations := principal(effective(d))
+	kinds, final := recourse.Kinds(operations), 0
+	approves := slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetDecideApplication().GetApproved() })
+	for _, r := range kinds {
+		way, ways := recourse.Alone(r, v.head.ProtocolVersion), r.WaysOut(max(v.head.ProtocolVersion, r.Since))
+		line := v.T(way.Chinese, way.English)
+		if r.Operation == "DecideApplication" && !approves {
+			line = v.T("申请单位可以重新申请。", "The company can apply again.")
+		} else if len(ways[0].By) == 0 || r.Operation == "DecideApplication" && slices.ContainsFunc(operations, approvesForGood) {
+			if final++; len(kinds) == 1 && ways[0].English == "" {
+				continue
+			}
+		}
+		if len(kinds) > 1 {
+			line = v.T("%v：%v", "%v: %v", v.ruleName(r), line)
+		}
+		m.Lines = append(m.Lines, line)
+	}
+	if final == len(kinds) {
+		m.Tone, m.Title = page.Waiting, v.T("此业务办理后不可撤销。", "This cannot be undone.")
+	} else if final > 0 {
+		m.Tone, m.Title = page.Waiting, v.T("其中部分业务办理后不可撤销。", "Part of this cannot be undone.")
+	}
+	return m
+}
+
+// approvesForGood reports whether an operation approves an application other than a surrender, which alone can be reversed.
+func approvesForGood(op tx.Operation) bool {
+	d := op.GetDecideApplication()
+	return d.GetApproved() && d.Kind != tx.SurrenderApplication && d.Kind != tx.OnBehalfApplication
 }
 
 // withPrepared adds, after each approval or withdrawal, the operations that it is about.
@@ -90,38 +178,6 @@ func (v *visit) describe(wording sentence.Wording, op *tx.Operation, party strin
 	return lines[0], lines[1:]
 }
 
-// sentences has one row for each operation. With fold, the lines of detail are closed at first, because the page shows
-// them in a better form.
-func (v *visit) sentences(party string, operations []tx.Operation, fold bool) *page.Table {
-	t := v.table(text("签署内容", "What is signed"), text("事项|涉及单位", "Item|Accounts named"))
-	wording, named := sentence.Words, false
-	if len(operations) > 3 {
-		wording = sentence.Figures
-	}
-	for i := range operations {
-		says, details := v.describe(wording, &operations[i], party)
-		if len(operations) > 1 {
-			says = fmt.Sprintf("%d. %s", i+1, says)
-		}
-		var names []string
-		for _, id := range form.Accounts(operations[i : i+1]) {
-			names, named = append(names, v.name(id)), true
-		}
-		item := page.Cell{Text: says, Note: strings.Join(details, "\n")}
-		if fold && len(details) > 0 {
-			item.Fold = v.T("明细", "Details")
-		}
-		t.Row(item, strings.Join(names, v.T("、", ", ")))
-	}
-	if !named {
-		t.Columns = t.Columns[:1]
-		for i := range t.Rows {
-			t.Rows[i] = t.Rows[i][:1]
-		}
-	}
-	return t
-}
-
 // total sums operations of one kind.
 type total struct {
 	label         string
@@ -130,7 +186,9 @@ type total struct {
 }
 
 func (t *total) add(op *tx.Operation) {
-	t.count++
+	if t.count++; op.GetSetKeyLimit() != nil || op.GetStateTotals() != nil {
+		return // their amounts move nothing
+	}
 	trade := func(tonnes tx.Tonnes, price tx.Fen) {
 		t.tonnes.Add(&t.tonnes, big.NewInt(int64(tonnes)))
 		t.money.Add(&t.money, new(big.Int).Mul(big.NewInt(int64(tonnes)), big.NewInt(int64(price))))
@@ -153,7 +211,13 @@ func (t *total) add(op *tx.Operation) {
 
 // sums returns one fact for each kind of operation, because a move and a surrender of the same tonnes do not add up.
 func (v *visit) sums(operations []tx.Operation) (facts page.Facts) {
-	var totals []*total
+	for _, t := range v.addUp(operations) {
+		facts = append(facts, v.totalFact(t))
+	}
+	return facts
+}
+
+func (v *visit) addUp(operations []tx.Operation) (totals []*total) {
 	for i := range operations {
 		op := &operations[i]
 		label := v.operationName(op)
@@ -170,23 +234,24 @@ func (v *visit) sums(operations []tx.Operation) (facts page.Facts) {
 		}
 		totals[at].add(op)
 	}
-	for _, t := range totals {
-		var parts []string
-		if t.count > 1 || t.tonnes.Sign() == 0 && t.money.Sign() == 0 {
-			parts = append(parts, v.count(t.count, "%v项", "1 item", "%v items"))
-		}
-		if t.tonnes.Sign() != 0 {
-			parts = append(parts, v.Show(tx.Tonnes(t.tonnes.Int64())))
-		}
-		if t.money.Sign() != 0 {
-			parts = append(parts, v.T("共%v", "%v in total", tx.Fen(t.money.Int64())))
-		}
-		if !t.tonnes.IsInt64() || !t.money.IsInt64() {
-			parts = []string{v.T("合计超出上限，请勿签名", "the total is out of range: do not sign")}
-		}
-		facts = append(facts, page.Fact{Label: t.label, Value: strings.Join(parts, v.T("，", ", "))})
+	return totals
+}
+
+func (v *visit) totalFact(t *total) page.Fact {
+	var parts []string
+	if t.count > 1 || t.tonnes.Sign() == 0 && t.money.Sign() == 0 {
+		parts = append(parts, v.count(t.count, "%v项", "1 item", "%v items"))
 	}
-	return facts
+	if t.tonnes.Sign() != 0 {
+		parts = append(parts, v.Show(tx.Tonnes(t.tonnes.Int64())))
+	}
+	if t.money.Sign() != 0 {
+		parts = append(parts, v.T("共%v", "%v in total", tx.Fen(t.money.Int64())))
+	}
+	if !t.tonnes.IsInt64() || !t.money.IsInt64() {
+		parts = []string{v.T("合计超出上限，请勿签名", "the total is out of range: do not sign")}
+	}
+	return page.Fact{Label: t.label, Value: strings.Join(parts, v.T("，", ", "))}
 }
 
 // count words a number of things, which in English has a singular.
@@ -195,23 +260,6 @@ func (v *visit) count(n int, zh, one, many string) string {
 		return one
 	}
 	return v.T(zh, many, n)
-}
-
-func (v *visit) totals(d *draft.Draft, operations []tx.Operation) page.Facts {
-	body := &d.Parts[0].Body
-	facts := append(v.sums(operations),
-		page.Fact{Label: v.T("办理单位", "On behalf of"), Value: v.T("%v（%v）", "%v (%v)", v.name(body.Party), body.Party)})
-	signers := d.Signers()
-	for _, p := range originOf(d).prepared {
-		signers = slices.Concat(p.Signers, signers)
-	}
-	if len(signers) > 1 || len(signers) == 1 && d.State != draft.Answered {
-		facts = append(facts, page.Fact{Label: v.T("已签名", "Signed by"), Value: v.persons(signers)})
-	}
-	if body.Expiry != 0 {
-		facts = append(facts, page.Fact{Label: v.T("有效期至", "Expires"), Value: v.Show(body.Expiry)})
-	}
-	return facts
 }
 
 func (v *visit) persons(keys []tx.PublicKey) string {

@@ -39,7 +39,7 @@ func TestOrderTakesTheBookAndPlacesTheRest(t *testing.T) {
 
 	// A seller's allowances leave the registry holding as far as needed.
 	contains(t, buyer.sign("en/market", "instrument", "CEA22", "side", "sell", "tonnes", "300", "price", "79.00").text(),
-		"Move between")
+		"Move allowances Vintage CEA22 Quantity 300 t")
 	contains(t, buyer.get("en/account").text(), "CEA22 10,000 9,700 0 300")
 	contains(t, buyer.get("en/account/statement").text(), "Deposit of money", "Listed order",
 		"Buy CEA23 2,000 79.50 159,000.00")
@@ -60,7 +60,7 @@ func TestProvinceDecidesManyAtOnce(t *testing.T) {
 		"Sent for approval")
 	contains(t, colleague.post("en/applications", "do", "approve", "pick", "entity-1/S-0").text(), "dealt with meanwhile")
 	contains(t, officer.approveAll().text(), "A colleague must do this")
-	contains(t, colleague.approveAll().text(), "Approved", "Applications approved 2 items, 2,000 t", "Entity 1")
+	contains(t, colleague.approveAll().text(), "Approved", "Applications approved: 2 items, 2,000 t", "Entity 1")
 
 	colleague.sign("en/applications", "do", "refuse", "pick", "entity-1/S-2", "remark", "Wrong vintage")
 	officer.approveAll()
@@ -111,7 +111,7 @@ func TestAllocationTableFromASpreadsheet(t *testing.T) {
 	}
 	last := n.person("registry-2")
 	contains(t, officer.get("en/").text(), "With other signers")
-	contains(t, last.sign("en/review/file", "request-content", "@"+file).text(), "There is nothing more to do")
+	contains(t, last.sign("en/review/file", "request-content", "@"+file).text(), "CEA23 held (Entity 2): now 200 t")
 	contains(t, last.propose("en/review/file", "request-content", "@"+file).text(), "This was already signed", "Receipt")
 	if home := officer.get("en/").text(); strings.Contains(home, "With other signers") {
 		t.Errorf("a booked file still waits: %s", home)
@@ -232,7 +232,7 @@ func TestRuleResultsBesideTheCells(t *testing.T) {
 
 	long := strings.Repeat("皮带秤未校准。", 100)
 	contains(t, n.person("region").post("en/actions/RaiseFinding", "Entity", "entity-1", "Year", "2025", "Text", long+"\n完",
-		"File", "@"+writeFile(t, "photo.jpg", "x")).text(), "。 完", `file "photo.jpg"`)
+		"File", "@"+writeFile(t, "photo.jpg", "x")).text(), "。 完", "Attachment photo.jpg")
 }
 
 func TestProjectOwner(t *testing.T) {
@@ -245,20 +245,20 @@ func TestProjectOwner(t *testing.T) {
 		if link == nil {
 			t.Fatalf("no task %q: %s", task, p.get("en/").text())
 		}
-		contains(t, p.sign(html.UnescapeString(link[1]), pairs...).text(), "There is nothing more to do")
+		contains(t, p.sign(html.UnescapeString(link[1]), pairs...).text(), "Project number 000001")
 	}
 	step(owner, "Publish a new project", "Name", "East Shoal", "Methodology", "CCER-01-002", "Version",
-		"V01", "Facility", "F-1",
+		"V01", "Facility", "F-1", "UnderAllowances", "no",
 		"Region", "Region", "Grid", "east", "Built", "2019-12-20", "CreditingFrom", "2022-01-01",
 		"CreditingUntil", "2031-12-31",
 		"Body", "verifier", "Facts", "distance_km, 36\ncapacity_mw, 0.4", "DesignSha256", document)
 	n.run("bank ccer comment 1 --comment " + zeroHash)
 	step(owner, "Answer a comment", "AnswerSha256", document)
 	n.run("timekeeper clock set 2024-03-01")
-	step(n.person("verifier"), "Give your opinion", "OpinionSha256", document, "CommitmentSha256", document)
+	step(n.person("verifier"), "Give your opinion", "Negative", "no", "OpinionSha256", document, "CommitmentSha256", document)
 	step(owner, "Apply for registration", "CommitmentSha256", document)
 	for i, name := range []string{"ccer-registry", "ccer-registry-2", "ccer-registry"} {
-		step(n.person(name), "Review", "Document", fmt.Sprint("R-", i))
+		step(n.person(name), "Review", "Returned", "no", "Document", fmt.Sprint("R-", i))
 	}
 	step(owner, "Publish a report", "From", "2022-01-01", "Until", "2022-12-31", "Body", "body", "ReportSha256", document,
 		"Years-content", "@"+writeFile(t, "values.csv", "year,name,value\n2022,exported_mwh,1000\n2022,imported_mwh,0\n"))
@@ -266,7 +266,7 @@ func TestProjectOwner(t *testing.T) {
 
 	values := writeFile(t, "values.csv", "year,name,value (kWh),备注\n2023,exported_mwh,3000000,a\n2023,imported_mwh,0,b\n")
 	contains(t, owner.propose("en/actions/PublishReport", "Project", "1", "From", "2023-01-01", "Until", "2023-12-31", "Body", "body",
-		"ReportSha256", document, "Years-content", "@"+values).text(), "exported_mwh = 3000,", "How the table was read", "HIGH_OUTPUT")
+		"ReportSha256", document, "Years-content", "@"+values).text(), "Electricity exported: 3000 MWh", "How the table was read", "HIGH_OUTPUT")
 	n.run("entity-1 ccer publish-report 1 --from 2023-01-01 --until 2023-12-31 --body body --report-file " + zeroHash + " --table " + values)
 	contains(t, owner.get("en/ccer").text(), "2023 Finding HIGH_OUTPUT: unusually many full-load hours")
 }

@@ -57,17 +57,18 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	approvedBy := func(p *person) {
 		b.click("Sign and send for approval").shows("Sent for approval")
 		b.at(p).click("Approve a colleague's work", "Review and approve",
-			"Sign and submit").shows("Approved", "nothing more to do")
+			"Sign and submit").shows("Receipt Approved")
 	}
 	cosignedBy := func(seen string, people ...*person) {
 		for _, p := range people {
 			file := b.click("Sign and pass on").download("Download the file")
 			b.at(p).click("Review", "Sign a file").upload("File", file).click("Continue").shows(seen)
 		}
-		b.shows("The dry run passed").click("Sign and submit").shows("nothing more to do")
+		b.shows("The dry run passed").click("Sign and submit").shows("Receipt Booked")
 	}
 
-	b.at(officer).click("Emissions", "Enrolment").fill("Firm", "Entity 1", "Year", "2025", "Document", "L-1").click("Continue")
+	b.at(officer).click("Emissions", "Enrolment").fill("Company", "Entity 1", "Year", "2025", "Document", "L-1",
+		"Enrol the company", "").click("Continue")
 	approvedBy(colleague)
 	b.at(firm).click("Declare the facilities").upload("Spreadsheet", sheet)
 	submit()
@@ -106,7 +107,8 @@ func TestComplianceYearInABrowser(t *testing.T) {
 
 	b.at(firm).click("Surrender 2,366,974 t for 2025")
 	submit()
-	b.at(officer).click("Decide 1 application").shows("cover 2,366,974 t of 2,366,974 t").selectAll().click("Approve the selected")
+	b.at(officer).click("Decide 1 application").shows("cover 2,366,974 t of 2,366,974 t").selectAll()
+	b.fill("Approve the selected", "").click("Continue")
 	approvedBy(colleague)
 	b.at(firm).click("See and print the compliance certificate").shows("Fulfilled",
 		"2025: 2,366,974 t of 2,366,974 t", "Entity 1")
@@ -171,7 +173,7 @@ func TestClerkFromShortToSurrendered(t *testing.T) {
 	b.click("Go to the home page").shows("Short by 0 t", "5,000 t bought today")
 	n.run("timekeeper clock set 2024-01-02T15:00:00+08:00", "timekeeper clock set 2024-01-02T15:01:00+08:00")
 	b.click("Home", "Surrender 85,000 t for 2023",
-		"Continue").shows("10,000 t (ten thousand tonnes) of CEA22", "2 items, 85,000 t")
+		"Continue").shows("CEA22 10,000 t", "2 items, 85,000 t")
 	b.click("Sign and submit").shows("Application submitted")
 	contains(t, n.query("entity-1", "query risks 2023 --json"), `"standing":"applied"`, `"submitted":85000`)
 }

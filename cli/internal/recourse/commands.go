@@ -10,7 +10,8 @@ import (
 var byHand = map[string]string{
 	"OpenAccount": "account open", "ChangeAccount": "account change", "RestrictAccount": "account restrict",
 	"AddKey": "key add", "RevokeKey": "key revoke", "RecoverKeys": "key recover", "SetKeyLimit": "key limit",
-	"Prepare": "--prepare", "Approve": "approve",
+	"SetKeyRights": "key rights",
+	"Prepare":      "--prepare", "Approve": "approve",
 
 	"BringForward": "opening bring-forward", "BringForwardPage": "opening page", "SetValidator": "validator set",
 	"RemoveValidator": "validator remove", "SetProtocolVersion": "protocol set", "RecordDrill": "drill record",

@@ -46,6 +46,13 @@ func Kinds(operations []tx.Operation) (kinds []*rule.Rule) {
 
 // Of returns an operation's ways out in a protocol version, as whole sentences.
 func Of(r *rule.Rule, version uint32, name Naming) Text {
+	return describe(r, version, name, slices.Contains(calledPermanent, r.Operation))
+}
+
+// Alone is Of for a page that does not show the operation's sentence.
+func Alone(r *rule.Rule, version uint32) Text { return describe(r, version, ByTitle, false) }
+
+func describe(r *rule.Rule, version uint32, name Naming, permanentAbove bool) Text {
 	var english, chinese []string
 	ways := r.WaysOut(max(version, r.Since))
 	for _, way := range ways {
@@ -62,7 +69,7 @@ func Of(r *rule.Rule, version uint32, name Naming) Text {
 		if way.English != "" {
 			t = Text{t.English + " (" + way.English + ")", t.Chinese + "（" + way.Chinese + "）"}
 		}
-		if way.Kind == "correct" && slices.Contains(calledPermanent, r.Operation) {
+		if way.Kind == "correct" && permanentAbove {
 			t = Text{t.English + ", although the text above calls it permanent", t.Chinese + "，不受上文不可更改之表述的限制"}
 		}
 		english, chinese = append(english, t.English), append(chinese, t.Chinese)

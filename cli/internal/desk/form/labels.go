@@ -19,7 +19,9 @@ import (
 var (
 	// accountFields hold an account's ID, unless they are among freeNames.
 	accountFields = strings.Fields("Party To From Entity Applicant Beneficiary Seller Buyer Pledgee Region Owner Body City")
-	freeNames     = strings.Fields("RetireCCER.Beneficiary EvaluateBody.Body BanBody.Body")
+	// relabelled take their label from labels, although their row declares one.
+	relabelled = strings.Fields("Entity Origin Withdrawal")
+	freeNames  = strings.Fields("RetireCCER.Beneficiary EvaluateBody.Body BanBody.Body")
 	// newNames look like a choice, but name something new.
 	newNames = []string{"CreateInstrument.Instrument"}
 	// typedHashes are entered as digits, not as the file that they are of.
@@ -48,6 +50,9 @@ func newSlot(r *state.Rule, m reflect.Value, i int) slot {
 	if f, declared := r.Field(s.message, s.field); declared {
 		s.label, s.optional, s.account = text(f.Chinese, f.English), f.Optional, f.Account
 		s.hint = hints[s.message+"."+s.field]
+		if s.is(relabelled) {
+			s.label = label(s.message, s.field)
+		}
 	} else {
 		s.label, s.optional, s.account = label(s.message, s.field), s.is(optionalFields), s.is(accountFields) && !s.is(freeNames)
 		s.hint, _ = lookup(hints, s.message, s.field)
@@ -67,7 +72,19 @@ func optional(r *state.Rule, s *slot) bool {
 // labels replace the certificate's label where that reads badly above an input.
 var labels = map[string]page.Text{
 	"Party":                    text("账户", "Account"),
-	"Entity":                   text("重点排放单位", "Firm"),
+	"Entity":                   text("重点排放单位", "Company"),
+	"Origin":                   text("被合并单位", "Merged company"),
+	"Beneficiary":              text("履约单位", "For the company"),
+	"RetireCCER.Beneficiary":   text("受益人", "Beneficiary"),
+	"Suspended":                decision,
+	"SetEnrolment.Ended":       decision,
+	"Upheld":                   decision,
+	"Negative":                 decision,
+	"Returned":                 decision,
+	"Revoked":                  decision,
+	"Withdrawal":               text("原记录类别", "Kind of the original"),
+	"MergeAccounts.From":       text("被合并单位", "Company that is closed"),
+	"MergeAccounts.To":         text("存续单位", "Company that continues"),
 	"Instrument":               text("配额品种", "Vintage"),
 	"Tonnes":                   text("数量", "Quantity"),
 	"Price":                    text("单价（每吨）", "Price per tonne"),
@@ -79,7 +96,7 @@ var labels = map[string]page.Text{
 	"Facts":                    text("项目事实", "Project facts"),
 	"Files":                    text("附件", "Attachments"),
 	"Corrections":              text("更正", "Corrections"),
-	"Entries":                  text("分配对象", "Firms"),
+	"Entries":                  text("分配对象", "Companies"),
 	"Keys":                     text("公钥", "Keys"),
 	"AddKey.Key":               text("新公钥", "New key"),
 	"CreateInstrument.Vintage": text("配额年度", "Year of the allowances"),
@@ -93,6 +110,8 @@ var labels = map[string]page.Text{
 
 	"IssueAllowances.TableSha256": text("配额分配数据表", "Allocation table"),
 }
+
+var decision = text("决定", "Decision")
 
 var leaveEmpty = text("留空则自动生成。", "Leave it empty to have one generated.")
 
@@ -108,10 +127,10 @@ var hints = map[string]page.Text{
 	"SuspendTrading.Instrument": text("留空表示全部品种。", "Leave it empty for all vintages."),
 	"OfferBlock.To":             text("留空则向全市场公开。", "Leave it empty for an offer to the whole market."),
 	"SetEnrolment.Entity": text("列入名录后，该单位的月度数据将以明文永久保存在所有验证节点上，节点运营方可以读取。",
-		"An enrolled firm's monthly values are stored permanently and unencrypted on every validator, whose operators can read them."),
+		"An enrolled company's monthly values are stored permanently and unencrypted on every validator, whose operators can read them."),
 }
 
-func lookup(texts map[string]page.Text, message, field string) (page.Text, bool) {
+func lookup[T any](texts map[string]T, message, field string) (T, bool) {
 	if t, ok := texts[message+"."+field]; ok {
 		return t, true
 	}
@@ -124,6 +143,12 @@ func label(message, field string) page.Text {
 		return t
 	}
 	return text(certificate.FieldLabel(message, field))
+}
+
+// Describe returns the label of the ith field of a message within an operation, and whether it holds an account's ID.
+func Describe(r *state.Rule, message reflect.Value, i int) (_ page.Text, account bool) {
+	s := newSlot(r, message, i)
+	return s.label, namesAccount(&s)
 }
 
 // Accounts returns the IDs of the accounts that operations name, each once.

@@ -61,7 +61,7 @@ func (o *Operation) slots() (tx.Operation, []slot) {
 		for i := range m.NumField() {
 			s := newSlot(&o.Rule, m, i)
 			s.name = prefix + s.field
-			s.optional = optional(&o.Rule, &s) || s.value.Addr().Interface() == any(draft.OwnName(&op))
+			s.optional = optional(&o.Rule, &s) && !s.decides() || s.value.Addr().Interface() == any(draft.OwnName(&op))
 			if _, isScalar := scalarOf(s.value.Type()); s.value.Kind() == reflect.Struct && !isScalar && !isFile(&s) {
 				walk(s.value, s.name+"-", s.label)
 				continue
@@ -106,6 +106,10 @@ func (o *Operation) field(l page.Language, s *slot) page.Field {
 	switch _, isScalar := scalarOf(t); {
 	case isFile(s):
 		return fileField(l, s, f)
+	case s.decides() && t.Kind() == reflect.Bool:
+		f.Control, f.Options = page.Radios, []page.Option{
+			{Value: "yes", Label: Answer(s.message, s.field, true).In(l)}, {Value: "no", Label: Answer(s.message, s.field, false).In(l)},
+		}
 	case s.is(longTexts) || s.prose:
 		f.Control = page.Lines
 	case !isScalar:
@@ -176,6 +180,8 @@ func (o *Operation) Read(in *Input) tx.Operation {
 		switch _, isScalar := scalarOf(s.value.Type()); {
 		case isFile(s):
 			in.readFile(s, o.Methodology)
+		case s.decides() && parse.Trim(in.Values.Get(s.name)) == "":
+			in.Undecided(s.name)
 		case isScalar:
 			in.readValue(s, in.Values.Get(s.name), directory)
 		default:

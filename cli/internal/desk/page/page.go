@@ -34,6 +34,8 @@ func walk(blocks []Block, visit func(Block)) {
 		switch b := b.(type) {
 		case *Live:
 			walk(b.Blocks, visit)
+		case *Fold:
+			walk(b.Blocks, visit)
 		case *Columns:
 			walk(b.Left, visit)
 			walk(b.Right, visit)
@@ -97,8 +99,14 @@ type Figure struct {
 // Facts is a list of labelled values.
 type Facts []Fact
 
-// Fact is one labelled value.
-type Fact struct{ Label, Value string }
+// Fact is one labelled value. The value's line breaks are kept.
+type Fact struct{ Label, Value, Note string }
+
+// Fold holds blocks that are hidden until the reader opens it.
+type Fold struct {
+	Label  string
+	Blocks []Block
+}
 
 // Tasks is a list of things to do.
 type Tasks struct {
@@ -152,6 +160,7 @@ func (*Message) Kind() string      { return "message" }
 func (*Confirmation) Kind() string { return "confirmation" }
 func (Figures) Kind() string       { return "figures" }
 func (Facts) Kind() string         { return "facts" }
+func (*Fold) Kind() string         { return "fold" }
 func (*Tasks) Kind() string        { return "tasks" }
 func (Buttons) Kind() string       { return "buttons" }
 func (*Tabs) Kind() string         { return "tabs" }

@@ -1,0 +1,274 @@
+package desk
+
+import (
+	"cmp"
+	"math/big"
+
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/marketdata"
+	"carbonledger/tx"
+)
+
+// mostForecast bounds the operations for which one page queries the present state.
+const mostForecast = 100
+
+// forecast works out what operations will change. A dry run tells only whether the ledger accepts them.
+type forecast struct {
+	*lookup
+	balances []balance
+	added    map[balance]int64
+	// replaced balances start from zero.
+	replaced map[balance]bool
+	// settings are the rows for what is not a balance.
+	settings    [][]any
+	fees, paid  tx.Fen
+	assumptions []page.Text
+}
+
+// beforeAndAfter shows the figures that a draft changes, as far as the desk may read them.
+func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block) {
+	f := &forecast{lookup: v.newLookup(d), added: map[balance]int64{}, replaced: map[balance]bool{}}
+	operations := effective(d)
+	if len(operations) > mostForecast {
+		return []page.Block{page.Paragraph(v.T("超过%v项时不显示办理前后的数值。",
+			"Figures before and after are not shown for more than %v items.", mostForecast))}
+	}
+	for i := range operations {
+		message := form.Message(&operations[i]).Addr().Interface()
+		f.movement(message)
+		f.compliance(message)
+		f.trading(message)
+		f.setting(message)
+	}
+	t := v.table(text("办理前后", "Before and after"), text("项目|现在|办理后", "Figure|Now|After"))
+	for _, b := range f.balances {
+		var before int64
+		if !v.attempt(func() { before = v.readBalance(b) }) {
+			continue
+		}
+		after := f.added[b]
+		if !f.replaced[b] {
+			after += before
+		}
+		if after != before {
+			t.Row(f.rowName(b.party, b.name(v.Language)), b.cell(v.Language, before), b.cell(v.Language, after))
+		}
+	}
+	for _, row := range f.settings {
+		t.Row(row...)
+	}
+	if f.fees != 0 {
+		total := page.Fact{Label: v.T("含手续费共支付", "You pay, with fees"), Value: v.Show(f.paid)}
+		if f.paid < 0 {
+			total = page.Fact{Label: v.T("扣除手续费后收入", "You receive, after fees"), Value: v.Show(-f.paid)}
+		}
+		blocks = append(blocks, page.Facts{{Label: v.T("手续费", "Fees"), Value: v.Show(f.fees)}, total})
+	}
+	if len(t.Rows) > 0 {
+		blocks = append(blocks, t)
+		for _, a := range f.assumptions {
+			blocks = append(blocks, page.Paragraph(a.In(v.Language)))
+		}
+	}
+	return blocks
+}
+
+func (f *forecast) rowName(party, name string) page.Cell {
+	if party == f.v.self.Id {
+		return page.Cell{Text: name}
+	}
+	return page.Cell{Text: name, Note: f.Account(party)}
+}
+
+func (f *forecast) assume(zh, en string) { f.assumptions = appendNew(f.assumptions, text(zh, en)) }
+
+func (f *forecast) add(b balance, n int64) {
+	f.balances = appendNew(f.balances, b)
+	f.added[b] += n
+}
+
+func (f *forecast) replace(b balance, n tx.Tonnes) {
+	f.added[b], f.replaced[b] = 0, true
+	f.add(b, int64(n))
+}
+
+// units changes allowances or CCER. Of CCER only the total is shown.
+func (f *forecast) units(party string, m measure, instrument string, n tx.Tonnes) {
+	if !f.isCCER(instrument) {
+		f.add(balance{party: party, measure: m, instrument: instrument}, int64(n))
+	} else if m == unitsHeld {
+		f.add(balance{party: party, measure: creditsHeld, instrument: instrument}, int64(n))
+	}
+}
+
+func (f *forecast) transfer(from, to, instrument string, n tx.Tonnes) {
+	f.units(from, unitsHeld, instrument, -n)
+	f.units(to, unitsHeld, instrument, n)
+}
+
+func (f *forecast) obligation(party string, m measure, year tx.Year, n tx.Tonnes) {
+	f.add(balance{party: party, measure: m, year: year}, int64(n))
+}
+
+func (f *forecast) movement(message any) {
+	switch o := message.(type) {
+	case *tx.Deposit:
+		f.add(balance{party: o.Party, measure: moneyHeld}, int64(o.Amount))
+	case *tx.Withdraw:
+		f.add(balance{party: o.Party, measure: moneyHeld}, -int64(o.Amount))
+	case *tx.MoveHolding:
+		n := o.Tonnes
+		if o.To == tx.TradingAvailable {
+			n = -n
+		}
+		f.units(f.party, unitsInRegistry, o.Instrument, n)
+		f.units(f.party, unitsInTrading, o.Instrument, -n)
+	case *tx.Transfer:
+		f.transfer(f.party, o.To, o.Instrument, o.Tonnes)
+	case *tx.TransferByLaw:
+		f.transfer(o.From, o.To, o.Instrument, o.Tonnes)
+	case *tx.Pledge:
+		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
+		f.units(f.party, unitsPledged, o.Instrument, o.Tonnes)
+	case *tx.Freeze:
+		f.units(o.Party, unitsFrozen, o.Instrument, o.Tonnes)
+	case *tx.RepayReceivable:
+		f.units(f.party, unitsHeld, o.Instrument, -o.Tonnes)
+		f.units(f.party, unitsOwed, o.Instrument, -o.Tonnes)
+	case *tx.MergeAccounts:
+		var all []tx.Holding
+		f.v.attempt(func() { all = f.v.holdings(o.From) })
+		for _, h := range all {
+			f.transfer(o.From, o.To, h.Instrument, h.Tonnes)
+		}
+	case *tx.RegisterReduction:
+		f.units(o.To, unitsHeld, o.Batch, o.Tonnes)
+	case *tx.TradeCCER:
+		f.transfer(o.Seller, o.Buyer, o.Batch, o.Tonnes)
+	case *tx.RecordCCERTrade:
+		f.transfer(o.Seller, o.Buyer, o.Batch, o.Tonnes)
+	case *tx.CancelCCER:
+		f.units(f.party, unitsHeld, o.Batch, -o.Tonnes)
+	case *tx.RetireCCER:
+		f.units(f.party, unitsHeld, o.Batch, -o.Tonnes)
+	}
+}
+
+func (f *forecast) compliance(message any) {
+	switch o := message.(type) {
+	case *tx.SetObligation:
+		f.replace(balance{party: o.Entity, measure: tonnesDue, year: o.Year}, o.Tonnes)
+	case *tx.IssueAllowances:
+		company := cmp.Or(o.Beneficiary, o.To)
+		if o.Stage == tx.Adjustment {
+			f.units(company, tonnesAdjusted, o.Instrument, o.Tonnes)
+		} else {
+			f.replace(balance{party: company, measure: tonnesAllocated, instrument: o.Instrument}, o.Tonnes)
+		}
+	case *tx.Surrender:
+		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
+		f.obligation(f.party, tonnesNotApplied, o.Year, -o.Tonnes)
+	case *tx.SurrenderOnBehalf:
+		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
+		f.obligation(o.Beneficiary, tonnesNotApplied, o.Year, -o.Tonnes)
+	case *tx.Offset:
+		f.units(f.party, unitsHeld, o.Batch, -o.Tonnes)
+		if f.obligation(f.party, tonnesNotApplied, o.Year, -o.Tonnes); o.OrRest {
+			f.assume("按全部数量均可抵销计算。", "This assumes that the whole quantity can be offset.")
+		}
+	case *tx.CancelVoluntarily:
+		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
+	case *tx.ApplyCarryOver:
+		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
+	case *tx.DecideApplication:
+		f.decision(o)
+	case *tx.WithdrawApplication:
+		if a := f.application(f.party, o.Application); a != nil {
+			f.decision(a.Decision(false))
+		}
+	}
+}
+
+func (f *forecast) decision(o *tx.DecideApplication) {
+	counts := tonnesNotApplied
+	if o.Approved {
+		counts = tonnesCovered
+	}
+	if o.Kind != tx.CancellationApplication && o.Kind != tx.CarryOverApplication {
+		f.obligation(cmp.Or(o.Beneficiary, o.Applicant), counts, o.Year, o.Tonnes)
+	}
+	switch {
+	case o.Approved && o.Batch == "":
+		f.units(o.Applicant, unitsHeld, o.Instrument, -o.Tonnes)
+	case o.Approved: // the credits left the holding with the application
+	case o.Batch != "":
+		f.units(o.Applicant, unitsHeld, o.Batch, o.Tonnes)
+	default:
+		f.units(o.Applicant, unitsInRegistry, o.Instrument, o.Tonnes)
+	}
+}
+
+func (f *forecast) trading(message any) {
+	switch o := message.(type) {
+	case *tx.PlaceOrder:
+		f.trade(o.Instrument, o.Side, o.Tonnes, o.Price)
+	case *tx.TakeBest:
+		f.trade(o.Instrument, o.Side, o.Tonnes, o.Price)
+	case *tx.OfferBlock:
+		f.trade(o.Instrument, o.Side, o.Tonnes, o.Price)
+	case *tx.TakeOrders:
+		for _, p := range o.Picks {
+			f.trade(o.Instrument, o.Side, p.Tonnes, p.Price)
+		}
+	case *tx.AcceptBlock:
+		for _, offer := range remembered(f.lookup, o.Instrument, func() (*marketdata.ListOffersResponse, error) {
+			return f.v.marketData().ListOffers(f.v.ctx, &marketdata.ListOffersRequest{Instrument: o.Instrument})
+		}).GetOffers() {
+			if offer.Order == o.Order {
+				f.trade(o.Instrument, map[tx.Side]tx.Side{tx.Buy: tx.Sell, tx.Sell: tx.Buy}[offer.Side], o.Tonnes, o.Price)
+			}
+		}
+	case *tx.Bid:
+		if out, err := f.v.desk.client.GetSession(f.v.ctx, &api.GetSessionRequest{Session: o.Session}); err == nil {
+			f.trade(out.Session.Instrument, tx.Buy, o.Tonnes, o.Price)
+		}
+	case *tx.WithdrawOrder:
+		f.withdrawal(f.order(f.party, o.Reference))
+	case *tx.RemoveOrder:
+		f.withdrawal(f.order(o.Party, o.Reference))
+	}
+}
+
+func (f *forecast) trade(instrument string, side tx.Side, tonnes tx.Tonnes, price tx.Fen) {
+	amount, ok := tx.Amount(tonnes, price)
+	if !ok {
+		return
+	}
+	market, payer, cost := "allowance", "buy", amount
+	if f.isCCER(instrument) {
+		market = "ccer"
+	}
+	if side == tx.Sell {
+		payer, tonnes, cost = "sell", -tonnes, -amount
+		f.units(f.party, unitsInTrading, instrument, tonnes)
+	}
+	if rate, ok := new(big.Rat).SetString(f.parameters()["fee."+market+"."+payer]); ok {
+		rate.Mul(rate, big.NewRat(int64(amount), 1))
+		fee := tx.Fen(new(big.Int).Quo(rate.Num(), rate.Denom()).Int64()) // the ledger rounds down too
+		f.fees, cost = f.fees+fee, cost+fee
+	}
+	f.paid += cost
+	f.units(f.party, unitsHeld, instrument, tonnes)
+	f.add(balance{party: f.party, measure: moneySpendable}, -int64(cost))
+	f.assume("按所列价格全部成交并完成交收计算。", "This assumes that all of it trades at these prices, and is settled.")
+}
+
+func (f *forecast) withdrawal(o tx.OrderRecord) {
+	if v := f.v; o.Reference != "" {
+		name := v.T("%v%v（每吨%v）的未成交量", "Open of the order to %v %v at %v", form.Name(v.Language, o.Side), o.Instrument, o.LimitPrice)
+		f.change(o.Party, name, v.Show(o.Quantity-o.Filled), v.Show(tx.Tonnes(0)))
+	}
+}

@@ -1,0 +1,138 @@
+package desk
+
+import (
+	"fmt"
+	"slices"
+
+	"carbonledger/cli/ccerview"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/node/api"
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+)
+
+// attempt runs queries that a page can do without, and reports whether they succeeded.
+func (v *visit) attempt(read func()) bool {
+	if v.err != nil {
+		return false
+	}
+	read()
+	ok := v.err == nil
+	v.err = nil
+	return ok
+}
+
+// lookup is the signed.Ledger of one page. It makes each query once, and a failed one does not fail the page.
+type lookup struct {
+	v     *visit
+	party string
+	known map[string]any
+}
+
+func (v *visit) newLookup(d *draft.Draft) *lookup {
+	return &lookup{v: v, party: d.Parts[0].Body.Party, known: map[string]any{}}
+}
+
+func (l *lookup) reader() *signed.Reader {
+	return &signed.Reader{Language: l.v.Language, Ledger: l, Party: l.party}
+}
+
+// remembered returns the result of a query, which its type and a key identify. That of a failed one is the zero value.
+func remembered[T any](l *lookup, key any, read func() (T, error)) (found T) {
+	name := fmt.Sprintf("%T %v", found, key)
+	if earlier, ok := l.known[name]; ok {
+		return earlier.(T)
+	}
+	l.v.attempt(func() {
+		if result, err := read(); err == nil {
+			found = result
+		}
+	})
+	l.known[name] = found
+	return found
+}
+
+func (l *lookup) Account(id string) string { return l.v.name(id) }
+
+// record has as much of an account as the desk may read.
+func (l *lookup) record(id string) tx.Party {
+	if id == l.v.self.Id {
+		return l.v.self
+	}
+	return remembered(l, id, func() (*api.GetPartyResponse, error) {
+		return l.v.desk.client.GetParty(l.v.ctx, &api.GetPartyRequest{Id: id})
+	}).GetParty()
+}
+
+func (l *lookup) Person(key tx.PublicKey) string {
+	for _, k := range slices.Concat(l.v.self.Keys, l.record(l.party).Keys) {
+		if k.Key.Equal(&key) && k.Person != key.String() {
+			return k.Person
+		}
+	}
+	if own := l.v.desk.config.Client.Key.Public(); key.Equal(&own) {
+		return l.v.T("本人", "You")
+	}
+	return ""
+}
+
+func (l *lookup) Edition(year tx.Year) *edition.Edition {
+	return remembered(l, year, func() (*edition.Edition, error) { return l.v.edition(year), nil })
+}
+
+func (l *lookup) emissionYear(company string, year tx.Year) tx.EmissionYear {
+	return remembered(l, []any{company, year}, func() (*emissions.GetEmissionYearResponse, error) {
+		return l.v.emissions().GetEmissionYear(l.v.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: company})
+	}).GetFirm()
+}
+
+func (l *lookup) Sector(company string, year tx.Year, facility string) tx.Sector {
+	for _, f := range l.emissionYear(company, year).Facilities {
+		if f.Id == facility {
+			return f.Sector
+		}
+	}
+	return l.record(company).Sector
+}
+
+func (l *lookup) Project(number tx.ProjectNumber) tx.Project {
+	return remembered(l, number, func() (*ccerdata.GetProjectResponse, error) {
+		return l.v.ccerData().GetProject(l.v.ctx, &ccerdata.GetProjectRequest{Project: number})
+	}).GetProject()
+}
+
+func (l *lookup) Methodology(code, version string) *tx.PublishMethodology {
+	return remembered(l, []any{code, version}, func() (*tx.PublishMethodology, error) {
+		return ccerview.Methodology(l.v.ctx, l.v.ccerData(), code, version)
+	})
+}
+
+func (l *lookup) parameters() map[string]string {
+	return remembered(l, "parameters", func() (map[string]string, error) { return l.v.parameters(), nil })
+}
+
+func (l *lookup) isCCER(instrument string) bool {
+	all := remembered(l, "", func() ([]tx.Listing, error) { return l.v.instruments(), nil })
+	return !slices.ContainsFunc(all, func(i tx.Listing) bool { return i.Instrument == instrument })
+}
+
+// order has no reference if it cannot be read.
+func (l *lookup) order(party, reference string) tx.OrderRecord {
+	return remembered(l, []any{party, reference}, func() (*api.GetOrderResponse, error) {
+		return l.v.desk.client.GetOrder(l.v.ctx, &api.GetOrderRequest{Party: party, Reference: reference})
+	}).GetOrder()
+}
+
+func (l *lookup) application(applicant, number string) *tx.Application {
+	for _, a := range remembered(l, applicant, func() ([]tx.Application, error) {
+		return l.v.applications(api.ListApplicationsRequest{Applicant: applicant}), nil
+	}) {
+		if a.Application == number {
+			return &a
+		}
+	}
+	return nil
+}

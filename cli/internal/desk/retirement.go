@@ -1,0 +1,63 @@
+package desk
+
+import (
+	"cmp"
+	"slices"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/tx"
+)
+
+func (v *visit) retirement(number string) (tx.SerialRange, error) {
+	out, err := v.ccerData().GetSerialRange(v.ctx, &ccerdata.GetSerialRangeRequest{Cancellation: number})
+	return out.GetRange(), err
+}
+
+func (v *visit) retirementLink(number string) page.Link {
+	return page.Link{Text: v.T("注销证明", "Retirement certificate"), Href: v.link("ccer", "retirement", number)}
+}
+
+// retirementsTable lists the own party's retirements and offsets, newest first.
+func (v *visit) retirementsTable() *page.Table {
+	t := v.table(text("注销记录", "Retirements"), text("序列号|数量（吨）|用途|注销日|证明", "Serial numbers|Tonnes|For|Date|Certificate"))
+	all := list(v, func(cursor string) ([]tx.Cancellation, api.Page, error) {
+		out, err := v.desk.client.ListCancellations(v.ctx, &api.ListCancellationsRequest{Owner: v.self.Id, Cursor: cursor})
+		return out.GetCancellations(), out.GetPage(), err
+	})
+	slices.SortStableFunc(all, func(a, b tx.Cancellation) int { return cmp.Compare(b.Day, a.Day) })
+	for _, c := range all {
+		serials, certificate := c.Batch, page.Link{Text: page.None}
+		if c.FirstSerial != 0 {
+			r := tx.SerialRange{Batch: c.Batch, First: c.FirstSerial, Last: c.FirstSerial + int64(c.Tonnes) - 1}
+			serials, certificate = r.Serials(), v.retirementLink(c.Cancellation)
+		}
+		t.Row(page.Cell{Text: serials, Note: c.Cancellation}, c.Tonnes, capitalize(form.Name(v.Language, c.Kind)), c.Day, certificate)
+	}
+	return v.downloadable("retirements", t)
+}
+
+func (v *visit) retirementCertificate(number string) *page.Page {
+	r, err := v.retirement(number)
+	if v.fail(err); err != nil {
+		return nil
+	}
+	facts := page.Facts{
+		{Label: v.T("注销单位", "Retired by"), Value: v.name(r.Owner)},
+		{Label: v.T("受益人", "Beneficiary"), Value: cmp.Or(r.Beneficiary, v.name(r.Owner))},
+		{Label: v.T("项目", "Project"), Value: r.ProjectName},
+		{Label: v.T("用途", "For"), Value: capitalize(form.Name(v.Language, r.Kind)), Note: r.Purpose},
+		{Label: v.T("使用国", "Country of use"), Value: r.Country, Note: r.Authorisation},
+		{Label: v.T("注销日", "Date"), Value: v.Show(r.Day)},
+		{Label: v.T("注销编号", "Cancellation number"), Value: r.Cancellation},
+	}
+	return &page.Page{Title: v.T("CCER注销证明", "CCER retirement certificate"), Blocks: []page.Block{
+		&page.Confirmation{Title: v.T("已注销%v", "%v retired", r.Tonnes()), Text: v.T("序列号%v", "Serial numbers %v", r.Serials())},
+		slices.DeleteFunc(facts, func(f page.Fact) bool { return f.Value == "" }),
+		page.Paragraph(v.T("本页是账本记录的摘要，本身没有签名。任何人都可以在公众网站上查询这些序列号。",
+			"This page summarises the ledger and is not itself signed. Anyone can look up the serial numbers on the public site.")),
+		page.PrintButton{},
+	}}
+}

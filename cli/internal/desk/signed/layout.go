@@ -1,0 +1,136 @@
+package signed
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// layout arranges records as blocks, and sets their technical values aside.
+type layout struct {
+	*Reader
+	technical page.Facts
+}
+
+// Blocks shows every field of some operations: what people check, and apart from it the hashes, keys and generated
+// references. Operations that do the same share a table. A Prepare must be replaced by its content.
+func (r *Reader) Blocks(operations []tx.Operation) (blocks []page.Block, technical page.Facts) {
+	type kind struct{ operation, verb string }
+	var kinds []kind
+	records := map[kind][]record{}
+	for i := range operations {
+		op := &operations[i]
+		k := kind{op.Name(), sentenceCase(Verb(r.Language, op))}
+		if records[k] == nil {
+			kinds = append(kinds, k)
+		}
+		records[k] = append(records[k], r.record(scope{rule: rule.For(op), company: r.Party}, form.Message(op)))
+	}
+	l := &layout{Reader: r}
+	sections := 0
+	for _, k := range kinds {
+		section := l.group(k.verb, records[k])
+		if k.operation != "Approve" && k.operation != "WithdrawPrepared" { // these have only a hash, and their content follows
+			blocks, sections = append(append(blocks, page.Heading(k.verb)), section...), sections+1
+		}
+	}
+	if sections == 1 {
+		blocks = blocks[1:]
+	}
+	return blocks, l.technical
+}
+
+// group states once what all records have in common, and the rest in a table.
+func (l *layout) group(title string, records []record) []page.Block {
+	var common record
+	rows := make([]record, len(records))
+	for i, f := range records[0] {
+		// An amount stays in each row, so that it is not taken for the total.
+		if !slices.ContainsFunc(records[1:], func(r record) bool { return f.number || f.items != nil || !reflect.DeepEqual(r[i], f) }) {
+			common = append(common, f)
+			continue
+		}
+		for k := range rows {
+			rows[k] = append(rows[k], records[k][i])
+		}
+	}
+	blocks := append([]page.Block{facts(common)}, l.rest("", common, l.FoldLists)...)
+	return append(blocks, l.table(l.T("%v（%v项）", "%v (%v items)", title, len(rows)), rows)...)
+}
+
+func facts(r record) (all page.Facts) {
+	for _, f := range r {
+		if f.value != "" {
+			all = append(all, page.Fact{Label: f.label, Value: f.value, Note: f.note})
+		}
+		for _, pair := range f.pairs {
+			all = append(all, page.Fact{Label: pair.label, Value: cmp.Or(pair.value, page.None)})
+		}
+	}
+	return all
+}
+
+// rest sets a record's technical values aside, and returns the tables of its lists.
+func (l *layout) rest(name string, r record, fold bool) (blocks []page.Block) {
+	for _, f := range r {
+		title := join(" · ", name, f.label)
+		if f.technical != "" {
+			l.technical = append(l.technical, page.Fact{Label: title, Value: f.technical})
+		}
+		if tables := l.table(title, f.items); fold && tables != nil {
+			blocks = append(blocks, &page.Fold{Label: title, Blocks: tables})
+		} else {
+			blocks = append(blocks, tables...)
+		}
+	}
+	return blocks
+}
+
+// mostOpenLists is the number of rows up to which the lists within them are open.
+const mostOpenLists = 3
+
+func (l *layout) table(title string, rows []record) (blocks []page.Block) {
+	if len(rows) == 0 {
+		return nil
+	}
+	t := &page.Table{Title: title, Rows: make([][]page.Cell, len(rows))}
+	for i, f := range rows[0] {
+		if slices.ContainsFunc(rows, func(r record) bool { return r[i].value != "" || r[i].pairs != nil }) {
+			t.Columns = append(t.Columns, f.label)
+			for k := range rows {
+				t.Rows[k] = append(t.Rows[k], l.cell(rows[k][i]))
+			}
+		}
+	}
+	if t.Columns != nil {
+		blocks = append(blocks, t)
+	}
+	for k, row := range rows {
+		name := l.T("第%v项", "Item %v", k+1)
+		if t.Columns != nil && t.Rows[k][0].Text != "" {
+			name += l.T("（%v）", " (%v)", l.within(t.Columns[0], t.Rows[k][0].Text))
+		}
+		blocks = append(blocks, l.rest(name, row, l.FoldLists || len(rows) > mostOpenLists)...)
+	}
+	return blocks
+}
+
+func (l *layout) cell(f field) page.Cell {
+	if f.number {
+		return page.Decimal(f.value)
+	}
+	c := page.Cell{Text: strings.ReplaceAll(f.value, "\n", l.T("、", ", ")), Note: f.note}
+	for _, pair := range f.pairs {
+		c.Links = append(c.Links, page.Link{Text: l.T("%v：%v", "%v: %v", pair.label, pair.value)})
+	}
+	if c.Links == nil {
+		c.Text = cmp.Or(c.Text, page.None)
+	}
+	return c
+}
