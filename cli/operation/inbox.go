@@ -100,7 +100,7 @@ func (s *Signing) commandOnOpen(cmd *cobra.Command, run func(*inboxSession, *inb
 		case r.State == inbox.Booked:
 			return in.show(r)
 		default:
-			return errors.Join(in.show(r), fmt.Errorf("the request is %s: %s must send a new one", r.State, r.Series.Sender()))
+			return errors.Join(in.show(r), fmt.Errorf("the request is %s: %s must send a new one", r.State, r.From))
 		}
 	})
 }
@@ -166,7 +166,7 @@ func (in *inboxSession) reviewRequest(r *inbox.Request) ([]tx.PrivateKey, error)
 			countFiles(len(files)), attachment.CommandLine(in.cmd, "get", "--request", r.ID)))
 	}
 	in.summary = strings.Join(notes, "\n")
-	in.requestFiles = inbox.RequestsPath + "/" + r.Series.ID().String() + "/files"
+	in.requestFiles = inbox.FilesRoute(r.Series.ID())
 	return in.review(in.cmd, &in.founding, signerLines(r, nil), bodies...)
 }
 

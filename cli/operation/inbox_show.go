@@ -8,7 +8,6 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
-	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
@@ -82,7 +81,7 @@ func (s *Signing) saveRequest(r *inbox.Request) error {
 		return fmt.Errorf("the request is %s, so it needs no more signatures: leave out --out", r.State)
 	}
 	if strings.HasSuffix(strings.ToLower(s.out), ".json") {
-		content, err := cosigning.Encode(r.Parts)
+		content, err := r.File()
 		if err != nil {
 			return err
 		}
@@ -113,7 +112,7 @@ func (in *inboxSession) show(r *inbox.Request) error {
 // print writes a request. p may be nil.
 func (in *inboxSession) print(r *inbox.Request, p *inbox.Progress, receipts []tx.Receipt) error {
 	out := statusRecord("request", r.Status)
-	out.Add("from", r.Series.Sender())
+	out.Add("from", r.From)
 	out.Add("to", output.List(r.To))
 	out.Add("reference", r.Series[0].Body.Reference)
 	out.Add("operations", in.operationLines(r.Series))
@@ -217,8 +216,8 @@ func nextStep(r *inbox.Request, p *inbox.Progress) string {
 		next = "a party with the role " + genesis.RoleName(p.Role)
 	case p.Party == "":
 		next = "another person: " + outcome.Rejection(p.Refusal)
-	case p.Party != r.Series.Sender() && !slices.Contains(r.To, p.Party):
-		next += fmt.Sprintf(`, which is not addressed: %s adds it with "inbox send ID --to %s"`, r.Series.Sender(), p.Party)
+	case !r.Involves(p.Party):
+		next += fmt.Sprintf(`, which is not addressed: %s adds it with "inbox send ID --to %s"`, r.From, p.Party)
 	case slices.ContainsFunc(r.Signers, func(s inbox.Signer) bool { return s.Party == p.Party }):
 		next = "another person of " + p.Party
 	}

@@ -8,6 +8,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"carbonledger/internal/textfile"
 	"carbonledger/tx"
@@ -29,6 +31,8 @@ func NewPart(t tx.Transaction, dry []tx.Signature) (Part, error) {
 type file struct {
 	Format       string `json:"format"`
 	Transactions []Part `json:"transactions"`
+	// Parties has the party of each signing key, which the ledger tells only to that party. It is not signed.
+	Parties map[string]string `json:"parties,omitempty"`
 }
 
 const (
@@ -39,9 +43,9 @@ const (
 	MaxFileBytes = 200 * tx.MaxTransactionBytes
 )
 
-// Encode returns a request file.
-func Encode(parts []Part) ([]byte, error) {
-	content, err := json.MarshalIndent(file{format, parts}, "", "  ")
+// Encode returns a request file. parties may name the party of each key.
+func Encode(parts []Part, parties map[string]string) ([]byte, error) {
+	content, err := json.MarshalIndent(file{format, parts, parties}, "", "  ")
 	return append(content, '\n'), err
 }
 
@@ -68,8 +72,35 @@ func Decode(content []byte) ([]Part, error) {
 	return f.Transactions, nil
 }
 
+// Parties returns what a request file claims about the parties of its keys.
+func Parties(content []byte) map[string]string {
+	var f file
+	_ = json.Unmarshal(textfile.DecodeIfText(content), &f) // a binary transaction claims nothing
+	return f.Parties
+}
+
 // LacksSigners reports whether further signatures can overcome a rejection.
 func LacksSigners(no *tx.Rejection) bool {
 	return no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature || no.Reason == tx.NotSignedByParty ||
 		no.Reason == tx.SamePerson && no.Have < no.Want
+}
+
+// Cosigner returns the other party whose signature a rejection asks for, or else its role. no may be nil.
+func Cosigner(no *tx.Rejection) (party string, role tx.Role) {
+	if no == nil || no.Reason != tx.MissingCosignature {
+		return "", tx.RoleUnspecified
+	}
+	if role = tx.Role(tx.Role_value[no.Subject]); role != tx.RoleUnspecified {
+		return "", role
+	}
+	return no.Subject, role
+}
+
+// Void returns the index of the signature whose key a rejection names as revoked or not valid now, or -1.
+func Void(no *tx.Rejection, signatures []tx.Signature) int {
+	if no == nil || !slices.Contains([]tx.Reason{tx.KeyRevoked, tx.KeyNotValid, tx.UnknownKey}, no.Reason) {
+		return -1
+	}
+	key, _, _ := strings.Cut(no.Subject, " ")
+	return slices.IndexFunc(signatures, func(s tx.Signature) bool { return s.Key.String() == key })
 }

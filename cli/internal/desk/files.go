@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/internal/fileref"
 	"carbonledger/tx"
@@ -70,8 +71,7 @@ func serveFile(v *visit) *page.Page {
 	if c == nil {
 		return nil
 	}
-	// A download may outlast the timeout of a page.
-	response, err := c.OpenRef(v.r.Context(), &fileref.Ref{Folder: folder, SHA256: hex.EncodeToString(sum), Sender: v.self.Id})
+	response, err := v.openFile(c, folder, hex.EncodeToString(sum))
 	if v.fail(err); err != nil {
 		return nil
 	}
@@ -87,6 +87,17 @@ func serveFile(v *visit) *page.Page {
 		panic(http.ErrAbortHandler) // the browser then discards the download
 	}
 	return nil
+}
+
+// openFile reads a file of the request that the address names while that is open, and otherwise of a folder. A download
+// may outlast the timeout of a page.
+func (v *visit) openFile(c *documents.Client, folder fileref.Folder, sum string) (*http.Response, error) {
+	if id, err := tx.ParseID(v.in.Values.Get("request")); err == nil {
+		if response, err := c.OpenIn(v.r.Context(), inbox.FilesRoute(id), sum, false); documents.StatusOf(err) != http.StatusConflict {
+			return response, err
+		}
+	}
+	return c.OpenRef(v.r.Context(), &fileref.Ref{Folder: folder, SHA256: sum, Sender: v.self.Id})
 }
 
 // recordWords translate the parts of fileref.Ref.Record.
@@ -243,6 +254,10 @@ func (v *visit) explainService(err error) (title, remedy string) {
 	case e.Reason == "QUOTA_EXCEEDED":
 		title, remedy = v.T("本单位的文件存储额度不足", "Your institution's storage quota is used up"),
 			v.T("请联系文件服务的运营方提高额度。", "Ask the operator of the document service to raise it.")
+		if _, upload := errors.AsType[*attachment.Error](err); !upload {
+			title, remedy = v.T("已达到文件服务的限额", "A limit of the document service is reached"),
+				v.T("请先办结或撤回部分待签业务，或稍后重试。", "Complete or withdraw some requests, or try again later.")
+		}
 	case e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden:
 		title, remedy = v.T("您的密钥无权访问这些文件", "Your key has no access to these files"),
 			v.T("请核对密钥的权限和本机时间。", "Check the key's rights, and this computer's clock.")

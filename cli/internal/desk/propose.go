@@ -21,6 +21,12 @@ type origin struct {
 	prepared map[tx.ID]*tx.Prepared
 	// uploads is nil unless the form had files for the document service.
 	uploads *uploads
+	// entered identifies the form's content.
+	entered entry
+	// proposed is set if this desk has made the transactions.
+	proposed bool
+	// inboxDown is set if the draft needed the inbox, and could not reach it.
+	inboxDown bool
 }
 
 func originOf(d *draft.Draft) *origin {
@@ -35,6 +41,7 @@ const maxBackBytes = 16 << 10
 
 func (v *visit) newOrigin() *origin {
 	o := &origin{back: strings.TrimPrefix(v.r.URL.EscapedPath(), v.link(""))}
+	o.entered = v.entry(o.back)
 	entered := url.Values{}
 	for name, values := range v.in.Values {
 		if name != "do" && values[0] != "" {
@@ -76,7 +83,13 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 		return
 	}
 	from.uploads = v.keepUploads(party, operations)
-	d, err := v.desk.drafts.New(v.ctx, party, operations, from, before...)
+	from.proposed = true
+	d, err := v.desk.drafts.New(v.ctx, draft.Proposal{Party: party, Operations: operations, Before: before, Note: from,
+		Inbox: func() (tx.Instant, bool) {
+			_, err := v.storedRequest(briefly, tx.ID{})
+			from.inboxDown = err != nil
+			return v.requestExpiry(operations), v.hasInbox() && err == nil
+		}})
 	if from.uploads != nil && (err != nil || d.Refusal != nil) {
 		from.uploads.release()
 	}

@@ -1,194 +1,190 @@
 package desk
 
 import (
-	"errors"
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/node/api"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/tx"
 )
 
-// waiting returns what the own party has prepared and can still approve: all of it, or that with an ID.
-func (v *visit) waiting(id []byte) []tx.Prepared {
-	all := list(v, func(cursor string) ([]tx.Prepared, api.Page, error) {
-		out, err := v.desk.client.ListPrepared(v.ctx, &api.ListPreparedRequest{Party: v.self.Id, Id: id, Cursor: cursor})
-		return out.GetPrepared(), out.GetPage(), err
-	})
-	return slices.DeleteFunc(all, func(p tx.Prepared) bool {
-		return p.State != tx.PreparedWaiting || p.Lapses < v.head.Time || len(p.Operations) == 0
-	})
+func inboxScreens() []*screen {
+	return []*screen{
+		{path: "review", menu: inboxTitle, show: showReview, submit: submitRequest},
+		{path: "review/finished", show: showFinished},
+		{path: "review/return", show: showReturn, submit: submitReturn},
+		{path: "review/download", show: serveStoredRequest},
+		{path: "review/file", show: showSignFile, submit: submitSignFile},
+	}
 }
 
-func (v *visit) stillWaiting(id tx.ID) bool { return len(v.waiting(id[:])) > 0 }
+var inboxTitle = text("复核与会签", "Inbox")
 
-// signedByMe reports whether the desk's person has signed, with this key or another.
-func (v *visit) signedByMe(p *tx.Prepared) bool {
-	me := v.person(v.desk.config.Client.Key.Public())
-	return slices.ContainsFunc(p.Signers, func(k tx.PublicKey) bool { return v.person(k) == me })
+func (v *visit) inboxPage(l *requestList, finished bool) *page.Page {
+	p := &page.Page{Title: inboxTitle.In(v.Language), Lead: v.T("同事和其他单位发来的业务，签齐后才会生效。",
+		"Requests from colleagues and other institutions take effect once everybody has signed.")}
+	if l.failure != nil {
+		_, m := v.explainError(l.failure)
+		m.Lines = slices.Insert(m.Lines, 0, v.T("下表不完整：只有账本上的制单和本工作台签过的文件。",
+			"The list is incomplete: it has only what is prepared on the ledger, and what this desk has signed."))
+		p.Add(m)
+	}
+	p.Add(&page.Tabs{Label: p.Title, Links: []page.Link{
+		{Text: v.T("办理中", "In progress"), Href: v.link("review"), Current: !finished},
+		{Text: v.T("已结束", "Finished"), Href: v.link("review/finished"), Current: finished},
+	}})
+	return p
 }
 
 func showReview(v *visit) *page.Page {
-	p := &page.Page{Title: v.T("复核与会签", "Review"), Lead: v.T("同事提交的业务经您复核后才会生效。下一步会显示全部内容。",
-		"What a colleague has prepared takes effect when you approve it. The next page shows all of it.")}
-	mine, theirs := []page.Block{}, []page.Block{}
-	for _, prepared := range v.waiting(nil) {
-		facts := append(v.sums(prepared.Operations),
-			page.Fact{Label: v.T("已签名", "Signed by"),
-				Value: v.T("%v（共需%v人）", "%v (%v people needed)", v.persons(prepared.Signers), prepared.Persons)},
-			page.Fact{Label: v.T("复核期限", "Approve by"), Value: v.Show(prepared.Lapses)})
-		f := &page.Form{Action: v.link("review", "id", fmt.Sprintf("%x", prepared.Id))}
-		withdraw := page.Button{Label: v.T("撤回", "Withdraw"), Value: "withdraw", Secondary: true}
-		if f.Buttons = []page.Button{withdraw}; v.signedByMe(&prepared) {
-			mine = append(mine, facts, f)
-			continue
+	if v.in.Values.Has("id") {
+		return showRequest(v)
+	}
+	l := v.requests(patiently)
+	v.try(briefly, l.all...)
+	columns := text("业务|涉及单位|数量与金额|已签名|下一步|期限", "Action|Concerns|Sum|Signed by|Next|Deadline")
+	mine, theirs := v.table(text("待我办理", "Waiting for you"), columns), v.table(text("待他人办理", "Waiting for others"), columns)
+	mine.Empty = v.T("没有待您签署的业务。", "Nothing waits for your signature.")
+	failed := v.table(text("被退回或未办成", "Returned or failed"), closedColumns)
+	for _, r := range l.all {
+		switch {
+		case r.state != inbox.Open:
+			v.addRequestRow(failed, r)
+		case v.myStep(r) != "":
+			v.addRequestRow(mine, r)
+		default:
+			v.addRequestRow(theirs, r)
 		}
-		f.Buttons = []page.Button{{Label: v.T("查看并复核", "Review and approve"), Value: "approve"}, withdraw}
-		theirs = append(theirs, facts, f)
 	}
-	if p.Add(page.Heading(v.T("待我复核", "Waiting for you"))); len(theirs) == 0 {
-		p.Add(page.Paragraph(v.T("没有待您复核的业务。", "Nothing waits for your approval.")))
+	p := v.inboxPage(l, false)
+	if p.Add(mine); len(failed.Rows) > 0 {
+		p.Add(failed)
 	}
-	if p.Add(theirs...); len(mine) > 0 {
-		p.Add(page.Heading(v.T("待同事复核", "Waiting for a colleague")))
-		p.Add(mine...)
-	}
-	p.Add(page.Heading(v.T("会签", "Files to sign")),
-		page.Paragraph(v.T("须由多个单位或三人签署的业务，以文件形式依次传递。",
-			"What several institutions or three people must sign goes from one to the next as a file.")),
+	p.Add(theirs, page.Heading(v.T("会签文件", "Files")),
+		page.Paragraph(v.T("收到会签文件，或离线签署人交回了文件？请在此打开。",
+			"Open a file that you were asked to sign, or one that an offline signer has sent back.")),
 		page.Buttons{{Text: v.T("签署文件", "Sign a file"), Href: v.link("review/file")}})
 	return p
 }
 
-func submitReview(v *visit) {
-	id, err := tx.ParseID(v.in.Values.Get("id"))
-	if err != nil {
-		v.notFound()
-		return
+var closedColumns = text("业务|涉及单位|数量与金额|已签名|结果|期限", "Action|Concerns|Sum|Signed by|Outcome|Deadline")
+
+func showFinished(v *visit) *page.Page {
+	l, t := v.readRequests(patiently, true), v.table(text("最近60天", "The last 60 days"), closedColumns)
+	for _, r := range slices.Backward(l.all) {
+		if r.state != inbox.Open && (r.stored != nil || r.deadline.Day() >= v.daysAgo(60)) {
+			v.addRequestRow(t, r)
+		}
 	}
-	op := form.Wrap(&tx.Approve{Prepared: id[:]})
-	if v.in.Values.Get("do") == "withdraw" {
-		op = form.Wrap(&tx.WithdrawPrepared{Prepared: id[:]})
-	}
-	from := &origin{back: "review"}
-	v.lookUpPrepared(from, "", v.self.Id, []tx.Operation{op})
-	v.proposeFor(v.self.Id, []tx.Operation{op}, from)
+	p := v.inboxPage(l, true)
+	p.Add(v.downloadable("requests", t))
+	return p
 }
 
-// lookUpPrepared finds what approvals are about, so that nobody signs a bare ID. It recomputes the ID, and so does not
-// have to trust the node. What it cannot show is an error of the field.
-func (v *visit) lookUpPrepared(from *origin, field, party string, operations []tx.Operation) {
-	from.prepared = map[tx.ID]*tx.Prepared{}
-	for i := range operations {
-		id, ok := preparedID(&operations[i])
-		if !ok {
-			continue
-		}
-		if party != v.self.Id {
-			v.in.Fail(field, "该文件复核的是其他单位制单的内容，工作台无法显示，因此不予签署。请对方改发业务本身。",
-				"This file approves something that another institution prepared, which the desk cannot show you. Ask for the action itself.")
-			return
-		}
-		found := v.waiting(id[:])
-		if len(found) == 0 {
-			v.in.Fail(field, "该业务已被复核、撤回或已过期。", "This has been approved or withdrawn already, or it has lapsed.")
-			return
-		}
-		founding := &v.desk.config.Founding
-		if actual, err := tx.BodyID(founding.Hash, found[0].Body(founding.ChainID)); err != nil || actual != id {
-			v.in.Fail(field, "节点显示的内容与其编号不符，不予签署。请告知网络运营方。",
-				"What the node shows does not match its ID, so it cannot be signed. Tell the network's operators.")
-			return
-		}
-		from.prepared[id] = &found[0]
+func (v *visit) addRequestRow(t *page.Table, r *request) {
+	action, status := page.Cell{Text: v.requestTitle(r), Href: v.requestLink(r)}, page.Tag(requestStates[r.state].In(v.Language), page.Good)
+	if r.from != v.self.Id && !r.isFile() {
+		action.Note = v.T("来自%v", "From %v", v.name(r.from))
 	}
+	if r.state == inbox.Open {
+		status = page.Cell{Text: v.nextText(r)}
+	} else if r.failed() {
+		status.Tag, status.Note = new(page.Bad), v.closingText(r)
+	}
+	t.Row(action, v.concerned(r), cmp.Or(v.requestSum(r), page.None), v.signersText(r), status, r.lastDay())
 }
 
-const requestField = "request" + form.ContentSuffix
-
-func showSignFile(v *visit) *page.Page {
-	return &page.Page{Title: v.T("签署文件", "Sign a file"), Blocks: []page.Block{&page.Form{
-		Fields: []page.Field{{
-			Name: requestField, Control: page.File, Label: v.T("会签文件", "File"),
-			Hint: v.T("其他工作台生成的.request.json文件，或命令行生成的.tx文件。下一步会显示全部内容。",
-				"A .request.json file from another desk, or a .tx file from the command line. The next page shows all of it."),
-		}},
-		Buttons: v.continueButton(),
-	}}}
+func (r *request) lastDay() tx.Day {
+	if r.deadline == 0 {
+		return 0
+	}
+	return r.deadline.Day()
 }
 
-func submitSignFile(v *visit) {
-	file, from := v.in.File(requestField), &origin{back: "review/file"}
-	if v.in.Failed() {
-		return
+func (v *visit) requestTitle(r *request) string { return capitalize(v.verb(&r.content)) }
+
+// concerned names the accounts that a request is about.
+func (v *visit) concerned(r *request) string {
+	const most = 3
+	ids, opened := form.Accounts(r.content.Operations()), []string{}
+	for _, op := range r.content.Operations() {
+		if o := op.GetOpenAccount(); o != nil {
+			opened = append(opened, o.Name)
+		} else if op.GetIssueTable() != nil && r.stored != nil && len(ids) == 0 {
+			ids = slices.DeleteFunc(append([]string{r.from}, r.stored.To...), func(id string) bool { return id == r.stored.Series.Sender() })
+		}
 	}
-	d, err := v.desk.drafts.Import(v.ctx, file.Content, func(party string, operations []tx.Operation) (any, bool) {
-		v.lookUpPrepared(from, requestField, party, operations)
-		from.details = v.drawnTableDetails(requestField, operations)
-		return from, v.err == nil && !v.in.Failed()
-	})
-	switch {
-	case errors.Is(err, draft.ErrNotARequest):
-		v.in.Fail(requestField, "%v不是本网络的会签文件，或已损坏。请对方重新发送。",
-			"%v is damaged, or is not a file to sign on this network. Ask for it again.", file.Name)
-	case errors.Is(err, draft.ErrDeclined):
-	case err != nil:
-		v.fail(err)
-	case d.State == draft.Answered:
-		v.redirect(v.link("check/"+d.ID, "repeated", 1))
-	default:
-		v.redirect(v.link("check/" + d.ID))
+	names := opened
+	if len(opened) == 0 {
+		for _, id := range ids {
+			names = append(names, v.name(id))
+		}
 	}
+	shown := strings.Join(names[:min(len(names), most)], v.T("、", ", "))
+	if len(names) > most {
+		return v.T("%v等%v家", "%v and others, %v in all", shown, len(names))
+	}
+	return cmp.Or(shown, v.name(r.content.Parts[0].Body.Party))
 }
 
-// reviewTasks are the approvals that wait for the desk's person, and those that they wait for.
-func (v *visit) reviewTasks() (todo, waiting []page.Task) {
-	for _, p := range v.waiting(nil) {
-		var sums []string
-		for _, fact := range v.sums(p.Operations) {
-			sums = append(sums, fact.Label+v.T("：", ": ")+fact.Value)
-		}
-		task := page.Task{Link: page.Link{Href: v.link("review")}, Detail: strings.Join(sums, v.T("；", "; "))}
-		if v.signedByMe(&p) {
-			task.Text, task.Status, task.Tone = v.title(p.Operations), v.T("待同事复核", "With a colleague"), page.Waiting
-			waiting = append(waiting, task)
-			continue
-		}
-		task.Text = v.T("复核同事提交的业务", "Approve a colleague's work")
-		task.Status, task.Tone = v.due(p.Lapses.Day())
-		todo = append(todo, task)
-	}
-	return todo, waiting
-}
-
-// addCirculating lists the files that this desk has signed since it started, until the ledger has them.
-func (v *visit) addCirculating(a *agenda) {
-	for _, d := range v.desk.drafts.InState(draft.Circulating) {
-		out, err := v.desk.client.GetReceipt(v.ctx, &api.GetReceiptRequest{Id: d.Parts[len(d.Parts)-1].ID[:]})
-		if v.fail(err); !out.GetFound() {
-			a.waiting = append(a.waiting, page.Task{
-				Link:   page.Link{Text: v.title(d.Operations()), Href: v.link("check/" + d.ID)},
-				Detail: v.T("您已签名。会签文件可再次下载。", "You have signed. The file can be downloaded again."),
-				Status: v.T("待他人会签", "With other signers"), Tone: page.Waiting,
-			})
+func (v *visit) requestSum(r *request) string {
+	operations := withoutMoves(r.content.Operations())
+	if o := operations[0].GetIssueTable(); o != nil && len(operations) == 1 {
+		defer v.tolerate()()
+		if found := v.drawnTables(o.Year, o.Table); len(found) == 1 {
+			return v.Show(tableTonnes(&found[0]))
 		}
 	}
+	facts := v.sums(operations)
+	sums := make([]string, len(facts))
+	for i, fact := range facts {
+		if sums[i] = fact.Value; len(facts) > 1 {
+			sums[i] = v.T("%v：%v", "%v: %v", fact.Label, fact.Value)
+		}
+	}
+	return strings.Join(sums, v.T("；", "; "))
 }
 
 // addInbox lists the requests that wait for the desk's person, and those that they wait for.
 func (v *visit) addInbox(a *agenda) {
-	todo, waiting := v.reviewTasks()
-	a.todo, a.waiting = append(a.todo, todo...), waiting
-	v.addCirculating(a)
+	l := v.requests(briefly)
+	if l.failure != nil {
+		a.top = append(a.top, &page.Message{Tone: page.Waiting,
+			Title: v.T("暂时无法读取待签业务，本页可能不完整。", "The inbox cannot be read at the moment, so this page may be incomplete."),
+			Links: []page.Link{{Text: v.T("打开复核与会签", "Open the inbox"), Href: v.link("review")}}})
+	}
+	v.try(briefly, l.all...)
+	var todo, waiting []page.Task
+	for _, r := range l.all {
+		task := v.task(v.requestTitle(r), v.requestLink(r), strings.TrimSuffix(v.concerned(r)+" · "+v.requestSum(r), " · "), r.lastDay())
+		if r.state != inbox.Open {
+			if r.failed() && v.signedByMe(r) {
+				task.Status, task.Tone = requestStates[r.state].In(v.Language), page.Bad
+				task.Detail = strings.TrimSuffix(task.Detail+" · "+v.closingText(r), " · ")
+				a.todo = append(a.todo, task)
+			}
+		} else if step := v.myStep(r); step != "" {
+			task.Text = v.T("%v：%v", "%v: %v", step, v.verb(&r.content))
+			todo = append(todo, task)
+		} else if v.takesPart(r) {
+			task.Detail += v.T(" · 下一步：%v", " · Next: %v", v.nextText(r))
+			if task.Status, task.Tone = v.T("待他人会签", "With other signers"), page.Waiting; slices.Equal(v.nextParties(r), []string{v.self.Id}) {
+				task.Status = v.T("待同事复核", "With a colleague")
+			}
+			waiting = append(waiting, task)
+		}
+	}
+	a.todo, a.waiting = append(a.todo, v.firstRequests(todo)...), append(a.waiting, v.firstRequests(waiting)...)
 }
 
-func inboxScreens() []*screen {
-	return []*screen{
-		{path: "review", menu: text("复核与会签", "Review"), show: showReview, submit: submitReview},
-		{path: "review/file", show: showSignFile, submit: submitSignFile},
+// firstRequests keeps a full inbox from burying the home page's other tasks.
+func (v *visit) firstRequests(tasks []page.Task) []page.Task {
+	const most = 8
+	if len(tasks) <= most+1 {
+		return tasks
 	}
+	return append(tasks[:most], v.task(v.T("另有%v项待签业务", "%v more requests", len(tasks)-most), v.link("review"), "", 0))
 }

@@ -2,12 +2,51 @@ package desk
 
 import (
 	"errors"
+	"slices"
+	"strings"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/documents/inbox"
 )
 
+// routeMessage says what happens once a draft is signed.
 func (v *visit) routeMessage(d *draft.Draft) *page.Message {
+	r := v.requestOf(d)
+	switch {
+	case r != nil && r.state != inbox.Open:
+		return v.closedMessage(r)
+	case !d.Inbox || d.Route != draft.Circulate:
+		m := v.directRouteMessage(d)
+		if from := originOf(d); from.inboxDown && !from.proposed {
+			m.Tone, m.Lines = page.Waiting, append(m.Lines, v.T("文件服务暂时不可用，无法核实此业务是否已被退回或撤回。",
+				"The inbox is unavailable, so the desk cannot tell whether this was returned or withdrawn."))
+		} else if from.inboxDown {
+			m.Lines = append(m.Lines, v.T("文件服务暂时不可用，因此改用此方式。", "It goes this way because the inbox is unavailable."))
+		}
+		return m
+	case d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle):
+		return v.heldMessage(d.Obstacle, d.Operations())
+	}
+	m, to := &page.Message{Title: v.T("此业务须由同事复核。", "A colleague must approve this.")}, v.addressees(d)
+	if r != nil {
+		to = slices.Concat(to, r.stored.To, []string{r.from})
+	}
+	names := []string{v.T("本单位同事", "your colleagues")}
+	for _, party := range slices.Compact(slices.Sorted(slices.Values(to))) {
+		if party != v.self.Id {
+			m.Title, names = v.T("此业务还须其他人会签。", "Other people must sign this too."), append(names, v.name(party))
+		}
+	}
+	m.Lines = []string{v.T("您签名后，它会出现在以下各方的工作台上：%v。最后一人签名时，账本才检查其内容并办理。",
+		"Once you sign, it is in the inbox of: %v. The ledger checks its content and carries it out when the last person signs.",
+		strings.Join(names, v.T("、", "; ")))}
+	return m
+}
+
+// directRouteMessage is routeMessage for a draft that will not wait in the inbox.
+func (v *visit) directRouteMessage(d *draft.Draft) *page.Message {
 	switch d.Route {
 	case draft.Prepare:
 		return &page.Message{Title: v.T("此业务须由同事复核。", "A colleague must approve this."), Lines: []string{
@@ -30,28 +69,50 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 		Title: v.T("试运行通过，尚未登记。请核对后签名。", "The dry run passed. Nothing is booked until you sign.")}
 }
 
+// signButtons are those of the draft that the address names.
 func (v *visit) signButtons(route draft.Route) []page.Button {
-	submit, passOn := page.Button{Label: v.T("签名并提交", "Sign and submit")},
-		page.Button{Label: v.T("签名并生成会签文件", "Sign and pass on"), Value: "circulate"}
-	switch route {
-	case draft.Prepare:
-		submit.Label = v.T("签名并提交复核", "Sign and send for approval")
-	case draft.Circulate:
-		return []page.Button{passOn}
-	case draft.Unchecked:
+	d, _ := v.desk.drafts.Get(v.r.PathValue("draft"))
+	verb := v.verb(&d)
+	submit := page.Button{Label: v.T("签名并%v", "Sign and %v", verb)}
+	passOn := page.Button{Label: v.T("签名并转交会签：%v", "Sign and pass on: %v", verb), Value: "circulate"}
+	switch {
+	case route == draft.Send:
+	case route == draft.Unchecked:
 		submit.Secondary = true
 		return []page.Button{passOn, submit}
+	case d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle):
+		submit.Label = v.T("签名并留待提交：%v", "Sign and keep for later: %v", verb)
+	case route == draft.Prepare || d.Inbox:
+		submit.Label = v.T("签名并提交复核：%v", "Sign and send for approval: %v", verb)
+	default:
+		submit = passOn
 	}
 	return []page.Button{submit}
 }
 
 func submitDraft(v *visit) {
-	id, choice := v.r.PathValue("draft"), draft.Choice{Circulate: v.in.Values.Get("do") == "circulate"}
-	if !v.slipsConfirmed(id) {
+	id, do := v.r.PathValue("draft"), v.in.Values.Get("do")
+	d, ok := v.desk.drafts.Get(id)
+	if ok && do == "dismiss" {
+		v.desk.drafts.Dismiss(d.RequestID())
+		v.redirect(v.link("review"))
 		return
 	}
-	if v.in.Values.Has("again") {
-		choice.Despite = v.in.Values.Get("twin")
+	choice := draft.Choice{Circulate: do == "circulate", Repeats: v.repeats, Inbox: v.inbox(patiently)}
+	if ok && (d.State == draft.Unsigned || d.Undelivered()) {
+		r := v.requestOf(&d)
+		// A second click may find the request booked by the first, and gets the receipt.
+		if now, _ := v.desk.drafts.Get(id); r != nil && r.state != inbox.Open && now.State == d.State {
+			v.tooLate(r)
+			return
+		}
+		if d.Inbox && (originOf(&d).proposed || r != nil && r.from == v.self.Id) {
+			choice.To = v.addressees(&d)
+		}
+		v.twinOf(&d) // reads the open requests now, because an upload may use up the visit's time
+	}
+	if !v.slipsConfirmed(id) {
+		return
 	}
 	switch err := v.uploadAndSign(id, choice); {
 	case errors.Is(err, draft.ErrDone):
@@ -64,24 +125,51 @@ func submitDraft(v *visit) {
 	}
 }
 
+// describeCirculating shows a draft that is signed and waits for others.
 func (v *visit) describeCirculating(p *page.Page, d *draft.Draft) {
-	p.Title = v.T("请转交下一位签署人", "Pass the file on")
-	p.Add(&page.Message{Tone: page.Waiting,
-		Title: v.T("您已签名，但业务尚未登记。", "You have signed, but nothing is booked yet."), Lines: []string{
-			v.T("请下载会签文件并交给下一位签署人：先是本单位同事，再是须会签的单位。对方在“复核与会签”中打开即可。",
-				"Download the file and give it to the next signer: first your colleagues, then any other institution that must agree. "+
-					"They open it under Review."),
-			v.T("文件中的签名不会过期，请只交给签署人。",
-				"The signatures in the file do not expire, so give it only to the signers."),
-		}}, page.Buttons{{Text: v.T("下载会签文件", "Download the file"),
-		Href: v.link("check/" + d.ID + "/file"), Primary: true}})
-	p.Add(v.summary(d)...)
-}
-
-func serveRequestFile(v *visit) *page.Page {
-	d, ok := v.desk.drafts.Get(v.r.PathValue("draft"))
-	if !ok || d.State != draft.Circulating {
-		return v.notFound()
+	m := &page.Message{Tone: page.Waiting, Title: v.T("您已签名，但业务尚未登记。", "You have signed, but nothing is booked yet.")}
+	download := page.Link{Text: v.T("下载会签文件", "Download the file"), Href: v.link("check/" + d.ID + "/file"), Primary: !d.Inbox}
+	dismiss := page.Button{Label: v.T("不再提醒", "Dismiss"), Value: "dismiss", Secondary: true}
+	onward := page.Buttons{{Text: v.T("查看进度", "See its progress"), Href: v.link(requestPath(d.RequestID()))},
+		{Text: v.T("返回首页", "Go to the home page"), Href: v.link("")}}
+	switch r := v.requestOf(d); {
+	case r != nil && r.state != inbox.Open:
+		p.Title = requestStates[r.state].In(v.Language)
+		p.Add(v.closedMessage(r), onward)
+	case d.Undelivered():
+		_, cause := v.explainError(d.Failure)
+		p.Title = v.T("尚未确认送达", "Delivery is not confirmed")
+		m.Lines = []string{v.T("请勿重新填写表单。可以重新发送，不会产生第二笔；也可以下载文件，由下一位签署人在“签署文件”中打开。如您是最后一位，可自己打开并提交。",
+			`Do not fill in the form again. Sending again makes no second request. Or download the file for the next signer, who opens `+
+				`it under "Sign a file". If you are the last signer, open it there yourself.`)}
+		again := page.Button{Label: v.T("重新发送", "Send again"), Value: "circulate"}
+		p.Add(m, cause, &page.Form{Action: v.link("check/" + d.ID), Buttons: []page.Button{again, dismiss}, Back: download})
+	case d.Failure != nil:
+		_, cause := v.explainError(d.Failure)
+		p.Title = v.T("签名已保存", "Your signature is stored")
+		m.Lines = []string{v.T("如已签齐，请稍后在“复核与会签”中提交。", "If it was the last one, submit the request from the inbox later.")}
+		p.Add(m, cause, onward)
+	case d.Inbox && d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle):
+		p.Title = v.T("签名已保存", "Your signature is stored")
+		p.Add(m, v.heldMessage(d.Obstacle, d.Operations()), onward)
+	case d.Inbox:
+		p.Title = v.T("已提交复核", "Sent for approval")
+		m.Lines = []string{v.T("其他签署人会在首页看到此业务，最后一人签名后即提交登记。如被退回，理由会显示在发起人的首页。",
+			"The other signers see it on their home pages, and the last one's desk submits it. If it is returned, the sender's home page says why.")}
+		if r == nil {
+			onward = append(onward, download)
+		}
+		p.Add(m, onward)
+	default:
+		p.Title = v.T("请转交下一位签署人", "Pass the file on")
+		m.Lines = []string{v.T("请下载会签文件并交给下一位签署人：先是本单位同事，再是须会签的单位。对方在“复核与会签”中打开即可。",
+			"Download the file and give it to the next signer: first your colleagues, then any other institution that must agree. "+
+				"They open it under Inbox.")}
+		if d.Parts[0].Body.Expiry == 0 {
+			m.Lines = append(m.Lines, v.T("文件中的签名不会过期，请只交给签署人。",
+				"The signatures in the file do not expire, so give it only to the signers."))
+		}
+		p.Add(m, &page.Form{Action: v.link("check/" + d.ID), Buttons: []page.Button{dismiss}, Back: download})
 	}
-	return v.sendFile(d.Export())
+	p.Add(v.summary(d)...)
 }

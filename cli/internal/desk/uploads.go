@@ -131,7 +131,7 @@ func (v *visit) addUploadWarning(p *page.Page, d *draft.Draft) {
 	p.Add(m)
 }
 
-// draftFiles lists the files that a draft names or approves, with their readers. Colleagues can open them there.
+// draftFiles lists the files that a draft names or approves, with their readers. Signers can open them there.
 func (v *visit) draftFiles(d *draft.Draft) []page.Block {
 	party, u := d.Parts[0].Body.Party, cmp.Or(originOf(d).uploads, &uploads{})
 	files := attachment.Sources{}.Named(party, effective(d))
@@ -153,10 +153,13 @@ func (v *visit) draftFiles(d *draft.Draft) []page.Block {
 		case u.names[f.SHA256] == "":
 			status = page.Cell{Text: v.T("本次不上传，由持有文件者上传", "Not in this step: whoever has the file uploads it")}
 		}
-		if left[f.SHA256] || party != v.self.Id {
+		switch {
+		case left[f.SHA256], party != v.self.Id && !d.Inbox:
 			link.Href = ""
+		case party != v.self.Id:
+			link.Href = v.link("file/"+f.SHA256, "request", d.RequestID(), "folder", f.Folder, "name", f.Name)
 		}
-		readers := page.Cell{Text: v.T("有权查看该单位本年度数据者", "Those who may read the firm's year")}
+		readers := page.Cell{Text: v.T("有权查看该单位本年度数据者", "Those who may read the company's year")}
 		if f.Folder.Public() {
 			readers = page.Tag(v.T("公开：任何人", "Public: anybody"), page.Waiting)
 		}

@@ -7,13 +7,13 @@ package draft
 
 import (
 	"crypto/rand"
-	"crypto/sha256"
-	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"carbonledger/cli/internal/bulk"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/tx"
 )
@@ -26,7 +26,7 @@ const (
 	Send Route = iota
 	// Prepare submits it for a colleague to approve on the ledger.
 	Prepare
-	// Circulate writes it to a file, because other people must sign the same transactions.
+	// Circulate passes it on, in the inbox or as a file, because other people must sign the same transactions.
 	Circulate
 	// Unchecked is a file from the command line, whose signatures allow no dry run. The signer chooses between Send
 	// and Circulate.
@@ -42,7 +42,7 @@ const (
 	Unconfirmed
 	// Answered drafts have their receipts. Sending ends at the first rejection.
 	Answered
-	// Circulating drafts are signed, and wait as a file for the next signer.
+	// Circulating drafts are signed, and wait for the next signer.
 	Circulating
 )
 
@@ -55,11 +55,21 @@ type Draft struct {
 	Parts []Part
 	// Refusal is why the dry run failed. Its Operation counts through all parts. Such a draft cannot be signed.
 	Refusal *tx.Rejection
+	// Obstacle is the dry run's answer if the draft circulates: who is missing, or why it cannot be booked for now.
+	Obstacle *tx.Rejection
+	// Inbox is set if the signature goes to the inbox, and Delivered once the inbox has acknowledged it.
+	Inbox, Delivered bool
+	// Dismissed is set if the signer no longer waits for a circulating draft.
+	Dismissed bool
+	// Parties has the party of each signing key, according to the inbox or the file.
+	Parties map[string]string
 	// Failure is why the last attempt to sign or send ended without a receipt.
 	Failure         error
 	Created, Signed time.Time
 	// Note is whatever the caller attached.
 	Note any
+	// awaited are the addressees for which nobody has signed. The draft waits for them, even if the ledger would not.
+	awaited []string
 }
 
 // Part is one transaction of a draft.
@@ -120,7 +130,8 @@ func (d *Draft) locate(part int, no *tx.Rejection) *tx.Rejection {
 
 func (d *Draft) clone() Draft {
 	c := *d
-	c.Parts = slices.Clone(d.Parts)
+	c.Parts, c.Parties = slices.Clone(d.Parts), map[string]string{}
+	maps.Copy(c.Parties, d.Parties)
 	return c
 }
 
@@ -145,22 +156,8 @@ func OwnName(op *tx.Operation) *string {
 	return op.OrderReference()
 }
 
-// fingerprint is equal for drafts that ask for the same, apart from the names that the desk made up.
-func (d *Draft) fingerprint() [sha256.Size]byte {
-	h := sha256.New()
-	for _, op := range d.Operations() {
-		if name := OwnName(&op); name != nil && strings.HasPrefix(*name, namePrefix) {
-			raw, _ := op.Marshal() // it was encoded before
-			op = tx.Operation{}
-			if op.Unmarshal(raw) == nil {
-				*OwnName(&op) = ""
-			}
-		}
-		raw, _ := op.Marshal()
-		fmt.Fprintf(h, "%d %s", len(raw), raw)
-	}
-	return [sha256.Size]byte(h.Sum(nil))
-}
+// MadeUp reports whether a desk has made up a name.
+func MadeUp(name string) bool { return strings.HasPrefix(name, namePrefix) }
 
 func newID() string { return strings.ToLower(rand.Text()[:10]) }
 
@@ -203,6 +200,4 @@ func readPart(domain tx.Domain, raw []byte) (Part, error) {
 	return Part{Body: decoded.Body, ID: id, signed: decoded.Transaction}, err
 }
 
-func (p *Part) signedBy(key tx.PublicKey) bool {
-	return slices.ContainsFunc(p.signed.Signatures, func(s tx.Signature) bool { return s.Key.Equal(&key) })
-}
+func (p *Part) signedBy(key tx.PublicKey) bool { return inbox.HasKey(p.signed.Signatures, key) }

@@ -2,11 +2,13 @@ package draft
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 
 	"carbonledger/cli/internal/cosigning"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/node/api"
 	"carbonledger/state"
@@ -16,22 +18,35 @@ import (
 
 // dryRun asks the ledger what it would answer with this key's signature added, and sets the draft's route or refusal.
 func (s *Store) dryRun(ctx context.Context, d *Draft) error {
-	d.Route, d.Refusal = Send, nil
-	if slices.ContainsFunc(d.Parts, func(p Part) bool { return len(p.dry) != len(p.signed.Signatures) }) {
-		d.Route = Unchecked
-		return nil
-	}
 	for i := range d.Parts {
 		if err := s.signDry(&d.Parts[i]); err != nil {
 			return err
 		}
+	}
+	return s.assess(ctx, d)
+}
+
+// passing are the refusals that can end while a request waits in the inbox.
+var passing = []tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, tx.NotYetTraded, tx.CarryOverNotOpen}
+
+// assess sets a draft's route or refusal by the dry-run signatures that it has. It drops other people's void ones.
+func (s *Store) assess(ctx context.Context, d *Draft) error {
+	d.Route, d.Refusal, d.Obstacle = Send, nil, nil
+	if slices.ContainsFunc(d.Parts, func(p Part) bool {
+		return slices.ContainsFunc(p.signed.Signatures, func(s tx.Signature) bool { return !inbox.HasKey(p.dry, s.Key) })
+	}) {
+		d.Route = Unchecked
+		return nil
+	}
+	for i := range d.Parts {
 		// A dry run does not see what earlier parts compute, and would do their work again.
 		continues := i > 0 && yearparts.IsPart(d.Parts[i-1].Body.Operations)
 		if continues && yearparts.IsPart(d.Parts[i].Body.Operations) {
 			continue
 		}
 		no, err := s.check(ctx, &d.Parts[i])
-		switch {
+		dry := d.Parts[i].dry
+		switch void := cosigning.Void(no, dry); {
 		case err != nil:
 			return err
 		case d.Parts[i].Receipt != nil:
@@ -41,19 +56,35 @@ func (s *Store) dryRun(ctx context.Context, d *Draft) error {
 				return nil
 			}
 		case no == nil, continues && no.Reason == tx.WorkLimit:
-		case cosigning.LacksSigners(no):
-			d.Route = Circulate
+		case void >= 0 && len(dry) > 1 && !dry[void].Key.Equal(new(s.Key.Public())):
+			d.dropSigner(dry[void].Key)
+			return s.assess(ctx, d)
+		case cosigning.LacksSigners(no), d.Inbox && slices.Contains(passing, no.Reason):
+			d.Route, d.Obstacle = Circulate, cmp.Or(d.Obstacle, d.locate(i, no))
 		default:
 			d.Refusal = d.locate(i, no)
 			return nil
 		}
 	}
+	if slices.ContainsFunc(d.awaited, func(party string) bool { return party != s.Party }) {
+		d.Route = Circulate
+	}
 	return nil
+}
+
+func (d *Draft) dropSigner(key tx.PublicKey) {
+	without := func(all []tx.Signature) []tx.Signature {
+		return slices.DeleteFunc(slices.Clone(all), func(s tx.Signature) bool { return s.Key.Equal(&key) })
+	}
+	for i := range d.Parts {
+		p := &d.Parts[i]
+		p.signed.Signatures, p.dry = without(p.signed.Signatures), without(p.dry)
+	}
 }
 
 // signDry adds this key's signature for a dry run.
 func (s *Store) signDry(p *Part) error {
-	if p.signedBy(s.Key.Public()) {
+	if inbox.HasKey(p.dry, s.Key.Public()) {
 		return nil
 	}
 	raw, err := tx.NewDryRun(s.Domain, &p.Body, s.Key)

@@ -68,7 +68,7 @@ func (s *Store) recoverPending() error {
 			return fmt.Errorf("read an unconfirmed transaction: %w", err)
 		}
 		p, err := readPart(s.Domain, raw)
-		if err != nil || !p.signedBy(s.Key.Public()) || s.hasSigned(p.ID) {
+		if err != nil || !p.signedBy(s.Key.Public()) {
 			continue
 		}
 		reference, _, _ := strings.Cut(p.Body.Reference, ".")
@@ -85,11 +85,4 @@ func (s *Store) recoverPending() error {
 		s.put(d)
 	}
 	return nil
-}
-
-// hasSigned reports whether a signed draft has a transaction.
-func (s *Store) hasSigned(id tx.ID) bool {
-	return len(s.filter(func(e *entry) bool {
-		return e.State != Unsigned && slices.ContainsFunc(e.Parts, func(p Part) bool { return p.ID == id })
-	})) > 0
 }

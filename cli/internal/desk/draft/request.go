@@ -10,14 +10,8 @@ import (
 	"carbonledger/tx"
 )
 
-// Errors of Import.
-var (
-	ErrNotARequest = errors.New("not a signature request or signed transaction of this network")
-	ErrDeclined    = errors.New("the caller declined the file")
-)
-
-// Inspection looks at what a file asks for before the key is used on it. It returns the draft's note, or declines.
-type Inspection func(party string, operations []tx.Operation) (note any, ok bool)
+// ErrNotARequest is the error of Read.
+var ErrNotARequest = errors.New("not a signature request or signed transaction of this network")
 
 // Export returns a circulating draft as a file. What came from the command line stays in that format.
 func (d *Draft) Export() (name string, content []byte, err error) {
@@ -26,32 +20,30 @@ func (d *Draft) Export() (name string, content []byte, err error) {
 		content, err = d.Parts[0].signed.Marshal()
 		return name + pendingSuffix, content, err
 	}
-	parts := make([]cosigning.Part, len(d.Parts))
-	for i, p := range d.Parts {
-		if parts[i], err = cosigning.NewPart(p.signed, p.dry); err != nil {
-			return "", nil, err
-		}
+	parts, err := d.series().Parts()
+	if err == nil {
+		content, err = cosigning.Encode(parts, d.Parties)
 	}
-	content, err = cosigning.Encode(parts)
 	return name + ".request.json", content, err
 }
 
-// Import makes a draft of a file that Export or the command line wrote, and tries it in a dry run if it can.
-func (s *Store) Import(ctx context.Context, content []byte, inspect Inspection) (Draft, error) {
+// Read returns the content of a file that Export or the command line wrote. It does not use the key.
+func (s *Store) Read(content []byte) (Draft, error) {
 	parts, err := s.readRequest(content)
 	if err != nil {
 		return Draft{}, fmt.Errorf("%w (%v)", ErrNotARequest, err)
 	}
-	d := Draft{ID: newID(), Created: time.Now(), Parts: parts}
-	var ok bool
-	if d.Note, ok = inspect(parts[0].Body.Party, d.Operations()); !ok {
-		return Draft{}, ErrDeclined
+	return Draft{Parts: parts, Parties: cosigning.Parties(content)}, nil
+}
+
+// Import adds what Read or Of returned to the store, and tries it in a dry run if it can.
+func (s *Store) Import(ctx context.Context, d *Draft) error {
+	d.ID, d.Created = newID(), time.Now()
+	err := s.dryRun(ctx, d)
+	if err == nil {
+		s.put(d)
 	}
-	if err := s.dryRun(ctx, &d); err != nil {
-		return d, err
-	}
-	s.put(&d)
-	return d, nil
+	return err
 }
 
 func (s *Store) readRequest(content []byte) ([]Part, error) {

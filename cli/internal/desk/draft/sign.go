@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -27,16 +28,20 @@ func (e *SignerError) Unwrap() error { return e.Err }
 
 // Choice holds the signer's answers on the page that showed the draft.
 type Choice struct {
-	// Despite is the ID of the twin that the signer has seen and wants to repeat.
-	Despite string
+	// Repeats reports whether the draft repeats something without the signer's consent. No other draft is signed
+	// between this call and the signature.
+	Repeats func(*Draft) bool
+	// Inbox and To say where a draft for the inbox goes.
+	Inbox inbox.Client
+	To    []string
 	// Circulate chooses that route for an Unchecked draft.
 	Circulate bool
 	// InTime means that the signer confirmed before the draft expired, and an upload has delayed the signature.
 	InTime bool
 }
 
-// Sign signs a draft and takes it along its route, or sends an unconfirmed one again. Once begun, it does not depend on
-// the caller staying. A failure to sign or send is not returned but kept in Draft.Failure.
+// Sign signs a draft and takes it along its route, or sends an unconfirmed or undelivered one again. Once begun, it does
+// not depend on the caller staying. A failure to sign or send is not returned but kept in Draft.Failure.
 func (s *Store) Sign(id string, choice Choice) error {
 	s.signing.Lock()
 	defer s.signing.Unlock()
@@ -48,6 +53,10 @@ func (s *Store) Sign(id string, choice Choice) error {
 		d.Failure = s.send(&d)
 		s.put(&d)
 		return nil
+	case d.Undelivered():
+		d.Failure = s.forward(&d, choice)
+		s.put(&d)
+		return nil
 	case d.State != Unsigned:
 		return ErrDone
 	case d.Refusal != nil:
@@ -55,7 +64,7 @@ func (s *Store) Sign(id string, choice Choice) error {
 	case d.Expired() && !choice.InTime:
 		return ErrExpired
 	}
-	if twin, ok := s.Twin(&d); ok && twin.ID != choice.Despite {
+	if choice.Repeats(&d) {
 		return ErrTwin
 	}
 	signed := d.clone()
@@ -87,11 +96,23 @@ func (s *Store) signAndSend(d *Draft, choice Choice) error {
 			return err
 		}
 	}
-	d.Signed = time.Now()
+	d.Signed, d.Parties[s.Key.Public().String()] = time.Now(), s.Party
+	return s.forward(d, choice)
+}
+
+// forward takes a signed draft along its route.
+func (s *Store) forward(d *Draft, choice Choice) error {
+	if d.Inbox {
+		d.State = Circulating
+		if err := s.deliver(d, choice); err != nil || d.State == Answered {
+			return err
+		}
+	}
 	if d.Route == Circulate || d.Route == Unchecked && choice.Circulate {
 		d.State = Circulating
 		return nil
 	}
+	before := d.State
 	if err := s.keep(d.Parts); err != nil {
 		return errors.Join(err, s.discard(d.Parts))
 	}
@@ -99,7 +120,7 @@ func (s *Store) signAndSend(d *Draft, choice Choice) error {
 	s.put(d)
 	err := s.send(d)
 	if err != nil && d.Parts[0].Receipt == nil && !errors.Is(err, api.ErrUnknownOutcome) {
-		d.State = Unsigned
+		d.State = before
 		return errors.Join(err, s.discard(d.Parts))
 	}
 	return err

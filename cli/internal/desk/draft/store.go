@@ -1,12 +1,12 @@
 package draft
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/node/api"
@@ -34,8 +34,6 @@ type Config struct {
 	Dir string
 	// Timeout bounds each request to the ledger.
 	Timeout time.Duration
-	// Memory may be that of an earlier store for the same party and key, whose drafts then carry over.
-	Memory *Memory
 }
 
 // Limits of the store.
@@ -49,77 +47,92 @@ const (
 // Store holds one person's drafts. It is safe for concurrent use.
 type Store struct {
 	Config
-	*Memory
-}
-
-// Memory is the part of a store that holds no key, and can therefore outlast a lock. Its zero value is ready for use.
-type Memory struct {
 	// signing is held while a draft is signed or sent, so that a second click waits for the first and sees its result.
 	signing sync.Mutex
 
 	mu     sync.Mutex
-	drafts []*entry // oldest first
-}
+	drafts []*Draft // oldest first
 
-type entry struct {
-	Draft
-	fingerprint [32]byte
+	// InboxSilent is when the inbox last failed to answer in time, or nil.
+	InboxSilent atomic.Pointer[time.Time]
 }
 
 // Open returns a store with the drafts that an earlier run left unconfirmed in c.Dir.
 func Open(c Config) (*Store, error) {
-	s := &Store{Config: c, Memory: cmp.Or(c.Memory, &Memory{})}
+	s := &Store{Config: c}
 	if c.Dir == "" {
 		return s, nil
 	}
 	return s, s.recoverPending()
 }
 
-// New makes a draft of operations that party asks for, and tries it in a dry run. It names the orders and
-// applications that have no name. before are transactions that compute in advance of the operations.
-func (s *Store) New(ctx context.Context, party string, operations []tx.Operation, note any, before ...[]tx.Operation) (Draft, error) {
+// Proposal is what a new draft is made of.
+type Proposal struct {
+	// Party asks for the Operations. Before are transactions that compute in advance of them.
+	Party      string
+	Operations []tx.Operation
+	Before     [][]tx.Operation
+	Note       any
+	// Inbox is called if more people must sign. It reports whether the inbox can take the draft, and until when.
+	Inbox func() (expiry tx.Instant, ok bool)
+}
+
+// New makes a draft, and tries it in a dry run. It names the orders and applications that have no name.
+func (s *Store) New(ctx context.Context, p Proposal) (Draft, error) {
+	operations := p.Operations
 	if len(operations) == 0 {
 		return Draft{}, errors.New("a draft needs an operation")
 	}
-	d := Draft{ID: newID(), Created: time.Now(), Note: note}
+	d := Draft{ID: newID(), Created: time.Now(), Note: p.Note}
 	for i := range operations {
 		if name := OwnName(&operations[i]); name != nil && *name == "" {
 			*name = fmt.Sprintf("%s%s-%d", namePrefix, d.ID, i+1)
 		}
 	}
-	lists := slices.Concat(before, split(operations))
-	if err := s.try(ctx, &d, party, lists); err != nil {
-		return d, err
+	lists := slices.Concat(p.Before, split(operations))
+	err := s.try(ctx, &d, tx.Body{Party: p.Party}, lists)
+	if err == nil && d.Route == Circulate && d.Refusal == nil {
+		err = s.reroute(ctx, &d, p, lists)
 	}
-	if d.Route == Circulate && party == s.Party && len(before) == 0 && s.preparable(ctx, operations) {
-		prepared := d
-		for i := range lists {
-			lists[i] = []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: lists[i]}}}}
-		}
-		if err := s.try(ctx, &prepared, party, lists); err != nil {
-			return d, err
-		}
-		if prepared.Refusal == nil && prepared.Route == Send { // a key without the right to prepare can still circulate
-			d, d.Route = prepared, Prepare
-		}
+	if err == nil {
+		s.put(&d)
 	}
-	s.put(&d)
-	return d, nil
+	return d, err
+}
+
+// reroute finds a better way than a file to the other signers: the inbox, or else the ledger.
+func (s *Store) reroute(ctx context.Context, d *Draft, p Proposal, lists [][]tx.Operation) error {
+	if expiry, ok := p.Inbox(); ok {
+		d.Inbox = true
+		return s.try(ctx, d, tx.Body{Party: p.Party, Expiry: expiry}, lists)
+	}
+	if p.Party != s.Party || len(p.Before) > 0 || !s.preparable(ctx, p.Operations) {
+		return nil
+	}
+	prepared := *d
+	for i := range lists {
+		lists[i] = []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: lists[i]}}}}
+	}
+	err := s.try(ctx, &prepared, tx.Body{Party: p.Party}, lists)
+	if err == nil && prepared.Refusal == nil && prepared.Route == Send { // a key without the right to prepare can still circulate
+		*d, d.Route = prepared, Prepare
+	}
+	return err
 }
 
 // TryOrder names an order and runs it dry, without keeping a draft. It returns the ledger's refusal, or nil.
 func (s *Store) TryOrder(ctx context.Context, order tx.Operation) (*tx.Rejection, error) {
 	d := Draft{ID: newID()}
 	*order.OrderReference() = namePrefix + d.ID
-	err := s.try(ctx, &d, s.Party, [][]tx.Operation{{order}})
+	err := s.try(ctx, &d, tx.Body{Party: s.Party}, [][]tx.Operation{{order}})
 	return d.Refusal, err
 }
 
-// try gives a draft one part for each list, and runs it dry.
-func (s *Store) try(ctx context.Context, d *Draft, party string, lists [][]tx.Operation) error {
+// try gives a draft one part for each list, with the party and expiry of body, and runs it dry.
+func (s *Store) try(ctx context.Context, d *Draft, body tx.Body, lists [][]tx.Operation) error {
 	d.Parts = make([]Part, len(lists))
 	for i, list := range lists {
-		body := tx.Body{ChainId: s.ChainID, Party: party, Reference: namePrefix + d.ID, Operations: list}
+		body.ChainId, body.Reference, body.Operations = s.ChainID, namePrefix+d.ID, list
 		if len(lists) > 1 {
 			body.Reference += fmt.Sprintf(".%03d", i+1)
 		}
@@ -133,7 +146,7 @@ func (s *Store) try(ctx context.Context, d *Draft, party string, lists [][]tx.Op
 
 // Get returns a draft by its ID.
 func (s *Store) Get(id string) (Draft, bool) {
-	found := s.filter(func(e *entry) bool { return e.ID == id })
+	found := s.filter(func(e *Draft) bool { return e.ID == id })
 	if len(found) == 0 {
 		return Draft{}, false
 	}
@@ -142,22 +155,26 @@ func (s *Store) Get(id string) (Draft, bool) {
 
 // InState returns the drafts in a state, oldest first.
 func (s *Store) InState(state State) []Draft {
-	return s.filter(func(e *entry) bool { return e.State == state })
+	return s.filter(func(e *Draft) bool { return e.State == state })
 }
 
-// Twin returns the newest other draft that asks for the same as d, is signed, and was not rejected.
-func (s *Store) Twin(d *Draft) (Draft, bool) {
-	fingerprint := d.fingerprint()
-	found := s.filter(func(e *entry) bool {
-		return e.State != Unsigned && e.fingerprint == fingerprint && e.Parts[0].ID != d.Parts[0].ID && e.Rejection() == nil
-	})
-	if len(found) == 0 {
-		return Draft{}, false
+// Signed returns the drafts that are signed and were neither rejected nor dismissed, the latest signature first.
+func (s *Store) Signed() []Draft {
+	found := s.filter(func(e *Draft) bool { return e.State != Unsigned && !e.Dismissed && e.Rejection() == nil })
+	slices.SortFunc(found, func(a, b Draft) int { return b.Signed.Compare(a.Signed) })
+	return found
+}
+
+// Dismiss stops waiting for the circulating drafts of a request. Their signatures stay valid.
+func (s *Store) Dismiss(request tx.ID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, d := range s.drafts {
+		d.Dismissed = d.Dismissed || d.State == Circulating && d.RequestID() == request
 	}
-	return slices.MaxFunc(found, func(a, b Draft) int { return a.Signed.Compare(b.Signed) }), true
 }
 
-func (s *Store) filter(keep func(*entry) bool) (found []Draft) {
+func (s *Store) filter(keep func(*Draft) bool) (found []Draft) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, e := range s.drafts {
@@ -170,15 +187,15 @@ func (s *Store) filter(keep func(*entry) bool) (found []Draft) {
 
 // put adds or replaces a draft.
 func (s *Store) put(d *Draft) {
-	e := &entry{d.clone(), d.fingerprint()}
+	e := new(d.clone())
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if i := slices.IndexFunc(s.drafts, func(old *entry) bool { return old.ID == d.ID }); i >= 0 {
+	if i := slices.IndexFunc(s.drafts, func(old *Draft) bool { return old.ID == d.ID }); i >= 0 {
 		s.drafts[i] = e
 		return
 	}
 	if len(s.drafts) >= maxDrafts {
-		if i := slices.IndexFunc(s.drafts, func(old *entry) bool { return old.State != Unconfirmed }); i >= 0 {
+		if i := slices.IndexFunc(s.drafts, func(old *Draft) bool { return old.State != Unconfirmed }); i >= 0 {
 			s.drafts = slices.Delete(s.drafts, i, i+1)
 		}
 	}

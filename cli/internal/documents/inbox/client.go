@@ -15,6 +15,8 @@ import (
 
 	"carbonledger/cli/internal/documents"
 	"carbonledger/tx"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // Client uses the inbox as the party of the service's token. Every call is safe to repeat.
@@ -80,7 +82,7 @@ func (c Client) Resolve(ctx context.Context, collection, prefix string) (tx.ID, 
 
 // HasFile reports whether the service holds a file that an open request names.
 func (c Client) HasFile(ctx context.Context, id tx.ID, sum string) (bool, error) {
-	response, err := c.Service.Do(ctx, documents.Request{Method: http.MethodHead, Path: RequestsPath + "/" + id.String() + "/files/" + sum})
+	response, err := c.Service.Do(ctx, documents.Request{Method: http.MethodHead, Path: FilesRoute(id) + "/" + sum})
 	if status := documents.StatusOf(err); status == http.StatusNotFound || status == http.StatusGone {
 		return false, nil
 	} else if err != nil {
@@ -89,23 +91,35 @@ func (c Client) HasFile(ctx context.Context, id tx.ID, sum string) (bool, error)
 	return true, response.Body.Close()
 }
 
-func fetchAll[T any](ctx context.Context, c Client, path string, get func(context.Context, tx.ID) (T, error)) (all []T, err error) {
+// parallelFetches is how many items of a list are fetched at a time.
+const parallelFetches = 4
+
+func fetchAll[T any](ctx context.Context, c Client, path string, get func(context.Context, tx.ID) (*T, error)) ([]*T, error) {
 	var listing Listing
 	if err := c.call(ctx, path, nil, &listing); err != nil {
 		return nil, err
 	}
-	for _, text := range listing.IDs {
-		id, err := tx.ParseID(text)
-		if err != nil {
-			return nil, ErrAltered
-		}
-		if item, err := get(ctx, id); err == nil {
-			all = append(all, item)
-		} else if documents.StatusOf(err) != http.StatusNotFound { // else it was deleted meanwhile
-			return nil, err
-		}
+	all := make([]*T, len(listing.IDs))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelFetches)
+	for i, text := range listing.IDs {
+		group.Go(func() error {
+			id, err := tx.ParseID(text)
+			if err != nil {
+				return ErrAltered
+			}
+			if item, err := get(ctx, id); err == nil {
+				all[i] = item
+			} else if documents.StatusOf(err) != http.StatusNotFound { // else it was deleted meanwhile
+				return err
+			}
+			return nil
+		})
 	}
-	return all, nil
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(all, func(item *T) bool { return item == nil }), nil
 }
 
 func (c Client) request(ctx context.Context, id tx.ID, path string, in any) (r *Request, err error) {
@@ -116,12 +130,13 @@ func (c Client) request(ctx context.Context, id tx.ID, path string, in any) (r *
 	if r.Series, err = ReadSeries(c.Domain, r.Parts); err != nil || r.Series.ID() != id || !r.describes(id) || !r.consistent() {
 		return nil, ErrAltered
 	}
+	r.From = cmp.Or(r.From, r.Series.Sender()) // an earlier service leaves it out
 	return r, nil
 }
 
 func (r *Request) consistent() bool {
 	same := func(a Signer, b tx.Signature) bool { return a.Key == b.Key.String() && plain(a.Party, a.Person) }
-	return plain(r.Note) && plain(r.To...) && slices.EqualFunc(r.Signers, r.Series[0].Signed.Signatures, same) &&
+	return plain(r.Note, r.From) && plain(r.To...) && slices.EqualFunc(r.Signers, r.Series[0].Signed.Signatures, same) &&
 		r.Accepted >= 0 && r.Accepted <= len(r.Series) && (r.Accepted == len(r.Series)) == (r.State == Booked)
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/node/api"
@@ -42,12 +41,12 @@ func (r *Request) Try(ctx context.Context, ledger *api.Client) (p Progress, err 
 			p.Raw, err = t.encode(onlyBy(signatures, t.Dry))
 			return p, err
 		}
-		key, _, _ := strings.Cut(p.Refusal.Subject, " ")
-		i := slices.IndexFunc(signatures, func(s tx.Signature) bool { return s.Key.String() == key })
-		if i < 0 || !slices.Contains([]tx.Reason{tx.KeyRevoked, tx.KeyNotValid, tx.UnknownKey}, p.Refusal.Reason) {
+		i := cosigning.Void(p.Refusal, signatures)
+		if i < 0 {
 			break
 		}
-		signatures, p.Void = slices.Delete(signatures, i, i+1), append(p.Void, key)
+		p.Void = append(p.Void, signatures[i].Key.String())
+		signatures = slices.Delete(signatures, i, i+1)
 	}
 	// Only the sender sees the counts of SAME_PERSON, but here another person can always sign.
 	if p.Incomplete = cosigning.LacksSigners(p.Refusal) || p.Refusal.Reason == tx.SamePerson; p.Incomplete {
@@ -59,10 +58,10 @@ func (r *Request) Try(ctx context.Context, ledger *api.Client) (p Progress, err 
 
 // missing reads from a refusal whose signature the ledger asks for.
 func (r *Request) missing(no *tx.Rejection) (string, tx.Role) {
-	switch role := tx.Role(tx.Role_value[no.Subject]); {
-	case no.Reason == tx.MissingCosignature && role != tx.RoleUnspecified:
-		return "", role
-	case no.Reason == tx.MissingCosignature, no.Subject == r.Series.Sender(), slices.Contains(r.To, no.Subject):
+	switch {
+	case no.Reason == tx.MissingCosignature:
+		return cosigning.Cosigner(no)
+	case r.Involves(no.Subject):
 		return no.Subject, 0
 	case no.Subject == "", len(r.To) == 0:
 		return r.Series.Sender(), 0

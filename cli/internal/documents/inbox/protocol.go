@@ -14,6 +14,9 @@ import (
 // Lifetime is how long a request or an application stays open.
 const Lifetime = 30 * 24 * time.Hour
 
+// MaxTextBytes bounds a note or a reason.
+const MaxTextBytes = 1000
+
 // The collections of the service.
 const (
 	RequestsPath     = "/v1/inbox/requests"
@@ -96,6 +99,8 @@ type Signer struct {
 type Request struct {
 	Status
 	Posting
+	// From is the party that sent it: that of the transactions, or a province that asks the registry for an allocation.
+	From    string   `json:"from"`
 	Signers []Signer `json:"signers"`
 	// Accepted is how many of the transactions the ledger has accepted, counted from the first.
 	Accepted int `json:"accepted"`
@@ -104,6 +109,24 @@ type Request struct {
 	// Series is the verified content of Parts.
 	Series Series `json:"-"`
 }
+
+// Involves reports whether a party is the sender or an addressee.
+func (r *Request) Involves(party string) bool { return party == r.From || slices.Contains(r.To, party) }
+
+// Parties returns the party of each key that has signed.
+func (r *Request) Parties() map[string]string {
+	parties := map[string]string{}
+	for _, s := range r.Signers {
+		parties[s.Key] = s.Party
+	}
+	return parties
+}
+
+// File returns the request as a file for a desk.
+func (r *Request) File() ([]byte, error) { return cosigning.Encode(r.Parts, r.Parties()) }
+
+// FilesRoute is where the files that an open request names are, by their hashes.
+func FilesRoute(id tx.ID) string { return RequestsPath + "/" + id.String() + "/files" }
 
 // Awaited returns the addressees for which nobody has signed.
 func (r *Request) Awaited() []string {

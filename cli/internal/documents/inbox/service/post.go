@@ -65,7 +65,9 @@ func (s *Service) post(r *http.Request, caller documents.Caller) (*inbox.Request
 
 func (s *Service) newRequest(ctx context.Context, caller documents.Caller, series inbox.Series, in inbox.Envelope) (q *request, err error) {
 	sender := caller.Party
-	if sender != series.Sender() {
+	if may, err := s.maySend(ctx, caller, series, in.To); err != nil {
+		return nil, err
+	} else if !may {
 		return nil, documents.Denied("the transaction belongs to %s: ask that party to send it to %s", series.Sender(), sender)
 	}
 	q = &request{Status: inbox.Status{ID: series.ID().String(), State: inbox.Open}, sender: sender}
@@ -85,6 +87,26 @@ func (s *Service) newRequest(ctx context.Context, caller documents.Caller, serie
 		return nil, err
 	}
 	return q, s.followLedger(ctx, q)
+}
+
+// maySend reports whether a caller may create a request. Besides the transactions' party, a province may ask that party
+// for an allocation that only the province has signed.
+func (s *Service) maySend(ctx context.Context, caller documents.Caller, series inbox.Series, to []string) (bool, error) {
+	if caller.Party == series.Sender() {
+		return true, nil
+	}
+	other := func(op tx.Operation) bool { return op.GetIssueAllowances() == nil && op.GetIssueTable() == nil }
+	if caller.Role != tx.RegionDepartment || !slices.Contains(to, series.Sender()) ||
+		slices.ContainsFunc(series, func(t inbox.Transaction) bool { return slices.ContainsFunc(t.Body.Operations, other) }) {
+		return false, nil
+	}
+	if existing, err := s.load(ctx, dirRequests, series.ID().String()); existing != nil || err != nil {
+		return false, err
+	}
+	own, signatures := map[string]inbox.Signer{}, series[0].Signed.Signatures
+	err := s.addSigningKeys(ctx, caller.Party, own)
+	foreign := func(s tx.Signature) bool { return own[s.Key.String()].Party == "" }
+	return len(signatures) > 0 && !slices.ContainsFunc(signatures, foreign), err
 }
 
 // extend completes an event with the addressees and signatures that the request lacks, and stores it.

@@ -149,7 +149,7 @@ func (s *Service) answer(ctx context.Context, id, reader string) (*inbox.Request
 			signers[i].Person = ""
 		}
 	}
-	out := &inbox.Request{Status: q.Status, Signers: signers, Accepted: q.accepted}
+	out := &inbox.Request{Status: q.Status, From: q.sender, Signers: signers, Accepted: q.accepted}
 	out.To, out.Note = q.to, q.Note
 	if reader == q.sender {
 		out.Applications = q.Applications

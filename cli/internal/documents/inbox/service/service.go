@@ -57,7 +57,7 @@ var defaultLimits = Limits{
 }
 
 const (
-	maxTextBytes    = 1000
+	maxTextBytes    = inbox.MaxTextBytes
 	maxMessageBytes = 8 << 10
 )
 
