@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/output"
+	"carbonledger/internal/userdir"
 
 	"github.com/spf13/cobra"
 )
@@ -75,7 +75,7 @@ func expand(args []string, directories bool) (paths []string, err error) {
 		case !directories:
 			return nil, fmt.Errorf("%s is a directory: add --year, --project or --folder, so that only the files that records name are sent", arg)
 		}
-		err := filepath.WalkDir(arg+string(filepath.Separator), func(path string, entry fs.DirEntry, err error) error {
+		err := userdir.Walk(arg, nil, func(path string, entry fs.DirEntry, err error) error {
 			if err == nil && entry.Type().IsRegular() {
 				paths = append(paths, path)
 			}

@@ -18,6 +18,7 @@ import (
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/internal/fileref"
+	"carbonledger/internal/userdir"
 )
 
 // File is a file that the ledger names.
@@ -42,8 +43,11 @@ type Result struct {
 func Directory(ctx context.Context, dir string, filed []File) (Result, error) {
 	var r Result
 	known, found := newCatalog(filed), map[string]bool{}
-	// The separator follows a link at the root. Unlike io/fs, filepath accepts names that are not UTF-8.
-	err := filepath.WalkDir(dir+string(filepath.Separator), func(file string, entry fs.DirEntry, err error) error {
+	names := make([]string, len(filed))
+	for i := range filed {
+		names[i] = filepath.Base(filed[i].Name)
+	}
+	err := userdir.Walk(dir, names, func(file string, entry fs.DirEntry, err error) error {
 		if err = errors.Join(err, ctx.Err()); err != nil || entry.IsDir() {
 			return err
 		}
