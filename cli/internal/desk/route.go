@@ -70,9 +70,14 @@ func (v *visit) directRouteMessage(d *draft.Draft) *page.Message {
 }
 
 // signButtons are those of the draft that the address names.
-func (v *visit) signButtons(route draft.Route) []page.Button {
+func (v *visit) signButtons(draft.Route) []page.Button {
 	d, _ := v.desk.drafts.Get(v.r.PathValue("draft"))
-	verb := v.verb(&d)
+	return v.signingButtons(&d)
+}
+
+// signingButtons say what signing a draft does.
+func (v *visit) signingButtons(d *draft.Draft) []page.Button {
+	route, verb := d.Route, v.verb(d)
 	submit := page.Button{Label: v.T("签名并%v", "Sign and %v", verb)}
 	passOn := page.Button{Label: v.T("签名并转交会签：%v", "Sign and pass on: %v", verb), Value: "circulate"}
 	switch {
