@@ -186,7 +186,7 @@ func (f minuteFlag) String() string {
 }
 
 func (f minuteFlag) Set(s string) (err error) {
-	*f.to, err = tx.ParseMinute(s)
+	*f.to, err = parse.Minute(s)
 	return err
 }
 

@@ -13,8 +13,8 @@ import (
 )
 
 var (
-	// A spreadsheet or database often adds midnight to a date.
-	yearFirst = regexp.MustCompile(`^(\d{4}) *[-/.年] *(\d{1,2}) *[-/.月] *(\d{1,2}) *[日号]?(?:[ T]+0?0:00(?::00(?:\.0+)?)?)?$`)
+	// A spreadsheet or database often adds midnight to a date. A Chinese input method types 、 for a slash.
+	yearFirst = regexp.MustCompile(`^(\d{4}) *[-/、.年] *(\d{1,2}) *[-/、.月] *(\d{1,2}) *[日号]?(?:[ T]+0?0:00(?::00(?:\.0+)?)?)?$`)
 	compact   = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)$`)
 	yearLast  = regexp.MustCompile(`^\d{1,2}[-/.]\d{1,2}[-/.]\d{1,4}\b`)
 	rangeMark = regexp.MustCompile(`\s*(\.\.|~|〜|至|到|—+|–)\s*`)
@@ -70,7 +70,7 @@ var (
 // Month reads a month such as 3, 3月, 三月, Mar, 2025-03 or 2025年3月. The year is 0 if there is none. The first day of
 // a month stands for the month, because a spreadsheet turns 2025-03 into it. 2025.1 is refused: it may have been 2025.10.
 func Month(s string) (year tx.Year, month int, err error) {
-	text := strings.TrimSuffix(strings.TrimSuffix(Key(s), "月份"), "月")
+	text := strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(Key(s), "month"), "月份"), "月")
 	if day, err := Day(s); err == nil {
 		text = strings.TrimSuffix(day.String(), "-01")
 	}

@@ -22,15 +22,22 @@ var (
 
 // Tonnes reads whole tonnes that are not negative, such as 1,200, 1200.00, 1200 t or 0.12万吨.
 func Tonnes(s string) (tx.Tonnes, error) {
-	n, err := SignedTonnes(s)
+	n, err := wholeTonnes(s)
 	if n < 0 {
 		return 0, errTonnes(s, errNegative)
 	}
 	return n, err
 }
 
-// SignedTonnes is Tonnes for an amount that may be negative.
+// SignedTonnes is Tonnes for an amount that may have a sign.
 func SignedTonnes(s string) (tx.Tonnes, error) {
+	if rest, plus := strings.CutPrefix(Fold(s), "+"); plus {
+		return Tonnes(rest)
+	}
+	return wholeTonnes(s)
+}
+
+func wholeTonnes(s string) (tx.Tonnes, error) {
 	n, cause := fixedPoint(Fold(s), 0, "t", tonne)
 	if cause != nil {
 		return 0, errTonnes(s, cause)

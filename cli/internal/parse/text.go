@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -39,13 +40,19 @@ func without(s string, drop func(rune) bool) string {
 	}, s)
 }
 
-// Fold is Trim that also turns full-width letters, digits and punctuation into ASCII.
+// Fold is Trim that also turns full-width letters, digits and punctuation into ASCII. That includes 。 between
+// digits, which a Chinese input method types for a point.
 func Fold(s string) string {
 	if isASCII(s) {
 		return strings.TrimSpace(s)
 	}
-	return Trim(width.Fold.String(s))
+	if s = Trim(width.Fold.String(s)); strings.Contains(s, "。") {
+		return typedPoints.ReplaceAllStringFunc(s, func(number string) string { return strings.ReplaceAll(number, "。", ".") })
+	}
+	return s
 }
+
+var typedPoints = regexp.MustCompile(`\d(?:。+\d+)+`)
 
 func isASCII(s string) bool {
 	for i := range len(s) {

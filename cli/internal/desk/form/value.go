@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -29,6 +30,11 @@ type scalar struct {
 
 func parser[T any](f func(string) (T, error)) func(string) (any, error) {
 	return func(s string) (any, error) { return f(s) }
+}
+
+// keyParser is parser for digits whose case, width and spacing mean nothing.
+func keyParser[T any](f func(string) (T, error)) func(string) (any, error) {
+	return func(s string) (any, error) { return f(parse.Key(s)) }
 }
 
 func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
@@ -58,11 +64,11 @@ var scalars = map[reflect.Type]scalar{
 	reflect.TypeFor[tx.Year](): {parse: parser(parse.Year), control: page.Short,
 		expected: text("年份，如2025", "a year, such as 2025")},
 	reflect.TypeFor[tx.Instant](): {
-		parse: parser(amount.ParseInstant), hinted: true,
-		expected: text("日期或时间，如2025-03-31T09:30:00+08:00", "a date or a time, such as 2025-03-31T09:30:00+08:00"),
+		parse: parser(parse.Instant), hinted: true,
+		expected: text("日期或北京时间，如2025-03-31 09:30", "a date or a time in Beijing, such as 2025-03-31 09:30"),
 	},
 	reflect.TypeFor[tx.Minute](): {
-		parse: parser(tx.ParseMinute), control: page.Short,
+		parse: parser(parse.Minute), control: page.Short,
 		expected: text("北京时间，如10:00", "Beijing time, such as 10:00"), hinted: true,
 	},
 	reflect.TypeFor[tx.ProjectNumber](): {
@@ -74,11 +80,11 @@ var scalars = map[reflect.Type]scalar{
 	reflect.TypeFor[uint64](): {parse: parser(parseUnsigned[uint64]), control: page.Short, expected: wholeNumber},
 	reflect.TypeFor[bool]():   {parse: parser(parse.Bool), control: page.Checkbox, expected: text("“是”或“否”", "yes or no")},
 	reflect.TypeFor[[]byte](): {
-		parse:    parser(hex.DecodeString),
+		parse:    keyParser(hex.DecodeString),
 		expected: text("十六进制数字（0–9、a–f）", "hexadecimal digits (0–9, a–f)"), hinted: true,
 	},
 	reflect.TypeFor[tx.PublicKey](): {
-		parse:    parser(tx.ParsePublicKey),
+		parse:    keyParser(tx.ParsePublicKey),
 		expected: text("公钥，如ed25519:5f0c…", "a public key, such as ed25519:5f0c…"), hinted: true,
 	},
 	reflect.TypeFor[tx.ProvenKey](): {
@@ -98,8 +104,8 @@ func parseUnsigned[T uint32 | uint64](s string) (T, error) {
 
 func parseProvenKey(s string) (tx.ProvenKey, error) {
 	parts := append(strings.SplitN(s, "/", 3), "", "")
-	key, err := access.ParseProvenKey(parts[0])
-	rights, ok := tx.ParseRights(parts[1])
+	key, err := access.ParseProvenKey(parse.Fold(parts[0]))
+	rights, ok := tx.ParseRights(parse.Fold(parts[1]))
 	if err != nil || !ok {
 		return key, errors.New("not a key with its proof and rights")
 	}
@@ -187,6 +193,14 @@ func Optional[T any](in *Input, name string) (value T) {
 	return value
 }
 
+// printedNumbers match whole numbers with the words that the desk prints around them, by the name of their field.
+var printedNumbers = map[string]*regexp.Regexp{
+	"month":   regexp.MustCompile(`^(?:month)?(\d+)(?:月份?)?$`),
+	"percent": regexp.MustCompile(`^(\d+)%$`),
+	"finding": regexp.MustCompile(`^(?:问题|finding|第|#)?(\d+)号?$`),
+	"report":  regexp.MustCompile(`^(?:report|第)?(\d+)期?$`),
+}
+
 // readScalar parses a text into a value, and records a mistake under the field's name.
 func (in *Input) readScalar(to reflect.Value, name, entered string, optional bool) {
 	s, _ := scalarOf(to.Type())
@@ -197,6 +211,9 @@ func (in *Input) readScalar(to reflect.Value, name, entered string, optional boo
 		return
 	}
 	value, err := s.parse(entered)
+	if printed := printedNumbers[strings.ToLower(name)]; err != nil && printed != nil {
+		value, err = s.parse(printed.ReplaceAllString(parse.Key(entered), "$1"))
+	}
 	if err != nil {
 		in.Fail(name, "无法识别%v：请填写%v。", "%v is not valid: enter %v.", parse.Quote(entered), s.expected)
 		return
