@@ -156,7 +156,7 @@ or your hourly quota ends it, repeat the command.
 			}
 			for _, filing := range filings {
 				warn(cmd, s.checkFiling(filing))
-				filing.Finding, filing.Origin = *finding, s.origin
+				filing.Finding = *finding
 				all, size = append(all, []any{filing}), size+filing.Size()
 			}
 		}
@@ -174,7 +174,7 @@ or your hourly quota ends it, repeat the command.
 func (s *sheet) evidence(month uint32, facility string) (all []*tx.FileEvidence, err error) {
 	for _, f := range s.facilities {
 		if readings := f.months[month-1]; len(readings) > 0 && (facility == "" || facility == f.Facility) {
-			all = append(all, &tx.FileEvidence{Year: s.year, Month: month, Facility: f.Facility, Readings: readings})
+			all = append(all, &tx.FileEvidence{Year: s.year, Month: month, Facility: f.Facility, Readings: readings, Origin: s.origin})
 		}
 	}
 	if len(all) == 0 {

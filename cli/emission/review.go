@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
 	"carbonledger/state/edition"
@@ -143,35 +144,27 @@ func (d *dossier) preview(to io.Writer, e *edition.Edition, o *tx.SubmitVerifica
 	if d.Report == nil || d.Progress.MonthsFiled < d.Progress.MonthsDue {
 		return nil // the ledger refuses, and says why
 	}
-	var sum tx.Tonnes
-	for _, in := range d.annuals() {
-		filed := *in
-		result, no := e.Verify(in, o.Corrections, 0)
-		if no != nil {
-			return exit.Usage(fmt.Errorf("the ledger would refuse this: %s", explain(no)))
-		}
-		sum += result.Tonnes
-		if slices.ContainsFunc(o.Corrections, func(c tx.ValueCorrection) bool { return c.Facility == in.Facility.Id }) {
-			warnOfCorrections(to, e, &filed, in)
-		}
+	all, sum, no := emissionyear.Verify(e, 0, d.annuals(), o.Corrections)
+	if no != nil {
+		return exit.Usage(fmt.Errorf("the ledger would refuse this: %s", explain(no)))
+	}
+	for i := range all {
+		warnOfCorrections(to, e, &all[i])
 	}
 	_, err := fmt.Fprintf(to, "%s reported %s for %d. This verification gives %s.\n", o.Entity, amount.Tonnes(d.Report.Tonnes), o.Year, amount.Tonnes(sum))
 	return err
 }
 
 // warnOfCorrections names the rules that would have opened a finding if the firm had filed the corrected values.
-func warnOfCorrections(to io.Writer, e *edition.Edition, filed, corrected *edition.Annual) {
-	before := e.Recheck(filed)
-	for month, flags := range e.Recheck(corrected) {
+func warnOfCorrections(to io.Writer, e *edition.Edition, v *emissionyear.Verified) {
+	for month, flags := range v.Broken {
 		period := fmt.Sprint("month ", month)
 		if month == 0 {
 			period = periodYear
 		}
 		for _, f := range flags {
-			if f.Severity == tx.SeverityFinding && !slices.Contains(before[month], f) {
-				fmt.Fprintf(to, "warning: with the corrections, %s %s breaks %s: %s It needs %s\n",
-					corrected.Facility.Id, period, f.Rule, e.Rule(f.Rule).English, f.Detail)
-			}
+			fmt.Fprintf(to, "warning: with the corrections, %s %s breaks %s: %s It needs %s\n",
+				v.Result.Facility, period, f.Rule, e.Rule(f.Rule).English, f.Detail)
 		}
 	}
 }
@@ -207,12 +200,18 @@ func correctedInput(l *labels, r table.Row, period string) (input, bool) {
 	return in, true
 }
 
-func readCorrections(cmd *cobra.Command, path string, e *edition.Edition) (all []tx.ValueCorrection, err error) {
-	reason := table.Column{Name: "reason", Aliases: []string{"理由"}, Required: true}
-	t, err := readTable(cmd, path, table.Schema{Columns: append(slices.Clone(valueColumns), itemColumn, reason)})
+var correctionColumns = append(slices.Clone(valueColumns), itemColumn,
+	table.Column{Name: "reason", Aliases: []string{"理由"}, Required: true})
+
+func readCorrections(cmd *cobra.Command, path string, e *edition.Edition) ([]tx.ValueCorrection, error) {
+	t, err := readTable(cmd, path, table.Schema{Columns: correctionColumns})
 	if err != nil {
 		return nil, err
 	}
+	return correctionsOf(t, e)
+}
+
+func correctionsOf(t *table.Table, e *edition.Edition) (all []tx.ValueCorrection, err error) {
 	labels := newLabels(e)
 	for _, r := range t.Rows {
 		period := table.Value(r, "period", parsePeriod(e.Content.Year))

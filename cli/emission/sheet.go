@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
 	"carbonledger/state/edition"
@@ -103,14 +104,5 @@ func formOf(e *edition.Edition, sector tx.Sector, period string) *tx.EditionForm
 
 // findField follows a path such as fuels.coke.bought to a field that a firm files, and returns it with its form.
 func findField(e *edition.Edition, form *tx.EditionForm, path string) (*tx.EditionForm, *tx.EditionField) {
-	name, rest, nested := strings.Cut(path, ".")
-	i := slices.IndexFunc(form.Fields, func(f tx.EditionField) bool { return strings.TrimSuffix(f.Id, "_") == name })
-	if i < 0 || form.Fields[i].Origin < tx.OriginStated || nested != (form.Fields[i].Type == tx.ListField) {
-		return nil, nil
-	}
-	if !nested {
-		return form, &form.Fields[i]
-	}
-	_, rest, _ = strings.Cut(rest, ".")
-	return findField(e, e.Form(form.Fields[i].Items), rest)
+	return emissionname.Follow(e, form, path, tx.OriginStated)
 }

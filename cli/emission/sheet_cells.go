@@ -14,7 +14,7 @@ import (
 
 var periodWords = map[string]string{
 	periodFacility: periodFacility, "设施": periodFacility, periodPlan: periodPlan, "方案": periodPlan,
-	periodYear: periodYear, "年度": periodYear,
+	periodYear: periodYear, "年度": periodYear, "全年": periodYear,
 }
 
 // parsePeriod returns a word such as plan, or a month's number as text. A month may have its year, as in 2025-03.

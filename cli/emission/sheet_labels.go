@@ -49,12 +49,14 @@ func (in input) additive() bool {
 }
 
 // clinker takes the place of an item beside a kiln line's own amounts, whose labels equal those of its fuels.
-const clinker, clinkerForm = "熟料", "cement.month"
+const clinker, englishClinker, clinkerForm = "熟料", "clinker", "cement.month"
 
 // ifApplicable follows the label of an input that not every firm files.
-const ifApplicable = "（适用时）"
+const ifApplicable, englishIfApplicable = "（适用时）", " (if applicable)"
 
-// labels finds the inputs that rows name, in Chinese or by their paths.
+var withoutIfApplicable = strings.NewReplacer(parse.Key(ifApplicable), "", parse.Key(englishIfApplicable), "")
+
+// labels finds the inputs that rows name, by their labels or their paths.
 type labels struct {
 	edition *edition.Edition
 	// items has the items of each form by the keys of their labels.
@@ -66,13 +68,14 @@ func newLabels(e *edition.Edition) *labels {
 }
 
 func (l *labels) findItem(top *tx.EditionForm, key string) (item string, form *tx.EditionForm) {
-	if key == "" || key == clinker && top.Id == clinkerForm {
+	if key == "" || (key == clinker || key == englishClinker) && top.Id == clinkerForm {
 		return "", top
 	}
 	if l.items[top] == nil {
 		l.items[top] = map[string]string{}
 		for _, item := range emissionname.Items(l.edition, top) {
 			l.items[top][parse.Key(emissionname.Item(item))] = item
+			l.items[top][parse.Key(emissionname.EnglishItem(item))] = item
 		}
 	}
 	if item = l.items[top][key]; item == "" {
@@ -86,7 +89,7 @@ var unitInLabel = regexp.MustCompile(`^(.+?)(?:\((?:单位:)?([^()]+)\)|/([^\p{H
 
 // find reads a row's item and label, such as 烟煤 and 燃料消耗量, 烟煤消耗量（万吨） or 发电量：计量设备.
 func (l *labels) find(top *tx.EditionForm, r table.Row) (input, bool) {
-	item, label := parse.Key(r.Cell("item")), strings.Replace(parse.Key(r.Cell("field")), parse.Key(ifApplicable), "", 1)
+	item, label := parse.Key(r.Cell("item")), withoutIfApplicable.Replace(parse.Key(r.Cell("field")))
 	if form, field := findField(l.edition, top, label); field != nil && item == "" {
 		return input{item: emissionname.ItemOf(label), form: form, field: field}, true
 	}
@@ -126,7 +129,7 @@ func (l *labels) findIn(top *tx.EditionForm, item, label string) (in input, ok b
 		return in, false
 	}
 	for _, c := range originColumns {
-		if c.Name == fact || slices.Contains(c.Aliases, fact) {
+		if c.Name == fact || strings.ReplaceAll(c.Name, "_", "") == fact || slices.Contains(c.Aliases, fact) {
 			in.fact = c.Name
 		}
 	}

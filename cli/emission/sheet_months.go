@@ -29,7 +29,7 @@ func (e entry) entered() bool {
 type monthEntries [12][]entry
 
 // monthInName stands for the month's two digits in the name of a file.
-const monthInName = "{月}"
+const monthInName, englishMonthInName = "{月}", "{month}"
 
 func (s *sheetReader) newEntries() map[*sheetFacility]*monthEntries {
 	all := map[*sheetFacility]*monthEntries{}
@@ -241,7 +241,8 @@ func (s *sheetReader) reading(f *sheetFacility, month int, e entry) tx.Reading {
 }
 
 func (s *sheetReader) files(c cell, month int) (all []tx.FileDigest) {
-	names := strings.NewReplacer(`\`, "/", monthInName, fmt.Sprintf("%02d", month)).Replace(c.Cell(c.column))
+	digits := fmt.Sprintf("%02d", month)
+	names := strings.NewReplacer(`\`, "/", monthInName, digits, englishMonthInName, digits).Replace(c.Cell(c.column))
 	for name := range strings.FieldsFuncSeq(names, func(r rune) bool { return r == ';' || r == '；' || r == '\n' }) {
 		path := parse.Trim(name)
 		if _, done := s.hashed[path]; !done {

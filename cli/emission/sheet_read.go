@@ -164,7 +164,7 @@ func (s *sheetReader) openTables(content []byte) error {
 		}
 		s.tables = append(s.tables, t)
 	}
-	s.remarks = f.Unread(tabHelp, workbook.ListSheet)
+	s.remarks = f.Unread(tabHelp, englishTabs[tabHelp], workbook.ListSheet)
 	return nil
 }
 
@@ -172,7 +172,7 @@ func (s *sheetReader) openTables(content []byte) error {
 // tabs without months.
 func gridTabs(f *table.File, chosen string) (tabs []string) {
 	for _, tab := range f.Find(table.Schema{Columns: gridColumns}) {
-		wanted := chosen == "" || slices.Contains([]string{tabFacilities, tabPlan, tabYear}, tab)
+		wanted := chosen == "" || isTab(tab, tabFacilities, tabPlan, tabYear)
 		if wanted && hasDataColumn(f, tab) {
 			tabs = append(tabs, tab)
 		}
@@ -198,11 +198,11 @@ func hasDataColumn(f *table.File, tab string) bool {
 
 func names(r table.Row, field *tx.EditionField) bool {
 	key := parse.Key(r.Cell("field"))
-	return key == field.Id || key == field.Chinese
+	return key == field.Id || key == field.Chinese || key == parse.Key(emissionname.English(field))
 }
 
 func isPlanRow(t *table.Table, r table.Row) bool {
-	return periodWords[parse.Key(r.Cell("period"))] == periodPlan || r.Cell("part") == tabPlan || !t.Has("period") &&
+	return periodWords[parse.Key(r.Cell("period"))] == periodPlan || isTab(r.Cell("part"), tabPlan) || !t.Has("period") &&
 		!slices.ContainsFunc(gridColumns, func(c table.Column) bool { return c.Kind == table.Measure && t.Has(c.Name) })
 }
 
@@ -251,8 +251,8 @@ func (s *sheetReader) readYear(rows []table.Row) (err error) {
 	}
 	if s.year == 0 {
 		return cmp.Or(s.problems(), exit.Usage(bilingual.Errorf(
-			"%s缺少数据年度：请增加“数据年度”一行，或另行指定年度",
-			"%s has no row with the field data_year (数据年度) and a year: add one, or give --year", s.path)))
+			"%[1]s缺少数据年度：请增加“数据年度”一行，或另行指定年度",
+			"%s has no row with the field data_year (数据年度) and a year: add one, or %s", s.path, s.choice.Give("year"))))
 	}
 	for _, t := range s.tables {
 		t.RequireYear(s.year)
@@ -335,7 +335,7 @@ func (s *sheetReader) readPlanItem(r table.Row) {
 func (s *sheetReader) parameterOf(r table.Row) string {
 	key := parse.Key(r.Cell("field"))
 	for _, p := range s.edition.Parameters([]tx.Sector{tx.Power, tx.Steel, tx.Cement, tx.Aluminium}) {
-		if key == p.Id || key == parse.Key(emissionname.Parameter(&p)) {
+		if key == p.Id || key == parse.Key(emissionname.Parameter(&p)) || key == parse.Key(emissionname.EnglishParameter(&p)) {
 			return p.Id
 		}
 	}

@@ -103,7 +103,10 @@ func TestEveryLayoutFilesTheSame(t *testing.T) {
 		all.facilities = append(all.facilities, f)
 	}
 	all.plan = emissionsample.Plan(2025, e.Parameters(all.sectors())).Items
-	for _, b := range []*blank{{layout: layoutMonths}, {layout: layoutMonths, optional: true}, {layout: layoutList, example: true}} {
+	for _, b := range []*blank{
+		{layout: layoutMonths}, {layout: layoutMonths, optional: true}, {layout: layoutList, example: true},
+		{layout: layoutMonths, optional: true, language: language{English: true}},
+	} {
 		b.sheet = all
 		for _, name := range []string{"year.xlsx", "year.csv"} {
 			if got := outcome(parseSheet(name, written(t, b, name), source(t))); got != outcome(all, nil) {

@@ -54,6 +54,7 @@ const layoutMonths, layoutList = "months", "list"
 // blank is a sheet that is to be written.
 type blank struct {
 	*sheet
+	language
 	// layout is empty for that of the file's format.
 	layout            string
 	optional, example bool

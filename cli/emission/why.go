@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/output"
 	"carbonledger/node/api/emissions"
@@ -33,24 +34,8 @@ func (l ledger) dossier(firm string, year tx.Year) (*dossier, error) {
 }
 
 // annuals returns the filed year of each facility that has a month.
-func (d *dossier) annuals() (all []*edition.Annual) {
-	for i := range d.Facilities {
-		in := &edition.Annual{Facility: &d.Facilities[i]}
-		for k, e := range d.months {
-			if e.Facility == in.Facility.Id && e.Month >= 1 && e.Month <= 12 {
-				in.Months[e.Month-1] = &d.months[k]
-			}
-		}
-		for _, stated := range d.Report.GetFiling().Facilities {
-			if stated.Facility == in.Facility.Id {
-				in.Stated = stated.Values
-			}
-		}
-		if in.Months != [12]*tx.Evidence{} {
-			all = append(all, in)
-		}
-	}
-	return all
+func (d *dossier) annuals() []*edition.Annual {
+	return emissionyear.Annuals(d.Facilities, d.months, d.Report.GetFiling().Facilities)
 }
 
 // binding returns the confirmed verification, or else the newest one, or nil; and the confirmed one before it.

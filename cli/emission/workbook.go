@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/table"
 	"carbonledger/cli/output"
+	"carbonledger/internal/bilingual"
 	"carbonledger/internal/formulapath"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -19,6 +21,8 @@ import (
 type Workbook struct {
 	sheet  *sheet
 	ledger ledger
+	// facility is the only one whose months are filed, if it is set.
+	facility string
 }
 
 // WorkbookSource is the content of a spreadsheet, and what is to be read of it.
@@ -33,6 +37,28 @@ type WorkbookSource struct {
 	// facilities and the plan that the firm has filed.
 	Year tx.Year
 	Firm string
+	// The rest is optional too, and stands for the flags --sheet, --ignore-column, --facility and --origin.
+	Sheet            string
+	Ignore           []string
+	Facility, Origin string
+}
+
+func (from *WorkbookSource) choice() table.Schema {
+	return table.Schema{Sheet: from.Sheet, Ignore: from.Ignore, InForm: true}
+}
+
+// ReadCorrections reads a verifier's table as "emission verify --corrections" does, with the source's Sheet and Ignore.
+// It also returns the table's notes.
+func ReadCorrections(e *edition.Edition, from WorkbookSource) (all []tx.ValueCorrection, chinese, english []string, err error) {
+	schema := from.choice()
+	schema.Columns = correctionColumns
+	t, err := table.Parse(from.Name, from.Content, schema)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	all, err = correctionsOf(t, e)
+	chinese, english = inBothLanguages(t.Notes)
+	return all, chinese, english, err
 }
 
 // ReadWorkbook reads a spreadsheet with the ledger's edition of its data year. Its later queries use ctx too.
@@ -41,7 +67,7 @@ func ReadWorkbook(ctx context.Context, c *api.Client, from WorkbookSource) (*Wor
 	source := sheetSource{
 		load:   func(year tx.Year) (*edition.Edition, error) { return l.edition(year, 0) },
 		wanted: func(month uint32) bool { return slices.Contains(from.Months, month) },
-		digest: from.Digest, givenYear: from.Year,
+		digest: from.Digest, givenYear: from.Year, givenFacility: from.Facility, choice: from.choice(),
 	}
 	if from.Firm != "" {
 		source.declared = func(year tx.Year) (*tx.EmissionYear, error) { return l.firmYear(from.Firm, year) }
@@ -50,13 +76,22 @@ func ReadWorkbook(ctx context.Context, c *api.Client, from WorkbookSource) (*Wor
 	if err != nil {
 		return nil, err
 	}
-	return &Workbook{sheet: s, ledger: l}, nil
+	s.origin = from.Origin
+	return &Workbook{sheet: s, ledger: l, facility: from.Facility}, nil
 }
+
+// Template says how a spreadsheet with a column for each month is written. The zero value is Chinese.
+type Template struct{ English bool }
 
 // WriteTemplate writes the spreadsheet of "emission template" in the format that name has. With example, it holds an
 // invented plant in place of the facilities.
 func WriteTemplate(w io.Writer, name string, e *edition.Edition, sector tx.Sector, facilities []string, example bool) error {
-	b := &blank{example: example}
+	return Template{}.Write(w, name, e, sector, facilities, example)
+}
+
+// Write is WriteTemplate in the template's language.
+func (t Template) Write(w io.Writer, name string, e *edition.Edition, sector tx.Sector, facilities []string, example bool) error {
+	b := &blank{example: example, language: language(t)}
 	err := b.start(e, sector, facilities, nil)
 	if err == nil {
 		_, err = b.write(w, name)
@@ -67,11 +102,16 @@ func WriteTemplate(w io.Writer, name string, e *edition.Edition, sector tx.Secto
 // WriteNextYear writes the spreadsheet of "emission next-year" for an edition's data year, from a firm's year before.
 // The first sheet of an .xlsx file says what is missing.
 func WriteNextYear(ctx context.Context, c *api.Client, w io.Writer, name string, e *edition.Edition, firm string) error {
+	return Template{}.WriteNextYear(ctx, c, w, name, e, firm)
+}
+
+// WriteNextYear is the function of that name in the template's language.
+func (t Template) WriteNextYear(ctx context.Context, c *api.Client, w io.Writer, name string, e *edition.Edition, firm string) error {
 	d, err := ledger{emissions.NewEmissionsClient(c.Conn()), ctx, c}.dossier(firm, e.Content.Year-1)
 	if err != nil {
 		return err
 	}
-	b := &blank{sheet: d.nextYear(name, e), layout: layoutMonths}
+	b := &blank{sheet: d.nextYear(name, e), layout: layoutMonths, language: language(t)}
 	if len(b.facilities) == 0 {
 		return errNoFacility
 	}
@@ -90,7 +130,11 @@ func (l ledger) firmYear(firm string, year tx.Year) (*tx.EmissionYear, error) {
 
 // Notes says what was not read, which units were applied and, after Trial, what that assumed.
 func (w *Workbook) Notes() (chinese, english []string) {
-	for _, note := range slices.Concat(w.sheet.remarks, w.sheet.assumed) {
+	return inBothLanguages(slices.Concat(w.sheet.remarks, w.sheet.assumed))
+}
+
+func inBothLanguages(notes []bilingual.Text) (chinese, english []string) {
+	for _, note := range notes {
 		chinese, english = append(chinese, note.Chinese()), append(english, note.String())
 	}
 	return chinese, english
@@ -108,17 +152,20 @@ func (w *Workbook) Edition() *edition.Edition { return w.sheet.edition }
 // Facilities returns the declarations of the facilities.
 func (w *Workbook) Facilities() (all []*tx.SetFacility) {
 	for _, f := range w.sheet.facilities {
+		f.Origin = w.sheet.origin
 		all = append(all, &f.SetFacility)
 	}
 	return all
 }
 
 // Plan returns the quality-control plan, without its document.
-func (w *Workbook) Plan() *tx.FilePlan { return &tx.FilePlan{Year: w.sheet.year, Items: w.sheet.plan} }
+func (w *Workbook) Plan() *tx.FilePlan {
+	return &tx.FilePlan{Year: w.sheet.year, Items: w.sheet.plan, Origin: w.sheet.origin}
+}
 
 // Report returns the annual report, without its document and declaration.
 func (w *Workbook) Report() *tx.FileReport {
-	return &tx.FileReport{Year: w.sheet.year, Facilities: w.sheet.stated()}
+	return &tx.FileReport{Year: w.sheet.year, Facilities: w.sheet.stated(), Origin: w.sheet.origin}
 }
 
 // Trial computes the year as "emission trial --edition ledger" does, and returns the same record.
@@ -179,7 +226,7 @@ func (w *Workbook) CheckMonths(firm string, months []uint32, today tx.Day) (all 
 		return nil, err
 	}
 	for _, month := range months {
-		filings, err := s.evidence(month, "")
+		filings, err := s.evidence(month, w.facility)
 		if err != nil {
 			return nil, err
 		}
@@ -194,7 +241,7 @@ func (w *Workbook) CheckMonths(firm string, months []uint32, today tx.Day) (all 
 // FilledMonths returns the months for which the workbook has a value, of those that were read.
 func (w *Workbook) FilledMonths() (months []uint32) {
 	for i := range uint32(12) {
-		if slices.ContainsFunc(w.sheet.facilities, func(f *sheetFacility) bool { return len(f.months[i]) > 0 }) {
+		if _, err := w.sheet.evidence(i+1, w.facility); err == nil {
 			months = append(months, i+1)
 		}
 	}

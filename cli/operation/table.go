@@ -2,7 +2,6 @@ package operation
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -149,7 +148,7 @@ func readInput(cmd *cobra.Command, kind *bulk.Kind) (in bulk.Input, err error) {
 			return sum, nil
 		}
 		if s != in.Flags["report"] && !filepath.IsAbs(s) { // a cell names a file beside the table
-			s = filepath.Join(filepath.Dir(path), s)
+			s = filepath.Join(filepath.Dir(path), strings.ReplaceAll(s, `\`, "/"))
 		}
 		return attachment.Of(cmd).Sum(s)
 	}
@@ -157,12 +156,7 @@ func readInput(cmd *cobra.Command, kind *bulk.Kind) (in bulk.Input, err error) {
 	if err != nil {
 		return in, err
 	}
-	sum := sha256.Sum256(content)
-	in.SHA256 = sum[:]
-	in.Table, err = table.Parse(path, content, table.Schema{Columns: kind.Columns}.WithFlags(f))
-	if err == nil && len(in.Table.Rows) == 0 {
-		err = fmt.Errorf("%s has no rows below its header", path)
-	}
+	err = in.Read(kind, path, content, table.Schema{}.WithFlags(f))
 	return in, err
 }
 
@@ -262,12 +256,6 @@ func (s *Signing) checkTable(cmd *cobra.Command, kind *bulk.Kind, in bulk.Input)
 	return groups, before, err
 }
 
-// signerReasons are refusals that concern the signers, not a row.
-var signerReasons = []tx.Reason{
-	tx.UnknownParty, tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid, tx.NotSignedByParty, tx.WrongRole, tx.OpeningIncomplete,
-	tx.MissingSecondPerson, tx.MissingCosignature, tx.SamePerson,
-}
-
 var errTooMuchWork = errors.New("the rows need more than one transaction")
 
 // tryRows runs rows as one dry run, and again after it removed each row that is refused. It reports whether trying more
@@ -275,46 +263,34 @@ var errTooMuchWork = errors.New("the rows need more than one transaction")
 func (s *Signing) tryRows(cmd *cobra.Command, c *api.Client, f *tx.Founding, keys []tx.PrivateKey, t *table.Table,
 	rows *[]bulk.Item,
 ) (more bool, err error) {
-	items := *rows
-	for len(items) > 0 && t.Problems.Count < table.MaxProblems {
-		bodies, err := (&Signing{Flags: s.Flags}).bodies(f, [][]tx.Operation{bulk.Operations(items)})
+	rest, no, err := bulk.Sift(t, *rows, func(operations []tx.Operation) (*tx.Rejection, error) {
+		bodies, err := (&Signing{Flags: s.Flags}).bodies(f, [][]tx.Operation{operations})
 		if err != nil {
-			return false, err
+			return nil, err
 		}
 		raw, err := tx.NewDryRun(f.Hash, bodies[0], keys...)
 		if err != nil {
-			return false, err
+			return nil, err
 		}
 		ctx, cancel := s.Flags.Patience(cmd)
+		defer cancel()
 		out, err := c.Check(ctx, &api.CheckRequest{Transaction: raw})
-		if cancel(); err != nil {
-			return false, err
+		if err != nil {
+			return nil, err
 		}
-		no := out.Receipt.Rejection()
-		if no == nil {
-			return true, nil
-		}
-		if no.Reason == tx.WorkLimit && len(items) > 1 {
-			*rows = items
-			return false, errTooMuchWork
-		}
-		at := min(int(no.Operation), len(items)-1)
-		if (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare || s.requesting()) {
-			t.Notes = append(t.Notes, bilingual.New("尚待他人签署，各行已与账本比对，但未试运行",
-				"others have yet to sign, so the rows were compared with the ledger but not tried on it"))
-			return false, nil
-		}
-		text := fmt.Sprintf("%s (%s)", no.Reason.Text(), no.Reason)
-		for _, detail := range []string{no.Subject, outcome.Numbers(no)} {
-			if detail != "" {
-				text += ": " + detail
-			}
-		}
-		items[at].Row.Reject("", "账本会拒绝此行：%[1]s", "the ledger would refuse it: %[2]s", no.Reason.TextChinese(), text)
-		if slices.Contains(signerReasons, no.Reason) {
-			return false, nil
-		}
-		items = slices.Delete(items, at, at+1)
+		return out.Receipt.Rejection(), nil
+	}, outcome.Numbers)
+	switch {
+	case no == nil:
+		return t.Problems.Count < table.MaxProblems, err
+	case no.Reason == tx.WorkLimit:
+		*rows = rest
+		return false, errTooMuchWork
+	case (no.Reason == tx.MissingSecondPerson || no.Reason == tx.MissingCosignature) && (s.out != "" || s.prepare || s.requesting()):
+		t.Notes = append(t.Notes, bilingual.New("尚待他人签署，各行已与账本比对，但未试运行",
+			"others have yet to sign, so the rows were compared with the ledger but not tried on it"))
+	default:
+		bulk.Refuse(rest, no, outcome.Numbers(no))
 	}
-	return len(items) == 0, nil
+	return false, nil
 }

@@ -4,6 +4,7 @@ package bulk
 
 import (
 	"context"
+	"crypto/sha256"
 	"maps"
 	"reflect"
 	"slices"
@@ -41,6 +42,19 @@ type Input struct {
 	// ParseKeys reads keys with their proofs, and HashFile a hash or the file that it is of.
 	ParseKeys func([]string) ([]tx.ProvenKey, error)
 	HashFile  func(string) ([]byte, error)
+
+	schema table.Schema
+}
+
+// Read sets the table from a file's content. The choice has the sheet to select and the columns to ignore.
+func (in *Input) Read(k *Kind, name string, content []byte, choice table.Schema) (err error) {
+	sum := sha256.Sum256(content)
+	choice.Columns = k.Columns
+	in.SHA256, in.schema = sum[:], choice
+	if in.Table, err = table.Parse(name, content, choice); err == nil && len(in.Table.Rows) == 0 {
+		return bilingual.Errorf("%s的表头下没有数据", "%s has no rows below its header", name)
+	}
+	return err
 }
 
 // Item is a row that remains to be booked.
@@ -154,8 +168,12 @@ func optional[T any](r *reader, row table.Row, column string, parser func(string
 	if err != nil {
 		r.fail(bilingual.Errorf("%s：%w", "--%s: %w", column, err))
 	} else if row.Has(column) && r.Table.Problems.Count == before && !reflect.DeepEqual(cell, flag) {
-		row.Reject(column, "%s与表单中填写的%s不一致",
-			"%s differs from the command line, which has %s", parse.Quote(row.Cell(column)), parse.Quote(text))
+		source := "command line"
+		if r.schema.InForm {
+			source = "form"
+		}
+		row.Reject(column, "%s与%s中填写的%s不一致", "%s differs from the %s, which has %s",
+			parse.Quote(row.Cell(column)), bilingual.Pair("表单", source), parse.Quote(text))
 	}
 	return flag
 }
@@ -172,7 +190,7 @@ func required[T any](r *reader, row table.Row, column string, parser func(string
 	default:
 		c := r.columns[slices.IndexFunc(r.columns, func(c table.Column) bool { return c.Name == column })]
 		r.fail(bilingual.Errorf("%s缺少“%[3]s”列，请增加该列，或在表单中填写",
-			"%s has no column %s: add it, or give --%[2]s", r.Table.File, column, c.Chinese()))
+			"%s has no column %s: add it, or %[4]s", r.Table.File, column, c.Chinese(), r.schema.Give(column)))
 	}
 	return optional(r, row, column, parser)
 }
@@ -195,7 +213,7 @@ func firmColumns(id string, more ...table.Column) []table.Column {
 // firm finds the open account that a row is about. After a problem it returns an empty account.
 func (r *reader) firm(row table.Row, idColumn string) *tx.Party {
 	if !r.Table.Has(idColumn) && !r.Table.Has("uscc") {
-		r.fail(bilingual.Errorf("%s缺少标识单位的列，请增加“账户”（%s）或“统一社会信用代码”列",
+		r.fail(bilingual.Errorf("%[1]s缺少标识单位的列，请增加“账户”或“统一社会信用代码”列",
 			"%s has no column that identifies the account: add %s (账户) or uscc (统一社会信用代码)",
 			r.Table.File, idColumn))
 	}

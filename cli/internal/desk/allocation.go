@@ -72,17 +72,24 @@ func showAllocation(v *visit) *page.Page {
 	}
 	f := &page.Form{Title: v.T("按表格发放", "Issue from a spreadsheet"), Buttons: v.continueButton(), Fields: []page.Field{
 		v.sheetInput(v.T("每个单位一行，包含“账户”或“统一社会信用代码”，以及“配额量”。已发放的行会自动略过。",
-			"One row for each firm, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")),
-		instrument,
-		form.Field[tx.Stage](v.Language, "stage", v.T("阶段", "Stage")),
-		form.Field[string](v.Language, "document", v.T("文号", "Document number")),
+			"One row for each company, with the columns entity or uscc, and tonnes. Rows that are already issued are left out.")),
+		v.forAllRows(instrument),
+		v.forAllRows(form.Field[tx.Stage](v.Language, "stage", v.T("阶段", "Stage"))),
+		v.forAllRows(form.Field[string](v.Language, "document", v.T("文号", "Document number"))),
 	}}
+	if f.Fields = append(f.Fields, form.TableOptions(v.Language)...); v.hasCorrections() {
+		f.Fields = append(f.Fields, foldedField(form.Field[string](v.Language, "reason", v.T("调整理由", "Reason for an adjustment")),
+			v.T("理由将予公开。", "It is published.")))
+	}
 	if v.is(tx.RegionDepartment) {
 		f.Fields = append(f.Fields, page.Field{Name: "held", Control: page.Checkbox,
-			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the firms")})
+			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the companies")})
+	} else {
+		f.Fields = append(f.Fields, foldedField(form.Field[string](v.Language, "to", v.T("代持省份", "Holding province")),
+			v.T("发放至省级账户时，填写省份名称或其账户标识。", "Its name or ID, if its account receives the allowances.")))
 	}
 	drawn := v.table(text("账本计算的分配表", "Tables that the ledger computed"),
-		text("分配表|状态|数量（吨）|单位数|阶段|省份", "Table|Status|Tonnes|Firms|Stage|Province"))
+		text("分配表|状态|数量（吨）|单位数|阶段|省份", "Table|Status|Tonnes|Companies|Stage|Province"))
 	for _, year := range v.dataYears() {
 		for _, t := range v.drawnTables(year, 0) {
 			status := page.Tag(v.T("待签发", "To be issued"), page.Waiting)
@@ -101,9 +108,12 @@ func showAllocation(v *visit) *page.Page {
 }
 
 func submitAllocation(v *visit) {
-	flags := map[string]string{
-		"instrument": form.Get[string](v.in, "instrument"), "document": form.Get[string](v.in, "document"),
-		"stage": choice.Stages.Word(form.Get[tx.Stage](v.in, "stage")),
+	flags := map[string]string{}
+	for _, name := range []string{"instrument", "document", "reason", "to"} {
+		flags[name] = form.Optional[string](v.in, name)
+	}
+	if stage := form.Optional[tx.Stage](v.in, "stage"); stage != tx.StageUnspecified {
+		flags["stage"] = choice.Stages.Word(stage)
 	}
 	if form.Get[bool](v.in, "held") {
 		flags["to"] = v.self.Id
@@ -132,9 +142,9 @@ func (v *visit) chosenDrawnTable() *tx.AllocationTable {
 
 func (v *visit) drawnRows(t *tx.AllocationTable) *page.Table {
 	rows := v.table(text("分配明细（吨）", "Rows of the table (tonnes)"),
-		text("单位|本次发放|核定配额|经核查排放量|发放至", "Firm|To issue|Allocation|Verified emissions|Issued to"))
+		text("单位|本次发放|核定配额|经核查排放量|发放至", "Company|To issue|Allocation|Verified emissions|Issued to"))
 	for _, r := range t.Rows {
-		to := v.T("单位账户", "The firm")
+		to := v.T("单位账户", "The company")
 		if r.Entry.ToProvince {
 			to = v.T("省级账户", "The province")
 		}
@@ -198,4 +208,62 @@ func (v *visit) drawnTableDetails(field string, operations []tx.Operation) func(
 		}
 		return blocks
 	}
+}
+
+var noSuchTable = text("账本中没有与此相符的分配表，不予签署。", "The ledger has no allocation table that matches, so this cannot be signed.")
+
+// tableToIssue returns nil unless the ledger has a table with the operation's hash.
+func (v *visit) tableToIssue(o *tx.IssueTable) *tx.AllocationTable {
+	if found := v.drawnTables(o.Year, o.Table); len(found) == 1 && bytes.Equal(yearparts.HashTable(found[0]), o.TableSha256) {
+		return &found[0]
+	}
+	return nil
+}
+
+func (v *visit) issuedRows(o *tx.IssueTable) []page.Block {
+	t := v.tableToIssue(o)
+	if t == nil {
+		return v.noResult(noSuchTable.In(v.Language))
+	}
+	rows := v.drawnRows(t)
+	rows.Title = v.drawnTableLink(t).Text + v.T("（吨）", " (tonnes)")
+	return []page.Block{rows}
+}
+
+// expectedRows shows what a table that is yet to be drawn up rests on and, after the pre-allocation, what the formulas give.
+func (v *visit) expectedRows(o *tx.DrawTable) []page.Block {
+	note := page.Paragraph(v.T("编制分配表不发放配额。签发时，各签名人会看到账本计算的每一行。",
+		"Drawing up a table issues nothing. Those who sign its issue see each row as the ledger has computed it."))
+	if o.Stage == tx.PreAllocation {
+		t := v.table(text("预分配的依据（吨）", "Basis of the pre-allocation (tonnes)"),
+			text("单位|上年度核查排放量", "Company|Verified emissions of the year before"))
+		verified := v.verifiedTonnes(o.Year - 1)
+		for _, entry := range o.Entries {
+			t.Row(v.name(entry.Entity), verified[entry.Entity])
+		}
+		return []page.Block{t, note}
+	}
+	e, points := v.edition(o.Year), map[tx.Sector]string{}
+	fixed, err := v.emissions().ListBalancePoints(v.ctx, &emissions.ListBalancePointsRequest{Year: o.Year})
+	v.fail(err)
+	for _, p := range fixed.GetPoints() {
+		points[p.Sector] = p.Point
+	}
+	results := list(v, func(cursor string) ([]tx.VerificationReport, api.Page, error) {
+		out, err := v.emissions().ListEmissionResults(v.ctx, &emissions.ListEmissionResultsRequest{Year: o.Year, Cursor: cursor})
+		return out.GetResults(), out.GetPage(), err
+	})
+	t := v.table(text("预计核定配额（吨）", "Expected allocation (tonnes)"),
+		text("单位|核定配额（核减前）|经核查排放量", "Company|Allocation, before any cut|Verified emissions"))
+	for _, entry := range o.Entries {
+		name := v.name(entry.Entity)
+		if i := slices.IndexFunc(results, func(r tx.VerificationReport) bool { return r.Entity == entry.Entity }); i < 0 {
+			t.Row(name, page.Tag(v.T("核查结果尚未确认", "No confirmed result"), page.Bad), nil)
+		} else if tonnes, no := e.Allocate(results[i].Results, func(s tx.Sector) string { return points[s] }); no != nil {
+			t.Row(name, page.Tag(v.T(no.Reason.TextChinese(), no.Reason.Text()), page.Bad), results[i].Tonnes)
+		} else {
+			t.Row(name, tonnes, results[i].Tonnes)
+		}
+	}
+	return []page.Block{t, note}
 }

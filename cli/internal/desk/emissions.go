@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/remedy"
 	"carbonledger/cli/internal/yearparts"
 	"carbonledger/internal/fileref"
@@ -86,14 +84,21 @@ func (v *visit) progress(year tx.Year) []tx.EmissionProgress {
 	})
 }
 
+// edition returns the newest edition of a year.
 func (v *visit) edition(year tx.Year) *edition.Edition {
-	out, err := v.emissions().GetEdition(v.ctx, &emissions.GetEditionRequest{Year: year})
+	e, _ := v.numberedEdition(year, 0)
+	return e
+}
+
+// numberedEdition returns an edition, or for 0 the newest, with its number.
+func (v *visit) numberedEdition(year tx.Year, number uint32) (*edition.Edition, uint32) {
+	out, err := v.emissions().GetEdition(v.ctx, &emissions.GetEditionRequest{Year: year, Edition: number})
 	if v.fail(err); v.err != nil {
-		return nil
+		return nil, 0
 	}
 	e, err := edition.Decode(out.Content)
 	v.fail(err)
-	return e
+	return e, out.Edition.Number
 }
 
 // inParts divides a report, a verification or a table that is too much work for one transaction. It returns the
@@ -104,7 +109,7 @@ func (v *visit) inParts(operations []tx.Operation) (before [][]tx.Operation, the
 		var tables []*tx.DrawTable
 		var err error
 		if o := op.GetFileReport(); o != nil {
-			parts, err = yearparts.Before(v.ctx, v.emissions(), v.self.Id, o.Year, nil, nil)
+			parts, err = yearparts.Before(v.ctx, v.emissions(), cmp.Or(o.Origin, v.self.Id), o.Year, nil, nil)
 		} else if o := op.GetSubmitVerification(); o != nil {
 			parts, err = yearparts.Before(v.ctx, v.emissions(), o.Entity, o.Year, o, nil)
 		} else if o := op.GetDrawTable(); o != nil {
@@ -186,7 +191,7 @@ func (v *visit) stepTask(year tx.Year, s step, at []tx.EmissionProgress) page.Ta
 	case v.is(firms...):
 		task.Detail = v.T("已存证%v个月，应存证%v个月。", "Months filed: %v of %v.", first.MonthsFiled, first.MonthsDue)
 	case len(at) > 1:
-		task.Href, task.Detail = v.link("emissions", "year", year, "step", s.id), v.T("%v家单位", "%v firms", len(at))
+		task.Href, task.Detail = v.link("emissions", "year", year, "step", s.id), v.T("%v家单位", "%v companies", len(at))
 	}
 	return task
 }
@@ -198,9 +203,9 @@ func showEmissions(v *visit) *page.Page {
 	year, years := v.chosenDataYear()
 	p := &page.Page{Title: v.T("排放数据", "Emissions")}
 	v.addYearTabs(p, "emissions", years, year)
-	t := v.table(text("列入名录的单位", "Enrolled firms"),
+	t := v.table(text("列入名录的单位", "Enrolled companies"),
 		text("单位|下一步|期限|已存证月数|未关闭问题|报告排放量（吨）|核查排放量（吨）",
-			"Firm|Next step|Due|Months filed|Open findings|Reported (t)|Verified (t)"))
+			"Company|Next step|Due|Months filed|Open findings|Reported (t)|Verified (t)"))
 	var ready []string
 	for _, f := range v.progress(year) {
 		if wanted := v.in.Values.Get("step"); wanted == "" || wanted == f.Next {
@@ -219,7 +224,7 @@ func showEmissions(v *visit) *page.Page {
 		buttons := page.Buttons{v.actionLink("SetEnrolment", "Year", year)}
 		if len(ready) > 0 {
 			buttons = append(buttons, page.Link{Text: v.T("为待分配的单位编制分配表",
-				"Draw up a table for the firms that are ready"), Href: v.drawTableLink(year, tx.FinalAllocation, ready)})
+				"Draw up a table for the companies that are ready"), Href: v.drawTableLink(year, tx.FinalAllocation, ready)})
 		}
 		p.Add(buttons)
 	}
@@ -236,7 +241,7 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 	out, err := v.emissions().GetEmissionYear(v.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: firm})
 	if v.failUnlessMissing(err); err != nil {
 		p.Add(page.Paragraph(v.T("该单位未列入本年度名录，无须在账本上存证。",
-			"The firm is not enrolled for this year, so it files nothing on the ledger.")))
+			"The company is not enrolled for this year, so it files nothing on the ledger.")))
 		if v.is(firms...) && slices.Contains(years, year) {
 			buttons = append(buttons, v.filingLink("trial", year))
 		}
@@ -260,6 +265,9 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 		for _, id := range []string{"evidence", "trial", "facilities", "plan", "report"} {
 			buttons = append(buttons, v.filingLink(id, year))
 		}
+		if binding := confirmedOf(&out.Firm); binding != nil && binding.Objection == nil {
+			buttons = append(buttons, v.actionLink("FileObjection", "Year", year))
+		}
 	} else if v.is(reviewers...) {
 		buttons = append(buttons, v.actionLink("RaiseFinding", "Entity", firm, "Year", year))
 	}
@@ -267,53 +275,9 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 		p.Add(buttons)
 	}
 	if progress.Next != "edition" {
-		e := v.edition(year)
-		p.Add(v.evidenceTables(firm, year, e)...)
-		p.Add(v.findingsTable(v.findings(year, firm, false), e, false))
+		v.addYearPart(p, v.withMonths(&out.Firm))
 	}
 	return p
-}
-
-// evidenceTables lists the filed months, and the values of the one that the address names.
-func (v *visit) evidenceTables(firm string, year tx.Year, e *edition.Edition) (blocks []page.Block) {
-	months := v.table(text("月度存证", "Monthly evidence"),
-		text("设施与月份|排放量（吨）|触发规则|存证日|版本", "Facility and month|Emissions (t)|Rules broken|Filed|Version"))
-	for _, m := range list(v, func(cursor string) ([]tx.Evidence, api.Page, error) {
-		out, err := v.emissions().ListEvidence(v.ctx, &emissions.ListEvidenceRequest{Year: year, Party: firm, Cursor: cursor})
-		return out.GetEvidence(), out.GetPage(), err
-	}) {
-		name, key := v.monthName(m.Facility, m.Month), fmt.Sprintf("%s/%d", m.Facility, m.Month)
-		whole, _, _ := strings.Cut(edition.ValueOf(m.Computed, "emission"), ".")
-		tonnes, _ := parse.Tonnes(whole) // none counts as 0
-		months.Row(page.Link{Text: name, Href: v.firmYearLink(firm, year, "month", key)}, tonnes,
-			len(m.Flags), m.Filed, m.Version)
-		if v.in.Values.Get("month") == key {
-			blocks = append(blocks, v.readingsTable(name, &m, e))
-		}
-	}
-	return append(blocks, v.downloadable("months", months))
-}
-
-func (v *visit) monthName(facility string, month uint32) string {
-	return v.T("%v，%v月", "%v, month %v", facility, month)
-}
-
-func (v *visit) readingsTable(title string, m *tx.Evidence, e *edition.Edition) *page.Table {
-	t := v.table(text(title, title), text("字段|数值|获取方式|佐证文件", "Field|Value|How it was found|Files"))
-	for _, r := range m.Readings {
-		var facts []string
-		for _, f := range r.Facts {
-			facts = append(facts, f.Field+" "+f.Value)
-		}
-		value := page.Cell{Text: r.Value}
-		for _, flag := range m.Flags {
-			if rule := e.Rule(flag.Rule); flag.Path == r.Field {
-				value.Note += v.T(rule.GetChinese(), rule.GetEnglish()) + "\n"
-			}
-		}
-		t.Row(r.Field, value, strings.Join(facts, ", "), page.Cell{Links: v.fileLinks(fileref.FirmYear(m.Entity, m.Year), r.Files...)})
-	}
-	return t
 }
 
 func emissionScreens() []*screen {
@@ -321,6 +285,7 @@ func emissionScreens() []*screen {
 		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionRoles, show: showEmissions},
 		{path: "emissions/firm/{firm}", roles: emissionRoles, show: showEmissionYear},
 		{path: "emissions/file/{step}", roles: firms, show: showFiling, submit: submitFiling},
+		{path: "actions/SubmitVerification", roles: []tx.Role{tx.VerificationBody}, show: showVerify, submit: submitVerify},
 		{path: "emissions/template", roles: firms, show: serveTemplate},
 		{path: "emissions/verifications", roles: []tx.Role{tx.VerificationBody}, show: verificationSheet.show,
 			submit: verificationSheet.submit},

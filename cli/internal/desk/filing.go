@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
@@ -37,10 +38,6 @@ func showFiling(v *visit) *page.Page {
 	f := &page.Form{Buttons: v.continueButton(), Fields: []page.Field{
 		v.sheetInput(v.T("全年使用同一份表格，数据年度以表格为准。", "One spreadsheet holds the whole year, and names it.")),
 	}}
-	optional := func(field page.Field, hint string) page.Field {
-		field.Optional, field.Hint = true, hint
-		return field
-	}
 	document := page.Field{Name: "document", Control: page.File, Hint: form.HashHint.In(v.Language)}
 	switch id {
 	case "facilities":
@@ -50,7 +47,7 @@ func showFiling(v *visit) *page.Page {
 		f.Buttons = []page.Button{{Label: v.T("计算", "Calculate")}}
 	case "plan":
 		document.Label = v.T("方案文件", "The plan's document")
-		f.Fields = append(f.Fields, document, optional(form.Field[string](v.Language, "reason", v.T("修订理由", "Reason")),
+		f.Fields = append(f.Fields, document, optionalField(form.Field[string](v.Language, "reason", v.T("修订理由", "Reason")),
 			v.T("修订方案时必填。", "A revision needs one.")))
 	case "evidence":
 		months := page.Field{Name: "month", Label: v.T("月份", "Month"), Control: page.Select,
@@ -61,28 +58,35 @@ func showFiling(v *visit) *page.Page {
 		}
 		months.Options = append(months.Options,
 			page.Option{Value: "all", Label: v.T("表格中已填写的全部月份", "Every month that is filled in")})
-		f.Fields = append(f.Fields, months,
-			page.Field{Name: attachmentsField, Control: page.Files, Label: v.T("佐证文件", "Evidence files"),
-				Hint: v.T("请选择表格中为所选月份列出的全部文件。",
-					"Choose all files that the spreadsheet names for these months. ") + form.HashHint.In(v.Language)},
-			optional(form.Field[uint32](v.Language, "finding", v.T("问题编号", "Finding")),
+		f.Fields = slices.Concat(f.Fields, []page.Field{months}, v.attachmentInputs(v.T("佐证文件", "Evidence files")))
+		f.Fields = append(f.Fields,
+			foldedField(form.Field[string](v.Language, "facility", v.T("设施编号", "Facility")),
+				v.T("只申报一个设施，或表格未写明设施时填写。", "To file only this one, or if the spreadsheet names none.")),
+			optionalField(form.Field[uint32](v.Language, "finding", v.T("问题编号", "Finding")),
 				v.T("如本次更正是对某个问题的答复。", "Its number, if this correction answers a finding.")))
 	case "report":
 		document.Label = v.T("年度排放报告文件", "The report's document")
 		f.Fields = append(f.Fields, document,
-			optional(form.Field[string](v.Language, "writer", v.T("编制机构", "Consultant")),
+			optionalField(form.Field[string](v.Language, "writer", v.T("编制机构", "Consultant")),
 				v.T("其账户标识或统一社会信用代码。", "The account ID or credit code of whoever wrote it for you.")),
-			optional(form.Field[string](v.Language, "explanation", v.T("说明", "Explanation")),
+			optionalField(form.Field[string](v.Language, "explanation", v.T("说明", "Explanation")),
 				v.T("排放量较上年变化的原因。", "Why emissions differ from those of the year before.")),
 			form.Field[bool](v.Language, "declared",
 				v.T("本单位声明：报告真实、完整。", "We declare that the report is true and complete.")))
 	default:
 		return v.notFound()
 	}
-	if id == "evidence" || id == "trial" {
-		f.Fields = append(f.Fields, optional(form.Field[tx.Year](v.Language, "data-year", v.T("数据年度", "Data year")),
-			v.T("仅在表格未写明年度时填写。", "Only if the spreadsheet names none.")))
+	f.Fields = append(f.Fields, foldedField(form.Field[tx.Year](v.Language, "data-year", v.T("数据年度", "Data year")),
+		v.T("仅在表格未写明年度时填写。", "Only if the spreadsheet names none.")))
+	if f.Fields = append(f.Fields, form.TableOptions(v.Language)...); v.hasCorrections() {
+		f.Fields = append(f.Fields, foldedField(form.Field[string](v.Language, "origin", v.T("被合并单位", "Merged company")),
+			v.T("代已并入本单位的单位申报时，填写其账户标识。", "Its account ID, to file for a company that was merged into yours.")))
 	}
+	p.Add(f, page.Heading(v.T("还没有表格？", "No spreadsheet yet?")), v.templateLinks(year, years))
+	return p
+}
+
+func (v *visit) templateLinks(year tx.Year, years []tx.Year) page.Buttons {
 	downloads := page.Buttons{
 		{Text: v.T("下载空白模板", "Download a template"), Href: v.link("emissions/template", "year", year)},
 		{Text: v.T("下载示例", "Download an example"), Href: v.link("emissions/template", "year", year, "example", 1)},
@@ -96,8 +100,7 @@ func showFiling(v *visit) *page.Page {
 			})
 		}
 	}
-	p.Add(f, page.Heading(v.T("还没有表格？", "No spreadsheet yet?")), downloads)
-	return p
+	return downloads
 }
 
 func (v *visit) ownFacilities(year tx.Year) []tx.Facility {
@@ -121,13 +124,14 @@ func serveTemplate(v *visit) *page.Page {
 	var content bytes.Buffer
 	var err error
 	name := fmt.Sprintf("emissions-%d.xlsx", year)
+	template := emission.Template{English: v.Language == page.English}
 	switch {
 	case v.in.Values.Has("carry"):
-		err = emission.WriteNextYear(v.ctx, v.desk.client, &content, name, e, v.self.Id)
+		err = template.WriteNextYear(v.ctx, v.desk.client, &content, name, e, v.self.Id)
 	case v.in.Values.Has("files"):
 		name, err = fmt.Sprintf("example-files-%d.zip", year), emission.WriteExampleFiles(&content, e, sector)
 	default:
-		err = emission.WriteTemplate(&content, name, e, sector, facilities, v.in.Values.Has("example"))
+		err = template.Write(&content, name, e, sector, facilities, v.in.Values.Has("example"))
 	}
 	return v.sendFile(name, content.Bytes(), err)
 }
@@ -160,10 +164,13 @@ func (v *visit) proposeSheet(w *emission.Workbook, checked []emission.CheckedMon
 
 // workbook reads the uploaded spreadsheet. It returns nil if that or the form has a mistake.
 func (v *visit) workbook(months []uint32, digest func(string) (tx.FileDigest, error)) *emission.Workbook {
-	file := v.in.File(sheetField)
-	from := emission.WorkbookSource{Name: file.Name, Content: file.Content, Months: months, Digest: digest}
+	file, choice := v.in.File(sheetField), v.in.TableChoice()
+	from := emission.WorkbookSource{
+		Name: file.Name, Content: file.Content, Sheet: choice.Sheet, Ignore: choice.Ignore, Months: months, Digest: digest,
+		Year: form.Optional[tx.Year](v.in, "data-year"), Origin: parse.Fold(form.Optional[string](v.in, "origin")),
+	}
 	if months != nil {
-		from.Year, from.Firm = form.Optional[tx.Year](v.in, "data-year"), v.self.Id
+		from.Firm, from.Facility = v.filer(), parse.Fold(form.Optional[string](v.in, "facility"))
 	}
 	if v.in.Failed() {
 		return nil
@@ -172,6 +179,9 @@ func (v *visit) workbook(months []uint32, digest func(string) (tx.FileDigest, er
 	v.sheetFailed(err)
 	return w
 }
+
+// filer is the company whose year a form files.
+func (v *visit) filer() string { return cmp.Or(parse.Fold(v.in.Values.Get("origin")), v.self.Id) }
 
 // sheetFailed reports an error that may be the spreadsheet's or the ledger's.
 func (v *visit) sheetFailed(err error) bool {
@@ -230,14 +240,14 @@ func (v *visit) proposeEvidence() {
 			v.in.Fail("month", "请选择月份。", "Choose a month.")
 		}
 	}
-	w := v.workbook(months, v.attachment)
+	w := v.workbook(months, v.attachments().Digest)
 	if w == nil {
 		return
 	}
 	if filled := w.FilledMonths(); all && len(filled) > 0 {
 		months = filled
 	}
-	checked, err := w.CheckMonths(v.self.Id, months, v.head.Day)
+	checked, err := w.CheckMonths(v.filer(), months, v.head.Day)
 	if v.sheetFailed(err) || v.rejectRefused(checked) {
 		return
 	}
@@ -269,7 +279,7 @@ func (v *visit) checkedMonths(checked []emission.CheckedMonth) (blocks []page.Bl
 		if m.Refusal != nil {
 			blocks = append(blocks, &page.Message{Tone: page.Bad, Lines: form.Problems(v.Language, m.Refusal)})
 		}
-		t := v.table(text(title, title), text("字段|数值|规则检查|表格行号", "Field|Value|Rules|Row"))
+		t := v.table(text(title, title), text("参数|数值|规则检查|表格行号", "Field|Value|Rules|Row"))
 		if len(m.Results) > 0 {
 			t.Row(v.T("本月整体", "The month as a whole"), "", v.ruleResults(m.Results), "")
 		}
@@ -278,11 +288,8 @@ func (v *visit) checkedMonths(checked []emission.CheckedMonth) (blocks []page.Bl
 			if m.Refused && len(c.Results) == 0 { // checking ends at the first refusal
 				results = page.Cell{Text: page.None}
 			}
-			item := emissionname.ItemOf(c.Path)
-			name := strings.TrimSpace(emissionname.Item(item) + " " + c.Field.Chinese)
-			value := page.Cell{Text: v.T(emissionname.Value(c.Field, c.Value), c.Value), Note: emissionname.UnitOf(c.Field, item)}
-			field := page.Cell{Text: v.T(name, capitalize(c.Field.English)), Note: c.Path}
-			t.Row(field, value, results, c.Row)
+			in := emissionname.Input{Path: c.Path, Field: c.Field}
+			t.Row(v.phrase(in.Label()), v.filedValue(in, c.Value), results, c.Row)
 		}
 		blocks = append(blocks, t)
 	}
@@ -324,7 +331,7 @@ func (v *visit) runTrial() {
 	}
 	record, err := w.Trial()
 	if err != nil && !isLedgerFailure(err) { // show a refused value beside its cell if that is the cause
-		if checked, failed := w.CheckMonths(v.self.Id, w.FilledMonths(), v.head.Day); failed == nil &&
+		if checked, failed := w.CheckMonths(v.filer(), w.FilledMonths(), v.head.Day); failed == nil &&
 			v.rejectRefused(checked) {
 			return
 		}

@@ -31,6 +31,6 @@ func (v *visit) refill(p *page.Page) {
 			v.T("浏览器不会保留已选文件，请重新选择。", "The browser does not keep files, so choose them again."))
 	}
 	if p.Blocks = slices.Concat(v.report, p.Blocks); v.in.Failed() {
-		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(summary))
+		p.Failed, p.Blocks = true, slices.Insert(p.Blocks, 0, page.Block(summary))
 	}
 }

@@ -1,18 +1,18 @@
 package desk
 
 import (
+	"crypto/rand"
+	"encoding/hex"
 	"errors"
 	"fmt"
-	"path"
+	"maps"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/bulk"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
-	"carbonledger/internal/bilingual"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -20,6 +20,7 @@ import (
 const (
 	sheetField       = "sheet" + form.ContentSuffix
 	attachmentsField = "attachments"
+	folderField      = "folder"
 )
 
 func (v *visit) sheetInput(hint string) page.Field {
@@ -27,28 +28,35 @@ func (v *visit) sheetInput(hint string) page.Field {
 		Label: v.T("表格（Excel或CSV）", "Spreadsheet (Excel or CSV)"), Hint: hint}
 }
 
-// attachment finds an uploaded file by the name that a spreadsheet gives it. Browsers do not send directories.
-func (v *visit) attachment(name string) (tx.FileDigest, error) {
-	name = path.Clean(strings.ReplaceAll(name, `\`, "/"))
-	base := path.Base(name)
-	files := slices.DeleteFunc(v.in.Digests(attachmentsField), func(f tx.FileDigest) bool { return f.Name != base })
-	if len(files) == 0 {
-		return tx.FileDigest{}, bilingual.Errorf("未附上文件%s，请在“佐证文件”中一并选择",
-			"the file %s was not attached: choose it with the others", parse.Quote(name))
+// attachmentInputs take the files that a spreadsheet names.
+func (v *visit) attachmentInputs(label string) []page.Field {
+	return []page.Field{
+		{Name: attachmentsField, Control: page.Files, Label: label,
+			Hint: v.T("请选择表格中列出的文件。", "Choose the files that the spreadsheet names. ") + form.HashHint.In(v.Language)},
+		{Name: folderField, Control: page.Folder, Label: v.T("或选择表格所在的文件夹", "Or choose the spreadsheet's folder"),
+			Hint: v.T("文件名带目录（如01/化验单.pdf）时须选择文件夹。表格未列出的文件不会离开本机。",
+				"Paths such as 01/lab.pdf need this. Files that the spreadsheet does not name never leave this computer.")},
 	}
-	if slices.ContainsFunc(files, func(f tx.FileDigest) bool { return !f.Equal(files[0]) }) {
-		return tx.FileDigest{}, bilingual.Errorf("有多个内容不同的附件名为%s，请给每个文件取不同的名称",
-			"attachments with different contents are named %s: give each file its own name", parse.Quote(base))
-	}
-	if first := v.attachedAs[base]; first != "" && first != name {
-		return tx.FileDigest{}, bilingual.Errorf("%s与%s同名，浏览器无法区分：请给每个文件取不同的名称",
-			"%s and %s are the same to a browser: give each file its own name", parse.Quote(name), parse.Quote(first))
-	}
-	if v.attachedAs == nil {
-		v.attachedAs = map[string]string{}
-	}
-	v.attachedAs[base] = name
-	return files[0], nil
+}
+
+func (v *visit) attachments() *form.Attachments {
+	return form.NewAttachments(v.in.File(sheetField), slices.Concat(v.in.Files[attachmentsField], v.in.Files[folderField]))
+}
+
+func optionalField(f page.Field, hint string) page.Field {
+	f.Optional, f.Hint = true, hint
+	return f
+}
+
+func foldedField(f page.Field, hint string) page.Field {
+	f.Folded = true
+	return optionalField(f, hint)
+}
+
+// forAllRows marks a field that stands for a column.
+func (v *visit) forAllRows(f page.Field) page.Field {
+	f.Hint = v.T("适用于所有行。表格有此列时可不填。", "For all rows. Leave it empty if the spreadsheet has this column.")
+	return f
 }
 
 // rejectSheet lists a spreadsheet's problems above its form.
@@ -56,23 +64,26 @@ func (v *visit) rejectSheet(err error) {
 	v.in.Fail(sheetField, "请更正所列问题后重新上传。没有签署任何内容。",
 		"Correct the listed problems, and upload it again. Nothing was signed.")
 	v.report = append(v.report, &page.Message{Tone: page.Bad, Title: v.T("表格中的问题", "Problems in the spreadsheet"),
-		Lines: form.Problems(v.Language, err)})
+		Lines: v.in.TableProblems(err)})
 }
 
 // proposeRows proposes the rows of the uploaded spreadsheet that the ledger does not have yet, for a party to ask. The
-// flags hold for all rows.
+// flags that are not empty hold for all rows.
 func (v *visit) proposeRows(party string, kind *bulk.Kind, flags map[string]string) {
 	file := v.in.File(sheetField)
 	if v.in.Failed() || v.err != nil {
 		return
 	}
-	t, err := table.Parse(file.Name, file.Content, table.Schema{Columns: kind.Columns})
-	if err != nil {
-		v.rejectSheet(err)
+	maps.DeleteFunc(flags, func(_, value string) bool { return value == "" })
+	in := bulk.Input{Flags: flags, HashFile: v.attachments().Sum}
+	if v.sheetFailed(in.Read(kind, file.Name, file.Content, v.in.TableChoice())) {
 		return
 	}
-	items, booked, err := kind.Plan(v.ctx, v.desk.client,
-		bulk.Input{Table: t, SHA256: file.Sha256, Flags: flags, HashFile: v.hashOf})
+	t := in.Table
+	items, booked, err := kind.Plan(v.ctx, v.desk.client, in)
+	if err == nil && party == v.self.Id {
+		v.tryRows(t, items)
+	}
 	switch {
 	case isLedgerFailure(err):
 		v.fail(err)
@@ -92,13 +103,27 @@ func (v *visit) proposeRows(party string, kind *bulk.Kind, flags map[string]stri
 	v.proposeFor(party, bulk.Operations(items), from)
 }
 
-// hashOf reads a cell that has a hash, or the name of an attached file.
-func (v *visit) hashOf(cell string) ([]byte, error) {
-	if sum, err := parse.SHA256(cell); err == nil {
-		return sum, nil
+// tryRows records every row that the ledger would refuse, where the draft's own dry run would stop at the first.
+func (v *visit) tryRows(t *table.Table, items []bulk.Item) {
+	c := &v.desk.config
+	try := func(operations []tx.Operation) (*tx.Rejection, error) {
+		body := &tx.Body{ChainId: c.Founding.ChainID, Party: v.self.Id, Reference: rand.Text(), Operations: operations}
+		raw, err := tx.NewDryRun(c.Founding.Hash, body, *c.Client.Key)
+		if err != nil {
+			return nil, err
+		}
+		out, err := v.desk.client.Check(v.ctx, &api.CheckRequest{Transaction: raw})
+		if err != nil || out.Receipt.Reason == tx.MissingRight { // the draft explains that
+			return nil, err
+		}
+		return out.Receipt.Rejection(), nil
 	}
-	file, err := v.attachment(cell)
-	return file.Sha256, err
+	for _, group := range bulk.Transactions(items, bulk.MostRows) {
+		_, stop, err := bulk.Sift(t, group, try, v.rejectionNumbers)
+		if v.fail(err); err != nil || stop != nil {
+			return
+		}
+	}
 }
 
 // yearSheet is a list of figures of one year, such as a province's obligations.
@@ -111,23 +136,32 @@ type yearSheet struct {
 var (
 	obligationSheet = yearSheet{kind: bulk.Obligations, title: text("按表格核定应清缴量", "Set obligations from a spreadsheet"),
 		hint: text("每个单位一行，包含“账户”或“统一社会信用代码”，以及“应清缴量”。",
-			"One row for each firm, with the columns entity or uscc, and tonnes.")}
+			"One row for each company, with the columns entity or uscc, and tonnes.")}
 	verificationSheet = yearSheet{kind: bulk.Verifications,
 		title: text("按表格登记核查结果", "Record verified emissions from a spreadsheet"), attachments: true,
 		hint: text("每个单位一行，包含“账户”或“统一社会信用代码”、“核查排放量”和“核查报告”（文件名）。",
-			"One row for each firm, with the columns entity or uscc, tonnes, and report (a file name).")}
+			"One row for each company, with the columns entity or uscc, tonnes, and report (a file name).")}
 )
 
 func (s *yearSheet) show(v *visit) *page.Page {
-	fields := []page.Field{v.sheetInput(s.hint.In(v.Language)), form.Field[tx.Year](v.Language, "year", v.T("年度", "Year"))}
+	fields := append(form.TableOptions(v.Language), v.sheetInput(s.hint.In(v.Language)),
+		v.forAllRows(form.Field[tx.Year](v.Language, "year", v.T("年度", "Year"))))
 	if s.attachments {
-		fields = append(fields, page.Field{Name: attachmentsField, Control: page.Files,
-			Label: v.T("核查报告", "Verification reports"), Hint: form.HashHint.In(v.Language)})
+		fields = append(fields, v.attachmentInputs(v.T("核查报告", "Verification reports"))...)
+		fields = append(fields, foldedField(page.Field{Name: "report", Control: page.File,
+			Label: v.T("所有行共用的核查报告", "One report for all rows")}, ""))
 	}
 	return &page.Page{Title: s.title.In(v.Language),
 		Blocks: []page.Block{&page.Form{Fields: fields, Buttons: v.continueButton()}}}
 }
 
 func (s *yearSheet) submit(v *visit) {
-	v.proposeRows(v.self.Id, s.kind, map[string]string{"year": fmt.Sprint(form.Get[tx.Year](v.in, "year"))})
+	flags := map[string]string{}
+	if year := form.Optional[tx.Year](v.in, "year"); year != 0 {
+		flags["year"] = fmt.Sprint(year)
+	}
+	for _, report := range v.in.Digests("report") {
+		flags["report"] = hex.EncodeToString(report.Sha256)
+	}
+	v.proposeRows(v.self.Id, s.kind, flags)
 }

@@ -1,5 +1,5 @@
 // Package emissionname translates between the ledger's names for emission data, such as fuels.bituminous.amount, and
-// the Chinese ones of a firm's spreadsheet. A name without a translation stays as it is.
+// the labels of spreadsheets and screens. A name without a translation stays as it is.
 package emissionname
 
 import (
@@ -68,6 +68,11 @@ func FindField(form *tx.EditionForm, text string) *tx.EditionField {
 			}
 		}
 	}
+	for i := range form.Fields {
+		if f := &form.Fields[i]; f.Type != tx.ListField && f.Origin >= tx.OriginStated && parse.Key(English(f)) == key {
+			return f
+		}
+	}
 	return nil
 }
 
@@ -87,14 +92,15 @@ func Parameter(p *tx.EditionField) string {
 func ItemOf(path string) string { return path[:max(0, strings.LastIndexByte(path, '.'))] }
 
 // Item returns the label of an item, such as 炼铁/焦炭 for processes.ironmaking.fuels.coke.
-func Item(item string) string {
-	var names []string
+func Item(item string) string { return strings.Join(Words(keysOf(item)), "/") }
+
+func keysOf(item string) (keys []string) {
 	for i, part := range strings.Split(item, ".") {
 		if i%2 == 1 {
-			names = append(names, Words(strings.Split(part, "/"))...)
+			keys = append(keys, strings.Split(part, "/")...)
 		}
 	}
-	return strings.Join(names, "/")
+	return keys
 }
 
 // Items lists the items that a form can have, as far as their keys have lists of words.

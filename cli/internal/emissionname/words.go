@@ -65,6 +65,7 @@ var lists = map[string]string{
 var units = map[string]string{
 	"t": "吨", "10^4 t": "万吨", "10^4 Nm3": "万标准立方米", "tC": "吨碳", "tCO2": "吨二氧化碳", "GJ": "吉焦",
 	"MWh": "兆瓦时", "MW": "兆瓦", "kA": "千安", "m": "米", "h": "小时", "d": "天", "a": "年", "number": "个",
+	"tCO2e": "吨二氧化碳当量", "days": "天",
 }
 
 // byVolume are the fuels whose factors are given for 10^4 Nm3.

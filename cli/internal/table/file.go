@@ -158,6 +158,9 @@ func (f *File) Unread(except ...string) []bilingual.Text {
 	return notes.Notes
 }
 
+// ErrSelectSheet ends the error for a workbook in which several sheets have the table.
+var ErrSelectSheet = bilingual.Errorf("请只保留一个，或指定工作表", "keep only one in the workbook, or select one")
+
 // choose returns the one sheet that has the table, or else the one that comes closest, whose header will be refused.
 func (f *File) choose(m *matcher) (*tab, error) {
 	var complete, closest *tab
@@ -174,8 +177,8 @@ func (f *File) choose(m *matcher) (*tab, error) {
 		switch at, score := m.findHeader(lines); {
 		case score > 0 && m.complete(lines, at):
 			if complete != nil {
-				return nil, bilingual.Errorf("工作表%q和%q都有此表，请只保留一个",
-					"the sheets %q and %q both have this table: keep only one in the workbook, or select one", complete.name, t.name)
+				return nil, bilingual.Errorf("工作表%q和%q都有此表，%w",
+					"the sheets %q and %q both have this table: %w", complete.name, t.name, ErrSelectSheet)
 			}
 			complete = t
 		case score > best:

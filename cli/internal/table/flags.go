@@ -24,3 +24,11 @@ func (s Schema) WithFlags(f *pflag.FlagSet) Schema {
 	s.Ignore, s.hasFlags = slices.Concat(s.Ignore, ignore), true
 	return s
 }
+
+// Give says how the reader can supply a value that the table lacks.
+func (s Schema) Give(flag string) string {
+	if s.InForm {
+		return "enter it in the form"
+	}
+	return "give --" + flag
+}

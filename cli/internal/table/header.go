@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
 
@@ -75,7 +76,10 @@ func (t *Table) bind(i int, header cell, m *matcher) {
 		t.problem(row, letters(i), "无法识别列%s；可用的列：%s；可用--ignore-column跳过该列",
 			"unknown column %s; the columns are %s; --ignore-column HEADER skips a column", quoted, m.names())
 	case h.column == nil:
-		t.problem(row, letters(i), "无法识别列%s；可用的列：%s", "unknown column %s; the columns are %s", quoted, m.names())
+		p := t.locate(row, letters(i),
+			bilingual.Errorf("无法识别列%s；可用的列：%s", "unknown column %s; the columns are %s", quoted, m.names()))
+		p.UnknownHeader = strings.Join(strings.Fields(header.text), " ")
+		t.Problems.Add(p)
 	case t.Has(h.column.Name):
 		t.problem(row, letters(i), "%s与%s列重复，请只保留一列", "%s repeats column %s: keep one of them",
 			quoted, t.columns[h.column.Name].label())

@@ -18,6 +18,8 @@ type Problem struct {
 	Row         int
 	Column      string
 	Message     bilingual.Text
+	// UnknownHeader is set if adding it to Schema.Ignore resolves the problem.
+	UnknownHeader string
 }
 
 // Text returns the message after its location.

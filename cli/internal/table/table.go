@@ -102,6 +102,8 @@ type Schema struct {
 	Ignore []string
 	// Sheet selects a workbook's sheet. If it is empty, exactly one visible sheet must have the table.
 	Sheet string
+	// InForm means that the reader has a form, so that messages must not suggest a flag.
+	InForm bool
 
 	hasFlags bool
 }

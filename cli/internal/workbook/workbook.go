@@ -49,6 +49,8 @@ type Sheet struct {
 	// Frozen is the number of columns that stay in view.
 	Frozen int
 	Rows   [][]Cell
+	// English is for the messages about invalid input, which are otherwise Chinese.
+	English bool
 }
 
 // ListSheet is the hidden sheet that holds the drop-down lists, which may be longer than a validation's 255 characters.
@@ -159,7 +161,7 @@ func (w *writer) fill(s *Sheet) {
 			}
 			last := w.address(x-1, y)
 			w.check(w.SetCellStyle(s.Name, first, last, w.styles[r.kind]))
-			w.validate(s.Name, first+":"+last, r)
+			w.validate(s, first+":"+last, r)
 		}
 	}
 }
@@ -200,23 +202,32 @@ func (w *writer) ruleOf(c *Cell) rule {
 	return rule{c.Kind, w.lists[key], c.Min, c.Max}
 }
 
-func (w *writer) validate(sheet, cells string, r rule) {
+func (w *writer) validate(s *Sheet, cells string, r rule) {
+	say := func(chinese, english string) string {
+		if s.English {
+			return english
+		}
+		return chinese
+	}
 	v := excelize.NewDataValidation(true)
 	switch v.Sqref = cells; {
 	case r.list != "":
 		v.SetSqrefDropList(r.list)
-		v.SetError(excelize.DataValidationErrorStyleStop, "不是可选的值", "请从下拉列表中选择。")
+		v.SetError(excelize.DataValidationErrorStyleStop, say("不是可选的值", "Not a choice"),
+			say("请从下拉列表中选择。", "Choose from the list."))
 	case r.kind == Day:
 		const first, last = 367, 401_768 // the serial numbers of 1901-01-01 and 2999-12-31
 		w.check(v.SetRange(first, last, excelize.DataValidationTypeDate, excelize.DataValidationOperatorBetween))
-		v.SetError(excelize.DataValidationErrorStyleStop, "不是有效日期", "请填写日期，如2025-03-15。")
+		v.SetError(excelize.DataValidationErrorStyleStop, say("不是有效日期", "Not a date"),
+			say("请填写日期，如2025-03-15。", "Enter a date, such as 2025-03-15."))
 	case r.min != "":
 		// Only a warning, because the number may be in another unit.
 		w.check(v.SetRange(r.min, r.max, excelize.DataValidationTypeDecimal, excelize.DataValidationOperatorBetween))
-		v.SetError(excelize.DataValidationErrorStyleWarning, "数值超出范围",
-			fmt.Sprintf("按模板的单位，应为%s至%s之间的数字。请核对数值和单位。", r.min, r.max))
+		v.SetError(excelize.DataValidationErrorStyleWarning, say("数值超出范围", "Out of range"),
+			fmt.Sprintf(say("按模板的单位，应为%s至%s之间的数字。请核对数值和单位。",
+				"In the template's unit, this is between %s and %s. Check the value and its unit."), r.min, r.max))
 	default:
 		return
 	}
-	w.check(w.AddDataValidation(sheet, v))
+	w.check(w.AddDataValidation(s.Name, v))
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"io"
+	"mime"
 	"mime/multipart"
 	"net/http"
 	"net/url"
@@ -35,9 +36,15 @@ var ErrTooLarge = errors.New("the form is too large")
 // ContentSuffix ends the name of a file field whose content is read. Other files are not kept in memory.
 const ContentSuffix = "-content"
 
+// boxesField names a form's checkboxes. A browser sends nothing for one that is not ticked, so the value that the
+// address filled in would otherwise stay.
+const boxesField = "checkboxes"
+
 // Upload is a file that was sent with a form.
 type Upload struct {
 	tx.FileDigest
+	// Path is the name, after the directories of a file that was chosen with its folder.
+	Path    string
 	Content []byte
 }
 
@@ -70,6 +77,10 @@ func Read(r *http.Request, l page.Language, spool *Spool) (*Input, error) {
 	for range MaxParts {
 		part, err := parts.NextPart()
 		if err == io.EOF {
+			for _, name := range posted[boxesField] {
+				in.Values.Del(name)
+			}
+			posted.Del(boxesField)
 			for name, values := range posted {
 				in.Values[name] = values
 			}
@@ -107,11 +118,13 @@ func (in *Input) readPart(part *multipart.Part, posted url.Values, room *int64) 
 		posted.Add(name, content.String())
 		return nil
 	}
-	file := tx.FileDigest{Name: path.Base(strings.ReplaceAll(part.FileName(), `\`, "/")), Sha256: hash.Sum(nil), Length: size}
+	_, disposition, _ := mime.ParseMediaType(part.Header.Get("Content-Disposition")) // FileName drops the directories
+	sent := slashed(disposition["filename"])
+	file := tx.FileDigest{Name: path.Base(sent), Sha256: hash.Sum(nil), Length: size}
 	if !inMemory && in.Spool != nil {
 		in.Spool.endFile(file.Sha256, size)
 	}
-	in.Files[name] = append(in.Files[name], Upload{file, content.Bytes()})
+	in.Files[name] = append(in.Files[name], Upload{file, sent, content.Bytes()})
 	return nil
 }
 

@@ -16,6 +16,18 @@ type Form struct {
 	Buttons []Button
 	// Back is a way out beside the buttons.
 	Back Link
+	// Failed moves the focus to the summary of the errors.
+	Failed bool
+}
+
+// Folded returns the fields under "More options".
+func (f *Form) Folded() []Field {
+	return slices.DeleteFunc(slices.Clone(f.Fields), func(field Field) bool { return !field.Folded })
+}
+
+// Unfolded reports whether a folded field has something that the reader must see.
+func (f *Form) Unfolded() bool {
+	return slices.ContainsFunc(f.Folded(), func(field Field) bool { return field.Value != "" || field.Error != "" })
 }
 
 // Control is how a field is entered.
@@ -30,6 +42,7 @@ const (
 	Checkbox Control = "checkbox"
 	File     Control = "file"
 	Files    Control = "files"
+	Folder   Control = "folder"
 	Hidden   Control = "hidden"
 	// Secret is a passphrase. Its value is never sent back to the browser.
 	Secret Control = "secret"
@@ -40,6 +53,8 @@ type Field struct {
 	Name, Label, Hint, Unit string
 	Control                 Control
 	Optional                bool
+	// Folded marks a field that few people need.
+	Folded bool
 	// Options are the choices of Select and Radios, or suggestions for a line of text.
 	Options []Option
 	// Value is what is entered. A checkbox is ticked unless it is empty.
@@ -58,9 +73,10 @@ type Button struct {
 
 // Fill enters values and errors into the form, by field name.
 func (f *Form) Fill(values url.Values, errors map[string]string) {
+	f.Failed = len(errors) > 0
 	for i := range f.Fields {
 		field := &f.Fields[i]
-		if values.Has(field.Name) && field.Control != Hidden {
+		if values.Has(field.Name) && field.Control != Hidden && field.Control != Secret {
 			field.Value = values.Get(field.Name)
 		}
 		field.Error = errors[field.Name]

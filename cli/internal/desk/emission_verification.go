@@ -1,0 +1,164 @@
+package desk
+
+import (
+	"cmp"
+	"maps"
+	"math/big"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/emissionyear"
+	"carbonledger/tx"
+)
+
+// recordedVerification shows a verification on the ledger, with its corrections and any objection.
+func (v *visit) recordedVerification(y *companyYear, r *tx.VerificationReport, title string) []page.Block {
+	confirmed := v.T("尚未确认", "Not yet")
+	if r.Confirmed != 0 {
+		confirmed = v.T("%v，文号%v", "%v, by document %v", r.Confirmed, r.Document)
+	}
+	t := v.recordTable(title,
+		v.T("核查排放量", "Verified"), v.Show(r.Tonnes),
+		v.T("核查机构", "Verifier"), v.T("%v，%v提交", "%v, on %v", v.name(r.Body), r.Submitted),
+		v.T("核查报告", "Verification report"), v.yearFiles(y, r.File),
+		v.T("省级确认", "Confirmed"), confirmed)
+	if o := r.Objection; o != nil {
+		objection := v.yearFiles(y, o.Files...)
+		objection.Text, objection.Note = o.Text, v.Show(o.Filed)
+		t.Row(v.T("异议", "Objection"), objection)
+		t.Row(v.T("复核决定", "Decision"), v.objectionDecision(o))
+	}
+	e := y.edition
+	if r.Edition != y.number {
+		if e, _ = v.numberedEdition(y.year, r.Edition); e == nil {
+			return nil
+		}
+	}
+	blocks := []page.Block{t}
+	verified, sum, no := emissionyear.Verify(e, r.Edition, y.annuals(), r.Corrections)
+	if no != nil || sum != r.Tonnes {
+		verified, blocks = nil, append(blocks, &page.Message{Tone: page.Waiting,
+			Title: v.T("填报数据在此次核查后已变更。下列填报值是现行数据。",
+				"The filings have changed since this verification. The filed values below are today's.")})
+	}
+	return append(blocks, v.verificationDetails(y, r, verified, title)...)
+}
+
+func (v *visit) objectionDecision(o *tx.Objection) page.Cell {
+	if o.Decided == 0 {
+		return page.Tag(v.T("应于%v前作出", "Due %v", o.Due), page.Waiting)
+	}
+	outcome := v.T("异议不成立", "Dismissed")
+	if o.Upheld {
+		outcome = v.T("异议成立", "Upheld")
+	}
+	return page.Cell{Text: v.T("%v：%v", "%v: %v", outcome, o.Decision), Note: v.T("%v，文号%v", "%v, by document %v", o.Decided, o.Document)}
+}
+
+// verificationDetails shows the corrections, and the tonnes of each facility and of each month that changed.
+func (v *visit) verificationDetails(y *companyYear, r *tx.VerificationReport, verified []emissionyear.Verified, title string) []page.Block {
+	t := v.table(text(title+"：对排放量的影响（吨）", title+": effect in tonnes"), text("范围|填报|核查后|增减", "Scope|Filed|Verified|Change"))
+	broken := &page.Message{Tone: page.Waiting, Title: v.T("更正后的数据触发以下规则", "The corrected values break these rules")}
+	for _, f := range verified {
+		for i, filed := range f.Filed.Months {
+			before, after := emissionyear.Emission(filed), emissionyear.Emission(f.Corrected.Months[i])
+			if before != nil && after != nil && before.Cmp(after) != 0 {
+				t.Row(changeRow(v.monthName(f.Result.Facility, filed.Month), before, after)...)
+			}
+		}
+		for month, flags := range f.Broken {
+			for _, flag := range flags {
+				rule := y.edition.Rule(flag.Rule)
+				broken.Lines = append(broken.Lines, v.T("%v：%v", "%v: %v", v.monthName(f.Result.Facility, uint32(month)),
+					cmp.Or(v.T(rule.GetChinese(), rule.GetEnglish()), flag.Rule)))
+			}
+		}
+	}
+	v.addFacilityRows(t, y.Report.GetResults(), r.Results)
+	blocks := []page.Block{v.correctedValues(y, r.Corrections, title), t}
+	if len(broken.Lines) > 0 {
+		blocks = append(blocks, broken)
+	}
+	return blocks
+}
+
+// addFacilityRows compares two results by facility and in total.
+func (v *visit) addFacilityRows(t *page.Table, before, after []tx.FacilityYear) {
+	tonnes, totals := map[string][2]*big.Rat{}, [2]tx.Tonnes{}
+	for side, results := range [][]tx.FacilityYear{before, after} {
+		for _, r := range results {
+			both := tonnes[r.Facility]
+			both[side] = exactTonnes(r.Tonnes)
+			tonnes[r.Facility], totals[side] = both, totals[side]+r.Tonnes
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(tonnes)) {
+		t.Row(changeRow(v.monthName(id, 0), tonnes[id][0], tonnes[id][1])...)
+	}
+	var earlier *big.Rat
+	if len(before) > 0 {
+		earlier = exactTonnes(totals[0])
+	}
+	t.Total(changeRow(v.T("全年合计", "Total of the year"), earlier, exactTonnes(totals[1]))...)
+}
+
+func exactTonnes(t tx.Tonnes) *big.Rat { return big.NewRat(int64(t), 1) }
+
+// changeRow has a name, two amounts of which either may be nil, and their difference.
+func changeRow(name string, before, after *big.Rat) []any {
+	show := func(n *big.Rat) string {
+		if n == nil {
+			return ""
+		}
+		return strings.Replace(emissionname.Grouped(strings.TrimSuffix(n.FloatString(2), ".00")), "-", "−", 1)
+	}
+	change := ""
+	if before != nil && after != nil {
+		if change = show(new(big.Rat).Sub(after, before)); after.Cmp(before) > 0 {
+			change = "+" + change
+		}
+	}
+	return []any{name, page.Decimal(show(before)), page.Decimal(show(after)), page.Decimal(change)}
+}
+
+func (v *visit) correctedValues(y *companyYear, corrections []tx.ValueCorrection, title string) *page.Table {
+	t := v.table(text(title+"：更正的数据", title+": corrected values"), text("参数|填报值|更正值|理由", "Field|Filed|Corrected|Reason"))
+	t.Empty = v.T("没有更正。", "Nothing is corrected.")
+	filed := y.filedValues()
+	for _, c := range corrections {
+		in, before := y.input(c.Facility, c.Month, c.Field), filed[tx.ValueCorrection{Facility: c.Facility, Month: c.Month, Field: c.Field}]
+		t.Row(page.Cell{Text: v.phrase(in.Label()), Note: v.monthName(c.Facility, c.Month)},
+			v.filedValue(in, before), v.correctedValue(in, c.Value), c.Reason)
+	}
+	return t
+}
+
+func (v *visit) correctedValue(in emissionname.Input, value string) string {
+	if value == "" {
+		return v.T("删除", "remove")
+	}
+	return v.filedValue(in, value)
+}
+
+// filedValues has every filed value, under a correction that names only its place.
+func (y *companyYear) filedValues() map[tx.ValueCorrection]string {
+	all := map[tx.ValueCorrection]string{}
+	for _, f := range y.Facilities {
+		for _, value := range f.Values {
+			all[tx.ValueCorrection{Facility: f.Id, Field: facilityPrefix + value.Field}] = value.Value
+		}
+	}
+	for _, stated := range y.Report.GetFiling().Facilities {
+		for _, value := range stated.Values {
+			all[tx.ValueCorrection{Facility: stated.Facility, Field: value.Field}] = value.Value
+		}
+	}
+	for _, m := range y.evidence {
+		for _, r := range m.Readings {
+			all[tx.ValueCorrection{Facility: m.Facility, Month: m.Month, Field: r.Field}] = r.Value
+		}
+	}
+	return all
+}

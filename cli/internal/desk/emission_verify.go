@@ -1,0 +1,141 @@
+package desk
+
+import (
+	"bytes"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/emission"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/table"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// A verifier's corrections are typed or uploaded. Both go through the reader of "emission verify --corrections".
+
+const correctionsField = "Corrections"
+
+func (v *visit) verifyForm() *form.Operation {
+	v.r.SetPathValue("operation", "SubmitVerification")
+	f := v.operationForm()
+	if f != nil {
+		f.Omit = append(slices.Clip(f.Omit), correctionsField)
+	}
+	return f
+}
+
+func showVerify(v *visit) *page.Page {
+	f := v.verifyForm()
+	if f == nil {
+		return nil
+	}
+	fields := append(f.Fields(v.Language),
+		optionalField(page.Field{Name: correctionsField, Control: page.Lines, Label: v.T("更正", "Corrections")},
+			v.T("每行一项：设施，期间，参数，数值，理由。如：unit-1，8月，烟煤燃料消耗量，110000，库存盘点。"+
+				"期间为月份、“全年”或“设施”。数值填“删除”则删除填报值。也可从表格粘贴。",
+				"One on each line: facility, period, field, value, reason. For example: unit-1, 8, bituminous fuel burnt, 110000, Stock count. "+
+					`The period is a month, "year" or "facility". The value "remove" removes what was filed. You can paste from a spreadsheet.`)),
+		optionalField(v.sheetInput(""), v.T("也可上传含有上述五列的更正表。", "Or upload the corrections, with these five columns.")))
+	return &page.Page{
+		Title: v.ruleName(&f.Rule),
+		Lead: v.T("每次核查都从单位的填报值算起，仍然有效的更正请再次填写。签名前会显示核查排放量。",
+			"Each verification starts from the company's filings, so repeat corrections that still hold. You see the tonnes before you sign."),
+		Blocks: []page.Block{&page.Form{Fields: append(fields, form.TableOptions(v.Language)...), Buttons: v.continueButton()}},
+	}
+}
+
+func submitVerify(v *visit) {
+	f := v.verifyForm()
+	if f == nil {
+		return
+	}
+	op, from := f.Read(v.in), v.newOrigin()
+	o, typed, uploaded := op.GetSubmitVerification(), parse.Trim(v.in.Values.Get(correctionsField)) != "", len(v.in.Files[sheetField]) > 0
+	if typed && uploaded {
+		v.in.Fail(correctionsField, "请填写更正或上传更正表，二者只选其一。", "Type the corrections or upload them, not both.")
+	}
+	if (typed || uploaded) && !v.in.Failed() {
+		chinese, english := v.readCorrections(o, typed)
+		from.details = func(v *visit) []page.Block { return v.sheetNotes(chinese, english) }
+	}
+	v.rejectRefusedCorrections(o)
+	v.proposeFor(v.self.Id, []tx.Operation{op}, from)
+}
+
+// rejectRefusedCorrections spares two more people a signature: no dry run can try the corrections before the third.
+func (v *visit) rejectRefusedCorrections(o *tx.SubmitVerification) {
+	if len(o.Corrections) == 0 || v.err != nil || v.in.Failed() {
+		return
+	}
+	if y := v.companyYear(o.Entity, o.Year); y == nil || y.Report == nil {
+		v.err = nil // the page for signing says why it shows no result
+	} else if _, _, refusal := v.verified(y, o); refusal != "" {
+		v.in.Fail(correctionsField, "%v", "%v", refusal)
+	}
+}
+
+// readCorrections completes a verification, and returns the table's notes.
+func (v *visit) readCorrections(o *tx.SubmitVerification, typed bool) (chinese, english []string) {
+	e, choice := v.edition(o.Year), v.in.TableChoice()
+	if api.IsNotFound(v.err) {
+		v.err = nil
+		v.in.Fail("Year", "该年度没有核算规则，请核对年度。", "No rules are published for this year. Check it.")
+	}
+	source, added := emission.WorkbookSource{Name: v.T("更正", "Corrections"), Ignore: choice.Ignore}, 0
+	if typed {
+		source.Content, added = v.typedCorrections()
+	} else {
+		file := v.in.File(sheetField)
+		source.Name, source.Content, source.Sheet = file.Name, file.Content, choice.Sheet
+	}
+	if v.err != nil || v.in.Failed() {
+		return nil, nil
+	}
+	var err error
+	if o.Corrections, chinese, english, err = emission.ReadCorrections(e, source); err != nil && typed {
+		if problems, ok := errors.AsType[*table.Problems](err); ok {
+			for i := range problems.List {
+				problems.List[i].Row -= added
+			}
+		}
+		v.in.Fail(correctionsField, "%v", "%v", strings.Join(v.in.TableProblems(err), v.T("；", "; ")))
+	} else {
+		v.sheetFailed(err)
+	}
+	return chinese, english
+}
+
+// thousandsAsReason matches the cell after a value such as 110,000 in a line with commas.
+var thousandsAsReason = regexp.MustCompile(`^\d{3}(?:\.\d+)? ?(?:t|吨)?$`)
+
+// typedCorrections returns the typed lines as a table, and how many rows it added above them.
+func (v *visit) typedCorrections() (content []byte, added int) {
+	const period, field, reason = 1, 2, 4
+	rows := v.in.Rows(correctionsField)
+	if !slices.ContainsFunc(rows[0], func(cell string) bool { return parse.Key(cell) == "reason" || parse.Key(cell) == "理由" }) {
+		for i, row := range rows {
+			if len(row) <= reason {
+				continue
+			}
+			if thousandsAsReason.MatchString(parse.Fold(row[reason])) {
+				v.in.Fail(correctionsField, "第%v行：逗号用于分列，数字中请勿使用千位分隔符。",
+					"Line %v: commas separate the columns, so write numbers without them.", i+1)
+			}
+			if parse.Fold(row[period]) == "0" { // as the ledger writes it
+				row[period] = "year"
+				if path, ok := strings.CutPrefix(parse.Fold(row[field]), facilityPrefix); ok {
+					row[period], row[field] = "facility", path
+				}
+			}
+		}
+		rows, added = slices.Insert(rows, 0, strings.Fields(v.T("设施 期间 参数 数值 理由", "facility period field value reason"))), 1
+	}
+	var b bytes.Buffer
+	v.fail(table.WriteCSV(&b, rows))
+	return b.Bytes(), added
+}

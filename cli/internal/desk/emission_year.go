@@ -1,0 +1,271 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/emissionyear"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/fileref"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+)
+
+// companyYear is what the ledger has of a company's data year. Company, verifier and province see the same parts of it.
+type companyYear struct {
+	*tx.EmissionYear
+	company  string
+	year     tx.Year
+	evidence []tx.Evidence
+	// edition is the newest one, and number its number.
+	edition *edition.Edition
+	number  uint32
+}
+
+// companyYear returns nil after a failed query, as does withMonths.
+func (v *visit) companyYear(company string, year tx.Year) *companyYear {
+	out, err := v.emissions().GetEmissionYear(v.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: company})
+	if v.fail(err); err != nil {
+		return nil
+	}
+	return v.withMonths(&out.Firm)
+}
+
+func (v *visit) withMonths(record *tx.EmissionYear) *companyYear {
+	y := &companyYear{EmissionYear: record, company: record.Progress.Enrolment.Entity, year: record.Progress.Enrolment.Year}
+	y.evidence = list(v, func(cursor string) ([]tx.Evidence, api.Page, error) {
+		out, err := v.emissions().ListEvidence(v.ctx, &emissions.ListEvidenceRequest{Year: y.year, Party: y.company, Cursor: cursor})
+		return out.GetEvidence(), out.GetPage(), err
+	})
+	if y.edition, y.number = v.numberedEdition(y.year, 0); v.err != nil {
+		return nil
+	}
+	return y
+}
+
+func (y *companyYear) annuals() []*edition.Annual {
+	return emissionyear.Annuals(y.Facilities, y.evidence, y.Report.GetFiling().Facilities)
+}
+
+// facility returns nil for one that is not declared.
+func (y *companyYear) facility(id string) *tx.Facility {
+	if i := slices.IndexFunc(y.Facilities, func(f tx.Facility) bool { return f.Id == id }); i >= 0 {
+		return &y.Facilities[i]
+	}
+	return nil
+}
+
+// newest returns the newest verification, or nil.
+func (y *companyYear) newest() *tx.VerificationReport {
+	if len(y.Verifications) == 0 {
+		return nil
+	}
+	return &y.Verifications[len(y.Verifications)-1]
+}
+
+// confirmedOf returns the binding verification, or nil.
+func confirmedOf(y *tx.EmissionYear) *tx.VerificationReport {
+	for i := range slices.Backward(y.Verifications) {
+		if y.Verifications[i].Confirmed != 0 {
+			return &y.Verifications[i]
+		}
+	}
+	return nil
+}
+
+// facilityPrefix starts the field of a correction of a facility's own data.
+const facilityPrefix = "facility."
+
+// input finds a value's field by the place that a correction would give it.
+func (y *companyYear) input(facility string, month uint32, field string) emissionname.Input {
+	f := y.facility(facility)
+	if f == nil {
+		return emissionname.Input{Path: field}
+	}
+	own, monthly, yearly := y.edition.Forms(f.Sector)
+	if month != 0 {
+		return emissionname.At(y.edition, monthly, field)
+	} else if path, ok := strings.CutPrefix(field, facilityPrefix); ok {
+		return emissionname.At(y.edition, own, path)
+	}
+	return emissionname.At(y.edition, yearly, field)
+}
+
+// filedValue shows a value with its unit.
+func (v *visit) filedValue(in emissionname.Input, value string) string {
+	if value == "" {
+		return page.None
+	}
+	shown := in.Show(value)
+	return v.T(shown.Chinese(), shown.String())
+}
+
+// valueCells returns a value's label, and the value with its correction in the newest verification.
+func (v *visit) valueCells(y *companyYear, facility string, month uint32, field, value string) (string, page.Cell) {
+	in := y.input(facility, month, field)
+	cell := page.Cell{Text: v.filedValue(in, value)}
+	for _, c := range y.newest().GetCorrections() {
+		if c.Facility == facility && c.Month == month && c.Field == field {
+			cell.Note = v.T("核查更正：%v（%v）\n", "Corrected by the verifier: %v (%v)\n", v.correctedValue(in, c.Value), c.Reason)
+		}
+	}
+	return v.phrase(in.Label()), cell
+}
+
+func (v *visit) yearFiles(y *companyYear, files ...tx.FileDigest) page.Cell {
+	return page.Cell{Links: v.fileLinks(fileref.FirmYear(y.company, y.year), files...)}
+}
+
+// addYearPart adds tabs for the parts of a year, and the part that the address names.
+func (v *visit) addYearPart(p *page.Page, y *companyYear) {
+	if y == nil {
+		return
+	}
+	tabs := &page.Tabs{Label: v.T("内容", "Part")}
+	p.Add(tabs)
+	for _, part := range []struct {
+		id     string
+		name   page.Text
+		blocks func(*companyYear) []page.Block
+	}{
+		{"", text("存证与核查", "Evidence and verification"), v.evidencePart},
+		{"facilities", text("生产设施", "Facilities"), v.facilitiesPart},
+		{"plan", text("质量控制方案", "Quality-control plan"), v.planPart},
+		{"report", text("年度报告", "Annual report"), v.reportPart},
+	} {
+		link := page.Link{Text: part.name.In(v.Language), Href: v.firmYearLink(y.company, y.year, "part", part.id),
+			Current: v.in.Values.Get("part") == part.id}
+		if tabs.Links = append(tabs.Links, link); !link.Current {
+			continue
+		}
+		blocks := part.blocks(y)
+		if p.Add(blocks...); len(blocks) == 0 {
+			p.Add(page.Paragraph(v.T("尚未提交。", "Not filed yet.")))
+		}
+	}
+}
+
+// evidencePart lists the months and the findings, below the month that the address names or else the verifications.
+func (v *visit) evidencePart(y *companyYear) (blocks []page.Block) {
+	months := v.table(text("月度存证", "Monthly evidence"),
+		text("设施与月份|排放量（吨）|触发规则|存证日|版本", "Facility and month|Emissions (t)|Rules broken|Filed|Version"))
+	for _, m := range y.evidence {
+		name, key := v.monthName(m.Facility, m.Month), fmt.Sprintf("%s/%d", m.Facility, m.Month)
+		whole, _, _ := strings.Cut(edition.ValueOf(m.Computed, "emission"), ".")
+		tonnes, _ := parse.Tonnes(whole) // none counts as 0
+		months.Row(page.Link{Text: name, Href: v.firmYearLink(y.company, y.year, "month", key)}, tonnes, len(m.Flags), m.Filed, m.Version)
+		if v.in.Values.Get("month") == key {
+			blocks = append(blocks, v.readingsTable(y, name, &m))
+		}
+	}
+	if blocks == nil {
+		for _, r := range slices.Backward(y.Verifications) {
+			blocks = append(blocks, v.recordedVerification(y, &r, v.T("第%v次核查", "Verification %v", r.Number))...)
+		}
+	}
+	return append(blocks, v.downloadable("months", months), v.findingsTable(v.findings(y.year, y.company, false), y.edition, false))
+}
+
+func (v *visit) monthName(facility string, month uint32) string {
+	if month == 0 {
+		return v.T("%v，全年", "%v, year", facility)
+	}
+	return v.T("%v，%v月", "%v, month %v", facility, month)
+}
+
+func (v *visit) readingsTable(y *companyYear, title string, m *tx.Evidence) *page.Table {
+	t := v.table(text(title, title), text("参数|填报值|获取方式|佐证文件", "Field|Filed value|How it was found|Files"))
+	for _, r := range m.Readings {
+		var facts []string
+		for _, f := range r.Facts {
+			in := emissionname.At(y.edition, y.edition.Form("value"), f.Field)
+			facts = append(facts, v.T("%v：%v", "%v: %v", v.phrase(in.Label()), v.filedValue(in, f.Value)))
+		}
+		label, value := v.valueCells(y, m.Facility, m.Month, r.Field, r.Value)
+		for _, flag := range m.Flags {
+			if rule := y.edition.Rule(flag.Rule); flag.Path == r.Field {
+				value.Note += v.T(rule.GetChinese(), rule.GetEnglish()) + "\n"
+			}
+		}
+		t.Row(label, value, page.Cell{Note: strings.Join(facts, "\n")}, v.yearFiles(y, r.Files...))
+	}
+	return t
+}
+
+// valuesTable lists those of a facility's values without a month that the edition labels. Others are intermediate results.
+func (v *visit) valuesTable(y *companyYear, facility string, sector tx.Sector, prefix string, values []tx.FiledValue) *page.Table {
+	title := v.T("%v（%v）", "%v (%v)", facility, form.Name(v.Language, sector))
+	t := v.table(text(title, title), text("参数|数值", "Field|Value"))
+	for _, value := range values {
+		if y.facility(facility) == nil || y.input(facility, 0, prefix+value.Field).Field.GetChinese() != "" {
+			t.Row(v.valueCells(y, facility, 0, prefix+value.Field, value.Value))
+		}
+	}
+	return t
+}
+
+func (v *visit) facilitiesPart(y *companyYear) (blocks []page.Block) {
+	for _, f := range y.Facilities {
+		blocks = append(blocks, v.valuesTable(y, f.Id, f.Sector, facilityPrefix, slices.Concat(f.Values, f.Computed)))
+	}
+	return blocks
+}
+
+// recordTable lists pairs of labels and values, without empty texts. Unlike page.Facts, it can link to files.
+func (v *visit) recordTable(title string, pairs ...any) *page.Table {
+	t := v.table(text(title, title), text("项目|内容", "Item|Content"))
+	for pair := range slices.Chunk(pairs, 2) {
+		if value, isText := pair[1].(string); !isText || value != "" {
+			t.Row(pair...)
+		}
+	}
+	return t
+}
+
+func (v *visit) planPart(y *companyYear) []page.Block {
+	if y.Plan == nil {
+		return nil
+	}
+	names := map[string]string{}
+	for _, p := range y.edition.Parameters([]tx.Sector{tx.Power, tx.Steel, tx.Cement, tx.Aluminium}) {
+		names[p.Id] = v.T(emissionname.Parameter(&p), capitalize(emissionname.EnglishParameter(&p)))
+	}
+	t := v.table(text("参数的确定方法", "How each parameter is determined"),
+		text("参数|获取方式|数据来源|优先序|计量设备|缺失处理", "Parameter|Method|Source|Rank|Meter|If data are missing"))
+	for _, item := range y.Plan.Items {
+		t.Row(cmp.Or(names[item.Parameter], item.Parameter), v.T(emissionname.Word(item.Method), item.Method), item.Source, item.Rank,
+			cmp.Or(item.Meter, page.None), item.MissingRule)
+	}
+	return []page.Block{v.recordTable(v.T("数据质量控制方案（第%v版）", "Quality-control plan, version %v", y.Plan.Version),
+		v.T("首次提交日", "First filed"), y.Plan.Filed,
+		v.T("修订理由", "Reason for the revision"), y.Plan.Reason,
+		v.T("文件", "File"), v.yearFiles(y, y.Plan.File)), t}
+}
+
+func (v *visit) reportPart(y *companyYear) []page.Block {
+	r := y.Report
+	if r == nil {
+		return nil
+	}
+	writer := r.Filing.Writer
+	if r.WriterCorrection != nil {
+		writer = r.WriterCorrection.Writer
+	}
+	blocks := []page.Block{v.recordTable(v.T("年度排放报告（第%v版）", "Annual report, version %v", r.Version),
+		v.T("报告排放量", "Reported"), v.Show(r.Tonnes),
+		v.T("首次提交日", "First filed"), r.Filed,
+		v.T("编制机构", "Written by"), v.name(cmp.Or(writer, y.company)),
+		v.T("说明", "Explanation"), r.Filing.Explanation,
+		v.T("文件", "File"), v.yearFiles(y, r.Filing.File))}
+	for _, result := range r.Results {
+		blocks = append(blocks, v.valuesTable(y, result.Facility, result.Sector, "", result.Values))
+	}
+	return blocks
+}

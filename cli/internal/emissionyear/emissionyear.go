@@ -1,0 +1,93 @@
+// Package emissionyear repeats the ledger's computation of a company's data year, so that people see a result before
+// they sign it. The commands and the desk share it.
+package emissionyear
+
+import (
+	"math/big"
+	"slices"
+
+	"carbonledger/state/edition"
+	"carbonledger/state/formula"
+	"carbonledger/tx"
+)
+
+// Annuals returns the filed year of each facility that has a month.
+func Annuals(facilities []tx.Facility, months []tx.Evidence, stated []tx.FacilityValues) (all []*edition.Annual) {
+	for i := range facilities {
+		in := &edition.Annual{Facility: &facilities[i]}
+		for k, e := range months {
+			if e.Facility == in.Facility.Id && e.Month >= 1 && e.Month <= 12 {
+				in.Months[e.Month-1] = &months[k]
+			}
+		}
+		for _, s := range stated {
+			if s.Facility == in.Facility.Id {
+				in.Stated = s.Values
+			}
+		}
+		if in.Months != [12]*tx.Evidence{} {
+			all = append(all, in)
+		}
+	}
+	return all
+}
+
+// Verified is a facility's year before and after a verification.
+type Verified struct {
+	Filed, Corrected *edition.Annual
+	Result           tx.FacilityYear
+	// Broken are the rules that would have opened a finding if the company had filed the corrected values: by month, and
+	// at 0 those of the year.
+	Broken [13][]tx.RuleFlag
+}
+
+// Verify applies corrections. Months that were filed under another edition than that with this number are computed again.
+func Verify(e *edition.Edition, number uint32, annuals []*edition.Annual, corrections []tx.ValueCorrection,
+) (all []Verified, sum tx.Tonnes, no *edition.Refusal) {
+	for _, filed := range annuals {
+		v := Verified{Filed: filed, Corrected: new(*filed)}
+		if v.Result, no = e.Verify(v.Corrected, corrections, number); no != nil {
+			return nil, 0, no
+		}
+		if Corrects(corrections, filed) {
+			before := e.Recheck(filed)
+			for month, flags := range e.Recheck(v.Corrected) {
+				v.Broken[month] = slices.DeleteFunc(flags, func(f tx.RuleFlag) bool {
+					return f.Severity != tx.SeverityFinding || slices.Contains(before[month], f)
+				})
+			}
+		}
+		all, sum = append(all, v), sum+v.Result.Tonnes
+	}
+	return all, sum, nil
+}
+
+// Corrects reports whether a correction is about a facility.
+func Corrects(corrections []tx.ValueCorrection, in *edition.Annual) bool {
+	return slices.ContainsFunc(corrections, func(c tx.ValueCorrection) bool { return c.Facility == in.Facility.Id })
+}
+
+// Refile computes a month in place of what a facility's year has.
+func Refile(e *edition.Edition, in *edition.Annual, plan []tx.PlanItem, o *tx.FileEvidence, today tx.Day) *edition.Refusal {
+	computed, _, no := e.Month(&edition.Filing{
+		Facility: in.Facility, Month: o.Month, Readings: o.Readings, Plan: plan, Filed: today,
+		Other: func(year tx.Year, month uint32) *tx.Evidence {
+			if year != o.Year {
+				return nil
+			}
+			return in.Months[month-1]
+		},
+	})
+	if no == nil {
+		in.Months[o.Month-1] = &tx.Evidence{Year: o.Year, Facility: o.Facility, Month: o.Month, Readings: o.Readings, Computed: computed}
+	}
+	return no
+}
+
+// Emission returns a month's exact tonnes, or nil.
+func Emission(month *tx.Evidence) *big.Rat {
+	if n, ok := formula.ParseNumber(edition.ValueOf(month.GetComputed(), "emission")); ok {
+		return n
+	}
+	return nil
+}
