@@ -61,10 +61,12 @@ type labels struct {
 	edition *edition.Edition
 	// items has the items of each form by the keys of their labels.
 	items map[*tx.EditionForm]map[string]string
+	// reference is where a reader finds the labels.
+	reference string
 }
 
 func newLabels(e *edition.Edition) *labels {
-	return &labels{e, map[*tx.EditionForm]map[string]string{}}
+	return &labels{e, map[*tx.EditionForm]map[string]string{}, `"emission template --optional"`}
 }
 
 func (l *labels) findItem(top *tx.EditionForm, key string) (item string, form *tx.EditionForm) {
@@ -143,7 +145,6 @@ func (l *labels) reject(top *tx.EditionForm, r table.Row) {
 			"%s is not a fuel, material or process of this sector: choose one from the template's list", parse.Quote(r.Cell("item")))
 		return
 	}
-	r.Reject("field", "%s不是此处应填报的参数，请对照模板；燃料等的参数还须写明品种",
-		`%s is not a field that a firm files there, or lacks its item (品种): see "emission template --optional"`,
-		parse.Quote(r.Cell("field")))
+	r.Reject("field", "%[1]s不是此处应填报的参数，请对照模板；燃料等的参数还须写明品种",
+		`%s is not a field that a firm files there, or lacks its item (品种): see %s`, parse.Quote(r.Cell("field")), l.reference)
 }

@@ -259,7 +259,9 @@ func (s *sheetReader) readYear(rows []table.Row) (err error) {
 		t.NoteOtherYear(s.year)
 	}
 	s.edition, err = s.load(s.year)
-	s.labels = newLabels(s.edition)
+	if s.labels = newLabels(s.edition); s.choice.InForm {
+		s.labels.reference = "the template"
+	}
 	return err
 }
 

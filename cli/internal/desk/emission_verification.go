@@ -124,13 +124,13 @@ func changeRow(name string, before, after *big.Rat) []any {
 }
 
 func (v *visit) correctedValues(y *companyYear, corrections []tx.ValueCorrection, title string) *page.Table {
-	t := v.table(text(title+"：更正的数据", title+": corrected values"), text("参数|填报值|更正值|理由", "Field|Filed|Corrected|Reason"))
+	t := v.table(text(title+"：更正的数据", title+": corrected values"), text("参数|填报值|更正值及理由", "Field|Filed|Corrected, and why"))
 	t.Empty = v.T("没有更正。", "Nothing is corrected.")
 	filed := y.filedValues()
 	for _, c := range corrections {
 		in, before := y.input(c.Facility, c.Month, c.Field), filed[tx.ValueCorrection{Facility: c.Facility, Month: c.Month, Field: c.Field}]
 		t.Row(page.Cell{Text: v.phrase(in.Label()), Note: v.monthName(c.Facility, c.Month)},
-			v.filedValue(in, before), v.correctedValue(in, c.Value), c.Reason)
+			v.filedValue(in, before), page.Cell{Text: v.correctedValue(in, c.Value), Note: c.Reason})
 	}
 	return t
 }

@@ -129,7 +129,7 @@ func TestListsAgreeWithTheirCommands(t *testing.T) {
 		"are 35,000 t")
 	due.agree(t, csv("账户,数量\nentity-1,5\n"), "has no column year")
 	due.with("--year 2023", "year 2023").agree(t, csv("账户,数量,年度\nentity-1,5,2022\n"), `"2022" differs from`)
-	verified.agree(t, csv("账户,数量,年度,报告\nentity-1,5,2023,a/report.pdf\nentity-2,6,2023,b\\report.pdf\n"))
+	verified.agree(t, csv("账户,数量,年度,报告\nentity-1,82001,2023,a/report.pdf\nentity-2,35001,2023,b\\report.pdf\n"))
 	verified.agree(t, csv("账户,数量,年度,报告\nentity-1,5,2023,c/report.pdf\n"), "2, column D", "report.pdf")
 	contains(t, due.p.post("zh/"+due.screen, "sheet-content", "@"+csv(contacts)).text(),
 		"有误：", `无法识别列"联系人"；可用的列：账户、`, "请在此填写：联系人、电话")

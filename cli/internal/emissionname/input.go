@@ -52,11 +52,13 @@ func (in Input) Label() bilingual.Text {
 func (in Input) Show(value string) bilingual.Text {
 	if in.Field == nil {
 		return bilingual.Plain(value)
+	} else if in.Field.Type == tx.TextField && in.Field.Origin < tx.OriginStated { // a word, although the field lists none
+		return bilingual.Pair(Word(value), value)
 	} else if in.Field.Type != tx.NumberField {
 		return bilingual.Pair(Value(in.Field, value), value)
 	}
 	switch unit, number := UnitOf(in.Field, ItemOf(in.Path)), Grouped(value); {
-	case unit == "" || unit == "1":
+	case unit == "" || unit == "1" || unit == "number":
 		return bilingual.Plain(number)
 	case strings.HasPrefix(unit, "10^"):
 		return bilingual.Pair(number+strings.Replace(Unit(unit), "10^", "×10^", 1), number+"\u00a0×"+unit)
