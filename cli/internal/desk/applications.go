@@ -15,11 +15,9 @@ func applicationKey(applicant, number string) string { return applicant + "/" + 
 // for approval.
 func (v *visit) undecided() (open []tx.Application, inReview int) {
 	prepared := map[string]bool{}
-	for _, p := range v.waiting(nil) {
-		for i := range p.Operations {
-			if d := p.Operations[i].GetDecideApplication(); d != nil {
-				prepared[applicationKey(d.Applicant, d.Application)] = true
-			}
+	for _, op := range v.inFlight() {
+		if d := op.GetDecideApplication(); d != nil {
+			prepared[applicationKey(d.Applicant, d.Application)] = true
 		}
 	}
 	for _, a := range v.applications(api.ListApplicationsRequest{State: tx.ApplicationSubmitted}) {

@@ -78,7 +78,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	checks, slips := v.seriesChecks(d)
 	p.Blocks = append(checks, p.Blocks...)
 	p.Blocks = append(v.pitfalls(d), p.Blocks...)
-	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signButtons(d.Route)}
+	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signingButtons(d)}
 	v.addRepetition(p, sign, d)
 	v.addSlips(p, sign, d, slips)
 	v.addUploadRefusal(p, sign, d)

@@ -220,7 +220,7 @@ func TestFilesInABrowser(t *testing.T) {
 	n, sheet, plan := enrolled(t)
 	firm := n.personAt(n.documents(func(c *server.Config) { c.MaxFile = 5 }).URL, "entity-1")
 	b.at(firm).click("File the quality-control plan").upload("Spreadsheet", sheet).upload("The plan's document", writeFile(t, "plan.html", "plan"))
-	b.click("Continue", "Sign and submit").shows("Uploaded")
+	b.click("Continue", "Sign and").shows("Uploaded")
 	b.do(chromedp.Navigate(firm.root + "en/emissions?year=2025"))
 	saved, err := os.ReadFile(b.click("All files").download("plan.html"))
 	must(t, err)

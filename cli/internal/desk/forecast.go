@@ -44,6 +44,7 @@ func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block) {
 		f.setting(message)
 	}
 	t := v.table(text("办理前后", "Before and after"), text("项目|现在|办理后", "Figure|Now|After"))
+	t.Whole = true
 	for _, b := range f.balances {
 		var before int64
 		if !v.attempt(func() { before = v.readBalance(b) }) {
@@ -65,7 +66,7 @@ func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block) {
 		if f.paid < 0 {
 			total = page.Fact{Label: v.T("扣除手续费后收入", "You receive, after fees"), Value: v.Show(-f.paid)}
 		}
-		blocks = append(blocks, page.Facts{{Label: v.T("手续费", "Fees"), Value: v.Show(f.fees)}, total})
+		blocks = append(blocks, page.Heading(v.T("费用", "Costs")), page.Facts{{Label: v.T("手续费", "Fees"), Value: v.Show(f.fees)}, total})
 	}
 	if len(t.Rows) > 0 {
 		blocks = append(blocks, t)

@@ -70,7 +70,7 @@ func TestPitfallsOnEveryWayToSign(t *testing.T) {
 	id := regexp.MustCompile(`approve (\w+)`).FindStringSubmatch(n.warns(line+" --prepare", twin))[1]
 	n.wouldWarn("ministry approve "+id, twin)
 	colleague := n.person("ministry-2")
-	contains(t, colleague.propose("zh/review?id="+id, "do", "approve").text(), pitfall.Title.Chinese, twin, "签名并提交")
+	contains(t, colleague.propose("zh/review?id="+id, "do", "approve").text(), pitfall.Title.Chinese, twin, "签名并同意")
 	if text := colleague.propose("en/review?id="+id, "do", "withdraw").text(); strings.Contains(text, pitfall.Title.English) {
 		t.Errorf("a withdrawal has a warning: %s", text)
 	}

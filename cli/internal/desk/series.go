@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/pitfall"
 	"carbonledger/cli/internal/series"
 	"carbonledger/internal/bilingual"
@@ -72,6 +73,9 @@ func showSeries(v *visit) *page.Page {
 // a confirmation.
 func (v *visit) seriesChecks(d *draft.Draft) (blocks []page.Block, slips pitfall.Slips) {
 	from := series.Source{Service: v.desk.config.Documents, Sender: d.Parts[0].Body.Party, Local: originOf(d).checkChosen}
+	if d.Inbox && !originOf(d).proposed {
+		from.Route = inbox.FilesRoute(d.RequestID())
+	}
 	if !series.Relevant(effective(d), from.Service != nil) {
 		return nil, nil
 	}

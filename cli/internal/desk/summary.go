@@ -25,30 +25,18 @@ func (v *visit) summary(d *draft.Draft, effects ...page.Block) []page.Block {
 	}
 	reader.FoldLists = from.details != nil && operations[0].GetFileEvidence() != nil
 	blocks, technical := reader.Blocks(operations)
-	blocks = slices.Concat([]page.Block{v.envelope(d, known)}, blocks, []page.Block{v.totals(operations)}, effects, v.draftFiles(d))
+	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks, effects, v.draftFiles(d))
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}
+	blocks = append(blocks, v.requestProgress(d)...)
 	return append(blocks, &page.Fold{Label: v.T("技术信息：哈希、公钥和编号", "Technical details: hashes, keys and references"),
 		Blocks: []page.Block{append(technical, v.identifiers(d)...)}})
 }
 
-// envelope says for whom a draft is, who has signed it, and how long it holds.
+// envelope says for whom a draft is, and how long it holds.
 func (v *visit) envelope(d *draft.Draft, known *lookup) page.Facts {
 	facts := page.Facts{{Label: v.T("办理单位", "On behalf of"), Value: known.Account(known.party)}}
-	var names []string
-	signers := allSigners(d)
-	for _, key := range signers {
-		if name := known.Person(key); name != "" {
-			names = append(names, name)
-		}
-	}
-	if others := len(signers) - len(names); others > 0 {
-		names = append(names, v.count(others, "其他%v人", "1 other person", "%v other people"))
-	}
-	if len(signers) > 1 || len(signers) == 1 && d.State != draft.Answered {
-		facts = append(facts, page.Fact{Label: v.T("已签名", "Signed by"), Value: strings.Join(names, v.T("、", ", "))})
-	}
 	for _, part := range d.Parts {
 		if part.Body.Expiry != 0 {
 			facts = appendNew(facts, page.Fact{Label: v.T("签名有效期至", "Expires"), Value: v.Show(part.Body.Expiry)})
@@ -112,6 +100,8 @@ func (v *visit) wayOut(d *draft.Draft) *page.Message {
 		} else if len(ways[0].By) == 0 || r.Operation == "DecideApplication" && slices.ContainsFunc(operations, approvesForGood) {
 			if final++; len(kinds) == 1 && ways[0].English == "" {
 				continue
+			} else if len(kinds) == 1 && len(ways[0].By) == 0 { // the title has the rest
+				line = v.T("%v。", "%v.", text(ways[0].Chinese, capitalize(ways[0].English)))
 			}
 		}
 		if len(kinds) > 1 {
@@ -260,12 +250,4 @@ func (v *visit) count(n int, zh, one, many string) string {
 		return one
 	}
 	return v.T(zh, many, n)
-}
-
-func (v *visit) persons(keys []tx.PublicKey) string {
-	names := make([]string, len(keys))
-	for i, key := range keys {
-		names[i] = v.person(key)
-	}
-	return strings.Join(names, v.T("、", ", "))
 }

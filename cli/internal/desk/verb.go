@@ -27,7 +27,9 @@ func (v *visit) verbOf(operations []tx.Operation) string {
 	for _, op := range principal(operations) {
 		verbs = appendNew(verbs, signed.Verb(v.Language, &op))
 	}
-	if len(verbs) > 3 {
+	if len(verbs) == 2 && operations[len(operations)-1].GetPlaceOrder() != nil && strings.HasSuffix(verbs[1], verbs[0]) {
+		return verbs[0] // one order, which takes what the book has and places the rest
+	} else if len(verbs) > 3 {
 		return v.T("办理%v项业务", "book %v actions", len(operations))
 	}
 	return strings.Join(verbs, v.T("、", ", "))
@@ -54,7 +56,7 @@ func principal(operations []tx.Operation) []tx.Operation {
 // heading has a draft's verb, and whom it concerns.
 func (v *visit) heading(d *draft.Draft) string {
 	names, known := map[string]bool{}, v.newLookup(d)
-	for _, op := range principal(effective(d)) {
+	for _, op := range principal(withPrepared(d.Operations(), originOf(d).prepared)) {
 		for _, name := range known.concerned(&op) {
 			names[name] = true
 		}

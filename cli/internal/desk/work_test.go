@@ -39,7 +39,7 @@ func TestOrderTakesTheBookAndPlacesTheRest(t *testing.T) {
 
 	// A seller's allowances leave the registry holding as far as needed.
 	contains(t, buyer.sign("en/market", "instrument", "CEA22", "side", "sell", "tonnes", "300", "price", "79.00").text(),
-		"Move allowances Vintage CEA22 Quantity 300 t")
+		"Vintage CEA22 Move allowances Quantity 300 t")
 	contains(t, buyer.get("en/account").text(), "CEA22 10,000 9,700 0 300")
 	contains(t, buyer.get("en/account/statement").text(), "Deposit of money", "Listed order",
 		"Buy CEA23 2,000 79.50 159,000.00")

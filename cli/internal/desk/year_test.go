@@ -53,18 +53,18 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	firm, officer, colleague := n.person("entity-1"), n.person("region"), n.person("region-2")
 	registry := []*person{n.person("registry"), n.person("registry-2")}
 
-	submit := func() { b.click("Continue").shows("The dry run passed").click("Sign and submit").shows("Receipt") }
+	submit := func() { b.click("Continue").shows("The dry run passed").click("Sign and").shows("Receipt") }
 	approvedBy := func(p *person) {
 		b.click("Sign and send for approval").shows("Sent for approval")
 		b.at(p).click("Approve a colleague's work", "Review and approve",
-			"Sign and submit").shows("Receipt Approved")
+			"Sign and").shows("Receipt Approved")
 	}
 	cosignedBy := func(seen string, people ...*person) {
 		for _, p := range people {
 			file := b.click("Sign and pass on").download("Download the file")
-			b.at(p).click("Review", "Sign a file").upload("File", file).click("Continue").shows(seen)
+			b.at(p).click("Inbox", "Sign a file").upload("File", file).click("Continue").shows(seen)
 		}
-		b.shows("The dry run passed").click("Sign and submit").shows("Receipt Booked")
+		b.shows("The dry run passed").click("Sign and").shows("Receipt Booked")
 	}
 
 	b.at(officer).click("Emissions", "Enrolment").fill("Company", "Entity 1", "Year", "2025", "Document", "L-1",
@@ -77,11 +77,11 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	n.run(endOfYear)
 	b.at(firm).click("File monthly evidence").upload("Spreadsheet", sheet).upload("Evidence files",
 		evidence...).fill("Month", "Every month")
-	b.click("Continue").shows("Opens a finding", "Filed later than 40 days").click("Sign and submit").shows("12 items")
+	b.click("Continue").shows("Opens a finding", "Filed later than 40 days").click("Sign and").shows("12 items")
 	b.at(firm).click("Answer the findings", "Answer").fill("Text", "Sorry")
 	submit()
 	b.at(officer).click("Review the findings").selectAll().fill("Conclusion", "Accepted").click("Close the selected",
-		"Sign and submit").shows("10 items")
+		"Sign and").shows("10 items")
 	b.at(firm).click("File the annual report").upload("Spreadsheet", sheet).upload("The report's document",
 		document).fill("We declare", "")
 	submit()
@@ -144,7 +144,7 @@ func TestTwoDesksTradeLive(t *testing.T) {
 	}
 	order := func(b *tab, side string, tonnes int, price, outcome string) {
 		b.fill(side, "", "Quantity", fmt.Sprint(tonnes), "Limit price", price).click("Continue",
-			"Sign and submit").shows(outcome).click("Back to trading")
+			"Sign and").shows(outcome).click("Back to trading")
 	}
 
 	stayed := stay(buyer.fill("Quantity", "123"))
@@ -169,11 +169,11 @@ func TestClerkFromShortToSurrendered(t *testing.T) {
 	b, n := newBrowser(t), shortFirm(t)
 	n.run("entity-2 order place CEA23 sell 3,000 --price 79.45", "entity-2 order place CEA23 sell 9,000 --price 79.50")
 	b.at(n.person("entity-1")).shows("Short by 5,000 t", "Due 2024-01-31, in 29 days")
-	b.click("Buy 5,000 t", "Continue").shows("5,000 t, 397,350.00 yuan in total").click("Sign and submit").shows("Traded")
+	b.click("Buy 5,000 t", "Continue").shows("5,000 t, 397,350.00 yuan in total").click("Sign and").shows("Traded")
 	b.click("Go to the home page").shows("Short by 0 t", "5,000 t bought today")
 	n.run("timekeeper clock set 2024-01-02T15:00:00+08:00", "timekeeper clock set 2024-01-02T15:01:00+08:00")
 	b.click("Home", "Surrender 85,000 t for 2023",
 		"Continue").shows("CEA22 10,000 t", "2 items, 85,000 t")
-	b.click("Sign and submit").shows("Application submitted")
+	b.click("Sign and").shows("Application submitted")
 	contains(t, n.query("entity-1", "query risks 2023 --json"), `"standing":"applied"`, `"submitted":85000`)
 }

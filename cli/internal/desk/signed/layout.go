@@ -21,33 +21,56 @@ type layout struct {
 // Blocks shows every field of some operations: what people check, and apart from it the hashes, keys and generated
 // references. Operations that do the same share a table. A Prepare must be replaced by its content.
 func (r *Reader) Blocks(operations []tx.Operation) (blocks []page.Block, technical page.Facts) {
-	type kind struct{ operation, verb string }
-	var kinds []kind
-	records := map[kind][]record{}
-	for i := range operations {
-		op := &operations[i]
-		k := kind{op.Name(), sentenceCase(Verb(r.Language, op))}
-		if records[k] == nil {
-			kinds = append(kinds, k)
-		}
-		records[k] = append(records[k], r.record(scope{rule: rule.For(op), company: r.Party}, form.Message(op)))
-	}
 	l := &layout{Reader: r}
-	sections := 0
-	for _, k := range kinds {
-		section := l.group(k.verb, records[k])
-		if k.operation != "Approve" && k.operation != "WithdrawPrepared" { // these have only a hash, and their content follows
-			blocks, sections = append(append(blocks, page.Heading(k.verb)), section...), sections+1
+	var sections []section
+	for _, s := range r.sections(operations) {
+		// These two have only a hash, and their content follows them.
+		if s.facts, s.blocks = l.group(s.verb, s.records); s.operation != "Approve" && s.operation != "WithdrawPrepared" {
+			sections = append(sections, s)
 		}
 	}
-	if sections == 1 {
-		blocks = blocks[1:]
+	if len(sections) == 0 {
+		return nil, l.technical
+	}
+	// A fact with a note is an amount or a party, which belongs to its section.
+	shared := slices.DeleteFunc(slices.Clone(sections[0].facts), func(f page.Fact) bool {
+		return slices.ContainsFunc(sections[1:], func(s section) bool { return f.Note != "" || !slices.Contains(s.facts, f) })
+	})
+	blocks = append(blocks, shared)
+	for _, s := range sections {
+		if len(sections) > 1 {
+			blocks = append(blocks, page.Heading(s.verb), slices.DeleteFunc(s.facts, func(f page.Fact) bool { return slices.Contains(shared, f) }))
+		}
+		blocks = append(blocks, s.blocks...)
 	}
 	return blocks, l.technical
 }
 
+// section has the operations that do the same.
+type section struct {
+	operation, verb string
+	records         []record
+	facts           page.Facts
+	blocks          []page.Block
+}
+
+// sections keeps opposite decisions in their order, because the last one may be the one that holds.
+func (r *Reader) sections(operations []tx.Operation) (all []section) {
+	latest := map[string]int{}
+	for i := range operations {
+		op := &operations[i]
+		name, verb := op.Name(), sentenceCase(Verb(r.Language, op))
+		if at, ok := latest[name]; !ok || all[at].verb != verb {
+			latest[name], all = len(all), append(all, section{operation: name, verb: verb})
+		}
+		s := &all[latest[name]]
+		s.records = append(s.records, r.record(scope{rule: rule.For(op), company: r.Party}, form.Message(op)))
+	}
+	return all
+}
+
 // group states once what all records have in common, and the rest in a table.
-func (l *layout) group(title string, records []record) []page.Block {
+func (l *layout) group(title string, records []record) (page.Facts, []page.Block) {
 	var common record
 	rows := make([]record, len(records))
 	for i, f := range records[0] {
@@ -60,8 +83,8 @@ func (l *layout) group(title string, records []record) []page.Block {
 			rows[k] = append(rows[k], records[k][i])
 		}
 	}
-	blocks := append([]page.Block{facts(common)}, l.rest("", common, l.FoldLists)...)
-	return append(blocks, l.table(l.T("%v（%v项）", "%v (%v items)", title, len(rows)), rows)...)
+	blocks := l.rest("", common, l.FoldLists)
+	return facts(common), append(blocks, l.table(l.T("%v（%v项）", "%v (%v items)", title, len(rows)), rows)...)
 }
 
 func facts(r record) (all page.Facts) {
@@ -99,7 +122,7 @@ func (l *layout) table(title string, rows []record) (blocks []page.Block) {
 	if len(rows) == 0 {
 		return nil
 	}
-	t := &page.Table{Title: title, Rows: make([][]page.Cell, len(rows))}
+	t := &page.Table{Title: title, Whole: true, Rows: make([][]page.Cell, len(rows))}
 	for i, f := range rows[0] {
 		if slices.ContainsFunc(rows, func(r record) bool { return r[i].value != "" || r[i].pairs != nil }) {
 			t.Columns = append(t.Columns, f.label)
