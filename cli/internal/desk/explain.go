@@ -130,10 +130,34 @@ var rightNames = map[string]page.Text{
 	"treasury": text("资金", "treasury"), "view": text("查看", "view"),
 }
 
+// orderRemedies tell a trader what to do about a refused order.
+var orderRemedies = map[tx.Reason]page.Text{
+	tx.OrderNotOpen:    text("该申报已成交或已撤销。请按当前盘口重新办理。", "That order has traded or was withdrawn. Start again from the present book."),
+	tx.OrderOverfilled: text("请按该申报的剩余数量重新申报。", "Order again, for what is left of that order."),
+	tx.BookTooThin:     text("请减少数量或放宽限价，重新申报。", "Order again, with fewer tonnes or a wider limit."),
+	tx.BetterPriceStands: text("请先与该价位的申报成交（属本单位的请撤单），或修改限价。",
+		"First take the orders at that price, or withdraw them if they are yours. Or change your limit."),
+	tx.EarlierOrderStands: text("同一价位请先与最早的申报成交。", "At one price, take the oldest order first."),
+	tx.SameGroup:          text("请选择本集团以外的申报。", "Choose an order from outside your group."),
+	tx.ListedTooLarge:     text("请改用大宗协议，或分笔申报。", "Use a bulk agreement, or several smaller orders."),
+	tx.BlockTooSmall:      text("较小的数量请用挂牌协议交易。", "Use a listed order for this quantity."),
+	tx.OrderTooSmall:      text("请增加数量，或与盘口中的申报成交。", "Raise the quantity, or take an order from the book."),
+	tx.PriceOutOfLimit:    text("请填写范围内的价格。", "Enter a price within the range."),
+	tx.HoldingLimit:       text("请减少数量，或撤销未成交的买入申报。", "Lower the quantity, or withdraw an open buy order."),
+	tx.OrderWrongDay:      text("申报仅在其交易日有效，请重新申报。", "An order is valid only on its trading day. Enter a new one."),
+	tx.TradingSuspended:   suspendedAdvice,
+	tx.WrongEngine:        outsideMatching,
+
+	tx.ReceivableOutstanding: text("请先退回多发的配额。", "First hand back what was allocated in excess."),
+}
+
 func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	say := func(zh, en string, values ...any) { m.Lines = append(m.Lines, v.T(zh, en, values...)) }
 	if chinese, english := remedy.For(no); english != "" {
 		say(chinese+"。", capitalize(english)+".")
+	}
+	if advice, ok := orderRemedies[no.Reason]; ok && v.is(holders...) {
+		say(advice.ZH, advice.EN)
 	}
 	switch no.Reason {
 	case tx.MissingRight:
@@ -155,8 +179,12 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 				"The market cannot open until %v has been dealt with: the code below says by whom.", day)
 		}
 		say("请在交易时间内重试。", "Try again during trading hours.")
-	case tx.OrderNotOpen, tx.OrderOverfilled, tx.BetterPriceStands:
-		say("盘口可能已经变化，请返回查看后重新申报。", "The order book may have changed. Go back and look at it again.")
+	case tx.AccountRestricted:
+		say("请向注册登记机构了解如何解除限制。", "Ask the registry how to have the restriction lifted.")
+	case tx.SameParty:
+		if strings.HasPrefix(no.Subject, "order ") {
+			say("这是本单位自己的申报。请撤单，或选择其他申报。", "That order is your own. Withdraw it, or choose another.")
+		}
 	case tx.InsufficientHolding:
 		say("配额可能在另一持仓（登记或交易）中，或已被锁定。",
 			"The allowances may be in your other holding (registry or trading), or locked.")

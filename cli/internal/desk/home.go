@@ -15,6 +15,8 @@ type agenda struct {
 	top []page.Block
 	// todo waits for the desk's person, and waiting for somebody else.
 	todo, waiting []page.Task
+	// inFlight is what the party has begun, and no task should ask for again.
+	inFlight []tx.Operation
 }
 
 // duties are the sources of the home page, by the roles that they apply to.
@@ -65,6 +67,7 @@ func showHome(v *visit) *page.Page {
 				"It lacks the right to view, has been revoked, or belongs to another account. Ask whoever manages your keys.")},
 		})
 	} else {
+		a.inFlight = v.inFlight()
 		v.addInbox(&a)
 		for _, duty := range duties {
 			if v.is(duty.roles...) {
@@ -72,6 +75,7 @@ func showHome(v *visit) *page.Page {
 			}
 		}
 	}
+	v.moveBegun(&a)
 	urgency := map[page.Tone]int{page.Bad: -2, page.Waiting: -1}
 	slices.SortStableFunc(a.todo, func(a, b page.Task) int { return urgency[a.Tone] - urgency[b.Tone] })
 	p.Add(a.top...)

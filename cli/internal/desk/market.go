@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
-	"strconv"
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/taking"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
@@ -50,14 +48,16 @@ func (v *visit) ownTrades(day tx.Day) []tx.TradeRecord {
 	})
 }
 
+var outsideMatching = text("本网络由交易机构的系统撮合，请在该系统中申报。",
+	"On this network the exchange's own system matches orders. Place yours there.")
+
 func showMarket(v *visit) *page.Page {
 	listing, all := v.chosenListing()
 	p := &page.Page{Title: v.T("配额交易", "Trade allowances"), Refresh: page.OnNewBlock}
-	parameters, today := v.parameters(), text("我的今日成交", "Your trades today")
+	parameters, orders, today := v.parameters(), v.ownOrders(), text("我的今日成交", "Your trades today")
 	if parameters["engine.listed"] != "ledger" {
-		p.Add(&page.Message{Title: v.T("本网络由交易机构的系统撮合，请在该系统中申报。",
-			"On this network the exchange's own system matches orders. Place yours there.")})
-		p.Add(&page.Live{ID: "own", Blocks: []page.Block{v.ordersTable(), v.tradesTable(today, v.head.Day)}})
+		p.Add(&page.Message{Title: v.Show(outsideMatching)})
+		p.Add(&page.Live{ID: "own", Blocks: []page.Block{v.ordersTable(orders), v.tradesTable(today, v.head.Day)}})
 		return p
 	}
 	tabs := &page.Tabs{Label: v.T("配额品种", "Vintage")}
@@ -65,16 +65,14 @@ func showMarket(v *visit) *page.Page {
 		tabs.Links = append(tabs.Links, page.Link{Text: l.Instrument, Href: v.link("market", "instrument", l.Instrument),
 			Current: l.Instrument == listing.Instrument})
 	}
-	board, held := v.board(listing.Instrument), holding(v.holdings(v.self.Id), listing.Instrument)
-	state := page.Figure{Label: v.T("市场", "Market"), Value: v.T("开市", "Open"), Tone: page.Good,
-		Note: parameters["hours.listed"]}
-	if board.Suspended {
-		state.Value, state.Tone = v.T("暂停交易", "Suspended"), page.Bad
-	} else if board.Day == 0 {
-		state.Value, state.Tone = v.T("休市", "Closed"), page.Bad
+	t := v.newTicket(parameters, listing)
+	if v.r.Method == http.MethodGet {
+		t.prefill()
 	}
+	board, held := &t.board, holding(v.holdings(v.self.Id), listing.Instrument)
+	state := v.marketState(parameters, board, "listed")
 	figures := page.Figures{
-		state,
+		{Label: v.T("市场", "Market"), Value: state.name, Note: state.note, Tone: state.tone},
 		{Label: v.T("最新价", "Last price"), Value: v.Show(cmp.Or(board.LastPrice, board.PreviousClose)),
 			Note: v.T("前收盘%v", "Previous close %v", board.PreviousClose)},
 		{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(v.ownMoney()))},
@@ -82,131 +80,74 @@ func showMarket(v *visit) *page.Page {
 	}
 	p.Add(tabs, &page.Live{ID: "figures", Blocks: []page.Block{figures}},
 		&page.Columns{
-			Left:  []page.Block{&page.Live{ID: "book", Blocks: []page.Block{v.bookTable(&board)}}},
-			Right: []page.Block{v.orderForm(&listing, &board)},
+			Left:  []page.Block{&page.Live{ID: "book", Blocks: []page.Block{v.bookTable(board, orders)}}},
+			Right: []page.Block{v.orderForm(t)},
 		},
-		&page.Live{ID: "own", Blocks: []page.Block{v.ordersTable(), v.tradesTable(today, v.head.Day),
-			v.offersTable(listing.Instrument)}},
+		&page.Live{ID: "own", Blocks: []page.Block{v.ordersTable(orders), v.tradesTable(today, v.head.Day),
+			v.offersTable(listing.Instrument, v.marketState(parameters, board, "block"))}},
 		page.Buttons{v.actionLink("OfferBlock", "Instrument", listing.Instrument, "Day", v.head.Day), v.actionLink("Bid")})
 	return p
 }
 
+// othersAt is what a price level has apart from the own orders.
+func othersAt(instrument string, side tx.Side, level tx.PriceLevel, own []tx.OrderRecord) tx.Tonnes {
+	for _, o := range own {
+		if o.State == tx.OrderOpen && o.Kind == tx.Listed && o.Instrument == instrument && o.Side == side && o.LimitPrice == level.Price {
+			level.Tonnes -= o.Quantity - o.Filled
+		}
+	}
+	return level.Tonnes
+}
+
 // bookTable shows the offers to sell above those to buy, with the best prices in the middle.
-func (v *visit) bookTable(b *tx.Board) *page.Table {
+func (v *visit) bookTable(b *tx.Board, own []tx.OrderRecord) *page.Table {
 	t := v.table(text("盘口", "Order book"), text("方向|价格（元）|数量（吨）|办理", "Side|Price (yuan)|Tonnes|Action"))
 	t.Empty = v.T("暂无申报。", "There are no orders.")
-	add := func(levels []tx.PriceLevel, side, action, taking string) {
+	add := func(levels []tx.PriceLevel, resting tx.Side, side, action, taking string) {
 		var depth tx.Tonnes
 		for _, level := range levels {
-			depth += level.Tonnes
+			others := othersAt(b.Instrument, resting, level, own)
+			if others <= 0 {
+				t.Row(side, level.Price, level.Tonnes, v.T("本单位", "Yours"))
+				continue
+			}
+			depth += others
 			t.Row(side, level.Price, level.Tonnes, page.Link{
 				Text: action, Href: v.link("market", "instrument", b.Instrument, "side", taking, "price",
 					level.Price, "tonnes", int64(depth)),
 			})
 		}
 	}
-	add(b.Sell, v.T("卖", "For sale"), v.T("买入", "Buy"), "buy")
+	add(b.Sell, tx.Sell, v.T("卖", "For sale"), v.T("买入", "Buy"), "buy")
 	slices.Reverse(t.Rows)
-	add(b.Buy, v.T("买", "Wanted"), v.T("卖出", "Sell"), "sell")
+	add(b.Buy, tx.Buy, v.T("买", "Wanted"), v.T("卖出", "Sell"), "sell")
 	return t
 }
 
-func (v *visit) orderForm(listing *tx.Listing, b *tx.Board) *page.Form {
+func (v *visit) orderForm(t *ticket) *page.Form {
+	listing := &t.listing
 	price := form.Field[tx.Fen](v.Language, "price", v.T("限价（每吨）", "Limit price per tonne"))
 	price.Hint = v.T("盘口中不差于此价的申报立即成交，余量挂牌。",
 		"Orders in the book at this price or better trade at once. The rest is placed in the book.")
 	if listing.ListedHighest != 0 {
 		price.Hint += v.T("今日价格范围：%v至%v。", " Today's range is %v to %v.", listing.ListedLowest, listing.ListedHighest)
 	}
-	if wanted := v.in.Values.Get("tonnes"); v.r.Method == http.MethodGet && v.in.Values.Get("side") == "buy" && wanted != "" {
-		price.Value = priceToBuy(b, form.Optional[tx.Tonnes](v.in, "tonnes"))
-	}
-	return &page.Form{Title: v.T("申报", "Your order"), Action: v.link("market"),
+	quantity := form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity"))
+	quantity.Hint = v.T("单笔至多%v。", "At most %v in one order.", t.largest())
+	return &page.Form{Title: v.T("申报", "Your order"), Action: v.link("market", "instrument", listing.Instrument),
 		Buttons: v.continueButton(), Fields: []page.Field{
-			{Name: "instrument", Control: page.Hidden, Value: listing.Instrument},
 			{Name: "side", Control: page.Radios,
 				Label: v.T("买入或卖出%v", "Buy or sell %v", listing.Instrument), Options: []page.Option{
 					{Value: "buy", Label: v.T("买入", "Buy")}, {Value: "sell", Label: v.T("卖出", "Sell")},
 				}},
-			form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity")),
+			quantity,
 			price,
 		}}
 }
 
-// priceToBuy returns the lowest limit at which the book has so many tonnes, or nothing if it does not.
-func priceToBuy(b *tx.Board, tonnes tx.Tonnes) string {
-	for _, level := range b.Sell {
-		if tonnes -= level.Tonnes; tonnes <= 0 {
-			return level.Price.String()
-		}
-	}
-	return ""
-}
-
-// submitOrder takes what the book has within the limit, and places the rest. A seller's allowances are moved to the
-// trading holding as far as needed.
-func submitOrder(v *visit) {
-	listing, _ := v.chosenListing()
-	side := map[string]tx.Side{"buy": tx.Buy, "sell": tx.Sell}[v.in.Values.Get("side")]
-	tonnes, limit := form.Get[tx.Tonnes](v.in, "tonnes"), form.Get[tx.Fen](v.in, "price")
-	if side == tx.SideUnspecified {
-		v.in.Fail("side", "请选择买入或卖出。", "Choose whether to buy or sell.")
-	}
-	if tonnes <= 0 {
-		v.in.Fail("tonnes", "数量至少为1吨。", "Enter at least 1 tonne.")
-	}
-	instrument, day := listing.Instrument, v.head.Day
-	var messages []any
-	if held := holding(v.holdings(v.self.Id), instrument); side == tx.Sell && tonnes > held.TradingAvailable {
-		if most := held.TradingAvailable + held.RegistryAvailable; tonnes > most {
-			v.in.Fail("tonnes", "最多可卖出%v。", "You have %v to sell.", most)
-		}
-		messages = append(messages,
-			&tx.MoveHolding{Instrument: instrument, Tonnes: tonnes - held.TradingAvailable, To: tx.TradingAvailable})
-	}
-	plan := v.planTaking(tx.TakeBest{Day: day, Instrument: instrument, Side: side, Price: limit, Tonnes: tonnes})
-	if plan.Tonnes > 0 {
-		messages = append(messages, form.Message(&plan.Operation).Addr().Interface())
-	}
-	if rest := tonnes - plan.Tonnes; rest > 0 {
-		if least, _ := strconv.ParseInt(v.parameters()["order.listed.least"], 10, 64); plan.Tonnes > 0 && int64(rest) < least {
-			v.in.Fail("tonnes", "盘口可成交%v，余量低于最小挂牌数量%v。请修改数量或限价。",
-				"The book has %v, and the rest is below the smallest order of %v. Change the quantity or the limit.", plan.Tonnes, tx.Tonnes(least))
-		}
-		messages = append(messages, &tx.PlaceOrder{Day: day, Instrument: instrument, Side: side, Price: limit, Tonnes: rest})
-	}
-	v.propose(messages...)
-}
-
-// planTaking finds what the party can take now. It prefers picks, which show the signer the exact total.
-// Only a dry run tells which of the book's orders are its group's.
-func (v *visit) planTaking(want tx.TakeBest) taking.Plan {
-	own := v.ownOrders()
-	if v.err != nil || v.in.Failed() {
-		return taking.Plan{}
-	}
-	picks, err := taking.Picks(v.ctx, v.desk.client, want, own)
-	if v.fail(err); err != nil || v.head.ProtocolVersion < taking.BestSince {
-		return picks
-	}
-	plan, err := taking.Best(v.ctx, v.desk.client, want, own)
-	if best := plan.Operation.GetTakeBest(); err == nil && best.GetTonnes() > 0 && v.parameters()["group.listed"] == "refuse" {
-		var no *tx.Rejection
-		trial := *best
-		if no, err = v.desk.drafts.TryOrder(v.ctx, form.Wrap(&trial)); no != nil && no.Reason == tx.BookTooThin {
-			best.Tonnes = min(best.Tonnes, max(0, tx.Tonnes(no.Have)))
-			plan.Tonnes = best.Tonnes
-		}
-	} else if plan.Tonnes == picks.Tonnes {
-		plan = picks
-	}
-	v.fail(err)
-	return plan
-}
-
 func (v *visit) sideName(side tx.Side) string { return capitalize(form.Name(v.Language, side)) }
 
-func (v *visit) ordersTable() *page.Table {
+func (v *visit) ordersTable(orders []tx.OrderRecord) *page.Table {
 	t := v.table(text("我的未成交申报", "Your open orders"),
 		text("申报|价格（元）|未成交（吨）|已成交（吨）|办理", "Order|Price (yuan)|Open (t)|Traded (t)|Action"))
 	causes := map[tx.EndCause]string{
@@ -215,7 +156,7 @@ func (v *visit) ordersTable() *page.Table {
 		tx.EndedByFreeze:      v.T("因司法冻结已撤销", "Ended: allowances frozen"),
 		tx.EndedByRemoval:     v.T("已由交易机构撤销", "Removed by the exchange"),
 	}
-	for _, o := range v.ownOrders() {
+	for _, o := range orders {
 		if cause, ended := causes[o.EndCause]; ended && o.Day == v.head.Day {
 			t.Row(v.sideName(o.Side)+" "+o.Instrument, o.LimitPrice, tx.Tonnes(0), o.Filled, page.Tag(cause, page.Bad))
 		} else if o.State == tx.OrderOpen {
@@ -248,10 +189,8 @@ func (v *visit) tradesTable(title page.Text, days ...tx.Day) *page.Table {
 	return v.downloadable("trades", t)
 }
 
-// offersTable lists the bulk offers that the party may accept: the public ones, and those addressed to it.
-func (v *visit) offersTable(instrument string) *page.Table {
-	t := v.table(text("大宗协议报价", "Bulk offers"),
-		text("方向|价格（元）|数量（吨）|办理", "Side|Price (yuan)|Tonnes|Action"))
+// bulkOffers lists the offers that the party may accept: the public ones, and those addressed to it.
+func (v *visit) bulkOffers(instrument string) (offers []tx.BulkOffer) {
 	seen := map[int64]bool{}
 	for _, own := range []bool{true, false} {
 		for _, o := range list(v, func(cursor string) ([]tx.BulkOffer, api.Page, error) {
@@ -263,14 +202,25 @@ func (v *visit) offersTable(instrument string) *page.Table {
 			return out.GetOffers(), out.GetPage(), err
 		}) {
 			if !seen[o.Order] && o.Party != v.self.Id {
-				side := map[tx.Side]string{tx.Sell: v.T("卖", "For sale"), tx.Buy: v.T("买", "Wanted")}[o.Side]
-				t.Row(page.Cell{Text: side, Note: v.name(o.Party)}, o.Price, o.Tonnes,
-					page.Link{Text: v.T("接受", "Accept"), Href: v.action("AcceptBlock",
-						"Day", v.head.Day, "Order", o.Order, "Instrument", o.Instrument, "Price", o.Price,
-						"Tonnes", int64(o.Tonnes))})
+				offers = append(offers, o)
 			}
 			seen[o.Order] = true
 		}
+	}
+	return offers
+}
+
+func (v *visit) offersTable(instrument string, state marketState) *page.Table {
+	t := v.table(text("大宗协议报价", "Bulk offers"),
+		text("方向|价格（元）|数量（吨）|办理", "Side|Price (yuan)|Tonnes|Action"))
+	for _, o := range v.bulkOffers(instrument) {
+		accept := page.Link{Text: state.name}
+		if state.open {
+			accept = page.Link{Text: v.T("接受", "Accept"), Href: v.action("AcceptBlock",
+				"Day", v.head.Day, "Order", o.Order, "Instrument", o.Instrument, "Price", o.Price, "Tonnes", int64(o.Tonnes))}
+		}
+		side := map[tx.Side]string{tx.Sell: v.T("卖", "For sale"), tx.Buy: v.T("买", "Wanted")}[o.Side]
+		t.Row(page.Cell{Text: side, Note: v.name(o.Party)}, o.Price, o.Tonnes, accept)
 	}
 	return t
 }

@@ -42,7 +42,7 @@ func newSearch(want tx.TakeBest, own []tx.OrderRecord) *search {
 
 // take counts what is still wanted of an order on the other side, and returns that.
 func (s *search) take(order int64, price tx.Fen, tonnes tx.Tonnes) tx.Tonnes {
-	if s.own[order] || s.want.Side == tx.Buy && price > s.want.Price || s.want.Side == tx.Sell && price < s.want.Price {
+	if s.own[order] || !withinLimit(&s.want, price) {
 		return 0
 	}
 	tonnes = max(0, min(tonnes, s.want.Tonnes-s.found))

@@ -1,0 +1,294 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/taking"
+	"carbonledger/tx"
+)
+
+// ticket turns a side, a quantity and a limit into operations that the ledger accepts, or says what can be done instead.
+// It checks the rules itself, because a dry run does not if a second person must sign.
+type ticket struct {
+	v          *visit
+	parameters map[string]string
+	listing    tx.Listing
+	board      tx.Board
+	want       tx.TakeBest
+
+	held  tx.Holding
+	money tx.Fen
+	// own has the references of the party's open orders, by number.
+	own  map[int64]string
+	book taking.Book
+	// takeable is set once a dry run has found fewer tonnes than the book shows, as when some are the own group's.
+	takeable *tx.Tonnes
+	// later is set if others must sign, so that the book can change first.
+	later bool
+}
+
+func (v *visit) newTicket(parameters map[string]string, listing tx.Listing) *ticket {
+	side := map[string]tx.Side{"buy": tx.Buy, "sell": tx.Sell}[v.in.Values.Get("side")]
+	return &ticket{v: v, parameters: parameters, listing: listing, board: v.board(listing.Instrument),
+		want: tx.TakeBest{Day: v.head.Day, Instrument: listing.Instrument, Side: side}}
+}
+
+// submitOrder takes what the book has within the limit, and places the rest.
+func submitOrder(v *visit) {
+	listing, _ := v.chosenListing()
+	parameters := v.parameters()
+	if parameters["engine.listed"] != "ledger" {
+		v.in.Fail("", outsideMatching.ZH, outsideMatching.EN)
+		return
+	}
+	t := v.newTicket(parameters, listing)
+	t.want.Tonnes, t.want.Price = form.Get[tx.Tonnes](v.in, "tonnes"), form.Get[tx.Fen](v.in, "price")
+	if t.checkEntry(); t.failed() {
+		return
+	}
+	t.readBook()
+	const maxTrials = 8 // each can find one order of the own group
+	operations := t.plan()
+	for i := 0; i < maxTrials && !t.failed() && t.learnFromTrial(operations); i++ {
+		operations = t.plan()
+	}
+	from := v.newOrigin()
+	if t.later && t.reach().Tonnes > 0 {
+		from.details = laterOrderNote
+	}
+	v.proposeFor(v.self.Id, operations, from)
+}
+
+func laterOrderNote(v *visit) []page.Block {
+	return []page.Block{page.Paragraph(v.T(
+		"同事须在今日交易时间内签名。届时仍可成交的部分在限价内成交；余量不挂牌，可另行申报。",
+		"Your colleague must sign during today's trading hours. The order takes what is then available within your limit. "+
+			"It does not place the rest, for which you can enter another order."))}
+}
+
+func (t *ticket) failed() bool { return t.v.err != nil || t.v.in.Failed() }
+
+func (t *ticket) largest() tx.Tonnes {
+	return parameterNumber[tx.Tonnes](t.parameters["order.listed.below"]) - 1
+}
+
+// checkEntry has the checks that do not depend on the book.
+func (t *ticket) checkEntry() {
+	v, holdings := t.v, t.v.holdings(t.v.self.Id)
+	t.held, t.money = holding(holdings, t.want.Instrument), spendable(v.ownMoney())
+	if state := v.marketState(t.parameters, &t.board, "listed"); !state.open {
+		v.in.Fail("", "现在不能申报（%v）。%v", "You cannot order now (%v). %v", strings.ToLower(state.name), state.note)
+	}
+	if t.want.Side == tx.SideUnspecified {
+		v.in.Fail("side", "请选择买入或卖出。", "Choose whether to buy or sell.")
+	} else if t.want.Side == tx.Sell && slices.ContainsFunc(holdings, func(h tx.Holding) bool { return h.Receivable > 0 }) {
+		v.in.Fail("side", "退回多发的配额后方可卖出。", "You can sell once you have handed back what was allocated in excess.")
+	}
+	if t.want.Price <= 0 {
+		t.failPrice()
+	}
+	switch {
+	case t.want.Tonnes <= 0:
+		v.in.Fail("tonnes", "数量至少为1吨。", "Enter at least 1 tonne.")
+	case t.want.Side == tx.Sell && t.want.Tonnes > available(&t.held):
+		v.in.Fail("tonnes", "最多可卖出%v。", "You have %v to sell.", available(&t.held))
+	case t.want.Tonnes > t.largest():
+		v.in.Fail("tonnes", "挂牌协议交易单笔至多%v。", "A listed order may have at most %v.", t.largest())
+		t.offer(t.largest(), t.bulkLinks()...)
+	}
+}
+
+func (t *ticket) failPrice() {
+	t.v.in.Fail("price", "今日限价须在%v至%v之间。", "Today the limit must be from %v to %v.",
+		t.listing.ListedLowest, t.listing.ListedHighest)
+}
+
+// bandedPrice is the limit, moved into the day's range. No order of the book is outside it.
+func (t *ticket) bandedPrice() tx.Fen {
+	return min(max(t.want.Price, t.listing.ListedLowest), cmp.Or(t.listing.ListedHighest, t.want.Price))
+}
+
+func (t *ticket) readBook() {
+	v := t.v
+	orders, err := taking.Read(v.ctx, v.desk.client, v.head.ProtocolVersion, t.want)
+	v.fail(err)
+	t.own, t.book = map[int64]string{}, taking.Book{Version: v.head.ProtocolVersion, Orders: orders,
+		Barred: map[int64]bool{}, Passed: parameterNumber[int](t.parameters["listed.passed"])}
+	for _, o := range v.ownOrders() {
+		if o.Day == t.want.Day {
+			t.own[o.Number], t.book.Barred[o.Number] = o.Reference, true
+		}
+	}
+}
+
+func (t *ticket) reach() taking.Reach { return t.book.Reach(*cmp.Or(t.takeable, &t.want.Tonnes)) }
+
+// plan returns the operations, or fails the form. It prefers picks, which show the signer the exact total.
+func (t *ticket) plan() (operations []tx.Operation) {
+	r, o := t.reach(), t.want
+	t.checkRest(r)
+	t.checkMoney(r)
+	total, place := o.Tonnes, o.Tonnes-r.Tonnes
+	canTakeBest := t.book.Version >= taking.BestSince
+	if t.later && r.Tonnes > 0 { // any new order within the limit would make the ledger refuse to place the rest
+		if place = 0; !canTakeBest {
+			total = r.Tonnes
+		}
+	}
+	add := func(message any) { operations = append(operations, form.Wrap(message)) }
+	if o.Side == tx.Sell && total > t.held.TradingAvailable {
+		add(&tx.MoveHolding{Instrument: o.Instrument, Tonnes: total - t.held.TradingAvailable, To: tx.TradingAvailable})
+	}
+	switch {
+	case r.Tonnes == 0:
+	case canTakeBest && (t.later || !taking.Pickable(r.Picks) || t.parameters["group.listed"] == "refuse"):
+		add(&tx.TakeBest{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: t.bandedPrice(), Tonnes: total - place, Partial: t.later})
+	default:
+		add(&tx.TakeOrders{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Picks: r.Picks, Partial: t.later})
+	}
+	if place > 0 {
+		add(&tx.PlaceOrder{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: o.Price, Tonnes: place})
+	}
+	return operations
+}
+
+// checkRest checks that what cannot be taken can be placed.
+func (t *ticket) checkRest(r taking.Reach) {
+	v, rest, least := t.v, t.want.Tonnes-r.Tonnes, parameterNumber[tx.Tonnes](t.parameters["order.listed.least"])
+	var links []page.Link
+	switch {
+	case rest == 0:
+		return
+	case len(r.Blockers) > 0 && (r.Cut || t.parameters["listed.crossing"] == "refuse"):
+		blocker := r.Blockers[0]
+		if reference, own := t.own[blocker.Order]; own {
+			v.in.Fail("price", "本单位在%v有反向申报，不能与之成交，也不能越过。请先撤单，或修改限价。",
+				"Your own order at %v is in the way: you can neither take it nor pass it. Withdraw it, or change the limit.", blocker.Price)
+			links = append(links, page.Link{Text: v.T("撤销该申报", "Withdraw that order"), Href: v.action("WithdrawOrder", "Reference", reference)})
+		} else {
+			v.in.Fail("price", "价格为%v的申报来自本集团，不能与之成交，也不能越过。请等待其成交或撤单，或修改限价。",
+				"An order of your group at %v is in the way. Wait until it is taken or withdrawn, or change the limit.", blocker.Price)
+		}
+	case r.Cut:
+		v.in.Fail("tonnes", "一次摘牌涉及的价位和申报笔数有限，本次至多成交%v。请先办理这部分，再申报其余%v。",
+			"One order can reach only so many prices and orders of the book, which now have %v. Take these first, and then the other %v.",
+			r.Tonnes, rest)
+	case t.bandedPrice() != t.want.Price:
+		t.failPrice()
+	case rest >= least:
+		return
+	case r.Tonnes == 0:
+		v.in.Fail("tonnes", "最小挂牌数量为%v。", "The smallest order that can be placed is %v.", least)
+	default:
+		v.in.Fail("tonnes", "盘口可成交%v，余量低于最小挂牌数量%v。请修改数量或限价。",
+			"The book has %v, and the rest is below the smallest order of %v. Change the quantity or the limit.", r.Tonnes, least)
+	}
+	t.offer(r.Tonnes, links...)
+}
+
+func (t *ticket) checkMoney(r taking.Reach) {
+	if t.failed() || t.want.Side != tx.Buy || t.cost(r, t.want.Tonnes) <= t.money {
+		return
+	}
+	t.v.in.Fail("tonnes", "资金不足：含手续费共需%v，可用%v。请通过结算银行入金，或减少数量。",
+		"There is not enough money: this needs %v with fees, and you have %v. Pay money in at the settlement bank, or lower the quantity.",
+		t.cost(r, t.want.Tonnes), t.money)
+	most := tx.Tonnes(sort.Search(int(t.want.Tonnes), func(n int) bool { return t.cost(r, tx.Tonnes(n+1)) > t.money }))
+	if most-r.Tonnes < parameterNumber[tx.Tonnes](t.parameters["order.listed.least"]) {
+		most = min(most, r.Tonnes)
+	}
+	t.offer(most)
+}
+
+// cost is the money that buying the first so many tonnes locks, with fees.
+func (t *ticket) cost(r taking.Reach, tonnes tx.Tonnes) (sum tx.Fen) {
+	fee := parameterShare(t.parameters["fee.allowance.buy"])
+	for _, p := range slices.Concat(r.Picks, []tx.Pick{{Price: t.bandedPrice(), Tonnes: tonnes}}) {
+		p.Tonnes = min(p.Tonnes, tonnes)
+		amount, fits := tx.Amount(p.Tonnes, p.Price)
+		if !fits {
+			return math.MaxInt64
+		}
+		sum, tonnes = sum+amount+tx.Fen(fee.Of(int64(amount))), tonnes-p.Tonnes
+	}
+	return sum
+}
+
+// learnFromTrial runs a plan dry, to find what only the ledger knows. It reports whether to plan again.
+func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
+	v := t.v
+	no, needsSigners, err := v.desk.drafts.Trial(v.ctx, operations)
+	switch v.fail(err); {
+	case needsSigners && !t.later:
+		t.later = true
+		return true
+	case no == nil:
+	case no.Reason == tx.BookTooThin:
+		t.takeable = new(min(t.want.Tonnes, max(0, tx.Tonnes(no.Have))))
+		return true
+	case no.Reason == tx.SameGroup, no.Reason == tx.OrderNotOpen:
+		var order int64
+		_, err := fmt.Sscanf(no.Subject, "order %d", &order)
+		t.book.Barred[order] = true
+		return err == nil
+	case no.Reason == tx.HoldingLimit:
+		left := tx.Tonnes(no.Have)
+		if no.Operation > 0 {
+			left += t.reach().Tonnes
+		}
+		v.in.Fail("tonnes", "受持仓限额限制，最多还可买入%v。", "Your holding limit leaves room for %v.", left)
+		t.offer(left)
+	}
+	return false
+}
+
+// offer links to the same order for fewer tonnes, and to other ways forward.
+func (t *ticket) offer(tonnes tx.Tonnes, links ...page.Link) {
+	v := t.v
+	if tonnes > 0 && t.want.Side != tx.SideUnspecified {
+		links = append(links, page.Link{Text: v.T("改为%v%v", "%v %v instead", v.sideName(t.want.Side), tonnes),
+			Href: v.link("market", "instrument", t.want.Instrument, "side", v.in.Values.Get("side"), "tonnes", int64(tonnes),
+				"price", v.in.Values.Get("price"))})
+	}
+	if len(links) > 0 {
+		v.report = append(v.report, &page.Message{Title: v.T("可以这样办理", "What you can do"), Links: links})
+	}
+}
+
+// bulkLinks leads to a bulk offer for the whole quantity, if the ledger takes one.
+func (t *ticket) bulkLinks() []page.Link {
+	v, o := t.v, t.want
+	if t.parameters["engine.block"] != "ledger" || o.Tonnes < parameterNumber[tx.Tonnes](t.parameters["order.block.least"]) {
+		return nil
+	}
+	return []page.Link{{Text: v.T("发出%v的大宗协议报价（%v）", "Make a bulk offer for %v (%v)", o.Tonnes, t.parameters["hours.block"]),
+		Href: v.action("OfferBlock", "Day", o.Day, "Instrument", o.Instrument, "Side", int(o.Side), "Tonnes", int64(o.Tonnes),
+			"Price", cmp.Or(o.Price, t.board.LastPrice, t.board.PreviousClose))}}
+}
+
+// prefill completes an order that a link has begun. It limits the quantity, and proposes the lowest limit that buys it.
+func (t *ticket) prefill() {
+	v := t.v
+	if t.want.Tonnes = form.Optional[tx.Tonnes](v.in, "tonnes"); t.want.Tonnes > t.largest() {
+		v.report = append(v.report, &page.Message{Tone: page.Waiting, Links: t.bulkLinks(),
+			Title: v.T("%v超过了挂牌协议交易的单笔上限", "%v is too much for one listed order", t.want.Tonnes),
+			Lines: []string{v.T("可通过大宗协议一次成交，或分笔申报。下方已填入第一笔%v。",
+				"Use a bulk agreement, or several orders. The form below has the first %v.", t.largest())}})
+		t.want.Tonnes = t.largest()
+		v.in.Values.Set("tonnes", tx.Grouped(int64(t.want.Tonnes)))
+	}
+	if t.want.Side == tx.Buy && t.want.Tonnes > 0 && !v.in.Values.Has("price") {
+		t.want.Price = math.MaxInt64
+		t.readBook()
+		if r := t.reach(); r.Tonnes > 0 && (r.Tonnes == t.want.Tonnes || r.Cut) {
+			v.in.Values.Set("price", r.Picks[len(r.Picks)-1].Price.String())
+		}
+	}
+}

@@ -1,0 +1,264 @@
+package desk
+
+import (
+	"cmp"
+	"slices"
+
+	"carbonledger/cli/internal/desk/cover"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// supply collects what a company holds, and what is on its way in or out.
+type supply struct {
+	outlook
+	v          *visit
+	company    *tx.Party
+	parameters map[string]string
+	// holdings has every listed vintage, oldest first.
+	holdings []vintageHolding
+	lots     []cover.Lot
+	owed     map[tx.Year]*debt
+	// free is available, and not promised to anything. onSale is in open sell orders. Keys are instruments or batches.
+	free, onSale map[string]tx.Tonnes
+	// carryYear is the vintage that a carry-over gives, and carrying is in those that wait for a signature.
+	carryYear tx.Year
+	carrying  tx.Tonnes
+}
+
+func (v *visit) newSupply(company *tx.Party) *supply {
+	s := &supply{v: v, company: company, parameters: v.parameters(),
+		owed: map[tx.Year]*debt{}, free: map[string]tx.Tonnes{}, onSale: map[string]tx.Tonnes{}}
+	s.carryYear = parameterNumber[tx.Year](s.parameters["carryover.year"])
+	holdings := v.holdings(company.Id)
+	for _, l := range v.instruments() {
+		h := holding(holdings, l.Instrument)
+		s.holdings, s.free[l.Instrument] = append(s.holdings, vintageHolding{h, l.Vintage}), available(&h)
+		s.owed[l.Vintage] = &debt{Need: cover.Need{Tonnes: h.Receivable}, instrument: l.Instrument, receivable: h.Receivable}
+	}
+	slices.SortFunc(s.holdings, func(a, b vintageHolding) int { return cmp.Compare(a.vintage, b.vintage) })
+	return s
+}
+
+func (s *supply) collect() {
+	if !slices.ContainsFunc(s.positions, func(p *position) bool { return p.Tonnes > 0 }) &&
+		!slices.ContainsFunc(s.holdings, func(h vintageHolding) bool { return h.Receivable > 0 }) {
+		return
+	}
+	credits := s.v.offsettable(s.company.Id, s.parameters)
+	for _, h := range credits {
+		s.free[h.Batch] = h.Tonnes
+	}
+	s.addAllocations()
+	s.addApplications()
+	if s.company.Id == s.v.self.Id {
+		s.addMarket()
+		for _, op := range s.v.inFlight() {
+			s.addUnsigned(form.Message(&op).Addr().Interface())
+		}
+	}
+	s.addCarriable()
+	for _, h := range s.holdings {
+		s.add(cover.Held, h.vintage, s.free[h.Instrument])
+	}
+	for _, h := range credits {
+		s.add(cover.Credits, 0, s.free[h.Batch])
+	}
+}
+
+func (s *supply) add(source cover.Source, vintage tx.Year, tonnes tx.Tonnes) {
+	if tonnes > 0 {
+		s.lots = append(s.lots, cover.Lot{Source: source, Vintage: vintage, Tonnes: tonnes})
+	}
+}
+
+// vintage returns 0, which no obligation accepts, for anything but an allowance.
+func (s *supply) vintage(instrument string) tx.Year {
+	if i := slices.IndexFunc(s.holdings, func(h vintageHolding) bool { return h.Instrument == instrument }); i >= 0 {
+		return s.holdings[i].vintage
+	}
+	return 0
+}
+
+// wanted reports whether an open obligation accepts a vintage.
+func (s *supply) wanted(vintage tx.Year) bool {
+	return slices.ContainsFunc(s.positions, func(p *position) bool { return p.Tonnes > 0 && p.Accepts(vintage) })
+}
+
+// reserve sets free tonnes aside for an operation. It returns 0 if too few are left, since the operation will then fail.
+func (s *supply) reserve(instrument string, tonnes tx.Tonnes) tx.Tonnes {
+	if tonnes < 0 || tonnes > s.free[instrument] {
+		return 0
+	}
+	s.free[instrument] -= tonnes
+	return tonnes
+}
+
+func (s *supply) addApplications() {
+	for _, a := range s.v.applications(api.ListApplicationsRequest{Applicant: s.company.Id, State: tx.ApplicationSubmitted}) {
+		switch a.Kind {
+		case tx.CarryOverApplication:
+			s.addCarryOver(a.Instrument, a.Year, a.Tonnes)
+		case tx.CancellationApplication, tx.OnBehalfApplication:
+			s.add(cover.Committed, s.vintage(a.Instrument), a.Tonnes)
+		}
+	}
+}
+
+func (s *supply) addCarryOver(instrument string, to tx.Year, tonnes tx.Tonnes) {
+	if s.wanted(to) {
+		s.add(cover.Carried, to, tonnes)
+	} else {
+		s.add(cover.Committed, s.vintage(instrument), tonnes)
+	}
+}
+
+// addCarriable counts the old vintages that are of use only after a carry-over, as far as one is possible today.
+func (s *supply) addCarriable() {
+	var old tx.Tonnes
+	for _, h := range s.holdings {
+		if h.Receivable > 0 {
+			return
+		} else if h.vintage < s.carryYear && !s.wanted(h.vintage) {
+			old += s.free[h.Instrument]
+		}
+	}
+	today := s.v.head.Day.String()
+	if old == 0 || today < s.parameters["carryover.from"] || today > s.parameters["carryover.until"] || s.company.Restriction >= tx.NoUse {
+		return
+	}
+	out, err := s.v.desk.client.GetCarryOver(s.v.ctx, &api.GetCarryOverRequest{Entity: s.company.Id})
+	s.v.failUnlessMissing(err)
+	if c := out.GetStanding(); c.Missed == 0 {
+		s.add(cover.Carriable, s.carryYear, min(old, min(c.Maximum, c.Held)-c.Applied-s.carrying))
+	}
+}
+
+func (s *supply) addMarket() {
+	for _, t := range s.v.ownTrades(cmp.Or(s.v.head.OpenDay, s.v.head.Day)) {
+		if t.Buy.Party == s.company.Id && t.State == tx.TradeRecorded {
+			s.add(cover.Bought, s.vintage(t.Instrument), t.Tonnes)
+		}
+	}
+	for _, o := range s.v.ownOrders() {
+		switch left := o.Quantity - o.Filled; {
+		case o.State != tx.OrderOpen:
+		case o.Side == tx.Buy:
+			s.add(cover.Ordered, s.vintage(o.Instrument), left)
+		case o.Kind != tx.Bidding:
+			s.add(cover.OnSale, s.vintage(o.Instrument), left)
+			s.onSale[o.Instrument] += left
+		}
+	}
+}
+
+// addUnsigned counts an operation that waits for a signature, unless it can no longer succeed.
+func (s *supply) addUnsigned(message any) {
+	switch o := message.(type) {
+	case *tx.Surrender:
+		if p := s.of(o.Year); p != nil && p.Accepts(s.vintage(o.Instrument)) {
+			s.handIn(p, o.Instrument, o.Tonnes)
+		}
+	case *tx.Offset:
+		if p := s.of(o.Year); p != nil {
+			if most := min(o.Tonnes, p.Tonnes, p.MaxCredits, s.free[o.Batch]); o.OrRest || most == o.Tonnes {
+				p.MaxCredits -= s.handIn(p, o.Batch, most)
+			}
+		}
+	case *tx.RepayReceivable:
+		if d := s.owed[s.vintage(o.Instrument)]; d != nil && o.Tonnes <= d.receivable {
+			tonnes := s.reserve(o.Instrument, o.Tonnes)
+			d.Tonnes, d.receivable = d.Tonnes-tonnes, d.receivable-tonnes
+		}
+	case *tx.ApplyCarryOver:
+		tonnes := s.reserve(o.Instrument, o.Tonnes)
+		s.carrying += tonnes
+		s.addCarryOver(o.Instrument, s.carryYear, tonnes)
+	case *tx.SurrenderOnBehalf:
+		s.commit(o.Instrument, o.Tonnes)
+	case *tx.CancelVoluntarily:
+		s.commit(o.Instrument, o.Tonnes)
+	default:
+		switch order := s.v.termsOf(message); {
+		case order.Day < s.v.head.Day:
+		case order.Side == tx.Buy:
+			s.add(cover.Requested, s.vintage(order.Instrument), order.Tonnes)
+		default:
+			s.commit(order.Instrument, order.Tonnes)
+		}
+	}
+}
+
+func (s *supply) commit(instrument string, tonnes tx.Tonnes) {
+	s.add(cover.Committed, s.vintage(instrument), s.reserve(instrument, tonnes))
+}
+
+func (s *supply) handIn(p *position, instrument string, tonnes tx.Tonnes) tx.Tonnes {
+	if tonnes > p.Tonnes {
+		return 0
+	}
+	tonnes = s.reserve(instrument, tonnes)
+	p.Tonnes, p.signing = p.Tonnes-tonnes, p.signing+tonnes
+	return tonnes
+}
+
+// orderTerms is what all kinds of orders have in common.
+type orderTerms struct {
+	Day        tx.Day
+	Instrument string
+	Side       tx.Side
+	Tonnes     tx.Tonnes
+}
+
+// termsOf returns the zero value if a message is not an order, or if its offer or session is gone.
+func (v *visit) termsOf(message any) (terms orderTerms) {
+	switch o := message.(type) {
+	case *tx.PlaceOrder:
+		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
+	case *tx.TakeBest:
+		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
+	case *tx.OfferBlock:
+		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
+	case *tx.TakeOrders:
+		terms = orderTerms{o.Day, o.Instrument, o.Side, 0}
+		for _, pick := range o.Picks {
+			terms.Tonnes += pick.Tonnes
+		}
+	case *tx.AcceptBlock:
+		for _, offer := range v.bulkOffers("") {
+			if offer.Order == o.Order {
+				return orderTerms{o.Day, o.Instrument, offer.Side.Opposite(), o.Tonnes}
+			}
+		}
+	case *tx.Bid:
+		// Nothing has checked the session's name yet, so an error only means that the bid does not count.
+		if out, err := v.desk.client.GetSession(v.ctx, &api.GetSessionRequest{Session: o.Session}); err == nil {
+			return orderTerms{out.Session.Day, out.Session.Instrument, tx.Buy, o.Tonnes}
+		}
+	}
+	return terms
+}
+
+// offsettable lists the free CCER of a company that are still accepted for an offset.
+func (v *visit) offsettable(company string, parameters map[string]string) []tx.ReductionHolding {
+	held := list(v, func(cursor string) ([]tx.ReductionHolding, api.Page, error) {
+		out, err := v.desk.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: company, Cursor: cursor})
+		for i, h := range out.GetHoldings() {
+			if split := holding(out.Encumbered, h.Batch); split.Party != "" {
+				out.Holdings[i].Tonnes = split.RegistryAvailable
+			}
+		}
+		return out.GetHoldings(), out.GetPage(), err
+	})
+	expired := map[string]bool{}
+	if len(held) > 0 && v.head.Day.String() > parameters["ccer.old.until"] {
+		for _, r := range list(v, func(cursor string) ([]tx.Reduction, api.Page, error) {
+			out, err := v.desk.client.ListReductions(v.ctx, &api.ListReductionsRequest{Cursor: cursor})
+			return out.GetReductions(), out.GetPage(), err
+		}) {
+			expired[r.Batch] = r.Old
+		}
+	}
+	return slices.DeleteFunc(held, func(h tx.ReductionHolding) bool { return h.Tonnes == 0 || expired[h.Batch] })
+}
