@@ -15,7 +15,9 @@ import (
 	"time"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 
@@ -343,6 +345,30 @@ func TestInboxFilesOfAnotherParty(t *testing.T) {
 	o.command("entity-1", "entity-1", "emission file plan --yes --send-to region --file "+writeFile(t, "plan.txt", "the plan")+" "+sheet)
 	p := o.seat("region")
 	p.opens(p.onlyRequest(), "the plan")
+}
+
+// Anybody can address a request to an institution, so its content must not break that institution's pages.
+func TestInboxWithEmptyOperations(t *testing.T) {
+	t.Parallel()
+	o := newOffice(newNetwork(t, ""))
+	key, p := o.key("bank"), o.seat("registry")
+	c := inbox.Client{Service: documents.Client{URLs: []string{o.url}}.As(o.Domain, "bank", key), Domain: o.Domain}
+	for name := range strings.FieldsSeq("Prepare Approve WithdrawPrepared IssueTable IssueAllowances OpenAccount DecideApplication " +
+		"SetPolicy SetParameter SubmitVerification FileEvidence ReviewFile RecordCCERTrade") {
+		op, _ := tx.NewOperation(name)
+		raw, err := tx.NewTransaction(o.Domain, &tx.Body{ChainId: "other", Party: "bank", Reference: name, Operations: []tx.Operation{op}}, key)
+		must(t, err)
+		series, err := inbox.ReadSeries(o.Domain, []cosigning.Part{{Signed: raw}})
+		must(t, err)
+		_, err = c.Post(t.Context(), series, inbox.Envelope{To: []string{"registry"}})
+		must(t, err)
+	}
+	contains(t, p.get("en/").text(), "4 more requests")
+	for _, link := range p.links(p.get("en/review")) {
+		if strings.HasPrefix(link, "en/review?id=") {
+			contains(t, p.get(link).text(), "Return with a reason")
+		}
+	}
 }
 
 func TestInboxInABrowser(t *testing.T) {

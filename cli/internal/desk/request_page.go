@@ -29,7 +29,6 @@ func showRequest(v *visit) *page.Page {
 	}
 	f := &page.Form{Action: v.requestLink(r), Back: page.Link{Text: v.T("返回列表", "Back to the inbox"), Href: v.link("review")}}
 	if r.state == inbox.Open {
-		v.inspect(&r.content, "", &origin{})
 		v.offerSteps(p, f, r)
 	} else {
 		v.offerCorrection(p, f, r)
@@ -38,6 +37,10 @@ func showRequest(v *visit) *page.Page {
 		f.Fields, f.Buttons = nil, nil
 	}
 	p.Add(v.progressFacts(r), f)
+	defer v.tolerate()() // a request that names what the reader cannot look up can still be returned
+	if r.state == inbox.Open {
+		v.inspect(&r.content, "", &origin{})
+	}
 	p.Add(v.summary(&r.content)...)
 	if r.state == inbox.Open && r.stored != nil {
 		v.offerFiles(p, r)
@@ -65,9 +68,7 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 	}
 	switch {
 	case r.complete() && !slices.Contains(v.nextParties(r), v.self.Id):
-	case v.signedByMe(r) && r.prepared == nil:
-	case v.signedByMe(r): // the ledger lets a signer complete it if a policy has been relaxed since
-		f.Buttons = append(f.Buttons, page.Button{Label: v.T("检查能否单独办理", "Check whether you can complete it"), Value: "approve", Secondary: true})
+	case v.signedByMe(r):
 	case v.maySign(r):
 		button("approve", "核对并签名", "Review and approve")
 	default:
@@ -88,6 +89,9 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 	own := r.from == v.self.Id && v.signedByMe(r)
 	if !own && v.hasInbox() {
 		button("return", "退回并说明理由", "Return with a reason")
+	} else if !own {
+		p.Lead = v.T("如不同意，请撤回并告知制单人。附理由退回需要文件服务，本工作台未连接。",
+			"If you disagree, withdraw it and tell your colleague why. Sending a reason needs a document service, which this desk lacks.")
 	}
 	if own || r.prepared != nil {
 		button("withdraw", "撤回", "Withdraw")
