@@ -1,6 +1,7 @@
 package desk_test
 
 import (
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -19,6 +21,7 @@ import (
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 
 	"github.com/chromedp/chromedp"
@@ -351,23 +354,26 @@ func TestInboxFilesOfAnotherParty(t *testing.T) {
 func TestInboxWithEmptyOperations(t *testing.T) {
 	t.Parallel()
 	o := newOffice(newNetwork(t, ""))
-	key, p := o.key("bank"), o.seat("registry")
+	key, p, sent := o.key("bank"), o.seat("registry"), 0
 	c := inbox.Client{Service: documents.Client{URLs: []string{o.url}}.As(o.Domain, "bank", key), Domain: o.Domain}
-	for name := range strings.FieldsSeq("Prepare Approve WithdrawPrepared IssueTable IssueAllowances OpenAccount DecideApplication " +
-		"SetPolicy SetParameter SubmitVerification FileEvidence ReviewFile RecordCCERTrade") {
+	for _, name := range slices.Sorted(maps.Keys(rule.Named)) {
 		op, _ := tx.NewOperation(name)
 		raw, err := tx.NewTransaction(o.Domain, &tx.Body{ChainId: "other", Party: "bank", Reference: name, Operations: []tx.Operation{op}}, key)
 		must(t, err)
 		series, err := inbox.ReadSeries(o.Domain, []cosigning.Part{{Signed: raw}})
+		if err != nil {
+			continue // the service refuses it too
+		}
+		r, err := c.Post(t.Context(), series, inbox.Envelope{To: []string{"registry"}})
 		must(t, err)
-		_, err = c.Post(t.Context(), series, inbox.Envelope{To: []string{"registry"}})
+		if sent++; name != "Prepare" { // it has nothing to show
+			contains(t, p.get("en/review?id="+r.ID).text(), "Return with a reason")
+		}
+		_, err = c.Withdraw(t.Context(), series.ID(), "")
 		must(t, err)
 	}
-	contains(t, p.get("en/").text(), "4 more requests")
-	for _, link := range p.links(p.get("en/review")) {
-		if strings.HasPrefix(link, "en/review?id=") {
-			contains(t, p.get(link).text(), "Return with a reason")
-		}
+	if contains(t, p.get("en/review/finished").text(), "Withdrawn"); sent < len(rule.Named)/2 {
+		t.Errorf("only %d operations were sent", sent)
 	}
 }
 

@@ -54,7 +54,7 @@ func (v *visit) entry(path string) (e entry) {
 type intent map[string][]string
 
 func intentOf(operations []tx.Operation, entered entry) intent {
-	operations = withoutMoves(operations)
+	operations = principal(operations)
 	if o, ok := listedOrderOf(operations); ok {
 		variant := ""
 		if limit := cmp.Or(entered.limit, o.limit); limit != 0 {
@@ -93,11 +93,6 @@ func (a intent) shared(b intent) (n int) {
 }
 
 func (a intent) equal(b intent) bool { return len(a) == len(b) && a.shared(b) == len(a) }
-
-// withoutMoves leaves out the moves between holdings that only lead up to other operations.
-func withoutMoves(operations []tx.Operation) []tx.Operation {
-	return operations[max(0, slices.IndexFunc(operations, func(op tx.Operation) bool { return op.GetMoveHolding() == nil })):]
-}
 
 // listedOrder is an order of the trade screen.
 type listedOrder struct {

@@ -36,7 +36,7 @@ func showRequest(v *visit) *page.Page {
 	if !v.keyHas(^tx.RightView) {
 		f.Fields, f.Buttons = nil, nil
 	}
-	p.Add(v.progressFacts(r), f)
+	p.Add(v.progressFacts(r), f, page.Heading(v.T("业务内容", "Content")))
 	defer v.tolerate()() // a request that names what the reader cannot look up can still be returned
 	if r.state == inbox.Open {
 		v.inspect(&r.content, "", &origin{})

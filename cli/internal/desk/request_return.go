@@ -107,7 +107,7 @@ func (v *visit) formOf(r *request) string {
 			return v.link("") + from.back
 		}
 	}
-	operations := withoutMoves(r.content.Operations())
+	operations := principal(r.content.Operations())
 	last := &operations[len(operations)-1]
 	if o, ok := listedOrderOf(operations); ok && v.is(traders...) {
 		return v.link("market", "instrument", o.instrument, "side", map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}[o.side],

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/tx"
@@ -94,7 +93,9 @@ func (v *visit) addRequestRow(t *page.Table, r *request) {
 	} else if r.failed() {
 		status.Tag, status.Note = new(page.Bad), v.closingText(r)
 	}
-	t.Row(action, v.concerned(r), cmp.Or(v.requestSum(r), page.None), v.signersText(r), status, r.lastDay())
+	names := v.concernedNames(r)
+	concerned := page.Cell{Text: v.firstNames(r, names), Keywords: strings.Join(names, " ")}
+	t.Row(action, concerned, cmp.Or(v.requestSum(r), page.None), v.signersText(r), status, r.lastDay())
 }
 
 func (r *request) lastDay() tx.Day {
@@ -106,23 +107,27 @@ func (r *request) lastDay() tx.Day {
 
 func (v *visit) requestTitle(r *request) string { return capitalize(v.verb(&r.content)) }
 
-// concerned names the accounts that a request is about.
-func (v *visit) concerned(r *request) string {
+// concernedNames names the accounts that a request is about, unless that is only its sender.
+func (v *visit) concernedNames(r *request) (names []string) {
+	defer v.tolerate()()
+	known := v.newLookup(&r.content)
+	for _, op := range principal(r.content.Operations()) {
+		if names = append(names, known.concerned(&op)...); op.GetIssueTable() != nil {
+			for _, t := range v.drawnTables(op.GetIssueTable().Year, op.GetIssueTable().Table) {
+				for _, row := range t.Rows {
+					names = append(names, v.name(row.Entry.Entity))
+				}
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (v *visit) concerned(r *request) string { return v.firstNames(r, v.concernedNames(r)) }
+
+func (v *visit) firstNames(r *request, names []string) string {
 	const most = 3
-	ids, opened := form.Accounts(r.content.Operations()), []string{}
-	for _, op := range r.content.Operations() {
-		if o := op.GetOpenAccount(); o != nil {
-			opened = append(opened, o.Name)
-		} else if op.GetIssueTable() != nil && r.stored != nil && len(ids) == 0 {
-			ids = slices.DeleteFunc(append([]string{r.from}, r.stored.To...), func(id string) bool { return id == r.stored.Series.Sender() })
-		}
-	}
-	names := opened
-	if len(opened) == 0 {
-		for _, id := range ids {
-			names = append(names, v.name(id))
-		}
-	}
 	shown := strings.Join(names[:min(len(names), most)], v.T("、", ", "))
 	if len(names) > most {
 		return v.T("%v等%v家", "%v and others, %v in all", shown, len(names))
@@ -131,7 +136,7 @@ func (v *visit) concerned(r *request) string {
 }
 
 func (v *visit) requestSum(r *request) string {
-	operations := withoutMoves(r.content.Operations())
+	operations := principal(r.content.Operations())
 	if o := operations[0].GetIssueTable(); o != nil && len(operations) == 1 {
 		defer v.tolerate()()
 		if found := v.drawnTables(o.Year, o.Table); len(found) == 1 {
@@ -171,7 +176,8 @@ func (v *visit) addInbox(a *agenda) {
 			todo = append(todo, task)
 		} else if v.takesPart(r) {
 			task.Detail += v.T(" · 下一步：%v", " · Next: %v", v.nextText(r))
-			if task.Status, task.Tone = v.T("待他人会签", "With other signers"), page.Waiting; slices.Equal(v.nextParties(r), []string{v.self.Id}) {
+			task.Status, task.Tone = v.T("待他人会签", "With other signers"), page.Waiting
+			if slices.Equal(v.nextParties(r), []string{v.self.Id}) {
 				task.Status = v.T("待同事复核", "With a colleague")
 			}
 			waiting = append(waiting, task)

@@ -69,12 +69,6 @@ func (v *visit) directRouteMessage(d *draft.Draft) *page.Message {
 		Title: v.T("试运行通过，尚未登记。请核对后签名。", "The dry run passed. Nothing is booked until you sign.")}
 }
 
-// signButtons are those of the draft that the address names.
-func (v *visit) signButtons(draft.Route) []page.Button {
-	d, _ := v.desk.drafts.Get(v.r.PathValue("draft"))
-	return v.signingButtons(&d)
-}
-
 // signingButtons say what signing a draft does.
 func (v *visit) signingButtons(d *draft.Draft) []page.Button {
 	route, verb := d.Route, v.verb(d)
@@ -160,7 +154,8 @@ func (v *visit) describeCirculating(p *page.Page, d *draft.Draft) {
 	case d.Inbox:
 		p.Title = v.T("已提交复核", "Sent for approval")
 		m.Lines = []string{v.T("其他签署人会在首页看到此业务，最后一人签名后即提交登记。如被退回，理由会显示在发起人的首页。",
-			"The other signers see it on their home pages, and the last one's desk submits it. If it is returned, the sender's home page says why.")}
+			"The other signers see it on their home pages, and the last one's desk submits it. "+
+				"If it is returned, the sender's home page says why.")}
 		if r == nil {
 			onward = append(onward, download)
 		}
@@ -174,7 +169,11 @@ func (v *visit) describeCirculating(p *page.Page, d *draft.Draft) {
 			m.Lines = append(m.Lines, v.T("文件中的签名不会过期，请只交给签署人。",
 				"The signatures in the file do not expire, so give it only to the signers."))
 		}
-		p.Add(m, &page.Form{Action: v.link("check/" + d.ID), Buttons: []page.Button{dismiss}, Back: download})
+		dismiss.Label = v.T("不再办理，从列表中移除", "Give up, and take it off the list")
+		p.Add(m, page.Buttons{download})
+		p.Add(v.summary(d)...)
+		p.Add(&page.Form{Action: v.link("check/" + d.ID), Buttons: []page.Button{dismiss}})
+		return
 	}
 	p.Add(v.summary(d)...)
 }
