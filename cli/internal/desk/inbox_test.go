@@ -119,7 +119,7 @@ func TestInboxAllocationNeedsNoFile(t *testing.T) {
 			p.doesNotSee(list, "Nothing waits for your signature", "ed25519:", "A person of another")
 			last = p.approveAll()
 		}
-		contains(t, last.text(), "Receipt")
+		contains(t, last.text(), "Receipt", "Signed by", "(2 people)")
 		contains(t, o.query("registry", "query holdings --json"), `"tonnes":100,`, `"tonnes":200,`)
 		contains(t, first.get(sent.path).text(), "Booked")
 		contains(t, first.get("en/review/finished").text(), "Booked", "(2 people)")
@@ -334,7 +334,8 @@ func TestInboxOfflineSigners(t *testing.T) {
 	o.seat("region-2").sign("en/review/file", "request-content", "@"+file)
 
 	file = filepath.Join(t.TempDir(), "signed.tx")
-	o.command("registry", "registry-2", "cosign --yes --out "+file+" "+writeFile(t, "3.tx", officer.get(below(request, "download")+"&format=tx").html))
+	binary := writeFile(t, "3.tx", officer.get(below(request, "download")+"&format=tx").html)
+	o.command("registry", "registry-2", "cosign --yes --out "+file+" "+binary)
 	officer.post("en/review/file", "request-content", "@"+file)
 	contains(t, officer.post(request, "do", "submit").text(), "Tick this box")
 	officer.post(request, "do", "submit", "unchecked", "yes")
