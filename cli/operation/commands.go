@@ -23,7 +23,8 @@ func Commands(g *access.Flags) []*cobra.Command {
 	return addTables(addDeclared(g, []*cobra.Command{
 		group("account", "Open, change, restrict, merge and close accounts",
 			newAccountOpenCommand(g), newAccountChangeCommand(g)),
-		group("key", "Add, limit, revoke and recover keys of a party", newKeyAddCommand(g), newKeyRevokeCommand(g), newKeyRecoverCommand(g), newKeyLimitCommand(g)),
+		group("key", "Add, change, limit, revoke and recover keys of a party", newKeyAddCommand(g), newKeyRevokeCommand(g), newKeyRecoverCommand(g),
+			newKeyLimitCommand(g), newKeyRightsCommand(g)),
 		group("policy", "Ask for several persons"),
 		newApproveCommand(g),
 		group("prepared", "Take back what was prepared"),

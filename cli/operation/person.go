@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -30,7 +31,7 @@ a verification body gives prepare or approve to a person who is not among the si
 		Args:    cobra.ExactArgs(1),
 	}
 	f := cmd.Flags()
-	f.StringVar(&rights, "rights", "all", "all, or a comma-separated list of prepare, approve, trade, treasury and view")
+	f.StringVar(&rights, "rights", "all", rightsUsage)
 	f.StringVar(&k.Person, "person", "", "name of the key's holder (default: a new person)")
 	f.StringVar(&from, "from", "", "time from which it is valid (default: now)")
 	f.StringVar(&until, "until", "", "time until which it is valid (default: no limit)")
@@ -53,11 +54,49 @@ a verification body gives prepare or approve to a person who is not among the si
 	})
 }
 
-// grantRights leaves a key without rights of its own all of them.
-func grantRights(k *tx.ProvenKey, s string) error {
+const rightsUsage = "all, or a comma-separated list of prepare, approve, trade, treasury and view"
+
+func newKeyRightsCommand(g *access.Flags) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "rights KEY",
+		Short: "Replace the rights of a key of your party",
+		Long: `Replace the rights of a key of your party, immediately. KEY is a public key or a key
+file. A right that you leave out is removed. The person's other keys and open orders
+stay as they are.
+
+The same persons sign as for "key add". To add a right that no signer has, the registry
+signs too. This needs protocol version 3.`,
+		Example: "  carbonledger key rights trader.key --rights trade,view" + asParty("plant"),
+		Args:    cobra.ExactArgs(1),
+	}
+	names := cmd.Flags().String("rights", "", rightsUsage)
+	return verb(g, cmd, []string{"rights"}, func(args []string) (op tx.Operation, err error) {
+		if *names == "" { // it would parse as all rights
+			return op, errors.New(`--rights needs at least one right: to remove all, use "key revoke"`)
+		}
+		rights, err := parseRights(*names)
+		if err != nil {
+			return op, fmt.Errorf("--rights %w", err)
+		}
+		o := &tx.SetKeyRights{Rights: uint32(rights)}
+		o.Key, err = keyArgument(cmd, args[0])
+		return tx.Operation{Operation: &tx.Operation_SetKeyRights{SetKeyRights: o}}, err
+	})
+}
+
+func parseRights(s string) (tx.Right, error) {
 	r, ok := tx.ParseRights(s)
 	if !ok {
-		return fmt.Errorf("%q: use prepare, approve, trade, treasury and view, with commas between, or all", s)
+		return 0, fmt.Errorf("%q: use prepare, approve, trade, treasury and view, with commas between, or all", s)
+	}
+	return r, nil
+}
+
+// grantRights leaves a key without rights of its own all of them.
+func grantRights(k *tx.ProvenKey, s string) error {
+	r, err := parseRights(s)
+	if err != nil {
+		return err
 	}
 	k.Rights = 0
 	if r != tx.AllRights {

@@ -16,6 +16,6 @@ func init() {
 		must(n.t, err)
 		n.send(canary, &tx.AddKey{Key: proven}, &tx.SetKeyLimit{
 			Key: proven.Key, Amount: n.fen("limit of a key", "GetParty"), DayAmount: n.fen("daily limit of a key", "GetParty"),
-		})
+		}, &tx.SetKeyRights{Key: proven.Key, Rights: uint32(tx.RightTrade)})
 	}})
 }

@@ -105,6 +105,12 @@ func init() {
 			return &tx.SetKeyLimit{Key: Key("e0", i%party.MaxKeys).Public(), Tonnes: tx.Tonnes(200e6 + i), Amount: 1e12, DayTonnes: 250e6, DayAmount: 1e12}
 		})
 	})
+	add("SetKeyRights", largeParties, func(*World) Input {
+		return many("e0", 200, func(i int) any { // each removes a right, so that the persons are counted
+			removed := tx.RightTrade << (i / party.MaxKeys % 2)
+			return &tx.SetKeyRights{Key: Key("e0", i%party.MaxKeys).Public(), Rights: uint32(tx.AllRights &^ removed)}
+		})
+	})
 	add("RecoverKeys/firm", largeParties, func(w *World) Input {
 		return many("registry+ministry", largePartyCount, func(i int) any {
 			id := name("large", i)
