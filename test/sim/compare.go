@@ -159,6 +159,7 @@ func compareParties(v *state.View, m *model, d *differences) error {
 			k := &p.Keys[j]
 			keys = append(keys, k.Key.String())
 			d.equal("revoked: "+p.Id+" "+k.Key.String(), k.RevokedHeight != 0, m.owners[k.Key.String()].revoked)
+			d.equal("rights: "+p.Id+" "+k.Key.String(), k.Rights, uint32(m.owners[k.Key.String()].rights))
 		}
 		d.equal("keys of "+p.Id, strings.Join(keys, " "), strings.Join(want.keys, " "))
 		got := []any{p.Role, p.Name, p.Region, p.USCC, p.Sector, fmt.Sprint(p.MoreSectors), p.Contact, p.Restriction, p.ClosedHeight != 0}

@@ -118,11 +118,12 @@ func (m *model) prepare(o *tx.Prepare) verdict {
 	return fine
 }
 
-// acting are those keys that may act now.
+// acting are those keys that may act now, with the rights that they have kept.
 func (m *model) acting(keys []key) (all []key) {
 	for _, k := range keys {
 		if now := m.owners[k.text]; !now.revoked && now.valid(m.now) {
-			all = append(all, now)
+			k.rights = m.keptRights(k)
+			all = append(all, k)
 		}
 	}
 	return all
@@ -154,10 +155,10 @@ func (m *model) approve(o *tx.Approve) verdict {
 	fresh := false
 	p.signers = slices.Clone(p.signers)
 	for _, k := range m.own {
-		if k.rights&tx.RightApprove == 0 {
+		if m.keptRights(k)&tx.RightApprove == 0 {
 			continue
 		}
-		fresh = fresh || !slices.ContainsFunc(signers, func(s key) bool { return s.person == k.person })
+		fresh = fresh || !slices.ContainsFunc(signers, func(s key) bool { return s.person == k.person && s.changes == m.owners[s.text].changes })
 		p.signers = append(p.signers, k)
 	}
 	signers = m.acting(p.signers)

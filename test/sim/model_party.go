@@ -15,7 +15,7 @@ var partyAnswers = []answer{
 	to(func(_ *model, _ *tx.BringForwardPage) verdict { return refuse(tx.PageNotExpected) }),
 	to(func(_ *model, _ *tx.AbandonOpening) verdict { return refuse(tx.MissingCosignature) }),
 	to((*model).openAccount), to((*model).addKey), to((*model).revokeKey), to((*model).setParameter), to((*model).setPolicy), to((*model).recoverKeys),
-	to((*model).changeAccount), to((*model).restrict), to((*model).setGroup), to((*model).setKeyLimit),
+	to((*model).changeAccount), to((*model).restrict), to((*model).setGroup), to((*model).setKeyLimit), to((*model).setKeyRights),
 	to(func(_ *model, _ *tx.Refound) verdict { return refuse(tx.NotARefounding) }),
 	to(func(m *model, o *tx.SetProtocolVersion) verdict {
 		if o.Version != m.founding.ProtocolVersion+1 {
@@ -30,6 +30,7 @@ var partyKinds = []kind{
 	{7, (*workload).changeAccount, false}, {5, (*workload).restrict, false}, {2, (*workload).merge, false}, {2, (*workload).closeAccount, false},
 	{5, (*workload).prepare, false}, {7, (*workload).approve, false}, {2, (*workload).withdrawPrepared, false}, {4, (*workload).setParameter, false}, {2, (*workload).clock, false},
 	{2, (*workload).governance, false}, {2, (*workload).setGroup, false}, {3, (*workload).setKeyLimit, false},
+	{3, (*workload).setKeyRights, false},
 }
 
 // party is an account.
@@ -61,6 +62,7 @@ type key struct {
 	rights              tx.Right
 	from, until         tx.Instant
 	revoked             bool
+	changes             [5]int // how often each right was added or removed
 }
 
 func (k key) valid(at tx.Instant) bool { return at >= k.from && (k.until == 0 || at <= k.until) }
@@ -211,7 +213,7 @@ func (m *model) signed(r *state.Rule, keys []key) verdict {
 // needed is need, and for keys and policies the strictest.
 func (m *model) needed(p party, r *state.Rule) int {
 	switch r.Operation {
-	case "AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit", "RecoverKeys":
+	case "AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit", "SetKeyRights", "RecoverKeys":
 		return max(m.need(p, r), m.strictest(p))
 	}
 	return max(m.need(p, r), m.inherited(p, r.Operation))
@@ -394,15 +396,12 @@ func (m *model) revokeKey(o *tx.RevokeKey) verdict {
 	if k.revoked {
 		return refuse(tx.KeyRevoked)
 	}
-	left := slices.DeleteFunc(m.keysOf(p), func(other key) bool { return other.revoked || other.text == k.text })
+	left := m.otherKeys(p, k)
 	if len(left) == 0 {
 		return refuse(tx.LastKey)
 	}
-	if n, need := m.persons(left), m.strictest(p); n < need {
-		return refuse(tx.TooFewPersons, int64(n), int64(need))
-	}
-	if m.persons(left) < 2 && m.persons(slices.DeleteFunc(left, m.hasLimit)) == 0 {
-		return refuse(tx.TooFewPersons, 1, 2)
+	if v := m.keepsControl(p, left); v != fine {
+		return v
 	}
 	k.revoked = true
 	set(m, m.owners, k.text, k)

@@ -277,6 +277,18 @@ func (w *workload) seek(wanted func(operation string) bool) [][]byte {
 			}
 		}
 	}
+	// A day cannot be extended while one trade method runs until midnight.
+	if wanted("ExtendHours") {
+		day := w.m.today().Next()
+		shorten := func(name string) *tx.SetParameter {
+			return &tx.SetParameter{Name: name, Value: "09:30-15:00", From: day}
+		}
+		extend := ask("exchange", shorten("hours.listed"), shorten("hours.block"), shorten("hours.bidding"),
+			&tx.ExtendHours{Day: day, Until: 960, Document: "notice"})
+		if w.would(extend) {
+			return [][]byte{w.sign(extend)}
+		}
+	}
 	// Only an instrument that is not traded yet can be amended.
 	if wanted("AmendInstrument") {
 		n, from := len(w.m.instruments), w.m.today().Next()
