@@ -208,7 +208,7 @@ func TestSigningPageNamesRealIdentifiers(t *testing.T) {
 	e, err := edition.Compile(content)
 	must(t, err)
 	check(&tx.FileEvidence{Year: 2025, Month: 8, Readings: []tx.Reading{{Field: "fuels.bituminous.amount", Value: "104280"}}},
-		"提交月度存证：东湖热电", "烟煤/燃料消耗量 104280 吨")
+		"提交月度存证：东湖热电", "烟煤燃料消耗量 104,280吨")
 	for _, sector := range []tx.Sector{tx.Steel, tx.Cement, tx.Aluminium, tx.Power} {
 		n.submit("registry", "registry region", &tx.ChangeAccount{Party: "entity-1", Sector: sector, Document: sector.String()})
 		facility, month, year := e.Forms(sector)

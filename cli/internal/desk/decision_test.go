@@ -25,7 +25,7 @@ func TestGeneratedFormsPresetNoDecision(t *testing.T) {
 		f.Read(in)
 		for _, field := range f.Fields(page.English) {
 			name := r.Operation + "." + field.Name
-			if !slices.Contains(decisions, field.Control) || slices.Contains(additions, name) {
+			if !slices.Contains(decisions, field.Control) || field.Folded || slices.Contains(additions, name) {
 				continue
 			}
 			if n++; field.Value != "" || field.Control == page.Select && field.Options[0].Value != "" || in.Errors[field.Name] == "" {

@@ -97,6 +97,10 @@ func fileWithFindings(t *testing.T, look func(*person, shown, ...string) shown) 
 	sheet := "@" + filepath.Join(dir, "year.csv")
 	check := company.propose("zh/emissions/file/evidence", "sheet-content", sheet, "month", "3",
 		"attachments", "@"+filepath.Join(dir, "unit-1-2025-03.txt"))
+	open, _, _ := strings.Cut(mainText(look(company, check, "烟煤燃料消耗量 95,590吨").html), "哈希、公钥和编号")
+	if path := regexp.MustCompile(`fuels\.|[a-z]_[a-z]+`).FindString(open); path != "" {
+		t.Errorf("the page has the field path %q:\n%s", path, open)
+	}
 	look(company, company.post(check.path), "已提交3份", "项待答复", "须答复这些问题", "查看问题")
 }
 

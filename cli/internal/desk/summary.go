@@ -25,7 +25,8 @@ func (v *visit) summary(d *draft.Draft, effects ...page.Block) []page.Block {
 	}
 	reader.FoldLists = from.details != nil && operations[0].GetFileEvidence() != nil
 	blocks, technical := reader.Blocks(operations)
-	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks, effects, v.draftFiles(d))
+	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks,
+		v.emissionEffects(d), effects, v.draftFiles(d))
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}

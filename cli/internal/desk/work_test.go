@@ -200,9 +200,9 @@ func TestRuleResultsBesideTheCells(t *testing.T) {
 	attached := []string{"attachments", "@" + filepath.Join(dir, "unit-1-2025-01.txt")}
 	contains(t, file("zh", sheet), `未附上文件"unit-1-2025-01.txt"`)
 	contains(t, file("en", editedCopy(t, sheet, "hours,600,h", "hours,800,h"), attached...),
-		"hours 800 h Refused", "0 <= 800 <= 744")
+		"Hours of operation 800 h Refused", "0 <= 800 <= 744")
 	contains(t, file("zh", editedCopy(t, sheet, "heat,0,", "heat,5,"), attached...), "核对并签名",
-		"heat 5 GJ 将记为问题 存在供热的机组")
+		"供热量 5吉焦 将记为问题 存在供热的机组")
 
 	template := p.get("en/emissions/template?example=1")
 	trial := p.post("en/emissions/file/trial", "sheet-content", "@"+writeFile(t, "example.xlsx", template.html))
@@ -219,11 +219,11 @@ func TestRuleResultsBesideTheCells(t *testing.T) {
 	contains(t, file("zh", writeFile(t, "own.csv", "参数,1月\n发电量,5\n供热量,\n"), "data-year", "2025"),
 		"第3行，B", "缺少“供热量”")
 
-	// Browsers send no directories, so a name must stand for one path and one content.
+	// A single file stands for no path with a directory, and a name for one content.
 	twoPaths := editedCopy(t, editedCopy(t, sheet, "unit-1-2025-01.txt", "a/lab.pdf"), "unit-1-2025-01.txt", "b/lab.pdf")
 	attached = append(attached, "attachments", "@"+writeFile(t, "lab.pdf", "a"))
-	contains(t, file("en", twoPaths, attached...), `"b/lab.pdf" and "a/lab.pdf" are the same`)
-	contains(t, file("zh", twoPaths, append(attached, "attachments", "@"+writeFile(t, "lab.pdf", "b"))...), "内容不同的附件")
+	contains(t, file("en", twoPaths, attached...), `"a/lab.pdf" was not attached`, `"b/lab.pdf" was not attached`)
+	contains(t, file("zh", sheet, append(attached, "attachments", "@"+writeFile(t, "unit-1-2025-01.txt", "b"))...), "内容不同的附件")
 
 	n.run("ministry emission edition publish --year 2026 --document E-2", "region emission enrol entity-1 --year 2026 --document L-2")
 	contains(t, p.get("en/emissions/file/facilities").text(), "Download 2026, begun from the year before")
@@ -266,7 +266,7 @@ func TestProjectOwner(t *testing.T) {
 
 	values := writeFile(t, "values.csv", "year,name,value (kWh),备注\n2023,exported_mwh,3000000,a\n2023,imported_mwh,0,b\n")
 	contains(t, owner.propose("en/actions/PublishReport", "Project", "1", "From", "2023-01-01", "Until", "2023-12-31", "Body", "body",
-		"ReportSha256", document, "Years-content", "@"+values).text(), "Electricity exported: 3000 MWh", "How the table was read", "HIGH_OUTPUT")
+		"ReportSha256", document, "Years-content", "@"+values).text(), "Electricity exported: 3,000 MWh", "How the table was read", "HIGH_OUTPUT")
 	n.run("entity-1 ccer publish-report 1 --from 2023-01-01 --until 2023-12-31 --body body --report-file " + zeroHash + " --table " + values)
 	contains(t, owner.get("en/ccer").text(), "2023 Finding HIGH_OUTPUT: unusually many full-load hours")
 }

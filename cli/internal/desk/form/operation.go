@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/ccervalues"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/longtext"
@@ -96,6 +95,9 @@ func (o *Operation) Fields(l page.Language) (fields []page.Field) {
 		f := o.field(l, &slots[i])
 		f.Optional = slots[i].optional && f.Control != page.Checkbox
 		fields = append(fields, f)
+		if _, isTable := slots[i].value.Interface().([]tx.MonitoredYear); isTable {
+			fields = append(fields, TableOptions(l)...)
+		}
 	}
 	return fields
 }
@@ -254,10 +256,7 @@ func (in *Input) readFile(s *slot, terms *tx.PublishMethodology) {
 			in.Fail(name, "%v不是已签署的申报文件。", "%v is not a signed order.", file.Name)
 		}
 	case *[]tx.MonitoredYear:
-		var err error
-		if *to, in.Notes, err = ccervalues.Parse(terms, file.Name, file.Content); err != nil {
-			in.Fail(name, "%v", "%v", strings.Join(Problems(in.Language, err), " "))
-		}
+		*to = in.monitoredYears(name, file, terms)
 	}
 }
 
@@ -310,7 +309,9 @@ func newDirectory(parties []tx.Party) *directory {
 	d := &directory{parse.NewDirectory(parties), map[string][]*tx.Party{}}
 	for i := range parties {
 		key := parse.Key(parties[i].Name)
-		d.byName[key] = append(d.byName[key], &parties[i])
+		for _, key := range []string{key, key + parse.Key("("+parties[i].Id+")")} { // as pages print it
+			d.byName[key] = append(d.byName[key], &parties[i])
+		}
 	}
 	return d
 }

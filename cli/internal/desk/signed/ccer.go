@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/emissionname"
 	"carbonledger/tx"
 )
 
@@ -115,4 +116,24 @@ var inputs = map[string]page.Text{
 	"floor_m2":             text("建筑面积", "Floor area"),
 	"baseline_months":      text("基准期月数", "Months of the baseline"),
 	"hours_in_least_month": text("单月最少使用时长", "Hours of use in the lowest month"),
+}
+
+// moreUnits are the terms of the methodologies' units.
+var moreUnits = map[string]string{
+	"km": "千米", "m2": "平方米", "m3": "立方米", "ha": "公顷", "tCO2e": "吨二氧化碳当量", "tH2": "吨氢", "years": "年", "months": "个月",
+}
+
+func (r *Reader) withUnit(value, unit string) string {
+	if value == "" || unit == "" || unit == "1" {
+		return value
+	}
+	alternatives := strings.Split(unit, " or ")
+	for i := range alternatives {
+		terms := strings.Split(alternatives[i], "/")
+		for k, term := range terms {
+			terms[k] = cmp.Or(moreUnits[term], emissionname.Unit(term))
+		}
+		alternatives[i] = strings.Join(terms, "/")
+	}
+	return emissionname.Grouped(value) + " " + r.T(strings.Join(alternatives, "或"), unit)
 }
