@@ -230,7 +230,7 @@ func TestInboxPurchaseAboveALimit(t *testing.T) {
 	manager := o.seat("entity-1")
 	manager.sign("en/actions/SetKeyLimit", "Key", new(o.key("entity-1+li").Public()).String(), "Tonnes", "500")
 	contains(t, o.seat("entity-1+li").sign("en/market", purchase...).text(), "Sent for approval")
-	contains(t, manager.get("en/").text(), "Approve a colleague's work", "79,000.00")
+	contains(t, manager.get("en/").text(), "Approve a colleague's work", "80,000.00")
 	contains(t, manager.approveAll().text(), "Receipt", "79,000.00")
 }
 

@@ -27,8 +27,6 @@ func (v *visit) approvable(p *tx.Prepared) bool {
 	return p != nil && p.State == tx.PreparedWaiting && p.Lapses >= v.head.Time
 }
 
-func (v *visit) stillWaiting(id tx.ID) bool { return len(v.waiting(id[:])) > 0 }
-
 // returnSlip is the unsigned approval of a prepared transaction, the same at every desk. The ledger has no place for
 // the reason of a return, so the inbox records it as that of this request.
 func (v *visit) returnSlip(id tx.ID) inbox.Series {

@@ -120,14 +120,6 @@ func (s *Store) reroute(ctx context.Context, d *Draft, p Proposal, lists [][]tx.
 	return err
 }
 
-// TryOrder names an order and runs it dry, without keeping a draft. It returns the ledger's refusal, or nil.
-func (s *Store) TryOrder(ctx context.Context, order tx.Operation) (*tx.Rejection, error) {
-	d := Draft{ID: newID()}
-	*order.OrderReference() = namePrefix + d.ID
-	err := s.try(ctx, &d, tx.Body{Party: s.Party}, [][]tx.Operation{{order}})
-	return d.Refusal, err
-}
-
 // try gives a draft one part for each list, with the party and expiry of body, and runs it dry.
 func (s *Store) try(ctx context.Context, d *Draft, body tx.Body, lists [][]tx.Operation) error {
 	d.Parts = make([]Part, len(lists))
