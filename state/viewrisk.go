@@ -30,14 +30,16 @@ var riskParameters = []*rule.Parameter{
 // An entity without an obligation has no risk.
 func (v *View) Risks(year tx.Year, region, entity string, standing tx.Standing, after string, limit int) (all []tx.Risk, total int, next string, err error) {
 	defer rule.Recover(&err)
-	x := v.rules()
+	x, release := v.rulesForList()
+	defer release(&err)
 	deadline, err := v.deadline(year)
 	if err != nil {
 		return nil, notCounted, "", err
 	}
+	pays := payingVintages(x, year)
 	p := page[tx.Risk]{after: after, limit: limit}
 	for cursor, o := range eachObligation(v, year, obligationRecords(&p, &v.reader, year, region, entity, &err), &err) {
-		found := func() tx.Risk { return risk(x, o, deadline, v.freeReductions(x, o.Entity)) }
+		found := func() tx.Risk { return risk(x, o, pays, deadline, v.freeReductions(x, o.Entity)) }
 		if standing != tx.StandingUnspecified {
 			r := found()
 			if r.Standing != standing {
@@ -64,15 +66,24 @@ func (v *View) freeReductions(x *rule.Tx, party string) tx.Tonnes {
 	return free
 }
 
+// payingVintages returns the vintages that count for a year's obligation.
+func payingVintages(x *rule.Tx, year tx.Year) map[tx.Year]bool {
+	pays := map[tx.Year]bool{}
+	for _, i := range x.Chain.Instruments {
+		pays[i.Vintage] = compliance.Pays(x, i.Vintage, year)
+	}
+	return pays
+}
+
 // risk of one obligation: what is missing, and whether money can buy it in time.
-func risk(x *rule.Tx, o *tx.Obligation, deadline tx.Day, reductions tx.Tonnes) tx.Risk {
+func risk(x *rule.Tx, o *tx.Obligation, pays map[tx.Year]bool, deadline tx.Day, reductions tx.Tonnes) tx.Risk {
 	r := tx.Risk{Entity: o.Entity, Region: o.Region, Due: o.Due, Covered: o.Surrendered + o.Offset}
 	var price tx.Fen
 	var newest tx.Year
 	for _, i := range x.Chain.Instruments {
 		_, h := book.HoldingOf(x, o.Entity, i.Code)
 		r.Frozen = book.Capped(r.Frozen, h.Of[book.Frozen])
-		if !compliance.Pays(x, i.Vintage, o.Year) {
+		if !pays[i.Vintage] {
 			continue
 		}
 		_, a := compliance.AllocationOf(x, o.Entity, i.Code)
@@ -260,9 +271,10 @@ func (v *View) GroupPositions(year tx.Year, group, after string, limit int) (all
 
 func (v *View) groupPosition(x *rule.Tx, year tx.Year, name string, members []rule.Account) tx.GroupPosition {
 	g := tx.GroupPosition{Group: name, Members: uint32(len(members))}
+	pays := payingVintages(x, year)
 	for _, a := range members {
 		_, o := compliance.ObligationOf(x, year, a)
-		r := risk(x, &o, 0, v.freeReductions(x, o.Entity))
+		r := risk(x, &o, pays, 0, v.freeReductions(x, o.Entity))
 		g.Due, g.Covered, g.Usable = book.Capped(g.Due, r.Due), book.Capped(g.Covered, r.Covered), book.Capped(g.Usable, r.Usable)
 		g.Surplus = book.Capped(g.Surplus, max(0, r.Usable-max(0, r.Due-r.Covered)))
 		g.Deficit = book.Capped(g.Deficit, r.Gap)

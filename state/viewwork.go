@@ -61,8 +61,10 @@ func (s *meteredStore) Find(key []byte) ([]uint64, error) {
 
 // rules lets a query call the rules' functions. What they count, such as formulas, is part of the view's work.
 // A record is thus counted twice, which matches its cost: a snapshot lacks the buffer that blocks read from.
-func (v *View) rules() *rule.Tx {
-	x := newTx(v.at.chain, v.store, v.at.facts)
-	meterOf(v.store).Include(func() readwork.Work { return readwork.Work(x.Meter.Used()) })
+func (v *View) rules() *rule.Tx { return v.rulesOn(v.store) }
+
+func (v *View) rulesOn(store taped) *rule.Tx {
+	x := newTx(v.at.chain, store, v.at.facts)
+	meterOf(store).Include(func() readwork.Work { return readwork.Work(x.Meter.Used()) })
 	return x
 }
