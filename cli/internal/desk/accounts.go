@@ -56,7 +56,7 @@ func (v *visit) describeAccounts(t *page.Table) {
 		if name.Pick != "" && name.Account != "" { // the name itself ticks the box
 			name.Links = append(name.Links, page.Link{Text: v.T("单位详情", "About the company"), Href: v.companyLink(name.Account)})
 		}
-		t.Rows[i] = slices.Concat(row, []page.Cell{v.provinceCell(a.region), v.category(a.sectors...), {Text: a.creditCode}})
+		t.Rows[i] = append(row, v.provinceCell(a.region), v.category(a.sectors...), page.Cell{Text: a.creditCode})
 	}
 }
 

@@ -103,7 +103,7 @@ func (v *visit) parties() []tx.Party {
 	}
 	v.desk.mu.Lock()
 	defer v.desk.mu.Unlock()
-	v.desk.names, v.desk.namesRead, v.namesFresh = names, time.Now(), true
+	v.desk.names, v.desk.namesRead, v.names, v.namesFresh = names, time.Now(), names, true
 	return all
 }
 
@@ -117,16 +117,19 @@ type accountName struct {
 }
 
 func (v *visit) account(id string) accountName {
-	lookup := func() (accountName, bool) {
+	if v.names == nil {
+		v.desk.mu.Lock()
+		if time.Since(v.desk.namesRead) < namesLifetime {
+			v.names = v.desk.names
+		}
+		v.desk.mu.Unlock()
+	}
+	found, ok := v.names[id]
+	if !ok && !v.namesFresh && id != "" {
+		v.parties()
 		v.desk.mu.Lock()
 		defer v.desk.mu.Unlock()
-		found, ok := v.desk.names[id]
-		return found, ok && time.Since(v.desk.namesRead) < namesLifetime
-	}
-	found, current := lookup()
-	if !current && !v.namesFresh && id != "" {
-		v.parties()
-		found, _ = lookup()
+		found = v.desk.names[id] // an old name, if the query failed
 	}
 	return found
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
 )
 
 var lowerWord = regexp.MustCompile(`[a-z]+`)
@@ -25,12 +26,14 @@ func (v *visit) table(title, columns page.Text) *page.Table {
 
 // category returns a cell with the names of enumeration values or terms, by which a list can be filtered.
 func (v *visit) category(values ...any) (c page.Cell) {
-	var labels []string
-	for _, value := range values {
-		labels = append(labels, v.Label(value))
-		c.Categories = append(c.Categories, page.Option{Value: page.English.Term(value), Label: v.Label(value)})
+	for i, value := range values {
+		name := term.Of(value)
+		label := page.Text(name.Label()).In(v.Language)
+		if i > 0 {
+			c.Text += v.T("、", ", ")
+		}
+		c.Text, c.Categories = c.Text+label, append(c.Categories, page.Option{Value: name.EN, Label: label})
 	}
-	c.Text = strings.Join(labels, v.T("、", ", "))
 	return c
 }
 

@@ -39,7 +39,12 @@ func showStatement(v *visit) *page.Page {
 		return p
 	}
 	m := v.movements(from, to)
-	if p.Add(v.balancesTable(m)); v.is(traders...) {
+	balances := v.balancesTable(m)
+	balances.Title = v.T("截至%v的余额", "Balances up to %v", cmp.Or(to, v.head.Day)) // the form is not printed
+	if from != 0 {
+		balances.Title = v.T("%v至%v的余额", "Balances from %v to %v", from, cmp.Or(to, max(from, v.head.Day)))
+	}
+	if p.Add(balances); v.is(traders...) {
 		p.Add(v.pastTrades(within, from != 0 || v.in.Values.Get("trades.q") != "" || v.in.Values.Has(downloadKey)))
 	}
 	v.addOwnCorrections(p, within)

@@ -34,6 +34,8 @@ type visit struct {
 	report []page.Block
 	// answered is set once the response is written.
 	answered bool
+	// names is the desk's map of accounts, which is replaced but never changed.
+	names map[string]accountName
 	// namesFresh is set once this visit has read the accounts' names.
 	namesFresh bool
 	// attachedAs has, for the name of each attachment, the path by which a spreadsheet first named it.

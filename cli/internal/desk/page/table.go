@@ -72,11 +72,20 @@ func NewTable(title, columns string) *Table {
 // Row adds a row. Amounts are written without their unit, which belongs in the column's heading.
 func (t *Table) Row(values ...any) { t.Rows = append(t.Rows, cells(values)) }
 
+// accountDetails is how many cells are later added to a row that an account names. Room for them saves copying it.
+const accountDetails = 3
+
 // Total sets the row below the table.
 func (t *Table) Total(values ...any) { t.Totals = cells(values) }
 
 func cells(values []any) []Cell {
-	row := make([]Cell, len(values))
+	room := 0
+	if len(values) > 0 {
+		if name, ok := values[0].(Cell); ok && name.Account != "" {
+			room = accountDetails
+		}
+	}
+	row := make([]Cell, len(values), len(values)+room)
 	for i, value := range values {
 		switch v := value.(type) {
 		case Cell:
