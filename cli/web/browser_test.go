@@ -144,7 +144,7 @@ func questions(t *testing.T, url string) {
 		{"What did the exchange publish that day?", "2024-12-31", "全国碳市场综合价格行情为"},
 		{"Has my province done its duty?", "履约", "aria-label=\"湖北 100.0 %\""},
 		{"Has this company?", "履约|湖北省", "湖北省 1520</a></th><td>已足额清缴"},
-		{"What did this company emit?", "企业|北京市 0001", "经核查排放量"},
+		{"What did this company emit?", "重点排放单位|北京市 0001", "经核查排放量"},
 		{"How much CCER was used?", "履约", "6,470,000"},
 		{"How far may a price move?", "信息公开", "price.limit.listed"},
 		{"Where is all of it for Excel?", "数据", "/data/obligations.csv"},

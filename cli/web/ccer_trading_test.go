@@ -70,7 +70,7 @@ func TestCCERBook(t *testing.T) {
 		"court freeze F-2 --holder entity-1 --instrument CEA23 --tonnes 500", "timekeeper clock set 2024-01-03T15:00:00+08:00")
 	closed := site(t, s)
 	pageShows(t, closed+"/en/ccer/trading", "The market is closed", "No sell orders", "16 Listed failed 10:00:00 91.00 15 Listed 10")
-	pageShows(t, closed+"/trading", "CEA23 79.00 500 挂牌 交收失败")
+	pageShows(t, closed+"/trading", "CEA23 79.00 500 挂牌协议 交收失败")
 	for _, path := range []string{"/", "/days/2024-01-03", "/trading"} {
 		if page := pageShows(t, closed+path, "CEA23"); strings.Contains(page, "WIND-1") || strings.Contains(page, "91.00") {
 			t.Errorf("%s shows CCER trades", path)

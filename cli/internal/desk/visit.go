@@ -38,8 +38,6 @@ type visit struct {
 	names map[string]accountName
 	// namesFresh is set once this visit has read the accounts' names.
 	namesFresh bool
-	// attachedAs has, for the name of each attachment, the path by which a spreadsheet first named it.
-	attachedAs map[string]string
 }
 
 var errNoPage = errors.New("there is no such page")
