@@ -2,6 +2,7 @@ package desk
 
 import (
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
@@ -150,11 +151,29 @@ func submitAction(v *visit) {
 	if f := v.operationForm(); f != nil && commands[f.Rule.Operation] == "" {
 		f.Methodology = v.enteredMethodology()
 		op, from := f.Read(v.in), v.newOrigin()
-		if notes := v.in.Notes; len(notes) > 0 {
-			from.details = func(v *visit) []page.Block {
-				return []page.Block{&page.Message{Title: v.T("表格读取说明", "How the table was read"), Lines: form.Notes(v.Language, notes)}}
-			}
-		}
+		from.details = v.inputDetails()
 		v.proposeFor(v.self.Id, []tx.Operation{op}, from)
+	}
+}
+
+// inputDetails shows what an operation does not keep of its form: how a table was read, and the names of the files of
+// which only a hash is signed. With a document service, the page lists the files anyway.
+func (v *visit) inputDetails() func(*visit) []page.Block {
+	var names []string
+	for field, files := range v.in.Files {
+		if strings.HasSuffix(field, "Sha256") && len(files) > 0 && v.desk.config.Documents == nil {
+			names = append(names, files[0].Name)
+		}
+	}
+	slices.Sort(names)
+	notes := v.in.Notes
+	return func(v *visit) (blocks []page.Block) {
+		if len(names) > 0 {
+			blocks = append(blocks, page.Facts{{Label: v.T("所选文件", "Files chosen"), Value: strings.Join(names, "\n")}})
+		}
+		if len(notes) > 0 {
+			blocks = append(blocks, &page.Message{Title: v.T("表格读取说明", "How the table was read"), Lines: form.Notes(v.Language, notes)})
+		}
+		return blocks
 	}
 }

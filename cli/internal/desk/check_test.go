@@ -110,7 +110,9 @@ func mainText(html string) string {
 }
 
 var (
-	latinWord = regexp.MustCompile(`[A-Za-z][\w.-]+`)
+	filledText = regexp.MustCompile(`文本\d+号`)
+	notEnglish = regexp.MustCompile(`\p{Han}|%!`)
+	latinWord  = regexp.MustCompile(`[A-Za-z][\w.-]+`)
 	// nodeErrors quote why a node cannot preview a made-up transaction.
 	nodeErrors = regexp.MustCompile(`(?s)<strong>(无法显示此业务的后果|未能核对监测数据序列).*?</div>`)
 	// untranslatable are hashes, codes, and the abbreviations that Chinese regulations use.
@@ -165,7 +167,7 @@ func TestSigningPageShowsEveryField(t *testing.T) {
 				}
 				if l == page.Chinese {
 					onlyChinese(t, r.Operation, mainText(nodeErrors.ReplaceAllString(html, "")))
-				} else if rest := regexp.MustCompile(`文本\d+号`).ReplaceAllString(text, ""); regexp.MustCompile(`\p{Han}|%!`).MatchString(rest) {
+				} else if notEnglish.MatchString(filledText.ReplaceAllString(text, "")) {
 					t.Errorf("%s: the English page has Chinese, or lacks a value:\n%s", r.Operation, text)
 				}
 			}
@@ -243,7 +245,8 @@ func TestSigningPageNamesRealIdentifiers(t *testing.T) {
 		check(project, m.ChineseName, "华东")
 	}
 
-	family := strings.NewReplacer("OPERATION", "Surrender", "INSTRUMENT", "CEA23", "YEAR", "2025", "DAY", "2025-03-31", "REGION", "entity-1")
+	family := strings.NewReplacer("OPERATION", "Surrender", "INSTRUMENT", "CEA23", "YEAR", "2025",
+		"DAY", "2025-03-31", "REGION", "entity-1")
 	for _, p := range state.Parameters() {
 		check(&tx.SetParameter{Name: family.Replace(p.Name), Value: p.Default})
 	}

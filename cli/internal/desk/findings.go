@@ -2,6 +2,7 @@ package desk
 
 import (
 	"fmt"
+	"slices"
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/internal/fileref"
@@ -35,6 +36,8 @@ func (v *visit) addOwnFindings(a *agenda, firm string, year tx.Year) {
 	for _, f := range v.findings(year, firm, true) {
 		if f.Answered != 0 {
 			answered++
+		} else if a.begun("AnswerFinding", "Year", year, "Finding", f.Number) {
+			v.addBegun(a, v.task(v.T("答复%[2]v年度第%[1]v号问题", "Answer finding %v for %v", f.Number, year), "", "", answerBy(&f)))
 		} else if unanswered++; due == 0 || answerBy(&f) < due {
 			due = answerBy(&f)
 		}
@@ -55,7 +58,9 @@ func (v *visit) addOwnFindings(a *agenda, firm string, year tx.Year) {
 
 func (v *visit) addFindings(a *agenda) {
 	for _, year := range v.dataYears() {
-		open, answered := v.findings(year, "", true), 0
+		open, answered := slices.DeleteFunc(v.findings(year, "", true), func(f tx.Finding) bool {
+			return a.begun("CloseFinding", "Year", year, "Entity", f.Entity, "Finding", f.Number)
+		}), 0
 		for i := range open {
 			if open[i].Answered != 0 {
 				answered++

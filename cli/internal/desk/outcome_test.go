@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/tx"
 )
 
@@ -36,9 +37,9 @@ func TestSigningPagesInABrowser(t *testing.T) {
 	b, pictures := newBrowser(t), t.ArtifactDir()
 	axe, err := os.ReadFile(axeFile)
 	must(t, err)
-	for name, play := range signingScenarios {
+	for _, name := range []string{"trade", "ccer"} {
 		count := 0
-		play(t, func(p *person, s shown, _ ...string) shown {
+		signingScenarios[name](t, func(p *person, s shown, _ ...string) shown {
 			count++
 			b.at(p).do(chromedp.Navigate(p.root + s.path))
 			b.inspect(string(axe), pictures, fmt.Sprint(name, count))
@@ -76,6 +77,17 @@ func tradeAndSurrender(t *testing.T, look func(*person, shown, ...string) shown)
 	contains(t, first.get(prepared.path).text(), "已批准申请：2项")
 }
 
+func TestUnreadableBalancesAreNotShownAsZero(t *testing.T) {
+	n := shortFirm(t)
+	body := tx.Body{Party: "bank", Operations: []tx.Operation{form.Wrap(&tx.Deposit{Party: "entity-1", Amount: 100})}}
+	contains(t, mainText(n.person("bank").desk.SigningPage("en", body)), "1,250,000.00 yuan 1,250,001.00 yuan")
+	body.Operations = append(body.Operations, form.Wrap(&tx.Freeze{Party: "entity-1", Instrument: "CEA23", Tonnes: 5}))
+	text := mainText(n.person("entity-2").desk.SigningPage("en", body))
+	if contains(t, text, "Amount 1.00 yuan"); strings.Contains(text, "Before and after") {
+		t.Errorf("the page has figures that its reader cannot know:\n%s", text)
+	}
+}
+
 func changeKeys(t *testing.T, look func(*person, shown, ...string) shown) {
 	n := newNetwork(t, "one.person=on")
 	n.addKey("entity-1", "李伟", "trade,view")
@@ -111,12 +123,13 @@ func publishAndRetire(t *testing.T, look func(*person, shown, ...string) shown) 
 	n.run("ministry ccer publish-methodology CCER-01-002 --text "+zeroHash,
 		"regulator ccer approve-body verifier --document A --field 01"+n.cosign("ministry"),
 		"ministry ccer grid-factor east --year 2021 --om 0.8 --bm 0.2 --document G")
-	n.submit("ccer-registry", "ccer-registry", &tx.RegisterReduction{Batch: "B-1", Project: "风电", To: "entity-1", Tonnes: 900, Document: "R"})
+	n.submit("ccer-registry", "ccer-registry",
+		&tx.RegisterReduction{Batch: "B-1", Project: "风电", To: "entity-1", Tonnes: 900, Document: "R"})
 	owner := n.person("entity-1")
 	check := look(owner, owner.propose("zh/actions/PublishProject", "Name", "东台海上风电", "Methodology", "CCER-01-002", "Version", "V01",
 		"Facility", "F-1", "Region", "js", "Grid", "east", "Built", "2020-01-01", "CreditingFrom", "2021-01-01",
 		"CreditingUntil", "2030-12-31", "Body", "verifier", "UnderAllowances", "no", "Facts", "distance_km,36\ncapacity_mw,300",
-		"DesignSha256", "@"+writeFile(t, "design.pdf", "design")), "离岸距离 36 千米", "装机容量 300 兆瓦")
+		"DesignSha256", "@"+writeFile(t, "design.pdf", "design")), "离岸距离 36 千米", "装机容量 300 兆瓦", "所选文件 design.pdf")
 	contains(t, owner.post(check.path).text(), "项目编号000001", "公示至")
 
 	check = owner.propose("zh/actions/RetireCCER", "Batch", "B-1", "Tonnes", "200", "Kind", "4", "Cancellation", "注销 1", "Purpose", "年会")

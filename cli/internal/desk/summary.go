@@ -81,6 +81,9 @@ func (v *visit) totals(operations []tx.Operation) (facts page.Facts) {
 			if fact.Label = v.T("合计", "Total"); len(all) > 1 {
 				fact.Label = v.T("%v合计", "%v", t.label)
 			}
+			if t.atLimit {
+				fact.Note = v.T("按限价计算，实际成交价可能更优。", "At the limit price. The prices that you get may be better.")
+			}
 			facts = append(facts, fact)
 		}
 	}
@@ -174,6 +177,7 @@ type total struct {
 	label         string
 	count         int
 	tonnes, money big.Int
+	atLimit       bool
 }
 
 func (t *total) add(op *tx.Operation) {
@@ -221,7 +225,7 @@ func (v *visit) addUp(operations []tx.Operation) (totals []*total) {
 		}
 		at := slices.IndexFunc(totals, func(t *total) bool { return t.label == label })
 		if at < 0 {
-			at, totals = len(totals), append(totals, &total{label: label})
+			at, totals = len(totals), append(totals, &total{label: label, atLimit: op.GetTakeBest() != nil})
 		}
 		totals[at].add(op)
 	}

@@ -39,7 +39,8 @@ func (r *Reader) Blocks(operations []tx.Operation) (blocks []page.Block, technic
 	blocks = append(blocks, shared)
 	for _, s := range sections {
 		if len(sections) > 1 {
-			blocks = append(blocks, page.Heading(s.verb), slices.DeleteFunc(s.facts, func(f page.Fact) bool { return slices.Contains(shared, f) }))
+			blocks = append(blocks, page.Heading(s.verb),
+				slices.DeleteFunc(s.facts, func(f page.Fact) bool { return slices.Contains(shared, f) }))
 		}
 		blocks = append(blocks, s.blocks...)
 	}

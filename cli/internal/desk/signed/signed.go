@@ -142,7 +142,8 @@ func (r *Reader) fields(p *place, label string, v reflect.Value) record {
 		}
 	case tx.FileDigest:
 		if x.Size() > 0 {
-			f.value, f.technical = x.Name, r.T("%v，%v字节，SHA-256 %v", "%v, %v bytes, SHA-256 %v", x.Name, x.Length, hex.EncodeToString(x.Sha256))
+			f.value = x.Name
+			f.technical = r.T("%v，%v字节，SHA-256 %v", "%v, %v bytes, SHA-256 %v", x.Name, x.Length, hex.EncodeToString(x.Sha256))
 		}
 	case tx.FiledValue:
 		f.pairs = []field{r.filed(p, x.Field, x.Value)}
