@@ -114,7 +114,8 @@ func (v *visit) applicationsTable(party string) *page.Table {
 
 // addOwnApplications lists what waits for a decision, and what was refused lately.
 func (v *visit) addOwnApplications(a *agenda) {
-	for _, app := range v.applications(api.ListApplicationsRequest{Applicant: v.self.Id}) {
+	all := v.applications(api.ListApplicationsRequest{Applicant: v.self.Id})
+	for _, app := range all {
 		task := page.Task{Link: page.Link{Text: v.subject(&app), Href: v.link("account")}}
 		task.Detail = v.T("%v %v，%v提交。", "%[2]v of %[1]v, submitted on %[3]v.", app.Instrument+app.Batch,
 			app.Tonnes, app.Submitted)
@@ -122,7 +123,7 @@ func (v *visit) addOwnApplications(a *agenda) {
 		case app.State == tx.ApplicationSubmitted:
 			task.Status, task.Tone = v.T("待审核", "Waiting for a decision"), page.Waiting
 			a.waiting = append(a.waiting, task)
-		case app.State == tx.ApplicationRefused && app.Decided >= v.daysAgo(soon):
+		case app.State == tx.ApplicationRefused && app.Decided >= v.daysAgo(soon) && !a.appliedAgain(&app, all):
 			task.Detail += " " + app.Remark
 			task.Status, task.Tone = v.Label(app.State), page.Bad
 			a.todo = append(a.todo, task)

@@ -1,6 +1,8 @@
 package desk
 
 import (
+	"slices"
+
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
@@ -19,6 +21,9 @@ func (v *visit) addBiddingApplications(a *agenda) {
 	if v.head.ProtocolVersion >= 3 { // before that, a validator may run a release without this list
 		v.fail(err)
 	}
+	waiting = slices.DeleteFunc(waiting, func(s tx.BiddingSession) bool {
+		return a.begun("ScheduleBidding", "Session", s.Session) || a.begun("AnnounceBidding", "Session", s.Session)
+	})
 	if len(waiting) > 0 {
 		a.todo = append(a.todo, page.Task{Link: page.Link{
 			Text: v.T("待处理的单向竞价申请：%v项", "Bidding applications that wait for you: %v", len(waiting)), Href: v.link("bidding"),

@@ -43,7 +43,7 @@ func showCompany(v *visit) *page.Page {
 		if risk == nil || !v.is(supervisors...) {
 			return v.notFound()
 		}
-		return v.reminder(a, risk, year, due)
+		return v.reminder(a, year, due)
 	}
 	p := &page.Page{Caption: v.Label(a.Role), Title: cmp.Or(a.Name, a.Id)}
 	p.Add(v.accountFacts(a))
@@ -200,15 +200,10 @@ func (v *visit) fineRange(firm string, year tx.Year) string {
 }
 
 // reminder is a letter to print. It is not recorded on the ledger.
-func (v *visit) reminder(firm *tx.Party, r *tx.Risk, year tx.Year, due tx.Day) *page.Page {
+func (v *visit) reminder(firm *tx.Party, year tx.Year, due tx.Day) *page.Page {
 	p := &page.Page{Caption: v.self.Name,
 		Title: v.T("关于%v年度配额清缴的提醒函", "Reminder: surrender of allowances for %v", year)}
-	body := v.T("截至%v，你单位%v年度应清缴配额%v，已清缴%v，待审核%v，尚有%v未申请清缴。",
-		"As of %v, your obligation for %v is %v. You have surrendered %v and applied to surrender %v, which leaves %v.",
-		v.head.Day, year, r.Due, r.Covered, r.Submitted, max(0, r.Due-r.Covered-r.Submitted))
-	if r.Gap > 0 {
-		body += v.T("你单位现有配额不足，缺口为%v。", " Your allowances fall short by %v.", r.Gap)
-	}
+	body := v.reminderText(firm, year)
 	if due != 0 {
 		body += v.T("清缴期限为%v。", " The deadline is %v.", due)
 	}
