@@ -18,14 +18,18 @@ import (
 // emissionEffects shows the tonnes that follow from a draft's operations but do not stand in them. It needs only the
 // operations and the ledger, so every signer sees the same. Where it cannot compute a result, it says so.
 func (v *visit) emissionEffects(d *draft.Draft) (blocks []page.Block) {
+	if d.Refusal != nil || d.State == draft.Unconfirmed { // nothing can be signed, and perhaps no node answers
+		return nil
+	}
 	party, operations := d.Parts[0].Body.Party, effective(d)
-	failed := v.err
+	defer func(earlier error) { v.err = earlier }(v.err)
 	try := func(show func() []page.Block) {
-		if shown := show(); v.err == failed {
+		v.err = nil
+		if shown := show(); v.err == nil {
 			blocks = append(blocks, shown...)
 		} else {
 			_, cause := v.explainError(v.err)
-			v.err, blocks = failed, append(blocks, v.noResult(cause.Title)...)
+			blocks = append(blocks, v.noResult(cause.Title)...)
 		}
 	}
 	for i := range operations {

@@ -193,10 +193,21 @@ func TestEmissionTablesAgreeWithTheirCommands(t *testing.T) {
 		"actions/SubmitVerification", "Entity entity-1 Year 2025 File @" + sheet}
 	for line, refusal := range map[string][]string{
 		"unit-1,8月,烟煤燃料消耗量,11。5万吨,盘点": nil, "unit-1,year,biomass_share,5%,Count": nil, "unit-1,设施,装机容量,66万千瓦,铭牌": nil,
-		"unit-1,8,heat,remove,None": nil, "unit-1,13,heat,1,Count": {"not a period"}, "unit-1,8,heat,1MWh,Count": {"not a unit that applies"},
+		"unit-1,8.0,heat,remove,None": nil, "unit-1,13,heat,1,Count": {"not a period"}, "unit-1,8,heat,1MWh,Count": {"not a unit that applies"},
 	} {
 		file := writeFile(t, "corrections.csv", "设施,期间,参数,数值,理由\n"+line)
 		verify.with("", "sheet-content @FILE").agree(t, file, refusal...)
 		verify.with("", "Corrections "+line).agree(t, file, refusal...)
 	}
+}
+
+func TestMonitoredValuesAgreeWithTheirCommand(t *testing.T) {
+	t.Parallel()
+	n := projectNetwork(t)
+	r := tableReader{n, n.person("entity-1"),
+		"ccer publish-report 1 --from 2022-01-01 --until 2022-12-31 --body body --report-file FILE --table FILE", "actions/PublishReport",
+		"Project 1 From 2022-01-01 Until 2022-12-31 Body body ReportSha256 @FILE Years-content @FILE"}
+	file := writeFile(t, "values.csv", "年度,参数,数值,单位,联系人\n2022,exported_mwh,100。5,万千瓦时,李伟\n2022,imported_mwh,0,,\n")
+	r.agree(t, file, `unknown column "联系人"`)
+	r.with("--ignore-column 联系人", "ignore-column 联系人").agree(t, file)
 }

@@ -78,6 +78,7 @@ func Month(s string) (year tx.Year, month int, err error) {
 		year, err = Year(parts[1])
 		text = strings.Join(parts[2:], "")
 	}
+	text = strings.TrimSuffix(text, ".0") // as programs export whole numbers
 	for m := 1; m <= 12 && err == nil; m++ {
 		name := strings.ToLower(time.Month(m).String())
 		if strings.TrimPrefix(text, "0") == strconv.Itoa(m) || text == chineseMonths[m-1] || text == name || text == name[:3] {
