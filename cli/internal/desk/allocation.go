@@ -54,7 +54,9 @@ func (v *visit) drawnTableLink(t *tx.AllocationTable) page.Link {
 func (v *visit) addDrawnTables(a *agenda) {
 	for _, year := range v.dataYears() {
 		for _, t := range v.drawnTables(year, 0) {
-			if link := v.drawnTableLink(&t); t.Issued == 0 {
+			if link := v.drawnTableLink(&t); t.Issued == 0 && a.begun("IssueTable", "Year", t.Year, "Table", t.Number) {
+				v.addBegun(a, v.task(v.T("签发%v", "Issue: %v", link.Text), "", "", 0))
+			} else if t.Issued == 0 {
 				a.todo = append(a.todo, v.task(v.T("签发%v", "Issue: %v", link.Text), link.Href,
 					v.name(t.Region)+v.T("，", ", ")+v.Show(tableTonnes(&t)), 0))
 			}

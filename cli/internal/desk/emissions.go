@@ -171,7 +171,7 @@ func (v *visit) addEmissionSteps(a *agenda) {
 		all := v.progress(year)
 		for _, s := range steps {
 			at := slices.DeleteFunc(slices.Clone(all), func(p tx.EmissionProgress) bool { return p.Next != s.id })
-			if len(at) > 0 && v.is(s.by) {
+			if at = v.withoutBegunSteps(a, year, s, at); len(at) > 0 && v.is(s.by) {
 				a.todo = append(a.todo, v.stepTask(year, s, at))
 			}
 		}
