@@ -144,7 +144,7 @@ func (v *visit) chosenDrawnTable() *tx.AllocationTable {
 
 func (v *visit) drawnRows(t *tx.AllocationTable) *page.Table {
 	rows := v.table(text("分配明细（吨）", "Rows of the table (tonnes)"),
-		text("单位|本次发放|核定配额|经核查排放量|发放至", "Firm|To issue|Allocation|Verified emissions|Issued to"))
+		text("单位|本次发放|核定配额|经核查排放量|发放至", "Company|To issue|Allocation|Verified emissions|Issued to"))
 	for _, r := range t.Rows {
 		to := v.T("单位账户", "The company")
 		if r.Entry.ToProvince {

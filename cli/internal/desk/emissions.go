@@ -205,7 +205,7 @@ func showEmissions(v *visit) *page.Page {
 	v.addYearTabs(p, "emissions", years, year)
 	t := v.table(text("列入名录的单位", "Enrolled companies"),
 		text("单位|下一步|期限|已存证月数|未关闭问题|报告排放量（吨）|核查排放量（吨）",
-			"Firm|Next step|Due|Months filed|Open findings|Reported (t)|Verified (t)"))
+			"Company|Next step|Due|Months filed|Open findings|Reported (t)|Verified (t)"))
 	var ready []string
 	for _, f := range v.progress(year) {
 		if wanted := v.in.Values.Get("step"); wanted == "" || wanted == f.Next {
