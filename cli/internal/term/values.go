@@ -171,7 +171,7 @@ var market = map[any]Text{
 	tx.NotHeldSuspended:    {"暂停交易", "trading suspended"},
 
 	tx.PhaseOpen:    {"开市", "open"},
-	tx.PhaseBreak:   {"盘中休市", "break"},
+	tx.PhaseBreak:   {"盘间休市", "break"},
 	tx.PhaseClosed:  {"已收市", "closed"},
 	tx.PhaseSettled: {"已交收", "settled"},
 
@@ -191,7 +191,7 @@ var market = map[any]Text{
 	tx.FeedClose:      {"收市", "close"},
 	tx.FeedExtension:  {"延长交易时间", "extension"},
 	tx.FeedFailure:    {"交收失败", "failed settlement"},
-	tx.FeedBreak:      {"盘中休市", "break"},
+	tx.FeedBreak:      {"盘间休市", "break"},
 
 	tx.EventPlaced:     {"已申报", "placed"},
 	tx.EventFilled:     {"已成交", "filled"},
@@ -254,7 +254,7 @@ var network = map[any]Text{
 	tx.RefoundDrill: {"多数节点丧失后重建", "refounded after the loss of a majority"},
 
 	tx.WorkOpenDay:         {"开市", "opening of the day"},
-	tx.WorkMarkBreak:       {"盘中休市", "trading break"},
+	tx.WorkMarkBreak:       {"盘间休市", "trading break"},
 	tx.WorkCloseDay:        {"收市", "close of the day"},
 	tx.WorkSettlePart:      {"分批交收", "partial settlement"},
 	tx.WorkSettleDay:       {"日终交收", "settlement of the day"},
