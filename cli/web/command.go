@@ -30,7 +30,7 @@ import (
 // NewCommand makes the command that serves the public site.
 func NewCommand(g *access.Flags) *cobra.Command {
 	var listen, cert, key string
-	var logs, proxies []string
+	var logs, proxies, publicAPI, publicDocuments []string
 	cmd := &cobra.Command{
 		Use:   "web",
 		Short: "Serve the public site: market, compliance, disclosure, data, and a check of receipts",
@@ -42,7 +42,8 @@ The site queries the nodes of --api as an unauthenticated client. It has no key 
 stores nothing. It keeps one waiting request at the nodes, however many visitors it has,
 and renders a page once for each ledger state. With --genesis it also shows the log and
 verifies receipts. With --documents it links public files, such as project designs, and
-passes them on from the document service.
+passes them on from the document service. With --public-api it offers the network file
+that a desk loads at its first start.
 
 For trading programs it relays /v1/market/feed from one stream of a validator, and serves
 the order books at /v1/market/books and /v1/market/book/INSTRUMENT.
@@ -64,6 +65,9 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 					return err
 				}
 				s.Founding = &f
+			}
+			if err := s.describeNetwork(cmd, g, publicAPI, publicDocuments); err != nil {
+				return err
 			}
 			log := access.AsService(cmd, slog.LevelInfo, false)
 			s.logger = log
@@ -88,6 +92,9 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 	f.StringSliceVar(&logs, "log", nil, "`URL` or NAME=URL of the transparency log (a node's --http-listen); of several, the first that answers is used")
 	f.StringSliceVar(&proxies, "trusted-proxy", nil,
 		"IP `ADDRESS` or CIDR range of a reverse proxy whose X-Forwarded-For header names the client, for the market feed's limits")
+	f.StringSliceVar(&publicAPI, "public-api", nil,
+		"`HOST:PORT` or NAME=HOST:PORT at which desks reach the validators; publishes them and --genesis in the network file")
+	f.StringSliceVar(&publicDocuments, "public-documents", nil, "`URL` at which desks reach the document service, for the network file")
 	f.StringVar(&cert, "tls-cert", "", "PEM `FILE` with the site's certificate")
 	f.StringVar(&key, "tls-key", "", "PEM `FILE` with its key")
 	cmd.MarkFlagsRequiredTogether("tls-cert", "tls-key")

@@ -179,9 +179,13 @@ func (v *view) Practice() bool {
 	if v.Head == nil {
 		return v.Cities != nil
 	}
-	// "init --all" and the recovery drill give their networks these ids.
 	chain := &v.Head.Chain
-	return chain.ScriptClock || chain.FreeTransfers || chain.ChainId == "test" || strings.HasPrefix(chain.ChainId, "drill-")
+	return isPractice(chain.ChainId, chain.ScriptClock || chain.FreeTransfers)
+}
+
+func isPractice(chainID string, testRules bool) bool {
+	// "init --all" and the recovery drill give their networks these ids.
+	return testRules || chainID == "test" || strings.HasPrefix(chainID, "drill-")
 }
 
 // cache keeps pages that were made, so that a thousand visitors cost no more than one.

@@ -34,6 +34,8 @@ type Site struct {
 	Logs []*remote.Log
 	// Documents is the service from which the site passes on public files; nil for a site without links to files.
 	Documents *documents.Client
+	// NetworkFile is what desks load at their first start; nil for none. It needs Founding.
+	NetworkFile []byte
 	// Cities are those of a network that runs for show, Turn cuts the power of one or gives it back;
 	// both are nil on every other site.
 	Cities func() []City
@@ -133,6 +135,7 @@ func (s *Site) Handler() http.Handler {
 	mux.HandleFunc("GET /en", func(w http.ResponseWriter, r *http.Request) { redirect(w, r, "/en/", http.StatusMovedPermanently) })
 	mux.HandleFunc("GET /static/", serveAsset)
 	s.marketRelay().Register(mux)
+	mux.HandleFunc("GET /network.json", s.serveNetworkFile)
 	mux.HandleFunc("GET /data/{list}", s.download)
 	mux.HandleFunc("GET /log/{path...}", s.handOn)
 	mux.HandleFunc("POST /verify/certificate", s.compare)
