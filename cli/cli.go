@@ -30,11 +30,19 @@ import (
 	"carbonledger/cli/terminal"
 	"carbonledger/cli/web"
 
+	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
 )
 
 // Run executes one command line and returns the exit code.
 func Run(args []string, in io.Reader, out, errOut io.Writer) int {
+	if mousetrap.StartedByExplorer() {
+		return runFromExplorer(args, in, out, errOut)
+	}
+	return run(args, in, out, errOut)
+}
+
+func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()
 	// A second Ctrl-C ends what does not heed the first.

@@ -63,7 +63,7 @@ func TestDeskCommand(t *testing.T) {
 	if !strings.Contains(page, "Wuhan must not fail now") || !strings.Contains(page, backup) {
 		t.Errorf("not the operator's page:\n%s", page)
 	}
-	clitest.MustFail(t, exit.BadUsage, "give --party ID and --key FILE", "desk")
+	clitest.MustFail(t, exit.BadUsage, "give --party ID and --key FILE", "desk", "--party", "entity-1")
 	clitest.MustFail(t, exit.Failed, "listen tcp",
 		append(asFirm, "--port", s.Address[strings.LastIndex(s.Address, ":")+1:])...)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -14,6 +15,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/desk"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/netfile"
 	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
 	"carbonledger/node/api"
@@ -33,7 +35,7 @@ type lobby struct {
 	mu sync.Mutex
 	// practice is nil until the years are played.
 	practice *practice
-	desks    map[string]*desk.Desk
+	desks    map[string]*desk.Server
 }
 
 // seat is a role that a visitor can take.
@@ -86,7 +88,7 @@ func (l *lobby) open() {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.practice, l.desks = &practice{demo: l.demo, province: province, texts: samplefile.Set{}}, map[string]*desk.Desk{}
+	l.practice, l.desks = &practice{demo: l.demo, province: province, texts: samplefile.Set{}}, map[string]*desk.Server{}
 }
 
 func (l *lobby) close() (err error) {
@@ -184,7 +186,7 @@ func (l *lobby) deskAddress(party, personText string) (string, error) {
 	return l.desks[name].Address(), nil
 }
 
-func (l *lobby) start(party string, person int) (*desk.Desk, error) {
+func (l *lobby) start(party string, person int) (*desk.Server, error) {
 	d := l.demo
 	var key tx.PrivateKey
 	var err error
@@ -202,7 +204,12 @@ func (l *lobby) start(party string, person int) (*desk.Desk, error) {
 	if err != nil {
 		return nil, err
 	}
+	network, err := d.network()
+	if err != nil {
+		return nil, err
+	}
 	return desk.Start(desk.Config{
+		Network:  network,
 		Founding: d.net.Document.Founding(), PendingDir: filepath.Join(d.net.Dir, "pending"), Timeout: deskPatience,
 		Client: api.ClientConfig{Addresses: d.net.Addresses(), Party: party, Key: &key}, MinHeight: d.client.MinHeight(),
 		Practice: &desk.Practice{Lobby: d.lobbyAddress(), NextDay: l.practice.nextDay}, Documents: d.files.client,
@@ -221,3 +228,8 @@ func (l *lobby) key(party string, person int) (tx.PrivateKey, error) {
 }
 
 func (d *demo) lobbyAddress() string { return d.site + lobbyPath[1:] }
+
+func (d *demo) network() (*netfile.Network, error) {
+	genesis, err := os.ReadFile(d.net.Genesis)
+	return &netfile.Network{API: d.net.Addresses(), Documents: d.files.client.URLs, Genesis: genesis}, err
+}

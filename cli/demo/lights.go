@@ -121,6 +121,13 @@ func (d *demo) serveSite(ctx context.Context) error {
 	}
 	founding := d.net.Document.Founding()
 	s := &web.Site{Client: client, Founding: &founding, Cities: d.lights.cities, Turn: d.turnFromPage, Documents: d.files.client}
+	network, err := d.network()
+	if err == nil {
+		s.NetworkFile, err = network.Encode()
+	}
+	if err != nil {
+		return errors.Join(err, client.Close(), listener.Close())
+	}
 	for _, url := range d.net.LogURLs() {
 		s.Logs = append(s.Logs, &remote.Log{URL: url, Client: &http.Client{Timeout: 2 * time.Second}})
 	}

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/scenario"
+	"carbonledger/internal/userdir"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -86,7 +87,7 @@ func (d *demo) directory() (string, error) {
 		})
 		return dir, nil
 	}
-	if entries, err := os.ReadDir(d.data); err == nil && len(entries) > 0 {
+	if entries, err := userdir.Read(d.data); err == nil && len(entries) > 0 {
 		return "", exit.Usage(fmt.Errorf("--data %s is not empty: a network is never overwritten; choose another directory", d.data))
 	}
 	if err := os.MkdirAll(d.data, 0o700); err != nil {

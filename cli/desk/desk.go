@@ -2,27 +2,31 @@
 package desk
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
+	"time"
 
 	"carbonledger/cli/access"
-	"carbonledger/cli/auditor"
-	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/desk"
-	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/output"
-	"carbonledger/cli/status"
-	"carbonledger/node/datadir"
+	"carbonledger/tx/keyfile"
 
+	"github.com/inconshreveable/mousetrap"
+	"github.com/pkg/browser"
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 )
 
 type options struct {
 	port                  uint16
 	pending, policy, data string
 	backups               []string
+	home                  string
+	idle                  time.Duration
+	noBrowser             bool
+	keys                  keyfile.Options
 }
 
 // NewCommand returns the command "desk".
@@ -31,16 +35,24 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "desk",
 		Short: "Do an institution's daily work in a browser",
-		Long: `Start a web application on this computer, and print its address. It shows what waits for
-you, and has a form for every operation of your role. Each action is tried in a dry run,
-shown in words and totals, and then signed here with your key, which no server ever sees.
+		Long: `Open the desk in your browser. It shows what waits for you, and has a form for every
+operation of your role. Each action is tried in a dry run, shown in full, and then signed on
+this computer with your key, which no server ever sees.
 
-The desk listens only on loopback. Its address holds a secret: whoever has it can sign with
-your key until you stop the desk with Ctrl-C. Each person runs their own desk.
+Without --party and --key, the desk keeps its keys and settings in --home. The first start
+leads from the public site's network file to a key and an account. On Windows, a double
+click on the program does the same.
+
+在浏览器中打开工作台。首次启动时，按页面提示载入网络文件、创建密钥并申请开户。
+
+The desk listens only on loopback. You unlock it in the browser, and it locks when idle.
+If its key is open at the start (--passphrase-file, --signer, or no passphrase), the printed
+address lets one browser sign with it.
 
 With a validator's data directory (--data) in place of --party and --key, it shows the state
 of the network: sites, lag, backups, drills and alarms.`,
-		Example: `  carbonledger desk --api wuhan:7071,shanghai:7071 --genesis genesis.toml --party plant --key plant.key
+		Example: `  carbonledger desk
+  carbonledger desk --api wuhan:7071,shanghai:7071 --genesis genesis.toml --party plant --key plant.key
   carbonledger desk --config /etc/carbonledger/wuhan-1.toml --backup /srv/backup`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd, g) },
@@ -54,7 +66,10 @@ of the network: sites, lag, backups, drills and alarms.`,
 	f.StringVar(&o.data, "data", "", "data directory of a validator, whose node key opens the operator's page")
 	f.StringArrayVar(&o.backups, "backup", nil,
 		"directory, URL or bucket of a backup to show on the operator's page (repeatable)")
-	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
+	f.StringVar(&o.home, "home", "", "`DIR` with the desk's keys and settings (default: carbonledger/desk in the user's configuration directory)")
+	f.DurationVar(&o.idle, "idle", 15*time.Minute, "lock the desk after this time without use; 0 for never")
+	f.BoolVar(&o.noBrowser, "no-browser", false, "only print the address")
+	access.AddPassphraseFlags(cmd, &o.keys)
 	return cmd
 }
 
@@ -63,66 +78,59 @@ func (o *options) run(cmd *cobra.Command, g *access.Flags) error {
 	if err != nil {
 		return err
 	}
-	d, err := desk.Start(config)
+	// A program that starts a desk with flags reads the address itself.
+	browse := !o.noBrowser && !g.JSON && (config.Home != "" || mousetrap.StartedByExplorer() || term.IsTerminal(int(os.Stdout.Fd())))
+	var only *instance
+	if config.Home != "" {
+		var running string
+		if only, running, err = claim(config.Home, g.Timeout); err != nil {
+			return err
+		} else if only == nil {
+			fmt.Fprintln(cmd.ErrOrStderr(), "工作台已在运行。 The desk is already running.")
+			if err = printAddress(cmd, g, running); browse {
+				openBrowser(cmd, running)
+			}
+			return err
+		}
+		defer only.lock.Close()
+	}
+	ctx, stop := context.WithCancel(cmd.Context())
+	defer stop()
+	config.Exit = stop
+	config.Announce = func(address string) { _ = printAddress(cmd, g, address) } // the person can ask again
+	server, err := desk.Start(config)
 	if err != nil {
 		return err
 	}
-	if g.JSON {
-		r := output.Record{Title: "desk"}
-		r.Add("address", d.Address())
-		err = r.Print(cmd.OutOrStdout(), true)
-	} else {
-		_, err = fmt.Fprintf(cmd.OutOrStdout(),
-			"Open this address in a browser, and keep it secret. 请在浏览器中打开以下地址，切勿外传。\n\n  %s\n\n"+
-				"Ctrl-C stops the desk. 按 Ctrl-C 退出。\n", d.Address())
+	if err = printAddress(cmd, g, server.Address()); err == nil && only != nil {
+		err = only.publish(server.Address())
 	}
 	if err == nil {
-		<-cmd.Context().Done()
+		if browse {
+			go openBrowser(cmd, server.Address()) // it may return only when the browser ends
+		}
+		<-ctx.Done()
 	}
-	return errors.Join(err, d.Close())
+	if only != nil {
+		err = errors.Join(err, only.withdraw())
+	}
+	return errors.Join(err, server.Close())
 }
 
-func (o *options) config(cmd *cobra.Command, g *access.Flags) (c desk.Config, err error) {
-	c = desk.Config{Port: o.port, PendingDir: o.pending, Timeout: g.Timeout}
-	asParty := g.Party != "" && g.Key != ""
-	if !asParty && o.data == "" {
-		return c,
-			exit.Usage(errors.New("give --party ID and --key FILE, or a validator's --data DIR: a desk works with one person's key"))
+func printAddress(cmd *cobra.Command, g *access.Flags, address string) error {
+	if g.JSON {
+		r := output.Record{Title: "desk"}
+		r.Add("address", address)
+		return r.Print(cmd.OutOrStdout(), true)
 	}
-	if !asParty && g.Genesis == "" {
-		g.Genesis = datadir.GenesisFile(o.data)
+	_, err := fmt.Fprintf(cmd.OutOrStdout(),
+		"If no browser opens, open this address, and keep it secret. 如浏览器未自动打开，请打开以下地址，切勿外传。\n\n  %s\n\n"+
+			"Keep this window open while you work. Ctrl-C stops the desk. 使用期间请勿关闭此窗口。按 Ctrl-C 退出。\n", address)
+	return err
+}
+
+func openBrowser(cmd *cobra.Command, address string) {
+	if err := browser.OpenURL(address); err != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: cannot start a browser: %v\n", err)
 	}
-	if c.Founding, err = g.Founding(); err != nil {
-		return c, err
-	}
-	if asParty {
-		c.Client, err = g.ClientConfig(cmd, access.Named)
-	} else if c.Client, err = g.ClientConfig(cmd, access.Anonymous); err == nil {
-		err = status.AsValidator(g, cmd, o.data, &c.Client)
-	}
-	if err != nil {
-		return c, err
-	}
-	if asParty && len(g.Documents) > 0 {
-		if c.Documents, err = documents.Connect(cmd, g); err != nil {
-			return c, err
-		}
-	}
-	if o.policy != "" {
-		if c.Policy, err = auditor.ReadPolicy(o.policy); err != nil {
-			return c, err
-		}
-	}
-	if c.PendingDir == "" && asParty {
-		home, err := os.UserConfigDir()
-		if err != nil {
-			return c, exit.Usage(fmt.Errorf("%w: give --pending DIR", err))
-		}
-		c.PendingDir = filepath.Join(home, "carbonledger", "pending")
-	}
-	logs, err := new(auditor.Source).Logs(cmd, g, o.backups)
-	for _, l := range logs {
-		c.Backups = append(c.Backups, l)
-	}
-	return c, err
 }

@@ -17,7 +17,7 @@ func (v *visit) addAuthority(p *page.Page) {
 			for _, operation := range rule.Covers(policy.Operation, v.self.Role, v.head.ProtocolVersion) {
 				names = append(names, v.ruleName(rule.Named[operation]))
 			}
-			t.Row(policy.Operation, int(policy.Persons), strings.Join(names, v.T("、", "; ")))
+			t.Row(v.ruleName(rule.Named[policy.Operation]), int(policy.Persons), strings.Join(names, v.T("、", "; ")))
 		}
 		p.Add(t)
 	}

@@ -44,6 +44,9 @@ func (v *visit) draftPage(d draft.Draft) *page.Page {
 
 func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	back := page.Link{Text: v.T("返回修改", "Change"), Href: v.link("") + originOf(d).back}
+	if strings.HasPrefix(originOf(d).back, "review") { // somebody else has entered it
+		back.Text = v.T("返回", "Go back")
+	}
 	if d.Refusal == nil {
 		p.Caption, p.Title = v.T("核对并签名", "Check and sign"), p.Caption
 		var meanings []string
@@ -77,7 +80,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	p.Add(v.wayOut(d))
 	checks, slips := v.seriesChecks(d)
 	p.Blocks = append(checks, p.Blocks...)
-	p.Blocks = append(v.pitfalls(d), p.Blocks...)
+	p.Blocks = slices.Concat(v.pitfalls(d), v.lostRights(d), p.Blocks)
 	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signingButtons(d)}
 	v.addRepetition(p, sign, d)
 	v.addSlips(p, sign, d, slips)

@@ -8,26 +8,41 @@ package desk
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"carbonledger/cli/internal/checkcode"
 	"carbonledger/cli/internal/desk/draft"
-	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/profile"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/netfile"
 	"carbonledger/node/api"
 	"carbonledger/tx"
+	"carbonledger/tx/keyfile"
 	"carbonledger/tx/proof"
 )
 
 // Config describes a desk.
 type Config struct {
 	// Port is on 127.0.0.1: a desk signs with a key, so no other computer may reach it. With 0 the system chooses one.
-	Port     uint16
+	Port uint16
+	// Home is the directory of the stored profiles. If it is set, they give Founding, Client, Documents and KeyFile.
+	Home string
+	// Network goes into invitations and backups. With Home, it saves people from loading a network file.
+	Network *netfile.Network
+	// KeyFile holds Client's key under a passphrase, or is empty. With it, that key may be nil: the desk starts locked.
+	KeyFile    string
+	KeyOptions keyfile.Options
+	// Idle is the time without use after which the desk locks; 0 means never.
+	Idle time.Duration
+	// Exit is called when the person exits, and Announce shows them a new address. Both may be nil.
+	Exit     func()
+	Announce func(address string)
+
 	Founding tx.Founding
 	// Client names the nodes. Its Key signs for its Party, which is an account or a validator.
 	Client api.ClientConfig
@@ -47,6 +62,11 @@ type Config struct {
 	Practice *Practice
 }
 
+// onDevice reports whether a person's key is in an external signer.
+func (c *Config) onDevice() bool {
+	return c.Client.Key != nil && c.Client.Key.External() && c.PendingDir != ""
+}
+
 // Backup is a copy of the transparency log.
 type Backup interface {
 	Name() string
@@ -61,22 +81,23 @@ type Practice struct {
 	NextDay func(context.Context) (uint64, error)
 }
 
-// Desk is a running desk.
+// Desk is the workplace of one key.
 type Desk struct {
-	config   Config
-	client   *api.Client
-	drafts   *draft.Store
-	listener net.Listener
-	server   *http.Server
-	served   chan error
+	config Config
+	client *api.Client
+	drafts *draft.Store
+	server *Server
+	// prefix starts the path of every screen.
+	prefix string
+
+	profile atomic.Pointer[profile.Profile]
+	// secretKey is nil while the desk is locked. The key in config only refers to it.
+	secretKey atomic.Pointer[tx.PrivateKey]
 
 	// running ends with the desk. spools waits until the files of all drafts are deleted.
 	running context.Context
 	stop    context.CancelFunc
 	spools  sync.WaitGroup
-
-	// secret opens a session. A session is the cookie session, sent only to paths below prefix.
-	secret, session, prefix string
 
 	// What was last read of the ledger, for pages that must work while no node answers.
 	mu        sync.Mutex
@@ -86,8 +107,21 @@ type Desk struct {
 	namesRead time.Time
 }
 
-// Start starts a desk. The caller closes it.
-func Start(c Config) (*Desk, error) {
+// newDesk adds a locked desk to the server.
+func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
+	d := &Desk{server: s, prefix: s.prefix}
+	d.profile.Store(p)
+	if c.KeyFile != "" {
+		public, err := keyfile.ReadPublic(c.KeyFile)
+		if err != nil {
+			return nil, err
+		}
+		key, err := tx.NewExternalKey(public, d.signIfUnlocked)
+		if err != nil {
+			return nil, err
+		}
+		c.Client.Key = &key
+	}
 	c.Client.Domain = c.Founding.Hash
 	c.Client.Tokens = &api.TokenCache{Lifetime: 15 * time.Hour} // renewed after 10 hours, a working day
 	if c.Documents != nil {
@@ -96,15 +130,16 @@ func Start(c Config) (*Desk, error) {
 			return c.Client.Tokens.Token(ctx, c.Client.Domain, c.Client.Party, *c.Client.Key, documents.TokenMethod)
 		}
 	}
-	client, err := api.NewClient(c.Client)
+	reading := c.Client
+	if c.KeyFile != "" {
+		reading.Tokens = nil // only a device must be spared a signature for each query
+	}
+	client, err := api.NewClient(reading)
 	if err != nil {
 		return nil, err
 	}
 	client.SetMinHeight(c.MinHeight)
-	d := &Desk{
-		config: c, client: client, served: make(chan error, 1),
-		secret: rand.Text(), session: rand.Text(), prefix: "/" + rand.Text()[:16] + "/",
-	}
+	d.config, d.client = c, client
 	d.drafts, err = draft.Open(draft.Config{
 		Ledger: client, Domain: c.Founding.Hash, ChainID: c.Founding.ChainID, Party: c.Client.Party, Key: *c.Client.Key,
 		Role: func(ctx context.Context) (tx.Role, error) {
@@ -117,62 +152,33 @@ func Start(c Config) (*Desk, error) {
 			return status.GetHead().ProtocolVersion, err
 		},
 	})
-	if err == nil {
-		d.listener, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", c.Port))
-	}
 	if err != nil {
 		return nil, errors.Join(err, client.Close())
 	}
 	d.running, d.stop = context.WithCancel(context.Background())
-	d.server = &http.Server{Handler: d.guard(d.routes()), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
-	go func() { d.served <- d.server.Serve(d.listener) }()
+	s.desks[p.ID()] = d
 	return d, nil
 }
 
-// Address returns the desk's first address. Whoever has it can sign with the key until the desk stops.
-func (d *Desk) Address() string { return "http://" + d.listener.Addr().String() + openPath + d.secret }
-
-// closeTime is how long Close waits for requests. A submission that is cut off stays in the pending directory.
-const closeTime = 3 * time.Second
-
-// Close stops the desk.
-func (d *Desk) Close() error {
-	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
-	defer cancel()
-	var err error
-	if d.server.Shutdown(ctx) != nil {
-		err = d.server.Close()
-	}
-	if served := <-d.served; !errors.Is(served, http.ErrServerClosed) {
-		err = errors.Join(err, served)
-	}
+func (d *Desk) close() error {
 	d.stop()
 	d.spools.Wait()
-	return errors.Join(err, d.client.Close())
+	return d.client.Close()
 }
 
-func (d *Desk) routes() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+d.prefix+"height", d.serveHeight)
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		d.serve(w, r, page.Preferred(r.Header.Get("Accept-Language")), nil)
-	})
-	for _, l := range []page.Language{page.Chinese, page.English} {
-		mux.HandleFunc(d.prefix+string(l)+"/", func(w http.ResponseWriter, r *http.Request) { d.serve(w, r, l, nil) })
-		for _, s := range screens() {
-			handle := func(w http.ResponseWriter, r *http.Request) { d.serve(w, r, l, s) }
-			pattern := d.prefix + string(l) + "/" + s.path
-			if s.path == "" {
-				pattern += "{$}"
-			}
-			mux.HandleFunc("GET "+pattern, handle)
-			if s.submit != nil {
-				mux.HandleFunc("POST "+pattern, handle)
-			}
-		}
+func (d *Desk) signIfUnlocked(message []byte) ([]byte, error) {
+	key := d.secretKey.Load()
+	if key == nil {
+		return nil, errors.New("the desk is locked")
 	}
-	return mux
+	return key.Sign(message)
 }
+
+// lockable reports whether unlocking would prove anything.
+func (d *Desk) lockable() bool { return d.config.KeyFile != "" || d.config.onDevice() }
+
+// holder lets an open page notice that another person has unlocked the desk.
+func (d *Desk) holder() string { return checkcode.OfKey(d.config.Client.Key.Public()) }
 
 // serveHeight tells live pages whether to reload. It needs no signature, so it does not occupy a hardware key.
 func (d *Desk) serveHeight(w http.ResponseWriter, r *http.Request) {

@@ -27,6 +27,7 @@ func (v *visit) frame() *page.Frame {
 			}
 		}
 	}
+	v.addSession(f)
 	if practice := v.desk.config.Practice; practice != nil {
 		f.PracticeLinks = []page.Link{{Text: v.T("切换角色", "Switch desk"),
 			Href: practice.Lobby + "?language=" + string(v.Language)}}
@@ -40,9 +41,23 @@ func (v *visit) frame() *page.Frame {
 
 // who names the account and the person whose key the desk has.
 func (v *visit) who() string {
-	who := cmp.Or(v.self.Name, v.desk.config.Client.Party)
-	if k := v.keyRecord(v.desk.config.Client.Key.Public()); k != nil && k.Person != k.Key.String() {
-		who += " · " + k.Person
+	own := v.desk.profile.Load()
+	if own == nil {
+		return ""
 	}
-	return who
+	person := own.Person
+	if k := v.keyRecord(v.desk.config.Client.Key.Public()); k != nil && k.Person != k.Key.String() {
+		person = k.Person
+	}
+	return joinNames(cmp.Or(v.self.Name, own.Name, own.Party), person)
+}
+
+// addSession adds the ways to leave the desk.
+func (v *visit) addSession(f *page.Frame) {
+	if v.desk.server.started.Exit != nil {
+		f.Exit = v.link("exit")
+	}
+	if v.desk.lockable() {
+		f.Lock = &page.Lock{Action: v.link("lock"), Key: v.link("key"), Holder: v.desk.holder(), HolderURL: v.desk.prefix + "holder"}
+	}
 }

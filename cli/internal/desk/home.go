@@ -34,6 +34,8 @@ var duties = []struct {
 	{emissionRoles, (*visit).addEmissionSteps},
 	{reviewers, (*visit).addFindings},
 	{ccerRoles, (*visit).addCCERFiles},
+	{openers, (*visit).addOpenings},
+	{tx.Roles(), (*visit).addKeyCare},
 }
 
 // shortcuts are the operations that a role uses most, apart from those that have a screen.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/checkcode"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -55,6 +56,9 @@ func (v *visit) loadSelf() {
 		err = errOtherNetwork
 	}
 	if err = cmp.Or(err, headErr); err != nil {
+		if api.IsNotFound(err) {
+			v.redirect(v.link("progress"))
+		}
 		v.fail(err)
 		return
 	}
@@ -86,7 +90,11 @@ func (v *visit) person(key tx.PublicKey) string {
 	if own := v.desk.config.Client.Key.Public(); key.Equal(&own) {
 		return v.T("本人", "You")
 	}
-	return key.String()[:16] + "…"
+	return v.unnamedKey(key)
+}
+
+func (v *visit) unnamedKey(key tx.PublicKey) string {
+	return v.T("密钥%.9s", "Key %.9s", checkcode.OfKey(key))
 }
 
 func (v *visit) parties() []tx.Party {

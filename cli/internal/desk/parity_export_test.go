@@ -3,7 +3,8 @@ package desk
 import "carbonledger/tx"
 
 // ProposedOperations returns what the draft with an ID would sign.
-func (d *Desk) ProposedOperations(id string) []tx.Operation {
+func (s *Server) ProposedOperations(id string) []tx.Operation {
+	d := s.desks[""]
 	found, _ := d.drafts.Get(id)
 	return found.Operations()
 }

@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -158,7 +159,7 @@ func (n *network) config(name string) desk.Config {
 // person uses a desk over HTTP, as a browser without scripts would.
 type person struct {
 	t      testing.TB
-	desk   *desk.Desk
+	desk   *desk.Server
 	client *http.Client
 	// root is the address below which the languages are.
 	root, origin string
@@ -171,21 +172,25 @@ func (n *network) person(name string) *person { return sit(n.T, n.config(name)) 
 func sit(t testing.TB, config desk.Config) *person {
 	d, err := desk.Start(config)
 	must(t, err)
+	p := browse(t, d.Address())
+	p.desk, p.party = d, config.Client.Party
+	p.stop = sync.OnceFunc(func() {
+		p.client.CloseIdleConnections()
+		must(t, d.Close())
+	})
+	t.Cleanup(p.stop)
+	return p
+}
+
+// browse opens an address of a desk in a new browser.
+func browse(t testing.TB, address string) *person {
 	jar, err := cookiejar.New(nil)
 	must(t, err)
-	p := &person{t: t, desk: d, party: config.Client.Party, client: &http.Client{Jar: jar, Transport: &http.Transport{}}}
-	stopped := false
-	p.stop = func() {
-		if p.client.CloseIdleConnections(); !stopped {
-			stopped = true
-			must(t, d.Close())
-		}
-	}
-	t.Cleanup(p.stop)
-	p.origin, _, _ = strings.Cut(d.Address(), "/open/")
+	p := &person{t: t, client: &http.Client{Jar: jar, Transport: &http.Transport{}}}
+	p.origin, _, _ = strings.Cut(address, "/open/")
 	opening := *p.client
 	opening.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	out, err := opening.Get(d.Address())
+	out, err := opening.Get(address)
 	must(t, err)
 	must(t, out.Body.Close())
 	p.root = p.origin + strings.TrimSuffix(out.Header.Get("Location"), "zh/")

@@ -54,7 +54,7 @@ func screens() []*screen {
 		{path: "market", menu: text("交易", "Trade"), roles: traders, show: showMarket, submit: submitOrder},
 		{path: "surrender", menu: text("清缴", "Surrender"), roles: firms, show: showSurrender, submit: submitSurrender},
 		{path: "surrender/certificate", roles: firms, show: showCertificate},
-	}, companyScreens(), []*screen{
+	}, companyScreens(), openingScreens(), []*screen{
 		{path: "applications", menu: text("申请审核", "Applications"), roles: deciders, show: showApplications,
 			submit: submitDecisions},
 		{path: "allocation", menu: text("配额分配", "Allocation"), roles: deciders, show: showAllocation,
@@ -70,7 +70,7 @@ func screens() []*screen {
 		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
 		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},
 		{path: "ccer/{project}/{report}/series", roles: ccerRoles, show: showSeries},
-	}, inboxScreens(), []*screen{
+	}, inboxScreens(), peopleScreens(), []*screen{
 		{path: "notices", menu: text("公告", "Notices"), show: showNotices},
 		{path: "notices/{number}", show: showNotice},
 		{path: "network", menu: text("网络运行", "Network"), roles: operators, show: showNetwork, offline: true},

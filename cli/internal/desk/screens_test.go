@@ -77,29 +77,32 @@ func TestEveryScreen(t *testing.T) {
 	contains(t, secondTab.text(), "You signed exactly the same")
 	sheet, attached := filepath.Join(dir, "year.csv"), "@"+filepath.Join(dir, "unit-1-2025-03.txt")
 	table := "@" + writeFile(t, "table.csv", "entity,tonnes\nentity-1,100\nentity-2,200\n")
+	ownKey := "people/" + new(n.key("entity-1").Public()).String()
 	screens := map[*person][]string{
 		firm: {
 			"", "account", "account/statement", "market?instrument=CEA23", "surrender", "surrender/certificate?year=2023",
 			"emissions?year=2025&month=unit-1/1", "emissions/file/evidence", "emissions/file/plan", "emissions/file/report",
+			"people/policy", "people/loss", ownKey, ownKey + "/replace", ownKey + "/revoke", "review/finished",
 			"ccer", "notices", "notices/1",
 			"actions", "actions/PublishProject", "practice", "nothing",
 			draftOf(firm.propose("en/surrender", "year", "2024", "vintage-CEA22", "10,000", "vintage-CEA23", "70,000")),
-			draftOf(firm.propose("en/market", "instrument", "CEA23", "side", "buy", "tonnes", "99,000", "price", "79.00")),
+			draftOf(firm.propose("en/actions/RepayReceivable", "Instrument", "CEA23", "Tonnes", "99,000")),
 			draftOf(firm.propose("en/emissions/file/evidence", "sheet-content", "@"+sheet, "attachments",
 				attached, "month", "3")),
 			draftOf(receipt), draftOf(secondTab), draftOf(outcomeUnknown),
 		},
 		province: {
 			"", "firms", "firms/entity-1", "firms/entity-1?letter=1", "applications", "allocation/obligations", "emissions",
+			"emissions/firm/entity-1?part=facilities", "emissions/firm/entity-1?part=plan",
 			"emissions/firm/entity-1", "findings", "review/file",
 			draftOf(province.sign("en/allocation", "sheet-content", table, "instrument", "CEA23", "stage",
 				"3", "document", "HB-1")),
 		},
-		filed:                        {"allocation", "allocation/2025/1"},
+		filed:                        {"allocation", "allocation/2025/1", "emissions/firm/entity-1?part=report"},
 		bank:                         {"", "money", "review"},
 		closedDay.person("exchange"): {"day"},
-		n.person("verifier"):         {"emissions/verifications"},
-		ministry:                     {"network", "actions/PublishNotice"},
+		n.person("verifier"):         {"actions/SubmitVerification", "emissions/verifications"},
+		ministry:                     {"openings/file", "openings/recovery", "network", "actions/PublishNotice"},
 	}
 	name := strings.NewReplacer("/", "_", "?", "_", "&", "_").Replace
 	for p, paths := range screens {

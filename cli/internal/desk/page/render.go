@@ -26,6 +26,17 @@ type Frame struct {
 	// Height is the ledger's height when the page was made, and HeightURL answers with the present one.
 	Height    uint64
 	HeightURL string
+	// Lock is nil unless the desk can be locked. Exit is the address that stops it, or empty.
+	Lock *Lock
+	Exit string
+}
+
+// Lock describes an unlocked desk.
+type Lock struct {
+	// Action locks it, and Key is the page about its key.
+	Action, Key string
+	// HolderURL answers with Holder for as long as the page may stay on the screen.
+	Holder, HolderURL string
 }
 
 //go:embed *.html

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/checkcode"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
@@ -136,9 +137,12 @@ func (r *Reader) fields(p *place, label string, v reflect.Value) record {
 	f := field{}
 	switch x := v.Interface().(type) {
 	case tx.PublicKey:
+		code := r.T("校验码%v", "Check code %v", checkcode.OfKey(x))
 		if f.technical = x.String(); p.message.Type().Name() == p.rule.Operation {
 			f.value = cmp.Or(r.Ledger.Person(x), r.T("持有人不详", "Person not known"))
-			f.note = r.T("公钥开头为%v", "The key starts with %v", fmt.Sprintf("%.4x", x.Key))
+			f.note = code
+		} else {
+			f.value = code
 		}
 	case tx.FileDigest:
 		if x.Size() > 0 {

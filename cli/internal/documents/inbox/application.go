@@ -35,6 +35,12 @@ func (f Form) operations() []tx.Operation {
 // Key is the applicant's key.
 func (f Form) Key() tx.PublicKey { return f.Account.Keys[0].Key }
 
+// Sign signs the form with the applicant's key.
+func (f Form) Sign(d tx.Domain, chainID string, key tx.PrivateKey) (SignedForm, error) {
+	signed, err := tx.NewDryRun(d, &tx.Body{ChainId: chainID, Party: f.Account.Id, Reference: rand.Text(), Operations: f.operations()}, key)
+	return SignedForm{signed}, err
+}
+
 // Read verifies the applicant's signature and the proofs of all keys, and returns the application's ID.
 func (s SignedForm) Read(d tx.Domain) (f Form, id tx.ID, err error) {
 	v, err := tx.NewVerifier(d).EnterDry(s.Signed)
@@ -61,12 +67,11 @@ func (c Client) asApplicant(key tx.PrivateKey) Client {
 
 // Apply signs and sends an application. It replaces the key's open application, unless that has the same form.
 func (c Client) Apply(ctx context.Context, chainID string, f Form, key tx.PrivateKey) (*Application, error) {
-	body := &tx.Body{ChainId: chainID, Party: f.Account.Id, Reference: rand.Text(), Operations: f.operations()}
-	signed, err := tx.NewDryRun(c.Domain, body, key)
+	signed, err := f.Sign(c.Domain, chainID, key)
 	if err != nil {
 		return nil, err
 	}
-	a, err := c.asApplicant(key).application(ctx, ApplicantPath, SignedForm{signed})
+	a, err := c.asApplicant(key).application(ctx, ApplicantPath, signed)
 	if err == nil && !a.Form.Equal(f) {
 		return nil, ErrAltered
 	}

@@ -3,13 +3,16 @@
 /** How long a visible and a hidden page wait between two looks at the ledger, in milliseconds. */
 const pause = { visible: 1000, hidden: 5000 };
 
+/** Marks a request that does not keep the desk unlocked. */
+const background = { headers: { 'Desk-Background': '1' } };
+
 /**
  * Fetches a text from the desk.
  * @param {string} url
  * @returns {Promise<string>}
  */
 async function fetchText(url) {
-  const response = await fetch(url);
+  const response = await fetch(url, background);
   if (!response.ok) throw new Error(`status ${response.status}`);
   return response.text();
 }
@@ -48,4 +51,27 @@ async function follow() {
   }
 }
 
+/**
+ * Takes the page off the screen when the desk locks or stops. A form with input is only covered, so that it is not lost.
+ * @param {HTMLElement} cover
+ */
+function watchLock(cover) {
+  const { holder, url = '' } = cover.dataset;
+  let used = false;
+  let edited = false;
+  for (const type of ['keydown', 'pointerdown', 'wheel']) addEventListener(type, () => { used = true; }, { passive: true });
+  addEventListener('input', () => { edited = true; });
+  const check = async () => {
+    const request = fetch(url, used ? { redirect: 'manual' } : background);
+    used = false;
+    const now = await request.then(response => response.ok ? response.text() : '', () => '');
+    if (now === holder || edited && !now) cover.toggleAttribute('open', !now);
+    else location.replace(location.pathname + location.search);
+  };
+  setInterval(check, pause.hidden);
+  document.addEventListener('visibilitychange', () => { if (!document.hidden) check(); });
+}
+
+const cover = document.getElementById('locked');
+if (cover) watchLock(cover);
 follow();

@@ -1,0 +1,237 @@
+package desk
+
+import (
+	"context"
+	"slices"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/profile"
+	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// openers open the accounts of others.
+var openers = []tx.Role{tx.Registry, tx.CCERRegistry, tx.Ministry}
+
+func openingScreens() []*screen {
+	return []*screen{
+		{path: "openings", menu: text("开户申请", "New accounts"), roles: openers, show: showOpenings},
+		{path: "openings/file", roles: openers, show: showOpeningFile, submit: submitOpeningFile},
+		{path: "openings/recovery", roles: rule.Named["RecoverKeys"].Roles, show: showRecovery, submit: submitRecovery},
+		{path: "openings/{id}", roles: openers, show: showOpening, submit: submitOpening},
+	}
+}
+
+// localApplication verifies a signed form that did not come from the document service. It returns nil if that fails.
+func (v *visit) localApplication(signed []byte) *inbox.Application {
+	f, id, err := inbox.SignedForm{Signed: signed}.Read(v.desk.config.Founding.Hash)
+	if err != nil {
+		return nil
+	}
+	return &inbox.Application{Status: inbox.Status{ID: id.String()}, SignedForm: inbox.SignedForm{Signed: signed}, Form: f}
+}
+
+// beingOpened reports whether one of the operations opens an application's account.
+func beingOpened(a *inbox.Application, operations []tx.Operation) bool {
+	return slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetOpenAccount().Equal(a.Form.Account) })
+}
+
+func (v *visit) openApplications(w wait) (all []*inbox.Application, err error) {
+	err = v.askInbox(w, func(ctx context.Context, c inbox.Client) (err error) {
+		all, err = c.Applications(ctx)
+		return err
+	})
+	return all, err
+}
+
+func (v *visit) addOpenings(a *agenda) {
+	all, err := v.openApplications(briefly)
+	if err == nil && len(all) == 0 {
+		return
+	}
+	begun := v.inFlight()
+	all = slices.DeleteFunc(all, func(a *inbox.Application) bool { return beingOpened(a, begun) })
+	task := v.task(v.T("审核开户申请", "Decide on applications for accounts"), v.link("openings"), v.count(len(all), "%v项", "1 item", "%v items"), 0)
+	if err != nil {
+		task.Detail = v.T("暂时无法得知是否有新申请。", "It is not known now whether there are any.")
+	}
+	if err != nil || len(all) > 0 {
+		a.todo = append(a.todo, task)
+	}
+}
+
+func showOpenings(v *visit) *page.Page {
+	p := &page.Page{Title: v.T("开户申请", "New accounts")}
+	buttons := page.Buttons{
+		{Text: v.T("全部账户", "All accounts"), Href: v.link("accounts")},
+		{Text: v.T("凭申请文件开户", "Open an account from a file"), Href: v.link("openings/file")},
+	}
+	if v.is(rule.Named["RecoverKeys"].Roles...) {
+		buttons = append(buttons, page.Link{Text: v.T("重置遗失的密钥", "Recover lost keys"), Href: v.link("openings/recovery")})
+	}
+	if p.Add(buttons); !v.hasInbox() {
+		p.Lead = v.T("此工作台未连接文件服务，申请须以文件送达。", "This desk has no document service, so applications arrive as files.")
+		return p
+	}
+	all, err := v.openApplications(patiently)
+	if err != nil {
+		_, m := v.explainError(err)
+		p.Add(m)
+		return p
+	}
+	t := v.table(text("待审核的申请", "Open applications"),
+		text("单位|统一社会信用代码|省级主管部门|收到时间|状态", "Applicant|Credit code|Province|Received|Status"))
+	begun := v.inFlight()
+	for _, a := range all {
+		o, status := a.Form.Account, page.Tag(v.T("待审核", "To decide"), page.Waiting)
+		if beingOpened(a, begun) {
+			status = page.Tag(v.T("待复核", "Awaits approval"), "")
+		}
+		t.Row(page.Link{Text: o.Name, Href: v.link("openings/" + a.ID)}, o.USCC, v.name(o.Region), a.Created, status)
+	}
+	p.Add(v.downloadable("account-applications", t))
+	return p
+}
+
+func (v *visit) applicationFacts(a *inbox.Application) page.Facts {
+	o := a.Form.Account
+	var sectors, people []string
+	for _, s := range append([]tx.Sector{o.Sector}, o.MoreSectors...) {
+		if s != tx.SectorUnspecified {
+			sectors = append(sectors, v.noun(s))
+		}
+	}
+	for _, k := range o.Keys {
+		people = append(people, k.Person)
+	}
+	return slices.DeleteFunc(page.Facts{
+		{Label: v.T("单位名称", "Name"), Value: o.Name}, {Label: v.noun(term.CreditCode), Value: o.USCC},
+		{Label: v.T("账户类型", "Kind of account"), Value: v.noun(o.Role)}, {Label: v.noun(term.Province), Value: v.name(o.Region)},
+		{Label: v.noun(term.Sector), Value: joinNames(sectors...)}, {Label: v.T("人员", "People"), Value: joinNames(people...)},
+		{Label: v.T("联系方式", "Contact"), Value: a.Form.Contact},
+	}, func(f page.Fact) bool { return f.Value == "" })
+}
+
+// namedApplication returns the one that the address names, or nil.
+func (v *visit) namedApplication() (*inbox.Application, tx.ID) {
+	id, err := tx.ParseID(v.r.PathValue("id"))
+	if err != nil || !v.hasInbox() {
+		v.notFound()
+		return nil, id
+	}
+	a, err := v.inbox(patiently).Application(v.ctx, id)
+	v.fail(err)
+	return a, id
+}
+
+var applicationEnds = map[inbox.State]page.Text{
+	inbox.Booked:   text("账户已开立。", "The account is open."),
+	inbox.Returned: text("申请已退回。申请人可看到理由，并可重新申请。", "The application is returned. The applicant sees the reason, and can apply again."),
+	inbox.Replaced: text("申请人已提交新的申请。", "The applicant has sent a newer application."),
+	inbox.Expired:  text("申请已过期。", "The application has expired."),
+	inbox.Taken:    text("该账户已用其他密钥开立。", "The account was opened with other keys."),
+}
+
+var codeFromLetter = text("任何人都能冒名申请。请照该单位盖章的函件填写，不要向申请中的联系人索取。",
+	"Anybody can apply in any name. Copy it from the sealed letter, and do not ask the application's contact for it.")
+
+func showOpening(v *visit) *page.Page {
+	a, _ := v.namedApplication()
+	if a == nil {
+		return nil
+	}
+	p := &page.Page{Caption: v.T("开户申请", "Application for an account"), Title: a.Form.Account.Name}
+	back := page.Link{Text: v.T("返回列表", "Back to the list"), Href: v.link("openings")}
+	if a.State != inbox.Open {
+		p.Add(&page.Message{Title: v.Show(applicationEnds[a.State]), Lines: []string{a.Reason}}, v.applicationFacts(a), page.Buttons{back})
+		return p
+	}
+	if beingOpened(a, v.inFlight()) {
+		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("已有人签署开户，正等待复核。", "The opening is signed, and awaits approval."),
+			Links: []page.Link{{Text: v.T("前往复核", "Go to the inbox"), Href: v.link("review")}}})
+	}
+	code := v.codeField(codeFromLetter)
+	code.Hint += v.T("函件上没有校验码的，请填写申请编号。退回时无须填写。", " If the letter has none, enter its application ID. A return needs neither.")
+	p.Add(v.applicationFacts(a), &page.Form{Buttons: v.continueButton(), Back: back, Fields: []page.Field{
+		{Name: "decision", Control: page.Radios, Label: v.T("审核意见", "Decision"), Options: []page.Option{
+			{Value: "open", Label: v.T("同意开户", "Open the account")}, {Value: "return", Label: v.T("退回申请", "Return the application")},
+		}},
+		code,
+		{Name: "reason", Label: v.T("退回理由", "Reason for a return"),
+			Hint: v.T("申请人会看到此理由。退回立即生效，无须签名。", "The applicant reads it. A return takes effect at once, without a signature.")},
+	}})
+	return p
+}
+
+func submitOpening(v *visit) {
+	a, id := v.namedApplication()
+	if a == nil || a.State != inbox.Open {
+		return
+	}
+	switch form.Get[string](v.in, "decision") {
+	case "open":
+		if form.Optional[string](v.in, "reason") != "" {
+			v.in.Fail("reason", "您选择了同意开户。请删去理由，或改选退回。", "You chose to open the account. Delete the reason, or choose a return.")
+		}
+		if parse.Key(v.in.Values.Get("code")) != a.ID {
+			v.confirmKey(a.Form.Key())
+		}
+		v.propose(a.Form.Account)
+	case "return":
+		if reason := form.Get[string](v.in, "reason"); !v.in.Failed() {
+			_, err := v.inbox(patiently).ReturnApplication(v.ctx, id, reason)
+			v.fail(err)
+		}
+	}
+}
+
+func showOpeningFile(v *visit) *page.Page {
+	return &page.Page{Title: v.T("凭申请文件开户", "Open an account from a file"), Blocks: []page.Block{&page.Form{
+		Fields:  []page.Field{{Name: setupField, Control: page.File, Label: v.T("开户申请文件", "Application file")}, v.codeField(codeFromLetter)},
+		Buttons: v.continueButton(),
+	}}}
+}
+
+func submitOpeningFile(v *visit) {
+	f := v.decodeDeskFile(v.in.File(setupField), askAgain, profile.KeyRequest)
+	if f == nil {
+		return
+	}
+	a := v.localApplication(f.Application)
+	if a == nil {
+		v.in.Fail(setupField, "文件中没有本网络的开户申请。%v", "The file has no application for an account on this network. %v", askAgain)
+		return
+	}
+	v.confirmKey(a.Form.Key())
+	v.propose(a.Form.Account)
+}
+
+func showRecovery(v *visit) *page.Page {
+	codes := v.codeField(text("请照该单位盖章的遗失报告填写，每行一个。", "Copy them from the sealed reports of the loss, one on each line."))
+	codes.Control = page.Lines
+	return &page.Page{
+		Title: v.T("重置遗失的密钥", "Recover lost keys"),
+		Lead: v.T("该单位现有的全部密钥将永久撤销，新密钥具有全部权限。须由生态环境部会签。",
+			"This revokes all keys of the account for good, and gives all rights to the new ones. The ministry signs too."),
+		Blocks: []page.Block{&page.Form{Buttons: v.continueButton(), Fields: []page.Field{
+			{Name: setupField, Control: page.Files, Label: v.T("密钥申请文件", "Key requests"),
+				Hint: v.T("每人一个。该单位的业务须几人签署，就至少需要几个。", "One for each person, and at least as many as must sign for the account.")},
+			codes, {Name: "document", Label: v.T("依据文号", "Document number")},
+		}}},
+	}
+}
+
+func submitRecovery(v *visit) {
+	o := &tx.RecoverKeys{Document: form.Get[string](v.in, "document")}
+	v.in.File(setupField) // there must be one
+	for _, upload := range v.in.Files[setupField] {
+		var key tx.ProvenKey
+		o.Party, key = v.readKeyRequest(upload, o.Party)
+		o.Keys = append(o.Keys, key)
+	}
+	v.propose(o)
+}

@@ -1,0 +1,84 @@
+package desk_test
+
+import (
+	"slices"
+	"testing"
+)
+
+// joiner is a person with a new key for an account. It returns the fields that hand the key to a form.
+func (n *network) joiner(purpose, party, name string) (*person, []string) {
+	p := computer(n.T, n.T.TempDir())
+	p.load(string(n.networkFile()))
+	code := p.newKey(purpose, party, name)
+	return p, []string{"file-content", p.keyRequest(), "code", code}
+}
+
+func TestLifeOfAColleaguesKey(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	manager := n.person("entity-1")
+	people := func() shown { return manager.get("en/people") }
+	trader, request := n.joiner("join", "Entity 1", "王芳")
+	_, foreign := n.joiner("join", "entity-2", "王芳")
+	for want, fields := range map[string][]string{
+		"is for Entity 2":              foreign,
+		"does not match the key":       slices.Concat(request[:2], foreign[2:]),
+		"must not be given to anybody": {"file-content", "@" + writeFile(t, "backup.json", trader.get("en/key/backup").html)},
+		"A limit is more than 0":       append(request, "Tonnes", "0"),
+		"This day is past":             append(request, "until", "2023-01-01"),
+	} {
+		contains(t, manager.post("en/people/invite", fields...).text(), want)
+	}
+	manager.sign("en/people/invite", append(request, "trade", "yes", "Tonnes", "1,000", "until", "2024-01-20")...)
+	contains(t, trader.get("en/").text(), "Your account is ready")
+	contains(t, people().text(), "王芳 Expires 2024-01-20 Trade, view "+request[3], "王芳 1,000 t")
+	contains(t, manager.get("en/").text(), "Replace a key before it expires")
+	contains(t, manager.post("en/people/invite", request...).text(), "already added")
+
+	page := manager.linkTo(people(), "王芳")
+	contains(t, trader.propose("en/actions/MoveHolding", move...).text(), "does not have the right")
+	contains(t, manager.post(page, "trade", "yes", "view", "yes", "Tonnes", "1,000").text(), "nothing to sign")
+	manager.sign(page, "prepare", "yes", "view", "yes", "Tonnes", "2,000")
+	trader.sign("en/actions/MoveHolding", move...)
+	n.wantMoved(100)
+
+	own := "en/people/" + new(n.key("entity-1").Public()).String()
+	contains(t, manager.propose(own, "prepare", "yes", "approve", "yes", "view", "yes").text(), "nobody has these rights: Trade, treasury")
+
+	_, request = n.joiner("replace", "entity-1", "王 芳")
+	contains(t, manager.post("en/people/invite", request...).text(), "replace the key on their page")
+	manager.sign(page+"/replace", request...)
+	contains(t, people().text(), "王芳 Valid Prepare, view "+request[3], "王芳 Revoked", "王芳 2,000 t")
+	contains(t, trader.get("en/").text(), "Your key may not read")
+
+	revoke := manager.linkTo(manager.get("en/people/loss"), "王芳")
+	contains(t, manager.post(revoke).text(), "There is a problem")
+	manager.sign(revoke, "orders", "withdraw")
+	contains(t, people().text(), "王芳 Revoked Prepare, view "+request[3])
+}
+
+func TestRegistryRecoversLostKeys(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "one.person=on")
+	clerk, request := n.joiner("replace", "entity-1", "李伟")
+	_, foreign := n.joiner("replace", "entity-2", "王芳")
+	contains(t, clerk.get("en/progress/letter").text(), "Report of a lost key", "Entity 1", request[3])
+	registry := n.person("registry")
+	request = append(request, "document", "R-1")
+	contains(t, registry.post("en/openings/recovery", slices.Concat(request, foreign)...).text(), "is for Entity 2")
+	n.person("ministry").sign("en/review/file", "request-content", "@"+registry.save(registry.sign("en/openings/recovery", request...)))
+	contains(t, clerk.get("en/").text(), "Your account is ready")
+	contains(t, n.person("entity-1").get("en/").text(), "Your key may not read")
+}
+
+func TestRelaxingAPolicyReachesAllThatCoverIt(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "")
+	n.addKey("entity-1", "entity-1+second", "all")
+	n.run("entity-1 policy set TakeOrders --persons 2")
+	p := n.person("entity-1")
+	contains(t, p.get("en/people/policy").text(), "Trading (now 2)")
+	p.sign("en/people/policy", "topic", "PlaceOrder", "persons", "1")
+	n.person("entity-1+second").approveAll()
+	contains(t, p.get("en/people/policy").text(), "Trading (now 1)")
+}

@@ -1,0 +1,393 @@
+package desk
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/checkcode"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/profile"
+	"carbonledger/cli/internal/netfile"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/bilingual"
+	"carbonledger/node/api"
+	"carbonledger/state/party"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+	"carbonledger/tx/durable"
+	"carbonledger/tx/keyfile"
+)
+
+// The first start: a file names the network, and the person creates or imports a key.
+
+const setupField = "file" + form.ContentSuffix
+
+func (v *visit) setupPage(zh, en string) *page.Page {
+	return &page.Page{Caption: v.T("设置工作台", "Set up the desk"), Title: v.T(zh, en)}
+}
+
+func (s *Server) showSetup(v *visit) *page.Page {
+	p := v.setupPage("载入网络文件", "Load the network file")
+	p.Lead = v.T("工作台在本机保管您的密钥并用它签名。首先，请告诉它连接哪个网络。",
+		"The desk keeps your key on this computer and signs with it. First it needs to know the network.")
+	f := &page.Form{Buttons: v.continueButton(), Fields: []page.Field{{
+		Name: setupField, Control: page.File, Label: v.T("网络文件、邀请文件或密钥备份", "Network file, invitation or key backup"),
+		Hint: v.T("请从碳市场公众网站的“开户”页面下载网络文件。如有同事发来的邀请文件或本人的密钥备份，请改选该文件。",
+			`Download the network file from the market's public site, under "Get started". `+
+				"If you have a colleague's invitation or a backup of your key, choose that instead."),
+	}}}
+	if s.setupFile() != nil {
+		f.Back = page.Link{Text: v.T("使用本机已有的网络设置", "Use the network that this computer knows"), Href: v.link("setup/choose")}
+	}
+	p.Add(f)
+	return p
+}
+
+// decodeDeskFile reads an uploaded file of one of the formats, or records why it cannot and returns nil.
+func (v *visit) decodeDeskFile(upload form.Upload, remedy page.Text, formats ...string) *profile.File {
+	f, err := profile.Decode(upload.Content, formats...)
+	if err != nil {
+		v.in.Fail(setupField, "无法使用%v：%v。%v", "%v cannot be used: %v. %v", upload.Name, v.cause(err), remedy)
+	}
+	return f
+}
+
+// cause words an error in the reader's language, if it has one.
+func (v *visit) cause(err error) string { t := bilingual.Of(err); return v.T(t.Chinese(), t.String()) }
+
+// readNetworkFile is decodeDeskFile for formats that contain a network, which it validates.
+func (v *visit) readNetworkFile(formats ...string) (f *profile.File, c netfile.Connection) {
+	remedy := text("请从公众网站重新下载网络文件。", "Download the network file from the public site again.")
+	if f = v.decodeDeskFile(v.in.File(setupField), remedy, formats...); f == nil {
+		return nil, c
+	}
+	c, err := f.Network.Connect(v.desk.config.Timeout)
+	if err != nil {
+		v.in.Fail(setupField, "文件中的网络设置无效（%v）。%v", "The file's network settings are not valid (%v). %v", err, remedy)
+		return nil, c
+	}
+	return f, c
+}
+
+func (s *Server) submitSetup(v *visit) {
+	f, _ := v.readNetworkFile(netfile.Format, profile.Invitation, profile.Backup)
+	if f == nil {
+		return
+	}
+	s.setup.Lock()
+	defer s.setup.Unlock()
+	switch s.loaded = f; f.Format {
+	case profile.Invitation:
+		v.redirect(v.link("setup/key/join"))
+	case profile.Backup:
+		v.redirect(v.link("setup/import", "backup", 1))
+	default:
+		v.redirect(v.link("setup/choose"))
+	}
+}
+
+// setupFile returns the loaded file, or else the network of the flags or of the newest profile, or nil.
+func (s *Server) setupFile() *profile.File {
+	profiles, _ := s.profiles() // the lock screen reports those that are damaged
+	s.setup.Lock()
+	defer s.setup.Unlock()
+	switch {
+	case s.loaded != nil:
+		return s.loaded
+	case s.started.Network != nil:
+		return &profile.File{Network: s.started.Network}
+	case len(profiles) > 0:
+		return &profile.File{Network: profiles[0].Network, Identity: profiles[0].Identity}
+	}
+	return nil
+}
+
+// setupStep is what the steps after the first one work with.
+type setupStep struct {
+	*profile.File
+	netfile.Connection
+}
+
+// step returns nil if the first step is still to do, and leads there.
+func (s *Server) step(v *visit) *setupStep {
+	f := s.setupFile()
+	if f == nil {
+		v.redirect(v.link("setup"))
+		return nil
+	}
+	c, err := f.Network.Connect(s.started.Timeout)
+	if v.fail(err); err != nil {
+		return nil
+	}
+	return &setupStep{f, c}
+}
+
+func (v *visit) networkFacts(f *tx.Founding, n *netfile.Network) page.Facts {
+	return page.Facts{
+		{Label: v.T("网络", "Network"), Value: f.ChainID},
+		{Label: v.T("网络校验码（应与公众网站一致）", "Check code, as on the public site"), Value: checkcode.OfHash(f.Hash)},
+		{Label: v.T("服务地址", "Addresses"), Value: strings.Join(slices.Concat(n.API, n.Documents), v.T("、", ", "))},
+	}
+}
+
+func (s *Server) showPurposes(v *visit) *page.Page {
+	step := s.step(v)
+	if step == nil {
+		return nil
+	}
+	choice := func(path string, title, detail page.Text) page.Task {
+		return page.Task{Link: page.Link{Text: v.Show(title), Href: v.link("setup/" + path)}, Detail: v.Show(detail)}
+	}
+	p := v.setupPage("网络文件已载入", "The network is loaded")
+	p.Add(v.networkFacts(&step.Founding, step.Network), &page.Tasks{Title: v.T("您要办理什么？", "What do you want to do?"), Items: []page.Task{
+		choice("key/apply", text("申请开户", "Apply for an account"),
+			text("本单位还没有账户。请备好营业执照。", "Your company has none yet. Have its business licence at hand.")),
+		choice("key/join", text("加入本单位的账户", "Join an existing account"),
+			text("创建本人的密钥，再由同事添加。", "You create your own key, and a colleague adds it.")),
+		choice("import", text("使用已有的密钥文件", "Use a key file that I have"),
+			text("该密钥已在账本上登记。", "The key is already on the ledger.")),
+		choice("key/replace", text("报告密钥遗失", "Report a lost key"),
+			text("创建新密钥，由同事或注册登记机构换下旧密钥。", "You create a new key. A colleague or the registry puts it in place of the old one.")),
+	}})
+	return p
+}
+
+func (v *visit) accountField(name string) page.Field {
+	return page.Field{Name: "account", Label: v.T("单位", "Company or institution"), Value: name,
+		Hint: v.T("请填写全称、统一社会信用代码或账户标识。", "Its full name, unified social credit code or account ID.")}
+}
+
+// ask runs queries on the step's network, with the key of a party or without one.
+func (step *setupStep) ask(v *visit, party string, key *tx.PrivateKey, queries func(*api.Client) error) {
+	config := step.Ledger
+	config.Domain, config.Party, config.Key = step.Founding.Hash, party, key
+	client, err := api.NewClient(config)
+	if err == nil {
+		err = errors.Join(queries(client), client.Close())
+	}
+	v.fail(err)
+}
+
+// readAccount looks up the account that was entered.
+func (step *setupStep) readAccount(v *visit) (who profile.Identity) {
+	entered := form.Get[string](v.in, "account")
+	if v.in.Failed() {
+		return who
+	}
+	if step.Party != "" && entered == step.Name { // names need not be unique
+		entered = step.Party
+	}
+	step.ask(v, "", nil, func(c *api.Client) error {
+		all, err := accounts.List(v.ctx, c)
+		all = slices.DeleteFunc(all, func(p tx.Party) bool {
+			same := func(s string) bool { return parse.Key(s) == parse.Key(entered) }
+			return p.ClosedHeight != 0 || p.Id != entered && !same(p.Name) && !same(p.USCC)
+		})
+		if i := slices.IndexFunc(all, func(p tx.Party) bool { return len(all) == 1 || p.Id == entered }); i >= 0 {
+			who.Party, who.Name = all[i].Id, all[i].Name
+		} else if err == nil {
+			v.in.Fail("account", "有%v个账户与此相符。请填写统一社会信用代码，或向同事索取邀请文件。",
+				"%v accounts match this. Enter the credit code, or ask a colleague for an invitation.", len(all))
+		}
+		return err
+	})
+	return who
+}
+
+// purpose returns the one that the address names.
+func (v *visit) purpose() profile.Purpose {
+	p := profile.Purpose(v.r.PathValue("purpose"))
+	if p != profile.Apply && p != profile.Join && p != profile.Replace {
+		v.notFound()
+	}
+	return p
+}
+
+func (s *Server) showNewKey(v *visit) *page.Page {
+	step, purpose := s.step(v), v.purpose()
+	if step == nil || v.err != nil {
+		return nil
+	}
+	p := v.setupPage("创建您的密钥", "Create your key")
+	p.Lead = v.T("密钥相当于您本人的签章。它保存在本机，由口令保护。每人一把，请勿共用。",
+		"A key is your personal signature. It stays on this computer, protected by a passphrase. Never share it.")
+	if purpose == profile.Replace {
+		p.Add(&page.Message{Tone: page.Waiting,
+			Title: v.T("口令和密钥都无法找回，只能换新。本单位的配额和资金不受影响。",
+				"A passphrase or key cannot be retrieved, only replaced. Your holdings and money are not affected."),
+			Lines: []string{v.theftAdvice()}})
+	}
+	f := &page.Form{Buttons: []page.Button{{Label: v.T("创建密钥", "Create the key")}},
+		Back: page.Link{Text: v.T("返回", "Go back"), Href: v.link("setup/choose")}}
+	if purpose != profile.Apply {
+		f.Fields = append(f.Fields, v.accountField(step.Name))
+	}
+	f.Fields = append(f.Fields, page.Field{Name: "person", Label: v.T("您的姓名", "Your name"),
+		Hint: v.T("同事会在您签署的业务上看到此姓名。", "Your colleagues see it on what you sign.")})
+	f.Fields = append(f.Fields, v.newPassphraseFields()...)
+	p.Add(f, v.networkFacts(&step.Founding, step.Network))
+	return p
+}
+
+func (v *visit) theftAdvice() string {
+	return v.T("如旧密钥可能落入他人之手，请立即让同事撤销；无法撤销的，请致电注册登记机构限制账户。",
+		"If somebody else may have the old key, have a colleague revoke it now. If nobody can, call the registry to restrict the account.")
+}
+
+// readPerson reads the name of a key's holder.
+func (v *visit) readPerson() string {
+	name := form.Get[string](v.in, "person")
+	if !rule.PrintableText(name, party.MaxPerson) {
+		v.in.Fail("person", "姓名过长，请缩短。", "The name is too long. Shorten it.")
+	}
+	return name
+}
+
+func (s *Server) submitNewKey(v *visit) {
+	step, purpose := s.step(v), v.purpose()
+	if step == nil || v.err != nil {
+		return
+	}
+	var who profile.Identity
+	if purpose != profile.Apply {
+		who = step.readAccount(v)
+	}
+	who.Person, who.Purpose = v.readPerson(), purpose
+	passphrase := v.readNewPassphrase()
+	if v.err != nil || v.in.Failed() {
+		return
+	}
+	s.setup.Lock()
+	defer s.setup.Unlock()
+	if s.resume(v, step.Network, who, passphrase) {
+		return
+	}
+	s.addProfile(v, step.Network, who, func(path string) (tx.PrivateKey, error) {
+		key, err := tx.GenerateKey(tx.SM2, rand.Reader)
+		if err != nil {
+			return key, err
+		}
+		return key, keyfile.Write(path, key, passphrase, s.started.KeyOptions)
+	})
+}
+
+// resume unlocks the key that the same form has created before, as after a double click.
+func (s *Server) resume(v *visit, n *netfile.Network, who profile.Identity, passphrase string) bool {
+	profiles, _ := profile.List(s.started.Home)
+	for _, p := range profiles {
+		if reflect.DeepEqual(p.Identity, who) && reflect.DeepEqual(p.Network, n) {
+			if key, err := keyfile.Read(p.KeyFile, passphrase); err == nil {
+				s.unlock(v, p, key, "")
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// addProfile stores and unlocks a profile. It returns nil if that fails. The caller holds s.setup.
+func (s *Server) addProfile(v *visit, n *netfile.Network, who profile.Identity, write func(string) (tx.PrivateKey, error)) *profile.Profile {
+	var key tx.PrivateKey
+	p, err := profile.Create(s.started.Home, n, who, func(path string) (err error) {
+		key, err = write(path)
+		return err
+	})
+	if err == nil {
+		s.loaded = nil
+		s.unlock(v, p, key, "")
+	} else if !v.in.Failed() {
+		v.fail(err)
+	}
+	return p
+}
+
+func (step *setupStep) restores(v *visit) bool {
+	return step.Format == profile.Backup && v.in.Values.Has("backup")
+}
+
+func (s *Server) showImport(v *visit) *page.Page {
+	step := s.step(v)
+	if step == nil {
+		return nil
+	}
+	p := v.setupPage("使用已有的密钥", "Use your existing key")
+	f := &page.Form{Buttons: v.continueButton(), Back: page.Link{Text: v.T("返回", "Go back"), Href: v.link("setup/choose")}}
+	if step.restores(v) {
+		p.Lead = joinNames(step.Person, step.Name)
+		f.Fields = []page.Field{v.passphraseField(v.T("备份时的口令", "Passphrase at the time of the backup"))}
+		if step.Purpose == profile.Apply {
+			account := v.accountField("")
+			account.Optional, account.Hint = true, v.T("如账户已经开立：%v", "If the account has been opened since: %v", account.Hint)
+			f.Fields = append(f.Fields, account)
+		}
+	} else {
+		f.Fields = []page.Field{
+			v.accountField(""), {Name: setupField, Control: page.File, Label: v.T("密钥文件", "Key file")},
+			v.passphraseField(v.T("口令", "Passphrase")),
+		}
+		f.Fields[2].Hint = v.T("如该密钥还没有口令，请在此设定。", "If the key has none yet, choose one here.")
+	}
+	p.Add(f, v.networkFacts(&step.Founding, step.Network))
+	return p
+}
+
+func (s *Server) submitImport(v *visit) {
+	step := s.step(v)
+	if step == nil {
+		return
+	}
+	who, content := step.Identity, []byte(step.Key)
+	if !step.restores(v) {
+		who, content = profile.Identity{}, v.in.File(setupField).Content
+	}
+	entered := !step.restores(v) || form.Optional[string](v.in, "account") != ""
+	if person := who.Person; entered {
+		who = step.readAccount(v)
+		who.Person = person
+	}
+	if v.err != nil || v.in.Failed() {
+		return
+	}
+	s.setup.Lock()
+	defer s.setup.Unlock()
+	p := s.addProfile(v, step.Network, who, func(path string) (key tx.PrivateKey, err error) {
+		if err = durable.Create(path, content, 0o600); err != nil {
+			return key, err
+		}
+		if key, err = v.openKey(path); err != nil {
+			return key, err
+		}
+		if entered {
+			step.checkHolder(v, who, key)
+		}
+		protected, err := keyfile.Protected(path)
+		if passphrase := v.in.Values.Get("passphrase"); !protected && v.strongEnough("passphrase") {
+			err = keyfile.Replace(path, key, passphrase, s.started.KeyOptions)
+		}
+		if v.in.Failed() {
+			return key, errors.New("the form has a mistake")
+		}
+		return key, cmp.Or(v.err, err)
+	})
+	if p != nil {
+		_ = p.SetBackedUp(true) // at worst, the desk asks for another backup
+	}
+}
+
+// checkHolder refuses a key that cannot work for the account.
+func (step *setupStep) checkHolder(v *visit, who profile.Identity, key tx.PrivateKey) {
+	step.ask(v, who.Party, &key, func(c *api.Client) error {
+		out, err := c.GetParty(v.ctx, &api.GetPartyRequest{Id: who.Party})
+		if err == nil && len(out.Party.Keys) == 0 {
+			v.in.Fail("account", "这不是%v具有查看权限的有效密钥。请核对单位和文件。",
+				"This is not a current key of %v with the right to view. Check the account and the file.", who.Name)
+		}
+		return err
+	})
+}
