@@ -99,7 +99,7 @@ func showAllocation(v *visit) *page.Page {
 				status = page.Tag(v.T("已发放", "Issued"), page.Good)
 			}
 			drawn.Row(v.drawnTableLink(&t), status, tableTonnes(&t), len(t.Rows),
-				capitalize(form.Name(v.Language, t.Stage)), v.name(t.Region))
+				v.Label(t.Stage), v.name(t.Region))
 		}
 	}
 	if p.Add(f, drawn); v.is(tx.RegionDepartment) {
@@ -153,7 +153,7 @@ func (v *visit) drawnRows(t *tx.AllocationTable) *page.Table {
 		if r.Cut != 0 {
 			to += v.T("（其中核减%v）", ", less a cut of %v", r.Cut)
 		}
-		rows.Row(page.Cell{Text: v.name(r.Entry.Entity), Note: r.Entry.Entity}, r.Tonnes, r.Approved, r.Verified, to)
+		rows.Row(v.companyCell(r.Entry.Entity), r.Tonnes, r.Approved, r.Verified, to)
 	}
 	rows.Total(v.T("合计", "Total"), tableTonnes(t), "", "", "")
 	return rows
@@ -165,7 +165,7 @@ func showDrawnTable(v *visit) *page.Page {
 		return nil
 	}
 	p := &page.Page{Caption: v.name(t.Region), Title: v.drawnTableLink(t).Text, Blocks: []page.Block{page.Facts{
-		{Label: v.T("阶段", "Stage"), Value: capitalize(form.Name(v.Language, t.Stage))},
+		{Label: v.T("阶段", "Stage"), Value: v.Label(t.Stage)},
 		{Label: v.T("文号", "Document number"), Value: t.Document},
 		{Label: v.T("编制日期", "Drawn up on"), Value: v.Show(t.Drawn)},
 		{Label: v.T("发放日期", "Issued on"), Value: v.Show(t.Issued)},
@@ -178,37 +178,18 @@ func showDrawnTable(v *visit) *page.Page {
 
 func submitDrawnTable(v *visit) {
 	if t := v.chosenDrawnTable(); t != nil {
-		operations, from := []tx.Operation{form.Wrap(&tx.IssueTable{Year: t.Year, Table: t.Number, TableSha256: t.Sha256})},
-			v.newOrigin()
-		from.details = v.drawnTableDetails("", operations)
-		v.proposeFor(v.registry(), operations, from)
+		operations := []tx.Operation{form.Wrap(&tx.IssueTable{Year: t.Year, Table: t.Number, TableSha256: t.Sha256})}
+		v.checkDrawnTables("", operations)
+		v.proposeFor(v.registry(), operations, v.newOrigin())
 	}
 }
 
-// drawnTableDetails finds the rows of the tables that operations issue, which name them only by a hash. A table that
-// does not have that hash is an error of the field. It returns nil if no operation issues a table.
-func (v *visit) drawnTableDetails(field string, operations []tx.Operation) func(*visit) []page.Block {
-	var tables []tx.AllocationTable
+// checkDrawnTables fails a field unless the ledger has the tables that operations issue, which name them only by a hash.
+func (v *visit) checkDrawnTables(field string, operations []tx.Operation) {
 	for i := range operations {
-		if issue := operations[i].GetIssueTable(); issue != nil {
-			found := v.drawnTables(issue.Year, issue.Table)
-			if len(found) != 1 || !bytes.Equal(yearparts.HashTable(found[0]), issue.TableSha256) {
-				v.in.Fail(field, "账本中没有与此相符的分配表，不予签署。",
-					"The ledger has no allocation table that matches, so this cannot be signed.")
-			}
-			tables = append(tables, found...)
+		if issue := operations[i].GetIssueTable(); issue != nil && v.tableToIssue(issue) == nil {
+			v.in.Fail(field, noSuchTable.ZH, noSuchTable.EN)
 		}
-	}
-	if len(tables) == 0 {
-		return nil
-	}
-	return func(v *visit) (blocks []page.Block) {
-		for i := range tables {
-			rows := v.drawnRows(&tables[i])
-			rows.Title = v.drawnTableLink(&tables[i]).Text + v.T("（吨）", " (tonnes)")
-			blocks = append(blocks, rows)
-		}
-		return blocks
 	}
 }
 

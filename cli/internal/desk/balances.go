@@ -30,8 +30,8 @@ const (
 
 var measureNames = map[measure]page.Text{
 	unitsHeld:        text("%v持有量", "%v held"),
-	unitsInRegistry:  text("%v登记可用量", "%v in the registry holding"),
-	unitsInTrading:   text("%v交易可用量", "%v in the trading holding"),
+	unitsInRegistry:  text("%v登记持仓", "%v in the registry holding"),
+	unitsInTrading:   text("%v交易持仓", "%v in the trading holding"),
 	unitsPledged:     text("%v质押量", "%v pledged"),
 	unitsFrozen:      text("%v冻结量", "%v frozen"),
 	unitsOwed:        text("%v应退回量", "%v to hand back"),

@@ -37,7 +37,7 @@ func (v *visit) correctionsTable(title page.Text, records []tx.CorrectionRecord)
 		for _, c := range r.Changes {
 			t.Row(entry, capitalize(words.Name(c.Name)), words.Value(c, c.Before), words.Value(c, c.After))
 			if !v.in.Values.Has(downloadKey) {
-				entry = page.Cell{Text: "〃"}
+				entry = page.Cell{Text: page.Ditto}
 			}
 		}
 	}
@@ -96,13 +96,8 @@ func (v *visit) addOwnCorrections(p *page.Page, within func(tx.Day) bool) {
 	v.fail(err)
 	all = slices.DeleteFunc(all, func(r tx.CorrectionRecord) bool { return !within(r.Day) })
 	slices.Reverse(all)
-	title := text("更正记录", "Corrections")
-	if len(all) > statementRows && !v.in.Values.Has(downloadKey) {
-		all = all[:statementRows]
-		title = text("最近的更正记录（导出的文件包含全部）", "Latest corrections (the download has all)")
-	}
 	if len(all) > 0 {
-		p.Add(v.downloadable("corrections", v.correctionsTable(title, all)))
+		p.Add(v.downloadable("corrections", v.correctionsTable(text("更正记录", "Corrections"), all)))
 	}
 }
 

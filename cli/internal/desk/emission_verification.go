@@ -21,7 +21,7 @@ func (v *visit) recordedVerification(y *companyYear, r *tx.VerificationReport, t
 	}
 	t := v.recordTable(title,
 		v.T("核查排放量", "Verified"), v.Show(r.Tonnes),
-		v.T("核查机构", "Verifier"), v.T("%v，%v提交", "%v, on %v", v.name(r.Body), r.Submitted),
+		v.T("核查机构", "Verification body"), v.T("%v，%v提交", "%v, on %v", v.name(r.Body), r.Submitted),
 		v.T("核查报告", "Verification report"), v.yearFiles(y, r.File),
 		v.T("省级确认", "Confirmed"), confirmed)
 	if o := r.Objection; o != nil {

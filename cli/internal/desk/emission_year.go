@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/emissionyear"
@@ -113,7 +112,7 @@ func (v *visit) valueCells(y *companyYear, facility string, month uint32, field,
 	cell := page.Cell{Text: v.filedValue(in, value)}
 	for _, c := range y.newest().GetCorrections() {
 		if c.Facility == facility && c.Month == month && c.Field == field {
-			cell.Note = v.T("核查更正：%v（%v）\n", "Corrected by the verifier: %v (%v)\n", v.correctedValue(in, c.Value), c.Reason)
+			cell.Note = v.T("核查更正：%v（%v）\n", "Corrected by the verification body: %v (%v)\n", v.correctedValue(in, c.Value), c.Reason)
 		}
 	}
 	return v.phrase(in.Label()), cell
@@ -201,7 +200,7 @@ func (v *visit) readingsTable(y *companyYear, title string, m *tx.Evidence) *pag
 
 // valuesTable lists those of a facility's values without a month that the edition labels. Others are intermediate results.
 func (v *visit) valuesTable(y *companyYear, facility string, sector tx.Sector, prefix string, values []tx.FiledValue) *page.Table {
-	title := v.T("%v（%v）", "%v (%v)", facility, form.Name(v.Language, sector))
+	title := v.T("%v（%v）", "%v (%v)", facility, v.Term(sector))
 	t := v.table(text(title, title), text("参数|数值", "Field|Value"))
 	for _, value := range values {
 		if y.facility(facility) == nil || y.input(facility, 0, prefix+value.Field).Field.GetChinese() != "" {

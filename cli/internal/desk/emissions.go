@@ -33,7 +33,7 @@ var steps = []step{
 	{"evidence", text("月度存证", "File monthly evidence"), tx.KeyEmittingEntity},
 	{"findings", text("处理问题", "Clear the findings"), tx.RoleUnspecified},
 	{"report", text("提交年度排放报告", "File the annual report"), tx.KeyEmittingEntity},
-	{"commission", text("委托核查机构", "Commission a verifier"), tx.RegionDepartment},
+	{"commission", text("委托核查机构", "Commission a verification body"), tx.RegionDepartment},
 	{"verification", text("提交核查结论", "Verify the report"), tx.VerificationBody},
 	{"confirmation", text("确认核查结果", "Confirm the verified emissions"), tx.RegionDepartment},
 	{"objection", text("作出复核决定", "Decide the objection"), tx.RegionDepartment},
@@ -210,7 +210,7 @@ func showEmissions(v *visit) *page.Page {
 	for _, f := range v.progress(year) {
 		if wanted := v.in.Values.Get("step"); wanted == "" || wanted == f.Next {
 			firm := f.Enrolment.Entity
-			t.Row(page.Link{Text: v.name(firm), Href: v.firmYearLink(firm, year)}, v.stepLink(&f), v.dueCell(f.Due),
+			t.Row(page.Cell{Text: v.name(firm), Href: v.firmYearLink(firm, year), Account: firm}, v.stepLink(&f), v.dueCell(f.Due),
 				f.MonthsFiled, f.FindingsOpen, f.Reported, f.Verified)
 		}
 		if f.Next == "allocation" {

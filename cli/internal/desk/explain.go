@@ -125,11 +125,6 @@ func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *p
 	return m
 }
 
-var rightNames = map[string]page.Text{
-	"prepare": text("制单", "prepare"), "approve": text("复核", "approve"), "trade": text("交易", "trade"),
-	"treasury": text("资金", "treasury"), "view": text("查看", "view"),
-}
-
 // orderRemedies tell a trader what to do about a refused order.
 var orderRemedies = map[tx.Reason]page.Text{
 	tx.OrderNotOpen:    text("该申报已成交或已撤销。请按当前盘口重新办理。", "That order has traded or was withdrawn. Start again from the present book."),
@@ -161,9 +156,9 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	}
 	switch no.Reason {
 	case tx.MissingRight:
-		if right, ok := rightNames[no.Subject]; ok {
+		if right, ok := tx.ParseRights(no.Subject); ok && right != tx.AllRights {
 			say("此业务需要“%v”权限，您的密钥没有。请由有此权限的同事办理。",
-				`This needs the right "%v", which your key does not have. Ask a colleague who has it.`, right)
+				`This needs the right "%v", which your key does not have. Ask a colleague who has it.`, v.Term(right))
 		}
 	case tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid:
 		say("请联系本单位的密钥管理员。", "Ask whoever manages your institution's keys.")

@@ -88,6 +88,7 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 		}
 		if toPick {
 			name.Text, name.Pick = v.name(f.Entity)+v.T("，", ", ")+name.Text, findingKey(&f)
+			name.Account = f.Entity
 		}
 		if rule := e.Rule(f.Rule); rule != nil {
 			says = page.Cell{Text: v.T(rule.Chinese, rule.English), Note: f.Rule}

@@ -269,7 +269,7 @@ func (f *forecast) trade(instrument string, side tx.Side, tonnes tx.Tonnes, pric
 
 func (f *forecast) withdrawal(o tx.OrderRecord) {
 	if v := f.v; o.Reference != "" {
-		name := v.T("%v%v（每吨%v）的未成交量", "Open of the order to %v %v at %v", form.Name(v.Language, o.Side), o.Instrument, o.LimitPrice)
+		name := v.T("%v%v（每吨%v）的未成交量", "Open of the order to %v %v at %v", v.Term(o.Side), o.Instrument, o.LimitPrice)
 		f.change(o.Party, name, v.Show(o.Quantity-o.Filled), v.Show(tx.Tonnes(0)))
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
@@ -23,7 +22,7 @@ func (f *forecast) setting(message any) {
 		f.accountDetails(o)
 	case *tx.RestrictAccount:
 		if p := f.record(o.Party); p.Id != "" {
-			f.change(p.Id, v.T("账户限制", "Restriction"), form.Name(v.Language, p.Restriction), form.Name(v.Language, o.Restriction))
+			f.change(p.Id, v.T("账户限制", "Restriction"), v.Term(p.Restriction), v.Term(o.Restriction))
 		}
 	case *tx.SetParameter:
 		if r, now := f.reader(), f.parameters(); len(now) > 0 {
@@ -70,7 +69,7 @@ func (f *forecast) accountDetails(o *tx.ChangeAccount) {
 		var names []string
 		for _, s := range append([]tx.Sector{first}, more...) {
 			if s != tx.SectorUnspecified {
-				names = append(names, form.Name(v.Language, s))
+				names = append(names, v.Term(s))
 			}
 		}
 		return strings.Join(names, v.T("、", ", "))

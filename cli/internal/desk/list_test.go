@@ -187,3 +187,18 @@ func TestListsInABrowser(t *testing.T) {
 		t.Errorf("52 rows are printed on %d page", pages)
 	}
 }
+
+func TestALiveListKeepsWhatIsTyped(t *testing.T) {
+	b, n := newBrowser(t), shortFirm(t)
+	for i := range 21 {
+		n.run(fmt.Sprintf("entity-2 order place CEA23 sell 1,000 --price 80.%02d", i))
+	}
+	p := n.person("entity-2")
+	b.at(p).do(chromedp.Navigate(p.root + "en/market?instrument=CEA23"))
+	b.shows("Rows: 21").fill("Find in this list", "80.77")
+	n.run("entity-2 order place CEA23 sell 1,000 --price 80.77")
+	b.awaitText("Rows: 22")
+	b.click("Search").shows("Rows: 1 of 22")
+	n.run("entity-2 order place CEA23 sell 2,000 --price 80.77")
+	b.awaitText("Rows: 2 of 23")
+}

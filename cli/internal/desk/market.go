@@ -102,6 +102,7 @@ func othersAt(instrument string, side tx.Side, level tx.PriceLevel, own []tx.Ord
 // bookTable shows the offers to sell above those to buy, with the best prices in the middle.
 func (v *visit) bookTable(b *tx.Board, own []tx.OrderRecord) *page.Table {
 	t := v.table(text("盘口", "Order book"), text("方向|价格（元）|数量（吨）|办理", "Side|Price (yuan)|Tonnes|Action"))
+	t.Whole = true
 	t.Empty = v.T("暂无申报。", "There are no orders.")
 	add := func(levels []tx.PriceLevel, resting tx.Side, side, action, taking string) {
 		var depth tx.Tonnes
@@ -145,20 +146,15 @@ func (v *visit) orderForm(t *ticket) *page.Form {
 		}}
 }
 
-func (v *visit) sideName(side tx.Side) string { return capitalize(form.Name(v.Language, side)) }
+func (v *visit) sideName(side tx.Side) string { return v.Label(side) }
 
 func (v *visit) ordersTable(orders []tx.OrderRecord) *page.Table {
 	t := v.table(text("我的未成交申报", "Your open orders"),
 		text("申报|价格（元）|未成交（吨）|已成交（吨）|办理", "Order|Price (yuan)|Open (t)|Traded (t)|Action"))
-	causes := map[tx.EndCause]string{
-		tx.EndedByRestriction: v.T("因账户受限已撤销", "Ended: account restricted"),
-		tx.EndedByDebt:        v.T("因欠缴配额已撤销", "Ended: allowances owed"),
-		tx.EndedByFreeze:      v.T("因司法冻结已撤销", "Ended: allowances frozen"),
-		tx.EndedByRemoval:     v.T("已由交易机构撤销", "Removed by the exchange"),
-	}
+	imposed := []tx.EndCause{tx.EndedByRestriction, tx.EndedByDebt, tx.EndedByFreeze, tx.EndedByRemoval}
 	for _, o := range orders {
-		if cause, ended := causes[o.EndCause]; ended && o.Day == v.head.Day {
-			t.Row(v.sideName(o.Side)+" "+o.Instrument, o.LimitPrice, tx.Tonnes(0), o.Filled, page.Tag(cause, page.Bad))
+		if slices.Contains(imposed, o.EndCause) && o.Day == v.head.Day {
+			t.Row(v.sideName(o.Side)+" "+o.Instrument, o.LimitPrice, tx.Tonnes(0), o.Filled, v.stateTag(o.EndCause, page.Bad))
 		} else if o.State == tx.OrderOpen {
 			t.Row(v.sideName(o.Side)+" "+o.Instrument, o.LimitPrice, o.Quantity-o.Filled, o.Filled,
 				page.Link{Text: v.T("撤单", "Withdraw"), Href: v.action("WithdrawOrder", "Reference", o.Reference)})
@@ -170,11 +166,7 @@ func (v *visit) ordersTable(orders []tx.OrderRecord) *page.Table {
 func (v *visit) tradesTable(title page.Text, days ...tx.Day) *page.Table {
 	t := v.table(title, text("成交|数量（吨）|价格（元）|金额（元）|状态|日期|手续费（元）",
 		"Trade|Tonnes|Price (yuan)|Amount (yuan)|Status|Date|Fee (yuan)"))
-	states := map[tx.TradeState]page.Cell{
-		tx.TradeRecorded:  page.Tag(v.T("收市后交收", "Settles at the close"), page.Waiting),
-		tx.TradeSettled:   page.Tag(v.T("已交收", "Settled"), page.Good),
-		tx.TradeException: page.Tag(v.T("交收失败", "Not settled"), page.Bad),
-	}
+	tones := map[tx.TradeState]page.Tone{tx.TradeRecorded: page.Waiting, tx.TradeSettled: page.Good, tx.TradeException: page.Bad}
 	var trades []tx.TradeRecord
 	for _, day := range days {
 		trades = append(trades, v.ownTrades(day)...)
@@ -184,7 +176,8 @@ func (v *visit) tradesTable(title page.Text, days ...tx.Day) *page.Table {
 		if trade.Buy.Party == v.self.Id {
 			side, fee = tx.Buy, trade.BuyFee
 		}
-		t.Row(v.sideName(side)+" "+trade.Instrument, trade.Tonnes, trade.Price, trade.Amount, states[trade.State], trade.Day, fee)
+		t.Row(v.sideName(side)+" "+trade.Instrument, trade.Tonnes, trade.Price, trade.Amount,
+			v.stateTag(trade.State, tones[trade.State]), trade.Day, fee)
 	}
 	return v.downloadable("trades", t)
 }

@@ -11,7 +11,6 @@ import (
 	"sync"
 
 	"carbonledger/cli/exit"
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/status"
 	"carbonledger/node/api"
@@ -163,7 +162,7 @@ func (v *visit) alarms(nodes []nodeReport, backups []backupReport, newest *api.S
 		add(true, w.Text+": "+w.Remedy, "运行预警", "Warning of a foreseeable stop")
 	}
 	for _, d := range newest.GetDrills() {
-		add(d.Overdue, "", "演练已逾期：%v", "A drill is overdue: %v", form.Name(v.Language, d.Kind))
+		add(d.Overdue, "", "演练已逾期：%v", "A drill is overdue: %v", v.Term(d.Kind))
 	}
 	return all
 }
@@ -243,7 +242,7 @@ func (v *visit) drillsTable(s *api.StatusResponse) *page.Table {
 	t := v.table(text("恢复演练", "Recovery drills"),
 		text("演练|下次期限|上次|中断（毫秒）|丢失记录", "Drill|Due|Last|Outage (ms)|Records lost"))
 	for _, d := range s.Drills {
-		name, due := capitalize(form.Name(v.Language, d.Kind)), page.Cell{Text: page.None}
+		name, due := v.Label(d.Kind), page.Cell{Text: page.None}
 		if d.Due != 0 {
 			due = v.dueCell(d.Due.Day())
 		}

@@ -56,7 +56,8 @@ func submitSignFile(v *visit) {
 // inspect looks up what others' transactions name only by a hash, and reports whether all of it can be shown.
 func (v *visit) inspect(d *draft.Draft, field string, from *origin) bool {
 	v.lookUpPrepared(from, field, d.Parts[0].Body.Party, d.Operations())
-	from.details, d.Note = v.drawnTableDetails(field, d.Operations()), from
+	v.checkDrawnTables(field, d.Operations())
+	d.Note = from
 	return v.err == nil && !v.in.Failed()
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
@@ -34,7 +33,7 @@ func (v *visit) retirementsTable() *page.Table {
 			r := tx.SerialRange{Batch: c.Batch, First: c.FirstSerial, Last: c.FirstSerial + int64(c.Tonnes) - 1}
 			serials, certificate = r.Serials(), v.retirementLink(c.Cancellation)
 		}
-		t.Row(page.Cell{Text: serials, Note: c.Cancellation}, c.Tonnes, capitalize(form.Name(v.Language, c.Kind)), c.Day, certificate)
+		t.Row(page.Cell{Text: serials, Note: c.Cancellation}, c.Tonnes, v.Label(c.Kind), c.Day, certificate)
 	}
 	return v.downloadable("retirements", t)
 }
@@ -48,7 +47,7 @@ func (v *visit) retirementCertificate(number string) *page.Page {
 		{Label: v.T("注销单位", "Retired by"), Value: v.name(r.Owner)},
 		{Label: v.T("受益人", "Beneficiary"), Value: cmp.Or(r.Beneficiary, v.name(r.Owner))},
 		{Label: v.T("项目", "Project"), Value: r.ProjectName},
-		{Label: v.T("用途", "For"), Value: capitalize(form.Name(v.Language, r.Kind)), Note: r.Purpose},
+		{Label: v.T("用途", "For"), Value: v.Label(r.Kind), Note: r.Purpose},
 		{Label: v.T("使用国", "Country of use"), Value: r.Country, Note: r.Authorisation},
 		{Label: v.T("注销日", "Date"), Value: v.Show(r.Day)},
 		{Label: v.T("注销编号", "Cancellation number"), Value: r.Cancellation},

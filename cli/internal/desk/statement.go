@@ -17,7 +17,6 @@ import (
 
 // What the screen shows of a statement. A download has everything of the period.
 const (
-	statementRows  = 200
 	statementDays  = 20 // with trades
 	maxDetailLines = 3
 )

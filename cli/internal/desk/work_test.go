@@ -366,8 +366,8 @@ func TestFiveHundredFirms(t *testing.T) {
 		n.submit("registry", "registry registry-2 region region-2", issued...)
 	}
 	p := n.person("region")
-	contains(t, p.get("en/firms").text(), "of 500 firms", "Of these, short 99",
-		"Usable 示例第499热电有限公司 firm-499 Short 99", "Rows: 500")
+	contains(t, p.get("en/firms").text(), "of 500 companies", "Of these, short 99",
+		"Usable 示例第499热电有限公司 firm-499", tx.PracticeUSCC(599)+" Short 99", "Rows: 500")
 	result := testing.Benchmark(func(b *testing.B) {
 		for b.Loop() {
 			p.get("zh/firms")

@@ -86,7 +86,7 @@ func TestComplianceYearInABrowser(t *testing.T) {
 		document).fill("We declare", "")
 	submit()
 
-	b.at(officer).click("Commission a verifier").fill("Body", "verifier", "Document", "C-1").click("Continue")
+	b.at(officer).click("Commission a verification body").fill("Body", "verifier", "Document", "C-1").click("Continue")
 	approvedBy(colleague)
 	b.at(n.person("verifier")).click("Verify the report").upload("Verification report", document)
 	b.fill("Corrections", "unit-1, 8, fuels.bituminous.amount, 110000, Stock count").click("Continue")

@@ -106,7 +106,7 @@ func (f *slipFinder) yearly(value figure, entity string, year tx.Year, t toleran
 		t.unusual = max(t.unusual, 3) // twice a pre-allocation is ordinary
 	}
 	if !anyPresent(references) {
-		return f.compare(value, ofParts, inTonnes(largeEmitter, Text{"a very large firm's emissions", "特大型企业年排放量"}))
+		return f.compare(value, ofParts, inTonnes(largeEmitter, Text{"a very large company's emissions", "特大型单位年排放量"}))
 	}
 	return f.compare(value, t, references...)
 }

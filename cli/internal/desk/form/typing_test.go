@@ -45,8 +45,8 @@ func TestTypedValues(t *testing.T) {
 	reads(t, "Percent", uint32(50), "50％", "0.5|50月")
 	for _, role := range tx.Roles() {
 		for _, l := range []page.Language{page.Chinese, page.English} {
-			if got, _ := entered[tx.Role]("role", Name(l, role)); got != role {
-				t.Errorf("%s is read as %v", Name(l, role), got)
+			if got, _ := entered[tx.Role]("role", l.Term(role)); got != role {
+				t.Errorf("%s is read as %v", l.Term(role), got)
 			}
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/sentence"
 	"carbonledger/tx"
 )
@@ -126,7 +127,8 @@ func scalarOf(t reflect.Type) (scalar, bool) {
 	return scalar{control: page.Select, expected: text("列出的选项之一", "one of the listed choices"),
 		parse: func(s string) (any, error) {
 			for _, v := range enumValues(t) {
-				for _, name := range []string{fmt.Sprintf("%d", v), sentence.Chinese.Name(v), sentence.Words.Name(v)} {
+				shown := term.Of(v) // certificates word some values differently
+				for _, name := range []string{fmt.Sprintf("%d", v), shown.ZH, shown.EN, sentence.Chinese.Name(v), sentence.Words.Name(v)} {
 					if parse.Key(name) == parse.Key(s) {
 						return v, nil
 					}
@@ -153,14 +155,6 @@ func enumValues(t reflect.Type) (all []any) {
 	return all
 }
 
-// Name returns the word for a value of one of the ledger's enumerations.
-func Name(l page.Language, value any) string {
-	if name := l.T(sentence.Chinese.Name(value), sentence.Words.Name(value)); name != "" {
-		return name
-	}
-	return fmt.Sprint(value)
-}
-
 // Field returns the input for a value of type T.
 func Field[T any](l page.Language, name, label string) page.Field {
 	return scalarField(l, reflect.TypeFor[T](), name, label)
@@ -175,7 +169,7 @@ func scalarField(l page.Language, t reflect.Type, name, label string) page.Field
 	if s.control == page.Select {
 		f.Options = []page.Option{{Label: l.T("请选择", "Choose")}}
 		for _, v := range enumValues(t) {
-			f.Options = append(f.Options, page.Option{Value: fmt.Sprintf("%d", v), Label: Name(l, v)})
+			f.Options = append(f.Options, page.Option{Value: fmt.Sprintf("%d", v), Label: l.Term(v)})
 		}
 	}
 	return f

@@ -89,7 +89,7 @@ var labels = map[string]page.Text{
 	"CcerHoldings":  text("CCER持仓", "CCER holdings"),
 	"Cancelled":     text("已注销", "Cancelled"),
 	"Verifications": text("核查结果", "Verified emissions"),
-	"Verifier":      text("核查机构", "Verifier"),
+	"Verifier":      text("核查机构", "Verification body"),
 	"Allocations":   text("配额分配", "Allocations"),
 	"Pre":           text("已预分配", "Pre-allocated"),
 	"PreTonnes":     text("预分配量", "Pre-allocation"),

@@ -273,7 +273,7 @@ func (r *Reader) zero(p *place, v reflect.Value) (meaning string, special bool) 
 	case p.key() == "OfferBlock.To" && Get[int64](p.message, "Answers") == 0:
 		return r.T("全市场", "The whole market"), true
 	case p.key() == "OpenAccount.Sector" && Get[tx.Role](p.message, "Role") == tx.KeyEmittingEntity:
-		return sentenceCase(form.Name(r.Language, tx.Power)), true
+		return sentenceCase(r.Term(tx.Power)), true
 	}
 	switch v.Interface().(type) {
 	case string, tx.Day, tx.Year, tx.Instant:

@@ -17,7 +17,7 @@ func Verb(l page.Language, op *tx.Operation) string {
 	}
 	switch o := form.Message(op).Addr().Interface().(type) {
 	case *tx.DecideApplication:
-		return l.T("%v%v申请", "%v the %v", answer("Approved", o.Approved), form.Name(l, o.Kind))
+		return l.T("%v%v申请", "%v the %v", answer("Approved", o.Approved), l.Term(o.Kind))
 	case *tx.SuspendTrading:
 		return answer("Suspended", o.Suspended)
 	case *tx.SetEnrolment:
@@ -31,13 +31,13 @@ func Verb(l page.Language, op *tx.Operation) string {
 	case *tx.ReviewFile:
 		return answer("Returned", o.Returned)
 	case *tx.PlaceOrder:
-		return l.T("挂牌%v", "place an order to %v", form.Name(l, o.Side))
+		return l.T("挂牌%v", "place an order to %v", l.Term(o.Side))
 	case *tx.OfferBlock:
-		return l.T("发出大宗%v报价", "offer to %v in bulk", form.Name(l, o.Side))
+		return l.T("发出大宗%v报价", "offer to %v in bulk", l.Term(o.Side))
 	case *tx.TakeOrders:
-		return form.Name(l, o.Side)
+		return l.Term(o.Side)
 	case *tx.TakeBest:
-		return form.Name(l, o.Side)
+		return l.Term(o.Side)
 	}
 	switch {
 	case op.GetRestrictAccount() != nil && op.GetRestrictAccount().Restriction == tx.Unrestricted:

@@ -50,7 +50,7 @@ var verbs = map[string]page.Text{
 	"AmendInstrument":  text("变更配额品种", "amend the vintage"),
 
 	"OpenDay":           text("开市", "open the trading day"),
-	"CloseDay":          text("闭市", "close the trading day"),
+	"CloseDay":          text("收市", "close the trading day"),
 	"ExtendHours":       text("延长交易时间", "extend the trading hours"),
 	"RecordTrade":       text("登记成交", "record the trade"),
 	"RegisterOrder":     text("登记申报", "register the order"),
@@ -104,7 +104,7 @@ var verbs = map[string]page.Text{
 	"CloseFinding":        text("关闭问题", "close the finding"),
 	"FileReport":          text("提交年度排放报告", "file the annual report"),
 	"CorrectWriter":       text("更正报告编制机构", "correct the report's writer"),
-	"CommissionBody":      text("委托核查机构", "commission the verifier"),
+	"CommissionBody":      text("委托核查机构", "commission the verification body"),
 	"VerifyFacility":      text("预先计算核查结果", "compute the verification in advance"),
 	"SubmitVerification":  text("提交核查结论", "submit the verification"),
 	"ConfirmVerification": text("确认核查结果", "confirm verified emissions"),

@@ -18,6 +18,23 @@ async function fetchText(url) {
 }
 
 /**
+ * Replaces a node, except the search forms of its lists, in which the reader may be typing.
+ * @param {ChildNode} old
+ * @param {ChildNode} next
+ */
+function replaceAroundSearch(old, next) {
+  if (old instanceof Element && next instanceof Element && old.cloneNode().isEqualNode(next.cloneNode())) {
+    if (old.matches('.list-search')) return;
+    const children = [...next.childNodes];
+    if (old.querySelector('.list-search') && old.childNodes.length === children.length) {
+      [...old.childNodes].forEach((child, i) => replaceAroundSearch(child, children[i] ?? child));
+      return;
+    }
+  }
+  old.replaceWith(next);
+}
+
+/**
  * Replaces the live parts that differ from those of a newer page. A link keeps the keyboard focus.
  * @param {Document} newer
  */
@@ -26,8 +43,8 @@ function replaceLiveParts(newer) {
     const next = newer.getElementById(part.id);
     if (!next || next.isEqualNode(part)) continue;
     const focused = part.contains(document.activeElement) ? document.activeElement?.getAttribute('href') : null;
-    part.replaceWith(next);
-    [...next.querySelectorAll('a')].find(a => a.getAttribute('href') === focused)?.focus();
+    replaceAroundSearch(part, next);
+    [...(part.isConnected ? part : next).querySelectorAll('a')].find(a => a.getAttribute('href') === focused)?.focus();
   }
 }
 

@@ -1,0 +1,90 @@
+package term
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// synonyms are patterns of rejected words, by the word to use instead. docs/glossary.md lists them too.
+var synonyms = map[string]string{
+	"company":           `\b(firms?|entity|entities|enterprises?)\b`,
+	"province":          `\b(regions?|provincial departments?)\b`,
+	"registry":          `\bregistration institution`,
+	"exchange":          `\btrading institution`,
+	"verification body": `\bverifiers?\b`,
+	"bulk":              `\bblock (trade|offer)`,
+	"单位":                `企业|控排单位`,
+	"省级主管部门":            `省级生态环境主管部门|省厅`,
+	"注册登记机构":            `注登机构`,
+	"交易机构":              `交易所`,
+	"核查机构":              `核查技术服务机构`,
+	"登记持仓":              `登记可用|登记账户`,
+	"交易持仓":              `交易可用|交易账户`,
+	"账本":                `登记簿|帐本`,
+	"账户":                `帐户`,
+	"收市":                `闭市`,
+	"抵销":                `抵消`,
+	"强制履约":              `强制清缴`,
+}
+
+const literal = `"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|` + "`[^`]*`"
+
+var (
+	// A text is a Chinese literal with the literals that follow it, in Go, a template or a script, or any Text{...}.
+	texts = regexp.MustCompile(`(?:"[^"\n]*\p{Han}[^"\n]*"|'[^'"\n]*\p{Han}[^'\n]*'|` + "`[^`\"\\n]*\\p{Han}[^`\\n]*`" +
+		`)(?:[\s,+]+(?:` + literal + `))+|Text\{(?:[\s,+]*(?:` + literal + `))+`)
+	// Identifiers and phrases in which a rejected word has another meaning.
+	exempt = regexp.MustCompile(`\$\{[^}]*\}|--\w+|\w+-\d|\w+=|\.REGION|columns? entity|[Gg]rid region|企业(层级|自愿抵销)|交易所[需在得涉列]`)
+)
+
+func rejected(text string) (problems []string) {
+	text = strings.ToLower(exempt.ReplaceAllString(text, " "))
+	for word, pattern := range patterns {
+		if found := pattern.FindString(text); found != "" {
+			problems = append(problems, word+" instead of "+found)
+		}
+	}
+	return problems
+}
+
+var patterns = func() map[string]*regexp.Regexp {
+	all := map[string]*regexp.Regexp{}
+	for word, pattern := range synonyms {
+		all[word] = regexp.MustCompile(pattern)
+	}
+	return all
+}()
+
+func TestNoTextUsesARejectedSynonym(t *testing.T) {
+	for source, want := range map[string]int{
+		"v.T(\"单位\",\n\"All \"+\n`Firms`)": 1, `{{t "企业" "Entity"}}`: 2, `t('闭市', 'Close')`: 1, `v.T("确认", "Confirm entity-1", firm)`: 0,
+	} {
+		if got := rejected(texts.FindString(source)); len(got) != want {
+			t.Errorf("%s: found %q, want %d problems", source, got, want)
+		}
+	}
+	for dir, least := range map[string]int{".": 200, "../desk": 500, "../../web": 200, "../pitfall": 30, "../remedy": 30} {
+		checked := 0
+		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+			if err != nil || !slices.Contains([]string{".go", ".html", ".js"}, filepath.Ext(path)) || strings.HasSuffix(path, "_test.go") {
+				return err
+			}
+			source, err := os.ReadFile(path)
+			for _, text := range texts.FindAllString(string(source), -1) {
+				checked++
+				for _, problem := range rejected(text) {
+					t.Errorf("%s: write %s in %s", path, problem, text)
+				}
+			}
+			return err
+		})
+		if err != nil || checked < least {
+			t.Errorf("%s: checked %d texts: %v", dir, checked, err)
+		}
+	}
+}
