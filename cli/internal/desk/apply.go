@@ -32,23 +32,23 @@ func showApply(v *visit) *page.Page {
 		tx.CCERParticipant:   text("开发或交易CCER", "develops projects or trades CCER"),
 	}
 	for _, r := range holders {
-		role.Options = append(role.Options, page.Option{Value: fmt.Sprintf("%d", r), Label: v.T("%v：%v", "%v: %v", v.noun(r), uses[r])})
+		role.Options = append(role.Options, page.Option{Value: fmt.Sprintf("%d", r), Label: v.T("%v：%v", "%v: %v", v.Label(r), uses[r])})
 	}
 	onlyEmitters := v.T("仅重点排放单位填写。", "Only for a company that must surrender allowances.")
-	province := page.Field{Name: "province", Control: page.Select, Label: v.noun(term.Province), Hint: onlyEmitters, Value: o.Region,
+	province := page.Field{Name: "province", Control: page.Select, Label: v.Label(term.Province), Hint: onlyEmitters, Value: o.Region,
 		Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
 	for _, p := range v.parties() {
 		if p.Role == tx.RegionDepartment && p.ClosedHeight == 0 {
 			province.Options = append(province.Options, page.Option{Value: p.Id, Label: v.name(p.Id)})
 		}
 	}
-	sector := form.Field[tx.Sector](v.Language, "sector", v.noun(term.Sector))
+	sector := form.Field[tx.Sector](v.Language, "sector", v.Label(term.Sector))
 	sector.Hint, sector.Value = onlyEmitters, fmt.Sprintf("%d", o.Sector)
 	return &page.Page{Title: v.T("申请开户", "Apply for an account"), Blocks: []page.Block{&page.Form{
 		Fields: []page.Field{
 			role,
 			{Name: "name", Label: v.T("单位名称", "Name"), Hint: v.T("与营业执照一致。", "As on the business licence."), Value: o.Name},
-			{Name: "code", Label: v.noun(term.CreditCode), Hint: v.T("共18位。", "It has 18 characters."), Value: o.USCC},
+			{Name: "code", Label: v.Label(term.CreditCode), Hint: v.T("共18位。", "It has 18 characters."), Value: o.USCC},
 			province, sector,
 			{Name: "person", Label: v.T("您的姓名", "Your name"), Value: o.Keys[0].Person,
 				Hint: v.T("您将具有全部权限，开户后可邀请同事。", "You get all rights, and can invite colleagues once the account is open.")},

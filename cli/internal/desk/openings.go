@@ -102,16 +102,16 @@ func (v *visit) applicationFacts(a *inbox.Application) page.Facts {
 	var sectors, people []string
 	for _, s := range append([]tx.Sector{o.Sector}, o.MoreSectors...) {
 		if s != tx.SectorUnspecified {
-			sectors = append(sectors, v.noun(s))
+			sectors = append(sectors, v.Label(s))
 		}
 	}
 	for _, k := range o.Keys {
 		people = append(people, k.Person)
 	}
 	return slices.DeleteFunc(page.Facts{
-		{Label: v.T("单位名称", "Name"), Value: o.Name}, {Label: v.noun(term.CreditCode), Value: o.USCC},
-		{Label: v.T("账户类型", "Kind of account"), Value: v.noun(o.Role)}, {Label: v.noun(term.Province), Value: v.name(o.Region)},
-		{Label: v.noun(term.Sector), Value: joinNames(sectors...)}, {Label: v.T("人员", "People"), Value: joinNames(people...)},
+		{Label: v.T("单位名称", "Name"), Value: o.Name}, {Label: v.Label(term.CreditCode), Value: o.USCC},
+		{Label: v.T("账户类型", "Kind of account"), Value: v.Label(o.Role)}, {Label: v.Label(term.Province), Value: v.name(o.Region)},
+		{Label: v.Label(term.Sector), Value: joinNames(sectors...)}, {Label: v.T("人员", "People"), Value: joinNames(people...)},
 		{Label: v.T("联系方式", "Contact"), Value: a.Form.Contact},
 	}, func(f page.Fact) bool { return f.Value == "" })
 }

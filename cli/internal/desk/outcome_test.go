@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
-
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/tx"
+
+	"github.com/chromedp/chromedp"
 )
 
 // The scenarios check the texts of pages, and hand each page to look.

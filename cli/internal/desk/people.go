@@ -125,7 +125,7 @@ func showPeople(v *visit) *page.Page {
 	for _, revoked := range []bool{false, true} {
 		for _, k := range v.self.Keys {
 			if revoked == (k.RevokedHeight != 0) {
-				t.Row(page.Link{Text: v.holderOf(&k), Href: v.personLink(&k, "")}, v.keyStatus(&k), v.noun(tx.Right(k.Rights)), checkcode.OfKey(k.Key))
+				t.Row(page.Link{Text: v.holderOf(&k), Href: v.personLink(&k, "")}, v.keyStatus(&k), v.Label(tx.Right(k.Rights)), checkcode.OfKey(k.Key))
 			}
 		}
 	}
@@ -137,7 +137,7 @@ func showPeople(v *visit) *page.Page {
 func showPerson(v *visit, k *tx.KeyRecord) *page.Page {
 	p := &page.Page{Caption: v.T("人员与密钥", "People and keys"), Title: v.holderOf(k)}
 	p.Add(page.Facts{
-		{Label: v.T("状态", "Status"), Value: v.keyStatus(k).Text}, {Label: v.T("权限", "Rights"), Value: v.noun(tx.Right(k.Rights))},
+		{Label: v.T("状态", "Status"), Value: v.keyStatus(k).Text}, {Label: v.T("权限", "Rights"), Value: v.Label(tx.Right(k.Rights))},
 		v.keyCodeFact(k.Key),
 	})
 	buttons := page.Buttons{{Text: v.T("更换密钥", "Replace the key"), Href: v.personLink(k, "/replace")}}

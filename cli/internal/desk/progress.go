@@ -158,7 +158,7 @@ func showLetter(v *visit) *page.Page {
 		p.Lead = v.T("本单位因密钥遗失已无法办理业务。请撤销本单位的全部密钥，并登记以下新密钥。",
 			"We can no longer sign, because a key is lost. Please revoke all our keys, and register the new one below.")
 		facts = page.Facts{
-			{Label: v.T("单位名称", "Name"), Value: own.Name}, {Label: v.noun(term.AccountID), Value: own.Party},
+			{Label: v.T("单位名称", "Name"), Value: own.Name}, {Label: v.Label(term.AccountID), Value: own.Party},
 			{Label: v.T("持有人", "Holder"), Value: own.Person},
 		}
 	} else if a := v.ownApplication(); a != nil {

@@ -32,7 +32,7 @@ func (v *visit) rightFields(ticked, implied tx.Right) (fields []page.Field) {
 		ticked = v.readRights()
 	}
 	for _, r := range rightUses {
-		f := page.Field{Name: r.right.String(), Control: page.Checkbox, Label: v.T("%v权限：%v", "%v: %v", v.noun(r.right), r.use)}
+		f := page.Field{Name: r.right.String(), Control: page.Checkbox, Label: v.T("%v权限：%v", "%v: %v", v.Label(r.right), r.use)}
 		if ticked&r.right != 0 {
 			f.Value = "yes"
 		}
@@ -203,7 +203,7 @@ func (v *visit) lostRights(d *draft.Draft) []page.Block {
 		return nil
 	}
 	return []page.Block{&page.Message{Tone: page.Bad,
-		Title: v.T("此后本单位将无人具有以下权限：%v", "After this, nobody has these rights: %v", v.noun(tx.Right(lost))),
+		Title: v.T("此后本单位将无人具有以下权限：%v", "After this, nobody has these rights: %v", v.Label(tx.Right(lost))),
 		Lines: []string{v.T("只有经注册登记机构会签才能恢复。如仍需要，请先授予一名同事。",
 			"Only the registry's signature can restore them. If you still need them, give them to a colleague first.")}}}
 }

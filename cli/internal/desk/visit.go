@@ -13,7 +13,6 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
 )
 
@@ -155,6 +154,3 @@ func (v *visit) addYearTabs(p *page.Page, path string, years []tx.Year, current 
 		p.Add(tabs)
 	}
 }
-
-// noun is the label of a term, or of a value of an enumeration.
-func (v *visit) noun(value any) string { return page.Text(term.Of(value).Label()).In(v.Language) }

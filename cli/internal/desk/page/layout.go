@@ -22,11 +22,6 @@ type PlacedCell struct {
 	Details []string
 }
 
-// Wide reports whether the cell needs a whole line of a stacked row.
-func (c PlacedCell) Wide() bool {
-	return max(textWidth(c.Text), textWidth(c.Note)) > phoneWidth/2-cellGap
-}
-
 // Place lays out rows. A missing value is aligned like the numbers of its column.
 func (t *Table) Place(rows [][]Cell) [][]PlacedCell {
 	placed, headings := make([][]PlacedCell, len(rows)), t.Headings()
