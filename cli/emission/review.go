@@ -157,7 +157,7 @@ func (d *dossier) preview(to io.Writer, e *edition.Edition, o *tx.SubmitVerifica
 
 // warnOfCorrections names the rules that would have opened a finding if the firm had filed the corrected values.
 func warnOfCorrections(to io.Writer, e *edition.Edition, v *emissionyear.Verified) {
-	for month, flags := range v.Broken {
+	for month, flags := range v.Broken(e) {
 		period := fmt.Sprint("month ", month)
 		if month == 0 {
 			period = periodYear

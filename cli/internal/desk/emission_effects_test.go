@@ -48,6 +48,7 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 	for lines, says := range map[string]string{
 		"unit-1,8,烟煤燃料消耗量,110,000": "千位分隔符", "unit-9,8,供热量,1,盘点": `没有设施"unit-9"`,
 		"unit-1,8,运行小时数,9000,盘点": "账本会拒绝", coalCorrection + "\n\nunit-1,8,煤,1,盘点": "第3行，C",
+		"unit-1,8,供热量,5,盘点":                 "触发以下规则 unit-1，8月：存在供热的机组",
 		"unit-1,0,facility.capacity,660,铭牌": "600兆瓦 660兆瓦 铭牌",
 	} {
 		contains(t, verify(lines).text(), says)

@@ -30,13 +30,15 @@ func (v *visit) recordedVerification(y *companyYear, r *tx.VerificationReport, t
 		t.Row(v.T("异议", "Objection"), objection)
 		t.Row(v.T("复核决定", "Decision"), v.objectionDecision(o))
 	}
-	e := y.edition
+	blocks, e := []page.Block{t}, y.edition
+	if y.large() {
+		return append(blocks, v.verificationDetails(y, r, nil, title)...)
+	}
 	if r.Edition != y.number {
 		if e, _ = v.numberedEdition(y.year, r.Edition); e == nil {
 			return nil
 		}
 	}
-	blocks := []page.Block{t}
 	verified, sum, no := emissionyear.Verify(e, r.Edition, y.annuals(), r.Corrections)
 	if no != nil || sum != r.Tonnes {
 		verified, blocks = nil, append(blocks, &page.Message{Tone: page.Waiting,
@@ -60,7 +62,6 @@ func (v *visit) objectionDecision(o *tx.Objection) page.Cell {
 // verificationDetails shows the corrections, and the tonnes of each facility and of each month that changed.
 func (v *visit) verificationDetails(y *companyYear, r *tx.VerificationReport, verified []emissionyear.Verified, title string) []page.Block {
 	t := v.table(text(title+"：对排放量的影响（吨）", title+": effect in tonnes"), text("范围|填报|核查后|增减", "Scope|Filed|Verified|Change"))
-	broken := &page.Message{Tone: page.Waiting, Title: v.T("更正后的数据触发以下规则", "The corrected values break these rules")}
 	for _, f := range verified {
 		for i, filed := range f.Filed.Months {
 			before, after := emissionyear.Emission(filed), emissionyear.Emission(f.Corrected.Months[i])
@@ -68,7 +69,19 @@ func (v *visit) verificationDetails(y *companyYear, r *tx.VerificationReport, ve
 				t.Row(changeRow(v.monthName(f.Result.Facility, filed.Month), before, after)...)
 			}
 		}
-		for month, flags := range f.Broken {
+	}
+	v.addFacilityRows(t, y.Report.GetResults(), r.Results)
+	return append([]page.Block{v.correctedValues(y, r.Corrections, title), t}, v.brokenRules(y, verified)...)
+}
+
+func (v *visit) brokenRules(y *companyYear, verified []emissionyear.Verified) []page.Block {
+	if y.large() {
+		return []page.Block{page.Paragraph(v.T("该单位的月度数据超过%v项，此处未对更正值重新运行合理性检查。填报值为现行数据。",
+			"The company has over %v monthly values, so plausibility checks are not repeated here. Filed values are today's.", mostRechecked))}
+	}
+	broken := &page.Message{Tone: page.Waiting, Title: v.T("更正后的数据触发以下规则", "The corrected values break these rules")}
+	for _, f := range verified {
+		for month, flags := range f.Broken(y.edition) {
 			for _, flag := range flags {
 				rule := y.edition.Rule(flag.Rule)
 				broken.Lines = append(broken.Lines, v.T("%v：%v", "%v: %v", v.monthName(f.Result.Facility, uint32(month)),
@@ -76,12 +89,10 @@ func (v *visit) verificationDetails(y *companyYear, r *tx.VerificationReport, ve
 			}
 		}
 	}
-	v.addFacilityRows(t, y.Report.GetResults(), r.Results)
-	blocks := []page.Block{v.correctedValues(y, r.Corrections, title), t}
-	if len(broken.Lines) > 0 {
-		blocks = append(blocks, broken)
+	if len(broken.Lines) == 0 {
+		return nil
 	}
-	return blocks
+	return []page.Block{broken}
 }
 
 // addFacilityRows compares two results by facility and in total.

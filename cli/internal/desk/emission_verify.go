@@ -72,8 +72,8 @@ func (v *visit) rejectRefusedCorrections(o *tx.SubmitVerification) {
 	if len(o.Corrections) == 0 || v.err != nil || v.in.Failed() {
 		return
 	}
-	if y := v.companyYear(o.Entity, o.Year); y == nil || y.Report == nil {
-		v.err = nil // the page for signing says why it shows no result
+	if y := v.companyYear(o.Entity, o.Year); y == nil || y.Report == nil || y.large() {
+		v.err = nil // the page for signing shows the result, or why there is none
 	} else if _, _, refusal := v.verified(y, o); refusal != "" {
 		v.in.Fail(correctionsField, "%v", "%v", refusal)
 	}

@@ -53,6 +53,18 @@ func (y *companyYear) annuals() []*edition.Annual {
 	return emissionyear.Annuals(y.Facilities, y.evidence, y.Report.GetFiling().Facilities)
 }
 
+// mostRechecked is the number of monthly values above which pages compute only what the ledger does not have: the tonnes
+// of a new result. For the largest company, more would take over half of the time that a page has.
+const mostRechecked = 20_000
+
+func (y *companyYear) large() bool {
+	values := 0
+	for i := range y.evidence {
+		values += len(y.evidence[i].Readings)
+	}
+	return values > mostRechecked
+}
+
 // facility returns nil for one that is not declared.
 func (y *companyYear) facility(id string) *tx.Facility {
 	if i := slices.IndexFunc(y.Facilities, func(f tx.Facility) bool { return f.Id == id }); i >= 0 {

@@ -36,9 +36,7 @@ func Annuals(facilities []tx.Facility, months []tx.Evidence, stated []tx.Facilit
 type Verified struct {
 	Filed, Corrected *edition.Annual
 	Result           tx.FacilityYear
-	// Broken are the rules that would have opened a finding if the company had filed the corrected values: by month, and
-	// at 0 those of the year.
-	Broken [13][]tx.RuleFlag
+	hasCorrections   bool
 }
 
 // Verify applies corrections. Months that were filed under another edition than that with this number are computed again.
@@ -49,22 +47,25 @@ func Verify(e *edition.Edition, number uint32, annuals []*edition.Annual, correc
 		if v.Result, no = e.Verify(v.Corrected, corrections, number); no != nil {
 			return nil, 0, no
 		}
-		if Corrects(corrections, filed) {
-			before := e.Recheck(filed)
-			for month, flags := range e.Recheck(v.Corrected) {
-				v.Broken[month] = slices.DeleteFunc(flags, func(f tx.RuleFlag) bool {
-					return f.Severity != tx.SeverityFinding || slices.Contains(before[month], f)
-				})
-			}
-		}
+		v.hasCorrections = slices.ContainsFunc(corrections, func(c tx.ValueCorrection) bool { return c.Facility == filed.Facility.Id })
 		all, sum = append(all, v), sum+v.Result.Tonnes
 	}
 	return all, sum, nil
 }
 
-// Corrects reports whether a correction is about a facility.
-func Corrects(corrections []tx.ValueCorrection, in *edition.Annual) bool {
-	return slices.ContainsFunc(corrections, func(c tx.ValueCorrection) bool { return c.Facility == in.Facility.Id })
+// Broken returns the rules that would have opened a finding if the company had filed the corrected values: by month, and
+// at 0 those of the year. It takes about three times as long as Verify.
+func (v *Verified) Broken(e *edition.Edition) (broken [13][]tx.RuleFlag) {
+	if !v.hasCorrections {
+		return broken
+	}
+	before := e.Recheck(v.Filed)
+	for month, flags := range e.Recheck(v.Corrected) {
+		broken[month] = slices.DeleteFunc(flags, func(f tx.RuleFlag) bool {
+			return f.Severity != tx.SeverityFinding || slices.Contains(before[month], f)
+		})
+	}
+	return broken
 }
 
 // Refile computes a month in place of what a facility's year has.
