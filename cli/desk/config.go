@@ -31,6 +31,8 @@ func (o *options) config(cmd *cobra.Command, g *access.Flags) (c desk.Config, er
 		err = o.asValidator(cmd, g, &c)
 	case g.Party != "" || g.Key != "":
 		err = exit.Usage(errors.New("give --party ID and --key FILE together, or neither: a desk works with one person's key"))
+	case g.Genesis == "" && (cmd.Flag("api").Changed || len(g.Documents) > 0):
+		err = exit.Usage(errors.New("--api and --documents need --genesis: give that too, or omit them and load a network file in the browser"))
 	default:
 		err = errors.Join(o.withProfiles(cmd, g, &c), o.setPending(&c))
 	}

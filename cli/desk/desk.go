@@ -102,12 +102,13 @@ func (o *options) run(cmd *cobra.Command, g *access.Flags) error {
 	if err != nil {
 		return err
 	}
-	if err = printAddress(cmd, g, server.Address()); err == nil && only != nil {
-		err = only.publish(server.Address())
+	address := server.Address()
+	if err = printAddress(cmd, g, address); err == nil && only != nil {
+		err = only.publish(address)
 	}
 	if err == nil {
 		if browse {
-			go openBrowser(cmd, server.Address()) // it may return only when the browser ends
+			go openBrowser(cmd, address) // it may return only when the browser ends
 		}
 		<-ctx.Done()
 	}

@@ -73,7 +73,7 @@ func (v *visit) accountState(p *tx.Party) page.Cell {
 // showAccounts reads the accounts on every visit, so it has one that was opened a moment ago.
 func showAccounts(v *visit) *page.Page {
 	p := &page.Page{Title: v.T("账户名录", "Accounts"), Lead: v.T("最新开立的账户排在最前。", "The newest accounts come first.")}
-	if slices.Contains(v.ownOperations(), "OpenAccount") {
+	if v.mayAsk("OpenAccount") {
 		p.Add(page.Buttons{v.actionLink("OpenAccount")})
 	}
 	all := v.parties()
@@ -87,11 +87,4 @@ func showAccounts(v *visit) *page.Page {
 	}
 	p.Add(v.downloadable("accounts", t))
 	return p
-}
-
-func (v *visit) ownOperations() (names []string) {
-	for _, r := range v.ownRules() {
-		names = append(names, r.Operation)
-	}
-	return names
 }

@@ -46,6 +46,11 @@ func (v *visit) ownRules() []state.Rule {
 	})
 }
 
+// mayAsk reports whether the desk's role has an operation on this network.
+func (v *visit) mayAsk(operation string) bool {
+	return slices.ContainsFunc(v.ownRules(), func(r state.Rule) bool { return r.Operation == operation })
+}
+
 // ownScreen returns the screen that replaces an operation's form. The trading screen has only allowances, so the
 // form for placing an order stays where the ledger matches CCER.
 func (v *visit) ownScreen(operation string) (path string, ok bool) {

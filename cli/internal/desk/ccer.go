@@ -6,6 +6,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
@@ -138,7 +139,7 @@ func (v *visit) addCCERFiles(a *agenda) {
 	}
 }
 
-func (v *visit) words(w ccerview.Words) string { return v.T(w.ZH, capitalize(w.EN)) }
+func (v *visit) words(w ccerview.Words) string { return v.T(w.ZH, term.Capitalize(w.EN)) }
 
 func showCCER(v *visit) *page.Page {
 	if number := v.in.Values.Get("retirement"); number != "" {

@@ -179,10 +179,10 @@ func (v *visit) companyActions(a *tx.Party, year tx.Year) (links []page.Link) {
 	if a.ClosedHeight != 0 || otherProvince || v.is(holders...) {
 		return links
 	}
-	own, opener := v.ownOperations(), v.is(state.Openers(a.Role)...)
+	opener := v.is(state.Openers(a.Role)...)
 	for _, group := range accountActions {
 		for _, operation := range group.operations {
-			if slices.Contains(own, operation) && (group.roles == nil && opener || slices.Contains(group.roles, a.Role)) {
+			if v.mayAsk(operation) && (group.roles == nil && opener || slices.Contains(group.roles, a.Role)) {
 				links = append(links, v.actionLink(operation, group.field, a.Id, "Year", year))
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
 	"carbonledger/internal/correcting"
 	"carbonledger/internal/correctiontext"
 	"carbonledger/node/api/corrections"
@@ -35,7 +36,7 @@ func (v *visit) correctionsTable(title page.Text, records []tx.CorrectionRecord)
 			t.Row(entry, words.Changes(&r)[0], nil, nil)
 		}
 		for _, c := range r.Changes {
-			t.Row(entry, capitalize(words.Name(c.Name)), words.Value(c, c.Before), words.Value(c, c.After))
+			t.Row(entry, term.Capitalize(words.Name(c.Name)), words.Value(c, c.Before), words.Value(c, c.After))
 			if !v.in.Values.Has(downloadKey) {
 				entry = page.Cell{Text: page.Ditto}
 			}

@@ -93,6 +93,8 @@ type Desk struct {
 	profile atomic.Pointer[profile.Profile]
 	// secretKey is nil while the desk is locked. The key in config only refers to it.
 	secretKey atomic.Pointer[tx.PrivateKey]
+	// inboxSilent is when the inbox last failed to answer in time, or nil.
+	inboxSilent atomic.Pointer[time.Time]
 
 	// running ends with the desk. spools waits until the files of all drafts are deleted.
 	running context.Context

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
@@ -246,7 +247,7 @@ func (v *visit) planPart(y *companyYear) []page.Block {
 	}
 	names := map[string]string{}
 	for _, p := range y.edition.Parameters([]tx.Sector{tx.Power, tx.Steel, tx.Cement, tx.Aluminium}) {
-		names[p.Id] = v.T(emissionname.Parameter(&p), capitalize(emissionname.EnglishParameter(&p)))
+		names[p.Id] = v.T(emissionname.Parameter(&p), term.Capitalize(emissionname.EnglishParameter(&p)))
 	}
 	t := v.table(text("参数的确定方法", "How each parameter is determined"),
 		text("参数|获取方式|数据来源|优先序|计量设备|缺失处理", "Parameter|Method|Source|Rank|Meter|If data are missing"))

@@ -13,7 +13,9 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/remedy"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/outcome"
+	"carbonledger/internal/bilingual"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -108,7 +110,7 @@ var plainReasons = map[tx.Reason]string{
 // explainRejection words the ledger's no, and says what helps. The operations are those that the rejection counts.
 func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *page.Message {
 	m := &page.Message{Tone: page.Bad,
-		Title: v.T(no.Reason.TextChinese(), cmp.Or(plainReasons[no.Reason], capitalize(no.Reason.Text())))}
+		Title: v.T(no.Reason.TextChinese(), cmp.Or(plainReasons[no.Reason], term.Capitalize(no.Reason.Text())))}
 	if numbers := v.rejectionNumbers(no); numbers != "" {
 		m.Lines = append(m.Lines, numbers)
 	}
@@ -149,7 +151,7 @@ var orderRemedies = map[tx.Reason]page.Text{
 func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	say := func(zh, en string, values ...any) { m.Lines = append(m.Lines, v.T(zh, en, values...)) }
 	if chinese, english := remedy.For(no); english != "" {
-		say(chinese+"。", capitalize(english)+".")
+		say(chinese+"。", term.Capitalize(english)+".")
 	}
 	if advice, ok := orderRemedies[no.Reason]; ok && v.is(holders...) {
 		say(advice.ZH, advice.EN)
@@ -229,14 +231,10 @@ func (v *visit) rejectionNumbers(no *tx.Rejection) string {
 			return measure.Show(n)
 		}
 	}
-	return capitalize(strings.NewReplacer("{have}", show(no.Have), "{want}", show(no.Want), "{most}",
+	return term.Capitalize(strings.NewReplacer("{have}", show(no.Have), "{want}", show(no.Want), "{most}",
 		show(max(no.Have, no.Want)),
 		"{more}", show(no.Want-no.Have), "{less}", show(no.Have-no.Want)).Replace(v.T(chinese+"。", english+".")))
 }
 
-func capitalize(s string) string {
-	if s != "" && 'a' <= s[0] && s[0] <= 'z' {
-		return strings.ToUpper(s[:1]) + s[1:]
-	}
-	return s
-}
+// cause words an error in the reader's language, if it has one.
+func (v *visit) cause(err error) string { t := bilingual.Of(err); return v.T(t.Chinese(), t.String()) }

@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/internal/fileref"
 	"carbonledger/tx"
 )
@@ -132,7 +133,7 @@ func (v *visit) recordName(f *fileref.Ref) string {
 			break // a facility's ID may follow
 		}
 	}
-	return capitalize(strings.Join(parts, " · "))
+	return term.Capitalize(strings.Join(parts, " · "))
 }
 
 // folderFiles returns the folder that the address names, and its files with the newest of each record first.

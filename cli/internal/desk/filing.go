@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/output"
 	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
@@ -313,7 +314,7 @@ func (v *visit) ruleResults(results []emission.RuleResult) page.Cell {
 	worst := slices.MaxFunc(results, func(a, b emission.RuleResult) int { return cmp.Compare(a.Severity, b.Severity) })
 	cell := v.severityTag(worst.Severity)
 	for _, r := range results {
-		cell.Note += v.T(r.Chinese, capitalize(r.English)) + v.T("（%v）\n", " (%v)\n", r.Detail)
+		cell.Note += v.T(r.Chinese, term.Capitalize(r.English)) + v.T("（%v）\n", " (%v)\n", r.Detail)
 	}
 	return cell
 }

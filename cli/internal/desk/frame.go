@@ -46,7 +46,7 @@ func (v *visit) who() string {
 		return ""
 	}
 	person := own.Person
-	if k := v.keyRecord(v.desk.config.Client.Key.Public()); k != nil && k.Person != k.Key.String() {
+	if k := v.keyRecord(v.ownKey()); k != nil && k.Person != k.Key.String() {
 		person = k.Person
 	}
 	return joinNames(cmp.Or(v.self.Name, own.Name, own.Party), person)

@@ -48,7 +48,7 @@ func (v *visit) askInbox(w wait, f func(context.Context, inbox.Client) error) er
 	if !v.hasInbox() {
 		return nil
 	}
-	c, silent := v.inbox(w), &v.desk.drafts.InboxSilent
+	c, silent := v.inbox(w), &v.desk.inboxSilent
 	if since := silent.Load(); w == briefly && since != nil && time.Since(*since) < inboxRest {
 		return errInboxSilent
 	}

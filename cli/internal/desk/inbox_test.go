@@ -318,7 +318,7 @@ func TestInboxThatHangs(t *testing.T) {
 	}
 	o.fault.Store(nil)
 	p.approveAll()
-	p.doesNotSee(p.get("en/"), "may be incomplete")
+	await(t, "the warning goes", func() bool { return !strings.Contains(p.get("en/").text(), "may be incomplete") })
 }
 
 func TestInboxOfflineSigners(t *testing.T) {

@@ -74,6 +74,8 @@ func (v *visit) isValidator() bool {
 		func(n tx.Validator) bool { return n.Name == v.desk.config.Client.Party })
 }
 
+func (v *visit) ownKey() tx.PublicKey { return v.desk.config.Client.Key.Public() }
+
 // keyRecord finds a key among those of the own account. The ledger shows them only to a key with the right to view.
 func (v *visit) keyRecord(key tx.PublicKey) *tx.KeyRecord {
 	if i := slices.IndexFunc(v.self.Keys, func(k tx.KeyRecord) bool { return k.Key.Equal(&key) }); i >= 0 {
@@ -87,7 +89,7 @@ func (v *visit) person(key tx.PublicKey) string {
 	if k := v.keyRecord(key); k != nil && k.Person != key.String() {
 		return k.Person
 	}
-	if own := v.desk.config.Client.Key.Public(); key.Equal(&own) {
+	if own := v.ownKey(); key.Equal(&own) {
 		return v.T("本人", "You")
 	}
 	return v.unnamedKey(key)

@@ -14,17 +14,6 @@ import (
 	"carbonledger/tx"
 )
 
-// attempt runs queries that a page can do without, and reports whether they succeeded.
-func (v *visit) attempt(read func()) bool {
-	if v.err != nil {
-		return false
-	}
-	read()
-	ok := v.err == nil
-	v.err = nil
-	return ok
-}
-
 // lookup is the signed.Ledger of one page. It makes each query once, and a failed one does not fail the page.
 type lookup struct {
 	v     *visit
@@ -73,7 +62,7 @@ func (l *lookup) Person(key tx.PublicKey) string {
 			return k.Person
 		}
 	}
-	if own := l.v.desk.config.Client.Key.Public(); key.Equal(&own) {
+	if own := l.v.ownKey(); key.Equal(&own) {
 		return l.v.T("本人", "You")
 	}
 	return ""

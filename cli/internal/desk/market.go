@@ -146,17 +146,15 @@ func (v *visit) orderForm(t *ticket) *page.Form {
 		}}
 }
 
-func (v *visit) sideName(side tx.Side) string { return v.Label(side) }
-
 func (v *visit) ordersTable(orders []tx.OrderRecord) *page.Table {
 	t := v.table(text("我的未成交申报", "Your open orders"),
 		text("申报|价格（元）|未成交（吨）|已成交（吨）|办理", "Order|Price (yuan)|Open (t)|Traded (t)|Action"))
 	imposed := []tx.EndCause{tx.EndedByRestriction, tx.EndedByDebt, tx.EndedByFreeze, tx.EndedByRemoval}
 	for _, o := range orders {
 		if slices.Contains(imposed, o.EndCause) && o.Day == v.head.Day {
-			t.Row(v.sideName(o.Side)+" "+o.Instrument, o.LimitPrice, tx.Tonnes(0), o.Filled, v.stateTag(o.EndCause, page.Bad))
+			t.Row(v.Label(o.Side)+" "+o.Instrument, o.LimitPrice, tx.Tonnes(0), o.Filled, v.stateTag(o.EndCause, page.Bad))
 		} else if o.State == tx.OrderOpen {
-			t.Row(v.sideName(o.Side)+" "+o.Instrument, o.LimitPrice, o.Quantity-o.Filled, o.Filled,
+			t.Row(v.Label(o.Side)+" "+o.Instrument, o.LimitPrice, o.Quantity-o.Filled, o.Filled,
 				page.Link{Text: v.T("撤单", "Withdraw"), Href: v.action("WithdrawOrder", "Reference", o.Reference)})
 		}
 	}
@@ -176,7 +174,7 @@ func (v *visit) tradesTable(title page.Text, days ...tx.Day) *page.Table {
 		if trade.Buy.Party == v.self.Id {
 			side, fee = tx.Buy, trade.BuyFee
 		}
-		t.Row(v.sideName(side)+" "+trade.Instrument, trade.Tonnes, trade.Price, trade.Amount,
+		t.Row(v.Label(side)+" "+trade.Instrument, trade.Tonnes, trade.Price, trade.Amount,
 			v.stateTag(trade.State, tones[trade.State]), trade.Day, fee)
 	}
 	return v.downloadable("trades", t)

@@ -253,7 +253,7 @@ func (t *ticket) learnFromTrial(operations []tx.Operation) bool {
 func (t *ticket) offer(tonnes tx.Tonnes, links ...page.Link) {
 	v := t.v
 	if tonnes > 0 && t.want.Side != tx.SideUnspecified {
-		links = append(links, page.Link{Text: v.T("改为%v%v", "%v %v instead", v.sideName(t.want.Side), tonnes),
+		links = append(links, page.Link{Text: v.T("改为%v%v", "%v %v instead", v.Label(t.want.Side), tonnes),
 			Href: v.link("market", "instrument", t.want.Instrument, "side", v.in.Values.Get("side"), "tonnes", int64(tonnes),
 				"price", v.in.Values.Get("price"))})
 	}

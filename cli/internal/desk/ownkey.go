@@ -66,7 +66,7 @@ func (v *visit) backupTask() page.Task {
 	if own := v.desk.profile.Load(); own.NeedsBackup() {
 		t.Status, t.Tone = v.T("尚未备份", "No backup yet"), page.Waiting
 	} else if own.ID() != "" {
-		t.Status, t.Tone = v.T("已完成", "Done"), page.Good
+		t = v.done(t)
 	}
 	return t
 }
@@ -152,7 +152,7 @@ func showNetworkUpdate(v *visit) *page.Page {
 	if own.ID() == "" {
 		return v.notFound()
 	}
-	p := &page.Page{Title: v.T("更新网络文件", "Update the network file")}
+	p := &page.Page{Title: v.T("更新网络文件", "Update the network file"), Lead: v.Show(draftsAreLost)}
 	if v.in.Values.Has("changed") && v.r.Method == http.MethodGet {
 		p.Add(&page.Message{Tone: page.Good, Title: v.T("已更新。", "It is updated.")})
 	}

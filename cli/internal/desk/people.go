@@ -6,7 +6,6 @@ import (
 	"carbonledger/cli/internal/checkcode"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/state"
 	"carbonledger/tx"
 )
 
@@ -49,13 +48,8 @@ func (v *visit) personLink(k *tx.KeyRecord, path string) string {
 	return v.link("people/" + k.Key.String() + path)
 }
 
-// mayAsk reports whether the desk's role has an operation on this network.
-func (v *visit) mayAsk(operation string) bool {
-	return slices.ContainsFunc(v.ownRules(), func(r state.Rule) bool { return r.Operation == operation })
-}
-
 func (v *visit) isMine(k *tx.KeyRecord) bool {
-	return k.Key.Equal(new(v.desk.config.Client.Key.Public()))
+	return k.Key.Equal(new(v.ownKey()))
 }
 
 // holderOf names a key's holder, and marks the desk's own.

@@ -53,7 +53,7 @@ func showProgress(v *visit) *page.Page {
 		_, m := v.explainError(v.err)
 		live.Blocks, v.err = append(live.Blocks, m), nil
 	}
-	live.Blocks = append(live.Blocks, steps, page.Facts{v.keyCodeFact(v.desk.config.Client.Key.Public())},
+	live.Blocks = append(live.Blocks, steps, page.Facts{v.keyCodeFact(v.ownKey())},
 		page.Paragraph(v.T("此页会自动更新。您也可以先退出，以后再来查看。", "This page updates itself. You can also exit, and come back later.")))
 	return p
 }
@@ -172,7 +172,7 @@ func showLetter(v *visit) *page.Page {
 	if v.err != nil {
 		return nil
 	}
-	p.Add(append(facts, v.keyCodeFact(v.desk.config.Client.Key.Public())),
+	p.Add(append(facts, v.keyCodeFact(v.ownKey())),
 		page.Paragraph(v.T("\n法定代表人（签字）：\n\n单位（盖章）：\n\n日期：", "\nSignature of the legal representative:\n\nSeal:\n\nDate:")),
 		page.PrintButton{}, page.Buttons{{Text: v.T("返回", "Go back"), Href: v.link("progress")}})
 	return p

@@ -220,9 +220,3 @@ func (v *visit) requestOf(d *draft.Draft) (r *request) {
 	}
 	return r
 }
-
-// tolerate returns a function that forgets the failures of queries since the call.
-func (v *visit) tolerate() func() {
-	before := v.err
-	return func() { v.err = before }
-}

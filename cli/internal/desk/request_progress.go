@@ -46,7 +46,7 @@ func (v *visit) isVoid(r *request, key tx.PublicKey) bool {
 
 // signedByMe reports whether the desk's person has signed, with this key or another that still counts.
 func (v *visit) signedByMe(r *request) bool {
-	me := v.keyRecord(v.desk.config.Client.Key.Public())
+	me := v.keyRecord(v.ownKey())
 	return slices.ContainsFunc(r.signers, func(key tx.PublicKey) bool {
 		k := v.keyRecord(key)
 		return k != nil && me != nil && k.Person == me.Person && !v.isVoid(r, key)
@@ -65,7 +65,7 @@ func (v *visit) signedFor(r *request, party string) (n int) {
 
 // keyHas reports whether the desk's key has one of the rights.
 func (v *visit) keyHas(rights tx.Right) bool {
-	k := v.keyRecord(v.desk.config.Client.Key.Public())
+	k := v.keyRecord(v.ownKey())
 	return k != nil && tx.Right(k.Rights)&rights != 0
 }
 
@@ -184,11 +184,8 @@ func (v *visit) nextText(r *request) string {
 func (v *visit) signerName(d *draft.Draft, key tx.PublicKey) string {
 	party := d.Parties[key.String()]
 	switch {
-	case v.keyRecord(key) != nil || key.Equal(new(v.desk.config.Client.Key.Public())):
-		if name := v.person(key); !strings.HasSuffix(name, "…") {
-			return name
-		}
-		return v.T("本单位同事", "A colleague")
+	case v.keyRecord(key) != nil || key.Equal(new(v.ownKey())):
+		return v.person(key)
 	case v.account(party).name == "" || party == v.self.Id && len(v.self.Keys) > 0:
 		return v.T("其他单位的签署人", "A person of another institution")
 	case !d.Inbox:

@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
 )
 
@@ -105,7 +106,7 @@ func (r *request) lastDay() tx.Day {
 	return r.deadline.Day()
 }
 
-func (v *visit) requestTitle(r *request) string { return capitalize(v.verb(&r.content)) }
+func (v *visit) requestTitle(r *request) string { return term.Capitalize(v.verb(&r.content)) }
 
 // concernedNames names the accounts that a request is about, unless that is only its sender.
 func (v *visit) concernedNames(r *request) (names []string) {

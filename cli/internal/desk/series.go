@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/pitfall"
 	"carbonledger/cli/internal/series"
+	"carbonledger/cli/internal/term"
 	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
@@ -144,4 +145,4 @@ func (v *visit) seriesUnchecked(err error) *page.Message {
 	}
 }
 
-func (v *visit) phrase(t bilingual.Text) string { return v.T(t.Chinese(), capitalize(t.String())) }
+func (v *visit) phrase(t bilingual.Text) string { return v.T(t.Chinese(), term.Capitalize(t.String())) }

@@ -15,18 +15,20 @@ import (
 	"carbonledger/cli/internal/desk/profile"
 	"carbonledger/cli/internal/netfile"
 	"carbonledger/cli/internal/parse"
-	"carbonledger/internal/bilingual"
 	"carbonledger/node/api"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
-	"carbonledger/tx/durable"
 	"carbonledger/tx/keyfile"
 )
 
 // The first start: a file names the network, and the person creates or imports a key.
 
-const setupField = "file" + form.ContentSuffix
+const (
+	setupField = "file" + form.ContentSuffix
+	// storedNetwork, in a query, discards a file that was loaded and not used.
+	storedNetwork = "stored"
+)
 
 func (v *visit) setupPage(zh, en string) *page.Page {
 	return &page.Page{Caption: v.T("设置工作台", "Set up the desk"), Title: v.T(zh, en)}
@@ -42,8 +44,9 @@ func (s *Server) showSetup(v *visit) *page.Page {
 			`Download the network file from the market's public site, under "Get started". `+
 				"If you have a colleague's invitation or a backup of your key, choose that instead."),
 	}}}
-	if s.setupFile() != nil {
-		f.Back = page.Link{Text: v.T("使用本机已有的网络设置", "Use the network that this computer knows"), Href: v.link("setup/choose")}
+	if s.knownNetwork() != nil {
+		f.Back = page.Link{Text: v.T("使用本机已有的网络设置", "Use the network that this computer knows"),
+			Href: v.link("setup/choose", storedNetwork, 1)}
 	}
 	p.Add(f)
 	return p
@@ -57,9 +60,6 @@ func (v *visit) decodeDeskFile(upload form.Upload, remedy page.Text, formats ...
 	}
 	return f
 }
-
-// cause words an error in the reader's language, if it has one.
-func (v *visit) cause(err error) string { t := bilingual.Of(err); return v.T(t.Chinese(), t.String()) }
 
 // readNetworkFile is decodeDeskFile for formats that contain a network, which it validates.
 func (v *visit) readNetworkFile(formats ...string) (f *profile.File, c netfile.Connection) {
@@ -92,17 +92,12 @@ func (s *Server) submitSetup(v *visit) {
 	}
 }
 
-// setupFile returns the loaded file, or else the network of the flags or of the newest profile, or nil.
-func (s *Server) setupFile() *profile.File {
-	profiles, _ := s.profiles() // the lock screen reports those that are damaged
-	s.setup.Lock()
-	defer s.setup.Unlock()
-	switch {
-	case s.loaded != nil:
-		return s.loaded
-	case s.started.Network != nil:
+// knownNetwork returns that of the flags or of the newest profile, or nil.
+func (s *Server) knownNetwork() *profile.File {
+	if s.started.Network != nil {
 		return &profile.File{Network: s.started.Network}
-	case len(profiles) > 0:
+	}
+	if profiles, _ := profile.List(s.started.Home); len(profiles) > 0 { // the lock screen reports those that are damaged
 		return &profile.File{Network: profiles[0].Network, Identity: profiles[0].Identity}
 	}
 	return nil
@@ -116,7 +111,12 @@ type setupStep struct {
 
 // step returns nil if the first step is still to do, and leads there.
 func (s *Server) step(v *visit) *setupStep {
-	f := s.setupFile()
+	s.setup.Lock()
+	defer s.setup.Unlock()
+	if v.in.Values.Has(storedNetwork) {
+		s.loaded = nil
+	}
+	f := cmp.Or(s.loaded, s.knownNetwork())
 	if f == nil {
 		v.redirect(v.link("setup"))
 		return nil
@@ -265,7 +265,7 @@ func (s *Server) submitNewKey(v *visit) {
 	}
 	s.setup.Lock()
 	defer s.setup.Unlock()
-	if s.resume(v, step.Network, who, passphrase) {
+	if s.resume(v, step.Network, passphrase, func(p *profile.Profile) bool { return reflect.DeepEqual(p.Identity, who) }) {
 		return
 	}
 	s.addProfile(v, step.Network, who, func(path string) (tx.PrivateKey, error) {
@@ -277,11 +277,11 @@ func (s *Server) submitNewKey(v *visit) {
 	})
 }
 
-// resume unlocks the key that the same form has created before, as after a double click.
-func (s *Server) resume(v *visit, n *netfile.Network, who profile.Identity, passphrase string) bool {
+// resume unlocks the key that the same form has stored before, as after a double click.
+func (s *Server) resume(v *visit, n *netfile.Network, passphrase string, same func(*profile.Profile) bool) bool {
 	profiles, _ := profile.List(s.started.Home)
 	for _, p := range profiles {
-		if reflect.DeepEqual(p.Identity, who) && reflect.DeepEqual(p.Network, n) {
+		if same(p) && reflect.DeepEqual(p.Network, n) {
 			if key, err := keyfile.Read(p.KeyFile, passphrase); err == nil {
 				s.unlock(v, p, key, "")
 				return true
@@ -299,95 +299,9 @@ func (s *Server) addProfile(v *visit, n *netfile.Network, who profile.Identity, 
 		return err
 	})
 	if err == nil {
-		s.loaded = nil
 		s.unlock(v, p, key, "")
 	} else if !v.in.Failed() {
 		v.fail(err)
 	}
 	return p
-}
-
-func (step *setupStep) restores(v *visit) bool {
-	return step.Format == profile.Backup && v.in.Values.Has("backup")
-}
-
-func (s *Server) showImport(v *visit) *page.Page {
-	step := s.step(v)
-	if step == nil {
-		return nil
-	}
-	p := v.setupPage("使用已有的密钥", "Use your existing key")
-	f := &page.Form{Buttons: v.continueButton(), Back: page.Link{Text: v.T("返回", "Go back"), Href: v.link("setup/choose")}}
-	if step.restores(v) {
-		p.Lead = joinNames(step.Person, step.Name)
-		f.Fields = []page.Field{v.passphraseField(v.T("备份时的口令", "Passphrase at the time of the backup"))}
-		if step.Purpose == profile.Apply {
-			account := v.accountField("")
-			account.Optional, account.Hint = true, v.T("如账户已经开立：%v", "If the account has been opened since: %v", account.Hint)
-			f.Fields = append(f.Fields, account)
-		}
-	} else {
-		f.Fields = []page.Field{
-			v.accountField(""), {Name: setupField, Control: page.File, Label: v.T("密钥文件", "Key file")},
-			v.passphraseField(v.T("口令", "Passphrase")),
-		}
-		f.Fields[2].Hint = v.T("如该密钥还没有口令，请在此设定。", "If the key has none yet, choose one here.")
-	}
-	p.Add(f, v.networkFacts(&step.Founding, step.Network))
-	return p
-}
-
-func (s *Server) submitImport(v *visit) {
-	step := s.step(v)
-	if step == nil {
-		return
-	}
-	who, content := step.Identity, []byte(step.Key)
-	if !step.restores(v) {
-		who, content = profile.Identity{}, v.in.File(setupField).Content
-	}
-	entered := !step.restores(v) || form.Optional[string](v.in, "account") != ""
-	if person := who.Person; entered {
-		who = step.readAccount(v)
-		who.Person = person
-	}
-	if v.err != nil || v.in.Failed() {
-		return
-	}
-	s.setup.Lock()
-	defer s.setup.Unlock()
-	p := s.addProfile(v, step.Network, who, func(path string) (key tx.PrivateKey, err error) {
-		if err = durable.Create(path, content, 0o600); err != nil {
-			return key, err
-		}
-		if key, err = v.openKey(path); err != nil {
-			return key, err
-		}
-		if entered {
-			step.checkHolder(v, who, key)
-		}
-		protected, err := keyfile.Protected(path)
-		if passphrase := v.in.Values.Get("passphrase"); !protected && v.strongEnough("passphrase") {
-			err = keyfile.Replace(path, key, passphrase, s.started.KeyOptions)
-		}
-		if v.in.Failed() {
-			return key, errors.New("the form has a mistake")
-		}
-		return key, cmp.Or(v.err, err)
-	})
-	if p != nil {
-		_ = p.SetBackedUp(true) // at worst, the desk asks for another backup
-	}
-}
-
-// checkHolder refuses a key that cannot work for the account.
-func (step *setupStep) checkHolder(v *visit, who profile.Identity, key tx.PrivateKey) {
-	step.ask(v, who.Party, &key, func(c *api.Client) error {
-		out, err := c.GetParty(v.ctx, &api.GetPartyRequest{Id: who.Party})
-		if err == nil && len(out.Party.Keys) == 0 {
-			v.in.Fail("account", "这不是%v具有查看权限的有效密钥。请核对单位和文件。",
-				"This is not a current key of %v with the right to view. Check the account and the file.", who.Name)
-		}
-		return err
-	})
 }

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/recourse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/cli/sentence"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -105,7 +106,7 @@ func (v *visit) wayOut(d *draft.Draft) *page.Message {
 			if final++; len(kinds) == 1 && ways[0].English == "" {
 				continue
 			} else if len(kinds) == 1 && len(ways[0].By) == 0 { // the title has the rest
-				line = v.T("%v。", "%v.", text(ways[0].Chinese, capitalize(ways[0].English)))
+				line = v.T("%v。", "%v.", text(ways[0].Chinese, term.Capitalize(ways[0].English)))
 			}
 		}
 		if len(kinds) > 1 {
@@ -148,7 +149,7 @@ func preparedID(op *tx.Operation) (tx.ID, bool) {
 
 func (v *visit) operationName(op *tx.Operation) string { return v.ruleName(rule.For(op)) }
 
-func (v *visit) ruleName(r *rule.Rule) string { return v.T(r.Chinese, capitalize(r.English)) }
+func (v *visit) ruleName(r *rule.Rule) string { return v.T(r.Chinese, term.Capitalize(r.English)) }
 
 // title names a list of operations by its last one, which the others lead up to.
 func (v *visit) title(operations []tx.Operation) string {
@@ -167,7 +168,7 @@ func (v *visit) describe(wording sentence.Wording, op *tx.Operation, party strin
 		}
 	}
 	if v.Language == page.English && !strings.HasPrefix(lines[0], party) { // an ID keeps its case
-		lines[0] = capitalize(lines[0])
+		lines[0] = term.Capitalize(lines[0])
 	}
 	return lines[0], lines[1:]
 }

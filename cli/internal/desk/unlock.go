@@ -81,7 +81,7 @@ func (s *Server) showUnlock(v *visit) *page.Page {
 	}
 	if s.started.Home != "" {
 		p.Add(&page.Directory{Title: v.T("其他情况", "Other options"), Links: []page.Link{
-			{Text: v.T("忘记口令或遗失密钥", "I forgot my passphrase, or lost my key"), Href: v.link("setup/key/replace")},
+			{Text: v.T("忘记口令或遗失密钥", "I forgot my passphrase, or lost my key"), Href: v.link("setup/key/replace", storedNetwork, 1)},
 			{Text: v.T("添加另一把密钥，或从备份恢复", "Set up another key, or restore a backup"), Href: v.link("setup")},
 		}})
 	}
@@ -152,6 +152,7 @@ func (v *visit) openKey(path string) (tx.PrivateKey, error) {
 func (s *Server) unlock(v *visit, p *profile.Profile, key tx.PrivateKey, next string) {
 	d, err := s.deskOf(p)
 	if v.fail(err); err == nil {
+		s.loaded = nil
 		s.setCookie(v.w, passCookie, s.gate.open(d, key, false))
 		v.redirect(v.link("") + next)
 	}
@@ -188,11 +189,13 @@ func goHome(v *visit) *page.Page {
 	return nil
 }
 
+var draftsAreLost = text("未签名的表单和未下载的会签文件不会保留。已提交的业务和未成交的申报不受影响。",
+	"Unsigned forms, and files to pass on that you have not downloaded, are discarded. Sent requests and open orders stay.")
+
 func showExit(v *visit) *page.Page {
 	return &page.Page{
 		Title: v.T("退出工作台", "Exit the desk"),
-		Lead: v.T("未签名的表单和未下载的会签文件不会保留。已提交的业务和未成交的申报不受影响。",
-			"Unsigned forms, and files to pass on that you have not downloaded, are discarded. Sent requests and open orders stay."),
+		Lead:  v.Show(draftsAreLost),
 		Blocks: []page.Block{&page.Form{
 			Buttons: []page.Button{{Label: v.T("退出", "Exit now")}}, Back: page.Link{Text: v.T("返回", "Go back"), Href: v.link("")},
 		}},

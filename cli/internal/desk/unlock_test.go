@@ -116,6 +116,12 @@ func TestPassphraseBackupAndNetworkUpdate(t *testing.T) {
 	contains(t, restore.text(), service)
 	contains(t, other.post(restore.path, "passphrase", passphrase).text(), "is wrong")
 	contains(t, other.post(restore.path, "passphrase", next).text(), "Entity 1", "To do")
+	other.post(other.load(backup).path, "passphrase", next)
+	if keys := strings.Count(other.post("en/lock").html, `name="profile"`); keys != 1 {
+		t.Errorf("restoring twice leaves %d keys", keys)
+	}
+	other.load(string(newNetwork(t, "").networkFile()))
+	contains(t, other.get(other.linkTo(other.get("en/"), "I forgot")).text(), service)
 }
 
 func TestLockHidesOpenPagesAndKeepsInput(t *testing.T) {

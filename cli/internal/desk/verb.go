@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
 )
 
@@ -65,7 +66,7 @@ func (v *visit) heading(d *draft.Draft) string {
 	if len(names) > 2 {
 		whom = v.T("%v家单位", "%v companies", len(names))
 	}
-	return v.T("%v：%v", "%v: %v", capitalize(v.verb(d)), whom)
+	return v.T("%v：%v", "%v: %v", term.Capitalize(v.verb(d)), whom)
 }
 
 // concerned names the companies that an operation is about, unless that is only its sender.

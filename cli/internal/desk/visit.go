@@ -128,6 +128,22 @@ func (v *visit) fail(err error) {
 	}
 }
 
+// tolerate returns a function that forgets the failures of queries since the call.
+func (v *visit) tolerate() func() {
+	before := v.err
+	return func() { v.err = before }
+}
+
+// attempt runs queries that a page can do without, and reports whether they succeeded.
+func (v *visit) attempt(read func()) bool {
+	if v.err != nil {
+		return false
+	}
+	defer v.tolerate()()
+	read()
+	return v.err == nil
+}
+
 func (v *visit) notFound() *page.Page {
 	v.fail(errNoPage)
 	return nil

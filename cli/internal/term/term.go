@@ -7,7 +7,6 @@ package term
 import (
 	"fmt"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"carbonledger/tx"
@@ -17,21 +16,20 @@ import (
 type Text struct{ ZH, EN string }
 
 // Label returns the term for a heading, a cell or a choice.
-func (t Text) Label() Text {
-	if first, size := utf8.DecodeRuneInString(t.EN); size > 0 {
-		t.EN = string(unicode.ToUpper(first)) + t.EN[size:]
-	}
-	return t
+func (t Text) Label() Text { return Text{t.ZH, Capitalize(t.EN)} }
+
+// Capitalize starts a text with a capital letter.
+func Capitalize(s string) string {
+	_, size := utf8.DecodeRuneInString(s)
+	return strings.ToUpper(s[:size]) + s[size:]
 }
 
 // Nouns that several screens share.
 var (
 	Account    = Text{"账户", "account"}
 	AccountID  = Text{"账户标识", "account ID"}
-	Company    = Text{"单位", "company"}
 	CreditCode = Text{"统一社会信用代码", "unified social credit code"}
 	Province   = Of(tx.RegionDepartment)
-	Role       = Text{"角色", "role"}
 	Sector     = Text{"行业", "sector"}
 	Status     = Text{"状态", "status"}
 	Total      = Text{"合计", "total"}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"carbonledger/node/api"
@@ -52,9 +51,6 @@ type Store struct {
 
 	mu     sync.Mutex
 	drafts []*Draft // oldest first
-
-	// InboxSilent is when the inbox last failed to answer in time, or nil.
-	InboxSilent atomic.Pointer[time.Time]
 }
 
 // Open returns a store with the drafts that an earlier run left unconfirmed in c.Dir.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
 )
 
@@ -31,7 +32,7 @@ func (r *Reader) filed(p *place, path, value string) field {
 		return field{label: path, value: value}
 	}
 	label, shown := in.Label(), in.Show(value)
-	return field{label: r.T(label.Chinese(), sentenceCase(label.String())), value: r.T(shown.Chinese(), shown.String())}
+	return field{label: r.T(label.Chinese(), term.Capitalize(label.String())), value: r.T(shown.Chinese(), shown.String())}
 }
 
 // planned names a parameter of a quality-control plan.
@@ -40,7 +41,7 @@ func (r *Reader) planned(s scope, id string) string {
 		for _, f := range e.Parameters(sectors) {
 			if f.Id == id {
 				form := strings.ReplaceAll(strings.TrimSuffix(emissionname.ItemOf(id), ".month"), ".", " / ")
-				return r.T(emissionname.Parameter(&f), sentenceCase(r.within(form, cmp.Or(f.English, id))))
+				return r.T(emissionname.Parameter(&f), term.Capitalize(r.within(form, cmp.Or(f.English, id))))
 			}
 		}
 	}

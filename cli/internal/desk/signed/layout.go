@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -60,7 +61,7 @@ func (r *Reader) sections(operations []tx.Operation) (all []section) {
 	latest := map[string]int{}
 	for i := range operations {
 		op := &operations[i]
-		name, verb := op.Name(), sentenceCase(Verb(r.Language, op))
+		name, verb := op.Name(), term.Capitalize(Verb(r.Language, op))
 		if at, ok := latest[name]; !ok || all[at].verb != verb {
 			latest[name], all = len(all), append(all, section{operation: name, verb: verb})
 		}

@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"carbonledger/cli/amount"
 	"carbonledger/cli/internal/checkcode"
@@ -273,7 +272,7 @@ func (r *Reader) zero(p *place, v reflect.Value) (meaning string, special bool) 
 	case p.key() == "OfferBlock.To" && Get[int64](p.message, "Answers") == 0:
 		return r.T("全市场", "The whole market"), true
 	case p.key() == "OpenAccount.Sector" && Get[tx.Role](p.message, "Role") == tx.KeyEmittingEntity:
-		return sentenceCase(r.Term(tx.Power)), true
+		return term.Capitalize(r.Term(tx.Power)), true
 	}
 	switch v.Interface().(type) {
 	case string, tx.Day, tx.Year, tx.Instant:
@@ -335,7 +334,7 @@ func (r *Reader) Rights(set uint32) string {
 
 func (r *Reader) operationName(name string) string {
 	if row := rule.Named[name]; row != nil {
-		return r.T(row.Chinese, sentenceCase(row.English))
+		return r.T(row.Chinese, term.Capitalize(row.English))
 	}
 	return name
 }
@@ -344,9 +343,4 @@ func (r *Reader) operationName(name string) string {
 func spelled(both string) string {
 	_, words, _ := strings.Cut(both, "(")
 	return strings.TrimSuffix(words, ")")
-}
-
-func sentenceCase(s string) string {
-	_, size := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(s[:size]) + s[size:]
 }

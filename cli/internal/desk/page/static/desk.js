@@ -75,7 +75,7 @@ async function follow() {
 function watchLock(cover) {
   const { holder, url = '' } = cover.dataset;
   let used = false;
-  let edited = false;
+  let edited = document.querySelector('form[data-failed]') !== null;
   for (const type of ['keydown', 'pointerdown', 'wheel']) addEventListener(type, () => { used = true; }, { passive: true });
   addEventListener('input', () => { edited = true; });
   const check = async () => {

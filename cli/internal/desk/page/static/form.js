@@ -64,6 +64,7 @@ function restoreTyped() {
     const control = controls.get(key);
     if (!control) continue;
     if (control.value !== value || checked) control.closest('details')?.setAttribute('open', '');
+    if (control.value !== value) control.dispatchEvent(new Event('input', { bubbles: true }));
     control.value = value;
     if ('checked' in control) control.checked = checked;
   }
