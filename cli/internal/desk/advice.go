@@ -71,6 +71,10 @@ func (v *visit) adviseOnSources(a *agenda, n *cover.Need, purpose, href string, 
 			continue
 		}
 		t := v.task(v.T(s.name.ZH, s.name.EN, n.From[s.source]), href, v.joinSentences(purpose, v.Show(s.detail)), due)
+		if all := n.Offered[s.source]; s.source <= cover.Allocation && all > n.From[s.source] {
+			t.Text = v.T(s.name.ZH, s.name.EN, all)
+			t.Detail = v.joinSentences(purpose, v.T("需用其中%v。", "You need %v of them.", n.From[s.source]), v.Show(s.detail))
+		}
 		if s.source == cover.Carriable {
 			last, _ := tx.ParseDay(v.parameters()["carryover.until"]) // the ledger has checked it
 			t.Status, t.Tone = v.due(min(last, cmp.Or(due, last)))

@@ -44,6 +44,8 @@ type Need struct {
 	// Lots and From are set by Assign: what covers the need, and its sum by source.
 	Lots []Lot
 	From [sources]tx.Tonnes
+	// Offered is what each source had for the need, which may be more than it took.
+	Offered [sources]tx.Tonnes
 }
 
 // Short is what the company neither has nor will get by waiting.
@@ -89,7 +91,7 @@ func (n *Need) take(l *Lot) {
 	} else if !n.Accepts(l.Vintage) {
 		return
 	}
-	if tonnes > 0 {
+	if n.Offered[l.Source] += l.Tonnes; tonnes > 0 {
 		l.Tonnes -= tonnes
 		n.From[l.Source] += tonnes
 		n.Lots = append(n.Lots, Lot{l.Source, l.Vintage, tonnes})
