@@ -53,7 +53,7 @@ func TestAdviceCountsTheComingAllocation(t *testing.T) {
 	clerk := n.person("entity-1")
 	clerk.advised("", "Short by 0 t", "Waiting for others 2,389,564 t expected from the allocation", "You need 2,366,974 t")
 	n.run("timekeeper clock set 2026-12-20T09:00:00+08:00")
-	clerk.advised("", "To do 2,366,974 t expected", "contact the province now", "in 11 days")
+	clerk.advised("", "To do 2,389,564 t expected", "contact the province now", "in 11 days")
 	contains(t, clerk.get("en/surrender").text(), "Buy instead, if they cannot arrive in time")
 
 	// The estimate is what the ledger then issues, also with a cut.
