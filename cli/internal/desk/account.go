@@ -33,6 +33,7 @@ func showAccount(v *visit) *page.Page {
 			}, v.applicationsTable(v.self.Id))
 	}
 	p.Add(v.creditsTable())
+	v.addEncumbrances(p)
 	v.addAuthority(p)
 	return p
 }
@@ -123,10 +124,16 @@ func (v *visit) addOwnApplications(a *agenda) {
 		case app.State == tx.ApplicationSubmitted:
 			task.Status, task.Tone = v.T("待审核", "Waiting for a decision"), page.Waiting
 			a.waiting = append(a.waiting, task)
-		case app.State == tx.ApplicationRefused && app.Decided >= v.daysAgo(soon) && !a.appliedAgain(&app, all):
+		case app.State == tx.ApplicationRefused && app.Decided >= v.daysAgo(soon) && !a.appliedAgain(&app, all) && !v.needless(&app):
 			task.Detail += " " + app.Remark
 			task.Status, task.Tone = v.Label(app.State), page.Bad
 			a.todo = append(a.todo, task)
 		}
 	}
+}
+
+// needless reports whether an application was for an obligation of which nothing is left to surrender.
+func (v *visit) needless(a *tx.Application) bool {
+	return a.Kind != tx.CancellationApplication && a.Kind != tx.CarryOverApplication &&
+		v.readBalance(balance{party: cmp.Or(a.Beneficiary, a.Applicant), measure: tonnesNotApplied, year: a.Year}) <= 0
 }

@@ -3,12 +3,12 @@ package desk
 import (
 	"cmp"
 	"math/big"
+	"slices"
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
-	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
 )
 
@@ -22,6 +22,8 @@ type forecast struct {
 	added    map[balance]int64
 	// replaced balances start from zero.
 	replaced map[balance]bool
+	// traded are the instruments whose holding is shown as it will be after settlement.
+	traded []string
 	// settings are the rows for what is not a balance.
 	settings    [][]any
 	fees, paid  tx.Fen
@@ -50,12 +52,18 @@ func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block) {
 		if !v.attempt(func() { before = v.readBalance(b) }) {
 			continue
 		}
+		name := b.name(v.Language)
+		if (b.measure == unitsHeld || b.measure == creditsHeld) && b.party == f.party && slices.Contains(f.traded, b.instrument) {
+			if net := f.unsettled(b.instrument); net != 0 {
+				before, name = before+int64(net), v.T("%v（含待交收）", "%v, with unsettled trades", name)
+			}
+		}
 		after := f.added[b]
 		if !f.replaced[b] {
 			after += before
 		}
 		if after != before {
-			t.Row(f.rowName(b.party, b.name(v.Language)), b.cell(v.Language, before), b.cell(v.Language, after))
+			t.Row(f.rowName(b.party, name), b.cell(v.Language, before), b.cell(v.Language, after))
 		}
 	}
 	for _, row := range f.settings {
@@ -136,6 +144,14 @@ func (f *forecast) movement(message any) {
 		f.units(f.party, unitsPledged, o.Instrument, o.Tonnes)
 	case *tx.Freeze:
 		f.units(o.Party, unitsFrozen, o.Instrument, o.Tonnes)
+	case *tx.Unfreeze: // a court may read its freezes, but no holding
+		if v, r := f.v, f.freeze(o.Freeze); r.Party != "" {
+			f.change(r.Party, v.T("%v冻结量（%v）", "%v frozen under %v", r.Instrument, r.Document), v.Show(r.Tonnes), v.Show(r.Tonnes-o.Tonnes))
+		}
+	case *tx.ReleasePledge:
+		if v, r := f.v, f.pledge(o.Registration); r.Pledgor != "" {
+			f.change(r.Pledgor, v.T("%v质押量（%v）", "%v pledged under %v", r.Instrument, r.Registration), v.Show(r.Tonnes), v.Show(tx.Tonnes(0)))
+		}
 	case *tx.RepayReceivable:
 		f.units(f.party, unitsHeld, o.Instrument, -o.Tonnes)
 		f.units(f.party, unitsOwed, o.Instrument, -o.Tonnes)
@@ -184,12 +200,36 @@ func (f *forecast) compliance(message any) {
 		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
 	case *tx.ApplyCarryOver:
 		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
+	case *tx.ForceSurrender:
+		f.forced(o)
 	case *tx.DecideApplication:
 		f.decision(o)
 	case *tx.WithdrawApplication:
 		if a := f.application(f.party, o.Application); a != nil {
 			f.decision(a.Decision(false))
 		}
+	}
+}
+
+func (f *forecast) forced(o *tx.ForceSurrender) {
+	v, due, parameters := f.v, f.obligationOf(o.Entity, o.Year), f.parameters()
+	var usable tx.Tonnes
+	if !v.attempt(func() {
+		holdings := v.holdings(o.Entity)
+		for _, l := range v.instruments() {
+			if h := holding(holdings, l.Instrument); pays(parameters, l.Vintage, o.Year) {
+				out, err := v.desk.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: o.Entity, Instrument: l.Instrument})
+				v.failUnlessMissing(err)
+				usable += available(&h) + out.GetAllocation().AtRegion
+			}
+		}
+	}) {
+		return
+	}
+	taken := min(usable, stillDue(&due))
+	f.obligation(o.Entity, tonnesCovered, o.Year, taken)
+	if f.obligation(o.Entity, tonnesNotApplied, o.Year, -taken); taken < stillDue(&due) {
+		f.assume("未计入卖出申报锁定的配额，这部分也可能被清缴。", "This leaves out allowances in sell orders, which may be taken too.")
 	}
 }
 
@@ -225,16 +265,18 @@ func (f *forecast) trading(message any) {
 			f.trade(o.Instrument, o.Side, p.Tonnes, p.Price)
 		}
 	case *tx.AcceptBlock:
-		for _, offer := range remembered(f.lookup, o.Instrument, func() (*marketdata.ListOffersResponse, error) {
-			return f.v.marketData().ListOffers(f.v.ctx, &marketdata.ListOffersRequest{Instrument: o.Instrument})
-		}).GetOffers() {
-			if offer.Order == o.Order {
-				f.trade(o.Instrument, map[tx.Side]tx.Side{tx.Buy: tx.Sell, tx.Sell: tx.Buy}[offer.Side], o.Tonnes, o.Price)
-			}
+		if side, _ := f.acceptance(o); side != 0 {
+			f.trade(o.Instrument, side, o.Tonnes, o.Price)
 		}
 	case *tx.Bid:
-		if out, err := f.v.desk.client.GetSession(f.v.ctx, &api.GetSessionRequest{Session: o.Session}); err == nil {
-			f.trade(out.Session.Instrument, tx.Buy, o.Tonnes, o.Price)
+		if s := f.session(o.Session); s.Session != "" {
+			f.trade(s.Instrument, tx.Buy, o.Tonnes, o.Price)
+		}
+	case *tx.WithdrawAllOrders:
+		for _, order := range remembered(f.lookup, "", func() ([]tx.OrderRecord, error) { return f.v.ownOrders(), nil }) {
+			if order.State == tx.OrderOpen && order.Party == f.party {
+				f.withdrawal(order)
+			}
 		}
 	case *tx.WithdrawOrder:
 		f.withdrawal(f.order(f.party, o.Reference))
@@ -261,7 +303,7 @@ func (f *forecast) trade(instrument string, side tx.Side, tonnes tx.Tonnes, pric
 		fee := tx.Fen(new(big.Int).Quo(rate.Num(), rate.Denom()).Int64()) // the ledger rounds down too
 		f.fees, cost = f.fees+fee, cost+fee
 	}
-	f.paid += cost
+	f.paid, f.traded = f.paid+cost, appendNew(f.traded, instrument)
 	f.units(f.party, unitsHeld, instrument, tonnes)
 	f.add(balance{party: f.party, measure: moneySpendable}, -int64(cost))
 	f.assume("按所列价格全部成交并完成交收计算。", "This assumes that all of it trades at these prices, and is settled.")
@@ -270,6 +312,12 @@ func (f *forecast) trade(instrument string, side tx.Side, tonnes tx.Tonnes, pric
 func (f *forecast) withdrawal(o tx.OrderRecord) {
 	if v := f.v; o.Reference != "" {
 		name := v.T("%v%v（每吨%v）的未成交量", "Open of the order to %v %v at %v", v.Term(o.Side), o.Instrument, o.LimitPrice)
-		f.change(o.Party, name, v.Show(o.Quantity-o.Filled), v.Show(tx.Tonnes(0)))
+		open := o.Quantity - o.Filled
+		f.change(o.Party, name, v.Show(open), v.Show(tx.Tonnes(0)))
+		if locked, _ := tx.Amount(open, o.LimitPrice); o.Side == tx.Buy { // the ledger has computed it
+			f.add(balance{party: o.Party, measure: moneySpendable}, int64(locked+o.FeeLocked))
+		} else {
+			f.units(o.Party, unitsInTrading, o.Instrument, open)
+		}
 	}
 }

@@ -19,6 +19,8 @@ type lookup struct {
 	v     *visit
 	party string
 	known map[string]any
+	// manyOrders reads the own orders as one list, instead of one by one.
+	manyOrders bool
 }
 
 func (v *visit) newLookup(d *draft.Draft) *lookup {
@@ -110,6 +112,15 @@ func (l *lookup) isCCER(instrument string) bool {
 
 // order has no reference if it cannot be read.
 func (l *lookup) order(party, reference string) tx.OrderRecord {
+	if l.manyOrders && party == l.v.self.Id {
+		return remembered(l, party, func() (map[string]tx.OrderRecord, error) {
+			all := map[string]tx.OrderRecord{}
+			for _, o := range l.v.ownOrders() {
+				all[o.Reference] = o
+			}
+			return all, nil
+		})[reference]
+	}
 	return remembered(l, []any{party, reference}, func() (*api.GetOrderResponse, error) {
 		return l.v.desk.client.GetOrder(l.v.ctx, &api.GetOrderRequest{Party: party, Reference: reference})
 	}).GetOrder()
@@ -124,4 +135,44 @@ func (l *lookup) application(applicant, number string) *tx.Application {
 		}
 	}
 	return nil
+}
+
+func (l *lookup) freeze(document string) tx.FreezeRecord {
+	all := remembered(l, "", func() ([]tx.FreezeRecord, error) { return l.v.freezes(), nil })
+	return find(all, func(f tx.FreezeRecord) bool { return f.Document == document })
+}
+
+func (l *lookup) pledge(registration string) tx.PledgeRecord {
+	all := remembered(l, "", func() ([]tx.PledgeRecord, error) { return l.v.pledges(), nil })
+	return find(all, func(p tx.PledgeRecord) bool { return p.Registration == registration })
+}
+
+func (l *lookup) session(name string) tx.BiddingSession {
+	return remembered(l, name, func() (*api.GetSessionResponse, error) {
+		return l.v.desk.client.GetSession(l.v.ctx, &api.GetSessionRequest{Session: name})
+	}).GetSession()
+}
+
+func (l *lookup) obligationOf(company string, year tx.Year) tx.Obligation {
+	return append(remembered(l, []any{company, year}, func() (*api.ListObligationsResponse, error) {
+		return l.v.desk.client.ListObligations(l.v.ctx, &api.ListObligationsRequest{Year: year, Entity: company})
+	}).GetObligations(), tx.Obligation{})[0]
+}
+
+func (l *lookup) trades(day tx.Day) []tx.TradeRecord {
+	return remembered(l, day, func() ([]tx.TradeRecord, error) { return l.v.ownTrades(day), nil })
+}
+
+// unsettled is what the sender has bought less what it has sold, in trades that wait for settlement.
+func (l *lookup) unsettled(instrument string) (net tx.Tonnes) {
+	for _, t := range l.trades(l.v.tradingDay()) {
+		switch {
+		case t.State != tx.TradeRecorded || t.Instrument != instrument:
+		case t.Buy.Party == l.party:
+			net += t.Tonnes
+		case t.Sell.Party == l.party:
+			net -= t.Tonnes
+		}
+	}
+	return net
 }

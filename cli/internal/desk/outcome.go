@@ -218,16 +218,18 @@ func (o *achievement) business(op *tx.Operation) {
 		o.standing(balance{party: o.party, measure: unitsInTrading, instrument: m.Instrument})
 	case *tx.IssueAllowances:
 		o.standing(balance{party: m.To, measure: unitsHeld, instrument: m.Instrument})
+	case *tx.AcceptBlock:
+		o.afterSettlement(m.Instrument)
 	case *tx.ForceSurrender:
 		o.standing(balance{party: m.Entity, measure: tonnesCovered, year: m.Year})
 		o.standing(balance{party: m.Entity, measure: tonnesNotApplied, year: m.Year})
 	case *tx.Reconcile:
 		o.reconciled(m.Day)
 	case *tx.ConcludeBidding:
-		if out, err := v.desk.client.GetSession(v.ctx, &api.GetSessionRequest{Session: m.Session}); err != nil {
+		if s := o.session(m.Session); s.Session == "" {
 			o.unread()
 		} else {
-			o.result("本场成交%v。", "%v were sold in this session.", out.Session.Sold)
+			o.result("本场成交%v。", "%v were sold in this session.", s.Sold)
 		}
 	}
 }
@@ -245,6 +247,21 @@ func (o *achievement) standing(b balance) {
 	var n int64
 	if l := o.v.Language; o.v.attempt(func() { n = o.v.readBalance(b) }) {
 		o.result("%v：%v现为%v。", "%[2]v (%[1]v): now %[3]v.", o.Account(b.party), b.name(l), b.cell(l, n).Text)
+	}
+}
+
+// afterSettlement states what the sender has once its trades are settled.
+func (o *achievement) afterSettlement(instrument string) {
+	units := balance{party: o.party, measure: unitsHeld, instrument: instrument}
+	if o.isCCER(instrument) {
+		units.measure = creditsHeld
+	}
+	var held, money int64
+	if o.v.attempt(func() {
+		held, money = o.v.readBalance(units), o.v.readBalance(balance{party: o.party, measure: moneySpendable})
+	}) {
+		o.result("交收后持有%v %v，可用资金%v。", "After settlement you hold %[2]v of %[1]v, and have %[3]v to spend.",
+			instrument, tx.Tonnes(held)+o.unsettled(instrument), tx.Fen(money))
 	}
 }
 
@@ -295,6 +312,7 @@ var usualSteps = []struct {
 	{"Deposit Withdraw CorrectPayment", "money", page.Text{}},
 	{"MoveHolding Pledge ReleasePledge Transfer RepayReceivable WithdrawApplication", "account", page.Text{}},
 	{"WithdrawOrder WithdrawAllOrders", "market", page.Text{}},
+	{"Freeze Unfreeze", "freezes", page.Text{}},
 	{"WithdrawPrepared", "review", page.Text{}},
 	{"DecideApplication", "applications", text("申请单位可在其工作台看到决定。", "The applicant sees the decision at its desk.")},
 	{"RecordVerification", "emissions", text("由省级主管部门核定应清缴量。", "The province sets the obligation.")},

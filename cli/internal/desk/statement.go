@@ -10,8 +10,6 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/term"
-	"carbonledger/cli/sentence"
-	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -71,7 +69,7 @@ func (v *visit) balancesTable(m *movements) *page.Table {
 func (v *visit) entriesTable(m *movements) *page.Table {
 	t := v.table(text("账户流水", "Entries"), text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
 		"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
-	blocks := m.blocks
+	blocks, known := m.blocks, lookup{v: v, known: map[string]any{}, manyOrders: true}
 	for _, e := range slices.Backward(m.events) {
 		var change, balance any
 		if last := len(blocks) - 1; last >= 0 && blocks[last].height == e.Height {
@@ -88,25 +86,13 @@ func (v *visit) entriesTable(m *movements) *page.Table {
 		for _, h := range e.Holdings {
 			held = append(held, h.Instrument+"\u00a0"+tx.Grouped(int64(h.Tonnes)))
 		}
-		t.Row(e.Time, v.eventCell(e), result, strings.Join(held, v.T("；", "; ")), v.proofLink(e.Id), change, balance)
+		evidence := v.proofLink(e.Id)
+		if v.in.Values.Has(downloadKey) {
+			evidence.Text = fmt.Sprintf("%x", e.Id)
+		}
+		t.Row(e.Time, v.eventCell(known, e), result, strings.Join(held, v.T("；", "; ")), evidence, change, balance)
 	}
 	return v.downloadable("statement", t)
-}
-
-func (v *visit) eventCell(e *api.Event) page.Cell {
-	if len(e.Operations) == 0 {
-		return page.Cell{Text: v.T("交收，或其他单位的业务", "Settlement, or another party's action")}
-	}
-	var lines []string
-	for i := range e.Operations {
-		says, _ := v.describe(sentence.Figures, &e.Operations[i], e.GetReceipt().GetParty())
-		lines = append(lines, says)
-	}
-	all := strings.Join(lines, "\n")
-	if len(lines) > maxDetailLines && !v.in.Values.Has(downloadKey) {
-		lines = append(lines[:maxDetailLines], fmt.Sprintf("… (%d)", len(lines)))
-	}
-	return page.Cell{Text: v.title(e.Operations), Note: strings.Join(lines, "\n"), Keywords: all}
 }
 
 // pastTrades lists the trades of a period, newest day first. The own orders tell which days have any.

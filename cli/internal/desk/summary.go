@@ -11,7 +11,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/recourse"
 	"carbonledger/cli/internal/term"
-	"carbonledger/cli/sentence"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -27,7 +26,7 @@ func (v *visit) summary(d *draft.Draft, effects ...page.Block) []page.Block {
 	reader.FoldLists = from.details != nil && operations[0].GetFileEvidence() != nil
 	blocks, technical := reader.Blocks(operations)
 	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks,
-		v.emissionEffects(d), effects, v.draftFiles(d))
+		known.referents(operations), v.emissionEffects(d), effects, v.draftFiles(d))
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}
@@ -154,23 +153,6 @@ func (v *visit) ruleName(r *rule.Rule) string { return v.T(r.Chinese, term.Capit
 // title names a list of operations by its last one, which the others lead up to.
 func (v *visit) title(operations []tx.Operation) string {
 	return v.operationName(&operations[len(operations)-1])
-}
-
-// describe returns an operation's sentence, and its lines of detail.
-func (v *visit) describe(wording sentence.Wording, op *tx.Operation, party string) (string, []string) {
-	lines := wording.Describe(op, party)
-	if v.Language == page.Chinese {
-		// Keys, hashes and filed values follow only the English sentence.
-		if chinese := sentence.Chinese.Describe(op, party); len(chinese) > 1 || op.GetDecideApplication() != nil {
-			lines = chinese
-		} else {
-			lines[0] = chinese[0]
-		}
-	}
-	if v.Language == page.English && !strings.HasPrefix(lines[0], party) { // an ID keeps its case
-		lines[0] = term.Capitalize(lines[0])
-	}
-	return lines[0], lines[1:]
 }
 
 // total sums operations of one kind.

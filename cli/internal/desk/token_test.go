@@ -20,7 +20,7 @@ func TestDeviceSignsOnceForAllPages(t *testing.T) {
 	config.Client.Key = &key
 	p := sit(t, config)
 	for path, want := range map[string]string{
-		"en/": "Short by", "en/market": "Money to spend", "en/account": "CEA22 10,000", "en/account/statement": "Deposit of money",
+		"en/": "Short by", "en/market": "Money to spend", "en/account": "CEA22 10,000", "en/account/statement": "Record the deposit",
 	} {
 		contains(t, p.get(path).text(), want)
 	}

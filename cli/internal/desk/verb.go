@@ -76,11 +76,21 @@ func (l *lookup) concerned(op *tx.Operation) (names []string) {
 		return []string{o.Name}
 	} else if op.GetPublishProject() != nil || op.GetPledge() != nil || op.GetOfferBlock() != nil {
 		return nil
+	} else if o := op.GetIssueTable(); o != nil {
+		for _, t := range remembered(l, o, func() ([]tx.AllocationTable, error) { return l.v.drawnTables(o.Year, o.Table), nil }) {
+			for _, row := range t.Rows {
+				names = append(names, l.Account(row.Entry.Entity))
+			}
+		}
+		return names
 	}
 	ids := form.Accounts([]tx.Operation{*op})
 	id := cmp.Or(op.GetIssueAllowances().GetBeneficiary(), signed.Get[string](message, "Entity"), signed.Get[string](message, "Party"))
 	if project := signed.Get[tx.ProjectNumber](message, "Project"); project != 0 {
 		id = l.Project(project).Owner
+	}
+	if id == "" && op.GetBid() == nil && op.GetWithdrawOrder() == nil { // these two concern their sender
+		id = l.referent(op).holder
 	}
 	if id = cmp.Or(id, signed.Get[string](message, "Body")); id != "" {
 		ids = []string{id}

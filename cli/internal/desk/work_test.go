@@ -41,9 +41,9 @@ func TestOrderTakesTheBookAndPlacesTheRest(t *testing.T) {
 	contains(t, buyer.sign("en/market", "instrument", "CEA22", "side", "sell", "tonnes", "300", "price", "79.00").text(),
 		"Vintage CEA22 Move allowances Quantity 300 t")
 	contains(t, buyer.get("en/account").text(), "CEA22 10,000 9,700 0 300")
-	contains(t, buyer.get("en/account/statement").text(), "Deposit of money", "Listed order",
+	contains(t, buyer.get("en/account/statement").text(), "Record the deposit", "Place an order to sell",
 		"Buy CEA23 2,000 79.50 159,000.00")
-	contains(t, buyer.get("zh/account/statement").text(), " entity-1于2024-01-02挂牌申报")
+	contains(t, buyer.get("zh/account/statement").text(), "挂牌买入：CEA23，1,000吨，共80,000.00元，每吨80.00元")
 }
 
 func TestProvinceDecidesManyAtOnce(t *testing.T) {

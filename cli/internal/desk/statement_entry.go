@@ -1,0 +1,116 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/term"
+	"carbonledger/node/api"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// eventCell words an entry of the statement with the verbs, names and sums of the signing page.
+func (v *visit) eventCell(known lookup, e *api.Event) page.Cell {
+	known.party = e.GetReceipt().GetParty()
+	operations := (&draft.Part{Body: tx.Body{Operations: e.Operations}}).Operations()
+	operations = slices.DeleteFunc(operations, func(op tx.Operation) bool { return rule.For(&op) == nil })
+	if len(operations) == 0 {
+		return page.Cell{Text: v.T("交收，或其他单位的业务", "Settlement, or another party's action")}
+	} else if approved := slices.DeleteFunc(slices.Clone(operations), isApproval); len(approved) > 0 {
+		operations = approved
+	}
+	title := v.verbOf(operations)
+	var lines []string
+	for i := range operations {
+		line := known.particulars(&operations[i])
+		if verb := signed.Verb(v.Language, &operations[i]); verb != title {
+			line = joinSet(v.T("：", ": "), term.Capitalize(verb), line)
+		}
+		lines = append(lines, line)
+	}
+	all := strings.Join(lines, "\n")
+	if len(lines) > maxDetailLines && !v.in.Values.Has(downloadKey) {
+		lines = append(lines[:maxDetailLines], fmt.Sprintf("… (%d)", len(lines)))
+	}
+	if known.party != v.self.Id && known.party != "" {
+		lines = append(lines, v.T("办理单位：%v", "By: %v", v.name(known.party)))
+	}
+	if e.Operations[0].GetPrepare() != nil {
+		title = v.T("提交复核：%v", "send for approval: %v", title)
+	}
+	return page.Cell{Text: term.Capitalize(title), Note: joinSet("\n", lines...), Keywords: all}
+}
+
+// particulars says in one line what an operation was about.
+func (l *lookup) particulars(op *tx.Operation) string {
+	v, m, r := l.v, form.Message(op), l.referent(op)
+	field := func(name string) string { return signed.Get[string](m, name) }
+	var sum total
+	if sum.add(op); r.tonnes != 0 {
+		sum.tonnes.SetInt64(int64(r.tonnes))
+	}
+	if sum.tonnes.Sign() == 0 && sum.money.Sign() == 0 || op.GetCorrectPayment() != nil {
+		return l.signedFacts(op)
+	}
+	var parts []string
+	if r.side != 0 {
+		parts = append(parts, v.Label(r.side))
+	}
+	if year := signed.Get[tx.Year](m, "Year"); year != 0 {
+		parts = append(parts, v.T("%v年度", "Year %v", year))
+	}
+	parts = append(parts, cmp.Or(field("Instrument"), field("Batch"), r.instrument), v.totalFact(&sum).Value)
+	for _, p := range op.GetTakeOrders().GetPicks() {
+		parts = appendNew(parts, v.T("每吨%v", "at %v", p.Price))
+	}
+	switch price := signed.Get[tx.Fen](m, "Price"); {
+	case op.GetTakeBest() != nil:
+		parts = append(parts, v.T("按限价每吨%v计", "at the limit of %v", price))
+	case price != 0:
+		parts = append(parts, v.T("每吨%v", "at %v", price))
+	case op.GetMoveHolding() != nil:
+		parts = append(parts, v.T("转入%v", "to the %v", v.Term(op.GetMoveHolding().To)))
+	case op.GetIssueAllowances() != nil:
+		parts = append(parts, v.Term(op.GetIssueAllowances().Stage))
+	}
+	for _, id := range append(form.Accounts([]tx.Operation{*op}), r.holder) {
+		if id != v.self.Id {
+			parts = append(parts, l.Account(id))
+		}
+	}
+	for _, name := range []string{"Document", "Freeze", "Registration", "Session", "Purpose", "Reason", "Remark"} {
+		parts = append(parts, field(name))
+	}
+	return joinSet(v.T("，", ", "), parts...)
+}
+
+// mostEntryFacts bounds the fields that an entry without a sum shows.
+const mostEntryFacts = 8
+
+// signedFacts has the first fields of an operation, under their labels.
+func (l *lookup) signedFacts(op *tx.Operation) string {
+	var parts []string
+	blocks, _ := l.reader().Blocks([]tx.Operation{*op})
+	for _, b := range blocks {
+		facts, _ := b.(page.Facts)
+		for _, f := range facts {
+			parts = append(parts, l.v.T("%v：%v", "%v: %v", f.Label, f.Value))
+		}
+	}
+	if len(parts) > mostEntryFacts {
+		parts = append(parts[:mostEntryFacts], "…")
+	}
+	return strings.Join(parts, l.v.T("；", "; "))
+}
+
+// joinSet joins the parts that are not empty.
+func joinSet(separator string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), separator)
+}
