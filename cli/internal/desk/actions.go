@@ -109,8 +109,8 @@ func showActions(v *visit) *page.Page {
 	}
 	return &page.Page{
 		Title: v.T("全部业务", "All actions"), Blocks: []page.Block{own, common},
-		Lead: v.T("每项业务都先试运行，经您核对并签名后才会登记。",
-			"Each action is tried first. Nothing is booked until you have checked and signed it."),
+		Lead: v.T("每项业务经您核对并签名后才会登记。须多人签名的业务，账本在最后一人签名时才检查其内容。",
+			"Nothing is booked until you have checked and signed it. If several people sign, the ledger checks the content only at the last."),
 	}
 }
 
@@ -156,7 +156,8 @@ func submitAction(v *visit) {
 	if f := v.operationForm(); f != nil && commands[f.Rule.Operation] == "" {
 		f.Methodology = v.enteredMethodology()
 		op, from := f.Read(v.in), v.newOrigin()
-		from.details = v.inputDetails()
+		details, routed := v.inputDetails(), v.routeIssues(op)
+		from.details = func(v *visit) []page.Block { return append(v.routedNote(routed), details(v)...) }
 		v.proposeFor(v.self.Id, []tx.Operation{op}, from)
 	}
 }

@@ -2,6 +2,7 @@ package desk
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -62,9 +63,13 @@ func (v *visit) addDrawnTables(a *agenda) {
 			}
 		}
 	}
+	v.addReleases(a)
 }
 
 func showAllocation(v *visit) *page.Page {
+	if province := v.in.Values.Get("province"); province != "" {
+		return v.heldPage(cmp.Or(v.ownRegion(), province))
+	}
 	p := &page.Page{Title: v.T("配额分配", "Allocation"), Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
 		"Two people of the province and two of the registry sign an issue of allowances.")}
 	instrument := page.Field{Name: "instrument", Label: v.T("配额品种", "Vintage"), Control: page.Select,
@@ -85,7 +90,8 @@ func showAllocation(v *visit) *page.Page {
 	}
 	if v.is(tx.RegionDepartment) {
 		f.Fields = append(f.Fields, page.Field{Name: "held", Control: page.Checkbox,
-			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the companies")})
+			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the companies"),
+			Hint:  v.T("按规定须经省级账户的配额，不勾选也发放至省级账户。", "Where the rules require it, they go there even without this.")})
 	} else {
 		f.Fields = append(f.Fields, foldedField(form.Field[string](v.Language, "to", v.T("代持省份", "Holding province")),
 			v.T("发放至省级账户时，填写省份名称或其账户标识。", "Its name or ID, if its account receives the allowances.")))
@@ -101,6 +107,13 @@ func showAllocation(v *visit) *page.Page {
 			drawn.Row(v.drawnTableLink(&t), status, tableTonnes(&t), len(t.Rows),
 				v.Label(t.Stage), v.name(t.Region))
 		}
+	}
+	held := &page.Directory{Title: v.T("待释放的配额", "Allowances to release")}
+	for _, province := range v.holdingProvinces() {
+		held.Links = append(held.Links, v.heldLink(province))
+	}
+	if len(held.Links) > 0 {
+		p.Add(held)
 	}
 	if p.Add(f, drawn); v.is(tx.RegionDepartment) {
 		p.Add(page.Buttons{v.actionLink("DrawTable"),
@@ -145,11 +158,9 @@ func (v *visit) chosenDrawnTable() *tx.AllocationTable {
 func (v *visit) drawnRows(t *tx.AllocationTable) *page.Table {
 	rows := v.table(text("分配明细（吨）", "Rows of the table (tonnes)"),
 		text("单位|本次发放|核定配额|经核查排放量|发放至", "Company|To issue|Allocation|Verified emissions|Issued to"))
+	destination := v.destinations(t)
 	for _, r := range t.Rows {
-		to := v.T("单位账户", "The company")
-		if r.Entry.ToProvince {
-			to = v.T("省级账户", "The province")
-		}
+		to := destination(r.Entry)
 		if r.Cut != 0 {
 			to += v.T("（其中核减%v）", ", less a cut of %v", r.Cut)
 		}
@@ -214,15 +225,16 @@ func (v *visit) issuedRows(o *tx.IssueTable) []page.Block {
 }
 
 // expectedRows shows what a table that is yet to be drawn up rests on and, after the pre-allocation, what the formulas give.
-func (v *visit) expectedRows(o *tx.DrawTable) []page.Block {
+func (v *visit) expectedRows(province string, o *tx.DrawTable) []page.Block {
 	note := page.Paragraph(v.T("编制分配表不发放配额。签发时，各签名人会看到账本计算的每一行。",
 		"Drawing up a table issues nothing. Those who sign its issue see each row as the ledger has computed it."))
+	destination := v.destinations(&tx.AllocationTable{Year: o.Year, Region: province})
 	if o.Stage == tx.PreAllocation {
 		t := v.table(text("预分配的依据（吨）", "Basis of the pre-allocation (tonnes)"),
-			text("单位|上年度核查排放量", "Company|Verified emissions of the year before"))
+			text("单位|上年度核查排放量|发放至", "Company|Verified emissions of the year before|Issued to"))
 		verified := v.verifiedTonnes(o.Year - 1)
 		for _, entry := range o.Entries {
-			t.Row(v.name(entry.Entity), verified[entry.Entity])
+			t.Row(v.name(entry.Entity), verified[entry.Entity], destination(entry))
 		}
 		return []page.Block{t, note}
 	}
@@ -237,15 +249,15 @@ func (v *visit) expectedRows(o *tx.DrawTable) []page.Block {
 		return out.GetResults(), out.GetPage(), err
 	})
 	t := v.table(text("预计核定配额（吨）", "Expected allocation (tonnes)"),
-		text("单位|核定配额（核减前）|经核查排放量", "Company|Allocation, before any cut|Verified emissions"))
+		text("单位|核定配额（核减前）|经核查排放量|发放至", "Company|Allocation, before any cut|Verified emissions|Issued to"))
 	for _, entry := range o.Entries {
-		name := v.name(entry.Entity)
+		name, to := v.name(entry.Entity), destination(entry)
 		if i := slices.IndexFunc(results, func(r tx.VerificationReport) bool { return r.Entity == entry.Entity }); i < 0 {
-			t.Row(name, page.Tag(v.T("核查结果尚未确认", "No confirmed result"), page.Bad), nil)
+			t.Row(name, page.Tag(v.T("核查结果尚未确认", "No confirmed result"), page.Bad), nil, to)
 		} else if tonnes, no := e.Allocate(results[i].Results, func(s tx.Sector) string { return points[s] }); no != nil {
-			t.Row(name, page.Tag(v.T(no.Reason.TextChinese(), no.Reason.Text()), page.Bad), results[i].Tonnes)
+			t.Row(name, page.Tag(v.T(no.Reason.TextChinese(), no.Reason.Text()), page.Bad), results[i].Tonnes, to)
 		} else {
-			t.Row(name, tonnes, results[i].Tonnes)
+			t.Row(name, tonnes, results[i].Tonnes, to)
 		}
 	}
 	return []page.Block{t, note}

@@ -95,7 +95,9 @@ func (v *visit) addCompliance(p *page.Page, r *tx.Risk, year tx.Year, due tx.Day
 		{Label: v.Label(term.Status), Value: v.Label(r.Standing)},
 		{Label: v.T("可用于抵销的CCER", "CCER that can be offset"), Value: v.Show(r.Reductions)},
 	}
-	if fine := v.fineRange(r.Entity, year); fine != "" {
+	if v.is(supervisors...) && v.awaitingRelease(v.account(r.Entity).region, year, []tx.Risk{*r})[r.Entity] {
+		facts[0].Value += v.aside(v.Show(heldStatus))
+	} else if fine := v.fineRange(r.Entity, year); fine != "" {
 		facts = append(facts, page.Fact{Label: v.T("未清缴的罚款幅度", "Range of the fine if it does not surrender"), Value: fine})
 	}
 	p.Add(page.Heading(v.T("%v年度履约情况", "Compliance for %v", year)), page.Figures{
@@ -199,6 +201,23 @@ func (v *visit) fineRange(firm string, year tx.Year) string {
 	return v.T("%v至%v", "%v to %v", out.Penalty.Least, out.Penalty.Most)
 }
 
+// reminderDemand warns of a penalty only for the tonnes that no authority has yet to issue, release or approve.
+func (v *visit) reminderDemand(firm *tx.Party, year tx.Year) string {
+	demand := v.T("请尽快足额清缴。未按规定清缴的，将依照《碳排放权交易管理暂行条例》第二十四条处理。",
+		"Please surrender the rest without delay. "+
+			"Article 24 of the Interim Regulations on Carbon Emissions Trading applies to companies that do not.")
+	p := v.outlook(firm, v.obligations(firm)).of(year)
+	if p == nil || p.awaited() == 0 {
+		return demand
+	}
+	awaited := v.T("上述配额中有%v尚待主管部门和注册登记机构办理，请在到账后及时清缴。",
+		"Of these allowances, %v wait for the province and the registry. Please surrender them once they arrive.", p.awaited())
+	if p.awaited() >= p.Tonnes {
+		return awaited
+	}
+	return awaited + v.T("其余部分", " ") + demand
+}
+
 // reminder is a letter to print. It is not recorded on the ledger.
 func (v *visit) reminder(firm *tx.Party, year tx.Year, due tx.Day) *page.Page {
 	p := &page.Page{Caption: v.self.Name,
@@ -213,8 +232,7 @@ func (v *visit) reminder(firm *tx.Party, year tx.Year, due tx.Day) *page.Page {
 		}
 	}
 	p.Add(page.Paragraph(v.T("%v：", "To %v", firm.Name)), page.Paragraph(body),
-		page.Paragraph(v.T("请尽快足额清缴。未按规定清缴的，将依照《碳排放权交易管理暂行条例》第二十四条处理。",
-			"Please surrender the rest without delay. Article 24 of the Interim Regulations on Carbon Emissions Trading applies to companies that do not.")),
+		page.Paragraph(v.reminderDemand(firm, year)),
 		page.Paragraph(v.self.Name+"\n"+v.Show(v.head.Day)), page.PrintButton{})
 	return p
 }

@@ -2,8 +2,10 @@ package desk
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
@@ -53,13 +55,43 @@ func (v *visit) noResult(cause string) []page.Block {
 
 // refusalText words the cause of a failed computation.
 func (v *visit) refusalText(y *companyYear, no *edition.Refusal) string {
-	cause := v.T(no.Reason.TextChinese(), no.Reason.Text())
-	for word := range strings.FieldsSeq(no.Subject) {
-		if rule := y.edition.Rule(strings.TrimSuffix(word, ":")); rule != nil {
-			cause = v.T(rule.Chinese, rule.English)
+	cause, subject := v.T(no.Reason.TextChinese(), no.Reason.Text()), no.Subject
+	var facility string
+	var month uint32
+	var where []string
+	if place, rest, found := strings.Cut(subject, ": "); found {
+		if _, _ = fmt.Sscanf(place, "%s month %d", &facility, &month); y.facility(facility) != nil { // the year has no month
+			subject, where = rest, []string{v.monthName(facility, month)}
 		}
 	}
-	return v.T("账本会拒绝：%v（%v）", "The ledger would refuse this: %v (%v)", cause, no.Subject)
+	if path, rest, _ := strings.Cut(subject, ":"); y.input(facility, month, path).Field != nil {
+		subject = v.phrase(y.input(facility, month, path).Label()) + rest
+	}
+	for word := range strings.FieldsSeq(no.Subject) {
+		if rule := y.edition.Rule(strings.TrimSuffix(word, ":")); rule != nil {
+			cause, subject = v.T(rule.Chinese, rule.English), plainComparison(no.Detail)
+		}
+	}
+	if subject != "" {
+		where = append(where, subject)
+	}
+	return v.T("账本会拒绝：%v", "The ledger would refuse this: %v", cause) + v.aside(strings.Join(where, v.T("，", ", ")))
+}
+
+// plainComparison returns a broken rule's formula if it has only numbers. Others are program text, which people need not read.
+func plainComparison(formula string) string {
+	if strings.ContainsFunc(formula, unicode.IsLetter) {
+		return ""
+	}
+	return formula
+}
+
+// aside puts a text in brackets, unless it is empty.
+func (v *visit) aside(s string) string {
+	if s == "" {
+		return ""
+	}
+	return v.T("（%v）", " (%v)", s)
 }
 
 func (v *visit) emissionEffect(party string, op *tx.Operation) []page.Block {
@@ -89,7 +121,7 @@ func (v *visit) emissionEffect(party string, op *tx.Operation) []page.Block {
 		}
 		return of(o.Entity, o.Year, func(y *companyYear) []page.Block { return v.objectionEffect(y, outcome) })
 	case *tx.DrawTable:
-		return v.expectedRows(o)
+		return v.expectedRows(party, o)
 	}
 	return nil
 }

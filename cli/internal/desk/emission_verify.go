@@ -113,18 +113,29 @@ func (v *visit) readCorrections(o *tx.SubmitVerification, typed bool) (chinese, 
 // thousandsAsReason matches the cell after a value such as 110,000 in a line with commas.
 var thousandsAsReason = regexp.MustCompile(`^\d{3}(?:\.\d+)? ?(?:t|吨)?$`)
 
+// endOfNumber matches a cell that may continue the value before it, so that it cannot begin a reason with commas.
+var endOfNumber = regexp.MustCompile(`^\d+(?:$|[^\d年月号#])`)
+
 // typedCorrections returns the typed lines as a table, and how many rows it added above them.
 func (v *visit) typedCorrections() (content []byte, added int) {
 	const period, field, reason = 1, 2, 4
-	rows := v.in.Rows(correctionsField)
+	rows, lines := v.in.Rows(correctionsField), strings.Split(v.in.Values.Get(correctionsField), "\n")
 	if !slices.ContainsFunc(rows[0], func(cell string) bool { return parse.Key(cell) == "reason" || parse.Key(cell) == "理由" }) {
 		for i, row := range rows {
 			if len(row) <= reason {
 				continue
 			}
-			if thousandsAsReason.MatchString(parse.Fold(row[reason])) {
-				v.in.Fail(correctionsField, "第%v行：逗号用于分列，数字中请勿使用千位分隔符。",
-					"Line %v: commas separate the columns, so write numbers without them.", i+1)
+			first, split := parse.Fold(row[reason]), len(row) > reason+1 && !strings.Contains(lines[i], "\t")
+			if split {
+				comma := ", "
+				if strings.Contains(lines[i], "，") {
+					comma = "，"
+				}
+				rows[i] = append(row[:reason], strings.TrimRight(strings.Join(row[reason:], comma), comma))
+			}
+			if thousandsAsReason.MatchString(first) || split && endOfNumber.MatchString(first) {
+				v.in.Fail(correctionsField, "第%v行：逗号用于分列，数字中请勿使用千位分隔符；以数字开头且含逗号的理由请用英文双引号括起。",
+					"Line %v: commas separate the columns, so write numbers without them. Quote a reason that starts with a number and has commas.", i+1)
 			}
 			if parse.Fold(row[period]) == "0" { // as the ledger writes it
 				row[period] = "year"

@@ -139,6 +139,9 @@ func (v *visit) firmYearLink(firm string, year tx.Year, pairs ...any) string {
 func (v *visit) stepLink(p *tx.EmissionProgress) page.Link {
 	s, firm, year := stepOf(p.Next), p.Enrolment.Entity, p.Enrolment.Year
 	link := page.Link{Text: s.name.In(v.Language), Primary: true}
+	if s.id == "release" && v.is(deciders...) {
+		link.Href = v.heldLink(v.account(firm).region).Href
+	}
 	if !v.is(s.by) {
 		return link
 	}
@@ -178,6 +181,7 @@ func (v *visit) addEmissionSteps(a *agenda) {
 		if v.is(firms...) {
 			for i := range all { // the firm, and those that were merged into it
 				v.addOwnFindings(a, all[i].Enrolment.Entity, year)
+				v.addRightToObject(a, &all[i])
 			}
 		}
 	}

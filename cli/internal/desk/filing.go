@@ -149,8 +149,8 @@ func (v *visit) sheetNotes(chinese, english []string) []page.Block {
 	return []page.Block{m}
 }
 
-// proposeSheet proposes what was read from a workbook, with its notes and its checked months.
-func (v *visit) proposeSheet(w *emission.Workbook, checked []emission.CheckedMonth, messages ...any) {
+// proposeSheet proposes what was read from a workbook, with its notes and any further details.
+func (v *visit) proposeSheet(w *emission.Workbook, more func(*visit) []page.Block, messages ...any) {
 	var operations []tx.Operation
 	for _, m := range messages {
 		operations = append(operations, form.Wrap(m))
@@ -158,7 +158,11 @@ func (v *visit) proposeSheet(w *emission.Workbook, checked []emission.CheckedMon
 	chinese, english := w.Notes()
 	from := v.newOrigin()
 	from.details = func(v *visit) []page.Block {
-		return append(v.sheetNotes(chinese, english), v.checkedMonths(checked)...)
+		blocks := v.sheetNotes(chinese, english)
+		if more != nil {
+			blocks = append(blocks, more(v)...)
+		}
+		return blocks
 	}
 	v.proposeFor(v.self.Id, operations, from)
 }
@@ -241,7 +245,8 @@ func (v *visit) proposeEvidence() {
 			v.in.Fail("month", "请选择月份。", "Choose a month.")
 		}
 	}
-	w := v.workbook(months, v.attachments().Digest)
+	attached := v.attachments()
+	w := v.workbook(months, attached.Digest)
 	if w == nil {
 		return
 	}
@@ -256,7 +261,24 @@ func (v *visit) proposeEvidence() {
 	for _, m := range checked {
 		m.Filing.Finding, filings = finding, append(filings, m.Filing)
 	}
-	v.proposeSheet(w, checked, filings...)
+	paths := attached.Paths()
+	v.proposeSheet(w, func(v *visit) []page.Block { return append(v.checkedMonths(checked), v.monthFiles(checked, paths)) }, filings...)
+}
+
+// monthFiles shows where each month's files came from. The ledger gets their names without the folders.
+func (v *visit) monthFiles(checked []emission.CheckedMonth, paths map[string][]string) *page.Table {
+	t := v.table(text("各月佐证文件", "Evidence files by month"), text("设施与月份|所选文件", "Facility and month|Files chosen"))
+	for _, m := range checked {
+		var all []string
+		for _, r := range m.Filing.Readings {
+			for _, f := range r.Files {
+				all = append(all, paths[string(f.Sha256)]...)
+			}
+		}
+		slices.Sort(all)
+		t.Row(v.monthName(m.Filing.Facility, m.Filing.Month), strings.Join(slices.Compact(all), v.T("、", ", ")))
+	}
+	return t
 }
 
 // rejectRefused shows the months that the ledger would refuse, if there are any.
@@ -314,7 +336,7 @@ func (v *visit) ruleResults(results []emission.RuleResult) page.Cell {
 	worst := slices.MaxFunc(results, func(a, b emission.RuleResult) int { return cmp.Compare(a.Severity, b.Severity) })
 	cell := v.severityTag(worst.Severity)
 	for _, r := range results {
-		cell.Note += v.T(r.Chinese, term.Capitalize(r.English)) + v.T("（%v）\n", " (%v)\n", r.Detail)
+		cell.Note += v.T(r.Chinese, term.Capitalize(r.English)) + v.aside(plainComparison(r.Detail)) + "\n"
 	}
 	return cell
 }
@@ -364,7 +386,7 @@ func (v *visit) runTrial() {
 		rule := w.Edition().Rule(r["rule"].(string))
 		broken.Row(trialPlace(v.T, r["facility"].(string), r["period"].(string), r["at"].(string)),
 			v.severityTag(rule.GetSeverity()),
-			page.Cell{Text: v.T(rule.GetChinese(), rule.GetEnglish()), Note: r["needs"].(string)})
+			page.Cell{Text: v.T(rule.GetChinese(), rule.GetEnglish()), Note: plainComparison(r["needs"].(string))})
 	}
 	v.report = append(v.report, broken, months, page.Heading(v.T("再算一次", "Calculate again")))
 }

@@ -85,15 +85,16 @@ func (v *visit) riskFigures(year tx.Year, s riskSummary) page.Figures {
 
 func (v *visit) addFirmsAtRisk(a *agenda) {
 	for _, year := range v.obligationYears() {
-		s := summarize(v.risks(api.ListRisksRequest{Year: year, Region: v.self.Id}))
+		risks := v.risks(api.ListRisksRequest{Year: year, Region: v.self.Id})
+		s, held := summarize(risks), v.awaitingRelease(v.self.Id, year, risks)
 		if len(a.top) == 0 && s.firms > 0 {
 			a.top = append(a.top, v.riskFigures(year, s))
 		}
-		if s.open() > 0 {
+		if open := s.open() - len(held); open > 0 {
 			a.todo = append(a.todo, v.task(v.T("督促%v年度清缴", "Follow up the surrenders for %v", year),
 				v.link("firms", "year", year),
 				v.T("尚未足额申请：%v家；其中配额不足：%v家。",
-					"Companies yet to apply in full: %v. Of these, short: %v.", s.open(), s.short),
+					"Companies yet to apply in full: %v. Of these, short: %v.", open, s.short),
 				deadline(v.parameters(), year)))
 		}
 	}
@@ -121,7 +122,7 @@ func showFirms(v *visit) *page.Page {
 		p.Add(v.provincesTable(year, risks))
 	} else {
 		p.Lead = v.T("风险最高的单位排在最前。", "The companies that are most at risk come first.")
-		p.Add(v.risksTable(year, risks))
+		p.Add(v.risksTable(year, risks, v.awaitingRelease(province, year, risks)))
 	}
 	return p
 }
@@ -146,7 +147,7 @@ func (v *visit) provincesTable(year tx.Year, risks []tx.Risk) *page.Table {
 	return v.downloadable("provinces", t)
 }
 
-func (v *visit) risksTable(year tx.Year, risks []tx.Risk) *page.Table {
+func (v *visit) risksTable(year tx.Year, risks []tx.Risk, held map[string]bool) *page.Table {
 	slices.SortFunc(risks, func(a, b tx.Risk) int {
 		return cmp.Or(standingOf(&a)-standingOf(&b), cmp.Compare(b.Gap, a.Gap), cmp.Compare(b.Due-b.Covered, a.Due-a.Covered),
 			cmp.Compare(a.Entity, b.Entity))
@@ -159,7 +160,11 @@ func (v *visit) risksTable(year tx.Year, risks []tx.Risk) *page.Table {
 		r := &risks[i]
 		company := v.companyCell(r.Entity)
 		company.Href += ofYear
-		t.Row(company, v.standingCell(r), r.Gap, r.Due, r.Covered, r.Submitted, r.Usable)
+		standing := v.standingCell(r)
+		if held[r.Entity] {
+			standing.Note = v.Show(heldStatus)
+		}
+		t.Row(company, standing, r.Gap, r.Due, r.Covered, r.Submitted, r.Usable)
 	}
 	sum, provinceColumn := summarize(risks), len(t.Columns)
 	t.Total(v.Label(term.Total), "", sum.gap, sum.due, sum.covered, sum.submitted, sum.usable)

@@ -19,6 +19,11 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 		return v.closedMessage(r)
 	case !d.Inbox || d.Route != draft.Circulate:
 		m := v.directRouteMessage(d)
+		if d.Route == draft.Circulate {
+			for _, party := range v.addressees(d) {
+				m.Lines = append(m.Lines, v.T("会签单位：%v。", "It also needs the signatures of %v.", v.name(party)))
+			}
+		}
 		if from := originOf(d); from.inboxDown && !from.proposed {
 			m.Tone, m.Lines = page.Waiting, append(m.Lines, v.T("文件服务暂时不可用，无法核实此业务是否已被退回或撤回。",
 				"The inbox is unavailable, so the desk cannot tell whether this was returned or withdrawn."))

@@ -81,6 +81,7 @@ func (v *visit) proposeRows(party string, kind *bulk.Kind, flags map[string]stri
 	}
 	t := in.Table
 	items, booked, err := kind.Plan(v.ctx, v.desk.client, in)
+	routed := v.routeIssues(bulk.Operations(items)...)
 	if err == nil && party == v.self.Id {
 		v.tryRows(t, items)
 	}
@@ -98,7 +99,7 @@ func (v *visit) proposeRows(party string, kind *bulk.Kind, flags map[string]stri
 		m := &page.Message{Title: v.T("%v：共%v行，其中%v行此前已登记，本次不再办理。",
 			"%v: %v rows, of which %v were booked before and are left out.", file.Name, len(items)+booked, booked)}
 		m.Lines = form.Notes(v.Language, t.Notes)
-		return []page.Block{m}
+		return append(v.routedNote(routed), m)
 	}
 	v.proposeFor(party, bulk.Operations(items), from)
 }

@@ -99,8 +99,7 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	b.at(officer).click("Issue: Allocation table 1", "Issue this table")
 	cosignedBy("2,389,564", colleague, registry[0], registry[1])
 	b.at(firm).shows("2,389,564 t held by the province")
-	b.at(registry[0]).click("Transfer by law").fill("Kind", "release", "From", "region", "To", "entity-1", "Vintage", "CEA25",
-		"Quantity", "2,389,564", "Document", "R-1").click("Continue")
+	b.at(registry[0]).click("Release 2,389,564 t of CEA25").fill("Document", "R-1").click("Continue")
 	cosignedBy("2,389,564 t", registry[1], officer, colleague)
 	b.at(n.person("bank")).click("Deposit").fill("Account", "entity-1", "Amount", "1,250,000").click("Continue")
 	approvedBy(n.person("bank-2"))

@@ -5,6 +5,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"carbonledger/cli/internal/parse"
@@ -65,11 +66,36 @@ func (a *Attachments) candidates(name string) (all []*Upload) {
 	return all
 }
 
+// deeper lists the first uploads whose paths end in a name. They are never taken for it: they may be another year's.
+func (a *Attachments) deeper(name string) string {
+	var found []string
+	for full := range a.byPath {
+		if strings.HasSuffix(full, "/"+name) {
+			found = append(found, strconv.Quote(full))
+		}
+	}
+	slices.Sort(found)
+	return strings.Join(found[:min(len(found), 3)], ", ")
+}
+
+// Paths returns the paths of the uploads that were named so far, by the bytes of their SHA-256.
+func (a *Attachments) Paths() map[string][]string {
+	paths := map[string][]string{}
+	for f := range a.standsFor {
+		paths[string(f.Sha256)] = append(paths[string(f.Sha256)], f.Path)
+	}
+	return paths
+}
+
 // Digest returns the one file that a path names.
 func (a *Attachments) Digest(name string) (none tx.FileDigest, _ error) {
 	name = slashed(name)
 	files, quoted := a.candidates(name), parse.Quote(name)
 	switch {
+	case len(files) == 0 && a.deeper(name) != "":
+		return none, bilingual.Errorf("未附上文件%s，但有%s：所选文件夹可能层级过高。请选择该路径起始的文件夹，或在表格中补全路径",
+			"the file %s was not attached, but %s was: the folder may be too high up. "+
+				"Choose the one in which the path starts, or complete the path in the spreadsheet", quoted, a.deeper(name))
 	case len(files) == 0 && strings.Contains(name, "/"):
 		return none, bilingual.Errorf("未附上文件%s：带目录的文件不能单独选择，请选择包含表格和该文件的文件夹",
 			"the file %s was not attached: for a path with directories, choose the folder that has the spreadsheet and the file", quoted)

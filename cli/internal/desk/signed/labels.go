@@ -40,6 +40,7 @@ var zeroMeanings = map[string]page.Text{
 	"RetireCCER.Beneficiary":    text("本单位", "The holder"),
 	"ValueCorrection.Month":     text("全年", "Whole year"),
 	"ValueCorrection.Value":     text("删除此数值", "Remove the value"),
+	"ToProvince":                text("按规定确定，见“发放至”", `As the rules require: see "Issued to"`),
 	"Share":                     text("全额", "In full"),
 	"SetProtocolVersion.From":   text("撤回原定的升级", "The planned change is withdrawn"),
 	"SetParameter.Value":        text("无", "None"),

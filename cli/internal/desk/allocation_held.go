@@ -1,0 +1,154 @@
+package desk
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strconv"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// custody knows which allowances pass through a province's account. It follows the rules of state/compliance.
+type custody struct {
+	v          *visit
+	parameters map[string]string
+	vintages   map[string]tx.Year
+}
+
+func (v *visit) custody() *custody {
+	c := &custody{v, v.parameters(), map[string]tx.Year{}}
+	for _, l := range v.instruments() {
+		c.vintages[l.Instrument] = l.Vintage
+	}
+	return c
+}
+
+// forAll reports whether the provinces receive a whole vintage.
+func (c *custody) forAll(vintage tx.Year) bool {
+	since, err := strconv.Atoi(c.parameters["allocation.province.since"])
+	return err == nil && int(vintage) >= since
+}
+
+// untilCovered reports whether a company's allowances stay at the province until their year's obligation is covered.
+func (c *custody) untilCovered(company string, vintage tx.Year) bool {
+	sectors, _ := rule.ParseSectors(c.parameters["allocation.verified."+rule.YearName(vintage)])
+	own := c.v.account(company).sectors
+	return c.v.head.ProtocolVersion > 1 && len(own) > 0 &&
+		!slices.ContainsFunc(own, func(s any) bool { return !slices.Contains(sectors, s.(tx.Sector)) })
+}
+
+func (c *custody) required(company string, vintage tx.Year) bool {
+	return c.forAll(vintage) || c.untilCovered(company, vintage)
+}
+
+// heldBy returns the allocations of which a province's account has a part. The API has no list of them, so this makes
+// one query for each company and each vintage in that account.
+func (v *visit) heldBy(province string) []tx.Allocation {
+	var all []tx.Allocation
+	for _, h := range v.holdings(province) {
+		if h.RegistryAvailable == 0 {
+			continue
+		}
+		for _, p := range v.parties() {
+			if p.Role == tx.KeyEmittingEntity && p.Region == province && p.ClosedHeight == 0 {
+				all = append(all, tx.Allocation{Entity: p.Id, Instrument: h.Instrument})
+			}
+		}
+	}
+	const parallel = 8
+	var group errgroup.Group
+	group.SetLimit(parallel)
+	for i, a := range all {
+		group.Go(func() error {
+			out, err := v.desk.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: a.Entity, Instrument: a.Instrument})
+			if all[i].AtRegion = out.GetAllocation().AtRegion; api.IsNotFound(err) {
+				return nil
+			}
+			return err
+		})
+	}
+	v.fail(group.Wait())
+	return slices.DeleteFunc(all, func(a tx.Allocation) bool { return a.AtRegion == 0 })
+}
+
+// destinations names the account that receives each entry of a table, or has received it.
+func (v *visit) destinations(t *tx.AllocationTable) func(tx.TableEntry) string {
+	c, toProvince := v.custody(), map[string]bool{}
+	for instrument, vintage := range c.vintages {
+		if vintage != t.Year || t.Issued == 0 {
+			continue
+		}
+		for _, lot := range list(v, func(cursor string) ([]tx.Lot, api.Page, error) {
+			out, err := v.desk.client.ListLots(v.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
+			return out.GetLots(), out.GetPage(), err
+		}) {
+			if bytes.Equal(lot.TableSha256, t.Sha256) {
+				toProvince[cmp.Or(lot.Beneficiary, lot.To)] = lot.To == lot.Region
+			}
+		}
+	}
+	if t.Issued == 0 && !c.forAll(t.Year) {
+		for _, a := range v.heldBy(t.Region) {
+			if c.vintages[a.Instrument] == t.Year {
+				toProvince[a.Entity] = true
+			}
+		}
+	}
+	return func(e tx.TableEntry) string {
+		if held, known := toProvince[e.Entity]; held || !known && (e.ToProvince || c.required(e.Entity, t.Year)) {
+			return v.T("省级账户", "The province")
+		}
+		return v.T("单位账户", "The company")
+	}
+}
+
+// routeIssues addresses to the province the issues that the ledger accepts in no other way, and counts them.
+func (v *visit) routeIssues(operations ...tx.Operation) (changed int) {
+	if len(operations) == 0 || operations[0].GetIssueAllowances() == nil {
+		return 0
+	}
+	c := v.custody()
+	for _, op := range operations {
+		o := op.GetIssueAllowances()
+		vintage, province := c.vintages[o.GetInstrument()], v.account(o.GetTo()).region
+		if province != "" && o.Beneficiary == "" && (c.forAll(vintage) || o.Tonnes > 0 && c.untilCovered(o.To, vintage)) {
+			o.To, o.Beneficiary = province, o.To
+			changed++
+		}
+	}
+	return changed
+}
+
+func (v *visit) routedNote(changed int) []page.Block {
+	if changed == 0 {
+		return nil
+	}
+	return []page.Block{&page.Message{Title: v.T("有%v行按规定须先发放至省级账户，已照此填写。",
+		"Rows that must go to the province's account: %v. They are filled in accordingly.", changed)}}
+}
+
+// awaitingRelease returns the companies that have enough for a year, but only with what the rules put in their
+// province's account.
+func (v *visit) awaitingRelease(province string, year tx.Year, risks []tx.Risk) map[string]bool {
+	if province == "" || summarize(risks).open() == 0 {
+		return nil
+	}
+	c, held, waiting := v.custody(), map[string]tx.Tonnes{}, map[string]bool{}
+	for _, a := range v.heldBy(province) {
+		if vintage := c.vintages[a.Instrument]; vintage <= year && c.required(a.Entity, vintage) {
+			held[a.Entity] += a.AtRegion
+		}
+	}
+	for _, r := range risks {
+		if open := r.Due - r.Covered; held[r.Entity] > 0 && r.Gap == 0 && r.Submitted < open && r.Usable-held[r.Entity] < open {
+			waiting[r.Entity] = true
+		}
+	}
+	return waiting
+}

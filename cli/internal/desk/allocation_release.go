@@ -1,0 +1,127 @@
+package desk
+
+import (
+	"slices"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// release is what a province holds for a company, and the step that takes it out of that account.
+type release struct {
+	tx.Allocation
+	// step has an address only for the registry, which starts it.
+	step page.Link
+	// ready is false while the allowances are meant to stay.
+	ready bool
+	due   tx.Day
+}
+
+var heldStatus = text("省级账户代持", "Held by the province")
+
+var releaseSigners = text("由注册登记机构发起，省级主管部门会签。", "The registry starts this, and the province signs too.")
+
+func (v *visit) releases(province string) (all []release) {
+	c, risks := v.custody(), map[tx.Year][]tx.Risk{}
+	for _, a := range v.heldBy(province) {
+		year := c.vintages[a.Instrument]
+		if _, read := risks[year]; !read {
+			risks[year] = v.risks(api.ListRisksRequest{Year: year, Region: province})
+		}
+		i := slices.IndexFunc(risks[year], func(r tx.Risk) bool { return r.Entity == a.Entity && r.Due > 0 })
+		fulfilled := i >= 0 && risks[year][i].Standing == tx.StandingCovered
+		r := release{Allocation: a, ready: fulfilled || c.forAll(year), step: page.Link{
+			Text: v.T("释放%[2]v配额%[1]v", "Release %v of %v", a.AtRegion, a.Instrument),
+			Href: v.action("TransferByLaw", "Kind", int(tx.Release), "From", province, "To", a.Entity,
+				"Instrument", a.Instrument, "Tonnes", int64(a.AtRegion)),
+		}}
+		if !fulfilled {
+			r.due = deadline(c.parameters, year)
+		}
+		if !fulfilled && c.untilCovered(a.Entity, year) {
+			r.ready, r.step = i >= 0, page.Link{Href: v.action("ForceSurrender", "Entity", a.Entity, "Year", year),
+				Text: v.T("从省级账户清缴%v年度配额", "Surrender for %v from the province's account", year)}
+		}
+		if !v.is(tx.Registry) {
+			r.step.Href = ""
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+// holdingProvinces returns the provinces that have allowances in their accounts: for a province, at most itself.
+func (v *visit) holdingProvinces() []string {
+	provinces := []string{v.self.Id}
+	if !v.is(tx.RegionDepartment) {
+		provinces = nil
+		for _, p := range v.parties() {
+			if p.Role == tx.RegionDepartment {
+				provinces = append(provinces, p.Id)
+			}
+		}
+	}
+	return slices.DeleteFunc(provinces, func(id string) bool {
+		return !slices.ContainsFunc(v.holdings(id), func(h tx.Holding) bool { return h.RegistryAvailable > 0 })
+	})
+}
+
+func (v *visit) heldLink(province string) page.Link {
+	return page.Link{Text: v.T("%v代持的配额", "Allowances held by %v", v.name(province)), Href: v.link("allocation", "province", province)}
+}
+
+func (v *visit) addReleases(a *agenda) {
+	const mostRead = 3 // provinces, because each takes a query for every company
+	provinces, title := v.holdingProvinces(), v.Show(stepOf("release").name)
+	if len(provinces) > mostRead {
+		a.todo = append(a.todo, v.task(title, v.link("allocation"), v.T("%v个省份", "%v provinces", len(provinces)), 0))
+		return
+	}
+	for _, province := range provinces {
+		var open, begun []release
+		for _, r := range v.releases(province) {
+			if a.begun("TransferByLaw", "From", province, "To", r.Entity, "Instrument", r.Instrument) {
+				begun = append(begun, r)
+			} else if r.ready {
+				open = append(open, r)
+			}
+		}
+		if len(begun) > 0 {
+			v.addBegun(a, v.releaseTask(province, begun))
+		}
+		if len(open) > 0 && v.is(tx.Registry) {
+			a.todo = append(a.todo, v.releaseTask(province, open))
+		} else if len(open) > 0 {
+			v.addWaiting(a, v.releaseTask(province, open), heldStatus, text("请立即联系注册登记机构。", "Contact the registry now."))
+		}
+	}
+}
+
+func (v *visit) releaseTask(province string, all []release) page.Task {
+	link, about, due := all[0].step, v.name(all[0].Entity), tx.Day(0)
+	if len(all) > 1 {
+		link, about = page.Link{Text: v.Show(stepOf("release").name)}, v.T("%v，共%v项", "%v, %v items", v.name(province), len(all))
+	}
+	if link.Href == "" {
+		link.Href = v.heldLink(province).Href
+	}
+	for _, r := range all {
+		if due == 0 || r.due != 0 && r.due < due {
+			due = r.due
+		}
+	}
+	return v.task(link.Text, link.Href, v.T("%v。%v", "%v. %v", about, releaseSigners), due)
+}
+
+func (v *visit) heldPage(province string) *page.Page {
+	t := v.table(text("代持明细", "Held for companies"), text("单位|品种|数量（吨）|下一步", "Company|Vintage|Tonnes|Next step"))
+	for _, r := range v.releases(province) {
+		step := page.Cell{Text: r.step.Text, Href: r.step.Href}
+		if !r.ready {
+			step.Note = v.T("为履约而代持，暂无须办理。", "Held to secure the surrender. Nothing is due yet.")
+		}
+		t.Row(v.companyCell(r.Entity), r.Instrument, r.AtRegion, step)
+	}
+	return &page.Page{Title: v.heldLink(province).Text, Lead: v.Show(releaseSigners), Blocks: []page.Block{v.downloadable("held", t)}}
+}
