@@ -35,7 +35,7 @@ func (v *visit) addBegun(a *agenda, t page.Task) {
 }
 
 // subjectFields identify what an operation is about.
-var subjectFields = []string{"Entity", "Year", "Day", "Project", "Report", "Comment", "Review"}
+var subjectFields = []string{"Entity", "Year", "Day", "Project", "Report", "Comment", "Review", "Order"}
 
 // moveBegun finds the tasks whose generated form has been sent already, for the same subject.
 func (v *visit) moveBegun(a *agenda) {
