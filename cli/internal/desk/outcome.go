@@ -40,6 +40,7 @@ func (v *visit) confirmation(d *draft.Draft) []page.Block {
 		}
 	}
 	o.emissionYears(done)
+	o.nextRelease(done)
 	if o.results == nil && len(done) > 0 {
 		o.result("账本已登记：%v。", "The ledger has carried this out: %v.", v.verbOf(done))
 	}
