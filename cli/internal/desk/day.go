@@ -79,12 +79,21 @@ func (v *visit) addTradingDay(a *agenda) {
 }
 
 func showDay(v *visit) *page.Page {
-	last := v.lastSettlement()
+	last, suspended := v.lastSettlement(), v.suspensions()
 	state := v.T("目前休市。", "The market is closed.")
-	if v.head.OpenDay != 0 {
+	if v.head.OpenDay != 0 && slices.Contains(suspended, wholeMarket) {
+		state = v.T("%v尚未收市。", "%v has not closed yet.", v.head.OpenDay)
+	} else if v.head.OpenDay != 0 {
 		state = v.T("%v交易中。", "Trading is open for %v.", v.head.OpenDay)
 	}
 	live := &page.Live{ID: "day", Blocks: []page.Block{page.Paragraph(state)}}
+	for _, instrument := range suspended {
+		m := &page.Message{Tone: page.Bad, Title: v.suspendedText(instrument)}
+		if v.is(tx.Exchange) {
+			m.Links = []page.Link{v.resumeLink(instrument)}
+		}
+		live.Blocks = append(live.Blocks, m)
+	}
 	routine := &page.Tasks{Title: v.T("日常流程", "Daily routine"),
 		Empty: v.T("尚无已收市的交易日。", "No trading day has closed yet.")}
 	for _, s := range v.daySteps(last) {

@@ -107,6 +107,20 @@ var plainReasons = map[tx.Reason]string{
 	tx.PriceOutOfLimit:     "The price is outside today's range",
 }
 
+// awaitedSteps translates what a trading day waits for. These words are hashed into receipts, so they never change.
+var awaitedSteps = map[string]string{
+	"its settlement":                                "完成交收",
+	"the exchange to open it":                       "交易机构开市",
+	"the first units or money":                      "首笔配额或资金到账",
+	"the registry to reconcile it":                  "注册登记机构日终对账",
+	"the totals of the exchange":                    "交易机构报送对账单",
+	"the totals of the bank":                        "结算银行报送对账单",
+	"the totals of the exchange and the bank":       "交易机构和结算银行报送对账单",
+	"corrected totals of the exchange":              "交易机构更正对账单",
+	"corrected totals of the bank":                  "结算银行更正对账单",
+	"corrected totals of the exchange and the bank": "交易机构和结算银行更正对账单",
+}
+
 // explainRejection words the ledger's no, and says what helps. The operations are those that the rejection counts.
 func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *page.Message {
 	m := &page.Message{Tone: page.Bad,
@@ -121,9 +135,13 @@ func (v *visit) explainRejection(no *tx.Rejection, operations []tx.Operation) *p
 			m.Lines = append(m.Lines, v.T("问题出在第%v项。", "This concerns item %v.", i+1))
 		}
 	}
+	subject := no.Subject
+	if day, step, _ := strings.Cut(subject, " waits for "); awaitedSteps[step] != "" {
+		subject, m.Lines = day, append(m.Lines, v.T("交易日%v尚待%v。", "The trading day %v waits for %v.", day, v.T(awaitedSteps[step], step)))
+	}
 	v.addRemedy(m, no, op)
 	m.Lines = append(m.Lines,
-		strings.TrimSuffix(v.T("错误代码：%v · %v", "Code: %v · %v", no.Reason.String(), no.Subject), " · "))
+		strings.TrimSuffix(v.T("错误代码：%v · %v", "Code: %v · %v", no.Reason.String(), subject), " · "))
 	return m
 }
 
@@ -171,11 +189,17 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 	case tx.InsufficientMoney:
 		say("请先通过结算银行入金，或减少数量。", "Pay money in at the settlement bank, or lower the quantity.")
 	case tx.DayNotOpen, tx.OutsideHours:
-		if day, _, waits := strings.Cut(no.Subject, " waits for "); waits {
-			say("%v尚待有关机构办理（见下方代码），办结后方可开市。",
-				"The market cannot open until %v has been dealt with: the code below says by whom.", day)
-		}
 		say("请在交易时间内重试。", "Try again during trading hours.")
+	case tx.NothingChanged:
+		defer v.tolerate()()
+		operations := []tx.Operation{*op}
+		if id, ok := preparedID(op); ok {
+			for _, p := range v.prepared(id[:]) {
+				operations = p.Operations
+			}
+		}
+		hint := v.futileSuspensions(operations)
+		m.Lines, m.Links = append(m.Lines, hint.Lines...), append(m.Links, hint.Links...)
 	case tx.AccountRestricted:
 		say("请向注册登记机构了解如何解除限制。", "Ask the registry how to have the restriction lifted.")
 	case tx.SameParty:

@@ -25,10 +25,12 @@ var duties = []struct {
 	add   func(*visit, *agenda)
 }{
 	{firms, (*visit).addObligations},
+	{holders, (*visit).addBulkOffers},
 	{traders, (*visit).addOwnApplications},
 	{[]tx.Role{tx.RegionDepartment}, (*visit).addFirmsAtRisk},
 	{deciders, (*visit).addDecisions},
 	{deciders, (*visit).addDrawnTables},
+	{[]tx.Role{tx.Exchange, tx.CCERExchange}, (*visit).addSuspensions},
 	{settlers, (*visit).addTradingDay},
 	{[]tx.Role{tx.Exchange}, (*visit).addBiddingApplications},
 	{emissionRoles, (*visit).addEmissionSteps},

@@ -201,14 +201,33 @@ func (v *visit) bulkOffers(instrument string) (offers []tx.BulkOffer) {
 	return offers
 }
 
+func (v *visit) acceptance(o *tx.BulkOffer) string {
+	return v.action("AcceptBlock",
+		"Day", v.head.Day, "Order", o.Order, "Instrument", o.Instrument, "Price", o.Price, "Tonnes", int64(o.Tonnes))
+}
+
+// addBulkOffers lists the offers that are addressed to the party.
+func (v *visit) addBulkOffers(a *agenda) {
+	if v.head.ProtocolVersion < 2 || v.head.OpenDay == 0 {
+		return
+	}
+	for _, o := range v.bulkOffers("") {
+		if o.Addressed {
+			side := map[tx.Side]string{tx.Sell: v.T("卖出", "sell you"), tx.Buy: v.T("买入", "buy")}[o.Side]
+			a.todo = append(a.todo, v.task(v.T("%v发来的大宗协议报价", "Bulk offer from %v", v.name(o.Party)), v.acceptance(&o),
+				v.T("对方拟%v%v%v，每吨%v。不接受则收市时失效。", "It offers to %v %v of %v at %v a tonne. Unless you accept, this ends at the close.",
+					side, o.Tonnes, o.Instrument, o.Price), v.head.OpenDay))
+		}
+	}
+}
+
 func (v *visit) offersTable(instrument string, state marketState) *page.Table {
 	t := v.table(text("大宗协议报价", "Bulk offers"),
 		text("方向|价格（元）|数量（吨）|办理", "Side|Price (yuan)|Tonnes|Action"))
 	for _, o := range v.bulkOffers(instrument) {
 		accept := page.Link{Text: state.name}
 		if state.open {
-			accept = page.Link{Text: v.T("接受", "Accept"), Href: v.action("AcceptBlock",
-				"Day", v.head.Day, "Order", o.Order, "Instrument", o.Instrument, "Price", o.Price, "Tonnes", int64(o.Tonnes))}
+			accept = page.Link{Text: v.T("接受", "Accept"), Href: v.acceptance(&o)}
 		}
 		side := map[tx.Side]string{tx.Sell: v.T("卖", "For sale"), tx.Buy: v.T("买", "Wanted")}[o.Side]
 		t.Row(page.Cell{Text: side, Note: v.name(o.Party)}, o.Price, o.Tonnes, accept)

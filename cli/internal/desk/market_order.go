@@ -91,8 +91,9 @@ func (t *ticket) checkEntry() {
 	} else if t.want.Side == tx.Sell && slices.ContainsFunc(holdings, func(h tx.Holding) bool { return h.Receivable > 0 }) {
 		v.in.Fail("side", "退回多发的配额后方可卖出。", "You can sell once you have handed back what was allocated in excess.")
 	}
-	if t.want.Price <= 0 {
-		t.failPrice()
+	// The ledger never sees the limit of an order that only picks from the book, so it cannot refuse a mistyped one.
+	if l := &t.listing; t.want.Price < max(1, l.ListedLowest) || l.ListedHighest != 0 && t.want.Price > l.ListedHighest {
+		v.in.Fail("price", "今日限价须在%v至%v之间。", "Today the limit must be from %v to %v.", l.ListedLowest, l.ListedHighest)
 	}
 	switch {
 	case t.want.Tonnes <= 0:
@@ -103,16 +104,6 @@ func (t *ticket) checkEntry() {
 		v.in.Fail("tonnes", "挂牌协议交易单笔至多%v。", "A listed order may have at most %v.", t.largest())
 		t.offer(t.largest(), t.bulkLinks()...)
 	}
-}
-
-func (t *ticket) failPrice() {
-	t.v.in.Fail("price", "今日限价须在%v至%v之间。", "Today the limit must be from %v to %v.",
-		t.listing.ListedLowest, t.listing.ListedHighest)
-}
-
-// bandedPrice is the limit, moved into the day's range. No order of the book is outside it.
-func (t *ticket) bandedPrice() tx.Fen {
-	return min(max(t.want.Price, t.listing.ListedLowest), cmp.Or(t.listing.ListedHighest, t.want.Price))
 }
 
 func (t *ticket) readBook() {
@@ -149,7 +140,7 @@ func (t *ticket) plan() (operations []tx.Operation) {
 	switch {
 	case r.Tonnes == 0:
 	case canTakeBest && (t.later || !taking.Pickable(r.Picks) || t.parameters["group.listed"] == "refuse"):
-		add(&tx.TakeBest{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: t.bandedPrice(), Tonnes: total - place, Partial: t.later})
+		add(&tx.TakeBest{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Price: t.want.Price, Tonnes: total - place, Partial: t.later})
 	default:
 		add(&tx.TakeOrders{Day: o.Day, Instrument: o.Instrument, Side: o.Side, Picks: r.Picks, Partial: t.later})
 	}
@@ -171,7 +162,7 @@ func (t *ticket) checkRest(r taking.Reach) {
 		if reference, own := t.own[blocker.Order]; own {
 			v.in.Fail("price", "本单位在%v有反向申报，不能与之成交，也不能越过。请先撤单，或修改限价。",
 				"Your own order at %v is in the way: you can neither take it nor pass it. Withdraw it, or change the limit.", blocker.Price)
-			links = append(links, page.Link{Text: v.T("撤销该申报", "Withdraw that order"), Href: v.action("WithdrawOrder", "Reference", reference)})
+			links = append(links, v.withdrawalLink(reference))
 		} else {
 			v.in.Fail("price", "价格为%v的申报来自本集团，不能与之成交，也不能越过。请等待其成交或撤单，或修改限价。",
 				"An order of your group at %v is in the way. Wait until it is taken or withdrawn, or change the limit.", blocker.Price)
@@ -180,8 +171,6 @@ func (t *ticket) checkRest(r taking.Reach) {
 		v.in.Fail("tonnes", "一次摘牌涉及的价位和申报笔数有限，本次至多成交%v。请先办理这部分，再申报其余%v。",
 			"One order can reach only so many prices and orders of the book, which now have %v. Take these first, and then the other %v.",
 			r.Tonnes, rest)
-	case t.bandedPrice() != t.want.Price:
-		t.failPrice()
 	case rest >= least:
 		return
 	case r.Tonnes == 0:
@@ -191,6 +180,10 @@ func (t *ticket) checkRest(r taking.Reach) {
 			"The book has %v, and the rest is below the smallest order of %v. Change the quantity or the limit.", r.Tonnes, least)
 	}
 	t.offer(r.Tonnes, links...)
+}
+
+func (v *visit) withdrawalLink(reference string) page.Link {
+	return page.Link{Text: v.T("撤销该申报", "Withdraw that order"), Href: v.action("WithdrawOrder", "Reference", reference)}
 }
 
 func (t *ticket) checkMoney(r taking.Reach) {
@@ -210,7 +203,7 @@ func (t *ticket) checkMoney(r taking.Reach) {
 // cost is the money that buying the first so many tonnes locks, with fees.
 func (t *ticket) cost(r taking.Reach, tonnes tx.Tonnes) (sum tx.Fen) {
 	fee := parameterShare(t.parameters["fee.allowance.buy"])
-	for _, p := range slices.Concat(r.Picks, []tx.Pick{{Price: t.bandedPrice(), Tonnes: tonnes}}) {
+	for _, p := range slices.Concat(r.Picks, []tx.Pick{{Price: t.want.Price, Tonnes: tonnes}}) {
 		p.Tonnes = min(p.Tonnes, tonnes)
 		amount, fits := tx.Amount(p.Tonnes, p.Price)
 		if !fits {

@@ -70,7 +70,7 @@ func TestTicketFindsTheGroupsOrderOnVersion2(t *testing.T) {
 func TestTicketKeepsToTheLimits(t *testing.T) {
 	n, buyer := eightPrices(t, 3, "fee.allowance.buy=1/100", "order.listed.least=10", "holding.over=9950")
 	contains(t, buyer.get("en/market?side=buy&tonnes=7000").html, `value="70.60"`)
-	buyer.cannotBuy("9,000", "78.00", "from 63.00 yuan to 77.00 yuan", "Buy 8,000 t instead")
+	buyer.cannotBuy("9,000", "78.00", "from 63.00 yuan to 77.00 yuan")
 	buyer.cannotBuy("5", "69.00", "The smallest order that can be placed is 10 t")
 	buyer.cannotBuy("100,000", "70.00", "Make a bulk offer for 100,000 t", "Buy 99,999 t instead")
 	buyer.cannotBuy("10,000", "70.00", "707,000.00 yuan with fees", "Buy 9,900 t instead")

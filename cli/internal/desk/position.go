@@ -92,6 +92,11 @@ func parameterNumber[T ~int | ~int32 | ~int64](value string) T {
 // outlook computes a company's positions from its obligations, newest first. Only its own desk sees its orders, its
 // trades and what waits for a signature.
 func (v *visit) outlook(company *tx.Party, obligations []tx.Obligation) *outlook {
+	return v.outlookWith(company, obligations, v.inFlight)
+}
+
+// outlookWith is the outlook if these operations wait for a signature.
+func (v *visit) outlookWith(company *tx.Party, obligations []tx.Obligation, inFlight func() []tx.Operation) *outlook {
 	s := v.newSupply(company)
 	for _, o := range slices.Backward(obligations) {
 		p := &position{Obligation: o}
@@ -103,7 +108,7 @@ func (v *visit) outlook(company *tx.Party, obligations []tx.Obligation) *outlook
 		}
 		s.positions = append(s.positions, p)
 	}
-	s.collect()
+	s.collect(inFlight)
 	var needs []*cover.Need
 	for _, vintage := range slices.Sorted(maps.Keys(s.owed)) {
 		if d := s.owed[vintage]; d.Tonnes > 0 {

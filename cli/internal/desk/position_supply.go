@@ -41,7 +41,7 @@ func (v *visit) newSupply(company *tx.Party) *supply {
 	return s
 }
 
-func (s *supply) collect() {
+func (s *supply) collect(inFlight func() []tx.Operation) {
 	if !slices.ContainsFunc(s.positions, func(p *position) bool { return p.Tonnes > 0 }) &&
 		!slices.ContainsFunc(s.holdings, func(h vintageHolding) bool { return h.Receivable > 0 }) {
 		return
@@ -54,7 +54,7 @@ func (s *supply) collect() {
 	s.addApplications()
 	if s.company.Id == s.v.self.Id {
 		s.addMarket()
-		for _, op := range s.v.inFlight() {
+		for _, op := range inFlight() {
 			s.addUnsigned(form.Message(&op).Addr().Interface())
 		}
 	}
@@ -176,6 +176,8 @@ func (s *supply) addUnsigned(message any) {
 		s.carrying += tonnes
 		s.addCarryOver(o.Instrument, s.carryYear, tonnes)
 	case *tx.SurrenderOnBehalf:
+		s.commit(o.Instrument, o.Tonnes)
+	case *tx.ApplyBidding:
 		s.commit(o.Instrument, o.Tonnes)
 	case *tx.CancelVoluntarily:
 		s.commit(o.Instrument, o.Tonnes)
