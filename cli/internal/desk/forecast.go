@@ -104,6 +104,11 @@ func (f *forecast) replace(b balance, n tx.Tonnes) {
 	f.add(b, int64(n))
 }
 
+// reduce adds a row for the tonnes of one record.
+func (f *forecast) reduce(party, name string, before, by tx.Tonnes) {
+	f.settings = append(f.settings, []any{f.rowName(party, name), page.Decimal(f.v.Show(before)), page.Decimal(f.v.Show(before - by))})
+}
+
 // units changes allowances or CCER. Of CCER only the total is shown.
 func (f *forecast) units(party string, m measure, instrument string, n tx.Tonnes) {
 	if !f.isCCER(instrument) {
@@ -146,11 +151,11 @@ func (f *forecast) movement(message any) {
 		f.units(o.Party, unitsFrozen, o.Instrument, o.Tonnes)
 	case *tx.Unfreeze: // a court may read its freezes, but no holding
 		if v, r := f.v, f.freeze(o.Freeze); r.Party != "" {
-			f.change(r.Party, v.T("%v冻结量（%v）", "%v frozen under %v", r.Instrument, r.Document), v.Show(r.Tonnes), v.Show(r.Tonnes-o.Tonnes))
+			f.reduce(r.Party, v.T("%[2]v项下%[1]v冻结量", "%v frozen under %v", r.Instrument, r.Document), r.Tonnes, o.Tonnes)
 		}
 	case *tx.ReleasePledge:
 		if v, r := f.v, f.pledge(o.Registration); r.Pledgor != "" {
-			f.change(r.Pledgor, v.T("%v质押量（%v）", "%v pledged under %v", r.Instrument, r.Registration), v.Show(r.Tonnes), v.Show(tx.Tonnes(0)))
+			f.reduce(r.Pledgor, v.T("%[2]v项下%[1]v质押量", "%v pledged under %v", r.Instrument, r.Registration), r.Tonnes, r.Tonnes)
 		}
 	case *tx.RepayReceivable:
 		f.units(f.party, unitsHeld, o.Instrument, -o.Tonnes)
@@ -313,7 +318,7 @@ func (f *forecast) withdrawal(o tx.OrderRecord) {
 	if v := f.v; o.Reference != "" {
 		name := v.T("%v%v（每吨%v）的未成交量", "Open of the order to %v %v at %v", v.Term(o.Side), o.Instrument, o.LimitPrice)
 		open := o.Quantity - o.Filled
-		f.change(o.Party, name, v.Show(open), v.Show(tx.Tonnes(0)))
+		f.reduce(o.Party, name, open, open)
 		if locked, _ := tx.Amount(open, o.LimitPrice); o.Side == tx.Buy { // the ledger has computed it
 			f.add(balance{party: o.Party, measure: moneySpendable}, int64(locked+o.FeeLocked))
 		} else {
