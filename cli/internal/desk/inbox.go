@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -112,6 +113,12 @@ func (v *visit) addressees(d *draft.Draft) []string {
 			for _, t := range v.drawnTables(o.Year, o.Table) {
 				to = append(to, t.Region)
 			}
+		case *tx.TransferByLaw:
+			to = append(to, v.consentsTo(o))
+		case *tx.ForceSurrender:
+			to = append(to, v.account(o.Entity).region)
+		case *tx.MergeAccounts:
+			to = append(to, v.account(o.From).region)
 		case *tx.RecordCCERTrade:
 			to = append(to, o.Seller, o.Buyer)
 		case *tx.ChangeAccount:
@@ -122,6 +129,26 @@ func (v *visit) addressees(d *draft.Draft) []string {
 	}
 	slices.Sort(to)
 	return slices.DeleteFunc(slices.Compact(to), func(party string) bool { return party == "" || party == v.self.Id })
+}
+
+// consentsTo returns the province or court that signs a transfer with the registry, if any does.
+func (v *visit) consentsTo(o *tx.TransferByLaw) string {
+	switch o.Kind {
+	case tx.Release:
+		return v.account(o.To).region
+	case tx.Division:
+		return v.account(o.From).region
+	case tx.Judicial:
+		for _, f := range list(v, func(cursor string) ([]tx.FreezeRecord, api.Page, error) {
+			out, err := v.desk.client.ListFreezes(v.ctx, &api.ListFreezesRequest{Party: o.From, Cursor: cursor})
+			return out.GetFreezes(), out.GetPage(), err
+		}) {
+			if f.Document == o.Freeze {
+				return f.Court
+			}
+		}
+	}
+	return ""
 }
 
 // candidates returns the other parties that can give the signature that a dry run misses.
