@@ -126,7 +126,7 @@ func printAddress(cmd *cobra.Command, g *access.Flags, address string) error {
 	}
 	_, err := fmt.Fprintf(cmd.OutOrStdout(),
 		"If no browser opens, open this address, and keep it secret. 如浏览器未自动打开，请打开以下地址，切勿外传。\n\n  %s\n\n"+
-			"Keep this window open while you work. Ctrl-C stops the desk. 使用期间请勿关闭此窗口。按 Ctrl-C 退出。\n", address)
+			"The desk stops if you close its first window, or press Ctrl-C there. 关闭最初的窗口或在其中按 Ctrl-C，工作台即退出。\n", address)
 	return err
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"strings"
 
 	"carbonledger/tx"
@@ -21,3 +22,13 @@ func OfHash(hash [32]byte) string {
 
 // OfKey is the check code of a key.
 func OfKey(key tx.PublicKey) string { return OfHash(sha256.Sum256([]byte(key.String()))) }
+
+// OfAccount is the check code of a new account's details and keys. It leaves out the proofs, because SM2 signatures are random.
+func OfAccount(o tx.OpenAccount) string {
+	o.Keys = slices.Clone(o.Keys)
+	for i := range o.Keys {
+		o.Keys[i].Proof = nil
+	}
+	encoded, _ := o.Marshal() // it has no field that can fail
+	return OfHash(sha256.Sum256(encoded))
+}

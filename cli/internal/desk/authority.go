@@ -13,11 +13,7 @@ func (v *visit) addAuthority(p *page.Page) {
 	if len(v.self.Policies) > 0 {
 		t := v.table(text("签署规则", "Policies on signatures"), text("业务|签署人数|适用范围", "Action|People|Covers"))
 		for _, policy := range v.self.Policies {
-			var names []string
-			for _, operation := range rule.Covers(policy.Operation, v.self.Role, v.head.ProtocolVersion) {
-				names = append(names, v.ruleName(rule.Named[operation]))
-			}
-			t.Row(v.ruleName(rule.Named[policy.Operation]), int(policy.Persons), strings.Join(names, v.T("、", "; ")))
+			t.Row(v.ruleName(rule.Named[policy.Operation]), int(policy.Persons), v.coveredBy(policy.Operation))
 		}
 		p.Add(t)
 	}
@@ -40,4 +36,13 @@ func limitText[N tx.Tonnes | tx.Fen](v *visit, limit N) string {
 		return v.T("不限", "No limit")
 	}
 	return v.Show(limit)
+}
+
+// coveredBy names the actions for which an own policy on an operation holds.
+func (v *visit) coveredBy(named string) string {
+	var names []string
+	for _, operation := range rule.Covers(named, v.self.Role, v.head.ProtocolVersion) {
+		names = append(names, v.ruleName(rule.Named[operation]))
+	}
+	return strings.Join(names, v.T("、", "; "))
 }

@@ -15,22 +15,21 @@ import (
 
 var askAgain = text("请对方从其工作台重新下载。", "Ask its sender to download it from their desk again.")
 
-// codeField asks for a key's check code. The page does not show it, so it must come from another source than the key.
+// codeField asks for a check code. The page does not show it, so it must come from another source than the key.
 func (v *visit) codeField(source page.Text) page.Field {
-	return page.Field{Name: "code", Label: v.T("密钥校验码", "Check code of the key"), Hint: v.T("共24位数字。%v", "24 digits. %v", source)}
+	return page.Field{Name: "code", Label: v.T("校验码", "Check code"), Hint: v.T("共24位数字。%v", "24 digits. %v", source)}
 }
 
-// confirmKey requires a key's check code on one line of the codeField.
-func (v *visit) confirmKey(key tx.PublicKey) {
+// confirmCode requires a check code on one line of the codeField.
+func (v *visit) confirmCode(code string, mismatch page.Text) {
 	digits := func(s string) string {
 		return strings.Join(strings.FieldsFunc(parse.Fold(s), func(r rune) bool { return r < '0' || r > '9' }), "")
 	}
 	entered := v.in.Values.Get("code")
 	if digits(entered) == "" {
 		v.in.Fail("code", "请填写校验码。", "Enter the check code.")
-	} else if !slices.ContainsFunc(strings.Split(entered, "\n"), func(line string) bool { return digits(line) == digits(checkcode.OfKey(key)) }) {
-		v.in.Fail("code", "校验码与密钥不符。请核对；如仍不符，该密钥可能是他人的，切勿登记。",
-			"The code does not match the key. Check it. If it still differs, the key may be somebody else's: do not accept it.")
+	} else if !slices.ContainsFunc(strings.Split(entered, "\n"), func(line string) bool { return digits(line) == digits(code) }) {
+		v.in.Fail("code", "%v", "%v", mismatch)
 	}
 }
 
@@ -48,7 +47,8 @@ func (v *visit) readKeyRequest(upload form.Upload, party string) (string, tx.Pro
 		v.in.Fail(setupField, "%v是为%v制作的，不适用于%v。请对方为正确的单位创建密钥。",
 			"%v is for %v, not for %v. Its sender needs a key for the right account.", upload.Name, v.name(f.Party), v.name(party))
 	default:
-		v.confirmKey(key.Key)
+		v.confirmCode(checkcode.OfKey(key.Key), text("校验码与密钥不符。请核对；如仍不符，该密钥可能是他人的，切勿登记。",
+			"The code does not match the key. Check it. If it still differs, the key may be somebody else's: do not accept it."))
 	}
 	return f.Party, key
 }
@@ -143,6 +143,10 @@ func showReplace(v *visit, k *tx.KeyRecord) *page.Page {
 
 func submitReplace(v *visit, old *tx.KeyRecord) {
 	key := v.readNewKey()
+	if v.expiresSoon(old) && key.ValidUntil != 0 && key.ValidUntil.Day() == old.ValidUntil.Day() {
+		v.in.Fail("until", "旧密钥也在这一天到期。请填写新的日期；长期有效请留空。",
+			"The old key expires on the same day. Enter another one, or none for no expiry.")
+	}
 	named := old.Person != old.Key.String()
 	if key.Rights = old.Rights; named {
 		key.Person = old.Person

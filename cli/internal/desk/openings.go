@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"carbonledger/cli/internal/checkcode"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/profile"
@@ -139,6 +140,15 @@ var applicationEnds = map[inbox.State]page.Text{
 var codeFromLetter = text("任何人都能冒名申请。请照该单位盖章的函件填写，不要向申请中的联系人索取。",
 	"Anybody can apply in any name. Copy it from the sealed letter, and do not ask the application's contact for it.")
 
+func (v *visit) confirmApplication(a *inbox.Application) {
+	v.confirmCode(checkcode.OfAccount(*a.Form.Account), text("校验码与申请不符。请核对；如仍不符，申请可能在盖章后改动过或系冒名，请索取新的确认函。",
+		"The code does not match. Check it. The application may have changed since the letter, or be somebody else's: ask for a new letter."))
+}
+
+func (v *visit) applicationCodeFact(o *tx.OpenAccount) page.Fact {
+	return page.Fact{Label: v.T("申请校验码", "Check code of the application"), Value: checkcode.OfAccount(*o)}
+}
+
 func showOpening(v *visit) *page.Page {
 	a, _ := v.namedApplication()
 	if a == nil {
@@ -178,7 +188,7 @@ func submitOpening(v *visit) {
 			v.in.Fail("reason", "您选择了同意开户。请删去理由，或改选退回。", "You chose to open the account. Delete the reason, or choose a return.")
 		}
 		if parse.Key(v.in.Values.Get("code")) != a.ID {
-			v.confirmKey(a.Form.Key())
+			v.confirmApplication(a)
 		}
 		v.propose(a.Form.Account)
 	case "return":
@@ -206,32 +216,6 @@ func submitOpeningFile(v *visit) {
 		v.in.Fail(setupField, "文件中没有本网络的开户申请。%v", "The file has no application for an account on this network. %v", askAgain)
 		return
 	}
-	v.confirmKey(a.Form.Key())
+	v.confirmApplication(a)
 	v.propose(a.Form.Account)
-}
-
-func showRecovery(v *visit) *page.Page {
-	codes := v.codeField(text("请照该单位盖章的遗失报告填写，每行一个。", "Copy them from the sealed reports of the loss, one on each line."))
-	codes.Control = page.Lines
-	return &page.Page{
-		Title: v.T("重置遗失的密钥", "Recover lost keys"),
-		Lead: v.T("该单位现有的全部密钥将永久撤销，新密钥具有全部权限。须由生态环境部会签。",
-			"This revokes all keys of the account for good, and gives all rights to the new ones. The ministry signs too."),
-		Blocks: []page.Block{&page.Form{Buttons: v.continueButton(), Fields: []page.Field{
-			{Name: setupField, Control: page.Files, Label: v.T("密钥申请文件", "Key requests"),
-				Hint: v.T("每人一个。该单位的业务须几人签署，就至少需要几个。", "One for each person, and at least as many as must sign for the account.")},
-			codes, {Name: "document", Label: v.T("依据文号", "Document number")},
-		}}},
-	}
-}
-
-func submitRecovery(v *visit) {
-	o := &tx.RecoverKeys{Document: form.Get[string](v.in, "document")}
-	v.in.File(setupField) // there must be one
-	for _, upload := range v.in.Files[setupField] {
-		var key tx.ProvenKey
-		o.Party, key = v.readKeyRequest(upload, o.Party)
-		o.Keys = append(o.Keys, key)
-	}
-	v.propose(o)
 }

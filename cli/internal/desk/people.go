@@ -14,7 +14,7 @@ func peopleScreens() []*screen {
 		{path: "people", menu: text("人员", "People"), show: showPeople},
 		{path: "people/invite", show: showInvite, submit: submitInvite},
 		{path: "people/invitation", show: serveInvitation},
-		{path: "people/policy", roles: holders, show: showPolicy, submit: submitPolicy},
+		{path: "people/policy", show: showPolicy, submit: submitPolicy},
 		{path: "people/loss", show: showLoss},
 		personScreen("", showPerson, submitAuthority),
 		personScreen("/replace", showReplace, submitReplace),
@@ -107,12 +107,9 @@ func showPeople(v *visit) *page.Page {
 	p := &page.Page{Title: v.T("人员与密钥", "People and keys")}
 	buttons := page.Buttons{
 		{Text: v.T("邀请同事", "Invite a colleague"), Href: v.link("people/invite"), Primary: true},
-		{Text: v.T("设置签署规则", "Set who must sign"), Href: v.action("SetPolicy")},
+		{Text: v.T("设置签署规则", "Set who must sign"), Href: v.link("people/policy")},
 		{Text: v.T("我的密钥", "My key"), Href: v.link("key")},
 		{Text: v.T("报告密钥遗失", "Report a lost key"), Href: v.link("people/loss")},
-	}
-	if v.is(holders...) {
-		buttons[1].Href = v.link("people/policy")
 	}
 	t := v.table(text("人员", "People"), text("姓名|状态|权限|密钥校验码", "Name|Status|Rights|Check code of the key"))
 	t.Empty = v.T("您的密钥无权查看本单位的数据。", "Your key may not read this account's data.")

@@ -47,6 +47,7 @@ func TestLifeOfAColleaguesKey(t *testing.T) {
 
 	_, request = n.joiner("replace", "entity-1", "王 芳")
 	contains(t, manager.post("en/people/invite", request...).text(), "replace the key on their page")
+	contains(t, manager.post(page+"/replace", append(request, "until", "2024-01-20")...).text(), "expires on the same day")
 	manager.sign(page+"/replace", request...)
 	contains(t, people().text(), "王芳 Valid Prepare, view "+request[3], "王芳 Revoked", "王芳 2,000 t")
 	contains(t, trader.get("en/").text(), "Your key may not read")
@@ -81,4 +82,15 @@ func TestRelaxingAPolicyReachesAllThatCoverIt(t *testing.T) {
 	p.sign("en/people/policy", "topic", "PlaceOrder", "persons", "1")
 	n.person("entity-1+second").approveAll()
 	contains(t, p.get("en/people/policy").text(), "Trading (now 1)")
+}
+
+func TestLossOfOneOfTwoSigners(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "")
+	n.addKey("entity-1", "entity-1+second", "all")
+	n.run("entity-1 policy set PlaceOrder --persons 2")
+	p := n.person("entity-1")
+	_, request := n.joiner("replace", "entity-1", "王芳")
+	contains(t, p.propose(p.linkTo(p.get("en/people"), "entity-1&#43;second")+"/replace", request...).text(), "the old key itself must sign")
+	contains(t, n.person("registry").post("en/openings/recovery", append(request, "document", "R-1")...).text(), "of at least 2 people")
 }

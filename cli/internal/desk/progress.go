@@ -53,7 +53,11 @@ func showProgress(v *visit) *page.Page {
 		_, m := v.explainError(v.err)
 		live.Blocks, v.err = append(live.Blocks, m), nil
 	}
-	live.Blocks = append(live.Blocks, steps, page.Facts{v.keyCodeFact(v.ownKey())},
+	code := v.keyCodeFact(v.ownKey())
+	if a != nil {
+		code = v.applicationCodeFact(a.Form.Account)
+	}
+	live.Blocks = append(live.Blocks, steps, page.Facts{code},
 		page.Paragraph(v.T("此页会自动更新。您也可以先退出，以后再来查看。", "This page updates itself. You can also exit, and come back later.")))
 	return p
 }
@@ -121,7 +125,7 @@ func (v *visit) addApplicationSteps(steps *page.Tasks, a *inbox.Application) (pr
 	case a.State == inbox.Expired, a.State == "" && !byFile && v.err == nil:
 		problem = ended(v.T("申请未送达或已过期", "The application has not arrived, or has expired"), again)
 	default:
-		fill.Detail = v.T("开户之前仍可修改。", "You can change it until the account is opened.")
+		fill.Detail = v.T("开户之前仍可修改，但须重新送交确认函。", "You can change it until the account is opened, but must then send a new letter.")
 		if steps.Items = append(steps.Items, v.done(fill)); byFile {
 			steps.Items = append(steps.Items, v.task(v.T("下载开户申请文件", "Download the application"), v.link("progress/request"),
 				v.T("本网络没有文件服务，请将此文件发给注册登记机构。", "This network has no document service, so send this file to the registry."), 0))
@@ -159,20 +163,21 @@ func showLetter(v *visit) *page.Page {
 			"We can no longer sign, because a key is lost. Please revoke all our keys, and register the new one below.")
 		facts = page.Facts{
 			{Label: v.T("单位名称", "Name"), Value: own.Name}, {Label: v.Label(term.AccountID), Value: own.Party},
-			{Label: v.T("持有人", "Holder"), Value: own.Person},
+			{Label: v.T("持有人", "Holder"), Value: own.Person}, v.keyCodeFact(v.ownKey()),
 		}
 	} else if a := v.ownApplication(); a != nil {
 		p.Title = v.T("开户申请确认函", "Confirmation of an account application")
 		p.Lead = v.T("本单位确认以下开户申请，并授权所列人员凭该密钥代表本单位办理业务。",
 			"We confirm this application, and authorise the person named to act for us with this key.")
-		facts = append(v.applicationFacts(a), page.Fact{Label: v.T("申请编号", "Application ID"), Value: a.ID})
+		facts = append(v.applicationFacts(a), page.Fact{Label: v.T("申请编号", "Application ID"), Value: a.ID},
+			v.applicationCodeFact(a.Form.Account))
 	} else {
 		return v.notFound()
 	}
 	if v.err != nil {
 		return nil
 	}
-	p.Add(append(facts, v.keyCodeFact(v.ownKey())),
+	p.Add(facts,
 		page.Paragraph(v.T("\n法定代表人（签字）：\n\n单位（盖章）：\n\n日期：", "\nSignature of the legal representative:\n\nSeal:\n\nDate:")),
 		page.PrintButton{}, page.Buttons{{Text: v.T("返回", "Go back"), Href: v.link("progress")}})
 	return p

@@ -2,10 +2,8 @@ package desk
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
-	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/parse"
@@ -13,7 +11,7 @@ import (
 	"carbonledger/tx"
 )
 
-// The forms for what a person may do alone: rights, limits and policies.
+// The forms for what a person may do alone: rights and limits.
 
 var rightUses = []struct {
 	right tx.Right
@@ -114,96 +112,4 @@ func (v *visit) proposeChanges(changes []any) {
 		v.in.Fail("", "所填内容与现状相同，无须签署。", "This is how it is already, so there is nothing to sign.")
 	}
 	v.propose(changes...)
-}
-
-// policyTopics name one operation for each effect that a company may want to guard.
-var policyTopics = []struct {
-	operation string
-	name      page.Text
-}{
-	{"PlaceOrder", text("交易", "Trading")},
-	{"Surrender", text("清缴", "Surrender")},
-	{"CancelCCER", text("注销", "Cancellation and retirement")},
-	{"Pledge", text("质押", "Pledges")},
-	{"AddKey", text("人员、密钥和签署规则的变更", "Changes to people, keys and these rules")},
-}
-
-// policiesOn returns the own policies that cover an operation, and the most persons that they require.
-func (v *visit) policiesOn(operation string) (all []tx.Policy, persons uint32) {
-	persons = 1
-	for _, p := range v.self.Policies {
-		if slices.Contains(rule.Covers(p.Operation, v.self.Role, v.head.ProtocolVersion), operation) {
-			all, persons = append(all, p), max(persons, p.Persons)
-		}
-	}
-	return all, persons
-}
-
-func showPolicy(v *visit) *page.Page {
-	if v.head.ProtocolVersion < 3 { // a policy covers only the operation that it names
-		v.redirect(v.action("SetPolicy"))
-		return nil
-	}
-	topic := page.Field{Name: "topic", Control: page.Radios, Label: v.T("业务", "Kind of action")}
-	for _, t := range policyTopics {
-		if _, persons := v.policiesOn(t.operation); v.mayAsk(t.operation) {
-			topic.Options = append(topic.Options, page.Option{Value: t.operation, Label: v.T("%v（现为%v人）", "%v (now %v)", t.name, persons)})
-		}
-	}
-	persons := form.Field[uint32](v.Language, "persons", v.T("签署人数", "People who sign"))
-	persons.Hint = v.T("此后变更密钥也须这么多人签署。建议多备一名人员，否则一人遗失密钥就须由注册登记机构重置。",
-		"Changes to keys then need as many. Have one person more than that, or one lost key means a recovery by the registry.")
-	return &page.Page{Title: v.T("设置签署规则", "Set who must sign"), Blocks: []page.Block{&page.Form{
-		Fields: []page.Field{topic, persons}, Buttons: v.continueButton(),
-		Back: page.Link{Text: v.T("为其他业务设置", "Set it for another action"), Href: v.action("SetPolicy")},
-	}}}
-}
-
-func submitPolicy(v *visit) {
-	operation, persons := form.Get[string](v.in, "topic"), form.Get[uint32](v.in, "persons")
-	policies, now := v.policiesOn(operation)
-	var changes []any
-	if persons > now {
-		changes = append(changes, &tx.SetPolicy{Operation: operation, Persons: persons})
-	}
-	for _, p := range policies {
-		if p.Persons > persons { // the strictest one holds, so each must be relaxed
-			changes = append(changes, &tx.SetPolicy{Operation: p.Operation, Persons: persons})
-		}
-	}
-	v.proposeChanges(changes)
-}
-
-// lostRights warns if a draft takes a right from its last holder, because nobody can grant a right that they lack.
-func (v *visit) lostRights(d *draft.Draft) []page.Block {
-	if d.Parts[0].Body.Party != v.self.Id {
-		return nil
-	}
-	var lost uint32
-	rights := map[string]uint32{}
-	for _, k := range v.self.Keys {
-		if k.RevokedHeight == 0 && (k.ValidUntil == 0 || k.ValidUntil >= v.head.Time) {
-			rights[k.Key.String()], lost = k.Rights, lost|k.Rights
-		}
-	}
-	for _, op := range effective(d) {
-		switch o := op.Operation.(type) {
-		case *tx.Operation_AddKey:
-			rights[o.AddKey.Key.Key.String()] = cmp.Or(o.AddKey.Key.Rights, uint32(tx.AllRights))
-		case *tx.Operation_SetKeyRights:
-			rights[o.SetKeyRights.Key.String()] = o.SetKeyRights.Rights
-		case *tx.Operation_RevokeKey:
-			delete(rights, o.RevokeKey.Key.String())
-		}
-	}
-	for _, kept := range rights {
-		lost &^= kept
-	}
-	if lost == 0 {
-		return nil
-	}
-	return []page.Block{&page.Message{Tone: page.Bad,
-		Title: v.T("此后本单位将无人具有以下权限：%v", "After this, nobody has these rights: %v", v.Label(tx.Right(lost))),
-		Lines: []string{v.T("只有经注册登记机构会签才能恢复。如仍需要，请先授予一名同事。",
-			"Only the registry's signature can restore them. If you still need them, give them to a colleague first.")}}}
 }

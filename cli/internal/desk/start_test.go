@@ -62,6 +62,8 @@ func (p *person) keyRequest() string {
 	return "@" + writeFile(p.t, "request.json", p.get("en/progress/request").html)
 }
 
+func (p *person) letterCode() string { return checkCode.FindString(p.get("en/progress/letter").text()) }
+
 func (p *person) apply(code string) shown {
 	return p.post("en/apply", "role", fmt.Sprintf("%d", tx.KeyEmittingEntity), "name", newName, "code", code,
 		"province", "region", "sector", "1", "person", "李伟", "contact", "027-0000")
@@ -184,6 +186,7 @@ func TestApplicationIsReturnedAndCorrected(t *testing.T) {
 	early := clerk.get("en/key/backup").html
 	contains(t, clerk.apply("91420000MA4KXRK358").text(), "check character")
 	contains(t, clerk.apply("914200000000000030").text(), "The application arrived")
+	code = clerk.letterCode()
 
 	first := registry.linkTo(registry.get("en/openings"), newName)
 	contains(t, registry.post(first, "reason", "代码有误").text(), "Decision: ")
@@ -196,8 +199,8 @@ func TestApplicationIsReturnedAndCorrected(t *testing.T) {
 	clerk.apply(newCode)
 
 	second := registry.linkTo(registry.get("en/openings"), newName)
-	contains(t, registry.post(second, "decision", "open", "code", strings.Repeat("1234", 6)).text(), "does not match the key")
-	registry.sign(second, "decision", "open", "code", code)
+	contains(t, registry.post(second, "decision", "open", "code", code).text(), "changed since the letter")
+	registry.sign(second, "decision", "open", "code", clerk.letterCode())
 	contains(t, clerk.get("en/").text(), "Your account is ready")
 	contains(t, clerk.get("en/").text(), newName+" · 李伟", "Invite a colleague")
 
@@ -216,9 +219,9 @@ func TestApplicationWithoutADocumentService(t *testing.T) {
 	t.Parallel()
 	n, clerk := newNetwork(t, "one.person=on"), computer(t, t.TempDir())
 	clerk.load(string(n.networkFile()))
-	code := clerk.newKey("apply", "", "李伟")
+	clerk.newKey("apply", "", "李伟")
 	contains(t, clerk.apply(newCode).text(), "Download the application")
-	n.person("registry").sign("en/openings/file", "file-content", clerk.keyRequest(), "code", code)
+	n.person("registry").sign("en/openings/file", "file-content", clerk.keyRequest(), "code", clerk.letterCode())
 	contains(t, clerk.get("en/").text(), "Your account is ready")
 }
 

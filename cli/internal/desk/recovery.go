@@ -1,0 +1,46 @@
+package desk
+
+import (
+	"cmp"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+func showRecovery(v *visit) *page.Page {
+	codes := v.codeField(text("请照该单位盖章的遗失报告填写，每行一个。", "Copy them from the sealed reports of the loss, one on each line."))
+	codes.Control = page.Lines
+	return &page.Page{
+		Title: v.T("重置遗失的密钥", "Recover lost keys"),
+		Lead: v.T("该单位现有的全部密钥将永久撤销，新密钥具有全部权限。须由生态环境部会签。",
+			"This revokes all keys of the account for good, and gives all rights to the new ones. The ministry signs too."),
+		Blocks: []page.Block{&page.Form{Buttons: v.continueButton(), Fields: []page.Field{
+			{Name: setupField, Control: page.Files, Label: v.T("密钥申请文件", "Key requests"),
+				Hint: v.T("每人一个。该单位的业务须几人签署，就至少需要几个。", "One for each person, and at least as many as must sign for the account.")},
+			codes, {Name: "document", Label: v.T("依据文号", "Document number")},
+		}}},
+	}
+}
+
+func submitRecovery(v *visit) {
+	o := &tx.RecoverKeys{Document: form.Get[string](v.in, "document")}
+	people := map[string]bool{}
+	v.in.File(setupField) // there must be one
+	for _, upload := range v.in.Files[setupField] {
+		var key tx.ProvenKey
+		o.Party, key = v.readKeyRequest(upload, o.Party)
+		o.Keys, people[cmp.Or(parse.Key(key.Person), key.Key.String())] = append(o.Keys, key), true
+	}
+	if v.in.Failed() {
+		return
+	}
+	out, err := v.desk.client.GetParty(v.ctx, &api.GetPartyRequest{Id: o.Party})
+	v.fail(err)
+	if needed := v.keySigners(out.GetParty()); len(people) < needed { // the ledger says so only to the last signer
+		v.in.Fail(setupField, "该单位须有至少%v人的密钥申请。", "This account needs the key requests of at least %v people.", needed)
+	}
+	v.propose(o)
+}
