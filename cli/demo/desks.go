@@ -52,13 +52,13 @@ const operatorSeat, ownerSeat = "operator", "owner-02"
 func (l *lobby) seats(p *practice) []seat {
 	text := func(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
 	all := []seat{
-		{shortFirm, 1, text("配额不足的企业", "A firm that is short"), text("还差5,000吨：买入、清缴、打印履约证明。",
+		{shortFirm, 1, text("配额不足的单位", "A company that is short"), text("还差5,000吨：买入、清缴、打印履约证明。",
 			"It lacks 5,000 t. Buy them, surrender, and print the certificate.")},
 		{p.province, 2, text("省级主管部门", "A province"),
 			text("一人批准清缴申请，另一人复核。", "One person approves the surrenders, and the other reviews that.")},
-		{longFirm, 1, text("配额富余的企业", "A firm with a surplus"), text("卖出配额，并在另一个标签页中看到自己的申报。",
-			"Sell allowances, and watch your order appear in the other firm's book.")},
-		{filingFirm, 1, text("报送排放数据的企业", "A firm that files its emissions"), text("下载示例表格，试算并申报设施。",
+		{longFirm, 1, text("配额富余的单位", "A company with a surplus"), text("卖出配额，并在另一个标签页中看到自己的申报。",
+			"Sell allowances, and watch your order appear in the other company's book.")},
+		{filingFirm, 1, text("报送排放数据的单位", "A company that files its emissions"), text("下载示例表格，试算并申报设施。",
 			"Download the example spreadsheet, try a calculation, and declare the facilities.")},
 		{ownerSeat, 1, text("CCER项目业主", "A CCER project owner"),
 			text("查看项目文件，注销减排量。", "Look at the project's files, and retire credits.")},
@@ -68,9 +68,9 @@ func (l *lobby) seats(p *practice) []seat {
 			text("查看监察预警，暂停交易，发布公告。", "See alerts, suspend trading, and publish a notice.")},
 		{scenario.Bank, 2, text("结算银行", "The settlement bank"),
 			text("办理入金和出金。", "Record money that is paid in or out.")},
-		{scenario.Verifier, 2, text("核查机构", "A verifier"), text("登记核查结果。", "Record verified emissions.")},
+		{scenario.Verifier, 2, text("核查机构", "A verification body"), text("登记核查结果。", "Record verified emissions.")},
 		{scenario.Ministry, 2, text("生态环境部", "The ministry"),
-			text("查看全国履约情况，设置参数。", "See all firms at risk, and set parameters.")},
+			text("查看全国履约情况，设置参数。", "See all companies at risk, and set parameters.")},
 		{operatorSeat, 1, text("节点运维", "An operator"), text("在公众网站上切断一个站点的电源，然后查看告警。",
 			"Cut a site's power on the public site, and watch the alarms.")},
 	}

@@ -72,13 +72,14 @@ func (v *deskVisitor) follow(text string) {
 func (v *deskVisitor) press(button string) {
 	v.t.Helper()
 	form := v.find(`(?s)<form [^>]*?(?: action="([^"]*)")?>(.*?)<button(?: name="do" value="(\w+)")?>` + button)
-	body := "--x\r\nContent-Disposition: form-data; name=\"do\"\r\n\r\n" + form[3] + "\r\n"
+	body := ""
 	for _, input := range regexp.MustCompile(`<input type="(\w+)"[^>]*? name="([^"]+)"[^>]*? value="([^"]*)"( checked)?`).FindAllStringSubmatch(form[2],
 		-1) {
 		if input[1] != "radio" || input[4] != "" {
 			body += "--x\r\nContent-Disposition: form-data; name=\"" + input[2] + "\"\r\n\r\n" + html.UnescapeString(input[3]) + "\r\n"
 		}
 	}
+	body += "--x\r\nContent-Disposition: form-data; name=\"do\"\r\n\r\n" + form[3] + "\r\n"
 	v.load(http.MethodPost, form[1], "x", body+"--x--\r\n")
 }
 
@@ -95,36 +96,39 @@ func TestDemoDesks(t *testing.T) {
 	v := &deskVisitor{t: t, client: &http.Client{Jar: jar}, at: lobby}
 	sit := func(role string) {
 		v.load(http.MethodGet, lobby.String(), "", "")
-		v.load(http.MethodGet, v.find(role + `</th><td><a href="([^"]+)"`)[1], "", "")
+		v.load(http.MethodGet, v.find(role + `</th><td[^>]*><a href="([^"]+)"`)[1], "", "")
 	}
 
-	sit("A firm that is short")
+	sit("A company that is short")
 	v.find("is now traded")
 	k.wantFiles(t, "notices", "ministry/PRACTICE-2")
 	public := &deskVisitor{t: t, client: v.client, at: lobby}
 	sum := regexp.MustCompile(`[0-9a-f]{64}`).FindString(k.at(t, "auditor", "documents", "list", "--folder", "notices").Want(0).Stdout)
 	public.load(http.MethodGet, "/files/notices/"+sum, "", "")
 	public.find("Surrender schedule")
+	public.load(http.MethodGet, "/network.json", "", "")
+	public.find(`(?s)carbonledger-network/1.*"documents"`)
 	v.follow("Buy 5,000 t")
 	v.press("Continue")
-	v.press("Sign and submit")
+	v.press("Sign and ")
 	v.find("Traded")
 	v.follow("Skip to the next trading day")
 	v.press("Close and settle")
 	v.follow("Surrender 85,000 t")
 	v.press("Continue")
-	v.press("Sign and submit")
+	v.press("Sign and ")
 
 	sit("A province")
 	v.follow("Decide 4 applications")
-	v.press("Approve the selected")
+	v.page = strings.Replace(v.page, `value="approve"`, `value="approve" checked`, 1)
+	v.press("Continue")
 	v.press("Sign and send for approval")
 	sit("A province: a colleague")
 	v.follow("Approve a colleague")
 	v.press("Review and approve")
-	v.press("Sign and submit")
+	v.press("Sign and ")
 
-	sit("A firm that is short")
+	sit("A company that is short")
 	v.follow("See and print the compliance certificate")
 	if v.find("85,000 t of 85,000 t"); strings.Contains(v.page, "could not be verified") {
 		t.Errorf("the certificate's proof fails:\n%s", v.page)
