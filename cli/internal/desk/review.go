@@ -113,13 +113,7 @@ func (v *visit) concernedNames(r *request) (names []string) {
 	defer v.tolerate()()
 	known := v.newLookup(&r.content)
 	for _, op := range principal(r.content.Operations()) {
-		if names = append(names, known.concerned(&op)...); op.GetIssueTable() != nil {
-			for _, t := range v.drawnTables(op.GetIssueTable().Year, op.GetIssueTable().Table) {
-				for _, row := range t.Rows {
-					names = append(names, v.name(row.Entry.Entity))
-				}
-			}
-		}
+		names = append(names, known.concerned(&op)...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -68,6 +68,7 @@ func screens() []*screen {
 		{path: "bidding", menu: text("单向竞价", "Bidding"), roles: with(traders, tx.Exchange), show: showBidding},
 		{path: "day", menu: text("交易日", "Trading day"), roles: settlers, show: showDay},
 		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
+		{path: "freezes", menu: text("司法冻结", "Freezes"), roles: []tx.Role{tx.Court}, show: showFreezes},
 		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},
 		{path: "ccer/{project}/{report}/series", roles: ccerRoles, show: showSeries},
 	}, inboxScreens(), peopleScreens(), []*screen{
