@@ -18,3 +18,33 @@ func TestFirstSignerLearnsThatTheProvinceSigns(t *testing.T) {
 		contains(t, registry.propose("en/actions/"+action, "Document", "R-1").text(), "Other people must sign", "your colleagues; ")
 	}
 }
+
+func TestEachSignerLearnsWhoRemains(t *testing.T) {
+	t.Parallel()
+	o := newOffice(newNetwork(t, ""))
+	clerk, request := o.joiner("replace", "entity-1", "李伟")
+	p := o.seat("registry")
+	check := p.propose("en/openings/recovery", append(request, "document", "R-1")...)
+	for _, step := range [][2]string{{"your colleagues; Ministry.", "registry-2"}, {"Ministry.", "ministry"}, {"your colleagues.", "ministry-2"}} {
+		contains(t, check.text(), "in the inbox of: "+step[0])
+		p.post(check.path)
+		p = o.seat(step[1])
+		check = p.propose(p.onlyRequest(), "do", "approve")
+	}
+	p.post(check.path)
+	contains(t, clerk.get("en/").text(), "Your account is ready")
+}
+
+func TestFirstSignerLearnsWhatTraded(t *testing.T) {
+	t.Parallel()
+	o := newOffice(shortFirm(t))
+	o.addKey("entity-1", "entity-1+li", "all")
+	o.run("entity-1 policy set PlaceOrder --persons 2", "entity-2 order place CEA23 sell 1,000 --price 79.00")
+	clerk := o.seat("entity-1")
+	clerk.sign("en/market", "instrument", "CEA23", "side", "buy", "tonnes", "1,500", "price", "79.00")
+	request := clerk.onlyRequest()
+	o.seat("entity-1+li").approveAll()
+	for _, path := range []string{request, "en/review/finished"} {
+		contains(t, clerk.get(path).text(), "1,000 t traded", "500 t did not trade")
+	}
+}

@@ -182,6 +182,8 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 		}
 	case tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid:
 		say("请联系本单位的密钥管理员。", "Ask whoever manages your institution's keys.")
+	case tx.TooFewPersons, tx.LastKey:
+		say("该单位须先添加具有“复核”权限的人员。", `The account first needs a further person with the right "approve".`)
 	case tx.WorkLimit:
 		say("请返回修改，分几次提交。", "Go back, and send fewer items at a time.")
 	case tx.SamePerson:

@@ -119,6 +119,12 @@ func (v *visit) addressees(d *draft.Draft) []string {
 			to = append(to, v.account(o.Entity).region)
 		case *tx.MergeAccounts:
 			to = append(to, v.account(o.From).region)
+		case *tx.RecoverKeys:
+			for _, p := range v.parties() {
+				if p.Role == tx.Ministry && p.Id != o.Party {
+					to = append(to, p.Id)
+				}
+			}
 		case *tx.RecordCCERTrade:
 			to = append(to, o.Seller, o.Buyer)
 		case *tx.ChangeAccount:

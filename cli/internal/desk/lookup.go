@@ -18,13 +18,14 @@ import (
 type lookup struct {
 	v     *visit
 	party string
+	draft *draft.Draft
 	known map[string]any
 	// manyOrders reads the own orders as one list, instead of one by one.
 	manyOrders bool
 }
 
 func (v *visit) newLookup(d *draft.Draft) *lookup {
-	return &lookup{v: v, party: d.Parts[0].Body.Party, known: map[string]any{}}
+	return &lookup{v: v, draft: d, party: d.Parts[0].Body.Party, known: map[string]any{}}
 }
 
 func (l *lookup) reader() *signed.Reader {
@@ -62,6 +63,11 @@ func (l *lookup) Person(key tx.PublicKey) string {
 	for _, k := range slices.Concat(l.v.self.Keys, l.record(l.party).Keys) {
 		if k.Key.Equal(&key) && k.Person != key.String() {
 			return k.Person
+		}
+	}
+	for _, op := range effective(l.draft) {
+		if added := op.GetAddKey(); added != nil && added.Key.Key.Equal(&key) {
+			return added.Key.Person
 		}
 	}
 	if own := l.v.ownKey(); key.Equal(&own) {

@@ -201,7 +201,7 @@ func (o *achievement) business(op *tx.Operation) {
 	case *tx.AddKey:
 		o.result("已添加%v的密钥。", "The key of %v is added.", cmp.Or(m.Key.Person, v.T("未具名人员", "an unnamed person")))
 	case *tx.RevokeKey:
-		o.result("该密钥已撤销，不能再签名或查询。", "The key is revoked. It can no longer sign or read.")
+		o.result("原密钥已撤销，不能再签名或查询：%v。", "The former key is revoked, and can no longer sign or read: %v.", v.person(m.Key))
 	case *tx.RecoverKeys:
 		if o.record(m.Party).Role == tx.Ministry {
 			o.step("新密钥在等待期满后生效；期间生态环境部可以终止重置。",

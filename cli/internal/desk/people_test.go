@@ -29,7 +29,9 @@ func TestLifeOfAColleaguesKey(t *testing.T) {
 	} {
 		contains(t, manager.post("en/people/invite", fields...).text(), want)
 	}
-	manager.sign("en/people/invite", append(request, "trade", "yes", "Tonnes", "1,000", "until", "2024-01-20")...)
+	check := manager.propose("en/people/invite", append(request, "trade", "yes", "Tonnes", "1,000", "until", "2024-01-20")...)
+	manager.doesNotSee(check, "Person not known")
+	manager.post(check.path)
 	contains(t, trader.get("en/").text(), "Your account is ready")
 	contains(t, people().text(), "王芳 Expires 2024-01-20 Trade, view "+request[3], "王芳 1,000 t")
 	contains(t, manager.get("en/").text(), "Replace a key before it expires")

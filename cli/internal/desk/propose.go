@@ -54,15 +54,6 @@ func (v *visit) newOrigin() *origin {
 	return o
 }
 
-// screen returns the form's address without what was entered, apart from the instrument.
-func (o *origin) screen() string {
-	path, query, _ := strings.Cut(o.back, "?")
-	if values, err := url.ParseQuery(query); err == nil && values.Has("instrument") {
-		return path + "?" + url.Values{"instrument": values["instrument"]}.Encode()
-	}
-	return path
-}
-
 // propose tries the messages of a form, such as a *tx.Surrender, and leads to the page on which they are signed. It does
 // nothing if the form has a mistake.
 func (v *visit) propose(messages ...any) {

@@ -33,6 +33,9 @@ func showRequest(v *visit) *page.Page {
 	} else {
 		v.offerCorrection(p, f, r)
 	}
+	if r.state == inbox.Booked && r.content.Parts[0].Body.Party == v.self.Id { // the earlier signers got no receipt
+		p.Add(v.confirmation(&r.content)...)
+	}
 	if !v.keyHas(^tx.RightView) {
 		f.Fields, f.Buttons = nil, nil
 	}

@@ -93,6 +93,9 @@ func (v *visit) addRequestRow(t *page.Table, r *request) {
 		status = page.Cell{Text: v.nextText(r)}
 	} else if r.failed() {
 		status.Tag, status.Note = new(page.Bad), v.closingText(r)
+	} else if o := (&achievement{lookup: v.newLookup(&r.content)}); r.lastDay() >= v.head.Day {
+		o.orders(&r.content, r.content.Operations()) // the sum is only what was asked for
+		status.Note = strings.Join(o.results, "\n")
 	}
 	names := v.concernedNames(r)
 	concerned := page.Cell{Text: v.firstNames(r, names), Keywords: strings.Join(names, " ")}

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/tx"
 )
 
 // routeMessage says what happens once a draft is signed.
@@ -38,11 +39,27 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 	if r != nil {
 		to = slices.Concat(to, r.stored.To, []string{r.from})
 	}
-	names := []string{v.T("本单位同事", "your colleagues")}
+	var names []string
+	// The dry run includes this signature, and checks the sender's own people first.
+	next, role := cosigning.Cosigner(d.Obstacle)
+	if no := d.Obstacle; no != nil && no.Reason == tx.MissingSecondPerson && slices.Contains(to, no.Subject) {
+		next = no.Subject
+	}
+	finished := ""
+	if sender := d.Parts[0].Body.Party; role != tx.RoleUnspecified || next != "" && next != sender {
+		finished = sender
+	}
+	if finished != v.self.Id {
+		names = append(names, v.T("本单位同事", "your colleagues"))
+	}
 	for _, party := range slices.Compact(slices.Sorted(slices.Values(to))) {
-		if party != v.self.Id {
+		if party != v.self.Id && party != finished {
 			m.Title, names = v.T("此业务还须其他人会签。", "Other people must sign this too."), append(names, v.name(party))
 		}
+	}
+	if names == nil {
+		m.Title, names = v.T("此业务还须其他人会签。", "Other people must sign this too."),
+			[]string{v.T("您随后选定的单位", "the institution that you choose next")}
 	}
 	m.Lines = []string{v.T("您签名后，它会出现在以下各方的工作台上：%v。最后一人签名时，账本才检查其内容并办理。",
 		"Once you sign, it is in the inbox of: %v. The ledger checks its content and carries it out when the last person signs.",

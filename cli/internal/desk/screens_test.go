@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk"
 	"carbonledger/node/audit"
+	"carbonledger/tx"
 
 	"github.com/chromedp/chromedp"
 )
@@ -102,7 +103,8 @@ func TestEveryScreen(t *testing.T) {
 		bank:                         {"", "money", "review"},
 		closedDay.person("exchange"): {"day"},
 		n.person("verifier"):         {"actions/SubmitVerification", "emissions/verifications"},
-		ministry:                     {"openings/file", "openings/recovery", "network", "actions/PublishNotice"},
+		n.person(n.open(tx.Court, "tribunal", "示例法院")): {"freezes"},
+		ministry: {"openings/file", "openings/recovery", "network", "actions/PublishNotice"},
 	}
 	name := strings.NewReplacer("/", "_", "?", "_", "&", "_").Replace
 	for p, paths := range screens {
