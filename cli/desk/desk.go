@@ -66,7 +66,8 @@ of the network: sites, lag, backups, drills and alarms.`,
 	f.StringVar(&o.data, "data", "", "data directory of a validator, whose node key opens the operator's page")
 	f.StringArrayVar(&o.backups, "backup", nil,
 		"directory, URL or bucket of a backup to show on the operator's page (repeatable)")
-	f.StringVar(&o.home, "home", "", "`DIR` with the desk's keys and settings (default: carbonledger/desk in the user's configuration directory)")
+	f.StringVar(&o.home, "home", "",
+		"`DIR` with the desk's keys and settings (default: carbonledger/desk in the user's configuration directory)")
 	f.DurationVar(&o.idle, "idle", 15*time.Minute, "lock the desk after this time without use; 0 for never")
 	f.BoolVar(&o.noBrowser, "no-browser", false, "only print the address")
 	access.AddPassphraseFlags(cmd, &o.keys)

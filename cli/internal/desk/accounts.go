@@ -72,7 +72,8 @@ func (v *visit) accountState(p *tx.Party) page.Cell {
 
 // showAccounts reads the accounts on every visit, so it has one that was opened a moment ago.
 func showAccounts(v *visit) *page.Page {
-	p := &page.Page{Title: v.T("账户名录", "Accounts"), Lead: v.T("最新开立的账户排在最前。", "The newest accounts come first.")}
+	p := &page.Page{Title: v.T("账户名录", "Accounts"),
+		Lead: v.T("最新开立的账户排在最前。", "The newest accounts come first.")}
 	if v.mayAsk("OpenAccount") {
 		p.Add(page.Buttons{v.actionLink("OpenAccount")})
 	}

@@ -25,7 +25,8 @@ func TestEachSignerLearnsWhoRemains(t *testing.T) {
 	clerk, request := o.joiner("replace", "entity-1", "李伟")
 	p := o.seat("registry")
 	check := p.propose("en/openings/recovery", append(request, "document", "R-1")...)
-	for _, step := range [][2]string{{"your colleagues; Ministry.", "registry-2"}, {"Ministry.", "ministry"}, {"your colleagues.", "ministry-2"}} {
+	for _, step := range [][2]string{{"your colleagues; Ministry.",
+		"registry-2"}, {"Ministry.", "ministry"}, {"your colleagues.", "ministry-2"}} {
 		contains(t, check.text(), "in the inbox of: "+step[0])
 		p.post(check.path)
 		p = o.seat(step[1])

@@ -22,31 +22,38 @@ var sourceAdvice = []struct {
 	{source: cover.Bought, name: text("今日买入的%v", "%v bought today"), status: text("待交收", "Not settled yet"),
 		detail: text("收市后到账，届时即可清缴。", "They arrive at the close, and you can surrender them then.")},
 	{source: cover.AtProvince, name: text("省级账户代持的%v", "%v held by the province"), status: text("待释放", "Not released yet"),
-		detail: text("省级主管部门释放后即可清缴。", "You can surrender them once the province releases them."), urgent: askProvince},
+		detail: text("省级主管部门释放后即可清缴。",
+			"You can surrender them once the province releases them."), urgent: askProvince},
 	{source: cover.Carried, name: text("正在结转的%v", "%v being carried over"), status: text("待审核", "Waiting for a decision"),
 		detail: text("注册登记机构批准后即可清缴。", "You can surrender them once the registry approves."),
 		urgent: text("请立即联系注册登记机构。", "Contact the registry now."), path: "account"},
-	{source: cover.Allocation, name: text("预计由待发放配额覆盖的%v", "%v expected from the allocation"), status: text("待发放", "Not issued yet"),
-		detail: text("按已确认的排放量测算，以实际发放为准。", "This is an estimate from your confirmed emissions."), urgent: askProvince},
+	{source: cover.Allocation, name: text("预计由待发放配额覆盖的%v",
+		"%v expected from the allocation"), status: text("待发放", "Not issued yet"),
+		detail: text("按已确认的排放量测算，以实际发放为准。",
+			"This is an estimate from your confirmed emissions."), urgent: askProvince},
 	{source: cover.Ordered, name: text("已申报买入的%v", "%v in open buy orders and bids"), status: text("未成交", "Not traded yet"),
 		detail: text("收市时仍未成交的部分将失效。", "What has not traded by the close lapses."),
 		urgent: text("请关注成交情况，必要时撤单改价。", "Watch them, and change your price if needed."), path: "market"},
 	{source: cover.Requested, name: text("已发起买入的%v", "%v in purchases under way"), status: text("尚未登记", "Not booked yet"),
-		detail: text("须在收市前完成签名和登记。", "They must be signed and booked before the close."), urgent: askSigners, path: "review"},
+		detail: text("须在收市前完成签名和登记。",
+			"They must be signed and booked before the close."), urgent: askSigners, path: "review"},
 	{source: cover.OnSale, name: text("卖出申报锁定的%v", "%v locked in your sell orders"), path: "market",
-		detail: text("履约需要这些配额。请撤单，否则须另行买入。", "You need them yourself. Withdraw the orders, or you must buy as much again.")},
+		detail: text("履约需要这些配额。请撤单，否则须另行买入。",
+			"You need them yourself. Withdraw the orders, or you must buy as much again.")},
 	{source: cover.Committed, name: text("其他未办结业务占用的%v", "%v set aside for other pending actions"), path: "account",
 		detail: text("履约需要这些配额。请撤回相关申请或待签业务，否则须另行买入。",
 			"You need them yourself. Withdraw those applications or requests, or you must buy as much again.")},
 	{source: cover.Carriable, name: text("可申请结转的%v", "%v that you can carry over"), path: "actions/ApplyCarryOver",
-		detail: text("较早年度的配额结转后方可用于清缴，请在结转期限内申请。", "Your older vintages count only after a carry-over. Apply while that is open.")},
+		detail: text("较早年度的配额结转后方可用于清缴，请在结转期限内申请。",
+			"Your older vintages count only after a carry-over. Apply while that is open.")},
 	{source: cover.Credits, name: text("可用CCER抵销的%v", "%v that you can offset with CCER"),
 		detail: text("申请抵销后，这部分无须买入配额。", "If you apply for the offset, you need no allowances for this part.")},
 }
 
 var (
-	askProvince = text("清缴期限不因此顺延，请立即联系省级主管部门。", "The deadline still applies, so contact the province now.")
-	askSigners  = text("请立即跟进。", "Follow this up now.")
+	askProvince = text("清缴期限不因此顺延，请立即联系省级主管部门。",
+		"The deadline still applies, so contact the province now.")
+	askSigners = text("请立即跟进。", "Follow this up now.")
 )
 
 func (v *visit) joinSentences(all ...string) string { return strings.Join(all, v.T("", " ")) }

@@ -20,7 +20,8 @@ type release struct {
 
 var heldStatus = text("省级账户代持", "Held by the province")
 
-var releaseSigners = text("由注册登记机构发起，省级主管部门会签。", "The registry starts this, and the province signs too.")
+var releaseSigners = text("由注册登记机构发起，省级主管部门会签。",
+	"The registry starts this, and the province signs too.")
 
 func (v *visit) releases(province string) (all []release) {
 	c, risks := v.custody(), map[tx.Year][]tx.Risk{}
@@ -68,7 +69,8 @@ func (v *visit) holdingProvinces() []string {
 }
 
 func (v *visit) heldLink(province string) page.Link {
-	return page.Link{Text: v.T("%v代持的配额", "Allowances held by %v", v.name(province)), Href: v.link("allocation", "province", province)}
+	return page.Link{Text: v.T("%v代持的配额", "Allowances held by %v", v.name(province)),
+		Href: v.link("allocation", "province", province)}
 }
 
 func (v *visit) addReleases(a *agenda) {
@@ -115,7 +117,8 @@ func (v *visit) releaseTask(province string, all []release) page.Task {
 }
 
 func (v *visit) heldPage(province string) *page.Page {
-	t := v.table(text("代持明细", "Held for companies"), text("单位|品种|数量（吨）|下一步", "Company|Vintage|Tonnes|Next step"))
+	t := v.table(text("代持明细", "Held for companies"),
+		text("单位|品种|数量（吨）|下一步", "Company|Vintage|Tonnes|Next step"))
 	for _, r := range v.releases(province) {
 		step := page.Cell{Text: r.step.Text, Href: r.step.Href}
 		if !r.ready {

@@ -115,7 +115,8 @@ func (v *visit) addCompliance(p *page.Page, r *tx.Risk, year tx.Year, due tx.Day
 }
 
 func (v *visit) obligationsTable(a *tx.Party, all []tx.Obligation) *page.Table {
-	t := v.table(text("各年度清缴（吨）", "Obligations (tonnes)"), text("年度|状态|应清缴|已清缴", "Year|Status|Due|Surrendered"))
+	t := v.table(text("各年度清缴（吨）", "Obligations (tonnes)"),
+		text("年度|状态|应清缴|已清缴", "Year|Status|Due|Surrendered"))
 	for _, o := range all {
 		year := page.Link{Text: v.Show(o.Year)}
 		if v.readsHoldingsOf(a) {
@@ -138,7 +139,8 @@ func (v *visit) addAssets(p *page.Page, a *tx.Party) {
 			p.Add(t, v.applicationsTable(a.Id))
 		}
 	} else if trader && v.is(tx.Exchange) {
-		t := v.table(text("配额（吨）", "Allowances (tonnes)"), text("品种|交易持仓|卖出锁定", "Vintage|Trading holding|Locked for sales"))
+		t := v.table(text("配额（吨）", "Allowances (tonnes)"),
+			text("品种|交易持仓|卖出锁定", "Vintage|Trading holding|Locked for sales"))
 		for _, h := range v.holdings(a.Id) {
 			t.Row(h.Instrument, h.TradingAvailable, h.Locked)
 		}

@@ -72,7 +72,8 @@ func (v *visit) claimsOf(operations []tx.Operation) claims {
 
 func (v *visit) doubleClaims(own, waiting claims, obligations []tx.Obligation) *page.Message {
 	m := &page.Message{Tone: page.Bad,
-		Title: v.T("此业务与待签业务冲突，不能全部办成。", "This conflicts with waiting requests: not all can be booked in full."),
+		Title: v.T("此业务与待签业务冲突，不能全部办成。",
+			"This conflicts with waiting requests: not all can be booked in full."),
 		Links: []page.Link{{Text: v.T("查看或撤回待签业务", "See or withdraw those requests"), Href: v.link("review")}}}
 	for _, o := range obligations {
 		this, others, left := own.handedIn[o.Year], waiting.handedIn[o.Year], stillDue(&o)-o.Submitted
@@ -99,7 +100,8 @@ func (v *visit) growingShortfalls(operations, waiting []tx.Operation, obligation
 	after := v.outlookWith(&v.self, obligations, func() []tx.Operation { return slices.Concat(waiting, operations) })
 	for _, p := range after.positions {
 		if short := before.of(p.Year).Short(); p.Short() > short {
-			m.Lines = append(m.Lines, v.T("%v年度的缺口将由%v增至%v。", "Your shortfall for %v grows from %v to %v.", p.Year, short, p.Short()))
+			m.Lines = append(m.Lines,
+				v.T("%v年度的缺口将由%v增至%v。", "Your shortfall for %v grows from %v to %v.", p.Year, short, p.Short()))
 		}
 	}
 	return m

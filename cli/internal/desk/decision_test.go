@@ -61,7 +61,8 @@ func TestEnterChoosesNothing(t *testing.T) {
 	}
 
 	province, exchange := n.person("region"), n.person("exchange")
-	contains(t, province.post("zh/applications", "pick", "entity-2/S-1", "remark", "材料不全，退回").text(), "审核结果：请选择一项")
+	contains(t, province.post("zh/applications", "pick", "entity-2/S-1",
+		"remark", "材料不全，退回").text(), "审核结果：请选择一项")
 	contains(t, exchange.post("zh/actions/SuspendTrading", "Document", "T-1").text(), "决定：请选择一项")
 	contains(t, exchange.propose("zh/actions/SuspendTrading", "Document", "T-1", "Suspended", "yes").text(), "暂停交易：", "全部品种")
 	contains(t, exchange.propose("zh/actions/SuspendTrading", "Document", "T-1", "Suspended", "no").text(), "恢复交易：")

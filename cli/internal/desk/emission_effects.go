@@ -169,7 +169,8 @@ func (v *visit) verified(y *companyYear, o *tx.SubmitVerification) (_ []emission
 	}
 	for _, c := range o.Corrections {
 		if y.facility(c.Facility) == nil {
-			return nil, 0, v.T("该单位没有设施%v，请核对设施编号。", "The company has no facility %v. Check its ID.", parse.Quote(c.Facility))
+			return nil, 0, v.T("该单位没有设施%v，请核对设施编号。",
+				"The company has no facility %v. Check its ID.", parse.Quote(c.Facility))
 		}
 	}
 	all, sum, no := emissionyear.Verify(y.edition, y.number, y.annuals(), o.Corrections)
@@ -194,8 +195,9 @@ func (v *visit) verificationEffect(y *companyYear, o *tx.SubmitVerification) []p
 func (v *visit) confirmationEffect(y *companyYear, o *tx.ConfirmVerification) []page.Block {
 	blocks := v.resultUnderReview(y, y.newest())
 	if r := y.newest(); r != nil && r.Tonnes != o.Tonnes {
-		return slices.Insert(blocks, 0, page.Block(&page.Message{Tone: page.Bad, Title: v.T("最新核查结果是%v，不是%v，账本会拒绝。",
-			"The newest verification gives %v, not %v, so the ledger would refuse this.", r.Tonnes, o.Tonnes)}))
+		return slices.Insert(blocks, 0, page.Block(&page.Message{Tone: page.Bad,
+			Title: v.T("最新核查结果是%v，不是%v，账本会拒绝。",
+				"The newest verification gives %v, not %v, so the ledger would refuse this.", r.Tonnes, o.Tonnes)}))
 	}
 	return blocks
 }

@@ -61,8 +61,9 @@ func TestEverySignerSeesTheTonnes(t *testing.T) {
 	}
 	for _, p := range []*person{company, officer, verifier} {
 		for query, seen := range map[string][]string{
-			"": effect, "month=unit-1/8": {"104,280吨 核查更正：110,000吨（库存盘点）"}, "part=facilities": {"燃料类型 燃煤", "600兆瓦"},
-			"part=plan": {"发电/燃料/燃料消耗量 实测"}, "part=report": {"年度排放报告（第1版）", "兆瓦时"},
+			"": effect, "month=unit-1/8": {"104,280吨 核查更正：110,000吨（库存盘点）"},
+			"part=facilities": {"燃料类型 燃煤", "600兆瓦"},
+			"part=plan":       {"发电/燃料/燃料消耗量 实测"}, "part=report": {"年度排放报告（第1版）", "兆瓦时"},
 		} {
 			contains(t, p.get("zh/emissions/firm/entity-1?year=2025&"+query).text(), seen...)
 		}

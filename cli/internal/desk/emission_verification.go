@@ -56,12 +56,14 @@ func (v *visit) objectionDecision(o *tx.Objection) page.Cell {
 	if o.Upheld {
 		outcome = v.T("异议成立", "Upheld")
 	}
-	return page.Cell{Text: v.T("%v：%v", "%v: %v", outcome, o.Decision), Note: v.T("%v，文号%v", "%v, by document %v", o.Decided, o.Document)}
+	return page.Cell{Text: v.T("%v：%v", "%v: %v", outcome, o.Decision),
+		Note: v.T("%v，文号%v", "%v, by document %v", o.Decided, o.Document)}
 }
 
 // verificationDetails shows the corrections, and the tonnes of each facility and of each month that changed.
 func (v *visit) verificationDetails(y *companyYear, r *tx.VerificationReport, verified []emissionyear.Verified, title string) []page.Block {
-	t := v.table(text(title+"：对排放量的影响（吨）", title+": effect in tonnes"), text("范围|填报|核查后|增减", "Scope|Filed|Verified|Change"))
+	t := v.table(text(title+"：对排放量的影响（吨）", title+": effect in tonnes"),
+		text("范围|填报|核查后|增减", "Scope|Filed|Verified|Change"))
 	for _, f := range verified {
 		for i, filed := range f.Filed.Months {
 			before, after := emissionyear.Emission(filed), emissionyear.Emission(f.Corrected.Months[i])
@@ -135,7 +137,8 @@ func changeRow(name string, before, after *big.Rat) []any {
 }
 
 func (v *visit) correctedValues(y *companyYear, corrections []tx.ValueCorrection, title string) *page.Table {
-	t := v.table(text(title+"：更正的数据", title+": corrected values"), text("参数|填报值|更正值及理由", "Field|Filed|Corrected, and why"))
+	t := v.table(text(title+"：更正的数据", title+": corrected values"),
+		text("参数|填报值|更正值及理由", "Field|Filed|Corrected, and why"))
 	t.Empty = v.T("没有更正。", "Nothing is corrected.")
 	filed := y.filedValues()
 	for _, c := range corrections {

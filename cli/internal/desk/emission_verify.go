@@ -40,7 +40,8 @@ func showVerify(v *visit) *page.Page {
 				"期间为月份、“全年”或“设施”。数值填“删除”则删除填报值。也可从表格粘贴。",
 				"One on each line: facility, period, field, value, reason. For example: unit-1, 8, bituminous fuel burnt, 110000, Stock count. "+
 					`The period is a month, "year" or "facility". The value "remove" removes what was filed. You can paste from a spreadsheet.`)),
-		optionalField(v.sheetInput(""), v.T("也可上传含有上述五列的更正表。", "Or upload the corrections, with these five columns.")))
+		optionalField(v.sheetInput(""),
+			v.T("也可上传含有上述五列的更正表。", "Or upload the corrections, with these five columns.")))
 	return &page.Page{
 		Title: v.ruleName(&f.Rule),
 		Lead: v.T("每次核查都从单位的填报值算起，仍然有效的更正请再次填写。签名前会显示核查排放量。",
@@ -134,7 +135,8 @@ func (v *visit) typedCorrections() (content []byte, added int) {
 				rows[i] = append(row[:reason], strings.TrimRight(strings.Join(row[reason:], comma), comma))
 			}
 			if thousandsAsReason.MatchString(first) || split && endOfNumber.MatchString(first) {
-				v.in.Fail(correctionsField, "第%v行：逗号用于分列，数字中请勿使用千位分隔符；以数字开头且含逗号的理由请用英文双引号括起。",
+				v.in.Fail(correctionsField,
+					"第%v行：逗号用于分列，数字中请勿使用千位分隔符；以数字开头且含逗号的理由请用英文双引号括起。",
 					"Line %v: commas separate the columns, so write numbers without them. Quote a reason that starts with a number and has commas.", i+1)
 			}
 			if parse.Fold(row[period]) == "0" { // as the ledger writes it

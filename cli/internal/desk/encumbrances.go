@@ -63,5 +63,6 @@ func (v *visit) addEncumbrances(p *page.Page) {
 }
 
 func showFreezes(v *visit) *page.Page {
-	return &page.Page{Title: v.T("司法冻结", "Judicial freezes"), Blocks: []page.Block{page.Buttons{v.actionLink("Freeze")}, v.freezesTable()}}
+	return &page.Page{Title: v.T("司法冻结", "Judicial freezes"),
+		Blocks: []page.Block{page.Buttons{v.actionLink("Freeze")}, v.freezesTable()}}
 }

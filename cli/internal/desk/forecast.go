@@ -234,7 +234,8 @@ func (f *forecast) forced(o *tx.ForceSurrender) {
 	taken := min(usable, stillDue(&due))
 	f.obligation(o.Entity, tonnesCovered, o.Year, taken)
 	if f.obligation(o.Entity, tonnesNotApplied, o.Year, -taken); taken < stillDue(&due) {
-		f.assume("未计入卖出申报锁定的配额，这部分也可能被清缴。", "This leaves out allowances in sell orders, which may be taken too.")
+		f.assume("未计入卖出申报锁定的配额，这部分也可能被清缴。",
+			"This leaves out allowances in sell orders, which may be taken too.")
 	}
 }
 

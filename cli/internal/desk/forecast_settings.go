@@ -55,7 +55,8 @@ func (f *forecast) setting(message any) {
 			after = append(after, cmp.Or(k.Person, v.T("未具名", "Not named")))
 		}
 		if before != nil {
-			f.change(o.Party, v.T("密钥持有人", "People with a key"), strings.Join(before, v.T("、", ", ")), strings.Join(after, v.T("、", ", ")))
+			f.change(o.Party, v.T("密钥持有人", "People with a key"), strings.Join(before,
+				v.T("、", ", ")), strings.Join(after, v.T("、", ", ")))
 		}
 	}
 }

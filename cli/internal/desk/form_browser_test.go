@@ -22,7 +22,8 @@ func TestFormsInABrowser(t *testing.T) {
 	b.act("store no passphrase", addPassphrase+`addEventListener('click', e => e.preventDefault(), { once: true });
 		translation.click(); !sessionStorage.typed.includes('hush')`)
 	b.click("中文").act("keep what was typed", `month.value === '2' && finding.value === 'x' && !sessionStorage.typed`)
-	b.fill("问题编号", "").upload("表格", editedCopy(t, sheet, "description", "联系人")).click("下一步").shows("每行填写一个表头")
+	b.fill("问题编号", "").upload("表格", editedCopy(t, sheet, "description",
+		"联系人")).click("下一步").shows("每行填写一个表头")
 	b.act("find the errors", `document.title.startsWith('有误') && document.activeElement.innerText.startsWith('请先更正')`)
 	inspect("unknown-column")
 	b.upload("表格", sheet).upload("或选择", filepath.Dir(sheet))

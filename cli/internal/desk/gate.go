@@ -10,7 +10,7 @@ import (
 
 // gate knows which desk is unlocked, and for which browsers. It is safe for concurrent use.
 type gate struct {
-	// idle is how long a desk stays unlocked without use; 0 means for ever.
+	// idle is how long a desk stays unlocked without use; 0 means no limit.
 	idle time.Duration
 
 	mu sync.Mutex

@@ -47,8 +47,9 @@ func (v *visit) readKeyRequest(upload form.Upload, party string) (string, tx.Pro
 		v.in.Fail(setupField, "%v是为%v制作的，不适用于%v。请对方为正确的单位创建密钥。",
 			"%v is for %v, not for %v. Its sender needs a key for the right account.", upload.Name, v.name(f.Party), v.name(party))
 	default:
-		v.confirmCode(checkcode.OfKey(key.Key), text("校验码与密钥不符。请核对；如仍不符，该密钥可能是他人的，切勿登记。",
-			"The code does not match the key. Check it. If it still differs, the key may be somebody else's: do not accept it."))
+		v.confirmCode(checkcode.OfKey(key.Key),
+			text("校验码与密钥不符。请核对；如仍不符，该密钥可能是他人的，切勿登记。",
+				"The code does not match the key. Check it. If it still differs, the key may be somebody else's: do not accept it."))
 	}
 	return f.Party, key
 }
@@ -64,14 +65,16 @@ func (v *visit) addInvitation(p *page.Page) *page.Form {
 	}
 	f := &page.Form{Title: v.T("2. 登记其密钥", "2. You add the key"), Buttons: v.continueButton(), Fields: []page.Field{
 		{Name: setupField, Control: page.File, Label: v.T("密钥申请文件", "Key request")},
-		v.codeField(text("显示在对方的工作台上，请当面或电话询问。", "Your colleague's desk shows it. Ask for it in person or by telephone.")),
+		v.codeField(text("显示在对方的工作台上，请当面或电话询问。",
+			"Your colleague's desk shows it. Ask for it in person or by telephone.")),
 	}}
 	p.Add(f)
 	return f
 }
 
 func serveInvitation(v *visit) *page.Page {
-	f := profile.File{Format: profile.Invitation, Network: v.desk.config.Network, Identity: profile.Identity{Party: v.self.Id, Name: v.self.Name}}
+	f := profile.File{Format: profile.Invitation, Network: v.desk.config.Network,
+		Identity: profile.Identity{Party: v.self.Id, Name: v.self.Name}}
 	if f.Network == nil {
 		return v.notFound()
 	}
@@ -91,7 +94,8 @@ func (v *visit) validityField(until tx.Instant) page.Field {
 func (v *visit) readNewKey() tx.ProvenKey {
 	_, key := v.readKeyRequest(v.in.File(setupField), v.self.Id)
 	if known := v.keyRecord(key.Key); known != nil {
-		v.in.Fail(setupField, "此密钥已为%v登记过，不能再次登记。", "This key was already added for %v, and cannot be added again.", v.holderOf(known))
+		v.in.Fail(setupField, "此密钥已为%v登记过，不能再次登记。",
+			"This key was already added for %v, and cannot be added again.", v.holderOf(known))
 	}
 	if day := form.Optional[tx.Day](v.in, "until"); day >= v.head.Day {
 		key.ValidUntil = day.Start() + dayLength - 1
@@ -122,8 +126,10 @@ func submitInvite(v *visit) {
 			inherited = k.Limit
 		}
 		if k.RevokedHeight == 0 && parse.Key(k.Person) == parse.Key(key.Person) {
-			v.in.Fail("person", "已有名为%v的人员。如是同一人，请在其页面上更换密钥；如是另一人，请填写可区分的姓名。",
-				"There is a person named %v already. If it is the same one, replace the key on their page. Otherwise enter a name that differs.", k.Person)
+			v.in.Fail("person",
+				"已有名为%v的人员。如是同一人，请在其页面上更换密钥；如是另一人，请填写可区分的姓名。",
+				"There is a person named %v already. If it is the same one, replace the key on their page. Otherwise enter a name that differs.",
+				k.Person)
 		}
 	}
 	messages := []any{&tx.AddKey{Key: key}}
@@ -135,7 +141,8 @@ func submitInvite(v *visit) {
 
 func showReplace(v *visit, k *tx.KeyRecord) *page.Page {
 	p := &page.Page{Caption: v.holderOf(k), Title: v.T("更换密钥", "Replace the key"),
-		Lead: v.T("新密钥沿用此人的权限和限额，旧密钥同时撤销。", "The new key gets this person's rights and limits, and the old one is revoked.")}
+		Lead: v.T("新密钥沿用此人的权限和限额，旧密钥同时撤销。",
+			"The new key gets this person's rights and limits, and the old one is revoked.")}
 	f := v.addInvitation(p)
 	f.Fields = append(f.Fields, v.validityField(k.ValidUntil))
 	return p

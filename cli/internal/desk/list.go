@@ -114,7 +114,8 @@ func (v *visit) arrangeLists(p *page.Page) {
 	})
 	if v.in.Values.Has(page.ListButton) && slices.ContainsFunc(v.in.Values["pick"], func(s string) bool { return !offered[s] }) {
 		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{Tone: page.Waiting,
-			Title: v.T("所选内容中有的已被处理，不再列出。", "Some selected rows have been dealt with meanwhile, and are no longer listed.")}))
+			Title: v.T("所选内容中有的已被处理，不再列出。",
+				"Some selected rows have been dealt with meanwhile, and are no longer listed.")}))
 	}
 	tables, r := v.lists(p)
 	for _, t := range tables {

@@ -36,7 +36,8 @@ func TestFromProvincesToAnExport(t *testing.T) {
 	province := ministry.followLink(start, "province=p-1")
 	contains(t, province.text(), "Rows: 60 · showing 1 to 50", "co-119 安徽省生态环境厅 Cement "+tx.PracticeUSCC(219)+" Short 79")
 	contains(t, ministry.followLink(province, "firms.page=2").text(), "showing 51 to 60", "Total 1,600 120,003,600")
-	contains(t, ministry.get("zh/firms?view=companies&firms.by8=p-1&firms.by9=steel").text(), "120行中有20行符合：安徽省生态环境厅、钢铁")
+	contains(t, ministry.get("zh/firms?view=companies&firms.by8=p-1&firms.by9=steel").text(),
+		"120行中有20行符合：安徽省生态环境厅、钢铁")
 
 	short := ministry.get("en/firms?view=companies&firms.by2=short&firms.sort=3&firms.page=2")
 	contains(t, short.text(), "Rows: 79 of 120", "Total 3,160 158,006,320")
@@ -62,7 +63,8 @@ func TestANewAccountIsFoundAtOnce(t *testing.T) {
 	registry, bank, code := c.person(t, "registry"), c.person(t, "bank"), tx.PracticeUSCC(7000)
 	contains(t, registry.get("en/accounts?accounts.q="+code).text(), "No row matches")
 	contains(t, bank.get("en/money?money.q="+code).text(), "No row matches")
-	c.submit("registry", c.withKeys(&tx.OpenAccount{Id: "new", Role: tx.KeyEmittingEntity, Name: "新开水泥", Region: "p-0", USCC: code}, 1))
+	c.submit("registry", c.withKeys(&tx.OpenAccount{Id: "new",
+		Role: tx.KeyEmittingEntity, Name: "新开水泥", Region: "p-0", USCC: code}, 1))
 	found := registry.get("en/accounts?accounts.q=" + strings.ToLower(code))
 	contains(t, registry.followLink(found, "firms/new").text(), "新开水泥", code, "Account status Open")
 	contains(t, bank.get("en/money?money.q="+code).text(), "Rows: 1 of", "新开水泥", "Total 0.00")

@@ -164,11 +164,13 @@ func (t *ticket) checkRest(r taking.Reach) {
 				"Your own order at %v is in the way: you can neither take it nor pass it. Withdraw it, or change the limit.", blocker.Price)
 			links = append(links, v.withdrawalLink(reference))
 		} else {
-			v.in.Fail("price", "价格为%v的申报来自本集团，不能与之成交，也不能越过。请等待其成交或撤单，或修改限价。",
+			v.in.Fail("price",
+				"价格为%v的申报来自本集团，不能与之成交，也不能越过。请等待其成交或撤单，或修改限价。",
 				"An order of your group at %v is in the way. Wait until it is taken or withdrawn, or change the limit.", blocker.Price)
 		}
 	case r.Cut:
-		v.in.Fail("tonnes", "一次摘牌涉及的价位和申报笔数有限，本次至多成交%v。请先办理这部分，再申报其余%v。",
+		v.in.Fail("tonnes",
+			"一次摘牌涉及的价位和申报笔数有限，本次至多成交%v。请先办理这部分，再申报其余%v。",
 			"One order can reach only so many prices and orders of the book, which now have %v. Take these first, and then the other %v.",
 			r.Tonnes, rest)
 	case rest >= least:
@@ -261,7 +263,8 @@ func (t *ticket) bulkLinks() []page.Link {
 	if t.parameters["engine.block"] != "ledger" || o.Tonnes < parameterNumber[tx.Tonnes](t.parameters["order.block.least"]) {
 		return nil
 	}
-	return []page.Link{{Text: v.T("发出%v的大宗协议报价（%v）", "Make a bulk offer for %v (%v)", o.Tonnes, t.parameters["hours.block"]),
+	return []page.Link{{Text: v.T("发出%v的大宗协议报价（%v）",
+		"Make a bulk offer for %v (%v)", o.Tonnes, t.parameters["hours.block"]),
 		Href: v.action("OfferBlock", "Day", o.Day, "Instrument", o.Instrument, "Side", int(o.Side), "Tonnes", int64(o.Tonnes),
 			"Price", cmp.Or(o.Price, t.board.LastPrice, t.board.PreviousClose))}}
 }

@@ -56,7 +56,8 @@ func (v *visit) addOpenings(a *agenda) {
 	}
 	begun := v.inFlight()
 	all = slices.DeleteFunc(all, func(a *inbox.Application) bool { return beingOpened(a, begun) })
-	task := v.task(v.T("审核开户申请", "Decide on applications for accounts"), v.link("openings"), v.count(len(all), "%v项", "1 item", "%v items"), 0)
+	task := v.task(v.T("审核开户申请", "Decide on applications for accounts"),
+		v.link("openings"), v.count(len(all), "%v项", "1 item", "%v items"), 0)
 	if err != nil {
 		task.Detail = v.T("暂时无法得知是否有新申请。", "It is not known now whether there are any.")
 	}
@@ -75,7 +76,8 @@ func showOpenings(v *visit) *page.Page {
 		buttons = append(buttons, page.Link{Text: v.T("重置遗失的密钥", "Recover lost keys"), Href: v.link("openings/recovery")})
 	}
 	if p.Add(buttons); !v.hasInbox() {
-		p.Lead = v.T("此工作台未连接文件服务，申请须以文件送达。", "This desk has no document service, so applications arrive as files.")
+		p.Lead = v.T("此工作台未连接文件服务，申请须以文件送达。",
+			"This desk has no document service, so applications arrive as files.")
 		return p
 	}
 	all, err := v.openApplications(patiently)
@@ -130,8 +132,9 @@ func (v *visit) namedApplication() (*inbox.Application, tx.ID) {
 }
 
 var applicationEnds = map[inbox.State]page.Text{
-	inbox.Booked:   text("账户已开立。", "The account is open."),
-	inbox.Returned: text("申请已退回。申请人可看到理由，并可重新申请。", "The application is returned. The applicant sees the reason, and can apply again."),
+	inbox.Booked: text("账户已开立。", "The account is open."),
+	inbox.Returned: text("申请已退回。申请人可看到理由，并可重新申请。",
+		"The application is returned. The applicant sees the reason, and can apply again."),
 	inbox.Replaced: text("申请人已提交新的申请。", "The applicant has sent a newer application."),
 	inbox.Expired:  text("申请已过期。", "The application has expired."),
 	inbox.Taken:    text("该账户已用其他密钥开立。", "The account was opened with other keys."),
@@ -141,8 +144,9 @@ var codeFromLetter = text("任何人都能冒名申请。请照该单位盖章�
 	"Anybody can apply in any name. Copy it from the sealed letter, and do not ask the application's contact for it.")
 
 func (v *visit) confirmApplication(a *inbox.Application) {
-	v.confirmCode(checkcode.OfAccount(*a.Form.Account), text("校验码与申请不符。请核对；如仍不符，申请可能在盖章后改动过或系冒名，请索取新的确认函。",
-		"The code does not match. Check it. The application may have changed since the letter, or be somebody else's: ask for a new letter."))
+	v.confirmCode(checkcode.OfAccount(*a.Form.Account),
+		text("校验码与申请不符。请核对；如仍不符，申请可能在盖章后改动过或系冒名，请索取新的确认函。",
+			"The code does not match. Check it. The application may have changed since the letter, or be somebody else's: ask for a new letter."))
 }
 
 func (v *visit) applicationCodeFact(o *tx.OpenAccount) page.Fact {
@@ -161,18 +165,21 @@ func showOpening(v *visit) *page.Page {
 		return p
 	}
 	if beingOpened(a, v.inFlight()) {
-		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("已有人签署开户，正等待复核。", "The opening is signed, and awaits approval."),
+		p.Add(&page.Message{Tone: page.Waiting,
+			Title: v.T("已有人签署开户，正等待复核。", "The opening is signed, and awaits approval."),
 			Links: []page.Link{{Text: v.T("前往复核", "Go to the inbox"), Href: v.link("review")}}})
 	}
 	code := v.codeField(codeFromLetter)
-	code.Hint += v.T("函件上没有校验码的，请填写申请编号。退回时无须填写。", " If the letter has none, enter its application ID. A return needs neither.")
+	code.Hint += v.T("函件上没有校验码的，请填写申请编号。退回时无须填写。",
+		" If the letter has none, enter its application ID. A return needs neither.")
 	p.Add(v.applicationFacts(a), &page.Form{Buttons: v.continueButton(), Back: back, Fields: []page.Field{
 		{Name: "decision", Control: page.Radios, Label: v.T("审核意见", "Decision"), Options: []page.Option{
 			{Value: "open", Label: v.T("同意开户", "Open the account")}, {Value: "return", Label: v.T("退回申请", "Return the application")},
 		}},
 		code,
 		{Name: "reason", Label: v.T("退回理由", "Reason for a return"),
-			Hint: v.T("申请人会看到此理由。退回立即生效，无须签名。", "The applicant reads it. A return takes effect at once, without a signature.")},
+			Hint: v.T("申请人会看到此理由。退回立即生效，无须签名。",
+				"The applicant reads it. A return takes effect at once, without a signature.")},
 	}})
 	return p
 }
@@ -185,7 +192,8 @@ func submitOpening(v *visit) {
 	switch form.Get[string](v.in, "decision") {
 	case "open":
 		if form.Optional[string](v.in, "reason") != "" {
-			v.in.Fail("reason", "您选择了同意开户。请删去理由，或改选退回。", "You chose to open the account. Delete the reason, or choose a return.")
+			v.in.Fail("reason", "您选择了同意开户。请删去理由，或改选退回。",
+				"You chose to open the account. Delete the reason, or choose a return.")
 		}
 		if parse.Key(v.in.Values.Get("code")) != a.ID {
 			v.confirmApplication(a)
@@ -201,7 +209,8 @@ func submitOpening(v *visit) {
 
 func showOpeningFile(v *visit) *page.Page {
 	return &page.Page{Title: v.T("凭申请文件开户", "Open an account from a file"), Blocks: []page.Block{&page.Form{
-		Fields:  []page.Field{{Name: setupField, Control: page.File, Label: v.T("开户申请文件", "Application file")}, v.codeField(codeFromLetter)},
+		Fields: []page.Field{{Name: setupField, Control: page.File,
+			Label: v.T("开户申请文件", "Application file")}, v.codeField(codeFromLetter)},
 		Buttons: v.continueButton(),
 	}}}
 }
@@ -213,7 +222,8 @@ func submitOpeningFile(v *visit) {
 	}
 	a := v.localApplication(f.Application)
 	if a == nil {
-		v.in.Fail(setupField, "文件中没有本网络的开户申请。%v", "The file has no application for an account on this network. %v", askAgain)
+		v.in.Fail(setupField, "文件中没有本网络的开户申请。%v",
+			"The file has no application for an account on this network. %v", askAgain)
 		return
 	}
 	v.confirmApplication(a)

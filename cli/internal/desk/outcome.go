@@ -201,7 +201,8 @@ func (o *achievement) business(op *tx.Operation) {
 	case *tx.AddKey:
 		o.result("已添加%v的密钥。", "The key of %v is added.", cmp.Or(m.Key.Person, v.T("未具名人员", "an unnamed person")))
 	case *tx.RevokeKey:
-		o.result("原密钥已撤销，不能再签名或查询：%v。", "The former key is revoked, and can no longer sign or read: %v.", v.person(m.Key))
+		o.result("原密钥已撤销，不能再签名或查询：%v。",
+			"The former key is revoked, and can no longer sign or read: %v.", v.person(m.Key))
 	case *tx.RecoverKeys:
 		if o.record(m.Party).Role == tx.Ministry {
 			o.step("新密钥在等待期满后生效；期间生态环境部可以终止重置。",
@@ -298,7 +299,8 @@ func (o *achievement) reconciled(day tx.Day) {
 		o.result("%v对账一致，下一交易日可以开市。", "The statements for %v agree, so the next day can open.", day)
 	default:
 		o.result("%v对账不一致，差异%v项。", "The statements for %v do not agree. Differences: %v.", day, len(out.Settlement.Breaks))
-		o.step("请交易机构或结算银行更正对账单，然后重新对账。", "Have the exchange or the bank correct its statement, and reconcile again.")
+		o.step("请交易机构或结算银行更正对账单，然后重新对账。",
+			"Have the exchange or the bank correct its statement, and reconcile again.")
 	}
 }
 
@@ -315,7 +317,8 @@ var usualSteps = []struct {
 	{"WithdrawOrder WithdrawAllOrders", "market", page.Text{}},
 	{"Freeze Unfreeze", "freezes", page.Text{}},
 	{"WithdrawPrepared", "review", page.Text{}},
-	{"DecideApplication", "applications", text("申请单位可在其工作台看到决定。", "The applicant sees the decision at its desk.")},
+	{"DecideApplication", "applications",
+		text("申请单位可在其工作台看到决定。", "The applicant sees the decision at its desk.")},
 	{"RecordVerification", "emissions", text("由省级主管部门核定应清缴量。", "The province sets the obligation.")},
 	{"SetObligation", "firms", text("该单位须在截止日前清缴。", "The company must surrender by the deadline.")},
 	{"DrawTable", "allocation", text("配额尚未发放：请核对分配表，再会同注册登记机构发放。",
@@ -323,7 +326,8 @@ var usualSteps = []struct {
 	{"IssueAllowances IssueTable", "allocation", page.Text{}},
 	{"OpenDay Reconcile SuspendTrading ExtendHours", "day", page.Text{}},
 	{"CloseDay", "day", text("由交易机构和结算银行报送日终对账单。", "The exchange and the bank state the day's totals.")},
-	{"StateTotals", "day", text("两份对账单齐备后，由注册登记机构对账。", "With both statements, the registry reconciles the day.")},
+	{"StateTotals", "day", text("两份对账单齐备后，由注册登记机构对账。",
+		"With both statements, the registry reconciles the day.")},
 	{"ApplyBidding", "bidding", text("由交易机构安排竞价场次。", "The exchange schedules the session.")},
 	{"ScheduleBidding", "bidding", text("卖方须在竞价前备足配额。", "The seller must provide the allowances before the session.")},
 	{"SetEdition BringForward", "review", text("全部分页登记后才会生效。", "It takes effect when all its pages are booked.")},

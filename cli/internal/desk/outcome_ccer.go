@@ -41,12 +41,14 @@ func (o *achievement) projectFile(among ccerdata.ListProjectFilesRequest, matche
 		if !matches(&f) {
 			continue
 		}
-		o.result("项目编号%v。%v（%v）。", "Project number %v. %v (%v).", f.Project, v.ccerFileName(&f), v.words(ccerview.States[f.State]))
+		o.result("项目编号%v。%v（%v）。", "Project number %v. %v (%v).",
+			f.Project, v.ccerFileName(&f), v.words(ccerview.States[f.State]))
 		if f.Report != 0 {
 			o.result("减排量%v。", "Reduction: %v.", f.Tonnes)
 		}
 		if f.Turn == tx.PublicsTurn {
-			o.step("公示至%v，之后由审定与核查机构出具意见。", "Comments are open until %v. Then the body gives its opinion.", f.CommentsUntil)
+			o.step("公示至%v，之后由审定与核查机构出具意见。",
+				"Comments are open until %v. Then the body gives its opinion.", f.CommentsUntil)
 		} else if f.Turn != tx.NobodysTurn {
 			o.step("下一办理方：%v。", "It now waits for: %v.", v.words(ccerview.Turns[f.Turn]))
 		}

@@ -73,10 +73,12 @@ func (o *achievement) openFindings(company string, year tx.Year, href string) {
 		}
 	}
 	if len(open) > 0 {
-		o.result("%v年度有%v项问题未关闭，其中%v项待答复。", "Open findings for %v: %v. Without an answer: %v.", year, len(open), len(deadlines))
+		o.result("%v年度有%v项问题未关闭，其中%v项待答复。",
+			"Open findings for %v: %v. Without an answer: %v.", year, len(open), len(deadlines))
 		o.link(o.v.T("查看问题", "See the findings"), href)
 	}
 	if len(deadlines) > 0 {
-		o.step("%v须答复这些问题，最早的期限为%v。", "%v must answer the findings, the first by %v.", o.Account(company), slices.Min(deadlines))
+		o.step("%v须答复这些问题，最早的期限为%v。",
+			"%v must answer the findings, the first by %v.", o.Account(company), slices.Min(deadlines))
 	}
 }

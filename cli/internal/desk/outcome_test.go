@@ -50,11 +50,14 @@ func TestSigningPagesInABrowser(t *testing.T) {
 
 func tradeAndSurrender(t *testing.T, look func(*person, shown, ...string) shown) {
 	n := shortFirm(t, "fee.allowance.buy=1/1000")
-	n.run("registry account change entity-1 --name 东湖热电有限公司 --document N", "entity-2 order place CEA23 sell 1,000 --price 79.00")
+	n.run("registry account change entity-1 --name 东湖热电有限公司 --document N",
+		"entity-2 order place CEA23 sell 1,000 --price 79.00")
 	company, first, second := n.person("entity-1"), n.person("region"), n.person("region-2")
 	check := look(company, company.propose("zh/market", "instrument", "CEA23", "side", "buy", "tonnes", "1,500", "price", "79.00"),
-		"：东湖热电有限公司", "手续费 118.50元", "CEA23持有量 70,000吨 71,500吨", "可用资金 1,250,000.00元 1,131,381.50元", "不可撤销")
-	look(company, company.post(check.path), "部分成交", "已成交1,000吨，成交金额79,000.00元，手续费79.00元", "500吨已申报，尚未成交")
+		"：东湖热电有限公司", "手续费 118.50元", "CEA23持有量 70,000吨 71,500吨",
+		"可用资金 1,250,000.00元 1,131,381.50元", "不可撤销")
+	look(company, company.post(check.path), "部分成交",
+		"已成交1,000吨，成交金额79,000.00元，手续费79.00元", "500吨已申报，尚未成交")
 	contains(t, company.get("zh/account").text(), "1,131,381.50")
 
 	check = look(company, company.propose("zh/surrender", "year", "2023", "vintage-CEA22", "10,000", "vintage-CEA23", "70,000"),
@@ -95,7 +98,8 @@ func changeKeys(t *testing.T, look func(*person, shown, ...string) shown) {
 	key := private.Public()
 	contains(t, company.propose("zh/actions/SetKeyLimit", "Key", key.String(), "Tonnes", "5,000").text(),
 		"密钥持有人 李伟", "单日金额限额 不限", "单笔数量限额 不限 5,000吨")
-	look(company, company.propose("zh/actions/RevokeKey", "Key", key.String()), "撤销密钥：", "密钥持有人 李伟", "此业务办理后不可撤销")
+	look(company, company.propose("zh/actions/RevokeKey", "Key", key.String()),
+		"撤销密钥：", "密钥持有人 李伟", "此业务办理后不可撤销")
 
 	account := n.account(tx.Auditor, "audit", "长江审计")
 	check := look(ministry, ministry.propose("zh/actions/OpenAccount", "Id", "audit", "Name", "长江审计", "Role", "7",
@@ -126,13 +130,15 @@ func publishAndRetire(t *testing.T, look func(*person, shown, ...string) shown) 
 	n.submit("ccer-registry", "ccer-registry",
 		&tx.RegisterReduction{Batch: "B-1", Project: "风电", To: "entity-1", Tonnes: 900, Document: "R"})
 	owner := n.person("entity-1")
-	check := look(owner, owner.propose("zh/actions/PublishProject", "Name", "东台海上风电", "Methodology", "CCER-01-002", "Version", "V01",
+	check := look(owner, owner.propose("zh/actions/PublishProject", "Name",
+		"东台海上风电", "Methodology", "CCER-01-002", "Version", "V01",
 		"Facility", "F-1", "Region", "js", "Grid", "east", "Built", "2020-01-01", "CreditingFrom", "2021-01-01",
 		"CreditingUntil", "2030-12-31", "Body", "verifier", "UnderAllowances", "no", "Facts", "distance_km,36\ncapacity_mw,300",
 		"DesignSha256", "@"+writeFile(t, "design.pdf", "design")), "离岸距离 36 千米", "装机容量 300 兆瓦", "所选文件 design.pdf")
 	contains(t, owner.post(check.path).text(), "项目编号000001", "公示至")
 
-	check = owner.propose("zh/actions/RetireCCER", "Batch", "B-1", "Tonnes", "200", "Kind", "4", "Cancellation", "注销 1", "Purpose", "年会")
+	check = owner.propose("zh/actions/RetireCCER", "Batch", "B-1", "Tonnes",
+		"200", "Kind", "4", "Cancellation", "注销 1", "Purpose", "年会")
 	contains(t, check.text(), "B-1持有量 900吨 700吨", "此业务办理后不可撤销")
 	receipt := owner.post(check.path)
 	contains(t, receipt.text(), "已注销200吨，序列号B-1:1-200")

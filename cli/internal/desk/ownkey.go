@@ -41,11 +41,13 @@ func showOwnKey(v *visit) *page.Page {
 				"Earlier backups still open with the old one. Make a new backup, and delete them.")})
 	}
 	facts := page.Facts{{Label: v.T("持有人", "Holder"), Value: v.who()}, v.keyCodeFact(c.Client.Key.Public())}
-	tasks := &page.Tasks{Title: v.T("保管", "Safekeeping"), Empty: v.T("此密钥不是由口令保护的文件，工作台无法备份它或更改口令。",
-		"This key is not a file with a passphrase, so the desk can neither back it up nor change that.")}
+	tasks := &page.Tasks{Title: v.T("保管", "Safekeeping"),
+		Empty: v.T("此密钥不是由口令保护的文件，工作台无法备份它或更改口令。",
+			"This key is not a file with a passphrase, so the desk can neither back it up nor change that.")}
 	if own.KeyFile != "" {
 		facts = append(facts, page.Fact{Label: v.T("保存位置", "Stored in"), Value: own.KeyFile})
-		tasks.Items = []page.Task{v.backupTask(), {Link: page.Link{Text: v.T("更改口令", "Change the passphrase"), Href: v.link("key/passphrase")}}}
+		tasks.Items = []page.Task{v.backupTask(), {Link: page.Link{Text: v.T("更改口令", "Change the passphrase"),
+			Href: v.link("key/passphrase")}}}
 	}
 	if own.ID() != "" {
 		tasks.Items = append(tasks.Items, page.Task{

@@ -125,7 +125,8 @@ func TestListsAgreeWithTheirCommands(t *testing.T) {
 	}
 	issue.with("--to region --reason R", "to region reason R").agree(t, csv("账户,数量,品种,阶段,文号\nentity-1,5,CEA23,调整,D\n"))
 	due.agree(t, csv("账户,数量,年度\nentity-1,82000,2023\n"))
-	due.agree(t, csv("账户,数量,年度\nentity-1,5,2023\nentity-2,6,2023\n"), "2: the ledger would refuse it", "3: the ledger would refuse it",
+	due.agree(t, csv("账户,数量,年度\nentity-1,5,2023\nentity-2,6,2023\n"),
+		"2: the ledger would refuse it", "3: the ledger would refuse it",
 		"are 35,000 t")
 	due.agree(t, csv("账户,数量\nentity-1,5\n"), "has no column year")
 	due.with("--year 2023", "year 2023").agree(t, csv("账户,数量,年度\nentity-1,5,2022\n"), `"2022" differs from`)
@@ -192,7 +193,8 @@ func TestEmissionTablesAgreeWithTheirCommands(t *testing.T) {
 	verify := tableReader{n, n.person("verifier"), "emission verify entity-1 --year 2025 --file " + sheet + " --corrections FILE",
 		"actions/SubmitVerification", "Entity entity-1 Year 2025 File @" + sheet}
 	for line, refusal := range map[string][]string{
-		"unit-1,8月,烟煤燃料消耗量,11。5万吨,盘点": nil, "unit-1,year,biomass_share,5%,Count": nil, "unit-1,设施,装机容量,66万千瓦,铭牌": nil,
+		"unit-1,8月,烟煤燃料消耗量,11。5万吨,盘点":        nil,
+		"unit-1,year,biomass_share,5%,Count": nil, "unit-1,设施,装机容量,66万千瓦,铭牌": nil,
 		"unit-1,8.0,heat,remove,None": nil, "unit-1,13,heat,1,Count": {"not a period"}, "unit-1,8,heat,1MWh,Count": {"not a unit that applies"},
 	} {
 		file := writeFile(t, "corrections.csv", "设施,期间,参数,数值,理由\n"+line)
@@ -207,7 +209,8 @@ func TestMonitoredValuesAgreeWithTheirCommand(t *testing.T) {
 	r := tableReader{n, n.person("entity-1"),
 		"ccer publish-report 1 --from 2022-01-01 --until 2022-12-31 --body body --report-file FILE --table FILE", "actions/PublishReport",
 		"Project 1 From 2022-01-01 Until 2022-12-31 Body body ReportSha256 @FILE Years-content @FILE"}
-	file := writeFile(t, "values.csv", "年度,参数,数值,单位,联系人\n2022,exported_mwh,100。5,万千瓦时,李伟\n2022,imported_mwh,0,,\n")
+	file := writeFile(t, "values.csv",
+		"年度,参数,数值,单位,联系人\n2022,exported_mwh,100。5,万千瓦时,李伟\n2022,imported_mwh,0,,\n")
 	r.agree(t, file, `unknown column "联系人"`)
 	r.with("--ignore-column 联系人", "ignore-column 联系人").agree(t, file)
 }

@@ -177,11 +177,13 @@ func showRevoke(v *visit, k *tx.KeyRecord) *page.Page {
 		f.Fields = []page.Field{{Name: "orders", Control: page.Radios, Label: v.T("本单位未成交的申报", "Your account's open orders"),
 			Options: []page.Option{
 				{Value: "keep", Label: v.T("保留", "Keep them")},
-				{Value: "withdraw", Label: v.T("全部撤单：密钥可能已被他人使用", "Withdraw them all: somebody else may have used the key")},
+				{Value: "withdraw",
+					Label: v.T("全部撤单：密钥可能已被他人使用", "Withdraw them all: somebody else may have used the key")},
 			}}}
 	}
 	p := &page.Page{Caption: v.holderOf(k), Title: v.T("撤销密钥", "Revoke the key"),
-		Lead: v.T("密钥立即永久失效，已登记的业务仍然有效。", "The key stops working at once and for good. What it has booked stays valid.")}
+		Lead: v.T("密钥立即永久失效，已登记的业务仍然有效。",
+			"The key stops working at once and for good. What it has booked stays valid.")}
 	if v.isMine(k) {
 		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("这是您正在使用的密钥。", "This is the key that you are using.")})
 	}

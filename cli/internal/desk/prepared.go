@@ -57,7 +57,8 @@ func (v *visit) lookUpPrepared(from *origin, field, party string, operations []t
 			continue
 		}
 		if party != v.self.Id {
-			v.in.Fail(field, "该文件复核的是其他单位制单的内容，工作台无法显示，因此不予签署。请对方改发业务本身。",
+			v.in.Fail(field,
+				"该文件复核的是其他单位制单的内容，工作台无法显示，因此不予签署。请对方改发业务本身。",
 				"This file approves something that another institution prepared, which the desk cannot show you. Ask for the action itself.")
 			return
 		}

@@ -40,7 +40,8 @@ func showProgress(v *visit) *page.Page {
 		}
 		return p
 	}
-	steps := &page.Tasks{Title: v.T("步骤", "Steps"), Items: []page.Task{v.done(page.Task{Link: page.Link{Text: v.T("创建密钥", "Create a key")}})}}
+	steps := &page.Tasks{Title: v.T("步骤", "Steps"),
+		Items: []page.Task{v.done(page.Task{Link: page.Link{Text: v.T("创建密钥", "Create a key")}})}}
 	if own.KeyFile != "" {
 		steps.Items = append(steps.Items, v.backupTask())
 	}
@@ -58,7 +59,8 @@ func showProgress(v *visit) *page.Page {
 		code = v.applicationCodeFact(a.Form.Account)
 	}
 	live.Blocks = append(live.Blocks, steps, page.Facts{code},
-		page.Paragraph(v.T("此页会自动更新。您也可以先退出，以后再来查看。", "This page updates itself. You can also exit, and come back later.")))
+		page.Paragraph(v.T("此页会自动更新。您也可以先退出，以后再来查看。",
+			"This page updates itself. You can also exit, and come back later.")))
 	return p
 }
 
@@ -77,7 +79,8 @@ func (v *visit) awaited(text, detail string) page.Task {
 func (v *visit) addJoiningSteps(steps *page.Tasks) {
 	steps.Items = append(steps.Items, v.task(v.T("下载密钥申请文件", "Download your key request"), v.link("progress/request"),
 		v.T("请发给管理人员和密钥的同事，并当面或电话告知下方的校验码。文件不含机密。",
-			"Send it to the colleague who manages keys, and tell them the check code below in person or by telephone. The file holds no secret."), 0))
+			"Send it to the colleague who manages keys, and tell them the check code below in person or by telephone. The file holds no secret."),
+		0))
 	if v.desk.profile.Load().Purpose != profile.Replace {
 		steps.Items = append(steps.Items, v.awaited(v.T("同事添加您的密钥", "A colleague adds your key"),
 			v.T("对方在“人员”中选择“邀请同事”。", `They choose "Invite a colleague" under People.`)))
@@ -125,14 +128,17 @@ func (v *visit) addApplicationSteps(steps *page.Tasks, a *inbox.Application) (pr
 	case a.State == inbox.Expired, a.State == "" && !byFile && v.err == nil:
 		problem = ended(v.T("申请未送达或已过期", "The application has not arrived, or has expired"), again)
 	default:
-		fill.Detail = v.T("开户之前仍可修改，但须重新送交确认函。", "You can change it until the account is opened, but must then send a new letter.")
+		fill.Detail = v.T("开户之前仍可修改，但须重新送交确认函。",
+			"You can change it until the account is opened, but must then send a new letter.")
 		if steps.Items = append(steps.Items, v.done(fill)); byFile {
 			steps.Items = append(steps.Items, v.task(v.T("下载开户申请文件", "Download the application"), v.link("progress/request"),
-				v.T("本网络没有文件服务，请将此文件发给注册登记机构。", "This network has no document service, so send this file to the registry."), 0))
+				v.T("本网络没有文件服务，请将此文件发给注册登记机构。",
+					"This network has no document service, so send this file to the registry."), 0))
 		}
 		last := v.awaited(v.T("注册登记机构审核并开户", "The registry checks it and opens the account"), "")
 		if a.Created != 0 {
-			last.Detail = v.T("申请已于%v送达，有效期至%v。", "The application arrived at %v, and is valid until %v.", a.Created, a.Expires.Day())
+			last.Detail = v.T("申请已于%v送达，有效期至%v。",
+				"The application arrived at %v, and is valid until %v.", a.Created, a.Expires.Day())
 		}
 		steps.Items = append(steps.Items, v.task(v.T("打印确认函", "Print the letter of confirmation"), v.link("progress/letter"),
 			v.T("请加盖公章后送交注册登记机构，以证明申请出自本单位。",
@@ -147,7 +153,8 @@ func serveKeyRequest(v *visit) *page.Page {
 	own, c := v.desk.profile.Load(), &v.desk.config
 	proven, err := tx.ProveKey(c.Founding.Hash, own.Party, *c.Client.Key)
 	v.fail(err)
-	request := profile.File{Format: profile.KeyRequest, Identity: own.Identity, Proven: fmt.Sprintf("%s:%x", proven.Key.String(), proven.Proof)}
+	request := profile.File{Format: profile.KeyRequest, Identity: own.Identity,
+		Proven: fmt.Sprintf("%s:%x", proven.Key.String(), proven.Proof)}
 	content, err := request.Encode()
 	return v.sendFile(v.T("密钥申请-%v.json", "key-request-%v.json", cmp.Or(own.Person, own.Party)), content, err)
 }
@@ -178,7 +185,8 @@ func showLetter(v *visit) *page.Page {
 		return nil
 	}
 	p.Add(facts,
-		page.Paragraph(v.T("\n法定代表人（签字）：\n\n单位（盖章）：\n\n日期：", "\nSignature of the legal representative:\n\nSeal:\n\nDate:")),
+		page.Paragraph(v.T("\n法定代表人（签字）：\n\n单位（盖章）：\n\n日期：",
+			"\nSignature of the legal representative:\n\nSeal:\n\nDate:")),
 		page.PrintButton{}, page.Buttons{{Text: v.T("返回", "Go back"), Href: v.link("progress")}})
 	return p
 }

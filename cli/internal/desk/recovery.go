@@ -11,7 +11,8 @@ import (
 )
 
 func showRecovery(v *visit) *page.Page {
-	codes := v.codeField(text("请照该单位盖章的遗失报告填写，每行一个。", "Copy them from the sealed reports of the loss, one on each line."))
+	codes := v.codeField(text("请照该单位盖章的遗失报告填写，每行一个。",
+		"Copy them from the sealed reports of the loss, one on each line."))
 	codes.Control = page.Lines
 	return &page.Page{
 		Title: v.T("重置遗失的密钥", "Recover lost keys"),
@@ -19,7 +20,8 @@ func showRecovery(v *visit) *page.Page {
 			"This revokes all keys of the account for good, and gives all rights to the new ones. The ministry signs too."),
 		Blocks: []page.Block{&page.Form{Buttons: v.continueButton(), Fields: []page.Field{
 			{Name: setupField, Control: page.Files, Label: v.T("密钥申请文件", "Key requests"),
-				Hint: v.T("每人一个。该单位的业务须几人签署，就至少需要几个。", "One for each person, and at least as many as must sign for the account.")},
+				Hint: v.T("每人一个。该单位的业务须几人签署，就至少需要几个。",
+					"One for each person, and at least as many as must sign for the account.")},
 			codes, {Name: "document", Label: v.T("依据文号", "Document number")},
 		}}},
 	}
@@ -40,7 +42,8 @@ func submitRecovery(v *visit) {
 	out, err := v.desk.client.GetParty(v.ctx, &api.GetPartyRequest{Id: o.Party})
 	v.fail(err)
 	if needed := v.keySigners(out.GetParty()); len(people) < needed { // the ledger says so only to the last signer
-		v.in.Fail(setupField, "该单位须有至少%v人的密钥申请。", "This account needs the key requests of at least %v people.", needed)
+		v.in.Fail(setupField, "该单位须有至少%v人的密钥申请。",
+			"This account needs the key requests of at least %v people.", needed)
 	}
 	v.propose(o)
 }

@@ -106,7 +106,8 @@ func TestStatementUsesNamesAndSums(t *testing.T) {
 		t.Errorf("the download has no transaction ID:\n%s", file)
 	}
 	for _, text := range []string{mainText(clerk.get("zh/account/statement").html), id.ReplaceAllString(file, "")} {
-		contains(t, text, "批准清缴申请", "2023年度，CEA22，10,000吨", "CEA23，3,500吨，共276,500.00元，每吨79.00元", "办理单位：", "交易持仓", "李伟")
+		contains(t, text, "批准清缴申请", "2023年度，CEA22，10,000吨",
+			"CEA23，3,500吨，共276,500.00元，每吨79.00元", "办理单位：", "交易持仓", "李伟")
 		if raw := regexp.MustCompile(`entity-\d|desk-|[0-9a-f]{64}|可用量|不可撤回`).FindString(text); raw != "" {
 			t.Errorf("the statement has %q:\n%s", raw, text)
 		}

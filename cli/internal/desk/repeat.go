@@ -41,7 +41,8 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 		if r := v.requestOf(&old); r == nil || !r.failed() {
 			return twin{old.ID, v.link("check/" + old.ID),
 				v.T("您已在%v签署过完全相同的业务。", "You signed exactly the same at %v.", tx.Instant(old.Signed.UnixMilli())),
-				v.T("可能是在另一个标签页中。再次签名会再登记一笔。", "That may have been in another tab. Signing again books it a second time.")}
+				v.T("可能是在另一个标签页中。再次签名会再登记一笔。",
+					"That may have been in another tab. Signing again books it a second time.")}
 		}
 	}
 	for _, r := range v.otherRequests(d) {
@@ -51,7 +52,8 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 				title = v.T("其中%v项已在另一笔业务中等待签署。", "Another request already has %v of these items.", n)
 			}
 			return twin{r.id.String(), v.requestLink(r), title,
-				v.T("已签名：%v。两笔都签齐后会登记两次。", "Signed by: %v. If both are completed, it is booked twice.", v.signersText(r))}
+				v.T("已签名：%v。两笔都签齐后会登记两次。",
+					"Signed by: %v. If both are completed, it is booked twice.", v.signersText(r))}
 		}
 	}
 	return twin{}

@@ -25,7 +25,8 @@ func showRequest(v *visit) *page.Page {
 		p.Add(&page.Message{Tone: page.Good, Title: v.T("文件中的签名已加入。", "The file's signatures were added.")})
 	}
 	if v.in.Values.Has("late") {
-		p.Lead = v.T("此业务在您打开页面后已经结束，本次操作没有生效。", "This ended while your page was open, so your last step changed nothing.")
+		p.Lead = v.T("此业务在您打开页面后已经结束，本次操作没有生效。",
+			"This ended while your page was open, so your last step changed nothing.")
 	}
 	f := &page.Form{Action: v.requestLink(r), Back: page.Link{Text: v.T("返回列表", "Back to the inbox"), Href: v.link("review")}}
 	if r.state == inbox.Open {
@@ -84,7 +85,8 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 	if r.untried() {
 		f.Fields = append(f.Fields, page.Field{Name: "unchecked", Control: page.Checkbox,
 			Label: v.T("所有人均已签名，不经试运行直接提交", "Everybody has signed: submit without a dry run"),
-			Hint:  v.T("如仍缺少签名，账本将拒绝，所有人须重新签署。", "If a signature is missing, it is rejected and everybody must sign again.")})
+			Hint: v.T("如仍缺少签名，账本将拒绝，所有人须重新签署。",
+				"If a signature is missing, it is rejected and everybody must sign again.")})
 	}
 	if r.complete() || r.untried() {
 		button("submit", "提交登记", "Submit")
@@ -105,8 +107,9 @@ func (v *visit) offerSteps(p *page.Page, f *page.Form, r *request) {
 func (v *visit) heldMessage(no *tx.Rejection, operations []tx.Operation) *page.Message {
 	m := v.explainRejection(no, operations)
 	m.Tone, m.Title = page.Waiting, v.T("账本暂不受理：%v", "Refused for now: %v", m.Title)
-	m.Lines = slices.Insert(m.Lines, 0, v.T("签名保留至签署期限。原因消除后，请在“复核与会签”中提交，无须重新签名。",
-		"Signatures are kept until the deadline. Once the cause is gone, submit it from the inbox. Nobody signs again."))
+	m.Lines = slices.Insert(m.Lines, 0,
+		v.T("签名保留至签署期限。原因消除后，请在“复核与会签”中提交，无须重新签名。",
+			"Signatures are kept until the deadline. Once the cause is gone, submit it from the inbox. Nobody signs again."))
 	return m
 }
 
@@ -188,7 +191,8 @@ func (v *visit) changed(r *request, err error) bool {
 	} else if err != nil {
 		_, m := v.explainError(err)
 		v.report = append(v.report, m)
-		v.in.Fail("", "文件服务未确认此操作。重复操作不会有副作用。", "The document service has not confirmed this. It is safe to repeat.")
+		v.in.Fail("", "文件服务未确认此操作。重复操作不会有副作用。",
+			"The document service has not confirmed this. It is safe to repeat.")
 	}
 	return err == nil
 }
@@ -231,7 +235,8 @@ func (v *visit) bookRequest(r *request) {
 	case !errors.Is(err, draft.ErrNotReady):
 		v.fail(err)
 	case d.Route == draft.Unchecked:
-		v.in.Fail("unchecked", "没有提交。如所有人均已签名，请勾选此项。", "Nothing was submitted. Tick this box if everybody has signed.")
+		v.in.Fail("unchecked", "没有提交。如所有人均已签名，请勾选此项。",
+			"Nothing was submitted. Tick this box if everybody has signed.")
 	default:
 		v.in.Fail("", "没有提交，签名仍然保留：%v", "Nothing was submitted, and the signatures are kept: %v",
 			v.explainRejection(cmp.Or(d.Refusal, d.Obstacle), d.Operations()).Title)

@@ -42,13 +42,15 @@ func showReturn(v *visit) *page.Page {
 		v.redirect(v.requestLink(r))
 		return nil
 	}
-	p := &page.Page{Title: v.T("退回此业务", "Return this request"), Lead: v.T("退回后不能恢复。发起人会在首页看到理由，可修改后重新发起。",
-		"This is final. The sender sees your reason on the home page, and can send a corrected request.")}
+	p := &page.Page{Title: v.T("退回此业务", "Return this request"),
+		Lead: v.T("退回后不能恢复。发起人会在首页看到理由，可修改后重新发起。",
+			"This is final. The sender sees your reason on the home page, and can send a corrected request.")}
 	if len(r.content.Parts) > 0 {
 		p.Caption = strings.Join([]string{v.requestTitle(r), v.concerned(r), v.requestSum(r)}, " · ")
 	}
 	if r.prepared != nil && v.keyHas(tx.RightPrepare) {
-		p.Add(page.Paragraph(v.T("下一步请签名，从账本上撤回该制单。", "On the next page you sign its withdrawal from the ledger.")))
+		p.Add(page.Paragraph(v.T("下一步请签名，从账本上撤回该制单。",
+			"On the next page you sign its withdrawal from the ledger.")))
 	}
 	p.Add(&page.Form{
 		Action: v.returnLink(r).Href, Back: page.Link{Text: v.T("取消", "Cancel"), Href: v.requestLink(r)},
@@ -64,7 +66,8 @@ func submitReturn(v *visit) {
 	reason, err := parse.Paragraph(strings.Join(strings.Fields(v.in.Values.Get("reason")), " "))
 	switch {
 	case len(v.in.Values.Get("reason")) > inbox.MaxTextBytes:
-		v.in.Fail("reason", "理由过长，请缩短至330个汉字以内。", "The reason is too long. Shorten it to 1,000 letters, or 330 Chinese characters.")
+		v.in.Fail("reason", "理由过长，请缩短至330个汉字以内。",
+			"The reason is too long. Shorten it to 1,000 letters, or 330 Chinese characters.")
 	case err != nil:
 		v.in.Fail("reason", "理由含有无法显示的字符，请删除。", "The reason has a character that cannot be shown. Remove it.")
 	case reason == "":

@@ -61,7 +61,8 @@ func (v *visit) limitFields(l *tx.KeyLimit) []page.Field {
 		limitField(v, "Tonnes", l.GetTonnes()), limitField(v, "Amount", l.GetAmount()),
 		limitField(v, "DayTonnes", l.GetDayTonnes()), limitField(v, "DayAmount", l.GetDayAmount()),
 	}
-	fields[0].Hint = v.T("超出任一限额须由第二人签署。不填表示不限。", "Above any of these limits, a second person signs. An empty field means no limit.")
+	fields[0].Hint = v.T("超出任一限额须由第二人签署。不填表示不限。",
+		"Above any of these limits, a second person signs. An empty field means no limit.")
 	return fields
 }
 

@@ -29,7 +29,8 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 			m.Tone, m.Lines = page.Waiting, append(m.Lines, v.T("文件服务暂时不可用，无法核实此业务是否已被退回或撤回。",
 				"The inbox is unavailable, so the desk cannot tell whether this was returned or withdrawn."))
 		} else if from.inboxDown {
-			m.Lines = append(m.Lines, v.T("文件服务暂时不可用，因此改用此方式。", "It goes this way because the inbox is unavailable."))
+			m.Lines = append(m.Lines,
+				v.T("文件服务暂时不可用，因此改用此方式。", "It goes this way because the inbox is unavailable."))
 		}
 		return m
 	case d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle):
@@ -148,7 +149,8 @@ func submitDraft(v *visit) {
 
 // describeCirculating shows a draft that is signed and waits for others.
 func (v *visit) describeCirculating(p *page.Page, d *draft.Draft) {
-	m := &page.Message{Tone: page.Waiting, Title: v.T("您已签名，但业务尚未登记。", "You have signed, but nothing is booked yet.")}
+	m := &page.Message{Tone: page.Waiting,
+		Title: v.T("您已签名，但业务尚未登记。", "You have signed, but nothing is booked yet.")}
 	download := page.Link{Text: v.T("下载会签文件", "Download the file"), Href: v.link("check/" + d.ID + "/file"), Primary: !d.Inbox}
 	dismiss := page.Button{Label: v.T("不再提醒", "Dismiss"), Value: "dismiss", Secondary: true}
 	onward := page.Buttons{{Text: v.T("查看进度", "See its progress"), Href: v.link(requestPath(d.RequestID()))},
@@ -168,7 +170,8 @@ func (v *visit) describeCirculating(p *page.Page, d *draft.Draft) {
 	case d.Failure != nil:
 		_, cause := v.explainError(d.Failure)
 		p.Title = v.T("签名已保存", "Your signature is stored")
-		m.Lines = []string{v.T("如已签齐，请稍后在“复核与会签”中提交。", "If it was the last one, submit the request from the inbox later.")}
+		m.Lines = []string{v.T("如已签齐，请稍后在“复核与会签”中提交。",
+			"If it was the last one, submit the request from the inbox later.")}
 		p.Add(m, cause, onward)
 	case d.Inbox && d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle):
 		p.Title = v.T("签名已保存", "Your signature is stored")

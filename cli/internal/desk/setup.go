@@ -145,16 +145,18 @@ func (s *Server) showPurposes(v *visit) *page.Page {
 		return page.Task{Link: page.Link{Text: v.Show(title), Href: v.link("setup/" + path)}, Detail: v.Show(detail)}
 	}
 	p := v.setupPage("网络文件已载入", "The network is loaded")
-	p.Add(v.networkFacts(&step.Founding, step.Network), &page.Tasks{Title: v.T("您要办理什么？", "What do you want to do?"), Items: []page.Task{
-		choice("key/apply", text("申请开户", "Apply for an account"),
-			text("本单位还没有账户。请备好营业执照。", "Your company has none yet. Have its business licence at hand.")),
-		choice("key/join", text("加入本单位的账户", "Join an existing account"),
-			text("创建本人的密钥，再由同事添加。", "You create your own key, and a colleague adds it.")),
-		choice("import", text("使用已有的密钥文件", "Use a key file that I have"),
-			text("该密钥已在账本上登记。", "The key is already on the ledger.")),
-		choice("key/replace", text("报告密钥遗失", "Report a lost key"),
-			text("创建新密钥，由同事或注册登记机构换下旧密钥。", "You create a new key. A colleague or the registry puts it in place of the old one.")),
-	}})
+	p.Add(v.networkFacts(&step.Founding, step.Network), &page.Tasks{Title: v.T("您要办理什么？", "What do you want to do?"),
+		Items: []page.Task{
+			choice("key/apply", text("申请开户", "Apply for an account"),
+				text("本单位还没有账户。请备好营业执照。", "Your company has none yet. Have its business licence at hand.")),
+			choice("key/join", text("加入本单位的账户", "Join an existing account"),
+				text("创建本人的密钥，再由同事添加。", "You create your own key, and a colleague adds it.")),
+			choice("import", text("使用已有的密钥文件", "Use a key file that I have"),
+				text("该密钥已在账本上登记。", "The key is already on the ledger.")),
+			choice("key/replace", text("报告密钥遗失", "Report a lost key"),
+				text("创建新密钥，由同事或注册登记机构换下旧密钥。",
+					"You create a new key. A colleague or the registry puts it in place of the old one.")),
+		}})
 	return p
 }
 

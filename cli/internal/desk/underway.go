@@ -30,7 +30,8 @@ func (a *agenda) begun(operation string, pairs ...any) bool {
 // addBegun lists a task that somebody has begun. It keeps its deadline, but no longer leads to a new form.
 func (v *visit) addBegun(a *agenda, t page.Task) {
 	t.Text, t.Href = v.T("办理中：%v", "Under way: %v", t.Text), v.link("review")
-	t.Detail = v.T("已经发起，办结后生效，无须重复办理。", "This has been started, and takes effect once it is completed. Do not enter it again.")
+	t.Detail = v.T("已经发起，办结后生效，无须重复办理。",
+		"This has been started, and takes effect once it is completed. Do not enter it again.")
 	v.addWaiting(a, t, text("尚未办结", "Not completed yet"), askSigners)
 }
 

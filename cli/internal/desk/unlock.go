@@ -56,12 +56,14 @@ func (s *Server) showUnlock(v *visit) *page.Page {
 	}
 	p := &page.Page{Title: v.T("工作台已锁定", "The desk is locked")}
 	if v.in.Values.Has("unsent") {
-		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("刚才的表单没有提交，也没有签署任何内容。请解锁后重新提交。",
-			"Your form was not sent, and nothing was signed. Unlock the desk and send it again.")})
+		p.Add(&page.Message{Tone: page.Waiting,
+			Title: v.T("刚才的表单没有提交，也没有签署任何内容。请解锁后重新提交。",
+				"Your form was not sent, and nothing was signed. Unlock the desk and send it again.")})
 	}
 	if damaged != nil {
 		p.Add(&page.Message{Tone: page.Bad, Lines: []string{damaged.Error()},
-			Title: v.T("无法读取一把密钥的设置。请从备份恢复。", "The settings of a key cannot be read. Restore it from its backup.")})
+			Title: v.T("无法读取一把密钥的设置。请从备份恢复。",
+				"The settings of a key cannot be read. Restore it from its backup.")})
 	}
 	f := &page.Form{Buttons: []page.Button{{Label: v.T("解锁", "Unlock")}}}
 	switch {
@@ -70,7 +72,8 @@ func (s *Server) showUnlock(v *visit) *page.Page {
 		f.Fields = []page.Field{v.profileField(profiles), v.passphraseField(v.T("口令", "Passphrase"))}
 		p.Add(f)
 	case s.started.onDevice():
-		p.Add(page.Paragraph(v.T("请连接签名设备。解锁时它会签名一次。", "Connect your signing device. It signs once to unlock the desk.")), f)
+		p.Add(page.Paragraph(v.T("请连接签名设备。解锁时它会签名一次。",
+			"Connect your signing device. It signs once to unlock the desk.")), f)
 	case v.r.Method == http.MethodPost:
 		p.Lead = v.T("新地址已显示在启动工作台的窗口中。", "The window in which the desk was started now shows a new address.")
 	default:
@@ -81,7 +84,8 @@ func (s *Server) showUnlock(v *visit) *page.Page {
 	}
 	if s.started.Home != "" {
 		p.Add(&page.Directory{Title: v.T("其他情况", "Other options"), Links: []page.Link{
-			{Text: v.T("忘记口令或遗失密钥", "I forgot my passphrase, or lost my key"), Href: v.link("setup/key/replace", storedNetwork, 1)},
+			{Text: v.T("忘记口令或遗失密钥", "I forgot my passphrase, or lost my key"),
+				Href: v.link("setup/key/replace", storedNetwork, 1)},
 			{Text: v.T("添加另一把密钥，或从备份恢复", "Set up another key, or restore a backup"), Href: v.link("setup")},
 		}})
 	}

@@ -34,7 +34,7 @@ const (
 )
 
 // Network has the values of the connection flags. Files are kept byte for byte, because their hashes matter.
-// There is no equivalent of --insecure.
+// It cannot turn TLS off.
 type Network struct {
 	API       []string `json:"api"`
 	Documents []string `json:"documents,omitempty"`

@@ -93,9 +93,10 @@ func (a *Attachments) Digest(name string) (none tx.FileDigest, _ error) {
 	files, quoted := a.candidates(name), parse.Quote(name)
 	switch {
 	case len(files) == 0 && a.deeper(name) != "":
-		return none, bilingual.Errorf("未附上文件%s，但有%s：所选文件夹可能层级过高。请选择该路径起始的文件夹，或在表格中补全路径",
-			"the file %s was not attached, but %s was: the folder may be too high up. "+
-				"Choose the one in which the path starts, or complete the path in the spreadsheet", quoted, a.deeper(name))
+		return none,
+			bilingual.Errorf("未附上文件%s，但有%s：所选文件夹可能层级过高。请选择该路径起始的文件夹，或在表格中补全路径",
+				"the file %s was not attached, but %s was: the folder may be too high up. "+
+					"Choose the one in which the path starts, or complete the path in the spreadsheet", quoted, a.deeper(name))
 	case len(files) == 0 && strings.Contains(name, "/"):
 		return none, bilingual.Errorf("未附上文件%s：带目录的文件不能单独选择，请选择包含表格和该文件的文件夹",
 			"the file %s was not attached: for a path with directories, choose the folder that has the spreadsheet and the file", quoted)

@@ -21,7 +21,8 @@ var answers = map[string][2]page.Text{
 	"Returned":           {text("退回项目文件", "Return the file"), text("通过登记审核", "Pass the review")},
 	"Withdrawal":         {text("出金", "Withdrawal"), text("入金", "Deposit")},
 	"Revoked": {
-		text("登记处理决定已撤销", "Record the decision as revoked"), text("登记处理决定已履行", "Record the decision as fulfilled"),
+		text("登记处理决定已撤销", "Record the decision as revoked"),
+		text("登记处理决定已履行", "Record the decision as fulfilled"),
 	},
 }
 

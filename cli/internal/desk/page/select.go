@@ -175,8 +175,9 @@ func sortCells[T any](items []T, cell func(T) Cell, descending bool) {
 
 var (
 	// placeReadings replaces characters that place names read unusually by homophones with a single reading.
-	placeReadings = strings.NewReplacer("重庆", "崇庆", "长", "常", "厦门", "夏门", "西藏", "西葬", "沈", "审", "蚌埠", "泵埠", "六安", "陆安")
-	numberInText  = regexp.MustCompile(`\d+(,\d{3})*(\.\d+)?`)
+	placeReadings = strings.NewReplacer("重庆", "崇庆", "长", "常", "厦门",
+		"夏门", "西藏", "西葬", "沈", "审", "蚌埠", "泵埠", "六安", "陆安")
+	numberInText = regexp.MustCompile(`\d+(,\d{3})*(\.\d+)?`)
 )
 
 // sortText prefixes each number with its count of digits, so that "No. 9" comes before "No. 10".

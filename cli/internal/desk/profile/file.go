@@ -75,7 +75,8 @@ func Decode(content []byte, formats ...string) (*File, error) {
 	case !wanted && known:
 		return nil, bilingual.Errorf("这是%v", "this is %v", name)
 	case !wanted && strings.HasPrefix(f.Format, "carbonledger-"):
-		return nil, bilingual.Errorf("此文件另有用途，或须用更新版本的程序打开", "the file is for something else, or needs a newer program")
+		return nil, bilingual.Errorf("此文件另有用途，或须用更新版本的程序打开",
+			"the file is for something else, or needs a newer program")
 	}
 	return nil, bilingual.Errorf("文件已损坏，或不是所需的文件", "the file is damaged, or of another kind")
 }

@@ -42,7 +42,8 @@ func (r *Reader) accepted(s scope, names string) string {
 var identifier = regexp.MustCompile(`\w+`)
 
 var grids = map[string]string{
-	"north": "华北", "northeast": "东北", "east": "华东", "central": "华中", "northwest": "西北", "south": "南方", "southwest": "西南",
+	"north": "华北", "northeast": "东北", "east": "华东", "central": "华中",
+	"northwest": "西北", "south": "南方", "southwest": "西南",
 }
 
 var factWords = map[string]string{
@@ -120,7 +121,8 @@ var inputs = map[string]page.Text{
 
 // moreUnits are the terms of the methodologies' units.
 var moreUnits = map[string]string{
-	"km": "千米", "m2": "平方米", "m3": "立方米", "ha": "公顷", "tCO2e": "吨二氧化碳当量", "tH2": "吨氢", "years": "年", "months": "个月",
+	"km": "千米", "m2": "平方米", "m3": "立方米", "ha": "公顷",
+	"tCO2e": "吨二氧化碳当量", "tH2": "吨氢", "years": "年", "months": "个月",
 }
 
 func (r *Reader) withUnit(value, unit string) string {

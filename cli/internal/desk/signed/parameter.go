@@ -45,7 +45,8 @@ var settingWord = regexp.MustCompile(`[a-z]+(-[a-z0-9]+)*`)
 
 var settings = map[string]string{
 	"on": "开启", "off": "关闭", "none": "无", "any": "不限", "own": "当年", "exchange": "交易机构", "ledger": "账本",
-	"refuse": "拒绝", "watch": "监控", "stand": "保留", "pledge": "质押优先", "duty": "清缴优先", "calendar-month": "上一自然月",
+	"refuse": "拒绝", "watch": "监控", "stand": "保留", "pledge": "质押优先",
+	"duty": "清缴优先", "calendar-month": "上一自然月",
 	"current-first": "当年配额优先", "oldest-first": "最早配额优先", "until-deadline": "截止日前一个月",
 }
 

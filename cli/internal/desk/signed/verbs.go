@@ -147,13 +147,19 @@ var verbs = map[string]page.Text{
 
 // meanings say what an operation does beyond its verb and its fields.
 var meanings = map[string]page.Text{
-	"RevokeKey":       text("该密钥将立即失效，不能再签名或查询。", "The key stops working at once, for signing and for reading."),
-	"RecoverKeys":     text("下列密钥将取代该账户现有的全部密钥。", "These keys replace all present keys of the account."),
-	"SetKeyLimit":     text("限额适用于此人的全部密钥；超出时须另一人签署。", "Above a limit, a second person must sign."),
-	"MergeAccounts":   text("全部持仓、资金和义务转入存续单位。", "All holdings, money and duties pass to the company that continues."),
-	"ForceSurrender":  text("以代持及自有配额清缴，至应清缴量为止。", "The company's allowances are surrendered, up to what is due."),
+	"RevokeKey": text("该密钥将立即失效，不能再签名或查询。",
+		"The key stops working at once, for signing and for reading."),
+	"RecoverKeys": text("下列密钥将取代该账户现有的全部密钥。", "These keys replace all present keys of the account."),
+	"SetKeyLimit": text("限额适用于此人的全部密钥；超出时须另一人签署。",
+		"Above a limit, a second person must sign."),
+	"MergeAccounts": text("全部持仓、资金和义务转入存续单位。",
+		"All holdings, money and duties pass to the company that continues."),
+	"ForceSurrender": text("以代持及自有配额清缴，至应清缴量为止。",
+		"The company's allowances are surrendered, up to what is due."),
 	"RecordDeduction": text("欠缴量将从以后的配额中核减。", "What was not surrendered is taken from a later allocation."),
-	"Refound":         text("仅保留下列位置之前的历史，其后的记录将丢失。", "History is kept up to the point below. Later records are lost."),
+	"Refound": text("仅保留下列位置之前的历史，其后的记录将丢失。",
+		"History is kept up to the point below. Later records are lost."),
 
-	"ConfirmVerification": text("核查结果将生效并公开，据以确定应清缴量。", "The result becomes binding and public, and sets the obligation."),
+	"ConfirmVerification": text("核查结果将生效并公开，据以确定应清缴量。",
+		"The result becomes binding and public, and sets the obligation."),
 }
