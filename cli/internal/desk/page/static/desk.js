@@ -81,8 +81,9 @@ function watchLock(cover) {
   const check = async () => {
     const request = fetch(url, used ? { redirect: 'manual' } : background);
     used = false;
-    const now = await request.then(response => response.ok ? response.text() : '', () => '');
-    if (now === holder || edited && !now) cover.toggleAttribute('open', !now);
+    // A request also fails when the person leaves the page, which a reload would interrupt.
+    const now = await request.then(response => response.ok ? response.text() : '').catch(() => null);
+    if (now === holder || now === null || edited && !now) cover.toggleAttribute('open', !now);
     else location.replace(location.pathname + location.search);
   };
   setInterval(check, pause.hidden);
