@@ -306,12 +306,11 @@ func (m *CheckedMonth) addRefusal(s *sheet, no *edition.Refusal) {
 
 // addRule puts a broken rule beside the value that it is about, or beside those that its formula names.
 func (m *CheckedMonth) addRule(rule *tx.EditionRule, at, detail string) {
-	names := formulapath.In(rule.GetWhen() + " " + rule.GetHolds())
-	m.attach(RuleResult{rule.GetSeverity(), rule.GetEnglish(), rule.GetChinese(), detail}, func(path string) bool {
-		return path == at || slices.ContainsFunc(names, func(name string) bool {
-			return path == strings.TrimPrefix(at+"."+strings.TrimSuffix(name, "_"), ".")
-		})
-	})
+	paths := map[string]bool{at: true}
+	for _, name := range formulapath.In(rule.GetWhen() + " " + rule.GetHolds()) {
+		paths[strings.TrimPrefix(at+"."+strings.TrimSuffix(name, "_"), ".")] = true
+	}
+	m.attach(RuleResult{rule.GetSeverity(), rule.GetEnglish(), rule.GetChinese(), detail}, func(path string) bool { return paths[path] })
 }
 
 func (m *CheckedMonth) attach(result RuleResult, concerns func(path string) bool) {
