@@ -1,11 +1,18 @@
 package desk
 
 import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"math"
 	"slices"
+	"time"
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/node/api"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -13,6 +20,8 @@ import (
 type twin struct {
 	// id is empty if there is none.
 	id, href, title, detail string
+	// unchecked is set if the bookings could not be read.
+	unchecked bool
 }
 
 // belongsTo reports whether a draft creates, signs or approves a request.
@@ -27,7 +36,7 @@ func (v *visit) otherRequests(d *draft.Draft) []*request {
 	})
 }
 
-// twinOf finds the same action among those that this desk has signed, or else among the party's open requests.
+// twinOf finds the same action among those that this desk has signed, the party's open requests, or its bookings.
 func (v *visit) twinOf(d *draft.Draft) twin {
 	defer v.tolerate()() // a key that cannot read can still sign
 	entered := originOf(d).entered
@@ -39,9 +48,9 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 			continue
 		}
 		if r := v.requestOf(&old); r == nil || !r.failed() {
-			return twin{old.ID, v.link("check/" + old.ID),
-				v.T("您已在%v签署过完全相同的业务。", "You signed exactly the same at %v.", tx.Instant(old.Signed.UnixMilli())),
-				v.T("可能是在另一个标签页中。再次签名会再登记一笔。",
+			return twin{id: old.ID, href: v.link("check/" + old.ID),
+				title: v.T("您已在%v签署过完全相同的业务。", "You signed exactly the same at %v.", tx.Instant(old.Signed.UnixMilli())),
+				detail: v.T("可能是在另一个标签页中。再次签名会再登记一笔。",
 					"That may have been in another tab. Signing again books it a second time.")}
 		}
 	}
@@ -51,12 +60,70 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 			if n < len(asked) {
 				title = v.T("其中%v项已在另一笔业务中等待签署。", "Another request already has %v of these items.", n)
 			}
-			return twin{r.id.String(), v.requestLink(r), title,
-				v.T("已签名：%v。两笔都签齐后会登记两次。",
+			return twin{id: r.id.String(), href: v.requestLink(r), title: title,
+				detail: v.T("已签名：%v。两笔都签齐后会登记两次。",
 					"Signed by: %v. If both are completed, it is booked twice.", v.signersText(r))}
 		}
 	}
-	return twin{}
+	return v.bookedTwin(d, asked)
+}
+
+// How far back an action is compared with the account's statement. Four days span a weekend.
+const (
+	recentEntries = 200
+	recentDays    = 4
+)
+
+// bookedTwin finds the latest booking with an item of a draft: a colleague's, a command's, or one from before a restart.
+// It leaves out actions without tonnes or money, such as a reconciliation, which are often repeated on purpose.
+func (v *visit) bookedTwin(d *draft.Draft, asked intent) (t twin) {
+	if !slices.ContainsFunc(v.addUp(effective(d)), func(sum *total) bool { return sum.tonnes.Sign() != 0 || sum.money.Sign() != 0 }) {
+		return t
+	}
+	skipped := []draft.Draft{*d}
+	if _, order := listedOrderOf(principal(effective(d))); order {
+		skipped = append(skipped, v.desk.drafts.Signed()...) // they were compared with their limits, which a booking may lack
+	}
+	err := v.eachRecentEvent(func(e *api.Event) {
+		if !e.Accepted || e.GetReceipt().GetParty() != d.Parts[0].Body.Party {
+			return
+		}
+		done := slices.DeleteFunc(e.Operations, func(op tx.Operation) bool { return isApproval(op) || rule.For(&op) == nil })
+		n := asked.shared(intentOf(done, entry{}))
+		if n == 0 || slices.ContainsFunc(skipped, func(own draft.Draft) bool {
+			return slices.ContainsFunc(own.Parts, func(p draft.Part) bool { return bytes.Equal(p.ID[:], e.Id) })
+		}) {
+			return
+		}
+		t = twin{id: hex.EncodeToString(e.Id),
+			title:  v.T("相同的业务已于%v登记。", "The same action was already booked at %v.", e.Time),
+			detail: v.T("可能是同事办理的。再次签名可能重复登记。", "A colleague may have done it. Signing can book it a second time.")}
+		if v.is(holders...) {
+			t.href = v.link("account/statement", "from", e.Time.Day())
+		}
+		if n < len(asked) {
+			t.title = v.T("其中至少%v项已于%v登记。", "At least %v of these items were already booked at %v.", n, e.Time)
+		}
+	})
+	t.unchecked = err != nil
+	return t
+}
+
+// eachRecentEvent reads the end of the own statement, oldest first, in a share of the page's time.
+func (v *visit) eachRecentEvent(f func(*api.Event)) error {
+	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/time.Duration(briefly))
+	defer cancel()
+	out, err := v.desk.client.ListStatement(ctx, &api.ListStatementRequest{Party: v.self.Id, After: math.MaxUint64})
+	if err != nil {
+		return err
+	}
+	in := &api.EventsRequest{Party: v.self.Id, After: out.Size_ - min(out.Size_, recentEntries), Once: true}
+	return v.desk.client.EachEvent(ctx, in, func(e *api.Event) error {
+		if time.Duration(v.head.Time-e.Time)*time.Millisecond < recentDays*24*time.Hour {
+			f(e)
+		}
+		return nil
+	})
 }
 
 // repeats reports whether a draft has a twin that the signer has not confirmed.
@@ -72,15 +139,18 @@ func (v *visit) repeats(d *draft.Draft) bool {
 func (v *visit) addRepetition(p *page.Page, sign *page.Form, d *draft.Draft) {
 	t := v.twinOf(d)
 	if p.Blocks = append(v.conflicts(d), p.Blocks...); t.id != "" {
-		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{Tone: page.Bad, Title: t.title, Lines: []string{t.detail},
-			Links: []page.Link{{Text: v.T("查看上一笔", "See the earlier one"), Href: t.href}}}))
+		m := &page.Message{Tone: page.Bad, Title: t.title, Lines: []string{t.detail}}
+		if t.href != "" {
+			m.Links = []page.Link{{Text: v.T("查看上一笔", "See the earlier one"), Href: t.href}}
+		}
+		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(m))
 		sign.Fields = append(sign.Fields,
 			page.Field{Name: "twin", Control: page.Hidden, Value: t.id},
 			page.Field{Name: "again", Control: page.Checkbox, Label: v.T("我确实要再办理一笔", "I do want to book it a second time")})
-	} else if v.requests(briefly).failure != nil {
+	} else if t.unchecked || v.requests(briefly).failure != nil {
 		p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{Tone: page.Waiting,
 			Title: v.T("无法核对同事是否已发起相同的业务。", "The desk cannot check whether a colleague has already started this."),
-			Lines: []string{v.T("暂时无法读取待签业务。请先向同事确认，以免重复登记。",
-				"The inbox cannot be read at the moment. Ask your colleagues first, so that it is not booked twice.")}}))
+			Lines: []string{v.T("无法读取待签业务或账户流水。请先向同事确认，以免重复登记。",
+				"The inbox or the statement cannot be read. Ask your colleagues first, so that it is not booked twice.")}}))
 	}
 }

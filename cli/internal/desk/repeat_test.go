@@ -1,9 +1,11 @@
 package desk_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
+	"carbonledger/cli/clitest"
 	"carbonledger/tx"
 )
 
@@ -39,4 +41,33 @@ func TestRepeatedActionOfAColleague(t *testing.T) {
 		o.person("entity-2").sign("en/market", "instrument", "CEA23", "side", "sell", "tonnes", "400", "price", "78.90")
 		contains(t, second.propose("en/market", purchase...).text(), "already waits for signatures")
 	}
+}
+
+func TestRepeatOfWhatIsBooked(t *testing.T) {
+	t.Parallel()
+	const warning = "already booked"
+	for _, version := range []uint32{1, 3} {
+		n := wrap(t, clitest.NewSoloOn(t, version))
+		n.run("bank deposit --to entity-1 --yuan 500")
+		clerk := n.person("bank")
+		contains(t, clerk.sign(depositForm, depositOf500...).text(), warning, "Nothing was signed")
+		clerk.doesNotSee(clerk.propose(depositForm, "Party", "entity-2", "Amount", "500"), warning)
+	}
+
+	o := twoTraders(t)
+	o.person("entity-1").sign("en/market", purchase...)
+	for _, name := range []string{"entity-1", "entity-1+li"} { // after a restart, and a colleague
+		p := o.person(name)
+		check := p.propose("en/market", purchase...)
+		contains(t, p.post(check.path).text(), warning, "Nothing was signed")
+		id := regexp.MustCompile(`name="twin" value="(\w+)"`).FindStringSubmatch(check.html)[1]
+		contains(t, p.post(check.path, "again", "yes", "twin", id).text(), "Receipt")
+	}
+
+	o.person("bank").sign(depositForm, depositOf500...)
+	contains(t, o.person("bank-2").approveAll().text(), "Receipt")
+	clerk := o.person("bank")
+	contains(t, clerk.propose(depositForm, depositOf500...).text(), warning)
+	o.run("timekeeper clock set 2024-01-10T09:00:00+08:00")
+	clerk.doesNotSee(clerk.propose(depositForm, depositOf500...), warning)
 }
