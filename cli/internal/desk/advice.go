@@ -260,7 +260,7 @@ func (v *visit) reminderText(company *tx.Party, year tx.Year) string {
 
 // buyLink leads to an order in the usable vintage of which others offer most. It avoids those that are not traded.
 func (v *visit) buyLink(p *position, tonnes tx.Tonnes) page.Link {
-	instrument, most, own := "", tx.Tonnes(-1), v.ownOrders()
+	instrument, most, own := "", tx.Tonnes(-1), v.openOrders()
 	for _, l := range slices.Backward(v.instruments()) {
 		if !p.Accepts(l.Vintage) || l.From > v.head.Day {
 			continue

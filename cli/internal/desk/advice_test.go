@@ -87,6 +87,10 @@ func TestAdviceWithATypedAllocation(t *testing.T) {
 	clerk.advised("Buy 3,000 t, Buy 1,000 t", "CEA23 that were allocated in excess")
 	n.run("entity-1 application withdraw S-1")
 	clerk.advised("Buy 4,000 t", "Hand back 1,000 t of CEA23", "Surrender 6,000 t", "1,000 t allocated in excess")
+
+	// Purchases arrive in the trading holding, from which the ledger takes nothing back.
+	n.run("entity-1 holding move --instrument CEA23 --tonnes 6,500 --to trading")
+	contains(t, clerk.sign(clerk.addressWith(clerk.get("en/"), "RepayReceivable")).text(), "Receipt Booked")
 }
 
 // busyCompany is shortFirm with something of every kind on its way.
@@ -146,6 +150,9 @@ func TestAdviceCountsACarryOver(t *testing.T) {
 	clerk.advised("Buy 2,000 t", "10,000 t that you can carry over", "Due 2026-06-10")
 	n.run("entity-1 carryover apply --instrument CEA23 --tonnes 4,000 --application J")
 	clerk.advised("Buy 2,000 t", "4,000 t being carried over", "6,000 t that you can carry over")
+	registry := n.person("registry")
+	pick := regexp.MustCompile(`name="pick" value="([^"]+)"`).FindStringSubmatch(registry.get("en/applications").html)[1]
+	contains(t, registry.propose("en/applications", "do", "approve", "pick", pick).text(), "15,000 t 11,000 t", "38,000 t 42,000 t")
 }
 
 func TestAdviceInABrowser(t *testing.T) {

@@ -238,12 +238,7 @@ func (v *visit) expectedRows(province string, o *tx.DrawTable) []page.Block {
 		}
 		return []page.Block{t, note}
 	}
-	e, points := v.edition(o.Year), map[tx.Sector]string{}
-	fixed, err := v.emissions().ListBalancePoints(v.ctx, &emissions.ListBalancePointsRequest{Year: o.Year})
-	v.fail(err)
-	for _, p := range fixed.GetPoints() {
-		points[p.Sector] = p.Point
-	}
+	e, points := v.edition(o.Year), v.balancePoints(o.Year)
 	results := list(v, func(cursor string) ([]tx.VerificationReport, api.Page, error) {
 		out, err := v.emissions().ListEmissionResults(v.ctx, &emissions.ListEmissionResultsRequest{Year: o.Year, Cursor: cursor})
 		return out.GetResults(), out.GetPage(), err
@@ -261,4 +256,15 @@ func (v *visit) expectedRows(province string, o *tx.DrawTable) []page.Block {
 		}
 	}
 	return []page.Block{t, note}
+}
+
+func (v *visit) balancePoints(year tx.Year) map[tx.Sector]string {
+	points := map[tx.Sector]string{}
+	for _, b := range list(v, func(cursor string) ([]tx.BalancePoint, api.Page, error) {
+		out, err := v.emissions().ListBalancePoints(v.ctx, &emissions.ListBalancePointsRequest{Year: year, Cursor: cursor})
+		return out.GetPoints(), out.GetPage(), err
+	}) {
+		points[b.Sector] = b.Point
+	}
+	return points
 }

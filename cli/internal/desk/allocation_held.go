@@ -3,8 +3,10 @@ package desk
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
+	"sync"
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
@@ -37,28 +39,41 @@ func (c *custody) forAll(vintage tx.Year) bool {
 
 // untilCovered reports whether a company's allowances stay at the province until their year's obligation is covered.
 func (c *custody) untilCovered(company string, vintage tx.Year) bool {
-	sectors, _ := rule.ParseSectors(c.parameters["allocation.verified."+rule.YearName(vintage)])
-	own := c.v.account(company).sectors
-	return c.v.head.ProtocolVersion > 1 && len(own) > 0 &&
-		!slices.ContainsFunc(own, func(s any) bool { return !slices.Contains(sectors, s.(tx.Sector)) })
+	return c.v.head.ProtocolVersion > 1 && allocatedAsVerified(c.parameters, vintage, c.v.account(company).sectors)
+}
+
+// allocatedAsVerified reports whether a company with these sectors receives exactly its verified emissions.
+func allocatedAsVerified(parameters map[string]string, year tx.Year, own []any) bool {
+	sectors, _ := rule.ParseSectors(parameters["allocation.verified."+rule.YearName(year)])
+	return len(own) > 0 && !slices.ContainsFunc(own, func(s any) bool { return !slices.Contains(sectors, s.(tx.Sector)) })
 }
 
 func (c *custody) required(company string, vintage tx.Year) bool {
 	return c.forAll(vintage) || c.untilCovered(company, vintage)
 }
 
-// heldBy returns the allocations of which a province's account has a part. The API has no list of them, so this makes
-// one query for each company and each vintage in that account.
+// heldBy returns the allocations of which a province's account has a part.
 func (v *visit) heldBy(province string) []tx.Allocation {
+	return v.heldFor(province, sync.OnceValue(func() (companies []string) {
+		for _, p := range v.parties() {
+			if p.Role == tx.KeyEmittingEntity && p.Region == province && p.ClosedHeight == 0 {
+				companies = append(companies, p.Id)
+			}
+		}
+		return companies
+	}))
+}
+
+// heldFor is heldBy for some companies. The API has no list of allocations, so this makes one query for each company
+// and each vintage in the province's account.
+func (v *visit) heldFor(province string, companies func() []string) []tx.Allocation {
 	var all []tx.Allocation
 	for _, h := range v.holdings(province) {
 		if h.RegistryAvailable == 0 {
 			continue
 		}
-		for _, p := range v.parties() {
-			if p.Role == tx.KeyEmittingEntity && p.Region == province && p.ClosedHeight == 0 {
-				all = append(all, tx.Allocation{Entity: p.Id, Instrument: h.Instrument})
-			}
+		for _, id := range companies() {
+			all = append(all, tx.Allocation{Entity: id, Instrument: h.Instrument})
 		}
 	}
 	const parallel = 8
@@ -136,18 +151,21 @@ func (v *visit) routedNote(changed int) []page.Block {
 // awaitingRelease returns the companies that have enough for a year, but only with what the rules put in their
 // province's account.
 func (v *visit) awaitingRelease(province string, year tx.Year, risks []tx.Risk) map[string]bool {
-	if province == "" || summarize(risks).open() == 0 {
-		return nil
-	}
-	c, held, waiting := v.custody(), map[string]tx.Tonnes{}, map[string]bool{}
-	for _, a := range v.heldBy(province) {
-		if vintage := c.vintages[a.Instrument]; vintage <= year && c.required(a.Entity, vintage) {
-			held[a.Entity] += a.AtRegion
+	spare := map[string]tx.Tonnes{}
+	for _, r := range risks {
+		if open := r.Due - r.Covered; r.Gap == 0 && r.Submitted < open {
+			spare[r.Entity] = max(0, r.Usable-open)
 		}
 	}
-	for _, r := range risks {
-		if open := r.Due - r.Covered; held[r.Entity] > 0 && r.Gap == 0 && r.Submitted < open && r.Usable-held[r.Entity] < open {
-			waiting[r.Entity] = true
+	if province == "" || len(spare) == 0 {
+		return nil
+	}
+	c, waiting := v.custody(), map[string]bool{}
+	for _, a := range v.heldFor(province, func() []string { return slices.Collect(maps.Keys(spare)) }) {
+		if vintage := c.vintages[a.Instrument]; pays(c.parameters, vintage, year) && c.required(a.Entity, vintage) {
+			if spare[a.Entity] -= a.AtRegion; spare[a.Entity] < 0 {
+				waiting[a.Entity] = true
+			}
 		}
 	}
 	return waiting

@@ -15,6 +15,7 @@ type release struct {
 	step page.Link
 	// ready is false while the allowances are meant to stay.
 	ready bool
+	year  tx.Year
 	due   tx.Day
 }
 
@@ -32,7 +33,7 @@ func (v *visit) releases(province string) (all []release) {
 		}
 		i := slices.IndexFunc(risks[year], func(r tx.Risk) bool { return r.Entity == a.Entity && r.Due > 0 })
 		fulfilled := i >= 0 && risks[year][i].Standing == tx.StandingCovered
-		r := release{Allocation: a, ready: fulfilled || c.forAll(year), step: page.Link{
+		r := release{Allocation: a, year: year, ready: fulfilled || c.forAll(year), step: page.Link{
 			Text: v.T("释放%[2]v配额%[1]v", "Release %v of %v", a.AtRegion, a.Instrument),
 			Href: v.action("TransferByLaw", "Kind", int(tx.Release), "From", province, "To", a.Entity,
 				"Instrument", a.Instrument, "Tonnes", int64(a.AtRegion)),
@@ -41,7 +42,8 @@ func (v *visit) releases(province string) (all []release) {
 			r.due = deadline(c.parameters, year)
 		}
 		if !fulfilled && c.untilCovered(a.Entity, year) {
-			r.ready, r.step = i >= 0, page.Link{Href: v.action("ForceSurrender", "Entity", a.Entity, "Year", year),
+			r.ready = i >= 0 && risks[year][i].Submitted == 0 // the ledger refuses it while an application waits
+			r.step = page.Link{Href: v.action("ForceSurrender", "Entity", a.Entity, "Year", year),
 				Text: v.T("从省级账户清缴%v年度配额", "Surrender for %v from the province's account", year)}
 		}
 		if !v.is(tx.Registry) {
@@ -73,17 +75,20 @@ func (v *visit) heldLink(province string) page.Link {
 		Href: v.link("allocation", "province", province)}
 }
 
+// mostProvincesRead bounds the provinces whose releases one page lists, because each takes a query for every company.
+const mostProvincesRead = 3
+
 func (v *visit) addReleases(a *agenda) {
-	const mostRead = 3 // provinces, because each takes a query for every company
 	provinces, title := v.holdingProvinces(), v.Show(stepOf("release").name)
-	if len(provinces) > mostRead {
+	if len(provinces) > mostProvincesRead {
 		a.todo = append(a.todo, v.task(title, v.link("allocation"), v.T("%v个省份", "%v provinces", len(provinces)), 0))
 		return
 	}
 	for _, province := range provinces {
 		var open, begun []release
 		for _, r := range v.releases(province) {
-			if a.begun("TransferByLaw", "From", province, "To", r.Entity, "Instrument", r.Instrument) {
+			if a.begun("TransferByLaw", "From", province, "To", r.Entity, "Instrument", r.Instrument) ||
+				a.begun("ForceSurrender", "Entity", r.Entity, "Year", r.year) {
 				begun = append(begun, r)
 			} else if r.ready {
 				open = append(open, r)

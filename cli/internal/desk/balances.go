@@ -76,21 +76,13 @@ func (v *visit) readBalance(b balance) int64 {
 	case moneySpendable:
 		return int64(spendable(append(v.money(b.party), tx.Money{})[0]))
 	case creditsHeld:
-		for _, h := range list(v, func(cursor string) ([]tx.ReductionHolding, api.Page, error) {
-			out, err := v.desk.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: b.party, Cursor: cursor})
-			return out.GetHoldings(), out.GetPage(), err
-		}) {
-			if h.Batch == b.instrument {
-				return int64(h.Tonnes)
-			}
-		}
-		return 0
+		return int64(find(v.creditsOf(b.party), func(h tx.ReductionHolding) bool { return h.Batch == b.instrument }).Tonnes)
 	case tonnesDue, tonnesCovered, tonnesNotApplied:
 		out, err := v.desk.client.ListObligations(v.ctx, &api.ListObligationsRequest{Year: b.year, Entity: b.party})
 		v.failUnlessMissing(err)
 		o := &append(out.GetObligations(), tx.Obligation{})[0]
 		return int64(map[measure]tx.Tonnes{
-			tonnesDue: o.Due, tonnesCovered: covered(o), tonnesNotApplied: o.Due - covered(o) - o.Submitted - o.Deducted,
+			tonnesDue: o.Due, tonnesCovered: covered(o), tonnesNotApplied: stillDue(o) - o.Submitted,
 		}[b.measure])
 	case tonnesAllocated, tonnesAdjusted:
 		out, err := v.desk.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: b.party, Instrument: b.instrument})

@@ -45,3 +45,13 @@ func TestDepositIsReversedOnTheDesk(t *testing.T) {
 	n.person("bank-2").approveAll()
 	contains(t, n.query("bank", "query money entity-1"), " 55.00")
 }
+
+func TestAuctionBidHasNoFee(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "engine.day=ledger engine.bidding=ledger fee.allowance.buy=6/1000")
+	n.run("ministry auction announce A --instrument CEA23 --tonnes 100,000 --reserve 70.00 --day 2024-02-01 --from 10:00 --until 10:30"+
+		" --document M"+n.cosign("registry"), "bank deposit --to entity-1 --yuan 100,000",
+		"timekeeper clock set 2024-02-01T10:05:00+08:00")
+	contains(t, n.person("entity-1").propose("en/actions/Bid", "Session", "A", "Price", "70", "Tonnes", "1000").text(),
+		"100,000.00 yuan 30,000.00 yuan")
+}

@@ -49,22 +49,15 @@ type claims struct {
 func (v *visit) claimsOf(operations []tx.Operation) claims {
 	c := claims{map[string]tx.Tonnes{}, map[tx.Year]tx.Tonnes{}}
 	for _, op := range operations {
-		switch o := form.Message(&op).Addr().Interface().(type) {
+		message := form.Message(&op).Addr().Interface()
+		if instrument, tonnes := v.spends(message); tonnes > 0 {
+			c.spent[instrument] += tonnes
+		}
+		switch o := message.(type) {
 		case *tx.Surrender:
-			c.spent[o.Instrument] += o.Tonnes
 			c.handedIn[o.Year] += o.Tonnes
 		case *tx.Offset:
 			c.handedIn[o.Year] += o.Tonnes
-		case *tx.SurrenderOnBehalf, *tx.CancelVoluntarily, *tx.ApplyCarryOver, *tx.RepayReceivable, *tx.ApplyBidding:
-			units := o.(interface {
-				GetInstrument() string
-				GetTonnes() tx.Tonnes
-			})
-			c.spent[units.GetInstrument()] += units.GetTonnes()
-		default:
-			if order := v.termsOf(o); order.Side == tx.Sell && order.Day >= v.head.Day {
-				c.spent[order.Instrument] += order.Tonnes
-			}
 		}
 	}
 	return c
@@ -114,8 +107,8 @@ func (v *visit) crossedOrders(operations []tx.Operation) *page.Message {
 	if !ok || !slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetPlaceOrder() != nil }) {
 		return m
 	}
-	for _, own := range v.ownOrders() {
-		if own.State == tx.OrderOpen && own.Kind == tx.Listed && own.Instrument == o.instrument && own.Side != o.side &&
+	for _, own := range v.openOrders() {
+		if own.Kind == tx.Listed && own.Instrument == o.instrument && own.Side != o.side &&
 			(own.Side == tx.Buy && own.LimitPrice >= o.limit || own.Side == tx.Sell && own.LimitPrice <= o.limit) {
 			m.Lines = []string{v.T("此申报与本单位%v的反向申报价格交叉。两者不会相互成交，他人却可两边摘牌，赚取差价。",
 				"This crosses your own order at %v. The two do not trade with each other, but others can take both at your cost.",

@@ -115,3 +115,15 @@ func TestMarketSaysInChineseWhomItWaitsFor(t *testing.T) {
 	contains(t, refused.text(), "2024-01-02尚待交易机构和结算银行报送对账单", "DAY_NOT_OPEN")
 	p.doesNotSee(refused, "waits for")
 }
+
+func TestEveryUseOfAllowancesCountsAgainstTheSurrender(t *testing.T) {
+	t.Parallel()
+	o := twoTraders(t)
+	o.submit("entity-1", "entity-1 entity-1+li", &tx.SetPolicy{Operation: "Pledge", Persons: 2})
+	clerk := o.person("entity-1")
+	check := clerk.propose("en/actions/Pledge", "Registration", "P", "Pledgee", "bank",
+		"Instrument", "CEA22", "Tonnes", "1000", "Condition", "L")
+	contains(t, check.text(), "grows from 5,000 t to 6,000 t")
+	clerk.post(check.path)
+	clerk.advised("Buy 5,000 t", "1,000 t set aside")
+}

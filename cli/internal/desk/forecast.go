@@ -2,7 +2,6 @@ package desk
 
 import (
 	"cmp"
-	"math/big"
 	"slices"
 
 	"carbonledger/cli/internal/desk/draft"
@@ -33,13 +32,12 @@ type forecast struct {
 // beforeAndAfter shows the figures that a draft changes, as far as the desk may read them.
 func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block) {
 	f := &forecast{lookup: v.newLookup(d), added: map[balance]int64{}, replaced: map[balance]bool{}}
-	operations := effective(d)
-	if len(operations) > mostForecast {
+	if len(f.operations) > mostForecast {
 		return []page.Block{page.Paragraph(v.T("超过%v项时不显示办理前后的数值。",
 			"Figures before and after are not shown for more than %v items.", mostForecast))}
 	}
-	for i := range operations {
-		message := form.Message(&operations[i]).Addr().Interface()
+	for i := range f.operations {
+		message := form.Message(&f.operations[i]).Addr().Interface()
 		f.movement(message)
 		f.compliance(message)
 		f.trading(message)
@@ -250,6 +248,10 @@ func (f *forecast) decision(o *tx.DecideApplication) {
 	switch {
 	case o.Approved && o.Batch == "":
 		f.units(o.Applicant, unitsHeld, o.Instrument, -o.Tonnes)
+		if o.Kind == tx.CarryOverApplication {
+			to := find(f.instruments(), func(l tx.Listing) bool { return l.Vintage == o.Year })
+			f.units(o.Applicant, unitsHeld, to.Instrument, o.Tonnes)
+		}
 	case o.Approved: // the credits left the holding with the application
 	case o.Batch != "":
 		f.units(o.Applicant, unitsHeld, o.Batch, o.Tonnes)
@@ -275,12 +277,14 @@ func (f *forecast) trading(message any) {
 			f.trade(o.Instrument, side, o.Tonnes, o.Price)
 		}
 	case *tx.Bid:
-		if s := f.session(o.Session); s.Session != "" {
+		if s := f.session(o.Session); s.Auction { // it has no fees
+			f.exchange(s.Instrument, tx.Buy, o.Tonnes, o.Price, "")
+		} else if s.Session != "" {
 			f.trade(s.Instrument, tx.Buy, o.Tonnes, o.Price)
 		}
 	case *tx.WithdrawAllOrders:
-		for _, order := range remembered(f.lookup, "", func() ([]tx.OrderRecord, error) { return f.v.ownOrders(), nil }) {
-			if order.State == tx.OrderOpen && order.Party == f.party {
+		for _, order := range remembered(f.lookup, "", func() ([]tx.OrderRecord, error) { return f.v.openOrders(), nil }) {
+			if order.Party == f.party {
 				f.withdrawal(order)
 			}
 		}
@@ -292,26 +296,29 @@ func (f *forecast) trading(message any) {
 }
 
 func (f *forecast) trade(instrument string, side tx.Side, tonnes tx.Tonnes, price tx.Fen) {
-	amount, ok := tx.Amount(tonnes, price)
-	if !ok {
-		return
-	}
-	market, payer, cost := "allowance", "buy", amount
+	market, payer := "allowance", "buy"
 	if f.isCCER(instrument) {
 		market = "ccer"
 	}
 	if side == tx.Sell {
-		payer, tonnes, cost = "sell", -tonnes, -amount
+		payer = "sell"
+	}
+	f.exchange(instrument, side, tonnes, price, f.parameters()["fee."+market+"."+payer])
+}
+
+func (f *forecast) exchange(instrument string, side tx.Side, tonnes tx.Tonnes, price tx.Fen, feeRate string) {
+	cost, ok := tx.Amount(tonnes, price)
+	if !ok {
+		return
+	}
+	fee := tx.Fen(parameterShare(feeRate).Of(int64(cost)))
+	if side == tx.Sell {
+		tonnes, cost = -tonnes, -cost
 		f.units(f.party, unitsInTrading, instrument, tonnes)
 	}
-	if rate, ok := new(big.Rat).SetString(f.parameters()["fee."+market+"."+payer]); ok {
-		rate.Mul(rate, big.NewRat(int64(amount), 1))
-		fee := tx.Fen(new(big.Int).Quo(rate.Num(), rate.Denom()).Int64()) // the ledger rounds down too
-		f.fees, cost = f.fees+fee, cost+fee
-	}
-	f.paid, f.traded = f.paid+cost, appendNew(f.traded, instrument)
+	f.fees, f.paid, f.traded = f.fees+fee, f.paid+cost+fee, appendNew(f.traded, instrument)
 	f.units(f.party, unitsHeld, instrument, tonnes)
-	f.add(balance{party: f.party, measure: moneySpendable}, -int64(cost))
+	f.add(balance{party: f.party, measure: moneySpendable}, -int64(cost+fee))
 	f.assume("按所列价格全部成交并完成交收计算。", "This assumes that all of it trades at these prices, and is settled.")
 }
 

@@ -18,14 +18,15 @@ import (
 type lookup struct {
 	v     *visit
 	party string
-	draft *draft.Draft
-	known map[string]any
+	// operations are those that are being signed, if any.
+	operations []tx.Operation
+	known      map[string]any
 	// manyOrders reads the own orders as one list, instead of one by one.
 	manyOrders bool
 }
 
 func (v *visit) newLookup(d *draft.Draft) *lookup {
-	return &lookup{v: v, draft: d, party: d.Parts[0].Body.Party, known: map[string]any{}}
+	return &lookup{v: v, operations: effective(d), party: d.Parts[0].Body.Party, known: map[string]any{}}
 }
 
 func (l *lookup) reader() *signed.Reader {
@@ -65,7 +66,7 @@ func (l *lookup) Person(key tx.PublicKey) string {
 			return k.Person
 		}
 	}
-	for _, op := range effective(l.draft) {
+	for _, op := range l.operations {
 		if added := op.GetAddKey(); added != nil && added.Key.Key.Equal(&key) {
 			return added.Key.Person
 		}
@@ -111,9 +112,12 @@ func (l *lookup) parameters() map[string]string {
 	return remembered(l, "parameters", func() (map[string]string, error) { return l.v.parameters(), nil })
 }
 
+func (l *lookup) instruments() []tx.Listing {
+	return remembered(l, "", func() ([]tx.Listing, error) { return l.v.instruments(), nil })
+}
+
 func (l *lookup) isCCER(instrument string) bool {
-	all := remembered(l, "", func() ([]tx.Listing, error) { return l.v.instruments(), nil })
-	return !slices.ContainsFunc(all, func(i tx.Listing) bool { return i.Instrument == instrument })
+	return !slices.ContainsFunc(l.instruments(), func(i tx.Listing) bool { return i.Instrument == instrument })
 }
 
 // order has no reference if it cannot be read.

@@ -41,6 +41,18 @@ func (v *visit) ownOrders() []tx.OrderRecord {
 	})
 }
 
+// openOrders does not read the account's whole history, if the ledger has an index of them.
+func (v *visit) openOrders() []tx.OrderRecord {
+	if v.head.ProtocolVersion < 3 {
+		return slices.DeleteFunc(v.ownOrders(), func(o tx.OrderRecord) bool { return o.State != tx.OrderOpen })
+	}
+	return list(v, func(cursor string) ([]tx.OrderRecord, api.Page, error) {
+		out, err := marketdata.NewTradingClient(v.desk.client.Conn()).ListOpenOrders(v.ctx,
+			&marketdata.ListOpenOrdersRequest{Party: v.self.Id, Cursor: cursor})
+		return out.GetOrders(), out.GetPage(), err
+	})
+}
+
 func (v *visit) ownTrades(day tx.Day) []tx.TradeRecord {
 	return list(v, func(cursor string) ([]tx.TradeRecord, api.Page, error) {
 		out, err := v.desk.client.ListTrades(v.ctx, &api.ListTradesRequest{Day: day, Cursor: cursor})

@@ -112,7 +112,7 @@ func (t *ticket) readBook() {
 	v.fail(err)
 	t.own, t.book = map[int64]string{}, taking.Book{Version: v.head.ProtocolVersion, Orders: orders,
 		Barred: map[int64]bool{}, Passed: parameterNumber[int](t.parameters["listed.passed"])}
-	for _, o := range v.ownOrders() {
+	for _, o := range v.openOrders() {
 		if o.Day == t.want.Day {
 			t.own[o.Number], t.book.Barred[o.Number] = o.Reference, true
 		}

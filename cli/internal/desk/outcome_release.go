@@ -22,7 +22,7 @@ func (o *achievement) nextRelease(done []tx.Operation) {
 				}
 			}
 		}
-		for _, province := range provinces {
+		for _, province := range provinces[:min(len(provinces), mostProvincesRead)] { // the home page leads to all
 			if open := slices.DeleteFunc(v.releases(province), func(r release) bool { return !r.ready }); len(open) > 0 {
 				t := v.releaseTask(province, open)
 				o.step("仍有配额在省级账户中。%v：%v", "Allowances are still in the province's account. %v: %v", t.Text, t.Detail)

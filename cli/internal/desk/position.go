@@ -50,10 +50,7 @@ type outlook struct {
 
 // of returns the position of a year, or nil.
 func (o *outlook) of(year tx.Year) *position {
-	if i := slices.IndexFunc(o.positions, func(p *position) bool { return p.Year == year }); i >= 0 {
-		return o.positions[i]
-	}
-	return nil
+	return find(o.positions, func(p *position) bool { return p.Year == year })
 }
 
 func covered(o *tx.Obligation) tx.Tonnes { return o.Surrendered + o.Offset }

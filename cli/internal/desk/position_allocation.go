@@ -7,7 +7,6 @@ import (
 	"carbonledger/node/api"
 	"carbonledger/node/api/corrections"
 	"carbonledger/node/api/emissions"
-	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -63,15 +62,13 @@ func (s *supply) finalAllocation(p *position, a *tx.Allocation, migrated bool) (
 	if a.Final || !a.Pre && (a.Adjusted != 0 || migrated) {
 		return 0, false, false
 	}
-	asVerified, _ := rule.ParseSectors(s.parameters["allocation.verified."+rule.YearName(p.Year)])
-	own := append([]tx.Sector{s.company.Sector}, s.company.MoreSectors...)
-	return p.Due, true, !slices.ContainsFunc(own, func(sector tx.Sector) bool { return !slices.Contains(asVerified, sector) })
+	return p.Due, true, allocatedAsVerified(s.parameters, p.Year, sectorsOf(s.company))
 }
 
 // computeAllocation applies the year's formulas to the confirmed result, as the province's table will. It cannot before
 // the sector's balance point is fixed, or if the allocation includes that of a merged company.
 func (s *supply) computeAllocation(p *position, verifications []tx.VerificationReport) (tx.Tonnes, bool) {
-	v, points := s.v, map[tx.Sector]string{}
+	v := s.v
 	verifications = slices.DeleteFunc(verifications, func(r tx.VerificationReport) bool { return r.Confirmed == 0 })
 	if len(verifications) == 0 {
 		return 0, false
@@ -80,13 +77,7 @@ func (s *supply) computeAllocation(p *position, verifications []tx.VerificationR
 	if binding.Tonnes != p.Due && slices.ContainsFunc(v.parties(), func(other tx.Party) bool { return other.Successor == s.company.Id }) {
 		return 0, false
 	}
-	for _, b := range list(v, func(cursor string) ([]tx.BalancePoint, api.Page, error) {
-		out, err := v.emissions().ListBalancePoints(v.ctx, &emissions.ListBalancePointsRequest{Year: p.Year, Cursor: cursor})
-		return out.GetPoints(), out.GetPage(), err
-	}) {
-		points[b.Sector] = b.Point
-	}
-	rules := v.edition(p.Year)
+	rules, points := v.edition(p.Year), v.balancePoints(p.Year)
 	if v.err != nil {
 		return 0, false
 	}

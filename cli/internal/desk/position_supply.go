@@ -75,10 +75,7 @@ func (s *supply) add(source cover.Source, vintage tx.Year, tonnes tx.Tonnes) {
 
 // vintage returns 0, which no obligation accepts, for anything but an allowance.
 func (s *supply) vintage(instrument string) tx.Year {
-	if i := slices.IndexFunc(s.holdings, func(h vintageHolding) bool { return h.Instrument == instrument }); i >= 0 {
-		return s.holdings[i].vintage
-	}
-	return 0
+	return find(s.holdings, func(h vintageHolding) bool { return h.Instrument == instrument }).vintage
 }
 
 // wanted reports whether an open obligation accepts a vintage.
@@ -136,14 +133,13 @@ func (s *supply) addCarriable() {
 }
 
 func (s *supply) addMarket() {
-	for _, t := range s.v.ownTrades(cmp.Or(s.v.head.OpenDay, s.v.head.Day)) {
+	for _, t := range s.v.ownTrades(s.v.tradingDay()) {
 		if t.Buy.Party == s.company.Id && t.State == tx.TradeRecorded {
 			s.add(cover.Bought, s.vintage(t.Instrument), t.Tonnes)
 		}
 	}
-	for _, o := range s.v.ownOrders() {
+	for _, o := range s.v.openOrders() {
 		switch left := o.Quantity - o.Filled; {
-		case o.State != tx.OrderOpen:
 		case o.Side == tx.Buy:
 			s.add(cover.Ordered, s.vintage(o.Instrument), left)
 		case o.Kind != tx.Bidding:
@@ -175,25 +171,13 @@ func (s *supply) addUnsigned(message any) {
 		tonnes := s.reserve(o.Instrument, o.Tonnes)
 		s.carrying += tonnes
 		s.addCarryOver(o.Instrument, s.carryYear, tonnes)
-	case *tx.SurrenderOnBehalf:
-		s.commit(o.Instrument, o.Tonnes)
-	case *tx.ApplyBidding:
-		s.commit(o.Instrument, o.Tonnes)
-	case *tx.CancelVoluntarily:
-		s.commit(o.Instrument, o.Tonnes)
 	default:
-		switch order := s.v.termsOf(message); {
-		case order.Day < s.v.head.Day:
-		case order.Side == tx.Buy:
+		if order := s.v.termsOf(message); order.Side == tx.Buy && order.Day >= s.v.head.Day {
 			s.add(cover.Requested, s.vintage(order.Instrument), order.Tonnes)
-		default:
-			s.commit(order.Instrument, order.Tonnes)
+		} else if instrument, tonnes := s.v.spends(message); tonnes > 0 {
+			s.add(cover.Committed, s.vintage(instrument), s.reserve(instrument, tonnes))
 		}
 	}
-}
-
-func (s *supply) commit(instrument string, tonnes tx.Tonnes) {
-	s.add(cover.Committed, s.vintage(instrument), s.reserve(instrument, tonnes))
 }
 
 func (s *supply) handIn(p *position, instrument string, tonnes tx.Tonnes) tx.Tonnes {
@@ -203,43 +187,6 @@ func (s *supply) handIn(p *position, instrument string, tonnes tx.Tonnes) tx.Ton
 	tonnes = s.reserve(instrument, tonnes)
 	p.Tonnes, p.signing = p.Tonnes-tonnes, p.signing+tonnes
 	return tonnes
-}
-
-// orderTerms is what all kinds of orders have in common.
-type orderTerms struct {
-	Day        tx.Day
-	Instrument string
-	Side       tx.Side
-	Tonnes     tx.Tonnes
-}
-
-// termsOf returns the zero value if a message is not an order, or if its offer or session is gone.
-func (v *visit) termsOf(message any) (terms orderTerms) {
-	switch o := message.(type) {
-	case *tx.PlaceOrder:
-		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
-	case *tx.TakeBest:
-		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
-	case *tx.OfferBlock:
-		return orderTerms{o.Day, o.Instrument, o.Side, o.Tonnes}
-	case *tx.TakeOrders:
-		terms = orderTerms{o.Day, o.Instrument, o.Side, 0}
-		for _, pick := range o.Picks {
-			terms.Tonnes += pick.Tonnes
-		}
-	case *tx.AcceptBlock:
-		for _, offer := range v.bulkOffers("") {
-			if offer.Order == o.Order {
-				return orderTerms{o.Day, o.Instrument, offer.Side.Opposite(), o.Tonnes}
-			}
-		}
-	case *tx.Bid:
-		// Nothing has checked the session's name yet, so an error only means that the bid does not count.
-		if out, err := v.desk.client.GetSession(v.ctx, &api.GetSessionRequest{Session: o.Session}); err == nil {
-			return orderTerms{out.Session.Day, out.Session.Instrument, tx.Buy, o.Tonnes}
-		}
-	}
-	return terms
 }
 
 // offsettable lists the free CCER of a company that are still accepted for an offset.

@@ -125,3 +125,11 @@ func TestHomeDropsARefusalOnceTheYearIsCovered(t *testing.T) {
 	n.run(apply+"B", "region application decide entity-2/B --approve")
 	lacks(t, clerk.get("en/").text(), "Incomplete")
 }
+
+func TestStatementAfterAnUnnamedKeyIsRevoked(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "")
+	n.addKey("entity-1", "entity-1+li", "all")
+	n.submit("entity-1", "entity-1 entity-1+li", &tx.RevokeKey{Key: n.key("entity-1").Public()})
+	contains(t, n.person("entity-1+li").get("en/account/statement").text(), "Revoke")
+}

@@ -111,5 +111,26 @@ func TestAllowancesThatStayAtTheProvinceAreSurrenderedFromThere(t *testing.T) {
 	registry := n.person("registry")
 	registry.doesNotSee(registry.get("en/"), "Release", "Surrender for 2023")
 	n.run("region obligation set --entity entity-1 --year 2023 --tonnes 500")
-	registry.addressWith(registry.get("en/"), "ForceSurrender?Entity=entity-1&Year=2023")
+	force := registry.addressWith(registry.get("en/"), "ForceSurrender?Entity=entity-1&Year=2023")
+
+	// The ledger refuses it while an application waits.
+	n.allocate("entity-1", "adjustment", "CEA22", "5")
+	n.run("entity-1 surrender --instrument CEA22 --tonnes 5 --year 2023 --application S")
+	registry.doesNotSee(registry.get("en/"), "Surrender for 2023")
+	n.run("entity-1 application withdraw S")
+	officer := n.person("region")
+	officer.sign("en/review/file", "request-content", "@"+registry.save(registry.sign(force, "Document", "F")))
+	contains(t, officer.get("en/").text(), "Under way: Surrender for 2023")
+}
+
+func TestProvinceHoldsAVintageThatDoesNotCount(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "allocation.verified.2022=power obligation.vintages=2023:2023-2023")
+	n.run("verifier verification record --entity entity-1 --year 2022 --tonnes 500 --report "+zeroHash,
+		"registry issue --to region --beneficiary entity-1 --instrument CEA22 --tonnes 500 --stage final --document A --table "+
+			zeroHash+n.cosign("region"))
+	n.oblige("entity-1", "2023", "500")
+	n.allocate("entity-1", "final", "CEA23", "500")
+	officer := n.person("region")
+	officer.doesNotSee(officer.get("en/firms?year=2023"), "Held by the province")
 }

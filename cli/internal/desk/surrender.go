@@ -144,7 +144,7 @@ func submitSurrender(v *visit) {
 		v.notFound()
 		return
 	}
-	var moves, surrenders []any
+	var surrenders []any
 	open := at.Tonnes + at.signing // the signing page warns of a repetition
 	rest := open
 	for _, h := range at.vintages {
@@ -156,15 +156,12 @@ func submitSurrender(v *visit) {
 		case tonnes < 0 || tonnes > available(&h.Holding):
 			v.in.Fail(field, "请填写0至%v。", "Enter 0 to %v.", available(&h.Holding))
 		default:
-			if rest -= tonnes; tonnes > h.RegistryAvailable {
-				moves = append(moves, &tx.MoveHolding{Instrument: h.Instrument, Tonnes: tonnes - h.RegistryAvailable,
-					To: tx.RegistryAvailable})
-			}
+			rest -= tonnes
 			surrenders = append(surrenders, &tx.Surrender{Instrument: h.Instrument, Tonnes: tonnes, Year: at.Year})
 		}
 	}
 	if len(surrenders) == 0 && !v.in.Failed() {
 		v.in.Fail("", "请至少填写一个品种的数量。", "Enter a quantity for at least one vintage.")
 	}
-	v.propose(append(moves, surrenders...)...)
+	v.propose(surrenders...)
 }
