@@ -94,7 +94,7 @@ var bySubject = []struct {
 	{tx.ApplicationLapsed, "", "此后的场次须由出售方重新申请", "for a later session the seller applies again"},
 	{tx.NotYetTraded, " is scheduled", "请先改期或取消该场次", "move or cancel that session first"},
 	{tx.NotYetTraded, "", "请选择更晚的日期", "choose a later day"},
-	{tx.UnknownPayment, "", "请核对账户、出入金方向和回执上的业务编号（经复核的以最后一次复核为准）",
+	{tx.UnknownPayment, "", "请核对账户、出入金方向和回执上的业务参考号（经复核的以最后一次复核为准）",
 		"check the account, --withdrawal, and the reference on the receipt (of the last approval, if it was prepared)"},
 	{tx.PaymentDiffers, "", "请核对是否已经更正", "check whether it was corrected already"},
 	{tx.InsufficientMoney, "to take back", "请先由交易机构撤销其买入申报，或将不足部分记为待追回",

@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"carbonledger/state"
+	"carbonledger/tx"
 )
 
 // synonyms are patterns of rejected words, by the word to use instead. docs/glossary.md lists them too.
@@ -74,6 +77,9 @@ func TestNoTextUsesARejectedSynonym(t *testing.T) {
 			if err != nil || !slices.Contains([]string{".go", ".html", ".js"}, filepath.Ext(path)) || strings.HasSuffix(path, "_test.go") {
 				return err
 			}
+			if path == "ledger.go" { // it lists the words to replace, and TestLedgerTextsAreReworded checks its results
+				return nil
+			}
 			source, err := os.ReadFile(path)
 			for _, text := range texts.FindAllString(string(source), -1) {
 				checked++
@@ -86,5 +92,23 @@ func TestNoTextUsesARejectedSynonym(t *testing.T) {
 		if err != nil || checked < least {
 			t.Errorf("%s: checked %d texts: %v", dir, checked, err)
 		}
+	}
+}
+
+func TestLedgerTextsAreReworded(t *testing.T) {
+	var all []Text
+	for _, r := range state.Rules() {
+		all = append(all, FromLedger(r.Chinese, r.English))
+	}
+	for number := range tx.Reason(2000) {
+		all = append(all, Of(number))
+	}
+	for _, text := range all {
+		if problems := rejected(text.ZH + " " + text.EN); len(problems) > 0 {
+			t.Errorf("write %s in %v", problems, text)
+		}
+	}
+	if got := Of(tx.KeyRevoked).ZH; got != "签名密钥已被撤销" {
+		t.Errorf("a revoked key is refused with %s", got)
 	}
 }

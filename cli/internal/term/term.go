@@ -67,6 +67,8 @@ func Of(value any) Text {
 // Lookup is Of, but reports whether the value has a name.
 func Lookup(value any) (Text, bool) {
 	switch v := value.(type) {
+	case tx.Reason:
+		return FromLedger(v.TextChinese(), v.Text()), true
 	case Text:
 		return v, true
 	case bool:

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/longtext"
+	"carbonledger/cli/internal/term"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -20,7 +21,7 @@ var (
 	// accountFields hold an account's ID, unless they are among freeNames.
 	accountFields = strings.Fields("Party To From Entity Applicant Beneficiary Seller Buyer Pledgee Region Owner Body City")
 	// relabelled take their label from labels, although their row declares one.
-	relabelled = strings.Fields("Entity Origin Withdrawal")
+	relabelled = strings.Fields("Entity Origin Withdrawal CorrectPayment.Original")
 	freeNames  = strings.Fields("RetireCCER.Beneficiary EvaluateBody.Body BanBody.Body")
 	// newNames look like a choice, but name something new.
 	newNames = []string{"CreateInstrument.Instrument"}
@@ -48,7 +49,7 @@ func newSlot(r *state.Rule, m reflect.Value, i int) slot {
 	s := slot{message: m.Type().Name(), field: m.Type().Field(i).Name, value: m.Field(i)}
 	s.prose = s.field == "Text" && longtext.Continues(m)
 	if f, declared := r.Field(s.message, s.field); declared {
-		s.label, s.optional, s.account = text(f.Chinese, f.English), f.Optional, f.Account
+		s.label, s.optional, s.account = page.Text(term.FromLedger(f.Chinese, f.English)), f.Optional, f.Account
 		s.hint = hints[s.message+"."+s.field]
 		if s.is(relabelled) {
 			s.label = label(s.message, s.field)
@@ -85,7 +86,8 @@ var labels = map[string]page.Text{
 	"Withdrawal":               text("原记录类别", "Kind of the original"),
 	"MergeAccounts.From":       text("被合并单位", "Company that is closed"),
 	"MergeAccounts.To":         text("存续单位", "Company that continues"),
-	"Instrument":               text("配额品种", "Vintage"),
+	"Instrument":               text("品种", "Vintage"),
+	"CorrectPayment.Original":  text("原业务参考号", "Reference of the original"),
 	"Tonnes":                   text("数量", "Quantity"),
 	"Price":                    text("单价（每吨）", "Price per tonne"),
 	"Day":                      text("日期", "Date"),
@@ -97,8 +99,8 @@ var labels = map[string]page.Text{
 	"Files":                    text("附件", "Attachments"),
 	"Corrections":              text("更正", "Corrections"),
 	"Entries":                  text("分配对象", "Companies"),
-	"Keys":                     text("公钥", "Keys"),
-	"AddKey.Key":               text("新公钥", "New key"),
+	"Keys":                     text("密钥", "Keys"),
+	"AddKey.Key":               text("新密钥", "New key"),
 	"CreateInstrument.Vintage": text("配额年度", "Year of the allowances"),
 	"SubmitVerification.File":  text("核查报告", "Verification report"),
 	"ReportSha256":             text("报告", "Report"),
@@ -116,6 +118,8 @@ var decision = text("决定", "Decision")
 var leaveEmpty = text("留空则自动生成。", "Leave it empty to have one generated.")
 
 var hints = map[string]page.Text{
+	"CorrectPayment.Original": text("见最后一位签署人回执的“技术信息”，不是登记号。",
+		`It is under "Technical details" on the last signer's receipt. It is not the registration number.`),
 	"Surrender.Application": leaveEmpty, "SurrenderOnBehalf.Application": leaveEmpty, "Offset.Application": leaveEmpty,
 	"CancelVoluntarily.Application": leaveEmpty, "ApplyCarryOver.Application": leaveEmpty,
 	"TakeBest.Reference":   leaveEmpty,
@@ -142,7 +146,7 @@ func label(message, field string) page.Text {
 	if t, ok := lookup(labels, message, field); ok {
 		return t
 	}
-	return text(certificate.FieldLabel(message, field))
+	return page.Text(term.FromLedger(certificate.FieldLabel(message, field)))
 }
 
 // Describe returns the label of the ith field of a message within an operation, and whether it holds an account's ID.

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/term"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -50,7 +51,8 @@ func Verb(l page.Language, op *tx.Operation) string {
 		return l.T("收回配额", "take allowances back")
 	}
 	r := rule.For(op)
-	return cmp.Or(verbs[r.Operation], text("办理"+r.Chinese, "book the "+r.English)).In(l)
+	name := term.FromLedger(r.Chinese, r.English)
+	return cmp.Or(verbs[r.Operation], text("办理"+name.ZH, "book the "+name.EN)).In(l)
 }
 
 // Meaning explains what an operation does beyond its verb and its fields. Most need no explanation.

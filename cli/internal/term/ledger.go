@@ -1,0 +1,39 @@
+package term
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// ledgerWords maps the ledger's words to those of the vocabulary. The longest match wins.
+var ledgerWords = map[string]string{
+	"公钥":    "密钥",
+	"公钥编码":  "公钥编码",
+	"增加公钥":  "添加密钥",
+	"吊销的密钥": "撤销的密钥",
+	"闭市":    "收市",
+	"企业集团":  "集团",
+	"文件号":   "文号",
+	"配额品种":  "品种",
+	"账户编号":  "账户标识",
+
+	"an entity":             "a company",
+	"entity":                "company",
+	"key emitting entities": "companies",
+	"firm":                  "company",
+	"region's department":   "province",
+	"region":                "province",
+	"block trade":           "bulk trade",
+}
+
+// ledgerWord matches other English words too, so that "confirm" is not taken for "firm".
+var ledgerWord = regexp.MustCompilePOSIX(strings.Join(slices.Sorted(maps.Keys(ledgerWords)), "|") + "|[Gg]rid region|[A-Za-z]+")
+
+// FromLedger rewords a name, label or rejection that the ledger keeps as released. It is not for a user's text.
+func FromLedger(zh, en string) Text {
+	reword := func(word string) string { return cmp.Or(ledgerWords[word], word) }
+	return Text{ledgerWord.ReplaceAllStringFunc(zh, reword), ledgerWord.ReplaceAllStringFunc(en, reword)}
+}
