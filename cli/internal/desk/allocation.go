@@ -250,7 +250,7 @@ func (v *visit) expectedRows(province string, o *tx.DrawTable) []page.Block {
 		if i := slices.IndexFunc(results, func(r tx.VerificationReport) bool { return r.Entity == entry.Entity }); i < 0 {
 			t.Row(name, page.Tag(v.T("核查结果尚未确认", "No confirmed result"), page.Bad), nil, to)
 		} else if tonnes, no := e.Allocate(results[i].Results, func(s tx.Sector) string { return points[s] }); no != nil {
-			t.Row(name, page.Tag(v.T(no.Reason.TextChinese(), no.Reason.Text()), page.Bad), results[i].Tonnes, to)
+			t.Row(name, page.Tag(v.Term(no.Reason), page.Bad), results[i].Tonnes, to)
 		} else {
 			t.Row(name, tonnes, results[i].Tonnes, to)
 		}

@@ -2,6 +2,7 @@ package desk
 
 import (
 	"cmp"
+	"slices"
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
@@ -59,6 +60,11 @@ func (b balance) name(l page.Language) string {
 		return l.T(name.ZH, name.EN, b.year)
 	}
 	return l.T(name.ZH, name.EN, b.instrument)
+}
+
+// isAsset reports whether the ledger refuses to take more than the balance has.
+func (b balance) isAsset() bool {
+	return slices.Contains([]measure{unitsHeld, unitsInRegistry, unitsInTrading, creditsHeld, moneyHeld, moneySpendable}, b.measure)
 }
 
 func (b balance) cell(l page.Language, n int64) page.Cell {

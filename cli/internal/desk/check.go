@@ -76,11 +76,11 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		p.Add(page.Buttons{back})
 		return
 	}
-	p.Add(v.summary(d, slices.Concat(v.beforeAndAfter(d), v.consequences(d), v.keyNotes(d))...)...)
+	figures, overdrawn := v.beforeAndAfter(d)
+	p.Add(v.summary(d, slices.Concat(figures, v.consequences(d), v.keyNotes(d))...)...)
 	p.Add(v.wayOut(d))
 	checks, slips := v.seriesChecks(d)
-	p.Blocks = append(checks, p.Blocks...)
-	p.Blocks = append(v.pitfalls(d), p.Blocks...)
+	p.Blocks = slices.Concat(v.obstacles(d, overdrawn), v.pitfalls(d), checks, p.Blocks)
 	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signingButtons(d)}
 	v.addRepetition(p, sign, d)
 	v.addSlips(p, sign, d, slips)

@@ -48,13 +48,17 @@ func (v *visit) daySteps(last *tx.DaySettlement) (all []dayStep) {
 		for _, l := range v.instruments() {
 			lines += l.Instrument + ", \n"
 		}
-		// After a break, both state their totals again.
-		agreed := len(last.Breaks) == 0 || last.Reconciled
-		add(tx.Exchange, last.Exchange != nil && agreed, true, v.T("交易机构报送%v的对账单",
+		agrees := map[tx.Role]bool{tx.Exchange: last.Exchange != nil, tx.SettlementBank: last.Bank != nil}
+		for _, t := range v.statedTotals(last) {
+			agrees[t.by] = agrees[t.by] && !t.differs()
+		}
+		// Once a difference is on record, only corrected statements help.
+		ready := last.Exchange != nil && last.Bank != nil && (len(last.Breaks) == 0 || agrees[tx.Exchange] && agrees[tx.SettlementBank])
+		add(tx.Exchange, agrees[tx.Exchange], true, v.T("交易机构报送%v的对账单",
 			"The exchange states its totals for %v", last.Day), "StateTotals", "Day", last.Day, "Tradable", lines)
-		add(tx.SettlementBank, last.Bank != nil && agreed, true,
+		add(tx.SettlementBank, agrees[tx.SettlementBank], true,
 			v.T("结算银行报送%v的对账单", "The bank states its totals for %v", last.Day), "StateTotals", "Day", last.Day)
-		add(tx.Registry, last.Reconciled, last.Exchange != nil && last.Bank != nil,
+		add(tx.Registry, last.Reconciled, ready,
 			v.T("注册登记机构对%v日终对账", "The registry reconciles %v", last.Day), "Reconcile", "Day", last.Day)
 	}
 	switch open := v.head.OpenDay; {
@@ -69,7 +73,11 @@ func (v *visit) daySteps(last *tx.DaySettlement) (all []dayStep) {
 }
 
 func (v *visit) addTradingDay(a *agenda) {
-	for _, s := range v.daySteps(v.lastSettlement()) {
+	last := v.lastSettlement()
+	if last != nil {
+		a.top = append(a.top, v.differences(last)...)
+	}
+	for _, s := range v.daySteps(last) {
 		if !s.done && s.ready && v.is(s.by) {
 			a.todo = append(a.todo, page.Task{Link: s.Link})
 		} else if !s.done && s.ready {
@@ -109,10 +117,7 @@ func showDay(v *visit) *page.Page {
 		routine.Items = append(routine.Items, task)
 	}
 	if live.Blocks = append(live.Blocks, routine); last != nil {
-		if len(last.Breaks) > 0 && !last.Reconciled {
-			live.Blocks = append(live.Blocks, &page.Message{Tone: page.Bad, Title: v.T("对账不符，下一交易日不能开市。",
-				"The totals differ, so the next day cannot open."), Lines: last.Breaks})
-		}
+		live.Blocks = append(live.Blocks, v.comparison(last)...)
 		live.Blocks = append(live.Blocks,
 			page.Heading(v.T("%v的账本合计", "The ledger's totals for %v", last.Day)), page.Figures{
 				{Label: v.T("成交笔数", "Trades"), Value: v.Show(last.Trades),
@@ -143,6 +148,9 @@ func (v *visit) alertsTable() *page.Table {
 	return t
 }
 
+var lockedMoneyAdvice = text("被申报锁定的资金不能出金。请在取得回执后再付款。",
+	"Money that orders lock cannot be withdrawn. Pay out only after the receipt.")
+
 func showMoney(v *visit) *page.Page {
 	t := v.table(text("各单位资金（元）", "Money by account (yuan)"),
 		text("单位|余额|锁定|待交收卖出款|办理", "Account|Balance|Locked|Sales to be settled|Action"))
@@ -168,7 +176,7 @@ func showMoney(v *visit) *page.Page {
 	return &page.Page{Title: v.T("结算资金", "Money"),
 		Blocks: []page.Block{
 			page.Buttons{v.actionLink("Deposit"), v.actionLink("Withdraw")},
-			page.Paragraph(v.T("被申报锁定的资金不能出金。请在取得回执后再付款。", "Money that orders lock cannot be withdrawn. Pay out only after the receipt.")),
+			page.Paragraph(v.Show(lockedMoneyAdvice)),
 			v.downloadable("money", t),
 		}}
 }

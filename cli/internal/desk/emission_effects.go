@@ -55,7 +55,7 @@ func (v *visit) noResult(cause string) []page.Block {
 
 // refusalText words the cause of a failed computation.
 func (v *visit) refusalText(y *companyYear, no *edition.Refusal) string {
-	cause, subject := v.T(no.Reason.TextChinese(), no.Reason.Text()), no.Subject
+	cause, subject := v.Term(no.Reason), no.Subject
 	var facility string
 	var month uint32
 	var where []string

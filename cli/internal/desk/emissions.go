@@ -117,7 +117,7 @@ func (v *visit) inParts(operations []tx.Operation) (before [][]tx.Operation, the
 		}
 		if no, refused := errors.AsType[*tx.Rejection](err); refused {
 			v.in.Fail("", "账本无法受理所填内容：%v（%v）。", "The ledger cannot accept this: %v (%v).",
-				v.T(no.Reason.TextChinese(), no.Reason.Text()), no.Subject)
+				v.Term(no.Reason), no.Subject)
 		} else {
 			v.fail(err)
 		}

@@ -1,7 +1,9 @@
 package desk
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"carbonledger/cli/internal/desk/page"
@@ -117,6 +119,33 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 		t.Row(name, status, says, answer, due)
 	}
 	return t
+}
+
+// findings shows those that operations close or answer, with one table for each year.
+func (l *lookup) findings(operations []tx.Operation) (blocks []page.Block) {
+	named := map[tx.Year][]tx.Finding{}
+	for _, op := range operations[:min(len(operations), mostForecast)] {
+		o := op.GetCloseFinding()
+		if a := op.GetAnswerFinding(); a != nil {
+			o = &tx.CloseFinding{Entity: cmp.Or(a.Origin, l.party), Year: a.Year, Finding: a.Finding}
+		} else if o == nil {
+			continue
+		}
+		all := remembered(l, []any{o.Entity, o.Year}, func() ([]tx.Finding, error) { return l.v.findings(o.Year, o.Entity, false), nil })
+		if f := find(all, func(f tx.Finding) bool { return f.Number == o.Finding }); f.Number != 0 {
+			named[o.Year] = append(named[o.Year], f)
+		}
+	}
+	for _, year := range slices.Sorted(maps.Keys(named)) {
+		if e := l.Edition(year); e != nil {
+			t := l.v.findingsTable(named[year], e, false)
+			for i, row := range t.Rows {
+				row[0].Note = joinNames(l.Account(named[year][i].Entity), row[0].Note)
+			}
+			t.Whole, blocks = true, append(blocks, t)
+		}
+	}
+	return blocks
 }
 
 func showFindings(v *visit) *page.Page {

@@ -70,7 +70,7 @@ func (s riskSummary) open() int { return s.firms - s.fulfilled - s.applied }
 func (v *visit) riskFigures(year tx.Year, s riskSummary) page.Figures {
 	due, _ := v.due(deadline(v.parameters(), year))
 	short := page.Figure{Label: v.T("其中配额不足", "Of these, short"), Value: v.Show(s.short),
-		Note: v.T("共缺%v", "by %v in total", s.gap)}
+		Note: v.T("共缺%v，未计待发放的配额", "by %v in total, before coming allocations", s.gap)}
 	if s.short > 0 {
 		short.Tone = page.Bad
 	}

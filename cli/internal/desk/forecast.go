@@ -29,12 +29,13 @@ type forecast struct {
 	assumptions []page.Text
 }
 
-// beforeAndAfter shows the figures that a draft changes, as far as the desk may read them.
-func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block) {
+// beforeAndAfter shows the figures that a draft changes, as far as the desk may read them. It also words those
+// that would fall below zero.
+func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block, overdrawn []string) {
 	f := &forecast{lookup: v.newLookup(d), added: map[balance]int64{}, replaced: map[balance]bool{}}
 	if len(f.operations) > mostForecast {
 		return []page.Block{page.Paragraph(v.T("超过%v项时不显示办理前后的数值。",
-			"Figures before and after are not shown for more than %v items.", mostForecast))}
+			"Figures before and after are not shown for more than %v items.", mostForecast))}, nil
 	}
 	for i := range f.operations {
 		message := form.Message(&f.operations[i]).Addr().Interface()
@@ -60,6 +61,10 @@ func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block) {
 		if !f.replaced[b] {
 			after += before
 		}
+		if after < 0 && b.isAsset() {
+			overdrawn = append(overdrawn, v.T("%v不足，还差%v（%v）。", "%v: short by %v (%v).",
+				name, b.cell(v.Language, -after).Text, f.Account(b.party)))
+		}
 		if after != before {
 			t.Row(f.rowName(b.party, name), b.cell(v.Language, before), b.cell(v.Language, after))
 		}
@@ -80,7 +85,7 @@ func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block) {
 			blocks = append(blocks, page.Paragraph(a.In(v.Language)))
 		}
 	}
-	return blocks
+	return blocks, overdrawn
 }
 
 func (f *forecast) rowName(party, name string) page.Cell {
@@ -131,6 +136,7 @@ func (f *forecast) movement(message any) {
 		f.add(balance{party: o.Party, measure: moneyHeld}, int64(o.Amount))
 	case *tx.Withdraw:
 		f.add(balance{party: o.Party, measure: moneyHeld}, -int64(o.Amount))
+		f.assume(lockedMoneyAdvice.ZH, lockedMoneyAdvice.EN)
 	case *tx.MoveHolding:
 		n := o.Tonnes
 		if o.To == tx.TradingAvailable {
@@ -159,11 +165,15 @@ func (f *forecast) movement(message any) {
 		f.units(f.party, unitsHeld, o.Instrument, -o.Tonnes)
 		f.units(f.party, unitsOwed, o.Instrument, -o.Tonnes)
 	case *tx.MergeAccounts:
-		var all []tx.Holding
-		f.v.attempt(func() { all = f.v.holdings(o.From) })
-		for _, h := range all {
-			f.transfer(o.From, o.To, h.Instrument, h.Tonnes)
-		}
+		f.v.attempt(func() {
+			for _, h := range f.v.holdings(o.From) {
+				f.transfer(o.From, o.To, h.Instrument, h.Tonnes)
+			}
+			for _, m := range f.v.money(o.From) {
+				f.add(balance{party: o.From, measure: moneyHeld}, -int64(m.Amount))
+				f.add(balance{party: o.To, measure: moneyHeld}, int64(m.Amount))
+			}
+		})
 	case *tx.RegisterReduction:
 		f.units(o.To, unitsHeld, o.Batch, o.Tonnes)
 	case *tx.TradeCCER:

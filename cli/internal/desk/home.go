@@ -65,11 +65,7 @@ func showHome(v *visit) *page.Page {
 		a.todo = append(a.todo, v.unconfirmedTask(&d))
 	}
 	if len(v.self.Keys) == 0 {
-		a.top = append(a.top, &page.Message{
-			Tone: page.Bad, Title: v.T("您的密钥无权查看本单位的数据", "Your key may not read this account's data"),
-			Lines: []string{v.T("它没有“查看”权限、已被撤销，或不属于本单位。请联系本单位的密钥管理员。",
-				"It lacks the right to view, has been revoked, or belongs to another account. Ask whoever manages your keys.")},
-		})
+		a.top = append(a.top, v.unreadableAccount())
 	} else {
 		a.inFlight = v.inFlight()
 		v.addInbox(&a)

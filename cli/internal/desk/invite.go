@@ -143,8 +143,16 @@ func showReplace(v *visit, k *tx.KeyRecord) *page.Page {
 	p := &page.Page{Caption: v.holderOf(k), Title: v.T("更换密钥", "Replace the key"),
 		Lead: v.T("新密钥沿用此人的权限和限额，旧密钥同时撤销。",
 			"The new key gets this person's rights and limits, and the old one is revoked.")}
-	f := v.addInvitation(p)
-	f.Fields = append(f.Fields, v.validityField(k.ValidUntil))
+	if v.isMine(k) {
+		p.Add(&page.Message{Title: v.T("这是您本人的密钥，以下两步都由您办理。", "This is your own key, so both steps are yours."),
+			Lines: []string{v.T("请锁定工作台，选择“添加另一把密钥”，创建密钥、下载密钥申请文件并记下校验码；再用现有密钥解锁，回到此页。",
+				`Lock the desk, choose "Set up another key", and keep its key request and check code. Then unlock this key, and return here.`)}})
+	}
+	f, until := v.addInvitation(p), k.ValidUntil
+	if v.expiresSoon(k) || until < v.head.Time {
+		until = 0
+	}
+	f.Fields = append(f.Fields, v.validityField(until))
 	return p
 }
 

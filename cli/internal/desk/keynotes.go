@@ -2,6 +2,8 @@ package desk
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
@@ -16,6 +18,13 @@ func (v *visit) keyNotes(d *draft.Draft) (notes []page.Block) {
 		switch o := op.Operation.(type) {
 		case *tx.Operation_OpenAccount:
 			notes = append(notes, page.Facts{v.applicationCodeFact(o.OpenAccount)})
+		case *tx.Operation_RecoverKeys:
+			notes = append(notes, v.lostLimits(v.newLookup(d).record(o.RecoverKeys.Party).Keys, o.RecoverKeys.Keys)...)
+		case *tx.Operation_SetKeyRights:
+			if o.SetKeyRights.Key.Equal(new(v.ownKey())) && tx.Right(o.SetKeyRights.Rights)&tx.RightView == 0 {
+				notes = append(notes, &page.Message{Tone: page.Bad,
+					Title: v.T("此后您将无法在工作台上查看本单位的数据。", "After this, your desk can no longer show this account's data.")})
+			}
 		case *tx.Operation_SetPolicy:
 			if own {
 				notes = append(notes, page.Facts{{Label: v.T("适用范围", "Covers"), Value: v.coveredBy(o.SetPolicy.Operation)}})
@@ -91,4 +100,21 @@ func (v *visit) lostRights(d *draft.Draft) []page.Block {
 		Title: v.T("此后本单位将无人具有以下权限：%v", "After this, nobody has these rights: %v", v.Label(tx.Right(lost))),
 		Lines: []string{v.T("只有经注册登记机构会签才能恢复。如仍需要，请先授予一名同事。",
 			"Only the registry's signature can restore them. If you still need them, give them to a colleague first.")}}}
+}
+
+// lostLimits warns if a recovery has no key in the name of a person with limits.
+func (v *visit) lostLimits(before []tx.KeyRecord, after []tx.ProvenKey) []page.Block {
+	var names []string
+	for _, k := range before {
+		if k.RevokedHeight == 0 && k.Limit != nil && !slices.ContainsFunc(after, func(n tx.ProvenKey) bool { return n.Person == k.Person }) {
+			names = appendNew(names, v.holderOf(&k))
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []page.Block{&page.Message{Tone: page.Bad,
+		Title: v.T("%v的限额将不再适用。", "The limits of %v end.", strings.Join(names, v.T("、", ", "))),
+		Lines: []string{v.T("限额随姓名沿用。请核实新密钥中是否有同一人换了姓名。",
+			"Limits follow a name. Check that no new key is for the same person under another one.")}}}
 }

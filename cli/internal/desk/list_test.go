@@ -67,6 +67,7 @@ func TestANewAccountIsFoundAtOnce(t *testing.T) {
 		Role: tx.KeyEmittingEntity, Name: "新开水泥", Region: "p-0", USCC: code}, 1))
 	found := registry.get("en/accounts?accounts.q=" + strings.ToLower(code))
 	contains(t, registry.followLink(found, "firms/new").text(), "新开水泥", code, "Account status Open")
+	contains(t, bank.get("en/money?money.q=%27"+code).text(), "Rows: 1 of")
 	contains(t, bank.get("en/money?money.q="+code).text(), "Rows: 1 of", "新开水泥", "Total 0.00")
 }
 
@@ -140,7 +141,7 @@ func TestStatementBalances(t *testing.T) {
 	for period, want := range map[string][]string{
 		"":                {"(yuan) 0.00 1,250,000.50 80,000.00 1,170,000.50", "CEA23 (t) 0 71,000 0 71,000", "−80,000.00 1,170,000.00"},
 		"from=2024-01-03": {"(yuan) 1,170,000.00 0.50 0.00 1,170,000.50", "CEA22 (t) 10,000 0 0 10,000"},
-		"to=2024-01-02":   {"(yuan) 0.00 1,250,000.00 80,000.00 1,170,000.00"},
+		"to=2024-01-02":   {"(yuan) 0.00 1,250,000.00 80,000.00 1,170,000.00", "Settlement, or"},
 		"from=2030-01-01": {"(yuan) 1,170,000.50 0.00 0.00 1,170,000.50"},
 		"to=2020-01-01":   {"(yuan) 0.00 0.00 0.00 0.00"},
 

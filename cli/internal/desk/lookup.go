@@ -169,6 +169,13 @@ func (l *lookup) obligationOf(company string, year tx.Year) tx.Obligation {
 	}).GetObligations(), tx.Obligation{})[0]
 }
 
+// settlement has no day until that is settled.
+func (l *lookup) settlement(day tx.Day) tx.DaySettlement {
+	return remembered(l, day, func() (*api.GetSettlementResponse, error) {
+		return l.v.desk.client.GetSettlement(l.v.ctx, &api.GetSettlementRequest{Day: day})
+	}).GetSettlement()
+}
+
 func (l *lookup) trades(day tx.Day) []tx.TradeRecord {
 	return remembered(l, day, func() ([]tx.TradeRecord, error) { return l.v.ownTrades(day), nil })
 }

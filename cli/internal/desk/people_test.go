@@ -3,6 +3,8 @@ package desk_test
 import (
 	"slices"
 	"testing"
+
+	"carbonledger/tx"
 )
 
 // joiner is a person with a new key for an account. It returns the fields that hand the key to a form.
@@ -95,4 +97,21 @@ func TestLossOfOneOfTwoSigners(t *testing.T) {
 	_, request := n.joiner("replace", "entity-1", "王芳")
 	contains(t, p.propose(p.linkTo(p.get("en/people"), "entity-1&#43;second")+"/replace", request...).text(), "the old key itself must sign")
 	contains(t, n.person("registry").post("en/openings/recovery", append(request, "document", "R-1")...).text(), "of at least 2 people")
+	revoke := p.post(p.linkTo(p.get("en/people"), "entity-1&#43;second")+"/revoke", "orders", "withdraw")
+	contains(t, revoke.text(), "must keep 2 people")
+	p.addressWith(revoke, "WithdrawAllOrders")
+}
+
+func TestRecoveryKeepsLimitsOrSaysSo(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "one.person=on")
+	n.addKey("entity-1", "王强", "all")
+	n.submit("entity-1", "entity-1", &tx.SetKeyLimit{Key: n.key("王强").Public(), Tonnes: 1000})
+	registry := n.person("registry")
+	recovery := func(name string) shown {
+		_, request := n.joiner("replace", "entity-1", name)
+		return registry.propose("en/openings/recovery", append(request, "document", "R-1")...)
+	}
+	contains(t, recovery("Wang Qiang").text(), "limits of 王强 end")
+	registry.doesNotSee(recovery("王 强"), "limits of", "王 强")
 }

@@ -86,7 +86,7 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 	}
 	if no, malformed := errors.AsType[*tx.Rejection](err); malformed {
 		v.in.Fail("", "账本无法受理所填内容：%v。", "The ledger cannot accept this: %v.",
-			v.T(no.Reason.TextChinese(), no.Reason.Text()))
+			v.Term(no.Reason))
 		return
 	}
 	if v.fail(err); err == nil {

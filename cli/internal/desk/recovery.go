@@ -45,5 +45,10 @@ func submitRecovery(v *visit) {
 		v.in.Fail(setupField, "该单位须有至少%v人的密钥申请。",
 			"This account needs the key requests of at least %v people.", needed)
 	}
+	for i := range o.Keys { // limits follow the exact name
+		name := &o.Keys[i].Person
+		same := find(out.GetParty().Keys, func(k tx.KeyRecord) bool { return k.RevokedHeight == 0 && parse.Key(k.Person) == parse.Key(*name) })
+		*name = cmp.Or(same.Person, *name)
+	}
 	v.propose(o)
 }

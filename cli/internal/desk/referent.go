@@ -7,6 +7,7 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -87,6 +88,13 @@ func (l *lookup) referent(op *tx.Operation) (r referent) {
 			if fact("竞价日", "Day", s.Day); s.Floor > 0 {
 				fact("底价", "Floor price", s.Floor)
 			}
+		}
+	case *tx.CloseYear:
+		risks := remembered(l, o.Year, func() ([]tx.Risk, error) { return v.risks(api.ListRisksRequest{Year: o.Year}), nil })
+		if s := summarize(risks); found("所涉履约年度", "The obligation year", s.firms > 0) {
+			fact("清缴期限", "Deadline", deadline(l.parameters(), o.Year))
+			fact("尚未足额清缴的单位数", "Companies that have not surrendered in full", s.firms-s.fulfilled)
+			fact("尚未清缴", "Not yet surrendered", s.due-s.covered)
 		}
 	case *tx.ForceSurrender:
 		if due := l.obligationOf(o.Entity, o.Year); found("所涉清缴义务", "The obligation", due.Year != 0) {

@@ -133,3 +133,12 @@ func TestStatementAfterAnUnnamedKeyIsRevoked(t *testing.T) {
 	n.submit("entity-1", "entity-1 entity-1+li", &tx.RevokeKey{Key: n.key("entity-1").Public()})
 	contains(t, n.person("entity-1+li").get("en/account/statement").text(), "Revoke")
 }
+
+func TestClosingShowsWhatIsClosed(t *testing.T) {
+	t.Parallel()
+	contains(t, shortFirm(t).person("registry").propose("en/actions/CloseYear", "Year", "2023").text(),
+		"Deadline 2024-01-31", "Companies that have not surrendered in full 1", "85,000 t")
+	n, _ := filedMonths(t)
+	contains(t, n.person("region").propose("en/actions/CloseFinding", "Entity", "entity-1", "Year", "2025", "Finding", "1", "Text", "OK").text(),
+		"No. 1", "Filed later than 40 days")
+}

@@ -39,7 +39,7 @@ func (v *visit) otherRequests(d *draft.Draft) []*request {
 // twinOf finds the same action among those that this desk has signed, the party's open requests, or its bookings.
 func (v *visit) twinOf(d *draft.Draft) twin {
 	defer v.tolerate()() // a key that cannot read can still sign
-	entered := originOf(d).entered
+	entered, known := originOf(d).entered, v.newLookup(d)
 	asked := intentOf(effective(d), entered)
 	for _, old := range v.desk.drafts.Signed() {
 		before := originOf(&old).entered
@@ -47,7 +47,7 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 		if !same || belongsTo(d, old.RequestID()) || old.Signed.IsZero() {
 			continue
 		}
-		if r := v.requestOf(&old); r == nil || !r.failed() {
+		if r := v.requestOf(&old); (r == nil || !r.failed()) && len(known.inEffect(effective(&old))) > 0 {
 			return twin{id: old.ID, href: v.link("check/" + old.ID),
 				title: v.T("您已在%v签署过完全相同的业务。", "You signed exactly the same at %v.", tx.Instant(old.Signed.UnixMilli())),
 				detail: v.T("可能是在另一个标签页中。再次签名会再登记一笔。",
@@ -65,7 +65,21 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 					"Signed by: %v. If both are completed, it is booked twice.", v.signersText(r))}
 		}
 	}
-	return v.bookedTwin(d, asked)
+	return v.bookedTwin(d, asked, known)
+}
+
+// inEffect leaves out the applications and orders that have ended without a result, and so may be entered again.
+func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
+	return slices.DeleteFunc(slices.Clone(principal(operations)), func(op tx.Operation) bool {
+		if reference := op.OrderReference(); reference != nil {
+			o := l.order(l.party, *reference)
+			return o.State == tx.OrderWithdrawn && o.Filled == 0
+		} else if number := draft.OwnName(&op); number != nil {
+			a := l.application(l.party, *number)
+			return a != nil && a.State != tx.ApplicationSubmitted && a.State != tx.ApplicationApproved
+		}
+		return false
+	})
 }
 
 // How far back an action is compared with the account's statement. Four days span a weekend.
@@ -76,7 +90,7 @@ const (
 
 // bookedTwin finds the latest booking with an item of a draft: a colleague's, a command's, or one from before a restart.
 // It leaves out actions without tonnes or money, such as a reconciliation, which are often repeated on purpose.
-func (v *visit) bookedTwin(d *draft.Draft, asked intent) (t twin) {
+func (v *visit) bookedTwin(d *draft.Draft, asked intent, known *lookup) (t twin) {
 	if !slices.ContainsFunc(v.addUp(effective(d)), func(sum *total) bool { return sum.tonnes.Sign() != 0 || sum.money.Sign() != 0 }) {
 		return t
 	}
@@ -90,6 +104,9 @@ func (v *visit) bookedTwin(d *draft.Draft, asked intent) (t twin) {
 		}
 		done := slices.DeleteFunc(e.Operations, func(op tx.Operation) bool { return isApproval(op) || rule.For(&op) == nil })
 		n := asked.shared(intentOf(done, entry{}))
+		if n > 0 {
+			n = asked.shared(intentOf(known.inEffect(done), entry{}))
+		}
 		if n == 0 || slices.ContainsFunc(skipped, func(own draft.Draft) bool {
 			return slices.ContainsFunc(own.Parts, func(p draft.Part) bool { return bytes.Equal(p.ID[:], e.Id) })
 		}) {

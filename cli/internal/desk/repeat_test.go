@@ -71,3 +71,18 @@ func TestRepeatOfWhatIsBooked(t *testing.T) {
 	o.run("timekeeper clock set 2024-01-10T09:00:00+08:00")
 	clerk.doesNotSee(clerk.propose(depositForm, depositOf500...), warning)
 }
+
+func TestRepeatOfWhatCameToNothing(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	p := n.person("entity-1")
+	surrender := []string{"year", "2023", "vintage-CEA23", "1,000"}
+	p.sign("en/surrender", surrender...)
+	p.sign("en/market", purchase...)
+	p.sign(p.addressWith(p.get("en/account"), "WithdrawApplication"))
+	p.sign(p.addressWith(p.get("en/market"), "WithdrawOrder"))
+	for _, p := range []*person{p, n.person("entity-1")} {
+		p.doesNotSee(p.propose("en/surrender", surrender...), "a second time")
+		p.doesNotSee(p.propose("en/market", purchase...), "a second time")
+	}
+}

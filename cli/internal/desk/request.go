@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -49,7 +51,25 @@ func (v *visit) fromInbox(s *inbox.Request) *request {
 	r := &request{id: s.Series.ID(), state: s.State, from: s.From, deadline: s.Expires, content: draft.Of(s), stored: s,
 		closedBy: s.ClosedBy, reason: s.Reason}
 	r.signers = r.content.Signers()
+	v.expireAtClose(r)
 	return r
+}
+
+// expireAtClose ends a request with an order for a day that is settled, although its signatures are still valid.
+func (v *visit) expireAtClose(r *request) {
+	if r.state != inbox.Open {
+		return
+	}
+	for _, op := range r.unbooked() {
+		if op.OrderReference() == nil {
+			continue
+		}
+		day := signed.Get[tx.Day](form.Message(&op), "Day")
+		if day != 0 && day != v.head.OpenDay && v.newLookup(&r.content).settlement(day).Day != 0 {
+			r.state, r.reason = inbox.Expired, v.T("该交易日已收市。", "Its trading day has closed.")
+		}
+		return
+	}
 }
 
 // fromLedger makes a request of a prepared transaction and its return slip, which may be nil.
@@ -66,6 +86,7 @@ func (v *visit) fromLedger(p *tx.Prepared, slip *inbox.Request) *request {
 	case !v.approvable(p):
 		r.state = inbox.Expired
 	}
+	v.expireAtClose(r)
 	return r
 }
 

@@ -3,6 +3,7 @@ package desk
 import (
 	"cmp"
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -220,11 +221,16 @@ var requestStates = map[inbox.State]page.Text{
 	inbox.Expired: text("已过期", "Expired"), inbox.Rejected: text("账本已拒绝", "Rejected by the ledger"),
 }
 
+// endedApplication matches the reason with which the document service closes the opening of an account.
+var endedApplication = regexp.MustCompile(`^the application [0-9a-f]{64} was \w+$`)
+
 // closingText says who has closed a request and why, if they gave a reason.
 func (v *visit) closingText(r *request) string {
 	switch {
 	case r.reason == "" || !r.failed():
 		return ""
+	case endedApplication.MatchString(r.reason):
+		return v.T("开户申请已被修改或退回，请按最新的申请办理。", "The application was changed or returned. Use the latest one.")
 	case r.closedBy == v.self.Id || r.closedBy == "":
 		return v.T("理由：%v", "Reason: %v", r.reason)
 	}

@@ -105,6 +105,9 @@ func submitReturn(v *visit) {
 
 // formOf returns the address of the form that a request came from, filled in as far as the desk can tell.
 func (v *visit) formOf(r *request) string {
+	if endedApplication.MatchString(r.reason) {
+		return v.link("openings")
+	}
 	for _, d := range slices.Concat(v.desk.drafts.InState(draft.Circulating), v.desk.drafts.InState(draft.Answered)) {
 		if from := originOf(&d); d.RequestID() == r.id && from.entered.sum != "" {
 			return v.link("") + from.back

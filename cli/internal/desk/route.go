@@ -33,7 +33,7 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 				v.T("文件服务暂时不可用，因此改用此方式。", "It goes this way because the inbox is unavailable."))
 		}
 		return m
-	case d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle):
+	case d.Held():
 		return v.heldMessage(d.Obstacle, d.Operations())
 	}
 	m, to := &page.Message{Title: v.T("此业务须由同事复核。", "A colleague must approve this.")}, v.addressees(d)
@@ -102,7 +102,7 @@ func (v *visit) signingButtons(d *draft.Draft) []page.Button {
 	case route == draft.Unchecked:
 		submit.Secondary = true
 		return []page.Button{passOn, submit}
-	case d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle):
+	case d.Held():
 		submit.Label = v.T("签名并留待提交：%v", "Sign and keep for later: %v", verb)
 	case route == draft.Prepare || d.Inbox:
 		submit.Label = v.T("签名并提交复核：%v", "Sign and send for approval: %v", verb)
@@ -155,7 +155,11 @@ func (v *visit) describeCirculating(p *page.Page, d *draft.Draft) {
 	dismiss := page.Button{Label: v.T("不再提醒", "Dismiss"), Value: "dismiss", Secondary: true}
 	onward := page.Buttons{{Text: v.T("查看进度", "See its progress"), Href: v.link(requestPath(d.RequestID()))},
 		{Text: v.T("返回首页", "Go to the home page"), Href: v.link("")}}
-	switch r := v.requestOf(d); {
+	r := v.requestOf(d)
+	if r != nil {
+		v.try(briefly, r)
+	}
+	switch {
 	case r != nil && r.state != inbox.Open:
 		p.Title = requestStates[r.state].In(v.Language)
 		p.Add(v.closedMessage(r), onward)
@@ -173,9 +177,14 @@ func (v *visit) describeCirculating(p *page.Page, d *draft.Draft) {
 		m.Lines = []string{v.T("如已签齐，请稍后在“复核与会签”中提交。",
 			"If it was the last one, submit the request from the inbox later.")}
 		p.Add(m, cause, onward)
-	case d.Inbox && d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle):
+	case d.Inbox && d.Held():
 		p.Title = v.T("签名已保存", "Your signature is stored")
 		p.Add(m, v.heldMessage(d.Obstacle, d.Operations()), onward)
+	case r != nil && r.complete() && len(v.nextParties(r)) == 0:
+		p.Title = v.T("签名已保存", "Your signature is stored")
+		m.Lines = []string{v.T("已经签齐。如仍要办理，请在“复核与会签”中提交。",
+			"Everybody has signed. If you still want it, submit it from the inbox.")}
+		p.Add(m, onward)
 	case d.Inbox:
 		p.Title = v.T("已提交复核", "Sent for approval")
 		m.Lines = []string{v.T("其他签署人会在首页看到此业务，最后一人签名后即提交登记。如被退回，理由会显示在发起人的首页。",

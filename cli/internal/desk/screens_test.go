@@ -59,7 +59,9 @@ func TestEveryScreen(t *testing.T) {
 	axe, err := os.ReadFile(axeFile)
 	must(t, err)
 	n, year := busyNetwork(t, dir), yearOnTheCommandLine(t, dir)
-	closedDay := wrap(t, clitest.Traded(t))
+	closedDay, evening := wrap(t, clitest.Traded(t)), shortFirm(t)
+	evening.run("timekeeper clock set 2024-01-02T15:00:00+08:00", "timekeeper clock set 2024-01-02T15:01:00+08:00")
+	settler := evening.person("bank")
 
 	config := n.config("entity-1")
 	config.Practice = &desk.Practice{Lobby: "/", NextDay: func(context.Context) (uint64, error) { return 0, nil }}
@@ -102,6 +104,7 @@ func TestEveryScreen(t *testing.T) {
 		filed:                        {"allocation", "allocation/2025/1", "emissions/firm/entity-1?part=report"},
 		bank:                         {"", "money", "review"},
 		closedDay.person("exchange"): {"day"},
+		settler:                      {draftOf(settler.sign("en/actions/StateTotals", "Day", "2024-01-02", "Money", "150")), "day"},
 		n.person("verifier"):         {"actions/SubmitVerification", "emissions/verifications"},
 		n.person(n.open(tx.Court, "tribunal", "示例法院")): {"freezes"},
 		ministry: {"openings/file", "openings/recovery", "network", "actions/PublishNotice"},

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"carbonledger/cli/internal/desk/form"
@@ -24,6 +25,8 @@ type Server struct {
 	listener net.Listener
 	http     *http.Server
 	served   chan error
+	// exited is set once the person has chosen to exit.
+	exited atomic.Bool
 
 	// secret is part of every address. It is exchanged for the cookie session, which is sent only to paths below prefix.
 	secret, session, prefix string
@@ -80,6 +83,9 @@ const closeTime = 3 * time.Second
 
 // Close stops the server.
 func (s *Server) Close() error {
+	if s.exited.Load() {
+		time.Sleep(exitDelay)
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 	defer cancel()
 	var err error

@@ -20,7 +20,9 @@ import (
 func (v *visit) eventCell(known lookup, e *api.Event) page.Cell {
 	known.party = e.GetReceipt().GetParty()
 	operations := (&draft.Part{Body: tx.Body{Operations: e.Operations}}).Operations()
-	operations = slices.DeleteFunc(operations, func(op tx.Operation) bool { return rule.For(&op) == nil })
+	operations = slices.DeleteFunc(operations, func(op tx.Operation) bool {
+		return rule.For(&op) == nil || op.GetSetClock() != nil // a holder sees the clock only through what it triggers
+	})
 	if len(operations) == 0 {
 		return page.Cell{Text: v.T("交收，或其他单位的业务", "Settlement, or another party's action")}
 	} else if approved := slices.DeleteFunc(slices.Clone(operations), isApproval); len(approved) > 0 {

@@ -26,7 +26,8 @@ func (v *visit) summary(d *draft.Draft, effects ...page.Block) []page.Block {
 	reader.FoldLists = from.details != nil && operations[0].GetFileEvidence() != nil
 	blocks, technical := reader.Blocks(operations)
 	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks,
-		known.referents(operations), v.emissionEffects(d), effects, v.draftFiles(d))
+		known.referents(operations), known.comparisons(operations), known.findings(operations),
+		v.emissionEffects(d), effects, v.draftFiles(d))
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}
@@ -96,13 +97,14 @@ func (v *visit) wayOut(d *draft.Draft) *page.Message {
 	operations := principal(effective(d))
 	kinds, final := recourse.Kinds(operations), 0
 	approves := slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetDecideApplication().GetApproved() })
+	onlyForGood := !slices.ContainsFunc(operations, func(op tx.Operation) bool { return !approvesForGood(op) })
 	for _, r := range kinds {
 		way, ways := recourse.Alone(r, v.head.ProtocolVersion), r.WaysOut(max(v.head.ProtocolVersion, r.Since))
 		line := v.T(way.Chinese, way.English)
 		if r.Operation == "DecideApplication" && !approves {
 			line = v.T("申请单位可以重新申请。", "The company can apply again.")
 		} else if len(ways[0].By) == 0 || r.Operation == "DecideApplication" && slices.ContainsFunc(operations, approvesForGood) {
-			if final++; len(kinds) == 1 && ways[0].English == "" {
+			if final++; len(kinds) == 1 && ways[0].English == "" || onlyForGood {
 				continue
 			} else if len(kinds) == 1 && len(ways[0].By) == 0 { // the title has the rest
 				line = v.T("%v。", "%v.", text(ways[0].Chinese, term.Capitalize(ways[0].English)))
@@ -111,7 +113,7 @@ func (v *visit) wayOut(d *draft.Draft) *page.Message {
 		if len(kinds) > 1 {
 			line = v.T("%v：%v", "%v: %v", v.ruleName(r), line)
 		}
-		m.Lines = append(m.Lines, line)
+		m.Lines = append(m.Lines, v.T(term.FromLedger(line, "").ZH, line))
 	}
 	if final == len(kinds) {
 		m.Tone, m.Title = page.Waiting, v.T("此业务办理后不可撤销。", "This cannot be undone.")
@@ -148,7 +150,7 @@ func preparedID(op *tx.Operation) (tx.ID, bool) {
 
 func (v *visit) operationName(op *tx.Operation) string { return v.ruleName(rule.For(op)) }
 
-func (v *visit) ruleName(r *rule.Rule) string { return v.T(r.Chinese, term.Capitalize(r.English)) }
+func (v *visit) ruleName(r *rule.Rule) string { return v.Label(term.FromLedger(r.Chinese, r.English)) }
 
 // title names a list of operations by its last one, which the others lead up to.
 func (v *visit) title(operations []tx.Operation) string {

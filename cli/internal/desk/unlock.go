@@ -97,7 +97,7 @@ func (v *visit) profileField(profiles []*profile.Profile) page.Field {
 	for _, p := range profiles {
 		label := joinNames(p.Person, cmp.Or(p.Name, p.Party))
 		if len(profiles) > 1 {
-			label = v.T("%v（%.10s添加）", "%v (added %.10s)", label, p.ID())
+			label = v.T("%v（%v添加）", "%v (added %v)", label, p.Added())
 		}
 		f.Options = append(f.Options, page.Option{Value: p.ID(), Label: label})
 	}
@@ -215,5 +215,6 @@ func (s *Server) submitExit(v *visit) {
 		Title: v.T("工作台已退出", "The desk has stopped"), Lead: v.T("现在可以关闭此页面。", "You can close this page."),
 	})
 	v.answered = true
-	time.AfterFunc(exitDelay, s.started.Exit)
+	s.exited.Store(true)
+	s.started.Exit() // at once, so that a new start is not sent to this desk
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/cli/internal/desk"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 
@@ -138,4 +139,13 @@ func TestLockHidesOpenPagesAndKeepsInput(t *testing.T) {
 	idle.at(p).fill("Passphrase", passphrase).click("Unlock")
 	b.awaitText("Invite a colleague")
 	b.act("find the input", `document.getElementById('person').value === 'Wang'`)
+}
+
+func TestExitIsReportedBeforeItsPage(t *testing.T) {
+	t.Parallel()
+	var exited atomic.Bool
+	p := sit(t, desk.Config{Home: t.TempDir(), Timeout: patience, Exit: func() { exited.Store(true) }})
+	if contains(t, p.post("en/exit").text(), "The desk has stopped"); !exited.Load() {
+		t.Error("a new start would still be sent to this desk")
+	}
 }

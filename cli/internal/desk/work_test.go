@@ -144,13 +144,19 @@ func TestDailyRoutineOfTheInstitutions(t *testing.T) {
 	exchange, bank, registry := n.person("exchange"), n.person("bank"), n.person("registry")
 	contains(t, exchange.get("en/").text(), "To do The exchange states its totals for 2024-01-02")
 	exchange.sign("en/actions/StateTotals", "Day", "2024-01-02", "Tradable", "CEA22, 0\r\nCEA23\t200,000")
-	bank.sign("en/actions/StateTotals", "Day", "2024-01-02", "Money", "1")
+	const difference = "Money of all accounts 1.00 yuan 1,250,000.00 yuan −1,249,999.00 yuan"
+	check := bank.propose("en/actions/StateTotals", "Day", "2024-01-02", "Money", "1")
+	contains(t, check.text(), difference, "The totals differ")
+	bank.post(check.path)
+	contains(t, registry.propose("en/actions/Reconcile", "Day", "2024-01-02").text(), difference)
 	reconcile := func(pairs ...string) {
 		registry.sign("en/actions/Reconcile", append(pairs, "Day", "2024-01-02")...)
 		n.person("registry-2").approveAll()
 	}
 	reconcile()
-	contains(t, bank.get("en/day").text(), "The totals differ")
+	contains(t, bank.get("en/day").text(), "The totals differ", difference)
+	contains(t, bank.get("en/").text(), "The totals differ", "To do The bank states")
+	exchange.doesNotSee(exchange.get("en/"), "The exchange states")
 	bank.sign("en/actions/StateTotals", "Day", "2024-01-02", "Money", "1,250,000")
 	registry = n.person("registry") // a new day's desk, which does not warn of the first reconciliation
 	reconcile()

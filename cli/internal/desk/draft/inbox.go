@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/tx"
 )
@@ -45,6 +46,9 @@ func (d *Draft) RequestID() tx.ID {
 // Undelivered reports whether the draft is signed, but the inbox has not acknowledged it.
 func (d *Draft) Undelivered() bool { return d.State == Circulating && d.Inbox && !d.Delivered }
 
+// Held reports whether the ledger refuses the draft for now, for another reason than missing signatures.
+func (d *Draft) Held() bool { return d.Obstacle != nil && !cosigning.LacksSigners(d.Obstacle) }
+
 // Post stores the draft's signatures in the inbox, and adds addressees.
 func (d *Draft) Post(ctx context.Context, c inbox.Client, to ...string) (*inbox.Request, error) {
 	return c.Post(ctx, d.series(), inbox.Envelope{To: to})
@@ -63,10 +67,10 @@ func (s *Store) deliver(d *Draft, choice Choice) error {
 	if d.Route == Circulate && len(r.Signers) == 1 {
 		return nil
 	}
-	chosen := d.Route == Unchecked
+	chosen, held := d.Route == Unchecked, d.Held() // a person who signs for later has not asked to book it now
 	d.adopt(r)
 	err = s.assess(context.Background(), d)
-	if d.Refusal != nil || d.Route == Unchecked && !chosen || r.State != inbox.Open && d.State != Answered {
+	if d.Refusal != nil || d.Route == Unchecked && !chosen || (held && d.Route == Send || r.State != inbox.Open) && d.State != Answered {
 		d.Route, d.Obstacle, d.Refusal = Circulate, d.Refusal, nil
 	}
 	return err

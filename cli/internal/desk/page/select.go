@@ -34,7 +34,7 @@ func (t *Table) Select(r ListRequest) {
 			})
 		}
 	}
-	if words := strings.Fields(r.Query.Get(t.key("q"))); len(words) > 0 {
+	if words := strings.Fields(strings.TrimLeft(r.Query.Get(t.key("q")), " '")); len(words) > 0 { // downloads quote long numbers
 		for i := range words {
 			words[i] = searchKey(words[i])
 		}

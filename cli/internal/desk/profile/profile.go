@@ -43,9 +43,21 @@ func (p *Profile) ID() string {
 	return name
 }
 
+const idLayout = "2006-01-02-150405"
+
+// Added returns the local time at which a stored profile was created, or its ID if its directory was renamed.
+func (p *Profile) Added() string {
+	id := p.ID()
+	at, err := time.Parse(idLayout, id[:min(len(id), len(idLayout))])
+	if err != nil {
+		return id
+	}
+	return at.Format(time.DateTime)
+}
+
 // Create stores a new profile below home. writeKey creates its key file; if that fails, nothing stays behind.
 func Create(home string, n *netfile.Network, who Identity, writeKey func(path string) error) (*Profile, error) {
-	dir := filepath.Join(home, time.Now().Format("2006-01-02-150405-")+strings.ToLower(rand.Text()[:4]))
+	dir := filepath.Join(home, time.Now().Format(idLayout)+"-"+strings.ToLower(rand.Text()[:4]))
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, err
 	}
