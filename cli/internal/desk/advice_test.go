@@ -90,7 +90,9 @@ func TestAdviceWithATypedAllocation(t *testing.T) {
 
 	// Purchases arrive in the trading holding, from which the ledger takes nothing back.
 	n.run("entity-1 holding move --instrument CEA23 --tonnes 6,500 --to trading")
-	contains(t, clerk.sign(clerk.addressWith(clerk.get("en/"), "RepayReceivable")).text(), "Receipt Booked")
+	check := clerk.propose(clerk.addressWith(clerk.get("en/"), "RepayReceivable"))
+	contains(t, check.text(), "in the registry holding 500 t 0 t")
+	contains(t, clerk.post(check.path).text(), "Receipt Booked")
 }
 
 // busyCompany is shortFirm with something of every kind on its way.

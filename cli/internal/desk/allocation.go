@@ -72,7 +72,7 @@ func showAllocation(v *visit) *page.Page {
 	}
 	p := &page.Page{Title: v.T("配额分配", "Allocation"), Lead: v.T("发放配额须由省级主管部门和注册登记机构各两人会签。",
 		"Two people of the province and two of the registry sign an issue of allowances.")}
-	instrument := page.Field{Name: "instrument", Label: v.T("配额品种", "Vintage"), Control: page.Select,
+	instrument := page.Field{Name: "instrument", Label: v.T("品种", "Vintage"), Control: page.Select,
 		Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
 	for _, l := range v.instruments() {
 		instrument.Options = append(instrument.Options, page.Option{Value: l.Instrument, Label: l.Instrument})

@@ -141,6 +141,9 @@ func (l *lookup) findings(operations []tx.Operation) (blocks []page.Block) {
 			t := l.v.findingsTable(named[year], e, false)
 			for i, row := range t.Rows {
 				row[0].Note = joinNames(l.Account(named[year][i].Entity), row[0].Note)
+				if answer := &row[3]; answer.Href != "" { // it leads to the form of this very page
+					*answer = page.Cell{Text: page.None}
+				}
 			}
 			t.Whole, blocks = true, append(blocks, t)
 		}

@@ -61,7 +61,7 @@ func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block, overdrawn [
 		if !f.replaced[b] {
 			after += before
 		}
-		if after < 0 && b.isAsset() {
+		if after < 0 && b.isAsset() && !slices.ContainsFunc(f.operations, takesAtMost) {
 			overdrawn = append(overdrawn, v.T("%v不足，还差%v（%v）。", "%v: short by %v (%v).",
 				name, b.cell(v.Language, -after).Text, f.Account(b.party)))
 		}
@@ -86,6 +86,11 @@ func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block, overdrawn [
 		}
 	}
 	return blocks, overdrawn
+}
+
+// takesAtMost reports whether an operation can succeed with less than its forecast.
+func takesAtMost(op tx.Operation) bool {
+	return op.GetTakeBest().GetSide() == tx.Buy || op.GetOffset().GetOrRest()
 }
 
 func (f *forecast) rowName(party, name string) page.Cell {
@@ -131,6 +136,9 @@ func (f *forecast) obligation(party string, m measure, year tx.Year, n tx.Tonnes
 }
 
 func (f *forecast) movement(message any) {
+	if instrument, tonnes := fromRegistry(message); tonnes != 0 {
+		f.units(f.party, unitsInRegistry, instrument, -tonnes)
+	}
 	switch o := message.(type) {
 	case *tx.Deposit:
 		f.add(balance{party: o.Party, measure: moneyHeld}, int64(o.Amount))
@@ -149,7 +157,6 @@ func (f *forecast) movement(message any) {
 	case *tx.TransferByLaw:
 		f.transfer(o.From, o.To, o.Instrument, o.Tonnes)
 	case *tx.Pledge:
-		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
 		f.units(f.party, unitsPledged, o.Instrument, o.Tonnes)
 	case *tx.Freeze:
 		f.units(o.Party, unitsFrozen, o.Instrument, o.Tonnes)
@@ -199,20 +206,14 @@ func (f *forecast) compliance(message any) {
 			f.replace(balance{party: company, measure: tonnesAllocated, instrument: o.Instrument}, o.Tonnes)
 		}
 	case *tx.Surrender:
-		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
 		f.obligation(f.party, tonnesNotApplied, o.Year, -o.Tonnes)
 	case *tx.SurrenderOnBehalf:
-		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
 		f.obligation(o.Beneficiary, tonnesNotApplied, o.Year, -o.Tonnes)
 	case *tx.Offset:
 		f.units(f.party, unitsHeld, o.Batch, -o.Tonnes)
 		if f.obligation(f.party, tonnesNotApplied, o.Year, -o.Tonnes); o.OrRest {
 			f.assume("按全部数量均可抵销计算。", "This assumes that the whole quantity can be offset.")
 		}
-	case *tx.CancelVoluntarily:
-		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
-	case *tx.ApplyCarryOver:
-		f.units(f.party, unitsInRegistry, o.Instrument, -o.Tonnes)
 	case *tx.ForceSurrender:
 		f.forced(o)
 	case *tx.DecideApplication:

@@ -84,6 +84,7 @@ func serveInvitation(v *visit) *page.Page {
 
 func (v *visit) validityField(until tx.Instant) page.Field {
 	f := form.Field[tx.Day](v.Language, "until", v.T("有效期至", "Valid until"))
+	f.Hint = v.T("不填则长期有效。", "If you leave it empty, the key never expires.")
 	if f.Optional = true; until != 0 {
 		f.Value = until.Day().String()
 	}

@@ -72,7 +72,7 @@ func showMarket(v *visit) *page.Page {
 		p.Add(&page.Live{ID: "own", Blocks: []page.Block{v.ordersTable(orders), v.tradesTable(today, v.head.Day)}})
 		return p
 	}
-	tabs := &page.Tabs{Label: v.T("配额品种", "Vintage")}
+	tabs := &page.Tabs{Label: v.T("品种", "Vintage")}
 	for _, l := range all {
 		tabs.Links = append(tabs.Links, page.Link{Text: l.Instrument, Href: v.link("market", "instrument", l.Instrument),
 			Current: l.Instrument == listing.Instrument})

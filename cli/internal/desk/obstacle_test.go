@@ -82,3 +82,16 @@ func TestHeldOrder(t *testing.T) {
 	trader.post(request, "do", "dismiss")
 	trader.doesNotSee(trader.get("en/"), "Expired")
 }
+
+func TestPreparedOrderThatIsAffordableBelowItsLimit(t *testing.T) {
+	t.Parallel()
+	o := twoTraders(t)
+	o.submit("entity-1", "entity-1", &tx.SetPolicy{Operation: "TakeOrders", Persons: 2})
+	o.run("bank withdraw --from entity-1 --yuan 1,171,000")
+	trader := o.person("entity-1")
+	check := trader.propose("en/market", purchase...)
+	trader.doesNotSee(check, "will probably refuse")
+	trader.post(check.path)
+	o.run("timekeeper clock set 2024-01-02T15:30:00+08:00")
+	contains(t, trader.get("en/").text(), "trading day has closed")
+}

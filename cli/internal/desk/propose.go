@@ -69,7 +69,7 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 	if v.err != nil || v.in.Failed() {
 		return
 	}
-	before, operations := v.inParts(v.withMoves(operations))
+	before, operations := v.inParts(v.withMoves(party, operations))
 	if v.err != nil || v.in.Failed() {
 		return
 	}

@@ -70,7 +70,8 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 
 // inEffect leaves out the applications and orders that have ended without a result, and so may be entered again.
 func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
-	return slices.DeleteFunc(slices.Clone(principal(operations)), func(op tx.Operation) bool {
+	operations = principal(operations)
+	rest := slices.DeleteFunc(slices.Clone(operations), func(op tx.Operation) bool {
 		if reference := op.OrderReference(); reference != nil {
 			o := l.order(l.party, *reference)
 			return o.State == tx.OrderWithdrawn && o.Filled == 0
@@ -80,6 +81,10 @@ func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
 		}
 		return false
 	})
+	if _, order := listedOrderOf(rest); order {
+		return operations // its parts count as one
+	}
+	return rest
 }
 
 // How far back an action is compared with the account's statement. Four days span a weekend.
@@ -89,9 +94,10 @@ const (
 )
 
 // bookedTwin finds the latest booking with an item of a draft: a colleague's, a command's, or one from before a restart.
-// It leaves out actions without tonnes or money, such as a reconciliation, which are often repeated on purpose.
+// It leaves out moves between holdings and actions without tonnes or money, which are often repeated on purpose.
 func (v *visit) bookedTwin(d *draft.Draft, asked intent, known *lookup) (t twin) {
-	if !slices.ContainsFunc(v.addUp(effective(d)), func(sum *total) bool { return sum.tonnes.Sign() != 0 || sum.money.Sign() != 0 }) {
+	operations := slices.DeleteFunc(effective(d), func(op tx.Operation) bool { return op.GetMoveHolding() != nil })
+	if !slices.ContainsFunc(v.addUp(operations), func(sum *total) bool { return sum.tonnes.Sign() != 0 || sum.money.Sign() != 0 }) {
 		return t
 	}
 	skipped := []draft.Draft{*d}

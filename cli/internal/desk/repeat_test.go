@@ -86,3 +86,12 @@ func TestRepeatOfWhatCameToNothing(t *testing.T) {
 		p.doesNotSee(p.propose("en/market", purchase...), "a second time")
 	}
 }
+
+func TestRepeatOfAnOrderWhoseRestIsWithdrawn(t *testing.T) {
+	t.Parallel()
+	o := twoTraders(t)
+	p, order := o.person("entity-1"), []string{"instrument", "CEA23", "side", "buy", "tonnes", "1,400", "price", "79"}
+	p.sign("en/market", order...)
+	p.sign(p.addressWith(p.get("en/market"), "WithdrawOrder"))
+	contains(t, o.person("entity-1+li").propose("en/market", order...).text(), "already booked")
+}

@@ -125,7 +125,7 @@ func (v *visit) readRequests(w wait, history bool) *requestList {
 	})
 	for _, p := range v.prepared(nil) {
 		slip := v.returnSlip(tx.ID(p.Id)).ID()
-		if r := v.fromLedger(&p, stored[slip]); history || r.state == inbox.Open || r.state == inbox.Returned {
+		if r := v.fromLedger(&p, stored[slip]); history || v.approvable(&p) || r.state == inbox.Returned {
 			l.all = append(l.all, r)
 		}
 		delete(stored, slip)

@@ -156,7 +156,7 @@ func (v *visit) describeCirculating(p *page.Page, d *draft.Draft) {
 	onward := page.Buttons{{Text: v.T("查看进度", "See its progress"), Href: v.link(requestPath(d.RequestID()))},
 		{Text: v.T("返回首页", "Go to the home page"), Href: v.link("")}}
 	r := v.requestOf(d)
-	if r != nil {
+	if r != nil && d.Obstacle == nil && d.Failure == nil {
 		v.try(briefly, r)
 	}
 	switch {

@@ -31,7 +31,7 @@ func (v *visit) spends(message any) (instrument string, tonnes tx.Tonnes) {
 }
 
 // withMoves first moves to the registry holding what the operations need there. Purchases arrive in the trading holding.
-func (v *visit) withMoves(operations []tx.Operation) (all []tx.Operation) {
+func (v *visit) withMoves(party string, operations []tx.Operation) (all []tx.Operation) {
 	defer v.tolerate()() // a key that cannot read can still sign
 	needed := map[string]tx.Tonnes{}
 	for _, op := range operations {
@@ -42,7 +42,7 @@ func (v *visit) withMoves(operations []tx.Operation) (all []tx.Operation) {
 	if len(needed) == 0 {
 		return operations
 	}
-	for _, h := range v.holdings(v.self.Id) {
+	for _, h := range v.holdings(party) {
 		if short := needed[h.Instrument] - h.RegistryAvailable; short > 0 && short <= h.TradingAvailable {
 			all = append(all, form.Wrap(&tx.MoveHolding{Instrument: h.Instrument, Tonnes: short, To: tx.RegistryAvailable}))
 		}

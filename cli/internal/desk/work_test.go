@@ -15,6 +15,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk"
+	"carbonledger/cli/internal/term"
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/audit"
@@ -321,7 +322,7 @@ func TestEveryOperationIsReachable(t *testing.T) {
 		p := n.person(party)
 		actions := p.get("zh/actions")
 		for _, r := range state.Rules() {
-			reached[r.Operation] = reached[r.Operation] || strings.Contains(actions.html, ">"+r.Chinese+"</a>")
+			reached[r.Operation] = reached[r.Operation] || strings.Contains(actions.html, ">"+term.FromLedger(r.Chinese, r.English).ZH+"</a>")
 		}
 		for _, link := range p.links(actions) {
 			out := p.get(link)

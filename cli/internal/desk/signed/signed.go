@@ -334,7 +334,7 @@ func (r *Reader) Rights(set uint32) string {
 
 func (r *Reader) operationName(name string) string {
 	if row := rule.Named[name]; row != nil {
-		return r.T(row.Chinese, term.Capitalize(row.English))
+		return r.Label(term.FromLedger(row.Chinese, row.English))
 	}
 	return name
 }

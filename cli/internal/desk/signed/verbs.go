@@ -46,8 +46,8 @@ var verbs = map[string]page.Text{
 	"Unfreeze":         text("解除冻结", "lift the freeze"),
 	"Pledge":           text("质押持仓", "pledge the holding"),
 	"ReleasePledge":    text("解除质押", "release the pledge"),
-	"CreateInstrument": text("新增配额品种", "create the vintage"),
-	"AmendInstrument":  text("变更配额品种", "amend the vintage"),
+	"CreateInstrument": text("新增品种", "create the vintage"),
+	"AmendInstrument":  text("变更品种", "amend the vintage"),
 
 	"OpenDay":           text("开市", "open the trading day"),
 	"CloseDay":          text("收市", "close the trading day"),
