@@ -155,7 +155,9 @@ func (f *forecast) movement(message any) {
 	case *tx.Transfer:
 		f.transfer(f.party, o.To, o.Instrument, o.Tonnes)
 	case *tx.TransferByLaw:
-		f.transfer(o.From, o.To, o.Instrument, o.Tonnes)
+		if f.transfer(o.From, o.To, o.Instrument, o.Tonnes); o.Kind != tx.Judicial { // that takes from a freeze
+			f.units(o.From, unitsInRegistry, o.Instrument, -o.Tonnes)
+		}
 	case *tx.Pledge:
 		f.units(f.party, unitsPledged, o.Instrument, o.Tonnes)
 	case *tx.Freeze:
@@ -277,6 +279,7 @@ func (f *forecast) trading(message any) {
 		f.trade(o.Instrument, o.Side, o.Tonnes, o.Price)
 	case *tx.TakeBest:
 		f.trade(o.Instrument, o.Side, o.Tonnes, o.Price)
+		f.assume("这是最不利的情形：实际按盘口价格成交。", "That is the worst case: it trades at the prices of the book.")
 	case *tx.OfferBlock:
 		f.trade(o.Instrument, o.Side, o.Tonnes, o.Price)
 	case *tx.TakeOrders:

@@ -102,7 +102,7 @@ func (v *visit) unconfirmedTask(d *draft.Draft) page.Task {
 		Link: page.Link{Text: v.T("查询结果：%v", "Get the receipt: %v", v.title(d.Operations())),
 			Href: v.link("check/" + d.ID)},
 		Detail: v.T("已于%v签名，未收到回执。", "It was signed at %v, but no receipt came.",
-			d.Signed.Format("2006-01-02 15:04")),
+			tx.Instant(d.Signed.UnixMilli())),
 		Status: v.T("结果未确认", "Outcome unknown"), Tone: page.Bad,
 	}
 }

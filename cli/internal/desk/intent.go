@@ -65,19 +65,34 @@ func intentOf(operations []tx.Operation, entered entry) intent {
 	all := intent{}
 	for _, op := range operations {
 		variant := ""
-		if name := draft.OwnName(&op); name != nil {
-			if !draft.MadeUp(*name) {
+		if name := uniqueName(&op); name != nil {
+			if name == draft.OwnName(&op) && !draft.MadeUp(*name) {
 				variant = *name
 			}
 			message := reflect.New(form.Message(&op).Type())
 			message.Elem().Set(form.Message(&op))
 			op = form.Wrap(message.Interface())
-			*draft.OwnName(&op) = ""
+			*uniqueName(&op) = ""
 		}
 		raw, _ := op.Marshal() // it was encoded before
 		all[string(raw)] = append(all[string(raw)], variant)
 	}
 	return all
+}
+
+// uniqueName is draft.OwnName, or a number that a form requires. The ledger refuses to reuse it, so a repetition has a new one.
+func uniqueName(op *tx.Operation) *string {
+	switch o := form.Message(op).Addr().Interface().(type) {
+	case *tx.RetireCCER:
+		return &o.Cancellation
+	case *tx.CancelCCER:
+		return &o.Cancellation
+	case *tx.Pledge:
+		return &o.Registration
+	case *tx.ApplyBidding:
+		return &o.Session
+	}
+	return draft.OwnName(op)
 }
 
 // shared counts the items that another intent has too.

@@ -8,6 +8,7 @@ import (
 	"sort"
 	"strings"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/taking"
@@ -60,17 +61,24 @@ func submitOrder(v *visit) {
 		operations = t.plan()
 	}
 	from := v.newOrigin()
-	if t.later && t.reach().Tonnes > 0 {
-		from.details = laterOrderNote
-	}
+	from.takesOnly = t.later && t.reach().Tonnes > 0
 	v.proposeFor(v.self.Id, operations, from)
 }
 
-func laterOrderNote(v *visit) []page.Block {
-	return []page.Block{page.Paragraph(v.T(
-		"同事须在今日交易时间内签名。届时仍可成交的部分在限价内成交；余量不挂牌，可另行申报。",
-		"Your colleague must sign during today's trading hours. The order takes what is then available within your limit. "+
-			"It does not place the rest, for which you can enter another order."))}
+// takingNote explains an order that only takes, because all of it would need a colleague.
+func (v *visit) takingNote(d *draft.Draft) []page.Block {
+	if !originOf(d).takesOnly {
+		return nil
+	}
+	note := v.T("此申报的余量不挂牌，可另行申报。", "The order does not place the rest, for which you can enter another one.")
+	if d.Route != draft.Send {
+		then := v.T("届时仍可成交的部分在限价内成交。", "The order takes what is then available within your limit.")
+		if v.head.ProtocolVersion < taking.BestSince {
+			then = v.T("届时如有更优报价，须重新申报。", "If a better price appears by then, you must order again.")
+		}
+		note = v.joinSentences(v.T("同事须在今日交易时间内签名。", "Your colleague must sign during today's trading hours."), then, note)
+	}
+	return []page.Block{page.Paragraph(note)}
 }
 
 func (t *ticket) failed() bool { return t.v.err != nil || t.v.in.Failed() }

@@ -116,7 +116,7 @@ func TestTicketOutlastsChangesBeforeItsApproval(t *testing.T) {
 			n.addKey("entity-1", "entity-1+b", "all")
 			n.run("entity-1 policy set TakeOrders --persons 2")
 			check := buyer.propose("en/market", purchaseOf("2,500", "70.15")...)
-			contains(t, check.text(), "It does not place the rest")
+			contains(t, check.text(), "The order does not place the rest")
 			buyer.post(check.path)
 			n.run("entity-2 order withdraw S0", "entity-2 order place CEA24 sell 1,000 --price 70.15")
 			n.person("entity-1+b").approveAll()
@@ -151,4 +151,15 @@ func TestTicketLeadsALargeGapToABulkOffer(t *testing.T) {
 	}
 	clerk.sign(bulk.Path, fields...)
 	clerk.advised("", "200,000 t in open buy orders")
+}
+
+func TestPolicyOnPlacingAloneOnVersion2(t *testing.T) {
+	n, p := eightPrices(t, 2)
+	n.addKey(p.party, "li", "all")
+	check := p.propose("zh/people/policy", "topic", "PlaceOrder", "persons", "2")
+	p.doesNotSee(shown{html: mainText(check.html)}, "TakeOrders")
+	p.post(check.path)
+	check = p.propose("en/market", "side", "buy", "tonnes", "1,500", "price", "70")
+	contains(t, check.text(), "The dry run passed", "does not place the rest")
+	p.doesNotSee(check, "colleague must")
 }

@@ -6,24 +6,29 @@ import (
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
 // obstacles warns an earlier signer of what the ledger would tell only the last one.
 func (v *visit) obstacles(d *draft.Draft, overdrawn []string) []page.Block {
-	if d.Route == draft.Send {
+	if d.Route == draft.Send || d.Parts[0].Receipt != nil { // a series that is partly booked would count twice
 		return nil
 	}
 	defer v.tolerate()() // the desk may not be allowed to read all of it
 	m := &page.Message{Tone: page.Bad, Lines: overdrawn,
 		Title: v.T("按现状，签齐后账本很可能拒绝此业务。", "As things stand, the ledger will probably refuse this once all have signed.")}
-	operations := effective(d)
+	operations, needed, have := effective(d), v.ownSignersNeeded(d), v.signersWithout(tx.PublicKey{})
 	for _, op := range operations[:min(len(operations), mostForecast)] {
 		if closed := closedBy(&op); closed != "" {
 			m.Lines = append(m.Lines, v.openBusiness(closed)...)
+		} else if o := op.GetIssueAllowances(); o != nil && v.issuedBefore(o) {
+			m.Lines = append(m.Lines, v.T("%v已获得%v这一阶段或核定阶段的配额。",
+				"%v has already received this stage of %v, or the final one.", v.name(cmp.Or(o.Beneficiary, o.To)), o.Instrument))
+		} else if d.Parts[0].Body.Party == v.self.Id {
+			needed = max(needed, int(op.GetSetPolicy().GetPersons()))
 		}
 	}
-	needed, have := v.ownSignersNeeded(d), v.signersWithout(tx.PublicKey{})
 	if 0 < have && have < needed {
 		m.Lines = append(m.Lines,
 			v.T("此业务须%v人签署，本单位只有%v人。", "This needs %v people, and your account has %v.", needed, have))
@@ -51,12 +56,20 @@ func (v *visit) ownSignersNeeded(d *draft.Draft) int {
 	return 0
 }
 
+func (v *visit) issuedBefore(o *tx.IssueAllowances) bool {
+	if o.Stage == tx.Adjustment {
+		return false
+	}
+	out, err := v.desk.client.GetAllocation(v.ctx, &api.GetAllocationRequest{Entity: cmp.Or(o.Beneficiary, o.To), Instrument: o.Instrument})
+	return err == nil && (out.Allocation.Final || out.Allocation.Pre && o.Stage == tx.PreAllocation)
+}
+
 // closedBy returns the account that an operation closes, if any.
 func closedBy(op *tx.Operation) string {
 	return cmp.Or(op.GetMergeAccounts().GetFrom(), op.GetCloseAccount().GetParty())
 }
 
-// openBusiness names the allowances that keep an account from being merged or closed.
+// openBusiness names the units that keep an account from being merged or closed.
 func (v *visit) openBusiness(party string) (lines []string) {
 	for _, h := range v.holdings(party) {
 		add := func(tonnes tx.Tonnes, zh, en string) {
@@ -69,6 +82,10 @@ func (v *visit) openBusiness(party string) (lines []string) {
 		add(h.Locked, "被交易锁定", "in orders and trades")
 		add(h.Pledged, "已质押", "in pledges")
 		add(h.Frozen, "被冻结", "under freezes")
+	}
+	for _, h := range v.creditsOf(party) {
+		lines = append(lines, v.T("%v尚持有CCER %v（%v），须先转出或注销。",
+			"%v must first sell or retire its CCER: %v of %v.", v.name(party), h.Tonnes, h.Batch))
 	}
 	return lines
 }

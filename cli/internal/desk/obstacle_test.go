@@ -25,6 +25,15 @@ func TestFirstSignerIsWarnedOfWhatCannotPass(t *testing.T) {
 	registry.doesNotSee(merger(), warning)
 	n.run("entity-1 surrender --instrument CEA22 --tonnes 5 --year 2023 --application S")
 	contains(t, merger().text(), warning, "5 t of CEA22 in applications")
+	n.run("ccer-registry ccer register WIND --project P --to entity-1 --tonnes 70 --document B")
+	contains(t, merger().text(), "70 t of WIND")
+
+	contains(t, bank.propose("en/people/policy", "topic", "Deposit", "persons", "3").text(), "needs 3 people")
+	contains(t, registry.propose("en/actions/TransferByLaw", "Kind", "1", "From", "entity-2", "To", "entity-1", "Instrument", "CEA23",
+		"Tonnes", "150,000", "Document", "D").text(), warning, "short by 50,000 t")
+	n.allocate("entity-2", "pre", "CEA23", "100")
+	contains(t, n.person("region").propose("en/allocation", "sheet-content", "@"+writeFile(t, "t.csv", "entity,tonnes\nentity-2,100\n"),
+		"instrument", "CEA23", "stage", "1", "document", "B").text(), warning, "Entity 2 has already received")
 }
 
 func TestVerificationBodyWithTooFewPeople(t *testing.T) {
@@ -91,7 +100,7 @@ func TestPreparedOrderThatIsAffordableBelowItsLimit(t *testing.T) {
 	trader := o.person("entity-1")
 	check := trader.propose("en/market", purchase...)
 	trader.doesNotSee(check, "will probably refuse")
-	trader.post(check.path)
+	contains(t, trader.post(check.path).text(), "approve it by 2024-01-02", "Deadline 2024-01-02")
 	o.run("timekeeper clock set 2024-01-02T15:30:00+08:00")
 	contains(t, trader.get("en/").text(), "trading day has closed")
 }

@@ -1,9 +1,14 @@
 package desk
 
 import (
+	"regexp"
+	"slices"
+
 	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/pitfall"
+	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -21,9 +26,28 @@ func effective(d *draft.Draft) (operations []tx.Operation) {
 
 // pitfalls warns of the known wrong outcomes of a draft.
 func (v *visit) pitfalls(d *draft.Draft) (blocks []page.Block) {
-	say := func(t pitfall.Text) string { return v.T(t.Chinese, t.English) }
+	named := v.naming(effective(d))
+	say := func(t pitfall.Text) string { return v.T(named(t.Chinese), t.English) }
 	for _, w := range pitfall.Check(v.ctx, v.desk.client, &v.head, v.self.Id, d.Parts[0].Body.Party, effective(d)) {
 		blocks = append(blocks, &page.Message{Tone: page.Bad, Title: say(pitfall.Title), Lines: []string{say(w.Outcome), say(w.Remedy)}})
 	}
 	return blocks
+}
+
+var identifier = regexp.MustCompile(`[\w-]+`)
+
+// naming returns a function that replaces identifiers by names in a Chinese warning about operations. A parameter's
+// name contains an operation's identifier, so a warning about one keeps those.
+func (v *visit) naming(operations []tx.Operation) func(string) string {
+	accounts := form.Accounts(operations)
+	parameter := slices.ContainsFunc(operations, func(op tx.Operation) bool { return op.GetSetParameter() != nil })
+	name := func(id string) string {
+		if r := rule.Named[id]; r != nil && !parameter {
+			return "“" + v.ruleName(r) + "”"
+		} else if slices.Contains(accounts, id) {
+			return v.name(id)
+		}
+		return id
+	}
+	return func(warning string) string { return identifier.ReplaceAllStringFunc(warning, name) }
 }

@@ -39,6 +39,9 @@ func showPolicy(v *visit) *page.Page {
 		other = page.Link{Text: v.T("为其他业务设置", "Set it for another action"), Href: v.link("people/policy", "all", 1)}
 		for _, t := range policyTopics {
 			if _, persons := v.policiesOn(t.operation); v.mayAsk(t.operation) {
+				if t.operation == "AddKey" {
+					persons = uint32(v.keySigners(v.self))
+				}
 				topic.Options = append(topic.Options, page.Option{Value: t.operation,
 					Label: v.T("%v（现为%v人）", "%v (now %v)", t.name, persons)})
 			}

@@ -25,6 +25,8 @@ type origin struct {
 	entered entry
 	// proposed is set if this desk has made the transactions.
 	proposed bool
+	// takesOnly is set if the rest of an order is left out.
+	takesOnly bool
 	// inboxDown is set if the draft needed the inbox, and could not reach it.
 	inboxDown bool
 }

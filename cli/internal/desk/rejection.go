@@ -111,6 +111,8 @@ func (v *visit) addRemedy(m *page.Message, no *tx.Rejection, op *tx.Operation) {
 		say("请联系本单位的密钥管理员。", "Ask whoever manages your institution's keys.")
 	case tx.TooFewPersons, tx.LastKey:
 		say("该单位须先添加具有“复核”权限的人员。", `The account first needs a further person with the right "approve".`)
+	case tx.CancellationUsed:
+		say("此注销编号已经用过。如是另一笔注销，请换一个编号。", "This number is taken. For another retirement, enter a new one.")
 	case tx.WorkLimit:
 		say("请返回修改，分几次提交。", "Go back, and send fewer items at a time.")
 	case tx.SamePerson:

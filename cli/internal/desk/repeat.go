@@ -68,7 +68,11 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 	return v.bookedTwin(d, asked, known)
 }
 
-// inEffect leaves out the applications and orders that have ended without a result, and so may be entered again.
+// repeatable operations double nothing when they are booked twice.
+var repeatable = []string{"StateTotals", "Reconcile", "WithdrawAllOrders", "RemoveAllOrders"}
+
+// inEffect leaves out what may be entered again: repeatable operations, and applications and orders that have ended
+// without a result.
 func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
 	operations = principal(operations)
 	rest := slices.DeleteFunc(slices.Clone(operations), func(op tx.Operation) bool {
@@ -79,7 +83,7 @@ func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
 			a := l.application(l.party, *number)
 			return a != nil && a.State != tx.ApplicationSubmitted && a.State != tx.ApplicationApproved
 		}
-		return false
+		return slices.Contains(repeatable, op.Name())
 	})
 	if _, order := listedOrderOf(rest); order {
 		return operations // its parts count as one

@@ -60,8 +60,7 @@ func TestRepeatOfWhatIsBooked(t *testing.T) {
 		p := o.person(name)
 		check := p.propose("en/market", purchase...)
 		contains(t, p.post(check.path).text(), warning, "Nothing was signed")
-		id := regexp.MustCompile(`name="twin" value="(\w+)"`).FindStringSubmatch(check.html)[1]
-		contains(t, p.post(check.path, "again", "yes", "twin", id).text(), "Receipt")
+		contains(t, p.post(check.path, "again", "yes", "twin", twinOn(check)).text(), "Receipt")
 	}
 
 	o.person("bank").sign(depositForm, depositOf500...)
@@ -94,4 +93,36 @@ func TestRepeatOfAnOrderWhoseRestIsWithdrawn(t *testing.T) {
 	p.sign("en/market", order...)
 	p.sign(p.addressWith(p.get("en/market"), "WithdrawOrder"))
 	contains(t, o.person("entity-1+li").propose("en/market", order...).text(), "already booked")
+}
+
+func TestRepeatBySubmittingASignedRequest(t *testing.T) {
+	t.Parallel()
+	o := twoTraders(t)
+	o.submit("entity-1", "entity-1", &tx.SetPolicy{Operation: "TakeOrders", Persons: 2})
+	trader := o.seat("entity-1")
+	trader.sign("en/market", purchase...)
+	request := trader.onlyRequest()
+	o.run("exchange trading suspend --document T-1")
+	o.seat("entity-1+li").approveAll()
+	o.run("exchange trading resume --document T-2",
+		"entity-1 order take CEA23 buy 1,000 --up-to 80.00 --cosign "+o.keyPath("entity-1+li"))
+	refused := trader.post(request, "do", "submit")
+	contains(t, refused.text(), "already booked", "Nothing was submitted")
+	contains(t, trader.post(request, "do", "submit", "again", "yes", "twin", twinOn(refused)).text(), "Receipt")
+}
+
+func twinOn(s shown) string {
+	return regexp.MustCompile(`name="twin" value="(\w+)"`).FindStringSubmatch(s.html)[1]
+}
+
+func TestRepeatUnderAnotherNumber(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "")
+	n.run("ccer-registry ccer register WIND --project P --to entity-1 --tonnes 700 --document B")
+	p := n.person("entity-1")
+	retire := func(number string) shown {
+		return p.sign("en/actions/RetireCCER", "Batch", "WIND", "Tonnes", "200", "Kind", "4", "Cancellation", number, "Purpose", "P")
+	}
+	contains(t, retire("R-1").text(), "Receipt")
+	contains(t, retire("R-2").text(), "Nothing was signed", "a second time")
 }

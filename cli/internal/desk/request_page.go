@@ -45,6 +45,9 @@ func showRequest(v *visit) *page.Page {
 	if r.state == inbox.Open {
 		v.inspect(&r.content, "", &origin{})
 	}
+	if slices.ContainsFunc(f.Buttons, func(b page.Button) bool { return b.Value == "submit" }) {
+		v.addRepetition(p, f, &r.content)
+	}
 	p.Add(v.summary(&r.content)...)
 	if r.state == inbox.Open && r.stored != nil {
 		v.offerFiles(p, r)
@@ -227,6 +230,10 @@ func (v *visit) bookRequest(r *request) {
 		v.in.Fail("", "您的密钥只能查看，请由签署人提交。", "Your key may only view. Ask a signer to submit it.")
 	}
 	if !v.inspect(d, "", &origin{back: requestPath(r.id)}) {
+		return
+	}
+	if v.repeats(d) {
+		v.in.Fail("again", "没有提交。如确需再办理一笔，请勾选此项。", "Nothing was submitted. Tick this box if you do want a second one.")
 		return
 	}
 	switch err := v.desk.drafts.Submit(v.ctx, d, v.in.Values.Has("unchecked")); {

@@ -43,7 +43,7 @@ func (v *visit) withMoves(party string, operations []tx.Operation) (all []tx.Ope
 		return operations
 	}
 	for _, h := range v.holdings(party) {
-		if short := needed[h.Instrument] - h.RegistryAvailable; short > 0 && short <= h.TradingAvailable {
+		if short := min(needed[h.Instrument]-h.RegistryAvailable, h.TradingAvailable); short > 0 {
 			all = append(all, form.Wrap(&tx.MoveHolding{Instrument: h.Instrument, Tonnes: short, To: tx.RegistryAvailable}))
 		}
 	}

@@ -27,7 +27,7 @@ func (v *visit) summary(d *draft.Draft, effects ...page.Block) []page.Block {
 	blocks, technical := reader.Blocks(operations)
 	blocks = slices.Concat([]page.Block{append(v.envelope(d, known), v.totals(operations)...)}, blocks,
 		known.referents(operations), known.comparisons(operations), known.findings(operations),
-		v.emissionEffects(d), effects, v.draftFiles(d))
+		v.emissionEffects(d), effects, v.takingNote(d), v.draftFiles(d))
 	if from.details != nil {
 		blocks = append(blocks, from.details(v)...)
 	}

@@ -159,7 +159,6 @@ func TestDailyRoutineOfTheInstitutions(t *testing.T) {
 	contains(t, bank.get("en/").text(), "The totals differ", "To do The bank states")
 	exchange.doesNotSee(exchange.get("en/"), "The exchange states")
 	bank.sign("en/actions/StateTotals", "Day", "2024-01-02", "Money", "1,250,000")
-	registry = n.person("registry") // a new day's desk, which does not warn of the first reconciliation
 	reconcile()
 	contains(t, bank.get("en/day").text(), "The registry reconciles 2024-01-02 Done")
 }

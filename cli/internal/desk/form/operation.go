@@ -210,8 +210,8 @@ func (in *Input) readValue(s *slot, entered string, directory *directory) {
 		if p := directory.find(entered); p != nil {
 			s.value.SetString(p.Id)
 		} else {
-			in.Fail(s.name, "找不到唯一与%v对应的账户，请填写账户标识。",
-				"No single account matches %v. Enter its ID.", parse.Quote(entered))
+			in.Fail(s.name, "找不到唯一与%v对应的账户，请填写账户标识。如该单位已合并，请填写存续单位。",
+				"No single account matches %v. Enter its ID, or its successor's if it has been merged.", parse.Quote(entered))
 		}
 	case entered != "" && s.field == "USCC":
 		code, err := parse.CreditCode(entered)
