@@ -254,8 +254,11 @@ func (g *gate) entries(m *raft.AppendEntriesRequest) (held bool, err error) {
 	n := g.n
 	executed, term := max(n.memory.mine().Executed, n.raft.CommitIndex()), m.PrevLogTerm
 	for i, e := range m.Entries {
-		if e == nil || e.Index != m.PrevLogEntry+1+uint64(i) || e.Term < term || e.Term > m.Term {
+		if e == nil || e.Index != m.PrevLogEntry+1+uint64(i) || e.Term < term {
 			return false, lie{fmt.Sprintf("its entries do not follow entry %d of term %d", m.PrevLogEntry, m.PrevLogTerm)}
+		}
+		if e.Term > m.Term { // no ban: Raft's sender can outlive its term, and then reads newer entries from the log
+			return false, fmt.Errorf("its message of term %d has an entry of term %d", m.Term, e.Term)
 		}
 		term = e.Term
 		if err := g.replaces(m, e, executed); err != nil {
