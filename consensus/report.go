@@ -44,6 +44,8 @@ type peer struct {
 	differs uint64
 	// backlog is the height here when it last came back: it has caught up once it has executed that.
 	backlog uint64
+	// streams counts its open streams that have delivered a report. They end as soon as its process does.
+	streams int
 	// refuted is when a majority last decided against it.
 	refuted time.Time
 }
@@ -383,16 +385,30 @@ func (n *Node) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.
 func (n *Node) hearReports(conn net.Conn) {
 	defer conn.Close()
 	limited := &io.LimitedReader{R: conn}
-	from := bufio.NewReader(limited)
-	for {
+	from, name := bufio.NewReader(limited), conn.RemoteAddr().String()
+	next := func() bool {
 		limited.N = maxReportBytes
 		_ = conn.SetReadDeadline(time.Now().Add(8 * n.cfg.Timing.Lease))
 		var r tx.PeerReport
 		if list, err := readList(from); err != nil || len(list) != 1 || r.Unmarshal(list[0]) != nil {
-			return
+			return false
 		}
-		n.hear(conn.RemoteAddr().String(), r)
+		n.hear(name, r)
+		return true
 	}
+	if !next() {
+		return
+	}
+	n.agreement.addStreams(name, 1)
+	defer n.agreement.addStreams(name, -1)
+	for next() {
+	}
+}
+
+func (a *agreement) addStreams(name string, delta int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.peer(name).streams += delta
 }
 
 // Attestations are those of the newest height that a majority of voters has

@@ -110,13 +110,14 @@ func (n *Node) Status() Status {
 	return s
 }
 
-// members are the validators as their votes count now. A peer that is catching up, or follows no leader, could not
-// take the place of a voter that fails. Callers hold the agreement's lock.
+// members are the validators as their votes count now. A peer that has disconnected, is catching up, or follows no leader
+// could not take the place of a voter that fails. Callers hold the agreement's lock.
 func (n *Node) members(up map[string]bool) (all []quorum.Member) {
 	own := n.agreement.own.Height
 	for _, v := range n.Validators() {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
 		if p := n.agreement.peer(v.Name); v.Name != n.cfg.Name {
+			m.Up = m.Up && p.streams > 0
 			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.leader() != ""
 		} else {
 			m.Behind = own+maxLag < n.reached() || n.stall.yielded.Load()

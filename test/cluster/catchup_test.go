@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"carbonledger/consensus"
 	"carbonledger/consensus/raftlog"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
@@ -188,6 +189,26 @@ func TestCatchingUpIsNotReady(t *testing.T) {
 			if s := c.Nodes["n1"].Status(); len(s.CriticalSites) > 0 {
 				t.Errorf("after the backlog: %+v", s)
 			}
+		})
+	}
+}
+
+// A rolling restart checks the network right after a stop, while the voter's last report is still recent.
+func TestStoppedVoterCannotReplaceAnother(t *testing.T) {
+	t.Parallel()
+	for how, stop := range map[string]func(*Cluster, string){"stop": (*Cluster).Stop, "crash": (*Cluster).Crash} {
+		synctest.Test(t, func(t *testing.T) {
+			c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, Found: threeSites})
+			c.must(c.Lead("n1"))
+			redundant := func(s consensus.Status) bool { return len(s.SurvivableSites) == 3 }
+			c.awaitStatus("n1", "survives the loss of any site", redundant)
+			stop(c, "n3")
+			time.Sleep(100 * time.Millisecond)
+			if s := c.Nodes["n1"].Status(); !s.Serving || !slices.Equal(s.CriticalSites, []string{"Shanghai", "Wuhan"}) {
+				t.Errorf("after a %s: ready %v, critical sites %v", how, s.Serving, s.CriticalSites)
+			}
+			c.Start("n3")
+			c.awaitStatus("n1", "counts the restarted voter", redundant)
 		})
 	}
 }
