@@ -33,6 +33,8 @@ type nodeAnswer struct {
 	address string
 	status  *api.StatusResponse
 	err     error
+	// unsigned is why the node refused the signature, if it was then asked without one.
+	unsigned error
 }
 
 // short reports whether the node told only what everybody may know.
@@ -77,9 +79,7 @@ with --party, --key and --genesis.`,
 			if err != nil {
 				return err
 			}
-			if wait {
-				await(g, cmd, who, false)
-			}
+			ready := wait && await(g, cmd, who, false) != nil
 			if err := watch(g, cmd, data, &who); err != nil {
 				// How the network stands matters most when something is wrong.
 				fmt.Fprintf(cmd.ErrOrStderr(), "carbonledger: warning: %s: showing public information only\n", exit.Message(err))
@@ -87,12 +87,16 @@ with --party, --key and --genesis.`,
 			if again {
 				return showAgain(g, cmd, who, details)
 			}
-			if wait && check {
-				await(g, cmd, who, true, ignored...)
+			var answers []nodeAnswer
+			if ready || wait && check {
+				answers = await(g, cmd, who, check, ignored...)
 			}
-			ctx, cancel := g.Patience(cmd)
-			defer cancel()
-			answers := askAll(g, ctx, cmd.ErrOrStderr(), who)
+			if answers == nil {
+				ctx, cancel := g.Patience(cmd)
+				defer cancel()
+				answers = askAll(g, ctx, io.Discard, who)
+			}
+			warnUnsigned(cmd.ErrOrStderr(), answers)
 			if err := printStatus(cmd.OutOrStdout(), answers, g.JSON, details, terminal.Of(cmd.OutOrStdout()) != nil); err != nil {
 				return err
 			}
@@ -110,14 +114,18 @@ with --party, --key and --genesis.`,
 	return cmd
 }
 
-// await asks until the verdict is good, or --timeout has passed.
-func await(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, check bool, ignored ...string) {
+// await asks until the verdict is good, and returns those answers. It returns nil after --timeout.
+func await(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, check bool, ignored ...string) []nodeAnswer {
 	ctx, cancel := g.Patience(cmd)
 	defer cancel()
-	for verdict(askAll(g, ctx, io.Discard, who), check, ignored...) != nil {
+	for {
+		// A round that the timeout cut short may lack the answer that fails the check.
+		if answers := askAll(g, ctx, io.Discard, who); ctx.Err() == nil && verdict(answers, check, ignored...) == nil {
+			return answers
+		}
 		select {
 		case <-ctx.Done():
-			return
+			return nil
 		case <-time.After(200 * time.Millisecond):
 		}
 	}
@@ -211,14 +219,22 @@ func askAll(g *access.Flags, ctx context.Context, warnings io.Writer, who api.Cl
 			one.Addresses = []string{address}
 			a.status, a.err = Of(ctx, one)
 			if one.Key != nil && api.NotSigned(a.err) {
-				fmt.Fprintf(warnings, "carbonledger: warning: %s: showing public information only\n", exit.Message(a.err))
-				one.Key = nil
+				a.unsigned, one.Key = a.err, nil
 				a.status, a.err = Of(ctx, one)
 			}
 		})
 	}
 	all.Wait()
+	warnUnsigned(warnings, answers)
 	return answers
+}
+
+func warnUnsigned(w io.Writer, answers []nodeAnswer) {
+	for _, a := range answers {
+		if a.unsigned != nil {
+			fmt.Fprintf(w, "carbonledger: warning: %s: showing public information only\n", exit.Message(a.unsigned))
+		}
+	}
 }
 
 // Of is what one node says of itself and its peers.
