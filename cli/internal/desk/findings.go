@@ -141,7 +141,7 @@ func (l *lookup) findings(operations []tx.Operation) (blocks []page.Block) {
 			t := l.v.findingsTable(named[year], e, false)
 			for i, row := range t.Rows {
 				row[0].Note = joinNames(l.Account(named[year][i].Entity), row[0].Note)
-				if answer := &row[3]; answer.Href != "" { // it leads to the form of this very page
+				if answer := &row[3]; answer.Href != "" { // the link would point to this page's own form
 					*answer = page.Cell{Text: page.None}
 				}
 			}

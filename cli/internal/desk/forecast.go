@@ -155,7 +155,8 @@ func (f *forecast) movement(message any) {
 	case *tx.Transfer:
 		f.transfer(f.party, o.To, o.Instrument, o.Tonnes)
 	case *tx.TransferByLaw:
-		if f.transfer(o.From, o.To, o.Instrument, o.Tonnes); o.Kind != tx.Judicial { // that takes from a freeze
+		f.transfer(o.From, o.To, o.Instrument, o.Tonnes)
+		if o.Kind != tx.Judicial { // a judicial transfer debits frozen units
 			f.units(o.From, unitsInRegistry, o.Instrument, -o.Tonnes)
 		}
 	case *tx.Pledge:

@@ -85,10 +85,14 @@ func (v *visit) requestExpiry(operations []tx.Operation) tx.Instant {
 	if !v.desk.config.Founding.ScriptClock {
 		now = max(now, tx.Instant(time.Now().Unix()*1000))
 	}
-	expiry := now + tx.Instant(inbox.Lifetime.Milliseconds())
+	return withinOrderDay(now+tx.Instant(inbox.Lifetime.Milliseconds()), operations, now.Day())
+}
+
+// withinOrderDay limits an expiry to the end of each order's trading day. It ignores orders of days before first.
+func withinOrderDay(expiry tx.Instant, operations []tx.Operation, first tx.Day) tx.Instant {
 	for _, op := range operations {
 		order, ok := form.Message(&op).Addr().Interface().(interface{ GetDay() tx.Day })
-		if ok && op.OrderReference() != nil && order.GetDay() >= now.Day() {
+		if ok && op.OrderReference() != nil && order.GetDay() >= first {
 			expiry = min(expiry, order.GetDay().Start()+dayLength-1000)
 		}
 	}

@@ -103,4 +103,6 @@ func TestPreparedOrderThatIsAffordableBelowItsLimit(t *testing.T) {
 	contains(t, trader.post(check.path).text(), "approve it by 2024-01-02", "Deadline 2024-01-02")
 	o.run("timekeeper clock set 2024-01-02T15:30:00+08:00")
 	contains(t, trader.get("en/").text(), "trading day has closed")
+	o.run("timekeeper clock set 2024-01-03T08:00:00+08:00")
+	contains(t, trader.get("en/review").text(), "has closed. 2024-01-02")
 }

@@ -121,7 +121,7 @@ func (o *achievement) notCarriedOut(p *tx.Prepared, approval bool) {
 		o.result("您的复核已登记。", "Your approval is booked.")
 	}
 	if o.call("已复核", "Approved"); p.Lapses != 0 {
-		o.step("请通知同事在%v前复核。", "Ask a colleague to approve it by %v.", o.v.lapse(p))
+		o.step("请通知同事在%v前复核。", "Ask a colleague to approve it by %v.", lapse(p))
 	}
 }
 

@@ -27,8 +27,8 @@ func (v *visit) approvable(p *tx.Prepared) bool {
 	return p != nil && p.State == tx.PreparedWaiting && p.Lapses >= v.head.Time
 }
 
-// lapse is the last instant at which an approval is of use.
-func (v *visit) lapse(p *tx.Prepared) tx.Instant { return min(p.Lapses, v.requestExpiry(p.Operations)) }
+// lapse returns the deadline for approval. Day 0 means that an order names no day.
+func lapse(p *tx.Prepared) tx.Instant { return withinOrderDay(p.Lapses, p.Operations, 1) }
 
 // returnSlip is the unsigned approval of a prepared transaction, the same at every desk. The ledger has no place for
 // the reason of a return, so the inbox records it as that of this request.

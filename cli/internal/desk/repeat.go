@@ -68,17 +68,19 @@ func (v *visit) twinOf(d *draft.Draft) twin {
 	return v.bookedTwin(d, asked, known)
 }
 
-// repeatable operations double nothing when they are booked twice.
+// repeatable operations are idempotent.
 var repeatable = []string{"StateTotals", "Reconcile", "WithdrawAllOrders", "RemoveAllOrders"}
 
-// inEffect leaves out what may be entered again: repeatable operations, and applications and orders that have ended
-// without a result.
+// inEffect leaves out what may be entered again: repeatable operations, released pledges, and applications and orders
+// that have ended without a result.
 func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
 	operations = principal(operations)
 	rest := slices.DeleteFunc(slices.Clone(operations), func(op tx.Operation) bool {
 		if reference := op.OrderReference(); reference != nil {
 			o := l.order(l.party, *reference)
 			return o.State == tx.OrderWithdrawn && o.Filled == 0
+		} else if pledge := op.GetPledge(); pledge != nil {
+			return l.pledge(pledge.Registration).Released
 		} else if number := draft.OwnName(&op); number != nil {
 			a := l.application(l.party, *number)
 			return a != nil && a.State != tx.ApplicationSubmitted && a.State != tx.ApplicationApproved

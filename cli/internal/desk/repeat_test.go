@@ -126,3 +126,16 @@ func TestRepeatUnderAnotherNumber(t *testing.T) {
 	contains(t, retire("R-1").text(), "Receipt")
 	contains(t, retire("R-2").text(), "Nothing was signed", "a second time")
 }
+
+func TestReleasedPledgeIsNoRepeat(t *testing.T) {
+	t.Parallel()
+	o := twoTraders(t)
+	p := o.person("entity-2")
+	pledge := func(number string) shown {
+		return p.propose("en/actions/Pledge", "Pledgee", "entity-1", "Instrument", "CEA23", "Tonnes", "7", "Registration", number)
+	}
+	o.submit("entity-2", "entity-2 entity-1", &tx.Pledge{Pledgee: "entity-1", Instrument: "CEA23", Tonnes: 7, Registration: "P-1"})
+	contains(t, pledge("P-2").text(), "already booked")
+	o.submit("entity-1", "entity-1", &tx.ReleasePledge{Registration: "P-1"})
+	p.doesNotSee(pledge("P-2"), "already booked")
+}

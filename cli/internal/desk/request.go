@@ -74,7 +74,7 @@ func (v *visit) expireAtClose(r *request) {
 
 // fromLedger makes a request of a prepared transaction and its return slip, which may be nil.
 func (v *visit) fromLedger(p *tx.Prepared, slip *inbox.Request) *request {
-	r := &request{id: tx.ID(p.Id), state: inbox.Open, from: p.Party, deadline: v.lapse(p), signers: p.Signers, prepared: p}
+	r := &request{id: tx.ID(p.Id), state: inbox.Open, from: p.Party, deadline: lapse(p), signers: p.Signers, prepared: p}
 	r.content.Parts = []draft.Part{{ID: r.id, Body: tx.Body{Party: p.Party, Reference: p.Reference, Operations: p.Operations}}}
 	switch {
 	case p.State == tx.PreparedCarriedOut:
