@@ -44,7 +44,7 @@ type peer struct {
 	differs uint64
 	// backlog is the height here when it last came back: it has caught up once it has executed that.
 	backlog uint64
-	// streams counts its open streams that have delivered a report. They end as soon as its process does.
+	// streams counts its open streams that have delivered a report.
 	streams int
 	// refuted is when a majority last decided against it.
 	refuted time.Time

@@ -3,6 +3,7 @@ package consensus
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -85,18 +86,20 @@ func (n *Node) Status() Status {
 	n.agreement.mu.Lock()
 	defer n.agreement.mu.Unlock()
 	up := map[string]bool{n.cfg.Name: n.running() != nil && !n.signerDown()}
+	heard := maps.Clone(up) // readiness outlasts a short disconnection, redundancy does not
 	for _, v := range n.Validators() {
 		if v.Name == n.cfg.Name {
 			continue
 		}
 		p := n.agreement.peer(v.Name)
-		up[v.Name] = n.fresh(p)
+		heard[v.Name] = n.fresh(p)
+		up[v.Name] = heard[v.Name] && p.streams > 0
 		s.Peers = append(s.Peers, PeerStatus{
 			Name: v.Name, Site: v.Site, Voter: v.Voter, Reachable: up[v.Name], Height: p.height, Agrees: p.differs == 0,
 			Known: p.known, ClockOffset: n.peerOffset(p),
 		})
 	}
-	s.Problem = n.trouble(s, up)
+	s.Problem = n.trouble(s, heard)
 	s.Serving = s.Problem == ""
 	if n.agreement.served = s.Serving; s.Serving {
 		s.Problem = n.concern()
@@ -110,14 +113,13 @@ func (n *Node) Status() Status {
 	return s
 }
 
-// members are the validators as their votes count now. A peer that has disconnected, is catching up, or follows no leader
-// could not take the place of a voter that fails. Callers hold the agreement's lock.
+// members are the validators as their votes count now. A peer that is catching up, or follows no leader, could not
+// take the place of a voter that fails. Callers hold the agreement's lock.
 func (n *Node) members(up map[string]bool) (all []quorum.Member) {
 	own := n.agreement.own.Height
 	for _, v := range n.Validators() {
 		m := quorum.Member{Name: v.Name, Site: v.Site, Voter: v.Voter, Up: up[v.Name]}
 		if p := n.agreement.peer(v.Name); v.Name != n.cfg.Name {
-			m.Up = m.Up && p.streams > 0
 			m.Behind = p.said.Height < p.backlog || p.said.Height+maxLag < own || p.differs != 0 || p.leader == "" && n.leader() != ""
 		} else {
 			m.Behind = own+maxLag < n.reached() || n.stall.yielded.Load()

@@ -94,7 +94,8 @@ func newestStatus(g *access.Flags, cmd *cobra.Command, data string) (*api.Status
 func Newest(g *access.Flags, cmd *cobra.Command, who api.ClientConfig) (*api.StatusResponse, error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), min(g.Timeout, watchPatience))
 	defer cancel()
-	answers := askAll(g, ctx, cmd.ErrOrStderr(), who)
+	answers := askAll(g, ctx, who)
+	warnUnsigned(cmd.ErrOrStderr(), answers)
 	s := newestAnswer(answers)
 	switch {
 	case s == nil:

@@ -94,7 +94,7 @@ with --party, --key and --genesis.`,
 			if answers == nil {
 				ctx, cancel := g.Patience(cmd)
 				defer cancel()
-				answers = askAll(g, ctx, io.Discard, who)
+				answers = askAll(g, ctx, who)
 			}
 			warnUnsigned(cmd.ErrOrStderr(), answers)
 			if err := printStatus(cmd.OutOrStdout(), answers, g.JSON, details, terminal.Of(cmd.OutOrStdout()) != nil); err != nil {
@@ -120,7 +120,7 @@ func await(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, check bool
 	defer cancel()
 	for {
 		// A round that the timeout cut short may lack the answer that fails the check.
-		if answers := askAll(g, ctx, io.Discard, who); ctx.Err() == nil && verdict(answers, check, ignored...) == nil {
+		if answers := askAll(g, ctx, who); ctx.Err() == nil && verdict(answers, check, ignored...) == nil {
 			return answers
 		}
 		select {
@@ -208,7 +208,7 @@ func AsValidator(g *access.Flags, cmd *cobra.Command, data string, c *api.Client
 
 // askAll asks every address at the same time. A node that does not take the signature,
 // for example because it is of another network, is asked without.
-func askAll(g *access.Flags, ctx context.Context, warnings io.Writer, who api.ClientConfig) []nodeAnswer {
+func askAll(g *access.Flags, ctx context.Context, who api.ClientConfig) []nodeAnswer {
 	answers := make([]nodeAnswer, len(g.API))
 	var all sync.WaitGroup
 	for i, address := range g.API {
@@ -225,7 +225,6 @@ func askAll(g *access.Flags, ctx context.Context, warnings io.Writer, who api.Cl
 		})
 	}
 	all.Wait()
-	warnUnsigned(warnings, answers)
 	return answers
 }
 

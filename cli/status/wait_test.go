@@ -56,6 +56,6 @@ func TestWaitReportsTheAnswerItWaitedFor(t *testing.T) {
 
 func TestWaitReportsTheCauseAfterItsTimeout(t *testing.T) {
 	s := clitest.NewSolo(t)
-	clitest.MustFail(t, exit.Failed, "Wuhan must not fail now", "status", "--wait", "--check", "--timeout", "3s",
+	clitest.MustFail(t, exit.Failed, "Wuhan must not fail now", "status", "--wait", "--check", "--timeout", "5s",
 		"--api", s.Address, "--data", filepath.Join(s.Dir, "nodes", "wuhan-1"), "--genesis", s.Genesis)
 }

@@ -33,7 +33,8 @@ func showAgain(g *access.Flags, cmd *cobra.Command, who api.ClientConfig, detail
 	before, warnings := "", cmd.ErrOrStderr()
 	for {
 		ctx, cancel := context.WithTimeout(cmd.Context(), min(g.Timeout, watchPatience))
-		answers := askAll(g, ctx, warnings, who)
+		answers := askAll(g, ctx, who)
+		warnUnsigned(warnings, answers)
 		cancel()
 		if cmd.Context().Err() != nil {
 			return nil

@@ -113,7 +113,7 @@ func awaitAuditedNow(n *process.Network, v *process.Validator) {
 	n.AwaitAudited(0, []*process.Validator{v}, "--policy", policy)
 }
 
-// awaitMissed waits until the active validators report that these are unreachable, which takes two leases.
+// awaitMissed waits until the active validators report that these are unreachable, which takes up to two leases.
 func awaitMissed(n *process.Network, gone ...*process.Validator) {
 	n.T.Helper()
 	for _, v := range n.Active() {

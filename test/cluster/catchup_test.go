@@ -204,8 +204,9 @@ func TestStoppedVoterCannotReplaceAnother(t *testing.T) {
 			c.awaitStatus("n1", "survives the loss of any site", redundant)
 			stop(c, "n3")
 			time.Sleep(100 * time.Millisecond)
-			if s := c.Nodes["n1"].Status(); !s.Serving || !slices.Equal(s.CriticalSites, []string{"Shanghai", "Wuhan"}) {
-				t.Errorf("after a %s: ready %v, critical sites %v", how, s.Serving, s.CriticalSites)
+			s := c.Nodes["n1"].Status()
+			if !s.Serving || s.Peers[1].Reachable || !slices.Equal(s.CriticalSites, []string{"Shanghai", "Wuhan"}) {
+				t.Errorf("after a %s: %+v", how, s)
 			}
 			c.Start("n3")
 			c.awaitStatus("n1", "counts the restarted voter", redundant)

@@ -1,5 +1,5 @@
 #- after: kill -9
-# A peer counts as unreachable only after some seconds of silence.
+# The other validators need a moment to notice the loss.
 t_await t_prints 'critical sites *Beijing Shanghai$' carbonledger status
 
 #- before: carbonledger query money
