@@ -206,26 +206,41 @@ func AsValidator(g *access.Flags, cmd *cobra.Command, data string, c *api.Client
 	return nil
 }
 
-// askAll asks every address at the same time. A node that does not take the signature,
-// for example because it is of another network, is asked without.
+// askAll asks every address at the same time. If one fails, the others are asked again: a frozen node takes seconds to
+// fail, and their first answers may still count on it.
 func askAll(g *access.Flags, ctx context.Context, who api.ClientConfig) []nodeAnswer {
 	answers := make([]nodeAnswer, len(g.API))
 	var all sync.WaitGroup
 	for i, address := range g.API {
-		all.Go(func() {
-			a := &answers[i]
-			a.address = address
-			one := who
-			one.Addresses = []string{address}
-			a.status, a.err = Of(ctx, one)
-			if one.Key != nil && api.NotSigned(a.err) {
-				a.unsigned, one.Key = a.err, nil
-				a.status, a.err = Of(ctx, one)
-			}
-		})
+		all.Go(func() { answers[i] = askOne(ctx, who, address) })
+	}
+	all.Wait()
+	if !slices.ContainsFunc(answers, func(a nodeAnswer) bool { return a.err != nil }) {
+		return answers
+	}
+	for i, a := range answers {
+		if a.err == nil {
+			all.Go(func() {
+				if newer := askOne(ctx, who, a.address); newer.err == nil {
+					answers[i] = newer
+				}
+			})
+		}
 	}
 	all.Wait()
 	return answers
+}
+
+// askOne asks without a signature if the node refuses it, for example because it is of another network.
+func askOne(ctx context.Context, who api.ClientConfig, address string) nodeAnswer {
+	a := nodeAnswer{address: address}
+	who.Addresses = []string{address}
+	a.status, a.err = Of(ctx, who)
+	if who.Key != nil && api.NotSigned(a.err) {
+		a.unsigned, who.Key = a.err, nil
+		a.status, a.err = Of(ctx, who)
+	}
+	return a
 }
 
 func warnUnsigned(w io.Writer, answers []nodeAnswer) {
