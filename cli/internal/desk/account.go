@@ -137,3 +137,10 @@ func (v *visit) needless(a *tx.Application) bool {
 	return a.Kind != tx.CancellationApplication && a.Kind != tx.CarryOverApplication &&
 		v.readBalance(balance{party: cmp.Or(a.Beneficiary, a.Applicant), measure: tonnesNotApplied, year: a.Year}) <= 0
 }
+
+func accountScreens() []*screen {
+	return []*screen{
+		{path: "account", menu: text("账户", "Account"), roles: holders, show: showAccount},
+		{path: "account/statement", roles: holders, show: showStatement},
+	}
+}

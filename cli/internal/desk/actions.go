@@ -6,20 +6,10 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/node/api"
-	"carbonledger/node/api/ccerdata"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
-
-// ownScreens are the operations whose input comes from the ledger or from a spreadsheet, and the screens that have it.
-var ownScreens = map[string]string{
-	"Approve": "review", "WithdrawPrepared": "review", "DecideApplication": "applications",
-	"PlaceOrder": "market", "TakeOrders": "market", "IssueTable": "allocation",
-	"SetFacility": "emissions/file/facilities", "FilePlan": "emissions/file/plan",
-	"FileEvidence": "emissions/file/evidence", "FileReport": "emissions/file/report",
-}
 
 // commands make the operations whose content no person types, such as the pages of an edition. The desk signs their files.
 var commands = map[string]string{
@@ -49,40 +39,6 @@ func (v *visit) ownRules() []state.Rule {
 // mayAsk reports whether the desk's role has an operation on this network.
 func (v *visit) mayAsk(operation string) bool {
 	return slices.ContainsFunc(v.ownRules(), func(r state.Rule) bool { return r.Operation == operation })
-}
-
-// ownScreen returns the screen that replaces an operation's form. The trading screen has only allowances, so the
-// form for placing an order stays where the ledger matches CCER.
-func (v *visit) ownScreen(operation string) (path string, ok bool) {
-	path, ok = ownScreens[operation]
-	if path == "market" && (!v.is(traders...) || operation == "PlaceOrder" && v.parameters()["engine.ccer"] == "ledger") {
-		return "", false
-	}
-	return path, ok
-}
-
-// alsoForCCER are the operations whose instrument can be a batch of CCER, from protocol version 3 on.
-var alsoForCCER = []string{
-	"PlaceOrder", "TakeOrders", "TakeBest", "OfferBlock", "AcceptBlock", "SuspendTrading", "Freeze", "Pledge", "TransferByLaw",
-}
-
-// instrumentChoices lists the vintages and batches that the desk's role can name in an operation.
-func (v *visit) instrumentChoices(operation string) (all []string) {
-	if !v.is(tx.CCERParticipant, tx.CCERRegistry, tx.CCERExchange) {
-		for _, listing := range v.instruments() {
-			all = append(all, listing.Instrument)
-		}
-	}
-	if v.head.ProtocolVersion < 3 || !slices.Contains(alsoForCCER, operation) || v.is(tx.Registry, tx.Exchange) {
-		return all
-	}
-	for _, p := range list(v, func(cursor string) ([]tx.ProductQuote, api.Page, error) {
-		out, err := v.ccerData().ListProducts(v.ctx, &ccerdata.ListProductsRequest{Cursor: cursor})
-		return out.GetProducts(), out.GetPage(), err
-	}) {
-		all = append(all, p.Batch)
-	}
-	return all
 }
 
 // actionLink links to an operation's form under its name.
@@ -129,7 +85,21 @@ func (v *visit) operationForm() *form.Operation {
 	f := &form.Operation{Rule: rules[i], Omit: omitted[v.self.Role]}
 	f.Choices.Parties = slices.DeleteFunc(v.parties(), func(p tx.Party) bool { return p.ClosedHeight != 0 })
 	f.Choices.Instruments = v.instrumentChoices(f.Rule.Operation)
+	f.Choices.List = v.listOf
 	return f
+}
+
+// listOf returns the choices that a screen offers for a field, if any screen does.
+func (v *visit) listOf(message, field string) ([]page.Option, bool) {
+	all := screens()
+	for _, key := range []string{message + "." + field, field} {
+		for _, s := range all {
+			if options, ok := s.lists[key]; ok {
+				return options(v), true
+			}
+		}
+	}
+	return nil, false
 }
 
 func showAction(v *visit) *page.Page {

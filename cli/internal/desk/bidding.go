@@ -58,3 +58,9 @@ func showBidding(v *visit) *page.Page {
 	}
 	return p
 }
+
+func biddingScreens() []*screen {
+	return []*screen{
+		{path: "bidding", menu: text("单向竞价", "Bidding"), roles: with(traders, tx.Exchange), show: showBidding},
+	}
+}

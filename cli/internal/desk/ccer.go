@@ -177,3 +177,10 @@ func showCCER(v *visit) *page.Page {
 		v.creditsTable(), v.retirementsTable())
 	return p
 }
+
+func ccerScreens() []*screen {
+	return []*screen{
+		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},
+		{path: "ccer/{project}/{report}/series", roles: ccerRoles, show: showSeries},
+	}
+}

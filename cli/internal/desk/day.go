@@ -201,3 +201,10 @@ func submitNextDay(v *visit) {
 		}
 	}
 }
+
+func settlementScreens() []*screen {
+	return []*screen{
+		{path: "day", menu: text("交易日", "Trading day"), roles: settlers, show: showDay},
+		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
+	}
+}

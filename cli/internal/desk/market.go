@@ -246,3 +246,9 @@ func (v *visit) offersTable(instrument string, state marketState) *page.Table {
 	}
 	return t
 }
+
+func marketScreens() []*screen {
+	return []*screen{
+		{path: "market", menu: text("交易", "Trade"), roles: traders, show: showMarket, submit: submitOrder},
+	}
+}

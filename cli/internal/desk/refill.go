@@ -17,7 +17,7 @@ func (v *visit) refill(p *page.Page) {
 			return
 		}
 		f.Fill(v.in.Values, v.in.Errors)
-		for _, field := range f.Fields {
+		for _, field := range f.AllFields() {
 			if field.Error != "" {
 				summary.Links = append(summary.Links,
 					page.Link{Text: field.Label + v.T("：", ": ") + field.Error, Href: "#" + field.Name})

@@ -21,6 +21,8 @@ type screen struct {
 	submit func(*visit)
 	// offline screens load the head themselves, if they need it.
 	offline bool
+	// lists offers what the screen shows as the choices of fields in generated forms, by FIELD or MESSAGE.FIELD.
+	lists map[string]func(*visit) []page.Option
 }
 
 // validator stands for the role of a desk that was opened with a validator's node key, which has no account.
@@ -48,10 +50,7 @@ func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
 func screens() []*screen {
 	return slices.Concat([]*screen{
 		{path: "", menu: text("首页", "Home"), roles: with(tx.Roles(), validator), show: showHome},
-
-		{path: "account", menu: text("账户", "Account"), roles: holders, show: showAccount},
-		{path: "account/statement", roles: holders, show: showStatement},
-		{path: "market", menu: text("交易", "Trade"), roles: traders, show: showMarket, submit: submitOrder},
+	}, accountScreens(), marketScreens(), biddingScreens(), []*screen{
 		{path: "surrender", menu: text("清缴", "Surrender"), roles: firms, show: showSurrender, submit: submitSurrender},
 		{path: "surrender/certificate", roles: firms, show: showCertificate},
 	}, companyScreens(), openingScreens(), []*screen{
@@ -64,14 +63,9 @@ func screens() []*screen {
 		{path: "allocation/{year}/{table}", roles: deciders, show: showDrawnTable, submit: submitDrawnTable},
 	}, emissionScreens(), []*screen{
 		{path: "findings", menu: text("问题处理", "Findings"), roles: reviewers, show: showFindings, submit: submitFindings},
-
-		{path: "bidding", menu: text("单向竞价", "Bidding"), roles: with(traders, tx.Exchange), show: showBidding},
-		{path: "day", menu: text("交易日", "Trading day"), roles: settlers, show: showDay},
-		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
+	}, settlementScreens(), []*screen{
 		{path: "freezes", menu: text("司法冻结", "Freezes"), roles: []tx.Role{tx.Court}, show: showFreezes},
-		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},
-		{path: "ccer/{project}/{report}/series", roles: ccerRoles, show: showSeries},
-	}, inboxScreens(), peopleScreens(), []*screen{
+	}, ccerScreens(), inboxScreens(), peopleScreens(), []*screen{
 		{path: "notices", menu: text("公告", "Notices"), show: showNotices},
 		{path: "notices/{number}", show: showNotice},
 		{path: "network", menu: text("网络运行", "Network"), roles: operators, show: showNetwork, offline: true},

@@ -19,6 +19,8 @@ import (
 type Choices struct {
 	Instruments []string
 	Parties     []tx.Party
+	// List returns the choices of any other field, if it has a list. It may be nil.
+	List func(message, field string) ([]page.Option, bool)
 }
 
 // Operation is the form of one kind of operation.
@@ -128,6 +130,11 @@ func (o *Operation) field(l page.Language, s *slot) page.Field {
 		}
 	default:
 		f = scalarField(l, t, f.Name, f.Label)
+	}
+	if o.Choices.List != nil {
+		if options, ok := o.Choices.List(s.message, s.field); ok {
+			f.Control, f.Hint, f.Options = page.Select, "", append([]page.Option{{Label: l.T("请选择", "Choose")}}, options...)
+		}
 	}
 	if s.hint.EN != "" {
 		f.Hint = s.hint.In(l)

@@ -11,13 +11,33 @@ type Form struct {
 	// Search sends the form with GET.
 	Search bool
 	// Table has rows to pick from, above the fields.
-	Table   *Table
-	Fields  []Field
-	Buttons []Button
+	Table *Table
+	// Above and Below stand before and after the fields. They may hold inputs of their own.
+	Above, Below []Block
+	Fields       []Field
+	Buttons      []Button
 	// Back is a way out beside the buttons.
 	Back Link
 	// Failed moves the focus to the summary of the errors.
 	Failed bool
+}
+
+// InputBlock is a block of a form that holds fields.
+type InputBlock interface{ Inputs() []*Field }
+
+// AllFields returns the form's fields and those of its blocks, in the order of the page.
+func (f *Form) AllFields() (all []*Field) {
+	collect := func(b Block) {
+		if holder, ok := b.(InputBlock); ok {
+			all = append(all, holder.Inputs()...)
+		}
+	}
+	walk(f.Above, collect)
+	for i := range f.Fields {
+		all = append(all, &f.Fields[i])
+	}
+	walk(f.Below, collect)
+	return all
 }
 
 // Folded returns the fields under "More options".
@@ -74,8 +94,7 @@ type Button struct {
 // Fill enters values and errors into the form, by field name.
 func (f *Form) Fill(values url.Values, errors map[string]string) {
 	f.Failed = len(errors) > 0
-	for i := range f.Fields {
-		field := &f.Fields[i]
+	for _, field := range f.AllFields() {
 		if values.Has(field.Name) && field.Control != Hidden && field.Control != Secret {
 			field.Value = values.Get(field.Name)
 		}

@@ -9,6 +9,8 @@ type Page struct {
 	Blocks               []Block
 	// Refresh says when the browser reloads the page's Live blocks.
 	Refresh Refresh
+	// Styles and Scripts name the files of static/ that only this page needs.
+	Styles, Scripts []string
 	// Failed marks the title of a page that shows a form again, with its errors.
 	Failed bool
 }
@@ -43,6 +45,8 @@ func walk(blocks []Block, visit func(Block)) {
 			if b.Table != nil {
 				visit(b.Table)
 			}
+			walk(b.Above, visit)
+			walk(b.Below, visit)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"embed"
 	"html/template"
 	"net/http"
+	"strings"
 
 	"carbonledger/cli/internal/static"
 )
@@ -48,7 +49,13 @@ var assets embed.FS
 var templates = map[Language]*template.Template{Chinese: parse(Chinese), English: parse(English)}
 
 func parse(l Language) *template.Template {
-	return template.Must(template.New("page.html").Funcs(template.FuncMap{"t": l.T}).ParseFS(sources, "*.html"))
+	t := template.New("page.html")
+	render := func(b Block) (template.HTML, error) {
+		var escaped strings.Builder
+		err := t.ExecuteTemplate(&escaped, b.Kind(), b)
+		return template.HTML(escaped.String()), err
+	}
+	return template.Must(t.Funcs(template.FuncMap{"t": l.T, "render": render}).ParseFS(sources, "*.html"))
 }
 
 // Protect sets the headers of every answer: a page loads nothing from elsewhere, runs no inline script, cannot be
