@@ -1,0 +1,27 @@
+package desk
+
+import (
+	"slices"
+
+	"carbonledger/cli/internal/desk/page"
+)
+
+// marketTabs links the trading screens that the role may open. current is the path of the screen that is shown.
+func (v *visit) marketTabs(current string) *page.Tabs {
+	tabs, all := &page.Tabs{Label: v.T("交易方式", "Ways to trade")}, screens()
+	for _, tab := range []struct {
+		path string
+		name page.Text
+	}{
+		{"market", text("挂牌协议", "Listed trading")},
+		{"market/offers", text("大宗协议", "Bulk offers")},
+		{"bidding", text("单向竞价", "Bidding")},
+		{"bidding/auctions", text("有偿发放", "Auctions")},
+		{"market/alerts", text("异常预警", "Alerts")},
+	} {
+		if slices.ContainsFunc(all, func(s *screen) bool { return s.path == tab.path && s.allows(v.self.Role) }) {
+			tabs.Links = append(tabs.Links, page.Link{Text: v.Show(tab.name), Href: v.link(tab.path), Current: tab.path == current})
+		}
+	}
+	return tabs
+}
