@@ -231,5 +231,5 @@ func (d *demo) lobbyAddress() string { return d.site + lobbyPath[1:] }
 
 func (d *demo) network() (*netfile.Network, error) {
 	genesis, err := os.ReadFile(d.net.Genesis)
-	return &netfile.Network{API: d.net.Addresses(), Documents: d.files.client.URLs, Genesis: genesis}, err
+	return &netfile.Network{API: d.net.Addresses(), Documents: d.files.client.URLs, Genesis: genesis, Site: d.site}, err
 }

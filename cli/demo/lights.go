@@ -119,6 +119,7 @@ func (d *demo) serveSite(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, listener.Close())
 	}
+	d.site = "http://" + listener.Addr().String() + "/"
 	founding := d.net.Document.Founding()
 	s := &web.Site{Client: client, Founding: &founding, Cities: d.lights.cities, Turn: d.turnFromPage, Documents: d.files.client}
 	network, err := d.network()
@@ -142,7 +143,6 @@ func (d *demo) serveSite(ctx context.Context) error {
 	var all sync.WaitGroup
 	all.Go(func() { s.Follow(ctx) })
 	all.Go(func() { _ = server.Serve(listener) })
-	d.site = "http://" + listener.Addr().String() + "/"
 	d.closers = append(d.closers, func() error {
 		cancel()
 		err := server.Close()

@@ -22,6 +22,9 @@ import (
 
 func (o *options) config(cmd *cobra.Command, g *access.Flags) (c desk.Config, err error) {
 	c = desk.Config{Port: o.port, Timeout: g.Timeout, Idle: o.idle, KeyOptions: o.keys}
+	if err := netfile.CheckSite(o.publicURL); err != nil {
+		return c, exit.Usage(fmt.Errorf("--public-url: %w", err))
+	}
 	switch {
 	case o.idle < 0:
 		err = exit.Usage(errors.New("--idle is negative: give a duration such as 15m, or 0 for never"))
@@ -33,6 +36,8 @@ func (o *options) config(cmd *cobra.Command, g *access.Flags) (c desk.Config, er
 		err = exit.Usage(errors.New("give --party ID and --key FILE together, or neither: a desk works with one person's key"))
 	case g.Genesis == "" && (cmd.Flag("api").Changed || len(g.Documents) > 0):
 		err = exit.Usage(errors.New("--api and --documents need --genesis: give that too, or omit them and load a network file in the browser"))
+	case g.Genesis == "" && o.publicURL != "":
+		err = exit.Usage(errors.New("--public-url needs --genesis: give that too, or load a network file that names the site"))
 	default:
 		err = errors.Join(o.withProfiles(cmd, g, &c), o.setPending(&c))
 	}
@@ -41,6 +46,9 @@ func (o *options) config(cmd *cobra.Command, g *access.Flags) (c desk.Config, er
 	}
 	if err != nil {
 		return c, err
+	}
+	if c.Network != nil {
+		c.Network.Site = o.publicURL
 	}
 	logs, err := new(auditor.Source).Logs(cmd, g, o.backups)
 	for _, l := range logs {

@@ -23,7 +23,7 @@ type options struct {
 	port                  uint16
 	pending, policy, data string
 	backups               []string
-	home                  string
+	home, publicURL       string
 	idle                  time.Duration
 	noBrowser             bool
 	keys                  keyfile.Options
@@ -68,6 +68,7 @@ of the network: sites, lag, backups, drills and alarms.`,
 		"directory, URL or bucket of a backup to show on the operator's page (repeatable)")
 	f.StringVar(&o.home, "home", "",
 		"`DIR` with the desk's keys and settings (default: carbonledger/desk in the user's configuration directory)")
+	f.StringVar(&o.publicURL, "public-url", "", "`URL` of the public site, for the QR code on certificates (default: from the network file)")
 	f.DurationVar(&o.idle, "idle", 15*time.Minute, "lock the desk after this time without use; 0 for never")
 	f.BoolVar(&o.noBrowser, "no-browser", false, "only print the address")
 	access.AddPassphraseFlags(cmd, &o.keys)

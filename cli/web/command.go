@@ -29,7 +29,7 @@ import (
 
 // NewCommand makes the command that serves the public site.
 func NewCommand(g *access.Flags) *cobra.Command {
-	var listen, cert, key string
+	var listen, cert, key, publicURL string
 	var logs, proxies, publicAPI, publicDocuments []string
 	cmd := &cobra.Command{
 		Use:   "web",
@@ -58,7 +58,7 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 			if err != nil {
 				return exit.Usage(fmt.Errorf("--trusted-proxy: %w", err))
 			}
-			s := &Site{proxies: trusted}
+			s := &Site{proxies: trusted, publicURL: publicURL}
 			if g.Genesis != "" {
 				f, err := g.Founding()
 				if err != nil {
@@ -95,6 +95,7 @@ a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is
 	f.StringSliceVar(&publicAPI, "public-api", nil,
 		"`HOST:PORT` or NAME=HOST:PORT at which desks reach the validators; publishes them and --genesis in the network file")
 	f.StringSliceVar(&publicDocuments, "public-documents", nil, "`URL` at which desks reach the document service, for the network file")
+	f.StringVar(&publicURL, "public-url", "", "`URL` of this site, for the network file; desks print it on certificates as a QR code")
 	f.StringVar(&cert, "tls-cert", "", "PEM `FILE` with the site's certificate")
 	f.StringVar(&key, "tls-key", "", "PEM `FILE` with its key")
 	cmd.MarkFlagsRequiredTogether("tls-cert", "tls-key")

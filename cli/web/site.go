@@ -53,6 +53,8 @@ type Site struct {
 	known     companies
 	published noticeCache
 
+	// publicURL is the address of the site for the network file, or empty.
+	publicURL string
 	// proxies and logger are optional settings of the relay.
 	proxies   forwarded.Proxies
 	logger    *slog.Logger

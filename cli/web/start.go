@@ -2,6 +2,7 @@ package web
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 
@@ -39,8 +40,14 @@ func (s *Site) serveNetworkFile(w http.ResponseWriter, r *http.Request) {
 // describeNetwork sets the network file. The site's own addresses may be internal, so they stand in for public ones only
 // on a practice network.
 func (s *Site) describeNetwork(cmd *cobra.Command, g *access.Flags, api, documents []string) error {
+	if err := netfile.CheckSite(s.publicURL); err != nil {
+		return exit.Usage(fmt.Errorf("--public-url: %w", err))
+	}
 	f := s.Founding
 	if len(api)+len(documents) == 0 && (f == nil || !isPractice(f.ChainID, f.ScriptClock || f.FreeTransfers)) {
+		if s.publicURL != "" {
+			return exit.Usage(errors.New("--public-url is published in the network file: give --genesis and --public-api too"))
+		}
 		return nil
 	}
 	n, err := netfile.FromFlags(cmd, g)
@@ -53,6 +60,7 @@ func (s *Site) describeNetwork(cmd *cobra.Command, g *access.Flags, api, documen
 			return exit.Usage(fmt.Errorf("desks cannot use --genesis, --public-api and --public-documents: %w", err))
 		}
 	}
+	n.Site = s.publicURL
 	s.NetworkFile, err = n.Encode()
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -88,27 +89,50 @@ func showCertificate(v *visit) *page.Page {
 				Value: v.T("配额%v，CCER抵销%v", "%v in allowances, %v in CCER", o.Surrendered, o.Offset)},
 			{Label: v.T("完成日期", "Completed on"), Value: v.Show(o.Completed)},
 		})
-	mark := []string{v.head.Chain.ChainId, v.self.USCC, fmt.Sprintf("%d %d/%d", o.Year, covered(o), o.Due)}
-	decisions, numbers := v.provenDecisions(p, o)
-	if len(decisions.Rows) > 0 {
+	if decisions := v.provenDecisions(p, o); len(decisions.Rows) > 0 {
 		p.Add(decisions)
 	}
-	const mostNumbers = 40 // more would make the code too dense to scan
-	path, size, err := certificate.QRCode(strings.Join(append(mark,
-		strings.Join(numbers[:min(len(numbers), mostNumbers)], " ")), "\n"))
-	v.fail(err)
-	p.Add(&page.QRCode{Label: v.T("本证明要点的二维码", "QR code with the main facts of this certificate"),
-		Path: path, Size: size},
+	p.Add(v.siteCode("companies/" + url.PathEscape(v.self.Id))...)
+	p.Add(
 		page.Paragraph(v.T("本页是账本记录的摘要，本身没有签名。请连同各项凭证一并保存：任何人都可以在公众网站的“核验”页面核验凭证。",
 			"This page summarises the ledger and is not itself signed. Keep the proofs with it: anyone can check them on the public site, under Verify.")),
 		page.PrintButton{})
 	return p
 }
 
+// siteAddress returns the address of the public site, or "". A flag for the same network overrides a stored network file.
+func (d *Desk) siteAddress() string {
+	own, given := d.config.Network, d.server.started.Network
+	switch {
+	case own == nil:
+		return ""
+	case given != nil && given.Site != "" && bytes.Equal(given.Genesis, own.Genesis):
+		return given.Site
+	}
+	return own.Site
+}
+
+// siteCode returns a QR code and the printed address of a page of the public site. path is escaped, lies below the site's
+// language, and may have a query. A desk that does not know the site prints neither.
+func (v *visit) siteCode(path string) []page.Block {
+	site := v.desk.siteAddress()
+	if site == "" {
+		return nil
+	}
+	address := strings.TrimRight(site, "/") + v.T("/", "/en/") + strings.TrimPrefix(path, "/")
+	picture, size, err := certificate.QRCode(address)
+	v.fail(err)
+	return []page.Block{&page.Columns{
+		Left: []page.Block{&page.Message{Title: v.T("扫码或打开以下网址，在公众网站上核对", "Scan the code or open this address to check the public record"),
+			Links: []page.Link{{Text: address, Href: address}}}},
+		Right: []page.Block{&page.QRCode{Label: v.T("公众网站网址的二维码", "QR code of the address on the public site"), Path: picture, Size: size}},
+	}}
+}
+
 // provenDecisions lists the approved applications of an obligation, and the registration numbers of the decisions. It
 // warns on the page of a decision whose proof it cannot verify.
-func (v *visit) provenDecisions(p *page.Page, o *tx.Obligation) (t *page.Table, numbers []string) {
-	t = v.table(text("批准记录", "Decisions"),
+func (v *visit) provenDecisions(p *page.Page, o *tx.Obligation) *page.Table {
+	t := v.table(text("批准记录", "Decisions"),
 		text("品种|数量（吨）|批准日|登记号|凭证", "Vintage|Tonnes|Approved on|Registration number|Evidence"))
 	for _, a := range v.applications(api.ListApplicationsRequest{Beneficiary: v.self.Id, State: tx.ApplicationApproved}) {
 		if a.Year != o.Year || a.Kind == tx.CarryOverApplication {
@@ -125,12 +149,12 @@ func (v *visit) provenDecisions(p *page.Page, o *tx.Obligation) (t *page.Table, 
 					"The proof for application %v could not be verified.", a.Application),
 				Lines: []string{exit.Message(err)},
 			}))
-		} else if number = fmt.Sprint(c.Main.Index); !slices.Contains(numbers, number) {
-			numbers = append(numbers, number)
+		} else {
+			number = fmt.Sprint(c.Main.Index)
 		}
 		t.Row(a.Instrument+a.Batch, a.Tonnes, a.Decided, number, v.proofLink(a.DecidedBy))
 	}
-	return t, numbers
+	return t
 }
 
 func approves(op *tx.Operation, a *tx.Application) bool {

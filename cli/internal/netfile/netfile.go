@@ -8,9 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"carbonledger/cli/access"
@@ -31,6 +33,8 @@ const (
 	MaxBytes = 32 << 20
 	// maxAddresses bounds those of the validators, and those of the document service.
 	maxAddresses = 64
+	// maxSiteBytes keeps a QR code with the address of the site easy to scan.
+	maxSiteBytes = 200
 )
 
 // Network has the values of the connection flags. Files are kept byte for byte, because their hashes matter.
@@ -39,12 +43,24 @@ type Network struct {
 	API       []string `json:"api"`
 	Documents []string `json:"documents,omitempty"`
 	TLS       bool     `json:"tls,omitempty"`
+	// Site is the address of the public site, or empty. Desks print it on certificates, and never connect to it.
+	Site string `json:"site,omitempty"`
 
 	Genesis           []byte `json:"genesis"`
 	CA                []byte `json:"ca,omitempty"`
 	Introduction      []byte `json:"introduce,omitempty"`
 	Refounding        []byte `json:"refounding,omitempty"`
 	RefoundingApplied []byte `json:"refounding_applied,omitempty"`
+}
+
+// CheckSite validates the address of a public site. An empty one is valid.
+func CheckSite(address string) error {
+	u, err := url.Parse(address)
+	if address != "" && (err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil ||
+		strings.ContainsAny(address, "?# ") || len(address) > maxSiteBytes) {
+		return fmt.Errorf("the public site's address is not valid: give one like https://registry.example, of at most %d bytes", maxSiteBytes)
+	}
+	return nil
 }
 
 // files returns the embedded files by the flags that name them.
@@ -103,6 +119,9 @@ type Connection struct {
 func (n *Network) Connect(timeout time.Duration) (c Connection, err error) {
 	if len(n.Genesis) == 0 || len(n.API) == 0 || max(len(n.API), len(n.Documents)) > maxAddresses {
 		return c, fmt.Errorf("a network needs a genesis document and 1 to %d addresses", maxAddresses)
+	}
+	if err := CheckSite(n.Site); err != nil {
+		return c, err
 	}
 	dir, err := os.MkdirTemp("", "carbonledger-network-")
 	if err != nil {
