@@ -17,6 +17,7 @@ import (
 
 	"carbonledger/cli/internal/checkcode"
 	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/profile"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/netfile"
@@ -96,6 +97,9 @@ type Desk struct {
 	// inboxSilent is when the inbox last failed to answer in time, or nil.
 	inboxSilent atomic.Pointer[time.Time]
 
+	// entered has the recent forms with their files, until the desk locks.
+	entered form.Cache
+
 	// running ends with the desk. spools waits until the files of all drafts are deleted.
 	running context.Context
 	stop    context.CancelFunc
@@ -164,6 +168,7 @@ func (s *Server) newDesk(c Config, p *profile.Profile) (*Desk, error) {
 
 func (d *Desk) close() error {
 	d.stop()
+	d.entered.Clear()
 	d.spools.Wait()
 	return d.client.Close()
 }

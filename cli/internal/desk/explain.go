@@ -22,8 +22,13 @@ func (v *visit) writeFailure() {
 	p := &page.Page{Title: v.T("无法显示此页", "This page cannot be shown"), Blocks: []page.Block{message}}
 	if v.r.Method == http.MethodPost {
 		p.Title = v.T("未能办理", "Nothing was done")
-		message.Lines = append(message.Lines, v.T("没有签署任何内容。可用浏览器的“后退”返回表单。",
-			"Nothing was signed. The browser's Back button returns to the form."))
+		if id := v.cacheInput(); id != "" && v.err != errNoPage {
+			message.Lines = append(message.Lines, v.T("没有签署任何内容。所填内容和文件已暂存。", "Nothing was signed. Your input and files are kept."))
+			message.Links = append(message.Links, page.Link{Text: v.T("返回表单", "Return to the form"), Href: v.link("") + v.resumePath(id)})
+		} else {
+			message.Lines = append(message.Lines, v.T("没有签署任何内容。可用浏览器的“后退”返回表单。",
+				"Nothing was signed. The browser's Back button returns to the form."))
+		}
 	}
 	p.Add(page.Buttons{{Text: v.T("返回首页", "Go to the home page"), Href: v.link("")}})
 	for _, d := range v.desk.drafts.InState(draft.Unconfirmed) {

@@ -49,6 +49,7 @@ func (g *gate) lock() {
 func (g *gate) shut() {
 	if g.desk != nil {
 		g.desk.secretKey.Store(nil)
+		g.desk.entered.Clear()
 	}
 	g.desk, g.pass, g.tickets = nil, "", nil
 }

@@ -44,15 +44,22 @@ const maxBackBytes = 16 << 10
 func (v *visit) newOrigin() *origin {
 	o := &origin{back: strings.TrimPrefix(v.r.URL.EscapedPath(), v.link(""))}
 	o.entered = v.entry(o.back)
-	entered := url.Values{}
+	// The address has the values where they fit, because it outlives the cache.
+	entered, complete := url.Values{}, len(v.in.Files) == 0
 	for name, values := range v.in.Values {
-		if name != "do" && values[0] != "" {
+		if v.in.Values.Get(name) == "" {
+			complete = false // the field may have a default
+		} else if name != "do" {
 			entered[name] = values
 		}
 	}
-	if query := entered.Encode(); query != "" && len(query) < maxBackBytes {
-		o.back += "?" + query
+	if len(entered.Encode()) >= maxBackBytes {
+		entered, complete = v.r.URL.Query(), false
 	}
+	if !complete && v.cacheInput() != "" {
+		entered.Set(resumeKey, v.in.CacheID)
+	}
+	o.back = strings.TrimSuffix(o.back+"?"+entered.Encode(), "?")
 	return o
 }
 

@@ -1,11 +1,56 @@
 package desk
 
 import (
+	"fmt"
 	"maps"
+	"net/http"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 )
+
+const (
+	// resumeKey in an address names the cached form that fills in the page.
+	resumeKey = "resume"
+	// cacheOnlyKey marks a form that the script sends before a change of language. The answer is its ID in the cache.
+	cacheOnlyKey = "cache-only"
+)
+
+// restoreInput adds what the request refers to in the desk's cache. Screens that take passphrases and keys do not call it.
+func (v *visit) restoreInput() {
+	id, cacheOnly := v.in.Values.Get(resumeKey), v.in.Values.Has(cacheOnlyKey)
+	v.in.Values.Del(resumeKey)
+	v.in.Values.Del(cacheOnlyKey)
+	v.caches = true
+	if v.r.Method == http.MethodPost {
+		if v.desk.entered.RestoreFiles(v.in); cacheOnly {
+			fmt.Fprint(v.w, v.cacheInput())
+			v.answered = true
+		}
+	} else if id != "" && !v.desk.entered.Resume(v.in, id) {
+		v.report = append(v.report, &page.Message{Tone: page.Waiting,
+			Title: v.T("暂存的内容已因超时或工作台锁定而清除。请核对各项，如有文件请重新选择。",
+				"Your earlier input was dropped, because time passed or the desk was locked. Check the form, and choose any files again.")})
+	}
+}
+
+// cacheInput keeps a posted form, and returns its ID in the cache, if it has one.
+func (v *visit) cacheInput() string {
+	if v.caches && v.r.Method == http.MethodPost {
+		if v.desk.entered.Put(v.in); v.desk.secretKey.Load() == nil { // locked during this request
+			v.desk.entered.Clear()
+		}
+	}
+	return v.in.CacheID
+}
+
+// resumePath returns the page's address below the language, with which a cached form fills it in.
+func (v *visit) resumePath(id string) string {
+	query := v.r.URL.Query()
+	query.Set(resumeKey, id)
+	return strings.TrimPrefix(v.r.URL.EscapedPath(), v.link("")) + "?" + query.Encode()
+}
 
 // refill completes a page with what was entered, and with what is wrong with it.
 func (v *visit) refill(p *page.Page) {
@@ -17,7 +62,9 @@ func (v *visit) refill(p *page.Page) {
 			return
 		}
 		f.Fill(v.in.Values, v.in.Errors)
+		f.Cached = v.caches
 		for _, field := range f.AllFields() {
+			field.Kept = v.in.KeptFiles(field)
 			if field.Error != "" {
 				summary.Links = append(summary.Links,
 					page.Link{Text: field.Label + v.T("：", ": ") + field.Error, Href: "#" + field.Name})
@@ -26,9 +73,9 @@ func (v *visit) refill(p *page.Page) {
 		}
 	})
 	summary.Lines = slices.Sorted(maps.Values(unlisted))
-	if v.in.Failed() && len(v.in.Files) > 0 {
+	if v.in.Failed() && len(v.in.Files) > 0 && !v.caches {
 		summary.Lines = append(summary.Lines,
-			v.T("浏览器不会保留已选文件，请重新选择。", "The browser does not keep files, so choose them again."))
+			v.T("此页不保留已选文件，请重新选择。", "This page does not keep files, so choose them again."))
 	}
 	if p.Blocks = slices.Concat(v.report, p.Blocks); v.in.Failed() {
 		p.Failed, p.Blocks = true, slices.Insert(p.Blocks, 0, page.Block(summary))

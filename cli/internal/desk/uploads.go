@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/tx"
@@ -34,7 +35,7 @@ type uploadState struct {
 // refused reports a failure that stops the signature. An outage does not: the ledger must not depend on the service.
 func (s *uploadState) refused() bool { return s.failure != nil && !documents.Unavailable(s.failure) }
 
-// keepUploads takes over the form's files that the operations name, for the lifetime of a draft. It returns nil if
+// keepUploads keeps the form's files that the operations name, for the lifetime of a draft. It returns nil if
 // there are none.
 func (v *visit) keepUploads(party string, operations []tx.Operation) *uploads {
 	spool := v.in.Spool
@@ -54,12 +55,15 @@ func (v *visit) keepUploads(party string, operations []tx.Operation) *uploads {
 	u.state.Store(&uploadState{left: files})
 	var needed context.Context
 	needed, u.release = context.WithTimeout(v.desk.running, draft.Lifetime)
-	v.in.Spool = nil
+	kept := &form.Spool{}
+	for _, chosen := range v.in.Files {
+		kept.Share(spool, chosen...)
+	}
 	v.desk.spools.Go(func() {
 		<-needed.Done()
 		u.sending.Lock()
 		defer u.sending.Unlock()
-		spool.Discard()
+		kept.Discard()
 	})
 	return u
 }

@@ -34,6 +34,8 @@ type visit struct {
 	report []page.Block
 	// answered is set once the response is written.
 	answered bool
+	// caches is set if the input may be kept in the desk's cache.
+	caches bool
 	// names is the desk's map of accounts, which is replaced but never changed.
 	names map[string]accountName
 	// namesFresh is set once this visit has read the accounts' names.
@@ -50,7 +52,12 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 		spool = &form.Spool{}
 	}
 	v.in, v.err = form.Read(r, l, spool)
-	defer func() { v.in.Spool.Discard() }() // unless a draft has taken it
+	defer spool.Discard()
+	if v.err == nil && s != nil {
+		if v.restoreInput(); v.answered {
+			return
+		}
+	}
 	var cancel context.CancelFunc
 	v.ctx, cancel = context.WithTimeout(r.Context(), d.config.Timeout)
 	defer cancel()
@@ -63,7 +70,7 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 	case v.err == nil && (s == nil || !s.allows(v.self.Role)):
 		v.err = errNoPage
 	}
-	if v.err == nil && r.Method == http.MethodPost && !page.ApplyListButton(v.in.Values) {
+	if v.err == nil && r.Method == http.MethodPost && !page.ApplyListButton(v.in.Values) && !v.in.Failed() {
 		s.submit(v)
 	}
 	var p *page.Page
@@ -85,9 +92,13 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 
 // write completes a page, and sends it.
 func (v *visit) write(status int, p *page.Page) {
+	frame := v.frame()
+	if id := v.cacheInput(); id != "" {
+		frame.Translation = v.desk.prefix + string(v.Other()) + "/" + v.resumePath(id)
+	}
 	v.refill(p)
 	v.arrangeLists(p)
-	page.Write(v.w, status, v.frame(), p)
+	page.Write(v.w, status, frame, p)
 }
 
 // link returns the address of a screen, with pairs of query keys and values. Empty values are left out.

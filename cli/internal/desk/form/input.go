@@ -2,6 +2,7 @@
 package form
 
 import (
+	"bufio"
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
@@ -12,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"regexp"
 	"strings"
 
 	"carbonledger/cli/internal/desk/page"
@@ -46,7 +48,12 @@ type Upload struct {
 	// Path is the name, after the directories of a file that was chosen with its folder.
 	Path    string
 	Content []byte
+	// secret marks a private key, which is neither spooled nor cached. restored marks a file from the cache.
+	secret, restored bool
 }
+
+// privateKey matches the start of a key file, a key backup or a key in PEM.
+var privateKey = regexp.MustCompile(`^\W*(carbonledger key v|format\W+carbonledger-key-backup/)|-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----`)
 
 // Input is a submitted form. Its readers record what is wrong with a field in Errors, so that one pass finds it all.
 type Input struct {
@@ -59,6 +66,8 @@ type Input struct {
 	Errors map[string]string
 	// Notes say how an uploaded table was read.
 	Notes []bilingual.Text
+	// CacheID names the form in a Cache, or is empty.
+	CacheID string
 }
 
 // Read reads a request's query, and its body if that is a multipart form. The caller discards the spool.
@@ -101,11 +110,13 @@ func Read(r *http.Request, l page.Language, spool *Spool) (*Input, error) {
 func (in *Input) readPart(part *multipart.Part, posted url.Values, room *int64) error {
 	name, hash := part.FormName(), sha256.New()
 	var content bytes.Buffer
-	from, to := io.Reader(part), io.Writer(hash)
+	buffered := bufio.NewReaderSize(part, 512)
+	start, _ := buffered.Peek(buffered.Size()) // the part repeats an error when it is copied
+	from, to, secret := io.Reader(buffered), io.Writer(hash), privateKey.Match(start)
 	inMemory := part.FileName() == "" || strings.HasSuffix(name, ContentSuffix)
 	if inMemory {
-		from, to = io.LimitReader(part, *room+1), io.MultiWriter(hash, &content)
-	} else if in.Spool != nil {
+		from, to = io.LimitReader(from, *room+1), io.MultiWriter(hash, &content)
+	} else if in.Spool != nil && !secret {
 		to = io.MultiWriter(hash, in.Spool)
 	}
 	size, err := io.Copy(to, from)
@@ -121,10 +132,10 @@ func (in *Input) readPart(part *multipart.Part, posted url.Values, room *int64) 
 	_, disposition, _ := mime.ParseMediaType(part.Header.Get("Content-Disposition")) // FileName drops the directories
 	sent := slashed(disposition["filename"])
 	file := tx.FileDigest{Name: path.Base(sent), Sha256: hash.Sum(nil), Length: size}
-	if !inMemory && in.Spool != nil {
+	if !inMemory && in.Spool != nil && !secret {
 		in.Spool.endFile(file.Sha256, size)
 	}
-	in.Files[name] = append(in.Files[name], Upload{file, sent, content.Bytes()})
+	in.Files[name] = append(in.Files[name], Upload{FileDigest: file, Path: sent, Content: content.Bytes(), secret: secret})
 	return nil
 }
 
@@ -163,6 +174,8 @@ func (in *Input) Digests(name string) (all []tx.FileDigest) {
 	for _, f := range in.Files[name] {
 		if f.Length == 0 {
 			in.Fail(name, "文件%v是空的，请另选。", "The file %v is empty. Choose another.", f.Name)
+		} else if f.secret && f.Content == nil {
+			in.Fail(name, "%v是私钥文件，不能作为附件，请另选。", "%v is a private key, and cannot be attached. Choose another file.", f.Name)
 		}
 		all = append(all, f.FileDigest)
 	}

@@ -20,6 +20,8 @@ type Form struct {
 	Back Link
 	// Failed moves the focus to the summary of the errors.
 	Failed bool
+	// Cached lets the script hand the chosen files to the desk before a change of language.
+	Cached bool
 }
 
 // InputBlock is a block of a form that holds fields.
@@ -47,7 +49,7 @@ func (f *Form) Folded() []Field {
 
 // Unfolded reports whether a folded field has something that the reader must see.
 func (f *Form) Unfolded() bool {
-	return slices.ContainsFunc(f.Folded(), func(field Field) bool { return field.Value != "" || field.Error != "" })
+	return slices.ContainsFunc(f.Folded(), func(field Field) bool { return field.Value != "" || field.Error != "" || field.Kept != nil })
 }
 
 // Control is how a field is entered.
@@ -80,6 +82,8 @@ type Field struct {
 	// Value is what is entered. A checkbox is ticked unless it is empty.
 	Value string
 	Error string
+	// Kept are the files that were chosen earlier, and that the desk still has.
+	Kept []Option
 }
 
 // Option is a choice of a field.

@@ -45,11 +45,42 @@ function keptControls() {
     .map(c => [['checkbox', 'radio'].includes(c.type) ? `${c.name}=${c.value}` : c.name, c]));
 }
 
+// A newly chosen file replaces what was kept as a whole. Files that are listed singly stay beside it.
+addEventListener('change', ({ target }) => {
+  if (!(target instanceof HTMLInputElement) || !target.files) return;
+  for (const box of target.parentElement?.querySelectorAll('input') ?? []) {
+    if (box.name === 'kept-file' && box.value.endsWith(`//${target.name}`)) box.checked = target.files.length === 0;
+  }
+});
+
+/**
+ * Hands forms with their files to the desk, and opens a page that they fill in.
+ * @param {HTMLFormElement[]} forms
+ * @param {URL} next
+ */
+async function carryFiles(forms, next) {
+  const body = new FormData();
+  body.set('cache-only', '1');
+  for (const form of forms) {
+    form.setAttribute('aria-busy', 'true');
+    new FormData(form).forEach((value, name) => body.append(name, value));
+  }
+  const address = forms[0]?.getAttribute('action') ?? location.href;
+  const response = await fetch(address, { method: 'POST', body, redirect: 'error' }).catch(() => null);
+  next.searchParams.set('resume', response?.ok ? await response.text() : 'lost'); // the page reports an unknown ID
+  location.assign(next);
+}
+
 const translation = document.getElementById('translation');
 if (translation instanceof HTMLAnchorElement) {
-  translation.addEventListener('click', () => {
+  translation.addEventListener('click', event => {
     const entries = [...keptControls()].map(([key, c]) => [key, c.value, 'checked' in c && c.checked]);
     sessionStorage.setItem(typedKey, JSON.stringify({ path: translation.pathname, entries }));
+    const withFiles = [...document.forms].filter(form => form.hasAttribute('data-cached') &&
+      [...form.querySelectorAll('input')].some(input => input.files?.length));
+    if (withFiles.length === 0) return;
+    event.preventDefault();
+    carryFiles(withFiles, new URL(translation.href));
   });
 }
 
@@ -64,9 +95,10 @@ function restoreTyped() {
     const control = controls.get(key);
     if (!control) continue;
     if (control.value !== value || checked) control.closest('details')?.setAttribute('open', '');
-    if (control.value !== value) control.dispatchEvent(new Event('input', { bubbles: true }));
+    const changed = control.value !== value || 'checked' in control && control.checked !== checked;
     control.value = value;
     if ('checked' in control) control.checked = checked;
+    if (changed) control.dispatchEvent(new Event('input', { bubbles: true }));
   }
 }
 
