@@ -80,6 +80,8 @@ type Practice struct {
 	Lobby string
 	// NextDay closes and settles the trading day, and opens the next one. It returns the ledger's height after that.
 	NextDay func(context.Context) (uint64, error)
+	// Task is shown on the home page; nil for none.
+	Task PracticeTask
 }
 
 // Desk is the workplace of one key.
