@@ -165,7 +165,8 @@ var mayImport = map[string][]string{
 	"cli/web":  command("cli/access", "cli/ccerview", "cli/certificate", "cli/heap", "cli/query", "docs", "node/api/...", "node/remote", "node/secure"),
 	"cli/desk": command("cli/access", "cli/auditor", "cli/status", "node/datadir"),
 	"cli/internal/desk": command("cli/ccerview", "cli/certificate", "cli/emission", "cli/query", "cli/status", "node/api/...",
-		"cli/access", "state", "state/edition", "state/party", "state/rule"),
+		"cli/access", "cli/position", "state", "state/edition", "state/methodology", "state/party", "state/rule"),
+	"cli/internal/desk/setting": {"state/rule", "tx"},
 	"cli/internal/desk/profile": {"tx/..."},
 	"cli/internal/netfile":      {"cli/access", "genesis", "node/api", "tx/..."},
 	"cli/internal/checkcode":    {"tx"},
@@ -176,7 +177,7 @@ var mayImport = map[string][]string{
 	"cli/internal/desk/form":    command("cli/access", "cli/certificate", "state", "state/rule"),
 	"cli/internal/desk/page":    {"cli/amount", "tx"},
 	"cli/scenario":              {"tx", "tx/limited", "cli/position"},
-	"cli/demo":                  command("cli/access", "cli/ccerdemo", "cli/auditor", "cli/emission/yearplay", "cli/local", "cli/localnet", "cli/scenario", "cli/status", "cli/web", "genesis", "node/api", "node/audit", "node/datadir", "node/remote"),
+	"cli/demo":                  command("cli/access", "cli/ccerdemo", "cli/auditor", "cli/emission/yearplay", "cli/local", "cli/localnet", "cli/scenario", "cli/status", "cli/web", "genesis", "node/api/...", "state/edition", "node/audit", "node/datadir", "node/remote"),
 	"cli/bench":                 command("cli/access", "cli/auditor", "cli/local", "cli/localnet", "cli/status", "genesis", "node/api", "node/audit", "state"),
 	"cli":                       {"cli/...", "genesis", "node", "node/audit", "node/datadir", "tx/limited"},
 

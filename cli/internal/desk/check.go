@@ -19,6 +19,9 @@ func showDraft(v *visit) *page.Page {
 }
 
 func (v *visit) draftPage(d draft.Draft) *page.Page {
+	if d.IsRecovery() {
+		return v.recoveryPlanPage(&d)
+	}
 	if v.namesFresh = d.Failure != nil || d.State == draft.Unconfirmed; !v.namesFresh {
 		v.loadSelf()
 	}
@@ -77,7 +80,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 		return
 	}
 	figures, overdrawn := v.beforeAndAfter(d)
-	p.Add(v.summary(d, slices.Concat(figures, v.consequences(d), v.keyNotes(d))...)...)
+	p.Add(v.summary(d, slices.Concat(figures, v.consequences(d), v.keyNotes(d), v.technicalNotes(d))...)...)
 	p.Add(v.wayOut(d))
 	checks, slips := v.seriesChecks(d)
 	p.Blocks = slices.Concat(v.obstacles(d, overdrawn), v.pitfalls(d), checks, p.Blocks)

@@ -25,9 +25,12 @@ func (f *forecast) setting(message any) {
 			f.change(p.Id, v.T("账户限制", "Restriction"), v.Term(p.Restriction), v.Term(o.Restriction))
 		}
 	case *tx.SetParameter:
-		if r, now := f.reader(), f.parameters(); len(now) > 0 {
-			f.change(v.self.Id, r.Parameter(o.Name), r.ParameterValue(o.Name, now[o.Name]), r.ParameterValue(o.Name, o.Value))
-		}
+		v.attempt(func() {
+			if r, s := f.reader(), v.parameter(o.Name); s != nil && v.err == nil {
+				before := s.On(max(o.From, v.head.Day))
+				f.change(v.self.Id, r.Parameter(o.Name), r.ParameterValue(o.Name, before), r.ParameterValue(o.Name, o.Value))
+			}
+		})
 	case *tx.SetPolicy:
 		p, before := f.record(f.party), v.T("账本规定的最低人数", "The ledger's minimum")
 		if i := slices.IndexFunc(p.Policies, func(p tx.Policy) bool { return p.Operation == o.Operation }); i >= 0 {

@@ -36,6 +36,7 @@ var duties = []struct {
 	{emissionRoles, (*visit).addEmissionSteps},
 	{reviewers, (*visit).addFindings},
 	{ccerRoles, (*visit).addCCERFiles},
+	{[]tx.Role{tx.Registry}, (*visit).addOpeningPages},
 	{openers, (*visit).addOpenings},
 	{tx.Roles(), (*visit).addKeyCare},
 }
@@ -78,6 +79,7 @@ func showHome(v *visit) *page.Page {
 	v.moveBegun(&a)
 	urgency := map[page.Tone]int{page.Bad: -2, page.Waiting: -1}
 	slices.SortStableFunc(a.todo, func(a, b page.Task) int { return urgency[a.Tone] - urgency[b.Tone] })
+	p.Add(v.practiceTask()...)
 	p.Add(a.top...)
 	p.Add(&page.Tasks{Title: v.T("待我办理", "To do"),
 		Empty: v.T("目前没有待办事项。", "Nothing waits for you."), Items: a.todo})

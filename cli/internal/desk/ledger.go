@@ -157,10 +157,7 @@ func (v *visit) instruments() []tx.Listing {
 // parameters are the values that are in force today, by name.
 func (v *visit) parameters() map[string]string {
 	values := map[string]string{}
-	for _, p := range list(v, func(string) ([]tx.ParameterValue, api.Page, error) {
-		out, err := v.desk.client.ListParameters(v.ctx, &api.ListParametersRequest{})
-		return out.GetParameters(), api.Page{Complete: true}, err
-	}) {
+	for _, p := range v.parameterValues() {
 		if p.From <= v.head.Day { // the list is in order of the days
 			values[p.Name] = p.Value
 		}

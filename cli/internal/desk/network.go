@@ -101,7 +101,24 @@ func showNetwork(v *visit) *page.Page {
 			v.backupsTable(nodes, backups, newest), v.drillsTable(newest),
 		}
 	}
-	return &page.Page{Title: v.T("网络运行", "Network"), Refresh: page.Periodically, Blocks: []page.Block{live}}
+	p := &page.Page{Title: v.T("网络运行", "Network"), Refresh: page.Periodically}
+	if v.is(validator) { // this is its home page
+		p.Add(v.practiceTask()...)
+	}
+	p.Add(live, v.networkActions())
+	return p
+}
+
+func (v *visit) networkActions() (buttons page.Buttons) {
+	for _, operation := range []string{"SetValidator", "RemoveValidator", "SetProtocolVersion", "SetLogKey"} {
+		if v.mayAsk(operation) {
+			buttons = append(buttons, v.actionLink(operation))
+		}
+	}
+	if v.is(recoverySigners...) {
+		buttons = append(buttons, v.recoveryPlanLink())
+	}
+	return buttons
 }
 
 // safety says whether the ledger runs, and what may fail now. One node that sees a critical site is enough for an alarm.

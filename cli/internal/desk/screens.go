@@ -13,6 +13,8 @@ type screen struct {
 	path string
 	// menu is the screen's name in the menu; empty if it has no entry.
 	menu page.Text
+	// menuRoles narrows who has the entry; nil means all who may open the screen.
+	menuRoles []tx.Role
 	// roles may open the screen; nil means every account. The ledger decides what they may read and do.
 	roles []tx.Role
 	// show describes the page, or answers the request itself and returns nil.
@@ -49,7 +51,7 @@ func text(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
 // screens lists all screens, in the order of the menu.
 func screens() []*screen {
 	return slices.Concat([]*screen{
-		{path: "", menu: text("首页", "Home"), roles: with(tx.Roles(), validator), show: showHome},
+		{path: "", menu: text("首页", "Home"), roles: with(tx.Roles(), validator), menuRoles: tx.Roles(), show: showHome},
 	}, accountScreens(), marketScreens(), biddingScreens(), []*screen{
 		{path: "surrender", menu: text("清缴", "Surrender"), roles: firms, show: showSurrender, submit: submitSurrender},
 		{path: "surrender/certificate", roles: firms, show: showCertificate},
@@ -65,7 +67,7 @@ func screens() []*screen {
 		{path: "findings", menu: text("问题处理", "Findings"), roles: reviewers, show: showFindings, submit: submitFindings},
 	}, settlementScreens(), []*screen{
 		{path: "freezes", menu: text("司法冻结", "Freezes"), roles: []tx.Role{tx.Court}, show: showFreezes},
-	}, ccerScreens(), inboxScreens(), peopleScreens(), []*screen{
+	}, ccerScreens(), inboxScreens(), peopleScreens(), parameterScreens(), technicalScreens(), []*screen{
 		{path: "notices", menu: text("公告", "Notices"), show: showNotices},
 		{path: "notices/{number}", show: showNotice},
 		{path: "network", menu: text("网络运行", "Network"), roles: operators, show: showNetwork, offline: true},
@@ -83,4 +85,8 @@ func screens() []*screen {
 
 func (s *screen) allows(role tx.Role) bool {
 	return s.roles == nil && role != validator || slices.Contains(s.roles, role)
+}
+
+func (s *screen) inMenuOf(role tx.Role) bool {
+	return s.menu.EN != "" && s.allows(role) && (s.menuRoles == nil || slices.Contains(s.menuRoles, role))
 }

@@ -163,6 +163,9 @@ func newID() string { return strings.ToLower(rand.Text()[:10]) }
 
 // split divides operations into as few lists as fit into a transaction each.
 func split(operations []tx.Operation) (lists [][]tx.Operation) {
+	if isPage(operations[len(operations)-1:]) {
+		return slices.Collect(slices.Chunk(operations, 1))
+	}
 	items := make([]bulk.Item, len(operations))
 	for i := range operations {
 		items[i].Operation = operations[i]

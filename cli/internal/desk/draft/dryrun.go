@@ -32,6 +32,10 @@ var passing = []tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, t
 // assess sets a draft's route or refusal by the dry-run signatures that it has. It drops other people's void ones.
 func (s *Store) assess(ctx context.Context, d *Draft) error {
 	d.Route, d.Refusal, d.Obstacle = Send, nil, nil
+	if d.IsRecovery() {
+		d.Route = Circulate
+		return nil
+	}
 	if slices.ContainsFunc(d.Parts, func(p Part) bool {
 		return slices.ContainsFunc(p.signed.Signatures, func(s tx.Signature) bool { return !inbox.HasKey(p.dry, s.Key) })
 	}) {
@@ -41,7 +45,7 @@ func (s *Store) assess(ctx context.Context, d *Draft) error {
 	for i := range d.Parts {
 		// A dry run does not see what earlier parts compute, and would do their work again.
 		continues := i > 0 && yearparts.IsPart(d.Parts[i-1].Body.Operations)
-		if continues && yearparts.IsPart(d.Parts[i].Body.Operations) {
+		if continues && yearparts.IsPart(d.Parts[i].Body.Operations) || i > 0 && isPage(d.Parts[i].Body.Operations) {
 			continue
 		}
 		no, err := s.check(ctx, &d.Parts[i])
@@ -70,6 +74,17 @@ func (s *Store) assess(ctx context.Context, d *Draft) error {
 		d.Route = Circulate
 	}
 	return nil
+}
+
+// IsRecovery reports whether the draft is a forced recovery. No ledger can try or accept one: an operator applies its file.
+func (d *Draft) IsRecovery() bool {
+	operations := d.Operations()
+	return len(operations) == 1 && operations[0].GetRefound() != nil
+}
+
+// isPage reports whether a transaction is a page of content whose hashes are signed before it. The ledger takes those in order.
+func isPage(operations []tx.Operation) bool {
+	return len(operations) == 1 && (operations[0].GetAddEditionPage() != nil || operations[0].GetBringForwardPage() != nil)
 }
 
 func (d *Draft) dropSigner(key tx.PublicKey) {

@@ -16,7 +16,7 @@ var ErrNotARequest = errors.New("not a signature request or signed transaction o
 // Export returns a circulating draft as a file. What came from the command line stays in that format.
 func (d *Draft) Export() (name string, content []byte, err error) {
 	name = fmt.Sprintf("%.8s-%d", d.Parts[0].ID.String(), len(d.Signers()))
-	if d.Route == Unchecked && len(d.Parts) == 1 {
+	if d.Route == Unchecked && len(d.Parts) == 1 || d.IsRecovery() {
 		content, err = d.Parts[0].signed.Marshal()
 		return name + pendingSuffix, content, err
 	}

@@ -2,11 +2,13 @@ package signed
 
 import (
 	"cmp"
+	"math/big"
 	"regexp"
 	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/parse"
 )
 
 // Parameter names a parameter of the ledger. One that this program does not know keeps its identifier.
@@ -35,11 +37,43 @@ func (r *Reader) ParameterValue(name, value string) string {
 	switch {
 	case strings.HasSuffix(name, ".account"):
 		return r.Ledger.Account(value)
-	case r.Language == page.English || name == "log.witnesses" && value != "none":
+	case name == "log.witnesses" && value != "none":
+		return value
+	}
+	if value = share.ReplaceAllStringFunc(value, percent); r.Language == page.English {
 		return value
 	}
 	return settingWord.ReplaceAllStringFunc(value, func(w string) string { return cmp.Or(settings[w], grids[w], emissionname.Word(w)) })
 }
+
+// ParameterWords turns the Chinese words that ParameterValue writes back into the ledger's.
+func ParameterWords(typed string) string {
+	return chineseWord.ReplaceAllStringFunc(typed, func(chinese string) string {
+		for _, words := range []map[string]string{settings, grids} {
+			for word, translated := range words {
+				if translated == chinese {
+					return word
+				}
+			}
+		}
+		if sector, err := parse.Sector(chinese); err == nil {
+			return strings.ToLower(strings.TrimPrefix(sector.String(), "SECTOR_"))
+		}
+		return chinese
+	})
+}
+
+// percent writes a fraction as a percentage, if that is exact.
+func percent(fraction string) string {
+	if r, ok := new(big.Rat).SetString(fraction); ok {
+		if digits, exact := r.Mul(r, big.NewRat(100, 1)).FloatPrec(); exact {
+			return r.FloatString(digits) + "%"
+		}
+	}
+	return fraction
+}
+
+var share, chineseWord = regexp.MustCompile(`\d+/\d+`), regexp.MustCompile(`\p{Han}+`)
 
 var settingWord = regexp.MustCompile(`[a-z]+(-[a-z0-9]+)*`)
 
@@ -124,8 +158,8 @@ var parameters = map[string]page.Text{
 	"carryover.from":            text("结转申请起始日", "First day for carry-over"),
 	"carryover.until":           text("结转申请截止日", "Last day for carry-over"),
 	"supplement.days":           text("补缴期限（天）", "Days for a supplementary obligation"),
-	"supplement.deadline.":      text("顺延补缴期限，原期限", "New supplementary deadline in place of"),
-	"emission.deadline.":        text("顺延排放报送期限，原期限", "New reporting deadline in place of"),
+	"supplement.deadline.":      text("顺延补缴期限", "Extension of a supplementary deadline"),
+	"emission.deadline.":        text("顺延排放报送期限", "Extension of a reporting deadline"),
 
 	"ccer.listed.least":       text("CCER挂牌最小申报量（吨）", "Smallest listed CCER order (t)"),
 	"ccer.block.least":        text("CCER大宗最小申报量（吨）", "Smallest bulk offer of CCER (t)"),
@@ -143,7 +177,7 @@ var parameters = map[string]page.Text{
 	"ccer.certificates.until": text("绿证核对截止日", "Green certificates are checked until"),
 	"ccer.abroad":             text("CCER跨境使用", "Use of CCER abroad"),
 	"ccer.grid.":              text("可选区域电网", "Grids of a province"),
-	"ccer.deadline.":          text("顺延CCER期限，原期限", "New CCER deadline in place of"),
+	"ccer.deadline.":          text("顺延CCER期限", "Extension of a CCER deadline"),
 
 	"open.findings":             text("未关闭问题数上限", "Most open findings"),
 	"open.tables":               text("未发放分配表数上限", "Most tables not yet issued"),

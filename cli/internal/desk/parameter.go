@@ -1,0 +1,232 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/setting"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/term"
+	"carbonledger/node/api"
+	"carbonledger/state"
+	"carbonledger/tx"
+)
+
+func parameterScreens() []*screen {
+	setters := []tx.Role{tx.Ministry, tx.Exchange}
+	return []*screen{
+		{path: "parameters", menu: text("参数", "Parameters"), menuRoles: with(setters, tx.Auditor), show: showParameters,
+			submit: submitParameter},
+		{path: "actions/SetParameter", roles: setters, show: showParameters, submit: submitParameter},
+	}
+}
+
+// parameterValues are the past, present and planned values, by name and day.
+func (v *visit) parameterValues() []tx.ParameterValue {
+	return list(v, func(string) ([]tx.ParameterValue, api.Page, error) {
+		out, err := v.desk.client.ListParameters(v.ctx, &api.ListParametersRequest{})
+		return out.GetParameters(), api.Page{Complete: true}, err
+	})
+}
+
+func (v *visit) parameter(name string) *setting.Setting {
+	return setting.Find(name, v.head.ProtocolVersion, v.parameterValues())
+}
+
+func (v *visit) parameterWords() *signed.Reader { return (&lookup{v: v}).reader() }
+
+func (v *visit) parameterValue(s *setting.Setting, value string) string {
+	return cmp.Or(v.parameterWords().ParameterValue(s.Name, value), v.T("未设置", "Not set"))
+}
+
+func showParameters(v *visit) *page.Page {
+	if name := v.in.Values.Get("Name"); name != "" {
+		return v.parameterPage(v.parameter(name))
+	}
+	planned := v.table(text("即将生效的变更", "Planned changes"), text("参数|生效日期|原值|新值", "Parameter|From|Old value|New value"))
+	planned.Empty = v.T("没有计划中的变更。", "No change is planned.")
+	all := v.table(text("全部参数", "All parameters"),
+		text("参数及含义|现行值|类别|设置方", "Parameter and meaning|Current value|Subject|Set by"))
+	for _, s := range setting.All(v.head.ProtocolVersion, v.parameterValues()) {
+		name := page.Cell{Text: v.parameterWords().Parameter(s.Name), Href: v.link("parameters", "Name", s.Name), Keywords: s.Name}
+		now := page.Cell{Text: v.parameterValue(s, s.On(v.head.Day))}
+		if s.Member() != "" {
+			now.Text = v.T("逐项设置", "Set one by one")
+		}
+		for _, change := range s.ChangesAfter(v.head.Day) {
+			value := v.parameterValue(s, change.Value)
+			planned.Row(name, change.From, v.parameterValue(s, s.On(change.From-1)), value)
+			now.Note = cmp.Or(now.Note, v.T("%v起：%v", "From %v: %v", change.From, value))
+		}
+		name.Note = s.Meaning.In(v.Language)
+		all.Row(name, now, v.category(term.Text(s.Subject)), v.category(s.Setter()))
+	}
+	return &page.Page{Title: v.T("参数", "Parameters"), Blocks: []page.Block{planned, all},
+		Lead: v.T("账本据以办理业务的限额、费率和期限。点击参数可查看历次取值，设置方可在此变更。",
+			"The limits, rates and deadlines that the ledger applies. Open one to see its history or, if you set it, to change it.")}
+}
+
+func (v *visit) parameterPage(s *setting.Setting) *page.Page {
+	if s == nil {
+		return v.notFound()
+	}
+	p := &page.Page{Caption: v.T("参数", "Parameter"), Title: v.parameterWords().Parameter(s.Name), Lead: s.Meaning.In(v.Language)}
+	if s.Member() == "" {
+		p.Add(v.parameterHistory(s))
+	}
+	back := page.Link{Text: v.T("全部参数", "All parameters"), Href: v.link("parameters")}
+	if !v.is(s.Setter()) {
+		p.Add(page.Paragraph(v.T("此参数由%v设置。", "The %v sets this parameter.", v.Term(s.Setter()))), page.Buttons{back})
+		return p
+	}
+	from := form.Field[tx.Day](v.Language, "From", v.T("生效日期", "In force from"))
+	if from.Value = v.head.Day.Next().String(); s.Rule.LastDay && v.head.ProtocolVersion >= 3 {
+		from.Value = v.head.Day.String()
+	}
+	p.Add(&page.Form{Title: v.T("变更", "Change it"), Fields: append(v.parameterMemberField(s), v.parameterValueField(s), from),
+		Buttons: v.continueButton(), Back: back})
+	return p
+}
+
+func (v *visit) parameterHistory(s *setting.Setting) *page.Table {
+	t := v.table(text("历次取值", "Values"), text("生效日期|数值|状态", "From|Value|Status"))
+	t.Empty = v.T("尚未设置。", "It has not been set.")
+	begun := page.Tag(v.T("现行", "Current"), page.Good)
+	for _, change := range slices.Backward(s.ChangesAfter(0)) {
+		status, value := page.Tag(v.T("即将生效", "Planned"), page.Waiting), page.Cell{Text: v.parameterValue(s, change.Value)}
+		if change.From <= v.head.Day {
+			status, begun = begun, page.Tag(v.T("已被取代", "Replaced"), "")
+		} else if before := s.On(change.From - 1); before != "" && v.is(s.Setter()) {
+			value.Links = []page.Link{{Text: v.T("取消此变更，沿用原值", "Cancel it and keep the old value"),
+				Href: v.link("parameters", "Name", s.Name, "From", change.From, "Value", v.parameterInput(s, before))}}
+		}
+		t.Row(change.From, value, status)
+	}
+	return t
+}
+
+// feeRecipients are the roles of the accounts that parameters name.
+var feeRecipients = map[string]tx.Role{"fee.allowance.account": tx.Exchange, "fee.ccer.account": tx.CCERExchange}
+
+// parameterInput returns a value as its field holds it.
+func (v *visit) parameterInput(s *setting.Setting, value string) string {
+	if _, isAccount := feeRecipients[s.Name]; isAccount || s.Choices() != nil {
+		return value
+	}
+	return v.parameterWords().ParameterValue(s.Name, value)
+}
+
+func (v *visit) parameterValueField(s *setting.Setting) page.Field {
+	f := page.Field{Name: "Value", Label: v.T("新值", "New value"), Value: v.parameterInput(s, s.On(v.head.Day))}
+	for _, choice := range s.Choices() {
+		f.Control, f.Options = page.Radios, append(f.Options, page.Option{Value: choice, Label: v.parameterValue(s, choice)})
+	}
+	if role, isAccount := feeRecipients[s.Name]; isAccount {
+		f.Control, f.Options = page.Radios, v.accountsOfRole(role)
+	} else if f.Options == nil {
+		f.Hint = v.T("请填写%v。", "Enter %v.", s.Expected(v.Language))
+	}
+	return f
+}
+
+func (v *visit) accountsOfRole(role tx.Role) (options []page.Option) {
+	for _, p := range v.parties() {
+		if p.Role == role && p.ClosedHeight == 0 {
+			options = append(options, page.Option{Value: p.Id, Label: p.Name})
+		}
+	}
+	return options
+}
+
+// parameterMemberField asks which parameter of a family is meant.
+func (v *visit) parameterMemberField(s *setting.Setting) []page.Field {
+	f := page.Field{Name: "of", Label: v.T("适用于", "Applies to"), Control: page.Select, Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
+	switch s.Member() {
+	case "":
+		return nil
+	case "YEAR":
+		f = form.Field[tx.Year](v.Language, f.Name, v.T("年度", "Year"))
+	case "DAY":
+		f = form.Field[tx.Day](v.Language, f.Name, v.T("原期限", "Old deadline"))
+	case "REGION":
+		f.Options = append(f.Options, v.accountsOfRole(tx.RegionDepartment)...)
+	case "INSTRUMENT":
+		for _, listing := range v.instruments() {
+			f.Options = append(f.Options, page.Option{Value: listing.Instrument, Label: listing.Instrument})
+		}
+	case "OPERATION":
+		for _, r := range state.Rules() {
+			if r.Since <= v.head.ProtocolVersion {
+				f.Options = append(f.Options, page.Option{Value: r.Operation, Label: v.ruleName(&r)})
+			}
+		}
+	}
+	return []page.Field{f}
+}
+
+func submitParameter(v *visit) {
+	s := v.parameter(strings.TrimSpace(v.in.Values.Get("Name")))
+	if s == nil || !v.is(s.Setter()) {
+		v.notFound()
+		return
+	}
+	o := &tx.SetParameter{Name: s.Name, From: form.Get[tx.Day](v.in, "From"), Value: s.Read(v.in.Values.Get("Value"))}
+	switch s.Member() {
+	case "":
+	case "YEAR":
+		o.Name += fmt.Sprint(form.Get[tx.Year](v.in, "of"))
+	case "DAY":
+		o.Name += form.Get[tx.Day](v.in, "of").String()
+	default:
+		o.Name += form.Get[string](v.in, "of")
+	}
+	v.checkParameter(s, o)
+	v.propose(o)
+}
+
+// checkParameter finds now what the ledger would tell only the last signer.
+func (v *visit) checkParameter(s *setting.Setting, o *tx.SetParameter) {
+	network := tx.Founding{ProtocolVersion: v.head.ProtocolVersion, ScriptClock: v.desk.config.Founding.ScriptClock}
+	for _, listing := range v.instruments() {
+		network.Instruments = append(network.Instruments, tx.Instrument{Code: listing.Instrument})
+	}
+	switch wrongName, wrongValue := state.CheckParameter(&network, o.Name, o.Value); {
+	case wrongName != nil:
+		v.in.Fail("of", "此参数不适用于该项，请另选。", "The parameter does not apply to this. Choose another.")
+	case wrongValue != nil && s.Choices() != nil:
+		v.in.Fail("Value", "本网络不允许此取值，请另选。", "This network does not allow this value. Choose another.")
+	case wrongValue != nil:
+		v.in.Fail("Value", "账本不接受此取值。请填写%v。", "The ledger does not take this value. Enter %v.", s.Expected(v.Language))
+	}
+	earliest := v.head.Day
+	if v.head.OpenDay >= earliest {
+		earliest = v.head.OpenDay.Next()
+	}
+	if o.From < earliest && !(s.Rule.LastDay && v.head.ProtocolVersion >= 3) {
+		v.in.Fail("From", "已过去或已开市之日的规则不能再变更，最早可填%v。",
+			"The rules of a past day or an open trading day are fixed. Enter %v or later.", earliest)
+	}
+}
+
+// laterValues warns of planned values that will replace the one being set.
+func (v *visit) laterValues(o *tx.SetParameter) (lines []string) {
+	s := v.parameter(o.Name)
+	if s == nil {
+		return nil
+	}
+	for _, later := range s.Values {
+		// A value that is set overrides later defaults, and an extended deadline drops earlier ones.
+		dropped := later.Height == 0 && s.HasDefaultFrom(later.From, v.head.ProtocolVersion) ||
+			s.Rule.LastDay && v.head.ProtocolVersion >= 3 && later.Value < o.Value
+		if later.From > max(o.From, v.head.Day) && later.Value != o.Value && !dropped {
+			lines = append(lines, v.T("自%v起，此前设定的%v将取代本次的取值。如不需要，请对该日再作一次变更。",
+				"From %v, the value %v that was set earlier replaces this one. To prevent that, change the value of that day too.",
+				later.From, v.parameterValue(s, later.Value)))
+		}
+	}
+	return lines
+}

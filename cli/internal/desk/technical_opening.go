@@ -1,0 +1,81 @@
+package desk
+
+import (
+	"errors"
+	"strings"
+
+	"carbonledger/cli/internal/accounts"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/openingpages"
+	register "carbonledger/cli/position"
+	"carbonledger/tx"
+)
+
+func (v *visit) openingPositionForm(p *page.Page) []page.Field {
+	p.Lead = v.T("从原登记系统迁入余额，分两步，使用同一组表格：先与生态环境部会签总数，这须是账本的第一笔业务；开立所缺账户后，再登记各分页。",
+		"An earlier register's position comes in two steps, from the same tables. First sign the totals with the ministry, "+
+			"as the ledger's first transaction. Then open the missing accounts, and book the pages.")
+	return []page.Field{{Name: sourceField, Control: page.Files, Label: v.T("期初余额的全部表格", "All tables of the position")}}
+}
+
+func (v *visit) addOpeningPages(a *agenda) {
+	if missing := v.head.OpeningPagesMissing; missing > 0 {
+		a.todo = append(a.todo, page.Task{Link: v.actionLink("BringForwardPage"), Tone: page.Bad,
+			Status: v.T("还差%v页", "Pages missing: %v", missing),
+			Detail: v.T("全部登记之前，账本不办理日常业务。", "The ledger does no daily business until all are booked.")})
+	}
+}
+
+// openingPosition reads and checks the tables. It returns nil if the form has failed.
+func (v *visit) openingPosition() (p *register.Source, pages [][]byte) {
+	founding := &v.desk.config.Founding
+	v.in.File(sourceField) // there must be one
+	v.readSources(func(dir string) (err error) {
+		if p, err = register.Open(dir); err != nil {
+			return err
+		}
+		// Only the genesis document is the same in both steps, whose pages must be equal.
+		p.ResolveCodes(founding.Parties)
+		network := register.Network{
+			Instruments: founding.Instruments, Accounts: accounts.Founding(founding), Version: founding.ProtocolVersion, Today: v.head.Day,
+		}
+		if problems, count := p.Check(network); count > 0 {
+			return errors.New(strings.Join(problems, "; "))
+		}
+		pages, err = openingpages.Cut(&p.Rows, network.Version)
+		return err
+	})
+	if v.err != nil || v.in.Failed() {
+		return nil, nil
+	}
+	return p, pages
+}
+
+func submitOpeningTotals(v *visit) {
+	p, pages := v.openingPosition()
+	if p == nil {
+		return
+	}
+	from := v.newOrigin()
+	if notes := p.Notes; len(notes) > 0 {
+		from.details = func(v *visit) []page.Block {
+			return []page.Block{&page.Message{Title: v.T("表格读取说明", "How the table was read"), Lines: notes}}
+		}
+	}
+	v.proposeFor(v.self.Id, []tx.Operation{form.Wrap(p.Totals(pages))}, from)
+}
+
+func submitOpeningPages(v *visit) {
+	missing := int(v.head.OpeningPagesMissing)
+	if missing == 0 {
+		v.in.Fail("", "没有待登记的分页：总数尚未会签，或分页已全部登记。", "No page is missing. The totals are not signed yet, or all pages are booked.")
+		return
+	}
+	_, pages := v.openingPosition()
+	var messages []any
+	for _, content := range pages[max(0, len(pages)-missing):] {
+		messages = append(messages, &tx.BringForwardPage{Page: content})
+	}
+	v.propose(messages...)
+}

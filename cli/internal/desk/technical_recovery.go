@@ -1,0 +1,69 @@
+package desk
+
+import (
+	"context"
+
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/tx"
+)
+
+// recoverySigners sign the forced recovery of a network that has lost its majority.
+var recoverySigners = []tx.Role{tx.Ministry, tx.Registry, tx.Auditor}
+
+func (v *visit) recoveryPlanLink() page.Link {
+	return page.Link{Text: v.T("签署网络恢复方案", "Sign a recovery plan"), Href: v.action("Refound")}
+}
+
+func showRecoveryPlan(v *visit) *page.Page {
+	return &page.Page{
+		Title: v.recoveryPlanLink().Text,
+		Lead: v.T("仅用于多数验证节点永久丢失时，无须连接网络。生态环境部、注册登记机构和审计方依次签署，最后将文件交回节点运营方执行。",
+			"Only for a network that has lost most validators for good. It needs no connection. "+
+				"The ministry, the registry and an auditor sign in turn, and the operator applies the last file."),
+		Blocks: []page.Block{&page.Form{Buttons: v.continueButton(), Fields: []page.Field{{
+			Name: sourceField, Control: page.File, Label: v.T("恢复方案文件", "Recovery plan"),
+			Hint: v.T("来自节点运营方或上一位签署人。", "From the surviving validator's operator, or from the previous signer."),
+		}}}},
+	}
+}
+
+func submitRecoveryPlan(v *visit) {
+	d, err := v.desk.drafts.Read(v.in.File(sourceField).Content)
+	if err != nil || !d.IsRecovery() {
+		v.in.Fail(sourceField, "这不是本网络的恢复方案，请重新索取。", "This is not a recovery plan of this network. Ask for it again.")
+		return
+	}
+	v.importDraft(&d, sourceField, &origin{back: "actions/Refound"})
+}
+
+// recoveryPlanPage shows a recovery plan before and after it is signed. It asks no node, because none would answer.
+func (v *visit) recoveryPlanPage(d *draft.Draft) *page.Page {
+	defer v.tolerate()()
+	v.err = context.Canceled
+	p := &page.Page{Title: v.recoveryPlanLink().Text, Lead: signed.Meaning(v.Language, &d.Operations()[0])}
+	if d.State != draft.Unsigned {
+		p.Title, p.Lead = v.T("请转交下一位签署人", "Pass the file on"),
+			v.T("您已签名。请将文件交给下一位签署人；三方均签齐后，交回节点运营方执行。",
+				"You have signed. Give the file to the next signer or, once all three institutions have signed, to the operator.")
+		p.Add(page.Buttons{{Text: v.T("下载会签文件", "Download the file"), Href: v.link("check/" + d.ID + "/file"), Primary: true}})
+		p.Add(v.summary(d)...)
+		return p
+	}
+	if d.Failure != nil {
+		_, cause := v.explainError(d.Failure)
+		p.Add(cause)
+	}
+	p.Add(v.summary(d)...)
+	p.Add(v.wayOut(d), &page.Form{Action: v.link("check/" + d.ID + "/recovery"), Buttons: v.signingButtons(d)})
+	return p
+}
+
+// signRecoveryPlan leaves out the checks of other drafts, which need a node.
+func signRecoveryPlan(v *visit) {
+	d, ok := v.desk.drafts.Get(v.r.PathValue("draft"))
+	if ok && d.IsRecovery() && d.State == draft.Unsigned {
+		v.fail(v.desk.drafts.Sign(d.ID, draft.Choice{InTime: true, Repeats: func(*draft.Draft) bool { return false }}))
+	}
+}

@@ -1,0 +1,197 @@
+package desk
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/editionfile"
+	"carbonledger/internal/methodfile"
+	"carbonledger/node/api"
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/state/methodology"
+	"carbonledger/tx"
+)
+
+func (v *visit) editionForm(p *page.Page) []page.Field {
+	p.Lead = v.T("发布一个数据年度的表单、公式、因子和校验规则。尚未发放的分配表此后须重新编制。如发布中断，再次提交相同内容即可补齐。",
+		"Publish the forms, formulas, factors and checks of a data year. Allocation tables that are not issued must then be drawn up again. "+
+			"To complete an interrupted publication, submit the same content again.")
+	return []page.Field{
+		form.Field[tx.Year](v.Language, "Year", v.T("数据年度", "Data year")), v.orderingDocumentField(),
+		{Name: sourceField, Control: page.Files, Optional: true, Label: v.T("修订稿的五个文件", "The five files of a draft"),
+			Hint: v.T("不选则发布本程序自带的版本。", "Without them, the edition that comes with this program is published.")},
+	}
+}
+
+// checkedEdition builds an edition, and makes the checks that the ledger would make only at its last page.
+func (v *visit) checkedEdition(files fs.FS, year tx.Year) (*edition.Edition, error) {
+	source, err := editionfile.Read(files)
+	if err != nil {
+		return nil, err
+	}
+	content, err := source.Content(year)
+	if err != nil {
+		return nil, err
+	}
+	e, err := edition.Compile(content)
+	if err != nil {
+		return nil, err
+	}
+	if _, err = editionfile.RunExamples(source, e.TryRule); err == nil && v.head.ProtocolVersion >= 3 {
+		err = e.CheckRanges()
+	}
+	return e, err
+}
+
+func submitEdition(v *visit) {
+	year, document := form.Get[tx.Year](v.in, "Year"), form.Get[string](v.in, "Document")
+	var e *edition.Edition
+	var err error
+	if v.in.Failed() {
+		return
+	} else if len(v.in.Files[sourceField]) > 0 {
+		v.readSources(func(dir string) error { e, err = v.checkedEdition(os.DirFS(dir), year); return err })
+	} else if e, err = v.checkedEdition(editionfile.Bundled(), year); err != nil {
+		v.in.Fail("Year", "自带的版本不适用于该年度，请核对年度或上传修订稿。", "The program has no edition for this year. Check it, or choose a draft.")
+	}
+	if v.err != nil || v.in.Failed() {
+		return
+	}
+	announcement, pages, err := editionfile.Publish(e.Content, document)
+	if v.refuseSource(err) {
+		return
+	}
+	operations := []tx.Operation{form.Wrap(announcement)}
+	earlier := list(v, func(cursor string) ([]tx.Edition, api.Page, error) {
+		out, err := v.emissions().ListEditions(v.ctx, &emissions.ListEditionsRequest{Year: year, Cursor: cursor})
+		return out.GetEditions(), out.GetPage(), err
+	})
+	if n := len(earlier); n > 0 && slices.EqualFunc(earlier[n-1].PageSha256, announcement.PageSha256, bytes.Equal) {
+		if operations, pages = nil, pages[earlier[n-1].PagesReceived:]; len(pages) == 0 {
+			v.in.Fail("Year", "该年度现行版本的内容与此相同，无须再次发布。", "The year's current edition has the same content. There is nothing to publish.")
+		}
+	}
+	for _, p := range pages {
+		operations = append(operations, form.Wrap(p))
+	}
+	from := v.newOrigin()
+	from.details = func(v *visit) []page.Block { return v.editionGaps(e) }
+	v.proposeFor(v.self.Id, operations, from)
+}
+
+func (v *visit) editionGaps(e *edition.Edition) []page.Block {
+	lines := editionfile.Omissions(e.Content)
+	for s := tx.Power; s <= tx.Aluminium; s++ {
+		if !e.Allocates(s) {
+			lines = append(lines, v.T("%v：没有配额分配参数，可以报送，但不能编制分配表。",
+				"%v has no allocation figures. Companies can file, but no table can be drawn up.", v.Label(s)))
+		}
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	return []page.Block{&page.Message{Tone: page.Waiting, Title: v.T("此版本的缺项", "What this edition lacks"), Lines: lines}}
+}
+
+// editionNotes say whether the hashes being signed are those of the bundled edition.
+func (v *visit) editionNotes(o *tx.SetEdition) []string {
+	if content, err := editionfile.Build(editionfile.Bundled(), o.Year); err == nil {
+		if bundled, _, err := editionfile.Publish(content, o.Document); err == nil && bundled.Equal(o) {
+			return []string{v.T("内容与本程序自带的版本一致。", "The content equals the edition that comes with this program.")}
+		}
+	}
+	return []string{v.T("内容与本程序自带的版本不同，请向编制人员核实修订之处。",
+		"The content differs from the edition that comes with this program. Ask its author what was changed.")}
+}
+
+func (v *visit) definitionFields(label string, terms []tx.PublishMethodology) []page.Field {
+	choice := page.Field{Name: "methodology", Label: label, Control: page.Select, Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
+	for i := range terms {
+		m := &terms[i]
+		choice.Options = append(choice.Options,
+			page.Option{Value: m.Code + " " + m.Version, Label: v.T(m.ChineseName, m.Name) + " · " + m.Code + " " + m.Version})
+	}
+	return []page.Field{choice, {Name: sourceField, Control: page.File, Optional: true, Label: v.T("方法学定义文件", "File with the definition"),
+		Hint: v.T("用于新的或修订的方法学。不选则使用本程序自带的定义。", "For a new or revised methodology. Without it, the program's definition is used.")}}
+}
+
+func (v *visit) publishedDefinitions() (all []tx.PublishMethodology) {
+	for _, m := range list(v, func(cursor string) ([]tx.Methodology, api.Page, error) {
+		out, err := v.ccerData().ListMethodologies(v.ctx, &ccerdata.ListMethodologiesRequest{Cursor: cursor})
+		return out.GetMethodologies(), out.GetPage(), err
+	}) {
+		all = append(all, m.Terms)
+	}
+	return all
+}
+
+// chosenDefinition returns the definition of the chosen methodology, or a file's only one, and the version chosen.
+func (v *visit) chosenDefinition() (_ tx.PublishMethodology, version string) {
+	code, version, _ := strings.Cut(v.in.Values.Get("methodology"), " ")
+	file := methodfile.Bundled()
+	if len(v.in.Files[sourceField]) > 0 {
+		var err error
+		if file, err = methodfile.Parse([]byte(v.sourceText())); v.refuseSource(err) {
+			return tx.PublishMethodology{}, ""
+		}
+	}
+	if code == "" && len(file.Methodologies) == 1 {
+		code, version = file.Methodologies[0].Code, file.Methodologies[0].Version
+	}
+	terms, err := file.Find(code)
+	if err != nil {
+		v.in.Fail("methodology", "请选择已有定义的方法学，或上传只含一项方法学的定义文件。",
+			"Choose a methodology that has a definition, or a file that defines exactly one.")
+		return tx.PublishMethodology{}, ""
+	}
+	if _, no := methodology.Compile(terms); no != nil {
+		v.refuseSource(no)
+	}
+	return *terms, version
+}
+
+func (v *visit) methodologyPublicationForm(p *page.Page) []page.Field {
+	p.Lead = v.T("自带的定义根据公开文本转录，签名前请将公式与正式文本核对。",
+		"The program's definitions are transcribed from public copies. Compare the formulas with the official text before you sign.")
+	until := form.Field[tx.Day](v.Language, "Until", v.T("有效期至", "Last day in force"))
+	until.Optional = true
+	return append(v.definitionFields(v.T("方法学", "Methodology"), methodfile.Bundled().Methodologies),
+		page.Field{Name: "TextSha256", Control: page.File, Label: v.T("正式文本", "Official text"), Hint: form.HashHint.In(v.Language)},
+		page.Field{Name: "replace", Control: page.Checkbox, Label: v.T("生效时终止该方法学的上一版本", "End the previous version when this one begins")},
+		until)
+}
+
+func submitMethodologyPublication(v *visit) {
+	o, _ := v.chosenDefinition()
+	o.TextSha256, o.Until = v.in.File("TextSha256").Sha256, form.Optional[tx.Day](v.in, "Until")
+	if v.head.ProtocolVersion < 3 {
+		o.Limits = nil
+	}
+	var latest tx.Day
+	for _, m := range v.publishedDefinitions() {
+		if m.Code == o.Code && m.Version == o.Version {
+			v.in.Fail("methodology", "%v已经发布。修订后的定义须使用新的版本号。", "%v is already published. A revision needs a new version.", o.Version)
+		} else if m.Code == o.Code && m.From >= latest && form.Optional[bool](v.in, "replace") {
+			o.Replaces, latest = m.Version, m.From
+		}
+	}
+	v.propose(&o)
+}
+
+func (v *visit) methodologyLimitsForm(p *page.Page) []page.Field {
+	p.Lead = v.T("以定义中的取值范围和校验取代现行的，已有项目同样适用。",
+		"The definition's ranges and checks replace the present ones, also for existing projects.")
+	return append(v.definitionFields(v.T("已发布的方法学", "Published methodology"), v.publishedDefinitions()), v.orderingDocumentField())
+}
+
+func submitMethodologyLimits(v *visit) {
+	terms, version := v.chosenDefinition()
+	v.propose(&tx.SetMethodologyLimits{Code: terms.Code, Version: version, Limits: terms.Limits, Document: form.Get[string](v.in, "Document")})
+}
