@@ -37,6 +37,7 @@ func (v *visit) confirmation(d *draft.Draft) []page.Block {
 		if o.usualStep(op); len(done) <= mostResults {
 			o.business(op)
 			o.project(op)
+			o.bidding(form.Message(op).Addr().Interface())
 		}
 	}
 	o.emissionYears(done)
@@ -328,8 +329,6 @@ var usualSteps = []struct {
 	{"CloseDay", "day", text("由交易机构和结算银行报送日终对账单。", "The exchange and the bank state the day's totals.")},
 	{"StateTotals", "day", text("两份对账单齐备后，由注册登记机构对账。",
 		"With both statements, the registry reconciles the day.")},
-	{"ApplyBidding", "bidding", text("由交易机构安排竞价场次。", "The exchange schedules the session.")},
-	{"ScheduleBidding", "bidding", text("卖方须在竞价前备足配额。", "The seller must provide the allowances before the session.")},
 	{"SetEdition BringForward", "review", text("全部分页登记后才会生效。", "It takes effect when all its pages are booked.")},
 	{"AnswerFinding", "", text("由主管部门审阅答复并关闭问题。", "The reviewer reads the answer and closes the finding.")},
 	{"CloseFinding", "findings", page.Text{}},

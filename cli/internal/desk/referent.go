@@ -78,9 +78,12 @@ func (l *lookup) referent(op *tx.Operation) (r referent) {
 			fact("数量", "Quantity", a.Tonnes)
 			fact("提交日", "Submitted", a.Submitted)
 		}
-	case *tx.Bid, *tx.ScheduleBidding, *tx.AmendBidding, *tx.CancelBidding, *tx.WithdrawBidding, *tx.ConcludeBidding:
+	case *tx.Bid, *tx.ScheduleBidding, *tx.AmendBidding, *tx.CancelBidding, *tx.WithdrawBidding, *tx.ConcludeBidding,
+		*tx.AnnounceBidding, *tx.RescheduleBidding, *tx.AmendAuction, *tx.RescheduleAuction, *tx.CancelAuction:
 		if s := l.session(signed.Get[string](message, "Session")); found("所涉竞价场次", "The session", s.Session != "") {
-			r.holder = s.Seller
+			if !s.Auction {
+				r.holder = s.Seller
+			}
 			fact("卖方", "Seller", l.Account(s.Seller))
 			vintage(s.Instrument)
 			fact("出售数量", "On offer", s.Tonnes)

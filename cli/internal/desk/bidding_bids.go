@@ -1,0 +1,155 @@
+package desk
+
+import (
+	"cmp"
+	"slices"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
+)
+
+func (v *visit) biddingBuys(s *biddingSale) bool { return v.is(traders...) && s.Seller != v.self.Id }
+
+// biddingOwnBids has only the open bids while the session runs, because its page is read again for every block.
+func (v *visit) biddingOwnBids(s *biddingSale) []tx.OrderRecord {
+	if !v.biddingBuys(s) || s.in(biddingComing) {
+		return nil
+	}
+	read := v.ownOrders
+	if s.in(biddingOpen) {
+		read = v.openOrders
+	}
+	bids := slices.DeleteFunc(read(), func(o tx.OrderRecord) bool { return o.Session != s.Session })
+	slices.SortFunc(bids, func(a, b tx.OrderRecord) int {
+		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.Number, b.Number))
+	})
+	return bids
+}
+
+// mayBid is what remains of a bidder's share of an auction.
+func (c *biddingRules) mayBid(s *biddingSale, bids []tx.OrderRecord) tx.Tonnes {
+	left := tx.Tonnes(parameterShare(c.parameters["auction.share"]).Of(int64(s.Tonnes)))
+	for _, o := range bids {
+		if o.State == tx.OrderOpen {
+			left -= o.Quantity
+		}
+	}
+	return left
+}
+
+func (v *visit) biddingTicket(p *page.Page, s *biddingSale, c *biddingRules) *page.Form {
+	f := &page.Form{Title: v.T("出价", "Your bid"), Action: v.biddingLink(s.Session), Buttons: v.continueButton(), Fields: []page.Field{
+		form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity")),
+		form.Field[tx.Fen](v.Language, "price", v.T("出价（每吨）", "Price per tonne")),
+	}}
+	f.Below = []page.Block{page.Paragraph(v.Show(biddingSealed))}
+	return f
+}
+
+func submitBiddingTicket(v *visit) {
+	s := v.biddingSession(v.r.PathValue("session"))
+	if s == nil || !v.biddingBuys(s) {
+		v.notFound()
+		return
+	}
+	c := v.newBiddingRules()
+	bid := &tx.Bid{Session: s.Session, Tonnes: form.Get[tx.Tonnes](v.in, "tonnes"), Price: form.Get[tx.Fen](v.in, "price")}
+	if !s.in(biddingOpen) || s.outside() {
+		v.in.Fail("", "现在不能在此出价。%v", "You cannot bid here now. %v", v.biddingNext(s, c))
+		return
+	}
+	if bid.Price < s.Floor {
+		v.in.Fail("price", "每吨出价不得低于%v。", "Bid at least %v a tonne.", s.Floor)
+	} else if bid.Price > s.Ceiling {
+		v.in.Fail("price", "每吨出价不得高于%v。", "Bid at most %v a tonne.", s.Ceiling)
+	}
+	if bid.Tonnes <= 0 {
+		v.in.Fail("tonnes", "数量须大于零。", "Enter more than zero.")
+	} else if left := c.mayBid(s, v.biddingOwnBids(s)); s.Auction && bid.Tonnes > left {
+		v.in.Fail("tonnes", "本单位尚可出价%v。请减少数量，或先撤回已有出价。",
+			"You may still bid for %v. Enter less, or first withdraw a bid.", left)
+	}
+	v.propose(bid)
+}
+
+func (v *visit) biddingBidsTable(s *biddingSale, bids []tx.OrderRecord) *page.Table {
+	t := v.table(text("我的出价", "Your bids"), text("时间|出价（元/吨）|数量（吨）|成交（吨）|状态", "Time|Bid (yuan/t)|Tonnes|Won (t)|Status"))
+	for _, o := range bids {
+		status := page.Tag(v.T("未成交", "Not won"), "")
+		switch {
+		case o.State == tx.OrderOpen:
+			if status = page.Tag(v.T("已密封", "Sealed"), page.Waiting); s.in(biddingOpen) && o.Direct {
+				status.Links = []page.Link{{Text: v.T("撤回", "Withdraw"), Href: v.action("WithdrawOrder", "Reference", o.Reference)}}
+			}
+		case o.State == tx.OrderFilled:
+			status = page.Tag(v.T("全部成交", "Won"), page.Good)
+		case o.Filled > 0:
+			status = page.Tag(v.T("部分成交", "Partly won"), page.Good)
+		case o.EndCause != tx.EndCauseUnspecified:
+			status = v.stateTag(o.EndCause, page.Bad)
+		case o.State == tx.OrderWithdrawn || !s.in(biddingConcluded) || o.Direct && o.Time < s.Day.At(s.From):
+			status = v.stateTag(o.State, "") // it did not compete
+		}
+		var when any = o.Time
+		if o.Time == 0 {
+			when = o.Day
+		}
+		t.Row(when, o.LimitPrice, o.Quantity, o.Filled, status)
+	}
+	return t
+}
+
+// biddingTrades returns those that the reader may see. A trade of an outside exchange names only its orders.
+func (v *visit) biddingTrades(s *biddingSale, bids []tx.OrderRecord) []tx.TradeRecord {
+	return slices.DeleteFunc(v.ownTrades(s.Day), func(t tx.TradeRecord) bool {
+		sold := s.SellReference != "" && t.Sell.Party == s.Seller && t.Sell.Reference == s.SellReference
+		won := slices.ContainsFunc(bids, func(o tx.OrderRecord) bool { return t.Buy.Party == o.Party && t.Buy.Reference == o.Reference })
+		return t.Session != s.Session && !sold && !won
+	})
+}
+
+func (v *visit) biddingResult(s *biddingSale, bids []tx.OrderRecord) []page.Block {
+	if !s.in(biddingConcluded) || s.Sold == 0 {
+		return nil
+	}
+	figures := page.Figures{
+		{Label: v.T("成交量", "Sold"), Value: v.Show(s.Sold)}, {Label: v.T("未售出", "Unsold"), Value: v.Show(s.Tonnes - s.Sold)},
+	}
+	if listed := find(v.biddingSchedule(), func(o *biddingSale) bool { return o.Session == s.Session }); listed != nil {
+		figures = append(figures, page.Figure{Label: v.T("成交价（每吨）", "Price per tonne"), Value: v.biddingPrice(listed)},
+			page.Figure{Label: v.T("成交金额", "Amount"), Value: v.Show(listed.result.Amount)})
+	}
+	blocks := []page.Block{page.Heading(v.T("竞价结果", "Result")), figures}
+	if trades := v.biddingTrades(s, bids); len(trades) > 0 {
+		blocks = append(blocks, v.biddingTradesTable(s, trades))
+	}
+	return blocks
+}
+
+// biddingTradesTable shows a trader its own fees, and others those of both sides.
+func (v *visit) biddingTradesTable(s *biddingSale, trades []tx.TradeRecord) *page.Table {
+	title := text("成交明细", "Trades")
+	if v.is(traders...) {
+		title = text("我的成交", "Your trades")
+	}
+	t := v.table(title, text("买方|数量（吨）|价格（元/吨）|金额（元）|手续费（元）|状态",
+		"Buyer|Tonnes|Price (yuan/t)|Amount (yuan)|Fees (yuan)|Status"))
+	tones := map[tx.TradeState]page.Tone{tx.TradeRecorded: page.Waiting, tx.TradeSettled: page.Good, tx.TradeException: page.Bad}
+	var tonnes tx.Tonnes
+	var amount, fees tx.Fen
+	for _, trade := range trades {
+		fee := trade.BuyFee + trade.SellFee
+		if v.biddingBuys(s) {
+			fee = trade.BuyFee
+		} else if s.Seller == v.self.Id {
+			fee = trade.SellFee
+		}
+		t.Row(v.name(trade.Buy.Party), trade.Tonnes, trade.Price, trade.Amount, fee, v.stateTag(trade.State, tones[trade.State]))
+		tonnes, amount, fees = tonnes+trade.Tonnes, amount+trade.Amount, fees+fee
+	}
+	if len(trades) > 1 {
+		t.Total(v.T("合计", "Total"), tonnes, "", amount, fees, "")
+	}
+	return v.downloadable("trades", t)
+}
