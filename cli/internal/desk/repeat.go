@@ -78,7 +78,10 @@ func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
 	rest := slices.DeleteFunc(slices.Clone(operations), func(op tx.Operation) bool {
 		if reference := op.OrderReference(); reference != nil {
 			o := l.order(l.party, *reference)
-			return o.State == tx.OrderWithdrawn && o.Filled == 0
+			return o.Filled == 0 && (o.State == tx.OrderWithdrawn || o.State == tx.OrderLapsed && o.Session != "")
+		} else if apply := op.GetApplyBidding(); apply != nil {
+			s := l.v.newBiddingSale(l.session(apply.Session))
+			return s.Sold == 0 && s.in(biddingCancelled, biddingWithdrawn, biddingUnconcluded, biddingConcluded)
 		} else if pledge := op.GetPledge(); pledge != nil {
 			return l.pledge(pledge.Registration).Released
 		} else if number := draft.OwnName(&op); number != nil {
