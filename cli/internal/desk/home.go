@@ -33,6 +33,7 @@ var duties = []struct {
 	{[]tx.Role{tx.Exchange, tx.CCERExchange}, (*visit).addSuspensions},
 	{settlers, (*visit).addTradingDay},
 	{[]tx.Role{tx.Exchange}, (*visit).addBiddingApplications},
+	{with(traders, tx.Exchange, tx.Ministry), (*visit).addBiddingSessions},
 	{emissionRoles, (*visit).addEmissionSteps},
 	{reviewers, (*visit).addFindings},
 	{ccerRoles, (*visit).addCCERFiles},
