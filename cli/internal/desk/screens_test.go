@@ -107,7 +107,8 @@ func TestEveryScreen(t *testing.T) {
 		settler:                      {draftOf(settler.sign("en/actions/StateTotals", "Day", "2024-01-02", "Money", "150")), "day"},
 		n.person("verifier"):         {"actions/SubmitVerification", "emissions/verifications"},
 		n.person(n.open(tx.Court, "tribunal", "示例法院")): {"freezes"},
-		ministry: {"openings/file", "openings/recovery", "network", "actions/PublishNotice"},
+		ministry: {"openings/file", "openings/recovery", "network", "actions/PublishNotice",
+			"parameters", "parameters?Name=obligation.vintages", "actions/PublishMethodology", "actions/RemoveValidator"},
 	}
 	name := strings.NewReplacer("/", "_", "?", "_", "&", "_").Replace
 	for p, paths := range screens {

@@ -92,7 +92,7 @@ func TestRecoveryPlanIsSignedWithoutANetwork(t *testing.T) {
 	t.Parallel()
 	n := newNetwork(t, "")
 	plan := &tx.Refound{Number: 1, Document: "MEE-41", Off: "fire", Validators: n.founding.Validators, Kept: tx.Kept{Height: 4321}}
-	body, err := (&tx.Body{ChainId: n.founding.ChainID, Party: "ministry", Salt: make([]byte, tx.SaltBytes),
+	body, err := (&tx.Body{ChainId: n.founding.ChainID, Party: "ministry", Reference: "R", Salt: make([]byte, tx.SaltBytes),
 		Operations: []tx.Operation{form.Wrap(plan)}}).Marshal()
 	must(t, err)
 	raw, err := (&tx.Transaction{Body: body}).Marshal()
