@@ -11,12 +11,9 @@ import (
 	"carbonledger/tx"
 )
 
-// commands make the operations whose content no person types, such as the pages of an edition. The desk signs their files.
-var commands = map[string]string{
-	"BringForward": "opening bring-forward", "BringForwardPage": "opening page", "Refound": "recover plan",
-	"SetEdition": "emission edition publish", "AddEditionPage": "emission edition publish",
-	"SetMethodologyLimits": "ccer set-limits", "SetLogKey": "validator set-log-key",
-	"PublishMethodology": "ccer publish-methodology", "SetProtocolVersion": "protocol set",
+// keyOperations are easier on the screens for people and keys. Their generated forms serve addresses with values.
+var keyOperations = map[string]string{
+	"AddKey": "people/invite", "SetKeyRights": "people", "SetPolicy": "people/policy", "RecoverKeys": "openings/recovery",
 }
 
 // omitted are the fields of shared operations that are another role's.
@@ -24,6 +21,10 @@ var omitted = map[tx.Role][]string{
 	tx.Exchange:       {"StateTotals.Money"},
 	tx.SettlementBank: {"StateTotals.Trades", "StateTotals.Tonnes", "StateTotals.Amount", "StateTotals.Tradable"},
 }
+
+// registryFields are the fields of shared operations that only the registry may set.
+var registryFields = strings.Fields(`ChangeAccount.Name ChangeAccount.Region ChangeAccount.USCC ChangeAccount.Sector
+	ChangeAccount.MoreSectors OpenAccount.Sector OpenAccount.MoreSectors`)
 
 // implied are the operations that the desk itself adds to what needs them.
 var implied = []string{"Prepare", "SummarizeMonth", "VerifyFacility"}
@@ -50,26 +51,6 @@ func (v *visit) actionLink(operation string, pairs ...any) page.Link {
 	return link
 }
 
-func showActions(v *visit) *page.Page {
-	own, common := &page.Directory{Title: v.T("业务", "Business")},
-		&page.Directory{Title: v.T("账户、密钥及其他", "Account, keys and other actions")}
-	for _, r := range v.ownRules() {
-		if r.Roles == nil {
-			common.Links = append(common.Links, v.actionLink(r.Operation))
-		} else {
-			own.Links = append(own.Links, v.actionLink(r.Operation))
-		}
-	}
-	if v.desk.config.Documents != nil {
-		common.Links = append(common.Links, v.uploadLaterLink())
-	}
-	return &page.Page{
-		Title: v.T("全部业务", "All actions"), Blocks: []page.Block{own, common},
-		Lead: v.T("每项业务经您核对并签名后才会登记。须多人签名的业务，账本在最后一人签名时才检查其内容。",
-			"Nothing is booked until you have checked and signed it. If several people sign, the ledger checks the content only at the last."),
-	}
-}
-
 // operationForm returns the form that the address names, or nil.
 func (v *visit) operationForm() *form.Operation {
 	rules := v.ownRules()
@@ -82,24 +63,11 @@ func (v *visit) operationForm() *form.Operation {
 		v.redirect(v.link(path))
 		return nil
 	}
-	f := &form.Operation{Rule: rules[i], Omit: omitted[v.self.Role]}
-	f.Choices.Parties = slices.DeleteFunc(v.parties(), func(p tx.Party) bool { return p.ClosedHeight != 0 })
-	f.Choices.Instruments = v.instrumentChoices(f.Rule.Operation)
-	f.Choices.List = v.listOf
-	return f
-}
-
-// listOf returns the choices that a screen offers for a field, if any screen does.
-func (v *visit) listOf(message, field string) ([]page.Option, bool) {
-	all := screens()
-	for _, key := range []string{message + "." + field, field} {
-		for _, s := range all {
-			if options, ok := s.lists[key]; ok {
-				return options(v), true
-			}
-		}
+	f := &form.Operation{Rule: rules[i], Omit: omitted[v.self.Role], Values: v.in.Values, Choices: v.formChoices(rules[i].Operation)}
+	if !v.is(tx.Registry) {
+		f.Omit = slices.Concat(f.Omit, registryFields)
 	}
-	return nil, false
+	return f
 }
 
 func showAction(v *visit) *page.Page {
@@ -108,11 +76,13 @@ func showAction(v *visit) *page.Page {
 		return nil
 	}
 	p := &page.Page{Title: v.ruleName(&f.Rule)}
-	if command, ok := commands[f.Rule.Operation]; ok {
-		p.Add(page.Paragraph(v.T("此业务的内容由程序生成。请技术人员运行“carbonledger %v --out 文件名”，再在此核对并签署该文件。",
-			`A program builds the content of this action. Have a technician run "carbonledger %v --out FILE", then check and sign the file here.`,
-			command)), page.Buttons{{Text: v.T("签署文件", "Sign a file"), Href: v.link("review/file"), Primary: true}})
-		return p
+	if path, ok := keyOperations[f.Rule.Operation]; ok && len(v.in.Values)+len(v.in.Errors) == 0 {
+		v.redirect(v.link(path))
+		return nil
+	}
+	if f.Rule.Operation == "OpenAccount" && v.is(openers...) {
+		p.Add(&page.Message{Title: v.T("已在工作台提交申请的单位，无须在此填写。", "An applicant who used a desk needs nothing entered here."),
+			Links: []page.Link{{Text: v.T("查看开户申请", "See the applications"), Href: v.link("openings")}}})
 	}
 	p.Add(&page.Form{Fields: f.Fields(v.Language), Buttons: v.continueButton()})
 	return p
@@ -123,7 +93,7 @@ func (v *visit) continueButton() []page.Button {
 }
 
 func submitAction(v *visit) {
-	if f := v.operationForm(); f != nil && commands[f.Rule.Operation] == "" {
+	if f := v.operationForm(); f != nil {
 		f.Methodology = v.enteredMethodology()
 		op, from := f.Read(v.in), v.newOrigin()
 		details, routed := v.inputDetails(), v.routeIssues(op)

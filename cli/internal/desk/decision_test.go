@@ -15,7 +15,9 @@ func TestGeneratedFormsPresetNoDecision(t *testing.T) {
 	// These only add something to an action, or stay as they are when they are left empty.
 	additions := strings.Fields(`Offset.OrRest TakeOrders.Partial TakeBest.Partial CorrectPayment.Partial CorrectProject.Refresh
 		RetireCCER.Adjusted RemoveAllOrders.AllTraders AmendBidding.LowFloor AmendBidding.CloseFloor AmendBidding.Mode
-		OpenAccount.Sector ChangeAccount.Sector SuspendTrading.Instrument`)
+		OpenAccount.Sector ChangeAccount.Sector SuspendTrading.Instrument
+		OpenAccount.Region ChangeAccount.Region CorrectProject.Region IssueAllowances.Beneficiary OfferBlock.To SetEnrolment.City
+		RemoveAllOrders.Party`)
 	n, decisions := 0, []page.Control{page.Checkbox, page.Radios, page.Select}
 	for _, r := range state.Rules() {
 		if r.Operation == "Prepare" || strings.Contains(r.Operation, "Methodology") { // these have no form

@@ -30,6 +30,8 @@ type visit struct {
 	// err is the first failed query. Later queries do nothing, and the visit ends with an error page, so that screens
 	// need not check each one.
 	err error
+	// failures counts the failed queries, including those that were tolerated.
+	failures int
 	// report is what a submission has to show above its form.
 	report []page.Block
 	// answered is set once the response is written.
@@ -70,7 +72,8 @@ func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s 
 	case v.err == nil && (s == nil || !s.allows(v.self.Role)):
 		v.err = errNoPage
 	}
-	if v.err == nil && r.Method == http.MethodPost && !page.ApplyListButton(v.in.Values) && !v.in.Failed() {
+	if v.err == nil && r.Method == http.MethodPost && !page.ApplyListButton(v.in.Values) &&
+		!v.in.Values.Has(page.RedisplayButton) && !v.in.Failed() {
 		s.submit(v)
 	}
 	var p *page.Page
@@ -134,6 +137,9 @@ func (v *visit) sendFile(name string, content []byte, err error) *page.Page {
 }
 
 func (v *visit) fail(err error) {
+	if err != nil {
+		v.failures++
+	}
 	if v.err == nil {
 		v.err = err
 	}

@@ -39,7 +39,7 @@ type cachedForm struct {
 func (c *Cache) Put(in *Input) {
 	f := &cachedForm{id: rand.Text(), values: url.Values{}, files: map[string][]Upload{}}
 	for name, values := range in.Values {
-		if name != "do" && name != page.ListButton {
+		if name != "do" && name != page.ListButton && name != page.RedisplayButton {
 			f.values[name] = slices.Clone(values)
 		}
 	}

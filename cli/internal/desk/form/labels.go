@@ -21,10 +21,18 @@ var (
 	// accountFields hold an account's ID, unless they are among freeNames.
 	accountFields = strings.Fields("Party To From Entity Applicant Beneficiary Seller Buyer Pledgee Region Owner Body City")
 	// relabelled take their label from labels, although their row declares one.
-	relabelled = strings.Fields("Entity Origin Withdrawal CorrectPayment.Original")
+	relabelled = strings.Fields("Entity Origin Instrument Document Session Side Withdrawal CorrectPayment.Original")
 	freeNames  = strings.Fields("RetireCCER.Beneficiary EvaluateBody.Body BanBody.Body")
 	// newNames look like a choice, but name something new.
-	newNames = []string{"CreateInstrument.Instrument"}
+	newNames = strings.Fields(`CreateInstrument.Instrument ApplyBidding.Session AnnounceAuction.Session Pledge.Registration
+		RegisterReduction.Batch RegisterReduction.Project PublishProject.Facility CorrectProject.Facility RecordEnforcement.Order`)
+	// rareFields stand under "More options".
+	rareFields = strings.Fields("MoreSectors")
+	// requiredColumns must be filled in, like the first column, in a row that is not empty.
+	requiredColumns = strings.Fields("Tonnes Price")
+	// tradingDays are the operations whose Day is a trading day.
+	tradingDays = strings.Fields(`OpenDay CloseDay StateTotals Reconcile PlaceOrder TakeOrders OfferBlock AcceptBlock
+		ScheduleBidding AnnounceAuction`)
 	// typedHashes are entered as digits, not as the file that they are of.
 	typedHashes = strings.Fields("IssueTable.TableSha256 IncarnationSha256 TlsKeySha256")
 	// longTexts may exceed the length of a line.
@@ -88,12 +96,15 @@ var labels = map[string]page.Text{
 	"MergeAccounts.To":         text("存续单位", "Company that continues"),
 	"Instrument":               text("品种", "Vintage"),
 	"CorrectPayment.Original":  text("原业务参考号", "Reference of the original"),
+	"Side":                     text("买卖方向", "Side"),
+	"period.First":             text("首日", "First day"),
+	"period.Last":              text("末日", "Last day"),
 	"Tonnes":                   text("数量", "Quantity"),
 	"Price":                    text("单价（每吨）", "Price per tonne"),
 	"Day":                      text("日期", "Date"),
 	"Reference":                text("申报编号", "Order reference"),
 	"Region":                   text("省级主管部门", "Province"),
-	"Operation":                text("业务（英文标识，如Surrender）", "Operation, such as Surrender"),
+	"Operation":                text("业务", "Kind of action"),
 	"Years":                    text("监测数据", "Monitored values"),
 	"Facts":                    text("项目事实", "Project facts"),
 	"Files":                    text("附件", "Attachments"),
@@ -117,6 +128,11 @@ var decision = text("决定", "Decision")
 
 var leaveEmpty = text("留空则自动生成。", "Leave it empty to have one generated.")
 
+var (
+	onlyWithoutAccount = text("仅未开户的机构须填写。", "Only for a body without an account.")
+	balanceUnit        = text("吨二氧化碳当量/吨产品，最多四位小数。", "Tonnes of CO₂ equivalent per tonne of product, with at most four decimals.")
+)
+
 var hints = map[string]page.Text{
 	"CorrectPayment.Original": text("见最后一位签署人回执的“技术信息”，不是登记号。",
 		`It is under "Technical details" on the last signer's receipt. It is not the registration number.`),
@@ -126,6 +142,14 @@ var hints = map[string]page.Text{
 	"PlaceOrder.Reference": leaveEmpty, "TakeOrders.Reference": leaveEmpty, "OfferBlock.Reference": leaveEmpty,
 	"AcceptBlock.Reference": leaveEmpty, "Bid.Reference": leaveEmpty,
 
+	"period.Last":          text("只有一天的不填。", "Leave it empty for a single day."),
+	"TableEntry.Share":     text("按全额预分配的不填。", "Leave it empty for the full share."),
+	"SetGroup.Group":       text("不选也不填写，则退出所在集团。", "With no group, the account leaves its present one."),
+	"CorrectWriter.Writer": text("单位自行编制的不选。", "Choose none if the company wrote the report itself."),
+	"EvaluateBody.Name":    onlyWithoutAccount, "BanBody.Name": onlyWithoutAccount,
+	"OpenAccount.Id":      text("须与制作公钥证明时所用的标识一致，开户后不能更改。", "The ID for which the keys were proved. It can never change."),
+	"Pledge.Registration": text("见动产融资统一登记公示系统的登记证明。", "It is on the certificate from the register of movables."),
+	"FixBalance.Point":    balanceUnit, "CorrectBalance.Point": balanceUnit,
 	"Paragraphs":                text("每行一段，纯文本。", "Plain text, with one paragraph on each line."),
 	"Report":                    text("留空表示项目设计文件。", "Leave it empty for the project's design."),
 	"SuspendTrading.Instrument": text("留空表示全部品种。", "Leave it empty for all vintages."),
@@ -143,6 +167,9 @@ func lookup[T any](texts map[string]T, message, field string) (T, bool) {
 }
 
 func label(message, field string) page.Text {
+	if field == "Day" && slices.Contains(tradingDays, message) {
+		return text("交易日", "Trading day")
+	}
 	if t, ok := lookup(labels, message, field); ok {
 		return t
 	}

@@ -3,6 +3,7 @@ package form
 import (
 	"bytes"
 	"encoding/csv"
+	"net/url"
 	"reflect"
 	"slices"
 	"strings"
@@ -15,14 +16,6 @@ import (
 	"carbonledger/tx"
 )
 
-// Choices are what the ledger offers for fields that name an instrument or an account.
-type Choices struct {
-	Instruments []string
-	Parties     []tx.Party
-	// List returns the choices of any other field, if it has a list. It may be nil.
-	List func(message, field string) ([]page.Option, bool)
-}
-
 // Operation is the form of one kind of operation.
 type Operation struct {
 	// Methodology gives the units of a table of monitored values. It may be nil.
@@ -32,6 +25,8 @@ type Operation struct {
 	Choices Choices
 	// Omit names fields that are left out of the form, and stay empty.
 	Omit []string
+	// Values are what was entered or filled in by a link. They may be nil.
+	Values url.Values
 }
 
 // slot is one field of a message, or of a message within it.
@@ -46,7 +41,9 @@ type slot struct {
 	account bool
 	// prose marks a text that another field continues.
 	prose bool
-	value reflect.Value
+	// generated marks a name that the desk makes up if it is empty.
+	generated bool
+	value     reflect.Value
 }
 
 func (s *slot) is(names []string) bool {
@@ -62,7 +59,8 @@ func (o *Operation) slots() (tx.Operation, []slot) {
 		for i := range m.NumField() {
 			s := newSlot(&o.Rule, m, i)
 			s.name = prefix + s.field
-			s.optional = optional(&o.Rule, &s) && !s.decides() || s.value.Addr().Interface() == any(draft.OwnName(&op))
+			s.generated = s.value.Addr().Interface() == any(draft.OwnName(&op))
+			s.optional = optional(&o.Rule, &s) && !s.decides() && !s.holdsKeys() || s.generated
 			if _, isScalar := scalarOf(s.value.Type()); s.value.Kind() == reflect.Struct && !isScalar && !isFile(&s) {
 				walk(s.value, s.name+"-", s.label)
 				continue
@@ -94,47 +92,46 @@ func isFile(s *slot) bool {
 func (o *Operation) Fields(l page.Language) (fields []page.Field) {
 	_, slots := o.slots()
 	for i := range slots {
-		f := o.field(l, &slots[i])
-		f.Optional = slots[i].optional && f.Control != page.Checkbox
+		s := &slots[i]
+		if s.field == "Origin" && len(o.Choices.Merged) == 0 && o.Values.Get(s.name) == "" {
+			continue
+		}
+		f := o.field(l, s)
+		f.Optional, f.Folded, f.Narrows = s.optional && f.Control != page.Checkbox, s.generated || s.is(rareFields), s.is(narrowing)
+		o.keepValue(l, &f, o.Values.Get(f.Name))
 		fields = append(fields, f)
+		if other, open := lookup(openLists, s.message, s.field); open && f.Control == page.Select {
+			fields = append(fields, page.Field{Name: s.name + otherSuffix, Label: other.In(l), Optional: true})
+		}
 		if _, isTable := slots[i].value.Interface().([]tx.MonitoredYear); isTable {
 			fields = append(fields, TableOptions(l)...)
 		}
 	}
+	o.explainLists(l, fields)
 	return fields
 }
 
 func (o *Operation) field(l page.Language, s *slot) page.Field {
 	t := s.value.Type()
 	f := page.Field{Name: s.name, Label: s.label.In(l)}
-	switch _, isScalar := scalarOf(t); {
-	case isFile(s):
+	switch {
+	case isFile(s), s.holdsKeys() && o.Values.Get(s.name) == "":
 		return fileField(l, s, f)
+	case s.holdsKeys():
+		f.Control = page.Lines
+	case s.repeated():
+		f = o.rowsField(l, s, f)
 	case s.decides() && t.Kind() == reflect.Bool:
 		f.Control, f.Options = page.Radios, []page.Option{
 			{Value: "yes", Label: Answer(s.message, s.field, true).In(l)}, {Value: "no", Label: Answer(s.message, s.field, false).In(l)},
 		}
 	case s.is(longTexts) || s.prose:
 		f.Control = page.Lines
-	case !isScalar:
-		f.Control, f.Hint = page.Lines, o.linesHint(l, t.Elem())
-	case s.field == "Instrument" && !s.is(newNames):
-		f.Control, f.Options = page.Select, []page.Option{{Label: l.T("请选择", "Choose")}}
-		for _, code := range o.Choices.Instruments {
-			f.Options = append(f.Options, page.Option{Value: code, Label: code})
-		}
-	case namesAccount(s):
-		f.Hint = l.T("账户标识、单位名称或统一社会信用代码。", "The account's ID, name or credit code.")
-		for _, p := range o.Choices.Parties {
-			f.Options = append(f.Options, page.Option{Value: p.Id, Label: p.Name})
-		}
 	default:
-		f = scalarField(l, t, f.Name, f.Label)
-	}
-	if o.Choices.List != nil {
-		if options, ok := o.Choices.List(s.message, s.field); ok {
-			f.Control, f.Hint, f.Options = page.Select, "", append([]page.Option{{Label: l.T("请选择", "Choose")}}, options...)
+		if f = scalarField(l, t, f.Name, f.Label); f.Control == page.Select {
+			f.Options[0] = noChoice(l, s.optional)
 		}
+		o.offer(l, s, &f)
 	}
 	if s.hint.EN != "" {
 		f.Hint = s.hint.In(l)
@@ -151,29 +148,20 @@ func fileField(l page.Language, s *slot, f page.Field) page.Field {
 	switch s.value.Interface().(type) {
 	case []tx.FileDigest:
 		f.Control = page.Files
+	case tx.ProvenKey, []tx.ProvenKey:
+		f.Name, f.Control = f.Name+ContentSuffix, page.Files
+		f.Hint = l.T("持有人为此账户出具的公钥证明文件，每人一个。签名前请与持有人核对校验码。",
+			"The proof of the public key that each holder made for this account. Compare the check codes with them before you sign.")
 	case tx.SignedOrder:
 		f.Name += ContentSuffix
-		f.Hint = l.T("交易主体用“carbonledger order sign”生成的文件。",
-			`The file that the trader made with "carbonledger order sign".`)
+		f.Hint = l.T("交易主体在其工作台“交易”页签署的申报文件。",
+			"The order file that the trader signed under Trade on its desk.")
 	case []tx.MonitoredYear:
 		f.Name += ContentSuffix
 		f.Hint = l.T("Excel或CSV表格，包含“年度”“参数”“数值”三列。",
 			"An Excel or CSV file with the columns year, name and value.")
 	}
 	return f
-}
-
-func (o *Operation) linesHint(l page.Language, item reflect.Type) string {
-	if s, ok := scalarOf(item); ok {
-		return l.T("每行一项：%v。", "One on each line: %v.", s.expected)
-	}
-	var columns []string
-	for i := range item.NumField() {
-		columns = append(columns, newSlot(&o.Rule, reflect.Zero(item), i).label.In(l))
-	}
-	return l.T("每行一项，依次为：%v。各列用逗号分隔，也可从表格直接粘贴。",
-		"One on each line: %v. Separate the columns with commas, or paste them from a spreadsheet.",
-		strings.Join(columns, l.T("、", ", ")))
 }
 
 func namesAccount(s *slot) bool {
@@ -191,8 +179,14 @@ func (o *Operation) Read(in *Input) tx.Operation {
 			in.readFile(s, o.Methodology)
 		case s.decides() && parse.Trim(in.Values.Get(s.name)) == "":
 			in.Undecided(s.name)
+		case s.holdsKeys() && in.Values.Get(s.name) == "":
+			in.readKeyFiles(s)
+		case s.repeated() && in.Values.Has(s.name+countSuffix):
+			o.readRows(in, s, directory)
+		case s.field == "Origin":
+			in.readValue(s, in.entered(s), newDirectory(slices.Concat(o.Choices.Parties, o.Choices.Merged)))
 		case isScalar:
-			in.readValue(s, in.Values.Get(s.name), directory)
+			in.readValue(s, in.entered(s), directory)
 		default:
 			in.readLines(&o.Rule, s, directory)
 		}

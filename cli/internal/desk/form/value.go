@@ -90,8 +90,7 @@ var scalars = map[reflect.Type]scalar{
 	},
 	reflect.TypeFor[tx.ProvenKey](): {
 		parse: parser(parseProvenKey), hinted: true,
-		expected: text("“carbonledger keys prove”的输出，其后可加“/权限/持有人”，如/approve,view/李伟",
-			`the output of "carbonledger keys prove", optionally followed by /rights/person, such as /approve,view/Li Wei`),
+		expected: text("公钥及其持有证明", "a public key with its proof"),
 	},
 }
 

@@ -36,10 +36,29 @@ func (f *Form) AllFields() (all []*Field) {
 	}
 	walk(f.Above, collect)
 	for i := range f.Fields {
-		all = append(all, &f.Fields[i])
+		all = append(all, f.Fields[i].withCells()...)
 	}
 	walk(f.Below, collect)
 	return all
+}
+
+// withCells returns a field and the inputs of its rows.
+func (f *Field) withCells() []*Field {
+	all := []*Field{f}
+	for _, row := range f.Rows {
+		for i := range row {
+			all = append(all, &row[i])
+		}
+	}
+	return all
+}
+
+// RedisplayButton names the buttons that show a form again without submitting it. The value is a field's name.
+const RedisplayButton = "redisplay"
+
+// Redisplays reports whether a RedisplayButton precedes the form's own buttons.
+func (f *Form) Redisplays() bool {
+	return slices.ContainsFunc(f.Fields, func(field Field) bool { return field.Narrows || field.Control == Rows })
 }
 
 // Folded returns the fields under "More options".
@@ -49,7 +68,9 @@ func (f *Form) Folded() []Field {
 
 // Unfolded reports whether a folded field has something that the reader must see.
 func (f *Form) Unfolded() bool {
-	return slices.ContainsFunc(f.Folded(), func(field Field) bool { return field.Value != "" || field.Error != "" || field.Kept != nil })
+	return slices.ContainsFunc(f.Folded(), func(field Field) bool {
+		return slices.ContainsFunc(field.withCells(), func(c *Field) bool { return c.Value != "" || c.Error != "" || c.Kept != nil })
+	})
 }
 
 // Control is how a field is entered.
@@ -66,6 +87,7 @@ const (
 	Files    Control = "files"
 	Folder   Control = "folder"
 	Hidden   Control = "hidden"
+	Rows     Control = "rows"
 	// Secret is a passphrase. Its value is never sent back to the browser.
 	Secret Control = "secret"
 )
@@ -84,6 +106,10 @@ type Field struct {
 	Error string
 	// Kept are the files that were chosen earlier, and that the desk still has.
 	Kept []Option
+	// Rows are the inputs of the control Rows.
+	Rows [][]Field
+	// A change of a field that Narrows reloads the options of the Dependent fields below it.
+	Narrows, Dependent bool
 }
 
 // Option is a choice of a field.

@@ -1,5 +1,7 @@
 // Conveniences of the desk's forms, which also work without them.
 
+import './choices.js';
+
 /**
  * Shows the buttons that need a script, and gives them their action.
  * @param {string} selector
@@ -41,7 +43,7 @@ const typedKey = 'typed';
  */
 function keptControls() {
   const all = [...document.querySelectorAll('input'), ...document.querySelectorAll('select'), ...document.querySelectorAll('textarea')];
-  return new Map(all.filter(c => !['password', 'hidden', 'file'].includes(c.type))
+  return new Map(all.filter(c => c.name && !['password', 'hidden', 'file'].includes(c.type))
     .map(c => [['checkbox', 'radio'].includes(c.type) ? `${c.name}=${c.value}` : c.name, c]));
 }
 
@@ -54,11 +56,11 @@ addEventListener('change', ({ target }) => {
 });
 
 /**
- * Hands forms with their files to the desk, and opens a page that they fill in.
+ * Hands forms with files or dependent lists to the desk, and opens a page that they fill in.
  * @param {HTMLFormElement[]} forms
  * @param {URL} next
  */
-async function carryFiles(forms, next) {
+async function carry(forms, next) {
   const body = new FormData();
   body.set('cache-only', '1');
   for (const form of forms) {
@@ -76,11 +78,11 @@ if (translation instanceof HTMLAnchorElement) {
   translation.addEventListener('click', event => {
     const entries = [...keptControls()].map(([key, c]) => [key, c.value, 'checked' in c && c.checked]);
     sessionStorage.setItem(typedKey, JSON.stringify({ path: translation.pathname, entries }));
-    const withFiles = [...document.forms].filter(form => form.hasAttribute('data-cached') &&
-      [...form.querySelectorAll('input')].some(input => input.files?.length));
-    if (withFiles.length === 0) return;
+    const carried = [...document.forms].filter(form => form.hasAttribute('data-cached') &&
+      (form.querySelector('[data-narrows]') || [...form.querySelectorAll('input')].some(input => input.files?.length)));
+    if (carried.length === 0) return;
     event.preventDefault();
-    carryFiles(withFiles, new URL(translation.href));
+    carry(carried, new URL(translation.href));
   });
 }
 
