@@ -37,7 +37,9 @@ func showActions(v *visit) *page.Page {
 		i := slices.IndexFunc(actionSubjects, func(s actionSubject) bool { return s.names.MatchString(r.Operation) })
 		links[i] = append(links[i], v.actionLink(r.Operation))
 	}
-	if other := &links[len(links)-1]; v.desk.config.Documents != nil {
+	other := &links[len(links)-1]
+	*other = append(*other, page.Link{Text: v.T("查看参数", "See the parameters"), Href: v.link("parameters")})
+	if v.desk.config.Documents != nil {
 		*other = append(*other, v.uploadLaterLink())
 	}
 	p := &page.Page{

@@ -98,6 +98,8 @@ type Desk struct {
 	secretKey atomic.Pointer[tx.PrivateKey]
 	// inboxSilent is when the inbox last failed to answer in time, or nil.
 	inboxSilent atomic.Pointer[time.Time]
+	// announced are the latest sessions of an outside exchange.
+	announced biddingAnnouncements
 
 	// entered has the recent forms with their files, until the desk locks.
 	entered form.Cache

@@ -31,6 +31,9 @@ func (v *visit) writeFailure() {
 		}
 	}
 	p.Add(page.Buttons{{Text: v.T("返回首页", "Go to the home page"), Href: v.link("")}})
+	if api.IsUnavailable(v.err) && (v.self.Id == "" || v.is(recoverySigners...)) {
+		p.Add(&page.Fold{Label: v.T("网络已永久丢失？", "Is the network lost for good?"), Blocks: []page.Block{page.Buttons{v.recoveryPlanLink()}}})
+	}
 	for _, d := range v.desk.drafts.InState(draft.Unconfirmed) {
 		message.Links = append(message.Links, v.unconfirmedTask(&d).Link)
 	}

@@ -58,3 +58,15 @@ func TestChosenFilesAreKept(t *testing.T) {
 	contains(t, p.sign(back.path, slices.Concat(notice, kept)...).text(), "Booked")
 	p.opens("en/notices/1", "a", "new")
 }
+
+func TestLockingDropsKeptFiles(t *testing.T) {
+	t.Parallel()
+	p := computer(t, t.TempDir())
+	p.importKey(newNetwork(t, ""), "region")
+	const path = "en/actions/RecordEnforcement"
+	kept := p.post(path, "File", "@"+writeFile(t, "a.txt", "a")).keptFiles()
+	contains(t, p.post(path, kept...).text(), "Keep the chosen file: a.txt")
+	p.post("en/lock")
+	p.post("en/unlock", "passphrase", passphrase)
+	contains(t, p.post(path, kept...).text(), "Choose it again")
+}

@@ -79,12 +79,12 @@ func (o *Operation) offer(l page.Language, s *slot, f *page.Field) {
 	case namesAccount(s):
 		options = AccountOptions(c.Parties, func(p *tx.Party) bool { return c.Fits == nil || c.Fits(s.message, s.field, p) })
 	case unreadable:
-		f.Hint = l.T("无法读取可选项，请照原始凭据填写。", "The choices cannot be read. Copy the value from your records.")
+		f.Hint = l.T("无法读取可选项，请照原始凭据填写。", "The choices cannot be read. Copy the value from your records. ") + f.Hint
 		return
 	default:
 		return
 	}
-	f.Control, f.Hint, f.Options = page.Select, "", slices.Clip(options)
+	f.Control, f.Hint, f.Options = page.Select, s.hint.In(l), slices.Clip(options)
 	if len(options) == 0 || options[0].Value != "" {
 		f.Options = slices.Concat([]page.Option{noChoice(l, s.optional)}, options)
 	}

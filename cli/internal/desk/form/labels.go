@@ -150,6 +150,8 @@ var hints = map[string]page.Text{
 	"OpenAccount.Id":      text("须与制作公钥证明时所用的标识一致，开户后不能更改。", "The ID for which the keys were proved. It can never change."),
 	"Pledge.Registration": text("见动产融资统一登记公示系统的登记证明。", "It is on the certificate from the register of movables."),
 	"FixBalance.Point":    balanceUnit, "CorrectBalance.Point": balanceUnit,
+	"SetCalendar.Closed": text("将取代该年度现有的日历，请填写全部假期。区间内的周末自动略去。",
+		"This replaces the year's calendar, so enter all holidays. Weekends within a period are left out."),
 	"Paragraphs":                text("每行一段，纯文本。", "Plain text, with one paragraph on each line."),
 	"Report":                    text("留空表示项目设计文件。", "Leave it empty for the project's design."),
 	"SuspendTrading.Instrument": text("留空表示全部品种。", "Leave it empty for all vintages."),

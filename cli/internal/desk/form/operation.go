@@ -2,6 +2,7 @@ package form
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"net/url"
 	"reflect"
@@ -131,11 +132,11 @@ func (o *Operation) field(l page.Language, s *slot) page.Field {
 		if f = scalarField(l, t, f.Name, f.Label); f.Control == page.Select {
 			f.Options[0] = noChoice(l, s.optional)
 		}
+		f.Hint = cmp.Or(s.hint.In(l), f.Hint)
 		o.offer(l, s, &f)
+		return f
 	}
-	if s.hint.EN != "" {
-		f.Hint = s.hint.In(l)
-	}
+	f.Hint = cmp.Or(s.hint.In(l), f.Hint)
 	return f
 }
 

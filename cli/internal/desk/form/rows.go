@@ -24,7 +24,7 @@ const (
 	maxRowOptions = 5000
 )
 
-// period is a row of a list of days.
+// period is a row of a list of weekdays. It leaves out weekends, so working weekends are entered singly.
 type period struct{ First, Last tx.Day }
 
 func (s *slot) holdsDays() bool { return s.value.Type() == reflect.TypeFor[[]tx.Day]() }
@@ -37,7 +37,7 @@ func (s *slot) repeated() bool {
 
 // newRow returns an empty item of a repeated field, and its inputs.
 func (o *Operation) newRow(s *slot) (item reflect.Value, columns []slot) {
-	if item = reflect.New(s.value.Type().Elem()).Elem(); s.holdsDays() {
+	if item = reflect.New(s.value.Type().Elem()).Elem(); s.holdsDays() && s.field != "Working" {
 		item = reflect.ValueOf(&period{}).Elem()
 	}
 	if _, isScalar := scalarOf(item.Type()); isScalar {
@@ -85,6 +85,9 @@ func (o *Operation) rowsField(l page.Language, s *slot, f page.Field) page.Field
 	rows := enteredRows(o.Values, s, columns)
 	if len(rows) == 0 || o.Values.Get(page.RedisplayButton) == s.name {
 		rows = append(rows, slices.Repeat([][]string{make([]string, len(columns))}, spareRows)...)
+		if o.Values.Has(s.name + countSuffix) { // for a change of language
+			o.Values.Set(s.name+countSuffix, strconv.Itoa(len(rows)))
+		}
 	}
 	f.Control, f.Hint, f.Rows = page.Rows, l.T("不需要的行请留空。", "Leave rows that you do not need empty."), make([][]page.Field, len(rows))
 	for i := range columns {
@@ -123,10 +126,12 @@ func (o *Operation) readRows(in *Input, s *slot, directory *directory) {
 		if p, ok := item.Interface().(period); !ok {
 			s.value.Set(reflect.Append(s.value, item))
 		} else if p.First != 0 {
-			days := append(s.value.Interface().([]tx.Day), in.daysOf(p, columns[1].name)...)
-			slices.Sort(days)
-			s.value.Set(reflect.ValueOf(slices.Compact(days)))
+			s.value.Set(reflect.AppendSlice(s.value, reflect.ValueOf(in.daysOf(p, columns[1].name))))
 		}
+	}
+	if days, ok := s.value.Addr().Interface().(*[]tx.Day); ok {
+		slices.Sort(*days)
+		*days = slices.Compact(*days)
 	}
 	if s.value.Len() == 0 && !s.optional {
 		in.Fail(s.name, "请至少填写一行。", "Fill in at least one row.")
