@@ -128,7 +128,7 @@ func (b *tab) fill(pairs ...string) *tab {
 	b.t.Helper()
 	for i := 0; i < len(pairs); i += 2 {
 		b.act("fill in "+pairs[i], `((control, value) => {
-			if (control?.options) value = [...control.options].find(o => o.text.startsWith(value))?.value;
+			if (control?.options) value = [...control.options].find(o => o.text.startsWith(value) || o.value === value)?.value;
 			if (!control || value === undefined) return false;
 			if (['checkbox', 'radio'].includes(control.type)) control.click(); else control.value = value;
 			return true;
