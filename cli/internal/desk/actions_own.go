@@ -3,24 +3,22 @@ package desk
 import (
 	"slices"
 
-	"carbonledger/node/api"
-	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
 )
 
 // ownScreens are the operations whose input comes from the ledger or from a spreadsheet, and the screens that have it.
 var ownScreens = map[string]string{
 	"Approve": "review", "WithdrawPrepared": "review", "DecideApplication": "applications",
-	"PlaceOrder": "market", "TakeOrders": "market", "IssueTable": "allocation",
+	"PlaceOrder": "market", "TakeOrders": "market", "TakeBest": "market", "IssueTable": "allocation",
 	"SetFacility": "emissions/file/facilities", "FilePlan": "emissions/file/plan",
 	"FileEvidence": "emissions/file/evidence", "FileReport": "emissions/file/report",
 }
 
-// ownScreen returns the screen that replaces an operation's form. The trading screen has only allowances, so the
-// form for placing an order stays where the ledger matches CCER.
+// ownScreen returns the screen that replaces an operation's form. A request that brings the fields of a generated
+// trading form still gets that form.
 func (v *visit) ownScreen(operation string) (path string, ok bool) {
 	path, ok = ownScreens[operation]
-	if path == "market" && (!v.is(traders...) || operation == "PlaceOrder" && v.parameters()["engine.ccer"] == "ledger") {
+	if path == "market" && v.r.PathValue("operation") == operation && v.in.Values.Has("Instrument") {
 		return "", false
 	}
 	return path, ok
@@ -41,10 +39,7 @@ func (v *visit) instrumentChoices(operation string) (all []string) {
 	if v.head.ProtocolVersion < 3 || !slices.Contains(alsoForCCER, operation) || v.is(tx.Registry, tx.Exchange) {
 		return all
 	}
-	for _, p := range list(v, func(cursor string) ([]tx.ProductQuote, api.Page, error) {
-		out, err := v.ccerData().ListProducts(v.ctx, &ccerdata.ListProductsRequest{Cursor: cursor})
-		return out.GetProducts(), out.GetPage(), err
-	}) {
+	for _, p := range v.marketProducts() {
 		all = append(all, p.Batch)
 	}
 	return all

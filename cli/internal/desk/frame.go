@@ -20,6 +20,9 @@ func (v *visit) frame() *page.Frame {
 		f.Footer = v.T("网络%v · 账本高度%v · 账本时间%v（北京时间）", "Network %v · height %v · ledger time %v (Beijing)",
 			v.head.Chain.ChainId, v.head.Height, v.head.Time)
 		section, _, _ := strings.Cut(here, "/")
+		if section == "bidding" && v.is(marketRoles...) { // it is a tab of the trading page
+			section = "market"
+		}
 		for _, s := range screens() {
 			if s.menu.EN != "" && s.allows(v.self.Role) && (s.path != "" || v.self.Role != validator) {
 				f.Menu = append(f.Menu, page.Link{Text: s.menu.In(v.Language), Href: v.link(s.path),

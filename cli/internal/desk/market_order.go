@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"strings"
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
@@ -20,7 +19,7 @@ import (
 type ticket struct {
 	v          *visit
 	parameters map[string]string
-	listing    tx.Listing
+	listing    marketListing
 	board      tx.Board
 	want       tx.TakeBest
 
@@ -35,7 +34,10 @@ type ticket struct {
 	later bool
 }
 
-func (v *visit) newTicket(parameters map[string]string, listing tx.Listing) *ticket {
+// ticketSides are the names of the sides in addresses and parameters.
+var ticketSides = map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}
+
+func (v *visit) newTicket(parameters map[string]string, listing marketListing) *ticket {
 	side := map[string]tx.Side{"buy": tx.Buy, "sell": tx.Sell}[v.in.Values.Get("side")]
 	return &ticket{v: v, parameters: parameters, listing: listing, board: v.board(listing.Instrument),
 		want: tx.TakeBest{Day: v.head.Day, Instrument: listing.Instrument, Side: side}}
@@ -45,7 +47,11 @@ func (v *visit) newTicket(parameters map[string]string, listing tx.Listing) *tic
 func submitOrder(v *visit) {
 	listing, _ := v.chosenListing()
 	parameters := v.parameters()
-	if parameters["engine.listed"] != "ledger" {
+	if listing.Instrument == "" || !v.is(holders...) {
+		v.notFound()
+		return
+	}
+	if !listing.matched(parameters, tx.Listed) {
 		v.in.Fail("", outsideMatching.ZH, outsideMatching.EN)
 		return
 	}
@@ -83,35 +89,28 @@ func (v *visit) takingNote(d *draft.Draft) []page.Block {
 
 func (t *ticket) failed() bool { return t.v.err != nil || t.v.in.Failed() }
 
-func (t *ticket) largest() tx.Tonnes {
-	return parameterNumber[tx.Tonnes](t.parameters["order.listed.below"]) - 1
-}
+func (t *ticket) largest() tx.Tonnes { return t.listing.largest(t.parameters) }
 
 // checkEntry has the checks that do not depend on the book.
 func (t *ticket) checkEntry() {
-	v, holdings := t.v, t.v.holdings(t.v.self.Id)
-	t.held, t.money = holding(holdings, t.want.Instrument), spendable(v.ownMoney())
+	v, owed := t.v, func(h tx.Holding) bool { return h.Receivable > 0 }
+	t.held, t.money = v.saleable(t.listing), spendable(v.ownMoney())
 	if state := v.marketState(t.parameters, &t.board, "listed"); !state.open {
-		v.in.Fail("", "现在不能申报（%v）。%v", "You cannot order now (%v). %v", strings.ToLower(state.name), state.note)
+		v.failOrderField("", state.refusal(v))
 	}
 	if t.want.Side == tx.SideUnspecified {
 		v.in.Fail("side", "请选择买入或卖出。", "Choose whether to buy or sell.")
-	} else if t.want.Side == tx.Sell && slices.ContainsFunc(holdings, func(h tx.Holding) bool { return h.Receivable > 0 }) {
+	} else if t.want.Side == tx.Sell && !t.listing.ccer && slices.ContainsFunc(v.holdings(v.self.Id), owed) {
 		v.in.Fail("side", "退回多发的配额后方可卖出。", "You can sell once you have handed back what was allocated in excess.")
 	}
 	// The ledger never sees the limit of an order that only picks from the book, so it cannot refuse a mistyped one.
-	if l := &t.listing; t.want.Price < max(1, l.ListedLowest) || l.ListedHighest != 0 && t.want.Price > l.ListedHighest {
-		v.in.Fail("price", "今日限价须在%v至%v之间。", "Today the limit must be from %v to %v.", l.ListedLowest, l.ListedHighest)
-	}
-	switch {
-	case t.want.Tonnes <= 0:
-		v.in.Fail("tonnes", "数量至少为1吨。", "Enter at least 1 tonne.")
-	case t.want.Side == tx.Sell && t.want.Tonnes > available(&t.held):
+	v.failOrderField("price", t.listing.priceProblem(v, tx.Listed, t.want.Price))
+	if t.want.Side == tx.Sell && t.want.Tonnes > available(&t.held) {
 		v.in.Fail("tonnes", "最多可卖出%v。", "You have %v to sell.", available(&t.held))
-	case t.want.Tonnes > t.largest():
-		v.in.Fail("tonnes", "挂牌协议交易单笔至多%v。", "A listed order may have at most %v.", t.largest())
+	} else if t.want.Tonnes > t.largest() {
 		t.offer(t.largest(), t.bulkLinks()...)
 	}
+	v.failOrderField("tonnes", t.listing.sizeProblem(v, t.parameters, tx.Listed, t.want.Tonnes))
 }
 
 func (t *ticket) readBook() {
@@ -160,7 +159,7 @@ func (t *ticket) plan() (operations []tx.Operation) {
 
 // checkRest checks that what cannot be taken can be placed.
 func (t *ticket) checkRest(r taking.Reach) {
-	v, rest, least := t.v, t.want.Tonnes-r.Tonnes, parameterNumber[tx.Tonnes](t.parameters["order.listed.least"])
+	v, rest, least := t.v, t.want.Tonnes-r.Tonnes, t.listing.least(t.parameters, tx.Listed)
 	var links []page.Link
 	switch {
 	case rest == 0:
@@ -200,28 +199,36 @@ func (t *ticket) checkMoney(r taking.Reach) {
 	if t.failed() || t.want.Side != tx.Buy || t.cost(r, t.want.Tonnes) <= t.money {
 		return
 	}
+	if t.cost(r, t.want.Tonnes) == math.MaxInt64 {
+		t.v.failOrderField("tonnes", t.v.Show(totalTooLarge))
+	}
 	t.v.in.Fail("tonnes", "资金不足：含手续费共需%v，可用%v。请通过结算银行入金，或减少数量。",
 		"There is not enough money: this needs %v with fees, and you have %v. Pay money in at the settlement bank, or lower the quantity.",
 		t.cost(r, t.want.Tonnes), t.money)
 	most := tx.Tonnes(sort.Search(int(t.want.Tonnes), func(n int) bool { return t.cost(r, tx.Tonnes(n+1)) > t.money }))
-	if most-r.Tonnes < parameterNumber[tx.Tonnes](t.parameters["order.listed.least"]) {
+	if most-r.Tonnes < t.listing.least(t.parameters, tx.Listed) {
 		most = min(most, r.Tonnes)
 	}
 	t.offer(most)
 }
 
 // cost is the money that buying the first so many tonnes locks, with fees.
-func (t *ticket) cost(r taking.Reach, tonnes tx.Tonnes) (sum tx.Fen) {
-	fee := parameterShare(t.parameters["fee.allowance.buy"])
-	for _, p := range slices.Concat(r.Picks, []tx.Pick{{Price: t.want.Price, Tonnes: tonnes}}) {
-		p.Tonnes = min(p.Tonnes, tonnes)
-		amount, fits := tx.Amount(p.Tonnes, p.Price)
-		if !fits {
-			return math.MaxInt64
-		}
-		sum, tonnes = sum+amount+tx.Fen(fee.Of(int64(amount))), tonnes-p.Tonnes
+func (t *ticket) cost(r taking.Reach, tonnes tx.Tonnes) tx.Fen {
+	sum, fits := sumOrder(t.listing.feeRate(t.parameters, tx.Buy), t.parts(r, tonnes)...)
+	if !fits {
+		return math.MaxInt64
 	}
-	return sum
+	return sum.amount + sum.fee
+}
+
+// parts divides the first so many tonnes into what is taken from the book, and the rest at the limit.
+func (t *ticket) parts(r taking.Reach, tonnes tx.Tonnes) []tx.Pick {
+	parts := slices.Concat(r.Picks, []tx.Pick{{Price: t.want.Price, Tonnes: tonnes}})
+	for i := range parts {
+		parts[i].Tonnes = min(parts[i].Tonnes, tonnes)
+		tonnes -= parts[i].Tonnes
+	}
+	return parts
 }
 
 // learnFromTrial runs a plan dry, to find what only the ledger knows. It reports whether to plan again.
@@ -268,7 +275,7 @@ func (t *ticket) offer(tonnes tx.Tonnes, links ...page.Link) {
 // bulkLinks leads to a bulk offer for the whole quantity, if the ledger takes one.
 func (t *ticket) bulkLinks() []page.Link {
 	v, o := t.v, t.want
-	if t.parameters["engine.block"] != "ledger" || o.Tonnes < parameterNumber[tx.Tonnes](t.parameters["order.block.least"]) {
+	if !t.listing.matched(t.parameters, tx.BlockTrade) || o.Tonnes < t.listing.least(t.parameters, tx.BlockTrade) {
 		return nil
 	}
 	return []page.Link{{Text: v.T("发出%v的大宗协议报价（%v）",

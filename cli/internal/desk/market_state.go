@@ -2,6 +2,7 @@ package desk
 
 import (
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
@@ -19,6 +20,10 @@ type marketState struct {
 	open       bool
 	name, note string
 	tone       page.Tone
+}
+
+func (s marketState) refusal(v *visit) string {
+	return v.T("现在不能申报（%v）。%v", "You cannot order now (%v). %v", strings.ToLower(s.name), s.note)
 }
 
 // marketState is the state of one instrument for a trade method, "listed" or "block", at the ledger's time.
@@ -41,6 +46,9 @@ func (v *visit) marketState(parameters map[string]string, board *tx.Board, metho
 		return stopped("账户受限", "Restricted", v.Show(restrictedAdvice))
 	case board.Suspended:
 		return stopped("暂停交易", "Suspended", v.Show(suspendedAdvice))
+	case board.Instrument != "" && board.PreviousClose == 0:
+		return stopped("尚无基准价", "No base price", v.T("交易机构设定基准价后，自下一交易日起可以交易。",
+			"Trading starts on the trading day after the exchange sets a price."))
 	case !known:
 		return stopped("休市", "Closed", "")
 	case board.Day != today && v.firstBusinessDay(today) != today:

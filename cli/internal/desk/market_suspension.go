@@ -44,7 +44,7 @@ func (v *visit) suspendedText(instrument string) string {
 
 func (v *visit) resumeLink(instrument string) page.Link {
 	return page.Link{Text: v.T("恢复%v的交易", "Resume trading in %v", v.suspendedName(instrument)),
-		Href: v.action("SuspendTrading", "Instrument", instrument)}
+		Href: v.action("SuspendTrading", "Instrument", instrument, "Suspended", "no")}
 }
 
 func (v *visit) addSuspensions(a *agenda) {

@@ -16,8 +16,8 @@ func (v *visit) marketTabs(current string) *page.Tabs {
 		{"market", text("挂牌协议", "Listed trading")},
 		{"market/offers", text("大宗协议", "Bulk offers")},
 		{"bidding", text("单向竞价", "Bidding")},
-		{"bidding/auctions", text("有偿发放", "Auctions")},
-		{"market/alerts", text("异常预警", "Alerts")},
+		{"bidding/auctions", text("有偿分配", "Auctions")},
+		{"market/alerts", text("监察预警", "Alerts")},
 	} {
 		if slices.ContainsFunc(all, func(s *screen) bool { return s.path == tab.path && s.allows(v.self.Role) }) {
 			tabs.Links = append(tabs.Links, page.Link{Text: v.Show(tab.name), Href: v.link(tab.path), Current: tab.path == current})

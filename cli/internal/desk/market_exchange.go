@@ -1,0 +1,133 @@
+package desk
+
+import (
+	"cmp"
+	"slices"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/paging"
+	"carbonledger/node/api"
+	"carbonledger/node/api/marketdata"
+	"carbonledger/tx"
+)
+
+// mostSupervisedOrders bounds the open orders that a page reads.
+const mostSupervisedOrders = 2000
+
+// supervisedOrders returns the oldest open orders in an exchange's market, of one instrument unless that is empty. The
+// address can confine them to one trader. A failure makes them incomplete: an old validator lacks the list.
+func (v *visit) supervisedOrders(instrument string) (all []tx.OrderRecord, complete bool) {
+	if v.err != nil {
+		return nil, false
+	}
+	err := paging.Each(func(cursor string) (api.Page, error) {
+		out, err := v.openOrdersPage(marketdata.ListOpenOrdersRequest{Party: v.in.Values.Get("trader"), Instrument: instrument, Cursor: cursor})
+		if all, complete = append(all, out.GetOrders()...), out.GetPage().Complete; len(all) >= mostSupervisedOrders {
+			err = paging.ErrSkipRest
+		}
+		return out.GetPage(), err
+	})
+	return all, complete && err == nil
+}
+
+// supervisedOrdersTable lists the open orders of some trade methods. Bids are sealed, so no screen asks for them.
+func (v *visit) supervisedOrdersTable(title page.Text, instrument string, kinds ...tx.TradeKind) []page.Block {
+	t := v.table(title, text("单位|申报|价格（元）|未成交（吨）|已成交（吨）|时间|办理", "Trader|Order|Price (yuan)|Open (t)|Traded (t)|Time|Action"))
+	orders, complete := v.supervisedOrders(instrument)
+	index, removable := v.newMarketIndex(), v.mayAsk("RemoveOrder")
+	for _, o := range orders {
+		if !slices.Contains(kinds, o.Kind) {
+			continue
+		}
+		method, remove := v.Label(o.Kind), page.Link{Text: page.None}
+		if o.Kind == tx.BlockTrade && o.Direct {
+			method += " · " + v.bulkAudience(o.Answers, o.To)
+		}
+		if removable {
+			remove = page.Link{Text: v.T("撤销", "Remove"), Href: v.action("RemoveOrder", "Party", o.Party, "Reference", o.Reference)}
+		}
+		t.Row(v.companyCell(o.Party), v.offerCell(index, v.Label(o.Side), o.Instrument, o.Number, method), o.LimitPrice,
+			o.Quantity-o.Filled, o.Filled, v.marketClock(o.Time), remove)
+	}
+	blocks := []page.Block{t}
+	if trader := v.in.Values.Get("trader"); trader != "" {
+		t.Title += " · " + v.name(trader)
+	}
+	if !complete {
+		blocks = append(blocks, &page.Message{Tone: page.Waiting,
+			Title: v.T("此表不完整：只读取了最早的%v笔申报。", "This list is incomplete: only the oldest %v orders were read.", len(orders))})
+	}
+	return blocks
+}
+
+// marketOversight is what an exchange sees in place of own orders and trades.
+func (v *visit) marketOversight(instrument string) []page.Block {
+	var a agenda
+	if v.attempt(func() { v.addSuspensions(&a) }); v.is(tx.Exchange) {
+		v.addBiddingApplications(&a)
+	}
+	var buttons page.Buttons
+	if v.mayAsk("SuspendTrading") {
+		buttons = append(buttons, v.actionLink("SuspendTrading", "Instrument", instrument, "Suspended", "yes"))
+	}
+	if v.mayAsk("RemoveAllOrders") {
+		buttons = append(buttons, v.actionLink("RemoveAllOrders"))
+	}
+	tasks := &page.Live{ID: "waiting"}
+	if len(a.todo) > 0 {
+		tasks.Blocks = []page.Block{&page.Tasks{Title: v.T("待处理", "Waiting for you"), Items: a.todo}}
+	}
+	orders := v.supervisedOrdersTable(text("未成交申报", "Open orders"), instrument, tx.Listed, tx.BlockTrade)
+	return []page.Block{tasks, &page.Live{ID: "orders", Blocks: orders}, buttons}
+}
+
+func showMarketAlerts(v *visit) *page.Page {
+	p := v.marketPage("market/alerts", v.T("市场监察", "Market surveillance"))
+	if v.head.ProtocolVersion < 2 || !v.tradesAllowances() && !v.tradesCCER() {
+		p.Add(page.Paragraph(v.T("本网络的协议版本不提供预警。", "This network's protocol version has no alerts.")))
+		return p
+	}
+	day, field := cmp.Or(form.Optional[tx.Day](v.in, "day"), v.tradingDay()), form.Field[tx.Day](v.Language, "day", v.T("交易日", "Trading day"))
+	field.Value, field.Hint = day.String(), ""
+	p.Refresh = page.Periodically // alerts are computed from all of the day's orders
+	p.Add(page.Paragraph(v.T("预警仅供核查，不会阻止成交。", "An alert is a pattern to look into. It never stops a trade.")),
+		&page.Form{Search: true, Fields: []page.Field{field}, Buttons: []page.Button{{Label: v.T("查看", "Show"), Secondary: true}}},
+		&page.Live{ID: "alerts", Blocks: []page.Block{v.marketAlerts(text("预警", "Alerts"), day)}})
+	return p
+}
+
+func (v *visit) marketAlerts(title page.Text, day tx.Day) *page.Table {
+	t, index := v.table(title, text("预警|单位|品种|情况", "Alert|Companies|Vintage|What was measured")), v.newMarketIndex()
+	for _, a := range list(v, func(cursor string) ([]tx.Alert, api.Page, error) {
+		out, err := v.marketData().ListAlerts(v.ctx, &marketdata.ListAlertsRequest{Day: day, Cursor: cursor})
+		return out.GetAlerts(), out.GetPage(), err
+	}) {
+		l, companies, measured := index.get(a.Instrument), page.Cell{}, page.Cell{Text: v.alertMeasure(&a)}
+		for _, id := range a.Parties {
+			companies.Links = append(companies.Links, page.Link{Text: v.name(id), Href: v.link("market", "instrument", l.Instrument, "trader", id)})
+		}
+		if a.Trade != 0 {
+			measured.Note = v.T("第%v笔成交，买方列在前", "Trade %v; the buyer is named first", a.Trade)
+		}
+		t.Row(v.category(a.Kind), companies, l.name(v), measured)
+	}
+	return t
+}
+
+func (v *visit) alertMeasure(a *tx.Alert) string {
+	value, base := tx.Tonnes(a.Value), tx.Tonnes(a.Base)
+	switch a.Kind {
+	case tx.AlertAway:
+		return v.T("成交价%v，此前为%v", "%v after %v", tx.Fen(a.Value), tx.Fen(a.Base))
+	case tx.AlertShare:
+		return v.T("成交%v，全市场%v", "%v of the market's %v", value, base)
+	case tx.AlertWithdrawn:
+		return v.T("撤单%v，共申报%v", "%v withdrawn of %v ordered", value, base)
+	case tx.AlertRound:
+		return v.T("成交%v，此前反向成交%v", "%v after %v the other way", value, base)
+	case tx.AlertHolder: // an exchange may not read the holding
+		return v.T("持仓限额为%v", "The limit is %v", base)
+	}
+	return v.T("成交%v", "%v traded", value)
+}

@@ -1,0 +1,173 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// marketAction is the screen of a generated form that arrange adapts. The generated field names keep working.
+func marketAction(operation string, arrange func(*visit, *page.Page, *page.Form), submit func(*visit)) *screen {
+	return &screen{path: "actions/" + operation,
+		show: func(v *visit) *page.Page {
+			v.r.SetPathValue("operation", operation)
+			p := showAction(v)
+			if p == nil || v.err != nil {
+				return nil
+			}
+			p.Styles = append(p.Styles, "market.css")
+			for _, b := range p.Blocks {
+				if f, ok := b.(*page.Form); ok {
+					for i := range f.Fields {
+						field := &f.Fields[i]
+						field.Folded = field.Folded || field.Name == "Reference" && field.Optional
+					}
+					arrange(v, p, f)
+				}
+			}
+			return p
+		},
+		submit: func(v *visit) {
+			v.r.SetPathValue("operation", operation)
+			submit(v)
+		}}
+}
+
+func withoutMarketFields(fields []page.Field, names ...string) []page.Field {
+	return slices.DeleteFunc(fields, func(f page.Field) bool { return slices.Contains(names, f.Name) })
+}
+
+// fixMarketFields replaces fields by hidden ones, from pairs of names and values.
+func fixMarketFields(f *page.Form, pairs ...any) {
+	for pair := range slices.Chunk(pairs, 2) {
+		name := pair[0].(string)
+		f.Fields = append(withoutMarketFields(f.Fields, name), page.Field{Name: name, Control: page.Hidden, Value: fmt.Sprint(pair[1])})
+	}
+}
+
+// enterMarketFields completes the input with pairs of names and values.
+func (v *visit) enterMarketFields(pairs ...any) {
+	for pair := range slices.Chunk(pairs, 2) {
+		v.in.Values.Set(pair[0].(string), fmt.Sprint(pair[1]))
+	}
+}
+
+func (v *visit) orderWords(number int64, side tx.Side, instrument string, tonnes tx.Tonnes, price tx.Fen) string {
+	return v.T("第%v号：%v%v %v，每吨%v", "No. %[1]v: %[2]v %[4]v of %[3]v at %[5]v", number, v.Term(side), instrument, tonnes, price)
+}
+
+func (v *visit) openOrderWords(index *marketIndex, o *tx.OrderRecord) string {
+	name := cmp.Or(index.get(o.Instrument).name(v), o.Instrument)
+	return v.orderWords(o.Number, o.Side, name, o.Quantity-o.Filled, o.LimitPrice) + " · " + v.Term(o.Kind)
+}
+
+func (v *visit) ownOrderOptions() (options []page.Option) {
+	index := v.newMarketIndex()
+	v.attempt(func() {
+		for _, o := range v.openOrders() {
+			options = append(options, page.Option{Value: o.Reference, Label: v.openOrderWords(index, &o)})
+		}
+	})
+	return options
+}
+
+func (v *visit) orderChoice(name, label string, options []page.Option) page.Field {
+	f := page.Field{Name: name, Label: label, Control: page.Select, Options: append([]page.Option{{Label: v.T("请选择", "Choose")}}, options...)}
+	if len(options) == 0 {
+		f.Hint = v.T("目前没有未成交的申报可供选择。", "There is no open order to choose.")
+	}
+	return f
+}
+
+// traderOrderChoice replaces the two fields that name a trader's order, PREFIXParty and PREFIXReference, by the list PREFIXorder.
+func (v *visit) traderOrderChoice(f *page.Form, prefix, label string, orders []tx.OrderRecord) {
+	var options []page.Option
+	index := v.newMarketIndex()
+	for _, o := range orders {
+		options = append(options, page.Option{Value: o.Party + "/" + o.Reference, Label: v.name(o.Party) + " · " + v.openOrderWords(index, &o)})
+	}
+	choice := v.orderChoice(prefix+"order", label, options)
+	choice.Value = v.in.Values.Get(prefix+"Party") + "/" + v.in.Values.Get(prefix+"Reference")
+	f.Fields = slices.Insert(withoutMarketFields(f.Fields, prefix+"Party", prefix+"Reference"), 0, choice)
+}
+
+// readTraderOrder fills the fields that traderOrderChoice has replaced. It returns the zero value if no order is chosen.
+func (v *visit) readTraderOrder(prefix string) tx.OrderRecord {
+	if !v.in.Values.Has(prefix + "order") {
+		return tx.OrderRecord{}
+	}
+	party, reference, _ := strings.Cut(v.in.Values.Get(prefix+"order"), "/")
+	o := v.openOrderOf(party, reference)
+	if o.Reference == "" {
+		v.in.Fail(prefix+"order", "请选择一笔仍未成交的申报。", "Choose an order that is still open.")
+	}
+	v.enterMarketFields(prefix+"Party", party, prefix+"Reference", reference)
+	return o
+}
+
+// openOrderOf returns the zero value if there is no such open order.
+func (v *visit) openOrderOf(party, reference string) (o tx.OrderRecord) {
+	if party == "" || !tx.ValidReference(reference) {
+		return o
+	}
+	out, err := v.desk.client.GetOrder(v.ctx, &api.GetOrderRequest{Party: party, Reference: reference})
+	if v.failUnlessMissing(err); out.GetOrder().State == tx.OrderOpen {
+		return out.Order
+	}
+	return o
+}
+
+func arrangeOrderRemoval(v *visit, _ *page.Page, f *page.Form) {
+	var named tx.OrderRecord
+	v.attempt(func() { named = v.openOrderOf(v.in.Values.Get("Party"), v.in.Values.Get("Reference")) })
+	if orders, complete := v.supervisedOrders(""); complete {
+		v.traderOrderChoice(f, "", v.T("申报", "Order"), orders)
+	} else if named.Reference != "" {
+		v.traderOrderChoice(f, "", v.T("申报", "Order"), []tx.OrderRecord{named})
+	}
+}
+
+func submitOrderRemoval(v *visit) {
+	if v.readTraderOrder(""); !v.in.Failed() {
+		submitAction(v)
+	}
+}
+
+func arrangeTradeRecord(v *visit, _ *page.Page, f *page.Form) {
+	orders, complete := v.supervisedOrders("")
+	if !complete {
+		return
+	}
+	bySide := map[tx.Side][]tx.OrderRecord{}
+	for _, o := range orders {
+		if !o.Direct && o.Kind != tx.Bidding {
+			bySide[o.Side] = append(bySide[o.Side], o)
+		}
+	}
+	f.Fields = withoutMarketFields(f.Fields, "Kind", "Instrument")
+	v.traderOrderChoice(f, "Sell-", v.T("卖方申报", "Sell order"), bySide[tx.Sell])
+	v.traderOrderChoice(f, "Buy-", v.T("买方申报", "Buy order"), bySide[tx.Buy])
+}
+
+func submitTradeRecord(v *visit) {
+	if buy := v.readTraderOrder("Buy-"); buy.Reference != "" {
+		v.enterMarketFields("Kind", int(buy.Kind), "Instrument", buy.Instrument)
+	}
+	if v.readTraderOrder("Sell-"); !v.in.Failed() {
+		submitAction(v)
+	}
+}
+
+// arrangeSuspension titles the form by the decision that its link has made, if any.
+func arrangeSuspension(v *visit, p *page.Page, _ *page.Form) {
+	if v.in.Values.Get("Suspended") == "" {
+		p.Title = v.T("暂停或恢复交易", "Suspend or resume trading")
+	} else if !typedSoFar[bool](v, "Suspended") {
+		p.Title = v.T("恢复交易", "Resume trading")
+	}
+}

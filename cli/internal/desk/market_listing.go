@@ -1,0 +1,181 @@
+package desk
+
+import (
+	"slices"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// marketListing is a vintage of allowances or a batch of CCER, with today's price limits.
+type marketListing struct {
+	tx.Listing
+	ccer    bool
+	project string
+}
+
+func (l marketListing) name(v *visit) string {
+	if l.project == "" {
+		return l.Instrument
+	}
+	return v.T("%v（%v）", "%v (%v)", l.project, l.Instrument)
+}
+
+// parameter chooses between the names that a parameter has in the two markets.
+func (l marketListing) parameter(allowance, ccer string) string {
+	if l.ccer {
+		return ccer
+	}
+	return allowance
+}
+
+// tradeMethods are the names of the trade methods in parameters.
+var tradeMethods = map[tx.TradeKind]string{tx.Listed: "listed", tx.BlockTrade: "block", tx.Bidding: "bidding"}
+
+// matched reports whether the ledger itself matches orders.
+func (l marketListing) matched(parameters map[string]string, kind tx.TradeKind) bool {
+	return parameters["engine.day"] == "ledger" && parameters["engine."+l.parameter(tradeMethods[kind], "ccer")] == "ledger"
+}
+
+func (l marketListing) least(parameters map[string]string, kind tx.TradeKind) tx.Tonnes {
+	return parameterNumber[tx.Tonnes](parameters[l.parameter("order.", "ccer.")+tradeMethods[kind]+".least"])
+}
+
+func (l marketListing) feeRate(parameters map[string]string, side tx.Side) rule.Share {
+	return parameterShare(parameters[l.parameter("fee.allowance.", "fee.ccer.")+ticketSides[side]])
+}
+
+func (v *visit) tradesAllowances() bool { return !v.is(tx.CCERParticipant, tx.CCERExchange) }
+
+func (v *visit) tradesCCER() bool { return v.head.ProtocolVersion >= 3 && !v.is(tx.Exchange) }
+
+func (v *visit) marketProducts() []tx.ProductQuote {
+	return list(v, func(cursor string) ([]tx.ProductQuote, api.Page, error) {
+		out, err := v.ccerData().ListProducts(v.ctx, &ccerdata.ListProductsRequest{Cursor: cursor})
+		return out.GetProducts(), out.GetPage(), err
+	})
+}
+
+func (v *visit) allowanceListings() (all []marketListing) {
+	if !v.tradesAllowances() {
+		return nil
+	}
+	for _, l := range v.instruments() {
+		if l.From <= v.head.Day {
+			all = append(all, marketListing{Listing: l})
+		}
+	}
+	return all
+}
+
+// batchListings includes the batches that have no price today.
+func (v *visit) batchListings() (all []marketListing) {
+	if !v.tradesCCER() {
+		return nil
+	}
+	for _, p := range v.marketProducts() {
+		all = append(all, marketListing{ccer: true, project: p.ProjectName, Listing: tx.Listing{Instrument: p.Batch,
+			PreviousClose: p.BasePrice, ListedLowest: p.ListedLow, ListedHighest: p.ListedHigh,
+			BlockLowest: p.BlockLow, BlockHighest: p.BlockHigh}})
+	}
+	return all
+}
+
+// marketIndex finds what the role trades. It reads each market only when that is first needed.
+type marketIndex struct {
+	all    []marketListing
+	unread []func() []marketListing
+}
+
+func (v *visit) newMarketIndex() *marketIndex {
+	return &marketIndex{unread: []func() []marketListing{v.allowanceListings, v.batchListings}}
+}
+
+// find returns the zero value if nothing matches.
+func (x *marketIndex) find(matches func(marketListing) bool) marketListing {
+	for len(x.unread) > 0 && !slices.ContainsFunc(x.all, matches) {
+		x.all, x.unread = append(x.all, x.unread[0]()...), x.unread[1:]
+	}
+	return find(x.all, matches)
+}
+
+func (x *marketIndex) get(instrument string) marketListing {
+	return x.find(func(l marketListing) bool { return l.Instrument == instrument })
+}
+
+// cell names an instrument after a word such as its side. The project of a batch is on the screen, but not in a download.
+func (x *marketIndex) cell(word, instrument string) page.Cell {
+	c := page.Cell{Text: word + " " + instrument, Keywords: x.get(instrument).project}
+	if c.Keywords != "" {
+		c.Links = []page.Link{{Text: c.Keywords}}
+	}
+	return c
+}
+
+// chosenListing returns the instrument that the address names. The default is the newest vintage, or a batch that has a
+// price, preferably an own one. It has no name if its market is empty.
+func (v *visit) chosenListing() (chosen marketListing, all []marketListing) {
+	index := v.newMarketIndex()
+	switch named := v.in.Values.Get("instrument"); {
+	case named != "":
+		if chosen = index.get(named); chosen.Instrument == "" {
+			v.notFound()
+		}
+	case !v.tradesAllowances() || v.tradesCCER() && v.in.Values.Get("market") == "ccer":
+		chosen = index.find(func(l marketListing) bool { return l.ccer && l.PreviousClose > 0 })
+		if chosen.ccer = true; chosen.Instrument != "" && v.is(holders...) {
+			for _, held := range v.credits() {
+				if l := index.get(held.Batch); l.PreviousClose > 0 {
+					chosen = l
+				}
+			}
+		}
+	default:
+		if index.all = v.allowanceListings(); len(index.all) > 0 {
+			chosen = index.all[len(index.all)-1]
+		}
+	}
+	return chosen, index.all
+}
+
+// listingChooser has a tab for each vintage, and a list of the batches, of which there can be hundreds.
+func (v *visit) listingChooser(chosen marketListing, all []marketListing) (blocks []page.Block) {
+	tabs := &page.Tabs{Label: v.T("品种", "Vintage")}
+	batches := page.Field{Name: "instrument", Label: v.T("项目与批次", "Project and batch"), Control: page.Select, Value: chosen.Instrument}
+	for _, l := range all {
+		if current := l.Instrument == chosen.Instrument; !l.ccer {
+			tabs.Links = append(tabs.Links, page.Link{Text: l.Instrument, Href: v.link("market", "instrument", l.Instrument), Current: current})
+		} else if current || l.PreviousClose > 0 {
+			batches.Options = append(batches.Options, page.Option{Value: l.Instrument, Label: l.name(v)})
+		}
+	}
+	if v.tradesCCER() {
+		tabs.Links = append(tabs.Links, page.Link{Text: "CCER", Href: v.link("market", "market", "ccer"), Current: chosen.ccer})
+	}
+	if v.tradesAllowances() {
+		blocks = append(blocks, tabs)
+	}
+	if len(batches.Options) > 0 {
+		blocks = append(blocks, &page.Form{Search: true, Action: v.link("market"), Fields: []page.Field{batches},
+			Buttons: []page.Button{{Label: v.T("查看", "Show"), Secondary: true}}})
+	}
+	return blocks
+}
+
+// saleable returns the own holding. Free CCER count as in the trading holding, because they are sold without a move.
+func (v *visit) saleable(l marketListing) tx.Holding {
+	if !l.ccer {
+		return holding(v.holdings(v.self.Id), l.Instrument)
+	}
+	return holding(list(v, func(cursor string) (free []tx.Holding, _ api.Page, _ error) {
+		out, err := v.desk.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: v.self.Id, Cursor: cursor})
+		for _, h := range out.GetHoldings() {
+			split := holding(out.Encumbered, h.Batch)
+			free = append(free, tx.Holding{Instrument: h.Batch, TradingAvailable: h.Tonnes - split.Locked - split.Pledged - split.Frozen})
+		}
+		return free, out.GetPage(), err
+	}), l.Instrument)
+}
