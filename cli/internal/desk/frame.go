@@ -22,9 +22,11 @@ func (v *visit) frame() *page.Frame {
 		section, _, _ := strings.Cut(here, "/")
 		if section == "bidding" && v.is(marketRoles...) { // it is a tab of the trading page
 			section = "market"
+		} else if section == "bidding" {
+			section = "bidding/auctions"
 		}
 		for _, s := range screens() {
-			if s.menu.EN != "" && s.allows(v.self.Role) && (s.path != "" || v.self.Role != validator) {
+			if s.inMenuOf(v.self.Role) {
 				f.Menu = append(f.Menu, page.Link{Text: s.menu.In(v.Language), Href: v.link(s.path),
 					Current: s.path == section})
 			}

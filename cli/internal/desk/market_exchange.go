@@ -31,7 +31,7 @@ func (v *visit) supervisedOrders(instrument string) (all []tx.OrderRecord, compl
 	return all, complete && err == nil
 }
 
-// supervisedOrdersTable lists the open orders of some trade methods. Bids are sealed, so no screen asks for them.
+// supervisedOrdersTable lists the open orders of some trade methods.
 func (v *visit) supervisedOrdersTable(title page.Text, instrument string, kinds ...tx.TradeKind) []page.Block {
 	t := v.table(title, text("单位|申报|价格（元）|未成交（吨）|已成交（吨）|时间|办理", "Trader|Order|Price (yuan)|Open (t)|Traded (t)|Time|Action"))
 	orders, complete := v.supervisedOrders(instrument)
@@ -50,15 +50,26 @@ func (v *visit) supervisedOrdersTable(title page.Text, instrument string, kinds 
 		t.Row(v.companyCell(o.Party), v.offerCell(index, v.Label(o.Side), o.Instrument, o.Number, method), o.LimitPrice,
 			o.Quantity-o.Filled, o.Filled, v.marketClock(o.Time), remove)
 	}
-	blocks := []page.Block{t}
-	if trader := v.in.Values.Get("trader"); trader != "" {
+	live, trader := &page.Live{ID: "orders", Blocks: []page.Block{t}}, v.in.Values.Get("trader")
+	if trader != "" {
 		t.Title += " · " + v.name(trader)
 	}
 	if !complete {
-		blocks = append(blocks, &page.Message{Tone: page.Waiting,
+		live.Blocks = append(live.Blocks, &page.Message{Tone: page.Waiting,
 			Title: v.T("此表不完整：只读取了最早的%v笔申报。", "This list is incomplete: only the oldest %v orders were read.", len(orders))})
 	}
-	return blocks
+	if complete && trader == "" {
+		return []page.Block{live}
+	}
+	choice := page.Field{Name: "trader", Label: v.T("只看一家单位的申报", "Orders of one trader"), Control: page.Select,
+		Options: []page.Option{{Label: v.T("全部", "All")}}}
+	for _, p := range v.parties() {
+		if p.ClosedHeight == 0 && slices.Contains(holders, p.Role) {
+			choice.Options = append(choice.Options, page.Option{Value: p.Id, Label: cmp.Or(p.Name, p.Id)})
+		}
+	}
+	return []page.Block{live, &page.Form{Search: true, Buttons: []page.Button{{Label: v.T("查看", "Show"), Secondary: true}},
+		Fields: []page.Field{choice, {Name: "instrument", Control: page.Hidden, Value: instrument}}}}
 }
 
 // marketOversight is what an exchange sees in place of own orders and trades.
@@ -79,7 +90,7 @@ func (v *visit) marketOversight(instrument string) []page.Block {
 		tasks.Blocks = []page.Block{&page.Tasks{Title: v.T("待处理", "Waiting for you"), Items: a.todo}}
 	}
 	orders := v.supervisedOrdersTable(text("未成交申报", "Open orders"), instrument, tx.Listed, tx.BlockTrade)
-	return []page.Block{tasks, &page.Live{ID: "orders", Blocks: orders}, buttons}
+	return slices.Concat([]page.Block{tasks}, orders, []page.Block{buttons})
 }
 
 func showMarketAlerts(v *visit) *page.Page {
@@ -105,7 +116,7 @@ func (v *visit) marketAlerts(title page.Text, day tx.Day) *page.Table {
 	}) {
 		l, companies, measured := index.get(a.Instrument), page.Cell{}, page.Cell{Text: v.alertMeasure(&a)}
 		for _, id := range a.Parties {
-			companies.Links = append(companies.Links, page.Link{Text: v.name(id), Href: v.link("market", "instrument", l.Instrument, "trader", id)})
+			companies.Links = append(companies.Links, page.Link{Text: v.name(id), Href: v.companyLink(id)})
 		}
 		if a.Trade != 0 {
 			measured.Note = v.T("第%v笔成交，买方列在前", "Trade %v; the buyer is named first", a.Trade)

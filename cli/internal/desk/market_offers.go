@@ -88,7 +88,7 @@ func showBulkOffers(v *visit) *page.Page {
 		note.Lines = []string{v.T("CCER的大宗协议可在本页办理。", "Bulk offers of CCER are made on this page.")}
 	}
 	if v.is(exchanges...) {
-		p.Add(&page.Live{ID: "offers", Blocks: v.supervisedOrdersTable(text("未成交的报价", "Open offers"), "", tx.BlockTrade)})
+		p.Add(v.supervisedOrdersTable(text("未成交的报价", "Open offers"), "", tx.BlockTrade)...)
 		return p
 	}
 	index, own := &marketIndex{all: listings}, v.openOrders()

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"net/url"
 	"slices"
 
 	"carbonledger/cli/internal/desk/page"
@@ -80,6 +81,9 @@ func (v *visit) ownTrading(open []tx.OrderRecord) []page.Block {
 		name := index.cell(v.Label(o.Side), o.Instrument)
 		if o.Kind != tx.Listed {
 			name.Links = append(name.Links, page.Link{Text: v.Label(o.Kind)})
+		}
+		if o.Kind == tx.Bidding {
+			name.Href = v.link("bidding/session/" + url.PathEscape(o.Session))
 		}
 		t.Row(name, o.LimitPrice, o.Quantity-o.Filled, o.Filled, v.orderWithdrawal(&o))
 	}

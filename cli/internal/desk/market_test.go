@@ -148,7 +148,7 @@ func TestMarketOrderFilesReachAnOutsideExchange(t *testing.T) {
 	for _, version := range []uint32{1, 3} {
 		n := wrap(t, clitest.NewSoloOn(t, version))
 		n.allocate("entity-2", "final", "CEA23", "1000")
-		n.run("bank deposit --to entity-1 --yuan 100,000", "exchange day open 2024-01-02")
+		n.run("bank deposit --to entity-1 --yuan 100,000", "exchange day open 2024-01-02", "timekeeper clock set 2024-01-02T10:00:00+08:00")
 		buyer, seller, exchange := n.person("entity-1"), n.person("entity-2"), n.person("exchange")
 		for _, tab := range []string{"en/market", "en/market/offers"} {
 			contains(t, buyer.get(tab).text(), "the exchange's own system matches", "Sign an order file")
@@ -169,7 +169,7 @@ func TestMarketOrderFilesReachAnOutsideExchange(t *testing.T) {
 		if version >= 3 {
 			n.addKey("entity-1", "entity-1+li", "all")
 			n.run("entity-1 policy set PlaceOrder --persons 2")
-			contains(t, exchange.propose("en/actions/RegisterOrder", "Order-content", upload(purchase)).text(), "would reject")
+			contains(t, exchange.propose("en/actions/RegisterOrder", "Order-content", upload(purchase)).text(), "SIGN")
 			contains(t, sign(buyer, open(buyer, purchase)).text(), "signed this file already")
 			contains(t, open(seller, purchase).text(), "for another account")
 			contains(t, open(buyer, shown{html: "a letter"}).text(), "not an order file")
@@ -184,7 +184,8 @@ func TestMarketOrderFilesReachAnOutsideExchange(t *testing.T) {
 		if len(orders) != 2 {
 			t.Fatalf("the form offers the orders %v", orders)
 		}
-		exchange.sign("en/actions/RecordTrade", "Buy-order", orders[0], "Sell-order", orders[1], "Price", "79.50", "Tonnes", "600")
+		recorded := exchange.sign("en/actions/RecordTrade", "Buy-order", orders[0], "Sell-order", orders[1], "Price", "79.50", "Tonnes", "600")
+		exchange.doesNotSee(recorded, "reject")
 		contains(t, buyer.get("en/market").text(), "Buy CEA23 80.00 400 600 Withdraw", "Buy CEA23 600 79.50")
 	}
 }
@@ -208,7 +209,7 @@ func TestMarketTicketInABrowser(t *testing.T) {
 	b.awaitText("Waits at your limit 500 t")
 	clickPrice("79.20")
 	b.awaitText("You pay 118,735.61 yuan")
-	n.run("entity-2 order take CEA23 sell 150 --up-to 78.30", "entity-2 order place CEA23 sell 2,000 --price 79.00")
+	n.run("entity-2 order take CEA23 sell 150 --down-to 78.30", "entity-2 order place CEA23 sell 2,000 --price 79.00")
 	b.awaitText("Buy CEA23 100 78.40")
 	b.awaitText("You pay 118,535.55 yuan")
 	b.inspect(string(axe), pictures, "en-ticket")
