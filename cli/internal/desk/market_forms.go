@@ -138,7 +138,7 @@ func submitOrderRemoval(v *visit) {
 	}
 }
 
-func arrangeTradeRecord(v *visit, _ *page.Page, f *page.Form) {
+func arrangeTradeRecord(v *visit, p *page.Page, f *page.Form) {
 	orders, complete := v.supervisedOrders("")
 	if !complete {
 		return
@@ -149,6 +149,7 @@ func arrangeTradeRecord(v *visit, _ *page.Page, f *page.Form) {
 			bySide[o.Side] = append(bySide[o.Side], o)
 		}
 	}
+	p.Lead = v.T("挂牌协议按先登记（序号较小）一方的价格成交。", "A listed trade has the price of the order with the lower number.")
 	f.Fields = withoutMarketFields(f.Fields, "Kind", "Instrument")
 	v.traderOrderChoice(f, "Sell-", v.T("卖方申报", "Sell order"), bySide[tx.Sell])
 	v.traderOrderChoice(f, "Buy-", v.T("买方申报", "Buy order"), bySide[tx.Buy])

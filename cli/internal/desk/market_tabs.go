@@ -13,11 +13,11 @@ func (v *visit) marketTabs(current string) *page.Tabs {
 		path string
 		name page.Text
 	}{
-		{"market", text("挂牌协议", "Listed trading")},
+		{"market", text("挂牌协议", "Listed")},
 		{"market/offers", text("大宗协议", "Bulk offers")},
 		{"bidding", text("单向竞价", "Bidding")},
 		{"bidding/auctions", text("有偿分配", "Auctions")},
-		{"market/alerts", text("监察预警", "Alerts")},
+		{"market/alerts", text("预警", "Alerts")},
 	} {
 		if slices.ContainsFunc(all, func(s *screen) bool { return s.path == tab.path && s.allows(v.self.Role) }) {
 			tabs.Links = append(tabs.Links, page.Link{Text: v.Show(tab.name), Href: v.link(tab.path), Current: tab.path == current})

@@ -169,7 +169,7 @@ func TestMarketOrderFilesReachAnOutsideExchange(t *testing.T) {
 		if version >= 3 {
 			n.addKey("entity-1", "entity-1+li", "all")
 			n.run("entity-1 policy set PlaceOrder --persons 2")
-			contains(t, exchange.propose("en/actions/RegisterOrder", "Order-content", upload(purchase)).text(), "SIGN")
+			contains(t, exchange.propose("en/actions/RegisterOrder", "Order-content", upload(purchase)).text(), "would reject")
 			contains(t, sign(buyer, open(buyer, purchase)).text(), "signed this file already")
 			contains(t, open(seller, purchase).text(), "for another account")
 			contains(t, open(buyer, shown{html: "a letter"}).text(), "not an order file")
@@ -184,9 +184,9 @@ func TestMarketOrderFilesReachAnOutsideExchange(t *testing.T) {
 		if len(orders) != 2 {
 			t.Fatalf("the form offers the orders %v", orders)
 		}
-		recorded := exchange.sign("en/actions/RecordTrade", "Buy-order", orders[0], "Sell-order", orders[1], "Price", "79.50", "Tonnes", "600")
+		recorded := exchange.sign("en/actions/RecordTrade", "Buy-order", orders[0], "Sell-order", orders[1], "Price", "80", "Tonnes", "600")
 		exchange.doesNotSee(recorded, "reject")
-		contains(t, buyer.get("en/market").text(), "Buy CEA23 80.00 400 600 Withdraw", "Buy CEA23 600 79.50")
+		contains(t, buyer.get("en/market").text(), "Buy CEA23 80.00 400 600 Withdraw", "Buy CEA23 600 80.00")
 	}
 }
 

@@ -55,9 +55,22 @@ function fillFromBook(form) {
   });
 }
 
+/**
+ * Names the form's instrument in the address. Otherwise a refresh could show the book of a new default beside the form.
+ * @param {HTMLFormElement} form
+ */
+function pinInstrument(form) {
+  const here = new URL(location.href);
+  const instrument = new URL(form.action).searchParams.get('instrument');
+  if (!instrument) return;
+  here.searchParams.set('instrument', instrument);
+  history.replaceState(null, '', here);
+}
+
 const total = document.getElementById('order-total');
 const form = total?.closest('form');
 if (total && form) {
   followTotal(form, total);
   fillFromBook(form);
+  pinInstrument(form);
 }
