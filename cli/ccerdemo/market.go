@@ -80,6 +80,7 @@ const (
 	verifier  = "ccer-body-2"
 
 	firstDay = tx.Day(2024_01_19)
+	gridDay  = tx.Day(2024_09_01)
 	lastDay  = tx.Day(2025_08_31)
 )
 
@@ -102,7 +103,7 @@ var kinds = map[string]struct {
 }
 
 // setUp opens the authorities and bodies, and publishes the methodologies and grid factors.
-func (p *Play) setUp() {
+func (p *Play) setUp(gridsFrom tx.Day) {
 	p.open(firstDay, scenario.Ministry, tx.MarketRegulator, 2, regulator)
 	p.open(firstDay, scenario.Ministry, tx.CertificateCentre, 2, centre)
 	p.open(firstDay, scenario.Ministry, tx.VerificationBody, 3, validator, verifier)
@@ -116,7 +117,7 @@ func (p *Play) setUp() {
 		p.send(firstDay, []string{scenario.Ministry}, &f)
 	}
 	// One synthetic province has the projects of both grids.
-	p.send(firstDay, []string{scenario.Ministry}, &tx.SetParameter{Name: "ccer.grid." + p.region, Value: "east northwest", From: 2024_09_01})
+	p.send(firstDay, []string{scenario.Ministry}, &tx.SetParameter{Name: "ccer.grid." + p.region, Value: "east northwest", From: gridsFrom})
 	for _, body := range []string{validator, verifier} {
 		for _, field := range []string{"01", "14"} {
 			p.send(firstDay, []string{regulator, scenario.Ministry}, &tx.ApproveBody{Body: body, Field: field, Document: "A-" + field})
@@ -128,10 +129,12 @@ func (p *Play) setUp() {
 func (p *Play) addProject(row projectRow, number tx.ProjectNumber) {
 	kind, owner := kinds[row.Methodology], []string{row.Owner}
 	p.open(firstDay, scenario.CCERRegistry, tx.CCERParticipant, 1, row.Owner)
+	from := tx.Day(p.creditedFrom) * 10000
 	o := &tx.PublishProject{
 		Name: fmt.Sprint(kind.name, " ", int(number)), Methodology: row.Methodology, Version: "V01", Facility: "DEMO-" + number.String(),
-		Region: p.region, Grid: kind.grid, Built: 2019_12_20, CreditingFrom: 2022_01_01, CreditingUntil: 2021_12_31 + kind.years*10000,
-		Body: validator, Facts: kind.facts,
+		Region: p.region, Grid: kind.grid, Built: from - 3_00_00 + 12_20, CreditingFrom: from + 1_01,
+		CreditingUntil: from + (kind.years-1)*10000 + 12_31,
+		Body:           validator, Facts: kind.facts,
 	}
 	o.DesignSha256 = p.design(number, o)
 	p.send(tx.Day(row.Comments), owner, o)
@@ -146,13 +149,18 @@ func (p *Play) addProject(row projectRow, number tx.ProjectNumber) {
 	}
 }
 
-// register takes a file from its attestation to its third review, which has the tonnes and findings of last.
-func (p *Play) register(owner, body string, number tx.ProjectNumber, report uint32, applied, registered tx.Day, last tx.ReviewFile) {
+// apply attests a file and applies for its registration.
+func (p *Play) apply(owner, body string, number tx.ProjectNumber, report uint32, applied tx.Day) {
 	opinion := p.document("审定与核查意见 Opinion", number, report, body, "符合方法学要求。The methodology's requirements are met.")
 	p.send(applied, []string{body}, &tx.AttestFile{
 		Project: number, Report: report, OpinionSha256: opinion, CommitmentSha256: p.commitment(body, number, report),
 	})
 	p.send(applied, []string{owner}, &tx.ApplyFile{Project: number, Report: report, CommitmentSha256: p.commitment(owner, number, report)})
+}
+
+// register takes a file from its attestation to its third review, which has the tonnes and findings of last.
+func (p *Play) register(owner, body string, number tx.ProjectNumber, report uint32, applied, registered tx.Day, last tx.ReviewFile) {
+	p.apply(owner, body, number, report, applied)
 	for i, on := range []tx.Day{applied, registered, registered} {
 		review := &tx.ReviewFile{Project: number, Report: report, Review: uint32(i + 1), Document: fmt.Sprintf("R-%s-%d-%d", number, report, i+1)}
 		if review.Review == 3 {
@@ -245,7 +253,7 @@ func (p *Play) addCalendars(m *market) {
 func Market() *Play {
 	m, p := readMarket(), newPlay("province")
 	p.addCalendars(m)
-	p.setUp()
+	p.setUp(gridDay)
 	p.addProjects(m, func(projectRow) bool { return true })
 	p.addTrades(m)
 	p.addRetirements("buyer-04")
@@ -261,6 +269,18 @@ func Market() *Play {
 // Sample returns a few projects, to be played beside another scenario that sets the clock. That scenario has opened
 // the ministry, the CCER registry and the region, and keys returns their keys.
 func Sample(region string, keys func(party string) ([]tx.PrivateKey, error)) (*Play, error) {
+	p, err := beside(region, keys)
+	if err != nil {
+		return nil, err
+	}
+	p.setUp(gridDay)
+	p.addProjects(readMarket(), func(row projectRow) bool { return slices.Contains([]project{1, 2, 8, 11, 29, 105, 106}, row.ID) })
+	p.addRetirements("owner-02")
+	return p, nil
+}
+
+// beside returns an empty play with the ministry and the CCER registry of another scenario.
+func beside(region string, keys func(party string) ([]tx.PrivateKey, error)) (*Play, error) {
 	p := newPlay(region)
 	for _, party := range []string{scenario.Ministry, scenario.CCERRegistry} {
 		var err error
@@ -268,9 +288,6 @@ func Sample(region string, keys func(party string) ([]tx.PrivateKey, error)) (*P
 			return nil, err
 		}
 	}
-	p.setUp()
-	p.addProjects(readMarket(), func(row projectRow) bool { return slices.Contains([]project{1, 2, 8, 11, 29, 105, 106}, row.ID) })
-	p.addRetirements("owner-02")
 	return p, nil
 }
 
@@ -278,7 +295,7 @@ func Sample(region string, keys func(party string) ([]tx.PrivateKey, error)) (*P
 // Its network is that of Market.
 func Projects(count int) *Play {
 	m, p := readMarket(), newPlay("province")
-	p.setUp()
+	p.setUp(gridDay)
 	row, issue := m.Projects[0], m.Issues[0]
 	for number := tx.ProjectNumber(1); int(number) <= count; number++ {
 		p.addProject(row, number)
@@ -293,5 +310,6 @@ func Projects(count int) *Play {
 func newPlay(region string) *Play {
 	return &Play{
 		region: region, methods: methodfile.Bundled(), keys: map[string][]tx.PrivateKey{}, events: map[tx.Day][]event{}, files: samplefile.Set{},
+		creditedFrom: 2022,
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/localnet"
@@ -27,6 +28,8 @@ type Play struct {
 	files        samplefile.Set
 	participants int
 	signed       int
+	// creditedFrom is the first year of the crediting periods.
+	creditedFrom tx.Year
 	// tradingDays have orders, and deposits are the bank's daily sums. Both are nil for a play without trades.
 	tradingDays map[tx.Day]bool
 	deposits    map[tx.Day]tx.Fen
@@ -91,6 +94,22 @@ func (p *Play) sendSigned(on tx.Day, party string, keys []tx.PrivateKey, message
 	p.events[on] = append(p.events[on], event{party: party, keys: keys, messages: func(tx.Domain) ([]any, error) { return messages, nil }})
 }
 
+// accountName invents a name from an ID such as owner-02.
+func accountName(id string, role tx.Role) string {
+	number := id[strings.LastIndex(id, "-")+1:]
+	switch {
+	case role == tx.MarketRegulator:
+		return "市场监管部门 (Market regulator)"
+	case role == tx.CertificateCentre:
+		return "绿证核发机构 (Green certificate centre)"
+	case role == tx.VerificationBody:
+		return fmt.Sprintf("示例认证中心%s (Example Certification %[1]s)", number)
+	case strings.HasPrefix(id, "owner-"):
+		return fmt.Sprintf("示例新能源公司%s (Example Renewables %[1]s)", number)
+	}
+	return id + " (synthetic)"
+}
+
 // open opens those of the accounts that are new.
 func (p *Play) open(on tx.Day, opener string, role tx.Role, persons int, ids ...string) {
 	const inTransaction = 250
@@ -107,7 +126,7 @@ func (p *Play) open(on tx.Day, opener string, role tx.Role, persons int, ids ...
 		p.events[on] = append(p.events[on], event{party: opener, keys: p.keysOf(opener), opens: true,
 			messages: func(domain tx.Domain) (all []any, _ error) {
 				for _, id := range some {
-					o := &tx.OpenAccount{Id: id, Role: role, Name: id + " (synthetic)"}
+					o := &tx.OpenAccount{Id: id, Role: role, Name: accountName(id, role)}
 					for _, key := range p.keys[id] {
 						proven, err := tx.ProveKey(domain, id, key)
 						if err != nil {

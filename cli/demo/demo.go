@@ -281,8 +281,8 @@ func (d *demo) genesisOfYears() (o localnet.Options, err error) {
 		ChainID:     "script-demo-" + strconv.Itoa(first.File.Calendar.Year),
 		Instruments: first.Instruments(), ClosedDays: first.ClosedDays(), Start: first.Start(),
 		Parties: []localnet.Party{
-			{ID: scenario.Ministry, Role: tx.Ministry, Name: "Ministry"},
-			{ID: scenario.Registry, Role: tx.Registry, Name: "Registry"},
+			{ID: scenario.Ministry, Role: tx.Ministry, Name: "生态环境部 (Ministry)"},
+			{ID: scenario.Registry, Role: tx.Registry, Name: "注册登记机构 (Registry)"},
 			{ID: scenario.Timekeeper, Role: tx.Timekeeper, Name: "Timekeeper"},
 		},
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"sync"
@@ -17,7 +18,8 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/netfile"
 	"carbonledger/cli/internal/samplefile"
-	"carbonledger/cli/scenario"
+	"carbonledger/internal/editionfile"
+	"carbonledger/internal/emissionsample"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
@@ -38,45 +40,6 @@ type lobby struct {
 	desks    map[string]*desk.Server
 }
 
-// seat is a role that a visitor can take.
-type seat struct {
-	party string
-	// people have a desk each. The ledger needs two of an institution for most things.
-	people    int
-	name, try page.Text
-}
-
-// operatorSeat stands for a validator, and ownerSeat is a project owner of the CCER sample.
-const operatorSeat, ownerSeat = "operator", "owner-02"
-
-func (l *lobby) seats(p *practice) []seat {
-	text := func(zh, en string) page.Text { return page.Text{ZH: zh, EN: en} }
-	all := []seat{
-		{shortFirm, 1, text("配额不足的单位", "A company that is short"), text("还差5,000吨：买入、清缴、打印履约证明。",
-			"It lacks 5,000 t. Buy them, surrender, and print the certificate.")},
-		{p.province, 2, text("省级主管部门", "A province"),
-			text("一人批准清缴申请，另一人复核。", "One person approves the surrenders, and the other reviews that.")},
-		{longFirm, 1, text("配额富余的单位", "A company with a surplus"), text("卖出配额，并在另一个标签页中看到自己的申报。",
-			"Sell allowances, and watch your order appear in the other company's book.")},
-		{filingFirm, 1, text("报送排放数据的单位", "A company that files its emissions"), text("下载示例表格，试算并申报设施。",
-			"Download the example spreadsheet, try a calculation, and declare the facilities.")},
-		{ownerSeat, 1, text("CCER项目业主", "A CCER project owner"),
-			text("查看项目文件，注销减排量。", "Look at the project's files, and retire credits.")},
-		{scenario.Registry, 2, text("注册登记机构", "The registry"),
-			text("开户、发放配额、日终对账。", "Open accounts, issue allowances, and reconcile the day.")},
-		{scenario.Exchange, 2, text("交易机构", "The exchange"),
-			text("查看监察预警，暂停交易，发布公告。", "See alerts, suspend trading, and publish a notice.")},
-		{scenario.Bank, 2, text("结算银行", "The settlement bank"),
-			text("办理入金和出金。", "Record money that is paid in or out.")},
-		{scenario.Verifier, 2, text("核查机构", "A verification body"), text("登记核查结果。", "Record verified emissions.")},
-		{scenario.Ministry, 2, text("生态环境部", "The ministry"),
-			text("查看全国履约情况，设置参数。", "See all companies at risk, and set parameters.")},
-		{operatorSeat, 1, text("节点运维", "An operator"), text("在公众网站上切断一个站点的电源，然后查看告警。",
-			"Cut a site's power on the public site, and watch the alarms.")},
-	}
-	return slices.DeleteFunc(all, func(s seat) bool { return s.party == ownerSeat && l.demo.projects == nil })
-}
-
 // open lets visitors in, once the years are played.
 func (l *lobby) open() {
 	regions := l.demo.plan.File.Invented.Regions
@@ -86,9 +49,14 @@ func (l *lobby) open() {
 			province = r.ID
 		}
 	}
+	// The practice begins within a week of the last played day, and has a report of the year before.
+	const week = tx.Instant(7 * 24 * time.Hour / time.Millisecond)
+	begins := (slices.Max(l.demo.plan.Days).Start() + week).Day()
+	_, err := editionfile.Build(editionfile.Bundled(), begins.Year()-1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.practice, l.desks = &practice{demo: l.demo, province: province, texts: samplefile.Set{}}, map[string]*desk.Server{}
+	l.practice = &practice{demo: l.demo, province: province, texts: samplefile.Set{}, hasEditions: err == nil}
+	l.desks = map[string]*desk.Server{}
 }
 
 func (l *lobby) close() (err error) {
@@ -108,7 +76,22 @@ func (l *lobby) handler(site http.Handler) http.Handler {
 	mux.Handle("GET "+lobbyPath+"/static/{file}", http.StripPrefix(lobbyPath, page.Assets()))
 	mux.HandleFunc("GET "+lobbyPath, l.serve)
 	mux.HandleFunc("GET "+lobbyPath+"/{party}/{person}", l.serve)
+	mux.HandleFunc("GET "+lobbyPath+"/samples/{name}", serveSample)
 	return mux
+}
+
+var sampleName = regexp.MustCompile(`^[a-z0-9-]{1,40}\.txt$`)
+
+// serveSample invents a file that a visitor can attach to a form.
+func serveSample(w http.ResponseWriter, r *http.Request) {
+	name := r.PathValue("name")
+	if !sampleName.MatchString(name) {
+		http.NotFound(w, r)
+		return
+	}
+	page.Protect(w.Header())
+	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	_, _ = w.Write(emissionsample.Content(name)) // the visitor has gone
 }
 
 func (l *lobby) serve(w http.ResponseWriter, r *http.Request) {
@@ -145,20 +128,20 @@ func (l *lobby) describe(p *page.Page, language page.Language) {
 			"The demo is still playing the market years. The desks appear here when it has finished."))}
 		return
 	}
-	t := page.NewTable(language.T("每个工作台持有一个人的演示密钥", "Each desk has one person's practice key"),
-		language.T("角色|工作台|可以试试", "Role|Desk|What to try"))
-	for _, s := range l.seats(practice) {
-		for person := 1; person <= s.people; person++ {
-			link := page.Link{Text: language.T("打开", "Open"),
-				Href: fmt.Sprintf("%s/%s/%d?language=%s", lobbyPath, s.party, person, language)}
-			if person == 1 {
-				t.Row(s.name.In(language), link, s.try.In(language))
-			} else {
-				t.Row(language.T("%v：复核人", "%v: a colleague", s.name), link, "")
+	p.Lead = language.T("每个角色都有一项任务，可按任意顺序办理。每个工作台持有一个人的演示密钥；首次打开需要几秒钟。",
+		"Each role has one task, and they can be done in any order. A desk has one person's practice key. The first takes a few seconds to open.")
+	for _, g := range practice.seatGroups() {
+		t := page.NewTable(g.title.In(language), language.T("角色|任务|同事的工作台", "Role|Task|Colleagues' desks"))
+		for _, s := range g.seats {
+			var colleagues page.Cell
+			for person := 2; person <= s.people; person++ {
+				colleagues.Links = append(colleagues.Links,
+					page.Link{Text: language.T("第%v人", "Person %v", person), Href: deskPath(s.party, person, language)})
 			}
+			t.Row(page.Link{Text: s.name.In(language), Href: deskPath(s.party, 1, language)}, s.task.In(language), colleagues)
 		}
+		live.Blocks = append(live.Blocks, t)
 	}
-	live.Blocks = []page.Block{t}
 }
 
 // deskPatience bounds the setup of the practice day, and each request of a desk.
@@ -171,8 +154,7 @@ func (l *lobby) deskAddress(party, personText string) (string, error) {
 		return "", errors.New("the demo is still playing")
 	}
 	person, _ := strconv.Atoi(personText)
-	if !slices.ContainsFunc(l.seats(l.practice),
-		func(s seat) bool { return s.party == party && 1 <= person && person <= s.people }) {
+	if person < 1 || person > l.practice.seat(party).people {
 		return "", errors.New("there is no such desk")
 	}
 	name := fmt.Sprint(party, "-", person)
@@ -187,7 +169,7 @@ func (l *lobby) deskAddress(party, personText string) (string, error) {
 }
 
 func (l *lobby) start(party string, person int) (*desk.Server, error) {
-	d := l.demo
+	d, task := l.demo, l.practice.task(l.practice.seat(party), person)
 	var key tx.PrivateKey
 	var err error
 	if party == operatorSeat { // its page matters most while nothing can be booked
@@ -212,14 +194,11 @@ func (l *lobby) start(party string, person int) (*desk.Server, error) {
 		Network:  network,
 		Founding: d.net.Document.Founding(), PendingDir: filepath.Join(d.net.Dir, "pending"), Timeout: deskPatience,
 		Client: api.ClientConfig{Addresses: d.net.Addresses(), Party: party, Key: &key}, MinHeight: d.client.MinHeight(),
-		Practice: &desk.Practice{Lobby: d.lobbyAddress(), NextDay: l.practice.nextDay}, Documents: d.files.client,
+		Practice: &desk.Practice{Lobby: d.lobbyAddress(), NextDay: l.practice.nextDay, Task: task}, Documents: d.files.client,
 	})
 }
 
 func (l *lobby) key(party string, person int) (tx.PrivateKey, error) {
-	if party == ownerSeat {
-		return l.demo.projects.Keys(party)[0], nil
-	}
 	keys, err := l.practice.keys(party)
 	if err != nil {
 		return tx.PrivateKey{}, err

@@ -135,7 +135,7 @@ func (d *demo) serveSite(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	handler := s.Handler()
 	if d.plan != nil { // a script has no desks
-		d.lobby = &lobby{demo: d}
+		d.lobby, s.Desks = &lobby{demo: d}, lobbyPath
 		handler = d.lobby.handler(handler)
 		d.closers = append(d.closers, d.lobby.close)
 	}

@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
+	"carbonledger/cli/ccerdemo"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
-	"carbonledger/internal/editionfile"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -30,9 +30,21 @@ type practice struct {
 	province, instrument string
 	year                 tx.Year
 	price                tx.Fen
+	// began is the first trading day.
+	began tx.Day
+
+	// hasEditions is set if the program has the accounting rules of the practice's data years.
+	hasEditions  bool
+	qualityPlans map[tx.Year]*tx.FilePlan
+
+	ccer   *ccerdemo.Practice
+	stages [ccerdemo.PracticeStages][]scenario.Step
 }
 
-// practiceFirm is an invented firm. One without emissions is enrolled, and has yet to file them.
+// setupStep can be repeated if it was interrupted.
+type setupStep func(context.Context) error
+
+// practiceFirm is an invented firm. One without emissions is enrolled, and files them on the ledger.
 type practiceFirm struct {
 	id, name                    string
 	emitted, allocated, applied tx.Tonnes
@@ -40,6 +52,8 @@ type practiceFirm struct {
 
 const (
 	shortFirm, longFirm, filingFirm = "practice-short", "practice-long", "practice-filing"
+	reportingFirm, queriedFirm      = "practice-reporting", "practice-queried"
+	practiceTrader, practiceCity    = "practice-trader", "practice-city"
 	// marketMaker keeps orders in the book.
 	marketMaker = "practice-maker"
 )
@@ -51,6 +65,8 @@ var practiceFirms = []practiceFirm{
 	{marketMaker, "示例长河电力 (Long River Power)", 2_000_000, 2_400_000, 2_000_000},
 	{"practice-a", "示例南岭热电 (South Ridge Power)", 310_000, 315_000, 310_000},
 	{"practice-b", "示例云溪能源 (Cloud Creek Energy)", 128_400, 120_000, 120_000},
+	{reportingFirm, "示例金桥发电 (Gold Bridge Power)", 0, 0, 0},
+	{queriedFirm, "示例白沙热电 (White Sand Power)", 0, 0, 0},
 }
 
 // Times of a practice day, in minutes after midnight. At 13:00 every trade method is open.
@@ -60,10 +76,9 @@ const practiceOpens, practiceCloses tx.Minute = 13 * 60, 15 * 60
 func (p *practice) prepare(ctx context.Context) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	steps := []func(context.Context) error{
-		p.closeDay, p.createVintage, p.openDay, p.openFirms, p.publishEdition, p.allocate, p.fund, p.apply,
-		p.publishNotices, p.quote,
-	}
+	steps := slices.Concat([]setupStep{p.closeDay}, p.projectSteps(), []setupStep{
+		p.createVintage, p.openDay, p.noteFirstDay, p.openAccounts, p.addThirdVerifier, p.allocate, p.fund, p.apply, p.publishNotices, p.quote,
+	}, p.emissionSteps())
 	for ; p.done < len(steps); p.done++ {
 		if err := steps[p.done](ctx); err != nil {
 			return err
@@ -76,7 +91,7 @@ func (p *practice) prepare(ctx context.Context) error {
 func (p *practice) nextDay(ctx context.Context) (height uint64, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, step := range []func(context.Context) error{p.closeDay, p.openDay, p.quote} {
+	for _, step := range []setupStep{p.closeDay, p.openDay, p.quote} {
 		if err := step(ctx); err != nil {
 			return 0, err
 		}
@@ -84,16 +99,33 @@ func (p *practice) nextDay(ctx context.Context) (height uint64, err error) {
 	return p.client.MinHeight(), nil
 }
 
-// keys returns a party's keys: two for an institution, and one for a firm.
-func (p *practice) keys(party string) ([]tx.PrivateKey, error) {
-	keys, err := p.plan.Keys(party)
-	if err == nil && slices.ContainsFunc(practiceFirms, func(f practiceFirm) bool { return f.id == party }) {
-		keys = keys[:1]
+func (p *practice) noteFirstDay(ctx context.Context) error {
+	head, _, err := p.market(ctx)
+	if err == nil {
+		p.began = head.Day
 	}
-	return keys, err
+	return err
 }
 
-// send books messages for the first party, signed by all people of all the parties. The same messages are the
+// keys returns a party's keys: one for a firm or trader, and two or three for an institution.
+func (p *practice) keys(party string) ([]tx.PrivateKey, error) {
+	keys, err := p.keysOfYears(party)
+	switch {
+	case err != nil:
+		return nil, err
+	case party == practiceTrader || slices.ContainsFunc(practiceFirms, func(f practiceFirm) bool { return f.id == party }):
+		return keys[:1], nil
+	case party == scenario.Verifier:
+		third, err := p.plan.Keys(party + "/3")
+		if err != nil {
+			return nil, err
+		}
+		return append(keys, third[0]), nil
+	}
+	return keys, nil
+}
+
+// send books messages for the first party, signed by up to two people of each party. The same messages are the
 // same transaction, so a step that was interrupted can be repeated.
 func (p *practice) send(ctx context.Context, parties []string, messages ...any) error {
 	body := &tx.Body{ChainId: p.net.Document.ChainID, Party: parties[0]}
@@ -111,20 +143,30 @@ func (p *practice) send(ctx context.Context, parties []string, messages ...any) 
 		if err != nil {
 			return err
 		}
-		signers = append(signers, keys...)
+		signers = append(signers, keys[:min(2, len(keys))]...)
 	}
 	raw, err := tx.NewTransaction(p.net.Document.Hash(), body, signers...)
 	if err != nil {
 		return err
 	}
-	receipts, err := p.client.Submit(ctx, [][]byte{raw})
+	if err := p.commit(ctx, [][]byte{raw}, p.texts); err != nil {
+		return fmt.Errorf("%s: %w", body.Operations[0].Name(), err)
+	}
+	return nil
+}
+
+// commit submits transactions that must be accepted, and uploads the files that they name.
+func (p *practice) commit(ctx context.Context, transactions [][]byte, files map[string][]byte) error {
+	receipts, err := p.client.Submit(ctx, transactions)
 	if err != nil {
 		return err
 	}
-	if no := receipts[0].Rejection(); no != nil {
-		return fmt.Errorf("%s of %s: %w", body.Operations[no.Operation].Name(), parties[0], no)
+	for _, r := range receipts {
+		if no := r.Rejection(); no != nil {
+			return fmt.Errorf("%s of %s: %w", r.Reference, r.Party, no)
+		}
 	}
-	return p.files.store(ctx, [][]byte{raw}, p.texts)
+	return p.files.store(ctx, transactions, files)
 }
 
 func by(parties ...string) []string { return parties }
@@ -209,6 +251,7 @@ func (p *practice) createVintage(ctx context.Context) error {
 	from := head.Day.Next()
 	set := func(name, value string) any { return &tx.SetParameter{Name: name, From: from, Value: value} }
 	parameters := []any{
+		set("other.institutions", "on"),
 		set(fmt.Sprint("obligation.deadline.", p.year), p.deadline().String()),
 		set("allocation.province.since", fmt.Sprint(p.year+1)), // so that the firms get this vintage directly
 	}
@@ -224,45 +267,53 @@ func (p *practice) createVintage(ctx context.Context) error {
 
 func (p *practice) deadline() tx.Day { return tx.Day(p.year+1)*10000 + 1231 }
 
-func (p *practice) openFirms(ctx context.Context) error {
-	const firstCode = 900_000 // beyond those of any scenario's firms
-	var accounts []any
-	for i, f := range practiceFirms {
-		keys, err := p.keys(f.id)
-		if err != nil {
-			return err
-		}
-		proven, err := tx.ProveKey(p.net.Document.Hash(), f.id, keys[0])
-		if err != nil {
-			return err
-		}
-		accounts = append(accounts, &tx.OpenAccount{
-			Id: f.id, Role: tx.KeyEmittingEntity, Name: f.name, Region: p.province, USCC: tx.PracticeUSCC(firstCode + i),
-			Keys: []tx.ProvenKey{proven},
-		})
+func (p *practice) provenKeys(party string) (all []tx.ProvenKey, _ error) {
+	keys, err := p.keys(party)
+	if err != nil {
+		return nil, err
 	}
-	return p.send(ctx, by(scenario.Registry), accounts...)
+	for _, key := range keys {
+		proven, err := tx.ProveKey(p.net.Document.Hash(), party, key)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, proven)
+	}
+	return all, nil
 }
 
-// publishEdition publishes the accounting rules of the year and enrols the filing firm, if the program has these rules.
-func (p *practice) publishEdition(ctx context.Context) error {
-	content, err := editionfile.Build(editionfile.Bundled(), p.year)
-	if err != nil {
-		return nil // a scenario of other years has no filing
-	}
-	announcement, pages, err := editionfile.Publish(content, "PRACTICE-EDITION")
-	if err != nil {
-		return err
-	}
-	if err := p.send(ctx, by(scenario.Ministry), announcement); err != nil {
-		return err
-	}
-	for _, page := range pages {
-		if err := p.send(ctx, by(scenario.Ministry), page); err != nil {
+func (p *practice) open(ctx context.Context, opener string, accounts ...*tx.OpenAccount) (err error) {
+	var messages []any
+	for _, a := range accounts {
+		if a.Keys, err = p.provenKeys(a.Id); err != nil {
 			return err
 		}
+		messages = append(messages, a)
 	}
-	return p.send(ctx, by(p.province), &tx.SetEnrolment{Entity: filingFirm, Year: p.year, Document: "PRACTICE-LIST"})
+	return p.send(ctx, by(opener), messages...)
+}
+
+func (p *practice) openAccounts(ctx context.Context) error {
+	const firstCode = 900_000 // beyond those of any scenario's firms
+	var accounts []*tx.OpenAccount
+	for i, f := range practiceFirms {
+		accounts = append(accounts,
+			&tx.OpenAccount{Id: f.id, Role: tx.KeyEmittingEntity, Name: f.name, Region: p.province, USCC: tx.PracticeUSCC(firstCode + i)})
+	}
+	accounts = append(accounts, &tx.OpenAccount{
+		Id: practiceTrader, Role: tx.OtherInstitution, Name: "示例远帆碳资产 (Far Sail Carbon)", USCC: tx.PracticeUSCC(firstCode + len(accounts)),
+	})
+	city := &tx.OpenAccount{Id: practiceCity, Role: tx.CityDepartment, Name: "示例市生态环境局 (Example City)", Region: p.province}
+	return errors.Join(p.open(ctx, scenario.Registry, accounts...), p.open(ctx, scenario.Ministry, city))
+}
+
+// addThirdVerifier gives the verification body the third person that a verification needs.
+func (p *practice) addThirdVerifier(ctx context.Context) error {
+	keys, err := p.provenKeys(scenario.Verifier)
+	if err != nil {
+		return err
+	}
+	return p.send(ctx, by(scenario.Verifier, scenario.Ministry), &tx.AddKey{Key: keys[2]})
 }
 
 // allocate records the firms' emissions, sets their obligations and issues their allowances.
@@ -288,10 +339,11 @@ func (p *practice) allocate(ctx context.Context) error {
 func (p *practice) fund(ctx context.Context) error {
 	const yuan = 100
 	return p.send(ctx, by(scenario.Bank), &tx.Deposit{Party: shortFirm, Amount: 1_250_000 * yuan},
+		&tx.Deposit{Party: practiceTrader, Amount: 2_000_000 * yuan},
 		&tx.Deposit{Party: longFirm, Amount: 500_000 * yuan}, &tx.Deposit{Party: marketMaker, Amount: 50_000_000 * yuan})
 }
 
-// apply gives the province some applications to decide, and puts the market maker's surplus up for sale.
+// apply gives province, registry and exchange some applications, and puts the market maker's surplus up for sale.
 func (p *practice) apply(ctx context.Context) (err error) {
 	for _, f := range practiceFirms {
 		if f.applied == 0 {
@@ -300,7 +352,12 @@ func (p *practice) apply(ctx context.Context) (err error) {
 		messages := []any{&tx.Surrender{Instrument: p.instrument, Tonnes: f.applied, Year: p.year, Application: "S-1"}}
 		if f.id == marketMaker {
 			messages = append(messages,
-				&tx.MoveHolding{Instrument: p.instrument, Tonnes: f.allocated - f.applied, To: tx.TradingAvailable})
+				&tx.MoveHolding{Instrument: p.instrument, Tonnes: f.allocated - f.applied, To: tx.TradingAvailable},
+				&tx.ApplyBidding{Session: fmt.Sprint(p.began.Year(), "-901"), Instrument: p.instrument, Tonnes: 100_000, Mode: tx.UniformPrice})
+		} else if f.allocated > f.applied {
+			messages = append(messages, &tx.CancelVoluntarily{
+				Instrument: p.instrument, Tonnes: 1000, Purpose: "公益注销 (For the public good)", Application: "C-1",
+			})
 		}
 		err = errors.Join(err, p.send(ctx, by(f.id), messages...))
 	}

@@ -318,9 +318,12 @@ func (a *author) openInstitutions(s *Step) error {
 	for _, i := range []struct {
 		id, name string
 		role     tx.Role
-	}{{Exchange, "Exchange", tx.Exchange}, {Bank, "Settlement bank", tx.SettlementBank}, {Auditor, "Auditor", tx.Auditor},
-		{Verifier, "Verification body", tx.VerificationBody}, {Court, "Court", tx.Court},
-		{CCERRegistry, "CCER registry", tx.CCERRegistry}, {CCERExchange, "CCER exchange", tx.CCERExchange}} {
+	}{
+		{Exchange, "交易机构 (Exchange)", tx.Exchange}, {Bank, "结算银行 (Settlement bank)", tx.SettlementBank},
+		{Auditor, "审计人 (Auditor)", tx.Auditor}, {Verifier, "示例核查机构 (Verification body)", tx.VerificationBody},
+		{Court, "人民法院 (Court)", tx.Court}, {CCERRegistry, "自愿减排注册登记机构 (CCER registry)", tx.CCERRegistry},
+		{CCERExchange, "自愿减排交易机构 (CCER exchange)", tx.CCERExchange},
+	} {
 		if err := add(i.id, i.name, i.role); err != nil {
 			return err
 		}

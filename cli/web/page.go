@@ -170,6 +170,8 @@ type view struct {
 	Of     any
 	// HasFiles is set if the site has a document service.
 	HasFiles bool
+	// Desks is the address of the demo's desks, or empty.
+	Desks string
 	// Problem stands in the place of a page.
 	Problem string
 }
@@ -332,6 +334,9 @@ func (s *Site) render(v *view, file string) ([]byte, error) {
 	v.Other, v.HasFiles = languages[0], s.Documents != nil
 	if v.code == "zh" {
 		v.Other = languages[1]
+	}
+	if s.Desks != "" {
+		v.Desks = s.Desks + "?language=" + v.code
 	}
 	if s.Cities != nil {
 		v.Cities = s.Cities()
