@@ -22,9 +22,9 @@ import (
 var ccerPages = []struct{ path, shows string }{
 	{"/ccer", "106|12,700,000|Past a deadline"},
 	{"/ccer/projects", "000100|Next page"},
-	{"/ccer/projects/000002", "DEMO-000002|the public|Example City Marathon"},
+	{"/ccer/projects/000002", "DEMO-000002 (Jiangsu)|Example Renewables 02|Example Certification 2|the public|Example City Marathon"},
 	{"/ccer/projects/2?report=1", "428,500|net * factor|ccer check 000002 --report 1"},
-	{"/ccer/methodologies", "CCER-01-002 V01|0.7703|ccer-body-1"},
+	{"/ccer/methodologies", "CCER-01-002 V01|0.7703|Example Certification 1"},
 	{"/ccer/methodologies/CCER-10-001/V01", "min(measured, derived)"},
 	{"/ccer/trading", "Listed orders · CCER.000001.2022|82.20|81.80|Latest trades · 2025-03-24|95,000|OLD-holder-2"},
 	{"/ccer/trading?product=CCER.000008.2022", "93.60 to 114.40|Latest trades · 2025-05-20"},
@@ -96,11 +96,12 @@ func TestVoluntaryMarket(t *testing.T) {
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 		if err := chromedp.Do(ctx, chromedp.Navigate(url+"/en/verify"), chromedp.WaitReady("#check[data-ready]"),
-			chromedp.SetUploadFiles("#file", []string{file}), chromedp.WaitVisible("#result strong")); err != nil {
+			chromedp.SetUploadFiles("#file", []string{file}), chromedp.Click("#result summary")); err != nil {
 			t.Fatal(err)
 		}
 		text, err := chromedp.Run(ctx, chromedp.Evaluate[string](`document.getElementById('result').innerText`))
-		for _, want := range []string{"retirement certificate is valid", "CCER.000002.2022:1-1200", "Example City Marathon", "2025-04-21"} {
+		for _, want := range []string{"retirement certificate is valid", "retired 1,200 t of CCER",
+			"CCER.000002.2022:1-1200", "Example City Marathon", "2025-04-21"} {
 			if err != nil || !strings.Contains(text, want) {
 				t.Errorf("the result lacks %q: %s (%v)", want, text, err)
 			}

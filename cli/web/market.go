@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/query"
@@ -116,12 +117,18 @@ func (s *Site) market(ctx context.Context, a *asked) (any, error) {
 		}
 		return m, nil // nothing has been traded yet
 	}
-	days, err := s.Client.ListBulletins(ctx, &api.ListBulletinsRequest{From: tx.Day(m.Year)*10000 + 101, To: tx.Day(m.Year)*10000 + 1231, Limit: 500})
+	// The chart shows twelve months: those of a past year, or else those up to today.
+	until := min(tx.Day(m.Year)*10000+1231, a.Head.Day)
+	from := tx.Instant(time.UnixMilli(int64(until.Next().Start())).UTC().AddDate(-1, 0, 0).UnixMilli()).Day()
+	days, err := s.Client.ListBulletins(ctx, &api.ListBulletinsRequest{From: from, To: until, Limit: 500})
 	if err != nil {
 		return nil, err
 	}
 	for i := range days.Bulletins {
 		b := &days.Bulletins[i]
+		if b.Day.Year() != m.Year {
+			continue
+		}
 		if b.Composite.Trades > 0 || b.Closed {
 			m.Day = a.trading(b)
 		}

@@ -174,6 +174,7 @@ type view struct {
 	Desks string
 	// Problem stands in the place of a page.
 	Problem string
+	names   accountNames
 }
 
 // Practice reports whether the network is for a demonstration or for practice.
@@ -323,7 +324,7 @@ func (s *Site) make(ctx context.Context, a *asked, p *page) ([]byte, error) {
 	if a.Head, err = s.Client.Head(ctx); err != nil {
 		return nil, err
 	}
-	v := &view{asked: a, Menu: p.menu}
+	v := &view{asked: a, Menu: p.menu, names: accountNames{ctx, s.Client, map[string]string{}}}
 	if v.Of, err = p.make(s, readwork.WithoutTotals(ctx), a); err != nil {
 		return nil, err
 	}

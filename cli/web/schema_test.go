@@ -74,6 +74,7 @@ func TestVerifyPageShowsEveryOperation(t *testing.T) {
 		element('file').files = chosen.files;
 		element('file').dispatchEvent(new Event('change'));
 		await new Promise(done => new MutationObserver((_, o) => { o.disconnect(); done(); }).observe(result, { childList: true }));
+		result.querySelector('details')?.setAttribute('open', '');
 		pages.push({ class: result.className, text: result.innerText });
 	}
 	return pages;

@@ -53,6 +53,7 @@ type Site struct {
 	// downloads has the files that are being passed on.
 	downloads chan struct{}
 	known     companies
+	names     made
 	published noticeCache
 
 	// publicURL is the address of the site for the network file, or empty.
@@ -142,6 +143,7 @@ func (s *Site) Handler() http.Handler {
 	mux.HandleFunc("GET /network.json", s.serveNetworkFile)
 	mux.HandleFunc("GET /data/{list}", s.download)
 	mux.HandleFunc("GET /log/{path...}", s.handOn)
+	mux.HandleFunc("GET /verify/names.json", s.serveNames)
 	mux.HandleFunc("POST /verify/certificate", s.compare)
 	if s.Turn != nil {
 		mux.Handle("POST /cities/{city}", http.NewCrossOriginProtection().Handler(http.HandlerFunc(s.turn)))

@@ -32,3 +32,17 @@ func TestNetworkFileRevealsNothingUnasked(t *testing.T) {
 		t.Error("a network file without a genesis document is offered")
 	}
 }
+
+func TestNetworkFileNamesTheSite(t *testing.T) {
+	g, cmd := &access.Flags{}, &cobra.Command{}
+	g.AddFlags(cmd.Flags())
+	for address, valid := range map[string]bool{
+		"https://registry.example/carbon/": true, "registry.example": false, "javascript:alert(1)": false,
+		"https://user@registry.example": false, "https://registry.example/?a": false,
+	} {
+		s := &Site{Founding: &tx.Founding{ChainID: "test"}, publicURL: address}
+		if err := s.describeNetwork(cmd, g, nil, nil); (err == nil) != valid || strings.Contains(string(s.NetworkFile), address) != valid {
+			t.Errorf("%s: %v, %s", address, err, s.NetworkFile)
+		}
+	}
+}

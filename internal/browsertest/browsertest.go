@@ -49,7 +49,8 @@ func Verify(ctx context.Context, t *testing.T, site, file, policy string) (ok bo
 	if err := chromedp.Do(ctx, steps...); err != nil {
 		t.Fatal(err)
 	}
-	seen, err := chromedp.Run(ctx, chromedp.Evaluate[[]string](`(r => [r.className, r.innerText])(document.getElementById('result'))`))
+	seen, err := chromedp.Run(ctx, chromedp.Evaluate[[]string](
+		`(r => (r.querySelector('details')?.setAttribute('open', ''), [r.className, r.innerText]))(document.getElementById('result'))`))
 	if err != nil {
 		t.Fatal(err)
 	}

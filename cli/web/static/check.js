@@ -1,8 +1,7 @@
 // The page on which a visitor drops a file.
 import { learn, policy, included, record, stateFile, statement, decode, hex, unhex, Wrong } from './verify.js';
+import { t, say, account, tonnes, day, outcome, tookNoEffect, directory, render } from './answer.js';
 
-const zh = document.documentElement.lang.startsWith('zh');
-const t = (chinese, english) => zh ? chinese : english;
 const place = document.getElementById('check'), result = document.getElementById('result'), drop = document.querySelector('.drop');
 const utf8 = new TextDecoder();
 
@@ -47,7 +46,6 @@ async function receipt(file, p) {
     rows.push([t('结果', 'Outcome'), r.reason ? t('不予接受，原因代码 ', 'REJECTED, reason ') + r.reason : t('已接受并登记', 'accepted')],
       [t('提交方', 'Party'), r.party], [t('参考号', 'Reference'), r.reference], [t('账本时间', 'Ledger time'), when(r.time)],
       [t('区块高度', 'Height'), r.height], [t('交易标识', 'Transaction id'), hex(r.id)], [t('操作', 'Operations'), shown(body.operations)]);
-    if (r.script_clock) rows.push([t('注意', 'Note'), t('脚本时钟：演示网络', 'SCRIPT CLOCK: a network for show')]);
   }
   if (part) rows.push([t('摘录对象', 'Extract for'), part.party], [t('摘录签署方', 'Extract signed by'), part.signers.join(', ')]);
   rows.push([t('联署方', 'Cosigned by'), at.checkpoint.cosigned.map(c => c.name).join(', ')]);
@@ -55,7 +53,9 @@ async function receipt(file, p) {
     rows.push([t('验证节点变更', 'Validator changes'), t('签署所用的密钥与策略所列不同，二者由验证节点变更链衔接。',
       'The signing keys differ from those in the policy. The validator chain links the two.')]);
   }
-  return { says: t('回执真实：该记录在日志中。', 'This receipt is true: the record stands in the log.'), rows, at, r, body, entry, signatures };
+  const proven = outcome(entry, body), says = t(say`回执真实：${proven}。`, say`This receipt is valid: ${proven}.`);
+  const notes = r?.script_clock ? [t('脚本时钟：该记录来自演示网络。', 'SCRIPT CLOCK: the record is from a practice network.')] : [];
+  return { says, proven, notes, noEffect: tookNoEffect(entry, body), rows, at, r, body, entry, signatures };
 }
 
 /** All numbers that a text on paper may have, for what a record says: as they are, with commas, in yuan, as days and times. */
@@ -106,7 +106,8 @@ export async function certificate(page, p) {
     }
   }
   if (page.includes('class="result"') && r && (r.reason !== 0) !== /Result: REJECTED/.test(doc.body.textContent)) throw new Wrong('证明所称结果与回执不符', 'the certificate says another outcome than its receipt');
-  found.says = t('证明所附回执真实。以下内容以回执为准；其余文字可用命令行或下方按钮逐字核对。', "The certificate's receipt is true. What counts is what the receipt says, below; the command line, or the button below, compares every other word.");
+  found.says = t(say`证明所附回执真实：${found.proven}。`, say`The certificate's receipt is valid: ${found.proven}.`);
+  found.notes.push(t('以回执内容为准；证明中的其余文字可用下方按钮逐字核对。', "What counts is the receipt. The button below compares the certificate's other words."));
   return { ...found, page };
 }
 
@@ -126,7 +127,7 @@ function wordByWord(page) {
 /**
  * What a verified CCER retirement certificate says.
  * @param {Record<string, any>} r the decoded SerialRange
- * @returns {{says: string, rows: Array<[string, unknown]>}}
+ * @returns {{says: import('./answer.js').Sentence, rows: Array<[string, unknown]>}}
  */
 function retirement(r) {
   const uses = ['', t('全国碳市场抵销', 'national offset'), t('地方碳市场抵销', 'local offset'), t('大型活动碳中和', 'event'),
@@ -134,11 +135,14 @@ function retirement(r) {
   const rows = [
     [t('序列号', 'Serial numbers'), `${r.batch}:${r.first}-${r.last}`], [t('数量（吨）', 'Tonnes'), (r.last - r.first + 1n).toLocaleString('en')],
     [t('受益人', 'Beneficiary'), r.beneficiary], [t('目的', 'Purpose'), r.purpose], [t('项目', 'Project'), r.project_name],
-    [t('注销人', 'Retired by'), r.owner], [t('日期', 'Day'), String(r.day).replace(/(\d{4})(\d\d)(\d\d)/, '$1-$2-$3')],
+    [t('注销人', 'Retired by'), r.owner], [t('日期', 'Day'), day(r.day)],
     [t('用途', 'Use'), uses[r.kind]], [t('转往', 'Transferred to'), r.country], [t('注销编号', 'Cancellation'), r.cancellation],
     ...r.issues.map(i => [t(`第${i.report}份报告`, `Report ${i.report}`), hex(i.report_sha256)]),
   ];
-  return { says: t('注销证明真实。', 'This retirement certificate is valid.'), rows: rows.filter(([, value]) => value) };
+  const amount = tonnes(r.last - r.first + 1n), who = account(r.owner);
+  const proven = r.owner ? t(say`${who}于${day(r.day)}注销了${amount}CCER`, say`${who} retired ${amount} of CCER on ${day(r.day)}`)
+    : t(`${amount}CCER已注销`, `${amount} of CCER were retired`);
+  return { says: t(say`注销证明真实：${proven}。`, say`This retirement certificate is valid: ${proven}.`), rows: rows.filter(([, value]) => value) };
 }
 
 /**
@@ -168,15 +172,28 @@ async function judge(text) {
     if (s.key[0] === 6 && s.value?.length >= 48) {
       const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记持仓', 'registry holding'), t('交易持仓', 'trading holding'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
       rows[1] = [t('持仓（吨）', 'Holding, t'), names.map((n, i) => `${n} ${v.getBigInt64(8 * i)}`).join(', ')];
+      const [holder, instrument] = utf8.decode(s.key.subarray(1)).split('\0');
+      return { rows, says: t(say`状态证明成立：它载明${account(holder)}在账本高度${s.root.height}的${instrument}持仓。`,
+        say`This state proof is valid: it shows the ${instrument} holding of ${account(holder)} at height ${s.root.height}.`) };
     }
-    return { says: t('状态证明成立。', 'This state proof is true.'), rows };
+    return { rows, says: t(say`状态证明成立：在账本高度${s.root.height}，该记录${s.value ? '存在' : '不存在'}。`,
+      say`This state proof is valid: the record ${s.value ? 'exists' : 'does NOT exist'} at height ${s.root.height}.`) };
   }
   if (begin.startsWith('{')) {
     const s = await statement(file, p);
-    return { says: t('对账单真实且完整。', 'This statement is true, and lacks nothing.'), rows: [[t('账户', 'Party'), s.party], [t('交易笔数', 'Transactions'), s.records.length], [t('此前', 'Before them'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
+    const until = s.to.root.day ? day(s.to.root.day) : t('账本高度', 'height ') + s.to.root.height;
+    const says = t(say`${account(s.party)}截至${until}的这份对账单真实且完整。`,
+      say`This statement of ${account(s.party)} up to ${until} is valid and complete.`);
+    return { says, rows: [[t('账户', 'Party'), s.party], [t('交易笔数', 'Transactions'), s.records.length], [t('此前', 'Before them'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
   }
   if (begin.startsWith('<')) return certificate(text, p);
   return receipt(file, p);
+}
+
+/** Reports whether the policy is for this site's log. On another network, the same ID may belong to another company. */
+function isOwnLog() {
+  const field = document.getElementById('policy'), key = text => text.match(/^[ \t]*log[ \t]+(\S+)/m)?.[1];
+  return key(field.value) === key(field.defaultValue);
 }
 
 async function check(file) {
@@ -186,8 +203,11 @@ async function check(file) {
   try {
     if (file.size > 64 << 20) throw new Wrong('文件太大', 'this file is too large');
     const found = await judge(textOf(new Uint8Array(await file.arrayBuffer())));
+    const answer = render(found.says, isOwnLog() ? await directory : new Map());
+    answer[0].classList.toggle('void', Boolean(found.noEffect));
     result.className = 'good';
-    result.replaceChildren(node('strong', found.says), facts(found.rows), ...found.page ? [wordByWord(found.page)] : []);
+    result.replaceChildren(...answer, ...(found.notes ?? []).map(note => Object.assign(node('p', note), { className: 'tools' })),
+      node('details', null, node('summary', t('详细信息', 'Details')), facts(found.rows)), ...found.page ? [wordByWord(found.page)] : []);
   } catch (e) {
     result.className = 'bad';
     result.replaceChildren(node('strong', t('核验未通过', 'This does not hold')), node('p', e instanceof Wrong ? t(e.zh, e.en) : String(e)));
