@@ -172,7 +172,6 @@ func (p *Play) register(owner, body string, number tx.ProjectNumber, report uint
 
 // addReport reports the issues of a project. It chooses the electricity from which the ledger computes their tonnes.
 func (p *Play) addReport(row projectRow, number tx.ProjectNumber, issues []issueRow) {
-	const soldMWh = 1200 // each January
 	grid := p.methods.Grid(kinds[row.Methodology].grid)
 	om, _ := formula.ParseNumber(grid.OperatingMargin)
 	bm, _ := formula.ParseNumber(grid.BuildMargin)
@@ -184,7 +183,7 @@ func (p *Play) addReport(row projectRow, number tx.ProjectNumber, issues []issue
 	for _, issue := range issues {
 		// Half a tonne more, so that rounding the MWh cannot lose one.
 		mwh := big.NewRat(2*int64(issue.Tonnes)+1, 1)
-		mwh.Add(mwh.Quo(mwh, new(big.Rat).Add(om, bm)), big.NewRat(soldMWh, 1))
+		mwh.Add(mwh.Quo(mwh, new(big.Rat).Add(om, bm)), big.NewRat(p.soldMWh, 1))
 		report.Years = append(report.Years, tx.MonitoredYear{Year: issue.Year, Values: []tx.MonitoredValue{
 			{Name: "exported_mwh", Value: mwh.FloatString(1)}, {Name: "imported_mwh", Value: "0"},
 		}})
@@ -192,7 +191,7 @@ func (p *Play) addReport(row projectRow, number tx.ProjectNumber, issues []issue
 		for month := 1; month <= 12; month++ {
 			m := &tx.ReportCertificates{Project: number, Month: fmt.Sprintf("%d-%02d", issue.Year, month), FrozenMwh: 60_000, CancelledMwh: 60_000}
 			if m.Message = number.String() + "-" + m.Month; month == 1 {
-				m.SoldMwh = soldMWh
+				m.SoldMwh = p.soldMWh
 			}
 			messages = append(messages, m)
 		}
@@ -310,6 +309,6 @@ func Projects(count int) *Play {
 func newPlay(region string) *Play {
 	return &Play{
 		region: region, methods: methodfile.Bundled(), keys: map[string][]tx.PrivateKey{}, events: map[tx.Day][]event{}, files: samplefile.Set{},
-		creditedFrom: 2022,
+		creditedFrom: 2022, soldMWh: 1200,
 	}
 }

@@ -30,6 +30,8 @@ type Play struct {
 	signed       int
 	// creditedFrom is the first year of the crediting periods.
 	creditedFrom tx.Year
+	// soldMWh of a project's electricity are sold as green certificates each January.
+	soldMWh int64
 	// tradingDays have orders, and deposits are the bank's daily sums. Both are nil for a play without trades.
 	tradingDays map[tx.Day]bool
 	deposits    map[tx.Day]tx.Fen

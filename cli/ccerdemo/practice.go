@@ -45,7 +45,7 @@ func NewPractice(sample *Play, region string, keys func(string) ([]tx.PrivateKey
 		p.keys, p.signed = maps.Clone(sample.keys), sample.signed
 	}
 	year := today.Year() - 1
-	p.creditedFrom = year
+	p.creditedFrom, p.soldMWh = year, 0 // the ledger does not subtract certificates in every year
 	published, registered, issued := stageDays[1], stageDays[2], stageDays[3]
 	row := projectRow{Owner: PracticeOwner, Methodology: "CCER-01-002", Comments: published, Applied: registered, Registered: registered}
 	p.addProject(row, next)

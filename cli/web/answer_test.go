@@ -97,7 +97,7 @@ func TestChartCoversTwelveMonths(t *testing.T) {
 	s.Does("timekeeper", "clock", "set", "2025-01-01T08:00:00+08:00")
 	s.Does("exchange", "day", "open", "2025-01-01")
 	s.Does("exchange", "day", "close", "2025-01-01")
-	const drawn = "<title>2024-01-02  80.00</title>"
+	const drawn = "<title>2024-01-02  79.71</title>"
 	if _, page := get(t, site(t, s)+"/en/"); !strings.Contains(page, "2025 totals") || !strings.Contains(page, drawn) {
 		t.Errorf("the chart of January lacks the year before:\n%s", page)
 	}

@@ -3,12 +3,15 @@
 package binary
 
 import (
+	"cmp"
 	"html"
 	"io"
+	"mime"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -19,6 +22,8 @@ type deskVisitor struct {
 	client *http.Client
 	at     *url.URL
 	page   string
+	// downloads are the saved files by name.
+	downloads map[string]string
 }
 
 func (v *deskVisitor) load(method, address, boundary, body string) {
@@ -41,6 +46,10 @@ func (v *deskVisitor) load(method, address, boundary, body string) {
 	}
 	defer out.Body.Close()
 	page, err := io.ReadAll(out.Body)
+	if _, saved, _ := mime.ParseMediaType(out.Header.Get("Content-Disposition")); err == nil && saved != nil && v.downloads != nil {
+		v.downloads[saved["filename"]] = string(page)
+		return
+	}
 	if v.at, v.page = out.Request.URL, strings.ReplaceAll(string(page), "\u00a0", " "); err != nil ||
 		out.StatusCode != http.StatusOK {
 		v.t.Fatalf("%s: status %d, %v\n%s", to, out.StatusCode, err, v.content())
@@ -68,23 +77,64 @@ func (v *deskVisitor) follow(text string) {
 	v.load(http.MethodGet, v.find(`href="([^"]+)">` + text)[1], "", "")
 }
 
-// press submits the page's form as it is filled in, with every row selected, by its first button.
-func (v *deskVisitor) press(button string) {
-	v.t.Helper()
-	form := v.find(`(?s)<form [^>]*?(?: action="([^"]*)")?>(.*?)<button(?: name="do" value="(\w+)")?>` + button)
-	body := ""
-	for _, input := range regexp.MustCompile(`<input type="(\w+)"[^>]*? name="([^"]+)"[^>]*? value="([^"]*)"( checked)?`).FindAllStringSubmatch(form[2],
-		-1) {
-		if input[1] != "radio" || input[4] != "" {
-			body += "--x\r\nContent-Disposition: form-data; name=\"" + input[2] + "\"\r\n\r\n" + html.UnescapeString(input[3]) + "\r\n"
+var (
+	formControl  = regexp.MustCompile(`(?s)<input [^>]*>|<select .*?</select>|<textarea .*?</textarea>`)
+	chosenOption = regexp.MustCompile(`<option [^>]* selected`)
+)
+
+// attribute returns the first value of an attribute in some markup.
+func attribute(markup, name string) string {
+	_, rest, _ := strings.Cut(markup, " "+name+`="`)
+	value, _, _ := strings.Cut(rest, `"`)
+	return html.UnescapeString(value)
+}
+
+// filledIn returns the values of a form, with every row selected.
+func filledIn(form string) url.Values {
+	values := url.Values{}
+	for _, c := range formControl.FindAllString(form, -1) {
+		switch name, kind := attribute(c, "name"), attribute(c, "type"); {
+		case kind == "file", (kind == "radio" || kind == "checkbox") && name != "pick" && !strings.Contains(c, " checked"):
+		case strings.HasPrefix(c, "<textarea"):
+			values.Add(name, html.UnescapeString(c[strings.Index(c, ">")+1:strings.LastIndex(c, "<")]))
+		default:
+			values.Add(name, attribute(cmp.Or(chosenOption.FindString(c), c), "value"))
 		}
 	}
-	body += "--x\r\nContent-Disposition: form-data; name=\"do\"\r\n\r\n" + form[3] + "\r\n"
-	v.load(http.MethodPost, form[1], "x", body+"--x--\r\n")
+	return values
+}
+
+// press submits a form by the button whose text starts so. pairs are fields and what is typed into them. A value
+// that starts with @ names a downloaded file.
+func (v *deskVisitor) press(button string, pairs ...string) {
+	v.t.Helper()
+	pressed := v.find(`<button[^>]*>` + button)[0]
+	before, after, _ := strings.Cut(v.page, pressed)
+	after, _, _ = strings.Cut(after, "</form>")
+	form := before[strings.LastIndex(before, "<form "):] + after
+	values, body := filledIn(form), ""
+	values.Set("do", attribute(pressed, "value"))
+	part := func(name, more, value string) {
+		body += "--x\r\nContent-Disposition: form-data; name=\"" + name + `"` + more + "\r\n\r\n" + value + "\r\n"
+	}
+	for pair := range slices.Chunk(pairs, 2) {
+		v.find(` name="` + regexp.QuoteMeta(pair[0]) + `"`)
+		if file, ok := strings.CutPrefix(pair[1], "@"); ok {
+			part(pair[0], `; filename="`+file+`"`, v.downloads[file])
+		} else {
+			values.Set(pair[0], pair[1])
+		}
+	}
+	for name, all := range values {
+		for _, value := range all {
+			part(name, "", value)
+		}
+	}
+	v.load(http.MethodPost, attribute(form, "action"), "x", body+"--x--\r\n")
 }
 
 // TestDemoDesks: from the demo's link alone, a visitor buys, surrenders, approves as the province, and gets the
-// certificate. Every other desk opens too.
+// certificate. Every other role finishes its task too.
 func TestDemoDesks(t *testing.T) {
 	t.Parallel()
 	k := awaitKeptDemo(t)
@@ -93,10 +143,10 @@ func TestDemoDesks(t *testing.T) {
 	if err != nil || jarErr != nil {
 		t.Fatal(err, jarErr)
 	}
-	v := &deskVisitor{t: t, client: &http.Client{Jar: jar}, at: lobby}
+	v := &deskVisitor{t: t, client: &http.Client{Jar: jar}, at: lobby, downloads: map[string]string{}}
 	sit := func(role string) {
 		v.load(http.MethodGet, lobby.String(), "", "")
-		v.load(http.MethodGet, v.find(role + `</th><td[^>]*><a href="([^"]+)"`)[1], "", "")
+		v.follow(role)
 	}
 
 	sit("A company that is short")
@@ -123,7 +173,8 @@ func TestDemoDesks(t *testing.T) {
 	v.page = strings.Replace(v.page, `value="approve"`, `value="approve" checked`, 1)
 	v.press("Continue")
 	v.press("Sign and send for approval")
-	sit("A province: a colleague")
+	sit("A province")
+	v.follow("Switch to: A province, person 2")
 	v.follow("Approve a colleague")
 	v.press("Review and approve")
 	v.press("Sign and ")
@@ -133,13 +184,20 @@ func TestDemoDesks(t *testing.T) {
 	if v.find("85,000 t of 85,000 t"); strings.Contains(v.page, "could not be verified") {
 		t.Errorf("the certificate's proof fails:\n%s", v.page)
 	}
+	public.load(http.MethodGet, v.find(`(?s)href="(http[^"]+/en/companies/practice-short)".*class="qr"`)[1], "", "")
+	public.find(`(?s)East Lake Power.*85,000`)
+	public.follow("Desks")
+	public.find("Choose a desk")
 	v.follow("Trade")
 	v.find(`(?s)>Open <small>.*For sale`)
+
+	finishDemoTasks(t, v.client, lobby)
 
 	v.load(http.MethodGet, lobby.String(), "", "")
 	for _, desk := range regexp.MustCompile(`href="(/desks/[^/"]+/\d[^"]*)"`).FindAllStringSubmatch(v.page, -1) {
 		v.at = lobby
 		v.load(http.MethodGet, desk[1], "", "")
+		v.find("Your demo task: ")
 		_, menu, _ := strings.Cut(v.page, `class="menu"`)
 		menu, _, _ = strings.Cut(menu, "</nav>")
 		for _, link := range regexp.MustCompile(`href="([^"]+)"`).FindAllStringSubmatch(menu, -1) {
