@@ -42,9 +42,9 @@ func submitRecoveryPlan(v *visit) {
 func (v *visit) recoveryPlanPage(d *draft.Draft) *page.Page {
 	defer v.tolerate()()
 	v.err = context.Canceled
-	p := &page.Page{Title: v.recoveryPlanLink().Text, Lead: signed.Meaning(v.Language, &d.Operations()[0])}
+	p := &page.Page{Caption: v.T("核对并签名", "Check and sign"), Title: v.heading(d), Lead: signed.Meaning(v.Language, &d.Operations()[0])}
 	if d.State != draft.Unsigned {
-		p.Title, p.Lead = v.T("请转交下一位签署人", "Pass the file on"),
+		p.Caption, p.Title, p.Lead = p.Title, v.T("请转交下一位签署人", "Pass the file on"),
 			v.T("您已签名。请将文件交给下一位签署人；三方均签齐后，交回节点运营方执行。",
 				"You have signed. Give the file to the next signer or, once all three institutions have signed, to the operator.")
 		p.Add(page.Buttons{{Text: v.T("下载会签文件", "Download the file"), Href: v.link("check/" + d.ID + "/file"), Primary: true}})
