@@ -15,6 +15,7 @@ func biddingScreens() []*screen {
 		{path: "bidding", roles: biddingRoles, show: showBidding},
 		{path: "bidding/auctions", menu: text("拍卖与竞价", "Auctions"), roles: biddingRoles, show: showAuctions},
 		{path: "bidding/session/{session}", roles: biddingRoles, show: showBiddingSession, submit: submitBiddingTicket},
+		{path: "bidding/session/{session}/total", roles: traders, show: showBiddingTotal},
 	}
 	for _, a := range biddingActions {
 		all = append(all, a.screen())

@@ -132,7 +132,7 @@ func (o *achievement) bidding(message any) {
 	o.links = slices.Insert(o.links, 0, page.Link{Text: v.T("查看场次%v", "Go to session %v", name), Href: v.biddingLink(name)})
 	if record := o.session(name); record.Session != "" {
 		var next string
-		if v.attempt(func() { next = v.biddingNext(v.newBiddingSale(record), v.newBiddingRules()) }) {
+		if v.attempt(func() { next = v.biddingNext(v.newBiddingSale(record), v.biddingRulesOn(record.Day)) }) {
 			o.steps = appendNew(o.steps, next)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
@@ -36,41 +35,6 @@ func (c *biddingRules) mayBid(s *biddingSale, bids []tx.OrderRecord) tx.Tonnes {
 		}
 	}
 	return left
-}
-
-func (v *visit) biddingTicket(p *page.Page, s *biddingSale, c *biddingRules) *page.Form {
-	f := &page.Form{Title: v.T("出价", "Your bid"), Action: v.biddingLink(s.Session), Buttons: v.continueButton(), Fields: []page.Field{
-		form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity")),
-		form.Field[tx.Fen](v.Language, "price", v.T("出价（每吨）", "Price per tonne")),
-	}}
-	f.Below = []page.Block{page.Paragraph(v.Show(biddingSealed))}
-	return f
-}
-
-func submitBiddingTicket(v *visit) {
-	s := v.biddingSession(v.r.PathValue("session"))
-	if s == nil || !v.biddingBuys(s) {
-		v.notFound()
-		return
-	}
-	c := v.newBiddingRules()
-	bid := &tx.Bid{Session: s.Session, Tonnes: form.Get[tx.Tonnes](v.in, "tonnes"), Price: form.Get[tx.Fen](v.in, "price")}
-	if !s.in(biddingOpen) || s.outside() {
-		v.in.Fail("", "现在不能在此出价。%v", "You cannot bid here now. %v", v.biddingNext(s, c))
-		return
-	}
-	if bid.Price < s.Floor {
-		v.in.Fail("price", "每吨出价不得低于%v。", "Bid at least %v a tonne.", s.Floor)
-	} else if bid.Price > s.Ceiling {
-		v.in.Fail("price", "每吨出价不得高于%v。", "Bid at most %v a tonne.", s.Ceiling)
-	}
-	if bid.Tonnes <= 0 {
-		v.in.Fail("tonnes", "数量须大于零。", "Enter more than zero.")
-	} else if left := c.mayBid(s, v.biddingOwnBids(s)); s.Auction && bid.Tonnes > left {
-		v.in.Fail("tonnes", "本单位尚可出价%v。请减少数量，或先撤回已有出价。",
-			"You may still bid for %v. Enter less, or first withdraw a bid.", left)
-	}
-	v.propose(bid)
 }
 
 func (v *visit) biddingBidsTable(s *biddingSale, bids []tx.OrderRecord) *page.Table {

@@ -37,10 +37,14 @@ func (a *biddingAction) show(v *visit) *page.Page {
 			a.addChoice(v, p, f)
 			return p
 		}
+		if a.operation == "Bid" && !v.in.Values.Has("Price") && !v.in.Failed() && len(v.self.Keys) > 0 { // the ticket needs the right to view
+			v.redirect(v.biddingLink(s.Session))
+			return nil
+		}
 		p.Caption, f.Back.Href = v.biddingName(s), v.biddingLink(s.Session)
 		p.Add(v.biddingFigures(s))
 	}
-	c := v.newBiddingRules()
+	c := v.biddingRulesOn(s.Day)
 	if a.applies != nil && !a.applies(s) {
 		p.Add(&page.Message{Tone: page.Waiting, Title: v.T("该场次目前不能办理此业务。", "The session does not allow this now."),
 			Lines: []string{v.biddingNext(s, c)}})
@@ -89,7 +93,9 @@ func (a *biddingAction) advise(v *visit, f *page.Field, s *biddingSale, c *biddi
 	case "Reserve":
 		f.Hint = v.T("每吨的最低出价。", "The lowest price per tonne that may be bid.")
 	case "Day":
-		f.Hint = a.dayHint(v, s, c)
+		if f.Hint = a.dayHint(v, s, c); !a.amends() {
+			f.Label = v.T("竞价日", "Trading day")
+		}
 	case "From", "Until":
 		f.Hint = v.T("北京时间，须在%v之内。", "Beijing time, within %v.", c.parameters["hours.bidding"])
 	case "Reason":
@@ -164,6 +170,12 @@ func (v *visit) biddingCheckAnnouncement(o *tx.AnnounceAuction) {
 	if v.biddingSession(o.Session) != nil {
 		v.in.Fail("Session", "该编号已被使用。如非重复公告，请另选编号。", "This number is taken. For another auction, choose a new one.")
 	}
+	if least := parameterNumber[tx.Tonnes](v.parameters()["order.bidding.least"]); o.Tonnes < least {
+		v.in.Fail("Tonnes", "请至少填写%v。", "Enter at least %v.", least)
+	}
+	if first := v.biddingRulesOn(o.Day).firstSlot(v.head.Day); o.Day < first {
+		v.in.Fail("Day", "公告期不足，请填写%v或之后的交易日。", "The notice is too short. Enter %v or a later trading day.", first)
+	}
 	v.biddingCheckSlot(o.Day, o.From, o.Until)
 }
 
@@ -174,6 +186,17 @@ func (v *visit) biddingCheckSlot(day tx.Day, from, until tx.Minute) {
 	if until <= from {
 		v.in.Fail("Until", "结束时间须晚于开始时间。", "The end must be after the start.")
 	}
+	if day == v.head.Day { // its hours may be extended
+		return
+	}
+	hours := v.biddingRulesOn(day).parameters["hours.bidding"]
+	periods, _ := rule.ParseHours(hours) // the ledger has checked the value
+	for _, p := range periods {
+		if p.From <= int(from) && int(until) <= p.To {
+			return
+		}
+	}
+	v.in.Fail("From", "整个时段须在同一节交易时间内：%v。", "The whole slot must lie within one of these periods: %v.", hours)
 }
 
 // biddingChange clears a value of an amendment that equals the present one, and otherwise replaces that.

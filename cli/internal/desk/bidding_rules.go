@@ -8,7 +8,7 @@ import (
 	"carbonledger/tx"
 )
 
-// biddingRules computes periods and limits from today's parameters. The ledger decides with those of the session's day.
+// biddingRules computes periods and limits from the parameters of one day.
 type biddingRules struct {
 	v          *visit
 	parameters map[string]string
@@ -21,8 +21,13 @@ const (
 	biddingLongestWait = 250
 )
 
-func (v *visit) newBiddingRules() *biddingRules {
-	return &biddingRules{v, v.parameters(), map[tx.Year]*api.GetCalendarResponse{}}
+// biddingRulesOn has today's parameters, with the changes that are planned up to a later day.
+func (v *visit) biddingRulesOn(day tx.Day) *biddingRules {
+	then := *v
+	then.head.Day = max(day, v.head.Day)
+	parameters := then.parameters()
+	v.fail(then.err)
+	return &biddingRules{v, parameters, map[tx.Year]*api.GetCalendarResponse{}}
 }
 
 func (c *biddingRules) days(parameter string) int {

@@ -18,15 +18,19 @@ func showBiddingSession(v *visit) *page.Page {
 	if s == nil {
 		return v.notFound()
 	}
-	p, c, bids := &page.Page{Title: v.biddingName(s)}, v.newBiddingRules(), v.biddingOwnBids(s)
+	p, c, bids := &page.Page{Title: v.biddingName(s)}, v.biddingRulesOn(s.Day), v.biddingOwnBids(s)
+	p.Styles, p.Scripts = []string{"market.css", "bidding.css"}, []string{"market.js"}
 	if s.in(biddingApplied, biddingComing, biddingOpen, biddingCounting) {
 		p.Refresh = page.OnNewBlock
 	}
 	state := append([]page.Block{v.biddingFigures(s)}, v.biddingSteps(s, c)...)
-	p.Add(v.marketTabs(biddingTab(s.Auction)), &page.Live{ID: "state", Blocks: append(state, v.biddingResult(s, bids)...)})
+	if s.Concluded {
+		state = append(state, &page.Live{ID: "ended", Blocks: v.biddingResult(s, bids)})
+	}
+	p.Add(v.marketTabs(biddingTab(s.Auction)), &page.Live{ID: "state", Blocks: state})
 	terms := &page.Live{ID: "conditions", Blocks: []page.Block{page.Heading(v.T("竞价条件", "Terms")), v.biddingTerms(s, c, bids)}}
-	if v.biddingBuys(s) && !s.outside() && (s.in(biddingComing, biddingOpen) || v.in.Failed()) {
-		p.Add(&page.Columns{Left: []page.Block{v.biddingTicket(p, s, c)}, Right: []page.Block{terms}})
+	if v.biddingBuys(s) && !s.outside() && s.in(biddingComing, biddingOpen) {
+		p.Add(&page.Columns{Left: []page.Block{v.biddingTicket(s, c)}, Right: []page.Block{terms}})
 	} else {
 		p.Add(terms)
 	}
@@ -75,11 +79,11 @@ func (v *visit) biddingTerms(s *biddingSale, c *biddingRules, bids []tx.OrderRec
 		return facts
 	}
 	if s.Auction {
-		add("每家出价上限", "Limit per bidder", c.mayBid(s, nil))
+		add("每家申报量上限", "Limit per bidder", c.mayBid(s, nil))
 	}
 	if v.biddingBuys(s) {
 		if s.Auction && len(bids) > 0 {
-			add("尚可出价", "You may still bid for", c.mayBid(s, bids))
+			add("本单位尚可申报", "You may still bid for", c.mayBid(s, bids))
 		}
 		add("可用资金", "Money to spend", spendable(v.ownMoney()))
 	}
@@ -145,13 +149,17 @@ func (v *visit) biddingSteps(s *biddingSale, c *biddingRules) []page.Block {
 	next := &page.Message{Lines: []string{v.biddingNext(s, c)}}
 	buttons := v.biddingButtons(v.ownBiddingActions(), s)
 	if s.Seller == v.self.Id && s.awaitsUnits() {
-		if t, short := v.biddingFunding(v.biddingOwnSales(v.biddingSchedule()), c)[s.Session]; short {
+		if t, short := v.biddingFunding(v.biddingOwnSales(v.biddingSchedule()))[s.Session]; short {
 			next.Tone, next.Lines, buttons = page.Waiting, append(next.Lines, t.Detail), append(buttons, t.Link)
 		}
 	}
-	if v.is(traders...) && s.outside() && s.in(biddingOpen) {
-		buttons = append(buttons, page.Link{Text: v.T("签署申报文件", "Sign an order file"), Primary: true,
-			Href: v.link("market/file", "kind", int(tx.Bidding), "session", s.Session, "instrument", s.Instrument)})
+	if v.is(traders...) && s.outside() && s.in(biddingOpen) && s.SellReference == "" { // only its seller sees that order
+		order := []any{"side", int(tx.Buy)}
+		if s.Seller == v.self.Id {
+			order = []any{"side", int(tx.Sell), "tonnes", int64(s.Tonnes), "price", s.Floor}
+		}
+		buttons = append(buttons, page.Link{Text: v.Show(orderFileTitle), Primary: true,
+			Href: v.link("market/file", append(order, "kind", int(tx.Bidding), "session", s.Session, "instrument", s.Instrument)...)})
 	}
 	v.attempt(func() {
 		for _, r := range v.requests(briefly).all {

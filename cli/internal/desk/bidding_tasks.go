@@ -9,7 +9,7 @@ import (
 
 // addBiddingApplications lists the applications that the exchange can schedule or announce today.
 func (v *visit) addBiddingApplications(a *agenda) {
-	c, scheduled, early := v.newBiddingRules(), v.biddingByLedger(), 0
+	c, scheduled, early := v.biddingRulesOn(v.head.Day), v.biddingByLedger(), 0
 	waiting := slices.DeleteFunc(v.biddingApplications(), func(s *biddingSale) bool {
 		return a.biddingBegun(s, "ScheduleBidding", "AnnounceBidding", "CancelBidding")
 	})
@@ -37,7 +37,7 @@ const biddingComingShown = 3
 
 // addBiddingSessions lists the sessions and auctions that the role can bid in, or must attend to.
 func (v *visit) addBiddingSessions(a *agenda) {
-	all, c := v.biddingSchedule(), v.newBiddingRules()
+	all, c := v.biddingSchedule(), v.biddingRulesOn(v.head.Day)
 	if v.head.OpenDay != 0 && !v.is(tx.Ministry) {
 		outside, complete := v.biddingOutside()
 		if all = append(all, outside...); !complete && v.is(tx.Exchange) {
@@ -45,7 +45,7 @@ func (v *visit) addBiddingSessions(a *agenda) {
 		}
 	}
 	own, coming := v.biddingOwnSales(all), 0
-	funding := v.biddingFunding(own, c)
+	funding := v.biddingFunding(own)
 	if v.is(traders...) {
 		all = append(all, v.biddingApplications()...)
 	}
@@ -92,7 +92,7 @@ func (v *visit) biddingOwnSales(all []*biddingSale) (own []*biddingSale) {
 func (s *biddingSale) awaitsUnits() bool { return !s.Auction && s.State == tx.SessionScheduled }
 
 // biddingFunding returns, by session, the moves to the trading holding without which the ledger withdraws own sessions.
-func (v *visit) biddingFunding(own []*biddingSale, c *biddingRules) map[string]page.Task {
+func (v *visit) biddingFunding(own []*biddingSale) map[string]page.Task {
 	if !slices.ContainsFunc(own, (*biddingSale).awaitsUnits) {
 		return nil
 	}
@@ -107,7 +107,7 @@ func (v *visit) biddingFunding(own []*biddingSale, c *biddingRules) map[string]p
 			tasks[s.Session] = v.task(v.T("为单向竞价%v备足配额", "Provide the allowances for session %v", s.Session),
 				v.action("MoveHolding", "Instrument", s.Instrument, "Tonnes", int64(short), "To", int(tx.TradingAvailable)),
 				v.T("交易持仓尚缺%[2]v %[1]v，登记持仓可用%[3]v。", "Your trading holding lacks %v of %v. Your registry holding has %v available.",
-					short, s.Instrument, h.RegistryAvailable), c.lastFunding(s.Day))
+					short, s.Instrument, h.RegistryAvailable), v.biddingRulesOn(s.Day).lastFunding(s.Day))
 		}
 	}
 	return tasks

@@ -1,0 +1,95 @@
+package desk
+
+import (
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
+)
+
+// biddingClockLag is how far the time of an idle ledger can be behind.
+const biddingClockLag tx.Instant = 60_000
+
+func (v *visit) biddingTicket(s *biddingSale, c *biddingRules) *page.Form {
+	f := &page.Form{Title: v.T("出价", "Your bid"), Action: v.biddingLink(s.Session), Buttons: v.continueButton(),
+		Below: []page.Block{v.biddingTotal(s, c)}, Fields: []page.Field{
+			form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity")),
+			form.Field[tx.Fen](v.Language, "price", v.T("出价（每吨）", "Price per tonne")),
+		}}
+	if f.Fields[1].Hint = v.Show(biddingSealed); s.Day > v.head.Day {
+		f.Title, f.Search = v.T("试算所需资金", "Work out the money you need"), true
+		f.Buttons = []page.Button{{Label: v.T("试算", "Calculate"), Secondary: true}}
+	}
+	return f
+}
+
+// biddingTotal prices what is typed.
+func (v *visit) biddingTotal(s *biddingSale, c *biddingRules) *page.OrderTotal {
+	total := &page.OrderTotal{Source: v.biddingLink(s.Session) + "/total"}
+	bid := tx.Pick{Price: typedSoFar[tx.Fen](v, "price"), Tonnes: typedSoFar[tx.Tonnes](v, "tonnes")}
+	if bid.Price <= 0 || bid.Tonnes <= 0 {
+		total.Prompt = v.T("填写数量和出价后，这里显示须锁定的资金。", "Enter a quantity and a price to see the money that the bid locks.")
+		return total
+	}
+	rate := marketListing{}.feeRate(c.parameters, tx.Buy)
+	if s.Auction {
+		rate.Numerator = 0
+	}
+	locked := v.addOrderSum(total, tx.Buy, rate, bid)
+	if total.Sum.Label = v.T("最多支付", "You pay at most"); v.in.Failed() { // the fields have their errors
+		return total
+	}
+	if money := spendable(v.ownMoney()); locked > money {
+		total.Warn(v.T("可用资金还差%v。", "You are %v short.", locked-money))
+	}
+	total.Warn(v.biddingSizeProblem(s, c, bid.Tonnes))
+	total.Warn(v.biddingPriceProblem(s, bid.Price))
+	return total
+}
+
+func (v *visit) biddingPriceProblem(s *biddingSale, price tx.Fen) string {
+	if price < s.Floor {
+		return v.T("每吨出价不得低于%v。", "Bid at least %v a tonne.", s.Floor)
+	} else if s.Ceiling > 0 && price > s.Ceiling {
+		return v.T("每吨出价不得高于%v。", "Bid at most %v a tonne.", s.Ceiling)
+	}
+	return ""
+}
+
+func (v *visit) biddingSizeProblem(s *biddingSale, c *biddingRules, tonnes tx.Tonnes) string {
+	switch {
+	case tonnes <= 0:
+		return v.T("数量至少为1吨。", "Enter at least 1 tonne.")
+	case s.Auction:
+		if left := c.mayBid(s, v.biddingOwnBids(s)); tonnes > left {
+			return v.T("本单位尚可申报%v。请减少数量，或先撤回已有出价。", "You may still bid for %v. Enter less, or first withdraw a bid.", left)
+		}
+	case tonnes > s.Tonnes:
+		return v.T("本场仅出售%v，请减少数量。", "Only %v are on offer. Enter less.", s.Tonnes)
+	}
+	return ""
+}
+
+func showBiddingTotal(v *visit) *page.Page {
+	s := v.biddingSession(v.r.PathValue("session"))
+	if s == nil {
+		return v.notFound()
+	}
+	return v.totalPage(v.biddingTotal(s, v.biddingRulesOn(s.Day)))
+}
+
+func submitBiddingTicket(v *visit) {
+	s := v.biddingSession(v.r.PathValue("session"))
+	if s == nil || !v.biddingBuys(s) {
+		v.notFound()
+		return
+	}
+	c := v.biddingRulesOn(s.Day)
+	if s.State != tx.SessionOpen || v.head.Time+biddingClockLag < s.Day.At(s.From) {
+		v.in.Fail("", "现在不能在此出价。%v", "You cannot bid here now. %v", v.biddingNext(s, c))
+		return
+	}
+	bid := &tx.Bid{Session: s.Session, Tonnes: form.Get[tx.Tonnes](v.in, "tonnes"), Price: form.Get[tx.Fen](v.in, "price")}
+	v.failOrderField("tonnes", v.biddingSizeProblem(s, c, bid.Tonnes))
+	v.failOrderField("price", v.biddingPriceProblem(s, bid.Price))
+	v.propose(bid)
+}
