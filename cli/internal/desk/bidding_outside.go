@@ -51,7 +51,7 @@ func (v *visit) biddingOutside() (all []*biddingSale, complete bool) {
 	if v.biddingByLedger() || v.err != nil {
 		return nil, true
 	}
-	names, err := new(biddingAnnouncements).update(v)
+	names, err := v.desk.announced.update(v)
 	for _, name := range names {
 		if s := v.biddingSession(name); s != nil {
 			all = append(all, s)
