@@ -8,12 +8,17 @@ import (
 	"carbonledger/tx"
 )
 
-var biddingRoles = with(traders, tx.Exchange, tx.Ministry, tx.Registry, tx.Auditor)
+var (
+	// biddingOverseers have no trading page.
+	biddingOverseers = []tx.Role{tx.Ministry, tx.Registry, tx.Auditor}
+	biddingRoles     = with(with(traders, tx.Exchange), biddingOverseers...)
+)
 
 func biddingScreens() []*screen {
 	all := []*screen{
 		{path: "bidding", roles: biddingRoles, show: showBidding},
-		{path: "bidding/auctions", menu: text("拍卖与竞价", "Auctions"), roles: biddingRoles, show: showAuctions},
+		{path: "bidding/auctions", menu: text("拍卖与竞价", "Auctions"), roles: biddingRoles, show: showAuctions,
+			menuRoles: biddingOverseers},
 		{path: "bidding/session/{session}", roles: biddingRoles, show: showBiddingSession, submit: submitBiddingTicket},
 		{path: "bidding/session/{session}/total", roles: traders, show: showBiddingTotal},
 	}
