@@ -7,7 +7,6 @@ import (
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/term"
-	"carbonledger/internal/fileref"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
@@ -50,7 +49,7 @@ func (v *visit) ccerAction(f *tx.ProjectFile) page.Link {
 	switch owner := f.Owner == v.self.Id; {
 	case owner && f.Stale != "":
 		return link("撤回无法登记的文件", "Withdraw a stale file", "WithdrawFile")
-	case owner && f.Unanswered > 0 && f.Closed == 0:
+	case owner && f.Unanswered > 0 && f.Turn != tx.NobodysTurn:
 		return link("答复公示意见", "Answer a comment", "AnswerComment", "Comment", v.firstUnanswered(f))
 	case owner && f.Turn == tx.OwnersTurn:
 		return link("申请登记", "Apply for registration", "ApplyFile")
@@ -59,11 +58,7 @@ func (v *visit) ccerAction(f *tx.ProjectFile) page.Link {
 	case v.is(tx.CCERRegistry) && f.Turn == tx.RegistrysTurn:
 		review := 1 + int(f.State-tx.FileApplied)
 		if review == 3 && f.Report != 0 {
-			var tonnes tx.Tonnes
-			for _, y := range v.ccerYears(f) {
-				tonnes += y.Tonnes
-			}
-			return link("终审并签发", "Review and issue", "ReviewFile", "Review", review, "Tonnes", int64(tonnes))
+			return link("终审并签发", "Review and issue", "ReviewFile", "Review", review)
 		}
 		return link("审核", "Review", "ReviewFile", "Review", review)
 	}
@@ -88,6 +83,10 @@ func (v *visit) ccerYears(f *tx.ProjectFile) []tx.ComputedYear {
 	if f.Report == 0 || f.Turn == tx.NobodysTurn {
 		return nil
 	}
+	return v.ccerComputation(f)
+}
+
+func (v *visit) ccerComputation(f *tx.ProjectFile) []tx.ComputedYear {
 	return list(v, func(string) ([]tx.ComputedYear, api.Page, error) {
 		out, err := v.ccerData().GetProjectFile(v.ctx, &ccerdata.GetProjectFileRequest{Project: f.Project, Report: f.Report})
 		return out.GetYears(), api.Page{Complete: true}, err
@@ -105,8 +104,12 @@ func (v *visit) addCCERFindings(p *page.Page, files []tx.ProjectFile) {
 	findings, found := v.table(title, text("文件|年度|事项", "File|Year|Matter")), false
 	for _, f := range open {
 		for _, y := range v.ccerYears(&f) {
-			for _, obstacle := range ccerview.Obstacles(&y) {
-				findings.Row(page.Cell{Text: v.ccerFileName(&f), Note: f.Name()}, y.Year, v.words(obstacle))
+			var terms *tx.PublishMethodology
+			if y.Impossible != "" {
+				terms = v.ccerCaseOf(f.Project).terms
+			}
+			for _, obstacle := range v.ccerObstacles(terms, &y) {
+				findings.Row(v.ccerFileCell(&f), y.Year, obstacle)
 				found = true
 			}
 		}
@@ -117,70 +120,41 @@ func (v *visit) addCCERFindings(p *page.Page, files []tx.ProjectFile) {
 }
 
 func (v *visit) firstUnanswered(f *tx.ProjectFile) uint32 {
-	for _, c := range list(v, func(cursor string) ([]tx.FileComment, api.Page, error) {
-		out, err := v.ccerData().ListFileComments(v.ctx,
-			&ccerdata.ListFileCommentsRequest{Project: f.Project, Report: f.Report, Cursor: cursor})
-		return out.GetComments(), out.GetPage(), err
-	}) {
-		if c.Answered == 0 {
-			return c.Number
-		}
-	}
-	return 0
+	return find(v.ccerComments(f), func(c tx.FileComment) bool { return c.Answered == 0 }).Number
 }
 
+// addCCERFiles adds the tasks of the voluntary market.
 func (v *visit) addCCERFiles(a *agenda) {
+	if v.is(tx.CertificateCentre) {
+		a.todo = append(a.todo, v.ccerMonthTasks()...)
+	}
+	if !v.is(ccerRoles...) {
+		return
+	}
+	if s := v.ccerStanding(v.self.Id); s.Owed > 0 {
+		a.todo = append(a.todo, v.task(v.T("等量注销CCER %v", "Retire %v of CCER as compensation", s.Owed), v.action("RetireCCER"),
+			v.T("补偿完毕前不能申请登记或卖出CCER。", "Until then you can neither apply nor sell CCER."), s.Deadline))
+	}
 	for _, f := range v.ccerFiles() {
 		if action := v.ccerAction(&f); action.Href != "" {
 			a.todo = append(a.todo, v.task(action.Text, action.Href, v.ccerFileName(&f), f.Due))
 		} else if f.Owner == v.self.Id && f.Turn != tx.NobodysTurn {
-			a.waiting = append(a.waiting, v.task(v.ccerFileName(&f), v.link("ccer"), v.words(ccerview.States[f.State]), f.Due))
+			a.waiting = append(a.waiting, v.task(v.ccerFileName(&f), v.ccerFileLink(&f), v.words(ccerview.States[f.State]), f.Due))
 		}
 	}
 }
 
 func (v *visit) words(w ccerview.Words) string { return v.T(w.ZH, term.Capitalize(w.EN)) }
 
-func showCCER(v *visit) *page.Page {
-	if number := v.in.Values.Get("retirement"); number != "" {
-		return v.retirementCertificate(number)
-	}
-	p := &page.Page{Title: v.T("温室气体自愿减排（CCER）", "Voluntary reductions (CCER)")}
-	files := v.table(text("项目文件", "Files"),
-		text("文件|办理|状态|等待|期限|减排量（吨）", "File|Action|Status|Waits for|Due|Tonnes"))
-	all := v.ccerFiles()
-	for _, f := range all {
-		name := page.Cell{Text: v.ccerFileName(&f), Note: f.Name(), Links: v.folderLinks(fileref.Project(f.Project))}
-		name.Links = append(name.Links, v.seriesLinks(&f)...)
-		files.Row(name, v.ccerAction(&f), v.words(ccerview.States[f.State]),
-			page.Cell{Text: v.words(ccerview.Turns[f.Turn]), Note: v.words(ccerview.Stale(&f))}, v.dueCell(f.Due), f.Tonnes)
-	}
-	p.Add(v.downloadable("files", files))
-	if v.addCCERFindings(p, all); !v.is(holders...) {
-		return p
-	}
-	projects := v.table(text("我的项目", "Your projects"),
-		text("项目|办理|状态|方法学|已签发（吨）", "Project|Action|Status|Methodology|Issued (t)"))
-	for _, project := range list(v, func(cursor string) ([]tx.Project, api.Page, error) {
-		out, err := v.ccerData().ListProjects(v.ctx, &ccerdata.ListProjectsRequest{Owner: v.self.Id, Cursor: cursor})
-		return out.GetProjects(), out.GetPage(), err
-	}) {
-		action := page.Link{Text: page.None}
-		if project.Registered != 0 && project.Ended == 0 {
-			action = page.Link{Text: v.T("公示减排量", "Publish a report"),
-				Href: v.action("PublishReport", "Project", project.Number)}
-		}
-		projects.Row(page.Cell{Text: project.Design.Name, Note: project.Number.String()}, action,
-			v.words(ccerview.Status(&project)), project.Design.Methodology, project.Issued)
-	}
-	p.Add(projects, page.Buttons{{Text: v.T("公示新项目", "Publish a new project"), Href: v.action("PublishProject")}},
-		v.creditsTable(), v.retirementsTable())
-	return p
-}
+// ccerReaders have the voluntary market in their menu. Its records are public, so any role can open a project.
+var ccerReaders = with(ccerRoles, tx.Ministry, tx.MarketRegulator, tx.CertificateCentre, tx.RegionDepartment, tx.CCERExchange, tx.Auditor)
 
 func ccerScreens() []*screen {
-	return []*screen{
-		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerRoles, show: showCCER},
-		{path: "ccer/{project}/{report}/series", roles: ccerRoles, show: showSeries},
-	}
+	return append(ccerFormScreens(), []*screen{
+		{path: "ccer", menu: text("CCER", "CCER"), roles: ccerReaders, show: showCCER, lists: ccerLists()},
+		{path: "ccer/{project}", show: showCCERProject},
+		{path: "ccer/{project}/template", show: serveCCERTemplate},
+		{path: "ccer/{project}/certificates", roles: []tx.Role{tx.CertificateCentre}, show: showCCERMonths, submit: submitCCERMonths},
+		{path: "ccer/{project}/{report}/series", show: showSeries},
+	}...)
 }

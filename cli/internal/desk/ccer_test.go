@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
-	"carbonledger/cli/exit"
 	"carbonledger/tx"
 )
 

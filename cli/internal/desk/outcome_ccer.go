@@ -28,6 +28,10 @@ func (o *achievement) project(op *tx.Operation) {
 		o.projectFile(ofProject, func(f *tx.ProjectFile) bool { return f.From == m.From && bytes.Equal(f.DocumentSha256, m.ReportSha256) })
 	case *tx.CommentFile, *tx.AnswerComment, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile, *tx.WithdrawFile:
 		o.projectFile(ofProject, func(f *tx.ProjectFile) bool { return f.Report == signed.Get[uint32](message, "Report") })
+	default:
+		if p := ofProject.Project; p != 0 {
+			o.link(o.v.T("查看项目", "See the project"), o.v.ccerProjectLink(p))
+		}
 	}
 }
 
@@ -45,6 +49,11 @@ func (o *achievement) projectFile(among ccerdata.ListProjectFilesRequest, matche
 			f.Project, v.ccerFileName(&f), v.words(ccerview.States[f.State]))
 		if f.Report != 0 {
 			o.result("减排量%v。", "Reduction: %v.", f.Tonnes)
+			v.attempt(func() {
+				if years := v.ccerYears(&f); len(years) > 0 && ccerTotal(years) != f.Tonnes {
+					o.result("按现有绿证和扣减数据，可签发%v。", "With today's certificates and deductions, %v can be issued.", ccerTotal(years))
+				}
+			})
 		}
 		if f.Turn == tx.PublicsTurn {
 			o.step("公示至%v，之后由审定与核查机构出具意见。",
@@ -54,6 +63,7 @@ func (o *achievement) projectFile(among ccerdata.ListProjectFilesRequest, matche
 		}
 		action := v.ccerAction(&f)
 		o.link(action.Text, action.Href)
+		o.link(v.T("查看项目", "See the project"), v.ccerFileLink(&f))
 		return
 	}
 	o.unread()

@@ -2,6 +2,7 @@ package desk
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
 
 	"carbonledger/cli/internal/desk/page"
@@ -47,17 +48,19 @@ func (v *visit) retirementCertificate(number string) *page.Page {
 	facts := page.Facts{
 		{Label: v.T("注销单位", "Retired by"), Value: v.name(r.Owner)},
 		{Label: v.T("受益人", "Beneficiary"), Value: cmp.Or(r.Beneficiary, v.name(r.Owner))},
-		{Label: v.T("项目", "Project"), Value: r.ProjectName},
+		{Label: v.T("项目", "Project"), Value: r.ProjectName, Note: v.ccerVintage(r.Batch)},
 		{Label: v.T("用途", "For"), Value: v.Label(r.Kind), Note: r.Purpose},
 		{Label: v.T("使用国", "Country of use"), Value: r.Country, Note: r.Authorisation},
 		{Label: v.T("注销日", "Date"), Value: v.Show(r.Day)},
 		{Label: v.T("注销编号", "Cancellation number"), Value: r.Cancellation},
 	}
-	return &page.Page{Title: v.T("CCER注销证明", "CCER retirement certificate"), Blocks: []page.Block{
+	p := &page.Page{Title: v.T("CCER注销证明", "CCER retirement certificate"), Blocks: []page.Block{
 		&page.Confirmation{Title: v.T("已注销%v", "%v retired", r.Tonnes()), Text: v.T("序列号%v", "Serial numbers %v", r.Serials())},
 		slices.DeleteFunc(facts, func(f page.Fact) bool { return f.Value == "" }),
 		page.Paragraph(v.T("本页是账本记录的摘要，本身没有签名。任何人都可以在公众网站上查询这些序列号。",
 			"This page summarises the ledger and is not itself signed. Anyone can look up the serial numbers on the public site.")),
-		page.PrintButton{},
 	}}
+	p.Add(v.siteCode("ccer/serial?q=" + url.QueryEscape(r.Serials()))...)
+	p.Add(page.PrintButton{})
+	return p
 }

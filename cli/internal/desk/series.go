@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/pitfall"
 	"carbonledger/cli/internal/series"
@@ -59,7 +60,8 @@ func showSeries(v *visit) *page.Page {
 	sums := v.table(text("各年度合计", "Sums by year"),
 		text("年度|参数|单位|填报值|序列合计|差额|结果", "Year|Input|Unit|Filed|Series|Difference|Result"))
 	for _, s := range result.Sums {
-		sums.Row(s.Year, s.Input, s.Unit, page.Decimal(s.Filed), page.Decimal(s.Series), page.Decimal(s.Difference), v.phrase(s.Verdict))
+		sums.Row(s.Year, signed.InputLabel(v.Language, s.Input), signed.InputUnit(v.Language, s.Unit),
+			page.Decimal(s.Filed), page.Decimal(s.Series), page.Decimal(s.Difference), v.phrase(s.Verdict))
 	}
 	p.Add(page.Facts{
 		{Label: v.T("文件", "File"), Value: r.Series.Name},
@@ -108,7 +110,7 @@ func (v *visit) reviewMessages(r *series.Review) (blocks []page.Block) {
 		blocks = append(blocks, v.seriesUnchecked(r.SeriesError))
 	} else if r.Result != nil {
 		m := v.seriesMessage(r.Result, r.Result.Brief())
-		if r.SeriesPublished() && v.is(ccerRoles...) {
+		if r.SeriesPublished() {
 			m.Links = []page.Link{{Text: v.T("查看与账本现有数据的核对详情", "See the full check of the values on the ledger"), Href: v.seriesPage(r.Project, r.Number)}}
 		}
 		blocks = append(blocks, m)

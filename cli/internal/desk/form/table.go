@@ -71,6 +71,11 @@ func (in *Input) monitoredYears(name string, file Upload, terms *tx.PublishMetho
 	return values.Years()
 }
 
+// MonitoredYears reads the table of a CCER project's values in a file field.
+func (in *Input) MonitoredYears(name string, terms *tx.PublishMethodology) []tx.MonitoredYear {
+	return in.monitoredYears(name, in.File(name), terms)
+}
+
 // Rows returns the cells of each line of a field, typed with commas or pasted from a spreadsheet.
 func (in *Input) Rows(name string) (rows [][]string) {
 	for line := range strings.Lines(in.Values.Get(name)) {

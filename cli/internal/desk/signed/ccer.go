@@ -14,7 +14,7 @@ import (
 
 // monitored names a value of a project. An input that this program does not know keeps its identifier.
 func (r *Reader) monitored(s scope, v tx.MonitoredValue) field {
-	f := field{label: r.input(v.Name), value: r.T(cmp.Or(factWords[v.Value], v.Value), v.Value)}
+	f := field{label: r.input(v.Name), value: FactWord(r.Language, v.Value)}
 	for _, in := range slices.Concat(s.methodology.GetInputs(), s.methodology.GetLimits().GetSizes()) {
 		if in.Name == v.Name && in.List == s.list {
 			f.value = r.withUnit(f.value, cmp.Or(in.Unit, ccerview.Range(s.methodology, &in).Unit))
@@ -24,12 +24,13 @@ func (r *Reader) monitored(s scope, v tx.MonitoredValue) field {
 	return f
 }
 
-func (r *Reader) input(name string) string { return cmp.Or(inputs[name].In(r.Language), name) }
+func (r *Reader) input(name string) string { return InputLabel(r.Language, name) }
 
 // accepted words the findings that a review accepts, which are names of a methodology's checks.
 func (r *Reader) accepted(s scope, names string) string {
 	lines := strings.Split(names, ",")
 	for i, name := range lines {
+		lines[i] = cmp.Or(ledgerFindings[strings.TrimSpace(name)].In(r.Language), name)
 		for _, c := range s.methodology.GetLimits().GetChecks() {
 			if c.Name == strings.TrimSpace(name) {
 				lines[i] = cmp.Or(r.T(identifier.ReplaceAllStringFunc(c.ChineseText, r.input), c.Text), name)
@@ -49,7 +50,7 @@ var grids = map[string]string{
 var factWords = map[string]string{
 	"yes": "是", "no": "否", "underground, working": "在产井工煤矿", "flameless oxidation": "无焰氧化",
 	"power": "发电", "heat": "供热", "heat and power": "热电联产", "protection": "防护林", "special use": "特种用途林",
-	"timber": "用材林", "bare tidal flat": "无植被潮滩", "pond given up": "退养的养殖塘",
+	"timber": "用材林", "bare tidal flat": "无植被潮滩", "pond given up": "退养的养殖塘", "economic forest": "经济林",
 }
 
 // inputs name what the bundled methodologies ask for. A methodology on the ledger has no labels.
@@ -117,25 +118,30 @@ var inputs = map[string]page.Text{
 	"floor_m2":             text("建筑面积", "Floor area"),
 	"baseline_months":      text("基准期月数", "Months of the baseline"),
 	"hours_in_least_month": text("单月最少使用时长", "Hours of use in the lowest month"),
+	"tonnes":               text("减排量", "Reduction"),
+
+	"om":            text("电量边际排放因子", "Operating margin"),
+	"bm":            text("容量边际排放因子", "Build margin"),
+	"om_weight":     text("电量边际权重", "Weight of the operating margin"),
+	"bm_weight":     text("容量边际权重", "Weight of the build margin"),
+	"density":       text("甲烷密度", "Density of methane"),
+	"gwp":           text("全球增温潜势", "Global warming potential"),
+	"efficiency":    text("甲烷销毁率", "Share of methane destroyed"),
+	"oxidiser":      text("氧化装置能效", "Efficiency of the oxidiser"),
+	"heating_value": text("甲烷热值", "Heating value of methane"),
+	"heat_factor":   text("供热排放因子", "Emission factor of heat"),
+	"burnt_factor":  text("甲烷燃烧排放因子", "Emission factor of burnt methane"),
 }
 
 // moreUnits are the terms of the methodologies' units.
 var moreUnits = map[string]string{
 	"km": "千米", "m2": "平方米", "m3": "立方米", "ha": "公顷",
-	"tCO2e": "吨二氧化碳当量", "tH2": "吨氢", "years": "年", "months": "个月",
+	"tCO2e": "吨二氧化碳当量", "tH2": "吨氢", "tCH4": "吨甲烷", "years": "年", "months": "个月",
 }
 
 func (r *Reader) withUnit(value, unit string) string {
 	if value == "" || unit == "" || unit == "1" {
 		return value
 	}
-	alternatives := strings.Split(unit, " or ")
-	for i := range alternatives {
-		terms := strings.Split(alternatives[i], "/")
-		for k, term := range terms {
-			terms[k] = cmp.Or(moreUnits[term], emissionname.Unit(term))
-		}
-		alternatives[i] = strings.Join(terms, "/")
-	}
-	return emissionname.Grouped(value) + " " + r.T(strings.Join(alternatives, "或"), unit)
+	return emissionname.Grouped(value) + " " + InputUnit(r.Language, unit)
 }

@@ -1,0 +1,169 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
+)
+
+// ccerForm is an operation's generated form, adapted to the project, file or holding that it is about.
+type ccerForm struct {
+	*ccerCase
+	generated *form.Operation
+	page      *page.Page
+	form      *page.Form
+}
+
+// ccerAdapter says how an operation's form differs from the generated one.
+type ccerAdapter struct {
+	// ofProject starts with the choice of a project or file, unless the address names one.
+	ofProject bool
+	// show changes the form. It may replace it, or set it to nil.
+	show func(*ccerForm)
+	// read returns the operation that was entered. It is nil if the generated fields are all.
+	read func(*ccerForm) tx.Operation
+}
+
+func ccerFormScreens() (all []*screen) {
+	for name, a := range map[string]ccerAdapter{
+		"PublishProject":      {false, (*ccerForm).showDesign, (*ccerForm).readDesign},
+		"PublishReport":       {true, (*ccerForm).showReport, (*ccerForm).readReport},
+		"CommentFile":         {true, (*ccerForm).showFile, nil},
+		"AnswerComment":       {true, (*ccerForm).showAnswer, nil},
+		"AttestFile":          {true, (*ccerForm).showOpinion, (*ccerForm).readOpinion},
+		"ApplyFile":           {true, (*ccerForm).showFile, nil},
+		"WithdrawFile":        {true, (*ccerForm).showFile, nil},
+		"ReviewFile":          {true, (*ccerForm).showReview, (*ccerForm).readReview},
+		"ReportCertificates":  {true, (*ccerForm).showMonth, nil},
+		"CorrectProject":      {true, (*ccerForm).showCorrection, (*ccerForm).readCorrection},
+		"TransferProject":     {true, (*ccerForm).showTransfer, nil},
+		"ReopenProject":       {true, (*ccerForm).showReopening, nil},
+		"EndProject":          {true, (*ccerForm).showEnd, nil},
+		"RevokeProject":       {true, (*ccerForm).showRevocation, nil},
+		"OrderCompensation":   {true, (*ccerForm).showOrder, nil},
+		"CorrectCompensation": {true, (*ccerForm).showOrderCorrection, nil},
+		"ForceCompensation":   {false, (*ccerForm).showForce, (*ccerForm).readForce},
+		"RetireCCER":          {false, (*ccerForm).showRetirement, (*ccerForm).readRetirement},
+		"CancelCCER":          {false, (*ccerForm).showRetirement, (*ccerForm).readRetirement},
+	} {
+		all = append(all, &screen{path: "actions/" + name,
+			show: func(v *visit) *page.Page { return a.page(v, name) }, submit: func(v *visit) { a.submit(v, name) }})
+	}
+	return all
+}
+
+// ccerEntered reads a field without recording a mistake.
+func ccerEntered[T any](v *visit, name string) T {
+	return form.Optional[T](&form.Input{Values: v.in.Values, Errors: map[string]string{}}, name)
+}
+
+// newCCERForm returns nil if the visit has failed.
+func (v *visit) newCCERForm(operation string) *ccerForm {
+	v.r.SetPathValue("operation", operation)
+	f := &ccerForm{generated: v.operationForm()}
+	f.ccerCase = v.ccerCaseOf(ccerEntered[tx.ProjectNumber](v, "Project")).open(ccerEntered[uint32](v, "Report"))
+	if f.generated == nil || v.err != nil {
+		return nil
+	}
+	f.generated.Methodology = f.terms
+	return f
+}
+
+func (a ccerAdapter) page(v *visit, operation string) *page.Page {
+	f := v.newCCERForm(operation)
+	if f == nil {
+		return nil
+	}
+	f.page = &page.Page{Title: v.ruleName(&f.generated.Rule), Styles: []string{"project.css"}}
+	if a.ofProject && f.file.Project == 0 {
+		f.page.Add(v.ccerChooser(operation))
+		return f.page
+	}
+	f.omit("Facts", "Years", "Accept", "Batches")
+	f.form = &page.Form{Fields: f.generated.Fields(v.Language), Buttons: v.continueButton()}
+	if a.ofProject {
+		f.page.Caption = joinNames(f.project.Design.Name, f.project.Number.String())
+		f.form.Back = page.Link{Text: v.T("返回项目", "Back to the project"), Href: v.ccerFileLink(&f.file)}
+		f.fix("Project", f.project.Number)
+		f.fix("Report", f.file.Report)
+	}
+	if a.show(f); f.form != nil {
+		f.page.Add(f.form)
+	}
+	return f.page
+}
+
+func (a ccerAdapter) submit(v *visit, operation string) {
+	f := v.newCCERForm(operation)
+	if f == nil {
+		return
+	}
+	if a.read == nil || a.ofProject && f.file.Project == 0 { // the dry run reports an unknown project
+		a.read = (*ccerForm).readGenerated
+	}
+	if op := a.read(f); !f.calculates() {
+		from := v.newOrigin()
+		from.details = v.inputDetails()
+		v.proposeFor(v.self.Id, []tx.Operation{op}, from)
+	}
+}
+
+// calculates reports whether the form was sent only to see its tonnes.
+func (f *ccerForm) calculates() bool { return f.in.Values.Get("do") == "calculate" }
+
+// readGenerated reads the generated fields. A calculation does not need them to be complete.
+func (f *ccerForm) readGenerated() tx.Operation {
+	if before := maps.Clone(f.in.Errors); f.calculates() {
+		defer func() { f.in.Errors = before }()
+	}
+	return f.generated.Read(f.in)
+}
+
+func (f *ccerForm) omit(names ...string) { f.generated.Omit = slices.Concat(f.generated.Omit, names) }
+
+// field returns a generated field. Changes to one that the form lacks have no effect.
+func (f *ccerForm) field(name string) *page.Field {
+	if i := slices.IndexFunc(f.form.Fields, func(field page.Field) bool { return field.Name == name }); i >= 0 {
+		return &f.form.Fields[i]
+	}
+	return &page.Field{}
+}
+
+// fix replaces a field with a value that follows from the ledger.
+func (f *ccerForm) fix(name string, value any) {
+	*f.field(name) = page.Field{Name: name, Control: page.Hidden, Value: fmt.Sprint(value)}
+}
+
+func (f *ccerForm) drop(names ...string) {
+	f.form.Fields = slices.DeleteFunc(f.form.Fields, func(field page.Field) bool { return slices.Contains(names, field.Name) })
+}
+
+// describe sets a field's label, and its hint if there is one.
+func (f *ccerForm) describe(name string, label page.Text, hint string) {
+	field := f.field(name)
+	field.Label, field.Hint = label.In(f.Language), cmp.Or(hint, field.Hint)
+}
+
+// offer turns a field into a list. An only choice is preselected.
+func (f *ccerForm) offer(name string, options []page.Option) {
+	field := f.field(name)
+	field.Control, field.Hint, field.Options = page.Select, "", append([]page.Option{{Label: f.T("请选择", "Choose")}}, options...)
+	if len(options) == 1 {
+		field.Value = options[0].Value
+	}
+}
+
+// offerBodies makes the field Body a list.
+func (f *ccerForm) offerBodies(label page.Text, hint string) {
+	bodies := f.bodyOptions()
+	f.offer("Body", bodies)
+	if f.describe("Body", label, hint); len(bodies) == 0 {
+		f.page.Add(&page.Message{Tone: page.Waiting, Title: f.T("此领域暂无可选的审定与核查机构，须先经市场监管部门批准。",
+			"No body can be chosen in this field yet. The market regulator must approve one first.")})
+	}
+}

@@ -1,0 +1,131 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/tx"
+)
+
+// ccerLists are the choices of generated forms. Those that depend on a project are set by its ccerForm.
+func ccerLists() map[string]func(*visit) []page.Option {
+	return map[string]func(*visit) []page.Option{
+		"TradeCCER.Batch": (*visit).ccerBatchOptions, "RecordCCERTrade.Batch": (*visit).ccerBatchOptions,
+		"SetCCERPrice.Batch": (*visit).ccerBatchOptions,
+		"Offset.Batch": func(v *visit) (all []page.Option) {
+			v.attempt(func() { all = v.ccerHoldingOptions(v.offsettable(v.self.Id, v.parameters())) })
+			return all
+		},
+		"RecordCCERTrade.Method": func(v *visit) []page.Option { return ccerEnumOptions(v, tx.Listed, tx.BlockTrade) },
+		"SetGridFactor.Grid": func(v *visit) []page.Option {
+			return v.ccerGridOptions(strings.Fields("north northeast east central northwest south southwest")...)
+		},
+		"ApproveBody.Body":  func(v *visit) []page.Option { return v.ccerAccountOptions(tx.VerificationBody) },
+		"ApproveBody.Field": (*visit).ccerFieldOptions, "WithdrawBody.Field": (*visit).ccerFieldOptions,
+		"WithdrawBody.Body": func(v *visit) (all []page.Option) {
+			for _, a := range v.ccerApprovals() {
+				if a.Withdrawn == 0 {
+					all = appendNew(all, page.Option{Value: a.Body, Label: v.name(a.Body)})
+				}
+			}
+			return all
+		},
+	}
+}
+
+func ccerEnumOptions[T ~int32](v *visit, values ...T) (all []page.Option) {
+	for _, value := range values {
+		all = append(all, page.Option{Value: fmt.Sprint(int32(value)), Label: v.Label(value)})
+	}
+	return all
+}
+
+func (v *visit) ccerAccountOptions(role tx.Role) (all []page.Option) {
+	for _, p := range v.parties() {
+		if p.Role == role && p.ClosedHeight == 0 {
+			all = append(all, page.Option{Value: p.Id, Label: cmp.Or(p.Name, p.Id)})
+		}
+	}
+	return all
+}
+
+// bodyOptions lists the bodies that are approved for the methodology's field, except the project's validator.
+func (c *ccerCase) bodyOptions() []page.Option {
+	approvals := c.ccerApprovals()
+	return slices.DeleteFunc(c.ccerAccountOptions(tx.VerificationBody), func(o page.Option) bool {
+		return o.Value == c.project.Design.Body || !slices.ContainsFunc(approvals, func(a tx.BodyApproval) bool {
+			return a.Body == o.Value && a.Field == c.terms.Field && a.Withdrawn == 0
+		})
+	})
+}
+
+// ccerGridOptions lists some grids, and those that have factors.
+func (v *visit) ccerGridOptions(grids ...string) (all []page.Option) {
+	for _, f := range v.ccerGridFactors() {
+		grids = appendNew(grids, f.Grid)
+	}
+	for _, grid := range grids {
+		all = append(all, page.Option{Value: grid, Label: signed.GridLabel(v.Language, grid)})
+	}
+	return all
+}
+
+// ccerFields name the fields of the bundled methodologies.
+var ccerFields = map[string]page.Text{
+	"01": text("能源产业", "Energy industries"), "06": text("建筑", "Buildings"), "07": text("交通运输", "Transport"),
+	"10": text("燃料逸散排放", "Fugitive emissions of fuels"), "11": text("工业气体", "Industrial gases"),
+	"14": text("林业和其他碳汇", "Forestry and other sinks"), "15": text("农业", "Agriculture"),
+}
+
+func (v *visit) ccerFieldName(field string) string {
+	return strings.TrimSpace(field + " " + ccerFields[field].In(v.Language))
+}
+
+func (v *visit) ccerFieldOptions() (all []page.Option) {
+	fields := slices.Sorted(maps.Keys(ccerFields))
+	for _, m := range v.ccerMethodologies(0) {
+		fields = appendNew(fields, m.Terms.Field)
+	}
+	for _, a := range v.ccerApprovals() {
+		fields = appendNew(fields, a.Field)
+	}
+	for _, field := range fields {
+		all = append(all, page.Option{Value: field, Label: v.ccerFieldName(field)})
+	}
+	return all
+}
+
+func (v *visit) ccerMethodologyName(m *tx.PublishMethodology) string {
+	return cmp.Or(v.T(m.ChineseName, m.Name), m.Name, m.Code)
+}
+
+// ccerVintage names the year of a product. A typed batch has none.
+func (v *visit) ccerVintage(batch string) string {
+	if _, year, ok := tx.ParseProductName(batch); ok {
+		return v.T("%v年减排量", "Reductions of %v", year)
+	}
+	return ""
+}
+
+func (v *visit) ccerBatchOptions() (all []page.Option) {
+	for _, b := range v.ccerBatches(0) {
+		all = append(all, page.Option{Value: b.Batch, Label: v.T("%v（%v）", "%v (%v)", b.ProjectName, b.Batch)})
+	}
+	return all
+}
+
+func (v *visit) ccerHoldingOptions(held []tx.ReductionHolding) (all []page.Option) {
+	names := map[string]string{}
+	for _, o := range v.ccerBatchOptions() {
+		names[o.Value] = o.Label
+	}
+	for _, h := range held {
+		all = append(all, page.Option{Value: h.Batch, Label: v.T("%v，可用%v", "%v, %v free", cmp.Or(names[h.Batch], h.Batch), h.Tonnes)})
+	}
+	return all
+}

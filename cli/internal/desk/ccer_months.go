@@ -1,0 +1,178 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"math"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/parse"
+	"carbonledger/node/api/ccerdata"
+	"carbonledger/tx"
+)
+
+// Green certificates, which the certificate centre reports for each month of a project.
+
+// ccerMonthsOf yields the months that a period touches, such as 2024-03, with their years.
+func ccerMonthsOf(from, until tx.Day) iter.Seq2[tx.Year, string] {
+	return func(yield func(tx.Year, string) bool) {
+		for month := from / 100; from.Valid() && month <= until/100; month++ {
+			if n := int(month % 100); n >= 1 && n <= 12 && !yield(tx.Year(month/100), fmt.Sprintf("%04d-%02d", int(month/100), n)) {
+				return
+			}
+		}
+	}
+}
+
+func (c *ccerCase) statedMonths() map[string]tx.ReportCertificates {
+	all := map[string]tx.ReportCertificates{}
+	for _, m := range c.ccerMonths(ccerdata.ListCertificateMonthsRequest{Project: c.project.Number}) {
+		all[m.Stated.Month] = m.Stated
+	}
+	return all
+}
+
+// certificates returns the MWh sold in each year of a period, and the months that are not reported.
+func (c *ccerCase) certificates(from, until tx.Day) (sold map[tx.Year]int64, missing []string) {
+	if c.terms.GetCertificateInput() == "" {
+		return nil, nil
+	}
+	last, _ := tx.ParseDay(c.parameters()["ccer.certificates.until"])
+	sold, stated := map[tx.Year]int64{}, c.statedMonths()
+	for year, month := range ccerMonthsOf(from, min(until, cmp.Or(last, until))) {
+		m, ok := stated[month]
+		if sold[year] += min(m.SoldMwh, math.MaxInt64-sold[year]); !ok {
+			missing = append(missing, month)
+		}
+	}
+	return sold, missing
+}
+
+// awaitedMonths returns the months that are over, and for which one of the project's reports waits.
+func (c *ccerCase) awaitedMonths() []string {
+	reported := map[string]bool{}
+	for _, p := range c.project.Periods {
+		for _, month := range ccerMonthsOf(p.From, p.Until) {
+			reported[month] = !strings.HasPrefix(c.head.Day.String(), month)
+		}
+	}
+	_, missing := c.certificates(c.project.Design.CreditingFrom, c.head.Day)
+	return slices.DeleteFunc(missing, func(month string) bool { return !reported[month] })
+}
+
+func (c *ccerCase) monthsLink() page.Link {
+	return page.Link{Text: c.T("补报绿证数据", "Report the missing months"), Href: c.ccerProjectLink(c.project.Number) + "/certificates", Primary: true}
+}
+
+// ccerMonthTasks has a task for each of the first projects whose reports wait for the certificate centre.
+func (v *visit) ccerMonthTasks() (tasks []page.Task) {
+	const most = 50
+	open, terms := map[tx.ProjectNumber]bool{}, v.ccerTermsOf()
+	for _, turn := range []tx.FileTurn{tx.RegistrysTurn, tx.OwnersTurn, tx.BodysTurn, tx.PublicsTurn} {
+		for _, f := range v.projectFiles(ccerdata.ListProjectFilesRequest{Turn: turn}) {
+			open[f.Project] = open[f.Project] || f.Report != 0
+		}
+	}
+	for _, p := range v.ccerProjects("") {
+		if !open[p.Number] || len(tasks) == most {
+			continue
+		}
+		c := &ccerCase{visit: v, project: p, terms: terms(&p)}
+		if months := c.awaitedMonths(); len(months) > 0 {
+			tasks = append(tasks, page.Task{Link: c.monthsLink(), Detail: v.T("%v：缺%v，减排量因此无法签发。", "%v: the issue waits for %v.",
+				p.Design.Name, v.count(len(months), "%v个月", "1 month", "%v months"))})
+		}
+	}
+	return tasks
+}
+
+// ccerMonthFields are the figures of a month.
+var ccerMonthFields = []struct {
+	name  string
+	label page.Text
+}{
+	{"SoldMwh", text("已售绿证电量", "Sold")}, {"FrozenMwh", text("已冻结绿证电量", "Frozen")},
+	{"CancelledMwh", text("冻结后已注销电量", "Cancelled of those frozen")},
+}
+
+func showCCERMonths(v *visit) *page.Page {
+	c := v.ccerCaseOfPath()
+	p := &page.Page{Caption: c.project.Design.Name, Title: c.monthsLink().Text, Styles: []string{"project.css"},
+		Lead: v.T("已售绿证的电量不再获得CCER。留空的月份暂不报送。", "Electricity sold as certificates earns no CCER. Months left empty are not sent.")}
+	f := &page.Form{Buttons: v.continueButton()}
+	for _, month := range c.awaitedMonths() {
+		g := &page.ValueGroup{Legend: month, Fields: []page.Field{{Name: "Message-" + month, Label: v.T("报文编号", "Message number"), Control: page.Short}}}
+		for i, field := range ccerMonthFields[:2] {
+			g.Fields = append(g.Fields, page.Field{Name: field.name + "-" + month, Label: field.label.In(v.Language), Control: page.Short,
+				Unit: v.T("兆瓦时", "MWh"), Optional: i > 0})
+		}
+		f.Above = append(f.Above, g)
+	}
+	if p.Add(f); len(f.Above) == 0 {
+		p.Lead, p.Blocks = v.T("此项目没有待报送的月份。", "No month of this project is missing."), nil
+	}
+	return p
+}
+
+func submitCCERMonths(v *visit) {
+	c, used := v.ccerCaseOfPath(), map[string]bool{}
+	var all []any
+	for _, month := range c.awaitedMonths() {
+		message, sold, frozen := "Message-"+month, "SoldMwh-"+month, "FrozenMwh-"+month
+		if parse.Trim(v.in.Values.Get(message)+v.in.Values.Get(sold)+v.in.Values.Get(frozen)) == "" {
+			continue
+		}
+		o := &tx.ReportCertificates{Project: c.project.Number, Month: month, Message: form.Get[string](v.in, message),
+			SoldMwh: form.Get[int64](v.in, sold), FrozenMwh: form.Optional[int64](v.in, frozen)}
+		if used[o.Message] {
+			v.in.Fail(message, "每个月份须使用不同的报文编号。", "Each month needs a message number of its own.")
+		}
+		all, used[o.Message] = append(all, o), true
+	}
+	if len(all) == 0 {
+		v.in.Fail("", "请至少填写一个月份。", "Fill in at least one month.")
+	}
+	v.propose(all...)
+}
+
+// showMonth reports one month, or replaces its figures.
+func (f *ccerForm) showMonth() {
+	stated := f.statedMonths()
+	var months []page.Option
+	for _, month := range ccerMonthsOf(f.project.Design.CreditingFrom, min(f.project.Design.CreditingUntil, f.head.Day-100)) {
+		option := page.Option{Value: month, Label: month}
+		if _, ok := stated[month]; ok {
+			option.Label += f.T("（已报送，将被替换）", " (replaces what was reported)")
+		}
+		months = append(months, option)
+	}
+	slices.Reverse(months)
+	f.offer("Month", months)
+	present, ok := stated[f.in.Values.Get("Month")]
+	for i, value := range []int64{present.SoldMwh, present.FrozenMwh, present.CancelledMwh} {
+		field := f.field(ccerMonthFields[i].name)
+		if field.Label, field.Unit = ccerMonthFields[i].label.In(f.Language), f.T("兆瓦时", "MWh"); ok {
+			field.Value = fmt.Sprint(value)
+		}
+	}
+}
+
+func (v *visit) ccerMonthTable(title page.Text, in ccerdata.ListCertificateMonthsRequest) *page.Table {
+	t := v.table(title, text("月份|已售（兆瓦时）|已冻结（兆瓦时）|已注销（兆瓦时）|CCER签发日",
+		"Month|Sold (MWh)|Frozen (MWh)|Cancelled (MWh)|CCER issued"))
+	for _, m := range v.ccerMonths(in) {
+		name := page.Cell{Text: m.Stated.Month}
+		if in.Project == 0 {
+			name.Note = v.T("项目%v", "Project %v", m.Stated.Project)
+		}
+		if v.is(tx.CertificateCentre) {
+			name.Href = v.action("ReportCertificates", "Project", m.Stated.Project, "Month", m.Stated.Month)
+		}
+		t.Row(name, m.Stated.SoldMwh, m.Stated.FrozenMwh, m.Stated.CancelledMwh, m.Credited)
+	}
+	return t
+}

@@ -1,0 +1,216 @@
+package desk
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/state/ccer"
+	"carbonledger/tx"
+)
+
+// chosenTerms finds the methodology of a new design among those in force.
+func (f *ccerForm) chosenTerms() {
+	f.project, f.terms = tx.Project{}, nil
+	for _, m := range f.ccerMethodologies(f.head.Day) {
+		if m.Terms.Code == f.in.Values.Get("Methodology") && m.Terms.Version == cmp.Or(f.in.Values.Get("Version"), m.Terms.Version) {
+			f.terms = &m.Terms
+		}
+	}
+}
+
+func (f *ccerForm) showDesign() {
+	if f.chosenTerms(); f.terms == nil {
+		f.form, f.page.Lead = nil, f.T("请先选择项目适用的方法学。公示后不能更换。", "First choose the project's methodology. It cannot change later.")
+		f.page.Add(f.ccerMethodologyTable(f.head.Day))
+		return
+	}
+	f.page.Caption = joinNames(f.ccerMethodologyName(f.terms), f.terms.Code+" "+f.terms.Version)
+	f.page.Lead = f.T("所填内容和文件都将公开。减排量在项目登记后按监测数据计算。",
+		"All that you enter becomes public. Tonnes are computed from monitored values once the project is registered.")
+	f.form.Back = page.Link{Text: f.T("另选方法学", "Choose another methodology"), Href: f.action("PublishProject")}
+	conditions := &page.Message{Title: f.T("适用条件", "Conditions")}
+	for _, c := range f.terms.Conditions {
+		conditions.Lines = appendNew(conditions.Lines, f.condition(c.Name))
+	}
+	if len(conditions.Lines) > 0 {
+		f.page.Add(conditions)
+	}
+	f.fix("Methodology", f.terms.Code)
+	f.fix("Version", f.terms.Version)
+	f.describeDesign()
+	f.offerBodies(text("审定机构", "Validating body"), f.T("仅列出获准在此领域从业的机构。", "Only bodies approved for this field are listed."))
+	f.describe("UnderAllowances", text("该减排是否属于法定义务，或已纳入配额管理？", "Does a law demand the reduction, or do allowances cover it?"), "")
+	f.addFacts(f.T("适用条件所需的参数如在此留空，须在每期报告中逐年填写。",
+		"If a condition needs a fact that you leave empty, every report must state it for each year."))
+}
+
+// describeDesign adapts the fields that a new design and its correction share.
+func (f *ccerForm) describeDesign() {
+	f.offer("Region", f.ccerAccountOptions(tx.RegionDepartment))
+	if f.offer("Grid", f.ccerGridOptions()); !f.usesGrid() {
+		f.drop("Grid")
+	}
+	f.field("Grid").Optional = false
+	f.describe("Name", text("项目名称", "Name of the project"), "")
+	f.describe("Facility", text("建设批复文号", "Number of the construction approval"),
+		f.T("如“苏发改〔2019〕114号”。同一设施只能有一个项目。", "A facility can have only one project."))
+	f.describe("Region", text("项目所在省份的主管部门", "Province of the facility"), "")
+	f.describe("Grid", text("区域电网", "Regional grid"), f.T("仅列出已发布排放因子的电网。", "Only grids with published factors are listed."))
+	f.describe("Built", text("开工日期", "Construction began"), "")
+	f.describe("CreditingFrom", text("计入期首日", "Credited from"), "")
+	f.describe("CreditingUntil", text("计入期末日", "Credited until"), f.T("计入期：%v。", "Crediting period: %v.", f.ccerCrediting(f.terms)))
+}
+
+func (c *ccerCase) usesGrid() bool {
+	return slices.ContainsFunc(c.terms.Inputs, func(in tx.MethodologyInput) bool { return in.Source == tx.GridInput })
+}
+
+func (v *visit) ccerCrediting(m *tx.PublishMethodology) string {
+	switch {
+	case m.LeastYears > 0 && m.MostYears > 0:
+		return v.T("%v至%v年", "%v to %v years", m.LeastYears, m.MostYears)
+	case m.MostYears > 0:
+		return v.T("最长%v年", "at most %v years", m.MostYears)
+	case m.LeastYears > 0:
+		return v.T("至少%v年", "at least %v years", m.LeastYears)
+	}
+	return v.T("见方法学文本", "see the methodology's text")
+}
+
+func (f *ccerForm) readDesign() tx.Operation {
+	op := f.readGenerated()
+	o := op.GetPublishProject()
+	if f.chosenTerms(); f.terms != nil {
+		if len(o.Facts) == 0 {
+			o.Facts, _ = f.readFacts()
+		}
+		f.checkDesign(o)
+	}
+	return op
+}
+
+// ccerGridsOf returns the grids of a design's province, or none if the ledger does not know them.
+func (v *visit) ccerGridsOf(d *tx.PublishProject) []string {
+	grids := strings.Fields(v.parameters()["ccer.grid."+d.Region])
+	if standard := signed.GridLabel(page.Chinese, d.Grid) != d.Grid; len(grids) == 0 && standard {
+		grids = ccer.DefaultGrids(d.Region, v.name(d.Region))
+	}
+	return grids
+}
+
+// checkDesign marks the fields for which the ledger would refuse a design. With several signers it does so only at the last.
+func (f *ccerForm) checkDesign(d *tx.PublishProject) {
+	switch grids := f.ccerGridsOf(d); {
+	case !f.usesGrid():
+	case d.Grid == "":
+		f.in.Undecided("Grid")
+	case f.head.ProtocolVersion >= 3 && len(grids) > 0 && !slices.Contains(grids, d.Grid):
+		f.in.Fail("Grid", "该省份的项目应选择：%v。", "A project in this province is on the grid: %v.",
+			text(signed.InChinese(strings.Join(grids, "或")), strings.Join(grids, " or ")))
+	}
+	if d.Built > f.head.Day {
+		f.in.Fail("Built", "开工日期不能晚于今天。", "Construction must have begun by today.")
+	}
+	if d.CreditingFrom < d.Built {
+		f.in.Fail("CreditingFrom", "计入期不能早于开工日期。", "Crediting cannot begin before construction.")
+	}
+	after := func(years uint32) tx.Day { return d.CreditingFrom + tx.Day(years)*1_00_00 }
+	if d.CreditingFrom != 0 && d.CreditingUntil != 0 && (d.CreditingUntil < d.CreditingFrom ||
+		f.terms.MostYears > 0 && d.CreditingUntil >= after(f.terms.MostYears) || d.CreditingUntil.Next() < after(f.terms.LeastYears)-1) {
+		f.in.Fail("CreditingUntil", "请核对计入期的首日和末日（%v，首末两日均计入）。",
+			"Check the first and the last day of the crediting period (%v, counting both days).", f.ccerCrediting(f.terms))
+	}
+}
+
+// readPeriod makes the entered period that of the file, and reports whether the project can have a report for it.
+func (f *ccerForm) readPeriod() bool {
+	from, until, d := form.Get[tx.Day](f.in, "From"), form.Get[tx.Day](f.in, "Until"), &f.project.Design
+	other := find(f.project.Periods, func(p tx.ProjectPeriod) bool { return from <= p.Until && p.From <= until })
+	switch {
+	case from == 0 || until == 0:
+	case from < d.CreditingFrom:
+		f.in.Fail("From", "不能早于计入期首日%v。", "Crediting begins only on %v.", d.CreditingFrom)
+	case until > d.CreditingUntil:
+		f.in.Fail("Until", "不能晚于计入期末日%v。", "Crediting ends on %v.", d.CreditingUntil)
+	case until < from || until >= f.head.Day:
+		f.in.Fail("Until", "末日不能早于首日，且须在今天之前。", "It must not be before the first day, and must be before today.")
+	case other.Report != 0:
+		f.in.Fail("From", "与第%v期（%v至%v）重叠，请另选时段。", "Report %v covers %v to %v. Choose other days.", other.Report, other.From, other.Until)
+	default:
+		f.file, f.years = tx.ProjectFile{Project: f.project.Number, From: from, Until: until}, nil
+		return true
+	}
+	return false
+}
+
+// proposePeriod fills in the first days without a report, up to the end of their year.
+func (f *ccerForm) proposePeriod() {
+	from, until := f.project.Design.CreditingFrom, f.project.Design.CreditingUntil
+	if after, err := tx.ParseDay(f.parameters()["ccer.produced.after"]); err == nil {
+		from = max(from, after.Next())
+	}
+	byDay := func(a, b tx.ProjectPeriod) int { return cmp.Compare(a.From, b.From) }
+	for _, p := range slices.SortedFunc(slices.Values(f.project.Periods), byDay) {
+		if p.From <= from {
+			from = max(from, p.Until.Next())
+		} else {
+			until = min(until, (p.From.Start() - 1).Day())
+		}
+	}
+	if until = min(until, tx.Day(from.Year())*1_00_00+12_31, (f.head.Day.Start() - 1).Day()); from <= until {
+		f.field("From").Value, f.field("Until").Value = from.String(), until.String()
+	}
+}
+
+func (f *ccerForm) showReport() {
+	f.describe("From", text("核算期首日", "First day"), "")
+	f.describe("Until", text("核算期末日", "Last day"), "")
+	if !f.in.Values.Has("From") || !f.readPeriod() {
+		f.proposePeriod()
+		f.page.Lead = f.T("请先确定核算期，可以跨年。项目的计入期为%v至%v。", "First choose the period, which may span years. Crediting runs from %v to %v.",
+			f.project.Design.CreditingFrom, f.project.Design.CreditingUntil)
+		f.form.Search, f.form.Fields = true, []page.Field{*f.field("Project"), *f.field("From"), *f.field("Until")}
+		return
+	}
+	f.page.Lead = f.T("核算期：%v至%v。所填内容和文件都将公开。", "Period: %v to %v. All that you enter becomes public.", f.file.From, f.file.Until)
+	f.form.Back = page.Link{Text: f.T("另选核算期", "Choose another period"), Href: f.action("PublishReport", "Project", f.project.Number)}
+	f.fix("From", f.file.From)
+	f.fix("Until", f.file.Until)
+	if f.head.ProtocolVersion < 3 {
+		f.drop("Series")
+	}
+	f.offerBodies(text("核查机构", "Verifying body"), f.T("审定本项目的机构不能核查其减排量。", "The body that validated the project cannot verify it."))
+	f.describe("ReportSha256", text("减排量核算报告", "Monitoring report"), "")
+	f.addYears(f.T("请按年填写核算期内的合计数。数值后可写其他单位，工作台会换算。",
+		"Enter each year's totals within the period. If you type another unit after a value, it is converted."))
+}
+
+func (f *ccerForm) readReport() tx.Operation {
+	f.omit("Years")
+	op := f.readGenerated()
+	if f.readPeriod() {
+		op.GetPublishReport().Years = f.readYears()
+		f.checkYears(&op, op.GetPublishReport().Years)
+	}
+	return op
+}
+
+// checkYears marks new values that the ledger would refuse, and answers the button that calculates.
+func (f *ccerForm) checkYears(op *tx.Operation, filed []tx.MonitoredYear) {
+	if len(filed) > 0 && !f.in.Failed() {
+		years, no := f.estimate(f.file.From, f.file.Until, filed).Compute()
+		if y := find(years, func(y tx.ComputedYear) bool { return y.Impossible != "" }); y.Year != 0 {
+			f.in.Fail("", "%v年：%v。请核对数值和单位。", "%v: %v. Check the values and their units.", y.Year, f.ccerImpossible(f.terms, y.Impossible))
+		} else if no != nil {
+			f.in.Fail("", "%v", "%v", f.refusal(no))
+		}
+	}
+	if f.calculates() && !f.in.Failed() {
+		f.report = slices.Concat([]page.Block{&page.Message{Title: f.T("这只是试算，尚未签署任何内容。", "This is only a calculation. Nothing is signed."),
+			Lines: form.Notes(f.Language, f.in.Notes)}}, f.ccerEffect(op))
+	}
+}

@@ -1,0 +1,131 @@
+package desk
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/tx"
+)
+
+// showFile shows the design or report that a form is about.
+func (f *ccerForm) showFile() {
+	f.page.Caption = joinNames(f.ccerFileName(&f.file), f.name(f.project.Owner))
+	if f.calculates() && f.r.Method == http.MethodPost {
+		return
+	}
+	if f.page.Add(f.milestones()); f.file.Report == 0 {
+		f.page.Add(&page.Fold{Label: f.T("项目信息", "The project"), Blocks: []page.Block{f.designFacts()}})
+	} else {
+		f.page.Add(f.fileResult()...)
+	}
+	f.page.Add(f.documents())
+	f.form.Title = f.T("办理", "Your action")
+}
+
+func (f *ccerForm) showAnswer() {
+	f.page.Caption = f.ccerFileName(&f.file)
+	var open []page.Option
+	for _, c := range f.ccerComments(&f.file) {
+		if c.Answered == 0 {
+			open = append(open, page.Option{Value: fmt.Sprint(c.Number), Label: f.T("第%v条：%v，%v", "%v: %v, %v", c.Number, f.author(&c), c.Day)})
+		}
+	}
+	f.page.Add(f.comments(false))
+	f.offer("Comment", open)
+	f.describe("Comment", text("答复哪条意见", "Comment to answer"), "")
+}
+
+func (f *ccerForm) showOpinion() {
+	if f.showFile(); f.file.Comments > 0 {
+		f.page.Add(f.comments(false))
+	}
+	f.field("OwnerDays").Folded, f.field("OwnerDays").Unit = true, f.T("天", "days")
+	hint := f.T("以下为业主公示的数值。如核实结果不同，请直接修改。", "These are the owner's published values. Change those that you found to differ.")
+	if f.file.Report == 0 {
+		f.addFacts(hint)
+	} else {
+		f.addYears(hint)
+	}
+}
+
+func (f *ccerForm) readOpinion() tx.Operation {
+	f.omit("Years")
+	op := f.readGenerated()
+	o := op.GetAttestFile()
+	if f.file.Report != 0 {
+		o.Years = f.readYears()
+		f.checkYears(&op, o.Years)
+	} else if all, changed := f.readFacts(); len(changed) > 0 {
+		o.Facts = all
+	}
+	if o.Negative && len(o.Facts)+len(o.Years) > 0 {
+		f.in.Fail("Negative", "否定意见不能同时修改数值。请恢复原数值，或出具肯定意见。",
+			"A negative opinion cannot change values. Restore them, or give a positive opinion.")
+	}
+	if !o.Negative && f.file.Unanswered > 0 && !f.calculates() {
+		f.in.Fail("Negative", "业主答复全部公示意见后，才能出具肯定意见。", "A positive opinion must wait until the owner has answered every comment.")
+	}
+	return op
+}
+
+var ccerReviews = [...]page.Text{text("初审", "First review"), text("复审", "Second review"), text("终审", "Final review")}
+
+func (f *ccerForm) showReview() {
+	f.showFile()
+	done := int(f.file.State - tx.FileApplied)
+	// An old link or page must not turn into the next review unnoticed.
+	if asked := int(ccerEntered[uint32](f.visit, "Review")); done < 0 || done >= len(ccerReviews) || asked != 0 && asked != done+1 {
+		f.page.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Links: []page.Link{f.form.Back},
+			Title: f.T("此文件目前不在这一审核环节。", "This file is not waiting for this review.")}, f.milestones()}
+		f.form = nil
+		return
+	}
+	f.form.Title = ccerReviews[done].In(f.Language)
+	f.fix("Review", done+1)
+	f.describe("Document", text("审核记录编号", "Number of the review record"), f.T("三级审核须由不同人员办理。", "Each review is by another person."))
+	if f.fix("Tonnes", 0); f.file.State == tx.FileReviewedTwice {
+		f.fix("Tonnes", int64(ccerTotal(f.years)))
+		f.addAcceptance(f.years)
+	}
+}
+
+func (f *ccerForm) readReview() tx.Operation {
+	op := f.readGenerated()
+	if o := op.GetReviewFile(); o.Returned {
+		o.Tonnes = 0
+	} else if o.Review == uint32(len(ccerReviews)) && o.Accept == "" {
+		o.Accept = f.readAcceptance(f.years)
+	}
+	return op
+}
+
+const ccerAcceptPrefix = "accept-"
+
+// addAcceptance adds a checkbox for each finding.
+func (f *ccerForm) addAcceptance(years []tx.ComputedYear) {
+	for _, y := range years {
+		for _, finding := range y.Findings {
+			if name := ccerAcceptPrefix + finding.Name; f.field(name).Name == "" {
+				f.form.Fields = append(f.form.Fields, page.Field{Name: name, Control: page.Checkbox,
+					Label: f.T("已核实并接受疑点：%v", "Accept the finding: %v", f.ccerCheckText(&finding))})
+			}
+		}
+	}
+}
+
+// readAcceptance returns the names of the findings, each of which must be ticked.
+func (f *ccerForm) readAcceptance(years []tx.ComputedYear) string {
+	var names []string
+	for _, y := range years {
+		for _, finding := range y.Findings {
+			if names = appendNew(names, finding.Name); !form.Optional[bool](f.in, ccerAcceptPrefix+finding.Name) {
+				f.in.Fail(ccerAcceptPrefix+finding.Name, "签发前须逐项接受疑点，并在所依据的文件中说明理由。",
+					"Tonnes are issued only if you accept this, and your document gives the reasons.")
+			}
+		}
+	}
+	return strings.Join(names, ",")
+}

@@ -1,0 +1,222 @@
+package desk
+
+import (
+	"cmp"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/ccerview"
+	"carbonledger/cli/internal/ccervalues"
+	"carbonledger/cli/internal/desk/draft"
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/cli/internal/emissionname"
+	"carbonledger/cli/internal/term"
+	"carbonledger/tx"
+)
+
+func ccerTotal(years []tx.ComputedYear) (sum tx.Tonnes) {
+	for _, y := range years {
+		sum += min(y.Tonnes, math.MaxInt64-sum)
+	}
+	return sum
+}
+
+// estimate returns a report with today's grid factors, green certificates and losses.
+func (c *ccerCase) estimate(from, until tx.Day, years []tx.MonitoredYear) *ccervalues.Estimate {
+	e := &ccervalues.Estimate{Terms: c.terms, Design: &c.project.Design, From: from, Until: until, Years: years,
+		Factors: c.ccerGridFactors(), Limited: c.head.ProtocolVersion >= 3, Loss: c.project.Loss}
+	e.SoldMWh, _ = c.certificates(from, until)
+	return e
+}
+
+// ccerEffects shows every signer the tonnes of the reports that a draft publishes, endorses or corrects.
+func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
+	if d.State != draft.Unsigned && d.State != draft.Circulating || d.Refusal != nil {
+		return nil
+	}
+	operations := effective(d)
+	for _, op := range operations[:min(len(operations), mostForecast)] {
+		switch form.Message(&op).Addr().Interface().(type) {
+		case *tx.PublishReport, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile, *tx.CorrectProject:
+			var effect []page.Block
+			if !v.attempt(func() { effect = v.ccerEffect(&op) }) {
+				effect = v.ccerUncomputed(v.T("未能读取账本，请刷新本页。", "The ledger could not be read. Reload this page."))
+			}
+			blocks = append(blocks, effect...)
+		}
+	}
+	return blocks
+}
+
+func (v *visit) ccerUncomputed(cause string) []page.Block {
+	return []page.Block{&page.Message{Tone: page.Waiting, Title: v.T("未能计算减排量", "The tonnes could not be computed"), Lines: []string{cause}}}
+}
+
+func (v *visit) ccerEffect(op *tx.Operation) []page.Block {
+	m := form.Message(op)
+	c := v.ccerCaseOf(signed.Get[tx.ProjectNumber](m, "Project")).open(signed.Get[uint32](m, "Report"))
+	filed := signed.Get[[]tx.MonitoredYear](m, "Years")
+	switch o := op.GetPublishReport(); {
+	case c.file.Project == 0:
+		return nil
+	case op.GetCorrectProject() != nil:
+		return c.correctionEffect(op.GetCorrectProject())
+	case o != nil && o.From.Valid() && o.Until.Valid():
+		c.file = tx.ProjectFile{From: o.From, Until: o.Until}
+	case c.file.Report == 0:
+		return []page.Block{&page.Fold{Label: v.T("已公示的项目信息", "The published design"), Blocks: []page.Block{c.designFacts()}}}
+	case len(filed) == 0:
+		return c.fileResult()
+	}
+	years, no := c.estimate(c.file.From, c.file.Until, filed).Compute()
+	if no != nil {
+		return v.ccerUncomputed(c.refusal(no))
+	}
+	return c.result(years, c.years)
+}
+
+// fileResult shows the ledger's computation of the report.
+func (c *ccerCase) fileResult() []page.Block {
+	if len(c.years) == 0 {
+		return c.ccerUncomputed(c.T("现有电网因子或项目信息与本报告的数据不符。", "The report's values do not fit the present grid factors or design."))
+	}
+	return c.result(c.years, nil)
+}
+
+// result shows the tonnes of the file's years, how they are computed, and what holds them up. before may be nil.
+func (c *ccerCase) result(years, before []tx.ComputedYear) []page.Block {
+	total := ccerTotal(years)
+	figures := page.Figures{{Label: c.T("核算减排量", "Computed reduction"), Value: c.Show(total), Note: c.T("%v至%v", "%v to %v", c.file.From, c.file.Until)}}
+	if len(c.terms.Steps) == 0 {
+		figures[0].Label = c.T("填报减排量", "Stated reduction")
+	}
+	if before != nil {
+		figures = append(figures, page.Figure{Label: c.T("按公示数值", "With the published values"), Value: c.Show(ccerTotal(before))},
+			page.Figure{Label: c.T("差额", "Difference"), Value: c.Show(total - ccerTotal(before))})
+	}
+	notes, obstacles := &page.Message{}, &page.Message{Tone: page.Waiting, Title: c.T("签发前须处理的事项", "To resolve before the issue")}
+	working := &page.Fold{Label: c.T("监测数据和计算过程", "Values and computation")}
+	for _, y := range years {
+		if parts := c.deductions(&y); len(parts) > 0 || len(years) > 1 {
+			parts = slices.Insert(parts, 0, c.T("%v年：%v", "%v: %v", y.Year, y.Tonnes))
+			notes.Lines = append(notes.Lines, strings.Join(parts, c.T("；", "; ")))
+		}
+		for _, obstacle := range c.ccerObstacles(c.terms, &y) {
+			obstacles.Lines = append(obstacles.Lines, c.T("%v年：%v", "%v: %v", y.Year, obstacle))
+		}
+		working.Blocks = append(working.Blocks, c.working(&y))
+	}
+	blocks := []page.Block{figures}
+	if len(notes.Lines) > 0 {
+		blocks = append(blocks, notes)
+	}
+	if _, missing := c.certificates(c.file.From, c.file.Until); len(missing) > 0 {
+		obstacles.Lines = append(obstacles.Lines, c.T("绿证核发机构尚有%v未报送（最早为%v）。已售绿证的电量将在签发时扣除。",
+			"The certificate centre has yet to report %v, from %v. Electricity sold as green certificates is subtracted at the issue.",
+			c.count(len(missing), "%v个月", "1 month", "%v months"), missing[0]))
+	}
+	if len(obstacles.Lines) > 0 && c.file.Closed == 0 {
+		blocks = append(blocks, obstacles)
+	}
+	return append(blocks, working)
+}
+
+func (c *ccerCase) deductions(y *tx.ComputedYear) (all []string) {
+	add := func(applies bool, zh, en string, value any) {
+		if applies {
+			all = append(all, c.T(zh, en, value))
+		}
+	}
+	add(y.SoldMwh > 0, "已扣除作为绿证出售的%v兆瓦时", "without %v MWh sold as green certificates", y.SoldMwh)
+	add(y.Uncredited > 0, "已扣除不可计入时段的%v", "without %v for days that earn nothing", y.Uncredited)
+	add(y.LossOffset > 0, "已弥补损失%v", "%v of losses made up", y.LossOffset)
+	add(y.LossLeft > 0, "尚有损失%v待弥补", "%v of losses carried forward", y.LossLeft)
+	add(y.ZeroBecause != "", "因未通过检查而不计减排量（%v）", "a failed check leaves nothing (%v)", c.condition(y.ZeroBecause))
+	return all
+}
+
+var ccerArithmetic = strings.NewReplacer("*", "×", " - ", " − ")
+
+func (c *ccerCase) working(y *tx.ComputedYear) *page.Table {
+	t := page.NewTable(c.T("%v年", "%v", y.Year), c.T("参数|数值|单位|来源或算式", "Input|Value|Unit|Source or working"))
+	t.Whole = true
+	for _, in := range y.Inputs {
+		label := signed.InputLabel(c.Language, in.Name)
+		if in.Name == c.terms.CertificateInput && y.SoldMwh > 0 {
+			label += c.T("（扣除绿证后）", ", less certificates")
+		}
+		if in.Source != tx.OptionalInput || in.Value != "0" {
+			t.Row(label, page.Decimal(c.shownValue(in.Value)), cmp.Or(signed.InputUnit(c.Language, in.Unit), c.unitOf(in.Name)), c.Label(in.Source))
+		}
+	}
+	for _, s := range y.Steps {
+		t.Row(signed.StepLabel(c.Language, s.Name), page.Decimal(c.shownValue(s.Value)), signed.InputUnit(c.Language, s.Unit),
+			ccerArithmetic.Replace(c.T(signed.InChinese(s.Working), s.Working)))
+	}
+	t.Total(c.T("减排量", "Reduction"), y.Tonnes, c.T("吨", "t"), c.T("按年向下取整", "Rounded down for each year"))
+	return t
+}
+
+func (c *ccerCase) shownValue(value string) string {
+	return emissionname.Grouped(signed.FactWord(c.Language, ccerview.Number(value)))
+}
+
+func (v *visit) ccerCheckText(c *tx.MethodologyCheck) string {
+	return cmp.Or(v.T(signed.InChinese(c.ChineseText), c.Text), c.Text, c.Name)
+}
+
+// ccerObstacles is ccerview.Obstacles without identifiers in Chinese. Only an impossible year needs the terms.
+func (v *visit) ccerObstacles(terms *tx.PublishMethodology, y *tx.ComputedYear) (all []string) {
+	if y.Impossible != "" {
+		all = append(all, v.ccerImpossible(terms, y.Impossible))
+	}
+	for _, size := range y.MissingSizes {
+		all = append(all, v.T("须更正项目信息，补填%v", "The design must be corrected to state: %v", signed.InputLabel(v.Language, size)))
+	}
+	for _, f := range y.Findings {
+		all = append(all, v.T("疑点：", "Finding "+f.Name+": ")+v.ccerCheckText(&f))
+	}
+	return all
+}
+
+var ccerOutOfRange = regexp.MustCompile(`^(?:\w+\.)?(\w+) is (\S+), outside (\S+) to (\S+) ?(.*)`)
+
+// ccerImpossible words the ledger's cause for refusing a value.
+func (v *visit) ccerImpossible(terms *tx.PublishMethodology, cause string) string {
+	if m := ccerOutOfRange.FindStringSubmatch(cause); m != nil {
+		return strings.TrimSpace(v.T("%v为%v，超出%v至%v%v的范围", "%v is %v, outside %v to %v %v",
+			signed.InputLabel(v.Language, m[1]), m[2], m[3], m[4], signed.InputUnit(v.Language, m[5])))
+	}
+	name, _, _ := strings.Cut(cause, ":")
+	check := find(terms.GetLimits().GetChecks(), func(c tx.MethodologyCheck) bool { return c.Name == name })
+	return cmp.Or(v.ccerCheckText(&check), cause)
+}
+
+// condition words the condition or limit of a name.
+func (c *ccerCase) condition(name string) string {
+	switch found := find(c.terms.Conditions, func(m tx.MethodologyCondition) bool { return m.Name == name }); {
+	case found.Holds != "":
+		return signed.Condition(c.Language, found.Holds, c.unitOf)
+	case found.Text != "":
+		return c.T("符合方法学文本规定的条件，由审定机构确认", term.Capitalize(found.Text))
+	}
+	return c.ccerImpossible(c.terms, name)
+}
+
+// refusal words why a methodology refuses facts or values.
+func (c *ccerCase) refusal(no *tx.Rejection) string {
+	switch name, _, _ := strings.Cut(no.Subject, ":"); {
+	case no.Reason == tx.ConditionNotMet || no.Reason == tx.ValueMissing && name != no.Subject:
+		return c.T("方法学要求：%v。请核对所填参数。", "The methodology requires: %v. Check the values.", c.condition(name))
+	case no.Reason == tx.ImpossibleValue:
+		return c.T("%v。请核对数值和单位。", "%v. Check the values and their units.", c.ccerImpossible(c.terms, no.Subject))
+	case no.Reason == tx.ValueMissing && (name == "om" || name == "bm"):
+		return c.T("该核算期的电网排放因子尚未发布，请联系生态环境部。", "The period has no grid factors yet. Ask the ministry to publish them.")
+	}
+	return c.T("%v：%v。请核对所填数值。", "%v: %v. Check the values.", c.Label(no.Reason),
+		signed.StepLabel(c.Language, signed.InputLabel(c.Language, no.Subject)))
+}
