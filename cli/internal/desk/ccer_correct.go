@@ -149,10 +149,9 @@ func (c *ccerCase) toAccept(o *tx.CorrectProject) (years []tx.ComputedYear) {
 			continue
 		}
 		years = append(years, r.years...)
-		// Only the ledger compares the grids. It may do so again after a change, or if it did at the issue.
-		const chosen = "GRID_CHOSEN"
+		// The ledger may raise this finding wherever the province leaves a choice of grids.
 		if d := ccerCorrected(c.project.Design, o); d.Grid != "" && len(c.ccerGridsOf(d)) != 1 {
-			years = append(years, tx.ComputedYear{Findings: []tx.MethodologyCheck{{Name: chosen,
+			years = append(years, tx.ComputedYear{Findings: []tx.MethodologyCheck{{Name: "GRID_CHOSEN",
 				ChineseText: "无法由省份确定区域电网，请核对并网协议", Text: "the province does not determine the grid"}}})
 		}
 	}

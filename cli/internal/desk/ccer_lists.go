@@ -9,6 +9,8 @@ import (
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
 )
 
@@ -54,11 +56,21 @@ func (v *visit) ccerAccountOptions(role tx.Role) (all []page.Option) {
 	return all
 }
 
-// bodyOptions lists the bodies that are approved for the methodology's field, except the project's validator.
+// bodyOptions lists the bodies that are approved for the methodology's field and not banned, except the project's validator.
 func (c *ccerCase) bodyOptions() []page.Option {
-	approvals := c.ccerApprovals()
+	approvals, banned := c.ccerApprovals(), map[string]bool{}
+	c.attempt(func() {
+		for _, b := range list(c.visit, func(cursor string) ([]tx.BodyBan, api.Page, error) {
+			out, err := c.emissions().ListBodyBans(c.ctx, &emissions.ListBodyBansRequest{Cursor: cursor})
+			return out.GetBans(), out.GetPage(), err
+		}) {
+			banned[b.Ban.Body] = b.Until == 0 || c.head.Day < b.Until
+		}
+	})
 	return slices.DeleteFunc(c.ccerAccountOptions(tx.VerificationBody), func(o page.Option) bool {
-		return o.Value == c.project.Design.Body || !slices.ContainsFunc(approvals, func(a tx.BodyApproval) bool {
+		barred, byCode := banned[c.account(o.Value).creditCode] // a record under the code is the newer one
+		barred = barred || !byCode && banned[o.Value]
+		return barred || o.Value == c.project.Design.Body || !slices.ContainsFunc(approvals, func(a tx.BodyApproval) bool {
 			return a.Body == o.Value && a.Field == c.terms.Field && a.Withdrawn == 0
 		})
 	})

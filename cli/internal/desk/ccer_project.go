@@ -277,7 +277,7 @@ func (c *ccerCase) history() *page.Table {
 	c.attempt(func() {
 		for _, r := range list(c.visit, func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
 			out, err := corrections.NewCorrectionsClient(c.desk.client.Conn()).ListCorrections(c.ctx,
-				&corrections.ListCorrectionsRequest{Kind: "project,compensation", Subject: c.project.Number.String(), Cursor: cursor})
+				&corrections.ListCorrectionsRequest{Kind: "project,project-owner,compensation", Subject: c.project.Number.String(), Cursor: cursor})
 			return out.GetCorrections(), out.GetPage(), err
 		}) {
 			t.Row(r.Document, r.Day, r.Reason)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/exit"
 	"carbonledger/tx"
 )
 

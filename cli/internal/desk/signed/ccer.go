@@ -51,6 +51,7 @@ var factWords = map[string]string{
 	"yes": "是", "no": "否", "underground, working": "在产井工煤矿", "flameless oxidation": "无焰氧化",
 	"power": "发电", "heat": "供热", "heat and power": "热电联产", "protection": "防护林", "special use": "特种用途林",
 	"timber": "用材林", "bare tidal flat": "无植被潮滩", "pond given up": "退养的养殖塘", "economic forest": "经济林",
+	"greening of roads, towns, villages, mines": "通道、城镇、村庄或矿区绿化",
 }
 
 // inputs name what the bundled methodologies ask for. A methodology on the ledger has no labels.

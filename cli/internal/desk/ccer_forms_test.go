@@ -1,0 +1,237 @@
+package desk_test
+
+import (
+	"html"
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/internal/methodfile"
+)
+
+var (
+	ccerInputs   = regexp.MustCompile(`<input type="(?:text|hidden)"[^>]* name="([^"]+)"[^>]* value="([^"]*)"`)
+	ccerChecked  = regexp.MustCompile(`type="radio" name="([^"]+)" value="([^"]*)" checked`)
+	ccerSelects  = regexp.MustCompile(`(?s)<select[^>]* name="([^"]+)".*?</select>`)
+	ccerSelected = regexp.MustCompile(`value="([^"]*)" selected`)
+	// ccerIdentifier matches the names of inputs and checks, and texts that lack their values.
+	ccerIdentifier = regexp.MustCompile(`[A-Za-z]+_\w+|%!`)
+)
+
+// ccerSend submits a form as a browser would: with what it shows, and with changes given as NAME=VALUE.
+func (p *person) ccerSend(s shown, changes string) shown {
+	p.t.Helper()
+	values := map[string]string{}
+	for _, m := range append(ccerInputs.FindAllStringSubmatch(s.html, -1), ccerChecked.FindAllStringSubmatch(s.html, -1)...) {
+		values[m[1]] = html.UnescapeString(m[2])
+	}
+	for _, m := range ccerSelects.FindAllStringSubmatch(s.html, -1) {
+		values[m[1]] = append(ccerSelected.FindStringSubmatch(m[0]), "", "")[1]
+	}
+	for change := range strings.FieldsSeq(changes) {
+		name, value, _ := strings.Cut(change, "=")
+		values[name] = value
+	}
+	pairs := s.keptFiles()
+	for name, value := range values {
+		pairs = append(pairs, name, value)
+	}
+	return p.post(s.path, pairs...)
+}
+
+// ccerFollow opens the link with this text on a page, and checks that it names no identifier.
+func (p *person) ccerFollow(path, text string) shown {
+	p.t.Helper()
+	from := p.get(path)
+	m := regexp.MustCompile(`href="/\w+/(zh/[^"]*)">` + text).FindStringSubmatch(from.html)
+	if m == nil {
+		p.t.Fatalf("no link %q: %s", text, from.text())
+	}
+	return ccerPlain(p.t, p.get(html.UnescapeString(m[1])))
+}
+
+func ccerPlain(t testing.TB, s shown) shown {
+	t.Helper()
+	if found := ccerIdentifier.FindString(s.text()); found != "" || s.status != http.StatusOK {
+		t.Errorf("%s: status %d, identifier %q: %s", s.path, s.status, found, s.text())
+	}
+	return s
+}
+
+// ccerCosign signs a draft and passes it on to others, each of whom must see the text.
+func (p *person) ccerCosign(check shown, seen string, others ...*person) {
+	p.t.Helper()
+	for _, next := range others {
+		contains(p.t, check.text(), seen)
+		check, p = next.propose("zh/review/file", "request-content", "@"+p.save(p.post(check.path, "do", "circulate"))), next
+	}
+	contains(p.t, check.text(), seen, "试运行通过")
+	contains(p.t, p.post(check.path).text(), "登记号")
+}
+
+func TestCCERFormOfEveryMethodology(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "one.person=on")
+	n.run("timekeeper clock set 2026-01-05")
+	owner := n.person("entity-1")
+	for _, m := range methodfile.Bundled().Methodologies {
+		n.run("ministry ccer publish-methodology " + m.Code + " --text " + zeroHash)
+		text := owner.ccerFollow("zh/actions/PublishProject", m.ChineseName).text()
+		contains(t, text, "项目参数", "暂无可选的审定与核查机构")
+		_, text, _ = strings.Cut(text, "适用条件")
+		text, _, _ = strings.Cut(text, "另选方法学")
+		if word := regexp.MustCompile(`[a-z]{2,}`).FindString(strings.ReplaceAll(text, "Region", "")); word != "" {
+			t.Errorf("%s shows %q: %s", m.Code, word, text)
+		}
+		for _, in := range m.Inputs {
+			if signed.InputLabel(page.Chinese, in.Name) == in.Name {
+				t.Errorf("%s: %s has no label", m.Code, in.Name)
+			}
+		}
+		for _, step := range m.Steps {
+			if signed.StepLabel(page.Chinese, step.Name) == step.Name {
+				t.Errorf("%s: step %s has no label", m.Code, step.Name)
+			}
+		}
+	}
+}
+
+func TestCCERReportWithFuelsAndFindings(t *testing.T) {
+	t.Parallel()
+	n, file := ccerNetwork(t), "=@"+writeFile(t, "document.pdf", "text")
+	owner, registry, centre := n.person("entity-1"), n.person("ccer-registry"), n.person("centre")
+	s := owner.ccerSend(owner.ccerFollow("zh/actions/PublishProject", "并网光热发电"), "Name=光热 Facility=F Region=js Grid=south Built=2020-01-01 "+
+		"CreditingFrom=2022-01-01 CreditingUntil=2032-01-01 Body=validator UnderAllowances=no fact-capacity_mw=100000 DesignSha256"+file)
+	contains(t, s.text(), "应选择：华东", "最长10年，首末两日均计入", "应在0.1至3,000兆瓦之间")
+	s = owner.ccerSend(s, "Grid=east CreditingUntil=2031-12-31 fact-capacity_mw=100000千瓦 fact-metered_alone=no")
+	contains(t, s.text(), "方法学要求：单独计量：是")
+	owner.ccerCosign(owner.ccerSend(s, "fact-metered_alone=yes"), "100 兆瓦")
+	n.run(ccerAfterDesign)
+	validator, opinion := n.person("validator"), " Negative=no OpinionSha256"+file+" CommitmentSha256"+file
+	validator.ccerCosign(validator.ccerSend(validator.ccerFollow("zh/actions/AttestFile", "光热"), "fact-capacity_mw=90"+opinion), "90 兆瓦")
+	review, apply := "ccer-registry ccer review 1 --document R --review ", "entity-1 ccer apply 1 --commitment "+zeroHash
+	n.run(apply, review+"1", review+"2", review+"3")
+
+	contains(t, owner.ccerFollow("zh/ccer/1", "公示减排量").html, `value="2022-01-01"`, `value="2022-12-31"`)
+	contains(t, owner.get("zh/actions/PublishReport?Project=1&From=2021-12-01&Until=9999-01-31").text(), "不能早于计入期首日")
+	const period = "From=2022-12-01&Until=2023-01-31"
+	s = ccerPlain(t, owner.get("zh/actions/PublishReport?Project=1&"+period))
+	if strings.Contains(s.text(), "示例审定中心") {
+		t.Error("the validator is offered as the verifier")
+	}
+	template := writeFile(t, "template.xlsx", owner.get("zh/ccer/1/template?"+period).html)
+	contains(t, owner.ccerSend(s, "do=calculate Years-content=@"+template).text(), "上网电量。请核对")
+	rows := "year,name,value\n2022,exported_mwh,20000\n2022,imported_mwh,1000\n"
+	contains(t, owner.ccerSend(s, "Years-content=@"+writeFile(t, "short.csv", rows)).text(), "表格的年度与核算期")
+	s = owner.ccerSend(s, "do=calculate Years-content=@"+writeFile(t, "values.csv", rows+"2023,exported_mwh,11000\n2023,imported_mwh,1000\n"))
+	contains(t, ccerPlain(t, s).text(), "14,112吨", "2022年：9,246吨", "未填报燃料")
+	contains(t, owner.ccerSend(s, "do=calculate y2023-exported_mwh=11000000").text(), "2023年：上网电量超过装机容量")
+	s = owner.ccerSend(s, "y2023-fuels-1-amount=10 ReportSha256"+file)
+	contains(t, s.text(), "低位发热量：此项必填", "化石燃料2")
+	// The fuel emits 10 × 389 × 0.015 × 44/12 = 213.95 t.
+	owner.ccerCosign(owner.ccerSend(s, "y2023-fuels-1-ncv=389 y2023-fuels-1-carbon=0.015 y2023-fuels-1-oxidation=100%"), "13,898吨")
+
+	s = centre.ccerSend(centre.ccerFollow("zh/ccer/1", "补报绿证数据"), "Message-2022-12=A SoldMwh-2022-12=0 Message-2023-01=A SoldMwh-2023-01=0")
+	contains(t, s.text(), "不同的报文编号")
+	centre.ccerCosign(centre.ccerSend(s, "Message-2023-01=B"), "2023-01")
+	n.run(ccerAfterReport)
+	body := n.person("body")
+	s = body.ccerSend(body.ccerFollow("zh/ccer/1", "出具意见"), opinion)
+	if o := body.desk.ProposedOperations(strings.TrimPrefix(s.path, "zh/check/"))[0].GetAttestFile(); len(o.Years) > 0 {
+		t.Errorf("an unchanged form replaces values: %v", o.Years)
+	}
+	body.ccerCosign(s, "13,898吨")
+	again := []string{apply + " --report 1", review + "1 --report 1", review + "2 --report 1"}
+	n.run(again...)
+	s = registry.ccerFollow("zh/ccer/1", "终审并签发")
+	registry.ccerCosign(registry.ccerSend(s, "Returned=yes Document=R-3"), "13,898吨")
+	contains(t, owner.get("zh/ccer/1").text(), "申请登记 待办理", "终审 2024-05-06退回")
+	contains(t, registry.get(s.path).text(), "不在这一审核环节")
+	n.run(again...)
+	s = registry.ccerSend(s, "Returned=no Document=R-4")
+	contains(t, s.text(), "须逐项接受疑点")
+	registry.ccerCosign(registry.ccerSend(s, "accept-NO_FUEL=yes"), "13,898吨")
+	contains(t, owner.get("zh/ccer/1").text(), "已签发 13,898吨", "CCER.000001.2023 注销 4,652")
+}
+
+func TestCCERCorrectionsStartAtTheProject(t *testing.T) {
+	t.Parallel()
+	n := ccerByCommand(t, zeroHash)
+	owner, registry, province, body := n.person("entity-1"), n.person("ccer-registry"), n.person("js"), n.person("body")
+	const project, why = "zh/ccer/1", " Document=C Reason=抄表有误"
+	s := owner.ccerFollow(project, "注销")
+	if text := s.text(); strings.Contains(text, "注销编号") || strings.Count(s.html, `type="radio"`) != 4 {
+		t.Errorf("the form asks for too much: %s", text)
+	}
+	contains(t, owner.ccerSend(s, "Tonnes=70000 Kind=1").text(), "最多可注销67,157吨", "请选择一项")
+	owner.ccerCosign(owner.ccerSend(s, "Tonnes=7 Kind=4"), "7吨")
+	contains(t, owner.ccerSend(s, "Tonnes=7 Kind=4").html, `name="again"`)
+
+	s = owner.ccerFollow(project, "更正项目信息")
+	contains(t, owner.ccerSend(s, why).text(), "所填内容与账本相同")
+	contains(t, owner.ccerSend(s, "CreditingUntil=2023-12-30"+why).text(), "67,157 64,990 −2,167")
+	s = owner.ccerFollow(project, "更正本期数据")
+	contains(t, s.html, `value="148000"`)
+	high := owner.ccerSend(s, "y2023-exported_mwh=280000"+why)
+	contains(t, high.text(), "须逐项接受疑点")
+	contains(t, owner.ccerSend(high, "accept-HIGH_OUTPUT=yes").text(), "67,157 131,395")
+	owner.ccerCosign(owner.ccerSend(s, "y2023-exported_mwh=140000"+why), "等量注销3,893吨", body, registry)
+	contains(t, province.get(project).text(), "待补偿 3,893吨", "更正记录", "抄表有误")
+
+	s = owner.ccerFollow("zh/", "等量注销CCER")
+	contains(t, owner.ccerSend(s, "Tonnes=4000 Kind=4").text(), "只需补偿3,893吨", "请选择一项")
+	owner.ccerCosign(owner.ccerSend(s, "Tonnes=893 Kind=6"), "893吨")
+	do := func(button, changes, seen string, others ...*person) {
+		t.Helper()
+		registry.ccerCosign(registry.ccerSend(registry.ccerFollow(project, button), changes), seen, others...)
+	}
+	do("责令等量注销", "Tonnes=500 Deadline=2024-06-01 Document=S-1", "500", province)
+	do("更正等量注销决定", "Tonnes=400"+why, "400", province)
+	do("终止项目", "Document=E", "东沙")
+	do("恢复项目", why, "东沙", owner)
+	contains(t, registry.ccerSend(registry.ccerFollow(project, "变更业主"), "To=entity-2"+why).text(), "核对并签名", "3,100")
+	n.run("timekeeper clock set 2024-07-01")
+	do("强制注销", "pick=CCER.000001.2023 Document=S-2", "CCER.000001.2023")
+	do("撤销项目登记", "Document=S-3", "东沙", province)
+	contains(t, owner.get(project).text(), "已撤销", "已注销 4,000吨", "禁止申请：永久")
+
+	contains(t, n.person("bank").get(project).text(), "东沙海上风电")
+	for party, action := range map[string]string{"ministry": "SetGridFactor?", "regulator": "WithdrawBody?", "centre": "ReportCertificates",
+		"ccer-exchange": "SetCCERPrice?", "js": "CommentFile"} {
+		p, reached := n.person(party), false
+		for _, tab := range p.links(p.get("zh/ccer")) {
+			if !strings.HasPrefix(tab, "zh/ccer?part=") {
+				continue
+			}
+			for _, link := range p.links(ccerPlain(t, p.get(tab))) {
+				if strings.HasPrefix(link, "zh/actions/"+action) {
+					reached = strings.Contains(ccerPlain(t, p.get(link)).text(), "请选择")
+				}
+			}
+		}
+		if !reached {
+			t.Errorf("%s does not reach the lists of %s", party, action)
+		}
+	}
+}
+
+func TestCCERSinkWithoutFormulas(t *testing.T) {
+	t.Parallel()
+	n, file := ccerNetwork(t), "=@"+writeFile(t, "document.pdf", "text")
+	n.run("timekeeper clock set 2026-01-05")
+	n.ccerPublish("14", "003")
+	review := "ccer-registry ccer review 1 --document R --review "
+	n.run("entity-1 ccer publish-project 盐沼 --methodology CCER-14-003 --version V01 --region js --facility F --built 2020-01-01 "+
+		"--from 2022-01-01 --until 2041-12-31 --fact area_ha=100 --body validator --design "+zeroHash, "timekeeper clock set 2026-03-02",
+		"validator ccer attest 1 --opinion "+zeroHash+" --commitment "+zeroHash, "entity-1 ccer apply 1 --commitment "+zeroHash,
+		review+"1", review+"2", review+"3")
+	owner := n.person("entity-1")
+	s := owner.get("zh/actions/PublishReport?Project=1&From=2022-01-01&Until=2023-12-31")
+	owner.ccerCosign(owner.ccerSend(s, "y2022-tonnes=-300 y2023-tonnes=1,000 ReportSha256"+file), "2023年：700吨；已弥补损失300吨")
+	contains(t, owner.get("zh/ccer/1").text(), "填报减排量 700吨")
+	contains(t, owner.get(s.path).text(), "与第1期")
+	contains(t, n.person("body").get("zh/actions/AttestFile?Project=1&Report=1").html, `value="-300"`, `value="1000"`)
+}
