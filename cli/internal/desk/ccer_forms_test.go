@@ -69,7 +69,7 @@ func (p *person) ccerCosign(check shown, seen string, others ...*person) {
 		check, p = next.propose("zh/review/file", "request-content", "@"+p.save(p.post(check.path, "do", "circulate"))), next
 	}
 	contains(p.t, check.text(), seen, "试运行通过")
-	contains(p.t, p.post(check.path).text(), "登记号")
+	contains(p.t, p.ccerSend(check, "unusual=yes").text(), "登记号")
 }
 
 func TestCCERFormOfEveryMethodology(t *testing.T) {

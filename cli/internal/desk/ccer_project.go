@@ -55,6 +55,9 @@ func (v *visit) ccerStatus(p *tx.Project) page.Cell {
 // showCCERProject shows a project, and the steps of one file: the chosen one, or else the oldest open one or the newest.
 func showCCERProject(v *visit) *page.Page {
 	c := v.ccerCaseOfPath()
+	if v.err != nil {
+		return nil
+	}
 	files, report := c.allFiles(), c.project.Reports
 	if v.in.Values.Has("report") {
 		report = ccerEntered[uint32](v, "report")
@@ -105,9 +108,10 @@ func (c *ccerCase) figures() page.Figures {
 	all := page.Figures{
 		{Label: c.T("项目状态", "Status"), Value: c.words(ccerview.Status(&c.project)), Note: c.name(c.project.Owner)},
 		{Label: c.T("已签发", "Issued"), Value: c.Show(c.project.Issued)}, {Label: c.T("已注销", "Retired"), Value: c.Show(retired)},
+		{Label: c.T("计入期至", "Credited until"), Value: c.Show(c.project.Design.CreditingUntil)},
 	}
 	if c.project.Owed > 0 {
-		all = append(all, page.Figure{Label: c.T("待补偿", "Compensation unpaid"), Value: c.Show(c.project.Owed), Tone: page.Bad})
+		all[len(all)-1] = page.Figure{Label: c.T("待补偿", "Compensation unpaid"), Value: c.Show(c.project.Owed), Tone: page.Bad}
 	}
 	return all
 }
@@ -166,7 +170,7 @@ func (c *ccerCase) milestones() (all page.Milestones) {
 		if i < len(f.Reviews) {
 			r = f.Reviews[i]
 		}
-		if add(title, joinNames(c.Label(tx.CCERRegistry), r.Document), when(!r.Returned, r.Day)); r.Returned {
+		if add(title, joinNames(c.T("注册登记机构", "CCER registry"), r.Document), when(!r.Returned, r.Day)); r.Returned {
 			all[len(all)-1].Tone, all[len(all)-1].Status = page.Bad, c.T("%v退回", "Returned %v", r.Day)
 		}
 	}
@@ -181,9 +185,9 @@ func (c *ccerCase) pendingStatus() (string, page.Tone) {
 	case f.Turn == tx.NobodysTurn || f.Stale != "":
 		return c.T("无法继续", "Cannot continue"), page.Bad
 	case f.Late:
-		return c.T("已逾期，期限%v", "Overdue since %v", f.Due), page.Bad
+		return c.T("已逾期\n期限%v", "Overdue,\ndue %v", f.Due), page.Bad
 	case f.Due != 0:
-		return c.T("进行中，至%v", "Now, until %v", f.Due), ""
+		return c.T("进行中\n期限%v", "Now,\nuntil %v", f.Due), ""
 	}
 	return c.T("待办理", "Now"), ""
 }
@@ -265,6 +269,9 @@ func (c *ccerCase) stages(files []tx.ProjectFile) *page.Table {
 		name, tonnes := page.Cell{Text: c.ccerStage(&f), Href: c.ccerFileLink(&f)}, any(page.Decimal(""))
 		if f.Report != 0 {
 			name.Note, tonnes = c.T("%v至%v", "%v to %v", f.From, f.Until), f.Tonnes
+		}
+		if f.Report != 0 && f.Closed == 0 && (c.terms.CertificateInput != "" || c.project.Loss > 0) {
+			name.Note += c.T("；签发时再扣除绿证或以往损失", "; before certificates or earlier losses are subtracted")
 		}
 		t.Row(name, c.ccerAction(&f), c.category(f.State), c.dueCell(f.Due), tonnes)
 	}

@@ -44,8 +44,8 @@ func (f *ccerForm) showDesign() {
 	f.describeDesign()
 	f.offerBodies(text("审定机构", "Validating body"), f.T("仅列出获准在此领域从业的机构。", "Only bodies approved for this field are listed."))
 	f.describe("UnderAllowances", text("该减排是否属于法定义务，或已纳入配额管理？", "Does a law demand the reduction, or do allowances cover it?"), "")
-	f.addFacts(f.T("适用条件所需的参数如在此留空，须在每期报告中逐年填写。",
-		"If a condition needs a fact that you leave empty, every report must state it for each year."))
+	f.addFacts(f.T("请填写能证明项目符合适用条件的参数。在此填写的，以后各期报告无须再填。",
+		"Enter what shows that the project meets the conditions. Reports need not repeat it."))
 }
 
 // describeDesign adapts the fields that a new design and its correction share.

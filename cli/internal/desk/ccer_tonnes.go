@@ -150,7 +150,7 @@ func (c *ccerCase) working(y *tx.ComputedYear) *page.Table {
 			label += c.T("（扣除绿证后）", ", less certificates")
 		}
 		if in.Source != tx.OptionalInput || in.Value != "0" {
-			t.Row(label, page.Decimal(c.shownValue(in.Value)), cmp.Or(signed.InputUnit(c.Language, in.Unit), c.unitOf(in.Name)), c.Label(in.Source))
+			t.Row(label, page.Decimal(c.shownValue(in.Value)), c.unitOf(in.Name), c.Label(in.Source))
 		}
 	}
 	for _, s := range y.Steps {

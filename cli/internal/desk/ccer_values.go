@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,7 +33,10 @@ const (
 	ccerMostItems = 100
 )
 
-var ccerBrackets = strings.NewReplacer("[", "-", "].", "-")
+var (
+	ccerBrackets   = strings.NewReplacer("[", "-", "].", "-")
+	ccerItemNumber = regexp.MustCompile(`\[\d+\]`)
+)
 
 func ccerValueName(year tx.Year, input string) string {
 	return fmt.Sprintf("y%d-%s", year, ccerBrackets.Replace(input))
@@ -63,10 +67,11 @@ func (c *ccerCase) inputLabel(in *tx.MethodologyInput) string {
 	return cmp.Or(in.Meaning, in.Name)
 }
 
-// unitOf returns the unit of a single input or size.
+// unitOf returns the unit of a size or an input, such as fuels[2].amount.
 func (c *ccerCase) unitOf(name string) string {
+	name = ccerItemNumber.ReplaceAllString(name, "[1]")
 	return c.inputUnit(new(find(slices.Concat(c.terms.Inputs, c.terms.Limits.GetSizes()),
-		func(in tx.MethodologyInput) bool { return in.List == "" && in.Name == name })))
+		func(in tx.MethodologyInput) bool { return ccerview.InputName(&in, 1) == name })))
 }
 
 func (c *ccerCase) inputField(in *tx.MethodologyInput, name, value string, optional bool) page.Field {
