@@ -171,7 +171,7 @@ func (v *visit) parameterMemberField(s *setting.Setting) []page.Field {
 func submitParameter(v *visit) {
 	s := v.parameter(strings.TrimSpace(v.in.Values.Get("Name")))
 	if s == nil || !v.is(s.Setter()) {
-		v.notFound()
+		v.in.Fail("", "请从表中选择一项由本单位设置的参数。", "Choose a parameter from the table that your account sets.")
 		return
 	}
 	o := &tx.SetParameter{Name: s.Name, From: form.Get[tx.Day](v.in, "From"), Value: s.Read(v.in.Values.Get("Value"))}
