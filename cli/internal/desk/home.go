@@ -36,7 +36,7 @@ var duties = []struct {
 	{with(traders, tx.Exchange, tx.Ministry), (*visit).addBiddingSessions},
 	{emissionRoles, (*visit).addEmissionSteps},
 	{reviewers, (*visit).addFindings},
-	{ccerRoles, (*visit).addCCERFiles},
+	{ccerReaders, (*visit).addCCERFiles},
 	{[]tx.Role{tx.Registry}, (*visit).addOpeningPages},
 	{openers, (*visit).addOpenings},
 	{tx.Roles(), (*visit).addKeyCare},
