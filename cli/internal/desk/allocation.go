@@ -93,8 +93,10 @@ func showAllocation(v *visit) *page.Page {
 			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the companies"),
 			Hint:  v.T("按规定须经省级账户的配额，不勾选也发放至省级账户。", "Where the rules require it, they go there even without this.")})
 	} else {
-		f.Fields = append(f.Fields, foldedField(form.Field[string](v.Language, "to", v.T("代持省份", "Holding province")),
-			v.T("发放至省级账户时，填写省份名称或其账户标识。", "Its name or ID, if its account receives the allowances.")))
+		provinces := form.AccountOptions(v.parties(), func(p *tx.Party) bool { return p.Role == tx.RegionDepartment && p.ClosedHeight == 0 })
+		f.Fields = append(f.Fields, foldedField(page.Field{Name: "to", Label: v.T("代持省份", "Holding province"), Control: page.Select,
+			Options: append([]page.Option{{Label: v.T("不选", "None")}}, provinces...)},
+			v.T("发放至省级账户时选择。", "Choose one if its account receives the allowances.")))
 	}
 	drawn := v.table(text("账本计算的分配表", "Tables that the ledger computed"),
 		text("分配表|状态|数量（吨）|单位数|阶段|省份", "Table|Status|Tonnes|Companies|Stage|Province"))

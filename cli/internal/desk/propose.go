@@ -54,7 +54,7 @@ func (v *visit) newOrigin() *origin {
 		}
 	}
 	if len(entered.Encode()) >= maxBackBytes {
-		entered, complete = v.r.URL.Query(), false
+		entered, complete = v.unchangedQuery(), false
 	}
 	if !complete && v.cacheInput() != "" {
 		entered.Set(resumeKey, v.in.CacheID)

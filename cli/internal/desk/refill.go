@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -45,9 +46,16 @@ func (v *visit) cacheInput() string {
 	return v.in.CacheID
 }
 
+// unchangedQuery returns the values of the address that the form has not replaced.
+func (v *visit) unchangedQuery() url.Values {
+	query := v.r.URL.Query()
+	maps.DeleteFunc(query, func(name string, values []string) bool { return !slices.Equal(values, v.in.Values[name]) })
+	return query
+}
+
 // resumePath returns the page's address below the language, with which a cached form fills it in.
 func (v *visit) resumePath(id string) string {
-	query := v.r.URL.Query()
+	query := v.unchangedQuery()
 	query.Set(resumeKey, id)
 	return strings.TrimPrefix(v.r.URL.EscapedPath(), v.link("")) + "?" + query.Encode()
 }

@@ -38,11 +38,13 @@ func TestChosenFilesAreKept(t *testing.T) {
 	p, file := n.personAt(url, "exchange"), func(name, content string) string { return "@" + writeFile(t, name, content) }
 	notice := []string{"Document", "N", "Kind", fmt.Sprint(int(tx.IncidentNotice)), "Title", "T", "Paragraphs", "P", "Began", "2024-01-02"}
 
-	failed := p.post(path, "Title", "Outage", "Files", file("a.txt", "a"), "Files", file("b.txt", "old"), "Files", file("c.txt", "c"),
+	failed := p.post(path+"?Title=Old", "Title", "Outage",
+		"Files", file("a.txt", "a"), "Files", file("b.txt", "old"), "Files", file("c.txt", "c"),
 		"Files", "@"+n.keyPath("exchange"))
 	contains(t, failed.text(), "is a private key", "Keep the chosen file: a.txt")
 	translated := p.resumed(failed, "zh")
 	contains(t, translated.html, `value="Outage"`, "沿用已选文件：c.txt")
+	contains(t, p.get(translated.path+"&Title=Linked").html, `value="Linked"`)
 	kept := translated.keptFiles()
 	if len(kept) != 2*3 {
 		t.Fatalf("kept %v, want the three files without the key", kept)

@@ -115,13 +115,15 @@ func (c *Cache) find(id string) *cachedForm {
 	return &cachedForm{}
 }
 
-// Resume enters a cached form into an input, and reports whether the cache still has it.
+// Resume adds to an input what it lacks of a cached form, and reports whether the cache still has it.
 func (c *Cache) Resume(in *Input, id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := c.find(id)
 	for name, values := range f.values {
-		in.Values[name] = slices.Clone(values)
+		if !in.Values.Has(name) {
+			in.Values[name] = slices.Clone(values)
+		}
 	}
 	for name, files := range f.files {
 		in.Files[name] = slices.Clone(files)

@@ -28,6 +28,8 @@ var (
 		RegisterReduction.Batch RegisterReduction.Project PublishProject.Facility CorrectProject.Facility RecordEnforcement.Order`)
 	// rareFields stand under "More options".
 	rareFields = strings.Fields("MoreSectors")
+	// requiredLists need at least one item.
+	requiredLists = strings.Fields("Keys Entries Picks")
 	// requiredColumns must be filled in, like the first column, in a row that is not empty.
 	requiredColumns = strings.Fields("Tonnes Price")
 	// tradingDays are the operations whose Day is a trading day.
@@ -37,7 +39,7 @@ var (
 	typedHashes = strings.Fields("IssueTable.TableSha256 IncarnationSha256 TlsKeySha256")
 	// longTexts may exceed the length of a line.
 	longTexts = strings.Fields("SetParameter.Value PublishNotice.Paragraphs")
-	// optionalFields may stay empty in operations whose rule declares no command. Lists and checkboxes always may.
+	// optionalFields may stay empty in operations whose rule declares no command. So may checkboxes and most lists.
 	optionalFields = strings.Fields(`Remark Explanation Writer Reason
 		OpenAccount.Region OpenAccount.USCC OpenAccount.Sector
 		ChangeAccount.Name ChangeAccount.Region ChangeAccount.USCC ChangeAccount.Sector ChangeAccount.Contact ChangeAccount.Document

@@ -61,7 +61,7 @@ func (o *Operation) slots() (tx.Operation, []slot) {
 			s := newSlot(&o.Rule, m, i)
 			s.name = prefix + s.field
 			s.generated = s.value.Addr().Interface() == any(draft.OwnName(&op))
-			s.optional = optional(&o.Rule, &s) && !s.decides() && !s.holdsKeys() || s.generated
+			s.optional = optional(&o.Rule, &s) && !s.decides() && !s.is(requiredLists) || s.generated
 			if _, isScalar := scalarOf(s.value.Type()); s.value.Kind() == reflect.Struct && !isScalar && !isFile(&s) {
 				walk(s.value, s.name+"-", s.label)
 				continue
@@ -100,6 +100,10 @@ func (o *Operation) Fields(l page.Language) (fields []page.Field) {
 		f := o.field(l, s)
 		f.Optional, f.Folded, f.Narrows = s.optional && f.Control != page.Checkbox, s.generated || s.is(rareFields), s.is(narrowing)
 		o.keepValue(l, &f, o.Values.Get(f.Name))
+		if s.field == "Origin" { // the other lists depend on it
+			fields = slices.Insert(fields, 0, f)
+			continue
+		}
 		fields = append(fields, f)
 		if other, open := lookup(openLists, s.message, s.field); open && f.Control == page.Select {
 			fields = append(fields, page.Field{Name: s.name + otherSuffix, Label: other.In(l), Optional: true})

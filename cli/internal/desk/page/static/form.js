@@ -69,6 +69,10 @@ async function carry(forms, next) {
   }
   const address = forms[0]?.getAttribute('action') ?? location.href;
   const response = await fetch(address, { method: 'POST', body, redirect: 'error' }).catch(() => null);
+  if (response?.ok) body.forEach((value, name) => {
+    if (name === 'checkboxes') next.searchParams.delete(String(value));
+    else if (next.searchParams.get(name) !== value) next.searchParams.delete(name);
+  });
   next.searchParams.set('resume', response?.ok ? await response.text() : 'lost'); // the page reports an unknown ID
   location.assign(next);
 }
