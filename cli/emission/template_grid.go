@@ -12,7 +12,6 @@ import (
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/internal/workbook"
-	"carbonledger/internal/formulapath"
 	"carbonledger/state/edition"
 	"carbonledger/state/formula"
 	"carbonledger/tx"
@@ -255,10 +254,7 @@ func (b *blank) seriesRows(f *sheetFacility, in input) []gridRow {
 	}
 	for _, fact := range inputsOf(b.edition.Form("value"), "") {
 		id := fact.field.Id
-		needed := slices.ContainsFunc(fact.form.Rules, func(r tx.EditionRule) bool {
-			return strings.Contains(r.When, "'"+in.parameter()+"'") && slices.Contains(formulapath.In(r.Holds), id)
-		})
-		if value := edition.ValueOf(usual.GetFacts(), id); !needed || !slices.ContainsFunc(factColumns,
+		if value := edition.ValueOf(usual.GetFacts(), id); !demanded(in, fact) || !slices.ContainsFunc(factColumns,
 			func(c table.Column) bool { return c.Name == id }) {
 			row[id] = b.cellOf(fact, value)
 		} else {

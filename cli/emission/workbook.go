@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/output"
 	"carbonledger/internal/bilingual"
-	"carbonledger/internal/formulapath"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
@@ -213,10 +211,22 @@ type RuleResult struct {
 // CheckMonths runs the rules on months as if a firm filed them, in order, on a day. It takes the facilities, the plan
 // and earlier months from the ledger where that has them, and else from the workbook.
 func (w *Workbook) CheckMonths(firm string, months []uint32, today tx.Day) (all []CheckedMonth, err error) {
+	var filings []*tx.FileEvidence
+	for _, month := range months {
+		more, err := w.sheet.evidence(month, w.facility)
+		if filings = append(filings, more...); err != nil {
+			return nil, err
+		}
+	}
+	return w.CheckFilings(firm, filings, today)
+}
+
+// CheckFilings is CheckMonths for some of the workbook's Filings, whose files and facts the caller may have changed.
+func (w *Workbook) CheckFilings(firm string, filings []*tx.FileEvidence, today tx.Day) (all []CheckedMonth, err error) {
 	s := w.sheet
 	var filed []tx.Evidence
 	for _, year := range []tx.Year{s.year - 1, s.year} {
-		more, _, err := w.ledger.evidence(emissions.ListEvidenceRequest{Year: year, Party: firm})
+		more, _, err := w.ledger.evidence(emissions.ListEvidenceRequest{Year: year, Party: firm, Facility: w.facility})
 		if filed = append(filed, more...); err != nil && !api.IsNotFound(err) {
 			return nil, err
 		}
@@ -225,17 +235,20 @@ func (w *Workbook) CheckMonths(firm string, months []uint32, today tx.Day) (all 
 	if err != nil {
 		return nil, err
 	}
-	for _, month := range months {
-		filings, err := s.evidence(month, w.facility)
-		if err != nil {
-			return nil, err
-		}
-		for _, filing := range filings {
-			checked, evidence := s.checkMonth(filing, onLedger, filed, today)
-			all, filed = append(all, checked), append(filed, evidence)
-		}
+	for _, filing := range filings {
+		checked, evidence := s.checkMonth(filing, onLedger, filed, today)
+		all, filed = append(all, checked), append(filed, evidence)
 	}
 	return all, nil
+}
+
+// Filings returns the months that were read, without checking them.
+func (w *Workbook) Filings() (all []*tx.FileEvidence) {
+	for i := range uint32(12) {
+		filings, _ := w.sheet.evidence(i+1, w.facility) // an empty month has none
+		all = append(all, filings...)
+	}
+	return all
 }
 
 // FilledMonths returns the months for which the workbook has a value, of those that were read.
@@ -306,10 +319,7 @@ func (m *CheckedMonth) addRefusal(s *sheet, no *edition.Refusal) {
 
 // addRule puts a broken rule beside the value that it is about, or beside those that its formula names.
 func (m *CheckedMonth) addRule(rule *tx.EditionRule, at, detail string) {
-	paths := map[string]bool{at: true}
-	for _, name := range formulapath.In(rule.GetWhen() + " " + rule.GetHolds()) {
-		paths[strings.TrimPrefix(at+"."+strings.TrimSuffix(name, "_"), ".")] = true
-	}
+	paths := RulePaths(rule, at)
 	m.attach(RuleResult{rule.GetSeverity(), rule.GetEnglish(), rule.GetChinese(), detail}, func(path string) bool { return paths[path] })
 }
 

@@ -154,12 +154,25 @@ func (v *visit) resultFigures(y *companyYear, r *tx.VerificationReport) page.Fig
 		before, change = binding.Tonnes, v.T("较此前确认增减", "Change from the confirmed")
 		figures = append(figures, page.Figure{Label: v.T("此前确认", "Confirmed before"), Value: v.Show(before)})
 	}
-	difference := v.Show(r.Tonnes - before)
-	if r.Tonnes > before {
-		difference = "+" + difference
+	return append(figures, page.Figure{Label: v.T("核查排放量", "Verified"), Value: v.Show(r.Tonnes)},
+		page.Figure{Label: change, Value: v.tonnesChange(r.Tonnes - before)})
+}
+
+func (v *visit) tonnesChange(t tx.Tonnes) string {
+	if t > 0 {
+		return "+" + v.Show(t)
 	}
-	return append(figures,
-		page.Figure{Label: v.T("核查排放量", "Verified"), Value: v.Show(r.Tonnes)}, page.Figure{Label: change, Value: difference})
+	return v.Show(t)
+}
+
+// unknownFacility words the first correction of a facility that is not declared, if there is one.
+func (v *visit) unknownFacility(y *companyYear, corrections []tx.ValueCorrection) string {
+	for _, c := range corrections {
+		if y.facility(c.Facility) == nil {
+			return v.T("该单位没有设施%v，请核对设施编号。", "The company has no facility %v. Check its ID.", parse.Quote(c.Facility))
+		}
+	}
+	return ""
 }
 
 // verified computes a verification as the ledger would, or words why that would refuse it.
@@ -167,11 +180,8 @@ func (v *visit) verified(y *companyYear, o *tx.SubmitVerification) (_ []emission
 	if y.Report == nil {
 		return nil, 0, v.T("该单位尚未提交年度排放报告。", "The company has not filed its annual report.")
 	}
-	for _, c := range o.Corrections {
-		if y.facility(c.Facility) == nil {
-			return nil, 0, v.T("该单位没有设施%v，请核对设施编号。",
-				"The company has no facility %v. Check its ID.", parse.Quote(c.Facility))
-		}
+	if refusal = v.unknownFacility(y, o.Corrections); refusal != "" {
+		return nil, 0, refusal
 	}
 	all, sum, no := emissionyear.Verify(y.edition, y.number, y.annuals(), o.Corrections)
 	if no != nil {
@@ -223,25 +233,28 @@ func (v *visit) monthEffects(party string, operations []tx.Operation) []page.Blo
 	t := v.table(text("各月排放量（吨）", "Emissions by month (t)"),
 		text("设施与月份|此前存证|本次存证|增减", "Facility and month|Filed before|This filing|Change"))
 	var y *companyYear
-	var annuals []*edition.Annual
+	var annuals map[string]*edition.Annual
+	var filings []*tx.FileEvidence
+	var grids []page.Block
 	for i := range operations {
 		o := operations[i].GetFileEvidence()
 		if o == nil {
 			continue
 		}
 		if company := cmp.Or(o.Origin, party); y == nil || y.company != company || y.year != o.Year {
-			if y = v.companyYear(company, o.Year); y == nil {
+			grids, filings = append(grids, v.signedGrids(y, filings, annuals)...), nil
+			if y = v.yearWithoutMonths(company, o.Year); y == nil {
 				return nil
 			}
-			annuals = y.annuals()
+			annuals = map[string]*edition.Annual{}
 		}
 		name := v.monthName(o.Facility, o.Month)
 		if y.facility(o.Facility) == nil || !slices.Contains(everyMonth, o.Month) {
 			return v.noResult(v.T("%v：没有此设施或月份。", "%v: there is no such facility or month.", name))
 		}
-		at := slices.IndexFunc(annuals, func(in *edition.Annual) bool { return in.Facility.Id == o.Facility })
-		if at < 0 {
-			at, annuals = len(annuals), append(annuals, &edition.Annual{Facility: y.facility(o.Facility)})
+		at := o.Facility
+		if filings = append(filings, o); annuals[at] == nil {
+			annuals[at] = &edition.Annual{Facility: y.facility(at), Months: v.loadGrid(y, y.facility(at)).months}
 		}
 		before := annuals[at].Months[o.Month-1]
 		if no := emissionyear.Refile(y.edition, annuals[at], y.Plan.GetItems(), o, v.head.Day); no != nil {
@@ -252,7 +265,11 @@ func (v *visit) monthEffects(party string, operations []tx.Operation) []page.Blo
 	if y == nil {
 		return nil
 	}
-	return []page.Block{t}
+	last := v.signedGrids(y, filings, annuals)
+	if last != nil && len(filings) > 1 && len(filings) == len(t.Rows) { // the grids have all the tonnes
+		return last
+	}
+	return slices.Concat(grids, last, []page.Block{t})
 }
 
 // verifiedTonnes are the public results of a year, by company.

@@ -40,6 +40,11 @@ func (v *visit) recordedVerification(y *companyYear, r *tx.VerificationReport, t
 		}
 	}
 	verified, sum, no := emissionyear.Verify(e, r.Edition, y.annuals(), r.Corrections)
+	for _, result := range r.Results {
+		if y.facility(result.Facility) != nil && !slices.Contains(y.loaded, result.Facility) {
+			sum += result.Tonnes
+		}
+	}
 	if no != nil || sum != r.Tonnes {
 		verified, blocks = nil, append(blocks, &page.Message{Tone: page.Waiting,
 			Title: v.T("填报数据在此次核查后已变更。下列填报值是现行数据。",
@@ -140,11 +145,18 @@ func (v *visit) correctedValues(y *companyYear, corrections []tx.ValueCorrection
 	t := v.table(text(title+"：更正的数据", title+": corrected values"),
 		text("参数|填报值|更正值及理由", "Field|Filed|Corrected, and why"))
 	t.Empty = v.T("没有更正。", "Nothing is corrected.")
-	filed := y.filedValues()
+	grids := map[string]gridValues{}
 	for _, c := range corrections {
-		in, before := y.input(c.Facility, c.Month, c.Field), filed[tx.ValueCorrection{Facility: c.Facility, Month: c.Month, Field: c.Field}]
+		if f := y.facility(c.Facility); f != nil && grids[f.Id].values == nil {
+			grids[f.Id] = y.grid(f).gridValues
+		}
+		in := y.input(c.Facility, c.Month, c.Field)
+		before := page.Link{Text: v.filedValue(in, grids[c.Facility].values[correctedPlace(c)])}
+		if c.Month != 0 && y.facility(c.Facility) != nil && !slices.Contains(y.loaded, c.Facility) {
+			before = page.Link{Text: v.T("查看该月", "See the month"), Href: v.monthLink(y, correctedPlace(c))}
+		}
 		t.Row(page.Cell{Text: v.phrase(in.Label()), Note: v.monthName(c.Facility, c.Month)},
-			v.filedValue(in, before), page.Cell{Text: v.correctedValue(in, c.Value), Note: c.Reason})
+			before, page.Cell{Text: v.correctedValue(in, c.Value), Note: c.Reason})
 	}
 	return t
 }
@@ -154,25 +166,4 @@ func (v *visit) correctedValue(in emissionname.Input, value string) string {
 		return v.T("删除", "remove")
 	}
 	return v.filedValue(in, value)
-}
-
-// filedValues has every filed value, under a correction that names only its place.
-func (y *companyYear) filedValues() map[tx.ValueCorrection]string {
-	all := map[tx.ValueCorrection]string{}
-	for _, f := range y.Facilities {
-		for _, value := range f.Values {
-			all[tx.ValueCorrection{Facility: f.Id, Field: facilityPrefix + value.Field}] = value.Value
-		}
-	}
-	for _, stated := range y.Report.GetFiling().Facilities {
-		for _, value := range stated.Values {
-			all[tx.ValueCorrection{Facility: stated.Facility, Field: value.Field}] = value.Value
-		}
-	}
-	for _, m := range y.evidence {
-		for _, r := range m.Readings {
-			all[tx.ValueCorrection{Facility: m.Facility, Month: m.Month, Field: r.Field}] = r.Value
-		}
-	}
-	return all
 }

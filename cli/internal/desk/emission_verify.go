@@ -16,7 +16,8 @@ import (
 	"carbonledger/tx"
 )
 
-// A verifier's corrections are typed or uploaded. Both go through the reader of "emission verify --corrections".
+// A verifier's corrections are entered in the grid or uploaded. A form without the grid may also post them as lines.
+// All go through the reader of "emission verify --corrections".
 
 const correctionsField = "Corrections"
 
@@ -29,28 +30,11 @@ func (v *visit) verifyForm() *form.Operation {
 	return f
 }
 
-func showVerify(v *visit) *page.Page {
-	f := v.verifyForm()
-	if f == nil {
-		return nil
-	}
-	fields := append(f.Fields(v.Language),
-		optionalField(page.Field{Name: correctionsField, Control: page.Lines, Label: v.T("更正", "Corrections")},
-			v.T("每行一项：设施，期间，参数，数值，理由。如：unit-1，8月，烟煤燃料消耗量，110000，库存盘点。"+
-				"期间为月份、“全年”或“设施”。数值填“删除”则删除填报值。也可从表格粘贴。",
-				"One on each line: facility, period, field, value, reason. For example: unit-1, 8, bituminous fuel burnt, 110000, Stock count. "+
-					`The period is a month, "year" or "facility". The value "remove" removes what was filed. You can paste from a spreadsheet.`)),
-		optionalField(v.sheetInput(""),
-			v.T("也可上传含有上述五列的更正表。", "Or upload the corrections, with these five columns.")))
-	return &page.Page{
-		Title: v.ruleName(&f.Rule),
-		Lead: v.T("每次核查都从单位的填报值算起，仍然有效的更正请再次填写。签名前会显示核查排放量。",
-			"Each verification starts from the company's filings, so repeat corrections that still hold. You see the tonnes before you sign."),
-		Blocks: []page.Block{&page.Form{Fields: append(fields, form.TableOptions(v.Language)...), Buttons: v.continueButton()}},
-	}
-}
-
+// submitVerify reads a form without the grid. One with it is left to showVerify.
 func submitVerify(v *visit) {
+	if v.in.Values.Has(gridEditsField) {
+		return
+	}
 	f := v.verifyForm()
 	if f == nil {
 		return

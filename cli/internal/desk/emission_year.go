@@ -24,30 +24,74 @@ type companyYear struct {
 	company  string
 	year     tx.Year
 	evidence []tx.Evidence
+	// loaded are the facilities whose months are in evidence.
+	loaded []string
 	// edition is the newest one, and number its number.
 	edition *edition.Edition
 	number  uint32
 }
 
-// companyYear returns nil after a failed query, as does withMonths.
+// companyYear reads a year with all its months. It returns nil after a failed query.
 func (v *visit) companyYear(company string, year tx.Year) *companyYear {
+	y := v.yearWithoutMonths(company, year)
+	if y == nil {
+		return nil
+	}
+	for _, f := range y.Facilities {
+		y.loaded = append(y.loaded, f.Id)
+	}
+	if y.evidence = v.filedMonths(y.company, year, ""); v.err != nil {
+		return nil
+	}
+	return y
+}
+
+func (v *visit) yearWithoutMonths(company string, year tx.Year) *companyYear {
 	out, err := v.emissions().GetEmissionYear(v.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: company})
 	if v.fail(err); err != nil {
 		return nil
 	}
-	return v.withMonths(&out.Firm)
+	return v.withEdition(&out.Firm)
 }
 
-func (v *visit) withMonths(record *tx.EmissionYear) *companyYear {
+// enrolledYear is yearWithoutMonths, for which a missing enrolment or edition is no failure.
+func (v *visit) enrolledYear(company string, year tx.Year) *companyYear {
+	if v.err != nil || company == "" || v.head.ProtocolVersion < 2 {
+		return nil
+	}
+	y := v.yearWithoutMonths(company, year)
+	if api.IsNotFound(v.err) {
+		v.err = nil
+	}
+	return y
+}
+
+func (v *visit) withEdition(record *tx.EmissionYear) *companyYear {
 	y := &companyYear{EmissionYear: record, company: record.Progress.Enrolment.Entity, year: record.Progress.Enrolment.Year}
-	y.evidence = list(v, func(cursor string) ([]tx.Evidence, api.Page, error) {
-		out, err := v.emissions().ListEvidence(v.ctx, &emissions.ListEvidenceRequest{Year: y.year, Party: y.company, Cursor: cursor})
-		return out.GetEvidence(), out.GetPage(), err
-	})
 	if y.edition, y.number = v.numberedEdition(y.year, 0); v.err != nil {
 		return nil
 	}
 	return y
+}
+
+// filedMonths lists those of a facility, or of all.
+func (v *visit) filedMonths(company string, year tx.Year, facility string) []tx.Evidence {
+	return list(v, func(cursor string) ([]tx.Evidence, api.Page, error) {
+		out, err := v.emissions().ListEvidence(v.ctx,
+			&emissions.ListEvidenceRequest{Year: year, Party: company, Facility: facility, Cursor: cursor})
+		return out.GetEvidence(), out.GetPage(), err
+	})
+}
+
+func (v *visit) loadFacility(y *companyYear, id string) {
+	if y.facility(id) != nil && !slices.Contains(y.loaded, id) {
+		y.loaded, y.evidence = append(y.loaded, id), append(y.evidence, v.filedMonths(y.company, y.year, id)...)
+	}
+}
+
+func (v *visit) loadGrid(y *companyYear, f *tx.Facility) *facilityGrid {
+	v.loadFacility(y, f.Id)
+	return y.grid(f)
 }
 
 func (y *companyYear) annuals() []*edition.Annual {
@@ -141,13 +185,16 @@ func (v *visit) addYearPart(p *page.Page, y *companyYear) {
 		return
 	}
 	tabs := &page.Tabs{Label: v.T("内容", "Part")}
-	p.Add(tabs)
+	if p.Add(tabs); v.in.Values.Get(downloadKey) == "months" {
+		v.in.Values.Set("part", "months")
+	}
 	for _, part := range []struct {
 		id     string
 		name   page.Text
 		blocks func(*companyYear) []page.Block
 	}{
 		{"", text("存证与核查", "Evidence and verification"), v.evidencePart},
+		{"months", text("存证记录", "Filings"), v.monthsPart},
 		{"facilities", text("生产设施", "Facilities"), v.facilitiesPart},
 		{"plan", text("质量控制方案", "Quality-control plan"), v.planPart},
 		{"report", text("年度报告", "Annual report"), v.reportPart},
@@ -164,25 +211,17 @@ func (v *visit) addYearPart(p *page.Page, y *companyYear) {
 	}
 }
 
-// evidencePart lists the months and the findings, below the month that the address names or else the verifications.
-func (v *visit) evidencePart(y *companyYear) (blocks []page.Block) {
+// monthsPart lists the filed months of all facilities.
+func (v *visit) monthsPart(y *companyYear) []page.Block {
 	months := v.table(text("月度存证", "Monthly evidence"),
 		text("设施与月份|排放量（吨）|触发规则|存证日|版本", "Facility and month|Emissions (t)|Rules broken|Filed|Version"))
-	for _, m := range y.evidence {
+	for _, m := range v.filedMonths(y.company, y.year, "") {
 		name, key := v.monthName(m.Facility, m.Month), fmt.Sprintf("%s/%d", m.Facility, m.Month)
 		whole, _, _ := strings.Cut(edition.ValueOf(m.Computed, "emission"), ".")
 		tonnes, _ := parse.Tonnes(whole) // none counts as 0
 		months.Row(page.Link{Text: name, Href: v.firmYearLink(y.company, y.year, "month", key)}, tonnes, len(m.Flags), m.Filed, m.Version)
-		if v.in.Values.Get("month") == key {
-			blocks = append(blocks, v.readingsTable(y, name, &m))
-		}
 	}
-	if blocks == nil {
-		for _, r := range slices.Backward(y.Verifications) {
-			blocks = append(blocks, v.recordedVerification(y, &r, v.T("第%v次核查", "Verification %v", r.Number))...)
-		}
-	}
-	return append(blocks, v.downloadable("months", months), v.findingsTable(v.findings(y.year, y.company, false), y.edition, false))
+	return []page.Block{v.downloadable("months", months)}
 }
 
 func (v *visit) monthName(facility string, month uint32) string {
@@ -205,6 +244,9 @@ func (v *visit) readingsTable(y *companyYear, title string, m *tx.Evidence) *pag
 			if rule := y.edition.Rule(flag.Rule); flag.Path == r.Field {
 				value.Note += v.T(rule.GetChinese(), rule.GetEnglish()) + "\n"
 			}
+		}
+		if v.is(reviewers...) {
+			value.Links = []page.Link{v.raiseLink(y, gridPlace{m.Facility, m.Month, r.Field, ""})}
 		}
 		t.Row(label, value, page.Cell{Note: strings.Join(facts, "\n")}, v.yearFiles(y, r.Files...))
 	}

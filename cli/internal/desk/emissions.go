@@ -162,8 +162,10 @@ func (v *visit) stepLink(p *tx.EmissionProgress) page.Link {
 		link.Href = v.drawTableLink(year, tx.FinalAllocation, []string{firm})
 	case "adjustment":
 		link.Href = v.drawTableLink(year, tx.Adjustment, []string{firm})
+	case "evidence":
+		link.Href = v.filingGridLink(firm, year).Href
 	default:
-		link.Href = v.link("emissions/file/"+s.id, "year", year)
+		link.Href = v.link("emissions/file/"+s.id, "year", year, "origin", v.mergedOrigin(firm))
 	}
 	return link
 }
@@ -246,6 +248,12 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 	if v.failUnlessMissing(err); err != nil {
 		p.Add(page.Paragraph(v.T("该单位未列入本年度名录，无须在账本上存证。",
 			"The company is not enrolled for this year, so it files nothing on the ledger.")))
+		if tonnes, ok := v.verifiedTonnes(year)[firm]; ok {
+			p.Add(page.Figures{{Label: v.T("核查排放量", "Verified"), Value: v.Show(tonnes)}})
+			if v.mayAsk("CorrectEmissions") {
+				buttons = append(buttons, v.actionLink("CorrectEmissions", "Entity", firm, "Year", year, "Tonnes", int64(tonnes)))
+			}
+		}
 		if v.is(firms...) && slices.Contains(years, year) {
 			buttons = append(buttons, v.filingLink("trial", year))
 		}
@@ -265,28 +273,43 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 	}, &page.Tasks{Title: v.T("下一步", "Next step"), Items: []page.Task{
 		{Link: next, Detail: v.T(remedy.Stale(progress.Stale)), Status: due, Tone: tone},
 	}})
-	if firm == v.self.Id {
-		for _, id := range []string{"evidence", "trial", "facilities", "plan", "report"} {
-			buttons = append(buttons, v.filingLink(id, year))
-		}
-		if binding := confirmedOf(&out.Firm); binding != nil && binding.Objection == nil {
-			buttons = append(buttons, v.actionLink("FileObjection", "Year", year))
-		}
-	} else if v.is(reviewers...) {
-		buttons = append(buttons, v.actionLink("RaiseFinding", "Entity", firm, "Year", year))
-	}
-	if len(buttons) > 0 {
+	if buttons = append(v.yearButtons(&out.Firm), buttons...); len(buttons) > 0 {
 		p.Add(buttons)
 	}
 	if progress.Next != "edition" {
-		v.addYearPart(p, v.withMonths(&out.Firm))
+		v.addYearPart(p, v.withEdition(&out.Firm))
 	}
 	return p
 }
 
+// yearButtons are what the desk's role can do about a company's year.
+func (v *visit) yearButtons(y *tx.EmissionYear) (buttons page.Buttons) {
+	firm, year, facility := y.Progress.Enrolment.Entity, y.Progress.Enrolment.Year, v.in.Values.Get("facility")
+	switch binding := confirmedOf(y); {
+	case v.is(firms...):
+		if y.Plan != nil {
+			buttons = append(buttons, v.filingGridLink(firm, year, "facility", facility))
+			buttons[0].Primary = y.Report == nil
+		}
+		for _, id := range []string{"evidence", "trial", "facilities", "plan", "report"} {
+			buttons = append(buttons, v.filingLink(id, year, "origin", v.mergedOrigin(firm)))
+		}
+		if binding != nil && binding.Objection == nil {
+			buttons = append(buttons, v.actionLink("FileObjection", "Year", year, "Origin", v.mergedOrigin(firm)))
+		}
+	case v.is(reviewers...):
+		buttons = append(buttons, v.actionLink("RaiseFinding", "Entity", firm, "Year", year))
+	case y.Report != nil && y.Progress.Enrolment.Body == v.self.Id:
+		buttons = append(buttons, page.Link{Text: v.T("核查并更正数据", "Verify and correct the values"),
+			Href: v.action("SubmitVerification", "Entity", firm, "Year", year, "facility", facility)})
+	}
+	return buttons
+}
+
 func emissionScreens() []*screen {
 	return []*screen{
-		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionRoles, show: showEmissions},
+		{path: "emissions", menu: text("排放数据", "Emissions"), roles: emissionRoles, show: showEmissions, lists: emissionLists()},
+		{path: "emissions/grid", roles: firms, show: showFilingGrid, submit: submitGrid},
 		{path: "emissions/firm/{firm}", roles: emissionRoles, show: showEmissionYear},
 		{path: "emissions/file/{step}", roles: firms, show: showFiling, submit: submitFiling},
 		{path: "actions/SubmitVerification", roles: []tx.Role{tx.VerificationBody}, show: showVerify, submit: submitVerify},

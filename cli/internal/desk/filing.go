@@ -24,12 +24,15 @@ import (
 
 var everyMonth = []uint32{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}
 
-func (v *visit) filingLink(id string, year tx.Year) page.Link {
+func (v *visit) filingLink(id string, year tx.Year, pairs ...any) page.Link {
 	name := stepOf(id).name
-	if id == "trial" {
+	switch id {
+	case "trial":
 		name = text("试算", "Trial calculation")
+	case "evidence":
+		name = text("按表格存证", "File from a workbook")
 	}
-	return page.Link{Text: name.In(v.Language), Href: v.link("emissions/file/"+id, "year", year)}
+	return page.Link{Text: name.In(v.Language), Href: v.link("emissions/file/"+id, append([]any{"year", year}, pairs...)...)}
 }
 
 func showFiling(v *visit) *page.Page {
@@ -52,24 +55,32 @@ func showFiling(v *visit) *page.Page {
 			v.T("修订方案时必填。", "A revision needs one.")))
 	case "evidence":
 		months := page.Field{Name: "month", Label: v.T("月份", "Month"), Control: page.Select,
-			Options: []page.Option{{Label: v.T("请选择", "Choose")}}}
-		for _, month := range everyMonth {
-			months.Options = append(months.Options,
-				page.Option{Value: fmt.Sprint(month), Label: v.T("%v月", "Month %v", month)})
-		}
+			Options: append([]page.Option{{Label: v.T("请选择", "Choose")}}, monthChoices(v)...)}
+		v.addYearTabs(p, "emissions/file/evidence", years, year, "origin", v.mergedOrigin(v.filer()))
+		p.Add(page.Buttons{v.filingGridLink(v.filer(), year)})
 		months.Options = append(months.Options,
 			page.Option{Value: "all", Label: v.T("表格中已填写的全部月份", "Every month that is filled in")})
 		f.Fields = slices.Concat(f.Fields, []page.Field{months}, v.attachmentInputs(v.T("佐证文件", "Evidence files")))
-		f.Fields = append(f.Fields,
-			foldedField(form.Field[string](v.Language, "facility", v.T("设施编号", "Facility")),
-				v.T("只申报一个设施，或表格未写明设施时填写。", "To file only this one, or if the spreadsheet names none.")),
-			optionalField(form.Field[uint32](v.Language, "finding", v.T("问题编号", "Finding")),
-				v.T("如本次更正是对某个问题的答复。", "Its number, if this correction answers a finding.")))
+		var open []tx.Finding
+		v.attempt(func() { open = v.findings(year, v.filer(), true) })
+		f.Fields = append(f.Fields, v.answeredFindingInput(open),
+			foldedField(v.filingChoice("facility", text("设施", "Facility"), text("全部", "All"), v.facilityOptions(v.filer(), year)),
+				v.T("只申报一个设施，或表格未写明设施时选择。", "To file only this one, or if the spreadsheet names none.")))
 	case "report":
+		var y *companyYear
+		if v.attempt(func() { y = v.enrolledYear(v.filer(), year) }); y != nil {
+			v.addYearTabs(p, "emissions/file/report", years, year, "origin", v.mergedOrigin(y.company))
+			p.Caption, p.Scripts, f.Above = v.yearName(y.company, year), []string{"grid.js"}, []page.Block{v.annualGrid(y)}
+			p.Lead = v.T("全年排放量由已存证的各月数据算出，签名前会显示。",
+				"The filed months give the year's tonnes, which you see before you sign.")
+			f.Fields[0] = optionalField(f.Fields[0], v.T("也可从表格读取年度数据，此时数据年度以表格为准。",
+				"In place of typing the annual values. The spreadsheet then names the data year."))
+		}
 		document.Label = v.T("年度排放报告文件", "The report's document")
 		f.Fields = append(f.Fields, document,
-			optionalField(form.Field[string](v.Language, "writer", v.T("编制机构", "Consultant")),
-				v.T("其账户标识或统一社会信用代码。", "The account ID or credit code of whoever wrote it for you.")),
+			v.filingChoice("writer", text("编制机构", "Consultant"), text("自行编制，或不在此列", "None, or not in this list"), formBodies(v)),
+			optionalField(form.Field[string](v.Language, "writer-code",
+				v.T("其他编制机构的统一社会信用代码", "Credit code of another consultant")), ""),
 			optionalField(form.Field[string](v.Language, "explanation", v.T("说明", "Explanation")),
 				v.T("排放量较上年变化的原因。", "Why emissions differ from those of the year before.")),
 			form.Field[bool](v.Language, "declared",
@@ -80,8 +91,10 @@ func showFiling(v *visit) *page.Page {
 	f.Fields = append(f.Fields, foldedField(form.Field[tx.Year](v.Language, "data-year", v.T("数据年度", "Data year")),
 		v.T("仅在表格未写明年度时填写。", "Only if the spreadsheet names none.")))
 	if f.Fields = append(f.Fields, form.TableOptions(v.Language)...); v.hasCorrections() {
-		f.Fields = append(f.Fields, foldedField(form.Field[string](v.Language, "origin", v.T("被合并单位", "Merged company")),
-			v.T("代已并入本单位的单位申报时，填写其账户标识。", "Its account ID, to file for a company that was merged into yours.")))
+		if merged := form.AccountOptions(v.formChoices("").Merged, func(*tx.Party) bool { return true }); len(merged) > 0 {
+			f.Fields = append(f.Fields, foldedField(v.filingChoice("origin", text("被合并单位", "Merged company"), text("无", "None"), merged),
+				v.T("代已并入本单位的单位申报时选择。", "To file for a company that was merged into yours.")))
+		}
 	}
 	p.Add(f, page.Heading(v.T("还没有表格？", "No spreadsheet yet?")), v.templateLinks(year, years))
 	return p
@@ -90,8 +103,8 @@ func showFiling(v *visit) *page.Page {
 func (v *visit) templateLinks(year tx.Year, years []tx.Year) page.Buttons {
 	downloads := page.Buttons{
 		{Text: v.T("下载空白模板", "Download a template"), Href: v.link("emissions/template", "year", year)},
-		{Text: v.T("下载示例", "Download an example"), Href: v.link("emissions/template", "year", year, "example", 1)},
-		{Text: v.T("下载示例的证明材料", "Download the example's files"), Href: v.link("emissions/template", "year", year, "files", 1)},
+		{Text: v.T("下载示例及其佐证文件", "Download the example with its files"),
+			Href: v.link("emissions/template", "year", year, "files", 1)},
 	}
 	for _, next := range []tx.Year{year, year + 1} {
 		if slices.Contains(years, next) && len(v.ownFacilities(next-1)) > 0 {
@@ -130,7 +143,7 @@ func serveTemplate(v *visit) *page.Page {
 	case v.in.Values.Has("carry"):
 		err = template.WriteNextYear(v.ctx, v.desk.client, &content, name, e, v.self.Id)
 	case v.in.Values.Has("files"):
-		name, err = fmt.Sprintf("example-files-%d.zip", year), emission.WriteExampleFiles(&content, e, sector)
+		name, err = fmt.Sprintf("example-files-%d.zip", year), template.WriteExampleFolder(&content, e, sector)
 	default:
 		err = template.Write(&content, name, e, sector, facilities, v.in.Values.Has("example"))
 	}
@@ -226,10 +239,15 @@ func submitFiling(v *visit) {
 	case "report":
 		document, writer, explanation := v.in.File("document"), form.Optional[string](v.in, "writer"),
 			form.Optional[string](v.in, "explanation")
+		if code := form.Optional[string](v.in, "writer-code"); writer == "" {
+			writer = code
+		} else if code != "" {
+			v.in.Fail("writer-code", "请选择编制机构或填写代码，二者只选其一。", "Choose a consultant or give a code, not both.")
+		}
 		if !form.Get[bool](v.in, "declared") {
 			v.in.Fail("declared", "提交报告须作出此项声明。", "A report needs this declaration.")
 		}
-		if w := v.workbook(nil, nil); w != nil && !v.sheetFailed(w.CheckReport()) {
+		if w := v.reportWorkbook(); w != nil {
 			report := w.Report()
 			report.File, report.Writer, report.Explanation, report.Declared = document.FileDigest, writer, explanation, true
 			v.proposeSheet(w, nil, report)
@@ -262,7 +280,13 @@ func (v *visit) proposeEvidence() {
 		m.Filing.Finding, filings = finding, append(filings, m.Filing)
 	}
 	paths := attached.Paths()
-	v.proposeSheet(w, func(v *visit) []page.Block { return append(v.checkedMonths(checked), v.monthFiles(checked, paths)) }, filings...)
+	v.proposeSheet(w, func(v *visit) []page.Block {
+		files := v.monthFiles(checked, paths)
+		if len(checked) == 1 {
+			return append(v.checkedMonths(checked, true), files)
+		}
+		return append(v.monthChecks(checked), &page.Fold{Label: files.Title, Blocks: []page.Block{files}})
+	}, filings...)
 }
 
 // monthFiles shows where each month's files came from. The ledger gets their names without the folders.
@@ -287,13 +311,13 @@ func (v *visit) rejectRefused(checked []emission.CheckedMonth) bool {
 	if len(refused) > 0 {
 		v.in.Fail(sheetField, "账本会拒绝标出的数据，请更正后重新上传。",
 			"The ledger would refuse the marked values. Correct them, and upload it again.")
-		v.report = append(v.report, v.checkedMonths(refused)...)
+		v.report = append(v.report, v.checkedMonths(refused, true)...)
 	}
 	return len(refused) > 0
 }
 
-// checkedMonths shows each value of a filing beside the rules that it breaks.
-func (v *visit) checkedMonths(checked []emission.CheckedMonth) (blocks []page.Block) {
+// checkedMonths shows each value of a filing beside the rules that it breaks, and perhaps its row in the spreadsheet.
+func (v *visit) checkedMonths(checked []emission.CheckedMonth, withRows bool) (blocks []page.Block) {
 	for _, m := range checked {
 		title := v.monthName(m.Filing.Facility, m.Filing.Month)
 		if !m.Refused {
@@ -313,6 +337,12 @@ func (v *visit) checkedMonths(checked []emission.CheckedMonth) (blocks []page.Bl
 			}
 			in := emissionname.Input{Path: c.Path, Field: c.Field}
 			t.Row(v.phrase(in.Label()), v.filedValue(in, c.Value), results, c.Row)
+		}
+		if !withRows {
+			t.Columns = t.Columns[:3]
+			for i := range t.Rows {
+				t.Rows[i] = t.Rows[i][:3]
+			}
 		}
 		blocks = append(blocks, t)
 	}

@@ -76,6 +76,10 @@ func (v *visit) addFindings(a *agenda) {
 	}
 }
 
+func (v *visit) answerLink(f *tx.Finding) string {
+	return v.action("AnswerFinding", "Year", f.Year, "Finding", f.Number, "Origin", v.mergedOrigin(f.Entity))
+}
+
 // findingsTable lists findings; with checkboxes and their firms if they are to be picked.
 func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool) *page.Table {
 	t := v.table(text("问题", "Findings"), text("编号|状态|内容|答复|答复期限", "Finding|Status|Text|Answer|Answer by"))
@@ -93,7 +97,7 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 			name.Account = f.Entity
 		}
 		if rule := e.Rule(f.Rule); rule != nil {
-			says = page.Cell{Text: v.T(rule.Chinese, rule.English), Note: f.Rule}
+			says = page.Cell{Text: v.T(rule.Chinese, rule.English), Keywords: f.Rule}
 		} else if file := f.ReviewerFile; file != nil {
 			says.Links = v.fileLinks(folder, *file)
 			says.Links[0].Text = v.T("附件：%v", "Attached: %v", file.Name)
@@ -108,11 +112,7 @@ func (v *visit) findingsTable(all []tx.Finding, e *edition.Edition, toPick bool)
 			status = page.Tag(v.T("已答复", "Answered"), page.Waiting)
 		default:
 			if due = v.dueCell(answerBy(&f)); v.is(firms...) {
-				answer = page.Cell{Text: v.T("答复", "Answer"),
-					Href: v.action("AnswerFinding", "Year", f.Year, "Finding", f.Number)}
-				if f.Entity != v.self.Id {
-					answer.Href = v.action("AnswerFinding", "Year", f.Year, "Finding", f.Number, "Origin", f.Entity)
-				}
+				answer = page.Cell{Text: v.T("答复", "Answer"), Href: v.answerLink(&f)}
 			}
 		}
 		answer.Links = v.fileLinks(folder, f.Files...)

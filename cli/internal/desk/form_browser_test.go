@@ -17,12 +17,14 @@ func TestFormsInABrowser(t *testing.T) {
 	inspect := func(name string) { b.inspect(string(axe), t.ArtifactDir(), name) }
 	company, verifier := n.person("entity-1"), n.person("verifier")
 	b.at(company).do(chromedp.Navigate(company.root + "en/emissions/file/evidence"))
-	b.fill("Month", "Month 2", "Finding", "x")
+	b.act("open the options", `document.querySelector('details.options').open = true`)
+	b.fill("Month", "Month 2", "Data year", "x")
 	const addPassphrase = `document.forms[0].append(Object.assign(document.createElement('input'), { type: 'password', value: 'hush' }));`
 	b.act("store no passphrase", addPassphrase+`addEventListener('click', e => e.preventDefault(), { once: true });
 		translation.click(); !sessionStorage.typed.includes('hush')`)
-	b.click("中文").act("keep what was typed", `month.value === '2' && finding.value === 'x' && !sessionStorage.typed`)
-	b.fill("问题编号", "").upload("表格", editedCopy(t, sheet, "description",
+	b.click("中文").act("keep what was typed",
+		`month.value === '2' && document.getElementById('data-year').value === 'x' && !sessionStorage.typed`)
+	b.fill("数据年度", "").upload("表格", editedCopy(t, sheet, "description",
 		"联系人")).click("下一步").shows("每行填写一个表头")
 	b.act("find the errors", `document.title.startsWith('有误') && document.activeElement.innerText.startsWith('请先更正')`)
 	inspect("unknown-column")
@@ -32,9 +34,11 @@ func TestFormsInABrowser(t *testing.T) {
 
 	b.do(chromedp.Navigate(company.root + "zh/emissions/file/report?declared=yes"))
 	b.fill("本单位声明", "").click("下一步").shows("提交报告须作出此项声明")
+	inspect("report")
 
 	n.run("entity-1 emission file report --declare " + sheet + " --file " + sheet)
-	b.at(verifier).click("Verify the report", "中文").fill("更正", coalCorrection).upload("核查报告", sheet)
+	b.at(verifier).click("Verify the report", "中文").paste(gridCell(8, coal), "110000\n")
+	b.fill("新增更正的理由", "库存盘点").upload("核查报告", sheet)
 	b.click("下一步").shows("+11,628")
 	inspect("verification")
 	n.run("verifier emission verify entity-1 --year 2025 --file " + sheet + " --cosign " + n.keyPath("verifier-3") + " --corrections " +

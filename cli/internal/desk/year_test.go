@@ -2,11 +2,15 @@ package desk_test
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"carbonledger/cli/clitest"
+
+	"github.com/chromedp/chromedp"
 )
 
 // dataYear is a network at the start of the data year 2025, whose verifier has three people.
@@ -34,6 +38,8 @@ func yearOnTheCommandLine(t *testing.T, dir string) *network {
 		"verifier emission verify entity-1 --year 2025 --file "+document+" --cosign "+n.keyPath("verifier-3")+" --corrections "+
 			clitest.TextFile(t, "facility,period,field,value,reason\nunit-1,8,fuels.bituminous.amount,110000,Stock count\n"),
 		"region emission confirm entity-1 --year 2025 --tonnes 2,366,974 --document V-1",
+		"entity-1 emission object --year 2025 --text Calibrated",
+		"region emission decide entity-1 --year 2025 --dismiss --text Unproven --document O-1",
 		"region emission draw-table --ready --year 2025 --stage final --document T-1",
 		"registry emission issue-table 1 --year 2025"+n.cosign("region"),
 		"registry transfer-by-law --kind release --from region --to entity-1 --instrument CEA25 --tonnes 2,389,564 --document R-1"+n.cosign("region"),
@@ -44,12 +50,57 @@ func yearOnTheCommandLine(t *testing.T, dir string) *network {
 	return n
 }
 
+// paste pastes a text into a cell of a grid.
+func (b *tab) paste(cell, text string) *tab {
+	b.t.Helper()
+	b.act("paste into "+cell, `((cell, text) => {
+		const clipboardData = new DataTransfer();
+		clipboardData.setData('text/plain', text);
+		cell.focus();
+		return !cell.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+	})(document.getElementById(%s), %s)`, cell, text)
+	return b
+}
+
+// typeExampleYear enters the example's months into an empty grid.
+func (b *tab) typeExampleYear(dir string) *tab {
+	row := func(cells string) string { return strings.Join(strings.Fields(cells), "\t") + "\r\n" }
+	every := func(cell string) (cells string) {
+		for month := 1; month <= 12; month++ {
+			cells += " " + strings.ReplaceAll(cell, "MM", fmt.Sprint(month))
+		}
+		return row(cells)
+	}
+	b.paste(gridCell(2, coal), every("1")).shows("Nothing was pasted")
+	b.paste(gridCell(1, coal), row("100,418 88831 95590 92694 91728 96556 103315 104280 94625 92694 96556 101384")+
+		every("0.56")+every("2025/MM/15")+every("2025-MM-20")+every("CMA")+every("21.5"))
+	b.paste(gridCell(1, "generation"), row("262080 231840 249480 241920 239400 252000 269640 272160 246960 241920 252000 264600")+
+		every("0")+every("600"))
+	for field, word := range map[string]string{
+		"carbon_method": "measured", "ncv_method": "measured", "amount_at": "fired", "carbon_at": "fired", "ncv_at": "fired",
+	} {
+		b.act("choose for all months",
+			`(c => (c.value = %s, c.dispatchEvent(new Event('change', { bubbles: true }))))(document.getElementById(%s))`,
+			word, gridCell(1, "fuels.bituminous."+field))
+	}
+	for month := 1; month <= 12; month++ {
+		b.do(chromedp.SetUploadFiles(chromedp.CSS(fmt.Sprintf("[id=%q]", gridCell(month, "")+"file")),
+			[]string{filepath.Join(dir, fmt.Sprintf("unit-1-2025-%02d.txt", month))}))
+	}
+	return b
+}
+
 // TestComplianceYearInABrowser plays a year at nine desks, and compares the ledger with one that got it by command line.
 func TestComplianceYearInABrowser(t *testing.T) {
 	b, dir, n := newBrowser(t), exampleYear(t), dataYear(t)
 	sheet, document := filepath.Join(dir, "year.csv"), filepath.Join(dir, "report.txt")
-	evidence, err := filepath.Glob(filepath.Join(dir, "unit-1-*.txt"))
+	axe, err := os.ReadFile(axeFile)
 	must(t, err)
+	inspect := func(name string) {
+		b.inspect(string(axe), t.ArtifactDir(), "en-"+name)
+		b.click("中文").inspect(string(axe), t.ArtifactDir(), "zh-"+name)
+		b.click("English")
+	}
 	firm, officer, colleague := n.person("entity-1"), n.person("region"), n.person("region-2")
 	registry := []*person{n.person("registry"), n.person("registry-2")}
 
@@ -75,23 +126,33 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	b.at(firm).click("File the quality-control plan").upload("Spreadsheet", sheet).upload("The plan's document", document)
 	submit()
 	n.run(endOfYear)
-	b.at(firm).click("File monthly evidence").upload("Spreadsheet", sheet).upload("Evidence files",
-		evidence...).fill("Month", "Every month")
-	b.click("Continue").shows("Opens a finding", "Filed later than 40 days").click("Sign and").shows("12 items")
+	b.at(firm).click("File monthly evidence").typeExampleYear(dir).click("Calculate").shows("Months to file 12")
+	inspect("filing")
+	b.click("Aug").inspect(string(axe), t.ArtifactDir(), "en-month")
+	b.click("Continue").shows("Opens a finding", "Filed later than 40 days", "103,315 104,280 94,625", "210,019 211,980")
+	b.inspect(string(axe), t.ArtifactDir(), "en-signing")
+	b.click("Sign and").shows("12 items")
 	b.at(firm).click("Answer the findings", "Answer").fill("Text", "Sorry")
 	submit()
 	b.at(officer).click("Review the findings").selectAll().fill("Conclusion", "Accepted").click("Close the selected",
 		"Sign and").shows("10 items")
-	b.at(firm).click("File the annual report").upload("Spreadsheet", sheet).upload("The report's document",
-		document).fill("We declare", "")
+	b.at(firm).click("File the annual report").upload("The report's document", document).fill("We declare", "")
 	submit()
 
-	b.at(officer).click("Commission a verification body").fill("Body", "verifier", "Document", "C-1").click("Continue")
+	b.at(officer).click("Commission a verification body").fill("Body", "Verification body", "Document", "C-1").click("Continue")
 	approvedBy(colleague)
 	b.at(n.person("verifier")).click("Verify the report").upload("Verification report", document)
-	b.fill("Corrections", "unit-1, 8, fuels.bituminous.amount, 110000, Stock count").click("Continue")
+	b.paste(gridCell(8, coal), "110,000\n").fill("Reason for new", "Stock count").click("Calculate").shows("+11,628 t")
+	inspect("verifying")
+	b.click("Continue")
 	cosignedBy("Stock count", n.person("verifier-2"), n.person("verifier-3"))
 	b.at(officer).click("Confirm the verified emissions").fill("Document", "V-1").click("Continue")
+	approvedBy(colleague)
+	b.at(firm).click("Check the verified emissions").shows("110,000 was 104,280 Stock count Object")
+	inspect("year")
+	b.click("Object").fill("Text", "Calibrated")
+	submit()
+	b.at(officer).click("Decide the objection").fill("Dismiss", "", "Text", "Unproven", "Document", "O-1").click("Continue")
 	approvedBy(colleague)
 
 	b.at(officer).click("Allocate allowances").fill("Document", "T-1").click("Continue")
@@ -101,7 +162,7 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	b.at(firm).shows("2,389,564 t held by the province")
 	b.at(registry[0]).click("Release 2,389,564 t of CEA25").fill("Document", "R-1").click("Continue")
 	cosignedBy("2,389,564 t", registry[1], officer, colleague)
-	b.at(n.person("bank")).click("Deposit").fill("Account", "entity-1", "Amount", "1,250,000").click("Continue")
+	b.at(n.person("bank")).click("Deposit").fill("Account", "Entity 1", "Amount", "1,250,000").click("Continue")
 	approvedBy(n.person("bank-2"))
 
 	b.at(firm).click("Surrender 2,366,974 t for 2025")
@@ -118,6 +179,9 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	}
 
 	reference, heights := yearOnTheCommandLine(t, dir), regexp.MustCompile(`"height":\d+`)
+	if got, want := n.emissionFigures(), reference.emissionFigures(); got != want || !strings.Contains(got, "Unproven") {
+		t.Errorf("the emission year differs:\ndesks:        %s\ncommand line: %s", got, want)
+	}
 	for line, figure := range map[string]string{
 		"query holdings": `"tonnes":22590`, "query money": "1250000.00", "query obligations 2025": `"state":"complete"`,
 		"query year 2025": "2366974", "query allocation entity-1 CEA25": "2389564", "query conservation": "2389564",

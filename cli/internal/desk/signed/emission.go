@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/term"
 	"carbonledger/tx"
@@ -33,6 +34,20 @@ func (r *Reader) filed(p *place, path, value string) field {
 	}
 	label, shown := in.Label(), in.Show(value)
 	return field{label: r.T(label.Chinese(), term.Capitalize(label.String())), value: r.T(shown.Chinese(), shown.String())}
+}
+
+// compactFilings puts the folded values of many months into one fold, and a table with one column on one line.
+func (l *layout) compactFilings(blocks []page.Block) []page.Block {
+	first := blocks[0]
+	if t, ok := first.(*page.Table); ok && len(t.Columns) == 1 {
+		var values []string
+		for _, row := range t.Rows {
+			values = append(values, join(" ", row[0].Text, row[0].Note))
+		}
+		first = page.Facts{{Label: t.Columns[0], Value: strings.Join(values, l.T("、", ", "))}}
+	}
+	return []page.Block{first, &page.Fold{Blocks: blocks[1:],
+		Label: l.T("逐月明细：各数值及其获取方式和文件", "Each month in full: values, methods and files")}}
 }
 
 // planned names a parameter of a quality-control plan.

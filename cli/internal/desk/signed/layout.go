@@ -86,7 +86,11 @@ func (l *layout) group(title string, records []record) (page.Facts, []page.Block
 		}
 	}
 	blocks := l.rest("", common, l.FoldLists)
-	return facts(common), append(blocks, l.table(l.T("%v（%v项）", "%v (%v items)", title, len(rows)), rows)...)
+	tables := l.table(l.T("%v（%v项）", "%v (%v items)", title, len(rows)), rows)
+	if l.FoldLists && len(rows) > mostOpenLists && len(tables) > 1 {
+		tables = l.compactFilings(tables)
+	}
+	return facts(common), append(blocks, tables...)
 }
 
 func facts(r record) (all page.Facts) {
