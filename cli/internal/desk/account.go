@@ -15,6 +15,10 @@ func (v *visit) accountPage(current string) *page.Page {
 		{Text: v.T("持仓与资金", "Holdings and money"), Href: v.link("account"), Current: current == "account"},
 		{Text: v.T("对账单", "Statement"), Href: v.link("account/statement"), Current: current == "statement"},
 	}}
+	if v.hasCorrections() {
+		tabs.Links = append(tabs.Links,
+			page.Link{Text: v.T("更正记录", "Corrections"), Href: v.link("account/corrections"), Current: current == "corrections"})
+	}
 	return &page.Page{Caption: strings.TrimSpace(v.self.Name + " " + v.self.USCC), Title: v.T("账户", "Account"),
 		Blocks: []page.Block{tabs}}
 }
@@ -102,6 +106,11 @@ func (v *visit) applicationsTable(party string) *page.Table {
 		switch {
 		case party != v.self.Id && a.State == tx.ApplicationSubmitted && v.decides(&a):
 			action = page.Link{Text: v.T("审核", "Decide"), Href: v.link("applications")}
+		case a.State == tx.ApplicationReversed:
+			action = page.Link{Text: v.T("查看更正", "See the correction"),
+				Href: v.link(v.correctionsPath(), "subject", applicationKey(a.Applicant, a.Application))}
+		case reversible(&a) && v.decides(&a) && v.mayAsk("ReverseSurrender"):
+			action = v.correctLink("surrenders", applicationKey(a.Applicant, a.Application), entryScope{party: a.Applicant, year: a.Year})
 		case party != v.self.Id:
 			action = page.Link{Text: page.None}
 		case a.State != tx.ApplicationSubmitted:
@@ -141,6 +150,7 @@ func (v *visit) needless(a *tx.Application) bool {
 func accountScreens() []*screen {
 	return []*screen{
 		{path: "account", menu: text("账户", "Account"), roles: holders, show: showAccount},
-		{path: "account/statement", roles: holders, show: showStatement},
+		{path: statementPath, roles: holders, show: showStatement},
+		{path: "account/corrections", roles: holders, show: showOwnCorrections},
 	}
 }

@@ -57,6 +57,7 @@ func showCompany(v *visit) *page.Page {
 		p.Add(v.obligationsTable(a, obligations))
 	}
 	v.addAssets(p, a)
+	v.addCompanyCorrections(p, a, year)
 	return p
 }
 
@@ -117,12 +118,20 @@ func (v *visit) addCompliance(p *page.Page, r *tx.Risk, year tx.Year, due tx.Day
 func (v *visit) obligationsTable(a *tx.Party, all []tx.Obligation) *page.Table {
 	t := v.table(text("各年度清缴（吨）", "Obligations (tonnes)"),
 		text("年度|状态|应清缴|已清缴", "Year|Status|Due|Surrendered"))
+	corrects := a.Region == v.self.Id && v.mayAsk("CorrectEmissions")
+	if corrects {
+		t.Columns = append(t.Columns, v.T("办理", "Action"))
+	}
 	for _, o := range all {
 		year := page.Link{Text: v.Show(o.Year)}
 		if v.readsHoldingsOf(a) {
 			year.Href = v.companyLink(a.Id, "year", o.Year)
 		}
-		t.Row(year, v.category(o.State), o.Due, covered(&o))
+		row := []any{year, v.category(o.State), o.Due, covered(&o)}
+		if corrects {
+			row = append(row, v.correctLink("emissions", a.Id, entryScope{party: a.Id, year: o.Year}))
+		}
+		t.Row(row...)
 	}
 	return t
 }

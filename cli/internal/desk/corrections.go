@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -24,11 +25,7 @@ func (v *visit) hasCorrections() bool {
 func (v *visit) correctionsTable(title page.Text, records []tx.CorrectionRecord) *page.Table {
 	t, words := v.table(title, text("记录|项目|更正前|更正后", "Entry|Value|Before|After")), v.correctionWords()
 	for _, r := range records {
-		named := r
-		if named.Party = v.name(r.Party); r.Subject == r.Party {
-			named.Subject = named.Party
-		}
-		entry := page.Cell{Text: words.Title(&named), Note: strings.Join(words.Source(&r), "\n")}
+		entry := page.Cell{Text: v.correctionTitle(r), Note: strings.Join(words.Source(&r), "\n")}
 		if r.Height != 0 {
 			entry.Note = v.Show(r.Day) + " · " + v.name(r.Sender) + "\n" + entry.Note
 		}
@@ -66,7 +63,12 @@ func (v *visit) consequences(d *draft.Draft) []page.Block {
 		}
 		all = append(all, records...)
 	}
-	if len(all) == 0 {
+	if len(all) == 0 && d.State == draft.Unsigned && d.Route != draft.Send && slices.ContainsFunc(effective(d), alwaysRecorded) {
+		return []page.Block{&page.Message{Tone: page.Bad,
+			Title: v.T("按现状，签齐后账本很可能拒绝此更正。", "As things stand, the ledger will probably refuse this correction."),
+			Lines: []string{v.T("试算没有得出任何后果。请核对原记录是否已被更正，以及须收回的资金是否可用。",
+				"Its preview has no result. Check that the entry has not been corrected meanwhile, and that any money to take back is free.")}}}
+	} else if len(all) == 0 {
 		return nil
 	}
 	if d.State == draft.Answered {
@@ -88,18 +90,46 @@ func (v *visit) consequencesOf(p *draft.Part, answered bool) ([]tx.CorrectionRec
 	return corrected.Preview(v.ctx, v.desk.client, raw)
 }
 
-// addOwnCorrections adds to a statement the corrections of its period, newest first.
-func (v *visit) addOwnCorrections(p *page.Page, within func(tx.Day) bool) {
+// alwaysRecorded reports whether an operation leaves a record unless it is refused.
+func alwaysRecorded(op tx.Operation) bool {
+	return slices.Contains([]string{"CorrectPayment", "ReverseSurrender", "CorrectEmissions", "CorrectBalance", "AmendInstrument"}, op.Name())
+}
+
+// correctionRecords returns what the desk may read of a party and of kinds, oldest first. Empty values do not filter.
+func (v *visit) correctionRecords(party, kinds string) []tx.CorrectionRecord {
 	if !v.hasCorrections() {
-		return
+		return nil
 	}
-	all, err := corrected.OfParty(v.ctx, v.desk.client, corrections.ListPartyCorrectionsRequest{Party: v.self.Id})
+	if v.is(tx.VerificationBody) { // it signs corrections that others send, and reads only their public part
+		all, err := corrected.Public(v.ctx, v.desk.client, corrections.ListCorrectionsRequest{Party: party, Kind: cmp.Or(kinds, "emissions")})
+		v.fail(err)
+		return all
+	}
+	all, err := corrected.OfParty(v.ctx, v.desk.client, corrections.ListPartyCorrectionsRequest{Party: party, Kind: kinds})
 	v.fail(err)
-	all = slices.DeleteFunc(all, func(r tx.CorrectionRecord) bool { return !within(r.Day) })
-	slices.Reverse(all)
-	if len(all) > 0 {
-		p.Add(v.downloadable("corrections", v.correctionsTable(text("更正记录", "Corrections"), all)))
+	return all
+}
+
+// correctionTitle names a record's entry, with names in place of IDs and generated references.
+func (v *visit) correctionTitle(r tx.CorrectionRecord) string {
+	switch r.Kind {
+	case "deposit", "withdrawal":
+		return v.T("%v：%v", "%v: %v", v.correctionWords().Kind(r.Kind), joinSet(" ", v.name(r.Party), typedReference(r.Subject)))
+	case "surrender":
+		applicant, number, _ := strings.Cut(r.Subject, "/")
+		r.Subject = joinSet(" ", v.name(applicant), typedReference(number))
+	case "emissions", "allocation", "allocation-cut", "enrolment", "facility", "month":
+		r.Subject = v.name(r.Subject)
 	}
+	return v.correctionWords().Title(&r)
+}
+
+// typedReference is empty for a reference that a desk or a command has made up, which means nothing to people.
+func typedReference(reference string) string {
+	if strings.HasPrefix(reference, "desk-") || strings.HasPrefix(reference, "cli-") {
+		return ""
+	}
+	return reference
 }
 
 // obligationDetails returns a firm's details of a year, or of all years for 0.
@@ -158,7 +188,7 @@ func (v *visit) correctionNotes(firm string, year tx.Year) []page.Block {
 		return nil
 	}
 	if firm == v.self.Id {
-		m.Links = []page.Link{{Text: v.T("查看文件和理由", "See the documents and reasons"), Href: v.link("account/statement")}}
+		m.Links = []page.Link{{Text: v.T("查看文件和理由", "See the documents and reasons"), Href: v.link("account/corrections")}}
 	}
 	return []page.Block{m}
 }

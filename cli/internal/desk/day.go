@@ -5,7 +5,6 @@ import (
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
-	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
 )
 
@@ -118,6 +117,11 @@ func showDay(v *visit) *page.Page {
 	}
 	if live.Blocks = append(live.Blocks, routine); last != nil {
 		live.Blocks = append(live.Blocks, v.comparison(last)...)
+		if v.ownTotals(last) != nil && !last.Reconciled {
+			link := v.correctLink("totals", last.Day.String(), entryScope{})
+			link.Text = v.T("更正本机构的对账单", "Correct your statement")
+			live.Blocks = append(live.Blocks, page.Buttons{link})
+		}
 		live.Blocks = append(live.Blocks,
 			page.Heading(v.T("%v的账本合计", "The ledger's totals for %v", last.Day)), page.Figures{
 				{Label: v.T("成交笔数", "Trades"), Value: v.Show(last.Trades),
@@ -128,24 +132,9 @@ func showDay(v *visit) *page.Page {
 			})
 	}
 	if v.is(tx.Exchange) && v.head.ProtocolVersion > 1 {
-		live.Blocks = append(live.Blocks, v.alertsTable())
+		live.Blocks = append(live.Blocks, v.marketAlerts(text("今日市场监察预警", "Today's surveillance alerts"), v.head.Day))
 	}
 	return &page.Page{Title: v.T("交易日", "Trading day"), Refresh: page.OnNewBlock, Blocks: []page.Block{live}}
-}
-
-func (v *visit) alertsTable() *page.Table {
-	t := v.table(text("今日市场监察预警", "Today's surveillance alerts"), text("预警|单位|品种", "Alert|Companies|Vintage"))
-	for _, a := range list(v, func(cursor string) ([]tx.Alert, api.Page, error) {
-		out, err := v.marketData().ListAlerts(v.ctx, &marketdata.ListAlertsRequest{Cursor: cursor})
-		return out.GetAlerts(), out.GetPage(), err
-	}) {
-		var companies page.Cell
-		for _, id := range a.Parties {
-			companies.Links = append(companies.Links, page.Link{Text: v.name(id), Href: v.companyLink(id)})
-		}
-		t.Row(v.category(a.Kind), companies, a.Instrument)
-	}
-	return t
 }
 
 var lockedMoneyAdvice = text("被申报锁定的资金不能出金。请在取得回执后再付款。",
@@ -173,9 +162,13 @@ func showMoney(v *visit) *page.Page {
 		sum.Amount, sum.Proceeds = sum.Amount+m.Amount, sum.Proceeds+m.Proceeds
 	}
 	t.Total(v.T("合计", "Total"), sum.Amount, locked, sum.Proceeds, "")
+	buttons := page.Buttons{v.actionLink("Deposit"), v.actionLink("Withdraw")}
+	if v.mayAsk("CorrectPayment") {
+		buttons = append(buttons, page.Link{Text: v.T("查询或更正出入金", "Find or correct a payment"), Href: v.link("corrections/payments")})
+	}
 	return &page.Page{Title: v.T("结算资金", "Money"),
 		Blocks: []page.Block{
-			page.Buttons{v.actionLink("Deposit"), v.actionLink("Withdraw")},
+			buttons,
 			page.Paragraph(v.Show(lockedMoneyAdvice)),
 			v.downloadable("money", t),
 		}}
@@ -203,8 +196,8 @@ func submitNextDay(v *visit) {
 }
 
 func settlementScreens() []*screen {
-	return []*screen{
+	return append([]*screen{
 		{path: "day", menu: text("交易日", "Trading day"), roles: settlers, show: showDay},
 		{path: "money", menu: text("资金", "Money"), roles: []tx.Role{tx.SettlementBank}, show: showMoney},
-	}
+	}, correctionScreens()...)
 }

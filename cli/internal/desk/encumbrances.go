@@ -30,9 +30,10 @@ func (v *visit) freezesTable() *page.Table {
 		for _, l := range f.Lifts {
 			lifted += l.Tonnes
 		}
-		action := page.Link{Text: page.None}
+		action := page.Cell{Text: page.None}
 		if f.Court == v.self.Id && f.Tonnes > 0 {
-			action = page.Link{Text: v.T("解除冻结", "Lift"), Href: v.action("Unfreeze", "Freeze", f.Document)}
+			action = page.Cell{Text: v.T("解除冻结", "Lift"), Href: v.action("Unfreeze", "Freeze", f.Document),
+				Links: []page.Link{v.correctLink("freezes", f.Document, entryScope{party: f.Party})}}
 		}
 		t.Row(f.Document, v.name(f.Party), f.Instrument, f.Tonnes, lifted, v.name(f.Court), action)
 	}

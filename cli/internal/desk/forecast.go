@@ -17,6 +17,7 @@ const mostForecast = 100
 // forecast works out what operations will change. A dry run tells only whether the ledger accepts them.
 type forecast struct {
 	*lookup
+	parts    []draft.Part
 	balances []balance
 	added    map[balance]int64
 	// replaced balances start from zero.
@@ -32,7 +33,7 @@ type forecast struct {
 // beforeAndAfter shows the figures that a draft changes, as far as the desk may read them. It also words those
 // that would fall below zero.
 func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block, overdrawn []string) {
-	f := &forecast{lookup: v.newLookup(d), added: map[balance]int64{}, replaced: map[balance]bool{}}
+	f := &forecast{lookup: v.newLookup(d), parts: d.Parts, added: map[balance]int64{}, replaced: map[balance]bool{}}
 	if len(f.operations) > mostForecast {
 		return []page.Block{page.Paragraph(v.T("超过%v项时不显示办理前后的数值。",
 			"Figures before and after are not shown for more than %v items.", mostForecast))}, nil
@@ -42,6 +43,7 @@ func (v *visit) beforeAndAfter(d *draft.Draft) (blocks []page.Block, overdrawn [
 		f.movement(message)
 		f.compliance(message)
 		f.trading(message)
+		f.correctedEntry(message)
 		f.setting(message)
 	}
 	t := v.table(text("办理前后", "Before and after"), text("项目|现在|办理后", "Figure|Now|After"))

@@ -2,7 +2,9 @@ package desk
 
 import (
 	"cmp"
+	"slices"
 
+	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
 )
@@ -65,6 +67,20 @@ func (v *visit) comparison(s *tx.DaySettlement) []page.Block {
 
 // comparisons shows a statement or a reconciliation beside the ledger's totals, which are public.
 func (l *lookup) comparisons(operations []tx.Operation) (blocks []page.Block) {
+	for _, s := range l.statedDays(operations) {
+		blocks = append(blocks, l.v.comparison(&s)...)
+	}
+	return blocks
+}
+
+// statesDifference reports whether a draft states or reconciles totals that differ from the ledger's.
+func (v *visit) statesDifference(d *draft.Draft) bool {
+	l := v.newLookup(d)
+	return slices.ContainsFunc(l.statedDays(l.operations), func(s tx.DaySettlement) bool { return v.differences(&s) != nil })
+}
+
+// statedDays returns the days that operations reconcile, and those that they state with only that statement.
+func (l *lookup) statedDays(operations []tx.Operation) (days []tx.DaySettlement) {
 	for _, op := range operations {
 		stated := op.GetStateTotals()
 		day := cmp.Or(stated.GetDay(), op.GetReconcile().GetDay())
@@ -74,13 +90,13 @@ func (l *lookup) comparisons(operations []tx.Operation) (blocks []page.Block) {
 		switch s := l.settlement(day); {
 		case s.Day == 0: // the dry run says why
 		case stated == nil:
-			blocks = append(blocks, l.v.comparison(&s)...)
+			days = append(days, s)
 		default:
 			if s.Exchange, s.Bank = stated, nil; l.record(l.party).Role == tx.SettlementBank {
 				s.Exchange, s.Bank = nil, stated
 			}
-			blocks = append(blocks, l.v.comparison(&s)...)
+			days = append(days, s)
 		}
 	}
-	return blocks
+	return days
 }

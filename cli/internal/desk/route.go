@@ -88,6 +88,10 @@ func (v *visit) directRouteMessage(d *draft.Draft) *page.Message {
 				"Submit it only if you are the last signer. With a signature missing it is rejected, and must be made again."),
 		}}
 	}
+	if v.statesDifference(d) {
+		return &page.Message{Tone: page.Waiting, Title: v.T("报送数与账本不符，尚未登记。请先核对下方的差额。",
+			"The stated totals do not match the ledger's. Nothing is booked yet: check the differences below first.")}
+	}
 	return &page.Message{Tone: page.Good,
 		Title: v.T("试运行通过，尚未登记。请核对后签名。", "The dry run passed. Nothing is booked until you sign.")}
 }

@@ -54,11 +54,15 @@ func (v *visit) eventCell(known lookup, e *api.Event) page.Cell {
 func (l *lookup) particulars(op *tx.Operation) string {
 	v, m, r := l.v, form.Message(op), l.referent(op)
 	field := func(name string) string { return signed.Get[string](m, name) }
+	if o := op.GetCorrectPayment(); o != nil {
+		return v.T("%v由%v更正为%v，%v，%v", "%v of %v corrected to %v, %v, %v",
+			v.correctionWords().Kind(paymentKind(o.Withdrawal)), o.Recorded, o.Amount, o.Document, o.Reason)
+	}
 	var sum total
 	if sum.add(op); r.tonnes != 0 {
 		sum.tonnes.SetInt64(int64(r.tonnes))
 	}
-	if sum.tonnes.Sign() == 0 && sum.money.Sign() == 0 || op.GetCorrectPayment() != nil {
+	if sum.tonnes.Sign() == 0 && sum.money.Sign() == 0 {
 		return l.signedFacts(op)
 	}
 	var parts []string

@@ -19,7 +19,8 @@ var (
 	unsetAtZero = strings.Fields(`Answers FileEvidence.Finding RaiseFinding.Month MonitoredYear.Tonnes ReviewFile.Tonnes OwnerDays
 		Adjusted AllTraders CloseFloor CorrectProject.Report CreateInstrument.Price AmendInstrument.Price LeastYears MostYears
 		AmendAuction.Tonnes AmendAuction.Reserve AmendAuction.From AmendAuction.Until
-		AmendBidding.Tonnes AmendBidding.LowFloor AmendBidding.From AmendBidding.Until`)
+		AmendBidding.Tonnes AmendBidding.LowFloor AmendBidding.From AmendBidding.Until
+		StateTotals.Trades StateTotals.Tonnes StateTotals.Amount StateTotals.Money`)
 )
 
 // zeroMeanings say what an empty field stands for.

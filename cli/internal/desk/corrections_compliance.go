@@ -1,0 +1,183 @@
+package desk
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// supervised is false for a company of another province than the desk's.
+func (s entryScope) supervised(v *visit, firm string) bool {
+	return !v.is(tx.RegionDepartment) || v.account(s.holder(firm)).region == v.self.Id
+}
+
+func (s entryScope) yearClosed(v *visit) bool {
+	out, err := v.desk.client.GetYearObligation(v.ctx, &api.GetYearObligationRequest{Year: s.year})
+	v.failUnlessMissing(err)
+	return out.GetObligation().Closed
+}
+
+// computed returns the companies whose results the ledger computes, so that none can be typed.
+func (s entryScope) computed(v *visit) map[string]bool {
+	enrolled := map[string]bool{}
+	for _, e := range s.enrolments(v) {
+		enrolled[e.Entity] = !e.Ended
+	}
+	return enrolled
+}
+
+func verifiedEntries(v *visit, s entryScope) (all []bookedEntry) {
+	results, verified := list(v, func(cursor string) ([]tx.Verification, api.Page, error) {
+		out, err := v.desk.client.ListVerifications(v.ctx, &api.ListVerificationsRequest{Year: s.year, Cursor: cursor})
+		return out.GetVerifications(), out.GetPage(), err
+	}), map[string]bool{}
+	for _, r := range results {
+		verified[r.Entity] = true
+	}
+	obligations := map[string]tx.Obligation{}
+	for _, o := range list(v, func(cursor string) ([]tx.Obligation, api.Page, error) {
+		out, err := v.desk.client.ListObligations(v.ctx, &api.ListObligationsRequest{Year: s.year, Region: v.ownRegion(), Cursor: cursor})
+		return out.GetObligations(), out.GetPage(), err
+	}) {
+		if obligations[o.Entity] = o; o.Due > 0 && !verified[o.Entity] { // brought forward, or taken over in a merger
+			results = append(results, tx.Verification{Entity: o.Entity, Year: s.year})
+		}
+	}
+	body, computed, closed := v.is(tx.VerificationBody), s.computed(v), s.yearClosed(v)
+	for _, r := range results {
+		if body && r.Verifier != v.self.Id || !s.supervised(v, r.Entity) {
+			continue
+		}
+		o := obligations[s.holder(r.Entity)]
+		e := bookedEntry{key: r.Entity, party: r.Entity, what: v.T("%v年度经核查的排放量", "Verified emissions of %v", s.year),
+			note: v.name(r.Verifier), value: r.Tonnes, records: s.recordsOf(r.Entity, s.year),
+			facts: page.Facts{{Label: v.T("应清缴", "Due"), Value: v.Show(o.Due)}, {Label: v.T("已清缴", "Surrendered"), Value: v.Show(covered(&o))}},
+			form:  func() entryForm { return v.verifiedForm(r, o.Due) }}
+		if computed[r.Entity] {
+			e.obstacle = v.T("该单位的排放量由账本计算，须重新核查并确认。", "The ledger computes this result. It must be verified and confirmed again.")
+			e.elsewhere = page.Link{Text: v.T("打开排放数据", "Open the emission year"),
+				Href: v.link("emissions/firm/"+url.PathEscape(r.Entity), "year", s.year)}
+		} else if body && closed {
+			e.obstacle = v.T("该年度已关闭，须由省级主管部门发起更正。", "The year is closed, so the province must start the correction.")
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+func (v *visit) verifiedForm(r tx.Verification, due tx.Tonnes) entryForm {
+	wording := []page.Field{v.rightTonnesField()}
+	if v.is(tx.VerificationBody) {
+		return entryForm{message: &tx.RecordVerification{Entity: r.Entity, Year: r.Year}, ask: "Tonnes ReportSha256", wording: wording,
+			effect: v.T("新结果取代原结果。应清缴量在省级主管部门重新核定后才改变。",
+				"The new result replaces this one. The obligation changes only when the province sets it again.")}
+	}
+	o := &tx.CorrectEmissions{Entity: r.Entity, Year: r.Year}
+	return entryForm{message: o, ask: "Tonnes ReportSha256 Document Reason", wording: wording,
+		effect: v.T("应清缴量随之改变：增加的部分须补缴，多缴的部分退回或留作抵扣。须核查机构两人会签。",
+			"The obligation follows: more is a supplement, and an excess returns or becomes a credit. Two people of a verification body sign too."),
+		finish: func() []any {
+			if o.Tonnes < 0 || due == r.Tonnes { // otherwise the same result still corrects the obligation
+				checkRightValue(v, "Tonnes", o.Tonnes, r.Tonnes)
+			}
+			return []any{o}
+		}}
+}
+
+func reversible(a *tx.Application) bool {
+	return a.State == tx.ApplicationApproved && (a.Kind == tx.SurrenderApplication || a.Kind == tx.OnBehalfApplication)
+}
+
+func surrenderEntries(v *visit, s entryScope) (all []bookedEntry) {
+	closed := s.yearClosed(v)
+	for _, a := range v.applications(api.ListApplicationsRequest{}) {
+		if a.Year != s.year || a.Kind == tx.CarryOverApplication || !s.supervised(v, a.Beneficiary) ||
+			a.State != tx.ApplicationApproved && a.State != tx.ApplicationReversed {
+			continue
+		}
+		key := applicationKey(a.Applicant, a.Application)
+		e := bookedEntry{key: key, party: a.Applicant, receiver: a.Beneficiary, what: v.subject(&a), value: a.Tonnes, records: s.records[key],
+			note: joinSet(" · ", a.Instrument+a.Batch, v.T("%v批准", "approved on %v", a.Decided), typedReference(a.Application))}
+		switch {
+		case a.State == tx.ApplicationReversed:
+			e.state, e.obstacle = v.Label(a.State), v.T("此清缴已撤销，该单位可以重新申请。", "This surrender is reversed. The company can apply again.")
+		case !reversible(&a):
+			e.obstacle = v.T("用于抵销的CCER已注销，不能撤销。如应清缴量有误，请更正排放量。",
+				"The CCER of an offset are cancelled, which is final. If the obligation was wrong, correct the emissions.")
+		case closed:
+			e.obstacle = v.T("该年度已关闭，清缴不能撤销。如应清缴量有误，请更正排放量。",
+				"The year is closed, so the surrender is final. If the obligation was wrong, correct the emissions.")
+		}
+		e.form = func() entryForm {
+			f := entryForm{message: &tx.ReverseSurrender{Applicant: a.Applicant, Application: a.Application}, ask: "Document Reason",
+				effect: v.T("此清缴将整笔撤销：配额退回申请单位，相应数量须重新清缴。须申请单位会签。",
+					"The whole surrender is reversed: its allowances return to the applicant, and are due again. The applicant signs too.")}
+			if due := deadline(v.parameters(), a.Year); due != 0 && due < v.head.Day {
+				f.effect += v.T("清缴期限%v已过，撤销后该单位将记为逾期。", " The deadline of %v has passed, so the company will be late.", due)
+			}
+			return f
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+func allocationEntries(v *visit, s entryScope) (all []bookedEntry) {
+	instrument := find(v.instruments(), func(l tx.Listing) bool { return l.Vintage == s.year }).Instrument
+	if instrument == "" {
+		return nil
+	}
+	var order []string
+	lots, computed := map[string][]tx.Lot{}, s.computed(v)
+	for _, l := range list(v, func(cursor string) ([]tx.Lot, api.Page, error) {
+		out, err := v.desk.client.ListLots(v.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
+		return out.GetLots(), out.GetPage(), err
+	}) {
+		// A successor's allocation includes those of the companies that were merged into it.
+		if firm := s.holder(cmp.Or(l.Beneficiary, l.To)); l.CarryOver == "" && s.supervised(v, firm) {
+			if lots[firm] = append(lots[firm], l); len(lots[firm]) == 1 {
+				order = append(order, firm)
+			}
+		}
+	}
+	slices.Sort(order)
+	for _, firm := range order {
+		e := bookedEntry{key: firm, party: firm, what: instrument, records: s.recordsOf(firm, s.year),
+			form: func() entryForm { return v.adjustmentForm(firm, instrument) }}
+		var issued tx.Tonnes
+		for _, l := range lots[firm] {
+			issued, e.note = issued+l.Tonnes, joinSet("\n", e.note, joinSet(" · ", v.Label(l.Stage), v.Show(l.Tonnes), l.Document))
+		}
+		if e.value = issued; computed[firm] {
+			e.obstacle = v.T("该单位的配额由账本计算。请先更正排放量或平衡值，再生成调整分配表。",
+				"The ledger computes this allocation. Correct the emissions or the balance point, and then draw a table of adjustments.")
+			e.elsewhere = page.Link{Text: v.T("配额分配", "Allocation"), Href: v.link("allocation")}
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+func (v *visit) adjustmentForm(firm, instrument string) entryForm {
+	allocated := tx.Tonnes(v.readBalance(balance{party: firm, measure: tonnesAdjusted, instrument: instrument}))
+	o, ask := &tx.IssueAllowances{To: firm, Instrument: instrument, Stage: tx.Adjustment}, "Tonnes Document TableSha256"
+	if v.hasCorrections() {
+		ask += " Reason"
+	}
+	right := v.rightTonnesField()
+	right.Label = v.T("正确的分配量", "Right allocation")
+	return entryForm{message: o, ask: ask, sender: v.registry(), wording: []page.Field{right},
+		facts: page.Facts{{Label: v.T("分配量", "Allocation"), Value: v.Show(allocated),
+			Note: v.T("含历次调整，未扣除核减和欠缴。", "With all adjustments, before cuts and deductions.")}},
+		effect: v.T("差额作为调整发放或收回，收不回的部分记为应退回。须省级主管部门和注册登记机构会签。",
+			"The difference is issued or taken back as an adjustment, and what is gone is owed. The province and the registry both sign."),
+		finish: func() []any {
+			checkRightValue(v, "Tonnes", o.Tonnes, allocated)
+			o.Tonnes -= allocated
+			return []any{o}
+		}}
+}

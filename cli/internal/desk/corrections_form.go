@@ -1,0 +1,220 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/state/rule"
+	"carbonledger/tx"
+)
+
+// entryForm corrects one entry.
+type entryForm struct {
+	// message has what the entry tells. The fields in ask are typed, and read as in the operation's generated form.
+	message any
+	ask     string
+	// wording replaces the label, hint, unit or first value of asked fields, by their names. Any other field is added.
+	wording []page.Field
+	// facts complete the original, and effect says what the correction does.
+	facts  page.Facts
+	effect string
+	// sender is empty for the desk's own account.
+	sender string
+	// freeze is the document of a freeze that finish may lift.
+	freeze string
+	// finish checks the completed message, and returns the messages to sign. If it is nil, that is the message alone.
+	finish func() []any
+}
+
+// generated returns the operation's form, reduced to the asked fields.
+func (f *entryForm) generated(v *visit) *form.Operation {
+	op := form.Wrap(f.message)
+	g, fields := &form.Operation{Rule: *rule.For(&op), Values: v.in.Values, Choices: v.formChoices("")}, form.Message(&op).Type()
+	for i := range fields.NumField() {
+		if name := fields.Field(i).Name; !slices.Contains(strings.Fields(f.ask), name) {
+			g.Omit = append(g.Omit, name)
+		}
+	}
+	return g
+}
+
+func (f *entryForm) fields(v *visit) []page.Field {
+	fields := f.generated(v).Fields(v.Language)
+	for _, w := range f.wording {
+		i := slices.IndexFunc(fields, func(field page.Field) bool { return field.Name == w.Name })
+		if i < 0 {
+			fields = append(fields, w)
+			continue
+		}
+		to := &fields[i]
+		to.Label, to.Hint, to.Unit, to.Value = cmp.Or(w.Label, to.Label), cmp.Or(w.Hint, to.Hint), cmp.Or(w.Unit, to.Unit), w.Value
+	}
+	return fields
+}
+
+// read completes the message with what was typed.
+func (f *entryForm) read(v *visit) {
+	typed := f.generated(v).Read(v.in)
+	for name := range strings.FieldsSeq(f.ask) {
+		reflect.ValueOf(f.message).Elem().FieldByName(name).Set(form.Message(&typed).FieldByName(name))
+	}
+}
+
+// correctsSame reports whether an operation differs from the form's message only in what is typed.
+func (f *entryForm) correctsSame(op tx.Operation) bool {
+	if o := op.GetUnfreeze(); o != nil {
+		return o.Freeze == f.freeze
+	}
+	if own, ok := f.message.(*tx.IssueAllowances); ok { // it may go to the province's account
+		o := op.GetIssueAllowances()
+		return o.GetStage() == tx.Adjustment && o.Instrument == own.Instrument && cmp.Or(o.Beneficiary, o.To) == own.To
+	}
+	own, other := reflect.ValueOf(f.message).Elem(), form.Message(&op)
+	if own.Type() != other.Type() {
+		return false
+	}
+	for i := range own.NumField() {
+		if !slices.Contains(strings.Fields(f.ask), own.Type().Field(i).Name) && fmt.Sprint(own.Field(i)) != fmt.Sprint(other.Field(i)) {
+			return false
+		}
+	}
+	return true
+}
+
+// checkRightValue refuses a right value that is negative, or is what is booked.
+func checkRightValue[T ~int64 | ~uint32](v *visit, field string, right, booked T) {
+	if right < 0 {
+		v.in.Fail(field, "请填写正确的总数，而不是差额；不能为负数。", "Enter the right total, not the difference. It cannot be negative.")
+	} else if right == booked {
+		v.failUnchanged(field)
+	}
+}
+
+func (v *visit) failUnchanged(field string) {
+	v.in.Fail(field, "与现登记的内容相同，请填写正确的内容。", "This is what is booked already. Enter the right value.")
+}
+
+// openedEntry is the entry that the address names.
+type openedEntry struct {
+	bookedEntry
+	kind  *entryKind
+	scope entryScope
+}
+
+func (v *visit) openEntry() *openedEntry {
+	k := v.ownEntryKind(v.r.PathValue("kind"))
+	if k == nil {
+		return nil
+	}
+	return v.findEntry(k, v.chosenEntryScope(k), v.in.Values.Get("key"))
+}
+
+func (v *visit) findEntry(k *entryKind, s entryScope, key string) *openedEntry {
+	e := find(v.bookedEntries(k, s), func(e bookedEntry) bool { return e.key == key })
+	if e.key == "" || v.err != nil {
+		v.notFound()
+		return nil
+	}
+	return &openedEntry{e, k, s}
+}
+
+// version changes with the entry, and is the same in both languages.
+func (e *bookedEntry) version() string {
+	version := fmt.Sprint(len(e.records) + len(e.history))
+	switch e.value.(type) {
+	case tx.Tonnes, tx.Fen:
+		version += fmt.Sprintf("/%d", e.value)
+	}
+	return version
+}
+
+func (v *visit) entryFacts(e *openedEntry) (facts page.Facts) {
+	if e.party != "" {
+		facts = page.Facts{{Label: v.T("单位", "Company"), Value: v.name(e.party), Note: v.account(e.party).creditCode}}
+	}
+	label := v.Show(e.kind.value)
+	if _, bare := e.value.(string); !bare { // the value has its unit
+		label = strings.TrimSpace(label[:strings.IndexAny(label+"(", "(（")])
+	}
+	facts = append(facts, page.Fact{Label: v.T("记录", "Entry"), Value: e.what, Note: e.note}, page.Fact{Label: label, Value: v.Show(e.value)})
+	if facts = append(facts, e.facts...); e.history != nil {
+		facts = append(facts, page.Fact{Label: v.T("此后的变更", "Later changes"), Value: strings.Join(e.history, "\n")})
+	}
+	return facts
+}
+
+func showBookedEntry(v *visit) *page.Page {
+	e := v.openEntry()
+	if e == nil {
+		return nil
+	}
+	p := &page.Page{Caption: v.T("更正", "Correction"), Title: v.Show(e.kind.title)}
+	back := page.Link{Text: v.T("返回列表", "Back to the list"),
+		Href: v.link("corrections/"+e.kind.name, entryScope{year: e.scope.year}.pairs()...)}
+	var f entryForm
+	if e.obstacle == "" {
+		f = e.form()
+	}
+	if p.Add(page.Heading(v.T("现登记的内容", "What is booked")), append(v.entryFacts(e), f.facts...)); len(e.records) > 0 {
+		p.Add(v.correctionsTable(text("已作出的更正", "Corrections made"), e.records))
+	}
+	if e.obstacle != "" {
+		m := &page.Message{Tone: page.Waiting, Title: e.obstacle}
+		if e.elsewhere.Href != "" {
+			m.Links = []page.Link{e.elsewhere}
+		}
+		p.Add(m, page.Buttons{back})
+		return p
+	}
+	if slices.ContainsFunc(v.inFlight(), f.correctsSame) {
+		p.Add(&page.Message{Tone: page.Waiting, Links: []page.Link{{Text: v.T("查看该业务", "See it in the inbox"), Href: v.link("review")}},
+			Title: v.T("此记录已有一项更正在等待签署，以上内容未将其计入。请先办结或撤回。",
+				"A correction of this entry waits for signatures, and is not included above. Finish or withdraw it first.")})
+	}
+	p.Add(page.Heading(v.T("更正内容", "The correction")), page.Paragraph(f.effect), &page.Form{Back: back, Buttons: v.continueButton(),
+		Fields: append(f.fields(v), page.Field{Name: "seen", Control: page.Hidden, Value: e.version()})})
+	return p
+}
+
+func submitBookedEntry(v *visit) {
+	e := v.openEntry()
+	if e == nil {
+		return
+	}
+	if e.obstacle != "" || v.in.Values.Get("seen") != e.version() {
+		v.in.Fail("", "此记录在您打开页面后已有变化，请重新核对。", "This entry has changed since you opened the page. Check it again.")
+		return
+	}
+	f := e.form()
+	if f.read(v); v.in.Failed() {
+		return
+	}
+	messages := []any{f.message}
+	if f.finish != nil {
+		messages = f.finish()
+	}
+	var operations []tx.Operation
+	for _, m := range messages {
+		operations = append(operations, form.Wrap(m))
+	}
+	from, details, routed := v.newOrigin(), v.inputDetails(), v.routeIssues(operations...)
+	original, other := map[page.Language]page.Facts{v.Language: v.entryFacts(e)}, *v
+	other.Language = v.Other()
+	if same := other.findEntry(e.kind, e.scope, e.key); same != nil {
+		original[other.Language] = other.entryFacts(same)
+	}
+	v.fail(other.err)
+	from.details = func(v *visit) []page.Block {
+		return slices.Concat([]page.Block{page.Heading(v.T("更正前的记录", "The entry before this correction")), original[v.Language]},
+			v.routedNote(routed), details(v))
+	}
+	v.proposeFor(cmp.Or(f.sender, v.self.Id), operations, from)
+}
+
+// entryInput writes a value as it is typed, without its unit.
+func entryInput(value any) string { return strings.Fields(page.English.Show(value))[0] }

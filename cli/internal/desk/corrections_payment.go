@@ -1,0 +1,193 @@
+package desk
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/tx"
+)
+
+// bookedPayment is a deposit or a withdrawal. No query lists them, so they are read from the bank's own events.
+type bookedPayment struct {
+	key, party, reference      string
+	withdrawal                 bool
+	time                       tx.Instant
+	height                     uint64
+	first, amount, outstanding tx.Fen
+	records                    []tx.CorrectionRecord
+}
+
+func paymentKind(withdrawal bool) string {
+	if withdrawal {
+		return "withdrawal"
+	}
+	return "deposit"
+}
+
+// bookedPayments returns the payments of a scope, newest first.
+func (v *visit) bookedPayments(s entryScope) (all []*bookedPayment) {
+	v.eachOwnEvent(s.heights(v), func(e *api.Event) {
+		if !e.Accepted || e.GetReceipt().GetParty() != v.self.Id {
+			return
+		}
+		start := len(all)
+		for i, op := range e.Operations {
+			if in, out := op.GetDeposit(), op.GetWithdraw(); in != nil || out != nil {
+				amount := in.GetAmount() + out.GetAmount()
+				all = append(all, &bookedPayment{key: fmt.Sprint(e.Number, "-", i), party: in.GetParty() + out.GetParty(),
+					reference: e.Receipt.Reference, withdrawal: out != nil, time: e.Time, height: e.Height, first: amount, amount: amount})
+			}
+		}
+		for _, r := range s.records[e.Receipt.Reference] {
+			s.applyToPayment(r, all[start:])
+		}
+	})
+	slices.Reverse(all)
+	return all
+}
+
+// applyToPayment applies a record to the payment of a transaction that had the record's earlier values.
+func (s entryScope) applyToPayment(r tx.CorrectionRecord, payments []*bookedPayment) {
+	for _, p := range payments {
+		changed := *p
+		fits := r.Kind == paymentKind(p.withdrawal) && r.OriginalHeight == p.height &&
+			(r.Party == p.party || r.Party == s.holderAt(p.party, r.Height))
+		for _, c := range r.Changes {
+			if value := map[string]*tx.Fen{"amount": &changed.amount, "outstanding": &changed.outstanding}[c.Name]; value != nil {
+				after, err := strconv.ParseInt(c.After, 10, 64)
+				fits = fits && err == nil && c.Before == fmt.Sprintf("%d", *value)
+				*value = tx.Fen(after)
+			}
+		}
+		if fits {
+			changed.records = append(changed.records, r)
+			*p = changed
+			return
+		}
+	}
+}
+
+func paymentEntries(v *visit, s entryScope) (all []bookedEntry) {
+	for _, p := range v.bookedPayments(s) {
+		e := bookedEntry{key: p.key, party: p.party, height: p.height, value: p.amount, records: p.records, note: typedReference(p.reference),
+			what: v.Show(p.time) + " " + v.correctionWords().Kind(paymentKind(p.withdrawal)), form: func() entryForm { return v.paymentForm(p) }}
+		if p.first != p.amount {
+			e.note = joinSet(" · ", e.note, v.T("原登记%v", "first booked as %v", p.first))
+		}
+		if p.outstanding != 0 {
+			e.state = v.T("待追回", "Outstanding")
+			e.facts = page.Facts{{Label: e.state, Value: v.Show(p.outstanding),
+				Note: v.T("再次填写同一正确金额，即可追回。", "To collect it, enter the same right amount again.")}}
+		}
+		if holder := s.holder(p.party); holder != p.party {
+			e.facts = append(e.facts, page.Fact{Label: v.T("差额记入承继单位", "The difference goes to the successor"), Value: v.name(holder)})
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+func (v *visit) paymentForm(p *bookedPayment) entryForm {
+	o := &tx.CorrectPayment{Original: p.reference, Party: p.party, Withdrawal: p.withdrawal, Recorded: p.amount}
+	again := &tx.Deposit{}
+	account := entryForm{message: again, ask: "Party"}
+	other := account.fields(v)[0]
+	other.Label, other.Optional = v.T("账户有误时：正确的账户", "If the account was wrong: the right account"), true
+	if other.Narrows = false; other.Control == page.Select {
+		other.Options[0].Label = v.T("账户无误", "The account is right")
+	}
+	return entryForm{message: o, ask: "Amount Partial Document Reason",
+		effect: v.T("差额将记入该单位的资金余额。如账户有误，原记录将冲正为0，并按正确金额记入正确的账户。",
+			"The difference is booked to the company's money. If the account was wrong, the entry becomes 0 and the right account is booked."),
+		wording: []page.Field{{Name: "Amount", Hint: v.T("不是差额。填0即全额冲正。", "Not the difference. 0 reverses the entry.")}, other},
+		finish: func() []any {
+			if form.Optional[string](v.in, "Party") != "" {
+				account.read(v)
+			}
+			if again.Party == "" || again.Party == p.party {
+				if !v.in.Failed() && (p.outstanding == 0 || o.Amount < 0) {
+					checkRightValue(v, "Amount", o.Amount, p.amount)
+				}
+				return []any{o}
+			}
+			if o.Amount <= 0 {
+				v.in.Fail("Amount", "请填写应记入正确账户的金额。", "Enter the amount to book to the right account.")
+			} else if p.amount == 0 {
+				v.in.Fail("Party", "此记录已全额冲正。如尚未记入正确的账户，请在“资金”页面另行登记。",
+					`This entry is reversed already. If the right account still lacks the payment, record it under "Money".`)
+			}
+			if again.Amount, o.Amount = o.Amount, 0; p.withdrawal {
+				return []any{o, &tx.Withdraw{Party: again.Party, Amount: again.Amount}}
+			}
+			return []any{o, again}
+		}}
+}
+
+// ownTotals returns the statement of the desk's role for a day, or nil.
+func (v *visit) ownTotals(s *tx.DaySettlement) *tx.StateTotals {
+	return map[tx.Role]*tx.StateTotals{tx.Exchange: s.GetExchange(), tx.SettlementBank: s.GetBank()}[v.self.Role]
+}
+
+func totalsEntries(v *visit, _ entryScope) []bookedEntry {
+	last := v.lastSettlement()
+	if v.ownTotals(last) == nil {
+		return nil
+	}
+	e := bookedEntry{key: last.Day.String(), what: v.T("%v的对账单", "Statement for %v", last.Day), value: v.T("一致", "Agrees"),
+		form: func() entryForm { return v.totalsForm(last) }}
+	for _, t := range v.statedTotals(last) {
+		if !v.is(t.by) {
+			continue
+		}
+		fact := page.Fact{Label: t.name, Value: v.Show(t.stated)}
+		if t.differs() {
+			e.value, fact.Note = v.T("不符", "Differs"), v.T("账本为%v", "The ledger has %v", t.ledger)
+		}
+		e.facts = append(e.facts, fact)
+	}
+	if last.Reconciled {
+		e.obstacle = v.T("该日已完成对账，对账单不能再更正。", "The day is reconciled, so its statement is final.")
+	}
+	return []bookedEntry{e}
+}
+
+func (v *visit) totalsForm(day *tx.DaySettlement) entryForm {
+	stated, o := v.ownTotals(day), &tx.StateTotals{Day: day.Day}
+	f := entryForm{message: o, effect: v.T("请按本机构的账簿填写。新的对账单取代原对账单，之后由注册登记机构重新对账。",
+		"Enter the figures of your own books. They replace the statement, and the registry then reconciles the day again.")}
+	add := func(field page.Field, value any) {
+		field.Value = entryInput(value)
+		f.wording = append(f.wording, field)
+	}
+	if v.is(tx.SettlementBank) {
+		add(form.Field[tx.Fen](v.Language, "Money", v.T("结算资金总额", "Money of all accounts")), stated.Money)
+		f.finish = func() []any {
+			o.Money = form.Get[tx.Fen](v.in, "Money")
+			checkRightValue(v, "Money", o.Money, stated.Money)
+			return []any{o}
+		}
+		return f
+	}
+	add(form.Field[int64](v.Language, "Trades", v.T("成交笔数", "Trades")), stated.Trades)
+	add(form.Field[tx.Tonnes](v.Language, "Tonnes", v.T("成交量", "Volume")), stated.Tonnes)
+	add(form.Field[tx.Fen](v.Language, "Amount", v.T("成交额", "Turnover")), stated.Amount)
+	for _, t := range day.Tradable {
+		add(form.Field[tx.Tonnes](v.Language, "held-"+t.Instrument, v.T("%v交易持仓", "%v in trading holdings", t.Instrument)),
+			find(stated.Tradable, func(s tx.InstrumentTotal) bool { return s.Instrument == t.Instrument }).Tonnes)
+	}
+	f.finish = func() []any {
+		o.Trades, o.Tonnes, o.Amount = form.Get[int64](v.in, "Trades"), form.Get[tx.Tonnes](v.in, "Tonnes"), form.Get[tx.Fen](v.in, "Amount")
+		for _, t := range day.Tradable {
+			o.Tradable = append(o.Tradable, tx.InstrumentTotal{Instrument: t.Instrument, Tonnes: form.Get[tx.Tonnes](v.in, "held-"+t.Instrument)})
+		}
+		if o.String() == stated.String() {
+			v.failUnchanged("")
+		}
+		return []any{o}
+	}
+	return f
+}

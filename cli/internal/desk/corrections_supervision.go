@@ -1,0 +1,184 @@
+package desk
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
+	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
+	"carbonledger/tx"
+)
+
+func balancePointEntries(v *visit, s entryScope) (all []bookedEntry) {
+	for _, p := range list(v, func(cursor string) ([]tx.BalancePoint, api.Page, error) {
+		out, err := v.emissions().ListBalancePoints(v.ctx, &emissions.ListBalancePointsRequest{Year: s.year, Cursor: cursor})
+		return out.GetPoints(), out.GetPage(), err
+	}) {
+		sector := edition.SectorName(p.Sector)
+		e := bookedEntry{key: sector, what: v.T("%v，%v年度", "%v, %v", v.Label(p.Sector), p.Year), note: p.Document, value: p.Point,
+			records: s.recordsOf(sector, p.Year)}
+		e.form = func() entryForm {
+			f := entryForm{message: &tx.CorrectBalance{Year: p.Year, Sector: p.Sector}, ask: "Point Given Document Reason",
+				wording: []page.Field{{Name: "Point", Unit: v.T("吨/吨产品", "t/t")}},
+				effect:  v.T("按原平衡值核定的配额，须由各省份随后调整。", "The provinces must then adjust the allocations that used the old point.")}
+			// The ledger computes no point while results are missing or disputed.
+			out, _ := v.emissions().ComputeBalancePoint(v.ctx, &emissions.ComputeBalancePointRequest{Year: p.Year, Sector: p.Sector})
+			if out.GetPoint().GetPoint() != "" {
+				f.facts = page.Facts{{Label: v.T("按现有结果计算", "Computed from today's results"), Value: out.Point.Point}}
+			}
+			return f
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+func (s entryScope) enrolments(v *visit) []tx.Enrolment {
+	if v.head.ProtocolVersion < 2 {
+		return nil
+	}
+	return list(v, func(cursor string) ([]tx.Enrolment, api.Page, error) {
+		out, err := v.emissions().ListEnrolments(v.ctx, &emissions.ListEnrolmentsRequest{Year: s.year, Region: v.ownRegion(), Cursor: cursor})
+		return out.GetEnrolments(), out.GetPage(), err
+	})
+}
+
+func enrolmentEntries(v *visit, s entryScope) (all []bookedEntry) {
+	for _, n := range s.enrolments(v) {
+		e := bookedEntry{key: n.Entity, party: n.Entity, what: v.T("%v年度名录", "List of %v", n.Year), note: n.Document,
+			value: v.T("已列入", "Enrolled"), records: s.recordsOf(n.Entity, n.Year)}
+		f := entryForm{message: &tx.SetEnrolment{Entity: n.Entity, Year: n.Year, City: n.City, Ended: !n.Ended}, ask: "Document",
+			effect: v.T("该单位将移出名录，账本不再计算其排放量和配额。",
+				"The enrolment ends, and the ledger no longer computes the company's emissions and allocation.")}
+		if n.Ended {
+			e.value, f.effect = v.T("已移出", "Ended"), v.T("该单位将重新列入名录。其间录入的排放量须重新核查。",
+				"The enrolment is restored. A result that was typed meanwhile must be verified again.")
+		}
+		if v.hasCorrections() {
+			f.ask += " Reason"
+		}
+		e.form = func() entryForm { return f }
+		all = append(all, e)
+	}
+	return all
+}
+
+// mostWriters bounds the reports that a list reads, because each takes a query of the company's whole year.
+const mostWriters = 20
+
+func writerEntries(v *visit, s entryScope) (all []bookedEntry) {
+	reported := slices.DeleteFunc(v.progress(s.year),
+		func(p tx.EmissionProgress) bool { return p.Reported == 0 || !s.covers(p.Enrolment.Entity) })
+	for _, p := range reported {
+		firm := p.Enrolment.Entity
+		e := bookedEntry{key: firm, party: firm, what: v.T("%v年度排放报告", "Emission report of %v", s.year),
+			value: v.T("打开后显示", "Shown when opened"), form: func() entryForm { return v.writerForm(firm, s.year) }}
+		if len(reported) <= mostWriters {
+			out, err := v.emissions().GetEmissionYear(v.ctx, &emissions.GetEmissionYearRequest{Year: s.year, Party: firm})
+			v.fail(err)
+			report := out.GetFirm().Report
+			e.value = v.writerLabel(report.GetFiling().Writer)
+			if c := report.GetWriterCorrection(); c != nil {
+				e.history = []string{v.T("%v → %v，文件%v", "%v → %v, document %v", e.value, v.writerLabel(c.Writer), c.Document)}
+				e.value = v.writerLabel(c.Writer)
+			}
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+func (v *visit) writerLabel(writer string) string {
+	return cmp.Or(v.name(writer), v.T("单位自行编制", "The company itself"))
+}
+
+func (v *visit) writerForm(firm string, year tx.Year) entryForm {
+	writer := page.Field{Name: "Writer", Label: v.T("实际编制机构", "Right writer")}
+	return entryForm{message: &tx.CorrectWriter{Entity: firm, Year: year}, ask: "Writer Document", wording: []page.Field{writer},
+		effect: v.T("编制机构不得核查本省该年度的报告。如此报告由其核查，须重新核查。",
+			"A writer may not verify this year's reports in the province. If it has verified this one, a new verification is needed.")}
+}
+
+// ownEnforcements are the decisions against the companies of the desk's province.
+func (v *visit) ownEnforcements(s entryScope) []tx.Enforcement {
+	return slices.DeleteFunc(list(v, func(cursor string) ([]tx.Enforcement, api.Page, error) {
+		out, err := v.emissions().ListEnforcements(v.ctx, &emissions.ListEnforcementsRequest{Cursor: cursor})
+		return out.GetDecisions(), out.GetPage(), err
+	}), func(e tx.Enforcement) bool { return e.Region != v.self.Id && !s.supervised(v, e.Decision.Entity) })
+}
+
+func enforcementEntries(v *visit, s entryScope) (all []bookedEntry) {
+	for _, n := range v.ownEnforcements(s) {
+		d := n.Decision
+		e := bookedEntry{key: d.Entity + "/" + d.Document, party: d.Entity, what: d.Document, value: d.Fine,
+			note: v.T("%v，%v年度", "%v, %v", v.Label(d.Offence), d.Year)}
+		if n.Revoked {
+			e.state, e.obstacle = v.T("已撤销", "Revoked"), v.T("此决定已撤销，可另行登记新的决定。", "This decision is revoked. You can record a new one.")
+			e.history = []string{v.T("%v：撤销，文件%v", "%v: revoked, document %v", n.Closed, n.ClosingDocument)}
+		}
+		e.form = func() entryForm {
+			return entryForm{message: &tx.CloseEnforcement{Entity: d.Entity, Decision: d.Document, Revoked: true}, ask: "Day Document",
+				wording: []page.Field{{Name: "Day", Value: v.head.Day.String()}},
+				effect: v.T("此决定将登记为已撤销，据此作出的核减随之取消。之后可登记正确的决定。",
+					"The decision is recorded as revoked, which lifts any cut under it. You can then record the right one.")}
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+func cutEntries(v *visit, s entryScope) (all []bookedEntry) {
+	cuts, err := corrected.Cuts(v.ctx, v.desk.client, "", 0)
+	v.fail(err)
+	for _, c := range slices.DeleteFunc(cuts, func(c tx.AllocationCut) bool { return !s.supervised(v, c.Entity) }) {
+		records := s.recordsOf(c.Entity, c.Year)
+		e := bookedEntry{key: fmt.Sprint(c.Entity, "/", c.Year), party: c.Entity, what: v.T("%v年度配额", "Allocation of %v", c.Year),
+			note: c.Document, value: fmt.Sprint(c.Percent, "%"), records: records[min(1, len(records)):]} // the first is the cut itself
+		e.form = func() entryForm {
+			o := &tx.CutAllocation{Entity: c.Entity, Year: c.Year, Decision: c.Decision}
+			return entryForm{message: o, ask: "Percent Document Reason",
+				effect: v.T("配额按新比例收回或退还。填0即取消核减。", "Allowances are taken or returned to match the new share. 0 lifts the cut."),
+				finish: func() []any {
+					checkRightValue(v, "Percent", o.Percent, c.Percent)
+					return []any{o}
+				}}
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+func evaluationEntries(v *visit, _ entryScope) (all []bookedEntry) {
+	for _, n := range list(v, func(cursor string) ([]tx.BodyEvaluation, api.Page, error) {
+		out, err := v.emissions().ListBodyEvaluations(v.ctx, &emissions.ListBodyEvaluationsRequest{Cursor: cursor})
+		return out.GetEvaluations(), out.GetPage(), err
+	}) {
+		if o := n.Evaluation; n.By == v.self.Id {
+			all = append(all, bookedEntry{key: fmt.Sprintf("%s/%d/%d", o.Body, o.Year, o.Kind), party: o.Body, value: v.Label(o.Grade),
+				what: v.T("%v年度评估", "Evaluation for %v", o.Year), note: joinSet(" · ", o.Name, o.Document), form: func() entryForm {
+					return entryForm{message: &o, ask: "Grade Remark Document", wording: []page.Field{{Name: "Remark", Value: o.Remark}},
+						effect: v.T("新的评估取代原评估，并予公开。", "The new evaluation replaces this one, and is published.")}
+				}})
+		}
+	}
+	return all
+}
+
+func banEntries(v *visit, _ entryScope) (all []bookedEntry) {
+	for _, n := range list(v, func(cursor string) ([]tx.BodyBan, api.Page, error) {
+		out, err := v.emissions().ListBodyBans(v.ctx, &emissions.ListBodyBansRequest{Cursor: cursor})
+		return out.GetBans(), out.GetPage(), err
+	}) {
+		o := n.Ban
+		all = append(all, bookedEntry{key: o.Body, party: o.Body, value: v.Label(o.Term),
+			what: v.T("%v的决定", "Decision of %v", n.From), note: joinSet(" · ", o.Name, o.Document), form: func() entryForm {
+				return entryForm{message: &o, ask: "Term Document",
+					effect: v.T("新的决定取代原决定。机构有误时，请解除禁止。", "The new decision replaces this one. For a wrong body, lift the ban.")}
+			}})
+	}
+	return all
+}
