@@ -36,7 +36,7 @@ func showAccount(v *visit) *page.Page {
 					Href: v.action("MoveHolding", "To", int(tx.RegistryAvailable))},
 			}, v.applicationsTable(v.self.Id))
 	}
-	p.Add(v.creditsTable())
+	p.Add(v.ccerHoldingTable())
 	v.addEncumbrances(p)
 	v.addAuthority(p)
 	return p
@@ -65,14 +65,6 @@ func (v *visit) holdingsTable(party string) *page.Table {
 		}
 	}
 	return v.downloadable("holdings", t)
-}
-
-func (v *visit) creditsTable() *page.Table {
-	t := v.table(text("持有的CCER", "CCER held"), text("批次|数量（吨）|办理", "Batch|Tonnes|Action"))
-	for _, h := range v.credits() {
-		t.Row(h.Batch, h.Tonnes, page.Link{Text: v.T("注销", "Retire"), Href: v.action("RetireCCER", "Batch", h.Batch)})
-	}
-	return t
 }
 
 // subject says in a few words what an application is for.
