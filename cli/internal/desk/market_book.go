@@ -103,7 +103,8 @@ func (v *visit) addPricePoint(c *page.Chart, label string, price tx.Fen) {
 func (v *visit) priceCharts(l marketListing) []page.Block {
 	today, daily := &page.Chart{Title: v.T("今日挂牌成交价（元/吨）", "Today's listed prices (yuan/t)")}, v.dailyPriceChart(l)
 	for _, c := range list(v, func(string) ([]tx.Candle, api.Page, error) {
-		out, err := v.marketData().GetCandles(v.ctx, &marketdata.GetCandlesRequest{Instrument: l.Instrument, Day: v.tradingDay(), Minutes: 5})
+		out, err := v.marketData().GetCandles(v.ctx,
+			&marketdata.GetCandlesRequest{Instrument: l.Instrument, Day: v.tradingDay(), Minutes: 5})
 		return out.GetCandles(), api.Page{Complete: true}, err
 	}) {
 		if today.Series == nil {

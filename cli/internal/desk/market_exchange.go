@@ -22,7 +22,8 @@ func (v *visit) supervisedOrders(instrument string) (all []tx.OrderRecord, compl
 		return nil, false
 	}
 	err := paging.Each(func(cursor string) (api.Page, error) {
-		out, err := v.openOrdersPage(marketdata.ListOpenOrdersRequest{Party: v.in.Values.Get("trader"), Instrument: instrument, Cursor: cursor})
+		out, err := v.openOrdersPage(marketdata.ListOpenOrdersRequest{Party: v.in.Values.Get("trader"),
+			Instrument: instrument, Cursor: cursor})
 		if all, complete = append(all, out.GetOrders()...), out.GetPage().Complete; len(all) >= mostSupervisedOrders {
 			err = paging.ErrSkipRest
 		}
@@ -99,7 +100,8 @@ func showMarketAlerts(v *visit) *page.Page {
 		p.Add(page.Paragraph(v.T("本网络的协议版本不提供预警。", "This network's protocol version has no alerts.")))
 		return p
 	}
-	day, field := cmp.Or(form.Optional[tx.Day](v.in, "day"), v.tradingDay()), form.Field[tx.Day](v.Language, "day", v.T("交易日", "Trading day"))
+	day := cmp.Or(form.Optional[tx.Day](v.in, "day"), v.tradingDay())
+	field := form.Field[tx.Day](v.Language, "day", v.T("交易日", "Trading day"))
 	field.Value, field.Hint = day.String(), ""
 	p.Refresh = page.Periodically // alerts are computed from all of the day's orders
 	p.Add(page.Paragraph(v.T("预警仅供核查，不会阻止成交。", "An alert is a pattern to look into. It never stops a trade.")),

@@ -138,10 +138,12 @@ func (v *visit) orderFileCheck(o *tx.OrderBody) *page.Page {
 	p := &page.Page{Caption: v.T("核对并签名", "Check and sign"), Title: v.Show(orderFileTitle), Styles: []string{"market.css"}}
 	l, total := v.newMarketIndex().get(o.Instrument), &page.OrderTotal{}
 	facts := page.Facts{
-		{Label: v.T("单位", "Account"), Value: v.name(o.Party)}, {Label: v.T("交易方式", "Trade method"), Value: v.Label(o.Kind), Note: o.Session},
+		{Label: v.T("单位", "Account"), Value: v.name(o.Party)},
+		{Label: v.T("交易方式", "Trade method"), Value: v.Label(o.Kind), Note: o.Session},
 		{Label: v.T("买卖方向", "Side"), Value: v.Label(o.Side)}, {Label: v.T("品种", "Vintage"), Value: o.Instrument},
 		{Label: v.T("数量", "Quantity"), Value: v.Show(o.Quantity)},
-		{Label: v.T("限价（每吨）", "Limit price per tonne"), Value: v.Show(o.LimitPrice), Note: v.T("前收盘%v", "Previous close %v", l.PreviousClose)},
+		{Label: v.T("限价（每吨）", "Limit price per tonne"), Value: v.Show(o.LimitPrice),
+			Note: v.T("前收盘%v", "Previous close %v", l.PreviousClose)},
 		{Label: v.T("交易日", "Trading day"), Value: v.Show(o.Day)}, {Label: v.T("申报编号", "Reference"), Value: o.Reference},
 	}
 	net := v.addOrderSum(total, o.Side, l.feeRate(v.parameters(), o.Side), tx.Pick{Price: o.LimitPrice, Tonnes: o.Quantity})

@@ -77,7 +77,8 @@ func (v *visit) ownOrderOptions() (options []page.Option) {
 }
 
 func (v *visit) orderChoice(name, label string, options []page.Option) page.Field {
-	f := page.Field{Name: name, Label: label, Control: page.Select, Options: append([]page.Option{{Label: v.T("请选择", "Choose")}}, options...)}
+	f := page.Field{Name: name, Label: label, Control: page.Select,
+		Options: append([]page.Option{{Label: v.T("请选择", "Choose")}}, options...)}
 	if len(options) == 0 {
 		f.Hint = v.T("目前没有未成交的申报可供选择。", "There is no open order to choose.")
 	}
@@ -89,7 +90,8 @@ func (v *visit) traderOrderChoice(f *page.Form, prefix, label string, orders []t
 	var options []page.Option
 	index := v.newMarketIndex()
 	for _, o := range orders {
-		options = append(options, page.Option{Value: o.Party + "/" + o.Reference, Label: v.name(o.Party) + " · " + v.openOrderWords(index, &o)})
+		options = append(options, page.Option{Value: o.Party + "/" + o.Reference,
+			Label: v.name(o.Party) + " · " + v.openOrderWords(index, &o)})
 	}
 	choice := v.orderChoice(prefix+"order", label, options)
 	choice.Value = v.in.Values.Get(prefix+"Party") + "/" + v.in.Values.Get(prefix+"Reference")

@@ -147,7 +147,8 @@ func (v *visit) listingChooser(chosen marketListing, all []marketListing) (block
 	batches := page.Field{Name: "instrument", Label: v.T("项目与批次", "Project and batch"), Control: page.Select, Value: chosen.Instrument}
 	for _, l := range all {
 		if current := l.Instrument == chosen.Instrument; !l.ccer {
-			tabs.Links = append(tabs.Links, page.Link{Text: l.Instrument, Href: v.link("market", "instrument", l.Instrument), Current: current})
+			tabs.Links = append(tabs.Links, page.Link{Text: l.Instrument, Href: v.link("market", "instrument", l.Instrument),
+				Current: current})
 		} else if current || l.PreviousClose > 0 {
 			batches.Options = append(batches.Options, page.Option{Value: l.Instrument, Label: l.name(v)})
 		}

@@ -142,7 +142,8 @@ func arrangeBulkAcceptance(v *visit, _ *page.Page, f *page.Form) {
 	if !v.attempt(func() {
 		for _, o := range v.bulkOffers("") {
 			if l := index.get(o.Instrument); l.Instrument != "" {
-				options = append(options, page.Option{Value: fmt.Sprint(o.Order), Label: v.orderWords(o.Order, o.Side, l.name(v), o.Tonnes, o.Price)})
+				options = append(options, page.Option{Value: fmt.Sprint(o.Order),
+					Label: v.orderWords(o.Order, o.Side, l.name(v), o.Tonnes, o.Price)})
 			}
 		}
 	}) {

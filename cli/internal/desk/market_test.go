@@ -86,6 +86,8 @@ func TestMarketTradesCCER(t *testing.T) {
 			t.Errorf("%s opens the other market: status %d", p.party, out.status)
 		}
 	}
+	generated := fund.sign("en/actions/PlaceOrder", "Day", "2024-01-03", "Instrument", "WIND", "Side", "1", "Price", "75", "Tonnes", "1")
+	contains(t, generated.text(), "Order placed")
 	seller.signRow("en/market/offers", "OfferBlock", "Instrument", "WIND", "Side", "sell", "Tonnes", "100", "Price", "70")
 	fund.signRow("en/market/offers", "AcceptBlock")
 	n.run("timekeeper clock set 2024-01-03T15:30:00+08:00")
@@ -135,7 +137,13 @@ func TestMarketIsSupervisedFromItsRows(t *testing.T) {
 	contains(t, removal.html, `value="entity-2/S" selected`)
 	exchange.sign(removal.path, "order", "entity-2/S", "Document", "T-1")
 	n.person("exchange-2").approveAll()
-	contains(t, n.person("entity-2").get("en/market").text(), "Sell CEA23 86.00 600 Removed by the exchange")
+	onDevice := n.config("entity-2")
+	key, err := tx.NewExternalKey(onDevice.Client.Key.Public(), onDevice.Client.Key.Sign)
+	must(t, err)
+	onDevice.Client.Key = &key
+	for _, seller := range []*person{n.person("entity-2"), sit(t, onDevice)} {
+		contains(t, seller.get("en/market").text(), "Sell CEA23 86.00 600 Removed by the exchange")
+	}
 	contains(t, exchange.post(removal.path, "order", "entity-2/S", "Document", "T-1").text(), "Choose an order that is still open")
 
 	n.run("exchange trading suspend --instrument CEA23 --document S")
@@ -169,7 +177,7 @@ func TestMarketOrderFilesReachAnOutsideExchange(t *testing.T) {
 		if version >= 3 {
 			n.addKey("entity-1", "entity-1+li", "all")
 			n.run("entity-1 policy set PlaceOrder --persons 2")
-			contains(t, exchange.propose("en/actions/RegisterOrder", "Order-content", upload(purchase)).text(), "would reject")
+			contains(t, exchange.propose("en/actions/RegisterOrder", "Order-content", upload(purchase)).text(), "Other people must sign")
 			contains(t, sign(buyer, open(buyer, purchase)).text(), "signed this file already")
 			contains(t, open(seller, purchase).text(), "for another account")
 			contains(t, open(buyer, shown{html: "a letter"}).text(), "not an order file")
@@ -179,7 +187,8 @@ func TestMarketOrderFilesReachAnOutsideExchange(t *testing.T) {
 		for _, file := range []shown{purchase, sign(seller, sale)} {
 			exchange.sign("en/actions/RegisterOrder", "Order-content", upload(file))
 		}
-		contains(t, exchange.propose("en/actions/RegisterOrder", "Order-content", upload(sign(seller, sale))).text(), "ORDER_REFERENCE_REUSED")
+		contains(t, exchange.propose("en/actions/RegisterOrder", "Order-content", upload(sign(seller, sale))).text(),
+			"ORDER_REFERENCE_REUSED")
 		orders := regexp.MustCompile(`entity-\d/order-\w+`).FindAllString(exchange.get("en/actions/RecordTrade").html, -1)
 		if len(orders) != 2 {
 			t.Fatalf("the form offers the orders %v", orders)
