@@ -87,8 +87,8 @@ func (v *visit) marketOversight(instrument string) []page.Block {
 		buttons = append(buttons, v.actionLink("RemoveAllOrders"))
 	}
 	tasks := &page.Live{ID: "waiting"}
-	if len(a.todo) > 0 {
-		tasks.Blocks = []page.Block{&page.Tasks{Title: v.T("待处理", "Waiting for you"), Items: a.todo}}
+	if items := slices.Concat(a.todo, a.waiting); len(items) > 0 {
+		tasks.Blocks = []page.Block{&page.Tasks{Title: v.T("待处理", "Waiting for you"), Items: items}}
 	}
 	orders := v.supervisedOrdersTable(text("未成交申报", "Open orders"), instrument, tx.Listed, tx.BlockTrade)
 	return slices.Concat([]page.Block{tasks}, orders, []page.Block{buttons})

@@ -149,7 +149,7 @@ func TestMarketIsSupervisedFromItsRows(t *testing.T) {
 	n.run("entity-2 holding move --instrument CEA23 --tonnes 50,000 --to trading",
 		"entity-2 bidding apply A --instrument CEA23 --tonnes 100,000 --mode uniform",
 		"exchange trading suspend --instrument CEA23 --document S")
-	contains(t, exchange.get("en/market").text(), "Waiting for you", "Bidding applications that wait for you: 1")
+	contains(t, exchange.get("en/market").text(), "Waiting for you", "Bidding applications that cannot be announced yet: 1")
 	contains(t, exchange.get(exchange.addressWith(exchange.get("zh/market"), "Suspended=no")).html, "<h1>恢复交易</h1>")
 }
 
