@@ -84,7 +84,8 @@ func Filed(terms *tx.PublishMethodology, facts []tx.MonitoredValue, years []tx.C
 		for _, v := range y.Inputs {
 			first := itemName.ReplaceAllString(v.Name, "$1[1].$3")
 			i := slices.IndexFunc(inputs, func(in tx.MethodologyInput) bool { return ccerview.InputName(&in, 1) == first })
-			if i < 0 || v.Source == tx.OptionalInput && v.Value == "0" && (!ccerview.Range(terms, &inputs[i]).Deduction || unstated(&y, v.Name)) {
+			if i < 0 || v.Source == tx.OptionalInput && v.Value == "0" &&
+				(!ccerview.Range(terms, &inputs[i]).Deduction || unstated(&y, v.Name)) {
 				continue
 			}
 			if n, ok := formula.ParseNumber(v.Value); ok && v.Name == terms.CertificateInput && y.SoldMwh > 0 {

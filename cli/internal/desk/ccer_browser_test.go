@@ -47,8 +47,9 @@ func ccerByCommand(t *testing.T, file string) *network {
 	n := ccerNetwork(t)
 	opinion, review := " --opinion "+file+" --commitment "+file, "ccer-registry ccer review 1 --document R --review "
 	values := " --value 2023:imported_mwh=200 --value 2023:exported_mwh="
-	n.run("entity-1 ccer publish-project 东沙海上风电 --methodology CCER-01-002 --version V01 --region js --grid east --facility 苏发改114号 "+
-		"--built 2020-01-01 --from 2022-01-01 --until 2031-12-31 --fact capacity_mw=400 --fact distance_km=36 --body validator --design "+file,
+	n.run("entity-1 ccer publish-project 东沙海上风电 --methodology CCER-01-002 --version V01 --region js --grid east "+
+		"--facility 苏发改114号 --built 2020-01-01 --from 2022-01-01 --until 2031-12-31 "+
+		"--fact capacity_mw=400 --fact distance_km=36 --body validator --design "+file,
 		"js ccer comment 1 --comment "+file, "entity-1 ccer answer 1 --comment 1 --answer "+file, ccerAfterDesign,
 		"validator ccer attest 1"+opinion, "entity-1 ccer apply 1 --commitment "+file, review+"1", review+"2", review+"3",
 		"entity-1 ccer publish-report 1 --from 2023-12-01 --until 2023-12-31 --body body --report-file "+file+values+"150000",
@@ -82,7 +83,8 @@ func TestCCERProjectInABrowser(t *testing.T) {
 		return b.click("Continue").shows(seen...).click("Sign and").shows("Booked")
 	}
 	opine := func(body string) *tab {
-		return b.at(n.person(body)).click("Give your opinion").fill("Give a positive", "").upload("Validation or", file).upload("Letter of", file)
+		return b.at(n.person(body)).click("Give your opinion").fill("Give a positive",
+			"").upload("Validation or", file).upload("Letter of", file)
 	}
 	register := func(seen ...string) {
 		t.Helper()
@@ -95,7 +97,8 @@ func TestCCERProjectInABrowser(t *testing.T) {
 	}
 
 	b.at(owner).click("CCER", "Publish a new project", "Grid-connected offshore wind")
-	look("design").fill("Name of the project", "东沙海上风电", "Number of the construction", "苏发改114号", "Province", "江苏", "Regional grid", "East",
+	look("design").fill("Name of the project", "东沙海上风电", "Number of the construction",
+		"苏发改114号", "Province", "江苏", "Regional grid", "East",
 		"Construction began", "2020-01-01", "Credited from", "2022-01-01", "Credited until", "2031-12-31", "Validating body", "示例审定",
 		"No", "", "Installed capacity", "400", "Distance from", "36").upload("Design document", file)
 	sign("400 MW").at(n.person("js")).click("CCER", "东沙海上风电").shows("Now, until").click("Comment").upload("Comment", file)
@@ -117,14 +120,16 @@ func TestCCERProjectInABrowser(t *testing.T) {
 	sign(ccerNetTonnes+" t", "With the published values 68,131 t", "−974 t")
 	register(ccerNetTonnes+" t", "9,800 MWh sold")
 
-	b.at(owner).click("CCER", "东沙海上风电", "Retire").fill("Quantity", "1,200", page.English.Label(tx.EventNeutrality), "", "Beneficiary", "城市马拉松")
+	b.at(owner).click("CCER", "东沙海上风电", "Retire")
+	look("retirement").fill("Quantity", "1,200", page.English.Label(tx.EventNeutrality), "", "Beneficiary", "城市马拉松")
 	sign("cannot be undone").click("Retirement certificate")
 	look("certificate").shows("CCER.000001.2023:1-1200", "城市马拉松", "https://site.example/en/ccer/serial?q=CCER.000001.2023%3A1-1200")
 	if pages := b.printedPages(); pages != 1 {
 		t.Errorf("the certificate has %d pages", pages)
 	}
 	number := regexp.MustCompile(`ZX-20240506-\w+`).FindString(b.text())
-	b.click("CCER").shows(number, "Retirement certificate")
+	b.click("CCER")
+	look("overview").shows(number, "Retirement certificate")
 
 	twin := ccerByCommand(t, file)
 	twin.run("entity-1 ccer retire " + number + " --batch CCER.000001.2023 --tonnes 1200 --for event --beneficiary 城市马拉松")

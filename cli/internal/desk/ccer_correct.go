@@ -83,7 +83,8 @@ func (f *ccerForm) readCorrection() tx.Operation {
 	if d := ccerCorrected(f.project.Design, o); !d.Equal(&f.project.Design) {
 		f.checkDesign(d)
 	}
-	if !f.in.Failed() && f.project.Correcting == nil && o.Equal(&tx.CorrectProject{Project: o.Project, Document: o.Document, Reason: o.Reason}) {
+	if !f.in.Failed() && f.project.Correcting == nil &&
+		o.Equal(&tx.CorrectProject{Project: o.Project, Document: o.Document, Reason: o.Reason}) {
 		f.in.Fail("", "所填内容与账本相同，请修改有误之处。", "Everything is as on the ledger. Change what is wrong.")
 	}
 	if f.checkYears(&op, o.Years); !f.in.Failed() && !f.calculates() && o.Accept == "" {
@@ -123,7 +124,8 @@ func (c *ccerCase) recompute(o *tx.CorrectProject) (all []ccerRecomputed, obstac
 		if f.Report == o.Report && len(o.Years) > 0 {
 			filed = o.Years
 		} else if !exact {
-			return all, c.T("无法还原第%v期的原始数值，结果以账本为准。", "The values of report %v cannot be recovered. The ledger computes the result.", f.Report)
+			return all, c.T("无法还原第%v期的原始数值，结果以账本为准。",
+				"The values of report %v cannot be recovered. The ledger computes the result.", f.Report)
 		}
 		e.From, e.Until, e.Years = f.From, f.Until, filed
 		if e.Factors, e.SoldMWh = ccervalues.Recorded(e.Design.Grid, recorded); o.Refresh || e.Design.Grid != c.project.Design.Grid {
@@ -160,7 +162,8 @@ func (c *ccerCase) toAccept(o *tx.CorrectProject) (years []tx.ComputedYear) {
 
 // correctionEffect shows what a correction replaces, and the tonnes that follow.
 func (c *ccerCase) correctionEffect(o *tx.CorrectProject) []page.Block {
-	blocks := []page.Block{&page.Fold{Label: c.T("更正前的项目信息", "The design before the correction"), Blocks: []page.Block{c.designFacts()}}}
+	blocks := []page.Block{&page.Fold{Label: c.T("更正前的项目信息", "The design before the correction"),
+		Blocks: []page.Block{c.designFacts()}}}
 	all, obstacle := c.recompute(o)
 	if obstacle != "" {
 		return append(blocks, c.ccerUncomputed(obstacle)...)

@@ -68,7 +68,7 @@ func (p *person) ccerCosign(check shown, seen string, others ...*person) {
 		contains(p.t, check.text(), seen)
 		check, p = next.propose("zh/review/file", "request-content", "@"+p.save(p.post(check.path, "do", "circulate"))), next
 	}
-	contains(p.t, check.text(), seen, "试运行通过")
+	contains(p.t, ccerPlain(p.t, check).text(), seen, "试运行通过")
 	contains(p.t, p.ccerSend(check, "unusual=yes").text(), "登记号")
 }
 
@@ -103,15 +103,18 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 	t.Parallel()
 	n, file := ccerNetwork(t), "=@"+writeFile(t, "document.pdf", "text")
 	owner, registry, centre := n.person("entity-1"), n.person("ccer-registry"), n.person("centre")
-	s := owner.ccerSend(owner.ccerFollow("zh/actions/PublishProject", "并网光热发电"), "Name=光热 Facility=F Region=js Grid=south Built=2020-01-01 "+
-		"CreditingFrom=2022-01-01 CreditingUntil=2032-01-01 Body=validator UnderAllowances=no fact-capacity_mw=100000 DesignSha256"+file)
+	s := owner.ccerSend(owner.ccerFollow("zh/actions/PublishProject", "并网光热发电"),
+		"Name=光热 Facility=F Region=js Grid=south Built=2020-01-01 "+
+			"CreditingFrom=2022-01-01 CreditingUntil=2032-01-01 Body=validator UnderAllowances=no "+
+			"fact-capacity_mw=100000 DesignSha256"+file)
 	contains(t, s.text(), "应选择：华东", "最长10年，首末两日均计入", "应在0.1至3,000兆瓦之间")
 	s = owner.ccerSend(s, "Grid=east CreditingUntil=2031-12-31 fact-capacity_mw=100000千瓦 fact-metered_alone=no")
 	contains(t, s.text(), "方法学要求：单独计量：是")
 	owner.ccerCosign(owner.ccerSend(s, "fact-metered_alone=yes"), "100 兆瓦")
 	n.run(ccerAfterDesign)
 	validator, opinion := n.person("validator"), " Negative=no OpinionSha256"+file+" CommitmentSha256"+file
-	validator.ccerCosign(validator.ccerSend(validator.ccerFollow("zh/actions/AttestFile", "光热"), "fact-capacity_mw=90"+opinion), "90 兆瓦")
+	validator.ccerCosign(validator.ccerSend(validator.ccerFollow("zh/actions/AttestFile", "光热"), "fact-capacity_mw=90"+opinion),
+		"90 兆瓦")
 	review, apply := "ccer-registry ccer review 1 --document R --review ", "entity-1 ccer apply 1 --commitment "+zeroHash
 	n.run(apply, review+"1", review+"2", review+"3")
 
@@ -126,7 +129,8 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 	contains(t, owner.ccerSend(s, "do=calculate Years-content=@"+template).text(), "上网电量。请核对")
 	rows := "year,name,value\n2022,exported_mwh,20000\n2022,imported_mwh,1000\n"
 	contains(t, owner.ccerSend(s, "Years-content=@"+writeFile(t, "short.csv", rows)).text(), "表格的年度与核算期")
-	s = owner.ccerSend(s, "do=calculate Years-content=@"+writeFile(t, "values.csv", rows+"2023,exported_mwh,11000\n2023,imported_mwh,1000\n"))
+	s = owner.ccerSend(s, "do=calculate Years-content=@"+writeFile(t, "values.csv",
+		rows+"2023,exported_mwh,11000\n2023,imported_mwh,1000\n"))
 	contains(t, ccerPlain(t, s).text(), "14,112吨", "2022年：9,246吨", "未填报燃料")
 	contains(t, owner.ccerSend(s, "do=calculate y2023-exported_mwh=11000000").text(), "2023年：上网电量超过装机容量")
 	s = owner.ccerSend(s, "y2023-fuels-1-amount=10 ReportSha256"+file)
@@ -134,7 +138,8 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 	// The fuel emits 10 × 389 × 0.015 × 44/12 = 213.95 t.
 	owner.ccerCosign(owner.ccerSend(s, "y2023-fuels-1-ncv=389 y2023-fuels-1-carbon=0.015 y2023-fuels-1-oxidation=100%"), "13,898吨")
 
-	s = centre.ccerSend(centre.ccerFollow("zh/ccer/1", "补报绿证数据"), "Message-2022-12=A SoldMwh-2022-12=0 Message-2023-01=A SoldMwh-2023-01=0")
+	s = centre.ccerSend(centre.ccerFollow("zh/ccer/1", "补报绿证数据"),
+		"Message-2022-12=A SoldMwh-2022-12=0 Message-2023-01=A SoldMwh-2023-01=0")
 	contains(t, s.text(), "不同的报文编号")
 	centre.ccerCosign(centre.ccerSend(s, "Message-2023-01=B"), "2023-01")
 	n.run(ccerAfterReport)
@@ -234,4 +239,14 @@ func TestCCERSinkWithoutFormulas(t *testing.T) {
 	contains(t, owner.get("zh/ccer/1").text(), "填报减排量 700吨")
 	contains(t, owner.get(s.path).text(), "与第1期")
 	contains(t, n.person("body").get("zh/actions/AttestFile?Project=1&Report=1").html, `value="-300"`, `value="1000"`)
+}
+
+func TestCCERRetirementOnVersion2(t *testing.T) {
+	n := onVersion2(t, "one.person=on")
+	n.run("ccer-registry ccer register WIND --project 风电 --to entity-1 --tonnes 70 --document B")
+	holder := n.person("entity-1")
+	holder.ccerCosign(holder.ccerSend(holder.ccerFollow("zh/ccer", "注销<"), "Tonnes=20 Kind=4"), "20吨")
+	holder.ccerCosign(holder.ccerSend(holder.get("zh/actions/CancelCCER"), "Tonnes=50 Kind=5"), "50吨")
+	contains(t, holder.get("zh/ccer").text(), "WIND:1-20", "WIND:21-70")
+	contains(t, holder.get("zh/actions/RetireCCER").text(), "没有可注销的CCER")
 }

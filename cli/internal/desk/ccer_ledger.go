@@ -87,7 +87,8 @@ func (v *visit) ccerApprovals() []tx.BodyApproval {
 
 func (v *visit) ccerComments(f *tx.ProjectFile) []tx.FileComment {
 	return list(v, func(cursor string) ([]tx.FileComment, api.Page, error) {
-		out, err := v.ccerData().ListFileComments(v.ctx, &ccerdata.ListFileCommentsRequest{Project: f.Project, Report: f.Report, Cursor: cursor})
+		out, err := v.ccerData().ListFileComments(v.ctx,
+			&ccerdata.ListFileCommentsRequest{Project: f.Project, Report: f.Report, Cursor: cursor})
 		return out.GetComments(), out.GetPage(), err
 	})
 }

@@ -137,7 +137,7 @@ func (v *visit) ccerHoldingOptions(held []tx.ReductionHolding) (all []page.Optio
 		names[o.Value] = o.Label
 	}
 	for _, h := range held {
-		all = append(all, page.Option{Value: h.Batch, Label: v.T("%v，可用%v", "%v, %v free", cmp.Or(names[h.Batch], h.Batch), h.Tonnes)})
+		all = append(all, page.Option{Value: h.Batch, Label: v.T("可用%v：%v", "%v free: %v", h.Tonnes, cmp.Or(names[h.Batch], h.Batch))})
 	}
 	return all
 }

@@ -65,7 +65,8 @@ func (c *ccerCase) awaitedMonths() []string {
 }
 
 func (c *ccerCase) monthsLink() page.Link {
-	return page.Link{Text: c.T("补报绿证数据", "Report the missing months"), Href: c.ccerProjectLink(c.project.Number) + "/certificates", Primary: true}
+	return page.Link{Text: c.T("补报绿证数据", "Report the missing months"),
+		Href: c.ccerProjectLink(c.project.Number) + "/certificates", Primary: true}
 }
 
 // ccerMonthTasks has a task for each of the first projects whose reports wait for the certificate centre.
@@ -83,8 +84,9 @@ func (v *visit) ccerMonthTasks() (tasks []page.Task) {
 		}
 		c := &ccerCase{visit: v, project: p, terms: terms(&p)}
 		if months := c.awaitedMonths(); len(months) > 0 {
-			tasks = append(tasks, page.Task{Link: c.monthsLink(), Detail: v.T("%v：缺%v，减排量因此无法签发。", "%v: the issue waits for %v.",
-				p.Design.Name, v.count(len(months), "%v个月", "1 month", "%v months"))})
+			tasks = append(tasks, page.Task{Link: c.monthsLink(),
+				Detail: v.T("%v：缺%v，减排量因此无法签发。", "%v: the issue waits for %v.",
+					p.Design.Name, v.count(len(months), "%v个月", "1 month", "%v months"))})
 		}
 	}
 	return tasks
@@ -102,10 +104,12 @@ var ccerMonthFields = []struct {
 func showCCERMonths(v *visit) *page.Page {
 	c := v.ccerCaseOfPath()
 	p := &page.Page{Caption: c.project.Design.Name, Title: c.monthsLink().Text, Styles: []string{"project.css"},
-		Lead: v.T("已售绿证的电量不再获得CCER。留空的月份暂不报送。", "Electricity sold as certificates earns no CCER. Months left empty are not sent.")}
+		Lead: v.T("已售绿证的电量不再获得CCER。留空的月份暂不报送。",
+			"Electricity sold as certificates earns no CCER. Months left empty are not sent.")}
 	f := &page.Form{Buttons: v.continueButton()}
 	for _, month := range c.awaitedMonths() {
-		g := &page.ValueGroup{Legend: month, Fields: []page.Field{{Name: "Message-" + month, Label: v.T("报文编号", "Message number"), Control: page.Short}}}
+		g := &page.ValueGroup{Legend: month,
+			Fields: []page.Field{{Name: "Message-" + month, Label: v.T("报文编号", "Message number"), Control: page.Short}}}
 		for i, field := range ccerMonthFields[:2] {
 			g.Fields = append(g.Fields, page.Field{Name: field.name + "-" + month, Label: field.label.In(v.Language), Control: page.Short,
 				Unit: v.T("兆瓦时", "MWh"), Optional: i > 0})

@@ -67,7 +67,8 @@ func (o ccerOffers) onFile(f *tx.ProjectFile, owner string) (all page.Buttons) {
 	add(!own && f.Turn == tx.PublicsTurn, "CommentFile", "提交公示意见", "Comment")
 	add(f.Body == o.self.Id && f.State == tx.FilePublished && f.Turn == tx.OwnersTurn && o.head.Day > f.CommentsUntil,
 		"AttestFile", "出具否定意见", "Give a negative opinion", "Negative", "yes")
-	add(f.Stale != "" && f.State >= tx.FileApplied && f.State < tx.FileRegistered, "ReviewFile", "退回", "Return the file", "Returned", "yes")
+	add(f.Stale != "" && f.State >= tx.FileApplied && f.State < tx.FileRegistered,
+		"ReviewFile", "退回", "Return the file", "Returned", "yes")
 	add(own && open && f.Stale == "", "WithdrawFile", "撤回", "Withdraw")
 	add((own || o.is(tx.CCERRegistry)) && f.Report != 0 && f.State == tx.FileRegistered,
 		"CorrectProject", "更正本期数据", "Correct this report")

@@ -45,7 +45,8 @@ func showCCER(v *visit) *page.Page {
 	chosen := all[max(0, slices.IndexFunc(all, func(t ccerTab) bool { return t.part == part }))]
 	tabs := &page.Tabs{Label: v.T("CCER栏目", "Parts of CCER")}
 	for _, t := range all {
-		tabs.Links = append(tabs.Links, page.Link{Text: t.label.In(v.Language), Href: v.link("ccer", "part", t.part), Current: t.part == chosen.part})
+		tabs.Links = append(tabs.Links,
+			page.Link{Text: t.label.In(v.Language), Href: v.link("ccer", "part", t.part), Current: t.part == chosen.part})
 	}
 	p := &page.Page{Title: v.T("温室气体自愿减排（CCER）", "Voluntary reductions (CCER)"), Blocks: []page.Block{tabs}}
 	var buttons page.Buttons
@@ -63,7 +64,8 @@ func showCCER(v *visit) *page.Page {
 
 func (v *visit) addCCERWork(p *page.Page) {
 	if v.mayAsk("PublishProject") {
-		p.Add(page.Buttons{{Text: v.T("公示新项目", "Publish a new project"), Href: v.action("PublishProject"), Primary: true}}, v.ccerOwnProjects())
+		p.Add(page.Buttons{{Text: v.T("公示新项目", "Publish a new project"), Href: v.action("PublishProject"), Primary: true}},
+			v.ccerOwnProjects())
 	}
 	all := v.ccerFiles()
 	p.Add(v.downloadable("files", v.ccerFileTable(text("项目文件", "Files"), all)))
@@ -88,7 +90,8 @@ func (v *visit) ccerProjectCell(p *tx.Project) page.Cell {
 }
 
 func (v *visit) ccerOwnProjects() *page.Table {
-	t := v.table(text("我的项目", "Your projects"), text("项目|办理|状态|方法学|已签发（吨）", "Project|Action|Status|Methodology|Issued (t)"))
+	t := v.table(text("我的项目", "Your projects"),
+		text("项目|办理|状态|方法学|已签发（吨）", "Project|Action|Status|Methodology|Issued (t)"))
 	terms, offers := v.ccerTermsOf(), v.ccerOffersOf("PublishReport")
 	for _, p := range v.ccerProjects(v.self.Id) {
 		method := page.Cell{Text: p.Design.Methodology, Links: []page.Link{{Text: v.ccerMethodologyName(terms(&p))}}}
@@ -100,7 +103,8 @@ func (v *visit) ccerOwnProjects() *page.Table {
 // addCCERProjects lists all projects, the newest first. A province's own come before the others.
 func (v *visit) addCCERProjects(p *page.Page) {
 	columns := text("项目|业主|状态|方法学|省级主管部门|已签发（吨）", "Project|Owner|Status|Methodology|Province|Issued (t)")
-	own, others, terms := v.table(text("本省项目", "In your province"), columns), v.table(text("项目", "Projects"), columns), v.ccerTermsOf()
+	own, others, terms := v.table(text("本省项目", "In your province"), columns),
+		v.table(text("项目", "Projects"), columns), v.ccerTermsOf()
 	filter := func(value, label string) page.Cell {
 		return page.Cell{Text: label, Categories: []page.Option{{Value: value, Label: label}}}
 	}
@@ -123,7 +127,8 @@ func (v *visit) addCCERProjects(p *page.Page) {
 }
 
 func (v *visit) addCCERMonths(p *page.Page) {
-	p.Add(&page.Tasks{Title: v.T("待报送", "To report"), Empty: v.T("没有待报送的月份。", "No month is missing."), Items: v.ccerMonthTasks()},
+	p.Add(&page.Tasks{Title: v.T("待报送", "To report"),
+		Empty: v.T("没有待报送的月份。", "No month is missing."), Items: v.ccerMonthTasks()},
 		v.ccerMonthTable(text("已签发CCER、绿证尚未注销的月份", "Credited months with certificates to cancel"),
 			ccerdata.ListCertificateMonthsRequest{Uncancelled: true}))
 }
@@ -190,7 +195,8 @@ func (v *visit) addCCERMethodologies(p *page.Page) {
 		name := page.Cell{Text: signed.GridLabel(v.Language, f.Grid)}
 		if v.is(tx.Ministry) {
 			name.Links = []page.Link{{Text: v.T("更正", "Correct"),
-				Href: v.action("SetGridFactor", "Grid", f.Grid, "Year", f.Year, "OperatingMargin", f.OperatingMargin, "BuildMargin", f.BuildMargin)}}
+				Href: v.action("SetGridFactor", "Grid", f.Grid, "Year", f.Year,
+					"OperatingMargin", f.OperatingMargin, "BuildMargin", f.BuildMargin)}}
 		}
 		t.Row(name, f.Year, page.Decimal(f.OperatingMargin), page.Decimal(f.BuildMargin), f.Document)
 	}
@@ -206,7 +212,8 @@ func (v *visit) addCCERBodies(p *page.Page) {
 			continue
 		}
 		if v.is(tx.MarketRegulator) {
-			name.Links = []page.Link{{Text: v.T("撤销批准", "Withdraw the approval"), Href: v.action("WithdrawBody", "Body", a.Body, "Field", a.Field)}}
+			name.Links = []page.Link{{Text: v.T("撤销批准", "Withdraw the approval"),
+				Href: v.action("WithdrawBody", "Body", a.Body, "Field", a.Field)}}
 		}
 		t.Row(name, v.ccerFieldName(a.Field), page.Tag(v.T("已批准", "Approved"), page.Good), a.Approved, a.Document)
 	}

@@ -131,7 +131,8 @@ func (c *ccerCase) alerts() (blocks []page.Block) {
 	}
 	add(p.Ended != 0, c.T("项目已于%v终止，已签发的减排量仍然有效。", "The project ended on %v. Issued credits stay valid.", p.Ended))
 	add(c.file.Stale != "", c.words(ccerview.Stale(&c.file)))
-	add(s.Owed > 0, c.T("业主须于%v前等量注销%v，此前不能申请登记。", "By %v the owner must retire %v. Until then it cannot apply.", s.Deadline, s.Owed), pay)
+	add(s.Owed > 0, c.T("业主须于%v前等量注销%v，此前不能申请登记。",
+		"By %v the owner must retire %v. Until then it cannot apply.", s.Deadline, s.Owed), pay)
 	add(c.ccerBan(&s) != page.None, c.T("业主被禁止申请：%v。", "The owner is banned from applying: %v.", c.ccerBan(&s)))
 	add(p.Loss > 0, c.T("以后各期须先弥补损失%v。", "Later reports must first make up a loss of %v.", p.Loss))
 	add(p.Correcting != nil, c.T("更正尚未计算完毕，暂不能签发。请再次办理“更正项目信息”，只填写文号和理由。",
@@ -206,7 +207,8 @@ func (c *ccerCase) designFacts() page.Facts {
 	values := ccerFormValues(d.Facts, nil)
 	for _, in := range ccervalues.DesignInputs(c.terms) {
 		if value := values[ccerFactPrefix+in.Name]; value != "" {
-			facts = append(facts, page.Fact{Label: c.inputLabel(&in), Value: strings.TrimSpace(c.shownValue(value) + " " + c.inputUnit(&in))})
+			facts = append(facts, page.Fact{Label: c.inputLabel(&in),
+				Value: strings.TrimSpace(c.shownValue(value) + " " + c.inputUnit(&in))})
 		}
 	}
 	for _, former := range c.project.FormerOwners {
@@ -251,7 +253,8 @@ func (c *ccerCase) author(comment *tx.FileComment) string {
 func (c *ccerCase) comments(actions bool) *page.Table {
 	t := c.table(text("公示意见与答复", "Comments and answers"), text("意见|提出方|答复", "Comment|From|Answer"))
 	for _, m := range c.ccerComments(&c.file) {
-		comment, answer := c.document(c.T("第%v条意见", "Comment %v", m.Number), m.CommentSha256), page.Tag(c.T("未答复", "Unanswered"), page.Waiting)
+		comment, answer := c.document(c.T("第%v条意见", "Comment %v", m.Number), m.CommentSha256),
+			page.Tag(c.T("未答复", "Unanswered"), page.Waiting)
 		if comment.Note = c.Show(m.Day); m.Answered != 0 {
 			answer = c.document(c.T("%v已答复", "Answered %v", m.Answered), m.AnswerSha256)
 		} else if actions && c.project.Owner == c.self.Id && c.file.Turn != tx.NobodysTurn {
@@ -264,7 +267,8 @@ func (c *ccerCase) comments(actions bool) *page.Table {
 }
 
 func (c *ccerCase) stages(files []tx.ProjectFile) *page.Table {
-	t := c.table(text("项目登记与各期减排量", "Design and reports"), text("文件|办理|状态|期限|减排量（吨）", "File|Action|Status|Due|Tonnes"))
+	t := c.table(text("项目登记与各期减排量", "Design and reports"),
+		text("文件|办理|状态|期限|减排量（吨）", "File|Action|Status|Due|Tonnes"))
 	for _, f := range slices.Backward(files) {
 		name, tonnes := page.Cell{Text: c.ccerStage(&f), Href: c.ccerFileLink(&f)}, any(page.Decimal(""))
 		if f.Report != 0 {
@@ -284,7 +288,8 @@ func (c *ccerCase) history() *page.Table {
 	c.attempt(func() {
 		for _, r := range list(c.visit, func(cursor string) ([]tx.CorrectionRecord, api.Page, error) {
 			out, err := corrections.NewCorrectionsClient(c.desk.client.Conn()).ListCorrections(c.ctx,
-				&corrections.ListCorrectionsRequest{Kind: "project,project-owner,compensation", Subject: c.project.Number.String(), Cursor: cursor})
+				&corrections.ListCorrectionsRequest{Kind: "project,project-owner,compensation",
+					Subject: c.project.Number.String(), Cursor: cursor})
 			return out.GetCorrections(), out.GetPage(), err
 		}) {
 			t.Row(r.Document, r.Day, r.Reason)

@@ -24,7 +24,8 @@ func (f *ccerForm) chosenTerms() {
 
 func (f *ccerForm) showDesign() {
 	if f.chosenTerms(); f.terms == nil {
-		f.form, f.page.Lead = nil, f.T("请先选择项目适用的方法学。公示后不能更换。", "First choose the project's methodology. It cannot change later.")
+		f.form, f.page.Lead = nil, f.T("请先选择项目适用的方法学。公示后不能更换。",
+			"First choose the project's methodology. It cannot change later.")
 		f.page.Add(f.ccerMethodologyTable(f.head.Day))
 		return
 	}
@@ -42,8 +43,10 @@ func (f *ccerForm) showDesign() {
 	f.fix("Methodology", f.terms.Code)
 	f.fix("Version", f.terms.Version)
 	f.describeDesign()
-	f.offerBodies(text("审定机构", "Validating body"), f.T("仅列出获准在此领域从业的机构。", "Only bodies approved for this field are listed."))
-	f.describe("UnderAllowances", text("该减排是否属于法定义务，或已纳入配额管理？", "Does a law demand the reduction, or do allowances cover it?"), "")
+	f.offerBodies(text("审定机构", "Validating body"),
+		f.T("仅列出获准在此领域从业的机构。", "Only bodies approved for this field are listed."))
+	f.describe("UnderAllowances", text("该减排是否属于法定义务，或已纳入配额管理？",
+		"Does a law demand the reduction, or do allowances cover it?"), "")
 	f.addFacts(f.T("请填写能证明项目符合适用条件的参数。在此填写的，以后各期报告无须再填。",
 		"Enter what shows that the project meets the conditions. Reports need not repeat it."))
 }
@@ -59,10 +62,12 @@ func (f *ccerForm) describeDesign() {
 	f.describe("Facility", text("建设批复文号", "Number of the construction approval"),
 		f.T("如“苏发改〔2019〕114号”。同一设施只能有一个项目。", "A facility can have only one project."))
 	f.describe("Region", text("项目所在省份的主管部门", "Province of the facility"), "")
-	f.describe("Grid", text("区域电网", "Regional grid"), f.T("仅列出已发布排放因子的电网。", "Only grids with published factors are listed."))
+	f.describe("Grid", text("区域电网", "Regional grid"),
+		f.T("仅列出已发布排放因子的电网。", "Only grids with published factors are listed."))
 	f.describe("Built", text("开工日期", "Construction began"), "")
 	f.describe("CreditingFrom", text("计入期首日", "Credited from"), "")
-	f.describe("CreditingUntil", text("计入期末日", "Credited until"), f.T("计入期：%v。", "Crediting period: %v.", f.ccerCrediting(f.terms)))
+	f.describe("CreditingUntil", text("计入期末日", "Credited until"),
+		f.T("计入期：%v。", "Crediting period: %v.", f.ccerCrediting(f.terms)))
 }
 
 func (c *ccerCase) usesGrid() bool {
@@ -139,7 +144,8 @@ func (f *ccerForm) readPeriod() bool {
 	case until < from || until >= f.head.Day:
 		f.in.Fail("Until", "末日不能早于首日，且须在今天之前。", "It must not be before the first day, and must be before today.")
 	case other.Report != 0:
-		f.in.Fail("From", "与第%v期（%v至%v）重叠，请另选时段。", "Report %v covers %v to %v. Choose other days.", other.Report, other.From, other.Until)
+		f.in.Fail("From", "与第%v期（%v至%v）重叠，请另选时段。",
+			"Report %v covers %v to %v. Choose other days.", other.Report, other.From, other.Until)
 	default:
 		f.file, f.years = tx.ProjectFile{Project: f.project.Number, From: from, Until: until}, nil
 		return true
@@ -171,19 +177,22 @@ func (f *ccerForm) showReport() {
 	f.describe("Until", text("核算期末日", "Last day"), "")
 	if !f.in.Values.Has("From") || !f.readPeriod() {
 		f.proposePeriod()
-		f.page.Lead = f.T("请先确定核算期，可以跨年。项目的计入期为%v至%v。", "First choose the period, which may span years. Crediting runs from %v to %v.",
+		f.page.Lead = f.T("请先确定核算期，可以跨年。项目的计入期为%v至%v。",
+			"First choose the period, which may span years. Crediting runs from %v to %v.",
 			f.project.Design.CreditingFrom, f.project.Design.CreditingUntil)
 		f.form.Search, f.form.Fields = true, []page.Field{*f.field("Project"), *f.field("From"), *f.field("Until")}
 		return
 	}
-	f.page.Lead = f.T("核算期：%v至%v。所填内容和文件都将公开。", "Period: %v to %v. All that you enter becomes public.", f.file.From, f.file.Until)
+	f.page.Lead = f.T("核算期：%v至%v。所填内容和文件都将公开。",
+		"Period: %v to %v. All that you enter becomes public.", f.file.From, f.file.Until)
 	f.form.Back = page.Link{Text: f.T("另选核算期", "Choose another period"), Href: f.action("PublishReport", "Project", f.project.Number)}
 	f.fix("From", f.file.From)
 	f.fix("Until", f.file.Until)
 	if f.head.ProtocolVersion < 3 {
 		f.drop("Series")
 	}
-	f.offerBodies(text("核查机构", "Verifying body"), f.T("审定本项目的机构不能核查其减排量。", "The body that validated the project cannot verify it."))
+	f.offerBodies(text("核查机构", "Verifying body"),
+		f.T("审定本项目的机构不能核查其减排量。", "The body that validated the project cannot verify it."))
 	f.describe("ReportSha256", text("减排量核算报告", "Monitoring report"), "")
 	f.addYears(f.T("请按年填写核算期内的合计数。数值后可写其他单位，工作台会换算。",
 		"Enter each year's totals within the period. If you type another unit after a value, it is converted."))
@@ -204,13 +213,15 @@ func (f *ccerForm) checkYears(op *tx.Operation, filed []tx.MonitoredYear) {
 	if len(filed) > 0 && !f.in.Failed() {
 		years, no := f.estimate(f.file.From, f.file.Until, filed).Compute()
 		if y := find(years, func(y tx.ComputedYear) bool { return y.Impossible != "" }); y.Year != 0 {
-			f.in.Fail("", "%v年：%v。请核对数值和单位。", "%v: %v. Check the values and their units.", y.Year, f.ccerImpossible(f.terms, y.Impossible))
+			f.in.Fail("", "%v年：%v。请核对数值和单位。", "%v: %v. Check the values and their units.",
+				y.Year, f.ccerImpossible(f.terms, y.Impossible))
 		} else if no != nil {
 			f.in.Fail("", "%v", "%v", f.refusal(no))
 		}
 	}
 	if f.calculates() && !f.in.Failed() {
-		f.report = slices.Concat([]page.Block{&page.Message{Title: f.T("这只是试算，尚未签署任何内容。", "This is only a calculation. Nothing is signed."),
+		f.report = slices.Concat([]page.Block{&page.Message{Title: f.T("这只是试算，尚未签署任何内容。",
+			"This is only a calculation. Nothing is signed."),
 			Lines: form.Notes(f.Language, f.in.Notes)}}, f.ccerEffect(op))
 	}
 }

@@ -51,7 +51,8 @@ func (f *ccerForm) showOrderCorrection() {
 	if f.project.Owed == 0 {
 		f.drop("Deadline")
 	}
-	f.field("Deadline").Hint = f.T("现为%v，不变请留空。", "It is %v. Leave this empty to keep it.", f.ccerStanding(f.project.Owner).Deadline)
+	f.field("Deadline").Hint = f.T("现为%v，不变请留空。", "It is %v. Leave this empty to keep it.",
+		f.ccerStanding(f.project.Owner).Deadline)
 }
 
 // ccerForceLink leads to the forced compensation of an overdue debt. It has no address otherwise.

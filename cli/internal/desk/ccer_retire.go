@@ -51,8 +51,10 @@ func (f *ccerForm) showRetirement() {
 		return
 	}
 	if f.mayAsk("Offset") && s.Owed == 0 {
-		f.page.Add(&page.Message{Lines: []string{f.T("在此注销不计入全国碳市场履约。", "A retirement here does not count for the national market.")},
-			Links: []page.Link{{Text: f.T("申请用CCER抵销清缴", "Apply for an offset instead"), Href: f.action("Offset", "Batch", f.in.Values.Get("Batch"))}}})
+		f.page.Add(&page.Message{Lines: []string{f.T("在此注销不计入全国碳市场履约。",
+			"A retirement here does not count for the national market.")},
+			Links: []page.Link{{Text: f.T("申请用CCER抵销清缴", "Apply for an offset instead"),
+				Href: f.action("Offset", "Batch", f.in.Values.Get("Batch"))}}})
 	}
 	purposes := f.purposes(s.Owed)
 	if f.drop("Cancellation"); !slices.Contains(purposes, tx.TransferAbroad) {
@@ -60,9 +62,12 @@ func (f *ccerForm) showRetirement() {
 	}
 	f.offer("Batch", f.ccerHoldingOptions(free))
 	f.describe("Batch", text("注销哪批减排量", "Credits to retire"), "")
-	*f.field("Kind") = page.Field{Name: "Kind", Label: f.T("用途", "For"), Control: page.Radios, Options: ccerEnumOptions(f.visit, purposes...)}
-	f.describe("Beneficiary", text("受益人", "Beneficiary"), f.T("载于注销证明。留空则为本单位。", "Printed on the certificate. Leave it empty for yourself."))
-	f.describe("Purpose", text("用途说明", "Description"), f.T("如活动名称，或所抵销排放的年度。", "Such as the event, or the year whose emissions are offset."))
+	*f.field("Kind") = page.Field{Name: "Kind", Label: f.T("用途", "For"),
+		Control: page.Radios, Options: ccerEnumOptions(f.visit, purposes...)}
+	f.describe("Beneficiary", text("受益人", "Beneficiary"),
+		f.T("载于注销证明。留空则为本单位。", "Printed on the certificate. Leave it empty for yourself."))
+	f.describe("Purpose", text("用途说明", "Description"),
+		f.T("如活动名称，或所抵销排放的年度。", "Such as the event, or the year whose emissions are offset."))
 	f.field("Country").Hint = f.T("仅转往境外时填写：两位国家代码，如SG。", "Only for use abroad: a two-letter code, such as SG.")
 }
 

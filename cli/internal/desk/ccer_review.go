@@ -30,7 +30,8 @@ func (f *ccerForm) showAnswer() {
 	var open []page.Option
 	for _, c := range f.ccerComments(&f.file) {
 		if c.Answered == 0 {
-			open = append(open, page.Option{Value: fmt.Sprint(c.Number), Label: f.T("第%v条：%v，%v", "%v: %v, %v", c.Number, f.author(&c), c.Day)})
+			open = append(open, page.Option{Value: fmt.Sprint(c.Number),
+				Label: f.T("第%v条：%v，%v", "%v: %v, %v", c.Number, f.author(&c), c.Day)})
 		}
 	}
 	f.page.Add(f.comments(false))
@@ -43,7 +44,8 @@ func (f *ccerForm) showOpinion() {
 		f.page.Add(f.comments(false))
 	}
 	f.field("OwnerDays").Folded, f.field("OwnerDays").Unit = true, f.T("天", "days")
-	hint := f.T("以下为业主公示的数值。如核实结果不同，请直接修改。", "These are the owner's published values. Change those that you found to differ.")
+	hint := f.T("以下为业主公示的数值。如核实结果不同，请直接修改。",
+		"These are the owner's published values. Change those that you found to differ.")
 	if f.file.Report == 0 {
 		f.addFacts(hint)
 	} else {
@@ -66,7 +68,8 @@ func (f *ccerForm) readOpinion() tx.Operation {
 			"A negative opinion cannot change values. Restore them, or give a positive opinion.")
 	}
 	if !o.Negative && f.file.Unanswered > 0 && !f.calculates() {
-		f.in.Fail("Negative", "业主答复全部公示意见后，才能出具肯定意见。", "A positive opinion must wait until the owner has answered every comment.")
+		f.in.Fail("Negative", "业主答复全部公示意见后，才能出具肯定意见。",
+			"A positive opinion must wait until the owner has answered every comment.")
 	}
 	return op
 }
@@ -85,7 +88,8 @@ func (f *ccerForm) showReview() {
 	}
 	f.form.Title = ccerReviews[done].In(f.Language)
 	f.fix("Review", done+1)
-	f.describe("Document", text("审核记录编号", "Number of the review record"), f.T("三级审核须由不同人员办理。", "Each review is by another person."))
+	f.describe("Document", text("审核记录编号", "Number of the review record"),
+		f.T("三级审核须由不同人员办理。", "Each review is by another person."))
 	if f.fix("Tonnes", 0); f.file.State == tx.FileReviewedTwice {
 		f.fix("Tonnes", int64(ccerTotal(f.years)))
 		f.addAcceptance(f.years)

@@ -53,7 +53,8 @@ func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
 }
 
 func (v *visit) ccerUncomputed(cause string) []page.Block {
-	return []page.Block{&page.Message{Tone: page.Waiting, Title: v.T("未能计算减排量", "The tonnes could not be computed"), Lines: []string{cause}}}
+	return []page.Block{&page.Message{Tone: page.Waiting,
+		Title: v.T("未能计算减排量", "The tonnes could not be computed"), Lines: []string{cause}}}
 }
 
 func (v *visit) ccerEffect(op *tx.Operation) []page.Block {
@@ -82,7 +83,8 @@ func (v *visit) ccerEffect(op *tx.Operation) []page.Block {
 // fileResult shows the ledger's computation of the report.
 func (c *ccerCase) fileResult() []page.Block {
 	if len(c.years) == 0 {
-		return c.ccerUncomputed(c.T("现有电网因子或项目信息与本报告的数据不符。", "The report's values do not fit the present grid factors or design."))
+		return c.ccerUncomputed(c.T("现有电网因子或项目信息与本报告的数据不符。",
+			"The report's values do not fit the present grid factors or design."))
 	}
 	return c.result(c.years, nil)
 }
@@ -90,7 +92,8 @@ func (c *ccerCase) fileResult() []page.Block {
 // result shows the tonnes of the file's years, how they are computed, and what holds them up. before may be nil.
 func (c *ccerCase) result(years, before []tx.ComputedYear) []page.Block {
 	total := ccerTotal(years)
-	figures := page.Figures{{Label: c.T("核算减排量", "Computed reduction"), Value: c.Show(total), Note: c.T("%v至%v", "%v to %v", c.file.From, c.file.Until)}}
+	figures := page.Figures{{Label: c.T("核算减排量", "Computed reduction"),
+		Value: c.Show(total), Note: c.T("%v至%v", "%v to %v", c.file.From, c.file.Until)}}
 	if len(c.terms.Steps) == 0 {
 		figures[0].Label = c.T("填报减排量", "Stated reduction")
 	}
@@ -215,8 +218,21 @@ func (c *ccerCase) refusal(no *tx.Rejection) string {
 	case no.Reason == tx.ImpossibleValue:
 		return c.T("%v。请核对数值和单位。", "%v. Check the values and their units.", c.ccerImpossible(c.terms, no.Subject))
 	case no.Reason == tx.ValueMissing && (name == "om" || name == "bm"):
-		return c.T("该核算期的电网排放因子尚未发布，请联系生态环境部。", "The period has no grid factors yet. Ask the ministry to publish them.")
+		return c.T("该核算期的电网排放因子尚未发布，请联系生态环境部。",
+			"The period has no grid factors yet. Ask the ministry to publish them.")
 	}
 	return c.T("%v：%v。请核对所填数值。", "%v: %v. Check the values.", c.Label(no.Reason),
 		signed.StepLabel(c.Language, signed.InputLabel(c.Language, no.Subject)))
+}
+
+var ccerSlipCode = regexp.MustCompile(`^[A-Z_]+（(\d+年)）`)
+
+// ccerSlipWords takes the identifiers of checks and inputs out of a Chinese warning about operations on projects.
+func ccerSlipWords(operations []tx.Operation, warning string) string {
+	for _, op := range operations {
+		if op.GetPublishProject() == nil && signed.Get[tx.ProjectNumber](form.Message(&op), "Project") == 0 {
+			return warning
+		}
+	}
+	return signed.InChinese(ccerSlipCode.ReplaceAllString(warning, "$1"))
 }

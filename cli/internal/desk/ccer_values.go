@@ -227,7 +227,8 @@ func (f *ccerForm) addYears(hint string) {
 			block.Legend += f.T("：%v%v", ": %v %v", signed.InputLabel(f.Language, g.list), g.item)
 		}
 		if g.spare {
-			block.Hint = f.T("如无请留空。填写后点击“试算”，可再添加一项。", `Leave it empty if there is none. "Calculate" adds room for another.`)
+			block.Hint = f.T("如无请留空。填写后点击“试算”，可再添加一项。",
+				`Leave it empty if there is none. "Calculate" adds room for another.`)
 		}
 		for _, in := range g.inputs {
 			field := f.inputField(&in, g.name(&in), present[g.name(&in)], ccervalues.Dispensable(f.terms, &in))
@@ -254,7 +255,8 @@ func (f *ccerForm) readYears() []tx.MonitoredYear {
 	}
 	groups := f.groups(present)
 	if f.file.Report != 0 && !slices.ContainsFunc(groups, func(g ccerGroup) bool {
-		return slices.ContainsFunc(g.inputs, func(in tx.MethodologyInput) bool { return f.typed(g.name(&in), present) != present[g.name(&in)] })
+		return slices.ContainsFunc(g.inputs,
+			func(in tx.MethodologyInput) bool { return f.typed(g.name(&in), present) != present[g.name(&in)] })
 	}) {
 		return nil
 	}

@@ -51,7 +51,8 @@ func (o *achievement) projectFile(among ccerdata.ListProjectFilesRequest, matche
 			o.result("减排量%v。", "Reduction: %v.", f.Tonnes)
 			v.attempt(func() {
 				if years := v.ccerYears(&f); len(years) > 0 && ccerTotal(years) != f.Tonnes {
-					o.result("按现有绿证和扣减数据，可签发%v。", "With today's certificates and deductions, %v can be issued.", ccerTotal(years))
+					o.result("按现有绿证和扣减数据，可签发%v。",
+						"With today's certificates and deductions, %v can be issued.", ccerTotal(years))
 				}
 			})
 		}

@@ -25,7 +25,7 @@ func (v *visit) addSlips(p *page.Page, sign *page.Form, d *draft.Draft, found pi
 	warning := &page.Message{Tone: page.Bad, Title: v.T(slips.Title().Chinese, slips.Title().English)}
 	named := v.naming(effective(d))
 	for _, s := range slips {
-		warning.Lines = append(warning.Lines, v.T(named(s.Chinese), s.English))
+		warning.Lines = append(warning.Lines, v.T(named(ccerSlipWords(effective(d), s.Chinese)), s.English))
 	}
 	p.Blocks = append([]page.Block{warning}, p.Blocks...)
 	label := v.T("我已核对上述异常数值，确认无误", "I have checked the unusual values, and they are right")
