@@ -160,13 +160,11 @@ func (c *ccerCase) toAccept(o *tx.CorrectProject) (years []tx.ComputedYear) {
 	return years
 }
 
-// correctionEffect shows what a correction replaces, and the tonnes that follow.
-func (c *ccerCase) correctionEffect(o *tx.CorrectProject) []page.Block {
-	blocks := []page.Block{&page.Fold{Label: c.T("更正前的项目信息", "The design before the correction"),
-		Blocks: []page.Block{c.designFacts()}}}
+// correctionEffect estimates the tonnes after a correction whose form may be incomplete.
+func (c *ccerCase) correctionEffect(o *tx.CorrectProject) (blocks []page.Block) {
 	all, obstacle := c.recompute(o)
 	if obstacle != "" {
-		return append(blocks, c.ccerUncomputed(obstacle)...)
+		return c.ccerUncomputed(obstacle)
 	} else if len(all) == 0 {
 		return append(blocks, page.Paragraph(c.T("已签发的减排量不变。", "No issued tonnes change.")))
 	}

@@ -68,7 +68,7 @@ func (p *person) ccerCosign(check shown, seen string, others ...*person) {
 		contains(p.t, check.text(), seen)
 		check, p = next.propose("zh/review/file", "request-content", "@"+p.save(p.post(check.path, "do", "circulate"))), next
 	}
-	contains(p.t, ccerPlain(p.t, check).text(), seen, "试运行通过")
+	contains(p.t, check.text(), seen, "试运行通过")
 	contains(p.t, p.ccerSend(check, "unusual=yes").text(), "登记号")
 }
 
@@ -136,7 +136,8 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 	s = owner.ccerSend(s, "y2023-fuels-1-amount=10 ReportSha256"+file)
 	contains(t, s.text(), "低位发热量：此项必填", "化石燃料2")
 	// The fuel emits 10 × 389 × 0.015 × 44/12 = 213.95 t.
-	owner.ccerCosign(owner.ccerSend(s, "y2023-fuels-1-ncv=389 y2023-fuels-1-carbon=0.015 y2023-fuels-1-oxidation=100%"), "13,898吨")
+	s = owner.ccerSend(s, "y2023-fuels-1-ncv=389 y2023-fuels-1-carbon=0.015 y2023-fuels-1-oxidation=100%")
+	owner.ccerCosign(ccerPlain(t, s), "13,898吨")
 
 	s = centre.ccerSend(centre.ccerFollow("zh/ccer/1", "补报绿证数据"),
 		"Message-2022-12=A SoldMwh-2022-12=0 Message-2023-01=A SoldMwh-2023-01=0")
@@ -177,13 +178,14 @@ func TestCCERCorrectionsStartAtTheProject(t *testing.T) {
 
 	s = owner.ccerFollow(project, "更正项目信息")
 	contains(t, owner.ccerSend(s, why).text(), "所填内容与账本相同")
-	contains(t, owner.ccerSend(s, "CreditingUntil=2023-12-30"+why).text(), "67,157 64,990 −2,167")
+	contains(t, owner.ccerSend(s, "CreditingUntil=2023-12-30"+why).text(), "67,157吨 64,990吨")
 	s = owner.ccerFollow(project, "更正本期数据")
 	contains(t, s.html, `value="148000"`)
 	high := owner.ccerSend(s, "y2023-exported_mwh=280000"+why)
 	contains(t, high.text(), "须逐项接受疑点")
-	contains(t, owner.ccerSend(high, "accept-HIGH_OUTPUT=yes").text(), "67,157 131,395")
-	owner.ccerCosign(owner.ccerSend(s, "y2023-exported_mwh=140000"+why), "等量注销3,893吨", body, registry)
+	contains(t, owner.ccerSend(high, "accept-HIGH_OUTPUT=yes").text(), "67,157吨 131,395吨")
+	contains(t, owner.ccerSend(s, "do=calculate y2023-exported_mwh=140000").text(), "67,157 63,264 −3,893", "等量注销3,893吨")
+	owner.ccerCosign(owner.ccerSend(s, "y2023-exported_mwh=140000"+why), "67,157吨 63,264吨", body, registry)
 	contains(t, province.get(project).text(), "待补偿 3,893吨", "更正记录", "抄表有误")
 
 	s = owner.ccerFollow("zh/", "等量注销CCER")

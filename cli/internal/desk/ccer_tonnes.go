@@ -33,7 +33,7 @@ func (c *ccerCase) estimate(from, until tx.Day, years []tx.MonitoredYear) *ccerv
 	return e
 }
 
-// ccerEffects shows every signer the tonnes of the reports that a draft publishes, endorses or corrects.
+// ccerEffects shows every signer the tonnes of the reports that a draft publishes or endorses. The ledger previews corrections.
 func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
 	if d.State != draft.Unsigned && d.State != draft.Circulating || d.Refusal != nil {
 		return nil
@@ -41,7 +41,7 @@ func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
 	operations := effective(d)
 	for _, op := range operations[:min(len(operations), mostForecast)] {
 		switch form.Message(&op).Addr().Interface().(type) {
-		case *tx.PublishReport, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile, *tx.CorrectProject:
+		case *tx.PublishReport, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile:
 			var effect []page.Block
 			if !v.attempt(func() { effect = v.ccerEffect(&op) }) {
 				effect = v.ccerUncomputed(v.T("未能读取账本，请刷新本页。", "The ledger could not be read. Reload this page."))
