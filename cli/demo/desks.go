@@ -49,7 +49,7 @@ func (l *lobby) open() {
 			province = r.ID
 		}
 	}
-	// The practice begins within a week of the last played day, and has a report of the year before.
+	// The practice begins about a week after the last played day, or later. It has a report of the year before.
 	const week = tx.Instant(7 * 24 * time.Hour / time.Millisecond)
 	begins := (slices.Max(l.demo.plan.Days).Start() + week).Day()
 	_, err := editionfile.Build(editionfile.Bundled(), begins.Year()-1)

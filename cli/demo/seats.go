@@ -130,7 +130,7 @@ func (p *practice) taskScreen(party string) string {
 	case scenario.Court:
 		return withQuery("actions/Freeze", "Party", "practice-a", "Instrument", p.instrument, "Tonnes", 2000, "Document", "示例-3")
 	case scenario.Auditor:
-		return withQuery("firms", "year", p.year)
+		return withQuery("firms", "year", p.year, "view", "companies")
 	}
 	return ""
 }

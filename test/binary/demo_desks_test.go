@@ -113,7 +113,9 @@ func (v *deskVisitor) press(button string, pairs ...string) {
 	after, _, _ = strings.Cut(after, "</form>")
 	form := before[strings.LastIndex(before, "<form "):] + after
 	values, body := filledIn(form), ""
-	values.Set("do", attribute(pressed, "value"))
+	if choice := attribute(pressed, "value"); choice != "" {
+		values.Set("do", choice)
+	}
 	part := func(name, more, value string) {
 		body += "--x\r\nContent-Disposition: form-data; name=\"" + name + `"` + more + "\r\n\r\n" + value + "\r\n"
 	}
@@ -170,8 +172,7 @@ func TestDemoDesks(t *testing.T) {
 
 	sit("A province")
 	v.follow("Decide 4 applications")
-	v.page = strings.Replace(v.page, `value="approve"`, `value="approve" checked`, 1)
-	v.press("Continue")
+	v.press("Continue", "do", "approve")
 	v.press("Sign and send for approval")
 	sit("A province")
 	v.follow("Switch to: A province, person 2")

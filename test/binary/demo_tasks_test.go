@@ -33,13 +33,13 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 		// cosigners are desks, as PARTY/PERSON.
 		cosigners, receipt string
 	}{
-		{"practice-filing", "2031年度：月度存证", next, "month 4 sheet.content @emissions-2031.xlsx evidence @unit-1-2031-04.txt", "", "4月"},
-		{"practice-city", "[^<]*2031年度[^<]*问题", "关闭", "text 属实", "", "白沙热电"},
-		{"verifier", "2030年度：提交核查结论", next, "File @verification.txt", "verifier/2 verifier/3", "金桥发电"},
-		{"practice-long", start, next, "", "", "已成交"},
+		{"practice-filing", "2031年度：月度存证", next, "month 12 sheet-content @emissions-2031.xlsx attachments @unit-1-2031-12.txt", "", "12月"},
+		{"practice-city", "处理2031年度的问题", "关闭", "conclusion 属实", "", "白沙热电"},
+		{"verifier", "2031年度：提交核查结论", next, "File @verification.txt", "verifier/2 verifier/3", "金桥发电"},
+		{"practice-long", start, next, "price 124", "", "已成交"},
 		{"practice-trader", start, next, "", "", "已成交"},
-		{"registry", "[^<]*1项申请", next, "do approve", "registry/2", "1,000"},
-		{"exchange", "[^<]*单向竞价申请 排期", next, "Day 2031-06-03 From 10:00 Until 10:30", "", "2031-901"},
+		{"registry", "审核1项申请", next, "do approve", "registry/2", "1,000"},
+		{"exchange", "[^<]*单向竞价申请 排期", next, "Day 2032-02-03 From 10:00 Until 10:30", "", "2032-901"},
 		{"bank", start, next, "", "bank/2", "600,000"},
 		{"owner-02", start, next, "Kind voluntary", "", "注销证明"},
 		{"ccer-body-1", "出具意见", next, "Negative no OpinionSha256 @opinion.txt CommitmentSha256 @commitment.txt",
@@ -47,7 +47,7 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 		{"ccer-exchange", start, next, "", "ccer-exchange/2", "80.00"},
 		{"certificate-centre", start, next, "", "certificate-centre/2", "61,?000"},
 		{"regulator", start, next, "", "regulator/2 ministry/1 ministry/2", "示例核查机构"},
-		{"ministry", start, next, "", "ministry/2", "2032"},
+		{"ministry", start, next, "", "ministry/2", "2033"},
 		{"court", start, next, "", "court/2", "2,000"},
 	} {
 		t.Run(task.party, func(t *testing.T) {
@@ -62,7 +62,7 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 				party, person, _ := strings.Cut(desk, "/")
 				v.sit(lobby, party, int(person[0]-'0'))
 				v.load(http.MethodGet, v.find(`(?s)<h2>待我办理.*?href="([^"]+/(?:review|inbox|request)[^"]*)"`)[1], "", "")
-				v.press("(?:核对|复核|查看)")
+				v.press("核对并签名")
 				v.press(sign)
 			}
 			v.find(signed)
@@ -85,6 +85,6 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 		v := &deskVisitor{t: t, client: client}
 		v.sit(lobby, "auditor", 1)
 		v.follow(start)
-		v.find(`(?s)云溪能源.*8,400`)
+		v.find(`(?s)云溪能源.*8,400.*导出到Excel`)
 	})
 }
