@@ -41,7 +41,7 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 		{"registry", "审核1项申请", next, "do approve", "registry/2", "1,000"},
 		{"exchange", "[^<]*单向竞价申请 排期", next, "Day 2032-02-03 From 10:00 Until 10:30", "", "2032-901"},
 		{"bank", start, next, "", "bank/2", "600,000"},
-		{"owner-02", start, next, "Kind voluntary", "", "注销证明"},
+		{"owner-02", start, next, "Kind 5", "", "注销证明"},
 		{"ccer-body-1", "出具意见", next, "Negative no OpinionSha256 @opinion.txt CommitmentSha256 @commitment.txt",
 			"ccer-body-1/2 ccer-body-1/3", "Offshore wind 3"},
 		{"ccer-exchange", start, next, "", "ccer-exchange/2", "80.00"},
@@ -85,6 +85,6 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 		v := &deskVisitor{t: t, client: client}
 		v.sit(lobby, "auditor", 1)
 		v.follow(start)
-		v.find(`(?s)云溪能源.*8,400.*导出到Excel`)
+		v.find(`(?s)导出到Excel.*云溪能源.*8,400`)
 	})
 }
