@@ -94,7 +94,6 @@ func (v *visit) continueButton() []page.Button {
 
 func submitAction(v *visit) {
 	if f := v.operationForm(); f != nil {
-		f.Methodology = v.enteredMethodology()
 		op, from := f.Read(v.in), v.newOrigin()
 		details, routed := v.inputDetails(), v.routeIssues(op)
 		from.details = func(v *visit) []page.Block { return append(v.routedNote(routed), details(v)...) }

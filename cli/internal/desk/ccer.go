@@ -3,7 +3,6 @@ package desk
 import (
 	"slices"
 
-	"carbonledger/cli/amount"
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/term"
@@ -63,19 +62,6 @@ func (v *visit) ccerAction(f *tx.ProjectFile) page.Link {
 		return link("审核", "Review", "ReviewFile", "Review", review)
 	}
 	return page.Link{Text: page.None}
-}
-
-// enteredMethodology returns the methodology of the project in a form with files, or nil. The dry run reports a wrong number.
-func (v *visit) enteredMethodology() *tx.PublishMethodology {
-	number, err := amount.ParseProject(v.in.Values.Get("Project"))
-	if err != nil || len(v.in.Files) == 0 {
-		return nil
-	}
-	out, err := v.ccerData().GetProject(v.ctx, &ccerdata.GetProjectRequest{Project: number})
-	if err != nil {
-		return nil
-	}
-	return &out.Methodology.Terms
 }
 
 // ccerYears computes an open report as its third review would today.
