@@ -81,7 +81,7 @@ func showAuctions(v *visit) *page.Page {
 
 func (v *visit) biddingApplicationsTable(waiting []*biddingSale) *page.Table {
 	t := v.table(text("待交易机构处理的申请", "Applications that wait for the exchange"), text(
-		"场次|卖方|品种|数量（吨）|申请日|有效期至|办理", "Session|Seller|Vintage|Tonnes|Applied|Valid until|Action"))
+		"场次|出售方|品种|数量（吨）|申请日|有效期至|办理", "Session|Seller|Vintage|Tonnes|Applied|Valid until|Action"))
 	actions := v.ownBiddingActions()
 	for _, s := range waiting {
 		var next any
@@ -97,7 +97,7 @@ func (v *visit) biddingApplicationsTable(waiting []*biddingSale) *page.Table {
 // biddingTables lists the coming sessions or auctions, earliest first, and the past ones, latest first.
 func (v *visit) biddingTables(all []*biddingSale, auctions bool) []page.Block {
 	coming := v.table(text("进行中和即将举行", "Open and coming"),
-		text("场次|状态|竞价时段|品种|数量（吨）|最低出价", "Session|Status|Slot|Vintage|Tonnes|Lowest bid allowed"))
+		text("场次|状态|竞价时段|品种|数量（吨）|底价", "Session|Status|Slot|Vintage|Tonnes|Floor"))
 	past := v.table(text("历史场次", "Past sessions"),
 		text("场次|状态|竞价日|品种|数量（吨）|成交量（吨）|成交价", "Session|Status|Day|Vintage|Tonnes|Sold (t)|Price"))
 	slices.SortStableFunc(all, biddingByStart)

@@ -34,7 +34,7 @@ func biddingCancellable(s *biddingSale) bool {
 var (
 	biddingNewSlot = text("其他条件不变。原有出价已失效，资金已解锁，买方须重新出价。",
 		"The other terms stay. Earlier bids have lapsed and their money is free, so bidders must bid again.")
-	biddingSealed = text("出价期间资金锁定，竞价结束前可以撤回。卖方企业和其他买方看不到您的出价。",
+	biddingSealed = text("出价后资金锁定，竞价结束前可撤回。其他交易主体看不到出价。",
 		"A bid locks its money, and can be withdrawn until the slot ends. No other trader sees it.")
 )
 

@@ -75,7 +75,9 @@ func TestAmendedAuctionInABrowser(t *testing.T) {
 	b.at(ministry).click("Auctions", "Announce an auction").fill("Session number", "A-1", "Vintage", "CEA23", "Quantity", "100,000",
 		"Reserve", "70", "Trading day", "2024-02-01", "From", "10:00", "Until", "10:30", "Document", "M-1")
 	allSign("100,000 t", "70.00")
-	b.at(ministry).click("Auctions")
+	b.at(ministry).click("Auctions", "Bidding")
+	inspect("sessions")
+	b.click("Auctions")
 	inspect("auctions")
 	b.click("A-1", "Amend").shows("No bid is affected")
 	inspect("amend")
@@ -105,5 +107,6 @@ func TestAmendedAuctionInABrowser(t *testing.T) {
 		t.Errorf("by desks:\n%s\nby commands:\n%s", got, want)
 	}
 	contains(t, o.query("registry", "query money entity-3"), "3,120,000.00")
-	contains(t, ministry.get("en/bidding/session/A-1").text(), "Entity 1 50,000 75.20 3,760,000.00 0.00 Settled", "Total 120,000 9,024,000.00")
+	contains(t, ministry.get("en/bidding/session/A-1").text(),
+		"Entity 1 50,000 75.20 3,760,000.00 0.00 Settled", "Total 120,000 9,024,000.00")
 }

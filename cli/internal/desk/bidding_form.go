@@ -37,7 +37,7 @@ func (a *biddingAction) show(v *visit) *page.Page {
 			a.addChoice(v, p, f)
 			return p
 		}
-		if a.operation == "Bid" && !v.in.Values.Has("Price") && !v.in.Failed() && len(v.self.Keys) > 0 { // the ticket needs the right to view
+		if a.operation == "Bid" && !v.in.Values.Has("Price") && !v.in.Failed() && len(v.self.Keys) > 0 { // the ticket reads the account
 			v.redirect(v.biddingLink(s.Session))
 			return nil
 		}

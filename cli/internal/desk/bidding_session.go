@@ -112,7 +112,8 @@ func (v *visit) biddingNext(s *biddingSale, c *biddingRules) string {
 			"Buyers bid through the exchange's system. The exchange concludes the session before today's close.")
 	case s.in(biddingOpen):
 		return v.T("买方可在%v前出价或撤回。届时账本按价格优先、时间优先确定结果，并解锁未成交的资金。",
-			"Buyers can bid or withdraw until %v. The ledger then picks the winners by price and time, and frees the other bids' money.", s.Until)
+			"Buyers can bid or withdraw until %v. The ledger then picks the winners by price and time, and frees the other bids' money.",
+			s.Until)
 	case s.in(biddingCounting):
 		return v.T("出价已截止，账本正在确定结果。", "Bidding has ended. The ledger is picking the winners.")
 	case s.in(biddingNotHeld):
@@ -184,7 +185,8 @@ func (v *visit) biddingAmendments(s *biddingSale) (records []tx.CorrectionRecord
 	}
 	var err error
 	if s.Auction || s.Seller == "" {
-		records, err = corrected.Public(v.ctx, v.desk.client, corrections.ListCorrectionsRequest{Kind: "auction,session", Subject: s.Session})
+		records, err = corrected.Public(v.ctx, v.desk.client,
+			corrections.ListCorrectionsRequest{Kind: "auction,session", Subject: s.Session})
 	} else {
 		records, err = corrected.OfParty(v.ctx, v.desk.client, corrections.ListPartyCorrectionsRequest{Kind: "session", Subject: s.Session})
 	}
@@ -206,13 +208,17 @@ func (v *visit) biddingTimeline(s *biddingSale, c *biddingRules) *page.Table {
 				term.Capitalize(words.Name(c.Name)), words.Value(c, c.Before), words.Value(c, c.After)))
 		}
 		r.OriginalDocument = "" // the terms have it
-		t.Row(r.Day, page.Cell{Text: strings.Join(changes, v.T("；", "; ")), Note: strings.Join(words.Source(&r), "\n")})
+		t.Row(r.Day, page.Cell{Text: strings.Join(changes, "\n"), Note: strings.Join(words.Source(&r), "\n")})
 	}
 	if s.awaitsUnits() {
 		t.Row(c.lastFunding(s.Day), v.T("卖方备足配额的最后一日", "Last day for the seller to provide the allowances"))
 	}
 	if s.Day != 0 && !s.in(biddingCancelled, biddingWithdrawn) {
-		t.Row(v.biddingSlot(s), v.T("竞价（%v）", "Bidding (%v)", v.Term(s.phase.name)))
+		bidding := page.Cell{Text: v.T("买方出价", "Buyers bid"), Note: v.Label(s.phase.name)}
+		if !s.outside() {
+			bidding.Text = v.T("%v–%v买方出价", "Buyers bid from %v to %v", s.From, s.Until)
+		}
+		t.Row(s.Day, bidding)
 	}
 	if s.Sold > 0 || s.in(biddingComing, biddingOpen, biddingCounting) {
 		t.Row(s.Day, v.T("收市后交收配额和资金", "Allowances and money change hands after the close"))

@@ -2,6 +2,7 @@ package desk_test
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -84,9 +85,10 @@ func TestBiddingAtAnOutsideExchange(t *testing.T) {
 	contains(t, exchange.get("en/").text(), "applications that wait for you: 1")
 	contains(t, exchange.get("en/bidding").html, "AnnounceBidding?Session=S")
 	contains(t, exchange.sign("en/actions/AnnounceBidding?Session=S").text(), "The seller's order is missing")
-	contains(t, n.person("entity-2").get("en/").text(), "Send your sell order: Session S")
+	contains(t, n.person("entity-2").get(biddingPage).html, "price=79.42&amp;session=S&amp;side=2&amp;tonnes=120000")
 	contains(t, buyer.get("en/bidding").text(), "S Open for bids 2024-01-16")
-	for party, order := range map[string]string{"entity-2": "sell --tonnes 120,000 --limit 79.42", "entity-1": "buy --tonnes 500 --limit 80"} {
+	orders := map[string]string{"entity-2": "sell --tonnes 120,000 --limit 79.42", "entity-1": "buy --tonnes 500 --limit 80"}
+	for party, order := range orders {
 		file := n.Signs(party, strings.Fields(
 			"order sign --kind bidding --session S --instrument CEA23 --day 2024-01-16 --reference O --side "+order)...)
 		n.run("exchange order register " + file)
@@ -131,9 +133,26 @@ func TestBiddingApplicationEnteredAgain(t *testing.T) {
 	const apply = "en/actions/ApplyBidding?Instrument=CEA23&Tonnes=120000&Mode=2&LowFloor=no"
 	contains(t, seller.post(apply, "Session", "第二场").text(), "at most 24 letters")
 	contains(t, seller.propose(apply, "Session", "T").text(), "a second time")
-	n.run("exchange bidding cancel S --document T-3 --reason incomplete")
+	n.person("exchange").sign("en/actions/CancelBidding?Session=S", "Document", "T-3", "Reason", "incomplete")
+	n.person("exchange-2").approveAll()
 	contains(t, seller.get(biddingPage).text(), "Cancelled", "incomplete")
 	contains(t, seller.sign(apply, "Session", "T").text(), "Go to session T")
 	seller.sign("en/actions/WithdrawBidding?Session=T")
 	seller.doesNotSee(seller.propose(apply, "Session", "U"), "a second time")
+}
+
+func TestBiddingOnVersion2(t *testing.T) {
+	n := onVersion2(t, "engine.day=ledger engine.bidding=ledger")
+	n.run("ministry auction announce S --instrument CEA23 --tonnes 100,000 --reserve 70 --document M"+biddingSlot+n.cosign("registry"),
+		"bank deposit --to entity-1 --yuan 900,000")
+	ministry, buyer := n.person("ministry"), n.person("entity-1")
+	coming := ministry.get(biddingPage)
+	contains(t, coming.text(), "Buyers bid on 2024-02-01")
+	ministry.doesNotSee(coming, "Amend", "Cancel")
+	n.run("timekeeper clock set 2024-02-01T10:05:00+08:00")
+	buyer.sign(biddingPage, "tonnes", "1,000", "price", "75")
+	withdraw := regexp.MustCompile(`en/actions/WithdrawOrder[^"]+`).FindString(buyer.get(biddingPage).html)
+	contains(t, buyer.sign(withdraw).text(), "Go to session S")
+	n.run("timekeeper clock set 2024-02-01T10:31:00+08:00")
+	contains(t, buyer.get(biddingPage).text(), "nothing was sold", "1,000 0 Withdrawn")
 }

@@ -38,9 +38,9 @@ const biddingComingShown = 3
 // addBiddingSessions lists the sessions and auctions that the role can bid in, or must attend to.
 func (v *visit) addBiddingSessions(a *agenda) {
 	all, c := v.biddingSchedule(), v.biddingRulesOn(v.head.Day)
-	if v.head.OpenDay != 0 && !v.is(tx.Ministry) {
+	if v.head.OpenDay != 0 && v.is(tx.Exchange) { // thousands of traders must not each follow the log
 		outside, complete := v.biddingOutside()
-		if all = append(all, outside...); !complete && v.is(tx.Exchange) {
+		if all = append(all, outside...); !complete {
 			a.todo = append(a.todo, v.task(v.Show(biddingIncomplete), v.link("bidding"), "", 0))
 		}
 	}
@@ -64,8 +64,6 @@ func (v *visit) addBiddingSessions(a *agenda) {
 			}
 		case organizes && s.in(biddingOpen) && s.outside() && !a.biddingBegun(s, "ConcludeBidding"):
 			a.todo = append(a.todo, v.task(v.T("确定竞价结果：%v", "Conclude: %v", t.Text), t.Href, t.Detail, s.Day))
-		case sells && s.outside() && s.SellReference == "":
-			a.todo = append(a.todo, v.task(v.T("提交卖出申报：%v", "Send your sell order: %v", t.Text), t.Href, t.Detail, s.Day))
 		case s.in(biddingOpen) && !organizes && !sells:
 			t.Text = v.T("参加竞价：%v", "Bid now: %v", t.Text)
 			a.todo = append(a.todo, t)
