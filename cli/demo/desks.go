@@ -128,10 +128,10 @@ func (l *lobby) describe(p *page.Page, language page.Language) {
 			"The demo is still playing the market years. The desks appear here when it has finished."))}
 		return
 	}
-	p.Lead = language.T("每个角色都有一项任务，可按任意顺序办理。每个工作台持有一个人的演示密钥；首次打开需要几秒钟。",
-		"Each role has one task, and they can be done in any order. A desk has one person's practice key. The first takes a few seconds to open.")
+	p.Lead = language.T("每个角色都有一项任务，可按任意顺序办理。首次打开工作台需要几秒钟。",
+		"Each role has one task, and they can be done in any order. The first desk takes a few seconds to open.")
 	for _, g := range practice.seatGroups() {
-		t := page.NewTable(g.title.In(language), language.T("角色|任务|同事的工作台", "Role|Task|Colleagues' desks"))
+		t := page.NewTable(g.title.In(language), language.T("角色|任务|同事", "Role|Task|Colleagues"))
 		for _, s := range g.seats {
 			var colleagues page.Cell
 			for person := 2; person <= s.people; person++ {
