@@ -109,6 +109,9 @@ func withQuery(path string, pairs ...any) string {
 // taskScreen returns the screen on which a task begins, or "" if the ledger itself puts the task on the home page.
 func (p *practice) taskScreen(party string) string {
 	switch party {
+	case filingFirm:
+		year, month := p.lastMonth()
+		return withQuery("emissions/file/evidence", "year", year, "month", month)
 	case longFirm:
 		return withQuery("market", "instrument", p.instrument, "side", "sell", "tonnes", 3000)
 	case practiceTrader:

@@ -33,7 +33,7 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 		// cosigners are desks, as PARTY/PERSON.
 		cosigners, receipt string
 	}{
-		{"practice-filing", "2031年度：月度存证", next, "month 12 sheet-content @emissions-2031.xlsx attachments @unit-1-2031-12.txt", "", "12月"},
+		{"practice-filing", start, next, "sheet-content @emissions-2031.xlsx attachments @unit-1-2031-12.txt", "", "12月"},
 		{"practice-city", "处理2031年度的问题", "关闭", "conclusion 属实", "", "白沙热电"},
 		{"verifier", "2031年度：提交核查结论", next, "File @verification.txt", "verifier/2 verifier/3", "金桥发电"},
 		{"practice-long", start, next, "price 124", "", "已成交"},
