@@ -44,7 +44,7 @@ func NewPractice(sample *Play, region string, keys func(string) ([]tx.PrivateKey
 	} else {
 		p.keys, p.signed = maps.Clone(sample.keys), sample.signed
 	}
-	year := today.Year() - 2 // which leaves a later year to report
+	year := today.Year() - 2            // which leaves a later year to report
 	p.creditedFrom, p.soldMWh = year, 0 // the ledger does not subtract certificates in every year
 	published, registered, issued := stageDays[1], stageDays[2], stageDays[3]
 	row := projectRow{Owner: PracticeOwner, Methodology: "CCER-01-002", Comments: published, Applied: registered, Registered: registered}

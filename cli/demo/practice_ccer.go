@@ -48,8 +48,8 @@ func (p *practice) planProjects(ctx context.Context) error {
 	if p.ccer, err = ccerdemo.NewPractice(p.projects, p.plan.File.Invented.Regions[0].ID, p.plan.Keys, head.Day, next); err != nil {
 		return err
 	}
-	p.projects = p.ccer.Play
 	for stage := range p.stages {
+		p.stages[stage] = nil
 		for step, err := range p.ccer.Stage(p.net.Document.ChainID, p.net.Document.Hash(), stage) {
 			if err != nil {
 				return err
@@ -57,6 +57,7 @@ func (p *practice) planProjects(ctx context.Context) error {
 			p.stages[stage] = append(p.stages[stage], step)
 		}
 	}
+	p.projects = p.ccer.Play
 	return nil
 }
 

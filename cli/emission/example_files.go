@@ -18,24 +18,7 @@ func (s *sheet) exampleFiles() []string {
 
 // WriteExampleFiles writes a ZIP archive of the files that go with the example of WriteTemplate.
 func WriteExampleFiles(w io.Writer, e *edition.Edition, sector tx.Sector) error {
-	return closeWithExampleFiles(zip.NewWriter(w), e, sector)
-}
-
-// WriteExampleFolder is WriteExampleFiles with the example's workbook, as example.xlsx.
-func (t Template) WriteExampleFolder(w io.Writer, e *edition.Edition, sector tx.Sector) error {
-	const name = "example.xlsx"
 	archive := zip.NewWriter(w)
-	file, err := archive.CreateHeader(&zip.FileHeader{Name: name, Modified: time.Now()})
-	if err == nil {
-		err = t.Write(file, name, e, sector, nil, true)
-	}
-	if err != nil {
-		return err
-	}
-	return closeWithExampleFiles(archive, e, sector)
-}
-
-func closeWithExampleFiles(archive *zip.Writer, e *edition.Edition, sector tx.Sector) error {
 	for _, name := range exampleSheet(e, sector).exampleFiles() {
 		file, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Now()})
 		if err == nil {

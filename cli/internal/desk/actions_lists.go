@@ -9,7 +9,6 @@ import (
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/node/api"
-	"carbonledger/node/api/emissions"
 	"carbonledger/node/api/groups"
 	"carbonledger/tx"
 )
@@ -101,7 +100,7 @@ func generalLists() map[string]func(*visit) []page.Option {
 		"RevokeKey.Key": formKeys, "SetKeyLimit.Key": formKeys, "SetKeyRights.Key": formKeys,
 		"EvaluateBody.Body": formBodies, "BanBody.Body": formBodies, "Writer": formBodies,
 		"CloseEnforcement.Decision": formPenalties, "CutAllocation.Decision": formPenalties,
-		"RaiseFinding.Month": formMonths, "SetPolicy.Operation": formOperations, "PublishNotice.Replaces": formNotices,
+		"SetPolicy.Operation": formOperations, "PublishNotice.Replaces": formNotices,
 		"SetGroup.Group": formGroups, "RecordDrill.Site": formSites, "OpenAccount.Role": formRoles,
 	}
 }
@@ -113,13 +112,6 @@ func formYears(first tx.Year) func(*visit) []page.Option {
 		}
 		return all
 	}
-}
-
-func formMonths(v *visit) (all []page.Option) {
-	for month := 1; month <= 12; month++ {
-		all = append(all, page.Option{Value: fmt.Sprint(month), Label: v.T("%v月", "Month %v", month)})
-	}
-	return all
 }
 
 func formKeys(v *visit) (all []page.Option) {
@@ -162,6 +154,12 @@ func formRoles(v *visit) (all []page.Option) {
 	return all
 }
 
+// accountOptions lists the open accounts of some roles.
+func (v *visit) accountOptions(roles ...tx.Role) []page.Option {
+	return form.AccountOptions(v.parties(), func(p *tx.Party) bool { return p.ClosedHeight == 0 && slices.Contains(roles, p.Role) })
+}
+
+// formBodies includes closed accounts, whose past work can still be evaluated.
 func formBodies(v *visit) []page.Option {
 	return form.AccountOptions(v.parties(), func(p *tx.Party) bool { return p.Role == tx.VerificationBody })
 }
@@ -182,10 +180,7 @@ func formPenalties(v *visit) (all []page.Option) {
 	if company == "" {
 		return nil
 	}
-	for _, e := range list(v, func(cursor string) ([]tx.Enforcement, api.Page, error) {
-		out, err := v.emissions().ListEnforcements(v.ctx, &emissions.ListEnforcementsRequest{Party: company, Cursor: cursor})
-		return out.GetDecisions(), out.GetPage(), err
-	}) {
+	for _, e := range v.enforcementsOf(company) {
 		label := v.T("%v · %v年度 · %v", "%v · %v · %v", e.Decision.Document, e.Decision.Year, v.Term(e.Decision.Offence))
 		if e.Revoked {
 			label += v.T("（已撤销）", " (revoked)")

@@ -39,7 +39,7 @@ func (v *visit) instrumentChoices(operation string) (all []string) {
 	if v.head.ProtocolVersion < 3 || !slices.Contains(alsoForCCER, operation) || v.is(tx.Registry, tx.Exchange) {
 		return all
 	}
-	for _, p := range v.marketProducts() {
+	for _, p := range v.ccerBatches(0) {
 		all = append(all, p.Batch)
 	}
 	return all

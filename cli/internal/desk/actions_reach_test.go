@@ -154,3 +154,16 @@ func everyRole(t *testing.T) (*network, map[tx.Role]string) {
 		"bank deposit --to entity-1 --yuan 1,000")
 	return n, ids
 }
+
+var actionPath = regexp.MustCompile(`^\w+/actions/(\w+)`)
+
+// checkForm applies formFaults to every form that any test opens. Many appear only once their order, session or report exists.
+func (p *person) checkForm(s shown) shown {
+	p.t.Helper()
+	if m := actionPath.FindStringSubmatch(s.path); m != nil && s.status == http.StatusOK && !p.typesIdentifiers {
+		for _, fault := range formFaults(m[1], s) {
+			p.t.Errorf("%s %s", s.path, fault)
+		}
+	}
+	return s
+}

@@ -53,7 +53,9 @@ func TestGeneratedLists(t *testing.T) {
 	contains(t, registry.post("en/actions/SetGroup", append(group, "Group", "B")...).text(), "Keep only one")
 
 	n.addKey("registry", "registry+blind", "prepare")
-	contains(t, n.person("registry+blind").get("en/actions/SetGroup").html, "The choices cannot be read", `type="text" id="Group"`)
+	blind := n.person("registry+blind")
+	blind.typesIdentifiers = true
+	contains(t, blind.get("en/actions/SetGroup").html, "The choices cannot be read", `type="text" id="Group"`)
 }
 
 func TestGeneratedRows(t *testing.T) {
@@ -113,7 +115,7 @@ func TestGeneratedFormsInABrowser(t *testing.T) {
 
 	open("zh/actions/DrawTable?Entries=entity-1")
 	b.click("添加行", "English").act("keep the rows", `document.querySelectorAll('.row').length === 4`)
-	inspect("rows")
+	b.inspectBoth(string(axe), t.ArtifactDir(), "rows")
 
 	open("en/actions/RecordEnforcement?Entity=entity-2&Year=2023&Offence=1&Fine=50000&Due=2024-06-01")
 	b.upload("Text of the decision", writeFile(t, "初稿.pdf", "draft")).click("中文", "下一步").shows("此项必填", "沿用已选文件：初稿.pdf")

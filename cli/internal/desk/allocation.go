@@ -93,7 +93,7 @@ func showAllocation(v *visit) *page.Page {
 			Label: v.T("发放至省级账户，由本单位代持", "Issue to the province's account, to hold for the companies"),
 			Hint:  v.T("按规定须经省级账户的配额，不勾选也发放至省级账户。", "Where the rules require it, they go there even without this.")})
 	} else {
-		provinces := form.AccountOptions(v.parties(), func(p *tx.Party) bool { return p.Role == tx.RegionDepartment && p.ClosedHeight == 0 })
+		provinces := v.accountOptions(tx.RegionDepartment)
 		f.Fields = append(f.Fields, foldedField(page.Field{Name: "to", Label: v.T("代持省份", "Holding province"), Control: page.Select,
 			Options: append([]page.Option{{Label: v.T("不选", "None")}}, provinces...)},
 			v.T("发放至省级账户时选择。", "Choose one if its account receives the allowances.")))
@@ -262,10 +262,7 @@ func (v *visit) expectedRows(province string, o *tx.DrawTable) []page.Block {
 
 func (v *visit) balancePoints(year tx.Year) map[tx.Sector]string {
 	points := map[tx.Sector]string{}
-	for _, b := range list(v, func(cursor string) ([]tx.BalancePoint, api.Page, error) {
-		out, err := v.emissions().ListBalancePoints(v.ctx, &emissions.ListBalancePointsRequest{Year: year, Cursor: cursor})
-		return out.GetPoints(), out.GetPage(), err
-	}) {
+	for _, b := range v.balancePointsOf(year) {
 		points[b.Sector] = b.Point
 	}
 	return points

@@ -99,10 +99,7 @@ func (v *visit) destinations(t *tx.AllocationTable) func(tx.TableEntry) string {
 		if vintage != t.Year || t.Issued == 0 {
 			continue
 		}
-		for _, lot := range list(v, func(cursor string) ([]tx.Lot, api.Page, error) {
-			out, err := v.desk.client.ListLots(v.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
-			return out.GetLots(), out.GetPage(), err
-		}) {
+		for _, lot := range v.lotsOf(instrument) {
 			if bytes.Equal(lot.TableSha256, t.Sha256) {
 				toProvince[cmp.Or(lot.Beneficiary, lot.To)] = lot.To == lot.Region
 			}

@@ -96,11 +96,7 @@ func (v *visit) coverage(a *tx.Application, byYear map[tx.Year][]tx.Obligation) 
 		return page.None
 	}
 	if _, read := byYear[a.Year]; !read {
-		byYear[a.Year] = list(v, func(cursor string) ([]tx.Obligation, api.Page, error) {
-			out, err := v.desk.client.ListObligations(v.ctx,
-				&api.ListObligationsRequest{Year: a.Year, Region: v.ownRegion(), Cursor: cursor})
-			return out.GetObligations(), out.GetPage(), err
-		})
+		byYear[a.Year] = v.supervisedObligations(a.Year)
 	}
 	i := slices.IndexFunc(byYear[a.Year], func(o tx.Obligation) bool { return o.Entity == a.Beneficiary })
 	if i < 0 {

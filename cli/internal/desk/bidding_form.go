@@ -19,13 +19,8 @@ func (a *biddingAction) screen() *screen {
 
 func (a *biddingAction) amends() bool { return strings.HasPrefix(a.operation, "Amend") }
 
-func (a *biddingAction) form(v *visit) *form.Operation {
-	v.r.SetPathValue("operation", a.operation)
-	return v.operationForm()
-}
-
 func (a *biddingAction) show(v *visit) *page.Page {
-	generated := a.form(v)
+	generated := v.operationForm()
 	if generated == nil {
 		return nil
 	}
@@ -145,7 +140,7 @@ func (s *biddingSale) terms() string {
 }
 
 func (a *biddingAction) submit(v *visit) {
-	generated := a.form(v)
+	generated := v.operationForm()
 	if generated == nil {
 		return
 	}

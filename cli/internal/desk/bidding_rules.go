@@ -23,11 +23,7 @@ const (
 
 // biddingRulesOn has today's parameters, with the changes that are planned up to a later day.
 func (v *visit) biddingRulesOn(day tx.Day) *biddingRules {
-	then := *v
-	then.head.Day = max(day, v.head.Day)
-	parameters := then.parameters()
-	v.fail(then.err)
-	return &biddingRules{v, parameters, map[tx.Year]*api.GetCalendarResponse{}}
+	return &biddingRules{v, v.parametersOn(max(day, v.head.Day)), map[tx.Year]*api.GetCalendarResponse{}}
 }
 
 func (c *biddingRules) days(parameter string) int {

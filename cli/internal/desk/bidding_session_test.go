@@ -139,6 +139,11 @@ func TestBiddingApplicationEnteredAgain(t *testing.T) {
 	contains(t, seller.sign(apply, "Session", "T").text(), "Go to session T")
 	seller.sign("en/actions/WithdrawBidding?Session=T")
 	seller.doesNotSee(seller.propose(apply, "Session", "U"), "a second time")
+
+	const announce = "en/actions/AnnounceAuction?Instrument=CEA23&Tonnes=100000&Reserve=70&Document=M&Day=2024-03-01&From=10:00&Until=10:30"
+	ministry := n.person("ministry")
+	ministry.sign(announce, "Session", "A")
+	contains(t, ministry.propose(announce, "Session", "B").html, `name="again"`)
 }
 
 func TestBiddingOnVersion2(t *testing.T) {

@@ -202,3 +202,14 @@ func (b *tab) printedPages() int {
 	must(b.t, err)
 	return len(regexp.MustCompile(`/Type /Page\b`).FindAll(pdf, -1))
 }
+
+// inspectBoth inspects the present page, and then its translation. It returns to the first language.
+func (b *tab) inspectBoth(axe, dir, name string) {
+	b.t.Helper()
+	for range 2 {
+		seen, err := evaluate[[2]string](b, `[document.documentElement.lang, translation.innerText]`)
+		must(b.t, err)
+		b.inspect(axe, dir, name+"-"+seen[0])
+		b.click(seen[1])
+	}
+}

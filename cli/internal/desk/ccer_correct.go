@@ -2,6 +2,8 @@ package desk
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -39,12 +41,19 @@ func (f *ccerForm) showCorrection() {
 		}
 		f.addFacts("")
 	}
+	f.form.Fields = append(f.form.Fields, page.Field{Name: "seen", Control: page.Hidden, Value: f.version()})
 	if f.in.Values.Has("Document") { // the findings follow from what was entered
 		errors := maps.Clone(f.in.Errors)
 		o := new(f.enteredCorrection()).GetCorrectProject()
 		f.in.Errors = errors
 		f.addAcceptance(f.toAccept(o))
 	}
+}
+
+// version changes with the values that a correction starts from.
+func (f *ccerForm) version() string {
+	d := &f.project.Design
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, ccerDesignValues(d), d.Facts, f.filedValues())))
 }
 
 // ccerUnlessSame empties a value that a correction does not change.
@@ -78,6 +87,10 @@ func (f *ccerForm) enteredCorrection() tx.Operation {
 }
 
 func (f *ccerForm) readCorrection() tx.Operation {
+	if seen := f.in.Values.Get("seen"); seen != "" && seen != f.version() {
+		f.in.Fail("", "您打开页面后，项目已被更正。表中未改动的旧值会撤销那次更正，请对照项目页面逐项核对。",
+			"The project was corrected after you opened this page. The old values in this form would undo that: compare them with its page.")
+	}
 	op := f.enteredCorrection()
 	o := op.GetCorrectProject()
 	if d := ccerCorrected(f.project.Design, o); !d.Equal(&f.project.Design) {

@@ -52,21 +52,15 @@ func ccerFormScreens() (all []*screen) {
 		"CancelCCER":          {false, (*ccerForm).showRetirement, (*ccerForm).readRetirement},
 	} {
 		all = append(all, &screen{path: "actions/" + name,
-			show: func(v *visit) *page.Page { return a.page(v, name) }, submit: func(v *visit) { a.submit(v, name) }})
+			show: func(v *visit) *page.Page { return a.page(v, name) }, submit: a.submit})
 	}
 	return all
 }
 
-// ccerEntered reads a field without recording a mistake.
-func ccerEntered[T any](v *visit, name string) T {
-	return form.Optional[T](&form.Input{Values: v.in.Values, Errors: map[string]string{}}, name)
-}
-
 // newCCERForm returns nil if the visit has failed.
-func (v *visit) newCCERForm(operation string) *ccerForm {
-	v.r.SetPathValue("operation", operation)
+func (v *visit) newCCERForm() *ccerForm {
 	f := &ccerForm{generated: v.operationForm()}
-	f.ccerCase = v.ccerCaseOf(ccerEntered[tx.ProjectNumber](v, "Project")).open(ccerEntered[uint32](v, "Report"))
+	f.ccerCase = v.ccerCaseOf(typedSoFar[tx.ProjectNumber](v, "Project")).open(typedSoFar[uint32](v, "Report"))
 	if f.generated == nil || v.err != nil {
 		return nil
 	}
@@ -75,7 +69,7 @@ func (v *visit) newCCERForm(operation string) *ccerForm {
 }
 
 func (a ccerAdapter) page(v *visit, operation string) *page.Page {
-	f := v.newCCERForm(operation)
+	f := v.newCCERForm()
 	if f == nil {
 		return nil
 	}
@@ -98,8 +92,8 @@ func (a ccerAdapter) page(v *visit, operation string) *page.Page {
 	return f.page
 }
 
-func (a ccerAdapter) submit(v *visit, operation string) {
-	f := v.newCCERForm(operation)
+func (a ccerAdapter) submit(v *visit) {
+	f := v.newCCERForm()
 	if f == nil {
 		return
 	}

@@ -68,7 +68,7 @@ func (p *person) ccerCosign(check shown, seen string, others ...*person) {
 		contains(p.t, check.text(), seen)
 		check, p = next.propose("zh/review/file", "request-content", "@"+p.save(p.post(check.path, "do", "circulate"))), next
 	}
-	contains(p.t, check.text(), seen, "试运行通过")
+	contains(p.t, ccerPlain(p.t, check).text(), seen, "试运行通过")
 	contains(p.t, p.ccerSend(check, "unusual=yes").text(), "登记号")
 }
 
@@ -186,6 +186,7 @@ func TestCCERCorrectionsStartAtTheProject(t *testing.T) {
 	contains(t, owner.ccerSend(high, "accept-HIGH_OUTPUT=yes").text(), "67,157吨 131,395吨")
 	contains(t, owner.ccerSend(s, "do=calculate y2023-exported_mwh=140000").text(), "67,157 63,264 −3,893", "等量注销3,893吨")
 	owner.ccerCosign(owner.ccerSend(s, "y2023-exported_mwh=140000"+why), "67,157吨 63,264吨", body, registry)
+	contains(t, owner.ccerSend(s, "y2023-imported_mwh=1"+why).text(), "项目已被更正")
 	contains(t, province.get(project).text(), "待补偿 3,893吨", "更正记录", "抄表有误")
 
 	s = owner.ccerFollow("zh/", "等量注销CCER")

@@ -9,8 +9,6 @@ import (
 
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
-	"carbonledger/node/api"
-	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
 )
 
@@ -19,15 +17,14 @@ func ccerLists() map[string]func(*visit) []page.Option {
 	return map[string]func(*visit) []page.Option{
 		"TradeCCER.Batch": (*visit).ccerBatchOptions, "RecordCCERTrade.Batch": (*visit).ccerBatchOptions,
 		"SetCCERPrice.Batch": (*visit).ccerBatchOptions,
-		"Offset.Batch": func(v *visit) (all []page.Option) {
-			v.attempt(func() { all = v.ccerHoldingOptions(v.offsettable(v.self.Id, v.parameters())) })
-			return all
+		"Offset.Batch": func(v *visit) []page.Option {
+			return v.ccerHoldingOptions(v.offsettable(v.self.Id, v.parameters()))
 		},
 		"RecordCCERTrade.Method": func(v *visit) []page.Option { return ccerEnumOptions(v, tx.Listed, tx.BlockTrade) },
 		"SetGridFactor.Grid": func(v *visit) []page.Option {
 			return v.ccerGridOptions(strings.Fields("north northeast east central northwest south southwest")...)
 		},
-		"ApproveBody.Body":  func(v *visit) []page.Option { return v.ccerAccountOptions(tx.VerificationBody) },
+		"ApproveBody.Body":  func(v *visit) []page.Option { return v.accountOptions(tx.VerificationBody) },
 		"ApproveBody.Field": (*visit).ccerFieldOptions, "WithdrawBody.Field": (*visit).ccerFieldOptions,
 		"WithdrawBody.Body": func(v *visit) (all []page.Option) {
 			for _, a := range v.ccerApprovals() {
@@ -47,27 +44,15 @@ func ccerEnumOptions[T ~int32](v *visit, values ...T) (all []page.Option) {
 	return all
 }
 
-func (v *visit) ccerAccountOptions(role tx.Role) (all []page.Option) {
-	for _, p := range v.parties() {
-		if p.Role == role && p.ClosedHeight == 0 {
-			all = append(all, page.Option{Value: p.Id, Label: cmp.Or(p.Name, p.Id)})
-		}
-	}
-	return all
-}
-
 // bodyOptions lists the bodies that are approved for the methodology's field and not banned, except the project's validator.
 func (c *ccerCase) bodyOptions() []page.Option {
 	approvals, banned := c.ccerApprovals(), map[string]bool{}
 	c.attempt(func() {
-		for _, b := range list(c.visit, func(cursor string) ([]tx.BodyBan, api.Page, error) {
-			out, err := c.emissions().ListBodyBans(c.ctx, &emissions.ListBodyBansRequest{Cursor: cursor})
-			return out.GetBans(), out.GetPage(), err
-		}) {
+		for _, b := range c.bodyBans() {
 			banned[b.Ban.Body] = b.Until == 0 || c.head.Day < b.Until
 		}
 	})
-	return slices.DeleteFunc(c.ccerAccountOptions(tx.VerificationBody), func(o page.Option) bool {
+	return slices.DeleteFunc(c.accountOptions(tx.VerificationBody), func(o page.Option) bool {
 		barred, byCode := banned[c.account(o.Value).creditCode] // a record under the code is the newer one
 		barred = barred || !byCode && banned[o.Value]
 		return barred || o.Value == c.project.Design.Body || !slices.ContainsFunc(approvals, func(a tx.BodyApproval) bool {

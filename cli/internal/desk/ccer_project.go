@@ -60,7 +60,7 @@ func showCCERProject(v *visit) *page.Page {
 	}
 	files, report := c.allFiles(), c.project.Reports
 	if v.in.Values.Has("report") {
-		report = ccerEntered[uint32](v, "report")
+		report = typedSoFar[uint32](v, "report")
 	} else if open := find(files, func(f tx.ProjectFile) bool { return f.Turn != tx.NobodysTurn }); open.Project != 0 {
 		report = open.Report
 	}

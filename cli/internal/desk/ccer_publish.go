@@ -53,7 +53,7 @@ func (f *ccerForm) showDesign() {
 
 // describeDesign adapts the fields that a new design and its correction share.
 func (f *ccerForm) describeDesign() {
-	f.offer("Region", f.ccerAccountOptions(tx.RegionDepartment))
+	f.offer("Region", f.accountOptions(tx.RegionDepartment))
 	if f.offer("Grid", f.ccerGridOptions()); !f.usesGrid() {
 		f.drop("Grid")
 	}

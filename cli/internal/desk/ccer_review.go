@@ -80,7 +80,7 @@ func (f *ccerForm) showReview() {
 	f.showFile()
 	done := int(f.file.State - tx.FileApplied)
 	// An old link or page must not turn into the next review unnoticed.
-	if asked := int(ccerEntered[uint32](f.visit, "Review")); done < 0 || done >= len(ccerReviews) || asked != 0 && asked != done+1 {
+	if asked := int(typedSoFar[uint32](f.visit, "Review")); done < 0 || done >= len(ccerReviews) || asked != 0 && asked != done+1 {
 		f.page.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Links: []page.Link{f.form.Back},
 			Title: f.T("此文件目前不在这一审核环节。", "This file is not waiting for this review.")}, f.milestones()}
 		f.form = nil

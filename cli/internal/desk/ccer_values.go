@@ -214,7 +214,13 @@ func (f *ccerForm) groups(present map[string]string) (all []ccerGroup) {
 // filedValues returns the file's present values by the names of their fields.
 func (f *ccerForm) filedValues() map[string]string {
 	filed, _ := ccervalues.Filed(f.terms, f.project.Design.Facts, f.years)
-	return ccerFormValues(nil, filed)
+	values := ccerFormValues(nil, filed)
+	for _, y := range f.years {
+		if y.ZeroBecause != "" || y.Impossible != "" { // the result hides the tonnes that were stated
+			delete(values, ccerValueName(y.Year, ccervalues.Tonnes))
+		}
+	}
+	return values
 }
 
 // addYears adds the values of the file's period to the form, with a table as the alternative and a button to calculate.
@@ -305,8 +311,8 @@ func serveCCERTemplate(v *visit) *page.Page {
 		return nil
 	}
 	d, rows := &c.project.Design, [][]string{strings.Fields(v.T("年度 参数 含义 数值 单位", "year name meaning value unit"))}
-	last := min(cmp.Or(ccerEntered[tx.Day](v, "Until"), v.head.Day), d.CreditingUntil)
-	for year := max(ccerEntered[tx.Day](v, "From"), d.CreditingFrom).Year(); year <= last.Year(); year++ {
+	last := min(cmp.Or(typedSoFar[tx.Day](v, "Until"), v.head.Day), d.CreditingUntil)
+	for year := max(typedSoFar[tx.Day](v, "From"), d.CreditingFrom).Year(); year <= last.Year(); year++ {
 		for _, in := range ccervalues.YearInputs(c.terms, d.Facts) {
 			label := c.inputLabel(&in)
 			if ccervalues.Dispensable(c.terms, &in) {

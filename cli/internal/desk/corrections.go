@@ -8,6 +8,7 @@ import (
 	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/term"
 	"carbonledger/internal/correcting"
 	"carbonledger/internal/correctiontext"
@@ -33,7 +34,14 @@ func (v *visit) correctionsTable(title page.Text, records []tx.CorrectionRecord)
 			t.Row(entry, words.Changes(&r)[0], nil, nil)
 		}
 		for _, c := range r.Changes {
-			t.Row(entry, term.Capitalize(words.Name(c.Name)), words.Value(c, c.Before), words.Value(c, c.After))
+			name, before, after := term.Capitalize(words.Name(c.Name)), words.Value(c, c.Before), words.Value(c, c.After)
+			if r.Kind == "project" {
+				name = v.T(signed.InChinese(name), name)
+			}
+			if c.Name == "grid" {
+				before, after = signed.GridLabel(v.Language, before), signed.GridLabel(v.Language, after)
+			}
+			t.Row(entry, name, before, after)
 			if !v.in.Values.Has(downloadKey) {
 				entry = page.Cell{Text: page.Ditto}
 			}

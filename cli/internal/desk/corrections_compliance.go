@@ -31,18 +31,12 @@ func (s entryScope) computed(v *visit) map[string]bool {
 }
 
 func verifiedEntries(v *visit, s entryScope) (all []bookedEntry) {
-	results, verified := list(v, func(cursor string) ([]tx.Verification, api.Page, error) {
-		out, err := v.desk.client.ListVerifications(v.ctx, &api.ListVerificationsRequest{Year: s.year, Cursor: cursor})
-		return out.GetVerifications(), out.GetPage(), err
-	}), map[string]bool{}
+	results, verified := v.verificationsOf(s.year), map[string]bool{}
 	for _, r := range results {
 		verified[r.Entity] = true
 	}
 	obligations := map[string]tx.Obligation{}
-	for _, o := range list(v, func(cursor string) ([]tx.Obligation, api.Page, error) {
-		out, err := v.desk.client.ListObligations(v.ctx, &api.ListObligationsRequest{Year: s.year, Region: v.ownRegion(), Cursor: cursor})
-		return out.GetObligations(), out.GetPage(), err
-	}) {
+	for _, o := range v.supervisedObligations(s.year) {
 		if obligations[o.Entity] = o; o.Due > 0 && !verified[o.Entity] { // brought forward, or taken over in a merger
 			results = append(results, tx.Verification{Entity: o.Entity, Year: s.year})
 		}
@@ -101,7 +95,7 @@ func surrenderEntries(v *visit, s entryScope) (all []bookedEntry) {
 		}
 		key := applicationKey(a.Applicant, a.Application)
 		e := bookedEntry{key: key, party: a.Applicant, receiver: a.Beneficiary, what: v.subject(&a), value: a.Tonnes, records: s.records[key],
-			note: joinSet(" · ", a.Instrument+a.Batch, v.T("%v批准", "approved on %v", a.Decided), typedReference(a.Application))}
+			note: joinNames(a.Instrument+a.Batch, v.T("%v批准", "approved on %v", a.Decided), typedReference(a.Application))}
 		switch {
 		case a.State == tx.ApplicationReversed:
 			e.state, e.obstacle = v.Label(a.State), v.T("此清缴已撤销，该单位可以重新申请。", "This surrender is reversed. The company can apply again.")
@@ -133,10 +127,7 @@ func allocationEntries(v *visit, s entryScope) (all []bookedEntry) {
 	}
 	var order []string
 	lots, computed := map[string][]tx.Lot{}, s.computed(v)
-	for _, l := range list(v, func(cursor string) ([]tx.Lot, api.Page, error) {
-		out, err := v.desk.client.ListLots(v.ctx, &api.ListLotsRequest{Instrument: instrument, Cursor: cursor})
-		return out.GetLots(), out.GetPage(), err
-	}) {
+	for _, l := range v.lotsOf(instrument) {
 		// A successor's allocation includes those of the companies that were merged into it.
 		if firm := s.holder(cmp.Or(l.Beneficiary, l.To)); l.CarryOver == "" && s.supervised(v, firm) {
 			if lots[firm] = append(lots[firm], l); len(lots[firm]) == 1 {
@@ -150,7 +141,7 @@ func allocationEntries(v *visit, s entryScope) (all []bookedEntry) {
 			form: func() entryForm { return v.adjustmentForm(firm, instrument) }}
 		var issued tx.Tonnes
 		for _, l := range lots[firm] {
-			issued, e.note = issued+l.Tonnes, joinSet("\n", e.note, joinSet(" · ", v.Label(l.Stage), v.Show(l.Tonnes), l.Document))
+			issued, e.note = issued+l.Tonnes, joinSet("\n", e.note, joinNames(v.Label(l.Stage), v.Show(l.Tonnes), l.Document))
 		}
 		if e.value = issued; computed[firm] {
 			e.obstacle = v.T("该单位的配额由账本计算。请先更正排放量或平衡值，再生成调整分配表。",

@@ -55,7 +55,7 @@ func (v *visit) rightTonnesField() page.Field {
 func transferEntries(v *visit, s entryScope) (all []bookedEntry) {
 	for _, t := range v.bookedTransfers(s) {
 		e := bookedEntry{key: t.key, party: t.From, receiver: t.To, height: t.height, value: t.Tonnes, history: t.history,
-			what: v.T("%v过户至%v", "%v to %v", t.Instrument, v.name(t.To)), note: joinSet(" · ", v.Show(t.time), v.Label(t.Kind), t.Document)}
+			what: v.T("%v过户至%v", "%v to %v", t.Instrument, v.name(t.To)), note: joinNames(v.Show(t.time), v.Label(t.Kind), t.Document)}
 		if t.Tonnes == 0 {
 			e.obstacle = v.T("已全部退回。", "All of it has been moved back.")
 		} else if s.holder(t.From) != t.From || s.holder(t.To) != t.To {

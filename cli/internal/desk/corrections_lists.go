@@ -15,13 +15,9 @@ func entryActionScreens() (all []*screen) {
 		{"CorrectPayment", "payments"}, {"ReverseSurrender", "surrenders"}, {"CorrectEmissions", "emissions"},
 		{"CorrectBalance", "balances"}, {"CorrectWriter", "writers"}, {"AmendInstrument", "instruments"},
 	} {
-		named := func(v *visit) *visit {
-			v.r.SetPathValue("operation", pair[0])
-			return v
-		}
-		all = append(all, &screen{path: "actions/" + pair[0], submit: func(v *visit) { submitAction(named(v)) },
+		all = append(all, &screen{path: "actions/" + pair[0], submit: submitAction,
 			show: func(v *visit) *page.Page {
-				p := showAction(named(v))
+				p := showAction(v)
 				if p != nil {
 					p.Blocks = slices.Insert(p.Blocks, 0, page.Block(&page.Message{
 						Title: v.T("从有误的记录开始，只需填写正确的内容和依据。", "If you start from the entry, you type only what is right and why."),
@@ -42,14 +38,12 @@ type entryOffer func(value string, parts ...any)
 
 func entryOptions(each func(*visit, entryOffer)) func(*visit) []page.Option {
 	return func(v *visit) (options []page.Option) {
-		v.attempt(func() {
-			each(v, func(value string, parts ...any) {
-				option := page.Option{Value: value}
-				for _, part := range parts {
-					option.Label = joinSet(" · ", option.Label, v.Show(part))
-				}
-				options = append(options, option)
-			})
+		each(v, func(value string, parts ...any) {
+			option := page.Option{Value: value}
+			for _, part := range parts {
+				option.Label = joinNames(option.Label, v.Show(part))
+			}
+			options = append(options, option)
 		})
 		return options
 	}

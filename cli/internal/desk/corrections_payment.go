@@ -76,7 +76,7 @@ func paymentEntries(v *visit, s entryScope) (all []bookedEntry) {
 		e := bookedEntry{key: p.key, party: p.party, height: p.height, value: p.amount, records: p.records, note: typedReference(p.reference),
 			what: v.Show(p.time) + " " + v.correctionWords().Kind(paymentKind(p.withdrawal)), form: func() entryForm { return v.paymentForm(p) }}
 		if p.first != p.amount {
-			e.note = joinSet(" · ", e.note, v.T("原登记%v", "first booked as %v", p.first))
+			e.note = joinNames(e.note, v.T("原登记%v", "first booked as %v", p.first))
 		}
 		if p.outstanding != 0 {
 			e.state = v.T("待追回", "Outstanding")

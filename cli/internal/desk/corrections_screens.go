@@ -132,7 +132,7 @@ func showBookedEntries(v *visit) *page.Page {
 		return nil
 	}
 	s, path := v.chosenEntryScope(k), "corrections/"+k.name
-	p := &page.Page{Caption: joinSet(" · ", v.T("更正", "Corrections"), v.name(s.party)), Title: v.Show(k.title),
+	p := &page.Page{Caption: joinNames(v.T("更正", "Corrections"), v.name(s.party)), Title: v.Show(k.title),
 		Lead: v.T("找到有误的记录，点击该行的“更正”。", `Find the entry that was wrong, and choose "Correct" in its row.`)}
 	if k.byPeriod && s.height == 0 {
 		if p.Add(v.periodChooser(path, s.period, "party")...); v.in.Failed() {

@@ -14,10 +14,7 @@ import (
 )
 
 func balancePointEntries(v *visit, s entryScope) (all []bookedEntry) {
-	for _, p := range list(v, func(cursor string) ([]tx.BalancePoint, api.Page, error) {
-		out, err := v.emissions().ListBalancePoints(v.ctx, &emissions.ListBalancePointsRequest{Year: s.year, Cursor: cursor})
-		return out.GetPoints(), out.GetPage(), err
-	}) {
+	for _, p := range v.balancePointsOf(s.year) {
 		sector := edition.SectorName(p.Sector)
 		e := bookedEntry{key: sector, what: v.T("%v，%v年度", "%v, %v", v.Label(p.Sector), p.Year), note: p.Document, value: p.Point,
 			records: s.recordsOf(sector, p.Year)}
@@ -105,10 +102,7 @@ func (v *visit) writerForm(firm string, year tx.Year) entryForm {
 
 // ownEnforcements are the decisions against the companies of the desk's province.
 func (v *visit) ownEnforcements(s entryScope) []tx.Enforcement {
-	return slices.DeleteFunc(list(v, func(cursor string) ([]tx.Enforcement, api.Page, error) {
-		out, err := v.emissions().ListEnforcements(v.ctx, &emissions.ListEnforcementsRequest{Cursor: cursor})
-		return out.GetDecisions(), out.GetPage(), err
-	}), func(e tx.Enforcement) bool { return e.Region != v.self.Id && !s.supervised(v, e.Decision.Entity) })
+	return slices.DeleteFunc(v.enforcementsOf(""), func(e tx.Enforcement) bool { return e.Region != v.self.Id && !s.supervised(v, e.Decision.Entity) })
 }
 
 func enforcementEntries(v *visit, s entryScope) (all []bookedEntry) {
@@ -159,7 +153,7 @@ func evaluationEntries(v *visit, _ entryScope) (all []bookedEntry) {
 	}) {
 		if o := n.Evaluation; n.By == v.self.Id {
 			all = append(all, bookedEntry{key: fmt.Sprintf("%s/%d/%d", o.Body, o.Year, o.Kind), party: o.Body, value: v.Label(o.Grade),
-				what: v.T("%v年度评估", "Evaluation for %v", o.Year), note: joinSet(" · ", o.Name, o.Document), form: func() entryForm {
+				what: v.T("%v年度评估", "Evaluation for %v", o.Year), note: joinNames(o.Name, o.Document), form: func() entryForm {
 					return entryForm{message: &o, ask: "Grade Remark Document", wording: []page.Field{{Name: "Remark", Value: o.Remark}},
 						effect: v.T("新的评估取代原评估，并予公开。", "The new evaluation replaces this one, and is published.")}
 				}})
@@ -169,13 +163,10 @@ func evaluationEntries(v *visit, _ entryScope) (all []bookedEntry) {
 }
 
 func banEntries(v *visit, _ entryScope) (all []bookedEntry) {
-	for _, n := range list(v, func(cursor string) ([]tx.BodyBan, api.Page, error) {
-		out, err := v.emissions().ListBodyBans(v.ctx, &emissions.ListBodyBansRequest{Cursor: cursor})
-		return out.GetBans(), out.GetPage(), err
-	}) {
+	for _, n := range v.bodyBans() {
 		o := n.Ban
 		all = append(all, bookedEntry{key: o.Body, party: o.Body, value: v.Label(o.Term),
-			what: v.T("%v的决定", "Decision of %v", n.From), note: joinSet(" · ", o.Name, o.Document), form: func() entryForm {
+			what: v.T("%v的决定", "Decision of %v", n.From), note: joinNames(o.Name, o.Document), form: func() entryForm {
 				return entryForm{message: &o, ask: "Term Document",
 					effect: v.T("新的决定取代原决定。机构有误时，请解除禁止。", "The new decision replaces this one. For a wrong body, lift the ban.")}
 			}})

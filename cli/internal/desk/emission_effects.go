@@ -12,7 +12,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/parse"
-	"carbonledger/node/api"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
@@ -265,20 +264,13 @@ func (v *visit) monthEffects(party string, operations []tx.Operation) []page.Blo
 	if y == nil {
 		return nil
 	}
-	last := v.signedGrids(y, filings, annuals)
-	if last != nil && len(filings) > 1 && len(filings) == len(t.Rows) { // the grids have all the tonnes
-		return last
-	}
-	return slices.Concat(grids, last, []page.Block{t})
+	return slices.Concat(grids, v.signedGrids(y, filings, annuals), []page.Block{t})
 }
 
 // verifiedTonnes are the public results of a year, by company.
 func (v *visit) verifiedTonnes(year tx.Year) map[string]tx.Tonnes {
 	all := map[string]tx.Tonnes{}
-	for _, r := range list(v, func(cursor string) ([]tx.Verification, api.Page, error) {
-		out, err := v.desk.client.ListVerifications(v.ctx, &api.ListVerificationsRequest{Year: year, Cursor: cursor})
-		return out.GetVerifications(), out.GetPage(), err
-	}) {
+	for _, r := range v.verificationsOf(year) {
 		all[r.Entity] = r.Tonnes
 	}
 	return all

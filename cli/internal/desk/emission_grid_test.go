@@ -162,7 +162,7 @@ func TestGridReportAndVerification(t *testing.T) {
 		"entity-1 emission file facilities "+next,
 		"verifier verification record --entity entity-2 --year 2023 --tonnes 85,000 --report "+zeroHash)
 	contains(t, company.get("zh/emissions?year=2026").text(), "2025年存证 211,980吨")
-	contains(t, n.person("region").get("zh/emissions/firm/entity-2?year=2023").html, "CorrectEmissions?Entity=entity-2&amp;Tonnes=85000")
+	contains(t, n.person("region").get("zh/emissions/firm/entity-2?year=2023").html, "corrections/emissions/entry?key=entity-2")
 }
 
 func TestGridOfTheLargestFacility(t *testing.T) {

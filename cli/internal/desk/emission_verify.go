@@ -22,7 +22,6 @@ import (
 const correctionsField = "Corrections"
 
 func (v *visit) verifyForm() *form.Operation {
-	v.r.SetPathValue("operation", "SubmitVerification")
 	f := v.operationForm()
 	if f != nil {
 		f.Omit = append(slices.Clip(f.Omit), correctionsField)

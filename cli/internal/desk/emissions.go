@@ -56,10 +56,7 @@ func stepOf(id string) step {
 func (v *visit) dataYears() (years []tx.Year) {
 	const yearsBack = 2
 	for year := v.head.Day.Year() + 1; year >= v.head.Day.Year()-yearsBack && v.head.ProtocolVersion > 1; year-- {
-		if editions := list(v, func(cursor string) ([]tx.Edition, api.Page, error) {
-			out, err := v.emissions().ListEditions(v.ctx, &emissions.ListEditionsRequest{Year: year, Cursor: cursor})
-			return out.GetEditions(), out.GetPage(), err
-		}); len(editions) > 0 {
+		if editions := v.editionsOf(year); len(editions) > 0 {
 			years = append(years, year)
 		}
 	}
@@ -251,7 +248,7 @@ func (v *visit) emissionYearPage(firm string) *page.Page {
 		if tonnes, ok := v.verifiedTonnes(year)[firm]; ok {
 			p.Add(page.Figures{{Label: v.T("核查排放量", "Verified"), Value: v.Show(tonnes)}})
 			if v.mayAsk("CorrectEmissions") {
-				buttons = append(buttons, v.actionLink("CorrectEmissions", "Entity", firm, "Year", year, "Tonnes", int64(tonnes)))
+				buttons = append(buttons, v.correctLink("emissions", firm, entryScope{party: firm, year: year}))
 			}
 		}
 		if v.is(firms...) && slices.Contains(years, year) {

@@ -1,13 +1,17 @@
 package desk
 
 import (
+	"archive/zip"
 	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"errors"
 	"fmt"
+	"io"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"carbonledger/cli/emission"
 	"carbonledger/cli/internal/desk/form"
@@ -17,6 +21,7 @@ import (
 	"carbonledger/cli/internal/term"
 	"carbonledger/cli/output"
 	"carbonledger/node/api/emissions"
+	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
 
@@ -143,11 +148,30 @@ func serveTemplate(v *visit) *page.Page {
 	case v.in.Values.Has("carry"):
 		err = template.WriteNextYear(v.ctx, v.desk.client, &content, name, e, v.self.Id)
 	case v.in.Values.Has("files"):
-		name, err = fmt.Sprintf("example-files-%d.zip", year), template.WriteExampleFolder(&content, e, sector)
+		name, err = fmt.Sprintf("example-files-%d.zip", year), writeExampleFolder(&content, template, e, sector)
 	default:
 		err = template.Write(&content, name, e, sector, facilities, v.in.Values.Has("example"))
 	}
 	return v.sendFile(name, content.Bytes(), err)
+}
+
+// writeExampleFolder writes a ZIP archive of the example's workbook and the files that it names.
+func writeExampleFolder(w io.Writer, t emission.Template, e *edition.Edition, sector tx.Sector) error {
+	var files bytes.Buffer
+	if err := emission.WriteExampleFiles(&files, e, sector); err != nil {
+		return err
+	}
+	evidence, err := zip.NewReader(bytes.NewReader(files.Bytes()), int64(files.Len()))
+	if err != nil {
+		return err
+	}
+	const name = "example.xlsx"
+	archive := zip.NewWriter(w)
+	workbook, err := archive.CreateHeader(&zip.FileHeader{Name: name, Modified: time.Now()})
+	if err != nil {
+		return err
+	}
+	return errors.Join(t.Write(workbook, name, e, sector, nil, true), archive.AddFS(evidence), archive.Close())
 }
 
 // sheetNotes shows what was not read of a workbook, and what was assumed.

@@ -89,6 +89,8 @@ func uniqueName(op *tx.Operation) *string {
 		return &o.Cancellation
 	case *tx.Pledge:
 		return &o.Registration
+	case *tx.AnnounceAuction:
+		return &o.Session
 	case *tx.ApplyBidding:
 		return &o.Session
 	}

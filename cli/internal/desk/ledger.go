@@ -155,10 +155,12 @@ func (v *visit) instruments() []tx.Listing {
 }
 
 // parameters are the values that are in force today, by name.
-func (v *visit) parameters() map[string]string {
+func (v *visit) parameters() map[string]string { return v.parametersOn(v.head.Day) }
+
+func (v *visit) parametersOn(day tx.Day) map[string]string {
 	values := map[string]string{}
 	for _, p := range v.parameterValues() {
-		if p.From <= v.head.Day { // the list is in order of the days
+		if p.From <= day { // the list is in order of the days
 			values[p.Name] = p.Value
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -94,12 +95,14 @@ func TestCompanyPageShowsWhatTheRoleMayRead(t *testing.T) {
 			}
 			if next := p.get(link); next.status != http.StatusOK {
 				t.Errorf("%s cannot open %s: %s", party, link, next.text())
-			} else if strings.Contains(link, "actions/") && strings.Count(next.html, `value="co-0"`) <= strings.Count(next.html, "<datalist") {
+			} else if strings.Contains(link, "actions/") && !filledIn.MatchString(next.html) {
 				t.Errorf("%s: the company is not filled in", link)
 			}
 		}
 	}
 }
+
+var filledIn = regexp.MustCompile(`value="co-0" selected|<input [^>]*value="co-0"`)
 
 // apply lets the first companies apply to surrender.
 func (c *country) apply(companies int) {

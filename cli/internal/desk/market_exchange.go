@@ -63,12 +63,7 @@ func (v *visit) supervisedOrdersTable(title page.Text, instrument string, kinds 
 		return []page.Block{live}
 	}
 	choice := page.Field{Name: "trader", Label: v.T("只看一家单位的申报", "Orders of one trader"), Control: page.Select,
-		Options: []page.Option{{Label: v.T("全部", "All")}}}
-	for _, p := range v.parties() {
-		if p.ClosedHeight == 0 && slices.Contains(holders, p.Role) {
-			choice.Options = append(choice.Options, page.Option{Value: p.Id, Label: cmp.Or(p.Name, p.Id)})
-		}
-	}
+		Options: append([]page.Option{{Label: v.T("全部", "All")}}, v.accountOptions(holders...)...)}
 	return []page.Block{live, &page.Form{Search: true, Buttons: []page.Button{{Label: v.T("查看", "Show"), Secondary: true}},
 		Fields: []page.Field{choice, {Name: "instrument", Control: page.Hidden, Value: instrument}}}}
 }

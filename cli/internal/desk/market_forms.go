@@ -15,7 +15,6 @@ import (
 func marketAction(operation string, arrange func(*visit, *page.Page, *page.Form), submit func(*visit)) *screen {
 	return &screen{path: "actions/" + operation,
 		show: func(v *visit) *page.Page {
-			v.r.SetPathValue("operation", operation)
 			p := showAction(v)
 			if p == nil || v.err != nil {
 				return nil
@@ -23,19 +22,12 @@ func marketAction(operation string, arrange func(*visit, *page.Page, *page.Form)
 			p.Styles = append(p.Styles, "market.css")
 			for _, b := range p.Blocks {
 				if f, ok := b.(*page.Form); ok {
-					for i := range f.Fields {
-						field := &f.Fields[i]
-						field.Folded = field.Folded || field.Name == "Reference" && field.Optional
-					}
 					arrange(v, p, f)
 				}
 			}
 			return p
 		},
-		submit: func(v *visit) {
-			v.r.SetPathValue("operation", operation)
-			submit(v)
-		}}
+		submit: submit}
 }
 
 func withoutMarketFields(fields []page.Field, names ...string) []page.Field {

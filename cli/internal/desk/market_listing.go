@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/desk/page"
-	"carbonledger/node/api"
-	"carbonledger/node/api/ccerdata"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -52,13 +50,6 @@ func (v *visit) tradesAllowances() bool { return !v.is(tx.CCERParticipant, tx.CC
 
 func (v *visit) tradesCCER() bool { return v.head.ProtocolVersion >= 3 && !v.is(tx.Exchange) }
 
-func (v *visit) marketProducts() []tx.ProductQuote {
-	return list(v, func(cursor string) ([]tx.ProductQuote, api.Page, error) {
-		out, err := v.ccerData().ListProducts(v.ctx, &ccerdata.ListProductsRequest{Cursor: cursor})
-		return out.GetProducts(), out.GetPage(), err
-	})
-}
-
 func (v *visit) allowanceListings() (all []marketListing) {
 	if !v.tradesAllowances() {
 		return nil
@@ -76,7 +67,7 @@ func (v *visit) batchListings() (all []marketListing) {
 	if !v.tradesCCER() {
 		return nil
 	}
-	for _, p := range v.marketProducts() {
+	for _, p := range v.ccerBatches(0) {
 		all = append(all, marketListing{ccer: true, project: p.ProjectName, Listing: tx.Listing{Instrument: p.Batch,
 			PreviousClose: p.BasePrice, ListedLowest: p.ListedLow, ListedHighest: p.ListedHigh,
 			BlockLowest: p.BlockLow, BlockHighest: p.BlockHigh}})
@@ -171,12 +162,6 @@ func (v *visit) saleable(l marketListing) tx.Holding {
 	if !l.ccer {
 		return holding(v.holdings(v.self.Id), l.Instrument)
 	}
-	return holding(list(v, func(cursor string) (free []tx.Holding, _ api.Page, _ error) {
-		out, err := v.desk.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: v.self.Id, Cursor: cursor})
-		for _, h := range out.GetHoldings() {
-			split := holding(out.Encumbered, h.Batch)
-			free = append(free, tx.Holding{Instrument: h.Batch, TradingAvailable: h.Tonnes - split.Locked - split.Pledged - split.Frozen})
-		}
-		return free, out.GetPage(), err
-	}), l.Instrument)
+	free := find(v.ccerFree(v.self.Id), func(h tx.ReductionHolding) bool { return h.Batch == l.Instrument })
+	return tx.Holding{Instrument: l.Instrument, TradingAvailable: free.Tonnes}
 }

@@ -230,14 +230,14 @@ func TestMarketTicketInABrowser(t *testing.T) {
 	orderFile := buyer.post("zh/market/file", "kind", "21", "session", "S-1", "instrument", "CEA23", "side", "buy", "tonnes", "1,000",
 		"price", "79", "day", "2024-01-03")
 	for p, paths := range map[*person][]string{
-		buyer: {"zh/market?side=buy&tonnes=2500", "zh/market?market=ccer", "zh/market/offers", "en/market/offers",
+		buyer: {"zh/market?side=buy&tonnes=2500", "zh/market?market=ccer", "zh/market/offers",
 			buyer.addressWith(buyer.get("zh/market/offers"), "Answers"), "en/market/file", orderFile.path},
-		exchange: {"zh/market", "en/market", "zh/market/alerts"},
+		exchange: {"zh/market", "zh/market/alerts"},
 	} {
 		b.at(p)
 		for i, path := range paths {
 			b.do(chromedp.Navigate(p.root + path))
-			b.inspect(string(axe), pictures, fmt.Sprint(p.party, "-", i))
+			b.inspectBoth(string(axe), pictures, fmt.Sprint(p.party, "-", i))
 		}
 	}
 }

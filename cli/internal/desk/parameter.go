@@ -126,20 +126,11 @@ func (v *visit) parameterValueField(s *setting.Setting) page.Field {
 		f.Control, f.Options = page.Radios, append(f.Options, page.Option{Value: choice, Label: v.parameterValue(s, choice)})
 	}
 	if role, isAccount := feeRecipients[s.Name]; isAccount {
-		f.Control, f.Options = page.Radios, v.accountsOfRole(role)
+		f.Control, f.Options = page.Radios, v.accountOptions(role)
 	} else if f.Options == nil {
 		f.Hint = v.T("请填写%v。", "Enter %v.", s.Expected(v.Language))
 	}
 	return f
-}
-
-func (v *visit) accountsOfRole(role tx.Role) (options []page.Option) {
-	for _, p := range v.parties() {
-		if p.Role == role && p.ClosedHeight == 0 {
-			options = append(options, page.Option{Value: p.Id, Label: p.Name})
-		}
-	}
-	return options
 }
 
 // parameterMemberField asks which parameter of a family is meant.
@@ -153,7 +144,7 @@ func (v *visit) parameterMemberField(s *setting.Setting) []page.Field {
 	case "DAY":
 		f = form.Field[tx.Day](v.Language, f.Name, v.T("原期限", "Old deadline"))
 	case "REGION":
-		f.Options = append(f.Options, v.accountsOfRole(tx.RegionDepartment)...)
+		f.Options = append(f.Options, v.accountOptions(tx.RegionDepartment)...)
 	case "INSTRUMENT":
 		for _, listing := range v.instruments() {
 			f.Options = append(f.Options, page.Option{Value: listing.Instrument, Label: listing.Instrument})

@@ -165,6 +165,8 @@ type person struct {
 	root, origin string
 	party        string
 	stop         func()
+	// typesIdentifiers marks a key that may not read the lists of forms.
+	typesIdentifiers bool
 }
 
 func (n *network) person(name string) *person { return sit(n.T, n.config(name)) }
@@ -223,7 +225,7 @@ func (p *person) get(path string) shown {
 	p.t.Helper()
 	r, err := http.NewRequest(http.MethodGet, p.root+path, nil)
 	must(p.t, err)
-	return p.do(r)
+	return p.checkForm(p.do(r))
 }
 
 // request builds a form from names and values. A value that starts with @ is the path of a file to upload.

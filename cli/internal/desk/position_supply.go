@@ -191,15 +191,7 @@ func (s *supply) handIn(p *position, instrument string, tonnes tx.Tonnes) tx.Ton
 
 // offsettable lists the free CCER of a company that are still accepted for an offset.
 func (v *visit) offsettable(company string, parameters map[string]string) []tx.ReductionHolding {
-	held := list(v, func(cursor string) ([]tx.ReductionHolding, api.Page, error) {
-		out, err := v.desk.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: company, Cursor: cursor})
-		for i, h := range out.GetHoldings() {
-			if split := holding(out.Encumbered, h.Batch); split.Party != "" {
-				out.Holdings[i].Tonnes = split.RegistryAvailable
-			}
-		}
-		return out.GetHoldings(), out.GetPage(), err
-	})
+	held := v.ccerFree(company)
 	expired := map[string]bool{}
 	if len(held) > 0 && v.head.Day.String() > parameters["ccer.old.until"] {
 		for _, r := range list(v, func(cursor string) ([]tx.Reduction, api.Page, error) {

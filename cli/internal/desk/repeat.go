@@ -79,8 +79,8 @@ func (l *lookup) inEffect(operations []tx.Operation) []tx.Operation {
 		if reference := op.OrderReference(); reference != nil {
 			o := l.order(l.party, *reference)
 			return o.Filled == 0 && (o.State == tx.OrderWithdrawn || o.State == tx.OrderLapsed && o.Session != "")
-		} else if apply := op.GetApplyBidding(); apply != nil {
-			s := l.v.newBiddingSale(l.session(apply.Session))
+		} else if op.GetApplyBidding() != nil || op.GetAnnounceAuction() != nil {
+			s := l.v.newBiddingSale(l.session(*uniqueName(&op)))
 			return s.Sold == 0 && s.in(biddingCancelled, biddingWithdrawn, biddingUnconcluded, biddingConcluded)
 		} else if pledge := op.GetPledge(); pledge != nil {
 			return l.pledge(pledge.Registration).Released

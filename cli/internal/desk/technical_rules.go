@@ -11,9 +11,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/methodfile"
-	"carbonledger/node/api"
-	"carbonledger/node/api/ccerdata"
-	"carbonledger/node/api/emissions"
 	"carbonledger/state/edition"
 	"carbonledger/state/methodology"
 	"carbonledger/tx"
@@ -69,10 +66,7 @@ func submitEdition(v *visit) {
 		return
 	}
 	operations := []tx.Operation{form.Wrap(announcement)}
-	earlier := list(v, func(cursor string) ([]tx.Edition, api.Page, error) {
-		out, err := v.emissions().ListEditions(v.ctx, &emissions.ListEditionsRequest{Year: year, Cursor: cursor})
-		return out.GetEditions(), out.GetPage(), err
-	})
+	earlier := v.editionsOf(year)
 	if n := len(earlier); n > 0 && slices.EqualFunc(earlier[n-1].PageSha256, announcement.PageSha256, bytes.Equal) {
 		if operations, pages = nil, pages[earlier[n-1].PagesReceived:]; len(pages) == 0 {
 			v.in.Fail("Year", "该年度现行版本的内容与此相同，无须再次发布。", "The year's current edition has the same content. There is nothing to publish.")
@@ -116,45 +110,42 @@ func (v *visit) definitionFields(label string, terms []tx.PublishMethodology) []
 	for i := range terms {
 		m := &terms[i]
 		choice.Options = append(choice.Options,
-			page.Option{Value: m.Code + " " + m.Version, Label: v.T(m.ChineseName, m.Name) + " · " + m.Code + " " + m.Version})
+			page.Option{Value: m.Code + " " + m.Version, Label: joinNames(v.ccerMethodologyName(m), m.Code+" "+m.Version)})
 	}
 	return []page.Field{choice, {Name: sourceField, Control: page.File, Optional: true, Label: v.T("方法学定义文件", "File with the definition"),
 		Hint: v.T("用于新的或修订的方法学。不选则使用本程序自带的定义。", "For a new or revised methodology. Without it, the program's definition is used.")}}
 }
 
 func (v *visit) publishedDefinitions() (all []tx.PublishMethodology) {
-	for _, m := range list(v, func(cursor string) ([]tx.Methodology, api.Page, error) {
-		out, err := v.ccerData().ListMethodologies(v.ctx, &ccerdata.ListMethodologiesRequest{Cursor: cursor})
-		return out.GetMethodologies(), out.GetPage(), err
-	}) {
+	for _, m := range v.ccerMethodologies(0) {
 		all = append(all, m.Terms)
 	}
 	return all
 }
 
-// chosenDefinition returns the definition of the chosen methodology, or a file's only one, and the version chosen.
-func (v *visit) chosenDefinition() (_ tx.PublishMethodology, version string) {
+// chosenDefinition returns the definition of the chosen methodology, or a file's only one.
+func (v *visit) chosenDefinition() tx.PublishMethodology {
 	code, version, _ := strings.Cut(v.in.Values.Get("methodology"), " ")
 	file := methodfile.Bundled()
 	if len(v.in.Files[sourceField]) > 0 {
 		var err error
 		if file, err = methodfile.Parse([]byte(v.sourceText())); v.refuseSource(err) {
-			return tx.PublishMethodology{}, ""
+			return tx.PublishMethodology{}
 		}
 	}
 	if code == "" && len(file.Methodologies) == 1 {
 		code, version = file.Methodologies[0].Code, file.Methodologies[0].Version
 	}
-	terms, err := file.Find(code)
-	if err != nil {
-		v.in.Fail("methodology", "请选择已有定义的方法学，或上传只含一项方法学的定义文件。",
-			"Choose a methodology that has a definition, or a file that defines exactly one.")
-		return tx.PublishMethodology{}, ""
+	terms := find(file.Methodologies, func(m tx.PublishMethodology) bool { return m.Code == code && m.Version == version })
+	if terms.Code == "" {
+		v.in.Fail("methodology", "没有找到所选版本的定义。请从列表中另选；或不作选择，上传只含一项方法学的文件。",
+			"This version has no definition. Choose another, or choose none and give a file that defines exactly one.")
+		return tx.PublishMethodology{}
 	}
-	if _, no := methodology.Compile(terms); no != nil {
+	if _, no := methodology.Compile(&terms); no != nil {
 		v.refuseSource(no)
 	}
-	return *terms, version
+	return terms
 }
 
 func (v *visit) methodologyPublicationForm(p *page.Page) []page.Field {
@@ -169,7 +160,7 @@ func (v *visit) methodologyPublicationForm(p *page.Page) []page.Field {
 }
 
 func submitMethodologyPublication(v *visit) {
-	o, _ := v.chosenDefinition()
+	o := v.chosenDefinition()
 	o.TextSha256, o.Until = v.in.File("TextSha256").Sha256, form.Optional[tx.Day](v.in, "Until")
 	if v.head.ProtocolVersion < 3 {
 		o.Limits = nil
@@ -192,6 +183,10 @@ func (v *visit) methodologyLimitsForm(p *page.Page) []page.Field {
 }
 
 func submitMethodologyLimits(v *visit) {
-	terms, version := v.chosenDefinition()
-	v.propose(&tx.SetMethodologyLimits{Code: terms.Code, Version: version, Limits: terms.Limits, Document: form.Get[string](v.in, "Document")})
+	terms := v.chosenDefinition()
+	if terms.Limits == nil && !v.in.Failed() {
+		v.in.Fail(sourceField, "定义中没有取值范围，请交由编制人员补充。", "The definition has no limits. Ask its author to add them.")
+	}
+	v.propose(&tx.SetMethodologyLimits{Code: terms.Code, Version: terms.Version, Limits: terms.Limits,
+		Document: form.Get[string](v.in, "Document")})
 }

@@ -64,8 +64,9 @@ func TestTechnicalFormsAgreeWithTheirCommands(t *testing.T) {
 		pointer := writeFile(t, "pointer", "@"+writeFile(t, "line", datadir.FormatLine(node)))
 		contains(t, p.post("en/actions/"+operation, "source-content", "@"+pointer).text(), "The file must hold")
 	}
-	agree("ccer publish-methodology CCER-01-002 --text FILE", "PublishMethodology", "methodology CCER-01-002 TextSha256 @FILE", "text")
+	agree("ccer publish-methodology CCER-01-002 --text FILE", "PublishMethodology?methodology=CCER-01-002+V01", "TextSha256 @FILE", "text")
 	agree("ccer set-limits CCER-01-002 --document D", "SetMethodologyLimits?methodology=CCER-01-002+V01", "Document D", "unused")
+	contains(t, p.post("en/actions/SetMethodologyLimits", "methodology", "CCER-01-002 V02", "Document", "D").text(), "has no definition")
 }
 
 func TestOpeningPositionFromTheDesk(t *testing.T) {

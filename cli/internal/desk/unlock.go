@@ -105,9 +105,7 @@ func (v *visit) profileField(profiles []*profile.Profile) page.Field {
 }
 
 // joinNames leaves out the names that are empty.
-func joinNames(names ...string) string {
-	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == "" }), " · ")
-}
+func joinNames(names ...string) string { return joinSet(" · ", names...) }
 
 func (s *Server) submitUnlock(v *visit) {
 	profiles, _ := s.profiles() // the page reports those that are damaged

@@ -7,6 +7,7 @@ import (
 	"mime"
 	"net/http"
 	"net/url"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -49,6 +50,9 @@ var errNoPage = errors.New("there is no such page")
 // serve answers a request for a screen, or for none.
 func (d *Desk) serve(w http.ResponseWriter, r *http.Request, l page.Language, s *screen) {
 	v := &visit{Language: l, desk: d, w: w, r: r}
+	if s != nil && strings.HasPrefix(s.path, "actions/") { // also for a screen that replaces a generated form
+		r.SetPathValue("operation", path.Base(r.URL.Path))
+	}
 	var spool *form.Spool
 	if d.config.Documents != nil {
 		spool = &form.Spool{}
