@@ -60,7 +60,7 @@ const (
 
 var practiceFirms = []practiceFirm{
 	{shortFirm, "示例东湖热电 (East Lake Power)", 85_000, 80_000, 0},
-	{longFirm, "示例江北能源 (Northbank Energy)", 60_000, 72_000, 0},
+	{longFirm, "示例江北能源 (Northbank Energy)", 600_000, 720_000, 0},
 	{filingFirm, "示例青山发电 (Green Hill Power)", 0, 0, 0},
 	{marketMaker, "示例长河电力 (Long River Power)", 2_000_000, 2_400_000, 2_000_000},
 	{"practice-a", "示例南岭热电 (South Ridge Power)", 310_000, 315_000, 310_000},
@@ -255,7 +255,7 @@ func (p *practice) createVintage(ctx context.Context) error {
 		set(fmt.Sprint("obligation.deadline.", p.year), p.deadline().String()),
 		set("allocation.province.since", fmt.Sprint(p.year+1)), // so that the firms get this vintage directly
 	}
-	for _, part := range []string{"day", "listed", "block", "bidding"} {
+	for _, part := range []string{"day", "listed", "block", "bidding", "ccer"} {
 		parameters = append(parameters, set("engine."+part, engineLedger))
 	}
 	if err := p.send(ctx, by(scenario.Ministry), parameters...); err != nil {
@@ -339,7 +339,7 @@ func (p *practice) allocate(ctx context.Context) error {
 func (p *practice) fund(ctx context.Context) error {
 	const yuan = 100
 	return p.send(ctx, by(scenario.Bank), &tx.Deposit{Party: shortFirm, Amount: 1_250_000 * yuan},
-		&tx.Deposit{Party: practiceTrader, Amount: 2_000_000 * yuan},
+		&tx.Deposit{Party: practiceTrader, Amount: 20_000_000 * yuan},
 		&tx.Deposit{Party: longFirm, Amount: 500_000 * yuan}, &tx.Deposit{Party: marketMaker, Amount: 50_000_000 * yuan})
 }
 

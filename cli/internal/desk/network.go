@@ -152,7 +152,11 @@ func (v *visit) alarms(nodes []nodeReport, backups []backupReport, newest *api.S
 	}
 	for _, n := range nodes {
 		if n.err != nil {
-			add(true, exit.FirstLine(n.err), "%v没有应答", "%v does not answer", n.address)
+			detail := exit.FirstLine(n.err)
+			if api.IsUnavailable(n.err) {
+				detail = v.T("请检查该节点的供电、网络和进程。技术信息：%v", "Check its power, network and process. Technical detail: %v", detail)
+			}
+			add(true, detail, "%v没有应答", "%v does not answer", n.address)
 			continue
 		}
 		s, name := n.status, cmp.Or(n.status.Node, n.address)

@@ -65,6 +65,7 @@ func showParameters(v *visit) *page.Page {
 		name.Note = s.Meaning.In(v.Language)
 		all.Row(name, now, v.category(term.Text(s.Subject)), v.category(s.Setter()))
 	}
+	slices.SortStableFunc(planned.Rows, func(a, b []page.Cell) int { return strings.Compare(a[1].Text, b[1].Text) })
 	return &page.Page{Title: v.T("参数", "Parameters"), Blocks: []page.Block{planned, all},
 		Lead: v.T("账本据以办理业务的限额、费率和期限。点击参数可查看历次取值，设置方可在此变更。",
 			"The limits, rates and deadlines that the ledger applies. Open one to see its history or, if you set it, to change it.")}

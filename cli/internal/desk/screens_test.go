@@ -85,6 +85,7 @@ func TestEveryScreen(t *testing.T) {
 		firm: {
 			"", "account", "account/statement", "market?instrument=CEA23", "surrender", "surrender/certificate?year=2023",
 			"emissions?year=2025&month=unit-1/1", "emissions/file/evidence", "emissions/file/plan", "emissions/file/report",
+			"emissions/grid?year=2025&month=1", "actions/OfferBlock", "actions/RetireCCER",
 			"people/policy", "people/loss", ownKey, ownKey + "/replace", ownKey + "/revoke", "review/finished",
 			"ccer", "notices", "notices/1",
 			"actions", "actions/PublishProject", "practice", "nothing",

@@ -84,8 +84,8 @@ var subjects = []struct {
 	{text("履约与结转", "Compliance and carry-over"), []meaning{
 		{"obligation.deadline.", "该年度按时清缴的最后一日；逾期后欠缴量仍须清缴。",
 			"The last day to surrender on time. What is missing afterwards stays due."},
-		{"obligation.vintages", "冒号前为履约年度，冒号后为可用的配额年度。",
-			"Obligation years stand before the colon, and their vintages after it."},
+		{"obligation.vintages", "冒号前为履约年度，冒号后为可用的配额年度；9999表示以后各年。",
+			"Obligation years stand before the colon, and their vintages after it. 9999 means all later years."},
 		{"offset.share", "应清缴量中最多可用CCER抵销的比例。", "How much of an obligation CCER may cover."},
 		{"forced.order", "强制履约时先扣划哪个年度的配额。", "Which vintage a forced surrender takes first."},
 		{"pledge.duty", "同一批配额既要质押又要清缴时，何者优先。", "Which comes first if both need the same allowances."},
