@@ -3,7 +3,7 @@ package docs
 
 import "embed"
 
-// Files holds the pages and their charts. README.md is the index.
+// Files holds the pages and their pictures. README.md is the index.
 //
-//go:embed *.md */*.md */*.svg
+//go:embed *.md */*.md */*.svg roles/*.png images/desk.png
 var Files embed.FS

@@ -131,14 +131,15 @@ func (l *lobby) describe(p *page.Page, language page.Language) {
 	p.Lead = language.T("每个角色都有一项任务，可按任意顺序办理。首次打开工作台需要几秒钟。",
 		"Each role has one task, and they can be done in any order. The first desk takes a few seconds to open.")
 	for _, g := range practice.seatGroups() {
-		t := page.NewTable(g.title.In(language), language.T("角色|任务|同事", "Role|Task|Colleagues"))
+		t := page.NewTable(g.title.In(language), language.T("角色|任务|同事|帮助", "Role|Task|Colleagues|Help"))
 		for _, s := range g.seats {
 			var colleagues page.Cell
 			for person := 2; person <= s.people; person++ {
 				colleagues.Links = append(colleagues.Links,
 					page.Link{Text: language.T("第%v人", "Person %v", person), Href: deskPath(s.party, person, language)})
 			}
-			t.Row(page.Link{Text: s.name.In(language), Href: deskPath(s.party, 1, language)}, s.task.In(language), colleagues)
+			t.Row(page.Link{Text: s.name.In(language), Href: deskPath(s.party, 1, language)}, s.task.In(language), colleagues,
+				practice.guideLink(s.party, language))
 		}
 		live.Blocks = append(live.Blocks, t)
 	}

@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -160,6 +161,15 @@ func (p *practice) taskAids(party string, l page.Language, root string) []page.L
 		return []page.Link{{Text: l.T("打开公众网站", "Open the public site"), Href: p.site + l.T("", "en/")}}
 	}
 	return nil
+}
+
+// guideLink leads to a role's page in docs/roles. Most are named after the party.
+func (p *practice) guideLink(party string, l page.Language) page.Link {
+	name := cmp.Or(map[string]string{
+		filingFirm: "company", shortFirm: "company", longFirm: "company", practiceTrader: "trader", practiceCity: "city",
+		p.province: "province", ccerdemo.PracticeOwner: "ccer-owner", ccerdemo.PracticeBody: "ccer-body",
+	}[party], party)
+	return page.Link{Text: l.T("操作指南", "Guide (Chinese)"), Href: l.T("/", "/en/") + "guides/roles/" + name + ".md"}
 }
 
 func deskPath(party string, person int, l page.Language) string {

@@ -99,6 +99,7 @@ func TestPages(t *testing.T) {
 		{"/verify", "签名策略"},
 		{"/log", "条目数"},
 		{"/guides/institutions/signing.md", "Sign and submit transactions"},
+		{"/guides/roles/company.md", "重点排放单位"},
 		{"/guides/README.md", "Operators"},
 		{"/guides/design/performance.md", "Performance"},
 		{"/nothing", "没有这个页面"},

@@ -29,9 +29,21 @@ var markdown = sync.OnceValue(func() goldmark.Markdown {
 type guidePage struct {
 	Title string
 	Text  template.HTML
+	name  string
+}
+
+// Language returns the tag of the guide's own language, which need not be the site's.
+func (g *guidePage) Language() string {
+	if path.Dir(g.name) == "roles" || strings.HasSuffix(g.name, ".zh.md") {
+		return "zh-CN"
+	}
+	return "en"
 }
 
 var links = regexp.MustCompile(`\[([^\]\n]+)\]\(([^)#:\s]+)(#[^)\s]*)?\)`)
+
+// pictures become links to themselves, so that a phone can show them at full size.
+var pictures = regexp.MustCompile(`(?m)^!\[[^\]\n]+\]\(([^)\s]+)\)$`)
 
 func (s *Site) guide(_ context.Context, a *asked) (any, error) {
 	name := cmp.Or(docs.Moved[a.get("guide")], a.get("guide"), "README.md")
@@ -47,11 +59,11 @@ func (s *Site) guide(_ context.Context, a *asked) (any, error) {
 		}
 		return link
 	})
-	g := &guidePage{}
+	g := &guidePage{name: name}
 	heading, _, _ := strings.Cut(string(text), "\n")
 	g.Title = strings.TrimPrefix(heading, "# ")
 	var b bytes.Buffer
-	if err := markdown().Convert(text, &b); err != nil {
+	if err := markdown().Convert(pictures.ReplaceAll(text, []byte("[$0]($1)")), &b); err != nil {
 		return nil, err
 	}
 	g.Text = template.HTML(b.String())
@@ -60,11 +72,14 @@ func (s *Site) guide(_ context.Context, a *asked) (any, error) {
 
 // servePictures puts the pictures of the guides where the guides' links expect them.
 func servePictures(mux *http.ServeMux, prefix string) {
-	names, err := fs.Glob(docs.Files, "*/*.svg")
+	names, err := fs.Glob(docs.Files, "*/*.*")
 	if err != nil {
 		panic(err) // the pattern is well formed
 	}
 	for _, name := range names {
+		if path.Ext(name) == ".md" {
+			continue
+		}
 		mux.HandleFunc("GET "+prefix+name, func(w http.ResponseWriter, r *http.Request) {
 			// A picture carries its colours in itself. It may load and run nothing.
 			w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")

@@ -103,6 +103,21 @@ func TestSite(t *testing.T) {
 			}
 		}
 	})
+	t.Run("guides have their language and pictures", func(t *testing.T) {
+		for path, language := range map[string]string{
+			"guides/roles/bank.md": "zh-CN", "en/guides/roles/company.md": "zh-CN", "guides/institutions/desk.md": "en",
+		} {
+			_, page := visit(t, root+path)
+			picture := regexp.MustCompile(`<a href="([^"]+)"><img src="([^"]+)"`).FindStringSubmatch(page)
+			if picture == nil || picture[1] != picture[2] || !strings.Contains(page, `<article lang="`+language+`">`) {
+				t.Fatalf("/%s is not in %s, or has no picture that links to itself:\n%s", path, language, page)
+			}
+			out, file := visit(t, resolve(t, root+path, picture[1]))
+			if out.Header.Get("Content-Type") != "image/png" || !strings.HasPrefix(file, "\x89PNG") {
+				t.Errorf("/%s: %s is not served as a picture: %s", path, picture[1], out.Status)
+			}
+		}
+	})
 	t.Run("moved guides", func(t *testing.T) {
 		for old, moved := range docs.Moved {
 			address := root + "en/guides/" + old

@@ -195,6 +195,14 @@ func TestDemoDesks(t *testing.T) {
 	finishDemoTasks(t, v.client, lobby)
 
 	v.load(http.MethodGet, lobby.String(), "", "")
+	guides := regexp.MustCompile(`href="([^"]+)">Guide \(Chinese\)`).FindAllStringSubmatch(v.page, -1)
+	if roles := strings.Count(v.page, "/1?language="); len(guides) != roles {
+		t.Errorf("%d roles have %d guides", roles, len(guides))
+	}
+	for _, guide := range guides {
+		public.load(http.MethodGet, guide[1], "", "")
+		public.find(`<img src="[^"]+\.png"`)
+	}
 	for _, desk := range regexp.MustCompile(`href="(/desks/[^/"]+/\d[^"]*)"`).FindAllStringSubmatch(v.page, -1) {
 		v.at = lobby
 		v.load(http.MethodGet, desk[1], "", "")
