@@ -169,7 +169,7 @@ func (p *practice) guideLink(party string, l page.Language) page.Link {
 		filingFirm: "company", shortFirm: "company", longFirm: "company", practiceTrader: "trader", practiceCity: "city",
 		p.province: "province", ccerdemo.PracticeOwner: "ccer-owner", ccerdemo.PracticeBody: "ccer-body",
 	}[party], party)
-	return page.Link{Text: l.T("操作指南", "Guide (Chinese)"), Href: l.T("/", "/en/") + "guides/roles/" + name + ".md"}
+	return page.Link{Text: l.T("指南", "Guide (Chinese)"), Href: l.T("/", "/en/") + "guides/roles/" + name + ".md"}
 }
 
 func deskPath(party string, person int, l page.Language) string {
