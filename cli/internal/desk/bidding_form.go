@@ -153,13 +153,24 @@ func (a *biddingAction) submit(v *visit) {
 			v.biddingKeepChanges(message, s)
 		}
 	}
+	if v.in.Failed() {
+		return
+	}
+	switch o := message.(type) {
+	case *tx.ScheduleBidding:
+		v.biddingCheckSlot(o.Day, o.From, o.Until)
+	case *tx.RescheduleBidding:
+		v.biddingCheckSlot(o.Day, o.From, o.Until)
+	case *tx.RescheduleAuction:
+		v.biddingCheckSlot(o.Day, o.From, o.Until)
+	}
 	v.biddingCheckAnnouncement(op.GetAnnounceAuction())
 	v.proposeFor(v.self.Id, []tx.Operation{op}, v.newOrigin())
 }
 
 // biddingCheckAnnouncement finds the common mistakes that the ledger would report only to the last of four signers.
 func (v *visit) biddingCheckAnnouncement(o *tx.AnnounceAuction) {
-	if o == nil || v.in.Failed() {
+	if o == nil {
 		return
 	}
 	if v.biddingSession(o.Session) != nil {

@@ -34,6 +34,7 @@ func TestBiddingSessionFromApplicationToResult(t *testing.T) {
 	contains(t, exchange.get("en/actions/ScheduleBidding").text(), "S · 120,000 t of CEA23 · Entity 2")
 	const schedule = "en/actions/ScheduleBidding?Session=S"
 	contains(t, exchange.get(schedule).text(), "2024-01-16 at the earliest")
+	contains(t, exchange.post(schedule, "Day", "2024-01-20", "From", "10:00", "Until", "10:30").text(), "The next one is 2024-01-22")
 	contains(t, exchange.propose(schedule, "Day", "2024-01-15", "From", "10:00", "Until", "10:30").text(), "BIDDING_TOO_SOON")
 	contains(t, exchange.sign(schedule, "Day", "2024-01-16", "From", "10:00", "Until", "10:30").text(), "Go to session S")
 

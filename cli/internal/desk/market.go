@@ -53,8 +53,12 @@ func showMarket(v *visit) *page.Page {
 		p.Add(v.outsideNote(l.ccer, tx.Listed))
 	}
 	if l.Instrument == "" {
-		p.Add(page.Paragraph(v.T("暂无可交易的品种。品种上市或取得基准价后显示在这里。",
-			"There is nothing to trade yet. A product appears here once it is listed or has a base price.")))
+		when := v.T("品种上市后显示在这里。", "A vintage appears here once it is listed.")
+		if l.ccer {
+			when = v.T("交易机构设定基准价后，产品自下一交易日起显示在这里。",
+				"A product appears here from the trading day after the exchange sets its base price.")
+		}
+		p.Add(page.Paragraph(v.T("暂无可交易的品种。%v", "There is nothing to trade yet. %v", when)))
 		return p
 	}
 	var own []tx.OrderRecord
@@ -111,10 +115,14 @@ func (v *visit) outsideNote(ccer bool, kind tx.TradeKind) *page.Message {
 func (t *ticket) figures() page.Figures {
 	v, b := t.v, &t.board
 	state := v.marketState(t.parameters, b, "listed")
-	last := page.Figure{Label: v.T("最新价", "Last price"), Value: v.Show(cmp.Or(b.LastPrice, b.PreviousClose)),
-		Note: v.T("前收盘%v", "Previous close %v", b.PreviousClose)}
+	last := page.Figure{Label: v.T("前收盘", "Previous close"), Value: v.Show(b.PreviousClose)}
 	if t.listing.ccer {
-		last.Note = v.T("基准价%v", "Base price %v", b.PreviousClose)
+		last.Label = v.T("基准价", "Base price")
+	}
+	if b.LastPrice > 0 {
+		last = page.Figure{Label: v.T("最新价", "Last price"), Value: v.Show(b.LastPrice), Note: v.T("%v%v", "%v %v", last.Label, last.Value)}
+	} else if b.Day == v.head.Day {
+		last.Note = v.T("今日尚无挂牌成交", "No listed trade yet today")
 	}
 	if b.LastPrice > 0 && b.PreviousClose > 0 {
 		change := fmt.Sprintf(" · %+.2f%%", 100*float64(b.LastPrice-b.PreviousClose)/float64(b.PreviousClose))
@@ -125,8 +133,11 @@ func (t *ticket) figures() page.Figures {
 		return append(figures, page.Figure{Label: v.T("跌停价", "Lower price limit"), Value: v.Show(t.listing.ListedLowest)},
 			page.Figure{Label: v.T("涨停价", "Upper price limit"), Value: v.Show(t.listing.ListedHighest)})
 	}
-	return append(figures, page.Figure{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(v.ownMoney()))},
-		page.Figure{Label: v.T("可卖出", "Tonnes to sell"), Value: v.Show(available(new(v.saleable(t.listing))))})
+	held := v.saleable(t.listing)
+	return append(figures,
+		page.Figure{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(v.ownMoney())), Note: t.turns.problem(v, tx.Buy)},
+		page.Figure{Label: v.T("可卖出", "Tonnes to sell"), Value: v.Show(t.turns.toSell(held)),
+			Note: cmp.Or(t.turns.problem(v, tx.Sell), v.unsaleable(held))})
 }
 
 func (v *visit) orderForm(t *ticket) *page.Form {
@@ -139,8 +150,8 @@ func (v *visit) orderForm(t *ticket) *page.Form {
 	}
 	quantity := form.Field[tx.Tonnes](v.Language, "tonnes", v.T("数量", "Quantity"))
 	if quantity.Hint = v.T("单笔至多%v。", "At most %v in one order.", t.largest()); listing.ccer {
-		quantity.Hint = v.T("买入或卖出后，自第五个交易日起方可反向交易同一产品。",
-			"After buying or selling a product, you can do the opposite from the fifth trading day on.")
+		quantity.Hint = v.T("买入或卖出后，自第%v个交易日起方可反向交易同一产品。",
+			"After buying or selling a product, you can do the opposite %v trading days later.", t.parameters["ccer.turn.days"])
 	}
 	return &page.Form{Title: v.T("申报", "Your order"), Action: v.link("market", "instrument", listing.Instrument),
 		Buttons: v.continueButton(), Below: []page.Block{t.total()}, Fields: []page.Field{

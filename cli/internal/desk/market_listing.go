@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
@@ -162,6 +163,17 @@ func (v *visit) saleable(l marketListing) tx.Holding {
 	if !l.ccer {
 		return holding(v.holdings(v.self.Id), l.Instrument)
 	}
-	free := find(v.ccerFree(v.self.Id), func(h tx.ReductionHolding) bool { return h.Batch == l.Instrument })
-	return tx.Holding{Instrument: l.Instrument, TradingAvailable: free.Tonnes}
+	held := holding(list(v, func(cursor string) (all []tx.Holding, _ api.Page, _ error) {
+		out, err := v.desk.client.ListReductionHoldings(v.ctx, &api.ListReductionHoldingsRequest{Party: v.self.Id, Cursor: cursor})
+		for _, h := range out.GetHoldings() {
+			split := holding(out.Encumbered, h.Batch)
+			if split.Party == "" {
+				split = tx.Holding{Instrument: h.Batch, RegistryAvailable: h.Tonnes}
+			}
+			all = append(all, split)
+		}
+		return all, out.GetPage(), err
+	}), l.Instrument)
+	held.TradingAvailable, held.RegistryAvailable = held.RegistryAvailable, 0
+	return held
 }

@@ -73,8 +73,8 @@ func (v *visit) bulkTotal() *page.OrderTotal {
 	total.Lines = page.Facts{
 		{Label: v.T("今日价格范围", "Today's range"), Value: v.T("%v至%v", "%v to %v", l.BlockLowest, l.BlockHighest)},
 		{Label: v.T("最小数量", "Smallest offer"), Value: v.Show(l.least(parameters, tx.BlockTrade))},
-		v.meansToTrade(l, side),
 	}
+	v.addMeansToTrade(total, l, side)
 	if state := v.bulkState(parameters, l); !state.open {
 		total.Warn(state.refusal(v))
 	}
@@ -88,11 +88,13 @@ func (v *visit) bulkTotal() *page.OrderTotal {
 	return total
 }
 
-func (v *visit) meansToTrade(l marketListing, side tx.Side) page.Fact {
-	if side == tx.Sell {
-		return page.Fact{Label: v.T("可卖出", "Tonnes to sell"), Value: v.Show(available(new(v.saleable(l))))}
+func (v *visit) addMeansToTrade(total *page.OrderTotal, l marketListing, side tx.Side) {
+	turns := v.turns(v.parameters(), l)
+	if total.Warn(turns.problem(v, side)); side == tx.Sell {
+		total.Lines = append(total.Lines, page.Fact{Label: v.T("可卖出", "Tonnes to sell"), Value: v.Show(turns.toSell(v.saleable(l)))})
+	} else {
+		total.Lines = append(total.Lines, page.Fact{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(v.ownMoney()))})
 	}
-	return page.Fact{Label: v.T("可用资金", "Money to spend"), Value: v.Show(spendable(v.ownMoney()))}
 }
 
 func showBulkTotal(v *visit) *page.Page { return v.totalPage(v.bulkTotal()) }
@@ -132,7 +134,7 @@ func arrangeBulkAcceptance(v *visit, _ *page.Page, f *page.Form) {
 	f.Back = v.backToOffers()
 	if l := index.get(o.Instrument); l.Instrument != "" {
 		side, total := o.Side.Opposite(), &page.OrderTotal{}
-		total.Lines = page.Facts{v.meansToTrade(l, side)}
+		v.addMeansToTrade(total, l, side)
 		v.addOrderSum(total, side, l.feeRate(v.parameters(), side), tx.Pick{Price: o.Price, Tonnes: o.Tonnes})
 		f.Above = append(f.Above, v.offerFacts(&o, l), total)
 		fixMarketFields(f, "Day", v.head.Day, "Order", o.Order, "Instrument", o.Instrument, "Price", o.Price, "Tonnes", int64(o.Tonnes))

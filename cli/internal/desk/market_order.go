@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strings"
 
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
@@ -22,6 +23,7 @@ type ticket struct {
 	listing    marketListing
 	board      tx.Board
 	want       tx.TakeBest
+	turns      marketTurns
 
 	held  tx.Holding
 	money tx.Fen
@@ -39,7 +41,7 @@ var ticketSides = map[tx.Side]string{tx.Buy: "buy", tx.Sell: "sell"}
 
 func (v *visit) newTicket(parameters map[string]string, listing marketListing) *ticket {
 	side := map[string]tx.Side{"buy": tx.Buy, "sell": tx.Sell}[v.in.Values.Get("side")]
-	return &ticket{v: v, parameters: parameters, listing: listing, board: v.board(listing.Instrument),
+	return &ticket{v: v, parameters: parameters, listing: listing, board: v.board(listing.Instrument), turns: v.turns(parameters, listing),
 		want: tx.TakeBest{Day: v.head.Day, Instrument: listing.Instrument, Side: side}}
 }
 
@@ -87,6 +89,23 @@ func (v *visit) takingNote(d *draft.Draft) []page.Block {
 	return []page.Block{page.Paragraph(note)}
 }
 
+// changedBook explains why a ticket's order was rejected after its dry run had passed. It is nil unless the book is the cause.
+func (v *visit) changedBook(d *draft.Draft, no *tx.Rejection) *page.Message {
+	var cause string
+	switch no.Reason {
+	case tx.OrderOverfilled, tx.OrderNotOpen, tx.BookTooThin:
+		cause = v.T("在您签名之前，对手方的申报已全部或部分成交，或已撤单。", "Before you signed, some of the quoted tonnes were taken or withdrawn.")
+	case tx.BetterPriceStands, tx.EarlierOrderStands:
+		cause = v.T("在您签名之前，盘口出现了须优先成交的申报。", "Before you signed, an order appeared that must be taken first.")
+	}
+	if cause == "" || !strings.HasPrefix(originOf(d).back, "market?") {
+		return nil
+	}
+	return &page.Message{Tone: page.Bad, Title: v.T("盘口已变化，本次申报未成交", "The book has changed, and nothing was traded"), Lines: []string{
+		cause, v.T("所填数量和限价已保留，请核对新的总额后再签名。", "Your quantity and limit are kept. Check the new total, and sign again."),
+		v.T("错误代码：%v", "Code: %v", no.Reason.String())}}
+}
+
 func (t *ticket) failed() bool { return t.v.err != nil || t.v.in.Failed() }
 
 func (t *ticket) largest() tx.Tonnes { return t.listing.largest(t.parameters) }
@@ -103,10 +122,11 @@ func (t *ticket) checkEntry() {
 	} else if t.want.Side == tx.Sell && !t.listing.ccer && slices.ContainsFunc(v.holdings(v.self.Id), owed) {
 		v.in.Fail("side", "退回多发的配额后方可卖出。", "You can sell once you have handed back what was allocated in excess.")
 	}
+	v.failOrderField("side", t.turns.problem(v, t.want.Side))
 	// The ledger never sees the limit of an order that only picks from the book, so it cannot refuse a mistyped one.
 	v.failOrderField("price", t.listing.priceProblem(v, tx.Listed, t.want.Price))
 	if t.want.Side == tx.Sell && t.want.Tonnes > available(&t.held) {
-		v.in.Fail("tonnes", "最多可卖出%v。", "You have %v to sell.", available(&t.held))
+		v.failOrderField("tonnes", v.saleLimit(t.held))
 	} else if t.want.Tonnes > t.largest() {
 		t.offer(t.largest(), t.bulkLinks()...)
 	}
@@ -284,7 +304,7 @@ func (t *ticket) bulkLinks() []page.Link {
 			"Price", cmp.Or(o.Price, t.board.LastPrice, t.board.PreviousClose))}}
 }
 
-// prefill completes an order that a link has begun. It limits the quantity, and proposes the lowest limit that buys it.
+// prefill completes an order that a link has begun. It limits the quantity, and proposes the tightest limit that trades it.
 func (t *ticket) prefill() {
 	v := t.v
 	if t.want.Tonnes = form.Optional[tx.Tonnes](v.in, "tonnes"); t.want.Tonnes > t.largest() {
@@ -295,8 +315,10 @@ func (t *ticket) prefill() {
 		t.want.Tonnes = t.largest()
 		v.in.Values.Set("tonnes", tx.Grouped(int64(t.want.Tonnes)))
 	}
-	if t.want.Side == tx.Buy && t.want.Tonnes > 0 && !v.in.Values.Has("price") {
-		t.want.Price = math.MaxInt64
+	if t.want.Side != tx.SideUnspecified && t.want.Tonnes > 0 && !v.in.Values.Has("price") {
+		if t.want.Price = math.MaxInt64; t.want.Side == tx.Sell {
+			t.want.Price = 1
+		}
 		t.readBook()
 		if r := t.reach(); r.Tonnes > 0 && (r.Tonnes == t.want.Tonnes || r.Cut) {
 			v.in.Values.Set("price", r.Picks[len(r.Picks)-1].Price.String())

@@ -86,6 +86,15 @@ func TestTicketKeepsToTheLimits(t *testing.T) {
 	buyer.buys("7,010", "71.00", "For sale 70.70 1,000", "Last price 70.60")
 }
 
+func TestTicketQuotesAgainAfterTheBookChanges(t *testing.T) {
+	n, buyer := eightPrices(t, 3)
+	check := buyer.propose("en/market", purchaseOf("2,000", "71.00")...)
+	n.run("entity-1 order take CEA24 buy 500 --up-to 70.00")
+	refused := buyer.post(check.path)
+	contains(t, refused.text(), "The book has changed", "Get a new quote", "ORDER_OVERFILLED")
+	contains(t, buyer.get(buyer.addressWith(refused, "tonnes=")).text(), "Amount 140,200.00 yuan")
+}
+
 func TestTicketShowsTheMarketsState(t *testing.T) {
 	n, buyer := eightPrices(t, 3)
 	n.run("ministry calendar set 2024 --closed 2024-01-05")

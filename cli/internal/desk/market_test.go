@@ -55,6 +55,7 @@ func TestMarketTotalEqualsTheLedgers(t *testing.T) {
 	buyer.buys("1,500", "79.50", "Money to spend 8,881,145.05 yuan", "Spread 0.50 yuan", "Wanted 79.50 390 Yours",
 		"13:00:00 79.13 777 Listed 13:00:00 79.07 333", "Today's listed prices")
 	contains(t, seller.get("en/market?side=sell&tonnes=100&price=79").text(), "Fee 5.56 yuan You receive 7,944.44 yuan")
+	contains(t, seller.get("en/market?side=sell&tonnes=100").html, `value="79.50"`)
 	for terms, says := range map[string]string{
 		"side=buy&tonnes=x&price=79":               "enter a quantity",
 		"side=sell&tonnes=1&price=79":              "You have 0 t to sell",
@@ -76,9 +77,10 @@ func TestMarketTradesCCER(t *testing.T) {
 	seller.sign("en/market?instrument=WIND", "side", "sell", "tonnes", "6,000", "price", "80.50")
 	contains(t, seller.get("en/market?market=ccer").text(), "Tonnes to sell 3,000 t", "Sell WIND 示例海上风电项目 80.50 6,000")
 	contains(t, fund.get("en/market?side=buy&tonnes=5000").text(), "示例海上风电项目 (WIND)", "72.00 yuan to 88.00", "You pay 402,902.50")
+	contains(t, seller.get("en/market?market=ccer").text(), "Excludes 1,000 t pledged, 6,000 t in", "Base price 80.00 yuan No listed trade")
 	fund.buys("5,000", "81", "Money to spend 97,097.50 yuan", "Last price 80.50")
 	fund.cannotBuy("200,000", "80", "There is not enough money")
-	contains(t, seller.post("en/market?instrument=WIND", purchaseOf("1", "75")...).text(), "TURN_TOO_SOON")
+	contains(t, seller.post("en/market?instrument=WIND", purchaseOf("1", "75")...).text(), "can buy it from 2024-01-10")
 	contains(t, exchange.get("en/market").text(), "Entity 2", "80.50 1,000 5,000 13:00:00 Remove")
 	contains(t, exchange.get("en/market/alerts").text(), "never stops a trade")
 	for p, instrument := range map[*person]string{fund: "CEA23", exchange: "CEA23", n.person("exchange"): "WIND"} {
@@ -87,11 +89,17 @@ func TestMarketTradesCCER(t *testing.T) {
 		}
 	}
 	generated := fund.sign("en/actions/PlaceOrder", "Day", "2024-01-03", "Instrument", "WIND", "Side", "1", "Price", "75", "Tonnes", "1")
-	contains(t, generated.text(), "Order placed")
+	contains(t, generated.text(), "Order placed", "money or CCER", "Back to trading")
 	seller.signRow("en/market/offers", "OfferBlock", "Instrument", "WIND", "Side", "sell", "Tonnes", "100", "Price", "70")
 	fund.signRow("en/market/offers", "AcceptBlock")
 	n.run("timekeeper clock set 2024-01-03T15:30:00+08:00")
-	contains(t, fund.get("en/market").text(), "Tonnes to sell 5,100 t", "Daily average listed prices", "01-03 80.50 yuan")
+	contains(t, fund.get("en/market").text(), "Tonnes to sell 0 t", "Daily average listed prices", "01-03 80.50 yuan")
+	n.run("timekeeper clock set 2024-01-09T10:00:00+08:00")
+	for _, path := range []string{"en/market", "en/market/offers/total?Instrument=WIND&Side=sell"} {
+		contains(t, fund.get(path).text(), "Tonnes to sell 0 t", "can sell it from 2024-01-10")
+	}
+	n.run("timekeeper clock set 2024-01-10T10:00:00+08:00")
+	contains(t, fund.get("en/market").text(), "Tonnes to sell 5,100 t")
 }
 
 func TestMarketOffersAreNegotiatedFromTheirRows(t *testing.T) {

@@ -75,13 +75,15 @@ func (t *ticket) total() *page.OrderTotal {
 	switch {
 	case v.in.Failed(): // the fields have their errors
 		return total
+	case t.turns[o.Side] != 0:
+		total.Warn(t.turns.problem(v, o.Side))
 	case o.Side == tx.Buy:
 		if money := spendable(v.ownMoney()); net > money {
 			total.Warn(v.T("可用资金还差%v。", "You are %v short.", net-money))
 		}
 	default:
-		if free := available(new(v.saleable(t.listing))); o.Tonnes > free {
-			total.Warn(v.T("最多可卖出%v。", "You have %v to sell.", free))
+		if held := v.saleable(t.listing); o.Tonnes > available(&held) {
+			total.Warn(v.saleLimit(held))
 		}
 	}
 	total.Warn(t.listing.sizeProblem(v, t.parameters, tx.Listed, o.Tonnes))

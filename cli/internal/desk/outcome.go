@@ -142,6 +142,7 @@ func (o *achievement) orders(d *draft.Draft, done []tx.Operation) {
 	var asked total
 	var traded, open tx.Tonnes
 	var amount, fees tx.Fen
+	units := o.v.T("配额", "allowances")
 	for i := range done {
 		reference := done[i].OrderReference()
 		if reference == nil {
@@ -163,7 +164,11 @@ func (o *achievement) orders(d *draft.Draft, done []tx.Operation) {
 			cost, _ := tx.Amount(fill.Tonnes, fill.Price) // the ledger has computed it
 			amount, fees = amount+cost, fees+fill.Fee
 		}
-		if instrument := signed.Get[string](form.Message(&done[i]), "Instrument"); o.v.is(traders...) && !o.isCCER(instrument) {
+		instrument := signed.Get[string](form.Message(&done[i]), "Instrument")
+		if instrument != "" && o.isCCER(instrument) { // a bid names only its session
+			units = "CCER"
+		}
+		if instrument != "" && o.v.is(holders...) {
 			o.link(o.v.T("返回交易", "Back to trading"), o.v.link("market", "instrument", instrument))
 		}
 	}
@@ -177,13 +182,13 @@ func (o *achievement) orders(d *draft.Draft, done []tx.Operation) {
 		} else {
 			o.result("已成交%v。", "%v traded.", traded)
 		}
-		o.step("配额和资金在今日收市后交收。", "Allowances and money change hands after today's close.")
+		o.step("%v和资金在今日收市后交收。", "The %v and the money change hands after today's close.", units)
 	}
 	if open > 0 {
 		o.call("申报已登记", "Order placed")
 		o.result("%v已申报，尚未成交。", "%v placed, and not yet traded.", open)
-		o.step("未成交部分的资金或配额已锁定，直至成交、撤单或收市。",
-			"The order's money or allowances are locked until it trades, you withdraw it, or the day closes.")
+		o.step("未成交部分的资金或%v已锁定，直至成交、撤单或收市。",
+			"The order's money or %v are locked until it trades, you withdraw it, or the day closes.", units)
 	}
 	if dropped > 0 {
 		o.result("%v未成交，也不再挂单。", "%v did not trade, and no order is open for them.", dropped)

@@ -32,8 +32,11 @@ func (v *visit) describeReceipt(p *page.Page, d *draft.Draft) {
 			p.Lead = v.T("前%v笔交易已登记，其余未登记。",
 				"The first %v transactions were booked, and the others were not.", accepted)
 		}
-		p.Add(v.explainRejection(no, d.Operations()),
-			page.Buttons{{Text: v.T("返回修改", "Change"), Href: v.link("") + originOf(d).back}})
+		why, back := v.explainRejection(no, d.Operations()), page.Link{Text: v.T("返回修改", "Change"), Href: v.link("") + originOf(d).back}
+		if changed := v.changedBook(d, no); changed != nil {
+			why, back.Text, back.Primary = changed, v.T("按最新盘口重新申报", "Get a new quote"), true
+		}
+		p.Add(why, page.Buttons{back})
 	} else {
 		p.Add(v.confirmation(d)...)
 	}

@@ -18,6 +18,7 @@ function followTotal(form, total) {
     const html = await fetch(url, { signal, headers: { 'Desk-Background': '1' } }).then(response => response.text()).catch(() => '');
     if (signal.aborted) return;
     const next = new DOMParser().parseFromString(html, 'text/html').getElementById(total.id);
+    document.body.style.minHeight = `${scrollY + innerHeight}px`; // a shorter page would scroll, and move the buttons
     if (next?.innerHTML !== total.innerHTML) total.replaceChildren(...next?.childNodes ?? [total.dataset.failure ?? '']);
     total.removeAttribute('aria-busy');
   };
