@@ -82,6 +82,7 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	figures, overdrawn := v.beforeAndAfter(d)
 	p.Add(v.summary(d, slices.Concat(figures, v.consequences(d), v.keyNotes(d), v.technicalNotes(d))...)...)
 	p.Add(v.wayOut(d))
+	raiseWarnings(p)
 	checks, slips := v.seriesChecks(d)
 	p.Blocks = slices.Concat(v.obstacles(d, overdrawn), v.pitfalls(d), checks, p.Blocks)
 	sign := &page.Form{Action: v.link("check/" + d.ID), Back: back, Buttons: v.signingButtons(d)}
@@ -89,6 +90,27 @@ func (v *visit) describeUnsigned(p *page.Page, d *draft.Draft) {
 	v.addSlips(p, sign, d, slips)
 	v.addUploadRefusal(p, sign, d)
 	p.Add(sign)
+}
+
+// topWarning is a part of a summary that the signer must see first.
+type topWarning struct{ *page.Message }
+
+// raiseWarnings moves each topWarning to the top. No message below one is green.
+func raiseWarnings(p *page.Page) {
+	var top, rest []page.Block
+	for _, b := range p.Blocks {
+		if w, ok := b.(topWarning); ok {
+			top = append(top, w.Message)
+		} else {
+			rest = append(rest, b)
+		}
+	}
+	for _, b := range rest {
+		if m, ok := b.(*page.Message); ok && top != nil && m.Tone == page.Good {
+			m.Tone = ""
+		}
+	}
+	p.Blocks = append(top, rest...)
 }
 
 func (v *visit) describeUnconfirmed(p *page.Page, d *draft.Draft) {

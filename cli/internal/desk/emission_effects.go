@@ -68,7 +68,7 @@ func (v *visit) refusalText(y *companyYear, no *edition.Refusal) string {
 	}
 	for word := range strings.FieldsSeq(no.Subject) {
 		if rule := y.edition.Rule(strings.TrimSuffix(word, ":")); rule != nil {
-			cause, subject = v.T(rule.Chinese, rule.English), plainComparison(no.Detail)
+			cause, subject = v.T(rule.Chinese, rule.English), v.rangeInWords(no.Detail)
 		}
 	}
 	if subject != "" {
@@ -235,6 +235,7 @@ func (v *visit) monthEffects(party string, operations []tx.Operation) []page.Blo
 	var annuals map[string]*edition.Annual
 	var filings []*tx.FileEvidence
 	var grids []page.Block
+	found := doubts{months: map[string][]string{}}
 	for i := range operations {
 		o := operations[i].GetFileEvidence()
 		if o == nil {
@@ -259,12 +260,13 @@ func (v *visit) monthEffects(party string, operations []tx.Operation) []page.Blo
 		if no := emissionyear.Refile(y.edition, annuals[at], y.Plan.GetItems(), o, v.head.Day); no != nil {
 			return v.noResult(v.refusalText(y, no))
 		}
+		found.add(v, y, name, annuals[at].Months[o.Month-1].GetFlags())
 		t.Row(changeRow(name, emissionyear.Emission(before), emissionyear.Emission(annuals[at].Months[o.Month-1]))...)
 	}
 	if y == nil {
 		return nil
 	}
-	return slices.Concat(grids, v.signedGrids(y, filings, annuals), []page.Block{t})
+	return slices.Concat(found.warning(v), grids, v.signedGrids(y, filings, annuals), []page.Block{t})
 }
 
 // verifiedTonnes are the public results of a year, by company.

@@ -76,6 +76,8 @@ func TestGridFilesWhatChanged(t *testing.T) {
 	contains(t, p.post(gridForm, load...).text(), "12个佐证文件未能载入", "请选择本月的佐证文件", "211,980")
 	n.run("entity-1 emission file month --month 1 " + sheet)
 	old := p.get(gridForm)
+	contains(t, old.html, `data-due="2"`)
+	contains(t, p.post(gridForm, load...).text(), "11个佐证文件未能载入")
 	february := []string{gridCell(2, coal), "9万吨", gridCell(2, "generation"), "231840", gridCell(2, "hours"), "600",
 		gridCell(2, "fuels.bituminous.carbon_method"), "default", gridCell(2, "fuels.bituminous.ncv"), "21.5"}
 	incomplete := p.editGrid(old, february...)
@@ -89,7 +91,7 @@ func TestGridFilesWhatChanged(t *testing.T) {
 	}
 	p.post(check.path)
 	contains(t, p.editGrid(old, gridCell(1, coal), "100,418.0").text(), "没有需要提交的月份")
-	for value, says := range map[string]string{"800": "0 <= 800 <= 744", "5吨": "单位", "=1+1": "=1+1"} {
+	for value, says := range map[string]string{"800": "现为800，应在0至744之间", "5吨": "单位", "=1+1": "=1+1"} {
 		refused := p.editGrid(old, gridCell(1, "hours"), value)
 		contains(t, refused.text(), "unit-1，1月，运行小时数：", says)
 		contains(t, html.UnescapeString(refused.html), `value="`+value+`"`)
@@ -126,6 +128,39 @@ func TestGridFilesWhatChanged(t *testing.T) {
 	contains(t, officer.get(gridYear+"&download=months").html, "unit-1，12月")
 }
 
+func TestGridKeepsNewerFilings(t *testing.T) {
+	t.Parallel()
+	n, sheet := filedMonths(t)
+	p := n.person("entity-1")
+	grid := p.get(gridForm)
+	stale, other := p.editGrid(grid, gridCell(12, "generation"), "240001"), p.editGrid(grid, gridCell(11, "hours"), "601")
+	report := p.propose("zh/emissions/file/report?year=2025", "document", "@"+sheet, "declared", "yes")
+	newer := p.editGrid(grid, gridCell(12, coal), "102000")
+	p.post(newer.path)
+	contains(t, p.post(newer.path).text(), "没有重复提交")
+	contains(t, p.post(report.path).text(), "没有签名", "新的提交：unit-1，12月。")
+	refused := p.post(stale.path)
+	contains(t, refused.text(), "没有签名", "新的提交：unit-1，12月。")
+	p.post(other.path)
+	links := p.links(refused)
+	back := links[slices.IndexFunc(links, func(l string) bool { return strings.Contains(l, "emissions/grid") })]
+	p.post(p.editGrid(p.get(back)).path)
+	contains(t, n.emissionFigures(), "12 "+coal+" 102000", "12 generation 240001", "11 hours 601")
+
+	// As in an outage, the form is kept before the grid has read it.
+	id := p.editGrid(grid, gridCell(4, "generation"), "24192", gridCell(4, "")+"file", "@"+writeFile(t, "meter.txt", "meter"),
+		"cache-only", "1").html
+	resumed := p.get(gridForm + "&resume=" + id)
+	resumed.path = gridForm
+	check := p.editGrid(resumed).text()
+	top, _, _ := strings.Cut(check, "试运行通过")
+	contains(t, check, "试运行通过", "meter.txt", "规则的计算式")
+	contains(t, top, "unit-1，4月：燃料消耗量远超产出")
+	if late := "存证时间超过"; strings.Contains(top, late) || strings.Count(check, late) != 1 {
+		t.Errorf("lateness should be noted once, below the warning: %s", check)
+	}
+}
+
 func TestGridReportAndVerification(t *testing.T) {
 	t.Parallel()
 	n, sheet := filedMonths(t)
@@ -154,6 +189,7 @@ func TestGridReportAndVerification(t *testing.T) {
 		t.Errorf("the corrections are %v, want %v", got, want)
 	}
 	n.run("verifier emission verify entity-1 --year 2025 --file " + sheet + " --cosign " + n.keyPath("verifier-3") + " --corrections " + table)
+	contains(t, verifier.post(s.path).text(), "没有签名", "新的提交：核查结果。")
 	contains(t, verifier.get(path).html, `value="660"`, `value="铭牌"`)
 	contains(t, company.get(gridYear).text(), "660 原 600 铭牌")
 

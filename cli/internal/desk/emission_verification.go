@@ -99,7 +99,7 @@ func (v *visit) brokenRules(y *companyYear, verified []emissionyear.Verified) []
 	if len(broken.Lines) == 0 {
 		return nil
 	}
-	return []page.Block{broken}
+	return []page.Block{topWarning{broken}}
 }
 
 // addFacilityRows compares two results by facility and in total.

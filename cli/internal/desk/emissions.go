@@ -295,6 +295,10 @@ func (v *visit) yearButtons(y *tx.EmissionYear) (buttons page.Buttons) {
 			buttons = append(buttons, v.actionLink("FileObjection", "Year", year, "Origin", v.mergedOrigin(firm)))
 		}
 	case v.is(reviewers...):
+		if binding != nil && v.is(stepOf("commission").by) {
+			buttons = append(buttons, page.Link{Text: v.T("委托重新核查", "Commission a new verification"),
+				Href: v.action("CommissionBody", "Entity", firm, "Year", year)})
+		}
 		buttons = append(buttons, v.actionLink("RaiseFinding", "Entity", firm, "Year", year))
 	case y.Report != nil && y.Progress.Enrolment.Body == v.self.Id:
 		buttons = append(buttons, page.Link{Text: v.T("核查并更正数据", "Verify and correct the values"),

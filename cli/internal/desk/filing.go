@@ -354,9 +354,15 @@ func (v *visit) checkedMonths(checked []emission.CheckedMonth, withRows bool) (b
 		if len(m.Results) > 0 {
 			t.Row(v.T("本月整体", "The month as a whole"), "", v.ruleResults(m.Results), "")
 		}
+		shared, labels := v.sharedDelays(m)
+		for _, r := range shared {
+			t.Row(page.Cell{Fold: v.T("涉及%v个数值", "%v values", len(labels[r])), Note: strings.Join(labels[r], v.T("、", ", "))},
+				"", v.ruleResults([]emission.RuleResult{r}), "")
+		}
 		for _, c := range m.Cells {
-			results := v.ruleResults(c.Results)
-			if m.Refused && len(c.Results) == 0 { // checking ends at the first refusal
+			own := slices.DeleteFunc(slices.Clone(c.Results), func(r emission.RuleResult) bool { return slices.Contains(shared, r) })
+			results := v.ruleResults(own)
+			if len(own) == 0 && (m.Refused || len(c.Results) > 0) { // checking ends at the first refusal
 				results = page.Cell{Text: page.None}
 			}
 			in := emissionname.Input{Path: c.Path, Field: c.Field}
@@ -368,7 +374,7 @@ func (v *visit) checkedMonths(checked []emission.CheckedMonth, withRows bool) (b
 				t.Rows[i] = t.Rows[i][:3]
 			}
 		}
-		blocks = append(blocks, t)
+		blocks = append(append(blocks, t), v.foldedFormulas(m)...)
 	}
 	return blocks
 }
@@ -390,7 +396,7 @@ func (v *visit) ruleResults(results []emission.RuleResult) page.Cell {
 	worst := slices.MaxFunc(results, func(a, b emission.RuleResult) int { return cmp.Compare(a.Severity, b.Severity) })
 	cell := v.severityTag(worst.Severity)
 	for _, r := range results {
-		cell.Note += v.T(r.Chinese, term.Capitalize(r.English)) + v.aside(plainComparison(r.Detail)) + "\n"
+		cell.Note += v.T(r.Chinese, term.Capitalize(r.English)) + v.aside(v.rangeInWords(r.Detail)) + "\n"
 	}
 	return cell
 }
@@ -438,9 +444,12 @@ func (v *visit) runTrial() {
 	for _, row := range result["broken_rules"].([]output.Record) {
 		r := row.ByName()
 		rule := w.Edition().Rule(r["rule"].(string))
+		says := page.Cell{Text: v.T(rule.GetChinese(), rule.GetEnglish()), Note: plainComparison(r["needs"].(string))}
+		if says.Note != "" {
+			says.Fold = v.T("计算式", "Formula")
+		}
 		broken.Row(trialPlace(v.T, r["facility"].(string), r["period"].(string), r["at"].(string)),
-			v.severityTag(rule.GetSeverity()),
-			page.Cell{Text: v.T(rule.GetChinese(), rule.GetEnglish()), Note: plainComparison(r["needs"].(string))})
+			v.severityTag(rule.GetSeverity()), says)
 	}
 	v.report = append(v.report, broken, months, page.Heading(v.T("再算一次", "Calculate again")))
 }

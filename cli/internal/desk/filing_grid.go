@@ -83,7 +83,8 @@ func showFilingGrid(v *visit) *page.Page {
 			"The annual report is filed. A month now changes only in answer to a finding, or after a change of facilities.")})
 	}
 	f := &page.Form{Action: v.filingGridLink(y.company, year).Href,
-		Above: slices.Concat(e.filingFigures(checked), e.filingBlocks(checked, findings), []page.Block{e.moreRows(), e.workbookInputs()})}
+		Above: slices.Concat([]page.Block{e.workbookInputs()}, e.filingFigures(checked), e.filingBlocks(checked, findings),
+			[]page.Block{e.moreRows()})}
 	if len(findings) > 0 {
 		f.Fields = append(f.Fields, v.answeredFindingInput(findings))
 	}
@@ -162,6 +163,7 @@ func (e *gridEditor) filingBlocks(checked []emission.CheckedMonth, findings []tx
 		c.Follows, c.Tone = g.months[at.month-1] == nil, cmp.Or(c.Tone, marks[at].Tone)
 		return c
 	})
+	grid.Due = 1 + slices.IndexFunc(e.months(), func(month uint32) bool { return v.mayFile(g, month) && g.months[month-1] == nil })
 	evidence := page.GridRow{Label: v.T("本月佐证文件", "The month's evidence"),
 		Cells: gridCells(e.months(), func(month uint32) page.GridCell { return e.fileCell(g.at(month, "")) })}
 	footer := append([]page.GridRow{evidence}, v.tonnesRows(e.months(), tonnesOfMonths(g.months), tonnes,

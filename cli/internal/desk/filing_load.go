@@ -3,6 +3,7 @@ package desk
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"carbonledger/cli/emission"
 	"carbonledger/cli/internal/desk/form"
@@ -25,8 +26,8 @@ func (v *visit) foldedUpload(label string, fields []page.Field, more ...page.Blo
 
 func (e *gridEditor) workbookInputs() page.Block {
 	v := e.v
-	sheet := v.sheetInput(v.T("表格中已填写的月份将取代上方的相应月份。载入后仍可修改。",
-		"The months that it has replace those above. You can still change them afterwards."))
+	sheet := v.sheetInput(v.T("表格中已填写的月份将取代下方的相应月份。载入后仍可修改。",
+		"The months that it has replace those below. You can still change them afterwards."))
 	return v.foldedUpload(v.T("从表格文件载入", "Load a workbook"),
 		append([]page.Field{sheet}, v.attachmentInputs(v.T("佐证文件", "Evidence files"))...), v.templateLinks(e.y.year, nil))
 }
@@ -34,7 +35,7 @@ func (e *gridEditor) workbookInputs() page.Block {
 // loadWorkbook replaces the months that the uploaded spreadsheet has. Files that were not attached can be chosen later.
 func (e *gridEditor) loadWorkbook() {
 	v := e.v
-	file, choice, attached, missing := v.in.File(sheetField), v.in.TableChoice(), v.attachments(), []string(nil)
+	file, choice, attached, unread := v.in.File(sheetField), v.in.TableChoice(), v.attachments(), map[string]string{}
 	if v.in.Failed() {
 		return
 	}
@@ -43,7 +44,7 @@ func (e *gridEditor) loadWorkbook() {
 		Digest: func(name string) (tx.FileDigest, error) {
 			digest, err := attached.Digest(name)
 			if err != nil {
-				missing = append(missing, form.Problems(v.Language, err)...)
+				digest.Name, unread[name] = name, strings.Join(form.Problems(v.Language, err), " ")
 			}
 			return digest, nil
 		}})
@@ -51,10 +52,14 @@ func (e *gridEditor) loadWorkbook() {
 		return
 	}
 	loaded, skipped := 0, 0
+	var missing []string
 	for _, f := range w.Filings() {
 		if g := e.filingGrid(f.Facility); v.mayFile(g, f.Month) {
 			e.loadMonth(g, f)
 			loaded++
+			for _, name := range g.lackedFiles(f) {
+				missing = appendNew(missing, name)
+			}
 		} else {
 			skipped++
 		}
@@ -70,11 +75,24 @@ func (e *gridEditor) loadWorkbook() {
 	}
 	if len(missing) > 0 {
 		m.Tone, m.Lines = page.Waiting, append(m.Lines, v.T("有%v个佐证文件未能载入，已存证的数值保留原文件。第一个：%v。",
-			"Evidence files not loaded: %v. Filed values keep theirs. The first: %v.", len(missing), missing[0]))
+			"Evidence files not loaded: %v. Filed values keep theirs. The first: %v.", len(missing), unread[missing[0]]))
 	}
 	v.report = append(append(v.report, m), v.sheetNotes(w.Notes())...)
 	v.in.Files[gridFilesField] = slices.Concat(v.in.Files[gridFilesField], v.in.Files[attachmentsField], v.in.Files[folderField])
 	maps.DeleteFunc(v.in.Files, func(name string, _ []form.Upload) bool { return name != gridFilesField })
+}
+
+// lackedFiles names the files that a month's new or changed values refer to, and that were not attached.
+func (g *facilityGrid) lackedFiles(f *tx.FileEvidence) (names []string) {
+	for _, r := range f.Readings {
+		at := g.at(f.Month, r.Field)
+		for _, file := range r.Files {
+			if file.Length == 0 && (r.Value != g.values[at] || len(g.files[at]) == 0) {
+				names = append(names, file.Name)
+			}
+		}
+	}
+	return names
 }
 
 // fits reports whether the grid can take a workbook's months.

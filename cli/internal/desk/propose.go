@@ -21,6 +21,8 @@ type origin struct {
 	prepared map[tx.ID]*tx.Prepared
 	// uploads is nil unless the form had files for the document service.
 	uploads *uploads
+	// basis is checked at the moment of signing.
+	basis []changeCheck
 	// entered identifies the form's content.
 	entered entry
 	// proposed is set if this desk has made the transactions.
@@ -79,7 +81,7 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 		return
 	}
 	before, operations := v.inParts(v.withMoves(party, operations))
-	if v.err != nil || v.in.Failed() {
+	if from.basis = append(from.basis, v.filingBasis(party, operations)...); v.err != nil || v.in.Failed() {
 		return
 	}
 	from.uploads = v.keepUploads(party, operations)

@@ -36,9 +36,10 @@ func (v *visit) restoreInput() {
 	}
 }
 
-// cacheInput keeps a posted form, and returns its ID in the cache, if it has one.
+// cacheInput keeps a posted form, and returns its ID in the cache, if it has one. A resumed form with files is kept anew,
+// because its screen may have moved them to other fields.
 func (v *visit) cacheInput() string {
-	if v.caches && v.r.Method == http.MethodPost {
+	if v.caches && (v.r.Method == http.MethodPost || len(v.in.FileNames()) > 0) {
 		if v.desk.entered.Put(v.in); v.desk.secretKey.Load() == nil { // locked during this request
 			v.desk.entered.Clear()
 		}

@@ -70,7 +70,7 @@ func (v *Verified) Broken(e *edition.Edition) (broken [13][]tx.RuleFlag) {
 
 // Refile computes a month in place of what a facility's year has.
 func Refile(e *edition.Edition, in *edition.Annual, plan []tx.PlanItem, o *tx.FileEvidence, today tx.Day) *edition.Refusal {
-	computed, _, no := e.Month(&edition.Filing{
+	computed, flags, no := e.Month(&edition.Filing{
 		Facility: in.Facility, Month: o.Month, Readings: o.Readings, Plan: plan, Filed: today,
 		Other: func(year tx.Year, month uint32) *tx.Evidence {
 			if year != o.Year {
@@ -80,7 +80,8 @@ func Refile(e *edition.Edition, in *edition.Annual, plan []tx.PlanItem, o *tx.Fi
 		},
 	})
 	if no == nil {
-		in.Months[o.Month-1] = &tx.Evidence{Year: o.Year, Facility: o.Facility, Month: o.Month, Readings: o.Readings, Computed: computed}
+		in.Months[o.Month-1] = &tx.Evidence{Year: o.Year, Facility: o.Facility, Month: o.Month, Readings: o.Readings,
+			Computed: computed, Flags: flags}
 	}
 	return no
 }

@@ -7,6 +7,8 @@ type Grid struct {
 	Title, Corner string
 	Columns       []Switch
 	Groups        []GridGroup
+	// Due is the column to fill in next, from 1, or 0. The script scrolls to it.
+	Due int
 }
 
 // GridGroup is a run of rows under an optional heading.

@@ -61,10 +61,21 @@ function gridPaste(rows, text) {
   return true;
 }
 
+/**
+ * Scrolls sideways to the first mistake, or else to the first change, or else to the column that is due.
+ * @param {HTMLElement} grid
+ */
+function gridReveal(grid) {
+  const cell = grid.querySelector('td:has([aria-invalid])') ?? grid.querySelector('td.is-waiting:has(del)')
+    ?? grid.querySelector('tr')?.cells[Number(grid.dataset['due'] ?? 0)];
+  if (cell) grid.scrollLeft += Math.max(0, Math.ceil(cell.getBoundingClientRect().right - grid.getBoundingClientRect().right) + 1);
+}
+
 for (const grid of document.querySelectorAll('div')) {
   if (!grid.matches('form .sheet')) continue;
   const problem = Object.assign(document.createElement('p'), { className: 'error', role: 'status' });
   grid.before(problem);
+  gridReveal(grid);
 
   // A drop-down does not get the event itself.
   document.addEventListener('paste', event => {
