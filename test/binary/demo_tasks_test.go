@@ -73,7 +73,7 @@ func finishDemoTasks(t *testing.T, client *http.Client, lobby *url.URL) {
 		v := &deskVisitor{t: t, client: client}
 		for person := 1; person <= 3; person++ {
 			v.sit(lobby, "ccer-registry", person)
-			v.follow("审核")
+			v.follow([]string{"初审", "复审", "终审"}[person-1])
 			v.press(next, "Returned", "no", "Document", fmt.Sprint("示例-审", person))
 			v.press(sign)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/node/api/ccerdata"
@@ -39,8 +40,12 @@ func (v *visit) ccerFileName(f *tx.ProjectFile) string {
 	return v.T("%v：第%v期减排量", "%v: report %v", f.ProjectName, f.Report)
 }
 
-// ccerAction leads to the own party's next step on a file. It has no address if there is none.
-func (v *visit) ccerAction(f *tx.ProjectFile) page.Link {
+// ccerMostTried bounds the dry runs for one list of files.
+const ccerMostTried = 20
+
+// ccerAction leads to the own party's next step on a file. It has no address if there is none. row is the file's
+// position in a list.
+func (v *visit) ccerAction(f *tx.ProjectFile, row int) page.Link {
 	link := func(zh, en, operation string, pairs ...any) page.Link {
 		return page.Link{Text: v.T(zh, en),
 			Href: v.action(operation, append(pairs, "Project", f.Project, "Report", f.Report)...)}
@@ -54,12 +59,15 @@ func (v *visit) ccerAction(f *tx.ProjectFile) page.Link {
 		return link("申请登记", "Apply for registration", "ApplyFile")
 	case f.Body == v.self.Id && f.Turn == tx.BodysTurn:
 		return link("出具意见", "Give your opinion", "AttestFile")
+	case f.Turn == tx.RegistrysTurn && row < ccerMostTried && v.ccerReviewed(f):
+		return page.Link{Text: v.ccerColleaguesTurn(f)}
 	case v.is(tx.CCERRegistry) && f.Turn == tx.RegistrysTurn:
 		review := 1 + int(f.State-tx.FileApplied)
 		if review == 3 && f.Report != 0 {
-			return link("终审并签发", "Review and issue", "ReviewFile", "Review", review)
+			return link("终审并签发", "Final review and issue", "ReviewFile", "Review", review)
 		}
-		return link("审核", "Review", "ReviewFile", "Review", review)
+		level := signed.Reviews[review-1]
+		return link(level.ZH, level.EN, "ReviewFile", "Review", review)
 	}
 	return page.Link{Text: page.None}
 }
@@ -121,9 +129,11 @@ func (v *visit) addCCERFiles(a *agenda) {
 		a.todo = append(a.todo, v.task(v.T("等量注销CCER %v", "Retire %v of CCER as compensation", s.Owed), v.action("RetireCCER"),
 			v.T("补偿完毕前不能申请登记或卖出CCER。", "Until then you can neither apply nor sell CCER."), s.Deadline))
 	}
-	for _, f := range v.ccerFiles() {
-		if action := v.ccerAction(&f); action.Href != "" {
+	for i, f := range v.ccerFiles() {
+		if action := v.ccerAction(&f, i); action.Href != "" {
 			a.todo = append(a.todo, v.task(action.Text, action.Href, v.ccerFileName(&f), f.Due))
+		} else if action.Text != page.None {
+			a.waiting = append(a.waiting, v.task(v.ccerFileName(&f), v.ccerFileLink(&f), action.Text, f.Due))
 		} else if f.Owner == v.self.Id && f.Turn != tx.NobodysTurn {
 			a.waiting = append(a.waiting, v.task(v.ccerFileName(&f), v.ccerFileLink(&f), v.words(ccerview.States[f.State]), f.Due))
 		}

@@ -90,8 +90,8 @@ func TestCCERProjectInABrowser(t *testing.T) {
 		t.Helper()
 		b.at(owner).click("Apply for registration").upload("Letter of", file)
 		sign(seen...).at(registry)
-		for range 3 {
-			b.click("Review").fill("Pass the review", "", "Number of the review", "R")
+		for _, level := range []string{"First review", "Second review", "Final review"} {
+			b.click(level).fill("Pass the review", "", "Number of the review", "R")
 			sign(seen...)
 		}
 	}

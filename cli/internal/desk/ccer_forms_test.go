@@ -7,9 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/internal/methodfile"
+	"carbonledger/tx"
 )
 
 var (
@@ -114,7 +116,7 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 	n.run(ccerAfterDesign)
 	validator, opinion := n.person("validator"), " Negative=no OpinionSha256"+file+" CommitmentSha256"+file
 	validator.ccerCosign(validator.ccerSend(validator.ccerFollow("zh/actions/AttestFile", "光热"), "fact-capacity_mw=90"+opinion),
-		"90 兆瓦")
+		"装机容量 100 90 兆瓦")
 	review, apply := "ccer-registry ccer review 1 --document R --review ", "entity-1 ccer apply 1 --commitment "+zeroHash
 	n.run(apply, review+"1", review+"2", review+"3")
 
@@ -252,4 +254,57 @@ func TestCCERRetirementOnVersion2(t *testing.T) {
 	holder.ccerCosign(holder.ccerSend(holder.get("zh/actions/CancelCCER"), "Tonnes=50 Kind=5"), "50吨")
 	contains(t, holder.get("zh/ccer").text(), "WIND:1-20", "WIND:21-70")
 	contains(t, holder.get("zh/actions/RetireCCER").text(), "没有可注销的CCER")
+}
+
+func TestCCERPagesNameWhatIsSigned(t *testing.T) {
+	t.Parallel()
+	n := ccerByCommand(t, zeroHash)
+	owner, centre := n.person("entity-1"), n.person("centre")
+	n.run("entity-1 ccer retire R --batch CCER.000001.2023 --tonnes 1 --for event")
+	contains(t, owner.get("zh/ccer?retirement=R").text(), "受益人 示例海上风电有限公司")
+
+	month := centre.get("zh/actions/ReportCertificates?Project=1&Month=2023-12")
+	contains(t, centre.ccerSend(month, "Message=G-2 CancelledMwh=0 FrozenMwh=61000000").text(),
+		"数值异常", "297,600兆瓦时", "已冻结绿证电量 0 61,000,000", "已售绿证电量 9,800兆瓦时")
+	for sold, unusual := range map[string]bool{"288000": false, "288001": true} {
+		text := centre.ccerSend(month, "Message=G-2 Month=2023-11 SoldMwh="+sold).text()
+		if strings.Contains(text, "数值异常") != unusual || strings.Contains(text, "MWh") || strings.Contains(text, "原值") {
+			t.Errorf("%s: %s", sold, text)
+		}
+	}
+	contains(t, n.person("regulator").propose("zh/actions/ApproveBody", "Body", "body", "Field", "14", "Document", "A").text(), "14 林业")
+	contains(t, n.person("ccer-exchange").sign("zh/actions/SetCCERPrice", "Batch", "CCER.000001.2023", "Price", "80", "Document", "P").text(),
+		"每吨80.00元，自登记后的下一交易日起生效")
+	contains(t, owner.get("zh/ccer/1").text(), "下一交易日起生效")
+}
+
+func TestCCERColleagues(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t, "")
+	n.submit("ministry", "ministry ministry-2", n.account(tx.MarketRegulator, "regulator", "Regulator"))
+	n.run("ministry ccer publish-methodology CCER-01-002 --text "+zeroHash,
+		"regulator ccer approve-body verifier --document A --field 01"+n.cosign("ministry"),
+		"ministry ccer grid-factor east --year 2021 --om 0.8 --bm 0.2 --document G",
+		"entity-1 ccer publish-project P --version V01 --region region --built 2020-01-01 --from 2021-01-01 --until 2030-12-31 "+
+			"--body verifier --methodology CCER-01-002 --fact distance_km=36 --fact capacity_mw=400 --facility F --grid east --design "+zeroHash,
+		ccerAfterDesign)
+	url, opinion, request := n.documents().URL, writeFile(t, "opinion.pdf", "opinion"), t.TempDir()+"/request.tx"
+	clitest.Run(n.As("verifier", "documents", "upload", opinion, "--documents", url)...)
+	attest := "verifier ccer attest 1 --opinion " + opinion + " --commitment " + zeroHash
+	n.alone(attest + " --yes --out " + request)
+	contains(t, n.personAt(url, "verifier-2").propose("zh/review/file", "request-content", "@"+request).text(),
+		"报告 公开：任何人 已上传", "承诺书 公开：任何人 未上传")
+
+	n.addKey("verifier", "verifier-3", "all")
+	n.run(attest+" --cosign "+n.keyPath("verifier-3"), "entity-1 ccer apply 1 --commitment "+zeroHash)
+	first := n.person("ccer-registry")
+	check := first.ccerSend(first.ccerFollow("zh/", "初审"), "Returned=no Document=R-1")
+	contains(t, check.text(), "审核级次 初审", "审核记录编号 R-1")
+	for _, s := range []shown{first.post(check.path), first.get("zh/"), first.get("zh/ccer")} {
+		if contains(t, s.text(), "复审须由其他同事办理"); strings.Contains(s.html, "Review=2") {
+			t.Errorf("%s offers the second review", s.path)
+		}
+	}
+	second := n.person("ccer-registry-2")
+	second.ccerCosign(second.ccerSend(second.ccerFollow("zh/", "复审"), "Returned=no Document=R-2"), "审核级次 复审")
 }

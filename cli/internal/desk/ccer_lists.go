@@ -72,19 +72,12 @@ func (v *visit) ccerGridOptions(grids ...string) (all []page.Option) {
 	return all
 }
 
-// ccerFields name the fields of the bundled methodologies.
-var ccerFields = map[string]page.Text{
-	"01": text("能源产业", "Energy industries"), "06": text("建筑", "Buildings"), "07": text("交通运输", "Transport"),
-	"10": text("燃料逸散排放", "Fugitive emissions of fuels"), "11": text("工业气体", "Industrial gases"),
-	"14": text("林业和其他碳汇", "Forestry and other sinks"), "15": text("农业", "Agriculture"),
-}
-
 func (v *visit) ccerFieldName(field string) string {
-	return strings.TrimSpace(field + " " + ccerFields[field].In(v.Language))
+	return strings.TrimSpace(field + " " + signed.Fields[field].In(v.Language))
 }
 
 func (v *visit) ccerFieldOptions() (all []page.Option) {
-	fields := slices.Sorted(maps.Keys(ccerFields))
+	fields := slices.Sorted(maps.Keys(signed.Fields))
 	for _, m := range v.ccerMethodologies(0) {
 		fields = appendNew(fields, m.Terms.Field)
 	}

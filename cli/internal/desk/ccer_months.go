@@ -180,3 +180,27 @@ func (v *visit) ccerMonthTable(title page.Text, in ccerdata.ListCertificateMonth
 	}
 	return t
 }
+
+// ccerReplacedMonths shows the figures that operations replace. Each project takes a query, so it covers the first ones.
+func (v *visit) ccerReplacedMonths(operations []tx.Operation) (blocks []page.Block) {
+	t := v.table(text("将被替换的绿证数据", "Figures that this replaces"),
+		text("月份|数据|原值（兆瓦时）|新值（兆瓦时）", "Month|Figure|Old (MWh)|New (MWh)"))
+	stated := map[tx.ProjectNumber]map[string]tx.ReportCertificates{}
+	for _, op := range operations {
+		o := op.GetReportCertificates()
+		if o == nil {
+			continue
+		}
+		if stated[o.Project] == nil && len(stated) < mostForecast {
+			stated[o.Project] = (&ccerCase{visit: v, project: tx.Project{Number: o.Project}}).statedMonths()
+		}
+		if old, ok := stated[o.Project][o.Month]; ok {
+			for i, pair := range [][2]int64{{old.SoldMwh, o.SoldMwh}, {old.FrozenMwh, o.FrozenMwh}, {old.CancelledMwh, o.CancelledMwh}} {
+				t.Row(page.Cell{Text: o.Month, Note: v.T("项目%v", "Project %v", o.Project)},
+					ccerMonthFields[i].label.In(v.Language), pair[0], pair[1])
+			}
+			blocks = []page.Block{t}
+		}
+	}
+	return blocks
+}

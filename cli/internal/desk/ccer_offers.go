@@ -14,11 +14,13 @@ type ccerOffers struct {
 	*visit
 	// allowed has the operations that are looked for.
 	allowed map[string]bool
+	// row is the position of the file in a list.
+	row int
 }
 
 // ccerOffersOf looks for one operation, or for all of the role.
 func (v *visit) ccerOffersOf(operation string) ccerOffers {
-	o := ccerOffers{v, map[string]bool{}}
+	o := ccerOffers{visit: v, allowed: map[string]bool{}}
 	for _, r := range v.ownRules() {
 		o.allowed[r.Operation] = operation == "" || r.Operation == operation
 	}
@@ -58,7 +60,7 @@ func (o ccerOffers) remedies(p *tx.Project) (all page.Buttons) {
 
 // onFile returns the actions on a design or report, the next step first.
 func (o ccerOffers) onFile(f *tx.ProjectFile, owner string) (all page.Buttons) {
-	next := o.ccerAction(f)
+	next := o.ccerAction(f, o.row)
 	if operation, _, _ := strings.Cut(strings.TrimPrefix(next.Href, o.action("")), "?"); o.allowed[operation] {
 		next.Primary = true
 		all = append(all, next)
@@ -87,7 +89,8 @@ func (v *visit) ccerChooser(operation string) *page.Table {
 		} else {
 			files = v.ccerFiles()
 		}
-		for _, f := range files {
+		for i, f := range files {
+			offers.row = i
 			for _, link := range offers.onFile(&f, f.Owner) {
 				t.Row(page.Cell{Text: v.ccerFileName(&f), Note: f.Name(), Href: link.Href}, v.name(f.Owner), v.category(f.State))
 			}

@@ -76,10 +76,10 @@ func (v *visit) addCCERWork(p *page.Page) {
 
 func (v *visit) ccerFileTable(title page.Text, files []tx.ProjectFile) *page.Table {
 	t := v.table(title, text("文件|办理|状态|等待|期限|减排量（吨）", "File|Action|Status|Waits for|Due|Tonnes"))
-	for _, f := range files {
+	for i, f := range files {
 		name := v.ccerFileCell(&f)
 		name.Links = append(v.folderLinks(fileref.Project(f.Project)), v.seriesLinks(&f)...)
-		t.Row(name, v.ccerAction(&f), v.words(ccerview.States[f.State]),
+		t.Row(name, v.ccerAction(&f, i), v.words(ccerview.States[f.State]),
 			page.Cell{Text: v.words(ccerview.Turns[f.Turn]), Note: v.words(ccerview.Stale(&f))}, v.dueCell(f.Due), f.Tonnes)
 	}
 	return t
@@ -151,7 +151,9 @@ func (v *visit) ccerBatchTable(project tx.ProjectNumber) *page.Table {
 			name.Text, name.Href = b.ProjectName, v.ccerProjectLink(b.Project)
 		}
 		if b.BasePrice == 0 {
-			price = page.Decimal("")
+			// No query returns a price before it applies.
+			price = page.Cell{Text: v.T("今日暂无", "None today"),
+				Note: v.T("登记后的下一交易日起生效", "A price applies from the trading day after it is booked")}
 		}
 		if held[b.Batch] {
 			action = page.Link{Text: v.T("注销", "Retire"), Href: v.ccerRetireLink(b.Batch)}

@@ -166,7 +166,7 @@ func (c *ccerCase) milestones() (all page.Milestones) {
 	add(text("意见与答复", "Comments"), commenters, when(commented, f.CommentsUntil))
 	add(opinion, c.name(f.Body), when(f.State != tx.FileRefused, f.Attested))
 	add(text("申请登记", "Application"), owner, when(f.State != tx.FileReturned, f.Applied))
-	for i, title := range ccerReviews {
+	for i, title := range signed.Reviews {
 		var r tx.FileReview
 		if i < len(f.Reviews) {
 			r = f.Reviews[i]
@@ -277,7 +277,7 @@ func (c *ccerCase) stages(files []tx.ProjectFile) *page.Table {
 		if f.Report != 0 && f.Closed == 0 && (c.terms.CertificateInput != "" || c.project.Loss > 0) {
 			name.Note += c.T("；签发时再扣除绿证或以往损失", "; before certificates or earlier losses are subtracted")
 		}
-		t.Row(name, c.ccerAction(&f), c.category(f.State), c.dueCell(f.Due), tonnes)
+		t.Row(name, c.ccerAction(&f, 0), c.category(f.State), c.dueCell(f.Due), tonnes)
 	}
 	return t
 }

@@ -5,8 +5,10 @@ import (
 	"net/http"
 	"strings"
 
+	"carbonledger/cli/internal/ccervalues"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/tx"
 )
 
@@ -74,19 +76,50 @@ func (f *ccerForm) readOpinion() tx.Operation {
 	return op
 }
 
-var ccerReviews = [...]page.Text{text("初审", "First review"), text("复审", "Second review"), text("终审", "Final review")}
+// ccerReviewed reports whether this person made one of a file's reviews, and so cannot make the next. No query names
+// the reviewers, so it takes a dry run. If that fails, the signing page still tells.
+func (v *visit) ccerReviewed(f *tx.ProjectFile) bool {
+	if !v.is(tx.CCERRegistry) || f.State <= tx.FileApplied || f.State > tx.FileReviewedTwice {
+		return false
+	}
+	no, err := v.desk.drafts.Objection(v.ctx, form.Wrap(&tx.ReviewFile{Project: f.Project, Report: f.Report,
+		Review: uint32(f.State-tx.FileApplied) + 1, Returned: true, Document: "trial"}))
+	return err == nil && no != nil && no.Reason == tx.SamePerson
+}
+
+// ccerColleaguesTurn needs a file that waits for a review.
+func (v *visit) ccerColleaguesTurn(f *tx.ProjectFile) string {
+	return v.T("%v须由其他同事办理", "%v: a colleague must do it", signed.Reviews[f.State-tx.FileApplied])
+}
+
+// changedFacts compares the facts of an opinion with the published ones, which they replace.
+func (c *ccerCase) changedFacts(facts []tx.MonitoredValue) (blocks []page.Block) {
+	t := c.table(text("审定机构修改的数值", "Values that the body changes"), text("参数|原值|新值|单位", "Input|Old|New|Unit"))
+	before, after := ccerFormValues(c.project.Design.Facts, nil), ccerFormValues(facts, nil)
+	for _, in := range ccervalues.DesignInputs(c.terms) {
+		if name := ccerFactPrefix + in.Name; len(facts) > 0 && before[name] != after[name] {
+			t.Row(c.inputLabel(&in), page.Decimal(c.shownValue(before[name])), page.Decimal(c.shownValue(after[name])), c.inputUnit(&in))
+			blocks = []page.Block{t}
+		}
+	}
+	return blocks
+}
 
 func (f *ccerForm) showReview() {
 	f.showFile()
 	done := int(f.file.State - tx.FileApplied)
 	// An old link or page must not turn into the next review unnoticed.
-	if asked := int(typedSoFar[uint32](f.visit, "Review")); done < 0 || done >= len(ccerReviews) || asked != 0 && asked != done+1 {
+	if asked := int(typedSoFar[uint32](f.visit, "Review")); done < 0 || done >= len(signed.Reviews) || asked != 0 && asked != done+1 {
 		f.page.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Links: []page.Link{f.form.Back},
 			Title: f.T("此文件目前不在这一审核环节。", "This file is not waiting for this review.")}, f.milestones()}
 		f.form = nil
 		return
 	}
-	f.form.Title = ccerReviews[done].In(f.Language)
+	if f.ccerReviewed(&f.file) {
+		f.page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: f.ccerColleaguesTurn(&f.file),
+			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this file already.")}}}, f.page.Blocks...)
+	}
+	f.form.Title = signed.Reviews[done].In(f.Language)
 	f.fix("Review", done+1)
 	f.describe("Document", text("审核记录编号", "Number of the review record"),
 		f.T("三级审核须由不同人员办理。", "Each review is by another person."))
@@ -100,7 +133,7 @@ func (f *ccerForm) readReview() tx.Operation {
 	op := f.readGenerated()
 	if o := op.GetReviewFile(); o.Returned {
 		o.Tonnes = 0
-	} else if o.Review == uint32(len(ccerReviews)) && o.Accept == "" {
+	} else if o.Review == uint32(len(signed.Reviews)) && o.Accept == "" {
 		o.Accept = f.readAcceptance(f.years)
 	}
 	return op

@@ -39,6 +39,7 @@ func (v *visit) ccerEffects(d *draft.Draft) (blocks []page.Block) {
 		return nil
 	}
 	operations := effective(d)
+	v.attempt(func() { blocks = v.ccerReplacedMonths(operations) })
 	for _, op := range operations[:min(len(operations), mostForecast)] {
 		switch form.Message(&op).Addr().Interface().(type) {
 		case *tx.PublishReport, *tx.AttestFile, *tx.ApplyFile, *tx.ReviewFile:
@@ -69,7 +70,8 @@ func (v *visit) ccerEffect(op *tx.Operation) []page.Block {
 	case o != nil && o.From.Valid() && o.Until.Valid():
 		c.file = tx.ProjectFile{From: o.From, Until: o.Until}
 	case c.file.Report == 0:
-		return []page.Block{&page.Fold{Label: v.T("已公示的项目信息", "The published design"), Blocks: []page.Block{c.designFacts()}}}
+		return append(c.changedFacts(op.GetAttestFile().GetFacts()),
+			&page.Fold{Label: v.T("已公示的项目信息", "The published design"), Blocks: []page.Block{c.designFacts()}})
 	case len(filed) == 0:
 		return c.fileResult()
 	}

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/node/api/ccerdata"
 	"carbonledger/tx"
@@ -18,6 +19,10 @@ func (o *achievement) project(op *tx.Operation) {
 	switch m := message.Addr().Interface().(type) {
 	case *tx.CancelCCER, *tx.RetireCCER:
 		o.retired(signed.Get[string](message, "Cancellation"))
+	case *tx.SetCCERPrice:
+		o.result("%v的基准价为每吨%v，自登记后的下一交易日起生效，届时显示在项目页和行情中。",
+			"The base price of %v is %v a tonne. It applies, and is shown, from the trading day after this booking.", m.Batch, m.Price)
+		o.linkScreen("ccer")
 	case *tx.PublishProject:
 		o.call("项目已公示", "Project published")
 		o.projectFile(ccerdata.ListProjectFilesRequest{Party: o.party}, func(f *tx.ProjectFile) bool {
@@ -62,7 +67,10 @@ func (o *achievement) projectFile(among ccerdata.ListProjectFilesRequest, matche
 		} else if f.Turn != tx.NobodysTurn {
 			o.step("下一办理方：%v。", "It now waits for: %v.", v.words(ccerview.Turns[f.Turn]))
 		}
-		action := v.ccerAction(&f)
+		action := v.ccerAction(&f, 0)
+		if action.Href == "" && action.Text != page.None {
+			o.step("%v。", "%v.", action.Text)
+		}
 		o.link(action.Text, action.Href)
 		o.link(v.T("查看项目", "See the project"), v.ccerFileLink(&f))
 		return

@@ -45,6 +45,9 @@ func (v *visit) retirementCertificate(number string) *page.Page {
 	if v.fail(err); err != nil {
 		return nil
 	}
+	if r.Beneficiary == r.Owner { // the ledger's default
+		r.Beneficiary = ""
+	}
 	facts := page.Facts{
 		{Label: v.T("注销单位", "Retired by"), Value: v.name(r.Owner)},
 		{Label: v.T("受益人", "Beneficiary"), Value: cmp.Or(r.Beneficiary, v.name(r.Owner))},

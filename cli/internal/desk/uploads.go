@@ -3,6 +3,8 @@ package desk
 import (
 	"cmp"
 	"context"
+	"net/http"
+	"net/url"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -11,7 +13,9 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/documents"
+	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/tx"
 )
 
@@ -146,16 +150,23 @@ func (v *visit) draftFiles(d *draft.Draft) []page.Block {
 	for _, f := range u.current().left {
 		left[f.SHA256] = true
 	}
+	labels := signed.FileLabels(v.Language, effective(d))
+	ctx, cancel := context.WithTimeout(v.ctx, v.desk.config.Timeout/10) // a silent service must not hold up the page
+	defer cancel()
 	t := v.table(text("文件", "Files"), text("文件|登记后谁可查看|上传", "File|Readers once it is booked|Upload"))
 	for _, f := range files {
 		link, status := v.fileLink("", f.SHA256, cmp.Or(f.Name, u.names[f.SHA256])), page.Tag(v.T("已上传", "Uploaded"), page.Good)
+		name := page.Cell{Text: link.Text, Note: labels[f.SHA256]}
+		if f.Name == "" && u.names[f.SHA256] == "" {
+			name = page.Cell{Text: cmp.Or(name.Note, v.recordName(&f.Ref))}
+		}
 		switch {
 		case left[f.SHA256] && d.State == draft.Unsigned:
 			status = page.Cell{Text: v.T("签名时上传至文件服务", "To the document service, when you sign")}
 		case left[f.SHA256]:
 			status = page.Tag(v.T("未上传", "Not uploaded"), page.Waiting)
 		case u.names[f.SHA256] == "":
-			status = page.Cell{Text: v.T("本次不上传，由持有文件者上传", "Not in this step: whoever has the file uploads it")}
+			status = v.uploadStatus(ctx, d, &f)
 		}
 		switch {
 		case left[f.SHA256], party != v.self.Id && !d.Inbox:
@@ -167,7 +178,28 @@ func (v *visit) draftFiles(d *draft.Draft) []page.Block {
 		if f.Folder.Public() {
 			readers = page.Tag(v.T("公开：任何人", "Public: anybody"), page.Waiting)
 		}
-		t.Row(link, readers, status)
+		name.Href = link.Href
+		t.Row(name, readers, status)
 	}
 	return []page.Block{t}
+}
+
+// uploadStatus asks the service for a file that was not chosen at this desk.
+func (v *visit) uploadStatus(ctx context.Context, d *draft.Draft, f *attachment.File) page.Cell {
+	unknown := page.Cell{Text: v.T("未能核对是否已上传", "Could not be checked")}
+	route := "/v1/uploads/" + url.PathEscape(f.Sender)
+	if f.Sender != v.self.Id {
+		if !d.Inbox || originOf(d).proposed {
+			return unknown
+		}
+		route = inbox.FilesRoute(d.RequestID())
+	}
+	response, err := v.desk.config.Documents.Do(ctx, documents.Request{Method: http.MethodHead, Path: route + "/" + f.SHA256})
+	if err == nil {
+		defer response.Body.Close()
+		return page.Tag(v.T("已上传", "Uploaded"), page.Good)
+	} else if documents.StatusOf(err) == http.StatusNotFound {
+		return page.Tag(v.T("未上传", "Not uploaded"), page.Waiting)
+	}
+	return unknown
 }

@@ -74,6 +74,7 @@ func FindSlips(ctx context.Context, from Source, sender string, operations []tx.
 		f.checkFactors(&op)
 		f.checkLimits(&op)
 		f.checkTradingTerms(op.GetSetParameter())
+		f.checkCertificates(op.GetReportCertificates())
 		f.checkReport(op.GetCorrectProject())
 	}
 	return f.slips, !f.incomplete

@@ -2,6 +2,7 @@ package pitfall
 
 import (
 	"fmt"
+	"time"
 
 	"carbonledger/tx"
 )
@@ -31,4 +32,23 @@ func (f *slipFinder) checkReport(o *tx.CorrectProject) {
 		stated := inTonnes(year.Tonnes, textf("Reductions in %d", "%d年减排量", year.Year))
 		f.compare(stated, ofRegisteredValues, inTonnes(old.Tonnes, registered))
 	}
+}
+
+var ofFullLoad = tolerance{unusual: 1, gross: 2, onlyAbove: true, negligible: 1}
+
+// checkCertificates compares a month's green certificates with the most that the plant can generate.
+func (f *slipFinder) checkCertificates(o *tx.ReportCertificates) {
+	month, err := time.Parse("2006-01", o.GetMonth())
+	if err != nil {
+		return
+	}
+	inMWh := func(n int64, name Text) figure {
+		return figure{name, Text{" MWh", "兆瓦时"}, float64(n), tx.Grouped(n)}
+	}
+	project, _ := f.project(o.Project)
+	capacity := decimal(find(project.Design.Facts, func(v tx.MonitoredValue) bool { return v.Name == "capacity_mw" }).Value, Text{})
+	most := inMWh(int64(capacity.number*month.AddDate(0, 1, 0).Sub(month).Hours()),
+		textf("the month's output of %s MW at full load", "%s兆瓦装机全月满发电量", capacity.digits))
+	f.compare(inMWh(o.SoldMwh, textf("Sold for %s", "%s已售绿证电量", o.Month)), ofFullLoad, most)
+	f.compare(inMWh(o.FrozenMwh, textf("Frozen for %s", "%s已冻结绿证电量", o.Month)), ofFullLoad, most)
 }

@@ -102,3 +102,13 @@ func Condition(l page.Language, holds string, unit func(name string) string) str
 		return cmp.Or(operators[t].In(l), InputLabel(l, t))
 	})
 }
+
+// Fields name the fields of the bundled methodologies.
+var Fields = map[string]page.Text{
+	"01": text("能源产业", "Energy industries"), "06": text("建筑", "Buildings"), "07": text("交通运输", "Transport"),
+	"10": text("燃料逸散排放", "Fugitive emissions of fuels"), "11": text("工业气体", "Industrial gases"),
+	"14": text("林业和其他碳汇", "Forestry and other sinks"), "15": text("农业", "Agriculture"),
+}
+
+// Reviews name the levels at which the registry reviews a file.
+var Reviews = [...]page.Text{text("初审", "First review"), text("复审", "Second review"), text("终审", "Final review")}

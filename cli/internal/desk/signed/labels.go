@@ -73,6 +73,11 @@ var labels = map[string]page.Text{
 	"ChainId":               text("网络", "Network"),
 	"Page":                  text("分页", "Page"),
 
+	"ReviewFile.Document": text("审核记录编号", "Number of the review record"),
+	"SoldMwh":             text("已售绿证电量", "Sold"),
+	"FrozenMwh":           text("已冻结绿证电量", "Frozen"),
+	"CancelledMwh":        text("冻结后已注销电量", "Cancelled of those frozen"),
+
 	"Holdings":      text("持仓", "Holdings"),
 	"Trading":       text("其中交易持仓", "In the trading holding"),
 	"Receivable":    text("应退回量", "To hand back"),

@@ -255,6 +255,12 @@ func (r *Reader) scalar(p *place, v reflect.Value) field {
 	case uint32:
 		if p.name == "Rights" {
 			return field{value: r.Rights(x)}
+		} else if p.key() == "ReviewFile.Review" && x >= 1 && x <= uint32(len(Reviews)) {
+			return field{value: Reviews[x-1].In(r.Language)}
+		}
+	case int64:
+		if strings.HasSuffix(p.name, "Mwh") {
+			return field{value: r.T("%v兆瓦时", "%v MWh", x)}
 		}
 	case interface{ EnumDescriptor() ([]byte, []int) }:
 		return field{value: r.Show(page.Text(term.Of(x).Label()))}
@@ -305,6 +311,8 @@ func (r *Reader) identified(p *place, s string) field {
 		s = r.ParameterValue(Get[string](p.message, "Name"), s)
 	case "PublishProject.Methodology":
 		return named(r.T(p.methodology.GetChineseName(), p.methodology.GetName()), s)
+	case "ApproveBody.Field", "WithdrawBody.Field", "PublishMethodology.Field":
+		s = join(" ", s, Fields[s].In(r.Language))
 	case "MonitoredItem.List":
 		s = r.input(s)
 	case "Reading.Field", "ValueCorrection.Field":
