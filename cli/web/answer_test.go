@@ -59,6 +59,7 @@ func TestVerifyAnswersInOneSentence(t *testing.T) {
 		"": {
 			"回执真实：示例<b>热电*（账户entity-1）为2023年度清缴5,000吨配额的申请已于2024-01-02获得批准。",
 			"自愿注销7吨配额的申请已于2024-01-02被退回", "当时尚待复核，未生效", "拒绝了Entity 2*（账户entity-2）", "未经核验",
+			"此后可能已被更正或撤销。 查看现状：各单位的履约情况",
 		},
 		"/en": {"to surrender 5,000 t for 2023 was approved", "7 t voluntarily was REFUSED", "NOT YET in effect", "the ledger REJECTED"},
 	} {

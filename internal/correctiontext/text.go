@@ -117,7 +117,7 @@ func (l Language) Changes(r *tx.CorrectionRecord) (lines []string) {
 func (l Language) Original(r *tx.CorrectionRecord) string {
 	var parts []string
 	if r.OriginalDocument != "" {
-		parts = append(parts, l.format("文件%s", "document %s", r.OriginalDocument))
+		parts = append(parts, l.format("文号%s", "document %s", r.OriginalDocument))
 	}
 	if r.OriginalHeight != 0 {
 		parts = append(parts, l.format("区块%d", "height %d", r.OriginalHeight))
@@ -133,7 +133,7 @@ func (l Language) Source(r *tx.CorrectionRecord) (lines []string) {
 		}
 	}
 	add("理由", "reason", l.Reason(r.Reason))
-	add("文件", "document", r.Document)
+	add("文号", "document", r.Document)
 	add("原记录", "original", l.Original(r))
 	return lines
 }
@@ -187,7 +187,7 @@ func (l Language) Credit(n tx.Tonnes) string {
 
 // Cut words a cut, with the tonnes withheld if the reader has them.
 func (l Language) Cut(c tx.AllocationCut) string {
-	text := l.format("%s的%d年度配额核减%d%%（处理决定%s，文件%s）。",
+	text := l.format("%s的%d年度配额核减%d%%（处理决定%s，文号%s）。",
 		"The allocation of %s for %d is cut by %d%% (decision %s, document %s).", c.Entity, c.Year, c.Percent, c.Decision, c.Document)
 	if c.Withheld > 0 {
 		text += l.format("已核减%s。", " %s have been withheld.", l.tonnes(c.Withheld))

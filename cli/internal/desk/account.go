@@ -25,8 +25,9 @@ func (v *visit) accountPage(current string) *page.Page {
 
 func showAccount(v *visit) *page.Page {
 	p := v.accountPage("account")
+	p.Add(v.moneyFigures(v.ownMoney(), true))
 	if v.is(traders...) {
-		p.Add(v.moneyFigures(v.ownMoney(), true), v.holdingsTable(v.self.Id),
+		p.Add(v.holdingsTable(v.self.Id),
 			page.Paragraph(v.T("清缴使用登记持仓，卖出使用交易持仓。",
 				"You surrender from the registry holding, and sell from the trading holding.")),
 			page.Buttons{
@@ -79,6 +80,14 @@ func (v *visit) subject(a *tx.Application) string {
 	return v.T("%v，%v年度", "%v for %v", kind, a.Year)
 }
 
+// shownReference keeps a generated reference off the screen. A download has it.
+func (v *visit) shownReference(reference string) string {
+	if v.in.Values.Has(downloadKey) {
+		return reference
+	}
+	return typedReference(reference)
+}
+
 func (v *visit) applicationState(a *tx.Application) page.Cell {
 	tones := map[tx.ApplicationState]page.Tone{
 		tx.ApplicationSubmitted: page.Waiting, tx.ApplicationApproved: page.Good, tx.ApplicationRefused: page.Bad,
@@ -108,7 +117,7 @@ func (v *visit) applicationsTable(party string) *page.Table {
 		case a.State != tx.ApplicationSubmitted:
 			action = v.proofLink(a.DecidedBy)
 		}
-		t.Row(page.Cell{Text: v.subject(&a), Note: a.Application}, v.applicationState(&a), a.Tonnes,
+		t.Row(page.Cell{Text: v.subject(&a), Note: v.shownReference(a.Application), Keywords: a.Application}, v.applicationState(&a), a.Tonnes,
 			a.Instrument+a.Batch, a.Submitted, action)
 	}
 	return v.downloadable("applications", t)

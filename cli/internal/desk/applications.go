@@ -74,7 +74,7 @@ func showApplications(v *visit) *page.Page {
 	obligations := map[tx.Year][]tx.Obligation{}
 	var sum tx.Tonnes
 	for _, a := range open {
-		t.Row(page.Cell{Text: v.name(a.Applicant), Note: a.Application, Account: a.Applicant,
+		t.Row(page.Cell{Text: v.name(a.Applicant), Note: v.shownReference(a.Application), Account: a.Applicant,
 			Pick: applicationKey(a.Applicant, a.Application)},
 			a.Tonnes, a.Instrument+a.Batch, v.subject(&a), v.coverage(&a, obligations), a.Submitted)
 		sum += a.Tonnes

@@ -196,7 +196,7 @@ func (v *visit) correctionNotes(firm string, year tx.Year) []page.Block {
 		return nil
 	}
 	if firm == v.self.Id {
-		m.Links = []page.Link{{Text: v.T("查看文件和理由", "See the documents and reasons"), Href: v.link("account/corrections")}}
+		m.Links = []page.Link{{Text: v.T("查看文号和理由", "See the documents and reasons"), Href: v.link("account/corrections")}}
 	}
 	return []page.Block{m}
 }

@@ -110,7 +110,8 @@ func TestCorrectComplianceFromItsRows(t *testing.T) {
 	entry := region.entryIn("en/firms/entity-1", "S-1")
 	contains(t, entry.text(), "will be late")
 	check := region.correctEntry(entry)
-	contains(t, check.text(), "1,000 t 6,000 t", "5,000 t 0 t")
+	contains(t, check.text(), "1,000 t 6,000 t", "5,000 t 0 t", "needs the signatures of Entity 1")
+	contains(t, region.get(strings.Replace(check.path, "en/", "zh/", 1)).text(), "文号：FIX-1")
 	region.signInTurn(check, second, n.person("entity-1"))
 	contains(t, region.entryIn("en/corrections/surrenders", "Reversed").text(), "FIX-1", "can apply again")
 
@@ -126,7 +127,7 @@ func TestCorrectComplianceFromItsRows(t *testing.T) {
 	n.run("registry year close 2022")
 	contains(t, region.entryIn("en/firms/entity-2", "S-1").text(), "The year is closed")
 	check = region.correctEntry(region.entryIn("en/firms/entity-2", "5,000 5,000"), "Tonnes", "5,700", "ReportSha256", file)
-	contains(t, check.text(), "Supplementary obligation 0 t 700 t")
+	contains(t, check.text(), "Supplementary obligation 0 t 700 t", "needs the signatures of the verification")
 	region.signInTurn(check, second, body, n.person("verifier-2"))
 	contains(t, region.followLink(region.get("en/corrections"), "emissions?party").text(), "5,700 Corrected")
 	contains(t, body.get("en/corrections/emissions").text(), "5,700 Corrected")

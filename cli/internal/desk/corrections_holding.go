@@ -32,7 +32,7 @@ func (v *visit) bookedTransfers(s entryScope) (all []*bookedTransfer) {
 			}
 			if t := known[[4]string{string(o.Corrects), o.To, o.From, o.Instrument}]; t != nil && o.Kind == tx.Correction {
 				t.history = append(t.history,
-					v.T("%v：%v → %v，文件%v", "%v: %v → %v, document %v", e.Time.Day(), t.Tonnes, t.Tonnes-o.Tonnes, o.Document))
+					v.T("%v：%v → %v，文号%v", "%v: %v → %v, document %v", e.Time.Day(), t.Tonnes, t.Tonnes-o.Tonnes, o.Document))
 				t.Tonnes -= o.Tonnes
 			}
 			if key := [4]string{string(e.Id), o.From, o.To, o.Instrument}; known[key] != nil {

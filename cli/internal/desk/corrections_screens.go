@@ -72,7 +72,7 @@ func showOwnCorrections(v *visit) *page.Page {
 // correctionsMade has one row for each record, newest first. It leads to the entry if the reader can correct that.
 func (v *visit) correctionsMade(records []tx.CorrectionRecord) *page.Table {
 	t := v.table(text("已作出的更正", "Corrections made"),
-		text("记录|类别|更正内容|理由和文件|办理日", "Entry|Kind|Changes|Reason and document|Made on"))
+		text("记录|类别|更正内容|理由和文号|办理日", "Entry|Kind|Changes|Reason and document|Made on"))
 	words, kinds := v.correctionWords(), v.ownEntryKinds()
 	for _, r := range slices.Backward(records) {
 		if subject := v.in.Values.Get("subject"); subject != "" && subject != r.Subject {

@@ -80,7 +80,7 @@ func writerEntries(v *visit, s entryScope) (all []bookedEntry) {
 			report := out.GetFirm().Report
 			e.value = v.writerLabel(report.GetFiling().Writer)
 			if c := report.GetWriterCorrection(); c != nil {
-				e.history = []string{v.T("%v → %v，文件%v", "%v → %v, document %v", e.value, v.writerLabel(c.Writer), c.Document)}
+				e.history = []string{v.T("%v → %v，文号%v", "%v → %v, document %v", e.value, v.writerLabel(c.Writer), c.Document)}
 				e.value = v.writerLabel(c.Writer)
 			}
 		}
@@ -112,7 +112,7 @@ func enforcementEntries(v *visit, s entryScope) (all []bookedEntry) {
 			note: v.T("%v，%v年度", "%v, %v", v.Label(d.Offence), d.Year)}
 		if n.Revoked {
 			e.state, e.obstacle = v.T("已撤销", "Revoked"), v.T("此决定已撤销，可另行登记新的决定。", "This decision is revoked. You can record a new one.")
-			e.history = []string{v.T("%v：撤销，文件%v", "%v: revoked, document %v", n.Closed, n.ClosingDocument)}
+			e.history = []string{v.T("%v：撤销，文号%v", "%v: revoked, document %v", n.Closed, n.ClosingDocument)}
 		}
 		e.form = func() entryForm {
 			return entryForm{message: &tx.CloseEnforcement{Entity: d.Entity, Decision: d.Document, Revoked: true}, ask: "Day Document",

@@ -51,6 +51,14 @@ func (v *visit) fromInbox(s *inbox.Request) *request {
 	r := &request{id: s.Series.ID(), state: s.State, from: s.From, deadline: s.Expires, content: draft.Of(s), stored: s,
 		closedBy: s.ClosedBy, reason: s.Reason}
 	r.signers = r.content.Signers()
+	if v.desk.config.Founding.ScriptClock { // the inbox's own deadline is on the wall clock
+		r.deadline = 0
+		for _, part := range r.content.Parts {
+			if expiry := part.Body.Expiry; expiry != 0 {
+				r.deadline = min(cmp.Or(r.deadline, expiry), expiry)
+			}
+		}
+	}
 	v.expireAtClose(r)
 	return r
 }

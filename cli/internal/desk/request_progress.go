@@ -262,7 +262,9 @@ func (v *visit) progressFacts(r *request) (facts page.Facts) {
 	}
 	if add("已签名", "Signed by", v.signersText(r)); r.state == inbox.Open && !r.isFile() {
 		add("下一步", "Next", v.nextText(r))
-		add("签署期限", "Deadline", v.Show(r.deadline))
+		if r.deadline != 0 {
+			add("签署期限", "Deadline", v.Show(r.deadline))
+		}
 	}
 	return facts
 }

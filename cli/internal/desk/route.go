@@ -21,9 +21,11 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 	case !d.Inbox || d.Route != draft.Circulate:
 		m := v.directRouteMessage(d)
 		if d.Route == draft.Circulate {
-			for _, party := range v.addressees(d) {
-				m.Lines = append(m.Lines, v.T("会签单位：%v。", "It also needs the signatures of %v.", v.name(party)))
+			to := v.addressees(d)
+			for _, party := range to {
+				m.Lines = append(m.Lines, v.cosignerLine(v.name(party)))
 			}
+			m.Lines = append(m.Lines, v.cosignerLines(d, to)...)
 		}
 		if from := originOf(d); from.inboxDown && !from.proposed {
 			m.Tone, m.Lines = page.Waiting, append(m.Lines, v.T("文件服务暂时不可用，无法核实此业务是否已被退回或撤回。",
@@ -65,6 +67,9 @@ func (v *visit) routeMessage(d *draft.Draft) *page.Message {
 	m.Lines = []string{v.T("您签名后，它会出现在以下各方的工作台上：%v。最后一人签名时，账本才检查其内容并办理。",
 		"Once you sign, it is in the inbox of: %v. The ledger checks its content and carries it out when the last person signs.",
 		strings.Join(names, v.T("、", "; ")))}
+	if later := v.cosignerLines(d, to); len(later) > 0 {
+		m.Title, m.Lines = v.T("此业务还须其他人会签。", "Other people must sign this too."), append(m.Lines, later...)
+	}
 	return m
 }
 

@@ -24,7 +24,7 @@ func showStatement(v *visit) *page.Page {
 	}
 	m := v.movements(period)
 	link := func(pairs ...any) string { return v.link(statementPath, append(period.pairs(v.head.Day), pairs...)...) }
-	balances, known := v.statementBalances(m, period, link), lookup{v: v, known: map[string]any{}, manyOrders: true}
+	balances, known := v.statementBalances(m, period, link), v.newStatementLookup(m)
 	item := find(m.items, func(s *statementItem) bool { return s.key() == v.in.Values.Get("item") })
 	back := page.Link{Text: v.T("返回全部流水", "Back to all entries"), Href: link()}
 	actions := page.Buttons{{Text: v.T("打印对账单", "Print the statement"), Href: link("print", 1)},
@@ -106,7 +106,7 @@ func (v *visit) statementBalances(m *movements, p statementPeriod, link func(...
 var statementLacksCCER = text("CCER：暂时无法读取，请稍后重试", "CCER: cannot be read now, try again later")
 
 // itemTable leads from an item's opening balance through its movements to its closing balance.
-func (v *visit) itemTable(s *statementItem, known lookup) *page.Table {
+func (v *visit) itemTable(s *statementItem, known statementLookup) *page.Table {
 	t, none := v.table(text("明细账", "Item"), text("事项|时间", "Entry|Time")), page.Decimal("")
 	t.Columns = append(t.Columns, v.Label(term.Increase), v.Label(term.Decrease), v.T("余额", "Balance"))
 	t.Title, t.Whole = v.T("明细账：%v", "Movements: %v", v.itemName(s)), true
@@ -128,7 +128,7 @@ func (v *visit) itemTable(s *statementItem, known lookup) *page.Table {
 }
 
 // movementsFile joins the tables of all items.
-func (v *visit) movementsFile(m *movements, known lookup) *page.Table {
+func (v *visit) movementsFile(m *movements, known statementLookup) *page.Table {
 	file := v.downloadable("movements", &page.Table{Whole: true})
 	for _, item := range m.items {
 		t := v.itemTable(item, known)
@@ -148,7 +148,7 @@ func (v *visit) movementsFile(m *movements, known lookup) *page.Table {
 	return file
 }
 
-func (v *visit) entriesTable(m *movements, known lookup, records []tx.CorrectionRecord) *page.Table {
+func (v *visit) entriesTable(m *movements, known statementLookup, records []tx.CorrectionRecord) *page.Table {
 	t := v.table(text("账户流水", "Entries"), text("时间|事项|结果|变动后持仓（吨）|凭证|资金变动（元）|资金余额（元）",
 		"Time|Entry|Result|Holdings after it (t)|Evidence|Money in or out (yuan)|Balance (yuan)"))
 	blocks, batches := m.blocks, map[*api.Event][]string{}

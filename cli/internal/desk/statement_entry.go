@@ -16,15 +16,30 @@ import (
 	"carbonledger/tx"
 )
 
-// eventCell words an entry of the statement with the verbs, names and sums of the signing page.
-func (v *visit) eventCell(known lookup, e *api.Event) page.Cell {
-	known.party = e.GetReceipt().GetParty()
+// statementLookup has what the entries of a statement refer to.
+type statementLookup struct {
+	lookup
+	entries map[*api.Event]tradeEntry
+}
+
+func (v *visit) newStatementLookup(m *movements) statementLookup {
+	known := lookup{v: v, known: map[string]any{}, manyOrders: true}
+	return statementLookup{known, known.tradeEntries(m)}
+}
+
+func shownOperations(e *api.Event) []tx.Operation {
 	operations := (&draft.Part{Body: tx.Body{Operations: e.Operations}}).Operations()
-	operations = slices.DeleteFunc(operations, func(op tx.Operation) bool {
+	return slices.DeleteFunc(operations, func(op tx.Operation) bool {
 		return rule.For(&op) == nil || op.GetSetClock() != nil // a holder sees the clock only through what it triggers
 	})
+}
+
+// eventCell words an entry of the statement with the verbs, names and sums of the signing page.
+func (v *visit) eventCell(known statementLookup, e *api.Event) page.Cell {
+	known.party = e.GetReceipt().GetParty()
+	operations := shownOperations(e)
 	if len(operations) == 0 {
-		return page.Cell{Text: v.T("交收，或其他单位的业务", "Settlement, or another party's action")}
+		return v.entryCell(v.tradeLines(known.entries[e]))
 	} else if approved := slices.DeleteFunc(slices.Clone(operations), isApproval); len(approved) > 0 {
 		operations = approved
 	}
@@ -37,15 +52,20 @@ func (v *visit) eventCell(known lookup, e *api.Event) page.Cell {
 		}
 		lines = append(lines, line)
 	}
+	cell := v.entryCell(title, lines)
+	if known.party != v.self.Id && known.party != "" {
+		cell.Note = joinSet("\n", cell.Note, v.T("办理单位：%v", "By: %v", v.name(known.party)))
+	}
+	if e.Operations[0].GetPrepare() != nil {
+		cell.Text = v.T("提交复核：%v", "Send for approval: %v", title)
+	}
+	return cell
+}
+
+func (v *visit) entryCell(title string, lines []string) page.Cell {
 	all := strings.Join(lines, "\n")
 	if len(lines) > maxDetailLines && !v.in.Values.Has(downloadKey) {
 		lines = append(lines[:maxDetailLines], fmt.Sprintf("… (%d)", len(lines)))
-	}
-	if known.party != v.self.Id && known.party != "" {
-		lines = append(lines, v.T("办理单位：%v", "By: %v", v.name(known.party)))
-	}
-	if e.Operations[0].GetPrepare() != nil {
-		title = v.T("提交复核：%v", "send for approval: %v", title)
 	}
 	return page.Cell{Text: term.Capitalize(title), Note: joinSet("\n", lines...), Keywords: all}
 }

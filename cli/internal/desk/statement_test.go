@@ -74,7 +74,13 @@ func TestStatementOfACCERSale(t *testing.T) {
 	p := n.person("entity-1")
 	contains(t, p.get(path).text(), "(yuan) 0.00 0.00 0.00 0.00", "WIND (t) 700 0 0 700", "40,000.00")
 	n.run("timekeeper clock set 2025-03-04T15:00:00+08:00", "timekeeper clock set 2025-03-04T15:01:00+08:00")
-	contains(t, p.get(path).text(), "(yuan) 0.00 39,600.00 0.00 39,600.00", "WIND (t) 700 0 500 200")
+	contains(t, p.get(path).text(), "(yuan) 0.00 39,600.00 0.00 39,600.00", "WIND (t) 700 0 500 200",
+		"Trade Sell, WIND, 500 t, at 80.00", "Settlement Sell, WIND, 500 t, at 80.00")
+}
+
+func TestAccountOfACCERParticipantHasMoney(t *testing.T) {
+	t.Parallel()
+	contains(t, bothMarkets(t).person("fund").get("en/account").text(), "Money to spend", "500,000.00")
 }
 
 // checkRunningBalances checks that each row of a file of movements follows from the one before.

@@ -196,6 +196,13 @@ function isOwnLog() {
   return key(field.value) === key(field.defaultValue);
 }
 
+/** Says that a proof may be out of date. The links are the same for every file, so they tell the site nothing about it. */
+function caveat() {
+  const note = document.getElementById('caveat').content.cloneNode(true);
+  if (!isOwnLog()) note.querySelector('span').remove();
+  return note;
+}
+
 async function check(file) {
   if (!file) return;
   result.className = '';
@@ -205,6 +212,7 @@ async function check(file) {
     const found = await judge(textOf(new Uint8Array(await file.arrayBuffer())));
     const answer = render(found.says, isOwnLog() ? await directory : new Map());
     answer[0].classList.toggle('void', Boolean(found.noEffect));
+    answer.splice(1, 0, caveat());
     result.className = 'good';
     result.replaceChildren(...answer, ...(found.notes ?? []).map(note => Object.assign(node('p', note), { className: 'tools' })),
       node('details', null, node('summary', t('详细信息', 'Details')), facts(found.rows)), ...found.page ? [wordByWord(found.page)] : []);
