@@ -38,6 +38,9 @@ func (v *visit) filedSince(height uint64, company string, year tx.Year, facility
 			names = append(names, v.monthName(m.Facility, m.Month))
 		}
 	}
+	if api.IsDenied(v.err) { // a key may sign without the right to view
+		v.err = nil
+	}
 	return names
 }
 

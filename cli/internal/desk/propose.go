@@ -81,7 +81,8 @@ func (v *visit) proposeFor(party string, operations []tx.Operation, from *origin
 		return
 	}
 	before, operations := v.inParts(v.withMoves(party, operations))
-	if from.basis = append(from.basis, v.filingBasis(party, operations)...); v.err != nil || v.in.Failed() {
+	from.basis = append(from.basis, v.filingBasis(party, carriedOut(operations, from))...)
+	if v.err != nil || v.in.Failed() {
 		return
 	}
 	from.uploads = v.keepUploads(party, operations)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/big"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"carbonledger/cli/internal/desk/page"
@@ -39,6 +40,9 @@ func (r *Reader) ParameterValue(name, value string) string {
 		return r.Ledger.Account(value)
 	case name == "log.witnesses" && value != "none":
 		return value
+	}
+	if n, err := strconv.ParseInt(value, 10, 64); err == nil && n > 9999 { // not a year
+		return r.Show(n)
 	}
 	if value = share.ReplaceAllStringFunc(value, percent); r.Language == page.English {
 		return value
