@@ -51,7 +51,7 @@ func TestPageExplainsValidatorChanges(t *testing.T) {
 		text         string
 	}{
 		{"one extract of a page", "genesis", true, "validator chain links"},
-		{"a statement with both forms of extract", "genesis", true, "lacks nothing"},
+		{"a statement with both forms of extract", "genesis", true, "is valid and complete"},
 		{"one extract of a page", "all founders", false, "simple majority"},
 		{"one extract of a page", "history twice", false, "get the policy again"},
 	} {

@@ -53,7 +53,7 @@ func entryKinds() []entryKind {
 		{name: "totals", title: text("日终对账单", "Daily totals"), value: text("与账本比较", "Compared with the ledger"),
 			mistakes:   text("最近一个交易日的报送数有误。", "A wrong figure for the last trading day."),
 			operations: []string{"StateTotals"}, list: totalsEntries},
-		{name: "instruments", title: text("配额品种", "Instruments"), value: text("首个交易日", "First trading day"),
+		{name: "instruments", title: text("品种", "Instruments"), value: text("首个交易日", "First trading day"),
 			mistakes:   text("新品种的价格或首个交易日有误。", "A wrong price or first day of a new vintage."),
 			operations: []string{"AmendInstrument"}, records: "instrument", list: instrumentEntries},
 		{name: "balances", title: text("行业平衡值", "Balance points"), value: text("平衡值（吨/吨产品）", "Point (t per t of product)"),

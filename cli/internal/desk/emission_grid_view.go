@@ -102,7 +102,7 @@ func (v *visit) filedGrid(g *facilityGrid, findings []tx.Finding) []page.Block {
 		v.tonnesRows(everyMonth, tonnesOfMonths(g.months), verified, v.T("核查后排放量", "Emissions as verified")),
 		v.evidenceRow(g, everyMonth), v.findingsRow(g, everyMonth, marks))})
 	blocks = append(blocks, grid, page.Paragraph(v.T("点击月份可查看各数值的获取方式和佐证文件。黄色为核查更正，红色为有未关闭的问题。",
-		"Open a month for each value's method and evidence. Yellow marks a verifier's correction, and red an open finding.")))
+		"Open a month for each value's method and evidence. Yellow marks a verification's correction, and red an open finding.")))
 	stated := slices.DeleteFunc(append(g.statedRows(""), g.statedRows(facilityPrefix)...), func(at gridPlace) bool {
 		return corrections[at].Field == "" && (g.values[at] == "" || strings.HasPrefix(at.field, facilityPrefix))
 	})

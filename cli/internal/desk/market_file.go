@@ -92,7 +92,7 @@ func (v *visit) enteredOrder() *tx.OrderBody {
 		Quantity: form.Get[tx.Tonnes](v.in, "tonnes"), LimitPrice: form.Get[tx.Fen](v.in, "price"), Day: form.Get[tx.Day](v.in, "day")}
 	l, parameters := v.newMarketIndex().get(o.Instrument), v.parameters()
 	if l.Instrument == "" || l.ccer {
-		v.in.Fail("instrument", "请选择一个配额品种。", "Choose a vintage of allowances.")
+		v.in.Fail("instrument", "请选择配额的品种。", "Choose a vintage of allowances.")
 	}
 	if l.matched(parameters, o.Kind) {
 		v.failOrderField("kind", v.Show(needsNoOrderFile))

@@ -14,6 +14,7 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
@@ -141,7 +142,7 @@ func (v *visit) sendFile(name string, content []byte, err error) *page.Page {
 }
 
 func (v *visit) fail(err error) {
-	if err != nil {
+	if err != nil && !api.IsNotFound(err) { // a missing record leaves a list empty, not unreadable
 		v.failures++
 	}
 	if v.err == nil {

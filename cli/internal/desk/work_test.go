@@ -264,7 +264,7 @@ func TestProjectOwner(t *testing.T) {
 	step(n.person("verifier"), "Give your opinion", "Negative", "no", "OpinionSha256", document, "CommitmentSha256", document)
 	step(owner, "Apply for registration", "CommitmentSha256", document)
 	for i, name := range []string{"ccer-registry", "ccer-registry-2", "ccer-registry"} {
-		step(n.person(name), "Review", "Returned", "no", "Document", fmt.Sprint("R-", i))
+		step(n.person(name), []string{"First", "Second", "Final"}[i]+" review", "Returned", "no", "Document", fmt.Sprint("R-", i))
 	}
 	step(owner, "Publish a report", "From", "2022-01-01", "Until", "2022-12-31", "Body", "body", "ReportSha256", document,
 		"Years-content", "@"+writeFile(t, "values.csv", "year,name,value\n2022,exported_mwh,1000\n2022,imported_mwh,0\n"))

@@ -105,7 +105,7 @@ func (o *Operation) Fields(l page.Language) (fields []page.Field) {
 			continue
 		}
 		fields = append(fields, f)
-		if other, open := lookup(openLists, s.message, s.field); open && f.Control == page.Select {
+		if other, open := lookup(openLists, s.message, s.field); open && f.Control == page.Select && !s.account {
 			fields = append(fields, page.Field{Name: s.name + otherSuffix, Label: other.In(l), Optional: true})
 		}
 		if _, isTable := slots[i].value.Interface().([]tx.MonitoredYear); isTable {
