@@ -36,7 +36,7 @@ func (v *visit) restoreInput() {
 	}
 }
 
-// cacheInput keeps a posted form, and returns its ID in the cache, if it has one. A resumed form with files is kept anew,
+// cacheInput keeps a posted form, and returns its ID in the cache, if it has one. A resumed form with files is kept again,
 // because its screen may have moved them to other fields.
 func (v *visit) cacheInput() string {
 	if v.caches && (v.r.Method == http.MethodPost || len(v.in.FileNames()) > 0) {
