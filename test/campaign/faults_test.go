@@ -39,10 +39,10 @@ var faults = append([]fault{
 	{"power cut of all", true, func(n *network, _ *load) { n.powerCut(n.Validators...) }},
 	{"a site is cut off", false, func(n *network, l *load) {
 		site := n.Leader().Site
-		n.lines.cut(site)
+		n.links.Cut(site)
 		process.HoldFault(away)
 		l.awaitReceipts(1, n.Others(n.At(site)...)...)
-		n.lines.cut("")
+		n.links.Cut("")
 	}},
 	{"the leader stands still", false, func(n *network, l *load) {
 		leader := n.Leader()

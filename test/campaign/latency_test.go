@@ -3,6 +3,7 @@
 package campaign
 
 import (
+	"encoding/json"
 	"flag"
 	"testing"
 	"time"
@@ -13,24 +14,25 @@ import (
 var latencyFor = flag.Duration("latency", 0, "least time for which TestThreeSites measures")
 
 // TestThreeSites has a client at each of five validators in the recommended layout, with 30 ms between the sites. Every site gets
-// receipts, and the loss of Wuhan loses nothing that was acknowledged. With -v it prints the latency of a receipt.
+// receipts, and the loss of Wuhan loses nothing that was acknowledged. With -v it prints the latency of a receipt, which
+// test/peers reads.
 func TestThreeSites(t *testing.T) {
 	t.Parallel()
-	sites := process.ThreeSites()
-	n := start(t, process.Options{Sites: process.FiveSites()})
+	n := found(t, process.Options{Sites: process.FiveSites()})
+	// Beijing starts last, so that the leader's site has two validators in every run.
+	n.Start(n.Others(n.At("Beijing")...)...)
+	n.Start(n.At("Beijing")...)
 	l := n.begin(n.Validators...)
+	for _, site := range process.ThreeSites() {
+		l.awaitReplicated(site)
+	}
 	began := time.Now()
 	for more := true; more; more = time.Since(began) < *latencyFor {
 		l.awaitReceipts(50, n.Validators...)
 	}
-	for _, site := range sites {
-		l.awaitReplicated(site)
-	}
-	t.Logf("the leader is in %s", n.Leader().Site)
-	for _, site := range sites {
-		took := l.times(site)
-		t.Logf("%s: %d receipts, median %v, p99 %v", site, len(took), part(took, 50), part(took, 99))
-	}
+	figures, err := json.Marshal(l.latencies(began, n.Leader()))
+	must(t, err)
+	t.Logf("latency: %s", figures)
 	n.Kill(n.Validators...)
 	l.stop()
 	for kind, c := range l.compare(n.left(append(n.At("Shanghai"), n.At("Beijing")...)...)) {
@@ -38,4 +40,28 @@ func TestThreeSites(t *testing.T) {
 			t.Errorf("without Wuhan, %d of %d %s are lost", c.lost, c.told, kind)
 		}
 	}
+}
+
+// latencies summarises the payments sent since a time, by where their client is. The leader's site includes the leader.
+func (l *load) latencies(since time.Time, leader *validator) map[string]float64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	took := map[string][]time.Duration{}
+	for _, m := range l.receipted {
+		if m.sent().Before(since) {
+			continue
+		}
+		place := "elsewhere"
+		if m.from.Site == leader.Site {
+			place = "leader_site"
+		}
+		took[place] = append(took[place], m.took)
+	}
+	figures := map[string]float64{}
+	for place, all := range took {
+		figures[place+"_count"] = float64(len(all))
+		figures[place+"_p50_ms"] = float64(part(all, 50).Microseconds()) / 1000
+		figures[place+"_p99_ms"] = float64(part(all, 99).Microseconds()) / 1000
+	}
+	return figures
 }

@@ -75,7 +75,7 @@ func (n *network) begin(at ...*validator) *load {
 		l.stop()
 		// A test that lost a precondition never reached its comparison, and its second run must not hide a lost receipt.
 		if n.T.Skipped() && len(n.refoundings) == 0 {
-			n.lines.cut("")
+			n.links.Cut("")
 			var given []tx.Receipt
 			for _, m := range l.receipted {
 				given = append(given, m.receipt)

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/test/internal/link"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -31,7 +32,7 @@ type validator = process.Validator
 // network adds links between the sites, and forced recoveries, to a network of the harness.
 type network struct {
 	*process.Network
-	lines  *lines
+	links  *link.Network
 	random *rand.Rand
 	// policy is that of the log. Clients read it while it changes.
 	policy atomic.Pointer[proof.Policy]
@@ -41,7 +42,7 @@ type network struct {
 	plans, admitted int
 }
 
-// start founds a network whose validators reach each other through lines, and waits until they serve.
+// start founds a network whose validators reach each other through delayed links, and waits until they serve.
 func start(t *testing.T, o process.Options) *network {
 	t.Helper()
 	n := found(t, o)
@@ -52,11 +53,28 @@ func start(t *testing.T, o process.Options) *network {
 // found is start without starting the validators.
 func found(t *testing.T, o process.Options) *network {
 	t.Helper()
-	n := &network{lines: &lines{t: t}, random: rand.New(rand.NewPCG(*seed, 0))}
-	o.OnAdd, o.Lease, o.Env = n.lines.open, *lease, []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase}
+	links := &link.Network{OnError: func(err error) { t.Errorf("link between sites: %v", err) }}
+	n := &network{links: links, random: rand.New(rand.NewPCG(*seed, 0))}
+	o.OnAdd = func(v *validator) { connect(t, links, v) }
+	o.Lease, o.Env = *lease, []string{"CARBONLEDGER_PASSPHRASE=" + process.Passphrase}
 	n.Network = process.Found(t, o)
 	n.readPolicy()
 	return n
+}
+
+// connect gives a validator's peer port to the links until the test ends, and moves the validator to another port.
+func connect(t *testing.T, links *link.Network, v *validator) {
+	port := process.Ports(t, 1)
+	v.Flags = append(v.Flags, "--p2p-listen", "/ip4/127.0.0.1/tcp/"+strconv.Itoa(port))
+	pid := func() int {
+		if !v.Running() {
+			return 0
+		}
+		return v.Process().PID()
+	}
+	proxy, err := links.Add(link.Member{Site: v.Site, Advertised: process.Loopback(v.PeerPort), Actual: process.Loopback(port), PID: pid})
+	must(t, err)
+	t.Cleanup(func() { _ = proxy.Close() })
 }
 
 // running returns a network with a validator at each site, all of which have executed one transaction.

@@ -130,7 +130,7 @@ func TestRecoveryForkAlarm(t *testing.T) {
 			n.apply(kept, a)
 			n.apply(dropped, b)
 			if meeting == "status asks both" {
-				n.lines.cut(a.Site)
+				n.links.Cut(a.Site)
 			}
 			n.Launch(a, b)
 			n.takes(a)

@@ -157,7 +157,7 @@ func twoSitesBurn(t *testing.T) {
 	l, clerk := n.begin(n.Validators...), n.clerk(lost...)
 	l.awaitReceipts(100, n.Validators...)
 	l.awaitReplicated(left.Site)
-	n.lines.cut(left.Site)
+	n.links.Cut(left.Site)
 	process.HoldFault(time.Second)
 	l.awaitReceipts(1, lost...)
 	n.Kill(lost...)

@@ -36,7 +36,7 @@ func TestOldMajorityReturns(t *testing.T) {
 	n.Start(on)
 	applied, err := n.Client("auditor", on).ListRefoundings(t.Context(), &api.ListRefoundingsRequest{})
 	must(t, err)
-	n.lines.cut(on.Site)
+	n.links.Cut(on.Site)
 	n.Refounding = nil // the old side's clients know nothing
 	for run := range *runs {
 		for _, pause := range []time.Duration{0, 500 * time.Millisecond} {

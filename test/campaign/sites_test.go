@@ -68,7 +68,7 @@ func primaryBurns(t *testing.T, sites string) (map[string]count, []time.Duration
 	l.awaitReceipts(50, primary...)
 	l.awaitReplicated("Shanghai")
 	took := l.times("Beijing")
-	n.lines.cut("Beijing")
+	n.links.Cut("Beijing")
 	process.HoldFault(time.Second)
 	if sites == "1" {
 		l.awaitReceipts(1, primary...)

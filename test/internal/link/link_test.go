@@ -1,0 +1,66 @@
+//go:build linux
+
+package link
+
+import (
+	"io"
+	"net"
+	"os"
+	"slices"
+	"testing"
+	"time"
+)
+
+// dialEcho connects this process, as a member in Wuhan, to an echo server at a site.
+func dialEcho(t testing.TB, site string) net.Conn {
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	t.Cleanup(func() { _ = server.Close() })
+	go func() {
+		if conn, err := server.Accept(); err == nil {
+			defer conn.Close()
+			_, _ = io.Copy(conn, conn)
+		}
+	}()
+	n := &Network{OnError: func(err error) { t.Error(err) }, members: []Member{{Site: "Wuhan", PID: os.Getpid}}}
+	proxy, err := n.Add(Member{Site: site, Advertised: "127.0.0.1:0", Actual: server.Addr().String(), PID: func() int { return 0 }})
+	must(t, err)
+	t.Cleanup(func() { _ = proxy.Close() })
+	conn, err := net.Dial("tcp", proxy.(net.Listener).Addr().String())
+	must(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+	return conn
+}
+
+func roundTrip(t testing.TB, conn net.Conn) time.Duration {
+	began, answer := time.Now(), make([]byte, 4)
+	_, err := io.WriteString(conn, "ping")
+	must(t, err)
+	if _, err := io.ReadFull(conn, answer); err != nil || string(answer) != "ping" {
+		t.Fatalf("the answer is %q: %v", answer, err)
+	}
+	return time.Since(began)
+}
+
+// BenchmarkRoundTrip shows how exact the delay is on this machine, within a site and between two.
+func BenchmarkRoundTrip(b *testing.B) {
+	for _, site := range []string{"Wuhan", "Beijing"} {
+		b.Run("Wuhan-"+site, func(b *testing.B) {
+			conn := dialEcho(b, site)
+			var took []time.Duration
+			for b.Loop() {
+				took = append(took, roundTrip(b, conn))
+			}
+			slices.Sort(took)
+			b.ReportMetric(took[0].Seconds()*1000, "min-ms")
+			b.ReportMetric(took[len(took)/2].Seconds()*1000, "median-ms")
+		})
+	}
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
