@@ -261,7 +261,7 @@ func (n *Node) admit(e *entering) ([]state.Foreseen, error) {
 
 // submitHere answers what is on the ledger with its first receipts, and puts the
 // rest into blocks: this node is the leader.
-func (n *Node) submitHere(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err error) {
+func (n *Node) submitHere(ctx context.Context, raws [][]byte, when answerTime) (_ []tx.Receipt, err error) {
 	// A new leader has not executed its log yet: it would call a stranger whom that makes known.
 	if err := n.pool.refusal(); err != nil {
 		return nil, err
@@ -278,11 +278,11 @@ func (n *Node) submitHere(ctx context.Context, raws [][]byte) (_ []tx.Receipt, e
 	if n.membershipTransactions(e.verified) != nil {
 		return n.submitMembership(ctx, e)
 	}
-	return n.submitEntered(ctx, e)
+	return n.submitEntered(ctx, e, when)
 }
 
 // submitEntered is submitHere for a request that has passed enter.
-func (n *Node) submitEntered(ctx context.Context, e *entering) ([]tx.Receipt, error) {
+func (n *Node) submitEntered(ctx context.Context, e *entering, when answerTime) ([]tx.Receipt, error) {
 	foreseen, err := n.admit(e)
 	if err != nil {
 		return nil, err
@@ -304,7 +304,7 @@ func (n *Node) submitEntered(ctx context.Context, e *entering) ([]tx.Receipt, er
 			items, at = append(items, n.newItem(v, terms[i], foreseen[i].Refused != nil)), append(at, i)
 		}
 	}
-	fresh, err := n.propose(ctx, items)
+	fresh, err := n.propose(ctx, items, when)
 	if later, ok := err.(*Later); ok && len(fresh) > 0 {
 		later.executed = at[len(fresh)]
 		return nil, partlyExecuted{later}
@@ -337,7 +337,7 @@ func (n *Node) newItem(v tx.Verified, t state.Terms, newSender bool) item {
 
 // propose puts transactions into blocks and waits for their receipts. With a *Later, it returns those of the
 // transactions that ran before the quota was used up.
-func (n *Node) propose(ctx context.Context, items []item) ([]tx.Receipt, error) {
+func (n *Node) propose(ctx context.Context, items []item, when answerTime) ([]tx.Receipt, error) {
 	if len(items) == 0 {
 		return nil, nil
 	}
@@ -352,7 +352,13 @@ func (n *Node) propose(ctx context.Context, items []item) ([]tx.Receipt, error) 
 	if err != nil {
 		return nil, err
 	}
+	var executed <-chan []tx.Receipt
+	if when == whenExecuted {
+		executed = n.pool.watch(r)
+	}
 	select {
+	case receipts := <-executed:
+		return receipts, nil
 	case <-r.done:
 	case <-ctx.Done():
 		n.pool.abandon(r)

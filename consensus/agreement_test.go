@@ -303,3 +303,46 @@ func (l *slowLog) SetUint64(key []byte, value uint64) error {
 	time.Sleep(l.by)
 	return l.Log.SetUint64(key, value)
 }
+
+// TestReportsAreVerifiedOnDemand counts verified reports by the attestations that are kept.
+func TestReportsAreVerifiedOnDemand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHistory(t, 20)
+		m, err := newMachine(vfs.NewMem())
+		must(t, err)
+		defer func() { must(t, m.close()) }()
+		m.hand(h, 1, 20)
+		n := m.Node
+		n.validators.Store(&[]tx.Validator{testValidator("n1", "A", true), testValidator("n2", "B", true), testValidator("n3", "C", true)})
+		expect := func(when string, verified int, entry uint64) {
+			t.Helper()
+			agreed, _ := n.AgreedHeight()
+			got := len(n.agreement.attestations["n2"]) + len(n.agreement.attestations["n3"])
+			if got != verified || agreed != h.heads[entry].Height {
+				t.Errorf("%s: %d reports verified and height %d agreed, want %d and %d", when, got, agreed, verified, h.heads[entry].Height)
+			}
+		}
+		report := func(from string, entry uint64) tx.PeerReport {
+			return attest(from, h.heads[entry].Height, h.heads[entry].Hash)
+		}
+		for entry := uint64(5); entry <= 15; entry++ {
+			n.receiveReport("n2", report("n2", entry))
+			n.receiveReport("n3", report("n3", entry))
+		}
+		expect("while nobody waits", 2, 5)
+		must(t, n.waitAgreed(t.Context(), h.heads[10].Height))
+		expect("for a receipt", 3, 15)
+		time.Sleep(reportDelay)
+		synctest.Wait()
+		expect("after the delay", 4, 15)
+
+		forged := report("n2", 20)
+		forged.Attestation.Signature[0]++
+		n.receiveReport("n2", forged)
+		n.receiveReport("n2", forged)
+		n.hearUpTo(h.heads[20].Height)
+		expect("with a false signature", 4, 15)
+		n.receiveReport("n2", report("n2", 20))
+		expect("while a receipt waits", 5, 20)
+	})
+}

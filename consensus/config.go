@@ -216,7 +216,7 @@ func (c *Config) raftConfig() *raft.Config {
 	r.LocalID = c.serverID()
 	r.HeartbeatTimeout, r.ElectionTimeout, r.LeaderLeaseTimeout = c.Timing.Lease, c.Timing.Lease, c.Timing.Lease
 	r.CommitTimeout = c.Timing.Commit
-	r.MaxAppendEntries = 32 // their bytes are bounded by atOnce
+	r.MaxAppendEntries = maxAppendEntries
 	r.BatchApplyCh = true
 	r.TrailingLogs = c.TrailingLogs
 	// Snapshots are triggered by the size of the log, not by Raft's counting.

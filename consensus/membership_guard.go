@@ -68,7 +68,7 @@ func (n *Node) submitMembership(ctx context.Context, e *entering) ([]tx.Receipt,
 		}
 		if err == nil {
 			before := n.validators.Load()
-			if receipts, err = n.submitEntered(life, e); err == nil && n.validators.Load() != before {
+			if receipts, err = n.submitEntered(life, e, whenAgreed); err == nil && n.validators.Load() != before {
 				n.awaitConfiguration(ctx)
 			}
 		}

@@ -230,7 +230,9 @@ func (n *Node) listen() error {
 	n.transport = newTransport(n)
 	return errors.Join(
 		serve(raftStream, func(c net.Conn) { n.serveRaft(n.ctx, c) }),
-		serve(submitStream, func(c net.Conn) { n.serveSubmits(n.ctx, c) }),
+		serve(appendStream, func(c net.Conn) { n.serveAppends(n.ctx, c) }),
+		serve(submitStream, func(c net.Conn) { n.serveSubmit(n.ctx, c) }),
+		serve(forwardStream, func(c net.Conn) { n.serveForwards(n.ctx, c) }),
 		serve(reportStream, n.hearReports),
 		serve(askStream, n.answerQuestions),
 	)
@@ -321,7 +323,7 @@ func (n *Node) Ledger() *state.Ledger { return n.stores.ledger() }
 func (n *Node) WaitHeight(ctx context.Context, height uint64) error {
 	for {
 		n.agreement.mu.Lock()
-		at, changed := n.agreement.own.Height, n.agreement.changed
+		at, changed := n.agreement.own.Height, n.agreement.moved
 		n.agreement.mu.Unlock()
 		if at >= height {
 			return nil

@@ -48,6 +48,8 @@ type request struct {
 	block           *proposal
 	err             error
 	done            chan struct{}
+	// executed is nil unless the request is watched.
+	executed chan []tx.Receipt
 }
 
 // lane names a queue. A party's protective requests have their own, so that they do not wait behind its others.
@@ -122,6 +124,34 @@ func (p *pool) add(items []item) (*request, error) {
 }
 
 func (p *pool) count(q *queue, bytes int) { q.bytes, p.bytes = q.bytes+bytes, p.bytes+bytes }
+
+// watch returns a channel for a request's receipts, before a majority has confirmed them.
+func (p *pool) watch(r *request) <-chan []tx.Receipt {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	r.executed = make(chan []tx.Receipt, 1)
+	return r.executed
+}
+
+// executed tells the watchers of the requests that a block completes. The block stays in flight until answer or fail.
+func (p *pool) executed(b *proposal, applied *state.Applied) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	gathered := map[*request][]tx.Receipt{}
+	for i, at := range b.positions {
+		r := at.request
+		if r.executed == nil || r.taken < len(r.items) || applied.Receipts[i].Reason == tx.BlockFull {
+			continue
+		}
+		if gathered[r] == nil {
+			gathered[r] = append(make([]tx.Receipt, 0, len(r.items)), r.receipts[:r.answered]...)
+		}
+		if gathered[r] = append(gathered[r], applied.Receipts[i]); len(gathered[r]) == len(r.items) {
+			r.executed <- gathered[r]
+			r.executed = nil
+		}
+	}
+}
 
 // answer hands out a block's receipts and charges their work. What the block had no work left for waits again.
 func (p *pool) answer(b *proposal, applied *state.Applied) {

@@ -30,9 +30,11 @@ const maxGap = 10 * time.Minute
 
 // flight is a proposed block.
 type flight struct {
-	block  *proposal
-	future raft.ApplyFuture
-	began  time.Time
+	block *proposal
+	began time.Time
+	// executed receives one value. If that is nil, applied is the outcome here.
+	executed chan error
+	applied  *state.Applied
 }
 
 // followOffice works as leader whenever Raft says that this node is one.
@@ -95,8 +97,7 @@ func (n *Node) lead(ctx context.Context) {
 	n.pool.open()
 	defer n.pool.shut(ErrNoLeader)
 	ctx, cancel := context.WithCancel(ctx)
-	// One more is being proposed, and one waits for its outcome.
-	flights := make(chan flight, maxInFlight-2)
+	flights := make(chan flight, maxInFlight)
 	landed := make(chan struct{})
 	pace := newPace()
 	go func() { defer close(landed); n.land(ctx, cancel, flights, pace) }()
@@ -148,10 +149,7 @@ func (n *Node) lead(ctx context.Context) {
 			n.pool.fail(b, err)
 			return
 		}
-		select {
-		case flights <- f:
-		case <-ctx.Done():
-			n.pool.fail(b, ErrUnknownOutcome)
+		if flights <- f; ctx.Err() != nil {
 			return
 		}
 	}
@@ -237,27 +235,41 @@ func (n *Node) proposeBlock(stamp time.Time, b *proposal) (flight, error) {
 	if err != nil {
 		panic(fmt.Sprintf("consensus: encode a block: %v", err))
 	}
-	return flight{block: b, future: n.raft.Apply(raw, 0), began: time.Now()}, nil
+	future := n.raft.Apply(raw, 0)
+	f := flight{block: b, began: time.Now(), executed: make(chan error, 1), applied: new(state.Applied)}
+	go func() { f.executed <- n.awaitExecution(f, future) }()
+	return f, nil
+}
+
+// awaitExecution runs beside land, so that forwarded requests do not wait for the agreement on earlier blocks.
+func (n *Node) awaitExecution(f flight, future raft.ApplyFuture) error {
+	if err := n.settled(future); err != nil {
+		n.cfg.Logger.Warn("consensus: a block was not committed here", "error", err)
+		return outcome(err)
+	}
+	var ok bool
+	if *f.applied, ok = future.Response().(state.Applied); !ok {
+		return ErrUnknownOutcome
+	}
+	f.block.addWithheld(f.applied, n.cfg.Founding.ScriptClock)
+	n.pool.executed(f.block, f.applied)
+	return nil
 }
 
 // land waits for the blocks in order and answers their requests: with receipts
 // only when a majority executed the block alike.
 func (n *Node) land(ctx context.Context, cancel context.CancelFunc, flights <-chan flight, pace *pace) {
 	for f := range flights {
-		if err := n.settled(f.future); err != nil {
-			n.cfg.Logger.Warn("consensus: a block was not committed here", "error", err)
-			n.pool.fail(f.block, outcome(err))
+		err := <-f.executed
+		if err == nil && n.waitAgreed(ctx, f.applied.Height) != nil {
+			err = ErrUnknownOutcome
+		}
+		if err != nil {
+			n.pool.fail(f.block, err)
 			cancel()
 			continue
 		}
-		applied, ok := f.future.Response().(state.Applied)
-		if !ok || n.waitAgreed(ctx, applied.Height) != nil {
-			n.pool.fail(f.block, ErrUnknownOutcome)
-			cancel()
-			continue
-		}
-		f.block.addWithheld(&applied, n.cfg.Founding.ScriptClock)
-		n.pool.answer(f.block, &applied) // first, so that the next block can have what this one handed back
+		n.pool.answer(f.block, f.applied) // first, so that the next block can have what this one handed back
 		// A block goes to the others and back twice. What it took beyond that it waited for processors,
 		// and more blocks on the way would only be smaller.
 		pace.end(min(time.Since(f.began), 1+2*n.transport.roundTrip()))

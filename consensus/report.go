@@ -52,6 +52,8 @@ type peer struct {
 
 // agreement counts which validators executed what.
 type agreement struct {
+	inbox inbox
+
 	mu           sync.Mutex
 	peers        map[string]*peer
 	attestations map[string][]tx.Attestation
@@ -69,12 +71,16 @@ type agreement struct {
 	startKnown bool
 	// served is what Status said last: a node that serves may trail a little, one that does
 	// not must be level first.
-	served  bool
-	changed chan struct{}
+	served bool
+	// changed is closed and replaced when anything here changes, and moved when the height of own does.
+	changed, moved chan struct{}
 }
 
 func newAgreement() *agreement {
-	return &agreement{peers: map[string]*peer{}, attestations: map[string][]tx.Attestation{}, changed: make(chan struct{})}
+	return &agreement{
+		peers: map[string]*peer{}, attestations: map[string][]tx.Attestation{},
+		changed: make(chan struct{}), moved: make(chan struct{}), inbox: inbox{arrived: map[string]time.Time{}},
+	}
 }
 
 func (a *agreement) peer(name string) *peer {
@@ -138,6 +144,10 @@ func (n *Node) attest() error {
 	a := n.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if own.Height != a.own.Height {
+		close(a.moved)
+		a.moved = make(chan struct{})
+	}
 	a.own = own
 	a.keep(own)
 	return nil
@@ -274,6 +284,7 @@ func (n *Node) AgreedHeight() (uint64, bool) {
 // waitAgreed waits until a majority executed the height alike, at as many sites as the
 // ledger asks for.
 func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
+	n.hearUpTo(height)
 	for {
 		n.agreement.mu.Lock()
 		agreed, changed := n.agreedHeight(), n.agreement.changed
@@ -367,7 +378,7 @@ func (n *Node) reportOver(ctx context.Context, conn net.Conn) {
 func (n *Node) waitOwnMove(ctx context.Context, height uint64, tick <-chan time.Time) bool {
 	for {
 		n.agreement.mu.Lock()
-		moved, changed := n.agreement.own.Height > height, n.agreement.changed
+		moved, changed := n.agreement.own.Height > height, n.agreement.moved
 		n.agreement.mu.Unlock()
 		if moved {
 			return true
@@ -393,7 +404,7 @@ func (n *Node) hearReports(conn net.Conn) {
 		if list, err := readList(from); err != nil || len(list) != 1 || r.Unmarshal(list[0]) != nil {
 			return false
 		}
-		n.hear(name, r)
+		n.receiveReport(name, r)
 		return true
 	}
 	if !next() {
@@ -401,6 +412,7 @@ func (n *Node) hearReports(conn net.Conn) {
 	}
 	n.agreement.addStreams(name, 1)
 	defer n.agreement.addStreams(name, -1)
+	defer n.hearDeferred()
 	for next() {
 	}
 }
@@ -415,6 +427,7 @@ func (a *agreement) addStreams(name string, delta int) {
 // signed alike, or of the newest height at all where there is no such one. What too few
 // sites have is not among them.
 func (n *Node) Attestations() []tx.Attestation {
+	n.hearDeferred()
 	a := n.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()

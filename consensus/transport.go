@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"carbonledger/consensus/internal/raftcommit"
+	"carbonledger/consensus/internal/streampool"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -22,7 +23,13 @@ const (
 	submitStream = "submit"
 	reportStream = "report"
 	askStream    = "ask"
+	// Earlier releases do not serve these two.
+	appendStream  = "append"
+	forwardStream = "forward"
 )
+
+// maxAppendEntries bounds the entries of one request. atOnce bounds their bytes.
+const maxAppendEntries = 32
 
 // rpcTimeout bounds one message of Raft; for snapshots Raft multiplies it by
 // their size.
@@ -40,7 +47,7 @@ const rpcTimeout = 10 * time.Second
 //
 // A node that has yielded (stall.go) sends no heartbeats, entries or requests for votes.
 //
-// Messages are not pipelined, so AppendEntries below sees every one.
+// Entries for a follower that keeps up go through our own pipeline (pipeline.go), whose frames pass the gate too.
 //
 // Its streams end with hangUp; Raft would wait at its end for those that carry a
 // snapshot.
@@ -53,6 +60,10 @@ type transport struct {
 
 	followers followers
 	commits   *raftcommit.Notifier
+	// pipelines has the current *pipeline of each raft.ServerAddress.
+	pipelines sync.Map
+
+	appendStreams, forwardStreams *streampool.Pool
 
 	mu sync.Mutex
 	// trips are how long the last heartbeat to each peer took.
@@ -66,8 +77,32 @@ func newTransport(n *Node) *transport {
 		NetworkTransport: newNetworkTransport(&n.cfg, &dialer{newOneStream(n.cfg.Name, nil), n.cfg.Network, ctx}),
 		limit:            rate.NewLimiter(rate.Limit(n.cfg.SnapshotBytesPerSecond), 256<<10),
 	}
-	t.commits = raftcommit.New(t.NetworkTransport.AppendEntries)
+	t.commits = raftcommit.New(t.sendNotice, n.serversIn)
+	t.appendStreams, t.forwardStreams = t.newPool(appendStream), t.newPool(forwardStream)
 	return t
+}
+
+func (t *transport) newPool(stream string) *streampool.Pool {
+	return streampool.New(func(ctx context.Context, peer string) (net.Conn, error) {
+		conn, err := t.n.dial(ctx, peer, stream)
+		if err != nil {
+			return nil, err
+		}
+		return tie(t.ctx, conn), nil
+	}, t.n.cfg.Timing.Lease)
+}
+
+// serversIn is Raft's latest configuration, or nil if the term is over.
+func (n *Node) serversIn(term uint64) []raft.Server {
+	r := n.running()
+	if r == nil {
+		return nil
+	}
+	// The term is read second: a node enters a term before it takes a configuration from that term's leader.
+	if servers := r.GetConfiguration().Configuration().Servers; r.CurrentTerm() == term {
+		return servers
+	}
+	return nil
 }
 
 func newNetworkTransport(c *Config, s raft.StreamLayer) *raft.NetworkTransport {
@@ -85,14 +120,25 @@ func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
 // AppendEntries sends entries in as many messages as their bytes need. Raft bounds only their
 // number: were that small enough for full blocks, a validator would catch up slowly with small ones.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	for part, rest := *args, args.Entries; ; {
-		n := atOnce(rest)
-		part.Entries, rest, *resp = rest[:n], rest[n:], raft.AppendEntriesResponse{}
-		if err := t.appendPart(id, target, &part, resp); err != nil || !resp.Success || len(rest) == 0 {
+	for _, part := range splitAppend(args) {
+		*resp = raft.AppendEntriesResponse{}
+		if err := t.appendPart(id, target, part, resp); err != nil || !resp.Success {
 			return err
 		}
-		part.PrevLogEntry, part.PrevLogTerm = part.Entries[n-1].Index, part.Entries[n-1].Term
 	}
+	return nil
+}
+
+// splitAppend divides a request into one or more that each fit a message.
+func splitAppend(args *raft.AppendEntriesRequest) []*raft.AppendEntriesRequest {
+	n := atOnce(args.Entries)
+	if n == len(args.Entries) {
+		return []*raft.AppendEntriesRequest{args}
+	}
+	first, rest := *args, *args
+	first.Entries, rest.Entries = args.Entries[:n], args.Entries[n:]
+	rest.PrevLogEntry, rest.PrevLogTerm = args.Entries[n-1].Index, args.Entries[n-1].Term
+	return append([]*raft.AppendEntriesRequest{&first}, splitAppend(&rest)...)
 }
 
 // atOnce is how many of the first entries are sent or executed together: the bytes of seven full
@@ -114,11 +160,8 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 	}
 	began := time.Now()
 	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
-	if t.followers.appended(target, args, resp, err); err != nil {
+	if t.appended(id, target, args, resp, err); err != nil {
 		return err
-	}
-	if resp.Success {
-		t.commits.Acknowledged(id, target, args)
 	}
 	if len(args.Entries) == 0 {
 		t.mu.Lock()
@@ -126,6 +169,13 @@ func (t *transport) appendPart(id raft.ServerID, target raft.ServerAddress, args
 		t.mu.Unlock()
 	}
 	return t.answered(id, target, args.Term, resp.Term)
+}
+
+// appended records the outcome of a request to append entries.
+func (t *transport) appended(id raft.ServerID, to raft.ServerAddress, m *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse, err error) {
+	if t.followers.appended(to, m, r, err); err == nil && r.Success && r.Term <= m.Term {
+		t.commits.Acknowledged(id, to, m)
+	}
 }
 
 // roundTrip is the time to the farthest voter and back.
@@ -202,13 +252,20 @@ func (t *transport) answered(id raft.ServerID, from raft.ServerAddress, asked, t
 	return err
 }
 
-// serveRaft hands the messages of one stream to the gate. An honest peer has a stream for
-// entries, one for heartbeats, one for commits, one for votes and one for a snapshot.
+// admitRaftStream counts a peer's stream until end is called. An honest peer has one each for its pipeline, single
+// requests, heartbeats, commits, votes and a snapshot.
+func (n *Node) admitRaftStream(from string) (end func(), ok bool) {
+	if end, ok = n.streams.Take(from); !ok {
+		n.gate.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))
+	}
+	return end, ok
+}
+
+// serveRaft hands the messages of one stream to the gate.
 func (n *Node) serveRaft(ctx context.Context, conn net.Conn) {
 	from := conn.RemoteAddr().String()
-	end, ok := n.streams.Take(from)
+	end, ok := n.admitRaftStream(from)
 	if !ok {
-		n.gate.refuse(from, fmt.Errorf("%s has %d streams open to Raft already", from, maxUnfinished))
 		conn.Close()
 		return
 	}
@@ -263,7 +320,12 @@ func (d *dialer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, e
 	if err != nil {
 		return nil, err
 	}
-	return &tiedConn{c, context.AfterFunc(d.ctx, func() { _ = c.Close() })}, nil
+	return tie(d.ctx, c), nil
+}
+
+// tie makes a stream end with a context.
+func tie(ctx context.Context, c net.Conn) net.Conn {
+	return &tiedConn{c, context.AfterFunc(ctx, func() { _ = c.Close() })}
 }
 
 type tiedConn struct {

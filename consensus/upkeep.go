@@ -44,6 +44,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.watchLeaders()
 		if !n.Leads() {
 			office = time.Time{}
+			n.prepareForwarding()
 			continue
 		}
 		if office.IsZero() {

@@ -195,6 +195,7 @@ func command(more ...string) []string {
 var onlyHome = map[string][]string{
 	"github.com/libp2p/":                      {"p2p"},
 	"github.com/multiformats/":                {"p2p"},
+	"github.com/hashicorp/go-msgpack":         {"consensus"},
 	"github.com/hashicorp/raft":               {"consensus", "consensus/raftlog", "consensus/snapshots", "consensus/internal/raftcommit"},
 	"github.com/cockroachdb/pebble":           {"cli/internal/documents/catalog", "state", "state/disk/...", "consensus", "consensus/raftlog", "consensus/snapshots"},
 	"github.com/cosmos/gogoproto":             {"tx", "node/api/..."},

@@ -298,6 +298,8 @@ func TestGreedyPeer(t *testing.T) {
 		hold        int
 	}{
 		{"submit", []byte{0, 0, 64, 0}, append([]byte{0, 0, 0x80, 0}, make([]byte, 0x8000)...), 3 << 20},
+		{"forward", []byte{0, 0, 64, 0}, append([]byte{0, 0, 0x80, 0}, make([]byte, 0x8000)...), 3 << 20},
+		{"append", []byte{0, 0x40, 0, 0}, make([]byte, 64<<10), 3 << 20},
 		{"ask", []byte(`{"seen":"`), bytes.Repeat([]byte("a"), 4<<10), 32 << 10},
 		// AppendEntries, as MessagePack: a map whose first value has 1 GiB.
 		{raftStream, []byte{0, 0x81, 0xa4, 'A', 'd', 'd', 'r', 0xc6, 0x40, 0, 0, 0}, make([]byte, 64<<10), 3 << 20},

@@ -75,6 +75,11 @@ func simulate(t *testing.T, plan schedule, log *slog.Logger) {
 		Voters: plan.voters, Entities: 3, NoConservation: true, Seed: plan.seed,
 		SnapshotLogBytes: 4 << 10, TrailingLogs: 4, Logger: log,
 		Found: func(f *tx.Founding) { threeSites(f); matchOnLedger(f) },
+		configure: func(c *consensus.Config) {
+			if plan.seed%2 == 1 {
+				withDistance(c)
+			}
+		},
 	})
 	s.bringForward()
 	s.Wire.LoseReplies(plan.replyLosses())

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -159,7 +160,7 @@ func (p port) Dial(ctx context.Context, to, name string) (net.Conn, error) {
 		w.mu.Unlock()
 		return nil, fmt.Errorf("cluster: %s and %s do not admit each other", p.name, to)
 	}
-	if w.cut[[2]string{p.name, to}] || w.mute[name] {
+	if w.cut[[2]string{p.name, to}] || w.mute[kindOf(name)] {
 		w.mu.Unlock()
 		// A cut line says nothing: the caller finds out when its time is up.
 		<-ctx.Done()
@@ -171,8 +172,8 @@ func (p port) Dial(ctx context.Context, to, name string) (net.Conn, error) {
 		return nil, fmt.Errorf("cluster: %s does not listen for %s", to, name)
 	}
 	near, far := net.Pipe()
-	a := &conn{Conn: near, wire: w, stream: name, local: p.name, remote: to}
-	b := &conn{Conn: far, wire: w, stream: name, local: to, remote: p.name, accepted: true}
+	a := &conn{Conn: near, wire: w, stream: kindOf(name), local: p.name, remote: to}
+	b := &conn{Conn: far, wire: w, stream: kindOf(name), local: to, remote: p.name, accepted: true}
 	w.open[a], w.open[b] = true, true
 	w.mu.Unlock()
 	select {
@@ -183,6 +184,11 @@ func (p port) Dial(ctx context.Context, to, name string) (net.Conn, error) {
 	}
 	_, _ = a.Close(), b.Close()
 	return nil, fmt.Errorf("cluster: %s does not accept %s", to, name)
+}
+
+// kindOf names the stream whose faults a stream shares.
+func kindOf(stream string) string {
+	return cmp.Or(map[string]string{"append": "raft", "forward": "submit"}[stream], stream)
 }
 
 type listener struct {

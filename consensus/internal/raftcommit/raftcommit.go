@@ -1,24 +1,30 @@
-// Package raftcommit tells followers of a commit as soon as the leader knows of it (ADR 041).
+// Package raftcommit tells followers of a commit as early as is safe (ADR 041 and ADR 071).
 //
 // hashicorp/raft sends the commit index with the next entry, or when its CommitTimeout fires. A Notifier sends the
-// timer's message early: an AppendEntries request without entries. It names a committed entry both as the previous
-// entry and as the commit index. By the Log Matching property, a follower that accepts it commits only committed
-// entries, however late it arrives. A lost message needs no retry, because Raft's timer still runs.
+// timer's message early. Such a notice is an AppendEntries request without entries that names one entry both as the
+// previous entry and as the commit index. A follower accepts it only if it has synced that entry and has entered no
+// later term. So the entry need not be committed yet: it is enough that the follower's copy completes a majority in the
+// entry's own term. A late notice is harmless, and a lost one needs no retry, because Raft's timer still runs.
 package raftcommit
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/hashicorp/raft"
 )
 
-// Send delivers a request to a follower and waits for the reply.
-type Send func(raft.ServerID, raft.ServerAddress, *raft.AppendEntriesRequest, *raft.AppendEntriesResponse) error
+// Send delivers a notice, after all requests that were passed to Sending.
+type Send func(raft.ServerID, raft.ServerAddress, *raft.AppendEntriesRequest)
+
+// Servers returns the leader's latest configuration, or nil if the term is over.
+type Servers func(term uint64) []raft.Server
 
 // Notifier watches a leader's requests and commits. It is safe for concurrent use.
 type Notifier struct {
-	send  Send
-	start func(func()) // the go statement, except in tests
+	send    Send
+	servers Servers
+	start   func(func()) // the go statement, except in tests
 
 	mu sync.Mutex
 	// index and term name the newest entry that is known to be committed.
@@ -26,40 +32,42 @@ type Notifier struct {
 	followers   map[raft.ServerAddress]*follower
 }
 
-// follower is what one follower has acknowledged in one term.
+// follower is the progress of one follower in one term.
 type follower struct {
 	id     raft.ServerID
 	header raft.RPCHeader
 	term   uint64
-	// stored is its last entry, and told the highest commit index that it was sent.
-	stored, told uint64
-	// sending limits it to one message at a time, so that an unreachable follower holds one connection at most.
+	// sent is the last entry that reaches it before a notice, and told the highest commit index that it was sent.
+	sent, told uint64
+	// sentCommand is the last command of this term among those entries, and storedCommand the last that it acknowledged.
+	sentCommand, storedCommand uint64
+	// sending limits it to one call of Send at a time, so that an unreachable follower holds one connection at most.
 	sending bool
 }
 
 // New returns a Notifier. It calls send on goroutines of its own, which end when send returns.
-func New(send Send) *Notifier {
-	return &Notifier{send: send, start: func(f func()) { go f() }, followers: map[raft.ServerAddress]*follower{}}
+func New(send Send, servers Servers) *Notifier {
+	return &Notifier{send: send, servers: servers, start: func(f func()) { go f() }, followers: map[raft.ServerAddress]*follower{}}
+}
+
+// Sending records a request that enters an ordered stream. It returns the notice to send along with it, or nil.
+func (n *Notifier) Sending(id raft.ServerID, to raft.ServerAddress, r *raft.AppendEntriesRequest) *raft.AppendEntriesRequest {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if f := n.record(id, to, r); f != nil {
+		return n.notice(f)
+	}
+	return nil
 }
 
 // Acknowledged records a request of Raft that the follower accepted.
 func (n *Notifier) Acknowledged(id raft.ServerID, to raft.ServerAddress, r *raft.AppendEntriesRequest) {
-	last := r.PrevLogEntry + uint64(len(r.Entries))
-	if last == 0 {
-		return // a heartbeat
-	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	f := n.followers[to]
-	if f != nil && r.Term < f.term {
-		return
+	if f := n.record(id, to, r); f != nil {
+		f.storedCommand = max(f.storedCommand, lastCommand(r))
+		n.notifyAll()
 	}
-	if f == nil || r.Term > f.term || id != f.id {
-		f = &follower{id: id, header: r.RPCHeader, term: r.Term}
-		n.followers[to] = f
-	}
-	f.stored, f.told = max(f.stored, last), max(f.told, min(r.LeaderCommitIndex, last))
-	n.notify(to, f)
 }
 
 // Committed records a committed entry. Only a leader should call it. It does not wait for the network.
@@ -67,28 +75,87 @@ func (n *Notifier) Committed(index, term uint64) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.index, n.term = index, term
-	for to, f := range n.followers {
-		n.notify(to, f)
-	}
+	n.notifyAll()
 }
 
-// notify sends the commit index to a follower that has the entry and was not told yet. The caller holds the mutex.
-func (n *Notifier) notify(to raft.ServerAddress, f *follower) {
-	if f.sending || f.stored < n.index || f.told >= n.index || f.term < n.term {
-		return
+// record returns nil for a heartbeat, and for a request of an earlier term.
+func (n *Notifier) record(id raft.ServerID, to raft.ServerAddress, r *raft.AppendEntriesRequest) *follower {
+	f, last := n.followers[to], r.PrevLogEntry+uint64(len(r.Entries))
+	if last == 0 || f != nil && r.Term < f.term {
+		return nil
 	}
-	f.sending, f.told = true, n.index
-	r := &raft.AppendEntriesRequest{
-		RPCHeader: f.header, Term: f.term,
-		PrevLogEntry: n.index, PrevLogTerm: n.term, LeaderCommitIndex: n.index,
+	if f == nil || r.Term > f.term || id != f.id {
+		f = &follower{id: id, header: r.RPCHeader, term: r.Term}
+		n.followers[to] = f
 	}
-	n.start(func() {
-		_ = n.send(f.id, to, r, new(raft.AppendEntriesResponse)) // Raft's own messages find failures and newer terms
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		f.sending = false
-		if n.followers[to] == f {
-			n.notify(to, f)
+	f.sent, f.told = max(f.sent, last), max(f.told, min(r.LeaderCommitIndex, last))
+	f.sentCommand = max(f.sentCommand, lastCommand(r))
+	return f
+}
+
+// lastCommand is the last entry of a request whose copies may be counted, or 0. An entry of an earlier term can be lost
+// although a majority has it (Raft paper, section 5.4.2), and Raft sends a configuration before it publishes it.
+func lastCommand(r *raft.AppendEntriesRequest) uint64 {
+	for _, e := range slices.Backward(r.Entries) {
+		if e.Term == r.Term && e.Type == raft.LogCommand {
+			return e.Index
 		}
-	})
+	}
+	return 0
+}
+
+// completedBy is the last command that a majority has once f has stored what it was sent, or 0. The leader syncs an
+// entry before it sends it.
+func (n *Notifier) completedBy(f *follower) uint64 {
+	var stored []uint64
+	for _, s := range n.servers(f.term) {
+		switch other := n.followers[s.Address]; {
+		case s.Suffrage != raft.Voter:
+		case s.ID == f.id || s.ID == raft.ServerID(f.header.ID):
+			stored = append(stored, f.sentCommand)
+		case other != nil && other.id == s.ID && other.term == f.term:
+			stored = append(stored, min(other.storedCommand, f.sentCommand))
+		default:
+			stored = append(stored, 0)
+		}
+	}
+	if len(stored) == 0 {
+		return 0
+	}
+	slices.Sort(stored)
+	return stored[(len(stored)-1)/2]
+}
+
+// notice returns what a follower may commit beyond what it was told, or nil. The caller must send it.
+func (n *Notifier) notice(f *follower) *raft.AppendEntriesRequest {
+	if f.told >= f.sent {
+		return nil
+	}
+	index, term := n.completedBy(f), f.term
+	if index < n.index && n.index <= f.sent && n.term <= f.term {
+		index, term = n.index, n.term
+	}
+	if index <= f.told {
+		return nil
+	}
+	f.told = index
+	return &raft.AppendEntriesRequest{RPCHeader: f.header, Term: f.term, PrevLogEntry: index, PrevLogTerm: term, LeaderCommitIndex: index}
+}
+
+func (n *Notifier) notifyAll() {
+	for to, f := range n.followers {
+		if f.sending {
+			continue
+		}
+		if r := n.notice(f); r != nil {
+			f.sending = true
+			n.start(func() {
+				n.send(f.id, to, r)
+				n.mu.Lock()
+				defer n.mu.Unlock()
+				f.sending = false
+				n.notifyAll()
+			})
+		}
+	}
 }

@@ -1,0 +1,206 @@
+package consensus
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net"
+	"time"
+
+	"carbonledger/consensus/internal/streampool"
+	"carbonledger/tx"
+)
+
+// A follower forwards requests over forward streams, which stay open. The leader answers there as soon as it has
+// executed a request, and the follower counts the signed hashes itself. A submit stream carries one request, and is
+// answered when the leader has counted them. It serves earlier releases, and followers that hear no majority.
+
+// answerTime says when the leader hands out a request's receipts.
+type answerTime int
+
+const (
+	whenAgreed answerTime = iota
+	whenExecuted
+)
+
+// spareStreams to the leader are opened ahead of need.
+const spareStreams = 4
+
+func (n *Node) prepareForwarding() {
+	if leader := n.leader(); leader != "" && leader != n.cfg.Name {
+		n.transport.forwardStreams.Fill(n.ctx, leader, spareStreams)
+	}
+}
+
+// forward sends the same bytes to the leader.
+func (n *Node) forward(ctx context.Context, leader string, raws [][]byte) ([]tx.Receipt, error) {
+	counts := n.hearsMajority()
+	conn, err := n.streamToLeader(ctx, leader, counts)
+	if err != nil {
+		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
+	}
+	asking, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer n.whenReplaced(leader, cancel)()
+	keep := context.AfterFunc(asking, func() { conn.Close() })
+	code, list, err := exchange(conn, raws)
+	if err != nil {
+		return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
+	}
+	if s, pooled := conn.(*streampool.Stream); pooled && keep() {
+		n.transport.forwardStreams.Put(s)
+	}
+	receipts, err := decodeAnswer(code, list, len(raws))
+	if err == nil {
+		receipts, err = n.confirm(ctx, leader, raws, receipts)
+	}
+	if err != nil || !counts {
+		return receipts, err
+	}
+	// If the others have fallen silent meanwhile, the next attempt lets the leader count.
+	ctx, stop := context.WithTimeout(ctx, 2*n.cfg.Timing.Lease)
+	defer stop()
+	if err := n.waitAgreed(ctx, newestHeight(receipts)); err != nil {
+		return nil, fmt.Errorf("%w (no majority has confirmed the block: %v)", ErrUnknownOutcome, err)
+	}
+	return receipts, nil
+}
+
+// hearsMajority reports whether this node gets the reports that a receipt needs.
+func (n *Node) hearsMajority() bool {
+	return n.majorityAgrees(func(*peer) bool { return true }) && n.lacksSite() == nil
+}
+
+// streamToLeader prefers an open forward stream. A leader that has fallen silent is dialled instead: if that fails,
+// the caller knows that nothing was submitted.
+func (n *Node) streamToLeader(ctx context.Context, leader string, counts bool) (net.Conn, error) {
+	if counts && time.Since(n.raft.LastContact()) < n.cfg.Timing.Lease/2 {
+		switch s, serves := n.transport.forwardStreams.Take(leader); {
+		case s != nil:
+			return s, nil
+		case serves:
+			return n.transport.forwardStreams.Dial(ctx, leader)
+		}
+	}
+	return n.dial(ctx, leader, submitStream)
+}
+
+func exchange(conn net.Conn, raws [][]byte) (code byte, list [][]byte, err error) {
+	if err := sendList(conn, raws); err != nil {
+		return 0, nil, err
+	}
+	from := bufio.NewReader(conn)
+	if code, err = from.ReadByte(); err == nil {
+		list, err = readList(from)
+	}
+	return code, list, err
+}
+
+func newestHeight(receipts []tx.Receipt) (height uint64) {
+	for i := range receipts {
+		height = max(height, receipts[i].Height)
+	}
+	return height
+}
+
+// whenReplaced calls f soon after another validator has taken a leader's place, unless it is stopped first. A leader
+// that hangs never answers what was forwarded to it.
+func (n *Node) whenReplaced(leader string, f func()) (stop func()) {
+	ctx, cancel := context.WithCancel(n.ctx)
+	late := time.AfterFunc(n.cfg.Timing.Lease, func() {
+		for ; ctx.Err() == nil; pause(ctx, n.cfg.Timing.Lease/8) {
+			if now := n.leader(); now != "" && now != leader {
+				f()
+				return
+			}
+		}
+	})
+	return func() { late.Stop(); cancel() }
+}
+
+// confirm hands on a leader's receipts only as the ledger here has them: this node's word
+// is worth no less than its own. What leaves no record only says that nothing happened.
+func (n *Node) confirm(ctx context.Context, leader string, raws [][]byte, receipts []tx.Receipt) ([]tx.Receipt, error) {
+	newest := newestHeight(receipts)
+	if n.WaitHeight(ctx, newest) != nil {
+		return nil, fmt.Errorf("%w (%s reports height %d, which this node has not reached)", ErrUnknownOutcome, leader, newest)
+	}
+	v, err := n.Ledger().LogView()
+	if err != nil {
+		return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
+	}
+	defer v.Close()
+	for i := range receipts {
+		id, err := tx.TransactionID(n.cfg.Founding.Hash, raws[i])
+		if err != nil {
+			return nil, fmt.Errorf("%w (%v)", ErrUnknownOutcome, err)
+		}
+		own, recorded, err := v.ReceiptSaidAt(id, receipts[i].Index)
+		if err != nil || !recorded && receipts[i].Reason == tx.Accepted {
+			return nil, fmt.Errorf("%w (%s answers %s with a receipt that is not here: %v)", ErrUnknownOutcome, leader, id, err)
+		}
+		if recorded {
+			if own.Work == 0 { // the quick look-up leaves the usage out
+				own.Work, own.Stored, own.Orders = receipts[i].Work, receipts[i].Stored, receipts[i].Orders
+			}
+			receipts[i] = own
+		}
+	}
+	return receipts, nil
+}
+
+// serveSubmit answers the one request of a submit stream.
+func (n *Node) serveSubmit(ctx context.Context, conn net.Conn) {
+	defer conn.Close()
+	n.answerForwarded(ctx, conn, bufio.NewReader(conn), whenAgreed)
+}
+
+// serveForwards answers the requests of a forward stream, one at a time.
+func (n *Node) serveForwards(ctx context.Context, conn net.Conn) {
+	defer conn.Close()
+	from := bufio.NewReader(conn)
+	for _, err := from.Peek(1); err == nil; {
+		next := n.answerForwarded(ctx, conn, from, whenExecuted)
+		if next == nil {
+			return
+		}
+		err = <-next
+	}
+}
+
+// answerForwarded serves one request. Unless the stream has failed, it returns a channel that receives nil when the
+// next request begins to arrive, or the error with which the stream ends.
+func (n *Node) answerForwarded(ctx context.Context, conn net.Conn, from *bufio.Reader, when answerTime) <-chan error {
+	var raws [][]byte
+	err := n.readRequest(conn, func() (err error) {
+		raws, err = readList(from)
+		return err
+	})
+	if err != nil {
+		return nil
+	}
+	ctx, cancel := n.untilYield(ctx)
+	defer cancel()
+	next := make(chan error, 1)
+	go func() {
+		defer cancel() // the follower hangs up when its caller gives up
+		_, err := from.Peek(1)
+		next <- err
+	}()
+	code, list := encodeAnswer(n.submitForOther(ctx, raws, when))
+	_ = conn.SetWriteDeadline(time.Now().Add(requestTime))
+	if sendList(conn, list, code) != nil {
+		return nil
+	}
+	return next
+}
+
+func (n *Node) submitForOther(ctx context.Context, raws [][]byte, when answerTime) ([]tx.Receipt, error) {
+	if n.leader() != n.cfg.Name || n.signerDown() { // it is about to hand over
+		return nil, ErrNoLeader
+	}
+	if full := n.diskFull(); full != nil {
+		return nil, full
+	}
+	return n.submitHere(ctx, raws, when)
+}
