@@ -42,7 +42,8 @@ func TestThreeSites(t *testing.T) {
 	}
 }
 
-// latencies summarises the payments sent since a time, by where their client is. The leader's site includes the leader.
+// latencies summarises the payments sent since a time, by where their client is. The leader's site is the leader
+// and its neighbour together.
 func (l *load) latencies(since time.Time, leader *validator) map[string]float64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -51,11 +52,15 @@ func (l *load) latencies(since time.Time, leader *validator) map[string]float64 
 		if m.sent().Before(since) {
 			continue
 		}
-		place := "elsewhere"
-		if m.from.Site == leader.Site {
-			place = "leader_site"
+		places := []string{"elsewhere"}
+		if m.from == leader {
+			places = []string{"leader_site", "leader"}
+		} else if m.from.Site == leader.Site {
+			places = []string{"leader_site", "neighbour"}
 		}
-		took[place] = append(took[place], m.took)
+		for _, place := range places {
+			took[place] = append(took[place], m.took)
+		}
 	}
 	figures := map[string]float64{}
 	for place, all := range took {

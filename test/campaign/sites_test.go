@@ -55,7 +55,7 @@ func part(took []time.Duration, of int) time.Duration {
 		return 0
 	}
 	slices.Sort(took)
-	return took[(len(took)-1)*of/100].Round(100 * time.Microsecond)
+	return took[max(0, (len(took)*of+99)/100-1)].Round(100 * time.Microsecond)
 }
 
 // primaryBurns plays it once. The times are those of receipts in Beijing before the line was cut.

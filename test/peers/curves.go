@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"time"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
@@ -36,21 +35,21 @@ var curves = []struct {
 type points map[int][]float64
 
 // draw measures each point once a round.
-func draw(ctx context.Context, rounds int, length time.Duration, only *regexp.Regexp, dir string) error {
+func draw(ctx context.Context, o options, only *regexp.Regexp) error {
 	for _, c := range curves {
 		if !only.MatchString(c.file) {
 			continue
 		}
 		all := points{}
-		for _, value := range slices.Repeat(c.values, rounds) {
+		for _, value := range slices.Repeat(c.values, o.rounds) {
 			one := fmt.Sprintf("--%s=%d", c.flag, value)
-			f, err := inDirectory(ctx, c.file+" "+one, register(append(slices.Clone(c.with), one)...), length)
+			f, err := inDirectory(ctx, c.file+" "+one, bench(append(slices.Clone(c.with), one)...), o.settings)
 			if err != nil {
 				return err
 			}
 			all[value] = append(all[value], f[c.figure])
 		}
-		if err := save(filepath.Join(dir, c.file), c.title, c.x, all, c.logarithmic); err != nil {
+		if err := save(filepath.Join(o.curves, c.file), c.title, c.x, all, c.logarithmic); err != nil {
 			return err
 		}
 	}
@@ -59,6 +58,9 @@ func draw(ctx context.Context, rounds int, length time.Duration, only *regexp.Re
 
 // drawHistory draws how fast the table's long runs were on their way.
 func drawHistory(dir string, runs []figures) error {
+	if len(runs) == 0 {
+		return nil
+	}
 	all := points{}
 	for _, f := range runs {
 		for name, value := range f {

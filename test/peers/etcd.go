@@ -15,58 +15,86 @@ import (
 	"go.uber.org/zap"
 )
 
-// etcd measures single puts of 200 bytes by so many callers to three members.
+// valueSize is about the size of a signed transfer.
+const valueSize = 200
+
+// etcd measures single puts by so many callers to the leader of three members.
 func etcd(ctx context.Context, dir string, length time.Duration, callers int) (f figures, err error) {
-	program, err := build(ctx, dir, ".", "go.etcd.io/etcd/server/v3")
-	if err != nil {
-		return nil, err
-	}
-	const members = 3
-	ports, err := freePorts(2 * members)
-	if err != nil {
-		return nil, err
-	}
-	url := func(i int) string { return fmt.Sprintf("http://127.0.0.1:%d", ports[i]) }
-	var all, clients []string
-	for i := range members {
-		all, clients = append(all, fmt.Sprintf("m%d=%s", i, url(members+i))), append(clients, url(i))
-	}
 	c := cluster{dir: dir}
 	defer c.stop(&err)
-	for i := range members {
-		if err := c.start(exec.Command(program, "--name", fmt.Sprint("m", i), "--data-dir", fmt.Sprintf("%s/m%d", dir, i), "--log-level", "error",
-			"--listen-client-urls", url(i), "--advertise-client-urls", url(i), "--listen-peer-urls", url(members+i), "--initial-advertise-peer-urls", url(members+i),
-			"--initial-cluster", strings.Join(all, ","))); err != nil {
-			return nil, err
-		}
-	}
-	leader, err := leaderOf(ctx, clients)
+	members, err := startEtcd(ctx, &c, 3, false)
 	if err != nil {
 		return nil, err
 	}
-	return puts(ctx, leader, length, callers)
+	leader, err := leaderOf(ctx, members)
+	if err != nil {
+		return nil, err
+	}
+	return puts(ctx, members[leader].client, length, callers)
 }
 
-// leaderOf is the member that needs no other to take a put.
-func leaderOf(ctx context.Context, members []string) (leader string, err error) {
-	c, err := clientv3.New(clientv3.Config{Endpoints: members, Logger: zap.NewNop()})
+// etcdMember is a running member. It listens at client and peer, and the other members dial advertised.
+type etcdMember struct {
+	client, peer, advertised string
+	pid                      int
+}
+
+// startEtcd starts the members. If they are proxied, the caller must forward their advertised addresses.
+func startEtcd(ctx context.Context, c *cluster, count int, proxied bool) ([]etcdMember, error) {
+	program, err := build(ctx, c.dir, ".", "go.etcd.io/etcd/server/v3")
 	if err != nil {
-		return "", err
+		return nil, err
+	}
+	ports, err := freePorts(3 * count)
+	if err != nil {
+		return nil, err
+	}
+	address := func(i int) string { return fmt.Sprint("127.0.0.1:", ports[i]) }
+	members, initial := make([]etcdMember, count), make([]string, count)
+	for i := range members {
+		m := etcdMember{client: address(i), peer: address(count + i), advertised: address(count + i)}
+		if proxied {
+			m.advertised = address(2*count + i)
+		}
+		members[i], initial[i] = m, fmt.Sprintf("m%d=http://%s", i, m.advertised)
+	}
+	for i, m := range members {
+		cmd := exec.Command(program, "--name", fmt.Sprint("m", i), "--data-dir", fmt.Sprintf("%s/m%d", c.dir, i), "--log-level=error",
+			"--listen-client-urls=http://"+m.client, "--advertise-client-urls=http://"+m.client, "--listen-peer-urls=http://"+m.peer,
+			"--initial-advertise-peer-urls=http://"+m.advertised, "--initial-cluster", strings.Join(initial, ","))
+		if err := c.start(cmd); err != nil {
+			return nil, err
+		}
+		members[i].pid = cmd.Process.Pid
+	}
+	return members, nil
+}
+
+func etcdClient(address string) (*clientv3.Client, error) {
+	return clientv3.New(clientv3.Config{Endpoints: []string{address}, Logger: zap.NewNop()})
+}
+
+// leaderOf waits for a leader, and returns its index.
+func leaderOf(ctx context.Context, members []etcdMember) (leader int, err error) {
+	c, err := etcdClient(members[0].client)
+	if err != nil {
+		return 0, err
 	}
 	defer c.Close()
-	return leader, await(ctx, "etcd has a leader", func(ctx context.Context) error {
-		for _, m := range members {
-			s, err := c.Status(ctx, m)
+	err = await(ctx, "etcd has a leader", func(ctx context.Context) error {
+		for i, m := range members {
+			s, err := c.Status(ctx, m.client)
 			if err != nil {
 				return err
 			}
 			if s.Leader == s.Header.MemberId {
-				leader = m
+				leader = i
 				return nil
 			}
 		}
-		return fmt.Errorf("none of %v leads", members)
+		return fmt.Errorf("none of %d members leads", len(members))
 	})
+	return leader, err
 }
 
 // puts spreads the callers over at most 16 connections.
@@ -74,7 +102,7 @@ func puts(ctx context.Context, leader string, length time.Duration, callers int)
 	clients := make([]*clientv3.Client, min(max(1, callers/16), 16))
 	for i := range clients {
 		var err error
-		if clients[i], err = clientv3.New(clientv3.Config{Endpoints: []string{leader}, Logger: zap.NewNop()}); err != nil {
+		if clients[i], err = etcdClient(leader); err != nil {
 			return nil, err
 		}
 		defer clients[i].Close()
@@ -84,7 +112,7 @@ func puts(ctx context.Context, leader string, length time.Duration, callers int)
 	var counting atomic.Bool
 	var all sync.WaitGroup
 	failed, latencies := make(chan error, callers), make([][]float64, callers)
-	value := strings.Repeat("v", 200)
+	value := strings.Repeat("v", valueSize)
 	for i := range callers {
 		all.Go(func() {
 			for ctx.Err() == nil {

@@ -1,8 +1,9 @@
-// Command peers measures the register, and what a registry could buy instead, on this machine: in
-// turn, so that a machine that gets slower or faster favours none.
+// Command peers measures carbonledger beside other systems, and beside another build of itself. The measurements are
+// interleaved, so that a machine whose speed changes favours none.
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,20 +14,33 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strings"
 	"syscall"
 	"time"
 )
 
-// figures are what one measurement gives, by the names that the register's bench uses.
+// figures are the results of one measurement, by name.
 type figures map[string]float64
 
-// A measure works for a time in an empty directory.
-type measure func(ctx context.Context, dir string, length time.Duration) (figures, error)
+// settings are what a measurement needs to know.
+type settings struct {
+	// dir is an empty directory for its data.
+	dir    string
+	length time.Duration
+	// program is the carbonledger binary to measure, and archive the directory of the emission year.
+	program, archive string
+}
 
-// errAbsent is of a program that this machine does not have.
-var errAbsent = errors.New("not installed")
+type measure func(context.Context, settings) (figures, error)
+
+// options are the command's flags.
+type options struct {
+	settings
+	rounds                 int
+	rows, curves, baseline string
+}
+
+// errAbsent marks a measurement that this machine cannot take.
+var errAbsent = errors.New("not available")
 
 // accounts transfer to one another, as many as the national market has.
 const accounts = 3700
@@ -34,58 +48,108 @@ const accounts = 3700
 // warmUp is how long each system is under load before it is measured.
 const warmUp = 2 * time.Second
 
-func main() {
-	rounds := flag.Int("rounds", 5, "measure each so often, in turn")
-	length := flag.Duration("length", 10*time.Second, "how long each works in a round")
-	only := flag.String("rows", "", "only the rows, and the files of curves, that match this regular expression")
-	curves := flag.String("curves", "", "also draw curves, into this directory")
-	quick := flag.Bool("quick", false, "print the main table in about ten minutes; sets --rounds=3, --length=3s and --rows unless they are given")
-	flag.Usage = func() {
-		fmt.Fprintf(flag.CommandLine.Output(), `Measure the register on this machine, and etcd, CometBFT and PostgreSQL in turn with it.
+// root is the directory of the main module.
+const root = "../.."
 
-All sync to the disk. Each validator of the register verifies a signature for each transaction; the
-others are sent unsigned ones. PostgreSQL must be installed; the others are built here.
+const usage = `Measure carbonledger on this machine, in turn with etcd, CometBFT and PostgreSQL.
+
+All sync to the disk that holds TMPDIR. Each validator verifies every transaction's signature; the other
+systems get unsigned ones. PostgreSQL must be installed; the others are built here.
+Relative paths start in test/peers.
 
   go run -C test/peers . --quick
+  go run -C test/peers . --quick --baseline /tmp/carbonledger-old
   go run -C test/peers . --rows etcd
   go run -C test/peers . --curves "$PWD/docs/performance"
 
-`)
+`
+
+func main() {
+	var o options
+	flag.IntVar(&o.rounds, "rounds", 5, "measure each so often, in turn")
+	flag.DurationVar(&o.length, "length", 10*time.Second, "how long each works in a round")
+	flag.StringVar(&o.rows, "rows", "", "only the rows, and the files of curves, that match this regular expression")
+	flag.StringVar(&o.curves, "curves", "", "also draw curves, into this directory")
+	flag.StringVar(&o.program, "program", "", "measure this `binary` instead of building the checkout without cgo")
+	flag.StringVar(&o.baseline, "baseline", "", "also measure this carbonledger `binary`, in turn with the program")
+	flag.StringVar(&o.archive, "archive", "", "keep the log of the emission year in this `directory`, and reuse it; the baseline writes it")
+	quick := flag.Bool("quick", false, "measure the main rows; sets --rounds=3, --length=3s and --rows unless they are given")
+	flag.Usage = func() {
+		fmt.Fprint(flag.CommandLine.Output(), usage)
 		flag.PrintDefaults()
 	}
 	flag.Parse()
 	if *quick {
-		*rounds, *length, *only = 3, 3*time.Second, mainPattern()
+		o.rounds, o.length, o.rows = 3, 3*time.Second, pattern(mainRows)
+		if o.baseline != "" {
+			o.rows = pattern(comparisonRows)
+		}
 		flag.Parse() // flags that are given win
 	}
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()
-	if err := run(ctx, *rounds, *length, *only, *curves); err != nil {
+	if err := run(ctx, o); err != nil {
 		fmt.Fprintln(os.Stderr, "peers:", err)
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, rounds int, length time.Duration, rows, curves string) error {
-	only, err := regexp.Compile(rows)
+func run(ctx context.Context, o options) (err error) {
+	only, err := regexp.Compile(o.rows)
 	if err != nil {
 		return fmt.Errorf("--rows: %w", err)
 	}
-	if !matches(only, curves != "") {
-		return fmt.Errorf("--rows: %q matches no row of the table; a curve needs --curves", rows)
+	if !matches(only, o.curves != "") {
+		return fmt.Errorf("--rows: %q matches no row of the table; a curve needs --curves", o.rows)
 	}
-	if rounds < 1 || length < time.Second {
+	if o.rounds < 1 || o.length < time.Second {
 		return errors.New("use --rounds from 1 and --length from 1s")
 	}
-	if curves != "" {
-		if err := os.MkdirAll(curves, 0o755); err != nil {
+	scratch, err := os.MkdirTemp("", "carbonledger-peers-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	if err := o.prepare(ctx, scratch); err != nil {
+		return err
+	}
+	t := newTable(only, o)
+	if t.needs(emissionAudit) {
+		if err := ensureArchive(ctx, cmp.Or(o.baseline, o.program), o.archive, scratch); err != nil {
+			return fmt.Errorf("write the emission year: %w", err)
+		}
+	}
+	err = t.measure(ctx, o.rounds, o.settings)
+	t.print(os.Stdout) // also after a failure: the other measurements may have taken an hour
+	if err != nil || o.curves == "" {
+		return err
+	}
+	return errors.Join(drawHistory(o.curves, t.runs(longHistory)), draw(ctx, o, only))
+}
+
+// prepare checks the paths, and fills in those that were not given.
+func (o *options) prepare(ctx context.Context, scratch string) (err error) {
+	for _, program := range []*string{&o.program, &o.baseline} {
+		if *program == "" {
+			continue
+		}
+		if *program, err = filepath.Abs(*program); err != nil {
+			return err
+		}
+		if _, err := exec.LookPath(*program); err != nil {
 			return err
 		}
 	}
-	if err := table(ctx, rounds, length, only, curves); err != nil || curves == "" {
-		return err
+	if o.curves != "" {
+		if err := os.MkdirAll(o.curves, 0o755); err != nil {
+			return err
+		}
 	}
-	return draw(ctx, rounds, length, only, curves)
+	o.archive = cmp.Or(o.archive, filepath.Join(scratch, "archive"))
+	if o.program == "" {
+		o.program, err = build(ctx, scratch, root, "carbonledger")
+	}
+	return err
 }
 
 // matches reports whether there is anything to measure.
@@ -99,77 +163,16 @@ func matches(only *regexp.Regexp, draws bool) (found bool) {
 	return found
 }
 
-// inDirectory measures in an empty directory, and says on the error output what came of it.
-func inDirectory(ctx context.Context, name string, m measure, length time.Duration) (f figures, err error) {
-	dir, err := os.MkdirTemp("", "carbonledger-peers-")
-	if err != nil {
+// inDirectory measures in an empty directory, and logs the figures.
+func inDirectory(ctx context.Context, name string, m measure, s settings) (f figures, err error) {
+	if s.dir, err = os.MkdirTemp("", "carbonledger-peers-"); err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	if f, err = m(ctx, dir, length); err != nil {
+	defer func() { err = errors.Join(err, os.RemoveAll(s.dir)) }()
+	if f, err = m(ctx, s); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	line, err := json.Marshal(f)
 	fmt.Fprintf(os.Stderr, "%s %-32s %s\n", time.Now().Format(time.TimeOnly), name, line)
 	return f, err
-}
-
-// peer measures what says only how many transactions a second it does.
-func peer(m func(ctx context.Context, dir string, length time.Duration) (float64, error)) measure {
-	return func(ctx context.Context, dir string, length time.Duration) (figures, error) {
-		perSecond, err := m(ctx, dir, length)
-		return figures{speed: perSecond}, err
-	}
-}
-
-// register measures ours by its own bench.
-func register(arguments ...string) measure {
-	return func(ctx context.Context, dir string, length time.Duration) (figures, error) {
-		program, err := build(ctx, dir, "../..", "carbonledger")
-		if err != nil {
-			return nil, err
-		}
-		arguments := append([]string{"bench", fmt.Sprintf("--accounts=%d", accounts), fmt.Sprintf("--seconds=%d", int(length.Seconds()))}, arguments...)
-		if !slices.Contains(arguments, "--execution") {
-			arguments = append(arguments, fmt.Sprintf("--warm-up=%d", int(warmUp.Seconds())))
-		}
-		cmd := exec.CommandContext(ctx, program, arguments...)
-		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-		var said strings.Builder
-		cmd.Stderr = &said
-		out, err := cmd.Output()
-		if err != nil {
-			return nil, fmt.Errorf("%w\n%s", err, said.String())
-		}
-		var line map[string]any
-		if err := json.Unmarshal(out, &line); err != nil {
-			return nil, err
-		}
-		f := figures{}
-		for name, value := range line {
-			if n, ok := value.(float64); ok {
-				f[name] = n
-			}
-		}
-		var history struct{ Way []figures }
-		err = json.Unmarshal(out, &history)
-		for _, step := range history.Way {
-			f[fmt.Sprintf(speedAfter, int(step["transactions"]))] = step[speed]
-		}
-		return f, err
-	}
-}
-
-// speedAfter names the speed of the part of a history that ends with so many transactions.
-const speedAfter = "after %d"
-
-// build makes the program of a package that the module in a directory names.
-func build(ctx context.Context, dir, module, pkg string) (string, error) {
-	program := filepath.Join(dir, "program")
-	cmd := exec.CommandContext(ctx, "go", "run", "-C", module, "-exec=cp", pkg, program) // linked once, unlike by "go build"
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")                                      // as a release is built
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build %s: %w\n%s", pkg, err, out)
-	}
-	return program, nil
 }

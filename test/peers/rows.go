@@ -4,102 +4,146 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
-	"time"
 )
 
 // Names of figures, as "carbonledger bench" prints them.
 const (
-	speed = "signed_tx_per_s"
-	p99   = "p99_ms"
+	speed  = "signed_tx_per_s"
+	p99    = "p99_ms"
+	memory = "peak_memory_mb"
 )
 
-// concurrencies are the numbers of callers at which the systems are compared. Each caller has one transaction in flight.
-var concurrencies = []int{1, 64, 256, 2048}
+// Names of workloads that need more than a row.
+const emissionAudit, longHistory = "emission audit", "4 million before"
 
-// works are what is measured, by name.
-var works = func() map[string]measure {
-	all := map[string]measure{
-		"cometbft": peer(cometBFT),
+// workload is one measurement of a round.
+type workload struct {
+	measure measure
+	// peer marks another system. It runs once in a round, and not once for each build.
+	peer bool
+}
 
-		"requests":                  register("--audit"),
-		"requests, 37,000 accounts": register("--accounts=37000"),
-		"requests, 10⁵ accounts":    register("--accounts=100000"),
-		"raw calls":                 register("--in-flight=256", "--per-request=1"),
-		"streams":                   register("--streams=64", "--in-flight=256", "--per-request=1"),
-		"7,300 a second":            register("--rate=7300", "--per-request=1", "--in-flight=2048", "--clients=1"),
-		"execution, 10³":            register("--execution", "--accounts=1000"),
-		"execution, 10⁵":            register("--execution", "--accounts=100000"),
-		"4 million before":          register("--history=4000000"),
-		"trades":                    register("--trades=100"),
-		"a new network":             register(),
+var workloads = func() map[string]workload {
+	all := map[string]workload{
+		"cometbft": {peer: true, measure: func(ctx context.Context, s settings) (figures, error) {
+			perSecond, err := cometBFT(ctx, s.dir, s.length)
+			return figures{speed: perSecond}, err
+		}},
+		"etcd, three sites": {peer: true, measure: withDelay(etcdAtSites)},
+
+		"carbonledger, three sites": {measure: withDelay(receipts)},
+		"market":                    {measure: market},
+		emissionAudit:               {measure: auditArchive},
+		"requests":                  {measure: bench()},
+		"requests, audited":         {measure: bench("--audit")},
+		"requests, 37,000 accounts": {measure: bench("--accounts=37000")},
+		"requests, 10⁵ accounts":    {measure: bench("--accounts=100000")},
+		"raw calls":                 {measure: bench("--in-flight=256", "--per-request=1")},
+		"streams":                   {measure: bench("--streams=64", "--in-flight=256", "--per-request=1")},
+		"7,300 a second":            {measure: bench("--rate=7300", "--per-request=1", "--in-flight=2048", "--clients=1")},
+		"execution, 10³":            {measure: bench("--execution", "--accounts=1000")},
+		"execution, 10⁵":            {measure: bench("--execution", "--accounts=100000")},
+		longHistory:                 {measure: bench("--history=4000000")},
+		"trades":                    {measure: bench("--trades=100")},
+		"a new network":             {measure: bench()},
 	}
-	for _, n := range concurrencies {
-		all[at("carbonledger", n)] = register("--clients=1", fmt.Sprint("--in-flight=", n), "--per-request=1")
-		all[at("etcd", n)] = func(ctx context.Context, dir string, length time.Duration) (figures, error) {
-			return etcd(ctx, dir, length, n)
-		}
-		all[at("PostgreSQL", n)] = func(ctx context.Context, dir string, length time.Duration) (figures, error) {
-			return postgreSQL(ctx, dir, length, n)
-		}
+	for _, n := range []int{1, 64, 256, 2048} {
+		all[at("carbonledger", n)] = workload{measure: bench("--clients=1", fmt.Sprint("--in-flight=", n), "--per-request=1")}
+		all[at("etcd", n)] = workload{peer: true, measure: func(ctx context.Context, s settings) (figures, error) {
+			return etcd(ctx, s.dir, s.length, n)
+		}}
+		all[at("PostgreSQL", n)] = workload{peer: true, measure: func(ctx context.Context, s settings) (figures, error) {
+			return postgreSQL(ctx, s.dir, s.length, n)
+		}}
 	}
 	return all
 }()
 
+// at names a system under so many callers. Each caller has one transaction in flight.
 func at(system string, callers int) string { return fmt.Sprintf("%s, %d in flight", system, callers) }
 
-// row is a figure of a work, divided by the same figure of the work named by, if any.
-type row struct {
-	name         string
-	work, figure string
-	by           string
-	goal         float64 // 0: it is only reported
-	most         bool    // the goal is the most that it may be, not the least
-}
+// row is a figure of a workload, divided by the same figure of the workload named by, if any.
+type row struct{ name, work, figure, by string }
 
-// mainRows are what --quick measures.
-var mainRows = append(concurrencyRows(), []row{
-	{name: "Go client ÷ etcd, 256 in flight", work: at("carbonledger", 256), figure: speed, by: at("etcd", 256), goal: 1.2},
-	{name: "Go client ÷ PostgreSQL, 64 in flight", work: at("carbonledger", 64), figure: speed, by: at("PostgreSQL", 64), goal: 1},
+// comparisonRows are what --quick measures beside a baseline.
+var comparisonRows = slices.Concat(callerRows(1, "carbonledger", "etcd"), siteRows("carbonledger"), siteRows("etcd"), []row{
+	{name: "one caller ÷ etcd", work: at("carbonledger", 1), figure: speed, by: at("etcd", 1)},
+	{name: "large requests, per second", work: "requests", figure: speed},
+	{name: "signature limit, per second", work: "requests", figure: "verify_limit_per_s"},
+	{name: "large requests ÷ limit", work: "requests", figure: "ratio"},
+	{name: "memory of a node, 3,700 accounts, MB", work: "requests", figure: memory},
+	{name: "market: transfers per second", work: "market", figure: "transfers_per_s"},
+	{name: "market: orders per second", work: "market", figure: "orders_per_s"},
+	{name: "market: orders ÷ transfers", work: "market", figure: "orders_ratio"},
+	{name: "market: p99 of a taking, ms", work: "market", figure: "taking_p99_ms"},
+	{name: "market: longest block of the day, ms", work: "market", figure: "longest_of_day_ms"},
+	{name: "market: longest block of the slot's end, ms", work: "market", figure: "slot_end_ms"},
+	{name: "market: longest block of the settlement, ms", work: "market", figure: "longest_block_ms"},
+	{name: "market: whole end of the slot, s", work: "market", figure: "slot_end_s"},
+	{name: "market: whole settlement, s", work: "market", figure: "settlement_s"},
+	{name: "market: audit of the day, s", work: "market", figure: "audit_s"},
+	{name: "market: memory of a node, MB", work: "market", figure: memory},
+	{name: "audit of the emission year, s", work: emissionAudit, figure: "audit_s"},
+	{name: "audit of the emission year, CPU s", work: emissionAudit, figure: "cpu_s"},
 	{name: "raw gRPC calls, 256 in flight, per second", work: "raw calls", figure: speed},
 	{name: "raw gRPC calls, 256 in flight, p99 in ms", work: "raw calls", figure: p99},
 	{name: "raw gRPC calls ÷ etcd, 256 in flight", work: "raw calls", figure: speed, by: at("etcd", 256)},
-	{name: "large requests, per second", work: "requests", figure: speed},
-	{name: "signature limit, per second", work: "requests", figure: "verify_limit_per_s"},
-	{name: "large requests ÷ limit", work: "requests", figure: "ratio", goal: 0.55},
-	{name: "37,000 accounts ÷ 3,700", work: "requests, 37,000 accounts", figure: speed, by: "requests", goal: 0.8},
-	{name: "audit from a copy ÷ limit", work: "requests", figure: "audit_ratio", goal: 0.55},
-	{name: "p99 at 7,300 a second, ms", work: "7,300 a second", figure: p99, goal: 50, most: true},
-	{name: "memory of a node, 3,700 accounts, MB", work: "requests", figure: "peak_memory_mb", goal: 600, most: true},
-}...)
+}, callerRows(256, "etcd"))
 
-var rows = append(mainRows[:len(mainRows):len(mainRows)], []row{
+// mainRows are what --quick measures otherwise. Workloads run in the order of their rows, so compared ones are adjacent.
+var mainRows = slices.Concat(
+	callerRows(1, "PostgreSQL"),
+	comparisonRows,
+	callerRows(256, "carbonledger", "PostgreSQL"),
+	callerRows(64, "etcd", "carbonledger", "PostgreSQL"),
+	callerRows(2048, "etcd", "carbonledger", "PostgreSQL"),
+	[]row{
+		{name: "Go client ÷ etcd, 256 in flight", work: at("carbonledger", 256), figure: speed, by: at("etcd", 256)},
+		{name: "Go client ÷ PostgreSQL, 64 in flight", work: at("carbonledger", 64), figure: speed, by: at("PostgreSQL", 64)},
+	},
+)
+
+var rows = slices.Concat(mainRows, []row{
 	{name: "64 streams ÷ etcd, 256 in flight", work: "streams", figure: speed, by: at("etcd", 256)},
-	{name: "large requests ÷ CometBFT, both saturated", work: "requests", figure: speed, by: "cometbft", goal: 4},
-	{name: "memory of a node, 10⁵ accounts, MB", work: "requests, 10⁵ accounts", figure: "peak_memory_mb", goal: 600, most: true},
-	{name: "execution, 10⁵ accounts ÷ 10³", work: "execution, 10⁵", figure: "executed_tx_per_s", by: "execution, 10³", goal: 0.7},
-	{name: "trades with both orders ÷ transfers", work: "trades", figure: speed, by: "requests"},
-	{name: "after 4 million transactions ÷ at the start", work: "4 million before", figure: "history_ratio", goal: 0.9},
-	{name: "after 4 million ÷ a new network in the next minute", work: "4 million before", figure: speed, by: "a new network", goal: 0.9},
-	{name: "memory of a node after 4 million, MB", work: "4 million before", figure: "peak_memory_mb", goal: 600, most: true},
-	{name: "bytes written for a transaction, 4 million", work: "4 million before", figure: "written_bytes_per_tx", goal: 1000, most: true},
-}...)
+	{name: "p99 at 7,300 a second, ms", work: "7,300 a second", figure: p99},
+	{name: "audit from a copy ÷ limit", work: "requests, audited", figure: "audit_ratio"},
+	{name: "37,000 accounts ÷ 3,700", work: "requests, 37,000 accounts", figure: speed, by: "requests, audited"},
+	{name: "trades with both orders ÷ transfers", work: "trades", figure: speed, by: "requests, audited"},
+	{name: "large requests ÷ CometBFT, both saturated", work: "requests, audited", figure: speed, by: "cometbft"},
+	{name: "memory of a node, 10⁵ accounts, MB", work: "requests, 10⁵ accounts", figure: memory},
+	{name: "execution, 10⁵ accounts ÷ 10³", work: "execution, 10⁵", figure: "executed_tx_per_s", by: "execution, 10³"},
+	{name: "after 4 million transactions ÷ at the start", work: longHistory, figure: "history_ratio"},
+	{name: "after 4 million ÷ a new network in the next minute", work: longHistory, figure: speed, by: "a new network"},
+	{name: "memory of a node after 4 million, MB", work: longHistory, figure: memory},
+	{name: "bytes written for a transaction, 4 million", work: longHistory, figure: "written_bytes_per_tx"},
+})
 
-// concurrencyRows has the throughput and p99 of each system at each concurrency. Systems that are compared run back to back.
-func concurrencyRows() (all []row) {
-	for _, n := range concurrencies {
-		for _, system := range []string{"etcd", "carbonledger", "PostgreSQL"} {
-			work := at(system, n)
-			all = append(all, row{name: work + ", per second", work: work, figure: speed}, row{name: work + ", p99 in ms", work: work, figure: p99})
-		}
+// callerRows has the throughput and p99 of systems under so many callers.
+func callerRows(callers int, systems ...string) (all []row) {
+	for _, system := range systems {
+		work := at(system, callers)
+		all = append(all, row{name: work + ", per second", work: work, figure: speed}, row{name: work + ", p99 in ms", work: work, figure: p99})
 	}
 	return all
 }
 
-// mainPattern matches exactly the main rows.
-func mainPattern() string {
+// siteRows has the latency of a system's writes with 30 ms between three sites.
+func siteRows(system string) []row {
+	work := system + ", three sites"
+	return []row{
+		{name: work + ": leader's site, median in ms", work: work, figure: "leader_site_p50_ms"},
+		{name: work + ": leader's site, p99 in ms", work: work, figure: "leader_site_p99_ms"},
+		{name: work + ": elsewhere, median in ms", work: work, figure: "elsewhere_p50_ms"},
+		{name: work + ": elsewhere, p99 in ms", work: work, figure: "elsewhere_p99_ms"},
+	}
+}
+
+// pattern matches exactly these rows.
+func pattern(rows []row) string {
 	var names []string
-	for _, r := range mainRows {
+	for _, r := range rows {
 		names = append(names, regexp.QuoteMeta(r.name))
 	}
 	return "^(" + strings.Join(names, "|") + ")$"

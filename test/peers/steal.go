@@ -6,7 +6,6 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"time"
 )
 
 const (
@@ -18,10 +17,10 @@ const (
 
 // undisturbed repeats a measurement from which the host withheld CPU time. It never looks at the figures, so it favours no
 // system. After the last attempt it warns, and returns that attempt's figures.
-func undisturbed(ctx context.Context, name string, m measure, length time.Duration) (figures, error) {
+func undisturbed(ctx context.Context, name string, m measure, s settings) (figures, error) {
 	for attempt := 1; ; attempt++ {
 		stolenBefore, allBefore := cpuTicks()
-		f, err := inDirectory(ctx, name, m, length)
+		f, err := inDirectory(ctx, name, m, s)
 		stolen, all := cpuTicks()
 		share := (stolen - stolenBefore) / max(1, all-allBefore)
 		if err != nil || share <= maxSteal {

@@ -1,95 +1,166 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"os"
 	"regexp"
 	"slices"
-	"time"
+	"strings"
 )
 
-// table measures what the rows need, once a round, and prints their medians. Where a measurement
-// fails or is interrupted, it prints those of the rounds before: they may have taken an hour.
-func table(ctx context.Context, rounds int, length time.Duration, only *regexp.Regexp, dir string) error {
-	var histories []figures
-	absent := map[string]error{}
-	all := make([][]float64, len(rows))
-	for done := range rounds {
-		before := slices.Clone(all)
-		round := map[string]figures{}
-		figure := func(work, name string) (float64, error) {
-			if _, ok := round[work]; !ok && absent[work] == nil {
-				f, err := undisturbed(ctx, work, works[work], length)
-				if errors.Is(err, errAbsent) {
-					absent[work] = err
-				} else if err != nil {
-					if done > 0 {
-						printTable(done, before, absent)
-					}
-					return 0, fmt.Errorf("round %d of %d: %w", done+1, rounds, err)
-				}
-				round[work] = f
-			}
-			return round[work][name], nil
-		}
-		for i, r := range rows {
-			if !only.MatchString(r.name) {
-				continue
-			}
-			divisor := 1.0
-			if r.by != "" {
-				var err error
-				if divisor, err = figure(r.by, r.figure); err != nil {
-					return err
-				}
-			}
-			if absent[r.by] != nil {
-				continue
-			}
-			value, err := figure(r.work, r.figure)
-			if err != nil {
-				return err
-			}
-			if absent[r.work] == nil {
-				all[i] = append(all[i], value/divisor)
-			}
-		}
-		if f := round["4 million before"]; f != nil {
-			histories = append(histories, f)
-		}
+// The builds of carbonledger that a table compares.
+const (
+	current = iota
+	baseline
+)
+
+// round has each build's figures by workload. A peer's figures are under both.
+type round [2]map[string]figures
+
+// value returns a row's value for a build, if it was measured.
+func (m round) value(r row, build int) (float64, bool) {
+	value, ok := m[build][r.work][r.figure]
+	if r.by == "" {
+		return value, ok
 	}
-	if len(absent) > 0 || len(slices.Concat(all...)) > 0 {
-		printTable(rounds, all, absent)
-	}
-	if dir == "" || histories == nil {
-		return nil
-	}
-	return drawHistory(dir, histories)
+	divisor := m[build][r.by][r.figure]
+	return value / divisor, ok && divisor != 0
 }
 
-func printTable(rounds int, all [][]float64, absent map[string]error) {
-	fmt.Printf("| what | median of %d | least and most | goal |\n|---|---|---|---|\n", rounds)
-	for i, r := range rows {
-		goal := fmt.Sprint("≥ ", r.goal)
-		if r.most {
-			goal = fmt.Sprint("≤ ", r.goal)
-		} else if r.goal == 0 {
-			goal = "none"
+// table holds the selected rows and their measurements.
+type table struct {
+	rows []row
+	// works are the workloads that the rows need, in the order in which they run.
+	works []string
+	// programs has the binary of each build.
+	programs []string
+	rounds   []round
+}
+
+func newTable(only *regexp.Regexp, o options) *table {
+	t := &table{programs: []string{o.program}}
+	if o.baseline != "" {
+		t.programs = append(t.programs, o.baseline)
+	}
+	for _, r := range rows {
+		if !only.MatchString(r.name) {
+			continue
 		}
-		if why := cmp.Or(absent[r.by], absent[r.work]); why != nil {
-			fmt.Printf("| %s | SKIPPED: %v | | %s |\n", r.name, why, goal)
-		} else if v := all[i]; len(v) > 0 {
-			if r.most && median(v) > r.goal || !r.most && median(v) < r.goal {
-				goal += ", missed"
+		t.rows = append(t.rows, r)
+		for _, work := range []string{r.by, r.work} {
+			if work != "" && !t.needs(work) {
+				t.works = append(t.works, work)
 			}
-			fmt.Printf("| %s | %s | %s, %s | %s |\n", r.name, short(median(v)), short(slices.Min(v)), short(slices.Max(v)), goal)
 		}
+	}
+	return t
+}
+
+func (t *table) needs(work string) bool { return slices.Contains(t.works, work) }
+
+// measure runs every workload once a round for each build. It goes on after a failure, and reports it at the end.
+func (t *table) measure(ctx context.Context, rounds int, s settings) error {
+	failures := 0
+	for number := range rounds {
+		m := round{{}, {}}
+		t.rounds = append(t.rounds, m)
+		for _, work := range t.works {
+			w := workloads[work]
+			for _, build := range t.turns(w, number) {
+				name := work
+				if s.program = t.programs[build]; build == baseline {
+					name += " (baseline)"
+				}
+				f, err := undisturbed(ctx, name, w.measure, s)
+				switch {
+				case ctx.Err() != nil:
+					return fmt.Errorf("round %d of %d: %w", number+1, rounds, ctx.Err())
+				case errors.Is(err, errAbsent):
+					fmt.Fprintln(os.Stderr, "peers: skipped", err)
+				case err != nil:
+					fmt.Fprintln(os.Stderr, "peers:", err)
+					failures++
+				case w.peer:
+					m[current][work], m[baseline][work] = f, f
+				default:
+					m[build][work] = f
+				}
+			}
+		}
+	}
+	if failures > 0 {
+		return fmt.Errorf("failed measurements: %d; the reasons are above", failures)
+	}
+	return nil
+}
+
+// turns returns the builds that run a workload in a round. They take turns to go first.
+func (t *table) turns(w workload, number int) []int {
+	if w.peer || len(t.programs) == 1 {
+		return []int{current}
+	}
+	return []int{number % 2, 1 - number%2}
+}
+
+// runs returns the current build's measurements of a workload.
+func (t *table) runs(work string) (all []figures) {
+	for _, m := range t.rounds {
+		if f, ok := m[current][work]; ok {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// print writes the table in Markdown. Ratios are taken within each round.
+func (t *table) print(w io.Writer) {
+	if len(t.rows) == 0 {
+		return
+	}
+	columns := 2 * len(t.programs)
+	line := func(cells ...string) { fmt.Fprintf(w, "| %s |\n", strings.Join(cells[:columns], " | ")) }
+	line(fmt.Sprintf("median of %d (range)", len(t.rounds)), "measured", "baseline", "measured ÷ baseline")
+	line("---", "---", "---", "---")
+	for _, r := range t.rows {
+		measured := t.cell(func(m round) (float64, bool) { return m.value(r, current) })
+		if workloads[r.work].peer {
+			line(r.name, measured, "", "")
+			continue
+		}
+		ratio := t.cell(func(m round) (float64, bool) {
+			value, ok := m.value(r, current)
+			divisor, known := m.value(r, baseline)
+			return value / divisor, ok && known && divisor != 0
+		})
+		line(r.name, measured, t.cell(func(m round) (float64, bool) { return m.value(r, baseline) }), ratio)
 	}
 }
 
-func median(all []float64) float64 { return slices.Sorted(slices.Values(all))[len(all)/2] }
+// cell summarises a value over the rounds, and notes if some of them lack it.
+func (t *table) cell(value func(round) (float64, bool)) string {
+	var all []float64
+	for _, m := range t.rounds {
+		if v, ok := value(m); ok {
+			all = append(all, v)
+		}
+	}
+	if len(all) == 0 {
+		return "not measured"
+	}
+	text := fmt.Sprintf("%s (%s–%s)", short(median(all)), short(slices.Min(all)), short(slices.Max(all)))
+	if len(all) < len(t.rounds) {
+		text += fmt.Sprintf(", %d of %d rounds", len(all), len(t.rounds))
+	}
+	return text
+}
+
+func median(all []float64) float64 {
+	sorted := slices.Sorted(slices.Values(all))
+	return (sorted[(len(all)-1)/2] + sorted[len(all)/2]) / 2
+}
 
 // percentile99 returns the value that 99 of 100 do not exceed, or 0 for none. It sorts them.
 func percentile99(all []float64) float64 {
