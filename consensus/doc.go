@@ -3,7 +3,7 @@
 // Submit takes signed transactions on any node. A follower forwards them to
 // the leader; the leader packs what waits into blocks, stamps the time and
 // hands them to Raft, several in flight. Every replica executes every
-// committed block on its own ledger. The leader answers with receipts only
+// committed block on its own ledger. A node answers with receipts only
 // after a majority of voters reported the same running hash for the block's
 // height, so an acknowledged transaction is not only stored but executed
 // alike by a majority.

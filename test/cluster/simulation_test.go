@@ -82,6 +82,7 @@ func simulate(t *testing.T, plan schedule, log *slog.Logger) {
 		},
 	})
 	s.bringForward()
+	time.Sleep(time.Second) // the first day opens in a later block
 	s.Wire.LoseReplies(plan.replyLosses())
 	for i, step := range plan.steps {
 		s.logf("step %d: %s", i+1, step.action)
