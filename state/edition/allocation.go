@@ -4,17 +4,18 @@ import (
 	"math/big"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/slots"
 	"carbonledger/tx"
 )
 
 // allocationRecord fills a form of the allocation from a facility's yearly values.
 func (e *Edition) allocationRecord(id string, result *tx.FacilityYear) (r, year *record) {
 	r, year = e.newRecord(id, result.Facility+"."), e.restoreAll(sectorNames[result.Sector]+".year", result.Values)
-	year.values["verified"] = whole(result.Tonnes)
+	year.values.Set("verified", whole(result.Tonnes))
 	e.charge(fieldWork, len(r.form.Fields))
 	for _, field := range r.form.Fields {
-		if v := year.values[field.Id]; v != nil && field.Origin == tx.OriginLedger {
-			r.values[field.Id] = v
+		if v := year.values.Get(field.Id); v != nil && field.Origin == tx.OriginLedger {
+			r.values.Set(field.Id, v)
 		}
 	}
 	return r, year
@@ -28,7 +29,7 @@ func (e *Edition) Allocates(s tx.Sector) bool {
 
 // Allocate returns a firm's final allocation: the sum over its sectors. point returns a sector's balance point, or "".
 func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) string) (sum tx.Tonnes, no *Refusal) {
-	var units []formula.Record
+	var units []*slots.Record
 	var verified tx.Tonnes
 	for i := range results {
 		result, id := &results[i], "allocation.line"
@@ -37,18 +38,18 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 		}
 		r, year := e.allocationRecord(id, result)
 		if balance, ok := e.parseNumber(point(result.Sector)); ok {
-			r.values["balance"] = balance
+			r.values.Set("balance", balance)
 		}
 		if no := e.compute(r, nil, nil); no != nil {
 			return 0, no
 		}
-		if result.Sector != tx.Power && r.values["approved"] == nil && r.values["balance"] == nil {
+		if result.Sector != tx.Power && r.values.Get("approved") == nil && r.values.Get("balance") == nil {
 			return 0, refuse(tx.ResultMissing, "balance point of %s", sectorNames[result.Sector])
 		}
 		approved, no := r.tonnes("approved")
 		if no == nil {
 			no = e.checkRow(result, formula.Record{
-				"emission": whole(result.Tonnes), "due": whole(result.Tonnes), "approved": whole(approved), "special": year.values["special"],
+				"emission": whole(result.Tonnes), "due": whole(result.Tonnes), "approved": whole(approved), "special": year.values.Get("special"),
 			})
 		}
 		if no != nil {
@@ -64,7 +65,8 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 		return sum, nil
 	}
 	power := e.newRecord("allocation.power", "power.")
-	power.values["units"], power.values["verified"] = units, whole(verified)
+	power.values.Set("units", units)
+	power.values.Set("verified", whole(verified))
 	if no := e.runSteps(power); no != nil {
 		return 0, no
 	}
@@ -75,7 +77,8 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 // checkRow runs the rules of the form allocation that stop.
 func (e *Edition) checkRow(result *tx.FacilityYear, values formula.Record) *Refusal {
 	r := e.adopt("allocation", values)
-	r.path, r.values["sector"] = result.Facility+".", sectorNames[result.Sector]
+	r.path = result.Facility + "."
+	r.values.Set("sector", sectorNames[result.Sector])
 	return e.check(r, nil)
 }
 
@@ -99,7 +102,7 @@ func (e *Edition) PreAllocate(before []tx.FacilityYear, limit func(tx.Sector) *b
 		return 0, refuse(tx.ShareTooHigh, "%d %%", lowered)
 	}
 	r := e.newRecord("allocation.pre", "")
-	r.values["facilities"] = facilities
+	r.values.Set("facilities", facilities)
 	if no := e.runSteps(r); no != nil {
 		return 0, no
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/slots"
 	"carbonledger/tx"
 )
 
@@ -16,14 +17,14 @@ type supplier func(r *record, name string) formula.Value
 // compute supplies the ledger's names and runs the steps, those of items first.
 func (e *Edition) compute(r, parent *record, supply supplier) *Refusal {
 	for _, list := range r.form.lists {
-		items := make([]formula.Record, 0, len(r.items[list.Id]))
+		items := make([]*slots.Record, 0, len(r.items[list.Id]))
 		for _, item := range r.items[list.Id] {
 			if no := e.compute(item, rootOf(r, parent), supply); no != nil {
 				return no
 			}
 			items = append(items, item.values)
 		}
-		r.values[list.Id] = items
+		r.values.Set(list.Id, items)
 	}
 	e.supply(r, parent, supply)
 	return e.runSteps(r)
@@ -32,17 +33,16 @@ func (e *Edition) compute(r, parent *record, supply supplier) *Refusal {
 // supply gives the ledger's names their values.
 func (e *Edition) supply(r, parent *record, supply supplier) {
 	e.charge(fieldWork, len(r.form.Fields))
-	for i := range r.form.Fields {
-		field := &r.form.Fields[i]
-		if field.Origin != tx.OriginLedger || r.values[field.Id] != nil {
+	for _, field := range r.form.supplied {
+		if r.values.At(field) != nil {
 			continue
 		}
-		v := e.derive(r, parent, field.Id)
+		v := e.derive(r, parent, field.Name())
 		if v == nil && supply != nil {
-			v = supply(r, field.Id)
+			v = supply(r, field.Name())
 		}
 		if v != nil {
-			r.values[field.Id] = v
+			r.values.Set(field.Name(), v)
 		}
 	}
 }
@@ -60,15 +60,15 @@ func (e *Edition) derive(r, month *record, name string) formula.Value {
 	switch name {
 	case "products", "inputs":
 		e.charge(fieldWork, len(r.items["materials"]))
-		materials := []formula.Record{}
+		materials := []*slots.Record{}
 		for _, m := range r.items["materials"] {
-			if (m.values["role"] == "product") == (name == "products") {
+			if (m.values.Get("role") == "product") == (name == "products") {
 				materials = append(materials, m.values)
 			}
 		}
 		return materials
 	case "peak_factor":
-		if load, ok := r.values["load"].(*big.Rat); ok && load.Sign() >= 0 {
+		if load, ok := r.number("load"); ok && load.Sign() >= 0 {
 			index := new(big.Int).Mul(load.Num(), big.NewInt(100))
 			if index.Quo(index, load.Denom()); index.Cmp(big.NewInt(int64(len(e.Content.Peak)))) < 0 {
 				return big.NewRat(int64(e.Content.Peak[index.Int64()]), 1_000_000)
@@ -76,8 +76,8 @@ func (e *Edition) derive(r, month *record, name string) formula.Value {
 			return whole(1)
 		}
 	case "enterprise_ncv":
-		if fuel := month.find("fuels." + formula.Format(r.values["fuel"]) + "."); fuel != nil {
-			return fuel.values["ncv"]
+		if fuel := month.find("fuels." + formula.Format(r.values.Get("fuel")) + "."); fuel != nil {
+			return fuel.values.Get("ncv")
 		}
 	case "least_factor":
 		if month != nil {
@@ -92,8 +92,8 @@ func (e *Edition) leastFactor(substitutes []*record) formula.Value {
 	e.charge(valueWork, len(substitutes))
 	var least *big.Rat
 	for _, s := range substitutes {
-		factor := e.table["cement.substitute."+formula.Format(s.values["material"])]
-		if s.values["weighed"] == "with-substitutes" && factor != nil && (least == nil || factor.Cmp(least) < 0) {
+		factor := e.table["cement.substitute."+formula.Format(s.values.Get("material"))]
+		if s.values.Get("weighed") == "with-substitutes" && factor != nil && (least == nil || factor.Cmp(least) < 0) {
 			least = factor
 		}
 	}
@@ -105,14 +105,14 @@ func (e *Edition) leastFactor(substitutes []*record) formula.Value {
 
 func (e *Edition) runSteps(r *record) *Refusal {
 	for _, step := range r.form.steps {
-		applied, err := e.evaluator().Run(step, r.values)
+		applied, err := e.evaluatorOf(r).Run(step, nil)
 		if err != nil {
 			return refuse(tx.FormulaFailed, "%s%s of %s: %v", r.path, step.Name, r.form.Id, err)
 		}
 		if applied && e.trace != nil {
 			e.trace(Line{
-				Form: r.form.Id, Path: r.where(), Name: step.Name, Formula: step.Is.String(), Numbers: step.Is.Substitute(r.values, e.table),
-				Value: formula.Format(r.values[step.Name]),
+				Form: r.form.Id, Path: r.where(), Name: step.Name, Formula: step.Is.String(), Numbers: e.unmetered(r).Substitute(step.Is, nil),
+				Value: formula.Format(r.values.Get(step.Name)),
 			})
 		}
 	}
@@ -122,12 +122,9 @@ func (e *Edition) runSteps(r *record) *Refusal {
 // require refuses a record or item that lacks a required value.
 func require(top *record) *Refusal {
 	return top.each(func(r *record) *Refusal {
-		// A missing input comes first, because it is why a result is missing.
-		for _, filed := range []bool{true, false} {
-			for i := range r.form.Fields {
-				if f := &r.form.Fields[i]; f.Required && f.Origin >= tx.OriginStated == filed && r.values[f.Id] == nil {
-					return refuse(tx.ValueMissing, "%s%s of %s", r.path, strings.TrimSuffix(f.Id, "_"), r.form.Id)
-				}
+		for _, field := range r.form.required {
+			if r.values.At(field) == nil {
+				return refuse(tx.ValueMissing, "%s%s of %s", r.path, strings.TrimSuffix(field.Name(), "_"), r.form.Id)
 			}
 		}
 		return nil
@@ -143,11 +140,11 @@ func (e *Edition) check(top *record, flags *[]tx.RuleFlag) *Refusal {
 			if flags == nil && source.Severity != tx.SeverityStop {
 				continue
 			}
-			if _, broken := e.evaluator().Check(rule, r.values); !broken {
+			if _, broken := e.evaluatorOf(r).Check(rule, nil); !broken {
 				continue
 			}
 			e.charge(flagWork, 1)
-			detail := e.evaluator().Substitute(rule.Holds, r.values)
+			detail := e.evaluatorOf(r).Substitute(rule.Holds, nil)
 			if source.Severity == tx.SeverityStop {
 				where := source.Id
 				if r.path != "" {
@@ -184,15 +181,15 @@ func (e *Edition) adopt(id string, values formula.Record) *record {
 		v, field := values[name], r.form.fields[name]
 		items, isList := v.([]formula.Record)
 		if !isList || field == nil || field.Type != tx.ListField {
-			r.values[name] = v
+			r.values.Set(name, v)
 			continue
 		}
-		adopted := make([]formula.Record, len(items))
+		adopted := make([]*slots.Record, len(items))
 		for i, values := range items {
 			item := e.adopt(field.Items, values)
 			r.items[name], adopted[i] = append(r.items[name], item), item.values
 		}
-		r.values[name] = adopted
+		r.values.Set(name, adopted)
 	}
 	return r
 }
@@ -203,7 +200,8 @@ func (e *Edition) Steps(id string, values formula.Record) (formula.Record, *Refu
 		return nil, refuse(tx.BadValue, "there is no form %s", id)
 	}
 	r := e.adopt(id, values)
-	return r.values, e.computeWithMonths(r)
+	no := e.computeWithMonths(r)
+	return exportedRecord(r.values), no
 }
 
 // computeWithMonths also computes the lists that the ledger would supply ready: a year's months, a firm's units.
@@ -226,7 +224,7 @@ func (e *Edition) TryRule(id string, values formula.Record) (ran, broken bool) {
 		if i := slices.IndexFunc(source.Rules, func(r tx.EditionRule) bool { return r.Id == id }); i >= 0 {
 			r := e.adopt(source.Id, values)
 			e.supply(r, nil, nil)
-			return r.form.rules[i].Check(r.values, e.table)
+			return e.unmetered(r).Check(r.form.rules[i], nil)
 		}
 	}
 	return false, false

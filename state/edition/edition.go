@@ -14,7 +14,9 @@ import (
 	"unicode/utf8"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/fraction"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/slots"
 	"carbonledger/tx"
 )
 
@@ -46,9 +48,13 @@ type form struct {
 	*tx.EditionForm
 	fields map[string]*tx.EditionField
 	// lists are the fields that hold items, in the order in which they are computed.
-	lists []*tx.EditionField
-	steps []formula.Step
-	rules []formula.Rule
+	lists  []*tx.EditionField
+	steps  []formula.Step
+	rules  []formula.Rule
+	layout *slots.Layout
+	// supplied are the fields that the ledger fills. required are those that need a value, with inputs first, because
+	// a missing input is why a result is missing.
+	supplied, required []slots.Key
 }
 
 // Line is a step that gave a value, for people to read.
@@ -220,8 +226,31 @@ func (e *Edition) declare(source *tx.EditionForm) error {
 			e.rules[r.Id] = r
 		}
 	}
+	f.index()
 	e.forms[source.Id] = f
 	return nil
+}
+
+// index sets the form's layout and its lists of fields.
+func (f *form) index() {
+	names := append(make([]string, 0, len(sharedNames)+len(f.Fields)+len(f.Steps)), sharedNames...)
+	var results []slots.Key
+	for i := range f.Fields {
+		field := &f.Fields[i]
+		names = append(names, field.Id)
+		if field.Origin == tx.OriginLedger {
+			f.supplied = append(f.supplied, slots.KeyOf(field.Id))
+		}
+		if field.Required && field.Origin >= tx.OriginStated {
+			f.required = append(f.required, slots.KeyOf(field.Id))
+		} else if field.Required {
+			results = append(results, slots.KeyOf(field.Id))
+		}
+	}
+	for i := range f.Steps {
+		names = append(names, f.Steps[i].Name)
+	}
+	f.layout, f.required = slots.NewLayout(names), append(f.required, results...)
 }
 
 // names declares a form's fields and steps, and with items those of its lists.
@@ -305,3 +334,6 @@ func (e *Edition) checkComplete() error {
 }
 
 func whole[N ~int | ~int32 | ~int64 | ~uint32](n N) *big.Rat { return new(big.Rat).SetInt64(int64(n)) }
+
+// integer is whole for a value of a record.
+func integer[N ~int | ~int32 | ~uint32](n N) formula.Value { return fraction.Int(int64(n)) }

@@ -1,7 +1,6 @@
 package edition
 
 import (
-	"math/big"
 	"slices"
 	"strings"
 
@@ -37,13 +36,16 @@ func (e *Edition) Facility(sector tx.Sector, values []tx.FiledValue) ([]tx.Filed
 	return e.flatten(r, false), nil
 }
 
-// facilityValues are the names that a month or a year takes from its facility.
-func (e *Edition) facilityValues(f *tx.Facility) formula.Record {
+// facilitySupplier supplies the names that a month or a year takes from its facility.
+func (e *Edition) facilitySupplier(f *tx.Facility) supplier {
 	values := e.restoreAll(facilityForms[f.Sector], f.Values, f.Computed).values
-	if conventional, ok := values["conventional"].(bool); ok {
-		values["unconventional"] = !conventional
+	conventional, classified := values.Get("conventional").(bool)
+	return func(_ *record, name string) formula.Value {
+		if classified && name == "unconventional" {
+			return !conventional
+		}
+		return values.Get(name)
 	}
-	return values
 }
 
 // Month computes a filing, and returns the computed values and the broken rules that do not stop it.
@@ -69,7 +71,7 @@ func (e *Edition) month(in *Filing, flags *[]tx.RuleFlag) (*record, *Refusal) {
 		return nil, refuse(tx.BadValue, "a month has at most %d values", maxReadings)
 	}
 	r := e.newRecord(sectorNames[in.Facility.Sector]+".month", "")
-	var all []measured
+	all := make([]measured, 0, len(in.Readings))
 	for i := range in.Readings {
 		reading := &in.Readings[i]
 		item, field, no := e.file(r, reading.Field, reading.Value)
@@ -88,16 +90,19 @@ func (e *Edition) month(in *Filing, flags *[]tx.RuleFlag) (*record, *Refusal) {
 	if no := e.finish(r, e.monthSupplier(in), flags); no != nil {
 		return nil, no
 	}
-	var lastYear *tx.Evidence
+	var o origins
 	if flags != nil {
-		lastYear = in.Other(e.Content.Year-1, in.Month)
+		o = origins{
+			plan: in.Plan, lastYear: in.Other(e.Content.Year-1, in.Month),
+			monthEnd: MonthEnd(e.Content.Year, in.Month).String(), filed: in.Filed.String(),
+		}
 	}
 	for _, m := range all {
-		if n, ok := m.item.values[m.field.Id].(*big.Rat); ok && n.Sign() < 0 {
+		if n, ok := m.item.values.Get(m.field.Id).(interface{ Sign() int }); ok && n.Sign() < 0 {
 			return nil, refuse(tx.BadValue, "%s: a measured value is not below 0", m.Field)
 		}
 		if flags != nil {
-			if no := e.checkOrigin(in, m, lastYear, flags); no != nil {
+			if no := e.checkOrigin(&o, m, flags); no != nil {
 				return nil, no
 			}
 		}
@@ -134,26 +139,29 @@ func (e *Edition) linkLastMonth(top *record, in *Filing) {
 	last := e.restoreMonth(in.Facility.Sector, evidence, true)
 	top.each(func(r *record) *Refusal {
 		if same := last.find(r.path); same != nil {
-			r.values["last_month"] = same.values
+			r.values.Set("last_month", same.values)
 		}
 		return nil
 	})
 }
 
 func (e *Edition) monthSupplier(in *Filing) supplier {
-	facility := e.facilityValues(in.Facility)
-	days := MonthEnd(e.Content.Year, in.Month) % 100
-	facility["days"], facility["calendar_hours"] = whole(days), whole(days*24)
+	facility, days := e.facilitySupplier(in.Facility), MonthEnd(e.Content.Year, in.Month)%100
 	return func(r *record, name string) formula.Value {
-		if name != "ncv_method_first" {
-			return facility[name]
-		}
-		for month := uint32(1); month < in.Month; month++ {
-			if first := e.readingOf(in.Other(e.Content.Year, month), r.path+methodField); first != nil {
-				return first.Value
+		switch name {
+		case "days":
+			return integer(days)
+		case "calendar_hours":
+			return integer(days * 24)
+		case "ncv_method_first":
+			for month := uint32(1); month < in.Month; month++ {
+				if first := e.readingOf(in.Other(e.Content.Year, month), r.path+methodField); first != nil {
+					return first.Value
+				}
 			}
+			return r.values.Get(methodField)
 		}
-		return r.values[methodField]
+		return facility(r, name)
 	}
 }
 
@@ -167,8 +175,15 @@ func (e *Edition) readingOf(evidence *tx.Evidence, field string) *tx.Reading {
 	return nil
 }
 
+// origins is what the measured values of a filing have in common.
+type origins struct {
+	plan            []tx.PlanItem
+	lastYear        *tx.Evidence
+	monthEnd, filed formula.Value
+}
+
 // checkOrigin runs the form "value" on what is known of a measured value.
-func (e *Edition) checkOrigin(in *Filing, m measured, lastYear *tx.Evidence, flags *[]tx.RuleFlag) *Refusal {
+func (e *Edition) checkOrigin(o *origins, m measured, flags *[]tx.RuleFlag) *Refusal {
 	if no := CheckFiles(m.Field, m.Files...); no != nil {
 		return no
 	}
@@ -180,21 +195,31 @@ func (e *Edition) checkOrigin(in *Filing, m measured, lastYear *tx.Evidence, fla
 		}
 	}
 	e.charge(originWork, 1)
-	e.charge(scanWork, len(in.Plan))
+	e.charge(scanWork, len(o.plan))
 	parameter := m.item.form.Id + "." + strings.TrimSuffix(m.field.Id, "_")
-	known := formula.Record{
-		"parameter": parameter, "files": whole(len(m.Files)),
-		"month_end": MonthEnd(e.Content.Year, in.Month).String(), "filed": in.Filed.String(),
-	}
-	if i := slices.IndexFunc(in.Plan, func(p tx.PlanItem) bool { return p.Parameter == parameter }); i >= 0 {
-		known["plan_rank"], known["plan_method"] = whole(in.Plan[i].Rank), in.Plan[i].Method
-	}
-	if before := e.readingOf(lastYear, m.Field); before != nil {
-		if rank, ok := formula.ParseNumber(ValueOf(before.Facts, "rank")); ok {
-			known["last_year_rank"] = rank
+	planned := slices.IndexFunc(o.plan, func(p tx.PlanItem) bool { return p.Parameter == parameter })
+	before := e.readingOf(o.lastYear, m.Field)
+	return e.finish(r, func(_ *record, name string) formula.Value {
+		switch {
+		case name == "parameter":
+			return parameter
+		case name == "files":
+			return integer(len(m.Files))
+		case name == "month_end":
+			return o.monthEnd
+		case name == "filed":
+			return o.filed
+		case name == "plan_rank" && planned >= 0:
+			return integer(o.plan[planned].Rank)
+		case name == "plan_method" && planned >= 0:
+			return o.plan[planned].Method
+		case name == "last_year_rank" && before != nil:
+			if rank, ok := formula.ParseNumber(ValueOf(before.Facts, "rank")); ok {
+				return rank
+			}
 		}
-	}
-	return e.finish(r, func(_ *record, name string) formula.Value { return known[name] }, flags)
+		return nil
+	}, flags)
 }
 
 // CheckFiles refuses a digest that is incomplete, and too many of them.

@@ -3,13 +3,13 @@ package edition
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"math/big"
 	"slices"
-	"strconv"
 	"strings"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/fraction"
+	"carbonledger/state/internal/slots"
 	"carbonledger/tx"
 )
 
@@ -18,7 +18,7 @@ type record struct {
 	form *form
 	// path is empty for the top, and else ends with a point: "fuels.bituminous.".
 	path   string
-	values formula.Record
+	values *slots.Record
 	// given are the names that were filed or that follow from the path.
 	given []string
 	items map[string][]*record
@@ -26,7 +26,40 @@ type record struct {
 
 func (e *Edition) newRecord(id, path string) *record {
 	e.charge(recordWork, 1)
-	return &record{form: e.forms[id], path: path, values: formula.Record{"year": e.year, "limit": e.limits}}
+	f := e.forms[id]
+	r := &record{form: f, path: path, values: f.layout.NewRecord()}
+	r.values.Set("year", e.year)
+	r.values.Set("limit", e.limits)
+	return r
+}
+
+// number returns the value of a name if it is a number.
+func (r *record) number(name string) (*big.Rat, bool) {
+	n, ok := exported(r.values.Get(name)).(*big.Rat)
+	return n, ok
+}
+
+// exported converts a record's value to the types that formula.Value lists.
+func exported(v formula.Value) formula.Value {
+	switch v := v.(type) {
+	case fraction.Small:
+		return v.Rat()
+	case *slots.Record:
+		return exportedRecord(v)
+	case []*slots.Record:
+		items := make([]formula.Record, len(v))
+		for i, item := range v {
+			items[i] = exportedRecord(item)
+		}
+		return items
+	}
+	return v
+}
+
+func exportedRecord(r *slots.Record) formula.Record {
+	values := formula.Record{}
+	r.Each(func(name string, v formula.Value) { values[name] = exported(v) })
+	return values
 }
 
 // where names the record in a message.
@@ -76,7 +109,7 @@ func (e *Edition) locate(r *record, path string) (*record, string, error) {
 			return nil, "", errors.New("the form has no such field")
 		}
 		e.charge(scanWork, len(r.items[name]))
-		itemPath := r.path + name + "." + label + "."
+		itemPath := r.path + path[:len(path)-len(rest)]
 		item := r.find(itemPath)
 		if item == nil {
 			var err error
@@ -97,7 +130,7 @@ func (e *Edition) addItem(r *record, list *tx.EditionField, label, path string) 
 	for _, key := range item.form.Key {
 		switch {
 		case slices.Contains(r.form.Key, key):
-			item.values[key] = r.values[key]
+			item.values.Set(key, r.values.Get(key))
 		case len(parts) == 0 || parts[0] == "":
 			return nil, fmt.Errorf("the item's name lacks its %s", key)
 		default:
@@ -105,7 +138,8 @@ func (e *Edition) addItem(r *record, list *tx.EditionField, label, path string) 
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", key, err)
 			}
-			item.values[key], parts = v, parts[1:]
+			item.values.Set(key, v)
+			parts = parts[1:]
 		}
 		item.given = append(item.given, key)
 	}
@@ -126,21 +160,23 @@ func (e *Edition) file(r *record, path, text string) (*record, *tx.EditionField,
 		return nil, nil, refuse(tx.BadValue, "%s: %v", path, err)
 	}
 	field := item.form.fields[name]
+	var v formula.Value
 	switch {
 	case field == nil || field.Type == tx.ListField:
 		err = errors.New("the form has no such field")
 	case field.Origin < tx.OriginStated:
 		err = errors.New("the ledger computes this field")
-	case item.values[name] != nil:
+	case item.values.Get(name) != nil:
 		err = errors.New("given twice")
 	default:
 		e.evaluator().Parsing(text)
 		e.charge(scanWork, len(field.Words))
-		item.values[name], err = parseValue(field, text)
+		v, err = parseValue(field, text)
 	}
 	if err != nil {
 		return nil, nil, refuse(tx.BadValue, "%s: %v", path, err)
 	}
+	item.values.Set(name, v)
 	item.given = append(item.given, name)
 	return item, field, nil
 }
@@ -158,8 +194,12 @@ func (e *Edition) fileAll(r *record, values []tx.FiledValue) *Refusal {
 func parseValue(field *tx.EditionField, text string) (formula.Value, error) {
 	switch field.Type {
 	case tx.NumberField:
+		digits, decimals, _ := strings.Cut(text, ".")
+		if n := fraction.Parse(text); n.Valid() && len(digits) <= 12 && len(decimals) <= int(field.Decimals) { // within every limit
+			return n, nil
+		}
 		n, err := formula.ParseFiled(text)
-		if _, fraction, _ := strings.Cut(text, "."); err == nil && len(strings.TrimRight(fraction, "0")) > int(field.Decimals) {
+		if err == nil && len(strings.TrimRight(decimals, "0")) > int(field.Decimals) {
 			err = fmt.Errorf("more than %d decimals", field.Decimals)
 		}
 		return n, err
@@ -169,8 +209,7 @@ func parseValue(field *tx.EditionField, text string) (formula.Value, error) {
 		}
 		return text == "yes", nil
 	case tx.DayField:
-		n, err := strconv.ParseUint(strings.ReplaceAll(text, "-", ""), 10, 31)
-		if day := tx.Day(n); err != nil || day < 1000_01_01 || !day.Valid() || day.String() != text {
+		if day, err := tx.ParseDay(text); err != nil || day < 1000_01_01 {
 			return nil, errors.New("use a day such as 2026-03-12")
 		}
 	default:
@@ -192,13 +231,16 @@ func (e *Edition) restore(r *record, path, text string) {
 	}
 	field := item.form.fields[name]
 	if field != nil && (field.Type == tx.TextField || field.Type == tx.DayField) {
-		item.values[name] = text
+		item.values.Set(name, text)
+	} else if n := fraction.Parse(text); n.Valid() {
+		e.evaluator().Parsing(text)
+		item.values.Set(name, n)
 	} else if n, ok := e.parseNumber(text); ok {
-		item.values[name] = n
+		item.values.Set(name, n)
 	} else if text == "yes" || text == "no" {
-		item.values[name] = text == "yes"
+		item.values.Set(name, text == "yes")
 	} else {
-		item.values[name] = text
+		item.values.Set(name, text)
 	}
 }
 
@@ -215,15 +257,15 @@ func (e *Edition) restoreAll(id string, lists ...[]tx.FiledValue) *record {
 // flatten returns the values that were computed or supplied, and with given also those that were filed.
 func (e *Edition) flatten(r *record, given bool) (all []tx.FiledValue) {
 	r.each(func(item *record) *Refusal {
-		e.charge(flattenWork, len(item.values))
-		for _, name := range slices.Sorted(maps.Keys(item.values)) {
+		e.charge(flattenWork, item.values.Len())
+		item.values.Each(func(name string, v formula.Value) {
 			if name == "year" || !given && slices.Contains(item.given, name) {
-				continue
+				return
 			}
-			if text := e.evaluator().Format(item.values[name]); text != "" {
+			if text := e.evaluator().Format(v); text != "" {
 				all = append(all, tx.FiledValue{Field: item.path + name, Value: text})
 			}
-		}
+		})
 		return nil
 	})
 	return all
@@ -243,9 +285,9 @@ var mostTonnes = whole(1_000_000_000_000)
 
 // tonnes reads a result that must be a whole number of tonnes.
 func (r *record) tonnes(name string) (tx.Tonnes, *Refusal) {
-	n, ok := r.values[name].(*big.Rat)
+	n, ok := r.number(name)
 	switch {
-	case r.values[name] == nil:
+	case r.values.Get(name) == nil:
 		return 0, refuse(tx.ValueMissing, "%s%s of %s", r.path, name, r.form.Id)
 	case !ok || !n.IsInt() || n.Sign() < 0 || n.Cmp(mostTonnes) > 0:
 		return 0, refuse(tx.BadValue, "%s%s of %s: not 0 to 10^12 whole tonnes", r.path, name, r.form.Id)

@@ -43,6 +43,16 @@ func (e *Edition) evaluator() formula.Evaluator {
 	return formula.Evaluator{Table: e.table, Meter: e.meter}
 }
 
+// evaluatorOf evaluates with the values of a record.
+func (e *Edition) evaluatorOf(r *record) formula.Evaluator {
+	return formula.Evaluator{Table: e.table, Meter: e.meter, Slots: r.values}
+}
+
+// unmetered is evaluatorOf for what is only displayed.
+func (e *Edition) unmetered(r *record) formula.Evaluator {
+	return formula.Evaluator{Table: e.table, Slots: r.values}
+}
+
 func (e *Edition) parseNumber(text string) (*big.Rat, bool) {
 	e.evaluator().Parsing(text)
 	return formula.ParseNumber(text)

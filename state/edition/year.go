@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"carbonledger/state/formula"
+	"carbonledger/state/internal/slots"
 	"carbonledger/tx"
 )
 
@@ -36,18 +37,17 @@ func (e *Edition) sum(in *Annual, flags *[]tx.RuleFlag) (tx.FacilityYear, *Refus
 	if no := e.fileAll(r, in.Stated); no != nil {
 		return tx.FacilityYear{}, no.within(f.Id)
 	}
-	months := []formula.Record{}
+	months := make([]*slots.Record, 0, len(in.Months))
 	for _, evidence := range in.Months {
 		if evidence != nil {
 			months = append(months, e.restoreMonth(f.Sector, evidence, false).values)
 		}
 	}
-	r.values["months"] = months
+	r.values.Set("months", months)
 	if in.LastYear != nil {
-		r.values["last_year"] = e.restoreAll(r.form.Id, in.LastYear).values
+		r.values.Set("last_year", e.restoreAll(r.form.Id, in.LastYear).values)
 	}
-	facility := e.facilityValues(f)
-	if no := e.finish(r, func(_ *record, name string) formula.Value { return facility[name] }, flags); no != nil {
+	if no := e.finish(r, e.facilitySupplier(f), flags); no != nil {
 		return tx.FacilityYear{}, no.within(f.Id)
 	}
 	tonnes, no := r.tonnes("emission")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/slots"
 )
 
 // Value is a *big.Rat, a string, a bool, a Record or a []Record. A day is a string such as 2026-03-12. Numbers are
@@ -26,93 +27,114 @@ var ErrMissing = errors.New("a value is missing")
 
 // Eval evaluates the formula. The error is ErrMissing, or says why the formula failed without quoting any value.
 func (f *Formula) Eval(names Record, table Table) (Value, error) {
-	return scope{names, Evaluator{Table: table}}.eval(f.root)
+	s := &scope{names, Evaluator{Table: table}}
+	v, err := s.eval(f.root)
+	return v.value(), err
 }
 
+// scope is the state of one evaluation.
 type scope struct {
 	names Record
 	Evaluator
 }
 
+func (s *scope) get(k slots.Key) Value {
+	if s.Slots != nil {
+		return s.Slots.At(k)
+	}
+	return s.names[k.Name()]
+}
+
+func (s *scope) set(name string, v operand) {
+	if s.Slots != nil {
+		s.Slots.Set(name, v.compact())
+	} else {
+		s.names[name] = v.value()
+	}
+}
+
 func typeError(operator string) error { return fmt.Errorf("wrong type of value for %s", operator) }
 
-func (s scope) eval(n *node) (Value, error) {
+var errTooLarge = fmt.Errorf("a number needs more than %d bits", maxBits)
+
+func (s *scope) eval(n *node) (v operand, err error) {
 	s.Meter.Add(nodeWork)
-	v, err := s.compute(n)
+	switch n.kind {
+	case literalNode:
+		v = n.value
+	case pathNode:
+		v.boxed, err = s.lookUp(n)
+		v = operandOf(v.boxed)
+	case callNode:
+		v, err = s.call(n)
+	case notNode, logicNode:
+		v.boxed, err = s.logic(n)
+	case compareNode:
+		v.boxed, err = s.compare(n)
+	case memberNode:
+		v.boxed, err = s.member(n)
+	case negateNode:
+		if v, err = s.number(n.args[0], "-"); err == nil {
+			s.Meter.Add(compareWork)
+			v = v.negated()
+		}
+	case arithmeticNode:
+		v, err = s.arithmetic(n)
+	}
 	if err != nil {
-		return nil, err
+		return operand{}, err
 	}
-	if text, ok := v.(string); ok {
-		s.Meter.Add(textByteWork * meter.Work(len(text)))
-	}
-	if number, ok := v.(*big.Rat); ok && !fits(number) {
-		return nil, errTooLarge
+	switch boxed := v.boxed.(type) {
+	case string:
+		s.Meter.Add(textByteWork * meter.Work(len(boxed)))
+	case *big.Rat:
+		if !v.small.Valid() && !fits(boxed) {
+			return operand{}, errTooLarge
+		}
 	}
 	return v, nil
 }
 
-var errTooLarge = fmt.Errorf("a number needs more than %d bits", maxBits)
-
-func (s scope) compute(n *node) (Value, error) {
-	switch n.kind {
-	case literalNode:
-		return n.value, nil
-	case pathNode:
-		return s.lookUp(n)
-	case callNode:
-		return s.call(n)
-	case notNode:
+func (s *scope) logic(n *node) (bool, error) {
+	if n.kind == notNode {
 		v, err := s.truth(n.args[0], "not")
 		return !v, err
-	case logicNode:
-		left, err := s.truth(n.args[0], n.name)
-		if err != nil || left == (n.name == "or") {
-			return left, err
-		}
-		return s.truth(n.args[1], n.name)
-	case compareNode:
-		return s.compare(n)
-	case memberNode:
-		return s.member(n)
-	case negateNode:
-		x, err := s.numbers(n.args, "-")
-		if err != nil {
-			return nil, err
-		}
-		s.Meter.Add(compareWork)
-		return new(big.Rat).Neg(x[0]), nil
 	}
-	x, err := s.numbers(n.args, n.name)
+	left, err := s.truth(n.args[0], n.name)
+	if err != nil || left == (n.name == "or") {
+		return left, err
+	}
+	return s.truth(n.args[1], n.name)
+}
+
+// arithmetic evaluates both operands before it checks their types.
+func (s *scope) arithmetic(n *node) (operand, error) {
+	a, err := s.eval(n.args[0])
 	if err != nil {
-		return nil, err
+		return operand{}, err
 	}
-	s.charge(x[0], x[1])
-	return arithmetic(n.name, x[0], x[1])
+	b, err := s.eval(n.args[1])
+	if err != nil {
+		return operand{}, err
+	}
+	if !a.isNumber() || !b.isNumber() {
+		return operand{}, typeError(n.name)
+	}
+	s.charge(a, b)
+	return arithmetic(n.name[0], a, b)
 }
 
-func arithmetic(operator string, a, b *big.Rat) (Value, error) {
-	switch operator {
-	case "+":
-		return new(big.Rat).Add(a, b), nil
-	case "-":
-		return new(big.Rat).Sub(a, b), nil
-	case "*":
-		return new(big.Rat).Mul(a, b), nil
-	}
-	if b.Sign() == 0 {
-		return nil, errors.New("division by zero")
-	}
-	return new(big.Rat).Quo(a, b), nil
-}
-
-func (s scope) lookUp(n *node) (Value, error) {
-	v := s.names[n.name]
+func (s *scope) lookUp(n *node) (Value, error) {
+	v := s.get(n.key)
 	if v != nil && n.field != "" {
-		record, ok := v.(Record)
-		if !ok {
+		switch record := v.(type) {
+		case Record:
+			v = record[n.field]
+		case *slots.Record:
+			v = record.Get(n.field)
+		default:
 			return nil, fmt.Errorf("%s is not a record", n.name)
 		}
-		v = record[n.field]
 	}
 	if v == nil {
 		return nil, ErrMissing
@@ -120,48 +142,38 @@ func (s scope) lookUp(n *node) (Value, error) {
 	return v, nil
 }
 
-func (s scope) truth(n *node, operator string) (bool, error) {
+func (s *scope) truth(n *node, operator string) (bool, error) {
 	v, err := s.eval(n)
-	truth, ok := v.(bool)
+	truth, ok := v.boxed.(bool)
 	if err == nil && !ok {
 		err = typeError(operator)
 	}
 	return truth, err
 }
 
-// numbers evaluates all operands before it checks their types.
-func (s scope) numbers(args []*node, operator string) ([]*big.Rat, error) {
-	numbers, allNumbers := make([]*big.Rat, len(args)), true
-	for i, arg := range args {
-		v, err := s.eval(arg)
-		if err != nil {
-			return nil, err
-		}
-		numbers[i], _ = v.(*big.Rat)
-		allNumbers = allNumbers && numbers[i] != nil
+func (s *scope) number(n *node, operator string) (operand, error) {
+	v, err := s.eval(n)
+	if err == nil && !v.isNumber() {
+		err = typeError(operator)
 	}
-	if !allNumbers {
-		return nil, typeError(operator)
-	}
-	return numbers, nil
+	return v, err
 }
 
 // order compares two values of one type. Truth values are only equal or unequal.
-func (s scope) order(operator string, left, right Value) (int, error) {
-	switch a := left.(type) {
-	case *big.Rat:
-		if b, ok := right.(*big.Rat); ok {
-			if a.Sign() == b.Sign() && (!a.IsInt() || !b.IsInt()) {
-				s.chargeCompare(a, b)
-			}
-			return compareNumbers(a, b), nil
+func (s *scope) order(operator string, left, right operand) (int, error) {
+	if left.isNumber() && right.isNumber() {
+		if (!left.isInt() || !right.isInt()) && left.sign() == right.sign() {
+			s.chargeCompare(left, right)
 		}
+		return left.compare(right), nil
+	}
+	switch a := left.boxed.(type) {
 	case string:
-		if b, ok := right.(string); ok {
+		if b, ok := right.boxed.(string); ok {
 			return strings.Compare(a, b), nil
 		}
 	case bool:
-		if b, ok := right.(bool); ok && (operator == "==" || operator == "!=") {
+		if b, ok := right.boxed.(bool); ok && (operator == "==" || operator == "!=") {
 			if a == b {
 				return 0, nil
 			}
@@ -171,23 +183,24 @@ func (s scope) order(operator string, left, right Value) (int, error) {
 	return 0, typeError(operator)
 }
 
-func (s scope) compare(n *node) (Value, error) {
+func (s *scope) compare(n *node) (bool, error) {
 	left, err := s.eval(n.args[0])
 	if err != nil {
-		return nil, err
+		return false, err
 	}
 	for i, operator := range n.operators {
 		right, err := s.eval(n.args[i+1])
 		if err != nil {
-			return nil, err
+			return false, err
 		}
 		sign, err := s.order(operator, left, right)
 		if err != nil {
-			return nil, err
+			return false, err
 		}
 		holds := sign != 0
 		if operator != "!=" {
-			holds = strings.IndexByte(operator, "<=>"[sign+1]) >= 0
+			symbol := "<=>"[sign+1]
+			holds = operator[0] == symbol || operator[len(operator)-1] == symbol
 		}
 		if !holds {
 			return false, nil
@@ -197,142 +210,156 @@ func (s scope) compare(n *node) (Value, error) {
 	return true, nil
 }
 
-func (s scope) member(n *node) (Value, error) {
+func (s *scope) member(n *node) (bool, error) {
 	left, err := s.eval(n.args[0])
 	if err != nil {
-		return nil, err
+		return false, err
 	}
 	found := false
 	for _, literal := range n.args[1:] {
 		v, err := s.eval(literal)
 		if err != nil {
-			return nil, err
+			return false, err
 		}
 		sign, err := s.order("in", left, v)
 		if err != nil {
-			return nil, err
+			return false, err
 		}
 		found = found || sign == 0
 	}
 	return found == (n.name == "in"), nil
 }
 
-func (s scope) call(n *node) (Value, error) {
+// call evaluates all arguments before it checks their types.
+func (s *scope) call(n *node) (operand, error) {
 	switch n.name {
 	case "has":
 		_, err := s.lookUp(n.args[0])
 		if errors.Is(err, ErrMissing) {
-			return false, nil
+			return operand{boxed: false}, nil
 		}
-		return true, err
+		return operand{boxed: true}, err
 	case "count", "total":
 		return s.overList(n)
-	case "days", "table":
-		args := make([]Value, len(n.args))
-		for i, arg := range n.args {
-			var err error
-			if args[i], err = s.eval(arg); err != nil {
-				return nil, err
-			}
+	}
+	args, allNumbers := make([]operand, 0, 4), true
+	for _, arg := range n.args {
+		v, err := s.eval(arg)
+		if err != nil {
+			return operand{}, err
 		}
-		if n.name == "days" {
-			s.Meter.Add(fractionWork)
-			return days(args[0], args[1])
-		}
+		args, allNumbers = append(args, v), allNumbers && v.isNumber()
+	}
+	switch {
+	case n.name == "days":
+		s.Meter.Add(fractionWork)
+		return days(args[0].boxed, args[1].boxed)
+	case n.name == "table":
 		return s.factor(args)
+	case !allNumbers:
+		return operand{}, typeError(n.name)
+	case n.name == "round" || n.name == "down":
+		s.charge(args[0], args[len(args)-1])
 	}
-	x, err := s.numbers(n.args, n.name)
-	if err != nil {
-		return nil, err
-	}
-	if n.name == "round" || n.name == "down" {
-		s.charge(x[0], x[len(x)-1])
-	}
-	for _, v := range x {
+	for _, v := range args {
 		s.chargeCompare(v, v)
 	}
-	return numeric(n.name, x)
+	return numeric(n.name, args)
 }
 
-func numeric(function string, x []*big.Rat) (Value, error) {
+func numeric(function string, x []operand) (operand, error) {
 	switch function {
 	case "abs":
-		return new(big.Rat).Abs(x[0]), nil
-	case "down":
-		return new(big.Rat).SetInt(new(big.Int).Div(x[0].Num(), x[0].Denom())), nil
-	case "round":
-		if !x[1].IsInt() || x[1].Sign() < 0 || x[1].Num().Cmp(big.NewInt(12)) > 0 {
-			return nil, errors.New("round takes 0 to 12 decimals")
+		if x[0].sign() < 0 {
+			return x[0].negated(), nil
 		}
-		return round(x[0], int(x[1].Num().Int64())), nil
+		return x[0], nil
+	case "down":
+		n := x[0].rat()
+		return operandOf(new(big.Rat).SetInt(new(big.Int).Div(n.Num(), n.Denom()))), nil
+	case "round":
+		decimals, whole := x[1].small.Int64()
+		if !whole || decimals < 0 || decimals > 12 {
+			return operand{}, errors.New("round takes 0 to 12 decimals")
+		}
+		return x[0].rounded(int(decimals)), nil
 	}
 	best := x[0]
 	for _, v := range x[1:] {
-		if v.Cmp(best) < 0 == (function == "min") {
+		if v.compare(best) < 0 == (function == "min") {
 			best = v
 		}
 	}
 	return best, nil
 }
 
-func (s scope) overList(n *node) (Value, error) {
+func (s *scope) overList(n *node) (operand, error) {
 	v, err := s.lookUp(n.args[0])
 	if err != nil {
-		return nil, err
+		return operand{}, err
 	}
-	items, ok := v.([]Record)
+	records, isRecords := v.([]Record)
+	slotted, isSlotted := v.([]*slots.Record)
+	count := len(records) + len(slotted)
 	switch {
-	case !ok:
-		return nil, typeError(n.name)
-	case len(items) > maxItems:
-		return nil, fmt.Errorf("a list has more than %d items", maxItems)
+	case !isRecords && !isSlotted:
+		return operand{}, typeError(n.name)
+	case count > maxItems:
+		return operand{}, fmt.Errorf("a list has more than %d items", maxItems)
 	case n.name == "count":
-		return big.NewRat(int64(len(items)), 1), nil
+		return integer(int64(count)), nil
 	}
-	sum := new(big.Rat)
-	for _, item := range items {
-		x, err := scope{item, s.Evaluator}.numbers(n.args[1:], n.name)
-		if err != nil {
-			return nil, err
+	outer, sum := *s, integer(0)
+	defer func() { *s = outer }()
+	for i := range count {
+		if isSlotted {
+			s.Slots = slotted[i]
+		} else {
+			s.names, s.Slots = records[i], nil
 		}
-		if s.charge(sum, x[0]); !fits(sum.Add(sum, x[0])) {
-			return nil, errTooLarge
+		x, err := s.number(n.args[1], n.name)
+		if err != nil {
+			return operand{}, err
+		}
+		s.charge(sum, x)
+		if sum, err = arithmetic('+', sum, x); err != nil {
+			return operand{}, err
 		}
 	}
 	return sum, nil
 }
 
-func (s scope) factor(parts []Value) (Value, error) {
-	var id strings.Builder
+func (s *scope) factor(parts []operand) (operand, error) {
+	id := make([]byte, 0, 64)
 	for _, part := range parts {
-		if text, ok := part.(string); ok {
-			id.WriteString(text)
-		} else if n, ok := part.(*big.Rat); ok && n.IsInt() && n.Sign() >= 0 {
-			id.WriteString(s.Format(n))
+		if text, ok := part.boxed.(string); ok {
+			id = append(id, text...)
+		} else if part.isNumber() && part.isInt() && part.sign() >= 0 {
+			id = append(id, s.Format(part.compact())...)
 		} else {
-			return nil, typeError("table")
+			return operand{}, typeError("table")
 		}
 	}
-	factor := s.Table[id.String()]
+	factor := s.Table[string(id)]
 	if factor == nil {
-		return nil, errors.New("the table has no such factor")
+		return operand{}, errors.New("the table has no such factor")
 	}
-	return factor, nil
+	return operandOf(factor), nil
 }
 
-func days(from, to Value) (Value, error) {
+func days(from, to Value) (operand, error) {
 	a, okA := dayNumber(from)
 	b, okB := dayNumber(to)
 	if !okA || !okB {
-		return nil, errors.New("days takes two days such as 2026-03-12")
+		return operand{}, errors.New("days takes two days such as 2026-03-12")
 	}
-	return big.NewRat(b-a, 1), nil
+	return integer(b - a), nil
 }
 
 // dayNumber returns the days since 1970 of a day written as 2026-03-12.
 func dayNumber(v Value) (int64, bool) {
 	s, _ := v.(string)
-	if len(s) != len("2026-03-12") || s[4] != '-' || s[7] != '-' || !allDigits(s[:4]+s[5:7]+s[8:]) {
+	if len(s) != len("2026-03-12") || s[4] != '-' || s[7] != '-' || !allDigits(s[:4]) || !allDigits(s[5:7]) || !allDigits(s[8:]) {
 		return 0, false
 	}
 	year, _ := strconv.Atoi(s[:4])

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"math/big"
 	"strings"
+
+	"carbonledger/state/internal/fraction"
 )
 
 const (
@@ -27,38 +29,17 @@ func power10(n int) *big.Int {
 
 func allDigits(s string) bool { return s != "" && skip(s, 0, isDigit) == len(s) }
 
-// decimal returns the number with these digits before and after its point.
-func decimal(whole, fraction string) *big.Rat {
-	if len(whole)+len(fraction) <= 18 {
-		return smallDecimal(whole, fraction)
+// decimal returns the number of a well-formed, unsigned decimal.
+func decimal(text string) *big.Rat {
+	if small := fraction.Parse(text); small.Valid() {
+		return small.Rat()
 	}
-	n, _ := new(big.Int).SetString(whole+fraction, 10)
-	if fraction == "" {
+	whole, decimals, _ := strings.Cut(text, ".")
+	n, _ := new(big.Int).SetString(whole+decimals, 10)
+	if decimals == "" {
 		return new(big.Rat).SetInt(n)
 	}
-	return new(big.Rat).SetFrac(n, power10(len(fraction)))
-}
-
-// smallDecimal is decimal for at most 18 digits. It reduces the fraction in machine words, which is several times
-// faster than the general algorithm of big.Rat.
-func smallDecimal(whole, fraction string) *big.Rat {
-	var above, below int64 = 0, 1
-	for i := range len(whole) {
-		above = above*10 + int64(whole[i]-'0')
-	}
-	for i := range len(fraction) {
-		above, below = above*10+int64(fraction[i]-'0'), below*10
-	}
-	for _, prime := range [...]int64{2, 5} {
-		for below%prime == 0 && above%prime == 0 {
-			above, below = above/prime, below/prime
-		}
-	}
-	n := new(big.Rat).SetInt64(above)
-	if below > 1 {
-		n.Denom().SetInt64(below) // after SetInt64, Denom is a reference to n's denominator
-	}
-	return n
+	return new(big.Rat).SetFrac(n, power10(len(decimals)))
 }
 
 // compareNumbers is a.Cmp(b), without its allocations where signs or whole numbers decide.
@@ -84,14 +65,14 @@ func ParseNumber(text string) (*big.Rat, bool) {
 		if !allDigits(above) || !allDigits(below) || strings.Trim(below, "0") == "" {
 			return nil, false
 		}
-		n = decimal(above, "")
-		n.Quo(n, decimal(below, ""))
+		n = decimal(above)
+		n.Quo(n, decimal(below))
 	} else {
-		whole, fraction, point := strings.Cut(digits, ".")
-		if !allDigits(whole) || point && !allDigits(fraction) {
+		whole, decimals, point := strings.Cut(digits, ".")
+		if !allDigits(whole) || point && !allDigits(decimals) {
 			return nil, false
 		}
-		n = decimal(whole, fraction)
+		n = decimal(digits)
 	}
 	if negative {
 		n.Neg(n)
@@ -103,11 +84,11 @@ func ParseNumber(text string) (*big.Rat, bool) {
 // with at most 6 decimals. An error does not repeat the text, which may be confidential.
 func ParseFiled(text string) (*big.Rat, error) {
 	n, ok := ParseNumber(text)
-	_, fraction, _ := strings.Cut(text, ".")
+	_, decimals, _ := strings.Cut(text, ".")
 	switch {
 	case !ok || strings.Contains(text, "/"):
 		return nil, errors.New("not a decimal number")
-	case len(fraction) > filedDecimals:
+	case len(decimals) > filedDecimals:
 		return nil, errors.New("more than 6 decimals")
 	case n.Num().CmpAbs(filedLimit.Num()) > 0 && new(big.Rat).Abs(n).Cmp(filedLimit) > 0:
 		return nil, errors.New("larger than 10^12")
@@ -118,7 +99,11 @@ func ParseFiled(text string) (*big.Rat, error) {
 // Format writes a value exactly. A number is a decimal without trailing zeros if it has one, and otherwise a reduced
 // fraction; ParseNumber reads both. A truth value is yes or no. Records and lists have no text.
 func Format(v Value) string {
-	switch v := v.(type) {
+	x := operandOf(v)
+	if text, ok := x.small.Decimal(); ok {
+		return text
+	}
+	switch v := x.value().(type) {
 	case *big.Rat:
 		if v.IsInt() {
 			return v.Num().String()

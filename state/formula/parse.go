@@ -7,7 +7,8 @@ package formula
 import (
 	"fmt"
 	"slices"
-	"strings"
+
+	"carbonledger/state/internal/slots"
 )
 
 // Limits of the language.
@@ -43,7 +44,8 @@ const (
 type node struct {
 	kind        kind
 	name, field string
-	value       Value
+	key         slots.Key // of a path's name
+	value       operand
 	args        []*node
 	operators   []string
 	from, to    int // the bytes of a path or call in the source
@@ -159,7 +161,7 @@ func (p *parser) unary() *node {
 		return &node{kind: negateNode, args: []*node{p.unary()}}
 	}
 	if word := p.accept("yes", "no"); word != "" {
-		return &node{value: word == "yes"}
+		return &node{value: operandOf(word == "yes")}
 	}
 	if p.accept("(") != "" {
 		n := p.or()
@@ -180,11 +182,10 @@ func (p *parser) literal(expected string) *node {
 	switch t.class {
 	case numberToken:
 		p.at++
-		whole, fraction, _ := strings.Cut(t.text, ".")
-		return &node{value: decimal(whole, fraction)}
+		return &node{value: operandOf(decimal(t.text))}
 	case textToken:
 		p.at++
-		return &node{value: t.text}
+		return &node{value: operandOf(t.text)}
 	}
 	p.fail("expected %s", expected)
 	return &node{}
@@ -202,7 +203,7 @@ func (p *parser) name() token {
 
 func (p *parser) path() *node {
 	t := p.name()
-	n := &node{kind: pathNode, name: t.text, from: t.at}
+	n := &node{kind: pathNode, name: t.text, key: slots.KeyOf(t.text), from: t.at}
 	if p.accept(".") != "" {
 		t = p.name()
 		n.field = t.text

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"carbonledger/state/internal/slots"
 )
 
 // Step computes the value of Name. Steps with one name are alternatives: the first that applies wins.
@@ -22,14 +24,15 @@ func (s Step) Run(names Record, table Table) (applied bool, err error) {
 
 // Run is Step.Run.
 func (ev Evaluator) Run(s Step, names Record) (applied bool, err error) {
-	if ev.Meter.Add(nodeWork); names[s.Name] != nil {
+	in := &scope{names, ev}
+	if ev.Meter.Add(nodeWork); in.get(slots.KeyOf(s.Name)) != nil {
 		return false, nil
 	}
-	applies, err := s.When.holds(scope{names, ev})
+	applies, err := s.When.holds(in)
 	if applies {
-		var v Value
-		if v, err = (scope{names, ev}).eval(s.Is.root); err == nil {
-			names[s.Name] = v
+		var v operand
+		if v, err = in.eval(s.Is.root); err == nil {
+			in.set(s.Name, v)
 			return true, nil
 		}
 	}
@@ -53,12 +56,13 @@ func (r Rule) Check(names Record, table Table) (ran, broken bool) {
 
 // Check is Rule.Check.
 func (ev Evaluator) Check(r Rule, names Record) (ran, broken bool) {
-	holds, err := r.When.holds(scope{names, ev})
+	in := &scope{names, ev}
+	holds, err := r.When.holds(in)
 	if err == nil && !holds {
 		return false, false
 	}
 	if err == nil {
-		holds, err = r.Holds.holds(scope{names, ev})
+		holds, err = r.Holds.holds(in)
 	}
 	if errors.Is(err, ErrMissing) {
 		return false, false
@@ -67,7 +71,7 @@ func (ev Evaluator) Check(r Rule, names Record) (ran, broken bool) {
 }
 
 // holds evaluates a condition. It is false on an error, and true if there is no condition.
-func (f *Formula) holds(s scope) (bool, error) {
+func (f *Formula) holds(s *scope) (bool, error) {
 	if f == nil {
 		return true, nil
 	}
@@ -163,7 +167,7 @@ func (f *Formula) Substitute(names Record, table Table) string {
 // Substitute is Formula.Substitute.
 func (ev Evaluator) Substitute(f *Formula, names Record) string {
 	var out strings.Builder
-	s, done := scope{names, ev}, 0
+	s, done := &scope{names, ev}, 0
 	var walk func(n *node)
 	walk = func(n *node) {
 		ev.Meter.Add(nodeWork)
@@ -174,11 +178,11 @@ func (ev Evaluator) Substitute(f *Formula, names Record) string {
 			return
 		}
 		v, err := s.eval(n)
-		text := ev.Format(v)
+		text := ev.Format(v.compact())
 		if err != nil || text == "" || n.kind == callNode && n.name == "has" {
 			return
 		}
-		if _, isText := v.(string); isText {
+		if _, isText := v.boxed.(string); isText {
 			text = "'" + text + "'"
 		} else if strings.ContainsAny(text, "-/") {
 			text = "(" + text + ")"

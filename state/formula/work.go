@@ -1,9 +1,8 @@
 package formula
 
 import (
-	"math/big"
-
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/slots"
 )
 
 // Prices. They are part of protocol version 3.
@@ -32,30 +31,26 @@ const (
 type Evaluator struct {
 	Table Table
 	Meter *meter.Meter
+	// Slots, if not nil, replaces the names that the methods are given. Besides any Value, it may hold a
+	// fraction.Small, a *slots.Record or a []*slots.Record.
+	Slots *slots.Record
 }
 
 // charge counts an operation on a and b. Their lengths are in 64-bit words on every platform.
-func (ev Evaluator) charge(a, b *big.Rat) {
+func (ev Evaluator) charge(a, b operand) {
 	if ev.Meter == nil {
 		return
 	}
 	work := fractionWork
-	if a.IsInt() && b.IsInt() {
+	if a.isInt() && b.isInt() {
 		work = integerWork
 	}
-	ev.Meter.Add(work + wordWork*meter.Work((bitLength(a)+bitLength(b))/64))
+	ev.Meter.Add(work + wordWork*meter.Work((a.bitLength()+b.bitLength())/64))
 }
 
 // chargeCompare counts a comparison of a and b.
-func (ev Evaluator) chargeCompare(a, b *big.Rat) {
-	ev.Meter.Add(compareWork + compareWordWork*meter.Work((bitLength(a)+bitLength(b))/64))
-}
-
-func bitLength(n *big.Rat) int {
-	if n.IsInt() {
-		return n.Num().BitLen()
-	}
-	return n.Num().BitLen() + n.Denom().BitLen()
+func (ev Evaluator) chargeCompare(a, b operand) {
+	ev.Meter.Add(compareWork + compareWordWork*meter.Work((a.bitLength()+b.bitLength())/64))
 }
 
 // Parsing counts a call of ParseNumber or ParseFiled.
@@ -85,9 +80,9 @@ func (ev Evaluator) Compiling(sources ...string) {
 
 // Format is the function Format.
 func (ev Evaluator) Format(v Value) string {
-	if n, ok := v.(*big.Rat); ok {
-		if n.IsInt() {
-			ev.Meter.Add(formatWork + wordWork*meter.Work(n.Num().BitLen()/64))
+	if n := operandOf(v); n.isNumber() {
+		if n.isInt() {
+			ev.Meter.Add(formatWork + wordWork*meter.Work(n.bitLength()/64))
 		} else {
 			ev.charge(n, n)
 		}
