@@ -143,9 +143,11 @@ func (f *firm) otherMonths(m *tx.FacilityMonths, filing uint32) func(tx.Year, ui
 		case year == f.Year && m.Filed&monthBit(month) == 0:
 		case year == f.Year && month+1 < filing:
 			decoded[end] = f.summary(m, month)
+		case year == f.Year:
+			decoded[end] = f.monthValues(rangeEvidence, m.Facility, month)
 		default:
 			e := f.evidence(year, m.Facility, month)
-			if e != nil && year != f.Year && f.x.Version >= correction.Since {
+			if e != nil && f.x.Version >= correction.Since {
 				if excluded := ExcludedMonths(f.x, year, f.Entity); excluded != nil && excluded(e) {
 					e = nil
 				}

@@ -86,7 +86,7 @@ func summarizeMonth(x *rule.Tx, o *tx.SummarizeMonth) *tx.Rejection {
 		return rule.About(tx.MonthMissing, fmt.Sprintf("%s month %d", o.Facility, o.Month))
 	}
 	if months.Summarized&monthBit(o.Month) == 0 {
-		f.putSummary(f.evidence(f.Year, o.Facility, o.Month))
+		f.putSummary(f.monthValues(rangeEvidence, o.Facility, o.Month))
 		f.save()
 	}
 	return nil
@@ -103,9 +103,9 @@ func (f *firm) summary(m *tx.FacilityMonths, month uint32) *tx.Evidence {
 	case m.Filed&monthBit(month) == 0:
 		return nil
 	case m.Summarized&monthBit(month) == 0:
-		return f.edition.Summary(f.evidence(f.Year, m.Facility, month))
+		return f.edition.Summary(f.monthValues(rangeEvidence, m.Facility, month))
 	}
-	return get[tx.Evidence](f.x, f.key(rangeSummary, m.Facility, monthName(month)))
+	return f.monthValues(rangeSummary, m.Facility, month)
 }
 
 func verifyFacility(x *rule.Tx, o *tx.VerifyFacility) *tx.Rejection {
@@ -161,7 +161,7 @@ func (f *firm) verifyThrough(p *tx.PartialVerification, through uint32, m *tx.Fa
 	in := edition.Annual{Facility: f.facility(m.Facility), Stated: statedFor(report, m.Facility)}
 	return f.edition.VerifyThrough(p, through, in, corrections, f.number, func(month uint32, whole bool) *tx.Evidence {
 		if whole && m.Filed&monthBit(month) != 0 {
-			return f.evidence(f.Year, m.Facility, month)
+			return f.monthToVerify(m.Facility, month)
 		}
 		return f.summary(m, month)
 	})
@@ -170,7 +170,7 @@ func (f *firm) verifyThrough(p *tx.PartialVerification, through uint32, m *tx.Fa
 // verified returns a facility's year with the corrections that name it.
 func (f *firm) verified(m *tx.FacilityMonths, report *tx.FileReport, all []tx.ValueCorrection) (tx.FacilityYear, *edition.Refusal) {
 	if f.x.Version < boundedSince {
-		in := f.annual(m, report, func(month uint32) *tx.Evidence { return f.evidence(f.Year, m.Facility, month) })
+		in := f.annual(m, report, func(month uint32) *tx.Evidence { return f.monthToVerify(m.Facility, month) })
 		return f.edition.Verify(in, all, f.number)
 	}
 	corrections := correctionsOf(m.Facility, all)

@@ -88,7 +88,7 @@ func tableParties(m rule.Message) []string { return []string{m.(*tx.AllocationTa
 
 // key returns a range, a year and further parts: texts, and last at most one number.
 func key(r byte, year tx.Year, parts ...any) []byte {
-	b := rule.YearKey(nil, r, year)
+	b := rule.YearKey(make([]byte, 0, 32), r, year)
 	for i, part := range parts {
 		if i > 0 {
 			b = append(b, 0)
@@ -116,14 +116,22 @@ func get[M any, P interface {
 	*M
 	rule.Message
 }](x *rule.Tx, key []byte) P {
-	c := x.At(key)
-	if !c.Exists() {
+	b := encoded(x, key)
+	if b == nil {
 		return nil
 	}
-	x.Meter.Add(decodeByteWork * meter.Work(len(c.Value)))
 	m := P(new(M))
-	rule.Decode(c.Value, m)
+	rule.Decode(b, m)
 	return m
+}
+
+// encoded returns the record with a key, or nil, and charges for decoding all of it.
+func encoded(x *rule.Tx, key []byte) []byte {
+	c := x.At(key)
+	if c.Exists() {
+		x.Meter.Add(decodeByteWork * meter.Work(len(c.Value)))
+	}
+	return c.Value
 }
 
 func put(x *rule.Tx, key []byte, m rule.Message) { x.SetMessage(x.At(key), m) }
