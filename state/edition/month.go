@@ -93,7 +93,7 @@ func (e *Edition) month(in *Filing, flags *[]tx.RuleFlag) (*record, *Refusal) {
 	var o origins
 	if flags != nil {
 		o = origins{
-			plan: in.Plan, lastYear: in.Other(e.Content.Year-1, in.Month),
+			scratch: e.forms["value"].allocate(), plan: in.Plan, lastYear: in.Other(e.Content.Year-1, in.Month),
 			monthEnd: MonthEnd(e.Content.Year, in.Month).String(), filed: in.Filed.String(),
 		}
 	}
@@ -177,6 +177,8 @@ func (e *Edition) readingOf(evidence *tx.Evidence, field string) *tx.Reading {
 
 // origins is what the measured values of a filing have in common.
 type origins struct {
+	// scratch is filled again for each value.
+	scratch         *record
 	plan            []tx.PlanItem
 	lastYear        *tx.Evidence
 	monthEnd, filed formula.Value
@@ -187,7 +189,7 @@ func (e *Edition) checkOrigin(o *origins, m measured, flags *[]tx.RuleFlag) *Ref
 	if no := CheckFiles(m.Field, m.Files...); no != nil {
 		return no
 	}
-	r := e.newRecord("value", m.Field+".")
+	r := e.begin(o.scratch, m.Field+".")
 	for _, fact := range m.Facts {
 		if _, _, no := e.file(r, fact.Field, fact.Value); no != nil {
 			no.Subject = m.Field + ": " + no.Subject

@@ -25,9 +25,16 @@ type record struct {
 }
 
 func (e *Edition) newRecord(id, path string) *record {
+	return e.begin(e.forms[id].allocate(), path)
+}
+
+func (f *form) allocate() *record { return &record{form: f, values: f.layout.NewRecord()} }
+
+// begin makes r a new record of its form, reusing its memory.
+func (e *Edition) begin(r *record, path string) *record {
 	e.charge(recordWork, 1)
-	f := e.forms[id]
-	r := &record{form: f, path: path, values: f.layout.NewRecord()}
+	r.path, r.given, r.items = path, r.given[:0], nil
+	r.values.Clear()
 	r.values.Set("year", e.year)
 	r.values.Set("limit", e.limits)
 	return r
@@ -177,6 +184,9 @@ func (e *Edition) file(r *record, path, text string) (*record, *tx.EditionField,
 		return nil, nil, refuse(tx.BadValue, "%s: %v", path, err)
 	}
 	item.values.Set(name, v)
+	if len(item.given) == cap(item.given) {
+		item.given = slices.Grow(item.given, 8)
+	}
 	item.given = append(item.given, name)
 	return item, field, nil
 }
@@ -257,12 +267,16 @@ func (e *Edition) restoreAll(id string, lists ...[]tx.FiledValue) *record {
 // flatten returns the values that were computed or supplied, and with given also those that were filed.
 func (e *Edition) flatten(r *record, given bool) (all []tx.FiledValue) {
 	r.each(func(item *record) *Refusal {
-		e.charge(flattenWork, item.values.Len())
+		count := item.values.Len()
+		e.charge(flattenWork, count)
 		item.values.Each(func(name string, v formula.Value) {
 			if name == "year" || !given && slices.Contains(item.given, name) {
 				return
 			}
 			if text := e.evaluator().Format(v); text != "" {
+				if all == nil {
+					all = make([]tx.FiledValue, 0, count)
+				}
 				all = append(all, tx.FiledValue{Field: item.path + name, Value: text})
 			}
 		})

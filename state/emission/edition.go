@@ -66,6 +66,11 @@ func editionCount(x *rule.Tx, year tx.Year) (c *rule.Cell, announced, effective 
 	return c, announced, effective
 }
 
+// hasEditions reports, without a charge, whether an edition of a year was announced. Nothing is filed before that.
+func hasEditions(x *rule.Tx, year tx.Year) bool {
+	return x.Uncharged(key(rangeEditionCount, year)) != nil
+}
+
 func setEdition(x *rule.Tx, o *tx.SetEdition) *tx.Rejection {
 	if n := rule.ValidDocument(o.Document); n != nil {
 		return n

@@ -229,10 +229,6 @@ func (f *firm) facility(id string) *tx.Facility {
 	return get[tx.Facility](f.x, f.key(rangeFacility, id))
 }
 
-func (f *firm) evidence(year tx.Year, facility string, month uint32) *tx.Evidence {
-	return get[tx.Evidence](f.x, key(rangeEvidence, year, f.Entity, facility, monthName(month)))
-}
-
 func (f *firm) verification(number uint32) *tx.VerificationReport {
 	return get[tx.VerificationReport](f.x, f.key(rangeVerification, number))
 }

@@ -5,6 +5,7 @@ import (
 	"carbonledger/state/edition"
 	"carbonledger/state/internal/correction"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/skim"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -90,7 +91,7 @@ func fileEvidence(x *rule.Tx, o *tx.FileEvidence) *tx.Rejection {
 	if months == nil {
 		return rule.About(tx.UnknownFacility, o.Facility)
 	}
-	plan := f.plan()
+	plan := encoded(x, f.key(rangePlan))
 	switch {
 	case plan == nil:
 		return rule.About(tx.NoPlan, f.Entity)
@@ -104,12 +105,13 @@ func fileEvidence(x *rule.Tx, o *tx.FileEvidence) *tx.Rejection {
 	if n := f.answerByFiling(o); n != nil {
 		return n
 	}
-	evidence, facility := f.evidence(o.Year, o.Facility, o.Month), f.facility(o.Facility)
+	neverFiled := months.Filed&monthBit(o.Month) == 0 && !f.MonthsRemoved
+	evidence, facility := f.evidence(o.Year, o.Facility, o.Month, neverFiled), f.facility(o.Facility)
 	if evidence == nil {
 		evidence = &tx.Evidence{Entity: f.Entity, Year: f.Year, Facility: o.Facility, Month: o.Month, Filed: x.Today()}
 	}
 	computed, flags, no := f.edition.Month(&edition.Filing{
-		Facility: facility, Month: o.Month, Readings: o.Readings, Plan: plan.Items, Filed: evidence.Filed,
+		Facility: facility, Month: o.Month, Readings: o.Readings, Plan: skim.PlanItems(plan), Filed: evidence.Filed,
 		Other: f.otherMonths(months, o.Month),
 	})
 	if no != nil {
@@ -146,7 +148,7 @@ func (f *firm) otherMonths(m *tx.FacilityMonths, filing uint32) func(tx.Year, ui
 		case year == f.Year:
 			decoded[end] = f.monthValues(rangeEvidence, m.Facility, month)
 		default:
-			e := f.evidence(year, m.Facility, month)
+			e := f.evidence(year, m.Facility, month, !hasEditions(f.x, year))
 			if e != nil && f.x.Version >= correction.Since {
 				if excluded := ExcludedMonths(f.x, year, f.Entity); excluded != nil && excluded(e) {
 					e = nil

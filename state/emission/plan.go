@@ -95,7 +95,7 @@ func (p *planner) planReport() {
 		p.total += yearWork
 		for month := uint32(1); month <= 12; month++ {
 			if m.Filed&^m.Summarized&monthBit(month) != 0 {
-				p.putSummary(p.evidence(p.Year, m.Facility, month))
+				p.putSummary(p.monthValues(rangeEvidence, m.Facility, month))
 				o := &tx.SummarizeMonth{Year: p.Year, Facility: m.Facility, Month: month}
 				p.add(tx.Operation{Operation: &tx.Operation_SummarizeMonth{SummarizeMonth: o}}, p.measured())
 			}

@@ -6,8 +6,8 @@
 package emission
 
 import (
-	"fmt"
 	"slices"
+	"strconv"
 
 	"carbonledger/state/internal/merger"
 	"carbonledger/state/internal/meter"
@@ -103,7 +103,12 @@ func key(r byte, year tx.Year, parts ...any) []byte {
 }
 
 // monthName is a month in the key of its evidence.
-func monthName(month uint32) string { return fmt.Sprintf("%02d", month) }
+func monthName(month uint32) string {
+	if month < 10 {
+		return "00010203040506070809"[2*month:][:2]
+	}
+	return strconv.FormatUint(uint64(month), 10)
+}
 
 // decodeByteWork is added to the price of reading, because these records consist of many short texts.
 const decodeByteWork meter.Work = 2

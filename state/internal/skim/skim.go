@@ -1,10 +1,10 @@
-// Package skim decodes only those parts of a stored month that computations read. All texts of a result share one
+// Package skim decodes only those parts of a stored month or plan that computations read. All texts of a result share one
 // allocation. Like rule.Decode, it is for bytes that the ledger encoded, and panics if they are malformed.
 package skim
 
 import "carbonledger/tx"
 
-// Field numbers of tx.Evidence.
+// Field numbers of tx.Evidence, tx.QualityPlan and tx.PlanItem.
 const (
 	evidenceMonth           = 4
 	evidenceReadings        = 6
@@ -12,6 +12,12 @@ const (
 	evidenceEdition         = 10
 	evidenceFacilityVersion = 11
 	evidenceRevision        = 12
+
+	planItems = 4
+
+	itemParameter = 1
+	itemRank      = 3
+	itemMethod    = 4
 )
 
 // Evidence returns the month, its filed and computed values, and the edition, facility version and revision that they
@@ -50,6 +56,23 @@ func Evidence(encoded []byte) *tx.Evidence {
 	return e
 }
 
+// PlanItems returns the parameter, rank and method of each item of a tx.QualityPlan.
+func PlanItems(encoded []byte) []tx.PlanItem {
+	all, count := message(encoded), 0
+	for m := all; m != ""; {
+		if field, _, _ := m.next(); field == planItems {
+			count++
+		}
+	}
+	items := make([]tx.PlanItem, 0, count)
+	for m := all; m != ""; {
+		if field, _, inner := m.next(); field == planItems {
+			items = append(items, inner.planItem())
+		}
+	}
+	return items
+}
+
 // message is the unread rest of a protobuf message.
 type message string
 
@@ -68,6 +91,20 @@ func (m message) value() (v tx.FiledValue) {
 	return v
 }
 
+func (m message) planItem() (item tx.PlanItem) {
+	for m != "" {
+		switch field, n, text := m.next(); field {
+		case itemParameter:
+			item.Parameter = string(text)
+		case itemRank:
+			item.Rank = uint32(n)
+		case itemMethod:
+			item.Method = string(text)
+		}
+	}
+	return item
+}
+
 // next reads a field that holds an integer n or the bytes inner.
 func (m *message) next() (field, n uint64, inner message) {
 	const varint, lengthDelimited = 0, 2
@@ -77,7 +114,7 @@ func (m *message) next() (field, n uint64, inner message) {
 	case lengthDelimited:
 		inner, *m = (*m)[:n], (*m)[n:]
 	default:
-		panic("state: a stored month has a field of an unknown wire type")
+		panic("state: a record has a field of an unknown wire type")
 	}
 	return tag >> 3, n, inner
 }

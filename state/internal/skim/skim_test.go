@@ -3,6 +3,7 @@ package skim
 import (
 	"math/rand"
 	"reflect"
+	"slices"
 	"testing"
 	"testing/quick"
 
@@ -35,5 +36,18 @@ func TestAgreesWithTheWholeMonth(t *testing.T) {
 		if n := testing.AllocsPerRun(5, func() { Evidence(encoded) }); n > 4 {
 			t.Fatalf("%v allocations, want at most 4", n)
 		}
+	}
+}
+
+func TestAgreesWithTheWholePlan(t *testing.T) {
+	err := quick.Check(func(plan tx.QualityPlan) bool {
+		plan.Items = append(plan.Items, tx.PlanItem{})
+		encoded, err := plan.Marshal()
+		return err == nil && slices.EqualFunc(PlanItems(encoded), plan.Items, func(got, whole tx.PlanItem) bool {
+			return got == tx.PlanItem{Parameter: whole.Parameter, Rank: whole.Rank, Method: whole.Method}
+		})
+	}, &quick.Config{Rand: rand.New(rand.NewSource(1))})
+	if err != nil {
+		t.Error(err)
 	}
 }

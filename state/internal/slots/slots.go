@@ -64,6 +64,12 @@ type Record struct {
 // NewRecord returns an empty record.
 func (l *Layout) NewRecord() *Record { return &Record{layout: l, values: make([]any, len(l.keys))} }
 
+// Clear removes all values.
+func (r *Record) Clear() {
+	clear(r.values)
+	r.others = nil
+}
+
 // Get returns the value of a name, or nil.
 func (r *Record) Get(name string) any { return r.At(KeyOf(name)) }
 

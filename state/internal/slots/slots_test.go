@@ -14,6 +14,10 @@ func TestRecordAgreesWithMap(t *testing.T) {
 	for declared := []string{}; len(declared) < 100; declared = append(declared, name()) {
 		r, want := NewLayout(declared).NewRecord(), map[string]any{}
 		for i := range 100 {
+			if i == 70 {
+				r.Clear()
+				clear(want)
+			}
 			set, v := name(), []any{i, i, nil}[random.IntN(3)]
 			r.Set(set, v)
 			want[set] = v

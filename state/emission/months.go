@@ -6,6 +6,16 @@ import (
 	"carbonledger/tx"
 )
 
+// evidence returns a whole month, or nil. If the caller knows that it is absent, the read is charged but the store
+// is not searched.
+func (f *firm) evidence(year tx.Year, facility string, month uint32, absent bool) *tx.Evidence {
+	at := key(rangeEvidence, year, f.Entity, facility, monthName(month))
+	if absent {
+		f.x.Fresh(at)
+	}
+	return get[tx.Evidence](f.x, at)
+}
+
 // monthValues returns the values of a month's evidence or summary, or nil. It leaves out facts, files and flags.
 func (f *firm) monthValues(r byte, facility string, month uint32) *tx.Evidence {
 	return skim.Evidence(encoded(f.x, f.key(r, facility, monthName(month))))
