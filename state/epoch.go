@@ -8,6 +8,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -114,8 +115,7 @@ func takeStateRoot(x *rule.Tx, _ *tx.TakeStateRoot) *tx.Rejection {
 const minuteLength = 60 * 1000
 
 // newestTree is the tree of the newest epoch, and which of its records blocks have written
-// since. A close then reads those alone. A ledger that was just opened has no tree, and reads
-// all: the root is the same.
+// since. A close then reads those alone. Without a tree it reads all: the root is the same.
 type newestTree struct {
 	*proof.StateTree
 	written map[string]struct{}
@@ -127,8 +127,11 @@ func (t *newestTree) wrote(writes []*rule.Cell) {
 		return
 	}
 	for _, c := range writes {
-		if rule.Chosen(c.Key[0]) {
-			t.written[c.Key] = struct{}{}
+		if !rule.Chosen(c.Key[0]) {
+			continue
+		}
+		if _, noted := t.written[c.Key]; !noted {
+			t.written[strings.Clone(c.Key)] = struct{}{}
 		}
 	}
 	if len(t.written) > t.Records()/2 { // to read all costs no more
@@ -140,6 +143,13 @@ func endsEpoch(x *rule.Tx) bool { return x.Closed != 0 || x.RootAsked }
 
 // endEpoch writes the root of the state that the block leaves.
 func endEpoch(x *rule.Tx, t *newestTree) {
+	t.update(x)
+	e := Epoch{Day: x.Closed, Records: uint64(t.Records()), Root: blind(x, t.StateTree).Root()}
+	x.Set(x.At(rule.HeightKey(rangeEpoch, x.Height)), e.encode())
+}
+
+// update makes t the tree of the state that x leaves.
+func (t *newestTree) update(x *rule.Tx) {
 	var scanErr, err error
 	if t.wrote(x.Written()); t.StateTree == nil {
 		t.StateTree, err = proof.BuildStateTree(func(yield func([]byte, proof.Hash) bool) {
@@ -161,8 +171,6 @@ func endEpoch(x *rule.Tx, t *newestTree) {
 		panic(fmt.Sprintf("state: %v", err))
 	}
 	t.written = map[string]struct{}{}
-	e := Epoch{Day: x.Closed, Records: uint64(t.Records()), Root: blind(x, t.StateTree).Root()}
-	x.Set(x.At(rule.HeightKey(rangeEpoch, x.Height)), e.encode())
 }
 
 // stateRoot is the root that a block left, for the record behind it: there a

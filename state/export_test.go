@@ -8,6 +8,32 @@ func (v *View) CheckBooked(raw []byte) (tx.Receipt, error) {
 	return v.answer(verified, err, raw)
 }
 
+// OpenWithBuffer is Open with a bound for the write-back cache.
+var OpenWithBuffer = openWithBuffer
+
+// PebbleReads counts the reads of single keys that the write-back cache could not answer.
+func (l *Ledger) PebbleReads() uint64 { return l.db.BufferMisses() }
+
+// HasStateTree reports whether the next state root reads only what has changed.
+func (l *Ledger) HasStateTree() bool { return l.newest.StateTree != nil }
+
+// ErrOvertaken makes Try start again on a snapshot.
+var ErrOvertaken = errOvertaken
+
+// TrialReads opens the view of a trial, calls meanwhile, and returns the errors of a read, an index look-up, a scan and a trial.
+func (l *Ledger) TrialReads(meanwhile func()) []error {
+	v, err := l.trialView()
+	if err != nil {
+		return []error{err}
+	}
+	meanwhile()
+	key := StatementKey("e0")
+	_, read := v.get(key)
+	_, find := v.store.Find(key)
+	list := scan(v.store, key, func(_, _ []byte) bool { return true })
+	return []error{read, find, list, tryOn(func() (*View, error) { return v, nil }, 0, nil)}
+}
+
 // WatchReads reports each record that the execution of blocks reads from the store, with the size of its value.
 func (l *Ledger) WatchReads(read func(key []byte, size int)) {
 	l.x.Store = ledgerStore{watchedStore{l.db, read}}

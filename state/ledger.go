@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -88,6 +89,8 @@ type Ledger struct {
 	// who open a view. It is held while the disk works; mu never is, so that a
 	// stalled disk does not keep anybody from asking where the ledger stands.
 	publish sync.Mutex
+	// committing is the height of the newest block whose commit has begun.
+	committing atomic.Uint64
 
 	mu     sync.Mutex
 	quiet  sync.Cond // users == 0
@@ -118,6 +121,11 @@ func Damaged(err error) bool { return disk.Damaged(err) }
 // Open opens the store in dir, and founds the ledger if there is none. v must
 // be a verifier of the founding's chain.
 func Open(dir string, f tx.Founding, v *tx.Verifier, o Options) (*Ledger, error) {
+	return openWithBuffer(dir, f, v, o, 0)
+}
+
+// openWithBuffer is Open with disk.Options.BufferBytes.
+func openWithBuffer(dir string, f tx.Founding, v *tx.Verifier, o Options, bufferBytes int) (*Ledger, error) {
 	if v.Domain() != f.Hash {
 		return nil, fmt.Errorf("state: the verifier is for genesis %s, the founding is of genesis %s", v.Domain(), f.Hash)
 	}
@@ -128,10 +136,15 @@ func Open(dir string, f tx.Founding, v *tx.Verifier, o Options) (*Ledger, error)
 	if err := checkFormat(o.FS, dir); err != nil {
 		return nil, err
 	}
-	db, err := disk.Open(dir, disk.Options{
+	store := disk.Options{
 		FS: o.FS, ReadOnly: o.ReadOnly, OnFailure: o.OnFailure, DisableWAL: true, Filters: true, Buffered: true, Indexed: true,
 		Tapes: tapes, Apart: []byte{rule.RangeReference, rule.LocalRanges}, MemTableBytes: memTableBytes, CacheBytes: cacheBytes,
-	})
+		BufferBytes: bufferBytes,
+	}
+	if !o.ReadOnly {
+		store.FilteredRanges = filteredRanges()
+	}
+	db, err := disk.Open(dir, store)
 	if err != nil {
 		return nil, fmt.Errorf("state: open the ledger: %w", err)
 	}
@@ -144,6 +157,11 @@ func Open(dir string, f tx.Founding, v *tx.Verifier, o Options) (*Ledger, error)
 		return nil, errors.Join(err, db.Close())
 	}
 	l.x = newTx(l.now.chain, db, l.now.facts)
+	if !o.ReadOnly {
+		if err := l.preload(); err != nil {
+			return nil, errors.Join(fmt.Errorf("state: preload the trading day: %w", err), db.Close())
+		}
+	}
 	return l, nil
 }
 
@@ -332,6 +350,7 @@ func (l *Ledger) commit(c *changes) error {
 		return errors.Join(fmt.Errorf("state: prepare block %d: %w", c.next.height, err), b.Close())
 	}
 	l.publish.Lock()
+	l.committing.Store(c.next.height)
 	err := l.db.CommitWithTapes(b)
 	if err == nil {
 		l.mu.Lock()

@@ -10,8 +10,15 @@ import (
 
 // Try executes transactions as the next block, with the work that is due at stamp, and discards the result. It returns
 // the error that Apply would return if that block panics. It computes no state root, and may run beside Apply.
-func (l *Ledger) Try(stamp tx.Instant, all []tx.Verified) (err error) {
-	v, err := l.View()
+func (l *Ledger) Try(stamp tx.Instant, all []tx.Verified) error {
+	if err := tryOn(l.trialView, stamp, all); !errors.Is(err, errOvertaken) {
+		return err
+	}
+	return tryOn(l.View, stamp, all)
+}
+
+func tryOn(open func() (*View, error), stamp tx.Instant, all []tx.Verified) (err error) {
+	v, err := open()
 	if err != nil {
 		return err
 	}

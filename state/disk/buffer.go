@@ -2,23 +2,12 @@ package disk
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"slices"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
-)
-
-const (
-	// unwrittenBytes of records, about, wait in a buffer before Pebble gets them.
-	unwrittenBytes = 4 << 20
-	// bufferBytes is the most that a buffer keeps of records that were read.
-	bufferBytes = 64 << 20
-	// chunkBytes are allocated at a time.
-	chunkBytes = 256 << 10
 )
 
 // buffer is a write-back cache in front of Pebble (ADR 021). Every commit goes through it, so it
@@ -35,107 +24,12 @@ type buffer struct {
 	background sync.Mutex
 
 	mu sync.Mutex
-	table
-	unwritten []slot
-	waiting   int // bytes of them
-	// ranges says by the first byte of a key where Pebble lacks something.
-	ranges [256]bool
-	// sweeps counts how often records were forgotten, and kept is the bytes that the last left.
-	sweeps, kept int
-}
-
-// table holds records without a pointer for each, so that the garbage collector passes them by.
-type table struct {
-	// slots are a hash table, at most half full: a key is in the first one from its hash on that was free.
-	slots  []slot
-	used   int
-	chunks [][]byte
-	bytes  int
-}
-
-// slot says where a record lies. A free one has the hash 0.
-type slot struct{ hash, chunk, at uint32 }
-
-var seed = maphash.MakeSeed()
-
-// held is a record in a chunk: flags, the lengths of key, value and room for the value, 4 bytes
-// each, then key and room.
-type held []byte
-
-const heldHead = 13
-
-const (
-	isAbsent    = 1 << iota // the store has no such record
-	isUnwritten             // Pebble does not have it yet
-	wasRead
-)
-
-func (h held) length(i int) int { return int(binary.LittleEndian.Uint32(h[1+4*i:])) }
-func (h held) key() []byte      { return h[heldHead:][:h.length(0)] }
-func (h held) value() []byte    { return h[heldHead+h.length(0):][:h.length(1)] }
-func (h held) room() int        { return h.length(2) }
-func (h held) size() int        { return heldHead + h.length(0) + h.room() }
-
-func (h held) set(flags byte, value []byte) {
-	h[0] = flags
-	binary.LittleEndian.PutUint32(h[5:], uint32(len(value)))
-	copy(h.value(), value)
-}
-
-func (t *table) at(s slot) held { return t.chunks[s.chunk][s.at:] }
-
-// find is the record of a key, nil for none, and the slot in which it is or belongs.
-func (t *table) find(key []byte) (held, *slot) {
-	if 2*t.used >= len(t.slots) {
-		t.grow()
-	}
-	hash := hashOf(key)
-	for i := hash; ; i++ {
-		s := t.slot(i)
-		if s.hash == 0 {
-			return nil, s
-		}
-		if s.hash == hash && bytes.Equal(t.at(*s).key(), key) {
-			return t.at(*s), s
-		}
-	}
-}
-
-func hashOf(key []byte) uint32 { return uint32(maphash.Bytes(seed, key)) | 1<<31 }
-
-func (t *table) slot(i uint32) *slot { return &t.slots[i&uint32(len(t.slots)-1)] }
-
-func (t *table) grow() {
-	old := t.slots
-	t.slots = make([]slot, max(64, 2*len(old)))
-	for _, s := range old {
-		for i := s.hash; s.hash != 0; i++ {
-			if free := t.slot(i); free.hash == 0 {
-				*free = s
-				break
-			}
-		}
-	}
-}
-
-// add makes a record, with room for its value to grow a little.
-func (t *table) add(s *slot, flags byte, key, value []byte) {
-	room := len(value) + 8
-	size, last := heldHead+len(key)+room, len(t.chunks)-1
-	if last < 0 || len(t.chunks[last])+size > cap(t.chunks[last]) {
-		t.chunks, last = append(t.chunks, make([]byte, 0, max(chunkBytes, size))), last+1
-	}
-	if s.hash == 0 {
-		t.used++
-	}
-	*s = slot{hashOf(key), uint32(last), uint32(len(t.chunks[last]))}
-	t.chunks[last] = t.chunks[last][:int(s.at)+size]
-	h := t.at(*s)
-	binary.LittleEndian.PutUint32(h[1:], uint32(len(key)))
-	binary.LittleEndian.PutUint32(h[9:], uint32(room))
-	copy(h.key(), key)
-	h.set(flags, value)
-	t.bytes += size
+	// tables has one for each range, so that a small, busy range stays in the processor's caches.
+	tables [256]table
+	// waiting is the bytes of the unwritten records, and kept those of the cached tables.
+	waiting, kept int
+	// misses counts the reads that went to Pebble.
+	misses uint64
 }
 
 // take puts a batch into the buffer, and returns the bytes that wait for Pebble. Readers see all of it or nothing.
@@ -158,48 +52,64 @@ func (b *buffer) take(batch *pebble.Batch) (waiting int, err error) {
 }
 
 func (b *buffer) put(flags byte, key, value []byte) {
-	h, s := b.find(key)
-	var was byte
-	switch {
-	case h == nil:
-		b.add(s, flags, key, value)
-	case len(value) <= h.room():
-		was = h[0]
-		h.set(flags|was&wasRead, value)
-	default:
-		b.add(s, flags|h[0]&wasRead, key, value)
-		h[0] = 0 // neither a drain nor a sweep takes it
+	t := &b.tables[key[0]]
+	before := t.bytes
+	if t.put(flags, key, value) {
+		b.waiting += len(key) + len(value)
 	}
-	if flags&^was&isUnwritten != 0 {
-		b.unwritten, b.waiting, b.ranges[key[0]] = append(b.unwritten, *s), b.waiting+len(key)+len(value), true
+	if t.cached {
+		b.kept += t.bytes - before
 	}
 }
 
-// read appends the value of a key to into. With keep the next read of it does not ask Pebble.
+// cache makes a table keep its records after a drain.
+func (b *buffer) cache(t *table) {
+	if !t.cached {
+		t.cached, b.kept = true, b.kept+t.bytes
+	}
+}
+
+// fill adds a record that was read from Pebble, unless a commit has left a newer one.
+func (b *buffer) fill(t *table, flags byte, key, value []byte) {
+	if h, _ := t.find(hashOf(key), key); h == nil {
+		b.put(flags, key, value)
+	}
+}
+
+// read appends the value of a key to into. With keep, the record and later writes to its range are cached.
 func (b *buffer) read(db *pebble.DB, into, key []byte, keep bool) (value []byte, ok bool, err error) {
+	if len(key) == 0 { // in no range
+		return get(db, into, key)
+	}
+	t, hash := &b.tables[key[0]], hashOf(key)
 	b.mu.Lock()
-	if h, _ := b.find(key); h != nil {
-		if keep {
-			h[0] |= wasRead
-		}
+	if keep {
+		b.cache(t)
+	}
+	if t.filter.excludes(hash) {
+		b.mu.Unlock()
+		return into, false, nil
+	}
+	if h, _ := t.find(hash, key); h != nil {
 		value, ok = append(into, h.value()...), h[0]&isAbsent == 0
 		b.mu.Unlock()
 		return value, ok, nil
 	}
-	sweeps := b.sweeps
+	first := t.first
+	b.misses++
 	b.mu.Unlock()
 	if value, ok, err = get(db, into, key); err != nil || !keep {
 		return value, ok, err
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	// A commit in between has left its record here, unless a sweep came too.
-	if h, s := b.find(key); h == nil && sweeps == b.sweeps && b.bytes < 2*b.mostKept {
-		flags := byte(wasRead)
+	// A commit in between has left its record here, unless an eviction came too.
+	if first == t.first && b.kept < b.mostKept+b.mostKept/4 {
+		var flags byte
 		if !ok {
-			flags |= isAbsent
+			flags = isAbsent
 		}
-		b.add(s, flags, key, value[len(into):])
+		b.fill(t, flags, key, value[len(into):])
 	}
 	return value, ok, nil
 }
@@ -218,7 +128,7 @@ func get(from pebble.Reader, into, key []byte) (value []byte, ok bool, err error
 
 // hides reports whether an iterator of Pebble's might miss something that waits here.
 func (b *buffer) hides(o *pebble.IterOptions) bool {
-	from, to := 0, len(b.ranges)
+	from, to := 0, len(b.tables)
 	if lower := o.GetLowerBound(); len(lower) > 0 {
 		from = int(lower[0])
 	}
@@ -227,7 +137,12 @@ func (b *buffer) hides(o *pebble.IterOptions) bool {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return slices.Contains(b.ranges[from:max(from, to)], true)
+	for r := from; r < to; r++ {
+		if b.tables[r].ahead {
+			return true
+		}
+	}
+	return false
 }
 
 // drain gives Pebble every commit so far. Without a buffer it has them.
@@ -244,81 +159,99 @@ func (b *buffer) drain(db *pebble.DB) error {
 	if err := commit(batch, pebble.NoSync); err != nil {
 		return err
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	clear(b.ranges[:])
-	for _, s := range b.unwritten { // committed meanwhile
-		b.ranges[b.at(s).key()[0]] = true
-	}
-	if b.bytes > b.kept+b.kept/2+2*b.mostUnwritten {
-		b.sweep()
+	// Evictions are safe only here, where Pebble has every record that is not marked as unwritten.
+	for excess := b.endDrain(); excess > 0; {
+		excess -= b.evict()
 	}
 	return nil
 }
 
+// endDrain empties the tables that are not cached once they are large, and returns by how many bytes the others
+// exceed their bound.
+func (b *buffer) endDrain() (excess int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	uncached := -b.kept
+	for r := range b.tables {
+		uncached += b.tables[r].bytes
+	}
+	for r := range b.tables {
+		t := &b.tables[r]
+		t.ahead = len(t.unwritten) > 0 // committed meanwhile
+		if !t.cached && uncached > b.mostUnwritten/2 {
+			t.evictWritten()
+		}
+	}
+	return b.kept - b.mostKept
+}
+
+// evict drops the oldest chunk of the largest cached table, so that a flood of orders does not displace balances. It
+// returns the chunk's size. Readers and commits wait for one chunk at a time.
+func (b *buffer) evict() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	var largest *table
+	for r := range b.tables {
+		if t := &b.tables[r]; t.cached && (largest == nil || t.bytes > largest.bytes) {
+			largest = t
+		}
+	}
+	before := largest.bytes
+	size := largest.evictOldest()
+	b.kept += largest.bytes - before
+	return size
+}
+
 // batch is what waits, nil for nothing. It is in order of key, which spares Pebble most searches.
 func (b *buffer) batch(db *pebble.DB) (batch *pebble.Batch, err error) {
-	records, size := b.copyUnwritten()
-	if len(records) == 0 {
+	copies, ranges := b.copyUnwritten()
+	if len(copies) == 0 {
 		return nil, nil
 	}
-	slices.SortFunc(records, func(x, y held) int { return bytes.Compare(x.key(), y.key()) })
-	batch = db.NewBatchWithSize(size)
-	for _, h := range records {
-		if h[0]&isAbsent != 0 {
-			err = batch.Delete(h.key(), nil)
-		} else {
-			err = batch.Set(h.key(), h.value(), nil)
-		}
-		if err != nil {
-			return nil, err
+	batch = db.NewBatchWithSize(len(copies))
+	for _, starts := range ranges {
+		slices.SortFunc(starts, func(x, y int) int { return bytes.Compare(copies[x:].key(), copies[y:].key()) })
+		for _, start := range starts {
+			if h := copies[start:]; h[0]&isAbsent != 0 {
+				err = batch.Delete(h.key(), nil)
+			} else {
+				err = batch.Set(h.key(), h.value(), nil)
+			}
+			if err != nil {
+				return nil, err
+			}
 		}
 	}
 	return batch, nil
 }
 
-// copyUnwritten marks the waiting records as written and returns copies, so that commits need not wait while they are sorted.
-func (b *buffer) copyUnwritten() (records []held, size int) {
+// copyUnwritten marks the waiting records as written and copies them, so that commits need not wait while they are
+// sorted. It returns where each copy starts, range by range.
+func (b *buffer) copyUnwritten() (copies held, ranges [][]int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	records = make([]held, 0, len(b.unwritten))
-	copies := make([]byte, 0, b.waiting+(heldHead+8)*len(b.unwritten)) // values may have grown since they were counted
-	for _, s := range b.unwritten {
-		if h := b.at(s); h[0]&isUnwritten != 0 {
-			start := len(copies)
+	if b.waiting == 0 {
+		return nil, nil
+	}
+	records := 0
+	for r := range b.tables {
+		records += len(b.tables[r].unwritten)
+	}
+	starts := make([]int, 0, records)
+	copies = make(held, 0, b.waiting+(heldHead+8)*records) // values may have grown since they were counted
+	for r := range b.tables {
+		t := &b.tables[r]
+		t.eachUnwritten(func(h held) {
+			starts = append(starts, len(copies))
 			copies = append(copies, h[:heldHead+h.length(0)+h.length(1)]...)
-			records = append(records, copies[start:])
 			h[0] &^= isUnwritten
+		})
+		if len(starts) == 0 {
+			t.unwritten = nil // an idle range keeps no capacity
+			continue
 		}
+		ranges, starts, t.unwritten = append(ranges, starts), starts[len(starts):], t.unwritten[:0]
 	}
-	b.unwritten, b.waiting = b.unwritten[:0], 0
-	return records, len(copies)
-}
-
-// sweep forgets what Pebble has and nobody read, and the oldest of the rest where it is too much.
-func (b *buffer) sweep() {
-	old := b.chunks
-	b.table, b.unwritten, b.waiting = table{}, nil, 0
-	over := 0
-	each := func(f func(held)) {
-		for _, chunk := range old {
-			for h := held(chunk); len(h) > 0; h = h[h.size():] {
-				f(h)
-			}
-		}
-	}
-	each(func(h held) {
-		if h[0]&wasRead != 0 {
-			over += h.size()
-		}
-	})
-	each(func(h held) {
-		if h[0]&wasRead != 0 && over > b.mostKept {
-			h[0], over = h[0]&^wasRead, over-h.size()
-		}
-		if h[0]&(wasRead|isUnwritten) != 0 {
-			b.put(h[0], h.key(), h.value())
-		}
-	})
-	b.sweeps, b.kept = b.sweeps+1, b.bytes
+	b.waiting = 0
+	return copies, ranges
 }

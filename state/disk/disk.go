@@ -50,6 +50,11 @@ type Options struct {
 	// Buffered puts a write-back cache in front of a store without a write-ahead log. Its batches
 	// set and delete single keys.
 	Buffered bool
+	// BufferBytes of records stay in that cache; 0 means 64 MiB. About a sixteenth as much waits for Pebble.
+	BufferBytes int
+	// FilteredRanges are first bytes of keys. A buffered store keeps a Bloom filter of each such range in memory, which
+	// answers most reads of absent keys. Open reads their keys; a range with more than 2^20 gets no filter.
+	FilteredRanges []byte
 	// Indexed gives the store an index (Mark, Find), which takes the keys from 0xfd on.
 	Indexed bool
 	// Apart are first bytes of keys at which a new table begins, in order. What changes often then
@@ -86,6 +91,10 @@ type DB struct {
 	failure atomic.Pointer[error]
 	failed  chan struct{}
 
+	// jobs go to the worker of bounded.
+	jobs       chan func()
+	stopWorker context.CancelFunc
+
 	mu      sync.Mutex
 	flushes map[int]*time.Timer // by Pebble's job
 }
@@ -101,6 +110,9 @@ func Open(dir string, o Options) (*DB, error) {
 	}
 	if o.CacheBytes == 0 {
 		o.CacheBytes = 16 << 20
+	}
+	if o.BufferBytes <= 0 {
+		o.BufferBytes = 64 << 20
 	}
 	if o.Slow == 0 {
 		o.Slow = DefaultSlow
@@ -121,6 +133,9 @@ func Open(dir string, o Options) (*DB, error) {
 		if err != nil {
 			return nil, fmt.Errorf("disk: open %s: %w", dir, err)
 		}
+		open, stop := context.WithCancel(context.Background())
+		d.jobs, d.stopWorker = make(chan func()), stop
+		go d.work(open.Done())
 		return d, nil
 	case <-d.failed:
 		return nil, d.Err()
@@ -183,7 +198,13 @@ func (d *DB) open(o Options) error {
 	}
 	if o.Buffered {
 		// Replicas write the same bytes: with the same bound they would all drain at once.
-		d.buffer = &buffer{mostUnwritten: unwrittenBytes/2 + rand.IntN(unwrittenBytes), mostKept: bufferBytes}
+		unwritten := max(1, o.BufferBytes/16)
+		d.buffer = &buffer{mostUnwritten: unwritten/2 + rand.IntN(unwritten), mostKept: o.BufferBytes}
+		for _, r := range o.FilteredRanges {
+			if d.buffer.tables[r].filter, err = readFilter(d.db, r, filterKeys); err != nil {
+				return errors.Join(err, d.db.Close(), d.eachTape((*Tape).close))
+			}
+		}
 	}
 	if o.Indexed {
 		if d.index, err = openIndex(d.db); err != nil {
@@ -259,28 +280,6 @@ func (d *DB) fail(err error) {
 		close(d.failed)
 		go d.tell(err)
 	}
-}
-
-// bounded runs one operation of Pebble's on a goroutine of its own, because a
-// failed one may never come back. Its result is not believed after a failure.
-func (d *DB) bounded(what string, operation func() error) error {
-	if err := d.Err(); err != nil {
-		return err
-	}
-	done := make(chan error, 1)
-	go func() { done <- operation() }()
-	timer := time.NewTimer(d.slow)
-	defer timer.Stop()
-	select {
-	case err := <-done:
-		if err != nil {
-			d.fail(fmt.Errorf("%s: %w", what, err))
-		}
-	case <-d.failed:
-	case <-timer.C:
-		d.fail(fmt.Errorf("%s took longer than %s: %w", what, d.slow, ErrSlow))
-	}
-	return d.Err()
 }
 
 // NewBatch is an empty batch, to be filled and given to Commit, or closed.
@@ -396,6 +395,7 @@ func (d *DB) Bytes() uint64 {
 // Close ends the store. A failed one is left as it is, because Pebble would
 // wait for the operation that never ends: the process is about to stop.
 func (d *DB) Close() error {
+	defer d.stopWorker()
 	if err := d.Err(); err != nil {
 		return err
 	}

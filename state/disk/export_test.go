@@ -7,8 +7,19 @@ func (d *DB) Shrink(marks, unwritten, kept int) {
 	d.index.most, d.buffer.mostUnwritten, d.buffer.mostKept = marks, unwritten, kept
 }
 
-// Buffered is how many bytes the buffer holds, and how often it forgot some.
-func (d *DB) Buffered() (bytes, sweeps int) { return d.buffer.bytes, d.buffer.sweeps }
+// Buffered is how many bytes the buffer holds, and how many chunks it has evicted.
+func (d *DB) Buffered() (bytes, evicted int) {
+	for _, t := range d.buffer.tables {
+		bytes, evicted = bytes+t.bytes, evicted+int(t.first)
+	}
+	return bytes, evicted
+}
+
+// GetsFilter reports whether Open would build a range's filter, if it read no more keys than limit.
+func (d *DB) GetsFilter(r byte, limit int) (bool, error) {
+	f, err := readFilter(d.db, r, limit)
+	return f != nil, err
+}
 
 // AwaitDrain waits for the end of a background drain.
 func (d *DB) AwaitDrain() {

@@ -67,7 +67,11 @@ func bucketOf(fingerprint uint64) uint16 { return uint16(fingerprint >> (64 - bu
 
 // bits are the five that a fingerprint sets in one word of the filter.
 func (b *bucket) bits(f uint64) (word *uint64, bits uint64) {
-	return &b.filter[uint32(f>>30)%uint32(len(b.filter))], 1<<(f&63) | 1<<(f>>6&63) | 1<<(f>>12&63) | 1<<(f>>18&63) | 1<<(f>>24&63)
+	return &b.filter[uint32(f>>30)%uint32(len(b.filter))], filterBits(f)
+}
+
+func filterBits(f uint64) uint64 {
+	return 1<<(f&63) | 1<<(f>>6&63) | 1<<(f>>12&63) | 1<<(f>>18&63) | 1<<(f>>24&63)
 }
 
 func (b *bucket) mayHave(fingerprint uint64) bool {

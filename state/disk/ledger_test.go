@@ -24,7 +24,9 @@ import (
 
 // openLedger opens a store as a ledger has it, with small bounds.
 func openLedger(t *testing.T, fs vfs.FS) *store {
-	s := open(t, fs, disk.Options{DisableWAL: true, Buffered: true, Indexed: true, Tapes: []string{"tape"}, MemTableBytes: 256 << 10})
+	s := open(t, fs, disk.Options{
+		DisableWAL: true, Buffered: true, FilteredRanges: []byte{2}, Indexed: true, Tapes: []string{"tape"}, MemTableBytes: 256 << 10,
+	})
 	s.Shrink(10, 1<<10, 4<<10)
 	return s
 }
@@ -71,7 +73,7 @@ func TestBufferCannotBeSeen(t *testing.T) {
 			s.AwaitDrain()
 		}
 		k := anyKey()
-		got, ok, err := s.Read([]byte("before"), k, r.IntN(3) > 0)
+		got, ok, err := s.Read([]byte("before"), k, r.IntN(3) > 0 && k[0] != 4)
 		if want, there := model[string(k)]; err != nil || ok != there || string(got) != "before"+want {
 			t.Fatalf("%x is %q, %v, %v; want %q, %v", k, got, ok, err, want, there)
 		}
@@ -80,6 +82,8 @@ func TestBufferCannotBeSeen(t *testing.T) {
 			compare(s.DB, maps.Clone(model), k[:1], k)
 		case 1:
 			compare(s.DB, maps.Clone(model), k, []byte{k[0] + 1})
+		case 3:
+			s.must(s.Preload([][]byte{{3}, {2, k[1]}, {3, k[1]}, nil}))
 		case 2:
 			view, err := s.NewSnapshot()
 			s.must(err)
@@ -90,8 +94,8 @@ func TestBufferCannotBeSeen(t *testing.T) {
 		}
 	}
 	s.AwaitDrain()
-	if held, sweeps := s.Buffered(); held > 12<<10 || sweeps < 10 {
-		t.Errorf("the buffer holds %d bytes after %d sweeps", held, sweeps)
+	if held, evictions := s.Buffered(); held > 12<<10 || evictions < 10 {
+		t.Errorf("the buffer holds %d bytes after %d evictions", held, evictions)
 	}
 	s.must(s.Close())
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // Read appends the value of a key to into; ok is false where there is none. With keep a buffered
-// store has the answer in memory next time.
+// store caches the answer, and later writes to keys with the same first byte.
 func (d *DB) Read(into, key []byte, keep bool) (value []byte, ok bool, err error) {
 	if err := d.Err(); err != nil {
 		return nil, false, err
@@ -22,6 +22,16 @@ func (d *DB) Read(into, key []byte, keep bool) (value []byte, ok bool, err error
 		return get(d.db, into, key)
 	}
 	return d.buffer.read(d.db, into, key, keep)
+}
+
+// BufferMisses counts the reads of single keys that the write-back cache has passed on to Pebble.
+func (d *DB) BufferMisses() uint64 {
+	if d.buffer == nil {
+		return 0
+	}
+	d.buffer.mu.Lock()
+	defer d.buffer.mu.Unlock()
+	return d.buffer.misses
 }
 
 // Get is pebble.Reader's.

@@ -8,6 +8,7 @@ import (
 	"carbonledger/state/book"
 	"carbonledger/state/internal/backlog"
 	"carbonledger/state/internal/effect"
+	"carbonledger/state/internal/orderindex"
 	"carbonledger/state/internal/wayout"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -102,7 +103,7 @@ var biddingParameters = []*rule.Parameter{
 
 const (
 	rangeSession      byte = 0x1e
-	rangeSessionOrder byte = 0x1f
+	rangeSessionOrder byte = orderindex.BySession
 )
 
 var biddingRecords = []rule.Record{

@@ -2,13 +2,14 @@ package market
 
 import (
 	"carbonledger/state/internal/change"
+	"carbonledger/state/internal/orderindex"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
 const (
 	rangeIndex      byte = 0x91
-	rangeIndexEntry byte = 0x92
+	rangeIndexEntry byte = orderindex.ByParty
 )
 
 var indexRecords = []rule.Record{

@@ -158,6 +158,10 @@ func restingPrefix(b []byte, day tx.Day, instrument string, side tx.Side, price 
 	return rule.AppendNumbers(append(append(b, sideName(side)...), 0), int64(price))
 }
 
+func restingKey(x *rule.Tx, r *tx.OrderRecord) []byte {
+	return rule.AppendNumbers(restingPrefix(x.Key(), r.Day, r.Instrument, r.Side, r.LimitPrice), r.Number)
+}
+
 // enterBook adds a new order to the book. lowest is the lowest price of the day's band.
 func enterBook(x *rule.Tx, r *tx.OrderRecord, lowest tx.Fen) {
 	b, l := sideOf(x, r.Instrument, r.Side), levelOf(x, r.Instrument, r.Side, r.LimitPrice)
@@ -167,6 +171,7 @@ func enterBook(x *rule.Tx, r *tx.OrderRecord, lowest tx.Fen) {
 	}
 	l.tonnes, l.orders = l.tonnes+int64(r.Quantity), l.orders+1
 	queueOf(r).push(x, r.Number)
+	x.Fresh(restingKey(x, r)) // its number is new, so the store need not be searched
 	putLevel(x, r, &l)
 }
 
@@ -188,8 +193,7 @@ func reduceBook(x *rule.Tx, r *tx.OrderRecord, tonnes tx.Tonnes) {
 // putLevel writes a level and the index entry of the order that changed it, and publishes both.
 func putLevel(x *rule.Tx, r *tx.OrderRecord, l *level) {
 	x.Set(l.cell, rule.AppendNumbers(x.Room(24)[:0], l.tonnes, l.orders, l.first))
-	key := rule.AppendNumbers(restingPrefix(x.Key(), r.Day, r.Instrument, r.Side, r.LimitPrice), r.Number)
-	x.SetNumber(x.At(key), int64(remaining(r)))
+	x.SetNumber(x.At(restingKey(x, r)), int64(remaining(r)))
 	e := orderEvent(tx.FeedOrder, r)
 	e.LevelTonnes, e.LevelOrders = tx.Tonnes(l.tonnes), l.orders
 	publish(x, e)

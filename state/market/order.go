@@ -5,6 +5,7 @@ import (
 	"carbonledger/state/internal/effect"
 	"carbonledger/state/internal/locks"
 	"carbonledger/state/internal/meter"
+	"carbonledger/state/internal/orderindex"
 	"carbonledger/state/internal/places"
 	"carbonledger/state/internal/product"
 	"carbonledger/state/internal/wayout"
@@ -48,7 +49,7 @@ var orderParameters = []*rule.Parameter{
 
 const (
 	rangeOrder    byte = 0x13
-	rangeDayOrder byte = 0x1b
+	rangeDayOrder byte = orderindex.ByDay
 )
 
 var orderRecords = []rule.Record{

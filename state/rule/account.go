@@ -71,9 +71,11 @@ func (k *KeyFacts) Valid(at tx.Instant) bool {
 // fills it, and after that block it is empty: it can never answer differently
 // from the store.
 type accountCache struct {
-	accounts lately[cachedAccount]
+	accounts lately[*cachedAccount]
 	keys     lately[KeyFacts]
-	Dirty    bool
+	// recent are the last two accounts that were looked up: a transaction names the same parties many times.
+	recent [2]*cachedAccount
+	Dirty  bool
 	// Changes counts the blocks that changed any.
 	Changes uint64
 }
@@ -87,7 +89,7 @@ type cachedAccount struct {
 const cachedAccounts = 1 << 17
 
 func newAccountCache() accountCache {
-	return accountCache{accounts: lately[cachedAccount]{most: cachedAccounts}, keys: lately[KeyFacts]{most: cachedAccounts}}
+	return accountCache{accounts: lately[*cachedAccount]{most: cachedAccounts}, keys: lately[KeyFacts]{most: cachedAccounts}}
 }
 
 // BlockEnds empties the cache if the block changed what it holds.
@@ -95,6 +97,7 @@ func (c *accountCache) BlockEnds() {
 	if c.Dirty {
 		c.accounts.forget()
 		c.keys.forget()
+		clear(c.recent[:])
 		c.Dirty = false
 		c.Changes++
 	}
@@ -106,24 +109,38 @@ func (x *Tx) Account(id string) (Account, bool) {
 	return a.Account, a.size > 0
 }
 
-func (x *Tx) account(id string) cachedAccount {
-	key := KeyOf1(x.Key(), rangeParty, id)
-	if !x.Accounts.Dirty {
-		if a, ok := x.Accounts.accounts.get(key); ok {
+// noAccount stands for a party that does not exist.
+var noAccount cachedAccount
+
+func (x *Tx) account(id string) *cachedAccount {
+	cache := &x.Accounts
+	if cache.Dirty {
+		return x.readAccount(id)
+	}
+	for _, a := range cache.recent {
+		if a != nil && a.Id == id {
 			return a
 		}
 	}
-	c := x.at(key)
+	a, ok := cache.accounts.get(append(x.Key(), id...))
+	if !ok {
+		if a = x.readAccount(id); a == &noAccount {
+			return a
+		}
+		cache.accounts.put(a.Id, a)
+	}
+	cache.recent[0], cache.recent[1] = a, cache.recent[0]
+	return a
+}
+
+func (x *Tx) readAccount(id string) *cachedAccount {
+	c := x.at(KeyOf1(x.Key(), rangeParty, id))
 	if !c.Exists() {
-		return cachedAccount{}
+		return &noAccount
 	}
 	var p tx.Party
 	Decode(c.Value, &p)
-	a := cachedAccount{accountOf(&p), len(c.Value)}
-	if !x.Accounts.Dirty {
-		x.Accounts.accounts.put(c.Key, a)
-	}
-	return a
+	return &cachedAccount{accountOf(&p), len(c.Value)}
 }
 
 func accountOf(p *tx.Party) Account {
@@ -145,7 +162,7 @@ func (x *Tx) KeyOwner(k *tx.PublicKey) (KeyFacts, bool) {
 	}
 	f := decodeKeyFacts(c.Value)
 	if !x.Accounts.Dirty {
-		x.Accounts.keys.put(c.Key, f)
+		x.Accounts.keys.put(string(key), f)
 	}
 	return f, true
 }

@@ -30,11 +30,13 @@ func Recover(err *error) {
 // Cell is one record as the block sees it. Its value is never changed in
 // place, so that an undo need only remember the slice.
 type Cell struct {
+	// Key shares its allocation with other keys: clone it to keep it beyond the block.
 	Key   string
 	Value []byte // nil: there is no such record
 	dirty bool   // to be written when the block is committed
 	// Touched is set for the time in which intoStatements looks at the cell.
 	Touched bool
+	hash    uint32 // of Key, for the cellTable
 	// stored is the record as the store has it, until somebody asks for its trail.
 	stored []byte
 	trail  Trail
@@ -92,12 +94,12 @@ type Store interface {
 // records: see RemoveAll.
 type Overlay struct {
 	Store Store
-	cells map[string]*Cell
+	cells cellTable
 	// asked and found are buffers for the store.
 	asked, found []byte
-	all          []*Cell // every cell of the block, in the order of first use; free ones up to its capacity
-	Undo         []undo  // of the transaction
+	Undo         []undo // of the transaction
 	arena        []byte
+	arenaSize    int
 	keyBuf       [256]byte
 	// Trace hashes the writes of the transaction in their order.
 	Trace xxhash.Digest
@@ -110,14 +112,12 @@ type Put struct{ Key, Value []byte }
 
 const (
 	// manyCells are more than a full block of transfers has: the room for them is not kept.
-	manyCells = 1 << 15
-	// fewCells are made at once. Where less than one in so many is used, they are forgotten one by one.
-	fewCells   = 64
+	manyCells  = 1 << 15
 	arenaBytes = 64 << 10
 )
 
 func newOverlay(store Store) *Overlay {
-	o := &Overlay{Store: store, cells: map[string]*Cell{}}
+	o := &Overlay{Store: store}
 	o.Meter.Reset()
 	return o
 }
@@ -125,19 +125,12 @@ func newOverlay(store Store) *Overlay {
 // Reset forgets the block, and takes its cells for the next one. Their keys and values are left to
 // those who hold them.
 func (o *Overlay) Reset() {
-	if len(o.all) > manyCells {
+	if len(o.cells.all) > manyCells {
 		*o = *newOverlay(o.Store)
 		return
 	}
-	few := len(o.all) < cap(o.all)/fewCells
-	for _, c := range o.all {
-		if few {
-			delete(o.cells, c.Key)
-		}
-		*c = Cell{}
-	}
-	clear(o.cells)
-	o.all, o.Undo = o.all[:0], o.Undo[:0]
+	o.cells.reset()
+	o.Undo = o.Undo[:0]
 }
 
 // Key is a buffer for one key, good until the next call.
@@ -149,7 +142,9 @@ func (o *Overlay) Room(n int) []byte {
 		if n > arenaBytes/4 {
 			return make([]byte, n)
 		}
-		o.arena = make([]byte, arenaBytes)
+		// Arenas start small: most overlays answer one query.
+		o.arenaSize = min(2*max(o.arenaSize, n, 256), arenaBytes)
+		o.arena = make([]byte, o.arenaSize)
 	}
 	b := o.arena[:n:n]
 	o.arena = o.arena[n:]
@@ -168,43 +163,26 @@ func (o *Overlay) Uncharged(key []byte) []byte { return o.at(key).Value }
 
 // at is At without the charge, for a caller that has a cache and charges the same with and without it.
 func (o *Overlay) at(key []byte) *Cell {
-	if c, ok := o.cells[string(key)]; ok {
-		return c
+	c, hash := o.cells.find(key)
+	if c == nil {
+		c = o.cells.add(hash, key, o.read(key))
 	}
-	return o.cell(key, o.read(key))
-}
-
-func (o *Overlay) cell(key, stored []byte) *Cell {
-	if len(o.all) == cap(o.all) {
-		o.all = slices.Grow(o.all, fewCells)
-		more := o.all[len(o.all):cap(o.all)]
-		slab := make([]Cell, len(more))
-		for i := range more {
-			more[i] = &slab[i]
-		}
-	}
-	o.all = o.all[:len(o.all)+1]
-	c := o.all[len(o.all)-1]
-	c.Key, c.stored = string(key), stored
-	c.Value, _ = Split(key[0], stored)
-	o.cells[c.Key] = c
 	return c
 }
 
 // Fresh is a record that does not exist yet, as the caller knows: the store is not
 // asked.
 func (o *Overlay) Fresh(key []byte) *Cell {
-	if c, ok := o.cells[string(key)]; ok {
-		return c
+	c, hash := o.cells.find(key)
+	if c == nil {
+		c = o.cells.add(hash, key, nil)
 	}
-	return o.cell(key, nil)
+	return c
 }
 
 // read copies a record into the arena, nil where there is none.
 func (o *Overlay) read(key []byte) []byte {
-	// Block after block asks for balances, parameters, and ranges of a single record, such as the market's schedule.
-	// Of parties the accountCache has what is needed.
-	keep := Versioned(key[0]) && key[0] != rangeParty || key[0] == RangeParameter || len(key) == 1
+	keep := key[0] != rangeParty && key[0] != rangeKey // the accountCache has those
 	o.asked = append(o.asked[:0], key...)
 	b, ok, err := o.Store.Read(o.found[:0], o.asked, keep)
 	if err != nil {
@@ -263,8 +241,8 @@ func (o *Overlay) Written() []*Cell {
 		begins uint64
 		at     int
 	}
-	order := make([]write, 0, len(o.all))
-	for i, c := range o.all {
+	order := make([]write, 0, len(o.cells.all))
+	for i, c := range o.cells.all {
 		if c.dirty {
 			var begins [8]byte
 			copy(begins[:], c.Key)
@@ -275,11 +253,11 @@ func (o *Overlay) Written() []*Cell {
 		if a.begins != b.begins {
 			return cmp.Compare(a.begins, b.begins)
 		}
-		return strings.Compare(o.all[a.at].Key, o.all[b.at].Key)
+		return strings.Compare(o.cells.all[a.at].Key, o.cells.all[b.at].Key)
 	})
 	all := make([]*Cell, len(order))
 	for i, w := range order {
-		all[i] = o.all[w.at]
+		all[i] = o.cells.all[w.at]
 	}
 	return all
 }

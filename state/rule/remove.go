@@ -24,7 +24,7 @@ func (o *Overlay) RemoveAll(r byte, limit int) int {
 	o.Meter.Add(listing)
 	var keys []string
 	err := o.Store.(Lister).Keys(r, func(key []byte) bool {
-		if c, read := o.cells[string(key)]; !read || !c.dirty {
+		if c, _ := o.cells.find(key); c == nil || !c.dirty {
 			keys = append(keys, string(key))
 		}
 		return len(keys) < limit
@@ -32,7 +32,7 @@ func (o *Overlay) RemoveAll(r byte, limit int) int {
 	if err != nil {
 		panic(Failure{fmt.Errorf("state: list the range %02x: %w", r, err)})
 	}
-	for _, c := range o.all {
+	for _, c := range o.cells.all {
 		if c.Key[0] == r && c.dirty && c.Exists() {
 			keys = append(keys, c.Key)
 		}

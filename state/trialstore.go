@@ -1,0 +1,58 @@
+package state
+
+import (
+	"cmp"
+	"errors"
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+var errOvertaken = errors.New("state: a block was committed during the trial")
+
+// trialStore reads the live store and its cache, which is far cheaper than a snapshot. Every read fails with
+// errOvertaken once the next commit has begun, so rules never see a mix of two heights.
+type trialStore struct {
+	taped
+	height     uint64
+	committing *atomic.Uint64
+}
+
+func (s trialStore) check(err error) error {
+	if s.committing.Load() > s.height {
+		return cmp.Or(err, errOvertaken)
+	}
+	return err
+}
+
+func (s trialStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
+	value, ok, err := s.taped.Read(into, key, keep)
+	return value, ok, s.check(err)
+}
+
+func (s trialStore) Find(key []byte) ([]uint64, error) {
+	indices, err := s.taped.Find(key)
+	return indices, s.check(err)
+}
+
+func (s trialStore) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
+	i, err := s.taped.NewIter(o)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.check(nil); err != nil {
+		return nil, errors.Join(err, i.Close())
+	}
+	return i, nil
+}
+
+// trialView opens a view of the newest height over a trialStore.
+func (l *Ledger) trialView() (*View, error) {
+	l.publish.Lock() // a commit in progress would overtake it at once
+	defer l.publish.Unlock()
+	v, err := l.LogView()
+	if err == nil {
+		v.store = trialStore{v.store, v.at.height, &l.committing}
+	}
+	return v, err
+}
