@@ -49,7 +49,8 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 		approved, no := r.tonnes("approved")
 		if no == nil {
 			no = e.checkRow(result, formula.Record{
-				"emission": whole(result.Tonnes), "due": whole(result.Tonnes), "approved": whole(approved), "special": year.values.Get("special"),
+				"emission": whole(result.Tonnes), "due": whole(result.Tonnes), "approved": whole(approved),
+				"special": year.values.Get("special"),
 			})
 		}
 		if no != nil {

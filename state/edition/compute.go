@@ -111,8 +111,9 @@ func (e *Edition) runSteps(r *record) *Refusal {
 		}
 		if applied && e.trace != nil {
 			e.trace(Line{
-				Form: r.form.Id, Path: r.where(), Name: step.Name, Formula: step.Is.String(), Numbers: e.unmetered(r).Substitute(step.Is, nil),
-				Value: formula.Format(r.values.Get(step.Name)),
+				Form: r.form.Id, Path: r.where(), Name: step.Name, Formula: step.Is.String(),
+				Numbers: e.unmetered(r).Substitute(step.Is, nil),
+				Value:   formula.Format(r.values.Get(step.Name)),
 			})
 		}
 	}

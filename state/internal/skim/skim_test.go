@@ -21,7 +21,8 @@ func TestAgreesWithTheWholeMonth(t *testing.T) {
 			whole = tx.Evidence{}
 		}
 		want := &tx.Evidence{
-			Month: whole.Month, Computed: whole.Computed, Edition: whole.Edition, FacilityVersion: whole.FacilityVersion, Revision: whole.Revision,
+			Month: whole.Month, Computed: whole.Computed,
+			Edition: whole.Edition, FacilityVersion: whole.FacilityVersion, Revision: whole.Revision,
 		}
 		for _, reading := range whole.Readings {
 			want.Readings = append(want.Readings, tx.Reading{Field: reading.Field, Value: reading.Value})
