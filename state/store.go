@@ -3,6 +3,8 @@ package state
 import (
 	"bytes"
 	"fmt"
+	"slices"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -35,10 +37,27 @@ func loggedRecords(b []byte, r *tx.Receipt) [2]rule.Put {
 	return [2]rule.Put{{Key: reference, Value: r.Id}, {Key: receipt, Value: rule.AppendNumbers(receipt[len(receipt):], int64(r.Index))}}
 }
 
+// coldRanges are not cached. Opening accounts and allocating allowances read them about once for every firm, so on a
+// large ledger they would fill the cache and displace the balances.
+var coldRanges = sync.OnceValue(func() *[256]bool {
+	var cold [256]bool
+	for _, name := range []string{
+		"unified social credit code", "document", "lot", "allocation", "part of an allocation", "cut of an allocation",
+		"verification", "deduction", "origins of a successor", "correction",
+	} {
+		r := slices.IndexFunc(recordsByRange()[:], func(r rule.Record) bool { return r.Name == name })
+		if r < 0 {
+			panic("state: no range is named " + name)
+		}
+		cold[r] = true
+	}
+	return &cold
+})
+
 // Read is rule.Store's.
 func (s ledgerStore) Read(into, key []byte, keep bool) ([]byte, bool, error) {
 	if !logged(key[0]) {
-		return s.taped.Read(into, key, keep)
+		return s.taped.Read(into, key, keep && !coldRanges()[key[0]])
 	}
 	if key[0] == rule.RangeReceipt {
 		// Rules ask only for that of a transaction which has one, so a single mark is its own. An
