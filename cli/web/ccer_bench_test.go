@@ -27,9 +27,13 @@ func BenchmarkCCER(b *testing.B) {
 		}
 	}
 	play := ccerdemo.Projects(projects)
+	var limits []tx.SetParameter // the defaults allow one owner far fewer
+	for _, name := range []string{"open.projects", "open.projects.yearly", "open.reports", "open.cancellations.yearly"} {
+		limits = append(limits, tx.SetParameter{Name: name, From: ccerdemo.Start.Day(), Value: "1000000"})
+	}
 	n, err := localnet.Found(localnet.Options{
 		Dir: b.TempDir(), P2PPorts: []int{1}, Sites: localnet.Sites(1), ChainID: "script-test", ScriptClock: true,
-		Parties: play.Parties(), Instruments: []tx.Instrument{{Code: "CEA24", Vintage: 2024}}, Start: ccerdemo.Start,
+		Parties: play.Parties(), Instruments: []tx.Instrument{{Code: "CEA24", Vintage: 2024}}, Start: ccerdemo.Start, Parameters: limits,
 	})
 	must(err)
 	ledger, err := state.Open(filepath.Join(n.Dir, "ledger"), n.Document.Founding(), tx.NewVerifier(n.Document.Hash()), state.Options{})
