@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
 	"carbonledger/cli/internal/service"
+	"carbonledger/cli/internal/timerslack"
 	"carbonledger/cli/local"
 	"carbonledger/cli/output"
 	"carbonledger/node"
@@ -132,6 +133,7 @@ func runNode(cmd *cobra.Command, c node.Config, withStdin bool) error {
 	}
 	heap.CollectRarely()
 	go heap.Bound(ctx)
+	timerslack.Widen()
 	fmt.Fprintf(cmd.OutOrStdout(), "%s: peers %s, API %s, metrics %s, HTTP %s\n", n.Name(), n.P2PAddress(), n.APIAddress(), output.OrDash(n.MetricsAddress()), output.OrDash(n.HTTPAddress()))
 	if err := service.Ready(); err != nil {
 		c.Logger.Warn("cannot notify systemd that the node has started", "error", err)
