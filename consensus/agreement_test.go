@@ -340,7 +340,7 @@ func TestReportsAreVerifiedOnDemand(t *testing.T) {
 		forged.Attestation.Signature[0]++
 		n.receiveReport("n2", forged)
 		n.receiveReport("n2", forged)
-		n.hearUpTo(h.heads[20].Height)
+		n.verifyUpTo(h.heads[20].Height)
 		expect("with a false signature", 4, 15)
 		n.receiveReport("n2", report("n2", 20))
 		expect("while a receipt waits", 5, 20)

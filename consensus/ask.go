@@ -109,7 +109,7 @@ func (n *Node) answer(from string, q question) (a answer) {
 	case q.Seen != "" && !strings.HasPrefix(q.Seen, from+"#"):
 		a.Missing = "a voter's peer state is returned only to that voter"
 	case q.Seen != "":
-		n.hearDeferred()
+		n.verifyDeferred()
 		if said, ok := n.memory.of(raft.ServerID(q.Seen)); ok {
 			a.Seen = &said
 		}

@@ -13,7 +13,7 @@ import (
 
 // A follower forwards requests over forward streams, which stay open. The leader answers there as soon as it has
 // executed a request, and the follower counts the signed hashes itself. A submit stream carries one request, and is
-// answered when the leader has counted them. It serves earlier releases, and followers that hear no majority.
+// answered when the leader has counted them. It serves earlier releases, and followers that lack a majority's reports.
 
 // answerTime says when the leader hands out a request's receipts.
 type answerTime int
@@ -32,9 +32,8 @@ func (n *Node) prepareForwarding() {
 	}
 }
 
-// forward sends the same bytes to the leader.
-func (n *Node) forward(ctx context.Context, leader string, raws [][]byte) ([]tx.Receipt, error) {
-	counts := n.hearsMajority()
+// forward sends the same bytes to the leader. With counts, this node counts the signed hashes.
+func (n *Node) forward(ctx context.Context, leader string, raws [][]byte, counts bool) ([]tx.Receipt, error) {
 	conn, err := n.streamToLeader(ctx, leader, counts)
 	if err != nil {
 		return nil, fmt.Errorf("%w (%v)", ErrNoLeader, err)
@@ -57,7 +56,7 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte) ([]tx.
 	if err != nil || !counts {
 		return receipts, err
 	}
-	// If the others have fallen silent meanwhile, the next attempt lets the leader count.
+	// If the reports do not come, the next attempt lets the leader count.
 	ctx, stop := context.WithTimeout(ctx, 2*n.cfg.Timing.Lease)
 	defer stop()
 	if err := n.waitAgreed(ctx, newestHeight(receipts)); err != nil {
@@ -66,8 +65,8 @@ func (n *Node) forward(ctx context.Context, leader string, raws [][]byte) ([]tx.
 	return receipts, nil
 }
 
-// hearsMajority reports whether this node gets the reports that a receipt needs.
-func (n *Node) hearsMajority() bool {
+// majorityReachable reports whether this node gets the reports that a receipt needs.
+func (n *Node) majorityReachable() bool {
 	return n.majorityAgrees(func(*peer) bool { return true }) && n.lacksSite() == nil
 }
 

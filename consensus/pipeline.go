@@ -123,9 +123,9 @@ func (p *pipeline) readReplies() {
 	reply := make([]byte, 1)
 	for call := range p.awaited {
 		_ = p.conn.SetReadDeadline(time.Now().Add(rpcTimeout))
-		_, call.err = io.ReadFull(p.conn, reply)
-		call.response = raft.AppendEntriesResponse{Term: call.request.Term, Success: call.err == nil && reply[0] == appendAccepted}
-		if p.t.appended(p.id, p.target, call.request, &call.response, call.err); !call.response.Success {
+		_, err := io.ReadFull(p.conn, reply)
+		call.response = raft.AppendEntriesResponse{Term: call.request.Term, Success: err == nil && reply[0] == appendAccepted}
+		if p.t.appended(p.id, p.target, call.request, &call.response, err); !call.response.Success {
 			return // not through Consumer, where Raft would count it as contact with the follower
 		}
 		select {
@@ -145,15 +145,14 @@ func (p *pipeline) Close() error {
 	return nil
 }
 
-// appendCall is a request with its outcome.
+// appendCall is a request. Raft sees it only if it succeeded.
 type appendCall struct {
 	began    time.Time
 	request  *raft.AppendEntriesRequest
 	response raft.AppendEntriesResponse
-	err      error
 }
 
-func (c *appendCall) Error() error                          { return c.err }
+func (c *appendCall) Error() error                          { return nil }
 func (c *appendCall) Start() time.Time                      { return c.began }
 func (c *appendCall) Request() *raft.AppendEntriesRequest   { return c.request }
 func (c *appendCall) Response() *raft.AppendEntriesResponse { return &c.response }

@@ -22,7 +22,7 @@ type receivedFrames struct {
 	size    int64
 }
 
-// serveAppends hands the frames of an append stream to the gate. Those that arrive during a sync share the next one.
+// serveAppends hands the frames of an append stream to the message filter. Those that arrive during a sync share the next one.
 func (n *Node) serveAppends(ctx context.Context, conn net.Conn) {
 	defer conn.Close()
 	from := conn.RemoteAddr().String()

@@ -284,7 +284,7 @@ func (n *Node) AgreedHeight() (uint64, bool) {
 // waitAgreed waits until a majority executed the height alike, at as many sites as the
 // ledger asks for.
 func (n *Node) waitAgreed(ctx context.Context, height uint64) error {
-	n.hearUpTo(height)
+	n.verifyUpTo(height)
 	for {
 		n.agreement.mu.Lock()
 		agreed, changed := n.agreedHeight(), n.agreement.changed
@@ -412,7 +412,7 @@ func (n *Node) hearReports(conn net.Conn) {
 	}
 	n.agreement.addStreams(name, 1)
 	defer n.agreement.addStreams(name, -1)
-	defer n.hearDeferred()
+	defer n.verifyDeferred()
 	for next() {
 	}
 }
@@ -427,7 +427,7 @@ func (a *agreement) addStreams(name string, delta int) {
 // signed alike, or of the newest height at all where there is no such one. What too few
 // sites have is not among them.
 func (n *Node) Attestations() []tx.Attestation {
-	n.hearDeferred()
+	n.verifyDeferred()
 	a := n.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 
 // Every validator reports every block to every other, but few of those reports decide a receipt. Hashes are chained, so
 // a peer's newest report also covers its earlier ones. While no receipt waits, only the newest is therefore verified,
-// once in each reportDelay. A report that was not verified counts for nothing.
+// every reportDelay. A report that was not verified counts for nothing.
 
 const reportDelay = 20 * time.Millisecond
 
@@ -25,7 +25,7 @@ type inbox struct {
 	arrived map[string]time.Time
 	// wanted is the greatest height that anybody has waited for.
 	wanted uint64
-	// scheduled is set while a call of hearDeferred is due.
+	// scheduled is set while a call of verifyDeferred is due.
 	scheduled bool
 }
 
@@ -47,7 +47,7 @@ func (n *Node) receiveReport(from string, r tx.PeerReport) {
 	}
 	if in.deferred = append(in.deferred, deferredReport{from, r}); !in.scheduled {
 		in.scheduled = true
-		time.AfterFunc(reportDelay, func() { n.run(func(context.Context) { n.hearDeferred() }) })
+		time.AfterFunc(reportDelay, func() { n.run(func(context.Context) { n.verifyDeferred() }) })
 	}
 }
 
@@ -57,8 +57,8 @@ func (n *Node) awaitsReports() bool {
 	return agreed < n.agreement.inbox.wanted
 }
 
-// hearUpTo verifies reports, now and as they arrive, until a majority has agreed on the height.
-func (n *Node) hearUpTo(height uint64) {
+// verifyUpTo verifies reports, now and as they arrive, until a majority has agreed on the height.
+func (n *Node) verifyUpTo(height uint64) {
 	in := &n.agreement.inbox
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -69,8 +69,8 @@ func (n *Node) hearUpTo(height uint64) {
 	}
 }
 
-// hearDeferred verifies all reports that wait.
-func (n *Node) hearDeferred() {
+// verifyDeferred verifies all reports that wait.
+func (n *Node) verifyDeferred() {
 	in := &n.agreement.inbox
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -117,7 +117,7 @@ func (n *Node) WaitSites(ctx context.Context, height uint64) error {
 		if lacks != nil {
 			return lacks
 		}
-		n.hearUpTo(height)
+		n.verifyUpTo(height)
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("consensus: height %d is not yet at a second site, which is at %d: ask again", height, held)

@@ -36,7 +36,7 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 	}
 	unknown := false
 	for {
-		receipts, err := n.submitOnce(ctx, raws)
+		receipts, err := n.submitOnce(ctx, raws, unknown)
 		if err == nil {
 			return receipts, nil
 		}
@@ -89,7 +89,7 @@ func nextAttempt(ctx context.Context) <-chan time.Time {
 	return time.After(retryAfter)
 }
 
-func (n *Node) submitOnce(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) {
+func (n *Node) submitOnce(ctx context.Context, raws [][]byte, repeat bool) ([]tx.Receipt, error) {
 	if full := n.diskFull(); full != nil {
 		return nil, full
 	}
@@ -105,6 +105,6 @@ func (n *Node) submitOnce(ctx context.Context, raws [][]byte) ([]tx.Receipt, err
 		if err := n.checkForOlderLeader(ctx, leader, raws); err != nil {
 			return nil, err
 		}
-		return n.forward(ctx, leader, raws)
+		return n.forward(ctx, leader, raws, !repeat && n.majorityReachable())
 	}
 }

@@ -47,7 +47,7 @@ const rpcTimeout = 10 * time.Second
 //
 // A node that has yielded (stall.go) sends no heartbeats, entries or requests for votes.
 //
-// Entries for a follower that keeps up go through our own pipeline (pipeline.go), whose frames pass the gate too.
+// Entries for a follower that keeps up go through our own pipeline (pipeline.go), whose frames are filtered too.
 //
 // Its streams end with hangUp; Raft would wait at its end for those that carry a
 // snapshot.

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"errors"
 	"sync/atomic"
 
@@ -20,7 +19,7 @@ type trialStore struct {
 
 func (s trialStore) check(err error) error {
 	if s.committing.Load() > s.height {
-		return cmp.Or(err, errOvertaken)
+		return errOvertaken
 	}
 	return err
 }

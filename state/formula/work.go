@@ -32,7 +32,7 @@ type Evaluator struct {
 	Table Table
 	Meter *meter.Meter
 	// Slots, if not nil, replaces the names that the methods are given. Besides any Value, it may hold a
-	// fraction.Small, a *slots.Record or a []*slots.Record.
+	// fraction.Small, a *slots.Record or a []*slots.Record. It is for package edition only.
 	Slots *slots.Record
 }
 

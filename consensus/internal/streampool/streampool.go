@@ -72,6 +72,9 @@ func (p *Pool) Fill(ctx context.Context, name string, count int) {
 // Dial opens a new stream.
 func (p *Pool) Dial(ctx context.Context, name string) (*Stream, error) {
 	conn, err := p.dial(ctx, name)
+	if err != nil && ctx.Err() != nil {
+		return nil, err // the caller gave up, which says nothing about the peer
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	to := p.peer(name)
