@@ -122,6 +122,7 @@ func newLogger(cmd *cobra.Command, level, format string) (*slog.Logger, error) {
 
 // runNode runs until a signal, the end of the parent, or a failure.
 func runNode(cmd *cobra.Command, c node.Config, withStdin bool) error {
+	timerslack.Widen() // it waits for every thread, so it comes before any sync
 	ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, os.Interrupt)
 	defer cancel()
 	if withStdin {
@@ -133,7 +134,6 @@ func runNode(cmd *cobra.Command, c node.Config, withStdin bool) error {
 	}
 	heap.CollectRarely()
 	go heap.Bound(ctx)
-	timerslack.Widen()
 	fmt.Fprintf(cmd.OutOrStdout(), "%s: peers %s, API %s, metrics %s, HTTP %s\n", n.Name(), n.P2PAddress(), n.APIAddress(), output.OrDash(n.MetricsAddress()), output.OrDash(n.HTTPAddress()))
 	if err := service.Ready(); err != nil {
 		c.Logger.Warn("cannot notify systemd that the node has started", "error", err)
