@@ -75,3 +75,12 @@ func TestVerificationChecksFactsUnderANewEdition(t *testing.T) {
 		t.Errorf("got %v %q, want a refusal of the facts of metal", r.Reason, r.Subject)
 	}
 }
+
+func TestFiledMonthIsSummarized(t *testing.T) {
+	l := newLedger(t, 2025_03_03, tx.Aluminium)
+	e := bundled(t, 2025)
+	l.publish(e.Content)
+	l.accept("province", &tx.SetEnrolment{Entity: "firm", Year: 2025, Document: "L"})
+	l.accept("firm", smelter.Facility(2025), emissionsample.Plan(2025, e.Parameters([]tx.Sector{tx.Aluminium})), smelter.Month(2025, 1))
+	l.accept("firm", &tx.SummarizeMonth{Year: 2025, Facility: smelter.ID, Month: 1})
+}

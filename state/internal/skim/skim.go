@@ -6,6 +6,7 @@ import "carbonledger/tx"
 
 // Field numbers of tx.Evidence, tx.QualityPlan and tx.PlanItem.
 const (
+	evidenceFacility        = 3
 	evidenceMonth           = 4
 	evidenceReadings        = 6
 	evidenceComputed        = 7
@@ -20,7 +21,7 @@ const (
 	itemMethod    = 4
 )
 
-// Evidence returns the month, its filed and computed values, and the edition, facility version and revision that they
+// Evidence returns the facility and month, the filed and computed values, and the edition, facility version and revision that they
 // rest on. It returns nil for nil.
 func Evidence(encoded []byte) *tx.Evidence {
 	if encoded == nil {
@@ -43,6 +44,8 @@ func Evidence(encoded []byte) *tx.Evidence {
 			e.Readings = append(e.Readings, tx.Reading{Field: v.Field, Value: v.Value})
 		case evidenceComputed:
 			e.Computed = append(e.Computed, inner.value())
+		case evidenceFacility:
+			e.Facility = string(inner)
 		case evidenceMonth:
 			e.Month = uint32(n)
 		case evidenceEdition:

@@ -21,8 +21,9 @@ func TestAgreesWithTheWholeMonth(t *testing.T) {
 			whole = tx.Evidence{}
 		}
 		want := &tx.Evidence{
-			Month: whole.Month, Computed: whole.Computed,
-			Edition: whole.Edition, FacilityVersion: whole.FacilityVersion, Revision: whole.Revision,
+			Facility: whole.Facility, Month: whole.Month,
+			Computed: whole.Computed,
+			Edition:  whole.Edition, FacilityVersion: whole.FacilityVersion, Revision: whole.Revision,
 		}
 		for _, reading := range whole.Readings {
 			want.Readings = append(want.Readings, tx.Reading{Field: reading.Field, Value: reading.Value})
