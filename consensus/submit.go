@@ -50,7 +50,7 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 		select {
 		case <-ctx.Done():
 			if unknown {
-				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(n.lacksSite(), context.Cause(ctx)))
+				return nil, fmt.Errorf("consensus: %w (%v)", ErrUnknownOutcome, cmp.Or(n.lacksSite(), n.unanswered(context.Cause(ctx))))
 			}
 			return nil, fmt.Errorf("consensus: %w", err)
 		case <-n.done:
@@ -62,6 +62,19 @@ func (n *Node) Submit(ctx context.Context, raws [][]byte) (_ []tx.Receipt, err e
 			// The same bytes again are always safe: the first receipt answers.
 		}
 	}
+}
+
+// unanswered adds to the reason for giving up what this node was waiting for.
+func (n *Node) unanswered(reason error) error {
+	switch leader := n.leader(); {
+	case !n.majorityReachable():
+		return fmt.Errorf("no majority of voters is reachable: %w", reason)
+	case leader == "":
+		return fmt.Errorf("no leader is known: %w", reason)
+	case leader != n.cfg.Name:
+		return fmt.Errorf("no receipt through the leader %s: %w", leader, reason)
+	}
+	return reason
 }
 
 // checkSizes refuses what the leader would not read.

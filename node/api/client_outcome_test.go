@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -130,5 +131,14 @@ func TestWithdrawalIsNotMerged(t *testing.T) {
 	withdraw := tx.Operation{Operation: &tx.Operation_WithdrawOrder{WithdrawOrder: &tx.WithdrawOrder{Reference: "o"}}}
 	if _, err := c.Submit(t.Context(), [][]byte{g.sign(t, "e00", "w", withdraw)}); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestUnknownOutcomeExplainsTheLastAttempt(t *testing.T) {
+	for last, want := range map[error]string{ErrUnknownOutcome: "the outcome is unknown", ErrWithoutEffect: "an earlier attempt"} {
+		err := unknownOutcome{fmt.Errorf("api: node n1: %w", submitFailure(last))}
+		if !errors.Is(err, ErrUnknownOutcome) || errors.Is(err, ErrWithoutEffect) || strings.Count(err.Error(), want) != 1 {
+			t.Errorf("want %q once: %v", want, err)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -56,7 +57,7 @@ func (c *Client) submit(ctx context.Context, raws [][]byte, callers []*queued) (
 		c.saw(out.Receipts...)
 		return out.Receipts, nil
 	case unknown:
-		return nil, fmt.Errorf("%w (%w)", ErrUnknownOutcome, err)
+		return nil, unknownOutcome{err}
 	}
 	if r := rejectionOf(err); r != nil {
 		return nil, &notAdmitted{r, err}
@@ -65,6 +66,22 @@ func (c *Client) submit(ctx context.Context, raws [][]byte, callers []*queued) (
 		return nil, fmt.Errorf("%w: send fewer transactions in one request (%w)", ErrWithoutEffect, err)
 	}
 	return nil, fmt.Errorf("%w (%w)", ErrWithoutEffect, err)
+}
+
+// unknownOutcome is ErrUnknownOutcome with the error of the last attempt.
+type unknownOutcome struct{ last error }
+
+func (u unknownOutcome) Unwrap() []error { return []error{ErrUnknownOutcome, u.last} }
+
+func (u unknownOutcome) Error() string {
+	switch text := u.last.Error(); {
+	case strings.Contains(text, ErrUnknownOutcome.Error()):
+		return text
+	case infoOf(u.last).GetReason() == reasonNotDone:
+		return fmt.Sprintf("%v (an earlier attempt may have taken effect; only the last one is known to have failed: %s)", ErrUnknownOutcome, text)
+	default:
+		return fmt.Sprintf("%v (%s)", ErrUnknownOutcome, text)
+	}
 }
 
 // cameTooEarly reports whether a transaction met a block of the catch-up after an outage, which left no record of it.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -115,7 +116,8 @@ func TestFollowerWaitsForAMajority(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		raw := c.Sign("bank", "held", deposit(1))
-		if receipts, err := c.Nodes["n2"].Submit(ctx, [][]byte{raw}); !errors.Is(err, consensus.ErrUnknownOutcome) {
+		receipts, err := c.Nodes["n2"].Submit(ctx, [][]byte{raw})
+		if !errors.Is(err, consensus.ErrUnknownOutcome) || !strings.Contains(err.Error(), "the leader n1") {
 			t.Errorf("without a majority: %v, %v", receipts, err)
 		}
 		c.Level(height+1, "n1", "n2")
