@@ -317,7 +317,9 @@ func TestReportsAreVerifiedOnDemand(t *testing.T) {
 		expect := func(when string, verified int, entry uint64) {
 			t.Helper()
 			agreed, _ := n.AgreedHeight()
+			n.agreement.mu.Lock()
 			got := len(n.agreement.attestations["n2"]) + len(n.agreement.attestations["n3"])
+			n.agreement.mu.Unlock()
 			if got != verified || agreed != h.heads[entry].Height {
 				t.Errorf("%s: %d reports verified and height %d agreed, want %d and %d", when, got, agreed, verified, h.heads[entry].Height)
 			}
