@@ -96,7 +96,7 @@ func TestPages(t *testing.T) {
 		{"/companies/kee-0047", "经核查排放量"},
 		{"/disclosure", "CCER"},
 		{"/data?year=2024", "CSV"},
-		{"/verify", "签名策略"},
+		{"/verify", "验证策略"},
 		{"/log", "条目数"},
 		{"/guides/institutions/signing.md", "Sign and submit transactions"},
 		{"/guides/roles/company.md", "重点排放单位"},

@@ -222,7 +222,7 @@ func (s *Site) log(ctx context.Context, a *asked) (any, error) {
 		p.Address = l.Name()
 		c, cosigned, err := policy.Open(b)
 		if err != nil {
-			p.Why = a.T("该检查点未达到公布的签名策略：", "This checkpoint does not satisfy the policy: ") + err.Error()
+			p.Why = a.T("该检查点未达到公布的验证策略：", "This checkpoint does not satisfy the policy: ") + err.Error()
 			break
 		}
 		p.Checkpoint, p.Root = &c, fmt.Sprintf("%x", c.Root)

@@ -10,7 +10,7 @@ func TestOverLimitGoesToSecondPerson(t *testing.T) {
 	key := n.key("entity-1+clerk").Public()
 	manager.sign("en/actions/SetKeyLimit", "Key", key.String(), "Tonnes", "1000")
 	n.run("entity-1 policy set PlaceOrder --persons 2")
-	contains(t, manager.get("en/account").text(), "entity-1+clerk", "1,000 t", "No limit", "Bulk offer")
+	contains(t, manager.get("en/account").text(), "entity-1+clerk", "1,000 t", "No limit", "Block offer")
 
 	clerk := n.person("entity-1+clerk")
 	for _, tonnes := range []string{"700", "1200"} {

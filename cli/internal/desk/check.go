@@ -117,7 +117,7 @@ func (v *visit) describeUnconfirmed(p *page.Page, d *draft.Draft) {
 	p.Title = v.T("结果尚未确认", "The outcome is not known yet")
 	m := &page.Message{Tone: page.Waiting, Title: v.T("已签名并发出，但未收到回执。它可能已经登记。",
 		"This was signed and sent, but no receipt came. It may have been booked."), Lines: []string{
-		v.T("请勿重新填写表单。点击下方按钮会重发同一笔交易；无论重发多少次，账本都只登记一次。重启工作台后也可继续。",
+		v.T("请勿重新填写表单。点击下方按钮会重发同一笔账本交易；无论重发多少次，账本都只登记一次。重启工作台后也可继续。",
 			"Do not fill in the form again. The button resends the same transaction, which the ledger books only once. "+
 				"This also works after a restart of the desk."),
 	}}

@@ -100,9 +100,9 @@ func TestMarketOfferIsOnItsAddresseesHomePage(t *testing.T) {
 			Price: tx.Fen(7900 + i), Tonnes: 100_000, To: to})
 	}
 	buyer, seller := n.person("entity-1"), n.person("entity-2")
-	contains(t, buyer.get("en/").text(), "Bulk offer from Entity 2", "sell you 100,000 t of CEA23 at 79.01")
+	contains(t, buyer.get("en/").text(), "Block offer from Entity 2", "sell you 100,000 t of CEA23 at 79.01")
 	buyer.doesNotSee(buyer.get("en/"), "at 79.00")
-	seller.doesNotSee(seller.get("en/"), "Bulk offer from")
+	seller.doesNotSee(seller.get("en/"), "Block offer from")
 }
 
 func TestMarketSaysInChineseWhomItWaitsFor(t *testing.T) {

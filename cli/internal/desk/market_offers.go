@@ -44,7 +44,7 @@ func (v *visit) addBulkOffers(a *agenda) {
 	for _, o := range v.bulkOffers("") {
 		if o.Addressed {
 			side := map[tx.Side]string{tx.Sell: v.T("卖出", "sell you"), tx.Buy: v.T("买入", "buy")}[o.Side]
-			a.todo = append(a.todo, v.task(v.T("%v发来的大宗协议报价", "Bulk offer from %v", v.name(o.Party)), v.acceptance(&o),
+			a.todo = append(a.todo, v.task(v.T("%v发来的大宗协议报价", "Block offer from %v", v.name(o.Party)), v.acceptance(&o),
 				v.T("对方拟%v%v%v，每吨%v。不接受则收市时失效。", "It offers to %v %v of %v at %v a tonne. Unless you accept, this ends at the close.",
 					side, o.Tonnes, o.Instrument, o.Price), v.head.OpenDay))
 		}
@@ -78,14 +78,14 @@ func (v *visit) bulkAudience(answers int64, to string) string {
 }
 
 func showBulkOffers(v *visit) *page.Page {
-	p, parameters := v.marketPage("market/offers", v.T("大宗协议交易", "Bulk agreements")), v.parameters()
+	p, parameters := v.marketPage("market/offers", v.T("大宗协议交易", "Block trades")), v.parameters()
 	main, listings := marketListing{ccer: !v.tradesAllowances()}, v.bulkListings(parameters)
 	if !main.matched(parameters, tx.BlockTrade) {
 		note := v.outsideNote(main.ccer, tx.BlockTrade)
 		if p.Add(note); len(listings) == 0 {
 			return p
 		}
-		note.Lines = []string{v.T("CCER的大宗协议可在本页办理。", "Bulk offers of CCER are made on this page.")}
+		note.Lines = []string{v.T("CCER的大宗协议可在本页办理。", "Block offers of CCER are made on this page.")}
 	}
 	if v.is(exchanges...) {
 		p.Add(v.supervisedOrdersTable(text("未成交的报价", "Open offers"), "", tx.BlockTrade)...)
@@ -107,7 +107,7 @@ func (v *visit) offerCell(index *marketIndex, side, instrument string, number in
 }
 
 func (v *visit) offersTable(parameters map[string]string, index *marketIndex, own []tx.OrderRecord) *page.Table {
-	t := v.table(text("其他单位的报价", "Bulk offers of others"),
+	t := v.table(text("其他单位的报价", "Block offers of others"),
 		text("报价|价格（元）|数量（吨）|金额（元）|报价方|办理", "Offer|Price (yuan)|Tonnes|Amount (yuan)|From|Action"))
 	states := map[string]marketState{}
 	for _, o := range v.bulkOffers("") {

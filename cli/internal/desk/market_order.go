@@ -299,7 +299,7 @@ func (t *ticket) bulkLinks() []page.Link {
 		return nil
 	}
 	return []page.Link{{Text: v.T("发出%v的大宗协议报价（%v）",
-		"Make a bulk offer for %v (%v)", o.Tonnes, t.parameters["hours.block"]),
+		"Make a block offer for %v (%v)", o.Tonnes, t.parameters["hours.block"]),
 		Href: v.action("OfferBlock", "Day", o.Day, "Instrument", o.Instrument, "Side", int(o.Side), "Tonnes", int64(o.Tonnes),
 			"Price", cmp.Or(o.Price, t.board.LastPrice, t.board.PreviousClose))}}
 }
@@ -311,7 +311,7 @@ func (t *ticket) prefill() {
 		v.report = append(v.report, &page.Message{Tone: page.Waiting, Links: t.bulkLinks(),
 			Title: v.T("%v超过了挂牌协议交易的单笔上限", "%v is too much for one listed order", t.want.Tonnes),
 			Lines: []string{v.T("可通过大宗协议一次成交，或分笔申报。下方已填入第一笔%v。",
-				"Use a bulk agreement, or several orders. The form below has the first %v.", t.largest())}})
+				"Use a block trade, or several orders. The form below has the first %v.", t.largest())}})
 		t.want.Tonnes = t.largest()
 		v.in.Values.Set("tonnes", tx.Grouped(int64(t.want.Tonnes)))
 	}

@@ -72,7 +72,7 @@ func TestTicketKeepsToTheLimits(t *testing.T) {
 	contains(t, buyer.get("en/market?side=buy&tonnes=7000").html, `value="70.60"`)
 	buyer.cannotBuy("9,000", "78.00", "from 63.00 yuan to 77.00 yuan")
 	buyer.cannotBuy("5", "69.00", "The smallest order that can be placed is 10 t")
-	buyer.cannotBuy("100,000", "70.00", "Make a bulk offer for 100,000 t", "Buy 99,999 t instead")
+	buyer.cannotBuy("100,000", "70.00", "Make a block offer for 100,000 t", "Buy 99,999 t instead")
 	buyer.cannotBuy("10,000", "70.00", "707,000.00 yuan with fees", "Buy 9,900 t instead")
 	buyer.cannotBuy("10,000", "65.00", "holding limit", "Buy 9,950 t instead")
 	var small []any

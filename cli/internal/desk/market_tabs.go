@@ -14,7 +14,7 @@ func (v *visit) marketTabs(current string) *page.Tabs {
 		name page.Text
 	}{
 		{"market", text("挂牌协议", "Listed")},
-		{"market/offers", text("大宗协议", "Bulk offers")},
+		{"market/offers", text("大宗协议", "Block offers")},
 		{"bidding", text("单向竞价", "Bidding")},
 		{"bidding/auctions", text("有偿分配", "Auctions")},
 		{"market/alerts", text("预警", "Alerts")},

@@ -118,7 +118,7 @@ func (l marketListing) sizeProblem(v *visit, parameters map[string]string, kind 
 	case kind == tx.Listed && tonnes > l.largest(parameters):
 		return v.T("挂牌协议交易单笔至多%v。", "A listed order may have at most %v.", l.largest(parameters))
 	case kind == tx.BlockTrade && tonnes < l.least(parameters, kind):
-		return v.T("大宗协议交易单笔至少%v。数量较少的，请使用挂牌协议交易。", "A bulk offer needs at least %v. Use listed trading for less.",
+		return v.T("大宗协议交易单笔至少%v。数量较少的，请使用挂牌协议交易。", "A block offer needs at least %v. Use listed trading for less.",
 			l.least(parameters, kind))
 	}
 	return ""

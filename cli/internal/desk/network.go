@@ -230,7 +230,7 @@ func (v *visit) validatorsTable(s *api.StatusResponse) *page.Table {
 			state, lag = page.Tag(v.T("无法连接", "Unreachable"), page.Bad), nil
 		}
 		if p.Name == s.Leader {
-			role = v.T("主节点", "Leader")
+			role = v.T("领导节点", "Leader")
 		} else if p.Voter {
 			role = v.T("投票", "Voter")
 		}

@@ -70,7 +70,7 @@ func tradeAndSurrender(t *testing.T, look func(*person, shown, ...string) shown)
 	}
 	prepared := first.sign("zh/applications", decision...)
 	contains(t, prepared.text(), "已提交复核", "请通知同事")
-	id := regexp.MustCompile(`交易哈希 (\w+)`).FindStringSubmatch(prepared.text())[1]
+	id := regexp.MustCompile(`账本交易标识 (\w+)`).FindStringSubmatch(prepared.text())[1]
 	check = look(second, second.propose("zh/review?id="+id, "do", "approve"), "同意批准清缴申请：东湖热电有限公司",
 		"年度 2023", "CEA22 10,000吨", "CEA23 70,000吨", "2023年度已清缴量 东湖热电有限公司 0吨 80,000吨")
 	if open, _, _ := strings.Cut(check.text(), "哈希、公钥和编号"); strings.Contains(open, id) || strings.Contains(open, "desk-") {

@@ -29,7 +29,7 @@ func (v *visit) describeReceipt(p *page.Page, d *draft.Draft) {
 		p.Title = v.T("账本拒绝了此业务", "The ledger rejected this")
 		p.Lead = v.T("没有登记任何内容。", "Nothing was booked.")
 		if accepted > 0 {
-			p.Lead = v.T("前%v笔交易已登记，其余未登记。",
+			p.Lead = v.T("前%v笔账本交易已登记，其余未登记。",
 				"The first %v transactions were booked, and the others were not.", accepted)
 		}
 		why, back := v.explainRejection(no, d.Operations()), page.Link{Text: v.T("返回修改", "Change"), Href: v.link("") + originOf(d).back}

@@ -81,7 +81,7 @@ var orderRemedies = map[tx.Reason]page.Text{
 		"First take the orders at that price, or withdraw them if they are yours. Or change your limit."),
 	tx.EarlierOrderStands: text("同一价位请先与最早的申报成交。", "At one price, take the oldest order first."),
 	tx.SameGroup:          text("请选择本集团以外的申报。", "Choose an order from outside your group."),
-	tx.ListedTooLarge:     text("请改用大宗协议，或分笔申报。", "Use a bulk agreement, or several smaller orders."),
+	tx.ListedTooLarge:     text("请改用大宗协议，或分笔申报。", "Use a block trade, or several smaller orders."),
 	tx.BlockTooSmall:      text("较小的数量请用挂牌协议交易。", "Use a listed order for this quantity."),
 	tx.OrderTooSmall:      text("请增加数量，或与盘口中的申报成交。", "Raise the quantity, or take an order from the book."),
 	tx.PriceOutOfLimit:    text("请填写范围内的价格。", "Enter a price within the range."),

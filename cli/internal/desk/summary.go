@@ -63,9 +63,9 @@ func (v *visit) identifiers(d *draft.Draft) (facts page.Facts) {
 	for _, part := range d.Parts {
 		add("网络", "Network", part.Body.ChainId)
 		add("办理单位的账户标识", "Account of the sender", part.Body.Party)
-		add("业务参考号", "Reference", part.Body.Reference)
+		add("业务流水号", "Reference", part.Body.Reference)
 		add("随机值", "Salt", hex.EncodeToString(part.Body.Salt))
-		add("交易哈希", "Transaction ID", part.ID.String())
+		add("账本交易标识", "Transaction ID", part.ID.String())
 	}
 	for _, key := range allSigners(d) {
 		add("签署人公钥", "Key of a signer", key.String())

@@ -67,7 +67,7 @@ func (v *visit) membershipRisks(op *tx.Operation) []string {
 	case len(before) == 0:
 		return []string{v.T("无法读取节点状态，不能判断变更后哪些站点可以故障。", "The status cannot be read, so it is unknown which sites may fail afterwards.")}
 	case quorum.Bearable(after, sites).Voters < 0:
-		return []string{v.T("变更后在线的投票节点不足，主节点将拒绝此变更。", "Too few voters would be running afterwards. The leader will refuse this change.")}
+		return []string{v.T("变更后在线的投票节点不足，领导节点将拒绝此变更。", "Too few voters would be running afterwards. The leader will refuse this change.")}
 	case len(critical) > 0:
 		return []string{v.T("变更后，%v一旦故障，账本就会停止。", "Afterwards, the loss of %v would stop the ledger.",
 			strings.Join(critical, v.T("或", " or ")))}

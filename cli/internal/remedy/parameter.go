@@ -27,7 +27,7 @@ func forParameter(name string) (chinese, english string) {
 	if since <= 1 {
 		return "", ""
 	}
-	return fmt.Sprintf("此参数自协议版本%d起可用：请在启用后以新的参考号重新签署；已启用的请核对名称", since),
+	return fmt.Sprintf("此参数自协议版本%d起可用：请在启用后以新的业务流水号重新签署；已启用的请核对名称", since),
 		fmt.Sprintf("it needs protocol version %d: sign it again with a new reference once that is active, "+
 			"or check the name if it already is", since)
 }

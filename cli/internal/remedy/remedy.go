@@ -12,7 +12,7 @@ var openLimits = map[string]struct{ chinese, english string }{
 	"open.orders":               {"请撤销一笔未成交的申报", "withdraw an open order"},
 	"open.offers":               {"请撤销一笔未成交的大宗报价", "withdraw an open offer"},
 	"open.sessions":             {"请撤回一项申请或等待其排期", "withdraw an application, wait until one is scheduled"},
-	"open.prepared":             {"请复核或撤回一笔待复核交易", "approve or withdraw a prepared transaction"},
+	"open.prepared":             {"请复核或撤回一笔待复核的账本交易", "approve or withdraw a prepared transaction"},
 	"open.applications":         {"请等待已提交的申请办结", "wait until one of your applications is decided"},
 	"open.pledges":              {"请先解除一笔质押", "have a pledge released"},
 	"open.freezes":              {"请全部解除一笔不再需要的冻结", "fully lift a freeze that is no longer needed"},
@@ -94,7 +94,7 @@ var bySubject = []struct {
 	{tx.ApplicationLapsed, "", "此后的场次须由出售方重新申请", "for a later session the seller applies again"},
 	{tx.NotYetTraded, " is scheduled", "请先改期或取消该场次", "move or cancel that session first"},
 	{tx.NotYetTraded, "", "请选择更晚的日期", "choose a later day"},
-	{tx.UnknownPayment, "", "请核对账户、出入金方向和回执上的业务参考号（经复核的以最后一次复核为准）",
+	{tx.UnknownPayment, "", "请核对账户、出入金方向和回执上的业务流水号（经复核的以最后一次复核为准）",
 		"check the account, --withdrawal, and the reference on the receipt (of the last approval, if it was prepared)"},
 	{tx.PaymentDiffers, "", "请核对是否已经更正", "check whether it was corrected already"},
 	{tx.InsufficientMoney, "to take back", "请先由交易机构撤销其买入申报，或将不足部分记为待追回",
@@ -105,7 +105,7 @@ var bySubject = []struct {
 		`a supplement for a closed year is surrendered for the open year that "query supplements" shows`},
 	{tx.TableDiffers, "", "请由单位所在省份重新编制分配表", "have the company's province draw up the table again"},
 	{tx.UnknownFinding, "", "请核对编号；被合并单位的问题须注明该单位", "check the number, and name a merged company as the origin"},
-	{tx.OperationNotInVersion, "", "整笔交易均未生效，请去掉该操作后重新提交",
+	{tx.OperationNotInVersion, "", "整笔账本交易均未生效，请去掉该操作后重新提交",
 		"nothing in this transaction took effect: send the rest again without that operation"},
 }
 

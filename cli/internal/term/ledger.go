@@ -19,6 +19,9 @@ var ledgerWords = map[string]string{
 	"文件号":   "文号",
 	"配额品种":  "品种",
 	"账户编号":  "账户标识",
+	"参考号":   "业务流水号",
+	"业务参考号": "业务流水号",
+	"重新奠基":  "强制恢复",
 
 	"an entity":             "a company",
 	"entity":                "company",
@@ -26,7 +29,8 @@ var ledgerWords = map[string]string{
 	"firm":                  "company",
 	"region's department":   "province",
 	"region":                "province",
-	"block trade":           "bulk trade",
+	"bulk":                  "block",
+	"bulk agreement":        "block trade",
 }
 
 // ledgerWord matches other English words too, so that "confirm" is not taken for "firm".

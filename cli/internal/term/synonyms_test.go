@@ -15,26 +15,35 @@ import (
 
 // synonyms are patterns of rejected words, by the word to use instead. docs/glossary.md lists them too.
 var synonyms = map[string]string{
-	"company":           `\b(firms?|entity|entities|enterprises?)\b`,
-	"province":          `\b(regions?|provincial departments?)\b`,
-	"registry":          `\bregistration institution`,
-	"exchange":          `\btrading institution`,
-	"verification body": `\bverifiers?\b`,
-	"bulk":              `\bblock (trade|offer)`,
-	"单位":                `企业|控排单位`,
-	"省级主管部门":            `省级生态环境主管部门|省厅`,
-	"注册登记机构":            `注登机构`,
-	"交易机构":              `交易所`,
-	"核查机构":              `核查技术服务机构`,
-	"登记持仓":              `登记可用|登记账户`,
-	"交易持仓":              `交易可用|交易账户`,
-	"账本":                `登记簿|帐本`,
-	"账户":                `帐户`,
-	"收市":                `闭市`,
-	"文号":                `文件号`,
-	"品种":                `配额品种`,
-	"抵销":                `抵消`,
-	"强制履约":              `强制清缴`,
+	"company":              `\b(firms?|entity|entities|enterprises?)\b`,
+	"province":             `\b(regions?|provincial departments?)\b`,
+	"registry":             `\bregistration institution`,
+	"exchange":             `\btrading institution`,
+	"verification body":    `\bverifiers?\b`,
+	"block trade or offer": `\bbulk (trad|offer|agreement|price)`,
+	"the ledger":           `\bthe register\b`,
+	"practice network":     `\bnetwork for show`,
+	"单位":                   `企业|控排单位`,
+	"省级主管部门":               `省级生态环境主管部门|省厅`,
+	"注册登记机构":               `注登机构`,
+	"交易机构":                 `交易所`,
+	"核查机构":                 `核查技术服务机构`,
+	"登记持仓":                 `登记可用|登记账户`,
+	"交易持仓":                 `交易可用|交易账户`,
+	"账本":                   `登记簿|帐本`,
+	"账户":                   `帐户`,
+	"收市":                   `闭市`,
+	"文号":                   `文件号`,
+	"品种":                   `配额品种`,
+	"抵销":                   `抵消`,
+	"强制履约":                 `强制清缴`,
+	"强制恢复":                 `重新奠基`,
+	"租约":                   `租期`,
+	"见证方":                  `见证人`,
+	"业务流水号":                `参考号`,
+	"领导节点":                 `领导者|主节点`,
+	"记入账本":                 `上链`,
+	"练习网络":                 `演示网络|演练网络`,
 }
 
 const literal = `"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|` + "`[^`]*`"
@@ -44,7 +53,8 @@ var (
 	texts = regexp.MustCompile(`(?:"[^"\n]*\p{Han}[^"\n]*"|'[^'"\n]*\p{Han}[^'\n]*'|` + "`[^`\"\\n]*\\p{Han}[^`\\n]*`" +
 		`)(?:[\s,+]+(?:` + literal + `))+|Text\{(?:[\s,+]*(?:` + literal + `))+`)
 	// Identifiers and phrases in which a rejected word has another meaning.
-	exempt = regexp.MustCompile(`\$\{[^}]*\}|--\w+|\w+-\d|\w+=|\.REGION|columns? entity|[Gg]rid region|企业(层级|自愿抵销)|交易所[需在得涉列]`)
+	exempt = regexp.MustCompile(`\$\{[^}]*\}|--\w+|\w+-\d|\w+=|\.REGION|columns? entity|[Gg]rid region|register of|` +
+		`企业(层级|自愿抵销)|交易所[需在得涉列]`)
 )
 
 func rejected(text string) (problems []string) {

@@ -134,7 +134,7 @@ var market = map[any]Text{
 	tx.Sell: {"卖出", "sell"},
 
 	tx.Listed:     {"挂牌协议", "listed"},
-	tx.BlockTrade: {"大宗协议", "bulk"},
+	tx.BlockTrade: {"大宗协议", "block trade"},
 	tx.Bidding:    {"单向竞价", "bidding"},
 
 	tx.UniformPrice: {"统一价", "all winners pay the lowest winning bid"},
@@ -185,7 +185,7 @@ var market = map[any]Text{
 	tx.FeedPhase:      {"交易阶段", "phase"},
 	tx.FeedOrder:      {"申报", "order"},
 	tx.FeedTrade:      {"成交", "trade"},
-	tx.FeedOffer:      {"大宗协议报价", "bulk offer"},
+	tx.FeedOffer:      {"大宗协议报价", "block offer"},
 	tx.FeedSession:    {"竞价场次", "session"},
 	tx.FeedSuspension: {"暂停交易", "suspension"},
 	tx.FeedClose:      {"收市", "close"},

@@ -71,7 +71,7 @@ export function succession(p, text) {
   const comment = `# ${tag} `, lines = text.split('\n').filter(line => line.startsWith(comment));
   const history = lines.length ? decode(lines[0].slice(comment.length).replace(/^[ \t]+|[ \t]+$/g, '')) : [];
   need(!lines.length || lines.length === 1 && sameKeys(history.at(-1), own),
-    '签名策略中的变更链重复，或与其验证节点不符：请重新获取策略',
+    '验证策略中的变更链重复，或与其验证节点不符：请重新获取策略',
     "the policy's validator-chain line is repeated or does not end with its validators: get the policy again");
   return { group, own, history };
 }
@@ -113,7 +113,7 @@ async function signed(origin, sets, i) {
 async function trusted(p, sets) {
   const { own, history } = p.follows;
   need(sets.slice(0, history.length).every((s, i) => same(s.body, history[i].body)),
-    '检查点的验证节点变更链与签名策略矛盾：系伪造，或属于另一个网络',
+    '检查点的验证节点变更链与验证策略矛盾：系伪造，或属于另一个网络',
     "the checkpoint's validator chain contradicts the policy's: it is forged, or of another network");
   if (sets.length <= history.length) return { run: history };
   let from = 0, to = history.length;

@@ -44,7 +44,7 @@ async function receipt(file, p) {
   const rows = [[t('登记号', 'Registration number'), at.index]];
   if (r) {
     rows.push([t('结果', 'Outcome'), r.reason ? t('不予接受，原因代码 ', 'REJECTED, reason ') + r.reason : t('已接受并登记', 'accepted')],
-      [t('提交方', 'Party'), r.party], [t('参考号', 'Reference'), r.reference], [t('账本时间', 'Ledger time'), when(r.time)],
+      [t('提交方', 'Party'), r.party], [t('业务流水号', 'Reference'), r.reference], [t('账本时间', 'Ledger time'), when(r.time)],
       [t('区块高度', 'Height'), r.height], [t('交易标识', 'Transaction id'), hex(r.id)], [t('操作', 'Operations'), shown(body.operations)]);
   }
   if (part) rows.push([t('摘录对象', 'Extract for'), part.party], [t('摘录签署方', 'Extract signed by'), part.signers.join(', ')]);
@@ -54,7 +54,7 @@ async function receipt(file, p) {
       'The signing keys differ from those in the policy. The validator chain links the two.')]);
   }
   const proven = outcome(entry, body), says = t(say`回执真实：${proven}。`, say`This receipt is valid: ${proven}.`);
-  const notes = r?.script_clock ? [t('脚本时钟：该记录来自演示网络。', 'SCRIPT CLOCK: the record is from a practice network.')] : [];
+  const notes = r?.script_clock ? [t('脚本时钟：该记录来自练习网络。', 'SCRIPT CLOCK: the record is from a practice network.')] : [];
   return { says, proven, notes, noEffect: tookNoEffect(entry, body), rows, at, r, body, entry, signatures };
 }
 

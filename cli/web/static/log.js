@@ -75,7 +75,7 @@ async function look() {
   if (!await consistent(low, high, low === high ? [] : await growth(node(Number(high)), Number(low), Number(high)), first, second)) {
     return say('bad', t('日志已被篡改：它不是本浏览器所记日志的延续。请保存以下两个检查点，并交给审计方。', 'THE LOG WAS CHANGED: it does not go on from the one that this browser remembers. Keep both checkpoints, and show them to an auditor.'), before.note + '\n' + note);
   }
-  const changed = before.policy !== own && !await leadsTo(before.policy, note, current) ? t('签名策略自那时起有变更，请向其他来源核实。', ' Whose signatures count has changed since: ask somebody else whether that is right.') : '';
+  const changed = before.policy !== own && !await leadsTo(before.policy, note, current) ? t('验证策略自那时起有变更，请向其他来源核实。', ' Whose signatures count has changed since: ask somebody else whether that is right.') : '';
   keep();
   say('good', t(`本浏览器已核对：自 ${before.day} 起日志只增不改，从 ${old.toLocaleString('en')} 条到 ${size} 条。`, `This browser checked it: since ${before.day} the log has only grown, from ${old.toLocaleString('en')} to ${size} entries.`) + changed);
 }

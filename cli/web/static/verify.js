@@ -195,7 +195,7 @@ async function vkey(s, kind) {
 }
 
 export async function policy(s) {
-  const bad = (ok, en) => need(ok, '签名策略有误（' + en + '）', en);
+  const bad = (ok, en) => need(ok, '验证策略有误（' + en + '）', en);
   bad(text.encode(s).length <= 65536 && !/[\0-\x08\x0b-\x1f\x7f]/.test(s), 'a policy with control characters, or too long');
   let log, quorum;
   const names = new Map(), members = new Set(), keys = new Set();

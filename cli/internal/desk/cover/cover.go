@@ -18,7 +18,7 @@ const (
 	AtProvince        // allocated, and not released yet
 	Carried           // in a carry-over that waits for a signature or a decision
 	Allocation        // computed, and not issued yet
-	Ordered           // in open buy orders, bids and bulk offers
+	Ordered           // in open buy orders, bids and block offers
 	Requested         // in purchases that wait for a signature
 	OnSale            // in sell orders, which the company can withdraw
 	Committed         // in other applications and unsigned requests, which it can withdraw

@@ -97,7 +97,7 @@ var labels = map[string]page.Text{
 	"MergeAccounts.From":       text("被合并单位", "Company that is closed"),
 	"MergeAccounts.To":         text("存续单位", "Company that continues"),
 	"Instrument":               text("品种", "Vintage"),
-	"CorrectPayment.Original":  text("原业务参考号", "Reference of the original"),
+	"CorrectPayment.Original":  text("原业务流水号", "Reference of the original"),
 	"Side":                     text("买卖方向", "Side"),
 	"period.First":             text("首日", "First day"),
 	"period.Last":              text("末日", "Last day"),

@@ -14,15 +14,15 @@ var subjects = []struct {
 }{
 	{text("交易", "Trading"), []meaning{
 		{"price.limit.listed", "挂牌成交价可偏离前收盘价的幅度。", "How far a listed price may be from the previous close."},
-		{"price.limit.block", "大宗成交价可偏离前收盘价的幅度。", "How far a bulk price may be from the previous close."},
+		{"price.limit.block", "大宗成交价可偏离前收盘价的幅度。", "How far the price of a block trade may be from the previous close."},
 		{"price.reference.", "从未成交的品种以此作为前收盘价。", "Stands for the previous close of a vintage that was never traded."},
 		{"order.listed.below", "每笔挂牌协议交易须小于此数量。", "Each listed trade must be smaller."},
 		{"order.listed.least", "更小的申报不能挂牌，摘牌不受此限。", "A smaller order cannot enter the book, but can take from it."},
-		{"order.block.least", "更小的数量不能以大宗协议成交。", "A smaller quantity cannot be traded in bulk."},
+		{"order.block.least", "更小的数量不能以大宗协议成交。", "A smaller quantity cannot be sold in a block trade."},
 		{"composite.weights", "各品种在综合价格中的权重；未设置时权重相同。",
 			"Each vintage's weight in the composite price. Unset, all are equal."},
 		{"hours.listed", "可以挂牌和摘牌的时段（北京时间）。", "When orders can be placed and taken, in Beijing time."},
-		{"hours.block", "可以进行大宗协议交易的时段（北京时间）。", "When bulk trades are possible, in Beijing time."},
+		{"hours.block", "可以进行大宗协议交易的时段（北京时间）。", "When block trades are possible, in Beijing time."},
 		{"hours.extension", "交易机构可将当日交易时间延长多久。", "How long the exchange may extend one day's trading."},
 		{"engine.day", "由交易机构开市、收市和交收，或由账本按时自动执行。",
 			"The exchange opens, closes and settles each day, or the ledger does by its clock."},
@@ -135,7 +135,7 @@ var subjects = []struct {
 	{text("签署与网络", "Signing and network"), []meaning{
 		{"persons.", "一项业务须由本单位几人签署，不得低于账本的最低要求。",
 			"How many people of an account sign an action, no fewer than its own minimum."},
-		{"one.person", "开启后无须第二人签署，仅限演示网络。", "No second person signs. Only a practice network allows it."},
+		{"one.person", "开启后无须第二人签署，仅限练习网络。", "No second person signs. Only a practice network allows it."},
 		{"prepared.days", "待复核的业务超过此天数即失效。", "An action that waits longer for approval expires."},
 		{"other.institutions", "重点排放单位以外的机构可否开户。", "Whether institutions without an obligation may have accounts."},
 		{"log.witnesses", "验证节点之外为日志检查点签名的各方，及所需签名数。",

@@ -34,7 +34,7 @@ func Verb(l page.Language, op *tx.Operation) string {
 	case *tx.PlaceOrder:
 		return l.T("挂牌%v", "place an order to %v", l.Term(o.Side))
 	case *tx.OfferBlock:
-		return l.T("发出大宗%v报价", "offer to %v in bulk", l.Term(o.Side))
+		return l.T("发出大宗%v报价", "make a block offer to %v", l.Term(o.Side))
 	case *tx.TakeOrders:
 		return l.Term(o.Side)
 	case *tx.TakeBest:

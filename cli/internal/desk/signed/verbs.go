@@ -54,7 +54,7 @@ var verbs = map[string]page.Text{
 	"ExtendHours":       text("延长交易时间", "extend the trading hours"),
 	"RecordTrade":       text("登记成交", "record the trade"),
 	"RegisterOrder":     text("登记申报", "register the order"),
-	"AcceptBlock":       text("接受大宗协议报价", "accept the bulk offer"),
+	"AcceptBlock":       text("接受大宗协议报价", "accept the block offer"),
 	"WithdrawOrder":     text("撤单", "withdraw the order"),
 	"WithdrawAllOrders": text("全部撤单", "withdraw all orders"),
 	"RemoveOrder":       text("撤销申报", "remove the order"),
