@@ -114,7 +114,7 @@ def schema(files: list[pb.FileDescriptorProto]) -> Iterator[str]:
     yield f"ALWAYS_WRITTEN = {required!r}"
     page = (REPOSITORY / "docs/reference/reasons.md").read_text(encoding="utf-8")
     rows = re.findall(r"^\| (\d+) \| `(\w+)` \| (.*?) \|", page, re.MULTILINE)
-    reasons = {int(number): (name, meaning) for number, name, meaning in rows}
+    reasons = {int(number): (name, meaning.strip("`")) for number, name, meaning in rows}
     yield f"REASONS = {reasons!r}"
 
 
