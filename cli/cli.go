@@ -22,6 +22,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/heap"
 	documents "carbonledger/cli/internal/documents/command"
+	"carbonledger/cli/internal/practice"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/operator"
 	"carbonledger/cli/query"
@@ -131,6 +132,7 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 		operation.NewInboxCommand(g, emission.Preview(g)),
 		operator.NewInitCommand(g), operator.NewNodeCommand(), operator.NewRecoverCommand(g),
 		operator.NewIntroductionCommand(g), operator.NewDivergeCommand(g), operator.NewSnapshotCommand(g),
+		practice.New(g, run),
 		query.NewCommand(g), query.NewReadsCommand(g),
 		receipt.NewCommand(g), receipt.NewShowCommand(g), receipt.NewProveCommand(g), receipt.NewStatementCommand(g),
 		status.NewCommand(g), status.NewMembershipCommand(g),

@@ -142,6 +142,8 @@ var mayImport = map[string][]string{
 	"cli/internal/documents/inbox":         {"node/api", "state", "tx"},
 	"cli/internal/documents/inbox/service": {"node/api", "state/party", "state/rule", "tx"},
 
+	"cli/internal/practice": command("cli/access", "cli/local", "cli/localnet", "cli/operator"),
+
 	"cli/internal/worstcase": {"state/...", "tx/..."},
 
 	"cli/internal/yearparts": {"node/api/...", "state/edition", "state/emission", "tx"},
@@ -209,7 +211,7 @@ var onlyHome = map[string][]string{
 	"google.golang.org/grpc":                  {"node/api/...", "node"},
 	"github.com/spf13/":                       {"cli/...", "cmd/..."},
 	"filippo.io/age":                          {"tx/keyfile"},
-	"github.com/pelletier/go-toml":            {"genesis", "cli", "cli/operator", "cli/scenario", "internal/tomlfile"},
+	"github.com/pelletier/go-toml":            {"genesis", "cli", "cli/operator", "cli/scenario", "cli/internal/practice", "internal/tomlfile"},
 	"github.com/prometheus/client_golang":     {"node", "node/api", "cli/internal/backupmetrics", "cli/internal/documents/server"},
 	"github.com/transparency-dev/":            {"tx/proof"},
 	"golang.org/x/mod/sumdb/note":             {"tx/proof"},

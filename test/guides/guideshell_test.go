@@ -47,9 +47,19 @@ fi
 case " $* " in
 *" --follow "*) exec timeout --foreground 1800 "$GUIDE_PROGRAM" "$@" 3<&- ;; # it ends with nothing but a signal
 esac
-"$GUIDE_PROGRAM" "$@" 3<&-
+if [ "$1" = practice ]; then
+	"$GUIDE_PROGRAM" "$@" --stop-with-stdin <&3 3<&-
+else
+	"$GUIDE_PROGRAM" "$@" 3<&-
+fi
 code=$?
 case "$code $*" in
+"0 practice start"*)
+	for node in net/nodes/*; do
+		echo "$(cat "net/${node##*/}.pid") node --config net/${node##*/}.toml" >>"$GUIDE_RECORDS/started"
+	done
+	echo "$(cat net/documents.pid) documents serve --config net/documents.toml" >>"$GUIDE_RECORDS/started"
+	;;
 "0 init --all "*" --dir net"*)
 	port=$GUIDE_LISTEN_PORT
 	for old in $(grep -ho '127\.0\.0\.1:[0-9]*' net/*.toml | sort -u); do
@@ -73,7 +83,7 @@ PATH=${PATH#*:} exec go "$@"
 var (
 	guidePort    = regexp.MustCompile(`(127\.0\.0\.1:|/ip4/127\.0\.0\.1/tcp/)(\d+)`)
 	guideSlow    = regexp.MustCompile(`(?m)^(carbonledger demo|go) `) // it plays a year, or compiles
-	oneValidator = regexp.MustCompile(`(init --all|t_network) 1 `)
+	oneValidator = regexp.MustCompile(`(init --all|t_network) 1 |practice start`)
 )
 
 // mostValidators is the size of the largest network that a page makes with "init --all".
@@ -123,7 +133,7 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 		fmt.Sprint("CARBONLEDGER_BASE_PORT=", free), fmt.Sprint("GUIDE_LISTEN_PORT=", free+mostValidators),
 		fmt.Sprint("CARBONLEDGER_TIMEOUT=", process.Patience),
 	}
-	if !oneValidator.MatchString(text) {
+	if !oneValidator.MatchString(text) || strings.Contains(text, "--validators") {
 		s.shell.Env = append(s.shell.Env, fmt.Sprint("CARBONLEDGER_LEASE=", process.LongLease))
 	}
 	for _, setting := range os.Environ() {

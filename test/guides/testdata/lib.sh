@@ -6,8 +6,16 @@ kill() {
   command kill "$@" || return
   if [ "$1" = -9 ]; then
     shift
-    wait "$@" 2>/dev/null || true
+    t_gone "$@"
   fi
+}
+
+# t_gone PID... waits for processes to end, also for those that are not children of this shell.
+t_gone() {
+  wait "$@" 2>/dev/null || true
+  for t_pid in "$@"; do
+    while grep -qs '^State:.[^Z]' "/proc/$t_pid"/task/*/status; do sleep 0.05; done
+  done
 }
 
 # t_network N [FLAG...] creates N validators in net/, starts them, and makes the first one's configuration the default.
@@ -42,7 +50,7 @@ t_signal() {
   t_how=$1
   shift
   for t_name in "$@"; do kill -s "$t_how" "$(cat "net/$t_name.pid")"; done
-  for t_name in "$@"; do wait "$(cat "net/$t_name.pid")" 2>/dev/null || true; done
+  for t_name in "$@"; do t_gone "$(cat "net/$t_name.pid")"; done
 }
 
 # t_setting NAME KEY prints a value of net/NAME.toml, such as http-listen.
