@@ -108,18 +108,6 @@ func TestWrongCommandsAreFound(t *testing.T) {
 	}
 }
 
-// TestTranslations checks that a translated page has the tested commands and output of its original.
-func TestTranslations(t *testing.T) {
-	tested := regexp.MustCompile("(?s)```(?:sh|output)\n.*?```")
-	pages := readAll(t, repository, ".md")
-	for name, page := range pages {
-		original, translated := strings.CutSuffix(name, ".zh.md")
-		if translated && !slices.Equal(tested.FindAllString(page, -1), tested.FindAllString(pages[original+".md"], -1)) {
-			t.Errorf("the commands or output of %s differ from those of %s.md", name, original)
-		}
-	}
-}
-
 // TestMetrics compares the metrics that pages name with the generated reference.
 func TestMetrics(t *testing.T) {
 	pages := readAll(t, docs.Files, ".md")

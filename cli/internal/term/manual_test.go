@@ -1,0 +1,32 @@
+package term
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// notProse matches code, link targets, and the glossary's list of rejected words.
+var notProse = regexp.MustCompile("(?s)```.*?```|`[^`]+`|\\]\\([^)]*\\)|\\| Write \\| Not \\|.*")
+
+func TestTheManualUsesNoRejectedSynonym(t *testing.T) {
+	for _, pattern := range []string{"*.md", "*/*.md", "*/*/*.md"} {
+		pages, err := filepath.Glob("../../../" + pattern)
+		if err != nil || len(pages) == 0 {
+			t.Fatalf("no page matches %s: %v", pattern, err)
+		}
+		for _, path := range pages {
+			page, err := os.ReadFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for line := range strings.Lines(notProse.ReplaceAllString(string(page), "…")) {
+				for _, problem := range rejected(line) {
+					t.Errorf("%s: write %s in: %s", path, problem, strings.TrimSpace(line))
+				}
+			}
+		}
+	}
+}
