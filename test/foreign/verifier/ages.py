@@ -1,10 +1,12 @@
 """The ages of a log, and who may begin one: docs/format.md, section 10. Python 3.11 or newer."""
 import tomllib
+from datetime import UTC, datetime, timedelta
 from wire import decode, need
 
 MINISTRY, REGISTRY, AUDITOR = "ministry", "registry", "auditor"
 ROLES = {1: MINISTRY, 3: REGISTRY, 7: AUDITOR}  # of enum Role, those who may
 PREPARE, APPROVE = 1, 2
+RIGHTS = {"prepare": PREPARE, "approve": APPROVE, "trade": 4, "treasury": 8, "view": 16, "all": 31}
 WAITING = 14 * 86400000  # until new keys of the ministry hold
 
 class Party:
@@ -15,6 +17,15 @@ class Party:
         for k in keys:
             id = k["key"]["scheme"], k["key"]["key"]
             self.keys[id] = [k["rights"] or 31, k["person"] or named(id), max(k["valid_from"], since), k["valid_until"]]
+
+    def configure(self, account):  # one of the genesis document's [[accounts]]
+        for g in account.get("grants", []):
+            id = next(id for id in self.keys if named(id) == g["key"].encode())
+            rights = sum({RIGHTS[name] for name in (g.get("rights") or "all").split(",")})
+            self.keys[id] = [rights, g.get("person", "").encode() or named(id), instant(g.get("valid_from")), instant(g.get("valid_until"))]
+        for p in account.get("policies", []):
+            if p["operation"] == "Refound":
+                self.persons = max(2, p["persons"])
 
     def recover(self, keys, now):
         if self.role != MINISTRY:
@@ -44,6 +55,9 @@ class Party:
 def named(id):
     return f"{'ed25519' if id[0] == 1 else 'sm2'}:{id[1].hex()}".encode()
 
+def instant(text):
+    return (datetime.fromisoformat(text) - datetime.fromtimestamp(0, UTC)) // timedelta(milliseconds=1) if text else 0
+
 class Ages:
     def __init__(self, document):
         d = tomllib.loads(document.decode())
@@ -54,6 +68,8 @@ class Ages:
                 scheme, key = k.split(":")
                 id = 1 if scheme == "ed25519" else 2, bytes.fromhex(key)
                 own.keys[id] = [31, named(id), 0, 0]
+        for account in d.get("accounts", []):
+            self.parties[account["party"].encode()].configure(account)
 
     def take(self, index, e, body, root):  # an accepted transaction; root() is that of all entries before it
         r, alone = e["receipt"], body["operations"][0]["refound"]
@@ -76,6 +92,10 @@ class Ages:
             own.grant([o["key"]])
         elif name == "revoke_key":
             own.keys.pop((o["key"]["scheme"], o["key"]["key"]), None)
+        elif name == "set_key_rights":
+            key = own.keys.get((o["key"]["scheme"], o["key"]["key"]))
+            need(key, "the rights of an unknown key are changed")
+            key[0] = o["rights"]
         elif name == "recover_keys":
             self.parties[o["party"]].recover(o["keys"], now)
         elif name == "stop_recovery":
