@@ -28,7 +28,7 @@ var ccerPages = []struct{ path, shows string }{
 	{"/ccer/methodologies/CCER-10-001/V01", "min(measured, derived)"},
 	{"/ccer/trading", "Listed orders · CCER.000001.2022|82.20|81.80|Latest trades · 2025-03-24|95,000|OLD-holder-2"},
 	{"/ccer/trading?product=CCER.000008.2022", "93.60 to 114.40|Latest trades · 2025-05-20"},
-	{"/ccer/prices", "102.54|typed batch"},
+	{"/ccer/prices", "102.54|entered manually"},
 	{"/ccer/serial?q=CCER.000002.2022:1201", "1201-3200|Business travel|exported_mwh|net * factor"},
 	{"/ccer/serial?q=Example+City+Marathon", "CCER.000002.2022:1-1200"},
 	{"/ccer/serial?q=%3Cb%3E:1", "Nothing was found"},

@@ -132,7 +132,7 @@ func TestCheckPage(t *testing.T) {
 		}
 	}
 	// Other words are compared by the site, if the visitor wants that.
-	for word, says := range map[string]string{"ACCEPTED": "Every word follows", "ACCEPTXD": "The words do not follow from the receipt"} {
+	for word, says := range map[string]string{"ACCEPTED": "The whole text matches", "ACCEPTXD": "The text does not match the receipt"} {
 		if err := os.WriteFile(file, bytes.Replace(certificate, []byte("ACCEPTED"), []byte(word), 1), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -52,7 +52,7 @@ func (v *visit) ccerAction(f *tx.ProjectFile, row int) page.Link {
 	}
 	switch owner := f.Owner == v.self.Id; {
 	case owner && f.Stale != "":
-		return link("撤回无法登记的文件", "Withdraw a stale file", "WithdrawFile")
+		return link("撤回无法登记的文件", "Withdraw a stale submission", "WithdrawFile")
 	case owner && f.Unanswered > 0 && f.Turn != tx.NobodysTurn:
 		return link("答复公示意见", "Answer a comment", "AnswerComment", "Comment", v.firstUnanswered(f))
 	case owner && f.Turn == tx.OwnersTurn:
@@ -95,7 +95,7 @@ func (v *visit) addCCERFindings(p *page.Page, files []tx.ProjectFile) {
 	if len(open) > most {
 		open, title = open[:most], text("签发前须处理的事项（前50份报告）", "To resolve before the issue (first 50 reports)")
 	}
-	findings, found := v.table(title, text("文件|年度|事项", "File|Year|Matter")), false
+	findings, found := v.table(title, text("文件|年度|事项", "Submission|Year|Matter")), false
 	for _, f := range open {
 		for _, y := range v.ccerYears(&f) {
 			var terms *tx.PublishMethodology

@@ -70,7 +70,7 @@ func (o ccerOffers) onFile(f *tx.ProjectFile, owner string) (all page.Buttons) {
 	add(f.Body == o.self.Id && f.State == tx.FilePublished && f.Turn == tx.OwnersTurn && o.head.Day > f.CommentsUntil,
 		"AttestFile", "出具否定意见", "Give a negative opinion", "Negative", "yes")
 	add(f.Stale != "" && f.State >= tx.FileApplied && f.State < tx.FileRegistered,
-		"ReviewFile", "退回", "Return the file", "Returned", "yes")
+		"ReviewFile", "退回", "Return the submission", "Returned", "yes")
 	add(own && open && f.Stale == "", "WithdrawFile", "撤回", "Withdraw")
 	add((own || o.is(tx.CCERRegistry)) && f.Report != 0 && f.State == tx.FileRegistered,
 		"CorrectProject", "更正本期数据", "Correct this report")

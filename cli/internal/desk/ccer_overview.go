@@ -68,14 +68,14 @@ func (v *visit) addCCERWork(p *page.Page) {
 			v.ccerOwnProjects())
 	}
 	all := v.ccerFiles()
-	p.Add(v.downloadable("files", v.ccerFileTable(text("项目文件", "Files"), all)))
+	p.Add(v.downloadable("files", v.ccerFileTable(text("项目文件", "Submissions"), all)))
 	if v.addCCERFindings(p, all); v.is(holders...) {
 		p.Add(v.ccerHoldingTable(), v.retirementsTable())
 	}
 }
 
 func (v *visit) ccerFileTable(title page.Text, files []tx.ProjectFile) *page.Table {
-	t := v.table(title, text("文件|办理|状态|等待|期限|减排量（吨）", "File|Action|Status|Waits for|Due|Tonnes"))
+	t := v.table(title, text("文件|办理|状态|等待|期限|减排量（吨）", "Submission|Action|Status|Waits for|Due|Tonnes"))
 	for i, f := range files {
 		name := v.ccerFileCell(&f)
 		name.Links = append(v.folderLinks(fileref.Project(f.Project)), v.seriesLinks(&f)...)
@@ -122,7 +122,7 @@ func (v *visit) addCCERProjects(p *page.Page) {
 	}
 	p.Add(others)
 	if late := v.projectFiles(ccerdata.ListProjectFilesRequest{Late: true}); len(late) > 0 {
-		p.Add(v.ccerFileTable(text("逾期未办结", "Overdue files"), late))
+		p.Add(v.ccerFileTable(text("逾期未办结", "Overdue submissions"), late))
 	}
 }
 

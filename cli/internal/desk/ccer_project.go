@@ -268,7 +268,7 @@ func (c *ccerCase) comments(actions bool) *page.Table {
 
 func (c *ccerCase) stages(files []tx.ProjectFile) *page.Table {
 	t := c.table(text("项目登记与各期减排量", "Design and reports"),
-		text("文件|办理|状态|期限|减排量（吨）", "File|Action|Status|Due|Tonnes"))
+		text("文件|办理|状态|期限|减排量（吨）", "Submission|Action|Status|Due|Tonnes"))
 	for _, f := range slices.Backward(files) {
 		name, tonnes := page.Cell{Text: c.ccerStage(&f), Href: c.ccerFileLink(&f)}, any(page.Decimal(""))
 		if f.Report != 0 {

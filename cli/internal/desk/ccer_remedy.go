@@ -15,7 +15,7 @@ func (f *ccerForm) showStanding(zh, en string) {
 
 func (f *ccerForm) showTransfer() {
 	f.showStanding("办理中的文件和待补偿数量随项目转移，已签发的减排量不转移。新旧业主和注册登记机构均须签名。",
-		"Open files and unpaid compensation move with the project; issued credits do not. Both owners and the CCER registry sign.")
+		"Open submissions and unpaid compensation move with the project; issued credits do not. Both owners and the CCER registry sign.")
 	f.fix("From", f.project.Owner)
 	f.fix("Owed", int64(f.project.Owed))
 }
@@ -29,7 +29,7 @@ func (f *ccerForm) showReopening() {
 }
 
 func (f *ccerForm) showEnd() {
-	f.showStanding("办理中的文件将停止办理，已签发的减排量仍然有效。", "Open files go no further. Issued credits stay valid.")
+	f.showStanding("办理中的文件将停止办理，已签发的减排量仍然有效。", "Open submissions go no further. Issued credits stay valid.")
 	f.field("Document").Optional = !f.is(tx.CCERRegistry)
 }
 

@@ -111,13 +111,13 @@ func (f *ccerForm) showReview() {
 	// An old link or page must not turn into the next review unnoticed.
 	if asked := int(typedSoFar[uint32](f.visit, "Review")); done < 0 || done >= len(signed.Reviews) || asked != 0 && asked != done+1 {
 		f.page.Blocks = []page.Block{&page.Message{Tone: page.Waiting, Links: []page.Link{f.form.Back},
-			Title: f.T("此文件目前不在这一审核环节。", "This file is not waiting for this review.")}, f.milestones()}
+			Title: f.T("此文件目前不在这一审核环节。", "This submission is not waiting for this review.")}, f.milestones()}
 		f.form = nil
 		return
 	}
 	if f.ccerReviewed(&f.file) {
 		f.page.Blocks = append([]page.Block{&page.Message{Tone: page.Waiting, Title: f.ccerColleaguesTurn(&f.file),
-			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this file already.")}}}, f.page.Blocks...)
+			Lines: []string{f.T("您已审核过此文件。", "You have reviewed this submission already.")}}}, f.page.Blocks...)
 	}
 	f.form.Title = signed.Reviews[done].In(f.Language)
 	f.fix("Review", done+1)

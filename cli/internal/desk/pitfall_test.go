@@ -210,5 +210,5 @@ func TestPitfallsOfABannedBody(t *testing.T) {
 
 	n.run("regulator ccer withdraw-body verifier --document W" + n.cosign("ministry"))
 	contains(t, n.query("entity-1", "ccer show 1"), "no longer approved")
-	contains(t, n.person("entity-1").get("en/ccer").text(), "Withdraw a stale file", "no longer approved")
+	contains(t, n.person("entity-1").get("en/ccer").text(), "Withdraw a stale submission", "no longer approved")
 }

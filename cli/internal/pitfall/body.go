@@ -18,7 +18,7 @@ var (
 	}
 	bodyBanned = &fault{
 		Text{"A banned body's opinion is accepted, and can lead to credits (%s).", "已被禁止从业的机构出具的意见仍会被受理，并可能据此签发减排量（%s）。"},
-		Text{"The owner should publish the file with another body, after withdrawing it if necessary.", "请业主改选其他机构公示该文件；已公示的请先撤回。"},
+		Text{"The owner should publish the submission with another body, after withdrawing it if necessary.", "请业主改选其他机构公示该文件；已公示的请先撤回。"},
 	}
 )
 

@@ -29,6 +29,7 @@ var ledgerWords = map[string]string{
 	"firm":                  "company",
 	"region's department":   "province",
 	"region":                "province",
+	"CCER file":             "CCER submission",
 	"bulk":                  "block",
 	"bulk agreement":        "block trade",
 }

@@ -29,10 +29,10 @@ export const number = b => new DataView(b.buffer, b.byteOffset, 8).getBigUint64(
 export const base64 = (s, exact = true) => {
   let b;
   try { b = Uint8Array.from(atob(s), c => c.charCodeAt(0)); } catch { b = null; }
-  need(b && s.length % 4 === 0 && !/\s/.test(s) && (!exact || btoa(Array.from(b, x => String.fromCharCode(x)).join('')) === s), 'base64 编码有误', 'base64 that is not written as it must be');
+  need(b && s.length % 4 === 0 && !/\s/.test(s) && (!exact || btoa(Array.from(b, x => String.fromCharCode(x)).join('')) === s), 'base64 编码有误', 'invalid or non-canonical base64');
   return b;
 };
-export const utf8 = b => { try { return read.decode(b); } catch { throw new Wrong('不是 UTF-8 文本', 'a text that is no UTF-8'); } };
+export const utf8 = b => { try { return read.decode(b); } catch { throw new Wrong('不是 UTF-8 文本', 'the text is not valid UTF-8'); } };
 
 // Whatever the browser's own Ed25519 takes, ZIP-215 takes too.
 export async function ed25519(key, message, signature) {
@@ -40,7 +40,7 @@ export async function ed25519(key, message, signature) {
     const k = await crypto.subtle.importKey('raw', key, 'Ed25519', false, ['verify']);
     return await crypto.subtle.verify('Ed25519', k, signature, message);
   } catch (e) {
-    need(e.name !== 'NotSupportedError' && crypto.subtle, '此浏览器不支持 Ed25519 签名，请更新浏览器', 'this browser knows no Ed25519: use a newer one');
+    need(e.name !== 'NotSupportedError' && crypto.subtle, '此浏览器不支持 Ed25519 签名，请更新浏览器', 'this browser does not support Ed25519: update it');
     return false;
   }
 }

@@ -114,7 +114,7 @@ async function trusted(p, sets) {
   const { own, history } = p.follows;
   need(sets.slice(0, history.length).every((s, i) => same(s.body, history[i].body)),
     '检查点的验证节点变更链与验证策略矛盾：系伪造，或属于另一个网络',
-    "the checkpoint's validator chain contradicts the policy's: it is forged, or of another network");
+    "the checkpoint's validator chain contradicts the policy's: it is forged, or belongs to another network");
   if (sets.length <= history.length) return { run: history };
   let from = 0, to = history.length;
   for (let i = to; i < sets.length; i++) {

@@ -43,9 +43,9 @@ async function receipt(file, p) {
   const r = entry.receipt;
   const rows = [[t('登记号', 'Registration number'), at.index]];
   if (r) {
-    rows.push([t('结果', 'Outcome'), r.reason ? t('不予接受，原因代码 ', 'REJECTED, reason ') + r.reason : t('已接受并登记', 'accepted')],
+    rows.push([t('结果', 'Outcome'), r.reason ? t('已拒绝，原因代码 ', 'REJECTED, reason ') + r.reason : t('已接受并登记', 'accepted')],
       [t('提交方', 'Party'), r.party], [t('业务流水号', 'Reference'), r.reference], [t('账本时间', 'Ledger time'), when(r.time)],
-      [t('区块高度', 'Height'), r.height], [t('交易标识', 'Transaction id'), hex(r.id)], [t('操作', 'Operations'), shown(body.operations)]);
+      [t('区块高度', 'Height'), r.height], [t('账本交易标识', 'Transaction ID'), hex(r.id)], [t('操作', 'Operations'), shown(body.operations)]);
   }
   if (part) rows.push([t('摘录对象', 'Extract for'), part.party], [t('摘录签署方', 'Extract signed by'), part.signers.join(', ')]);
   rows.push([t('联署方', 'Cosigned by'), at.checkpoint.cosigned.map(c => c.name).join(', ')]);
@@ -91,35 +91,35 @@ const number = /\d+(?:,\d{3})*(?:\.\d+)?/g;
 /** A certificate: its receipt is checked, and what its tables say is compared with it. */
 export async function certificate(page, p) {
   const doc = new DOMParser().parseFromString(page.replaceAll('<br>', '<br> '), 'text/html'), own = doc.getElementById('tlog-proof');
-  if (!own) throw new Wrong('页面中没有回执', 'this page has no receipt in it');
+  if (!own) throw new Wrong('页面中没有回执', 'this page contains no receipt');
   const found = await receipt(new TextEncoder().encode(own.textContent), p), { r, at } = found;
   const cells = [...doc.querySelectorAll('table')[0]?.querySelectorAll('td') ?? []].map(c => c.textContent);
   const want = r ? [at.index, hex(r.id), found.body.chain_id, r.height, null, r.party, r.reference] : [];
   want.forEach((value, i) => {
-    if (value !== null && cells[i] !== String(value)) throw new Wrong(`证明文字与回执不符：“${cells[i]}”应为“${value}”`, `the certificate says "${cells[i]}", its receipt "${value}"`);
+    if (value !== null && cells[i] !== String(value)) throw new Wrong(`证明文字与回执不符：“${cells[i]}”应为“${value}”`, `the certificate shows "${cells[i]}", but its receipt has "${value}"`);
   });
   const known = numbers({ record: found.entry, body: found.body, signatures: found.signatures, at: { ...at, checkpoint: { ...at.checkpoint, policy: null } }, since: '2017' /* the year of the old CCER */ });
   const sums = found.body?.operations.some(o => o.bring_forward_page); // of a page's rows, which are too many to be shown
   for (const cell of sums ? [] : doc.querySelectorAll('td, p bdi')) {
     for (const n of cell.textContent.replaceAll(/ed25519:|SHA-256/g, ' ').match(number) ?? []) {
-      if (n.length > 2 && !known.has(n)) throw new Wrong(`证明中的数字“${n}”不在其回执中：${cell.textContent}`, `the certificate says ${n}, which its receipt does not: ${cell.textContent}`);
+      if (n.length > 2 && !known.has(n)) throw new Wrong(`证明中的数字“${n}”不在其回执中：${cell.textContent}`, `the certificate shows ${n}, which is not in its receipt: ${cell.textContent}`);
     }
   }
-  if (page.includes('class="result"') && r && (r.reason !== 0) !== /Result: REJECTED/.test(doc.body.textContent)) throw new Wrong('证明所称结果与回执不符', 'the certificate says another outcome than its receipt');
+  if (page.includes('class="result"') && r && (r.reason !== 0) !== /Result: REJECTED/.test(doc.body.textContent)) throw new Wrong('证明所称结果与回执不符', 'the outcome on the certificate does not match its receipt');
   found.says = t(say`证明所附回执真实：${found.proven}。`, say`The certificate's receipt is valid: ${found.proven}.`);
-  found.notes.push(t('以回执内容为准；证明中的其余文字可用下方按钮逐字核对。', "What counts is the receipt. The button below compares the certificate's other words."));
+  found.notes.push(t('以回执内容为准；证明中的其余文字可用下方按钮逐字核对。', "The receipt is authoritative. Use the button below to check the rest of the certificate's text."));
   return { ...found, page };
 }
 
 /** A button by which a visitor sends a certificate to this site, which reads it word by word. */
 function wordByWord(page) {
-  const button = node('button', t('逐字核对（将证明发送至本站，不留存）', 'Compare every word (sends the certificate to this site, which keeps nothing)'));
+  const button = node('button', t('逐字核对（将证明发送至本站，不留存）', 'Compare every word (sends the certificate to this site, which does not store it)'));
   button.id = 'words';
   button.addEventListener('click', async () => {
     button.disabled = true;
     const { problem } = await (await fetch(new URL('../verify/certificate', import.meta.url), { method: 'POST', body: page })).json();
     if (problem) result.className = 'bad';
-    button.replaceWith(node('p', problem ? t('文字与回执不符：', 'The words do not follow from the receipt: ') + problem : t('每个字均由回执得出。', 'Every word follows from the receipt.')));
+    button.replaceWith(node('p', problem ? t('文字与回执不符：', 'The text does not match the receipt: ') + problem : t('全部文字与回执一致。', 'The whole text matches the receipt.')));
   });
   return button;
 }
@@ -171,12 +171,12 @@ async function judge(text) {
     const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day || '-']];
     if (s.key[0] === 6 && s.value?.length >= 48) {
       const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记持仓', 'registry holding'), t('交易持仓', 'trading holding'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
-      rows[1] = [t('持仓（吨）', 'Holding, t'), names.map((n, i) => `${n} ${v.getBigInt64(8 * i)}`).join(', ')];
+      rows[1] = [t('持仓（吨）', 'Holding (t)'), names.map((n, i) => `${n} ${v.getBigInt64(8 * i)}`).join(', ')];
       const [holder, instrument] = utf8.decode(s.key.subarray(1)).split('\0');
-      return { rows, says: t(say`状态证明成立：它载明${account(holder)}在账本高度${s.root.height}的${instrument}持仓。`,
+      return { rows, says: t(say`状态证明有效：它载明${account(holder)}在账本高度${s.root.height}的${instrument}持仓。`,
         say`This state proof is valid: it shows the ${instrument} holding of ${account(holder)} at height ${s.root.height}.`) };
     }
-    return { rows, says: t(say`状态证明成立：在账本高度${s.root.height}，该记录${s.value ? '存在' : '不存在'}。`,
+    return { rows, says: t(say`状态证明有效：在账本高度${s.root.height}，该记录${s.value ? '存在' : '不存在'}。`,
       say`This state proof is valid: the record ${s.value ? 'exists' : 'does NOT exist'} at height ${s.root.height}.`) };
   }
   if (begin.startsWith('{')) {
@@ -184,7 +184,7 @@ async function judge(text) {
     const until = s.to.root.day ? day(s.to.root.day) : t('账本高度', 'height ') + s.to.root.height;
     const says = t(say`${account(s.party)}截至${until}的这份对账单真实且完整。`,
       say`This statement of ${account(s.party)} up to ${until} is valid and complete.`);
-    return { says, rows: [[t('账户', 'Party'), s.party], [t('交易笔数', 'Transactions'), s.records.length], [t('此前', 'Before them'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
+    return { says, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length], [t('此前笔数', 'Earlier transactions'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
   }
   if (begin.startsWith('<')) return certificate(text, p);
   return receipt(file, p);
@@ -206,7 +206,7 @@ function caveat() {
 async function check(file) {
   if (!file) return;
   result.className = '';
-  result.replaceChildren(node('p', t('正在核验…', 'Checks…')));
+  result.replaceChildren(node('p', t('正在核验…', 'Verifying…')));
   try {
     if (file.size > 64 << 20) throw new Wrong('文件太大', 'this file is too large');
     const found = await judge(textOf(new Uint8Array(await file.arrayBuffer())));
@@ -218,7 +218,7 @@ async function check(file) {
       node('details', null, node('summary', t('详细信息', 'Details')), facts(found.rows)), ...found.page ? [wordByWord(found.page)] : []);
   } catch (e) {
     result.className = 'bad';
-    result.replaceChildren(node('strong', t('核验未通过', 'This does not hold')), node('p', e instanceof Wrong ? t(e.zh, e.en) : String(e)));
+    result.replaceChildren(node('strong', t('核验未通过', 'Verification failed')), node('p', e instanceof Wrong ? t(e.zh, e.en) : String(e)));
   }
 }
 

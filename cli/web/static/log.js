@@ -70,14 +70,14 @@ async function look() {
   const old = BigInt(before.size), [low, high] = old <= now.size ? [old, now.size] : [now.size, old];
   const [first, second] = old <= now.size ? [unhex(before.root), now.root] : [now.root, unhex(before.root)];
   if (old > now.size) {
-    return say('', t(`这份日志比本浏览器记住的（${old} 条）短：该节点落后，稍后再看。`, `This log is shorter than the one that this browser remembers (${old} entries): the node is behind. Look again later.`));
+    return say('', t(`这份日志比本浏览器记住的（${old} 条）短：该节点落后，请稍后再试。`, `This log is shorter than the one that this browser remembers (${old} entries): the node is behind. Try again later.`));
   }
   if (!await consistent(low, high, low === high ? [] : await growth(node(Number(high)), Number(low), Number(high)), first, second)) {
-    return say('bad', t('日志已被篡改：它不是本浏览器所记日志的延续。请保存以下两个检查点，并交给审计方。', 'THE LOG WAS CHANGED: it does not go on from the one that this browser remembers. Keep both checkpoints, and show them to an auditor.'), before.note + '\n' + note);
+    return say('bad', t('日志已被篡改：它不是本浏览器所记日志的延续。请保存以下两个检查点，并交给审计方。', 'THE LOG WAS CHANGED: it does not extend the one that this browser remembers. Keep both checkpoints, and show them to an auditor.'), before.note + '\n' + note);
   }
-  const changed = before.policy !== own && !await leadsTo(before.policy, note, current) ? t('验证策略自那时起有变更，请向其他来源核实。', ' Whose signatures count has changed since: ask somebody else whether that is right.') : '';
+  const changed = before.policy !== own && !await leadsTo(before.policy, note, current) ? t('验证策略自那时起有变更，请向其他来源核实。', ' The verification policy has changed since then: confirm it with another source.') : '';
   keep();
-  say('good', t(`本浏览器已核对：自 ${before.day} 起日志只增不改，从 ${old.toLocaleString('en')} 条到 ${size} 条。`, `This browser checked it: since ${before.day} the log has only grown, from ${old.toLocaleString('en')} to ${size} entries.`) + changed);
+  say('good', t(`本浏览器已核对：自 ${before.day} 起日志只增不改，从 ${old.toLocaleString('en')} 条到 ${size} 条。`, `Verified in this browser: since ${before.day} the log has only grown, from ${old.toLocaleString('en')} to ${size} entries.`) + changed);
 }
 
 look().catch(e => say(e instanceof Wrong ? 'bad' : '', e instanceof Wrong ? t(e.zh, e.en) : t('暂时无法核对日志。', 'The log cannot be checked now.')));

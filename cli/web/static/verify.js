@@ -1,5 +1,5 @@
-// Checks what the register gives out, in this browser and without asking anybody: receipts, state proofs
-// and statements. docs/format.md says every step; the numbers in brackets are its sections.
+// Verifies the ledger's files offline, in the browser: receipts, state proofs
+// and statements. docs/format.md specifies every step; the numbers in brackets are its sections.
 import { Wrong, need, text, bytes, same, compare, hex, unhex, sha, eight, number, base64, utf8, ed25519 } from './bytes.js';
 import { succession, cut, candidates } from './chain.js';
 
@@ -9,9 +9,9 @@ const form = (ok, en) => need(ok, '记录的格式不符合规定（' + en + '�
 
 // Signatures (2).
 export async function holds(key, message, signature) {
-  form(signature.length === 64 && key.key.length === (key.scheme === 1 ? 32 : 33), 'a signature of no scheme');
+  form(signature.length === 64 && key.key.length === (key.scheme === 1 ? 32 : 33), 'a signature or key has the wrong length');
   const ok = key.scheme === 1 ? await ed25519(key.key, message, signature) : (await import('./sm2.js')).verify(key.key, message, signature);
-  need(ok, '记录中的一个签名不成立', 'a signature in the record does not hold');
+  need(ok, '记录中含有无效签名', 'a signature in the record is invalid');
 }
 
 // The one encoding (3). The schema is made from the .proto files.
@@ -27,11 +27,11 @@ const shows = (s, most = 256) => text.encode(s).length <= most && !hidden.test(s
 
 function uvarint(b, at) {
   for (let n = 0n, shift = 0n; ; shift += 7n) {
-    form(at < b.length && shift < 70n, 'a varint without end');
+    form(at < b.length && shift < 70n, 'a varint is truncated or too long');
     const c = b[at++];
     n |= BigInt(c & 127) << shift;
     if (c < 128) {
-      form(n < 1n << 64n && (c || shift === 0n), 'a varint that is not the shortest');
+      form(n < 1n << 64n && (c || shift === 0n), 'a varint is too large or not minimally encoded');
       return [n, at];
     }
   }
@@ -47,7 +47,7 @@ function uvarint(b, at) {
 function numberOf(field, kind, value) {
   const values = schema.enums[kind], [low, high] = limits[kind] ?? limits.int32;
   if (low < 0n) value = BigInt.asIntN(64, value);
-  form(low <= value && value < high && (!values || String(value) in values), `${field} has no such value`);
+  form(low <= value && value < high && (!values || String(value) in values), `${field} is out of range`);
   return kind === 'uint64' || kind === 'int64' ? value : Number(value);
 }
 
@@ -80,19 +80,19 @@ export function decode(message, b, texts = false) {
     const n = Number(tag >> 3n), wire = Number(tag & 7n), field = fields[n];
     const [name, kind, many] = field ?? [], numeric = kind in limits || kind in schema.enums, place = `${message}.${name}`;
     const itemized = many && !numeric; // each item has a tag of its own, and may be empty
-    form(field && (n > last || n === last && itemized), `${message} has field ${n} that is unknown, double or out of order`);
+    form(field && (n > last || n === last && itemized), `${message} field ${n} is unknown, repeated or out of order`);
     last = n;
-    form(wire === (numeric && !many ? 0 : 2), `${place} has wire type ${wire}`);
-    form(value !== 0n || itemized || isMessage(kind), `${place} is written though it is empty`);
+    form(wire === (numeric && !many ? 0 : 2), `${place} has the wrong wire type ${wire}`);
+    form(value !== 0n || itemized || isMessage(kind), `${place} is empty and must be omitted`);
     if (wire === 0) {
       value = numberOf(place, kind, value);
     } else {
       const end = at + Number(value);
-      form(end <= b.length, `${place} is cut short`);
+      form(end <= b.length, `${place} is truncated`);
       const raw = b.subarray(at, end);
       at = end;
       value = numeric ? unpack(place, kind, raw) : isMessage(kind) ? decode(kind, raw, texts) : kind === 'string' ? utf8(raw) : raw;
-      form(kind !== 'string' || !texts || shows(value, longTexts[place]), `${place} does not show`);
+      form(kind !== 'string' || !texts || shows(value, longTexts[place]), `${place} is too long or contains invisible characters`);
     }
     if (itemized) out[name].push(value); else out[name] = value;
   }
@@ -100,7 +100,7 @@ export function decode(message, b, texts = false) {
     form(many || !always || out[name] !== null, `${message}.${name} is missing`);
     if (!many && !isMessage(kind) && out[name] === 0n && kind !== 'uint64' && kind !== 'int64') out[name] = 0;
   }
-  form(message !== 'PublicKey' || (out.scheme === 1 || out.scheme === 2) && out.key.length <= 33, 'a key of no scheme');
+  form(message !== 'PublicKey' || (out.scheme === 1 || out.scheme === 2) && out.key.length <= 33, 'a key has an unknown scheme or is too long');
   return out;
 }
 
@@ -108,34 +108,34 @@ export function decode(message, b, texts = false) {
 const visible = s => /^[!-~]{1,32}$/.test(s);
 async function operation(tag, party, o, prepared = false) {
   const members = Object.entries(o).filter(([, value]) => value !== null);
-  form(members.length === 1, 'an operation without its one member');
+  form(members.length === 1, 'an operation must have exactly one field set');
   const [name, one] = members[0];
   if (['open_account', 'add_key', 'recover_keys'].includes(name)) {
     const who = name === 'open_account' ? one.id : name === 'recover_keys' ? one.party : party;
     for (const k of name === 'add_key' ? [one.key] : one.keys) await holds(k.key, bytes(tag('key'), who), k.proof);
   } else if (name === 'register_order') {
-    form(one.order.cosignatures.length <= 15, 'an order with too many signatures');
+    form(one.order.cosignatures.length <= 15, 'an order has too many signatures');
     for (const s of [one.order.signature, ...one.order.cosignatures]) await holds(s.key, bytes(tag('order'), one.order.body), s.signature);
     const body = decode('OrderBody', one.order.body, true);
-    form([1, 2].includes(body.side) && [10, 20, 21].includes(body.kind) && visible(body.reference), 'an order without form');
+    form([1, 2].includes(body.side) && [10, 20, 21].includes(body.kind) && visible(body.reference), 'malformed order');
   } else if (['place_order', 'take_orders', 'take_best', 'offer_block', 'accept_block', 'bid'].includes(name)) {
     const sided = name === 'accept_block' || name === 'bid' || one.side;
-    form(visible(one.reference) && sided && !(name === 'offer_block' && one.to && one.answers), 'a malformed direct order');
+    form(visible(one.reference) && sided && !(name === 'offer_block' && one.to && one.answers), 'malformed direct order');
   } else if (name === 'prepare') {
-    form(!prepared, 'a prepared operation that prepares');
+    form(!prepared, 'prepared transactions cannot be nested');
     for (const x of one.operations) await operation(tag, party, x, true);
   }
-  form(!['approve', 'withdraw_prepared'].includes(name) || one.prepared.length === 32, 'an id that is none');
-  form(name !== 'bring_forward_page' || one.page.length, 'a page without bytes');
+  form(!['approve', 'withdraw_prepared'].includes(name) || one.prepared.length === 32, 'the ID of a prepared transaction must have 32 bytes');
+  form(name !== 'bring_forward_page' || one.page.length, 'a page of the opening position is empty');
 }
 
 export async function transaction(raw, genesis) {
   const tag = what => bytes(`carbonledger/${what}/v1\0`, genesis);
-  form(raw.length <= 60000, 'a transaction of more than 60,000 bytes');
+  form(raw.length <= 60000, 'the transaction exceeds 60,000 bytes');
   const t = decode('Transaction', raw), body = decode('Body', t.body, true);
   const keys = new Set(t.signatures.map(s => s.key.scheme + hex(s.key.key)));
-  form(keys.size && keys.size === t.signatures.length, 'no signature, or two by one key');
-  form(body.operations.length >= 1 && body.operations.length <= 2000 && visible(body.reference) && body.salt.length === 16, 'a transaction without form');
+  form(keys.size && keys.size === t.signatures.length, 'the transaction is unsigned, or one key signed it twice');
+  form(body.operations.length >= 1 && body.operations.length <= 2000 && visible(body.reference) && body.salt.length === 16, 'malformed transaction');
   for (const s of t.signatures) await holds(s.key, bytes(tag('tx'), t.body), s.signature);
   for (const o of body.operations) await operation(tag, body.party, o);
   return { id: await sha(tag('tx'), t.body), body, signatures: t.signatures };
@@ -144,45 +144,45 @@ export async function transaction(raw, genesis) {
 // Entries (4).
 const neverRecorded = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 20, 23, 25, 28, 29, 259, 264]);
 export function shape(raw, index) {
-  form(raw.length <= 65535, 'an entry of more than 65,535 bytes');
+  form(raw.length <= 65535, 'the entry exceeds 65,535 bytes');
   const e = decode('OutcomeRecord', raw), { height, head, receipt: r } = e, root = e.state_root;
-  form(e.previous_hash.length === 32 && (e.transaction.length > 0) === (r !== null), 'an entry without form');
-  form((height === 0n) === (index === 0n) && (index || raw.length === 34), 'the founding in another place, or with more in it');
-  form(!head || head.applied_height < height && head.applied_hash.length === 32 && shows(head.proposer), 'a head without form');
-  form(head || r || !index, `what was proposed for height ${height} is no block`);
-  form(!root || 0n < root.height && root.height === height - 1n && root.root.length === 32 && (!r || head), 'a state root of another place');
+  form(e.previous_hash.length === 32 && (e.transaction.length > 0) === (r !== null), 'malformed entry');
+  form((height === 0n) === (index === 0n) && (index || raw.length === 34), 'the genesis entry is misplaced or has extra fields');
+  form(!head || head.applied_height < height && head.applied_hash.length === 32 && shows(head.proposer), 'malformed block header');
+  form(head || r || !index, `the proposal at height ${height} is not a valid block`);
+  form(!root || 0n < root.height && root.height === height - 1n && root.root.length === 32 && (!r || head), 'the state root is malformed or misplaced');
   if (r) {
-    form(r.index === index && r.height === height && (r.position === 0) === (head !== null), 'the receipt is of another place');
-    form(!r.first_id.length && r.id.length === 32 && shows(r.subject, 403), 'a receipt without form');
-    form(!r.work && !r.stored && !r.orders.length, 'a receipt with work or orders, which the log does not have');
-    form(!neverRecorded.has(r.reason), `a record with reason ${r.reason}`);
-    form(r.reason || !r.operation && !r.subject && !r.have && !r.want, 'accepted, but refused');
+    form(r.index === index && r.height === height && (r.position === 0) === (head !== null), 'the index, height or position of the receipt does not match its entry');
+    form(!r.first_id.length && r.id.length === 32 && shows(r.subject, 403), 'malformed receipt');
+    form(!r.work && !r.stored && !r.orders.length, 'a receipt in the log must not list work, storage or orders');
+    form(!neverRecorded.has(r.reason), `rejections with reason ${r.reason} are never recorded`);
+    form(r.reason || !r.operation && !r.subject && !r.have && !r.want, 'an accepted transaction has rejection details');
   }
-  form(r || !e.carried_out.length, 'carried out by no transaction');
-  form(!e.work || !r && head !== null && !head.refounding && e.work.steps.length > 0, 'due work in another place');
-  form(e.records > 0 === (head !== null && (r !== null || e.work !== null)), 'a count of records where none stands, or none where it does');
+  form(r || !e.carried_out.length, 'the entry executes a prepared transaction without an approval');
+  form(!e.work || !r && head !== null && !head.refounding && e.work.steps.length > 0, 'due work is empty or misplaced');
+  form(e.records > 0 === (head !== null && (r !== null || e.work !== null)), 'the record count is missing or misplaced');
   return e;
 }
 
 /** An entry with its transaction, all signatures and ids checked. */
 export async function record(raw, index, genesis) {
   const e = shape(raw, index), r = e.receipt;
-  need(index || same(raw, bytes(0x12, 0x20, genesis)), '记录属于另一个网络', 'the founding is by another genesis document');
+  need(index || same(raw, bytes(0x12, 0x20, genesis)), '记录属于另一个网络', 'the genesis entry belongs to another network');
   if (!r) return { entry: e };
   const t = await transaction(e.transaction, genesis), body = t.body;
-  need(same(t.id, r.id), '回执的标识不是该交易的标识', "the receipt's id is not the transaction's");
-  form(r.party === body.party && r.reference === body.reference && r.operation < body.operations.length, 'the receipt is of another transaction');
+  need(same(t.id, r.id), '回执中的标识与账本交易不符', "the receipt's ID does not match the transaction");
+  form(r.party === body.party && r.reference === body.reference && r.operation < body.operations.length, 'the receipt belongs to another transaction');
   let before = -1;
   for (const c of e.carried_out) {
     const prepared = decode('Body', c.body, true), at = c.operation;
-    form(!r.reason && 0n < c.index && c.index < index && at < body.operations.length && prepared.party === r.party, 'carried out, but where');
+    form(!r.reason && 0n < c.index && c.index < index && at < body.operations.length && prepared.party === r.party, 'invalid reference to a prepared transaction');
     const approve = body.operations[at].approve;
-    form(approve && same(approve.prepared, await sha('carbonledger/tx/v1\0', genesis, c.body)), 'what was carried out is not what was approved');
-    form(prepared.operations.length === 1 && prepared.operations[0].prepare && prepared.salt.length === 16, 'what was carried out was not prepared');
-    form(at > before, 'carried out in another order');
+    form(approve && same(approve.prepared, await sha('carbonledger/tx/v1\0', genesis, c.body)), 'the executed transaction differs from the approved one');
+    form(prepared.operations.length === 1 && prepared.operations[0].prepare && prepared.salt.length === 16, 'the executed transaction is not a prepared transaction');
+    form(at > before, 'prepared transactions were executed out of order');
     before = at;
   }
-  form(r.reason !== 24 || body.expiry !== 0n && body.expiry === r.have && r.have < r.want && r.want === r.time, 'expired, but not by its expiry');
+  form(r.reason !== 24 || body.expiry !== 0n && body.expiry === r.have && r.have < r.want && r.want === r.time, 'the rejection as expired does not match the expiry of the transaction');
   return { entry: e, ...t };
 }
 
@@ -190,13 +190,13 @@ export async function record(raw, index, genesis) {
 async function vkey(s, kind) {
   const [name, id, ...rest] = s.split('+'), key = base64(rest.join('+'));
   const right = name && key.length === 33 && key[0] === kind && id === hex((await sha(name, '\n', key)).subarray(0, 4));
-  need(right, '策略中的公钥有误：' + s, `no key of type ${kind}: ${s}`);
+  need(right, '策略中的公钥有误：' + s, `the policy has an invalid key of type ${kind}: ${s}`);
   return { name, id, key: key.subarray(1), log: kind === 1 };
 }
 
 export async function policy(s) {
   const bad = (ok, en) => need(ok, '验证策略有误（' + en + '）', en);
-  bad(text.encode(s).length <= 65536 && !/[\0-\x08\x0b-\x1f\x7f]/.test(s), 'a policy with control characters, or too long');
+  bad(text.encode(s).length <= 65536 && !/[\0-\x08\x0b-\x1f\x7f]/.test(s), 'the policy is too long or contains control characters');
   let log, quorum;
   const names = new Map(), members = new Set(), keys = new Set();
   for (const line of s.split('\n')) {
@@ -205,24 +205,24 @@ export async function policy(s) {
     if (w[0] === 'log' && (w.length === 2 || w.length === 3) && !log) {
       log = await vkey(w[1], 1);
     } else if ((w[0] === 'witness' || w[0] === 'group') && w.length >= 3) {
-      bad(!names.has(w[1]) && !['log', 'witness', 'group', 'quorum', 'any', 'all', 'none'].includes(w[1]), `the name ${w[1]} is taken`);
+      bad(!names.has(w[1]) && !['log', 'witness', 'group', 'quorum', 'any', 'all', 'none'].includes(w[1]), `the name ${w[1]} in the policy is reserved or repeated`);
       if (w[0] === 'witness') {
         const key = await vkey(w[2], 4);
-        bad(w.length <= 4 && !keys.has(hex(key.key)), `the key of ${w[1]} stands there twice`);
+        bad(w.length <= 4 && !keys.has(hex(key.key)), `witness ${w[1]} in the policy repeats a key or has extra fields`);
         keys.add(hex(key.key));
         names.set(w[1], key);
         continue;
       }
       const of = w.slice(3), k = w[2] === 'any' ? 1 : w[2] === 'all' ? of.length : /^[0-9]{1,3}$/.test(w[2]) ? Number(w[2]) : 0;
-      bad(k >= 1 && k <= of.length && new Set(of).size === of.length && of.every(m => names.has(m) && !members.has(m)), `the group ${w[1]}`);
+      bad(k >= 1 && k <= of.length && new Set(of).size === of.length && of.every(m => names.has(m) && !members.has(m)), `invalid policy group ${w[1]}`);
       of.forEach(m => members.add(m));
       names.set(w[1], { k, of });
     } else {
-      bad(w[0] === 'quorum' && w.length === 2 && !quorum && (names.has(w[1]) || w[1] === 'none'), `the policy's line ${line}`);
+      bad(w[0] === 'quorum' && w.length === 2 && !quorum && (names.has(w[1]) || w[1] === 'none'), `invalid policy line: ${line}`);
       quorum = w[1];
     }
   }
-  bad(log && quorum, 'a policy without log or quorum');
+  bad(log && quorum, 'the policy lacks a log or quorum line');
   return { log, names, quorum, follows: succession({ log, names, quorum }, s) };
 }
 
@@ -261,28 +261,28 @@ export async function checkpoint(note, p) {
 async function pinnedCheckpoint(note, p) {
   const split = lastIndex(note, 10, 10);
   const bad = (ok, en) => need(ok, '检查点格式有误（' + en + '）', en);
-  bad(note.length <= 16384 && !note.some(c => c < 32 && c !== 10) && note.at(-1) === 10 && split >= 0 && split < note.length - 2, 'no signed note');
+  bad(note.length <= 16384 && !note.some(c => c < 32 && c !== 10) && note.at(-1) === 10 && split >= 0 && split < note.length - 2, 'the checkpoint is not a valid signed note');
   const signed = note.subarray(0, split + 1), three = utf8(signed).split('\n'), lines = utf8(note.subarray(split + 2, -1)).split('\n');
-  need(three[0] === p.log.name, '检查点属于另一份日志：' + three[0], 'the checkpoint is of another log: ' + three[0]);
-  bad(three.length === 4 && /^(0|[1-9][0-9]{0,19})$/.test(three[1]) && BigInt(three[1]) < 1n << 64n && lines.length <= 100, 'no checkpoint');
+  need(three[0] === p.log.name, '检查点属于另一份日志：' + three[0], 'the checkpoint belongs to another log: ' + three[0]);
+  bad(three.length === 4 && /^(0|[1-9][0-9]{0,19})$/.test(three[1]) && BigInt(three[1]) < 1n << 64n && lines.length <= 100, 'malformed checkpoint');
   const root = base64(three[2]), wanted = new Map(), signers = new Map();
   for (const key of [p.log, ...p.names.values()]) if (key.key) wanted.set(key.name + key.id, key);
   for (const line of lines) {
     const w = /^— ([^\s+]+) (\S+)$/u.exec(line);
-    bad(w, 'a line that is no signature');
+    bad(w, 'malformed signature line');
     const sig = base64(w[2], false);
-    bad(sig.length > 4, 'a signature of no byte');
+    bad(sig.length > 4, 'a signature is empty');
     const key = wanted.get(w[1] + hex(sig.subarray(0, 4)));
     if (!key) continue;
     base64(w[2]);
-    bad(!signers.has(key) && sig.length === (key.log ? 68 : 76), `a second signature of ${w[1]}, or one of another length`);
+    bad(!signers.has(key) && sig.length === (key.log ? 68 : 76), `the signature of ${w[1]} is repeated or has the wrong length`);
     const at = key.log ? 0n : number(sig.subarray(4));
     const message = key.log ? signed : bytes(`cosignature/v1\ntime ${at}\n`, signed);
-    need(at < 1n << 63n && await ed25519(key.key, message, sig.subarray(-64)), `${w[1]} 的签名不成立`, `the signature of ${w[1]} does not hold`);
+    need(at < 1n << 63n && await ed25519(key.key, message, sig.subarray(-64)), `${w[1]} 的签名无效`, `the signature of ${w[1]} is invalid`);
     signers.set(key, at);
   }
   const counts = name => { const one = p.names.get(name); return one.key ? signers.has(one) : one.of.filter(counts).length >= one.k; };
-  need(signers.has(p.log) && root.length === 32 && (p.quorum === 'none' || counts(p.quorum)), '联署数量不足，检查点不算数', 'the checkpoint does not count: too few of the named validators cosigned it');
+  need(signers.has(p.log) && root.length === 32 && (p.quorum === 'none' || counts(p.quorum)), '检查点无效：签名未达到验证策略的要求', 'the checkpoint is invalid: it lacks signatures that the policy requires');
   return { size: BigInt(three[1]), root, cosigned: [...signers].filter(([k]) => !k.log).map(([k, at]) => ({ name: k.name, at })) };
 }
 
@@ -360,7 +360,7 @@ const isExtract = raw => raw[0] === 0xa2 && raw[1] === 0x06;
  */
 async function extractMessage(origin, { extract, page_proof: proof }) {
   if (!proof.length) return bytes('carbonledger/extract/v1\0', origin, 0, extract);
-  form(proof.length === 352, 'a page proof that does not have 352 bytes');
+  form(proof.length === 352, 'a page proof must have 352 bytes');
   let hash = await sha(0, proof.subarray(0, 32), extract);
   for (let at = 32; at < proof.length; at += 32) hash = await sha(1, ...[hash, proof.subarray(at, at + 32)].sort(compare));
   return bytes('carbonledger/extract-page/v1\0', origin, 0, hash);
@@ -368,17 +368,17 @@ async function extractMessage(origin, { extract, page_proof: proof }) {
 
 /** The part of an entry that one party may read, if enough of the policy's validators signed it. */
 async function extract(raw, index, p) {
-  form(raw.length <= 131072, 'an extract of more than 131,072 bytes');
+  form(raw.length <= 131072, 'the extract exceeds 131,072 bytes');
   const signed = decode('SignedExtract', raw), e = decode('Extract', signed.extract), r = e.receipt, root = e.state_root;
-  form(e.index === index && e.leaf.length === 32, 'an extract of another entry');
+  form(e.index === index && e.leaf.length === 32, 'the extract belongs to another entry');
   form(e.party ? r && !root && r.index === index && r.height === e.height && r.id.length === 32
-    : root && !r && !e.operations.length && root.height + 1n === e.height && root.root.length === 32, 'a malformed extract');
+    : root && !r && !e.operations.length && root.height + 1n === e.height && root.root.length === 32, 'malformed extract');
   const message = await extractMessage(p.log.name, signed), signers = new Set();
   const validators = [...p.names.values()].filter(k => k.key && k.name.startsWith(p.log.name + '/'));
   for (const s of signed.signatures) {
     const keys = validators.filter(k => k.name === `${p.log.name}/${s.validator}`), before = signers.size;
     for (const k of keys) if (await ed25519(k.key, message, s.signature)) signers.add(k);
-    need(!keys.length || signers.size > before, `${s.validator} 对摘录的签名不成立`, `the extract has an invalid or repeated signature of ${s.validator}`);
+    need(!keys.length || signers.size > before, `${s.validator} 对摘录的签名无效`, `the extract has an invalid or repeated signature of ${s.validator}`);
   }
   const counts = name => { const one = p.names.get(name); return one.key ? signers.has(one) || !validators.includes(one) : one.of.filter(counts).length >= one.k; };
   need(2 * signers.size > validators.length && (p.quorum === 'none' || counts(p.quorum)), '签署摘录的验证节点不足', 'too few of the named validators signed the extract');
@@ -387,31 +387,31 @@ async function extract(raw, index, p) {
 
 /** A receipt's place in the log (8). If it holds an extract, that is verified too. */
 export async function included(file, p, leaf = null) {
-  need(file.length <= 163840, '文件超过 163,840 字节', 'a receipt of more than 163,840 bytes');
+  need(file.length <= 163840, '文件超过 163,840 字节', 'the receipt exceeds 163,840 bytes');
   let split = -1;
   for (let i = 0; i + 1 < file.length && split < 0; i++) if (file[i] === 10 && file[i + 1] === 10) split = i;
   const lines = utf8(file.subarray(0, Math.max(split, 0))).split('\n');
-  need(lines.shift() === 'c2sp.org/tlog-proof@v1' && lines.length, '这不是回执文件（tlog-proof）', 'no tlog-proof');
+  need(lines.shift() === 'c2sp.org/tlog-proof@v1' && lines.length, '这不是回执文件（tlog-proof）', 'this file is not a receipt (tlog-proof)');
   let raw = leaf;
   if (lines[0].startsWith('extra ')) {
     raw = base64(lines.shift().slice(6));
-    form(raw.length && raw.length <= 49146 && !leaf, 'a record that cannot stand in a receipt, or two');
+    form(raw.length && raw.length <= 49146 && !leaf, 'the record in the receipt is empty, too long or supplied twice');
   }
-  need(raw, '记录过长，未载于回执：请用命令行并附上记录文件（--leaf）', 'the record is too long for the receipt: use the command line, with the record beside it (--leaf)');
-  form(lines.length && /^index (0|[1-9][0-9]{0,18})$/.test(lines[0]), 'no index');
+  need(raw, '记录过长，未载于回执：请用命令行并附上记录文件（--leaf）', 'the record is too long for the receipt: use the command line, and pass the record with --leaf');
+  form(lines.length && /^index (0|[1-9][0-9]{0,18})$/.test(lines[0]), 'the index line is missing or malformed');
   const c = await checkpoint(file.subarray(split + 2), p);
   const index = BigInt(lines[0].slice(6)), path = lines.slice(1).map(s => base64(s));
   const part = isExtract(raw) ? await extract(raw, index, c.policy) : null, hash = part ? part.leaf : await sha(0, raw);
-  form(index < c.size && path.length <= 63 && path.every(x => x.length === 32), 'a path without form');
+  form(index < c.size && path.length <= 63 && path.every(x => x.length === 32), 'malformed inclusion proof');
   const root = await lead(index, c.size, hash, path);
-  need(root && same(root, c.root), '记录不在日志中：证明路径不通向检查点的根', "the record is not in the log: the path does not lead to the checkpoint's root");
+  need(root && same(root, c.root), '记录不在日志中：包含证明与检查点的根哈希不符', "the record is not in the log: the inclusion proof does not match the checkpoint's root");
   return { index, raw, leaf: hash, checkpoint: c, extract: part };
 }
 
 // State proofs (9).
 const leafOp = unhex('0801180120012a0100'), rightOp = unhex('08011201011a20'), leftOp = unhex('0801122101');
 const commitmentTag = bytes('\0blinded\0');
-const state = (ok, en) => need(ok, '状态证明不成立（' + en + '）', en);
+const state = (ok, en) => need(ok, '状态证明无效（' + en + '）', en);
 const length = b => { const out = []; let n = b.length; for (; n > 127; n >>= 7) out.push(n & 127 | 128); out.push(n); return bytes(Uint8Array.from(out), b); };
 
 function parts(b, ...numbers) {
@@ -421,8 +421,8 @@ function parts(b, ...numbers) {
     [tag, at] = uvarint(b, at);
     [n, at] = uvarint(b, at);
     const number = Number(tag >> 3n), end = at + Number(n);
-    state((tag & 7n) === 2n && numbers.includes(number) && end <= b.length, 'a proof with another field');
-    state(number > last || number === last && number === many, "a proof's fields out of order");
+    state((tag & 7n) === 2n && numbers.includes(number) && end <= b.length, 'the proof has an unknown or truncated field');
+    state(number > last || number === last && number === many, "the proof's fields are out of order");
     if (number === many) out[many].push(b.subarray(at, end)); else out[number] = b.subarray(at, end);
     at = end;
     last = number;
@@ -432,12 +432,12 @@ function parts(b, ...numbers) {
 
 async function existence(b) {
   const f = parts(b, 1, 2, 3, 4), begins = (op, with_) => op.length === with_.length + 32 && same(op.subarray(0, with_.length), with_);
-  state(f[1]?.length && f[2]?.length && f[3] && same(f[3], leafOp) && f[4].length <= 64, 'no proof of existence by the specification');
+  state(f[1]?.length && f[2]?.length && f[3] && same(f[3], leafOp) && f[4].length <= 64, 'malformed existence proof');
   let root = await sha(0, length(f[1]), length(await sha(f[2])));
   const path = [];
   for (const op of f[4]) {
     const left = begins(op, leftOp), sibling = op.subarray(-32);
-    state(left || begins(op, rightOp), 'no step by the specification');
+    state(left || begins(op, rightOp), 'malformed proof step');
     path.push({ left, sibling });
     root = left ? await sha(1, sibling, root) : await sha(1, root, sibling);
   }
@@ -446,23 +446,23 @@ async function existence(b) {
 
 /** The value of a key under a root; null where it is proven that there is none. */
 export async function proven(root, proof, key) {
-  state(proof.length && proof.length <= 65536 && key.length, 'no proof, or none about a key');
+  state(proof.length && proof.length <= 65536 && key.length, 'the proof is empty, too long or has no key');
   let f = parts(proof, 1, 2, 15);
-  state(f[15].length <= (1 in f ? 1 : 0) && (1 in f) !== (2 in f), 'neither existence nor absence');
+  state(f[15].length <= (1 in f ? 1 : 0) && (1 in f) !== (2 in f), 'the proof must show either existence or absence');
   if (1 in f) {
     const e = await existence(f[1]);
-    state(same(e.key, key) && same(e.root, root), 'the proof is about another key or root');
+    state(same(e.key, key) && same(e.root, root), 'the proof is for another key or root');
     const opening = f[15][0], blinded = e.value.length === 41 && same(e.value.subarray(0, 9), commitmentTag);
-    state(blinded ? opening?.length > 32 : !opening, 'a commitment without its opening, or the reverse');
+    state(blinded ? opening?.length > 32 : !opening, 'the opening of the commitment is missing or unexpected');
     if (!blinded) return e.value;
     const value = opening.subarray(32), leaf = await sha(0, length(key), length(await sha(value)));
     state(same(e.value.subarray(9), await sha(opening.subarray(0, 32), leaf)), 'salt and value do not match the commitment');
     return value;
   }
   f = parts(f[2], 1, 2, 3);
-  state(f[1] && same(f[1], key) && f[3].length <= 1 && (2 in f || f[3].length), 'the absence of another key, or without neighbours');
+  state(f[1] && same(f[1], key) && f[3].length <= 1 && (2 in f || f[3].length), 'the absence proof is for another key or lacks neighbours');
   const left = 2 in f ? await existence(f[2]) : null, right = f[3].length ? await existence(f[3][0]) : null;
-  state((!left || compare(left.key, key) < 0 && same(left.root, root)) && (!right || compare(right.key, key) > 0 && same(right.root, root)), 'no neighbours of the key under the root');
+  state((!left || compare(left.key, key) < 0 && same(left.root, root)) && (!right || compare(right.key, key) > 0 && same(right.root, root)), 'the neighbours do not enclose the key or do not match the root');
   let down = left ? left.path.reverse() : [], up = right ? right.path.reverse() : [];
   if (left && right) {
     let n = 0;
@@ -480,27 +480,27 @@ export async function stateFile(file, p) {
   let split = -1;
   for (let i = 0; i + 1 < file.length && split < 0; i++) if (file[i] === 10 && file[i + 1] === 10) split = i;
   const lines = utf8(file.subarray(0, Math.max(split, 0))).split('\n');
-  need(lines.length === 3 && lines[0] === 'carbonledger/state-proof@v1' && lines[1].startsWith('key ') && lines[2].startsWith('proof '), '这不是状态证明文件', 'no state proof');
+  need(lines.length === 3 && lines[0] === 'carbonledger/state-proof@v1' && lines[1].startsWith('key ') && lines[2].startsWith('proof '), '这不是状态证明文件', 'this file is not a state proof');
   const key = base64(lines[1].slice(4)), proof = base64(lines[2].slice(6)), at = await included(file.subarray(split + 2), p);
   const root = (at.extract ?? shape(at.raw, at.index)).state_root;
-  state(root, 'the entry names no root');
+  state(root, 'the entry has no state root');
   return { key, value: await proven(root.root, proof, key), root, at };
 }
 
 /** A party's statement: every transaction that touched it between two days. */
 export async function statement(file, p) {
-  const bad = (ok, en) => need(ok, '对账单不成立（' + en + '）', en), whole = utf8(file);
+  const bad = (ok, en) => need(ok, '对账单无效（' + en + '）', en), whole = utf8(file);
   let s;
-  try { s = JSON.parse(whole); } catch { bad(false, 'no statement'); }
+  try { s = JSON.parse(whole); } catch { bad(false, 'this file is not a statement'); }
   const line = (e, i, all) => `  {\n   "index": ${e.index},\n   "record": ${JSON.stringify(e.record)},\n   "puts": ${JSON.stringify(e.puts)}\n  }${i < all.length - 1 ? ',' : ''}\n`;
   const quote = x => '"' + x.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n') + '"';
-  bad(typeof s?.party === 'string' && typeof s.to === 'string' && Array.isArray(s.entries) && (s.from === undefined || typeof s.from === 'string' && s.from), 'no statement');
-  bad(s.entries.every(e => Number.isSafeInteger(e?.index) && typeof e.record === 'string' && typeof e.puts === 'string'), "no statement's entries");
+  bad(typeof s?.party === 'string' && typeof s.to === 'string' && Array.isArray(s.entries) && (s.from === undefined || typeof s.from === 'string' && s.from), 'this file is not a statement');
+  bad(s.entries.every(e => Number.isSafeInteger(e?.index) && typeof e.record === 'string' && typeof e.puts === 'string'), 'the statement has a malformed entry');
   const own = `{\n "party": ${quote(s.party)},\n${s.from ? ` "from": ${quote(s.from)},\n` : ''} "to": ${quote(s.to)},\n "entries": [${s.entries.length ? '\n' + s.entries.map(line).join('') + ' ' : ''}]\n}\n`;
-  bad(own === whole, 'a statement that is not written as it must be');
+  bad(own === whole, 'the statement is not in canonical form');
   const end = async one => {
     const { key, value, root, at } = await stateFile(text.encode(one), p);
-    bad(same(key, bytes(0x31, s.party)) && (!value || value.length === 40), 'the end of another statement');
+    bad(same(key, bytes(0x31, s.party)) && (!value || value.length === 40), 'the opening or closing proof belongs to another statement');
     return value ? { count: number(value), head: value.subarray(8), root, at } : { count: 0n, head: new Uint8Array(32), root, at };
   };
   const from = s.from ? await end(s.from) : { count: 0n, head: new Uint8Array(32) }, to = await end(s.to), records = [];
@@ -508,10 +508,10 @@ export async function statement(file, p) {
   for (const e of s.entries) {
     const raw = base64(e.record), puts = base64(e.puts);
     const part = isExtract(raw) ? await extract(raw, BigInt(e.index), to.at.checkpoint.policy) : null;
-    bad(!part || part.party === s.party, "another party's extract");
+    bad(!part || part.party === s.party, 'an extract belongs to another party');
     records.push({ index: BigInt(e.index), entry: part ?? decode('OutcomeRecord', raw) });
     head = await sha('carbonledger/statement/v1\0', head, eight(e.index), part ? part.leaf : await sha(0, raw), await sha(puts));
   }
-  bad(to.count === from.count + BigInt(records.length) && same(head, to.head), 'the entries do not lead from one end to the other');
+  bad(to.count === from.count + BigInt(records.length) && same(head, to.head), 'the entries do not match the opening and closing proofs');
   return { party: s.party, before: from.count, records, from, to };
 }
