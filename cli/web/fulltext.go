@@ -14,7 +14,6 @@ import (
 	"carbonledger/docs"
 
 	"github.com/yuin/goldmark/ast"
-	mdtext "github.com/yuin/goldmark/text"
 	"golang.org/x/text/width"
 )
 
@@ -69,14 +68,13 @@ func sectionsOf(name string, source []byte) (sections []document) {
 			sections = append(sections, newDocument("/guides/"+name+anchor, title, page, strings.Join(body, " ")))
 		}
 	}
-	for n := markdown().Parser().Parse(mdtext.NewReader(source)).FirstChild(); n != nil; n = n.NextSibling() {
+	for n := parseGuide(source).FirstChild(); n != nil; n = n.NextSibling() {
 		if n.Kind() != ast.KindHeading {
 			body = append(body, plainText(n, source))
 			continue
 		}
 		end()
-		id, _ := n.AttributeString("id")
-		title, anchor, body = plainText(n, source), fmt.Sprintf("#%s", id), nil
+		title, anchor, body = plainText(n, source), "#"+anchorOf(n), nil
 		page = cmp.Or(page, title)
 	}
 	end()

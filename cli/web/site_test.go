@@ -105,7 +105,8 @@ func TestSite(t *testing.T) {
 	})
 	t.Run("guides have their language and pictures", func(t *testing.T) {
 		for path, language := range map[string]string{
-			"guides/roles/bank.md": "zh-CN", "en/guides/roles/company.md": "zh-CN", "guides/institutions/desk.md": "en",
+			"guides/roles/bank.md": "zh-CN", "en/guides/roles/company.md": "zh-CN",
+			"en/guides/institutions/desk.md": "en", "guides/institutions/desk.md": "zh-CN",
 		} {
 			_, page := visit(t, root+path)
 			picture := regexp.MustCompile(`<a href="([^"]+)"><img src="([^"]+)"`).FindStringSubmatch(page)
