@@ -72,11 +72,17 @@ func (p *photographer) step(verb string, args []string) {
 	case "attach": // to a field a saved sample
 		p.must(chromedp.Do(ctx, chromedp.SetUploadFiles(chromedp.CSS("#"+args[0]), []string{filepath.Join(p.downloads, args[1])})))
 	case "shoot": // the page's content, under a name
-		p.shoot(ctx, "main", "roles/"+args[0])
-	case "cover": // the whole page in English, for the README
-		p.load(ctx, chromedp.Navigate(p.lobby+"/"+p.desk+"?language=en"))
+		p.shoot(ctx, "main", deskBlocks, "roles/"+args[0])
+	case "cover": // the desk's and the site's home pages in a language, for the READMEs
+		suffix, home := "", "/en/"
+		if args[0] == "zh" {
+			suffix, home = ".zh", "/"
+		}
 		p.must(chromedp.Do(ctx, chromedp.EmulateViewport(coverWidth, 600)))
-		p.shoot(ctx, "body", "images/desk")
+		p.load(ctx, chromedp.Navigate(p.lobby+"/"+p.desk+"?language="+args[0]))
+		p.shoot(ctx, "body", deskBlocks, "images/desk"+suffix)
+		p.load(ctx, chromedp.Navigate(strings.TrimSuffix(p.lobby, "/desks")+home+"?year=2024"))
+		p.shoot(ctx, "body", "main svg", "images/site"+suffix)
 		p.step("sit", []string{p.desk})
 	default:
 		p.t.Fatalf("unknown step %q", verb)
@@ -106,14 +112,16 @@ func (p *photographer) saveSamples() {
 	}
 }
 
-// shoot saves an element's picture. A long one ends after the last block, row or field that fits.
-func (p *photographer) shoot(ctx context.Context, element, name string) {
+const deskBlocks = "main :is(dl, .tasks, .buttons, .field, .message, .text, .qr, tbody tr)"
+
+// shoot saves an element's picture, which ends after the last of the blocks that fits.
+func (p *photographer) shoot(ctx context.Context, element, blocks, name string) {
 	edges, err := chromedp.Run(ctx, chromedp.Evaluate[[]int](fmt.Sprintf(`{
 		scrollTo(0, 0);
 		const top = document.querySelector(%q).getBoundingClientRect().top;
-		const ends = [...document.querySelectorAll('main :is(dl, .tasks, .buttons, .field, .message, .text, .qr, tbody tr)')]
+		const ends = [...document.querySelectorAll(%q)]
 			.filter(e => e.checkVisibility()).map(e => e.getBoundingClientRect().bottom).filter(y => y < top + %d);
-		[top, Math.max(...ends) + 8].map(Math.ceil)}`, element, pictureHeight)))
+		[top, Math.max(...ends) + 8].map(Math.ceil)}`, element, blocks, pictureHeight)))
 	p.must(err)
 	shot, err := chromedp.Run(ctx, chromedp.FullScreenshot(100))
 	p.must(err)

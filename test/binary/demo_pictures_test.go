@@ -4,6 +4,7 @@ package binary
 
 import (
 	"flag"
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -11,7 +12,7 @@ import (
 	"carbonledger/internal/browsertest"
 )
 
-var rewritePictures = flag.Bool("rewrite-pictures", false, "do the demo's tasks in a browser, and rewrite the desk's pictures in docs")
+var rewritePictures = flag.Bool("rewrite-pictures", false, "do the demo's tasks in a browser, and rewrite the pictures in docs")
 
 const (
 	signStep    = "; click 签名; "
@@ -20,7 +21,7 @@ const (
 
 // pictureTours follow the guides in docs/roles, each from a party's first desk. photographer.step explains the steps.
 var pictureTours = []struct{ party, steps string }{
-	{"practice-short", "cover; shoot company-home; click 买入5,000; click 下一步" + signStep +
+	{"practice-short", "cover en; cover zh; shoot company-home; click 买入5,000; click 下一步" + signStep +
 		"click 收市并进入; click 收市并交收; click 清缴20; click 下一步; shoot company-surrender" + signStep + "click 账户"},
 	{"practice-filing", "save; click 开始办理; attach sheet-content emissions-2024.xlsx; attach attachments unit-1-2024-12.txt; " +
 		"shoot company-filing; click 下一步" + signStep},
@@ -57,8 +58,11 @@ func TestDemoPictures(t *testing.T) {
 		t.Skip("needs -rewrite-pictures")
 	}
 	browser := browsertest.Start(t)
-	k := keepDemo(t, "2024-04", "--scenario", "2024")
-	k.AwaitLog("2024-08", "2024-12", "Bring a validator back") // a busy machine needs more than one wait for the year
+	k := keepDemo(t, "2024-01", "--scenario", "2024")
+	for month := 2; month <= 12; month++ { // a busy machine needs more than one wait for the year
+		k.AwaitLog(fmt.Sprintf("2024-%02d", month))
+	}
+	k.AwaitLog("Bring a validator back")
 	lobby := regexp.MustCompile(`http://\S+/desks`).FindString(k.Log())
 	for _, tour := range pictureTours {
 		t.Run(tour.party, func(t *testing.T) {
