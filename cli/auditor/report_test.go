@@ -292,7 +292,7 @@ func notAddedUp(s *clitest.Solo, page string, said map[string]any, words []strin
 		s.T.Errorf("conservation in JSON: %v", v)
 	}
 	shown := clitest.ShownIn(s.T, page)
-	clitest.RequireShown(s.T, shown, "守恒", "The audit ended before the accounts were added up: nothing is said of conservation.")
+	clitest.RequireShown(s.T, shown, "守恒", "The audit ended before the accounts were added up: conservation was not checked.")
 	clitest.RefuseShown(s.T, shown, "All accounts of the auditor's own ledger added up", "Money (yuan)", "What does not add up")
 	r := clitest.Run(words...)
 	if !strings.Contains(r.Out, "not added up: the audit ended before\n") || strings.Contains(r.Out, "money yuan") {

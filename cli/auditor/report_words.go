@@ -7,25 +7,25 @@ type reportWords struct{ Chinese, English string }
 var reportVerdicts = map[string][2]reportWords{
 	"passed": {{"审计通过", "PASSED"}, {
 		"自创世文件起重新验证并执行了全部历史：每一条目、由其构成的树以及各检查点均与日志一致，检查点满足验证策略。",
-		"The whole history was verified and executed again from the genesis document: every entry, the tree over all of them and every checkpoint are those of the log, and the checkpoint counts by the policy.",
+		"The whole history was verified and executed again from the genesis document: every entry, the tree over all of them and every checkpoint match the log, and the checkpoint satisfies the policy.",
 	}},
 	"failed": {{"审计未通过", "FAILED"}, {
 		"审计止于首个错误，如下所示。请保存本报告、日志副本以及证据，并向其他节点索取日志比对。",
-		"The audit ended at the first thing that is wrong, which follows. Keep this report, the copy of the log and the evidence, and compare with the log of another node.",
+		"The audit ended at the first discrepancy, shown below. Keep this report, the copy of the log and the evidence, and compare with the log of another node.",
 	}},
 }
 
 // auditProves says what an audit proves and what it does not, in the words of
 // docs/auditors/audit.md.
 var auditProves = []reportWords{
-	{"审计通过即证明：一切结果均可追溯至当时有权之公钥的签名；", "An audit that passes proves: every effect traces to signatures of keys that might give them at that moment;"},
-	{"每笔交易均遵守规则；", "the rules were kept in every transaction;"},
+	{"审计通过即证明：一切结果均可追溯至当时有权之公钥的签名；", "An audit that passes proves: every change traces to signatures of keys that were authorized at the time;"},
+	{"每笔账本交易均遵守规则；", "every transaction followed the rules;"},
 	{"没有任何一吨、一分凭空产生或消失；", "no tonne and no fen appeared or vanished;"},
-	{"每份回执均由历史得出；", "each receipt is what follows from the history;"},
+	{"每份回执均由历史得出；", "each receipt follows from the history;"},
 	{"日志以及过半数有投票权的验证节点所签署的正是这一历史。", "and the log and more than half of the voters signed exactly this history."},
-	{"审计不能证明所签署的内容属实（排放量、银行资金），也不能证明在登账之前没有内容被扣留。",
-		"It does not prove that what was signed is true (emissions, money at the bank), nor that nothing was held back before it reached the ledger."},
-	{"若有人另行签署过别的历史，则已留下证据：请比对日志和副本。", "Whoever signed another history as well left evidence: compare logs and copies."},
+	{"审计不能证明所签署的内容属实（排放量、银行资金），也不能证明在记入账本之前没有内容被扣留。",
+		"It does not prove that what was signed is true (emissions, money at the bank), nor that nothing was withheld before it reached the ledger."},
+	{"若有验证节点另行签署过别的历史，则已留下证据：请比对日志和副本。", "A validator that also signed a conflicting history has left evidence: compare logs and copies."},
 }
 
 // reportSections are the parts of a report, by the names of its record: first what the
@@ -44,19 +44,21 @@ var reportSections = []struct {
 	{id: "first", title: reportWords{"首个差异", "The first difference"}, names: []string{"difference"}},
 	{id: "market", title: reportWords{"各年度市场情况", "The market by year"}, names: []string{"trading", "obligations"}},
 	{id: "recovery", title: reportWords{"灾难恢复演练", "Recovery drills"}, note: reportWords{
-		"账本所载的演练，均由登记机构登记、审计人联署。", "As the ledger records them: the registration institution asked, and the auditor signed too.",
+		"账本所载的演练，均由注册登记机构登记、审计人联署。", "Each drill was recorded on the ledger by the registry, and cosigned by the auditor.",
 	}, names: []string{"drills"}},
 	{id: "stops", title: reportWords{"服务中断", "Outages"}, note: reportWords{
 		"账本超过两分钟未产生区块的时段，自协议版本3起记录。", "Periods of more than two minutes without a block, recorded from protocol version 3 on.",
 	}, names: []string{"outages"}},
 	{id: "sums", title: reportWords{"守恒", "Conservation"}, note: reportWords{
-		"由审计人自己的账本汇总全部账户得出：来源与去向必须相等。", "All accounts of the auditor's own ledger added up: what came in must be where it went.",
+		"由审计人自己的账本汇总全部账户得出：来源与去向必须相等。", "All accounts of the auditor's own ledger added up: sources and uses must be equal.",
 	}, missing: reportWords{
-		"审计在汇总账户之前终止：未作守恒核对。", "The audit ended before the accounts were added up: nothing is said of conservation.",
+		"审计在汇总账户之前终止：未作守恒核对。", "The audit ended before the accounts were added up: conservation was not checked.",
 	}, names: []string{"conservation"}},
 	{id: "counts", title: reportWords{"数量", "Counts"}, note: reportWords{
 		"以下为本次审计在起始条目数之后重新执行的数量；起始条目数之前的部分，此前已在同一目录中审计。另载明续行条目数的，曾有审计中断：至该数为止的条目已在其中比对，未计入以下数量。审计未通过的，为止于差异之前的数量。",
-		"Of what this audit executed behind the size at which it began: what lies before was audited earlier, in the same directory. Where a size is named at which it went on, an audit was broken off: it compared the entries up to there, which are not counted here. Where the audit failed, they end before the difference.",
+		"These counts begin at the size at which this audit began; earlier entries were audited before, in the same directory. " +
+			"If it continued an interrupted audit, the entries that were already compared are not counted. " +
+			"If it failed, the counts end before the difference.",
 	}, names: []string{"since_size", "resumed_size", "blocks", "transactions", "signatures", "accepted", "rejected", "rejections"}},
 	{id: "audited", annex: true, title: reportWords{"审计对象", "What was audited"}, note: reportWords{
 		"条目数、根哈希、高度、运行哈希和账本时间均为审计人自己的账本所得，止于最后一个已比对的区块。区块之后的运行哈希由下一区块载明，故最后一个区块对状态的影响尚未比对。",
@@ -69,14 +71,15 @@ var reportSections = []struct {
 	{id: "made", annex: true, title: reportWords{"审计本身", "The audit itself"}, names: []string{"began", "milliseconds", "program", "go", "protocol_version"}},
 	{id: "days", annex: true, title: reportWords{"状态根", "State roots"}, note: reportWords{
 		"审计人重新执行后得出的状态根：各交易日收市时的，以及另行请求的（日期为“–”）。“条目”为日志中载明该根的条目，已予比对（“–”：日志尚未载明）。",
-		"As re-execution gives them: of each close of a business day, and those that were asked for (day –). The entry is the one of the log that states the root, and was compared (–: the log does not state it yet).",
+		"The recomputed roots of each close of a business day, and those taken on request (day –). " +
+			"Each was compared with the log entry that states it (entry –: not yet in the log).",
 	}, names: []string{"epochs"}, passed: true},
 }
 
 // reportNames are the words for the names of a report's record.
 var reportNames = map[string]reportWords{
 	"difference": {}, "entry": {"条目", "Entry"}, "height": {"区块高度", "Height"}, "transaction": {"区块内位置", "Position in the block"},
-	"id": {"交易标识", "Transaction id"}, "what": {"差异", "What differs"},
+	"id": {"账本交易标识", "Transaction id"}, "what": {"差异", "What differs"},
 
 	"chain": {"链", "Chain"}, "genesis_hash": {"创世文件SHA-256", "SHA-256 of the genesis document"}, "clock": {"时钟", "Clock"},
 	"origin": {"日志名称", "Log (origin)"}, "logs": {"所给日志", "Logs that were given"}, "log": {"所审计的日志", "Log that was audited"},
@@ -84,7 +87,7 @@ var reportNames = map[string]reportWords{
 	"effects_up_to": {"状态影响已比对至高度", "Effects compared up to height"},
 	"hash":          {"运行哈希", "Running hash"}, "ledger_time": {"账本时间（UTC+8）", "Ledger time (UTC+8)"},
 
-	"since_size": {"起始条目数", "Began at size"}, "resumed_size": {"续行条目数", "Went on at size"}, "blocks": {"区块", "Blocks"}, "transactions": {"交易", "Transactions"},
+	"since_size": {"起始条目数", "Began at size"}, "resumed_size": {"续行条目数", "Went on at size"}, "blocks": {"区块", "Blocks"}, "transactions": {"账本交易",  "Transactions"},
 	"signatures": {"已验证签名", "Signatures verified"}, "accepted": {"已接受", "Accepted"}, "rejected": {"不予接受", "Rejected"},
 	"rejections": {"不予接受的原因", "Rejections by reason"}, "reason": {"原因", "Reason"}, "count": {"数量", "Count"},
 
@@ -98,7 +101,7 @@ var reportNames = map[string]reportWords{
 	"trading": {"配额交易", "Trading of allowances"},
 	"year":    {"年度", "Year"}, "trading_days": {"交易日", "Trading days"}, "trades": {"成交笔数", "Trades"}, "tonnes": {"成交量（吨）", "Tonnes"},
 	"amount_yuan": {"成交额（元）", "Yuan"}, "parties_trading": {"参与单位", "Parties"},
-	"obligations": {"清缴义务（吨）", "Obligations (tonnes)"}, "entities": {"单位", "Entities"}, "complete": {"已足额", "Complete"},
+	"obligations": {"清缴义务（吨）", "Obligations (tonnes)"}, "entities": {"单位", "Companies"}, "complete": {"已足额", "Complete"},
 	"due": {"应清缴", "Due"}, "offset": {"抵销", "Offset"},
 
 	"drills": {}, "document": {"文件", "Document"}, "kind": {"类型", "Kind"}, "site": {"站点", "Site"}, "ended": {"结束时间（UTC+8）", "Ended (UTC+8)"},
