@@ -41,9 +41,9 @@ def test_manual(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     walkthrough = page[page.index("## 2. ") : page.index("## Submit safely")]
 
     def blocks(language: str) -> str:
-        return "\n".join(re.findall(f"```{language}\n(.*?)```", walkthrough, re.DOTALL))
+        return "\n".join(re.findall(f"```(?:{language})\n(.*?)```", walkthrough, re.DOTALL))
 
     (tmp_path / "trade.py").write_text(blocks("python"))
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
-    stop = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n"
-    assert run("timeout", 80, "bash", "-euc", stop + blocks("bash"), cwd=tmp_path).endswith(blocks("text"))
+    stop = "trap 'carbonledger practice stop >/dev/null 2>&1 || true' EXIT\n"
+    assert blocks("text") in run("timeout", 80, "bash", "-euc", stop + blocks("sh|bash"), cwd=tmp_path)

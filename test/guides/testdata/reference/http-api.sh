@@ -1,3 +1,3 @@
 # shellcheck shell=sh
-#- after: kill $(cat net/shanghai-1.pid
+#- after: practice stop shanghai-1
 t_await t_prints NOT_CURRENT curl -sS "${at:?}/v1/parties"
