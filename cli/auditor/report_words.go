@@ -87,7 +87,7 @@ var reportNames = map[string]reportWords{
 	"effects_up_to": {"状态影响已比对至高度", "Effects compared up to height"},
 	"hash":          {"运行哈希", "Running hash"}, "ledger_time": {"账本时间（UTC+8）", "Ledger time (UTC+8)"},
 
-	"since_size": {"起始条目数", "Began at size"}, "resumed_size": {"续行条目数", "Went on at size"}, "blocks": {"区块", "Blocks"}, "transactions": {"账本交易",  "Transactions"},
+	"since_size": {"起始条目数", "Began at size"}, "resumed_size": {"续行条目数", "Went on at size"}, "blocks": {"区块", "Blocks"}, "transactions": {"账本交易", "Transactions"},
 	"signatures": {"已验证签名", "Signatures verified"}, "accepted": {"已接受", "Accepted"}, "rejected": {"不予接受", "Rejected"},
 	"rejections": {"不予接受的原因", "Rejections by reason"}, "reason": {"原因", "Reason"}, "count": {"数量", "Count"},
 
