@@ -50,15 +50,15 @@ carbonledger audit backup --policy net/policy.txt --config client.toml
 carbonledger web --listen 127.0.0.1:8080 --log "http://$(t_setting beijing-2 http-listen)" --config client.toml >web.log 2>&1 &
 `
 
-// TestReplaceAllValidators runs the manual's "Replace a machine" for each of five founders under load.
+// TestReplaceAllValidators runs the manual's "A lost machine" for each of five founders under load.
 func TestReplaceAllValidators(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile(filepath.Join(root, "docs/operators/maintenance.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(text), "\n## Replace a machine\n")
-	section, _, _ = strings.Cut(section, "\n## ")
+	_, section, _ := strings.Cut(string(text), "\n### A lost machine\n")
+	section, _, _ = strings.Cut(section, "\n##")
 	manual, err := page{text: section}.steps()
 	if err != nil || len(manual) == 0 {
 		t.Fatalf("%d steps in the manual: %v", len(manual), err)

@@ -2,10 +2,10 @@
 #- before: carbonledger audit backup-a
 t_await test -e backup-a/checkpoint -a -e backup-b/checkpoint
 
-#- before: --until 2026-12-31
+#- before: $logs --until 2026-12-31
 t_await carbonledger archive "http://$(t_setting wuhan-1 http-listen)" --until 2026-12-31 --policy net/policy.txt --token-file net/keys/auditor.token first
 
-#- before: kill $(cat net/*.pid)
+#- before: practice stop
 # A validator takes the settings of the page.
 cp net/shanghai-1.toml net/archiving.toml
 printf 'archive = "https://archive.example/ledger"\narchive-token-file = "keys/auditor.token"\n' >>net/archiving.toml

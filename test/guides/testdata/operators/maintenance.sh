@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-#- before: membership plan --remove
+#- before: validator remove beijing-1 $ministry
 # Removing the wrong voter would leave no majority.
 GUIDE_MAY_FAIL=1 t_both ministry validator remove shanghai-1 2>&1 || true
 #- output

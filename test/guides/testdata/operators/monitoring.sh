@@ -1,9 +1,5 @@
-#- setup
-t_network 3
-mv carbonledger.toml wuhan-1.toml
-carbonledger status --config wuhan-1.toml --wait --check
-
-#- end
+#- before: practice stop beijing-1
+carbonledger status --config net/wuhan-1.toml --check --ignore old_programs,missing_calendar >/dev/null
 curl -fsS "http://$(t_setting wuhan-1 metrics-listen)/metrics" | grep '^carbonledger_serving'
 #- output
 carbonledger_serving 1

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-#- before: init cosign-key
+#- before: init cosign-key --dir
 # t_receipt NAME pays, and verifies the receipt under the policy of genesis.
 t_receipt() {
   t_both bank deposit --to entity-1 --yuan 1.00 --reference "$1" --out "$1.tx"
@@ -10,16 +10,16 @@ t_receipt() {
 t_receipt first
 cp net/nodes/shanghai-1/validator old-shanghai.line
 cp net/nodes/beijing-1/validator old-beijing.line
-#- after: init cosign-key
+#- after: init cosign-key --dir
 t_receipt cosign
 t_await carbonledger query validators --tls --api "shanghai-1=$(t_setting shanghai-1 api-listen)"
 t_await carbonledger query validators --tls --introduce net/nodes/wuhan-1/validators.json
-#- after: init node-key
+#- after: init node-key --dir
 # Keys that nobody runs with are refused.
 t_prints 'beijing-1 is running with another node key' t_both ministry validator set @old-beijing.line --voter
 t_key=ed25519:d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a
 t_prints 'this log key is not installed on' t_both ministry validator set-log-key $t_key --document K-0
-#- after: set-log-key
+#- after: K-2031-1 $ministry
 t_receipt log
 carbonledger query policy >today.txt
 for t_name in first cosign log; do carbonledger receipt verify $t_name.proof --policy today.txt; done
@@ -28,7 +28,6 @@ carbonledger receipt verify log.proof --policy revoked.txt
 carbonledger receipt verify first.proof --policy revoked.txt # exit code 1
 #- end
 # The network restarts without the old keys, and one validator restores the chain from its peers.
-wait
 rm net/nodes/wuhan-1/validators.json
 t_start wuhan-1 shanghai-1 beijing-1
 carbonledger status --wait --check
