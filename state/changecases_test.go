@@ -135,7 +135,7 @@ var freezeLocked = stepsByKind{change.Freeze: "court: freeze party=e0 of=CEA24 t
 
 var businessCases = map[string]businessCase{
 	"resting order": {before: withUnits, opens: sellAll, next: takeAll, changes: freezeLocked},
-	"bulk offer": {
+	"block offer": {
 		before: withUnits, opens: "e0: offer-block reference=o day=DAY of=CEA24 side=sell price=8000 t=100000",
 		next: "e2: accept-block reference=o day=DAY order=1 of=CEA24 price=8000 t=100000", changes: freezeLocked,
 	},

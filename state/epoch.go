@@ -32,17 +32,16 @@ var epochRules = []*rule.Rule{
 		SaysChinese: "将本笔交易所属区块执行后的账本状态根留存于日志",
 		Command: rule.Command{
 			Use:   "take-state-root",
-			Short: "Have the root of the state put into the log, beside those of the closes (ministry, registry, auditor)",
-			Long: `Ask that the block of this transaction leaves the root of the ledger's state in the
-log, as the close of a business day does. The next block names it: on a wall clock
-within a minute. Holdings and statements are proven to it, with the receipt's height:
-"prove holding --at HEIGHT". Between two requests lie the minutes of the parameter
-root.minutes.`,
+			Short: "Record a state root in the log now (ministry, registry, auditor)",
+			Long: `Record the state root of this transaction's block in the log, as the close of a business day
+does. The next block publishes it, within a minute on a wall clock. To prove a holding or a
+statement against it, use the receipt's height: "prove holding --at HEIGHT". The parameter
+root.minutes sets the minimum time between two requests.`,
 			By: "auditor",
 		},
 		Source: "design: state roots at each close of a business day, and on request",
-		Promise: "Asks that its block leaves the root of the state, to which holdings are proven. One root answers all requests of a block; between two of them lie the " +
-			"minutes of the parameter root.minutes.",
+		Promise: "Records a state root for this block, against which holdings can be proven. All requests in a block share one " +
+			"root. Requests in different blocks must be at least root.minutes minutes apart.",
 		Reasons: []tx.Reason{
 			tx.RootTooSoon,
 		},
@@ -53,7 +52,8 @@ root.minutes.`,
 const parameterRootMinutes = "root.minutes"
 
 var epochParameters = []*rule.Parameter{
-	{Name: parameterRootMinutes, Default: "60", Values: rule.ANumber, Means: "minutes between two requests for a state root", Source: rule.OperatorsChoice},
+	{Name: parameterRootMinutes, Default: "60", Values: rule.ANumber,
+		Means: "minimum time between two requests for a state root, in minutes", Source: rule.OperatorsChoice},
 }
 
 const (

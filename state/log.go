@@ -411,5 +411,7 @@ func (l *Ledger) repairPlace(index uint64, p place) error {
 const parameterWitnesses = "log.witnesses"
 
 var logParameters = []*rule.Parameter{
-	{Name: parameterWitnesses, Default: "none", Values: rule.Witnesses, Means: "who cosigns the log's checkpoints beside the validators, and how many of them must", Source: rule.OperatorsChoice},
+	{Name: parameterWitnesses, Default: "none", Values: rule.Witnesses,
+		Means:  "the witnesses that cosign the log's checkpoints in addition to the validators, and how many of them must sign",
+		Source: rule.OperatorsChoice},
 }

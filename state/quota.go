@@ -15,12 +15,13 @@ const (
 var quotaParameters = []*rule.Parameter{
 	{
 		Name: parameterEntityQuota, Default: "1024", Values: rule.ANumber, Source: rule.OperatorsChoice,
-		Means: "hourly quota of a key emitting entity or CCER participant, in KiB; 4 units of work or 4 stored bytes count as a " +
-			"byte; 0: no limit. It does not apply on a script clock",
+		Means: "hourly quota of a company or CCER participant, in KiB; 4 units of work or 4 stored bytes count as one byte; no " +
+			"limit if 0, or on a script clock",
 	},
 	{
 		Name: parameterOfficeQuota, Default: "65536", Values: rule.ANumber, Source: rule.OperatorsChoice,
-		Means: "the same of every other party but registries and exchanges, which have no quota",
+		Means: "hourly quota, in KiB, of each party other than a company or CCER participant; no limit if 0, on a script clock, or " +
+			"for registries and exchanges",
 	},
 }
 

@@ -26,9 +26,10 @@ var refoundRules = []*rule.Rule{
 		Audience:    rule.Everybody,
 		Says:        "let the register go on behind height {Kept.Height}, which has {Kept.LogSize} entries: what came after that does not count any more",
 		SaysChinese: "以高度{Kept.Height}（日志{Kept.LogSize}条）为准继续登记：其后的记录不再有效",
-		Source:      "design: the register goes on after a majority of its validators is lost for ever",
-		Promise: "Ends the office of all validators and names new ones, behind the history that is kept and nowhere else. Registry and an auditor sign too. The log goes on under a new name and key, and one site is enough again (sites.acknowledged). " +
-			"No validator takes it from a leader: \"carbonledger recover apply\" writes it.",
+		Source:      "design: the ledger continues after a majority of its validators is lost permanently",
+		Promise: "Forced recovery: replaces all validators. It is valid only directly after the retained history that it names. The " +
+			"registry and an auditor also sign. The log continues under a new name and key, and sites.acknowledged returns to 1. " +
+			"Validators never accept it from a leader: `carbonledger recover apply` writes it.",
 		Reasons: []tx.Reason{
 			tx.NotARefounding, tx.NotAlone, tx.BadDocument, tx.MissingCosignature, tx.KeptDiffers, tx.BadRefounding, tx.BadValidator,
 		},

@@ -131,12 +131,12 @@ func (a asked) check(t *testing.T) {
 
 // roleNames in the documents' words and in the registry's.
 var roleNames = map[tx.Role][2]string{
-	tx.Ministry: {"ministry", "生态环境部"}, tx.RegionDepartment: {"provincial department", "省级生态环境主管部门"},
-	tx.Registry: {"registration institution", "注册登记机构"}, tx.Exchange: {"trading institution", "交易机构"},
-	tx.SettlementBank: {"settlement bank", "结算银行"}, tx.KeyEmittingEntity: {"key emitting entity", "重点排放单位"},
-	tx.Auditor: {"auditor", "审计人"}, tx.Timekeeper: {"timekeeper (script networks)", "时钟设定人（脚本网络）"},
-	tx.CCERRegistry: {"CCER registration institution", "温室气体自愿减排注册登记机构"}, tx.CCERExchange: {"CCER trading institution", "温室气体自愿减排交易机构"},
-	tx.VerificationBody: {"verification body", "核查技术服务机构"}, tx.Court: {"court", "人民法院"}, tx.OtherInstitution: {"other institution", "其他交易主体"},
+	tx.Ministry: {"ministry", "生态环境部"}, tx.RegionDepartment: {"province", "省级主管部门"},
+	tx.Registry: {"registry", "注册登记机构"}, tx.Exchange: {"exchange", "交易机构"},
+	tx.SettlementBank: {"settlement bank", "结算银行"}, tx.KeyEmittingEntity: {"company", "重点排放单位"},
+	tx.Auditor: {"auditor", "审计人"}, tx.Timekeeper: {"timekeeper (script clock only)", "时钟设定人（仅限脚本时钟）"},
+	tx.CCERRegistry: {"CCER registry", "温室气体自愿减排注册登记机构"}, tx.CCERExchange: {"CCER exchange", "温室气体自愿减排交易机构"},
+	tx.VerificationBody: {"verification body", "核查机构"}, tx.Court: {"court", "人民法院"}, tx.OtherInstitution: {"other institution", "其他交易主体"},
 	tx.CCERParticipant: {"CCER participant", "自愿减排市场参与方"}, tx.MarketRegulator: {"market regulator", "市场监管部门"},
 	tx.CertificateCentre: {"green certificate centre", "绿证核发机构"},
 	tx.CityDepartment:    {"city department", "市级生态环境主管部门"},
@@ -155,11 +155,11 @@ var rightTexts = []struct {
 	right tx.Right
 	text  string
 }{
-	{tx.RightPrepare, "asks for operations, and prepares them"},
-	{tx.RightApprove, "signs beside the one who asks, and approves what is prepared"},
-	{tx.RightTrade, "signs orders and trades"},
-	{tx.RightTreasury, "records movements of money"},
-	{tx.RightView, "reads what is the party's own"},
+	{tx.RightPrepare, "submitting and preparing operations"},
+	{tx.RightApprove, "signing as an additional person, and approving prepared transactions"},
+	{tx.RightTrade, "signing orders and trades"},
+	{tx.RightTreasury, "recording deposits and withdrawals"},
+	{tx.RightView, "reading the party's data"},
 }
 
 // keyRules need as many persons as a party's strictest operation.
@@ -167,10 +167,10 @@ var keyRules = []string{"AddKey", "RevokeKey", "SetPolicy", "SetKeyLimit", "SetK
 
 func personsText(r *state.Rule) string {
 	if slices.Contains(keyRules, r.Operation) {
-		return "as many as the party's strictest operation asks for"
+		return "as many as the party's strictest operation needs"
 	}
 	if r.InstitutionPairSince != 0 {
-		return fmt.Sprintf("%d; from version %d on, 2 of an institution", r.Persons, r.InstitutionPairSince)
+		return fmt.Sprintf("%d; from version %d on, 2 for an institution", r.Persons, r.InstitutionPairSince)
 	}
 	return fmt.Sprint(r.Persons)
 }
@@ -187,15 +187,17 @@ func anyParty() (all []string) {
 
 // effectsSection lists the operations of each effect that a policy follows.
 func effectsSection() string {
-	text := "## Effects\n\nFrom version 3 on, a policy or a `persons.*` parameter that names an operation holds for all operations in the same rows.\n" +
-		"Holders are key emitting entities, other institutions and CCER participants.\n\n| effect | binds | operations |\n|---|---|---|\n"
+	text := "## Effects\n\nFrom version 3 on, a policy or a `persons.*` parameter that names an operation " +
+		"applies to every operation with the same effect.\n" +
+		"The effects \"unique\" and \"withdraw a request\" link no operations.\n" +
+		"Holders are companies, other institutions and CCER participants.\n\n| Effect | Applies to | Operations |\n|---|---|---|\n"
 	for _, e := range effect.All() {
 		var binds, operations []string
 		if e.Binding(tx.KeyEmittingEntity) != 0 {
 			binds = append(binds, "holders")
 		}
 		if e.Binding(tx.Registry) != 0 {
-			binds = append(binds, "offices and bodies")
+			binds = append(binds, "non-holders")
 		}
 		for _, r := range state.Rules() {
 			if r.Effects&e != 0 {
@@ -209,16 +211,43 @@ func effectsSection() string {
 	return text
 }
 
+// plainValues rewords Parameter.Takes for the manual. The tables of released versions pin the original texts.
+var plainValues = strings.NewReplacer(
+	"a whole number such as 100000", "a whole number",
+	" with terms up to 10000", "; numerator and denominator at most 10000",
+	", and no fewer than the operation asks for by itself", ", and at least the operation's own minimum",
+	"off; only a network with a script clock does without second persons", "off, or on with a script clock",
+	"how many of them must sign and for each its name", "the number that must sign, then each witness's name",
+	", one after the other", ", in order",
+	"years before a share, with spaces between", "each YEARS:SHARE, separated by spaces",
+	"obligation years before vintages, with spaces between", "each YEARS:VINTAGES, separated by spaces",
+	"power, steel, cement and aluminium with spaces between", "any of power, steel, cement and aluminium, separated by spaces",
+	"with spaces between", "separated by spaces",
+)
+
+// codeList puts each of the space-separated names in code font.
+func codeList(names string) string {
+	if names == "" {
+		return ""
+	}
+	return "`" + strings.ReplaceAll(names, " ", "`, `") + "`"
+}
+
 // document writes docs/rules.md from the tables.
 func document() string {
 	var b strings.Builder
 	say := func(format string, a ...any) { fmt.Fprintf(&b, format+"\n", a...) }
-	say("# The rules\n\nWritten from the rows above the rules in `state/` and from `tx/reason.go` by `go test ./state -run RulesDocument -rewrite`: do not edit.\n")
-	say("## Roles\n\n| role | 角色 | account opened by | may ask for |\n|---|---|---|---|")
+	say("# The rules\n\n" +
+		"Generated from `state/` and `tx/reason.go` by `go test ./state -run RulesDocument -rewrite`. Do not edit this page.\n\n" +
+		"This page lists who may do what on the ledger, its parameters and records, and the checks of each operation.\n" +
+		"\"Version\" means the protocol version. The [glossary](glossary.md) defines the other terms.\n\n" +
+		"Names and messages in code font keep their released wording, because certificates and programs depend on it.\n" +
+		"In them, `entity` and `firm` mean a company, `region` a province, `bulk offer` a block offer, and a `CCER file` a submission.\n")
+	say("## Roles\n\n| Role | 角色 | Account opened by | May send |\n|---|---|---|---|")
 	for _, role := range tx.Roles() {
 		by := roleList(state.Openers(role))
 		if by == "" {
-			by = "the genesis document alone"
+			by = "the genesis document only"
 		}
 		var may []string
 		for _, r := range state.Rules() {
@@ -233,22 +262,25 @@ func document() string {
 		}
 		say("| %s | %s | %s | %s |", roleNames[role][0], roleNames[role][1], by, strings.Join(append(may, "*"), ", "))
 	}
-	say("\n\\* Every party also asks for %s, as the rules below say.\n", strings.Join(anyParty(), ", "))
-	say("Key emitting entities and, where the parameter `other.institutions` is \"on\", other institutions hold allowances and money, and trade. A provincial department\n" +
-		"holds what it was allocated for its entities, and releases it to them.\n")
-	say("## Rights and policies\n\nA key has rights, and belongs to a person. Two keys of one person count as one person.\n\n| right | |\n|---|---|")
+	say("\n\\* Every party may also send %s, subject to the rules below.\n", strings.Join(anyParty(), ", "))
+	say("Companies hold allowances and money, and trade. So do other institutions, if the parameter `other.institutions` admits them.\n" +
+		"A province holds allowances that were allocated to its companies until they are released.\n")
+	say("## Rights and policies\n\nA key has rights, and belongs to a person. Two keys of one person count as one person.\n\n" +
+		"| Right | Allows |\n|---|---|")
 	for _, right := range rightTexts {
 		say("| %s | %s |", right.right, right.text)
 	}
-	say("\nEach operation asks for one person with its right, and for so many persons of the asking party in all; each further one needs the right to\n" +
-		"approve. Another party that agrees does so by as many persons. The ministry asks everybody for more by the parameter `persons.OPERATION`, a\n" +
-		"party itself by a policy (SetPolicy).\n\n" +
-		"Keys and policies change with as many persons as the strictest operation of the party asks for, of an institution two at least, and never so\n" +
-		"that too few would be left. The persons sign one transaction, or one of them prepares it on the ledger and the others approve. A network with a\n" +
-		"script clock may do without second persons: the parameter `one.person` says so for everybody to see.\n")
+	say("\nEach operation needs a minimum number of the sender's persons. One must have the operation's right, and the others the right\n" +
+		"to approve. If a second party must sign, the same minimum applies to it. The ministry can raise the number for all parties with\n" +
+		"the parameter `persons.OPERATION`, and a party can raise its own with a policy (SetPolicy).\n\n" +
+		"A change of keys or policies needs as many persons as the party's strictest operation, and at least two for an institution.\n" +
+		"It is refused if it would leave too few persons. Either all persons sign one transaction, or one prepares it on the ledger and\n" +
+		"the others approve it. A network with a script clock can waive the additional persons with the public parameter `one.person`.\n")
 	say("%s", effectsSection())
 	say("%s", changesSection())
-	say("## Before any operation\n\nIn this order. The last two use the reference; the others leave no record.\n\n| | reasons |\n|---|---|")
+	say("## Before any operation\n\nEvery transaction passes these checks, in this order. " +
+		"A rejection by the last two is recorded and uses up the reference. Earlier rejections leave no record.\n\n" +
+		"| Check | Reasons |\n|---|---|")
 	for _, f := range []struct {
 		what    string
 		reasons []tx.Reason
@@ -257,7 +289,7 @@ func document() string {
 		{"ledger time", []tx.Reason{tx.LedgerTimeBehind}},
 		{"work of the block", []tx.Reason{tx.BlockFull}},
 		{"protocol version", []tx.Reason{tx.OperationNotInVersion}},
-		{"chain, party, keys", []tx.Reason{tx.WrongChain, tx.UnknownParty, tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid, tx.NotSignedByParty}},
+		{"network, party, keys", []tx.Reason{tx.WrongChain, tx.UnknownParty, tx.UnknownKey, tx.KeyRevoked, tx.KeyNotValid, tx.NotSignedByParty}},
 		{"reference", []tx.Reason{tx.ReferenceReused}},
 		{"expiry", []tx.Reason{tx.Expired}},
 		{"work of the transaction", []tx.Reason{tx.WorkLimit}},
@@ -268,46 +300,57 @@ func document() string {
 		}
 		say("| %s | %s |", f.what, strings.Join(names, ", "))
 	}
-	say("\n## Parameters\n\nA value holds from a day on, never from one that is past or open; from version 3 on, a [deadline](institutions/compliance.md#extend-a-deadline) applies at once. Capitals stand for what the parameter is of: `obligation.deadline.2024`.\n\n" +
-		"| parameter | | takes | if nothing is set | set by | since version | source |\n|---|---|---|---|---|---|---|")
+	say("\n## Parameters\n\n" +
+		"A value applies from a given day, which must be neither past nor an open trading day. From version 3 on, a\n" +
+		"[deadline](institutions/compliance.md#extend-a-deadline) can apply at once. Capitals in a name are a placeholder:\n" +
+		"`obligation.deadline.YEAR` stands for names such as `obligation.deadline.2024`.\n\n" +
+		"| Parameter | Meaning | Values | Default | Set by | Since version | Source |\n" +
+		"|---|---|---|---|---|---|---|")
 	for _, p := range state.Parameters() {
 		by := tx.Ministry
 		if p.Exchange {
 			by = tx.Exchange
 		}
-		say("| `%s` | %s | %s | %s | %s | %d | %s |", p.Name, p.Means, p.Takes(), defaults(&p), roleNames[by][0], max(1, p.Since), p.Source)
+		say("| `%s` | %s | %s | %s | %s | %d | %s |",
+			p.Name, p.Means, plainValues.Replace(p.Takes()), defaults(&p), roleNames[by][0], max(1, p.Since), p.Source)
 	}
-	say("\n## Records\n\nThe key space: a byte, and behind it what is named, as [format.md](format.md#5-blocks-running-hash-time) hashes it. A year and a day are 4 bytes and a number 8, big endian;\n" +
-		"texts have a zero byte between them.\n\n| | record | key | value | proofs |\n|---|---|---|---|---|")
+	say("\n## Records\n\n" +
+		"A record's key is a prefix byte, shown in hexadecimal, followed by the listed parts. A year or a day takes 4 bytes, and a number\n" +
+		"or a height 8, all big-endian. A zero byte separates text parts.\n" +
+		"[format.md](format.md#5-blocks-running-hash-time) specifies how records are hashed.\n\n" +
+		"| Prefix | Record | Key parts | Value | In state proofs |\n" +
+		"|---|---|---|---|---|")
 	for _, r := range rule.Records() {
 		value, proven := r.Value, ""
 		if r.Message != nil {
 			value = "`" + strings.TrimPrefix(fmt.Sprintf("%T", r.Message()), "*tx.") + "`"
 		} else if r.Numbers != "" {
-			value = "numbers: " + strings.ReplaceAll(strings.ReplaceAll(r.Numbers, " ", ", "), "_", " ")
+			value = "numbers: " + codeList(r.Numbers)
 		}
 		if r.Past == rule.KeptAndProven {
 			proven = "yes"
 		}
-		say("| `%02x` | %s | %s | %s | %s |", r.Range, r.Name, strings.ReplaceAll(r.Key, " ", ", "), value, proven)
+		say("| `%02x` | `%s` | %s | %s | %s |", r.Range, r.Name, codeList(r.Key), value, proven)
 	}
-	say("\n## Operations\n\nEach checks its row of the table first (opening position, role, right, persons), then its rule in the\norder of the reasons below. The operations of a transaction succeed or fail together.")
+	say("\n## Operations\n\n" +
+		"The ledger first checks the opening position and the sender's role, right and persons. The operation's own checks follow,\n" +
+		"in the order of its table. The operations of a transaction succeed or fail together.")
 	for _, r := range state.Rules() {
 		who := roleList(r.Roles)
 		if who == "" {
-			who = "any party, as the rule says"
+			who = "any party, subject to the conditions above"
 		}
-		say("\n### %s (%s, %s)\n\n%s\n", r.Operation, r.Chinese, r.English, r.Promise)
+		say("\n### %s (`%s`, `%s`)\n\n%s\n", r.Operation, r.Chinese, r.English, r.Promise)
 		say("Who: %s. Right: %s. Persons: %s. Effects: %s. Since version %d. Source: %s.", who, r.Right, personsText(&r), r.Effects, r.Since, r.Source)
 		if r.Preparable {
 			say("Can be prepared for other persons to approve.")
 		}
 		if r.Opening {
-			say("Also while pages of the opening position are missing.")
+			say("Allowed while the opening position is incomplete.")
 		}
-		say("\n| checks, in order | | |\n|---|---|---|")
+		say("\n| Reason, in the order checked | Message | 中文提示 |\n|---|---|---|")
 		for _, reason := range cells(&r)[1:] {
-			say("| %s | %s | %s |", reason, reason.Text(), reason.TextChinese())
+			say("| %s | `%s` | `%s` |", reason, reason.Text(), reason.TextChinese())
 		}
 	}
 	return b.String()

@@ -21,8 +21,14 @@ const (
 )
 
 var riskParameters = []*rule.Parameter{
-	{Name: parameterRiskDays, Default: "30", Values: rule.ANumber, Means: "from so many days before the deadline on what is missing is a high risk", Source: rule.OperatorsChoice},
-	{Name: parameterFineWindow, Default: "calendar-month", Values: rule.Words("calendar-month", "until-deadline"), Means: "which month before the deadline the price of a fine is of", Source: "Interim Regulations, Art. 24, can be read both ways"},
+	{Name: parameterRiskDays, Default: "30", Values: rule.ANumber,
+		Means: "calendar days before the surrender deadline from which a shortfall is high risk, unless the company has the money " +
+			"to buy it",
+		Source: rule.OperatorsChoice},
+	{Name: parameterFineWindow, Default: "calendar-month", Values: rule.Words("calendar-month", "until-deadline"),
+		Means: "the period whose average price determines a fine: the calendar month before that of the surrender deadline, or the " +
+			"month that ends on the deadline",
+		Source: "Interim Regulations, Art. 24, can be read both ways"},
 }
 
 // Risks lists where a year's obligations stand, by region and entity, of one

@@ -75,7 +75,7 @@ func (FileState) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_8912d5437f96b8fe, []int{0}
 }
 
-// FileTurn is whom a file waits for.
+// FileTurn is whom a submission waits for.
 type FileTurn int32
 
 const (
@@ -640,7 +640,8 @@ type ProjectFile struct {
 	Due         Day    `protobuf:"varint,24,opt,name=due,proto3,casttype=Day" json:"due,omitempty"`
 	Late        bool   `protobuf:"varint,25,opt,name=late,proto3" json:"late,omitempty"`
 	ProjectName string `protobuf:"bytes,26,opt,name=project_name,json=projectName,proto3" json:"project_name,omitempty"`
-	// If the file cannot be registered as it stands: the name of the reason, such as BODY_BANNED. It is then the owner's turn.
+	// If the submission cannot be registered as it stands: the name of the reason, such as BODY_BANNED. It is then the owner's
+	// turn.
 	Stale string `protobuf:"bytes,27,opt,name=stale,proto3" json:"stale,omitempty"`
 }
 
@@ -949,7 +950,7 @@ func (m *FileReview) GetAccepted() string {
 	return ""
 }
 
-// FileValues is what the rules keep beside a file. No query returns the reviewers.
+// FileValues is what the rules keep with a submission. No query returns the reviewers.
 type FileValues struct {
 	// As published, then as attested.
 	Years []MonitoredYear `protobuf:"bytes,1,rep,name=years,proto3" json:"years"`
@@ -1624,11 +1625,11 @@ func (m *ProductIssue) GetAttested() bool {
 	return false
 }
 
-// ProductQuote is a batch with today's price limits. A typed batch has none.
+// ProductQuote is a batch with today's price limits. A manually entered batch has none.
 type ProductQuote struct {
 	Batch       string `protobuf:"bytes,1,opt,name=batch,proto3" json:"batch,omitempty"`
 	ProjectName string `protobuf:"bytes,2,opt,name=project_name,json=projectName,proto3" json:"project_name,omitempty"`
-	// 0 for a typed batch.
+	// 0 for a manually entered batch.
 	Project   ProjectNumber `protobuf:"varint,3,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
 	Issued    Tonnes        `protobuf:"varint,4,opt,name=issued,proto3,casttype=Tonnes" json:"issued,omitempty"`
 	Cancelled Tonnes        `protobuf:"varint,5,opt,name=cancelled,proto3,casttype=Tonnes" json:"cancelled,omitempty"`
@@ -1758,7 +1759,7 @@ type SerialRange struct {
 	// The obligation year that an offset covers.
 	Obligation  Year   `protobuf:"varint,10,opt,name=obligation,proto3,casttype=Year" json:"obligation,omitempty"`
 	ProjectName string `protobuf:"bytes,11,opt,name=project_name,json=projectName,proto3" json:"project_name,omitempty"`
-	// The issues that hold these numbers; none for a typed batch.
+	// The issues that hold these numbers; none for a manually entered batch.
 	Issues        []ProductIssue `protobuf:"bytes,12,rep,name=issues,proto3" json:"issues"`
 	Country       string         `protobuf:"bytes,13,opt,name=country,proto3" json:"country,omitempty"`
 	Authorisation string         `protobuf:"bytes,14,opt,name=authorisation,proto3" json:"authorisation,omitempty"`

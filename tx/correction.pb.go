@@ -34,7 +34,7 @@ type CorrectionRecord struct {
 	Kind string `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"`
 	// Whose statement shows it: the party concerned or its successor, or else the sender.
 	Party string `protobuf:"bytes,4,opt,name=party,proto3" json:"party,omitempty"`
-	// The entry within its kind: a firm, sector, session, project or application.
+	// The entry within its kind: a company, sector, session, project or application.
 	Subject string `protobuf:"bytes,5,opt,name=subject,proto3" json:"subject,omitempty"`
 	// The year of the entry; 0 if it has none.
 	Year Year `protobuf:"varint,6,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -455,7 +455,7 @@ func (m *Supplement) GetCovered() Day {
 	return 0
 }
 
-// ObligationCredit counts against an entity's next obligation.
+// ObligationCredit counts against a company's next obligation.
 type ObligationCredit struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Tonnes Tonnes `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
@@ -508,7 +508,7 @@ func (m *ObligationCredit) GetTonnes() Tonnes {
 	return 0
 }
 
-// AllocationCut is the share of a year's allocation that a firm loses for false data.
+// AllocationCut is the share of a year's allocation that a company loses for false data.
 type AllocationCut struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -517,7 +517,7 @@ type AllocationCut struct {
 	// The enforcement decision, and the document that last set the share.
 	Decision string `protobuf:"bytes,4,opt,name=decision,proto3" json:"decision,omitempty"`
 	Document string `protobuf:"bytes,5,opt,name=document,proto3" json:"document,omitempty"`
-	// The tonnes withheld so far. Only readers of the firm's holdings get them.
+	// The tonnes withheld so far. Only readers of the company's holdings get them.
 	Withheld Tonnes `protobuf:"varint,6,opt,name=withheld,proto3,casttype=Tonnes" json:"withheld,omitempty"`
 }
 

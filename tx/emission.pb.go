@@ -65,9 +65,9 @@ const (
 	OriginComputed FieldOrigin = 0
 	// The ledger supplies it from other records.
 	OriginLedger FieldOrigin = 1
-	// The firm states it.
+	// The company states it.
 	OriginStated FieldOrigin = 2
-	// The firm files it with its method and files.
+	// The company files it with its method and files.
 	OriginMeasured FieldOrigin = 3
 )
 
@@ -749,7 +749,7 @@ func (m *Edition) GetHeight() uint64 {
 	return 0
 }
 
-// Enrolment is a firm's entry in the public list of a data year.
+// Enrolment is a company's entry in the public list of a data year.
 type Enrolment struct {
 	Entity   string   `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year     Year     `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -868,7 +868,7 @@ func (m *Enrolment) GetCommission() string {
 	return ""
 }
 
-// FirmYear counts and lists what a firm has on the ledger for a data year.
+// FirmYear counts and lists what a company has on the ledger for a data year.
 type FirmYear struct {
 	Entity     string           `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year       Year             `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -881,7 +881,7 @@ type FirmYear struct {
 	Confirmed uint32 `protobuf:"varint,7,opt,name=confirmed,proto3" json:"confirmed,omitempty"`
 	// Grows with every change that calls for a new verification.
 	Revision uint32 `protobuf:"varint,8,opt,name=revision,proto3" json:"revision,omitempty"`
-	// The numbers of the issued tables that have a row for the firm.
+	// The numbers of the issued tables that have a row for the company.
 	Tables []uint32 `protobuf:"varint,9,rep,packed,name=tables,proto3" json:"tables,omitempty"`
 	// Verifications since the last commission or confirmation, from protocol version 3 on.
 	Unconfirmed uint32 `protobuf:"varint,10,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
@@ -1304,7 +1304,7 @@ type QualityPlan struct {
 	Reason  string     `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The day of the first version.
 	Filed Day `protobuf:"varint,7,opt,name=filed,proto3,casttype=Day" json:"filed,omitempty"`
-	// How many facilities the firm had declared.
+	// How many facilities the company had declared.
 	Facilities uint32     `protobuf:"varint,8,opt,name=facilities,proto3" json:"facilities,omitempty"`
 	Flags      []RuleFlag `protobuf:"bytes,9,rep,name=flags,proto3" json:"flags"`
 }
@@ -1420,7 +1420,7 @@ type Evidence struct {
 	// The edition and the version of the facility with which it was computed.
 	Edition         uint32 `protobuf:"varint,10,opt,name=edition,proto3" json:"edition,omitempty"`
 	FacilityVersion uint32 `protobuf:"varint,11,opt,name=facility_version,json=facilityVersion,proto3" json:"facility_version,omitempty"`
-	// The firm's revision after this filing.
+	// The company's revision after this filing.
 	Revision uint32 `protobuf:"varint,12,opt,name=revision,proto3" json:"revision,omitempty"`
 	Height   uint64 `protobuf:"varint,13,opt,name=height,proto3" json:"height,omitempty"`
 }
@@ -1573,7 +1573,7 @@ type Finding struct {
 	Conclusion string       `protobuf:"bytes,17,opt,name=conclusion,proto3" json:"conclusion,omitempty"`
 	// Set by queries: the tier that it has reached without an answer.
 	CurrentTier ReviewTier `protobuf:"varint,18,opt,name=current_tier,json=currentTier,proto3,enum=carbonledger.tx.v1.ReviewTier" json:"current_tier,omitempty"`
-	// The successor whose filing for a merged firm broke the rule, or the body whose verification did.
+	// The successor whose filing for a merged company broke the rule, or the body whose verification did.
 	Filer string `protobuf:"bytes,19,opt,name=filer,proto3" json:"filer,omitempty"`
 	// What the reviewer attached, from protocol version 3 on.
 	ReviewerFile *FileDigest `protobuf:"bytes,20,opt,name=reviewer_file,json=reviewerFile,proto3" json:"reviewer_file,omitempty"`
@@ -1833,7 +1833,7 @@ type EmissionReport struct {
 	// The day of the first version.
 	Filed   Day    `protobuf:"varint,8,opt,name=filed,proto3,casttype=Day" json:"filed,omitempty"`
 	Edition uint32 `protobuf:"varint,9,opt,name=edition,proto3" json:"edition,omitempty"`
-	// The key under which the writer is counted, and the region in which it is.
+	// The key under which the writer is counted, and the province in which it is.
 	WriterKey string `protobuf:"bytes,10,opt,name=writer_key,json=writerKey,proto3" json:"writer_key,omitempty"`
 	Region    string `protobuf:"bytes,11,opt,name=region,proto3" json:"region,omitempty"`
 	// The province's correction of the writer, which overrides every version of the filing.
@@ -1967,7 +1967,7 @@ type VerificationReport struct {
 	Results     []FacilityYear    `protobuf:"bytes,7,rep,name=results,proto3" json:"results"`
 	Tonnes      Tonnes            `protobuf:"varint,8,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
 	Edition     uint32            `protobuf:"varint,9,opt,name=edition,proto3" json:"edition,omitempty"`
-	// The firm's revision that was verified.
+	// The company's revision that was verified.
 	Revision  uint32 `protobuf:"varint,10,opt,name=revision,proto3" json:"revision,omitempty"`
 	Submitted Day    `protobuf:"varint,11,opt,name=submitted,proto3,casttype=Day" json:"submitted,omitempty"`
 	Confirmed Day    `protobuf:"varint,12,opt,name=confirmed,proto3,casttype=Day" json:"confirmed,omitempty"`
@@ -2117,7 +2117,7 @@ func (m *VerificationReport) GetObjection() *Objection {
 
 // PartialVerification is how far the verification of one facility is computed.
 type PartialVerification struct {
-	// Identifies the edition, the firm's revision and the corrections for which it holds.
+	// Identifies the edition, the company's revision and the corrections for which it holds.
 	InputsSha256 []byte `protobuf:"bytes,1,opt,name=inputs_sha256,json=inputsSha256,proto3" json:"inputs_sha256,omitempty"`
 	// The last month that is computed.
 	Through uint32 `protobuf:"varint,2,opt,name=through,proto3" json:"through,omitempty"`
@@ -2796,7 +2796,7 @@ func (m *Enforcement) GetCut() *CutAllocation {
 	return nil
 }
 
-// EmissionProgress says where a firm's data year stands.
+// EmissionProgress says where a company's data year stands.
 type EmissionProgress struct {
 	Enrolment Enrolment `protobuf:"bytes,1,opt,name=enrolment,proto3" json:"enrolment"`
 	// The next step: edition, facilities, plan, evidence, findings, report, commission, verification, confirmation,
@@ -2817,7 +2817,7 @@ type EmissionProgress struct {
 	// body-conflicted, new-edition or finding-open; balance-corrected if only its allocation is outdated. Empty if nothing
 	// stands against it, or there is none.
 	Stale string `protobuf:"bytes,10,opt,name=stale,proto3" json:"stale,omitempty"`
-	// The firm's allowances of this vintage that are still in the province's account.
+	// The company's allowances of this vintage that are still in the province's account.
 	Unreleased Tonnes `protobuf:"varint,11,opt,name=unreleased,proto3,casttype=Tonnes" json:"unreleased,omitempty"`
 }
 
@@ -2931,7 +2931,7 @@ func (m *EmissionProgress) GetUnreleased() Tonnes {
 	return 0
 }
 
-// EmissionYear is all that the ledger has of a firm's data year, except its monthly evidence and findings.
+// EmissionYear is all that the ledger has of a company's data year, except its monthly evidence and findings.
 type EmissionYear struct {
 	Progress   EmissionProgress `protobuf:"bytes,1,opt,name=progress,proto3" json:"progress"`
 	Facilities []Facility       `protobuf:"bytes,2,rep,name=facilities,proto3" json:"facilities"`
@@ -2939,7 +2939,7 @@ type EmissionYear struct {
 	Report     *EmissionReport  `protobuf:"bytes,4,opt,name=report,proto3" json:"report,omitempty"`
 	// The newest verification, the binding one, and the one that was binding before it; oldest first.
 	Verifications []VerificationReport `protobuf:"bytes,5,rep,name=verifications,proto3" json:"verifications"`
-	// The issued tables, each with the firm's row alone.
+	// The issued tables, each with the company's row alone.
 	Tables []AllocationTable `protobuf:"bytes,6,rep,name=tables,proto3" json:"tables"`
 	// The months of each facility, from protocol version 3 on.
 	Months []FacilityMonths `protobuf:"bytes,7,rep,name=months,proto3" json:"months"`

@@ -267,7 +267,7 @@ func (m *SignedExtract) GetPageProof() []byte {
 	return nil
 }
 
-// ExtractSignature is a validator's word that it computed the same extract from its own log.
+// ExtractSignature is a validator's signed statement that it computed the same extract from its own log.
 type ExtractSignature struct {
 	Validator string `protobuf:"bytes,1,opt,name=validator,proto3" json:"validator,omitempty"`
 	// Ed25519, by the validator's cosigning key.

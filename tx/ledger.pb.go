@@ -48,7 +48,7 @@ const (
 	WorkEndOrders WorkKind = 10
 	// Since protocol version 3: CCER facilities of version 2 were indexed. The day is the ledger's.
 	WorkIndexFacilities WorkKind = 11
-	// Since protocol version 3: firms that merged under an earlier version got their own parts. The day is the ledger's.
+	// Since protocol version 3: companies that merged under an earlier version got their own parts. The day is the ledger's.
 	WorkRecordMergers WorkKind = 12
 	// Since protocol version 3: a break in the listed hours began or ended.
 	WorkMarkBreak WorkKind = 13
@@ -127,7 +127,7 @@ func (PreparedState) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_4d60c1bdc548bdd1, []int{1}
 }
 
-// ObligationState is where an entity stands with a year's obligation.
+// ObligationState is where a company stands with a year's obligation.
 type ObligationState int32
 
 const (
@@ -143,7 +143,7 @@ const (
 	ObligationForced ObligationState = 6
 	// Complete after the deadline.
 	ObligationLate ObligationState = 7
-	// The entity has no obligation of the year.
+	// The company has no obligation of the year.
 	ObligationNoDuty ObligationState = 8
 )
 
@@ -420,18 +420,18 @@ func (ApplicationState) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_4d60c1bdc548bdd1, []int{8}
 }
 
-// RiskClass of an entity's obligation, at a height.
+// RiskClass of a company's obligation, at a height.
 type RiskClass int32
 
 const (
 	RiskUnspecified RiskClass = 0
 	// Nothing is missing.
 	RiskNone RiskClass = 1
-	// What is missing can be bought with the money at the last close.
+	// The company's money can buy the shortfall at the last close.
 	RiskLow RiskClass = 2
-	// It cannot.
+	// The company's money cannot buy the shortfall.
 	RiskMedium RiskClass = 3
-	// It cannot, and 30 days or fewer are left, or units are frozen.
+	// There is a shortfall, and either units are frozen, or the money cannot buy it and at most risk.days days are left.
 	RiskHigh RiskClass = 4
 )
 
@@ -459,7 +459,7 @@ func (RiskClass) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_4d60c1bdc548bdd1, []int{9}
 }
 
-// Standing says what an entity has done for its obligation; the first that fits holds.
+// Standing says what a company has done for its obligation; the first matching value applies.
 type Standing int32
 
 const (
@@ -669,22 +669,22 @@ func (m *BlockHead) GetRefounding() bool {
 	return false
 }
 
-// OutcomeRecord is one entry of the transparency log: a transaction and what
-// became of it, for ever. A block has a record for each of its transactions that
-// used up its reference, in their order, or, if there is none, one without
-// transaction and receipt. Entry 0 is the founding: height 0, and the genesis
-// hash in place of a running hash.
+// OutcomeRecord is one entry of the transparency log: a transaction and its
+// final outcome. A block has one record for each transaction that used up its
+// reference, in order. If there is none, it has one record without transaction
+// and receipt. Entry 0 is the genesis: it has height 0, and the genesis hash
+// instead of a running hash.
 type OutcomeRecord struct {
 	Height uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	// Running hash of the ledger before the block.
 	PreviousHash []byte `protobuf:"bytes,2,opt,name=previous_hash,json=previousHash,proto3" json:"previous_hash,omitempty"`
-	// In the first record of a block. None there: what Raft delivered was no block.
+	// Set in the first record of a block, unless the Raft entry was not a valid block.
 	Head *BlockHead `protobuf:"bytes,3,opt,name=head,proto3" json:"head,omitempty"`
 	// The signed bytes.
 	Transaction []byte   `protobuf:"bytes,4,opt,name=transaction,proto3" json:"transaction,omitempty"`
 	Receipt     *Receipt `protobuf:"bytes,5,opt,name=receipt,proto3" json:"receipt,omitempty"`
-	// In the first record behind a block that closed a business day, or in which a
-	// root was asked for.
+	// In the first record after a block that closed a business day, or in which a
+	// root was requested.
 	StateRoot *StateRoot `protobuf:"bytes,6,opt,name=state_root,json=stateRoot,proto3" json:"state_root,omitempty"`
 	// What the transaction's approvals carried out, in the order of its operations.
 	CarriedOut []CarriedOut `protobuf:"bytes,7,rep,name=carried_out,json=carriedOut,proto3" json:"carried_out"`
@@ -1047,8 +1047,8 @@ func (m *CarriedOut) GetBody() []byte {
 // records in order of key, which gives ICS-23 proofs.
 type StateRoot struct {
 	Height uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
-	// The business day that the block closed, the last one of several; 0 where it
-	// closed none, and the root was asked for.
+	// The business day that the block closed, the last one of several; 0 if it
+	// closed none, and the root was requested.
 	Day     Day    `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
 	Records uint64 `protobuf:"varint,3,opt,name=records,proto3" json:"records,omitempty"`
 	Root    []byte `protobuf:"bytes,4,opt,name=root,proto3" json:"root,omitempty"`
@@ -1187,20 +1187,20 @@ func (m *BlockRecord) GetTime() Instant {
 	return 0
 }
 
-// Receipt is the outcome of a transaction, for ever.
+// Receipt is the final outcome of a transaction.
 type Receipt struct {
 	Id     []byte `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Height uint64 `protobuf:"varint,2,opt,name=height,proto3" json:"height,omitempty"`
 	// Position among the block's records, from 0.
 	Position uint32 `protobuf:"varint,3,opt,name=position,proto3" json:"position,omitempty"`
-	// 0 where the transaction was accepted.
+	// 0 if the transaction was accepted.
 	Reason Reason `protobuf:"varint,4,opt,name=reason,proto3,casttype=Reason" json:"reason,omitempty"`
-	// The operation that was refused, from 0; meaningless where none was.
+	// The operation that was refused, from 0; meaningless if none was.
 	Operation uint32 `protobuf:"varint,5,opt,name=operation,proto3" json:"operation,omitempty"`
-	// What the reason speaks of, for example "CEA22 of 91420000X": names and
+	// What the reason refers to, for example "CEA22 of 91420000X": names and
 	// numbers, no prose.
 	Subject string `protobuf:"bytes,6,opt,name=subject,proto3" json:"subject,omitempty"`
-	// Where a number was short or over: what there was and what was asked for.
+	// If an amount was too small or too large: the available and the requested amount.
 	Have int64 `protobuf:"varint,7,opt,name=have,proto3" json:"have,omitempty"`
 	Want int64 `protobuf:"varint,8,opt,name=want,proto3" json:"want,omitempty"`
 	// Ledger time of the block.
@@ -1210,14 +1210,14 @@ type Receipt struct {
 	// The transaction that used the reference first, with the reason
 	// REFERENCE_REUSED.
 	FirstId []byte `protobuf:"bytes,12,opt,name=first_id,json=firstId,proto3" json:"first_id,omitempty"`
-	// Ledger time was set by the timekeeper of a script network: the receipt means
-	// nothing outside of it.
+	// Ledger time was set by the timekeeper of a script clock: the receipt has no
+	// meaning outside that network.
 	ScriptClock bool `protobuf:"varint,13,opt,name=script_clock,json=scriptClock,proto3" json:"script_clock,omitempty"`
 	// Registration number: the index of the outcome record in the transparency
-	// log, from 1 on. 0 where the transaction left none.
+	// log, from 1 on. 0 if the transaction left none.
 	Index uint64 `protobuf:"varint,14,opt,name=index,proto3" json:"index,omitempty"`
-	// Units of work that the transaction used, accepted or not, and the bytes by which it grew the state. Validators
-	// add both to their answers; the log does not have them. 0 where an earlier release executed the transaction.
+	// Units of work that the transaction used, accepted or not, and the bytes by which it grew the state. Validators add
+	// both to their answers; the log does not have them. 0 if an earlier release executed the transaction.
 	Work   int64 `protobuf:"varint,15,opt,name=work,proto3" json:"work,omitempty"`
 	Stored int64 `protobuf:"varint,16,opt,name=stored,proto3" json:"stored,omitempty"`
 	// The orders that the transaction created. Like work, validators add them to their answers and the log does not have
@@ -1547,15 +1547,15 @@ type Party struct {
 	Restriction  Restriction `protobuf:"varint,10,opt,name=restriction,proto3,enum=carbonledger.tx.v1.Restriction" json:"restriction,omitempty"`
 	// 0 while the account is open.
 	ClosedHeight uint64 `protobuf:"varint,11,opt,name=closed_height,json=closedHeight,proto3" json:"closed_height,omitempty"`
-	// The entity that went on in its place, where it was merged.
+	// After a merger: the company that took over.
 	Successor string `protobuf:"bytes,12,opt,name=successor,proto3" json:"successor,omitempty"`
-	// In order of the operations' names; what they lack is the ledger's least.
+	// Sorted by operation name. Without a policy, the ledger's minimum applies.
 	Policies []Policy `protobuf:"bytes,13,rep,name=policies,proto3" json:"policies"`
-	// 0 where its keys were never recovered.
+	// 0 if its keys were never recovered.
 	RecoveredHeight uint64 `protobuf:"varint,14,opt,name=recovered_height,json=recoveredHeight,proto3" json:"recovered_height,omitempty"`
 	// The newest recovery of the ministry's keys.
 	Recovery *Recovery `protobuf:"bytes,15,opt,name=recovery,proto3" json:"recovery,omitempty"`
-	// Further sectors in which a key emitting entity is on the list.
+	// Further sectors in which a company is on the list.
 	MoreSectors []Sector `protobuf:"varint,16,rep,packed,name=more_sectors,json=moreSectors,proto3,enum=carbonledger.tx.v1.Sector" json:"more_sectors,omitempty"`
 }
 
@@ -1708,7 +1708,7 @@ func (m *Party) GetMoreSectors() []Sector {
 type Recovery struct {
 	// The new keys hold from then on, and the old ones until then.
 	From Instant `protobuf:"varint,1,opt,name=from,proto3,casttype=Instant" json:"from,omitempty"`
-	// How many new keys there are, behind the old ones.
+	// How many new keys there are, after the old ones.
 	Added uint32 `protobuf:"varint,2,opt,name=added,proto3" json:"added,omitempty"`
 	// valid_until of each old key, and recovered_height, as they were.
 	ValidUntil      []Instant `protobuf:"varint,3,rep,packed,name=valid_until,json=validUntil,proto3,casttype=Instant" json:"valid_until,omitempty"`
@@ -2140,11 +2140,11 @@ type Holding struct {
 	Instrument string `protobuf:"bytes,2,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	// All of the sub-balances together.
 	Tonnes Tonnes `protobuf:"varint,3,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
-	// The part of the party's position that an earlier register handed over.
+	// The part of the party's position that an earlier system handed over.
 	BroughtForward Tonnes `protobuf:"varint,4,opt,name=brought_forward,json=broughtForward,proto3,casttype=Tonnes" json:"brought_forward,omitempty"`
-	// 登记可用量
+	// Available in the registry holding (登记持仓).
 	RegistryAvailable Tonnes `protobuf:"varint,5,opt,name=registry_available,json=registryAvailable,proto3,casttype=Tonnes" json:"registry_available,omitempty"`
-	// 交易可用量
+	// Available in the trading holding (交易持仓).
 	TradingAvailable Tonnes `protobuf:"varint,6,opt,name=trading_available,json=tradingAvailable,proto3,casttype=Tonnes" json:"trading_available,omitempty"`
 	// In sell orders and in sales that are not settled.
 	Locked Tonnes `protobuf:"varint,7,opt,name=locked,proto3,casttype=Tonnes" json:"locked,omitempty"`
@@ -2357,19 +2357,19 @@ type Obligation struct {
 	State       ObligationState `protobuf:"varint,7,opt,name=state,proto3,enum=carbonledger.tx.v1.ObligationState" json:"state,omitempty"`
 	// In applications that are not decided.
 	Submitted Tonnes `protobuf:"varint,8,opt,name=submitted,proto3,casttype=Tonnes" json:"submitted,omitempty"`
-	// The day on which all that covers it had been handed in; 0 before it is covered.
+	// The day on which the last tonnes were submitted; 0 until the obligation is covered.
 	Completed Day `protobuf:"varint,9,opt,name=completed,proto3,casttype=Day" json:"completed,omitempty"`
 	// Tonnes of surrendered that were forced.
 	Forced Tonnes `protobuf:"varint,10,opt,name=forced,proto3,casttype=Tonnes" json:"forced,omitempty"`
-	// Was missing, and is taken from the next allocation: it can no longer be surrendered.
+	// The shortfall that is deducted from the next allocation. It can no longer be surrendered.
 	Deducted Tonnes `protobuf:"varint,11,opt,name=deducted,proto3,casttype=Tonnes" json:"deducted,omitempty"`
-	// The day on which the newest that counts was handed in.
+	// The day on which the newest counted surrender or offset was submitted.
 	HandedIn Day `protobuf:"varint,12,opt,name=handed_in,json=handedIn,proto3,casttype=Day" json:"handed_in,omitempty"`
 	// Of submitted: CCER for an offset.
 	OffsetSubmitted Tonnes `protobuf:"varint,13,opt,name=offset_submitted,json=offsetSubmitted,proto3,casttype=Tonnes" json:"offset_submitted,omitempty"`
-	// Only in answers: what the entity was allocated of the year's own vintage.
+	// Only in answers: what the company was allocated of the year's own vintage.
 	Allocated Tonnes `protobuf:"varint,14,opt,name=allocated,proto3,casttype=Tonnes" json:"allocated,omitempty"`
-	// Of surrendered and of offset: brought forward from an earlier register.
+	// Of surrendered and of offset: brought forward from an earlier system.
 	SurrenderedBefore Tonnes `protobuf:"varint,15,opt,name=surrendered_before,json=surrenderedBefore,proto3,casttype=Tonnes" json:"surrendered_before,omitempty"`
 	OffsetBefore      Tonnes `protobuf:"varint,16,opt,name=offset_before,json=offsetBefore,proto3,casttype=Tonnes" json:"offset_before,omitempty"`
 }
@@ -2519,7 +2519,7 @@ func (m *Obligation) GetOffsetBefore() Tonnes {
 	return 0
 }
 
-// RegionObligation sums the obligations of a region's entities.
+// RegionObligation sums the obligations of a province's companies.
 type RegionObligation struct {
 	Region         string `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
 	Year           Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -2620,7 +2620,7 @@ func (m *RegionObligation) GetOffsetEntities() int64 {
 	return 0
 }
 
-// YearObligation sums a year over all regions.
+// YearObligation sums a year over all provinces.
 type YearObligation struct {
 	Year            Year   `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Closed          bool   `protobuf:"varint,2,opt,name=closed,proto3" json:"closed,omitempty"`
@@ -3606,7 +3606,7 @@ type Conservation struct {
 	Height      uint64      `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	Instruments []Supply    `protobuf:"bytes,2,rep,name=instruments,proto3" json:"instruments"`
 	Money       MoneySupply `protobuf:"bytes,3,opt,name=money,proto3" json:"money"`
-	// Sentences that name what does not add up; empty where all does.
+	// A description of each discrepancy; empty if there is none.
 	Breaks     []string        `protobuf:"bytes,4,rep,name=breaks,proto3" json:"breaks,omitempty"`
 	Reductions ReductionSupply `protobuf:"bytes,5,opt,name=reductions,proto3" json:"reductions"`
 }
@@ -3679,7 +3679,7 @@ func (m *Conservation) GetReductions() ReductionSupply {
 	return ReductionSupply{}
 }
 
-// Order is a registered order and how much of it trades have taken.
+// OrderRecord is a registered order and how much of it trades have taken.
 type OrderRecord struct {
 	Party     string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	Reference string `protobuf:"bytes,2,opt,name=reference,proto3" json:"reference,omitempty"`
@@ -3702,7 +3702,7 @@ type OrderRecord struct {
 	Time Instant `protobuf:"varint,15,opt,name=time,proto3,casttype=Instant" json:"time,omitempty"`
 	// The trader sent it to the ledger's own matching. Then order_id is the id of that transaction, and key is empty.
 	Direct bool `protobuf:"varint,16,opt,name=direct,proto3" json:"direct,omitempty"`
-	// Bulk offers: as in OfferBlock.
+	// Block offers: as in OfferBlock.
 	To      string `protobuf:"bytes,17,opt,name=to,proto3" json:"to,omitempty"`
 	Answers int64  `protobuf:"varint,18,opt,name=answers,proto3" json:"answers,omitempty"`
 	// Why the ledger withdrew it.
@@ -4491,7 +4491,7 @@ type Lot struct {
 	To          string `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
 	Beneficiary string `protobuf:"bytes,3,opt,name=beneficiary,proto3" json:"beneficiary,omitempty"`
 	Instrument  string `protobuf:"bytes,4,opt,name=instrument,proto3" json:"instrument,omitempty"`
-	// Issued; negative where it was taken back.
+	// Issued; negative if it was taken back.
 	Tonnes      Tonnes `protobuf:"varint,5,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
 	Stage       Stage  `protobuf:"varint,6,opt,name=stage,proto3,enum=carbonledger.tx.v1.Stage" json:"stage,omitempty"`
 	Region      string `protobuf:"bytes,7,opt,name=region,proto3" json:"region,omitempty"`
@@ -4702,18 +4702,18 @@ type Application struct {
 	Kind        ApplicationKind `protobuf:"varint,3,opt,name=kind,proto3,enum=carbonledger.tx.v1.ApplicationKind" json:"kind,omitempty"`
 	Instrument  string          `protobuf:"bytes,4,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	Tonnes      Tonnes          `protobuf:"varint,5,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
-	// Surrenders: the entity whose obligation it is, and the year.
+	// Surrenders: the company whose obligation it is, and the year.
 	Beneficiary string `protobuf:"bytes,6,opt,name=beneficiary,proto3" json:"beneficiary,omitempty"`
 	Year        Year   `protobuf:"varint,7,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	// Cancellation: what for.
 	Purpose string           `protobuf:"bytes,8,opt,name=purpose,proto3" json:"purpose,omitempty"`
 	State   ApplicationState `protobuf:"varint,9,opt,name=state,proto3,enum=carbonledger.tx.v1.ApplicationState" json:"state,omitempty"`
-	// Ledger's days.
+	// Days in ledger time.
 	Submitted Day `protobuf:"varint,10,opt,name=submitted,proto3,casttype=Day" json:"submitted,omitempty"`
 	Decided   Day `protobuf:"varint,11,opt,name=decided,proto3,casttype=Day" json:"decided,omitempty"`
-	// Whose decision it is: the region, or the registry.
+	// Whose decision it is: the province, or the registry.
 	Decider string `protobuf:"bytes,12,opt,name=decider,proto3" json:"decider,omitempty"`
-	// The decider's.
+	// The decider's remark.
 	Remark string `protobuf:"bytes,13,opt,name=remark,proto3" json:"remark,omitempty"`
 	// Carry-over after the last day: the freeze that was lifted too late for it.
 	Freeze string `protobuf:"bytes,14,opt,name=freeze,proto3" json:"freeze,omitempty"`
@@ -4875,7 +4875,7 @@ type Reduction struct {
 	Document  string `protobuf:"bytes,4,opt,name=document,proto3" json:"document,omitempty"`
 	Old       bool   `protobuf:"varint,5,opt,name=old,proto3" json:"old,omitempty"`
 	Cancelled Tonnes `protobuf:"varint,6,opt,name=cancelled,proto3,casttype=Tonnes" json:"cancelled,omitempty"`
-	// The project on this ledger whose product it is; 0 for a batch that was typed in or brought forward.
+	// The project on this ledger whose product it is; 0 for a batch that was entered manually or brought forward.
 	ProjectNumber ProjectNumber `protobuf:"varint,7,opt,name=project_number,json=projectNumber,proto3,casttype=ProjectNumber" json:"project_number,omitempty"`
 }
 
@@ -5124,7 +5124,7 @@ func (m *Cancellation) GetFirstSerial() int64 {
 	return 0
 }
 
-// Allocation is what an entity was allocated of a vintage, by stage.
+// Allocation is what a company was allocated of a vintage, by stage.
 type Allocation struct {
 	Entity      string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Instrument  string `protobuf:"bytes,2,opt,name=instrument,proto3" json:"instrument,omitempty"`
@@ -5132,9 +5132,9 @@ type Allocation struct {
 	PreTonnes   Tonnes `protobuf:"varint,4,opt,name=pre_tonnes,json=preTonnes,proto3,casttype=Tonnes" json:"pre_tonnes,omitempty"`
 	Final       bool   `protobuf:"varint,5,opt,name=final,proto3" json:"final,omitempty"`
 	FinalTonnes Tonnes `protobuf:"varint,6,opt,name=final_tonnes,json=finalTonnes,proto3,casttype=Tonnes" json:"final_tonnes,omitempty"`
-	// Held by the region's account for the entity.
+	// Held by the province's account for the company.
 	AtRegion Tonnes `protobuf:"varint,7,opt,name=at_region,json=atRegion,proto3,casttype=Tonnes" json:"at_region,omitempty"`
-	// Of the newest stage: set off against what the entity did not surrender.
+	// Of the newest stage: set off against what the company did not surrender.
 	SetOff Tonnes `protobuf:"varint,8,opt,name=set_off,json=setOff,proto3,casttype=Tonnes" json:"set_off,omitempty"`
 	// Sum of the adjustments.
 	Adjusted Tonnes `protobuf:"varint,9,opt,name=adjusted,proto3,casttype=Tonnes" json:"adjusted,omitempty"`
@@ -5708,9 +5708,9 @@ func (m *DrillRecord) GetHeight() uint64 {
 // DrillStanding is when a kind of drill was last done, and by when it is due again.
 type DrillStanding struct {
 	Kind DrillKind `protobuf:"varint,1,opt,name=kind,proto3,enum=carbonledger.tx.v1.DrillKind" json:"kind,omitempty"`
-	// Absent where there was none.
+	// Absent if there was none.
 	Last *DrillRecord `protobuf:"bytes,2,opt,name=last,proto3" json:"last,omitempty"`
-	// 0 where the parameter drill.days asks for none.
+	// 0 if the parameter drill.days asks for none.
 	Due Instant `protobuf:"varint,3,opt,name=due,proto3,casttype=Instant" json:"due,omitempty"`
 	// At the ledger's time.
 	Overdue bool `protobuf:"varint,4,opt,name=overdue,proto3" json:"overdue,omitempty"`
@@ -5777,7 +5777,7 @@ func (m *DrillStanding) GetOverdue() bool {
 	return false
 }
 
-// CarryOverStanding is how much an entity may carry over, and why.
+// CarryOverStanding is how much a company may carry over, and why.
 type CarryOverStanding struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	// Of the window's trades in the old vintages.
@@ -5889,7 +5889,7 @@ type Risk struct {
 	Due    Tonnes `protobuf:"varint,3,opt,name=due,proto3,casttype=Tonnes" json:"due,omitempty"`
 	// Surrendered and offset.
 	Covered Tonnes `protobuf:"varint,4,opt,name=covered,proto3,casttype=Tonnes" json:"covered,omitempty"`
-	// Allowances that count for the year: available, pending, at the region.
+	// Allowances that count for the year: available, pending, at the province.
 	Usable Tonnes `protobuf:"varint,5,opt,name=usable,proto3,casttype=Tonnes" json:"usable,omitempty"`
 	Frozen Tonnes `protobuf:"varint,6,opt,name=frozen,proto3,casttype=Tonnes" json:"frozen,omitempty"`
 	// CCER that may still be offset.
@@ -6034,10 +6034,10 @@ type Penalty struct {
 	Entity        string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year          Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Unsurrendered Tonnes `protobuf:"varint,3,opt,name=unsurrendered,proto3,casttype=Tonnes" json:"unsurrendered,omitempty"`
-	// Trades of the month before the deadline: volume and turnover, whose quotient
-	// is the average price. 0 where that is not known: nothing was traded on those days, or some of them
-	// lie before the opening position. The price and both bounds are then 0 too, which does not mean
-	// that there is no fine.
+	// Trades of the month before the deadline: volume and turnover, whose
+	// quotient is the average price. 0 if that is not known: nothing was traded
+	// on those days, or some of them lie before the opening position. The price
+	// and both bounds are then 0 too, which does not mean that there is no fine.
 	MonthTonnes Tonnes `protobuf:"varint,4,opt,name=month_tonnes,json=monthTonnes,proto3,casttype=Tonnes" json:"month_tonnes,omitempty"`
 	MonthAmount Fen    `protobuf:"varint,5,opt,name=month_amount,json=monthAmount,proto3,casttype=Fen" json:"month_amount,omitempty"`
 	// Half up to a fen.
@@ -6248,7 +6248,7 @@ type ReplicaRecord struct {
 	Value []byte `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
 	// Every block's value of the range is kept; else at and before are empty.
 	Versioned bool `protobuf:"varint,3,opt,name=versioned,proto3" json:"versioned,omitempty"`
-	// As the block of the height, and as the one before it left the record.
+	// The value after the block at this height, and after the block before it.
 	At     []byte `protobuf:"bytes,4,opt,name=at,proto3" json:"at,omitempty"`
 	Before []byte `protobuf:"bytes,5,opt,name=before,proto3" json:"before,omitempty"`
 	// The newest value is not the one that a block wrote last.
@@ -6330,8 +6330,8 @@ func (m *ReplicaRecord) GetOutside() bool {
 	return false
 }
 
-// Attestation is a validator's word, under its node key, that it had this running
-// hash at this height, and what its data directory holds (format.md).
+// Attestation is a validator's signed statement, under its node key, that it had this
+// running hash at this height, and what its data directory holds (format.md).
 type Attestation struct {
 	Validator string `protobuf:"bytes,1,opt,name=validator,proto3" json:"validator,omitempty"`
 	Height    uint64 `protobuf:"varint,2,opt,name=height,proto3" json:"height,omitempty"`
@@ -6408,8 +6408,8 @@ func (m *Attestation) GetStored() Stored {
 	return Stored{}
 }
 
-// PeerReport is what every validator keeps telling every other. Two parts are signed; the
-// rest is its word by the stream that it comes on.
+// PeerReport is the status that validators send each other periodically. Two
+// parts are signed; the connection authenticates the rest.
 type PeerReport struct {
 	Attestation Attestation  `protobuf:"bytes,1,opt,name=attestation,proto3" json:"attestation"`
 	Known       KnownVersion `protobuf:"bytes,2,opt,name=known,proto3" json:"known"`
@@ -6683,7 +6683,7 @@ func (m *ChainInfo) GetFreeTransfers() bool {
 	return false
 }
 
-// Head is where a ledger stands.
+// Head is the latest state of a ledger.
 type Head struct {
 	Height uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	Hash   []byte `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`
@@ -6697,7 +6697,7 @@ type Head struct {
 	// Transactions with a receipt, since the founding.
 	Transactions uint64    `protobuf:"varint,7,opt,name=transactions,proto3" json:"transactions,omitempty"`
 	Chain        ChainInfo `protobuf:"bytes,8,opt,name=chain,proto3" json:"chain"`
-	// Not 0 while an opening position waits for so many pages.
+	// Not 0 while an opening position waits for this many pages.
 	OpeningPagesMissing uint32 `protobuf:"varint,9,opt,name=opening_pages_missing,json=openingPagesMissing,proto3" json:"opening_pages_missing,omitempty"`
 	// The protocol version that is set for a later day; 0 for none.
 	NextVersion     uint32 `protobuf:"varint,10,opt,name=next_version,json=nextVersion,proto3" json:"next_version,omitempty"`
@@ -6814,12 +6814,12 @@ func (m *Head) GetNextVersionFrom() Day {
 	return 0
 }
 
-// Refounding is one that took place.
+// Refounding is a completed forced recovery.
 type Refounding struct {
 	Refound Refound `protobuf:"bytes,1,opt,name=refound,proto3" json:"refound"`
 	// Its transaction.
 	Id []byte `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
-	// Height of its block, the one behind what was kept.
+	// Height of its block, the one after what was kept.
 	Height uint64  `protobuf:"varint,3,opt,name=height,proto3" json:"height,omitempty"`
 	Time   Instant `protobuf:"varint,4,opt,name=time,proto3,casttype=Instant" json:"time,omitempty"`
 }
@@ -6885,8 +6885,8 @@ func (m *Refounding) GetTime() Instant {
 	return 0
 }
 
-// Listing is an instrument as the ledger's day finds it. Prices are a tonne; limits are 0 where
-// it has no price yet.
+// Listing is an instrument on the ledger's current day. Prices are a tonne;
+// limits are 0 if it has no price yet.
 type Listing struct {
 	Instrument string `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	Vintage    Year   `protobuf:"varint,2,opt,name=vintage,proto3,casttype=Year" json:"vintage,omitempty"`
@@ -6996,14 +6996,14 @@ func (m *Listing) GetSuspended() bool {
 	return false
 }
 
-// OpeningPage is a part of the position of an earlier register: what it knew at the end of
-// BringForward.as_of. Each list is a CSV file for those who move a register, and its fields are the
-// columns. Rows may be missing; what stands there must add up.
+// OpeningPage is a part of the opening position: an earlier system's data at the end of
+// BringForward.as_of. Each list corresponds to a CSV file of the migration, with the
+// fields as columns. Rows may be omitted, but those present must add up.
 type OpeningPage struct {
 	Holdings []OpeningHolding `protobuf:"bytes,1,rep,name=holdings,proto3" json:"holdings"`
 	Money    []OpeningMoney   `protobuf:"bytes,2,rep,name=money,proto3" json:"money"`
 	Sales    []OpeningSales   `protobuf:"bytes,3,rep,name=sales,proto3" json:"sales"`
-	// Open ones. They encumber units that stand in holdings.
+	// Open ones. They encumber units that are listed in holdings.
 	Pledges         []PledgeRecord     `protobuf:"bytes,4,rep,name=pledges,proto3" json:"pledges"`
 	Freezes         []FreezeRecord     `protobuf:"bytes,5,rep,name=freezes,proto3" json:"freezes"`
 	CcerBatches     []OpeningBatch     `protobuf:"bytes,6,rep,name=ccer_batches,json=ccerBatches,proto3" json:"ccer_batches"`
@@ -7583,7 +7583,7 @@ func (m *OpeningDeduction) GetTonnes() Tonnes {
 	return 0
 }
 
-// OpeningCarryOver is what an entity has carried over so far.
+// OpeningCarryOver is what a company has carried over so far.
 type OpeningCarryOver struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Tonnes Tonnes `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`

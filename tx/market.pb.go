@@ -32,7 +32,7 @@ const (
 	// A listed order entered the book, shrank or left it.
 	FeedOrder MarketEventKind = 2
 	FeedTrade MarketEventKind = 3
-	// A public bulk offer was made or ended.
+	// A public block offer was made or ended.
 	FeedOffer MarketEventKind = 4
 	// A bidding session or auction changed its state.
 	FeedSession    MarketEventKind = 5
@@ -127,11 +127,11 @@ const (
 	AlertGroup AlertKind = 1
 	// A listed trade far from the previous listed price.
 	AlertAway AlertKind = 2
-	// One firm has a large share of the day's listed tonnes.
+	// One company has a large share of the day's listed tonnes.
 	AlertShare AlertKind = 3
-	// A firm withdrew a large share of the tonnes that it ordered.
+	// A company withdrew a large share of the tonnes that it ordered.
 	AlertWithdrawn AlertKind = 4
-	// Two firms sold to each other within a few trading days.
+	// Two companies sold to each other within a few trading days.
 	AlertRound AlertKind = 5
 	// A buyer is near its holding limit.
 	AlertHolder AlertKind = 6
@@ -183,7 +183,7 @@ const (
 	EventSettled OrderEventKind = 6
 	// A trade lacked units or money: nothing changed hands, and no fee is due.
 	EventFailed OrderEventKind = 7
-	// Another party addressed a bulk offer or a counter-offer to this one.
+	// Another party addressed a block offer or a counter-offer to this one.
 	EventOffered OrderEventKind = 8
 	// Such an offer was accepted or has otherwise ended.
 	EventOfferEnded OrderEventKind = 9
@@ -795,7 +795,7 @@ func (m *Candle) GetTrades() int64 {
 	return 0
 }
 
-// BulkOffer is an open offer of a bulk agreement.
+// BulkOffer is an open offer of a block trade.
 type BulkOffer struct {
 	// Its order number of the day.
 	Order      int64   `protobuf:"varint,1,opt,name=order,proto3" json:"order,omitempty"`
@@ -912,11 +912,11 @@ func (m *BulkOffer) GetParty() string {
 type Alert struct {
 	Kind AlertKind `protobuf:"varint,1,opt,name=kind,proto3,enum=carbonledger.tx.v1.AlertKind" json:"kind,omitempty"`
 	Day  Day       `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
-	// Empty where it is about all instruments.
+	// Empty if it is about all instruments.
 	Instrument string `protobuf:"bytes,3,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	// For a trade: the buyer, then the seller.
 	Parties []string `protobuf:"bytes,4,rep,name=parties,proto3" json:"parties,omitempty"`
-	// The trade's number of the day; 0 where it is about no single trade.
+	// The trade's number of the day; 0 if it is about no single trade.
 	Trade int64 `protobuf:"varint,5,opt,name=trade,proto3" json:"trade,omitempty"`
 	// What was measured, and what it is compared with: fen for AWAY, tonnes otherwise.
 	Value int64 `protobuf:"varint,6,opt,name=value,proto3" json:"value,omitempty"`

@@ -54,14 +54,14 @@ func (KeyScheme) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_b5815910ba6acdb7, []int{0}
 }
 
-// Role is what a party is on the register (domain: Interim Regulations Art. 4–13).
+// Role is a party's function in the market (Interim Regulations, Art. 4–13).
 type Role int32
 
 const (
 	RoleUnspecified Role = 0
 	// 生态环境部
 	Ministry Role = 1
-	// 省级生态环境主管部门
+	// Province (省级主管部门).
 	RegionDepartment Role = 2
 	// 注册登记机构
 	Registry Role = 3
@@ -69,22 +69,22 @@ const (
 	Exchange Role = 4
 	// 结算银行
 	SettlementBank Role = 5
-	// 重点排放单位
+	// Company (重点排放单位).
 	KeyEmittingEntity Role = 6
 	Auditor           Role = 7
-	// Sets the clock of a script network; exists in no other.
+	// Sets the clock of a network with a script clock; no other network has this role.
 	Timekeeper Role = 8
 	// 温室气体自愿减排注册登记机构
 	CCERRegistry Role = 9
 	// 温室气体自愿减排交易机构
 	CCERExchange Role = 10
-	// 核查技术服务机构
+	// Verification body (核查机构).
 	VerificationBody Role = 11
 	// 人民法院
 	Court Role = 12
 	// 其他交易主体; admitted only where the parameter other.institutions is "on".
 	OtherInstitution Role = 13
-	// 市级生态环境主管部门: reviews monthly evidence first. Its region is its province.
+	// 市级生态环境主管部门: reviews monthly evidence first. Its `region` field names its province.
 	CityDepartment Role = 14
 	// A project owner or CCER trader that takes no part in the allowance market.
 	CCERParticipant Role = 15
@@ -144,7 +144,7 @@ func (Role) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_b5815910ba6acdb7, []int{1}
 }
 
-// Sector of a key emitting entity.
+// Sector of a company.
 type Sector int32
 
 const (
@@ -410,7 +410,7 @@ const (
 	Unrestricted Restriction = 0
 	// 限制交易: no orders.
 	NoTrading Restriction = 1
-	// 限制使用: nothing leaves the account but for its obligation.
+	// 限制使用: nothing leaves the account except for its obligation.
 	NoUse Restriction = 2
 )
 
@@ -438,9 +438,9 @@ type SubBalance int32
 
 const (
 	SubBalanceUnspecified SubBalance = 0
-	// 登记可用量
+	// Available in the registry holding (登记持仓).
 	RegistryAvailable SubBalance = 1
-	// 交易可用量
+	// Available in the trading holding (交易持仓).
 	TradingAvailable SubBalance = 2
 )
 
@@ -542,7 +542,7 @@ const (
 	LocalOffset CancellationKind = 2
 	// 大型活动碳中和
 	EventNeutrality CancellationKind = 3
-	// 企业自愿抵销
+	// Voluntary offsetting by a company.
 	CorporateOffset CancellationKind = 4
 	// 自愿注销
 	VoluntaryBenefit CancellationKind = 5
@@ -658,7 +658,7 @@ func (InputType) EnumDescriptor() ([]byte, []int) {
 	return fileDescriptor_b5815910ba6acdb7, []int{16}
 }
 
-// TransferKind is a transfer that the law knows beside trades.
+// TransferKind is the legal ground of a transfer without a trade.
 type TransferKind int32
 
 const (
@@ -669,7 +669,7 @@ const (
 	Division TransferKind = 2
 	// 司法扣划: of frozen units, with the court's signature.
 	Judicial TransferKind = 3
-	// 省级释放: from a region's account to the entity for which it holds them.
+	// 省级释放: from a province's account to the company for which it holds them.
 	Release TransferKind = 4
 	// 更正: of an earlier transfer, which stays visible.
 	Correction TransferKind = 5
@@ -705,11 +705,11 @@ type DrillKind int32
 
 const (
 	DrillKindUnspecified DrillKind = 0
-	// The ledger was made anew from a copy.
+	// The ledger was restored from a backup.
 	RestoreDrill DrillKind = 1
-	// A site was stopped, and the register went on without it.
+	// A site was stopped, and the ledger continued without it.
 	SiteDrill DrillKind = 2
-	// The register went on from a copy after the loss of a majority, in a network of its own.
+	// A forced recovery from a backup was rehearsed on a separate network.
 	RefoundDrill DrillKind = 3
 )
 
@@ -879,8 +879,8 @@ func (m *Signature) GetSignature() []byte {
 	return nil
 }
 
-// Transaction is what travels: the exact bytes of a Body and signatures over
-// them. The signatures are not part of its id.
+// Transaction is the wire format: the exact bytes of a Body, and signatures
+// over them. The signatures are not part of its id.
 type Transaction struct {
 	Body       []byte      `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
 	Signatures []Signature `protobuf:"bytes,2,rep,name=signatures,proto3" json:"signatures"`
@@ -936,17 +936,17 @@ func (m *Transaction) GetSignatures() []Signature {
 // Body is what is signed. Its operations succeed or fail together.
 type Body struct {
 	ChainId string `protobuf:"bytes,1,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
-	// The party that asks. At least one signature must be by a key of it.
+	// The sender. At least one signature must be by one of its keys.
 	Party string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
-	// Chosen by the client, unique per party for ever: the same body again
-	// answers with the first receipt, another body with this reference is
+	// The idempotency key, chosen by the client. A party can use it once:
+	// resending the same body returns the first receipt, and a different body is
 	// refused.
 	Reference string `protobuf:"bytes,3,opt,name=reference,proto3" json:"reference,omitempty"`
 	// In ledger time; 0 never expires.
 	Expiry     Instant     `protobuf:"varint,4,opt,name=expiry,proto3,casttype=Instant" json:"expiry,omitempty"`
 	Operations []Operation `protobuf:"bytes,5,rep,name=operations,proto3" json:"operations"`
-	// 16 bytes that only those who may see the transaction know: without them anybody
-	// could guess what an id is the hash of.
+	// 16 random bytes, known only to readers of the transaction. They prevent
+	// guessing the body from its id.
 	Salt []byte `protobuf:"bytes,6,opt,name=salt,proto3" json:"salt,omitempty"`
 }
 
@@ -3011,11 +3011,11 @@ func (*Operation) XXX_OneofWrappers() []interface{} {
 	}
 }
 
-// BringForward opens the books with the position of an earlier register. It is
-// the ledger's first transaction or none (first block only), signed by the
-// registry and the ministry. The holdings and the money follow in pages whose
-// SHA-256 stand here, so that the two signatures cover them; until the last
-// page is booked no other business is done.
+// BringForward starts the ledger with the balances of an earlier system. It must be the
+// first accepted transaction, or replace an opening that was abandoned or has no page
+// booked. The registry and the ministry sign. Holdings and money follow in pages, whose
+// SHA-256 hashes it lists so that both signatures cover them. The market stays closed
+// until the last page is booked.
 type BringForward struct {
 	// The day at whose end the position stood.
 	AsOf        Day                  `protobuf:"varint,1,opt,name=as_of,json=asOf,proto3,casttype=Day" json:"as_of,omitempty"`
@@ -3109,7 +3109,7 @@ type InstrumentPosition struct {
 	Instrument string `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	// Sum over all pages; counted as issued.
 	Tonnes Tonnes `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
-	// Last close, per tonne; 0 where the instrument was never traded.
+	// Last close, per tonne; 0 if the instrument was never traded.
 	Close Fen `protobuf:"varint,3,opt,name=close,proto3,casttype=Fen" json:"close,omitempty"`
 }
 
@@ -3169,7 +3169,7 @@ func (m *InstrumentPosition) GetClose() Fen {
 
 // BringForwardPage books one page of the opening position. Registry.
 type BringForwardPage struct {
-	// The bytes of an OpeningPage, which stands in ledger.proto beside the records that it becomes.
+	// An encoded OpeningPage, which is defined in ledger.proto.
 	Page []byte `protobuf:"bytes,1,opt,name=page,proto3" json:"page,omitempty"`
 }
 
@@ -3268,10 +3268,10 @@ type ProvenKey struct {
 	// Sum of rights: 1 prepare, 2 approve, 4 trade, 8 treasury, 16 view; 0 stands
 	// for all of them.
 	Rights uint32 `protobuf:"varint,3,opt,name=rights,proto3" json:"rights,omitempty"`
-	// The person who holds the key: two keys of one person count once where two
-	// persons are asked for. Empty: a person whom no other key has.
+	// The person who holds the key. Two keys of one person count as one signer.
+	// If empty, the key counts as a separate person.
 	Person string `protobuf:"bytes,4,opt,name=person,proto3" json:"person,omitempty"`
-	// In ledger time; 0: from now on, and for ever.
+	// Start and end of validity in ledger time; 0 means no bound.
 	ValidFrom  Instant `protobuf:"varint,5,opt,name=valid_from,json=validFrom,proto3,casttype=Instant" json:"valid_from,omitempty"`
 	ValidUntil Instant `protobuf:"varint,6,opt,name=valid_until,json=validUntil,proto3,casttype=Instant" json:"valid_until,omitempty"`
 }
@@ -3351,23 +3351,23 @@ func (m *ProvenKey) GetValidUntil() Instant {
 	return 0
 }
 
-// OpenAccount registers a party. The ministry opens institutions, the registry
-// opens key emitting entities and auditors. One application opens all that a
-// trading party needs: platform, registration and trading of allowances and of
-// CCER.
+// OpenAccount registers a party. The registry opens accounts for companies and
+// other institutions, the CCER registry for CCER participants, and the ministry
+// for the remaining roles. One account serves for reporting, and for holding
+// and trading allowances and CCER.
 type OpenAccount struct {
 	Id   string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Role Role   `protobuf:"varint,2,opt,name=role,proto3,enum=carbonledger.tx.v1.Role" json:"role,omitempty"`
 	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
-	// The region that supervises a key emitting entity: the id of its account.
+	// The province that supervises a company: the id of its account.
 	Region string      `protobuf:"bytes,4,opt,name=region,proto3" json:"region,omitempty"`
 	Keys   []ProvenKey `protobuf:"bytes,5,rep,name=keys,proto3" json:"keys"`
-	// Unified social credit code, 18 characters (GB 32100-2015). Key emitting
-	// entities and other institutions have one, unique on the ledger.
+	// Unified social credit code, 18 characters (GB 32100-2015). Companies and
+	// other institutions have one, unique on the ledger.
 	USCC string `protobuf:"bytes,6,opt,name=uscc,proto3" json:"uscc,omitempty"`
-	// Key emitting entities alone; unspecified stands for power.
+	// Only for companies; unspecified means power.
 	Sector Sector `protobuf:"varint,7,opt,name=sector,proto3,enum=carbonledger.tx.v1.Sector" json:"sector,omitempty"`
-	// Further sectors in which the entity is on the list.
+	// Further sectors in which the company is on the list.
 	MoreSectors []Sector `protobuf:"varint,8,rep,packed,name=more_sectors,json=moreSectors,proto3,enum=carbonledger.tx.v1.Sector" json:"more_sectors,omitempty"`
 }
 
@@ -3460,7 +3460,7 @@ func (m *OpenAccount) GetMoreSectors() []Sector {
 	return nil
 }
 
-// AddKey lets one more key act for the party that asks.
+// AddKey adds a key to the sender's account.
 type AddKey struct {
 	Key ProvenKey `protobuf:"bytes,1,opt,name=key,proto3" json:"key"`
 }
@@ -3505,8 +3505,8 @@ func (m *AddKey) GetKey() ProvenKey {
 	return ProvenKey{}
 }
 
-// RevokeKey ends a key of the party that asks, everywhere at once. The last
-// key of a party cannot be revoked.
+// RevokeKey ends a key of the sender, everywhere at once. The last key of a
+// party cannot be revoked.
 type RevokeKey struct {
 	Key PublicKey `protobuf:"bytes,1,opt,name=key,proto3" json:"key"`
 }
@@ -3613,7 +3613,7 @@ func (m *SetParameter) GetValue() string {
 	return ""
 }
 
-// SetClock moves the ledger's time forward. Timekeeper; script networks only.
+// SetClock moves the ledger's time forward. Timekeeper; script clock only.
 type SetClock struct {
 	Time Instant `protobuf:"varint,1,opt,name=time,proto3,casttype=Instant" json:"time,omitempty"`
 }
@@ -3994,7 +3994,7 @@ func (m *AddEditionPage) GetPage() []byte {
 	return nil
 }
 
-// SetEnrolment puts a firm on the list of a data year, changes its city department, or ends the enrolment.
+// SetEnrolment puts a company on the list of a data year, changes its city department, or ends the enrolment.
 type SetEnrolment struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -4081,13 +4081,13 @@ func (m *SetEnrolment) GetReason() string {
 	return ""
 }
 
-// SetFacility declares a power unit, kiln line, steel enterprise or potline for a data year.
+// SetFacility declares a power unit, kiln line, steelworks or potline for a data year.
 type SetFacility struct {
 	Year     Year         `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Facility string       `protobuf:"bytes,2,opt,name=facility,proto3" json:"facility,omitempty"`
 	Sector   Sector       `protobuf:"varint,3,opt,name=sector,proto3,enum=carbonledger.tx.v1.Sector" json:"sector,omitempty"`
 	Values   []FiledValue `protobuf:"bytes,4,rep,name=values,proto3" json:"values"`
-	// Since protocol version 3: a firm that was merged into the sender, if it is about that firm's year.
+	// Since protocol version 3: a company that was merged into the sender, if it is about that company's year.
 	Origin string `protobuf:"bytes,5,opt,name=origin,proto3" json:"origin,omitempty"`
 }
 
@@ -4164,7 +4164,7 @@ type RemoveFacility struct {
 	Year     Year   `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Facility string `protobuf:"bytes,2,opt,name=facility,proto3" json:"facility,omitempty"`
 	Reason   string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
-	// A firm that was merged into the sender, if it is about that firm's year.
+	// A company that was merged into the sender, if it is about that company's year.
 	Origin string `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`
 }
 
@@ -4318,14 +4318,14 @@ func (m *PlanItem) GetMissingRule() string {
 	return ""
 }
 
-// FilePlan files or revises a firm's quality-control plan.
+// FilePlan files or revises a company's quality-control plan.
 type FilePlan struct {
 	Year  Year       `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Items []PlanItem `protobuf:"bytes,2,rep,name=items,proto3" json:"items"`
 	File  FileDigest `protobuf:"bytes,3,opt,name=file,proto3" json:"file"`
 	// Why the plan is revised.
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Since protocol version 3: a firm that was merged into the sender, if it is about that firm's year.
+	// Since protocol version 3: a company that was merged into the sender, if it is about that company's year.
 	Origin string `protobuf:"bytes,5,opt,name=origin,proto3" json:"origin,omitempty"`
 }
 
@@ -4475,7 +4475,7 @@ type FileEvidence struct {
 	Readings []Reading `protobuf:"bytes,4,rep,name=readings,proto3" json:"readings"`
 	// The finding that this filing answers; required after the annual report.
 	Finding uint32 `protobuf:"varint,5,opt,name=finding,proto3" json:"finding,omitempty"`
-	// Since protocol version 3: a firm that was merged into the sender, if it is about that firm's year.
+	// Since protocol version 3: a company that was merged into the sender, if it is about that company's year.
 	Origin string `protobuf:"bytes,6,opt,name=origin,proto3" json:"origin,omitempty"`
 }
 
@@ -4654,7 +4654,7 @@ type AnswerFinding struct {
 	Finding uint32       `protobuf:"varint,2,opt,name=finding,proto3" json:"finding,omitempty"`
 	Text    string       `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`
 	Files   []FileDigest `protobuf:"bytes,4,rep,name=files,proto3" json:"files"`
-	// Since protocol version 3: a firm that was merged into the sender, if it is about that firm's year.
+	// Since protocol version 3: a company that was merged into the sender, if it is about that company's year.
 	Origin string `protobuf:"bytes,5,opt,name=origin,proto3" json:"origin,omitempty"`
 	// Since protocol version 3: continues text, which holds only 256 bytes, up to 3,000 bytes in all.
 	MoreText string `protobuf:"bytes,6,opt,name=more_text,json=moreText,proto3" json:"more_text,omitempty"`
@@ -4868,16 +4868,16 @@ func (m *FacilityValues) GetValues() []FiledValue {
 // FileReport files the annual emission report. The ledger adds up the months.
 type FileReport struct {
 	Year Year `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
-	// The yearly values that a firm states, such as a unit's share of biomass.
+	// The yearly values that a company states, such as a unit's share of biomass.
 	Facilities []FacilityValues `protobuf:"bytes,2,rep,name=facilities,proto3" json:"facilities"`
-	// Account id or unified social credit code of the consultant who wrote it; empty if the firm did.
+	// Account id or unified social credit code of the consultant who wrote it; empty if the company did.
 	Writer string `protobuf:"bytes,3,opt,name=writer,proto3" json:"writer,omitempty"`
 	// Why emissions differ from those of the year before.
 	Explanation string `protobuf:"bytes,4,opt,name=explanation,proto3" json:"explanation,omitempty"`
-	// The firm declares that the report is true and complete.
+	// The company declares that the report is true and complete.
 	Declared bool       `protobuf:"varint,5,opt,name=declared,proto3" json:"declared,omitempty"`
 	File     FileDigest `protobuf:"bytes,6,opt,name=file,proto3" json:"file"`
-	// Since protocol version 3: a firm that was merged into the sender, if it is about that firm's year.
+	// Since protocol version 3: a company that was merged into the sender, if it is about that company's year.
 	Origin string `protobuf:"bytes,7,opt,name=origin,proto3" json:"origin,omitempty"`
 }
 
@@ -4963,11 +4963,11 @@ func (m *FileReport) GetOrigin() string {
 	return ""
 }
 
-// CorrectWriter records who wrote a firm's emission report, in place of the firm's own statement.
+// CorrectWriter records who wrote a company's emission report, instead of the company's own statement.
 type CorrectWriter struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
-	// An account id or a unified social credit code; empty if the firm wrote the report itself.
+	// An account id or a unified social credit code; empty if the company wrote the report itself.
 	Writer   string `protobuf:"bytes,3,opt,name=writer,proto3" json:"writer,omitempty"`
 	Document string `protobuf:"bytes,4,opt,name=document,proto3" json:"document,omitempty"`
 }
@@ -5033,7 +5033,7 @@ func (m *CorrectWriter) GetDocument() string {
 	return ""
 }
 
-// CommissionBody names the verification body for a firm's data year.
+// CommissionBody names the verification body for a company's data year.
 type CommissionBody struct {
 	Entity   string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year     Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -5102,7 +5102,7 @@ func (m *CommissionBody) GetDocument() string {
 	return ""
 }
 
-// ValueCorrection is a verifier's correction of a filed value.
+// ValueCorrection is a verification body's correction of a filed value.
 type ValueCorrection struct {
 	Facility string `protobuf:"bytes,1,opt,name=facility,proto3" json:"facility,omitempty"`
 	// 0 for a yearly value, or with the prefix "facility." in field for the facility's own data.
@@ -5256,7 +5256,7 @@ type SummarizeMonth struct {
 	Year     Year   `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Facility string `protobuf:"bytes,2,opt,name=facility,proto3" json:"facility,omitempty"`
 	Month    uint32 `protobuf:"varint,3,opt,name=month,proto3" json:"month,omitempty"`
-	// Since protocol version 3: a firm that was merged into the sender, if it is about that firm's year.
+	// Since protocol version 3: a company that was merged into the sender, if it is about that company's year.
 	Origin string `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`
 }
 
@@ -5479,7 +5479,7 @@ func (m *ConfirmVerification) GetReason() string {
 	return ""
 }
 
-// CorrectEmissions replaces the verified emissions of an entity that is not enrolled. Its province, with a verifier.
+// CorrectEmissions replaces the verified emissions of a company that is not enrolled. Its province, with a verification body.
 type CorrectEmissions struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -5634,7 +5634,7 @@ func (m *ReverseSurrender) GetReason() string {
 	return ""
 }
 
-// CutAllocation sets the share of a year's allocation that a firm loses for false data. Its province.
+// CutAllocation sets the share of a year's allocation that a company loses for false data. Its province.
 type CutAllocation struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -5725,7 +5725,7 @@ type FileObjection struct {
 	Year  Year         `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Text  string       `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
 	Files []FileDigest `protobuf:"bytes,3,rep,name=files,proto3" json:"files"`
-	// Since protocol version 3: a firm that was merged into the sender, if it is about that firm's year.
+	// Since protocol version 3: a company that was merged into the sender, if it is about that company's year.
 	Origin string `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`
 	// Since protocol version 3: continues text, which holds only 256 bytes, up to 3,000 bytes in all.
 	MoreText string `protobuf:"bytes,5,opt,name=more_text,json=moreText,proto3" json:"more_text,omitempty"`
@@ -6048,12 +6048,12 @@ func (m *CorrectBalance) GetReason() string {
 	return ""
 }
 
-// TableEntry names a firm of an allocation table.
+// TableEntry names a company of an allocation table.
 type TableEntry struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	// A lower share of pre-allocation, in whole per cent; 0 for the full share.
 	Share uint32 `protobuf:"varint,2,opt,name=share,proto3" json:"share,omitempty"`
-	// The province's account receives the row for the firm.
+	// The province's account receives the row for the company.
 	ToProvince bool `protobuf:"varint,3,opt,name=to_province,json=toProvince,proto3" json:"to_province,omitempty"`
 }
 
@@ -6413,13 +6413,13 @@ func (m *BanBody) GetDocument() string {
 	return ""
 }
 
-// RecordEnforcement records a province's decision against a firm: a fine, an order to correct, or both.
+// RecordEnforcement records a province's decision against a company: a fine, an order to correct, or both.
 type RecordEnforcement struct {
 	Entity  string  `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year    Year    `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Offence Offence `protobuf:"varint,3,opt,name=offence,proto3,enum=carbonledger.tx.v1.Offence" json:"offence,omitempty"`
 	Fine    Fen     `protobuf:"varint,4,opt,name=fine,proto3,casttype=Fen" json:"fine,omitempty"`
-	// What the firm must correct; empty for a fine alone.
+	// What the company must correct; empty for a fine alone.
 	Order string `protobuf:"bytes,5,opt,name=order,proto3" json:"order,omitempty"`
 	// The last day to pay and to correct.
 	Due      Day    `protobuf:"varint,6,opt,name=due,proto3,casttype=Day" json:"due,omitempty"`
@@ -6597,10 +6597,10 @@ func (m *CloseEnforcement) GetDocument() string {
 	return ""
 }
 
-// IssueAllowances carries out an allocation that a province determined. Registry,
-// with the signature of the entity's region.
+// IssueAllowances carries out an allocation that a province determined.
+// Registry, with the signature of the company's province.
 type IssueAllowances struct {
-	// The entity, or its region's account where the allocation is differentiated.
+	// The company, or its province's account where the allocation is differentiated.
 	To         string `protobuf:"bytes,1,opt,name=to,proto3" json:"to,omitempty"`
 	Instrument string `protobuf:"bytes,2,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	// Final: the whole year's amount. Adjustment: may be negative.
@@ -6610,7 +6610,7 @@ type IssueAllowances struct {
 	Stage    Stage  `protobuf:"varint,5,opt,name=stage,proto3,enum=carbonledger.tx.v1.Stage" json:"stage,omitempty"`
 	// SHA-256 of the platform's data table, 32 bytes.
 	TableSha256 []byte `protobuf:"bytes,6,opt,name=table_sha256,json=tableSha256,proto3" json:"table_sha256,omitempty"`
-	// The entity whose allocation the region's account receives; empty otherwise.
+	// The company whose allocation the province's account receives; empty otherwise.
 	Beneficiary string `protobuf:"bytes,7,opt,name=beneficiary,proto3" json:"beneficiary,omitempty"`
 	// Why an adjustment is needed. Since protocol version 3.
 	Reason string `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
@@ -6801,7 +6801,7 @@ func (m *CloseDay) GetDay() Day {
 type OrderBody struct {
 	ChainId string `protobuf:"bytes,1,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
 	Party   string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
-	// Unique among the party's orders for ever.
+	// Unique among all orders that the party has ever made.
 	Reference  string    `protobuf:"bytes,3,opt,name=reference,proto3" json:"reference,omitempty"`
 	Instrument string    `protobuf:"bytes,4,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	Side       Side      `protobuf:"varint,5,opt,name=side,proto3,enum=carbonledger.tx.v1.Side" json:"side,omitempty"`
@@ -7117,8 +7117,8 @@ func (m *OrderName) GetReference() string {
 	return ""
 }
 
-// Surrender applies to hand allowances in for the asking entity's obligation of
-// a year. They are pending until the province decides.
+// Surrender applies to surrender allowances for the sender's obligation of a
+// year. They are pending until the province decides.
 type Surrender struct {
 	Instrument string `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	Tonnes     Tonnes `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
@@ -7188,14 +7188,14 @@ func (m *Surrender) GetApplication() string {
 	return ""
 }
 
-// Offset applies to cover a part of the asking entity's obligation with CCER. They wait
-// until the province decides; then they are cancelled and count, or return.
+// Offset applies to cover a part of the sender's obligation with CCER. They wait until
+// the province decides; then they are cancelled and count, or return.
 type Offset struct {
 	Batch       string `protobuf:"bytes,1,opt,name=batch,proto3" json:"batch,omitempty"`
 	Tonnes      Tonnes `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
 	Year        Year   `protobuf:"varint,3,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	Application string `protobuf:"bytes,4,opt,name=application,proto3" json:"application,omitempty"`
-	// Where fewer tonnes are possible, cover these.
+	// If fewer tonnes can be offset, apply for those.
 	OrRest bool `protobuf:"varint,5,opt,name=or_rest,json=orRest,proto3" json:"or_rest,omitempty"`
 }
 
@@ -7267,8 +7267,8 @@ func (m *Offset) GetOrRest() bool {
 	return false
 }
 
-// SetObligation records an entity's verified emissions of a year, which it must
-// cover. The department of its region.
+// SetObligation records a company's verified emissions of a year, which it must
+// cover. Its province.
 type SetObligation struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year   Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -7690,7 +7690,7 @@ func (m *SetLogKey) GetDocument() string {
 // SetProtocolVersion moves every replica to the next rule set from a later day on,
 // once the programs of all voters know it. Ministry.
 type SetProtocolVersion struct {
-	// The present version: takes back what was set for a day to come.
+	// The next version, or the current one to cancel a scheduled change.
 	Version uint32 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
 	From    Day    `protobuf:"varint,2,opt,name=from,proto3,casttype=Day" json:"from,omitempty"`
 	// One of each voter.
@@ -7760,8 +7760,8 @@ func (m *SetProtocolVersion) GetWithout() []string {
 	return nil
 }
 
-// KnownVersion is a validator's word, under its node key, that its program knows the rule
-// sets up to a version (format.md).
+// KnownVersion is a validator's signed statement, under its node key, that its
+// program knows the rule sets up to a version (format.md).
 type KnownVersion struct {
 	Validator string `protobuf:"bytes,1,opt,name=validator,proto3" json:"validator,omitempty"`
 	Version   uint32 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
@@ -7822,8 +7822,8 @@ func (m *KnownVersion) GetSignature() []byte {
 	return nil
 }
 
-// SetPolicy asks for signatures of so many persons of the asking party on an
-// operation. What the ledger itself asks for stays the least.
+// SetPolicy sets how many of the sender's persons must sign an operation. The
+// ledger's own requirement remains the minimum.
 type SetPolicy struct {
 	// The operation's name, such as Surrender.
 	Operation string `protobuf:"bytes,1,opt,name=operation,proto3" json:"operation,omitempty"`
@@ -8012,8 +8012,8 @@ func (m *SetKeyRights) GetRights() uint32 {
 	return 0
 }
 
-// Prepare lays operations down for other persons of the party to approve. It
-// stands alone in its transaction, whose id names it.
+// Prepare stores operations for other persons of the party to approve. It must
+// be the only operation of its transaction, whose id identifies it.
 type Prepare struct {
 	Operations []Operation `protobuf:"bytes,1,rep,name=operations,proto3" json:"operations"`
 }
@@ -8058,8 +8058,8 @@ func (m *Prepare) GetOperations() []Operation {
 	return nil
 }
 
-// Approve adds a person to a prepared transaction of the asking party; with the
-// last one that its policies ask for, its operations are carried out.
+// Approve adds a person's approval to a prepared transaction of the sender. The
+// last required approval executes its operations.
 type Approve struct {
 	// Id of the transaction that prepared it, 32 bytes.
 	Prepared []byte `protobuf:"bytes,1,opt,name=prepared,proto3" json:"prepared,omitempty"`
@@ -8105,7 +8105,7 @@ func (m *Approve) GetPrepared() []byte {
 	return nil
 }
 
-// WithdrawPrepared takes a prepared transaction of the asking party back.
+// WithdrawPrepared withdraws a prepared transaction of the sender.
 type WithdrawPrepared struct {
 	Prepared []byte `protobuf:"bytes,1,opt,name=prepared,proto3" json:"prepared,omitempty"`
 }
@@ -8151,9 +8151,9 @@ func (m *WithdrawPrepared) GetPrepared() []byte {
 }
 
 // RecoverKeys revokes all keys of a party that lost them and gives it new ones.
-// Registry with the ministry's signature; the ministry for the registry. The ministry's
-// own keys: registry, exchange and an auditor together, and the new ones take the
-// place of the old ones after 14 days.
+// Registry with the ministry's signature; the ministry for the registry. The
+// ministry's own keys: registry, exchange and an auditor together, and the new
+// ones replace the old ones after 14 days.
 type RecoverKeys struct {
 	Party    string      `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	Keys     []ProvenKey `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys"`
@@ -8214,8 +8214,8 @@ func (m *RecoverKeys) GetDocument() string {
 	return ""
 }
 
-// StopRecovery keeps the ministry's keys, which others said were lost. Any key of the
-// ministry, while it still holds.
+// StopRecovery cancels a pending recovery of the ministry's keys. Any valid key
+// of the ministry.
 type StopRecovery struct {
 }
 
@@ -8252,8 +8252,8 @@ func (m *StopRecovery) XXX_DiscardUnknown() {
 
 var xxx_messageInfo_StopRecovery proto.InternalMessageInfo
 
-// ChangeAccount changes what the register says of a party; empty fields stay.
-// The party itself changes its contact, the registry all else, by a document.
+// ChangeAccount changes an account's details; empty fields are unchanged. The party
+// changes its own contact. The registry changes the rest, citing a document.
 type ChangeAccount struct {
 	Party    string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	Name     string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
@@ -8262,7 +8262,7 @@ type ChangeAccount struct {
 	Sector   Sector `protobuf:"varint,5,opt,name=sector,proto3,enum=carbonledger.tx.v1.Sector" json:"sector,omitempty"`
 	Contact  string `protobuf:"bytes,6,opt,name=contact,proto3" json:"contact,omitempty"`
 	Document string `protobuf:"bytes,7,opt,name=document,proto3" json:"document,omitempty"`
-	// Together with sector: all further ones, in place of those before.
+	// Together with sector: all further ones, instead of those before.
 	MoreSectors []Sector `protobuf:"varint,8,rep,packed,name=more_sectors,json=moreSectors,proto3,enum=carbonledger.tx.v1.Sector" json:"more_sectors,omitempty"`
 }
 
@@ -8479,9 +8479,9 @@ func (m *SetGroup) GetDocument() string {
 	return ""
 }
 
-// MergeAccounts hands everything of one entity to another, which goes on in its
-// place, and closes the first (Trial Measures, Art. 18). Registry, with the
-// signature of the region of the entity that goes.
+// MergeAccounts moves everything from a company to its successor, and closes
+// its account (Trial Measures, Art. 18). Registry, with the province of the
+// closed company.
 type MergeAccounts struct {
 	From     string `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
 	To       string `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
@@ -8542,7 +8542,7 @@ func (m *MergeAccounts) GetDocument() string {
 	return ""
 }
 
-// CloseAccount closes an account without open business, for ever. Registry.
+// CloseAccount permanently closes an account without open business. Registry.
 type CloseAccount struct {
 	Party    string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	Document string `protobuf:"bytes,2,opt,name=document,proto3" json:"document,omitempty"`
@@ -8595,8 +8595,8 @@ func (m *CloseAccount) GetDocument() string {
 	return ""
 }
 
-// MoveHolding moves units of the asking holder between its registry holding and
-// its trading holding.
+// MoveHolding moves units of the sender between its registry holding and its
+// trading holding.
 type MoveHolding struct {
 	Instrument string     `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	Tonnes     Tonnes     `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
@@ -8703,7 +8703,7 @@ func (m *RegisterOrder) GetOrder() SignedOrder {
 	return SignedOrder{}
 }
 
-// WithdrawOrder takes what is unfilled of an order back. The trader.
+// WithdrawOrder withdraws the unfilled part of an order. Trader.
 type WithdrawOrder struct {
 	Reference string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
 }
@@ -8748,7 +8748,7 @@ func (m *WithdrawOrder) GetReference() string {
 	return ""
 }
 
-// WithdrawAllOrders withdraws the sender's open orders, bulk offers and bids. Since protocol version 3.
+// WithdrawAllOrders withdraws the sender's open orders, block offers and bids. Since protocol version 3.
 type WithdrawAllOrders struct {
 }
 
@@ -8785,7 +8785,7 @@ func (m *WithdrawAllOrders) XXX_DiscardUnknown() {
 
 var xxx_messageInfo_WithdrawAllOrders proto.InternalMessageInfo
 
-// RemoveAllOrders ends open orders, bulk offers and bids in the sender's market. Since protocol version 3.
+// RemoveAllOrders ends open orders, block offers and bids in the sender's market. Since protocol version 3.
 type RemoveAllOrders struct {
 	// Exactly one of party and all_traders is set.
 	Party      string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
@@ -8847,7 +8847,7 @@ func (m *RemoveAllOrders) GetDocument() string {
 	return ""
 }
 
-// TakeBest takes resting orders by price and then by time. Nothing of it rests. Since protocol version 3.
+// TakeBest takes resting orders by price and then by time. No remainder rests in the book. Since protocol version 3.
 type TakeBest struct {
 	// Unique among the party's orders.
 	Reference  string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
@@ -8944,8 +8944,8 @@ func (m *TakeBest) GetPartial() bool {
 	return false
 }
 
-// ApplyBidding asks the exchange for a one-way bidding session, in which the asking
-// party sells at a floor or more.
+// ApplyBidding asks the exchange for a one-way bidding session, in which the
+// sender sells at a floor or more.
 type ApplyBidding struct {
 	// A new name for it.
 	Session    string      `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`
@@ -9353,8 +9353,8 @@ func (m *Pick) GetTonnes() Tonnes {
 	return 0
 }
 
-// OfferBlock offers a bulk agreement and locks its units or money. The offer is public unless
-// one of to and answers is set. Trader.
+// OfferBlock offers a block trade and locks its units or money. The offer is
+// public unless one of to and answers is set. Trader.
 type OfferBlock struct {
 	Reference  string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
 	Day        Day    `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
@@ -9457,7 +9457,7 @@ func (m *OfferBlock) GetAnswers() int64 {
 	return 0
 }
 
-// AcceptBlock accepts a bulk offer whole. It repeats the terms, so the signer sees them. Trader.
+// AcceptBlock accepts a block offer whole. It repeats the terms, so the signer sees them. Trader.
 type AcceptBlock struct {
 	Reference string `protobuf:"bytes,1,opt,name=reference,proto3" json:"reference,omitempty"`
 	Day       Day    `protobuf:"varint,2,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
@@ -10639,7 +10639,7 @@ func (m *AnnounceAuction) GetDocument() string {
 	return ""
 }
 
-// SuspendTrading suspends trading in an instrument or takes it up again. Exchange.
+// SuspendTrading suspends or resumes trading in an instrument. Exchange.
 type SuspendTrading struct {
 	// Empty: in all instruments.
 	Instrument string `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
@@ -10842,8 +10842,8 @@ func (m *InstrumentTotal) GetTonnes() Tonnes {
 	return 0
 }
 
-// Reconcile compares the statements of the last closed day with the ledger's
-// totals and records the breaks; with none the next day may open. Registry.
+// Reconcile compares the statements of the last closed day with the ledger's totals and
+// records the differences; with none the next day may open. Registry.
 type Reconcile struct {
 	Day Day `protobuf:"varint,1,opt,name=day,proto3,casttype=Day" json:"day,omitempty"`
 }
@@ -10942,7 +10942,7 @@ func (m *RepayReceivable) GetTonnes() Tonnes {
 	return 0
 }
 
-// RecordVerification records an entity's verified emissions of a year. The
+// RecordVerification records a company's verified emissions of a year. The
 // verification body.
 type RecordVerification struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
@@ -11013,8 +11013,8 @@ func (m *RecordVerification) GetReportSha256() []byte {
 	return nil
 }
 
-// RecordDeduction takes an entity's unsurrendered amount from its next year's
-// final allocation (Interim Regulations, Art. 24). Its region.
+// RecordDeduction takes a company's unsurrendered amount from its next
+// allocation (Interim Regulations, Art. 24). Its province.
 type RecordDeduction struct {
 	Entity string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	// The closed year that is incomplete.
@@ -11076,8 +11076,8 @@ func (m *RecordDeduction) GetDocument() string {
 	return ""
 }
 
-// SurrenderOnBehalf applies to hand in the asking enterprise's allowances for
-// another entity's obligation: no trade, no price.
+// SurrenderOnBehalf applies to surrender the sender's allowances for another
+// company's obligation: no trade, no price.
 type SurrenderOnBehalf struct {
 	Beneficiary string `protobuf:"bytes,1,opt,name=beneficiary,proto3" json:"beneficiary,omitempty"`
 	Instrument  string `protobuf:"bytes,2,opt,name=instrument,proto3" json:"instrument,omitempty"`
@@ -11154,10 +11154,10 @@ func (m *SurrenderOnBehalf) GetApplication() string {
 	return ""
 }
 
-// DecideApplication approves or refuses an application: surrenders the region of
-// the entity whose obligation it is, voluntary cancellations and carry-over the
-// registry. It says what the application is for, so that whoever signs sees that, and
-// is refused where the ledger holds another one.
+// DecideApplication approves or refuses an application. The province of the
+// obligation decides surrenders and offsets, and the registry voluntary
+// cancellations and carry-over. It restates the application for the signers,
+// and is refused if the ledger's record differs.
 type DecideApplication struct {
 	Applicant   string `protobuf:"bytes,1,opt,name=applicant,proto3" json:"applicant,omitempty"`
 	Application string `protobuf:"bytes,2,opt,name=application,proto3" json:"application,omitempty"`
@@ -11284,7 +11284,7 @@ func (m *DecideApplication) GetBatch() string {
 	return ""
 }
 
-// WithdrawApplication takes an application of the asking party back.
+// WithdrawApplication withdraws an application of the sender.
 type WithdrawApplication struct {
 	Application string `protobuf:"bytes,1,opt,name=application,proto3" json:"application,omitempty"`
 }
@@ -11329,9 +11329,9 @@ func (m *WithdrawApplication) GetApplication() string {
 	return ""
 }
 
-// ForceSurrender surrenders what a region holds for an entity, then what the
-// entity has, up to what is due, and releases the rest of what the region holds
-// to the entity. Registry, on the entrustment that the region signs.
+// ForceSurrender surrenders what a province holds for a company, then what the
+// company has, up to what is due, and releases the rest of what the province
+// holds to the company. Registry, on the mandate that the province signs.
 type ForceSurrender struct {
 	Entity   string `protobuf:"bytes,1,opt,name=entity,proto3" json:"entity,omitempty"`
 	Year     Year   `protobuf:"varint,2,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
@@ -11558,7 +11558,7 @@ func (m *TradeCCER) GetPrice() Fen {
 	return 0
 }
 
-// CancelCCER cancels units of a batch of the asking holder, for ever.
+// CancelCCER permanently cancels the sender's units of a batch.
 type CancelCCER struct {
 	Batch  string           `protobuf:"bytes,1,opt,name=batch,proto3" json:"batch,omitempty"`
 	Tonnes Tonnes           `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
@@ -12404,7 +12404,7 @@ func (m *SetGridFactor) GetDocument() string {
 	return ""
 }
 
-// ApproveBody lets a verification body attest CCER files of a field. Market regulator, with the ministry.
+// ApproveBody lets a verification body attest CCER submissions of a field. Market regulator, with the ministry.
 type ApproveBody struct {
 	Body     string `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
 	Field    string `protobuf:"bytes,2,opt,name=field,proto3" json:"field,omitempty"`
@@ -12710,7 +12710,7 @@ type PublishProject struct {
 	Version     string `protobuf:"bytes,3,opt,name=version,proto3" json:"version,omitempty"`
 	// The number of the construction approval. A facility has one project.
 	Facility string `protobuf:"bytes,4,opt,name=facility,proto3" json:"facility,omitempty"`
-	// The account of the province's department.
+	// The account of the province.
 	Region string `protobuf:"bytes,5,opt,name=region,proto3" json:"region,omitempty"`
 	// The regional grid, if the methodology uses its factors.
 	Grid string `protobuf:"bytes,6,opt,name=grid,proto3" json:"grid,omitempty"`
@@ -12860,7 +12860,7 @@ type PublishReport struct {
 	// One for each calendar year of the period, in order.
 	Years        []MonitoredYear `protobuf:"bytes,5,rep,name=years,proto3" json:"years"`
 	ReportSha256 []byte          `protobuf:"bytes,6,opt,name=report_sha256,json=reportSha256,proto3" json:"report_sha256,omitempty"`
-	// Since protocol version 3: the sensor readings behind the sums, as a CSV file, if any. It is public.
+	// Since protocol version 3: the sensor readings after the sums, as a CSV file, if any. It is public.
 	Series *FileDigest `protobuf:"bytes,7,opt,name=series,proto3" json:"series,omitempty"`
 }
 
@@ -12946,8 +12946,8 @@ func (m *PublishReport) GetSeries() *FileDigest {
 	return nil
 }
 
-// CommentFile comments on a file: a project's design (report 0) or one of its reports. Any party.
-// The CCER registry files the comments of the public.
+// CommentFile comments on a submission: a project's design (report 0) or one of
+// its reports. Any party. The CCER registry files the comments of the public.
 type CommentFile struct {
 	Project       ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
 	Report        uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
@@ -13077,11 +13077,11 @@ func (m *AnswerComment) GetAnswerSha256() []byte {
 	return nil
 }
 
-// AttestFile records a validation or verification. Three persons of the file's body sign.
+// AttestFile records a validation or verification. Three persons of the submission's verification body sign.
 type AttestFile struct {
 	Project ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
 	Report  uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
-	// The opinion is negative, and the file ends.
+	// The opinion is negative, and the submission ends.
 	Negative bool `protobuf:"varint,3,opt,name=negative,proto3" json:"negative,omitempty"`
 	// These replace all published facts of a project, or all years of a report. Empty confirms them.
 	Facts            []MonitoredValue `protobuf:"bytes,4,rep,name=facts,proto3" json:"facts"`
@@ -13181,7 +13181,7 @@ func (m *AttestFile) GetOwnerDays() uint32 {
 	return 0
 }
 
-// ApplyFile applies for the registration of an attested or returned file. Owner.
+// ApplyFile applies for the registration of an attested or returned submission. Owner.
 type ApplyFile struct {
 	Project          ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
 	Report           uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
@@ -13249,7 +13249,7 @@ type ReviewFile struct {
 	Report  uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
 	// 1, 2 or 3.
 	Review uint32 `protobuf:"varint,3,opt,name=review,proto3" json:"review,omitempty"`
-	// The file goes back to its owner.
+	// The submission goes back to its owner.
 	Returned bool `protobuf:"varint,4,opt,name=returned,proto3" json:"returned,omitempty"`
 	// In the third review of a report: what is issued.
 	Tonnes   Tonnes `protobuf:"varint,5,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
@@ -13340,7 +13340,7 @@ func (m *ReviewFile) GetAccept() string {
 	return ""
 }
 
-// WithdrawFile withdraws a file that is not registered. Owner.
+// WithdrawFile withdraws a submission that is not registered. Owner.
 type WithdrawFile struct {
 	Project ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
 	Report  uint32        `protobuf:"varint,2,opt,name=report,proto3" json:"report,omitempty"`
@@ -13979,8 +13979,8 @@ func (m *ForceCompensation) GetDocument() string {
 	return ""
 }
 
-// CancelVoluntarily applies to cancel allowances for the public benefit, for ever
-// (Trial Measures, Art. 19). The registry decides.
+// CancelVoluntarily applies to cancel allowances for the public benefit
+// permanently (Trial Measures, Art. 19). The registry decides.
 type CancelVoluntarily struct {
 	Instrument string `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	Tonnes     Tonnes `protobuf:"varint,2,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
@@ -14121,8 +14121,8 @@ func (m *ApplyCarryOver) GetFreeze() string {
 	return ""
 }
 
-// TransferByLaw moves units for a reason that the law knows. Registry; with the
-// region's signature for division and release, the court's for judicial ones.
+// TransferByLaw moves units on a legal ground. Registry; with the province's
+// signature for division and release, the court's for judicial ones.
 type TransferByLaw struct {
 	Kind       TransferKind `protobuf:"varint,1,opt,name=kind,proto3,enum=carbonledger.tx.v1.TransferKind" json:"kind,omitempty"`
 	From       string       `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
@@ -14350,12 +14350,12 @@ func (m *Unfreeze) GetTonnes() Tonnes {
 	return 0
 }
 
-// Pledge encumbers units of the asking holder for a creditor; they stay its own.
+// Pledge encumbers units of the sender for a creditor; they stay its own.
 type Pledge struct {
 	Pledgee    string `protobuf:"bytes,1,opt,name=pledgee,proto3" json:"pledgee,omitempty"`
 	Instrument string `protobuf:"bytes,2,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	Tonnes     Tonnes `protobuf:"varint,3,opt,name=tonnes,proto3,casttype=Tonnes" json:"tonnes,omitempty"`
-	// Number in the register of movables; names the pledge, unique on the ledger.
+	// Number in the movable-property financing system; names the pledge, unique on the ledger.
 	Registration string `protobuf:"bytes,4,opt,name=registration,proto3" json:"registration,omitempty"`
 	Condition    string `protobuf:"bytes,5,opt,name=condition,proto3" json:"condition,omitempty"`
 }
@@ -14428,7 +14428,7 @@ func (m *Pledge) GetCondition() string {
 	return ""
 }
 
-// ReleasePledge ends a pledge. The pledgee alone.
+// ReleasePledge ends a pledge. Pledgee.
 type ReleasePledge struct {
 	Registration string `protobuf:"bytes,1,opt,name=registration,proto3" json:"registration,omitempty"`
 }
@@ -14473,8 +14473,8 @@ func (m *ReleasePledge) GetRegistration() string {
 	return ""
 }
 
-// TakeStateRoot asks that the block leaves the root of its state, as one that
-// closes a business day does. Ministry, registry or auditor.
+// TakeStateRoot records a state root for its block, as the close of a business
+// day does. Ministry, registry or auditor.
 type TakeStateRoot struct {
 }
 
@@ -14511,21 +14511,21 @@ func (m *TakeStateRoot) XXX_DiscardUnknown() {
 
 var xxx_messageInfo_TakeStateRoot proto.InternalMessageInfo
 
-// RecordDrill records how the register came through a drill. Registry, with an auditor's
-// signature.
+// RecordDrill records the result of a recovery drill. Registry, with an
+// auditor's signature.
 type RecordDrill struct {
 	Kind DrillKind `protobuf:"varint,1,opt,name=kind,proto3,enum=carbonledger.tx.v1.DrillKind" json:"kind,omitempty"`
 	// The site that was stopped; empty for the other kinds.
 	Site  string  `protobuf:"bytes,2,opt,name=site,proto3" json:"site,omitempty"`
 	Began Instant `protobuf:"varint,3,opt,name=began,proto3,casttype=Instant" json:"began,omitempty"`
 	Ended Instant `protobuf:"varint,4,opt,name=ended,proto3,casttype=Instant" json:"ended,omitempty"`
-	// For how long the register was away (recovery time), in milliseconds.
+	// The downtime (recovery time), in milliseconds.
 	RTOMillis uint64 `protobuf:"varint,5,opt,name=rto_ms,json=rtoMs,proto3" json:"rto_ms,omitempty"`
 	// How many records of the log would have been lost (recovery point).
 	RPORecords uint64 `protobuf:"varint,6,opt,name=rpo_records,json=rpoRecords,proto3" json:"rpo_records,omitempty"`
 	// Size of the log's checkpoint with which the outcome was compared.
 	Checkpoint uint64 `protobuf:"varint,7,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
-	// The drill's protocol on paper. It names the drill.
+	// The number of the drill's written report, which identifies the drill.
 	Document string `protobuf:"bytes,8,opt,name=document,proto3" json:"document,omitempty"`
 }
 
@@ -14618,25 +14618,25 @@ func (m *RecordDrill) GetDocument() string {
 	return ""
 }
 
-// Refound lets the register go on where a majority of its validators is lost for ever.
-// Ministry, with registry and an auditor. It stands in a block of its own, which
-// "carbonledger recover apply" writes and no leader proposes.
+// Refound is the forced recovery after a majority of validators is lost
+// permanently. Ministry, with the registry and an auditor. It has a block of
+// its own, which "carbonledger recover apply" writes and no leader proposes.
 type Refound struct {
-	// 1 for the first refounding of this register, and so on.
+	// 1 for the first forced recovery of this ledger, and so on.
 	Number uint32 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	// The decision to do it.
 	Document string `protobuf:"bytes,2,opt,name=document,proto3" json:"document,omitempty"`
-	// Where the history ends that is kept: it is valid there alone.
+	// The end of the retained history. The operation is valid only there.
 	Kept Kept `protobuf:"bytes,3,opt,name=kept,proto3" json:"kept"`
-	// The log goes on under this name, so that what others still sign under the name
-	// before cannot be taken for it, with this Ed25519 key.
+	// The log's new name and Ed25519 key. Checkpoints that are still signed under
+	// the old name cannot be mistaken for it.
 	LogOrigin string `protobuf:"bytes,4,opt,name=log_origin,json=logOrigin,proto3" json:"log_origin,omitempty"`
 	LogKey    []byte `protobuf:"bytes,5,opt,name=log_key,json=logKey,proto3" json:"log_key,omitempty"`
-	// The validators from now on, in place of all before.
+	// The new validator set.
 	Validators []Validator `protobuf:"bytes,6,rep,name=validators,proto3" json:"validators"`
-	// Names of the validators of before that do not go on.
+	// The names of the former validators that are dropped.
 	Lost []string `protobuf:"bytes,7,rep,name=lost,proto3" json:"lost,omitempty"`
-	// What makes sure that they are off.
+	// How the dropped validators are prevented from running.
 	Off string `protobuf:"bytes,8,opt,name=off,proto3" json:"off,omitempty"`
 }
 
@@ -14729,7 +14729,7 @@ func (m *Refound) GetOff() string {
 	return ""
 }
 
-// Kept is an end of a history.
+// Kept is the end of the history that a forced recovery retains.
 type Kept struct {
 	Height uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	// Running hash after that block.
@@ -14805,7 +14805,7 @@ type CreateInstrument struct {
 	Instrument string `protobuf:"bytes,1,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	// The (last) year of the allowances.
 	Vintage Year `protobuf:"varint,2,opt,name=vintage,proto3,casttype=Year" json:"vintage,omitempty"`
-	// A tonne; it stands for the close until the first one. 0: none.
+	// In fen a tonne; serves as the previous close until the first trade. 0 for none.
 	Price Fen `protobuf:"varint,3,opt,name=price,proto3,casttype=Fen" json:"price,omitempty"`
 	// The first day on which it is traded.
 	From Day `protobuf:"varint,4,opt,name=from,proto3,casttype=Day" json:"from,omitempty"`
@@ -14872,7 +14872,7 @@ func (m *CreateInstrument) GetFrom() Day {
 	return 0
 }
 
-// Ministry: the calendar of a year, in place of the one before.
+// Ministry: the calendar of a year, instead of the one before.
 type SetCalendar struct {
 	Year Year `protobuf:"varint,1,opt,name=year,proto3,casttype=Year" json:"year,omitempty"`
 	// Weekdays without trade and work, in order.
@@ -15146,7 +15146,7 @@ func (m *Notice) GetReplacedBy() uint32 {
 	return 0
 }
 
-// TransferProject gives a CCER project to another owner, with its open files and its duties.
+// TransferProject gives a CCER project to another owner, with its open submissions and its duties.
 type TransferProject struct {
 	Project ProjectNumber `protobuf:"varint,1,opt,name=project,proto3,casttype=ProjectNumber" json:"project,omitempty"`
 	From    string        `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`

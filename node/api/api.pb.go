@@ -75,11 +75,11 @@ func (m *SubmitRequest) GetTransactions() [][]byte {
 }
 
 type EventsRequest struct {
-	// Empty: what everybody may see.
+	// Empty for public events.
 	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	// The number of the last event that is known; 0 for all from the beginning.
 	After uint64 `protobuf:"varint,2,opt,name=after,proto3" json:"after,omitempty"`
-	// The stream ends with the newest event in place of waiting for more.
+	// The stream ends with the newest event instead of waiting for more.
 	Once bool `protobuf:"varint,3,opt,name=once,proto3" json:"once,omitempty"`
 }
 
@@ -147,13 +147,13 @@ type Event struct {
 	Time     carbonledger_tx.Instant `protobuf:"varint,4,opt,name=time,proto3,casttype=carbonledger/tx.Instant" json:"time,omitempty"`
 	Id       []byte                  `protobuf:"bytes,5,opt,name=id,proto3" json:"id,omitempty"`
 	Accepted bool                    `protobuf:"varint,6,opt,name=accepted,proto3" json:"accepted,omitempty"`
-	// What was asked for and, where it approved what was prepared, carried out; to everybody only what is
-	// public by itself.
+	// The transaction's operations, and any prepared ones that it executed.
+	// Public events have only public operations.
 	Operations []tx.Operation `protobuf:"bytes,7,rep,name=operations,proto3" json:"operations"`
 	// Of a party's own events: the whole receipt, and its holdings after it that changed.
 	Receipt  *tx.Receipt  `protobuf:"bytes,8,opt,name=receipt,proto3" json:"receipt,omitempty"`
 	Holdings []tx.Holding `protobuf:"bytes,9,rep,name=holdings,proto3" json:"holdings"`
-	// The transaction has more than this: other parties' operations, or their figures in a refusal, are left out.
+	// True if other parties' operations, or their figures in a rejection, are left out.
 	Extract bool `protobuf:"varint,10,opt,name=extract,proto3" json:"extract,omitempty"`
 }
 
@@ -262,8 +262,8 @@ func (m *Event) GetExtract() bool {
 
 type SubmitResponse struct {
 	Receipts []tx.Receipt `protobuf:"bytes,1,rep,name=receipts,proto3" json:"receipts"`
-	// Of a stream alone, in place of receipts: why the request was refused. Nothing of it happened, and the
-	// stream goes on.
+	// Only in a stream, instead of receipts: why the request was refused. It had
+	// no effect, and the stream continues.
 	Refused *tx.Receipt `protobuf:"bytes,2,opt,name=refused,proto3" json:"refused,omitempty"`
 }
 
@@ -474,10 +474,10 @@ type GetReceiptResponse struct {
 	Height uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	// False: not seen up to this height.
 	Found bool `protobuf:"varint,2,opt,name=found,proto3" json:"found,omitempty"`
-	// Absent for who may not read it.
+	// Absent if the caller may not read it.
 	Receipt *tx.Receipt `protobuf:"bytes,3,opt,name=receipt,proto3" json:"receipt,omitempty"`
-	// What everybody may know of it: its id, the height of its block, the position there,
-	// and whether it took effect.
+	// Public fields: the transaction's id, its block's height, its position in
+	// the block, and whether it was accepted.
 	Id       []byte `protobuf:"bytes,4,opt,name=id,proto3" json:"id,omitempty"`
 	Block    uint64 `protobuf:"varint,5,opt,name=block,proto3" json:"block,omitempty"`
 	Position uint32 `protobuf:"varint,6,opt,name=position,proto3" json:"position,omitempty"`
@@ -667,7 +667,7 @@ func (m *GetProofResponse) GetRecord() []byte {
 
 type GetStateProofRequest struct {
 	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
-	// Whose holding is proven; empty: the party's statement, or the obligation of a year.
+	// The instrument of the holding to prove; empty to prove the party's statement or a year's obligation.
 	Instrument string `protobuf:"bytes,2,opt,name=instrument,proto3" json:"instrument,omitempty"`
 	// The newest state root at or below a height, or the newest close of a business
 	// day at or before an instant; 0 and 0 for the newest root of all.
@@ -748,7 +748,7 @@ func (m *GetStateProofRequest) GetYear() carbonledger_tx.Year {
 type GetStateProofResponse struct {
 	// Height of the block that left the root.
 	Height uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
-	// As docs/format.md says.
+	// The proof file, as specified in docs/format.md.
 	File []byte `protobuf:"bytes,2,opt,name=file,proto3" json:"file,omitempty"`
 }
 
@@ -803,7 +803,7 @@ type ListStatementRequest struct {
 	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	// Height of the state root up to which it is wanted.
 	AtHeight uint64 `protobuf:"varint,2,opt,name=at_height,json=atHeight,proto3" json:"at_height,omitempty"`
-	// Entries to pass over, and how many are wanted at most.
+	// The number of entries to skip, and the maximum to return.
 	After uint64 `protobuf:"varint,3,opt,name=after,proto3" json:"after,omitempty"`
 	Limit uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
 }
@@ -1224,7 +1224,7 @@ type ListPartiesRequest struct {
 	Role   tx.Role `protobuf:"varint,1,opt,name=role,proto3,enum=carbonledger.tx.v1.Role" json:"role,omitempty"`
 	Region string  `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
 	Cursor string  `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
-	// 0: 1,000, which is also the most.
+	// 0: 1,000, which is also the maximum.
 	Limit     uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
 	MinHeight uint64 `protobuf:"varint,5,opt,name=min_height,json=minHeight,proto3" json:"min_height,omitempty"`
 }
@@ -1349,7 +1349,7 @@ func (m *ListPartiesResponse) GetParties() []tx.Party {
 	return nil
 }
 
-// Page says of which list the items are a part.
+// Page describes the list that the returned items belong to.
 type Page struct {
 	Height uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	// What "optional uint64 total = 2" means, in the form that gogoproto generates: set to 0
@@ -1360,9 +1360,9 @@ type Page struct {
 	Counted isPage_Counted `protobuf_oneof:"counted"`
 	// True: the items after the given cursor are all here.
 	Complete bool `protobuf:"varint,3,opt,name=complete,proto3" json:"complete,omitempty"`
-	// Where the rest begins, if it is not complete.
+	// The cursor of the next page, if it is not complete.
 	Cursor string `protobuf:"bytes,4,opt,name=cursor,proto3" json:"cursor,omitempty"`
-	// Fields of the items that the reader may not see: their 0 says nothing.
+	// Fields of the items that the reader may not see: they are returned as 0.
 	Hidden []string `protobuf:"bytes,5,rep,name=hidden,proto3" json:"hidden,omitempty"`
 }
 
@@ -5374,7 +5374,7 @@ func (m *ListRefoundingsRequest) GetApplied() []byte {
 
 type ListRefoundingsResponse struct {
 	Refoundings []tx.Refounding `protobuf:"bytes,1,rep,name=refoundings,proto3" json:"refoundings"`
-	// The signed transaction of the newest that the node knows, which may be one without it.
+	// The signed transaction of the newest forced recovery that the node knows of, even if it excludes this node.
 	Newest []byte `protobuf:"bytes,2,opt,name=newest,proto3" json:"newest,omitempty"`
 	Height uint64 `protobuf:"varint,3,opt,name=height,proto3" json:"height,omitempty"`
 	// Proof that newest was applied: an Ed25519 signature (docs/format.md, section 10). Empty if the node has none.
@@ -5499,7 +5499,7 @@ func (m *CheckConservationRequest) GetMinHeight() uint64 {
 type CheckConservationResponse struct {
 	Height       uint64          `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	Conservation tx.Conservation `protobuf:"bytes,2,opt,name=conservation,proto3" json:"conservation"`
-	// Fields of the instruments that the reader may not see: their 0 says nothing.
+	// Fields of the instruments that the reader may not see: they are returned as 0.
 	Hidden []string `protobuf:"bytes,3,rep,name=hidden,proto3" json:"hidden,omitempty"`
 }
 
@@ -5562,7 +5562,7 @@ type BlocksRequest struct {
 	From uint64 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
 	// Last height wanted; 0: the newest at the time of the request.
 	To uint64 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`
-	// Go on with new blocks after the newest.
+	// Continue with new blocks after the newest.
 	Follow bool `protobuf:"varint,3,opt,name=follow,proto3" json:"follow,omitempty"`
 }
 
@@ -5765,12 +5765,12 @@ type CompareReplicaRequest struct {
 	Height uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	// The block's trace and its entries of the log.
 	Block bool `protobuf:"varint,2,opt,name=block,proto3" json:"block,omitempty"`
-	// Records with these keys, at most 1000. The answer has those of the first ones, one
-	// at least: ask again for the rest.
+	// The keys of up to 1000 records. The answer may cover only the first ones,
+	// but at least one: request the rest again.
 	Keys [][]byte `protobuf:"bytes,3,rep,name=keys,proto3" json:"keys,omitempty"`
-	// Or one page of a walk over the ledger's records, behind this key: those whose
-	// digest of the key is wanted (at most 1000), else those that the block wrote;
-	// and those that are not what a block wrote last.
+	// Alternatively, scan one page of records after this key. It returns those
+	// with the requested key digests (at most 1000), or else those that the block
+	// wrote, and any whose value differs from the last one written by a block.
 	Walk   bool     `protobuf:"varint,4,opt,name=walk,proto3" json:"walk,omitempty"`
 	Behind []byte   `protobuf:"bytes,5,opt,name=behind,proto3" json:"behind,omitempty"`
 	Wanted []uint32 `protobuf:"varint,6,rep,packed,name=wanted,proto3" json:"wanted,omitempty"`
@@ -5856,7 +5856,7 @@ type CompareReplicaResponse struct {
 	Height  uint64 `protobuf:"varint,1,opt,name=height,proto3" json:"height,omitempty"`
 	Reached bool   `protobuf:"varint,2,opt,name=reached,proto3" json:"reached,omitempty"`
 	Hash    []byte `protobuf:"bytes,3,opt,name=hash,proto3" json:"hash,omitempty"`
-	// False: the block's trace is kept no more.
+	// False if the block's trace is no longer kept.
 	Traced bool `protobuf:"varint,4,opt,name=traced,proto3" json:"traced,omitempty"`
 	// xxhash of the writes of each recorded transaction.
 	Transactions []uint64 `protobuf:"varint,5,rep,packed,name=transactions,proto3" json:"transactions,omitempty"`
@@ -5866,11 +5866,11 @@ type CompareReplicaResponse struct {
 	// Encoded OutcomeRecords of the block; an empty one was dropped here.
 	Entries [][]byte           `protobuf:"bytes,7,rep,name=entries,proto3" json:"entries,omitempty"`
 	Records []tx.ReplicaRecord `protobuf:"bytes,8,rep,name=records,proto3" json:"records"`
-	// Where the walk goes on; empty at its end.
+	// Where the scan continues; empty at its end.
 	Next []byte `protobuf:"bytes,9,opt,name=next,proto3" json:"next,omitempty"`
 	// Hashes of the block's entries in the log's tree, also of those that were dropped.
 	Leaves [][]byte `protobuf:"bytes,10,rep,name=leaves,proto3" json:"leaves,omitempty"`
-	// The log that has those which were dropped; empty where none was.
+	// The log that has those which were dropped; empty if none was.
 	Archive string `protobuf:"bytes,11,opt,name=archive,proto3" json:"archive,omitempty"`
 }
 
@@ -5985,7 +5985,7 @@ func (m *CompareReplicaResponse) GetArchive() string {
 }
 
 type ListReadsRequest struct {
-	// Whose data was read; empty: that of every party that the asker may see.
+	// Whose data was read; empty: that of every party that the caller may see.
 	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	// Only what this party, or this validator, read.
 	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
@@ -5993,7 +5993,7 @@ type ListReadsRequest struct {
 	From   carbonledger_tx.Day `protobuf:"varint,3,opt,name=from,proto3,casttype=carbonledger/tx.Day" json:"from,omitempty"`
 	To     carbonledger_tx.Day `protobuf:"varint,4,opt,name=to,proto3,casttype=carbonledger/tx.Day" json:"to,omitempty"`
 	Cursor string              `protobuf:"bytes,5,opt,name=cursor,proto3" json:"cursor,omitempty"`
-	// 0: 1,000, which is also the most. A page may have fewer, or none, and go on.
+	// 0: 1,000, which is also the maximum. A page may have fewer, or none, without being the last.
 	Limit uint32 `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
 }
 
@@ -6077,7 +6077,7 @@ type ListReadsResponse struct {
 	Node   string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	Height uint64 `protobuf:"varint,2,opt,name=height,proto3" json:"height,omitempty"`
 	Reads  []Read `protobuf:"bytes,3,rep,name=reads,proto3" json:"reads"`
-	// Where the rest begins; empty at the end.
+	// The cursor of the next page; empty at the end.
 	Cursor string `protobuf:"bytes,4,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// Where the node found its own record changed or incomplete.
 	Breaks []string `protobuf:"bytes,5,rep,name=breaks,proto3" json:"breaks,omitempty"`
@@ -6151,14 +6151,14 @@ func (m *ListReadsResponse) GetBreaks() []string {
 	return nil
 }
 
-// Read is who read whose data. The same read again within a minute has none of its own.
+// Read records who read whose data. Repeats within a minute are not recorded.
 type Read struct {
 	Time carbonledger_tx.Instant `protobuf:"varint,1,opt,name=time,proto3,casttype=carbonledger/tx.Instant" json:"time,omitempty"`
 	// A party, a validator, or the name of a token, which has no key.
 	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
 	Key    string `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`
 	Method string `protobuf:"bytes,4,opt,name=method,proto3" json:"method,omitempty"`
-	// A party; "REGION/*" for a list of all of a region; "*" for one of all.
+	// A party; a province's id followed by "/*" for a list of its companies; "*" for a list of all parties.
 	Subject string `protobuf:"bytes,5,opt,name=subject,proto3" json:"subject,omitempty"`
 	Height  uint64 `protobuf:"varint,6,opt,name=height,proto3" json:"height,omitempty"`
 	// False: it was refused.
@@ -6287,7 +6287,7 @@ type StatusResponse struct {
 	Head tx.Head `protobuf:"bytes,1,opt,name=head,proto3" json:"head"`
 	Node string  `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
 	Site string  `protobuf:"bytes,3,opt,name=site,proto3" json:"site,omitempty"`
-	// Raft's word: leader, follower, candidate, shutdown.
+	// The Raft state: leader, follower, candidate, shutdown.
 	Role string `protobuf:"bytes,4,opt,name=role,proto3" json:"role,omitempty"`
 	// Empty while none is known.
 	Leader       string       `protobuf:"bytes,5,opt,name=leader,proto3" json:"leader,omitempty"`
@@ -6308,13 +6308,13 @@ type StatusResponse struct {
 	Version       string `protobuf:"bytes,16,opt,name=version,proto3" json:"version,omitempty"`
 	LogBytes      uint64 `protobuf:"varint,17,opt,name=log_bytes,json=logBytes,proto3" json:"log_bytes,omitempty"`
 	DiskFreeBytes int64  `protobuf:"varint,18,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
-	// What the ledger's list of validators asks of Raft's configuration and is
-	// not done yet: until it is, votes are counted as before.
+	// Changes of the validator set that Raft has not applied yet. Until it has,
+	// votes are counted as before.
 	MembershipPending []string `protobuf:"bytes,19,rep,name=membership_pending,json=membershipPending,proto3" json:"membership_pending,omitempty"`
 	// Whether the ledger's list has the answering node as a voter.
 	Voter bool      `protobuf:"varint,20,opt,name=voter,proto3" json:"voter,omitempty"`
 	Log   LogStatus `protobuf:"bytes,21,opt,name=log,proto3" json:"log"`
-	// Up to which version the program of this node knows the rules of the ledger.
+	// The newest protocol version that this node's program supports.
 	Known tx.KnownVersion `protobuf:"bytes,22,opt,name=known,proto3" json:"known"`
 	// One of each kind.
 	Drills []tx.DrillStanding `protobuf:"bytes,23,rep,name=drills,proto3" json:"drills"`
@@ -6628,8 +6628,8 @@ type LogStatus struct {
 	Scrubbed uint64                  `protobuf:"varint,5,opt,name=scrubbed,proto3" json:"scrubbed,omitempty"`
 	Passed   carbonledger_tx.Instant `protobuf:"varint,6,opt,name=passed,proto3,casttype=carbonledger/tx.Instant" json:"passed,omitempty"`
 	Repaired uint64                  `protobuf:"varint,7,opt,name=repaired,proto3" json:"repaired,omitempty"`
-	// The first entry that is still here, the URL of the log that has those before,
-	// and why no more are dropped.
+	// The first entry that this node keeps, the URL of the archive with earlier
+	// ones, and why no more are dropped.
 	EntriesFrom    uint64 `protobuf:"varint,8,opt,name=entries_from,json=entriesFrom,proto3" json:"entries_from,omitempty"`
 	Archive        string `protobuf:"bytes,9,opt,name=archive,proto3" json:"archive,omitempty"`
 	ArchiveProblem string `protobuf:"bytes,10,opt,name=archive_problem,json=archiveProblem,proto3" json:"archive_problem,omitempty"`
@@ -6768,13 +6768,13 @@ type PeerStatus struct {
 	Name  string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Site  string `protobuf:"bytes,2,opt,name=site,proto3" json:"site,omitempty"`
 	Voter bool   `protobuf:"varint,3,opt,name=voter,proto3" json:"voter,omitempty"`
-	// Heard within the lease.
+	// A message from it arrived within the lease.
 	Reachable bool   `protobuf:"varint,4,opt,name=reachable,proto3" json:"reachable,omitempty"`
 	Height    uint64 `protobuf:"varint,5,opt,name=height,proto3" json:"height,omitempty"`
-	// Blocks behind the newest height known.
+	// Blocks after the newest height known.
 	Lag    uint64 `protobuf:"varint,6,opt,name=lag,proto3" json:"lag,omitempty"`
 	Agrees bool   `protobuf:"varint,7,opt,name=agrees,proto3" json:"agrees,omitempty"`
-	// What it says of itself; version 0 until it was heard.
+	// The protocol version that it reports; 0 until it is first reached.
 	Known tx.KnownVersion `protobuf:"bytes,8,opt,name=known,proto3" json:"known"`
 }
 
@@ -7291,36 +7291,36 @@ type LedgerClient interface {
 	// Submit commits signed transactions in the given order and answers with one
 	// receipt each. Sending the same bytes again is always safe.
 	Submit(ctx context.Context, in *SubmitRequest, opts ...grpc.CallOption) (*SubmitResponse, error)
-	// SubmitStream does the same for a stream of requests, answered in order: many may be on their
-	// way, and those that arrive together are committed together. The node ends a stream that
-	// sends nothing for a minute, all answers given.
+	// SubmitStream is Submit for a stream of requests, which are answered in order. Many
+	// may be in flight, and those that arrive together are committed together. The node
+	// closes a stream that is idle for a minute after its last answer.
 	SubmitStream(ctx context.Context, opts ...grpc.CallOption) (Ledger_SubmitStreamClient, error)
-	// Check says what a transaction would answer now, without effect. Who may not read
-	// a party's holding or money is not told the numbers of it.
+	// Check is a dry run: it returns the outcome that a transaction would have
+	// now. Holdings and money that the caller may not read are left out.
 	Check(ctx context.Context, in *CheckRequest, opts ...grpc.CallOption) (*CheckResponse, error)
-	// Whether a transaction was accepted; the receipt is for its party, and for who may
-	// read its transactions. Who has the signed bytes gets it from Submit.
+	// Whether a transaction was accepted. The full receipt is only for its sender and those who may
+	// read the sender's transactions. Anyone with the signed bytes can get it from Submit.
 	GetReceipt(ctx context.Context, in *GetReceiptRequest, opts ...grpc.CallOption) (*GetReceiptResponse, error)
-	// Needs the right to read.
+	// A recorded transaction. Needs read access.
 	GetTransaction(ctx context.Context, in *GetTransactionRequest, opts ...grpc.CallOption) (*GetTransactionResponse, error)
-	// The proof that the outcome of a transaction is in the transparency log, under
-	// a checkpoint that counts. Waits for one. Needs the right to read.
+	// The proof that a transaction's outcome is in the transparency log. Waits
+	// for a checkpoint with enough signatures. Needs read access.
 	GetProof(ctx context.Context, in *GetProofRequest, opts ...grpc.CallOption) (*GetProofResponse, error)
-	// The proof of what a party held, or of how its statement stood, when a business
-	// day was closed or a state root was asked for. Needs the right to read; that there is no such record is proven
-	// to institutions alone, because its proof shows the records beside it.
+	// The proof of a party's holding, obligation or statement at the close of a business
+	// day or at a requested state root. Needs read access. Only institutions get a proof of
+	// absence, because it shows the neighbouring records.
 	GetStateProof(ctx context.Context, in *GetStateProofRequest, opts ...grpc.CallOption) (*GetStateProofResponse, error)
-	// The transactions that touched a party, complete up to the close of a business
-	// day. Needs the right to read.
+	// The transactions that touched a party, complete up to the close of a
+	// business day. Needs read access.
 	ListStatement(ctx context.Context, in *ListStatementRequest, opts ...grpc.CallOption) (*ListStatementResponse, error)
-	// Contact, keys, persons and policies need the right to read; an account has keys for
-	// ever, so that one without is the public form.
+	// One account. Its contact, keys, persons and policies need read access.
+	// Every account has keys, so an answer without keys is the public view.
 	GetParty(ctx context.Context, in *GetPartyRequest, opts ...grpc.CallOption) (*GetPartyResponse, error)
-	// As GetParty.
+	// Accounts, with the same access rules as GetParty.
 	ListParties(ctx context.Context, in *ListPartiesRequest, opts ...grpc.CallOption) (*ListPartiesResponse, error)
-	// Needs the right to read.
+	// Holdings of allowances, by party and instrument. Needs read access.
 	ListHoldings(ctx context.Context, in *ListHoldingsRequest, opts ...grpc.CallOption) (*ListHoldingsResponse, error)
-	// Needs the right to read.
+	// Money balances, by party. Needs read access.
 	ListMoney(ctx context.Context, in *ListMoneyRequest, opts ...grpc.CallOption) (*ListMoneyResponse, error)
 	ListObligations(ctx context.Context, in *ListObligationsRequest, opts ...grpc.CallOption) (*ListObligationsResponse, error)
 	ListRegionObligations(ctx context.Context, in *ListRegionObligationsRequest, opts ...grpc.CallOption) (*ListRegionObligationsResponse, error)
@@ -7330,24 +7330,24 @@ type LedgerClient interface {
 	GetYearTotals(ctx context.Context, in *GetYearTotalsRequest, opts ...grpc.CallOption) (*GetYearTotalsResponse, error)
 	// What was traded in a year, by quarter, instrument and method.
 	ListVolumes(ctx context.Context, in *ListVolumesRequest, opts ...grpc.CallOption) (*ListVolumesResponse, error)
-	// Needs the right to read.
+	// One order. Needs read access.
 	GetOrder(ctx context.Context, in *GetOrderRequest, opts ...grpc.CallOption) (*GetOrderResponse, error)
-	// Registered orders, by party and reference. Needs the right to read.
+	// Registered orders, by party and reference. Needs read access.
 	ListOrders(ctx context.Context, in *ListOrdersRequest, opts ...grpc.CallOption) (*ListOrdersResponse, error)
-	// The trades of a day, in the order of their settlement. Needs the right to read.
+	// The trades of a day, in the order of their settlement. Needs read access.
 	ListTrades(ctx context.Context, in *ListTradesRequest, opts ...grpc.CallOption) (*ListTradesResponse, error)
-	// What a day's close settled, the statements of exchange and bank, and the breaks.
+	// What a day's close settled, the statements of exchange and bank, and their differences.
 	GetSettlement(ctx context.Context, in *GetSettlementRequest, opts ...grpc.CallOption) (*GetSettlementResponse, error)
 	// A bidding session.
 	GetSession(ctx context.Context, in *GetSessionRequest, opts ...grpc.CallOption) (*GetSessionResponse, error)
-	// The provenance of what was issued. Needs the right to read.
+	// The provenance of what was issued. Needs read access.
 	ListLots(ctx context.Context, in *ListLotsRequest, opts ...grpc.CallOption) (*ListLotsResponse, error)
-	// What an entity was allocated of a vintage.
+	// What a company was allocated of a vintage.
 	GetAllocation(ctx context.Context, in *GetAllocationRequest, opts ...grpc.CallOption) (*GetAllocationResponse, error)
 	// Verified emissions of a year.
 	ListVerifications(ctx context.Context, in *ListVerificationsRequest, opts ...grpc.CallOption) (*ListVerificationsResponse, error)
-	// Applications by applicant and beneficiary; state unspecified: every one. Needs the
-	// right to read.
+	// Applications by applicant and beneficiary; state unspecified: every one.
+	// Needs read access.
 	ListApplications(ctx context.Context, in *ListApplicationsRequest, opts ...grpc.CallOption) (*ListApplicationsResponse, error)
 	// Voluntary cancellations of allowances that were approved, with their purposes.
 	ListVoluntaryCancellations(ctx context.Context, in *ListVoluntaryCancellationsRequest, opts ...grpc.CallOption) (*ListVoluntaryCancellationsResponse, error)
@@ -7355,21 +7355,21 @@ type LedgerClient interface {
 	ListCancellations(ctx context.Context, in *ListCancellationsRequest, opts ...grpc.CallOption) (*ListCancellationsResponse, error)
 	// Batches of CCER.
 	ListReductions(ctx context.Context, in *ListReductionsRequest, opts ...grpc.CallOption) (*ListReductionsResponse, error)
-	// CCER by party and batch. Needs the right to read.
+	// CCER by party and batch. Needs read access.
 	ListReductionHoldings(ctx context.Context, in *ListReductionHoldingsRequest, opts ...grpc.CallOption) (*ListReductionHoldingsResponse, error)
-	// Transactions that wait, or waited, for other persons. Needs the right to read.
+	// Transactions that wait, or waited, for other persons. Needs read access.
 	ListPrepared(ctx context.Context, in *ListPreparedRequest, opts ...grpc.CallOption) (*ListPreparedResponse, error)
-	// Needs the right to read.
+	// Freezes ordered by courts. Needs read access.
 	ListFreezes(ctx context.Context, in *ListFreezesRequest, opts ...grpc.CallOption) (*ListFreezesResponse, error)
-	// Needs the right to read.
+	// Pledges to creditors. Needs read access.
 	ListPledges(ctx context.Context, in *ListPledgesRequest, opts ...grpc.CallOption) (*ListPledgesResponse, error)
 	// Drills by document.
 	ListDrills(ctx context.Context, in *ListDrillsRequest, opts ...grpc.CallOption) (*ListDrillsResponse, error)
-	// How much an entity may carry over. Needs the right to read.
+	// How much a company may carry over. Needs read access.
 	GetCarryOver(ctx context.Context, in *GetCarryOverRequest, opts ...grpc.CallOption) (*GetCarryOverResponse, error)
-	// What entities lack for a year's obligation. Needs the right to read.
+	// What companies lack for a year's obligation. Needs read access.
 	ListRisks(ctx context.Context, in *ListRisksRequest, opts ...grpc.CallOption) (*ListRisksResponse, error)
-	// The range of the fine for what was not surrendered. Needs the right to read.
+	// The range of the fine for what was not surrendered. Needs read access.
 	GetPenalty(ctx context.Context, in *GetPenaltyRequest, opts ...grpc.CallOption) (*GetPenaltyResponse, error)
 	ListParameters(ctx context.Context, in *ListParametersRequest, opts ...grpc.CallOption) (*ListParametersResponse, error)
 	// The vintages, with the prices that orders of the day may have.
@@ -7381,25 +7381,25 @@ type LedgerClient interface {
 	// that it was applied, retires. Every answer carries the number and id of the newest in the trailers
 	// carbonledger-refounding and carbonledger-refounding-id.
 	ListRefoundings(ctx context.Context, in *ListRefoundingsRequest, opts ...grpc.CallOption) (*ListRefoundingsResponse, error)
-	// Adds up every account.
+	// Checks that the units and money of all accounts add up to the supply.
 	CheckConservation(ctx context.Context, in *CheckConservationRequest, opts ...grpc.CallOption) (*CheckConservationResponse, error)
-	// Blocks streams the blocks from a height on; with follow it goes on with
-	// new ones. Resume with the next height. Needs the right to read.
+	// Blocks streams the blocks from a height on; with follow it continues with
+	// new ones. Resume with the next height. Needs read access.
 	Blocks(ctx context.Context, in *BlocksRequest, opts ...grpc.CallOption) (Ledger_BlocksClient, error)
-	// Events streams what happens, from a place on and without gap or repetition: after a break the
-	// client goes on behind the number of the last event that it has, at any node. Without a party
-	// these are the events for everybody; those of a party are its statement, and need the right to read it.
+	// Events streams events from a given number, without gaps or duplicates. After a
+	// disconnection, resume at any node after the last number received. Without a party it
+	// streams the public events. A party's events are its statement, and need read access.
 	Events(ctx context.Context, in *EventsRequest, opts ...grpc.CallOption) (Ledger_EventsClient, error)
 	// Attestations of the newest height that k validators signed.
 	ListAttestations(ctx context.Context, in *ListAttestationsRequest, opts ...grpc.CallOption) (*ListAttestationsResponse, error)
-	// Whether the node serves, and its head; the rest is for validators, by their node
-	// keys, for the ministry and for auditors. Who gets it is told the node's name.
+	// Whether the node is ready, and its head. The other fields, including the node's name,
+	// are only for the ministry, auditors and validators, which sign with their node keys.
 	Status(ctx context.Context, in *StatusRequest, opts ...grpc.CallOption) (*StatusResponse, error)
-	// Who read what is not for everybody, as the answering node wrote it down: each has its
-	// own. "carbonledger reads" asks them all. Needs the right to read.
+	// This node's log of reads of confidential data. Each node keeps its own;
+	// "carbonledger reads" queries them all. Needs read access.
 	ListReads(ctx context.Context, in *ListReadsRequest, opts ...grpc.CallOption) (*ListReadsResponse, error)
-	// What replicas are compared by: running hash, traces of a block, records that it
-	// wrote. For ministry, auditors and validators: see "carbonledger diverge".
+	// Data for comparing replicas: a block's running hash, traces and written records. For
+	// the ministry, auditors and validators: see "carbonledger diverge".
 	CompareReplica(ctx context.Context, in *CompareReplicaRequest, opts ...grpc.CallOption) (*CompareReplicaResponse, error)
 }
 
@@ -7943,36 +7943,36 @@ type LedgerServer interface {
 	// Submit commits signed transactions in the given order and answers with one
 	// receipt each. Sending the same bytes again is always safe.
 	Submit(context.Context, *SubmitRequest) (*SubmitResponse, error)
-	// SubmitStream does the same for a stream of requests, answered in order: many may be on their
-	// way, and those that arrive together are committed together. The node ends a stream that
-	// sends nothing for a minute, all answers given.
+	// SubmitStream is Submit for a stream of requests, which are answered in order. Many
+	// may be in flight, and those that arrive together are committed together. The node
+	// closes a stream that is idle for a minute after its last answer.
 	SubmitStream(Ledger_SubmitStreamServer) error
-	// Check says what a transaction would answer now, without effect. Who may not read
-	// a party's holding or money is not told the numbers of it.
+	// Check is a dry run: it returns the outcome that a transaction would have
+	// now. Holdings and money that the caller may not read are left out.
 	Check(context.Context, *CheckRequest) (*CheckResponse, error)
-	// Whether a transaction was accepted; the receipt is for its party, and for who may
-	// read its transactions. Who has the signed bytes gets it from Submit.
+	// Whether a transaction was accepted. The full receipt is only for its sender and those who may
+	// read the sender's transactions. Anyone with the signed bytes can get it from Submit.
 	GetReceipt(context.Context, *GetReceiptRequest) (*GetReceiptResponse, error)
-	// Needs the right to read.
+	// A recorded transaction. Needs read access.
 	GetTransaction(context.Context, *GetTransactionRequest) (*GetTransactionResponse, error)
-	// The proof that the outcome of a transaction is in the transparency log, under
-	// a checkpoint that counts. Waits for one. Needs the right to read.
+	// The proof that a transaction's outcome is in the transparency log. Waits
+	// for a checkpoint with enough signatures. Needs read access.
 	GetProof(context.Context, *GetProofRequest) (*GetProofResponse, error)
-	// The proof of what a party held, or of how its statement stood, when a business
-	// day was closed or a state root was asked for. Needs the right to read; that there is no such record is proven
-	// to institutions alone, because its proof shows the records beside it.
+	// The proof of a party's holding, obligation or statement at the close of a business
+	// day or at a requested state root. Needs read access. Only institutions get a proof of
+	// absence, because it shows the neighbouring records.
 	GetStateProof(context.Context, *GetStateProofRequest) (*GetStateProofResponse, error)
-	// The transactions that touched a party, complete up to the close of a business
-	// day. Needs the right to read.
+	// The transactions that touched a party, complete up to the close of a
+	// business day. Needs read access.
 	ListStatement(context.Context, *ListStatementRequest) (*ListStatementResponse, error)
-	// Contact, keys, persons and policies need the right to read; an account has keys for
-	// ever, so that one without is the public form.
+	// One account. Its contact, keys, persons and policies need read access.
+	// Every account has keys, so an answer without keys is the public view.
 	GetParty(context.Context, *GetPartyRequest) (*GetPartyResponse, error)
-	// As GetParty.
+	// Accounts, with the same access rules as GetParty.
 	ListParties(context.Context, *ListPartiesRequest) (*ListPartiesResponse, error)
-	// Needs the right to read.
+	// Holdings of allowances, by party and instrument. Needs read access.
 	ListHoldings(context.Context, *ListHoldingsRequest) (*ListHoldingsResponse, error)
-	// Needs the right to read.
+	// Money balances, by party. Needs read access.
 	ListMoney(context.Context, *ListMoneyRequest) (*ListMoneyResponse, error)
 	ListObligations(context.Context, *ListObligationsRequest) (*ListObligationsResponse, error)
 	ListRegionObligations(context.Context, *ListRegionObligationsRequest) (*ListRegionObligationsResponse, error)
@@ -7982,24 +7982,24 @@ type LedgerServer interface {
 	GetYearTotals(context.Context, *GetYearTotalsRequest) (*GetYearTotalsResponse, error)
 	// What was traded in a year, by quarter, instrument and method.
 	ListVolumes(context.Context, *ListVolumesRequest) (*ListVolumesResponse, error)
-	// Needs the right to read.
+	// One order. Needs read access.
 	GetOrder(context.Context, *GetOrderRequest) (*GetOrderResponse, error)
-	// Registered orders, by party and reference. Needs the right to read.
+	// Registered orders, by party and reference. Needs read access.
 	ListOrders(context.Context, *ListOrdersRequest) (*ListOrdersResponse, error)
-	// The trades of a day, in the order of their settlement. Needs the right to read.
+	// The trades of a day, in the order of their settlement. Needs read access.
 	ListTrades(context.Context, *ListTradesRequest) (*ListTradesResponse, error)
-	// What a day's close settled, the statements of exchange and bank, and the breaks.
+	// What a day's close settled, the statements of exchange and bank, and their differences.
 	GetSettlement(context.Context, *GetSettlementRequest) (*GetSettlementResponse, error)
 	// A bidding session.
 	GetSession(context.Context, *GetSessionRequest) (*GetSessionResponse, error)
-	// The provenance of what was issued. Needs the right to read.
+	// The provenance of what was issued. Needs read access.
 	ListLots(context.Context, *ListLotsRequest) (*ListLotsResponse, error)
-	// What an entity was allocated of a vintage.
+	// What a company was allocated of a vintage.
 	GetAllocation(context.Context, *GetAllocationRequest) (*GetAllocationResponse, error)
 	// Verified emissions of a year.
 	ListVerifications(context.Context, *ListVerificationsRequest) (*ListVerificationsResponse, error)
-	// Applications by applicant and beneficiary; state unspecified: every one. Needs the
-	// right to read.
+	// Applications by applicant and beneficiary; state unspecified: every one.
+	// Needs read access.
 	ListApplications(context.Context, *ListApplicationsRequest) (*ListApplicationsResponse, error)
 	// Voluntary cancellations of allowances that were approved, with their purposes.
 	ListVoluntaryCancellations(context.Context, *ListVoluntaryCancellationsRequest) (*ListVoluntaryCancellationsResponse, error)
@@ -8007,21 +8007,21 @@ type LedgerServer interface {
 	ListCancellations(context.Context, *ListCancellationsRequest) (*ListCancellationsResponse, error)
 	// Batches of CCER.
 	ListReductions(context.Context, *ListReductionsRequest) (*ListReductionsResponse, error)
-	// CCER by party and batch. Needs the right to read.
+	// CCER by party and batch. Needs read access.
 	ListReductionHoldings(context.Context, *ListReductionHoldingsRequest) (*ListReductionHoldingsResponse, error)
-	// Transactions that wait, or waited, for other persons. Needs the right to read.
+	// Transactions that wait, or waited, for other persons. Needs read access.
 	ListPrepared(context.Context, *ListPreparedRequest) (*ListPreparedResponse, error)
-	// Needs the right to read.
+	// Freezes ordered by courts. Needs read access.
 	ListFreezes(context.Context, *ListFreezesRequest) (*ListFreezesResponse, error)
-	// Needs the right to read.
+	// Pledges to creditors. Needs read access.
 	ListPledges(context.Context, *ListPledgesRequest) (*ListPledgesResponse, error)
 	// Drills by document.
 	ListDrills(context.Context, *ListDrillsRequest) (*ListDrillsResponse, error)
-	// How much an entity may carry over. Needs the right to read.
+	// How much a company may carry over. Needs read access.
 	GetCarryOver(context.Context, *GetCarryOverRequest) (*GetCarryOverResponse, error)
-	// What entities lack for a year's obligation. Needs the right to read.
+	// What companies lack for a year's obligation. Needs read access.
 	ListRisks(context.Context, *ListRisksRequest) (*ListRisksResponse, error)
-	// The range of the fine for what was not surrendered. Needs the right to read.
+	// The range of the fine for what was not surrendered. Needs read access.
 	GetPenalty(context.Context, *GetPenaltyRequest) (*GetPenaltyResponse, error)
 	ListParameters(context.Context, *ListParametersRequest) (*ListParametersResponse, error)
 	// The vintages, with the prices that orders of the day may have.
@@ -8033,25 +8033,25 @@ type LedgerServer interface {
 	// that it was applied, retires. Every answer carries the number and id of the newest in the trailers
 	// carbonledger-refounding and carbonledger-refounding-id.
 	ListRefoundings(context.Context, *ListRefoundingsRequest) (*ListRefoundingsResponse, error)
-	// Adds up every account.
+	// Checks that the units and money of all accounts add up to the supply.
 	CheckConservation(context.Context, *CheckConservationRequest) (*CheckConservationResponse, error)
-	// Blocks streams the blocks from a height on; with follow it goes on with
-	// new ones. Resume with the next height. Needs the right to read.
+	// Blocks streams the blocks from a height on; with follow it continues with
+	// new ones. Resume with the next height. Needs read access.
 	Blocks(*BlocksRequest, Ledger_BlocksServer) error
-	// Events streams what happens, from a place on and without gap or repetition: after a break the
-	// client goes on behind the number of the last event that it has, at any node. Without a party
-	// these are the events for everybody; those of a party are its statement, and need the right to read it.
+	// Events streams events from a given number, without gaps or duplicates. After a
+	// disconnection, resume at any node after the last number received. Without a party it
+	// streams the public events. A party's events are its statement, and need read access.
 	Events(*EventsRequest, Ledger_EventsServer) error
 	// Attestations of the newest height that k validators signed.
 	ListAttestations(context.Context, *ListAttestationsRequest) (*ListAttestationsResponse, error)
-	// Whether the node serves, and its head; the rest is for validators, by their node
-	// keys, for the ministry and for auditors. Who gets it is told the node's name.
+	// Whether the node is ready, and its head. The other fields, including the node's name,
+	// are only for the ministry, auditors and validators, which sign with their node keys.
 	Status(context.Context, *StatusRequest) (*StatusResponse, error)
-	// Who read what is not for everybody, as the answering node wrote it down: each has its
-	// own. "carbonledger reads" asks them all. Needs the right to read.
+	// This node's log of reads of confidential data. Each node keeps its own;
+	// "carbonledger reads" queries them all. Needs read access.
 	ListReads(context.Context, *ListReadsRequest) (*ListReadsResponse, error)
-	// What replicas are compared by: running hash, traces of a block, records that it
-	// wrote. For ministry, auditors and validators: see "carbonledger diverge".
+	// Data for comparing replicas: a block's running hash, traces and written records. For
+	// the ministry, auditors and validators: see "carbonledger diverge".
 	CompareReplica(context.Context, *CompareReplicaRequest) (*CompareReplicaResponse, error)
 }
 

@@ -22,7 +22,7 @@ var abandonRules = []*rule.Rule{
 		SaysChinese: "依据文件{Document}撤销未完成的期初建账，并清除已登记的各页",
 		Command: rule.Command{
 			Use:   "opening abandon --document {Document|number of the document that orders it}",
-			Short: "Remove an unfinished opening, so that another can replace it (registry and ministry)",
+			Short: "Remove an unfinished opening, so that another can replace it (registry, with the ministry)",
 			Long: `Remove everything that the pages of an unfinished opening have booked. Accounts, keys and
 parameters stay, and so does the log. The ledger stays closed for business until another
 "opening bring-forward" is complete. The ministry cosigns. A completed opening is final.

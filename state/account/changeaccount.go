@@ -22,8 +22,9 @@ var changeAccountRules = []*rule.Rule{
 		Says:        "change the account {Party}[ by document {Document}][\nname: {\"Name\"}][\nregion: {\"Region\"}][\nunified social credit code: {\"USCC\"}][\nsector: {\"Sector\"}][\nfurther sectors: {MoreSectors}][\ncontact: {\"Contact\"}]",
 		SaysChinese: "变更账户{Party}[（文件{Document}）][，名称{\"Name\"}][，地区{Region}][，统一社会信用代码{USCC}][，行业{Sector}][，另有{MoreSectors}][，联系方式{\"Contact\"}]",
 		Source:      "Trial Measures, Art. 18; registration rules: changes",
-		Promise: "A party changes its own contact; the registry changes name, region, code and sector by a document. Empty fields stay. An entity's obligations of all " +
-			"years go with it to another region; both regions sign. From version 2 on its region also signs a change of sectors.",
+		Promise: "A party changes its own contact details. The registry changes the name, province, credit code and sectors, citing " +
+			"a document. Empty fields are unchanged. If a company moves to another province, both provinces sign and its " +
+			"obligations of all years move with it. From version 2 on, its province also signs a change of sectors.",
 		Reasons: []tx.Reason{
 			tx.UnknownCounterparty, tx.WrongRole, tx.BadContact, tx.BadDocument, tx.NothingChanged, tx.BadName, tx.UnknownRegion, tx.BadUSCC,
 			tx.USCCInUse, tx.BadSector, tx.MissingCosignature, tx.OpenBusiness,

@@ -28,7 +28,7 @@ var closeAccountRules = []*rule.Rule{
 			By:      "registry",
 		},
 		Source:  "registration rules: closing",
-		Promise: "Closes an account without holdings, money, receivables and open obligations, revokes its keys, for ever.",
+		Promise: "Permanently closes an account and revokes its keys. It must have no holdings, money, receivables or open obligations.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownCounterparty, tx.OpenBusiness,
 		},

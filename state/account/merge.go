@@ -19,17 +19,19 @@ var mergeRules = []*rule.Rule{
 		Says:        "hand everything of {From} to {To}, and close {From} for ever, by document {Document}",
 		SaysChinese: "依据文件{Document}将{From}的全部权利义务转入{To}，并永久注销{From}",
 		Command: rule.Command{
-			Use:   "account merge --from {From|ID of the entity to close} --to {To|ID of the successor} --document {Document|number of the document that merges them}",
-			Short: "Merge one entity into another (registry, with the region)",
-			Long: `Transfer everything from an entity that has no open business to its successor, and close
-its account. The region of the closed entity also signs (--cosign).`,
+			Use: "account merge --from {From|ID of the company to close} --to {To|ID of the successor} --document " +
+				"{Document|number of the document that merges them}",
+			Short: "Merge one company into another (registry, with the province)",
+			Long: `Transfer everything from a company that has no open business to its successor, and close
+its account. The province of the closed company also signs (--cosign).`,
 			Example: "--from mill --to plant --document HB-2024-40 --cosign registry-2.key --cosign hubei.key",
 			By:      "registry",
 		},
 		Source: "Trial Measures, Art. 18",
-		Promise: "Hands all holdings, money, receivables, allocations, trading history and obligations of open years of an entity without open business to another, and " +
-			"closes it. The region of the one that goes signs too. From version 3 on, its emissions, obligation and allocation stay its own " +
-			"part of the successor's sums, and later operations name it to change them. A successor has at most 100 such origins.",
+		Promise: "Moves a company's holdings, money, receivables, allocations, trading history and obligations of open years to a " +
+			"successor, and closes its account. The company must have no open business, and its province also signs. From version 3 " +
+			"on, its emissions, obligation and allocation remain a separate part of the successor's totals, and later operations " +
+			"name the merged company to change them. A successor can have at most 100 merged companies.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.SameParty, tx.UnknownCounterparty, tx.MissingCosignature, tx.OpenBusiness,
 		},

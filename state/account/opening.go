@@ -20,8 +20,9 @@ var openingRules = []*rule.Rule{
 		Audience:    rule.SenderOnly,
 		Says:        "open the books with the position of an earlier register at the end of {AsOf}",
 		SaysChinese: "以原登记系统{AsOf}日终的余额建账",
-		Source:      "design: the ledger takes over from an earlier register",
-		Promise:     "Opens the books with the position of an earlier register; the ministry signs too. Holdings and money follow in pages whose hashes it signs.",
+		Source:      "design: the ledger takes over from an earlier system",
+		Promise: "Starts the ledger with the balances of an earlier system. The ministry also signs. Holdings and money follow " +
+			"in pages, whose hashes this operation lists.",
 		Reasons: []tx.Reason{
 			tx.NotFirstBlock, tx.MissingCosignature, tx.BadOpening, tx.UnknownInstrument, tx.OpeningTotalsDiffer,
 		},
@@ -34,7 +35,8 @@ var openingRules = []*rule.Rule{
 		Effects:  effect.Unique,
 		Audience: rule.Audience{Parties: "Page"},
 		Source:   "design: as BringForward",
-		Promise:  "Books the next page: holdings, money and net sales, pledges and freezes, CCER, what was verified, allocated, due and surrendered, and what was traded.",
+		Promise: "Books the next page of the opening position: holdings, money, net sales, pledges, freezes, CCER, verified " +
+			"emissions, allocations, obligations, surrenders and trading volumes.",
 		Reasons: []tx.Reason{
 			tx.PageNotExpected, tx.BadOpening, tx.UnknownInstrument, tx.AmountNotPositive, tx.UnknownCounterparty, tx.AmountOverflow,
 			tx.BadYear, tx.BadBatch, tx.BatchExists, tx.UnknownBatch, tx.BadDocument, tx.DocumentUsed, tx.InsufficientHolding,

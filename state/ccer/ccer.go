@@ -18,7 +18,9 @@ var rules = []*rule.Rule{
 		Says:        "issue {Tonnes} of CCER as batch {Batch} of the project {\"Project\"} to {To} by document {Document}{Old?, filed before 2017-03-14|}",
 		SaysChinese: "依据文件{Document}向{To}登记项目{\"Project\"}的CCER批次{Batch}，{Tonnes}{Old?，2017-03-14前备案|}",
 		Command: rule.Command{
-			Use:     "ccer register {Batch} --project {Project|name of the project} --to {To|id of the owner, an entity or other institution} --tonnes {Tonnes} --document {Document|number of the registration document} [--old {Old|filed before 2017-03-14: for national offsets only until the day of the parameter ccer.old.until}]",
+			Use: "ccer register {Batch} --project {Project|name of the project} --to {To|id of the owner, a company or other " +
+				"institution} --tonnes {Tonnes} --document {Document|number of the registration document} [--old {Old|filed before " +
+				"2017-03-14: for national offsets only until the day of the parameter ccer.old.until}]",
 			Short:   "Issue a batch of CCER to its owner (CCER registry)",
 			Example: "CCER-0017-2024 --project 'Wind farm' --to plant --tonnes 10,000 --document R-17 --cosign ccer-registry-2.key",
 			By:      "ccer-registry",
@@ -46,8 +48,9 @@ var rules = []*rule.Rule{
 			Example: "CCER-0017-2024 --seller plant --buyer mill --tonnes 500 --price 85.00 --cosign plant.key --cosign mill.key",
 			By:      "ccer-exchange",
 		},
-		Source:  "Measures Order 31",
-		Promise: "Hands units of a batch from seller to buyer, both of whom sign with a key that may trade; the CCER exchange settles the money. For a product it is a block trade, as in RecordCCERTrade.",
+		Source: "Measures Order 31",
+		Promise: "Moves units of a batch from seller to buyer. Both sign with the trade right, and the CCER exchange settles the " +
+			"money. For a product it is a block trade, as in RecordCCERTrade.",
 		Reasons: tradeReasons,
 		Run:     rule.By((*tx.Operation).GetTradeCCER, tradeCCER),
 	},
@@ -67,8 +70,9 @@ your own obligation, use "offset apply", which cancels only what counts towards 
 			Example: "CCER-2024-88 --batch CCER-0017-2024 --tonnes 4,000 --for event",
 			By:      "plant",
 		},
-		Source:  "Measures Order 31; domain of cancellations",
-		Promise: "Cancels units of a batch for a kind of use, for ever, under a number that is used once. For an obligation there is Offset.",
+		Source: "Measures Order 31; domain of cancellations",
+		Promise: "Permanently cancels units of a batch for a stated use. Each cancellation number can be used once. To cover an " +
+			"obligation, use Offset.",
 		Reasons: []tx.Reason{
 			tx.UnknownBatch, tx.AmountNotPositive, tx.BadCancellation, tx.CancellationUsed, tx.InsufficientHolding, tx.AccountRestricted,
 			tx.CompensationOwed, tx.TooMany,

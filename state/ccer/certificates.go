@@ -28,13 +28,13 @@ var certificateRules = []*rule.Rule{
 			Use: "ccer report-certificates {Project} --month {Month|such as 2024-03} --message {Message|the centre's number for this message} " +
 				"[--sold {SoldMwh|MWh sold as certificates}] [--frozen {FrozenMwh|MWh frozen}] " +
 				"[--cancelled {CancelledMwh|MWh of the frozen ones that are cancelled}]",
-			Short:   "Report a project's green certificates for a month (certificate centre)",
+			Short:   "Report a project's green certificates for a month (green certificate centre)",
 			Example: "000002 --month 2024-03 --message G-1 --sold 1200 --frozen 70000 --cosign centre-2.key",
 			By:      "centre",
 		},
 		Source: "国能综通新能〔2024〕124号",
-		Promise: "States a month's totals, replacing earlier ones. MWh sold as certificates earn no CCER, and once CCER are issued for " +
-			"a month no more can be sold. The same message again changes nothing.",
+		Promise: "States a month's totals, replacing earlier ones. MWh sold as certificates earn no CCER, and once CCER are issued " +
+			"for a month no more can be sold. Repeating a message changes nothing.",
 		Reasons: []tx.Reason{tx.UnknownProject, tx.BadValue, tx.MessageDiffers, tx.AlreadyCredited},
 		Run:     rule.By((*tx.Operation).GetReportCertificates, reportCertificates),
 	},

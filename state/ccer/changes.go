@@ -27,8 +27,8 @@ func mergerWaited(check func(*rule.Tx, string) *tx.Rejection) func(*rule.Tx, cha
 
 var bodyBanned = rule.Reaction{
 	To: change.BodyBanned, Outcome: change.Stale,
-	Text: "No opinion, application or passing review is accepted while the body is banned, closed or not approved. " +
-		"The owner withdraws the file and publishes it with another body. What is registered stays.",
+	Text: "No opinion, application or passing review is accepted while the body is banned, closed or not approved. The owner " +
+		"withdraws the submission and publishes it with another body. What is registered stays.",
 }
 
 var business = []rule.Business{

@@ -27,8 +27,9 @@ send the text to the owner and the CCER registry. The registry files comments of
 			Example: "000002 --comment comment.pdf",
 			By:      "plant",
 		},
-		Source:  measures + ", Art. 12 and 19",
-		Promise: "Records a comment that the owner must answer. A party files at most 20 on a file; the CCER registry files those of the public.",
+		Source: measures + ", Art. 12 and 19",
+		Promise: "Records a comment that the owner must answer. A party can make at most 20 on a submission. The CCER registry " +
+			"records those of the public.",
 		Reasons: []tx.Reason{tx.UnknownFile, tx.FileWrongState, tx.ProjectEnded, tx.FileMissing, tx.CommentsClosed, tx.TooMany},
 		Run:     rule.By((*tx.Operation).GetCommentFile, commentFile),
 	},
@@ -43,7 +44,7 @@ send the text to the owner and the CCER registry. The registry files comments of
 		Command: rule.Command{
 			Use: "ccer answer " + useFile + " --comment {Comment|number of the comment} " +
 				"--answer {AnswerSha256|the answer's file, or its SHA-256}",
-			Short:   "Answer a comment (owner)",
+			Short:   "Answer a comment (project owner)",
 			Example: "000002 --comment 1 --answer answer.pdf",
 			By:      "owner",
 		},

@@ -31,8 +31,8 @@ var fileRules = []*rule.Rule{
 		SaysChinese: "对" + saysFileChinese + "出具{Negative?否定|肯定}意见{OpinionSha256}，附承诺书{CommitmentSha256}" +
 			"[；因业主延误{OwnerDays}天][\n以下列事实替代公示内容：{Facts}][\n以下列数据替代公示内容：{Years}]",
 		Source: measures + ", Art. 13 and 20; " + bodiesRules + ", 4.7 and 4.8",
-		Promise: "Records the body's opinion once comments are closed and answered. Three persons sign: team leader, reviewer and decider. " +
-			"A positive opinion fixes the values and grid factors; a negative one ends the file.",
+		Promise: "Records the body's opinion once comments are closed and answered. Three persons sign: team leader, reviewer and " +
+			"decider. A positive opinion fixes the values and grid factors; a negative one ends the submission.",
 		Reasons: []tx.Reason{
 			tx.UnknownFile, tx.NotOwnFile, tx.FileWrongState, tx.ProjectEnded, tx.FileMissing, tx.CommentsOpen, tx.CommentNotAnswered,
 			tx.BodyNotApproved, tx.BodyBanned, tx.SamePerson, tx.BadValue, tx.ValueMissing, tx.ConditionNotMet, tx.FormulaFailed,
@@ -50,12 +50,12 @@ var fileRules = []*rule.Rule{
 		SaysChinese: "申请登记" + saysFileChinese + "，附真实性和唯一性承诺书{CommitmentSha256}",
 		Command: rule.Command{
 			Use:     "ccer apply " + useFile + " --commitment {CommitmentSha256|the owner's commitment: its file, or its SHA-256}",
-			Short:   "Apply to register an attested design or report (owner)",
+			Short:   "Apply to register an attested design or report (project owner)",
 			Example: "000002 --report 1 --commitment commitment.pdf",
 			By:      "owner",
 		},
 		Source:  measures + ", Art. 14 and 21",
-		Promise: "Hands an attested or returned file to the CCER registry. The three reviews start again.",
+		Promise: "Sends an attested or returned submission to the CCER registry. The three reviews start again.",
 		Reasons: []tx.Reason{
 			tx.UnknownFile, tx.NotOwnFile, tx.FileWrongState, tx.ProjectEnded, tx.OwnerBanned, tx.CompensationOwed, tx.FileMissing,
 			tx.ProducedTooEarly, tx.BodyNotApproved, tx.BodyBanned,
@@ -65,19 +65,19 @@ var fileRules = []*rule.Rule{
 	{
 		Operation: "WithdrawFile", Chinese: "撤回文件", English: "withdrawal of a CCER file",
 		Roles: holders, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Final.Note("the owner can publish a new file", "业主可以重新公示"),
+		WayOut:      wayout.Final.Note("the owner can publish a new submission", "业主可以重新公示"),
 		Effects:     effect.Withdraw,
 		Audience:    rule.Everybody,
 		Says:        "withdraw " + saysFile,
 		SaysChinese: "撤回" + saysFileChinese,
 		Command: rule.Command{
 			Use:     "ccer withdraw " + useFile,
-			Short:   "Withdraw a design or report that is not registered (owner)",
+			Short:   "Withdraw a design or report that is not registered (project owner)",
 			Example: "000002 --report 1",
 			By:      "owner",
 		},
 		Source:  "design: a mistake must not block a facility or a period",
-		Promise: "Withdraws a file, and frees its facility or its period.",
+		Promise: "Withdraws a submission, and frees its facility or its period.",
 		Reasons: []tx.Reason{tx.UnknownFile, tx.NotOwnFile, tx.FileWrongState, tx.ProjectEnded},
 		Run:     rule.By((*tx.Operation).GetWithdrawFile, withdrawFile),
 	},

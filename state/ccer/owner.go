@@ -32,8 +32,8 @@ var ownerRules = []*rule.Rule{
 		Command: rule.Command{
 			Use: "ccer transfer-project {Project} --from {From|ID of the present owner} --to {To|ID of the new owner} " +
 				"[--owed {Owed|the project's unpaid compensation, which the new owner takes over}]" + useReason,
-			Short: "Give a project to a new owner (both owners and the CCER registry)",
-			Long: `Give a project to a new owner, with its open files, unpaid compensation and carried loss. Issued
+			Short: "Give a project to a new owner (project owners and CCER registry)",
+			Long: `Give a project to a new owner, with its open submissions, unpaid compensation and carried loss. Issued
 units stay where they are. If the owner's account is closed, the project's province or the ministry
 signs in its place. An ended project stays ended until "ccer reopen".`,
 			Example: "000002 --from owner --to plant --document T-1 --reason 'Sold' " +
@@ -41,8 +41,9 @@ signs in its place. An ended project stays ended until "ccer reopen".`,
 			By: "ccer-registry",
 		},
 		Source: assumed,
-		Promise: "Moves a project, its open files and its unpaid compensation to an owner that is not banned. Both owners and the " +
-			"CCER registry sign; the province or the ministry signs for a closed account. Issued units and bans stay where they are.",
+		Promise: "Moves a project, its open submissions and its unpaid compensation to an owner that is not banned. Both owners and " +
+			"the CCER registry sign; the province or the ministry signs for a closed account. Issued units and bans stay where they " +
+			"are.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.UnknownProject, tx.ProjectEnded, tx.NotOwnFile, tx.SameParty, tx.UnknownCounterparty,
 			tx.MissingCosignature, tx.AccountRestricted, tx.OwnerBanned, tx.TonnesDiffer, tx.TooMany,

@@ -51,8 +51,8 @@ var projectRules = []*rule.Rule{
 		SaysChinese: "[依据文件{Document}]永久注销项目{Project}",
 		Command: rule.Command{
 			Use:   "ccer end {Project} [--document {Document|number of the decision; the CCER registry needs one}]",
-			Short: "End a project (owner or CCER registry)",
-			Long: `End a project. Its open files can go no further, and its credits stay valid.
+			Short: "End a project (project owner, CCER registry)",
+			Long: `End a project. Its open submissions can go no further, and its credits stay valid.
 If it was registered, its facility can have no other project. From protocol version 3 on,
 "ccer reopen" continues it. To sell a project, use "ccer transfer-project" instead.`,
 			Example: "000002",

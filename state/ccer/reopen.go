@@ -25,7 +25,7 @@ var reopenRules = []*rule.Rule{
 		Command: rule.Command{
 			Use: "ccer reopen {Project} [--lift-ban {LiftBan|for a revoked project: also end its owner's temporary ban (the ministry signs)}]" +
 				useReason,
-			Short: "Continue a registered project that was ended (owner and CCER registry)",
+			Short: "Continue a registered project that was ended (project owner and CCER registry)",
 			Long: `Continue a registered project that was ended, with its credited periods and its open reports.
 For a revoked project, its province or the ministry also signs.`,
 			Example: "000002 --document T-2 --reason 'Ended by mistake' --cosign ccer-registry-2.key --cosign owner.key",

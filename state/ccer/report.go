@@ -26,9 +26,10 @@ var reportRules = []*rule.Rule{
 		SaysChinese: "公示项目{Project}自{From}至{Until}的减排量核算报告{ReportSha256}，由{Body}核查{Years}",
 		Fields:      map[string]rule.Field{"Series": seriesField},
 		Source:      measures + ", Art. 17 to 19",
-		Promise: "Opens the monitored values of a past period for comments, and computes their tonnes for each calendar year. " +
-			"A project has at most 200 reports, whose periods never overlap. From version 3 on, the values must be within the " +
-			"methodology's limits, a sink leaves no day out, and a report may name a public file of sensor readings, which no rule reads.",
+		Promise: "Opens the monitored values of a past period for comments, and computes their tonnes for each calendar year. A " +
+			"project has at most 200 reports, whose periods never overlap. From version 3 on, the values must be within the " +
+			"methodology's limits, a carbon sink's reports must leave no gap, and a report may name a public file of sensor " +
+			"readings, which no rule reads.",
 		Reasons: []tx.Reason{
 			tx.OwnerBanned, tx.CompensationOwed, tx.UnknownProject, tx.NotOwnFile, tx.ProjectEnded, tx.FileMissing, tx.BadValue,
 			tx.ProducedTooEarly, tx.NotCredited, tx.PeriodOverlaps, tx.TooMany, tx.BodyNotApproved, tx.BodyBanned, tx.SameBody,

@@ -17,7 +17,7 @@ var reviewRules = []*rule.Rule{
 	{
 		Operation: "ReviewFile", Chinese: "登记审核", English: "review of a CCER file",
 		Roles: rule.CCERRegistry, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut: wayout.Amend("ReviewFile ApplyFile").Note("until the file is registered", "限于登记前").
+		WayOut: wayout.Amend("ReviewFile ApplyFile").Note("until the submission is registered", "限于登记前").
 			Or(wayout.Correct("CorrectProject OrderCompensation").
 				Note("but issued units stay valid", "但已签发的减排量仍然有效")),
 		Effects:  effect.IssueUnits,
@@ -29,7 +29,7 @@ var reviewRules = []*rule.Rule{
 		Fields: map[string]rule.Field{"Accept": acceptField},
 		Command: rule.Command{
 			Use: "ccer review " + useFile + " --review {Review|1, 2 or 3} --document {Document|number of the review record} " +
-				"[--tonnes {Tonnes|in the third review of a report: the tonnes to issue}] [--return {Returned|return the file to its owner}]" +
+				"[--tonnes {Tonnes|in the third review of a report: the tonnes to issue}] [--return {Returned|return it to its owner}]" +
 				" [--accept {Accept|in the third review of a report: the findings that the document resolves, with commas between}]",
 			Short: "Review a design or report; the third review registers it (CCER registry)",
 			Long: `Review a design or report. Each of the three reviews is by another person. The third registers
@@ -39,8 +39,8 @@ findings. Return the report, or name each finding with --accept.`,
 			By:      "ccer-registry",
 		},
 		Source: measures + ", Art. 15 and 22",
-		Promise: "Records one of three reviews, each by another person. The third repeats the checks of publication, subtracts green " +
-			"certificates, and registers the project or issues the tonnes that it names. From version 3 on, it must accept " +
+		Promise: "Records one of three reviews, each by a different person. The third repeats the checks of publication, subtracts " +
+			"green certificates, and registers the project or issues the tonnes that it names. From version 3 on, it must accept " +
 			"each finding of a report by name.",
 		Reasons: []tx.Reason{
 			tx.BadValue, tx.UnknownFile, tx.FileWrongState, tx.ProjectEnded, tx.BadDocument, tx.SamePerson, tx.OwnerBanned,

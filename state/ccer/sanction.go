@@ -29,8 +29,8 @@ var sanctionRules = []*rule.Rule{
 			By:      "ccer-registry",
 		},
 		Source: measures + ", Art. 43",
-		Promise: "Ends a project, also one that its owner has ended, and bans the owner for ccer.ban.years. Buyers keep their units, " +
-			"and offsets stand. The project's province or the ministry agrees.",
+		Promise: "Ends a project, also one that its owner has ended, and bans the owner for ccer.ban.years. Buyers keep their " +
+			"units, and offsets stand. The project's province or the ministry also signs.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.UnknownProject, tx.MissingCosignature, tx.ProjectEnded},
 		Run:     rule.By((*tx.Operation).GetRevokeProject, revokeProject),
 	},
@@ -50,9 +50,9 @@ var sanctionRules = []*rule.Rule{
 			By:      "ccer-registry",
 		},
 		Source: measures + ", Art. 43",
-		Promise: "Makes the owner owe tonnes, at most those that the project was issued. Until they are paid, it can only buy CCER or " +
-			"retire them as compensation. The project's province or the ministry agrees. From version 3 on, the owner or its successor " +
-			"must have an open account.",
+		Promise: "Makes the owner owe tonnes, at most those that the project was issued. Until they are paid, it can only buy CCER " +
+			"or retire them as compensation. The project's province or the ministry also signs. From version 3 on, the owner or its " +
+			"successor must have an open account.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownProject, tx.MissingCosignature, tx.AmountNotPositive, tx.MoreThanOwed, tx.BadValue, tx.DocumentUsed,
 			tx.UnknownCounterparty,
@@ -81,8 +81,8 @@ var sanctionRules = []*rule.Rule{
 			By:      "ccer-registry",
 		},
 		Source: assumed,
-		Promise: "Lowers a project's orders to compensate, or sets its owner's deadline. Unpaid tonnes lapse, and paid ones are issued " +
-			"again to the present owner. The project's province or the ministry agrees.",
+		Promise: "Lowers a project's orders to compensate, or sets its owner's deadline. Unpaid tonnes lapse, and paid ones are " +
+			"issued again to the present owner. The project's province or the ministry also signs.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.UnknownProject, tx.MissingCosignature, tx.AmountNotPositive, tx.MoreThanOwed, tx.BadValue,
 			tx.UnknownCounterparty, tx.NothingChanged,

@@ -51,7 +51,8 @@ exchange settles the money. "ccer products" shows today's price limits.`,
 		},
 		Source: tradingRules + ", Art. 17",
 		Promise: "Sets the base price of a product that has had no listed trade. It holds from the next trading day, and until then " +
-			"the product does not trade. From version 3 on, a typed batch can get a price too, and then follows the same trading rules.",
+			"the product does not trade. From version 3 on, a batch from RegisterReduction can get a price too, and then follows " +
+			"the same trading rules.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.UnknownBatch, tx.PriceOutOfLimit, tx.PriceExists},
 		Run:     rule.By((*tx.Operation).GetSetCCERPrice, setPrice),
 	},

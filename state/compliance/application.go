@@ -18,8 +18,10 @@ var applicationRules = []*rule.Rule{
 		Effects:  effect.Unique,
 		Audience: rule.Audience{Parties: "Applicant Beneficiary"},
 		Source:   "plan 国环规气候〔2024〕1号, annexes 5 and 6; Trial Measures, Art. 19",
-		Promise: "Approves or refuses. Surrender and offset: the region of the entity whose obligation it is; voluntary cancellation and carry-over: the registry. Approved, " +
-			"pending units are surrendered, cancelled or exchanged for the next vintage; refused, they return. The decision says what the application is for.",
+		Promise: "Approves or refuses an application. The province of the company with the obligation decides surrenders and " +
+			"offsets. The registry decides voluntary cancellations and carry-over. On approval, the pending units are surrendered, " +
+			"cancelled or exchanged for the newer vintage; on refusal, they are returned. The decision must restate what was " +
+			"applied for.",
 		Reasons: []tx.Reason{
 			tx.UnknownApplication, tx.ApplicationDecided, tx.NotDecider, tx.ApplicationDiffers, tx.AmountOverflow,
 		},
@@ -35,12 +37,12 @@ var applicationRules = []*rule.Rule{
 		SaysChinese: "撤回{party}的申请{Application}",
 		Command: rule.Command{
 			Use:     "application withdraw {Application|NUMBER}",
-			Short:   "Withdraw an application that has not been decided",
+			Short:   "Withdraw an application that has not been decided (holder)",
 			Example: "S-1",
 			By:      "plant",
 		},
 		Source:  "plan 国环规气候〔2024〕1号, annex 6",
-		Promise: "Takes an undecided application of the asking party back; its units return.",
+		Promise: "Withdraws an undecided application of the sender, and returns its units.",
 		Reasons: []tx.Reason{
 			tx.UnknownApplication, tx.ApplicationDecided,
 		},

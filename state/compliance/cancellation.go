@@ -25,8 +25,9 @@ The registry decides. Cancellations are published with their purpose.`,
 			Example: "--instrument CEA22 --tonnes 100 --purpose 'Carbon neutral meeting' --application C-1",
 			By:      "plant",
 		},
-		Source:  "Trial Measures, Art. 19",
-		Promise: "Applies to cancel registry-available units for the public benefit; the registry decides. Published.",
+		Source: "Trial Measures, Art. 19",
+		Promise: "Applies to cancel available units of the registry holding for the public benefit. The registry decides, and the " +
+			"cancellation is published.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadPurpose, tx.BadApplication, tx.ApplicationExists, tx.AccountRestricted,
 			tx.ReceivableOutstanding, tx.InsufficientHolding, tx.TooMany,

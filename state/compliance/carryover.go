@@ -21,7 +21,7 @@ var carryOverRules = []*rule.Rule{
 		SaysChinese: "申请将{party}的{Instrument} {Tonnes}结转为新年度配额（申请号{Application}）[，冻结{Freeze}已解除]",
 		Command: rule.Command{
 			Use:   "carryover apply --instrument {Instrument|old vintage, such as CEA22} --tonnes {Tonnes} --application {Application} [--freeze {Freeze|after the last day: document of the freeze that the court has lifted since}]",
-			Short: "Apply to carry an old vintage over (entity)",
+			Short: "Apply to carry an old vintage over (company)",
 			Long: `Apply to exchange units of an old vintage for the vintage of the parameter
 carryover.year. "query carry-over" shows how much is possible, and why; the registry
 decides.`,
@@ -29,8 +29,10 @@ decides.`,
 			By:      "plant",
 		},
 		Source: "plan 国环规气候〔2024〕1号, annex 5",
-		Promise: "Applies to exchange old vintages for that of carryover.year: at most floor(bases of its sectors + rate × net sales), and what was held when that year " +
-			"ended. Only for who covered every obligation since carryover.duties.since on time. After the last day only for units that a court froze and has returned; a freeze ordered under version 2 must have begun by the last day.",
+		Promise: "Applies to exchange old vintages for the vintage carryover.year. The limit is the base amounts of the company's " +
+			"sectors plus carryover.rate × net sales, rounded down, and at most its holding at the end of that year. The company " +
+			"must have covered every obligation since carryover.duties.since on time. After the last day, only units that a court " +
+			"froze and has since released qualify; a freeze ordered under version 2 must have begun by the last day.",
 		Reasons: []tx.Reason{
 			tx.CarryOverNotOpen, tx.UnknownInstrument, tx.AmountNotPositive, tx.VintageNotCarried, tx.CarryOverTooLate, tx.BadApplication,
 			tx.ApplicationExists, tx.AccountRestricted, tx.ReceivableOutstanding, tx.ObligationNotInTime, tx.CarryOverOverMaximum, tx.InsufficientHolding,
@@ -51,16 +53,26 @@ const (
 )
 
 var carryOverParameters = []*rule.Parameter{
-	{Name: parameterCarryYear, Default: "2025", Values: rule.AYear, Means: "the vintage that older ones are exchanged for", Source: planAnnex5},
-	{Name: parameterCarrySince, Default: "2024", Values: rule.AYear, Means: "the first year whose trades count as net sales", Source: planAnnex5},
-	{Name: parameterCarryDuties, Default: "2023", Values: rule.AYear, Means: "the first year whose obligation must have been covered on time", Source: planAnnex5},
-	{Name: parameterCarryBase + "power", Default: "10000", Values: rule.ANumber, Means: "tonnes that every entity of this sector may carry over", Source: planAnnex5},
-	{Name: parameterCarryBase + "steel", Default: "100000", Values: rule.ANumber, Means: "the same", Source: planNewSectors},
-	{Name: parameterCarryBase + "cement", Default: "100000", Values: rule.ANumber, Means: "the same", Source: planNewSectors},
-	{Name: parameterCarryBase + "aluminium", Default: "100000", Values: rule.ANumber, Means: "the same", Source: planNewSectors},
-	{Name: parameterCarryRate, Default: "3/2", Values: rule.AShare, Means: "how much more, of the net sales", Source: planAnnex5},
-	{Name: parameterCarryFrom, Default: "2026-01-31", Values: rule.ADay, Means: "the first day for applications", Source: planAnnex5},
-	{Name: parameterCarryUntil, Default: "2026-06-10", Values: rule.ADay, LastDay: true, Means: "the last day for applications", Source: planAnnex5},
+	{Name: parameterCarryYear, Default: "2025", Values: rule.AYear,
+		Means: "the vintage that a carry-over gives in exchange for older ones", Source: planAnnex5},
+	{Name: parameterCarrySince, Default: "2024", Values: rule.AYear,
+		Means: "the first year whose trades count towards the net sales in the carry-over limit", Source: planAnnex5},
+	{Name: parameterCarryDuties, Default: "2023", Values: rule.AYear,
+		Means: "the first year whose obligation a company must have covered on time to qualify for carry-over", Source: planAnnex5},
+	{Name: parameterCarryBase + "power", Default: "10000", Values: rule.ANumber,
+		Means: "base amount of the carry-over limit for a company in the power sector, in tonnes", Source: planAnnex5},
+	{Name: parameterCarryBase + "steel", Default: "100000", Values: rule.ANumber,
+		Means: "base amount of the carry-over limit for a company in the steel sector, in tonnes", Source: planNewSectors},
+	{Name: parameterCarryBase + "cement", Default: "100000", Values: rule.ANumber,
+		Means: "base amount of the carry-over limit for a company in the cement sector, in tonnes", Source: planNewSectors},
+	{Name: parameterCarryBase + "aluminium", Default: "100000", Values: rule.ANumber,
+		Means: "base amount of the carry-over limit for a company in the aluminium sector, in tonnes", Source: planNewSectors},
+	{Name: parameterCarryRate, Default: "3/2", Values: rule.AShare,
+		Means: "tonnes that each tonne of net sales adds to a company's carry-over limit", Source: planAnnex5},
+	{Name: parameterCarryFrom, Default: "2026-01-31", Values: rule.ADay,
+		Means: "the first day to apply for carry-over", Source: planAnnex5},
+	{Name: parameterCarryUntil, Default: "2026-06-10", Values: rule.ADay, LastDay: true,
+		Means: "the last day to apply for carry-over", Source: planAnnex5},
 }
 
 const (

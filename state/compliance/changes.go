@@ -21,16 +21,16 @@ var business = []rule.Business{
 		Reactions: []rule.Reaction{
 			{
 				To: change.Merger, Outcome: change.Moves, Released: true, Wait: checkNothingAtProvince, Apply: mergeAllocations,
-				Text: "The province first releases what it holds for the firm. Later stages still name the merged firm, and the successor gets or returns the units. " +
-					"A cut is borne or lifted first.",
+				Text: "The province first releases what it holds for the company. Later stages still name the merged company, and " +
+					"the successor gets or returns the units. A cut is borne or lifted first.",
 			},
 			{
 				To: change.NewProvince, Outcome: change.Moves, Released: true, Wait: checkNothingAtProvince,
-				Text: "The old province first releases what it holds for the firm. The new one signs later stages.",
+				Text: "The old province first releases what it holds for the company. The new one signs later stages.",
 			},
 			{
 				To: change.Closing, Outcome: change.Waits, Released: true, Wait: checkNothingAtProvince,
-				Text: "Neither the firm nor its province may still hold its units.",
+				Text: "Neither the company nor its province may still hold its units.",
 			},
 		},
 	},

@@ -29,13 +29,14 @@ var complianceRules = []*rule.Rule{
 		SaysChinese: "核定{Entity} {Year}年度的应清缴量为{Tonnes}",
 		Command: rule.Command{
 			Use:     "obligation set --entity {Entity} --year {Year} --tonnes {Tonnes|whole tonnes, as the verification body recorded them}",
-			Short:   "Set the tonnes that an entity must cover for a year (its region)",
+			Short:   "Set the tonnes that a company must cover for a year (province)",
 			Example: "--entity plant --year 2023 --tonnes 85,000",
 			By:      "hubei",
 		},
 		Source: "Interim Regulations, Art. 12 and 14",
-		Promise: "Records what an entity must cover: its verified emissions of the year. From version 3 on, a successor owes the sum of " +
-			"what is set for itself and for each merged firm, and the verifier must still be independent and not banned.",
+		Promise: "Records the tonnes that a company must cover: its verified emissions of the year. From version 3 on, a successor " +
+			"owes the sum of its own obligation and those of the merged companies, and the verification body must still be " +
+			"independent and not banned.",
 		Reasons: []tx.Reason{
 			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.YearClosed, tx.DiffersFromVerified,
 			tx.BodyBanned, tx.BodyWroteReports, tx.ObligationCovered, tx.OffsetOverLimit, tx.AmountOverflow,
@@ -59,8 +60,9 @@ Overdue obligations can still be surrendered. All applications for the year must
 			Example: "2023",
 			By:      "registry",
 		},
-		Source:  "plan 国环规气候〔2024〕1号: deadline of the year",
-		Promise: "Fixes what is due for a year and who was on time, after the deadline, when no application for it waits. What is missing can be surrendered afterwards.",
+		Source: "plan 国环规气候〔2024〕1号: deadline of the year",
+		Promise: "Fixes a year's obligations and records who complied on time. The deadline must have passed, and no application " +
+			"for the year may be undecided. A shortfall can still be surrendered afterwards.",
 		Reasons: []tx.Reason{
 			tx.BadYear, tx.YearClosed, tx.OpenBusiness, tx.DeadlineNotPassed,
 		},
@@ -77,15 +79,18 @@ const (
 var complianceParameters = []*rule.Parameter{
 	{
 		Name: parameterDeadline + "YEAR", Of: rule.AYearIs, Values: rule.ADay, LastDay: true, Fixed: checkYearOpen,
-		Means:  "the last day to surrender for a year; the year closes after it, and what is missing stays due",
+		Means:  "the last day to surrender on time for YEAR; the registry can close the year after it, and any shortfall stays due",
 		Source: "plan 国环规气候〔2024〕1号: 2024-12-31 for 2023",
 	},
 	{
 		Name: parameterVintages, Default: "2019-2024:2019-own 2025:2025-2026 2026-9999:2025-own",
 		Later:  []tx.ParameterValue{{From: 20260902, Value: "2019-2024:2019-2026 2025:2025-2026 2026-9999:2025-own"}},
-		Values: rule.Vintages, Means: "which vintages pay the obligations of which years", Source: "plans 国环规气候〔2024〕1号, 〔2025〕2号 and 〔2026〕1号, part 5; years after 2026: our choice",
+		Values: rule.Vintages,
+		Means:  "the vintages that may be surrendered for each obligation year; `own` means the vintage of that year",
+		Source: "plans 国环规气候〔2024〕1号, 〔2025〕2号 and 〔2026〕1号, part 5; years after 2026: our choice",
 	},
-	{Name: parameterOffsetShare, Default: "5/100", Values: rule.AShare, Means: "how much of an obligation CCER may cover", Source: "Trial Measures, Art. 29"},
+	{Name: parameterOffsetShare, Default: "5/100", Values: rule.AShare,
+		Means: "maximum share of an obligation that CCER may cover", Source: "Trial Measures, Art. 29"},
 }
 
 const (

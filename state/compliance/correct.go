@@ -35,20 +35,20 @@ var correctRules = []*rule.Rule{
 			Use: "obligation correct --entity {Entity} --year {Year} --tonnes {Tonnes|the year's correct emissions, not the difference} " +
 				"--report {ReportSha256|FILE of the new verification report, or its SHA-256} " +
 				"--document {Document|number of the decision} --reason {Reason|what was wrong; it is published}",
-			Short: "Correct an entity's verified emissions at any stage (its region, with a verifier)",
-			Long: `Correct the verified emissions of an entity that is not enrolled, also after its surrender or
+			Short: "Correct a company's verified emissions at any stage (province, with a verification body)",
+			Long: `Correct the verified emissions of a company that is not enrolled, also after its surrender or
 the year's close. Two persons of a verification body sign too (--cosign). More tonnes give a
 supplementary obligation; fewer return what was surrendered in excess.
 
-An enrolled firm is verified again, and "emission confirm" corrects its result.`,
+An enrolled company is verified again, and "emission confirm" corrects its result.`,
 			Example: `--entity plant --year 2023 --tonnes 91,000 --report report.pdf --document HB-2025-7 --reason "a boiler was left out" ` +
 				"--cosign hubei-2.key --cosign verifier.key --cosign verifier-2.key",
 			By: "hubei",
 		},
 		Source: "Interim Regulations, Art. 12 and 22; the consequences are assumed",
-		Promise: "Replaces a typed result, with the signatures of an independent verification body. More tonnes are a supplement with " +
-			"its own deadline, which a closed year passes to the open one. Fewer tonnes first end what is still owed; then " +
-			"surrendered units return, or become a credit against the next obligation.",
+		Promise: "Replaces a manually entered result, with the signatures of an independent verification body. More tonnes are a " +
+			"supplement with its own deadline, which a closed year passes to the open one. Fewer tonnes first end what is still " +
+			"owed; then surrendered units return, or become a credit against the next obligation.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.BadTable,
 			tx.EntityEnrolled, tx.MissingCosignature, tx.BodyBanned, tx.BodyWroteReports, tx.NothingChanged, tx.YearClosed,

@@ -23,17 +23,19 @@ var forceRules = []*rule.Rule{
 		Says:        "surrender what there is of {Entity} for its obligation of {Year}, up to what is due, for ever, by document {Document}",
 		SaysChinese: "依据文件{Document}，以{Entity}现有配额强制清缴其{Year}年度应清缴量，以尚未清缴的数量为限，不可撤回",
 		Command: rule.Command{
-			Use:   "force-surrender --entity {Entity} --year {Year} --document {Document|document number of the region's mandate}",
-			Short: "Force an entity's surrender, up to the amount due (registry, with the region)",
-			Long: `Surrender what the region holds for an entity, then the entity's own allowances, up to the
-amount due. Whatever the region still holds is released to the entity. The region signs
+			Use:   "force-surrender --entity {Entity} --year {Year} --document {Document|document number of the province's mandate}",
+			Short: "Force a company's surrender, up to the amount due (registry, with the province)",
+			Long: `Surrender what the province holds for a company, then the company's own allowances, up to the
+amount due. Whatever the province still holds is released to the company. The province signs
 the mandate (--cosign).`,
 			Example: "--entity plant --year 2023 --document HB-2024-99 --cosign registry-2.key --cosign hubei.key",
 			By:      "registry",
 		},
 		Source: "plan 国环规气候〔2024〕1号, part 6: differentiated allocation",
-		Promise: "On the region's signed entrustment: surrenders what the region holds for the entity, then the entity's own units, by forced.order, up to what is " +
-			"due; the rest at the region goes to the entity. What sectors of allocation.verified.YEAR have there counts as their own surrender. No application waits.",
+		Promise: "Surrenders the units that the province holds for a company, then the company's own in the order of forced.order, " +
+			"up to the amount due. The province signs the mandate, and any units that it still holds go to the company. For sectors " +
+			"in allocation.verified.YEAR, units taken from the province count as the company's own surrender. No application for " +
+			"the obligation may be undecided.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownCounterparty, tx.MissingCosignature, tx.NoObligation, tx.OpenBusiness, tx.NothingDue,
 			tx.InsufficientHolding,

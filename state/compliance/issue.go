@@ -27,11 +27,15 @@ var issueRules = []*rule.Rule{
 		Audience: rule.Audience{Parties: "To Beneficiary"},
 		Fields:   map[string]rule.Field{"Reason": {Chinese: "调整理由", English: "Reason for an adjustment", Optional: true}},
 		Source:   "plan 国环规气候〔2024〕1号, annex 6 and part 5; 环办气候函〔2025〕140号 for new sectors",
-		Promise: "Carries out an allocation on its province's document, table and signature: once for an entity, year and stage. A recorded deduction is set off from " +
-			"the pre-allocation on, and what is left of it waits for the next year. The final amount less what came before is issued into the registry holding or, " +
-			"where negative, taken back from registry-available, then trading-available units; what is missing becomes a receivable. No stage gives more than the share " +
-			"of the verified emissions that allocation.pre.SECTOR and allocation.final.SECTOR allow, or allocation.unverified where there are none. Where the allocation is differentiated the province's account receives it for the entity, " +
-			"without pre-allocation. From the vintage allocation.province.since on that account receives all, and releases them. Sectors of the parameter allocation.verified.YEAR get exactly their verified emissions and no pre-allocation; from version 2 on only the province's account receives them.",
+		Promise: "Issues an allocation, once for each company, year and stage. It needs the province's document, table and " +
+			"signature. A recorded deduction is subtracted, starting with the pre-allocation, and any remainder passes to the next " +
+			"year. The final amount, less earlier stages, is issued into the registry holding. A negative difference is taken from " +
+			"available units, first in the registry holding and then in the trading holding, and any shortfall becomes a " +
+			"receivable. allocation.pre.SECTOR and allocation.final.SECTOR cap each stage at a share of the verified emissions; " +
+			"without verified emissions, allocation.unverified is the cap. A differentiated allocation has no pre-allocation, and " +
+			"the province's account holds it for the company. From the vintage allocation.province.since on, every allocation goes " +
+			"to that account and is released from there. Sectors in allocation.verified.YEAR get exactly their verified emissions " +
+			"and no pre-allocation; from version 2 on, only the province's account can receive these units.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.BadStage, tx.AmountNotPositive, tx.BadDocument, tx.BadTable, tx.UnknownCounterparty, tx.NotThroughProvince, tx.NotOwnEntity,
 			tx.EntityEnrolled, tx.MissingCosignature, tx.IssuedBefore, tx.NoPreAllocation, tx.DiffersFromVerified, tx.AllocationOverMost, tx.DocumentUsed, tx.AmountOverflow,
@@ -53,7 +57,7 @@ var issueRules = []*rule.Rule{
 			By:      "plant",
 		},
 		Source:  "plan 国环规气候〔2024〕1号, part 5: return the excess, make up the shortage",
-		Promise: "Hands registry-available units back against a receivable.",
+		Promise: "Repays a receivable with available units of the registry holding.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.RepayOverReceivable, tx.InsufficientHolding,
 		},
@@ -76,18 +80,39 @@ const (
 )
 
 var issueParameters = []*rule.Parameter{
-	{Name: parameterVerified + "2024", Default: "steel cement aluminium", Values: rule.Sectors, Means: "sectors that get exactly their verified emissions of 2024", Source: "环办气候函〔2025〕140号"},
-	{Name: parameterVerified + "YEAR", Of: rule.AYearIs, Values: rule.Sectors, Means: "the same of another year", Source: "plans of the allocation"},
-	{Name: parameterProvince, Default: "2025", Values: rule.AYear, Means: "the first vintage that is issued to the province's account, which releases it to the entity", Source: "plans 国环规气候〔2025〕2号, part 4, and 〔2026〕1号, part 4"},
-	{Name: parameterPre + "power", Default: "2019-2024:70/100 2025-9999:50/100", Values: rule.YearShares, Means: "by vintage: how much of the verified emissions of the year before a pre-allocation is at most", Source: planPower},
-	{Name: parameterPre + "steel", Default: othersPre, Values: rule.YearShares, Means: "the same", Source: planOthers},
-	{Name: parameterPre + "cement", Default: othersPre, Values: rule.YearShares, Means: "the same", Source: planOthers},
-	{Name: parameterPre + "aluminium", Default: othersPre, Values: rule.YearShares, Means: "the same", Source: planOthers},
-	{Name: parameterFinal + "power", Default: "2019-9999:200/100", Values: rule.YearShares, Means: "by vintage: how much of the verified emissions of its year an allocation is at most", Source: "our choice: the benchmarks set no bound, a slip of the pen needs one"},
-	{Name: parameterFinal + "steel", Default: othersFinal, Values: rule.YearShares, Means: "the same", Source: planOthers + ": at most 3 % more than the emissions"},
-	{Name: parameterFinal + "cement", Default: othersFinal, Values: rule.YearShares, Means: "the same", Source: planOthers},
-	{Name: parameterFinal + "aluminium", Default: othersFinal, Values: rule.YearShares, Means: "the same", Source: planOthers},
-	{Name: parameterUnverified, Default: "50000000", Values: rule.Most, Means: "tonnes that an entity without verified emissions may get of a vintage", Source: "our choice: no plant emits more"},
+	{Name: parameterVerified + "2024", Default: "steel cement aluminium", Values: rule.Sectors,
+		Means: "sectors whose allocation for 2024 equals their verified emissions of that year", Source: "环办气候函〔2025〕140号"},
+	{Name: parameterVerified + "YEAR", Of: rule.AYearIs, Values: rule.Sectors,
+		Means: "sectors whose allocation for YEAR equals their verified emissions of that year", Source: "allocation plans"},
+	{Name: parameterProvince, Default: "2025", Values: rule.AYear,
+		Means:  "the first vintage that is issued to the province's account and released from there to the company",
+		Source: "plans 国环规气候〔2025〕2号, part 4, and 〔2026〕1号, part 4"},
+	{Name: parameterPre + "power", Default: "2019-2024:70/100 2025-9999:50/100", Values: rule.YearShares,
+		Means:  "maximum pre-allocation in the power sector, by vintage, as a share of the previous year's verified emissions",
+		Source: planPower},
+	{Name: parameterPre + "steel", Default: othersPre, Values: rule.YearShares,
+		Means:  "maximum pre-allocation in the steel sector, by vintage, as a share of the previous year's verified emissions",
+		Source: planOthers},
+	{Name: parameterPre + "cement", Default: othersPre, Values: rule.YearShares,
+		Means:  "maximum pre-allocation in the cement sector, by vintage, as a share of the previous year's verified emissions",
+		Source: planOthers},
+	{Name: parameterPre + "aluminium", Default: othersPre, Values: rule.YearShares,
+		Means:  "maximum pre-allocation in the aluminium sector, by vintage, as a share of the previous year's verified emissions",
+		Source: planOthers},
+	{Name: parameterFinal + "power", Default: "2019-9999:200/100", Values: rule.YearShares,
+		Means:  "maximum allocation in the power sector, by vintage, as a share of that year's verified emissions",
+		Source: "our choice: the benchmarks set no limit, and this one catches typing errors"},
+	{Name: parameterFinal + "steel", Default: othersFinal, Values: rule.YearShares,
+		Means:  "maximum allocation in the steel sector, by vintage, as a share of that year's verified emissions",
+		Source: planOthers + ": at most 3 % more than the emissions"},
+	{Name: parameterFinal + "cement", Default: othersFinal, Values: rule.YearShares,
+		Means: "maximum allocation in the cement sector, by vintage, as a share of that year's verified emissions", Source: planOthers},
+	{Name: parameterFinal + "aluminium", Default: othersFinal, Values: rule.YearShares,
+		Means:  "maximum allocation in the aluminium sector, by vintage, as a share of that year's verified emissions",
+		Source: planOthers},
+	{Name: parameterUnverified, Default: "50000000", Values: rule.Most,
+		Means:  "maximum allocation of one vintage to a company without verified emissions, in tonnes; `any` means no limit",
+		Source: "our choice: no plant emits more"},
 }
 
 const othersPre, othersFinal = "2025:70/100 2026-9999:50/100", "2019-2024:100/100 2025-9999:103/100"

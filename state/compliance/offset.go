@@ -19,15 +19,16 @@ var offsetRules = []*rule.Rule{
 		SaysChinese: "申请以CCER批次{Batch}抵销{party} {Year}年度应清缴量{OrRest?，至多|}{Tonnes}，批准后所涉CCER永久注销（申请号{Application}）",
 		Command: rule.Command{
 			Use: "offset apply --batch {Batch|batch of CCER} --tonnes {Tonnes} --year {Year} --application {Application} " +
-				"[--or-rest {OrRest|where less than that is possible, cover what is}]",
-			Short: "Apply to cover part of an obligation with CCER (entity)",
+				"[--or-rest {OrRest|if fewer tonnes can be offset, apply for those}]",
+			Short: "Apply to cover part of an obligation with CCER (company)",
 			Long: `Apply to cover up to 5% of your obligation with CCER. The units are pending until the
 province decides. On approval they are cancelled and counted; on refusal they are returned.`,
 			Example: "--batch CCER-0017-2024 --tonnes 4,000 --year 2023 --application O-1",
 			By:      "plant",
 		},
-		Source:  "Trial Measures, Art. 29",
-		Promise: "Applies to cover an obligation with CCER: in sum at most the share offset.share of what is due, rounded down. The province decides; only then they are cancelled, and count.",
+		Source: "Trial Measures, Art. 29",
+		Promise: "Applies to cover an obligation with CCER. All offsets together may cover at most offset.share of the obligation, " +
+			"rounded down. The CCER are cancelled and counted only when the province approves.",
 		Reasons: []tx.Reason{
 			tx.UnknownBatch, tx.AmountNotPositive, tx.BadApplication, tx.ApplicationExists, tx.NoObligation, tx.ReductionTooOld, tx.OffsetOverLimit,
 			tx.SurrenderOverDue, tx.InsufficientHolding, tx.CompensationOwed, tx.TooMany,
@@ -40,7 +41,7 @@ const parameterOldCCER = "ccer.old.until"
 
 var offsetParameters = []*rule.Parameter{
 	{Name: parameterOldCCER, Default: "2024-12-31", Values: rule.ADay, LastDay: true,
-		Means: "the last day for reductions that were filed before 2017-03-14", Source: "notices on old CCER"},
+		Means: "the last day to apply for an offset with CCER that were filed before 2017-03-14", Source: "notices on old CCER"},
 }
 
 // offset applies to cover a part of the asker's obligation with CCER (Trial Measures, Art. 29: at

@@ -30,18 +30,18 @@ var reverseRules = []*rule.Rule{
 			"Reason":      {Chinese: "理由", English: "Reason"},
 		},
 		Command: rule.Command{
-			Use: "application reverse {Application|NUMBER} --applicant {Applicant|id of the entity that applied} " +
-				"--document {Document|number of the decision} --reason {Reason|what was wrong}",
-			Short: "Reverse an approved surrender until its year is closed (region, with the entity)",
-			Long: `Reverse a surrender of the wrong vintage, or for the wrong year or entity. The units return
+			Use: "application reverse {Application|NUMBER} --applicant {Applicant|id of the company that applied} --document " +
+				"{Document|number of the decision} --reason {Reason|what was wrong}",
+			Short: "Reverse an approved surrender until its year is closed (province, with the company)",
+			Long: `Reverse a surrender of the wrong vintage, or for the wrong year or company. The units return
 to the applicant, who signs too (--cosign). The tonnes are due again by the year's deadline,
-so after that day a reversal makes the entity late.`,
+so after that day a reversal makes the company late.`,
 			Example: `S-1 --applicant plant --document HB-2024-31 --reason "wrong vintage" --cosign hubei-2.key --cosign plant.key`,
 			By:      "hubei",
 		},
 		Source: "design: the law is silent",
-		Promise: "Returns the units of an approved surrender to its applicant, who signs too, and opens the obligation again. " +
-			"The deadline stays. Not in a closed year, and not for units that a correction has returned.",
+		Promise: "Returns the units of an approved surrender to its applicant, who signs too, and opens the obligation again. The " +
+			"deadline stays. It is refused in a closed year, and for units that a correction has returned.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.UnknownApplication, tx.NothingChanged, tx.BadValue, tx.UnknownCounterparty, tx.NotDecider,
 			tx.MissingCosignature, tx.YearClosed,

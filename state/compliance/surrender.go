@@ -20,15 +20,16 @@ var surrenderRules = []*rule.Rule{
 		SaysChinese: "申请以{party}的{Instrument} {Tonnes}清缴其{Year}年度应清缴量，批准后不可撤回（申请号{Application}）",
 		Command: rule.Command{
 			Use:   "surrender --instrument {Instrument} --tonnes {Tonnes} --year {Year} --application {Application}",
-			Short: "Apply to surrender allowances for an obligation year (entity)",
+			Short: "Apply to surrender allowances for an obligation year (company)",
 			Long: `Apply to surrender allowances from your registry holding for an obligation year. They are
 pending until the province decides, and only it can reverse an approval. The parameter
 obligation.vintages says which vintages cover which year. What is overdue can be surrendered too.`,
 			Example: "--instrument CEA22 --tonnes 85,000 --year 2023 --application S-1",
 			By:      "plant",
 		},
-		Source:  "Trial Measures, Art. 28; plan 国环规气候〔2024〕1号, part 7 and annex 6",
-		Promise: "Applies to surrender registry-available units, pending until the province decides; after the deadline too. obligation.vintages says which vintages pay.",
+		Source: "Trial Measures, Art. 28; plan 国环规气候〔2024〕1号, part 7 and annex 6",
+		Promise: "Applies to surrender available units of the registry holding, before or after the deadline. They are pending " +
+			"until the province decides. obligation.vintages lists the vintages that may be used.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadApplication, tx.ApplicationExists, tx.NoObligation, tx.VintageNotUsable,
 			tx.SurrenderOverDue, tx.InsufficientHolding, tx.TooMany,
@@ -45,14 +46,16 @@ obligation.vintages says which vintages cover which year. What is overdue can be
 		Says:        "apply to surrender {Tonnes} of {Instrument} of {party} for the obligation of {Beneficiary} of {Year}, for ever and without a price (application {Application})",
 		SaysChinese: "申请以{party}的{Instrument} {Tonnes}代{Beneficiary}清缴其{Year}年度应清缴量，不收取价款，批准后不可撤回（申请号{Application}）",
 		Command: rule.Command{
-			Use:     "surrender-on-behalf --beneficiary {Beneficiary|id of the entity whose obligation it is} --instrument {Instrument} --tonnes {Tonnes} --year {Year} --application {Application}",
-			Short:   "Apply to surrender allowances for another entity's obligation (entity)",
-			Long:    "Apply to surrender your allowances for another entity's obligation, without a trade. Its region decides.",
+			Use: "surrender-on-behalf --beneficiary {Beneficiary|id of the company whose obligation it is} --instrument " +
+				"{Instrument} --tonnes {Tonnes} --year {Year} --application {Application}",
+			Short:   "Apply to surrender allowances for another company's obligation (company)",
+			Long:    "Apply to surrender your allowances for another company's obligation, without a trade. Its province decides.",
 			Example: "--beneficiary mill --instrument CEA22 --tonnes 1,000 --year 2023 --application H-1",
 			By:      "plant",
 		},
-		Source:  "plan 国环规气候〔2024〕1号: allowances provided by another enterprise",
-		Promise: "Applies to surrender the asking enterprise's units for another entity's obligation: no trade, no price, no part of net sales.",
+		Source: "plan 国环规气候〔2024〕1号: allowances provided by another company",
+		Promise: "Applies to surrender the sender's units for another company's obligation. This is not a trade: it has no price " +
+			"and does not count towards net sales.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadApplication, tx.ApplicationExists, tx.SameParty, tx.UnknownCounterparty,
 			tx.AccountRestricted, tx.ReceivableOutstanding, tx.NoObligation, tx.VintageNotUsable, tx.SurrenderOverDue,

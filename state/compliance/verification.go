@@ -26,7 +26,8 @@ var verificationRules = []*rule.Rule{
 		Says:        "record verified emissions of {Entity} for {Year}: {Tonnes}\nreport SHA-256 {ReportSha256}",
 		SaysChinese: "登记{Entity} {Year}年度经核查的排放量：{Tonnes}",
 		Source:      "Interim Regulations, Art. 12",
-		Promise:     "Records an entity's verified emissions and the hash of the report; a later record takes the place of an earlier one until the year is closed.",
+		Promise: "Records a company's verified emissions and the hash of the report. Until the year is closed, a later record " +
+			"replaces an earlier one.",
 		Reasons: []tx.Reason{
 			tx.AmountNotPositive, tx.BadYear, tx.UnknownCounterparty, tx.BadTable, tx.YearClosed, tx.EntityEnrolled, tx.BodyBanned, tx.BodyWroteReports,
 			tx.AlreadyVerified,
@@ -39,16 +40,17 @@ var verificationRules = []*rule.Rule{
 		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
-		Says:        "take what {Entity} did not surrender for {Year} from its next final allocation, by document {Document}",
+		Says:        "take what {Entity} did not surrender for {Year} from its next allocation, by document {Document}",
 		SaysChinese: "依据文件{Document}，在{Entity}下一次核定分配中等量核减其{Year}年度未清缴的部分",
 		Command: rule.Command{
 			Use:     "deduction record --entity {Entity} --year {Year|the closed year that is incomplete} --document {Document|number of the decision}",
-			Short:   "Deduct an entity's shortfall from its next final allocation (its region)",
+			Short:   "Deduct a company's shortfall from its next allocation (province)",
 			Example: "--entity plant --year 2023 --document HB-2025-004 --cosign hubei-2.key",
 			By:      "hubei",
 		},
-		Source:  "Interim Regulations, Art. 24",
-		Promise: "Takes what an entity did not surrender for a closed year from the next allocation, and where that is too small from later ones. Not while deduction.missing is off.",
+		Source: "Interim Regulations, Art. 24",
+		Promise: "Deducts a company's shortfall for a closed year from its next allocation, and any remainder from later ones. It " +
+			"is refused while deduction.missing is off.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownCounterparty, tx.NotOwnEntity, tx.NoObligation, tx.YearNotClosed, tx.NothingDue, tx.OpenBusiness, tx.DeductionsEnded,
 		},
@@ -59,7 +61,10 @@ var verificationRules = []*rule.Rule{
 const parameterDeduction = "deduction.missing"
 
 var verificationParameters = []*rule.Parameter{
-	{Name: parameterDeduction, Default: "on", Values: rule.Words("on", "off"), Means: "whether a province may decide that what was not surrendered is taken from later allocations", Source: "Interim Regulations, Art. 24; plan 国环规气候〔2026〕1号, annexes 1 and 2: no new ones under the Ecological Code, whose first day was not found"},
+	{Name: parameterDeduction, Default: "on", Values: rule.Words("on", "off"),
+		Means: "whether a province may deduct tonnes that a company failed to surrender from its later allocations",
+		Source: "Interim Regulations, Art. 24; plan 国环规气候〔2026〕1号, annexes 1 and 2: no new deductions under the Ecological Code, whose " +
+			"effective date is unconfirmed"},
 }
 
 const (

@@ -23,8 +23,9 @@ var balanceRules = []*rule.Rule{
 		Says:        "fix the balance point of {Sector} for {Year} permanently at {Point}, {Given?as given|as the ledger computes it,} by document {Document}",
 		SaysChinese: "依据文件{Document}将{Sector}行业{Year}年度的平衡值确定为{Point}（{Given?文件给定|账本计算}），此后不再变更",
 		Source:      "plans 国环规气候〔2025〕2号 and 〔2026〕1号",
-		Promise: "Fixes the intensity at which a sector's allowances equal its emissions. Unless the point is given, every enrolled firm of the sector needs a confirmed result, " +
-			"and the ledger must compute the same point. From version 3 on, each result must be final. A later correction changes a firm's row, not the point.",
+		Promise: "Fixes the intensity at which a sector's allowances equal its emissions. Unless the point is given, every enrolled " +
+			"company of the sector needs a confirmed result, and the ledger must compute the same point. From version 3 on, each " +
+			"result must be final. A later correction changes a company's row, not the point.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.BadValue, tx.BalanceFixed, tx.NoEdition, tx.ResultMissing, tx.ObjectionOpen, tx.FindingOpen, tx.BalanceDiffers},
 		Run:     rule.By((*tx.Operation).GetFixBalance, fixBalance),
 	},

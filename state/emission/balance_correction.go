@@ -32,7 +32,7 @@ var correctBalanceRule = &rule.Rule{
 		"Reason":   {Chinese: "理由（公开）", English: "Reason (public)"},
 	},
 	Source: "design: a point can be mistyped, or rest on results that are corrected later",
-	Promise: "Replaces a fixed point with the checks of FixBalance, also in a closed year. Each firm whose allocation it changes " +
+	Promise: "Replaces a fixed point with the checks of FixBalance, also in a closed year. Each company whose allocation it changes " +
 		"then waits for an adjustment, and a table with an outdated row cannot be issued.",
 	Reasons: []tx.Reason{
 		tx.BadDocument, tx.ReasonMissing, tx.BadYear, tx.BadValue, tx.ResultMissing, tx.NothingChanged, tx.NoEdition, tx.ObjectionOpen,

@@ -21,8 +21,9 @@ const (
 
 var (
 	// The enrolment's check covers all business of the data year.
-	waitsForYear = rule.Reaction{To: ending, Outcome: change.Waits, Text: "The firm's data year is finished first, or its enrolment is ended."}
-	followsFirm  = rule.Reaction{To: change.NewProvince, Outcome: change.Moves, Text: "The new province takes the old one's place."}
+	waitsForYear = rule.Reaction{To: ending, Outcome: change.Waits,
+		Text: "The company's data year is finished first, or its enrolment is ended."}
+	followsFirm = rule.Reaction{To: change.NewProvince, Outcome: change.Moves, Text: "The new province takes the old one's place."}
 )
 
 var business = []rule.Business{
@@ -36,11 +37,12 @@ var business = []rule.Business{
 			},
 			{
 				To: change.NewProvince, Outcome: change.Moves, Apply: dropCity,
-				Text: "The new province supervises the firm. The old city department neither reviews nor reads any more.",
+				Text: "The new province supervises the company. The old city department neither reviews nor reads any more.",
 			},
 			{
 				To: change.NewSector, Outcome: change.Moves, Apply: listNewSectors,
-				Text: "The firm is enrolled with its new sectors. It keeps an old one only for a year in which it has a facility of that sector.",
+				Text: "The company is enrolled with its new sectors. It keeps an old one only for a year in which it has a facility " +
+					"of that sector.",
 			},
 		},
 	},
@@ -62,7 +64,8 @@ var business = []rule.Business{
 		Reactions: []rule.Reaction{
 			waitsForYear, followsFirm,
 			{To: change.OfBody, Outcome: change.Stale, Text: "It cannot be confirmed. The province commissions another body."},
-			{To: change.NewEdition, Outcome: change.Stale, Text: "If the accounting of the firm's sectors has changed, the body verifies again."},
+			{To: change.NewEdition, Outcome: change.Stale,
+				Text: "If the accounting of the company's sectors has changed, the body verifies again."},
 		},
 	},
 	{
@@ -88,7 +91,7 @@ var business = []rule.Business{
 		Unaffected: unrelated | change.BodyBanned | change.YearClosed,
 		Reactions: []rule.Reaction{
 			waitsForYear,
-			{To: change.NewProvince | change.NewEdition, Outcome: change.Stale, Text: "The firm's province draws up a new table."},
+			{To: change.NewProvince | change.NewEdition, Outcome: change.Stale, Text: "The company's province draws up a new table."},
 			{To: change.BodyConflicted, Outcome: change.Stale, Text: "If the body wrote the report that it verified, another body verifies first."},
 			{To: change.NewSector | change.NewParameter, Outcome: change.Stale, Text: "A pre-allocation whose share has changed is drawn up again."},
 		},

@@ -36,8 +36,8 @@ var cutRules = []*rule.Rule{
 			Use: "allocation cut --entity {Entity} --year {Year|year of the allocation, after that of the false data} " +
 				"--percent {Percent|50 to 100; 0 lifts the cut} --decision {Decision|document number of the decision on false data} " +
 				"--document {Document|number of the order to cut} --reason {Reason|why; it is published}",
-			Short: "Cut a firm's allocation for false data (its region)",
-			Long: `Cut a year's allocation of a firm against which a decision on false data is recorded. Every
+			Short: "Cut a company's allocation for false data (province)",
+			Long: `Cut a year's allocation of a company against which a decision on false data is recorded. Every
 stage loses the share. Of units that are already issued it is taken back at once, or owed.
 Run the command again to change the share. Revoking the decision lifts the cut.`,
 			Example: `--entity plant --year 2026 --percent 50 --decision HB-2027-3 --document HB-2027-9 --reason "refused to correct" ` +
@@ -45,8 +45,9 @@ Run the command again to change the share. Revoking the decision lifts the cut.`
 			By: "hubei",
 		},
 		Source: "Interim Regulations, Art. 22",
-		Promise: "Withholds 50 to 100 % of a later year's allocation, typed or computed, under a decision on false data. A successor " +
-			"can lose a smaller share. One decision cuts one allocation. Issued units are taken back or owed, and return if the cut is lifted.",
+		Promise: "Withholds 50 to 100 % of a later year's allocation, entered or computed, under a decision on false data. A " +
+			"successor can lose a smaller share. One decision cuts one allocation. Issued units are taken back or owed, and return " +
+			"if the cut is lifted.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.ReasonMissing, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.UnknownDecision, tx.BadValue,
 			tx.DocumentUsed, tx.NothingChanged, tx.AmountOverflow,

@@ -9,7 +9,8 @@ const parameterExtension = "emission.deadline." // + the original day
 
 var parameters = []*rule.Parameter{
 	rule.Extensions(parameterExtension,
-		"the new last day for plans, months, reports, verifications, findings and objections that were due on DAY"),
+		"the extended deadline for quality-control plans, monthly evidence, emission reports, verifications, findings and "+
+			"objections that were due on DAY"),
 }
 
 func (f *firm) extended(deadline tx.Day) tx.Day { return f.x.Extended(parameterExtension, deadline) }

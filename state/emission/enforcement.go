@@ -19,8 +19,8 @@ var enforcementRules = []*rule.Rule{
 		SaysChinese: "公布因{Year}年度{Offence}对{Entity}作出的决定{Document}，履行期限{Due}[\n罚款：{Fine}][\n责令改正：{\"Order\"}]",
 		Fields:      map[string]rule.Field{"File": {Chinese: "决定书（公开）", English: "Text of the decision (public)", Optional: true}},
 		Source:      "Interim Regulations, Art. 21, 22 and 24",
-		Promise: "Publishes a fine, an order to correct, or both, for false data or late surrender. It moves no money and no units. The firm need not be enrolled. " +
-			"From version 3 on, it may name a public file with the text of the decision.",
+		Promise: "Publishes a fine, an order to correct, or both, for false data or late surrender. It moves no money and no units. " +
+			"The company need not be enrolled. From version 3 on, it may name a public file with the text of the decision.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.BadValue, tx.DocumentUsed,
 			tx.FileMissing, tx.TooMany},
 		Run: rule.By((*tx.Operation).GetRecordEnforcement, recordEnforcement),

@@ -34,9 +34,10 @@ var enrolmentRules = []*rule.Rule{
 			"Reason": {Chinese: "更正理由（公开）", English: "Reason for a correction (public)", Optional: true},
 		},
 		Source: "Interim Regulations, Art. 8",
-		Promise: "Puts a firm on the public list of a data year, changes its city department, or ends the enrolment. " +
-			"While it is enrolled, the ledger computes its verified emissions and its allocation, and refuses typed ones. " +
-			"From version 3 on, an ended enrolment can be restored at any stage. A result that was typed meanwhile is verified again.",
+		Promise: "Puts a company on the public list of a data year, changes its city department, or ends the enrolment. While it is " +
+			"enrolled, the ledger computes its verified emissions and its allocation, and refuses manually entered ones. From " +
+			"version 3 on, an ended enrolment can be restored at any stage. A result that was entered manually meanwhile is " +
+			"verified again.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.BadYear, tx.UnknownCounterparty, tx.NotOwnEntity, tx.NotEnrolled, tx.AlreadyVerified},
 		Run:     rule.By((*tx.Operation).GetSetEnrolment, setEnrolment),
 	},

@@ -25,7 +25,7 @@ var facilityRules = []*rule.Rule{
 		SaysChinese: "申报{party}[（被合并单位{Origin}）] {Year}年度的设施{Facility}（{Sector}）",
 		Fields:      originField,
 		Source:      "accounting and reporting guidelines CETS-AG-01 to 04",
-		Promise: "Declares or changes a power unit, kiln line, steel enterprise or potline, until the annual report. A firm has at " +
+		Promise: "Declares or changes a power unit, kiln line, steelworks or potline, until the annual report. A company has at " +
 			"most 50. The ledger computes a unit's class. From version 3 on, months outside its dates no longer count, and a " +
 			"reviewer's open finding allows a change after the report. The year then needs a new report and verification.",
 		Reasons: []tx.Reason{

@@ -12,7 +12,7 @@ var objectionRules = []*rule.Rule{
 	{
 		Operation: "FileObjection", Chinese: "申请复核", English: "objection to a verified result",
 		Roles: rule.EntityOnly, Right: tx.RightPrepare, Persons: 1, Since: 2, Preparable: true,
-		WayOut:      wayout.Final.Note("the province can dismiss the objection", "省级部门可以驳回异议"),
+		WayOut:      wayout.Final.Note("the province can dismiss the objection", "省级主管部门可以驳回异议"),
 		Effects:     effect.Unique,
 		Audience:    rule.SenderOnly,
 		Says:        "object to the confirmed emissions of {party}[ (merged firm {Origin})] for {Year}: " + saysText + "{Files}",
@@ -26,7 +26,7 @@ var objectionRules = []*rule.Rule{
 	{
 		Operation: "DecideObjection", Chinese: "作出复核决定", English: "decision on an objection",
 		Roles: rule.Region, Right: tx.RightPrepare, Persons: 1, InstitutionPairSince: 3, Since: 2, Preparable: true,
-		WayOut:      wayout.Final.Note("the province can commission a new verification", "省级部门可以重新委托核查"),
+		WayOut:      wayout.Final.Note("the province can commission a new verification", "省级主管部门可以重新委托核查"),
 		Effects:     effect.SetObligation,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "{Upheld?uphold|dismiss} by document {Document} the objection of {Entity} for {Year}: " + saysText,

@@ -18,7 +18,7 @@ import (
 // a result, so both can be repeated.
 const boundedSince = 3
 
-const sourceOfParts = "design: the year of a large firm is more work than one transaction may do"
+const sourceOfParts = "design: the year of a large company is more work than one transaction may do"
 
 var (
 	yearField     = rule.Field{Chinese: "年度", English: "Data year"}

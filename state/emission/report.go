@@ -31,9 +31,9 @@ var reportRules = []*rule.Rule{
 			"{Declared?并声明|未声明}其真实、完整[\n说明：{\"Explanation\"}]",
 		Fields: originField,
 		Source: "Interim Regulations, Art. 11",
-		Promise: "Adds up the months of every facility. All months must be filed and all findings closed. A late report opens a finding. " +
-			"The firm can file up to 20 versions, until the first verification is submitted. " +
-			"From version 3 on, each later change of its facilities calls for another.",
+		Promise: "Adds up the months of every facility. All months must be filed and all findings closed. A late report opens a " +
+			"finding. The company can file up to 20 versions, until the first verification is submitted. From version 3 on, each " +
+			"later change of its facilities calls for another.",
 		Reasons: []tx.Reason{
 			tx.NotEnrolled, tx.NotOwnEntity, tx.NoEdition, tx.AlreadyVerified, tx.FileMissing, tx.MonthMissing, tx.FindingOpen,
 			tx.UnknownFacility, tx.BadValue, tx.BodyBanned, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,

@@ -62,7 +62,7 @@ var records = []rule.Record{
 	{Range: rangeEditionPage, Name: "edition page", Key: "id", Value: "the page"},
 	{Range: rangeEnrolment, Name: "enrolment", Key: "year entity", Owner: "entity", Message: rule.A[tx.Enrolment]},
 	{Range: rangeSectorCount, Name: "firms of a sector", Key: "year sector", Numbers: "firms"},
-	{Range: rangeSectorMember, Name: "firm of a sector", Key: "year sector number", Value: "entity"},
+	{Range: rangeSectorMember, Name: "firm of a sector", Key: "year sector number", Value: "company"},
 	{Range: rangeFirmYear, Name: "data year of a firm", Key: "year entity", Owner: "entity", Message: rule.A[tx.FirmYear]},
 	{Range: rangeFacility, Name: "facility", Key: "year entity facility", Owner: "entity", Message: rule.A[tx.Facility]},
 	{Range: rangePlan, Name: "quality-control plan", Key: "year entity", Owner: "entity", Message: rule.A[tx.QualityPlan]},

@@ -31,9 +31,10 @@ var tableRules = []*rule.Rule{
 		Says:        "draw up the table of the {Stage} of {Year} by document {Document}, with the amounts that the ledger computes{Entries}",
 		SaysChinese: "依据文件{Document}编制{Year}年度的配额分配表（{Stage}），数量由账本计算",
 		Source:      sourceOfTables,
-		Promise: "Computes the rows of 1 to 100 firms from their confirmed results. The province can only lower the share of a pre-allocation, " +
-			"or send a row to its own account. A firm whose result is being verified again, or objected to, has no final row. " +
-			"From version 3 on, every result must be final, and the rows may take half of a transaction's work, so that the table can be issued.",
+		Promise: "Computes the rows of 1 to 100 companies from their confirmed results. The province can only lower the share of a " +
+			"pre-allocation, or send a row to its own account. A company whose result is being verified again, or objected to, has " +
+			"no final row. From version 3 on, every result must be final, and the rows may take half of a transaction's work, so " +
+			"that the table can be issued.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.BadStage, tx.BadValue, tx.UnknownInstrument, tx.NoEdition, tx.NotEnrolled, tx.NotOwnEntity, tx.IssuedBefore, tx.ResultMissing,
 			tx.ObjectionOpen, tx.FindingOpen, tx.ShareTooHigh, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken, tx.TooMany,

@@ -24,8 +24,9 @@ var verificationRules = []*rule.Rule{
 		Says:        "commission {Body} by document {Document} to verify the emissions of {Entity} for {Year}",
 		SaysChinese: "依据文件{Document}委托{Body}核查{Entity} {Year}年度的排放量",
 		Source:      "Interim Regulations, Art. 12 and 13",
-		Promise: "Names the body that verifies a firm's data year, and lets it read that year. The body must not have written reports in the province and year. " +
-			"A new commission calls for a new verification; a confirmed result stands until that is confirmed.",
+		Promise: "Names the body that verifies a company's data year, and lets it read that year. The body must not have written " +
+			"reports in the province and year. A new commission calls for a new verification; a confirmed result stands until that " +
+			"is confirmed.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.UnknownCounterparty, tx.BodyBanned, tx.BodyWroteReports, tx.NothingChanged},
 		Run:     rule.By((*tx.Operation).GetCommissionBody, commissionBody),
 	},
@@ -34,14 +35,15 @@ var verificationRules = []*rule.Rule{
 		Roles: rule.Verifier, Right: tx.RightPrepare, Persons: 2, Since: 2, Preparable: true,
 		WayOut: wayout.Amend("SubmitVerification").Note("until it is confirmed", "限于确认前").
 			Or(wayout.Correct("CommissionBody SubmitVerification").
-				Note("if the province can confirm the new result", "须由省级部门重新确认")),
+				Note("if the province can confirm the new result", "须由省级主管部门重新确认")),
 		Effects:     effect.Attest,
 		Audience:    rule.Audience{Parties: "Entity"},
 		Says:        "submit the verification of {Entity} for {Year}, {Corrections?with these corrections|without corrections}{Corrections}{File}",
 		SaysChinese: "提交{Entity} {Year}年度的核查结论，{Corrections?含更正|无更正}",
 		Source:      "Interim Regulations, Art. 13; verification guideline CETS-VG-01; three persons are assumed",
-		Promise: "Corrects values, each with a reason, and recomputes the year with the newest edition. Three persons of the body sign. The firm's filings stay as they are. " +
-			"From version 3 on, at most 20 follow a commission or a confirmation, and a large one needs VerifyFacility first.",
+		Promise: "Corrects values, each with a reason, and recomputes the year with the newest edition. Three persons of the body " +
+			"sign. The company's filings stay as they are. From version 3 on, at most 20 verifications may follow a commission or a " +
+			"confirmation, and a large one needs VerifyFacility first.",
 		Reasons: []tx.Reason{
 			tx.NotEnrolled, tx.NotCommissioned, tx.BodyBanned, tx.BodyWroteReports, tx.NoReport, tx.ObjectionOpen, tx.AlreadyVerified, tx.TooMany, tx.SamePerson, tx.FileMissing,
 			tx.UnknownFacility, tx.ReasonMissing, tx.BadValue, tx.FormulaFailed, tx.ValueMissing, tx.RuleBroken,

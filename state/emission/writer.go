@@ -22,9 +22,9 @@ var writerRules = []*rule.Rule{
 		Says:        "record by document {Document} that the emission report of {Entity} for {Year} was written by {Writer?|the firm itself}",
 		SaysChinese: "依据文件{Document}认定：{Entity} {Year}年度的排放报告由{Writer?|该单位自行}编制",
 		Source:      "design: independence of verification bodies (Interim Regulations, Art. 13)",
-		Promise: "Overrides the firm's statement of who wrote its report, also in later versions of the report. " +
-			"It decides which bodies can be commissioned from now on. From version 3 on, the writer can no longer verify in the province, " +
-			"and its verification of this report must be repeated by another body, even if it was confirmed.",
+		Promise: "Overrides the company's statement of who wrote its report, also in later versions of the report. It decides which " +
+			"bodies can be commissioned from now on. From version 3 on, the writer can no longer verify in the province, and its " +
+			"verification of this report must be repeated by another body, even if it was confirmed.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.NotEnrolled, tx.NotOwnEntity, tx.NoReport, tx.BadValue, tx.NothingChanged},
 		Run:     rule.By((*tx.Operation).GetCorrectWriter, correctWriter),
 	},

@@ -18,11 +18,11 @@ var clockRules = []*rule.Rule{
 		SaysChinese: "将账本时钟设为{Time}",
 		Command: rule.Command{
 			Use:     "clock set {Time}",
-			Short:   "Set the ledger's clock forwards (timekeeper; script networks only)",
+			Short:   "Set a script clock forwards (timekeeper)",
 			Example: "2024-01-02T09:30:00+08:00",
 			By:      "timekeeper",
 		},
-		Source:  "design: script networks only",
+		Source:  "design: only with a script clock",
 		Promise: "Moves ledger time forwards, and runs the time-driven work that is then due.",
 		Reasons: []tx.Reason{
 			tx.NotScriptClock, tx.ClockBackwards, tx.BadParameterValue,

@@ -18,8 +18,9 @@ var drillRules = []*rule.Rule{
 		Audience:    rule.Everybody,
 		SaysChinese: "登记灾难恢复演练（{Kind}）[，站点{Site}]：恢复用时{RTOMillis}毫秒，丢失记录{RPORecords}条（文件{Document}）",
 		Source:      "design: proof of recent drills (GB/T 20988, PFMI 17)",
-		Promise: "Records a drill: how long the register was away, and what would have been lost. An auditor who was there signs too. The document names the drill. " +
-			"It ended before now, lasted at least as long as the register was away, stopped a site that there is, and was compared with a checkpoint that the log has reached.",
+		Promise: "Records a recovery drill under its document number: the downtime, and how much data would have been lost. An " +
+			"auditor who attended also signs. The drill must be over and have lasted at least as long as the downtime. The stopped " +
+			"site must exist, and the log must have reached the checkpoint used for comparison.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.BadDrill, tx.DocumentUsed, tx.MissingCosignature,
 		},
@@ -30,7 +31,8 @@ var drillRules = []*rule.Rule{
 const ParameterDrillDays = "drill.days"
 
 var drillParameters = []*rule.Parameter{
-	{Name: ParameterDrillDays, Default: "180", Values: rule.ANumber, Means: "after so many days a recovery drill of each kind is overdue; 0: never", Source: rule.OperatorsChoice},
+	{Name: ParameterDrillDays, Default: "180", Values: rule.ANumber,
+		Means: "calendar days after which the next recovery drill of each kind is overdue; 0 means never", Source: rule.OperatorsChoice},
 }
 
 const rangeDrill byte = 0x36

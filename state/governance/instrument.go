@@ -22,7 +22,7 @@ var instrumentRules = []*rule.Rule{
 		SaysChinese: "新增{Vintage}年度配额品种{Instrument}，自{From}起交易[，初始参考价每吨{Price}]",
 		Command: rule.Command{
 			Use: "instrument create {Instrument|code, such as CEA24} --vintage {Vintage|year of the allowances} --from {From|first trading day, after today} " +
-				"[--price {Price|yuan a tonne: stands for the close until the first one}]",
+				"[--price {Price|yuan a tonne: serves as the previous close until the first trade}]",
 			Short: "Create the instrument of a new vintage (registry, with the ministry)",
 			Long: `Create the instrument of a new vintage. It can be issued at once, and traded from a later
 day. The ministry also signs (--cosign).`,
@@ -51,7 +51,7 @@ day. The ministry also signs (--cosign).`,
 			By:      "ministry",
 		},
 		Source:  "yearly notice of the State Council on holidays",
-		Promise: "Sets the closed weekdays and the working weekends of a year, in place of what was set before. Nothing changes for a day that has come.",
+		Promise: "Replaces a year's closed weekdays and working weekends. Today and earlier days cannot change.",
 		Reasons: []tx.Reason{tx.BadCalendar, tx.DateInPast},
 		Run:     rule.By((*tx.Operation).GetSetCalendar, setCalendar),
 	},

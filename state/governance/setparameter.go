@@ -22,7 +22,7 @@ var parameterRules = []*rule.Rule{
 		SaysChinese: "自{From}起将参数{Name}设为{\"Value\"}",
 		Command: rule.Command{
 			Use:   "parameter set {Name} {Value} --from {From|first day on which it applies; not before the ledger's day}",
-			Short: "Set a market parameter from a given day (ministry; exchange for prices, weights and hours)",
+			Short: "Set a market parameter from a given day (ministry, exchange)",
 			Long: `Set a market parameter from a given day, such as price.limit.listed (10/100),
 offset.share (5/100), persons.OPERATION (2) or obligation.deadline.YEAR (2024-12-31).
 composite.weights ("CEA21:2 CEA22:3"), price.reference.INSTRUMENT (79.42) and
@@ -36,9 +36,9 @@ DAY is the original last day. The last two need protocol version 3.`,
 			By:      "ministry",
 		},
 		Source: "Interim Regulations, Art. 5 and 9",
-		Promise: "Sets a parameter from a day on, not in the past and not on an open day. The ministry asks for no more persons than it has itself. " +
-			"From version 3 on, a deadline that is set from a past or open day applies at once. It cannot move back to a day that has passed, " +
-			"and a closed year keeps its deadline.",
+		Promise: "Sets a parameter from a given day, which must be neither past nor an open trading day. The ministry cannot " +
+			"require more persons than it has itself. From version 3 on, a deadline that is set from a past or open day applies at " +
+			"once. It cannot move back to a day that has passed, and a closed year keeps its deadline.",
 		Reasons: []tx.Reason{
 			tx.BadParameterValue, tx.UnknownParameter, tx.WrongRole, tx.DateInPast, tx.DayOpen, tx.TooFewPersons, tx.YearClosed,
 			tx.TooMany,

@@ -12,7 +12,8 @@ const ParameterSites = "sites.acknowledged"
 // With 2 what anybody was told survives the loss of the leader's site, also where a majority
 // votes there.
 var sitesParameters = []*rule.Parameter{
-	{Name: ParameterSites, Default: "1", Values: rule.Words("1", "2"), Means: "at how many sites a block was executed before anybody is told of it", Source: rule.OperatorsChoice},
+	{Name: ParameterSites, Default: "1", Values: rule.Words("1", "2"),
+		Means: "number of sites that must execute a block before its transactions are acknowledged", Source: rule.OperatorsChoice},
 }
 
 // checkVoters: somebody votes, and at two sites as long as the ledger asks for two, today

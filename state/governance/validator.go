@@ -37,7 +37,7 @@ var validatorRules = []*rule.Rule{
 		Says:        "remove the validator {Name}",
 		SaysChinese: "移除验证节点{Name}",
 		Source:      "design: membership is ledger data",
-		Promise:     "Takes a validator off the list.",
+		Promise:     "Removes a validator from the validator set.",
 		Reasons: []tx.Reason{
 			tx.UnknownValidator, tx.LastVoter,
 		},

@@ -17,9 +17,10 @@ var versionRules = []*rule.Rule{
 		WayOut:   wayout.Amend("SetProtocolVersion").Note("before the day of activation", "限于启用日之前"),
 		Effects:  effect.Unique,
 		Audience: rule.Everybody,
-		Source:   "design: the ledger's version rules, not the program's",
-		Promise: "Moves every replica to the next rules from a later day on. Each voter has signed that its program knows them; who has not is named, stops, and is less than half. " +
-			"Until that day the present version takes it back.",
+		Source:   "design: the ledger, not the program, determines the version",
+		Promise: "Activates the next protocol version from a later day. Voters sign that their program supports it. Those that have " +
+			"not signed must be named and be fewer than half, and they stop if they lack the version. Until that day, setting the " +
+			"current version cancels the change.",
 		Reasons: []tx.Reason{
 			tx.VersionNotNewer, tx.DateInPast, tx.VersionNotKnown,
 		},

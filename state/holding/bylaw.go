@@ -25,10 +25,11 @@ var byLawRules = []*rule.Rule{
 		Says:        "transfer {Tonnes} of {Instrument} from {From} to {To} by law ({Kind}), by document {Document}[\ncorrects transaction {Corrects}][\nout of the freeze {Freeze}]",
 		SaysChinese: "依据文件{Document}办理非交易过户（{Kind}）：{Instrument} {Tonnes}，由{From}至{To}[，出自冻结{Freeze}][，更正交易{Corrects}]",
 		Source:      "Trial Measures, Art. 18 and 23; registration rules: other changes",
-		Promise: "Moves units for a reason that the law knows, into the registry holding. Succession, division and correction take registry-available units, judicial " +
-			"ones frozen units, a release what a region holds for the entity. A correction names the transaction that it corrects and moves at most as much back; " +
-			"the original stays visible. From version 2 on, units of the sectors in allocation.verified.YEAR are released only once that year's obligation is covered. " +
-			"From version 3 on, the CCER registry moves batches of CCER in the same way.",
+		Promise: "Moves units into the recipient's registry holding on a legal ground. A succession, division or correction takes " +
+			"available units of the registry holding. A judicial transfer takes frozen units, and a release takes those that a " +
+			"province holds for the company. A correction names the transaction that it corrects and moves at most as much back; " +
+			"the original stays visible. From version 2 on, units of the sectors in allocation.verified.YEAR are released only once " +
+			"that year's obligation is covered. From version 3 on, the CCER registry moves batches of CCER in the same way.",
 		Reasons: []tx.Reason{
 			tx.BadTransferKind, tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.SameParty, tx.UnknownCounterparty, tx.NotOwnEntity,
 			tx.UnknownFreeze, tx.MissingCosignature, tx.DutyFirst, tx.UnknownTransfer, tx.DocumentUsed, tx.InsufficientHolding,

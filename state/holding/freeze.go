@@ -32,9 +32,9 @@ From that version on, --instrument can also name a batch of CCER.`,
 			By:      "court",
 		},
 		Source: "registration rules: judicial freeze",
-		Promise: "Freezes registry-available, then trading-available, then locked units. From version 3 on, sell orders and then " +
-			"sessions give up their units first. A trade whose units are still missing is an exception at the close. " +
-			"From that version on, the instrument can be a batch of CCER.",
+		Promise: "Freezes available units of the registry holding, then those of the trading holding, then locked units. From " +
+			"version 3 on, sell orders and then sessions give up their units first, and the instrument can be a batch of CCER. A " +
+			"trade that still lacks units at the close becomes a settlement exception.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.UnknownCounterparty, tx.DocumentUsed, tx.InsufficientHolding,
 			tx.TooMany,
@@ -51,7 +51,7 @@ From that version on, --instrument can also name a batch of CCER.`,
 		SaysChinese: "解除冻结{Freeze}中的{Tonnes}",
 		Command: rule.Command{
 			Use:     "unfreeze {Freeze|DOCUMENT} --tonnes {Tonnes}",
-			Short:   "Lift all or part of a freeze (the court that ordered it)",
+			Short:   "Lift all or part of a freeze that you ordered (court)",
 			Example: "E-01-2024-77 --tonnes 500",
 			By:      "court",
 		},

@@ -25,7 +25,7 @@ var moveHoldingRules = []*rule.Rule{
 			By:      "plant",
 		},
 		Source:  "plan 国环规气候〔2024〕1号, annex 5: from trading holding to registry holding",
-		Promise: "Moves available units of the asking holder between its registry and its trading holding.",
+		Promise: "Moves available units between the sender's registry holding and trading holding.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadSubBalance, tx.AccountRestricted, tx.InsufficientHolding,
 		},

@@ -36,7 +36,7 @@ var paymentRules = []*rule.Rule{
 				"--recorded {Recorded|its amount in yuan, after any earlier corrections} --yuan {Amount|the right amount; 0 reverses the entry} " +
 				"[--partial {Partial|take the money that is free, and record the rest as outstanding}] " +
 				"--document {Document|number of the bank's voucher} --reason {Reason|what was wrong}",
-			Short: "Correct a deposit or a withdrawal (settlement bank)",
+			Short: "Correct a deposit or a withdrawal (bank)",
 			Long: `Correct the amount of a payment. REFERENCE is on the receipt of the transaction that booked
 it; for a prepared payment that is the last approval. If the account was wrong, correct the
 amount to 0 and record the payment again. To collect what --partial left outstanding, give

@@ -28,13 +28,13 @@ var pledgeRules = []*rule.Rule{
 			Use:   "pledge create {Registration} --pledgee {Pledgee|id of the creditor} --instrument {Instrument} --tonnes {Tonnes} [--condition {Condition|what it secures}]",
 			Short: "Pledge allowances or CCER to a creditor (holder)",
 			Long: `Pledge allowances to a creditor. You remain their holder. REGISTRATION is the pledge's number
-in the register of movable property. From protocol version 3 on, --instrument can name a batch of CCER.`,
+in the movable-property financing system. From protocol version 3 on, --instrument can name a batch of CCER.`,
 			Example: "2024-0815 --pledgee bank --instrument CEA22 --tonnes 10,000 --condition 'loan L-7'",
 			By:      "plant",
 		},
-		Source: "design: neither Measures nor Registration Rules know pledges; guidance on pledge financing",
-		Promise: "Encumbers registry-available units for a creditor. With the parameter pledge.duty = duty it must leave as many available units as the pledgor still " +
-			"owes. From version 3 on, the instrument can be a batch of CCER.",
+		Source: "design: neither the Measures nor the Registration Rules cover pledges; guidance on pledge financing",
+		Promise: "Pledges available units of the registry holding to a creditor. If pledge.duty is `duty`, enough units must stay " +
+			"available to cover the pledgor's obligations. From version 3 on, the instrument can be a batch of CCER.",
 		Reasons: []tx.Reason{
 			tx.UnknownInstrument, tx.AmountNotPositive, tx.BadDocument, tx.BadPurpose, tx.SameParty, tx.UnknownCounterparty, tx.DocumentUsed,
 			tx.AccountRestricted, tx.CompensationOwed, tx.ReceivableOutstanding, tx.DutyFirst, tx.InsufficientHolding, tx.TooMany,
@@ -56,7 +56,7 @@ in the register of movable property. From protocol version 3 on, --instrument ca
 			By:      "bank",
 		},
 		Source:  "design: as Pledge",
-		Promise: "Returns the units to the pledgor's registry holding. The pledgee alone.",
+		Promise: "Returns the units to the pledgor's registry holding. Only the pledgee can release them.",
 		Reasons: []tx.Reason{
 			tx.UnknownPledge, tx.NotPledgee,
 		},
@@ -67,7 +67,9 @@ in the register of movable property. From protocol version 3 on, --instrument ca
 const parameterPledgeDuty = "pledge.duty"
 
 var pledgeParameters = []*rule.Parameter{
-	{Name: parameterPledgeDuty, Default: "pledge", Values: rule.Words("pledge", "duty"), Means: "which goes first where both want the same units", Source: rule.OperatorsChoice},
+	{Name: parameterPledgeDuty, Default: "pledge", Values: rule.Words("pledge", "duty"),
+		Means:  "whether a company may pledge allowances that it needs for its obligations: `pledge` allows it, `duty` refuses it",
+		Source: rule.OperatorsChoice},
 }
 
 const (

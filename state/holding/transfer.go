@@ -18,14 +18,14 @@ var transferRules = []*rule.Rule{
 		Says:        "transfer {Tonnes} of {Instrument} from {party} to {To}, without a payment",
 		SaysChinese: "将{Instrument} {Tonnes}由{party}划转至{To}，不收付价款",
 		Command: rule.Command{
-			Use:     "transfer --to {To|ID of the receiving entity} --instrument {Instrument} --tonnes {Tonnes}",
-			Short:   "Transfer allowances without a trade (test networks only)",
+			Use:     "transfer --to {To|ID of the receiving company} --instrument {Instrument} --tonnes {Tonnes}",
+			Short:   "Transfer allowances without a trade, on a test network (company)",
 			Long:    "Transfer allowances without a trade. This needs free_transfers = true in the genesis document, which is for tests only.",
 			Example: "--to mill --instrument CEA22 --tonnes 10",
 			By:      "plant",
 		},
-		Source:  "bench and test chains only: the law knows no free transfer (Trial Measures, Art. 23)",
-		Promise: "Moves registry-available units.",
+		Source:  "benchmark and test networks only: the law allows no free transfer (Trial Measures, Art. 23)",
+		Promise: "Moves available units of the sender's registry holding to another holder, without a trade.",
 		Reasons: []tx.Reason{
 			tx.TransfersNotFree, tx.UnknownInstrument, tx.AmountNotPositive, tx.SameParty, tx.UnknownCounterparty, tx.InsufficientHolding,
 		},

@@ -18,13 +18,13 @@ var moneyRules = []*rule.Rule{
 		Says:        "record a deposit of {Amount} into the account of {Party}",
 		SaysChinese: "登记{Party}入金{Amount}",
 		Command: rule.Command{
-			Use:     "deposit --to {Party|id of the entity whose money it is} --yuan {Amount}",
-			Short:   "Record money that reached the settlement account (settlement bank)",
+			Use:     "deposit --to {Party|id of the company whose money it is} --yuan {Amount}",
+			Short:   "Record money that reached the settlement account (bank)",
 			Example: "--to 91420000MA49 --yuan 1,250,000.00 --cosign bank-2.key",
 			By:      "bank",
 		},
-		Source:  "Settlement Rules: a sub-ledger for each entity's money",
-		Promise: "Records money that reached the settlement account, into the party's sub-ledger.",
+		Source:  "Settlement Rules: a sub-ledger for each company's money",
+		Promise: "Credits a party with money that reached the settlement account.",
 		Reasons: []tx.Reason{
 			tx.AmountNotPositive, tx.UnknownCounterparty, tx.AmountOverflow,
 		},
@@ -39,16 +39,17 @@ var moneyRules = []*rule.Rule{
 		Says:        "record a withdrawal of {Amount} from the account of {Party}",
 		SaysChinese: "登记{Party}出金{Amount}",
 		Command: rule.Command{
-			Use:   "withdraw --from {Party|id of the entity whose money it was} --yuan {Amount}",
-			Short: "Record money paid out of the settlement account (settlement bank)",
+			Use:   "withdraw --from {Party|id of the company whose money it was} --yuan {Amount}",
+			Short: "Record money paid out of the settlement account (bank)",
 			Long: `Record money paid out of the settlement account. Pay only after the receipt: a dry run checks
 the balance, but not what orders lock, because that would reveal sealed bids.`,
 			Example: "--from 91420000MA49 --yuan 80,000.00 --cosign bank-2.key",
 			By:      "bank",
 		},
 		Source: "Settlement Rules: as Deposit",
-		Promise: "Records money paid out. What buy orders and unsettled purchases lock, and the proceeds of unsettled sales, cannot be withdrawn. From version 2 on, the ministry's auction proceeds are paid out the same way, " +
-			"and from version 3 on the exchanges' fees.",
+		Promise: "Records money paid out. Money locked for buy orders and unsettled purchases, and the proceeds of unsettled sales, " +
+			"cannot be withdrawn. From version 2 on, the ministry's auction proceeds are paid out the same way, and from version 3 " +
+			"on the exchanges' fees.",
 		Reasons: []tx.Reason{
 			tx.AmountNotPositive, tx.UnknownCounterparty, tx.InsufficientMoney,
 		},

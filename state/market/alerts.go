@@ -22,12 +22,25 @@ const (
 )
 
 var alertParameters = []*rule.Parameter{
-	{Name: parameterAlertGroup, Since: 2, Exchange: true, Default: "on", Values: rule.Words("on", "off"), Means: "alert: a listed trade within one corporate group", Source: assumed},
-	{Name: parameterAlertAway, Since: 2, Exchange: true, Default: "5/100", Values: rule.AShare, Means: "alert: a listed trade this far from the previous listed price, or farther", Source: assumed},
-	{Name: parameterAlertShare, Since: 2, Exchange: true, Default: "30/100", Values: rule.AShare, Means: "alert: one firm is a side of this share of a day's listed tonnes, from 10 trades on", Source: assumed},
-	{Name: parameterAlertWithdrawn, Since: 2, Exchange: true, Default: "50/100", Values: rule.AShare, Means: "alert: a firm withdrew this share of the tonnes that it ordered, from 10 orders on", Source: assumed},
-	{Name: parameterAlertRound, Since: 2, Exchange: true, Default: "5", Values: rule.ANumber, Means: "alert: two firms sold to each other within so many trading days, 30 at most; 0: off", Source: assumed},
-	{Name: parameterAlertHolder, Since: 2, Exchange: true, Default: "80/100", Values: rule.AShare, Means: "alert: a buyer of the day holds this share of its holding limit", Source: assumed},
+	{Name: parameterAlertGroup, Since: 2, Exchange: true, Default: "on", Values: rule.Words("on", "off"),
+		Means: "whether a listed trade within one corporate group raises an alert", Source: assumed},
+	{Name: parameterAlertAway, Since: 2, Exchange: true, Default: "5/100", Values: rule.AShare,
+		Means:  "a listed trade raises an alert if its price differs from the previous listed price by at least this share",
+		Source: assumed},
+	{Name: parameterAlertShare, Since: 2, Exchange: true, Default: "30/100", Values: rule.AShare,
+		Means: "a trader raises an alert if it buys or sells at least this share of a day's listed tonnes, in a market with 10 or " +
+			"more listed trades that day",
+		Source: assumed},
+	{Name: parameterAlertWithdrawn, Since: 2, Exchange: true, Default: "50/100", Values: rule.AShare,
+		Means:  "a trader with 10 or more orders in a day raises an alert if it withdraws at least this share of their tonnes",
+		Source: assumed},
+	{Name: parameterAlertRound, Since: 2, Exchange: true, Default: "5", Values: rule.ANumber,
+		Means: "two traders raise an alert if each sells to the other within this many trading days; capped at 30; 0 disables the " +
+			"alert",
+		Source: assumed},
+	{Name: parameterAlertHolder, Since: 2, Exchange: true, Default: "80/100", Values: rule.AShare,
+		Means:  "a buyer raises an alert if its holding, with the day's purchases, reaches this share of its holding limit",
+		Source: assumed},
 }
 
 const (

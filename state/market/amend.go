@@ -101,7 +101,7 @@ const parameterBiddingAmend = "bidding.amend"
 
 var amendParameters = []*rule.Parameter{
 	{Name: parameterBiddingAmend, Since: 3, Default: "1", Values: rule.UpTo(maxFundingDays), Source: assumed,
-		Means: "working days from a change of terms to the session or auction, at least; bidding.notice if that is less"},
+		Means: "minimum working days from a change of terms to the bidding session or auction; bidding.notice applies if it is shorter"},
 }
 
 func amendAuction(x *rule.Tx, o *tx.AmendAuction) *tx.Rejection {

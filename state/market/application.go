@@ -23,12 +23,13 @@ var applicationRules = []*rule.Rule{
 		Fields:      map[string]rule.Field{"Session": sessionField},
 		Command: rule.Command{
 			Use:     "bidding withdraw {Session}",
-			Short:   "Withdraw an application that the exchange has not announced or scheduled (seller)",
+			Short:   "Withdraw an application that the exchange has not announced or scheduled (trader)",
 			Example: "D-2025-7",
 			By:      "plant",
 		},
-		Source:  assumed,
-		Promise: "Ends the sender's application and frees its place. The name stays taken. Only the exchange cancels an announced session.",
+		Source: assumed,
+		Promise: "Ends the sender's application so that it no longer counts towards open.sessions. The name stays taken. Only the " +
+			"exchange cancels an announced session.",
 		Reasons: []tx.Reason{tx.UnknownSession, tx.NotAmendable, tx.SessionConcluded, tx.ApplicationLapsed},
 		Run:     rule.By((*tx.Operation).GetWithdrawBidding, withdrawBidding),
 	},
@@ -38,7 +39,7 @@ const parameterBiddingLapse = "bidding.lapse"
 
 var applicationParameters = []*rule.Parameter{
 	{Name: parameterBiddingLapse, Since: 3, Default: "90", Values: rule.UpTo(3660), Source: assumed,
-		Means: "calendar days from a seller's application to the last day for its session; the value on the day of applying counts"},
+		Means: "calendar days for which an application for a bidding session is valid; the value on the day of the application applies"},
 }
 
 const (

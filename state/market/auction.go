@@ -42,7 +42,8 @@ winning bid, and their units are issued when they pay. The registry signs too (-
 const parameterAuctionShare = "auction.share"
 
 var auctionParameters = []*rule.Parameter{
-	{Name: parameterAuctionShare, Since: 2, Default: "25/100", Values: rule.AShare, Means: "how much of an auction one party may bid for", Source: assumed},
+	{Name: parameterAuctionShare, Since: 2, Default: "25/100", Values: rule.AShare,
+		Means: "maximum share of an auction's tonnes that one party may bid for", Source: assumed},
 }
 
 const rangeAuctioned byte = 0x49

@@ -26,8 +26,9 @@ ministry, auditors and validators can. --reference also names the order, for "or
 			By:      "plant",
 		},
 		Source: "exchange's notice 2025-23: by price, then by time",
-		Promise: "Locks the money for a bid during the slot of a scheduled session or an auction. When the slot ends the highest bids win, at one " +
-			"price the earliest, the last one in part. The feed and public queries show no bid before that.",
+		Promise: "Locks the money for a bid during the slot of a scheduled session or an auction. When the slot ends bids are " +
+			"filled by price, then by time, and the last may be filled in part. The feed and public queries show no bid before " +
+			"that.",
 		Reasons: []tx.Reason{
 			tx.UnknownSession, tx.AmountNotPositive, tx.SessionConcluded, tx.WrongEngine, tx.OutsideHours,
 			tx.TradingSuspended, tx.AccountRestricted, tx.SameParty, tx.PriceOutOfLimit, tx.OrderReferenceReused,

@@ -27,14 +27,14 @@ var biddingRules = []*rule.Rule{
 		Command: rule.Command{
 			Use: "bidding apply {Session|name for it} --instrument {Instrument} --tonnes {Tonnes} --mode {Mode} " +
 				"[--low-floor {LowFloor|floor below the previous close, by the parameter price.limit.bidding}]",
-			Short:   "Ask the exchange for a one-way bidding session (seller)",
+			Short:   "Ask the exchange for a one-way bidding session (trader)",
 			Long:    "Apply for a session in which the party sells to the highest bids. The exchange announces or schedules it, at least bidding.notice working days later.",
 			Example: "D-2024-7 --instrument CEA22 --tonnes 120,000 --mode uniform",
 			By:      "plant",
 		},
 		Source: "exchange's notice 2025-23: the seller applies at least 10 working days before",
-		Promise: "Asks for a session with one seller, the asking party, which offers at least order.bidding.least. " +
-			"From version 3 on, the application lapses after bidding.lapse days.",
+		Promise: "Applies for a bidding session in which the sender is the only seller and offers at least order.bidding.least " +
+			"tonnes. From version 3 on, the application lapses after bidding.lapse days.",
 		Reasons: []tx.Reason{
 			tx.BadSession, tx.SessionExists, tx.UnknownInstrument, tx.AmountNotPositive, tx.AccountRestricted, tx.ReceivableOutstanding, tx.BlockTooSmall,
 			tx.TooMany,
@@ -79,9 +79,9 @@ var biddingRules = []*rule.Rule{
 			By:      "exchange",
 		},
 		Source: "exchange's notice 2025-23: by price, then by time",
-		Promise: "Picks the winners among the session's bids: the highest first, at one price the earliest first, the last one in part. Uniform: all pay the lowest " +
-			"winning bid; else each its own. Losing bids and what is unsold are unlocked. From version 3 on, a session with more than " +
-			"128 orders is booked in the following blocks.",
+		Promise: "Fills the session's bids by price, then by time. The last winning bid may be filled in part. In uniform mode all " +
+			"winners pay the lowest winning price; otherwise each pays its own. Losing bids and unsold units are unlocked. From " +
+			"version 3 on, a session with more than 128 orders is booked in the following blocks.",
 		Reasons: []tx.Reason{
 			tx.WrongEngine, tx.UnknownSession, tx.SessionConcluded, tx.TradingSuspended, tx.UnknownOrder, tx.AmountOverflow,
 		},
@@ -96,9 +96,16 @@ const (
 )
 
 var biddingParameters = []*rule.Parameter{
-	{Name: parameterBiddingLimit, Default: "10/100", Values: rule.AShare, Means: "how far above the previous close the ceiling of a session is, and how far below its lower floor", Source: rule.TradingRules},
-	{Name: parameterBiddingLeast, Default: "100000", Values: rule.ANumber, Means: "tonnes that a session offers at least", Source: rule.TradingRules},
-	{Name: parameterBiddingNotice, Default: "10", Values: rule.ANumber, Means: "working days from a seller's application to its session, at least", Source: "exchange's notice 2025-23"},
+	{Name: parameterBiddingLimit, Default: "10/100", Values: rule.AShare,
+		Means: "share of the previous close by which a bidding session's ceiling is above that close, and its optional low floor " +
+			"below it",
+		Source: rule.TradingRules},
+	{Name: parameterBiddingLeast, Default: "100000", Values: rule.ANumber,
+		Means: "minimum size of a bidding session or an auction, in tonnes", Source: rule.TradingRules},
+	{Name: parameterBiddingNotice, Default: "10", Values: rule.ANumber,
+		Means: "minimum working days from a seller's application to its bidding session, or from the announcement of an auction to " +
+			"the auction",
+		Source: "exchange's notice 2025-23"},
 }
 
 const (

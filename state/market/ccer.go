@@ -14,11 +14,13 @@ const parameterEngineCCER = parameterEngine + "ccer"
 
 var ccerParameters = []*rule.Parameter{
 	{Name: parameterEngineCCER, Since: asset.Since, Default: engineExchange, Values: rule.Words(engineExchange, engineLedger),
-		Means: "ledger: on a clock day the ledger also matches CCER; an outside exchange can always record trades", Source: rule.OperatorsChoice},
+		Means: "whether the ledger also matches CCER orders on a clock day (`ledger`); the CCER exchange can always record trades " +
+			"matched elsewhere",
+		Source: rule.OperatorsChoice},
 	{Name: ccerMarket.leastListed, Since: asset.Since, Default: "1", Values: rule.ANumber,
-		Means: "tonnes: the smallest order that may be placed in the CCER book", Source: "CCER trading rules, Art. 11"},
+		Means: "minimum size of an order placed in the CCER book, in tonnes", Source: "CCER trading rules, Art. 11"},
 	{Name: ccerMarket.leastBlock, Since: asset.Since, Default: "1", Values: rule.ANumber,
-		Means: "tonnes: the smallest bulk offer of CCER", Source: "no size is published"},
+		Means: "minimum size of a block offer of CCER, in tonnes", Source: "no size is published"},
 }
 
 const (

@@ -31,7 +31,7 @@ var business = []rule.Business{
 			Text: "If the free units do not suffice, sell orders end or shrink, newest first."},
 		whileLocked,
 	}},
-	{Name: "bulk offer", Chinese: "大宗协议报价", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
+	{Name: "block offer", Chinese: "大宗协议报价", Unaffected: neutral | change.Outage, Reactions: []rule.Reaction{
 		{To: change.Restriction | owing | change.Freeze, Outcome: change.Ends,
 			Text: "Like a resting order, but it never shrinks."},
 		whileLocked,

@@ -21,7 +21,8 @@ const parameterHoldingOver = "holding.over"
 var directParameters = []*rule.Parameter{
 	{
 		Name: parameterHoldingOver, Since: 2, Default: "any", Values: rule.Most,
-		Means:  "tonnes by which a buyer's holding, open buy orders and purchases of the day may exceed its allocation of the instrument",
+		Means: "holding limit: tonnes by which a buyer's holding, open buy orders and purchases of the day together may exceed its " +
+			"allocation of the instrument; `any` means no limit",
 		Source: "the form of the Beijing pilot market's rule 4.5 (2014)",
 	},
 }

@@ -24,9 +24,10 @@ func engineParameter(name, means string) *rule.Parameter {
 }
 
 var engineParameters = []*rule.Parameter{
-	engineParameter(parameterEngineDay, "who opens, closes and settles a day; with ledger it is a clock day"),
-	engineParameter(parameterEngine+hoursListed, "who matches listed orders on a clock day"),
-	engineParameter(parameterEngine+hoursBlock, "who matches bulk agreements on a clock day"),
+	engineParameter(parameterEngineDay, "whether the exchange opens, closes and settles each trading day, or the ledger does so by "+
+		"its clock (a clock day)"),
+	engineParameter(parameterEngine+hoursListed, "who matches listed orders of allowances on a clock day"),
+	engineParameter(parameterEngine+hoursBlock, "who matches block trades of allowances on a clock day"),
 	engineParameter(parameterEngine+hoursBidding, "who runs bidding sessions on a clock day"),
 }
 

@@ -11,7 +11,7 @@ var extensionRules = []*rule.Rule{
 	{
 		Operation: "ExtendHours", Chinese: "延长交易时间", English: "extension of trading hours",
 		Roles: rule.Exchange, Right: tx.RightPrepare, Persons: 2, Since: 3, Preparable: true,
-		WayOut:      wayout.Amend("ExtendHours").Note("only to a later time, before the close", "限于收盘前继续延长"),
+		WayOut:      wayout.Amend("ExtendHours").Note("only to a later time, before the close", "限于收市前继续延长"),
 		Effects:     effect.SetRules,
 		Audience:    rule.Everybody,
 		Says:        "extend the trading hours of {Day} until {Until}, by document {Document}",
@@ -23,7 +23,7 @@ var extensionRules = []*rule.Rule{
 		},
 		Command: rule.Command{
 			Use:   "day extend {Day} --until {Until|the new close, such as 16:00} --document {Document|number of the decision}",
-			Short: "Extend the hours of the open day, or of one still to open (exchange, two persons)",
+			Short: "Extend the hours of the open day, or of one still to open (exchange)",
 			Long: `Move the close of one day to a later time. All trade methods are open from the regular close
 until then. A day that has closed cannot be extended, and an extension cannot be taken back.`,
 			Example: "2025-03-17 --until 16:00 --document T-2025-11 --cosign exchange-2.key",
@@ -44,7 +44,7 @@ const parameterExtension = "hours.extension"
 var extensionParameters = []*rule.Parameter{
 	{
 		Name: parameterExtension, Since: 3, Default: "240", Values: rule.ANumber,
-		Means: "minutes by which the exchange may extend a day's hours", Source: assumed,
+		Means: "maximum extension of a day's trading hours by the exchange, in minutes", Source: assumed,
 	},
 }
 

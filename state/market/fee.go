@@ -22,7 +22,7 @@ const (
 
 var feeParameters = slices.Concat(allowanceMarket.feeParameters("allowances"), ccerMarket.feeParameters("CCER"), []*rule.Parameter{{
 	Name: parameterVAT, Since: feesSince, Default: "6/100", Values: rule.ShareUpTo(100), Check: checkSettled, Source: assumed,
-	Means: "the VAT that fees include, as a share of the net fee",
+	Means: "the VAT included in trading fees, as a share of the net fee",
 }})
 
 func (v *venue) feeParameters(units string) []*rule.Parameter {
@@ -34,7 +34,7 @@ func (v *venue) feeParameters(units string) []*rule.Parameter {
 	}
 	return []*rule.Parameter{rate(v.buyFee, "buyer"), rate(v.sellFee, "seller"), {
 		Name: v.payee, Since: feesSince, Values: rule.AnAccount, Check: v.checkPayee, Source: rule.OperatorsChoice,
-		Means: "the exchange that receives the fees for " + units + "; until it is set, the first one in the genesis document",
+		Means: "the exchange that receives the fees for " + units + "; if unset, the first one in the genesis document",
 	}}
 }
 

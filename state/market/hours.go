@@ -15,9 +15,12 @@ const parameterHours = "hours." // + trade method
 const hoursListed, hoursBlock, hoursBidding = "listed", "block", "bidding"
 
 var hoursParameters = []*rule.Parameter{
-	{Name: parameterHours + hoursListed, Default: "09:30-11:30 13:00-15:00", Exchange: true, Values: rule.Hours, Means: "when listed trades are possible", Source: rule.TradingRules},
-	{Name: parameterHours + hoursBlock, Default: "13:00-15:00", Exchange: true, Values: rule.Hours, Means: "when block trades are", Source: rule.TradingRules},
-	{Name: parameterHours + hoursBidding, Default: "09:30-11:30 13:00-15:00", Exchange: true, Values: rule.Hours, Means: "when bids are", Source: rule.TradingRules},
+	{Name: parameterHours + hoursListed, Default: "09:30-11:30 13:00-15:00", Exchange: true, Values: rule.Hours,
+		Means: "trading hours for listed trades, in Beijing time", Source: rule.TradingRules},
+	{Name: parameterHours + hoursBlock, Default: "13:00-15:00", Exchange: true, Values: rule.Hours,
+		Means: "trading hours for block trades, in Beijing time", Source: rule.TradingRules},
+	{Name: parameterHours + hoursBidding, Default: "09:30-11:30 13:00-15:00", Exchange: true, Values: rule.Hours,
+		Means: "trading hours for bidding, in Beijing time", Source: rule.TradingRules},
 }
 
 // hoursOf names a trade method in the parameters of hours.

@@ -25,9 +25,10 @@ var listedRules = []*rule.Rule{
 		Says:        "place the listed order {Reference} of {party} for {Day}: {Side} {Tonnes} of {Instrument} at {Price} a tonne",
 		SaysChinese: "{party}于{Day}挂牌申报{Reference}：{Side}{Instrument} {Tonnes}，每吨{Price}",
 		Source:      noticeOf2021,
-		Promise: "Locks units or money and puts the order into the book, where it rests until it is taken or withdrawn, or the day closes. " +
-			"Orders never match by themselves: one that would meet or cross the other side's best price is refused, unless listed.crossing is stand. " +
-			"From version 3 on, orders that the sender may not take do not count, and the instrument can be a CCER product.",
+		Promise: "Locks units or money and puts the order into the book, where it rests until it is taken or withdrawn, or the day " +
+			"closes. Orders never match by themselves: one that would meet or cross the other side's best price is refused, unless " +
+			"listed.crossing is `stand`. From version 3 on, orders that the sender may not take do not count, and the instrument " +
+			"can be a CCER product.",
 		Reasons: slices.Concat(commonReasons,
 			[]tx.Reason{tx.ListedTooLarge, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.OrderTooSmall, tx.BetterPriceStands}, coverReasons,
 			[]tx.Reason{tx.TooMany}),
@@ -43,9 +44,10 @@ var listedRules = []*rule.Rule{
 		Says:        "{Side} {Instrument} for {party} on {Day} as order {Reference}, {Partial?as far as it is still available|all or nothing}:{Picks}",
 		SaysChinese: "{party}于{Day}摘牌{Side}{Instrument}（申报{Reference}），{Partial?可部分成交|须全部成交}：{Picks}",
 		Source:      noticeOf2021,
-		Promise: "Trades with the picked orders, in their order, each at its own price. No pick may pass more than listed.passed better prices. " +
-			"With partial, a pick that is gone is skipped, one that shrank is taken as it is, and a better price ends the taking. " +
-			"From version 3 on, orders that the sender may not take are no better prices, and partial skips them. CCER go by price and time.",
+		Promise: "Trades with the named orders in the given sequence, each at its own price. None may skip more than listed.passed " +
+			"better price levels. With `partial`, an order that is no longer open is skipped, one that shrank is taken for its " +
+			"remainder, and matching stops at a better price. From version 3 on, orders that the sender may not take do not count " +
+			"as better prices, and `partial` skips them. CCER orders must be taken by price, then by time.",
 		Reasons: slices.Concat([]tx.Reason{tx.AmountNotPositive, tx.BadPicks}, commonReasons, []tx.Reason{
 			tx.ListedTooLarge, tx.OrderReferenceReused, tx.UnknownOrder, tx.OrderWrongKind, tx.OrderWrongInstrument,
 			tx.OrderWrongSide, tx.TermsDiffer, tx.SameParty, tx.SameGroup, tx.OrderNotOpen, tx.BetterPriceStands,
@@ -74,7 +76,7 @@ var listedRules = []*rule.Rule{
 		},
 		Source: "CCER trading rules, Art. 13: by price, then by time",
 		Promise: "Trades with up to " + strconv.Itoa(maxFills) + " resting orders within the limit price, best price first and at one price " +
-			"oldest first, each at its own price. It skips orders that the sender may not take. Nothing of it rests.",
+			"oldest first, each at its own price. It skips orders that the sender may not take. No remainder rests in the book.",
 		Reasons: slices.Concat(commonReasons,
 			[]tx.Reason{tx.ListedTooLarge, tx.PriceOutOfLimit, tx.OrderReferenceReused, tx.BookTooThin}, coverReasons),
 		Run: rule.By((*tx.Operation).GetTakeBest, takeBest),
@@ -88,11 +90,16 @@ const (
 )
 
 var listedParameters = []*rule.Parameter{
-	{Name: parameterCrossing, Since: 2, Default: "refuse", Values: rule.Words("refuse", "stand"), Means: "what happens to a listed order that meets or crosses the other side's best price", Source: assumed},
-	{Name: parameterPassed, Since: 2, Default: "0", Values: rule.ANumber, Means: "how many better prices a taker may pass over", Source: assumed},
-	{Name: parameterGroup, Since: 2, Default: "watch", Values: rule.Words("watch", "refuse"), Means: "what happens to a listed trade within one corporate group", Source: assumed},
+	{Name: parameterCrossing, Since: 2, Default: "refuse", Values: rule.Words("refuse", "stand"),
+		Means: "whether a listed order of allowances that meets or crosses the best opposite price is refused, or rests in the book " +
+			"(`stand`)",
+		Source: assumed},
+	{Name: parameterPassed, Since: 2, Default: "0", Values: rule.ANumber,
+		Means: "number of better price levels that a taker of allowances may skip", Source: assumed},
+	{Name: parameterGroup, Since: 2, Default: "watch", Values: rule.Words("watch", "refuse"),
+		Means: "whether the ledger's book allows (`watch`) or refuses a listed trade within one corporate group", Source: assumed},
 	{Name: allowanceMarket.leastListed, Since: queueSince, Default: "1", Values: rule.ANumber, Source: rule.TradingRules,
-		Means: "tonnes: the smallest order that may be placed in the ledger's book; a taking may be smaller"},
+		Means: "minimum size of an order placed in the ledger's book of allowances, in tonnes; a taker may take less"},
 }
 
 func placeOrder(x *rule.Tx, o *tx.PlaceOrder) *tx.Rejection {

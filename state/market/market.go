@@ -20,7 +20,8 @@ var marketRules = []*rule.Rule{
 		Says:        "open the trading day {Day}",
 		SaysChinese: "{Day}开市",
 		Source:      "exchange's trading rules: calendar; Settlement Rules: reconciliation",
-		Promise:     "Opens trading on the ledger's day, each business day once, when the last one is reconciled without a break.",
+		Promise: "Opens trading on the ledger's current day. A business day opens only once, and only after the previous " +
+			"trading day is reconciled without a difference.",
 		Reasons: []tx.Reason{
 			tx.WrongEngine, tx.DayOpen, tx.NotLedgerDay, tx.NotBusinessDay, tx.DayAlreadyClosed, tx.DayNotReconciled,
 		},
@@ -35,9 +36,10 @@ var marketRules = []*rule.Rule{
 		Says:        "close the trading day {Day}, and settle its trades",
 		SaysChinese: "{Day}闭市，并结算当日成交",
 		Source:      "exchange's trading rules: closing price; Settlement Rules: delivery versus payment after the close",
-		Promise: "Computes the closes: the volume-weighted mean of the day's listed trades. Settles the day's trades one by one in the order in which they were " +
-			"recorded, units against money; a trade whose units or money are no longer there becomes an exception. Open orders lapse and unlock. " +
-			"From version 3 on, the settlement of a large day continues in the following blocks.",
+		Promise: "Computes each closing price as the volume-weighted mean of the day's listed trades. Settles the trades in the " +
+			"order in which they were recorded, delivery versus payment. A trade that lacks units or money becomes a settlement " +
+			"exception. Open orders lapse, and their units and money are unlocked. From version 3 on, the settlement of a large day " +
+			"continues in the following blocks.",
 		Reasons: []tx.Reason{
 			tx.WrongEngine, tx.DayNotOpen,
 		},
@@ -51,8 +53,12 @@ const (
 )
 
 var marketParameters = []*rule.Parameter{
-	{Name: parameterWeights, Exchange: true, Values: rule.Weights, Means: "the weights of the instruments in the composite price; all alike where nothing is set", Source: "the exchange: its weights are not public"},
-	{Name: parameterReference + "INSTRUMENT", Exchange: true, Of: (*rule.Chain).HasInstrument, Values: rule.APrice, Means: "yuan: the previous close of an instrument that was never traded", Source: rule.TradingRules},
+	{Name: parameterWeights, Exchange: true, Values: rule.Weights,
+		Means:  "the weight of each instrument in the composite price; equal weights if unset",
+		Source: "the exchange: its weights are not public"},
+	{Name: parameterReference + "INSTRUMENT", Exchange: true, Of: (*rule.Chain).HasInstrument, Values: rule.APrice,
+		Means:  "the price that serves as the previous close of INSTRUMENT until it is first traded, in yuan a tonne",
+		Source: rule.TradingRules},
 }
 
 // composite is the code under which the exchange quotes all vintages together.

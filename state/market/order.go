@@ -21,8 +21,10 @@ var orderRules = []*rule.Rule{
 		Effects:  effect.Trade,
 		Audience: rule.Audience{Parties: "Order.Party"},
 		Source:   "exchange's trading rules; Trial Measures, Art. 23",
-		Promise: "Locks trading-available units, or money at the limit price, for an order that its trader signed. The parameters " +
-			"order.* say how large a listed and a block trade may be, price.limit.* how far from the previous close. Bids lie between the session's floor and ceiling. A party with a receivable does not sell.",
+		Promise: "Registers an order that its trader signed, and locks available units of the trading holding, or money at the " +
+			"limit price. The parameters `order.*` limit the size of listed and block trades, and `price.limit.*` their distance " +
+			"from the previous close. A bid must be between the session's floor and ceiling. A party that owes a receivable cannot " +
+			"sell.",
 		Reasons: []tx.Reason{
 			tx.WrongEngine, tx.DayNotOpen, tx.NotLedgerDay, tx.OrderWrongChain, tx.UnknownInstrument, tx.AmountNotPositive, tx.OrderWrongDay, tx.OutsideHours,
 			tx.TradingSuspended, tx.NotTrader, tx.OrderKeyUnknown, tx.OrderKeyRevoked, tx.OrderKeyRight, tx.AccountRestricted, tx.ReceivableOutstanding,
@@ -41,10 +43,16 @@ const (
 )
 
 var orderParameters = []*rule.Parameter{
-	{Name: parameterListedLimit, Default: "10/100", Values: rule.AShare, Means: "how far the price of a listed trade may be from the previous close", Source: rule.TradingRules},
-	{Name: parameterBlockLimit, Default: "30/100", Values: rule.AShare, Means: "the same of a block trade", Source: rule.TradingRules},
-	{Name: parameterListedBelow, Default: "100000", Values: rule.ANumber, Means: "tonnes: a listed trade is smaller", Source: rule.TradingRules},
-	{Name: parameterBlockLeast, Default: "100000", Values: rule.ANumber, Means: "tonnes: a block trade is not smaller", Source: rule.TradingRules},
+	{Name: parameterListedLimit, Default: "10/100", Values: rule.AShare,
+		Means:  "daily price limit for listed trades of allowances, as a share above or below the previous close",
+		Source: rule.TradingRules},
+	{Name: parameterBlockLimit, Default: "30/100", Values: rule.AShare,
+		Means:  "daily price limit for block trades of allowances, as a share above or below the previous close",
+		Source: rule.TradingRules},
+	{Name: parameterListedBelow, Default: "100000", Values: rule.ANumber,
+		Means: "a listed order or trade of allowances must be smaller than this many tonnes", Source: rule.TradingRules},
+	{Name: parameterBlockLeast, Default: "100000", Values: rule.ANumber,
+		Means: "minimum size of a block trade of allowances, in tonnes", Source: rule.TradingRules},
 }
 
 const (

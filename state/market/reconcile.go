@@ -19,8 +19,8 @@ var reconcileRules = []*rule.Rule{
 		Says:        "state the totals of {party} for the trading day {Day}",
 		SaysChinese: "报送{party} {Day}交易日的对账总数",
 		Source:      "Settlement Rules: reconciliation",
-		Promise: "The exchange states trades, tonnes, amount and tradable units, the bank the money of all sub-ledgers, as they stood after the settlement of the last " +
-			"day. A later statement takes the place of an earlier one.",
+		Promise: "Reports totals as of the last trading day's settlement. The exchange reports trades, tonnes, turnover and " +
+			"tradable units, and the bank the money of all accounts. A later statement replaces an earlier one.",
 		Reasons: []tx.Reason{
 			tx.DayOpen, tx.NotLastDay, tx.AlreadyReconciled, tx.BadStatement,
 		},
@@ -35,7 +35,8 @@ var reconcileRules = []*rule.Rule{
 		Says:        "reconcile the trading day {Day}: compare the statements with the ledger's totals",
 		SaysChinese: "对{Day}交易日进行对账：比对各方报送数与账本总数",
 		Source:      "Settlement Rules: reconciliation; two-level review",
-		Promise:     "Compares both statements with the ledger and records what differs; with nothing the next day may open.",
+		Promise: "Compares the exchange's and the bank's statements with the ledger, and records any differences. If there are " +
+			"none, the next day may open.",
 		Reasons: []tx.Reason{
 			tx.DayOpen, tx.NotLastDay, tx.AlreadyReconciled, tx.StatementMissing,
 		},

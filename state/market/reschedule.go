@@ -24,8 +24,9 @@ var rescheduleRules = []*rule.Rule{
 			By:      "exchange",
 		},
 		Source: assumed,
-		Promise: "Schedules a session that was not held again, at least 15 minutes ahead and at most 10 working days after the missed slot. " +
-			"The seller's units are locked again, or the session is withdrawn, as for a first slot. Earlier bids do not count.",
+		Promise: "Reschedules a session that was not held, at least 15 minutes ahead and at most 10 working days after the missed " +
+			"slot. The seller's units are locked again, or the session is withdrawn, as for a first slot. Earlier bids do not " +
+			"count.",
 		Reasons: newSlotReasons,
 		Run:     rule.By((*tx.Operation).GetRescheduleBidding, rescheduleBidding),
 	},
@@ -45,8 +46,8 @@ var rescheduleRules = []*rule.Rule{
 			By:      "ministry",
 		},
 		Source: assumed,
-		Promise: "Schedules an auction that was not held again, at least 15 minutes ahead and at most 10 working days after the missed slot. " +
-			"Its tonnes and reserve price stay, so the registry does not sign again. Earlier bids do not count.",
+		Promise: "Reschedules an auction that was not held, at least 15 minutes ahead and at most 10 working days after the missed " +
+			"slot. Its tonnes and reserve price stay, so the registry does not sign again. Earlier bids do not count.",
 		Reasons: newSlotReasons,
 		Run:     rule.By((*tx.Operation).GetRescheduleAuction, rescheduleAuction),
 	},

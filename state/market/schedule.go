@@ -44,7 +44,10 @@ var scheduleRules = []*rule.Rule{
 const parameterBiddingFund = "bidding.fund"
 
 var scheduleParameters = []*rule.Parameter{
-	{Name: parameterBiddingFund, Since: 2, Default: "5", Values: rule.ANumber, Means: "working days before a scheduled session by which the seller provides the units", Source: "exchange's notice 2025-23"},
+	{Name: parameterBiddingFund, Since: 2, Default: "5", Values: rule.ANumber,
+		Means: "working days before a scheduled bidding session by which the seller must provide the allowances; capped at 250 from " +
+			"version 3 on",
+		Source: "exchange's notice 2025-23"},
 }
 
 const rangeSchedule byte = 0x41

@@ -21,8 +21,8 @@ var suspendRules = []*rule.Rule{
 		Says:        "{Suspended?suspend trading|take up trading again} in {Instrument?|all instruments} by document {Document}",
 		SaysChinese: "依据文件{Document}{Suspended?暂停|恢复}{Instrument?|全部品种}的交易",
 		Source:      "exchange's trading rules: suspension",
-		Promise: "Suspends trading in an instrument or in all, or takes it up again: no orders, no trades; orders can be withdrawn. " +
-			"Each exchange reaches only its own market.",
+		Promise: "Suspends or resumes trading in one instrument or in all. During a suspension, new orders and trades are refused, " +
+			"but orders can be withdrawn. Each exchange controls only its own market.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownInstrument, tx.NothingChanged,
 		},

@@ -16,8 +16,9 @@ var tradeRules = []*rule.Rule{
 		Effects:  effect.RecordTrade,
 		Audience: rule.Audience{Parties: "Buy.Party Sell.Party"},
 		Source:   "Trial Measures, Art. 23; exchange's trading rules",
-		Promise: "Records a matched trade of two registered orders, at a price within both limits; a listed one at that of the order that stood first. Nothing changes hands before the close; what the buyer pays less than " +
-			"its limit is unlocked, and the seller may buy with the proceeds at once.",
+		Promise: "Records a trade between two registered orders, at a price within both of their limits. A listed trade has the " +
+			"price of the earlier order. Units and money move only at the close. If the buyer pays less than its limit, the " +
+			"difference is unlocked. The seller may buy with the proceeds at once.",
 		Reasons: []tx.Reason{
 			tx.WrongEngine, tx.UnknownInstrument, tx.AmountNotPositive, tx.DayNotOpen, tx.NotLedgerDay, tx.OutsideHours, tx.TradingSuspended, tx.UnknownOrder,
 			tx.OrderNotOpen, tx.OrderWrongSide, tx.OrderWrongInstrument, tx.OrderWrongKind, tx.OrderPrice, tx.OrderOverfilled, tx.SameParty,

@@ -21,12 +21,12 @@ var withdrawRules = []*rule.Rule{
 		SaysChinese: "撤回{party}申报{Reference}的未成交部分",
 		Command: rule.Command{
 			Use:     "order withdraw {Reference}",
-			Short:   "Take back what is unfilled of an order of the asking party",
+			Short:   "Withdraw the unfilled part of your order (trader)",
 			Example: "B-17",
 			By:      "plant",
 		},
 		Source:  "exchange's trading rules",
-		Promise: "Unlocks what is unfilled of an open order of the asking party.",
+		Promise: "Withdraws an open order of the sender, and unlocks its unfilled part.",
 		Reasons: []tx.Reason{
 			tx.UnknownOrder, tx.OrderNotOpen,
 		},
@@ -43,14 +43,15 @@ var withdrawRules = []*rule.Rule{
 		SaysChinese: "撤回{party}全部未成交的挂牌申报、大宗协议报价和竞价申报",
 		Command: rule.Command{
 			Use:   "order withdraw-all",
-			Short: "Withdraw all open orders, bulk offers and bids of your party",
-			Long: `Withdraw all open orders, bulk offers and bids of your party, whichever key signed them.
+			Short: "Withdraw all open orders, block offers and bids of your party (trader)",
+			Long: `Withdraw all open orders, block offers and bids of your party, whichever key signed them.
 Trades that are already made settle. Bidding applications and scheduled sessions stay.`,
 			By: "plant",
 		},
 		Source: assumed,
-		Promise: "No open order of the sender trades after it. More than a few hundred are unlocked in the following blocks. Either right " +
-			"suffices, and it is accepted without open orders too, so that it can share a transaction with RevokeKey.",
+		Promise: "Withdraws all open orders of the sender at once. If there are more than a few hundred, unlocking continues in the " +
+			"following blocks. Either right suffices. It is accepted even without open orders, so that it can share a transaction " +
+			"with RevokeKey.",
 		Run: rule.By((*tx.Operation).GetWithdrawAllOrders, withdrawAllOrders),
 	},
 	{
@@ -64,12 +65,13 @@ Trades that are already made settle. Bidding applications and scheduled sessions
 		SaysChinese: "依据文件{Document}撤销{Party}申报{Reference}的未成交部分",
 		Command: rule.Command{
 			Use:     "order remove {Reference} --trader {Party|id of the party whose order it is} --document {Document|number of the decision}",
-			Short:   "Remove the unfilled part of a trader's order (exchange, two persons)",
+			Short:   "Remove the unfilled part of a trader's order (exchange, CCER exchange)",
 			Example: "B-17 --trader plant --document T-2025-4 --cosign exchange-2.key",
 			By:      "exchange",
 		},
-		Source:  assumed,
-		Promise: "Withdraws an open order in its trader's place, and unlocks what is unfilled. Each exchange reaches only its own market.",
+		Source: assumed,
+		Promise: "Withdraws an open order on its trader's behalf, and unlocks its unfilled part. Each exchange controls only its " +
+			"own market.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownOrder, tx.OrderNotOpen,
 		},
@@ -91,16 +93,16 @@ Trades that are already made settle. Bidding applications and scheduled sessions
 		Command: rule.Command{
 			Use: "order remove-all [--trader {Party|id of the party whose orders end}] " +
 				"[--all-traders {AllTraders|end the orders of every party}] --document {Document|number of the decision}",
-			Short: "Remove all orders of one trader or of the market (exchange, two persons)",
-			Long: `Remove the open orders, bulk offers and bids of one trader, or with --all-traders of everybody.
-Each exchange reaches only its own market. Traders can place new orders afterwards: to prevent
+			Short: "Remove all orders of one trader or of the market (exchange, CCER exchange)",
+			Long: `Remove the open orders, block offers and bids of one trader, or with --all-traders of everybody.
+Each exchange controls only its own market. Traders can place new orders afterwards: to prevent
 that, run "trading suspend" first.`,
 			Example: "--trader plant --document T-2025-5 --cosign exchange-2.key",
 			By:      "exchange",
 		},
 		Source: assumed,
-		Promise: "None of these orders trades after it. More than a few hundred are unlocked in the following blocks, and until then " +
-			"the trader or the market accepts no new order.",
+		Promise: "Removes all open orders of one trader or of the market at once. If there are more than a few hundred, unlocking " +
+			"continues in the following blocks, and until it ends new orders of that trader or market are refused.",
 		Reasons: []tx.Reason{tx.BadDocument, tx.BadValue, tx.UnknownCounterparty},
 		Run:     rule.By((*tx.Operation).GetRemoveAllOrders, removeAllOrders),
 	},

@@ -19,9 +19,9 @@ var groupRules = []*rule.Rule{
 		Command: rule.Command{
 			Use: "account group {Party|ID} [--group {Group|name of the corporate group; omit it to leave the group}] " +
 				"--document {Document|number of the document that shows the ownership}",
-			Short: "Assign a firm to a corporate group, or remove it from one (registry)",
-			Long: `Assign a firm to a corporate group. Firms with exactly the same group name form one group,
-and a firm belongs to at most one. Without --group the firm leaves its group.
+			Short: "Assign a company to a corporate group, or remove it from one (registry)",
+			Long: `Assign a company to a corporate group. Companies with exactly the same group name form one group,
+and a company belongs to at most one. Without --group the company leaves its group.
 "query groups" shows the surplus or deficit of each group.`,
 			Example: "plant --group Qinglan --document HB-2025-12 --cosign registry-2.key",
 			By:      "registry",

@@ -20,8 +20,8 @@ var openAccountRules = []*rule.Rule{
 		Says:        "open the account {Id} for {\"Name\"} as {Role}[ in the region {Region}][, unified social credit code {USCC}][, sector {Sector}][, also {MoreSectors}]",
 		SaysChinese: "为{\"Name\"}开立账户{Id}（{Role}）[，地区{Region}][，统一社会信用代码{USCC}][，行业{Sector}][，另有{MoreSectors}]",
 		Source:      "Interim Regulations, Art. 5; GB 32100-2015 for the code",
-		Promise: "Registers a party. One application opens platform, registration and trading of allowances and of CCER. Its keys must be of as many persons as its " +
-			"operations need.",
+		Promise: "Registers a party. One account serves for reporting, and for holding and trading allowances and CCER. Its keys " +
+			"must belong to enough persons to sign its operations.",
 		Reasons: []tx.Reason{
 			tx.RoleNotOpenable, tx.WrongRole, tx.RoleOff, tx.BadAccountID, tx.BadName, tx.AccountExists, tx.BadUSCC, tx.USCCInUse, tx.BadSector,
 			tx.LastKey, tx.TooManyKeys, tx.BadKey, tx.KeyInUse, tx.BadRights, tx.TooFewPersons, tx.UnknownRegion,
@@ -33,7 +33,9 @@ var openAccountRules = []*rule.Rule{
 const parameterOthers = "other.institutions"
 
 var openAccountParameters = []*rule.Parameter{
-	{Name: parameterOthers, Default: "off", Values: rule.Words("on", "off"), Means: "on: institutions that are no key emitting entities may open accounts", Source: "Interim Regulations, Art. 9"},
+	{Name: parameterOthers, Default: "off", Values: rule.Words("on", "off"),
+		Means:  "whether the registry may open accounts for other institutions, which trade but have no obligation",
+		Source: "Interim Regulations, Art. 9"},
 }
 
 // opener says who opens accounts of a role; the ministry and the timekeeper

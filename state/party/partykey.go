@@ -22,8 +22,9 @@ var partyKeyRules = []*rule.Rule{
 		Says:        "let the key {Key.Key} act for {party} with {Key.Rights}[, of the person {\"Key.Person\"}][, from {Key.ValidFrom}][, until {Key.ValidUntil}]",
 		SaysChinese: "允许公钥{Key.Key}代表{party}，{Key.Rights}[，持有人{\"Key.Person\"}][，自{Key.ValidFrom}起][，至{Key.ValidUntil}止]",
 		Source:      "design: several operators with rights of their own (Trial Measures, Art. 8)",
-		Promise: "Lets one more key act for the asking party. As many persons sign as its strictest operation asks for, and nobody gives a right that no signer has, unless the registry signs too. " +
-			"From version 3 on, the ministry agrees if the CCER registry or a verification body gives the right to prepare or approve to a person who does not sign.",
+		Promise: "Adds a key to the sender's account. It needs as many persons as the sender's strictest operation. A right that no " +
+			"signer has can be granted only if the registry also signs. From version 3 on, the ministry also signs if the CCER " +
+			"registry or a verification body gives the right to prepare or approve to a person who does not sign.",
 		Reasons: []tx.Reason{
 			tx.BadKey, tx.KeyInUse, tx.BadRights, tx.MissingCosignature, tx.TooManyKeys,
 		},
@@ -38,7 +39,8 @@ var partyKeyRules = []*rule.Rule{
 		Says:        "revoke the key {Key} of {party}, everywhere, at once and for ever",
 		SaysChinese: "撤销{party}的公钥{Key}：立即在各处失效，不可恢复",
 		Source:      "design: as AddKey",
-		Promise:     "Ends a key of the asking party, everywhere at one height, for orders too that are not registered yet. A registered order stands; its trader can withdraw it.",
+		Promise: "Revokes a key of the sender, on all validators at the same height. Orders that the key signed can no longer " +
+			"be registered. An order that is already registered stays open, and its trader can withdraw it.",
 		Reasons: []tx.Reason{
 			tx.UnknownKey, tx.KeyRevoked, tx.LastKey, tx.TooFewPersons,
 		},

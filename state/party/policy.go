@@ -21,7 +21,7 @@ var policyRules = []*rule.Rule{
 		SaysChinese: "{party}的每项{Operation}须由{Persons}签署",
 		Command: rule.Command{
 			Use:   "policy set {Operation} --persons {Persons|1 to 16}",
-			Short: "Require several persons of your party to sign an operation",
+			Short: "Require several persons of your party to sign an operation (any party)",
 			Long: `Require a number of your party's persons to sign an operation, such as Surrender or
 PlaceOrder (docs/rules.md lists the names). The ledger's own requirement is the minimum.
 
@@ -31,8 +31,9 @@ are listed before you sign. If several policies cover an operation, the strictes
 			Example: "Surrender --persons 2 --cosign plant-2.key",
 			By:      "plant",
 		},
-		Source:  "design: maker and checker (Settlement Rules: separate posts, two-level review)",
-		Promise: "Asks for so many persons of the party on an operation, and from version 3 on, on all with the same effect. As many sign as its strictest operation asks for.",
+		Source: "design: maker and checker (Settlement Rules: separate posts, two-level review)",
+		Promise: "Sets how many of the sender's persons must sign an operation and, from version 3 on, all operations with the same " +
+			"effect. It needs as many persons as the sender's strictest operation.",
 		Reasons: []tx.Reason{
 			tx.BadPolicy, tx.TooFewPersons,
 		},

@@ -21,7 +21,8 @@ var preparedRules = []*rule.Rule{
 		Effects:  effect.Unique,
 		Audience: rule.SenderOnly,
 		Source:   "design: maker and checker",
-		Promise:  "Lays operations down on the ledger; they wait for other persons, can be withdrawn, and lapse after the days of the parameter prepared.days, or when the transaction itself expires.",
+		Promise: "Stores operations on the ledger until other persons approve them. They can be withdrawn, and lapse after " +
+			"prepared.days days or when the transaction expires, whichever is first.",
 		Reasons: []tx.Reason{
 			tx.NotAlone, tx.NotPreparable, tx.WrongRole, tx.MissingRight, tx.PreparedTooLarge, tx.TooMany,
 		},
@@ -37,8 +38,9 @@ var preparedRules = []*rule.Rule{
 		Says:        "approve what {party} prepared with the transaction {Prepared}",
 		SaysChinese: "复核{party}在交易{Prepared}中提交的制单内容",
 		Source:      "design: maker and checker",
-		Promise: "Adds persons to a prepared transaction. With the last one its operations are carried out, with all their own checks, and its record holds them; where one of them refuses, the " +
-			"approval is refused with its reason and nothing changes.",
+		Promise: "Adds the signers' approval to a prepared transaction. The last required approval executes the operations with all " +
+			"their checks, and its log record contains them. If one fails, the approval is rejected with that reason and nothing " +
+			"changes.",
 		Reasons: []tx.Reason{
 			tx.UnknownPrepared, tx.PreparedDone, tx.PreparedLapsed, tx.SamePerson, tx.PreparedTooLarge,
 		},
@@ -54,12 +56,12 @@ var preparedRules = []*rule.Rule{
 		SaysChinese: "撤回{party}在交易{Prepared}中提交的制单内容",
 		Command: rule.Command{
 			Use:     "prepared withdraw {Prepared|ID}",
-			Short:   "Withdraw a prepared transaction of your party",
+			Short:   "Withdraw a prepared transaction of your party (any party)",
 			Example: "3f60…",
 			By:      "hubei",
 		},
 		Source:  "design: maker and checker",
-		Promise: "Takes a prepared transaction back.",
+		Promise: "Withdraws a prepared transaction.",
 		Reasons: []tx.Reason{
 			tx.UnknownPrepared, tx.PreparedDone,
 		},
@@ -70,7 +72,8 @@ var preparedRules = []*rule.Rule{
 const parameterPrepared = "prepared.days"
 
 var preparedParameters = []*rule.Parameter{
-	{Name: parameterPrepared, Default: "5", Values: rule.ANumber, Means: "for how many days a prepared transaction waits", Source: rule.OperatorsChoice},
+	{Name: parameterPrepared, Default: "5", Values: rule.ANumber,
+		Means: "calendar days after which a prepared transaction lapses if it is not approved", Source: rule.OperatorsChoice},
 }
 
 // maxPreparedBytes bounds the body of a transaction that prepares: the record of the

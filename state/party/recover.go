@@ -19,8 +19,9 @@ var recoveryRules = []*rule.Rule{
 		Says:        "revoke all keys of {Party} for ever and give it new ones, by document {Document}: at once, those of the ministry after 14 days",
 		SaysChinese: "依据文件{Document}永久撤销{Party}的全部公钥，并换发新公钥：立即生效，生态环境部的14日后生效",
 		Source:      "design: a party that lost its keys; visible in its record",
-		Promise: "Revokes all keys of a party and gives it new ones. The registry asks, and the ministry agrees; for the registry's own keys the ministry asks. " +
-			"For the ministry's own, exchange and auditor agree, and the new ones take the place of the old ones after 14 days.",
+		Promise: "Replaces all keys of a party. The registry sends it and the ministry also signs. For the registry's keys, the " +
+			"ministry sends it. For the ministry's keys, the exchange and an auditor also sign, and the new keys replace the old " +
+			"ones after 14 days.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownCounterparty, tx.WrongRole, tx.MissingCosignature, tx.LastKey, tx.TooManyKeys, tx.BadKey, tx.KeyInUse,
 			tx.BadRights, tx.TooFewPersons,
@@ -37,14 +38,15 @@ var recoveryRules = []*rule.Rule{
 		SaysChinese: "保留{party}的公钥：公钥并未遗失",
 		Command: rule.Command{
 			Use:   "key keep",
-			Short: "Stop a recovery of the ministry's keys (any key of the ministry)",
+			Short: "Stop a recovery of the ministry's keys (ministry)",
 			Long: `Stop a recovery of the ministry's keys that were not lost. Any one key of the ministry can
 do this within 14 days of the request. "query party" shows a pending recovery as keys that
 expire and keys that are not yet valid.`,
 			By: "ministry",
 		},
-		Source:  "design: the ministry's keys were not lost",
-		Promise: "Keeps the ministry's keys and takes away those that were to come. Any one key of the ministry is enough.",
+		Source: "design: the ministry's keys were not lost",
+		Promise: "Cancels a pending recovery of the ministry's keys: the current keys stay valid, and the new ones never take " +
+			"effect. Any one key of the ministry is enough.",
 		Reasons: []tx.Reason{
 			tx.NoRecovery,
 		},

@@ -17,15 +17,16 @@ var restrictRules = []*rule.Rule{
 		Audience: rule.Audience{Parties: "Party"},
 		Command: rule.Command{
 			Use:   "account restrict {Party|ID} --restriction {Restriction} --document {Document|number of the document that orders it}",
-			Short: "Restrict an account, or lift a restriction (registry; exchange: trading)",
+			Short: "Restrict an account, or lift a restriction (registry, exchange)",
 			Long: `Set an account's restriction: trading (no orders), use (allowances leave only to cover its
 obligation) or none. The exchange can set and lift only the trading restriction.
 From protocol version 3 on, the account's orders, offers, bids and sessions end.`,
 			Example: "plant --restriction trading --document CD-2024-9 --cosign registry-2.key",
 			By:      "registry",
 		},
-		Source:  "Trial Measures, Art. 34",
-		Promise: "Sets or lifts a restriction of a trading party: no trading, or no use but for its obligation. The exchange only sets and lifts the first.",
+		Source: "Trial Measures, Art. 34",
+		Promise: "Sets or lifts a restriction on a trader's account: either no trading, or no use of units except for its " +
+			"obligation. The exchange can set and lift only the trading restriction.",
 		Reasons: []tx.Reason{
 			tx.BadDocument, tx.UnknownCounterparty, tx.WrongRole, tx.NothingChanged,
 		},

@@ -19,7 +19,7 @@ const (
 
 var accountRecords = []Record{
 	{Range: rangeParty, Name: "party", Key: "party", Owner: "party", Past: KeptAndProven, Message: A[tx.Party]},
-	{Range: rangeKey, Name: "key", Key: "bytes", Value: "whose the key is and what it may"}, // scheme, public key
+	{Range: rangeKey, Name: "key", Key: "bytes", Value: "the key's owner and rights"}, // scheme, public key
 	{Range: RangeReference, Name: "reference", Key: "party reference", Value: "transaction id"},
 	{Range: RangeReceipt, Name: "receipt", Key: "id", Numbers: "index"}, // of the log's entry with it
 	{Range: rangeDocument, Name: "document", Key: "party instrument document from", Value: "nothing"},

@@ -15,8 +15,12 @@ const (
 )
 
 var personParameters = []*Parameter{
-	{Name: ParameterPersons + "OPERATION", Of: anOperation, Values: persons, Means: "how many persons of a party sign an operation, at least as many as below", Source: OperatorsChoice},
-	{Name: parameterOnePerson, Default: "off", Values: onePersonWord, Means: "on: a practice network does without second persons", Source: "design: practice networks only"},
+	{Name: ParameterPersons + "OPERATION", Of: anOperation, Values: persons,
+		Means: "minimum number of a party's persons who must sign OPERATION", Source: OperatorsChoice},
+	{Name: parameterOnePerson, Default: "off", Values: onePersonWord,
+		Means: "whether the built-in requirement of several signers is waived, as on a practice network; policies and `persons.*` " +
+			"still apply",
+		Source: "design: practice networks only"},
 }
 
 // MaxPersons bounds what a policy or parameter may ask for.

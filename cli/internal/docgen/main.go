@@ -106,10 +106,12 @@ func reasonsPage() *page {
 	p.paragraph("A receipt carries the number of its reason. Numbers and names never change. " +
 		"[Exit codes and rejections](exit-codes.md) says what to do about each group, " +
 		"and [the rules](../rules.md) list the reasons of each operation in the order in which they are checked.")
+	p.paragraph("Certificates quote these messages, so they keep their released wording. In them, `entity` and `firm` mean a company, " +
+		"`region` a province, `chain` the network, `asking party` the sender, and the `file` of a CCER project a submission.")
 	var rows [][]string
 	for _, r := range tx.Reasons() {
-		rows = append(rows, []string{fmt.Sprint(uint32(r)), literal(r.String()), escape(r.Text()), escape(r.TextChinese())})
+		rows = append(rows, []string{fmt.Sprint(uint32(r)), literal(r.String()), literal(r.Text()), literal(r.TextChinese())})
 	}
-	p.table([]string{"Number", "Name", "Meaning", "含义"}, rows)
+	p.table([]string{"Number", "Name", "Message", "中文提示"}, rows)
 	return p
 }

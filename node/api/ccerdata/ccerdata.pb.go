@@ -2216,7 +2216,7 @@ type CCERDataClient interface {
 	ListProjects(ctx context.Context, in *ListProjectsRequest, opts ...grpc.CallOption) (*ListProjectsResponse, error)
 	// Designs and reports, by project and report.
 	ListProjectFiles(ctx context.Context, in *ListProjectFilesRequest, opts ...grpc.CallOption) (*ListProjectFilesResponse, error)
-	// The comments on a file, by number.
+	// The comments on a submission, by number.
 	ListFileComments(ctx context.Context, in *ListFileCommentsRequest, opts ...grpc.CallOption) (*ListFileCommentsResponse, error)
 	// Batches with today's price limits, by name.
 	ListProducts(ctx context.Context, in *ListProductsRequest, opts ...grpc.CallOption) (*ListProductsResponse, error)
@@ -2232,7 +2232,7 @@ type CCERDataClient interface {
 	ListOwnerSanctions(ctx context.Context, in *ListOwnerSanctionsRequest, opts ...grpc.CallOption) (*ListOwnerSanctionsResponse, error)
 	// A project, and the methodology under which it was published.
 	GetProject(ctx context.Context, in *GetProjectRequest, opts ...grpc.CallOption) (*GetProjectResponse, error)
-	// A file, and for a report how its tonnes are computed.
+	// A submission, and for a report how its tonnes are computed.
 	GetProjectFile(ctx context.Context, in *GetProjectFileRequest, opts ...grpc.CallOption) (*GetProjectFileResponse, error)
 	// The cancellation that holds a serial number.
 	GetSerialRange(ctx context.Context, in *GetSerialRangeRequest, opts ...grpc.CallOption) (*GetSerialRangeResponse, error)
@@ -2415,7 +2415,7 @@ type CCERDataServer interface {
 	ListProjects(context.Context, *ListProjectsRequest) (*ListProjectsResponse, error)
 	// Designs and reports, by project and report.
 	ListProjectFiles(context.Context, *ListProjectFilesRequest) (*ListProjectFilesResponse, error)
-	// The comments on a file, by number.
+	// The comments on a submission, by number.
 	ListFileComments(context.Context, *ListFileCommentsRequest) (*ListFileCommentsResponse, error)
 	// Batches with today's price limits, by name.
 	ListProducts(context.Context, *ListProductsRequest) (*ListProductsResponse, error)
@@ -2431,7 +2431,7 @@ type CCERDataServer interface {
 	ListOwnerSanctions(context.Context, *ListOwnerSanctionsRequest) (*ListOwnerSanctionsResponse, error)
 	// A project, and the methodology under which it was published.
 	GetProject(context.Context, *GetProjectRequest) (*GetProjectResponse, error)
-	// A file, and for a report how its tonnes are computed.
+	// A submission, and for a report how its tonnes are computed.
 	GetProjectFile(context.Context, *GetProjectFileRequest) (*GetProjectFileResponse, error)
 	// The cancellation that holds a serial number.
 	GetSerialRange(context.Context, *GetSerialRangeRequest) (*GetSerialRangeResponse, error)

@@ -32,7 +32,7 @@ var _ = math.Inf
 const _ = proto.GoGoProtoPackageIsVersion3 // please upgrade the proto package
 
 type ListCorrectionsRequest struct {
-	// Only records that this party sent, or that are about it or a firm that was merged into it.
+	// Only records that this party sent, or that are about it or a company that was merged into it.
 	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	// Only these kinds, separated by commas.
 	Kind    string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
@@ -179,7 +179,7 @@ func (m *ListCorrectionsResponse) GetCorrections() []tx.CorrectionRecord {
 }
 
 type ListPartyCorrectionsRequest struct {
-	// Only records that this party sent, or that are about it or a firm that was merged into it.
+	// Only records that this party sent, or that are about it or a company that was merged into it.
 	Party string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	// Only these kinds, separated by commas.
 	Kind    string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
@@ -904,18 +904,18 @@ const _ = grpc.SupportPackageIsVersion4
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://godoc.org/google.golang.org/grpc#ClientConn.NewStream.
 type CorrectionsClient interface {
-	// The public register, newest first, without confidential changes.
+	// Public corrections, newest first, without confidential changes.
 	ListCorrections(ctx context.Context, in *ListCorrectionsRequest, opts ...grpc.CallOption) (*ListCorrectionsResponse, error)
 	// Public and confidential records that the reader sent, or whose party's data it may read: by party, oldest first.
 	ListPartyCorrections(ctx context.Context, in *ListPartyCorrectionsRequest, opts ...grpc.CallOption) (*ListPartyCorrectionsResponse, error)
 	// The records that a transaction would write now if everybody signed it. Nothing is booked.
 	PreviewCorrections(ctx context.Context, in *PreviewCorrectionsRequest, opts ...grpc.CallOption) (*PreviewCorrectionsResponse, error)
-	// Supplementary obligations, by the year in which they are surrendered and by entity. Deadlines include extensions.
+	// Supplementary obligations, by the year in which they are surrendered and by company. Deadlines include extensions.
 	ListObligationDetails(ctx context.Context, in *ListObligationDetailsRequest, opts ...grpc.CallOption) (*ListObligationDetailsResponse, error)
-	// Credits that have not been used yet, by entity.
+	// Credits that have not been used yet, by company.
 	ListObligationCredits(ctx context.Context, in *ListObligationCreditsRequest, opts ...grpc.CallOption) (*ListObligationCreditsResponse, error)
-	// Cuts in force, by year and entity, including those of firms that were merged into the entity. The tonnes
-	// withheld are hidden unless the request names an entity whose holdings the reader may read.
+	// Cuts in force, by year and company, including those of companies that were merged into the company. The
+	// tonnes withheld are hidden unless the request names a company whose holdings the reader may read.
 	ListAllocationCuts(ctx context.Context, in *ListAllocationCutsRequest, opts ...grpc.CallOption) (*ListAllocationCutsResponse, error)
 }
 
@@ -983,18 +983,18 @@ func (c *correctionsClient) ListAllocationCuts(ctx context.Context, in *ListAllo
 
 // CorrectionsServer is the server API for Corrections service.
 type CorrectionsServer interface {
-	// The public register, newest first, without confidential changes.
+	// Public corrections, newest first, without confidential changes.
 	ListCorrections(context.Context, *ListCorrectionsRequest) (*ListCorrectionsResponse, error)
 	// Public and confidential records that the reader sent, or whose party's data it may read: by party, oldest first.
 	ListPartyCorrections(context.Context, *ListPartyCorrectionsRequest) (*ListPartyCorrectionsResponse, error)
 	// The records that a transaction would write now if everybody signed it. Nothing is booked.
 	PreviewCorrections(context.Context, *PreviewCorrectionsRequest) (*PreviewCorrectionsResponse, error)
-	// Supplementary obligations, by the year in which they are surrendered and by entity. Deadlines include extensions.
+	// Supplementary obligations, by the year in which they are surrendered and by company. Deadlines include extensions.
 	ListObligationDetails(context.Context, *ListObligationDetailsRequest) (*ListObligationDetailsResponse, error)
-	// Credits that have not been used yet, by entity.
+	// Credits that have not been used yet, by company.
 	ListObligationCredits(context.Context, *ListObligationCreditsRequest) (*ListObligationCreditsResponse, error)
-	// Cuts in force, by year and entity, including those of firms that were merged into the entity. The tonnes
-	// withheld are hidden unless the request names an entity whose holdings the reader may read.
+	// Cuts in force, by year and company, including those of companies that were merged into the company. The
+	// tonnes withheld are hidden unless the request names a company whose holdings the reader may read.
 	ListAllocationCuts(context.Context, *ListAllocationCutsRequest) (*ListAllocationCutsResponse, error)
 }
 

@@ -282,7 +282,7 @@ func (m *ListEnrolmentsResponse) GetEnrolments() []tx.Enrolment {
 
 type ListEmissionProgressRequest struct {
 	Year carbonledger_tx.Year `protobuf:"varint,1,opt,name=year,proto3,casttype=carbonledger/tx.Year" json:"year,omitempty"`
-	// Only this firm; empty for all that the reader may see.
+	// Only this company; empty for all that the reader may see.
 	Party     string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
 	Cursor    string `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	Limit     uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
@@ -557,7 +557,7 @@ func (m *ListEvidenceResponse) GetEvidence() []tx.Evidence {
 
 type ListFindingsRequest struct {
 	Year carbonledger_tx.Year `protobuf:"varint,1,opt,name=year,proto3,casttype=carbonledger/tx.Year" json:"year,omitempty"`
-	// Only this firm; empty for all that the reader may see.
+	// Only this company; empty for all that the reader may see.
 	Party string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
 	// Only findings that are not closed.
 	Open      bool   `protobuf:"varint,3,opt,name=open,proto3" json:"open,omitempty"`
@@ -695,7 +695,7 @@ func (m *ListFindingsResponse) GetFindings() []tx.Finding {
 
 type ListEmissionResultsRequest struct {
 	Year carbonledger_tx.Year `protobuf:"varint,1,opt,name=year,proto3,casttype=carbonledger/tx.Year" json:"year,omitempty"`
-	// Only this firm; empty for all that the reader may see.
+	// Only this company; empty for all that the reader may see.
 	Party     string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
 	Cursor    string `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	Limit     uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
@@ -1296,7 +1296,7 @@ func (m *ListBodyBansResponse) GetBans() []tx.BodyBan {
 }
 
 type ListEnforcementsRequest struct {
-	// Only this firm; empty for all.
+	// Only this company; empty for all.
 	Party     string `protobuf:"bytes,1,opt,name=party,proto3" json:"party,omitempty"`
 	Cursor    string `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	Limit     uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
@@ -1906,15 +1906,15 @@ const _ = grpc.SupportPackageIsVersion4
 type EmissionsClient interface {
 	// The announced editions of a data year.
 	ListEditions(ctx context.Context, in *ListEditionsRequest, opts ...grpc.CallOption) (*ListEditionsResponse, error)
-	// The public list of firms of a data year.
+	// The public list of companies of a data year.
 	ListEnrolments(ctx context.Context, in *ListEnrolmentsRequest, opts ...grpc.CallOption) (*ListEnrolmentsResponse, error)
-	// Where each firm's data year stands: its next step, overdue months and open findings.
+	// Where each company's data year stands: its next step, overdue months and open findings.
 	ListEmissionProgress(ctx context.Context, in *ListEmissionProgressRequest, opts ...grpc.CallOption) (*ListEmissionProgressResponse, error)
-	// A firm's monthly evidence, by facility and month. A page has at most 24 months.
+	// A company's monthly evidence, by facility and month. A page has at most 24 months.
 	ListEvidence(ctx context.Context, in *ListEvidenceRequest, opts ...grpc.CallOption) (*ListEvidenceResponse, error)
-	// Findings, by firm and number.
+	// Findings, by company and number.
 	ListFindings(ctx context.Context, in *ListFindingsRequest, opts ...grpc.CallOption) (*ListFindingsResponse, error)
-	// Each firm's binding verification, with the yearly values of its facilities. A page has at most 24 firms.
+	// Each company's binding verification, with the yearly values of its facilities. A page has at most 24 companies.
 	ListEmissionResults(ctx context.Context, in *ListEmissionResultsRequest, opts ...grpc.CallOption) (*ListEmissionResultsResponse, error)
 	// Allocation tables, by number. A page has at most 24 tables.
 	ListAllocationTables(ctx context.Context, in *ListAllocationTablesRequest, opts ...grpc.CallOption) (*ListAllocationTablesResponse, error)
@@ -1924,11 +1924,11 @@ type EmissionsClient interface {
 	ListBodyEvaluations(ctx context.Context, in *ListBodyEvaluationsRequest, opts ...grpc.CallOption) (*ListBodyEvaluationsResponse, error)
 	// The newest ban of each body, also if it has ended.
 	ListBodyBans(ctx context.Context, in *ListBodyBansRequest, opts ...grpc.CallOption) (*ListBodyBansResponse, error)
-	// Fines and orders to correct, by firm.
+	// Fines and orders to correct, by company.
 	ListEnforcements(ctx context.Context, in *ListEnforcementsRequest, opts ...grpc.CallOption) (*ListEnforcementsResponse, error)
 	// An edition in effect, with its content.
 	GetEdition(ctx context.Context, in *GetEditionRequest, opts ...grpc.CallOption) (*GetEditionResponse, error)
-	// A firm's facilities, plan, report, verifications and allocation rows of a data year.
+	// A company's facilities, plan, report, verifications and allocation rows of a data year.
 	GetEmissionYear(ctx context.Context, in *GetEmissionYearRequest, opts ...grpc.CallOption) (*GetEmissionYearResponse, error)
 	// The balance point that follows from the confirmed results so far.
 	ComputeBalancePoint(ctx context.Context, in *ComputeBalancePointRequest, opts ...grpc.CallOption) (*ComputeBalancePointResponse, error)
@@ -2072,15 +2072,15 @@ func (c *emissionsClient) ComputeBalancePoint(ctx context.Context, in *ComputeBa
 type EmissionsServer interface {
 	// The announced editions of a data year.
 	ListEditions(context.Context, *ListEditionsRequest) (*ListEditionsResponse, error)
-	// The public list of firms of a data year.
+	// The public list of companies of a data year.
 	ListEnrolments(context.Context, *ListEnrolmentsRequest) (*ListEnrolmentsResponse, error)
-	// Where each firm's data year stands: its next step, overdue months and open findings.
+	// Where each company's data year stands: its next step, overdue months and open findings.
 	ListEmissionProgress(context.Context, *ListEmissionProgressRequest) (*ListEmissionProgressResponse, error)
-	// A firm's monthly evidence, by facility and month. A page has at most 24 months.
+	// A company's monthly evidence, by facility and month. A page has at most 24 months.
 	ListEvidence(context.Context, *ListEvidenceRequest) (*ListEvidenceResponse, error)
-	// Findings, by firm and number.
+	// Findings, by company and number.
 	ListFindings(context.Context, *ListFindingsRequest) (*ListFindingsResponse, error)
-	// Each firm's binding verification, with the yearly values of its facilities. A page has at most 24 firms.
+	// Each company's binding verification, with the yearly values of its facilities. A page has at most 24 companies.
 	ListEmissionResults(context.Context, *ListEmissionResultsRequest) (*ListEmissionResultsResponse, error)
 	// Allocation tables, by number. A page has at most 24 tables.
 	ListAllocationTables(context.Context, *ListAllocationTablesRequest) (*ListAllocationTablesResponse, error)
@@ -2090,11 +2090,11 @@ type EmissionsServer interface {
 	ListBodyEvaluations(context.Context, *ListBodyEvaluationsRequest) (*ListBodyEvaluationsResponse, error)
 	// The newest ban of each body, also if it has ended.
 	ListBodyBans(context.Context, *ListBodyBansRequest) (*ListBodyBansResponse, error)
-	// Fines and orders to correct, by firm.
+	// Fines and orders to correct, by company.
 	ListEnforcements(context.Context, *ListEnforcementsRequest) (*ListEnforcementsResponse, error)
 	// An edition in effect, with its content.
 	GetEdition(context.Context, *GetEditionRequest) (*GetEditionResponse, error)
-	// A firm's facilities, plan, report, verifications and allocation rows of a data year.
+	// A company's facilities, plan, report, verifications and allocation rows of a data year.
 	GetEmissionYear(context.Context, *GetEmissionYearRequest) (*GetEmissionYearResponse, error)
 	// The balance point that follows from the confirmed results so far.
 	ComputeBalancePoint(context.Context, *ComputeBalancePointRequest) (*ComputeBalancePointResponse, error)

@@ -89,11 +89,11 @@ type ScanFilesResponse struct {
 	// The value of after for the next request. The scan is complete once it equals log_size.
 	Next    uint64 `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
 	LogSize uint64 `protobuf:"varint,4,opt,name=log_size,json=logSize,proto3" json:"log_size,omitempty"`
-	// Leaf hashes of the entries before after and before next; empty where there is none. If previous_leaf differs from
-	// the preceding answer's last_leaf, a forced recovery has cut the log, and the caller must start again.
+	// Leaf hashes of the entries before after and before next; empty if there is none. If previous_leaf differs from the
+	// preceding answer's last_leaf, a forced recovery has cut the log, and the caller must start again.
 	PreviousLeaf []byte `protobuf:"bytes,5,opt,name=previous_leaf,json=previousLeaf,proto3" json:"previous_leaf,omitempty"`
 	LastLeaf     []byte `protobuf:"bytes,6,opt,name=last_leaf,json=lastLeaf,proto3" json:"last_leaf,omitempty"`
-	// If the node has dropped these entries: their leaf hashes in place of operations, and the archive that has them.
+	// If the node has dropped these entries: their leaf hashes instead of operations, and the archive that has them.
 	ArchivedLeaves [][]byte `protobuf:"bytes,7,rep,name=archived_leaves,json=archivedLeaves,proto3" json:"archived_leaves,omitempty"`
 	ArchiveUrl     string   `protobuf:"bytes,8,opt,name=archive_url,json=archiveUrl,proto3" json:"archive_url,omitempty"`
 	// A caller that does not know this version may miss files.

@@ -349,8 +349,8 @@ const _ = grpc.SupportPackageIsVersion4
 type GroupsClient interface {
 	// The group of each open account that belongs to one, by party.
 	ListGroupMembers(ctx context.Context, in *ListGroupMembersRequest, opts ...grpc.CallOption) (*ListGroupMembersResponse, error)
-	// Surplus and deficit of each group for a compliance year, by group. A provincial department
-	// gets the sums over its own entities.
+	// Surplus and deficit of each group for a compliance year, by group. A
+	// province gets the sums over its own companies.
 	ListGroupPositions(ctx context.Context, in *ListGroupPositionsRequest, opts ...grpc.CallOption) (*ListGroupPositionsResponse, error)
 }
 
@@ -384,8 +384,8 @@ func (c *groupsClient) ListGroupPositions(ctx context.Context, in *ListGroupPosi
 type GroupsServer interface {
 	// The group of each open account that belongs to one, by party.
 	ListGroupMembers(context.Context, *ListGroupMembersRequest) (*ListGroupMembersResponse, error)
-	// Surplus and deficit of each group for a compliance year, by group. A provincial department
-	// gets the sums over its own entities.
+	// Surplus and deficit of each group for a compliance year, by group. A
+	// province gets the sums over its own companies.
 	ListGroupPositions(context.Context, *ListGroupPositionsRequest) (*ListGroupPositionsResponse, error)
 }
 

@@ -854,7 +854,7 @@ type ListTapeRequest struct {
 	Cursor     string `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	Limit      uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
 	MinHeight  uint64 `protobuf:"varint,5,opt,name=min_height,json=minHeight,proto3" json:"min_height,omitempty"`
-	// Begin so many trades before the day's newest, counting all instruments; 0 begins with the first.
+	// Begin this many trades before the day's newest, counting all instruments; 0 begins with the first.
 	Last uint32 `protobuf:"varint,6,opt,name=last,proto3" json:"last,omitempty"`
 }
 
@@ -1851,17 +1851,18 @@ type MarketDataClient interface {
 	ListTape(ctx context.Context, in *ListTapeRequest, opts ...grpc.CallOption) (*ListTapeResponse, error)
 	// Open, high, low and last price of a clock day's listed trades, by interval. Daily prices are in bulletins.
 	GetCandles(ctx context.Context, in *GetCandlesRequest, opts ...grpc.CallOption) (*GetCandlesResponse, error)
-	// The open bulk offers that anybody may accept, by order number.
+	// The open block offers that anybody may accept, by order number.
 	ListOffers(ctx context.Context, in *ListOffersRequest, opts ...grpc.CallOption) (*ListOffersResponse, error)
-	// The open bulk offers from or to the reader, by order number. Registry and auditors get all, and an exchange those of its market.
+	// The open block offers from or to the reader, by order number. Registry and auditors get all, and an exchange those of its
+	// market.
 	ListOwnOffers(ctx context.Context, in *ListOffersRequest, opts ...grpc.CallOption) (*ListOffersResponse, error)
 	// The bidding sessions and auctions that the ledger runs or ran, by name.
 	ListSessions(ctx context.Context, in *ListSessionsRequest, opts ...grpc.CallOption) (*ListSessionsResponse, error)
-	// A day's surveillance alerts. A provincial department gets those about its entities.
+	// A day's surveillance alerts. A province gets those about its companies.
 	ListAlerts(ctx context.Context, in *ListAlertsRequest, opts ...grpc.CallOption) (*ListAlertsResponse, error)
-	// Streams the market's events, numbered from 1 without gaps and alike on every node. To keep a
-	// whole order book, start from GetBook. After a break, resume at any node
-	// behind the last number received.
+	// Streams the market's events, numbered from 1 without gaps and identical on
+	// every node. To keep a whole order book, start from GetBook. After a
+	// disconnection, resume at any node after the last number received.
 	MarketFeed(ctx context.Context, in *MarketFeedRequest, opts ...grpc.CallOption) (MarketData_MarketFeedClient, error)
 }
 
@@ -1976,17 +1977,18 @@ type MarketDataServer interface {
 	ListTape(context.Context, *ListTapeRequest) (*ListTapeResponse, error)
 	// Open, high, low and last price of a clock day's listed trades, by interval. Daily prices are in bulletins.
 	GetCandles(context.Context, *GetCandlesRequest) (*GetCandlesResponse, error)
-	// The open bulk offers that anybody may accept, by order number.
+	// The open block offers that anybody may accept, by order number.
 	ListOffers(context.Context, *ListOffersRequest) (*ListOffersResponse, error)
-	// The open bulk offers from or to the reader, by order number. Registry and auditors get all, and an exchange those of its market.
+	// The open block offers from or to the reader, by order number. Registry and auditors get all, and an exchange those of its
+	// market.
 	ListOwnOffers(context.Context, *ListOffersRequest) (*ListOffersResponse, error)
 	// The bidding sessions and auctions that the ledger runs or ran, by name.
 	ListSessions(context.Context, *ListSessionsRequest) (*ListSessionsResponse, error)
-	// A day's surveillance alerts. A provincial department gets those about its entities.
+	// A day's surveillance alerts. A province gets those about its companies.
 	ListAlerts(context.Context, *ListAlertsRequest) (*ListAlertsResponse, error)
-	// Streams the market's events, numbered from 1 without gaps and alike on every node. To keep a
-	// whole order book, start from GetBook. After a break, resume at any node
-	// behind the last number received.
+	// Streams the market's events, numbered from 1 without gaps and identical on
+	// every node. To keep a whole order book, start from GetBook. After a
+	// disconnection, resume at any node after the last number received.
 	MarketFeed(*MarketFeedRequest, MarketData_MarketFeedServer) error
 }
 
@@ -2378,7 +2380,7 @@ type TradingClient interface {
 	ListOpenOrders(ctx context.Context, in *ListOpenOrdersRequest, opts ...grpc.CallOption) (*ListOpenOrdersResponse, error)
 	// Monthly fee statements. A trader gets what it paid, and an exchange what it received.
 	ListFees(ctx context.Context, in *ListFeesRequest, opts ...grpc.CallOption) (*ListFeesResponse, error)
-	// Streams a party's order events, numbered from 1 without gaps and alike on every node. It needs protocol version 3.
+	// Streams a party's order events, numbered from 1 without gaps and identical on every node. It needs protocol version 3.
 	OrderEvents(ctx context.Context, in *OrderEventsRequest, opts ...grpc.CallOption) (Trading_OrderEventsClient, error)
 }
 
@@ -2470,7 +2472,7 @@ type TradingServer interface {
 	ListOpenOrders(context.Context, *ListOpenOrdersRequest) (*ListOpenOrdersResponse, error)
 	// Monthly fee statements. A trader gets what it paid, and an exchange what it received.
 	ListFees(context.Context, *ListFeesRequest) (*ListFeesResponse, error)
-	// Streams a party's order events, numbered from 1 without gaps and alike on every node. It needs protocol version 3.
+	// Streams a party's order events, numbered from 1 without gaps and identical on every node. It needs protocol version 3.
 	OrderEvents(*OrderEventsRequest, Trading_OrderEventsServer) error
 }
 

@@ -46,10 +46,10 @@ var Subject = rule.Subject{
 		Projects.Limit("500", "CCER projects of an owner that are neither registered nor ended"),
 		ProjectsYearly.Limit("1000", "CCER projects that an owner publishes in a calendar year, withdrawn ones included"),
 		Reports.Limit("2000", "monitoring reports of an owner that are neither registered nor ended"),
-		Comments.Limit("1000", "comments of a party whose comment period still runs; the CCER registry has no limit"),
+		Comments.Limit("1000", "a party's comments on submissions still open for comment; the CCER registry has no limit"),
 		CancellationsYearly.Limit("5000", "cancellations and retirements of CCER by a holder in a calendar year; offsets do not count"),
 		Orders.Limit("10000", "open listed orders of a trader, including its bidding orders at an outside exchange"),
-		Offers.Limit("1000", "open bulk offers and block orders of a trader"),
+		Offers.Limit("1000", "open block offers and block orders of a trader"),
 		Sessions.Limit("500", "bidding sessions that a seller applied for and the exchange has not announced or scheduled"),
 	},
 	Records: []rule.Record{
@@ -63,7 +63,7 @@ func (k Kind) parameter() string { return "open." + string(k) }
 func (k Kind) Limit(most, what string) *rule.Parameter {
 	return &rule.Parameter{
 		Name: k.parameter(), Default: most, Values: rule.UpTo(1_000_000), Since: since,
-		Means: "the most " + what, Source: rule.OperatorsChoice,
+		Means: "maximum number of " + what, Source: rule.OperatorsChoice,
 	}
 }
 

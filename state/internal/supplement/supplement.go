@@ -28,9 +28,9 @@ var Subject = rule.Subject{
 	Parameters: []*rule.Parameter{
 		{
 			Name: parameterDays, Since: correction.Since, Default: "60", Values: rule.ANumber, Source: rule.OperatorsChoice,
-			Means: "calendar days from a correction to the deadline of its supplementary obligation; at most 3650 count",
+			Means: "calendar days from a correction to the deadline of its supplementary obligation; capped at 3650",
 		},
-		rule.Extensions(parameterExtended, "the new deadline of the supplementary obligations that were due on DAY"),
+		rule.Extensions(parameterExtended, "the extended deadline for supplementary obligations that were due on DAY"),
 	},
 }
 
