@@ -59,7 +59,7 @@ func Stale(f *tx.ProjectFile) Words {
 	if !ok {
 		cause = Words{f.Stale, f.Stale}
 	}
-	return Words{cause.EN + ": the owner can withdraw the file and publish a corrected one", cause.ZH + "：业主可撤回该文件，更正后重新公示"}
+	return Words{cause.EN + ": the owner can withdraw the submission and publish a corrected one", cause.ZH + "：业主可撤回该文件，更正后重新公示"}
 }
 
 // Sources are the labels of where an input comes from.

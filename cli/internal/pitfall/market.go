@@ -40,7 +40,7 @@ var (
 		Text{"A freeze took locked units of %s. Ending this order frees units that its other sales need, so a finished trade can fail.",
 			"%s的锁定配额已被部分冻结。撤销此申报会释放其他卖出所需的配额，已成交的交易可能因此交收失败。"},
 		Text{"If you can, let the order lapse at the close: trades settle before that. Until then it can still be taken.",
-			"如有可能，请让该申报在收盘后自动失效：已成交的交易会先行交收。此前该申报仍可能成交。"},
+			"如有可能，请让该申报在收市后自动失效：已成交的交易会先行交收。此前该申报仍可能成交。"},
 	}
 )
 
