@@ -228,7 +228,7 @@ func settingTexts(value any) ([]string, error) {
 		var all []string
 		for _, part := range v {
 			if _, nested := part.([]any); nested {
-				return nil, errors.New("use a list of texts, not of lists")
+				return nil, errors.New("use a list of strings, not of lists")
 			}
 			texts, err := settingTexts(part)
 			if err != nil {
@@ -238,7 +238,7 @@ func settingTexts(value any) ([]string, error) {
 		}
 		return all, nil
 	}
-	return nil, errors.New("use a text, a whole number, true, false, or a list of texts")
+	return nil, errors.New("use a string, a whole number, true, false, or a list of strings")
 }
 
 // lineOf finds the line that begins with a name, or with a table of this name.

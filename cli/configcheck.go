@@ -25,13 +25,13 @@ func newConfigCommand(c *configuration) *cobra.Command {
 	cmd := &cobra.Command{Use: "config", Short: "Check configuration and genesis files, or print a systemd unit"}
 	check := &cobra.Command{
 		Use:   "check [FILE]",
-		Short: "Check a configuration file and the genesis document that it names",
+		Short: "Check a configuration file and the genesis document that it names (anyone)",
 		Long: `Check a configuration file: FILE, the one named by --config, or ./carbonledger.toml.
 Prints every effective setting with its source (flag, environment or file), and a
 summary of the genesis document. If the file has settings for "node", also checks
 that a node could start with them: addresses, profile, lease, certificate and data
 directory. Settings for "documents serve" are checked too, without contacting a store.`,
-		Example: "  carbonledger config check /etc/carbonledger.toml\n  carbonledger config check --genesis genesis.toml",
+		Example: "  sudo carbonledger config check /etc/carbonledger/node.toml\n  carbonledger config check --genesis genesis.toml",
 		Args:    cobra.MaximumNArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {

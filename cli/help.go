@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"carbonledger/cli/operation"
@@ -13,53 +12,43 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// groups sorts the top-level commands by who uses them. A command that is not listed appears under
-// "Other commands".
-var groups = []struct{ title, commands string }{
-	{"Try it on this machine", "demo bench"},
-	{"Daily work in a browser", "desk"},
-	{"Validator operators", "init node status membership introduction snapshot rebuild recover drill diverge web documents"},
-	{"Emitters and traders", "emission order bulk bidding auction holding surrender surrender-on-behalf offset carryover " +
-		"cancel pledge receivable transfer"},
-	{"Exchanges and banks", "day trade trading ccer deposit withdraw"},
-	{"Registry, provinces, verifiers and courts", "account issue verification obligation application force-surrender " +
-		"deduction year transfer-by-law freeze unfreeze opening"},
-	{"Ministry", "parameter instrument calendar validator protocol clock"},
-	{"Auditors", "audit archive reads take-state-root"},
-	{"Keys and signing", "keys key policy token inbox cosign approve prepared show submit"},
-	{"Queries and proofs", "query receipt prove statement"},
-	{tools, "config version"},
-	{others, ""},
-}
+const rolesHelp = `A command's summary ends with those who may use it. Any one in a list may run it.
+"With" and "and" name a party that must sign too. Most words are roles. The others are:
 
-const tools, others = "Tools", "Other commands"
+  anyone          needs no account; with a key, some commands show or do more
+  any party       needs an account of any role
+  the party       the party that the records concern; it reads only its own
+  holder, trader  a company or other institution; for CCER, also a CCER participant
+  project owner   the holder that owns the CCER project
+  creditor        the party in whose favour the pledge was made
+  its reviewers   a company's city department, province and commissioned verification body
+  registries      the registry and the CCER registry
+  exchanges       the exchange and the CCER exchange, each in its own market
+  operator        has a validator's data directory or a copy of the log
+
+In flags and output, a company has the role "entity", a province "region", and a verification
+body "verifier". docs/rules.md says how many persons sign each operation, and
+docs/reference/read-access.md says which rows and fields each role reads.`
 
 // helpWidth is the column at which flag descriptions wrap.
 const helpWidth = 110
 
 // addHelp groups the commands of root and sets the layout of every help page.
 func addHelp(root *cobra.Command) {
-	for _, cmd := range root.Commands() {
-		cmd.GroupID = others
-	}
-	for _, g := range groups {
-		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
-		for _, cmd := range root.Commands() {
-			if slices.Contains(strings.Fields(g.commands), cmd.Name()) {
-				cmd.GroupID = g.title
-			}
-		}
-	}
+	groupCommands(root)
 	root.SetHelpCommandGroupID(tools)
 	root.SetCompletionCommandGroupID(tools)
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		out := cmd.OutOrStdout()
 		fmt.Fprintln(out, strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short)))
+		if who := audience(cmd); who != "" && cmd.Long != "" {
+			fmt.Fprintf(out, "\nWho may use it: %s.\n", who)
+		}
 		if cmd.Runnable() || cmd.HasSubCommands() {
 			fmt.Fprint(out, "\n", usage(cmd, terminal.Of(out) != nil))
 		}
 	})
-	root.AddCommand(&cobra.Command{
+	root.AddCommand(&cobra.Command{Use: "roles", Short: "Who may use a command", Long: rolesHelp}, &cobra.Command{
 		Use: "flags", Short: "Flags that every command accepts",
 		Long: `Every command accepts these flags:
 
@@ -70,8 +59,19 @@ line overrides the environment, which overrides the file. "carbonledger config c
 	})
 }
 
-// usage is the part of a help page below the description. Global flags are described on a page of their own. Programs
-// read the flags of a command from its help, so output that is not for a terminal still names them.
+// audience returns who may use a command: the text in parentheses at the end of its summary.
+func audience(cmd *cobra.Command) string {
+	summary, closed := strings.CutSuffix(cmd.Short, ")")
+	if open := strings.LastIndex(summary, "("); closed && open >= 0 {
+		return summary[open+1:]
+	}
+	return ""
+}
+
+// usage is the part of a help page below the description. Global flags are described on a page of their own.
+//
+// Compatibility checks read each command's flags from its help, one on a line, so output that is not for a terminal
+// still names the global ones. Only the long, grouped pages omit them: see TestPipedHelpOmitsFewReleasedFlags.
 func usage(cmd *cobra.Command, atTerminal bool) string {
 	var b strings.Builder
 	section := func(title, body string) {
@@ -100,10 +100,11 @@ func usage(cmd *cobra.Command, atTerminal bool) string {
 		section("Flags", own.FlagUsagesWrapped(helpWidth))
 		section("Signing Flags", signing.FlagUsagesWrapped(helpWidth))
 	}
-	if !atTerminal {
+	if !atTerminal && len(cmd.Groups()) == 0 {
 		section("Global Flags", globalFlagNames(cmd))
 	}
 	if cmd.HasAvailableSubCommands() {
+		b.WriteString("Parentheses say who may use a command: see \"carbonledger help roles\".\n")
 		fmt.Fprintf(&b, "Run \"%s COMMAND --help\" for details of a command.\n", cmd.CommandPath())
 	}
 	b.WriteString("Run \"carbonledger help flags\" for global flags such as --api, --party, --key, --config and --json.\n")
@@ -111,12 +112,8 @@ func usage(cmd *cobra.Command, atTerminal bool) string {
 }
 
 func globalFlagNames(cmd *cobra.Command) string {
-	flags := cmd.InheritedFlags()
-	if !cmd.HasParent() {
-		flags = cmd.PersistentFlags()
-	}
 	var b strings.Builder
-	flags.VisitAll(func(f *pflag.Flag) {
+	cmd.InheritedFlags().VisitAll(func(f *pflag.Flag) {
 		if value, _ := pflag.UnquoteUsage(f); !f.Hidden {
 			fmt.Fprintf(&b, "      --%s\n", strings.TrimSpace(f.Name+" "+value))
 		}

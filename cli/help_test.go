@@ -21,7 +21,7 @@ func section(page, title string) string {
 func TestHelpGroupsCommandsByUser(t *testing.T) {
 	page := clitest.MustRun(t, "help")
 	for title, command := range map[string]string{
-		"Validator operators": "node", "Emitters and traders": "surrender", "Auditors": "audit", "Tools": "completion",
+		"Validator operators": "node", "Companies and traders": "surrender", "Auditors": "audit", "Tools": "completion",
 	} {
 		if !strings.Contains(section(page, title), "  "+command+" ") {
 			t.Errorf("%s is not listed under %q:\n%s", command, title, page)

@@ -121,7 +121,7 @@ func TestInitGenesisRefuses(t *testing.T) {
 		"start":                  {exit.BadUsage, "--start", []string{line, "--start", "yesterday"}},
 		"instrument":             {exit.BadUsage, "--instrument", []string{line, "--instrument", "CEA22"}},
 		"vintage":                {exit.BadUsage, "is not a valid year", []string{line, "--instrument", "CEA22:last"}},
-		"price":                  {exit.BadUsage, "is none in yuan", []string{line, "--instrument", "CEA22:2022:79.421"}},
+		"price":                  {exit.BadUsage, "is not an amount in yuan", []string{line, "--instrument", "CEA22:2022:79.421"}},
 		"closed day":             {exit.BadUsage, "--closed-day", []string{line, "--closed-day", "2024-13-01"}},
 		"parameter":              {exit.BadUsage, "--parameter", []string{line, "--parameter", "offset.share"}},
 		"parameter's day":        {exit.BadUsage, "--parameter", []string{line, "--parameter", "offset.share@May=5/100"}},

@@ -67,7 +67,7 @@ func addRetired(root *cobra.Command) {
 		}
 		return cmd.Root().FlagErrorFunc()(cmd, err)
 	})
-	const useOffsetApply = `the entity now runs "carbonledger offset apply", which cancels the CCER, and its region decides ` +
+	const useOffsetApply = `the company now runs "carbonledger offset apply", which cancels the CCER, and its province decides ` +
 		`with "carbonledger application decide"`
 	find("offset").AddCommand(&cobra.Command{
 		Use: "book", Short: "Removed: use offset apply", Long: "Removed: " + useOffsetApply + ".", Hidden: true,

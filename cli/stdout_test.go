@@ -61,7 +61,7 @@ func TestEveryCSVCommand(t *testing.T) {
 	s.Does("ministry", "emission", "edition", "publish", "--year", "2025", "--document", "E-1")
 	s.Does("region", "emission", "enrol", "entity-1", "--year", "2025", "--document", "L-1")
 	values := map[string]string{
-		"YEAR": "2025", "DAY": "2024-01-02", "INSTRUMENT": "CEA22", "FIRM": "entity-1", "EDITION": edition, "PROJECT": "000001",
+		"YEAR": "2025", "DAY": "2024-01-02", "INSTRUMENT": "CEA22", "COMPANY": "entity-1", "EDITION": edition, "PROJECT": "000001",
 	}
 	// Each line has a command, a colon, and the header that release e3f1a5c printed for it.
 	released := map[string]string{}

@@ -28,9 +28,9 @@ func newUnitCommand(c *configuration) *cobra.Command {
 	u := unit{}
 	cmd := &cobra.Command{
 		Use:   "unit FILE",
-		Short: "Print a systemd unit for a validator",
+		Short: "Print a systemd unit for a validator (operator)",
 		Long: `Print the systemd unit for the validator whose configuration is FILE. It starts with
-the machine, and again after a crash or a fault that may pass. It may write only to
+the machine, and again after a crash or a transient fault. It may write only to
 the data directory.
 
 The user of the unit must be able to read the configuration, the genesis document
@@ -41,7 +41,7 @@ and the file of the passphrase, and must own the data directory:
 
 Then "sudo systemctl enable --now carbonledger" starts it, and "journalctl -u
 carbonledger" shows its log. The Debian package brings its own unit.`,
-		Example: `  carbonledger config unit /etc/carbonledger/wuhan-1.toml | sudo tee /etc/systemd/system/carbonledger.service`,
+		Example: `  sudo carbonledger config unit /etc/carbonledger/node.toml | sudo tee /etc/systemd/system/carbonledger.service`,
 		Args:    cobra.ExactArgs(1),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
 			c.path = args[0]
@@ -99,7 +99,7 @@ func (u *unit) fill(file *settings) (err error) {
 		}
 	}
 	if strings.ContainsAny(u.User, " \t\n") || u.User == "" || terminal.Visible(u.User) != u.User {
-		return exit.Usage(fmt.Errorf("--user %q is no user's name", u.User))
+		return exit.Usage(fmt.Errorf("--user %q is not a valid user name", u.User))
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 func newVersionCommand(g *access.Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "Print the release and commit of this program, and the versions of Go and the protocol",
+		Short: "Print the release, commit, Go version and protocol version (anyone)",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			r := output.Record{Title: "version"}

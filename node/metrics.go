@@ -37,7 +37,7 @@ func newMetrics() *metrics {
 		rejections:   prometheus.NewCounterVec(prometheus.CounterOpts{Name: "carbonledger_rejections_total", Help: "Transactions that the ledger refused, by reason."}, []string{"reason"}),
 		apply:        prometheus.NewHistogram(prometheus.HistogramOpts{Name: "carbonledger_apply_seconds", Help: "Time to execute one batch of blocks.", Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14)}),
 		fsync:        prometheus.NewHistogram(prometheus.HistogramOpts{Name: "carbonledger_log_fsync_seconds", Help: "Time to write and sync the Raft log once.", Buckets: prometheus.ExponentialBuckets(0.0001, 2, 16)}),
-		stalls:       prometheus.NewCounterVec(prometheus.CounterOpts{Name: "carbonledger_stalls_total", Help: "Times that the loop which answers heartbeats was held up for more than half the lease."}, []string{"of"}),
+		stalls:       prometheus.NewCounterVec(prometheus.CounterOpts{Name: "carbonledger_stalls_total", Help: "Times that the heartbeat loop stalled for more than half the lease."}, []string{"of"}),
 		breaks:       prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_breaks", Help: "Sums that did not balance when every account was last added up, once an hour."}),
 		booksHeight:  prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_height", Help: "Height at which every account was last added up; 0 before the first time."}),
 	}
@@ -80,14 +80,14 @@ var (
 	descLag     = prometheus.NewDesc("carbonledger_peer_lag_blocks", "Blocks by which a validator trails the newest height known.", []string{"peer"}, nil)
 	descReach   = prometheus.NewDesc("carbonledger_peer_reachable", "1 while a validator is reachable.", []string{"peer"}, nil)
 	descAgrees  = prometheus.NewDesc("carbonledger_peer_agrees", "0 once a validator has reported a running hash that differs from this node's.", []string{"peer"}, nil)
-	descSites   = prometheus.NewDesc("carbonledger_critical_sites", "Sites whose loss would stop the ledger now; where the loss of one validator would, its site is among them.", nil, nil)
+	descSites   = prometheus.NewDesc("carbonledger_critical_sites", "Sites whose loss would stop the ledger now, including the site of any single validator whose loss would.", nil, nil)
 	descPool    = prometheus.NewDesc("carbonledger_pool_transactions", "Transactions that wait for a block.", nil, nil)
 	descLog     = prometheus.NewDesc("carbonledger_raft_log_bytes", "Size of the entries in the Raft log.", nil, nil)
-	descLogDisk = prometheus.NewDesc("carbonledger_raft_log_disk_bytes", "What the Raft log takes on the disk.", nil, nil)
-	descState   = prometheus.NewDesc("carbonledger_state_disk_bytes", "What the ledger takes on the disk, snapshots aside.", nil, nil)
+	descLogDisk = prometheus.NewDesc("carbonledger_raft_log_disk_bytes", "Disk space used by the Raft log.", nil, nil)
+	descState   = prometheus.NewDesc("carbonledger_state_disk_bytes", "Disk space used by the ledger, excluding snapshots.", nil, nil)
 	descSnap    = prometheus.NewDesc("carbonledger_snapshot_bytes", "Size of the newest snapshot.", nil, nil)
 	descSnapAt  = prometheus.NewDesc("carbonledger_snapshot_timestamp_seconds", "When the newest snapshot was written, in seconds since 1970; absent before the first.", nil, nil)
-	descDisk    = prometheus.NewDesc("carbonledger_disk_free_bytes", "Free space below the data directory.", nil, nil)
+	descDisk    = prometheus.NewDesc("carbonledger_disk_free_bytes", "Free space on the volume of the data directory.", nil, nil)
 	descBuild   = prometheus.NewDesc("carbonledger_build_info", "Always 1; the labels name this validator and its program's version.", []string{"validator", "version"}, nil)
 	descMember  = prometheus.NewDesc("carbonledger_member_up", "For every validator, this one included: 1 while it takes part, as this node sees it.",
 		[]string{"member", "member_site", "voter"}, nil)
@@ -95,11 +95,11 @@ var (
 	descSize      = prometheus.NewDesc("carbonledger_checkpoint_size", "Entries of the log that the newest published checkpoint covers.", nil, nil)
 	descPublished = prometheus.NewDesc("carbonledger_checkpoint_timestamp_seconds", "When this node took the newest checkpoint, in seconds since 1970; absent before the first.", nil, nil)
 	descTrouble   = prometheus.NewDesc("carbonledger_log_trouble", "1 while this node does not cosign, or nothing is published: status says why.", nil, nil)
-	descFrom      = prometheus.NewDesc("carbonledger_log_entries_from", "The first entry of the log that is still here, 0 where all are: older ones are in the archive.", nil, nil)
+	descFrom      = prometheus.NewDesc("carbonledger_log_entries_from", "Index of the oldest log entry on this node; 0 if it has all. Older entries are in the archive.", nil, nil)
 	descArchive   = prometheus.NewDesc("carbonledger_archive_trouble", "1 while no entries are dropped because the archive cannot be read or differs: status says why.", nil, nil)
 	descDiffering = prometheus.NewDesc("carbonledger_state_differing", "Validators whose state root differed from this node's when the scrub last compared them.", nil, nil)
 	descDrill     = prometheus.NewDesc("carbonledger_drill_timestamp_seconds", "When a recovery drill of this kind last ended, in seconds since 1970; absent before the first.", []string{"kind"}, nil)
-	descOverdue   = prometheus.NewDesc("carbonledger_drill_overdue", "1 where the last recovery drill of this kind is older than the parameter drill.days.", []string{"kind"}, nil)
+	descOverdue   = prometheus.NewDesc("carbonledger_drill_overdue", "1 if the last recovery drill of this kind is older than the parameter drill.days.", []string{"kind"}, nil)
 	descRepaired  = prometheus.NewDesc("carbonledger_log_repaired_total", "Log records that were corrupt on this node's disk and were repaired: check the disk.", nil, nil)
 )
 

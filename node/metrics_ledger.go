@@ -32,7 +32,7 @@ var (
 	descComplianceTonnes = prometheus.NewDesc("carbonledger_compliance_tonnes",
 		"Tonnes due, surrendered and offset for each recent compliance year.", []string{"year", "kind"}, nil)
 	descComplianceEntities = prometheus.NewDesc("carbonledger_compliance_entities",
-		"Entities whose obligation for a recent compliance year is complete or incomplete.", []string{"year", "state"}, nil)
+		"Companies whose obligation for a recent compliance year is complete or incomplete.", []string{"year", "state"}, nil)
 )
 
 const (

@@ -37,7 +37,7 @@ func newKeysNewCommand(g *Flags) *cobra.Command {
 	var o keyfile.Options
 	cmd := &cobra.Command{
 		Use:     "new FILE",
-		Short:   "Make a key and print its public half",
+		Short:   "Create a key and print its public key (anyone)",
 		Example: "  carbonledger keys new registry.key --scheme sm2",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -86,7 +86,7 @@ func printKey(cmd *cobra.Command, g *Flags, file, public string) error {
 func newKeysShowCommand(g *Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show FILE",
-		Short: "Print the public key of a key file; needs no passphrase",
+		Short: "Print the public key of a key file, without its passphrase (anyone)",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			public, err := PublicKey(cmd, args[0])
@@ -101,10 +101,10 @@ func newKeysShowCommand(g *Flags) *cobra.Command {
 func newKeysProveCommand(g *Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prove FILE",
-		Short: "Print a key with the proof that its holder wants it to act for a party",
-		Long: `Print a key's public half and the proof that its holder wants it to act for the
-party: one word, for "account open" and "key add". It is good for this party on
-this network (--genesis) alone.`,
+		Short: "Print a key's proof of possession for a party (anyone)",
+		Long: `Print a public key with the proof that its holder wants it to act for --party. The output
+is one word, for "account open" and "key add". It is valid only for this party on this
+network (--genesis).`,
 		Example: "  carbonledger keys prove plant.key --genesis genesis.toml --party 91420000MA49",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -153,7 +153,7 @@ func formatProvenKey(p *tx.ProvenKey) string {
 // ParseProvenKey reads what formatProvenKey shows. It does not check the proof:
 // the ledger does.
 func ParseProvenKey(s string) (tx.ProvenKey, error) {
-	bad := fmt.Errorf("%q is no key with its proof: use what \"carbonledger keys prove\" printed", s)
+	bad := fmt.Errorf("%q is not a key with its proof: use what \"carbonledger keys prove\" printed", s)
 	cut := strings.LastIndexByte(s, ':')
 	if strings.Count(s, ":") != 2 {
 		return tx.ProvenKey{}, bad
@@ -173,7 +173,7 @@ func newKeysPassphraseCommand(g *Flags) *cobra.Command {
 	var o keyfile.Options
 	cmd := &cobra.Command{
 		Use:   "passphrase FILE",
-		Short: "Change the passphrase of a key file",
+		Short: "Change the passphrase of a key file (anyone)",
 		Long: `Change the passphrase of a key file, or give one to a key that has none. Copies
 made before, in backups too, keep the old one: if it may be known to others, add
 another key and revoke this one.`,

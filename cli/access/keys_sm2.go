@@ -19,7 +19,7 @@ func newKeysImportCommand(g *Flags) *cobra.Command {
 	var o keyfile.Options
 	cmd := &cobra.Command{
 		Use:   "import PRIVATE FILE",
-		Short: "Make a key file from an SM2 private key of OpenSSL",
+		Short: "Make a key file from an SM2 private key of OpenSSL (anyone)",
 		Long: `Write the SM2 private key in PRIVATE (unencrypted PKCS #8 or SEC 1, as PEM or DER) to
 the new key file FILE, and print its public key. PRIVATE is left as it is.`,
 		Example: "  carbonledger keys import private.pem plant.key",
@@ -54,7 +54,7 @@ func newKeysConvertCommand(g *Flags) *cobra.Command {
 	var proof bool
 	cmd := &cobra.Command{
 		Use:   "convert PUBLIC [SIGNATURE]",
-		Short: "Convert an SM2 public key and signature of OpenSSL to the ledger's form",
+		Short: "Convert an SM2 public key and signature of OpenSSL to the ledger's form (anyone)",
 		Long: `Print an SM2 public key from OpenSSL or a hardware module in the ledger's form, sm2:KEY.
 PUBLIC is a file with a SubjectPublicKeyInfo or a point, as PEM, hexadecimal or binary.
 

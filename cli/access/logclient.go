@@ -30,9 +30,9 @@ func (g *Flags) LogClient(args []string, withToken bool) (*http.Client, []string
 		case err != nil:
 			continue // the first request reports it
 		case u.User != nil: // a password, which reports would show
-			return nil, nil, exit.Usage(fmt.Errorf("%s names a user: a log asks for a token, give --token-file", u.Redacted()))
+			return nil, nil, exit.Usage(fmt.Errorf("%s names a user: a log needs a token, so give --token-file", u.Redacted()))
 		case withToken && !Confidential(at):
-			return nil, nil, exit.Usage(fmt.Errorf("%s would send your token for everybody to read: use https://", at))
+			return nil, nil, exit.Usage(fmt.Errorf("%s would send your token unencrypted: use https://", at))
 		case u.Scheme == "https":
 			endpoint := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "443"))
 			if name != "" {

@@ -123,7 +123,7 @@ func PublicKey(cmd *cobra.Command, path string) (tx.PublicKey, error) {
 func newKeysListCommand(g *Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
-		Short:   "List the keys of an external signer",
+		Short:   "List the keys of an external signer (anyone)",
 		Example: `  carbonledger keys list --signer "carbonledger-pkcs11 --module /usr/lib/softhsm/libsofthsm2.so"`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -154,7 +154,7 @@ func newKeysListCommand(g *Flags) *cobra.Command {
 func newKeysLinkCommand(g *Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "link NAME FILE",
-		Short: "Write a key file that links to a key of an external signer",
+		Short: "Write a key file that links to a key of an external signer (anyone)",
 		Long: `Write the new key file FILE for the key NAME of --signer, and print its public key. The
 file holds no secret and does not name the program: a command that signs with it needs
 --signer too. Use it for a validator's origin.key, or to pin a key whose name may change.`,

@@ -17,7 +17,7 @@ func NewTokenCommand(g *Flags) *cobra.Command {
 	var methods []string
 	cmd := &cobra.Command{
 		Use:   "token",
-		Short: "Create a bearer token that lets a program read as a party",
+		Short: "Create a bearer token that lets a program read as a party (any party)",
 		Long: `Sign a bearer token with a party's key, for programs that cannot sign each request.
 Anyone who holds it can read what the party may read (docs/reference/read-access.md), for
 at most a day. Send it as "Authorization: Bearer TOKEN" to the API, or to a validator's
@@ -61,8 +61,8 @@ loopback. If --methods names AuthorizeFiles, it can also upload files and use th
 		},
 	}
 	f := cmd.Flags()
-	f.DurationVar(&lasts, "for", tx.LongestToken, "how long it is good")
-	f.StringSliceVar(&methods, "methods", nil, "only for these `METHODS` of the API, with commas; Blocks is also for the entries of logs")
+	f.DurationVar(&lasts, "for", tx.LongestToken, "how long the token is valid")
+	f.StringSliceVar(&methods, "methods", nil, "only for these `METHODS` of the API, comma-separated; Blocks also covers log entries")
 	f.String(PassphraseFlag, "", "file with the passphrase of the key file")
 	return cmd
 }

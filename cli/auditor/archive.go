@@ -21,7 +21,7 @@ func NewArchiveCommand(g *access.Flags) *cobra.Command {
 	b := &backup{}
 	cmd := &cobra.Command{
 		Use:   "archive URL|DIR… [DIR]",
-		Short: "Copy the log to static files: up to a day, or continuously as a backup",
+		Short: "Copy the log to static files, once or as a continuous backup (ministry, auditor, operator)",
 		Long: `Copy the transparency log into the last directory, as it was when a business day
 closed, in the format of c2sp.org/tlog-tiles. Any web server or object store can serve
 the files. "audit" and this command read them, and a validator started with --archive

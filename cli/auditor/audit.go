@@ -36,7 +36,7 @@ func NewAuditCommand(g *access.Flags) *cobra.Command {
 	a := &auditing{}
 	cmd := &cobra.Command{
 		Use:   "audit URL|DIR…",
-		Short: "Verify every signature, re-execute the whole history and export it",
+		Short: "Verify, re-execute and export the whole history (ministry, auditor, operator)",
 		Long: `Fetch the transparency log from a validator, web server, bucket or directory. Verify
 every signature, re-execute the history from the genesis document in a local ledger, and
 compare every entry, the tree and the checkpoint. Only the genesis document and the
@@ -58,7 +58,7 @@ Open the workbook in Excel, not the CSV files: from CSV, Excel keeps only 15 dig
 credit code. --sample 25 --seed TEXT adds reproducible samples. --position DIR writes the
 opening position for another ledger; no trading day may be open and no application pending.
 
---files DIR compares the files under DIR/FIRM/YEAR, DIR/projects/NUMBER, DIR/notices,
+--files DIR compares the files under DIR/COMPANY/YEAR, DIR/projects/NUMBER, DIR/notices,
 DIR/penalties and DIR/methodologies with their hashes in the log. It fails if one differs,
 and lists those that are missing on either side. --files URL downloads and hashes every
 file that the log names from a document service, and also fails if one is missing.
@@ -85,7 +85,7 @@ what was already verified, or if the results of a passed audit could not be save
 	f.DurationVar(&a.follow, "follow", 0, "run continuously and poll for new entries at this interval")
 	a.tables.flags(f)
 	a.files.flags(f)
-	f.StringVar(&a.report, "report", "", "write a report into this `FILE`, by its ending .html, .json or .txt")
+	f.StringVar(&a.report, "report", "", "write a report into this `FILE`, in the format of its extension: .html, .json or .txt")
 	_ = cmd.MarkFlagRequired("policy")
 	_ = cmd.MarkFlagFilename("report", "html", "json", "txt")
 	return cmd
@@ -125,7 +125,7 @@ func (a *auditing) run(cmd *cobra.Command, g *access.Flags, args []string) error
 		return a.once(cmd, g, logs, o, false)
 	}
 	if o.Dir == "" {
-		return exit.Usage(errors.New("--follow goes on from what was verified: give --dir"))
+		return exit.Usage(errors.New("--follow resumes from the verified state: give --dir"))
 	}
 	return a.monitor(cmd, g, logs, o)
 }

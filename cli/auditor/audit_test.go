@@ -32,7 +32,7 @@ func TestAudit(t *testing.T) {
 	}
 	clitest.MustFail(t, exit.BadUsage, "give --genesis", "audit", copied, "--policy", filepath.Join(s.Dir, "policy.txt"))
 	clitest.MustFail(t, exit.Failed, "there is no such directory", "audit", copied+"2", "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"))
-	clitest.MustFail(t, exit.BadUsage, "is no directory", "audit", s.Genesis, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"))
+	clitest.MustFail(t, exit.BadUsage, "is neither a directory", "audit", s.Genesis, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"))
 	clitest.MustFail(t, exit.BadUsage, "http://bob:xxxxx@127.0.0.1:1 names a user", "audit", "http://bob:secret@127.0.0.1:1", "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"))
 	clitest.MustFail(t, exit.BadUsage, "give --dir", append(audit, "--follow", "1s")...)
 	clitest.MustFail(t, exit.BadUsage, "use xlsx, csv, parquet", append(audit, "--export", tables, "--export-format", "xls")...)

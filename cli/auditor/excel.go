@@ -37,11 +37,11 @@ type exporting struct {
 var exportFormats = []string{"xlsx", "csv", "parquet"}
 
 func (e *exporting) flags(f *pflag.FlagSet) {
-	f.StringVar(&e.dir, "export", "", "take the year to Excel: write everything as tables into this new directory")
+	f.StringVar(&e.dir, "export", "", "write all tables, for Excel or other tools, into this new directory")
 	f.StringSliceVar(&e.formats, "export-format", exportFormats[:2], "formats of --export: xlsx, csv, parquet")
-	f.IntVar(&e.sample, "sample", 0, "with --export: pick so many trades, and so many transactions, by --seed")
-	f.StringVar(&e.position, "position", "", "write what another register needs to go on from here into this new directory, as CSV: \"opening\" reads it")
-	f.StringVar(&e.seed, "seed", "", "any text: the same one picks the same sample again")
+	f.IntVar(&e.sample, "sample", 0, "with --export: number of trades, and of transactions, to sample with --seed")
+	f.StringVar(&e.position, "position", "", "write the opening position for another ledger into this new directory, as CSV: \"opening\" reads it")
+	f.StringVar(&e.seed, "seed", "", "any text; the same seed gives the same sample")
 }
 
 // check says before the audit what would stop the export after it.

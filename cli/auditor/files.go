@@ -67,7 +67,7 @@ type fileFindings struct {
 
 func (e *evidenceFiles) flags(f *pflag.FlagSet) {
 	f.StringVar(&e.source, "files", "", "compare the files in `DIR`, or at the URL of a document service, with their hashes on the ledger")
-	f.StringVar(&e.only.entity, "files-entity", "", "restrict --files to the data years of the firm with this `ID`")
+	f.StringVar(&e.only.entity, "files-entity", "", "restrict --files to the data years of the company with this `ID`")
 	f.Var(amount.YearFlag(&e.only.year), "files-year", "restrict --files to this data year")
 	f.Var(amount.ProjectFlag(&e.only.project), "files-project", "restrict --files to this CCER project")
 }
@@ -79,14 +79,14 @@ func (e *evidenceFiles) check(follows bool) error {
 	case e.source == "" && e.only != fileSelection{}:
 		return exit.Usage(errors.New("--files-entity, --files-year and --files-project need --files"))
 	case e.only.project != 0 && (e.only.entity != "" || e.only.year != 0):
-		return exit.Usage(errors.New("a project has no firm or data year: give --files-project without --files-entity and --files-year"))
+		return exit.Usage(errors.New("a project has no company or data year: give --files-project without --files-entity and --files-year"))
 	case e.remote() && follows:
 		return exit.Usage(errors.New("--files URL would download every file in each round of --follow: run it as a separate audit"))
 	case e.source == "" || e.remote():
 		return nil
 	}
 	if info, err := os.Stat(e.source); err != nil || !info.IsDir() {
-		return exit.Usage(fmt.Errorf("--files %s: name a directory that holds FIRM/YEAR/FILE, or the URL of a document service", e.source))
+		return exit.Usage(fmt.Errorf("--files %s: name a directory that holds COMPANY/YEAR/FILE, or the URL of a document service", e.source))
 	}
 	return nil
 }
@@ -103,7 +103,7 @@ func (e *evidenceFiles) connect(cmd *cobra.Command, g *access.Flags, from *Sourc
 	}
 	token, err := from.token(cmd, g, documents.TokenMethod)
 	if err == nil && token == nil {
-		return exit.Usage(errors.New("firms' files are confidential: give --party and --key, or --token-file"))
+		return exit.Usage(errors.New("companies' files are confidential: give --party and --key, or --token-file"))
 	}
 	e.service.Token = func(context.Context) (string, error) { return token() }
 	return err

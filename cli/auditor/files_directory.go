@@ -35,7 +35,7 @@ func (e *evidenceFiles) compareDirectory(ctx context.Context, v *audit.View) err
 		found.addDirectory(dir, result)
 	}
 	if found.equal == 0 && len(found.damaged) == 0 {
-		return fmt.Errorf("--files %s holds no file that is on the ledger: put a firm's files under FIRM/YEAR/, "+
+		return fmt.Errorf("--files %s holds no file that is on the ledger: put a company's files under COMPANY/YEAR/, "+
 			"and a project's under projects/NUMBER/", e.source)
 	}
 	if e.found = found; len(found.damaged) > 0 {
@@ -108,7 +108,7 @@ func (e *evidenceFiles) filed(v *audit.View, folder fileref.Folder) (all []compa
 			return nil, err
 		}
 		if all = y.Files(); y.Records == nil && len(all)+len(refs) == 0 {
-			return nil, fmt.Errorf("--files has %s/%d, but no such firm is enrolled for that year: name the directory by the account id",
+			return nil, fmt.Errorf("--files has %s/%d, but no such company is enrolled for that year: name the directory by the account id",
 				y.Firm, y.Year)
 		}
 	}

@@ -42,7 +42,7 @@ const (
 func (e *evidenceFiles) compareService(cmd *cobra.Command) error {
 	folders := slices.Sorted(maps.Keys(e.index.folders))
 	if len(folders) == 0 && e.only != (fileSelection{}) {
-		return errors.New("the log names no file of that firm, year or project: check --files-entity, --files-year and --files-project")
+		return errors.New("the log names no file of that company, year or project: check --files-entity, --files-year and --files-project")
 	}
 	bar := terminal.NewProgress(cmd, "files")
 	defer bar.End()
@@ -137,5 +137,5 @@ func download(ctx context.Context, service *documents.Client, ref fileref.Ref) (
 			return fileDamaged, nil
 		}
 	}
-	return 0, fmt.Errorf("the download of %s broke off %d times: %w", describeFile(ref), downloadAttempts, broken)
+	return 0, fmt.Errorf("the download of %s was interrupted %d times: %w", describeFile(ref), downloadAttempts, broken)
 }

@@ -106,7 +106,7 @@ func TestFilesOfAService(t *testing.T) {
 	y.expect("auditor", y.audit(y.service, "--files-entity", "entity-2"), exit.Failed, "names no file")
 	y.expect("entity-2", audit, exit.Failed, "firms/entity-1/2025 could not be compared")
 	y.expect("auditor", y.audit(y.service, "--follow", "1s"), exit.BadUsage, "separate audit")
-	y.expect("auditor", y.audit(y.service, "--files-project", "1", "--files-year", "2025"), exit.BadUsage, "no firm or data year")
+	y.expect("auditor", y.audit(y.service, "--files-project", "1", "--files-year", "2025"), exit.BadUsage, "no company or data year")
 	y.expect("auditor", y.audit("", "--files-year", "2025"), exit.BadUsage, "need --files")
 
 	if err := filepath.WalkDir(y.store, func(path string, _ fs.DirEntry, err error) error {
@@ -160,7 +160,7 @@ func TestFilesOfADirectory(t *testing.T) {
 	y.expect("auditor", y.audit(filepath.Join(root, "firms")), 0, `"files_equal":5`+clean)
 	y.expect("auditor", y.audit(dir, "--files-entity", "entity-1", "--files-year", "2025"), 0, `"files_equal":5`+clean)
 	y.expect("auditor", y.audit(dir), exit.Failed, "holds no file that is on the ledger")
-	y.expect("auditor", y.audit(dir, "--files-entity", "plant", "--files-year", "2025"), exit.Failed, "no such firm")
+	y.expect("auditor", y.audit(dir, "--files-entity", "plant", "--files-year", "2025"), exit.Failed, "no such company")
 	y.expect("verifier", verify, 0, `"files_equal":4`+clean)
 	y.expect("entity-2", verify, exit.Failed, "may not read")
 

@@ -18,7 +18,7 @@ func copyOfLog(name string) error {
 	case err != nil:
 		return err
 	case !info.IsDir():
-		return exit.Usage(fmt.Errorf("%s is no directory and no http:// or https:// URL of a log", name))
+		return exit.Usage(fmt.Errorf("%s is neither a directory nor the http:// or https:// URL of a log", name))
 	}
 	return nil
 }

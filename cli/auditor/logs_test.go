@@ -24,7 +24,7 @@ func TestNoLog(t *testing.T) {
 		{exit.Failed, "127.0.0.1:7081", "begins with http:// or https://"},
 		{exit.Failed, strings.Replace(empty.URL, "http", "HTTP", 1), "begins with http:// or https://"},
 		{exit.Failed, o.Dir, o.Dir + " is no copy of a log"},
-		{exit.BadUsage, o.Genesis, "is no directory"},
+		{exit.BadUsage, o.Genesis, "is neither a directory"},
 		{exit.Failed, empty.URL, "there is no log at " + empty.URL},
 	} {
 		clitest.MustFail(t, c.code, c.want, "audit", c.log, "--genesis", o.Genesis, "--policy", filepath.Join(o.Dir, "policy.txt"))

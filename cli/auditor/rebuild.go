@@ -22,7 +22,7 @@ func NewRebuildCommand(g *access.Flags) *cobra.Command {
 	var data string
 	cmd := &cobra.Command{
 		Use:   "rebuild URL|DIR",
-		Short: "Rebuild a node's state from an archive of the log",
+		Short: "Rebuild a node's state from an archive of the log (operator)",
 		Long: `Verify an archive of the transparency log as "audit" does, and re-execute it into the
 data directory of a node that has not run yet ("carbonledger init node"). The node then
 has the ledger, receipts, proofs and log up to the archive's end, even if no other node
@@ -32,7 +32,7 @@ admitted it.
 Only the genesis document and the policy are trusted. To resume an interrupted rebuild,
 run the same command again. At the first difference in the archive the command prints
 the entry, height and transaction, exits with 1 and creates no node state.`,
-		Example: `  carbonledger rebuild archive/ --data /var/lib/carbonledger --genesis genesis.toml --policy policy.txt`,
+		Example: `  carbonledger rebuild archive/ --data /var/lib/carbonledger/data --genesis genesis.toml --policy policy.txt`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f, policy, logs, err := a.Given(cmd, g, args)

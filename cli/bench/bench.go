@@ -112,20 +112,18 @@ func NewCommand() *cobra.Command {
 	var cases string
 	cmd := &cobra.Command{
 		Use:   "bench",
-		Short: "Measure a network on this machine",
-		Long: `Measure a network on this machine: so many validators as processes, and one
-client process that submits transactions signed beforehand.
+		Short: "Measure a network on this machine (anyone)",
+		Long: `Start --nodes validators as processes on this machine, and measure them with one client
+process that submits transactions signed in advance.
 
-Prints one JSON line. signed_tx_per_s counts what every replica has executed,
-each of which verified every signature; verify_limit_per_s is what this machine
-could verify if it did nothing else: the best of ten samples before the validators start.
-others_cpu is the share of the processors that something else had meanwhile: a
-run in which it is large is not worth much.
+The result is one line of JSON. signed_tx_per_s counts transactions that every replica has
+verified and executed. verify_limit_per_s is the rate at which this machine verifies
+signatures when idle: the best of ten samples before the validators start. others_cpu is the
+share of CPU time that other processes used; if it is large, the run is unreliable.
 
-A latency counts from the moment at which a request was due: with --rate so many
-transactions a second are due, whether the network keeps up or not. With --pairs,
-networks with a log and without one take turns, and log_ratio says what the log
-costs.
+Latency is measured from the time at which a request was scheduled. --rate fixes that
+schedule, whether or not the network keeps up. --pairs alternates between networks with and
+without a transparency log, and log_ratio reports the log's cost.
 
 --market measures the ledger's own matching, with 1,000 traders by default: orders
 against transfers, the latency of takings at 500 a second, and for one large day the
@@ -175,8 +173,8 @@ second. Only --nodes, --seconds and --cases apply. It takes about seven minutes.
 	o.flags(cmd)
 	f := cmd.Flags()
 	f.BoolVar(&o.NoLog, "no-log", false, "keep no tree and publish no checkpoints: to measure what these cost")
-	f.IntVar(&o.pairs, "pairs", 0, "measure so many networks with a log, and as many without in turn")
-	f.BoolVar(&o.execution, "execution", false, "no network: execute blocks in this process, their signatures verified before")
+	f.IntVar(&o.pairs, "pairs", 0, "number of pairs of runs, one with a log and one without")
+	f.BoolVar(&o.execution, "execution", false, "no network: execute blocks in this process, with signatures verified in advance")
 	f.BoolVar(&large, "large-requests", false, "instead of throughput, measure one validator's CPU and memory for the most expensive JSON requests (Linux; other flags do not apply)")
 	f.BoolVar(&market, "market", false, "measure orders, bidding and settlement on the ledger's own matching")
 	f.BoolVar(&work, "work", false, "measure the most expensive input of every operation, and how long it makes others wait")
@@ -192,14 +190,14 @@ func (o *options) flags(cmd *cobra.Command) {
 	f.IntVar(&o.Seconds, "seconds", 10, "how long to submit")
 	f.IntVar(&o.WarmUp, "warm-up", 0, "seconds of the same load before the measurement begins")
 	f.IntVar(&o.Ops, "ops", 1, "transfers under one signature")
-	f.IntVar(&o.Accounts, "accounts", 3700, "entities that transfer to one another")
+	f.IntVar(&o.Accounts, "accounts", 3700, "companies that transfer to one another")
 	f.IntVar(&o.PerRequest, "per-request", 256, "transactions in a request, of one transfer each")
-	f.IntVar(&o.InFlight, "in-flight", 24, "requests on their way at once")
-	f.IntVar(&o.Streams, "streams", 0, "send them over so many open streams, in place of a call each")
-	f.IntVar(&o.Clients, "clients", 0, "share so many Go clients, which merge concurrent requests; 0: a connection for each request in flight")
-	f.IntVar(&o.Rate, "rate", 0, "transactions a second that are due; 0: as many as the network takes")
+	f.IntVar(&o.InFlight, "in-flight", 24, "number of concurrent requests")
+	f.IntVar(&o.Streams, "streams", 0, "number of streams that carry the requests; 0: one call for each request")
+	f.IntVar(&o.Clients, "clients", 0, "number of shared Go clients, which merge concurrent requests; 0: a connection for each request in flight")
+	f.IntVar(&o.Rate, "rate", 0, "transactions to submit per second; 0: as many as the network accepts")
 	f.IntVar(&o.Trades, "trades", 0, "percent of the transactions that register two orders and their trade")
-	f.IntVar(&o.History, "history", 0, "measure, submit so many transactions, and measure again")
+	f.IntVar(&o.History, "history", 0, "measure, submit this many transactions, and measure again")
 	f.IntVar(&o.dayTrades, "day-trades", 100_000, "with --market: listed trades of the large day, which has a tenth as many bids")
 }
 

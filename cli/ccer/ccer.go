@@ -19,37 +19,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// groups orders the help of "ccer" by who uses a command. What is not named is a query.
-var groups = []struct {
-	title    string
-	commands []string
-}{
-	{"Project owners", []string{"compute", "template", "publish-project", "publish-report", "answer", "apply", "withdraw", "end"}},
-	{"Holders and the public", []string{"retire", "cancel", "certificate", "comment"}},
-	{"Bodies and the CCER registry", []string{"check", "attest", "review", "register", "revoke", "order-compensation", "force-compensation"}},
-	{"Changes and corrections", []string{"transfer-project", "correct-project", "reopen", "correct-compensation"}},
-	{"CCER exchange", []string{"set-price", "record-trade", "trade"}},
-	{"Authorities", []string{"publish-methodology", "set-limits", "grid-factor", "approve-body", "withdraw-body", "report-certificates"}},
-	{"Queries", nil},
-}
-
 // Complete adds the remaining commands to the group "ccer".
 func Complete(group *cobra.Command, g *access.Flags) {
 	group.AddCommand(publishMethodology(g), setLimits(g), compute(g), template(g), check(g))
 	group.AddCommand(publishProject(g), publishReport(g), attest(g), correctProject(g))
 	group.AddCommand(query.CCERCommands(g)...)
-	titles := map[string]string{}
-	for _, one := range groups {
-		group.AddGroup(&cobra.Group{ID: one.title, Title: one.title})
-		for _, name := range one.commands {
-			titles[name] = one.title
-		}
-	}
-	for _, cmd := range group.Commands() {
-		if cmd.GroupID = titles[cmd.Name()]; cmd.GroupID == "" {
-			cmd.GroupID = "Queries"
-		}
-	}
 }
 
 // signed completes a command that signs the one operation which build returns.
@@ -73,7 +47,7 @@ const factUsage = "a fact of the project as NAME=VALUE, such as distance_km=36; 
 
 func publishProject(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "publish-project NAME", Args: cobra.ExactArgs(1), Short: "Publish a project's design for comments (owner)",
+		Use: "publish-project NAME", Args: cobra.ExactArgs(1), Short: "Publish a project's design for comments (project owner)",
 		Long: `Publish a project's design and open it for comments. The project gets the next number, which
 "ccer projects --owner ID" shows. "ccer methodology CODE" lists the facts that its conditions need,
 and the sizes, such as a capacity, without which no report can be verified.
@@ -87,7 +61,7 @@ Everything in the transaction is public.`,
 	f.StringVar(&o.Methodology, "methodology", "", "code of the methodology")
 	f.StringVar(&o.Version, "version", "", "version of the methodology, such as V01")
 	f.StringVar(&o.Facility, "facility", "", "number of the construction approval")
-	f.StringVar(&o.Region, "region", "", "account of the province's department")
+	f.StringVar(&o.Region, "region", "", "account of the province")
 	f.StringVar(&o.Grid, "grid", "", `regional grid, if the methodology uses one: see "ccer grid-factors"`)
 	f.Var(amount.DayFlag(&o.Built), "built", "day on which construction began")
 	f.Var(amount.DayFlag(&o.CreditingFrom), "from", "first day of the crediting period")
@@ -111,7 +85,7 @@ Everything in the transaction is public.`,
 
 func publishReport(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "publish-report PROJECT", Args: cobra.ExactArgs(1), Short: "Publish a period's monitored values for comments (owner)",
+		Use: "publish-report PROJECT", Args: cobra.ExactArgs(1), Short: "Publish a period's monitored values for comments (project owner)",
 		Long: `Publish a monitoring report and open it for comments. Give values for each calendar year of the
 period; "ccer compute" tries them first. The report gets the project's next report number, which
 "ccer files --project PROJECT" shows. Everything in the transaction is public.`,
@@ -137,7 +111,7 @@ period; "ccer compute" tries them first. The report gets the project's next repo
 
 func attest(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "attest PROJECT", Args: cobra.ExactArgs(1), Short: "Validate a design or verify a report (three persons of the body)",
+		Use: "attest PROJECT", Args: cobra.ExactArgs(1), Short: "Validate a design or verify a report (verification body)",
 		Long: `Record the body's opinion on a design or report, after its comment period. Three persons sign:
 the team leader, the reviewer and the decider. Without --fact, --table or --value the opinion
 confirms what was published. With them, give all facts or all values: they replace the published ones.`,
@@ -149,10 +123,10 @@ confirms what was published. With them, give all facts or all values: they repla
 	values.addFlags(cmd)
 	facts := f.StringArray("fact", nil, factUsage)
 	f.Uint32Var(&o.Report, "report", 0, "number of the report (default: the project's design)")
-	f.BoolVar(&o.Negative, "negative", false, "give a negative opinion, which ends the file")
+	f.BoolVar(&o.Negative, "negative", false, "give a negative opinion, which ends the submission")
 	f.Var(operation.HashFlag(&o.OpinionSha256), "opinion", "the validation or verification report, or its SHA-256")
 	f.Var(operation.HashFlag(&o.CommitmentSha256), "commitment", "the body's commitment, or its SHA-256")
-	f.Uint32Var(&o.OwnerDays, "owner-days", 0, "days lost by the owner")
+	f.Uint32Var(&o.OwnerDays, "owner-days", 0, "days of delay that the owner caused")
 	return signed(g, cmd, []string{"opinion", "commitment"}, func(args []string) (_ tx.Operation, err error) {
 		if o.Project, err = amount.ParseProject(args[0]); err == nil {
 			o.Facts, o.Years, err = values.ofProject(cmd, g, o.Project, *facts)

@@ -23,7 +23,7 @@ import (
 
 func check(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "check PROJECT", Args: cobra.ExactArgs(1), Short: "Recompute a report's sums from its sensor series",
+		Use: "check PROJECT", Args: cobra.ExactArgs(1), Short: "Recompute a report's sums from its sensor series (anyone)",
 		Long: `Add up a report's sensor series for each calendar year, and compare the sums with its current
 values. Gaps, repeated times and readings above the capacity are listed with their lines. The exit
 code is 1 if there is a problem. No key is needed.

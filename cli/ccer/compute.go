@@ -30,7 +30,7 @@ type trial struct {
 
 func compute(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "compute CODE", Args: cobra.ExactArgs(1), Short: "Compute tonnes from monitored values, without signing",
+		Use: "compute CODE", Args: cobra.ExactArgs(1), Short: "Compute tonnes from monitored values, without signing (anyone)",
 		Long: `Compute each year's tonnes as the ledger would, and show every step. It works offline unless you
 give --from-ledger. Conditions and checks whose facts you leave out are skipped; a report needs
 them all. Findings go to standard error. Green certificates, and the losses of a sink's earlier

@@ -15,7 +15,7 @@ import (
 func correctProject(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "correct-project PROJECT", Args: cobra.ExactArgs(1),
-		Short: "Correct a design or a registered report (those who signed it)",
+		Short: "Correct a design or a registered report (project owner, CCER registry)",
 		Long: `Correct a project's design, or a registered report's values or sensor series. Give only the design
 data that change, but all values of a report or none. The owner signs, the body if it has attested,
 and the CCER registry if it has reviewed. A design that is not attested gets a new comment period.
@@ -32,7 +32,7 @@ only --document and --reason; the owner or the CCER registry can do that alone.`
 	values.addFlags(cmd)
 	f.StringVar(&o.Name, "name", "", "name of the project")
 	f.StringVar(&o.Facility, "facility", "", "number of the construction approval")
-	f.StringVar(&o.Region, "region", "", "account of the province's department")
+	f.StringVar(&o.Region, "region", "", "account of the province")
 	f.StringVar(&o.Grid, "grid", "", `regional grid: see "ccer grid-factors"`)
 	f.Var(amount.DayFlag(&o.Built), "built", "day on which construction began")
 	f.Var(amount.DayFlag(&o.CreditingFrom), "from", "first day of the crediting period")
@@ -41,7 +41,7 @@ only --document and --reason; the owner or the CCER registry can do that alone.`
 	f.Uint32Var(&o.Report, "report", 0, "number of the registered report that --table, --value or --series correct")
 	f.Var(attachment.Flag(&o.Series), "series", `the report's corrected sensor readings, as a public CSV file: see "ccer check"`)
 	f.BoolVar(&o.Refresh, "refresh", false, "compute all reports with today's grid factors and green certificates")
-	f.StringVar(&o.Accept, "accept", "", "findings that the document resolves, with commas between; needed where tonnes rise")
+	f.StringVar(&o.Accept, "accept", "", "findings that the document resolves, comma-separated; needed where tonnes rise")
 	f.StringVar(&o.Document, "document", "", "number of the public document")
 	f.StringVar(&o.Reason, "reason", "", "the reason, which is published")
 	facts := f.StringArray("fact", nil, factUsage)

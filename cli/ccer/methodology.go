@@ -136,7 +136,7 @@ func (s *source) load(cmd *cobra.Command, code string) (terms *tx.PublishMethodo
 
 func template(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "template CODE --year YEAR --out FILE", Args: cobra.ExactArgs(1), Short: "Write an empty table for a report's values",
+		Use: "template CODE --year YEAR --out FILE", Args: cobra.ExactArgs(1), Short: "Write an empty table for a report's values (anyone)",
 		Long: `Write a table with one row for each value of a year. Copy the rows for further years, and those of
 fuels[1] as fuels[2] for a further fuel. Leave optional values empty, and facts that the project states.`,
 		Example: "  carbonledger ccer template CCER-01-002 --year 2023 --out values.xlsx",

@@ -48,7 +48,7 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	var o demoOptions
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Simulate market years on five validators, lose a site, and audit the log",
+		Short: "Simulate market years on five validators, lose a site, and audit the log (anyone)",
 		Long: `Start five validators on this machine (Wuhan 2, Shanghai 2, Beijing 1) and play
 market years on them: the opening position, accounts, verification, allocation,
 every trading day with its orders, settlement and reconciliation, and surrender,
@@ -66,7 +66,7 @@ to demo-YEAR.html in this directory. Keys then switch a site off and on, until
 Ctrl-C. Elsewhere, and with --verbose, --json or --keep, it prints plain lines
 and a table of all figures.
 
-While it runs on, at a terminal or with --keep, its site links to a desk for each role,
+While it keeps running, at a terminal or with --keep, its site links to a desk for each role,
 with practice keys and an open trading day: see "carbonledger desk".
 
 With --keep the network keeps running. Its directory holds visitor.toml (a client

@@ -379,7 +379,7 @@ func (p *practice) publishNotices(ctx context.Context) error {
 			Title: fmt.Sprintf("%d年度配额清缴期限 (Surrender deadline for %[1]d)", p.year),
 			Paragraphs: []string{
 				fmt.Sprintf("重点排放单位应于%s前足额清缴%d年度配额。本公告为演示内容。", p.deadline(), p.year),
-				fmt.Sprintf("Firms must surrender their allowances for %d by %s. This notice is an example.",
+				fmt.Sprintf("Companies must surrender their allowances for %d by %s. This notice is an example.",
 					p.year, p.deadline()),
 			},
 			Files: []tx.FileDigest{p.texts.Text("surrender-schedule.txt", "配额清缴时间表 Surrender schedule",

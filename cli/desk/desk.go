@@ -34,7 +34,7 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	var o options
 	cmd := &cobra.Command{
 		Use:   "desk",
-		Short: "Do an institution's daily work in a browser",
+		Short: "Do your daily work in a browser, or apply for an account (anyone)",
 		Long: `Open the desk in your browser. It shows what waits for you, and has a form for every
 operation of your role. Each action is tried in a dry run, shown in full, and then signed on
 this computer with your key, which no server ever sees.
@@ -53,7 +53,7 @@ With a validator's data directory (--data) in place of --party and --key, it sho
 of the network: sites, lag, backups, drills and alarms.`,
 		Example: `  carbonledger desk
   carbonledger desk --api wuhan:7071,shanghai:7071 --genesis genesis.toml --party plant --key plant.key
-  carbonledger desk --config /etc/carbonledger/wuhan-1.toml --backup /srv/backup`,
+  carbonledger desk --config /etc/carbonledger/node.toml --backup /srv/backup`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd, g) },
 	}

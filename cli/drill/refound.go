@@ -34,7 +34,7 @@ func newDrillRefoundCommand(g *access.Flags) *cobra.Command {
 	d := &refoundDrill{copyDrill{drilling: drilling{Signing: operation.Signing{Flags: g}}}}
 	cmd := &cobra.Command{
 		Use:   "refound SOURCE",
-		Short: "Force a recovery from a copy in an isolated network, and measure it",
+		Short: "Force a recovery from a copy in an isolated network, and measure it (ministry, auditor, operator)",
 		Long: `Practise docs/operators/disaster-recovery.md: build a validator from SOURCE, plan the
 refounding, sign it, apply it, start the validator, and let it accept a transaction.
 SOURCE is the data directory of a stopped validator, or a copy of the log: a directory,

@@ -29,7 +29,7 @@ func newDrillRestoreCommand(g *access.Flags) *cobra.Command {
 	d := &restoreDrill{copyDrill{drilling: drilling{Signing: operation.Signing{Flags: g}}}}
 	cmd := &cobra.Command{
 		Use:   "restore SOURCE",
-		Short: "Rebuild the ledger from a copy in a scratch directory, and measure",
+		Short: "Rebuild the ledger from a copy, and measure it (ministry, auditor, operator)",
 		Long: `Rebuild a node from SOURCE, a directory, a URL or s3://HOST/BUCKET/PREFIX with a copy of
 the log, as "carbonledger rebuild" does after a disaster. The live ledger is not touched,
 and the scratch directory is removed.
@@ -41,7 +41,7 @@ Exit code 1, with the file's name, if the copy is damaged.
 With --party and --key the drill is recorded on the ledger. Without them the command
 that does it is printed.`,
 		Example: `  carbonledger drill restore backup/ --log https://wuhan:7091 --genesis genesis.toml --policy policy.txt
-  carbonledger drill restore s3://s3.example/register/log --log https://wuhan:7091 --policy policy.txt --document DR-2026-1 --out drill.tx \
+  carbonledger drill restore s3://s3.example/ledger/log --log https://wuhan:7091 --policy policy.txt --document DR-2026-1 --out drill.tx \
     --cosign registry-2.key` + operation.AsRegistry,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return d.measure(cmd, args[0]) },

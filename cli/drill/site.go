@@ -51,16 +51,16 @@ RTO is the longest time without a receipt. RPO is how many transactions had a re
 are lost: it must be 0, and the exit code is 1 if it is not.
 
 The transactions withdraw something that was never prepared; the ledger records their
-refusal. The validator of --data reports who is up. The drill does not begin if the ledger
-would stop without the site. An auditor who is there signs the record too.`,
-		Example: "  carbonledger drill site Wuhan --config /etc/carbonledger/shanghai-1.toml --api shanghai:7071,beijing:7071,wuhan:7071 --document DR-2026-2 --out drill.tx --cosign registry-2.key" + operation.AsRegistry,
+refusal. The validator of --data reports which peers are up. The drill does not begin if the ledger
+would stop without the site. An auditor who attends signs the record too.`,
+		Example: "  carbonledger drill site Wuhan --config /etc/carbonledger/node.toml --api shanghai:7071,beijing:7071,wuhan:7071 --document DR-2026-2 --out drill.tx --cosign registry-2.key" + operation.AsRegistry,
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return d.measure(cmd, args[0]) },
 	}
 	d.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&d.data, "data", "", "data directory of a validator, with whose node key to ask who is up")
-	f.DurationVar(&d.within, "within", 10*time.Minute, "give up after so long")
+	f.StringVar(&d.data, "data", "", "data directory of a validator, whose node key signs the status requests")
+	f.DurationVar(&d.within, "within", 10*time.Minute, "maximum duration of the drill")
 	_ = cmd.MarkFlagRequired("data")
 	return cmd
 }
@@ -115,9 +115,9 @@ func mayStop(all []quorum.Member, sites int, site string) error {
 	l := quorum.Bearable(all, sites)
 	switch {
 	case slices.Contains(l.Critical, site):
-		return fmt.Errorf("the register would stop without %s now: nothing was begun; see \"carbonledger membership plan\"", site)
+		return fmt.Errorf("the ledger would stop without %s now: the drill was not started; see \"carbonledger membership plan\"", site)
 	case !slices.Contains(l.Sites, site):
-		return fmt.Errorf("no validator is up at a site %s: nothing was begun", site)
+		return fmt.Errorf("no validator is up at a site %s: the drill was not started", site)
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (d *siteDrill) watch(ctx context.Context, cmd *cobra.Command, p *probes, si
 			case gone.IsZero():
 				return fmt.Errorf("%s was not stopped within %s: nothing is recorded", site, d.within)
 			}
-			return fmt.Errorf("the register did not answer steadily without %s within %s: start its validators again", site, d.within)
+			return fmt.Errorf("the ledger did not answer steadily without %s within %s: start its validators again", site, d.within)
 		case <-time.After(4 * probeEvery):
 		}
 		if !asked && !p.last().IsZero() {
@@ -176,7 +176,7 @@ func (d *siteDrill) conclude(cmd *cobra.Command, p *probes, site string, took ti
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the drill took %s without a receipt at most, and lost %d; but no checkpoint has all of it within --timeout: look at the log in \"carbonledger status\"", p.longest(), lost)
+			return fmt.Errorf("the longest outage was %s and %d transactions were lost, but no checkpoint covered the drill within --timeout: check the log in \"carbonledger status\"", p.longest(), lost)
 		case <-time.After(4 * probeEvery):
 		}
 	}
@@ -270,7 +270,7 @@ func (p *probes) send(ctx context.Context, number string) error {
 		return err
 	}
 	if no := receipts[0].Rejection(); no == nil || no.Reason != tx.UnknownPrepared {
-		return fmt.Errorf("the ledger answers a harmless transaction otherwise than it should: %w", outcome.Error(&receipts[0]))
+		return fmt.Errorf("unexpected answer to the drill's test transaction: %w", outcome.Error(&receipts[0]))
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -326,7 +326,7 @@ func (p *probes) lost(ctx context.Context) (lost, newest uint64, err error) {
 		}
 		again, err := p.client.Submit(ctx, raws)
 		if err != nil {
-			return 0, 0, fmt.Errorf("look for what had a receipt: %w", err)
+			return 0, 0, fmt.Errorf("look up the acknowledged transactions: %w", err)
 		}
 		for i := range again {
 			if !again[i].Equal(&some[i].receipt) {

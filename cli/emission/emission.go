@@ -33,32 +33,19 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	c := commands{g}
 	cmd := &cobra.Command{
 		Use: "emission", Short: "Report and verify emissions, and compute allocations from them",
-		Long: `For a firm that its province has enrolled, the ledger computes emissions from monthly
+		Long: `For a company that its province has enrolled, the ledger computes emissions from monthly
 evidence, and allowances from the verified emissions. "emission trial" shows the whole
-computation on an invented firm, without a network. "emission status" shows what each
-firm has to do next.`,
+computation on an invented company, without a network. "emission status" shows what each
+company has to do next.
+
+A company's reviewers are its city department, its province and the commissioned verification body.`,
 	}
-	for _, g := range []struct {
-		title string
-		all   []*cobra.Command
-	}{
-		{"Firms", []*cobra.Command{c.template(), c.nextYear(), c.trial(), c.file(), c.removeFacility(), c.object()}},
-		{"Reviewers and verifiers", []*cobra.Command{c.finding(), c.verify(), c.compute()}},
-		{"Provinces and the registry", []*cobra.Command{
-			c.enrol(), c.commission(), c.correctWriter(), c.confirm(), c.decide(), c.drawTable(), c.issueTable(),
-			c.evaluate(), c.enforcement(),
-		}},
-		{"Ministry", []*cobra.Command{c.edition(), c.impact(), c.fixBalance(), c.correctBalance(), c.ban()}},
-		{"Queries", []*cobra.Command{
-			c.status(), c.why(), c.evidence(), c.report(), c.findings(), c.table(), c.balance(), c.entities(), c.bodies(),
-		}},
-	} {
-		cmd.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
-		for _, sub := range g.all {
-			sub.GroupID = g.title
-			cmd.AddCommand(sub)
-		}
-	}
+	cmd.AddCommand(
+		c.template(), c.nextYear(), c.trial(), c.file(), c.removeFacility(), c.object(), c.finding(), c.verify(), c.compute(),
+		c.enrol(), c.commission(), c.correctWriter(), c.confirm(), c.decide(), c.drawTable(), c.issueTable(), c.evaluate(),
+		c.enforcement(), c.edition(), c.impact(), c.fixBalance(), c.correctBalance(), c.ban(),
+		c.status(), c.why(), c.evidence(), c.report(), c.findings(), c.table(), c.balance(), c.entities(), c.bodies(),
+	)
 	return cmd
 }
 

@@ -62,7 +62,7 @@ func (c commands) declared(cmd *cobra.Command, origin string) func(tx.Year) (*tx
 
 func (c commands) fileFacilities() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "facilities SHEET", Short: "Declare the sheet's facilities",
+		Use: "facilities SHEET", Short: "Declare the sheet's facilities (company)",
 		Long: `Declare the sheet's facilities, or change their data. Months are due from a facility's day
 "started" until its day "closed"; from protocol version 3 on, no other month counts.
 A facility that the sheet lacks stays: see "emission remove-facility".` + afterReportHelp,
@@ -90,7 +90,7 @@ then reopens the report and outdates the verification. "emission status" shows e
 func (c commands) removeFacility() *cobra.Command {
 	o := &tx.RemoveFacility{}
 	cmd := &cobra.Command{
-		Use: "remove-facility FACILITY", Args: cobra.ExactArgs(1), Short: "Remove a facility that was declared by mistake",
+		Use: "remove-facility FACILITY", Args: cobra.ExactArgs(1), Short: "Remove a facility that was declared by mistake (company)",
 		Long: `Take a facility and its filed months out of a data year. They stay in the log. If it has filed
 months and no reviewer's finding is open, the ledger opens a finding. Delete its rows from your sheet too.` + afterReportHelp,
 		Example: example("remove-facility unit-3 --year 2025 --reason 'The same unit as unit-1'", "plant", 1),
@@ -107,7 +107,7 @@ months and no reviewer's finding is open, the ledger opens a finding. Delete its
 func (c commands) filePlan() *cobra.Command {
 	o := &tx.FilePlan{}
 	cmd := &cobra.Command{
-		Use: "plan SHEET", Short: "File or revise the quality-control plan",
+		Use: "plan SHEET", Short: "File or revise the quality-control plan (company)",
 		Long:    "File the sheet's plan, and the hash of the plan's document. Declare the facilities first.",
 		Example: example("file plan 2025.xlsx --file plan.pdf", "plant", 1),
 	}
@@ -123,7 +123,7 @@ func (c commands) filePlan() *cobra.Command {
 func (c commands) fileMonth() *cobra.Command {
 	var months []uint
 	cmd := &cobra.Command{
-		Use: "month SHEET", Short: "File or correct the evidence of months",
+		Use: "month SHEET", Short: "File or correct the evidence of months (company)",
 		Long: `File months of the sheet, one transaction for each facility and month. The ledger gets the
 names, sizes and SHA-256 of the files that it names, and --documents the files. Filing a
 month again corrects it. After the annual report, that needs --finding, unless a change of
@@ -197,7 +197,7 @@ func (s *sheet) stated() (all []tx.FacilityValues) {
 func (c commands) fileReport() *cobra.Command {
 	o := &tx.FileReport{}
 	cmd := &cobra.Command{
-		Use: "report SHEET", Short: "File the annual emission report",
+		Use: "report SHEET", Short: "File the annual emission report (company)",
 		Long: `File the annual report with the sheet's yearly values. The ledger adds up the months
 that are filed. All of them must be there, and every finding must be closed.` + partsHelp,
 		Example: example("file report 2025.xlsx --file report.pdf --declare", "plant", 1),
@@ -227,7 +227,7 @@ func documentFlag(cmd *cobra.Command, to *string) {
 }
 
 func originFlag(cmd *cobra.Command, to *string) {
-	cmd.Flags().StringVar(to, "origin", "", "act for this firm, which was merged into yours")
+	cmd.Flags().StringVar(to, "origin", "", "act for this company, which was merged into yours")
 }
 
 func reasonFlag(cmd *cobra.Command, to *string) {
@@ -243,7 +243,7 @@ func filesFlag(cmd *cobra.Command) *[]string {
 func (c commands) object() *cobra.Command {
 	o := &tx.FileObjection{}
 	cmd := &cobra.Command{
-		Use: "object", Args: cobra.NoArgs, Short: "Object to the confirmed emissions, within seven working days",
+		Use: "object", Args: cobra.NoArgs, Short: "Object to the confirmed emissions, within seven working days (company)",
 		Example: example("object --year 2025 --text 'The belt scale was calibrated' --file certificate.pdf", "plant", 1),
 	}
 	yearFlag(cmd, &o.Year)

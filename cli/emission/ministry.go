@@ -28,7 +28,7 @@ func (c commands) edition() *cobra.Command {
 
 func (c commands) exportEdition() *cobra.Command {
 	return &cobra.Command{
-		Use: "export DIR", Args: cobra.ExactArgs(1), Short: "Write the bundled files, as the start of a draft edition",
+		Use: "export DIR", Args: cobra.ExactArgs(1), Short: "Write the bundled files, as the start of a draft edition (anyone)",
 		Example: "  carbonledger emission edition export draft",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			entries, err := fs.ReadDir(editionfile.Bundled(), ".")
@@ -100,7 +100,7 @@ func (c commands) reviewDraft(cmd *cobra.Command, e *edition.Edition) error {
 	}
 	for s := tx.Power; s <= tx.Aluminium; s++ {
 		if !e.Allocates(s) {
-			warnings = append(warnings, fmt.Sprintf("%s has no allocation figures for %d: firms can file, and tables need a later edition",
+			warnings = append(warnings, fmt.Sprintf("%s has no allocation figures for %d: companies can file, and tables need a later edition",
 				word(s), e.Content.Year))
 		}
 	}
@@ -121,7 +121,8 @@ func (c commands) requiresRanges(cmd *cobra.Command) bool {
 
 func (c commands) editions() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "list YEAR", Args: cobra.ExactArgs(1), Short: "The editions of a data year", Example: "  carbonledger emission edition list 2025",
+		Use: "list YEAR", Args: cobra.ExactArgs(1), Example: "  carbonledger emission edition list 2025",
+		Short: "The editions of a data year (anyone)",
 	}
 	return c.listsYear(cmd, access.Anonymous, func(l ledger, year tx.Year, _ []string, t *output.Table) error {
 		all, page, err := readAll(func(cursor string, height uint64) ([]tx.Edition, api.Page, error) {
@@ -139,12 +140,13 @@ func (c commands) editions() *cobra.Command {
 func (c commands) impact() *cobra.Command {
 	var year tx.Year
 	cmd := &cobra.Command{
-		Use: "impact EDITION", Args: cobra.ExactArgs(1), Short: "Every allocation that a draft edition would change",
-		Long: `Compute each firm's allocation from its confirmed result twice: with the edition in effect, and
-with the draft in the directory EDITION. The firms whose amounts differ are listed. Where a
+		Use: "impact EDITION", Args: cobra.ExactArgs(1),
+		Short: "Allocations that a draft edition changes (company, its reviewers, registry, ministry, auditor)",
+		Long: `Compute each company's allocation from its confirmed result twice: with the edition in effect, and
+with the draft in the directory EDITION. The companies whose amounts differ are listed. Where a
 balance point is not fixed yet, it is estimated from the results that you may read.
 
-Confirmed emissions stand until a firm is verified again, so a changed emission factor shows nothing here.`,
+Confirmed emissions change only with a new verification, so a changed emission factor shows nothing here.`,
 		Example: example("impact draft --year 2025", "ministry", 1),
 	}
 	yearFlag(cmd, &year)
@@ -206,7 +208,7 @@ func (c commands) fixBalance() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "fix-balance", Args: cobra.NoArgs, Short: "Fix a sector's balance point (ministry)",
 		Long: `Fix the balance point of steel, cement or aluminium. Without --point, the command asks the ledger
-for it; every enrolled firm of the sector must have a confirmed result. That point is right
+for it; every enrolled company of the sector must have a confirmed result. That point is right
 only if the whole sector is enrolled. Otherwise give the document's point with --point and --given.
 Only "emission correct-balance" can change it afterwards.`,
 		Example: example("fix-balance --year 2025 --sector cement --document MEE-2026-9", "ministry", 2),
@@ -221,7 +223,7 @@ func (c commands) correctBalance() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "correct-balance", Args: cobra.NoArgs, Short: "Replace a wrong balance point (ministry)",
 		Long: `Replace a fixed balance point, also in a closed year. Without --point, the ledger computes it again
-from the present results. Firms whose allocation changes then wait for an adjustment: each
+from the present results. Companies whose allocation changes then wait for an adjustment: each
 province runs "emission draw-table --ready --stage adjustment".`,
 		Example: example("correct-balance --year 2025 --sector aluminium --given --point 1.56 --document MEE-2026-11 "+
 			"--reason 'A misplaced decimal point'", "ministry", 2),
@@ -261,8 +263,8 @@ func (c commands) pointFlags(cmd *cobra.Command, o *tx.FixBalance) func() error 
 func (c commands) ban() *cobra.Command {
 	o := &tx.BanBody{}
 	cmd := &cobra.Command{
-		Use: "ban BODY", Args: cobra.ExactArgs(1), Short: "Ban a verifier, consultant or laboratory, or lift a ban (ministry)",
-		Long:    "Ban a service body from all three kinds of work, from today on. Results that are confirmed stand.\n" + bodyHelp,
+		Use: "ban BODY", Args: cobra.ExactArgs(1), Short: "Ban a verification body, consultant or laboratory, or lift a ban (ministry)",
+		Long:    "Ban a service body from all three kinds of work, from today on. Confirmed results remain valid.\n" + bodyHelp,
 		Example: example("ban verifier --kind verifier --term five-years --document MEE-2026-12", "ministry", 2),
 	}
 	documentFlag(cmd, &o.Document)

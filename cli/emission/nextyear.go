@@ -26,10 +26,11 @@ func (c commands) nextYear() *cobra.Command {
 	var origin string
 	b := &blank{layout: layoutMonths}
 	cmd := &cobra.Command{
-		Use: "next-year FILE", Args: cobra.ExactArgs(1), Short: "Write a data year's spreadsheet from the ledger's year before",
+		Use: "next-year FILE", Args: cobra.ExactArgs(1),
+		Short: "Start a data year's spreadsheet from the previous year's filings (company)",
 		Long: `Write the spreadsheet (.xlsx or .csv) for --year from what you filed for the year before: the facilities
 that are not closed, the plan, the fuels and meters, and December's closing stocks as January's opening
-stocks. The verifier's corrections are included. Its facilities and plan can be filed as they are.
+stocks. The verification body's corrections are included. Its facilities and plan can be filed as they are.
 
 The command says what is missing, such as the stocks of a December that is not filed yet.`,
 		Example: example("next-year 2027.xlsx --year 2027", "plant", 1),
@@ -131,7 +132,7 @@ func (d *dossier) carryFacility(s *sheet, old *tx.Facility) {
 func (s *sheet) remarkCorrection(f *sheetFacility, period, path, filed, verified string) {
 	if filed != verified {
 		s.remark(bilingual.New("%s的“%s”取核查更正后的%s，原申报为%s",
-			"%s: %s is %s as the verifier corrected it, not %s as filed",
+			"%s: %s is %s as the verification body corrected it, not %s as filed",
 			f.Facility, s.labelOf(f.Facility, period, path), cmp.Or(verified, "-"), cmp.Or(filed, "-")))
 	}
 }

@@ -42,7 +42,7 @@ func TestNextYear(t *testing.T) {
 		{Facility: plant.ID, Field: "facility.capacity", Value: "3100"},
 	}}}
 	contains(t, next(), "熟料,期初库存,吨,,,1200,", "烟煤,期初库存,吨,,,77.5,", "吨/天,3100,",
-		"77.5 as the verifier corrected it")
+		"77.5 as the verification body corrected it")
 
 	d.months[1].Revision++ // filed again after the verification
 	contains(t, next(), "烟煤,期初库存,吨,,,0,")

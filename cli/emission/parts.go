@@ -113,9 +113,10 @@ func (c commands) compute() *cobra.Command {
 	var year tx.Year
 	var origin string
 	cmd := &cobra.Command{
-		Use: "compute [FIRM]", Args: cobra.MaximumNArgs(1), Short: "Compute a large report or verification in advance (firm or commissioned body)",
-		Long: `Have the ledger compute in parts what is too much work for one transaction: the verification of
-FIRM, or without FIRM your own annual report. One person signs. This binds nobody and can be repeated.
+		Use: "compute [COMPANY]", Args: cobra.MaximumNArgs(1),
+		Short: "Compute a large report or verification in advance (company, verification body)",
+		Long: `Split a computation that exceeds one transaction's work limit: the verification of COMPANY, or
+without COMPANY your own annual report. One person signs. This is not binding and can be repeated.
 
 "file report" and "verify" do this by themselves. Use this command before you submit a file
 that they wrote with --out, and give it the same --corrections.`,
@@ -130,11 +131,11 @@ that they wrote with --out, and give it the same --corrections.`,
 		case offline(cmd):
 			return nil, exit.Usage(errors.New("the parts follow from the ledger: leave out --out"))
 		case len(args) == 0 && *corrections != "":
-			return nil, exit.Usage(errors.New("--corrections are for a verification: name the firm"))
+			return nil, exit.Usage(errors.New("--corrections are for a verification: name the company"))
 		case len(args) == 0:
 			return c.reportParts(cmd, origin, year)
 		case origin != "":
-			return nil, exit.Usage(errors.New("--origin is for an annual report: leave out FIRM"))
+			return nil, exit.Usage(errors.New("--origin is for an annual report: leave out COMPANY"))
 		}
 		o := &tx.SubmitVerification{Entity: args[0], Year: year}
 		var d *dossier

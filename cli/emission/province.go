@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-const storageWarning = `Every validator stores an enrolled firm's monthly values unencrypted, including the validators
+const storageWarning = `Every validator stores an enrolled company's monthly values unencrypted, including the validators
 that the exchange operates, and so does every snapshot and archive of the log. Their operators
 can read them without leaving a trace in the read log, and the values can never be deleted.
 Only contracts and the separation of duties protect against that.`
@@ -33,7 +33,7 @@ func firmList(cmd *cobra.Command, column table.Column, read func(r table.Row, co
 	path := cmd.Flags().String("table", "", fmt.Sprintf("`SHEET` with the columns entity and %s, in place of the arguments", column.Name))
 	return func(args []string, flag string) (all [][2]string, err error) {
 		if (*path == "") == (len(args) == 0) {
-			return nil, exit.Usage(errors.New("name the firms, or give --table"))
+			return nil, exit.Usage(errors.New("name the companies, or give --table"))
 		}
 		for _, firm := range args {
 			all = append(all, [2]string{firm, flag})
@@ -56,7 +56,7 @@ func firmList(cmd *cobra.Command, column table.Column, read func(r table.Row, co
 			all = append(all, [2]string{firm, cmp.Or(read(r, column.Name), flag)})
 		}
 		if len(all) == 0 {
-			return nil, exit.Usage(fmt.Errorf("%s lists no firm", *path))
+			return nil, exit.Usage(fmt.Errorf("%s lists no company", *path))
 		}
 		if err := t.Err(); err != nil {
 			return nil, exit.Usage(err)
@@ -68,9 +68,10 @@ func firmList(cmd *cobra.Command, column table.Column, read func(r table.Row, co
 func (c commands) enrol() *cobra.Command {
 	var o tx.SetEnrolment
 	cmd := &cobra.Command{
-		Use: "enrol [FIRM…]", Args: cobra.ArbitraryArgs, Short: "Put firms on the list of a data year, or end their enrolment (province)",
-		Long: `Enrol firms for a data year. The ledger then computes their verified emissions and allocations,
-and refuses "verification record" and "issue" for them. Enrolling a firm again changes its city.
+		Use: "enrol [COMPANY…]", Args: cobra.ArbitraryArgs,
+		Short: "Put companies on the list of a data year, or end their enrolment (province)",
+		Long: `Enrol companies for a data year. The ledger then computes their verified emissions and allocations,
+and refuses "verification record" and "issue" for them. Enrolling a company again changes its city.
 From protocol version 3 on it also restores an ended enrolment, at any stage; give --city again.
 
 ` + storageWarning,
@@ -80,7 +81,7 @@ From protocol version 3 on it also restores an ended enrolment, at any stage; gi
 	documentFlag(cmd, &o.Document)
 	reasonFlag(cmd, &o.Reason)
 	city := cmd.Flags().String("city", "", "id of the city department that reviews first (default: the province does)")
-	cmd.Flags().BoolVar(&o.Ended, "end", false, "end the enrolment; typed amounts are then possible again")
+	cmd.Flags().BoolVar(&o.Ended, "end", false, "end the enrolment; amounts can then be entered manually again")
 	firms := firmList(cmd, table.Column{Name: "city", Aliases: []string{"市级主管部门"}}, table.Row.Text)
 	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
 		rows, err := firms(args, *city)
@@ -99,8 +100,8 @@ From protocol version 3 on it also restores an ended enrolment, at any stage; gi
 func (c commands) commission() *cobra.Command {
 	var o tx.CommissionBody
 	cmd := &cobra.Command{
-		Use: "commission [FIRM…]", Args: cobra.ArbitraryArgs, Short: "Name the verification body for firms (province)",
-		Long: `Commission a verification body for firms' data year. The body can then read that year. A new
+		Use: "commission [COMPANY…]", Args: cobra.ArbitraryArgs, Short: "Name the verification body for companies (province)",
+		Long: `Commission a verification body for companies' data year. The body can then read that year. A new
 commission calls for a new verification, also after a result was confirmed.`,
 		Example: example("commission plant mill --year 2025 --body verifier --document HB-2026-04", "hubei", 2),
 	}
@@ -124,9 +125,9 @@ commission calls for a new verification, also after a result was confirmed.`,
 func (c commands) correctWriter() *cobra.Command {
 	var o tx.CorrectWriter
 	cmd := &cobra.Command{
-		Use: "correct-writer FIRM", Args: cobra.ExactArgs(1), Short: "Correct who wrote a firm's annual report (province)",
-		Long: `Record who wrote a firm's annual report, in place of the firm's own statement. A body that wrote a
-report in the province cannot be commissioned there for that year. Without --writer, the firm wrote
+		Use: "correct-writer COMPANY", Args: cobra.ExactArgs(1), Short: "Correct who wrote a company's annual report (province)",
+		Long: `Record who wrote a company's annual report, in place of the company's own statement. A body that wrote a
+report in the province cannot be commissioned there for that year. Without --writer, the company wrote
 the report itself. Later versions of the report keep the correction.`,
 		Example: example("correct-writer plant --year 2025 --document HB-2026-03", "hubei", 2),
 	}
@@ -142,8 +143,9 @@ the report itself. Later versions of the report keep the correction.`,
 func (c commands) confirm() *cobra.Command {
 	var o tx.ConfirmVerification
 	cmd := &cobra.Command{
-		Use: "confirm [FIRM]", Args: cobra.MaximumNArgs(1), Short: "Make verified emissions binding and public, and set the obligation (province)",
-		Long: `Confirm a firm's newest verification. Give the tonnes that "emission status" shows: the ledger
+		Use: "confirm [COMPANY]", Args: cobra.MaximumNArgs(1),
+		Short: "Make verified emissions binding and public, and set the obligation (province)",
+		Long: `Confirm a company's newest verification. Give the tonnes that "emission status" shows: the ledger
 refuses if it has another result. An objection must later be decided by a person who does not sign here.
 
 From protocol version 3 on, confirming a new verification corrects the earlier result, also after
@@ -159,7 +161,7 @@ the surrender or the year's close. Say why with --reason. An adjustment table co
 		func(r table.Row, column string) string { return r.Tonnes(column).String() })
 	return c.signs(cmd, "year document", func(args []string) (transactions, error) {
 		if cmd.Flags().Changed("tonnes") != (len(args) == 1) {
-			return nil, exit.Usage(errors.New("name a firm and give --tonnes, or give --table"))
+			return nil, exit.Usage(errors.New("name a company and give --tonnes, or give --table"))
 		}
 		given := ""
 		if len(args) == 1 {
@@ -206,8 +208,8 @@ func (l ledger) unconfirmed(cmd *cobra.Command, year tx.Year, all []any) ([]any,
 func (c commands) decide() *cobra.Command {
 	o := &tx.DecideObjection{}
 	cmd := &cobra.Command{
-		Use: "decide FIRM", Args: cobra.ExactArgs(1), Short: "Uphold or dismiss an objection (province)",
-		Long: `Decide a firm's objection. If it is upheld, the body verifies again. Two persons sign, and
+		Use: "decide COMPANY", Args: cobra.ExactArgs(1), Short: "Uphold or dismiss an objection (province)",
+		Long: `Decide a company's objection. If it is upheld, the body verifies again. Two persons sign, and
 one of them did not confirm the result, if the province has such a person. Before protocol
 version 3, one person who did not confirm it signs.`,
 		Example: example("decide plant --year 2025 --uphold --text 'The calibration was valid' --document HB-2026-22", "hubei", 2),
@@ -230,7 +232,8 @@ const bodyHelp = "BODY is an account id, or the unified social credit code of a 
 func (c commands) evaluate() *cobra.Command {
 	o := &tx.EvaluateBody{}
 	cmd := &cobra.Command{
-		Use: "evaluate BODY", Args: cobra.ExactArgs(1), Short: "Publish an evaluation of a verifier, consultant or laboratory (province or ministry)",
+		Use: "evaluate BODY", Args: cobra.ExactArgs(1),
+		Short:   "Evaluate a verification body, consultant or laboratory (province, ministry)",
 		Long:    "Publish an evaluation of a service body's work for a data year.\n" + bodyHelp,
 		Example: example("evaluate verifier --kind verifier --year 2025 --grade good --document HB-2026-40", "hubei", 2),
 	}
@@ -253,15 +256,15 @@ func (c commands) enforcement() *cobra.Command {
 func (c commands) recordEnforcement() *cobra.Command {
 	o := &tx.RecordEnforcement{}
 	cmd := &cobra.Command{
-		Use: "record FIRM", Args: cobra.ExactArgs(1), Short: "Publish a fine or an order to correct (province)",
-		Long:    "Publish a decision against a firm. It moves no money. \"query penalty\" shows the range of a fine for late surrender.",
+		Use: "record COMPANY", Args: cobra.ExactArgs(1), Short: "Publish a fine or an order to correct (province)",
+		Long:    "Publish a decision against a company. It moves no money. \"query penalty\" shows the range of a fine for late surrender.",
 		Example: example("enforcement record plant --year 2025 --offence false-data --fine 500,000.00 --due 2026-12-31 --document HB-2026-51", "hubei", 2),
 	}
 	yearFlag(cmd, &o.Year)
 	documentFlag(cmd, &o.Document)
 	addEnum(cmd, "offence", &o.Offence, tx.LateSurrender)
 	cmd.Flags().Var(amount.YuanFlag(&o.Fine), "fine", "the fine, in yuan")
-	cmd.Flags().StringVar(&o.Order, "order", "", "what the firm must correct; it is published")
+	cmd.Flags().StringVar(&o.Order, "order", "", "what the company must correct; it is published")
 	cmd.Flags().Var(amount.DayFlag(&o.Due), "due", "the last day to pay and to correct")
 	cmd.Flags().Var(attachment.Flag(&o.File), "file", "`FILE` with the text of the decision, which is public (protocol version 3)")
 	return c.signs(cmd, "year document offence due", func(args []string) (transactions, error) {
@@ -273,7 +276,7 @@ func (c commands) recordEnforcement() *cobra.Command {
 func (c commands) closeEnforcement() *cobra.Command {
 	o := &tx.CloseEnforcement{}
 	cmd := &cobra.Command{
-		Use: "close FIRM DECISION", Args: cobra.ExactArgs(2), Short: "Record that a decision was fulfilled or revoked (province)",
+		Use: "close COMPANY DECISION", Args: cobra.ExactArgs(2), Short: "Record that a decision was fulfilled or revoked (province)",
 		Example: example("enforcement close plant HB-2026-51 --day 2026-12-10 --document receipt-118", "hubei", 2),
 	}
 	documentFlag(cmd, &o.Document)

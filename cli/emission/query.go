@@ -93,21 +93,22 @@ func (l ledger) progress(year tx.Year, firm string) ([]tx.EmissionProgress, api.
 
 func (c commands) status() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "status YEAR [FIRM]", Args: cobra.RangeArgs(1, 2), Short: "Each firm's next step, overdue months and open findings",
-		Long: `Show where the data year stands for each firm that you may read. The steps are, in order: edition,
+		Use: "status YEAR [COMPANY]", Args: cobra.RangeArgs(1, 2),
+		Short: "Next steps, overdue months and findings (company, its reviewers, registry, ministry, auditor)",
+		Long: `Show where the data year stands for each company that you may read. The steps are, in order: edition,
 facilities, plan, evidence, findings, report, commission, verification, confirmation, objection,
-obligation, allocation, adjustment and release. After the last one a firm is done.
+obligation, allocation, adjustment and release. After the last one a company is done.
 
-The column unreleased has the firm's allowances that are still in the province's account. The firm
+The column unreleased has the company's allowances that are still in the province's account. The company
 cannot surrender them before "transfer-by-law --kind release". Before protocol version 3, such a
-firm is shown as done.
+company is shown as done.
 
 The column stale says why a verified result is not final: objection-open, objection-upheld, revised
-(a corrected month, a new commission or a typed result), facilities-changed, body-banned,
+(a corrected month, a new commission or a manual result), facilities-changed, body-banned,
 body-conflicted, new-edition or finding-open. With balance-corrected, only the allocation is outdated.`,
 		Example: example("status 2025", "hubei", 1),
 	}
-	next := cmd.Flags().String("next", "", "only firms whose next step is this one")
+	next := cmd.Flags().String("next", "", "only companies whose next step is this one")
 	return c.listsYear(cmd, access.Named, func(l ledger, year tx.Year, args []string, t *output.Table) error {
 		all, page, err := l.progress(year, optional(args))
 		t.Name, t.Page = "firms", page
@@ -134,7 +135,8 @@ func (l ledger) evidence(in emissions.ListEvidenceRequest) ([]tx.Evidence, api.P
 func (c commands) evidence() *cobra.Command {
 	var in emissions.ListEvidenceRequest
 	cmd := &cobra.Command{
-		Use: "evidence FIRM YEAR", Args: cobra.ExactArgs(2), Short: "A firm's filed months, their values, or their broken rules",
+		Use: "evidence COMPANY YEAR", Args: cobra.ExactArgs(2),
+		Short:   "Filed months, their values or failed checks (company, its reviewers, registry, ministry, auditor)",
 		Example: example("evidence plant 2025 --month 3 --values", "verifier", 1),
 	}
 	cmd.Flags().StringVar(&in.Facility, "facility", "", "only this facility")
@@ -217,7 +219,8 @@ func findingState(f *tx.Finding) string {
 
 func (c commands) findings() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "findings YEAR [FIRM]", Args: cobra.RangeArgs(1, 2), Short: "Findings, with their tier, deadline and answer",
+		Use: "findings YEAR [COMPANY]", Args: cobra.RangeArgs(1, 2),
+		Short:   "Findings, their deadlines and answers (company, its reviewers, registry, ministry, auditor)",
 		Example: example("findings 2025 --open", "wuhan", 1),
 	}
 	open := cmd.Flags().Bool("open", false, "only findings that are not closed")
@@ -240,7 +243,7 @@ func (c commands) findings() *cobra.Command {
 				attached = fileLine(*f.ReviewerFile)
 			}
 			if attached != "" || len(files) > 0 {
-				c.suggestFetch(cmd, cmp.Or(optional(args), "FIRM"), year)
+				c.suggestFetch(cmd, cmp.Or(optional(args), "COMPANY"), year)
 			}
 			t.Row(f.Entity, f.Number, findingState(&f), word(f.CurrentTier), orNone(due), f.Facility, orNone(f.Month), f.Rule+f.Reviewer,
 				f.Text, f.Answer, files, f.Conclusion, attached)
@@ -267,7 +270,7 @@ func (l ledger) balancePoints(year tx.Year) (map[tx.Sector]string, error) {
 
 func (c commands) balance() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "balance YEAR", Args: cobra.ExactArgs(1), Short: "The fixed balance points of steel, cement and aluminium",
+		Use: "balance YEAR", Args: cobra.ExactArgs(1), Short: "The fixed balance points of steel, cement and aluminium (anyone)",
 		Example: "  carbonledger emission balance 2025",
 	}
 	return c.listsYear(cmd, access.Known, func(l ledger, year tx.Year, _ []string, t *output.Table) error {
@@ -286,10 +289,10 @@ func (c commands) balance() *cobra.Command {
 
 func (c commands) entities() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "entities YEAR", Args: cobra.ExactArgs(1), Short: "The public list of enrolled firms",
+		Use: "entities YEAR", Args: cobra.ExactArgs(1), Short: "The public list of enrolled companies (anyone)",
 		Example: "  carbonledger emission entities 2025 --region hubei",
 	}
-	region := cmd.Flags().String("region", "", "only the firms of this province")
+	region := cmd.Flags().String("region", "", "only the companies of this province")
 	return c.listsYear(cmd, access.Anonymous, func(l ledger, year tx.Year, _ []string, t *output.Table) error {
 		all, page, err := readAll(func(cursor string, height uint64) ([]tx.Enrolment, api.Page, error) {
 			out, err := l.ListEnrolments(l.ctx, &emissions.ListEnrolmentsRequest{Year: year, Region: *region, Cursor: cursor, MinHeight: height})
@@ -309,7 +312,7 @@ func (c commands) entities() *cobra.Command {
 
 func (c commands) bodies() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "bodies", Args: cobra.NoArgs, Short: "Bans and evaluations of verifiers, consultants and laboratories",
+		Use: "bodies", Args: cobra.NoArgs, Short: "Bans and evaluations of verification bodies, consultants and laboratories (anyone)",
 		Example: "  carbonledger emission bodies",
 	}
 	return c.lists(cmd, access.Anonymous, func(l ledger, _ []string, t *output.Table) error {
@@ -339,7 +342,7 @@ func (c commands) bodies() *cobra.Command {
 
 func (c commands) enforcements() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "list [FIRM]", Args: cobra.MaximumNArgs(1), Short: "Fines and orders to correct, and whether they were fulfilled",
+		Use: "list [COMPANY]", Args: cobra.MaximumNArgs(1), Short: "Fines and orders to correct, and whether they were fulfilled (anyone)",
 		Example: "  carbonledger emission enforcement list plant",
 	}
 	return c.lists(cmd, access.Anonymous, func(l ledger, args []string, t *output.Table) error {

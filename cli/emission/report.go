@@ -15,7 +15,8 @@ import (
 
 func (c commands) report() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "report FIRM YEAR", Args: cobra.ExactArgs(2), Short: "A firm's facilities, plan and annual report, value by value",
+		Use: "report COMPANY YEAR", Args: cobra.ExactArgs(2),
+		Short:   "Facilities, plan and annual report (company, its reviewers, registry, ministry, auditor)",
 		Example: example("report plant 2025", "verifier", 1),
 	}
 	return c.lists(cmd, access.Named, func(l ledger, args []string, t *output.Table) error {

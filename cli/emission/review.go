@@ -36,7 +36,7 @@ func parseNumber(what, text string) (uint32, error) {
 func (c commands) raiseFinding() *cobra.Command {
 	o := &tx.RaiseFinding{}
 	cmd := &cobra.Command{
-		Use: "raise FIRM", Args: cobra.ExactArgs(1), Short: "Raise a finding (city, province or ministry)",
+		Use: "raise COMPANY", Args: cobra.ExactArgs(1), Short: "Raise a finding (city, province, ministry)",
 		Example: example("finding raise plant --year 2025 --facility unit-1 --month 3 --text 'Coal differs from the stock count'", "wuhan", 1),
 	}
 	yearFlag(cmd, &o.Year)
@@ -56,7 +56,7 @@ func (c commands) raiseFinding() *cobra.Command {
 func (c commands) answerFinding() *cobra.Command {
 	o := &tx.AnswerFinding{}
 	cmd := &cobra.Command{
-		Use: "answer NUMBER", Args: cobra.ExactArgs(1), Short: "Answer a finding with an explanation or files (firm)",
+		Use: "answer NUMBER", Args: cobra.ExactArgs(1), Short: "Answer a finding with an explanation or files (company)",
 		Long:    "Answer a finding with an explanation, files or both. To answer with corrected values, use \"file month --finding\".",
 		Example: example("finding answer 1 --year 2025 --text 'The count was late' --file count.pdf", "plant", 1),
 	}
@@ -75,7 +75,8 @@ func (c commands) answerFinding() *cobra.Command {
 func (c commands) closeFinding() *cobra.Command {
 	var o tx.CloseFinding
 	cmd := &cobra.Command{
-		Use: "close FIRM NUMBER…", Args: cobra.MinimumNArgs(2), Short: "Close findings (the tier that raised them, or a higher one)",
+		Use: "close COMPANY NUMBER…", Args: cobra.MinimumNArgs(2),
+		Short:   "Close findings raised by your tier or a lower one (city, province, ministry)",
 		Example: example("finding close plant 1 2 --year 2025 --text 'Explained'", "wuhan", 1),
 	}
 	yearFlag(cmd, &o.Year)
@@ -97,14 +98,14 @@ func (c commands) closeFinding() *cobra.Command {
 func (c commands) verify() *cobra.Command {
 	o := &tx.SubmitVerification{}
 	cmd := &cobra.Command{
-		Use: "verify FIRM", Args: cobra.ExactArgs(1), Short: "Submit a verification with its corrections (commissioned body)",
-		Long: `Submit the verification of a firm's data year. Three persons of the body sign. Unless --out is
+		Use: "verify COMPANY", Args: cobra.ExactArgs(1), Short: "Submit a verification with its corrections (verification body)",
+		Long: `Submit the verification of a company's data year. Three persons of the body sign. Unless --out is
 given, the command first shows the result that the ledger will compute.
 
 --corrections is a spreadsheet with the columns facility, period, field, value and reason.
 The period is a month, facility or year. A field has its path, or its Chinese label with its item,
 such as 烟煤燃料消耗量. The value "remove"
-removes what was filed. A new verification starts again from the firm's filings, so repeat
+removes what was filed. A new verification starts again from the company's filings, so repeat
 the corrections that still hold.` + partsHelp,
 		Example: example("verify plant --year 2025 --file verification.pdf --corrections corrections.csv", "verifier", 3),
 	}
@@ -179,7 +180,7 @@ func correctedInput(l *labels, r table.Row, period string) (input, bool) {
 		}
 	}
 	if len(found) == 0 {
-		r.Reject("field", "%s不是此处应填报的参数", "%s is not a field that a firm files there", parse.Quote(r.Cell("field")))
+		r.Reject("field", "%s不是此处应填报的参数", "%s is not a field that a company files there", parse.Quote(r.Cell("field")))
 		return input{}, false
 	}
 	in := found[max(0, slices.IndexFunc(found, func(in input) bool {

@@ -146,5 +146,5 @@ func (l *labels) reject(top *tx.EditionForm, r table.Row) {
 		return
 	}
 	r.Reject("field", "%[1]s不是此处应填报的参数，请对照模板；燃料等的参数还须写明品种",
-		`%s is not a field that a firm files there, or lacks its item (品种): see %s`, parse.Quote(r.Cell("field")), l.reference)
+		`%s is not a field that a company files there, or lacks its item (品种): see %s`, parse.Quote(r.Cell("field")), l.reference)
 }

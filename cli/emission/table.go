@@ -23,9 +23,9 @@ import (
 func (c commands) drawTable() *cobra.Command {
 	var o tx.DrawTable
 	cmd := &cobra.Command{
-		Use: "draw-table [FIRM…]", Args: cobra.ArbitraryArgs, Short: "Have the ledger compute an allocation table (province)",
-		Long: `Draw up allocation tables of up to 100 firms each, fewer if they are large. The ledger computes the amounts;
-"emission table" shows them, and "emission issue-table" issues them. --ready takes every firm
+		Use: "draw-table [COMPANY…]", Args: cobra.ArbitraryArgs, Short: "Have the ledger compute an allocation table (province)",
+		Long: `Draw up allocation tables of up to 100 companies each, fewer if they are large. The ledger computes the amounts;
+"emission table" shows them, and "emission issue-table" issues them. --ready takes every company
 of the province whose next step is the final allocation, or an adjustment.`,
 		Example: example("draw-table --ready --year 2025 --stage final --document HB-2026-30", "hubei", 2),
 	}
@@ -33,8 +33,8 @@ of the province whose next step is the final allocation, or an adjustment.`,
 	documentFlag(cmd, &o.Document)
 	addEnum(cmd, "stage", &o.Stage, tx.Adjustment)
 	share := cmd.Flags().String("share", "", "a lower share of pre-allocation, in whole per cent")
-	ready := cmd.Flags().Bool("ready", false, "all firms that wait for this stage")
-	held := cmd.Flags().StringSlice("to-province", nil, "firms whose rows the province's account receives")
+	ready := cmd.Flags().Bool("ready", false, "all companies that wait for this stage")
+	held := cmd.Flags().StringSlice("to-province", nil, "companies whose rows the province's account receives")
 	firms := firmList(cmd, table.Column{Name: "share", Aliases: []string{"预分配比例"}, Kind: table.Number}, readShare)
 	return c.signs(cmd, "year document stage", func(args []string) (all transactions, err error) {
 		if *ready {
@@ -50,13 +50,13 @@ of the province whose next step is the final allocation, or an adjustment.`,
 		for _, row := range rows {
 			percent, err := strconv.ParseUint(strings.TrimSuffix(row[1], "%"), 10, 32)
 			if row[1] != "" && (err != nil || percent == 0) {
-				return nil, exit.Usage(fmt.Errorf("share of %s: give whole per cent above 0; for none, leave the firm out", row[0]))
+				return nil, exit.Usage(fmt.Errorf("share of %s: give whole per cent above 0; for none, leave the company out", row[0]))
 			}
 			entries = append(entries, tx.TableEntry{Entity: row[0], Share: uint32(percent), ToProvince: slices.Contains(*held, row[0])})
 		}
 		for _, firm := range *held {
 			if !slices.ContainsFunc(entries, func(e tx.TableEntry) bool { return e.Entity == firm }) {
-				return nil, exit.Usage(fmt.Errorf("--to-province %s: the table has no such firm", firm))
+				return nil, exit.Usage(fmt.Errorf("--to-province %s: the table has no such company", firm))
 			}
 		}
 		o.Entries = entries
@@ -83,7 +83,7 @@ func readShare(r table.Row, column string) string {
 		return ""
 	}
 	if n.Sign() <= 0 {
-		r.Reject(column, "比例应大于0；不予预分配的单位请勿列入", "give whole per cent above 0; for none, leave the firm out")
+		r.Reject(column, "比例应大于0；不予预分配的单位请勿列入", "give whole per cent above 0; for none, leave the company out")
 	}
 	return n.RatString()
 }
@@ -91,7 +91,7 @@ func readShare(r table.Row, column string) string {
 func (c commands) readyFirms(cmd *cobra.Command, o *tx.DrawTable, args []string) (firms []string, err error) {
 	next := map[tx.Stage]string{tx.FinalAllocation: "allocation", tx.Adjustment: "adjustment"}[o.Stage]
 	if next == "" || len(args) > 0 {
-		return nil, exit.Usage(errors.New("--ready is for the stages final and adjustment, in place of naming firms"))
+		return nil, exit.Usage(errors.New("--ready is for the stages final and adjustment, in place of naming companies"))
 	}
 	err = c.ask(cmd, access.Named, func(l ledger) error {
 		all, _, err := l.progress(o.Year, "")
@@ -103,7 +103,7 @@ func (c commands) readyFirms(cmd *cobra.Command, o *tx.DrawTable, args []string)
 		return err
 	})
 	if err == nil && len(firms) == 0 {
-		err = fmt.Errorf("no firm waits for its %s of %d: see \"emission status\"", next, o.Year)
+		err = fmt.Errorf("no company waits for its %s of %d: see \"emission status\"", next, o.Year)
 	}
 	return firms, err
 }
@@ -144,7 +144,8 @@ func totals(rows []tx.AllocationRow) (tonnes, cut tx.Tonnes) {
 
 func (c commands) table() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "table YEAR [NUMBER]", Args: cobra.RangeArgs(1, 2), Short: "Allocation tables, or the rows of one",
+		Use: "table YEAR [NUMBER]", Args: cobra.RangeArgs(1, 2),
+		Short:   "Allocation tables, or the rows of one (province, registry, ministry, auditor)",
 		Long:    "List a year's allocation tables, or the rows of one. The column cut is the part of tonnes that is withheld for false data.",
 		Example: example("table 2025 1", "hubei", 1),
 	}

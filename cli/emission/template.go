@@ -98,11 +98,11 @@ func (c commands) template() *cobra.Command {
 	var facilities, items []string
 	cmd := &cobra.Command{
 		Use: "template FILE", Args: cobra.ExactArgs(1),
-		Short: "Write an empty spreadsheet for a sector's data year",
+		Short: "Write an empty spreadsheet for a sector's data year (anyone)",
 		Long: `Write a spreadsheet for a data year: the facilities, the quality-control plan, the twelve months
 and the annual report. An .xlsx file is in Chinese, with a row for each parameter and a column for
 each month. A .csv file is a list for programs, with a row for each value. --layout chooses otherwise.
-From the second year on, "emission next-year" writes a sheet that is already begun.
+From the second year on, "emission next-year" writes a prefilled sheet.
 
 A fuel, a material or a process is an item, such as fuels.diesel, substitutes.carbide-slag,
 materials.limestone/carbonate, processes.sintering or processes.sintering.fuels.coke. In Chinese,

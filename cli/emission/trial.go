@@ -27,7 +27,7 @@ func (c commands) trial() *cobra.Command {
 	var points map[string]string
 	cmd := &cobra.Command{
 		Use: "trial [SHEET]", Args: cobra.MaximumNArgs(1),
-		Short: "Compute a year's emissions and allowances on this machine, without signing",
+		Short: "Compute a year's emissions and allowances on this machine, without signing (anyone)",
 		Long: `Run the validators' own computation on a spreadsheet, or without one on an invented plant.
 Nothing is signed, and no value leaves this machine. The months are taken as filed in time.
 For a table without facilities, give --party and --key: they are then read from the ledger.

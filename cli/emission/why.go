@@ -51,15 +51,16 @@ func (d *dossier) binding() (v, before *tx.VerificationReport) {
 func (c commands) why() *cobra.Command {
 	w := &why{}
 	cmd := &cobra.Command{
-		Use: "why FIRM YEAR", Args: cobra.ExactArgs(2), Short: "Trace an allowance back to a month's values and files",
-		Long: `Lead from a firm's allowances to their table, the formulas with their numbers, the verification,
+		Use: "why COMPANY YEAR", Args: cobra.ExactArgs(2),
+		Short: "Trace an allocation to monthly values (company, its reviewers, registry, ministry, auditor)",
+		Long: `Trace a company's allowances to their table, the formulas with their numbers, the verification,
 and one month's values with method, meter and file hash. The month is the one with the highest
 emissions, unless you choose another. The command repeats the computation on this machine.
 It ends with the year's corrections, each with its document and reason. With --documents
 it also prints the command that fetches each file.
 
---changed shows what the verifier's corrections moved: against the result that was confirmed
-before, or else against the firm's own report.`,
+--changed shows what the verification body's corrections changed: against the result that was confirmed
+before, or else against the company's own report.`,
 		Example: example("why plant 2025 --month 3", "plant", 1),
 	}
 	reads(cmd, access.Named)

@@ -24,5 +24,5 @@ func ValidatorsRun() error {
 	if runtime.GOOS != "windows" {
 		return nil
 	}
-	return errors.New("no validator runs on Windows, which cannot make sure that a new file outlives a power cut. Use Linux, macOS or WSL; signing, submitting and auditing work here")
+	return errors.New("no validator runs on Windows, which cannot guarantee that a new file survives a power cut. Use Linux, macOS or WSL; signing, submitting and auditing work here")
 }

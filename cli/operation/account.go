@@ -14,11 +14,12 @@ import (
 func newAccountOpenCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "open ID",
-		Short: "Open an account (ministry or registry)",
-		Long: `Open an account. The ministry opens accounts of regions, registries, exchanges, banks,
-verification bodies, courts, the CCER registry and exchange, and auditors. The registry
-opens those of entities and other institutions, which need a unified social credit
-code. An entity also names its region.
+		Short: "Open an account (ministry, registries)",
+		Long: `Open an account. The ministry opens accounts of provinces, city departments, both registries,
+both exchanges, banks, verification bodies, courts, auditors, the market regulator and the
+green certificate centre. The registry opens those of companies and other institutions, which
+need a unified social credit code. A company also names its province. The CCER registry opens
+those of CCER participants.
 
 Each key needs a proof of possession. Its holder runs
 "carbonledger keys prove KEYFILE --party ID" and sends the output.`,
@@ -34,11 +35,12 @@ func addAccountFlags(cmd *cobra.Command) func(args []string) (tx.Operation, erro
 	var role, sector string
 	var proven []string
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "", "region, city, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, ccer-participant, verifier, court or other")
+	f.StringVar(&role, "role", "", "region, city, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, ccer-participant, "+
+		"verifier, court, regulator, certificate-centre or other")
 	f.StringVar(&o.Name, "name", "", "name of the party")
-	f.StringVar(&o.Region, "region", "", "id of the region's department, or the province's name, for entities and city departments")
-	f.StringVar(&o.USCC, "uscc", "", "unified social credit code, for entities and others")
-	f.StringVar(&sector, "sector", "", "sectors of an entity, comma-separated: power (default), steel, cement, aluminium")
+	f.StringVar(&o.Region, "region", "", "id or name of the province, for companies and city departments")
+	f.StringVar(&o.USCC, "uscc", "", "unified social credit code, for companies and others")
+	f.StringVar(&sector, "sector", "", "sectors of a company, comma-separated: power (default), steel, cement, aluminium")
 	f.StringArrayVar(&proven, "proven", nil, provenUsage)
 	return func(args []string) (op tx.Operation, err error) {
 		o.Id = args[0]
@@ -58,10 +60,10 @@ func newAccountChangeCommand(g *access.Flags) *cobra.Command {
 	var sector string
 	cmd := &cobra.Command{
 		Use:   "change ID",
-		Short: "Change a party's account details (registry; a party its own contact)",
+		Short: "Change your contact details, or as the registry any account's details (any party)",
 		Long: `Change a party's account details; what is not given stays as it is. A party changes its
 own contact, and the registry changes everything else on the basis of a document.
-Both provinces cosign a move between them. From protocol version 2 on, the firm's province
+Both provinces cosign a move between them. From protocol version 2 on, the company's province
 also cosigns a change of sectors, and each institution signs with two persons.`,
 		Example: "  carbonledger account change plant --name 'Hubei Power Plant II' --document HB-2024-31 --cosign registry-2.key" + AsRegistry +
 			"\n  carbonledger account change plant --contact 'Li Wei, +86 27 0000 0000'" + asParty("plant"),
@@ -69,7 +71,7 @@ also cosigns a change of sectors, and each institution signs with two persons.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.Name, "name", "", "new name")
-	f.StringVar(&o.Region, "region", "", "id of the new region's department")
+	f.StringVar(&o.Region, "region", "", "id of the new province")
 	f.StringVar(&o.USCC, "uscc", "", "new unified social credit code")
 	f.StringVar(&sector, "sector", "", "all sectors from now on, comma-separated: power, steel, cement, aluminium")
 	f.StringVar(&o.Contact, "contact", "", "contact person and details")

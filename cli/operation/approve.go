@@ -22,7 +22,7 @@ import (
 func newApproveCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "approve [ID|FILE]…",
-		Short: "Approve a transaction that a colleague prepared",
+		Short: "Approve a transaction that a colleague prepared (any party)",
 		Long: `Approve a transaction that another person of your party stored with --prepare. It is
 displayed first, and nothing is signed unless its hash matches the ID. It takes effect
 with the last required approval. Without an ID, lists what is waiting for you.

@@ -122,7 +122,7 @@ func TestVerbsOfTheRegisterRefuse(t *testing.T) {
 		"application decide S-1 --approve":                                                   "use PARTY/NUMBER",
 		"account restrict plant --restriction all --document D":                              "use none, trading or use",
 		"day state 2024-01-02 --tradable CEA99=one":                                          "--tradable",
-		"key add nothing":                                                                    "is no key with its proof",
+		"key add nothing":                                                                    "is not a key with its proof",
 		"approve 12":                                                                         "is not an id",
 		"holding move --instrument CEA22 --tonnes -5 --to trading":                           "not a valid number of whole tonnes",
 		"verification record --entity plant --year 2023 --tonnes 1 --report /no/such":        "no file",

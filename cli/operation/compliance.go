@@ -15,22 +15,22 @@ func newIssueCommand(g *access.Flags) *cobra.Command {
 	var stage, table string
 	cmd := &cobra.Command{
 		Use:   "issue",
-		Short: "Issue allowances that a province has allocated (registry, with the region)",
+		Short: "Issue allowances that a province has allocated (registry, with the province)",
 		Long: `Issue allowances according to an allocation document. The stage is pre, final (the
 whole year's amount, including the pre-allocation) or adjustment (negative to take
-allowances back). Two persons each of the registry and of the entity's region sign,
+allowances back). Two persons each of the registry and of the company's province sign,
 in their inboxes (--send-to) or with --cosign. A document can be used once per
 holder and instrument.
 
-Without --tonnes, all rows of --table are issued. --to then names the region, if it receives
-the allowances on behalf of its entities.`,
+Without --tonnes, all rows of --table are issued. --to then names the province, if it receives
+the allowances on behalf of its companies.`,
 		Example: "  carbonledger issue --stage final --to plant --instrument CEA23 --tonnes 80_000 --document HB-2024-017 --table table.xlsx --cosign registry-2.key --cosign hubei.key" + AsRegistry +
 			"\n  carbonledger issue --stage final --instrument CEA23 --document HB-2024-017 --table table.xlsx --out issue.tx" + AsRegistry,
 	}
 	f := cmd.Flags()
 	f.StringVar(&stage, "stage", "", choice.Stages.String())
-	f.StringVar(&o.To, "to", "", "ID of the receiving entity, or of its region for a differentiated allocation")
-	f.StringVar(&o.Beneficiary, "beneficiary", "", "entity on whose behalf the region receives them")
+	f.StringVar(&o.To, "to", "", "ID of the receiving company, or of its province for a differentiated allocation")
+	f.StringVar(&o.Beneficiary, "beneficiary", "", "company on whose behalf the province receives them")
 	f.StringVar(&o.Instrument, "instrument", "", "vintage, such as CEA23")
 	f.Var(amount.SignedTonnesFlag(&o.Tonnes), "tonnes", "whole tonnes; an adjustment may be negative: --tonnes=-200")
 	f.StringVar(&o.Document, "document", "", "number of the document that determined the allocation")
@@ -50,12 +50,12 @@ func newVerificationRecordCommand(g *access.Flags) *cobra.Command {
 	var report string
 	cmd := &cobra.Command{
 		Use:     "record",
-		Short:   "Record an entity's verified emissions for a year (verification body)",
-		Long:    "Record an entity's verified emissions. Until the year is closed, a later record replaces an earlier one.",
+		Short:   "Record a company's verified emissions for a year (verification body)",
+		Long:    "Record a company's verified emissions. Until the year is closed, a later record replaces an earlier one.",
 		Example: "  carbonledger verification record --entity plant --year 2023 --tonnes 85,000 --report report.pdf" + asParty("verifier"),
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.Entity, "entity", "", "id of the entity")
+	f.StringVar(&o.Entity, "entity", "", "id of the company")
 	f.Var(amount.YearFlag(&o.Year), "year", "year of the emissions")
 	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "whole tonnes")
 	f.StringVar(&report, "report", "", "the verification report: its file, or its SHA-256 in hexadecimal")

@@ -30,10 +30,10 @@ func NewCosignCommandWithPreview(g *access.Flags, preview Preview) *cobra.Comman
 	var prepared []string
 	cmd := &cobra.Command{
 		Use:   "cosign FILE",
-		Short: "Add a signature to a transaction file, offline",
+		Short: "Add a signature to a transaction file, offline (any party)",
 		Long: `Display a transaction file, add the signature of --key, and write the result to a new
 file. The signer is another person of the same party, or of a party that must agree,
-such as the region of an allocation. The transaction's ID does not change. An unsigned
+such as the province of an allocation. The transaction's ID does not change. An unsigned
 file, such as that of "recover plan", gets its first signature this way.
 
 An approval contains only an ID, so give the transaction that it approves with --prepared.

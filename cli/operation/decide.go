@@ -17,10 +17,10 @@ func newApplicationDecideCommand(g *access.Flags) *cobra.Command {
 	var remark string
 	cmd := &cobra.Command{
 		Use:   "decide APPLICANT/NUMBER…",
-		Short: "Approve or refuse applications (region: surrenders; registry: cancellations, carry-over)",
+		Short: "Approve or refuse surrenders, cancellations and carry-overs (province, registry)",
 		Long: `Approve or refuse applications, atomically. Their details are displayed and are part of
 what you sign, so the ledger rejects the decision if its own records differ. The
-entity's region decides surrenders. The registry decides voluntary cancellations and
+company's province decides surrenders. The registry decides voluntary cancellations and
 carry-overs. Two persons sign, with --cosign or with --prepare and "approve".`,
 		Example: "  carbonledger application decide plant/S-1 mill/S-4 --approve --prepare" + asParty("hubei"),
 		Args:    cobra.MinimumNArgs(1),

@@ -102,7 +102,7 @@ func newDeclaredCommand(g *access.Flags, r *state.Rule) (words []string, cmd *co
 // usages of flags that mean the same everywhere.
 var usages = map[string]string{
 	"instrument": "vintage, such as CEA22", "tonnes": "whole tonnes", "yuan": "amount with at most two decimals",
-	"entity": "id of the entity", "year": "obligation year", "application": applicationUsage,
+	"entity": "id of the company", "year": "obligation year", "application": applicationUsage,
 }
 
 func usageOf(flag string, to pflag.Value) string {

@@ -16,7 +16,7 @@ func NewDrillRecordCommand(g *access.Flags) *cobra.Command {
 	var kind, began, ended string
 	cmd := &cobra.Command{
 		Use:   "record",
-		Short: "Record a drill that was measured elsewhere (registry, with an auditor's signature)",
+		Short: "Record a drill that was measured elsewhere (registry, with an auditor)",
 		Long: `Record a drill on the ledger. Every drill prints this command with its measurements.
 An auditor who attended also signs, with --cosign or with "cosign" on the --out file.`,
 		Example: `  carbonledger drill record --kind site --site Wuhan --began 2026-11-02T09:00:00+08:00 --ended 2026-11-02T09:01:00+08:00 --rto-ms 2800 --rpo-records 0 \

@@ -109,7 +109,7 @@ func newInboxSignCommand(g *access.Flags, preview Preview) *cobra.Command {
 	s := &Signing{Flags: g, preview: preview}
 	cmd := &cobra.Command{
 		Use:   "sign ID",
-		Short: "Sign a request, and submit it if it is complete",
+		Short: "Sign a request, and submit it if it is complete (any party)",
 		Long: `Display a request from its signed bytes, and add the signature of --key. The request is
 then submitted if every addressee has signed and a dry run passes. Exit code 3 means
 that your signature is stored, but the ledger refuses the transaction for another cause.`,
@@ -173,7 +173,7 @@ func (in *inboxSession) reviewRequest(r *inbox.Request) ([]tx.PrivateKey, error)
 func newInboxSubmitCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "submit ID",
-		Short: "Submit a request that has enough signatures",
+		Short: "Submit a request that has enough signatures (any party)",
 		Long: `Submit a request's transactions in order, each after a dry run. Use this after a timeout,
 or once the cause of a refusal is removed. Repeating it is safe.
 
@@ -238,7 +238,7 @@ func (in *inboxSession) try(r *inbox.Request) (inbox.Progress, error) {
 func newInboxReturnCommand(g *access.Flags) *cobra.Command {
 	cmd := closingCommand(g, inbox.Client.Return, &cobra.Command{
 		Use:     "return ID",
-		Short:   "Return a request to its sender with a reason",
+		Short:   "Return a request to its sender with a reason (any party)",
 		Long:    "Close a request that you will not sign. The sender and all addressees see the reason.",
 		Example: "  carbonledger inbox return 3f60… --reason 'The table has 8,000 t'" + asParty("hubei"),
 	})
@@ -249,7 +249,7 @@ func newInboxReturnCommand(g *access.Flags) *cobra.Command {
 func newInboxWithdrawCommand(g *access.Flags) *cobra.Command {
 	return closingCommand(g, inbox.Client.Withdraw, &cobra.Command{
 		Use:   "withdraw ID",
-		Short: "Withdraw your party's request",
+		Short: "Withdraw your party's request (any party)",
 		Long: `Close your party's request, or take one that failed off your list. This revokes no
 signature: whoever has a copy can complete and submit it until the transaction expires,
 or until your party uses its reference for another transaction.`,

@@ -45,7 +45,7 @@ func connectApplicant(cmd *cobra.Command, g *access.Flags) (a applicant, err err
 func newApplyCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "apply ID",
-		Short: "Apply for an account with a new key",
+		Short: "Apply for an account with a new key (anyone)",
 		Long: `Apply for the account ID. --key signs the application and becomes the account's first key,
 with all rights. --proven adds the keys of further persons. The application goes to the
 institution that opens accounts of the role. Applying again replaces an open application.`,
@@ -95,7 +95,7 @@ institution that opens accounts of the role. Applying again replaces an open app
 func newApplicationStatusCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "status",
-		Short:   "Show the progress of your application",
+		Short:   "Show the progress of your application (anyone)",
 		Long:    "Show the newest application that --key has signed, with the reason if it was returned.",
 		Example: "  carbonledger inbox account status" + asApplicant,
 	}
@@ -115,7 +115,7 @@ func newApplicationStatusCommand(g *access.Flags) *cobra.Command {
 func newApplicationListCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "list",
-		Short:   "List open applications (registry, CCER registry, ministry)",
+		Short:   "List open applications (ministry, registries)",
 		Long:    "List the open applications for the roles whose accounts you open, oldest first.",
 		Example: "  carbonledger inbox account list" + AsRegistry,
 	}
@@ -157,7 +157,7 @@ func (in *inboxSession) applicationNotes(r *inbox.Request) (notes []string, err 
 func newApplicationOpenCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "open APPLICATION",
-		Short: "Open the account that an application asks for",
+		Short: "Open the account that an application asks for (ministry, registries)",
 		Long: `Sign "account open" with the details and keys of an application. Anybody can apply in any
 name, so first have the company confirm the application's ID through a channel you trust.`,
 		Example: "  carbonledger inbox account open 9c1e… --send-to registry" + AsRegistry,
@@ -189,7 +189,7 @@ name, so first have the company confirm the application's ID through a channel y
 func newApplicationReturnCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "return APPLICATION",
-		Short:   "Return an application with a reason",
+		Short:   "Return an application with a reason (ministry, registries)",
 		Long:    "Close an application. The applicant reads the reason, and can apply again.",
 		Example: "  carbonledger inbox account return 9c1e… --reason 'The name differs from the licence'" + AsRegistry,
 	}

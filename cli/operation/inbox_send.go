@@ -152,7 +152,7 @@ func newInboxSendCommand(g *access.Flags) *cobra.Command {
 	s := &Signing{Flags: g}
 	cmd := &cobra.Command{
 		Use:   "send FILE…|ID",
-		Short: "Send transaction files as a request, or add addressees to one",
+		Short: "Send transaction files as a request, or add addressees to one (any party)",
 		Long: `Send your party's transaction files, or a desk's .request.json, as one request. Your
 colleagues always receive it. If the request exists, the files' signatures are added to
 it, which an addressee can do too. With an ID, add the addressees of --to.

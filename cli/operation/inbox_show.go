@@ -23,7 +23,7 @@ import (
 func newInboxListCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List your party's signature requests",
+		Short: "List your party's signature requests (any party)",
 		Long: `List the open requests from and to your party, oldest first. Your own requests that were
 returned or rejected, or have expired, are listed until you withdraw them.`,
 		Example: "  carbonledger inbox list" + asParty("hubei"),
@@ -57,7 +57,7 @@ func newInboxShowCommand(g *access.Flags) *cobra.Command {
 	s := &Signing{Flags: g}
 	cmd := &cobra.Command{
 		Use:   "show ID",
-		Short: "Show a request, who has signed and who is next",
+		Short: "Show a request, who has signed and who is next (any party)",
 		Long: `Show all operations of a request, who has signed and who is next. --out also saves an
 open request for "cosign" or, if the name ends in .json, for a desk.`,
 		Example: "  carbonledger inbox show 3f60…" + asParty("hubei"),

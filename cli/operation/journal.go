@@ -68,7 +68,7 @@ func openJournal(path string) (*journal, error) {
 
 func (j *journal) load() error {
 	if err := durable.Lock(j.file); err != nil {
-		return fmt.Errorf("another program works with it: wait for its end (%w)", err)
+		return fmt.Errorf("another process is using it: wait until it exits (%w)", err)
 	}
 	lines, whole := bufio.NewReaderSize(j.file, maxLineBytes), int64(0)
 	for n := 1; ; n++ {
@@ -108,7 +108,7 @@ func (j *journal) read(line string) error {
 		return fmt.Errorf("is damaged: %w", err)
 	}
 	if _, err := tx.ParseID(e.ID); err != nil || e.State != entrySent && e.State != entryReceipt && e.State != entryWithdrawn {
-		return errors.New("is no entry of a journal")
+		return errors.New("is not a journal entry")
 	}
 	j.note(e)
 	return nil
@@ -124,7 +124,7 @@ func (j *journal) mend(whole int64, torn string) error {
 		return nil
 	}
 	if whole == 0 && !strings.HasPrefix(torn, entryBegins) && !strings.HasPrefix(entryBegins, torn) {
-		return errors.New("this is no journal: name one, or a new file")
+		return errors.New("this is not a journal: name one, or a new file")
 	}
 	return j.file.Truncate(whole)
 }

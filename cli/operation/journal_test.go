@@ -104,8 +104,8 @@ func TestJournalRefuses(t *testing.T) {
 	good := `{"state":"sent","id":"` + id(1) + `","file":"a.tx"}` + "\n"
 	for content, want := range map[string]string{
 		good + "hello\n" + good:                                             "line 2 is damaged",
-		"{\"state\":\"sent\",\"id\":\"12\",\"file\":\"a\"}\n":               "line 1 is no entry",
-		good + strings.Replace(good, "sent", "lost", 1):                     "line 2 is no entry",
+		"{\"state\":\"sent\",\"id\":\"12\",\"file\":\"a\"}\n":               "line 1 is not a journal entry",
+		good + strings.Replace(good, "sent", "lost", 1):                     "line 2 is not a journal entry",
 		good + strings.Replace(good, `"file"`, `"more":1,"file"`, 1) + good: "line 2 is damaged",
 	} {
 		path := fileOf(t, content)
@@ -118,7 +118,7 @@ func TestJournalRefuses(t *testing.T) {
 	}
 	path := filepath.Join(t.TempDir(), "journal")
 	j := mustOpen(t, path)
-	if _, err := openJournal(path); err == nil || !strings.Contains(err.Error(), "another program") {
+	if _, err := openJournal(path); err == nil || !strings.Contains(err.Error(), "another process") {
 		t.Errorf("a second program gets the journal: %v", err)
 	}
 	if err := j.Close(); err != nil {

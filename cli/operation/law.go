@@ -16,11 +16,14 @@ func newTransferByLawCommand(g *access.Flags) *cobra.Command {
 	var kind, corrects string
 	cmd := &cobra.Command{
 		Use:   "transfer-by-law",
-		Short: "Transfer allowances on legal grounds other than a trade (registry)",
-		Long: `Transfer allowances on legal grounds other than a trade. The kinds are succession;
-division and release, which the region also signs; judicial, for frozen units, which
+		Short: "Transfer units on legal grounds other than a trade (registries)",
+		Long: `Transfer units on legal grounds other than a trade. The kinds are succession;
+division and release, which the province also signs; judicial, for frozen units, which
 the court also signs; and correction of an earlier transfer, which remains on record.
-Two persons of the registry sign. Others sign with --cosign or with "cosign".`,
+Two persons of the registry sign. Others sign with --cosign or with "cosign".
+
+From protocol version 3 on, the CCER registry transfers CCER in the same way: name the batch
+with --instrument.`,
 		Example: "  carbonledger transfer-by-law --kind division --from plant --to mill --instrument CEA22 --tonnes 500 --document HB-2024-61 --cosign registry-2.key --cosign hubei.key" + AsRegistry,
 	}
 	f := cmd.Flags()

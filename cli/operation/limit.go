@@ -15,7 +15,7 @@ func newKeyLimitCommand(g *access.Flags) *cobra.Command {
 	var none bool
 	cmd := &cobra.Command{
 		Use:   "limit KEY",
-		Short: "Set the tonnes and yuan above which a key needs a second person (firm)",
+		Short: "Set the tonnes and yuan above which a key needs a second person (holder)",
 		Long: `Set how much the holder of a key may commit alone. KEY is a public key or a key file.
 Orders, bids, CCER trades, surrenders, cancellations, pledges and transfers all count.
 Above a limit, a second person signs (--cosign or --prepare).
@@ -27,10 +27,10 @@ or limits alone. "query party" shows the limits. This needs protocol version 3.`
 		Args:    cobra.ExactArgs(1),
 	}
 	f := cmd.Flags()
-	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "most tonnes in one transaction")
-	f.Var(amount.YuanFlag(&o.Amount), "yuan", "most yuan in one transaction")
-	f.Var(amount.TonnesFlag(&o.DayTonnes), "day-tonnes", "most tonnes in one day")
-	f.Var(amount.YuanFlag(&o.DayAmount), "day-yuan", "most yuan in one day")
+	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "maximum tonnes in one transaction")
+	f.Var(amount.YuanFlag(&o.Amount), "yuan", "maximum yuan in one transaction")
+	f.Var(amount.TonnesFlag(&o.DayTonnes), "day-tonnes", "maximum tonnes in one day")
+	f.Var(amount.YuanFlag(&o.DayAmount), "day-yuan", "maximum yuan in one day")
 	f.BoolVar(&none, "none", false, "lift all limits")
 	return verb(g, cmd, nil, func(args []string) (op tx.Operation, err error) {
 		limited := false

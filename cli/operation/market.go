@@ -48,9 +48,9 @@ func newOrderSignCommand(g *access.Flags) *cobra.Command {
 	var side, kind string
 	cmd := &cobra.Command{
 		Use:   "sign",
-		Short: "Sign an order into a file for the exchange (trader); needs no network",
-		Long: `Sign an order into a file, which the exchange registers. Trades take it on that day,
-at the limit or better, and never more in sum than its tonnes. --kind is the trade
+		Short: "Sign an order into a file for the exchange, offline (trader)",
+		Long: `Sign an order into a file, which the exchange registers. It can be filled on --day,
+at the limit or better, up to its tonnes. --kind is the trade
 method; an order of kind bidding names the --session that it is for.`,
 		Example: "  carbonledger order sign --side buy --instrument CEA22 --tonnes 5,000 --limit 79.50 --day 2024-01-02 --reference B-17 --out buy.order --genesis genesis.toml --party plant --key plant.key",
 		Args:    cobra.NoArgs,
@@ -69,9 +69,9 @@ method; an order of kind bidding names the --session that it is for.`,
 	f.StringVar(&kind, "kind", "listed", choice.TradeKinds.String())
 	f.StringVar(&o.Session, "session", "", "bidding: the session that it is for")
 	f.StringVar(&o.Instrument, "instrument", "", "vintage, such as CEA22")
-	f.Var(amount.TonnesFlag(&o.Quantity), "tonnes", "the most that all trades against it may take")
+	f.Var(amount.TonnesFlag(&o.Quantity), "tonnes", "maximum tonnes of all trades against the order")
 	f.Var(amount.YuanFlag(&o.LimitPrice), "limit", "highest price to buy, lowest to sell, in yuan a tonne")
-	f.Var(amount.DayFlag(&o.Day), "day", "the trading day on which it is good")
+	f.Var(amount.DayFlag(&o.Day), "day", "trading day on which the order is valid")
 	f.StringVar(&o.Reference, "reference", "", "the party's own name for this order, never used before for another")
 	s.addOrderFlags(cmd)
 	for _, name := range []string{"side", "instrument", "tonnes", "limit", "day", "reference"} {
@@ -183,7 +183,7 @@ func newValidatorSetCommand(g *access.Flags) *cobra.Command {
 func newValidatorRemoveCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "remove NAME",
-		Short:   "Take a validator off the list (ministry)",
+		Short:   "Remove a validator (ministry)",
 		Example: "  carbonledger validator remove wuhan-2 --genesis genesis.toml --party ministry --key ministry.key --cosign ministry-2.key",
 		Args:    cobra.ExactArgs(1),
 	}

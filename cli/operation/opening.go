@@ -31,14 +31,14 @@ must get the same files.`
 func newBringForwardCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bring-forward DIR",
-		Short: "Open the books with an earlier register's position (registry and ministry)",
-		Long: `Open the books with the position of an earlier register: this must be the ledger's first
+		Short: "Start the ledger from an earlier system's position (registry, with the ministry)",
+		Long: `Start the ledger from the position of an earlier system. This must be the ledger's first
 accepted transaction. The registry submits it and the ministry cosigns (--cosign, or
 "carbonledger cosign" on the file of --out). It contains the totals and the SHA-256 of
 every page; "opening page" then books the pages. Run "opening check" first.
 
 ` + openingFormat,
-		Example: "  carbonledger opening bring-forward register/ --cosign ministry.key" + AsRegistry,
+		Example: "  carbonledger opening bring-forward position/ --cosign ministry.key" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
 	var totals singleTotals
@@ -144,7 +144,7 @@ func newOpeningCheckCommand(g *access.Flags) *cobra.Command {
 	var askNode bool
 	cmd := &cobra.Command{
 		Use:   "check DIR",
-		Short: "Check an earlier register's position against the ledger's rules",
+		Short: "Check an opening position against the ledger's rules (anyone)",
 		Long: `Read a position as "opening bring-forward" does, check its sums, and book every page on a
 ledger in memory. Nothing is signed or sent.
 
@@ -155,7 +155,7 @@ needs one before "opening page" books its rows.
 ` + openingFormat + `
 
 Exit code 1 if there are problems, 2 if the tables cannot be read.`,
-		Example: "  carbonledger opening check register/ --genesis genesis.toml",
+		Example: "  carbonledger opening check position/ --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p, network, err := readPosition(cmd, g, args[0])
@@ -269,7 +269,7 @@ each. After a failure, run the same command again. --page books one page only, a
 signs all of them without asking a node.
 
 ` + openingFormat,
-		Example: "  carbonledger opening page register/" + AsRegistry,
+		Example: "  carbonledger opening page position/" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p, network, err := readPosition(cmd, g, args[0])

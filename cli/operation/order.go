@@ -17,7 +17,7 @@ import (
 func newOrderRegisterCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "register FILE",
-		Short: "Register a trader's signed order, which locks what it may cost (exchange)",
+		Short: "Register a trader's signed order, and lock its units or money (exchange)",
 		Long: `Register a trader's signed order, a file that "carbonledger order sign" made. The
 ledger locks the units to sell, or the money to buy, until the order is filled or
 withdrawn, or the day closes.`,
@@ -62,16 +62,19 @@ and money change hands at the close of the day, in the order of the trades.`,
 func newTradingCommand(g *access.Flags, suspend bool) *cobra.Command {
 	o := &tx.SuspendTrading{Suspended: suspend}
 	cmd := &cobra.Command{
-		Use:     "suspend",
-		Short:   "Suspend trading in an instrument, or in all (exchange, two persons)",
+		Use:   "suspend",
+		Short: "Suspend trading in one instrument or in all (exchanges)",
+		Long: `While trading in an instrument is suspended, it has no new orders or trades. Orders can still be
+withdrawn. Each exchange suspends and resumes only its own market. From protocol version 3 on,
+two persons sign.`,
 		Example: "  carbonledger trading suspend --instrument CEA22 --document T-2024-3 --cosign exchange-2.key" + asParty("exchange"),
 	}
 	if !suspend {
-		cmd.Use, cmd.Short = "resume", "Take trading up again in an instrument, or in all (exchange, two persons)"
+		cmd.Use, cmd.Short = "resume", "Resume trading in one instrument or in all (exchanges)"
 		cmd.Example = strings.Replace(cmd.Example, "suspend", "resume", 1)
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.Instrument, "instrument", "", "vintage (default: all)")
+	f.StringVar(&o.Instrument, "instrument", "", "vintage or CCER product (default: all)")
 	f.StringVar(&o.Document, "document", "", "number of the announcement")
 	return verb(g, cmd, []string{"document"}, func([]string) (tx.Operation, error) {
 		return tx.Operation{Operation: &tx.Operation_SuspendTrading{SuspendTrading: o}}, nil
@@ -83,16 +86,16 @@ func newDayStateCommand(g *access.Flags) *cobra.Command {
 	var tradable []string
 	cmd := &cobra.Command{
 		Use:   "state DAY",
-		Short: "State one's own totals of the last closed day (exchange; bank)",
-		Long: `State one's own totals of the last closed day, for the registry to reconcile with
-the ledger's. The exchange states trades, tonnes, amount, and what stands in trading
-holdings of every instrument; a settlement bank the money of all sub-ledgers.`,
+		Short: "Report your totals of the last closed day (exchange, bank)",
+		Long: `Report your own totals of the last closed day, which the registry reconciles with the
+ledger's. The exchange reports trades, tonnes, amount and the trading holdings of every
+instrument. A bank reports the money in all sub-ledgers.`,
 		Example: "  carbonledger day state 2024-01-02 --trades 1 --tonnes 3,000 --yuan 238,350.00 --tradable CEA22=17,000 --tradable CEA23=0" + asParty("exchange") +
 			"\n  carbonledger day state 2024-01-02 --money 1,250,000.00" + asParty("bank"),
 		Args: cobra.ExactArgs(1),
 	}
 	f := cmd.Flags()
-	f.Int64Var(&o.Trades, "trades", 0, "exchange: how many trades")
+	f.Int64Var(&o.Trades, "trades", 0, "exchange: number of trades")
 	f.Var(amount.TonnesFlag(&o.Tonnes), "tonnes", "exchange: whole tonnes traded")
 	f.Var(amount.YuanFlag(&o.Amount), "yuan", "exchange: the trades' amount")
 	f.StringArrayVar(&tradable, "tradable", nil, "exchange: units in trading holdings after settlement, as INSTRUMENT=TONNES; one for every instrument")
@@ -140,7 +143,7 @@ func instrumentTotals(g *access.Flags, all []string) ([]tx.InstrumentTotal, erro
 func newDayReconcileCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reconcile DAY",
-		Short: "Compare the statements of exchange and bank with the ledger's totals (registry)",
+		Short: "Compare the exchange's and the bank's totals with the ledger's (registry)",
 		Long: `Compare the statements of exchange and bank of the last closed day with the
 ledger's totals. The breaks are recorded ("query settlement" shows them); with none
 the next day may open.`,

@@ -16,7 +16,7 @@ func newOrderCosignCommand(g *access.Flags) *cobra.Command {
 	s := &Signing{Flags: g}
 	cmd := &cobra.Command{
 		Use:   "cosign FILE",
-		Short: "Add a second person's signature to an order file (trader); needs no network",
+		Short: "Add a second person's signature to an order file, offline (trader)",
 		Long: `Display a colleague's signed order, add the signature of --key, and write the result to a
 new file. The key needs the right to approve. An order needs this if the trader has a
 policy on trading, or if it exceeds its signer's limits. This needs protocol version 3.`,

@@ -18,7 +18,7 @@ func newKeyAddCommand(g *access.Flags) *cobra.Command {
 	k := &tx.ProvenKey{}
 	cmd := &cobra.Command{
 		Use:   "add PROVEN",
-		Short: "Add a key to your party",
+		Short: "Add a key to your party (any party)",
 		Long: `Add a key to your party. PROVEN is the output of "carbonledger keys prove NEWKEY
 --party ID", run by the key's holder. The rights are prepare (request operations),
 approve (sign as a further person), trade (sign orders), treasury (move money) and
@@ -59,7 +59,7 @@ const rightsUsage = "all, or a comma-separated list of prepare, approve, trade, 
 func newKeyRightsCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rights KEY",
-		Short: "Replace the rights of a key of your party",
+		Short: "Replace the rights of a key of your party (any party)",
 		Long: `Replace the rights of a key of your party, immediately. KEY is a public key or a key
 file. A right that you leave out is removed. The person's other keys and open orders
 stay as they are.
@@ -87,7 +87,7 @@ signs too. This needs protocol version 3.`,
 func parseRights(s string) (tx.Right, error) {
 	r, ok := tx.ParseRights(s)
 	if !ok {
-		return 0, fmt.Errorf("%q: use prepare, approve, trade, treasury and view, with commas between, or all", s)
+		return 0, fmt.Errorf("%q: use prepare, approve, trade, treasury and view, comma-separated, or all", s)
 	}
 	return r, nil
 }
@@ -139,7 +139,7 @@ const provenUsage = "output of \"keys prove\", optionally followed by /RIGHTS or
 func newKeyRevokeCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke KEY",
-		Short: "Revoke a key of your party, immediately and permanently",
+		Short: "Revoke a key of your party, immediately and permanently (any party)",
 		Long: `Revoke a key of your party, immediately and permanently. KEY is a public key or a key
 file. A party must keep as many persons as its strictest operation needs, so add the
 replacement first. Orders that the key signed stay open without --withdraw-orders.`,

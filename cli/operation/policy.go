@@ -24,6 +24,6 @@ func notePolicyCover(w io.Writer, operation string) {
 		note("a policy", firm)
 		return
 	}
-	note("a firm's policy", firm)
+	note("a company's policy", firm)
 	note("an institution's policy", institution)
 }

@@ -161,7 +161,7 @@ func (l *looking) beside(operations []tx.Operation) (string, error) {
 	if err != nil || len(lines)+len(covers) == 0 {
 		return "", err
 	}
-	return "By the register, as this node shows it:\n  " + strings.Join(append(lines, covers...), "\n  ") + "\n", nil
+	return "According to this node's ledger:\n  " + strings.Join(append(lines, covers...), "\n  ") + "\n", nil
 }
 
 // covers says how obligations stand once the applications are approved.

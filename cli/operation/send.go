@@ -96,7 +96,7 @@ func Answered(cmd *cobra.Command, file string, id tx.ID) {
 func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, again []bool) error {
 	entries, err := os.ReadDir(s.pending)
 	if err != nil {
-		return fmt.Errorf("look for what has no receipt yet (see --pending): %w", err)
+		return fmt.Errorf("look for pending transactions (see --pending): %w", err)
 	}
 	var waiting []*tx.Body
 	for _, e := range entries {
@@ -139,7 +139,7 @@ func (s *Signing) resume(cmd *cobra.Command, d tx.Domain, bodies []*tx.Body, aga
 func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client, t *signed) error {
 	t.file = s.pendingFile(t.id)
 	if err := durable.Replace(t.file, t.raw, 0o644); err != nil {
-		return fmt.Errorf("keep the signed transaction until its receipt is here (see --pending): %w", err)
+		return fmt.Errorf("keep the signed transaction until its receipt arrives (see --pending): %w", err)
 	}
 	if !s.wait {
 		short, cancel := context.WithTimeout(ctx, handOver)

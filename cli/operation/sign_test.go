@@ -253,8 +253,8 @@ func TestSigningRefuses(t *testing.T) {
 	clitest.MustFail(t, exit.BadUsage, "--dry-run", o.As("bank", append(deposit, "--yes", "--dry-run")...)...)
 	clitest.MustFail(t, exit.Failed, "no such file", o.As("nobody", append(deposit, "--yes")...)...)
 	clitest.MustFail(t, exit.BadUsage, "--yuan", o.As("bank", "deposit", "--to", "entity-1", "--yuan", "5.555", "--yes")...)
-	clitest.MustFail(t, exit.BadUsage, "is no key with its proof", o.As("registry", "key", "add", "sm2:12", "--yes")...)
-	clitest.MustFail(t, exit.BadUsage, "is no protocol version", o.As("ministry", "protocol", "set", "0", "--yes")...)
+	clitest.MustFail(t, exit.BadUsage, "is not a key with its proof", o.As("registry", "key", "add", "sm2:12", "--yes")...)
+	clitest.MustFail(t, exit.BadUsage, "is not a protocol version", o.As("ministry", "protocol", "set", "0", "--yes")...)
 	clitest.MustFail(t, exit.BadUsage, "--from", o.As("ministry", "protocol", "set", "2", "--from", "soon", "--yes")...)
 	clitest.MustFail(t, exit.BadUsage, "--role", o.As("ministry", "account", "open", "x", "--role", "boss", "--name", "X", "--proven", "y", "--yes")...)
 	if _, err := os.Stat(out); !os.IsNotExist(err) {

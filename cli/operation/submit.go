@@ -47,7 +47,7 @@ func NewSubmitCommand(g *access.Flags) *cobra.Command {
 	s := &submission{g: g}
 	cmd := &cobra.Command{
 		Use:   "submit FILE…",
-		Short: "Send signed transactions and print their receipts",
+		Short: "Send signed transactions and print their receipts (anyone)",
 		Long: `Send files with signed transactions, in the given order, and print a receipt for
 each. For a directory, its *.tx files are sent in order of name. Sending a file again
 is always safe: the ledger answers with the first receipt.
@@ -117,7 +117,7 @@ func (s *submission) recount(cmd *cobra.Command, c *api.Client, j *journal) erro
 		return err
 	}
 	if void := j.recount(out.Refoundings); void > 0 {
-		fmt.Fprintf(cmd.ErrOrStderr(), "The register went on by refounding %d: %d receipts of this journal do not count any more, and what they were for is sent again.\n", c.Refounding(), void)
+		fmt.Fprintf(cmd.ErrOrStderr(), "After refounding %d, %d receipts of this journal are void. Their transactions are sent again.\n", c.Refounding(), void)
 	}
 	return nil
 }
@@ -352,7 +352,7 @@ func (r *sending) batch(ctx context.Context, all []signed) error {
 	var unnoted error
 	if r.journal != nil {
 		if err := r.journal.add(notes...); err != nil {
-			unnoted = fmt.Errorf("%w: the receipts are here, the journal does not have them (%w)", api.ErrUnknownOutcome, err)
+			unnoted = fmt.Errorf("%w: the receipts arrived, but are not in the journal (%w)", api.ErrUnknownOutcome, err)
 		}
 	}
 	for i := range receipts {

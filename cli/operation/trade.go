@@ -211,8 +211,8 @@ func newBulkOfferCommand(g *access.Flags) *cobra.Command {
 	o := &tx.OfferBlock{}
 	cmd := &cobra.Command{
 		Use: "offer INSTRUMENT buy|sell TONNES", Args: cobra.ExactArgs(3),
-		Short: "Offer a bulk agreement, or make a counter-offer (trader)",
-		Long: `Offer a bulk agreement. Its units or money are locked until it is accepted or withdrawn, or
+		Short: "Make a block offer or a counter-offer (trader)",
+		Long: `Offer a block trade. Its units or money are locked until it is accepted or withdrawn, or
 the day closes. The offer is public unless it has --to or --answers. Answering a counter-offer
 withdraws your own earlier offer. --reference also names the order, for "order withdraw".`,
 		Example: "  carbonledger bulk offer CEA23 sell 200,000 --price 69.00 --reference S-5" + asParty("plant") +
@@ -237,8 +237,8 @@ func newBulkAcceptCommand(g *access.Flags) *cobra.Command {
 	o := &tx.AcceptBlock{}
 	cmd := &cobra.Command{
 		Use: "accept NUMBER", Args: cobra.ExactArgs(1),
-		Short: "Accept a bulk offer whole (trader)",
-		Long: `Accept the bulk offer with this order number, as "query offers" or "query own-offers" shows it.
+		Short: "Accept a block offer in full (trader)",
+		Long: `Accept the block offer with this order number, as "query offers" or "query own-offers" shows it.
 The command looks up its terms and shows them before you sign. Terms that you give are signed
 instead, and the ledger refuses if the offer has others. With all of them and --day it needs
 no network.`,
@@ -277,7 +277,7 @@ func completeTerms(g *access.Flags, cmd *cobra.Command, o *tx.AcceptBlock) error
 			return nil
 		}
 	}
-	return fmt.Errorf("order %d is not an open bulk offer that %s may accept: nothing was signed; see \"query offers\"", o.Order, g.Party)
+	return fmt.Errorf("order %d is not an open block offer that %s may accept: nothing was signed; see \"query offers\"", o.Order, g.Party)
 }
 
 func findOffer(g *access.Flags, cmd *cobra.Command, identity access.Identity, number int64) (offer *tx.BulkOffer, err error) {

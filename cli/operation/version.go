@@ -37,7 +37,7 @@ Versions are activated one at a time: a version-1 network goes to 2, and then to
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		n, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil || n == 0 {
-			return exit.Usage(fmt.Errorf("%q is no protocol version, such as 2", args[0]))
+			return exit.Usage(fmt.Errorf("%q is not a protocol version, such as 2", args[0]))
 		}
 		if err := s.Check(); err != nil {
 			return err

@@ -22,7 +22,7 @@ import (
 func NewDivergeCommand(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diverge NODE NODE",
-		Short: "Find where two replicas differ: height, transaction, record",
+		Short: "Find the first block and record in which two replicas differ (ministry, auditor, operator)",
 		Long: `Compare two replicas and report the first height at which they differ, the first
 differing transaction, and the records with both values. The search bisects running
 hashes, so a million blocks take about twenty comparisons.
@@ -34,7 +34,7 @@ flushed that state. Any other directory shows the last flush, because the state 
 write-ahead log.
 
 Exit code 0 if they agree up to the lower height; 1 if they differ or cannot be compared.`,
-		Example: `  carbonledger diverge /var/lib/carbonledger 10.1.2.3:7071 --genesis genesis.toml --party auditor --key auditor.key`,
+		Example: `  carbonledger diverge /var/lib/carbonledger/data 10.1.2.3:7071 --genesis genesis.toml --party auditor --key auditor.key`,
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			f, err := g.Founding()

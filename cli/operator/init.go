@@ -22,16 +22,17 @@ func NewInitCommand(g *access.Flags) *cobra.Command {
 	var o allOptions
 	cmd := &cobra.Command{
 		Use:   "init",
-		Short: "Make a validator's data directory, a genesis document, or a whole network for tests",
-		Long: `Create the files that a network starts with. For a real one, every operator runs "init node"
-on the validator's own machine and sends the line that it prints; whoever writes
-the genesis document collects lines and institutions' keys with "init genesis",
-and everybody compares its hash.
+		Short: "Create a data directory, a genesis document or a practice network (anyone)",
+		Long: `Create the files that a network starts with. In production, each operator runs "init node" on
+the validator's own machine and sends the descriptor line that it prints. The author of the
+genesis document combines these lines and the institutions' keys with "init genesis".
+Everybody then compares the document's hash.
 
 With --all N this does both on one machine, configures a document service, and makes
-keys without passphrase for the institutions: for tests and demonstrations only.`,
+keys without a passphrase for the institutions. Use it only for practice networks;
+"practice start" also starts one.`,
 		Example: `  carbonledger init --all 5 --dir net
-  carbonledger init node --dir /var/lib/carbonledger --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7070
+  carbonledger init node --dir /var/lib/carbonledger/data --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7001
   carbonledger init genesis @lines.txt --chain-id cn-ets --party 'mee:ministry:Ministry:ed25519:…'`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -52,17 +53,17 @@ func newInitNodeCommand(g *access.Flags) *cobra.Command {
 	var o datadir.Options
 	cmd := &cobra.Command{
 		Use:   "node",
-		Short: "Make a validator's data directory on its own machine",
+		Short: "Create a validator's data directory on its own machine (operator)",
 		Long: `Make a validator's data directory: a random incarnation, and the node key, the
 cosigning key and the TLS key, encrypted with a passphrase. Prints one line for whoever
 writes the genesis document or admits the validator. The line holds no secret.
 
 With --signer, the node key and the cosigning key are Ed25519 keys of that program, and
-the directory holds only their public halves. The TLS key is always a file.
+the directory holds only their public keys. The TLS key is always a file.
 
 Never copy the directory to a second machine, and never run it from a backup: a
 validator that forgot what it voted would vote twice. Make a new one instead.`,
-		Example: "  carbonledger init node --dir /var/lib/carbonledger --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7070",
+		Example: "  carbonledger init node --dir /var/lib/carbonledger/data --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7001",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			// Before anything is written.
@@ -98,7 +99,7 @@ validator that forgot what it voted would vote twice. Make a new one instead.`,
 	f.StringVar(&dir, "dir", "", "data directory to make; it must not exist, or be empty (lost+found is ignored)")
 	f.StringVar(&o.Name, "name", "", "name of the validator, such as wuhan-1")
 	f.StringVar(&o.Site, "site", "", "city of the validator, such as Wuhan: losing a site must not lose the majority")
-	f.StringVar(&o.P2PAddress, "p2p", "", "multiaddr under which the other validators reach this one, such as /ip4/10.1.2.3/tcp/7070")
+	f.StringVar(&o.P2PAddress, "p2p", "", "multiaddr at which the other validators reach this one, such as /ip4/10.1.2.3/tcp/7001")
 	f.StringVar(&nodeKey, "node-key", "node", "`NAME` of the node key in --signer")
 	f.StringVar(&cosignKey, "cosign-key", "cosign", "`NAME` of the cosigning key in --signer")
 	access.AddPassphraseFlags(cmd, &o.Keys)
@@ -125,7 +126,7 @@ func newInitTLSCommand(g *access.Flags) *cobra.Command {
 	var o keyfile.Options
 	cmd := &cobra.Command{
 		Use:   "tls",
-		Short: "Give a validator a new TLS key, if the old one may be compromised",
+		Short: "Give a validator a new TLS key, if the old one may be compromised (operator)",
 		Long: `Give a validator's data directory a new TLS key, and print its new line. Stop the
 node first. The ministry then sets the line ("carbonledger validator set"). Until then,
 clients distrust this node and use others.
@@ -133,7 +134,7 @@ clients distrust this node and use others.
 The TLS key lets its holder impersonate the node to clients, and nothing else. Clients
 keep accepting the keys of their genesis document: to withdraw a disclosed one, give
 them a validator's validators.json for --introduce.`,
-		Example: "  carbonledger init tls --dir /var/lib/carbonledger",
+		Example: "  carbonledger init tls --dir /var/lib/carbonledger/data",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			passphrase, err := access.NodePassphrase(cmd, dir)

@@ -94,7 +94,7 @@ func parseInstrument(s string) (tx.Instrument, error) {
 	i := tx.Instrument{Code: parts[0], Vintage: tx.Year(year)}
 	if len(parts) == 3 {
 		if i.ReferencePrice, err = tx.ParseFen(parts[2]); err != nil || i.ReferencePrice <= 0 {
-			return i, fmt.Errorf("--instrument %q: the price %q is none in yuan such as 79.42", s, parts[2])
+			return i, fmt.Errorf("--instrument %q: the price %q is not an amount in yuan, such as 79.42", s, parts[2])
 		}
 	}
 	return i, nil
@@ -120,7 +120,7 @@ func parseParameter(s string, first tx.Day) (tx.SetParameter, error) {
 // parseParty reads ID:ROLE:NAME:KEY[,KEY], where the name may have colons, and
 // ROLE of an entity is entity@REGION@USCC, that of others other@@USCC.
 func parseParty(s string) (tx.OpenAccount, error) {
-	bad := fmt.Errorf("--party %q: use ID:ROLE:NAME:KEY[,KEY], such as mee:ministry:Ministry:ed25519:…, with entity@REGION@USCC for the role of an entity, other@@USCC for another institution", s)
+	bad := fmt.Errorf("--party %q: use ID:ROLE:NAME:KEY[,KEY], such as mee:ministry:Ministry:ed25519:…, with entity@REGION@USCC for the role of a company, other@@USCC for another institution", s)
 	parts := strings.SplitN(s, ":", 3)
 	if len(parts) != 3 {
 		return tx.OpenAccount{}, bad
@@ -221,14 +221,14 @@ func newInitGenesisCommand(g *access.Flags) *cobra.Command {
 	var out, origin, logKey, policy string
 	cmd := &cobra.Command{
 		Use:   "genesis LINE…",
-		Short: "Write a genesis document from validator descriptors and institutions' keys",
+		Short: "Write a genesis document from validator descriptors and institutions' keys (anyone)",
 		Long: `Write a genesis document from the descriptor lines that "init node" printed and from the
 institutions' public keys. @FILE reads lines from a file. The document can be edited
 until its hash is agreed; "config check" prints the hash.
 
 --log-origin and --log-key are the transparency log's name and public key. Create that key
 with "carbonledger keys new", and give it to every validator as origin.key in its data
-directory, encrypted with that directory's passphrase. The --policy file tells verifiers
+directory, encrypted with that directory's passphrase. The --policy file says
 whose signatures make a checkpoint valid.`,
 		Example: `  carbonledger init genesis @lines.txt --chain-id cn-ets --out genesis.toml \
     --party 'mee:ministry:Ministry of Ecology and Environment:ed25519:…' \
@@ -276,7 +276,7 @@ whose signatures make a checkpoint valid.`,
 	fl.StringArrayVar(&parties, "party", nil, "founding party as ID:ROLE:NAME:KEY[,KEY]; ROLE: ministry, region, registry, exchange, bank, auditor, ccer-registry, ccer-exchange, verifier, court, timekeeper, entity@REGION@USCC, other@@USCC (repeatable). Each key belongs to a different person; an institution needs two")
 	fl.StringArrayVar(&files, "parties", nil, "TOML file with [[parties]] as in a genesis document (repeatable)")
 	fl.StringVar(&out, "out", "genesis.toml", "file to write; it must not exist")
-	fl.StringVar(&origin, "log-origin", "", "name of the transparency log, such as register.example/cn-ets (default: publish no log)")
+	fl.StringVar(&origin, "log-origin", "", "name of the transparency log, such as ledger.example/cn-ets (default: publish no log)")
 	fl.StringVar(&logKey, "log-key", "", "public key of the log, as ed25519:…")
 	fl.StringVar(&policy, "policy", "policy.txt", "file to write the log's policy to; it must not exist")
 	_ = cmd.MarkFlagRequired("chain-id")

@@ -39,7 +39,7 @@ of the previous ones. Each change adds a list to the file.
 func newIntroductionNewCommand(g *access.Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "new FILE",
-		Short:   "Write the current validators to a file, or append them to one",
+		Short:   "Write the current validators to a file, or append them to one (anyone)",
 		Example: "  carbonledger introduction new introduction.toml --api wuhan:7071 --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -80,11 +80,11 @@ func newIntroductionSignCommand(g *access.Flags) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "sign FILE",
-		Short: "Sign the newest list of an introduction with a validator's cosigning key",
+		Short: "Sign the newest list of an introduction with a validator's cosigning key (operator)",
 		Long: `Sign the newest list of an introduction with the cosigning key of a validator's
 data directory, which may be in use. You vouch that these are the network's
 validators: compare them with "carbonledger query validators" at your own node.`,
-		Example: "  carbonledger introduction sign introduction.toml --data /var/lib/carbonledger",
+		Example: "  carbonledger introduction sign introduction.toml --data /var/lib/carbonledger/data",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := genesis.ReadIntroduction(args[0])
@@ -123,7 +123,7 @@ validators: compare them with "carbonledger query validators" at your own node.`
 func newIntroductionCheckCommand(g *access.Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "check FILE",
-		Short:   "Check that an introduction leads from the genesis document to its newest list",
+		Short:   "Check that an introduction leads from the genesis document to its newest list (anyone)",
 		Example: "  carbonledger introduction check introduction.toml --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

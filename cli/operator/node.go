@@ -31,7 +31,7 @@ func NewNodeCommand() *cobra.Command {
 	var withStdin bool
 	cmd := &cobra.Command{
 		Use:   "node",
-		Short: "Run a validator",
+		Short: "Run a validator (operator)",
 		Long: `Run a validator on a data directory that "carbonledger init node" made.
 
 On SIGTERM or Ctrl-C the node transfers leadership, finishes requests in progress
@@ -48,7 +48,7 @@ the node keeps replicating, is not ready, does not lead, and keeps restarting th
 SIGHUP is ignored. Renewed --tls-cert and --tls-key files are used for new
 connections without a restart. If the log's reader stalls or exits, the node drops
 log lines and keeps running.`,
-		Example: `  carbonledger node --data /var/lib/carbonledger --api-listen 127.0.0.1:7071 --metrics-listen 127.0.0.1:7072`,
+		Example: `  carbonledger node --data /var/lib/carbonledger/data --api-listen 127.0.0.1:7071 --metrics-listen 127.0.0.1:7081`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := local.ValidatorsRun(); err != nil {

@@ -87,7 +87,7 @@ func newRecoverApplyCommand(g *access.Flags) *cobra.Command {
 	var source auditor.Source
 	cmd := &cobra.Command{
 		Use:   "apply FILE",
-		Short: "Apply a signed refounding to the data directory that continues",
+		Short: "Apply a signed refounding to the data directory that continues (operator)",
 		Long: `Apply a refounding that the ministry, the registry and an auditor have signed, to the
 data directory that "recover plan" chose. Its validator must be stopped. The old stores
 are kept in before-refounding-N inside the directory.
@@ -98,7 +98,7 @@ as root, the command acts as the user who owns the directory.
 
 A plan that was made with --before rebuilds the kept state from the log, which takes
 about as long as an audit. If the validator has moved entries to an archive, give --log.`,
-		Example: "  sudo carbonledger recover apply signed.tx --config /etc/carbonledger/shanghai-1.toml --log-key origin-2.key",
+		Example: "  sudo carbonledger recover apply signed.tx --config /etc/carbonledger/node.toml --log-key origin-2.key",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var a recovery.Application
@@ -154,14 +154,14 @@ func newRecoverJoinCommand(g *access.Flags) *cobra.Command {
 	var t recoveryTarget
 	cmd := &cobra.Command{
 		Use:   "join FILE",
-		Short: "Prepare a new validator's data directory to join after a refounding",
+		Short: "Prepare a new validator's data directory to join after a refounding (operator)",
 		Long: `Store the newest refounding and the log's new key in a data directory that "init node"
 created. Every validator that joins after a refounding needs both. FILE is what
 "query refoundings --out" wrote. The key is stored under the directory's passphrase.
 
 The command can be repeated, and corrects a missing or wrong file. It refuses a
 directory from before the refounding. Run as root, it acts as the directory's owner.`,
-		Example: "  sudo carbonledger recover join refounding.tx --config /etc/carbonledger/beijing-2.toml --log-key origin-2.key",
+		Example: "  sudo carbonledger recover join refounding.tx --config /etc/carbonledger/node.toml --log-key origin-2.key",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var j recovery.Joining
@@ -196,14 +196,14 @@ func newRecoverWithdrawCommand(g *access.Flags) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "withdraw FILE",
-		Short: "Record on a validator that a refounding does not count",
+		Short: "Record on a validator that a refounding is void (operator)",
 		Long: `Record in a stopped validator's data directory that the refounding in FILE, signed or
-not, does not count. This has three uses:
+not, is void. This has three uses:
 
 To call off a plan, run it on the directory that the plan chose. The plan can then
 never be applied there.
 
-To clear a fork alarm, first decide which side counts and stop every validator of the
+To clear a fork alarm, first decide which side continues and stop every validator of the
 other side permanently. Then run it on each remaining validator that raises the alarm,
 with the file conflict.tx of its data directory. "recover salvage" extracts the
 transactions that only the other side has.
@@ -213,7 +213,7 @@ as earlier releases did, run it with the file superseded.tx of its data director
 so only if that refounding was never applied.
 
 It never undoes a refounding that was applied here or is proven to have been applied.`,
-		Example: "  sudo carbonledger recover withdraw signed.tx --config /etc/carbonledger/shanghai-1.toml",
+		Example: "  sudo carbonledger recover withdraw signed.tx --config /etc/carbonledger/node.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f, err := foundingOf(g, dir)

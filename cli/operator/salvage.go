@@ -31,7 +31,7 @@ func newRecoverSalvageCommand(g *access.Flags) *cobra.Command {
 	s := &salvaging{}
 	cmd := &cobra.Command{
 		Use:   "salvage DIR",
-		Short: "Extract the transactions that only a disk found after a refounding has",
+		Short: "Extract the transactions that only a disk found after a refounding has (operator)",
 		Long: `Write the transactions that a data directory has and the refounding did not keep, each
 as the signed file that its party made. DIR is a lost validator's directory, or one from
 the abandoned side of a fork. It is not changed.

@@ -22,10 +22,10 @@ func NewSnapshotCommand(g *access.Flags) *cobra.Command {
 	var limit time.Duration
 	cmd := &cobra.Command{
 		Use:   "snapshot",
-		Short: "Make a running validator take a new snapshot",
+		Short: "Make a running validator take a new snapshot (operator)",
 		Long: `The validator checks its state, copies it into a new snapshot and reads the copy back.
 It keeps working meanwhile. It needs free disk space of the size of its state, and a
-majority of voters must be reachable to sign the snapshot. The Raft log is not cut.
+majority of voters must be reachable to sign the snapshot. The Raft log is not truncated.
 
 Validators replace damaged snapshots by themselves. Use this to try again at once after
 that has failed, or after a disk was repaired. Run it on the validator's machine, as its

@@ -15,7 +15,7 @@ import (
 func (q *querying) biddingApplications() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "bidding-applications", Args: cobra.NoArgs,
-		Short: "The applications for bidding sessions that wait for the exchange (a seller sees its own)",
+		Short: "Applications that wait for a session (the party, exchange, registry, ministry, auditor)",
 	}
 	columns := []string{"session", "seller", "instrument", "tonnes", "mode", "low_floor", "applied", "valid_until"}
 	return q.list(cmd, access.Named, "applications", columns, true,

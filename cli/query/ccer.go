@@ -15,7 +15,10 @@ import (
 )
 
 func (q *querying) cancellations() *cobra.Command {
-	cmd := &cobra.Command{Use: "cancellations", Short: "Cancellations of CCER, what for, and where they are booked", Args: cobra.NoArgs}
+	cmd := &cobra.Command{
+		Use: "cancellations", Args: cobra.NoArgs,
+		Short: "CCER cancellations, with their purpose and obligation year (anyone)",
+	}
 	var owner string
 	cmd.Flags().StringVar(&owner, "owner", "", "only this owner's")
 	columns := []string{"cancellation", "owner", "batch", "tonnes", "for", "day", "booked"}
@@ -32,7 +35,7 @@ func (q *querying) cancellations() *cobra.Command {
 }
 
 func (q *querying) reductions() *cobra.Command {
-	cmd := &cobra.Command{Use: "reductions", Short: "Batches of CCER", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "reductions", Short: "Issued batches of CCER (anyone)", Args: cobra.NoArgs}
 	columns := []string{"batch", "project", "tonnes", "cancelled", "document", "old", "origin"}
 	return q.list(cmd, access.Anonymous, "reductions", columns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListReductions(ctx, &api.ListReductionsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -46,8 +49,15 @@ func (q *querying) reductions() *cobra.Command {
 	})
 }
 
+const ccerReaders = "(the party, its province, registries, CCER exchange, ministry, auditor)"
+
 func (q *querying) ccer() *cobra.Command {
-	cmd := &cobra.Command{Use: "ccer [PARTY]", Short: "CCER of a party by batch; of every party for those who may", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{
+		Use: "ccer [PARTY]", Args: cobra.MaximumNArgs(1),
+		Short: "CCER holdings: free, locked, pledged, frozen " + ccerReaders,
+		Long: `List CCER holdings by party and batch, each with its total and its free, locked, pledged and frozen
+tonnes. "query reduction-holdings" lists the same holdings with only the total.`,
+	}
 	columns := []string{"party", "batch", "tonnes", "free", "locked", "pledged", "frozen"}
 	return q.list(cmd, access.Named, "holdings", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListReductionHoldings(ctx, &api.ListReductionHoldingsRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -71,7 +81,10 @@ func (q *querying) ccer() *cobra.Command {
 }
 
 func (q *querying) freezes() *cobra.Command {
-	cmd := &cobra.Command{Use: "freezes [PARTY]", Short: "Units of a party that courts froze; of every party for those who may", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{
+		Use: "freezes [PARTY]", Args: cobra.MaximumNArgs(1),
+		Short: "Units frozen by courts (the party, its province, court, registries, ministry, auditor)",
+	}
 	columns := []string{"document", "party", "instrument", "tonnes", "court"}
 	return q.list(cmd, access.Named, "freezes", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListFreezes(ctx, &api.ListFreezesRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -86,7 +99,10 @@ func (q *querying) freezes() *cobra.Command {
 }
 
 func (q *querying) pledges() *cobra.Command {
-	cmd := &cobra.Command{Use: "pledges [PARTY]", Short: "Pledges of a party, or for it; of every party for those who may", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{
+		Use: "pledges [PARTY]", Args: cobra.MaximumNArgs(1),
+		Short: "Pledges by or to a party (the party, its province, registries, ministry, auditor)",
+	}
 	columns := []string{"registration", "pledgor", "pledgee", "instrument", "tonnes", "condition", "released"}
 	return q.list(cmd, access.Named, "pledges", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListPledges(ctx, &api.ListPledgesRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -101,7 +117,10 @@ func (q *querying) pledges() *cobra.Command {
 }
 
 func (q *querying) carryOver() *cobra.Command {
-	cmd := &cobra.Command{Use: "carry-over ENTITY", Short: "How much an entity may carry over, and why", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{
+		Use: "carry-over COMPANY", Args: cobra.ExactArgs(1),
+		Short: "The carry-over limit and its basis (company, its province, registry, ministry, auditor)",
+	}
 	return q.one(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		out, err := c.GetCarryOver(ctx, &api.GetCarryOverRequest{Entity: args[0], MinHeight: q.minHeight})
 		if err != nil {
@@ -130,12 +149,13 @@ func (q *querying) carryOver() *cobra.Command {
 func (q *querying) risks() *cobra.Command {
 	var region, entity, standing string
 	cmd := &cobra.Command{
-		Use: "risks YEAR", Short: "What is missing for a year's obligation, and who has not applied (entities see their own, a region its entities')", Args: cobra.ExactArgs(1),
+		Use: "risks YEAR", Args: cobra.ExactArgs(1),
+		Short:   "Shortfalls, and who has not applied (company, its province, registry, ministry, auditor)",
 		Example: "  carbonledger query risks 2023 --standing not-applied --party hubei --key hubei.key --genesis genesis.toml",
 	}
 	cmd.Flags().StringVar(&standing, "standing", "", "only those "+choice.Standings.String())
-	cmd.Flags().StringVar(&region, "region", "", "only this region")
-	cmd.Flags().StringVar(&entity, "entity", "", "only this entity")
+	cmd.Flags().StringVar(&region, "region", "", "only this province")
+	cmd.Flags().StringVar(&entity, "entity", "", "only this company")
 	columns := []string{"entity", "region", "due", "covered", "usable", "frozen", "reductions", "money_yuan", "gap", "days_left", "risk", "standing", "submitted"}
 	return q.list(cmd, access.Named, "risks", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		year, err := amount.ParseYear(args[0])
@@ -162,8 +182,14 @@ func (q *querying) risks() *cobra.Command {
 
 func (q *querying) penalty() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "penalty ENTITY YEAR", Short: "The range of the fine for what was not surrendered", Args: cobra.ExactArgs(2),
-		Long: "The range of the fine for what an entity did not surrender: 5 to 10 times the average price of the month before the deadline (Interim Regulations, Art. 24), and what its next allocation may lose. The month can be read in two ways: the parameter fine.window says which holds, the other is shown below. The fine is not known if nothing was traded in that month, or if the month began before the ledger took over from an earlier register. The ledger computes; the department decides.",
+		Use: "penalty COMPANY YEAR", Args: cobra.ExactArgs(2),
+		Short: "The range of the fine for a shortfall (company, its province, registry, ministry, auditor)",
+		Long: `Show the range of the fine for a company's shortfall, and what its next allocation may lose. The fine
+is 5 to 10 times the average price of the month before the deadline (Interim Regulations, Art. 24).
+That month has two interpretations: the parameter fine.window selects one, and the other is shown too.
+
+The fine is unknown if nothing was traded in that month, or if the month began before the ledger took
+over from an earlier system. The ledger only computes the range; the province sets the fine.`,
 	}
 	return q.one(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		year, err := amount.ParseYear(args[1])

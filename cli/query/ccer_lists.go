@@ -56,7 +56,7 @@ func periodFlags(cmd *cobra.Command) (from, until *tx.Day) {
 }
 
 func (q *querying) methodologies() *cobra.Command {
-	cmd := &cobra.Command{Use: "methodologies", Short: "List the methodologies", Example: " --on 2025-08-31"}
+	cmd := &cobra.Command{Use: "methodologies", Short: "List the methodologies (anyone)", Example: " --on 2025-08-31"}
 	var on tx.Day
 	cmd.Flags().Var(amount.DayFlag(&on), "on", "only those in force on this day")
 	return q.ccerList(cmd, []string{"code", "version", "field", "from", "until", "computed", "name"},
@@ -70,7 +70,7 @@ func (q *querying) methodologies() *cobra.Command {
 }
 
 func (q *querying) gridFactors() *cobra.Command {
-	cmd := &cobra.Command{Use: "grid-factors", Short: "List the grids' emission factors, in tCO2/MWh"}
+	cmd := &cobra.Command{Use: "grid-factors", Short: "List the grids' emission factors, in tCO2/MWh (anyone)"}
 	return q.ccerList(cmd, []string{"year", "grid", "om", "bm", "document"},
 		func(ctx context.Context, c ccerdata.CCERDataClient, p pageRequest, t *output.Table) (api.Page, error) {
 			out, err := c.ListGridFactors(ctx, &ccerdata.ListGridFactorsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -82,7 +82,7 @@ func (q *querying) gridFactors() *cobra.Command {
 }
 
 func (q *querying) bodies() *cobra.Command {
-	cmd := &cobra.Command{Use: "bodies", Short: "List the approvals of validation and verification bodies"}
+	cmd := &cobra.Command{Use: "bodies", Short: "List the approvals of verification bodies (anyone)"}
 	return q.ccerList(cmd, []string{"body", "field", "approved", "document", "withdrawn"},
 		func(ctx context.Context, c ccerdata.CCERDataClient, p pageRequest, t *output.Table) (api.Page, error) {
 			out, err := c.ListBodyApprovals(ctx, &ccerdata.ListBodyApprovalsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -94,7 +94,7 @@ func (q *querying) bodies() *cobra.Command {
 }
 
 func (q *querying) projects() *cobra.Command {
-	cmd := &cobra.Command{Use: "projects", Short: "List the projects", Example: " --registered --methodology CCER-01-002"}
+	cmd := &cobra.Command{Use: "projects", Short: "List the projects (anyone)", Example: " --registered --methodology CCER-01-002"}
 	var in ccerdata.ListProjectsRequest
 	cmd.Flags().StringVar(&in.Owner, "owner", "", "only this owner's")
 	cmd.Flags().StringVar(&in.Methodology, "methodology", "", "only those under this methodology")
@@ -113,8 +113,8 @@ func (q *querying) projects() *cobra.Command {
 
 func (q *querying) files() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "files", Short: "List designs and reports, with whose turn it is and the deadline", Example: " --turn public",
-		Long: `List designs (report 0) and reports. TURN is whom a file waits for: "public" means that it is
+		Use: "files", Short: "List submissions, with whose turn it is and the deadline (anyone)", Example: " --turn public",
+		Long: `List submissions: designs (report 0) and reports. TURN says who acts next; "public" means
 open for comments until DUE. A body or the registry that is past its deadline is late.`,
 	}
 	var in ccerdata.ListProjectFilesRequest
@@ -140,7 +140,10 @@ open for comments until DUE. A body or the registry that is past its deadline is
 }
 
 func (q *querying) comments() *cobra.Command {
-	cmd := &cobra.Command{Use: "comments", Short: "List the comments on a design or report", Example: " --project 000002 --report 1"}
+	cmd := &cobra.Command{
+		Use: "comments", Example: " --project 000002 --report 1",
+		Short: "List the comments on a design or report (anyone)",
+	}
 	project := projectFlag(cmd)
 	report := cmd.Flags().Uint32("report", 0, "number of the report (default: the project's design)")
 	_ = cmd.MarkFlagRequired("project")
@@ -160,7 +163,10 @@ func (q *querying) comments() *cobra.Command {
 }
 
 func (q *querying) products() *cobra.Command {
-	cmd := &cobra.Command{Use: "products", Short: "List products and typed batches, with today's price limits", Example: " --project 000002"}
+	cmd := &cobra.Command{
+		Use: "products", Example: " --project 000002",
+		Short: "List products and directly registered batches, with today's price limits (anyone)",
+	}
 	project := projectFlag(cmd)
 	return q.ccerList(cmd, []string{"batch", "origin", "issued", "cancelled", "base_price", "listed_low", "listed_high", "block_low", "block_high"},
 		func(ctx context.Context, c ccerdata.CCERDataClient, p pageRequest, t *output.Table) (api.Page, error) {
@@ -182,7 +188,7 @@ func origin(project tx.ProjectNumber) string {
 }
 
 func (q *querying) issues() *cobra.Command {
-	cmd := &cobra.Command{Use: "issues", Short: "List the issues of credits", Example: " --from 2025-03-06 --until 2025-03-06"}
+	cmd := &cobra.Command{Use: "issues", Short: "List the issues of credits (anyone)", Example: " --from 2025-03-06 --until 2025-03-06"}
 	project := projectFlag(cmd)
 	from, until := periodFlags(cmd)
 	return q.ccerList(cmd, []string{"day", "batch", "first", "last", "tonnes", "report", "attested"},
@@ -198,7 +204,7 @@ func (q *querying) issues() *cobra.Command {
 }
 
 func (q *querying) serials() *cobra.Command {
-	cmd := &cobra.Command{Use: "serials", Short: "List retired serial numbers", Example: " --beneficiary 'Wuhan Marathon 2025'"}
+	cmd := &cobra.Command{Use: "serials", Short: "List retired serial numbers (anyone)", Example: " --beneficiary 'Wuhan Marathon 2025'"}
 	var in ccerdata.ListSerialRangesRequest
 	project := projectFlag(cmd)
 	cmd.Flags().StringVar(&in.Batch, "batch", "", "only those of this product or batch")
@@ -215,7 +221,10 @@ func (q *querying) serials() *cobra.Command {
 }
 
 func (q *querying) ccerBulletins() *cobra.Command {
-	cmd := &cobra.Command{Use: "bulletins", Short: "List each day's traded tonnes, amount and mean price", Example: " --from 2025-03-07 --by-batch"}
+	cmd := &cobra.Command{
+		Use: "bulletins", Example: " --from 2025-03-07 --by-batch",
+		Short: "List each day's traded tonnes, amount and mean price (anyone)",
+	}
 	from, until := periodFlags(cmd)
 	byBatch := cmd.Flags().Bool("by-batch", false, "one row for each batch")
 	return q.ccerList(cmd, []string{"day", "batch", "trades", "listed_tonnes", "listed_yuan", "block_tonnes", "block_yuan", "mean"},
@@ -232,7 +241,10 @@ func (q *querying) ccerBulletins() *cobra.Command {
 }
 
 func (q *querying) greenCertificates() *cobra.Command {
-	cmd := &cobra.Command{Use: "green-certificates", Short: "List the projects' green certificates by month, in MWh", Example: " --uncancelled"}
+	cmd := &cobra.Command{
+		Use: "green-certificates", Example: " --uncancelled",
+		Short: "List the projects' green certificates by month, in MWh (anyone)",
+	}
 	project := projectFlag(cmd)
 	uncancelled := cmd.Flags().Bool("uncancelled", false, "only months with CCER whose frozen certificates are not all cancelled")
 	return q.ccerList(cmd, []string{"project", "month", "sold", "frozen", "cancelled", "credited", "age_days"},
@@ -248,7 +260,7 @@ func (q *querying) greenCertificates() *cobra.Command {
 }
 
 func (q *querying) sanctions() *cobra.Command {
-	cmd := &cobra.Command{Use: "sanctions", Short: "List banned owners and the compensation that they owe"}
+	cmd := &cobra.Command{Use: "sanctions", Short: "List banned owners and the compensation that they owe (anyone)"}
 	return q.ccerList(cmd, []string{"owner", "banned_until", "banned_permanently", "owed", "deadline", "paid", "forced", "document"},
 		func(ctx context.Context, c ccerdata.CCERDataClient, p pageRequest, t *output.Table) (api.Page, error) {
 			out, err := c.ListOwnerSanctions(ctx, &ccerdata.ListOwnerSanctionsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})

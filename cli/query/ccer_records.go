@@ -44,7 +44,8 @@ func addRows[T any](to *output.Record, name string, columns []string, items []T,
 
 func (q *querying) methodology() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "methodology CODE [VERSION]", Args: cobra.RangeArgs(1, 2), Short: "Show a methodology's inputs, conditions and formulas",
+		Use: "methodology CODE [VERSION]", Args: cobra.RangeArgs(1, 2),
+		Short:   "Show a methodology's inputs, conditions and formulas (anyone)",
 		Example: "  carbonledger ccer methodology CCER-01-002",
 	}
 	return q.ccerRecord(cmd, "methodology", func(ctx context.Context, c ccerdata.CCERDataClient, args []string, r *output.Record) error {
@@ -110,7 +111,8 @@ func addProject(r *output.Record, p *tx.Project) {
 
 func (q *querying) showFile() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "show PROJECT", Args: cobra.ExactArgs(1), Short: "Show a project's design, or a report with the computation of its tonnes",
+		Use: "show PROJECT", Args: cobra.ExactArgs(1),
+		Short: "Show a project's design, or a report with the computation of its tonnes (anyone)",
 		Long: `Show a project's design or one of its reports: its history, whose turn it is, and the hashes of
 its documents. Until a report is issued, its tonnes are those that the third review would issue
 today, after the green certificates reported so far.`,
@@ -196,7 +198,7 @@ func addFile(r *output.Record, f *tx.ProjectFile) {
 
 func (q *querying) why() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "why SERIAL", Args: cobra.ExactArgs(1), Short: "Trace a retired tonne to its report, values, formula and files",
+		Use: "why SERIAL", Args: cobra.ExactArgs(1), Short: "Trace a retired tonne to its report, values, formula and files (anyone)",
 		Example: "  carbonledger ccer why CCER.000002.2022:1201",
 	}
 	return q.ccerRecord(cmd, "serial", func(ctx context.Context, c ccerdata.CCERDataClient, args []string, r *output.Record) error {
@@ -226,7 +228,8 @@ func (q *querying) why() *cobra.Command {
 
 func (q *querying) retirementCertificate() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "certificate [SERIAL] --out FILE", Args: cobra.MaximumNArgs(1), Short: "Write a retirement certificate that verifies offline",
+		Use: "certificate [SERIAL] --out FILE", Args: cobra.MaximumNArgs(1),
+		Short: "Write a retirement certificate that verifies offline (anyone)",
 		Long: `Write the certificate of the retirement that holds a serial number, or of the one named by
 --cancellation. It is a state proof, so it is available from the next state root on: normally
 the close of the next trading day. "prove verify" and the public site's Verify page check it.`,
@@ -262,7 +265,7 @@ the close of the next trading day. "prove verify" and the public site's Verify p
 
 func (q *querying) ccerTotals() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "totals", Args: cobra.NoArgs, Short: "Count the projects, issues, trades and accounts of a period",
+		Use: "totals", Args: cobra.NoArgs, Short: "Count the projects, issues, trades and accounts of a period (anyone)",
 		Example: "  carbonledger ccer totals --until 2025-08-31",
 	}
 	from, until := periodFlags(cmd)
@@ -290,7 +293,7 @@ func (q *querying) ccerTotals() *cobra.Command {
 
 func (q *querying) touched() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "touched PROJECT", Args: cobra.ExactArgs(1), Short: "Show where a project's credits went: retirements, obligations and holders",
+		Use: "touched PROJECT", Args: cobra.ExactArgs(1), Short: "Show the retirements and offsets that used a project's credits (anyone)",
 		Long: `Show the retirements and offsets that used a project's credits. With --party and --key, also show
 who holds them, as far as that party may read holdings.`,
 		Example: "  carbonledger ccer touched 000002 --genesis genesis.toml --party ccer-registry --key ccer-registry.key",

@@ -92,8 +92,8 @@ func (q *querying) history(ctx context.Context, cmd *cobra.Command, c *api.Clien
 
 func (q *querying) policy() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "policy", Short: "The log's policy of today's validators", Args: cobra.NoArgs,
-		Long: `Print the policy (tlog-policy) by which a checkpoint counts when more than half of the
+		Use: "policy", Short: "The policy file for verifying receipts and proofs (anyone)", Args: cobra.NoArgs,
+		Long: `Print the policy (tlog-policy) under which a checkpoint is valid if more than half of the
 voters cosigned it. It lists the earlier voters too, so it verifies receipts of any date.
 The changes since genesis, or since --refounding, are verified; a warning says if
 one is not signed.`,
@@ -113,7 +113,7 @@ one is not signed.`,
 
 func (q *querying) voters() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "voters", Short: "Every voter set and log key, and who signed each change", Args: cobra.NoArgs,
+		Use: "voters", Short: "Every voter set and log key, and who signed each change (anyone)", Args: cobra.NoArgs,
 		Long: `List the validator chain, oldest set first. A set signs the checkpoints from its log
 size on. It is verified if signatures lead to it from the genesis document, or from
 --refounding.`,

@@ -42,9 +42,9 @@ func optionalYear(text string) (tx.Year, error) {
 func (q *querying) corrections() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "corrections [PARTY]", Args: cobra.MaximumNArgs(1),
-		Short: "Amendments and corrections, with the original, the document and the reason",
-		Long: `List the public register of amendments and corrections, newest first. PARTY selects what
-that party sent, and what concerns it or a firm that was merged into it.
+		Short: "Public amendments and corrections, with their documents and reasons (anyone)",
+		Long: `List the public amendments and corrections, newest first. PARTY selects what
+that party sent, and what concerns it or a company that was merged into it.
 
 With --confidential, list the records that you sent or whose party's data you may read,
 including allocations, surrenders and payments. These are ordered by party, oldest first.`,
@@ -53,7 +53,7 @@ including allocations, surrenders and payments. These are ordered by party, olde
 	}
 	f := cmd.Flags()
 	kinds := f.StringSlice("kind", nil, "only these kinds, such as emissions, allocation or auction")
-	subject := f.String("subject", "", "only this firm, sector, session or project")
+	subject := f.String("subject", "", "only this company, sector, session or project")
 	yearText := f.String("year", "", "only corrections of this year, or booked in it")
 	confidential := f.Bool("confidential", false, "also confidential records; needs --party, --key and --genesis")
 	return q.listAs(cmd, func() access.Identity {
@@ -96,8 +96,8 @@ including allocations, surrenders and payments. These are ordered by party, olde
 
 func (q *querying) supplements() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "supplements [ENTITY]", Args: cobra.MaximumNArgs(1),
-		Short: "Supplementary obligations from corrections, and their deadlines",
+		Use: "supplements [COMPANY]", Args: cobra.MaximumNArgs(1),
+		Short: "Supplementary obligations from corrections, and their deadlines (anyone)",
 		Long: `List the parts of obligations that come from a correction and have their own deadline.
 They are included in the tonnes due for the year in SURRENDER_FOR: surrender for that year.`,
 		Example: "  carbonledger query supplements plant",
@@ -126,8 +126,8 @@ They are included in the tonnes due for the year in SURRENDER_FOR: surrender for
 
 func (q *querying) credits() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "credits [ENTITY]", Args: cobra.MaximumNArgs(1),
-		Short:   "Credits from corrections that count against the next obligation",
+		Use: "credits [COMPANY]", Args: cobra.MaximumNArgs(1),
+		Short:   "Credits towards the next obligation (company, its province, registry, ministry, auditor)",
 		Example: "  carbonledger query credits --genesis genesis.toml --party plant --key plant.key",
 	}
 	return q.list(cmd, access.Named, "credits", []string{"entity", "tonnes"}, true,
@@ -144,9 +144,9 @@ func (q *querying) credits() *cobra.Command {
 
 func (q *querying) cuts() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "cuts [ENTITY]", Args: cobra.MaximumNArgs(1),
-		Short:   "Cuts of allocations for false data",
-		Long:    "List the cuts in force. To see the tonnes withheld, name an ENTITY whose holdings you may read.",
+		Use: "cuts [COMPANY]", Args: cobra.MaximumNArgs(1),
+		Short:   "Cuts of allocations for false data (anyone)",
+		Long:    "List the cuts in force. To see the tonnes withheld, name a COMPANY whose holdings you may read.",
 		Example: "  carbonledger query cuts --year 2026",
 	}
 	yearText := cmd.Flags().String("year", "", "only cuts of this year's allocation")

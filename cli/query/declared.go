@@ -33,6 +33,12 @@ func (q *querying) addDeclared(cmd *cobra.Command) {
 	}
 }
 
+// declaredSummaries has the summary of each command that addDeclared adds.
+var declaredSummaries = map[string]string{
+	"orders":             "A party's orders, with all fields (the party, exchanges, registry, ministry, auditor)",
+	"reduction-holdings": `Only the total tonnes of each row of "query ccer" ` + ccerReaders,
+}
+
 var snake = regexp.MustCompile("([a-z0-9])([A-Z])")
 
 // ofParty says whether a request asks for a page of a party's records, and for nothing else.
@@ -51,7 +57,7 @@ func (q *querying) declared(call reflect.Method, name string) *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use: name + " [PARTY]", Args: cobra.MaximumNArgs(1),
-		Short: strings.ToUpper(name[:1]) + strings.ReplaceAll(name[1:], "-", " ") + " of a party; of every party for those who may",
+		Short: declaredSummaries[name],
 	}
 	return q.list(cmd, access.Named, name, columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		in := reflect.New(call.Type.In(1).Elem())

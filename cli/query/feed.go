@@ -21,7 +21,7 @@ type eventSource func(ctx context.Context, c *api.Client, args []string, after u
 
 // stream makes the command of a numbered stream.
 func (q *querying) stream(cmd *cobra.Command, a access.Identity, source eventSource) *cobra.Command {
-	after := cmd.Flags().Uint64("after", 0, "start behind the event with this number")
+	after := cmd.Flags().Uint64("after", 0, "start after the event with this number")
 	follow := cmd.Flags().Bool("follow", false, "wait for new events until interrupted")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return q.g.Ask(cmd, a, func(ctx context.Context, c *api.Client) error {
@@ -62,7 +62,7 @@ func (q *querying) printEvent(cmd *cobra.Command, r output.Record) error {
 func (q *querying) feed() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "feed", Args: cobra.NoArgs,
-		Short: "The market's events: phases, orders, trades, offers, sessions and closes",
+		Short: "The market's events: phases, orders, trades, offers, sessions and closes (anyone)",
 		Long: `Print the market's events, one on each line. They are numbered without gaps and are the same
 on every node, so --after resumes anywhere. With --json, each line is a JSON object.`,
 		Example: "  carbonledger query feed --after 1200 --follow",
@@ -124,7 +124,7 @@ func marketEventRecord(e *tx.MarketEvent) (r output.Record) {
 func (q *querying) orderEvents() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "order-events [PARTY]", Args: cobra.MaximumNArgs(1),
-		Short: "What happened to a party's orders: placed, filled, withdrawn, settled and more",
+		Short: "Order events: placed, filled, withdrawn and more (the party, registry, ministry, auditor)",
 		Long: `Print the order events of PARTY, by default your own, one on each line. They are numbered
 without gaps and are the same on every node, so --after resumes anywhere. With --json, each line
 is a JSON object. The ledger records them from protocol version 3 on.`,

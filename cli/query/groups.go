@@ -16,12 +16,12 @@ import (
 func (q *querying) groups() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "groups YEAR", Args: cobra.ExactArgs(1),
-		Short: "Surplus and deficit of each corporate group for a compliance year",
+		Short: "Surplus and deficit by corporate group (province, registry, ministry, auditor)",
 		Long: `Show the surplus and deficit of each corporate group for a compliance year, in tonnes.
 
 Surplus is the sum of the usable allowances that members do not need for their own obligation.
-Deficit is the sum of what members lack. Net is surplus minus deficit; each firm still has to
-cover its own obligation. A province sees the sums over its own firms.`,
+Deficit is the sum of what members lack. Net is surplus minus deficit; each company still has to
+cover its own obligation. A province sees the sums over its own companies.`,
 		Example: "  carbonledger query groups 2023 --genesis genesis.toml --party registry --key registry.key",
 	}
 	group := cmd.Flags().String("group", "", "only the group with this name")
@@ -48,7 +48,7 @@ cover its own obligation. A province sees the sums over its own firms.`,
 func (q *querying) groupMembers() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "group-members [PARTY]", Args: cobra.MaximumNArgs(1),
-		Short:   "The corporate group of each firm",
+		Short:   "Members of corporate groups (company, its province, exchange, registry, ministry, auditor)",
 		Example: "  carbonledger query group-members --group Qinglan --genesis genesis.toml --party registry --key registry.key",
 	}
 	group := cmd.Flags().String("group", "", "only the group with this name")

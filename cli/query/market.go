@@ -19,9 +19,12 @@ import (
 
 func (q *querying) obligations() *cobra.Command {
 	var region, entity string
-	cmd := &cobra.Command{Use: "obligations YEAR", Short: "Where every entity stands with a year's obligation, and what it was allocated", Args: cobra.ExactArgs(1)}
-	cmd.Flags().StringVar(&region, "region", "", "only this region")
-	cmd.Flags().StringVar(&entity, "entity", "", "only this entity")
+	cmd := &cobra.Command{
+		Use: "obligations YEAR", Args: cobra.ExactArgs(1),
+		Short: "Each company's obligation, surrender and allocation for a year (anyone)",
+	}
+	cmd.Flags().StringVar(&region, "region", "", "only this province")
+	cmd.Flags().StringVar(&entity, "entity", "", "only this company")
 	columns := []string{"entity", "region", "year", "due", "surrendered", "offset", "submitted", "short", "state", "allocated", "surplus", "completed"}
 	return q.list(cmd, access.Anonymous, "obligations", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		year, err := amount.ParseYear(args[0])
@@ -65,7 +68,7 @@ func obligationState(s tx.ObligationState) string {
 }
 
 func (q *querying) regions() *cobra.Command {
-	cmd := &cobra.Command{Use: "regions YEAR", Short: "A year's obligations by region", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{Use: "regions YEAR", Short: "A year's obligations by province (anyone)", Args: cobra.ExactArgs(1)}
 	columns := []string{"region", "year", "entities", "complete", "due", "surrendered", "offset", "offset_entities"}
 	return q.list(cmd, access.Anonymous, "regions", columns, false, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		year, err := amount.ParseYear(args[0])
@@ -84,7 +87,7 @@ func (q *querying) regions() *cobra.Command {
 }
 
 func (q *querying) year() *cobra.Command {
-	cmd := &cobra.Command{Use: "year YEAR", Short: "The sums of an obligation year", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{Use: "year YEAR", Short: "The totals of an obligation year (anyone)", Args: cobra.ExactArgs(1)}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		year, err := amount.ParseYear(args[0])
 		if err != nil {
@@ -134,7 +137,10 @@ func quoteRecord(u *tx.Quote) output.Record {
 }
 
 func (q *querying) bulletin() *cobra.Command {
-	cmd := &cobra.Command{Use: "bulletin DAY", Short: "The exchange's bulletin of a day, as the ledger computed it", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{
+		Use: "bulletin DAY", Args: cobra.ExactArgs(1),
+		Short: "The exchange's bulletin of a day, as the ledger computed it (anyone)",
+	}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		day, err := parse.Day(args[0])
 		if err != nil {
@@ -165,7 +171,7 @@ func (q *querying) bulletin() *cobra.Command {
 func (q *querying) bulletins() *cobra.Command {
 	var from, to tx.Day
 	var instruments bool
-	cmd := &cobra.Command{Use: "bulletins", Short: "The bulletins of a span of days", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "bulletins", Short: "The bulletins of a range of days (anyone)", Args: cobra.NoArgs}
 	cmd.Flags().Var(amount.DayFlag(&from), "from", "first day")
 	cmd.Flags().Var(amount.DayFlag(&to), "to", "last day")
 	cmd.Flags().BoolVar(&instruments, "instruments", false, "a row for each instrument besides the composite's")
@@ -193,7 +199,7 @@ func (q *querying) bulletins() *cobra.Command {
 }
 
 func (q *querying) totals() *cobra.Command {
-	cmd := &cobra.Command{Use: "totals YEAR", Short: "The sums of a calendar year's trading", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{Use: "totals YEAR", Short: "The trading totals of a calendar year (anyone)", Args: cobra.ExactArgs(1)}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		year, err := amount.ParseYear(args[0])
 		if err != nil {
@@ -240,7 +246,10 @@ func Mean(amount tx.Fen, tonnes tx.Tonnes) tx.Fen {
 }
 
 func (q *querying) volumes() *cobra.Command {
-	cmd := &cobra.Command{Use: "volumes YEAR", Short: "What was traded in a year, by quarter, instrument and method", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{
+		Use: "volumes YEAR", Args: cobra.ExactArgs(1),
+		Short: "A year's trading by quarter, instrument and method (anyone)",
+	}
 	columns := []string{"quarter", "instrument", "trades", "listed_tonnes", "listed_yuan", "block_tonnes", "block_yuan", "bidding_tonnes", "bidding_yuan"}
 	return q.list(cmd, access.Anonymous, "volumes", columns, false, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		year, err := amount.ParseYear(args[0])
@@ -259,7 +268,7 @@ func (q *querying) volumes() *cobra.Command {
 }
 
 func (q *querying) parameters() *cobra.Command {
-	cmd := &cobra.Command{Use: "parameters", Short: "The parameters of the market, each from a day on", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "parameters", Short: "The market's parameters and their effective dates (anyone)", Args: cobra.NoArgs}
 	return q.list(cmd, access.Anonymous, "parameters", []string{"name", "from", "value", "height"}, false, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListParameters(ctx, &api.ListParametersRequest{MinHeight: p.minHeight})
 		if err != nil {
@@ -273,7 +282,7 @@ func (q *querying) parameters() *cobra.Command {
 }
 
 func (q *querying) instruments() *cobra.Command {
-	cmd := &cobra.Command{Use: "instruments", Short: "The vintages, with the prices that today's orders may have", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "instruments", Short: "The vintages, with today's price limits (anyone)", Args: cobra.NoArgs}
 	columns := []string{"instrument", "vintage", "from", "previous_close", "listed_lowest", "listed_highest", "block_lowest", "block_highest", "suspended"}
 	return q.list(cmd, access.Anonymous, "instruments", columns, false, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListInstruments(ctx, &api.ListInstrumentsRequest{MinHeight: p.minHeight})
@@ -288,7 +297,7 @@ func (q *querying) instruments() *cobra.Command {
 }
 
 func (q *querying) calendar() *cobra.Command {
-	cmd := &cobra.Command{Use: "calendar YEAR", Short: "The closed weekdays of a year, and the weekends on which people work", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{Use: "calendar YEAR", Short: "The holidays and working weekends of a year (anyone)", Args: cobra.ExactArgs(1)}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		year, err := amount.ParseYear(args[0])
 		if err != nil {
@@ -308,7 +317,7 @@ func (q *querying) calendar() *cobra.Command {
 }
 
 func (q *querying) validators() *cobra.Command {
-	cmd := &cobra.Command{Use: "validators", Short: "The validators on the ledger", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "validators", Short: "The validators on the ledger (anyone)", Args: cobra.NoArgs}
 	columns := []string{"name", "site", "voter", "address", "node_key", "cosign_key", "incarnation_sha256", "tls_key_sha256"}
 	return q.list(cmd, access.Anonymous, "validators", columns, false, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListValidators(ctx, &api.ListValidatorsRequest{MinHeight: p.minHeight})
@@ -325,8 +334,10 @@ func (q *querying) validators() *cobra.Command {
 
 func (q *querying) conservation() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "conservation", Short: "Add up every account and compare", Args: cobra.NoArgs,
-		Long: "Have a node add up every account: what was brought forward and issued must be held, surrendered, taken back, cancelled or carried over, what was brought forward and deposited must be held or withdrawn. Exit code 1 if it is not.",
+		Use: "conservation", Short: "Check that the sums over all accounts balance (anyone)", Args: cobra.NoArgs,
+		Long: `Have a node add up all accounts. Units that were brought forward or issued must equal those held,
+surrendered, taken back, cancelled or carried over. Money that was brought forward or deposited
+must equal that held or withdrawn. The exit code is 1 if a sum differs.`,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return q.g.Ask(cmd, access.Known, func(ctx context.Context, c *api.Client) error {

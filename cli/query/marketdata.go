@@ -64,7 +64,7 @@ func notHeldReason(s *tx.BiddingSession) string {
 func (q *querying) board() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "board INSTRUMENT", Args: cobra.ExactArgs(1),
-		Short: "The five best prices of each side of the order book",
+		Short: "The five best prices of each side of the order book (anyone)",
 		Long: `Show the five best prices of each side of the order book, best first. Each price lists its
 50 oldest orders as NUMBER:TONNES. "feed" is the number of the newest market event that the
 board includes.`,
@@ -110,7 +110,7 @@ func levelRecords(levels []tx.PriceLevel) []output.Record {
 func (q *querying) tape() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "tape [DAY]", Args: cobra.MaximumNArgs(1),
-		Short:   "The trades of a day that the ledger's clock runs, without their parties",
+		Short:   "The trade tape: a clock day's trades, without their parties (anyone)",
 		Example: "  carbonledger query tape 2025-03-03 --instrument CEA23 --all --csv",
 	}
 	instrument := cmd.Flags().String("instrument", "", "only this vintage or CCER product")
@@ -138,7 +138,7 @@ func (q *querying) tape() *cobra.Command {
 func (q *querying) candles() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "candles INSTRUMENT [DAY]", Args: cobra.RangeArgs(1, 2),
-		Short: "Open, high, low and close of listed trades, by interval",
+		Short: "Open, high, low and close of listed trades, by interval (anyone)",
 		Long: `Show open, high, low and close of the listed trades of DAY, by default the ledger's day.
 Intervals without a trade are left out. With --every day, the candles are those of the
 bulletins up to DAY, and a closed day has its official closing price, the weighted mean.`,
@@ -205,11 +205,11 @@ func dailyCandles(ctx context.Context, c *api.Client, instrument string, from, t
 }
 
 func (q *querying) offers(public bool) *cobra.Command {
-	cmd := &cobra.Command{Use: "offers [INSTRUMENT]", Args: cobra.MaximumNArgs(1), Short: "The open bulk offers that anybody may accept"}
+	cmd := &cobra.Command{Use: "offers [INSTRUMENT]", Args: cobra.MaximumNArgs(1), Short: "Open public block offers (anyone)"}
 	identity, list := access.Anonymous, marketdata.MarketDataClient.ListOffers
 	columns := []string{"order", "time", "instrument", "side", "price", "tonnes"}
 	if !public {
-		cmd.Use, cmd.Short = "own-offers [INSTRUMENT]", "The open bulk offers and counter-offers from or to the party (an exchange sees its market's)"
+		cmd.Use, cmd.Short = "own-offers [INSTRUMENT]", "Open block offers from or to a party (the party, exchanges, registry, ministry, auditor)"
 		identity, list = access.Named, marketdata.MarketDataClient.ListOwnOffers
 		columns = append(columns, "party", "addressed", "answers")
 	}
@@ -230,8 +230,9 @@ func (q *querying) offers(public bool) *cobra.Command {
 }
 
 func (q *querying) sessions() *cobra.Command {
-	cmd := &cobra.Command{Use: "sessions", Args: cobra.NoArgs, Short: "The bidding sessions and auctions that the ledger runs"}
-	cmd.Long = cmd.Short + `. "query bidding-applications" lists those without a slot.`
+	cmd := &cobra.Command{Use: "sessions", Args: cobra.NoArgs, Short: "The bidding sessions and auctions that the ledger runs (anyone)"}
+	cmd.Long = `List the bidding sessions and auctions that the ledger runs.
+"query bidding-applications" lists those without a slot.`
 	columns := []string{"session", "day", "from", "until", "instrument", "tonnes", "mode", "auction", "floor", "ceiling", "state", "sold", "price",
 		"reason"}
 	return q.list(cmd, access.Anonymous, "sessions", columns, true,
@@ -255,7 +256,7 @@ func (q *querying) sessions() *cobra.Command {
 func (q *querying) alerts() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "alerts [DAY]", Args: cobra.MaximumNArgs(1),
-		Short: "Surveillance alerts of a day (exchange, ministry, auditors; a province sees its firms)",
+		Short: "Surveillance alerts of a day (province, exchanges, ministry, auditor)",
 		Long: `Show patterns in a day's orders and trades that surveillance should look at. Alerts never
 stop a trade. The exchange sets the thresholds in the alert.* parameters.`,
 		Example: "  carbonledger query alerts 2025-03-03 --genesis genesis.toml --party exchange --key exchange.key",

@@ -130,7 +130,7 @@ func TestBulkOffersAreShownToTheirParties(t *testing.T) {
 	if out := m.shows("", "feed"); strings.Contains(out, "77.77") {
 		t.Errorf("the feed shows a counter-offer: %s", out)
 	}
-	m.fails("entity-1", "bulk accept 9", exit.Failed, "not an open bulk offer")
+	m.fails("entity-1", "bulk accept 9", exit.Failed, "not an open block offer")
 	m.fails("entity-1", "bulk accept 2 --price 78.00", exit.Rejected, "TERMS_DIFFER")
 	m.does("entity-1", "bulk accept 2", "is filled: 100,000 t")
 	m.shows("", "offers", `"total":0`)

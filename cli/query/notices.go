@@ -19,7 +19,7 @@ import (
 func (q *querying) notices() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "notices", Args: cobra.NoArgs,
-		Short:   "Notices and incident reports, newest first",
+		Short:   "Notices and incident reports, newest first (anyone)",
 		Example: "  carbonledger query notices",
 	}
 	columns := []string{"number", "published", "publisher", "kind", "document", "title", "replaced_by"}
@@ -40,7 +40,7 @@ func (q *querying) notices() *cobra.Command {
 func (q *querying) notice() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "notice NUMBER", Args: cobra.ExactArgs(1),
-		Short:   "One notice with its text",
+		Short:   "One notice with its text (anyone)",
 		Example: "  carbonledger query notice 1",
 	}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {

@@ -14,7 +14,7 @@ import (
 func (q *querying) outages() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "outages", Args: cobra.NoArgs,
-		Short: "The periods of more than two minutes in which the ledger made no block",
+		Short: "Periods of more than two minutes without a block (anyone)",
 		Long: `List the recorded outages, oldest first. An outage runs from the last block before it until
 ledger time has caught up with the clock. Its heights are those of the blocks that caught up.
 Outages are recorded from protocol version 3 on, and never on a script clock.`,

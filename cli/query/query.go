@@ -45,7 +45,7 @@ func List(ctx context.Context, c *api.Client, words ...string) (*output.Table, e
 		err = cmd.ParseFlags(rest)
 	}
 	if err == nil && q.lists[cmd] == nil {
-		err = fmt.Errorf("query: %v is no list", words)
+		err = fmt.Errorf("query: %v is not a list", words)
 	}
 	if err != nil {
 		return nil, err
@@ -59,14 +59,13 @@ func NewCommand(g *access.Flags) *cobra.Command { return (&querying{g: g}).comma
 func (q *querying) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "query",
-		Short: "Ask what the ledger holds",
-		Long: `Ask what the ledger holds. Every answer says at which height it was true, every
-list also whether it is complete, and its total, which a page behind --cursor does
-not have, nor a list that is too long to count.
+		Short: "Read accounts, holdings, market data and other records",
+		Long: `Read the ledger's records. Every answer states its height. A list also says whether it is
+complete, and gives its total unless you use --cursor or it is too long to count.
 
-What a party holds, asks for or signs is not for everybody: it needs --party, --key
-and --genesis, with a key that has the right to view. A list then has what the party
-may see; docs/reference/read-access.md says who may see what.`,
+Queries for "anyone" need no key; some show more with one. The others need --party, --genesis
+and a --key with the right to view. "The party" is whoever the records concern. A list has
+only the rows and fields that you may read: see docs/reference/read-access.md.`,
 		Example: `  carbonledger query holdings 91420000MA49 --genesis genesis.toml --party 91420000MA49 --key plant.key
   carbonledger query obligations 2023 --region hubei --all --csv
   carbonledger query bulletin 2024-01-02 --json`,
@@ -128,8 +127,8 @@ func (q *querying) listAs(cmd *cobra.Command, a func() access.Identity, name str
 ) *cobra.Command {
 	format := listing.AddFlags(cmd)
 	if paged {
-		cmd.Flags().BoolVar(&q.all, "all", false, "read page after page to the end")
-		cmd.Flags().StringVar(&q.cursor, "cursor", "", "where the last page ended")
+		cmd.Flags().BoolVar(&q.all, "all", false, "fetch all pages")
+		cmd.Flags().StringVar(&q.cursor, "cursor", "", "continue from the cursor that the previous page printed")
 		cmd.Flags().Uint32Var(&q.limit, "limit", 0, "items on a page, at most 1000 (default 1000)")
 	}
 	read := func(ctx context.Context, c *api.Client, args []string) (*output.Table, error) {
@@ -203,7 +202,12 @@ func optional(args []string, i int) string {
 }
 
 func (q *querying) party() *cobra.Command {
-	return q.one(&cobra.Command{Use: "party ID", Short: "An account, and its keys for those who may", Args: cobra.ExactArgs(1)}, access.Known,
+	cmd := &cobra.Command{
+		Use: "party ID", Short: "An account's details (anyone)", Args: cobra.ExactArgs(1),
+		Long: `Show an account. Only the party, its province, the registry, the ministry and auditors see its
+contact, keys, persons and policies.`,
+	}
+	return q.one(cmd, access.Known,
 		func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 			out, err := c.GetParty(ctx, &api.GetPartyRequest{Id: args[0], MinHeight: q.minHeight})
 			if err != nil {
@@ -260,9 +264,10 @@ func (q *querying) party() *cobra.Command {
 
 func (q *querying) parties() *cobra.Command {
 	var role, region string
-	cmd := &cobra.Command{Use: "parties", Short: "Accounts by role and region", Args: cobra.NoArgs}
-	cmd.Flags().StringVar(&role, "role", "", "only this role: ministry, region, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, verifier, court, other or timekeeper")
-	cmd.Flags().StringVar(&region, "region", "", "only this region")
+	cmd := &cobra.Command{Use: "parties", Short: "Accounts by role and province (anyone)", Args: cobra.NoArgs}
+	cmd.Flags().StringVar(&role, "role", "", "only this role: ministry, region, city, registry, exchange, bank, entity, auditor, "+
+		"ccer-registry, ccer-exchange, ccer-participant, verifier, court, regulator, certificate-centre, other or timekeeper")
+	cmd.Flags().StringVar(&region, "region", "", "only this province")
 	columns := []string{"id", "role", "region", "name", "keys", "opened_height"}
 	return q.list(cmd, access.Known, "parties", columns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (page api.Page, err error) {
 		in := &api.ListPartiesRequest{Region: region, Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight}
@@ -289,7 +294,10 @@ func (q *querying) parties() *cobra.Command {
 
 func (q *querying) holdings() *cobra.Command {
 	var instrument, at string
-	cmd := &cobra.Command{Use: "holdings [PARTY]", Short: "Allowances of a party, or of all that you may see", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{
+		Use: "holdings [PARTY]", Args: cobra.MaximumNArgs(1),
+		Short: "Allowance holdings (the party, its province, exchange, registry, ministry, auditor)",
+	}
 	cmd.Flags().StringVar(&instrument, "instrument", "", "only this vintage")
 	cmd.Flags().StringVar(&at, "at", "", "as of a height, or of the end of a day")
 	columns := []string{"party", "instrument", "tonnes", "registry", "trading", "locked", "pending", "pledged", "frozen", "receivable", "brought_forward"}
@@ -315,7 +323,10 @@ func (q *querying) holdings() *cobra.Command {
 
 func (q *querying) money() *cobra.Command {
 	var at string
-	cmd := &cobra.Command{Use: "money [PARTY]", Short: "Money of a party, or of all that you may see", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{
+		Use: "money [PARTY]", Args: cobra.MaximumNArgs(1),
+		Short: "Money balances (the party, bank, registry, ministry, auditor)",
+	}
 	cmd.Flags().StringVar(&at, "at", "", "as of a height, or of the end of a day")
 	columns := []string{"party", "yuan", "locked_yuan", "proceeds_yuan", "brought_forward_yuan"}
 	return q.list(cmd, access.Named, "money", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
@@ -340,7 +351,10 @@ func (q *querying) money() *cobra.Command {
 
 func (q *querying) transaction() *cobra.Command {
 	var out string
-	cmd := &cobra.Command{Use: "transaction ID", Short: "A transaction with its receipt of those that you may see", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{
+		Use: "transaction ID", Args: cobra.ExactArgs(1),
+		Short: "A transaction and its receipt (the party, registry, ministry, auditor)",
+	}
 	cmd.Flags().StringVar(&out, "out", "", "write its exact bytes into this new file")
 	return q.one(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		id, err := tx.ParseID(args[0])
@@ -364,7 +378,7 @@ func (q *querying) transaction() *cobra.Command {
 		}
 		d, err := tx.Decode(got.Transaction)
 		if err != nil {
-			return output.Record{}, fmt.Errorf("the node sent a transaction that is none: %w", err)
+			return output.Record{}, fmt.Errorf("the node sent an invalid transaction: %w", err)
 		}
 		if out != "" {
 			if err := durable.Create(out, got.Transaction, 0o644); err != nil {
@@ -378,11 +392,11 @@ func (q *querying) transaction() *cobra.Command {
 }
 
 func (q *querying) block() *cobra.Command {
-	cmd := &cobra.Command{Use: "block HEIGHT", Short: "A block and its transactions (for the ministry and auditors)", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{Use: "block HEIGHT", Short: "A block and its transactions (ministry, auditor)", Args: cobra.ExactArgs(1)}
 	return q.one(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		var height uint64
 		if _, err := fmt.Sscanf(args[0], "%d", &height); err != nil || height == 0 || height == math.MaxUint64 || fmt.Sprint(height) != args[0] {
-			return output.Record{}, exit.Usage(fmt.Errorf("%q is no height: heights begin at 1", args[0]))
+			return output.Record{}, exit.Usage(fmt.Errorf("%q is not a height: heights begin at 1", args[0]))
 		}
 		f, err := q.g.Founding()
 		if err != nil {

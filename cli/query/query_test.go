@@ -153,8 +153,8 @@ func TestQueryRefuses(t *testing.T) {
 			t.Errorf("query %s: %+v, want %q", command, r, want)
 		}
 	}
-	clitest.MustFail(t, exit.BadUsage, "is no height", s.As("auditor", "query", "block", "0")...)
-	clitest.MustFail(t, exit.BadUsage, "is no height", s.As("auditor", "query", "block", "1x")...)
+	clitest.MustFail(t, exit.BadUsage, "is not a height", s.As("auditor", "query", "block", "0")...)
+	clitest.MustFail(t, exit.BadUsage, "is not a height", s.As("auditor", "query", "block", "1x")...)
 	clitest.MustFail(t, exit.Failed, "not yet at 1", s.As("auditor", "query", "block", "1", "--timeout", "2s")...)
 	clitest.MustFail(t, exit.BadUsage, "is no role", "query", "parties", "--role", "boss", "--api", s.Address)
 	clitest.MustFail(t, exit.BadUsage, "is not an id", s.As("auditor", "query", "transaction", "12")...)

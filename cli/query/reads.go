@@ -33,17 +33,17 @@ func NewReadsCommand(g *access.Flags) *cobra.Command {
 	var day, from, to string
 	cmd := &cobra.Command{
 		Use:   "reads",
-		Short: "Show who read an entity's data, and when",
-		Long: `Ask every validator who read what is not for everybody about an entity: its holdings,
-money, orders, transactions and so on. Each validator writes down what it shows, and
-keeps that for 180 days; the same read again within a minute counts once. A list of a
-region, or of all, counts as read about every entity in it, and is shown as such.
+		Short: "Show who read a party's data, and when (the party, registry, ministry, auditor)",
+		Long: `Query each validator's read log for reads of a party's confidential data, such as holdings,
+money, orders and transactions. Validators keep this log for 180 days. Identical reads within
+a minute count once. Reading a list of a province, or of all parties, counts as reading every
+company in it, and is marked as such.
 
-For the ministry, auditors and the registry; any other party asks about itself. Days are
-those of the validators' clocks in UTC+8, also where the ledger's clock is a script's.
+The ministry, auditors and the registry can query any party, others only themselves. Days
+follow the validators' clocks in UTC+8, also on a network with a script clock.
 
-Give all validators with --api. Exit code 1 if one did not answer, or found its own
-record changed: who it showed something is then not known.`,
+Name all validators in --api. The exit code is 1 if one did not answer or found its read log
+altered. The result may then be incomplete.`,
 		Example: `  carbonledger reads --entity plant --day 2026-12-16 --party auditor --key auditor.key --genesis genesis.toml
   carbonledger reads --reader hubei --from 2026-12-01 --to 2026-12-16 --party ministry --key ministry.key`,
 		Args: cobra.NoArgs,
@@ -74,11 +74,11 @@ record changed: who it showed something is then not known.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&q.entity, "entity", "", "whose data was read; for others than ministry, auditors and registry that is --party")
-	f.StringVar(&q.reader, "reader", "", "only what this party, or this validator, read")
+	f.StringVar(&q.entity, "entity", "", "party whose data was read; only the ministry, auditors and the registry can name another than --party")
+	f.StringVar(&q.reader, "reader", "", "only reads by this party or validator")
 	f.StringVar(&day, "day", "", "`DAY` such as 2026-12-16 (default: today)")
-	f.StringVar(&from, "from", "", "first `DAY` of several")
-	f.StringVar(&to, "to", "", "last `DAY` of several (default: today)")
+	f.StringVar(&from, "from", "", "first `DAY` of a range")
+	f.StringVar(&to, "to", "", "last `DAY` of a range (default: today)")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	return cmd
 }

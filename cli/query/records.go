@@ -18,7 +18,10 @@ import (
 )
 
 func (q *querying) order() *cobra.Command {
-	cmd := &cobra.Command{Use: "order PARTY REFERENCE", Short: "A registered order and its filled amount", Args: cobra.ExactArgs(2)}
+	cmd := &cobra.Command{
+		Use: "order PARTY REFERENCE", Args: cobra.ExactArgs(2),
+		Short: "One order and its filled amount (the party, exchanges, registry, ministry, auditor)",
+	}
 	return q.one(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		out, err := c.GetOrder(ctx, &api.GetOrderRequest{Party: args[0], Reference: args[1], MinHeight: q.minHeight})
 		if err != nil {
@@ -57,7 +60,10 @@ func addEndCause(r *output.Record, cause tx.EndCause) {
 }
 
 func (q *querying) trades() *cobra.Command {
-	cmd := &cobra.Command{Use: "trades DAY", Short: "The trades of a day, in the order of their settlement (a party sees its own)", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{
+		Use: "trades DAY", Args: cobra.ExactArgs(1),
+		Short: "A day's trades, in settlement order (the party, exchanges, registry, ministry, auditor)",
+	}
 	columns := []string{"number", "kind", "instrument", "price", "tonnes", "yuan", "buyer", "buy", "seller", "sell", "state",
 		"buy_fee_yuan", "sell_fee_yuan"}
 	return q.list(cmd, access.Named, "trades", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
@@ -78,7 +84,7 @@ func (q *querying) trades() *cobra.Command {
 }
 
 func (q *querying) settlement() *cobra.Command {
-	cmd := &cobra.Command{Use: "settlement DAY", Short: "The settlement and reconciliation of a day", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{Use: "settlement DAY", Short: "The settlement and reconciliation of a day (anyone)", Args: cobra.ExactArgs(1)}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		day, err := parse.Day(args[0])
 		if err != nil {
@@ -120,7 +126,11 @@ func (q *querying) settlement() *cobra.Command {
 }
 
 func (q *querying) session() *cobra.Command {
-	cmd := &cobra.Command{Use: "session NAME", Short: "A one-way bidding session, and its seller for those who may read it", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{
+		Use: "session NAME", Short: "One bidding session or auction (anyone)", Args: cobra.ExactArgs(1),
+		Long: `Show a one-way bidding session or an auction. It is public once it has a day. Only the seller, the
+exchange, the registry, the ministry and auditors see it before that, and see who sells.`,
+	}
 	return q.one(cmd, access.Known, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		out, err := c.GetSession(ctx, &api.GetSessionRequest{Session: args[0], MinHeight: q.minHeight})
 		if err != nil {
@@ -153,7 +163,10 @@ func (q *querying) session() *cobra.Command {
 
 func (q *querying) lots() *cobra.Command {
 	var instrument string
-	cmd := &cobra.Command{Use: "lots [ENTITY]", Short: "Issued allowances and their allocation documents", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{
+		Use: "lots [COMPANY]", Args: cobra.MaximumNArgs(1),
+		Short: "Issued allowances, with their documents (the party, its province, registry, ministry, auditor)",
+	}
 	cmd.Flags().StringVar(&instrument, "instrument", "", "only this vintage")
 	columns := []string{"number", "to", "beneficiary", "instrument", "tonnes", "stage", "region", "document", "carry_over", "table_sha256", "height"}
 	return q.list(cmd, access.Named, "lots", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
@@ -173,7 +186,10 @@ func (q *querying) lots() *cobra.Command {
 }
 
 func (q *querying) allocation() *cobra.Command {
-	cmd := &cobra.Command{Use: "allocation ENTITY INSTRUMENT", Short: "What an entity was allocated of a vintage, by stage", Args: cobra.ExactArgs(2)}
+	cmd := &cobra.Command{
+		Use: "allocation COMPANY INSTRUMENT", Args: cobra.ExactArgs(2),
+		Short: "A company's allocation of a vintage, by stage (anyone)",
+	}
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		out, err := c.GetAllocation(ctx, &api.GetAllocationRequest{Entity: args[0], Instrument: args[1], MinHeight: q.minHeight})
 		if err != nil {
@@ -198,7 +214,7 @@ func (q *querying) allocation() *cobra.Command {
 }
 
 func (q *querying) verifications() *cobra.Command {
-	cmd := &cobra.Command{Use: "verifications YEAR [ENTITY]", Short: "Verified emissions of a year", Args: cobra.RangeArgs(1, 2)}
+	cmd := &cobra.Command{Use: "verifications YEAR [COMPANY]", Short: "Verified emissions of a year (anyone)", Args: cobra.RangeArgs(1, 2)}
 	columns := []string{"entity", "year", "tonnes", "verifier", "report_sha256", "height"}
 	return q.list(cmd, access.Anonymous, "verifications", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		year, err := amount.ParseYear(args[0])
@@ -229,8 +245,11 @@ func applicationRow(t *output.Table, a *tx.Application) {
 
 func (q *querying) applications() *cobra.Command {
 	var beneficiary, state string
-	cmd := &cobra.Command{Use: "applications [APPLICANT]", Short: "Applications and their decisions", Args: cobra.MaximumNArgs(1)}
-	cmd.Flags().StringVar(&beneficiary, "beneficiary", "", "only surrenders for this entity")
+	cmd := &cobra.Command{
+		Use: "applications [APPLICANT]", Args: cobra.MaximumNArgs(1),
+		Short: "Applications and their decisions (the party, its province, registry, ministry, auditor)",
+	}
+	cmd.Flags().StringVar(&beneficiary, "beneficiary", "", "only surrenders for this company")
 	cmd.Flags().StringVar(&state, "state", "", "only those "+choice.ApplicationStates.String())
 	return q.list(cmd, access.Named, "applications", applicationColumns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (page api.Page, err error) {
 		in := &api.ListApplicationsRequest{Applicant: optional(args, 0), Beneficiary: beneficiary, Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight}
@@ -251,7 +270,7 @@ func (q *querying) applications() *cobra.Command {
 }
 
 func (q *querying) voluntary() *cobra.Command {
-	cmd := &cobra.Command{Use: "voluntary", Short: "Voluntary cancellations and their purposes", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "voluntary", Short: "Voluntary cancellations and their purposes (anyone)", Args: cobra.NoArgs}
 	return q.list(cmd, access.Anonymous, "cancellations", applicationColumns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListVoluntaryCancellations(ctx, &api.ListVoluntaryCancellationsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
 		if err != nil {
@@ -265,7 +284,10 @@ func (q *querying) voluntary() *cobra.Command {
 }
 
 func (q *querying) prepared() *cobra.Command {
-	cmd := &cobra.Command{Use: "prepared [PARTY]", Short: "Prepared transactions and their approvals", Args: cobra.MaximumNArgs(1)}
+	cmd := &cobra.Command{
+		Use: "prepared [PARTY]", Args: cobra.MaximumNArgs(1),
+		Short: "Prepared transactions and their approvals (the party, registry, ministry, auditor)",
+	}
 	columns := []string{"id", "party", "state", "signers", "lapses", "operations"}
 	return q.list(cmd, access.Named, "prepared", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListPrepared(ctx, &api.ListPreparedRequest{Party: optional(args, 0), Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})
@@ -285,7 +307,7 @@ func (q *querying) prepared() *cobra.Command {
 }
 
 func (q *querying) drills() *cobra.Command {
-	cmd := &cobra.Command{Use: "drills", Short: "Recovery drills, with their outage and data loss", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "drills", Short: "Recovery drills, with their outage and data loss (anyone)", Args: cobra.NoArgs}
 	columns := []string{"document", "kind", "site", "began", "ended", "rto_ms", "rpo_records", "checkpoint", "auditor"}
 	return q.list(cmd, access.Anonymous, "drills", columns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {
 		out, err := c.ListDrills(ctx, &api.ListDrillsRequest{Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight})

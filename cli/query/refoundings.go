@@ -18,7 +18,7 @@ import (
 func (q *querying) refoundings() *cobra.Command {
 	newest := ""
 	cmd := &cobra.Command{
-		Use: "refoundings", Short: "Forced recoveries after the loss of a majority, and what each kept", Args: cobra.NoArgs,
+		Use: "refoundings", Short: "Forced recoveries after the loss of a majority, and what each kept (anyone)", Args: cobra.NoArgs,
 		Long: `List the refoundings (forced recoveries) of this ledger. Receipts that were issued
 before one, above its kept height, are void.
 

@@ -22,7 +22,7 @@ func tradingClient(c *api.Client) marketdata.TradingClient {
 func (q *querying) books() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "books", Args: cobra.NoArgs,
-		Short:   "The phase, price limits, best prices and fee rates of every order book",
+		Short:   "The phase, price limits, best prices and fee rates of every order book (anyone)",
 		Example: "  carbonledger query books --market ccer",
 	}
 	market := cmd.Flags().String("market", "", "only this market: allowance or ccer")
@@ -51,7 +51,7 @@ func (q *querying) books() *cobra.Command {
 func (q *querying) book() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "book INSTRUMENT", Args: cobra.ExactArgs(1),
-		Short: "Every resting order of an allowance or a CCER product",
+		Short: "Every resting order of an allowance or a CCER product (anyone)",
 		Long: `List buy orders and then sell orders, each by rising price and then by time. "feed" is the
 position in the market feed: to keep the book current, pass it to "query feed --after".`,
 		Example: "  carbonledger query book CEA23 --all",
@@ -79,7 +79,7 @@ position in the market feed: to keep the book current, pass it to "query feed --
 func (q *querying) openOrders() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "open-orders [PARTY]", Args: cobra.MaximumNArgs(1),
-		Short:   "Open orders, bulk offers and bids (an exchange sees those of its market)",
+		Short:   "Open orders, block offers and bids (the party, exchanges, registry, ministry, auditor)",
 		Example: "  carbonledger query open-orders --party plant --key plant.key",
 	}
 	instrument := cmd.Flags().String("instrument", "", "only this vintage or CCER product")
@@ -104,7 +104,7 @@ func (q *querying) openOrders() *cobra.Command {
 func (q *querying) fees() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "fees [PARTY]", Args: cobra.MaximumNArgs(1),
-		Short: "Monthly statements of trading fees, with net, VAT and gross",
+		Short: "Monthly trading fees, with VAT (the party, exchanges, registry, ministry, auditor)",
 		Long: `List the fees of settled trades, for each month, payer, exchange and VAT rate. A trader sees
 what it paid, and an exchange what it received.`,
 		Example: "  carbonledger query fees --month 2025-03 --csv --party plant --key plant.key",

@@ -24,15 +24,14 @@ func newCertificateCommand(g *access.Flags) *cobra.Command {
 	var out, policy, leaf string
 	cmd := &cobra.Command{
 		Use:   "certificate RECEIPT",
-		Short: "Write a receipt as a certificate in Chinese and English",
-		Long: `Verify the file with a receipt against a policy, and write it as a certificate: a
-page (HTML) in Chinese and English, for the screen and for paper, that needs no
-network and holds the receipt itself. It says what the receipt proves and no more.
+		Short: "Write a receipt as a certificate in Chinese and English (anyone)",
+		Long: `Verify a receipt file against a policy, and write it as a certificate: a printable HTML page
+in Chinese and English that works offline and embeds the receipt. It states only what the
+receipt proves.
 
-The record of an approval that carries out what was prepared holds it, and that of a
-decision what was applied for. --leaf gives the record where it is too long to stand in
-the receipt. With --genesis, which may stand in the configuration, id and signatures are
-compared with the transaction too.`,
+The record of a final approval includes the prepared transaction, and that of a decision
+includes the application. Give a record that is too long for the receipt with --leaf. With
+--genesis, also from the configuration, the transaction's id and signatures are verified too.`,
 		Example: "  carbonledger receipt certificate decision.tlog-proof --policy policy.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -74,7 +73,7 @@ compared with the transaction too.`,
 	f := cmd.Flags()
 	f.StringVar(&policy, "policy", "", "`FILE` with the policy: which log, and who must have cosigned")
 	f.StringVar(&out, "out", "certificate.html", "new `FILE` for the certificate")
-	f.StringVar(&leaf, "leaf", "", "`FILE` with the record, where the receipt does not hold it")
+	f.StringVar(&leaf, "leaf", "", "`FILE` with the record, if the receipt does not contain it")
 	_ = cmd.MarkFlagRequired("policy")
 	return cmd
 }

@@ -55,10 +55,10 @@ func newReceiptGetCommand(g *access.Flags) *cobra.Command {
 	var log, token string
 	cmd := &cobra.Command{
 		Use:   "get ID|FILE, or get NUMBER --log URL|DIR",
-		Short: "Fetch the proof of an outcome: a receipt that can be verified offline",
+		Short: "Fetch a receipt that can be verified offline (the party, registry, ministry, auditor)",
 		Long: `Fetch the proof that the outcome of a transaction is in the transparency log, under
-a checkpoint that counts: a file in the format c2sp.org/tlog-proof, which holds the
-transaction and its outcome as well. Waits for a checkpoint.
+a valid checkpoint. The file has the format c2sp.org/tlog-proof, and also contains the
+transaction and its outcome. The command waits for a checkpoint.
 
 It needs the key of the sender, a party that the transaction touched, the registry,
 the ministry or an auditor (--party, --key).
@@ -66,9 +66,8 @@ A party that the transaction only touched gets an
 extract: its own operations, signed by a majority of the validators. A record above
 49,146 bytes does not fit the format and goes to the file of --leaf.
 
-With --log the receipt is made from the log itself, from an archive too, by the
-registration number; entries ask for an auditor's token there. It covers what the
-log has: verify it.`,
+With --log, give a registration number: the receipt is built from that log or archive. Reading
+its entries needs an auditor's token. Check the result with "receipt verify".`,
 		Example: `  carbonledger receipt get 5f0c… --party plant --key plant.key > r.tlog-proof
   carbonledger receipt get 4711 --log https://archive.example/ --token-file token > r.tlog-proof`,
 		Args: cobra.ExactArgs(1),
@@ -91,7 +90,7 @@ log has: verify it.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&to.out, "out", "", "file to write; it must not exist (default: print)")
-	f.StringVar(&to.leaf, "leaf", "", "file for an outcome that does not fit the receipt's")
+	f.StringVar(&to.leaf, "leaf", "", "file for an outcome that is too large for the receipt")
 	f.StringVar(&log, "log", "", "URL or directory of a log, in place of a node's API")
 	f.StringVar(&token, "token-file", "", "file with a token for the entries of --log; without one --party signs with --key")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
@@ -119,19 +118,18 @@ func newReceiptVerifyCommand(g *access.Flags) *cobra.Command {
 	var policy, leaf, transaction string
 	cmd := &cobra.Command{
 		Use:   "verify RECEIPT|CERTIFICATE",
-		Short: "Check a receipt's proof, without a network",
-		Long: `Check that the outcome in a receipt is in the log, and that its checkpoint counts by
-the policy: the log's own signature, and enough cosignatures. Nothing is asked of
-anybody. With --tx also that the receipt is of those signed bytes.
+		Short: "Verify a receipt offline (anyone)",
+		Long: `Verify offline that a receipt's outcome is in the log, and that its checkpoint satisfies the
+policy: the log's own signature and enough cosignatures. --tx also checks that the receipt
+belongs to that signed transaction.
 
-Id and signatures name the network by its genesis document: with --genesis, which may
-stand in the configuration, they are compared with the transaction in the record, and
-the log with the one that the document names. Without it the output says that this was
-not checked: then it is the cosigners' word alone. An extract has no transaction; the
-signatures of more than half of the policy's validators are checked instead.
+With --genesis, also from the configuration, the command verifies the transaction's id and
+signatures, and that the log is the one in the genesis document. Without it, you rely on the
+cosigners for these, and the output says so. An extract has no transaction; the signatures
+of more than half of the policy's validators are verified instead.
 
-Exit code 0 if everything holds, whatever the outcome was; 1 with the first thing
-that is wrong.`,
+The exit code is 0 if the receipt is valid, whatever its outcome. Otherwise it is 1, and the
+first failed check is printed.`,
 		Example: "  carbonledger receipt verify r.tlog-proof --policy policy.txt --tx surrender.tx",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -161,8 +159,8 @@ that is wrong.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&policy, "policy", "", "file with the log's policy (tlog-policy)")
-	f.StringVar(&leaf, "leaf", "", "file with the outcome, where the receipt does not hold it")
-	f.StringVar(&transaction, "tx", "", "file with the signed transaction that the receipt should be of")
+	f.StringVar(&leaf, "leaf", "", "file with the outcome, if the receipt does not contain it")
+	f.StringVar(&transaction, "tx", "", "file with the signed transaction that the receipt must belong to")
 	_ = cmd.MarkFlagRequired("policy")
 	return cmd
 }
@@ -243,7 +241,7 @@ func sameTransaction(g *access.Flags, p *proof.Proven, path string) error {
 	theirs, err := tx.Decode(p.Record.Transaction)
 	// Another signature of the same body is the same transaction.
 	if err != nil || string(own.Transaction.Body) != string(theirs.Transaction.Body) {
-		return fmt.Errorf("the receipt is of another transaction than %s", path)
+		return fmt.Errorf("the receipt does not belong to %s", path)
 	}
 	return nil
 }
@@ -258,7 +256,7 @@ func sameID(g *access.Flags, r *tx.Receipt, raw []byte, path string) error {
 		return err
 	}
 	if id, err := tx.TransactionID(f.Hash, raw); err != nil || !bytes.Equal(id[:], r.GetId()) {
-		return fmt.Errorf("the receipt is of another transaction than %s", path)
+		return fmt.Errorf("the receipt does not belong to %s", path)
 	}
 	return nil
 }
@@ -331,7 +329,7 @@ func signedBy(verifier *tx.Verifier, genesis tx.Domain, r *tx.OutcomeRecord, d *
 		return fmt.Errorf("the transaction's signatures: %w", exit.NotRejected(err))
 	}
 	if id := v.ID(); string(id[:]) != string(r.Receipt.Id) {
-		return fmt.Errorf("the receipt speaks of transaction %x, its bytes are %s by this genesis document", r.Receipt.Id, id)
+		return fmt.Errorf("the receipt names transaction %x, its bytes are %s by this genesis document", r.Receipt.Id, id)
 	}
 	for i := range r.CarriedOut {
 		c := &r.CarriedOut[i]

@@ -76,7 +76,7 @@ func TestReceiptVerify(t *testing.T) {
 		change        func(*tx.OutcomeRecord)
 		without, with string // the error; empty for none
 	}{
-		"another id": {func(r *tx.OutcomeRecord) { r.Receipt.Id[0] ^= 1 }, "", "the receipt speaks of transaction"},
+		"another id": {func(r *tx.OutcomeRecord) { r.Receipt.Id[0] ^= 1 }, "", "the receipt names transaction"},
 		"a signature that does not hold": {func(r *tx.OutcomeRecord) {
 			r.Transaction[len(r.Transaction)-1] ^= 1
 		}, "", "signatures"},

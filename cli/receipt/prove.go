@@ -37,11 +37,11 @@ func NewProveCommand(g *access.Flags) *cobra.Command {
 func newProveHoldingCommand(g *access.Flags) *cobra.Command {
 	return newProve(g, &cobra.Command{
 		Use:   "holding PARTY INSTRUMENT",
-		Short: "Fetch the proof of a holding, or that there was none",
-		Long: `Fetch the proof of what a party held: an ICS-23 proof to a root of the state, and a
-receipt of the log's entry that names the root. It can be verified offline. With
---at DAY the root is that of the newest close of a business day up to the end of it;
-with --at HEIGHT the newest one up to there, also one that "take-state-root" asked for.
+		Short: "Fetch the proof of a holding (the party, registry, ministry, auditor)",
+		Long: `Fetch the proof of what a party held: an ICS-23 proof against a state root, and the receipt
+of the log entry that records the root. It can be verified offline. --at DAY uses the last
+close of a business day up to the end of DAY. --at HEIGHT uses the last root up to that
+height, including those from "take-state-root".
 
 It needs the key of the party, the registry, the ministry or an auditor. Only the last
 three get a proof that there was no holding, because it names the neighbouring records.
@@ -56,9 +56,9 @@ party's own.`,
 
 func newProveObligationCommand(g *access.Flags) *cobra.Command {
 	return newProve(g, &cobra.Command{
-		Use:   "obligation ENTITY YEAR",
-		Short: "Fetch the proof of how an entity stood with a year's obligation",
-		Long: `Fetch the proof of what an entity owed for a year and had surrendered: for a bank, a
+		Use:   "obligation COMPANY YEAR",
+		Short: "Fetch the proof of a year's obligation and surrender (company, registry, ministry, auditor)",
+		Long: `Fetch the proof of what a company owed for a year and had surrendered: for a bank, a
 customer or a court. It can be verified offline, like the file of "prove holding".`,
 		Example: "  carbonledger prove obligation plant 2024 --at 2025-12-31 --party plant --key plant.key --out fulfilled.proof",
 		Args:    cobra.ExactArgs(2),
@@ -104,7 +104,7 @@ func newProve(g *access.Flags, cmd *cobra.Command, asked func(args []string) (*a
 			return err
 		})
 	}
-	cmd.Flags().StringVar(&at, "at", "", "height, or day of which the end counts (default: now)")
+	cmd.Flags().StringVar(&at, "at", "", "as of a height, or of the end of a day (default: now)")
 	cmd.Flags().StringVar(&out, "out", "", "file to write; it must not exist (default: print)")
 	cmd.Flags().String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	return cmd
@@ -114,7 +114,7 @@ func newProveVerifyCommand(g *access.Flags) *cobra.Command {
 	var policy string
 	cmd := &cobra.Command{
 		Use:     "verify FILE",
-		Short:   "Verify the proof of a holding, an obligation or a CCER retirement offline",
+		Short:   "Verify the proof of a holding, an obligation or a CCER retirement offline (anyone)",
 		Example: "  carbonledger prove verify holding.proof --policy policy.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -206,7 +206,7 @@ func rootOf(file []byte) (tx.StateRoot, error) {
 	}
 	r, _, err := decodeRecord(s.Receipt.Record)
 	if err != nil || r.StateRoot == nil {
-		return tx.StateRoot{}, fmt.Errorf("the node's proof names no root of a state: ask another one")
+		return tx.StateRoot{}, fmt.Errorf("the node's proof names no state root: ask another one")
 	}
 	return *r.StateRoot, nil
 }
@@ -232,11 +232,11 @@ func NewStatementCommand(g *access.Flags) *cobra.Command {
 	var separate bool
 	cmd := &cobra.Command{
 		Use:   "statement PARTY",
-		Short: "Fetch a complete statement: every transaction that touched a party, none left out",
-		Long: `Fetch every recorded transaction that touched a party's account, between the closes
-of two business days, or two heights: what it asked for, and what others did to it. The file holds the
-proofs of both ends, so that "statement verify" finds whatever is missing. With --out
-it says which ends they are: a day that is not closed yet is not in it.
+		Short: "Fetch a provably complete account statement (the party, registry, ministry, auditor)",
+		Long: `Fetch every recorded transaction that touched a party's account, whoever sent it, between the
+closes of two business days or between two heights. The file has state proofs of both ends,
+so "statement verify" detects any omission. With --out, the command prints the period covered.
+A day that is not closed yet is left out.
 
 Of a transaction that also concerns other parties, the party gets an extract: its own
 operations, signed by a majority of the validators.`,
@@ -278,8 +278,8 @@ operations, signed by a majority of the validators.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&from, "from", "", "height or day; the newest root, or close, before it is the beginning (default, and up to the day of the founding: the founding)")
-	f.StringVar(&to, "to", "", "height or day; the newest root, or close, at or before it is the end (default: now)")
+	f.StringVar(&from, "from", "", "height or day: start at the last state root or close before it (genesis by default, and for days up to that of genesis)")
+	f.StringVar(&to, "to", "", "height or day: end at the last state root or close up to it (default: now)")
 	f.StringVar(&out, "out", "", "file to write; it must not exist (default: print)")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	f.BoolVar(&separate, "separate-signatures", false, "have each extract signed separately: slower, but release 4f746d7 can verify the file")
@@ -393,17 +393,16 @@ func newStatementVerifyCommand(g *access.Flags) *cobra.Command {
 	var policy string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "Check that nothing is missing from a statement, without a network, and print it",
-		Long: `Check that both ends of a statement are proven under checkpoints that count by the
-policy, and that the entries lead from one to the other: then none is missing, added
-or altered. It needs no network.
+		Short: "Verify offline that a statement is complete, and print it (anyone)",
+		Long: `Verify offline that both ends of a statement are proven under checkpoints that satisfy the
+policy, and that its entries lead from one to the other. If so, no entry is missing, added
+or altered.
 
-With --genesis, which may stand in the configuration, id and signatures of every
-entry's transaction are checked as well, and the log is compared with the one that the
-document names. Without it the output says that nobody did: then it is the cosigners'
-word alone.
+With --genesis, also from the configuration, the command verifies each transaction's id and
+signatures, and that the log is the one in the genesis document. Without it, you rely on the
+cosigners for these, and the output says so.
 
-Exit code 1 with the first entry that is wrong.`,
+The exit code is 1 if verification fails, and the first invalid entry is printed.`,
 		Example: "  carbonledger statement verify plant.statement --policy policy.txt --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

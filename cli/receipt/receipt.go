@@ -30,15 +30,14 @@ func NewOutcomeCommand(g *access.Flags) *cobra.Command {
 	var minHeight uint64
 	cmd := &cobra.Command{
 		Use:   "receipt ID|FILE",
-		Short: "Ask for the outcome of a transaction, or for its proof",
-		Long: `Ask for the outcome of a transaction, by its id or by the file with its signed
-bytes. Exit code 0 if it was accepted, 3 if it was rejected, and 4 if no block up to
-the height that the answer names holds it: then it may still come, unless it has
-expired, or send the file again.
+		Short: "Look up a transaction's outcome (anyone)",
+		Long: `Look up the outcome of a transaction by its id or its signed file. The exit code is 0 if it was
+accepted, 3 if it was rejected, and 4 if it is in no block up to the reported height. In that
+case it may still be recorded, unless it has expired. It is safe to submit the file again.
 
-Everybody may know whether a transaction was accepted. The receipt is for its party, the
-registry, the ministry and auditors: give --party, --key and --genesis. Whoever has the
-signed file gets it with "carbonledger submit" too.`,
+Anyone can see whether a transaction was accepted. The full receipt is for its party, the
+registry, the ministry and auditors: give --party, --key and --genesis. Submitting the signed
+file again with "carbonledger submit" also returns it.`,
 		Example: "  carbonledger receipt 5f0c…",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

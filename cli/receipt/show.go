@@ -18,12 +18,12 @@ import (
 func NewShowCommand(g *access.Flags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show FILE…",
-		Short: "Show what is in files with signed transactions, orders or proofs",
-		Long: `Show what files with signed transactions or signed orders ask for, and who signed.
-With --genesis the signatures are verified and the ids shown; needs no network.
+		Short: "Display files with signed transactions, orders or proofs (anyone)",
+		Long: `Display the content and signers of transaction and order files, offline. With --genesis,
+the command also verifies the signatures and shows the ids.
 
-Of a receipt, the proof of a holding or a statement it shows what the file says, and
-names the command that checks it.`,
+For a receipt, a state proof or a statement, it displays the content and names the command
+that verifies it.`,
 		Example: `  carbonledger show issue.tx --genesis genesis.toml
   carbonledger show deposit.tlog-proof`,
 		Args: cobra.MinimumNArgs(1),

@@ -105,7 +105,7 @@ func TestStatementVerify(t *testing.T) {
 		change        func(*tx.OutcomeRecord)
 		without, with string // the error; empty for none
 	}{
-		"another id":                     {func(r *tx.OutcomeRecord) { r.Receipt.Id[0] ^= 1 }, "", "the receipt speaks of transaction"},
+		"another id":                     {func(r *tx.OutcomeRecord) { r.Receipt.Id[0] ^= 1 }, "", "the receipt names transaction"},
 		"a signature that does not hold": {func(r *tx.OutcomeRecord) { r.Transaction[len(r.Transaction)-1] ^= 1 }, "", "the transaction's signatures"},
 		"another reference":              {func(r *tx.OutcomeRecord) { r.Receipt.Reference = "r-2" }, "the record has the outcome of", "the record has the outcome of"},
 		"no transaction":                 {func(r *tx.OutcomeRecord) { r.Transaction = []byte("none") }, "the transaction in the record", "the transaction in the record"},

@@ -18,7 +18,7 @@ func inFile(path string, err error) error {
 
 // Unreadable is why a file cannot be read as what it should be.
 func Unreadable(what, path string, err error) error {
-	return fmt.Errorf("%s is no %s, or it is damaged: %w", path, what, err)
+	return fmt.Errorf("%s is not a %s, or it is damaged: %w", path, what, err)
 }
 
 // foundedBy compares the founding's record, if it is one, with the genesis document.

@@ -19,10 +19,10 @@ func TestWhatIsVerified(t *testing.T) {
 	policy, foreign := clitest.TextFile(t, l.PolicyText()), clitest.TextFile(t, other.PolicyText())
 	founding := clitest.TextFile(t, string(l.Receipt(0)))
 	for command, what := range map[string]string{"receipt": "receipt", "prove": "state proof", "statement": "statement"} {
-		clitest.MustFail(t, exit.Failed, policy+" is no "+what, command, "verify", policy, "--policy", policy)
+		clitest.MustFail(t, exit.Failed, policy+" is not a "+what, command, "verify", policy, "--policy", policy)
 		clitest.MustFail(t, exit.Failed, "has more than", command, "verify", "/dev/zero", "--policy", policy)
 	}
-	clitest.MustFail(t, exit.Failed, founding+" is no statement", "statement", "verify", founding, "--policy", policy)
+	clitest.MustFail(t, exit.Failed, founding+" is not a statement", "statement", "verify", founding, "--policy", policy)
 	clitest.MustFail(t, exit.Failed, founding+`: proof: the checkpoint is of another network: of the log "`+l.Origin+`", the policy is of "elsewhere.example/chain"`,
 		"receipt", "verify", founding, "--policy", foreign)
 	if out := clitest.MustRun(t, "receipt", "verify", founding, "--policy", policy); !strings.Contains(out, "the founding by the genesis document of hash "+prooftest.Domain.String()) {

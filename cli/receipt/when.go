@@ -31,7 +31,7 @@ func ParseWhen(flag, s string) (w When, err error) {
 	}
 	day, err := parse.Day(s)
 	if err != nil {
-		return w, exit.Usage(fmt.Errorf("--%s %q: use a height such as 4711, or a day such as 2025-06-30, of which the end counts", flag, s))
+		return w, exit.Usage(fmt.Errorf("--%s %q: use a height such as 4711, or a day such as 2025-06-30, which means its end", flag, s))
 	}
 	return When{day: day, Time: day.Next().Start() - 1, flag: flag}, nil
 }

@@ -22,7 +22,7 @@ const maxExponent = 18
 // UnmarshalText reads digits with an optional sign, point and exponent.
 func (f *Figure) UnmarshalText(text []byte) error {
 	s := string(text)
-	bad := fmt.Errorf("%q is no figure, such as 2096, 99.98 or 5.244e9", s)
+	bad := fmt.Errorf("%q is not a number, such as 2096, 99.98 or 5.244e9", s)
 	mantissa, exponent, scientific := strings.Cut(s, "e")
 	whole, decimals, point := strings.Cut(mantissa, ".")
 	if point && decimals == "" || strings.Trim(strings.TrimPrefix(whole, "-")+decimals, "0123456789") != "" {

@@ -104,7 +104,7 @@ func TestBadFiles(t *testing.T) {
 	}
 	for _, c := range []struct{ from, to, want string }{
 		{`title =`, `titel =`, "line 2: there is no field"},
-		{`entities = "48"`, `entities = "many"`, "is no figure"},
+		{`entities = "48"`, `entities = "many"`, "is not a number"},
 		{`entities = "48"`, ``, "obligation.entities"},
 		{`year = 2031`, `year = 31`, "calendar.year"},
 		{`deadline = "2031-04-25"`, `deadline = "2031-03-25"`, "obligation.deadline"},
@@ -117,7 +117,7 @@ func TestBadFiles(t *testing.T) {
 		{`entities_incomplete = "1"`, `entities_incomplete = "0"`, "obligation.entities_incomplete"},
 		{`regions_complete = "3"`, `regions_complete = "1"`, "1 entities are incomplete in 3 regions"},
 		{`{ day = "2031-04-25", yuan = "125.00" }`, `{ day = "2031-03-04", yuan = "190.00" }`, "beyond the limits"},
-		{`{ day = "2031-04-25", yuan = "125.00" }`, `{ day = "2031-04-26", yuan = "125.00" }`, "2031-04-26 is no trading day"},
+		{`{ day = "2031-04-25", yuan = "125.00" }`, `{ day = "2031-04-26", yuan = "125.00" }`, "2031-04-26 is not a trading day"},
 		{`close = "120.02"`, `close = "220.02"`, "bulletins: 2031-03-20"},
 		{`vintages = { CEA29 = 2029, CEA30 = 2030 }`, `vintages = { CEA29 = 2029, CEA30 = 2029 }`, "one instrument must be of the obligation year"},
 		{`bulletin_instrument = "CEA29"`, `bulletin_instrument = "CEA30"`, "choose an older one"},

@@ -46,7 +46,7 @@ func atOrBefore(days []tx.Day, d tx.Day) int {
 func exactly(days []tx.Day, d tx.Day, what string) (int, error) {
 	i, found := slices.BinarySearch(days, d)
 	if !found {
-		return 0, fmt.Errorf("%s: %s is no trading day of the year", what, d)
+		return 0, fmt.Errorf("%s: %s is not a trading day of the year", what, d)
 	}
 	return i, nil
 }

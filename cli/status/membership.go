@@ -37,7 +37,7 @@ func newMembershipPlanCommand(g *access.Flags) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "plan",
-		Short: "Show which failures are survivable before and after a change of validators",
+		Short: "Show which failures the ledger survives before and after a change (ministry, auditor, operator)",
 		Long: `Show which validators and sites, and which two sites at the same time, may fail without
 stopping the ledger: now, and after validators are added, removed or given a vote.
 It changes nothing. A validator that is down now counts as down; an added one counts as
@@ -46,7 +46,7 @@ before may not fail afterwards, unless --yes confirms that this is intended.
 
 It asks the nodes of --api as "carbonledger status" does: validators with --data DIR,
 the ministry and auditors with --party, --key and --genesis.`,
-		Example: `  carbonledger membership plan --data /var/lib/carbonledger
+		Example: `  sudo carbonledger membership plan --data /var/lib/carbonledger/data
   carbonledger membership plan --add @beijing-2.line --vote beijing-2 --genesis genesis.toml --party ministry --key ministry.key`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

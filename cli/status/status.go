@@ -48,7 +48,7 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	wait, check, again, details := false, false, false, false
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show the network's state, as reported by each node of --api",
+		Short: "Show whether the nodes are ready; with a key, the network's state (anyone)",
 		Long: `Query every node of --api for the leader, the heights, each peer's lag, and which sites
 can be lost now. For an unreachable validator the height is the last one it reported,
 or ? if that is unknown. The exit code is 0 if any node is ready, else 1; --wait waits
@@ -67,9 +67,9 @@ These details are for validators, the ministry and auditors. Others see only whe
 node is ready, and its height. A validator asks with the node key of its data directory
 (--data, or the node's own configuration with --config), which may be in use; others
 with --party, --key and --genesis.`,
-		Example: `  carbonledger status --config /etc/carbonledger/wuhan-1.toml --api wuhan:7071,shanghai:7071,beijing:7071
+		Example: `  sudo carbonledger status --config /etc/carbonledger/node.toml --api wuhan:7071,shanghai:7071,beijing:7071
   carbonledger status --api wuhan:7071,shanghai:7071,beijing:7071 --genesis genesis.toml
-  carbonledger status --config /etc/carbonledger/wuhan-1.toml --check --json`,
+  sudo carbonledger status --config /etc/carbonledger/node.toml --check --json`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := checkIgnored(ignored, check); err != nil {

@@ -33,7 +33,7 @@ func NewCommand(g *access.Flags) *cobra.Command {
 	var logs, proxies, publicAPI, publicDocuments []string
 	cmd := &cobra.Command{
 		Use:   "web",
-		Short: "Serve the public site: market, compliance, disclosure, data, and a check of receipts",
+		Short: "Serve the public site: market, compliance, data and receipt verification (anyone)",
 		Long: `Serve the ledger's public site, in Chinese and English: prices and volumes, compliance
 by year, companies, CCER, every list as CSV and JSON, receipt verification in the
 visitor's browser, and the transparency log.
@@ -50,7 +50,7 @@ the order books at /v1/market/books and /v1/market/book/INSTRUMENT.
 
 Connections from other machines must use TLS: give a certificate, or run the site behind
 a reverse proxy. Renewed certificate files are used without a restart. SIGHUP is ignored.`,
-		Example: "  carbonledger web --api wuhan-1=10.0.1.1:7071,shanghai-1=10.0.2.1:7071 --genesis genesis.toml \\\n    --log https://register.example:7091 --listen 0.0.0.0:443 --tls-cert site.pem --tls-key site.key",
+		Example: "  carbonledger web --api wuhan-1=10.0.1.1:7071,shanghai-1=10.0.2.1:7071 --genesis genesis.toml \\\n    --log https://ledger.example:7091 --listen 0.0.0.0:443 --tls-cert site.pem --tls-key site.key",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			heap.CollectNormally()

@@ -72,7 +72,7 @@ func TestDrillSite(t *testing.T) {
 	if len(stopped) == 1 {
 		other = "Wuhan"
 	}
-	process.Run(t, words(other, "--document", "d-2")...).Want(1, "the register would stop without "+other+" now")
+	process.Run(t, words(other, "--document", "d-2")...).Want(1, "the ledger would stop without "+other+" now")
 }
 
 // TestDrillRestore: the ledger is made anew from a copy; a broken one ends with its file's

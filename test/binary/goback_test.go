@@ -146,7 +146,7 @@ func TestGoBackBeforeAJump(t *testing.T) {
 	for _, v := range others {
 		n.CLI.Spawn(v.Name, v.Args()...).AwaitLog("retired")
 	}
-	run("submit", kept, dropped, "--api", on.API, "--journal", path("journal")).Want(0, "1 receipts of this journal do not count")
+	run("submit", kept, dropped, "--api", on.API, "--journal", path("journal")).Want(0, "1 receipts of this journal are void")
 	run("submit", path("dropped"), "--api", on.API).Want(0, "accepted")
 	n.As("auditor", "query", "money", "entity-1").Want(0, "321.00")
 	now := n.AwaitSame()

@@ -86,7 +86,7 @@ func TestTLSWithoutCertificates(t *testing.T) {
 		return nil, nil
 	})
 	audit("shanghai-1=https://"+outer(wuhan.HTTP)).Want(1, "not that of shanghai-1")
-	audit("http://"+outer(wuhan.HTTP)).Want(2, "would send your token for everybody to read")
+	audit("http://"+outer(wuhan.HTTP)).Want(2, "would send your token unencrypted")
 
 	// Programs of others take the certificate in the data directory for an authority.
 	get := func(url string, trusted bool) (string, error) {

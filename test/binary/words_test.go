@@ -16,7 +16,7 @@ import (
 // TestWords: what the program says without any network.
 func TestWords(t *testing.T) {
 	t.Parallel()
-	process.Run(t, "help").Want(0, "Validator operators:", "Emitters and traders:", "surrender", "audit", "Exit codes: 0 success; 1 failed")
+	process.Run(t, "help").Want(0, "Validator operators:", "Companies and traders:", "surrender", "audit", "Exit codes: 0 success; 1 failed")
 	process.Run(t, "surrender", "--help").Want(0, "--tonnes", "--dry-run", "--expiry", "What is overdue can be surrendered too")
 	process.Run(t, "help", "validator", "set").Want(0, "Usage:", "carbonledger validator set")
 	process.Run(t).Want(0, "Usage:")

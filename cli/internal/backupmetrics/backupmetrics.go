@@ -19,11 +19,11 @@ func New(destinations []string) *Metrics {
 	m := &Metrics{
 		registry: prometheus.NewRegistry(),
 		size: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "carbonledger_backup_size", Help: "Of a backup: entries of the log that a destination holds.",
+			Name: "carbonledger_backup_size", Help: "Log entries that a backup destination holds.",
 		}, []string{"to"}),
 		success: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "carbonledger_backup_success_timestamp_seconds",
-			Help: "Of a backup: when a destination was last found up to date, in seconds since 1970; 0 before the first time.",
+			Help: "When a backup destination was last found up to date, in seconds since 1970; 0 before the first time.",
 		}, []string{"to"}),
 	}
 	m.registry.MustRegister(m.size, m.success)

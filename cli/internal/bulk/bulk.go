@@ -252,7 +252,7 @@ func (r *reader) firm(row table.Row, idColumn string) *tx.Party {
 func (r *reader) entity(row table.Row) *tx.Party {
 	p := r.firm(row, "entity")
 	if p.Id != "" && p.Role != tx.KeyEmittingEntity {
-		row.Reject("", "%s不是重点排放单位", "%s is not a key emitting entity", p.Id)
+		row.Reject("", "%s不是重点排放单位", "%s is not a company", p.Id)
 	}
 	return p
 }

@@ -14,15 +14,9 @@ func commandsPage(root *cobra.Command) *page {
 	p := newPage("Command reference", "the program's help texts")
 	p.paragraph("Every command also accepts the [global flags](configuration.md#global-flags). " +
 		"See [exit codes](exit-codes.md) for scripting.")
-	for _, g := range root.Groups() {
-		var rows [][]string
-		for _, cmd := range root.Commands() {
-			if cmd.GroupID == g.ID && cmd.IsAvailableCommand() {
-				rows = append(rows, []string{fmt.Sprintf("[%s](#%s)", cmd.Name(), cmd.Name()), escape(cmd.Short)})
-			}
-		}
-		p.table([]string{g.Title, "Purpose"}, rows)
-	}
+	listGroups(p, root)
+	p.paragraph("## Who may use a command")
+	p.code(mustFind(root, "roles").Long)
 	p.paragraph("## Signing flags")
 	p.paragraph("Commands that sign a transaction share these flags. [Sign and submit transactions](../institutions/signing.md) explains them.")
 	_, signing := cli.SplitFlags(mustFind(root, "deposit"))
@@ -31,6 +25,20 @@ func commandsPage(root *cobra.Command) *page {
 		describeCommand(p, cmd, "##")
 	}
 	return p
+}
+
+// listGroups adds a table of links for each heading of a command's help page.
+func listGroups(p *page, parent *cobra.Command) {
+	for _, g := range parent.Groups() {
+		var rows [][]string
+		for _, cmd := range parent.Commands() {
+			if cmd.GroupID == g.ID && cmd.IsAvailableCommand() {
+				anchor := strings.Join(strings.Fields(cmd.CommandPath())[1:], "-")
+				rows = append(rows, []string{fmt.Sprintf("[%s](#%s)", cmd.Name(), anchor), escape(cmd.Short)})
+			}
+		}
+		p.table([]string{g.Title, "Purpose"}, rows)
+	}
 }
 
 func describeCommand(p *page, cmd *cobra.Command, heading string) {
@@ -54,6 +62,7 @@ func describeCommand(p *page, cmd *cobra.Command, heading string) {
 	if signing.HasFlags() {
 		p.paragraph("Also takes the [signing flags](#signing-flags).")
 	}
+	listGroups(p, cmd)
 	for _, sub := range cmd.Commands() {
 		describeCommand(p, sub, "###")
 	}

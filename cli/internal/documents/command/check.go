@@ -23,13 +23,13 @@ func newCheck(g *access.Flags) *cobra.Command {
 	var uploadedOnly bool
 	cmd := &cobra.Command{
 		Use:   "check",
-		Short: "Find missing or damaged files, and repair them from the other store",
+		Short: "Find and repair missing or damaged files that you may read (any party)",
 		Long: `Make the service verify every copy of the files that records name, and replace missing or
 damaged copies from the other store. The command lists the files that were not intact. Its
 exit code is 1 if any remain, or if a store is unavailable.
 
 The registry, the ministry and auditors may check everything, which also refills a store
-that was destroyed. Others name a firm or a project whose files they may read.`,
+that was destroyed. Others name a company or a project whose files they may read.`,
 		Example: `  carbonledger documents check --party auditor --key auditor.key
   carbonledger documents check --entity plant --year 2026 --party plant --key plant.key`,
 		Args: cobra.NoArgs,
@@ -59,7 +59,7 @@ that was destroyed. Others name a firm or a project whose files they may read.`,
 				return fmt.Errorf("the check was interrupted: %w: its repairs are kept, so run it again", err)
 			}
 			if last.Checked == 0 && selected != (selection{}) && len(last.Summary.Errors) == 0 {
-				return errors.New("no record there names a file: check the firm and its data year, or the project")
+				return errors.New("no record there names a file: check the company and its data year, or the project")
 			}
 			summary := output.Record{Names: []string{"checked"}, Values: []any{last.Checked}}
 			var failures []error

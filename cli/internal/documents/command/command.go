@@ -32,7 +32,7 @@ type selection struct {
 
 func (s *selection) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&s.entity, "entity", "", "`ID` of the firm")
+	f.StringVar(&s.entity, "entity", "", "`ID` of the company")
 	f.Int32Var(&s.year, "year", 0, "data `YEAR`")
 	f.StringVar(&s.project, "project", "", "`NUMBER` of a CCER project")
 	f.StringVar(&s.name, "folder", "", "`FOLDER`: notices, penalties, methodologies, projects/NUMBER or firms/ID/YEAR")
@@ -96,8 +96,8 @@ func newList(g *access.Flags) *cobra.Command {
 	var selected selection
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the files of a firm's year or of a project",
-		Long: `List the files that the records of a firm's year or of a project name, including earlier
+		Short: "List public files, or with a key those that you may read (anyone)",
+		Long: `List the files that the records of a company's year or of a project name, including earlier
 versions, and whether each was uploaded. Public files need no key.`,
 		Example: "  carbonledger documents list --entity plant --year 2026 --party verifier --key verifier.key",
 		Args:    cobra.NoArgs,

@@ -32,12 +32,12 @@ func newGet(g *access.Flags) *cobra.Command {
 	var out, sum, request string
 	cmd := &cobra.Command{
 		Use:   "get",
-		Short: "Fetch the files of a firm's year or of a project as a folder",
+		Short: "Fetch public files, or with a key those that you may read (anyone)",
 		Long: `Fetch files into DIR/RECORD/NAME, and verify each against its SHA-256. Files that a later
 filing has replaced go to DIR/superseded. Run the command again to resume or to update the
 folder: it never overwrites a file that you have changed.
 
-With --sha256 and no firm or project, it fetches one of your own party's uploads, such as
+With --sha256 and no company or project, it fetches one of your own party's uploads, such as
 the file of a transaction that a colleague has prepared. Public files need no key.
 The exit code is 1 if a file could not be fetched.`,
 		Example: `  carbonledger documents get --entity plant --year 2026 --party verifier --key verifier.key
@@ -59,7 +59,7 @@ The exit code is 1 if a file could not be fetched.`,
 				d.route, d.dir = "/v1/uploads/"+url.PathEscape(g.Party), cmp.Or(out, ".")
 				d.files = []documents.File{{Ref: fileref.Ref{Record: "upload", SHA256: sum}}}
 			default:
-				err = exit.Usage(errors.New("--sha256: give all 64 hexadecimal digits, or name the firm and year or the project"))
+				err = exit.Usage(errors.New("--sha256: give all 64 hexadecimal digits, or name the company and year or the project"))
 			}
 			if err != nil {
 				return err
@@ -71,7 +71,7 @@ The exit code is 1 if a file could not be fetched.`,
 		},
 	}
 	selected.addFlags(cmd)
-	cmd.Flags().StringVar(&out, "out", "", "`DIR` to write to (default: FIRM/YEAR, projects/NUMBER or the folder's name)")
+	cmd.Flags().StringVar(&out, "out", "", "`DIR` to write to (default: COMPANY/YEAR, projects/NUMBER or the folder's name)")
 	cmd.Flags().StringVar(&sum, "sha256", "", "fetch only files whose SHA-256 starts with these `DIGITS`")
 	cmd.Flags().StringVar(&request, "request", "", "fetch the files that the open signature request with this `ID` names")
 	for _, other := range []string{"entity", "year", "project", "folder"} {

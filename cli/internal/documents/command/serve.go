@@ -40,7 +40,7 @@ func newServe(g *access.Flags) *cobra.Command {
 	s := serveFlags{config: server.Config{MaxFile: server.DefaultMaxFile, Quota: server.DefaultQuota}}
 	cmd := &cobra.Command{
 		Use:   "serve",
-		Short: "Run the document service",
+		Short: "Run the document service (registry, auditor)",
 		Long: `Store the files that records name, serve them to those who may read the records, and
 carry signature requests and account applications. Validators do not depend on the service.
 
@@ -91,7 +91,7 @@ from other machines must use TLS: give a certificate, or use a reverse proxy.`,
 	f.StringVar(&c.Data, "data", "", "`DIR` for the catalog, uploads in progress and the default store")
 	f.StringVar(&s.store, "store", "", "`DIR` or s3://HOST/BUCKET/PREFIX that holds the files (default: files in --data)")
 	f.StringVar(&s.mirror, "mirror", "", "`DIR` or s3://HOST/BUCKET/PREFIX of a second store, at another site")
-	f.IntVar(&c.MinCopies, "min-copies", 0, "acknowledge an upload once `N` stores have it: 1 goes on without the other store (default: all)")
+	f.IntVar(&c.MinCopies, "min-copies", 0, "acknowledge an upload once `N` stores have it: 1 continues without the other store (default: all)")
 	f.StringVar(&s.archive, "archive", "", "`URL`, directory or bucket with a copy of the log, if the validators have dropped old entries")
 	f.StringVar(&s.archiveToken, "archive-token-file", "", "`FILE` with a token for --archive")
 	f.Var((*byteSize)(&c.MaxFile), "max-file", "largest `SIZE` of a file, up to 5GiB")

@@ -25,7 +25,7 @@ func newUpload(g *access.Flags) *cobra.Command {
 	var selected selection
 	cmd := &cobra.Command{
 		Use:   "upload FILE|DIR...",
-		Short: "Upload the files of earlier records",
+		Short: "Upload the files of your earlier records (any party)",
 		Long: `Upload files that your records name: after an outage, after signing offline, or for
 records from before the service existed. It is safe to repeat. Others can read a file only
 if one of your own transactions names its SHA-256, and a file that none names expires.

@@ -24,26 +24,26 @@ import (
 func newVerify(g *access.Flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "verify DIR", Args: cobra.ExactArgs(1),
-		Short: "Compare files that you received with a firm's records on the ledger",
-		Long: `Hash every file below DIR, and compare it with the newest version of each record of a firm's
+		Short: "Compare received files with the ledger (company, its reviewers, registry, ministry, auditor)",
+		Long: `Hash every file below DIR, and compare it with the newest version of each record of a company's
 data year. The files may have any names and be in any subdirectories. The command needs the
-right to read that year, as the firm, its verifier and its authorities have. It needs no
+right to read that year, as the company, its verification body and its authorities have. It needs no
 document service, and sends no file or hash anywhere.
 
 The exit code is 1 if a file has a filed name but other content, if no file matches, or if
-one of the firm's own files is missing. Missing files of reviewers and verifiers are only
+one of the company's own files is missing. Missing files of reviewers and verification bodies are only
 listed. So are unmatched files, which no current record names, such as earlier versions.`,
 		Example: "  carbonledger documents verify received --entity plant --year 2025 --party verifier --key verifier.key",
 	}
 	var y compare.Year
 	f := cmd.Flags()
-	f.StringVar(&y.Firm, "entity", "", "account `ID` of the firm")
+	f.StringVar(&y.Firm, "entity", "", "account `ID` of the company")
 	f.Var(amount.YearFlag(&y.Year), "year", "the data year")
 	partial := f.Bool("partial", false, "DIR holds only some of the files: list the others without failing")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if y.Firm == "" || y.Year == 0 {
-			return exit.Usage(errors.New("give the firm with --entity and its data year with --year"))
+			return exit.Usage(errors.New("give the company with --entity and its data year with --year"))
 		}
 		if info, err := os.Stat(args[0]); err != nil || !info.IsDir() {
 			return exit.Usage(fmt.Errorf("%s is not a directory: put the files into one, and unpack any archive", args[0]))
@@ -112,7 +112,7 @@ func comparisonError(result compare.Result, firm string, partial bool) error {
 	case result.Equal == 0:
 		return errors.New("the directory holds no file that these records name: check --entity and --year")
 	case !partial && slices.ContainsFunc(result.Absent, func(f compare.File) bool { return f.Sender == firm }):
-		return errors.New("some of the firm's files are missing: ask for them, or give --partial to compare only those that you have")
+		return errors.New("some of the company's files are missing: ask for them, or give --partial to compare only those that you have")
 	}
 	return nil
 }

@@ -183,7 +183,7 @@ func (s *Server) admitCheck(r *http.Request) (in scope, caller documents.Caller,
 		in.prefix = "firms/" + firm + "/"
 	}
 	if caller, err = s.authorize(r, firm, in.year); err == nil && in.prefix == "" && !readsAll(caller) {
-		err = documents.Denied("only the registry, the ministry and auditors may check all files: name a firm and a year, or a project")
+		err = documents.Denied("only the registry, the ministry and auditors may check all files: name a company and a year, or a project")
 	}
 	return in, caller, err
 }

@@ -186,7 +186,7 @@ func (s *Service) checkForm(ctx context.Context, f inbox.Form) error {
 	case (o.USCC != "" || slices.Contains(rule.Traders, o.Role)) && !tx.ValidUSCC(o.USCC):
 		return documents.Invalid("the unified social credit code is missing or invalid: copy it from the business licence")
 	case party.CheckSectors(o.Id, o.Role, o.Sector, o.MoreSectors) != nil:
-		return documents.Invalid("only a key emitting entity has sectors, and names each once")
+		return documents.Invalid("only a company has sectors, and names each once")
 	}
 	if account, err := s.account(ctx, o.Id); err != nil || account != nil {
 		return cmp.Or(err, documents.Invalid("the account %s exists already: choose another ID", o.Id))
@@ -195,7 +195,7 @@ func (s *Service) checkForm(ctx context.Context, f inbox.Form) error {
 		return nil
 	}
 	if region, err := s.account(ctx, o.Region); region == nil || region.Role != tx.RegionDepartment || region.ClosedHeight != 0 {
-		return cmp.Or(err, documents.Invalid("the region %q is not a provincial department: give the ID or name of your province", o.Region))
+		return cmp.Or(err, documents.Invalid("%q is not a province: give the ID or name of your province", o.Region))
 	}
 	return nil
 }

@@ -196,7 +196,7 @@ func (s *Service) File(ctx context.Context, id, reader, sum string) (*fileref.Re
 	}
 	if r.State != inbox.Open {
 		return nil, documents.Errorf(http.StatusConflict, "CLOSED",
-			"the request is %s: fetch the files of booked records by firm and year, or by project", r.State)
+			"the request is %s: fetch the files of booked records by company and year, or by project", r.State)
 	}
 	series := make(inbox.Series, len(r.Parts))
 	for i, part := range r.Parts { // the signatures were verified when they arrived
