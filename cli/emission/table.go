@@ -146,7 +146,7 @@ func (c commands) table() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "table YEAR [NUMBER]", Args: cobra.RangeArgs(1, 2),
 		Short:   "Allocation tables, or the rows of one (province, registry, ministry, auditor)",
-		Long:    "List a year's allocation tables, or the rows of one. The column cut is the part of tonnes that is withheld for false data.",
+		Long:    "List a year's allocation tables, or the rows of one.\nThe column cut is the part of tonnes that is withheld for false data.",
 		Example: example("table 2025 1", "hubei", 1),
 	}
 	return c.listsYear(cmd, access.Named, func(l ledger, year tx.Year, args []string, t *output.Table) error {

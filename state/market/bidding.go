@@ -25,10 +25,11 @@ var biddingRules = []*rule.Rule{
 		Says:        "ask for the bidding session {Session}: {party} sells {Tonnes} of {Instrument} from {LowFloor?the floor below the previous close|the previous close} on; {Mode}",
 		SaysChinese: "申请单向竞价{Session}：{party}出售{Instrument} {Tonnes}，底价{LowFloor?低于前收盘价|为前收盘价}，{Mode}",
 		Command: rule.Command{
-			Use: "bidding apply {Session|name for it} --instrument {Instrument} --tonnes {Tonnes} --mode {Mode} " +
+			Use: "bidding apply {Session} --instrument {Instrument} --tonnes {Tonnes} --mode {Mode} " +
 				"[--low-floor {LowFloor|floor below the previous close, by the parameter price.limit.bidding}]",
-			Short:   "Ask the exchange for a one-way bidding session (trader)",
-			Long:    "Apply for a session in which the party sells to the highest bids. The exchange announces or schedules it, at least bidding.notice working days later.",
+			Short: "Ask the exchange for a one-way bidding session (trader)",
+			Long: "Apply for a session in which the party sells to the highest bids. SESSION is your name for it.\n" +
+				"The exchange announces or schedules it, at least bidding.notice working days later.",
 			Example: "D-2024-7 --instrument CEA22 --tonnes 120,000 --mode uniform",
 			By:      "plant",
 		},
