@@ -40,7 +40,7 @@ var verificationRules = []*rule.Rule{
 		WayOut:      wayout.Final,
 		Effects:     effect.Unique,
 		Audience:    rule.Audience{Parties: "Entity"},
-		Says:        "take what {Entity} did not surrender for {Year} from its next allocation, by document {Document}",
+		Says:        "take what {Entity} did not surrender for {Year} from its next final allocation, by document {Document}",
 		SaysChinese: "依据文件{Document}，在{Entity}下一次核定分配中等量核减其{Year}年度未清缴的部分",
 		Command: rule.Command{
 			Use:     "deduction record --entity {Entity} --year {Year|the closed year that is incomplete} --document {Document|number of the decision}",
