@@ -90,7 +90,7 @@ func (n *network) prepare(ctx context.Context, s setup, validators int) error {
 		return err
 	}
 	for _, step := range s.Steps {
-		if err := n.run(ctx, step.args()...); err != nil {
+		if err := n.runStep(ctx, step); err != nil {
 			return fmt.Errorf("prepare the network with %q: %w", step.Run, err)
 		}
 	}

@@ -22,11 +22,13 @@ type setup struct {
 	Steps                   []step
 }
 
-// step is a command that prepares the network. Both fields are split at spaces.
+// step is a command that prepares the network. Run and Keys are split at spaces.
 type step struct {
 	Run string
 	// Keys names the keys that sign, if any. The first is also the name of the party.
 	Keys string
+	// NewKey names a key to create for that party. Its proof is the last argument, as "key add" takes it.
+	NewKey string
 }
 
 func setupNames() (names []string) {
