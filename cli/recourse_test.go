@@ -10,11 +10,12 @@ import (
 
 	"carbonledger/cli"
 	"carbonledger/cli/internal/recourse"
+	"carbonledger/cli/internal/term"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 )
 
-var rewriteWaysOut = flag.Bool("rewrite-ways-out", false, "rewrite the table in docs/corrections.md")
+var rewriteWaysOut = flag.Bool("rewrite-ways-out", false, "rewrite the tables in docs/corrections.md and its translation")
 
 func TestWaysOutNameCommands(t *testing.T) {
 	root := cli.Commands()
@@ -27,45 +28,70 @@ func TestWaysOutNameCommands(t *testing.T) {
 	}
 }
 
-func waysOutCell(r *rule.Rule, version uint32) string {
+// waysOutPage is the page on corrections in one language. Its last table is generated.
+type waysOutPage struct {
+	path, header string
+	chinese      bool
+}
+
+var chineseWays = map[string]string{"withdraw": "撤回", "amend": "变更", "correct": "更正", "final": "不可撤销"}
+
+// text returns a text in the page's language and the glossary's terms.
+func (p waysOutPage) text(zh, en string) string {
+	t := term.FromLedger(zh, en)
+	if p.chinese {
+		return t.ZH
+	}
+	return t.EN
+}
+
+func (p waysOutPage) cell(r *rule.Rule, version uint32) string {
 	var all []string
 	for _, way := range r.WaysOut(version) {
-		text, separator := "**"+way.Kind+"**", ": "
+		text, separator := "**"+p.text(chineseWays[way.Kind], way.Kind)+"**", p.text("：", ": ")
 		for _, operation := range way.By {
-			text, separator = text+separator+"`"+recourse.ByCommand(rule.Named[operation]).English+"`", ", "
+			text, separator = text+separator+"`"+recourse.ByCommand(rule.Named[operation]).English+"`", p.text("、", ", ")
 		}
 		if way.English != "" {
-			text += " (" + way.English + ")"
+			text += p.text("（"+way.Chinese+"）", " ("+way.English+")")
 		}
 		all = append(all, text)
 	}
-	return strings.Join(all, "; ")
+	return strings.Join(all, p.text("；", "; "))
 }
 
-func TestWaysOutPage(t *testing.T) {
-	const path, header = "../docs/corrections.md", "| Command | Operation | Way out | In version 2, if different |\n|---|---|---|---|\n"
+func (p waysOutPage) table() string {
 	var rows []string
 	for _, r := range state.Rules() {
-		now, before := waysOutCell(&r, state.ProtocolVersion), waysOutCell(&r, 2)
+		now, before := p.cell(&r, state.ProtocolVersion), p.cell(&r, 2)
 		if r.Since > 2 {
-			before = "not available"
+			before = p.text("无此操作", "not available")
 		} else if before == now {
 			before = ""
 		}
-		rows = append(rows, fmt.Sprintf("| `%s` | %s | %s | %s |\n", recourse.ByCommand(&r).English, r.English, now, before))
+		rows = append(rows, fmt.Sprintf("| `%s` | %s | %s | %s |\n", recourse.ByCommand(&r).English, p.text(r.Chinese, r.English), now, before))
 	}
 	slices.Sort(rows)
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	guide, _, _ := strings.Cut(string(page), header)
-	want := guide + header + strings.Join(rows, "")
-	if *rewriteWaysOut {
-		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+	return p.header + "\n|---|---|---|---|\n" + strings.Join(rows, "")
+}
+
+func TestWaysOutPage(t *testing.T) {
+	for _, p := range []waysOutPage{
+		{path: "docs/corrections.md", header: "| Command | Operation | Remedy | In version 2, if different |"},
+		{path: "docs/corrections.zh.md", header: "| 命令 | 操作 | 补救方式 | 协议版本 2（如有不同） |", chinese: true},
+	} {
+		page, err := os.ReadFile("../" + p.path)
+		if err != nil {
 			t.Fatal(err)
 		}
-	} else if string(page) != want {
-		t.Error("docs/corrections.md is out of date: run go test ./cli -run WaysOutPage -rewrite-ways-out")
+		guide, _, _ := strings.Cut(string(page), p.header)
+		want := guide + p.table()
+		if *rewriteWaysOut {
+			if err := os.WriteFile("../"+p.path, []byte(want), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		} else if string(page) != want {
+			t.Errorf("%s is out of date: run go test ./cli -run WaysOutPage -rewrite-ways-out", p.path)
+		}
 	}
 }
