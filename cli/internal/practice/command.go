@@ -23,7 +23,7 @@ const stdinFlag = "stop-with-stdin"
 
 // New returns the practice command.
 func New(g *access.Flags, program Program) *cobra.Command {
-	cmd := &cobra.Command{Use: "practice", Short: "Start and stop a practice network for the guides (anyone)"}
+	cmd := &cobra.Command{Use: "practice", Short: "Start and stop a practice network for the guides"}
 	cmd.AddCommand(newStart(g), newStop(g), newServe(program))
 	cmd.PersistentFlags().Bool(stdinFlag, false, "stop when standard input ends: for a parent process")
 	cmd.PersistentFlags().Lookup(stdinFlag).Hidden = true

@@ -123,11 +123,16 @@ func (n *network) writeFiles(ctx context.Context, s setup, validators int) error
 	return cmd.ExecuteContext(ctx)
 }
 
-// run executes a command as a client of the network. Its output appears only in the error.
-func (n *network) run(ctx context.Context, args ...string) error {
+// command is a call of the program as a client of the network.
+func (n *network) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, n.program, append(args, "--config", n.path(localnet.Visitor+".toml"))...)
 	cmd.Env = environment()
-	if out, err := cmd.CombinedOutput(); err != nil {
+	return cmd
+}
+
+// run executes a command, whose output appears only in the error.
+func (n *network) run(ctx context.Context, args ...string) error {
+	if out, err := n.command(ctx, args...).CombinedOutput(); err != nil {
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w\n%s", err, strings.TrimSpace(string(out))))
 	}
 	return nil

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"carbonledger/cli/localnet"
-
 	"github.com/pelletier/go-toml/v2"
 )
 
@@ -20,15 +18,6 @@ type setup struct {
 	Start                   string
 	Instruments, Parameters []string
 	Steps                   []step
-}
-
-// step is a command that prepares the network. Run and Keys are split at spaces.
-type step struct {
-	Run string
-	// Keys names the keys that sign, if any. The first is also the name of the party.
-	Keys string
-	// NewKey names a key to create for that party. Its proof is the last argument, as "key add" takes it.
-	NewKey string
 }
 
 func setupNames() (names []string) {
@@ -50,17 +39,4 @@ func readSetup(name string) (s setup, err error) {
 	}
 	err = toml.NewDecoder(bytes.NewReader(content)).DisallowUnknownFields().Decode(&s)
 	return s, err
-}
-
-func (s step) args() []string {
-	args := strings.Fields(s.Run)
-	for i, name := range strings.Fields(s.Keys) {
-		key := localnet.PartyKeyPath(networkDir, name)
-		if i == 0 {
-			args = append(args, "--party", name, "--key", key, "--yes")
-		} else {
-			args = append(args, "--cosign", key)
-		}
-	}
-	return args
 }

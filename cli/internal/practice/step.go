@@ -4,13 +4,34 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"os/exec"
 	"strings"
 
 	"carbonledger/cli/localnet"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 )
+
+// step is a command that prepares the network. Run and Keys are split at spaces.
+type step struct {
+	Run string
+	// Keys names the keys that sign, if any. The first is also the name of the party.
+	Keys string
+	// NewKey names a key to create for that party. Its proof is the last argument, as "key add" takes it.
+	NewKey string
+}
+
+func (s step) args() []string {
+	args := strings.Fields(s.Run)
+	for i, name := range strings.Fields(s.Keys) {
+		key := localnet.PartyKeyPath(networkDir, name)
+		if i == 0 {
+			args = append(args, "--party", name, "--key", key, "--yes")
+		} else {
+			args = append(args, "--cosign", key)
+		}
+	}
+	return args
+}
 
 func (n *network) runStep(ctx context.Context, s step) error {
 	args := s.args()
@@ -35,8 +56,6 @@ func (n *network) newKey(ctx context.Context, name, party string) (string, error
 	if err := keyfile.Write(path, key, "", keyfile.Options{Unprotected: true}); err != nil {
 		return "", err
 	}
-	cmd := exec.CommandContext(ctx, n.program, "keys", "prove", path, "--party", party, "--config", n.path(localnet.Visitor+".toml"))
-	cmd.Env = environment()
-	proven, err := cmd.Output()
+	proven, err := n.command(ctx, "keys", "prove", path, "--party", party).Output()
 	return strings.TrimSpace(string(proven)), err
 }
