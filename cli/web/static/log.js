@@ -77,7 +77,7 @@ async function look() {
   }
   const changed = before.policy !== own && !await leadsTo(before.policy, note, current) ? t('验证策略自那时起有变更，请向其他来源核实。', ' The verification policy has changed since then: confirm it with another source.') : '';
   keep();
-  say('good', t(`本浏览器已核对：自 ${before.day} 起日志只增不改，从 ${old.toLocaleString('en')} 条到 ${size} 条。`, `Verified in this browser: since ${before.day} the log has only grown, from ${old.toLocaleString('en')} to ${size} entries.`) + changed);
+  say('good', t(`本浏览器已核对：自 ${before.day} 起日志只增不改，从 ${old.toLocaleString('en')} 条到 ${size} 条。`, `This browser checked that since ${before.day} the log has only grown, from ${old.toLocaleString('en')} to ${size} entries.`) + changed);
 }
 
 look().catch(e => say(e instanceof Wrong ? 'bad' : '', e instanceof Wrong ? t(e.zh, e.en) : t('暂时无法核对日志。', 'The log cannot be checked now.')));
