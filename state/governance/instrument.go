@@ -21,7 +21,7 @@ var instrumentRules = []*rule.Rule{
 		Says:        "create the instrument {Instrument} for allowances of {Vintage}, traded from {From} on[, at first from the price {Price} a tonne]",
 		SaysChinese: "新增{Vintage}年度配额品种{Instrument}，自{From}起交易[，初始参考价每吨{Price}]",
 		Command: rule.Command{
-			Use: "instrument create {Instrument|code, such as CEA24} --vintage {Vintage|year of the allowances} --from {From|first trading day, after today} " +
+			Use: "instrument create {Instrument} --vintage {Vintage|year of the allowances} --from {From|first trading day, after today} " +
 				"[--price {Price|yuan a tonne: serves as the previous close until the first trade}]",
 			Short: "Create the instrument of a new vintage (registry, with the ministry)",
 			Long: `Create the instrument of a new vintage. It can be issued at once, and traded from a later
