@@ -175,6 +175,7 @@ func (a *auditing) monitor(cmd *cobra.Command, g *access.Flags, logs []audit.Log
 // once audits, and prints the verdict and writes the report if it came to one: not of
 // logs that are behind where those are waited for.
 func (a *auditing) once(cmd *cobra.Command, g *access.Flags, logs []audit.Log, o audit.Options, patient bool) error {
+	a.files.found, a.files.failure = nil, nil
 	began := time.Now()
 	report, err := Run(cmd, terminal.NewProgress(cmd, "audit"), logs, o)
 	if report == nil || errors.Is(err, context.Canceled) || patient && errors.Is(err, audit.ErrBehind) {
@@ -186,7 +187,9 @@ func (a *auditing) once(cmd *cobra.Command, g *access.Flags, logs []audit.Log, o
 	}
 	err = errors.Join(f.Failed, f.kept)
 	if a.report != "" {
-		err = errors.Join(err, writeReport(a.report, f.Whole(logs, o.Policy), report.ScriptClock))
+		whole := f.Whole(logs, o.Policy)
+		a.files.add(&whole)
+		err = errors.Join(err, writeReport(a.report, whole, report.ScriptClock))
 	}
 	r := f.record(g.JSON)
 	a.files.add(&r)

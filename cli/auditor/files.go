@@ -29,6 +29,8 @@ type evidenceFiles struct {
 	index   fileIndex
 	// found is nil until a comparison has run to its end.
 	found *fileFindings
+	// failure is why this round's comparison failed or did not run to its end.
+	failure error
 }
 
 // fileSelection restricts a comparison. Its zero value selects every folder.
@@ -123,17 +125,20 @@ func (e *evidenceFiles) before(cmd *cobra.Command, next func(*audit.View) error)
 		default:
 			err = e.compareDirectory(cmd.Context(), v)
 		}
-		if err != nil || next == nil {
+		if e.failure = err; err != nil || next == nil {
 			return err
 		}
 		return next(v)
 	}
 }
 
-// add moves the findings of this round into the result.
+// add puts the findings of this round into a result or report.
 func (e *evidenceFiles) add(r *output.Record) {
+	if e.failure != nil {
+		r.Add("files_failure", e.failure.Error())
+	}
 	f := e.found
-	if e.found = nil; f == nil {
+	if f == nil {
 		return
 	}
 	r.Add("files_equal", f.equal)

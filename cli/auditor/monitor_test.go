@@ -225,7 +225,7 @@ func TestReportWentOn(t *testing.T) {
 	if size := float64(sizeOf(t, note)); said["since_size"] != 1.0 || said["resumed_size"] != size || said["transactions"] != 0.0 {
 		t.Errorf("%v", said)
 	}
-	clitest.RequireShown(t, clitest.ShownIn(t, page), "Went on at size")
+	clitest.RequireShown(t, clitest.ShownIn(t, page), "Resumed at size")
 }
 
 func TestAuditTimes(t *testing.T) {

@@ -201,7 +201,7 @@ func writeReport(path string, r output.Record, script bool) error {
 func printReport(to io.Writer, r output.Record) error {
 	value := r.ByName()
 	head := output.Record{}
-	for _, name := range []string{"verdict", "failure"} {
+	for _, name := range []string{"verdict", "failure", "files_failure"} {
 		if v, ok := value[name]; ok {
 			head.Add(name, v)
 		}
@@ -279,6 +279,8 @@ func newReportPage(r output.Record, script bool) *reportPage {
 	p.Verdict, p.Meaning = reportVerdicts[verdict][0], reportVerdicts[verdict][1]
 	if failure, ok := value["failure"]; ok {
 		p.Failure = output.Cell(failure)
+	} else if failure, ok := value["files_failure"]; ok {
+		p.Outcome, p.Verdict, p.Failure = "failed", filesFailed, output.Cell(failure)
 	}
 	for _, s := range reportSections {
 		if s.passed && verdict != "passed" {
@@ -345,6 +347,9 @@ func reportParts(name string, v any) (all []reportPart) {
 			case output.Record, []output.Record, output.Verbatim:
 				all = append(all, reportParts(name, inner)...)
 			case output.Lines:
+				if len(inner) == 0 {
+					inner = output.Lines{"–"}
+				}
 				part.Fields = append(part.Fields, reportField{reportNames[name], inner})
 			case []string:
 				if len(inner) == 0 {

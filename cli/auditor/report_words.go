@@ -15,6 +15,8 @@ var reportVerdicts = map[string][2]reportWords{
 	}},
 }
 
+var filesFailed = reportWords{"日志审计通过，文件比对未通过", "LOG PASSED, FILE COMPARISON FAILED"}
+
 // auditProves says what an audit proves and what it does not, in the words of
 // docs/auditors/audit.md.
 var auditProves = []reportWords{
@@ -42,6 +44,10 @@ var reportSections = []struct {
 	annex bool
 }{
 	{id: "first", title: reportWords{"首个差异", "The first difference"}, names: []string{"difference"}},
+	{id: "files", title: reportWords{"文件比对", "File comparison"}, names: []string{
+		"files_equal", "files_damaged", "files_not_supplied", "files_superseded_not_supplied", "files_not_on_ledger", "files_withheld",
+		"files_not_listed",
+	}},
 	{id: "market", title: reportWords{"各年度市场情况", "The market by year"}, names: []string{"trading", "obligations"}},
 	{id: "recovery", title: reportWords{"灾难恢复演练", "Recovery drills"}, note: reportWords{
 		"账本所载的演练，均由注册登记机构登记、审计人联署。", "Each drill was recorded on the ledger by the registry, and cosigned by the auditor.",
@@ -81,13 +87,17 @@ var reportNames = map[string]reportWords{
 	"difference": {}, "entry": {"条目", "Entry"}, "height": {"区块高度", "Height"}, "transaction": {"区块内位置", "Position in the block"},
 	"id": {"账本交易标识", "Transaction id"}, "what": {"差异", "What differs"},
 
+	"files_equal": {"一致", "Equal"}, "files_damaged": {"损坏", "Damaged"}, "files_not_supplied": {"未提供", "Not supplied"},
+	"files_superseded_not_supplied": {"已被替换且未提供", "Superseded and not supplied"}, "files_withheld": {"拒绝提供", "Withheld"},
+	"files_not_on_ledger": {"账本未记载", "Not on the ledger"}, "files_not_listed": {"未列出的其他问题", "Further findings, not listed"},
+
 	"chain": {"链", "Chain"}, "genesis_hash": {"创世文件SHA-256", "SHA-256 of the genesis document"}, "clock": {"时钟", "Clock"},
 	"origin": {"日志名称", "Log (origin)"}, "logs": {"所给日志", "Logs that were given"}, "log": {"所审计的日志", "Log that was audited"},
 	"compared_with": {"与之比对的日志", "Compared with"}, "checkpoints": {"各日志的检查点", "Checkpoints of the logs"}, "checkpoint_size": {"检查点条目数", "Size of the checkpoint"}, "logs_not_used": {"未能读取的日志", "Logs that could not be read"}, "evidence": {"证据所在目录", "Evidence"}, "size": {"条目数", "Size"}, "root": {"根哈希", "Root hash"},
 	"effects_up_to": {"状态影响已比对至高度", "Effects compared up to height"},
 	"hash":          {"运行哈希", "Running hash"}, "ledger_time": {"账本时间（UTC+8）", "Ledger time (UTC+8)"},
 
-	"since_size": {"起始条目数", "Began at size"}, "resumed_size": {"续行条目数", "Went on at size"}, "blocks": {"区块", "Blocks"}, "transactions": {"账本交易", "Transactions"},
+	"since_size": {"起始条目数", "Began at size"}, "resumed_size": {"续行条目数", "Resumed at size"}, "blocks": {"区块", "Blocks"}, "transactions": {"账本交易", "Transactions"},
 	"signatures": {"已验证签名", "Signatures verified"}, "accepted": {"已接受", "Accepted"}, "rejected": {"不予接受", "Rejected"},
 	"rejections": {"不予接受的原因", "Rejections by reason"}, "reason": {"原因", "Reason"}, "count": {"数量", "Count"},
 

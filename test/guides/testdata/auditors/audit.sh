@@ -14,3 +14,14 @@ carbonledger: audit: the history is wrong at entry 1, ...
 #- before: carbonledger practice stop
 carbonledger audit "${log:?}" --config net/visitor.toml --policy net/policy.txt  # exit code 1
 carbonledger audit  # exit code 2
+
+#- after: echo altered
+# No form of the report may hide a failed comparison.
+for form in html txt json; do
+  carbonledger audit copy --files evidence --report "files.$form"  # exit code 1
+  grep -q unit-1-2025-01.txt "files.$form"
+done
+grep -q 'class="result failed"' files.html
+mkdir nothing
+carbonledger audit copy --files nothing --report nothing.html  # exit code 1
+grep -q 'class="result failed"' nothing.html
