@@ -83,7 +83,7 @@ PATH=${PATH#*:} exec go "$@"
 var (
 	guidePort    = regexp.MustCompile(`(127\.0\.0\.1:|/ip4/127\.0\.0\.1/tcp/)(\d+)`)
 	guideSlow    = regexp.MustCompile(`(?m)^(carbonledger demo|go) `) // it plays a year, or compiles
-	oneValidator = regexp.MustCompile(`(init --all|t_network) 1 |practice start`)
+	oneValidator = regexp.MustCompile(`init --all 1 |practice start`)
 )
 
 // mostValidators is the size of the largest network that a page makes with "init --all".

@@ -6,7 +6,9 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -63,6 +65,7 @@ func (s *guideShell) awaitDocuments() {
 	s.t.Helper()
 	client := &http.Client{Timeout: 10 * time.Second}
 	for pid, args := range s.commands("documents serve") {
+		s.reservePorts(s.setting(args, "listen"))
 		process.Until(s.t, "carbonledger "+args+" is healthy", func() error {
 			if s.healthy[pid] || !runsNow(pid) || !s.majorityRuns() {
 				return nil
@@ -77,6 +80,17 @@ func (s *guideShell) awaitDocuments() {
 			}
 			return nil
 		})
+	}
+}
+
+// reservePorts keeps the ports of a practice network from other tests while the page has stopped it. local.FreePorts
+// skips a block of ports while someone listens on its first. If that fails, this process has the block already.
+func (s *guideShell) reservePorts(address string) {
+	const block = 200
+	if at, err := netip.ParseAddrPort(address); err == nil {
+		if lock, err := net.Listen("tcp", process.Loopback(int(at.Port())/block*block)); err == nil {
+			s.t.Cleanup(func() { _ = lock.Close() })
+		}
 	}
 }
 

@@ -66,7 +66,7 @@ func (n *network) found(ctx context.Context, o options) error {
 	case o.start != "" && s.Start != "":
 		return exit.Usage(fmt.Errorf("the setup %s starts at %s: leave out --start", o.setup, s.Start))
 	}
-	for _, name := range []string{clientConfig, networkDir} {
+	for _, name := range append([]string{clientConfig, networkDir}, s.Creates...) {
 		if _, err := os.Lstat(name); err == nil {
 			return fmt.Errorf("%s exists and is never overwritten: start a practice network in an empty directory", name)
 		}
@@ -74,12 +74,14 @@ func (n *network) found(ctx context.Context, o options) error {
 	if err := os.Mkdir(n.dir, 0o700); err != nil {
 		return err
 	}
-	s.Start, s.Parameters = cmp.Or(s.Start, o.start), append(s.Parameters, o.parameters...)
+	s = s.with(setup{Start: o.start, Parameters: o.parameters})
 	if err = n.prepare(ctx, s, o.validators); err != nil {
 		_, _ = n.stop() // a process that is left ends when its directory is gone
-		return errors.Join(err, os.RemoveAll(n.dir))
+		for _, name := range append(s.Creates, n.dir) {
+			err = errors.Join(err, os.RemoveAll(name))
+		}
 	}
-	return nil
+	return err
 }
 
 func (n *network) prepare(ctx context.Context, s setup, validators int) error {

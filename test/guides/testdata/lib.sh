@@ -36,21 +36,9 @@ t_start() {
   done
 }
 
-# t_documents [FLAG...] starts the document service of net/ and waits for it. "t_stop documents" stops it.
-t_documents() {
-  carbonledger documents serve --config net/documents.toml "$@" >>net/documents.log 2>&1 &
-  echo $! >net/documents.pid
-  t_await curl -fsS "$(t_setting documents documents)/healthz"
-}
-
-# t_stop NAME... stops validators in order, t_crash NAME... kills them. Both wait for the end.
-t_stop() { t_signal TERM "$@"; }
-t_crash() { t_signal KILL "$@"; }
-t_signal() {
-  t_how=$1
-  shift
-  for t_name in "$@"; do kill -s "$t_how" "$(cat "net/$t_name.pid")"; done
-  for t_name in "$@"; do t_gone "$(cat "net/$t_name.pid")"; done
+# t_crash NAME... kills validators.
+t_crash() {
+  for t_name in "$@"; do kill -9 "$(cat "net/$t_name.pid")"; done
 }
 
 # t_setting NAME KEY prints a value of net/NAME.toml, such as http-listen.
