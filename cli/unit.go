@@ -37,7 +37,7 @@ The user of the unit must be able to read the configuration, the genesis documen
 and the file of the passphrase, and must own the data directory:
 
   sudo useradd --system --shell /usr/sbin/nologin carbonledger
-  sudo chown -R carbonledger: /var/lib/carbonledger /etc/carbonledger
+  sudo chown -R carbonledger: /var/lib/carbonledger /etc/carbonledger/passphrase
 
 Then "sudo systemctl enable --now carbonledger" starts it, and "journalctl -u
 carbonledger" shows its log. The Debian package brings its own unit.`,

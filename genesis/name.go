@@ -29,7 +29,7 @@ func letterOrDigit(c rune) bool {
 // TCP over IPv4, IPv6 or a host name.
 func CheckAddress(s string) error {
 	bad := func(what string) error {
-		return fmt.Errorf("%q: %s: use a multiaddr such as /ip4/10.1.2.3/tcp/7070 or /dns4/node.example.org/tcp/7070", s, what)
+		return fmt.Errorf("%q: %s: use a multiaddr such as /ip4/10.1.2.3/tcp/7001 or /dns4/node.example.org/tcp/7001", s, what)
 	}
 	parts := strings.Split(s, "/")
 	if len(parts) != 5 || parts[0] != "" || parts[3] != "tcp" || len(s) > maxAddress {

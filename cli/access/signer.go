@@ -158,7 +158,7 @@ func newKeysLinkCommand(g *Flags) *cobra.Command {
 		Long: `Write the new key file FILE for the key NAME of --signer, and print its public key. The
 file holds no secret and does not name the program: a command that signs with it needs
 --signer too. Use it for a validator's origin.key, or to pin a key whose name may change.`,
-		Example: `  carbonledger keys link log /var/lib/carbonledger/data/origin.key --signer "$SIGNER"`,
+		Example: `  sudo carbonledger keys link log /var/lib/carbonledger/data/origin.key --signer "$SIGNER"`,
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			key, err := signerKey(cmd, strings.TrimPrefix(args[0], SignerPrefix))

@@ -32,7 +32,7 @@ admitted it.
 Only the genesis document and the policy are trusted. To resume an interrupted rebuild,
 run the same command again. At the first difference in the archive the command prints
 the entry, height and transaction, exits with 1 and creates no node state.`,
-		Example: `  carbonledger rebuild archive/ --data /var/lib/carbonledger/data --genesis genesis.toml --policy policy.txt`,
+		Example: `  sudo carbonledger rebuild archive/ --data /var/lib/carbonledger/data --genesis genesis.toml --policy policy.txt`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f, policy, logs, err := a.Given(cmd, g, args)

@@ -53,7 +53,7 @@ With a validator's data directory (--data) in place of --party and --key, it sho
 of the network: sites, lag, backups, drills and alarms.`,
 		Example: `  carbonledger desk
   carbonledger desk --api wuhan:7071,shanghai:7071 --genesis genesis.toml --party plant --key plant.key
-  carbonledger desk --config /etc/carbonledger/node.toml --backup /srv/backup`,
+  sudo carbonledger desk --config /etc/carbonledger/node.toml --no-browser --backup /srv/backup`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd, g) },
 	}

@@ -53,7 +53,7 @@ are lost: it must be 0, and the exit code is 1 if it is not.
 The transactions withdraw something that was never prepared; the ledger records their
 refusal. The validator of --data reports which peers are up. The drill does not begin if the ledger
 would stop without the site. An auditor who attends signs the record too.`,
-		Example: "  carbonledger drill site Wuhan --config /etc/carbonledger/node.toml --api shanghai:7071,beijing:7071,wuhan:7071 --document DR-2026-2 --out drill.tx --cosign registry-2.key" + operation.AsRegistry,
+		Example: "  sudo carbonledger drill site Wuhan --data /var/lib/carbonledger/data --api shanghai:7071,beijing:7071,wuhan:7071 --document DR-2026-2 --out drill.tx --cosign registry-2.key" + operation.AsRegistry,
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return d.measure(cmd, args[0]) },
 	}

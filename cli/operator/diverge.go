@@ -34,7 +34,7 @@ flushed that state. Any other directory shows the last flush, because the state 
 write-ahead log.
 
 Exit code 0 if they agree up to the lower height; 1 if they differ or cannot be compared.`,
-		Example: `  carbonledger diverge /var/lib/carbonledger/data 10.1.2.3:7071 --genesis genesis.toml --party auditor --key auditor.key`,
+		Example: `  sudo carbonledger diverge /var/lib/carbonledger/data 10.1.2.3:7071 --genesis genesis.toml --party auditor --key auditor.key`,
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			f, err := g.Founding()

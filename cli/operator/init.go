@@ -32,7 +32,7 @@ With --all N this does both on one machine, configures a document service, and m
 keys without a passphrase for the institutions. Use it only for practice networks;
 "practice start" also starts one.`,
 		Example: `  carbonledger init --all 5 --dir net
-  carbonledger init node --dir /var/lib/carbonledger/data --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7001
+  sudo carbonledger init node --dir /var/lib/carbonledger/data --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7001
   carbonledger init genesis @lines.txt --chain-id cn-ets --party 'mee:ministry:Ministry:ed25519:…'`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -63,7 +63,7 @@ the directory holds only their public keys. The TLS key is always a file.
 
 Never copy the directory to a second machine, and never run it from a backup: a
 validator that forgot what it voted would vote twice. Make a new one instead.`,
-		Example: "  carbonledger init node --dir /var/lib/carbonledger/data --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7001",
+		Example: "  sudo carbonledger init node --dir /var/lib/carbonledger/data --name wuhan-1 --site Wuhan --p2p /ip4/10.1.2.3/tcp/7001",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			// Before anything is written.
@@ -134,7 +134,7 @@ clients distrust this node and use others.
 The TLS key lets its holder impersonate the node to clients, and nothing else. Clients
 keep accepting the keys of their genesis document: to withdraw a disclosed one, give
 them a validator's validators.json for --introduce.`,
-		Example: "  carbonledger init tls --dir /var/lib/carbonledger/data",
+		Example: "  sudo carbonledger init tls --dir /var/lib/carbonledger/data",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			passphrase, err := access.NodePassphrase(cmd, dir)

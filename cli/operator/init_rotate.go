@@ -28,21 +28,21 @@ func newRotationCommands(g *access.Flags) []*cobra.Command {
 			Long: `Give a stopped validator a new cosigning key, and print its new line. Start the
 validator, then have the ministry set the line ("carbonledger validator set"). It signs
 with the old key until then.` + which,
-			Example: "  carbonledger init cosign-key --dir /var/lib/carbonledger/data >wuhan-1.line",
+			Example: "  sudo carbonledger init cosign-key --dir /var/lib/carbonledger/data >wuhan-1.line",
 		}, datadir.RenewCosignKey, line),
 		withKey(&cobra.Command{
 			Use: "node-key [KEY]", Short: "Give a validator a new node key (operator)", Args: cobra.MaximumNArgs(1),
 			Long: `Give a stopped validator a new node key, and print its new line. Have the ministry set
 the line ("carbonledger validator set"), then start the validator. The other voters must
 have a majority without it.` + which,
-			Example: "  carbonledger init node-key --dir /var/lib/carbonledger/data >wuhan-1.line",
+			Example: "  sudo carbonledger init node-key --dir /var/lib/carbonledger/data >wuhan-1.line",
 		}, datadir.RenewNodeKey, line),
 		withKey(&cobra.Command{
 			Use: "log-key KEY", Short: "Install a log key in a validator's data directory (operator)", Args: cobra.ExactArgs(1),
 			Long: `Install a log key in log-keys/ of a data directory, and print its public key. KEY is a
 key file or signer:NAME. The validator loads it at its next start, and signs with it while
 the ledger names it: see "carbonledger validator set-log-key".`,
-			Example: "  carbonledger init log-key log-2.key --dir /var/lib/carbonledger/data",
+			Example: "  sudo carbonledger init log-key log-2.key --dir /var/lib/carbonledger/data",
 		}, func(dir string, key *tx.PrivateKey, passphrase string, o keyfile.Options) (tx.Validator, error) {
 			return tx.Validator{}, datadir.AddLogKey(dir, *key, passphrase, o)
 		}, func(cmd *cobra.Command, dir string, key *tx.PrivateKey, _ *tx.Validator) error {

@@ -84,7 +84,7 @@ func newIntroductionSignCommand(g *access.Flags) *cobra.Command {
 		Long: `Sign the newest list of an introduction with the cosigning key of a validator's
 data directory, which may be in use. You vouch that these are the network's
 validators: compare them with "carbonledger query validators" at your own node.`,
-		Example: "  carbonledger introduction sign introduction.toml --data /var/lib/carbonledger/data",
+		Example: "  sudo carbonledger introduction sign introduction.toml --data /var/lib/carbonledger/data",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := genesis.ReadIntroduction(args[0])

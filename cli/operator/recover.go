@@ -81,7 +81,7 @@ crashes the validators. That block and all later ones are dropped without being 
 and the plan lists their transactions. A time names the first block with a later ledger
 time. Stop ALL validators first. If they have moved entries to an archive, name it too.`,
 		Example: `  carbonledger keys new origin-2.key
-  carbonledger recover plan /var/lib/carbonledger/data /mnt/archive --genesis genesis.toml \
+  sudo carbonledger recover plan /var/lib/carbonledger/data /mnt/archive --genesis genesis.toml \
     --log-key "$(carbonledger keys show origin-2.key)" --policy policy-2.txt \
     --document MEE-2026-41 --off "both machine rooms burnt down" --out refound.tx`,
 		Args: cobra.MinimumNArgs(1),

@@ -42,7 +42,7 @@ var rules = []*rule.Rule{
 		SaysChinese: "{Seller}向{Buyer}转让CCER批次{Batch} {Tonnes}，每吨{Price}",
 		Command: rule.Command{
 			Use:   "ccer trade {Batch} --seller {Seller|id of the seller} --buyer {Buyer|id of the buyer} --tonnes {Tonnes} --price {Price|price in yuan a tonne}",
-			Short: "Record a CCER trade that seller and buyer both sign (CCER exchange)",
+			Short: "Record a block trade; record-trade also records listed ones (CCER exchange)",
 			Long: `Record a CCER trade. Seller and buyer both sign, each with a key that has the trade right
 (--cosign, or "cosign" on their own machines). The CCER exchange settles the money.`,
 			Example: "CCER-0017-2024 --seller plant --buyer mill --tonnes 500 --price 85.00 --cosign plant.key --cosign mill.key",

@@ -25,7 +25,7 @@ var transferRules = []*rule.Rule{
 			By:      "plant",
 		},
 		Source:  "benchmark and test networks only: the law allows no free transfer (Trial Measures, Art. 23)",
-		Promise: "Moves available units of the sender's registry holding to another holder, without a trade.",
+		Promise: "Moves available units of the sender's registry holding to another company, without a trade.",
 		Reasons: []tx.Reason{
 			tx.TransfersNotFree, tx.UnknownInstrument, tx.AmountNotPositive, tx.SameParty, tx.UnknownCounterparty, tx.InsufficientHolding,
 		},

@@ -28,8 +28,8 @@ var alertParameters = []*rule.Parameter{
 		Means:  "a listed trade raises an alert if its price differs from the previous listed price by at least this share",
 		Source: assumed},
 	{Name: parameterAlertShare, Since: 2, Exchange: true, Default: "30/100", Values: rule.AShare,
-		Means: "a trader raises an alert if it buys or sells at least this share of a day's listed tonnes, in a market with 10 or " +
-			"more listed trades that day",
+		Means: "a trader raises an alert if its purchases and sales together reach this share of a day's listed tonnes, " +
+			"in a market with 10 or more listed trades that day",
 		Source: assumed},
 	{Name: parameterAlertWithdrawn, Since: 2, Exchange: true, Default: "50/100", Values: rule.AShare,
 		Means:  "a trader with 10 or more orders in a day raises an alert if it withdraws at least this share of their tonnes",

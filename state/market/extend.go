@@ -25,7 +25,8 @@ var extensionRules = []*rule.Rule{
 			Use:   "day extend {Day} --until {Until|the new close, such as 16:00} --document {Document|number of the decision}",
 			Short: "Extend the hours of the open day, or of one still to open (exchange)",
 			Long: `Move the close of one day to a later time. All trade methods are open from the regular close
-until then. A day that has closed cannot be extended, and an extension cannot be taken back.`,
+until then. A day that has closed cannot be extended, and an extension cannot be taken back.
+Two persons sign.`,
 			Example: "2025-03-17 --until 16:00 --document T-2025-11 --cosign exchange-2.key",
 			By:      "exchange",
 		},

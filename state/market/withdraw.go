@@ -66,6 +66,7 @@ Trades that are already made settle. Bidding applications and scheduled sessions
 		Command: rule.Command{
 			Use:     "order remove {Reference} --trader {Party|id of the party whose order it is} --document {Document|number of the decision}",
 			Short:   "Remove the unfilled part of a trader's order (exchange, CCER exchange)",
+			Long:    "Remove the unfilled part of a trader's order. Two persons of the market's exchange sign.",
 			Example: "B-17 --trader plant --document T-2025-4 --cosign exchange-2.key",
 			By:      "exchange",
 		},
@@ -96,7 +97,7 @@ Trades that are already made settle. Bidding applications and scheduled sessions
 			Short: "Remove all orders of one trader or of the market (exchange, CCER exchange)",
 			Long: `Remove the open orders, block offers and bids of one trader, or with --all-traders of everybody.
 Each exchange controls only its own market. Traders can place new orders afterwards: to prevent
-that, run "trading suspend" first.`,
+that, run "trading suspend" first. Two persons sign.`,
 			Example: "--trader plant --document T-2025-5 --cosign exchange-2.key",
 			By:      "exchange",
 		},
