@@ -5,7 +5,9 @@ package practice
 import (
 	"fmt"
 	"io"
+	"os/signal"
 	"strings"
+	"syscall"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
@@ -60,16 +62,21 @@ running. "practice stop" stops the network, and so does deleting net/.`,
 				return err
 			}
 			n.withStdin, o.setup = cmd.Flags().Changed(stdinFlag), strings.Join(args, "")
+			ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGHUP) // clean up if the terminal closes
+			defer cancel()
 			switch {
 			case !n.founded():
-				err = n.found(cmd.Context(), o)
+				err = n.found(ctx, o)
 			case o.setup != "" || o.start != "" || len(o.parameters) > 0 || cmd.Flags().Changed("validators"):
 				err = fmt.Errorf(`%s holds a practice network already: run "carbonledger practice start" without arguments `+
 					"to continue with it, or use an empty directory for a new one", n.dir)
 			default:
-				err = n.start(cmd.Context())
+				err = n.start(ctx)
 			}
 			if err != nil {
+				return err
+			}
+			if err := n.writeClientConfig(); err != nil {
 				return err
 			}
 			return n.describe(cmd.OutOrStdout(), g.JSON)

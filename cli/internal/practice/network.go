@@ -68,7 +68,7 @@ func (n *network) found(ctx context.Context, o options) error {
 	}
 	for _, name := range append([]string{clientConfig, networkDir}, s.Creates...) {
 		if _, err := os.Lstat(name); err == nil {
-			return fmt.Errorf("%s exists and is never overwritten: start a practice network in an empty directory", name)
+			return fmt.Errorf("%s exists and is never overwritten: use an empty directory, or delete it if earlier practice left it behind", name)
 		}
 	}
 	if err := os.Mkdir(n.dir, 0o700); err != nil {
@@ -96,14 +96,19 @@ func (n *network) prepare(ctx context.Context, s setup, validators int) error {
 			return fmt.Errorf("prepare the network with %q: %w", step.Run, err)
 		}
 	}
+	return durable.Create(n.path(foundedFile), nil, 0o644)
+}
+
+// writeClientConfig points the commands of the working directory at the network, unless they have a configuration.
+func (n *network) writeClientConfig() error {
+	if _, err := os.Lstat(clientConfig); err == nil {
+		return nil
+	}
 	config, err := os.ReadFile(n.path(localnet.Visitor + ".toml"))
 	if err != nil {
 		return err
 	}
-	if err := durable.Create(clientConfig, config, 0o644); err != nil {
-		return err
-	}
-	return durable.Create(n.path(foundedFile), nil, 0o644)
+	return durable.Create(clientConfig, config, 0o644)
 }
 
 // writeFiles runs "init --all" in this process, which keeps the ports reserved until the services listen on them.

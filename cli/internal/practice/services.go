@@ -50,6 +50,9 @@ func (n *network) services() ([]service, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(names) == 1 {
+		return nil, fmt.Errorf("%s holds no validator's data: start a new practice network in an empty directory", n.path("nodes"))
+	}
 	all := make([]service, len(names))
 	for i, name := range names {
 		s, path := &all[i], n.path(name+".toml")

@@ -43,6 +43,8 @@ carbonledger practice stop
 mkdir copy
 cp -r net copy
 (cd copy && t_prints 'runs only there' carbonledger practice start)
+rm -r copy/net/nodes/wuhan-1 carbonledger.toml
+(cd copy && t_prints "no validator's data" carbonledger practice start)
 carbonledger practice start
 t_prints 500,000 carbonledger query holdings --party entity-1 --key net/keys/entity-1.key
 validator=$(cat net/wuhan-1.pid) documents=$(cat net/documents.pid)
