@@ -131,7 +131,7 @@ func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
 		clitest.MustFail(t, exit.BadUsage, want, "node", "--config", file)
 	}
 	for settings, want := range map[string]string{
-		"data = '/nonexistent'":                                   "/nonexistent is no validator's data directory",
+		"data = '/nonexistent'":                                   "/nonexistent is not a validator's data directory",
 		"data = '" + filepath.Join(net, "nodes", "wuhan-1") + "'": "genesis.toml: no such file",
 		good + "tls-cert = '/none.pem'\ntls-key = '/none.pem'\n":  "/none.pem",
 	} {

@@ -127,7 +127,7 @@ func TestInitGenesisRefuses(t *testing.T) {
 		"parameter's day":        {exit.BadUsage, "--parameter", []string{line, "--parameter", "offset.share@May=5/100"}},
 		"unknown parameter":      {exit.Failed, "parameters[0].name", []string{line, "--party", ministry, "--instrument", "A:2020", "--parameter", "offset=5/100"}},
 		"party without key":      {exit.BadUsage, "use ID:ROLE:NAME:KEY", []string{line, "--party", "mee:ministry:Ministry"}},
-		"party's role":           {exit.BadUsage, "is no role", []string{line, "--party", "mee:minister:Ministry:" + key}},
+		"party's role":           {exit.BadUsage, "is not a role", []string{line, "--party", "mee:minister:Ministry:" + key}},
 		"party's key":            {exit.BadUsage, "ed25519:12", []string{line, "--party", "mee:ministry:Ministry:ed25519:12"}},
 		"region that is missing": {exit.Failed, "parties[0].region", []string{line, "--instrument", "A:2020", "--party", "e:entity@hubei@" + tx.PracticeUSCC(1) + ":E:" + key}},
 		"a file's line":          {exit.Failed, ":2: parties[0].id", []string{line, "--parties", clitest.TextFile(t, "[[parties]]\nid = 'a b'\n")}},

@@ -179,7 +179,7 @@ var roles = map[string]tx.Role{
 func ParseRole(s string) (tx.Role, error) {
 	r, ok := roles[s]
 	if !ok {
-		return 0, fmt.Errorf("%q is no role: use ministry, region, city, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, "+
+		return 0, fmt.Errorf("%q is not a role: use ministry, region, city, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, "+
 			"ccer-participant, regulator, certificate-centre, verifier, court, other or timekeeper", s)
 	}
 	return r, nil
@@ -202,7 +202,7 @@ var sectors = map[string]tx.Sector{"power": tx.Power, "steel": tx.Steel, "cement
 func ParseSector(s string) (tx.Sector, error) {
 	sector, ok := sectors[s]
 	if !ok && s != "" {
-		return 0, fmt.Errorf("%q is no sector: use power, steel, cement or aluminium", s)
+		return 0, fmt.Errorf("%q is not a sector: use power, steel, cement or aluminium", s)
 	}
 	return sector, nil
 }
@@ -212,7 +212,7 @@ func ParseSectors(s string) (first tx.Sector, more []tx.Sector, err error) {
 	for i, name := range strings.Split(s, ",") {
 		sector, err := ParseSector(name)
 		if err != nil || i > 0 && name == "" {
-			return 0, nil, fmt.Errorf("%q is no list of sectors: use power, steel, cement and aluminium with commas between", s)
+			return 0, nil, fmt.Errorf("%q is not a list of sectors: use power, steel, cement and aluminium separated by commas", s)
 		}
 		if i == 0 {
 			first = sector
@@ -260,7 +260,7 @@ func (b *builder) parties(d *Document, f *tx.Founding) {
 			b.bad(at("role"), "a timekeeper needs clock = %q", ScriptClock)
 		}
 		if regional := a.Role == tx.KeyEmittingEntity || a.Role == tx.CityDepartment; regional && !regions[p.Region] || !regional && p.Region != "" {
-			b.bad(at("region"), "%q: only an entity or a city department names the id of a party with the role region, which comes before it", p.Region)
+			b.bad(at("region"), "%q: only a company or a city department names the id of a party with the role region, which comes before it", p.Region)
 		}
 		if a.Role.Institution() && len(a.Keys) == 1 && !d.onePerson() {
 			b.bad(at("keys"), "one key: an institution has two persons at least, each with a key, so that no single one acts for it")
@@ -290,7 +290,7 @@ func (b *builder) party(i int, p *Party) tx.OpenAccount {
 	a.Sector, err = ParseSector(p.Sector)
 	b.check(at("sector"), err)
 	if a.Sector != tx.SectorUnspecified && role != tx.KeyEmittingEntity {
-		b.bad(at("sector"), "only an entity has a sector")
+		b.bad(at("sector"), "only a company has a sector")
 	}
 	b.uscc(at("uscc"), role, p.USCC)
 	for _, k := range p.Keys {
@@ -307,7 +307,7 @@ func (b *builder) uscc(field string, role tx.Role, code string) {
 	switch trades := role == tx.KeyEmittingEntity || role == tx.OtherInstitution; {
 	case code == "" && !trades:
 	case !tx.ValidUSCC(code):
-		b.bad(field, "%q is no unified social credit code (GB 32100-2015): it has 18 characters, the last of which checks the others", code)
+		b.bad(field, "%q is not a valid unified social credit code (GB 32100-2015): it has 18 characters, the last of which checks the others", code)
 	default:
 		b.once(field, "the unified social credit code", code)
 	}
@@ -318,7 +318,7 @@ func (b *builder) regionsFirst(d *Document) {
 	seen := map[string]bool{}
 	for i, p := range d.Parties {
 		if p.Role == "entity" && !seen[p.Region] {
-			b.bad(fmt.Sprintf("parties[%d].region", i), "the region %q must come before its entities", p.Region)
+			b.bad(fmt.Sprintf("parties[%d].region", i), "the province %q must come before its companies", p.Region)
 		}
 		seen[p.ID] = true
 	}
@@ -330,7 +330,7 @@ func (b *builder) instruments(d *Document, f *tx.Founding) {
 		b.check(at("code"), CheckName(in.Code))
 		b.once(at("code"), "instrument", in.Code)
 		if in.Vintage < 1990 || in.Vintage > 9999 {
-			b.bad(at("vintage"), "%d is no year of allowances", in.Vintage)
+			b.bad(at("vintage"), "%d is not a valid vintage", in.Vintage)
 		}
 		if vintage := fmt.Sprint("vintage ", in.Vintage); b.names[vintage] {
 			b.bad(at("vintage"), "%d has an instrument already: a year has one", in.Vintage)
@@ -341,7 +341,7 @@ func (b *builder) instruments(d *Document, f *tx.Founding) {
 		if in.ReferencePrice != "" {
 			p, err := tx.ParseFen(in.ReferencePrice)
 			if err != nil || p <= 0 || p > maxPrice {
-				b.bad(at("reference_price"), "%q is no price in yuan such as \"79.42\"", in.ReferencePrice)
+				b.bad(at("reference_price"), "%q is not a price in yuan such as \"79.42\"", in.ReferencePrice)
 			}
 			price = p
 		}

@@ -33,23 +33,23 @@ func CheckAddress(s string) error {
 	}
 	parts := strings.Split(s, "/")
 	if len(parts) != 5 || parts[0] != "" || parts[3] != "tcp" || len(s) > maxAddress {
-		return bad("no address of TCP")
+		return bad("not a TCP address")
 	}
 	switch host := parts[2]; parts[1] {
 	case "ip4", "ip6":
 		ip, err := netip.ParseAddr(host)
 		if err != nil || ip.Zone() != "" || ip.Is4() != (parts[1] == "ip4") {
-			return bad(fmt.Sprintf("%q is no address of %s", host, parts[1]))
+			return bad(fmt.Sprintf("%q is not an address of %s", host, parts[1]))
 		}
 	case "dns", "dns4", "dns6":
 		if host == "" || strings.ContainsFunc(host, func(c rune) bool { return c != '-' && c != '.' && c != '_' && !letterOrDigit(c) }) {
-			return bad(fmt.Sprintf("%q is no host name", host))
+			return bad(fmt.Sprintf("%q is not a host name", host))
 		}
 	default:
 		return bad("it does not begin with /ip4, /ip6 or /dns4")
 	}
 	if port, err := strconv.ParseUint(parts[4], 10, 16); err != nil || port == 0 || strconv.FormatUint(port, 10) != parts[4] {
-		return bad(fmt.Sprintf("%q is no port from 1 to 65535", parts[4]))
+		return bad(fmt.Sprintf("%q is not a port from 1 to 65535", parts[4]))
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ func TestNoLog(t *testing.T) {
 	}{
 		{exit.Failed, "127.0.0.1:7081", "begins with http:// or https://"},
 		{exit.Failed, strings.Replace(empty.URL, "http", "HTTP", 1), "begins with http:// or https://"},
-		{exit.Failed, o.Dir, o.Dir + " is no copy of a log"},
+		{exit.Failed, o.Dir, o.Dir + " is not a copy of a log"},
 		{exit.BadUsage, o.Genesis, "is neither a directory"},
 		{exit.Failed, empty.URL, "there is no log at " + empty.URL},
 	} {
@@ -36,7 +36,7 @@ func TestNoLog(t *testing.T) {
 func TestLogOfAPI(t *testing.T) {
 	s := clitest.NewSolo(t)
 	audit := []string{"audit", "http://" + s.Address, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt")}
-	clitest.MustFail(t, exit.Failed, "this is no port of a log", audit...)
+	clitest.MustFail(t, exit.Failed, "this is not the port of a log", audit...)
 	if r := clitest.Run(audit...); strings.Count(r.Err, "\n") != 1 {
 		t.Errorf("more than one line: %q", r.Err)
 	}

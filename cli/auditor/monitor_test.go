@@ -156,10 +156,10 @@ func TestAuditUnread(t *testing.T) {
 	page, said := reported(t, exit.Done, words...)
 	requireFigures(t, page, said)
 	unused, _ := json.Marshal(said["logs_not_used"])
-	if said["log"] != copied || len(said["checkpoints"].([]any)) != 2 || !strings.Contains(string(unused), empty+" is no copy of a log") {
+	if said["log"] != copied || len(said["checkpoints"].([]any)) != 2 || !strings.Contains(string(unused), empty+" is not a copy of a log") {
 		t.Errorf("the audit says %v", said)
 	}
-	clitest.MustFail(t, exit.Failed, empty+" is no copy of a log", append([]string{"audit", empty}, words[4:]...)...)
+	clitest.MustFail(t, exit.Failed, empty+" is not a copy of a log", append([]string{"audit", empty}, words[4:]...)...)
 }
 
 // TestAuditKeeps: where a copy or a report cannot be is said before the audit, and what

@@ -15,7 +15,7 @@ func init() {
 				return nil, err
 			}
 			return &script{
-				title:   fmt.Sprintf("the data year 2025 of %s invented firms, and 2026 of some", amount.Grouped(int64(firms))),
+				title:   fmt.Sprintf("the data year 2025 of %s invented companies, and 2026 of some", amount.Grouped(int64(firms))),
 				genesis: y.Genesis, keys: y.Keys, steps: y.Steps, count: y.StepCount(), rows: y.Rows,
 				folder: "--entity firm-0001 --year 2025",
 			}, nil

@@ -156,7 +156,7 @@ func TestQueryRefuses(t *testing.T) {
 	clitest.MustFail(t, exit.BadUsage, "is not a height", s.As("auditor", "query", "block", "0")...)
 	clitest.MustFail(t, exit.BadUsage, "is not a height", s.As("auditor", "query", "block", "1x")...)
 	clitest.MustFail(t, exit.Failed, "not yet at 1", s.As("auditor", "query", "block", "1", "--timeout", "2s")...)
-	clitest.MustFail(t, exit.BadUsage, "is no role", "query", "parties", "--role", "boss", "--api", s.Address)
+	clitest.MustFail(t, exit.BadUsage, "is not a role", "query", "parties", "--role", "boss", "--api", s.Address)
 	clitest.MustFail(t, exit.BadUsage, "is not an id", s.As("auditor", "query", "transaction", "12")...)
 	clitest.MustFail(t, exit.Failed, "may not read the data of entity-2", s.As("entity-1", "query", "money", "entity-2")...)
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1")

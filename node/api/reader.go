@@ -64,7 +64,7 @@ func (s *Server) authenticate(ctx context.Context, method string, in gogoproto.M
 		v[i] = values[0]
 	}
 	if !isName(v[0], maxPartyBytes) {
-		return refuse(reasonNotSigned, "%s %q is no id", metadataParty, v[0])
+		return refuse(reasonNotSigned, "%s %q is not a valid id", metadataParty, v[0])
 	}
 	key, err := tx.ParsePublicKey(v[1])
 	if err != nil {
@@ -72,7 +72,7 @@ func (s *Server) authenticate(ctx context.Context, method string, in gogoproto.M
 	}
 	at, err := strconv.ParseInt(v[2], 10, 64)
 	if err != nil {
-		return refuse(reasonBadSignature, "%s %q is no number of milliseconds", metadataTime, v[2])
+		return refuse(reasonBadSignature, "%s %q is not a number of milliseconds", metadataTime, v[2])
 	}
 	signature, err := hex.DecodeString(v[3])
 	if err != nil {

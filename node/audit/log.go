@@ -33,7 +33,7 @@ func (d Directory) Name() string { return string(d) }
 func (d Directory) Get(_ context.Context, path string) ([]byte, error) {
 	b, err := readFile(filepath.Join(string(d), filepath.FromSlash(path)))
 	if path == proof.CheckpointPath && errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("audit: %s is no copy of a log: it has no file %s: %w", d, path, fs.ErrNotExist)
+		return nil, fmt.Errorf("audit: %s is not a copy of a log: it has no file %s: %w", d, path, fs.ErrNotExist)
 	}
 	return b, err
 }

@@ -146,7 +146,7 @@ func makeEmpty(dir string) error {
 func ReadLine(dir string) (tx.Validator, error) {
 	b, err := os.ReadFile(filepath.Join(dir, lineFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return tx.Validator{}, fmt.Errorf("datadir: %s is no validator's data directory: make one with \"carbonledger init node --dir %s\"", dir, dir)
+		return tx.Validator{}, fmt.Errorf("datadir: %s is not a validator's data directory: make one with \"carbonledger init node --dir %s\"", dir, dir)
 	}
 	if err != nil {
 		return tx.Validator{}, fmt.Errorf("datadir: %w", err)

@@ -199,8 +199,8 @@ func TestLine(t *testing.T) {
 		"incarnation":        {"incarnation=", "incarnation=0", "the line's incarnation: "},
 		"no TLS key":         {" tls=", " ssl=", "lacks tls"},
 		"TLS key cut short":  {"tls=", "tls=0", "the line's tls: "},
-		"twice":              {"site=Wuhan", "site=Wuhan site=Wuhan", `"site=Wuhan" is no single field`},
-		"no field":           {"site=Wuhan", "site=Wuhan hello", `"hello" is no single field`},
+		"twice":              {"site=Wuhan", "site=Wuhan site=Wuhan", `"site=Wuhan" is not a single field`},
+		"no field":           {"site=Wuhan", "site=Wuhan hello", `"hello" is not a single field`},
 		"unknown field":      {"site=Wuhan", "site=Wuhan rack=7", `unknown field "rack"`},
 		"nothing whatsoever": {line, "", "begins with"},
 	} {

@@ -29,7 +29,7 @@ func ParseLine(line string) (tx.Validator, error) {
 	for _, f := range fields[1:] {
 		name, value, ok := strings.Cut(f, "=")
 		if _, twice := values[name]; !ok || twice {
-			return tx.Validator{}, fmt.Errorf("datadir: the line's part %q is no single field", f)
+			return tx.Validator{}, fmt.Errorf("datadir: the line's part %q is not a single field", f)
 		}
 		values[name] = value
 	}

@@ -87,7 +87,7 @@ func (e *export) compareHoldings(sums map[string]*holding) error {
 		delete(sums, s.Instrument)
 	}
 	for code := range sums {
-		return fmt.Errorf("rows of %q, which is no instrument", code)
+		return fmt.Errorf("rows of %q, which is not an instrument", code)
 	}
 	return nil
 }

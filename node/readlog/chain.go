@@ -125,7 +125,7 @@ func (l *Log) Reads(from, to tx.Day, cursor string, take func(Read) (more bool))
 		var ok bool
 		first, ok = parseSegment(name)
 		if offset, err = strconv.ParseInt(rest, 10, 64); !ok || err != nil || offset < 0 {
-			return "", fmt.Errorf("readlog: %q is no cursor", cursor)
+			return "", fmt.Errorf("readlog: %q is not a cursor", cursor)
 		}
 	}
 	all, err := l.segments()

@@ -153,7 +153,7 @@ func remedy(err error) string {
 	case errors.Is(err, http.ErrSchemeMismatch):
 		return ": use http://"
 	case notHTTP(err):
-		return ": this is no port of a log (--http-listen of a node)"
+		return ": this is not the port of a log (--http-listen of a node)"
 	}
 	return ""
 }

@@ -100,7 +100,7 @@ func isHostName(s string) bool {
 func (k Key) With(certificate []byte) (*tls.Certificate, error) {
 	block, _ := pem.Decode(certificate)
 	if block == nil {
-		return nil, errors.New("secure: this is no certificate in PEM form")
+		return nil, errors.New("secure: this is not a certificate in PEM form")
 	}
 	c, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {

@@ -178,7 +178,7 @@ func Distrust(address string, err error) error {
 	case errors.As(err, &unproven):
 		return unproven.Err
 	case errors.As(err, new(tls.RecordHeaderError)):
-		return fmt.Errorf("%s speaks no TLS, so that anybody on the way could read and change what is sent: it is no port of a node, or something before the node takes TLS away; only on a network that you trust give --insecure", address)
+		return fmt.Errorf("%s speaks no TLS, so that anybody on the way could read and change what is sent: it is not the port of a node, or something before the node takes TLS away; only on a network that you trust give --insecure", address)
 	}
 	return nil
 }

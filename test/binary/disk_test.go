@@ -190,7 +190,7 @@ func TestRolledBackDirectory(t *testing.T) {
 	if err := os.RemoveAll(v.Dir); err != nil {
 		t.Fatal(err)
 	}
-	refuses(n, v, v.Dir, "is no validator's data directory", "carbonledger init node")
+	refuses(n, v, v.Dir, "is not a validator's data directory", "carbonledger init node")
 	secret := secretFile(t)
 	process.Run(t, "init", "node", "--dir", v.Dir, "--name", v.Name, "--site", v.Site, "--p2p", fmt.Sprint("/ip4/127.0.0.1/tcp/", v.PeerPort),
 		"--passphrase-file", secret, "--work-factor", "10").Must()

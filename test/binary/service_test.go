@@ -85,11 +85,11 @@ func TestUnitRefuses(t *testing.T) {
 		"--passphrase-file", secretFile(t), "--work-factor", "4").Must()
 	for lines, want := range map[string]string{
 		``:             "names no data directory",
-		`data = "b"`:   "is no validator's data directory",
+		`data = "b"`:   "is not a validator's data directory",
 		`data = "a"`:   "a service has no terminal: add passphrase-file",
 		`date = "a"`:   "there is no flag of this name",
 		`data = ["a"`:  "toml",
-		`data = "a b"`: "is no validator's data directory",
+		`data = "a b"`: "is not a validator's data directory",
 	} {
 		config := filepath.Join(dir, "node.toml")
 		if err := os.WriteFile(config, []byte(lines), 0o600); err != nil {

@@ -13,7 +13,7 @@ const detailedFirms = 32
 // file makes a document of a firm's data year.
 func (p *player) file(f *firm, name, title string, lines ...string) tx.FileDigest {
 	if f.index >= detailedFirms {
-		return p.files.Text(name, fmt.Sprintf("仅前%d家企业的文件有具体内容。Only the first %[1]d firms have detailed files.", detailedFirms))
+		return p.files.Text(name, fmt.Sprintf("仅前%d家单位的文件有具体内容。Only the first %[1]d companies have detailed files.", detailedFirms))
 	}
 	return p.files.Text(name, append([]string{title, fmt.Sprintf("%s, %d", f.id, p.year), ""}, lines...)...)
 }

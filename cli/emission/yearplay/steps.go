@@ -19,7 +19,7 @@ func (p *player) openAccounts() {
 		p.check(err)
 		number++
 		return &tx.OpenAccount{
-			Id: f.id, Name: fmt.Sprintf("Invented %s firm %d", edition.SectorName(f.plant.Sector), number), Role: tx.KeyEmittingEntity,
+			Id: f.id, Name: fmt.Sprintf("Invented %s company %d", edition.SectorName(f.plant.Sector), number), Role: tx.KeyEmittingEntity,
 			Region: f.province, USCC: tx.PracticeUSCC(number), Sector: f.plant.Sector, Keys: []tx.ProvenKey{key},
 		}
 	})...)
@@ -33,7 +33,7 @@ func (p *player) enrol() {
 		p.flush()
 		p.send(scenario.Ministry, page)
 	}
-	p.begin("the list of entities")
+	p.begin("enrolment")
 	p.eachProvince(func(province string, firms []*firm) {
 		p.send(province, each(firms, func(f *firm) any {
 			return &tx.SetEnrolment{Entity: f.id, Year: p.year, City: cityOf(province), Document: p.document("list")}
@@ -179,7 +179,7 @@ func (p *player) issue() {
 			return tx.AllocationRow{Verified: f.emitted, Verification: f.verifications, Approved: f.allocated, Tonnes: f.allocated, Cut: f.cut()}
 		})
 	})
-	p.begin("release to the firms")
+	p.begin("release to the companies")
 	p.eachProvince(func(province string, firms []*firm) {
 		p.send(scenario.Registry+"+"+province, each(firms, func(f *firm) any {
 			f.held = f.allocated - f.cut()

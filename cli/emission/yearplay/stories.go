@@ -110,7 +110,7 @@ func (p *player) cutAllocation() {
 	f.cutPercent = 50
 	p.send(f.province, &tx.CutAllocation{
 		Entity: f.id, Year: p.year, Percent: f.cutPercent, Decision: forgeryDecision, Document: "cut-2027-1",
-		Reason: "The firm refused to correct its records.",
+		Reason: "The company refused to correct its records.",
 	})
 }
 

@@ -141,7 +141,7 @@ func (h handlers) GetEmissionYear(ctx context.Context, in *GetEmissionYearReques
 		return nil, err
 	}
 	if in.Party == "" {
-		return nil, api.BadRequest("party: name a firm")
+		return nil, api.BadRequest("party: name a company")
 	}
 	return api.QueryDelegated(ctx, h.server, in, delegation(in.Year, in.Party), func(v View, height uint64, _ string) (*GetEmissionYearResponse, error) {
 		year, err := v.EmissionYear(in.Year, in.Party)
@@ -157,7 +157,7 @@ func (h handlers) GetEmissionYear(ctx context.Context, in *GetEmissionYearReques
 
 func (h handlers) ListEvidence(ctx context.Context, in *ListEvidenceRequest) (*ListEvidenceResponse, error) {
 	if in.Party == "" {
-		return nil, api.BadRequest("party: name a firm")
+		return nil, api.BadRequest("party: name a company")
 	}
 	items, page, err := listFirms(ctx, h, in, func(v View, _, after string, limit int) ([]tx.Evidence, int, string, error) {
 		return v.Evidence(in.Year, in.Party, in.Facility, in.Month, after, min(limit, largeItems))

@@ -52,7 +52,7 @@ func Copy(from, to string, immutable func(name string) bool) error {
 			err = Copy(source, target, immutable)
 		case e.Name() == "LOCK":
 		case !e.Type().IsRegular(): // on a disk of unknown origin, a link may lead anywhere
-			err = fmt.Errorf("%s is no file or directory: replace it with what it refers to, or move it away", source)
+			err = fmt.Errorf("%s is not a file or directory: replace it with what it refers to, or move it away", source)
 		case immutable(e.Name()) && os.Link(source, target) == nil:
 		default:
 			err = copyFile(source, target)

@@ -51,7 +51,7 @@ func TestBadApplications(t *testing.T) {
 	for message, line := range map[string]string{
 		"exists already":          strings.Replace(apply, "plant", "bank", 1),
 		"not a valid account ID":  strings.Replace(apply, "plant", "../x", 1),
-		"is not a province":        apply + " --region bank",
+		"is not a province":       apply + " --region bank",
 		"credit code is missing":  apply + " --uscc=",
 		"contact is empty":        apply + " --contact=",
 		"choose another role":     apply + " --role ministry",
