@@ -122,8 +122,11 @@ func TestFilesOfAService(t *testing.T) {
 	dishonest := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "plan") }))
 	defer dishonest.Close()
 	y.expect("auditor", y.audit(dishonest.URL), exit.Failed, `"files_equal":1,`, "5 damaged")
+	validator := httptest.NewServer(y.Server.Handler())
+	defer validator.Close()
+	y.expect("auditor", y.audit(validator.URL), exit.Failed, "not a document service", "check --files")
 	y.stop()
-	y.expect("auditor", audit, exit.Failed, "could not be compared", "unavailable")
+	y.expect("auditor", audit, exit.Failed, "could not be compared", "unavailable", "check --files")
 }
 
 func TestFilesOfAProject(t *testing.T) {

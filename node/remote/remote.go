@@ -114,7 +114,8 @@ func (l *Log) get(ctx context.Context, path string) (b []byte, again bool, err e
 		return nil, false, fmt.Errorf("remote: %s answers %s for %s: %w", l.URL, answer, path, fs.ErrNotExist)
 	case got.StatusCode == http.StatusUnauthorized:
 		// A node that has dropped entries sends to an archive, which may be another's.
-		return nil, false, fmt.Errorf("remote: %s answers %s: %w: for a node give --archive-token-file, else give --token-file, or --party and --key", got.Request.URL, answer, ErrUnauthorized)
+		return nil, false, fmt.Errorf("remote: %s answers %s: %w: --party and --key, or --token-file, must be those of "+
+			"an auditor or the ministry (for a node, give --archive-token-file)", got.Request.URL, answer, ErrUnauthorized)
 	case got.StatusCode == http.StatusForbidden:
 		return nil, false, fmt.Errorf("remote: %s answers %s for %s: %w", l.URL, answer, path, ErrForbidden)
 	case got.StatusCode != http.StatusOK:

@@ -23,7 +23,11 @@ type Client struct {
 	Token func(context.Context) (string, error)
 	// Patience is how long a request may make no progress: 30 seconds by default.
 	Patience time.Duration
+	// flag gave the URLs.
+	flag string
 }
+
+func (c *Client) flagName() string { return cmp.Or(c.flag, "--documents") }
 
 // Request is one call of the service. It must be safe to repeat.
 type Request struct {
@@ -73,19 +77,19 @@ func (c *Client) JSON(ctx context.Context, r Request, out any) error {
 	}
 	defer response.Body.Close()
 	if err := json.NewDecoder(io.LimitReader(response.Body, maxAnswer)).Decode(out); err != nil {
-		return unreachable(response.Request.URL.Host, fmt.Errorf("invalid answer: %w", err))
+		return c.unreachable(response.Request.URL.Host, fmt.Errorf("invalid answer: %w", err))
 	}
 	return nil
 }
 
 func (c *Client) patience() time.Duration { return cmp.Or(c.Patience, 30*time.Second) }
 
-func unreachable(base string, cause error) error {
+func (c *Client) unreachable(base string, cause error) error {
 	if e, ok := errors.AsType[*url.Error](cause); ok {
 		cause = e.Err
 	}
 	return Errorf(http.StatusBadGateway, "UNREACHABLE",
-		"the document service at %s is unavailable: %v: check --documents, or try again later", base, cause)
+		"the document service at %s is unavailable: %v: check %s, or try again later", base, cause, c.flagName())
 }
 
 func (c *Client) try(parent context.Context, base string, r Request) (*http.Response, error) {
@@ -127,7 +131,7 @@ func (c *Client) try(parent context.Context, base string, r Request) (*http.Resp
 		if errors.Is(parent.Err(), context.Canceled) {
 			return nil, parent.Err()
 		}
-		return nil, unreachable(base, err)
+		return nil, c.unreachable(base, err)
 	}
 	response.Body = &watched{response.Body, stall, c.patience(), release}
 	if response.StatusCode < http.StatusMultipleChoices {
@@ -135,10 +139,16 @@ func (c *Client) try(parent context.Context, base string, r Request) (*http.Resp
 	}
 	defer response.Body.Close()
 	refusal := &Error{Status: response.StatusCode}
+	answer := struct {
+		*Error
+		Code string `json:"code"` // only the ledger's HTTP API has it
+	}{Error: refusal}
 	if r.Method == http.MethodHead || response.StatusCode == http.StatusRequestedRangeNotSatisfiable {
 		refusal.Message = response.Status
-	} else if json.NewDecoder(io.LimitReader(response.Body, 1<<16)).Decode(refusal) != nil || refusal.Reason == "" {
-		return nil, unreachable(base, fmt.Errorf("another server or a proxy answered %q", response.Status))
+	} else if json.NewDecoder(io.LimitReader(response.Body, 1<<16)).Decode(&answer) != nil || refusal.Reason == "" {
+		return nil, c.unreachable(base, fmt.Errorf("another server or a proxy answered %q", response.Status))
+	} else if answer.Code != "" {
+		return nil, Errorf(http.StatusBadGateway, "UNREACHABLE", "%s is the ledger's API, not a document service: check %s", base, c.flagName())
 	}
 	return nil, refusal
 }

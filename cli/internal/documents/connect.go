@@ -47,7 +47,7 @@ func Dial(g *access.Flags, flag string, addresses []string, withToken bool) (*Cl
 		return nil, exit.Usage(fmt.Errorf("%s %q is not a URL: write it like https://documents.example.org", flag, addresses[i]))
 	}
 	web.Timeout = 0 // a transfer may take as long as it makes progress
-	return &Client{URLs: urls, HTTP: web, Patience: g.Timeout}, nil
+	return &Client{URLs: urls, HTTP: web, Patience: g.Timeout, flag: flag}, nil
 }
 
 // As returns a copy of the client that acts for a party.

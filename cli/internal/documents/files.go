@@ -34,7 +34,7 @@ func (c *Client) Upload(ctx context.Context, party, sum string, content io.Reade
 	path := "/v1/uploads/" + url.PathEscape(party) + "/" + sum
 	err := c.JSON(ctx, Request{Method: http.MethodPut, Path: path, Body: io.NewSectionReader(content, 0, size)}, &receipt)
 	if err == nil && receipt.SHA256 != sum {
-		return unreachable(c.URLs[0], errors.New("the answer does not acknowledge the file"))
+		return c.unreachable(c.URLs[0], errors.New("the answer does not acknowledge the file"))
 	}
 	return err
 }
