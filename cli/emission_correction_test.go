@@ -123,6 +123,14 @@ func TestCorrectionsOnTheCommandLine(t *testing.T) {
 
 	slip := clitest.Run(y.As("verifier", "emission", "verify", "entity-1", "--year=2025", "--file", y.file, coal("40000"), "--dry-run")...)
 	contains(t, slip.Err, "warning: with the corrections, unit-1 month 12 breaks power.month.06")
+	y.does("region", "commission entity-1 --year 2025 --body verifier", y.document())
+	y.does("verifier", "verify entity-1 --year 2025 --file", y.file, coal("40000"))
+	request := filepath.Join(t.TempDir(), "confirm.tx")
+	confirm := y.As("region", "emission", "confirm", "entity-1", "--year=2025", "--reason=recounted", y.document(),
+		"--tonnes", y.next("entity-1", "confirmation", ""), "--yes")
+	contains(t, clitest.Run(append(confirm, "--dry-run")...).Err, "breaks power.month.06")
+	clitest.MustRun(t, append(confirm, "--out", request)...)
+	contains(t, clitest.Run(y.As("registry", "cosign", request, "--out", request+"2", "--yes")...).Err, "breaks power.month.06")
 
 	t.Log("Forged data are found after the close: 10,000 t more coal give 20,328 t.")
 	does("timekeeper", "clock set 2027-01-11T09:00:00+08:00")

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/operation"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
+	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -20,7 +21,7 @@ import (
 
 var errTableDiffers = errors.New(`the ledger's allocation table does not have this SHA-256: ask the sender to repeat "emission issue-table"`)
 
-// Preview shows cosigners what "emission issue-table" and "emission verify" show the sender.
+// Preview shows cosigners what "emission issue-table", "emission verify" and "emission confirm" show the sender.
 func Preview(g *access.Flags) operation.Preview {
 	return func(cmd *cobra.Command, op *tx.Operation, online func() error) error {
 		var what string
@@ -31,6 +32,8 @@ func Preview(g *access.Flags) operation.Preview {
 			what, show = "the table's rows", func(l ledger) error { return l.previewTable(to, o.IssueTable) }
 		case *tx.Operation_SubmitVerification:
 			what, show = "the verified tonnes", func(l ledger) error { return l.previewVerification(to, o.SubmitVerification) }
+		case *tx.Operation_ConfirmVerification:
+			what, show = correctionChecks, func(l ledger) error { return l.previewConfirmation(to, o.ConfirmVerification) }
 		default:
 			return nil
 		}
@@ -41,9 +44,42 @@ func Preview(g *access.Flags) operation.Preview {
 		if err == nil || errors.Is(err, errTableDiffers) {
 			return err
 		}
-		fmt.Fprintf(to, "carbonledger: warning: %s cannot be shown: %s\n", what, terminal.Visible(exit.Message(err)))
+		cannotShow(to, what, err)
 		return nil
 	}
+}
+
+func cannotShow(to io.Writer, what string, err error) {
+	fmt.Fprintf(to, "carbonledger: warning: %s cannot be shown: %s\n", what, terminal.Visible(exit.Message(err)))
+}
+
+const correctionChecks = "the checks of corrected values"
+
+// previewConfirmations never fails, because the ledger decides whether a result can be confirmed.
+func (c commands) previewConfirmations(cmd *cobra.Command, all []any) {
+	if err := c.ask(cmd, access.Named, func(l ledger) error {
+		for _, o := range all {
+			if err := l.previewConfirmation(cmd.ErrOrStderr(), o.(*tx.ConfirmVerification)); err != nil {
+				return err
+			}
+		}
+		return nil
+	}); err != nil {
+		cannotShow(cmd.ErrOrStderr(), correctionChecks, err)
+	}
+}
+
+// previewConfirmation repeats what the verification body was shown, if it corrected any value.
+func (l ledger) previewConfirmation(to io.Writer, o *tx.ConfirmVerification) error {
+	out, err := l.GetEmissionYear(l.ctx, &emissions.GetEmissionYearRequest{Year: o.Year, Party: o.Entity})
+	if err != nil || len(out.Firm.Verifications) == 0 {
+		return err
+	}
+	newest := out.Firm.Verifications[len(out.Firm.Verifications)-1]
+	if len(newest.Corrections) == 0 {
+		return nil
+	}
+	return l.previewVerification(to, &tx.SubmitVerification{Entity: o.Entity, Year: o.Year, Corrections: newest.Corrections})
 }
 
 func (l ledger) previewTable(to io.Writer, o *tx.IssueTable) error {

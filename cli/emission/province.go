@@ -147,6 +147,7 @@ func (c commands) confirm() *cobra.Command {
 		Short: "Make verified emissions binding and public, and set the obligation (province)",
 		Long: `Confirm a company's newest verification. Give the tonnes that "emission status" shows: the ledger
 refuses if it has another result. An objection must later be decided by a person who does not sign here.
+Unless --out is given, the command warns of corrected values that break an automatic check.
 
 From protocol version 3 on, confirming a new verification corrects the earlier result, also after
 the surrender or the year's close. Say why with --reason. An adjustment table corrects the allocation.`,
@@ -181,6 +182,9 @@ the surrender or the year's close. Say why with --reason. An adjustment table co
 				all, err = l.unconfirmed(cmd, o.Year, all)
 				return err
 			})
+		}
+		if err == nil && !offline(cmd) {
+			c.previewConfirmations(cmd, all)
 		}
 		return slices.Collect(slices.Chunk(all, confirmations)), err
 	})
