@@ -84,6 +84,8 @@ func (q *querying) freezes() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "freezes [PARTY]", Args: cobra.MaximumNArgs(1),
 		Short: "Units frozen by courts (the party, its province, court, registries, ministry, auditor)",
+		Long: `List the freezes that you may read, or those of one party. A court leaves out PARTY, and gets
+the freezes that it ordered.`,
 	}
 	columns := []string{"document", "party", "instrument", "tonnes", "court"}
 	return q.list(cmd, access.Named, "freezes", columns, true, func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {

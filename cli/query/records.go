@@ -63,6 +63,9 @@ func (q *querying) trades() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "trades DAY", Args: cobra.ExactArgs(1),
 		Short: "A day's trades, in settlement order (the party, exchanges, registry, ministry, auditor)",
+		Long: `List those of a day's trades that you may read, in settlement order. The count covers only these,
+so a province or a bank can get an empty list on a day with trades. "query tape" is public, and
+shows trades without their parties.`,
 	}
 	columns := []string{"number", "kind", "instrument", "price", "tonnes", "yuan", "buyer", "buy", "seller", "sell", "state",
 		"buy_fee_yuan", "sell_fee_yuan"}

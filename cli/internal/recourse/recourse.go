@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/term"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -67,7 +68,7 @@ func describe(r *rule.Rule, version uint32, name Naming, permanentAbove bool) Te
 			t.Chinese = "可通过" + strings.Join(zh, "、") + verb.Chinese
 		}
 		if way.English != "" {
-			t = Text{t.English + " (" + way.English + ")", t.Chinese + "（" + way.Chinese + "）"}
+			t = Text{t.English + " (" + way.English + ")", t.Chinese + "（" + term.FromLedger(way.Chinese, "").ZH + "）"}
 		}
 		if way.Kind == "correct" && permanentAbove {
 			t = Text{t.English + ", although the text above calls it permanent", t.Chinese + "，不受上文不可更改之表述的限制"}
