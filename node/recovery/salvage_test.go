@@ -42,7 +42,7 @@ func TestForgedDisk(t *testing.T) {
 	if err := os.Symlink("/etc/hostname", filepath.Join(from, "000001.log")); err != nil {
 		t.Fatal(err)
 	}
-	if err := copyTree(from, filepath.Join(t.TempDir(), "to")); err == nil || !strings.Contains(err.Error(), "is no file") {
+	if err := copyTree(from, filepath.Join(t.TempDir(), "to")); err == nil || !strings.Contains(err.Error(), "is not a file") {
 		t.Errorf("a link on the disk is followed: %v", err)
 	}
 }

@@ -132,7 +132,7 @@ func TestPermanent(t *testing.T) {
 	}{
 		{strings.Replace(plain.URL, "http:", "https:", 1), "use http://", 1},
 		{secure.URL, "--ca FILE", 1},
-		{"http://" + other.Addr().String(), "no port of a log", 1},
+		{"http://" + other.Addr().String(), "not the port of a log", 1},
 		{"http://", "names no host", 0},
 		{"http://127.0.0.1:99999", "invalid port", 1},
 		{plain.URL, "there is no log at " + plain.URL, 1},
