@@ -96,6 +96,11 @@ func (n *network) prepare(ctx context.Context, s setup, validators int) error {
 			return fmt.Errorf("prepare the network with %q: %w", step.Run, err)
 		}
 	}
+	if len(s.Steps) > 0 {
+		if err := n.awaitCheckpoints(ctx); err != nil {
+			return err
+		}
+	}
 	return durable.Create(n.path(foundedFile), nil, 0o644)
 }
 

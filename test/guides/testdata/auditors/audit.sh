@@ -1,3 +1,8 @@
+#- after: carbonledger practice start
+# The checkpoint already covers the whole setup. Here the log has the genesis entry and one entry for each block.
+size=$(curl -fsS "${log:?}/checkpoint" | sed -n 2p)
+t_prints "\"height\":$((size - 1))," carbonledger status --json
+
 #- before: carbonledger audit changed
 test -s audit.html
 carbonledger audit copy
