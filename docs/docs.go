@@ -1,4 +1,5 @@
-// Package docs holds the manual, so that the public site can serve it. Its tests check links, commands and metric names.
+// Package docs holds the manual, so that the public site can serve it.
+// Its tests check links, metrics and translations.
 package docs
 
 import "embed"

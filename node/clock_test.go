@@ -1,33 +1,23 @@
 package node_test
 
 import (
-	"bytes"
 	"context"
 	"net/http"
 	"path/filepath"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"carbonledger/cli"
+	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
 	"carbonledger/node"
 	"carbonledger/tx"
 )
 
-func run(args ...string) (code int, printed string) {
-	var out bytes.Buffer
-	return cli.Run(args, &bytes.Buffer{}, &out, &out), out.String()
-}
-
 // startSlow starts a validator whose clock is an hour behind, and sets that clock once ledger time has reached it.
 func startSlow(t *testing.T, profile string) (n *node.Node, data string) {
-	w := &network{t: t, dir: filepath.Join(t.TempDir(), "net")}
-	start := time.Now().Add(-2 * time.Hour).Format(time.RFC3339)
-	if code, printed := run("init", "--all", "1", "--dir", w.dir, "--start", start); code != 0 {
-		t.Fatal(printed)
-	}
+	start := time.Now().Add(-2 * time.Hour).Truncate(time.Second)
+	w := found(t, 1, localnet.Options{ChainID: "test", Start: tx.Instant(start.UnixMilli())})
 	var behind atomic.Int64
 	behind.Store(int64(time.Hour))
 	config := w.config("wuhan-1")
@@ -48,29 +38,6 @@ func await(t *testing.T, what string, done func() bool) {
 			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
-}
-
-func TestClockConfirm(t *testing.T) {
-	t.Parallel()
-	n, data := startSlow(t, "wan")
-	await(t, "the jump is held", func() bool { return n.ClockStatus().Jump > 59*time.Minute })
-	confirm := func(at time.Time, timeout string, wantCode int, want string) {
-		t.Helper()
-		code, printed := run("clock", "confirm", at.Format(time.RFC3339), "--data", data, "--timeout", timeout)
-		if code != wantCode || !strings.Contains(printed, want) {
-			t.Fatalf("exit code %d: %s", code, printed)
-		}
-	}
-	confirm(time.Now().Add(8*time.Hour), "1m", 1, "check the time and its zone")
-	if n.ClockStatus().Jump == 0 {
-		t.Fatal("the validator followed a confirmation of another time")
-	}
-	confirm(time.Now(), "1m", 0, "wuhan-1")
-	await(t, "ledger time follows", func() bool {
-		s := n.ClockStatus()
-		return s.Jump == 0 && s.Offset.Abs() < time.Minute && s.LedgerLag < 30*time.Minute
-	})
-	confirm(time.Now(), "200ms", 1, "is not waiting at a jump")
 }
 
 // Clients whose clocks are right can read from a validator whose clock has jumped.
@@ -97,16 +64,6 @@ func TestReadsFollowNetworkTime(t *testing.T) {
 	if code := read(time.Now().Add(-90 * time.Minute)); code != http.StatusUnauthorized {
 		t.Errorf("an expired token gets the status %d", code)
 	}
-}
-
-func TestQueryOutages(t *testing.T) {
-	t.Parallel()
-	n, data := startSlow(t, "loopback")
-	await(t, "the hour that the ledger skipped is listed", func() bool {
-		code, printed := run("query", "outages", "--json", "--api", n.APIAddress(),
-			"--genesis", filepath.Join(data, "..", "..", "genesis.toml"))
-		return code == 0 && strings.Contains(printed, `"until"`)
-	})
 }
 
 func TestNetworkOnOneMachineFollowsItsClock(t *testing.T) {

@@ -15,7 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"carbonledger/cli"
+	"carbonledger/cli/local"
+	"carbonledger/cli/localnet"
 	"carbonledger/consensus"
 	"carbonledger/genesis"
 	"carbonledger/internal/longtest"
@@ -44,19 +45,33 @@ func must(t testing.TB, errs ...error) {
 	}
 }
 
+// newNetwork founds a network with a script clock.
 func newNetwork(t *testing.T, validators int) *network {
 	t.Helper()
-	w := &network{t: t, dir: filepath.Join(t.TempDir(), "net")}
-	var out, failure bytes.Buffer
-	code := cli.Run([]string{"init", "--all", fmt.Sprint(validators), "--dir", w.dir, "--clock", "script", "--start", "2024-01-02T09:00:00+08:00",
-		"--free-transfers", "--instrument", "CEA22:2022:79.42"}, &bytes.Buffer{}, &out, &failure)
-	if code != 0 {
-		t.Fatalf("init: %s", failure.String())
-	}
+	start := time.Date(2024, 1, 2, 1, 0, 0, 0, time.UTC)
+	return found(t, validators, localnet.Options{
+		ChainID: genesis.ScriptPrefix + "test", ScriptClock: true, Start: tx.Instant(start.UnixMilli()),
+		Parties: []localnet.Party{{ID: "timekeeper", Role: tx.Timekeeper, Name: "Timekeeper"}},
+	})
+}
+
+// found adds validators, institutions and an instrument to the options, and writes the network's directory.
+func found(t *testing.T, validators int, o localnet.Options) *network {
+	t.Helper()
+	o.Dir, o.Sites = t.TempDir(), localnet.Sites(validators)
+	o.Instruments = []tx.Instrument{{Code: "CEA22", Vintage: 2022, ReferencePrice: 79_42}}
+	o.Parties = append(o.Parties,
+		localnet.Party{ID: "ministry", Role: tx.Ministry, Name: "Ministry"},
+		localnet.Party{ID: "registry", Role: tx.Registry, Name: "Registry"},
+		localnet.Party{ID: "exchange", Role: tx.Exchange, Name: "Exchange"},
+		localnet.Party{ID: "bank", Role: tx.SettlementBank, Name: "Settlement bank"},
+		localnet.Party{ID: "auditor", Role: tx.Auditor, Name: "Auditor"})
 	var err error
-	w.genesis, err = genesis.Read(filepath.Join(w.dir, "genesis.toml"))
+	o.P2PPorts, err = local.FreePorts(validators)
+	must(t, err, localnet.NewKeys(o.Parties))
+	founded, err := localnet.Found(o)
 	must(t, err)
-	return w
+	return &network{t: t, dir: o.Dir, genesis: founded.Document}
 }
 
 func (w *network) config(name string) node.Config {

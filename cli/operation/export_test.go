@@ -1,4 +1,0 @@
-package operation
-
-// What the tests of commands look at.
-const BatchTransactions = batchTransactions

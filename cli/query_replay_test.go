@@ -1,0 +1,66 @@
+package cli_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"carbonledger/cli/clitest"
+	"carbonledger/node/api"
+)
+
+// failingViews is a backend that fails once it has given out a number of views.
+type failingViews struct {
+	*clitest.Solo
+	left atomic.Int64
+}
+
+func (f *failingViews) View(ctx context.Context, height uint64) (api.View, error) {
+	if f.left.Add(-1) < 0 {
+		return nil, errors.New("the disk failed")
+	}
+	return f.Solo.View(ctx, height)
+}
+
+func TestInterruptedReplayDoesNotLookComplete(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t)
+	for i := range 260 { // more than one chunk
+		m.does("entity-1", fmt.Sprintf("order place CEA23 sell 1 --price 79.00 --reference o%d", i))
+	}
+	backend := &failingViews{Solo: m.Solo}
+	server, err := api.NewServer(api.Config{Listen: "127.0.0.1:0"}, backend)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server.SetProblem("")
+	go func() { _ = server.Serve() }()
+	t.Cleanup(func() { _ = server.Shutdown(context.Background()) })
+	web := httptest.NewServer(server.Handler())
+	defer web.Close()
+	for _, route := range []string{"/v1/market/feed", "/v1/events"} {
+		for _, c := range []struct {
+			query string
+			views int64
+			want  error
+		}{{"?once", 1, io.ErrUnexpectedEOF}, {"?once", 1000, nil}, {"", 1, nil}} {
+			backend.left.Store(c.views)
+			request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, web.URL+route+c.query, nil)
+			response, err := web.Client().Do(request)
+			if err != nil {
+				t.Fatal(err)
+			}
+			body, err := io.ReadAll(response.Body)
+			_ = response.Body.Close()
+			if !errors.Is(err, c.want) || !strings.HasPrefix(string(body), "id: ") {
+				t.Errorf("%s%s with %d views ended with %v, want %v: %.40q", route, c.query, c.views, err, c.want, body)
+			}
+		}
+	}
+}
