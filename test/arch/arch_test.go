@@ -103,7 +103,9 @@ var mayImport = map[string][]string{
 	"node/recovery":                {"consensus", "consensus/raftlog", "consensus/snapshots", "genesis", "node/datadir", "node/publish", "state", "state/rule", "tx", "tx/durable", "tx/keyfile", "tx/proof"},
 	"node":                         {"tx/...", "state/...", "consensus/...", "p2p", "genesis", "node/..."},
 
-	"cli/internal/docgen": {"cli", "node/api/...", "tx"},
+	"cli/internal/docgen/pages": {"node/api/...", "tx"},
+
+	"cli/internal/docgen": {"cli"},
 	"cli/heap":            {},
 	"cli/terminal":        {"tx"},
 	"cli/amount":          {"tx"},
