@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"carbonledger/internal/bug"
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -58,17 +59,15 @@ type script struct {
 func newScript(t testing.TB) *script {
 	s := &script{t: t, fs: vfs.NewMem(), dir: "ledger", names: map[string]string{}, pages: map[string][]byte{}, raws: map[string][]byte{}, reasons: map[tx.Reason]bool{}, asked: asked{}, prepared: map[string][]tx.Operation{}}
 	s.keys = map[string]tx.PrivateKey{}
-	s.f = tx.Founding{
-		LogOrigin: "log.test/chain", ChainID: "rules", Hash: sha256.Sum256([]byte("genesis of the rules")), ProtocolVersion: 1, ScriptClock: true,
-		FreeTransfers: true, Start: tx.Day(20240102).Start(),
-		Instruments: []tx.Instrument{
-			{Code: "CEA21", Vintage: 2021, ReferencePrice: 7000},
-			{Code: "CEA22", Vintage: 2022, ReferencePrice: 8000},
-			{Code: "CEA23", Vintage: 2023},
-		},
-		Validators: []tx.Validator{s.validator("n1", true)},
+	s.f = driver.Founding("rules", 1, 20240102)
+	s.f.LogOrigin, s.f.Hash, s.f.FreeTransfers = "log.test/chain", sha256.Sum256([]byte("genesis of the rules")), true
+	s.f.Validators = []tx.Validator{s.validator("n1", true)}
+	s.f.Instruments = []tx.Instrument{
+		{Code: "CEA21", Vintage: 2021, ReferencePrice: 7000},
+		{Code: "CEA22", Vintage: 2022, ReferencePrice: 8000},
+		{Code: "CEA23", Vintage: 2023},
 	}
-	for i, p := range []struct {
+	for _, p := range []struct {
 		id, region string
 		role       tx.Role
 	}{
@@ -78,13 +77,7 @@ func newScript(t testing.TB) *script {
 		{"e0", "hubei", tx.KeyEmittingEntity}, {"e1", "hubei", tx.KeyEmittingEntity}, {"e2", "hunan", tx.KeyEmittingEntity},
 	} {
 		o := tx.OpenAccount{Id: p.id, Role: p.role, Name: "test " + p.id, Region: p.region}
-		if p.role == tx.KeyEmittingEntity {
-			o.USCC = tx.PracticeUSCC(i)
-		}
-		for _, key := range s.keysOf(p.id) {
-			o.Keys = append(o.Keys, tx.ProvenKey{Key: key.Public()})
-		}
-		s.f.Parties = append(s.f.Parties, o)
+		driver.AddParty(&s.f, o, s.keysOf(p.id)...)
 	}
 	for _, kind := range []string{"listed", "block", "bidding"} {
 		s.f.Parameters = append(s.f.Parameters, tx.SetParameter{Name: "hours." + kind, From: s.f.Start.Day(), Value: "00:00-24:00"})
@@ -116,19 +109,13 @@ func (s *script) key(name string) tx.PrivateKey {
 	if k, known := s.keys[name]; known {
 		return k
 	}
-	seed := sha256.Sum256([]byte("rules key " + name))
-	k, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
-	s.must(err)
+	k := driver.Key("rules key " + name)
 	s.keys[name], s.names[k.Public().String()] = k, "key:"+name
 	return k
 }
 
 func (s *script) validator(name string, voter bool) tx.Validator {
-	incarnation, tlsKey := sha256.Sum256([]byte("incarnation of "+name)), sha256.Sum256([]byte("TLS key of "+name))
-	return tx.Validator{
-		Name: name, Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: voter, IncarnationSha256: incarnation[:], TlsKeySha256: tlsKey[:],
-		NodeKey: s.key("node/" + name).Public().Key, CosignKey: s.key("cosign/" + name).Public().Key,
-	}
+	return driver.Validator(name, voter, s.key("node/"+name), s.key("cosign/"+name))
 }
 
 func (s *script) must(err error) {

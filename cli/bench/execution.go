@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"carbonledger/internal/carry"
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -28,10 +29,7 @@ func execute(ctx context.Context, cmd *cobra.Command, o options) (r result, err 
 	f := founding(&o)
 	for _, p := range parties(&o) {
 		a := tx.OpenAccount{Id: p.ID, Role: p.Role, Name: p.Name, Region: p.Region, USCC: p.USCC}
-		for _, key := range p.Keys {
-			a.Keys = append(a.Keys, tx.ProvenKey{Key: key.Public()})
-		}
-		f.Parties = append(f.Parties, a)
+		driver.AddParty(f, a, p.Keys...)
 	}
 	f.Hash = tx.Domain{1}
 	l := newLoad(o, *f)

@@ -3,7 +3,6 @@ package bench
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 
 	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -34,14 +34,7 @@ func entity(i int) string { return "e" + strconv.Itoa(i) }
 
 // keyOf is the key of an entity or of a person, which the client makes again: a file for
 // each would take longer than the measurement.
-func keyOf(name string) tx.PrivateKey {
-	secret := sha256.Sum256([]byte("bench " + name))
-	key, err := tx.NewPrivateKey(tx.Ed25519, secret[:])
-	if err != nil {
-		panic("bench: " + err.Error()) // 32 bytes are a key
-	}
-	return key
-}
+func keyOf(name string) tx.PrivateKey { return driver.Key("bench " + name) }
 
 // parties of the network, and their keys.
 func parties(o *options) []localnet.Party {

@@ -1,17 +1,16 @@
 package ccerdemo
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"iter"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
 	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/scenario"
+	"carbonledger/internal/driver"
 	"carbonledger/internal/methodfile"
 	"carbonledger/tx"
 )
@@ -48,12 +47,7 @@ type event struct {
 
 // newKey derives a key from its name. Such keys are public knowledge, and fit only a demonstration.
 func newKey(party string, person int) tx.PrivateKey {
-	seed := sha256.Sum256(fmt.Appendln(nil, "ccer demo key", party, person))
-	key, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
-	if err != nil {
-		panic(err) // every hash is a valid seed
-	}
-	return key
+	return driver.Key(fmt.Sprintln("ccer demo key", party, person))
 }
 
 // keysOf returns a party's keys. One that the play does not open is an institution of two persons.
@@ -162,9 +156,7 @@ func (p *Play) sign(chainID string, domain tx.Domain, e event) ([]byte, error) {
 	p.signed++
 	body := &tx.Body{ChainId: chainID, Party: e.party, Reference: fmt.Sprint("ccer-", p.signed)}
 	for _, m := range messages {
-		op, fields := tx.NewOperation(reflect.TypeOf(m).Elem().Name())
-		fields.Set(reflect.ValueOf(m).Elem())
-		body.Operations = append(body.Operations, op)
+		body.Operations = append(body.Operations, driver.Operation(m))
 	}
 	return tx.NewTransaction(domain, body, e.keys...)
 }

@@ -16,24 +16,12 @@ func VoluntaryMarket(t *testing.T) *Solo {
 		Dir: t.TempDir(), P2PPorts: []int{1}, Sites: localnet.Sites(1), ChainID: "script-test", ScriptClock: true,
 		Parties: play.Parties(), Instruments: []tx.Instrument{{Code: "CEA24", Vintage: 2024}}, Start: ccerdemo.Start,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	s := &Solo{T: t, Dir: n.Dir, Genesis: n.Genesis}
 	s.serve(false)
 	for step, err := range play.Steps(n.Document.ChainID, n.Document.Hash()) {
-		if err != nil {
-			t.Fatal(err)
-		}
-		receipts, err := s.Submit(t.Context(), step.Transactions)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for i := range receipts {
-			if r := receipts[i].Rejection(); r != nil {
-				t.Fatalf("%s: %s of %s: %v", step.Day, receipts[i].Reference, receipts[i].Party, r)
-			}
-		}
+		must(t, err)
+		s.mustAccept(step.Day.String(), step.Transactions)
 	}
 	return s
 }

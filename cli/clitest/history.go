@@ -58,61 +58,52 @@ func (s *Solo) Publish() (dir string) {
 	s.T.Helper()
 	dir = s.T.TempDir()
 	v, err := s.Ledger.View()
-	if err != nil {
-		s.T.Fatal(err)
-	}
+	must(s.T, err)
 	defer v.Close()
 	c := proof.Checkpoint{Origin: "carbonledger.test/script-test", Size: v.LogSize()}
 	c.Root, err = proof.Root(c.Size, v.Nodes)
-	if err != nil {
-		s.T.Fatal(err)
-	}
+	must(s.T, err)
 	s.sign(dir, c)
 	for _, t := range proof.TilesOf(0, c.Size) {
 		b, err := v.Tile(t)
 		path := filepath.Join(dir, filepath.FromSlash(t.Path()))
-		if err := errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, b, 0o600)); err != nil {
-			s.T.Fatal(err)
-		}
+		must(s.T, errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, b, 0o600)))
 	}
 	return dir
+}
+
+// readBundle reads the log of a copy, which must fit one entry bundle.
+func readBundle(t *testing.T, dir string) (path string, entries [][]byte) {
+	t.Helper()
+	bundles, err := filepath.Glob(filepath.Join(dir, "tile", "entries", "*", "*"))
+	if err != nil || len(bundles) != 1 {
+		t.Fatalf("%v %v", bundles, err)
+	}
+	raw, err := os.ReadFile(bundles[0])
+	must(t, err)
+	var width int
+	_, err = fmt.Sscan(filepath.Base(bundles[0]), &width)
+	must(t, err)
+	entries, err = proof.SplitBundle(raw, width)
+	must(t, err)
+	return bundles[0], entries
 }
 
 // Lie changes the last entry of a copy, and signs that history.
 func (s *Solo) Lie(dir string, change func(*tx.OutcomeRecord)) {
 	s.T.Helper()
-	bundles, err := filepath.Glob(filepath.Join(dir, "tile", "entries", "*", "*"))
-	if err != nil || len(bundles) != 1 {
-		s.T.Fatalf("%v %v", bundles, err)
-	}
-	raw, err := os.ReadFile(bundles[0])
-	if err != nil {
-		s.T.Fatal(err)
-	}
-	var width int
-	if _, err := fmt.Sscan(filepath.Base(bundles[0]), &width); err != nil {
-		s.T.Fatal(err)
-	}
-	entries, err := proof.SplitBundle(raw, width)
-	if err != nil {
-		s.T.Fatal(err)
-	}
-	last, err := tx.DecodeRecord(entries[width-1])
-	if err != nil {
-		s.T.Fatal(err)
-	}
+	path, entries := readBundle(s.T, dir)
+	last, err := tx.DecodeRecord(entries[len(entries)-1])
+	must(s.T, err)
 	change(last)
-	if entries[width-1], err = last.Marshal(); err != nil {
-		s.T.Fatal(err)
-	}
+	entries[len(entries)-1], err = last.Marshal()
+	must(s.T, err)
 	tree, bundle := proof.NewTree(), []byte(nil)
 	for _, e := range entries {
 		tree.Append(proof.LeafHash(e), func(uint, uint64, proof.Hash) {})
 		bundle = proof.AppendEntry(bundle, e)
 	}
-	if err := os.WriteFile(bundles[0], bundle, 0o600); err != nil {
-		s.T.Fatal(err)
-	}
+	must(s.T, os.WriteFile(path, bundle, 0o600))
 	s.sign(dir, proof.Checkpoint{Origin: "carbonledger.test/script-test", Size: tree.Size(), Root: tree.Root()})
 }
 
@@ -121,16 +112,12 @@ func (s *Solo) sign(dir string, c proof.Checkpoint) {
 	s.T.Helper()
 	read := func(name string) ed25519.PrivateKey {
 		k, err := keyfile.Read(filepath.Join(s.Dir, "nodes", "wuhan-1", name), "")
-		if err != nil {
-			s.T.Fatal(err)
-		}
+		must(s.T, err)
 		return ed25519.NewKeyFromSeed(k.Secret())
 	}
 	own, err := c.SignOrigin(read("origin.key"))
 	line, err2 := c.Cosign(proof.CosignerName(c.Origin, "wuhan-1"), read("cosign.key"), 1_700_000_000)
-	if err := errors.Join(err, err2, os.WriteFile(filepath.Join(dir, proof.CheckpointPath), c.Note(own, line), 0o600)); err != nil {
-		s.T.Fatal(err)
-	}
+	must(s.T, errors.Join(err, err2, os.WriteFile(filepath.Join(dir, proof.CheckpointPath), c.Note(own, line), 0o600)))
 }
 
 // LastReceipt is a file with the receipt of the last entry of a copy.
@@ -143,26 +130,9 @@ func LastReceipt(t *testing.T, dir string) string {
 // Receipts are files with those of all entries of a copy.
 func Receipts(t *testing.T, dir string) (all []string) {
 	t.Helper()
-	bundles, err := filepath.Glob(filepath.Join(dir, "tile", "entries", "*", "*"))
-	if err != nil || len(bundles) != 1 {
-		t.Fatalf("%v %v", bundles, err)
-	}
-	raw, err := os.ReadFile(bundles[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	var width int
-	if _, err := fmt.Sscan(filepath.Base(bundles[0]), &width); err != nil {
-		t.Fatal(err)
-	}
-	entries, err := proof.SplitBundle(raw, width)
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, entries := readBundle(t, dir)
 	note, err := os.ReadFile(filepath.Join(dir, proof.CheckpointPath))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	leaves := func(level uint, first uint64, count int) (all []proof.Hash, err error) {
 		for _, e := range entries[first : first+uint64(count)] {
 			all = append(all, proof.LeafHash(e))
@@ -170,12 +140,10 @@ func Receipts(t *testing.T, dir string) (all []string) {
 		return all, nil
 	}
 	for i, entry := range entries {
-		path, err := proof.Inclusion(uint64(i), uint64(width), leaves)
+		path, err := proof.Inclusion(uint64(i), uint64(len(entries)), leaves)
 		r := proof.Receipt{Index: uint64(i), Path: path, Checkpoint: note, Record: entry}
 		file := filepath.Join(t.TempDir(), "r.tlog-proof")
-		if err := errors.Join(err, os.WriteFile(file, r.Encode(), 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		must(t, errors.Join(err, os.WriteFile(file, r.Encode(), 0o600)))
 		all = append(all, file)
 	}
 	return all

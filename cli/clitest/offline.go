@@ -28,9 +28,7 @@ func NewOffline(t *testing.T) *Offline {
 	MustRun(t, "init", "--all", "1", "--dir", o.Dir, "--clock", "script")
 	o.Genesis = filepath.Join(o.Dir, "genesis.toml")
 	d, err := genesis.Read(o.Genesis)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	o.Domain = d.Hash()
 	return o
 }
@@ -58,9 +56,7 @@ func (o *Offline) Body(party string, args ...string) *tx.Body {
 		o.t.Fatalf("%v: exit code %d\n%s", args, r.Code, r.Err)
 	}
 	raw, err := os.ReadFile(file)
-	if err != nil {
-		o.t.Fatal(err)
-	}
+	must(o.t, err)
 	v, err := tx.NewVerifier(o.Domain).Verify(raw)
 	if err != nil {
 		o.t.Fatalf("%v: %v", args, err)

@@ -51,9 +51,7 @@ func MustFail(t *testing.T, code int, want string, args ...string) {
 func TextFile(t *testing.T, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(path, []byte(content), 0o600))
 	return path
 }
 
@@ -61,9 +59,7 @@ func TextFile(t *testing.T, content string) string {
 func PublicKey(t *testing.T, scheme tx.KeyScheme) string {
 	t.Helper()
 	key, err := tx.GenerateKey(scheme, rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return key.Public().String()
 }
 

@@ -18,6 +18,7 @@ import (
 	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
 	"carbonledger/internal/carry"
+	"carbonledger/internal/driver"
 	"carbonledger/node/api"
 	"carbonledger/node/readlog"
 	"carbonledger/state"
@@ -42,7 +43,6 @@ type Solo struct {
 	Domain  tx.Domain
 
 	mu      sync.Mutex
-	index   uint64
 	Submits int   // requests that made a block
 	Lost    error // what Submit answers after its effect; nil: the receipts
 	Refused error // what Submit answers in place of any effect
@@ -68,12 +68,17 @@ func NewSoloOn(t *testing.T, version uint32, flags ...string) *Solo {
 		line := func(version uint32) []byte { return fmt.Append(nil, "protocol_version = ", version) }
 		text, err := os.ReadFile(s.Genesis)
 		text = bytes.Replace(text, line(genesis.NewestVersion), line(version), 1)
-		if err := errors.Join(err, os.WriteFile(s.Genesis, text, 0o644)); err != nil {
-			t.Fatal(err)
-		}
+		must(t, errors.Join(err, os.WriteFile(s.Genesis, text, 0o644)))
 	}
 	s.serve(true)
 	return s
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // serve opens the ledger of the network and its server.
@@ -81,18 +86,14 @@ func (s *Solo) serve(checked bool) {
 	t := s.T
 	t.Helper()
 	d, err := genesis.Read(s.Genesis)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	s.Domain = d.Hash()
-	if s.Ledger, err = state.Open("ledger", d.Founding(), tx.NewVerifier(d.Hash()), state.Options{FS: vfs.NewMem(), CheckConservation: checked}); err != nil {
-		t.Fatal(err)
-	}
+	options := state.Options{FS: vfs.NewMem(), CheckConservation: checked}
+	s.Ledger, err = state.Open("ledger", d.Founding(), tx.NewVerifier(d.Hash()), options)
+	must(t, err)
 	s.OpenReads()
 	server, err := api.NewServer(api.Config{Listen: "127.0.0.1:0", Name: "wuhan-1"}, s)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	server.SetProblem("")
 	s.Server, s.Address = server, server.Address()
 	served := make(chan error, 1)
@@ -123,7 +124,10 @@ func (s *Solo) Submit(_ context.Context, raws [][]byte) ([]tx.Receipt, error) {
 	if s.Refused != nil {
 		return nil, s.Refused
 	}
-	receipts, err := carry.Blocks(raws, s.block)
+	receipts, err := carry.Blocks(raws, func(raws [][]byte) ([]tx.Receipt, error) {
+		applied, err := driver.Apply(s.Ledger, tx.Block{Proposer: "wuhan-1", Transactions: raws})
+		return applied.Receipts, err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -134,19 +138,16 @@ func (s *Solo) Submit(_ context.Context, raws [][]byte) ([]tx.Receipt, error) {
 	return receipts, nil
 }
 
-func (s *Solo) block(raws [][]byte) ([]tx.Receipt, error) {
-	head := s.Ledger.Head()
-	b := tx.Block{Proposer: "wuhan-1", Stamp: head.Time, AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: raws}
-	encoded, err := b.Marshal()
-	if err != nil {
-		return nil, err
+// mustAccept submits the transactions of a scenario's step, and fails the test if one is rejected.
+func (s *Solo) mustAccept(step string, raws [][]byte) {
+	s.T.Helper()
+	receipts, err := s.Submit(s.T.Context(), raws)
+	must(s.T, err)
+	for i := range receipts {
+		if r := receipts[i].Rejection(); r != nil {
+			s.T.Fatalf("%s: %s of %s: %v", step, receipts[i].Reference, receipts[i].Party, r)
+		}
 	}
-	s.index++
-	applied, err := s.Ledger.Apply([]state.Entry{{Index: s.index, Block: encoded}})
-	if err != nil {
-		return nil, err
-	}
-	return applied[0].Receipts, nil
 }
 
 func (s *Solo) View(ctx context.Context, minHeight uint64) (api.View, error) {
@@ -291,8 +292,6 @@ func (s *Solo) readLog() *readlog.Log {
 // OpenReads opens who read what, as a node does when it starts.
 func (s *Solo) OpenReads() {
 	l, err := readlog.Open(readlog.Config{Dir: filepath.Join(s.Dir, "reads"), Now: s.clock, Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		s.T.Fatal(err)
-	}
+	must(s.T, err)
 	s.Set(func() { s.ReadLog = l })
 }

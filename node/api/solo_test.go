@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"carbonledger/internal/carry"
+	"carbonledger/internal/driver"
 	"carbonledger/node/readlog"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -39,7 +40,6 @@ type solo struct {
 	now    atomic.Pointer[time.Time] // nil: the clock's
 
 	mu      sync.Mutex
-	index   uint64
 	grown   chan struct{}
 	status  StatusResponse
 	signed  []tx.Attestation
@@ -51,14 +51,7 @@ type solo struct {
 	unwritten error
 }
 
-func keyOf(name string) tx.PrivateKey {
-	seed := sha256.Sum256([]byte("key of " + name))
-	k, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
-	if err != nil {
-		panic(err)
-	}
-	return k
-}
+var keyOf = driver.Key
 
 // keysOf are the keys of a party's persons.
 func keysOf(party string) []tx.PrivateKey {
@@ -82,17 +75,12 @@ func usccOf(id string) string {
 }
 
 func founding(entities int) tx.Founding {
-	f := tx.Founding{
-		LogOrigin: "log.test/chain", ChainID: chainID, Hash: sha256.Sum256([]byte(chainID)), ProtocolVersion: 1, ScriptClock: true, FreeTransfers: true,
-		Start:       today.Start(),
-		Instruments: []tx.Instrument{{Code: "CEA22", Vintage: 2022, ReferencePrice: 7942}, {Code: "CEA23", Vintage: 2023, ReferencePrice: 7942}},
-	}
+	f := driver.Founding(chainID, 1, today)
+	f.FreeTransfers = true
+	f.Instruments = []tx.Instrument{{Code: "CEA22", Vintage: 2022, ReferencePrice: 7942}, {Code: "CEA23", Vintage: 2023, ReferencePrice: 7942}}
 	open := func(id, region string, role tx.Role) {
 		a := tx.OpenAccount{Id: id, Role: role, Name: "test " + id, Region: region, USCC: usccOf(id)}
-		for _, k := range keysOf(id) {
-			a.Keys = append(a.Keys, tx.ProvenKey{Key: k.Public()})
-		}
-		f.Parties = append(f.Parties, a)
+		driver.AddParty(&f, a, keysOf(id)...)
 	}
 	open("ministry", "", tx.Ministry)
 	open("registry", "", tx.Registry)
@@ -109,11 +97,6 @@ func founding(entities int) tx.Founding {
 	for i := range entities {
 		open(fmt.Sprintf("e%02d", i), "hubei", tx.KeyEmittingEntity)
 	}
-	sum := sha256.Sum256([]byte("incarnation"))
-	f.Validators = []tx.Validator{{
-		Name: "n1", Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: true,
-		NodeKey: keyOf("node/n1").Public().Key, CosignKey: keyOf("cosign/n1").Public().Key, IncarnationSha256: sum[:], TlsKeySha256: sum[:],
-	}}
 	return f
 }
 
@@ -183,20 +166,10 @@ func (s *solo) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, error) 
 
 // block applies one; the mutex is held.
 func (s *solo) block(raws [][]byte) ([]tx.Receipt, error) {
-	head := s.ledger.Head()
-	b := tx.Block{Proposer: "n1", Stamp: head.Time, AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: raws}
-	encoded, err := b.Marshal()
-	if err != nil {
-		return nil, err
-	}
-	s.index++
-	applied, err := s.ledger.Apply([]state.Entry{{Index: s.index, Block: encoded}})
-	if err != nil {
-		return nil, err
-	}
+	applied, err := driver.Apply(s.ledger, tx.Block{Proposer: "n1", Transactions: raws})
 	close(s.grown)
 	s.grown = make(chan struct{})
-	return applied[0].Receipts, nil
+	return applied.Receipts, err
 }
 
 func (s *solo) View(ctx context.Context, minHeight uint64) (View, error) {

@@ -2,13 +2,11 @@ package ccer_test
 
 import (
 	"crypto/sha256"
-	"fmt"
-	"reflect"
-	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"carbonledger/internal/driver"
 	"carbonledger/internal/methodfile"
 	"carbonledger/internal/methodfile/widest"
 	"carbonledger/state"
@@ -29,34 +27,23 @@ var (
 // ledger drives a real ledger with signed transactions. One person signs for each party.
 type ledger struct {
 	*state.Ledger
-	t        testing.TB
-	founding tx.Founding
-	sent     int
-}
-
-func key(name string) tx.PrivateKey {
-	seed := sha256.Sum256([]byte(name))
-	k, _ := tx.NewPrivateKey(tx.Ed25519, seed[:])
-	return k
+	driver.Signer
+	t testing.TB
 }
 
 func newLedger(t testing.TB, version uint32) *ledger {
-	l := &ledger{t: t, founding: tx.Founding{
-		ChainID: "ccer", LogOrigin: "log.test/ccer", Hash: tx.Domain(hash), ProtocolVersion: version, ScriptClock: true, Start: start.Start(),
-		Instruments: []tx.Instrument{{Code: "CEA23", Vintage: 2023}},
-		Parameters:  []tx.SetParameter{{Name: "one.person", Value: "on", From: start}},
-		Validators: []tx.Validator{{
-			Name: "n1", Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: true, IncarnationSha256: hash, TlsKeySha256: hash,
-			NodeKey: key("node").Public().Key, CosignKey: key("cosign").Public().Key,
-		}},
-	}}
+	l := &ledger{t: t}
+	firstPerson := func(party string) []tx.PrivateKey { return []tx.PrivateKey{driver.Key(party)} }
+	l.Signer = driver.NewSigner(driver.Founding("ccer", version, start), firstPerson, l.must)
+	l.Founding.Instruments = []tx.Instrument{{Code: "CEA23", Vintage: 2023}}
+	l.Founding.Parameters = []tx.SetParameter{{Name: "one.person", Value: "on", From: start}}
 	found := func(id string, role tx.Role) {
-		o := tx.OpenAccount{Id: id, Name: id, Role: role, Keys: []tx.ProvenKey{{Key: key(id).Public()}, {Key: key(id + "/2").Public()}}}
+		o := tx.OpenAccount{Id: id, Role: role}
 		if role == tx.KeyEmittingEntity {
-			o.Region, o.USCC = "province", tx.PracticeUSCC(len(l.founding.Parties))
+			o.Region = "province"
 		}
 		if role.Since() <= version {
-			l.founding.Parties = append(l.founding.Parties, o)
+			driver.AddParty(&l.Founding, o, driver.Key(id), driver.Key(id+"/2"))
 		}
 	}
 	found("ministry", tx.Ministry)
@@ -72,7 +59,7 @@ func newLedger(t testing.TB, version uint32) *ledger {
 	}
 	_, benchmark := t.(*testing.B)
 	var err error
-	l.Ledger, err = state.Open("ledger", l.founding, tx.NewVerifier(l.founding.Hash), state.Options{FS: vfs.NewMem(), CheckConservation: !benchmark})
+	l.Ledger, err = state.Open("ledger", l.Founding, tx.NewVerifier(l.Founding.Hash), state.Options{FS: vfs.NewMem(), CheckConservation: !benchmark})
 	l.must(err)
 	t.Cleanup(func() { l.must(l.Close()) })
 	return l
@@ -85,29 +72,12 @@ func (l *ledger) must(err error) {
 	}
 }
 
-// send commits a transaction of the first of the signers, as in "exchange+a+b", in a block of its own.
+// send executes one transaction in a block of its own.
 func (l *ledger) send(signers string, messages ...any) tx.Receipt {
 	l.t.Helper()
-	l.sent++
-	party, _, _ := strings.Cut(signers, "+")
-	body := &tx.Body{ChainId: l.founding.ChainID, Party: party, Reference: fmt.Sprint("t", l.sent), Salt: hash[:16]}
-	for _, m := range messages {
-		o, fields := tx.NewOperation(reflect.TypeOf(m).Elem().Name())
-		fields.Set(reflect.ValueOf(m).Elem())
-		body.Operations = append(body.Operations, o)
-	}
-	var keys []tx.PrivateKey
-	for signer := range strings.SplitSeq(signers, "+") {
-		keys = append(keys, key(signer))
-	}
-	raw, err := tx.NewTransaction(l.founding.Hash, body, keys...)
+	applied, err := driver.Apply(l.Ledger, tx.Block{Proposer: "n1", Transactions: [][]byte{l.Sign(signers, messages...)}})
 	l.must(err)
-	head := l.Head()
-	block, err := (&tx.Block{Proposer: "n1", AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: [][]byte{raw}}).Marshal()
-	l.must(err)
-	applied, err := l.Apply([]state.Entry{{Index: head.Height + 1, Block: block}})
-	l.must(err)
-	return applied[0].Receipts[0]
+	return applied.Receipts[0]
 }
 
 func (l *ledger) accept(signers string, messages ...any) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -53,13 +54,13 @@ func (h *history) try(signers string, message any) bool {
 
 func (h *history) step() {
 	project := tx.ProjectNumber(1 + h.r.IntN(len(firms)))
-	party, batch, name := firms[project-1], pick(h, h.batches...), fmt.Sprint("N", h.sent)
+	party, batch, name := firms[project-1], pick(h, h.batches...), fmt.Sprint("N", h.Sent)
 	have := h.held[[2]string{party, batch}]
 	tonnes := 1 + tx.Tonnes(h.r.Int64N(int64(have)/3+3))
 	free := tonnes <= have && h.owed[party] == 0
 	expect := func(want, got bool) bool {
 		if got != want {
-			h.t.Fatalf("transaction %d: accepted is %v for %d t of %d t of %s, with %d t owed", h.sent, got, tonnes, have, batch, h.owed[party])
+			h.t.Fatalf("transaction %d: accepted is %v for %d t of %d t of %s, with %d t owed", h.Sent, got, tonnes, have, batch, h.owed[party])
 		}
 		return got
 	}
@@ -196,7 +197,7 @@ func TestVersion1BatchContinuesItsNumbers(t *testing.T) {
 	cancel("C1", 10)
 	cancel("C2", 20)
 	equal(t, "under version 1", l.serial("B", 5).Serials(), "B:1-30")
-	known, err := tx.NewKnownVersion(l.founding.Hash, "n1", 2, key("node"))
+	known, err := tx.NewKnownVersion(l.Founding.Hash, "n1", 2, driver.Key("node/n1"))
 	l.must(err)
 	l.accept("ministry+ministry/2", &tx.SetProtocolVersion{Version: 2, From: start.Next(), Known: []tx.KnownVersion{known}})
 	l.wait(1)

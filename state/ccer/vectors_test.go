@@ -316,7 +316,7 @@ func (l *serialSteps) play(t *testing.T, _ *rule.Tx, raw []byte) {
 		equal(t, "issued", span(issues[0].First, issues[0].Last), c.Gives)
 		return
 	}
-	number := fmt.Sprint("C", l.sent)
+	number := fmt.Sprint("C", l.Sent)
 	r := l.send("a", &tx.CancelCCER{Batch: tx.ProductName(1, 2023), Tonnes: c.Cancel, Kind: tx.VoluntaryBenefit, Cancellation: number})
 	equal(t, "refusal", reasonOf(r.Rejection()), c.Refused)
 	equal(t, "left", r.Have, c.Left)

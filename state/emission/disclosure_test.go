@@ -15,9 +15,9 @@ func (l *ledger) confirmCementFirm(number, kilns int) {
 	id := fmt.Sprint("cement-", number)
 	key, err := tx.GenerateKey(tx.Ed25519, rand.Reader)
 	must(l.t, err)
-	proven, err := tx.ProveKey(l.founding.Hash, id, key)
+	proven, err := tx.ProveKey(l.Founding.Hash, id, key)
 	must(l.t, err)
-	l.keys[id] = []tx.PrivateKey{key}
+	l.Keyring[id] = []tx.PrivateKey{key}
 	l.accept("registry+province", &tx.OpenAccount{
 		Id: id, Name: id, Role: tx.KeyEmittingEntity, Region: "province", Sector: tx.Cement,
 		USCC: tx.PracticeUSCC(10 + number), Keys: []tx.ProvenKey{proven},

@@ -2,13 +2,11 @@ package emission_test
 
 import (
 	"crypto/sha256"
-	"fmt"
-	"reflect"
-	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -16,32 +14,21 @@ import (
 // ledger drives a real ledger with signed transactions. Its main firm is "firm", of the province "province".
 type ledger struct {
 	*state.Ledger
-	t        testing.TB
-	founding tx.Founding
-	keys     map[string][]tx.PrivateKey
-	sent     int
+	driver.Signer
+	t testing.TB
 }
 
 var someHash = make([]byte, sha256.Size)
 
+func persons(party string) []tx.PrivateKey {
+	return []tx.PrivateKey{driver.Key(party + "0"), driver.Key(party + "1"), driver.Key(party + "2")}
+}
+
 func newLedger(t testing.TB, start tx.Day, sectors ...tx.Sector) *ledger {
-	l := &ledger{t: t, keys: map[string][]tx.PrivateKey{}}
-	hash := sha256.Sum256([]byte("emission"))
-	key := func(name string) tx.PrivateKey {
-		seed := sha256.Sum256([]byte(name))
-		k, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
-		must(t, err)
-		return k
-	}
-	l.founding = tx.Founding{
-		ChainID: "emission", LogOrigin: "log.test/emission", Hash: hash, ProtocolVersion: state.ProtocolVersion, ScriptClock: true, Start: start.Start(),
-		Instruments: []tx.Instrument{
-			{Code: "CEA23", Vintage: 2023}, {Code: "CEA25", Vintage: 2025}, {Code: "CEA26", Vintage: 2026}, {Code: "CEA27", Vintage: 2027},
-		},
-		Validators: []tx.Validator{{
-			Name: "n1", Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: true, IncarnationSha256: hash[:],
-			TlsKeySha256: hash[:], NodeKey: key("node").Public().Key, CosignKey: key("cosign").Public().Key,
-		}},
+	f := driver.Founding("emission", state.ProtocolVersion, start)
+	l := &ledger{t: t, Signer: driver.NewSigner(f, persons, func(err error) { must(t, err) })}
+	l.Founding.Instruments = []tx.Instrument{
+		{Code: "CEA23", Vintage: 2023}, {Code: "CEA25", Vintage: 2025}, {Code: "CEA26", Vintage: 2026}, {Code: "CEA27", Vintage: 2027},
 	}
 	firm := tx.OpenAccount{Id: "firm", Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(1)}
 	if len(sectors) > 0 {
@@ -54,43 +41,21 @@ func newLedger(t testing.TB, start tx.Day, sectors ...tx.Sector) *ledger {
 		{Id: "second", Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(9002)},
 		{Id: "city", Role: tx.CityDepartment, Region: "province"}, {Id: "other-city", Role: tx.CityDepartment, Region: "province"},
 	} {
-		o.Name = o.Id
-		for person := range 3 {
-			k := key(fmt.Sprint(o.Id, person))
-			l.keys[o.Id], o.Keys = append(l.keys[o.Id], k), append(o.Keys, tx.ProvenKey{Key: k.Public()})
-		}
-		l.founding.Parties = append(l.founding.Parties, o)
+		driver.AddParty(&l.Founding, o, persons(o.Id)...)
 	}
 	var err error
-	l.Ledger, err = state.Open("ledger", l.founding, tx.NewVerifier(hash), state.Options{FS: vfs.NewMem(), CheckConservation: true})
+	l.Ledger, err = state.Open("ledger", l.Founding, tx.NewVerifier(l.Founding.Hash), state.Options{FS: vfs.NewMem(), CheckConservation: true})
 	must(t, err)
 	t.Cleanup(func() { must(t, l.Close()) })
 	return l
 }
 
-// send commits a transaction of the first of the signers: "registry+province".
+// send executes one transaction in a block of its own.
 func (l *ledger) send(signers string, messages ...any) tx.Receipt {
 	l.t.Helper()
-	l.sent++
-	party, _, _ := strings.Cut(signers, "+")
-	body := &tx.Body{ChainId: l.founding.ChainID, Party: party, Reference: fmt.Sprint("t", l.sent)}
-	for _, m := range messages {
-		o, message := tx.NewOperation(reflect.TypeOf(m).Elem().Name())
-		message.Set(reflect.ValueOf(m).Elem())
-		body.Operations = append(body.Operations, o)
-	}
-	var keys []tx.PrivateKey
-	for signer := range strings.SplitSeq(signers, "+") {
-		keys = append(keys, l.keys[signer]...)
-	}
-	signed, err := tx.NewTransaction(l.founding.Hash, body, keys...)
+	applied, err := driver.Apply(l.Ledger, tx.Block{Proposer: "n1", Transactions: [][]byte{l.Sign(signers, messages...)}})
 	must(l.t, err)
-	head := l.Head()
-	raw, err := (&tx.Block{Proposer: "n1", AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: [][]byte{signed}}).Marshal()
-	must(l.t, err)
-	applied, err := l.Apply([]state.Entry{{Index: head.Height + 1, Block: raw}})
-	must(l.t, err)
-	return applied[0].Receipts[0]
+	return applied.Receipts[0]
 }
 
 func (l *ledger) accept(signers string, messages ...any) {

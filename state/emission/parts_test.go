@@ -114,7 +114,7 @@ func TestDrawnTableCanBeIssued(t *testing.T) {
 		id := fmt.Sprint("f", i)
 		key, err := tx.NewPrivateKey(tx.Ed25519, emissionsample.File(id).Sha256)
 		must(t, err)
-		proven, err := tx.ProveKey(l.founding.Hash, id, key)
+		proven, err := tx.ProveKey(l.Founding.Hash, id, key)
 		must(t, err)
 		l.accept("registry", &tx.OpenAccount{
 			Id: id, Name: id, Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(2 + i), Keys: []tx.ProvenKey{proven},

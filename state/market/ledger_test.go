@@ -3,14 +3,13 @@ package market_test
 import (
 	"cmp"
 	"crypto/sha256"
-	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/state/book"
 	"carbonledger/state/rule"
@@ -40,11 +39,9 @@ type setup struct {
 // ledger drives a real ledger with signed transactions.
 type ledger struct {
 	*state.Ledger
-	t        testing.TB
-	founding tx.Founding
-	options  state.Options
-	keys     map[string][]tx.PrivateKey
-	sent     int
+	driver.Signer
+	t       testing.TB
+	options state.Options
 	// newest is a view that stays open until the next block.
 	newest *state.View
 }
@@ -58,33 +55,36 @@ var institutions = map[string]tx.Role{
 	"ccer-registry": tx.CCERRegistry, "ccer-exchange": tx.CCERExchange, "other-ccer-exchange": tx.CCERExchange,
 }
 
-func newLedger(t testing.TB, s setup) *ledger {
-	l := &ledger{t: t, keys: map[string][]tx.PrivateKey{}, options: state.Options{FS: vfs.NewMem(), CheckConservation: !s.unchecked}}
-	hash := sha256.Sum256([]byte("market"))
-	l.founding = tx.Founding{
-		ChainID: "market", LogOrigin: "log.test/market", Hash: hash, ScriptClock: true,
-		ProtocolVersion: cmp.Or(s.version, state.ProtocolVersion), Start: s.day.Start(), ClosedDays: s.closed,
-		Validators: []tx.Validator{{
-			Name: "n1", Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: true, IncarnationSha256: hash[:],
-			TlsKeySha256: hash[:], NodeKey: l.key("node").Public().Key, CosignKey: l.key("cosign").Public().Key,
-		}},
+// persons are two for an institution, and one for a trader.
+func persons(party string) []tx.PrivateKey {
+	keys := []tx.PrivateKey{driver.Key("party " + party)}
+	if _, ok := institutions[party]; ok {
+		keys = append(keys, driver.Key("party "+party+"/2"))
 	}
+	return keys
+}
+
+func newLedger(t testing.TB, s setup) *ledger {
+	l := &ledger{t: t, options: state.Options{FS: vfs.NewMem(), CheckConservation: !s.unchecked}}
+	l.Signer = driver.NewSigner(driver.Founding("market", cmp.Or(s.version, state.ProtocolVersion), s.day), persons, l.must)
+	l.Founding.ClosedDays = s.closed
+	found := func(o tx.OpenAccount) { driver.AddParty(&l.Founding, o, persons(o.Id)...) }
 	for i, code := range slices.Sorted(maps.Keys(s.closes)) {
 		instrument := tx.Instrument{Code: code, Vintage: s.day.Year() - tx.Year(i), ReferencePrice: s.closes[code]}
-		l.founding.Instruments = append(l.founding.Instruments, instrument)
+		l.Founding.Instruments = append(l.Founding.Instruments, instrument)
 	}
 	for _, id := range slices.Sorted(maps.Keys(institutions)) {
-		l.found(tx.OpenAccount{Id: id, Role: institutions[id]}, id, id+"/2")
+		found(tx.OpenAccount{Id: id, Role: institutions[id]})
 	}
 	traders := slices.Sorted(maps.Keys(s.traders))
 	for i, id := range traders {
-		l.found(tx.OpenAccount{Id: id, Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(i)}, id)
+		found(tx.OpenAccount{Id: id, Role: tx.KeyEmittingEntity, Region: "province", USCC: tx.PracticeUSCC(i)})
 	}
-	l.found(tx.OpenAccount{Id: participant, Role: tx.CCERParticipant, USCC: tx.PracticeUSCC(len(traders))}, participant)
+	found(tx.OpenAccount{Id: participant, Role: tx.CCERParticipant, USCC: tx.PracticeUSCC(len(traders))})
 	parameters := map[string]string{"engine.day": "ledger", "engine.listed": "ledger", "engine.block": "ledger", "engine.bidding": "ledger"}
 	maps.Copy(parameters, s.parameters)
 	for _, name := range slices.Sorted(maps.Keys(parameters)) {
-		l.founding.Parameters = append(l.founding.Parameters, tx.SetParameter{Name: name, Value: parameters[name], From: s.day})
+		l.Founding.Parameters = append(l.Founding.Parameters, tx.SetParameter{Name: name, Value: parameters[name], From: s.day})
 	}
 	l.open("ledger")
 	t.Cleanup(l.close)
@@ -97,25 +97,9 @@ func newLedger(t testing.TB, s setup) *ledger {
 	return l
 }
 
-func (l *ledger) key(name string) tx.PrivateKey {
-	seed := sha256.Sum256([]byte(name))
-	k, err := tx.NewPrivateKey(tx.Ed25519, seed[:])
-	l.must(err)
-	return k
-}
-
-func (l *ledger) found(o tx.OpenAccount, keys ...string) {
-	o.Name = o.Id
-	for _, name := range keys {
-		k := l.key("party " + name)
-		l.keys[o.Id], o.Keys = append(l.keys[o.Id], k), append(o.Keys, tx.ProvenKey{Key: k.Public()})
-	}
-	l.founding.Parties = append(l.founding.Parties, o)
-}
-
 func (l *ledger) open(dir string) {
 	var err error
-	l.Ledger, err = state.Open(dir, l.founding, tx.NewVerifier(l.founding.Hash), l.options)
+	l.Ledger, err = state.Open(dir, l.Founding, tx.NewVerifier(l.Founding.Hash), l.options)
 	l.must(err)
 }
 
@@ -131,7 +115,7 @@ func (l *ledger) bringForward(s setup, traders []string) {
 			if o.Money += has.money; has.money > 0 {
 				page.Money = append(page.Money, tx.OpeningMoney{Party: id, Amount: has.money})
 			}
-			for _, i := range l.founding.Instruments {
+			for _, i := range l.Founding.Instruments {
 				if n := has.units[i.Code]; n > 0 {
 					units[i.Code] += n
 					page.Holdings = append(page.Holdings, tx.OpeningHolding{Party: id, Instrument: i.Code, Tonnes: n, Trading: n})
@@ -146,7 +130,7 @@ func (l *ledger) bringForward(s setup, traders []string) {
 		sum := sha256.Sum256(raw)
 		pages, o.PageSha256 = append(pages, raw), append(o.PageSha256, sum[:])
 	}
-	for _, i := range l.founding.Instruments {
+	for _, i := range l.Founding.Instruments {
 		o.Instruments = append(o.Instruments, tx.InstrumentPosition{Instrument: i.Code, Tonnes: units[i.Code]})
 	}
 	l.accept("registry", o)
@@ -164,43 +148,34 @@ func (l *ledger) must(err error) {
 
 // sign makes a party's transaction of operations' messages, with the cosignatures that they need.
 func (l *ledger) sign(party string, messages ...any) []byte {
-	l.sent++
-	body := &tx.Body{ChainId: l.founding.ChainID, Party: party, Reference: fmt.Sprint("t", l.sent)}
-	keys := l.keys[party]
-	for _, m := range messages {
-		o, message := tx.NewOperation(reflect.TypeOf(m).Elem().Name())
-		message.Set(reflect.ValueOf(m).Elem())
-		body.Operations = append(body.Operations, o)
+	by := party
+	switch first := messages[0].(type) {
+	case *tx.BringForward:
+		by += "+ministry"
+	case *tx.RecordCCERTrade:
+		by += "+" + first.Seller + "+" + first.Buyer
+	case *tx.AnnounceAuction:
+		if party != "registry" {
+			by += "+registry"
+		}
 	}
-	switch first := body.Operations[0]; {
-	case first.GetBringForward() != nil:
-		keys = slices.Concat(keys, l.keys["ministry"])
-	case first.GetRecordCCERTrade() != nil:
-		keys = slices.Concat(keys, l.keys[first.GetRecordCCERTrade().Seller], l.keys[first.GetRecordCCERTrade().Buyer])
-	case first.GetAnnounceAuction() != nil && party != "registry":
-		keys = slices.Concat(keys, l.keys["registry"])
-	}
-	raw, err := tx.NewTransaction(l.founding.Hash, body, keys...)
-	l.must(err)
-	return raw
+	return l.Sign(by, messages...)
 }
 
 func (l *ledger) block(transactions ...[]byte) []tx.Receipt {
 	l.t.Helper()
 	l.dropView()
 	head := l.Head()
-	raw, err := (&tx.Block{Proposer: "n1", AppliedHeight: head.Height, AppliedHash: head.Hash, Transactions: transactions}).Marshal()
+	applied, err := driver.Apply(l.Ledger, tx.Block{Proposer: "n1", Transactions: transactions})
 	l.must(err)
-	applied, err := l.Apply([]state.Entry{{Index: head.Height + 1, Block: raw}})
-	l.must(err)
-	timed := applied[0].Work
-	for _, r := range applied[0].Receipts {
+	timed := applied.Work
+	for _, r := range applied.Receipts {
 		timed -= r.Work
 	}
 	if head.ProtocolVersion >= 3 && timed > mostPerPart {
 		l.t.Fatalf("block %d has %d units of time-driven work", head.Height+1, timed)
 	}
-	return applied[0].Receipts
+	return applied.Receipts
 }
 
 func (l *ledger) send(party string, messages ...any) tx.Receipt {

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"testing"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -25,10 +26,10 @@ type largeSession struct {
 }
 
 func (l *ledger) register(party, reference string, side tx.Side, tonnes tx.Tonnes, price tx.Fen) *tx.RegisterOrder {
-	o, err := tx.NewOrder(l.founding.Hash, &tx.OrderBody{
-		ChainId: l.founding.ChainID, Party: party, Reference: reference, Instrument: cea, Side: side, LimitPrice: price,
+	o, err := tx.NewOrder(l.Founding.Hash, &tx.OrderBody{
+		ChainId: l.Founding.ChainID, Party: party, Reference: reference, Instrument: cea, Side: side, LimitPrice: price,
 		Quantity: tonnes, Day: monday, Kind: tx.Bidding, Session: "s",
-	}, l.keys[party][0])
+	}, l.Keys(party)[0])
 	l.must(err)
 	return &tx.RegisterOrder{Order: o}
 }
@@ -172,7 +173,7 @@ func TestPartsGiveTheSameOutcome(t *testing.T) {
 
 // activate moves the clock to Tuesday, from which version 3 applies.
 func (l *ledger) activate() {
-	known, err := tx.NewKnownVersion(l.founding.Hash, "n1", 3, l.key("node"))
+	known, err := tx.NewKnownVersion(l.Founding.Hash, "n1", 3, driver.Key("node/n1"))
 	l.must(err)
 	l.accept("ministry", &tx.SetProtocolVersion{Version: 3, From: monday.Next(), Known: []tx.KnownVersion{known}})
 	l.accept("timekeeper", &tx.SetClock{Time: monday.Next().Start()})
@@ -258,13 +259,13 @@ func TestNobodyFillsTheScheduleAlone(t *testing.T) {
 	var l *ledger
 	const day tx.Day = 2025_04_01
 	sell := func(want tx.Reason, seller int) {
-		name := fmt.Sprint("s", l.sent)
+		name := fmt.Sprint("s", l.Sent)
 		l.accept(bidderName(seller), &tx.ApplyBidding{Session: name, Instrument: cea, Tonnes: 100_000, Mode: tx.UniformPrice})
 		l.expect(want, "exchange", &tx.ScheduleBidding{Session: name, Day: day, From: 600, Until: 630})
 	}
 	auction := func(want tx.Reason) {
 		l.expect(want, "ministry", &tx.AnnounceAuction{
-			Session: fmt.Sprint("a", l.sent), Instrument: cea, Tonnes: 100_000, Reserve: 1, Day: day, From: 600, Until: 630, Document: "d",
+			Session: fmt.Sprint("a", l.Sent), Instrument: cea, Tonnes: 100_000, Reserve: 1, Day: day, From: 600, Until: 630, Document: "d",
 		})
 	}
 	l = newLedger(t, s)

@@ -34,7 +34,7 @@ func TestAuctionProceedsPassToAnotherLedger(t *testing.T) {
 	sum := sha256.Sum256(page)
 	signed.PageSha256 = [][]byte{sum[:]}
 
-	second := &ledger{t: t, founding: first.founding, options: first.options, keys: first.keys}
+	second := &ledger{t: t, Signer: first.Signer, options: first.options}
 	second.open("second")
 	defer second.close()
 	second.accept("registry", &signed)

@@ -260,7 +260,7 @@ func (p *player) step(name string, s *vectorStep) {
 		}
 		return
 	}
-	if p.keys[s.By] == nil {
+	if !slices.ContainsFunc(p.Founding.Parties, func(a tx.OpenAccount) bool { return a.Id == s.By }) {
 		p.t.Fatalf("%s: there is no party %q", name, s.By)
 	}
 	r := p.send(s.By, message)
@@ -310,7 +310,7 @@ func (p *player) message(s *vectorStep) (message any, reference string) {
 		return parsed(t, tx.ParseDay, a.Day)
 	}
 	minute := func(text string) tx.Minute { return parsed(t, tx.ParseMinute, text) }
-	document := fmt.Sprint("document-", p.sent)
+	document := fmt.Sprint("document-", p.Sent)
 	use := func(m any, ref string) {
 		if message != nil {
 			t.Fatalf("%s: two operations in one step", s.At)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/driver"
 	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/state/ccer"
@@ -155,7 +156,6 @@ type play struct {
 	t        testing.TB
 	ledger   *state.Ledger
 	model    *model
-	founded  tx.Founding
 	height   uint64
 	history  [][][]byte // transactions by block
 	foretold []verdict
@@ -169,7 +169,7 @@ func newPlay(t testing.TB, seed uint64) *play {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &play{t: t, ledger: l, model: newModel(f, verifier), founded: f}
+	p := &play{t: t, ledger: l, model: newModel(f, verifier)}
 	t.Cleanup(func() { p.must(l.Close()) })
 	return p
 }
@@ -201,16 +201,13 @@ func (p *play) foretell(raw []byte) place {
 // sees otherwise, with the transaction's position.
 func (p *play) block(raws [][]byte, balances bool) (fault string, at int) {
 	p.height++
-	b := tx.Block{Proposer: "n1", AppliedHash: make([]byte, 32), Transactions: raws}
-	raw, err := b.Marshal()
-	p.must(err)
-	applied, err := p.ledger.Apply([]state.Entry{{Index: p.height, Block: raw}})
+	applied, err := driver.Apply(p.ledger, tx.Block{Proposer: "n1", Transactions: raws})
 	p.must(err)
 	p.history = append(p.history, raws)
 	foretold := p.foretold
 	p.foretold = nil
-	for i := range applied[0].Receipts {
-		r := &applied[0].Receipts[i]
+	for i := range applied.Receipts {
+		r := &applied.Receipts[i]
 		if got := (verdict{r.Reason, r.Operation, r.Have, r.Want}); !agree(got, foretold[i]) {
 			return fmt.Sprintf("the ledger says %s (%s), the model %s of\n    %s", got, r.Subject, foretold[i], words(p.model, raws[i])), i
 		}
@@ -218,7 +215,7 @@ func (p *play) block(raws [][]byte, balances bool) (fault string, at int) {
 	v, err := p.ledger.View()
 	p.must(err)
 	defer func() { p.must(v.Close()) }()
-	if fault, at := p.unstated(v, raws, applied[0].Receipts); fault != "" || !balances {
+	if fault, at := p.unstated(v, raws, applied.Receipts); fault != "" || !balances {
 		return fault, at
 	}
 	differ, err := compare(v, p.model)

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
-	"reflect"
 	"slices"
 	"strings"
 
 	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
+	"carbonledger/internal/driver"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 )
@@ -152,10 +152,7 @@ func (p *player) sign(party string, keys []tx.PrivateKey, messages ...any) {
 		p.sent++
 		body := &tx.Body{ChainId: p.chainID, Party: party, Reference: fmt.Sprint("e-", p.sent)}
 		for _, m := range some {
-			value := reflect.ValueOf(m).Elem()
-			op, fields := tx.NewOperation(value.Type().Name())
-			fields.Set(value)
-			body.Operations = append(body.Operations, op)
+			body.Operations = append(body.Operations, driver.Operation(m))
 		}
 		raw, err := tx.NewTransaction(p.domain, body, keys...)
 		p.check(err)

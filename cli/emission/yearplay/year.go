@@ -3,13 +3,13 @@
 package yearplay
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"math/big"
 	"math/rand/v2"
 
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/scenario"
+	"carbonledger/internal/driver"
 	"carbonledger/internal/editionfile"
 	"carbonledger/internal/emissionsample"
 	"carbonledger/state/edition"
@@ -135,12 +135,7 @@ func cityOf(province string) string { return "city" + province[len("province"):]
 
 // key derives a key from the seed. Anybody can, so it is good for a demo only.
 func (y *Year) key(party string, person int) tx.PrivateKey {
-	secret := sha256.Sum256(fmt.Append(nil, "emissions demo ", y.seed, " ", party, " ", person))
-	key, err := tx.NewPrivateKey(tx.Ed25519, secret[:])
-	if err != nil {
-		panic(err) // any 32 bytes are an Ed25519 key
-	}
-	return key
+	return driver.Key(fmt.Sprint("emissions demo ", y.seed, " ", party, " ", person))
 }
 
 func (y *Year) found(id, name string, role tx.Role, region string, persons int) {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -45,7 +46,7 @@ func (b *Builder) Build(c *Case) (t *Trial, err error) {
 func (w *World) trial(c *Case) *Trial {
 	t := &Trial{World: w, Input: c.Build(w)}
 	for bytes := 0; len(t.all) < min(t.Count, tx.MaxOperations-1) && bytes < tx.MaxTransactionBytes; {
-		o := operation(t.Nth(len(t.all)))
+		o := driver.Operation(t.Nth(len(t.all)))
 		t.all, bytes = append(t.all, o), bytes+o.Size()
 	}
 	t.all = w.fitting(t.By, t.all, tx.MaxTransactionBytes)
@@ -91,7 +92,7 @@ func (b *Builder) found(f tx.Founding) *World {
 		f, err = b.Network.Found(f)
 		check(err)
 	}
-	w := &World{Founding: f, builder: b, dir: b.newDir(), signers: map[string][]tx.PrivateKey{}}
+	w := &World{Signer: driver.NewSigner(f, firstKeys, check), builder: b, dir: b.newDir()}
 	w.open()
 	return w
 }
@@ -119,7 +120,7 @@ func (w *World) open() {
 // fork opens a copy of the ledger, whose caches are empty.
 func (w *World) fork() *World {
 	c := *w
-	c.dir, c.signers = w.builder.newDir(), maps.Clone(w.signers)
+	c.dir, c.Keyring = w.builder.newDir(), maps.Clone(w.Keyring)
 	check(w.Ledger.Checkpoint(c.dir))
 	c.open()
 	return &c
@@ -138,7 +139,7 @@ func (w *World) Close() error {
 }
 
 // refused is an operation that every party may send, and that the ledger refuses at little cost.
-var refused = operation(&tx.WithdrawPrepared{Prepared: make([]byte, len(tx.ID{}))})
+var refused = driver.Operation(&tx.WithdrawPrepared{Prepared: make([]byte, len(tx.ID{}))})
 
 // send executes a transaction of the case's signers.
 func (t *Trial) send(w *World, ops ...tx.Operation) tx.Receipt {

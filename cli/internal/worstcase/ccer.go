@@ -143,7 +143,7 @@ var ccerRegistered = &Stage{Build: func(w *World) {
 	w.Do("ministry", w.Account("regulator", tx.MarketRegulator), w.Account("centre", tx.CertificateCentre),
 		w.Account("validator", tx.VerificationBody))
 	for _, id := range []string{"validator", "verifier", "ccer-registry"} {
-		w.signers[id] = w.growParty(tx.Ed25519, id, 3)
+		w.Keyring[id] = w.growParty(tx.Ed25519, id, 3)
 	}
 	for _, body := range []string{"validator", "verifier"} {
 		w.Do("regulator+ministry", &tx.ApproveBody{Body: body, Field: "f", Document: "d"})

@@ -29,7 +29,7 @@ var emissionEnrolled = &Stage{Build: func(w *World) {
 	w.Do("ministry", w.announceEdition(bundledEdition()))
 	third := Key("verifier", persons)
 	w.Do("verifier+ministry", &tx.AddKey{Key: w.proven("verifier", third)})
-	w.signers["verifier"] = append(w.keys("verifier"), third)
+	w.Keyring["verifier"] = append(w.Keys("verifier"), third)
 	w.enrolFirms(tx.Steel, "mill")
 	w.enrolFirms(tx.Power, "station")
 }}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"carbonledger/internal/driver"
 	"carbonledger/tx"
 )
 
@@ -49,7 +50,7 @@ func (f *Flood) Worst() ([]byte, error) { return f.sign(f.trial.By, f.trial.repe
 
 // Deposit signs a deposit of the other bank.
 func (f *Flood) Deposit() ([]byte, error) {
-	return f.sign(otherBank, operation(&tx.Deposit{Party: otherFirm, Amount: 1}))
+	return f.sign(otherBank, driver.Operation(&tx.Deposit{Party: otherFirm, Amount: 1}))
 }
 
 func (f *Flood) sign(by string, ops ...tx.Operation) (_ []byte, err error) {

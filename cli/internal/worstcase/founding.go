@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -16,17 +17,15 @@ const firstDay tx.Day = 20240102
 // Founding is the genesis document of all cases: the newest protocol version, a script clock, a party of each role
 // with two persons, and default parameters, except that the registry may issue any amount.
 func Founding() tx.Founding {
-	f := tx.Founding{
-		ChainID: "worst-case", Hash: sha256.Sum256([]byte("worst case")), LogOrigin: "log.invalid/worst-case",
-		ProtocolVersion: state.ProtocolVersion, ScriptClock: true, FreeTransfers: true, Start: firstDay.Start(),
-		Instruments: []tx.Instrument{
-			{Code: "CEA21", Vintage: 2021, ReferencePrice: 7000}, {Code: "CEA22", Vintage: 2022, ReferencePrice: 8000},
-			{Code: "CEA23", Vintage: 2023, ReferencePrice: 8000}, {Code: "CEA24", Vintage: 2024, ReferencePrice: 9000},
-			{Code: "CEA25", Vintage: 2025},
-		},
-		Validators: []tx.Validator{validator("n1", true)},
+	f := driver.Founding("worst-case", state.ProtocolVersion, firstDay)
+	f.Hash, f.LogOrigin, f.FreeTransfers = sha256.Sum256([]byte("worst case")), "log.invalid/worst-case", true
+	f.Validators = []tx.Validator{validator("n1", true)}
+	f.Instruments = []tx.Instrument{
+		{Code: "CEA21", Vintage: 2021, ReferencePrice: 7000}, {Code: "CEA22", Vintage: 2022, ReferencePrice: 8000},
+		{Code: "CEA23", Vintage: 2023, ReferencePrice: 8000}, {Code: "CEA24", Vintage: 2024, ReferencePrice: 9000},
+		{Code: "CEA25", Vintage: 2025},
 	}
-	for i, p := range []struct {
+	for _, p := range []struct {
 		id   string
 		role tx.Role
 	}{
@@ -35,14 +34,11 @@ func Founding() tx.Founding {
 		{"ccer-registry", tx.CCERRegistry}, {"ccer-exchange", tx.CCERExchange}, {"verifier", tx.VerificationBody},
 		{"e0", tx.KeyEmittingEntity}, {"e1", tx.KeyEmittingEntity}, {"e2", tx.KeyEmittingEntity},
 	} {
-		a := tx.OpenAccount{Id: p.id, Role: p.role, Name: p.id}
+		a := tx.OpenAccount{Id: p.id, Role: p.role}
 		if p.role == tx.KeyEmittingEntity {
-			a.Region, a.USCC = "hubei", tx.PracticeUSCC(i)
+			a.Region = "hubei"
 		}
-		for person := range persons {
-			a.Keys = append(a.Keys, tx.ProvenKey{Key: Key(p.id, person).Public()})
-		}
-		f.Parties = append(f.Parties, a)
+		driver.AddParty(&f, a, firstKeys(p.id)...)
 	}
 	foundWith(&f, "allocation.unverified", "any")
 	return f
@@ -66,12 +62,11 @@ func keyIn(scheme tx.KeyScheme, party string, person int) tx.PrivateKey {
 	return key
 }
 
+// firstKeys are the keys of the persons that a party starts with.
+func firstKeys(party string) []tx.PrivateKey { return []tx.PrivateKey{Key(party, 0), Key(party, 1)} }
+
 func validator(name string, voter bool) tx.Validator {
-	return tx.Validator{
-		Name: name, Site: "Wuhan", Address: "/ip4/127.0.0.1/tcp/1", Voter: voter,
-		IncarnationSha256: digest("incarnation " + name), TlsKeySha256: digest("TLS " + name),
-		NodeKey: Key("node "+name, 0).Public().Key, CosignKey: Key("node "+name, 1).Public().Key,
-	}
+	return driver.Validator(name, voter, Key("node "+name, 0), Key("node "+name, 1))
 }
 
 // digest is the SHA-256 hash of a text.

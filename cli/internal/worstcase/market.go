@@ -76,7 +76,7 @@ func marketRegistration(w *World, of tx.OrderName, side tx.Side, tonnes tx.Tonne
 	if session != "" {
 		body.Kind, body.Session = tx.Bidding, session
 	}
-	o, err := tx.NewOrder(w.Founding.Hash, body, w.keys(of.Party)[0])
+	o, err := tx.NewOrder(w.Founding.Hash, body, w.Keys(of.Party)[0])
 	check(err)
 	return &tx.RegisterOrder{Order: o}
 }

@@ -52,7 +52,7 @@ func (t *Trial) Measure() (c Cost, err error) {
 	var r tx.Receipt
 	t.onCopy(func(w *World) { c.Operations, r = t.fill(w) })
 	t.View(func(v *state.View) error {
-		p, _, err := v.Party(sender(t.By))
+		p, _, err := v.Party(r.Party)
 		c.Stored, c.Role, c.Floods = r.Stored, p.Role, t.floods()
 		return err
 	})

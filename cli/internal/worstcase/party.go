@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/state/party"
 	"carbonledger/state/rule"
@@ -30,7 +31,7 @@ func (w *World) namedKeys(scheme tx.KeyScheme, id string, first, count int) (all
 
 // growParty adds persons to a party's first two until it has so many, and returns the keys of all.
 func (w *World) growParty(scheme tx.KeyScheme, id string, total int) []tx.PrivateKey {
-	all, added := w.keys(id), w.namedKeys(scheme, id, persons, total-persons)
+	all, added := w.Keys(id), w.namedKeys(scheme, id, persons, total-persons)
 	by := id
 	if id != "ministry" { // it agrees to the third person of a body
 		by += "+ministry"
@@ -60,7 +61,7 @@ var largeParties = &Stage{Build: func(w *World) {
 		return a
 	})
 	w.setAllPolicies("e0")
-	w.signers["e0"] = w.growParty(tx.Ed25519, "e0", party.MaxKeys)
+	w.Keyring["e0"] = w.growParty(tx.Ed25519, "e0", party.MaxKeys)
 }}
 
 // recoverMinistry replaces half of the keys that the ministry can have. ministryRecoverers sign it.
@@ -94,7 +95,7 @@ func init() {
 		return many("e0", len(keys), func(i int) any { return &tx.AddKey{Key: keys[i]} })
 	})
 	add("RevokeKey", largeParties, func(w *World) Input {
-		delete(w.signers, "e0")
+		delete(w.Keyring, "e0")
 		return many("e0", party.MaxKeys-persons, func(i int) any { return &tx.RevokeKey{Key: Key("e0", persons+i).Public()} })
 	})
 	add("SetPolicy", largeParties, func(*World) Input {
@@ -139,15 +140,15 @@ func init() {
 // fullPreparation repeats an operation until a prepared transaction is nearly full.
 func fullPreparation(message any) *tx.Prepare {
 	const bytes = 49_800
-	each := (&tx.Prepare{Operations: []tx.Operation{operation(message)}}).Size()
+	each := (&tx.Prepare{Operations: []tx.Operation{driver.Operation(message)}}).Size()
 	return &tx.Prepare{Operations: operations(bytes/each, func(int) any { return message })}
 }
 
 // prepareAlone has a party's first person prepare, and returns the prepared transaction's id.
 func (w *World) prepareAlone(id string, p *tx.Prepare) []byte {
-	all := w.keys(id)
-	w.signers[id] = all[:1]
-	defer func() { w.signers[id] = all }()
+	all := w.Keys(id)
+	w.Keyring[id] = all[:1]
+	defer func() { w.Keyring[id] = all }()
 	return w.Do(id, p).Id
 }
 
@@ -156,7 +157,7 @@ func (w *World) fullPreparations() (ids [][]byte) {
 	w.growParty(tx.Ed25519, "e0", 3)
 	w.Do("e0", &tx.SetPolicy{Operation: "MoveHolding", Persons: 3})
 	p := fullPreparation(&tx.Transfer{})
-	p.Operations = append(p.Operations, operation(&tx.MoveHolding{}))
+	p.Operations = append(p.Operations, driver.Operation(&tx.MoveHolding{}))
 	for range 12 {
 		ids = append(ids, w.prepareAlone("e0", p))
 	}
@@ -176,7 +177,7 @@ func init() {
 	// Each signature hashes the whole body.
 	add("Prepare/signers", largeParties, func(*World) Input { return prepare(&tx.Pledge{Condition: longestText(0)}) })
 	add("Prepare/SM2-signers", nil, func(w *World) Input {
-		w.signers["e0"] = w.growParty(tx.SM2, "e0", party.MaxKeys)
+		w.Keyring["e0"] = w.growParty(tx.SM2, "e0", party.MaxKeys)
 		return prepare(&tx.Pledge{Condition: longestText(0)})
 	})
 	add("Approve/waiting", nil, func(w *World) Input {

@@ -3,6 +3,7 @@ package worstcase
 import (
 	"testing"
 
+	"carbonledger/internal/driver"
 	"carbonledger/tx"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -18,8 +19,8 @@ func TestRefusedApprovalIsChargedEachTime(t *testing.T) {
 	p := fullPreparation(&tx.MoveHolding{Instrument: "CEA22", Tonnes: 1, To: tx.TradingAvailable})
 	accepted := w.Do("e0", &tx.Approve{Prepared: w.prepareAlone("e0", p)})
 
-	p.Operations = append(p.Operations, operation(&tx.MoveHolding{}))
-	approve := []tx.Operation{operation(&tx.Approve{Prepared: w.prepareAlone("e0", p)})}
+	p.Operations = append(p.Operations, driver.Operation(&tx.MoveHolding{}))
+	approve := []tx.Operation{driver.Operation(&tx.Approve{Prepared: w.prepareAlone("e0", p)})}
 	for range 3 {
 		// A refusal saves only the write of the prepared transaction.
 		if r := w.apply(w.sign("e0", approve), false); r.Reason != tx.UnknownInstrument || r.Work < accepted.Work*9/10 {

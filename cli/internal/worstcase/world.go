@@ -2,9 +2,8 @@ package worstcase
 
 import (
 	"fmt"
-	"reflect"
-	"strings"
 
+	"carbonledger/internal/driver"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -12,14 +11,12 @@ import (
 // World is a ledger in this process, which cases change by signed transactions only. Its methods panic with a failure
 // when the ledger refuses, and the functions of Builder return that as an error.
 type World struct {
-	Founding tx.Founding
-	Ledger   *state.Ledger
-	builder  *Builder
-	dir      string
-	// signers are the keys of parties that do not sign with their first two persons.
-	signers map[string][]tx.PrivateKey
-	// references and accounts count those that were used.
-	references, accounts int
+	driver.Signer
+	Ledger  *state.Ledger
+	builder *Builder
+	dir     string
+	// accounts counts those that were opened.
+	accounts int
 	// last is the cost of the newest block.
 	last BlockCost
 }
@@ -157,39 +154,12 @@ func (w *World) proven(party string, key tx.PrivateKey) tx.ProvenKey {
 	return k
 }
 
-// keys are those of all parties in by.
-func (w *World) keys(by string) (all []tx.PrivateKey) {
-	for party := range strings.SplitSeq(by, "+") {
-		if w.signers[party] == nil {
-			w.signers[party] = []tx.PrivateKey{Key(party, 0), Key(party, 1)}
-		}
-		all = append(all, w.signers[party]...)
-	}
-	return all
-}
-
-func sender(by string) string {
-	party, _, _ := strings.Cut(by, "+")
-	return party
-}
-
-func (w *World) sign(by string, ops []tx.Operation) []byte {
-	return w.signWith(sender(by), ops, w.keys(by))
-}
-
-// signWith uses references of one length, so that equal transactions are equal work.
-func (w *World) signWith(party string, ops []tx.Operation, keys []tx.PrivateKey) []byte {
-	w.references++
-	body := &tx.Body{ChainId: w.Founding.ChainID, Party: party, Reference: fmt.Sprintf("%07d", w.references), Operations: ops}
-	raw, err := tx.NewTransaction(w.Founding.Hash, body, keys...)
-	check(err)
-	return raw
-}
+func (w *World) sign(by string, ops []tx.Operation) []byte { return w.SignWith(by, ops, w.Keys(by)) }
 
 // fitting returns the first operations that fit a transaction of so many bytes, and at least one.
 func (w *World) fitting(by string, ops []tx.Operation, bytes int) []tx.Operation {
 	const frame, perSignature, perOperation = 160, 145, 4
-	bytes -= frame + perSignature*len(w.keys(by))
+	bytes -= frame + perSignature*len(w.Keys(by))
 	for i := range ops {
 		if bytes -= ops[i].Size() + perOperation; bytes < 0 {
 			return ops[:max(i, 1)]
@@ -208,41 +178,17 @@ func (w *World) apply(raw []byte, refounding bool) tx.Receipt {
 }
 
 func (w *World) block(refounding bool, raws ...[]byte) []tx.Receipt {
-	b := tx.Block{Proposer: "n1", AppliedHash: make([]byte, len(tx.ID{})), Stamp: w.Now(), Refounding: refounding, Transactions: raws}
-	encoded, err := b.Marshal()
-	check(err)
 	began := cpuTime()
-	applied, err := w.Ledger.Apply([]state.Entry{{Index: w.Ledger.AppliedIndex() + 1, Block: encoded}})
+	applied, err := driver.Apply(w.Ledger, tx.Block{Proposer: "n1", Refounding: refounding, Transactions: raws})
 	check(err)
-	w.last = BlockCost{applied[0].Work, cpuTime() - began}
-	return applied[0].Receipts
-}
-
-// wrappers are the cases of tx.Operation, by the type of their message.
-var wrappers = func() map[reflect.Type]reflect.Type {
-	all := map[reflect.Type]reflect.Type{}
-	for _, wrapper := range (*tx.Operation)(nil).XXX_OneofWrappers() {
-		t := reflect.TypeOf(wrapper).Elem()
-		all[t.Field(0).Type] = t
-	}
-	return all
-}()
-
-// operation wraps an operation's message.
-func operation(message any) (o tx.Operation) {
-	if o, ok := message.(tx.Operation); ok {
-		return o
-	}
-	wrapper := reflect.New(wrappers[reflect.TypeOf(message)])
-	wrapper.Elem().Field(0).Set(reflect.ValueOf(message))
-	reflect.ValueOf(&o.Operation).Elem().Set(wrapper)
-	return o
+	w.last = BlockCost{applied.Work, cpuTime() - began}
+	return applied.Receipts
 }
 
 func operations(count int, nth func(i int) any) []tx.Operation {
 	all := make([]tx.Operation, count)
 	for i := range all {
-		all[i] = operation(nth(i))
+		all[i] = driver.Operation(nth(i))
 	}
 	return all
 }

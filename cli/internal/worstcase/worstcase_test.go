@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"carbonledger/internal/driver"
 	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/state/rule"
@@ -110,18 +111,18 @@ func checkApproved(t *testing.T, trial *Trial, count int, work int64) {
 	if len(ops) == 1 && ops[0].Size() > preparedBytes {
 		return // too large to prepare
 	}
-	party, keys := sender(trial.By), trial.keys(trial.By)
+	keys := trial.Keys(trial.By)
 	var prepared tx.Receipt
 	for {
-		prepare := []tx.Operation{operation(&tx.Prepare{Operations: ops})}
-		if prepared = trial.apply(trial.signWith(party, prepare, keys[:1]), false); prepared.Reason != tx.WorkLimit || len(ops) == 1 {
+		prepare := []tx.Operation{driver.Operation(&tx.Prepare{Operations: ops})}
+		if prepared = trial.apply(trial.SignWith(trial.By, prepare, keys[:1]), false); prepared.Reason != tx.WorkLimit || len(ops) == 1 {
 			check(refusal(&prepared, prepare))
 			break
 		}
 		ops = ops[:len(ops)/2]
 	}
-	approve := []tx.Operation{operation(&tx.Approve{Prepared: prepared.Id})}
-	r := trial.apply(trial.signWith(party, approve, keys[1:]), false)
+	approve := []tx.Operation{driver.Operation(&tx.Approve{Prepared: prepared.Id})}
+	r := trial.apply(trial.SignWith(trial.By, approve, keys[1:]), false)
 	if r.Reason != tx.WorkLimit || len(ops) == 1 {
 		check(refusal(&r, approve))
 	}
