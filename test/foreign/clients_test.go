@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"fmt"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -44,8 +43,8 @@ func TestClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	bin := filepath.Join(modules, ".bin")
-	plugin := fmt.Sprintf(`{"version":"v2","plugins":[{"local":[%q],"out":%q,"opt":["target=ts"],"include_imports":true}]}`, filepath.Join(bin, "protoc-gen-es"), filepath.Join(dir, "es"))
-	program("", "go", "-C", root, "tool", "-modfile=tools/go.mod", "buf", "generate", "proto", "--template", plugin)
+	program("", "go", "tool", "-C", filepath.Join(root, "tools"), "protogen", "-plugin", filepath.Join(bin, "protoc-gen-es"),
+		"-options", "target=ts", "-out", filepath.Join(dir, "es"), "-third-party", "../proto")
 	program("", filepath.Join(bin, "openapi-ts"), "-i", filepath.Join(root, "node/api/openapi.json"), "-o", filepath.Join(dir, "sdk"))
 	test, err := os.ReadFile("clients/conformance.ts")
 	if err != nil {

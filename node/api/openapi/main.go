@@ -1,4 +1,4 @@
-// Command openapi writes openapi.json from the compiled .proto files, which "buf build" hands it on
+// Command openapi writes openapi.json from the compiled .proto files, which tools/protogen hands it on
 // standard input; with "schema", what the verifier in browsers knows of them: see tools/generate.
 package main
 
