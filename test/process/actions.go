@@ -40,7 +40,7 @@ func (n *Network) Launch(all ...*Validator) {
 		if primary := n.options.PrimarySite; primary != "" && v.Site == primary && n.office != nil && n.office.leader.Site != primary {
 			n.ExpectElection()
 		}
-		line := slices.Concat(v.Wrapper, []string{cmp.Or(v.Program, program)}, v.Args())
+		line := slices.Concat(v.Wrapper, []string{cmp.Or(v.Program, Program())}, v.Args())
 		env := append([]string{"CARBONLEDGER_PASSPHRASE=" + n.options.Passphrase}, n.options.Env...)
 		p := Runner{T: n.owner, Program: line[0], Env: env}.spawn(v.Name, n.Path(v.Name+".log"), line[1:])
 		v.processes = append(v.processes, p)

@@ -41,12 +41,13 @@ func Run(t *testing.T, args ...string) Result {
 // Run runs the program to its end. A panic, a data race or a timeout fails the test; an exit code does not.
 func (r Runner) Run(args ...string) Result {
 	r.T.Helper()
-	return r.finish(cmp.Or(r.Program, program), args...)
+	return r.finish(cmp.Or(r.Program, Program()), args...)
 }
 
 // Shell runs a line with sh. The program's directory is first in PATH.
 func (r Runner) Shell(line string) Result {
 	r.T.Helper()
+	Program() // the first call builds it, which must not count against the timeout
 	return r.finish("sh", "-c", line)
 }
 
@@ -56,7 +57,7 @@ func (r Runner) command(ctx context.Context, name string, args ...string) *exec.
 	if c.Dir = r.Dir; c.Dir == "" {
 		c.Dir = r.T.TempDir()
 	}
-	bin := filepath.Dir(program)
+	bin := filepath.Dir(Program())
 	if filepath.IsAbs(r.Program) {
 		bin = filepath.Dir(r.Program) + ":" + bin
 	}

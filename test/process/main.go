@@ -5,25 +5,13 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 )
 
-const programVariable = "CARBONLEDGER_TEST_PROGRAM"
+var long = flag.Bool("long", false, "run the whole suite, and not only its smoke tests")
 
-var (
-	// raceProgram costs four times the time, so it is not tied to go test's own -race.
-	raceProgram = flag.Bool("race-program", false, "build the program with the race detector, and fail where it finds a race")
-	long        = flag.Bool("long", false, "run the whole suite, and not only its smoke tests")
-
-	program string
-)
-
-// Program returns the path of the program under test. Its file is named carbonledger.
-func Program() string { return program }
-
-// Main builds the program, runs the tests, and runs those that lost a precondition once more. It returns the exit code.
+// Main runs the tests, and runs those that lost a precondition once more. It returns the exit code.
 func Main(m *testing.M) int {
 	flag.Parse()
 	code, err := run(m)
@@ -57,8 +45,7 @@ func run(m *testing.M) (code int, err error) {
 		return 1, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	program = filepath.Join(dir, "carbonledger")
-	if err := provideProgram(); err != nil {
+	if err := provideProgram(filepath.Join(dir, "carbonledger")); err != nil {
 		return 1, err
 	}
 	// These tests mostly wait, so by default more run at once than CI has processors.
@@ -70,24 +57,4 @@ func run(m *testing.M) (code int, err error) {
 		}
 	}
 	return m.Run(), retryLost()
-}
-
-// provideProgram links to the program that the environment names, or builds it without cgo, as a release does.
-func provideProgram() error {
-	if file := os.Getenv(programVariable); file != "" {
-		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || !filepath.IsAbs(file) {
-			return fmt.Errorf("%s=%s: give the absolute path of an existing program", programVariable, file)
-		}
-		return os.Symlink(file, program)
-	}
-	// "go run" keeps what it links in the build cache, and "go build" does not. The result is copied instead of run.
-	build := exec.Command("go", "run", "-exec=cp", fmt.Sprint("-race=", *raceProgram), "carbonledger", program)
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if *raceProgram {
-		build.Env = append(build.Env, "CGO_ENABLED=1")
-	}
-	if out, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("build the program: %w\n%s", err, out)
-	}
-	return nil
 }

@@ -12,7 +12,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	os.Exit(MainWithSmoke(m, "^Test(GivenProgram|BuiltWithoutCgo|Ports)$"))
+	os.Exit(MainWithSmoke(m, "^Test(GivenProgram|BuiltOnDemand|Ports)$"))
 }
 
 func TestOneValidator(t *testing.T) {

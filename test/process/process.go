@@ -53,7 +53,7 @@ func (r Runner) spawn(name, logFile string, args []string) *Process {
 		r.T.Fatal(err)
 	}
 	defer log.Close()
-	c := r.command(context.Background(), cmp.Or(r.Program, program), args...)
+	c := r.command(context.Background(), cmp.Or(r.Program, Program()), args...)
 	c.Stdout, c.Stderr = log, log
 	start, seekErr := log.Seek(0, io.SeekEnd)
 	_, pipeErr := c.StdinPipe() // for --stop-with-stdin

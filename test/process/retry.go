@@ -106,7 +106,7 @@ func runAgain(test string) error {
 	}
 	var output strings.Builder
 	again := exec.Command(os.Args[0], args...)
-	again.Env = append(os.Environ(), secondRunVariable+"=1", programVariable+"="+program)
+	again.Env = append(os.Environ(), secondRunVariable+"=1", programVariable+"="+Program())
 	again.Stdout, again.Stderr = io.MultiWriter(os.Stdout, &output), os.Stderr
 	if err := again.Run(); err != nil {
 		return fmt.Errorf("the second run of %s failed: %w", test, err)

@@ -6,6 +6,7 @@ import (
 	"debug/buildinfo"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
@@ -193,14 +194,35 @@ func TestGivenProgram(t *testing.T) {
 	run().Want(1, "the given program")
 }
 
-func TestBuiltWithoutCgo(t *testing.T) {
-	if *raceProgram || os.Getenv(programVariable) != "" {
-		t.Skip("the harness did not build a release")
+// TestBuiltLikeTheTests checks that the harness does not choose another cgo setting than the tests have, because most
+// packages would then be compiled a second time.
+func TestBuiltLikeTheTests(t *testing.T) {
+	if *raceProgram {
+		t.Skip("the race detector needs cgo")
 	}
-	info, err := buildinfo.ReadFile(Program())
-	if err != nil || !slices.Contains(info.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "0"}) {
-		t.Errorf("the program was built with %v, %v", info, err)
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "carbonledger")
+	if out, err := buildCommand(file).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
 	}
+	built, err := buildinfo.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	own, _ := debug.ReadBuildInfo()
+	cgo := debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"}
+	if slices.Contains(built.Settings, cgo) != slices.Contains(own.Settings, cgo) {
+		t.Errorf("the program was built with %v, and the tests with %v", built.Settings, own.Settings)
+	}
+}
+
+// TestBuiltOnDemand runs tests where there is no go command. Only the one that needs the program fails.
+func TestBuiltOnDemand(t *testing.T) {
+	t.Parallel()
+	withoutGo := self(t, "PATH="+t.TempDir(), programVariable+"=", scenarioVariable+"=assertion")
+	withoutGo.Run("-test.run=^TestPorts$/^0$").Want(0, "PASS")
+	// The panic is not written to standard error, where the harness would take it for a crash.
+	withoutGo.Shell(fmt.Sprintf("%q -test.run='^TestScenario$' 2>&1", withoutGo.Program)).Want(2, "build the program")
 }
 
 // TestPorts reserves more ports than exist, as a stress run does, and checks that no two live reservations overlap.
