@@ -14,26 +14,25 @@ check() {
   "$@" || { echo "FAIL: $*" >&2; failed=true; }
 }
 
-# need PROGRAM[=PACKAGE]... installs the Debian packages of the programs that are missing.
-need() {
-  local wanted missing=()
-  for wanted; do
-    command -v "${wanted%=*}" >/dev/null || missing+=("${wanted#*=}")
-  done
-  [ ${#missing[@]} = 0 ] || need_packages "${missing[@]}"
+# go_test ARGUMENT... runs "go test", and records the duration of each test for the summary.
+# The tests get the default garbage collector in place of the compiler's.
+go_test() {
+  local gotestsum
+  gotestsum=$(GOOS='' GOARCH='' CGO_ENABLED=0 go tool -C "$CI_ROOT/tools" -n gotestsum) || return
+  "$gotestsum" --format standard-quiet --hide-summary skipped --jsonfile "$(mktemp "$CI_STEP/tests.XXXXXX")" \
+    --raw-command -- go test -json -exec 'env -u GOGC' "$@"
 }
 
-# need_packages PACKAGE... installs the Debian packages that are missing.
-need_packages() {
-  local wanted missing=()
-  for wanted; do
-    dpkg -s "$wanted" 2>/dev/null | grep -x 'Status: .* installed' >/dev/null || missing+=("$wanted")
-  done
-  [ ${#missing[@]} -gt 0 ] || return 0
-  if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
-    echo "$0: install ${missing[*]} first" >&2
-    exit 1
-  fi
-  apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"
+# go_test_in MODULE ARGUMENT... is go_test for another module.
+go_test_in() (
+  cd "$1" && go_test "${@:2}"
+)
+
+# The build tags of the suites that have their own steps. They select no product code.
+# shellcheck disable=SC2034 # the steps use it
+suite_tags=foreign,nginx,production,upgrade
+
+# long_suites prints the packages that run only their smoke tests without -long.
+long_suites() {
+  git grep --untracked -l 'MainWithSmoke(m,' -- '*_test.go' | sed 's|^|carbonledger/|; s|/[^/]*$||'
 }

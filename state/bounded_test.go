@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -82,6 +83,7 @@ func (s largeScript) beginOpening() (work int64) {
 }
 
 func TestFullOpeningPageIsNotCutOff(t *testing.T) {
+	longtest.Sequential(t)
 	s := newLargeScript(t, state.ProtocolVersion, pageFirms)
 	if work := s.beginOpening(); work <= state.MaxTransactionWork {
 		t.Errorf("the page needs only %d units: it does not test the exception", work)
@@ -101,6 +103,7 @@ func TestFullOpeningPageIsNotCutOff(t *testing.T) {
 }
 
 func TestAbandonedOpeningIsRemovedInParts(t *testing.T) {
+	longtest.Sequential(t)
 	s := newLargeScript(t, state.ProtocolVersion, pageFirms)
 	s.beginOpening()
 	if work := s.accept("registry a with=ministry: abandon-opening doc=d"); work > state.MaxTransactionWork/2 {
@@ -181,6 +184,7 @@ func TestRevokeKeyStaysCheap(t *testing.T) {
 
 // A refused page can be sent again, so a block must not execute more than one that exceeds the limit.
 func TestFullOpeningPageFillsItsBlock(t *testing.T) {
+	longtest.Sequential(t)
 	s := newLargeScript(t, state.ProtocolVersion, pageFirms)
 	s.beginOpening()
 	r := s.send("registry a: bring-page page=full ; policy operation=SetGroup n=2", "registry b: bring-page page=full")

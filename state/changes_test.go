@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/state/internal/change"
 	"carbonledger/state/rule"
@@ -18,6 +19,7 @@ import (
 // TestChanges plays every pair of a change and open business, and compares what happens with the declared outcome.
 // It opens the business, makes the change, and tries the business's next step. changecases_test.go has the steps.
 func TestChanges(t *testing.T) {
+	longtest.Sequential(t)
 	t.Parallel()
 	for _, b := range rule.Businesses() {
 		t.Run(b.Name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -25,6 +26,7 @@ type twin struct {
 // the start. The other has up to three wrong ones first, and is corrected at random stages. In the end both must hold
 // and owe the same, net.
 func TestCorrectedEqualsRight(t *testing.T) {
+	longtest.Sequential(t)
 	reached := map[string]int{}
 	for seed := range *correctionSeeds {
 		r := runSimulation(t, simOptions{version: state.ProtocolVersion, only: "sums"}, func(r *simRun) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -19,6 +20,7 @@ import (
 // of the versions of its height, whatever a crash took in between; and the records
 // that are proven are those of the statements.
 func TestEpochs(t *testing.T) {
+	longtest.Sequential(t)
 	made, blocks := history(t, 3, 150)
 	r := rand.New(rand.NewPCG(3, 2))
 	fs := vfs.NewCrashableMem()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/readwork"
 	"carbonledger/state"
 	"carbonledger/state/rule"
@@ -45,6 +46,7 @@ var notLists = strings.Fields("Compare Suspects PreviewCorrections PreviewLast E
 
 // TestListsFilter calls every list of a view with and without Only, after each block of some rule scripts.
 func TestListsFilter(t *testing.T) {
+	longtest.Sequential(t)
 	seen := map[string][]reflect.Value{}
 	for _, name := range strings.Fields(`bidding_lapse
 		application bulk ccer_credit ccer_project cancellation drill emission-allocation

@@ -229,6 +229,7 @@ func sameApplied(a, b *state.Applied) bool {
 // TestGolden: a fixed history has fixed hashes. Where this fails the change is
 // ledger-changing: it needs a new protocol version, or a new chain.
 func TestGolden(t *testing.T) {
+	longtest.Sequential(t)
 	s, blocks := history(t, 2024, 200)
 	l := openAt(t, vfs.NewMem(), s.f, "golden")
 	defer closeLedger(t, l)

@@ -14,6 +14,7 @@ import (
 
 	"carbonledger/internal/bug"
 	"carbonledger/internal/driver"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -396,6 +397,7 @@ var elsewhere = map[tx.Reason]string{
 }
 
 func TestRules(t *testing.T) {
+	longtest.Sequential(t)
 	given, all := map[tx.Reason]bool{}, asked{}
 	datadriven.Walk(t, "testdata/rules", func(t *testing.T, path string) {
 		for version := uint32(1); version <= state.ProtocolVersion; {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -15,6 +16,7 @@ import (
 // TestWaysOut makes mistakes and takes the ways out that their rows declare. It covers those that use an everyday
 // operation. Operations that exist only to amend or correct have their own rule scripts.
 func TestWaysOut(t *testing.T) {
+	longtest.Sequential(t)
 	t.Parallel()
 	p := businessCase{before: withUnits + withObligation + "\n" + enrolledOther}.openFor(t, 0)
 	defer p.ledger.Close()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 
@@ -64,6 +65,7 @@ const (
 // Each check catches a fault, and passes the same steps without it. The fault is one of protocol version 2, or else
 // planted in the snapshot.
 func TestWholeMarketCatchesFaults(t *testing.T) {
+	longtest.Sequential(t)
 	for _, c := range []struct {
 		check, want, steps string
 		tamper             func(*simSnapshot)
@@ -132,6 +134,7 @@ func TestWholeMarketCatchesFaults(t *testing.T) {
 
 // A generated history that fails on version 2 shrinks to a short file, which TestRules would play to the same hash.
 func TestWholeMarketPrintsRuleScript(t *testing.T) {
+	longtest.Sequential(t)
 	failed := runSimulation(t, simOptions{version: 2, only: "cover"}, func(r *simRun) { r.generate(2) })
 	if failed.failure == nil {
 		t.Fatal("the history found no fault of version 2")

@@ -16,6 +16,7 @@ import (
 	"runtime/debug"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 )
 
@@ -30,6 +31,7 @@ var (
 )
 
 func TestWholeMarket(t *testing.T) {
+	longtest.Sequential(t)
 	options, replays := simOptions{version: uint32(*simProtocol), only: *simOnly}, *simReplays
 	known := options.selects(simDeadEnd)
 	for _, invariant := range simInvariants {

@@ -4,6 +4,8 @@ package longtest
 import (
 	"flag"
 	"os"
+	"runtime/debug"
+	"slices"
 	"testing"
 )
 
@@ -15,5 +17,14 @@ func Slow(t *testing.T) {
 	t.Helper()
 	if os.Getenv(Variable) == "" && flag.Lookup("test.run").Value.String() == "" {
 		t.Skipf("slow: set %s=1, or name it with -run", Variable)
+	}
+}
+
+// Sequential skips a costly test under the race detector, because it drives a ledger or a store from one goroutine.
+func Sequential(t *testing.T) {
+	t.Helper()
+	build, ok := debug.ReadBuildInfo()
+	if ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		t.Skip("sequential: run it without -race")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/methodfile/widest"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -67,6 +68,7 @@ func (l *ledger) credits(party string) (sum tx.Tonnes) {
 
 // Whatever was corrected, ordered and paid before, the owner holds, net, what the right design would have given it.
 func TestCorrectionsEqualTheRightDesign(t *testing.T) {
+	longtest.Sequential(t)
 	for seed := range uint64(8) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		area := 5
@@ -115,6 +117,7 @@ func TestCorrectionsEqualTheRightDesign(t *testing.T) {
 }
 
 func TestLargeCorrectionContinues(t *testing.T) {
+	longtest.Sequential(t)
 	const reports = 8
 	l := newSink(t, 1, 60)
 	for i := range reports + 1 {

@@ -149,6 +149,7 @@ func TestDamagedLog(t *testing.T) {
 // TestDamagedTable: a bit that flips in a table is an error of Open or of a
 // read, or hits nothing that is used.
 func TestDamagedTable(t *testing.T) {
+	longtest.Sequential(t)
 	fs := vfs.NewCrashableMem()
 	s := open(t, fs, disk.Options{Synced: true})
 	const records, size = 30, 2000
@@ -203,6 +204,7 @@ func TestDamagedManifest(t *testing.T) {
 
 // TestTornLog: what a crash leaves of the last commit is no damage.
 func TestTornLog(t *testing.T) {
+	longtest.Sequential(t)
 	fs := vfs.NewCrashableMem()
 	s := open(t, fs, disk.Options{Synced: true})
 	const size = 200_000

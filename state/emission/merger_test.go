@@ -5,12 +5,14 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
 // TestMergersInAnyOrder mixes a chain of two mergers into the typed years of three firms. The totals never depend on
 // the order, and arrears are deducted once.
 func TestMergersInAnyOrder(t *testing.T) {
+	longtest.Sequential(t)
 	for seed := range uint64(20) {
 		l := newLedger(t, 2024_06_03)
 		l.bringArrears("first", 150)

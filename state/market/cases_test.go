@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -136,6 +137,7 @@ func (l *ledger) manyTrades(first int64, trades int) {
 
 // bnb-chain/node issue 339: waiting orders were lost in a restart, and hashes differed.
 func TestRestartInASlotAndBetweenSettlementParts(t *testing.T) {
+	longtest.Sequential(t)
 	play := func(restart func(*ledger)) (hash string) {
 		l := newMarketOf(t, 2, nil) // TestPartsGiveTheSameOutcome restarts version 3
 		l.session("s", monday)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"carbonledger/internal/driver"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -147,6 +148,7 @@ func (l *ledger) interfere(round int) {
 
 // Version 2 does the same work in one block.
 func TestPartsGiveTheSameOutcome(t *testing.T) {
+	longtest.Sequential(t)
 	for name, c := range map[string]largeSession{
 		"uniform": {mode: tx.UniformPrice}, "own price": {mode: tx.PayAsBid}, "auction": {auction: true},
 		"outside": {mode: tx.UniformPrice, outside: true}, "not held": {mode: tx.UniformPrice, suspended: true},

@@ -18,5 +18,5 @@
 //
 //	go test ./test/compat -run TestReleases -record NAME
 //
-// docs/extending.md lists what else a release freezes. The Go API is checked by .ci/steps/60-apidiff.
+// docs/extending.md lists what else a release freezes. The Go API is checked by .ci/steps/apidiff.
 package compat

@@ -1,0 +1,171 @@
+//go:build linux
+
+package arch
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// TestBudget checks that the durations in .ci/plan fit into 25 minutes on two lanes, and their CPU times on two cores.
+func TestBudget(t *testing.T) {
+	const limit = 25 * 60
+	plan, err := os.ReadFile("../../.ci/plan")
+	if err != nil {
+		t.Fatal(err)
+	}
+	longest, sum, cpu := map[string]int{}, map[string]int{}, 0
+	for line := range strings.Lines(string(plan)) {
+		row := strings.Fields(line)
+		if len(row) == 0 || strings.HasPrefix(row[0], "#") || slices.Contains(row, "touched") {
+			continue
+		}
+		if len(row) != 5 {
+			t.Fatalf("want a stage, a lane, a step and two numbers: %s", line)
+		}
+		stage, duration := row[0], seconds(t, row[3])
+		longest[stage] = max(longest[stage], duration)
+		sum[stage] += duration
+		cpu += seconds(t, row[4])
+	}
+	total := 0
+	for stage := range sum {
+		total += max(longest[stage], sum[stage]/2)
+	}
+	if total > limit || cpu > 2*limit {
+		t.Errorf("the budget has %d s of %d, and %d s of CPU time of %d: find the time in another step",
+			total, limit, cpu, 2*limit)
+	}
+}
+
+func seconds(t *testing.T, field string) int {
+	t.Helper()
+	n, err := strconv.Atoi(field)
+	if err != nil {
+		t.Fatalf(".ci/plan: %v", err)
+	}
+	return n
+}
+
+// sandbox is a git repository with the real scripts of .ci, and steps that a test supplies.
+type sandbox struct {
+	t   *testing.T
+	dir string
+}
+
+// newSandbox commits a plan and its steps. Each row is a line of the plan, a colon, and the step's commands.
+func newSandbox(t *testing.T, rows ...string) sandbox {
+	t.Helper()
+	s := sandbox{t, t.TempDir()}
+	for _, name := range []string{".ci/run", ".ci/report", ".ci/changes", "tools/release/toolchain.sh"} {
+		text, err := os.ReadFile(filepath.Join("..", "..", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.write(name, string(text))
+	}
+	plan := ""
+	for _, row := range append([]string{"1 wait install - -: true"}, rows...) {
+		line, commands, _ := strings.Cut(row, ": ")
+		plan += line + "\n"
+		s.write(".ci/steps/"+strings.Fields(line)[2], "#!/bin/sh\n"+commands+"\n")
+	}
+	s.write(".ci/plan", plan)
+	s.want("git init -q && git add . && git -c user.name=t -c user.email=t@example.com commit -qm first", 0)
+	return s
+}
+
+// write creates an executable file. A child process writes it, because a file that this process had open for writing
+// may still be busy when it is run.
+func (s sandbox) write(name, text string) {
+	s.t.Helper()
+	file := filepath.Join(s.dir, name)
+	write := exec.Command("sh", "-c", `mkdir -p "${0%/*}" && cat >"$0" && chmod +x "$0"`, file)
+	write.Stdin = strings.NewReader(text)
+	if out, err := write.CombinedOutput(); err != nil {
+		s.t.Fatalf("%v: %s", err, out)
+	}
+}
+
+// want runs a shell line, checks its exit code and that it prints the texts, and returns its output with single spaces.
+func (s sandbox) want(line string, code int, texts ...string) string {
+	s.t.Helper()
+	shell := exec.Command("sh", "-c", line)
+	shell.Dir, shell.Env = s.dir, []string{"PATH=" + os.Getenv("PATH"), "TMPDIR=" + s.t.TempDir()}
+	out, _ := shell.CombinedOutput()
+	printed := strings.Join(strings.Fields(string(out)), " ")
+	missing := slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(printed, text) })
+	if shell.ProcessState.ExitCode() != code || missing {
+		s.t.Errorf("%s: %v, want exit code %d and %q:\n%s", line, shell.ProcessState, code, texts, out)
+	}
+	return printed
+}
+
+func TestCIFailsUnlessEveryStepPassed(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t,
+		"2 wait good - -: true",
+		"2 compute bad - -: echo the cause; exit 3",
+		"2 compute later - -: true",
+		"3 wait killer - -: kill -9 $PPID")
+	s.want(".ci/run good later", 0, "Only some steps ran", "steps: 3 passed, 0 failed")
+	s.want(".ci/run good bad later", 1, "FAILED bad", "the cause exit code 3", "ok later", "3 passed, 1 failed")
+	s.want(".ci/run killer", 1, "FAILED killer", "did not run to its end")
+	s.want(".ci/run nothing", 2, "there is no step nothing")
+	s.write(".ci/steps/forgotten", "")
+	s.want(".ci/run good", 2, "forgotten would never run")
+}
+
+func TestCIRunsTwoLanes(t *testing.T) {
+	t.Parallel()
+	// Each step ends only when the other has started, although both are in one lane.
+	const meet = `touch "$CI_RUN/$self.here"; timeout 60 sh -c "until [ -e $CI_RUN/$other.here ]; do sleep 0.01; done"`
+	s := newSandbox(t, "2 wait a - -: self=a other=b; "+meet, "2 wait b - -: self=b other=a; "+meet)
+	s.want(".ci/run", 0, "steps: 3 passed, 0 failed")
+}
+
+func TestCIWarnsOfTheBudget(t *testing.T) {
+	t.Parallel()
+	const event = `{"Action":"pass","Package":"carbonledger/p","Test":"Test'$n'","Elapsed":'$n'.5}`
+	s := newSandbox(t,
+		"2 wait slow 0 999: sleep 1",
+		"2 compute fast 999 999: for n in $(seq 11); do echo '"+event+"'; done >$CI_STEP/tests.1")
+	out := s.want(".ci/run", 0, "warning: slow took", "Slowest tests: 11.5 s p Test11 10.5 s p Test10", "2.5 s p Test2")
+	if strings.Contains(out, "warning: fast") || strings.Contains(out, " Test1 ") {
+		t.Errorf("want one warning and ten tests: %s", out)
+	}
+}
+
+func TestCITestsTheReleaseOnlyIfItIsTheCheckout(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t,
+		`2 compute build - -: cp /bin/true "$CI_STEP/carbonledger"`,
+		`3 wait test - -: echo "program [${CARBONLEDGER_TEST_PROGRAM##*/run/}]"`)
+	s.want(".ci/run", 0, "program [build/carbonledger]")
+	s.write("new.go", "")
+	s.want(".ci/run", 0, "program []", "uncommitted changes")
+}
+
+func TestCISelectsWhatAChangeTouches(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t, "2 wait nginx - -: # covers: test/nginx other")
+	for _, name := range []string{"state/a_test.go", "state/market/a_test.go", "tx/a_test.go"} {
+		s.write(name, "")
+	}
+	s.want("git add . && git -c user.name=t -c user.email=t@example.com commit -qm second", 0)
+	const all = "for kind in packages guides steps; do echo $kind:; .ci/changes $kind HEAD; done; echo end"
+	s.want(all, 0, "packages: guides: steps: end")
+	for _, name := range []string{
+		"state/market/testdata/case.txt", "docs/operators/deploy.md", "README.md", "test/guides/testdata/quickstart.sh",
+		"test/nginx/doc.go",
+	} {
+		s.write(name, "")
+	}
+	s.want(all, 0, "packages: state state/market guides: operators/deploy quickstart readme steps: nginx end")
+	s.want(".ci/run quick nowhere", 2, "nowhere is not a commit")
+}
