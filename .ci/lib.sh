@@ -2,6 +2,7 @@
 # Shared by the steps. A step ends at a failed command, unless the command is run with "check".
 set -euo pipefail
 export PATH=$PATH:/usr/sbin
+source tools/release/toolchain.sh
 
 # work is a directory that lasts as long as the step.
 work=$(mktemp -d)
@@ -15,18 +16,20 @@ check() {
 }
 
 # go_test ARGUMENT... runs "go test", and records the duration of each test for the summary.
-# The tests get the default garbage collector in place of the compiler's.
 go_test() {
-  local gotestsum
-  gotestsum=$(GOOS='' GOARCH='' CGO_ENABLED=0 go tool -C "$CI_ROOT/tools" -n gotestsum) || return
-  "$gotestsum" --format standard-quiet --hide-summary skipped --jsonfile "$(mktemp "$CI_STEP/tests.XXXXXX")" \
-    --raw-command -- go test -json -exec 'env -u GOGC' "$@"
+  "$CI_RUN/install/gotestsum" --format standard-quiet --hide-summary skipped --jsonfile "$(mktemp "$CI_STEP/tests.XXXXXX")" \
+    --raw-command -- go test -json "$@"
 }
 
 # go_test_in MODULE ARGUMENT... is go_test for another module.
 go_test_in() (
   cd "$1" && go_test "${@:2}"
 )
+
+# staticcheck_in MODULE ARGUMENT... runs the staticcheck of go.mod in a module.
+staticcheck_in() {
+  CGO_ENABLED=0 go run -exec=cp honnef.co/go/tools/cmd/staticcheck "$work" && env -C "$1" "$work/staticcheck" "${@:2}"
+}
 
 # The build tags of the suites that have their own steps. They select no product code.
 # shellcheck disable=SC2034 # the steps use it

@@ -3,7 +3,6 @@ module carbonledger/tools
 go 1.26.7
 
 tool (
-	carbonledger/tools/protogen
 	github.com/cosmos/gogoproto/protoc-gen-gocosmos
 	golang.org/x/exp/cmd/apidiff
 	golang.org/x/vuln/cmd/govulncheck

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/certificate"
-	"carbonledger/cli/internal/pagetest"
+	"carbonledger/test/pagetest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 	"carbonledger/tx/proof/prooftest"

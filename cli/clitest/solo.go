@@ -74,9 +74,10 @@ func NewSoloOn(t *testing.T, version uint32, flags ...string) *Solo {
 	return s
 }
 
+// must uses t only for an error, because a benchmark's Solo has none.
 func must(t *testing.T, err error) {
-	t.Helper()
 	if err != nil {
+		t.Helper()
 		t.Fatal(err)
 	}
 }

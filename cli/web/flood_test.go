@@ -214,15 +214,16 @@ func (n *flooded) fieldValues() map[string][]any {
 		"Group Code Methodology Batch Cancellation Facility Reference Session Kind Subject":              {"none"},
 		"Day From To Until InForce":                                     {floodDay},
 		"Late Registered Open Uncancelled ByBatch Block Walk WithChain": {true},
-		"Height AtHeight":                                               {n.receipt.Height - 1},
-		"Project Number Minutes Month Serial":                           {tx.ProjectNumber(1), uint32(1), int64(1), "2024-01"},
-		"Market":                                                        {"ccer"},
-		"Role State Standing Sector Turn":                               {tx.Court, tx.ApplicationApproved, tx.StandingLate, tx.Steel, tx.PublicsTurn},
-		"Id":                                                            {"e0", n.receipt.Id},
-		"Region":                                                        {"hunan"},
-		"Instrument":                                                    {"CEA23"},
-		"Year":                                                          {floodDay.Year()},
-		"Transaction":                                                   {dryRun},
+
+		"Height AtHeight":                     {n.receipt.Height - 1},
+		"Project Number Minutes Month Serial": {tx.ProjectNumber(1), uint32(1), int64(1), "2024-01"},
+		"Market":                              {"ccer"},
+		"Role State Standing Sector Turn":     {tx.Court, tx.ApplicationApproved, tx.StandingLate, tx.Steel, tx.PublicsTurn},
+		"Id":                                  {"e0", n.receipt.Id},
+		"Region":                              {"hunan"},
+		"Instrument":                          {"CEA23"},
+		"Year":                                {floodDay.Year()},
+		"Transaction":                         {dryRun},
 	} {
 		for field := range strings.FieldsSeq(fields) {
 			values[field] = tried

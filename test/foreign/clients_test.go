@@ -43,7 +43,7 @@ func TestClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	bin := filepath.Join(modules, ".bin")
-	program("", "go", "tool", "-C", filepath.Join(root, "tools"), "protogen", "-plugin", filepath.Join(bin, "protoc-gen-es"),
+	program("", "go", "run", "-C", filepath.Join(root, "tools"), "./protogen", "-plugin", filepath.Join(bin, "protoc-gen-es"),
 		"-options", "target=ts", "-out", filepath.Join(dir, "es"), "-third-party", "../proto")
 	program("", filepath.Join(bin, "openapi-ts"), "-i", filepath.Join(root, "node/api/openapi.json"), "-o", filepath.Join(dir, "sdk"))
 	test, err := os.ReadFile("clients/conformance.ts")

@@ -63,7 +63,9 @@ func goBuild(importPath string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), buildLimit)
 	defer cancel()
 	c := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join("..", "..", "tools", "foreign"),
-		"-mod=readonly", "-buildvcs=false", "-o", file, importPath)
+		"-mod=readonly", "-buildvcs=false", "-ldflags=-w", "-o", file,
+		"-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf=false", // as tool_flags in tools/release/toolchain.sh
+		importPath)
 	c.WaitDelay = time.Second
 	out, err := c.CombinedOutput()
 	if ctx.Err() != nil {

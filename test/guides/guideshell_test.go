@@ -137,6 +137,9 @@ func newGuideShell(t *testing.T, text string) *guideShell {
 		s.shell.Env = append(s.shell.Env, fmt.Sprint("CARBONLEDGER_LEASE=", process.LongLease))
 	}
 	for _, setting := range os.Environ() {
+		if strings.HasPrefix(setting, "GOGC=") {
+			continue // the program under test keeps its own setting
+		}
 		if strings.HasPrefix(setting, "GO") || strings.HasPrefix(setting, "CGO_") { // for pages that build a program
 			s.shell.Env = append(s.shell.Env, setting)
 		}

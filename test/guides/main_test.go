@@ -8,7 +8,7 @@
 //
 // A block marked sh is run. An output block right after it must match what it prints, where "..." matches anything.
 // A command that is meant to fail ends with the comment "# exit code N". A block marked bash is only shown, because it
-// needs root or other machines; the tests in package docs still check its commands and flags. Ports of 127.0.0.1 are
+// needs root or other machines; TestDocumentedCommands in cli still checks its commands. Ports of 127.0.0.1 are
 // replaced by free ones. After each block the test waits until the running validators are ready and have caught up, if
 // they are a majority. Several validators get a long lease, and "kill -9" returns only when its targets are gone.
 //

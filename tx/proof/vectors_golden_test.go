@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -60,15 +61,20 @@ func refusedWith(t *testing.T) func(what string, reason *string, err error) {
 		if err == nil {
 			t.Fatalf("%s: not refused", what)
 		}
-		*reason = err.Error()
+		*reason = reasonOf(err)
 	}
+}
+
+// reasonOf returns an error's text as the files have it. From Go 1.27 on, package json names a field differently.
+func reasonOf(err error) string {
+	return strings.Replace(err.Error(), "field StatementFile.entries.0.", "field Statement.entries.", 1)
 }
 
 // sameReason demands the reason that the file has.
 func sameReason(t *testing.T) func(what string, reason *string, err error) {
 	return func(what string, reason *string, err error) {
 		t.Helper()
-		if err == nil || err.Error() != *reason {
+		if err == nil || reasonOf(err) != *reason {
 			t.Errorf("%s: %v; the file says %q", what, err, *reason)
 		}
 	}

@@ -158,6 +158,7 @@ func TestReaderLimits(t *testing.T) {
 		}
 		f.get("feed", from(99)...).want(429, "limit of 200")
 		_ = last.Body.Close()
+		time.Sleep(time.Second) // from Go 1.27 on, the client first tries to read the rest of the body
 		synctest.Wait()
 		f.get("feed", from(99)...).wantEvents(1, 1)
 	})
