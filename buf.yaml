@@ -1,3 +1,4 @@
+# For editors, and for programmers who generate a client with buf. The project itself uses tools/protogen.
 version: v2
 modules:
   - path: proto

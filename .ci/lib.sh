@@ -6,13 +6,19 @@ source tools/release/toolchain.sh
 
 # work is a directory that lasts as long as the step.
 work=$(mktemp -d)
-failed=false
-trap 'rm -rf "$work"; if $failed; then exit 1; fi' EXIT
+finish() {
+  local status=$?
+  [ ! -e "$work/failed" ] || status=1
+  rm -rf "$work"
+  exit $status
+}
+trap finish EXIT
+trap 'exit 130' INT
 
 # check COMMAND... runs a command. If it fails, the step goes on, and fails at its end.
 # A function that is run this way does not stop at a failed command: it must return the status itself.
 check() {
-  "$@" || { echo "FAIL: $*" >&2; failed=true; }
+  "$@" || { echo "FAIL: $*" >&2; touch "$work/failed"; }
 }
 
 # go_test ARGUMENT... runs "go test", and records the duration of each test for the summary.

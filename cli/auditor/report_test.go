@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/output"
 	"carbonledger/node/audit"
-	"carbonledger/test/pagetest"
 	"carbonledger/tx/proof/prooftest"
 )
 

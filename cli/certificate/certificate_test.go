@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/certificate"
-	"carbonledger/test/pagetest"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 	"carbonledger/tx/proof/prooftest"

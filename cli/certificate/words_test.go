@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"carbonledger/cli/certificate"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/sentence"
 	"carbonledger/state/rule"
-	"carbonledger/test/pagetest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 	"carbonledger/tx/proof/prooftest"

@@ -3,7 +3,7 @@ package clitest
 import (
 	"testing"
 
-	"carbonledger/test/pagetest"
+	"carbonledger/cli/internal/pagetest"
 )
 
 // ShownIn returns the text of a certificate or a report. It fails if the page has active content.

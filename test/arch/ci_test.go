@@ -62,7 +62,7 @@ type sandbox struct {
 func newSandbox(t *testing.T, rows ...string) sandbox {
 	t.Helper()
 	s := sandbox{t, t.TempDir()}
-	for _, name := range []string{".ci/run", ".ci/report", ".ci/changes", "tools/release/toolchain.sh"} {
+	for _, name := range []string{".ci/run", ".ci/report", ".ci/changes", ".ci/lib.sh", "tools/release/toolchain.sh"} {
 		text, err := os.ReadFile(filepath.Join("..", "..", name))
 		if err != nil {
 			t.Fatal(err)
@@ -73,7 +73,7 @@ func newSandbox(t *testing.T, rows ...string) sandbox {
 	for _, row := range append([]string{"1 wait install - -: true"}, rows...) {
 		line, commands, _ := strings.Cut(row, ": ")
 		plan += line + "\n"
-		s.write(".ci/steps/"+strings.Fields(line)[2], "#!/bin/sh\n"+commands+"\n")
+		s.write(".ci/steps/"+strings.Fields(line)[2], "#!/usr/bin/env bash\nsource .ci/lib.sh\n"+commands+"\n")
 	}
 	s.write(".ci/plan", plan)
 	s.want("git init -q && git add . && git -c user.name=t -c user.email=t@example.com commit -qm first", 0)
@@ -112,13 +112,24 @@ func TestCIFailsUnlessEveryStepPassed(t *testing.T) {
 		"2 wait good - -: true",
 		"2 compute bad - -: echo the cause; exit 3",
 		"2 compute later - -: true",
+		"2 compute piped - -: echo | check false; true",
 		"3 wait killer - -: kill -9 $PPID")
 	s.want(".ci/run good later", 0, "Only some steps ran", "steps: 3 passed, 0 failed")
 	s.want(".ci/run good bad later", 1, "FAILED bad", "the cause exit code 3", "ok later", "3 passed, 1 failed")
+	s.want(".ci/run piped", 1, "FAILED piped")
 	s.want(".ci/run killer", 1, "FAILED killer", "did not run to its end")
 	s.want(".ci/run nothing", 2, "there is no step nothing")
 	s.write(".ci/steps/forgotten", "")
 	s.want(".ci/run good", 2, "forgotten would never run")
+}
+
+func TestCIStopsAtAnInterrupt(t *testing.T) {
+	t.Parallel()
+	// The program that gets the signal ends without an error.
+	s := newSandbox(t, `2 wait a - -: sh -c 'trap "" INT; kill -INT 0'`, "3 wait b - -: true")
+	if out := s.want("env --default-signal=INT setsid --wait .ci/run", 130); strings.Contains(out, "b starts") {
+		t.Errorf("the run went on: %s", out)
+	}
 }
 
 func TestCIRunsTwoLanes(t *testing.T) {
@@ -145,10 +156,11 @@ func TestCITestsTheReleaseOnlyIfItIsTheCheckout(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t,
 		`2 compute build - -: cp /bin/true "$CI_STEP/carbonledger"`,
-		`3 wait test - -: echo "program [${CARBONLEDGER_TEST_PROGRAM##*/run/}]"`)
-	s.want(".ci/run", 0, "program [build/carbonledger]")
-	s.write("new.go", "")
-	s.want(".ci/run", 0, "program []", "uncommitted changes")
+		"2 wait edit - -: echo >>new.go",
+		`3 wait test - -: program=${CARBONLEDGER_TEST_PROGRAM:-}; echo "program [${program##*/run/}] $GOFLAGS"`)
+	s.want("GOFLAGS=-short .ci/run build test", 0, "program [build/carbonledger] -trimpath")
+	s.want(".ci/run", 0, "program []", "changed during the run")
+	s.want("git config status.showUntrackedFiles no; .ci/run build test", 0, "program []", "uncommitted changes")
 }
 
 func TestCISelectsWhatAChangeTouches(t *testing.T) {
