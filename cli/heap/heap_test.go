@@ -68,6 +68,7 @@ func awaitPace(percent uint64) {
 
 func TestConserve(t *testing.T) {
 	t.Setenv("GOGC", "")
+	CollectNormally() // the test may have been started with another pace
 	table := make([]byte, 64<<20)
 	awaitCollection()
 	usual, done := read("/gc/gogc:percent"), make(chan struct{})
