@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/signer/signertest"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
@@ -35,6 +36,7 @@ func signersOf(t *testing.T, o *clitest.Offline, flags ...string) string {
 }
 
 func TestSignerStandsInForKey(t *testing.T) {
+	longtest.Slow(t)
 	o, one, two := clitest.NewOffline(t), signertest.New(t, "a"), signertest.New(t, "a", "sm2")
 	file, link := filepath.Join(o.Dir, "keys", "bank.key"), filepath.Join(t.TempDir(), "link.key")
 	inFile := strings.TrimSpace(clitest.MustRun(t, "keys", "show", file))
@@ -85,6 +87,7 @@ func TestSignerOfAnUnnamedConfigurationIsNotRun(t *testing.T) {
 }
 
 func TestNothingIsSentWhenTheSignerFails(t *testing.T) {
+	longtest.Slow(t)
 	s, fake, pending := clitest.NewSolo(t), signertest.New(t, "a"), t.TempDir()
 	as := []string{"--api", s.Address, "--genesis", s.Genesis, "--party", "bank", "--signer", fake.Command}
 	before := clitest.MustRun(t, s.As("auditor", "query", "parties", "--json")...)

@@ -9,9 +9,11 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 func TestAudit(t *testing.T) {
+	longtest.Slow(t)
 	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	s := clitest.Traded(t)
 	copied := s.Publish()

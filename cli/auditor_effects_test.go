@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 )
 
 // TestEffectsHeight: a block's running hash is first stated by the next block, so an audit cannot compare the effects
 // of the newest one. Every form of its result says so.
 func TestEffectsHeight(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	dir := t.TempDir()
 	audit := []string{"audit", s.Publish(), "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"),

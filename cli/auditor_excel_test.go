@@ -10,11 +10,13 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 // TestAuditToExcel: one command writes the workbook and says what is in it; the tables
 // have the words of the other commands.
 func TestAuditToExcel(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	audit := []string{"audit", s.Publish(), "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt")}
 	dir := filepath.Join(t.TempDir(), "year")

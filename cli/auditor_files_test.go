@@ -83,6 +83,7 @@ func (y filedYear) uploadPhoto() {
 }
 
 func TestFilesOfAService(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	y, tables := newFiledYear(t), filepath.Join(t.TempDir(), "tables")
 	audit := y.audit(y.service, "--dir", t.TempDir()) // later runs resume, and must still cover the whole log
@@ -149,6 +150,7 @@ func TestFilesOfAProject(t *testing.T) {
 }
 
 func TestFilesOfADirectory(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	y, root := newFiledYear(t), t.TempDir()
 	y.uploadPhoto()

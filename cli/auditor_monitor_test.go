@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -63,6 +64,7 @@ func checkpointOf(t *testing.T, dir string) (path string, note []byte) {
 // TestMonitor: a monitor outlives its logs, all of them, and what ends it is a log that
 // stays behind what was verified.
 func TestMonitor(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	older := s.Publish()
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "5")
@@ -124,6 +126,7 @@ func TestMonitor(t *testing.T) {
 
 // TestMonitorWithoutToken: what no later round mends ends a monitor in its first.
 func TestMonitorWithoutToken(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	files := http.FileServer(http.Dir(s.Publish()))
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -150,6 +153,7 @@ func sizeOf(t *testing.T, note []byte) uint64 {
 
 // TestAuditUnread: a log that cannot be read is named beside the verdict of the others.
 func TestAuditUnread(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	copied, empty := s.Publish(), t.TempDir()
 	words := []string{"audit", empty, copied, copied, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt")}
@@ -165,6 +169,7 @@ func TestAuditUnread(t *testing.T) {
 // TestAuditKeeps: where a copy or a report cannot be is said before the audit, and what
 // fails after it does not take its verdict.
 func TestAuditKeeps(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	copied := s.Publish()
 	words := []string{"audit", copied, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt")}
@@ -198,6 +203,7 @@ func TestAuditKeeps(t *testing.T) {
 
 // TestReportWentOn: after an audit that was broken off the page says where it went on.
 func TestReportWentOn(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	copied, dir := s.Publish(), t.TempDir()
 	words := []string{"audit", copied, "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"), "--dir", dir}
@@ -229,6 +235,7 @@ func TestReportWentOn(t *testing.T) {
 }
 
 func TestAuditTimes(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	words := []string{"audit", s.Publish(), "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"), "--dir", t.TempDir()}
 	for _, follow := range []string{"-1s", "0s", "1ms"} {
@@ -243,6 +250,7 @@ func TestAuditTimes(t *testing.T) {
 // TestReportOfDifference: what the report says of size and height is before the
 // difference.
 func TestReportOfDifference(t *testing.T) {
+	longtest.Slow(t)
 	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	s := clitest.Traded(t)
 	copied := s.Publish()

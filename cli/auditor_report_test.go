@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 
@@ -233,6 +234,7 @@ func requireOrder(t *testing.T, shown string, texts ...string) {
 }
 
 func TestReport(t *testing.T) {
+	longtest.Slow(t)
 	t.Setenv("TMPDIR", t.TempDir()) // a failed audit leaves its evidence there
 	s := clitest.Traded(t)
 	s.Does("auditor", "take-state-root")

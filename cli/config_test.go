@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 // effective runs config check and returns setting → value and source.
@@ -110,6 +111,7 @@ func TestConfigCheckReadsTheGenesisDocument(t *testing.T) {
 // TestConfigCheckFindsWhatKeepsANodeFromStarting, and "node" refuses the same
 // settings as wrong usage.
 func TestConfigCheckFindsWhatKeepsANodeFromStarting(t *testing.T) {
+	longtest.Slow(t)
 	net := filepath.Join(t.TempDir(), "net")
 	clitest.MustRun(t, "init", "--all", "1", "--dir", net)
 	good := "data = '" + filepath.Join(net, "nodes", "wuhan-1") + "'\ngenesis = '" + filepath.Join(net, "genesis.toml") + "'\n"
@@ -175,6 +177,7 @@ func TestAFlagOfTheSameNameIsNotSet(t *testing.T) {
 }
 
 func TestConfigCheckKnowsTheDocumentService(t *testing.T) {
+	longtest.Slow(t)
 	net := filepath.Join(t.TempDir(), "net")
 	clitest.MustRun(t, "init", "--all", "1", "--dir", net)
 	if got := effective(t, filepath.Join(net, "documents.toml")); got["documents"][0] != "http://"+got["listen"][0] {

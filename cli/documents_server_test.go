@@ -27,6 +27,7 @@ import (
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/cli/localnet"
 	"carbonledger/internal/fileref"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
@@ -121,6 +122,7 @@ func (f *fixture) want(reason string, err error) {
 }
 
 func TestPublicFiles(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := newFixture(t)
 	f.start(func(c *server.Config) { c.Withhold = []string{hash("mistake")} })
@@ -136,6 +138,7 @@ func TestPublicFiles(t *testing.T) {
 }
 
 func TestIdleServiceNoticesThatTheLedgerIsGone(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := newFixture(t)
 	f.start()
@@ -209,6 +212,7 @@ func TestStoreOfAnotherNetwork(t *testing.T) {
 }
 
 func TestCutLog(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	data := t.TempDir()
 	keep := func(c *server.Config) { c.Data = data }
@@ -235,6 +239,7 @@ func TestCutLog(t *testing.T) {
 }
 
 func TestArchivedEntries(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := newFixture(t)
 	const notices = proof.TileWidth + 20 // with four files each, more than a page
@@ -261,6 +266,7 @@ func TestArchivedEntries(t *testing.T) {
 }
 
 func TestFailoverAndAdmission(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := newFixture(t)
 	f.start(func(c *server.Config) { c.MaxRequests = 2 }) // one for each address
@@ -289,6 +295,7 @@ func TestFailoverAndAdmission(t *testing.T) {
 }
 
 func TestProjectAfterAnOpening(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := newFixture(t)
 	f.start()

@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 // correctedYear is the data year 2025 of entity-1, whose units began in December. Each emits 206,093 t.
@@ -61,6 +62,7 @@ func (y *correctedYear) allocate(firm, stage string) {
 }
 
 func TestCorrectionsOnTheCommandLine(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	y := &correctedYear{file: clitest.TextFile(t, "a document"), year: year{Solo: clitest.NewSolo(t,
 		"--instrument", "CEA25:2025:70.00", "--parameter", "one.person=on", "--parameter", "allocation.province.since=2030",

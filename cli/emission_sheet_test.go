@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 func TestListsOfFirms(t *testing.T) {
@@ -28,6 +29,7 @@ func TestListsOfFirms(t *testing.T) {
 }
 
 func TestOwnTableAndNextYear(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	y := year{Solo: clitest.NewSolo(t, "--parameter", "one.person=on"), files: t.TempDir()}
 	first, next, document := filepath.Join(y.files, "2026.xlsx"), filepath.Join(y.files, "2027.xlsx"), clitest.TextFile(t, "text")

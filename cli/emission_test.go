@@ -52,6 +52,7 @@ func edited(t *testing.T, path, old, new string) string {
 }
 
 func TestTrialReadsWhatTemplateWrites(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for sector, tonnes := range map[string]int{"power": 2_355_346, "steel": 3_741_674, "cement": 696_424, "aluminium": 348_660} {
 		dir, want := t.TempDir(), fmt.Sprintf(`"emissions":%d,`, tonnes)
@@ -69,6 +70,7 @@ func TestTrialReadsWhatTemplateWrites(t *testing.T) {
 }
 
 func TestBadSheets(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	sheet := exampleSheet(t, t.TempDir(), "power", "year.csv")
 	for _, c := range []struct {

@@ -6,9 +6,11 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 func TestApplicationToAccount(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	w.newKey("plant", "plant")
 	w.newKey("plant", "rival")
@@ -36,6 +38,7 @@ func TestApplicationToAccount(t *testing.T) {
 }
 
 func TestApplicationToTheCCERRegistry(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	w.newKey("plant", "plant")
 	id := w.do("plant", apply, "--role", "ccer-participant").Application
@@ -46,6 +49,7 @@ func TestApplicationToTheCCERRegistry(t *testing.T) {
 }
 
 func TestBadApplications(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	w.fails(exit.BadUsage, "repeats --key", "plant", apply, "--proven", w.newKey("plant", "plant"))
 	for message, line := range map[string]string{
@@ -64,6 +68,7 @@ func TestBadApplications(t *testing.T) {
 }
 
 func TestOpeningEndsWithItsApplication(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	w.newKey("plant", "plant")
 	const open = "inbox account open --yes --send-to registry"

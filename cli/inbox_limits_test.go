@@ -12,10 +12,12 @@ import (
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/cli/internal/documents/inbox/service"
 	"carbonledger/cli/internal/documents/store"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 )
 
 func TestRequestQuotas(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	w.options.Limits = service.Limits{Open: 3, FromInstitution: 2, FromCompany: 1, KeptBytes: 70 << 10}
 	w = w.instance()
@@ -36,6 +38,7 @@ func TestRequestQuotas(t *testing.T) {
 }
 
 func TestApplicationQuotas(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	w.newKey("plant", "plant")
 	id := w.do("plant", apply).Application
@@ -52,6 +55,7 @@ func TestApplicationQuotas(t *testing.T) {
 }
 
 func TestExpiryAndDeletion(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	var ahead atomic.Int64
 	w.options.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }

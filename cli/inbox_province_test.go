@@ -7,10 +7,12 @@ import (
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
 func TestOnlyAProvinceSendsAnotherPartysTransaction(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	allocation := tx.Operation{Operation: &tx.Operation_IssueAllowances{IssueAllowances: &tx.IssueAllowances{To: "entity-1", Tonnes: 1}}}
 	other := tx.Operation{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Amount: 1}}}

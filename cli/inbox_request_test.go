@@ -15,11 +15,13 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
 
 func TestAllocationWithoutFiles(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	id := w.do("registry", issue, "--send-to", "registry", "--send-note", "请签署").Request
 	w.fails(exit.Failed, id, "registry", issue, "--send-to", "registry")
@@ -47,6 +49,7 @@ func TestAllocationWithoutFiles(t *testing.T) {
 }
 
 func TestTableIsOneRequest(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	table := filepath.Join(t.TempDir(), "table.csv")
 	w.must(os.WriteFile(table, []byte("entity,tonnes\nentity-1,100\nentity-2,200\n"), 0o600))
@@ -57,6 +60,7 @@ func TestTableIsOneRequest(t *testing.T) {
 }
 
 func TestConcurrentSignersOnSeveralInstances(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	id := w.do("registry", issue, "--send-to", "region").Request
 	w.service.Stop()
@@ -77,6 +81,7 @@ func TestConcurrentSignersOnSeveralInstances(t *testing.T) {
 }
 
 func TestDamageAffectsOneRequest(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	lost, kept := w.do("bank", deposit, "--send-to", "region").Request, w.do("registry", issue, "--send-to", "region").Request
 	for _, s := range w.stores {
@@ -89,6 +94,7 @@ func TestDamageAffectsOneRequest(t *testing.T) {
 }
 
 func TestReturnAndWithdrawal(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	id := w.do("registry", issue, "--send-to", "region").Request
 	w.fails(exit.Failed, "only registry", "region", "inbox withdraw", id)
@@ -109,6 +115,7 @@ func TestReturnAndWithdrawal(t *testing.T) {
 }
 
 func TestOutcomeFollowsTheLedger(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	id, file := w.do("bank", deposit, "--send-to", "bank").Request, filepath.Join(t.TempDir(), "copy.tx")
 	w.contains(w.do("bank/bank-2", sign, id, "--submit=false").Next, "inbox submit")
@@ -127,6 +134,7 @@ func TestOutcomeFollowsTheLedger(t *testing.T) {
 }
 
 func TestSeriesResumesAfterRefusalAndOutage(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	files := []string{filepath.Join(t.TempDir(), "1.tx"), filepath.Join(t.TempDir(), "2.tx")}
 	w.do("bank", deposit, "--out", files[0])
@@ -142,6 +150,7 @@ func TestSeriesResumesAfterRefusalAndOutage(t *testing.T) {
 }
 
 func TestOfflineSignerAndDeskFile(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	id, dir := w.do("registry", issue, "--send-to", "region", "--cosign", w.keyFile("registry-2")).Request, t.TempDir()
 	w.do("region", "inbox show --out", dir+"/1.request.json", id)
@@ -160,6 +169,7 @@ func TestOfflineSignerAndDeskFile(t *testing.T) {
 }
 
 func TestRevokedAndViewingKeys(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	w.Does("bank", "key", "add", w.newKey("bank", "leaver"))
 	w.Does("bank", "key", "add", w.newKey("bank", "viewer"), "--rights", "view")
@@ -173,6 +183,7 @@ func TestRevokedAndViewingKeys(t *testing.T) {
 }
 
 func TestBadRequests(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	w.fails(exit.BadUsage, "is empty", "bank", deposit, "--send-to", "")
 	w.fails(exit.BadUsage, "cannot be combined", "bank", deposit, "--send-to", "bank", "--prepare")
@@ -197,6 +208,7 @@ func TestBadRequests(t *testing.T) {
 }
 
 func TestBothSidesVerify(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	for i := range 2 {
 		w.do("bank", deposit, "--send-to", "bank", "--reference", fmt.Sprint(i))
@@ -233,6 +245,7 @@ func TestBothSidesVerify(t *testing.T) {
 }
 
 func TestSignersReadNamedFiles(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	id := w.do("verifier", "verification record --entity entity-1 --year 2023 --tonnes 100 --yes --send-to region,entity-2",
 		"--report", clitest.TextFile(t, "the report")).Request

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/internal/longtest"
 )
 
 // shown returns what a successful command tells the signer.
@@ -23,6 +24,7 @@ func (w world) shown(person, words string, more ...string) string {
 }
 
 func TestCosignersSeeVerificationAndTable(t *testing.T) {
+	longtest.Slow(t)
 	w, dir := newWorld(t, "--instrument", "CEA25:2025:70.00"), t.TempDir()
 	sheet, report := dir+"/year.csv", dir+"/report.txt"
 	does := func(party, line string, more ...string) {
@@ -61,6 +63,7 @@ func TestCosignersSeeVerificationAndTable(t *testing.T) {
 }
 
 func TestCosignersLearnOfFiles(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	file := clitest.TextFile(t, "the notice")
 	w.do("ministry", notice, file, "--text", file, "--out", file+".tx")
@@ -80,6 +83,7 @@ func TestSenderLearnsWhatIsMissing(t *testing.T) {
 }
 
 func TestIDPrefixes(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorld(t)
 	id := w.do("bank", deposit, "--send-to", "bank").Request
 	w.fails(exit.BadUsage, "first 8", "bank", "inbox show", id[:7])

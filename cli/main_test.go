@@ -5,6 +5,7 @@ import (
 	"os"
 	"testing"
 
+	"carbonledger/cli/heap"
 	"carbonledger/internal/signer/signertest"
 )
 
@@ -12,6 +13,7 @@ import (
 // because many of them wait for time-outs.
 func TestMain(m *testing.M) {
 	signertest.Main()
+	heap.CollectRarely() // each command builds the tree of all commands, and discards it
 	flag.Parse()
 	if err := flag.Set("test.parallel", "8"); err != nil {
 		panic(err)

@@ -11,6 +11,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/node"
 )
 
@@ -61,6 +62,7 @@ func awaitClock(t *testing.T, what string, done func() bool) {
 }
 
 func TestClockConfirm(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, data := startSlow(t, "wan")
 	awaitClock(t, "the jump is held", func() bool { return clockStatus(n).Jump > 59*time.Minute })
@@ -84,6 +86,7 @@ func TestClockConfirm(t *testing.T) {
 }
 
 func TestQueryOutages(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, data := startSlow(t, "loopback")
 	awaitClock(t, "the hour that the ledger skipped is listed", func() bool {

@@ -9,12 +9,14 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/sentence"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
 // TestVerbsOfTheRegister: one verb for each operation on persons, accounts,
 // orders, compliance, CCER and encumbrances, with its words before signing.
 func TestVerbsOfTheRegister(t *testing.T) {
+	longtest.Slow(t)
 	o := clitest.NewOffline(t)
 	key, err := tx.NewPrivateKey(tx.SM2, append(make([]byte, 31), 8))
 	if err != nil {

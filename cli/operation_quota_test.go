@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -23,6 +24,7 @@ func (r rationed) Submit(ctx context.Context, raws [][]byte) ([]tx.Receipt, erro
 }
 
 func TestSubmitUsesTheRestOfAQuota(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	server, err := api.NewServer(api.Config{Listen: "127.0.0.1:0"}, rationed{s})

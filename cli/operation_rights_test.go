@@ -7,9 +7,11 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/localnet"
+	"carbonledger/internal/longtest"
 )
 
 func TestKeyRightsChangeAtOnce(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	set := func(flags string) []string {

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/localnet"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -58,6 +59,7 @@ func wantAll(t *testing.T, text string, parts ...string) {
 // TestApproveShowsWhatItSigns: the second person reads what the id is the hash of, and a
 // node that alters one figure of it gets no signature.
 func TestApproveShowsWhatItSigns(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	out := s.Does("registry", "issue", "--stage", "adjustment", "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "9,000,000",
@@ -126,6 +128,7 @@ func TestApproveShowsWhatItSigns(t *testing.T) {
 // TestDecideSaysWhatItDecides: tonnes, vintage and year are shown to both persons, and
 // the ledger refuses a decision that a lying node made look like another one.
 func TestDecideSaysWhatItDecides(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	due := func(entity string) {

@@ -26,6 +26,7 @@ func (e quotaError) Unwrap() error           { return e.error }
 func (quotaError) RetryAfter() time.Duration { return time.Hour }
 
 func TestVerbsOnALedger(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	s.Does("registry", "issue", "--stage", "final", "--to", "entity-1", "--instrument", "CEA22", "--tonnes", "1,200", "--document", "D1", "--table", clitest.TextFile(t, "table"),
@@ -75,6 +76,7 @@ func TestVerbsOnALedger(t *testing.T) {
 // TestUnknownOutcome: the message's own command tells the outcome, and nothing
 // is booked twice.
 func TestUnknownOutcome(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, wait := range []string{"--wait", "--wait=false"} {
 		s := clitest.NewSolo(t)
@@ -221,6 +223,7 @@ func TestSubmitStopsWhereNothingWasDone(t *testing.T) {
 }
 
 func TestSubmitRefuses(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	good := s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "1")

@@ -20,6 +20,7 @@ import (
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/localnet"
 	"carbonledger/internal/fileref"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/state"
 	"carbonledger/tx"
@@ -113,6 +114,7 @@ func fillHashes(v reflect.Value, path string) {
 
 // An operation that gains a file fails here until a command fills that field and uploads the file. Each @ is a new file.
 func TestEveryNamedFileIsUploaded(t *testing.T) {
+	longtest.Slow(t)
 	s, sheet := newServed(t), exampleSheet(t, t.TempDir(), "power", "year.csv")
 	commands := map[string]string{
 		"FilePlan":           "emission file plan --file @ " + sheet,
@@ -193,6 +195,7 @@ func TestUploadOnlyWhenSigning(t *testing.T) {
 }
 
 func TestUploadDuringAnOutage(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := newServed(t)
 	line := func(content string) string { return recordReport + clitest.TextFile(t, content) }

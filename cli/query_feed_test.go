@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
 	"carbonledger/tx"
@@ -55,6 +56,7 @@ func (m market) serve() (server *api.Server, stop func()) {
 
 // A client whose servers stop one after the other gets every event once, and its book equals the board.
 func TestFeedAcrossServers(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m, r := newMarket(t), rand.New(rand.NewPCG(3, 5))
 	var addresses []string
@@ -116,6 +118,7 @@ func TestFeedAcrossServers(t *testing.T) {
 }
 
 func TestFeedAsServerSentEvents(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("entity-1", "order place CEA23 sell 10 --price 79.00")

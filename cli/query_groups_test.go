@@ -6,9 +6,11 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 func TestGroups(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.Traded(t)
 	s.Does("verifier", "verification", "record", "--entity", "entity-2", "--year", "2022", "--tonnes", "2,000", "--report", clitest.TextFile(t, "r"))

@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/genesis"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -78,6 +79,7 @@ func (m market) contains(command, out string, want []string) {
 }
 
 func TestListedTrading(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("entity-1", "order place CEA23 sell 3,000 --price 79.00 --reference S-1", "order 1 (S-1) is open: 0 t of 3,000 t traded")
@@ -114,6 +116,7 @@ func TestListedTrading(t *testing.T) {
 }
 
 func TestBulkOffersAreShownToTheirParties(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("entity-1", "bulk offer CEA23 sell 200,000 --price 79.00")
@@ -137,6 +140,7 @@ func TestBulkOffersAreShownToTheirParties(t *testing.T) {
 }
 
 func TestBidsAreSealed(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("entity-1", "bidding apply D-1 --instrument CEA23 --tonnes 100,000 --mode uniform")
@@ -157,6 +161,7 @@ func TestBidsAreSealed(t *testing.T) {
 
 // A reconciliation during trading hours lets the next block open the day, and a dry run must know that.
 func TestDryRunSeesDueWork(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("timekeeper", "clock set 2024-01-03T10:00:00+08:00")
@@ -170,6 +175,7 @@ func TestDryRunSeesDueWork(t *testing.T) {
 
 // An order whose receipt was lost is sent again, not placed twice, although its reference is random.
 func TestRepeatedOrderIsPlacedOnce(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	place := m.As("entity-1", "order", "place", "CEA23", "sell", "10", "--price", "80", "--yes", "--pending", t.TempDir())
@@ -182,6 +188,7 @@ func TestRepeatedOrderIsPlacedOnce(t *testing.T) {
 
 // A validator that lets a friend pass a better price cannot publish a log that an audit accepts.
 func TestAuditNamesAFavouredTaking(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("entity-1", "order place CEA23 sell 10 --price 79.00")
@@ -203,6 +210,7 @@ func TestAuditNamesAFavouredTaking(t *testing.T) {
 }
 
 func TestSessionThatWasNotHeld(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("entity-1", "bidding apply D-1 --instrument CEA23 --tonnes 100,000 --mode uniform")

@@ -11,6 +11,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -63,6 +64,7 @@ func awaitBreaks(s *clitest.Solo) {
 // TestReadsNameWhoIsMissing: a validator that does not answer, or whose record was changed,
 // may have shown more.
 func TestReadsNameWhoIsMissing(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	clitest.MustRun(t, s.As("region", "query", "holdings", "entity-1")...)

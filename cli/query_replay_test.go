@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 )
 
@@ -29,6 +30,7 @@ func (f *failingViews) View(ctx context.Context, height uint64) (api.View, error
 }
 
 func TestInterruptedReplayDoesNotLookComplete(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	for i := range 260 { // more than one chunk

@@ -15,6 +15,7 @@ import (
 )
 
 func TestQueries(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.Traded(t)
 	for command, want := range map[string]string{

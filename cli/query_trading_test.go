@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 func (m market) refuses(party, query string, code int, want string) {
@@ -57,6 +58,7 @@ func TestBooksAndOpenOrders(t *testing.T) {
 }
 
 func TestOrderEventsAndFees(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarketOn(t, 3, "--parameter", "fee.allowance.buy=1/100", "--parameter", "fee.allowance.sell=2/100",
 		"--parameter", "hours.listed=13:00-13:30 14:00-15:00")
@@ -114,6 +116,7 @@ func TestOrderEventsAndFees(t *testing.T) {
 }
 
 func TestFailedTradeIsShown(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("entity-1", "order place CEA23 sell 10 --price 80.00")
@@ -126,6 +129,7 @@ func TestFailedTradeIsShown(t *testing.T) {
 }
 
 func TestRefusedFeeSaysWhatToDo(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.rejects("ministry", "parameter set fee.ccer.buy 0.1% --from 2024-01-03", "use a share from 0/1 to 5/100")
@@ -133,6 +137,7 @@ func TestRefusedFeeSaysWhatToDo(t *testing.T) {
 }
 
 func TestRepeatedTradeGetsItsFirstReceipt(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	m := newMarket(t)
 	m.does("entity-1", "order place CEA23 sell 3,000 --price 79.00")

@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 // week is a network that was founded on 2024-01-02, closed that day, and is on
@@ -25,6 +26,7 @@ func week(t *testing.T) *clitest.Solo {
 // TestDaysThatAreNotThere: a day before the founding, or one that the ledger has not
 // reached, is refused in the words that were typed, and nothing is written.
 func TestDaysThatAreNotThere(t *testing.T) {
+	longtest.Slow(t)
 	s := week(t)
 	file := filepath.Join(t.TempDir(), "file")
 	for command, flags := range map[string][]string{
@@ -49,6 +51,7 @@ func TestDaysThatAreNotThere(t *testing.T) {
 // TestProveSaysWhatItProves: a day that is not closed has no proof of its own, and what
 // is proven in its place is said.
 func TestProveSaysWhatItProves(t *testing.T) {
+	longtest.Slow(t)
 	s := week(t)
 	for at, want := range map[string]string{
 		"":           "proof of the close of 2024-01-02 (height 13)\n",
@@ -77,6 +80,7 @@ func TestProveSaysWhatItProves(t *testing.T) {
 // TestStatementEnds: a statement is between ends in their order, begins at the founding
 // where nothing was before, and says which ends it has.
 func TestStatementEnds(t *testing.T) {
+	longtest.Slow(t)
 	s := week(t)
 	policy := filepath.Join(s.Dir, "policy.txt")
 	ask := func(more ...string) []string {
@@ -117,6 +121,7 @@ func TestStatementEnds(t *testing.T) {
 
 // TestStatementOfADayAndAHeight: they have no order until a node says their heights.
 func TestStatementOfADayAndAHeight(t *testing.T) {
+	longtest.Slow(t)
 	s := week(t)
 	s.Does("exchange", "day", "close", "2024-01-04")
 	s.Does("exchange", "day", "state", "2024-01-04", "--trades", "0", "--tonnes", "0", "--yuan", "0", "--tradable", "CEA22=2,000", "--tradable", "CEA23=0")
@@ -128,6 +133,7 @@ func TestStatementOfADayAndAHeight(t *testing.T) {
 // TestProveObligation: a company shows a stranger that it fulfilled its obligation, and nothing of
 // anybody else.
 func TestProveObligation(t *testing.T) {
+	longtest.Slow(t)
 	s := week(t)
 	prove := func() string {
 		file := filepath.Join(t.TempDir(), "owed.proof")
@@ -149,6 +155,7 @@ func TestProveObligation(t *testing.T) {
 
 // TestDecisionForTheApplicant: whom a record touched fetches its proof, here the province's decision.
 func TestDecisionForTheApplicant(t *testing.T) {
+	longtest.Slow(t)
 	s := week(t)
 	var answer struct {
 		Applications []struct {

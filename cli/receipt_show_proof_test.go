@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/localnet"
+	"carbonledger/internal/longtest"
 )
 
 // TestShowProofs: show tells people what a proof says, that it did not check it, and
@@ -40,6 +41,7 @@ func TestShowProofs(t *testing.T) {
 // TestProvenInWords: what a proof proves stands above its hashes, in the words of the
 // other commands; show reads the same file, and says that nothing was checked.
 func TestProvenInWords(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	policy, dir := filepath.Join(s.Dir, "policy.txt"), t.TempDir()
 	holding, none, statement := filepath.Join(dir, "holding"), filepath.Join(dir, "none"), filepath.Join(dir, "statement")

@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/localnet"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/voterchain"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -48,6 +49,7 @@ func (b *changingVoters) SignExtractPage(ctx context.Context, extracts []*tx.Ext
 }
 
 func TestStatementInShortPagesWhileVotersChange(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	must := func(err error) {
 		t.Helper()

@@ -7,6 +7,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/genesis"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof/prooftest"
 )
@@ -14,6 +15,7 @@ import (
 // TestWhatIsVerified: a file that is not what should be verified is named, and what it
 // is not; one of another network is called that; entry 0 is the founding.
 func TestWhatIsVerified(t *testing.T) {
+	longtest.Slow(t)
 	l, other := prooftest.New(t), prooftest.New(t)
 	other.Origin = "elsewhere.example/chain"
 	policy, foreign := clitest.TextFile(t, l.PolicyText()), clitest.TextFile(t, other.PolicyText())

@@ -40,6 +40,7 @@ func TestInterrupted(t *testing.T) {
 
 // TestTwoInOneDirectory: a second audit in a directory says that it is taken.
 func TestTwoInOneDirectory(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.Traded(t)
 	dir := t.TempDir()
 	audit := []string{"audit", s.Publish(), "--genesis", s.Genesis, "--policy", filepath.Join(s.Dir, "policy.txt"), "--dir", dir}

@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 )
 
@@ -47,6 +48,7 @@ func serveUnsteady(t *testing.T, s *clitest.Solo, change func(int64, *api.Status
 
 // A request to a frozen node takes seconds to fail, and the other nodes notice the loss only meanwhile.
 func TestCheckAsksAgainAfterANodeFailed(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.NewSolo(t)
 	address := serveUnsteady(t, s, func(answer int64, status *api.StatusResponse) {
 		if answer == 1 {
@@ -58,6 +60,7 @@ func TestCheckAsksAgainAfterANodeFailed(t *testing.T) {
 }
 
 func TestWaitReportsTheAnswerItWaitedFor(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	address := serveUnsteady(t, s, func(answer int64, status *api.StatusResponse) {
@@ -80,6 +83,7 @@ func TestWaitReportsTheAnswerItWaitedFor(t *testing.T) {
 }
 
 func TestWaitReportsTheCauseAfterItsTimeout(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	clitest.MustFail(t, exit.Failed, "Wuhan must not fail now", "status", "--wait", "--check", "--timeout", "5s",

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 
 	"github.com/spf13/cobra"
 )
@@ -54,6 +55,7 @@ func exampleLine(t *testing.T, cmd *cobra.Command, values map[string]string) []s
 }
 
 func TestEveryCSVCommand(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.Traded(t)
 	edition := filepath.Join(t.TempDir(), "edition")
@@ -122,6 +124,7 @@ D,''x,1200,0,R-D,false,typed
 
 // TestPrintedFiles checks that redirecting standard output gives the same file as --out.
 func TestPrintedFiles(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.Traded(t)
 	deposit := s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "3")

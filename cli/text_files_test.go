@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 
@@ -68,6 +69,7 @@ func sameForEveryEncoding(t *testing.T, command, path string, twins ...string) {
 }
 
 func TestTextFilesInAnyEncoding(t *testing.T) {
+	longtest.Slow(t)
 	sameForEveryEncoding(t, "config check FILE", texts+"config.toml", texts+"config-bom.toml")
 	sameForEveryEncoding(t, "receipt verify "+texts+"receipt.tlog-proof --policy FILE", texts+"policy.txt", texts+"policy-crlf.txt")
 	for _, command := range []string{"receipt verify FILE --policy " + texts + "policy.txt", "show FILE"} {
@@ -103,6 +105,7 @@ func TestTOMLMistakesAreNamed(t *testing.T) {
 }
 
 func TestPassphraseFileWithBOM(t *testing.T) {
+	longtest.Slow(t)
 	typed, marked := readText(t, texts+"passphrase.txt"), readText(t, texts+"passphrase-bom.txt")
 	o, dir := clitest.NewOffline(t), t.TempDir()
 	opens := func(key, passphrase string) {

@@ -19,6 +19,7 @@ import (
 // TestChanges plays every pair of a change and open business, and compares what happens with the declared outcome.
 // It opens the business, makes the change, and tries the business's next step. changecases_test.go has the steps.
 func TestChanges(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	t.Parallel()
 	for _, b := range rule.Businesses() {

@@ -26,6 +26,7 @@ type twin struct {
 // the start. The other has up to three wrong ones first, and is corrected at random stages. In the end both must hold
 // and owe the same, net.
 func TestCorrectedEqualsRight(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	reached := map[string]int{}
 	for seed := range *correctionSeeds {

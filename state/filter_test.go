@@ -46,6 +46,7 @@ var notLists = strings.Fields("Compare Suspects PreviewCorrections PreviewLast E
 
 // TestListsFilter calls every list of a view with and without Only, after each block of some rule scripts.
 func TestListsFilter(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	seen := map[string][]reflect.Value{}
 	for _, name := range strings.Fields(`bidding_lapse

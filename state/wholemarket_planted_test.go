@@ -134,6 +134,7 @@ func TestWholeMarketCatchesFaults(t *testing.T) {
 
 // A generated history that fails on version 2 shrinks to a short file, which TestRules would play to the same hash.
 func TestWholeMarketPrintsRuleScript(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	failed := runSimulation(t, simOptions{version: 2, only: "cover"}, func(r *simRun) { r.generate(2) })
 	if failed.failure == nil {

@@ -31,6 +31,7 @@ var (
 )
 
 func TestWholeMarket(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	options, replays := simOptions{version: uint32(*simProtocol), only: *simOnly}, *simReplays
 	known := options.selects(simDeadEnd)

@@ -233,6 +233,7 @@ func screenshot(t *testing.T, ctx context.Context, file string) {
 
 // TestNoNode: where no node answers, visitors are told so in their language, and what was made stays.
 func TestNoNode(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.Traded(t)
 	url := site(t, s)
@@ -263,6 +264,7 @@ func awaitStuck(t *testing.T, c net.Conn) {
 
 // TestSlowReader: who asks for a page and reads none of it keeps nobody else from it.
 func TestSlowReader(t *testing.T) {
+	longtest.Slow(t)
 	url := site(t, clitest.Traded(t))
 	const page = "/guides/rules.md"
 	c, err := net.Dial("tcp", strings.TrimPrefix(url, "http://"))

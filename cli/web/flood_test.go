@@ -19,6 +19,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/worstcase"
 	"carbonledger/cli/web"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/readwork"
 	"carbonledger/node/api"
 	"carbonledger/node/api/marketdata"
@@ -262,6 +263,7 @@ var beyondOnePage = map[string]readwork.Work{
 
 // TestFloodedQueries calls every method of every service with every combination of filters, as four kinds of reader.
 func TestFloodedQueries(t *testing.T) {
+	longtest.Slow(t)
 	n := newFlooded(t, floods...)
 	ctx, values := t.Context(), n.fieldValues()
 	readers := map[string]*api.Client{}

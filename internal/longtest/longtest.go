@@ -12,7 +12,7 @@ import (
 // Variable is the environment variable that turns the slow tests on.
 const Variable = "CARBONLEDGER_SLOW_TESTS"
 
-// Slow skips a test that takes several seconds of CPU time, unless Variable is set or -run selects tests.
+// Slow skips a test that is not nearly instant, unless Variable is set or -run selects tests.
 func Slow(t *testing.T) {
 	t.Helper()
 	if os.Getenv(Variable) == "" && flag.Lookup("test.run").Value.String() == "" {

@@ -63,6 +63,7 @@ func TestClientGoesToALivingNode(t *testing.T) {
 }
 
 func TestClientLeavesANodeThatHangs(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := newSolo(t, 1)
 	c := as(t, s, "", hang(t), start(t, s, Config{}).Address())
@@ -167,6 +168,7 @@ func heights(from, to uint64) (all []uint64) {
 }
 
 func TestBlocks(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := newSolo(t, 1)
 	s.grow(t, 1, 2*chunkBlocks+50)
@@ -278,6 +280,7 @@ func (o otherReceipt) Receipt(tx.ID) (tx.Receipt, bool, error) { return o.other,
 // TestAnotherTransactionsReceiptIsNotBelieved: the outcome is unknown until
 // another node tells it.
 func TestAnotherTransactionsReceiptIsNotBelieved(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := newSolo(t, 1)
 	lying := start(t, &liar{s, s.must(t, "bank", "other", deposit("e00", 1))}, Config{}).Address()

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -32,6 +33,7 @@ func (s *solo) SignExtracts(_ context.Context, extracts []*tx.Extract) (all []tx
 
 // TestBackendWithoutSignerShowsNoBatch: a Backend written before extracts existed fails closed.
 func TestBackendWithoutSignerShowsNoBatch(t *testing.T) {
+	longtest.Slow(t)
 	s := newSolo(t, 2)
 	batch := s.must(t, "bank", "batch", deposit("e00", 5), deposit("e01", 7))
 	c := as(t, s, "e00", start(t, struct{ Backend }{s}, Config{}).Address())

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api/asjson"
 )
 
@@ -54,6 +55,7 @@ func overHTTP(t *testing.T, s *solo) func(method, path, body string, header ...s
 
 // TestJSON: the same answers as over gRPC, at a path for people and by the Connect protocol.
 func TestJSON(t *testing.T) {
+	longtest.Slow(t)
 	s := market(t)
 	ask := overHTTP(t, s)
 	bearer := "Bearer " + s.tokenOf(t, "e01", time.Hour)

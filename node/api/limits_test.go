@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -182,6 +183,7 @@ func TestSubmitStreamsAreFew(t *testing.T) {
 // TestSilentSubmitStreamEnds: its place is for those who have something to send,
 // and the one that it had accepted is answered.
 func TestSilentSubmitStreamEnds(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := newSolo(t, 1)
 	l := NewLedgerClient(dial(t, start(t, s, Config{MaxConcurrent: 16, SubmitSilence: 2 * time.Second}).Address(), ourCodec()))

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -174,6 +175,7 @@ func TestNamesThatNobodyHas(t *testing.T) {
 // TestTimesOutsideOfTheLedger: what was before the founding, or will be on a day that
 // the ledger has not reached, is not answered with what is now.
 func TestTimesOutsideOfTheLedger(t *testing.T) {
+	longtest.Slow(t)
 	s := market(t)
 	c := as(t, s, "auditor", start(t, s, Config{}).Address())
 	head := s.ledger.Head()

@@ -31,6 +31,7 @@ func (f *full) reads(t *testing.T) (all []string) {
 
 // TestEveryConfidentialReadHasALine, and what everybody may see has none.
 func TestEveryConfidentialReadHasALine(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := newFull(t)
 	var now time.Time

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -395,6 +396,7 @@ func ofParty(ctx context.Context, c *Client, method, party, cursor string, limit
 // TestRights asks every method as everybody: about the asker's own records, and about
 // those of entities of two regions.
 func TestRights(t *testing.T) {
+	longtest.Slow(t)
 	f := newFull(t)
 	questions := f.questions(t)
 	for _, method := range slices.Sorted(maps.Keys(rights)) {

@@ -14,6 +14,7 @@ import (
 	healthv1 "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/status"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -37,6 +38,7 @@ func TestHealthFollowsTheNode(t *testing.T) {
 }
 
 func TestTooManyRequestsAreRefused(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := newSolo(t, 1)
 	s.hold, s.held = make(chan struct{}), make(chan struct{}, 1)
@@ -120,6 +122,7 @@ func TestListenBeyondLoopbackNeedsACertificate(t *testing.T) {
 // TestShutdownFinishesRequests: the request in progress gets its answer, and
 // idle streams of clients that never hang up do not hold the server back.
 func TestShutdownFinishesRequests(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := newSolo(t, 1)
 	s.hold, s.held = make(chan struct{}), make(chan struct{}, 1)

@@ -19,6 +19,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"carbonledger/internal/longtest"
 )
 
 // serveRequest passes one request to a server's handler. header alternates names and values.
@@ -216,6 +218,7 @@ func TestOpenAPIHasNoNull(t *testing.T) {
 
 // TestStaleReadsAreRefused goes through every method, so that a new one is covered.
 func TestStaleReadsAreRefused(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	server := start(t, newSolo(t, 1), Config{Name: "n1"})
 	server.SetProblem("no quorum")

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/secure"
 	"carbonledger/tx"
 )
@@ -61,6 +62,7 @@ func identity(t *testing.T, name string) (tx.Validator, *tls.Certificate) {
 // TestTrust: beyond loopback a client speaks to the validator that it expects, or to
 // whom an authority vouches for, and to nobody else. What is refused is not tried again.
 func TestTrust(t *testing.T) {
+	longtest.Slow(t)
 	type validator = node // the name is taken below
 	s := newSolo(t, 1)
 	wuhan, own := identity(t, "wuhan-1")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
 	"carbonledger/tx/proof"
 )
@@ -29,6 +30,7 @@ func (h *history) upTo(t *testing.T, entry int) (audit.Log, uint64) {
 // TestFollow: a copy grows with the log, over the borders of tiles and over new starts, and
 // passes an audit each time. A log that does not answer leaves the work to the next.
 func TestFollow(t *testing.T) {
+	longtest.Slow(t)
 	h := long(t, 700)
 	dir := filepath.Join(t.TempDir(), "copy")
 	to, err := audit.NewDirectory(dir)

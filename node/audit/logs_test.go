@@ -149,6 +149,7 @@ func TestBrokenOff(t *testing.T) {
 
 // TestProgress: whoever waits is told at least every thousand transactions or so.
 func TestProgress(t *testing.T) {
+	longtest.Slow(t)
 	h := long(t, 2600)
 	told := uint64(0)
 	_, err := audit.Run(t.Context(), []audit.Log{h}, audit.Options{Founding: h.f, Policy: policy(t), Progress: func(entry, size uint64) {

@@ -299,6 +299,7 @@ func TestTrades(t *testing.T) {
 // TestFiles: each is named, counted and hashed as it lies there, only its owner
 // may read it, and the same view gives the same bytes.
 func TestFiles(t *testing.T) {
+	longtest.Slow(t)
 	m := trading(t)
 	v := m.view()
 	told := map[string]uint64{}

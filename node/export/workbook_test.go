@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/node/export"
 
 	"github.com/xuri/excelize/v2"
@@ -19,6 +20,7 @@ import (
 // TestWorkbook: every table has a sheet with the rows of its CSV file, numbers and
 // dates as such, no formula, and a header that stays in sight and filters.
 func TestWorkbook(t *testing.T) {
+	longtest.Slow(t)
 	m := trading(t)
 	dir, wrote := write(t, m.view())
 	f, err := excelize.OpenFile(filepath.Join(dir, "carbonledger.xlsx"))
@@ -116,6 +118,7 @@ func TestKinds(t *testing.T) {
 // TestSample: anybody can take the sample again with nothing but the seed and the
 // tables; a larger one begins with the smaller one.
 func TestSample(t *testing.T) {
+	longtest.Slow(t)
 	m := trading(t)
 	dir, wrote := write(t, m.view())
 	for _, c := range []struct {
@@ -153,6 +156,7 @@ func TestSample(t *testing.T) {
 
 // TestExceptions: what an auditor looks at first is there, and says whom it is about.
 func TestExceptions(t *testing.T) {
+	longtest.Slow(t)
 	m := trading(t)
 	dir, _ := write(t, m.view())
 	var got []string

@@ -148,6 +148,7 @@ func (l *ledger) interfere(round int) {
 
 // Version 2 does the same work in one block.
 func TestPartsGiveTheSameOutcome(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	for name, c := range map[string]largeSession{
 		"uniform": {mode: tx.UniformPrice}, "own price": {mode: tx.PayAsBid}, "auction": {auction: true},

@@ -67,6 +67,7 @@ func requiredOutcomes() []string {
 // and fee statement, and after each block every balance, the books, and what each party's order events add up to.
 // The ledger checks after each block that units and money are conserved. Every seventh ledger has version 2.
 func TestRandomDays(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	t.Parallel()
 	seen := map[string]int{}

@@ -109,6 +109,7 @@ func (l *logs) archived(dir string, until tx.Day, from ...audit.Log) *audit.Arch
 // continued, and of which an archive of an earlier day can be made. What a log or
 // the directory has wrong is named, and nothing is written over.
 func TestArchive(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	l := publishingBy(t, Options{Voters: 3, Entities: 1, ScriptClock: true})
 	l.Leader()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -151,6 +152,7 @@ func TestSmallStepsAreFollowedUpToAMinute(t *testing.T) {
 }
 
 func TestFrozenClocksDoNotStopLedgerTime(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := newWallCluster(t, 3)
@@ -292,6 +294,7 @@ func TestLeaderThatHoldsTimeBackIsReplaced(t *testing.T) {
 }
 
 func TestLeaderThatProposesNothingIsReplaced(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := newWallCluster(t, 3)

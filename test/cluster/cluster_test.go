@@ -113,6 +113,7 @@ func TestIdle(t *testing.T) {
 // TestScriptClockIsNotIdle: where time is set by transactions no empty block is
 // needed.
 func TestScriptClockIsNotIdle(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true})

@@ -136,6 +136,7 @@ func TestTwoHistories(t *testing.T) {
 // TestMisledNode: a leader that lies to one validator alone parts it from the others. They go
 // on; it says that its history is the false one, and how to come back.
 func TestMisledNode(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, restarted := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {

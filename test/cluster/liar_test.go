@@ -81,6 +81,7 @@ func (c *Cluster) read(name, snapshot string) []byte {
 // TestNonVoterIsNotHeard: a validator without a vote, which every stream is open to,
 // changes nothing by what it asks and by what it answers, now or after a restart.
 func TestNonVoterIsNotHeard(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, Found: func(f *tx.Founding) {

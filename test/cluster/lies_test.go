@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/hashicorp/raft"
@@ -282,6 +283,7 @@ func TestUnreadAnswers(t *testing.T) {
 // TestEntriesInMemory: a request of 4 MiB takes about as much memory, also where it is of
 // empty entries, which take a byte each on the wire. The sender needs no vote for it.
 func TestEntriesInMemory(t *testing.T) {
+	longtest.Slow(t)
 	c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, Found: func(f *tx.Founding) {
 		f.Validators = append(f.Validators, Parties{}.Validator("n4", "Beijing", 1, false))
 	}})

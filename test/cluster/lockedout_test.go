@@ -82,6 +82,7 @@ func TestReturnsAfterWrongClocks(t *testing.T) {
 // snapshot of a leader that it knows, though it knows only one of those who signed it: the
 // voters that it does know can tell who the others are.
 func TestReturnsAmongOthers(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, TrailingLogs: 1})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -73,6 +74,7 @@ func (c *Cluster) join(at, name, site string) {
 
 // TestUnsafeChangeIsRefused: n1 leads, n3 is down, and so is the non-voter n4.
 func TestUnsafeChangeIsRefused(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	var p Parties
 	demoted := p.Validator("n2", "Wuhan", 1, false)

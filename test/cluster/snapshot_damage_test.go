@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -82,6 +83,7 @@ func (c *Cluster) awaitReplaced(name, dir string) {
 }
 
 func TestDamagedSnapshotIsReplaced(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for name, damage := range map[string]func(*Cluster, string){
 		"table":         func(c *Cluster, dir string) { c.rewrite("n1", c.tableOf(dir), garble) },

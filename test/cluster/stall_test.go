@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -63,6 +64,7 @@ func (c *Cluster) displace(cause string) {
 
 // A stalled leader gives way, does not return although its site is preferred, and recovers by itself.
 func TestStalledLeader(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, length := range []time.Duration{hung, sluggish} {
 		eachStage(t, length, func(t *testing.T, cause string, of func(*Node) *delay) {
@@ -92,6 +94,7 @@ func TestStalledLeader(t *testing.T) {
 
 // This one runs in real time, because a mutex is held during a signature.
 func TestStalledSigner(t *testing.T) {
+	longtest.Slow(t)
 	c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, signers: true, timing: consensus.DefaultTiming})
 	c.must(c.Lead("n1"))
 	c.hold(&c.Nodes["n1"].signing, sluggish)
@@ -102,6 +105,7 @@ func TestStalledSigner(t *testing.T) {
 
 // Either admission or execution meets the disk first.
 func TestStalledStateDisk(t *testing.T) {
+	longtest.Slow(t)
 	c := New(t, Options{Voters: 3, Entities: 1, ScriptClock: true, timing: consensus.DefaultTiming})
 	c.must(c.Lead("n1"))
 	c.pay("n1", "before")

@@ -6,11 +6,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"carbonledger/internal/longtest"
 )
 
 // TestSupersededAtWork: the news of a refounding comes while blocks are on their way.
 // The node stops all the same, and closes no store that Raft still uses.
 func TestSupersededAtWork(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, test := range []struct {
 		name, node         string

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 	"carbonledger/tx"
 )
@@ -51,6 +52,7 @@ func overQuota(err error) bool {
 }
 
 func TestQuotaCountsWork(t *testing.T) {
+	longtest.Slow(t)
 	onEachVersion(t, 96, func(t *testing.T, c *Cluster) {
 		raws := c.costlyApprovals(150) // their bytes fit the quota
 		_, err := c.Submit("n2", raws...)
@@ -75,6 +77,7 @@ func TestQuotaCountsWork(t *testing.T) {
 }
 
 func TestRefusedRequestCostsNoQuota(t *testing.T) {
+	longtest.Slow(t)
 	const quota = 16
 	onEachVersion(t, quota, func(t *testing.T, c *Cluster) {
 		deposits := func(prefix string) (raws [][]byte) {
@@ -104,6 +107,7 @@ func TestRefusedRequestCostsNoQuota(t *testing.T) {
 }
 
 func TestBlocksAreSharedByWork(t *testing.T) {
+	longtest.Slow(t)
 	onEachVersion(t, 0, func(t *testing.T, c *Cluster) {
 		raws := c.costlyApprovals(25)
 		_, err := c.Submit("n1", raws[0])
@@ -150,6 +154,7 @@ func (c *Cluster) exhaust(nth func(reference string) []byte) {
 
 // A thief uses up the quota, and then the allowance of the stolen key.
 func TestKeyIsRevokedBeyondTheQuota(t *testing.T) {
+	longtest.Slow(t)
 	onEachVersion(t, 4, func(t *testing.T, c *Cluster) {
 		keys, stolen := c.Keys("bank"), c.Key("stolen")
 		proven, err := tx.ProveKey(c.Domain, "bank", stolen)

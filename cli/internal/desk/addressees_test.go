@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -46,6 +47,7 @@ func TestEachSignerLearnsWhoRemains(t *testing.T) {
 }
 
 func TestFirstSignerLearnsWhatTraded(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := newOffice(shortFirm(t))
 	o.addKey("entity-1", "entity-1+li", "all")

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 // advised checks that the home page asks for exactly this purchase, or for none, and shows the parts.
@@ -48,6 +50,7 @@ func confirmedYear(t *testing.T, beforeFiling ...func(*network)) *network {
 }
 
 func TestAdviceCountsTheComingAllocation(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := confirmedYear(t)
 	clerk := n.person("entity-1")
@@ -66,6 +69,7 @@ func TestAdviceCountsTheComingAllocation(t *testing.T) {
 }
 
 func TestAdviceCountsAComingClawBack(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := confirmedYear(t, func(n *network) {
 		n.oblige("entity-1", "2024", "5000000")
@@ -118,6 +122,7 @@ func busyCompany(t *testing.T) (*network, *person) {
 }
 
 func TestAdviceCountsWhatIsUnderWay(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, clerk := busyCompany(t)
 	contains(t, clerk.get("en/").html, "market?instrument=CEA23") // all that is offered of CEA22 is its own

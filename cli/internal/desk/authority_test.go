@@ -1,8 +1,13 @@
 package desk_test
 
-import "testing"
+import (
+	"testing"
+
+	"carbonledger/internal/longtest"
+)
 
 func TestOverLimitGoesToSecondPerson(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	n.addKey("entity-1", "entity-1+clerk", "prepare,view")

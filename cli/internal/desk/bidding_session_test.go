@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -25,6 +26,7 @@ func biddingMarket(t *testing.T, parameters string) *network {
 }
 
 func TestBiddingSessionFromApplicationToResult(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := biddingMarket(t, biddingOnLedger)
 	exchange, seller, buyer := n.person("exchange"), n.person("entity-2"), n.person("entity-1")

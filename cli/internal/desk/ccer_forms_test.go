@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/desk/signed"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/methodfile"
 	"carbonledger/tx"
 )
@@ -75,6 +76,7 @@ func (p *person) ccerCosign(check shown, seen string, others ...*person) {
 }
 
 func TestCCERFormOfEveryMethodology(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := newNetwork(t, "one.person=on")
 	n.run("timekeeper clock set 2026-01-05")
@@ -102,6 +104,7 @@ func TestCCERFormOfEveryMethodology(t *testing.T) {
 }
 
 func TestCCERReportWithFuelsAndFindings(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, file := ccerNetwork(t), "=@"+writeFile(t, "document.pdf", "text")
 	owner, registry, centre := n.person("entity-1"), n.person("ccer-registry"), n.person("centre")
@@ -166,6 +169,7 @@ func TestCCERReportWithFuelsAndFindings(t *testing.T) {
 }
 
 func TestCCERCorrectionsStartAtTheProject(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := ccerByCommand(t, zeroHash)
 	owner, registry, province, body := n.person("entity-1"), n.person("ccer-registry"), n.person("js"), n.person("body")
@@ -229,6 +233,7 @@ func TestCCERCorrectionsStartAtTheProject(t *testing.T) {
 }
 
 func TestCCERSinkWithoutFormulas(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, file := ccerNetwork(t), "=@"+writeFile(t, "document.pdf", "text")
 	n.run("timekeeper clock set 2026-01-05")
@@ -257,6 +262,7 @@ func TestCCERRetirementOnVersion2(t *testing.T) {
 }
 
 func TestCCERPagesNameWhatIsSigned(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := ccerByCommand(t, zeroHash)
 	owner, centre := n.person("entity-1"), n.person("centre")

@@ -6,11 +6,13 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
 // Version 2 accepts all of this, so only the client can warn.
 func TestPitfallsOfCredits(t *testing.T) {
+	longtest.Slow(t)
 	n := onVersion2(t, "one.person=on")
 	n.submit("ministry", "ministry", n.account(tx.MarketRegulator, "regulator", "Regulator"), n.account(tx.VerificationBody, "body", "Body"),
 		n.account(tx.CertificateCentre, "centre", "Centre"), n.account(tx.RegionDepartment, "js", "江苏省生态环境厅"))

@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/internal/editionfile"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/methodfile"
 	"carbonledger/state"
 	"carbonledger/state/edition"
@@ -131,6 +132,7 @@ func onlyChinese(t *testing.T, what, text string, names ...string) {
 }
 
 func TestSigningPageShowsEveryField(t *testing.T) {
+	longtest.Slow(t)
 	d := newNetwork(t, "").person("registry").desk
 	for _, r := range state.Rules() {
 		for count := 1; count <= 2; count++ { // as a list of facts, and as a table
@@ -194,6 +196,7 @@ func filedValues(e *edition.Edition, f *tx.EditionForm) (all []tx.FiledValue) {
 }
 
 func TestSigningPageNamesRealIdentifiers(t *testing.T) {
+	longtest.Slow(t)
 	n := newNetwork(t, "one.person=on")
 	n.run("ministry emission edition publish --year 2025 --document E-1", "registry account change entity-1 --name 东湖热电 --document N")
 	d := n.person("entity-1").desk

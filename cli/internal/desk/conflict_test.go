@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -44,6 +45,7 @@ func TestConflictAcrossAnOutageOfTheInbox(t *testing.T) {
 }
 
 func TestConflictsOverTonnes(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := twoTraders(t)
 	o.submit("entity-1", "entity-1 entity-1+li", &tx.SetPolicy{Operation: "Surrender", Persons: 2})
@@ -64,6 +66,7 @@ func TestConflictsOverTonnes(t *testing.T) {
 }
 
 func TestMarketSuspensionIsShownToTheExchange(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, version := range []uint32{1, 2, 3} {
 		n := wrap(t, clitest.NewSoloOn(t, version))

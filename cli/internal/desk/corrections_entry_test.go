@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/chromedp/chromedp"
@@ -55,6 +56,7 @@ func (p *person) signInTurn(check shown, others ...*person) {
 }
 
 func TestCorrectPaymentsFromTheirRows(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := newNetwork(t, "")
 	bank, second, firm := n.person("bank"), n.person("bank-2"), n.person("entity-1")
@@ -105,6 +107,7 @@ func TestCorrectPaymentsFromTheirRows(t *testing.T) {
 }
 
 func TestCorrectComplianceFromItsRows(t *testing.T) {
+	longtest.Slow(t)
 	n := surrendered(t)
 	region, second, body, file := n.person("region"), n.person("region-2"), n.person("verifier"), "@"+writeFile(t, "report.txt", "x")
 	entry := region.entryIn("en/firms/entity-1", "S-1")
@@ -143,6 +146,7 @@ func TestCorrectComplianceFromItsRows(t *testing.T) {
 }
 
 func TestCorrectHoldingsFromTheirRows(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	registry, second, bank := n.person("registry"), n.person("registry-2"), n.person("bank")
@@ -187,6 +191,7 @@ func TestCorrectHoldingsFromTheirRows(t *testing.T) {
 }
 
 func TestCorrectSupervisionFromItsRows(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := confirmedYear(t)
 	region, ministry := n.person("region"), n.person("ministry")
@@ -213,6 +218,7 @@ func TestCorrectSupervisionFromItsRows(t *testing.T) {
 }
 
 func TestCorrectionScreensOnEveryVersion(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, n := range []*network{wrap(t, clitest.NewSoloOn(t, 1)), wrap(t, clitest.NewSoloOn(t, 2)), newNetwork(t, "")} {
 		for name := range strings.FieldsSeq("region registry ministry bank exchange verifier ccer-registry") {

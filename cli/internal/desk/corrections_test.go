@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/web"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/export"
 	"carbonledger/tx"
@@ -111,6 +112,7 @@ func (n *network) exported() (tables map[string]string, noPosition string) {
 }
 
 func TestConsequencesBeforeEverySignature(t *testing.T) {
+	longtest.Slow(t)
 	n := surrendered(t)
 	const consequence = "supplementary obligation: 0 t -> 700 t"
 	line, file := correctLine("entity-1", 5700), filepath.Join(t.TempDir(), "signed.tx")
@@ -166,6 +168,7 @@ func TestConsequencesBeforeEverySignature(t *testing.T) {
 }
 
 func TestCorrectionOfClosedYearReachesEveryReader(t *testing.T) {
+	longtest.Slow(t)
 	n := surrendered(t)
 	n.run("registry year close 2022", correctLine("entity-1", 5700)+n.cosign("verifier"), correctLine("entity-2", 4800)+n.cosign("verifier"),
 		n.issue("pre", "entity-1", "CEA23", 2642),
@@ -232,6 +235,7 @@ func TestCorrectionOfClosedYearReachesEveryReader(t *testing.T) {
 }
 
 func TestCorrectionsFollowAMerger(t *testing.T) {
+	longtest.Slow(t)
 	n := surrendered(t)
 	n.run(n.issue("adjustment", "entity-2", "CEA22", 123), correctLine("entity-2", 5001)+n.cosign("verifier"))
 	n.submit("registry", "registry registry-2 region region-2", &tx.MergeAccounts{From: "entity-2", To: "entity-1", Document: "M"})

@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/longtest"
 	"carbonledger/state"
 )
 
@@ -42,6 +43,7 @@ func TestGeneratedFormsPresetNoDecision(t *testing.T) {
 
 // Enter in a field presses a form's first button, so that button must not be one of several alternatives.
 func TestEnterChoosesNothing(t *testing.T) {
+	longtest.Slow(t)
 	n := busyNetwork(t, exampleYear(t))
 	forms, buttons := regexp.MustCompile(`(?s)<form[^>]*method="post".*?</form>`), regexp.MustCompile(`<button[^>]*>`)
 	entry, preset := regexp.MustCompile(`<input type="(text|checkbox|radio|password)"`), regexp.MustCompile(`type="radio"[^>]* checked`)

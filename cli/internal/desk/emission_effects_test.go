@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 const coalCorrection = "unit-1，8月，烟煤燃料消耗量，110000，库存盘点"
@@ -24,6 +26,7 @@ func (p *person) reviewed() shown {
 }
 
 func TestEverySignerSeesTheTonnes(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := filedMonths(t)
 	company, officer, colleague, verifier := n.person("entity-1"), n.person("region"), n.person("region-2"), n.person("verifier")

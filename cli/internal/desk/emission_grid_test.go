@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/api/emissions"
 	"carbonledger/tx"
@@ -68,6 +69,7 @@ func (n *network) emissionFigures() (all string) {
 }
 
 func TestGridFilesWhatChanged(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := monthlyFolders(t)
 	service := n.documents().URL
@@ -129,6 +131,7 @@ func TestGridFilesWhatChanged(t *testing.T) {
 }
 
 func TestGridKeepsNewerFilings(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := filedMonths(t)
 	p := n.person("entity-1")
@@ -162,6 +165,7 @@ func TestGridKeepsNewerFilings(t *testing.T) {
 }
 
 func TestGridReportAndVerification(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := filedMonths(t)
 	company, verifier := n.person("entity-1"), n.person("verifier")
@@ -202,6 +206,7 @@ func TestGridReportAndVerification(t *testing.T) {
 }
 
 func TestGridOfTheLargestFacility(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet, plan := dataYear(t), largestSheet(t, 1), filepath.Join(t.TempDir(), "plan.csv")
 	mill := n.account(tx.KeyEmittingEntity, "mill", "Mill")
@@ -226,6 +231,7 @@ func TestGridOfTheLargestFacility(t *testing.T) {
 
 // The example of each sector gives the same readings through the grid as directly.
 func TestGridLoadsEverySector(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := dataYear(t)
 	n.run("timekeeper clock set 2025-04-05T09:00:00+08:00")

@@ -68,6 +68,7 @@ func enrolled(t *testing.T) (n *network, sheet string, plan func(content string)
 const planForm, yearFiles = "en/emissions/file/plan", "en/files/firms/entity-1/2025"
 
 func TestFilesOfAYear(t *testing.T) {
+	longtest.Slow(t)
 	n, sheet, plan := enrolled(t)
 	url, markup := n.documents().URL, "<h1>Plan</h1>"
 	firm, province, verifier := n.personAt(url, "entity-1"), n.personAt(url, "region"), n.personAt(url, "verifier")
@@ -117,6 +118,7 @@ func TestFilesOfAYear(t *testing.T) {
 }
 
 func TestFilesOfPublicRecords(t *testing.T) {
+	longtest.Slow(t)
 	n := newNetwork(t, "one.person=on")
 	url := n.documents().URL
 	reader, file := n.personAt(url, "entity-1"), func(content string) string { return "@" + writeFile(t, content+".txt", content) }
@@ -146,6 +148,7 @@ func TestFilesOfPublicRecords(t *testing.T) {
 }
 
 func TestFilesUploadedLater(t *testing.T) {
+	longtest.Slow(t)
 	n, _, plan := enrolled(t)
 	stopped := n.documents()
 	stopped.Stop()

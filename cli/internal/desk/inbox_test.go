@@ -20,6 +20,7 @@ import (
 	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/state/rule"
 	"carbonledger/tx"
@@ -101,6 +102,7 @@ func allocationOf300(t *testing.T) []string {
 }
 
 func TestInboxAllocationNeedsNoFile(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, order := range []string{"region region-2 registry registry-2", "registry region registry-2 region-2"} {
 		o, names := newOffice(newNetwork(t, "")), strings.Fields(order)
@@ -152,6 +154,7 @@ func TestInboxAddressesWhomTheDryRunNames(t *testing.T) {
 }
 
 func TestInboxReturnAndCorrect(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, prepared := range []bool{false, true} {
 		o := newOffice(newNetwork(t, ""))
@@ -203,6 +206,7 @@ func twoTraders(t *testing.T, parameters ...string) *office {
 }
 
 func TestInboxPurchaseIsSubmittedLater(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := twoTraders(t)
 	o.addKey("entity-1", "entity-1+intern", "prepare,view")
@@ -225,6 +229,7 @@ func TestInboxPurchaseIsSubmittedLater(t *testing.T) {
 }
 
 func TestInboxPurchaseAboveALimit(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := twoTraders(t)
 	manager := o.seat("entity-1")
@@ -235,6 +240,7 @@ func TestInboxPurchaseAboveALimit(t *testing.T) {
 }
 
 func TestInboxTwoSignersAtOnce(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, persons := range []uint32{2, 3} { // each is the last one, or neither knows that they complete it
 		o := newOffice(newNetwork(t, ""))
@@ -270,6 +276,7 @@ func TestInboxRevokedSigner(t *testing.T) {
 }
 
 func TestInboxLostAnswers(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := newOffice(newNetwork(t, ""))
 	clerk := o.seat("bank")
@@ -299,6 +306,7 @@ func TestInboxLostAnswers(t *testing.T) {
 }
 
 func TestInboxThatHangs(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := newOffice(newNetwork(t, ""))
 	var calls atomic.Int32
@@ -322,6 +330,7 @@ func TestInboxThatHangs(t *testing.T) {
 }
 
 func TestInboxOfflineSigners(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := newOffice(newNetwork(t, ""))
 	officer, offline := o.seat("region"), o.person("registry")
@@ -353,6 +362,7 @@ func TestInboxFilesOfAnotherParty(t *testing.T) {
 
 // Anybody can address a request to an institution, so its content must not break that institution's pages.
 func TestInboxWithEmptyOperations(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := newOffice(newNetwork(t, ""))
 	key, p, sent := o.key("bank"), o.seat("registry"), 0

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/chromedp/chromedp"
@@ -73,6 +74,7 @@ func TestANewAccountIsFoundAtOnce(t *testing.T) {
 }
 
 func TestCompanyPageShowsWhatTheRoleMayRead(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	c := newCountry(t, 2, 2)
 	for party, want := range map[string]string{

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -52,6 +53,7 @@ func (p *person) buys(tonnes, price string, parts ...string) {
 }
 
 func TestTicketOnVersion2(t *testing.T) {
+	longtest.Slow(t)
 	n, buyer := eightPrices(t, 2)
 	buyer.cannotBuy("7,000", "71.00", "Buy 5,000 t instead", "the other 2,000 t")
 	buyer.buys("5,000", "71.00", "Buy CEA24 1,000 70.40")
@@ -62,12 +64,14 @@ func TestTicketOnVersion2(t *testing.T) {
 }
 
 func TestTicketFindsTheGroupsOrderOnVersion2(t *testing.T) {
+	longtest.Slow(t)
 	n, buyer := eightPrices(t, 2, "group.listed=refuse")
 	n.run("registry account group entity-1 --group G --document D", "registry account group entity-2 --group G --document D")
 	buyer.cannotBuy("100", "71.00", "An order of your group at 70.00")
 }
 
 func TestTicketKeepsToTheLimits(t *testing.T) {
+	longtest.Slow(t)
 	n, buyer := eightPrices(t, 3, "fee.allowance.buy=1/100", "order.listed.least=10", "holding.over=9950")
 	contains(t, buyer.get("en/market?side=buy&tonnes=7000").html, `value="70.60"`)
 	buyer.cannotBuy("9,000", "78.00", "from 63.00 yuan to 77.00 yuan")
@@ -87,6 +91,7 @@ func TestTicketKeepsToTheLimits(t *testing.T) {
 }
 
 func TestTicketQuotesAgainAfterTheBookChanges(t *testing.T) {
+	longtest.Slow(t)
 	n, buyer := eightPrices(t, 3)
 	check := buyer.propose("en/market", purchaseOf("2,000", "71.00")...)
 	n.run("entity-1 order take CEA24 buy 500 --up-to 70.00")
@@ -96,6 +101,7 @@ func TestTicketQuotesAgainAfterTheBookChanges(t *testing.T) {
 }
 
 func TestTicketShowsTheMarketsState(t *testing.T) {
+	longtest.Slow(t)
 	n, buyer := eightPrices(t, 3)
 	n.run("ministry calendar set 2024 --closed 2024-01-05")
 	const at = "timekeeper clock set 2024-01-"
@@ -135,6 +141,7 @@ func TestTicketOutlastsChangesBeforeItsApproval(t *testing.T) {
 }
 
 func TestTicketLeadsALargeGapToABulkOffer(t *testing.T) {
+	longtest.Slow(t)
 	n, _ := eightPrices(t, 3)
 	n.run("timekeeper clock set 2024-01-02T13:00:00+08:00")
 	n.submit("bank", "bank bank-2", &tx.Deposit{Party: "entity-1", Amount: 20_000_000_00})

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/chromedp/chromedp"
@@ -70,6 +71,7 @@ func TestMarketTotalEqualsTheLedgers(t *testing.T) {
 }
 
 func TestMarketTradesCCER(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := bothMarkets(t)
 	seller, fund, exchange := n.person("entity-2"), n.person("fund"), n.person("ccer-exchange")
@@ -103,6 +105,7 @@ func TestMarketTradesCCER(t *testing.T) {
 }
 
 func TestMarketOffersAreNegotiatedFromTheirRows(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	const offers = "en/market/offers"
 	n := bothMarkets(t)
@@ -162,6 +165,7 @@ func TestMarketIsSupervisedFromItsRows(t *testing.T) {
 }
 
 func TestMarketOrderFilesReachAnOutsideExchange(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	const path = "en/market/file"
 	for _, version := range []uint32{1, 3} {

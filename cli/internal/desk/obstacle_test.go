@@ -3,6 +3,7 @@ package desk_test
 import (
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -37,6 +38,7 @@ func TestFirstSignerIsWarnedOfWhatCannotPass(t *testing.T) {
 }
 
 func TestVerificationBodyWithTooFewPeople(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := filedMonths(t)
 	n.run("entity-1 emission file report --declare " + sheet + " --file " + sheet)
@@ -73,6 +75,7 @@ func TestMergedAccountIsNamedAsSuch(t *testing.T) {
 }
 
 func TestHeldOrder(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := twoTraders(t)
 	o.submit("entity-1", "entity-1", &tx.SetPolicy{Operation: "TakeOrders", Persons: 2})
@@ -93,6 +96,7 @@ func TestHeldOrder(t *testing.T) {
 }
 
 func TestPreparedOrderThatIsAffordableBelowItsLimit(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := twoTraders(t)
 	o.submit("entity-1", "entity-1", &tx.SetPolicy{Operation: "TakeOrders", Persons: 2})

@@ -1,8 +1,13 @@
 package desk_test
 
-import "testing"
+import (
+	"testing"
+
+	"carbonledger/internal/longtest"
+)
 
 func TestReceiptOfAnIssueLeadsToTheRelease(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := newOffice(confirmedYear(t))
 	o.run("region emission draw-table --ready --year 2025 --stage final --document T-1")

@@ -11,6 +11,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/chromedp/chromedp"
@@ -22,6 +23,7 @@ var signingScenarios = map[string]func(t *testing.T, look func(*person, shown, .
 }
 
 func TestFiguresAndOutcomes(t *testing.T) {
+	longtest.Slow(t)
 	for name, play := range signingScenarios {
 		t.Run(name, func(t *testing.T) {
 			play(t, func(_ *person, s shown, parts ...string) shown {

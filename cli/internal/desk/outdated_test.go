@@ -5,10 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
 func TestApproverSignsNoOutdatedPage(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, _ := filedMonths(t)
 	n.addKey("entity-1", "entity-1+li", "prepare,approve,view")

@@ -16,6 +16,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/workbook"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -94,6 +95,7 @@ func putFile(t *testing.T, dir, name, content string) string {
 }
 
 func TestListsAgreeWithTheirCommands(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, dir := newNetwork(t, ""), t.TempDir()
 	record := "verifier verification record --year 2023 --report " + zeroHash
@@ -153,6 +155,7 @@ func monthlyFolders(t *testing.T) (n *network, sheet string) {
 }
 
 func TestEmissionTablesAgreeWithTheirCommands(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := monthlyFolders(t)
 	p, dir := n.person("entity-1"), filepath.Dir(sheet)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -16,6 +17,7 @@ func (n *network) joiner(purpose, party, name string) (*person, []string) {
 }
 
 func TestLifeOfAColleaguesKey(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	manager := n.person("entity-1")

@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/pitfall"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 )
@@ -56,6 +57,7 @@ func (n *network) wouldWarn(line string, texts ...string) (file string) {
 }
 
 func TestPitfallsOnEveryWayToSign(t *testing.T) {
+	longtest.Slow(t)
 	n := onVersion2(t, "")
 	const line, twin = "ministry parameter set persons.SetObligation 2 --from 2024-01-03", "ConfirmVerification"
 	if out := n.warns(line+" --dry-run --json", twin); !json.Valid([]byte(out)) {
@@ -100,6 +102,7 @@ func TestPitfallsEndWithVersion3(t *testing.T) {
 }
 
 func TestPitfallsOfStandingOrders(t *testing.T) {
+	longtest.Slow(t)
 	n := onVersion2(t, "engine.day=ledger engine.listed=ledger engine.bidding=ledger")
 	issue := "registry issue --stage adjustment --to entity-2 --instrument CEA23 --table " + zeroHash + n.cosign("region")
 	const restrict = "registry account restrict entity-2 --document R --restriction "
@@ -139,6 +142,7 @@ func TestPitfallsOfAFundedSession(t *testing.T) {
 }
 
 func TestPitfallsOfADataYear(t *testing.T) {
+	longtest.Slow(t)
 	n, dir := onVersion2(t, "one.person=on"), t.TempDir()
 	sheet, document := filepath.Join(dir, "year.csv"), " --file "+filepath.Join(dir, "report.txt")
 	clitest.MustRun(t, "emission", "template", sheet, "--sector", "cement", "--year", "2025", "--example")

@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
 func TestAcceptingABulkOfferShowsIt(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for to, counterparty := range map[string]string{"entity-1": "Entity 2", "": "成交前不披露"} {
 		n := shortFirm(t)
@@ -40,6 +42,7 @@ func TestLiftingAFreezeShowsIt(t *testing.T) {
 }
 
 func TestSigningPagesShowTheRecordsTheyReferTo(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t, "engine.bidding=ledger")
 	n.run("entity-1 surrender --instrument CEA22 --tonnes 10 --year 2023 --application A",
@@ -65,6 +68,7 @@ func TestSigningPagesShowTheRecordsTheyReferTo(t *testing.T) {
 }
 
 func TestIssuingATableNamesItsCompanies(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := confirmedYear(t)
 	officer := n.person("region")
@@ -75,6 +79,7 @@ func TestIssuingATableNamesItsCompanies(t *testing.T) {
 }
 
 func TestHoldingCountsUnsettledTrades(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	n.run("entity-2 order place CEA23 sell 3,500 --price 79.00")
@@ -88,6 +93,7 @@ func TestHoldingCountsUnsettledTrades(t *testing.T) {
 }
 
 func TestStatementUsesNamesAndSums(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	n.run("entity-2 order place CEA23 sell 3,500 --price 79.00", "entity-1 holding move --instrument CEA23 --tonnes 5 --to trading")
@@ -115,6 +121,7 @@ func TestStatementUsesNamesAndSums(t *testing.T) {
 }
 
 func TestHomeDropsARefusalOnceTheYearIsCovered(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, apply := shortFirm(t), "entity-2 surrender --instrument CEA23 --tonnes 10 --year 2023 --application "
 	clerk := n.person("entity-2")
@@ -135,6 +142,7 @@ func TestStatementAfterAnUnnamedKeyIsRevoked(t *testing.T) {
 }
 
 func TestClosingShowsWhatIsClosed(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	contains(t, shortFirm(t).person("registry").propose("en/actions/CloseYear", "Year", "2023").text(),
 		"Deadline 2024-01-31", "Companies that have not surrendered in full 1", "85,000 t")

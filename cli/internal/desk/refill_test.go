@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -62,6 +63,7 @@ func TestChosenFilesAreKept(t *testing.T) {
 }
 
 func TestLockingDropsKeptFiles(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	p := computer(t, t.TempDir())
 	p.importKey(newNetwork(t, ""), "region")

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 // addressWith returns the first address of a page that contains a text.
@@ -19,6 +21,7 @@ func (p *person) addressWith(s shown, part string) string {
 }
 
 func TestAllocationGoesThroughTheProvince(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := confirmedYear(t)
 	officer, registry := n.person("region"), n.person("registry")
@@ -46,6 +49,7 @@ func TestAllocationGoesThroughTheProvince(t *testing.T) {
 }
 
 func TestSpreadsheetAllocationGoesThroughTheProvince(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := newOffice(newNetwork(t, "allocation.province.since=2023"))
 	for _, company := range []string{"entity-1", "entity-2"} {
@@ -64,6 +68,7 @@ func TestSpreadsheetAllocationGoesThroughTheProvince(t *testing.T) {
 }
 
 func TestHomeShowsTheRightToObject(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := confirmedYear(t)
 	clerk := n.person("entity-1")
@@ -77,6 +82,7 @@ func TestHomeShowsTheRightToObject(t *testing.T) {
 }
 
 func TestFilingSpeaksToClerks(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := filedMonths(t)
 	company, verifier := n.person("entity-1"), n.person("verifier")

@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
 func TestRepeatedOrderTakesAnotherOffer(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	p := twoTraders(t).person("entity-1")
 	p.sign("en/market", purchase...)
@@ -19,6 +21,7 @@ func TestRepeatedOrderTakesAnotherOffer(t *testing.T) {
 }
 
 func TestRepeatedActionOfAColleague(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, service := range []bool{false, true} {
 		o := twoTraders(t)
@@ -44,6 +47,7 @@ func TestRepeatedActionOfAColleague(t *testing.T) {
 }
 
 func TestRepeatOfWhatIsBooked(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	const warning = "already booked"
 	for _, version := range []uint32{1, 3} {
@@ -72,6 +76,7 @@ func TestRepeatOfWhatIsBooked(t *testing.T) {
 }
 
 func TestRepeatOfWhatCameToNothing(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	p := n.person("entity-1")
@@ -87,6 +92,7 @@ func TestRepeatOfWhatCameToNothing(t *testing.T) {
 }
 
 func TestRepeatOfAnOrderWhoseRestIsWithdrawn(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := twoTraders(t)
 	p, order := o.person("entity-1"), []string{"instrument", "CEA23", "side", "buy", "tonnes", "1,400", "price", "79"}
@@ -96,6 +102,7 @@ func TestRepeatOfAnOrderWhoseRestIsWithdrawn(t *testing.T) {
 }
 
 func TestRepeatBySubmittingASignedRequest(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := twoTraders(t)
 	o.submit("entity-1", "entity-1", &tx.SetPolicy{Operation: "TakeOrders", Persons: 2})
@@ -128,6 +135,7 @@ func TestRepeatUnderAnotherNumber(t *testing.T) {
 }
 
 func TestReleasedPledgeIsNoRepeat(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := twoTraders(t)
 	p := o.person("entity-2")

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/heap"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/signer"
 	"carbonledger/internal/signer/signertest"
 	"carbonledger/node/api"
@@ -27,6 +29,7 @@ func (n *network) wantMoved(tonnes int) {
 }
 
 func TestOnlyTheDesksOwnPagesReachIt(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	p := n.person("entity-1")
@@ -123,6 +126,7 @@ func await(t testing.TB, what string, done func() bool) {
 }
 
 func TestReceiptLostWhileSigning(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	config := n.config("entity-1")
@@ -161,6 +165,7 @@ func TestReceiptLostWhileSigning(t *testing.T) {
 }
 
 func TestNoNodeAnswers(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	config := n.config("entity-1")
@@ -176,6 +181,7 @@ func TestNoNodeAnswers(t *testing.T) {
 
 func TestMain(m *testing.M) {
 	signertest.Main()
+	heap.CollectRarely()
 	os.Exit(m.Run())
 }
 
@@ -256,6 +262,7 @@ func TestMarkupStaysText(t *testing.T) {
 }
 
 func TestMistakesInAForm(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	p := shortFirm(t).person("entity-1")
 	out := p.post("en/actions/Pledge", "Pledgee", "nobody", "Tonnes", "1.5", "Condition", "kept")

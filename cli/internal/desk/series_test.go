@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -28,6 +29,7 @@ func windFarm(t *testing.T) *network {
 }
 
 func TestASeriesFromPublicationToRetirement(t *testing.T) {
+	longtest.Slow(t)
 	n := windFarm(t)
 	service := n.documents()
 	served := " --documents " + service.URL
@@ -116,6 +118,7 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 }
 
 func TestADesignThatIsNotUploaded(t *testing.T) {
+	longtest.Slow(t)
 	n := windFarm(t)
 	service, design := n.documents(), writeFile(t, "design.pdf", "design")
 	served := " --documents " + service.URL

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/pitfall"
+	"carbonledger/internal/longtest"
 )
 
 // These tests cover the unusual values of commands and desks together, on a ledger of version 2 where CEA25 costs 70.00.
@@ -30,6 +31,7 @@ func (n *network) signs(line string, code int, text string) (file, stderr string
 }
 
 func TestSlipsOfEachKind(t *testing.T) {
+	longtest.Slow(t)
 	n := onVersion2(t, "engine.day=ledger engine.bidding=ledger")
 	const (
 		balance = "ministry emission fix-balance --given --document M "

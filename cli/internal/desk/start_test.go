@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/internal/desk"
 	"carbonledger/cli/internal/netfile"
 	"carbonledger/cli/web"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
@@ -174,6 +175,7 @@ func TestFromAnEmptyFolderToTheFirstPurchase(t *testing.T) {
 }
 
 func TestApplicationIsReturnedAndCorrected(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := newNetwork(t, "one.person=on")
 	service, home := n.documents().URL, t.TempDir()

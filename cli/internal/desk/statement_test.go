@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -33,6 +34,7 @@ func eventfulAccount(t *testing.T) *network {
 }
 
 func TestStatementAddsUp(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := eventfulAccount(t)
 	for range 210 { // more than a page of entries lies between two changes of a batch
@@ -64,6 +66,7 @@ func TestStatementAddsUp(t *testing.T) {
 }
 
 func TestStatementOfACCERSale(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := newNetwork(t, "engine.day=ledger engine.ccer=ledger fee.ccer.sell=1/100 one.person=on", "--start", "2025-03-03T16:00:00+08:00")
 	n.run("ccer-registry ccer register WIND --project P --to entity-1 --tonnes 700 --document R",

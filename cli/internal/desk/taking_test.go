@@ -3,9 +3,12 @@ package desk_test
 import (
 	"fmt"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 func TestSmallAndUntakeableOrdersDoNotBlock(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	buyer := n.person("entity-1")

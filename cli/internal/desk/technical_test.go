@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/internal/editionfile"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
@@ -27,6 +28,7 @@ func sources(t *testing.T, dir string, pairs ...string) []string {
 }
 
 func TestEditionFromTheDesk(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o := newOffice(newNetwork(t, ""))
 	first, second := o.seat("ministry"), o.seat("ministry-2")
@@ -90,6 +92,7 @@ func TestOpeningPositionFromTheDesk(t *testing.T) {
 }
 
 func TestRecoveryPlanIsSignedWithoutANetwork(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := newNetwork(t, "")
 	plan := &tx.Refound{Number: 1, Document: "MEE-41", Off: "fire", Validators: n.founding.Validators, Kept: tx.Kept{Height: 4321}}

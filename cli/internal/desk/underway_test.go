@@ -3,9 +3,12 @@ package desk_test
 import (
 	"strings"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 func TestHomeDoesNotAskForWhatIsUnderWay(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := confirmedYear(t)
 	officer := n.person("region")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/desk"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
 
@@ -20,6 +21,7 @@ import (
 const locked = "The desk is locked"
 
 func TestLockedDeskNeitherShowsNorSigns(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, p := shortFirm(t), computer(t, t.TempDir())
 	p.importKey(n, "entity-1")
@@ -45,6 +47,7 @@ func TestLockedDeskNeitherShowsNorSigns(t *testing.T) {
 }
 
 func TestIdleDeskLocksAlthoughItsPagesPoll(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	config := newNetwork(t, "").config("entity-1")
 	config.KeyFile, config.Idle = filepath.Join(t.TempDir(), "key"), time.Second
@@ -96,6 +99,7 @@ func TestDeviceUnlocksOnlyWhileConnected(t *testing.T) {
 }
 
 func TestPassphraseBackupAndNetworkUpdate(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, p := newNetwork(t, ""), computer(t, t.TempDir())
 	p.importKey(n, "entity-1")
@@ -142,6 +146,7 @@ func TestLockHidesOpenPagesAndKeepsInput(t *testing.T) {
 }
 
 func TestExitIsReportedBeforeItsPage(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	var exited atomic.Bool
 	p := sit(t, desk.Config{Home: t.TempDir(), Timeout: patience, Exit: func() { exited.Store(true) }})

@@ -25,6 +25,7 @@ import (
 )
 
 func TestOrderTakesTheBookAndPlacesTheRest(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	buyer, seller := n.person("entity-1"), n.person("entity-2")
@@ -48,6 +49,7 @@ func TestOrderTakesTheBookAndPlacesTheRest(t *testing.T) {
 }
 
 func TestProvinceDecidesManyAtOnce(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	for i := range 3 {
@@ -139,6 +141,7 @@ func TestFileFromTheCommandLine(t *testing.T) {
 }
 
 func TestDailyRoutineOfTheInstitutions(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	n.run("timekeeper clock set 2024-01-02T15:00:00+08:00", "timekeeper clock set 2024-01-02T15:01:00+08:00")
@@ -192,6 +195,7 @@ func editedCopy(t *testing.T, path, old, replacement string) string {
 }
 
 func TestRuleResultsBesideTheCells(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, dir := newNetwork(t, "", "--instrument", "CEA25:2025:70.00"), exampleYear(t)
 	sheet := filepath.Join(dir, "year.csv")
@@ -242,6 +246,7 @@ func TestRuleResultsBesideTheCells(t *testing.T) {
 }
 
 func TestProjectOwner(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := projectNetwork(t)
 	owner, document := n.person("entity-1"), "@"+writeFile(t, "document.pdf", "text")
