@@ -239,16 +239,21 @@ func TestReport(t *testing.T) {
 	s := clitest.Traded(t)
 	s.Does("auditor", "take-state-root")
 	s.Does("bank", "deposit", "--to", "entity-1", "--yuan", "1234567.89")
-	clitest.MustFail(t, exit.Rejected, "INSUFFICIENT_HOLDING", s.As("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "99,000,000", "--yes")...)
+	clitest.MustFail(t, exit.Rejected, "INSUFFICIENT_HOLDING",
+		s.As("entity-1", "transfer", "--to", "entity-2", "--instrument", "CEA22", "--tonnes", "99,000,000", "--yes")...)
 	copied, policy := s.Publish(), filepath.Join(s.Dir, "policy.txt")
 	words := []string{"audit", copied, "--genesis", s.Genesis, "--policy", policy}
 
 	page, said := reported(t, 0, words...)
 	requireFigures(t, page, said)
-	clitest.RequireShown(t, clitest.ShownIn(t, page), "审计通过", "PASSED", "SCRIPT CLOCK", "|State roots|", "INSUFFICIENT_HOLDING "+tx.InsufficientHolding.TextChinese())
+	clitest.RequireShown(t, clitest.ShownIn(t, page), "审计通过", "PASSED", "SCRIPT CLOCK", "|State roots|",
+		"INSUFFICIENT_HOLDING "+tx.InsufficientHolding.TextChinese())
 	clitest.RefuseShown(t, clitest.ShownIn(t, page), "FAILED", "The first difference")
-	requireOrder(t, clitest.ShownIn(t, page), "PASSED", "|The market by year|", "|Conservation|", "|Annex: hashes, keys and settings|", "SHA-256 of the genesis document")
-	if got := fmt.Sprint(said["trading"], said["obligations"]); got != "[map[amount_yuan:120000.00 parties_trading:2 tonnes:1500 trades:1 trading_days:1 year:2024]] [map[complete:1 due:5100 entities:2 offset:5 surrendered:5000 year:2023]]" {
+	requireOrder(t, clitest.ShownIn(t, page), "PASSED", "|The market by year|", "|Conservation|",
+		"|Annex: hashes, keys and settings|", "SHA-256 of the genesis document")
+	const years = "[map[amount_yuan:120000.00 parties_trading:2 tonnes:1500 trades:1 trading_days:1 year:2024]] " +
+		"[map[complete:1 due:5100 entities:2 offset:5 surrendered:5000 year:2023]]"
+	if got := fmt.Sprint(said["trading"], said["obligations"]); got != years {
 		t.Errorf("the market's sums are %s", got)
 	}
 	var closed, askedFor int
@@ -276,7 +281,8 @@ func TestReport(t *testing.T) {
 	if what, _ := difference["what"].(string); !strings.Contains(what, name) {
 		t.Errorf("the difference %v does not name the proposer", difference)
 	}
-	if failure := tablesIn(t, page)["failure"]; len(failure) != 1 || failure[0][0] != said["failure"] || !strings.Contains(failure[0][0], name) {
+	failure := tablesIn(t, page)["failure"]
+	if len(failure) != 1 || failure[0][0] != said["failure"] || !strings.Contains(failure[0][0], name) {
 		t.Errorf("the failure is %q in the page, %q in JSON", failure, said["failure"])
 	}
 	clitest.RequireShown(t, clitest.ShownIn(t, page), "审计未通过", "FAILED", "The first difference")
@@ -284,14 +290,16 @@ func TestReport(t *testing.T) {
 	notAddedUp(s, page, said, words)
 
 	// A checkpoint that does not count is a verdict; a log that is not there is none.
-	if err := os.WriteFile(filepath.Join(copied, proof.CheckpointPath), note[:strings.LastIndexByte(strings.TrimSpace(string(note)), '\n')+1], 0o600); err != nil {
+	lastLine := strings.LastIndexByte(strings.TrimSpace(string(note)), '\n') + 1
+	if err := os.WriteFile(filepath.Join(copied, proof.CheckpointPath), note[:lastLine], 0o600); err != nil {
 		t.Fatal(err)
 	}
 	page, said = reported(t, exit.Failed, words...)
 	requireFigures(t, page, said)
 	clitest.RequireShown(t, clitest.ShownIn(t, page), "FAILED", "does not count by the policy")
 	kept := filepath.Join(t.TempDir(), "report.html")
-	clitest.MustFail(t, exit.Failed, "there is no such directory", "audit", copied+"2", "--genesis", s.Genesis, "--policy", policy, "--report", kept)
+	clitest.MustFail(t, exit.Failed, "there is no such directory", "audit", copied+"2", "--genesis", s.Genesis,
+		"--policy", policy, "--report", kept)
 	if _, err := os.Stat(kept); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("an audit that could not be made left a report: %v", err)
 	}

@@ -35,7 +35,8 @@ func TestCertificateOfApproval(t *testing.T) {
 		l.Book("bank", tx.Receipt{}, tx.Operation{Operation: &tx.Operation_Deposit{Deposit: &tx.Deposit{Party: "plant", Amount: 1}}})
 	}
 	shown := pagetest.ShownIn(t, certified(t, l, approval))
-	pagetest.RequireShown(t, shown, "|配额清缴证明|", "|Certificate of surrender|", "|1. 申请审核|decision on an application|", "Applicant|plant|", "Application number|S-1|",
+	pagetest.RequireShown(t, shown, "|配额清缴证明|", "|Certificate of surrender|",
+		"|1. 申请审核|decision on an application|", "Applicant|plant|", "Application number|S-1|",
 		"批准 approved", "Instrument|CEA23|", "Tonnes|79,000 t (seventy-nine thousand tonnes)|", "Year|2023|", "Registration number|2|", "Ledger time (UTC+8)|2024-12-31T09:00:00.002+08:00|",
 		"Party|region|", "Reference|r-2|", "Height|2|", "ACCEPTED", "Log (origin)|register.example/chain|", "Checkpoint: size|24|",
 		"Cosigned by|register.example/chain/wuhan-1|2024-12-31T09:01:40.000+08:00|", "register.example/chain/shanghai-1|2024-12-31T09:01:41.000+08:00|")
@@ -43,7 +44,8 @@ func TestCertificateOfApproval(t *testing.T) {
 
 	refused := pagetest.ShownIn(t, certified(t, l, refusal))
 	pagetest.RequireShown(t, refused, "|登记证明|", "不予批准 refused")
-	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, application)), "|登记证明|", "This is an application: what it asks for is done only by an approval")
+	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, application)), "|登记证明|",
+		"This is an application: what it asks for is done only by an approval")
 }
 
 func TestCertificatesOfOtherKinds(t *testing.T) {
@@ -68,10 +70,13 @@ func TestCertificatesOfOtherKinds(t *testing.T) {
 	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, several)), "|登记证明|")
 
 	forced := l.Book("registry", tx.Receipt{}, tx.Operation{Operation: &tx.Operation_ForceSurrender{ForceSurrender: &tx.ForceSurrender{Entity: "plant", Year: 2023, Document: "鄂环 2024-7"}}})
-	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, forced)), "|强制履约证明|Certificate of forced surrender|", "|1. 强制履约|forced surrender|", "Document number|鄂环 2024-7|", "does not name it")
+	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, forced)),
+		"|强制履约证明|Certificate of forced surrender|", "|1. 强制履约|forced surrender|",
+		"Document number|鄂环 2024-7|", "does not name it")
 
 	cancelled := l.Book("plant", tx.Receipt{}, tx.Operation{Operation: &tx.Operation_CancelCCER{CancelCCER: &tx.CancelCCER{Batch: "b-1", Tonnes: 4_000, Kind: tx.LocalOffset, Cancellation: "CCER-2024-88"}}})
-	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, cancelled)), "|CCER注销证明|", "4,000 t (four thousand tonnes)", "地方碳市场抵销 local offset", "Cancellation number|CCER-2024-88|")
+	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, cancelled)), "|CCER注销证明|",
+		"4,000 t (four thousand tonnes)", "地方碳市场抵销 local offset", "Cancellation number|CCER-2024-88|")
 
 	approved := l.Book("region", tx.Receipt{}, tx.Operation{Operation: &tx.Operation_Approve{Approve: &tx.Approve{Prepared: make([]byte, 32)}}})
 	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, approved)), "|登记证明|", "This approval was not the last")
@@ -87,10 +92,12 @@ func TestCertificateOfPrepared(t *testing.T) {
 	l := prooftest.New(t)
 	application := l.Approve("plant", surrender("S-1", 79_000))
 	decision := l.Approve("region", decide("plant", "S-1", true))
-	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, application)), "|登记证明|", "|1. 复核|approval of what was prepared|", "|1.1. 配额清缴申请|application for surrender|",
+	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, application)), "|登记证明|",
+		"|1. 复核|approval of what was prepared|", "|1.1. 配额清缴申请|application for surrender|",
 		"Tonnes|79,000 t (seventy-nine thousand tonnes)|", "This approval was the last", "This is an application")
 	decided := pagetest.ShownIn(t, certified(t, l, decision))
-	pagetest.RequireShown(t, decided, "|配额清缴证明|", "|Certificate of surrender|", "|1.1. 申请审核|decision on an application|", "Tonnes|79,000 t")
+	pagetest.RequireShown(t, decided, "|配额清缴证明|", "|Certificate of surrender|",
+		"|1.1. 申请审核|decision on an application|", "Tonnes|79,000 t")
 	pagetest.RefuseShown(t, decided, "was not the last")
 
 	// One that carries out beside an operation that is no approval is no record.
@@ -112,7 +119,9 @@ func TestCertificateOfRejection(t *testing.T) {
 	l := prooftest.New(t)
 	rejected := l.Book("plant", tx.Receipt{Reason: tx.InsufficientHolding, Subject: "CEA23 of plant", Have: 80_000, Want: 81_000}, surrender("S-1", 81_000))
 	shown := pagetest.ShownIn(t, certified(t, l, rejected))
-	pagetest.RequireShown(t, shown, "|登记证明|", "|Result: REJECTED|", "可用配额不足|the holding is too small (INSUFFICIENT_HOLDING)|", "CEA23 of plant", "账本：80,000 t；交易：81,000 t",
+	pagetest.RequireShown(t, shown, "|登记证明|", "|Result: REJECTED|",
+		"可用配额不足|the holding is too small (INSUFFICIENT_HOLDING)|", "CEA23 of plant",
+		"账本：80,000 t；交易：81,000 t",
 		"short by 1,000 t", "and not carried out", "none of its operations was carried out", "Tonnes|81,000 t")
 	pagetest.RefuseShown(t, shown, "ACCEPTED", "已接受")
 	forced := l.Book("registry", tx.Receipt{Reason: tx.NothingDue}, tx.Operation{Operation: &tx.Operation_ForceSurrender{ForceSurrender: &tx.ForceSurrender{Entity: "plant", Year: 2023, Document: "d"}}})
@@ -126,13 +135,15 @@ func TestCertificateEscapes(t *testing.T) {
 	document := tx.Operation{Operation: &tx.Operation_ForceSurrender{ForceSurrender: &tx.ForceSurrender{Entity: hostile, Year: 2023, Document: hostile}}}
 	forced := l.Book(hostile, tx.Receipt{Reference: `<img/src=x>'"&lt;`}, document)
 	shown := pagetest.ShownIn(t, certified(t, l, forced))
-	pagetest.RequireShown(t, shown, "Party|"+hostile+"|", "Document number|"+hostile+"|", "Entity|"+hostile+"|", `Reference|<img/src=x>'"&lt;|`)
+	pagetest.RequireShown(t, shown, "Party|"+hostile+"|", "Document number|"+hostile+"|", "Entity|"+hostile+"|",
+		`Reference|<img/src=x>'"&lt;|`)
 
 	subject := l.Book("plant", tx.Receipt{Reason: tx.UnknownCounterparty, Subject: hostile}, document)
 	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, subject)), "About|"+hostile+"|")
 
 	purpose := l.Book("plant", tx.Receipt{}, tx.Operation{Operation: &tx.Operation_CancelVoluntarily{CancelVoluntarily: &tx.CancelVoluntarily{Instrument: hostile, Tonnes: -1, Purpose: hostile, Application: "<b>V-1</b>"}}})
-	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, purpose)), "Purpose (published)|"+hostile+"|", "Instrument|"+hostile+"|", "Application number|<b>V-1</b>|")
+	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, purpose)), "Purpose (published)|"+hostile+"|",
+		"Instrument|"+hostile+"|", "Application number|<b>V-1</b>|")
 }
 
 // TestCertificateAltered: one byte anywhere, and the page no longer passes.

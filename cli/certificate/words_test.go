@@ -166,7 +166,8 @@ func TestCertificateFieldsInside(t *testing.T) {
 		{Operation: &tx.Operation_RegisterOrder{RegisterOrder: &tx.RegisterOrder{Order: order}}},
 		{Operation: &tx.Operation_AddKey{AddKey: &tx.AddKey{Key: proven}}},
 	}}}})
-	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, index)), "Prepared operation 1|申报登记 registration of an order|", "Prepared operation 1: Order: Side|卖出 sell|",
+	pagetest.RequireShown(t, pagetest.ShownIn(t, certified(t, l, index)),
+		"Prepared operation 1|申报登记 registration of an order|", "Prepared operation 1: Order: Side|卖出 sell|",
 		"Prepared operation 1: Order: Quantity|500 t (five hundred tonnes)|", "Order: Limit (a tonne)|95.96 yuan", "Order: Day|2024-12-31|",
 		"Order: Key|"+key.Public().String()+"|", "Prepared operation 2: Key: Person|Li Wei|", "Prepared operation 2: Key: Rights|全部 all|", "does not carry them out")
 }

@@ -77,7 +77,10 @@ func usccOf(id string) string {
 func founding(entities int) tx.Founding {
 	f := driver.Founding(chainID, 1, today)
 	f.FreeTransfers = true
-	f.Instruments = []tx.Instrument{{Code: "CEA22", Vintage: 2022, ReferencePrice: 7942}, {Code: "CEA23", Vintage: 2023, ReferencePrice: 7942}}
+	f.Instruments = []tx.Instrument{
+		{Code: "CEA22", Vintage: 2022, ReferencePrice: 7942},
+		{Code: "CEA23", Vintage: 2023, ReferencePrice: 7942},
+	}
 	open := func(id, region string, role tx.Role) {
 		a := tx.OpenAccount{Id: id, Role: role, Name: "test " + id, Region: region, USCC: usccOf(id)}
 		driver.AddParty(&f, a, keysOf(id)...)

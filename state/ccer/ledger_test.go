@@ -59,7 +59,8 @@ func newLedger(t testing.TB, version uint32) *ledger {
 	}
 	_, benchmark := t.(*testing.B)
 	var err error
-	l.Ledger, err = state.Open("ledger", l.Founding, tx.NewVerifier(l.Founding.Hash), state.Options{FS: vfs.NewMem(), CheckConservation: !benchmark})
+	l.Ledger, err = state.Open("ledger", l.Founding, tx.NewVerifier(l.Founding.Hash),
+		state.Options{FS: vfs.NewMem(), CheckConservation: !benchmark})
 	l.must(err)
 	t.Cleanup(func() { l.must(l.Close()) })
 	return l

@@ -44,7 +44,8 @@ func newLedger(t testing.TB, start tx.Day, sectors ...tx.Sector) *ledger {
 		driver.AddParty(&l.Founding, o, persons(o.Id)...)
 	}
 	var err error
-	l.Ledger, err = state.Open("ledger", l.Founding, tx.NewVerifier(l.Founding.Hash), state.Options{FS: vfs.NewMem(), CheckConservation: true})
+	l.Ledger, err = state.Open("ledger", l.Founding, tx.NewVerifier(l.Founding.Hash),
+		state.Options{FS: vfs.NewMem(), CheckConservation: true})
 	must(t, err)
 	t.Cleanup(func() { must(t, l.Close()) })
 	return l

@@ -19,7 +19,8 @@ func ShownIn(t *testing.T, page string) string {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	allowed := strings.Fields("html head body meta title style h1 h2 h3 p span br table tbody tr th td div ul li strong bdi pre code a details summary svg rect path")
+	allowed := strings.Fields("html head body meta title style h1 h2 h3 p span br table tbody tr th td " +
+		"div ul li strong bdi pre code a details summary svg rect path")
 	for n := range root.Descendants() {
 		switch n.Type {
 		case html.ElementNode:
@@ -27,7 +28,8 @@ func ShownIn(t *testing.T, page string) string {
 				t.Fatalf("the page has an element %s", n.Data)
 			}
 			for _, a := range n.Attr {
-				if strings.HasPrefix(a.Key, "on") || a.Key == "src" || a.Key == "href" && !strings.HasPrefix(a.Val, "data:text/plain;charset=utf-8;base64,") {
+				link := a.Key == "href" && !strings.HasPrefix(a.Val, "data:text/plain;charset=utf-8;base64,")
+				if strings.HasPrefix(a.Key, "on") || a.Key == "src" || link {
 					t.Fatalf("the page has an attribute %s=%q", a.Key, a.Val)
 				}
 			}
