@@ -179,5 +179,20 @@ func TestCISelectsWhatAChangeTouches(t *testing.T) {
 		s.write(name, "")
 	}
 	s.want(all, 0, "packages: state state/market guides: operators/deploy quickstart readme steps: nginx end")
-	s.want(".ci/run quick nowhere", 2, "nowhere is not a commit")
+	s.want(".ci/run quick nowhere", 2, `"nowhere" is not a commit`)
+	s.want(".ci/run quick ''", 2, `"" is not a commit`)
+	s.want(".ci/changes steps nowhere", 2, `"nowhere" is not a commit`)
+	s.want(".ci/changes test HEAD", 2, "Says what a change touches")
+}
+
+func TestCISaysThatNothingChanged(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t,
+		"1 compute compile - -: true", "2 wait lint - -: true", "2 wait generated - -: true", "2 wait touched - -: true")
+	const note = "No file has changed"
+	s.want(".ci/run quick", 0, note)
+	s.write("README.md", "")
+	if out := s.want(".ci/run quick", 0); strings.Contains(out, note) {
+		t.Errorf("a new file is a change: %s", out)
+	}
 }
