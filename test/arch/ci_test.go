@@ -183,6 +183,8 @@ func TestCISelectsWhatAChangeTouches(t *testing.T) {
 	s.want(".ci/run quick ''", 2, `"" is not a commit`)
 	s.want(".ci/changes steps nowhere", 2, `"nowhere" is not a commit`)
 	s.want(".ci/changes test HEAD", 2, "Says what a change touches")
+	s.write(".ci/steps/nginx", "# covers: test/nginx\n# covers: ../outside\n")
+	s.want(".ci/changes steps HEAD", 128, "../outside")
 }
 
 func TestCISaysThatNothingChanged(t *testing.T) {
