@@ -23,6 +23,8 @@ const (
 	Version1 = "e3f1a5c"
 	// Version2 is the release that fixed protocol version 2.
 	Version2 = "4f746d7"
+	// Version3 is the release that fixed protocol version 3.
+	Version3 = "0e068f1e"
 )
 
 // Checkout writes the files of a commit into dir. The repository is the one that contains the

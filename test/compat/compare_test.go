@@ -22,7 +22,12 @@ const (
 )
 
 // typeOnly are the keys of timings, build information and sentences for people.
-var typeOnly = []string{"program", "go", "platform", "milliseconds", "said", "text", "text_zh", "explanation", "en", "zh"}
+var typeOnly = []string{
+	"program", "go", "platform", "milliseconds", "said", "text", "text_zh", "explanation", "en", "zh", "next", "proves",
+}
+
+// sentenceKeys hold a sentence for people in some answers, and a name or number in others.
+var sentenceKeys = []string{"operations", "order", "cut", "change", "result", "refusal", "outcome"}
 
 func placeholder(v any) string {
 	switch v.(type) {
@@ -148,7 +153,7 @@ func loosen(v any, loose, only []string, key string) any {
 			return out
 		}
 	}
-	sentence := (key == "operations" || key == "order") && strings.Contains(fmt.Sprint(v), " ")
+	sentence := slices.Contains(sentenceKeys, key) && strings.Contains(fmt.Sprint(v), " ")
 	if only != nil || sentence || slices.Contains(loose, key) {
 		return placeholder(v)
 	}

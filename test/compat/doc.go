@@ -14,9 +14,11 @@
 // Additions pass. Anything missing or changed fails, except for sentences meant for people. A set never changes:
 // fix the program, or, where the old answer was wrong, add a correction with the difference as the test prints it.
 //
-// To freeze a new release, adapt history, questions.txt and surface/web.txt in a new directory, run history, then
+// To freeze a new release, adapt history, questions.txt and surface/web.txt of the newest set in a new directory, and
+// run history with the release's program. Then, while the code is still the release's, run
 //
 //	go test ./test/compat -run TestReleases -record NAME
 //
-// docs/extending.md lists what else a release freezes. The Go API is checked by .ci/steps/apidiff.
+// and add the set's open business to activation_test.go. docs/extending.md lists what else a release freezes.
+// The Go API is checked by .ci/steps/apidiff.
 package compat

@@ -4,14 +4,17 @@ package compat
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,6 +37,12 @@ const (
 	webPort     = 21140
 )
 
+// The stored configuration of the document service fixes its ports.
+const (
+	documentsPort        = 21138
+	documentsMetricsPort = 21139
+)
+
 const passphrase = "a practice passphrase"
 
 // reservePorts waits for any other run of these tests on the machine, which can take longer than process.Patience.
@@ -49,6 +58,8 @@ type network struct {
 	*process.Network
 	set    string
 	tokens map[string]string
+	// documents is the document service, while it runs.
+	documents *process.Process
 }
 
 func unpack(t *testing.T, set string) *network {
@@ -57,9 +68,15 @@ func unpack(t *testing.T, set string) *network {
 	must(t, err)
 	defer stored.Close()
 	must(t, release.Unpack(stored, dir))
+	nodes, err := os.ReadDir(filepath.Join(dir, "net", "nodes"))
+	must(t, err)
+	var validators []string
+	for _, node := range nodes {
+		validators = append(validators, node.Name())
+	}
 	n := process.Open(t, filepath.Join(dir, "net"), process.Options{
 		Passphrase: passphrase, Env: []string{"CARBONLEDGER_PASSPHRASE=" + passphrase},
-	})
+	}, validators...)
 	n.CLI.Dir = dir
 	return &network{Network: n, set: set, tokens: map[string]string{}}
 }
@@ -78,7 +95,20 @@ func (n *network) step(verb string, args []string) {
 	case "start":
 		n.Start(named()...)
 	case "stop":
-		n.Stop(named()...)
+		if args[0] == "documents" {
+			n.documents.Stop()
+			n.documents, args = nil, args[1:]
+		}
+		if len(args) > 0 {
+			n.Stop(named()...)
+		}
+	case "documents":
+		n.documents = n.CLI.Spawn("documents", "documents", "serve", "--config", "net/documents.toml")
+		process.Until(n.T, "the document service is ready", func() error {
+			return process.Get("http://" + process.Loopback(documentsPort) + "/healthz")
+		})
+	case "renew":
+		n.renew()
 	case "try": // only what it leaves behind counts
 		n.CLI.Run(args...)
 	case "remove":
@@ -96,7 +126,8 @@ func (n *network) step(verb string, args []string) {
 			return nil
 		})
 	case "web":
-		n.CLI.Spawn("web", "web", "--listen", process.Loopback(webPort), "--log", "http://"+process.Loopback(httpPort))
+		web := []string{"web", "--listen", process.Loopback(webPort), "--log", "http://" + process.Loopback(httpPort)}
+		n.CLI.Spawn("web", append(web, args...)...)
 		process.Until(n.T, "the site is ready", func() error { return process.Get("http://" + process.Loopback(webPort)) })
 	default:
 		n.T.Fatalf("no such step: %s", verb)
@@ -120,18 +151,98 @@ func (n *network) answer(words []string) (map[string]any, string) {
 			n.tokens[party] = n.CLI.Run(append([]string{"token"}, signer...)...).Text()
 		}
 		status, body := request(words[0], httpPort, words[1], strings.Join(words[2:], " "), n.tokens[party])
-		return map[string]any{"status": json.Number(strconv.Itoa(status)), "json": parse(body)}, ""
+		return map[string]any{"status": number(status), "json": parse(body)}, ""
 	case "CSV":
 		return n.tables(words[1]), ""
 	case "DESK":
 		return n.signAtDesk(signer, words[1]), ""
+	case "HOME":
+		return n.unlockDesk(words[1], words[2]), ""
+	case "LOAD":
+		return n.loadAtDesk(words[1]), ""
+	case "SUMS":
+		return n.sums(words[1]), ""
+	case "LIST":
+		return n.list(slices.Concat(words[1:], signer))
+	}
+	for i, word := range words {
+		if file, ok := strings.CutPrefix(word, "<"); ok {
+			words[i] = strings.TrimSpace(string(read(n.T, n.file(file))))
+		}
 	}
 	r := n.CLI.Run(slices.Concat(words, signer, []string{"--json"})...)
-	answer := map[string]any{"exit": json.Number(strconv.Itoa(r.Code))}
+	answer := map[string]any{"exit": number(r.Code)}
 	if value := parse([]byte(r.Stdout)); value != nil {
 		answer["json"] = value
 	}
 	return answer, r.Stderr
+}
+
+func number(n int) json.Number { return json.Number(strconv.Itoa(n)) }
+
+// list returns a command's --csv output with the cells by position, as cut and awk read them.
+func (n *network) list(command []string) (map[string]any, string) {
+	r := n.CLI.Run(append(command, "--csv")...)
+	reader := csv.NewReader(strings.NewReader(r.Stdout))
+	reader.FieldsPerRecord = -1
+	records, err := reader.ReadAll()
+	must(n.T, err)
+	rows := []any{}
+	for _, record := range records {
+		row := map[string]any{}
+		for i, cell := range record {
+			row[strconv.Itoa(i)] = cell
+		}
+		rows = append(rows, row)
+	}
+	return map[string]any{"exit": number(r.Code), "rows": rows}, r.Stderr
+}
+
+// filesBelow returns the paths of the files below a directory.
+func (n *network) filesBelow(dir string) (files []string) {
+	must(n.T, filepath.WalkDir(n.file(dir), func(path string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			files = append(files, path)
+		}
+		return err
+	}))
+	return files
+}
+
+// sums returns the SHA-256 of each file below a directory.
+func (n *network) sums(dir string) map[string]any {
+	all := map[string]any{}
+	for _, file := range n.filesBelow(dir) {
+		all[strings.TrimPrefix(file, n.file(dir)+"/")] = fmt.Sprintf("%x", sha256.Sum256(read(n.T, file)))
+	}
+	return all
+}
+
+var eventTime = regexp.MustCompile(`"time":\d{13}`)
+
+// renew moves the inbox's events to one hour ago, because they expire by the wall clock. An event's file is named by
+// its hash. Uploads expire by their files' times, which are those of unpacking.
+func (n *network) renew() {
+	millis := func(field []byte) int64 {
+		ms, err := strconv.ParseInt(string(field[len(`"time":`):]), 10, 64)
+		must(n.T, err)
+		return ms
+	}
+	events := slices.DeleteFunc(n.filesBelow("net"), func(file string) bool { return !strings.Contains(file, "/inbox/") })
+	var newest int64
+	for _, file := range events {
+		for _, field := range eventTime.FindAll(read(n.T, file), -1) {
+			newest = max(newest, millis(field))
+		}
+	}
+	shift := time.Now().Add(-time.Hour).UnixMilli() - newest
+	for _, file := range events {
+		content := eventTime.ReplaceAllFunc(read(n.T, file), func(field []byte) []byte {
+			return fmt.Appendf(nil, `"time":%d`, millis(field)+shift)
+		})
+		must(n.T, os.Remove(file))
+		must(n.T, os.WriteFile(fmt.Sprintf("%s/%x", filepath.Dir(file), sha256.Sum256(content)), content, 0o600))
+	}
 }
 
 // tables are the CSV files of a directory, each a list of rows by column name.

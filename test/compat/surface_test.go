@@ -190,8 +190,12 @@ var (
 )
 
 func (n *network) metrics() (all []string) {
-	for i := range 3 {
-		_, page := request("GET", metricsPort+i, "/metrics", "", "")
+	ports := []int{metricsPort, metricsPort + 1, metricsPort + 2}
+	if n.documents != nil {
+		ports = append(ports, documentsMetricsPort)
+	}
+	for _, port := range ports {
+		_, page := request("GET", port, "/metrics", "", "")
 		for _, m := range metricType.FindAllStringSubmatch(string(page), -1) {
 			all = append(all, m[1])
 		}
@@ -206,9 +210,10 @@ func (n *network) metrics() (all []string) {
 
 // pages are the lines of web.txt that answer. The site does not list its routes, so that file is written by hand.
 func (n *network) pages() []string {
+	ports := map[string]int{"site": webPort, "validator": httpPort, "documents": documentsPort}
 	return slices.DeleteFunc(lines(n.T, filepath.Join(n.set, "surface", "web.txt")), func(line string) bool {
 		words := strings.Fields(line)
-		status, _ := request(words[1], map[string]int{"site": webPort, "validator": httpPort}[words[0]], words[2], "", "")
+		status, _ := request(words[1], ports[words[0]], words[2], "", "")
 		return status != 200 && (words[1] == "GET" || status != 400 && status != 422)
 	})
 }

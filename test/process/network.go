@@ -122,14 +122,19 @@ func Found(t *testing.T, o Options) *Network {
 	return n
 }
 
-// Open uses an existing directory with genesis.toml and a configuration file NAME.toml for each founding validator. It
-// starts nothing.
-func Open(t *testing.T, dir string, o Options) *Network {
+// Open uses an existing directory with genesis.toml and a configuration file NAME.toml for each validator. Without
+// names, the validators are the founding ones. It starts nothing.
+func Open(t *testing.T, dir string, o Options, names ...string) *Network {
 	t.Helper()
 	n := New(t, dir, o)
 	n.ReadGenesis()
-	for _, v := range n.Founding.Validators {
-		n.addConfigured(v.Name)
+	if len(names) == 0 {
+		for _, v := range n.Founding.Validators {
+			names = append(names, v.Name)
+		}
+	}
+	for _, name := range names {
+		n.addConfigured(name)
 	}
 	return n
 }
