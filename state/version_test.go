@@ -64,7 +64,7 @@ func checkNewerOperations(t *testing.T, version uint32) {
 }
 
 func TestNewerOperationIsRefusedBeforeRaft(t *testing.T) {
-	for version, want := range map[uint32]tx.Reason{1: tx.OperationNotInVersion, 2: tx.Accepted, 3: tx.Accepted} {
+	for version, want := range map[uint32]tx.Reason{1: tx.OperationNotInVersion, 2: tx.Accepted, state.ProtocolVersion: tx.Accepted} {
 		s := newScript(t)
 		s.f.ProtocolVersion = version
 		s.open()
@@ -158,7 +158,7 @@ func TestRevisedDefault(t *testing.T) {
 }
 
 // lastReleasedVersion is the newest protocol version that a release has closed.
-const lastReleasedVersion = 2
+const lastReleasedVersion = 3
 
 // firstNewRange is the first key range that protocol version 1 does not use.
 const firstNewRange = 0x3a

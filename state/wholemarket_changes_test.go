@@ -74,7 +74,7 @@ func (w *simWorld) changeParty() {
 // leave merges or closes a company. It tries after each step of winding up, so that the ledger decides what must wait.
 func (w *simWorld) leave() {
 	// What a merger loses on an earlier version, only a correction can restore.
-	if len(w.openFirms()) <= 3 || w.head.ProtocolVersion < w.version {
+	if len(w.openFirms()) <= 3 || w.head.ProtocolVersion < min(w.version, simSoundVersion) {
 		return
 	}
 	firm, merges := w.firm(), w.chance(65)

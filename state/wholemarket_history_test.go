@@ -51,8 +51,9 @@ func simPick[T any](w *simWorld, all ...T) (one T) {
 
 func (w *simWorld) chance(percent int) bool { return !w.careful && w.random.IntN(100) < percent }
 
-// generate plays a seed's history. Every third seed begins on version 2. Every fourth has a wall clock, because only
-// that knows outages. It needs a block for every ten minutes, so it does the business of all years within a month.
+// generate plays a seed's history. Every third seed begins on version 2, and activates one version a day.
+// Every fourth has a wall clock, because only that knows outages. It needs a block for every ten minutes, so it does
+// the business of all years within a month.
 func (r *simRun) generate(seed uint64) {
 	w := &simWorld{simRun: r, random: rand.New(rand.NewPCG(seed, 0)), careful: true}
 	version, activation, wall := r.version, -1, seed%4 == 0
@@ -91,8 +92,8 @@ func (r *simRun) generate(seed uint64) {
 			w.correctCompliance()
 		}
 		w.correctReporting()
-		if i == activation {
-			w.send("ministry", "version n=%d known=n1:%[1]d from=%d", r.version, day.Next())
+		if activation >= 0 && i >= activation && w.head.ProtocolVersion < r.version {
+			w.send("ministry", "version n=%d known=n1:%[1]d from=%d", w.head.ProtocolVersion+1, day.Next())
 		}
 		if i == activation && w.outside { // only an outside exchange can leave orders open until midnight
 			w.moveClock(day.Next(), 1, true)

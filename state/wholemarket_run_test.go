@@ -144,7 +144,7 @@ func (r *simRun) apply(block *tx.Block) {
 	}
 	r.noteCoverage()
 	for _, invariant := range simInvariants {
-		if r.checking = invariant.name; r.blockVersion >= r.version && r.selects(invariant.name) {
+		if r.checking = invariant.name; r.blockVersion >= min(r.version, simSoundVersion) && r.selects(invariant.name) {
 			invariant.check(r)
 		}
 	}

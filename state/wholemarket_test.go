@@ -22,6 +22,9 @@ import (
 
 const simDefaultSeeds = 9
 
+// simSoundVersion is the first protocol version under which every invariant holds.
+const simSoundVersion = 3
+
 var (
 	simSeeds     = flag.Uint64("seeds", simDefaultSeeds, "number of histories of TestWholeMarket")
 	simFirstSeed = flag.Uint64("first-seed", 1, "seed of its first history")

@@ -58,6 +58,6 @@ const (
 )
 
 // ProtocolVersion is the newest rule set that this program knows.
-const ProtocolVersion = 3
+const ProtocolVersion = 4
 
 const DayLength tx.Instant = 24 * 60 * 60 * 1000

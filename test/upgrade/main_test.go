@@ -23,7 +23,11 @@ type released struct {
 }
 
 // releases are in the order of their versions.
-var releases = []*released{{commit: release.Version1, version: 1}, {commit: release.Version2, version: 2}}
+var releases = []*released{
+	{commit: release.Version1, version: 1},
+	{commit: release.Version2, version: 2},
+	{commit: release.Version3, version: 3},
+}
 
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "carbonledger-upgrade-")
