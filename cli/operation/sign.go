@@ -42,6 +42,8 @@ type Signing struct {
 
 	// unusual are the values that --confirm-unusual names.
 	unusual []string
+	// stopUnusual makes --yes stop for a gross value even without a terminal.
+	stopUnusual bool
 	// summary is shown last before signing.
 	summary string
 	// preview is shown to cosigners, and may be nil.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"os"
 	"slices"
 	"strings"
 
@@ -14,11 +15,21 @@ import (
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 )
 
 func (s *Signing) addConfirmFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&s.Yes, "yes", "y", false, "do not ask before signing")
 	cmd.Flags().StringArrayVar(&s.unusual, "confirm-unusual", nil, "confirm a `VALUE` that is far from its reference (repeatable)")
+	cmd.Flags().BoolVar(&s.stopUnusual, "stop-unusual", false, "with --yes, stop for a grossly unusual value even without a terminal")
+}
+
+// stopsFor reports whether a slip must be confirmed. With --yes, only a gross one must, and only if a person sees the
+// warning or has asked for that: an unattended script may be right.
+func (s *Signing) stopsFor(cmd *cobra.Command, slip pitfall.Slip) bool {
+	stderr, ok := cmd.ErrOrStderr().(*os.File)
+	watched := ok && term.IsTerminal(int(stderr.Fd()))
+	return !s.Yes || slip.Gross && (watched || s.stopUnusual)
 }
 
 // confirm shows the unusual values in what is about to be signed, has them confirmed, and then asks whether to sign.
@@ -32,7 +43,7 @@ func (s *Signing) confirm(cmd *cobra.Command, f *tx.Founding, sender string, ope
 	for _, slip := range slips {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible("  "+slip.English+"\n  "+slip.Chinese+"\n"))
 		confirmed := slip.Value != "" && slices.ContainsFunc(s.unusual, func(given string) bool { return sameValue(given, slip.Value) })
-		if !confirmed && (slip.Gross || !s.Yes) {
+		if !confirmed && s.stopsFor(cmd, slip) {
 			open = append(open, slip.Value)
 		}
 	}

@@ -24,7 +24,7 @@ func TestPitfallsOfCredits(t *testing.T) {
 	n.run("ministry ccer grid-factor east --year 2021 --om 0.8 --bm 0.2 --document G")
 	fails := func(code int, want, party, line string) {
 		t.Helper()
-		clitest.MustFail(t, code, want, n.As(party, strings.Fields(line+" --yes")...)...)
+		clitest.MustFail(t, code, want, n.As(party, strings.Fields(line+" --yes --stop-unusual")...)...)
 	}
 
 	publish := "entity-1 ccer publish-project P --version V01 --region js --built 2020-01-01 --from 2021-01-01 --body verifier --design " +

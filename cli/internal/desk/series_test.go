@@ -77,10 +77,10 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 	contains(t, body.get("zh/ccer/1/1/series").text(), "多报")
 	attest := "ccer attest 1 --report 1 --opinion " + zeroHash + " --commitment " + zeroHash + served
 	signs("body", attest+" --prepare --dry-run", inflated)
-	says(exit.BadUsage, "body", attest+values+"200 --yes", "The monitoring report of 000001/1 is not uploaded", "--confirm-unusual all-")
+	says(exit.BadUsage, "body", attest+values+"200 --yes --stop-unusual", "The monitoring report of 000001/1 is not uploaded", "--confirm-unusual all-")
 	says(exit.Done, "entity-1", "documents upload "+other+served)
-	says(exit.BadUsage, "body", attest+" --yes", inflated, "--confirm-unusual 250")
-	says(exit.BadUsage, "body", attest+values+"199 --yes", "--confirm-unusual 199")
+	says(exit.BadUsage, "body", attest+" --yes --stop-unusual", inflated, "--confirm-unusual 250")
+	says(exit.BadUsage, "body", attest+values+"199 --yes --stop-unusual", "--confirm-unusual 199")
 	signs("body", attest+values+"200", matches)
 	says(exit.Done, "body", check+served, "attested", matches)
 
@@ -106,14 +106,14 @@ func TestASeriesFromPublicationToRetirement(t *testing.T) {
 	says(exit.Done, "entity-1", "documents upload "+other+served)
 	lower := writeFile(t, "lower.csv", "date,exported_mwh,imported_mwh\n2023-12-30,90,0\n2023-12-31,100,0\n")
 	correct := "ccer correct-project 1 --report 1 --document C --reason R --series " + lower + served + " --cosign " + n.keyPath("entity-1")
-	says(exit.BadUsage, "ccer-registry", correct+" --yes", "adds up to 190", "--confirm-unusual 200")
+	says(exit.BadUsage, "ccer-registry", correct+" --yes --stop-unusual", "adds up to 190", "--confirm-unusual 200")
 	sent := clitest.Run(n.As("ccer-registry", strings.Fields(correct+" --confirm-unusual 200 --send-to body --send-to entity-1 --yes --json")...)...)
 	id := regexp.MustCompile(`[0-9a-f]{64}`).FindString(sent.Out)
 	if id == "" {
 		t.Fatal(sent.Out, sent.Err)
 	}
-	says(exit.BadUsage, "body", "inbox sign "+id+served+" --yes", "adds up to 190")
-	says(exit.Done, "body", "inbox sign "+id+served+" --yes --confirm-unusual 200")
+	says(exit.BadUsage, "body", "inbox sign "+id+served+" --yes --stop-unusual", "adds up to 190")
+	says(exit.Done, "body", "inbox sign "+id+served+" --yes", "adds up to 190")
 	says(exit.Failed, "body", check+served, "lower.csv", "adds up to 190")
 }
 
@@ -127,7 +127,7 @@ func TestADesignThatIsNotUploaded(t *testing.T) {
 		"entity-1 ccer correct-project 2 --document C --reason R --design "+design, "timekeeper clock set 2024-05-06")
 	const absent = "The project design of 000002 is not uploaded"
 	attest := "ccer attest 2 --opinion " + zeroHash + " --commitment " + zeroHash + served
-	refused := clitest.Run(n.As("verifier", strings.Fields(attest+" --yes --confirm-unusual=")...)...)
+	refused := clitest.Run(n.As("verifier", strings.Fields(attest+" --yes --stop-unusual --confirm-unusual=")...)...)
 	if contains(t, refused.Err, absent, "project design, sent by entity-1"); refused.Code != exit.BadUsage {
 		t.Fatalf("exit code %d", refused.Code)
 	}

@@ -17,11 +17,12 @@ import (
 
 const announce = "ministry auction announce A-1 --instrument CEA25 --day 2024-02-01 --from 10:00 --until 10:30 --document M "
 
-// signs writes a command's transaction to a file, with --yes. It expects an exit code, and a warning with the text or none.
+// signs writes a command's transaction to a file, with --yes and --stop-unusual. It expects an exit code, and a warning
+// with the text or none.
 func (n *network) signs(line string, code int, text string) (file, stderr string) {
 	n.T.Helper()
 	file = filepath.Join(n.T.TempDir(), "signed.tx")
-	words := append(strings.Fields(line), "--yes", "--out", file)
+	words := append(strings.Fields(line), "--yes", "--stop-unusual", "--out", file)
 	r := clitest.Run(n.As(words[0], words[1:]...)...)
 	if r.Code != code || !strings.Contains(r.Err, text) || strings.Contains(r.Err, pitfall.SlipTitle.English) != (text != "") ||
 		strings.Contains(r.Err, "%!") || strings.Contains(r.Err, pitfall.SlipsUnchecked.English) {
@@ -109,7 +110,7 @@ func TestSlipsOnEveryWayToSign(t *testing.T) {
 	n.signs("registry cosign "+file+confirmed, exit.Done, text)
 	contains(t, n.person("registry").propose("en/review/file", "request"+form.ContentSuffix, "@"+file).text(), text)
 
-	offline := append(strings.Fields(announce + "--tonnes 100,000 --reserve 6.00 --yes --party ministry")[1:],
+	offline := append(strings.Fields(announce + "--tonnes 100,000 --reserve 6.00 --yes --stop-unusual --party ministry")[1:],
 		"--genesis", n.Genesis, "--key", n.keyPath("ministry"), "--out", file+".offline")
 	clitest.MustFail(t, exit.BadUsage, "the genesis price", offline...)
 

@@ -27,7 +27,7 @@ type Slip struct {
 	Text
 	// Value is the number without its unit. It is empty if a document is at fault, which only Code confirms.
 	Value string
-	// Gross says that hardly any sensible value is this far off. Even a script must confirm it.
+	// Gross says that hardly any sensible value is this far off. At a terminal, --yes does not confirm it.
 	Gross bool
 }
 
