@@ -27,8 +27,8 @@ func (u *unsteady) Status() api.StatusResponse {
 	return s
 }
 
-func serveUnsteady(t *testing.T, s *clitest.Solo, change func(int64, *api.StatusResponse)) string {
-	node := &unsteady{Solo: s, change: change}
+// serveBackend returns the address of a server that runs until the test ends.
+func serveBackend(t *testing.T, node api.Backend) string {
 	server, err := api.NewServer(api.Config{Listen: "127.0.0.1:0", Name: "wuhan-1"}, node)
 	if err != nil {
 		t.Fatal(err)
@@ -40,10 +40,16 @@ func serveUnsteady(t *testing.T, s *clitest.Solo, change func(int64, *api.Status
 			t.Error(err)
 		}
 	})
-	// The server reads the status once more for its first signed request.
-	clitest.Run("status", "--api", server.Address(), "--data", filepath.Join(s.Dir, "nodes", "wuhan-1"), "--genesis", s.Genesis)
-	node.answers.Store(0)
 	return server.Address()
+}
+
+func serveUnsteady(t *testing.T, s *clitest.Solo, change func(int64, *api.StatusResponse)) string {
+	node := &unsteady{Solo: s, change: change}
+	address := serveBackend(t, node)
+	// The server reads the status once more for its first signed request.
+	clitest.Run("status", "--api", address, "--data", filepath.Join(s.Dir, "nodes", "wuhan-1"), "--genesis", s.Genesis)
+	node.answers.Store(0)
+	return address
 }
 
 // A request to a frozen node takes seconds to fail, and the other nodes notice the loss only meanwhile.

@@ -45,7 +45,7 @@ func (a nodeAnswer) serves() bool { return a.err == nil && a.status.Serving }
 func NewCommand(g *access.Flags) *cobra.Command {
 	var data string
 	var ignored []string
-	wait, check, again, details := false, false, false, false
+	var wait, check, strict, again, details bool
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show whether the nodes are ready; with a key, the network's state (anyone)",
@@ -55,10 +55,11 @@ or ? if that is unknown. The exit code is 0 if any node is ready, else 1; --wait
 for that, up to --timeout.
 
 With --check the exit code is also 1 if the loss of one more validator or site would stop
-the ledger, if no node reports it, or if a node warns of a foreseeable stop. --ignore
-exempts kinds of warning: clock_jump, ledger_time_ahead, ledger_time_behind, clock_offset,
-old_programs, unreconciled_day, missing_calendar, unsigned_change, unlisted_key, stalled,
-snapshot and rule_panic.
+the ledger, if no node reports it, or if a node warns of a danger to the network:
+clock_jump, ledger_time_ahead, ledger_time_behind, clock_offset, old_programs,
+unsigned_change, unlisted_key, stalled, snapshot or rule_panic. Warnings about business,
+unreconciled_day and missing_calendar, are printed, and fail only with --strict. --ignore
+exempts kinds of warning.
 
 With --watch the answers are shown again when they change, until Ctrl-C: in place at a
 terminal, else as new lines.
@@ -70,11 +71,18 @@ with --party, --key and --genesis.`,
 		Example: `  sudo carbonledger status --config /etc/carbonledger/node.toml --api wuhan:7071,shanghai:7071,beijing:7071
   carbonledger status --api wuhan:7071,shanghai:7071,beijing:7071 --genesis genesis.toml
   sudo carbonledger status --config /etc/carbonledger/node.toml --check --json`,
-		Args: cobra.NoArgs,
+		// Args runs before the configuration is read. There, strict changes --check but does not turn it on.
+		Args: func(cmd *cobra.Command, args []string) error {
+			if strict {
+				_ = cmd.Flags().Set("check", "true")
+			}
+			return cobra.NoArgs(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := checkIgnored(ignored, check); err != nil {
 				return err
 			}
+			exempt := exemptKinds(ignored, strict)
 			who, err := g.ClientConfig(cmd, access.Anonymous)
 			if err != nil {
 				return err
@@ -89,7 +97,7 @@ with --party, --key and --genesis.`,
 			}
 			var answers []nodeAnswer
 			if ready || wait && check {
-				answers = await(g, cmd, who, check, ignored...)
+				answers = await(g, cmd, who, check, exempt...)
 			}
 			if answers == nil {
 				ctx, cancel := g.Patience(cmd)
@@ -100,11 +108,12 @@ with --party, --key and --genesis.`,
 			if err := printStatus(cmd.OutOrStdout(), answers, g.JSON, details, terminal.Of(cmd.OutOrStdout()) != nil); err != nil {
 				return err
 			}
-			return errors.Join(forks(cmd.Context(), g, who, answers), withDivergence(cmd, data, verdict(answers, check, ignored...)))
+			return errors.Join(forks(cmd.Context(), g, who, answers), withDivergence(cmd, data, verdict(answers, check, exempt...)))
 		},
 	}
 	cmd.Flags().BoolVar(&wait, "wait", false, "wait until a node is ready; with --check, until the check passes")
-	cmd.Flags().BoolVar(&check, "check", false, "exit code 1 also if one more loss would stop the ledger, or if there is a warning")
+	cmd.Flags().BoolVar(&check, "check", false, "exit code 1 also if one more loss would stop the ledger, or a warning concerns the network")
+	cmd.Flags().BoolVar(&strict, "strict", false, "like --check, but warnings about business fail too")
 	cmd.Flags().StringSliceVar(&ignored, "ignore", nil, "`KIND` of warning that does not fail --check (repeatable or comma-separated)")
 	cmd.Flags().BoolVar(&again, "watch", false, "show it again when it changes, until Ctrl-C")
 	cmd.Flags().BoolVar(&details, "details", false, "show each node's leader, term, log and version too")

@@ -11,6 +11,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/output"
 	"carbonledger/cli/terminal"
+	"carbonledger/internal/warning"
 	"carbonledger/node/api"
 )
 
@@ -99,7 +100,11 @@ func writeStatus(to *strings.Builder, answers []nodeAnswer, details bool) error 
 		printRemarks(to, a, newest)
 	}
 	for _, w := range warnings {
-		fmt.Fprintf(to, "%s: %s\n", w.Severity(), w)
+		note := ""
+		if warning.Concerns(w.Kind) == warning.ConcernsBusiness {
+			note = " (business: fails only --strict)"
+		}
+		fmt.Fprintf(to, "%s: %s%s\n", w.Severity(), w, note)
 	}
 	if newest != nil && newest.Node != "" && newest.Serving {
 		fmt.Fprintln(to, safety(criticalSites(newest, answers)))

@@ -53,11 +53,21 @@ func networkWarnings(answers []nodeAnswer) (merged []warning.Warning) {
 // warningVerdict fails with the first warning that is not of an ignored kind.
 func warningVerdict(answers []nodeAnswer, ignored []string) error {
 	for _, w := range networkWarnings(answers) {
+		if warning.Concerns(w.Kind) == warning.ConcernsUnknown {
+			return fmt.Errorf("%s; this program does not know the kind %q: check with the release that the node runs", w, w.Kind)
+		}
 		if !slices.Contains(ignored, w.Kind) {
 			return fmt.Errorf("%s; to check everything else, add --ignore %s", w, w.Kind)
 		}
 	}
 	return nil
+}
+
+// exemptKinds are the kinds of warning that do not fail --check.
+func exemptKinds(ignored []string, strict bool) []string {
+	return slices.DeleteFunc(warning.Kinds(), func(kind string) bool {
+		return !slices.Contains(ignored, kind) && (strict || warning.Concerns(kind) != warning.ConcernsBusiness)
+	})
 }
 
 func checkIgnored(kinds []string, check bool) error {
@@ -81,6 +91,7 @@ func warningRecords(all []warning.Warning) []output.Record {
 		r.Add("severity", w.Severity())
 		r.Add("text", w.Text)
 		r.Add("remedy", w.Remedy)
+		r.Add("concerns", warning.Concerns(w.Kind))
 		records = append(records, r)
 	}
 	return records

@@ -31,6 +31,28 @@ func Kinds() []string {
 	}
 }
 
+// What a kind of warning concerns. These words appear in JSON.
+const (
+	// ConcernsNetwork is a danger to the validators or the ledger.
+	ConcernsNetwork = "network"
+	// ConcernsBusiness is overdue work of an institution. It does not make it unsafe to stop a validator.
+	ConcernsBusiness = "business"
+	// ConcernsUnknown is a kind of a later release, which may be either.
+	ConcernsUnknown = "unknown"
+)
+
+// Concerns classifies a kind of warning.
+func Concerns(kind string) string {
+	switch kind {
+	case KindDay, KindCalendar:
+		return ConcernsBusiness
+	case KindPanic, KindClockJump, KindLedgerAhead, KindLedgerBehind, KindClockOffset, KindOldPrograms,
+		KindUnsignedChange, KindUnlistedKey, KindStalled, KindSnapshot:
+		return ConcernsNetwork
+	}
+	return ConcernsUnknown
+}
+
 // Warning is one condition that needs a person.
 type Warning struct {
 	Kind string

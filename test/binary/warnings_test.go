@@ -11,11 +11,11 @@ import (
 	"carbonledger/test/process"
 )
 
-// awaitCheck waits until "status --check" has an exit code and prints some texts.
+// awaitCheck waits until "status --check --strict" has an exit code and prints some texts.
 func awaitCheck(n *process.Network, code int, texts ...string) process.Result {
 	n.T.Helper()
-	return process.Await(n.T, fmt.Sprintf("status --check exits with %d and prints %q", code, texts), func() (process.Result, error) {
-		r := n.As("auditor", "status", "--check")
+	return process.Await(n.T, fmt.Sprintf("status --check --strict exits with %d and prints %q", code, texts), func() (process.Result, error) {
+		r := n.As("auditor", "status", "--check", "--strict")
 		ok := r.Code == code
 		for _, text := range texts {
 			ok = ok && strings.Contains(r.Output(), text)
@@ -63,7 +63,8 @@ func TestWarningOfUnreconciledDay(t *testing.T) {
 	node.AwaitLog("kind=unreconciled_day")
 	n.As("auditor", "status").Want(0)
 	n.As("auditor", "status", "--json").Want(0, `"kind":"unreconciled_day"`, `"subject":"2025-03-03"`)
-	n.As("auditor", "status", "--wait", "--check", "--ignore", "unreconciled_day").Want(0, "2025-03-03 waits for")
+	n.As("auditor", "status", "--wait", "--check").Want(0, "2025-03-03 waits for")
+	n.As("auditor", "status", "--wait", "--strict", "--ignore", "unreconciled_day").Want(0, "2025-03-03 waits for")
 	if public := n.As("entity-1", "status").Must(); strings.Contains(public.Output(), "waits for") {
 		t.Errorf("a firm sees warnings:\n%s", public.Output())
 	}
