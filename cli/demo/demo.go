@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/amount"
 	"carbonledger/cli/ccerdemo"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/resend"
 	"carbonledger/cli/local"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/scenario"
@@ -357,9 +358,7 @@ func (d *demo) submit(ctx context.Context, step scenario.Step) error {
 	if len(step.Transactions) == 0 {
 		return nil
 	}
-	bounded, cancel := context.WithTimeout(ctx, submitPatience)
-	defer cancel()
-	receipts, err := d.client.Submit(bounded, step.Transactions)
+	receipts, err := resend.Submit(ctx, d.client, step.Transactions, submitPatience)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", step.Day, step.What, err)
 	}

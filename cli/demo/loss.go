@@ -118,7 +118,7 @@ func (d *demo) countLost(ctx context.Context) (lost int, err error) {
 }
 
 func (d *demo) missingAt(ctx context.Context, n *localnet.Node) (int, error) {
-	c, err := api.NewClient(api.ClientConfig{Addresses: []string{n.API}})
+	c, err := api.NewClient(api.ClientConfig{Addresses: []string{n.API}, AllowStale: true})
 	if err != nil {
 		return 0, err
 	}

@@ -96,14 +96,16 @@ func (d *demo) directory() (string, error) {
 	return filepath.Abs(d.data)
 }
 
-// connect makes the clients: one that submits, and one that reads as the auditor.
+// connect makes the clients: one that submits, and one that reads as the auditor. Reads ask for the height of the last
+// receipt, so a validator may answer them during an election.
 func (d *demo) connect(auditorKey tx.PrivateKey) (err error) {
-	if d.client, err = api.NewClient(api.ClientConfig{Addresses: d.net.Addresses()}); err != nil {
+	if d.client, err = api.NewClient(api.ClientConfig{Addresses: d.net.Addresses(), AllowStale: true}); err != nil {
 		return err
 	}
 	d.closers = append(d.closers, d.client.Close)
 	d.reader, err = api.NewClient(api.ClientConfig{
 		Addresses: d.net.Addresses(), Party: scenario.Auditor, Key: &auditorKey, Domain: d.net.Document.Hash(),
+		AllowStale: true,
 	})
 	if err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 
 	"carbonledger/cli/ccerdemo"
 	"carbonledger/cli/internal/desk/form"
+	"carbonledger/cli/internal/resend"
 	"carbonledger/cli/internal/samplefile"
 	"carbonledger/cli/scenario"
 	"carbonledger/node/api"
@@ -157,7 +158,7 @@ func (p *practice) send(ctx context.Context, parties []string, messages ...any) 
 
 // commit submits transactions that must be accepted, and uploads the files that they name.
 func (p *practice) commit(ctx context.Context, transactions [][]byte, files map[string][]byte) error {
-	receipts, err := p.client.Submit(ctx, transactions)
+	receipts, err := resend.Submit(ctx, p.client, transactions, submitPatience)
 	if err != nil {
 		return err
 	}

@@ -109,7 +109,9 @@ func (d *demo) audit(ctx context.Context) (*audit.Report, error) {
 		what = "Auditing: replaying the whole log"
 	}
 	bar := d.progress(what)
-	report, err := auditor.Run(d.cmd, bar, logs, audit.Options{Founding: d.net.Document.Founding(), Policy: policy, AtLeast: d.logSize})
+	report, err := auditor.Run(d.cmd, bar, logs, audit.Options{
+		Founding: d.net.Document.Founding(), Policy: policy, AtLeast: d.logSize, Patience: submitPatience,
+	})
 	if err == nil && len(report.Unused) > 0 {
 		err = fmt.Errorf("not every log can be read: %s", strings.Join(report.Unused, "; "))
 	}
@@ -308,5 +310,5 @@ func (r *demoResult) auditWord() string {
 	return "passed"
 }
 
-// submitPatience bounds one step, elections included.
+// submitPatience bounds one attempt to submit a step, elections included.
 const submitPatience = 60 * time.Second

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/internal/resend"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/terminal"
 	"carbonledger/node/api"
@@ -146,7 +147,13 @@ func (s *Signing) submit(ctx context.Context, cmd *cobra.Command, c *api.Client,
 		defer cancel()
 		ctx = short
 	}
-	receipts, err := c.Submit(ctx, [][]byte{t.raw})
+	var receipts []tx.Receipt
+	var err error
+	if s.resend && s.wait {
+		receipts, err = resend.Submit(cmd.Context(), c, [][]byte{t.raw}, s.Flags.Timeout)
+	} else {
+		receipts, err = c.Submit(ctx, [][]byte{t.raw})
+	}
 	if err != nil && t.again || errors.Is(err, api.ErrUnknownOutcome) {
 		return unknown(s.Flags, err, []string{t.file}, "--again")
 	}

@@ -37,6 +37,7 @@ type Signing struct {
 	prepare   bool
 	dryRun    bool
 	wait      bool
+	resend    bool
 	upload    uploadMode
 	Yes       bool
 
@@ -70,6 +71,8 @@ func (s *Signing) AddFlags(cmd *cobra.Command) {
 	f.BoolVar(&s.prepare, "prepare", false, "store it on the ledger for other persons of the party to approve: see approve")
 	f.BoolVar(&s.dryRun, "dry-run", false, "only ask a node what the ledger would answer now; the request cannot be booked")
 	f.BoolVar(&s.wait, "wait", true, "wait for the receipt, at most --timeout; with --wait=false for a second")
+	f.BoolVar(&s.resend, "resend", false, "after an unknown outcome, send the same bytes again: for the steps of practice start")
+	f.Lookup("resend").Hidden = true
 	f.Var(&s.upload, "upload", uploadUsage)
 	s.addConfirmFlags(cmd)
 	f.StringVar(&s.pending, "pending", ".", "directory that keeps the signed file until its receipt arrives; repeating the command resubmits it")

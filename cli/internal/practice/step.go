@@ -25,7 +25,7 @@ func (s step) args() []string {
 	for i, name := range strings.Fields(s.Keys) {
 		key := localnet.PartyKeyPath(networkDir, name)
 		if i == 0 {
-			args = append(args, "--party", name, "--key", key, "--yes", "--pending", networkDir)
+			args = append(args, "--party", name, "--key", key, "--yes", "--resend", "--pending", networkDir)
 		} else {
 			args = append(args, "--cosign", key)
 		}
