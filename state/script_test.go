@@ -136,6 +136,7 @@ func (s *script) open() {
 func (s *script) close() {
 	if s.ledger != nil {
 		s.comparePast()
+		s.compareNetAllocations()
 		s.must(s.ledger.Close())
 	}
 }

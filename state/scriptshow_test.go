@@ -276,5 +276,6 @@ func (s *script) showObligations(v *state.View, year tx.Year, line func(any, err
 		line(&regions[i], err)
 	}
 	y, _, err := v.YearObligation(year)
+	y.HasAllocatedNet = false // compareNetAllocations checks it
 	line(&y, err)
 }

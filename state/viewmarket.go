@@ -143,11 +143,7 @@ func allocatedFor(x *rule.Tx, o *tx.Obligation, instrument string) (sum tx.Tonne
 			continue
 		}
 		a := merger.Allocation(x, id, instrument)
-		tonnes := a.PreTonnes
-		if a.Final {
-			tonnes = a.FinalTonnes
-		}
-		sum = book.Capped(sum, max(0, book.Capped(tonnes, max(0, a.Adjusted))+min(0, a.Adjusted)-cut.Of(x, o.Year, id).Withheld))
+		sum = book.Capped(sum, max(0, adjustedAllocation(&a)-cut.Of(x, o.Year, id).Withheld))
 	}
 	return sum, nil
 }
@@ -260,7 +256,41 @@ func (v *View) YearObligation(year tx.Year) (tx.YearObligation, bool, error) {
 		}
 		y.Allocated = book.Capped(y.Allocated, tx.Tonnes(book.DecodeSupply(b).Issued))
 	}
-	return y, true, nil
+	y.AllocatedNet, err = v.netAllocation(year, tx.Tonnes(facts.IssuedBefore))
+	y.HasAllocatedNet = err == nil
+	return y, err == nil, err
+}
+
+// netAllocation sums the companies' allocations of a vintage, less their cuts. The supply cannot tell that: it also
+// counts auctions and carry-overs, and misses what a company has yet to return. If an opening position brought only the
+// year's total, that is the result.
+func (v *View) netAllocation(year tx.Year, issuedBefore tx.Tonnes) (sum tx.Tonnes, err error) {
+	found := false
+	for key, value := range v.public().each([]byte{rule.RangeOf[tx.Allocation]()}, &err) {
+		if _, code := rule.CutKey(string(key)); v.at.chain.Instrument[code].Vintage == year {
+			var a tx.Allocation // a successor's includes those of the firms that merged into it
+			rule.Decode(value, &a)
+			sum, found = book.Capped(sum, adjustedAllocation(&a)), true
+		}
+	}
+	if err != nil || !found {
+		return issuedBefore, err
+	}
+	for _, value := range v.public().each(yearPrefix[tx.AllocationCut](year), &err) {
+		var c tx.AllocationCut
+		rule.Decode(value, &c)
+		sum = max(0, sum-c.Withheld)
+	}
+	return sum, err
+}
+
+// adjustedAllocation is the newest stage of an allocation with its adjustments, before a cut.
+func adjustedAllocation(a *tx.Allocation) tx.Tonnes {
+	tonnes := a.PreTonnes
+	if a.Final {
+		tonnes = a.FinalTonnes
+	}
+	return max(0, book.Capped(tonnes, max(0, a.Adjusted))+min(0, a.Adjusted))
 }
 
 // Listings are the instruments as the ledger's day finds them.

@@ -88,6 +88,9 @@ func (q *querying) regions() *cobra.Command {
 
 func (q *querying) year() *cobra.Command {
 	cmd := &cobra.Command{Use: "year YEAR", Short: "The totals of an obligation year (anyone)", Args: cobra.ExactArgs(1)}
+	cmd.Long = `Show the totals of an obligation year. "allocated net" is the sum of the companies'
+allocations; validators of earlier releases do not report it. "allocated" is all that was
+ever issued of the vintage, including what was taken back.`
 	return q.one(cmd, access.Anonymous, func(ctx context.Context, c *api.Client, args []string) (output.Record, error) {
 		year, err := amount.ParseYear(args[0])
 		if err != nil {
@@ -114,6 +117,9 @@ func (q *querying) year() *cobra.Command {
 		r.Add("offset_entities", y.OffsetEntities)
 		r.Add("offset_regions", y.OffsetRegions)
 		r.Add("allocated", y.Allocated)
+		if y.HasAllocatedNet {
+			r.Add("allocated_net", y.AllocatedNet)
+		}
 		return r, nil
 	})
 }

@@ -315,10 +315,10 @@ func (b *Bulletin) rows(t *table, all []tx.Bulletin) {
 func (o *Obligation) rows(t *table, have *tx.YearObligation) {
 	name := fmt.Sprintf("obligation %d: ", o.Year)
 	t.count(name+"entities", o.Entities, have.Entities)
-	t.tonnes(name+"allocated, t", o.Allocated, have.Allocated)
+	t.tonnes(name+"allocated, t", o.Allocated, have.AllocatedNet)
 	t.tonnes(name+"due, t", o.Due, have.Due)
-	t.tonnes(name+"deficit, t", o.Deficit, have.Due-have.Allocated)
-	t.percent(name+"deficit, % of what is due", o.DeficitPercent, int64(have.Due-have.Allocated), int64(have.Due))
+	t.tonnes(name+"deficit, t", o.Deficit, have.Due-have.AllocatedNet)
+	t.percent(name+"deficit, % of what is due", o.DeficitPercent, int64(have.Due-have.AllocatedNet), int64(have.Due))
 	t.tonnes(name+"CCER offset, t", o.Offset, have.Offset)
 	t.count(name+"entities with CCER", o.OffsetEntities, have.OffsetEntities)
 	t.count(name+"regions with CCER", o.OffsetRegions, have.OffsetRegions)

@@ -45,7 +45,6 @@ func (y *period) compare(ctx context.Context, auditor *api.Client, c *comparison
 	var due, allocated, surrendered, complete int64
 	for _, f := range y.firms {
 		due, allocated, surrendered = due+int64(f.due), allocated+int64(f.allocated-f.cut()), surrendered+int64(f.surrendered)
-		allocated += int64(f.preAllocation(y.year)) * int64(f.cutPercent) / 100 // the total counts units that were taken back
 		complete += count(f.due > 0 && f.surrendered == f.due)
 	}
 	client := emissions.NewEmissionsClient(auditor.Conn())
@@ -70,7 +69,7 @@ func (y *period) compare(ctx context.Context, auditor *api.Client, c *comparison
 		return err
 	}
 	compare(dueName, due, int64(total.Obligation.Due))
-	compare("allowances, t", allocated, int64(total.Obligation.Allocated))
+	compare("allowances, t", allocated, int64(total.Obligation.AllocatedNet))
 	compare("surrendered, t", surrendered, int64(total.Obligation.Surrendered))
 	compare("firms in compliance", complete, total.Obligation.Complete)
 	points, err := client.ListBalancePoints(ctx, &emissions.ListBalancePointsRequest{Year: y.year})
