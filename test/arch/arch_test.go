@@ -120,6 +120,7 @@ var mayImport = map[string][]string{
 	"cli/internal/listing":  {"cli/exit", "cli/output", "cli/terminal"},
 	"cli/internal/taking":   {"cli/internal/paging", "node/api/...", "tx"},
 	"cli/internal/paging":   {"node/api"},
+	"cli/internal/resend":   {"node/api", "tx"},
 	"cli/internal/relay":    {"node/api/...", "tx"},
 	"cli/internal/bulk":     {"cli/choice", "genesis", "node/api/...", "tx"},
 
