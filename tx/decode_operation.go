@@ -27,8 +27,12 @@ func checkOperation(o *Operation) bool {
 	return checkOrderForm(o) && checkMessage(reflect.ValueOf(o.Operation).Elem().Field(0).Elem())
 }
 
-// Name of what is asked for: that of its message, as in the table of rules.
+// Name of what is asked for: that of its message, as in the table of rules. An operation of a later release is
+// "Unknown".
 func (m *Operation) Name() string {
+	if m.Operation == nil {
+		return "Unknown"
+	}
 	// The oneof's wrapper has one field, called after the message.
 	return reflect.TypeOf(m.Operation).Elem().Field(0).Name
 }

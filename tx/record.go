@@ -157,13 +157,13 @@ func (r *OutcomeRecord) Done(body *Body) (all []Done, err error) {
 			all = append(all, one)
 			continue
 		}
-		prepared, ok := carried[0].Read()
-		if !ok || one.GetApprove() == nil {
+		var prepared Body // DecodeRecord or ReadRecord has checked its encoding
+		if prepared.Unmarshal(carried[0].Body) != nil || len(prepared.Operations) != 1 || one.GetApprove() == nil {
 			break
 		}
 		one.CarriesOut = true
 		all = append(all, one)
-		inner := prepared.Operations[0].GetPrepare().Operations
+		inner := prepared.Operations[0].GetPrepare().GetOperations()
 		for k := range inner {
 			all = append(all, Done{Number: fmt.Sprintf("%d.%d", i+1, k+1), Operation: &inner[k]})
 		}

@@ -32,34 +32,50 @@ func ExtractMessage(origin string, extract []byte) []byte {
 }
 
 // DecodeExtract decodes a signed extract without verifying its signatures: use Policy.OpenExtract for that.
+// Both leave out what a later release added: see IsLater.
 func DecodeExtract(record []byte) (*tx.Extract, error) {
-	e, _, err := decodeExtract(record)
-	return e, err
+	signed, err := decodeSigned(record)
+	if err != nil {
+		return nil, err
+	}
+	return tx.ReadExtract(signed.Extract)
 }
 
-func decodeExtract(record []byte) (*tx.Extract, *tx.SignedExtract, error) {
+func decodeSigned(record []byte) (*tx.SignedExtract, error) {
 	if len(record) > MaxExtractBytes {
-		return nil, nil, fmt.Errorf("proof: an extract of %d bytes: the limit is %d", len(record), MaxExtractBytes)
+		return nil, fmt.Errorf("proof: an extract of %d bytes: the limit is %d", len(record), MaxExtractBytes)
 	}
 	signed := new(tx.SignedExtract)
 	if signed.Unmarshal(record) != nil {
-		return nil, nil, errors.New("proof: the extract cannot be decoded")
+		return nil, errors.New("proof: the extract cannot be decoded")
 	}
-	if again, err := signed.Marshal(); err != nil || !bytes.Equal(again, record) {
-		return nil, nil, errors.New("proof: the extract is not in canonical encoding")
+	if again, err := signed.Marshal(); (err != nil || !bytes.Equal(again, record)) && !IsLater(record) {
+		return nil, errors.New("proof: the extract is not in canonical encoding")
 	}
-	e, err := tx.DecodeExtract(signed.Extract)
-	return e, signed, err
+	return signed, nil
 }
 
 // OpenExtract verifies a signed extract, and returns it with the names of the validators that signed it. More than
 // half of the policy's validators must have signed, and they must satisfy its quorum. External witnesses cannot read
 // the log and count as present here: they vouch for the checkpoint that covers the extract's leaf.
 func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
-	e, signed, err := decodeExtract(record)
+	signed, err := decodeSigned(record)
 	if err != nil {
 		return nil, nil, err
 	}
+	signers, err := p.extractSigners(signed)
+	if err != nil && signed.Size() != len(record) { // an unknown field may define another way to sign
+		return nil, nil, errors.New("proof: this program cannot check the extract's signatures" + orLater)
+	}
+	e, unread := tx.ReadExtract(signed.Extract)
+	if err != nil {
+		return nil, nil, fmt.Errorf("proof: the extract of entry %d %w", e.GetIndex(), err)
+	}
+	return e, signers, unreadable(unread)
+}
+
+// extractSigners verifies the signatures of an extract. Its errors continue a sentence about the extract.
+func (p *Policy) extractSigners(signed *tx.SignedExtract) (signers []string, err error) {
 	present, validators := map[string]bool{}, map[string][]string{} // by the policy's names; those by validator
 	count := 0
 	for name, v := range p.witnesses {
@@ -69,11 +85,10 @@ func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
 			count++
 		}
 	}
-	var signers []string
 	message := ExtractMessage(p.Origin(), signed.Extract)
 	if len(signed.PageProof) > 0 {
 		if message, err = extractpage.Message(p.Origin(), signed.Extract, signed.PageProof); err != nil {
-			return nil, nil, fmt.Errorf("proof: the extract of entry %d: %w", e.Index, err)
+			return nil, fmt.Errorf("is not signed: %w", err)
 		}
 	}
 	for _, s := range signed.Signatures {
@@ -86,14 +101,13 @@ func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
 			}
 		}
 		if len(names) > 0 && !holds {
-			return nil, nil, fmt.Errorf("proof: the extract of entry %d has an invalid or repeated signature of %s", e.Index, s.Validator)
+			return nil, fmt.Errorf("has an invalid or repeated signature of %s", s.Validator)
 		}
 	}
 	if len(signers) <= count/2 || p.quorum != "none" && !p.satisfied(p.quorum, present) {
-		return nil, nil, fmt.Errorf("proof: the extract of entry %d %w: %d of the policy's %d validators signed it",
-			e.Index, ErrLacking, len(signers), count)
+		return nil, fmt.Errorf("%w: %d of the policy's %d validators signed it", ErrLacking, len(signers), count)
 	}
-	return e, signers, nil
+	return signers, nil
 }
 
 // verifyExtract is Verify for a receipt that holds an extract, under a checkpoint that was verified.
@@ -108,21 +122,23 @@ func (r *Receipt) verifyExtract(p *Policy, c Checkpoint, cosignatures []Cosignat
 	if err := VerifyInclusion(r.Index, c.Size, Hash(e.Leaf), r.Path, c.Root); err != nil {
 		return nil, err
 	}
-	return &Proven{Record: e.Record(), Checkpoint: c, Cosignatures: cosignatures, Extract: e, ExtractSigners: signers}, nil
+	return &Proven{
+		Record: e.Record(), Checkpoint: c, Cosignatures: cosignatures, Extract: e, ExtractSigners: signers,
+		Later: IsLater(r.Record),
+	}, nil
 }
 
-// open returns the record of a statement's entry and its leaf hash; for an extract, also the extract.
-func (s *Statement) open(p *Policy, party string) (*tx.OutcomeRecord, *tx.Extract, Hash, error) {
+// open returns the leaf hash of a statement's entry, and its verified extract if it holds one.
+func (s *Statement) open(p *Policy, party string) (*tx.Extract, Hash, error) {
 	if !IsExtract(s.Record) {
-		r, err := tx.DecodeRecord(s.Record)
-		return r, nil, LeafHash(s.Record), err
+		return nil, LeafHash(s.Record), nil
 	}
 	e, _, err := p.OpenExtract(s.Record)
 	if err != nil {
-		return nil, nil, Hash{}, err
+		return nil, Hash{}, err
 	}
 	if e.Party != party || e.Index != s.Index {
-		return nil, nil, Hash{}, fmt.Errorf("it holds the extract of log entry %d for %q, not of %d for %q", e.Index, e.Party, s.Index, party)
+		return nil, Hash{}, fmt.Errorf("it holds the extract of log entry %d for %q, not of %d for %q", e.Index, e.Party, s.Index, party)
 	}
-	return e.Record(), e, Hash(e.Leaf), nil
+	return e, Hash(e.Leaf), nil
 }

@@ -61,7 +61,28 @@ type Proven struct {
 	// ExtractSigners are the validators that vouch for the extract.
 	Extract        *tx.Extract
 	ExtractSigners []string
+	// Later is set if a later release wrote the entry. It is proven, but has parts that are left out here.
+	Later bool
 }
+
+// IsLater reports whether a record or a signed extract has parts that only a later release knows.
+func IsLater(record []byte) bool {
+	if IsExtract(record) {
+		return tx.HasUnknownParts(new(tx.SignedExtract), record)
+	}
+	return tx.HasUnknownParts(new(tx.OutcomeRecord), record)
+}
+
+// unreadable turns an error in decoding proven bytes into tx.ErrLaterRelease, because they are not forged.
+func unreadable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("the entry is genuine, but this program cannot read it (%v); %w", err, tx.ErrLaterRelease)
+}
+
+// orLater ends an error about bytes that no hash or signature covers, where damage looks like a later format.
+const orLater = ": the file is damaged, or it needs a later release"
 
 // Verify checks everything that a policy asks for, offline.
 func (r *Receipt) Verify(p *Policy) (*Proven, error) {
@@ -78,17 +99,18 @@ func (r *Receipt) Verify(p *Policy) (*Proven, error) {
 	if err := VerifyInclusion(r.Index, c.Size, LeafHash(r.Record), r.Path, c.Root); err != nil {
 		return nil, err
 	}
-	record, err := tx.DecodeRecord(r.Record)
+	record, err := tx.ReadRecord(r.Record)
 	if err != nil {
-		return nil, err
+		return nil, unreadable(err)
 	}
+	later := IsLater(r.Record)
 	switch {
 	case (record.Height == 0) != (r.Index == 0):
 		return nil, fmt.Errorf("proof: the record is of height %d, and the log's number %d: the founding is number 0, and it alone", record.Height, r.Index)
-	case record.Height > 0 && record.Head == nil && record.Receipt == nil:
+	case record.Height > 0 && record.Head == nil && record.Receipt == nil && !later:
 		return nil, fmt.Errorf("proof: the record says that what was proposed for height %d is no block", record.Height)
 	case record.Receipt != nil && record.Receipt.Index != r.Index:
 		return nil, fmt.Errorf("proof: the record says that it is number %d, it is the log's number %d", record.Receipt.Index, r.Index)
 	}
-	return &Proven{Record: record, Checkpoint: c, Cosignatures: all}, nil
+	return &Proven{Record: record, Checkpoint: c, Cosignatures: all, Later: later}, nil
 }

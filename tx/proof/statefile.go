@@ -75,6 +75,8 @@ type StateProven struct {
 	// Index of the log's entry that names the root.
 	Index        uint64
 	Cosignatures []Cosignature
+	// Later is set if a later release wrote the log entry that names the root.
+	Later bool
 }
 
 // Verify checks everything that a policy asks for, offline.
@@ -88,6 +90,7 @@ func (s *StateReceipt) Verify(p *Policy) (*StateProven, error) {
 		return nil, fmt.Errorf("proof: the log's entry %d names no root of a state", s.Receipt.Index)
 	}
 	out := &StateProven{Key: s.Key, Root: *root, Checkpoint: log.Checkpoint, Index: s.Receipt.Index, Cosignatures: log.Cosignatures}
+	out.Later = log.Later
 	if out.Value, out.Exists, err = VerifyState(Hash(root.Root), s.Proof, s.Key); err != nil {
 		return nil, err
 	}
@@ -152,10 +155,10 @@ func StatementKey(key []byte) (party string, ok bool) {
 }
 
 // DecodeHolding reads the value of a holding's record: six sub-balances and two
-// years, each a number of 8 bytes, big endian.
+// years, each a number of 8 bytes, big endian. It ignores numbers that a later release appends.
 func DecodeHolding(key, value []byte) (h tx.Holding, err error) {
 	party, instrument, ok := HoldingKey(key)
-	if !ok || len(value) != 8*8 && len(value) != 0 {
+	if !ok || len(value)%8 != 0 || len(value) < 8*8 && len(value) != 0 {
 		return h, fmt.Errorf("proof: the record is no holding")
 	}
 	if h.Party, h.Instrument = party, instrument; len(value) == 0 { // removed with an abandoned opening
@@ -237,7 +240,7 @@ type StatementProven struct {
 	Before uint64
 	From   *StateProven // nil: from the beginning
 	To     *StateProven
-	// Records of the entries, in order.
+	// Records of the entries, in order. They lack what a later release added: see IsLater.
 	Records []*tx.OutcomeRecord
 	// Extracts has an element for each entry: nil where the file holds the whole record.
 	// The record of an extract has no transaction.
@@ -285,15 +288,23 @@ func (s *StatementFile) Verify(p *Policy) (*StatementProven, error) {
 		return nil, err
 	}
 	for i, e := range s.Entries {
-		r, extract, leaf, err := e.open(p, s.Party)
+		extract, leaf, err := e.open(p, s.Party)
 		if err != nil {
 			return nil, fmt.Errorf("proof: entry %d of the statement: %w", out.Before+uint64(i)+1, err)
 		}
 		head = StatementHead(head, StatementEntry{Index: e.Index, Leaf: leaf, Puts: e.Puts})
-		out.Records, out.Extracts = append(out.Records, r), append(out.Extracts, extract)
+		out.Extracts = append(out.Extracts, extract)
 	}
 	if head != want {
 		return nil, fmt.Errorf("proof: the entries do not lead to the head of the statement of %s: one is missing, added, altered or out of order", s.Party)
+	}
+	out.Records = make([]*tx.OutcomeRecord, len(s.Entries))
+	for i, extract := range out.Extracts {
+		if extract != nil {
+			out.Records[i] = extract.Record()
+		} else if out.Records[i], err = tx.ReadRecord(s.Entries[i].Record); err != nil {
+			return nil, fmt.Errorf("proof: entry %d of the statement: %w", out.Before+uint64(i)+1, unreadable(err))
+		}
 	}
 	return out, nil
 }

@@ -248,7 +248,7 @@ func VerifyState(root Hash, proof, key []byte) (value []byte, exists bool, err e
 func verifyState(root Hash, proof, key []byte) ([]byte, error) {
 	exist, absent, err := decodeStateProof(proof)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w%s", err, orLater)
 	}
 	if absent != nil {
 		return nil, absent.check(root, key)
