@@ -373,7 +373,7 @@ func readBundle(t proof.Tile, b []byte, leaves []proof.Hash) (height uint64, day
 		if proof.LeafHash(entry) != leaves[i] {
 			return 0, nil, fmt.Errorf("the entry %d is not the one in the tree", number)
 		}
-		r, err := tx.DecodeRecord(entry)
+		r, err := tx.ReadRecord(entry)
 		if err != nil {
 			return 0, nil, fmt.Errorf("the entry %d: %w", number, err)
 		}

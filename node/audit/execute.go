@@ -29,7 +29,9 @@ func (a *auditor) execute(ctx context.Context, log Log, since, size uint64) erro
 		if err := a.flush(c.blocks); err != nil {
 			return err
 		}
-		if c.err != nil {
+		if version := a.ledger.Head().ProtocolVersion; c.err != nil && version > ProtocolVersion {
+			return fmt.Errorf("audit: the log continues in protocol version %d: %w", version, state.ErrVersion)
+		} else if c.err != nil {
 			return c.err
 		}
 		if a.o.Progress != nil {
@@ -158,6 +160,7 @@ func (a *auditor) founding(entry []byte) error {
 func (a *auditor) take(index uint64, entry []byte) error {
 	r, err := tx.DecodeRecord(entry)
 	if err != nil {
+		_ = a.join(index) // if the block before is complete, it may activate the version that explains this entry
 		return &Difference{Entry: index, Transaction: -1, What: err.Error()}
 	}
 	if len(a.records) > 0 && r.Height != a.records[0].Height {
