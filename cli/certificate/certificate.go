@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 
-	"carbonledger/cli/exit"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -29,16 +28,24 @@ type Registered struct {
 	done   []tx.Done
 }
 
+var errLater = fmt.Errorf("the receipt is genuine, but this program cannot write or check a certificate's text for it; %w",
+	tx.ErrLaterRelease)
+
 // Outcome is what the ledger decided.
 func (r *Registered) Outcome() *tx.Receipt { return r.Proven.Record.Receipt }
 
 // Certify verifies the files. Nothing is taken from elsewhere.
+// Its error is tx.ErrLaterRelease if the page could not show all of the record.
 func (s Sources) Certify(p *proof.Policy) (*Certificate, error) { return s.certify(p, newestForm) }
 
+// certify returns the certificate of a later release's record or form with only Main set, and an error.
 func (s Sources) certify(p *proof.Policy, form int) (*Certificate, error) {
 	main, err := verifyRegistered(s.Receipt, s.Leaf, p)
 	if err != nil {
 		return nil, err
+	}
+	if main.Proven.Later || form > newestForm {
+		return &Certificate{Main: main}, errLater
 	}
 	if main.Proven.Extract != nil && form < formV2 { // that page could not say that it shows only a part
 		return nil, errCertificateText
@@ -69,9 +76,9 @@ func verifyRegistered(file, leaf []byte, p *proof.Policy) (*Registered, error) {
 	if e := proven.Extract; e != nil {
 		return &Registered{file, r.Index, proof.Hash(e.Leaf), proven, e.ChainId, e.Done()}, nil
 	}
-	d, err := tx.Decode(proven.Record.Transaction)
+	d, err := tx.ReadTransaction(proven.Record.Transaction)
 	if err != nil {
-		return nil, fmt.Errorf("the transaction of entry %d: %w", r.Index, exit.NotRejected(err))
+		return nil, errLater
 	}
 	if d.Body.Party != out.Party || d.Body.Reference != out.Reference || len(out.Id) != len(tx.ID{}) {
 		return nil, fmt.Errorf("entry %d of the log has the outcome of another transaction than its own", r.Index)

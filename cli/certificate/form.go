@@ -3,7 +3,6 @@ package certificate
 import (
 	"bytes"
 	"embed"
-	"fmt"
 	"html/template"
 	"regexp"
 	"strconv"
@@ -39,15 +38,12 @@ func parseForm(files ...string) *template.Template {
 var generatorTag = regexp.MustCompile(`<meta name="generator" content="` + formPrefix + `([1-9][0-9]{0,3})">`)
 
 // formOf returns the form that a page names. A page that names none is compared with the newest, and so fails.
-func formOf(page []byte) (int, error) {
+func formOf(page []byte) int {
 	head, _, _ := bytes.Cut(page, []byte("</head>"))
 	m := generatorTag.FindSubmatch(head)
 	if m == nil {
-		return newestForm, nil
+		return newestForm
 	}
-	form, err := strconv.Atoi(string(m[1]))
-	if err != nil || form > newestForm {
-		return 0, fmt.Errorf("the certificate has form %s, and this program knows forms up to %d: use a newer release", m[1], newestForm)
-	}
-	return form, nil
+	form, _ := strconv.Atoi(string(m[1])) // it has one to four digits
+	return form
 }

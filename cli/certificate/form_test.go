@@ -66,7 +66,7 @@ func TestCheckUsesTheFormThatThePageNames(t *testing.T) {
 	if err := check(strings.Replace(old, "certificate/v1", "certificate/v2", 1)); !errors.Is(err, certificate.ErrCertificateText) {
 		t.Errorf("a relabelled page: %v", err)
 	}
-	if err := check(strings.Replace(current, "certificate/v2", "certificate/v9", 1)); err == nil || !strings.Contains(err.Error(), "newer release") {
+	if err := check(strings.Replace(current, "certificate/v2", "certificate/v9", 1)); !errors.Is(err, tx.ErrLaterRelease) {
 		t.Errorf("a page of a later form: %v", err)
 	}
 }

@@ -192,7 +192,8 @@ var errCertificateText = errors.New("the page is not what this program writes fo
 
 // Check verifies a certificate's receipt against a policy, and that
 // all of its text follows from it, by writing it again in the form that it names. A page
-// made with another policy fails with errCertificateText.
+// made with another policy fails with errCertificateText. With tx.ErrLaterRelease the text is not checked, and a
+// certificate that is returned has only the verified receipt.
 func Check(page, leaf []byte, p *proof.Policy) (*Certificate, error) {
 	c, err := check(page, leaf, p)
 	if errors.Is(err, errCertificateText) {
@@ -209,13 +210,9 @@ func check(page, leaf []byte, p *proof.Policy) (*Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	form, err := formOf(page)
+	c, err := Sources{Receipt: receipt, Leaf: leaf}.certify(p, formOf(page))
 	if err != nil {
-		return nil, err
-	}
-	c, err := Sources{Receipt: receipt, Leaf: leaf}.certify(p, form)
-	if err != nil {
-		return nil, err
+		return c, err
 	}
 	again, err := c.Page()
 	if err != nil {

@@ -26,6 +26,9 @@ type dossier struct {
 
 func (l ledger) dossier(firm string, year tx.Year) (*dossier, error) {
 	out, err := l.GetEmissionYear(l.ctx, &emissions.GetEmissionYearRequest{Year: year, Party: firm})
+	if err == nil {
+		err = emissionyear.CheckSectors(&out.Firm)
+	}
 	if err != nil {
 		return nil, err
 	}

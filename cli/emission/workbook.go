@@ -2,10 +2,12 @@ package emission
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/output"
 	"carbonledger/internal/bilingual"
@@ -123,7 +125,8 @@ func (l ledger) firmYear(firm string, year tx.Year) (*tx.EmissionYear, error) {
 	if api.IsNotFound(err) {
 		err = nil
 	}
-	return new(out.GetFirm()), err
+	y := new(out.GetFirm())
+	return y, errors.Join(err, emissionyear.CheckSectors(y))
 }
 
 // Notes says what was not read, which units were applied and, after Trial, what that assumed.

@@ -20,6 +20,7 @@ const (
 	BadUsage = 2
 	Rejected = 3 // by the ledger
 	Unknown  = 4 // the outcome; the message says how to learn it
+	Later    = 5 // only a later release can read or check all of it
 )
 
 // exitError is an error with the exit code that it asks for.
@@ -43,6 +44,8 @@ func CodeOf(err error) int {
 	var e exitError
 	var r *tx.Rejection
 	switch {
+	case errors.Is(err, tx.ErrLaterRelease):
+		return Later
 	case errors.As(err, &e):
 		return e.code
 	case errors.Is(err, api.ErrUnknownOutcome):

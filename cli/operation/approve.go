@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -94,7 +95,7 @@ func signedText(p *tx.Prepared, signers []string) string {
 
 // seePreparedFile shows a signed transaction of the party that prepared something.
 func (s *Signing) seePreparedFile(cmd *cobra.Command, f tx.Founding, party, path string) (id tx.ID, err error) {
-	raw, err := ReadTransaction(path)
+	raw, err := readKnown(f.Hash, path)
 	if err != nil {
 		return id, err
 	}
@@ -171,7 +172,7 @@ func (l *looking) waiting(cmd *cobra.Command, g *access.Flags) error {
 }
 
 func (l *looking) list(cmd *cobra.Command, g *access.Flags, p *tx.Prepared) error {
-	if err := l.same(tx.ID(p.Id), p); err != nil {
+	if err := l.same(tx.ID(p.Id), p); err != nil && !errors.Is(err, tx.ErrLaterRelease) {
 		return err
 	}
 	signers, err := l.signers(p)

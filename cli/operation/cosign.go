@@ -60,7 +60,7 @@ func (s *Signing) addSignature(cmd *cobra.Command, path string, prepared []strin
 	if err != nil {
 		return err
 	}
-	raw, err := ReadTransaction(path)
+	raw, err := readKnown(f.Hash, path)
 	if err != nil {
 		return err
 	}

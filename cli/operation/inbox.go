@@ -138,6 +138,9 @@ that your signature is stored, but the ledger refuses the transaction for anothe
 
 // reviewRequest displays a request as "cosign" displays a file, and returns the keys once the signer has confirmed.
 func (in *inboxSession) reviewRequest(r *inbox.Request) ([]tx.PrivateKey, error) {
+	if err := r.Series.CheckKnown(); err != nil {
+		return nil, errors.Join(in.show(r), err)
+	}
 	var bodies []*tx.Body
 	for _, t := range r.Series { // also booked ones: only the service says that they are
 		bodies = append(bodies, t.Body)
@@ -192,6 +195,9 @@ it. If the ledger then rejects the transaction, everybody must sign a new one.`,
 
 // book submits transactions until one lacks signatures or is refused, and prints the request with the receipts.
 func (in *inboxSession) book(r *inbox.Request, force bool) error {
+	if err := r.Series.CheckKnown(); err != nil {
+		return err
+	}
 	var receipts []tx.Receipt
 	for r.State == inbox.Open {
 		p, err := in.try(r)

@@ -5,6 +5,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -33,6 +34,9 @@ policy on trading, or if it exceeds its signer's limits. This needs protocol ver
 			order, _, err := ReadOrder(args[0], tx.SideUnspecified)
 			if err != nil {
 				return exit.Usage(err)
+			}
+			if tx.HasUnknownParts(new(tx.OrderBody), order.Body) {
+				return fmt.Errorf("%s: %w", args[0], cosigning.ErrLater)
 			}
 			body, ok := order.Read()
 			if !ok || body.ChainId != f.ChainID || body.Party != g.Party {

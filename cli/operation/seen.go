@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -74,8 +75,11 @@ func (l *looking) prepared(id tx.ID) (p tx.Prepared, err error) {
 	return p, l.same(id, &p)
 }
 
-// same refuses what does not have the id.
+// same refuses what does not have the id, or cannot be shown in full.
 func (l *looking) same(id tx.ID, p *tx.Prepared) error {
+	if !tx.Known(p.Operations...) {
+		return cosigning.ErrLater
+	}
 	is, err := tx.BodyID(l.f.Hash, p.Body(l.f.ChainID))
 	if err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/output"
 	"carbonledger/cli/sentence"
 	"carbonledger/cli/terminal"
@@ -177,6 +178,9 @@ func (s *Signing) Run(cmd *cobra.Command, lists [][]tx.Operation) error {
 	}
 	if s.summary != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), terminal.Visible(s.summary))
+	}
+	if !tx.Known(slices.Concat(lists...)...) { // they can repeat an order or a record of a later release
+		return cosigning.ErrLater
 	}
 	slips := s.checkSeries(cmd, &f, s.Flags.Party, slices.Concat(lists...))
 	s.warnOfPitfalls(cmd, &f, s.Flags.Party, slices.Concat(lists...))

@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/outcome"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/userdir"
@@ -181,7 +182,7 @@ func readSigned(files []string, d tx.Domain, chain string) ([]signed, error) {
 	for part := range slices.Chunk(files, batchTransactions) {
 		raws := make([][]byte, len(part))
 		for i, path := range part {
-			raw, err := ReadTransaction(path)
+			raw, err := readKnown(d, path)
 			if err != nil {
 				return nil, err
 			}
@@ -219,6 +220,15 @@ func ReadTransaction(path string) ([]byte, error) {
 		return nil, fmt.Errorf(`%s is a signature request from a desk: run "carbonledger desk" and open it under "Sign a file", or pass it on with "inbox send"`, path)
 	}
 	return raw, nil
+}
+
+// readKnown is ReadTransaction for a file that is about to be signed, approved or sent.
+func readKnown(d tx.Domain, path string) ([]byte, error) {
+	raw, err := ReadTransaction(path)
+	if err == nil && cosigning.ReadLater(d, raw) != nil {
+		return nil, fmt.Errorf("%s: %w", path, cosigning.ErrLater)
+	}
+	return raw, err
 }
 
 var deskRequest = regexp.MustCompile(`^\s*\{\s*"format"\s*:\s*"carbonledger-signature-request/`)

@@ -376,9 +376,9 @@ func (q *querying) transaction() *cobra.Command {
 			r.Add("receipt", outcome.Record(&got.Receipt))
 			return r, nil
 		}
-		d, err := tx.Decode(got.Transaction)
+		d, err := tx.ReadTransaction(got.Transaction)
 		if err != nil {
-			return output.Record{}, fmt.Errorf("the node sent an invalid transaction: %w", err)
+			return output.Record{}, fmt.Errorf("the node sent an invalid transaction, or one that needs a later release: %w", exit.NotRejected(err))
 		}
 		if out != "" {
 			if err := durable.Create(out, got.Transaction, 0o644); err != nil {
@@ -420,6 +420,10 @@ func blockRecord(d tx.Domain, b *tx.BlockRecord) output.Record {
 	r.Add("time", b.Time)
 	r.Add("bytes", len(b.Block))
 	block, ok := tx.DecodeBlock(b.Block, b.Height)
+	if !ok && tx.HasUnknownParts(block, b.Block) {
+		block = new(tx.Block)
+		ok = block.Unmarshal(b.Block) == nil
+	}
 	if !ok {
 		r.Add("problem", "the bytes are no block")
 		return r
@@ -429,11 +433,11 @@ func blockRecord(d tx.Domain, b *tx.BlockRecord) output.Record {
 	all := []output.Record{}
 	for _, raw := range block.Transactions {
 		t := output.Record{}
-		decoded, err := tx.Decode(raw)
+		decoded, err := tx.ReadTransaction(raw)
 		if err != nil {
 			t.Add("problem", err.Error())
-		} else if id, err := tx.TransactionID(d, raw); err == nil {
-			t.Add("id", id.String())
+		} else {
+			t.Add("id", decoded.ID(d).String())
 			receipt.AddTransaction(&t, decoded, sentence.Figures)
 		}
 		all = append(all, t)

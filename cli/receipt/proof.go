@@ -128,8 +128,9 @@ signatures, and that the log is the one in the genesis document. Without it, you
 cosigners for these, and the output says so. An extract has no transaction; the signatures
 of more than half of the policy's validators are verified instead.
 
-The exit code is 0 if the receipt is valid, whatever its outcome. Otherwise it is 1, and the
-first failed check is printed.`,
+The exit code is 0 if the receipt is valid, whatever its outcome, also if a later release wrote
+parts that are not shown. It is 5 if the receipt is genuine, but only a later release can read
+it or check its certificate's text. Otherwise it is 1, and the first failed check is printed.`,
 		Example: "  carbonledger receipt verify r.tlog-proof --policy policy.txt --tx surrender.tx",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -141,9 +142,10 @@ first failed check is printed.`,
 			if errors.Is(err, proof.ErrLacking) && !strings.Contains(err.Error(), "validators have changed") && !strings.Contains(err.Error(), "query policy") {
 				return fmt.Errorf(`%w; if the validators have changed, "carbonledger query policy" prints a policy for receipts of any date`, err)
 			}
-			if err != nil {
+			if proven == nil {
 				return err
 			}
+			unchecked := err // the text of a later release's certificate
 			if err := errors.Join(sameTransaction(g, proven, transaction), stands(g, index, proven)); err != nil {
 				return err
 			}
@@ -154,7 +156,7 @@ first failed check is printed.`,
 			if err := check(proven.Record, proven.Extract); err != nil {
 				return err
 			}
-			return printProven(cmd, g, index, proven)
+			return errors.Join(printProven(cmd, g, index, proven, unchecked == nil), unchecked)
 		},
 	}
 	f := cmd.Flags()
@@ -166,7 +168,8 @@ first failed check is printed.`,
 }
 
 // verifyFile checks a receipt, or a certificate with the receipt in it, whose
-// text must be what follows from that.
+// text must be what follows from that. If only a later release can check the text, it returns both
+// the proven receipt and an error.
 func verifyFile(path, leaf string, p *proof.Policy) (uint64, *proof.Proven, error) {
 	file, err := textfile.ReadFile(path, certificate.MaxBytes)
 	if err != nil {
@@ -180,10 +183,10 @@ func verifyFile(path, leaf string, p *proof.Policy) (uint64, *proof.Proven, erro
 			}
 		}
 		c, err := certificate.Check(file, record, p)
-		if err != nil {
-			return 0, nil, fmt.Errorf("%s: %w", path, err)
+		if c == nil || err != nil && !errors.Is(err, tx.ErrLaterRelease) {
+			return 0, nil, inFile(path, err)
 		}
-		return c.Main.Index, c.Main.Proven, nil
+		return c.Main.Index, c.Main.Proven, inFile(path, err)
 	}
 	r, err := readReceipt(path, leaf)
 	if err != nil {
@@ -231,14 +234,14 @@ func sameTransaction(g *access.Flags, p *proof.Proven, path string) error {
 	if err != nil {
 		return err
 	}
-	own, err := tx.Decode(raw)
+	own, err := tx.ReadTransaction(raw)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, exit.NotRejected(err))
 	}
 	if p.Extract != nil {
-		return sameID(g, p.Record.Receipt, raw, path)
+		return sameID(g, p.Record.Receipt, own, path)
 	}
-	theirs, err := tx.Decode(p.Record.Transaction)
+	theirs, err := tx.ReadTransaction(p.Record.Transaction)
 	// Another signature of the same body is the same transaction.
 	if err != nil || string(own.Transaction.Body) != string(theirs.Transaction.Body) {
 		return fmt.Errorf("the receipt does not belong to %s", path)
@@ -247,7 +250,7 @@ func sameTransaction(g *access.Flags, p *proof.Proven, path string) error {
 }
 
 // sameID compares the id in an extract with that of signed bytes, which depends on the genesis document.
-func sameID(g *access.Flags, r *tx.Receipt, raw []byte, path string) error {
+func sameID(g *access.Flags, r *tx.Receipt, d *tx.Decoded, path string) error {
 	if g.Genesis == "" {
 		return exit.Usage(fmt.Errorf("the receipt holds an extract, which has only the transaction's id: give --genesis to compare it with %s", path))
 	}
@@ -255,7 +258,7 @@ func sameID(g *access.Flags, r *tx.Receipt, raw []byte, path string) error {
 	if err != nil {
 		return err
 	}
-	if id, err := tx.TransactionID(f.Hash, raw); err != nil || !bytes.Equal(id[:], r.GetId()) {
+	if id := d.ID(f.Hash); !bytes.Equal(id[:], r.GetId()) {
 		return fmt.Errorf("the receipt does not belong to %s", path)
 	}
 	return nil
@@ -303,9 +306,12 @@ func ofTransaction(record *tx.OutcomeRecord) (*tx.Decoded, error) {
 	if r == nil {
 		return nil, nil
 	}
-	d, err := tx.Decode(record.Transaction)
+	d, err := tx.ReadTransaction(record.Transaction)
 	if err != nil {
-		return nil, fmt.Errorf("the transaction in the record: %w", exit.NotRejected(err))
+		return nil, fmt.Errorf("the entry is genuine, but this program cannot read its transaction; %w", tx.ErrLaterRelease)
+	}
+	if len(d.Transaction.Signatures) == 0 {
+		return nil, errors.New("the transaction in the record has no signature")
 	}
 	if d.Body.Party != r.Party || d.Body.Reference != r.Reference {
 		return nil, fmt.Errorf("the record has the outcome of %s of %s, its transaction is %s of %s", r.Reference, r.Party, d.Body.Reference, d.Body.Party)
@@ -324,11 +330,10 @@ func ofTransaction(record *tx.OutcomeRecord) (*tx.Decoded, error) {
 
 // signedBy checks ids and signatures.
 func signedBy(verifier *tx.Verifier, genesis tx.Domain, r *tx.OutcomeRecord, d *tx.Decoded) error {
-	v, err := verifier.Verify(r.Transaction)
-	if err != nil {
+	if err := verifier.VerifySignatures(d); err != nil {
 		return fmt.Errorf("the transaction's signatures: %w", exit.NotRejected(err))
 	}
-	if id := v.ID(); string(id[:]) != string(r.Receipt.Id) {
+	if id := d.ID(genesis); string(id[:]) != string(r.Receipt.Id) {
 		return fmt.Errorf("the receipt names transaction %x, its bytes are %s by this genesis document", r.Receipt.Id, id)
 	}
 	for i := range r.CarriedOut {
@@ -342,16 +347,24 @@ func signedBy(verifier *tx.Verifier, genesis tx.Domain, r *tx.OutcomeRecord, d *
 }
 
 // signaturesChecked says whether outcomes had what it takes to check them.
-func signaturesChecked(g *access.Flags) string {
+func signaturesChecked(g *access.Flags, later bool) string {
 	if g.Genesis == "" {
 		return "not checked: give --genesis"
+	} else if later {
+		return "checked, except for signatures in parts of a later release"
 	}
 	return "checked"
 }
 
-func printProven(cmd *cobra.Command, g *access.Flags, index uint64, p *proof.Proven) error {
+// printProven prints a verified receipt. whole is false if the text of its certificate was not checked.
+func printProven(cmd *cobra.Command, g *access.Flags, index uint64, p *proof.Proven, whole bool) error {
 	out := output.Record{Title: "receipt"}
-	out.Add("verdict", "verified")
+	if whole {
+		out.Add("verdict", "verified")
+	} else {
+		out.Add("verdict", "not checked: the certificate's text; its receipt is genuine, and is shown here")
+	}
+	noteLater(&out, p.Later)
 	out.Add("registration_number", index)
 	out.Add("log", p.Checkpoint.Origin)
 	out.Add("size", p.Checkpoint.Size)
@@ -361,14 +374,14 @@ func printProven(cmd *cobra.Command, g *access.Flags, index uint64, p *proof.Pro
 		by = append(by, c.Name+" at "+time.Unix(int64(c.Unix), 0).UTC().Format(time.RFC3339))
 	}
 	out.Add("cosigned_by", output.Lines(by))
-	checked := signaturesChecked(g)
+	checked := signaturesChecked(g, p.Later)
 	if p.Extract != nil {
 		out.Add("extract_for", p.Extract.Party)
 		out.Add("extract_signed_by", output.Lines(p.ExtractSigners))
 		checked = "not in an extract: the validators that signed it vouch for them"
 	}
 	if p.Record.Receipt == nil {
-		out.Add("record", withoutReceipt(p.Record))
+		out.Add("record", withoutReceipt(p.Record, p.Later))
 		return out.Print(cmd.OutOrStdout(), g.JSON)
 	}
 	out.Add("id_and_signatures", checked)

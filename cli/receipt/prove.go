@@ -5,16 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/amount"
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/ccerview"
 	"carbonledger/cli/exit"
-	"carbonledger/cli/internal/corrected"
 	"carbonledger/cli/output"
-	"carbonledger/internal/correctiontext"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/voterchain"
 	"carbonledger/node/api"
@@ -149,6 +146,7 @@ func printStateProven(cmd *cobra.Command, asJSON bool, p *proof.StateProven) err
 	}
 	r := output.Record{Title: "state proof"}
 	r.Add("verdict", "verified")
+	noteLater(&r, p.Later || laterRecord(proof.Put{Key: p.Key, Value: p.Value}))
 	if asJSON {
 		r.Add("said", output.Lines{said})
 	} else {
@@ -402,7 +400,9 @@ With --genesis, also from the configuration, the command verifies each transacti
 signatures, and that the log is the one in the genesis document. Without it, you rely on the
 cosigners for these, and the output says so.
 
-The exit code is 1 if verification fails, and the first invalid entry is printed.`,
+An entry that a later release wrote is proven like any other, and is marked. The exit code is 5
+if only a later release can read one at all. It is 1 if verification fails, and the first
+invalid entry is printed.`,
 		Example: "  carbonledger statement verify plant.statement --policy policy.txt --genesis genesis.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -437,92 +437,4 @@ The exit code is 1 if verification fails, and the first invalid entry is printed
 	cmd.Flags().StringVar(&policy, "policy", "", "file with the log's policy (tlog-policy)")
 	_ = cmd.MarkFlagRequired("policy")
 	return cmd
-}
-
-func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile, p *proof.StatementProven) error {
-	r := output.Record{Title: "statement"}
-	r.Add("verdict", "verified: nothing is missing")
-	r.Add("party", p.Party)
-	if p.From != nil {
-		r.Add("from_close_of", closeOf(p.From.Root))
-	}
-	r.Add("to_close_of", closeOf(p.To.Root))
-	r.Add("to_height", p.To.Root.Height)
-	r.Add("entries_before", p.Before)
-	r.Add("entries", len(p.Records))
-	r.Add("ids_and_signatures", signaturesChecked(g))
-	if n := len(slices.DeleteFunc(slices.Clone(p.Extracts), func(e *tx.Extract) bool { return e == nil })); n > 0 {
-		r.Add("extracts", n)
-	}
-	t := output.Table{Name: "entries", Columns: []string{"number", "index", "time", "by", "reference", "operations", "result", "holdings_after",
-		"ccer_after", "yuan_after"}}
-	var corrections []tx.CorrectionRecord
-	for i, one := range p.Records {
-		var operations []string
-		all, err := operationsOf(one, p.Extracts[i])
-		if err != nil {
-			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
-		}
-		for _, o := range all {
-			operations = append(operations, o.Operation.Name())
-		}
-		if !g.JSON {
-			operations = counted(operations)
-		}
-		puts, err := proof.DecodePuts(s.Entries[i].Puts)
-		if err != nil {
-			return err
-		}
-		records, err := corrected.InStatement(puts)
-		if err != nil {
-			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
-		}
-		corrections = append(corrections, records...)
-		allowances, ccer, money := balancesAfter(puts)
-		receipt := one.Receipt
-		if one.Work != nil {
-			receipt, operations = &tx.Receipt{Time: one.Work.Time}, dueWork(one.Work)
-		} else if receipt == nil {
-			return fmt.Errorf("entry %d of the statement has neither a transaction nor due work", p.Before+uint64(i)+1)
-		}
-		t.Row(p.Before+uint64(i)+1, s.Entries[i].Index, receipt.Time, receipt.Party, receipt.Reference, output.List(operations), receipt.Reason.String(),
-			output.List(allowances), output.List(ccer), money)
-	}
-	if g.JSON {
-		items := make([]output.Record, len(t.Rows))
-		for i := range t.Rows {
-			items[i] = output.Record{Names: t.Columns, Values: t.Rows[i]}
-		}
-		r.Add("list", items)
-		if len(corrections) > 0 {
-			r.Add("corrections", corrected.JSON(corrections))
-		}
-		return r.Print(cmd.OutOrStdout(), true)
-	}
-	if err := r.Print(cmd.OutOrStdout(), false); err != nil {
-		return err
-	}
-	fmt.Fprintln(cmd.OutOrStdout())
-	if err := t.PrintRows(cmd.OutOrStdout()); err != nil || len(corrections) == 0 {
-		return err
-	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\ncorrections:\n%s\n", strings.Join(correctiontext.English.Lines(corrections...), "\n"))
-	return err
-}
-
-// counted puts neighbours that are the same into one word: a transaction may have
-// 2,000 operations.
-func counted(names []string) (all []string) {
-	for len(names) > 0 {
-		n := slices.IndexFunc(names, func(s string) bool { return s != names[0] })
-		if n < 0 {
-			n = len(names)
-		}
-		word := names[0]
-		if n > 1 {
-			word = fmt.Sprintf("%s×%d", word, n)
-		}
-		all, names = append(all, word), names[n:]
-	}
-	return all
 }

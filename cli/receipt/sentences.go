@@ -22,7 +22,7 @@ func operationsOf(record *tx.OutcomeRecord, e *tx.Extract) ([]tx.Done, error) {
 	case record.Receipt == nil:
 		return nil, nil
 	}
-	d, err := tx.Decode(record.Transaction)
+	d, err := tx.ReadTransaction(record.Transaction)
 	if err != nil {
 		return nil, exit.NotRejected(err)
 	}

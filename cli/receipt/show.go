@@ -2,6 +2,7 @@ package receipt
 
 import (
 	"fmt"
+	"slices"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
@@ -57,12 +58,13 @@ func showFile(path string, f *tx.Founding) (output.Record, error) {
 	if err != nil {
 		return r, err
 	}
-	d, err := tx.DecodeUnsigned(raw)
+	d, err := tx.ReadTransaction(raw)
 	if err != nil {
 		if o, body, none := operation.ReadOrder(path, tx.SideUnspecified); none == nil {
 			r.Add("chain", body.ChainId)
 			r.Add("order", sentence.Words.Order(&body))
 			r.Add("signed_by", o.Signature.Key.String())
+			noteLater(&r, tx.HasUnknownParts(&o, raw))
 			return r, nil
 		}
 		if shown, is, damaged := showProof(path, raw); is {
@@ -71,24 +73,21 @@ func showFile(path string, f *tx.Founding) (output.Record, error) {
 		return r, exit.With(exit.Failed, fmt.Errorf("%s holds neither a transaction, an order nor a proof: %w", path, err))
 	}
 	r.Add("chain", d.Body.ChainId)
-	if len(d.Transaction.Signatures) == 0 {
-		if f != nil {
-			id, err := tx.BodyID(f.Hash, &d.Body)
-			if err != nil {
-				return r, err
-			}
-			r.Add("transaction", id.String())
-		}
-		r.Add("signatures", "none yet: add them with \"carbonledger cosign\"")
-	} else if f != nil {
-		v, err := tx.NewVerifier(f.Hash).Verify(raw)
-		if err != nil {
+	if f != nil {
+		if err := tx.NewVerifier(f.Hash).VerifySignatures(d); err != nil {
 			return r, exit.With(exit.Failed, fmt.Errorf("%s, on chain %s with genesis %s: %w", path, f.ChainID, f.Hash, err))
 		}
-		r.Add("transaction", v.ID().String())
-		r.Add("signatures", "good on the chain of the genesis document")
-	} else {
+		r.Add("transaction", d.ID(f.Hash).String())
+	}
+	switch {
+	case len(d.Transaction.Signatures) == 0:
+		r.Add("signatures", "none yet: add them with \"carbonledger cosign\"")
+	case f == nil:
 		r.Add("signatures", "not verified: give --genesis FILE")
+	case slices.ContainsFunc(d.Transaction.Signatures, func(s tx.Signature) bool { return s.Key.Validate() != nil }):
+		r.Add("signatures", "not all verified: one has a scheme of a later release")
+	default:
+		r.Add("signatures", "good on the chain of the genesis document")
 	}
 	AddTransaction(&r, d, sentence.Words)
 	return r, nil
@@ -114,4 +113,5 @@ func AddTransaction(r *output.Record, d *tx.Decoded, w sentence.Wording) {
 	}
 	r.Add("operations", operations)
 	r.Add("signed_by", signers)
+	noteLater(r, tx.HasUnknownParts(&d.Body, d.Transaction.Body))
 }

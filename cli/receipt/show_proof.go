@@ -41,7 +41,7 @@ func showProof(path string, begin []byte) (r output.Record, ok bool, err error) 
 		}
 		says, err := k.says(textfile.Tidy(file))
 		if err != nil {
-			return r, true, exit.With(exit.Failed, fmt.Errorf("%s begins as %s, and is damaged: %w", path, k.what, exit.NotRejected(err)))
+			return r, true, exit.With(exit.Failed, fmt.Errorf("%s begins as %s, and is damaged or needs a later release: %w", path, k.what, exit.NotRejected(err)))
 		}
 		r.Title = "file"
 		r.Add("file", path)
@@ -65,16 +65,21 @@ func receiptSays(file []byte) (output.Lines, error) {
 	if err != nil {
 		return nil, err
 	}
-	if record.Receipt == nil {
-		return output.Lines{withoutReceipt(record)}, nil
+	later := proof.IsLater(r.Record)
+	said := output.Lines{withoutReceipt(record, later)}
+	if record.Receipt != nil {
+		said, err = inSentences(record, e)
 	}
-	return inSentences(record, e)
+	if later {
+		said = append(said, laterNote)
+	}
+	return said, err
 }
 
 // decodeRecord decodes what a file has in a record's place, without verifying it. e is nil for a whole record.
 func decodeRecord(b []byte) (record *tx.OutcomeRecord, e *tx.Extract, err error) {
 	if !proof.IsExtract(b) {
-		record, err = tx.DecodeRecord(b)
+		record, err = tx.ReadRecord(b)
 		return record, nil, err
 	}
 	if e, err = proof.DecodeExtract(b); err != nil {
@@ -97,6 +102,9 @@ func stateProofSays(file []byte) (output.Lines, error) {
 		return nil, err
 	}
 	text, err := held(root, s.Key, value)
+	if laterRecord(proof.Put{Key: s.Key, Value: value}) {
+		return output.Lines{text, laterNote}, err
+	}
 	return output.Lines{text}, err
 }
 

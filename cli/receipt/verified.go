@@ -18,24 +18,27 @@ func inFile(path string, err error) error {
 
 // Unreadable is why a file cannot be read as what it should be.
 func Unreadable(what, path string, err error) error {
-	return fmt.Errorf("%s is not a %s, or it is damaged: %w", path, what, err)
+	return fmt.Errorf("%s is not a %s, or it is damaged, or it needs a later release: %w", path, what, err)
 }
 
 // foundedBy compares the founding's record, if it is one, with the genesis document.
 func foundedBy(r *tx.OutcomeRecord, genesis tx.Domain) error {
-	if r.Receipt == nil && r.Head == nil && !bytes.Equal(r.PreviousHash, genesis[:]) {
+	if r.Height == 0 && !bytes.Equal(r.PreviousHash, genesis[:]) {
 		return fmt.Errorf("the network was founded by the genesis document of hash %x, this one has %s", r.PreviousHash, genesis)
 	}
 	return nil
 }
 
 // withoutReceipt says what a record without a transaction is.
-func withoutReceipt(r *tx.OutcomeRecord) string {
+func withoutReceipt(r *tx.OutcomeRecord, later bool) string {
 	if r.Work != nil {
 		return fmt.Sprintf("work that fell due at %s: %s", r.Work.Time, strings.Join(dueWork(r.Work), ", "))
 	}
 	if r.Head == nil && r.StateRoot != nil {
 		return fmt.Sprintf("an extract with the state root of height %d", r.StateRoot.Height)
+	}
+	if later {
+		return fmt.Sprintf("an entry of block %d without a transaction", r.Height)
 	}
 	if r.Head == nil {
 		return fmt.Sprintf("the founding by the genesis document of hash %x", r.PreviousHash)
@@ -47,6 +50,9 @@ func withoutReceipt(r *tx.OutcomeRecord) string {
 func dueWork(w *tx.DueWork) (steps []string) {
 	for _, s := range w.Steps {
 		kind := strings.ToLower(strings.TrimPrefix(s.Kind.String(), "WORK_KIND_"))
+		if _, known := tx.WorkKind_name[int32(s.Kind)]; !known {
+			kind = "work of a later release"
+		}
 		steps = append(steps, strings.ReplaceAll(kind, "_", " ")+" "+s.Day.String())
 	}
 	return steps

@@ -57,6 +57,9 @@ var ruleNamed = func() map[string]state.Rule {
 
 // Describe says what an operation asks for: a sentence, and lines of detail.
 func (w Wording) Describe(op *tx.Operation, party string) []string {
+	if op.GetPrepare() == nil && !tx.Known(*op) {
+		return []string{w.later(op)}
+	}
 	if lines := w.byHand(op, party); lines != nil {
 		return lines
 	}
@@ -65,14 +68,27 @@ func (w Wording) Describe(op *tx.Operation, party string) []string {
 	if w == Chinese {
 		says = rule.SaysChinese
 	}
-	if says == "" {
-		return []string{"an operation that this program does not know: do not sign it"}
-	}
 	lines := w.fill(says, reflect.ValueOf(op.Operation).Elem().Field(0).Interface(), party)
 	if w == Chinese {
 		return lines // the details have no words but those of the English lines
 	}
 	return append(lines, w.details(op)...)
+}
+
+// later describes an unknown operation, or lists the simple fields of one with an unknown value. The usual sentence
+// could take that value for another.
+func (w Wording) later(op *tx.Operation) string {
+	rule, known := ruleNamed[op.Name()]
+	if !known {
+		return w.in("本程序无法显示的内容，由较新版本写入", "something that this program cannot show, written by a later release")
+	}
+	text := w.in(rule.Chinese+"，含较新版本写入的值", rule.English+", with a value written by a later release")
+	for field, value := range reflect.ValueOf(op.Operation).Elem().Field(0).Elem().Fields() {
+		if !value.IsZero() && (value.Kind() == reflect.String || value.CanInt() || value.CanUint()) {
+			text += fmt.Sprintf("; %s %s", field.Name, w.value(field.Name, value))
+		}
+	}
+	return text
 }
 
 // Briefly is Describe in one line. A trade says between whom, an order whose it is.
@@ -81,7 +97,7 @@ func (w Wording) Briefly(op *tx.Operation, party string) string {
 	switch {
 	case op.GetRecordTrade() != nil:
 		return strings.Join(lines, "; ")
-	case op.GetTakeOrders() != nil:
+	case op.GetTakeOrders() != nil && len(lines) > 1:
 		return lines[0] + " " + strings.Join(lines[1:], "; ")
 	case op.GetRegisterOrder() != nil && len(lines) > 1:
 		return "register an order of " + lines[1]

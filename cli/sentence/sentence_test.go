@@ -57,9 +57,31 @@ func TestEveryOperationHasWords(t *testing.T) {
 		var op tx.Operation
 		reflect.ValueOf(&op).Elem().FieldByName("Operation").Set(wrapper)
 		for _, w := range []Wording{Figures, Words, Chinese} {
-			if lines := w.Describe(&op, "plant"); len(lines) == 0 || strings.Contains(lines[0], "does not know") {
+			if lines := w.Describe(&op, "plant"); len(lines) == 0 || lines[0] == "" || strings.Contains(lines[0], "later release") {
 				t.Errorf("%T is described as %q", kind, lines)
 			}
+		}
+	}
+}
+
+// TestUnknownValues: no sentence takes a value of a later release for one that it knows.
+func TestUnknownValues(t *testing.T) {
+	operations := []tx.Operation{{}}
+	for name := range ruleNamed {
+		_, message := tx.NewOperation(name)
+		for field := range message.Type().Fields() {
+			if strings.Contains(field.Tag.Get("protobuf"), ",enum=") && field.Type.Kind() == reflect.Int32 {
+				op, m := tx.NewOperation(name)
+				m.FieldByName(field.Name).SetInt(9999)
+				operations = append(operations, op)
+			}
+		}
+	}
+	for _, op := range operations {
+		prepared := tx.Operation{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: []tx.Operation{op, op}}}}
+		body := &tx.Body{Operations: []tx.Operation{op, prepared}}
+		if text := Words.DescribeBody(body, ""); strings.Count(text, "later release") != 3 || strings.Count(text, "较新版本") != 3 {
+			t.Errorf("%s is described as:\n%s", op.Name(), text)
 		}
 	}
 }

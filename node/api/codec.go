@@ -61,7 +61,11 @@ func (codec) Unmarshal(data mem.BufferSlice, v any) error {
 		m.size, m.err = buffer.Len(), m.decode(buffer.ReadOnlyData())
 		return nil
 	}
-	return decode(buffer.ReadOnlyData(), v)
+	err := decode(buffer.ReadOnlyData(), v)
+	if err == nil {
+		markLater(v, buffer.ReadOnlyData())
+	}
+	return err
 }
 
 func decode(data []byte, v any) error {

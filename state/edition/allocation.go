@@ -35,6 +35,8 @@ func (e *Edition) Allocate(results []tx.FacilityYear, point func(tx.Sector) stri
 		result, id := &results[i], "allocation.line"
 		if result.Sector == tx.Power {
 			id = "allocation.unit"
+		} else if sectorNames[result.Sector] == "" { // a client can meet a sector of a later release
+			return 0, refuse(tx.ResultMissing, "forms of sector %d", result.Sector)
 		}
 		r, year := e.allocationRecord(id, result)
 		if balance, ok := e.parseNumber(point(result.Sector)); ok {

@@ -59,7 +59,7 @@ func Decode(content []byte) ([]Part, error) {
 	}
 	// A transaction whose body has 123 bytes begins with a line feed and a brace, but is no valid JSON.
 	text := bytes.TrimSpace(textfile.DecodeIfText(content))
-	if _, err := tx.DecodeUnsigned(content); err == nil || !json.Valid(text) && !bytes.Contains(text, []byte(format)) {
+	if _, err := tx.ReadTransaction(content); err == nil || !json.Valid(text) && !bytes.Contains(text, []byte(format)) {
 		return []Part{{Signed: content}}, nil
 	}
 	var f file
@@ -70,6 +70,26 @@ func Decode(content []byte) ([]Part, error) {
 		return nil, fmt.Errorf("expected the format %s with 1 to %d transactions", format, MaxParts)
 	}
 	return f.Transactions, nil
+}
+
+// ErrLater refuses a signature under something that has parts which the signer cannot see.
+var ErrLater = fmt.Errorf("this program cannot show all of the transaction, so it does not sign or send it; %w",
+	tx.ErrLaterRelease)
+
+// ReadLater returns a transaction that has parts of a later release, if its signatures hold, and otherwise nil.
+// tx.Known is false for its operations.
+func ReadLater(d tx.Domain, raw []byte) *tx.Decoded {
+	if !tx.HasUnknownParts(new(tx.Transaction), raw) {
+		return nil
+	}
+	t, err := tx.ReadTransaction(raw)
+	if err != nil || tx.NewVerifier(d).VerifySignatures(t) != nil {
+		return nil
+	}
+	if tx.Known(t.Body.Operations...) {
+		t.Body.Operations = append(t.Body.Operations, tx.Operation{})
+	}
+	return t
 }
 
 // Parties returns what a request file claims about the parties of its keys.

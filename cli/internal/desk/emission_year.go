@@ -68,6 +68,7 @@ func (v *visit) enrolledYear(company string, year tx.Year) *companyYear {
 
 func (v *visit) withEdition(record *tx.EmissionYear) *companyYear {
 	y := &companyYear{EmissionYear: record, company: record.Progress.Enrolment.Entity, year: record.Progress.Enrolment.Year}
+	v.fail(emissionyear.CheckSectors(record))
 	if y.edition, y.number = v.numberedEdition(y.year, 0); v.err != nil {
 		return nil
 	}

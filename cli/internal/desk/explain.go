@@ -58,6 +58,10 @@ func (v *visit) explainError(err error) (int, *page.Message) {
 	case errors.Is(err, errNoPage):
 		return http.StatusNotFound,
 			&page.Message{Title: v.T("没有这个页面，或您的角色不使用此页。", "There is no such page for your role.")}
+	case errors.Is(err, tx.ErrLaterRelease):
+		return say(http.StatusUnprocessableEntity, v.T("其中部分内容由较新版本写入", "Part of this was written by a later release"),
+			v.T("本程序无法完整显示其内容，因此不予签署或出具证明。请升级工作台。",
+				"This program cannot show all of it, so it neither signs nor certifies it. Upgrade the desk."))
 	case errors.Is(err, form.ErrTooLarge):
 		return say(http.StatusRequestEntityTooLarge, v.T("提交的内容过大", "The form is too large"),
 			v.T("表格不能超过%v MB，全部文件合计不能超过%v GB。", "A spreadsheet may have %v MB, and all files together %v GB.",

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/tx"
@@ -123,6 +124,8 @@ func (v *visit) carriedOrder() (order tx.SignedOrder, o tx.OrderBody, ok bool) {
 		ok = o.Unmarshal(order.Body) == nil && tx.ValidReference(o.Reference)
 	}
 	switch {
+	case tx.HasUnknownParts(&order, raw) && order.Body != nil:
+		v.fail(cosigning.ErrLater)
 	case !ok || o.Quantity <= 0 || o.LimitPrice <= 0:
 		v.in.Fail(orderFileField, "这不是申报文件，请选择同事签署后下载的文件。", "This is not an order file. Choose the one that your colleague signed.")
 	case o.Party != v.self.Id || o.ChainId != v.desk.config.Founding.ChainID:

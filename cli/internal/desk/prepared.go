@@ -3,6 +3,7 @@ package desk
 import (
 	"slices"
 
+	"carbonledger/cli/internal/cosigning"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
@@ -68,6 +69,10 @@ func (v *visit) lookUpPrepared(from *origin, field, party string, operations []t
 		found := v.waiting(id[:])
 		if len(found) == 0 {
 			v.in.Fail(field, "该业务已被复核、撤回或已过期。", "This has been approved or withdrawn already, or it has lapsed.")
+			return
+		}
+		if !tx.Known(found[0].Operations...) {
+			v.fail(cosigning.ErrLater)
 			return
 		}
 		founding := &v.desk.config.Founding

@@ -12,7 +12,6 @@ import (
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents/inbox"
 	"carbonledger/node/api"
-	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -117,7 +116,7 @@ func (v *visit) bookedTwin(d *draft.Draft, asked intent, known *lookup) (t twin)
 		if !e.Accepted || e.GetReceipt().GetParty() != d.Parts[0].Body.Party {
 			return
 		}
-		done := slices.DeleteFunc(e.Operations, func(op tx.Operation) bool { return isApproval(op) || rule.For(&op) == nil })
+		done := slices.DeleteFunc(e.Operations, func(op tx.Operation) bool { return isApproval(op) || op.Operation == nil })
 		n := asked.shared(intentOf(done, entry{}))
 		if n > 0 {
 			n = asked.shared(intentOf(known.inEffect(done), entry{}))

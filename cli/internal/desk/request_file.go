@@ -1,10 +1,13 @@
 package desk
 
 import (
+	"errors"
+
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/tx"
 )
 
 const requestField = "request" + form.ContentSuffix
@@ -26,7 +29,10 @@ func submitSignFile(v *visit) {
 		return
 	}
 	d, err := v.desk.drafts.Read(file.Content)
-	if err != nil {
+	if errors.Is(err, tx.ErrLaterRelease) {
+		v.fail(err)
+		return
+	} else if err != nil {
 		v.in.Fail(requestField, "%v不是本网络的会签文件，或已损坏。请对方重新发送。",
 			"%v is damaged, or is not a file to sign on this network. Ask for it again.", file.Name)
 		return

@@ -6,8 +6,10 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"log"
 	"net"
 	"net/http"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -68,6 +70,7 @@ func Start(c Config) (s *Server, err error) {
 		return nil, errors.Join(err, s.closeDesks())
 	}
 	s.http = &http.Server{Handler: s.guard(s.routes()), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
+	s.http.ErrorLog = log.New(os.Stderr, "", log.LstdFlags) // the default log is discarded, which would hide a panic
 	go func() { s.served <- s.http.Serve(s.listener) }()
 	return s, nil
 }

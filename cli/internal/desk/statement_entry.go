@@ -12,7 +12,6 @@ import (
 	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
-	"carbonledger/state/rule"
 	"carbonledger/tx"
 )
 
@@ -30,7 +29,7 @@ func (v *visit) newStatementLookup(m *movements) statementLookup {
 func shownOperations(e *api.Event) []tx.Operation {
 	operations := (&draft.Part{Body: tx.Body{Operations: e.Operations}}).Operations()
 	return slices.DeleteFunc(operations, func(op tx.Operation) bool {
-		return rule.For(&op) == nil || op.GetSetClock() != nil // a holder sees the clock only through what it triggers
+		return op.GetSetClock() != nil // a holder sees the clock only through what it triggers
 	})
 }
 

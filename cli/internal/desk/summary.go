@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/desk/draft"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/desk/signed"
 	"carbonledger/cli/internal/recourse"
 	"carbonledger/cli/internal/term"
 	"carbonledger/state/rule"
@@ -148,7 +149,12 @@ func preparedID(op *tx.Operation) (tx.ID, bool) {
 	return tx.ID(id), true
 }
 
-func (v *visit) operationName(op *tx.Operation) string { return v.ruleName(rule.For(op)) }
+func (v *visit) operationName(op *tx.Operation) string {
+	if op.Operation == nil {
+		return term.Capitalize(signed.Verb(v.Language, op))
+	}
+	return v.ruleName(rule.For(op))
+}
 
 func (v *visit) ruleName(r *rule.Rule) string { return v.Label(term.FromLedger(r.Chinese, r.English)) }
 

@@ -3,6 +3,7 @@
 package emissionyear
 
 import (
+	"fmt"
 	"math/big"
 	"slices"
 
@@ -90,6 +91,16 @@ func Refile(e *edition.Edition, in *edition.Annual, plan []tx.PlanItem, o *tx.Fi
 func Emission(month *tx.Evidence) *big.Rat {
 	if n, ok := formula.ParseNumber(edition.ValueOf(month.GetComputed(), "emission")); ok {
 		return n
+	}
+	return nil
+}
+
+// CheckSectors refuses a year with a facility of an unknown sector, for which no edition of this release has forms.
+func CheckSectors(y *tx.EmissionYear) error {
+	for _, f := range y.Facilities {
+		if edition.SectorName(f.Sector) == "" {
+			return fmt.Errorf("this program does not know the sector of the facility %s; %w", f.Id, tx.ErrLaterRelease)
+		}
 	}
 	return nil
 }

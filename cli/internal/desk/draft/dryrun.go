@@ -31,6 +31,9 @@ var passing = []tx.Reason{tx.DayNotOpen, tx.OutsideHours, tx.TradingSuspended, t
 
 // assess sets a draft's route or refusal by the dry-run signatures that it has. It drops other people's void ones.
 func (s *Store) assess(ctx context.Context, d *Draft) error {
+	if err := d.series().CheckKnown(); err != nil { // no draft is signed or sent without passing here
+		return err
+	}
 	d.Route, d.Refusal, d.Obstacle = Send, nil, nil
 	if d.IsRecovery() {
 		d.Route = Circulate

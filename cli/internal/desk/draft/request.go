@@ -30,7 +30,9 @@ func (d *Draft) Export() (name string, content []byte, err error) {
 // Read returns the content of a file that Export or the command line wrote. It does not use the key.
 func (s *Store) Read(content []byte) (Draft, error) {
 	parts, err := s.readRequest(content)
-	if err != nil {
+	if errors.Is(err, tx.ErrLaterRelease) {
+		return Draft{}, err
+	} else if err != nil {
 		return Draft{}, fmt.Errorf("%w (%v)", ErrNotARequest, err)
 	}
 	return Draft{Parts: parts, Parties: cosigning.Parties(content)}, nil
@@ -53,6 +55,9 @@ func (s *Store) readRequest(content []byte) ([]Part, error) {
 	}
 	parts := make([]Part, len(encoded))
 	for i, t := range encoded {
+		if cosigning.ReadLater(s.Domain, t.Signed) != nil {
+			return nil, cosigning.ErrLater
+		}
 		var dry tx.Transaction
 		p, err := readPart(s.Domain, t.Signed)
 		if err := errors.Join(err, dry.Unmarshal(t.DryRun)); err != nil {

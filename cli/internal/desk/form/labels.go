@@ -212,8 +212,11 @@ func Accounts(operations []tx.Operation) (ids []string) {
 	return ids
 }
 
-// Message returns the struct that an operation holds.
+// Message returns the struct that an operation holds. That of an unknown operation has no fields.
 func Message(op *tx.Operation) reflect.Value {
+	if op.Operation == nil {
+		return reflect.ValueOf(&struct{}{}).Elem()
+	}
 	return reflect.ValueOf(op.Operation).Elem().Field(0).Elem()
 }
 

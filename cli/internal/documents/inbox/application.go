@@ -44,7 +44,9 @@ func (f Form) Sign(d tx.Domain, chainID string, key tx.PrivateKey) (SignedForm, 
 // Read verifies the applicant's signature and the proofs of all keys, and returns the application's ID.
 func (s SignedForm) Read(d tx.Domain) (f Form, id tx.ID, err error) {
 	v, err := tx.NewVerifier(d).EnterDry(s.Signed)
-	if err != nil { // not wrapped: it is no rejection by the ledger
+	if err != nil && tx.HasUnknownParts(new(tx.Transaction), s.Signed) {
+		return f, id, fmt.Errorf("this program cannot read the application; %w", tx.ErrLaterRelease)
+	} else if err != nil { // not wrapped: it is no rejection by the ledger
 		return f, id, fmt.Errorf("the application is invalid: %v: each key must be proven for this account and network", err)
 	}
 	all := v.Body().Operations
@@ -127,6 +129,9 @@ func (c Client) application(ctx context.Context, path string, in any) (*Applicat
 		return nil, err
 	}
 	form, id, err := a.Read(c.Domain)
+	if errors.Is(err, tx.ErrLaterRelease) {
+		return nil, err
+	}
 	if a.Form = form; err != nil || !a.describes(id) {
 		return nil, ErrAltered
 	}

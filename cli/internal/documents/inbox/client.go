@@ -127,7 +127,8 @@ func (c Client) request(ctx context.Context, id tx.ID, path string, in any) (r *
 	if err := c.call(ctx, path, in, r); err != nil {
 		return nil, err
 	}
-	if r.Series, err = ReadSeries(c.Domain, r.Parts); err != nil || r.Series.ID() != id || !r.describes(id) || !r.consistent() {
+	r.Series, err = ReadSeries(c.Domain, r.Parts)
+	if err != nil && !errors.Is(err, tx.ErrLaterRelease) || r.Series.ID() != id || !r.describes(id) || !r.consistent() {
 		return nil, ErrAltered
 	}
 	r.From = cmp.Or(r.From, r.Series.Sender()) // an earlier service leaves it out

@@ -27,6 +27,7 @@ type Transaction struct {
 type Series []Transaction
 
 // ReadSeries decodes transactions and verifies their signatures, if they have any.
+// It returns those of a later release too, for display, with the error cosigning.ErrLater.
 func ReadSeries(d tx.Domain, parts []cosigning.Part) (Series, error) {
 	if len(parts) == 0 || len(parts) > cosigning.MaxParts {
 		return nil, fmt.Errorf("a request has 1 to %d transactions, not %d", cosigning.MaxParts, len(parts))
@@ -42,17 +43,29 @@ func ReadSeries(d tx.Domain, parts []cosigning.Part) (Series, error) {
 			return nil, fmt.Errorf("transaction %d repeats the reference %s: leave it out", i+1, t.Body.Reference)
 		}
 		s = append(s, t)
-		if t.Body.Party != s.Sender() || !sameKeys(t.Signed.Signatures, s[0].Signed.Signatures) || !sameKeys(t.Dry, s[0].Dry) {
+		if t.Body.Party != s.Sender() || !sameKeys(t.Signed.Signatures, s[0].Signed.Signatures) ||
+			!sameKeys(t.Dry, s[0].Dry) && s.CheckKnown() == nil {
 			return nil, fmt.Errorf("transaction %d has another party or other signers than the first: send it separately", i+1)
 		}
 		if size += len(t.Signed.Body); size > MaxSeriesBytes {
 			return nil, fmt.Errorf("a request has at most %d MiB of transactions: divide it", MaxSeriesBytes>>20)
 		}
 	}
-	return s, nil
+	return s, s.CheckKnown()
+}
+
+// CheckKnown returns cosigning.ErrLater unless this program can show all of the series.
+func (s Series) CheckKnown() error {
+	if slices.ContainsFunc(s, func(t Transaction) bool { return !tx.Known(t.Body.Operations...) }) {
+		return cosigning.ErrLater
+	}
+	return nil
 }
 
 func readTransaction(v *tx.Verifier, p cosigning.Part) (t Transaction, err error) {
+	if d := cosigning.ReadLater(v.Domain(), p.Signed); d != nil {
+		return Transaction{ID: d.ID(v.Domain()), Body: &d.Body, Signed: d.Transaction}, nil
+	}
 	var dry tx.Transaction
 	d, err := tx.DecodeUnsigned(p.Signed)
 	if err := errors.Join(err, dry.Unmarshal(p.DryRun)); err != nil {

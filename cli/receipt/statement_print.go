@@ -1,0 +1,117 @@
+package receipt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"carbonledger/cli/access"
+	"carbonledger/cli/internal/corrected"
+	"carbonledger/cli/output"
+	"carbonledger/internal/correctiontext"
+	"carbonledger/tx"
+	"carbonledger/tx/proof"
+
+	"github.com/spf13/cobra"
+)
+
+func printStatement(cmd *cobra.Command, g *access.Flags, s *proof.StatementFile, p *proof.StatementProven) error {
+	r := output.Record{Title: "statement"}
+	r.Add("verdict", "verified: nothing is missing")
+	r.Add("party", p.Party)
+	if p.From != nil {
+		r.Add("from_close_of", closeOf(p.From.Root))
+	}
+	r.Add("to_close_of", closeOf(p.To.Root))
+	r.Add("to_height", p.To.Root.Height)
+	r.Add("entries_before", p.Before)
+	r.Add("entries", len(p.Records))
+	t := output.Table{Name: "entries", Columns: []string{"number", "index", "time", "by", "reference", "operations", "result", "holdings_after",
+		"ccer_after", "yuan_after"}}
+	var corrections []tx.CorrectionRecord
+	later := make([]bool, len(p.Records))
+	for i, one := range p.Records {
+		var operations []string
+		all, err := operationsOf(one, p.Extracts[i])
+		if err != nil {
+			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
+		}
+		for _, o := range all {
+			operations = append(operations, o.Operation.Name())
+		}
+		if !g.JSON {
+			operations = counted(operations)
+		}
+		puts, err := proof.DecodePuts(s.Entries[i].Puts)
+		if err != nil {
+			return err
+		}
+		records, err := corrected.InStatement(puts)
+		if err != nil {
+			return fmt.Errorf("entry %d of the statement: %w", p.Before+uint64(i)+1, err)
+		}
+		corrections = append(corrections, records...)
+		allowances, ccer, money := balancesAfter(puts)
+		later[i] = proof.IsLater(s.Entries[i].Record) || slices.ContainsFunc(puts, laterRecord)
+		receipt := one.Receipt
+		switch {
+		case receipt != nil:
+		case one.Work != nil:
+			receipt, operations = &tx.Receipt{Time: one.Work.Time}, dueWork(one.Work)
+		case later[i]:
+			receipt = &tx.Receipt{Time: one.Head.GetStamp()}
+		default:
+			return fmt.Errorf("entry %d of the statement has neither a transaction nor due work", p.Before+uint64(i)+1)
+		}
+		if later[i] && !g.JSON {
+			operations = append(operations, "(later release)")
+		}
+		t.Row(p.Before+uint64(i)+1, s.Entries[i].Index, receipt.Time, receipt.Party, receipt.Reference, output.List(operations), receipt.Reason.String(),
+			output.List(allowances), output.List(ccer), money)
+	}
+	r.Add("ids_and_signatures", signaturesChecked(g, slices.Contains(later, true)))
+	if n := len(slices.DeleteFunc(slices.Clone(p.Extracts), func(e *tx.Extract) bool { return e == nil })); n > 0 {
+		r.Add("extracts", n)
+	}
+	noteLater(&r, slices.Contains(later, true))
+	if g.JSON {
+		items := make([]output.Record, len(t.Rows))
+		for i := range t.Rows {
+			items[i] = output.Record{Names: t.Columns, Values: t.Rows[i]}
+			if later[i] {
+				items[i].AddJSON("later_release", true)
+			}
+		}
+		r.Add("list", items)
+		if len(corrections) > 0 {
+			r.Add("corrections", corrected.JSON(corrections))
+		}
+		return r.Print(cmd.OutOrStdout(), true)
+	}
+	if err := r.Print(cmd.OutOrStdout(), false); err != nil {
+		return err
+	}
+	fmt.Fprintln(cmd.OutOrStdout())
+	if err := t.PrintRows(cmd.OutOrStdout()); err != nil || len(corrections) == 0 {
+		return err
+	}
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), "\ncorrections:\n%s\n", strings.Join(correctiontext.English.Lines(corrections...), "\n"))
+	return err
+}
+
+// counted puts neighbours that are the same into one word: a transaction may have
+// 2,000 operations.
+func counted(names []string) (all []string) {
+	for len(names) > 0 {
+		n := slices.IndexFunc(names, func(s string) bool { return s != names[0] })
+		if n < 0 {
+			n = len(names)
+		}
+		word := names[0]
+		if n > 1 {
+			word = fmt.Sprintf("%s×%d", word, n)
+		}
+		all, names = append(all, word), names[n:]
+	}
+	return all
+}
