@@ -58,13 +58,13 @@ func TestSchemaInBrowser(t *testing.T) {
 }`, cases))
 }
 
-// TestVerifyPageShowsEveryOperation gives the page a receipt of every operation, and looks for each field and value.
-// It is not parallel, because TestCertificates changes prooftest.Domain.
-func TestVerifyPageShowsEveryOperation(t *testing.T) {
-	longtest.Slow(t)
-	ctx := verifyPage(t)
-	receipts := schematest.Receipts(t)
-	pages := callInPage[[]struct{ Class, Text string }](ctx, t, `async receipts => {
+// verdict is what the Verify page shows for a file.
+type verdict struct{ Class, Text string }
+
+// verdictsOf drops each file on the Verify page.
+func verdictsOf(t *testing.T, receipts []schematest.Receipt) []verdict {
+	t.Helper()
+	return callInPage[[]verdict](verifyPage(t), t, `async receipts => {
 	const element = id => document.getElementById(id), result = element('result'), pages = [];
 	for (const r of receipts) {
 		element('policy').value = r.policy;
@@ -79,6 +79,14 @@ func TestVerifyPageShowsEveryOperation(t *testing.T) {
 	}
 	return pages;
 }`, receipts)
+}
+
+// TestVerifyPageShowsEveryOperation gives the page a receipt of every operation, and looks for each field and value.
+// It is not parallel, because TestCertificates changes prooftest.Domain.
+func TestVerifyPageShowsEveryOperation(t *testing.T) {
+	longtest.Slow(t)
+	receipts := schematest.Receipts(t)
+	pages := verdictsOf(t, receipts)
 	for i, r := range receipts {
 		if pages[i].Class != "good" {
 			t.Errorf("%s: %s", r.Name, pages[i].Text)

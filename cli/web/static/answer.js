@@ -1,5 +1,5 @@
 // The sentence in which the Verify page answers. Everything in it is proven, except the names of accounts.
-import { decode } from './verify.js';
+import { read } from './verify.js';
 
 /** @typedef {Array<string | {account: string}>} Sentence */
 /** @typedef {Record<string, any>} Message a decoded message */
@@ -18,10 +18,10 @@ export const tonnes = n => n.toLocaleString('en') + t('吨', ' t');
 export const day = d => String(d).replace(/(\d{4})(\d\d)(\d\d)/, '$1-$2-$3');
 
 const operationNames = new Map(Object.entries(JSON.parse(document.getElementById('check').dataset.operations))
-  .map(([operation, name]) => [operation.toLowerCase(), name]));
+  .map(([operation, name]) => [operation.toLowerCase(), name])).set('unknown', t('较新版本的业务', 'an operation of a later release'));
 
 /** @type {(operation: Message) => [string, Message]} */
-const member = operation => Object.entries(operation).find(([, value]) => value !== null);
+const member = operation => Object.entries(operation).find(([, value]) => value !== null) ?? ['unknown', {}];
 
 /**
  * Returns the operations of a record or an extract, with what an approval carried out in place of that approval.
@@ -33,7 +33,7 @@ function effective(entry, body) {
   if (!entry.carried_out) return entry.operations.filter(o => !o.carries_out).map(o => o.operation);
   return body.operations.flatMap((operation, i) => {
     const carried = entry.carried_out.find(c => Number(c.operation) === i);
-    return carried ? decode('Body', carried.body).operations[0].prepare.operations : [operation];
+    return carried ? read('Body', carried.body, true).operations.flatMap(o => o.prepare?.operations ?? [o]) : [operation];
   });
 }
 

@@ -4,6 +4,10 @@
 export class Wrong extends Error {
   constructor(zh, en) { super(en); this.zh = zh; this.en = en; }
 }
+/** Bytes that break a rule of the format. */
+export class Malformed extends Wrong {}
+/** Genuine evidence that only a later release can read. */
+export class Later extends Wrong {}
 export const need = (ok, zh, en) => { if (!ok) throw new Wrong(zh, en); };
 
 export const text = new TextEncoder();

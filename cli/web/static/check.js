@@ -1,9 +1,21 @@
 // The page on which a visitor drops a file.
-import { learn, policy, included, record, stateFile, statement, decode, hex, unhex, Wrong } from './verify.js';
+import { learn, policy, included, record, stateFile, statement, putsOf, decode, read, isLater, genuine } from './verify.js';
+import { hex, unhex, Wrong, Later } from './bytes.js';
 import { t, say, account, tonnes, day, outcome, tookNoEffect, directory, render } from './answer.js';
 
 const place = document.getElementById('check'), result = document.getElementById('result'), drop = document.querySelector('.drop');
 const utf8 = new TextDecoder();
+
+const recordKinds = JSON.parse(place.dataset.records);
+
+/**
+ * Reports whether a record of the state is of an unknown range, or has unknown fields or numbers.
+ * @type {(put: [key: Uint8Array, value: Uint8Array]) => boolean}
+ */
+function laterRecord([key, value]) {
+  const kind = recordKinds[key[0]];
+  return !kind || (kind.message ? isLater(kind.message, value) : kind.numbers > 0 && value.length > 8 * kind.numbers);
+}
 
 const node = (name, text, ...children) => {
   const n = document.createElement(name);
@@ -39,7 +51,7 @@ const facts = rows => {
 async function receipt(file, p) {
   const at = await included(file, p), part = at.extract;
   const { entry, body, signatures } = part ? { entry: part, body: { chain_id: part.chain_id, operations: part.operations.map(o => o.operation) } }
-    : await record(at.raw, at.index, unhex(place.dataset.genesis));
+    : await genuine(() => record(at.raw, at.index, unhex(place.dataset.genesis), at.later));
   const r = entry.receipt;
   const rows = [[t('登记号', 'Registration number'), at.index]];
   if (r) {
@@ -55,7 +67,7 @@ async function receipt(file, p) {
   }
   const proven = outcome(entry, body), says = t(say`回执真实：${proven}。`, say`This receipt is valid: ${proven}.`);
   const notes = r?.script_clock ? [t('脚本时钟：该记录来自练习网络。', 'SCRIPT CLOCK: the record is from a practice network.')] : [];
-  return { says, proven, notes, noEffect: tookNoEffect(entry, body), rows, at, r, body, entry, signatures };
+  return { says, proven, notes, noEffect: tookNoEffect(entry, body), rows, at, r, body, entry, signatures, later: at.later };
 }
 
 /** All numbers that a text on paper may have, for what a record says: as they are, with commas, in yuan, as days and times. */
@@ -93,6 +105,11 @@ export async function certificate(page, p) {
   const doc = new DOMParser().parseFromString(page.replaceAll('<br>', '<br> '), 'text/html'), own = doc.getElementById('tlog-proof');
   if (!own) throw new Wrong('页面中没有回执', 'this page contains no receipt');
   const found = await receipt(new TextEncoder().encode(own.textContent), p), { r, at } = found;
+  if (found.later || /certificate\/v(?![12]$)/.test(doc.querySelector('meta[name=generator]')?.content)) {
+    const says = t(say`证明的文字未经核对，请以此为准：其回执真实，${found.proven}。`,
+      say`The certificate's text was NOT checked. Rely only on this: its receipt is genuine, and ${found.proven}.`);
+    return { ...found, says, later: true, noEffect: true };
+  }
   const cells = [...doc.querySelectorAll('table')[0]?.querySelectorAll('td') ?? []].map(c => c.textContent);
   const want = r ? [at.index, hex(r.id), found.body.chain_id, r.height, null, r.party, r.reference] : [];
   want.forEach((value, i) => {
@@ -165,18 +182,18 @@ const tidy = text => new TextEncoder().encode(text.trim().split('\n').map(line =
 /** @param {string} text */
 async function judge(text) {
   const file = tidy(text), p = await policy(document.getElementById('policy').value), begin = utf8.decode(file.subarray(0, 64));
-  if (begin.startsWith('carbonledger/state-proof@v1')) {
-    const s = await stateFile(file, p);
-    if (s.key[0] === 0x58 && s.value) return retirement(decode('SerialRange', s.value));
+  if (begin.startsWith('carbonledger/state-proof@')) {
+    const s = await stateFile(file, p), later = s.at.later || laterRecord([s.key, s.value ?? new Uint8Array()]);
+    if (s.key[0] === 0x58 && s.value) return { later, ...retirement(await genuine(() => read('SerialRange', s.value, later))) };
     const rows = [[t('记录', 'Record'), utf8.decode(s.key.subarray(1)).replaceAll('\0', ' ')], [t('值', 'Value'), s.value ? hex(s.value) : t('没有这项记录', 'there is no such record')], [t('高度', 'Height'), s.root.height], [t('交易日', 'Day'), s.root.day || '-']];
     if (s.key[0] === 6 && s.value?.length >= 48) {
       const v = new DataView(s.value.buffer, s.value.byteOffset), names = [t('登记持仓', 'registry holding'), t('交易持仓', 'trading holding'), t('锁定', 'locked'), t('在途', 'pending'), t('质押', 'pledged'), t('冻结', 'frozen')];
       rows[1] = [t('持仓（吨）', 'Holding (t)'), names.map((n, i) => `${n} ${v.getBigInt64(8 * i)}`).join(', ')];
       const [holder, instrument] = utf8.decode(s.key.subarray(1)).split('\0');
-      return { rows, says: t(say`状态证明有效：它载明${account(holder)}在账本高度${s.root.height}的${instrument}持仓。`,
+      return { rows, later, says: t(say`状态证明有效：它载明${account(holder)}在账本高度${s.root.height}的${instrument}持仓。`,
         say`This state proof is valid: it shows the ${instrument} holding of ${account(holder)} at height ${s.root.height}.`) };
     }
-    return { rows, says: t(say`状态证明有效：在账本高度${s.root.height}，该记录${s.value ? '存在' : '不存在'}。`,
+    return { rows, later, says: t(say`状态证明有效：在账本高度${s.root.height}，该记录${s.value ? '存在' : '不存在'}。`,
       say`This state proof is valid: the record ${s.value ? 'exists' : 'does NOT exist'} at height ${s.root.height}.`) };
   }
   if (begin.startsWith('{')) {
@@ -184,7 +201,8 @@ async function judge(text) {
     const until = s.to.root.day ? day(s.to.root.day) : t('账本高度', 'height ') + s.to.root.height;
     const says = t(say`${account(s.party)}截至${until}的这份对账单真实且完整。`,
       say`This statement of ${account(s.party)} up to ${until} is valid and complete.`);
-    return { says, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length], [t('此前笔数', 'Earlier transactions'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
+    const later = s.records.some(r => r.later || putsOf(r.puts).some(laterRecord));
+    return { says, later, rows: [[t('账户', 'Party'), s.party], [t('账本交易笔数', 'Transactions'), s.records.length], [t('此前笔数', 'Earlier transactions'), s.before], s.to.root.day ? [t('至', 'Up to'), s.to.root.day] : [t('至高度', 'Up to height'), s.to.root.height]] };
   }
   if (begin.startsWith('<')) return certificate(text, p);
   return receipt(file, p);
@@ -213,12 +231,17 @@ async function check(file) {
     const answer = render(found.says, isOwnLog() ? await directory : new Map());
     answer[0].classList.toggle('void', Boolean(found.noEffect));
     answer.splice(1, 0, caveat());
+    if (found.later) {
+      answer.splice(1, 0, node('p', t('该文件由较新版本写入，其中部分内容本页无法显示。请用较新版本查看全部内容。',
+        'It was written by a later release, and has parts that this page cannot show. Use a later release to see all of it.')));
+    }
     result.className = 'good';
     result.replaceChildren(...answer, ...(found.notes ?? []).map(note => Object.assign(node('p', note), { className: 'tools' })),
       node('details', null, node('summary', t('详细信息', 'Details')), facts(found.rows)), ...found.page ? [wordByWord(found.page)] : []);
   } catch (e) {
-    result.className = 'bad';
-    result.replaceChildren(node('strong', t('核验未通过', 'Verification failed')), node('p', e instanceof Wrong ? t(e.zh, e.en) : String(e)));
+    const verdict = e instanceof Later ? t('未能核验', 'Not checked') : t('核验未通过', 'Verification failed');
+    result.className = e instanceof Later ? '' : 'bad';
+    result.replaceChildren(node('strong', verdict), node('p', e instanceof Wrong ? t(e.zh, e.en) : String(e)));
   }
 }
 

@@ -1,14 +1,38 @@
 // Verifies the ledger's files offline, in the browser: receipts, state proofs
 // and statements. docs/format.md specifies every step; the numbers in brackets are its sections.
-import { Wrong, need, text, bytes, same, compare, hex, unhex, sha, eight, number, base64, utf8, ed25519 } from './bytes.js';
+import { Wrong, Malformed, Later, need, text, bytes, same, compare, hex, unhex, sha, eight, number, base64, utf8, ed25519 } from './bytes.js';
 import { succession, cut, candidates } from './chain.js';
 
 export { Wrong, hex, unhex };
 
-const form = (ok, en) => need(ok, '记录的格式不符合规定（' + en + '）', en);
+const form = (ok, en) => { if (!ok) throw new Malformed('记录的格式不符合规定（' + en + '）', en); };
+
+/**
+ * Returns the check for rules of form that a later release may relax.
+ * @type {(later: boolean) => (ok: unknown, en: string) => void}
+ */
+const formUnless = later => later ? () => {} : form;
+
+/**
+ * Decodes bytes whose hashes and signatures hold. If that fails, they are still not forged.
+ * @type {<T>(read: () => T | Promise<T>) => Promise<T>}
+ */
+export async function genuine(read) {
+  try {
+    return await read();
+  } catch (e) {
+    if (!(e instanceof Malformed)) throw e;
+    throw new Later(`记录真实，但本页无法读取（${e.en}）。它可能由较新版本写入：请用较新版本核验`,
+      `the entry is genuine, but this page cannot read it (${e.en}). It appears to have been written by a later release: use one`);
+  }
+}
+
+/** Ends an error about bytes that no hash or signature covers, where damage looks like a later format. */
+const orLater = { zh: '：文件已损坏，或需要较新版本', en: ': the file is damaged, or it needs a later release' };
 
 // Signatures (2).
 export async function holds(key, message, signature) {
+  if (!(key.scheme in schema.enums.KeyScheme)) return; // only the lenient decoder lets it pass
   form(signature.length === 64 && key.key.length === (key.scheme === 1 ? 32 : 33), 'a signature or key has the wrong length');
   const ok = key.scheme === 1 ? await ed25519(key.key, message, signature) : (await import('./sm2.js')).verify(key.key, message, signature);
   need(ok, '记录中含有无效签名', 'a signature in the record is invalid');
@@ -42,12 +66,15 @@ function uvarint(b, at) {
  * @param {string} field its name, for errors
  * @param {string} kind its type in the schema
  * @param {bigint} value
+ * @param {Unknown} [unknown]
  * @returns {bigint | number} a bigint for the 64-bit types
  */
-function numberOf(field, kind, value) {
+function numberOf(field, kind, value, unknown) {
   const values = schema.enums[kind], [low, high] = limits[kind] ?? limits.int32;
   if (low < 0n) value = BigInt.asIntN(64, value);
-  form(low <= value && value < high && (!values || String(value) in values), `${field} is out of range`);
+  const known = !values || String(value) in values;
+  if (!known && unknown) unknown.found = true;
+  form(low <= value && value < high && (known || unknown), `${field} is out of range`);
   return kind === 'uint64' || kind === 'int64' ? value : Number(value);
 }
 
@@ -56,19 +83,48 @@ function numberOf(field, kind, value) {
  * @param {string} field its name, for errors
  * @param {string} kind the type of an item
  * @param {Uint8Array} raw
+ * @param {Unknown} [unknown]
  * @returns {Array<bigint | number>}
  */
-function unpack(field, kind, raw) {
+function unpack(field, kind, raw, unknown) {
   const items = [];
   for (let at = 0, value; at < raw.length;) {
     [value, at] = uvarint(raw, at);
-    items.push(numberOf(field, kind, value));
+    items.push(numberOf(field, kind, value, unknown));
   }
   return items;
 }
 
-/** A message by the names of its fields, if these bytes are its one encoding. */
-export function decode(message, b, texts = false) {
+/** @typedef {{found?: boolean}} Unknown whether a decoder has met parts that its schema lacks */
+
+/** The bytes fields that hold encoded messages. */
+const embedded = {
+  'SignedExtract.extract': 'Extract', 'OutcomeRecord.transaction': 'Transaction', 'Transaction.body': 'Body',
+  'CarriedOut.body': 'Body', 'SignedOrder.body': 'OrderBody',
+};
+
+/**
+ * Reports whether an encoded message has a field, a value or an operation that the schema lacks.
+ * @type {(message: string, b: Uint8Array) => boolean}
+ */
+export function isLater(message, b) {
+  const unknown = {};
+  try { decode(message, b, false, unknown); } catch (e) { if (!(e instanceof Wrong)) throw e; }
+  return Boolean(unknown.found);
+}
+
+/**
+ * Decodes for a reader: if later is set, it leaves out the parts that the schema lacks.
+ * @type {(message: string, b: Uint8Array, later: boolean, texts?: boolean) => Record<string, any>}
+ */
+export const read = (message, b, later, texts = false) => decode(message, b, texts || later, later ? {} : undefined);
+
+/**
+ * A message by the names of its fields, if these bytes are its one encoding. With `unknown`, it may have further parts.
+ * @type {(message: string, b: Uint8Array, texts?: boolean, unknown?: Unknown) => Record<string, any>}
+ */
+export function decode(message, b, texts = false, unknown = undefined) {
+  if (unknown && message === 'Operation' && !b.length) unknown.found = true;
   const fields = schema.messages[message], out = {};
   const isMessage = kind => kind in schema.messages;
   for (const [name, kind, many] of Object.values(fields)) out[name] = many ? [] : kind === 'string' ? '' : kind === 'bytes' ? new Uint8Array() : isMessage(kind) ? null : 0n;
@@ -76,8 +132,14 @@ export function decode(message, b, texts = false) {
   for (let at = 0; at < b.length;) {
     let tag, value;
     [tag, at] = uvarint(b, at);
-    [value, at] = uvarint(b, at);
-    const n = Number(tag >> 3n), wire = Number(tag & 7n), field = fields[n];
+    const n = Number(tag >> 3n), wire = Number(tag & 7n), field = fields[n], fixed = { 1: 8, 5: 4 }[wire];
+    [value, at] = fixed ? [0n, at + fixed] : uvarint(b, at);
+    if (!field && unknown) {
+      at += wire === 2 ? Number(value) : 0;
+      form(n > 0 && (fixed || wire === 0 || wire === 2) && at <= b.length, `${message} field ${n} is truncated`);
+      unknown.found = true;
+      continue;
+    }
     const [name, kind, many] = field ?? [], numeric = kind in limits || kind in schema.enums, place = `${message}.${name}`;
     const itemized = many && !numeric; // each item has a tag of its own, and may be empty
     form(field && (n > last || n === last && itemized), `${message} field ${n} is unknown, repeated or out of order`);
@@ -85,14 +147,18 @@ export function decode(message, b, texts = false) {
     form(wire === (numeric && !many ? 0 : 2), `${place} has the wrong wire type ${wire}`);
     form(value !== 0n || itemized || isMessage(kind), `${place} is empty and must be omitted`);
     if (wire === 0) {
-      value = numberOf(place, kind, value);
+      value = numberOf(place, kind, value, unknown);
+      if (unknown && place === 'Receipt.reason' && !schema.reasons.includes(value)) unknown.found = true;
     } else {
       const end = at + Number(value);
       form(end <= b.length, `${place} is truncated`);
       const raw = b.subarray(at, end);
       at = end;
-      value = numeric ? unpack(place, kind, raw) : isMessage(kind) ? decode(kind, raw, texts) : kind === 'string' ? utf8(raw) : raw;
-      form(kind !== 'string' || !texts || shows(value, longTexts[place]), `${place} is too long or contains invisible characters`);
+      if (unknown && place in embedded && isLater(embedded[place], raw)) unknown.found = true;
+      value = numeric ? unpack(place, kind, raw, unknown) : isMessage(kind) ? decode(kind, raw, texts, unknown)
+        : kind === 'string' ? utf8(raw) : raw;
+      const most = unknown ? Infinity : longTexts[place];
+      form(kind !== 'string' || !texts || shows(value, most), `${place} is too long or contains invisible characters`);
     }
     if (itemized) out[name].push(value); else out[name] = value;
   }
@@ -100,52 +166,58 @@ export function decode(message, b, texts = false) {
     form(many || !always || out[name] !== null, `${message}.${name} is missing`);
     if (!many && !isMessage(kind) && out[name] === 0n && kind !== 'uint64' && kind !== 'int64') out[name] = 0;
   }
-  form(message !== 'PublicKey' || (out.scheme === 1 || out.scheme === 2) && out.key.length <= 33, 'a key has an unknown scheme or is too long');
+  form(unknown || message !== 'PublicKey' || (out.scheme === 1 || out.scheme === 2) && out.key.length <= 33, 'a key has an unknown scheme or is too long');
   return out;
 }
 
 // Transactions (2, 3).
 const visible = s => /^[!-~]{1,32}$/.test(s);
-async function operation(tag, party, o, prepared = false) {
-  const members = Object.entries(o).filter(([, value]) => value !== null);
-  form(members.length === 1, 'an operation must have exactly one field set');
-  const [name, one] = members[0];
+async function operation(tag, party, o, later, prepared = false) {
+  const members = Object.entries(o).filter(([, value]) => value !== null), usual = formUnless(later);
+  form(members.length === 1 || later && !members.length, 'an operation must have exactly one field set');
+  const [name, one] = members[0] ?? [];
   if (['open_account', 'add_key', 'recover_keys'].includes(name)) {
     const who = name === 'open_account' ? one.id : name === 'recover_keys' ? one.party : party;
     for (const k of name === 'add_key' ? [one.key] : one.keys) await holds(k.key, bytes(tag('key'), who), k.proof);
   } else if (name === 'register_order') {
-    form(one.order.cosignatures.length <= 15, 'an order has too many signatures');
+    usual(one.order.cosignatures.length <= 15, 'an order has too many signatures');
     for (const s of [one.order.signature, ...one.order.cosignatures]) await holds(s.key, bytes(tag('order'), one.order.body), s.signature);
-    const body = decode('OrderBody', one.order.body, true);
-    form([1, 2].includes(body.side) && [10, 20, 21].includes(body.kind) && visible(body.reference), 'malformed order');
+    const body = read('OrderBody', one.order.body, later, true);
+    usual([1, 2].includes(body.side) && [10, 20, 21].includes(body.kind) && visible(body.reference), 'malformed order');
   } else if (['place_order', 'take_orders', 'take_best', 'offer_block', 'accept_block', 'bid'].includes(name)) {
     const sided = name === 'accept_block' || name === 'bid' || one.side;
-    form(visible(one.reference) && sided && !(name === 'offer_block' && one.to && one.answers), 'malformed direct order');
+    usual(visible(one.reference) && sided && !(name === 'offer_block' && one.to && one.answers), 'malformed direct order');
   } else if (name === 'prepare') {
     form(!prepared, 'prepared transactions cannot be nested');
-    for (const x of one.operations) await operation(tag, party, x, true);
+    for (const x of one.operations) await operation(tag, party, x, later, true);
   }
   form(!['approve', 'withdraw_prepared'].includes(name) || one.prepared.length === 32, 'the ID of a prepared transaction must have 32 bytes');
   form(name !== 'bring_forward_page' || one.page.length, 'a page of the opening position is empty');
 }
 
-export async function transaction(raw, genesis) {
+export async function transaction(raw, genesis, later = false) {
   const tag = what => bytes(`carbonledger/${what}/v1\0`, genesis);
-  form(raw.length <= 60000, 'the transaction exceeds 60,000 bytes');
-  const t = decode('Transaction', raw), body = decode('Body', t.body, true);
+  const usual = formUnless(later);
+  usual(raw.length <= 60000, 'the transaction exceeds 60,000 bytes');
+  const t = read('Transaction', raw, later), body = read('Body', t.body, later, true);
   const keys = new Set(t.signatures.map(s => s.key.scheme + hex(s.key.key)));
   form(keys.size && keys.size === t.signatures.length, 'the transaction is unsigned, or one key signed it twice');
-  form(body.operations.length >= 1 && body.operations.length <= 2000 && visible(body.reference) && body.salt.length === 16, 'malformed transaction');
+  usual(body.operations.length >= 1 && body.operations.length <= 2000 && visible(body.reference) && body.salt.length === 16, 'malformed transaction');
   for (const s of t.signatures) await holds(s.key, bytes(tag('tx'), t.body), s.signature);
-  for (const o of body.operations) await operation(tag, body.party, o);
+  for (const o of body.operations) await operation(tag, body.party, o, later);
   return { id: await sha(tag('tx'), t.body), body, signatures: t.signatures };
 }
 
 // Entries (4).
 const neverRecorded = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 20, 23, 25, 28, 29, 259, 264]);
-export function shape(raw, index) {
+export function shape(raw, index, later = false) {
   form(raw.length <= 65535, 'the entry exceeds 65,535 bytes');
-  const e = decode('OutcomeRecord', raw), { height, head, receipt: r } = e, root = e.state_root;
+  const e = read('OutcomeRecord', raw, later), { height, head, receipt: r } = e, root = e.state_root;
+  if (later) {
+    form(!r || r.index === index && r.height === height && r.id.length === 32, 'the receipt does not match its entry');
+    form(!root || root.height + 1n === height && root.root.length === 32, 'the state root is malformed or misplaced');
+    return e;
+  }
   form(e.previous_hash.length === 32 && (e.transaction.length > 0) === (r !== null), 'malformed entry');
   form((height === 0n) === (index === 0n) && (index || raw.length === 34), 'the genesis entry is misplaced or has extra fields');
   form(!head || head.applied_height < height && head.applied_hash.length === 32 && shows(head.proposer), 'malformed block header');
@@ -164,21 +236,21 @@ export function shape(raw, index) {
   return e;
 }
 
-/** An entry with its transaction, all signatures and ids checked. */
-export async function record(raw, index, genesis) {
-  const e = shape(raw, index), r = e.receipt;
+/** An entry with its transaction, all signatures and ids checked. Pass `later` if it has unknown parts. */
+export async function record(raw, index, genesis, later = false) {
+  const e = shape(raw, index, later), r = e.receipt;
   need(index || same(raw, bytes(0x12, 0x20, genesis)), '记录属于另一个网络', 'the genesis entry belongs to another network');
   if (!r) return { entry: e };
-  const t = await transaction(e.transaction, genesis), body = t.body;
+  const t = await transaction(e.transaction, genesis, later), body = t.body;
   need(same(t.id, r.id), '回执中的标识与账本交易不符', "the receipt's ID does not match the transaction");
   form(r.party === body.party && r.reference === body.reference && r.operation < body.operations.length, 'the receipt belongs to another transaction');
   let before = -1;
   for (const c of e.carried_out) {
-    const prepared = decode('Body', c.body, true), at = c.operation;
+    const prepared = read('Body', c.body, later, true), at = c.operation;
     form(!r.reason && 0n < c.index && c.index < index && at < body.operations.length && prepared.party === r.party, 'invalid reference to a prepared transaction');
     const approve = body.operations[at].approve;
     form(approve && same(approve.prepared, await sha('carbonledger/tx/v1\0', genesis, c.body)), 'the executed transaction differs from the approved one');
-    form(prepared.operations.length === 1 && prepared.operations[0].prepare && prepared.salt.length === 16, 'the executed transaction is not a prepared transaction');
+    formUnless(later)(prepared.operations.length === 1 && prepared.operations[0].prepare && prepared.salt.length === 16, 'the executed transaction is not a prepared transaction');
     form(at > before, 'prepared transactions were executed out of order');
     before = at;
   }
@@ -369,10 +441,26 @@ async function extractMessage(origin, { extract, page_proof: proof }) {
 /** The part of an entry that one party may read, if enough of the policy's validators signed it. */
 async function extract(raw, index, p) {
   form(raw.length <= 131072, 'the extract exceeds 131,072 bytes');
-  const signed = decode('SignedExtract', raw), e = decode('Extract', signed.extract), r = e.receipt, root = e.state_root;
+  const later = isLater('SignedExtract', raw), signed = read('SignedExtract', raw, later);
+  const signers = await extractSigners(signed, p).catch(e => {
+    try { decode('SignedExtract', raw); } catch { // an unknown field may define another way to sign
+      throw new Wrong('本页无法核验摘录的签名' + orLater.zh, "this page cannot check the extract's signatures" + orLater.en);
+    }
+    throw e;
+  });
+  const e = await genuine(() => read('Extract', signed.extract, later)), r = e.receipt, root = e.state_root;
   form(e.index === index && e.leaf.length === 32, 'the extract belongs to another entry');
-  form(e.party ? r && !root && r.index === index && r.height === e.height && r.id.length === 32
-    : root && !r && !e.operations.length && root.height + 1n === e.height && root.root.length === 32, 'malformed extract');
+  form((!r || r.index === index && r.height === e.height && r.id.length === 32) &&
+    (!root || root.height + 1n === e.height && root.root.length === 32), 'malformed extract');
+  formUnless(later)(e.party ? r && !root : root && !r && !e.operations.length, 'malformed extract');
+  return { ...e, signers, later };
+}
+
+/**
+ * Verifies the signatures of an extract, and returns the names of the validators that made them.
+ * @type {(signed: Record<string, any>, p: Policy) => Promise<string[]>}
+ */
+async function extractSigners(signed, p) {
   const message = await extractMessage(p.log.name, signed), signers = new Set();
   const validators = [...p.names.values()].filter(k => k.key && k.name.startsWith(p.log.name + '/'));
   for (const s of signed.signatures) {
@@ -382,7 +470,7 @@ async function extract(raw, index, p) {
   }
   const counts = name => { const one = p.names.get(name); return one.key ? signers.has(one) || !validators.includes(one) : one.of.filter(counts).length >= one.k; };
   need(2 * signers.size > validators.length && (p.quorum === 'none' || counts(p.quorum)), '签署摘录的验证节点不足', 'too few of the named validators signed the extract');
-  return { ...e, signers: [...signers].map(k => k.name) };
+  return [...signers].map(k => k.name);
 }
 
 /** A receipt's place in the log (8). If it holds an extract, that is verified too. */
@@ -405,7 +493,7 @@ export async function included(file, p, leaf = null) {
   form(index < c.size && path.length <= 63 && path.every(x => x.length === 32), 'malformed inclusion proof');
   const root = await lead(index, c.size, hash, path);
   need(root && same(root, c.root), '记录不在日志中：包含证明与检查点的根哈希不符', "the record is not in the log: the inclusion proof does not match the checkpoint's root");
-  return { index, raw, leaf: hash, checkpoint: c, extract: part };
+  return { index, raw, leaf: hash, checkpoint: c, extract: part, later: part ? part.later : isLater('OutcomeRecord', raw) };
 }
 
 // State proofs (9).
@@ -421,7 +509,8 @@ function parts(b, ...numbers) {
     [tag, at] = uvarint(b, at);
     [n, at] = uvarint(b, at);
     const number = Number(tag >> 3n), end = at + Number(n);
-    state((tag & 7n) === 2n && numbers.includes(number) && end <= b.length, 'the proof has an unknown or truncated field');
+    need((tag & 7n) === 2n && numbers.includes(number) && end <= b.length,
+      '本页无法读取状态证明' + orLater.zh, 'the proof has an unknown or truncated field' + orLater.en);
     state(number > last || number === last && number === many, "the proof's fields are out of order");
     if (number === many) out[many].push(b.subarray(at, end)); else out[number] = b.subarray(at, end);
     at = end;
@@ -480,11 +569,28 @@ export async function stateFile(file, p) {
   let split = -1;
   for (let i = 0; i + 1 < file.length && split < 0; i++) if (file[i] === 10 && file[i + 1] === 10) split = i;
   const lines = utf8(file.subarray(0, Math.max(split, 0))).split('\n');
-  need(lines.length === 3 && lines[0] === 'carbonledger/state-proof@v1' && lines[1].startsWith('key ') && lines[2].startsWith('proof '), '这不是状态证明文件', 'this file is not a state proof');
+  need(lines.length === 3 && lines[0] === 'carbonledger/state-proof@v1' && lines[1].startsWith('key ') && lines[2].startsWith('proof '),
+    '本页无法读取状态证明' + orLater.zh, 'this page cannot read the state proof' + orLater.en);
   const key = base64(lines[1].slice(4)), proof = base64(lines[2].slice(6)), at = await included(file.subarray(split + 2), p);
-  const root = (at.extract ?? shape(at.raw, at.index)).state_root;
+  const root = (at.extract ?? await genuine(() => shape(at.raw, at.index, at.later))).state_root;
   state(root, 'the entry has no state root');
   return { key, value: await proven(root.root, proof, key), root, at };
+}
+
+/**
+ * Splits the puts of a statement's entry (5).
+ * @type {(b: Uint8Array) => Array<[key: Uint8Array, value: Uint8Array]>}
+ */
+export function putsOf(b) {
+  const all = [];
+  let at = 0;
+  const next = () => {
+    const [size, start] = uvarint(b, at);
+    at = start + Number(size);
+    return b.subarray(start, at);
+  };
+  while (at < b.length) all.push([next(), next()]);
+  return all;
 }
 
 /** A party's statement: every transaction that touched it between two days. */
@@ -497,7 +603,7 @@ export async function statement(file, p) {
   bad(typeof s?.party === 'string' && typeof s.to === 'string' && Array.isArray(s.entries) && (s.from === undefined || typeof s.from === 'string' && s.from), 'this file is not a statement');
   bad(s.entries.every(e => Number.isSafeInteger(e?.index) && typeof e.record === 'string' && typeof e.puts === 'string'), 'the statement has a malformed entry');
   const own = `{\n "party": ${quote(s.party)},\n${s.from ? ` "from": ${quote(s.from)},\n` : ''} "to": ${quote(s.to)},\n "entries": [${s.entries.length ? '\n' + s.entries.map(line).join('') + ' ' : ''}]\n}\n`;
-  bad(own === whole, 'the statement is not in canonical form');
+  need(own === whole, '本页无法读取对账单' + orLater.zh, 'the statement is not in canonical form' + orLater.en);
   const end = async one => {
     const { key, value, root, at } = await stateFile(text.encode(one), p);
     bad(same(key, bytes(0x31, s.party)) && (!value || value.length === 40), 'the opening or closing proof belongs to another statement');
@@ -509,9 +615,10 @@ export async function statement(file, p) {
     const raw = base64(e.record), puts = base64(e.puts);
     const part = isExtract(raw) ? await extract(raw, BigInt(e.index), to.at.checkpoint.policy) : null;
     bad(!part || part.party === s.party, 'an extract belongs to another party');
-    records.push({ index: BigInt(e.index), entry: part ?? decode('OutcomeRecord', raw) });
+    records.push({ index: BigInt(e.index), entry: part, raw, puts, later: part ? part.later : isLater('OutcomeRecord', raw) });
     head = await sha('carbonledger/statement/v1\0', head, eight(e.index), part ? part.leaf : await sha(0, raw), await sha(puts));
   }
   bad(to.count === from.count + BigInt(records.length) && same(head, to.head), 'the entries do not match the opening and closing proofs');
+  for (const r of records) r.entry ??= await genuine(() => read('OutcomeRecord', r.raw, r.later));
   return { party: s.party, before: from.count, records, from, to };
 }

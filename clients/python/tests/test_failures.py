@@ -10,6 +10,7 @@ import pytest
 from carbonledger import (
     ApiError,
     Book,
+    Book,
     Client,
     FileError,
     Key,
@@ -111,6 +112,16 @@ def test_stream_resumes(fake: Fake, client: Client, first: bytes) -> None:
     fake.script = [first, failure(503, "NOT_CURRENT"), stream(3, 4)]
     assert [event.number for event in client.market_feed(once=True)] == [1, 2, 3, 4]
     assert fake.paths[-1] == "/ledger/v1/market/feed?after=2&once"
+
+
+def test_streams_pass_events_of_a_later_release(fake: Fake, client: Client) -> None:
+    later = 'data: {"number":"2","kind":"KIND_OF_A_LATER_RELEASE","side":9999,"newField":{}}\n\n'
+    fake.script = [stream(1, tail=later), stream(1, tail=later)]
+    book = Book(tx.BookStatus(instrument="CEA23"), 0, [tx.RestingOrder(order=1, tonnes=5)])
+    for event in client.market_feed(once=True):
+        book.apply(event)
+    assert (book.feed, list(book.orders)) == (2, [1])
+    assert [event.number for event in client.order_events(once=True)] == [1, 2]
 
 
 def test_stream_renews_its_token(fake: Fake, client: Client, monkeypatch: pytest.MonkeyPatch) -> None:

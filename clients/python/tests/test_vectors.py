@@ -1,6 +1,8 @@
 """The published vectors in testdata/vectors."""
 
+import html
 import json
+import re
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
@@ -11,9 +13,9 @@ from carbonledger._note import Checkpoint
 from carbonledger._receipt import proven_entry, verify_inclusion
 from network import REPOSITORY
 
-SIGNED, LOG, VALIDATORS = (
+SIGNED, LOG, VALIDATORS, LATER = (
     json.loads((REPOSITORY / f"testdata/vectors/{name}.json").read_bytes())
-    for name in ("signed-messages", "log", "validators")
+    for name in ("signed-messages", "log", "validators", "later")
 )
 POLICY = Policy.parse(LOG["policy"])
 unhex = bytes.fromhex
@@ -107,3 +109,27 @@ def test_record_beside_the_file() -> None:
 
 def refused_if(refused: bool) -> AbstractContextManager[object]:
     return pytest.raises(ProofError) if refused else nullcontext()
+
+
+LATER_GENESIS = Genesis(unhex(LATER["genesis_hash"]), LATER["chain_id"])
+
+
+@each([case for case in LATER["cases"] if case["kind"] == "receipt"])
+def test_receipts_of_a_later_release(case: Any) -> None:
+    policy, proof = Policy.parse(LATER["policy"]), Proof(case["file"].encode())
+    entry = proven_entry(proof, policy)
+    assert proof.later_release == case["later"]
+    if entry.HasField("receipt"):
+        assert proof.verify(LATER_GENESIS, entry.receipt.id, policy).party == "plant"
+    if case["later"]:
+        with pytest.raises(ProofError, match="Merkle path|signature|damaged"):
+            proven_entry(Proof(case["file"].replace(*case["change"], 1).encode()), policy)
+
+
+@each([case for case in LATER["cases"] if case["kind"] == "certificate"])
+def test_nobody_signs_what_a_later_release_wrote(case: Any) -> None:
+    receipt = html.unescape(re.sub("<[^>]*>", "", case["file"]))
+    entry = proven_entry(Proof(receipt.encode()), Policy.parse(LATER["policy"]))
+    assert isinstance(entry, tx.OutcomeRecord)
+    with pytest.raises(ValueError, match="later release"):
+        Transaction(LATER_GENESIS, entry.transaction)

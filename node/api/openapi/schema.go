@@ -7,6 +7,8 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"carbonledger/tx"
 )
 
 // nullable is the number of gogoproto's option by which a message is always written.
@@ -45,7 +47,7 @@ func writeSchema(from io.Reader, to io.Writer) error {
 		}
 		return true
 	})
-	return json.NewEncoder(to).Encode(object{"messages": messages, "enums": enums})
+	return json.NewEncoder(to).Encode(object{"messages": messages, "enums": enums, "reasons": tx.Reasons()})
 }
 
 // alwaysWritten reads an option that this program has no generated code for.

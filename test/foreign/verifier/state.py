@@ -1,7 +1,7 @@
 """State proofs and statements: docs/format.md, section 9."""
 import json
 import verify
-from wire import decode, need, uvarint
+from wire import is_later, need, read, uvarint
 
 LEAF = bytes.fromhex("0801180120012a0100")
 RIGHT, LEFT = bytes.fromhex("08011201011a20"), bytes.fromhex("0801122101")
@@ -73,13 +73,17 @@ def proven(root, proof, key):  # the value of the key, None where it is proven t
     need(all(side for side, _ in down) and not any(side for side, _ in up), "the neighbours are not next to the key")
     return None
 
+def entry(raw: bytes) -> dict:
+    """Decodes a log entry, which may be of a later release."""
+    return read("OutcomeRecord", raw, is_later("OutcomeRecord", raw))
+
 def file(text, policy):  # key, value or None, the state root, and the policy of its signers
     head, _, receipt = text.partition(b"\n\n")
     lines = head.decode(errors="surrogateescape").split("\n")
     need(len(lines) == 3 and lines[0] == "carbonledger/state-proof@v1" and lines[1].startswith("key ") and lines[2].startswith("proof "), "no state proof")
     key, proof = verify.unbase64(lines[1][4:]), verify.unbase64(lines[2][6:])
     index, _, raw, signers = verify.included(receipt, None, policy)
-    root = (verify.extract(raw, index, signers) or decode("OutcomeRecord", raw))["state_root"]
+    root = (verify.extract(raw, index, signers) or entry(raw))["state_root"]
     need(root is not None, "the entry names no root")
     return key, proven(root["root"], proof, key), root, signers
 
@@ -100,7 +104,7 @@ def statement(text, policy):  # how many entries come before, and the records
         raw, puts = verify.unbase64(e["record"]), verify.unbase64(e["puts"])
         part = verify.extract(raw, e["index"], signers)
         need(not part or part["party"] == s["party"].encode(), "another party's extract")
-        records.append(part or decode("OutcomeRecord", raw))
+        records.append(part or entry(raw))
         leaf = part["leaf"] if part else verify.sha(b"\0" + raw)
         head = verify.sha(b"carbonledger/statement/v1\0" + head + e["index"].to_bytes(8, "big") + leaf + verify.sha(puts))
     need(count == before + len(records) and head == want, "the entries do not lead from one end to the other")

@@ -6,7 +6,8 @@ is verified without the cofactor, which agrees with ZIP-215 on all that is hones
 A log that a refounding crosses needs the genesis document itself, not only its hash."""
 import argparse, base64, hashlib, os, re, sys
 import chain, ed25519, sm2
-from wire import decode, need, shows, unbase64
+from wire import ENUMS, decode, is_later, need, shows, unbase64
+from wire import read as read_message
 
 def sha(b): return hashlib.sha256(b).digest()
 def get(path):
@@ -19,12 +20,16 @@ def visible(b):
     return 1 <= len(b) <= 32 and all(0x21 <= c <= 0x7e for c in b)
 
 def holds(key, message, sig):
+    if key["scheme"] not in ENUMS["KeyScheme"]:  # only the lenient decoder lets it pass
+        return
     need(len(sig) == 64 and len(key["key"]) == (32 if key["scheme"] == 1 else 33), "a signature of no scheme")
     count["Ed25519" if key["scheme"] == 1 else "SM2"] += 1
     need((ed25519 if key["scheme"] == 1 else sm2).verify(key["key"], message, sig), "a signature does not hold")
 
-def operation(tag, party, o, prepared=False):  # the table of (2)
+def operation(tag, party, o, later, prepared=False):  # the table of (2)
     members = [(name, value) for name, value in o.items() if value is not None]
+    if later and not members:
+        return
     need(len(members) == 1, "an operation without its one member")
     name, o = members[0]
     if name in ("open_account", "add_key", "recover_keys"):
@@ -33,40 +38,44 @@ def operation(tag, party, o, prepared=False):  # the table of (2)
             holds(k["key"], tag(b"key") + who, k["proof"])
     elif name == "register_order":
         signed = o["order"]
-        need(len(signed["cosignatures"]) <= 15, "an order with too many signatures")
+        need(later or len(signed["cosignatures"]) <= 15, "an order with too many signatures")
         for s in [signed["signature"], *signed["cosignatures"]]:
             holds(s["key"], tag(b"order") + signed["body"], s["signature"])
-        body = decode("OrderBody", signed["body"], texts=True)
-        need(body["side"] in (1, 2) and body["kind"] in (10, 20, 21) and visible(body["reference"]), "an order without form")
+        body = read_message("OrderBody", signed["body"], later, texts=True)
+        need(later or body["side"] in (1, 2) and body["kind"] in (10, 20, 21) and visible(body["reference"]), "an order without form")
     elif name in ("place_order", "take_orders", "take_best", "offer_block", "accept_block", "bid"):
         sided = name in ("accept_block", "bid") or o["side"]
-        need(visible(o["reference"]) and sided and not (name == "offer_block" and o["to"] and o["answers"]), "a malformed direct order")
+        need(later or visible(o["reference"]) and sided and not (name == "offer_block" and o["to"] and o["answers"]), "a malformed direct order")
     elif name == "prepare":
         need(not prepared, "a prepared operation that prepares")
         for one in o["operations"]:
-            operation(tag, party, one, True)
+            operation(tag, party, one, later, True)
     need(name not in ("approve", "withdraw_prepared") or len(o["prepared"]) == 32, "an id that is none")
     need(name != "bring_forward_page" or o["page"], "a page without bytes")
 
-def transaction(raw, genesis):
+def transaction(raw, genesis, later=False):
     def tag(what): return b"carbonledger/" + what + b"/v1\0" + genesis
-    need(len(raw) <= 60000, "a transaction of more than 60,000 bytes")
-    t = decode("Transaction", raw)
-    body = decode("Body", t["body"], texts=True)
+    need(later or len(raw) <= 60000, "a transaction of more than 60,000 bytes")
+    t = read_message("Transaction", raw, later)
+    body = read_message("Body", t["body"], later, texts=True)
     keys = {(s["key"]["scheme"], s["key"]["key"]) for s in t["signatures"]}
     need(keys and len(keys) == len(t["signatures"]), "no signature, or two by one key")
-    need(1 <= len(body["operations"]) <= 2000 and visible(body["reference"]) and len(body["salt"]) == 16, "a transaction without form")
+    need(later or 1 <= len(body["operations"]) <= 2000 and visible(body["reference"]) and len(body["salt"]) == 16, "a transaction without form")
     for s in t["signatures"]:
         holds(s["key"], tag(b"tx") + t["body"], s["signature"])
     for o in body["operations"]:
-        operation(tag, body["party"], o)
+        operation(tag, body["party"], o, later)
     count["transactions"] += 1
     return sha(tag(b"tx") + t["body"]), body
 
-def shape(raw, index):  # (4), what needs no genesis document
+def shape(raw, index, later=False):  # (4), what needs no genesis document
     need(len(raw) <= 65535, "an entry of more than 65,535 bytes")
-    e = decode("OutcomeRecord", raw)
+    e = read_message("OutcomeRecord", raw, later)
     height, head, root, r = e["height"], e["head"], e["state_root"], e["receipt"]
+    if later:
+        need(r is None or (r["index"], r["height"], len(r["id"])) == (index, height, 32), "the receipt is of another place")
+        need(root is None or root["height"] == height - 1 and len(root["root"]) == 32, "a state root of another place")
+        return e
     need(len(e["previous_hash"]) == 32 and bool(e["transaction"]) == (r is not None), "an entry without form")
     need((height == 0) == (index == 0) and (index or len(raw) == 34), "the founding in another place, or with more in it")
     need(head is None or head["applied_height"] < height and len(head["applied_hash"]) == 32 and shows(head["proposer"]), "a head without form")
@@ -84,20 +93,20 @@ def shape(raw, index):  # (4), what needs no genesis document
     need((e["records"] > 0) == (head is not None and (r is not None or work is not None)), "a count of records where none stands, or none where it does")
     return e
 
-def record(raw, index, genesis):  # (4)
-    e, body = shape(raw, index), None
+def record(raw, index, genesis, later=False):  # (4)
+    e, body = shape(raw, index, later), None
     r = e["receipt"]
     need(index or raw == b"\x12\x20" + genesis, "the founding is by another genesis document")
     if r is not None:
-        id, body = transaction(e["transaction"], genesis)
+        id, body = transaction(e["transaction"], genesis, later)
         need(id == r["id"], "the receipt's id is not the transaction's")
         need((r["party"], r["reference"]) == (body["party"], body["reference"]) and r["operation"] < len(body["operations"]), "the receipt is of another transaction")
         for c in e["carried_out"]:
-            at, prepared = c["operation"], decode("Body", c["body"], texts=True)
+            at, prepared = c["operation"], read_message("Body", c["body"], later, texts=True)
             need(not r["reason"] and 0 < c["index"] < index and at < len(body["operations"]) and prepared["party"] == r["party"], "carried out, but where")
             approve = body["operations"][at]["approve"]
             need(approve and approve["prepared"] == sha(b"carbonledger/tx/v1\0" + genesis + c["body"]), "what was carried out is not what was approved")
-            need(len(prepared["operations"]) == 1 and prepared["operations"][0]["prepare"] and len(prepared["salt"]) == 16, "what was carried out was not prepared")
+            need(later or len(prepared["operations"]) == 1 and prepared["operations"][0]["prepare"] and len(prepared["salt"]) == 16, "what was carried out was not prepared")
         need(sorted({c["operation"] for c in e["carried_out"]}) == [c["operation"] for c in e["carried_out"]], "carried out in another order")
         need(r["reason"] != 24 or 0 != body["expiry"] == r["have"] < r["want"] == r["time"], "expired, but not by its expiry")
     return e, body
@@ -114,6 +123,7 @@ def join(entries, genesis, ages=None):  # (4, 5, 10)
     hashes, last, clock, used, ids, network, missing = [], None, None, set(), {}, None, 0  # hashes[h] is hash(h-1)
     for i, raw in enumerate(entries):
         try:
+            need(not is_later("OutcomeRecord", raw), "not checked: it needs the schema of a later release")
             e, body = record(raw, i, genesis)
             h, head, r = e["height"], e["head"], e["receipt"]
             if last is None or h != last["height"]:
@@ -286,8 +296,9 @@ def extract(raw, index, policy):  # (8) the verified Extract; None for a whole e
         return None
     need(len(raw) <= 131072, "an extract of more than 131,072 bytes")
     (origin, *_), names, quorum, _ = policy
-    signed = decode("SignedExtract", raw)
-    e = decode("Extract", signed["extract"])
+    later = is_later("SignedExtract", raw)
+    signed = read_message("SignedExtract", raw, later)
+    e = read_message("Extract", signed["extract"], later)
     r, root = e["receipt"], e["state_root"]
     need(e["index"] == index and len(e["leaf"]) == 32, "an extract of another entry")
     need(r and not root and (r["index"], r["height"]) == (index, e["height"]) if e["party"]
@@ -329,7 +340,9 @@ def receipt(file, leaf, policies, genesis, ages, entries):  # (8), and in a log 
     index, size, raw, signers = included(file, leaf, policy)
     e = extract(raw, index, signers)
     if not e:
-        record(raw, index, genesis)
+        record(raw, index, genesis, is_later("OutcomeRecord", raw))
+    if is_later("SignedExtract" if e else "OutcomeRecord", raw):
+        print("NOTE written by a later release")
     if ages and entries:
         end = ages.end(ages.of(policy, signers))
         need(index < end, f"the receipt is void: the refounding behind {name} kept {end} entries, and this is number {index}")

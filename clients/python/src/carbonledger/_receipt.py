@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Self
 
 from . import _transaction, _wire, tx
-from ._errors import ProofError
+from ._errors import LaterRelease, ProofError
 from ._files import StrPath, read_bytes, read_text
 from ._genesis import Genesis
 from ._note import Checkpoint, NoteKey, require, sha256, unbase64, verify
@@ -33,6 +33,12 @@ class Proof:
         """Reads the files that `carbonledger receipt get` writes with --out and --leaf."""
         return cls(read_text(path, _MAX_BYTES).encode(), read_bytes(record, _MAX_BYTES) if record else b"")
 
+    @property
+    def later_release(self) -> bool:
+        """Whether a later release wrote the entry. It verifies like any other, but has parts that are unknown here."""
+        record = _parse(self)[1]
+        return _wire.is_later(tx.SignedExtract if record.startswith(_EXTRACT_PREFIX) else tx.OutcomeRecord, record)
+
     def verify(self, genesis: Genesis, transaction_id: bytes, policy: Policy | None = None) -> tx.Receipt:
         """Returns the transaction's proven receipt, which may be a rejection, or raises ProofError."""
         entry = proven_entry(self, policy or Policy.from_genesis(genesis))
@@ -41,13 +47,13 @@ class Proof:
         if isinstance(entry, tx.Extract):
             require(entry.chain_id == genesis.chain_id, "the extract is of another network")
         else:
-            _decode(tx.Transaction, entry.transaction)
+            _genuine(tx.Transaction, entry.transaction)
             logged = _transaction.transaction_id(genesis, entry.transaction)
             require(logged == transaction_id, "the logged transaction has another id under this genesis document")
         return entry.receipt
 
 
-def proven_entry(proof: Proof, policy: Policy) -> tx.OutcomeRecord | tx.Extract:
+def _parse(proof: Proof) -> tuple[re.Match[str], bytes]:
     require(len(proof.data) <= _MAX_BYTES, f"a proof has at most {_MAX_BYTES:,} bytes")
     try:
         match = _FILE.fullmatch(proof.data.decode())
@@ -55,14 +61,20 @@ def proven_entry(proof: Proof, policy: Policy) -> tx.OutcomeRecord | tx.Extract:
         match = None
     if not match:
         raise ProofError("the file is not in the format c2sp.org/tlog-proof")
-    record, index = unbase64(match[1]) if match[1] else proof.record, int(match[2])
+    record = unbase64(match[1]) if match[1] else proof.record
     require(record, "the proof does not contain its log entry: pass that as record")
     require(proof.record in (b"", record), "the proof contains another log entry than the given record")
-    checkpoint = Checkpoint(match[4])
+    return match, record
+
+
+def proven_entry(proof: Proof, policy: Policy) -> tx.OutcomeRecord | tx.Extract:
+    match, record = _parse(proof)
+    index, checkpoint = int(match[2]), Checkpoint(match[4])
     policy = policy.verify(checkpoint)
-    entry = _extract(record, index, policy) if record.startswith(_EXTRACT_PREFIX) else _outcome(record, index)
-    leaf = entry.leaf if isinstance(entry, tx.Extract) else sha256(b"\0", record)
+    extract = _extract(record, index, policy) if record.startswith(_EXTRACT_PREFIX) else None
+    leaf = extract.leaf if extract else sha256(b"\0", record)
     verify_inclusion(leaf, index, checkpoint.size, [unbase64(line) for line in match[3].split()], checkpoint.root)
+    entry = extract or _outcome(record, index)
     if entry.HasField("receipt"):
         require((entry.receipt.index, entry.receipt.height) == (index, entry.height), "the receipt is of another entry")
     return entry
@@ -80,22 +92,26 @@ def verify_inclusion(leaf: bytes, index: int, size: int, path: Sequence[bytes], 
     require(node == root, "the Merkle path does not lead to the checkpoint's root")
 
 
-def _decode(cls: type[_wire.M], data: bytes) -> _wire.M:
+def _genuine(cls: type[_wire.M], data: bytes) -> _wire.M:
+    """Decodes bytes whose hashes and signatures hold. If that fails, they are still not forged."""
     try:
-        return _wire.decode(cls, data)
+        return _wire.read(cls, data)
     except ValueError as error:
-        raise ProofError(str(error)) from error
+        raise LaterRelease(f"the entry is genuine, but cannot be read ({error}): install a later release") from error
 
 
 def _outcome(record: bytes, index: int) -> tx.OutcomeRecord:
-    entry = _decode(tx.OutcomeRecord, record)
+    entry, later = _genuine(tx.OutcomeRecord, record), _wire.is_later(tx.OutcomeRecord, record)
     require((index == 0) == (entry.height == 0), "the founding must be entry 0, and no other")
     if not entry.HasField("receipt"):
-        require(index == 0 or entry.HasField("head"), "the entry has neither a receipt nor a block's head")
+        require(later or index == 0 or entry.HasField("head"), "the entry has neither a receipt nor a block's head")
         return entry
     r = entry.receipt
     hidden = any(unicodedata.category(c) in ("Cc", "Cf", "Zl", "Zp") for c in r.subject)
-    require(len(r.id) == 32 and len(r.subject.encode()) <= 403 and not hidden, "the receipt is malformed")
+    require(len(r.id) == 32 and not hidden, "the receipt is malformed")
+    if later:  # it may have relaxed the remaining rules
+        return entry
+    require(len(r.subject.encode()) <= 403, "the receipt is malformed")
     require(r.reason or not (r.subject or r.have or r.want), "an accepted receipt has the details of a rejection")
     unrecorded = r.reason in _UNRECORDED_REASONS or r.first_id or r.work or r.stored or r.orders
     require(not unrecorded, "the receipt has a reason or a field that the log never records")
@@ -103,7 +119,26 @@ def _outcome(record: bytes, index: int) -> tx.OutcomeRecord:
 
 
 def _extract(record: bytes, index: int, policy: Policy) -> tx.Extract:
-    signed = _decode(tx.SignedExtract, record)
+    try:
+        signed = _wire.read(tx.SignedExtract, record)
+    except ValueError as error:
+        raise ProofError(str(error)) from error
+    try:
+        _verify_signatures(signed, policy)
+    except ProofError as error:
+        signed.DiscardUnknownFields()
+        if signed.ByteSize() == len(record):
+            raise
+        # An unknown field may define another way to sign.
+        raise ProofError("cannot check the extract: the file is damaged, or it needs a later release") from error
+    extract = _genuine(tx.Extract, signed.extract)
+    require(extract.index == index, "the extract is of another entry")
+    usual = bool(extract.party) == extract.HasField("receipt") != extract.HasField("state_root")
+    require(usual or _wire.is_later(tx.Extract, signed.extract), "the extract is malformed")
+    return extract
+
+
+def _verify_signatures(signed: tx.SignedExtract, policy: Policy) -> None:
     tag, content = "extract", signed.extract
     if page := signed.page_proof:
         require(len(page) == 352, "the extract's page proof is malformed")
@@ -121,8 +156,3 @@ def _extract(record: bytes, index: int, policy: Policy) -> tx.Extract:
     others = policy.witnesses.difference(validators.values())
     enough = len(signers) > len(validators) // 2 and policy.quorum.satisfied(signers | others)
     require(enough, f"only {len(signers)} of {len(validators)} validators signed the extract")
-    extract = _decode(tx.Extract, signed.extract)
-    require(extract.index == index, "the extract is of another entry")
-    shows_receipt = extract.HasField("receipt")
-    require(bool(extract.party) == shows_receipt != extract.HasField("state_root"), "the extract is malformed")
-    return extract

@@ -87,7 +87,7 @@ class Transaction:
 
 
 def transaction_id(genesis: Genesis, data: bytes) -> bytes:
-    return hashlib.sha256(genesis.message("tx", _wire.decode(tx.Transaction, data).body)).digest()
+    return hashlib.sha256(genesis.message("tx", _wire.read(tx.Transaction, data).body)).digest()
 
 
 def _check_reference(reference: str, owner: str) -> None:

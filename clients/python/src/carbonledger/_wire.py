@@ -7,6 +7,7 @@ from typing import Generic, ParamSpec, TypeVar
 
 from google.protobuf import descriptor_pb2, message_factory
 from google.protobuf.message import DecodeError, Message
+from google.protobuf.unknown_fields import UnknownFieldSet
 
 from . import _schema
 
@@ -15,6 +16,13 @@ M = TypeVar("M", bound=Message)
 Item = TypeVar("Item")
 
 _CLASSES = message_factory.GetMessages(descriptor_pb2.FileDescriptorSet.FromString(_schema.FILES).file)
+_EMBEDDED = {  # the bytes fields that hold encoded messages
+    "SignedExtract.extract": "Extract",
+    "OutcomeRecord.transaction": "Transaction",
+    "Transaction.body": "Body",
+    "CarriedOut.body": "Body",
+    "SignedOrder.body": "OrderBody",
+}
 
 
 def message_class(name: str, module: str) -> type[Message]:
@@ -56,12 +64,45 @@ def _complete(message: Message) -> None:
 
 
 def decode(cls: type[M], data: bytes) -> M:
-    """Decodes a message, and raises ValueError unless its encoding is canonical."""
+    """Decodes a message for a signer: raises ValueError unless it is canonically encoded and wholly known."""
+    if is_later(cls, data):
+        raise ValueError(f"the {cls.__name__} appears to have been written by a later release: upgrade this package")
+    return read(cls, data)
+
+
+def read(cls: type[M], data: bytes) -> M:
+    """Decodes a message for a reader: raises ValueError unless it is canonically encoded or has unknown parts."""
     try:
         message = cls.FromString(data)
     except DecodeError as error:
         raise ValueError(f"the bytes are not a valid {cls.__name__}") from error
-    message.DiscardUnknownFields()
-    if encode(message) != data:
-        raise ValueError(f"the {cls.__name__} is not canonically encoded, or needs a newer version of this package")
+    if not _has_unknown_parts(message) and encode(message) != data:
+        raise ValueError(f"the {cls.__name__} is not canonically encoded")
     return message
+
+
+def is_later(cls: type[Message], data: bytes) -> bool:
+    """Whether an encoded message has a field, an enumeration value, an operation or a reason that is unknown here."""
+    try:
+        return _has_unknown_parts(cls.FromString(data))
+    except DecodeError:
+        return False
+
+
+def _has_unknown_parts(message: Message) -> bool:
+    name = message.DESCRIPTOR.name
+    if len(UnknownFieldSet(message)) or (name == "Operation" and not message.ListFields()):
+        return True
+    for field, value in message.ListFields():
+        place = f"{name}.{field.name}"
+        if field.message_type:
+            unknown = any(map(_has_unknown_parts, [value] if isinstance(value, Message) else value))
+        elif field.enum_type:
+            unknown = not set([value] if isinstance(value, int) else value) <= set(field.enum_type.values_by_number)
+        elif place in _EMBEDDED:
+            unknown = is_later(_CLASSES[f"carbonledger.tx.v1.{_EMBEDDED[place]}"], value)
+        else:
+            unknown = place == "Receipt.reason" and value not in _schema.REASONS
+        if unknown:
+            return True
+    return False
