@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,64 +14,108 @@ import (
 	"carbonledger/internal/release"
 )
 
-// TestActivationWithOpenBusiness activates version 3 on the stored network of the release that closed version 2. That
-// network has resting orders, bulk offers, sealed bids, an unsettled trade, a drawn allocation table and a CCER design
-// that waits for comments. All of it must end as it does on a copy that stays with version 2.
+// openBusiness is what a release's stored network has left open on 2026-03-03.
+type openBusiness struct {
+	set string
+	// version is the protocol version of the stored network.
+	version uint32
+	// finish ends the business on the next day. newer follows it only under the next version, and changes no list.
+	finish, newer []string
+	// lists show the result, besides commonLists.
+	lists []string
+}
+
+const regionCosigns = " --cosign net/keys/region.key --cosign net/keys/region-2.key"
+
+var commonLists = []string{
+	"@auditor query holdings", "@auditor query money", "@auditor query orders", "@auditor query trades 2026-03-03",
+	"@auditor query settlement 2026-03-03", "query sessions", "@auditor query obligations 2025",
+	"@auditor query reduction-holdings", "ccer sanctions",
+}
+
+// Both networks have resting orders, bulk offers, sealed bids, an unsettled trade, a drawn allocation table and a CCER
+// design that waits for comments.
+var commonFinish = []string{
+	"@timekeeper clock set 2026-03-04T09:01:00+08:00",
+	"@@registry emission issue-table 2 --year 2025" + regionCosigns,
+	"@mill ccer retire R-4 --batch CCER.000001.2023 --tonnes 50 --for voluntary",
+	"@mill ccer comment 2 --comment files/values.csv",
+	"@owner ccer answer 2 --comment 1 --answer files/values.csv",
+	"@mill holding move --instrument CEA24 --tonnes 20,000 --to registry", // won in the auction A-2
+}
+
+var storedBusiness = []openBusiness{{
+	set: release.Version2, version: 2,
+	newer: []string{ // its wind farm gets limits and a capacity, and keeps its credits
+		"@@ministry ccer set-limits CCER-01-002 --document L-1",
+		"@@ccer-registry ccer correct-project 1 --fact capacity_mw=400 --document C-1 --reason capacity " +
+			"--cosign net/keys/owner.key --cosign net/keys/verifier.key --cosign net/keys/verifier-2.key",
+	},
+}, {
+	// It also has an extended day, resting CCER orders, fees, a pledge and a freeze of CCER, a merger and corrections.
+	set: release.Version3, version: 3,
+	finish: []string{
+		"@@court unfreeze E-7 --tonnes 300",
+		"@@bank pledge release L-1",
+		"@@bank payment correct P-7 --of entity-1 --recorded 500,000.00 --yuan 50,000.00 --document V-5 --reason Again",
+		"@mill surrender --instrument CEA23 --tonnes 340,000 --year 2023 --application S-1",
+		"@@region application decide mill/S-1 --approve",
+	},
+	lists: []string{
+		"@auditor query pledges", "@auditor query freezes", "@auditor query obligations 2023", "query corrections",
+		"@exchange query fees --month 2026-03", "@ccer-exchange query fees --month 2026-03", "ccer serials",
+	},
+}}
+
+// TestActivationWithOpenBusiness activates the next protocol version on the stored network of each release. Its open
+// business must end as it does on a copy that stays with the release's version.
 func TestActivationWithOpenBusiness(t *testing.T) {
 	longtest.Slow(t)
 	reservePorts(t)
-	answers := map[uint32]map[string]any{}
-	for _, version := range []uint32{2, 3} {
-		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { answers[version] = finishBusiness(t, version) })
-	}
-	if answers[2] == nil || answers[3] == nil {
-		return // a run failed, or will be repeated
-	}
-	for _, d := range differences(answers[2], answers[3], false, "") {
-		t.Errorf("under version 3: %s", d)
+	for _, b := range storedBusiness {
+		t.Run(b.set, func(t *testing.T) {
+			var before, after map[string]any
+			t.Run(fmt.Sprint("version ", b.version), func(t *testing.T) { before = b.finishUnder(t, b.version) })
+			t.Run(fmt.Sprint("version ", b.version+1), func(t *testing.T) { after = b.finishUnder(t, b.version+1) })
+			if before == nil || after == nil {
+				return // a run failed, or will be repeated
+			}
+			for _, d := range differences(before, after, false, "") {
+				t.Errorf("under version %d: %s", b.version+1, d)
+			}
+		})
 	}
 }
 
-// finishBusiness runs the stored network into the next day, and returns the rows of the lists that show the result.
-func finishBusiness(t *testing.T, version uint32) map[string]any {
-	n := unpack(t, filepath.Join("testdata", release.Version2))
+// finishUnder runs the stored network into the next day, and returns the rows of the lists that show the result.
+func (b openBusiness) finishUnder(t *testing.T, version uint32) map[string]any {
+	n := unpack(t, filepath.Join("testdata", b.set))
 	n.Start(n.Validators...)
-	ask := asking(t, n)
-	if version == 3 {
-		n.AwaitVersionKnown(3)
-		ask("@@ministry protocol set 3 --from 2026-03-04 --yes")
+	ask, steps := asking(t, n), slices.Concat(commonFinish, b.finish)
+	if b.version >= 3 { // its clients upload files
+		n.step("documents", nil)
+	}
+	if version > b.version {
+		n.AwaitVersionKnown(version)
+		ask(fmt.Sprintf("@@ministry protocol set %d --from 2026-03-04 --yes", version))
+		steps = append(steps, b.newer...)
 	}
 	ask("@timekeeper clock set 2026-03-04T09:00:00+08:00 --yes")
 	if have := n.AwaitSame().ProtocolVersion; have != version {
 		t.Fatalf("the ledger follows version %d", have)
 	}
-	for _, line := range []string{
-		"@timekeeper clock set 2026-03-04T09:01:00+08:00",
-		"@@registry emission issue-table 2 --year 2025 --cosign net/keys/region.key --cosign net/keys/region-2.key",
-		"@mill ccer retire R-4 --batch CCER.000001.2023 --tonnes 50 --for voluntary",
-		"@mill ccer comment 2 --comment files/values.csv",
-		"@owner ccer answer 2 --comment 1 --answer files/values.csv",
-		"@mill holding move --instrument CEA24 --tonnes 20,000 --to registry", // won in the auction A-2
-	} {
-		ask(line + " --yes")
+	for i, line := range steps {
+		ask(fmt.Sprintf("%s --reference finish-%d --yes", line, i))
 	}
-	if version == 3 { // its wind farm gets limits and a capacity, and keeps its credits
-		ask("@@ministry ccer set-limits CCER-01-002 --document L-1 --yes")
-		ask("@@ccer-registry ccer correct-project 1 --fact capacity_mw=400 --document C-1 --reason capacity --yes " +
-			"--cosign net/keys/owner.key --cosign net/keys/verifier.key --cosign net/keys/verifier-2.key")
+	if version > b.version { // a validator that starts again replays the activation
+		follower := n.Others(n.Leader())[0]
+		n.Kill(follower)
+		n.Start(follower)
+		awaitAudit(t, n)
 	}
-	// A validator that starts again replays the activation.
-	follower := n.Others(n.Leader())[0]
-	n.Kill(follower)
-	n.Start(follower)
-	awaitAudit(t, n)
 
 	lists := map[string]any{}
-	for _, line := range []string{
-		"@auditor query holdings", "@auditor query money", "@auditor query orders", "@auditor query trades 2026-03-03",
-		"@auditor query settlement 2026-03-03", "query sessions", "@auditor query obligations 2025", "@auditor query reduction-holdings",
-		"ccer sanctions",
-	} {
+	for _, line := range slices.Concat(commonLists, b.lists) {
 		// The activation is one more block.
 		lists[line] = loosen(ask(line), []string{"height"}, nil, "")
 	}

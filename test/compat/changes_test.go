@@ -33,7 +33,6 @@ func TestChangesAfterActivation(t *testing.T) {
 			t.Errorf("query %s lacks %s: %s", query, want, have)
 		}
 	}
-	const withRegion = " --cosign net/keys/region.key --cosign net/keys/region-2.key"
 	n.AwaitVersionKnown(3)
 	do("@entity-2 bidding apply D-8 --instrument CEA23 --tonnes 100,000 --mode uniform",
 		"@exchange bidding schedule D-8 --day 2026-03-17 --from 10:00 --until 10:30",
@@ -56,9 +55,9 @@ func TestChangesAfterActivation(t *testing.T) {
 	shows("session D-8", "end_cause:restriction")
 
 	// The successor's own table was drawn before the merger, and is issued after it.
-	do("@@registry transfer-by-law --kind release --from region --to plant --instrument CEA25 --tonnes 2,389,564 --document L-1"+withRegion,
-		"@@registry account merge --from plant --to kiln --document M-1"+withRegion,
-		"@@registry emission issue-table 2 --year 2025"+withRegion)
+	do("@@registry transfer-by-law --kind release --from region --to plant --instrument CEA25 --tonnes 2,389,564 --document L-1"+regionCosigns,
+		"@@registry account merge --from plant --to kiln --document M-1"+regionCosigns,
+		"@@registry emission issue-table 2 --year 2025"+regionCosigns)
 	lots := ask("@auditor query lots kiln --instrument CEA25")["lots"].([]any)
 	issued, err := strconv.Atoi(fmt.Sprint(lots[0].(map[string]any)["tonnes"]))
 	if err != nil || issued <= 0 {
