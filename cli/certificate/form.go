@@ -18,6 +18,15 @@ const (
 	newestForm = formV2
 )
 
+// ForVersion returns the certificate in the oldest form that says the same, if verifiers of a network with this
+// protocol version may lack the newest. Release e3f1a5c reads only form 1, and is replaced before version 2.
+func (c *Certificate) ForVersion(version uint32) *Certificate {
+	if version == 1 && c.Main.Proven.Extract == nil && certificateTitle(c.Main, formV1) == c.Title {
+		return newCertificate(c.Main, formV1)
+	}
+	return c
+}
+
 // formPrefix and the number name the form in a page's generator tag.
 const formPrefix = "carbonledger certificate/v"
 

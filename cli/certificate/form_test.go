@@ -52,6 +52,26 @@ func TestReleasedFormIsFrozen(t *testing.T) {
 	}
 }
 
+func TestVersion1GetsForm1(t *testing.T) {
+	l := prooftest.New(t)
+	decision := l.Book("region", tx.Receipt{}, decide("plant", "S-1", true))
+	issue := &tx.IssueAllowances{To: "plant", Instrument: "CEA24", Tonnes: 1}
+	allocation := l.Book("registry", tx.Receipt{}, tx.Operation{Operation: &tx.Operation_IssueAllowances{IssueAllowances: issue}})
+	for _, c := range []struct {
+		index   uint64
+		version uint32
+		want    string
+	}{{decision, 1, "certificate/v1"}, {decision, 2, "certificate/v2"}, {allocation, 1, "certificate/v2"}} {
+		made, err := certificate.Sources{Receipt: l.Receipt(c.index)}.Certify(l.Policy())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if page, err := made.ForVersion(c.version).Page(); err != nil || !strings.Contains(string(page), c.want) {
+			t.Errorf("entry %d under version %d is not a %s: %v", c.index, c.version, c.want, err)
+		}
+	}
+}
+
 func TestCheckUsesTheFormThatThePageNames(t *testing.T) {
 	l := prooftest.New(t)
 	index := l.Book("region", tx.Receipt{}, decide("plant", "S-1", true))

@@ -60,6 +60,13 @@ includes the application. Give a record that is too long for the receipt with --
 			if err != nil {
 				return fmt.Errorf("no certificate: %w", err)
 			}
+			if g.Genesis != "" { // offline, only the network's first protocol version is known
+				f, err := g.Founding()
+				if err != nil {
+					return err
+				}
+				made = made.ForVersion(f.ProtocolVersion)
+			}
 			page, err := made.Page()
 			if err != nil {
 				return err

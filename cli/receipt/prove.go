@@ -225,6 +225,9 @@ func closeOf(root tx.StateRoot) string {
 	return root.Day.String()
 }
 
+// extractPagesSince is the first protocol version under which every supported release verifies page proofs.
+const extractPagesSince = 3
+
 func NewStatementCommand(g *access.Flags) *cobra.Command {
 	var from, to, out string
 	var separate bool
@@ -253,6 +256,13 @@ operations, signed by a majority of the validators.`,
 				return exit.Usage(fmt.Errorf("--from %s is after --to %s", begin, end))
 			}
 			return g.Ask(cmd, access.Named, func(ctx context.Context, c *api.Client) error {
+				if !cmd.Flags().Changed("separate-signatures") {
+					head, err := c.Head(ctx)
+					if err != nil {
+						return err
+					}
+					separate = head.ProtocolVersion < extractPagesSince
+				}
 				if !separate {
 					ctx = api.WithExtractPages(ctx)
 				}
@@ -280,7 +290,8 @@ operations, signed by a majority of the validators.`,
 	f.StringVar(&to, "to", "", "height or day: end at the last state root or close up to it (default: now)")
 	f.StringVar(&out, "out", "", "file to write; it must not exist (default: print)")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
-	f.BoolVar(&separate, "separate-signatures", false, "have each extract signed separately: slower, but release 4f746d7 can verify the file")
+	f.BoolVar(&separate, "separate-signatures", false,
+		"have each extract signed separately: slower, but release 4f746d7 can verify the file (default: true before protocol version 3)")
 	cmd.AddCommand(newStatementVerifyCommand(g))
 	return cmd
 }

@@ -57,8 +57,8 @@ func (e extractSupport) check() error {
 }
 
 // readsWhole reports whether a party may read all of a log entry that it did not ask for by id: because it could ask
-// for it, or because the entry holds only what an institution did in public.
-func (a *access) readsWhole(index uint64, entry []byte) (bool, error) {
+// for it, or because the entry holds only what an institution did in public. With onlyPublic, only the latter counts.
+func (a *access) readsWhole(index uint64, entry []byte, onlyPublic bool) (bool, error) {
 	record, err := tx.DecodeRecord(entry)
 	if err != nil || record.Receipt == nil {
 		return err == nil, err
@@ -69,7 +69,7 @@ func (a *access) readsWhole(index uint64, entry []byte) (bool, error) {
 			return false, err
 		}
 	}
-	if involved {
+	if involved && !onlyPublic {
 		own, err := a.extractOf(index, entry)
 		if err != nil || own == nil {
 			return err == nil, err

@@ -99,23 +99,26 @@ func TestExtractsGoOnlyToClientsThatMayReadThem(t *testing.T) {
 		client  func(*testing.T, string) LedgerClient
 		version uint32
 		config  Config
-		// secret is the form of an entry that the party may not read, readableRoot that of a root's entry that it may.
-		secret, readableRoot string
+		// secret is the form of an entry that the party may not read. The others are those of a root's entry that holds
+		// the party's own transaction, or a public one.
+		secret, ownRoot, publicRoot string
 	}{
-		{"this release", current, 1, Config{}, gotExtract, gotExtract},
-		{"an earlier release", released, 1, Config{}, gotRefusal, gotWhole},
-		{"an earlier release, by the operator's choice", released, 1, Config{ExtractsForOldClients: true}, gotExtract, gotWhole},
-		{"an earlier release under version 2", released, 2, Config{}, gotExtract, gotExtract},
-		{"an earlier release under version 3", released, 3, Config{}, gotExtract, gotExtract},
-		{"a generated client", foreign, 1, Config{}, gotExtract, gotWhole},
+		{"this release", current, 1, Config{}, gotExtract, gotExtract, gotWhole},
+		{"this release under version 2", current, 2, Config{}, gotExtract, gotExtract, gotExtract},
+		{"an earlier release", released, 1, Config{}, gotRefusal, gotWhole, gotWhole},
+		{"an earlier release, by the operator's choice", released, 1, Config{ExtractsForOldClients: true}, gotExtract, gotWhole, gotWhole},
+		{"an earlier release under version 2", released, 2, Config{}, gotExtract, gotExtract, gotExtract},
+		{"an earlier release under version 3", released, 3, Config{}, gotExtract, gotExtract, gotExtract},
+		{"a generated client", foreign, 1, Config{}, gotExtract, gotWhole, gotWhole},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newSolo(t, 2)
 			s.activate(t, c.version)
 			forms := entryForms(t, s, c.client(t, start(t, s, c.config).Address()))
 			for want, names := range map[*string][]string{
-				new(gotWhole):   {"transaction of a deposit", "proof of a deposit", "statement with a deposit"},
-				&c.readableRoot: {"root in a public operation", "root in its deposit", "root in its own refusal"},
+				new(gotWhole): {"transaction of a deposit", "proof of a deposit", "statement with a deposit"},
+				&c.publicRoot: {"root in a public operation"},
+				&c.ownRoot:    {"root in its deposit", "root in its own refusal"},
 				&c.secret: {
 					"transaction of a batch", "proof of a batch", "statement with a batch", "root in a batch",
 					"root in another firm's deposit", "root in a refused public operation", "root in a refusal that names it",

@@ -234,15 +234,16 @@ func (p *stateProof) extractRoot(v View) error {
 	})
 }
 
-// rootFor is extractRoot, except that a client which may not know extracts gets the whole entry if it may read it.
-// Others do not, because a proof is passed on, and the entry may be a transaction of the party's own.
+// rootFor is extractRoot, except under protocol version 1, where a verifier may not know extracts. There a public
+// entry stays whole. So does a transaction of the party's own, but only for a client that may not know extracts
+// itself, because a proof is passed on.
 func (p *stateProof) rootFor(who *access, support extractSupport) error {
-	if support == extractsRead {
+	if who.view.Head().ProtocolVersion > 1 {
 		return p.extractRoot(who.view)
 	}
 	whole := false
 	err := who.view.Entries(p.entry, p.entry+1, func(index uint64, entry []byte) (err error) {
-		whole, err = who.readsWhole(index, entry)
+		whole, err = who.readsWhole(index, entry, support == extractsRead)
 		return err
 	})
 	if err != nil || whole {

@@ -62,7 +62,7 @@ func serveProof(v *visit) *page.Page {
 	if v.fail(err); err != nil {
 		return nil
 	}
-	content, err := c.Page()
+	content, err := c.ForVersion(v.head.ProtocolVersion).Page()
 	return v.sendFile(fmt.Sprintf("proof-%d.html", c.Main.Index), content, err)
 }
 
