@@ -18,6 +18,7 @@ import (
 // warnOfPitfalls prints the known wrong outcomes of operations that are about to be signed. It never fails the command.
 func (s *Signing) warnOfPitfalls(cmd *cobra.Command, f *tx.Founding, sender string, operations []tx.Operation) {
 	operations = slices.Concat(operations, s.approved)
+	printWarnings(cmd, pitfall.ReplaceTitle, pitfall.Replacements(operations))
 	if f.ProtocolVersion > pitfall.Version || !pitfall.Relevant(operations) || s.offline(cmd) {
 		return
 	}
@@ -41,9 +42,13 @@ func (s *Signing) warnOfPitfalls(cmd *cobra.Command, f *tx.Founding, sender stri
 	defer func() { _ = c.Close() }()
 	ctx, cancel := s.Flags.Patience(cmd)
 	defer cancel()
-	for _, w := range pitfall.Check(ctx, c, head, reader, sender, operations) {
+	printWarnings(cmd, pitfall.Title, pitfall.Check(ctx, c, head, reader, sender, operations))
+}
+
+func printWarnings(cmd *cobra.Command, title pitfall.Text, warnings []pitfall.Warning) {
+	for _, w := range warnings {
 		fmt.Fprint(cmd.ErrOrStderr(), terminal.Visible(fmt.Sprintf("carbonledger: warning: %s %s\n  %s\n  %s\n  %s\n  %s\n",
-			pitfall.Title.English, pitfall.Title.Chinese, w.Outcome.English, w.Remedy.English, w.Outcome.Chinese, w.Remedy.Chinese)))
+			title.English, title.Chinese, w.Outcome.English, w.Remedy.English, w.Outcome.Chinese, w.Remedy.Chinese)))
 	}
 }
 

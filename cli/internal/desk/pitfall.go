@@ -30,9 +30,13 @@ func carriedOut(asked []tx.Operation, from *origin) (operations []tx.Operation) 
 func (v *visit) pitfalls(d *draft.Draft) (blocks []page.Block) {
 	named := v.naming(effective(d))
 	say := func(t pitfall.Text) string { return v.T(named(t.Chinese), t.English) }
-	for _, w := range pitfall.Check(v.ctx, v.desk.client, &v.head, v.self.Id, d.Parts[0].Body.Party, effective(d)) {
-		blocks = append(blocks, &page.Message{Tone: page.Bad, Title: say(pitfall.Title), Lines: []string{say(w.Outcome), say(w.Remedy)}})
+	warn := func(title pitfall.Text, warnings []pitfall.Warning) {
+		for _, w := range warnings {
+			blocks = append(blocks, &page.Message{Tone: page.Bad, Title: say(title), Lines: []string{say(w.Outcome), say(w.Remedy)}})
+		}
 	}
+	warn(pitfall.ReplaceTitle, pitfall.Replacements(effective(d)))
+	warn(pitfall.Title, pitfall.Check(v.ctx, v.desk.client, &v.head, v.self.Id, d.Parts[0].Body.Party, effective(d)))
 	return blocks
 }
 

@@ -151,5 +151,7 @@ func TestNetworkChangesNameTheirRisks(t *testing.T) {
 	contains(t, p.post("en/actions/SetProtocolVersion", "From", "2024-02-01").text(), "Upgrade shanghai-2 first")
 	tableReader{n, p, "protocol set 3 --from 2024-02-01 --without shanghai-2", "actions/SetProtocolVersion",
 		"From 2024-02-01 without-shanghai-2 yes"}.agree(t, writeFile(t, "unused", "x"))
+	plan := p.propose("en/actions/SetProtocolVersion", "From", "2024-02-01", "without-shanghai-2", "yes")
+	contains(t, plan.text(), "release 4f746d7")
 	contains(t, p.propose("en/actions/RemoveValidator", "Name", "wuhan-1").text(), "Too few voters")
 }

@@ -2,6 +2,7 @@
 //
 // Check finds operations to which protocol version 2 gives a known wrong outcome. Released rules never change, so until
 // a network activates version 3 only its users can avoid them. FindSlips finds likely typing errors, on every version.
+// Replacements names the releases that must be replaced before an activation.
 package pitfall
 
 import (

@@ -1,0 +1,51 @@
+package pitfall
+
+import (
+	"fmt"
+
+	"carbonledger/tx"
+)
+
+// ReplaceTitle introduces the warnings of Replacements.
+var ReplaceTitle = Text{"Replace old programs before the activation", "启用前须更换旧程序"}
+
+// superseded lists, for each protocol version, the last release that lacks it, and what then fails in that release.
+// docs/operators/upgrade.md has the details.
+var superseded = map[uint32]struct {
+	release string
+	failure Text
+}{
+	2: {"e3f1a5c", Text{
+		"Its verifiers call genuine state proofs and statements invalid.",
+		"其验证程序会将真实的状态证明和对账单判为无效。",
+	}},
+	3: {"4f746d7", Text{
+		"Its verifiers call genuine statements and receipts invalid.",
+		"其验证程序会将真实的对账单和回执判为无效。",
+	}},
+	4: {"0e068f1e", Text{
+		"Its document service stops, its verifiers call entries with new parts MALFORMED, and its desk panics on a new operation.",
+		"其文件服务将停止，验证程序会将含有新内容的记录判为MALFORMED，工作台遇到新操作时会崩溃。",
+	}},
+}
+
+// Replacements returns a warning for each operation that plans an activation. It needs no network.
+func Replacements(operations []tx.Operation) (all []Warning) {
+	for _, op := range unwrap(operations) {
+		o := op.GetSetProtocolVersion()
+		old, known := superseded[o.GetVersion()]
+		if !known || o.From == 0 {
+			continue
+		}
+		all = append(all, Warning{Outcome: Text{
+			fmt.Sprintf("Under protocol version %d, validators and audits of release %s stop. %s",
+				o.Version, old.release, old.failure.English),
+			fmt.Sprintf("协议版本%d生效后，%s版的验证节点和审计将停止。%s", o.Version, old.release, old.failure.Chinese),
+		}, Remedy: Text{
+			fmt.Sprintf("Before %s, operators, auditors, institutions, companies and whoever verifies their files must replace "+
+				"release %s and earlier ones.", o.From, old.release),
+			fmt.Sprintf("运维人员、审计人、各机构、各单位及核验其文件的各方须在%s之前更换%s版及更早的程序。", o.From, old.release),
+		}})
+	}
+	return all
+}
