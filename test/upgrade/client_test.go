@@ -29,24 +29,30 @@ type entries struct {
 	before, between, after uint64
 }
 
+func (n *network) commit(party string, operations ...tx.Operation) tx.Receipt {
+	return n.Commit(n.Sign(party, operations...))[0]
+}
+
+// takeRoot returns the height of a new state root, which the next block records.
+func (n *network) takeRoot() uint64 {
+	r := n.commit("auditor", tx.Operation{Operation: &tx.Operation_TakeStateRoot{TakeStateRoot: &tx.TakeStateRoot{}}})
+	n.commit("timekeeper", tx.Operation{Operation: &tx.Operation_SetClock{SetClock: &tx.SetClock{Time: r.Time + 1000}}})
+	return r.Height
+}
+
 // addEntries changes no balance.
 func (n *network) addEntries() (e entries) {
-	commit := func(party string, operations ...tx.Operation) tx.Receipt {
-		return n.Commit(n.Sign(party, operations...))[0]
-	}
-	root := func() uint64 {
-		r := commit("auditor", tx.Operation{Operation: &tx.Operation_TakeStateRoot{TakeStateRoot: &tx.TakeStateRoot{}}})
-		commit("timekeeper", tx.Operation{Operation: &tx.Operation_SetClock{SetClock: &tx.SetClock{Time: r.Time + 1000}}})
-		return r.Height
-	}
 	inAndOut := func(parties ...string) string {
 		var operations []tx.Operation
 		for _, p := range parties {
 			operations = append(operations, process.Deposit(p, 1), tx.Operation{Operation: &tx.Operation_Withdraw{Withdraw: &tx.Withdraw{Party: p, Amount: 1}}})
 		}
-		return hex.EncodeToString(commit("bank", operations...).Id)
+		return hex.EncodeToString(n.commit("bank", operations...).Id)
 	}
-	e.before, e.single, e.between, e.batch, e.after = root(), inAndOut(firm), root(), inAndOut(firm, "entity-1"), root()
+	e.before, e.single = n.takeRoot(), inAndOut(firm)
+	e.between, e.batch = n.takeRoot(), inAndOut(firm, "entity-1")
+	inAndOut("entity-1", firm) // so that a statement has several extracts
+	e.after = n.takeRoot()
 	n.AwaitSame()
 	return e
 }
@@ -82,7 +88,8 @@ func (c company) fetch(format string, a ...any) process.Result {
 func (n *network) checkClients(at ...*process.Validator) {
 	e, version := n.addEntries(), n.AwaitSame().ProtocolVersion
 	// A majority of validators must sign an extract, and those of the first release cannot.
-	if signers := slices.DeleteFunc(slices.Clone(n.Validators), func(v *process.Validator) bool { return v.Program == releases[0].program }); len(signers) > 1 {
+	signers := slices.DeleteFunc(slices.Clone(n.Validators), func(v *process.Validator) bool { return v.Program == releases[0].program })
+	if len(signers) > 1 {
 		current := company{n, process.Program(), at}
 		current.checkSingle(e)
 		current.checkProofs(e)
@@ -90,17 +97,25 @@ func (n *network) checkClients(at ...*process.Validator) {
 	}
 	for _, r := range releases {
 		c := company{n, r.program, at}
+		if r.version == 1 && n.old.version >= 3 { // it cannot read the genesis document
+			c.run("query transaction %s", e.single).Want(1, "accounts: there is no such field")
+			continue
+		}
 		c.checkSingle(e)
 		switch {
-		case version == 1: // the validator cannot tell the two releases apart
+		case version == 1 && r.version < 3: // the validator cannot tell these two releases apart
 			c.checkProofs(e)
 			c.checkBatch(e, 1, tooOld)
+		case len(signers) <= 1: // it reads extracts, but gets none yet
 		case r.version == 1: // it cannot verify blinded state roots, so it had to be replaced before the activation
 			c.fetch("prove obligation %s 2023 --at %d", firm, e.between).Want(1)
 		default:
 			c.checkProofs(e)
 			c.checkBatch(e, 0)
 		}
+	}
+	if len(at) == len(n.Validators) {
+		n.checkEvidence(e, version)
 	}
 }
 

@@ -73,10 +73,18 @@ func upgrade(t *testing.T, old *released) {
 		n.checkExtractsForOldClients()
 	}
 
-	for version := old.version + 1; version <= state.ProtocolVersion; version++ {
+	t.Log("the next version begins without one validator, which stops until it is upgraded")
+	n.AwaitVersionKnown(old.version + 1)
+	behind := n.Others(n.Leader())[0]
+	n.replace(behind, old.program)
+	n.underLoad(func() { n.activate(old.version+1, behind) })
+	n.checkClients(n.Validators...)
+	n.checkFollowers()
+
+	// The networks of later releases check the clients of later versions.
+	for version := old.version + 2; version <= state.ProtocolVersion; version++ {
 		t.Logf("version %d begins", version)
-		n.underLoad(func() { n.activate(version) })
-		n.checkClients(n.Validators...)
+		n.underLoad(func() { n.activate(version, nil) })
 	}
 	n.finishBusiness()
 	n.checkDeposits()
@@ -90,13 +98,24 @@ func (n *network) replace(v *process.Validator, program string) {
 	n.Start(v)
 }
 
-// activate takes the ledger to the next protocol version and the next day.
-func (n *network) activate(version uint32) {
+// activate takes the ledger to the next protocol version and the next day. behind is nil, or a validator that lacks
+// the version and is upgraded after it has stopped.
+func (n *network) activate(version uint32, behind *process.Validator) {
 	current := process.Program()
 	day := n.AwaitStatus(n.Leader(), "answers", func(*api.StatusResponse) bool { return true }).Head.Time.Day().Next()
-	n.AwaitVersionKnown(version)
-	n.does(current, "ministry", fmt.Sprintf("protocol set %d --from %s", version, day))
+	set := []string{"protocol", "set", fmt.Sprint(version), "--from", day.String()}
+	if behind == nil {
+		n.AwaitVersionKnown(version)
+	} else {
+		set = append(set, "--without", behind.Name)
+	}
+	n.Does("ministry", set...).Want(0, "replace release "+releases[version-2].commit)
 	n.does(current, "timekeeper", fmt.Sprintf("clock set %sT09:00:00+08:00", day))
+	if behind != nil { // the load supplies the block that stops it
+		n.AwaitExit(behind).Want(1, "newer than this program")
+		behind.Program = current
+		n.Start(behind)
+	}
 	n.does(current, "registry", fmt.Sprintf("account group entity-1 --group Qinglan-%d --document G-%[1]d", version))
 	for _, v := range n.Validators {
 		n.AwaitStatus(v, "follows the new version", func(s *api.StatusResponse) bool { return s.Head.ProtocolVersion == version })
