@@ -16,16 +16,16 @@ var superseded = map[uint32]struct {
 	failure Text
 }{
 	2: {"e3f1a5c", Text{
-		"Its verifiers call genuine state proofs and statements invalid.",
-		"其验证程序会将真实的状态证明和对账单判为无效。",
+		"It calls genuine state proofs and statements invalid.",
+		"该版会将真实的状态证明和对账单判为无效。",
 	}},
 	3: {"4f746d7", Text{
-		"Its verifiers call genuine statements and receipts invalid.",
-		"其验证程序会将真实的对账单和回执判为无效。",
+		"It calls genuine statements and receipts invalid.",
+		"该版会将真实的对账单和回执判为无效。",
 	}},
 	4: {"0e068f1e", Text{
-		"Its document service stops, its verifiers call entries with new parts MALFORMED, and its desk panics on a new operation.",
-		"其文件服务将停止，验证程序会将含有新内容的记录判为MALFORMED，工作台遇到新操作时会崩溃。",
+		"Its document service stops, its commands call entries with new parts MALFORMED, and its desk panics on a new operation.",
+		"其文件服务将停止，命令会将含有新内容的记录判为MALFORMED，工作台遇到新操作时会崩溃。",
 	}},
 }
 
