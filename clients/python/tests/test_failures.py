@@ -10,7 +10,6 @@ import pytest
 from carbonledger import (
     ApiError,
     Book,
-    Book,
     Client,
     FileError,
     Key,

@@ -10,13 +10,12 @@ from http.client import HTTPResponse
 from typing import TypeVar
 from urllib.parse import urlencode
 
-from google.protobuf import json_format
 from google.protobuf.message import DecodeError
 
 from . import api, tx
 from ._endpoint import Broken, Endpoint, NotSent, Untrusted
 from ._errors import ApiError, Unavailable
-from ._wire import M
+from ._wire import M, from_json
 
 T = TypeVar("T")
 Event = TypeVar("Event", tx.MarketEvent, tx.OrderEvent)
@@ -170,8 +169,8 @@ def get(path: str, cls: type[M], endpoint: Endpoint, timeout: float) -> M:
     with endpoint.request(path, None, {}, timeout) as response:
         _expect(response, "application/json")
         try:
-            return json_format.Parse(response.read(_MAX_RESPONSE_BYTES), cls(), ignore_unknown_fields=True)
-        except (json_format.ParseError, UnicodeError) as error:
+            return from_json(cls, response.read(_MAX_RESPONSE_BYTES))
+        except ValueError as error:
             raise Broken("its answer is malformed") from error
 
 
@@ -188,8 +187,8 @@ def _events(response: HTTPResponse, cls: type[M]) -> Iterator[M]:
         for line in lines:
             if line.startswith(b"data:"):
                 try:
-                    event = json_format.Parse(line[5:], cls(), ignore_unknown_fields=True)
-                except (json_format.ParseError, UnicodeError) as error:
+                    event = from_json(cls, line[5:])
+                except ValueError as error:
                     raise Broken("it sent a malformed event") from error
                 yield event
         if len(rest) > _MAX_EVENT_BYTES:

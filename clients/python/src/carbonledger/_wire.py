@@ -1,11 +1,12 @@
 """Message classes, API methods and the canonical encoding (docs/format.md, section 3)."""
 
+import json
 from collections.abc import Callable, Sequence
 from copy import deepcopy
 from dataclasses import dataclass
-from typing import Generic, ParamSpec, TypeVar
+from typing import Any, Generic, ParamSpec, TypeVar
 
-from google.protobuf import descriptor_pb2, message_factory
+from google.protobuf import descriptor_pb2, json_format, message_factory
 from google.protobuf.message import DecodeError, Message
 from google.protobuf.unknown_fields import UnknownFieldSet
 
@@ -79,6 +80,27 @@ def read(cls: type[M], data: bytes) -> M:
     if not _has_unknown_parts(message) and encode(message) != data:
         raise ValueError(f"the {cls.__name__} is not canonically encoded")
     return message
+
+
+def from_json(cls: type[M], text: bytes) -> M:
+    """Decodes JSON without its unknown fields and enumeration names, or raises ValueError."""
+    try:
+        return json_format.ParseDict(_known_names(json.loads(text), cls.DESCRIPTOR), cls(), ignore_unknown_fields=True)
+    except (json_format.ParseError, TypeError, AttributeError) as error:
+        raise ValueError(f"the text is not a valid {cls.__name__}") from error
+
+
+def _known_names(value: Any, message: Any) -> Any:
+    """Removes unknown names of enumeration values, which protobuf 4 refuses."""
+    if isinstance(value, list):
+        return [_known_names(item, message) for item in value]
+    for name, item in list(value.items()):
+        field = message.fields_by_name.get(name) or message.fields_by_camelcase_name.get(name)
+        if field and field.message_type and item:
+            value[name] = _known_names(item, field.message_type)
+        elif field and field.enum_type and isinstance(item, str) and item not in field.enum_type.values_by_name:
+            del value[name]
+    return value
 
 
 def is_later(cls: type[Message], data: bytes) -> bool:
